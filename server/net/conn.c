@@ -41,10 +41,8 @@ void conn_close(struct conn *c)
 		return;
 	int fd = c->fd;
 	c->fd = -1;
-	assert((c->prev ? c->prev->next : c->all->first) == c && c->all->n);
-	*(c->prev ? &c->prev->next : &c->all->first) = c->next;
-	if (c->next)
-		c->next->prev = c->prev;
+	assert(*c->link.le_prev == c && c->all->n);
+	LIST_REMOVE(c, link);
 	c->all->n--;
 	c->protocol->closed(c);
 	assert(!c->unread); /* all its exchanges have ended */
@@ -380,10 +378,7 @@ struct conn *conn_new(struct conns *all, int fd, SSL *tls, const struct conn_pro
 		free(c);
 		return NULL;
 	}
-	c->next = all->first;
-	if (c->next)
-		c->next->prev = c;
-	all->first = c;
+	LIST_INSERT_HEAD(&all->list, c, link);
 	all->n++;
 	return c;
 }

@@ -17,6 +17,7 @@
 #define SERVER_NET_CONN_H
 
 #include <openssl/ssl.h>
+#include <sys/queue.h>
 
 #include "server/net/net.h"
 #include "server/net/remote.h"
@@ -31,7 +32,7 @@ struct conn;
 /* All connections of a server. */
 struct conns {
 	struct net *net;
-	struct conn *first;
+	LIST_HEAD(, conn) list;
 	_Atomic size_t n;
 };
 
@@ -56,7 +57,7 @@ struct conn_protocol {
 struct conn {
 	struct net_watch watch; /* first */
 	struct conns *all;
-	struct conn *prev, *next;
+	LIST_ENTRY(conn) link; /* in all->list */
 	struct net *net;
 	const struct conn_protocol *protocol;
 	void *state;

@@ -50,9 +50,8 @@ struct http_server {
 
 	size_t heads; /* http.c's: bytes that are kept for heads of requests */
 
-	/* http_unread.c's: exchanges with something unsent, the one that has waited longest first.
-	 */
-	struct http_exchange *oldest, *newest;
+	/* http_unread.c's: exchanges with something unsent, the longest wait first. */
+	TAILQ_HEAD(http_exchanges, http_exchange) waiting;
 	_Atomic size_t unread; /* bytes of answers that wait for clients to read them */
 	struct net_timer look; /* for those who do not */
 };
@@ -131,7 +130,7 @@ struct http_exchange {
 	bool over; /* `closed` has been called, or is being */
 
 	/* http_unread.c's */
-	struct http_exchange *older, *newer;
+	TAILQ_ENTRY(http_exchange) link;
 	uint64_t progress_ns; /* 0: nothing waits, and it is in no list */
 	size_t sent;          /* bytes since then */
 };

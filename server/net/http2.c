@@ -39,7 +39,7 @@ struct stream {
 	bool awaited; /* it has to: the connection counts it */
 	uint64_t began_ns, body_bytes;
 	bool drained; /* in the list below */
-	struct stream *prev, *next;
+	LIST_ENTRY(stream) link;
 	struct stream *next_drained;
 };
 
@@ -47,7 +47,7 @@ struct http2 {
 	nghttp2_session *session;
 	struct conn *conn;
 	struct http_server *server;
-	struct stream *streams;
+	LIST_HEAD(, stream) streams;
 	struct stream *drained; /* their handlers will hear of it */
 	struct stream *next;    /* of them all, for who looks through them; it may end meanwhile */
 	uint64_t heard_ns;      /* when anything came */
@@ -94,12 +94,10 @@ static void await(struct http2 *h, struct stream *s, bool awaited)
 static void end_stream(struct http2 *h, struct stream *s)
 {
 	await(h, s, false);
-	assert((s->prev ? s->prev->next : h->streams) == s);
-	*(s->prev ? &s->prev->next : &h->streams) = s->next;
-	if (s->next)
-		s->next->prev = s->prev;
+	assert(*s->link.le_prev == s);
 	if (h->next == s)
-		h->next = s->next;
+		h->next = LIST_NEXT(s, link);
+	LIST_REMOVE(s, link);
 	forget_drained(h, s);
 	http_exchange_end(&s->x);
 	free(s);
@@ -241,7 +239,8 @@ static void go_away(struct http2 *h, uint32_t code, const char *why)
 static void on_ping(struct http2 *h)
 {
 	uint64_t now = net_now(h->conn->net), before = h->ping_ns;
-	uint64_t least = h->streams ? h->server->ping_min_ns : IDLE_PING_SECONDS * NET_SECOND_NS;
+	uint64_t least = LIST_EMPTY(&h->streams) ? IDLE_PING_SECONDS * NET_SECOND_NS
+						 : h->server->ping_min_ns;
 
 	h->ping_ns = now;
 	if (h->has_answered) {
@@ -289,10 +288,7 @@ static int on_begin_headers(nghttp2_session *session, const nghttp2_frame *frame
 	s->id = frame->hd.stream_id;
 	s->began_ns = net_now(h->conn->net);
 	await(h, s, true);
-	s->next = h->streams;
-	if (s->next)
-		s->next->prev = s;
-	h->streams = s;
+	LIST_INSERT_HEAD(&h->streams, s, link);
 	nghttp2_session_set_stream_user_data(session, s->id, s);
 	return 0;
 }
@@ -450,9 +446,9 @@ static void on_half(struct net_timer *t)
 		conn_close(h->conn);
 		return;
 	}
-	h->next = h->streams;
+	h->next = LIST_FIRST(&h->streams);
 	for (struct stream *s; (s = h->next);) {
-		h->next = s->next;
+		h->next = LIST_NEXT(s, link);
 		if (!s->awaited || now < http_half_due(s->began_ns, s->body_bytes))
 			continue;
 		if (!s->x.method) {
@@ -502,8 +498,8 @@ static void closed(struct conn *c)
 {
 	struct http2 *h = c->state;
 
-	while (h->streams)
-		end_stream(h, h->streams);
+	while (!LIST_EMPTY(&h->streams))
+		end_stream(h, LIST_FIRST(&h->streams));
 	assert(!h->awaited && !h->drained);
 	net_timer_clear(c->net, &h->half);
 	nghttp2_session_del(h->session);
@@ -602,7 +598,7 @@ void http2_begin(struct conn *c)
 
 void http2_drain(struct http_server *s)
 {
-	for (struct conn *c = s->conns.first; c; c = c->next) {
+	for (struct conn *c = LIST_FIRST(&s->conns.list); c; c = LIST_NEXT(c, link)) {
 		struct http2 *h = c->state;
 		if (c->protocol != &http2)
 			continue;

@@ -21,11 +21,9 @@ void http_request_later(struct http_request *r)
 void http_request_end(struct http_request *r, const char *error)
 {
 	assert(!r->x.over && !r->x.conn && !r->dial);
-	assert((r->prev ? r->prev->next : r->client->requests) == r);
+	assert(*r->link.le_prev == r);
 	r->error = error;
-	*(r->prev ? &r->prev->next : &r->client->requests) = r->next;
-	if (r->next)
-		r->next->prev = r->prev;
+	LIST_REMOVE(r, link);
 	http_request_later(r); /* who has called may still look at it */
 	http_exchange_end(&r->x);
 	strbuf_free(&r->head);
@@ -137,10 +135,7 @@ struct http_request *http_request_new(struct http_client *c, const char *method,
 		.last = &r->x.first};
 	r->client = c;
 	r->turn.run = on_turn;
-	r->next = c->requests;
-	if (r->next)
-		r->next->prev = r;
-	c->requests = r;
+	LIST_INSERT_HEAD(&c->requests, r, link);
 	if (write_head(r, method, target, fields, n))
 		http_request_connect(r);
 	else
@@ -163,11 +158,11 @@ struct http_client *http_client_new(struct http_server *all, const struct dialer
 
 void http_client_free(struct http_client *c)
 {
-	while (c->requests)
-		http_abort(&c->requests->x);
+	while (!LIST_EMPTY(&c->requests))
+		http_abort(&LIST_FIRST(&c->requests)->x);
 	while (c->resting)
 		conn_close(c->resting->conn);
-	assert(!c->requests); /* no `closed` has begun another one */
+	assert(LIST_EMPTY(&c->requests)); /* no `closed` has begun another one */
 	free(c->to.text);
 	free(c->to.host);
 	free(c->to.port);

@@ -60,7 +60,7 @@ struct http_request {
 
 	/* http_client.c's */
 	struct http_client *client;
-	struct http_request *prev, *next;
+	LIST_ENTRY(http_request) link;
 	struct dial *dial;  /* there is no connection yet */
 	struct strbuf head; /* but for how the body comes */
 	char method[16];

@@ -12,7 +12,7 @@ struct http_client {
 	const struct dialer *dialer;
 	struct config_url to;
 	uint64_t rest_ns;
-	struct http_request *requests;
+	LIST_HEAD(, http_request) requests;
 	struct client_conn *resting;
 };
 

@@ -195,8 +195,8 @@ static void end(void *arg)
 {
 	(void)arg;
 	http_client_free(client);
-	while (all.conns.first)
-		conn_close(all.conns.first);
+	while (LIST_FIRST(&all.conns.list))
+		conn_close(LIST_FIRST(&all.conns.list));
 	EXPECT_EQ(0, all.unread);
 }
 
@@ -451,8 +451,8 @@ TEST(http_client_leaves_dead_connections)
 
 static void close_and_call(void *arg)
 {
-	for (struct conn *c = all.conns.first, *next; c; c = next) {
-		next = c->next;
+	for (struct conn *c = LIST_FIRST(&all.conns.list), *next; c; c = next) {
+		next = LIST_NEXT(c, link);
 		if (!c->port) /* the server's end */
 			conn_close(c);
 	}

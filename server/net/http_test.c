@@ -84,9 +84,9 @@ static int connect_client(void)
 static void close_all(void *arg)
 {
 	(void)arg;
-	while (server.conns.first)
-		conn_close(server.conns.first);
-	EXPECT(!server.unread && !server.heads && !server.oldest);
+	while (LIST_FIRST(&server.conns.list))
+		conn_close(LIST_FIRST(&server.conns.list));
+	EXPECT(!server.unread && !server.heads && !TAILQ_FIRST(&server.waiting));
 }
 
 static void open_stage(void)
@@ -196,20 +196,23 @@ TEST(http_unread_counts_what_waits)
 	a.handler = b.handler = &handler;
 	write_bytes(&a, 2 * PIECE);
 	write_bytes(&b, 10);
-	EXPECT(server.oldest == &a && server.newest == &b && server.unread > 2 * PIECE);
+	EXPECT(TAILQ_FIRST(&server.waiting) == &a &&
+		TAILQ_LAST(&server.waiting, http_exchanges) == &b && server.unread > 2 * PIECE);
 	EXPECT_EQ(PIECE, http_pop(&a, room, PIECE)); /* it gets on, and so is the last one to go */
-	EXPECT(server.oldest == &b && server.newest == &a);
+	EXPECT(TAILQ_FIRST(&server.waiting) == &b &&
+		TAILQ_LAST(&server.waiting, http_exchanges) == &a);
 	EXPECT_EQ(PIECE, http_pop(&a, room, PIECE));
 	EXPECT_EQ(0, http_pop(&a, room, PIECE));
-	EXPECT(server.oldest == &b && server.newest == &b && c.unread == server.unread);
+	EXPECT(TAILQ_FIRST(&server.waiting) == &b &&
+		TAILQ_LAST(&server.waiting, http_exchanges) == &b && c.unread == server.unread);
 	EXPECT_EQ(10, http_pop(&b, room, PIECE));
 	EXPECT_EQ(0, http_pop(&b, room, PIECE));
-	EXPECT(!server.oldest && !server.unread && !c.unread);
+	EXPECT(!TAILQ_FIRST(&server.waiting) && !server.unread && !c.unread);
 	write_bytes(&a, 2 * PIECE);
 	http_pop(&a, room, 10);
 	http_exchange_end(&a);
 	http_exchange_end(&b);
-	EXPECT(!server.oldest && !server.unread && !c.unread);
+	EXPECT(!TAILQ_FIRST(&server.waiting) && !server.unread && !c.unread);
 	EXPECT_EQ(2, closed);
 	net_free(server.conns.net);
 }
@@ -244,10 +247,10 @@ TEST(http_unread_takes_back_what_nobody_reads)
 		x[i].progress_ns -= LONG * NET_SECOND_NS;
 	net_timer_clear(server.conns.net, &server.look);
 	server.look.run(&server.look);
-	EXPECT(closed == 1 && x[0].over && server.oldest == &x[1]);
+	EXPECT(closed == 1 && x[0].over && TAILQ_FIRST(&server.waiting) == &x[1]);
 	EXPECT(!c[0].unread && !server.look.due.at && server.unread == c[1].unread + c[2].unread);
 	http_exchange_end(&x[2]);
 	http_exchange_end(&x[1]);
-	EXPECT(!server.unread && !server.newest);
+	EXPECT(!server.unread && !TAILQ_LAST(&server.waiting, http_exchanges));
 	net_free(server.conns.net);
 }

@@ -39,21 +39,17 @@ static void enlist(struct http_exchange *x)
 	assert(!is_listed(x) && x->first);
 	x->progress_ns = net_now(s->conns.net);
 	x->sent = 0;
-	x->newer = NULL;
-	x->older = s->newest;
-	*(s->newest ? &s->newest->newer : &s->oldest) = x;
-	s->newest = x;
+	TAILQ_INSERT_TAIL(&s->waiting, x, link);
 }
 
 static void delist(struct http_exchange *x)
 {
 	struct http_server *s = x->port->server;
+	const struct http_exchange *next = TAILQ_NEXT(x, link);
 
-	assert(is_listed(x));
-	assert((x->older ? x->older->newer : s->oldest) == x);
-	assert((x->newer ? x->newer->older : s->newest) == x);
-	*(x->older ? &x->older->newer : &s->oldest) = x->newer;
-	*(x->newer ? &x->newer->older : &s->newest) = x->older;
+	assert(is_listed(x) && *x->link.tqe_prev == x);
+	assert((next ? next->link.tqe_prev : s->waiting.tqh_last) == &TAILQ_NEXT(x, link));
+	TAILQ_REMOVE(&s->waiting, x, link);
 	x->progress_ns = 0;
 }
 
@@ -100,15 +96,16 @@ static void look_for_slow_readers(struct net_timer *t)
 {
 	struct http_server *s = mail_of(t, struct http_server, look);
 	uint64_t now = net_now(s->conns.net);
+	struct http_exchange *oldest;
 	unsigned n = 0;
 
-	while (s->oldest && s->unread > UNREAD_MUCH &&
-		now - s->oldest->progress_ns >= SLOW_SECONDS * NET_SECOND_NS) {
-		if (conn_delivers(s->oldest->conn, SLOW_SECONDS * NET_SECOND_NS)) {
-			move_to_end(s->oldest);
+	while ((oldest = TAILQ_FIRST(&s->waiting)) && s->unread > UNREAD_MUCH &&
+		now - oldest->progress_ns >= SLOW_SECONDS * NET_SECOND_NS) {
+		if (conn_delivers(oldest->conn, SLOW_SECONDS * NET_SECOND_NS)) {
+			move_to_end(oldest);
 			continue;
 		}
-		http_abort(s->oldest);
+		http_abort(oldest);
 		n++;
 	}
 	if (n)
@@ -119,6 +116,7 @@ static void look_for_slow_readers(struct net_timer *t)
 
 void http_unread_init(struct http_server *s)
 {
+	TAILQ_INIT(&s->waiting);
 	s->look.run = look_for_slow_readers;
 }
 

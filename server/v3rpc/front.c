@@ -186,18 +186,16 @@ static void finish_all(void *arg)
 {
 	struct rpc_front *f = arg;
 
-	for (struct conn *c = f->http.conns.first, *next; c; c = next) {
-		next = c->next;
+	for (struct conn *c = LIST_FIRST(&f->http.conns.list); c; c = LIST_NEXT(c, link))
 		conn_finish(c);
-	}
 }
 
 static void close_all(void *arg)
 {
 	struct rpc_front *f = arg;
 
-	while (f->http.conns.first)
-		conn_close(f->http.conns.first);
+	while (!LIST_EMPTY(&f->http.conns.list))
+		conn_close(LIST_FIRST(&f->http.conns.list));
 }
 
 void front_stop(struct rpc_front *f)
@@ -213,7 +211,7 @@ void front_stop(struct rpc_front *f)
 	net_do(n, close_all, f);
 	net_stop(n);
 	net_free(n);
-	assert(!f->streams && !f->buffered && !f->calls);
+	assert(LIST_EMPTY(&f->streams) && !f->buffered && !f->calls);
 	arena_free(&f->arena);
 	free(f);
 }

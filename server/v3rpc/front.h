@@ -26,7 +26,7 @@ struct rpc_front {
 	size_t buffered;      /* bytes of requests that have not come whole */
 	_Atomic size_t calls; /* that the server has */
 
-	struct front_stream *streams; /* all that are open */
+	LIST_HEAD(, front_stream) streams; /* all that are open */
 	struct net_timer leader_check;
 	unsigned leaderless; /* how often there was no leader, in a row */
 

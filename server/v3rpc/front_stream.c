@@ -247,10 +247,7 @@ void front_stream_open(struct front_stream *s, struct rpc_front *f, const struct
 	s->task.run = run;
 	s->deadline.run = on_deadline;
 	pthread_mutex_init(&s->lock, NULL);
-	s->next = f->streams;
-	if (s->next)
-		s->next->prev = s;
-	f->streams = s;
+	LIST_INSERT_HEAD(&f->streams, s, link);
 	s->token = s->st.token;
 	s->cert_user = s->st.cert_user;
 	enum rpc_error refused = rpc_stream_admit(&s->st);
@@ -269,11 +266,9 @@ void front_stream_open(struct front_stream *s, struct rpc_front *f, const struct
 void front_stream_closed(struct front_stream *s)
 {
 	assert(front_is_here(s->front) && s->x); /* it is closed once */
-	assert((s->prev ? s->prev->next : s->front->streams) == s);
+	assert(*s->link.le_prev == s);
 	s->x = NULL;
-	*(s->prev ? &s->prev->next : &s->front->streams) = s->next;
-	if (s->next)
-		s->next->prev = s->prev;
+	LIST_REMOVE(s, link);
 	net_timer_clear(s->front->http.conns.net, &s->deadline);
 	pthread_mutex_lock(&s->lock);
 	s->over = true;
@@ -291,7 +286,7 @@ void front_stream_closed(struct front_stream *s)
 
 void front_streams_stop(struct rpc_front *f)
 {
-	for (struct front_stream *s = f->streams; s; s = s->next)
+	for (struct front_stream *s = LIST_FIRST(&f->streams); s; s = LIST_NEXT(s, link))
 		stream_finish(&s->st, RPC_CODE_UNAVAILABLE, "transport is closing");
 }
 
@@ -301,7 +296,7 @@ void front_streams_check_leader(struct net_timer *t)
 	bool any = false;
 
 	f->leaderless = etcdserver_leader(f->server) ? 0 : f->leaderless + 1;
-	for (struct front_stream *s = f->streams; s; s = s->next) {
+	for (struct front_stream *s = LIST_FIRST(&f->streams); s; s = LIST_NEXT(s, link)) {
 		any = any || s->st.require_leader;
 		if (s->st.require_leader && f->leaderless >= LEADERLESS_MAX)
 			rpc_stream_fail(&s->st, RPC_NO_LEADER);

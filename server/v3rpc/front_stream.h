@@ -27,7 +27,7 @@ struct front_stream {
 	const struct front_stream_form *form;
 	struct http_exchange *x; /* NULL: it is over */
 	bool opened, half_closed;
-	struct front_stream *prev, *next;
+	LIST_ENTRY(front_stream) link;
 	struct net_timer deadline; /* front_stream_expire's, as what follows */
 	enum rpc_error late;
 

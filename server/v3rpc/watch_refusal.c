@@ -24,8 +24,8 @@ static void remove_refused(struct watch_hub *hub, struct watch_timer *timer)
 {
 	struct watch_stream *ws = container_of(timer, struct watch_stream, refusing);
 
-	for (struct watch *w = ws->watches, *next; w; w = next) {
-		next = w->next;
+	for (struct watch *w = LIST_FIRST(&ws->watches), *next; w; w = next) {
+		next = LIST_NEXT(w, link);
 		if (w->refused)
 			watch_stream_remove(ws, w);
 	}

@@ -128,9 +128,9 @@ static void cancel(struct watch_stream *ws, int64_t id)
 
 static bool has_come_to(const struct watch_stream *ws, int64_t rev)
 {
-	if (watch_hub_told(ws->service.hub) < rev && ws->watches)
+	if (watch_hub_told(ws->service.hub) < rev && !LIST_EMPTY(&ws->watches))
 		return false;
-	for (const struct watch *w = ws->watches; w; w = w->next)
+	for (const struct watch *w = LIST_FIRST(&ws->watches); w; w = LIST_NEXT(w, link))
 		if (w->watcher && !watcher_synced(w->watcher))
 			return false;
 	return true;
@@ -142,11 +142,11 @@ static void send_progress(struct watch_stream *ws, int64_t rev)
 {
 	bool all = true;
 
-	for (const struct watch *w = ws->watches; w; w = w->next)
+	for (const struct watch *w = LIST_FIRST(&ws->watches); w; w = LIST_NEXT(w, link))
 		all = all && (!w->watcher || watch_may_progress(w, rev));
 	if (all)
 		watch_stream_send_progress(ws, WATCH_INVALID_ID, rev);
-	for (const struct watch *w = ws->watches; !all && w; w = w->next)
+	for (const struct watch *w = LIST_FIRST(&ws->watches); !all && w; w = LIST_NEXT(w, link))
 		if (watch_may_progress(w, rev))
 			watch_stream_send_progress(ws, w->id, rev);
 }
@@ -160,7 +160,7 @@ void watch_stream_answer_progress(struct watch_hub *hub, struct watch_timer *tim
 
 	if (!has_come_to(ws, rev))
 		return;
-	if (ws->watches && told > rev)
+	if (!LIST_EMPTY(&ws->watches) && told > rev)
 		rev = told;
 	for (; ws->n_asked; ws->n_asked--)
 		send_progress(ws, rev);

@@ -64,13 +64,12 @@ static bool stall(struct watch *w)
 
 	atomic_store(&ws->has_stalled, true);
 	if (has_room(ws)) {
-		atomic_store(&ws->has_stalled, ws->stalled != NULL);
+		atomic_store(&ws->has_stalled, !LIST_EMPTY(&ws->stalled));
 		return false;
 	}
 	assert(!w->stalled);
 	w->stalled = true;
-	w->next_stalled = ws->stalled;
-	ws->stalled = w;
+	LIST_INSERT_HEAD(&ws->stalled, w, stalled_link);
 	return true;
 }
 
@@ -146,21 +145,14 @@ void watch_stream_insert(struct watch_stream *ws, struct watch *w)
 	if (!at)
 		abort();  /* out of memory */
 	assert(*at == w); /* no other has its id */
-	w->next = ws->watches;
-	if (w->next)
-		w->next->prev = w;
-	ws->watches = w;
+	LIST_INSERT_HEAD(&ws->watches, w, link);
 }
 
-static void unlink_stalled(struct watch_stream *ws, struct watch *w)
+static void unstall(struct watch *w)
 {
-	struct watch **p = &ws->stalled;
-
-	while (*p != w) {
-		assert(*p);
-		p = &(*p)->next_stalled;
-	}
-	*p = w->next_stalled;
+	assert(*w->stalled_link.le_prev == w);
+	LIST_REMOVE(w, stalled_link);
+	w->stalled = false;
 }
 
 void watch_stream_remove(struct watch_stream *ws, struct watch *w)
@@ -168,15 +160,10 @@ void watch_stream_remove(struct watch_stream *ws, struct watch *w)
 	if (w->watcher)
 		watcher_cancel(w->watcher);
 	if (w->stalled)
-		unlink_stalled(ws, w);
-	assert((w->prev ? w->prev->next : ws->watches) == w);
+		unstall(w);
+	assert(*w->link.le_prev == w);
 	tdelete(w, &ws->by_id, id_order);
-	if (w->next)
-		w->next->prev = w->prev;
-	if (w->prev)
-		w->prev->next = w->next;
-	else
-		ws->watches = w->next;
+	LIST_REMOVE(w, link);
 	free(w);
 }
 
@@ -188,7 +175,7 @@ static void tick(struct watch_hub *hub, struct watch_timer *timer)
 	struct watch_stream *ws = container_of(timer, struct watch_stream, ticker);
 	int64_t told = watch_hub_told(hub);
 
-	for (struct watch *w = ws->watches; w; w = w->next) {
+	for (struct watch *w = LIST_FIRST(&ws->watches); w; w = LIST_NEXT(w, link)) {
 		if (!w->progress)
 			continue;
 		if (w->progress_due && watch_may_progress(w, told) && has_room(ws))
@@ -212,10 +199,8 @@ static void run_drained(struct watch_hub *hub, struct watch_task *task)
 
 	(void)hub;
 	atomic_store(&ws->drained_posted, false);
-	while (ws->stalled) {
-		struct watch *w = ws->stalled;
-		ws->stalled = w->next_stalled;
-		w->stalled = false;
+	for (struct watch *w; (w = LIST_FIRST(&ws->stalled));) {
+		unstall(w);
 		if (w->watcher)
 			watcher_resume(w->watcher);
 	}
@@ -226,10 +211,8 @@ static void run_ended(struct watch_hub *hub, struct watch_task *task)
 {
 	struct watch_stream *ws = container_of(task, struct watch_stream, ended);
 
-	for (struct watch *w = ws->stalled; w; w = w->next_stalled)
-		w->stalled = false;
-	while (ws->watches)
-		watch_stream_remove(ws, ws->watches);
+	while (!LIST_EMPTY(&ws->watches))
+		watch_stream_remove(ws, LIST_FIRST(&ws->watches));
 	watch_timer_remove(hub, &ws->ticker);
 	watch_refusal_end(hub, ws);
 	if (ws->n_asked)

@@ -4,6 +4,8 @@
 #ifndef SERVER_V3RPC_WATCH_STREAM_INTERNAL_H
 #define SERVER_V3RPC_WATCH_STREAM_INTERNAL_H
 
+#include <sys/queue.h>
+
 #include "server/v3rpc/watch_stream.h"
 
 enum { WATCH_INVALID_ID = -1 };
@@ -16,22 +18,21 @@ struct watch {
 	struct watch_stream *stream;
 	bool progress, progress_due, prev_kv, fragment, stalled;
 	bool refused; /* the client knows; soon it is gone */
-	struct watch *prev, *next;
-	struct watch *next_stalled;
+	LIST_ENTRY(watch) link, stalled_link;
 };
 
 struct watch_stream {
 	struct rpc_stream *st;
 	struct watch_service service;
-	struct watch *watches; /* all, */
-	void *by_id;           /* and in a tree of <search.h> */
+	LIST_HEAD(, watch) watches; /* all, */
+	void *by_id;                /* and in a tree of <search.h> */
 	int64_t next_id;
 	struct watch_timer ticker;
 	struct watch_task start, drained, ended;
 
 	/* Watches that had no room. The front's thread posts `drained` once at a
 	 * time, and only if there are some. */
-	struct watch *stalled;
+	LIST_HEAD(, watch) stalled;
 	atomic_bool has_stalled, drained_posted;
 
 	atomic_llong pending; /* events that are not all on their way, for /metrics */
