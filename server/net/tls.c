@@ -1,14 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/net/tls.h"
 
-#include <openssl/err.h>
-#include <openssl/pem.h>
-#include <openssl/x509v3.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
-#include "server/base/log.h"
 #include "server/net/tls_context.h"
 #include "server/base/work_pool.h"
 #include "server/base/util.h"
@@ -25,70 +20,18 @@ struct tls {
 
 static const char id[] = "etcd"; /* of sessions, so that they can be resumed */
 
-/* --- who may come in ----------------------------------------------------------------------- */
-
-/* A common name with a NUL inside would be another one for us than for who has signed it. */
-static bool has_whole_names(const X509 *cert)
-{
-	const X509_NAME *name = X509_get_subject_name(cert);
-	bool whole = true;
-
-	for (int at = -1; whole && (at = X509_NAME_get_index_by_NID((X509_NAME *)(uintptr_t)name,
-					    NID_commonName, at)) >= 0;) {
-		unsigned char *text = NULL;
-		int len = ASN1_STRING_to_UTF8(
-			&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(name, at)));
-		whole = len >= 0 && !(len && memchr(text, 0, (size_t)len));
-		OPENSSL_free(text);
-	}
-	return whole;
-}
-
-/* Checks a certificate that an authority of ours has signed. Returns: X509_V_OK, or what is
- * wrong. */
-static int find_fault(const struct tls *t, X509 *cert, bool of_client)
-{
-	const struct config *c = t->config;
-	const struct config_list *hosts = t->side == TLS_PEERS ? &c->peer_cert_allowed_hostname
-							       : &c->client_cert_allowed_hostname;
-
-	if (tls_is_revoked(t->setup.revoked, cert))
-		return X509_V_ERR_CERT_REVOKED;
-	if (!of_client)
-		return X509_V_OK;
-	if (!has_whole_names(cert))
-		return X509_V_ERR_CERT_REJECTED;
-	if (t->side == TLS_PEERS && !tls_has_common_name(cert, &c->peer_cert_allowed_cn))
-		return X509_V_ERR_CERT_REJECTED;
-	return tls_is_for_host(cert, hosts) ? X509_V_OK : X509_V_ERR_CERT_REJECTED;
-}
-
-static int verify(int good, X509_STORE_CTX *store)
-{
-	SSL *s = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
-	const struct tls *t = SSL_CTX_get_app_data(SSL_get_SSL_CTX(s));
-
-	if (!good)
-		return 0;
-	int fault = find_fault(t, X509_STORE_CTX_get_current_cert(store),
-		X509_STORE_CTX_get_error_depth(store) == 0);
-	if (fault != X509_V_OK)
-		X509_STORE_CTX_set_error(store, fault);
-	return fault == X509_V_OK;
-}
+/* The authorities of the system, for --client-cert-auth without --trusted-ca-file. */
+#define SYSTEM_ROOTS "/etc/ssl/certs/ca-certificates.crt"
 
 char *tls_user(const SSL *s)
 {
-	X509 *cert = SSL_get1_peer_certificate(s);
-	unsigned char *text = NULL;
+	const X509 *cert = SSL_get0_peer_certificate(s);
+	bool whole; /* tls_verify has checked that */
 
 	if (!cert)
 		return NULL;
-	int len = tls_common_name(cert, &text);
-	char *user = xmemdup(text ? text : (unsigned char *)"", len > 0 ? (size_t)len : 0);
-	OPENSSL_free(text);
-	X509_free(cert);
-	return user;
+	char *user = tls_common_name(cert, &whole);
+	return user ? user : xstrdup("");
 }
 
 /* --- what is spoken inside ------------------------------------------------------------------- */
@@ -112,7 +55,7 @@ static int choose_protocol(SSL *s, const unsigned char **out, unsigned char *len
 static void ask_for_certificates(SSL_CTX *ctx, const char *authorities)
 {
 	tls_trust(ctx, authorities);
-	SSL_CTX_set_verify(ctx, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, verify);
+	SSL_CTX_set_verify(ctx, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, tls_verify);
 	/* who comes back is looked at again */
 	SSL_CTX_set_session_cache_mode(ctx, SSL_SESS_CACHE_OFF);
 	SSL_CTX_set_options(ctx, SSL_OP_NO_TICKET);
@@ -162,21 +105,27 @@ struct tls *tls_new(
 	const char *cert = peers ? c->peer_cert_file : c->cert_file;
 	const char *key = peers ? c->peer_key_file : c->key_file;
 	bool own = (peers ? c->peer_auto_tls : c->auto_tls) && !*cert;
-	const struct tls_demands demands = {
-		.wanted = peers ? c->peer_client_cert_auth : c->client_cert_auth,
-		.trusted_ca_file = peers ? c->peer_trusted_ca_file : c->trusted_ca_file,
-		.crl_file = peers ? c->peer_crl_file : c->client_crl_file};
+	const char *ca = peers ? c->peer_trusted_ca_file : c->trusted_ca_file;
+	const char *crl = peers ? c->peer_crl_file : c->client_crl_file;
+	struct tls_files *files = &t->setup.files;
 
+	/* as in etcd, naming an authority means to ask for certificates */
+	if (*ca || (peers ? c->peer_client_cert_auth : c->client_cert_auth))
+		files->ca.path = *ca ? ca : SYSTEM_ROOTS;
+	files->revoked.path = *crl ? crl : NULL;
+	t->setup.allowed_cns = peers ? &c->peer_cert_allowed_cn : NULL;
+	t->setup.allowed_hostnames =
+		peers ? &c->peer_cert_allowed_hostname : &c->client_cert_allowed_hostname;
 	t->setup.make = make_context;
 	t->config = c;
 	t->side = side;
 	t->http1 = http1;
 	t->addresses = peers && !c->peer_skip_client_san_verification;
 	work_pool_init(&t->lookups);
-	if ((!own || make_own(t, error, size)) &&
-		tls_files_open(&t->setup.files, &demands, own ? t->own_cert : cert,
-			own ? t->own_key : key, error, size) &&
-		tls_setup_renew(&t->setup, error, size))
+	bool made = !own || make_own(t, error, size);
+	files->cert.path = own ? t->own_cert : cert;
+	files->key.path = own ? t->own_key : key;
+	if (made && tls_files_read(files, error, size) && tls_setup_renew(&t->setup, error, size))
 		return t;
 	tls_free(t);
 	return NULL;

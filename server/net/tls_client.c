@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/net/tls_client.h"
 
-#include <openssl/err.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
-#include "server/base/log.h"
 #include "server/net/tls_context.h"
 #include "server/base/util.h"
 
@@ -20,30 +17,6 @@ static bool is_said(const char *option)
 	return option && *option;
 }
 
-/* --- who is trusted ------------------------------------------------------------------------ */
-
-/* The server's own certificate has to be for whom the options name, too. */
-static int verify(int good, X509_STORE_CTX *store)
-{
-	SSL *s = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
-	const struct tls_client *t = SSL_CTX_get_app_data(SSL_get_SSL_CTX(s));
-	const struct tls_client_options *o = &t->o;
-	X509 *cert = X509_STORE_CTX_get_current_cert(store);
-
-	if (good && tls_is_revoked(t->setup.revoked, cert)) {
-		X509_STORE_CTX_set_error(store, X509_V_ERR_CERT_REVOKED);
-		return 0;
-	}
-	if (!good || X509_STORE_CTX_get_error_depth(store) > 0)
-		return good;
-	if (!tls_has_common_name(cert, o->allowed_cns) ||
-		!tls_is_for_host(cert, o->allowed_hostnames)) {
-		X509_STORE_CTX_set_error(store, X509_V_ERR_CERT_REJECTED);
-		return 0;
-	}
-	return 1;
-}
-
 /* --- the files ----------------------------------------------------------------------------- */
 
 static SSL_CTX *make_context(struct tls_setup *setup, char *error, size_t size)
@@ -52,7 +25,7 @@ static SSL_CTX *make_context(struct tls_setup *setup, char *error, size_t size)
 	const char *least = t->o.min_version, *most = t->o.max_version;
 	SSL_CTX *ctx = tls_context(TLS_client_method(), least ? least : "", most ? most : "");
 
-	SSL_CTX_set_verify(ctx, t->o.anybody ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, verify);
+	SSL_CTX_set_verify(ctx, t->o.anybody ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, tls_verify);
 	if (setup->files.ca.text)
 		tls_trust(ctx, setup->files.ca.text);
 	else
@@ -71,6 +44,8 @@ struct tls_client *tls_client_new(const struct tls_client_options *o, char *erro
 	struct tls_files *files = &t->setup.files;
 
 	t->o = *o;
+	t->setup.allowed_cns = o->allowed_cns;
+	t->setup.allowed_hostnames = o->allowed_hostnames;
 	t->setup.make = make_context;
 	if (is_said(o->cert_file)) {
 		files->cert.path = o->cert_file;

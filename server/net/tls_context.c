@@ -91,29 +91,32 @@ void tls_names_free(struct tls_names *n)
 	free(n->addresses);
 }
 
-int tls_common_name(const X509 *cert, unsigned char **text)
-{
-	X509_NAME *name = (X509_NAME *)(uintptr_t)X509_get_subject_name(cert);
-	int at = -1, last = -1;
-
-	while ((at = X509_NAME_get_index_by_NID(name, NID_commonName, at)) >= 0)
-		last = at;
-	return last < 0 ? -1
-			: ASN1_STRING_to_UTF8(
-				  text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(name, last)));
-}
-
-bool tls_has_common_name(const X509 *cert, const struct config_list *allowed)
+/* Returns: the common name at this index, malloc'd; NULL if it is no text. A name with a NUL inside
+ * is none: we would read another name than the authority has signed. */
+static char *common_name_at(const X509_NAME *subject, int at)
 {
 	unsigned char *text = NULL;
-	int len = tls_common_name(cert, &text);
-	bool is = !allowed || allowed->n == 0;
+	int len = ASN1_STRING_to_UTF8(
+		&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
+	char *name = len < 0 || (len && memchr(text, 0, (size_t)len)) ? NULL
+								      : xmemdup(text, (size_t)len);
 
-	for (size_t i = 0; len >= 0 && !is && i < allowed->n; i++)
-		is = (size_t)len == strlen(allowed->v[i]) &&
-		     memcmp(text, allowed->v[i], (size_t)len) == 0;
 	OPENSSL_free(text);
-	return is;
+	return name;
+}
+
+char *tls_common_name(const X509 *cert, bool *all_whole)
+{
+	const X509_NAME *subject = X509_get_subject_name(cert);
+	char *last = NULL;
+
+	*all_whole = true;
+	for (int at = -1; (at = X509_NAME_get_index_by_NID(subject, NID_commonName, at)) >= 0;) {
+		free(last);
+		last = common_name_at(subject, at);
+		*all_whole = *all_whole && last;
+	}
+	return last;
 }
 
 bool tls_is_address(const char *host)
@@ -123,7 +126,9 @@ bool tls_is_address(const char *host)
 	return inet_pton(AF_INET, host, addr) == 1 || inet_pton(AF_INET6, host, addr) == 1;
 }
 
-bool tls_is_for_host(X509 *cert, const struct config_list *allowed)
+/* --- which certificates are accepted ---------------------------------------------------------- */
+
+static bool is_for_host(X509 *cert, const struct config_list *allowed)
 {
 	bool is = !allowed || allowed->n == 0;
 
@@ -134,6 +139,46 @@ bool tls_is_for_host(X509 *cert, const struct config_list *allowed)
 			     : X509_check_host(cert, host, 0, TLS_HOST_FLAGS, NULL) == 1;
 	}
 	return is;
+}
+
+/* A client's common name becomes its user name, so all of its common names must be text. */
+static bool is_allowed(const struct tls_setup *t, X509 *cert, bool of_client)
+{
+	const struct config_list *names = t->allowed_cns;
+	bool whole;
+	char *name = tls_common_name(cert, &whole);
+	bool named = !names || names->n == 0 || (name && config_list_has(names, name));
+
+	free(name);
+	return named && (whole || !of_client) && is_for_host(cert, t->allowed_hostnames);
+}
+
+static bool is_revoked(const STACK_OF(X509_CRL) * lists, X509 *cert)
+{
+	X509_REVOKED *entry;
+
+	for (int i = 0; i < sk_X509_CRL_num(lists); i++)
+		if (X509_CRL_get0_by_cert(sk_X509_CRL_value(lists, i), &entry, cert) == 1)
+			return true;
+	return false;
+}
+
+int tls_verify(int good, X509_STORE_CTX *store)
+{
+	SSL *s = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx());
+	const struct tls_setup *t = SSL_CTX_get_app_data(SSL_get_SSL_CTX(s));
+	X509 *cert = X509_STORE_CTX_get_current_cert(store);
+
+	if (!good)
+		return 0;
+	if (is_revoked(t->revoked, cert))
+		X509_STORE_CTX_set_error(store, X509_V_ERR_CERT_REVOKED);
+	else if (X509_STORE_CTX_get_error_depth(store) == 0 &&
+		 !is_allowed(t, cert, SSL_is_server(s)))
+		X509_STORE_CTX_set_error(store, X509_V_ERR_CERT_REJECTED);
+	else
+		return 1;
+	return 0;
 }
 
 /* --- the way to an authority ------------------------------------------------------------------ */
@@ -267,7 +312,7 @@ bool tls_setup_renew(struct tls_setup *t, char *error, size_t size)
 	SSL_CTX_set_app_data(ctx, t);
 	SSL_CTX_free(t->ctx);
 	t->ctx = ctx;
-	tls_free_revoked(t->revoked);
+	sk_X509_CRL_pop_free(t->revoked, X509_CRL_free);
 	t->revoked = tls_read_revoked(&t->files.revoked);
 	return true;
 }
@@ -275,7 +320,7 @@ bool tls_setup_renew(struct tls_setup *t, char *error, size_t size)
 void tls_setup_free(struct tls_setup *t)
 {
 	SSL_CTX_free(t->ctx);
-	tls_free_revoked(t->revoked);
+	sk_X509_CRL_pop_free(t->revoked, X509_CRL_free);
 	tls_files_close(&t->files);
 }
 

@@ -9,9 +9,11 @@
 
 #include "server/net/tls_files.h"
 
-/* One side, as its files are now. files and make are set at first, the rest is zero. */
+/* One side, as its files are now. You set the fields up to make; the rest is zero. */
 struct tls_setup {
 	struct tls_files files;
+	/* The other side's certificate must be for one of these; NULL or empty: for any. */
+	const struct config_list *allowed_cns, *allowed_hostnames;
 	/* Makes ctx anew. Returns: NULL if that cannot be done: error says why. */
 	SSL_CTX *(*make)(struct tls_setup *t, char *error, size_t size);
 	SSL_CTX *ctx; /* whose app data is this */
@@ -63,8 +65,9 @@ void tls_names_read(const SSL *s, struct tls_names *n);
 void tls_names_free(struct tls_names *n);
 
 /* tls_common_name gives the last one in a certificate: the one that counts for Go, and so for etcd.
- * Returns: its length; -1 if there is none. *text is for OPENSSL_free. */
-int tls_common_name(const X509 *cert, unsigned char **text);
+ * *all_whole: all of its common names are text without a NUL.
+ * Returns: malloc'd; NULL if there is none, or it is no such text. */
+char *tls_common_name(const X509 *cert, bool *all_whole);
 
 /* As in Go, the names of hosts are what counts for them, and no common name. */
 enum {
@@ -73,14 +76,11 @@ enum {
 bool tls_is_address(const char *host);
 
 /* tls_read_revoked reads lists of revoked certificates, in PEM, or one in DER.
- * Returns: NULL if there is none; for tls_free_revoked. tls_is_revoked: NULL has nobody. */
+ * Returns: NULL if there is none; free it with sk_X509_CRL_pop_free. */
 STACK_OF(X509_CRL) * tls_read_revoked(const struct tls_file *file);
-bool tls_is_revoked(const STACK_OF(X509_CRL) * lists, X509 *cert);
-void tls_free_revoked(STACK_OF(X509_CRL) * lists);
 
-/* tls_has_common_name tells whether it is one of these, tls_is_for_host whether a certificate is
- * for one of these, by name or address. Of none, or NULL, any will do. */
-bool tls_has_common_name(const X509 *cert, const struct config_list *allowed);
-bool tls_is_for_host(X509 *cert, const struct config_list *allowed);
+/* tls_verify is the callback for SSL_CTX_set_verify, on both sides. It refuses revoked certificates,
+ * and certificates for names that the tls_setup does not allow. */
+int tls_verify(int good, X509_STORE_CTX *store);
 
 #endif

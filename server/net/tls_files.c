@@ -13,9 +13,6 @@
 #include "server/base/log.h"
 #include "server/base/util.h"
 
-/* The authorities of the system, for --client-cert-auth without --trusted-ca-file. */
-#define SYSTEM_ROOTS "/etc/ssl/certs/ca-certificates.crt"
-
 enum {
 	PEM_FILE_MAX = 16 << 20,
 	FILES = sizeof((struct tls_files *)0)->all / sizeof(struct tls_file),
@@ -92,6 +89,28 @@ EVP_PKEY *tls_read_key(const char *text)
 	return key;
 }
 
+/* A file may have one list of each authority: of the one that has signed, and of those above it. */
+STACK_OF(X509_CRL) * tls_read_revoked(const struct tls_file *file)
+{
+	if (!file->text)
+		return NULL;
+	STACK_OF(X509_CRL) *lists = sk_X509_CRL_new_null();
+	BIO *in = BIO_new_mem_buf(file->text, (int)file->len);
+	X509_CRL *crl;
+
+	while ((crl = PEM_read_bio_X509_CRL(in, NULL, NULL, NULL)))
+		sk_X509_CRL_push(lists, crl);
+	BIO_reset(in);
+	if (sk_X509_CRL_num(lists) == 0 && (crl = d2i_X509_CRL_bio(in, NULL)))
+		sk_X509_CRL_push(lists, crl);
+	BIO_free(in);
+	ERR_clear_error();
+	if (sk_X509_CRL_num(lists) > 0)
+		return lists;
+	sk_X509_CRL_free(lists);
+	return NULL;
+}
+
 static bool has_certificate(const char *text)
 {
 	return strstr(text, "-----BEGIN CERTIFICATE") != NULL;
@@ -147,7 +166,7 @@ static const char *find_mistake(const struct tls_files *t)
 		mistake = "tls: no certificate in the trusted CA file";
 	else if (!mistake && t->revoked.path && !revoked)
 		mistake = "tls: no revocation list in the CRL file";
-	tls_free_revoked(revoked);
+	sk_X509_CRL_pop_free(revoked, X509_CRL_free);
 	X509_free(ca);
 	ERR_clear_error();
 	return mistake;
@@ -176,20 +195,6 @@ bool tls_files_read(struct tls_files *t, char *error, size_t size)
 	if (mistake)
 		describe(t, mistake, error, size);
 	return !mistake;
-}
-
-bool tls_files_open(struct tls_files *t, const struct tls_demands *d, const char *cert,
-	const char *key, char *error, size_t size)
-{
-	*t = (struct tls_files){.cert.path = cert, .key.path = key};
-	/* as in etcd, naming an authority means to ask for certificates */
-	if (*d->trusted_ca_file)
-		t->ca.path = d->trusted_ca_file;
-	else if (d->wanted)
-		t->ca.path = SYSTEM_ROOTS;
-	if (*d->crl_file)
-		t->revoked.path = d->crl_file;
-	return tls_files_read(t, error, size);
 }
 
 /* Takes over the texts of `from`, or only when they were written. */

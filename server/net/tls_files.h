@@ -30,21 +30,11 @@ struct tls_files {
 	};
 };
 
-/* Demands on the certificates of clients; empty: none. */
-struct tls_demands {
-	bool wanted;
-	const char *trusted_ca_file, *crl_file;
-};
-
-/* tls_files_open reads the certificate, its key, and what is said of others' certificates.
+/* tls_files_read reads the files whose paths you have set: a certificate with its key, or none of
+ * our own, and the files about the other side's certificates.
  *
  * Ownership:  the paths stay the caller's; tls_files_close() frees the rest, also where this fails.
  * Returns:    false if something is wrong with them: error says what. */
-bool tls_files_open(struct tls_files *t, const struct tls_demands *d, const char *cert,
-	const char *key, char *error, size_t size);
-
-/* tls_files_read reads those files whose paths the caller has set, in the same way: a certificate
- * with its key, or none of our own. */
 bool tls_files_read(struct tls_files *t, char *error, size_t size);
 
 /* tls_files_renew reads them again if they have changed. What is wrong is logged.
