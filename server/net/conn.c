@@ -14,7 +14,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "server/net/tls_rejected.h"
+#include "server/net/tls.h"
 
 enum {
 	/* Pieces of one connection, before others have their turn: a client may read as fast as we

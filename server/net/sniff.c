@@ -8,7 +8,6 @@
 #include "server/net/http.h"
 #include "server/net/tls.h"
 #include "server/net/tls_address.h"
-#include "server/net/tls_rejected.h"
 
 enum {
 	PREFACE = 3,

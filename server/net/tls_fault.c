@@ -2,46 +2,39 @@
 /* Why a handshake has failed, in the words of Go's TLS where it has some: people, and etcd's tests,
  * look for them in logs. */
 #include <openssl/err.h>
+#include <stdlib.h>
+#include <string.h>
 
+#include "server/base/log.h"
+#include "server/base/said.h"
+#include "server/base/util.h"
+#include "server/net/tls.h"
 #include "server/net/tls_client.h"
 #include "server/net/tls_context.h"
 
 /* The text of an alert by its number (RFC 8446, section 6). */
-static const char *alert_text(int number)
-{
-#define REMOTE(text) "remote error: tls: " text
-	static const struct {
-		int number;
-		const char *text;
-	} alerts[] = {
-		{SSL_AD_UNEXPECTED_MESSAGE, REMOTE("unexpected message")},
-		{SSL_AD_BAD_RECORD_MAC, REMOTE("bad record MAC")},
-		{SSL_AD_HANDSHAKE_FAILURE, REMOTE("handshake failure")},
-		{SSL_AD_BAD_CERTIFICATE, REMOTE("bad certificate")},
-		{SSL_AD_UNSUPPORTED_CERTIFICATE, REMOTE("unsupported certificate")},
-		{SSL_AD_CERTIFICATE_REVOKED, REMOTE("revoked certificate")},
-		{SSL_AD_CERTIFICATE_EXPIRED, REMOTE("expired certificate")},
-		{SSL_AD_CERTIFICATE_UNKNOWN, REMOTE("unknown certificate")},
-		{SSL_AD_ILLEGAL_PARAMETER, REMOTE("illegal parameter")},
-		{SSL_AD_UNKNOWN_CA, REMOTE("unknown certificate authority")},
-		{SSL_AD_ACCESS_DENIED, REMOTE("access denied")},
-		{SSL_AD_DECODE_ERROR, REMOTE("error decoding message")},
-		{SSL_AD_DECRYPT_ERROR, REMOTE("error decrypting message")},
-		{SSL_AD_PROTOCOL_VERSION, REMOTE("protocol version not supported")},
-		{SSL_AD_INSUFFICIENT_SECURITY, REMOTE("insufficient security level")},
-		{SSL_AD_INTERNAL_ERROR, REMOTE("internal error")},
-		{SSL_AD_USER_CANCELLED, REMOTE("user canceled")},
-		{SSL_AD_UNRECOGNIZED_NAME, REMOTE("unrecognized name")},
-		{TLS13_AD_CERTIFICATE_REQUIRED, REMOTE("certificate required")},
-		{SSL_AD_NO_APPLICATION_PROTOCOL, REMOTE("no application protocol")},
-	};
-#undef REMOTE
-
-	for (size_t i = 0; i < sizeof alerts / sizeof *alerts; i++)
-		if (alerts[i].number == number)
-			return alerts[i].text;
-	return NULL;
-}
+static const char *const alerts[UINT8_MAX + 1] = {
+	[SSL_AD_UNEXPECTED_MESSAGE] = "remote error: tls: unexpected message",
+	[SSL_AD_BAD_RECORD_MAC] = "remote error: tls: bad record MAC",
+	[SSL_AD_HANDSHAKE_FAILURE] = "remote error: tls: handshake failure",
+	[SSL_AD_BAD_CERTIFICATE] = "remote error: tls: bad certificate",
+	[SSL_AD_UNSUPPORTED_CERTIFICATE] = "remote error: tls: unsupported certificate",
+	[SSL_AD_CERTIFICATE_REVOKED] = "remote error: tls: revoked certificate",
+	[SSL_AD_CERTIFICATE_EXPIRED] = "remote error: tls: expired certificate",
+	[SSL_AD_CERTIFICATE_UNKNOWN] = "remote error: tls: unknown certificate",
+	[SSL_AD_ILLEGAL_PARAMETER] = "remote error: tls: illegal parameter",
+	[SSL_AD_UNKNOWN_CA] = "remote error: tls: unknown certificate authority",
+	[SSL_AD_ACCESS_DENIED] = "remote error: tls: access denied",
+	[SSL_AD_DECODE_ERROR] = "remote error: tls: error decoding message",
+	[SSL_AD_DECRYPT_ERROR] = "remote error: tls: error decrypting message",
+	[SSL_AD_PROTOCOL_VERSION] = "remote error: tls: protocol version not supported",
+	[SSL_AD_INSUFFICIENT_SECURITY] = "remote error: tls: insufficient security level",
+	[SSL_AD_INTERNAL_ERROR] = "remote error: tls: internal error",
+	[SSL_AD_USER_CANCELLED] = "remote error: tls: user canceled",
+	[SSL_AD_UNRECOGNIZED_NAME] = "remote error: tls: unrecognized name",
+	[TLS13_AD_CERTIFICATE_REQUIRED] = "remote error: tls: certificate required",
+	[SSL_AD_NO_APPLICATION_PROTOCOL] = "remote error: tls: no application protocol",
+};
 
 /* The text of a certificate's fault. */
 static const char *certificate_text(long fault, bool of_client)
@@ -82,7 +75,8 @@ static const char *reason_text(int reason)
 	case SSL_R_UNSUPPORTED_PROTOCOL:
 		return "tls: client offered only unsupported versions";
 	}
-	return reason >= SSL_AD_REASON_OFFSET ? alert_text(reason - SSL_AD_REASON_OFFSET) : NULL;
+	int alert = reason - SSL_AD_REASON_OFFSET;
+	return alert >= 0 && alert <= UINT8_MAX ? alerts[alert] : NULL;
 }
 
 const char *tls_fault(const SSL *s)
@@ -97,4 +91,68 @@ const char *tls_fault(const SSL *s)
 	const char *text =
 		ERR_GET_LIB(error) == ERR_LIB_SSL ? reason_text(ERR_GET_REASON(error)) : NULL;
 	return text ? text : ERR_reason_error_string(error);
+}
+
+/* --- the line in the log ---------------------------------------------------------------------- */
+
+/* The text of remote_text, without the port. */
+static char *host_of(const char *from)
+{
+	const char *port = strrchr(from, ':');
+	size_t len = port ? (size_t)(port - from) : strlen(from);
+
+	return *from == '[' ? xmemdup(from + 1, len - 2) : xmemdup(from, len);
+}
+
+/* A member with a wrong certificate tries ten times a second. */
+static bool is_news(const char *what, const char *from, const char *error)
+{
+	static struct said told = {.at_once = true};
+	char *host = host_of(from), *all = xasprintf("%s %s %s", what, host, error);
+	bool news = said_now(&told, all, util_mono_ns());
+
+	free(all);
+	free(host);
+	return news;
+}
+
+void tls_log_rejected(const SSL *s, const char *from, const char *why)
+{
+	const char *name = SSL_get_servername(s, TLSEXT_NAMETYPE_host_name);
+	const char *what = tls_side_of(s) == TLS_PEERS ? "rejected connection on peer endpoint"
+						       : "rejected connection on client endpoint";
+	const char *error = why ? why : tls_fault(s);
+	struct tls_names names;
+
+	if (!is_news(what, from, error))
+		return;
+	tls_names_read(s, &names);
+	const struct log_field at = LOG_STR("remote-addr", from),
+			       server = LOG_STR("server-name", name ? name : "");
+	if (SSL_get0_peer_certificate(s))
+		log_warn(what, at, server, LOG_LIST("ip-addresses", names.addresses),
+			LOG_LIST("dns-names", names.hosts), LOG_STR("error", error));
+	else
+		log_warn(what, at, server, LOG_STR("error", error));
+	tls_names_free(&names);
+}
+
+void tls_log_misplaced(const SSL *s, const char *from)
+{
+	char *host = host_of(from), *all, *why;
+	struct tls_names names;
+
+	tls_names_read(s, &names);
+	if (names.n_hosts) {
+		all = config_urls_join(names.hosts, names.n_hosts, "\" \"");
+		why = xasprintf("tls: \"%s\" does not match any of DNSNames [\"%s\"]", host, all);
+	} else {
+		all = config_urls_join(names.addresses, names.n_addresses, ", ");
+		why = xasprintf("x509: certificate is valid for %s, not %s", all, host);
+	}
+	tls_log_rejected(s, from, why);
+	free(why);
+	free(all);
+	free(host);
+	tls_names_free(&names);
 }
