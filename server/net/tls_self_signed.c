@@ -72,37 +72,30 @@ static X509 *make_certificate(EVP_PKEY *key, const struct config_urls *urls, uns
 	return cert;
 }
 
-/* Writes one of them, for nobody else to read. */
-static FILE *create(const char *path, char *error, size_t size)
+/* Writes the key or the certificate, whichever is not NULL. Only the owner may read the file. */
+static bool write_pem(const char *path, EVP_PKEY *key, X509 *cert, char *error, size_t size)
 {
 	int fd = TEMP_FAILURE_RETRY(open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
 	FILE *f = fd < 0 ? NULL : fdopen(fd, "w");
+	bool written = f && (key ? PEM_write_PrivateKey(f, key, NULL, NULL, 0, NULL, NULL)
+				 : PEM_write_X509(f, cert)) == 1;
 
-	if (!f)
-		snprintf(error, size, "cannot write %s: %s", path, strerror(errno));
-	return f;
+	if (f && fclose(f) == 0 && written)
+		return true;
+	snprintf(error, size, "cannot write %s: %s", path, strerror(errno));
+	return false;
 }
 
 static bool write_files(const char *cert_path, const char *key_path, const struct config_urls *urls,
 	unsigned years, char *error, size_t size)
 {
-	FILE *key_file = create(key_path, error, size);
-	FILE *cert_file = key_file ? create(cert_path, error, size) : NULL;
-	bool good = false;
+	EVP_PKEY *key = EVP_EC_gen("P-256");
+	X509 *cert = make_certificate(key, urls, years);
+	bool good = write_pem(key_path, key, NULL, error, size) &&
+		    write_pem(cert_path, NULL, cert, error, size);
 
-	if (cert_file) {
-		EVP_PKEY *key = EVP_EC_gen("P-256");
-		X509 *cert = make_certificate(key, urls, years);
-		good = PEM_write_PrivateKey(key_file, key, NULL, NULL, 0, NULL, NULL) == 1 &&
-		       PEM_write_X509(cert_file, cert) == 1;
-		X509_free(cert);
-		EVP_PKEY_free(key);
-		good = fclose(cert_file) == 0 && good;
-	}
-	if (key_file)
-		good = fclose(key_file) == 0 && good;
-	if (!good && cert_file)
-		snprintf(error, size, "cannot write %s", cert_path);
+	X509_free(cert);
+	EVP_PKEY_free(key);
 	if (!good)
 		unlink(cert_path);
 	return good;
