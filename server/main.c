@@ -6,7 +6,6 @@
 #include <openssl/crypto.h>
 #include <signal.h>
 #include <stdatomic.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -54,7 +53,8 @@ struct entrance {
 	enum web_port pages;
 };
 
-enum { CLIENT, CLIENT_TLS, WEB, WEB_TLS, PEER, PEER_TLS, METRICS, METRICS_TLS, ENTRANCES };
+/* There are four lists of URLs; each has an entrance with TLS and one without. */
+enum { ENTRANCES = 8, LISTENERS = WEB_METRICS + 1 };
 
 /* What systemd's watchdog wants to hear goes the way of a client's read: through net's thread,
  * raft's, and the apply thread. If one of them hangs, there is silence. */
@@ -66,10 +66,10 @@ struct watchdog {
 
 struct hall {
 	struct rpc_front *front;
-	/* Where clients come in, other members, and who looks how this one is. */
-	struct listener *listener, *peers, *observers;
+	struct listener *listeners[LISTENERS]; /* by enum web_port */
 	bool secluded; /* net's thread's: other members are turned away at once */
 	struct entrance entrances[ENTRANCES];
+	size_t n_entrances;
 	struct watchdog watchdog;
 };
 
@@ -181,33 +181,27 @@ static void log_client_urls(const struct config *c)
 		log_client_url(c, &http->v[i], "http");
 }
 
-/* Listens on those of the URLs that have TLS, or on the others. */
-static bool bind_entrance(struct hall *h, int which, const struct config_urls *urls,
-	struct entrance e, char *error, size_t size)
+/* Listens on the URLs without TLS, then on those with it. */
+static bool bind_urls(
+	struct hall *h, const struct config_urls *urls, struct entrance e, char *error, size_t size)
 {
-	const struct config *c = h->front->config;
-	bool tls = which == CLIENT_TLS || which == WEB_TLS || which == METRICS_TLS ||
-		   which == PEER_TLS,
-	     used = false;
+	enum tls_side side = e.pages == WEB_PEER ? TLS_PEERS : TLS_CLIENTS;
 
-	for (size_t i = 0; i < urls->n; i++)
-		used = used || config_url_is_secure(&urls->v[i]) == tls;
-	if (!used)
-		return true;
-	e.port.server = &h->front->http;
-	e.port.serve = serve;
-	e.port.arg = h->front;
+	e.port = (struct http_port){.server = &h->front->http, .serve = serve, .arg = h->front};
 	e.hall = h;
-	struct http_port *port = &h->entrances[which].port;
-	h->entrances[which] = e;
-	bool peer = which == PEER || which == PEER_TLS;
-	bool observer = which == METRICS || which == METRICS_TLS;
-	struct listener *l = peer ? h->peers : observer ? h->observers : h->listener;
-	if (!listener_bind(l, urls, tls, port, error, size))
-		return false;
-	if (tls)
-		port->tls = tls_new(c, peer ? TLS_PEERS : TLS_CLIENTS, e.web, error, size);
-	return !tls || port->tls;
+	for (int tls = 0; tls <= 1; tls++) {
+		bool used = false;
+		for (size_t i = 0; i < urls->n; i++)
+			used = used || config_url_is_secure(&urls->v[i]) == tls;
+		if (!used)
+			continue;
+		struct http_port *port = &h->entrances[h->n_entrances].port;
+		h->entrances[h->n_entrances++] = e;
+		if (!listener_bind(h->listeners[e.pages], urls, tls, port, error, size) ||
+			(tls && !(port->tls = tls_new(h->front->config, side, e.web, error, size))))
+			return false;
+	}
+	return true;
 }
 
 /* Ports are taken first: nothing on disk is touched when one is not to be had. */
@@ -220,22 +214,15 @@ static bool bind_ports(struct hall *h, const struct config *c, char *error, size
 	const struct entrance metrics = {.web = true, .pages = WEB_METRICS};
 
 	h->front = front_new(c, rpc_services);
-	h->listener = listener_new(h->front->http.conns.net);
-	h->peers = listener_new(h->front->http.conns.net);
-	h->observers = listener_new(h->front->http.conns.net);
-	if (c->socket_reuse_port) {
-		listener_reuse_port(h->observers);
-		listener_reuse_port(h->listener);
-		listener_reuse_port(h->peers);
+	for (int i = 0; i < LISTENERS; i++) {
+		h->listeners[i] = listener_new(h->front->http.conns.net);
+		if (c->socket_reuse_port)
+			listener_reuse_port(h->listeners[i]);
 	}
-	return bind_entrance(h, PEER, &c->listen_peer_urls, peer, error, size) &&
-	       bind_entrance(h, PEER_TLS, &c->listen_peer_urls, peer, error, size) &&
-	       bind_entrance(h, CLIENT, &c->listen_client_urls, client, error, size) &&
-	       bind_entrance(h, CLIENT_TLS, &c->listen_client_urls, client, error, size) &&
-	       bind_entrance(h, WEB, &c->listen_client_http_urls, web, error, size) &&
-	       bind_entrance(h, WEB_TLS, &c->listen_client_http_urls, web, error, size) &&
-	       bind_entrance(h, METRICS, &c->listen_metrics_urls, metrics, error, size) &&
-	       bind_entrance(h, METRICS_TLS, &c->listen_metrics_urls, metrics, error, size);
+	return bind_urls(h, &c->listen_peer_urls, peer, error, size) &&
+	       bind_urls(h, &c->listen_client_urls, client, error, size) &&
+	       bind_urls(h, &c->listen_client_http_urls, web, error, size) &&
+	       bind_urls(h, &c->listen_metrics_urls, metrics, error, size);
 }
 
 static void open_doors(void *arg)
@@ -255,7 +242,7 @@ static void open_to_peers(struct hall *h, struct etcdserver *s)
 	struct net *net = h->front->http.conns.net;
 
 	h->secluded = h->front->config->initial_corrupt_check;
-	net_do(net, open_doors, h->peers);
+	net_do(net, open_doors, h->listeners[WEB_PEER]);
 	if (!h->secluded)
 		return;
 	if (!corrupt_check_first(s))
@@ -274,9 +261,8 @@ static void leave(struct hall *h)
 		if (h->entrances[i].port.tls)
 			tls_end(h->entrances[i].port.tls);
 	front_stop(h->front);
-	listener_free(h->listener);
-	listener_free(h->peers);
-	listener_free(h->observers);
+	for (int i = 0; i < LISTENERS; i++)
+		listener_free(h->listeners[i]);
 	for (int i = 0; i < ENTRANCES; i++)
 		tls_free(h->entrances[i].port.tls);
 }
@@ -284,7 +270,7 @@ static void leave(struct hall *h)
 /* An error is a sign of life, too: without a leader the answer is that there is none. */
 static void watchdog_answered(struct rpc_call *call)
 {
-	struct watchdog *w = (struct watchdog *)((char *)call - offsetof(struct watchdog, call));
+	struct watchdog *w = container_of(call, struct watchdog, call);
 
 	notify_alive();
 	atomic_store(&w->under_way, false);
@@ -293,7 +279,7 @@ static void watchdog_answered(struct rpc_call *call)
 static void watchdog_ask(struct net_task *t)
 {
 	struct watchdog *w = (struct watchdog *)t;
-	struct hall *h = (struct hall *)((char *)w - offsetof(struct hall, watchdog));
+	struct hall *h = container_of(w, struct hall, watchdog);
 
 	etcdserver_read(h->front->server, &w->call, etcdserver_read_nothing, true);
 	etcdserver_uncork(h->front->server);
@@ -353,12 +339,12 @@ static int stop(struct hall *h, struct etcdserver *s, int sig)
 	if (sig != ETCDSERVER_EXPELLED)
 		log_info("received signal; shutting down",
 			LOG_STR("signal", sig == SIGINT ? "interrupt" : "terminated"));
-	net_do(h->front->http.conns.net, close_doors, h->listener);
-	net_do(h->front->http.conns.net, close_doors, h->observers);
+	net_do(h->front->http.conns.net, close_doors, h->listeners[WEB_CLIENT]);
+	net_do(h->front->http.conns.net, close_doors, h->listeners[WEB_METRICS]);
 	front_drain(h->front, GRACE_MS);
 	etcdserver_resign(s);
 	etcdserver_stop(s);
-	net_do(h->front->http.conns.net, close_doors, h->peers);
+	net_do(h->front->http.conns.net, close_doors, h->listeners[WEB_PEER]);
 	etcdserver_disconnect(s);
 	leave(h);
 	bool ok = etcdserver_close(s);
@@ -389,11 +375,11 @@ static int run(const struct config *c)
 	etcdserver_connect(s, &h.front->http);
 	open_to_peers(&h, s);
 	etcdserver_start(s);
-	net_do(h.front->http.conns.net, open_doors, h.observers);
+	net_do(h.front->http.conns.net, open_doors, h.listeners[WEB_METRICS]);
 	int sig = await_recovery(s, &signals);
 	if (sig)
 		return stop(&h, s, sig);
-	net_do(h.front->http.conns.net, open_doors, h.listener);
+	net_do(h.front->http.conns.net, open_doors, h.listeners[WEB_CLIENT]);
 	etcdserver_opened(s);
 	log_client_urls(c);
 	notify_send("READY=1");

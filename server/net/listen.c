@@ -114,24 +114,19 @@ static bool remove_dead(const struct sockaddr_un *address)
 	return dead;
 }
 
-static int bind_local(const struct config_url *url, char *error, size_t error_size)
+static int bind_local(const struct listener *l, const struct config_url *url)
 {
 	struct sockaddr_un address = {.sun_family = AF_UNIX};
-	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	bool fits = strlen(url->host) < sizeof address.sun_path;
 
+	if (strlen(url->host) >= sizeof address.sun_path) {
+		errno = ENAMETOOLONG;
+		return -1;
+	}
 	snprintf(address.sun_path, sizeof address.sun_path, "%s", url->host);
-	errno = ENAMETOOLONG;
-	bool bound = fits && fd >= 0 &&
-		     (bind(fd, (struct sockaddr *)&address, sizeof address) == 0 ||
-			     (errno == EADDRINUSE && remove_dead(&address) &&
-				     bind(fd, (struct sockaddr *)&address, sizeof address) == 0));
-	if (bound && listen(fd, BACKLOG) == 0)
-		return fd;
-	snprintf(error, error_size, "cannot listen on %s: %s", url->text, strerror(errno));
-	if (fd >= 0)
-		close(fd);
-	return -1;
+	int fd = bind_address(l, (struct sockaddr *)&address, sizeof address);
+	if (fd < 0 && errno == EADDRINUSE && remove_dead(&address))
+		fd = bind_address(l, (struct sockaddr *)&address, sizeof address);
+	return fd;
 }
 
 static void on_caller(struct net_watch *w, uint32_t events);
@@ -183,18 +178,17 @@ static bool bind_url(struct listener *l, const struct config_url *url, const str
 	struct addrinfo hints = {
 		.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE | AI_NUMERICSERV};
 	struct addrinfo *list = NULL;
-	int fd = -1, rc = 0;
+	int fd, rc = 0;
 	bool good;
 
 	if (config_url_is_local(url)) {
-		fd = bind_local(url, error, error_size);
-		if (fd >= 0)
+		fd = bind_local(l, url);
+		good = fd >= 0;
+		if (good)
 			add_door(l, fd, port)->path = url->host;
-		return fd >= 0;
-	}
-	if (is_covered(l, url, port))
-		return true;
-	if (is_any(url)) {
+	} else if (is_covered(l, url, port)) {
+		good = true;
+	} else if (is_any(url)) {
 		fd = bind_any(l, url);
 		good = fd >= 0;
 		if (good)
