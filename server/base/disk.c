@@ -131,6 +131,23 @@ const char *disk_error(const char *path, int err, char text[DISK_ERROR_SIZE])
 	return text;
 }
 
+const char *disk_read(const char *path, size_t max, struct strbuf *text)
+{
+	char part[4096];
+	ssize_t n = 1;
+
+	strbuf_puts(text, "");
+	int fd = TEMP_FAILURE_RETRY(open(path, O_RDONLY | O_CLOEXEC));
+	if (fd < 0)
+		return "open";
+	for (size_t left = max + 1; left && n > 0; left -= (size_t)n) {
+		n = TEMP_FAILURE_RETRY(read(fd, part, left < sizeof part ? left : sizeof part));
+		strbuf_append(text, part, n > 0 ? (size_t)n : 0);
+	}
+	close(fd); /* which leaves errno alone if it succeeds */
+	return n < 0 ? "read" : NULL;
+}
+
 int disk_allocate(int fd, off_t from, off_t end)
 {
 	off_t piece = end - from;

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* disk: why a file system refuses a write, and room that is set aside. */
+/* disk: why a file system refuses a write, room that is set aside, and small files read whole. */
 #ifndef SERVER_BASE_DISK_H
 #define SERVER_BASE_DISK_H
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
+
+struct strbuf;
 
 enum { DISK_ERROR_SIZE = 512 };
 
@@ -23,6 +25,11 @@ bool disk_full(int err);
  * be there, they name the file system and what of it is used up; and if it cannot map files, they
  * say so. Returns: text. */
 const char *disk_error(const char *path, int err, char text[DISK_ERROR_SIZE]);
+
+/* disk_read appends a file to text, but stops after max + 1 bytes: then you know that it is too
+ * large. text->data is never NULL afterwards.
+ * Returns: NULL; or the step that has failed, "open" or "read", and errno. */
+const char *disk_read(const char *path, size_t max, struct strbuf *text);
 
 /* disk_allocate makes the file at least end bytes long, with the room for [from, end) set
  * aside. Signals do not stop it. Returns: 0, or an error number. */

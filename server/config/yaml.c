@@ -10,6 +10,7 @@
 #include <strings.h>
 #include <yaml.h>
 
+#include "server/base/disk.h"
 #include "server/config/config_internal.h"
 #include "server/base/util.h"
 
@@ -271,17 +272,11 @@ bool config_load_text(struct config *c, const char *file, const char *text, size
 
 bool config_load(struct config *c, const char *file, bool *set)
 {
-	FILE *f = fopen(file, "re");
+	struct strbuf text = {0};
+	const char *failed = disk_read(file, FILE_MAX, &text);
+	bool ok = failed ? config_fail(c, "%s %.300s: %s", failed, file, strerror(errno))
+			 : config_load_text(c, file, text.data, text.len, set);
 
-	if (!f)
-		return config_fail(c, "open %.300s: %s", file, strerror(errno));
-	char *text = xmalloc(FILE_MAX + 1);
-	size_t len = fread(text, 1, FILE_MAX + 1, f);
-	bool ok = !ferror(f);
-	if (!ok)
-		config_fail(c, "read %.300s: %s", file, strerror(errno));
-	fclose(f);
-	ok = ok && config_load_text(c, file, text, len, set);
-	free(text);
+	strbuf_free(&text);
 	return ok;
 }

@@ -1,31 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* /debug/vars: what Go's expvar shows of an etcd, but for the Go runtime's memory. */
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/resource.h>
 
+#include "server/base/disk.h"
 #include "server/gateway/web_internal.h"
 #include "server/base/json_text.h"
 
+enum { CMDLINE_MAX = 8190 };
+
 static void write_cmdline(struct strbuf *t)
 {
-	FILE *f = fopen("/proc/self/cmdline", "re");
-	char buf[8192];
-	size_t n = f ? fread(buf, 1, sizeof buf - 1, f) : 0, at = 0;
+	struct strbuf words = {0};
 
-	if (f)
-		fclose(f);
-	buf[n] = 0;
+	disk_read("/proc/self/cmdline", CMDLINE_MAX, &words);
 	strbuf_puts(t, "\"cmdline\": [");
-	while (at < n) {
-		size_t len = strlen(buf + at);
-		if (at)
-			strbuf_putc(t, ',');
-		json_text_string(t, buf + at, len);
-		at += len + 1;
+	for (size_t at = 0; at < words.len; at += strlen(words.data + at) + 1) {
+		strbuf_puts(t, at ? "," : "");
+		json_text_string(t, words.data + at, strlen(words.data + at));
 	}
 	strbuf_puts(t, "],\n");
+	strbuf_free(&words);
 }
 
 static void write_raft_status(struct strbuf *t, struct etcdserver *s)

@@ -1,47 +1,41 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Metrics of this process, from the kernel. */
 #include <dirent.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "server/base/disk.h"
 #include "server/metrics/metrics_internal.h"
+
+enum { PROC_FILE_MAX = 16 << 20 };
+
+/* The n-th word behind the last mark in a file of /proc, as a number; 0 if there is none. */
+static double number_behind(const char *path, const char *mark, int n)
+{
+	struct strbuf text = {0};
+	const char *p = NULL;
+
+	disk_read(path, PROC_FILE_MAX, &text);
+	for (const char *next = text.data; (next = strstr(next, mark)); next++)
+		p = next;
+	for (int i = 0; p && i < n; i++)
+		p = strchr(p + 1, ' ');
+	double number = p ? strtod(p, NULL) : 0;
+	strbuf_free(&text);
+	return number;
+}
 
 /* The field of this number (3 is the first behind the name) of /proc/self/stat. */
 static double stat_field(int number)
 {
-	char line[1024], *p;
-	FILE *f = fopen("/proc/self/stat", "re");
-
-	if (!f)
-		return 0;
-	p = fgets(line, sizeof line, f);
-	fclose(f);
-	p = p ? strrchr(p, ')') : NULL;
-	for (int i = 2; p && i < number; i++)
-		p = strchr(p + 1, ' ');
-	return p ? strtod(p, NULL) : 0;
+	return number_behind("/proc/self/stat", ")", number - 2);
 }
 
 static double ticks(void)
 {
 	return (double)sysconf(_SC_CLK_TCK);
-}
-
-static double start_time(void)
-{
-	char line[256];
-	double boot = 0;
-	FILE *f = fopen("/proc/stat", "re");
-
-	while (f && fgets(line, sizeof line, f))
-		if (strncmp(line, "btime ", 6) == 0)
-			boot = strtod(line + 6, NULL);
-	if (f)
-		fclose(f);
-	return boot + stat_field(22) / ticks();
 }
 
 static double limit(int what)
@@ -56,16 +50,7 @@ static double limit(int what)
 /* Counts all processes in this one's network namespace: the kernel has no count for one. */
 static double network_bytes(bool sent)
 {
-	char line[512];
-	unsigned long long in = 0, out = 0;
-	FILE *f = fopen("/proc/self/net/netstat", "re");
-
-	while (f && fgets(line, sizeof line, f))
-		if (sscanf(line, "IpExt: %*u %*u %*u %*u %*u %*u %llu %llu", &in, &out) == 2)
-			break;
-	if (f)
-		fclose(f);
-	return (double)(sent ? out : in);
+	return number_behind("/proc/self/net/netstat", "IpExt:", sent ? 8 : 7);
 }
 
 static double fd_used(void)
@@ -91,7 +76,7 @@ static double fd_used(void)
 PUT(cpu_seconds, (stat_field(14) + stat_field(15)) / ticks())
 PUT(virtual_size, stat_field(23))
 PUT(resident, stat_field(24) * (double)sysconf(_SC_PAGESIZE))
-PUT(start_time, start_time())
+PUT(start_time, number_behind("/proc/stat", "\nbtime", 1) + stat_field(22) / ticks())
 PUT(network_in, network_bytes(false))
 PUT(network_out, network_bytes(true))
 PUT(virtual_max, limit(RLIMIT_AS))

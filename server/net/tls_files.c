@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "server/base/disk.h"
 #include "server/net/tls_context.h"
 
 #include <errno.h>
@@ -18,32 +19,6 @@ enum {
 	FILES = sizeof((struct tls_files *)0)->all / sizeof(struct tls_file),
 };
 
-static char *read_file(const char *path, size_t *len, char *error, size_t size)
-{
-	FILE *f = fopen(path, "re");
-	struct strbuf text = {0};
-	char part[4096];
-	size_t n;
-
-	if (!f) {
-		snprintf(error, size, "open %s: %s", path, strerror(errno));
-		return NULL;
-	}
-	while ((n = fread(part, 1, sizeof part, f)) > 0 && text.len < PEM_FILE_MAX)
-		strbuf_append(&text, part, n);
-	bool ok = !ferror(f) && feof(f);
-	if (!ok)
-		snprintf(error, size, "read %s: %s", path,
-			ferror(f) ? strerror(errno) : "file too large");
-	fclose(f);
-	if (ok) {
-		*len = text.len;
-		return strbuf_take(&text);
-	}
-	strbuf_free(&text);
-	return NULL;
-}
-
 static bool changed(const struct tls_file *p)
 {
 	struct stat st;
@@ -55,6 +30,7 @@ static bool changed(const struct tls_file *p)
 
 static bool load(struct tls_file *p, char *error, size_t size)
 {
+	struct strbuf text = {0};
 	struct stat st;
 
 	p->text = NULL;
@@ -64,8 +40,14 @@ static bool load(struct tls_file *p, char *error, size_t size)
 		p->changed = st.st_mtim;
 		p->size = st.st_size;
 	}
-	p->text = read_file(p->path, &p->len, error, size);
-	return p->text != NULL;
+	const char *failed = disk_read(p->path, PEM_FILE_MAX, &text);
+	if (failed)
+		snprintf(error, size, "%s %s: %s", failed, p->path, strerror(errno));
+	else if (text.len > PEM_FILE_MAX)
+		snprintf(error, size, "read %s: file too large", p->path);
+	p->text = text.data;
+	p->len = text.len;
+	return !failed && text.len <= PEM_FILE_MAX;
 }
 
 /* --- mistakes ----------------------------------------------------------------------------------- */
