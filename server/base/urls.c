@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "server/base/items.h"
 #include "server/base/util.h"
 
 static const char *const schemes[] = {
@@ -73,22 +74,15 @@ static bool read_path(struct config_url *u, const char *path, const char *end)
 static const char *url_parse(struct config_url *u, const char *text, size_t len)
 {
 	static _Thread_local char error[512];
-	int shown;
+	int shown = len < 400 ? (int)len : 400;
 
-	while (len && isspace((unsigned char)*text)) {
-		text++;
-		len--;
-	}
-	while (len && isspace((unsigned char)text[len - 1]))
-		len--;
-	shown = len < 400 ? (int)len : 400;
 	if (!find_scheme(u, text, len)) {
 		snprintf(error, sizeof error,
 			"URL scheme must be http, https, unix, or unixs: %.*s", shown, text);
 		return error;
 	}
 	const char *host = text + strlen(schemes[u->scheme]), *end = text + len;
-	bool local = u->scheme == CONFIG_UNIX || u->scheme == CONFIG_UNIXS;
+	bool local = config_url_is_local(u);
 	const char *path = local ? NULL : memchr(host, '/', (size_t)(end - host));
 	if (local ? !read_path(u, host, end) : !split_host_port(u, host, path ? path : end)) {
 		snprintf(error, sizeof error,
@@ -113,21 +107,16 @@ static int url_compare(const void *a, const void *b)
 
 const char *config_urls_parse(struct config_urls *urls, const char *list)
 {
-	const char *error = NULL;
 	size_t cap = 0;
 
 	*urls = (struct config_urls){0};
-	for (const char *s = list; s; s = strchr(s, ',') ? strchr(s, ',') + 1 : NULL) {
-		struct config_url u;
-		error = url_parse(&u, s, strcspn(s, ","));
-		if (error)
-			break;
+	for (struct item item; item_next(&list, ',', &item); urls->n++) {
 		urls->v = xgrow(urls->v, urls->n, &cap, sizeof *urls->v);
-		urls->v[urls->n++] = u;
-	}
-	if (error) {
-		config_urls_free(urls);
-		return error;
+		const char *error = url_parse(&urls->v[urls->n], item.at, item.len);
+		if (error) {
+			config_urls_free(urls);
+			return error;
+		}
 	}
 	qsort(urls->v, urls->n, sizeof *urls->v, url_compare);
 	urls->texts = xmalloc((urls->n + 1) * sizeof *urls->texts);

@@ -85,9 +85,6 @@ const char *config_uint_parse(const char *s, uint64_t max, uint64_t *v);
  * the caller frees it. NULL: it is none. */
 char *config_yaml_integer(const char *s);
 
-void config_list_parse(struct config_list *list, const char *text);
-void config_list_free(struct config_list *list);
-
 /* config_check_gates reads --feature-gates, and sets what it says. */
 bool config_check_gates(struct config *c, const bool *set);
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "server/base/bytes.h"
+#include "server/base/items.h"
 #include "server/config/config_internal.h"
 #include "server/base/util.h"
 
@@ -168,10 +169,25 @@ static const char *set_urls(struct config_urls *field, const char *value, const 
 	return *value || *preset ? config_urls_parse(field, value) : NULL;
 }
 
+static void free_list(struct config_list *list)
+{
+	for (size_t i = 0; i < list->n; i++)
+		free(list->v[i]);
+	free(list->v);
+	*list = (struct config_list){0};
+}
+
 static const char *set_list(struct config_list *field, const char *value)
 {
-	config_list_free(field);
-	config_list_parse(field, value);
+	size_t cap = 0;
+
+	free_list(field);
+	for (struct item item; item_next(&value, ',', &item);) {
+		if (!item.len)
+			continue;
+		field->v = xgrow(field->v, field->n, &cap, sizeof *field->v);
+		field->v[field->n++] = xmemdup(item.at, item.len);
+	}
 	return NULL;
 }
 
@@ -286,37 +302,7 @@ void config_flag_free(struct config *c, const struct config_flag *f)
 	else if (f->kind == FLAG_URLS)
 		config_urls_free(field);
 	else if (f->kind == FLAG_LIST)
-		config_list_free(field);
-}
-
-/* --- lists of strings -------------------------------------------------------------------- */
-
-void config_list_parse(struct config_list *list, const char *text)
-{
-	*list = (struct config_list){0};
-	for (const char *s = text; s && *text; s = strchr(s, ',') ? strchr(s, ',') + 1 : NULL) {
-		const char *end = s + strcspn(s, ",");
-		const char *from = s;
-		while (from < end && isspace((unsigned char)*from))
-			from++;
-		while (end > from && isspace((unsigned char)end[-1]))
-			end--;
-		if (from == end)
-			continue;
-		/* Powers of two: as many as there is room for. */
-		if ((list->n & (list->n - 1)) == 0)
-			list->v =
-				xreallocarray(list->v, list->n ? 2 * list->n : 1, sizeof *list->v);
-		list->v[list->n++] = xmemdup(from, (size_t)(end - from));
-	}
-}
-
-void config_list_free(struct config_list *list)
-{
-	for (size_t i = 0; i < list->n; i++)
-		free(list->v[i]);
-	free(list->v);
-	*list = (struct config_list){0};
+		free_list(field);
 }
 
 bool config_list_has(const struct config_list *list, const char *s)
