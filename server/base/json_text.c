@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/base/json_text.h"
 
+#include <stdio.h>
 #include <string.h>
+#include <time.h>
 
 #include "server/base/base64.h"
 
@@ -76,4 +78,16 @@ void json_text_base64(struct strbuf *t, const uint8_t *s, size_t len)
 	strbuf_putc(t, '"');
 	base64_encode(t, s, len);
 	strbuf_putc(t, '"');
+}
+
+const char *json_text_time(char text[JSON_TEXT_TIME], uint64_t ns, int digits)
+{
+	time_t seconds = (time_t)(ns / SECOND_NS);
+	struct tm tm;
+	char fraction[10];
+	size_t n = strftime(text, JSON_TEXT_TIME, "%Y-%m-%dT%H:%M:%S", gmtime_r(&seconds, &tm));
+
+	snprintf(fraction, sizeof fraction, "%09llu", ns % SECOND_NS);
+	snprintf(text + n, JSON_TEXT_TIME - n, ".%.*sZ", digits, fraction);
+	return text;
 }

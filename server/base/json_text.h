@@ -15,6 +15,11 @@ void json_text_html(struct strbuf *t, const char *s, size_t len);
  * padded), quotes included. */
 void json_text_base64(struct strbuf *t, const uint8_t *s, size_t len);
 
+/* json_text_time writes a time of util_real_ns() as Go's JSON has it, without the quotes, and with
+ * 1 to 9 digits behind the point: 2026-01-31T12:00:00.000Z. Returns: text. */
+enum { JSON_TEXT_TIME = 40 };
+const char *json_text_time(char text[JSON_TEXT_TIME], uint64_t ns, int digits);
+
 /* json_text_utf8 is the length of the UTF-8 sequence at s, which has len > 0 bytes; 0: it is none.
  * Overlong forms, surrogates and what lies beyond U+10FFFF are none. */
 size_t json_text_utf8(const char *s, size_t len);

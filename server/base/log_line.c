@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
-#include <time.h>
 
 #include "server/base/json_text.h"
 
@@ -17,20 +16,13 @@ static const char *const level_names[] = {"debug", "info", "warn", "error", "pan
 
 bool log_level_parse(const char *s, enum log_level *level)
 {
-	static const struct {
-		const char *name;
-		enum log_level level;
-	} also[] = {{"", LOG_INFO}, {"warning", LOG_WARN}, {"dpanic", LOG_PANIC}};
+	static const char *const also[LOG_FATAL + 1] = {
+		[LOG_INFO] = "", [LOG_WARN] = "warning", [LOG_PANIC] = "dpanic"};
 
-	for (size_t i = 0; i < sizeof level_names / sizeof *level_names; i++) {
-		if (strcasecmp(s, level_names[i]) == 0) {
-			*level = (enum log_level)i;
-			return true;
-		}
-	}
-	for (size_t i = 0; i < sizeof also / sizeof *also; i++) {
-		if (strcasecmp(s, also[i].name) == 0) {
-			*level = also[i].level;
+	for (enum log_level l = LOG_DEBUG; l <= LOG_FATAL; l++) {
+		if (strcasecmp(s, level_names[l]) == 0 ||
+			(also[l] && strcasecmp(s, also[l]) == 0)) {
+			*level = l;
 			return true;
 		}
 	}
@@ -47,49 +39,39 @@ static const char *short_file(const char *file)
 }
 
 /* Writes v / unit, without zeros at the end of its fraction. */
-static int put_decimal(char *to, size_t size, uint64_t v, uint64_t unit, const char *name)
+static void put_decimal(struct strbuf *t, uint64_t v, uint64_t unit, const char *name)
 {
-	int digits = 0;
-
-	for (uint64_t u = unit; u > 1; u /= 10)
-		digits++;
-	int n = snprintf(to, size, "%llu.%0*llu", (unsigned long long)(v / unit), digits,
-		(unsigned long long)(v % unit));
-	while (to[n - 1] == '0')
-		n--;
-	if (to[n - 1] == '.')
-		n--;
-	return n + snprintf(to + n, size - (size_t)n, "%s", name);
+	strbuf_printf(t, "%" PRIu64 "%s", v / unit, v % unit ? "." : "");
+	for (; v % unit; unit /= 10)
+		strbuf_putc(t, (char)('0' + v % unit / (unit / 10)));
+	strbuf_puts(t, name);
 }
 
 /* As Go's time.Duration: below a second in the unit that leaves a whole part, else in hours,
  * minutes and seconds. */
-static int put_duration(char *to, size_t size, int64_t ns)
+static void put_duration(struct strbuf *t, int64_t ns)
 {
-	const uint64_t second = 1000000000, minute = 60 * second;
+	const uint64_t minute = 60 * SECOND_NS, hour = 60 * minute;
 	uint64_t v = ns < 0 ? -(uint64_t)ns : (uint64_t)ns;
-	int n = snprintf(to, size, "%s", ns < 0 ? "-" : "");
 
-	if (v == 0)
-		return snprintf(to, size, "0s");
-	if (v < second) {
-		uint64_t unit = v < 1000 ? 1 : v < 1000000 ? 1000 : 1000000;
-		return n + put_decimal(to + n, size - (size_t)n, v, unit,
-				   unit == 1      ? "ns"
-				   : unit == 1000 ? "µs"
-						  : "ms");
-	}
-	if (v >= 60 * minute)
-		n += snprintf(
-			to + n, size - (size_t)n, "%lluh", (unsigned long long)(v / (60 * minute)));
+	strbuf_puts(t, ns < 0 ? "\"-" : "\"");
+	if (v >= hour)
+		put_decimal(t, v / hour, 1, "h");
 	if (v >= minute)
-		n += snprintf(
-			to + n, size - (size_t)n, "%llum", (unsigned long long)(v / minute % 60));
-	return n + put_decimal(to + n, size - (size_t)n, v % minute, second, "s");
+		put_decimal(t, v / minute % 60, 1, "m");
+	if (v >= SECOND_NS || v == 0)
+		put_decimal(t, v % minute, SECOND_NS, "s");
+	else if (v >= 1000000)
+		put_decimal(t, v, 1000000, "ms");
+	else if (v >= 1000)
+		put_decimal(t, v, 1000, "µs");
+	else
+		put_decimal(t, v, 1, "ns");
+	strbuf_putc(t, '"');
 }
 
 /* Two digits are enough to compare by. */
-static int put_size(char *to, size_t size, uint64_t bytes)
+static void put_size(struct strbuf *t, uint64_t bytes)
 {
 	static const char *const units[] = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
 	double v = (double)bytes;
@@ -100,13 +82,11 @@ static int put_size(char *to, size_t size, uint64_t bytes)
 		unit++;
 	}
 	v = (double)(uint64_t)(v * 10 + 0.5) / 10;
-	return snprintf(to, size, "%.*f %s", unit > 0 && v < 10, v, units[unit]);
+	strbuf_printf(t, "\"%.*f %s\"", unit > 0 && v < 10, v, units[unit]);
 }
 
 static void put_field(struct strbuf *t, const struct log_field *f)
 {
-	char text[48];
-
 	strbuf_putc(t, ',');
 	json_text_string(t, f->key, strlen(f->key));
 	strbuf_putc(t, ':');
@@ -121,14 +101,13 @@ static void put_field(struct strbuf *t, const struct log_field *f)
 		strbuf_printf(t, "%" PRIu64, f->num);
 		break;
 	case LOG_FIELD_HEX:
-		json_text_string(t, text,
-			(size_t)snprintf(text, sizeof text, "%llx", (unsigned long long)f->num));
+		strbuf_printf(t, "\"%" PRIx64 "\"", f->num);
 		break;
 	case LOG_FIELD_DURATION:
-		json_text_string(t, text, (size_t)put_duration(text, sizeof text, (int64_t)f->num));
+		put_duration(t, (int64_t)f->num);
 		break;
 	case LOG_FIELD_SIZE:
-		json_text_string(t, text, (size_t)put_size(text, sizeof text, f->num));
+		put_size(t, f->num);
 		break;
 	case LOG_FIELD_BOOL:
 		strbuf_puts(t, f->num ? "true" : "false");
@@ -148,18 +127,14 @@ static void put_field(struct strbuf *t, const struct log_field *f)
 void log_line_make(struct strbuf *t, char caller[LOG_CALLER_MAX], enum log_level level,
 	const char *file, int line, const char *msg, const struct log_field *fields)
 {
-	char stamp[32];
-	struct timespec now;
-	struct tm tm;
+	char stamp[JSON_TEXT_TIME];
 	size_t start = t->len, head;
 
-	clock_gettime(CLOCK_REALTIME, &now);
-	gmtime_r(&now.tv_sec, &tm);
-	strftime(stamp, sizeof stamp, "%Y-%m-%dT%H:%M:%S", &tm);
 	snprintf(caller, LOG_CALLER_MAX, line ? "%.60s:%d" : "%.60s", short_file(file), line);
 	strbuf_reserve(t, LOG_LINE_MAX);
-	strbuf_printf(t, "{\"level\":\"%s\",\"ts\":\"%s.%03ldZ\",\"caller\":\"%s\",\"msg\":",
-		level_names[level], stamp, now.tv_nsec / 1000000, caller);
+	strbuf_printf(t,
+		"{\"level\":\"%s\",\"ts\":\"%s\",\"caller\":\"%s\",\"msg\":", level_names[level],
+		json_text_time(stamp, util_real_ns(), 3), caller);
 	head = t->len;
 	/* A message too long for a line is halved until it fits, ... */
 	for (size_t len = strlen(msg);; len /= 2) {

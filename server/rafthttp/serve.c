@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "raft/raftpb/raftpb.h"
+#include "server/base/json_text.h"
 #include "server/rafthttp/peer.h"
 #include "server/rafthttp/trouble.h"
 
@@ -244,14 +244,10 @@ static void serve_snapshot(struct rafthttp *t, struct http_exchange *x)
 /* Members ask each other now and then how far their clocks are apart. */
 static void serve_probe(struct rafthttp *t, struct http_exchange *x)
 {
-	struct timespec now;
-	struct tm tm;
-	char time[32], text[96];
+	char now[JSON_TEXT_TIME], text[96];
 
-	clock_gettime(CLOCK_REALTIME, &now);
-	gmtime_r(&now.tv_sec, &tm);
-	strftime(time, sizeof time, "%Y-%m-%dT%H:%M:%S", &tm);
-	snprintf(text, sizeof text, "{\"OK\":true,\"Now\":\"%s.%09ldZ\"}", time, now.tv_nsec);
+	snprintf(text, sizeof text, "{\"OK\":true,\"Now\":\"%s\"}",
+		json_text_time(now, util_real_ns(), 9));
 	answer(t, x, 200, "application/json", text);
 }
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "server/base/json_text.h"
 #include "server/v3rpc/rpc_metrics.h"
 
 #include <stdio.h>
-#include <time.h>
 
 #include "server/api/request_text.h"
 #include "server/base/log.h"
@@ -94,25 +94,14 @@ static void name_method(const struct rpc_method *m, char *name, size_t size)
 	snprintf(name, size, "/%s/%s", service ? service->name : "", m->name);
 }
 
-static void tell_when(uint64_t ns_ago, char *text, size_t size)
-{
-	uint64_t then = util_real_ns() - ns_ago;
-	time_t seconds = (time_t)(then / 1000000000);
-	struct tm tm;
-
-	gmtime_r(&seconds, &tm);
-	size_t n = strftime(text, size, "%Y-%m-%dT%H:%M:%S", &tm);
-	snprintf(text + n, size - n, ".%06uZ", (unsigned)(then % 1000000000 / 1000));
-}
-
 /* t: NULL for other services than KV. */
 static void tell(const struct rpc_call *call, const struct told *t, uint64_t took)
 {
 	struct stats st = t ? reckon(t) : (struct stats){-1, -1, -1, -1};
-	char when[40], name[80];
+	char when[JSON_TEXT_TIME], name[80];
 
 	name_method(call->method, name, sizeof name);
-	tell_when(took, when, sizeof when);
+	json_text_time(when, util_real_ns() - took, 6);
 	log_warn("request stats", LOG_STR("start time", when), LOG_DURATION("time spent", took),
 		LOG_STR("remote", call->remote ? call->remote : ""), LOG_STR("response type", name),
 		LOG_I64("request count", st.asked), LOG_I64("request size", st.asked_bytes),
