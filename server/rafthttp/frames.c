@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/rafthttp/frames.h"
 
+#include <endian.h>
 #include <string.h>
 
 #include "raft/raftpb/raftpb.h"
@@ -22,11 +23,8 @@ enum {
 
 static void put_number(struct strbuf *out, uint64_t n)
 {
-	uint8_t bytes[NUMBER];
-
-	for (int i = 0; i < NUMBER; i++)
-		bytes[i] = (uint8_t)(n >> (56 - 8 * i));
-	strbuf_append(out, bytes, sizeof bytes);
+	n = htobe64(n);
+	strbuf_append(out, &n, NUMBER);
 }
 
 static void put_message(struct strbuf *out, const struct raft_message *m)
@@ -90,11 +88,10 @@ void frames_write_alive(const struct frames_writer *w, struct strbuf *out)
 
 static uint64_t number_at(const char *s)
 {
-	uint64_t n = 0;
+	uint64_t n;
 
-	for (int i = 0; i < NUMBER; i++)
-		n = n << 8 | (uint8_t)s[i];
-	return n;
+	memcpy(&n, s, NUMBER);
+	return be64toh(n);
 }
 
 /* A block of its own for what is decoded, which points into it. */
@@ -105,13 +102,6 @@ static struct raft_buf *block_of(const char *data, uint64_t len)
 	if (len)
 		memcpy(block->data, data, len);
 	return block;
-}
-
-static bool read_length(struct frames_reader *r, const char *data, int next)
-{
-	r->len = number_at(data);
-	r->part = next;
-	return r->len <= LENGTH_MAX;
 }
 
 static bool read_whole(struct frames_reader *r, const char *data, struct raft_message *m)
@@ -205,7 +195,9 @@ static bool read_part(struct frames_reader *r, const char *data, struct raft_mes
 					   : r->part;
 		return *data == ALIVE || *data == ENTRIES || *data == WHOLE;
 	case FRAMES_LENGTH:
-		return read_length(r, data, FRAMES_WHOLE);
+		r->len = number_at(data);
+		r->part = FRAMES_WHOLE;
+		return r->len <= LENGTH_MAX;
 	case FRAMES_WHOLE:
 		r->part = r->kind == FRAMES_MSGAPP ? FRAMES_TYPE : FRAMES_LENGTH;
 		if (!read_whole(r, data, m))

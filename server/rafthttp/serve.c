@@ -42,12 +42,6 @@ static void answer(
 	http_answer(x, status, fields, n, line, line ? strlen(line) : 0);
 }
 
-static bool refuse(struct rafthttp *t, struct http_exchange *x, int status, const char *why)
-{
-	answer(t, x, status, "text/plain; charset=utf-8", why);
-	return false;
-}
-
 void rafthttp_answer(struct rafthttp *t, struct http_exchange *x, int status, const char *why)
 {
 	answer(t, x, status, "text/plain; charset=utf-8", why);
@@ -65,26 +59,26 @@ static unsigned release_of(const char *version)
 	return major * 1000 + minor;
 }
 
-/* Returns: 0 if text is no id. */
+/* Returns: 0 if text is NULL, or no id. */
 static raft_id read_id(const char *text)
 {
-	size_t len = strspn(text, "0123456789abcdefABCDEF");
+	size_t len = text ? strspn(text, "0123456789abcdefABCDEF") : 0;
 
-	return text[len] || len > 16 ? 0 : strtoull(text, NULL, 16);
+	return !len || text[len] || len > 16 ? 0 : strtoull(text, NULL, 16);
 }
 
 /* Another member has no part in what it asks for, which both logs say. */
 static bool turn_away(struct rafthttp *t, struct http_exchange *x, int status, const char *why)
 {
 	trouble_turned_away(t, x, why);
-	return refuse(t, x, status, why);
+	rafthttp_answer(t, x, status, why);
+	return false;
 }
 
 /* If ours is the longer log, only this member knows. One that was removed is told that instead. */
 static bool check_log(struct rafthttp *t, struct http_exchange *x)
 {
-	const char *text = http_field(x, "x-server-from");
-	raft_id from = text ? read_id(text) : 0;
+	raft_id from = read_id(http_field(x, "x-server-from"));
 	struct peer *p = peer_find(t, from);
 
 	if (peer_fits(t, x) || t->o->is_removed(t->o->arg, from))
@@ -137,14 +131,14 @@ static void serve_stream(struct rafthttp *t, struct http_exchange *x, const char
 	while (kind < STREAMS && strncmp(path, kinds[kind], strlen(kinds[kind])) != 0)
 		kind++;
 	if (kind == STREAMS) {
-		refuse(t, x, 404, "invalid path");
+		rafthttp_answer(t, x, 404, "invalid path");
 		return;
 	}
 	raft_id from = read_id(path + strlen(kinds[kind]));
 	bool removed = from && t->o->is_removed(t->o->arg, from);
 	struct peer *p = from && !removed ? find_or_meet(t, x, from) : NULL;
 	if (!from) {
-		refuse(t, x, 404, "invalid from");
+		rafthttp_answer(t, x, 404, "invalid from");
 	} else if (removed) {
 		turn_away(t, x, 410, "removed member");
 	} else if (!p) {
@@ -179,7 +173,7 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 	if (x->finished)
 		return;
 	if (p->body.len + len > POSTED_MAX)
-		refuse(p->t, x, 400, "error reading raft message");
+		rafthttp_answer(p->t, x, 400, "error reading raft message");
 	else
 		strbuf_append(&p->body, data, len);
 }
@@ -198,9 +192,8 @@ static void on_end(struct http_exchange *x)
 	enum raft_error err = raftpb_message_decode(block, 0, block->len, &m);
 	raft_buf_unref(block);
 	if (err != RAFT_OK) {
-		const char *from = http_field(x, "x-server-from");
-		t->o->garbled(t->o->arg, from ? read_id(from) : 0);
-		refuse(t, x, 400, "error unmarshalling raft message");
+		t->o->garbled(t->o->arg, read_id(http_field(x, "x-server-from")));
+		rafthttp_answer(t, x, 400, "error unmarshalling raft message");
 	} else if (t->o->is_removed(t->o->arg, m.from)) {
 		answer(t, x, 403, "application/json",
 			"{\"message\":\"cannot process message from removed member\"}");
@@ -220,23 +213,21 @@ static void on_closed(struct http_exchange *x)
 	free(p);
 }
 
-static void serve_message(struct rafthttp *t, struct http_exchange *x)
+static void serve_posted(struct rafthttp *t, struct http_exchange *x, bool snapshot)
 {
 	static const struct http_handler handler = {
 		.data = on_data, .end = on_end, .closed = on_closed};
 
 	if (!check_cluster(t, x))
 		return;
+	if (snapshot && t->o->serve_snapshot) {
+		t->o->serve_snapshot(t->o->arg, x);
+		return;
+	}
 	struct posted *p = xcalloc(1, sizeof *p);
 	p->t = t;
 	x->handler = &handler;
 	x->state = p;
-}
-
-static void serve_snapshot(struct rafthttp *t, struct http_exchange *x)
-{
-	if (check_cluster(t, x))
-		t->o->serve_snapshot(t->o->arg, x);
 }
 
 /* --- all of it ------------------------------------------------------------------------------ */
@@ -258,15 +249,13 @@ void rafthttp_serve(struct rafthttp *t, struct http_exchange *x)
 	bool posted = snapshot || strcmp(x->target, "/raft") == 0;
 
 	if (strcmp(x->method, posted ? "POST" : "GET") != 0)
-		refuse(t, x, 405, "Method Not Allowed");
-	else if (snapshot && t->o->serve_snapshot)
-		serve_snapshot(t, x);
+		rafthttp_answer(t, x, 405, "Method Not Allowed");
 	else if (posted)
-		serve_message(t, x);
+		serve_posted(t, x, snapshot);
 	else if (strncmp(x->target, streams, sizeof streams - 1) == 0)
 		serve_stream(t, x, x->target + sizeof streams - 1);
 	else if (strcmp(x->target, "/raft/probing") == 0)
 		serve_probe(t, x);
 	else
-		refuse(t, x, 404, "404 page not found");
+		rafthttp_answer(t, x, 404, "404 page not found");
 }
