@@ -74,19 +74,13 @@ static RPC_HANDLER(user_change_password)
 }
 
 /* etcd has it go through the log, where members of 3.4 cannot bear it. */
-static enum rpc_error read_status(struct applier *a, const struct rpc_call *call,
-	struct arena *requests, struct applier_reply *reply)
+static RPC_READ(read_status)
 {
 	Etcdserverpb__AuthStatusResponse resp = ETCDSERVERPB__AUTH_STATUS_RESPONSE__INIT;
-	Etcdserverpb__ResponseHeader header = ETCDSERVERPB__RESPONSE_HEADER__INIT;
 
-	(void)call;
-	(void)requests;
-	header.revision = kvstore_rev(a->kv);
-	resp.header = &header;
 	resp.enabled = auth_enabled(a->auth);
 	resp.authrevision = auth_revision(a->auth);
-	applier_pack(a, &header, &resp.base, reply);
+	applier_answer(a, &resp.header, &resp.base, reply);
 	return RPC_OK;
 }
 

@@ -110,14 +110,11 @@ static RPC_HANDLER(cluster_member_update)
 	return RPC_OK;
 }
 
-static enum rpc_error read_members(struct applier *a, const struct rpc_call *call,
-	struct arena *requests, struct applier_reply *reply)
+static RPC_READ(read_members)
 {
 	Etcdserverpb__MemberListResponse resp = ETCDSERVERPB__MEMBER_LIST_RESPONSE__INIT;
 	Etcdserverpb__ResponseHeader header = ETCDSERVERPB__RESPONSE_HEADER__INIT;
 
-	(void)call;
-	(void)requests;
 	resp.header = &header;
 	etcdserver_members(a->server, a->arena, &resp);
 	applier_pack(a, &header, &resp.base, reply);

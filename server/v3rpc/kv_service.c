@@ -15,8 +15,7 @@
 
 /* --- reads: in the apply thread ------------------------------------------------------ */
 
-static enum rpc_error read_range(struct applier *a, const struct rpc_call *call,
-	struct arena *requests, struct applier_reply *reply)
+static RPC_READ(read_range)
 {
 	const Etcdserverpb__RangeRequest *r =
 		range_end_unpack(call->request, call->request_len, requests);
@@ -25,8 +24,7 @@ static enum rpc_error read_range(struct applier *a, const struct rpc_call *call,
 	return err == RPC_OK ? kv_apply_range(a, r, reply) : err;
 }
 
-static enum rpc_error read_txn(struct applier *a, const struct rpc_call *call,
-	struct arena *requests, struct applier_reply *reply)
+static RPC_READ(read_txn)
 {
 	const Etcdserverpb__TxnRequest *r =
 		range_end_unpack_txn(call->request, call->request_len, requests);
@@ -88,14 +86,12 @@ struct trial {
 	uint64_t cost;
 };
 
-static enum rpc_error try_txn(struct applier *a, const struct rpc_call *call,
-	struct arena *requests, struct applier_reply *reply)
+static RPC_READ(try_txn)
 {
 	const Etcdserverpb__TxnRequest *r =
 		range_end_unpack_txn(call->request, call->request_len, requests);
 	enum rpc_error err = r ? auth_apply_read_txn(a, call, r) : RPC_MALFORMED;
 
-	(void)reply;
 	return err == RPC_OK ? kv_apply_check_txn(a, r) : err;
 }
 

@@ -50,8 +50,7 @@ void lease_forward_renew(struct etcdserver *s, struct lease_renewal *r, int64_t 
 	forward_to_leader(s, &r->forward);
 }
 
-enum rpc_error lease_forward_read_renewal(struct applier *a, const struct rpc_call *call,
-	struct arena *requests, struct applier_reply *reply)
+RPC_READ(lease_forward_read_renewal)
 {
 	const Etcdserverpb__LeaseKeepAliveRequest *r =
 		etcdserverpb__lease_keep_alive_request__unpack(

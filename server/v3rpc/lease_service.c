@@ -51,18 +51,25 @@ static void fill_keys(struct applier *a, Etcdserverpb__LeaseTimeToLiveResponse *
 	free(keys);
 }
 
-static enum rpc_error tell_time_to_live(struct applier *a,
-	const Etcdserverpb__LeaseTimeToLiveRequest *r, struct applier_reply *reply)
+/* checked: another member has checked that the client may see the keys. */
+static enum rpc_error tell_time_to_live(struct applier *a, const struct rpc_call *call,
+	struct arena *requests, struct applier_reply *reply, bool checked)
 {
+	const Etcdserverpb__LeaseTimeToLiveRequest *r =
+		etcdserverpb__lease_time_to_live_request__unpack(
+			&requests->protobuf, call->request_len, call->request);
 	Etcdserverpb__LeaseTimeToLiveResponse resp =
 		ETCDSERVERPB__LEASE_TIME_TO_LIVE_RESPONSE__INIT;
-	Etcdserverpb__ResponseHeader header = ETCDSERVERPB__RESPONSE_HEADER__INIT;
 	struct lessor_lease l;
 
+	if (!r)
+		return RPC_MALFORMED;
+	enum rpc_error err =
+		r->keys && !checked ? auth_apply_read_leases(a, call, &r->id, 1) : RPC_OK;
+	if (err != RPC_OK)
+		return err;
 	if (!lessor_is_primary(a->lessor))
 		return RPC_NOT_LEADER;
-	header.revision = kvstore_rev(a->kv);
-	resp.header = &header;
 	resp.id = r->id;
 	resp.ttl = -1;
 	if (lessor_lookup(a->lessor, r->id, util_mono_ns(), &l)) {
@@ -71,35 +78,18 @@ static enum rpc_error tell_time_to_live(struct applier *a,
 		if (r->keys)
 			fill_keys(a, &resp, r->id);
 	}
-	applier_pack(a, resp.header, &resp.base, reply);
+	applier_answer(a, &resp.header, &resp.base, reply);
 	return RPC_OK;
 }
 
-enum rpc_error lease_forward_read_time(struct applier *a, const struct rpc_call *call,
-	struct arena *requests, struct applier_reply *reply)
+RPC_READ(lease_forward_read_time)
 {
-	const Etcdserverpb__LeaseTimeToLiveRequest *r =
-		etcdserverpb__lease_time_to_live_request__unpack(
-			&requests->protobuf, call->request_len, call->request);
-
-	return r ? tell_time_to_live(a, r, reply) : RPC_MALFORMED;
+	return tell_time_to_live(a, call, requests, reply, true);
 }
 
-static enum rpc_error read_time_to_live(struct applier *a, const struct rpc_call *call,
-	struct arena *requests, struct applier_reply *reply)
+static RPC_READ(read_time_to_live)
 {
-	const Etcdserverpb__LeaseTimeToLiveRequest *r =
-		etcdserverpb__lease_time_to_live_request__unpack(
-			&requests->protobuf, call->request_len, call->request);
-
-	if (!r)
-		return RPC_MALFORMED;
-	if (r->keys) {
-		enum rpc_error err = auth_apply_read_leases(a, call, &r->id, 1);
-		if (err != RPC_OK)
-			return err;
-	}
-	return tell_time_to_live(a, r, reply);
+	return tell_time_to_live(a, call, requests, reply, false);
 }
 
 static RPC_HANDLER(lease_time_to_live)
@@ -108,17 +98,14 @@ static RPC_HANDLER(lease_time_to_live)
 	return RPC_OK;
 }
 
-static enum rpc_error read_leases(struct applier *a, const struct rpc_call *call,
-	struct arena *requests, struct applier_reply *reply)
+static RPC_READ(read_leases)
 {
 	Etcdserverpb__LeaseLeasesResponse resp = ETCDSERVERPB__LEASE_LEASES_RESPONSE__INIT;
-	Etcdserverpb__ResponseHeader header = ETCDSERVERPB__RESPONSE_HEADER__INIT;
 	int64_t *ids = lessor_list(a->lessor, &resp.n_leases);
 	Etcdserverpb__LeaseStatus *all = arena_alloc(a->arena, resp.n_leases * sizeof *all + 1);
 	/* as etcd does it, although the answer names no key */
 	enum rpc_error err = auth_apply_read_leases(a, call, ids, resp.n_leases);
 
-	(void)requests;
 	if (err != RPC_OK) {
 		free(ids);
 		return err;
@@ -130,9 +117,7 @@ static enum rpc_error read_leases(struct applier *a, const struct rpc_call *call
 		resp.leases[i] = &all[i];
 	}
 	free(ids);
-	header.revision = kvstore_rev(a->kv);
-	resp.header = &header;
-	applier_pack(a, resp.header, &resp.base, reply);
+	applier_answer(a, &resp.header, &resp.base, reply);
 	return RPC_OK;
 }
 
@@ -229,14 +214,11 @@ static void answered(struct keepalive *k, size_t n)
 	pthread_mutex_unlock(&k->lock);
 }
 
-static enum rpc_error read_keepalive(struct applier *a, const struct rpc_call *call,
-	struct arena *requests, struct applier_reply *reply)
+static RPC_READ(read_keepalive)
 {
 	struct keepalive *k = container_of(call, struct keepalive, round);
 	enum rpc_error err = RPC_OK;
 
-	(void)requests;
-	(void)reply;
 	k->waiting = false;
 	k->elsewhere_id = 0;
 	pthread_mutex_lock(&k->lock);
@@ -319,10 +301,7 @@ static void keepalive_open(struct rpc_stream *st)
 /* Notes one more. Returns: whether a round has to be started. */
 static bool ask(struct keepalive *k, int64_t id)
 {
-	if (k->n == k->cap) {
-		k->cap = k->cap ? 2 * k->cap : 4;
-		k->ids = xreallocarray(k->ids, k->cap, sizeof *k->ids);
-	}
+	k->ids = xgrow(k->ids, k->n, &k->cap, sizeof *k->ids);
 	k->ids[k->n++] = id;
 	if (k->busy)
 		return false;

@@ -39,8 +39,7 @@ static bool read_version(const char *s, char version[16])
 
 /* --- validate ------------------------------------------------------------------------- */
 
-static enum rpc_error validate(struct applier *a, const struct rpc_call *call,
-	struct arena *requests, struct applier_reply *reply)
+static RPC_READ(validate)
 {
 	const Etcdserverpb__DowngradeRequest *r = etcdserverpb__downgrade_request__unpack(
 		&requests->protobuf, call->request_len, call->request);

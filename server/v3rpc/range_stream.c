@@ -33,8 +33,7 @@ static void range_stream_free(struct range_stream *rs)
 	free(rs);
 }
 
-static enum rpc_error read_page(struct applier *a, const struct rpc_call *call,
-	struct arena *requests, struct applier_reply *reply)
+static RPC_READ(read_page)
 {
 	struct range_stream *rs = (struct range_stream *)(uintptr_t)call;
 	const Etcdserverpb__RangeRequest *r =

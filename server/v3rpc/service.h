@@ -39,6 +39,13 @@ enum access {
 		__attribute__((unused)) void *request,                                             \
 		__attribute__((unused)) struct arena *arena)
 
+/* RPC_READ is the head of an rpc_read (call.h). */
+#define RPC_READ(name)                                                                             \
+	enum rpc_error name(struct applier *a,                                                     \
+		__attribute__((unused)) const struct rpc_call *call,                               \
+		__attribute__((unused)) struct arena *requests,                                    \
+		__attribute__((unused)) struct applier_reply *reply)
+
 struct rpc_method {
 	const char *name; /* "Range" */
 	const ProtobufCMessageDescriptor *request, *response;
