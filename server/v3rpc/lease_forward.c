@@ -31,8 +31,7 @@ static void renewed(struct forward *f)
 				NULL, f->question.answer.len, (uint8_t *)f->question.answer.data);
 		r->ttl = resp ? resp->ttl : 0;
 		r->error = resp ? RPC_OK : RPC_MALFORMED_MESSAGE;
-		if (resp)
-			etcdserverpb__lease_keep_alive_response__free_unpacked(resp, NULL);
+		etcdserverpb__lease_keep_alive_response__free_unpacked(resp, NULL);
 	}
 	r->done(r);
 }
@@ -62,9 +61,7 @@ RPC_READ(lease_forward_read_renewal)
 	resp.id = r->id;
 	switch (lessor_renew(a->lessor, r->id, util_mono_ns(), &resp.ttl)) {
 	case LESSOR_OK:
-		reply->len = etcdserverpb__lease_keep_alive_response__get_packed_size(&resp);
-		reply->data = xmalloc(reply->len);
-		etcdserverpb__lease_keep_alive_response__pack(&resp, reply->data);
+		reply->data = rpc_pack(&resp.base, &reply->len);
 		return RPC_OK;
 	case LESSOR_NOT_PRIMARY:
 		return RPC_NOT_LEADER;
@@ -80,6 +77,7 @@ RPC_READ(lease_forward_read_renewal)
 struct question {
 	struct etcdserver *server;
 	struct rpc_call *asker;
+	int64_t lease;
 	rpc_read *read;
 	struct rpc_call here;
 	struct forward forward;
@@ -92,54 +90,43 @@ static void end(struct question *q, enum rpc_error error)
 
 	free(q->body);
 	free(q);
-	if (error != RPC_OK)
-		rpc_call_fail(call, error);
-	else
-		call->done(call);
+	call->error = error;
+	call->done(call);
 }
 
 static void read_here(struct question *q);
 
-/* The answer is the leader's, but for who gives it. */
-static bool reply(struct question *q, const uint8_t *data, size_t len)
+/* Returns: the leader's answer, in arena; NULL if it makes no sense. */
+static Etcdserverpb__LeaseTimeToLiveResponse *read_answer(
+	const struct strbuf *answer, struct arena *arena)
 {
-	Leasepb__LeaseInternal *outer = leasepb__lease_internal__unpack(NULL, len, data);
-	Etcdserverpb__LeaseTimeToLiveResponse *resp =
-		outer ? etcdserverpb__lease_time_to_live_response__unpack(
-				NULL, outer->message.len, outer->message.data)
-		      : NULL;
-	Etcdserverpb__ResponseHeader header = rpc_header(q->server), *theirs;
+	const Leasepb__LeaseInternal *outer = leasepb__lease_internal__unpack(
+		&arena->protobuf, answer->len, (uint8_t *)answer->data);
 
-	if (resp) {
-		theirs = resp->header;
-		resp->header = &header;
-		q->asker->response_len =
-			etcdserverpb__lease_time_to_live_response__get_packed_size(resp);
-		q->asker->response = xmalloc(q->asker->response_len);
-		etcdserverpb__lease_time_to_live_response__pack(resp, q->asker->response);
-		resp->header = theirs;
-		etcdserverpb__lease_time_to_live_response__free_unpacked(resp, NULL);
-	}
-	if (outer)
-		leasepb__lease_internal__free_unpacked(outer, NULL);
-	return resp != NULL;
+	return outer ? etcdserverpb__lease_time_to_live_response__unpack(
+			       &arena->protobuf, outer->message.len, outer->message.data)
+		     : NULL;
 }
 
-static bool reply_unknown(struct question *q)
+/* Passes the leader's answer on, with the header of this member. 404: there is no such lease. */
+static void reply(struct question *q, const struct rafthttp_question *theirs)
 {
-	Etcdserverpb__LeaseTimeToLiveResponse resp =
+	Etcdserverpb__LeaseTimeToLiveResponse unknown =
 		ETCDSERVERPB__LEASE_TIME_TO_LIVE_RESPONSE__INIT;
-	Etcdserverpb__LeaseTimeToLiveRequest *r = etcdserverpb__lease_time_to_live_request__unpack(
-		NULL, q->asker->request_len, q->asker->request);
-	Leasepb__LeaseInternal outer = LEASEPB__LEASE_INTERNAL__INIT;
+	Etcdserverpb__ResponseHeader header = rpc_header(q->server);
+	struct arena arena;
 
-	resp.id = r->id;
-	resp.ttl = -1;
-	etcdserverpb__lease_time_to_live_request__free_unpacked(r, NULL);
-	uint8_t inner[32], bytes[40];
-	outer.message.data = inner;
-	outer.message.len = etcdserverpb__lease_time_to_live_response__pack(&resp, inner);
-	return reply(q, bytes, leasepb__lease_internal__pack(&outer, bytes));
+	unknown.id = q->lease;
+	unknown.ttl = -1;
+	arena_init(&arena);
+	Etcdserverpb__LeaseTimeToLiveResponse *resp =
+		theirs->status == 404 ? &unknown : read_answer(&theirs->answer, &arena);
+	if (resp) {
+		resp->header = &header;
+		q->asker->response = rpc_pack(&resp->base, &q->asker->response_len);
+	}
+	arena_free(&arena);
+	end(q, resp ? RPC_OK : RPC_MALFORMED_MESSAGE);
 }
 
 static void leader_answered(struct forward *f)
@@ -150,12 +137,8 @@ static void leader_answered(struct forward *f)
 		end(q, f->error);
 	else if (f->here)
 		read_here(q);
-	else if (f->question.status == 404
-			 ? reply_unknown(q)
-			 : reply(q, (uint8_t *)f->question.answer.data, f->question.answer.len))
-		end(q, RPC_OK);
 	else
-		end(q, RPC_MALFORMED_MESSAGE);
+		reply(q, &f->question);
 }
 
 static void ask_leader(struct question *q)
@@ -165,13 +148,10 @@ static void ask_leader(struct question *q)
 	outer.message.data = (uint8_t *)(uintptr_t)q->asker->request;
 	outer.message.len = q->asker->request_len;
 	free(q->body);
-	q->body = xmalloc(leasepb__lease_internal__get_packed_size(&outer) + 1);
-	q->forward =
-		(struct forward){.question = {.path = "/leases/internal",
-					 .body = q->body,
-					 .len = leasepb__lease_internal__pack(&outer, q->body)},
-			.until_ns = q->asker->until_ns,
-			.done = leader_answered};
+	q->forward = (struct forward){.question.path = "/leases/internal",
+		.until_ns = q->asker->until_ns,
+		.done = leader_answered};
+	q->forward.question.body = q->body = rpc_pack(&outer.base, &q->forward.question.len);
 	forward_to_leader(q->server, &q->forward);
 }
 
@@ -183,7 +163,6 @@ static void was_read(struct rpc_call *here)
 		ask_leader(q);
 		return;
 	}
-	q->asker->error = here->error;
 	q->asker->response = here->response;
 	q->asker->response_len = here->response_len;
 	end(q, here->error);
@@ -195,10 +174,11 @@ static void read_here(struct question *q)
 	etcdserver_read(q->server, &q->here, q->read, lease_forward_here(q->server));
 }
 
-void lease_forward_time_to_live(struct etcdserver *s, struct rpc_call *call, rpc_read *read)
+void lease_forward_time_to_live(
+	struct etcdserver *s, struct rpc_call *call, int64_t lease, rpc_read *read)
 {
 	struct question *q = xcalloc(1, sizeof *q);
 
-	*q = (struct question){.server = s, .asker = call, .read = read};
+	*q = (struct question){.server = s, .asker = call, .lease = lease, .read = read};
 	read_here(q);
 }

@@ -25,7 +25,8 @@ void lease_forward_renew(struct etcdserver *s, struct lease_renewal *r, int64_t 
 
 /* lease_forward_time_to_live answers a call for a lease's time: read does it in the apply thread,
  * or says RPC_NOT_LEADER; then the leader is asked. */
-void lease_forward_time_to_live(struct etcdserver *s, struct rpc_call *call, rpc_read *read);
+void lease_forward_time_to_live(
+	struct etcdserver *s, struct rpc_call *call, int64_t lease, rpc_read *read);
 
 /* lease_forward_here tells whether reads that concern time have to be linearizable here: if this
  * member leads, or has to wait for a leader. */

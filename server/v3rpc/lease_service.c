@@ -94,7 +94,9 @@ static RPC_READ(read_time_to_live)
 
 static RPC_HANDLER(lease_time_to_live)
 {
-	lease_forward_time_to_live(s, call, read_time_to_live);
+	const Etcdserverpb__LeaseTimeToLiveRequest *r = request;
+
+	lease_forward_time_to_live(s, call, r->id, read_time_to_live);
 	return RPC_OK;
 }
 

@@ -45,8 +45,7 @@ static void settle(struct local_client *lc)
 	}
 	if (lc->kind->release)
 		lc->kind->release(lc);
-	if (lc->request)
-		protobuf_c_message_free_unpacked(lc->request, NULL);
+	protobuf_c_message_free_unpacked(lc->request, NULL);
 	arena_free(&lc->arena);
 	arena_free(&lc->call_arena);
 	rpc_stream_unref(lc->stream);
@@ -184,18 +183,16 @@ void local_client_call(struct local_client *lc, const char *service, const char 
 {
 	if (lc->ended && !lc->cleaning)
 		return;
-	size_t len = protobuf_c_message_get_packed_size(request);
-	uint8_t *data = xmalloc(len + 1);
+	size_t len;
 
-	protobuf_c_message_pack(request, data);
-	assert(!lc->busy);  /* one call after the other */
-	lc->encoded = data; /* the service may put another in its place in lc->call */
+	assert(!lc->busy);                     /* one call after the other */
+	lc->encoded = rpc_pack(request, &len); /* the service may put another into lc->call */
 	lc->method = rpc_method_named(service, method);
 	lc->then = then;
 	lc->failed = local_client_fail;
 	lc->busy = true;
 	lc->call = (struct rpc_call){
-		.request = data,
+		.request = lc->encoded,
 		.request_len = len,
 		.token = lc->stream->token,
 		.cert_user = lc->stream->cert_user,

@@ -19,6 +19,7 @@ enum { REQUEST_MAX = 1 << 16 };
 struct asked {
 	struct front_call call;  /* first */
 	struct http_exchange *x; /* NULL: who asked has gone */
+	char cluster[17];        /* the id of ours, as etcd writes it */
 	struct strbuf body;
 	enum asked_for { RENEW, TIME, PROMOTE, HASH, DOWNGRADE } what;
 	uint64_t id; /* to be promoted */
@@ -30,11 +31,9 @@ struct asked {
 /* Ownership: data is malloc'd, and goes. */
 static void respond(struct asked *a, int status, const char *type, void *data, size_t len)
 {
-	struct http_field fields[2] = {{"Content-Type", type}};
-	char cluster[17];
+	const struct http_field fields[] = {
+		{"Content-Type", type}, {"X-Etcd-Cluster-ID", a->cluster}};
 
-	snprintf(cluster, sizeof cluster, "%" PRIx64, etcdserver_cluster_id(a->call.front->server));
-	fields[1] = (struct http_field){"X-Etcd-Cluster-ID", cluster};
 	http_answer(a->x, status, fields, 2, data, len);
 }
 
@@ -47,8 +46,7 @@ static void refuse(struct asked *a, int status, const char *why)
 
 static void free_asked(struct asked *a)
 {
-	if (a->inner)
-		leasepb__lease_internal__free_unpacked(a->inner, NULL);
+	leasepb__lease_internal__free_unpacked(a->inner, NULL);
 	strbuf_free(&a->body);
 	free(a->token);
 	free(a);
@@ -83,9 +81,8 @@ static void respond_lease(struct asked *a)
 		return;
 	}
 	outer.message = (ProtobufCBinaryData){c->response_len, c->response};
-	size_t len = leasepb__lease_internal__get_packed_size(&outer);
-	uint8_t *data = xmalloc(len);
-	leasepb__lease_internal__pack(&outer, data);
+	size_t len;
+	uint8_t *data = rpc_pack(&outer.base, &len);
 	respond(a, 200, "application/protobuf", data, len);
 }
 
@@ -278,10 +275,8 @@ static void on_closed(struct http_exchange *x)
 static bool same_cluster(const struct asked *a)
 {
 	const char *cluster = http_field(a->x, "x-etcd-cluster-id");
-	char mine[17];
 
-	snprintf(mine, sizeof mine, "%" PRIx64, etcdserver_cluster_id(a->call.front->server));
-	return !cluster || strcmp(cluster, mine) == 0;
+	return !cluster || strcmp(cluster, a->cluster) == 0;
 }
 
 /* Reads which member is to be promoted; refuses what is no decimal number. */
@@ -320,6 +315,7 @@ bool peer_service_serve(struct rpc_front *f, struct http_exchange *x)
 	struct asked *a = xcalloc(1, sizeof *a);
 	a->call.front = f;
 	a->x = x;
+	snprintf(a->cluster, sizeof a->cluster, "%" PRIx64, etcdserver_cluster_id(f->server));
 	a->what = (enum asked_for)i;
 	if (i == PROMOTE)
 		a->token = bearer_token(http_field(x, "authorization"));

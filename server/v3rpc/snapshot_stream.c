@@ -215,8 +215,7 @@ static void on_message(struct rpc_stream *st, const uint8_t *data, size_t len)
 				etcdserver_stopping(sn->s) ? RPC_STOPPED : RPC_TOO_MANY_REQUESTS);
 		}
 	}
-	if (r)
-		etcdserverpb__snapshot_request__free_unpacked(r, NULL);
+	etcdserverpb__snapshot_request__free_unpacked(r, NULL);
 }
 
 static void wake(struct snapshot *sn, bool ended)

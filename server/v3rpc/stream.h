@@ -84,11 +84,20 @@ static inline void rpc_stream_send(struct rpc_stream *st, uint8_t *data, size_t 
 	st->front->send(st, data, len);
 }
 
+/* rpc_pack encodes a message. Ownership: the caller frees the result. */
+static inline uint8_t *rpc_pack(const ProtobufCMessage *m, size_t *len)
+{
+	uint8_t *data = xmalloc(protobuf_c_message_get_packed_size(m) + 1);
+
+	*len = protobuf_c_message_pack(m, data);
+	return data;
+}
+
 /* rpc_stream_reply packs an answer, and sends it. */
 static inline void rpc_stream_reply(struct rpc_stream *st, const ProtobufCMessage *response)
 {
-	uint8_t *data = xmalloc(protobuf_c_message_get_packed_size(response) + 1);
-	size_t len = protobuf_c_message_pack(response, data);
+	size_t len;
+	uint8_t *data = rpc_pack(response, &len);
 
 	rpc_stream_send(st, data, len);
 }
