@@ -45,20 +45,15 @@ static enum rpc_error check(const struct rpc_call *call)
 
 static RPC_HANDLER(authenticate)
 {
-	enum rpc_error err = check(call);
-
-	if (err == RPC_OK)
-		auth_calls_authenticate(s, call, request);
-	return err;
+	auth_calls_authenticate(s, call, request);
+	return RPC_OK;
 }
 
 static RPC_HANDLER(user_add)
 {
 	const Etcdserverpb__AuthUserAddRequest *r = request;
-	enum rpc_error err = check(call);
+	enum rpc_error err = auth_check_user_name(r->name);
 
-	if (err == RPC_OK)
-		err = auth_check_user_name(r->name);
 	if (err == RPC_OK)
 		auth_calls_user_add(s, call, r);
 	return err;
@@ -66,11 +61,8 @@ static RPC_HANDLER(user_add)
 
 static RPC_HANDLER(user_change_password)
 {
-	enum rpc_error err = check(call);
-
-	if (err == RPC_OK)
-		auth_calls_user_change_password(s, call, request);
-	return err;
+	auth_calls_user_change_password(s, call, request);
+	return RPC_OK;
 }
 
 /* etcd has it go through the log, where members of 3.4 cannot bear it. */
@@ -90,69 +82,62 @@ static RPC_HANDLER(status)
 	return RPC_OK;
 }
 
-static RPC_HANDLER(propose)
-{
-	enum rpc_error err = check(call);
-
-	return err == RPC_OK ? rpc_propose(s, call, request, arena) : err;
-}
-
 static RPC_HANDLER(role_add)
 {
-	enum rpc_error err = check(call);
+	enum rpc_error err =
+		auth_check_role_name(((Etcdserverpb__AuthRoleAddRequest *)request)->name);
 
-	if (err == RPC_OK)
-		err = auth_check_role_name(((Etcdserverpb__AuthRoleAddRequest *)request)->name);
 	return err == RPC_OK ? rpc_propose(s, call, request, arena) : err;
 }
 
 static RPC_HANDLER(role_grant_permission)
 {
 	const Etcdserverpb__AuthRoleGrantPermissionRequest *r = request;
-	enum rpc_error err = check(call);
+	enum rpc_error err = auth_check_permission(r->perm);
 
-	if (err == RPC_OK)
-		err = auth_check_permission(r->perm);
 	return err == RPC_OK ? rpc_propose(s, call, request, arena) : err;
 }
 
 /* --- the table ----------------------------------------------------------------------- */
 
 #define METHOD(name, message, access, path, handler, ...)                                          \
-	{RPC_METHOD(name, etcdserverpb__##message, access, "/v3/auth/" path), .handle = handler,   \
-		__VA_ARGS__}
+	{RPC_METHOD(name, etcdserverpb__##message, access, "/v3/auth/" path), .check = check,      \
+		.handle = handler, __VA_ARGS__}
 
 /* One whose request goes into the log. */
 #define PROPOSAL(name, message, access, path, handler, field, ...)                                 \
-	{RPC_METHOD(name, etcdserverpb__auth_##message, access, "/v3/auth/" path),                 \
+	{RPC_METHOD(name, etcdserverpb__auth_##message, access, "/v3/auth/" path), .check = check, \
 		.handle = handler, .raft_request = RAFT_REQUEST_AUTH_##field, __VA_ARGS__}
 
 static const struct rpc_method methods[] = {
-	PROPOSAL("AuthEnable", enable, ACCESS_ROOT, "enable", propose, ENABLE),
-	PROPOSAL("AuthDisable", disable, ACCESS_ROOT, "disable", propose, DISABLE),
+	PROPOSAL("AuthEnable", enable, ACCESS_ROOT, "enable", rpc_propose, ENABLE),
+	PROPOSAL("AuthDisable", disable, ACCESS_ROOT, "disable", rpc_propose, DISABLE),
 	/* programs that sign their own tokens have to learn which revision a new one is for */
-	METHOD("AuthStatus", auth_status, ACCESS_ANYBODY, "status", status, .reads = true),
+	{RPC_METHOD("AuthStatus", etcdserverpb__auth_status, ACCESS_ANYBODY, "/v3/auth/status"),
+		.handle = status, .reads = true},
 	METHOD("Authenticate", authenticate, ACCESS_ANYBODY, "authenticate", authenticate),
 	METHOD("UserAdd", auth_user_add, ACCESS_ROOT, "user/add", user_add),
-	PROPOSAL("UserGet", user_get, ACCESS_SELF, "user/get", propose, USER_GET, .reads = true),
 	PROPOSAL(
-		"UserList", user_list, ACCESS_ROOT, "user/list", propose, USER_LIST, .reads = true),
-	PROPOSAL("UserDelete", user_delete, ACCESS_ROOT, "user/delete", propose, USER_DELETE),
+		"UserGet", user_get, ACCESS_SELF, "user/get", rpc_propose, USER_GET, .reads = true),
+	PROPOSAL("UserList", user_list, ACCESS_ROOT, "user/list", rpc_propose, USER_LIST,
+		.reads = true),
+	PROPOSAL("UserDelete", user_delete, ACCESS_ROOT, "user/delete", rpc_propose, USER_DELETE),
 	METHOD("UserChangePassword", auth_user_change_password, ACCESS_ROOT, "user/changepw",
 		user_change_password),
-	PROPOSAL("UserGrantRole", user_grant_role, ACCESS_ROOT, "user/grant", propose,
+	PROPOSAL("UserGrantRole", user_grant_role, ACCESS_ROOT, "user/grant", rpc_propose,
 		USER_GRANT_ROLE),
-	PROPOSAL("UserRevokeRole", user_revoke_role, ACCESS_ROOT, "user/revoke", propose,
+	PROPOSAL("UserRevokeRole", user_revoke_role, ACCESS_ROOT, "user/revoke", rpc_propose,
 		USER_REVOKE_ROLE),
 	PROPOSAL("RoleAdd", role_add, ACCESS_ROOT, "role/add", role_add, ROLE_ADD),
-	PROPOSAL("RoleGet", role_get, ACCESS_SELF, "role/get", propose, ROLE_GET, .reads = true),
 	PROPOSAL(
-		"RoleList", role_list, ACCESS_ROOT, "role/list", propose, ROLE_LIST, .reads = true),
-	PROPOSAL("RoleDelete", role_delete, ACCESS_ROOT, "role/delete", propose, ROLE_DELETE),
+		"RoleGet", role_get, ACCESS_SELF, "role/get", rpc_propose, ROLE_GET, .reads = true),
+	PROPOSAL("RoleList", role_list, ACCESS_ROOT, "role/list", rpc_propose, ROLE_LIST,
+		.reads = true),
+	PROPOSAL("RoleDelete", role_delete, ACCESS_ROOT, "role/delete", rpc_propose, ROLE_DELETE),
 	PROPOSAL("RoleGrantPermission", role_grant_permission, ACCESS_ROOT, "role/grant",
 		role_grant_permission, ROLE_GRANT_PERMISSION),
 	PROPOSAL("RoleRevokePermission", role_revoke_permission, ACCESS_ROOT, "role/revoke",
-		propose, ROLE_REVOKE_PERMISSION),
+		rpc_propose, ROLE_REVOKE_PERMISSION),
 };
 
 const struct rpc_service rpc_auth_service = {

@@ -132,6 +132,8 @@ void rpc_call_start(struct etcdserver *s, const struct rpc_method *m, struct rpc
 				 : protobuf_c_message_unpack(m->request, &arena->protobuf,
 					   call->request_len, call->request);
 	enum rpc_error err = refusal_of(s, call, too_deep, request);
+	if (err == RPC_OK && m->check)
+		err = m->check(call);
 	if (err == RPC_OK)
 		err = m->handle(s, call, request, arena);
 	if (err != RPC_OK)

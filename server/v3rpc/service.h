@@ -52,8 +52,9 @@ struct rpc_method {
 	enum access access;
 	/* Of the JSON gateway: "/v3/kv/range"; NULL: not there. Some have a second one. */
 	const char *http_path, *http_path2;
-	RPC_HANDLER((*handle)); /* NULL: a stream */
-	unsigned raft_request;  /* for rpc_propose: RAFT_REQUEST_... */
+	enum rpc_error (*check)(const struct rpc_call *call); /* runs before handle; may be NULL */
+	RPC_HANDLER((*handle));                               /* NULL: a stream */
+	unsigned raft_request; /* for rpc_propose: RAFT_REQUEST_... */
 	/* A stream of answers; and of requests, if client_streams (else there is one). */
 	const struct rpc_stream_handler *stream;
 	bool client_streams;
