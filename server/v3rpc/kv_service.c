@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The KV service: key-value pairs and their history. */
-#include <stdlib.h>
 
 #include "server/api/raft_request.h"
 #include "server/auth/auth.h"
@@ -79,13 +78,6 @@ static RPC_HANDLER(kv_delete_range)
 /* Some refusals while applying depend on the member's release, and on whom the client has asked
  * (kv_txn_depends_on_release). So that the members stay equal, the request is refused before it
  * gets into the log: a linearizable read finds out. */
-struct trial {
-	struct rpc_call read; /* first */
-	struct etcdserver *server;
-	struct rpc_call *call; /* the client's */
-	uint64_t cost;
-};
-
 static RPC_READ(try_txn)
 {
 	const Etcdserverpb__TxnRequest *r =
@@ -95,26 +87,10 @@ static RPC_READ(try_txn)
 	return err == RPC_OK ? kv_apply_check_txn(a, r) : err;
 }
 
-static void tried(struct rpc_call *read)
+static enum rpc_error propose_tried(struct etcdserver *s, struct rpc_call *call, void *cost)
 {
-	struct trial t = *(struct trial *)read;
-
-	free(read);
-	if (t.read.error != RPC_OK)
-		rpc_call_fail(t.call, t.read.error);
-	else
-		quota_propose(t.server, t.call, RAFT_REQUEST_TXN, t.cost);
-}
-
-static void try_and_propose(struct etcdserver *s, struct rpc_call *call, uint64_t cost)
-{
-	struct trial *t = xcalloc(1, sizeof(*t));
-
-	t->read = rpc_call_again(call, tried);
-	t->server = s;
-	t->call = call;
-	t->cost = cost;
-	etcdserver_read(s, &t->read, try_txn, true);
+	quota_propose(s, call, RAFT_REQUEST_TXN, *(uint64_t *)cost);
+	return RPC_OK;
 }
 
 static RPC_HANDLER(kv_txn)
@@ -130,7 +106,8 @@ static RPC_HANDLER(kv_txn)
 		etcdserver_read(s, call, read_txn, !kv_txn_is_serializable(r));
 	else if (kv_txn_depends_on_release(r, auth_enabled(etcdserver_auth(s))) &&
 		 membership_size(etcdserver_membership(s)) > 1)
-		try_and_propose(s, call, quota_cost_txn(r));
+		rpc_try_first(s, call, try_txn, propose_tried,
+			xmemdup(&(uint64_t){quota_cost_txn(r)}, sizeof(uint64_t)));
 	else
 		return propose(s, call, &asked, quota_cost_txn(r));
 	return RPC_OK;

@@ -3,8 +3,6 @@
  * that such members may join it. Its leader then has the log say that version. */
 #include <ctype.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "server/api/etcdserverpb/raft_internal.pb-c.h"
 #include "server/api/raft_request.h"
@@ -57,7 +55,8 @@ static RPC_READ(validate)
 
 /* --- enable, cancel ------------------------------------------------------------------- */
 
-static enum rpc_error propose(struct etcdserver *s, struct rpc_call *call, char *target)
+/* target is a version that has been validated; NULL cancels the downgrade. */
+static enum rpc_error propose(struct etcdserver *s, struct rpc_call *call, void *target)
 {
 	Etcdserverpb__DowngradeInfoSetRequest set = ETCDSERVERPB__DOWNGRADE_INFO_SET_REQUEST__INIT;
 
@@ -71,37 +70,6 @@ static enum rpc_error propose(struct etcdserver *s, struct rpc_call *call, char 
 	return RPC_OK;
 }
 
-/* Before a downgrade comes into the log it is asked whether it can be. */
-struct enabling {
-	struct rpc_call question; /* first */
-	struct rpc_call *call;
-	struct etcdserver *server;
-	char target[16];
-};
-
-static void on_validated(struct rpc_call *question)
-{
-	struct enabling *e = (struct enabling *)question;
-	enum rpc_error err = question->error;
-
-	free(question->response);
-	if (err == RPC_OK)
-		err = propose(e->server, e->call, e->target);
-	if (err != RPC_OK)
-		rpc_call_fail(e->call, err);
-	free(e);
-}
-
-static void enable(struct etcdserver *s, struct rpc_call *call, const char *target)
-{
-	struct enabling *e = xcalloc(1, sizeof *e);
-
-	*e = (struct enabling){
-		.question = rpc_call_again(call, on_validated), .call = call, .server = s};
-	strcpy(e->target, target);
-	etcdserver_read(s, &e->question, validate, true);
-}
-
 RPC_HANDLER(maintenance_downgrade)
 {
 	const Etcdserverpb__DowngradeRequest *r = request;
@@ -112,7 +80,7 @@ RPC_HANDLER(maintenance_downgrade)
 	if (!read_version(r->version, target))
 		return RPC_BAD_DOWNGRADE_FORMAT;
 	if (r->action == ETCDSERVERPB__DOWNGRADE_REQUEST__DOWNGRADE_ACTION__ENABLE)
-		enable(s, call, target);
+		rpc_try_first(s, call, validate, propose, xstrdup(target));
 	else if (r->action == ETCDSERVERPB__DOWNGRADE_REQUEST__DOWNGRADE_ACTION__VALIDATE)
 		etcdserver_read(s, call, validate, true);
 	else

@@ -2,6 +2,7 @@
 #include "server/v3rpc/service.h"
 
 #include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "server/auth/auth.h"
@@ -155,6 +156,36 @@ struct rpc_call rpc_call_again(const struct rpc_call *call, void (*done)(struct 
 		.cert_user = call->cert_user,
 		.until_ns = call->until_ns,
 		.done = done};
+}
+
+struct trial {
+	struct rpc_call read; /* first */
+	struct etcdserver *server;
+	struct rpc_call *call; /* the client's */
+	rpc_tried *then;
+	void *arg;
+};
+
+static void tried(struct rpc_call *read)
+{
+	struct trial *t = (struct trial *)read;
+	enum rpc_error err =
+		read->error == RPC_OK ? t->then(t->server, t->call, t->arg) : read->error;
+
+	if (err != RPC_OK)
+		rpc_call_fail(t->call, err);
+	free(read->response);
+	free(t->arg);
+	free(t);
+}
+
+void rpc_try_first(
+	struct etcdserver *s, struct rpc_call *call, rpc_read *read, rpc_tried *then, void *arg)
+{
+	struct trial *t = xmalloc(sizeof *t);
+
+	*t = (struct trial){rpc_call_again(call, tried), s, call, then, arg};
+	etcdserver_read(s, &t->read, read, true);
 }
 
 /* --- streams ----------------------------------------------------------------------- */

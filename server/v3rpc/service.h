@@ -131,6 +131,12 @@ RPC_HANDLER(rpc_propose);
 /* rpc_call_again is a call of ours for the same client, with the same request and patience. */
 struct rpc_call rpc_call_again(const struct rpc_call *call, void (*done)(struct rpc_call *call));
 
+/* rpc_try_first runs read for the call's request, as a linearizable read. If that succeeds, then()
+ * starts the call, or returns its error. Ownership: arg is malloc'd, and freed after then(). */
+typedef enum rpc_error rpc_tried(struct etcdserver *s, struct rpc_call *call, void *arg);
+void rpc_try_first(
+	struct etcdserver *s, struct rpc_call *call, rpc_read *read, rpc_tried *then, void *arg);
+
 /* rpc_header says who answers, in which term, and at which revision. */
 Etcdserverpb__ResponseHeader rpc_header(struct etcdserver *s);
 
