@@ -12,16 +12,6 @@ void concurrency_set_name(struct concurrency *c, ProtobufCBinaryData name)
 	strbuf_putc(&c->prefix, '/');
 }
 
-void concurrency_set_key(struct concurrency *c)
-{
-	int64_t lease = c->lc.lease;
-	uint64_t magnitude = lease < 0 ? -(uint64_t)lease : (uint64_t)lease;
-
-	strbuf_append(&c->key, c->prefix.data, c->prefix.len);
-	/* Go writes a negative number with a sign in hexadecimal, too. */
-	strbuf_printf(&c->key, "%s%" PRIx64, lease < 0 ? "-" : "", magnitude);
-}
-
 void concurrency_release(struct local_client *lc)
 {
 	struct concurrency *c = concurrency_of(lc);
@@ -32,8 +22,8 @@ void concurrency_release(struct local_client *lc)
 
 /* --- requests --------------------------------------------------------------------------- */
 
-/* The end of the range of all that begins with the prefix: its last byte is a slash. */
-static ProtobufCBinaryData prefix_end(struct concurrency *c)
+/* The last byte of the prefix is a slash. */
+ProtobufCBinaryData concurrency_prefix_end(struct concurrency *c)
 {
 	uint8_t *end = arena_alloc(&c->lc.arena, c->prefix.len);
 
@@ -46,51 +36,81 @@ static void init_range_first(struct concurrency *c, Etcdserverpb__RangeRequest *
 {
 	etcdserverpb__range_request__init(r);
 	r->key = concurrency_bytes(&c->prefix);
-	r->range_end = prefix_end(c);
+	r->range_end = concurrency_prefix_end(c);
 	r->sort_target = ETCDSERVERPB__RANGE_REQUEST__SORT_TARGET__CREATE;
 	r->sort_order = ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__ASCEND;
 	r->limit = 1;
 }
 
-static void init_created_at(Etcdserverpb__Compare *cmp, ProtobufCBinaryData key, int64_t rev)
+static Etcdserverpb__RequestOp range_op(Etcdserverpb__RangeRequest *r)
 {
-	etcdserverpb__compare__init(cmp);
-	cmp->target = ETCDSERVERPB__COMPARE__COMPARE_TARGET__CREATE;
-	cmp->result = ETCDSERVERPB__COMPARE__COMPARE_RESULT__EQUAL;
-	cmp->key = key;
-	cmp->target_union_case = ETCDSERVERPB__COMPARE__TARGET_UNION_CREATE_REVISION;
-	cmp->create_revision = rev;
+	Etcdserverpb__RequestOp op = ETCDSERVERPB__REQUEST_OP__INIT;
+
+	op.request_case = ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_RANGE;
+	op.request_range = r;
+	return op;
 }
 
-void concurrency_enter(struct concurrency *c, local_client_then *then)
+/* Fills in *put with the key, and the value and the lease of c. */
+static Etcdserverpb__RequestOp put_op(
+	const struct concurrency *c, ProtobufCBinaryData key, Etcdserverpb__PutRequest *put)
+{
+	Etcdserverpb__RequestOp op = ETCDSERVERPB__REQUEST_OP__INIT;
+
+	etcdserverpb__put_request__init(put);
+	put->key = key;
+	put->value = c->value;
+	put->lease = c->lc.lease;
+	op.request_case = ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_PUT;
+	op.request_put = put;
+	return op;
+}
+
+/* Sends a txn that asks whether the key was created at rev; 0: whether it is missing. Both
+ * branches have n operations, but failure may be NULL. */
+static void if_created_at(struct concurrency *c, ProtobufCBinaryData key, int64_t rev,
+	Etcdserverpb__RequestOp **success, Etcdserverpb__RequestOp **failure, size_t n,
+	local_client_then *then)
 {
 	Etcdserverpb__TxnRequest txn = ETCDSERVERPB__TXN_REQUEST__INIT;
-	Etcdserverpb__Compare absent, *compare[] = {&absent};
-	Etcdserverpb__PutRequest put = ETCDSERVERPB__PUT_REQUEST__INIT;
-	Etcdserverpb__RangeRequest get = ETCDSERVERPB__RANGE_REQUEST__INIT, first;
-	Etcdserverpb__RequestOp op_put = ETCDSERVERPB__REQUEST_OP__INIT;
-	Etcdserverpb__RequestOp op_get = ETCDSERVERPB__REQUEST_OP__INIT;
-	Etcdserverpb__RequestOp op_first = ETCDSERVERPB__REQUEST_OP__INIT;
-	Etcdserverpb__RequestOp *success[] = {&op_put, &op_first};
-	Etcdserverpb__RequestOp *failure[] = {&op_get, &op_first};
+	Etcdserverpb__Compare created = ETCDSERVERPB__COMPARE__INIT, *compare[] = {&created};
 
-	init_created_at(&absent, concurrency_bytes(&c->key), 0);
-	put.key = get.key = concurrency_bytes(&c->key);
-	put.value = c->value;
-	put.lease = c->lc.lease;
-	init_range_first(c, &first);
-	op_put.request_case = ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_PUT;
-	op_put.request_put = &put;
-	op_get.request_case = ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_RANGE;
-	op_get.request_range = &get;
-	op_first.request_case = ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_RANGE;
-	op_first.request_range = &first;
+	created.target = ETCDSERVERPB__COMPARE__COMPARE_TARGET__CREATE;
+	created.result = ETCDSERVERPB__COMPARE__COMPARE_RESULT__EQUAL;
+	created.key = key;
+	created.target_union_case = ETCDSERVERPB__COMPARE__TARGET_UNION_CREATE_REVISION;
+	created.create_revision = rev;
 	txn.n_compare = 1;
 	txn.compare = compare;
-	txn.n_success = txn.n_failure = 2;
+	txn.n_success = n;
 	txn.success = success;
+	txn.n_failure = failure ? n : 0;
 	txn.failure = failure;
 	local_client_call(&c->lc, KV, "Txn", &txn.base, then);
+}
+
+static void enter(struct local_client *lc)
+{
+	struct concurrency *c = concurrency_of(lc);
+	uint64_t magnitude = lc->lease < 0 ? -(uint64_t)lc->lease : (uint64_t)lc->lease;
+	Etcdserverpb__RangeRequest get = ETCDSERVERPB__RANGE_REQUEST__INIT, first;
+	Etcdserverpb__PutRequest put;
+
+	strbuf_append(&c->key, c->prefix.data, c->prefix.len);
+	/* Go writes a negative number with a sign in hexadecimal, too. */
+	strbuf_printf(&c->key, "%s%" PRIx64, lc->lease < 0 ? "-" : "", magnitude);
+	get.key = concurrency_bytes(&c->key);
+	init_range_first(c, &first);
+	Etcdserverpb__RequestOp op_put = put_op(c, get.key, &put), op_get = range_op(&get);
+	Etcdserverpb__RequestOp op_first = range_op(&first);
+	Etcdserverpb__RequestOp *missing[] = {&op_put, &op_first}, *there[] = {&op_get, &op_first};
+	if_created_at(c, get.key, 0, missing, there, 2, c->after_entering);
+}
+
+void concurrency_enter(struct concurrency *c, int64_t lease, local_client_then *then)
+{
+	c->after_entering = then;
+	local_client_session(&c->lc, lease, enter);
 }
 
 bool concurrency_entered(struct concurrency *c, const Etcdserverpb__TxnResponse *r)
@@ -106,17 +126,18 @@ bool concurrency_entered(struct concurrency *c, const Etcdserverpb__TxnResponse 
 	return first;
 }
 
-void concurrency_if_mine(struct concurrency *c, ProtobufCBinaryData key, int64_t rev,
-	Etcdserverpb__RequestOp *op, local_client_then *then)
+static void if_mine(struct concurrency *c, ProtobufCBinaryData key, int64_t rev,
+	Etcdserverpb__RequestOp op, local_client_then *then)
 {
-	Etcdserverpb__TxnRequest txn = ETCDSERVERPB__TXN_REQUEST__INIT;
-	Etcdserverpb__Compare mine, *compare[] = {&mine};
+	if_created_at(c, key, rev, (Etcdserverpb__RequestOp *[]){&op}, NULL, 1, then);
+}
 
-	init_created_at(&mine, key, rev);
-	txn.n_compare = txn.n_success = 1;
-	txn.compare = compare;
-	txn.success = &op;
-	local_client_call(&c->lc, KV, "Txn", &txn.base, then);
+void concurrency_put_mine(
+	struct concurrency *c, ProtobufCBinaryData key, int64_t rev, local_client_then *then)
+{
+	Etcdserverpb__PutRequest put;
+
+	if_mine(c, key, rev, put_op(c, key, &put), then);
 }
 
 void concurrency_oldest(struct concurrency *c, local_client_then *then)
@@ -138,7 +159,7 @@ void concurrency_delete_mine(
 	delete.key = key;
 	op.request_case = ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_DELETE_RANGE;
 	op.request_delete_range = &delete;
-	concurrency_if_mine(c, key, rev, &op, then);
+	if_mine(c, key, rev, op, then);
 }
 
 /* Another call of the same session may have put the key anew: that is not ours. Whoever comes next
@@ -219,15 +240,12 @@ static void found_older(struct local_client *lc, const void *response)
  * it could go. */
 void concurrency_wait(struct concurrency *c)
 {
-	Etcdserverpb__RequestOp op = ETCDSERVERPB__REQUEST_OP__INIT;
 	Etcdserverpb__RangeRequest r;
 
 	/* 0 would mean that it does not matter; no key is older than the first. */
 	init_range_first(c, &r);
 	r.sort_order = ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__DESCEND;
 	r.max_create_revision = c->rev - 1;
-	op.request_case = ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_RANGE;
-	op.request_range = &r;
-	concurrency_if_mine(c, concurrency_bytes(&c->key), c->rev, &op, found_older);
+	if_mine(c, concurrency_bytes(&c->key), c->rev, range_op(&r), found_older);
 	c->lc.failed = lose;
 }

@@ -17,6 +17,7 @@ struct concurrency {
 	Etcdserverpb__ResponseHeader header; /* of the answer to come, ... */
 	enum rpc_error error;                /* ... or what it will be instead */
 	enum rpc_error expired;              /* that when the key has gone */
+	local_client_then *after_entering;
 	/* All older keys are gone, and this one is there; header is of the answer that told
 	 * it. */
 	void (*won)(struct concurrency *c, const Etcdserverpb__ResponseHeader *header);
@@ -25,13 +26,13 @@ struct concurrency {
 /* concurrency_set_name begins: the prefix is name and a slash. */
 void concurrency_set_name(struct concurrency *c, ProtobufCBinaryData name);
 
-/* concurrency_set_key makes the key of c->lc.lease. */
-void concurrency_set_key(struct concurrency *c);
+/* concurrency_prefix_end is the end of the range of all keys with the prefix, in c->lc.arena. */
+ProtobufCBinaryData concurrency_prefix_end(struct concurrency *c);
 
-/* concurrency_enter puts the key, with value and lease, unless it is there already. then is
- * given a TxnResponse: succeeded; behind the answer to the put there is the oldest pair
- * of the prefix. If not succeeded, the first is the pair of the key. */
-void concurrency_enter(struct concurrency *c, local_client_then *then);
+/* concurrency_enter puts the key of this lease (local_client_session), with c->value, unless it is
+ * there already. then is given a TxnResponse: succeeded; behind the answer to the put there is the
+ * oldest pair of the prefix. If not succeeded, the first is the pair of the key. */
+void concurrency_enter(struct concurrency *c, int64_t lease, local_client_then *then);
 
 /* concurrency_entered takes the response in. Returns: whether the key is the oldest one. */
 bool concurrency_entered(struct concurrency *c, const Etcdserverpb__TxnResponse *r);
@@ -44,9 +45,9 @@ void concurrency_wait(struct concurrency *c);
 /* concurrency_abandoned is local_client_kind.abandoned: deletes the key. */
 void concurrency_abandoned(struct local_client *lc);
 
-/* concurrency_if_mine does op if the key is there and has the revision. */
-void concurrency_if_mine(struct concurrency *c, ProtobufCBinaryData key, int64_t rev,
-	Etcdserverpb__RequestOp *op, local_client_then *then);
+/* concurrency_put_mine puts c->value if the key is there and was created at rev. */
+void concurrency_put_mine(
+	struct concurrency *c, ProtobufCBinaryData key, int64_t rev, local_client_then *then);
 
 /* concurrency_delete_mine deletes such a key. */
 void concurrency_delete_mine(
@@ -56,6 +57,11 @@ void concurrency_delete_mine(
 void concurrency_oldest(struct concurrency *c, local_client_then *then);
 
 void concurrency_release(struct local_client *lc);
+
+/* CONCURRENCY is the local_client_kind of a method; form is CALL or STREAM. */
+#define CONCURRENCY(form, begin_)                                                                  \
+	{LOCAL_CLIENT_##form, .size = sizeof(struct concurrency), .begin = begin_,                 \
+		.abandoned = concurrency_abandoned, .release = concurrency_release}
 
 /* election_observe is the stream of the method Observe: what the leader proclaims, and each new
  * leader. */

@@ -78,14 +78,11 @@ static void follow_first(struct local_client *lc)
 static void await_first(struct local_client *lc, int64_t rev)
 {
 	struct concurrency *c = concurrency_of(lc);
-	struct strbuf end = {0};
+	ProtobufCBinaryData end = concurrency_prefix_end(c);
 
 	c->rev = 0;
-	strbuf_append(&end, c->prefix.data, c->prefix.len);
-	end.data[end.len - 1]++;
 	local_client_watch(lc, c->prefix.data, c->prefix.len, end.data, end.len, rev,
 		WATCH_NO_DELETE, first_put, follow_first);
-	strbuf_free(&end);
 }
 
 /* --- beginning ------------------------------------------------------------------------ */
@@ -123,9 +120,4 @@ static void observe_begin(struct local_client *lc)
 	look(lc);
 }
 
-const struct local_client_kind election_observe = {
-	LOCAL_CLIENT_STREAM,
-	.size = sizeof(struct concurrency),
-	.begin = observe_begin,
-	.release = concurrency_release,
-};
+const struct local_client_kind election_observe = CONCURRENCY(STREAM, observe_begin);

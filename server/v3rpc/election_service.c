@@ -6,20 +6,6 @@
 #include "server/v3rpc/concurrency.h"
 #include "server/v3rpc/service.h"
 
-static void put_mine(struct concurrency *c, ProtobufCBinaryData key, int64_t rev,
-	ProtobufCBinaryData value, local_client_then *then)
-{
-	Etcdserverpb__PutRequest put = ETCDSERVERPB__PUT_REQUEST__INIT;
-	Etcdserverpb__RequestOp op = ETCDSERVERPB__REQUEST_OP__INIT;
-
-	put.key = key;
-	put.value = value;
-	put.lease = c->lc.lease;
-	op.request_case = ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_PUT;
-	op.request_put = &put;
-	concurrency_if_mine(c, key, rev, &op, then);
-}
-
 /* --- campaign --------------------------------------------------------------------------- */
 
 static const V3electionpb__CampaignRequest *campaign_of(struct concurrency *c)
@@ -66,13 +52,7 @@ static void campaign_entered(struct local_client *lc, const void *response)
 	if (bytes_compare(kv->value.data, kv->value.len, c->value.data, c->value.len) == 0)
 		concurrency_wait(c);
 	else
-		put_mine(c, concurrency_bytes(&c->key), c->rev, c->value, campaign_proclaimed);
-}
-
-static void campaign_enter(struct local_client *lc)
-{
-	concurrency_set_key(concurrency_of(lc));
-	concurrency_enter(concurrency_of(lc), campaign_entered);
+		concurrency_put_mine(c, concurrency_bytes(&c->key), c->rev, campaign_proclaimed);
 }
 
 static void campaign_begin(struct local_client *lc)
@@ -83,16 +63,10 @@ static void campaign_begin(struct local_client *lc)
 	c->expired = RPC_ELECTION_NOT_LEADER;
 	c->value = campaign_of(c)->value;
 	concurrency_set_name(c, campaign_of(c)->name);
-	local_client_session(lc, campaign_of(c)->lease, campaign_enter);
+	concurrency_enter(c, campaign_of(c)->lease, campaign_entered);
 }
 
-static const struct local_client_kind campaign = {
-	LOCAL_CLIENT_CALL,
-	.size = sizeof(struct concurrency),
-	.begin = campaign_begin,
-	.abandoned = concurrency_abandoned,
-	.release = concurrency_release,
-};
+static const struct local_client_kind campaign = CONCURRENCY(CALL, campaign_begin);
 
 /* --- proclaim ----------------------------------------------------------------------------- */
 
@@ -112,7 +86,8 @@ static void proclaim_mine(struct local_client *lc)
 {
 	const V3electionpb__ProclaimRequest *r = (const void *)lc->request;
 
-	put_mine(concurrency_of(lc), r->leader->key, r->leader->rev, r->value, proclaimed);
+	concurrency_of(lc)->value = r->value;
+	concurrency_put_mine(concurrency_of(lc), r->leader->key, r->leader->rev, proclaimed);
 }
 
 static void proclaim_begin(struct local_client *lc)
@@ -125,12 +100,7 @@ static void proclaim_begin(struct local_client *lc)
 		local_client_fail(lc, RPC_MISSING_LEADER_KEY);
 }
 
-static const struct local_client_kind proclaim = {
-	LOCAL_CLIENT_CALL,
-	.size = sizeof(struct concurrency),
-	.begin = proclaim_begin,
-	.release = concurrency_release,
-};
+static const struct local_client_kind proclaim = CONCURRENCY(CALL, proclaim_begin);
 
 /* --- resign -------------------------------------------------------------------------------- */
 
@@ -160,12 +130,7 @@ static void resign_begin(struct local_client *lc)
 		local_client_fail(lc, RPC_MISSING_LEADER_KEY);
 }
 
-static const struct local_client_kind resign = {
-	LOCAL_CLIENT_CALL,
-	.size = sizeof(struct concurrency),
-	.begin = resign_begin,
-	.release = concurrency_release,
-};
+static const struct local_client_kind resign = CONCURRENCY(CALL, resign_begin);
 
 /* --- leader -------------------------------------------------------------------------------- */
 
@@ -191,12 +156,7 @@ static void leader_begin(struct local_client *lc)
 	concurrency_oldest(concurrency_of(lc), leader_found);
 }
 
-static const struct local_client_kind leader = {
-	LOCAL_CLIENT_CALL,
-	.size = sizeof(struct concurrency),
-	.begin = leader_begin,
-	.release = concurrency_release,
-};
+static const struct local_client_kind leader = CONCURRENCY(CALL, leader_begin);
 
 /* --- the table ------------------------------------------------------------------------------ */
 

@@ -37,14 +37,13 @@ static void settle(struct local_client *lc)
 {
 	if (!lc->ended || lc->busy || is_watching(lc) || lc->unwatch_posted)
 		return;
-	if (!lc->cleaning && !lc->replied && lc->request && lc->kind->abandoned) {
+	if (!lc->cleaning && !lc->replied && lc->request) {
 		lc->cleaning = true;
 		lc->kind->abandoned(lc);
 		if (lc->busy)
 			return;
 	}
-	if (lc->kind->release)
-		lc->kind->release(lc);
+	lc->kind->release(lc);
 	protobuf_c_message_free_unpacked(lc->request, NULL);
 	arena_free(&lc->arena);
 	arena_free(&lc->call_arena);

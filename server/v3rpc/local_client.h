@@ -35,9 +35,9 @@ struct local_client_kind {
 	/* lc->request has come. */
 	void (*begin)(struct local_client *lc);
 	/* The client has gone, nothing is under way, and no answer was given: puts
-	 * things in order by at most one local_client_call. May be NULL. */
+	 * things in order by at most one local_client_call. */
 	void (*abandoned)(struct local_client *lc);
-	/* Frees what is in the rest of the structure. May be NULL. */
+	/* Frees what is in the rest of the structure. */
 	void (*release)(struct local_client *lc);
 };
 

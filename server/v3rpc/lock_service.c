@@ -29,12 +29,6 @@ static void lock_entered(struct local_client *lc, const void *response)
 		concurrency_wait(c);
 }
 
-static void lock_enter(struct local_client *lc)
-{
-	concurrency_set_key(concurrency_of(lc));
-	concurrency_enter(concurrency_of(lc), lock_entered);
-}
-
 static void lock_begin(struct local_client *lc)
 {
 	const V3lockpb__LockRequest *r = (const void *)lc->request;
@@ -43,16 +37,10 @@ static void lock_begin(struct local_client *lc)
 	c->won = lock_won;
 	c->expired = RPC_LOCK_EXPIRED;
 	concurrency_set_name(c, r->name);
-	local_client_session(lc, r->lease, lock_enter);
+	concurrency_enter(c, r->lease, lock_entered);
 }
 
-static const struct local_client_kind lock = {
-	LOCAL_CLIENT_CALL,
-	.size = sizeof(struct concurrency),
-	.begin = lock_begin,
-	.abandoned = concurrency_abandoned,
-	.release = concurrency_release,
-};
+static const struct local_client_kind lock = CONCURRENCY(CALL, lock_begin);
 
 /* --- unlock ------------------------------------------------------------------------------- */
 
@@ -72,8 +60,7 @@ static void unlock_begin(struct local_client *lc)
 	local_client_call(lc, "etcdserverpb.KV", "DeleteRange", &r.base, unlocked);
 }
 
-static const struct local_client_kind unlock = {
-	LOCAL_CLIENT_CALL, .size = sizeof(struct local_client), .begin = unlock_begin};
+static const struct local_client_kind unlock = CONCURRENCY(CALL, unlock_begin);
 
 /* --- the table ---------------------------------------------------------------------------- */
 
