@@ -13,13 +13,6 @@ RPC_HANDLER(maintenance_defragment);
  * error. */
 enum rpc_error maintenance_begin_hash_kv(struct etcdserver *s, struct rpc_call *call, int64_t rev);
 
-RPC_HANDLER(maintenance_alarm);
-RPC_HANDLER(maintenance_move_leader);
 RPC_HANDLER(maintenance_downgrade);
-
-/* maintenance_errors makes the list of Status.errors, in arena.
- * Returns: how many there are. */
-size_t maintenance_errors(
-	struct etcdserver *s, bool has_leader, struct arena *arena, char ***errors);
 
 #endif

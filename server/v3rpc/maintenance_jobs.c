@@ -16,18 +16,27 @@ struct task {
 	struct etcdserver *s;
 	struct rpc_call *call;
 	int64_t rev;
+	enum rpc_error (*run)(struct task *t); /* answers the call, unless it returns an error */
 };
 
-static enum rpc_error start(
-	struct etcdserver *s, struct rpc_call *call, int64_t rev, void (*run)(void *task))
+static void run_task(void *arg)
 {
-	struct task *t = xmalloc(sizeof *t);
+	struct task *t = arg;
+	enum rpc_error err = t->run(t);
 
-	*t = (struct task){s, call, rev};
-	if (etcdserver_start_job(s, run, t))
+	if (err != RPC_OK)
+		rpc_call_fail(t->call, err);
+	free(t);
+}
+
+static enum rpc_error start(struct task task)
+{
+	struct task *t = xmemdup(&task, sizeof task);
+
+	if (etcdserver_start_job(task.s, run_task, t))
 		return RPC_OK;
 	free(t);
-	return etcdserver_stopping(s) ? RPC_STOPPED : RPC_TOO_MANY_REQUESTS;
+	return etcdserver_stopping(task.s) ? RPC_STOPPED : RPC_TOO_MANY_REQUESTS;
 }
 
 static bool go_on(void *task)
@@ -35,84 +44,63 @@ static bool go_on(void *task)
 	return !etcdserver_stopping(((struct task *)task)->s);
 }
 
-static bool take_view(struct task *t, struct etcdserver_view *v)
-{
-	char error[256];
-
-	if (etcdserver_view_take(t->s, v, error))
-		return true;
-	log_warn("cannot look at the database", LOG_STR("error", error));
-	rpc_call_fail(t->call, RPC_BACKEND_FAILED);
-	return false;
-}
-
 /* --- Hash ---------------------------------------------------------------------------- */
 
-static void run_hash(void *arg)
+static enum rpc_error run_hash(struct task *t)
 {
 	Etcdserverpb__HashResponse resp = ETCDSERVERPB__HASH_RESPONSE__INIT;
-	Etcdserverpb__ResponseHeader header;
-	struct task *t = arg;
 	struct etcdserver_view v;
 	struct kvstore_hash h;
+	char error[256];
 
-	if (take_view(t, &v)) {
-		uint64_t begin_ns = util_mono_ns();
-		bool ok = kvstore_hash_all(&v.view, go_on, t, &h);
-		metrics_observe_since(METRICS_HASH, begin_ns);
-		etcdserver_view_release(&v);
-		if (v.view.lost) {
-			run_hash(t);
-			return;
-		}
-		header = rpc_header(t->s);
-		header.revision = h.rev;
-		resp.header = &header;
-		resp.hash = h.hash;
-		if (ok)
-			rpc_call_reply(t->call, &resp.base);
-		else
-			rpc_call_fail(t->call, RPC_STOPPED);
+	if (!etcdserver_view_take(t->s, &v, error)) {
+		log_warn("cannot look at the database", LOG_STR("error", error));
+		return RPC_BACKEND_FAILED;
 	}
-	free(t);
+	uint64_t begin_ns = util_mono_ns();
+	bool ok = kvstore_hash_all(&v.view, go_on, t, &h);
+	metrics_observe_since(METRICS_HASH, begin_ns);
+	etcdserver_view_release(&v);
+	if (v.view.lost)
+		return run_hash(t);
+	if (!ok)
+		return RPC_STOPPED;
+	Etcdserverpb__ResponseHeader header = rpc_header(t->s);
+	header.revision = h.rev;
+	resp.header = &header;
+	resp.hash = h.hash;
+	rpc_call_reply(t->call, &resp.base);
+	return RPC_OK;
 }
 
 RPC_HANDLER(maintenance_hash)
 {
-	return start(s, call, 0, run_hash);
+	return start((struct task){s, call, 0, run_hash});
 }
 
 /* --- HashKV -------------------------------------------------------------------------- */
 
-static void reply_hash_kv(const struct task *t, const struct hash_kv *h)
+static enum rpc_error run_hash_kv(struct task *t)
 {
 	Etcdserverpb__HashKVResponse resp = ETCDSERVERPB__HASH_KVRESPONSE__INIT;
-	Etcdserverpb__ResponseHeader header = rpc_header(t->s);
-
-	header.revision = h->store_rev;
-	resp.header = &header;
-	resp.hash = h->hash;
-	resp.compact_revision = h->compact_rev;
-	resp.hash_revision = h->rev;
-	rpc_call_reply(t->call, &resp.base);
-}
-
-static void run_hash_kv(void *arg)
-{
-	struct task *t = arg;
 	struct hash_kv h;
 	enum rpc_error err = hash_kv_at(t->s, t->rev, &h);
 
-	if (err == RPC_OK)
-		reply_hash_kv(t, &h);
-	else
-		rpc_call_fail(t->call, err);
-	free(t);
+	if (err != RPC_OK)
+		return err;
+	Etcdserverpb__ResponseHeader header = rpc_header(t->s);
+	header.revision = h.store_rev;
+	resp.header = &header;
+	resp.hash = h.hash;
+	resp.compact_revision = h.compact_rev;
+	resp.hash_revision = h.rev;
+	rpc_call_reply(t->call, &resp.base);
+	return RPC_OK;
 }
 
 enum rpc_error maintenance_begin_hash_kv(struct etcdserver *s, struct rpc_call *call, int64_t rev)
 {
-	return start(s, call, rev, run_hash_kv);
+	return start((struct task){s, call, rev, run_hash_kv});
 }
 
 RPC_HANDLER(maintenance_hash_kv)
@@ -123,25 +111,23 @@ RPC_HANDLER(maintenance_hash_kv)
 
 /* --- Defragment ------------------------------------------------------------------------ */
 
-static void run_defragment(void *arg)
+static enum rpc_error run_defragment(struct task *t)
 {
 	Etcdserverpb__DefragmentResponse resp = ETCDSERVERPB__DEFRAGMENT_RESPONSE__INIT;
-	struct task *t = arg;
 	char *error;
 
 	log_info("starting defragment");
-	if (backend_defragment(etcdserver_backend(t->s), &error)) {
-		log_info("finished defragment");
-		rpc_call_reply(t->call, &resp.base);
-	} else {
+	if (!backend_defragment(etcdserver_backend(t->s), &error)) {
 		log_warn("failed to defragment", LOG_STR("error", error));
 		free(error);
-		rpc_call_fail(t->call, RPC_DEFRAGMENT_FAILED);
+		return RPC_DEFRAGMENT_FAILED;
 	}
-	free(t);
+	log_info("finished defragment");
+	rpc_call_reply(t->call, &resp.base);
+	return RPC_OK;
 }
 
 RPC_HANDLER(maintenance_defragment)
 {
-	return start(s, call, 0, run_defragment);
+	return start((struct task){s, call, 0, run_defragment});
 }
