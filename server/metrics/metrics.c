@@ -25,48 +25,38 @@ void metrics_put_number(struct strbuf *out, double v)
 		strbuf_puts(out, text);
 }
 
+void metrics_put_labeled(struct strbuf *out, const char *name, const char *labels, double v)
+{
+	strbuf_printf(out, *labels ? "%s{%s} " : "%s%s ", name, labels);
+	metrics_put_number(out, v);
+	strbuf_putc(out, '\n');
+}
+
 void metrics_put(struct strbuf *out, const char *name, double v)
 {
-	strbuf_puts(out, name);
-	strbuf_putc(out, ' ');
-	metrics_put_number(out, v);
-	strbuf_putc(out, '\n');
-}
-
-static void put_bucket_head(struct strbuf *out, const char *name, const char *labels)
-{
-	strbuf_printf(out, "%s_bucket{%s%sle=\"", name, labels, *labels ? "," : "");
-}
-
-static void put_total(
-	struct strbuf *out, const char *name, const char *what, const char *labels, double v)
-{
-	strbuf_printf(out, *labels ? "%s_%s{%s} " : "%s_%s%s ", name, what, labels);
-	metrics_put_number(out, v);
-	strbuf_putc(out, '\n');
+	metrics_put_labeled(out, name, "", v);
 }
 
 void metrics_put_histogram(struct strbuf *out, const char *name, const char *labels,
 	const struct metrics_observed *from, const struct metrics_bounds *bounds)
 {
-	double bound = bounds->first;
+	double bound = 0;
 	uint64_t count = 0;
 
-	for (unsigned i = 0; i < bounds->n; i++, bound *= bounds->factor) {
+	for (unsigned i = 0; i <= bounds->n; i++) {
 		count += atomic_load_explicit(&from->counts[i], memory_order_relaxed);
-		put_bucket_head(out, name, labels);
-		metrics_put_number(out, bound);
-		strbuf_puts(out, "\"} ");
-		metrics_put_number(out, (double)count);
-		strbuf_putc(out, '\n');
+		strbuf_printf(out, "%s_bucket{%s%sle=\"", name, labels, *labels ? "," : "");
+		if (i < bounds->n)
+			metrics_put_number(out, bound = metrics_bound(bounds, i, bound));
+		else
+			strbuf_puts(out, "+Inf");
+		metrics_put(out, "\"}", (double)count);
 	}
-	count += atomic_load_explicit(&from->counts[bounds->n], memory_order_relaxed);
-	put_bucket_head(out, name, labels);
-	strbuf_puts(out, "+Inf\"} ");
-	metrics_put_number(out, (double)count);
-	strbuf_putc(out, '\n');
-	put_total(out, name, "sum", labels, atomic_load_explicit(&from->sum, memory_order_relaxed));
-	put_total(out, name, "count", labels, (double)count);
+	strbuf_puts(out, name);
+	metrics_put_labeled(
+		out, "_sum", labels, atomic_load_explicit(&from->sum, memory_order_relaxed));
+	strbuf_puts(out, name);
+	metrics_put_labeled(out, "_count", labels, (double)count);
 }
 
 /* A metric, if it has a line to show: those with labels may have none yet. */

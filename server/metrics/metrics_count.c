@@ -10,7 +10,7 @@ _Atomic int64_t metrics_gauges[METRICS_GAUGES];
 struct metrics_observed metrics_histograms[METRICS_HISTOGRAMS];
 
 const struct metrics_bounds metrics_bounds[METRICS_HISTOGRAMS] = {
-#define BOUNDS(id, name, help, first, factor, n) {first, factor, n},
+#define BOUNDS(id, name, help, first, factor, n) {first, factor, n, NULL},
 	METRICS_TABLE(METRICS_NOTHING, METRICS_NOTHING, METRICS_NOTHING, BOUNDS, METRICS_NOTHING,
 		METRICS_NOTHING, METRICS_NOTHING)
 #undef BOUNDS
@@ -34,12 +34,12 @@ double metrics_add_double(_Atomic double *to, double v)
 
 void metrics_observe_in(struct metrics_observed *to, const struct metrics_bounds *bounds, double v)
 {
-	double bound = bounds->first;
+	double bound = 0;
 	unsigned i = 0;
 
 	assert(bounds->n > 0); /* it is a histogram */
-	for (; i < bounds->n && v > bound; i++)
-		bound *= bounds->factor;
+	while (i < bounds->n && v > (bound = metrics_bound(bounds, i, bound)))
+		i++;
 	atomic_fetch_add_explicit(&to->counts[i], 1, memory_order_relaxed);
 	metrics_add_double(&to->sum, v);
 }

@@ -14,11 +14,18 @@ struct metrics_observed {
 
 extern struct metrics_observed metrics_histograms[METRICS_HISTOGRAMS];
 
-/* first, first * factor, ...: n of them. */
+/* first, first * factor, ...: n of them. Or those that are listed, unless that is NULL. */
 extern const struct metrics_bounds {
 	double first, factor;
 	unsigned n;
+	const double *listed;
 } metrics_bounds[METRICS_HISTOGRAMS];
+
+/* metrics_bound is the i-th bound; before is the one before it. */
+static inline double metrics_bound(const struct metrics_bounds *b, unsigned i, double before)
+{
+	return b->listed ? b->listed[i] : i ? before * b->factor : b->first;
+}
 
 /* metrics_add_double adds v. Returns: the sum. */
 double metrics_add_double(_Atomic double *to, double v);
@@ -28,7 +35,8 @@ void metrics_observe_in(struct metrics_observed *to, const struct metrics_bounds
  * that reads back the same, with an exponent from a million on. */
 void metrics_put_number(struct strbuf *out, double v);
 
-/* metrics_put appends a line without labels. */
+/* metrics_put_labeled appends a line; labels may be "". metrics_put is for a line without. */
+void metrics_put_labeled(struct strbuf *out, const char *name, const char *labels, double v);
 void metrics_put(struct strbuf *out, const char *name, double v);
 
 /* metrics_put_histogram appends its lines, with these labels before the bounds; "": none. */

@@ -18,7 +18,7 @@ struct metrics_series {
 
 static const struct metrics_bounds bounds[METRICS_FAMILIES] = {
 #define PLAIN(id, ...) [METRICS_##id] = {0},
-#define BOUNDS(id, name, help, first, factor, n) [METRICS_##id] = {first, factor, n},
+#define BOUNDS(id, name, help, first, factor, n) [METRICS_##id] = {first, factor, n, NULL},
 	METRICS_TABLE(METRICS_NOTHING, METRICS_NOTHING, METRICS_NOTHING, METRICS_NOTHING,
 		METRICS_NOTHING, PLAIN, BOUNDS)
 #undef PLAIN
@@ -75,14 +75,10 @@ void metrics_series_observe(struct metrics_series *s, double v)
 void metrics_put_family(struct strbuf *out, enum metrics_family f, const char *name)
 {
 	pthread_mutex_lock(&lock);
-	for (const struct metrics_series *s = families[f]; s; s = s->next) {
-		if (s->bounds->n) {
+	for (const struct metrics_series *s = families[f]; s; s = s->next)
+		if (s->bounds->n)
 			metrics_put_histogram(out, name, s->labels, &s->observed, s->bounds);
-			continue;
-		}
-		strbuf_printf(out, "%s{%s} ", name, s->labels);
-		metrics_put_number(out, atomic_load_explicit(&s->value, memory_order_relaxed));
-		strbuf_putc(out, '\n');
-	}
+		else
+			metrics_put_labeled(out, name, s->labels, s->value);
 	pthread_mutex_unlock(&lock);
 }

@@ -11,17 +11,17 @@
 enum {
 	METHODS_MAX = 128, /* the last one stands for all beyond it */
 	CODES = 17,
-	BOUNDS = 11,
 	CLIENTS = 32, /* 3.0 to 3.30, and all others */
 };
 
 /* Seconds; those of Prometheus, where nobody says other ones. */
-static const double bounds[BOUNDS] = {.005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10};
+static const double seconds[] = {.005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10};
+static const struct metrics_bounds bounds = {
+	.n = sizeof seconds / sizeof *seconds, .listed = seconds};
 
 static struct method_counts {
 	_Atomic uint64_t started, received, sent, handled[CODES];
-	_Atomic uint64_t within[BOUNDS + 1]; /* by the smallest bound that holds it */
-	_Atomic uint64_t total_ns;
+	struct metrics_observed times;
 } counts[METHODS_MAX];
 
 static _Atomic uint64_t clients[CLIENTS][2]; /* calls with one answer, streams */
@@ -105,16 +105,10 @@ void rpc_metrics_sent(const struct rpc_method *m, size_t len)
 void rpc_metrics_handled(const struct rpc_method *m, enum rpc_code code, uint64_t started_ns)
 {
 	struct method_counts *n = counts_of(m);
-	unsigned i = 0;
 
 	add(&n->handled[code]);
-	if (!timed)
-		return;
-	uint64_t took = util_mono_ns() - started_ns;
-	while (i < BOUNDS && (double)took > bounds[i] * 1e9)
-		i++;
-	add(&n->within[i]);
-	atomic_fetch_add_explicit(&n->total_ns, took, memory_order_relaxed);
+	if (timed)
+		metrics_observe_in(&n->times, &bounds, (double)(util_mono_ns() - started_ns) / 1e9);
 }
 
 void rpc_metrics_answered(const struct rpc_call *call)
@@ -134,6 +128,7 @@ void rpc_metrics_answered(const struct rpc_call *call)
 struct row {
 	const struct rpc_method *m;
 	const struct rpc_service *service;
+	char labels[128];
 };
 
 static int by_name(const void *a, const void *b)
@@ -148,26 +143,16 @@ static size_t sorted_rows(struct row rows[METHODS_MAX])
 {
 	size_t n = 0;
 
-	while (n < METHODS_MAX && (rows[n].m = rpc_method_at(n, &rows[n].service)))
-		n++;
+	for (struct row *r = rows; n < METHODS_MAX && (r->m = rpc_method_at(n, &r->service));
+		n++, r++)
+		snprintf(r->labels, sizeof r->labels,
+			"grpc_method=\"%s\",grpc_service=\"%s\",grpc_type=\"%s\"", r->m->name,
+			r->service->name,
+			!is_stream(r->m)       ? "unary"
+			: r->m->client_streams ? "bidi_stream"
+					       : "server_stream");
 	qsort(rows, n, sizeof rows[0], by_name);
 	return n;
-}
-
-static void put_method(struct strbuf *out, const struct row *r)
-{
-	strbuf_printf(out, "grpc_method=\"%s\",grpc_service=\"%s\",grpc_type=\"%s\"", r->m->name,
-		r->service->name,
-		!is_stream(r->m)       ? "unary"
-		: r->m->client_streams ? "bidi_stream"
-				       : "server_stream");
-}
-
-static void put_value(struct strbuf *out, double value)
-{
-	strbuf_puts(out, "} ");
-	metrics_put_number(out, value);
-	strbuf_putc(out, '\n');
 }
 
 /* etcd shows locks and elections only once they are used. */
@@ -179,38 +164,11 @@ static bool is_shown(const struct row *r, uint64_t value)
 static void put_row(
 	struct strbuf *out, const char *name, const char *code, const struct row *r, uint64_t value)
 {
-	if (!is_shown(r, value))
-		return;
-	strbuf_printf(out, "%s{", name);
-	if (code)
-		strbuf_printf(out, "grpc_code=\"%s\",", code);
-	put_method(out, r);
-	put_value(out, (double)value);
-}
+	char labels[sizeof r->labels + 40];
 
-static void put_times(struct strbuf *out, const char *name, const struct row *r)
-{
-	const struct method_counts *n = counts_of(r->m);
-	uint64_t count = 0;
-
-	for (unsigned i = 0; i <= BOUNDS; i++) {
-		count += n->within[i];
-		strbuf_printf(out, "%s_bucket{", name);
-		put_method(out, r);
-		strbuf_puts(out, ",le=\"");
-		if (i < BOUNDS)
-			metrics_put_number(out, bounds[i]);
-		else
-			strbuf_puts(out, "+Inf");
-		strbuf_putc(out, '"');
-		put_value(out, (double)count);
-	}
-	strbuf_printf(out, "%s_sum{", name);
-	put_method(out, r);
-	put_value(out, (double)n->total_ns / 1e9);
-	strbuf_printf(out, "%s_count{", name);
-	put_method(out, r);
-	put_value(out, (double)count);
+	snprintf(labels, sizeof labels, "grpc_code=\"%.20s\",%s", code ? code : "", r->labels);
+	if (is_shown(r, value))
+		metrics_put_labeled(out, name, code ? labels : r->labels, (double)value);
 }
 
 void metrics_fn_grpc_handled(struct strbuf *out, const char *name, struct etcdserver *s)
@@ -255,7 +213,8 @@ void metrics_put_grpc_times(struct strbuf *out)
 		name, name);
 	for (size_t i = 0; i < n; i++)
 		if (is_shown(&rows[i], counts_of(rows[i].m)->started))
-			put_times(out, name, &rows[i]);
+			metrics_put_histogram(
+				out, name, rows[i].labels, &counts_of(rows[i].m)->times, &bounds);
 }
 
 #define FUNCTION(fn, member)                                                                       \
