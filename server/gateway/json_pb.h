@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* json_pb: JSON to protobuf and back, for any message, from protobuf-c's
+/* json_pb: JSON to protobuf and back, for the API's messages, from protobuf-c's
  * descriptors; the mapping of the grpc-gateway that etcd 3.4 uses:
  *
  *   64-bit integers   strings; read also as numbers
@@ -8,6 +8,7 @@
  *   fields            under their own name; read also in lowerCamelCase
  *   zero values       left out, null is read as absent, unknown names ignored
  *
+ * Numbers are int64, uint64 or uint32: the API has no others, and a test checks that.
  * Error texts are those of Go's packages where they can be known. */
 #ifndef SERVER_GATEWAY_JSON_PB_H
 #define SERVER_GATEWAY_JSON_PB_H

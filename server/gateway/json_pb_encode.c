@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include <assert.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -20,22 +21,13 @@ static void put_enum(struct strbuf *out, const ProtobufCEnumDescriptor *desc, in
 static void put_value(struct strbuf *out, const ProtobufCFieldDescriptor *f, const void *p)
 {
 	switch (f->type) {
-	case PROTOBUF_C_TYPE_INT32:
-	case PROTOBUF_C_TYPE_SINT32:
-	case PROTOBUF_C_TYPE_SFIXED32:
-		strbuf_printf(out, "%" PRId32, *(const int32_t *)p);
-		break;
 	case PROTOBUF_C_TYPE_UINT32:
-	case PROTOBUF_C_TYPE_FIXED32:
 		strbuf_printf(out, "%" PRIu32, *(const uint32_t *)p);
 		break;
 	case PROTOBUF_C_TYPE_INT64:
-	case PROTOBUF_C_TYPE_SINT64:
-	case PROTOBUF_C_TYPE_SFIXED64:
 		strbuf_printf(out, "\"%" PRId64 "\"", *(const int64_t *)p);
 		break;
 	case PROTOBUF_C_TYPE_UINT64:
-	case PROTOBUF_C_TYPE_FIXED64:
 		strbuf_printf(out, "\"%" PRIu64 "\"", *(const uint64_t *)p);
 		break;
 	case PROTOBUF_C_TYPE_BOOL:
@@ -43,12 +35,6 @@ static void put_value(struct strbuf *out, const ProtobufCFieldDescriptor *f, con
 		break;
 	case PROTOBUF_C_TYPE_ENUM:
 		put_enum(out, f->descriptor, *(const int32_t *)p);
-		break;
-	case PROTOBUF_C_TYPE_FLOAT:
-		strbuf_printf(out, "%.17g", (double)*(const float *)p);
-		break;
-	case PROTOBUF_C_TYPE_DOUBLE:
-		strbuf_printf(out, "%.17g", *(const double *)p);
 		break;
 	case PROTOBUF_C_TYPE_STRING: {
 		const char *s = *(char *const *)p;
@@ -60,7 +46,8 @@ static void put_value(struct strbuf *out, const ProtobufCFieldDescriptor *f, con
 		json_text_base64(out, b->data, b->len);
 		break;
 	}
-	case PROTOBUF_C_TYPE_MESSAGE:
+	default:
+		assert(f->type == PROTOBUF_C_TYPE_MESSAGE);
 		json_pb_encode(*(ProtobufCMessage *const *)p, out);
 		break;
 	}

@@ -5,6 +5,7 @@
 
 #include "raft/test/runner.h"
 #include "server/api/etcdserverpb/rpc.pb-c.h"
+#include "server/v3rpc/service.h"
 
 #define RANGE &etcdserverpb__range_request__descriptor
 #define TXN &etcdserverpb__txn_request__descriptor
@@ -157,4 +158,29 @@ TEST(json_pb_deep_nesting_is_refused)
 		strbuf_putc(&t, '[');
 	EXPECT_ERROR("invalid character '[' exceeded max depth", TXN, t.data);
 	strbuf_free(&t);
+}
+
+/* A txn holds txns, so the walk has a limit; no other message is nested as deeply. */
+static void expect_known_types(const ProtobufCMessageDescriptor *desc, int depth)
+{
+	for (unsigned i = 0; depth > 0 && i < desc->n_fields; i++) {
+		ProtobufCType type = desc->fields[i].type;
+		if (type == PROTOBUF_C_TYPE_MESSAGE)
+			expect_known_types(desc->fields[i].descriptor, depth - 1);
+		else
+			EXPECT(type == PROTOBUF_C_TYPE_INT64 || type == PROTOBUF_C_TYPE_UINT64 ||
+				type == PROTOBUF_C_TYPE_UINT32 || type == PROTOBUF_C_TYPE_BOOL ||
+				type == PROTOBUF_C_TYPE_ENUM || type == PROTOBUF_C_TYPE_STRING ||
+				type == PROTOBUF_C_TYPE_BYTES);
+	}
+}
+
+TEST(json_pb_knows_the_types_of_all_methods)
+{
+	const struct rpc_method *m;
+
+	for (size_t i = 0; (m = rpc_method_at(i, NULL)); i++) {
+		expect_known_types(m->request, 8);
+		expect_known_types(m->response, 8);
+	}
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Single values of JSON as fields of messages; what is wrong is said in Go's words. Since 3.6,
  * etcd's gateway takes some more spellings than before: so does this one. */
+#include <assert.h>
 #include <ctype.h>
 #include <errno.h>
 #include <math.h>
@@ -139,25 +140,6 @@ static bool get_integer(struct json_pb_decoder *d, const struct json_value *v, c
 	return true;
 }
 
-static bool get_double(
-	struct json_pb_decoder *d, const struct json_value *v, const char *go_type, double *out)
-{
-	size_t len;
-	const char *text, *s = is_string(v) ? json_value_text(v, d->arena, &len) : "";
-
-	*out = strcmp(s, "NaN") == 0         ? NAN
-	       : strcmp(s, "Infinity") == 0  ? INFINITY
-	       : strcmp(s, "-Infinity") == 0 ? -INFINITY
-					     : 0;
-	if (*out != 0)
-		return true;
-	if (!number_text(d, v, go_type, &text))
-		return false;
-	if (text)
-		*out = strtod(text, NULL);
-	return !text || isfinite(*out) || fail_number(d, text, go_type);
-}
-
 /* The name of an enum as Go generates it: etcdserverpb.RangeRequest_SortOrder. */
 static void enum_name(const ProtobufCEnumDescriptor *desc, char name[128])
 {
@@ -261,41 +243,25 @@ static bool get_string(struct json_pb_decoder *d, const struct json_value *v, ch
 	if (!is_string(v))
 		return json_pb_fail_type(d, v, "string");
 	size_t len;
-	const char *text = json_value_text(v, d->arena, &len);
+	*out = json_value_text(v, d->arena, &len);
 	/* a string ends at its first NUL here: better none than another one */
-	if (memchr(text, 0, len))
-		return json_pb_fail(d, "invalid character '\\x00' in string");
-	*out = arena_alloc(d->arena, len + 1);
-	memcpy(*out, text, len + 1);
-	return true;
+	return strlen(*out) == len || json_pb_fail(d, "invalid character '\\x00' in string");
 }
 
 bool json_pb_get_value(struct json_pb_decoder *d, const struct json_value *v,
 	const ProtobufCFieldDescriptor *f, void *p)
 {
 	int64_t n;
-	double real;
 
 	switch (f->type) {
-	case PROTOBUF_C_TYPE_INT32:
-	case PROTOBUF_C_TYPE_SINT32:
-	case PROTOBUF_C_TYPE_SFIXED32:
-		if (!get_integer(d, v, "int32", INT32_MIN, INT32_MAX, &n))
-			return false;
-		*(int32_t *)p = (int32_t)n;
-		return true;
 	case PROTOBUF_C_TYPE_UINT32:
-	case PROTOBUF_C_TYPE_FIXED32:
 		if (!get_integer(d, v, "uint32", 0, UINT32_MAX, &n))
 			return false;
 		*(uint32_t *)p = (uint32_t)n;
 		return true;
 	case PROTOBUF_C_TYPE_INT64:
-	case PROTOBUF_C_TYPE_SINT64:
-	case PROTOBUF_C_TYPE_SFIXED64:
 		return get_integer(d, v, "int64", INT64_MIN, INT64_MAX, p);
 	case PROTOBUF_C_TYPE_UINT64:
-	case PROTOBUF_C_TYPE_FIXED64:
 		return get_integer(d, v, "uint64", 0, UINT64_MAX, p);
 	case PROTOBUF_C_TYPE_BOOL:
 		if (*v->text != 't' && *v->text != 'f')
@@ -304,19 +270,12 @@ bool json_pb_get_value(struct json_pb_decoder *d, const struct json_value *v,
 		return true;
 	case PROTOBUF_C_TYPE_ENUM:
 		return get_enum(d, v, f->descriptor, p);
-	case PROTOBUF_C_TYPE_FLOAT:
-		if (!get_double(d, v, "float32", &real))
-			return false;
-		*(float *)p = (float)real;
-		return true;
-	case PROTOBUF_C_TYPE_DOUBLE:
-		return get_double(d, v, "float64", p);
 	case PROTOBUF_C_TYPE_STRING:
 		return get_string(d, v, p);
 	case PROTOBUF_C_TYPE_BYTES:
 		return get_bytes(d, v, p);
-	case PROTOBUF_C_TYPE_MESSAGE:
+	default:
+		assert(f->type == PROTOBUF_C_TYPE_MESSAGE);
 		return json_pb_get_message(d, v, f->descriptor, p);
 	}
-	return false;
 }
