@@ -40,9 +40,8 @@ static bool read_timeout(struct web_request *rq)
 		web_respond_error(rq, RPC_CODE_INVALID_ARGUMENT, text);
 		return false;
 	}
-	rq->hurried = ns != 0;
 	/* In less than that, not even etcd's gateway asks its server. */
-	rq->deadline_ns = util_mono_ns() + (ns > 10000 ? (uint64_t)ns : 0);
+	rq->deadline_ns = ns ? util_mono_ns() + (ns > 10000 ? (uint64_t)ns : 0) : 0;
 	return true;
 }
 
@@ -50,7 +49,7 @@ static bool read_timeout(struct web_request *rq)
  * code, as those of gRPC do (rpc_late). */
 bool web_expired(struct web_request *rq)
 {
-	if (!rq->hurried || util_mono_ns() < rq->deadline_ns)
+	if (!rq->deadline_ns || util_mono_ns() < rq->deadline_ns)
 		return false;
 	web_respond_refusal(rq, RPC_EXPIRED);
 	return true;
@@ -82,8 +81,7 @@ static void answer(struct web_request *rq)
 	}
 	json_pb_encode(msg, &t);
 	arena_reset(arena);
-	web_respond_with(rq, 200, "application/json", t.data, t.len, "grpc-metadata-content-type",
-		"application/grpc");
+	web_respond_message(rq, &t);
 }
 
 /* All lines of a field as one list; NULL: there is none. */
@@ -164,7 +162,7 @@ static void start_call(struct web_request *rq)
 	web_drop_body(rq);
 	web_read_metadata(rq, &token, &call->require_leader);
 	call->token = token;
-	call->until_ns = rq->hurried ? rq->deadline_ns : 0;
+	call->until_ns = rq->deadline_ns;
 	web_wait(rq, answer);
 	front_call_start(&rq->c, rq->method, rq->x);
 }

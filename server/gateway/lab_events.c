@@ -325,10 +325,6 @@ void web_lab_events(struct web_request *rq)
 	bool require_leader;
 	char *token;
 
-	if (!web_config(rq)->lab_page) {
-		web_respond_text(rq, 404, "404 page not found", NULL);
-		return;
-	}
 	web_read_metadata(rq, &token, &require_leader);
 	enum rpc_error error = may_watch(rq, token);
 	if (error != RPC_OK || watchers >= WATCHERS_MAX) {

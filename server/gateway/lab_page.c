@@ -42,10 +42,6 @@ void web_page_lab(struct web_request *rq)
 	size_t len = (size_t)(lab_page_html_end - lab_page_html);
 	struct strbuf policy = {0};
 
-	if (!web_config(rq)->lab_page) {
-		web_respond_text(rq, 404, "404 page not found", NULL);
-		return;
-	}
 	strbuf_append(&policy, lab_page_policy, (size_t)(lab_page_policy_end - lab_page_policy));
 	strbuf_puts(&policy, "; connect-src 'self'");
 	add_members(&policy, rq->c.front->server);

@@ -64,6 +64,12 @@ void web_respond(struct web_request *rq, int status, const char *type, char *bod
 	web_respond_with(rq, status, type, body, len, NULL, NULL);
 }
 
+void web_respond_message(struct web_request *rq, struct strbuf *json)
+{
+	web_respond_with(rq, 200, "application/json", json->data, json->len,
+		"grpc-metadata-content-type", "application/grpc");
+}
+
 void web_begin(struct web_request *rq, int status, bool grpc)
 {
 	struct http_field fields[FIELDS];

@@ -11,21 +11,24 @@
 #include "server/base/log.h"
 #include "server/net/tls.h"
 
+/* Sets of ports; and LAB, for pages that need --lab-page. */
+enum { CLIENT = 1 << WEB_CLIENT, PEER = 1 << WEB_PEER, METRICS = 1 << WEB_METRICS, LAB = 1 << 7 };
+
 static const struct page {
 	const char *path, *verb; /* verb NULL: any */
 	void (*answer)(struct web_request *rq);
-	bool client, peer, metrics; /* on which ports */
+	unsigned where;
 } pages[] = {
-	{"/health", "GET", web_page_health, true, false, true},
-	{"/livez", "GET", web_page_checks, true, false, true},
-	{"/readyz", "GET", web_page_checks, true, false, true},
-	{"/version", "GET", web_page_version, true, true, false},
-	{"/members", "GET", web_page_members, false, true, false},
-	{"/metrics", NULL, web_page_metrics, true, false, true},
-	{"/debug/vars", "GET", web_page_vars, true, false, false},
-	{"/lab", "GET", web_page_lab, true, false, false},
-	{"/lab/events", "GET", web_lab_events, true, true, false},
-	{"/config/local/log", "PUT", web_page_log_level, true, false, false},
+	{"/health", "GET", web_page_health, CLIENT | METRICS},
+	{"/livez", "GET", web_page_checks, CLIENT | METRICS},
+	{"/readyz", "GET", web_page_checks, CLIENT | METRICS},
+	{"/version", "GET", web_page_version, CLIENT | PEER},
+	{"/members", "GET", web_page_members, PEER},
+	{"/metrics", NULL, web_page_metrics, CLIENT | METRICS},
+	{"/debug/vars", "GET", web_page_vars, CLIENT},
+	{"/lab", "GET", web_page_lab, CLIENT | LAB},
+	{"/lab/events", "GET", web_lab_events, CLIENT | PEER | LAB},
+	{"/config/local/log", "PUT", web_page_log_level, CLIENT},
 };
 
 /* The checks of /livez and /readyz have paths below it. */
@@ -36,11 +39,6 @@ static bool is_at(const struct page *p, const char *path)
 	return strcmp(path, p->path) == 0 ||
 	       (p->answer == web_page_checks && strncmp(path, p->path, len) == 0 &&
 		       path[len] == '/' && web_has_checks(path));
-}
-
-static bool on_port(const struct page *p, enum web_port port)
-{
-	return port == WEB_PEER ? p->peer : port == WEB_METRICS ? p->metrics : p->client;
 }
 
 /* --- who may ask ------------------------------------------------------------------------ */
@@ -104,33 +102,20 @@ static bool name_would_be_ignored(const struct web_request *rq)
 /* The path without empty, "." and ".." elements; a slash at the end stays. */
 static char *clean_path(const char *url)
 {
-	size_t len = strlen(url), n = 0;
-	char *out = xmalloc(len + 3);
-	const char *p = url;
+	struct strbuf out = {0};
 
-	out[n++] = '/';
-	while (*p) {
+	for (const char *p = url; *p; p += *p == '/') {
 		size_t part = strcspn(p, "/");
 		if (part == 2 && p[0] == '.' && p[1] == '.') {
-			while (n > 1 && out[n - 1] == '/')
-				n--;
-			while (n > 1 && out[n - 1] != '/')
-				n--;
+			while (out.len && out.data[--out.len] != '/')
+				;
 		} else if (part && !(part == 1 && *p == '.')) {
-			if (out[n - 1] != '/')
-				out[n++] = '/';
-			memcpy(out + n, p, part);
-			n += part;
+			strbuf_printf(&out, "/%.*s", (int)part, p);
 		}
 		p += part;
-		p += *p == '/';
 	}
-	if (n > 1 && out[n - 1] == '/')
-		n--;
-	if (len && url[len - 1] == '/' && out[n - 1] != '/')
-		out[n++] = '/';
-	out[n] = 0;
-	return out;
+	strbuf_puts(&out, !out.len || url[strlen(url) - 1] == '/' ? "/" : "");
+	return strbuf_take(&out);
 }
 
 static void redirect(struct web_request *rq, const char *path)
@@ -178,10 +163,12 @@ static void route_page(struct web_request *rq)
 {
 	for (size_t i = 0; i < sizeof pages / sizeof *pages; i++) {
 		const struct page *p = &pages[i];
-		if (!on_port(p, rq->port) || !is_at(p, rq->path))
+		if (!(p->where & 1u << rq->port) || !is_at(p, rq->path))
 			continue;
 		if (p->verb && strcmp(rq->x->method, p->verb) != 0)
 			web_respond_text(rq, 405, "Method Not Allowed", p->verb);
+		else if (p->where & LAB && !web_config(rq)->lab_page)
+			break;
 		else
 			p->answer(rq);
 		return;

@@ -30,9 +30,7 @@ struct web_request {
 	void (*then)(struct web_request *rq);
 	uint8_t *message; /* the call's request */
 	const struct rpc_method *method;
-	bool hurried; /* there is a Grpc-Timeout: */
-	uint64_t deadline_ns;
-	struct web_stream *stream; /* if method is one */
+	uint64_t deadline_ns; /* of its Grpc-Timeout; 0: none */
 	/* Of /livez and /readyz: what has been found so far, and the next check. */
 	struct strbuf checked;
 	size_t check;
@@ -63,6 +61,9 @@ void web_respond(struct web_request *rq, int status, const char *type, char *bod
 /* web_respond_with adds a header. */
 void web_respond_with(struct web_request *rq, int status, const char *type, char *body, size_t len,
 	const char *header, const char *value);
+
+/* web_respond_message sends the one answer of a method, and takes over its text. */
+void web_respond_message(struct web_request *rq, struct strbuf *json);
 
 /* web_begin begins an answer without an end in sight. grpc: there is a message in it. */
 void web_begin(struct web_request *rq, int status, bool grpc);

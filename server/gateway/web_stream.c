@@ -43,13 +43,6 @@ static void put_error(struct strbuf *t, enum rpc_code code, const char *text)
 	strbuf_printf(t, ",\"http_status\":\"%s\"}}", http_reason(status));
 }
 
-/* Writes the one answer of a call that is a stream only so that it notices when its client goes. */
-static void write_one(struct web_request *rq, struct strbuf *t)
-{
-	web_respond_with(rq, 200, "application/json", t->data, t->len, "grpc-metadata-content-type",
-		"application/grpc");
-}
-
 static void write_answer(struct front_stream *s, uint8_t *data, size_t len)
 {
 	struct web_request *rq = ((struct web_stream *)s)->rq;
@@ -67,7 +60,8 @@ static void write_answer(struct front_stream *s, uint8_t *data, size_t len)
 	arena_reset(arena);
 	free(data);
 	if (one && !rq->x->responded) {
-		write_one(rq, &t);
+		/* it is a stream only so that it notices when its client goes */
+		web_respond_message(rq, &t);
 	} else if (!one) {
 		http_write(rq->x, NULL, 0, (uint8_t *)t.data, t.len);
 		if (!rq->x->responded)
@@ -236,9 +230,9 @@ static void open_stream(struct web_stream *w, const uint8_t *first, size_t len)
 	net_timer_clear(rq->c.front->http.conns.net, &w->late);
 	web_read_metadata(rq, &token, &w->s.st.require_leader);
 	w->s.st.token = token;
-	w->s.st.until_ns = rq->hurried ? rq->deadline_ns : 0;
+	w->s.st.until_ns = rq->deadline_ns;
 	front_stream_open(&w->s, rq->c.front, rq->method, &form, rq->x);
-	if (rq->hurried)
+	if (rq->deadline_ns)
 		front_stream_expire(&w->s, RPC_EXPIRED);
 	if (front_stream_wants(&w->s) && (first || !rq->method->client_streams))
 		front_stream_message(&w->s, first ? first : (const uint8_t *)"", len);
@@ -363,6 +357,6 @@ void web_stream_begin(struct web_request *rq)
 	json_scan_begin(&w->scan);
 	rq->x->handler = &handler;
 	rq->x->state = w;
-	if (rq->hurried)
+	if (rq->deadline_ns)
 		net_timer_set(rq->c.front->http.conns.net, &w->late, rq->deadline_ns);
 }
