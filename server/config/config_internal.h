@@ -81,10 +81,6 @@ void config_flag_free(struct config *c, const struct config_flag *f);
  * Returns: NULL, or what is wrong. */
 const char *config_uint_parse(const char *s, uint64_t max, uint64_t *v);
 
-/* config_yaml_integer returns the integer that a text without quotes is in YAML, in decimal;
- * the caller frees it. NULL: it is none. */
-char *config_yaml_integer(const char *s);
-
 /* config_check_gates reads --feature-gates, and sets what it says. */
 bool config_check_gates(struct config *c, const bool *set);
 

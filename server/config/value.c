@@ -30,23 +30,9 @@ static unsigned base_of(const char **s)
 {
 	if (**s != '0' || !(*s)[1])
 		return 10;
-	switch ((*s)[1]) {
-	case 'x':
-	case 'X':
-		*s += 2;
-		return 16;
-	case 'o':
-	case 'O':
-		*s += 2;
-		return 8;
-	case 'b':
-	case 'B':
-		*s += 2;
-		return 2;
-	default:
-		*s += 1;
-		return 8;
-	}
+	int letter = tolower((unsigned char)(*s)[1]);
+	*s += strchr("xob", letter) ? 2 : 1;
+	return letter == 'x' ? 16 : letter == 'b' ? 2 : 8;
 }
 
 const char *config_uint_parse(const char *s, uint64_t max, uint64_t *v)
@@ -203,11 +189,8 @@ static const char *set_field(const struct config_flag *f, void *field, const cha
 	case FLAG_BOOL:
 		return parse_bool(value, field) ? NULL : "parse error";
 	case FLAG_UINT:
-		error = config_uint_parse(value, INT_MAX, &u);
-		*(unsigned *)field = (unsigned)u;
-		return error;
 	case FLAG_UINT32:
-		error = config_uint_parse(value, UINT32_MAX, &u);
+		error = config_uint_parse(value, f->kind == FLAG_UINT ? INT_MAX : UINT32_MAX, &u);
 		*(uint32_t *)field = (uint32_t)u;
 		return error;
 	case FLAG_UINT64:

@@ -4,6 +4,7 @@
  * peer-transport-security, and those of sockets in socket-options. Unlike etcd, a key that is not
  * known is an error. */
 #include <errno.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -106,24 +107,39 @@ static bool takes_list(const struct config_flag *f)
 	       strncmp(f->name, "log-output", 10) == 0 || strcmp(f->name, "cipher-suites") == 0;
 }
 
-/* Go keeps durations as integers of nanoseconds; "5s" is understood too. */
-static char *duration(const char *s)
+/* Reads a number with a point or an exponent, but no fraction: 1e9. */
+static bool read_whole_float(const char *s, double *v)
 {
-	char *number = config_yaml_integer(s);
+	char *end;
 
-	if (!number)
-		return xstrdup(s);
-	char *ns = xasprintf("%sns", number);
-	free(number);
-	return ns;
+	*v = strtod(s, &end) + 0.0; /* adding zero to -0 makes it 0 */
+	/* strtod() alone would also take "inf" and "0x1p4". */
+	return !s[strspn(s, "+-.0123456789eE")] && !*end && isfinite(*v) && *v == floor(*v);
 }
 
-/* A number, which may also be one of a text: 1000 revisions, or 1h. */
-static char *number(const char *s)
+/* Writes an integer of YAML in decimal, with unit behind it. As in etcd, those of YAML 1.1 (010 is
+ * eight) and of 1.2 (0o10) count, with underscores anywhere. Any other text stays as it is: the
+ * flag understands it (1h), or refuses it by name. */
+static char *number(const char *s, const char *unit)
 {
-	char *plain = config_yaml_integer(s);
+	char *plain = xstrdup(s), *to = plain, *text;
+	bool begins = *s && strchr("+-.0123456789", *s);
+	uint64_t v;
+	double real;
 
-	return plain ? plain : xstrdup(s); /* which the flag refuses by name, if it is none */
+	for (const char *p = s; *p; p++)
+		if (*p != '_')
+			*to++ = *p;
+	*to = 0;
+	if (begins && !config_uint_parse(plain + (*s == '-' || *s == '+'), UINT64_MAX, &v))
+		text = xasprintf(
+			"%s%llu%s", *s == '-' && v ? "-" : "", (unsigned long long)v, unit);
+	else if (begins && read_whole_float(plain, &real))
+		text = xasprintf("%.0f%s", real, unit);
+	else
+		text = xstrdup(s);
+	free(plain);
+	return text;
 }
 
 /* The value as the flag would take it on the command line; NULL: it is none. */
@@ -141,16 +157,16 @@ static char *value_of(struct reader *r, const struct config_flag *f, const yaml_
 	case FLAG_BOOL:
 		word = boolean(scalar(v));
 		return word ? xstrdup(word) : NULL;
-	case FLAG_DURATION:
-		return duration(scalar(v));
+	case FLAG_DURATION: /* Go keeps them as integers of nanoseconds; "5s" is understood too */
+		return number(scalar(v), "ns");
 	case FLAG_UINT:
 	case FLAG_UINT32:
 	case FLAG_UINT64:
 	case FLAG_INT64:
-		return number(scalar(v));
+		return number(scalar(v), "");
 	case FLAG_STRING:
 		if (is_plain(v) && strcmp(f->name, "auto-compaction-retention") == 0)
-			return number(scalar(v));
+			return number(scalar(v), "");
 		return xstrdup(scalar(v));
 	default:
 		return xstrdup(scalar(v));
