@@ -220,36 +220,32 @@ void http_server_init(struct http_server *s, struct net *n)
 
 const char *http_reason(int status)
 {
-	static const struct {
-		int status;
-		const char *reason;
-	} reasons[] = {
-		{101, "Switching Protocols"},
-		{200, "OK"},
-		{204, "No Content"},
-		{301, "Moved Permanently"},
-		{400, "Bad Request"},
-		{401, "Unauthorized"},
-		{403, "Forbidden"},
-		{404, "Not Found"},
-		{405, "Method Not Allowed"},
-		{408, "Request Timeout"},
-		{409, "Conflict"},
-		{412, "Precondition Failed"},
-		{413, "Request Entity Too Large"},
-		{417, "Expectation Failed"},
-		{421, "Misdirected Request"},
-		{429, "Too Many Requests"},
-		{431, "Request Header Fields Too Large"},
-		{500, "Internal Server Error"},
-		{501, "Not Implemented"},
-		{503, "Service Unavailable"},
-		{504, "Gateway Timeout"},
-		{505, "HTTP Version Not Supported"},
+	static const char *const reasons[] = {
+		[101] = "Switching Protocols",
+		[200] = "OK",
+		[204] = "No Content",
+		[301] = "Moved Permanently",
+		[400] = "Bad Request",
+		[401] = "Unauthorized",
+		[403] = "Forbidden",
+		[404] = "Not Found",
+		[405] = "Method Not Allowed",
+		[408] = "Request Timeout",
+		[409] = "Conflict",
+		[412] = "Precondition Failed",
+		[413] = "Request Entity Too Large",
+		[417] = "Expectation Failed",
+		[421] = "Misdirected Request",
+		[429] = "Too Many Requests",
+		[431] = "Request Header Fields Too Large",
+		[500] = "Internal Server Error",
+		[501] = "Not Implemented",
+		[503] = "Service Unavailable",
+		[504] = "Gateway Timeout",
+		[505] = "HTTP Version Not Supported",
 	};
 
-	for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++)
-		if (reasons[i].status == status)
-			return reasons[i].reason;
-	return "Unknown";
+	return (size_t)status < sizeof reasons / sizeof *reasons && reasons[status]
+		       ? reasons[status]
+		       : "Unknown";
 }

@@ -39,8 +39,7 @@ struct stream {
 	bool awaited; /* it has to: the connection counts it */
 	uint64_t began_ns, body_bytes;
 	bool drained; /* in the list below */
-	LIST_ENTRY(stream) link;
-	struct stream *next_drained;
+	LIST_ENTRY(stream) link, drained_link;
 };
 
 struct http2 {
@@ -48,10 +47,10 @@ struct http2 {
 	struct conn *conn;
 	struct http_server *server;
 	LIST_HEAD(, stream) streams;
-	struct stream *drained; /* their handlers will hear of it */
-	struct stream *next;    /* of them all, for who looks through them; it may end meanwhile */
-	uint64_t heard_ns;      /* when anything came */
-	uint64_t asked_ns;      /* when we pinged; 0: not since we have heard of it */
+	LIST_HEAD(, stream) drained; /* their handlers will hear of it */
+	struct stream *next; /* of them all, for who looks through them; it may end meanwhile */
+	uint64_t heard_ns;   /* when anything came */
+	uint64_t asked_ns;   /* when we pinged; 0: not since we have heard of it */
 	bool greeted, draining;
 	int32_t last; /* the request after which none begins */
 	unsigned strikes;
@@ -74,16 +73,6 @@ static struct stream *stream_of(nghttp2_session *session, int32_t id)
 	return nghttp2_session_get_stream_user_data(session, id);
 }
 
-static void forget_drained(struct http2 *h, struct stream *s)
-{
-	struct stream **p = &h->drained;
-
-	while (s->drained && *p != s)
-		p = &(*p)->next_drained;
-	if (s->drained)
-		*p = s->next_drained;
-}
-
 static void await(struct http2 *h, struct stream *s, bool awaited)
 {
 	assert(h->awaited >= s->awaited);
@@ -98,9 +87,16 @@ static void end_stream(struct http2 *h, struct stream *s)
 	if (h->next == s)
 		h->next = LIST_NEXT(s, link);
 	LIST_REMOVE(s, link);
-	forget_drained(h, s);
+	if (s->drained)
+		LIST_REMOVE(s, drained_link);
 	http_exchange_end(&s->x);
 	free(s);
+}
+
+static nghttp2_nv nv_of(struct http_field f, uint8_t flags)
+{
+	return (nghttp2_nv){(uint8_t *)(uintptr_t)f.name, (uint8_t *)(uintptr_t)f.value,
+		strlen(f.name), strlen(f.value), flags};
 }
 
 static ssize_t read_answer(nghttp2_session *session, int32_t id, uint8_t *buf, size_t size,
@@ -120,12 +116,8 @@ static ssize_t read_answer(nghttp2_session *session, int32_t id, uint8_t *buf, s
 		if (s->x.trailers_len) {
 			nghttp2_nv fields[FIELDS];
 			assert(s->x.trailers_len <= FIELDS);
-			for (size_t i = 0; i < s->x.trailers_len; i++) {
-				const struct http_field *f = &s->x.trailers[i];
-				fields[i] = (nghttp2_nv){(uint8_t *)(uintptr_t)f->name,
-					(uint8_t *)(uintptr_t)f->value, strlen(f->name),
-					strlen(f->value), NGHTTP2_NV_FLAG_NO_COPY_NAME};
-			}
+			for (size_t i = 0; i < s->x.trailers_len; i++)
+				fields[i] = nv_of(s->x.trailers[i], NGHTTP2_NV_FLAG_NO_COPY_NAME);
 			*flags |= NGHTTP2_DATA_FLAG_NO_END_STREAM;
 			nghttp2_submit_trailer(session, id, fields, s->x.trailers_len);
 		}
@@ -133,8 +125,7 @@ static ssize_t read_answer(nghttp2_session *session, int32_t id, uint8_t *buf, s
 	}
 	if (!s->drained) {
 		s->drained = true;
-		s->next_drained = h->drained;
-		h->drained = s;
+		LIST_INSERT_HEAD(&h->drained, s, drained_link);
 	}
 	return n ? (ssize_t)n : NGHTTP2_ERR_DEFERRED;
 }
@@ -142,8 +133,8 @@ static ssize_t read_answer(nghttp2_session *session, int32_t id, uint8_t *buf, s
 /* Tells handlers that what they had written has been sent. */
 static void tell_drained(struct http2 *h)
 {
-	for (struct stream *s; (s = h->drained);) {
-		h->drained = s->next_drained;
+	for (struct stream *s; (s = LIST_FIRST(&h->drained));) {
+		LIST_REMOVE(s, drained_link);
 		s->drained = false;
 		if (!s->x.first && !s->x.finished && s->x.handler && s->x.handler->drained)
 			s->x.handler->drained(&s->x);
@@ -160,15 +151,12 @@ static void respond(struct http_exchange *x, int status, const struct http_field
 	nghttp2_data_provider body = {.read_callback = read_answer};
 	nghttp2_nv nv[FIELDS];
 	char number[16];
-	int len = snprintf(number, sizeof number, "%d", status);
 
 	assert(n < FIELDS);
-	nv[0] = (nghttp2_nv){(uint8_t *)(uintptr_t)":status", (uint8_t *)number, 7, (size_t)len,
-		NGHTTP2_NV_FLAG_NO_COPY_NAME};
+	snprintf(number, sizeof number, "%d", status);
+	nv[0] = nv_of((struct http_field){":status", number}, NGHTTP2_NV_FLAG_NO_COPY_NAME);
 	for (size_t i = 0; i < n; i++)
-		nv[i + 1] = (nghttp2_nv){(uint8_t *)(uintptr_t)fields[i].name,
-			(uint8_t *)(uintptr_t)fields[i].value, strlen(fields[i].name),
-			strlen(fields[i].value), NGHTTP2_NV_FLAG_NONE};
+		nv[i + 1] = nv_of(fields[i], NGHTTP2_NV_FLAG_NONE);
 	/* an answer to HEAD is only a head; what is written to it goes with the stream */
 	bool empty = (x->finished && !x->first && !x->trailers_len) ||
 		     (*x->method == 'H' && strcmp(x->method, "HEAD") == 0);
@@ -500,7 +488,7 @@ static void closed(struct conn *c)
 
 	while (!LIST_EMPTY(&h->streams))
 		end_stream(h, LIST_FIRST(&h->streams));
-	assert(!h->awaited && !h->drained);
+	assert(!h->awaited && LIST_EMPTY(&h->drained));
 	net_timer_clear(c->net, &h->half);
 	nghttp2_session_del(h->session);
 	free(h);
