@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
+#include <unistd.h>
 
 #include "server/etcdserver/auth_calls.h"
 #include "server/v3rpc/front_stream.h"
@@ -160,11 +160,6 @@ void front_start(struct rpc_front *f, struct etcdserver *s)
 	net_do(f->http.conns.net, begin, f);
 }
 
-static void wait_ms(void)
-{
-	nanosleep(&(struct timespec){.tv_nsec = 1000000}, NULL);
-}
-
 static void drain(void *arg)
 {
 	http2_drain(arg);
@@ -174,7 +169,7 @@ void front_drain(struct rpc_front *f, unsigned grace_ms)
 {
 	net_do(f->http.conns.net, drain, &f->http);
 	for (unsigned i = 0; i < grace_ms && f->calls; i++)
-		wait_ms();
+		usleep(1000);
 }
 
 static void end_streams(void *arg)
@@ -203,11 +198,11 @@ void front_stop(struct rpc_front *f)
 	struct net *n = f->http.conns.net;
 
 	while (f->calls)
-		wait_ms();
+		usleep(1000);
 	net_do(n, end_streams, f);
 	net_do(n, finish_all, f); /* behind what the streams had to say */
 	for (int i = 0; i < LINGER_MS && f->http.conns.n; i++)
-		wait_ms();
+		usleep(1000);
 	net_do(n, close_all, f);
 	net_stop(n);
 	net_free(n);

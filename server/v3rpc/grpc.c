@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/v3rpc/grpc.h"
 
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -71,10 +72,16 @@ void grpc_finish(struct http_exchange *x, const struct rpc_method *m, struct grp
 		grpc_respond(x);
 }
 
-static void refuse(struct http_exchange *x, enum rpc_code code, const char *text)
+__attribute__((format(printf, 3, 4))) static void refuse(
+	struct http_exchange *x, enum rpc_code code, const char *format, ...)
 {
 	struct grpc_status st = {0};
+	char text[512];
+	va_list args;
 
+	va_start(args, format);
+	vsnprintf(text, sizeof text, format, args);
+	va_end(args);
 	say(&st, code, text);
 	respond_with(x, &st);
 	free(st.text);
@@ -121,7 +128,6 @@ static bool read_fields(const struct rpc_front *f, struct http_exchange *x, stru
 {
 	const char *name, *value, *token = NULL, *authorization = NULL;
 	bool gateway = false;
-	char text[128];
 
 	for (size_t at = 0; (name = http_next_field(x, &at, &value));) {
 		if (strcmp(name, "token") == 0) {
@@ -136,17 +142,15 @@ static bool read_fields(const struct rpc_front *f, struct http_exchange *x, stru
 			gateway = true;
 		} else if (strcmp(name, "grpc-encoding") == 0 &&
 			   !grpc_compression(value, &a->compression)) {
-			snprintf(text, sizeof text,
+			refuse(x, RPC_CODE_UNIMPLEMENTED,
 				"grpc: Decompressor is not installed for grpc-encoding \"%.32s\"",
 				value);
-			refuse(x, RPC_CODE_UNIMPLEMENTED, text);
 			return false;
 		} else if (strcmp(name, "grpc-timeout") == 0) {
 			uint64_t ns;
 			if (!read_timeout(value, &ns)) {
-				snprintf(text, sizeof text, "malformed grpc-timeout: \"%.32s\"",
+				refuse(x, RPC_CODE_INTERNAL, "malformed grpc-timeout: \"%.32s\"",
 					value);
-				refuse(x, RPC_CODE_INTERNAL, text);
 				return false;
 			}
 			a->deadline_ns = net_now(x->port->server->conns.net) + ns;
@@ -166,11 +170,9 @@ static const struct rpc_method *find_method(const struct rpc_front *f, struct ht
 	const char *path = x->target ? x->target : "", *name = *path == '/' ? path + 1 : path;
 	const char *slash = strrchr(name, '/');
 	const struct rpc_service *s = NULL;
-	char text[512];
 
 	if (!slash) {
-		snprintf(text, sizeof text, "malformed method name: \"%.400s\"", path);
-		refuse(x, RPC_CODE_RESOURCE_EXHAUSTED, text);
+		refuse(x, RPC_CODE_RESOURCE_EXHAUSTED, "malformed method name: \"%.400s\"", path);
 		return NULL;
 	}
 	size_t len = (size_t)(slash - name);
@@ -183,11 +185,10 @@ static const struct rpc_method *find_method(const struct rpc_front *f, struct ht
 			return &s->methods[i];
 	int shown = len > 400 ? 400 : (int)len;
 	if (s)
-		snprintf(text, sizeof text, "unknown method %.200s for service %.*s", slash + 1,
-			shown, name);
+		refuse(x, RPC_CODE_UNIMPLEMENTED, "unknown method %.200s for service %.*s",
+			slash + 1, shown, name);
 	else
-		snprintf(text, sizeof text, "unknown service %.*s", shown, name);
-	refuse(x, RPC_CODE_UNIMPLEMENTED, text);
+		refuse(x, RPC_CODE_UNIMPLEMENTED, "unknown service %.*s", shown, name);
 	return NULL;
 }
 
