@@ -7,36 +7,16 @@
 #include "server/api/request_text.h"
 #include "server/base/log.h"
 
-/* A call of KV that is told of. */
+/* A slow call. Only calls of KV have their messages unpacked. */
 struct told {
 	const struct rpc_call *call;
 	ProtobufCMessage *request, *response; /* NULL: malformed; none */
-	struct strbuf content;
 };
 
 static ProtobufCMessage *unpack(
 	const ProtobufCMessageDescriptor *type, const uint8_t *data, size_t len)
 {
 	return data || !len ? protobuf_c_message_unpack(type, NULL, len, data) : NULL;
-}
-
-static struct told told_of(const struct rpc_call *call)
-{
-	struct told t = {.call = call};
-
-	t.request = unpack(call->method->request, call->request, call->request_len);
-	if (call->error == RPC_OK)
-		t.response = unpack(call->method->response, call->response, call->response_len);
-	if (t.request)
-		request_text(&t.content, t.request);
-	return t;
-}
-
-static void told_free(struct told *t)
-{
-	protobuf_c_message_free_unpacked(t->request, NULL);
-	protobuf_c_message_free_unpacked(t->response, NULL);
-	strbuf_free(&t->content);
 }
 
 static bool asks(const struct told *t, const ProtobufCMessageDescriptor *type)
@@ -94,36 +74,33 @@ static void name_method(const struct rpc_method *m, char *name, size_t size)
 	snprintf(name, size, "/%s/%s", service ? service->name : "", m->name);
 }
 
-/* t: NULL for other services than KV. */
-static void tell(const struct rpc_call *call, const struct told *t, uint64_t took)
-{
-	struct stats st = t ? reckon(t) : (struct stats){-1, -1, -1, -1};
-	char when[JSON_TEXT_TIME], name[80];
-
-	name_method(call->method, name, sizeof name);
-	json_text_time(when, util_real_ns() - took, 6);
-	log_warn("request stats", LOG_STR("start time", when), LOG_DURATION("time spent", took),
-		LOG_STR("remote", call->remote ? call->remote : ""), LOG_STR("response type", name),
-		LOG_I64("request count", st.asked), LOG_I64("request size", st.asked_bytes),
-		LOG_I64("response count", st.answered), LOG_I64("response size", st.answered_bytes),
-		LOG_STR("request content", t ? t->content.data : ""));
-}
-
-static bool is_kv(const struct rpc_method *m)
-{
-	return m->request == &etcdserverpb__range_request__descriptor ||
-	       m->request == &etcdserverpb__put_request__descriptor ||
-	       m->request == &etcdserverpb__delete_range_request__descriptor ||
-	       m->request == &etcdserverpb__txn_request__descriptor;
-}
-
 void request_stats_tell(const struct rpc_call *call, uint64_t took_ns)
 {
-	if (!is_kv(call->method)) {
-		tell(call, NULL, took_ns);
-		return;
+	struct told t = {.call = call};
+	struct stats st = {-1, -1, -1, -1};
+	struct strbuf content = {0};
+	char when[JSON_TEXT_TIME], name[80];
+
+	if (asks(&t, &etcdserverpb__range_request__descriptor) ||
+		asks(&t, &etcdserverpb__put_request__descriptor) ||
+		asks(&t, &etcdserverpb__delete_range_request__descriptor) ||
+		asks(&t, &etcdserverpb__txn_request__descriptor)) {
+		t.request = unpack(call->method->request, call->request, call->request_len);
+		if (call->error == RPC_OK)
+			t.response =
+				unpack(call->method->response, call->response, call->response_len);
+		st = reckon(&t);
 	}
-	struct told t = told_of(call);
-	tell(call, &t, took_ns);
-	told_free(&t);
+	if (t.request)
+		request_text(&content, t.request);
+	name_method(call->method, name, sizeof name);
+	json_text_time(when, util_real_ns() - took_ns, 6);
+	log_warn("request stats", LOG_STR("start time", when), LOG_DURATION("time spent", took_ns),
+		LOG_STR("remote", call->remote), LOG_STR("response type", name),
+		LOG_I64("request count", st.asked), LOG_I64("request size", st.asked_bytes),
+		LOG_I64("response count", st.answered), LOG_I64("response size", st.answered_bytes),
+		LOG_STR("request content", content.data));
+	protobuf_c_message_free_unpacked(t.request, NULL);
+	protobuf_c_message_free_unpacked(t.response, NULL);
+	strbuf_free(&content);
 }
