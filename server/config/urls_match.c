@@ -3,7 +3,6 @@
 
 #include <assert.h>
 #include <netdb.h>
-#include <netinet/in.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -112,15 +111,10 @@ static struct places without_same_texts(const struct config_urls *a, const struc
 	return left;
 }
 
+/* getaddrinfo sets the unused bytes of an address to zero. */
 static bool same_address(const struct addrinfo *a, const struct addrinfo *b)
 {
-	if (a->ai_family != b->ai_family || a->ai_addrlen != b->ai_addrlen)
-		return false;
-	if (a->ai_family != AF_INET6)
-		return memcmp(a->ai_addr, b->ai_addr, a->ai_addrlen) == 0;
-	const struct sockaddr_in6 *x = (const void *)a->ai_addr, *y = (const void *)b->ai_addr;
-	return x->sin6_port == y->sin6_port && x->sin6_scope_id == y->sin6_scope_id &&
-	       memcmp(&x->sin6_addr, &y->sin6_addr, sizeof x->sin6_addr) == 0;
+	return a->ai_addrlen == b->ai_addrlen && memcmp(a->ai_addr, b->ai_addr, a->ai_addrlen) == 0;
 }
 
 /* A host may have several addresses, of which each side may have been told another. */

@@ -41,17 +41,11 @@ static void propose(struct etcdserver *s, struct rpc_call *call, enum raft_conf_
 /* As etcd, with its sorting. */
 static bool parse_urls(struct config_urls *urls, char *const *list, size_t n)
 {
-	struct strbuf sb = {0};
-	bool ok = n > 0;
+	char *text = config_urls_join(list, n, ",");
+	/* A comma in a URL would make two of it. */
+	bool ok = !config_urls_parse(urls, text) && urls->n == n;
 
-	for (size_t i = 0; i < n; i++) {
-		/* A comma in a URL would make two of it. */
-		ok = ok && !strchr(list[i], ',');
-		strbuf_printf(&sb, "%s%s", i ? "," : "", list[i]);
-	}
-	*urls = (struct config_urls){0};
-	ok = ok && !config_urls_parse(urls, sb.data);
-	strbuf_free(&sb);
+	free(text);
 	return ok;
 }
 
@@ -143,10 +137,8 @@ static void promotion_over(struct promotion *p, enum rpc_error error)
 	struct rpc_call *call = p->asker;
 
 	promotion_free(p);
-	if (error != RPC_OK)
-		rpc_call_fail(call, error);
-	else
-		call->done(call);
+	call->error = error;
+	call->done(call);
 }
 
 static void promote_here(struct promotion *p);

@@ -31,8 +31,9 @@ struct snapshot {
 	struct rpc_stream *st;
 	pthread_mutex_t lock;
 	pthread_cond_t cond;
-	unsigned refs;
-	bool started, ended;
+	_Atomic unsigned refs;
+	_Atomic bool ended; /* set with the lock held, for cond */
+	bool started;
 
 	/* The job's. */
 	EVP_MD_CTX *sha;
@@ -44,10 +45,7 @@ struct snapshot {
 
 static void unref(struct snapshot *sn)
 {
-	pthread_mutex_lock(&sn->lock);
-	bool last = --sn->refs == 0;
-	pthread_mutex_unlock(&sn->lock);
-	if (!last)
+	if (--sn->refs > 0)
 		return;
 	pthread_mutex_destroy(&sn->lock);
 	pthread_cond_destroy(&sn->cond);
@@ -76,10 +74,7 @@ static void send_blob(struct snapshot *sn)
 
 static bool has_ended(struct snapshot *sn)
 {
-	pthread_mutex_lock(&sn->lock);
-	bool ended = sn->ended;
-	pthread_mutex_unlock(&sn->lock);
-	return ended || etcdserver_stopping(sn->s);
+	return sn->ended || etcdserver_stopping(sn->s);
 }
 
 static bool emit(void *arg, const void *data, size_t len)
@@ -221,7 +216,7 @@ static void on_message(struct rpc_stream *st, const uint8_t *data, size_t len)
 static void wake(struct snapshot *sn, bool ended)
 {
 	pthread_mutex_lock(&sn->lock);
-	sn->ended |= ended;
+	sn->ended = sn->ended || ended;
 	pthread_cond_signal(&sn->cond);
 	pthread_mutex_unlock(&sn->lock);
 }
