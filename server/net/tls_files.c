@@ -154,17 +154,6 @@ static const char *find_mistake(const struct tls_files *t)
 	return mistake;
 }
 
-static void describe(const struct tls_files *t, const char *mistake, char *error, size_t size)
-{
-	struct strbuf list = {0};
-
-	for (size_t i = 0; i < FILES; i++)
-		if (t->all[i].path)
-			strbuf_printf(&list, "%s%s", list.len ? ", " : "", t->all[i].path);
-	snprintf(error, size, "%s (%s)", mistake, list.data);
-	strbuf_free(&list);
-}
-
 bool tls_files_read(struct tls_files *t, char *error, size_t size)
 {
 	bool loaded = true;
@@ -174,23 +163,15 @@ bool tls_files_read(struct tls_files *t, char *error, size_t size)
 	if (!loaded)
 		return false;
 	const char *mistake = find_mistake(t);
-	if (mistake)
-		describe(t, mistake, error, size);
-	return !mistake;
-}
-
-/* Takes over the texts of `from`, or only when they were written. */
-static void replace(struct tls_file *to, struct tls_file *from, bool good)
-{
-	char *unused = good ? to->text : from->text;
-
-	if (good) {
-		to->text = from->text;
-		to->len = from->len;
-	}
-	to->changed = from->changed;
-	to->size = from->size;
-	free(unused);
+	if (!mistake)
+		return true;
+	struct strbuf paths = {0};
+	for (size_t i = 0; i < FILES; i++)
+		if (t->all[i].path)
+			strbuf_printf(&paths, "%s%s", paths.len ? ", " : "", t->all[i].path);
+	snprintf(error, size, "%s (%s)", mistake, paths.data);
+	strbuf_free(&paths);
+	return false;
 }
 
 bool tls_files_renew(struct tls_files *t)
@@ -206,8 +187,14 @@ bool tls_files_renew(struct tls_files *t)
 	bool good = tls_files_read(&now, error, sizeof error);
 	if (!good)
 		log_warn("failed to create peer certificate", LOG_STR("error", error));
-	for (size_t i = 0; i < FILES; i++)
-		replace(&t->all[i], &now.all[i], good);
+	/* Bad files are not read again until they change once more. */
+	for (size_t i = 0; i < FILES; i++) {
+		t->all[i].changed = now.all[i].changed;
+		t->all[i].size = now.all[i].size;
+	}
+	tls_files_close(good ? t : &now);
+	if (good)
+		*t = now;
 	return good;
 }
 
