@@ -3,6 +3,8 @@
 #include "server/base/bytes.h"
 
 #include <ctype.h>
+#include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -214,16 +216,9 @@ bool http1_stays(const struct http_exchange *x)
 
 static bool read_number(const char *s, uint64_t *number)
 {
-	uint64_t n = 0;
-
-	if (!*s)
-		return false;
-	for (; *s; s++)
-		if (*s < '0' || *s > '9' || __builtin_mul_overflow(n, 10, &n) ||
-			__builtin_add_overflow(n, (uint64_t)(*s - '0'), &n))
-			return false;
-	*number = n;
-	return true;
+	errno = 0;
+	*number = strtoull(s, NULL, 10);
+	return *s && !s[strspn(s, "0123456789")] && errno != ERANGE;
 }
 
 bool http1_body_begin(

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Maintenance.Downgrade: says that the cluster shall be one of the minor version before, so
  * that such members may join it. Its leader then has the log say that version. */
-#include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "server/api/etcdserverpb/raft_internal.pb-c.h"
 #include "server/api/raft_request.h"
@@ -10,29 +10,17 @@
 #include "server/etcdserver/apply/member_apply.h"
 #include "server/v3rpc/maintenance_internal.h"
 
-static bool read_number(const char **s, unsigned *n)
-{
-	int digits = 0;
-
-	for (*n = 0; isdigit((unsigned char)**s) && digits < 4; ++*s, digits++)
-		*n = *n * 10 + (unsigned)(**s - '0');
-	return digits > 0;
-}
-
 /* Makes "3.5.0" of "3.5" or "3.5.21". */
 static bool read_version(const char *s, char version[16])
 {
-	unsigned major, minor, patch;
+	char major[5], minor[5];
+	int end = 0;
 
-	if (!read_number(&s, &major) || *s++ != '.' || !read_number(&s, &minor))
+	if (sscanf(s, "%4[0-9].%4[0-9]%n.%*4[0-9]%n", major, minor, &end, &end) != 2 || s[end])
 		return false;
-	if (*s == '.') {
-		s++;
-		if (!read_number(&s, &patch))
-			return false;
-	}
-	snprintf(version, 16, "%u.%u.0", major, minor);
-	return !*s;
+	snprintf(
+		version, 16, "%hu.%hu.0", (unsigned short)atoi(major), (unsigned short)atoi(minor));
+	return true;
 }
 
 /* --- validate ------------------------------------------------------------------------- */
