@@ -3,6 +3,8 @@
 
 #include "raft/memory.h"
 
+#include <stdlib.h>
+
 static bool is_before(const struct agenda_item *a, const struct agenda_item *b)
 {
 	return a->at != b->at ? a->at < b->at : a->turn < b->turn;
@@ -37,4 +39,34 @@ bool agenda_take(struct agenda *g, uint64_t until, struct agenda_item *item)
 	}
 	g->v[i] = last;
 	return true;
+}
+
+struct planned_call {
+	void (*happen)(void *what);
+	void *what;
+};
+
+void raft_clock_plan(struct raft_clock *c, uint64_t after, void (*happen)(void *what), void *what)
+{
+	struct planned_call *call = raft_malloc(sizeof(*call));
+
+	*call = (struct planned_call){happen, what};
+	agenda_add(&c->agenda, c->now + after, call);
+}
+
+bool raft_clock_run(struct raft_clock *c, uint64_t until)
+{
+	struct agenda_item next;
+	bool any = false;
+
+	for (; agenda_take(&c->agenda, until, &next); any = true) {
+		struct planned_call call = *(struct planned_call *)next.what;
+
+		free(next.what);
+		if (next.at > c->now)
+			c->now = next.at;
+		call.happen(call.what);
+	}
+	c->now = until;
+	return any;
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "raft/simulation/cluster.h"
 
-#include "raft/simulation/agenda.h"
 #include "raft/simulation/dice.h"
+#include "raft/simulation/network.h"
 #include "raft/simulation/replica.h"
 
 #include <stdlib.h>
@@ -11,71 +11,55 @@ struct raft_cluster {
 	const struct raft_program *program;
 	void *arg;
 	struct raft_replica *replicas; /* the program's, if that is ours */
-	unsigned nodes;
-	void **node;                /* [id]; NULL: it is down */
-	bool *cut;                  /* see link_of */
-	unsigned lost, least, most; /* raft_cluster_disturb */
+	void **node;                   /* [id]; NULL: it is down */
+	unsigned lost, least, most;    /* raft_cluster_disturb */
 	struct dice dice;
-	uint64_t now;       /* ticks */
-	struct agenda wire; /* the messages on their way, and the ticks in which they arrive */
+	struct raft_clock clock; /* it counts ticks */
+	struct raft_network net;
 };
 
 /* ---- The network ------------------------------------------------------------------ */
 
-static bool *link_of(const struct raft_cluster *c, raft_id from, raft_id to)
-{
-	return &c->cut[from * (c->nodes + 1) + to];
-}
+struct letter {
+	struct raft_cluster *cluster;
+	struct raft_message m;
+};
 
-static bool loses(struct raft_cluster *c, const struct raft_message *m)
+static void arrive(void *letter, bool lost)
 {
-	if (m->to < 1 || m->to > c->nodes || m->from > c->nodes)
-		return true; /* a change of members may name anyone */
-	return !c->node[m->to] || *link_of(c, m->from, m->to) ||
-	       (c->lost > 0 && dice_chance(&c->dice, c->lost));
+	struct letter *l = letter;
+
+	if (lost)
+		raft_message_free(&l->m);
+	else
+		l->cluster->program->receive(l->cluster->node[l->m.to], &l->m);
+	free(l);
 }
 
 bool raft_cluster_send(struct raft_cluster *c, struct raft_message *m)
 {
-	struct raft_message *letter;
+	struct letter *l;
 	unsigned delay = c->least;
 
-	if (loses(c, m)) {
+	if (raft_network_route(&c->net, m->from, m->to) != RAFT_ROUTE_OPEN ||
+		(c->lost > 0 && dice_chance(&c->dice, c->lost))) {
 		raft_message_free(m);
 		return false;
 	}
-	letter = raft_malloc(sizeof(*letter));
-	*letter = raft_message_move(m);
+	l = raft_malloc(sizeof(*l));
+	*l = (struct letter){c, raft_message_move(m)};
 	if (c->most > c->least)
 		delay += dice_below(&c->dice, c->most - c->least + 1);
-	agenda_add(&c->wire, c->now + delay, letter);
+	raft_network_send(&c->net, (unsigned)l->m.to, delay, arrive, l);
 	return true;
-}
-
-/* deliver hands over what has arrived. Returns: whether there was anything. */
-static bool deliver(struct raft_cluster *c)
-{
-	struct agenda_item item;
-	bool any = false;
-
-	for (; agenda_take(&c->wire, c->now, &item); any = true) {
-		struct raft_message *m = item.what;
-
-		if (c->node[m->to])
-			c->program->receive(c->node[m->to], m);
-		else
-			raft_message_free(m);
-		free(m);
-	}
-	return any;
 }
 
 void raft_cluster_cut(struct raft_cluster *c, raft_id from, raft_id to, bool cut)
 {
-	for (raft_id a = 1; a <= c->nodes; a++)
-		for (raft_id b = 1; b <= c->nodes; b++)
+	for (raft_id a = 1; a <= c->net.nodes; a++)
+		for (raft_id b = 1; b <= c->net.nodes; b++)
 			if ((from == a || from == RAFT_NONE) && (to == b || to == RAFT_NONE))
-				*link_of(c, a, b) = cut;
+				c->net.cut[a][b] = cut;
 }
 
 void raft_cluster_disturb(struct raft_cluster *c, unsigned lost, unsigned least, unsigned most)
@@ -98,8 +82,8 @@ enum { PATIENCE = 1000 }; /* ticks, for a leader */
 static void settle(struct raft_cluster *c)
 {
 	for (bool more = true; more;) {
-		more = deliver(c);
-		for (raft_id id = 1; id <= c->nodes; id++)
+		more = raft_clock_run(&c->clock, c->clock.now);
+		for (raft_id id = 1; id <= c->net.nodes; id++)
 			more = (c->node[id] && c->program->work(c->node[id])) || more;
 	}
 }
@@ -108,8 +92,8 @@ void raft_cluster_tick(struct raft_cluster *c, unsigned ticks)
 {
 	settle(c);
 	for (; ticks > 0; ticks--) {
-		c->now++;
-		for (raft_id id = 1; id <= c->nodes; id++)
+		c->clock.now++; /* nodes tick before the messages of this tick arrive */
+		for (raft_id id = 1; id <= c->net.nodes; id++)
 			if (c->node[id])
 				c->program->tick(c->node[id]);
 		settle(c);
@@ -120,8 +104,10 @@ void raft_cluster_tick(struct raft_cluster *c, unsigned ticks)
 
 void raft_cluster_start(struct raft_cluster *c, raft_id id)
 {
-	if (!c->node[id])
-		c->node[id] = c->program->start(c, id, c->arg);
+	if (c->node[id])
+		return;
+	c->node[id] = c->program->start(c, id, c->arg);
+	raft_network_start(&c->net, (unsigned)id);
 }
 
 void raft_cluster_crash(struct raft_cluster *c, raft_id id)
@@ -129,12 +115,7 @@ void raft_cluster_crash(struct raft_cluster *c, raft_id id)
 	void *node = c->node[id];
 
 	c->node[id] = NULL;
-	for (uint32_t i = 0; i < c->wire.len; i++) {
-		struct raft_message *m = c->wire.v[i].what;
-
-		if (m->to == id)
-			m->to = RAFT_NONE; /* it is for the life that ends */
-	}
+	raft_network_stop(&c->net, (unsigned)id);
 	if (node)
 		c->program->stop(node);
 }
@@ -145,14 +126,13 @@ struct raft_cluster *raft_cluster_new(const struct raft_cluster_options *o)
 
 	if (o->nodes == 0 || !o->machine == !o->program)
 		raft_panicf(NULL, "a cluster needs nodes, and a machine or a program for them");
-	*c = (struct raft_cluster){
-		.program = o->program, .arg = o->arg, .nodes = o->nodes, .dice.state = o->seed};
+	*c = (struct raft_cluster){.program = o->program, .arg = o->arg, .dice.state = o->seed};
 	if (!c->program) {
 		c->program = &raft_replica_program;
 		c->arg = c->replicas = raft_replicas_new(o);
 	}
 	c->node = raft_calloc(o->nodes + 1, sizeof(*c->node));
-	c->cut = raft_calloc((o->nodes + 1) * (o->nodes + 1), sizeof(*c->cut));
+	raft_network_init(&c->net, &c->clock, o->nodes);
 	for (raft_id id = 1; id <= o->nodes; id++)
 		raft_cluster_start(c, id);
 	return c;
@@ -160,15 +140,12 @@ struct raft_cluster *raft_cluster_new(const struct raft_cluster_options *o)
 
 void raft_cluster_free(struct raft_cluster *c)
 {
-	for (raft_id id = 1; id <= c->nodes; id++)
+	for (raft_id id = 1; id <= c->net.nodes; id++)
 		raft_cluster_crash(c, id);
 	if (c->replicas)
-		raft_replicas_free(c->replicas, c->nodes);
-	c->now = UINT64_MAX;
-	deliver(c); /* to nobody */
-	free(c->wire.v);
+		raft_replicas_free(c->replicas, c->net.nodes);
+	raft_network_free(&c->net);
 	free(c->node);
-	free(c->cut);
 	free(c);
 }
 
@@ -194,7 +171,7 @@ static raft_id leads(struct raft_cluster *c)
 	raft_id leader = RAFT_NONE;
 	raft_term term = 0;
 
-	for (raft_id id = 1; id <= c->nodes; id++) {
+	for (raft_id id = 1; id <= c->net.nodes; id++) {
 		struct raft_basic_status s;
 
 		if (!c->node[id])

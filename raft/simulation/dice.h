@@ -42,4 +42,11 @@ static inline bool dice_chance(struct dice *d, unsigned per_mille)
 	return dice_below(d, 1000) < per_mille;
 }
 
+/* dice_rest also returns a number in [0, n), as the rest of a division. The same seed gives other
+ * numbers than with dice_below, and the tests of the courses are tuned to these. Requires: n > 0. */
+static inline uint64_t dice_rest(struct dice *d, uint64_t n)
+{
+	return dice_next(d) % n;
+}
+
 #endif

@@ -157,8 +157,7 @@ void raft_disk_compact(struct raft_disk *d, raft_index index)
 	raft_memory_storage_compact(d->safe, index);
 }
 
-/* leaves_voters tells whether anybody can vote after a change. */
-static bool leaves_voters(struct raft_ids voters, const struct raft_conf_change_v2 *cc)
+bool raft_change_leaves_voters(struct raft_ids voters, const struct raft_conf_change_v2 *cc)
 {
 	for (size_t i = 0; i < cc->changes_len; i++)
 		if (cc->changes[i].type == RAFT_CONF_CHANGE_ADD_NODE)
@@ -177,7 +176,7 @@ void raft_disk_change_members(struct raft_disk *d, struct raft_rawnode *rn,
 
 	if (raftpb_entry_conf_change_decode(e, &cc) != RAFT_OK)
 		raft_panicf(rn->raft->logger, "a committed membership change cannot be decoded");
-	if (leaves_voters(members->voters, &cc)) {
+	if (raft_change_leaves_voters(members->voters, &cc)) {
 		d->changing = true;
 		raft_rawnode_apply_conf_change(rn, &cc, members);
 		d->changing = false;

@@ -49,6 +49,9 @@ void raft_disk_snapshot(struct raft_disk *d, raft_index index, const struct raft
 /* raft_disk_compact deletes the entries before index. */
 void raft_disk_compact(struct raft_disk *d, raft_index index);
 
+/* raft_change_leaves_voters tells whether any node can vote after a change. */
+bool raft_change_leaves_voters(struct raft_ids voters, const struct raft_conf_change_v2 *cc);
+
 /* raft_disk_change_members applies e, a committed change of members, to the disk's node. It refuses
  * a change after which there would be no voter: raft leaves this check to the application. */
 void raft_disk_change_members(struct raft_disk *d, struct raft_rawnode *rn,
