@@ -1,64 +1,38 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/tester/clock.h"
 
-#include "raft/simulation/agenda.h"
 #include "raft/simulation/dice.h"
-#include "raft/memory.h"
 
-#include <stdlib.h>
-
-struct event {
-	void (*happen)(void *what);
-	void *what;
-};
-
-static struct agenda plan;
-static long now;
+struct raft_clock test_clock;
 
 long clock_now(void)
 {
-	return now;
+	return (long)test_clock.now;
 }
 
 void clock_plan(long after, void (*happen)(void *what), void *what)
 {
-	struct event *event = raft_malloc(sizeof(*event));
-
-	*event = (struct event){happen, what};
-	agenda_add(&plan, (uint64_t)(now + after), event);
+	raft_clock_plan(&test_clock, (uint64_t)after, happen, what);
 }
 
-void clock_run_until(long then)
+void pass_time(long time)
 {
-	struct agenda_item next;
-
-	while (agenda_take(&plan, (uint64_t)then, &next)) {
-		struct event event = *(struct event *)next.what;
-
-		free(next.what);
-		now = (long)next.at;
-		event.happen(event.what);
-	}
-	now = then;
+	raft_clock_run(&test_clock, test_clock.now + (uint64_t)time);
 }
 
 /* ---- Chance ---- */
 
-static uint64_t state[CHANCES];
+static struct dice dice[CHANCES];
 
 void chance_begin(unsigned long seed)
 {
-	for (int i = 0; i < CHANCES; i++) {
-		state[i] = seed * CHANCES + (uint64_t)i;
-		state[i] = splitmix_next(&state[i]);
-	}
+	for (int i = 0; i < CHANCES; i++)
+		dice[i].state = dice_next(&(struct dice){seed * CHANCES + (uint64_t)i});
 }
 
-/* raft/simulation/dice.h scales the number in place of dividing it: with that, each seed would give
- * another run than it always has. */
 long chance_below(enum chance sequence, long n)
 {
-	return (long)(splitmix_next(&state[sequence]) % (uint64_t)n);
+	return (long)dice_rest(&dice[sequence], (uint64_t)n);
 }
 
 bool chance_permille(enum chance sequence, int permille)

@@ -8,19 +8,21 @@
 #ifndef LAB_TESTER_CLOCK_H
 #define LAB_TESTER_CLOCK_H
 
-#include <stdbool.h>
+#include "raft/simulation/agenda.h"
 
 /* Times are microseconds since the test began. */
 #define MS 1000L
 #define SECOND (1000 * MS)
+
+extern struct raft_clock test_clock; /* for networks (raft/simulation/network.h) */
 
 long clock_now(void);
 
 /* clock_plan has happen(what) called after a while. */
 void clock_plan(long after, void (*happen)(void *what), void *what);
 
-/* clock_run_until lets all happen that is planned up to then. */
-void clock_run_until(long then);
+/* pass_time lets time go by, and all happen that is planned for it. */
+void pass_time(long time);
 
 /* ---- Chance ---- */
 

@@ -27,11 +27,6 @@ static void measure(struct verdict *v)
 
 const struct world clusters_world = {begin_world, measure, record_show};
 
-void pass_time(long time)
-{
-	clock_run_until(clock_now() + time);
-}
-
 int any(int n)
 {
 	return (int)chance_below(CHANCE_TEST, n);
@@ -58,12 +53,12 @@ const struct command *any_command(void)
 
 void cluster_connect(int id)
 {
-	server_connect(&cluster->server[id]);
+	server_connect(&cluster->server[id], true);
 }
 
 void cluster_disconnect(int id)
 {
-	server_disconnect(&cluster->server[id]);
+	server_connect(&cluster->server[id], false);
 }
 
 void cluster_crash(int id)
@@ -95,7 +90,7 @@ static int leader_now(void)
 		struct server *s = &cluster->server[id];
 		int term;
 
-		if (!s->raft || !s->connected || !server_get_state(s, &term))
+		if (!server_takes_part(s) || !server_get_state(s, &term))
 			continue;
 		if (leader && term == highest)
 			fail("term %d has two leaders: servers %d and %d",
@@ -142,7 +137,7 @@ int check_terms(void)
 		struct server *s = &cluster->server[id];
 		int term;
 
-		if (!s->raft || !s->connected)
+		if (!server_takes_part(s))
 			continue;
 		server_get_state(s, &term);
 		if (first && term != of_first)
@@ -209,7 +204,7 @@ static void submit(struct agreement *a)
 
 		a->tried = after(a->tried, 1);
 		s = &cluster->server[a->tried];
-		if (s->raft && s->connected && server_start(s, a->command, &index, &term))
+		if (server_takes_part(s) && server_start(s, a->command, &index, &term))
 			a->index = index;
 	}
 	a->submitted = clock_now();

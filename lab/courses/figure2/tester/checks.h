@@ -23,9 +23,6 @@ extern struct cluster *cluster;
 /* What the tests of parts 3A to 3D, and of courses that stand on them, are about. */
 extern const struct world clusters_world;
 
-/* pass_time lets time go by, for all clusters. */
-void pass_time(long time);
-
 /* story tells what the test does and finds; it stands in the timeline. */
 #define story(...) record_story(cluster, __VA_ARGS__)
 

@@ -181,23 +181,13 @@ const struct command *command_new(long value, int size)
 
 /* ---- Servers ---- */
 
-/* One life of a server. All clocks tick at the same moments: so it happens often enough that two
- * servers stand for election at once. */
-struct clock_of {
-	struct server *server;
-	unsigned life;
-};
-
-static void tick(void *what)
+/* All servers tick at the same moments: so it happens often enough that two of them stand for
+ * election at once. */
+static void tick(void *server)
 {
-	struct clock_of *clock = what;
-	struct server *s = clock->server;
+	struct server *s = server;
 
-	if (s->life != clock->life || !s->raft) {
-		free(clock);
-		return;
-	}
-	clock_plan(TICK, tick, clock);
+	raft_network_remind(&s->cluster->net, s->id, TICK, tick, s);
 	server_enter(s, "raft_tick");
 	raft_tick(s->raft);
 	server_leave(s);
@@ -207,8 +197,6 @@ static void tick(void *what)
 
 static void start_raft(struct server *s)
 {
-	struct clock_of *clock = raft_calloc(1, sizeof(*clock));
-
 	s->service = (struct apply_ch){0};
 	if (s->disk.state.snapshot)
 		s->service.last_applied = s->service.last_snapshot = s->disk.state.snapshot->index;
@@ -217,13 +205,12 @@ static void start_raft(struct server *s)
 	if (!s->raft)
 		fail("raft_make() returns NULL", "raft_make() 返回了 NULL");
 	server_leave(s);
-	*clock = (struct clock_of){s, s->life};
-	clock_plan(TICK - clock_now() % TICK, tick, clock);
+	raft_network_remind(&s->cluster->net, s->id, TICK - clock_now() % TICK, tick, s);
 }
 
 static void start(struct server *s)
 {
-	s->life++;
+	raft_network_start(&s->cluster->net, s->id);
 	if (!s->cluster->is.without_raft)
 		start_raft(s);
 	if (s->cluster->is.application)
@@ -238,11 +225,12 @@ struct cluster *cluster_new(const struct setting *setting)
 	c->is = *setting;
 	c->count = setting->servers;
 	c->server = raft_calloc((size_t)c->count + 1, sizeof(*c->server));
+	raft_network_init(&c->net, &test_clock, c->count);
 	for (int id = 1; id <= c->count; id++) {
 		c->server[id].peers.count = c->count;
 		c->server[id].id = id;
 		c->server[id].cluster = c;
-		c->server[id].connected = true;
+		c->server[id].host = &c->net.host[id];
 	}
 	c->safety = safety_new();
 	c->next = clusters;
@@ -253,35 +241,38 @@ struct cluster *cluster_new(const struct setting *setting)
 	return c;
 }
 
-void server_connect(struct server *s)
+bool server_is_connected(const struct server *s)
 {
-	if (!s->connected) {
-		s->connected = true;
-		record_connection(s);
-	}
+	return !s->cluster->net.unplugged[s->id];
 }
 
-void server_disconnect(struct server *s)
+bool server_takes_part(const struct server *s)
 {
-	if (s->connected) {
-		s->connected = false;
-		record_connection(s);
-	}
+	return s->raft && server_is_connected(s);
 }
 
-bool server_reaches(const struct server *s, const struct server *other)
+void server_connect(struct server *s, bool connected)
 {
-	return s->connected && other->connected && s->side == other->side;
+	struct cluster *c = s->cluster;
+
+	if (connected == server_is_connected(s))
+		return;
+	c->net.unplugged[s->id] = !connected;
+	for (int id = 1; id <= c->count; id++)
+		if (id != s->id && !c->net.unplugged[id])
+			record_link(s, &c->server[id], connected);
 }
 
 void cluster_divide(struct cluster *c, const int side[])
 {
 	for (int a = 1; a <= c->count; a++)
-		for (int b = a + 1; b <= c->count; b++)
-			if ((c->server[a].side == c->server[b].side) != (side[a] == side[b]))
-				record_link(&c->server[a], &c->server[b], side[a] == side[b]);
-	for (int id = 1; id <= c->count; id++)
-		c->server[id].side = side[id];
+		for (int b = a + 1; b <= c->count; b++) {
+			bool cut = side[a] != side[b], changes = cut != c->net.cut[a][b];
+
+			c->net.cut[a][b] = c->net.cut[b][a] = cut;
+			if (changes && !c->net.unplugged[a] && !c->net.unplugged[b])
+				record_link(&c->server[a], &c->server[b], !cut);
+		}
 }
 
 void server_crash(struct server *s)
@@ -292,6 +283,7 @@ void server_crash(struct server *s)
 		s->cluster->is.application->stop(s);
 	WITHIN(function_of(s, "raft_kill"), raft_kill(s->raft));
 	s->raft = NULL;
+	raft_network_stop(&s->cluster->net, s->id);
 	record_crash(s);
 }
 

@@ -6,9 +6,8 @@
  * A process may have several. They live in one logical time, draw from the same chance (clock.h),
  * and have nothing else in common.
  *
- * lab/labkit/net.h and lab/cluster/sim.h have clusters, too, but of raft/raft.h, whose nodes hand
- * out messages for others to deliver. These servers make calls, each of which has an answer that
- * comes later, or never; and nobody can look into a student's struct raft.
+ * Lives and links are those of raft/simulation/network.h. Its letters are calls here, each of which
+ * has an answer that comes later, or never (network.h).
  */
 #ifndef FIGURE2_CLUSTER_H
 #define FIGURE2_CLUSTER_H
@@ -16,6 +15,7 @@
 #include "../figure2.h"
 #include "lab/tester/clock.h"
 #include "lab/tester/running.h"
+#include "raft/simulation/network.h"
 
 #define MOST_SERVERS 7
 
@@ -66,10 +66,8 @@ struct server {
 	struct peers peers; /* the first member: who has this has the server */
 	int id;
 	struct cluster *cluster;
-	struct raft *raft; /* NULL: it is down */
-	unsigned life;     /* counts its starts */
-	bool connected;
-	int side; /* of a cluster that is divided: it reaches those on the same */
+	struct raft_host *host; /* in the cluster's net */
+	struct raft *raft;      /* NULL: it is down */
 	struct persister disk;
 	struct apply_ch service;
 	struct replica *replica; /* an application's */
@@ -107,9 +105,8 @@ struct cluster {
 	int max_applied;
 
 	/* Its network: network.h. */
+	struct raft_network net;
 	bool long_reordering;
-	int keeps_for; /* what is on its way to this server waits for network_deliver(); 0: none */
-	struct call *kept;
 	long calls; /* so far */
 	long bytes; /* in calls and answers */
 
@@ -130,9 +127,9 @@ struct cluster *cluster_new(const struct setting *setting);
 /* cluster_divide: server id is on side[id] now, and reaches only those on the same. */
 void cluster_divide(struct cluster *c, const int side[]);
 
-void server_connect(struct server *s);
-void server_disconnect(struct server *s);
-bool server_reaches(const struct server *s, const struct server *other);
+void server_connect(struct server *s, bool connected);
+bool server_is_connected(const struct server *s);
+bool server_takes_part(const struct server *s); /* it is up and connected */
 void server_crash(struct server *s);
 void server_restart(struct server *s);
 

@@ -24,7 +24,8 @@
 /* Arguments that have a pointer take as many bytes wherever this runs. */
 #define WITH_POINTER(args) ((long)sizeof(*(args)) - (long)sizeof(void *) + 8)
 
-long network_delay(const struct cluster *c)
+/* network_delay is the time that everything takes. */
+static long network_delay(const struct cluster *c)
 {
 	long slow = c->is.unreliable ? chance_below(CHANCE_NETWORK, SHORT_DELAY) * MS : 0;
 
@@ -41,9 +42,11 @@ static long late(long of_a_thousand)
 	       MS;
 }
 
-long network_lateness(const struct cluster *c)
+long network_way(const struct cluster *c)
 {
-	return late(c->long_reordering ? LATE_CALLS : c->is.unreliable ? FEW_LATE_CALLS : 0);
+	long more = late(c->long_reordering ? LATE_CALLS : c->is.unreliable ? FEW_LATE_CALLS : 0);
+
+	return more + network_delay(c);
 }
 
 bool network_loses(const struct cluster *c)
@@ -51,11 +54,23 @@ bool network_loses(const struct cluster *c)
 	return c->is.unreliable && chance_permille(CHANCE_NETWORK, LOST);
 }
 
-/* is_up tells whether a server still lives the same life. With it end its calls, those on their
- * way, too. */
-static bool is_up(const struct server *s, unsigned life)
+/* is_lost decides whether a call or its answer is lost when it leaves. If so, the call ends. */
+static bool is_lost(struct call *call, int message, struct server *from, struct server *to)
 {
-	return s->raft && s->life == life;
+	enum raft_route route = raft_network_route(&from->cluster->net, from->id, to->id);
+	const char *obstacle = route == RAFT_ROUTE_DOWN ? "down" : "cut";
+
+	if (route == RAFT_ROUTE_OPEN && !network_loses(from->cluster))
+		return false;
+	record_loss(call, message, route == RAFT_ROUTE_OPEN ? "lost" : obstacle);
+	free(call);
+	return true;
+}
+
+void network_deliver(struct server *s)
+{
+	while (s->host->door_len > 0)
+		raft_network_resend(&s->cluster->net, s->id, network_delay(s->cluster));
 }
 
 /* ---- The answer's way back ---- */
@@ -87,36 +102,11 @@ static void take_answer(struct call *call)
 	server_leave(call->from);
 }
 
-/* keeps tells whether a call, or its answer, has to wait; arrives() goes on with it then. */
-static bool keeps(struct call *call, const struct server *to, void (*arrives)(void *call))
-{
-	struct cluster *c = call->from->cluster;
-
-	if (c->keeps_for != to->id)
-		return false;
-	call->arrives = arrives;
-	call->next = c->kept;
-	c->kept = call;
-	return true;
-}
-
-void network_deliver(struct cluster *c)
-{
-	while (c->kept) {
-		struct call *call = c->kept;
-
-		c->kept = call->next;
-		clock_plan(network_delay(c), call->arrives, call);
-	}
-}
-
-static void answer_arrives(void *what)
+static void answer_arrives(void *what, bool lost)
 {
 	struct call *call = what;
 
-	if (keeps(call, call->from, answer_arrives))
-		return;
-	if (is_up(call->from, call->from_life)) {
+	if (!lost) {
 		call->from->cluster->bytes += HEADER;
 		record_arrival(call, call->answer);
 		take_answer(call);
@@ -153,28 +143,23 @@ static void handle(struct call *call)
 	server_leave(call->to);
 }
 
-static void call_arrives(void *what)
+static void call_arrives(void *what, bool lost)
 {
 	struct call *call = what;
-	const struct cluster *c = call->from->cluster;
+	struct cluster *c = call->from->cluster;
+	long delay;
 
-	if (keeps(call, call->to, call_arrives))
-		return;
-	if (!is_up(call->to, call->to_life) || !is_up(call->from, call->from_life)) {
+	if (lost || !raft_network_lives(&c->net, call->from->id, call->from_life)) {
 		record_loss(call, call->message, "down");
 		free(call);
 		return;
 	}
 	record_arrival(call, call->message);
 	handle(call);
-	if (!server_reaches(call->from, call->to) || network_loses(c)) {
-		record_loss(
-			call, call->answer, server_reaches(call->from, call->to) ? "lost" : "cut");
-		free(call);
+	if (is_lost(call, call->answer, call->to, call->from))
 		return;
-	}
-	clock_plan(late(c->long_reordering ? LATE_ANSWERS : 0) + network_delay(c), answer_arrives,
-		call);
+	delay = late(c->long_reordering ? LATE_ANSWERS : 0);
+	raft_network_send(&c->net, call->from->id, delay + network_delay(c), answer_arrives, call);
 }
 
 static void send(struct call *call, long bytes)
@@ -187,15 +172,8 @@ static void send(struct call *call, long bytes)
 			"服务器已发出 %ld 次调用，仍未停止：是否有应答不断引发新的调用？",
 			MOST_CALLS);
 	call->message = record_call(call);
-	if (!server_reaches(call->from, call->to) || !call->to->raft || network_loses(c)) {
-		record_loss(call, call->message,
-			!call->to->raft                        ? "down"
-			: server_reaches(call->from, call->to) ? "lost"
-							       : "cut");
-		free(call);
-		return;
-	}
-	clock_plan(network_lateness(c) + network_delay(c), call_arrives, call);
+	if (!is_lost(call, call->message, call->from, call->to))
+		raft_network_send(&c->net, call->to->id, network_way(c), call_arrives, call);
 }
 
 void network_give(struct call *call)
@@ -229,8 +207,7 @@ static struct call *new_call(struct peers *peers, int peer, enum call_kind kind,
 	call->kind = kind;
 	call->from = from;
 	call->to = &from->cluster->server[peer];
-	call->from_life = call->from->life;
-	call->to_life = call->to->life;
+	call->from_life = from->host->life;
 	call->message = call->answer = -1;
 	return call;
 }

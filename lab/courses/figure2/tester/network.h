@@ -16,7 +16,7 @@
 struct call {
 	enum call_kind { REQUEST_VOTE, APPEND_ENTRIES, INSTALL_SNAPSHOT } kind;
 	struct server *from, *to;
-	unsigned from_life, to_life;
+	unsigned from_life; /* the calls of a server end with its life, also those on their way */
 	union {
 		struct {
 			int term; /* which all begin with */
@@ -33,20 +33,17 @@ struct call {
 		struct append_entries_reply append_entries;
 		struct install_snapshot_reply install_snapshot;
 	} reply;
-	bool is_given;               /* by the tester: network_give() */
-	int message, answer;         /* their numbers in the record */
-	struct call *next;           /* of those that are kept, */
-	void (*arrives)(void *call); /* and what is to be done then */
-	struct entry entries[];      /* what args.append_entries.entries points to */
+	bool is_given;          /* by the tester: network_give() */
+	int message, answer;    /* their numbers in the record */
+	struct entry entries[]; /* what args.append_entries.entries points to */
 };
 
 /* What befalls whatever is sent in this cluster: how long it takes, and whether it is lost. */
-long network_delay(const struct cluster *c);
+long network_way(const struct cluster *c);
 bool network_loses(const struct cluster *c);
-long network_lateness(const struct cluster *c); /* more than that: in most cases 0 */
 
-/* network_deliver sends all on that was kept. */
-void network_deliver(struct cluster *c);
+/* network_deliver sends on all calls and answers that arrived while a server's host was closed. */
+void network_deliver(struct server *s);
 
 /* network_give has a server take a call now, which the tester makes in the name of another one.
  * That one knows nothing of it, so the answer goes nowhere else: it is in *call. */

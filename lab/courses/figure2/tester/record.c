@@ -94,7 +94,7 @@ static const char *kind_of(const struct server *s)
 
 	if (strcmp(running.function, "raft_make") == 0 ||
 		strcmp(running.function, "store_make") == 0)
-		return s->life == 1 ? "start" : "restart";
+		return s->host->life == 1 ? "start" : "restart";
 	for (size_t i = 0; i < sizeof(known) / sizeof(*known); i++)
 		if (strcmp(running.function, known[i].function) == 0)
 			return known[i].kind;
@@ -206,23 +206,12 @@ void record_link(struct server *s, struct server *other, bool is_whole)
 {
 	const char *kind = is_whole ? "heal" : "cut";
 
-	if (!recording || !s->connected || !other->connected)
+	if (!recording)
 		return;
 	begin(other, kind)->peer = s->id;
 	end(s->cluster->record);
 	begin(s, kind)->peer = other->id;
 	end(s->cluster->record);
-}
-
-void record_connection(struct server *s)
-{
-	bool connected = s->connected;
-
-	s->connected = true; /* what changes are its links to those that are */
-	for (int id = 1; id <= s->cluster->count; id++)
-		if (id != s->id)
-			record_link(s, &s->cluster->server[id], connected);
-	s->connected = connected;
 }
 
 void record_command(struct server *s, const struct command *command, bool taken)

@@ -24,7 +24,6 @@ void record_leave(struct server *s);
 /* What happens to a server. */
 void record_apply(struct server *s, int index, const struct command *command);
 void record_crash(struct server *s);
-void record_connection(struct server *s);
 void record_link(struct server *s, struct server *other, bool is_whole);
 void record_command(struct server *s, const struct command *command, bool taken);
 

@@ -100,7 +100,7 @@ static void judge_grant(struct server *s, struct conduct *k, bool up_to_date)
 			"Server %d is in term %d, and votes for server %d in term %d.",
 			"服务器 %d 处于任期 %d，却投票给服务器 %d（任期 %d）。", s->id, k->term,
 			args->candidate_id, args->term);
-	else if (twice && k->voted_life != s->life)
+	else if (twice && k->voted_life != s->host->life)
 		breaks(STATE,
 			"Server %d votes for server %d in term %d; before its restart it has voted for server "
 			"%d.",
@@ -136,7 +136,7 @@ static void judge_vote(struct server *s, struct conduct *k)
 		judge_grant(s, k, up_to_date);
 		k->voted_in = args->term;
 		k->voted_for = args->candidate_id;
-		k->voted_life = s->life;
+		k->voted_life = s->host->life;
 		k->patient_since = clock_now();
 	} else if (args->term >= k->term && free && knows_log && up_to_date && !may_be_loyal(k) &&
 		   k->heard_in != args->term) {
@@ -407,7 +407,7 @@ static void judge_candidate(
 			last_term);
 	k->voted_in = args->term;
 	k->voted_for = s->id;
-	k->voted_life = s->life;
+	k->voted_life = s->host->life;
 }
 
 static void judge_victory(struct server *s, int term)

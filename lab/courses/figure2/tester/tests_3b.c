@@ -348,14 +348,14 @@ static void leads_again(void)
 	 * answers to that leader are late: that the follower has its entries, and that others
 	 * refuse it as an old one. */
 	first = part_from_three();
-	cluster->keeps_for = first;
+	cluster->net.host[first].closed = true;
 	pass_time(200 * MS);
 	change_sides(first);
 	agree(any_command(), 3);
 	cluster_connect(first);
 	cluster_connect(after(first, 1));
 	pass_time(200 * MS);
-	cluster->keeps_for = 0;
+	cluster->net.host[first].closed = false;
 	agree(any_command(), 5);
 
 	/* Later it leads again, and has a new entry with another follower alone. */
@@ -367,7 +367,7 @@ static void leads_again(void)
 	for (int i = 1; i <= 4; i++)
 		if (i != 2)
 			cluster_disconnect(after(first, i));
-	network_deliver(cluster);
+	network_deliver(&cluster->server[first]);
 	if (!start(first, any_command(), &index, &term))
 		return;
 	pass_time(2 * ELECTION_TIMEOUT);
@@ -429,10 +429,10 @@ static void late_call(void)
 
 	agree(any_command(), 3);
 	leader = check_one_leader();
-	cluster->keeps_for = after(leader, 1);
+	cluster->net.host[after(leader, 1)].closed = true;
 	start(leader, any_command(), &index, &term);
 	pass_time(20 * MS);
-	cluster->keeps_for = 0;
+	cluster->net.host[after(leader, 1)].closed = false;
 	agree(any_command(), 3);
 	cluster_disconnect(after(leader, 2));
 	agree(any_command(), 2);
@@ -441,7 +441,7 @@ static void late_call(void)
 	cluster_disconnect(leader);
 	story("A call that was sent long ago reaches server %d", "很久以前发出的调用到达服务器 %d",
 		after(leader, 1));
-	network_deliver(cluster);
+	network_deliver(&cluster->server[after(leader, 1)]);
 	pass_time(2 * MS);
 	cluster_connect(after(leader, 2));
 	wait_committed(index, 3, 0);

@@ -231,7 +231,7 @@ static void figure_8_unreliable(void)
 			int index, term;
 
 			if (start(id, any_command(), &index, &term) &&
-				cluster->server[id].connected)
+				server_is_connected(&cluster->server[id]))
 				leader = id;
 		}
 		pass_a_while();
@@ -242,7 +242,7 @@ static void figure_8_unreliable(void)
 		if (connected < 3) {
 			int id = 1 + any(5);
 
-			if (!cluster->server[id].connected) {
+			if (!server_is_connected(&cluster->server[id])) {
 				cluster_connect(id);
 				connected++;
 			}

@@ -20,7 +20,7 @@ static struct caller *caller_new(struct server *to, struct bytes request)
 	struct caller *caller = raft_calloc(1, sizeof(*caller));
 
 	caller->server = to;
-	caller->life = to->life;
+	caller->life = to->host->life;
 	caller->request = keep(request);
 	caller->since = clock_now();
 	return caller;
@@ -30,21 +30,11 @@ struct caller *submit(int server, struct bytes request)
 {
 	struct caller *caller = caller_new(&cluster->server[server], request);
 
-	call_arrives(caller);
+	call_arrives(caller, !caller->server->host->up);
 	return caller;
 }
 
 /* ---- A client's ---- */
-
-static long on_its_way(const struct cluster *c)
-{
-	return network_lateness(c) + network_delay(c);
-}
-
-static void arrives(void *what)
-{
-	call_arrives(what);
-}
 
 struct caller *call_new(
 	struct client *client, int number, struct server *to, const struct request *request)
@@ -56,7 +46,8 @@ struct caller *call_new(
 	if (network_loses(to->cluster))
 		caller->end = LOST;
 	else
-		clock_plan(on_its_way(to->cluster), arrives, caller);
+		raft_network_send(
+			&to->cluster->net, to->id, network_way(to->cluster), call_arrives, caller);
 	return caller;
 }
 
@@ -81,5 +72,5 @@ void call_answered(struct caller *caller, const struct reply *reply)
 		return;
 	post = raft_calloc(1, sizeof(*post));
 	*post = (struct reply_on_its_way){caller, *reply};
-	clock_plan(on_its_way(caller->server->cluster), is_heard, post);
+	clock_plan(network_way(caller->server->cluster), is_heard, post);
 }

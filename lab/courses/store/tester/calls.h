@@ -35,8 +35,8 @@ struct caller *submit(int server, struct bytes request);
 struct caller *call_new(
 	struct client *client, int number, struct server *to, const struct request *request);
 
-/* call_arrives hands a call to the student's code; service.c. */
-void call_arrives(struct caller *caller);
+/* call_arrives hands a struct caller to the student's code, unless it is lost; service.c. */
+void call_arrives(void *call, bool lost);
 
 /* call_answered: so the client is told. client_hears is clients.c's end of it. */
 void call_answered(struct caller *caller, const struct reply *reply);

@@ -98,7 +98,7 @@ struct bytes replica_do(struct replica *r, struct bytes request, struct caller *
 	if (!from)
 		return result;
 	from->done++;
-	from->done_here |= from->server == r->server && from->life == r->server->life;
+	from->done_here |= from->server == r->server && from->life == r->server->host->life;
 	if (!from->outcome.at)
 		from->outcome = keep(result);
 	return result;

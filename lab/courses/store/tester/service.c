@@ -166,15 +166,14 @@ static void call_store(struct caller *caller)
 	call_answered(caller, result.at);
 }
 
-void call_arrives(struct caller *caller)
+void call_arrives(void *call, bool lost)
 {
+	struct caller *caller = call;
 	struct server *s = caller->server;
 
-	if (!s->replica || s->life != caller->life) {
-		caller->end = LOST;
+	caller->end = lost ? LOST : WAITS;
+	if (lost)
 		return;
-	}
-	caller->end = WAITS;
 	if (s->cluster->is.without_raft) {
 		call_store(caller);
 		return;
@@ -191,7 +190,6 @@ void call_arrives(struct caller *caller)
 /* It is handed on within a function of raft's; the service gets it right after that. */
 struct delivery {
 	struct server *server;
-	unsigned life;
 	int index;
 	const struct command *command;   /* this one, ... */
 	const struct snapshot *snapshot; /* or this */
@@ -221,13 +219,13 @@ static void give_snapshot(struct replica *r, const struct snapshot *snapshot)
 	server_leave(r->server);
 }
 
-static void deliver(void *what)
+static void deliver(void *what, bool lost)
 {
 	struct delivery *d = what;
 
-	if (d->server->replica && d->server->life == d->life && d->command)
+	if (!lost && d->command)
 		give_command(d->server->replica, d);
-	else if (d->server->replica && d->server->life == d->life)
+	else if (!lost)
 		give_snapshot(d->server->replica, d->snapshot);
 	free(d);
 }
@@ -237,17 +235,17 @@ static void plan(struct delivery delivery)
 	struct delivery *d = raft_calloc(1, sizeof(*d));
 
 	*d = delivery;
-	clock_plan(0, deliver, d);
+	raft_network_send(&d->server->cluster->net, d->server->id, 0, deliver, d);
 }
 
 static void apply(struct server *s, int index, const struct command *command)
 {
-	plan((struct delivery){s, s->life, index, .command = command});
+	plan((struct delivery){s, index, .command = command});
 }
 
 static void take_snapshot(struct server *s, const struct snapshot *snapshot)
 {
-	plan((struct delivery){s, s->life, snapshot->index, .snapshot = snapshot});
+	plan((struct delivery){s, snapshot->index, .snapshot = snapshot});
 }
 
 /* ---- Lives ---- */

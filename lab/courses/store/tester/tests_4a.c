@@ -46,7 +46,7 @@ static int count_one(void)
 		for (int id = 1; id <= cluster->count; id++) {
 			struct caller *caller;
 
-			if (!cluster->server[id].raft || !cluster->server[id].connected)
+			if (!server_takes_part(&cluster->server[id]))
 				continue;
 			caller = add(id, 1);
 			if (wait_for(&caller, 1, 2 * SECOND) > 0)
