@@ -39,9 +39,8 @@ static void take_part(struct groups_node *n, raft_id id)
 	for (raft_id other = 1; other <= n->all->nodes; other++)
 		if (other != id)
 			*next++ = (struct raft_neighbour){.id = other};
-	n->up = true;
+	raft_network_start(&n->all->net, id);
 	n->written = false;
-	n->arrived.len = 0;
 	for (unsigned i = 0; i < n->all->len; i++) {
 		struct groups_member *mb = &n->members[i];
 
@@ -58,7 +57,7 @@ void groups_crash(struct groups *all, raft_id node)
 {
 	struct groups_node *n = &all->node[node];
 
-	n->up = false;
+	raft_network_stop(&all->net, node);
 	for (unsigned i = 0; i < all->len; i++) {
 		sim_node_stop(n->members[i].n);
 		raft_disk_crash(&n->members[i].n->disk);
@@ -74,7 +73,7 @@ void groups_restart(struct groups *all, raft_id node)
 		sim_node_start(n->members[i].sim, n->members[i].n);
 	take_part(n, node);
 	for (raft_id id = 1; id <= all->nodes; id++)
-		if (id != node && all->node[id].up) {
+		if (id != node && all->net.host[id].up) {
 			raft_multi_node_died(&all->node[id].multi, node);
 			groups_look_at_all(&all->node[id]);
 		}
@@ -99,21 +98,6 @@ static void work(struct groups_node *n)
 	groups_restart(all, all->fallen);
 }
 
-/* take_letters. Returns: whether anything had arrived. */
-static bool take_letters(struct groups_node *n)
-{
-	uint32_t len = n->arrived.len;
-
-	for (uint32_t i = 0; i < len; i++) {
-		struct groups_member *mb = groups_find(n, n->arrived.v[i].group);
-
-		raft_multi_receive(&mb->group, &n->arrived.v[i]);
-		groups_look(mb);
-	}
-	n->arrived.len = 0;
-	return len > 0;
-}
-
 void groups_settle(struct groups *all)
 {
 	int rounds = 0;
@@ -123,7 +107,9 @@ void groups_settle(struct groups *all)
 		for (raft_id id = 1; id <= all->nodes; id++) {
 			struct groups_node *n = &all->node[id];
 
-			if (!n->up || (!take_letters(n) && !n->multi.busy))
+			raft_clock_run(&all->clock, 0);
+			if (!all->net.host[id].up ||
+				(!raft_network_let_in(&all->net, id) && !n->multi.busy))
 				continue;
 			more = true;
 			work(n);
@@ -149,7 +135,7 @@ static void listen_to_others(struct groups_node *n)
 		struct raft_neighbour *other = &n->neighbours[i];
 		unsigned *silent = &n->silent[other->id];
 
-		*silent = all->node[other->id].up ? 0 : *silent + 1;
+		*silent = all->net.host[other->id].up ? 0 : *silent + 1;
 		if (*silent == 0 && !other->alive)
 			raft_multi_node_returned(&n->multi, other->id);
 		if (*silent >= GROUPS_SILENT && other->alive)
@@ -164,7 +150,7 @@ void groups_tick(struct groups *all, unsigned ticks)
 		for (raft_id id = 1; id <= all->nodes; id++) {
 			struct groups_node *n = &all->node[id];
 
-			if (!n->up)
+			if (!all->net.host[id].up)
 				continue;
 			listen_to_others(n);
 			raft_multi_tick(&n->multi);
@@ -224,7 +210,7 @@ bool groups_led(const struct groups *all)
 bool groups_asleep(const struct groups *all)
 {
 	for (raft_id id = 1; id <= all->nodes; id++)
-		if (all->node[id].up && all->node[id].multi.awake)
+		if (all->net.host[id].up && all->node[id].multi.awake)
 			return false;
 	return true;
 }
@@ -290,7 +276,7 @@ unsigned groups_unanswered(const struct groups *all)
 	unsigned n = 0;
 
 	for (raft_id id = 1; id <= all->nodes; id++)
-		for (unsigned i = 0; all->node[id].up && i < all->len; i++)
+		for (unsigned i = 0; all->net.host[id].up && i < all->len; i++)
 			n += all->node[id].members[i].n->open_len + all->node[id].members[i].reads;
 	return n;
 }
@@ -324,6 +310,7 @@ struct groups *groups_new(unsigned nodes, unsigned len, unsigned apart)
 	lab_call_ignore();
 	all->nodes = nodes;
 	all->len = len;
+	raft_network_init(&all->net, &all->clock, nodes);
 	for (raft_id id = 1; id <= nodes; id++)
 		all->node[id].members = raft_calloc(len, sizeof(struct groups_member));
 	for (unsigned i = 0; i < len; i++) {
@@ -335,6 +322,7 @@ struct groups *groups_new(unsigned nodes, unsigned len, unsigned apart)
 	}
 	for (raft_id id = 1; id <= nodes; id++) {
 		all->node[id].all = all;
+		all->net.host[id].closed = true;
 		take_part(&all->node[id], id);
 	}
 	return all;

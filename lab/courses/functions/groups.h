@@ -9,6 +9,7 @@
 
 #include "lab/labkit/words.h"
 #include "raft/simulation/dice.h"
+#include "raft/simulation/network.h"
 #include "lab/cluster/sim_internal.h"
 #include "raft/extra/multi.h"
 
@@ -34,9 +35,7 @@ struct groups_node {
 	struct raft_multi multi; /* first */
 	struct groups *all;
 	struct raft_neighbour neighbours[GROUPS_NODES - 1];
-	struct groups_member *members; /* by number, from 0 */
-	struct raft_letters arrived;
-	bool up;
+	struct groups_member *members;     /* by number, from 0 */
 	unsigned silent[GROUPS_NODES + 1]; /* [node]: ticks since it was heard */
 
 	bool written;                       /* something that a sync has to make safe */
@@ -50,6 +49,8 @@ struct groups_node {
 struct groups {
 	unsigned nodes, len; /* how many */
 	struct groups_node node[GROUPS_NODES + 1];
+	struct raft_network net; /* letters wait at a node's door until it has its turn */
+	struct raft_clock clock; /* the net's; it stands still, because letters take no time */
 	unsigned ticks;
 	uint64_t value; /* the last that a client has written */
 

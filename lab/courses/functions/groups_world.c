@@ -5,6 +5,8 @@
 #include "lab/labkit/labkit.h"
 #include "lab/cluster/escape.h"
 
+#include <stdlib.h>
+
 static struct groups_member *member_of(struct raft_group *g)
 {
 	return (struct groups_member *)g;
@@ -145,10 +147,30 @@ static void sync_disk(struct raft_multi *m)
 	groups_look_at_all(n);
 }
 
+struct addressed_letter {
+	struct groups_node *receiver;
+	struct raft_letter letter;
+};
+
+static void arrive(void *letter, bool lost)
+{
+	struct addressed_letter *l = letter;
+
+	if (lost) {
+		raft_message_free(&l->letter.m);
+	} else {
+		struct groups_member *mb = groups_find(l->receiver, l->letter.group);
+
+		raft_multi_receive(&mb->group, &l->letter);
+		groups_look(mb);
+	}
+	free(l);
+}
+
 static void post(struct raft_multi *m, raft_id to, struct raft_letter *letters, size_t len)
 {
-	struct groups_node *n = node_of(m), *receiver = &n->all->node[to];
-	struct raft_letters *arrived = &receiver->arrived;
+	struct groups_node *n = node_of(m);
+	struct addressed_letter *l;
 
 	moment(n);
 	note(n, "post");
@@ -157,14 +179,14 @@ static void post(struct raft_multi *m, raft_id to, struct raft_letter *letters, 
 	for (size_t i = 0; i < len; i++) {
 		if (n->all->strict)
 			groups_check_letter(n, &letters[i]);
-		if (!receiver->up ||
+		if (raft_network_route(&n->all->net, m->self, to) != RAFT_ROUTE_OPEN ||
 			(n->all->lost && n->all->lost(n->all, m->self, to, &letters[i]))) {
 			raft_message_free(&letters[i].m);
 			continue;
 		}
-		arrived->v =
-			raft_grow(arrived->v, &arrived->cap, arrived->len + 1, sizeof(*arrived->v));
-		arrived->v[arrived->len++] = letters[i];
+		l = raft_malloc(sizeof(*l));
+		*l = (struct addressed_letter){&n->all->node[to], letters[i]};
+		raft_network_send(&n->all->net, to, 0, arrive, l);
 	}
 }
 

@@ -520,13 +520,13 @@ static void trouble(struct groups *all, unsigned ticks)
 		raft_id node = 1 + dice_below(&all->dice, GROUPS_NODES);
 		unsigned i = dice_below(&all->dice, all->len);
 
-		if (dice_chance(&all->dice, 20) && all->node[node].up)
+		if (dice_chance(&all->dice, 20) && all->net.host[node].up)
 			groups_crash(all, node);
-		else if (!all->node[node].up && dice_chance(&all->dice, 200))
+		else if (!all->net.host[node].up && dice_chance(&all->dice, 200))
 			groups_restart(all, node);
-		if (all->node[node].up && t % 2)
+		if (all->net.host[node].up && t % 2)
 			groups_put(all, i, node);
-		else if (all->node[node].up)
+		else if (all->net.host[node].up)
 			groups_get(all, i, node);
 		groups_tick(all, 1);
 	}
@@ -538,7 +538,7 @@ static void recover(struct groups *all)
 	all->cuts = 0;
 	all->lost = NULL;
 	for (raft_id id = 1; id <= GROUPS_NODES; id++)
-		if (!all->node[id].up)
+		if (!all->net.host[id].up)
 			groups_restart(all, id);
 	elect(all);
 	for (unsigned i = 0; i < all->len; i++)
