@@ -2,11 +2,9 @@
 #include "lab/labkit/event.h"
 
 #include "lab/labkit/departure.h"
-#include "lab/labkit/event_internal.h"
 #include "lab/labkit/frame.h"
 #include "lab/labkit/mask.h"
 #include "lab/labkit/node.h"
-#include "lab/labkit/node_internal.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -56,4 +56,11 @@ void lab_event_begin(
 void lab_event_do(struct raft *r, const char *what);
 void lab_event_end(void);
 
+/* lab_event_cut_off: the test ends here. If that is in the middle of an event, it is
+ * the departure from the reference; how says what happened. For crash handlers. */
+void lab_event_cut_off(const char *how);
+
+/* lab_event_forget is for the beginning of a phase. */
+void lab_event_forget(void);
+
 #endif

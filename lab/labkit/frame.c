@@ -3,7 +3,7 @@
 
 #include "lab/labkit/call.h"
 #include "lab/labkit/departure.h"
-#include "lab/labkit/event_internal.h"
+#include "lab/labkit/event.h"
 #include "lab/labkit/mask.h"
 #include "lab/process/filter.h"
 #include "lab/process/sandbox.h"

@@ -6,13 +6,9 @@
 #include "lab/labkit/frame.h"
 #include "lab/labkit/net.h"
 #include "lab/labkit/node.h"
-#include "lab/labkit/node_internal.h"
-#include "lab/labkit/seen.h"
-#include "raft/simulation/dice.h"
 #include "lab/labkit/words.h"
-#include "raft/raftpb/raftpb.h"
+#include "raft/simulation/disk.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define MEMBERS_NODES 5
@@ -20,213 +16,82 @@
 #define MEMBERS_FAR 0x123456789ULL /* the first index and term of some lives */
 #define MEMBERS_LARGE 1500         /* bytes of some entries */
 
-struct members_node {
-	struct raft_rawnode *rn;
-	struct raft_memory_storage *ms;
-	struct raft_conf_state members; /* as of the last entry that is applied */
-	raft_index applied;
-};
-
+/* Nodes are numbered from 1 here. Their ids in raft are higher by net.o.before. */
 struct members_life {
-	uint64_t dice, seed;
-	int ticks, reads;
+	struct lab_net net; /* must be first */
+	int reads;
 	int lose, change; /* how often, out of 1000, a message is lost, members change, */
 	int busy;         /* and a node leaves its work for later, as with a slow disk */
-	raft_id before;   /* the ids are before + 1, before + 2, ... */
-	raft_id deaf;     /* hears of no leader */
-	struct raft_config c;
-	struct members_node nodes[MEMBERS_NODES];
-	struct raft_messages wire;
+	raft_id deaf;     /* this node hears of no leader */
 };
-
-static int members_draw(struct members_life *life, int below)
-{
-	return (int)(splitmix_next(&life->dice) % (uint64_t)below);
-}
-
-static bool members_chance(struct members_life *life, int of_1000)
-{
-	return members_draw(life, 1000) < of_1000;
-}
-
-static raft_id members_any(struct members_life *life)
-{
-	return life->before + 1 + (raft_id)members_draw(life, MEMBERS_NODES);
-}
-
-static struct members_node *members_node(struct members_life *life, raft_id id)
-{
-	return &life->nodes[id - life->before - 1];
-}
-
-static struct raft *members_raft(struct members_life *life, raft_id id)
-{
-	return members_node(life, id)->rn->raft;
-}
-
-/* members_each goes through the ids of all nodes. */
-#define members_each(life, id)                                                                     \
-	for (raft_id id = (life)->before + 1; id <= (life)->before + MEMBERS_NODES; id++)
 
 /* --- nodes ------------------------------------------------------------------------------ */
 
-/* Starts node id with what its storage has; what was applied since the last snapshot is
- * applied anew. */
-static void members_start(struct members_life *life, raft_id id)
+/* members_restart lets a node begin at its last snapshot, so that it applies later entries anew. */
+static void members_restart(struct lab_net *net, raft_id id)
 {
-	struct members_node *node = members_node(life, id);
-	struct raft_config c = lab_config(id, node->ms, true);
-	struct raft_snapshot_metadata *md = &node->ms->snapshot->metadata;
-
-	c.pre_vote = life->c.pre_vote;
-	c.check_quorum = life->c.check_quorum;
-	c.step_down_on_removal = life->c.step_down_on_removal;
-	c.heartbeat_tick = life->c.heartbeat_tick;
-	c.max_size_per_msg = life->c.max_size_per_msg;
-	c.max_inflight_msgs = life->c.max_inflight_msgs;
-	c.max_uncommitted_entries_size = life->c.max_uncommitted_entries_size;
-	c.applied = node->applied = md->index;
-	node->members = md->conf_state;
-	node->rn = lab_node_start(c, life->seed, &life->ticks);
+	net->applied_index[id] = net->ms[id]->snapshot->metadata.index;
+	lab_net_restart(net, id);
 }
 
-/* The first founders nodes begin with a snapshot that makes them the voters; the others
- * know nothing and nobody until they are added. */
-static void members_found(struct members_life *life, raft_id founders, uint64_t begin)
+/* The first nodes begin with a snapshot that makes them the voters. The others know nothing until
+ * they are added. */
+static void members_found(struct lab_net *net, raft_id founders, uint64_t begin)
 {
 	struct raft_snapshot_metadata md = {.index = begin, .term = begin};
+	struct raft_hard_state hs = {.term = begin, .commit = begin};
+	struct raft_snapshot *snap;
 
-	for (raft_id i = 1; i <= founders; i++)
-		md.conf_state.voters.id[md.conf_state.voters.len++] = life->before + i;
-	members_each(life, id)
-	{
-		struct raft_memory_storage *ms = raft_memory_storage_new();
-
-		if (id <= life->before + founders) {
-			struct raft_snapshot *snap = raft_snapshot_new(&md, NULL);
-
-			raft_memory_storage_apply_snapshot(ms, snap);
-			raft_snapshot_unref(snap);
-			raft_memory_storage_set_hard_state(
-				ms, (struct raft_hard_state){.term = begin, .commit = begin});
-		}
-		members_node(life, id)->ms = ms;
-		members_start(life, id);
+	for (raft_id id = 1; id <= founders; id++)
+		md.conf_state.voters.id[md.conf_state.voters.len++] = net->o.before + id;
+	snap = raft_snapshot_new(&md, NULL);
+	for (raft_id id = 1; id <= MEMBERS_NODES; id++) {
+		if (id <= founders)
+			lab_net_save(net, id, hs, NULL, 0, snap);
+		lab_net_restart(net, id);
 	}
-}
-
-/* --- what is due ------------------------------------------------------------------------ */
-
-static void members_apply(struct members_life *life, raft_id id, const struct raft_entry *e)
-{
-	struct members_node *node = members_node(life, id);
-	struct raft_conf_change_v2 cc;
-
-	node->applied = e->index;
-	if (e->type == RAFT_ENTRY_NORMAL)
-		return;
-	if (raftpb_entry_conf_change_decode(e, &cc) != RAFT_OK)
-		lab_fail(__FILE__, __LINE__,
-			SAY("a change of members arrives as it was proposed",
-				"成员变更到达时与提议的一样"),
-			SAY("entry %llu cannot be read", "日志项 %llu 无法解读", e->index));
-	LAB_DO(node->rn->raft, "raft_apply_conf_change",
-		raft_rawnode_apply_conf_change(node->rn, &cc, &node->members));
-	raftpb_conf_change_v2_free(&cc);
-}
-
-static void members_send(struct members_life *life, const struct raft_ready *rd)
-{
-	uint32_t before = life->wire.len;
-
-	for (size_t i = 0; i < rd->messages_len; i++)
-		if (rd->messages[i].to - life->before - 1 < MEMBERS_NODES)
-			raft_messages_push(&life->wire, &rd->messages[i]);
-	lab_arrange_messages(life->wire.v + before, life->wire.len - before);
-}
-
-/* Saves, sends and applies what node id has ready. */
-static void members_work(struct members_life *life, raft_id id)
-{
-	struct members_node *node = members_node(life, id);
-	const struct raft_ready *rd;
-
-	if (!raft_rawnode_has_ready(node->rn))
-		return;
-	rd = raft_rawnode_ready(node->rn);
-	if (!raft_hard_state_empty(rd->hard_state))
-		raft_memory_storage_set_hard_state(node->ms, rd->hard_state);
-	if (!raft_snapshot_empty(rd->snapshot)) {
-		raft_memory_storage_apply_snapshot(node->ms, rd->snapshot);
-		node->members = rd->snapshot->metadata.conf_state;
-		node->applied = rd->snapshot->metadata.index;
-	}
-	raft_memory_storage_append(node->ms, rd->entries, rd->entries_len);
-	members_send(life, rd);
-	for (size_t i = 0; i < rd->committed_entries_len; i++)
-		members_apply(life, id, &rd->committed_entries[i]);
-	lab_advance(node->rn);
+	raft_snapshot_unref(snap);
 }
 
 /* --- messages --------------------------------------------------------------------------- */
 
-/* The sender hears what became of a snapshot, and often of a message that is lost. */
-static void members_report(
-	struct members_life *life, raft_id from, raft_id to, bool snap, bool lost)
+/* Some messages come later, some twice, and some never. The sender hears what became of a snapshot,
+ * and often that another message was lost. */
+static void members_arrives(struct lab_net *net, struct raft_message *m)
 {
-	struct raft_rawnode *rn = members_node(life, from)->rn;
+	struct members_life *life = (struct members_life *)net;
+	raft_id sender = m->from - net->o.before, to = m->to;
+	bool snap = m->type == MSG_SNAP, lost = lab_chance(&net->dice, life->lose);
 
-	if (snap)
-		LAB_DO(rn->raft, "raft_rawnode_report_snapshot",
-			raft_rawnode_report_snapshot(rn, to, lost));
-	else if (lost && members_chance(life, 300))
-		LAB_DO(rn->raft, "raft_rawnode_report_unreachable",
-			raft_rawnode_report_unreachable(rn, to));
-}
-
-/* Delivers what is on the wire: some of it later, some twice, some never. */
-static void members_deliver(struct members_life *life)
-{
-	struct raft_messages wire = life->wire;
-
-	life->wire = (struct raft_messages){0};
-	for (uint32_t i = 0; i < wire.len; i++) {
-		struct raft_message *m = &wire.v[i];
-		raft_id from = m->from, to = m->to;
-		bool snap = m->type == MSG_SNAP, lost = members_chance(life, life->lose);
-
-		lost = lost || (to == life->deaf &&
-				       (snap || m->type == MSG_APP || m->type == MSG_HEARTBEAT));
-
-		if (members_chance(life, 150)) {
-			raft_messages_push(&life->wire, m);
-			continue;
-		}
-		if (members_chance(life, 50)) {
-			struct raft_message again = raft_message_copy(m);
-
-			raft_messages_push(&life->wire, &again);
-		}
-		if (lost)
-			raft_message_free(m);
-		else
-			lab_receive(members_node(life, m->to)->rn, m);
-		members_report(life, from, to, snap, lost);
+	if (to - net->o.before == life->deaf)
+		lost = lost || snap || m->type == MSG_APP || m->type == MSG_HEARTBEAT;
+	if (lab_chance(&net->dice, 150)) {
+		lab_net_post(net, m, false);
+		return;
 	}
-	raft_messages_free(&wire);
+	if (lab_chance(&net->dice, 50))
+		lab_net_post(net, m, true);
+	if (!lost)
+		lab_net_deliver(net, m);
+	if (snap)
+		LAB_DO(lab_net_raft(net, sender), "raft_rawnode_report_snapshot",
+			raft_rawnode_report_snapshot(net->rn[sender], to, lost));
+	else if (lost && lab_chance(&net->dice, 300))
+		LAB_DO(lab_net_raft(net, sender), "raft_rawnode_report_unreachable",
+			raft_rawnode_report_unreachable(net->rn[sender], to));
 }
 
 /* --- what is asked of nodes ------------------------------------------------------------- */
 
-/* One entry or some, now and then very many, now and then a large one. */
-static void members_propose(struct members_life *life, raft_id at)
+/* members_propose proposes a few entries. Now and then they are very many, or one is large. */
+static void members_propose(struct lab_net *net, raft_id at)
 {
-	struct raft_message m = {.type = MSG_PROP, .from = at};
-	int n = members_chance(life, 10) ? 300 : 1 + members_draw(life, 3);
+	struct raft_message m = {.type = MSG_PROP, .from = net->o.before + at};
+	int n = lab_chance(&net->dice, 10) ? 300 : 1 + lab_draw(&net->dice, 3);
 
 	for (int i = 0; i < n; i++)
 		lab_push_letter(&m.entries, (char)('a' + i % 26));
-	if (members_chance(life, 50)) {
+	if (lab_chance(&net->dice, 50)) {
 		struct raft_buf *buf = raft_buf_new(MEMBERS_LARGE);
 		struct raft_entry e = {.len = MEMBERS_LARGE, .data = buf->data, .buf = buf};
 
@@ -234,43 +99,28 @@ static void members_propose(struct members_life *life, raft_id at)
 		raft_entries_push(&m.entries, &e);
 		raft_buf_unref(buf);
 	}
-	lab_step(members_raft(life, at), m);
+	lab_step(lab_net_raft(net, at), m);
 }
 
-/* Whether somebody can still vote after these changes. */
-static bool members_are_left(const struct members_life *life, const struct raft *r,
-	const struct raft_conf_change_single *changes, int n)
-{
-	const struct raft_ids *now = &r->trk.config.voters.v[0];
-	unsigned voters = 0;
-
-	for (uint32_t i = 0; i < now->len; i++)
-		voters |= 1U << (now->id[i] - life->before);
-	for (int i = 0; i < n; i++)
-		if (changes[i].type == RAFT_CONF_CHANGE_ADD_NODE)
-			voters |= 1U << (changes[i].node_id - life->before);
-		else
-			voters &= ~(1U << (changes[i].node_id - life->before));
-	return voters != 0;
-}
-
-/* Proposes a change of members at a leader: in the old form, in the new one, by way of a
- * joint configuration, or out of one. */
-static void members_change(struct members_life *life, raft_id at)
+/* members_change proposes a change of members at a leader: in the old form, in the new form, by way
+ * of a joint configuration, or out of one. */
+static void members_change(struct lab_net *net, raft_id at)
 {
 	static const enum raft_conf_change_type types[] = {RAFT_CONF_CHANGE_ADD_NODE,
 		RAFT_CONF_CHANGE_ADD_NODE, RAFT_CONF_CHANGE_ADD_LEARNER_NODE,
 		RAFT_CONF_CHANGE_REMOVE_NODE};
-	struct raft *r = members_raft(life, at);
+	struct raft *r = lab_net_raft(net, at);
 	struct raft_conf_change_single changes[3] = {{0}};
-	int n = 1 + members_draw(life, 3), form = members_draw(life, 4);
+	int n = 1 + lab_draw(&net->dice, 3), form = lab_draw(&net->dice, 4);
 	struct raft_conf_change_v2 cc = {.changes = changes, .changes_len = (size_t)n};
 	struct raft_message m;
 
 	for (int i = 0; i < n; i++)
-		changes[i] = (struct raft_conf_change_single){
-			.type = types[members_draw(life, 4)], .node_id = members_any(life)};
-	if (r->state != RAFT_STATE_LEADER || !members_are_left(life, r, changes, n))
+		changes[i] =
+			(struct raft_conf_change_single){.type = types[lab_draw(&net->dice, 4)],
+				.node_id = net->o.before + lab_net_any(net)};
+	if (r->state != RAFT_STATE_LEADER ||
+		!raft_change_leaves_voters(r->trk.config.voters.v[0], &cc))
 		return;
 	if (r->trk.config.voters.v[1].len > 0 && form > 1) {
 		m = raft_conf_change_v2_msg(&(struct raft_conf_change_v2){0});
@@ -283,115 +133,94 @@ static void members_change(struct members_life *life, raft_id at)
 					    : RAFT_CONF_CHANGE_TRANSITION_AUTO;
 		m = raft_conf_change_v2_msg(&cc);
 	}
-	m.from = at;
-	lab_step(members_raft(life, at), m);
+	m.from = net->o.before + at;
+	lab_step(r, m);
 }
 
 static void members_read(struct members_life *life, raft_id at)
 {
-	struct raft_rawnode *rn = members_node(life, at)->rn;
+	struct raft_rawnode *rn = life->net.rn[at];
 	int read = ++life->reads;
 
 	LAB_DO(rn->raft, "raft_rawnode_read_index",
 		raft_rawnode_read_index(rn, &read, sizeof(read)));
 }
 
-/* Makes a snapshot of what is applied, and drops the log up to there. */
-static void members_compact(struct members_node *node)
-{
-	struct raft_snapshot *snap = NULL;
-
-	if (raft_memory_storage_create_snapshot(
-		    node->ms, node->applied, &node->members, NULL, &snap) == RAFT_OK)
-		raft_memory_storage_compact(node->ms, node->applied);
-	raft_snapshot_unref(snap);
-}
-
 /* --- a life ----------------------------------------------------------------------------- */
 
-static raft_id members_leader(struct members_life *life)
+static raft_id members_leader(struct lab_net *net)
 {
-	members_each(life, id)
-	{
-		if (members_raft(life, id)->state == RAFT_STATE_LEADER && members_chance(life, 800))
+	for (raft_id id = 1; id <= MEMBERS_NODES; id++)
+		if (lab_net_raft(net, id)->state == RAFT_STATE_LEADER &&
+			lab_chance(&net->dice, 800))
 			return id;
-	}
-	return members_any(life);
+	return lab_net_any(net);
 }
 
 /* A tick passes at nearly all nodes. */
-static void members_tick(struct members_life *life)
+static void members_tick(struct lab_net *net)
 {
-	life->ticks++;
-	members_each(life, id)
-	{
-		if (!members_chance(life, 50))
-			lab_tick(members_raft(life, id));
-	}
+	net->ticks++;
+	for (raft_id id = 1; id <= MEMBERS_NODES; id++)
+		if (!lab_chance(&net->dice, 50))
+			lab_tick(lab_net_raft(net, id));
 }
 
 static void members_round(struct members_life *life)
 {
-	raft_id any = members_any(life);
+	struct lab_net *net = &life->net;
+	raft_id any = lab_net_any(net);
 
-	if (members_chance(life, 400))
-		members_tick(life);
-	if (members_chance(life, 150))
-		members_propose(life, members_chance(life, 800) ? members_leader(life) : any);
-	if (members_chance(life, life->change))
-		members_change(life, members_leader(life));
-	if (members_chance(life, 30))
+	if (lab_chance(&net->dice, 400))
+		members_tick(net);
+	if (lab_chance(&net->dice, 150))
+		members_propose(net, lab_chance(&net->dice, 800) ? members_leader(net) : any);
+	if (lab_chance(&net->dice, life->change))
+		members_change(net, members_leader(net));
+	if (lab_chance(&net->dice, 30))
 		members_read(life, any);
-	if (members_chance(life, 10))
-		lab_step(members_raft(life, members_leader(life)),
-			(struct raft_message){.type = MSG_TRANSFER_LEADER, .from = any});
-	if (members_chance(life, 15))
-		lab_step(members_raft(life, any), (struct raft_message){.type = MSG_HUP});
-	if (members_chance(life, 10)) {
-		lab_node_stop(members_node(life, any)->rn);
-		members_start(life, any);
-	}
-	members_each(life, id)
-	{
-		if (!members_chance(life, life->busy))
-			members_work(life, id);
-	}
-	if (members_chance(life, 40))
-		members_compact(members_node(life, any));
-	members_deliver(life);
+	if (lab_chance(&net->dice, 10))
+		lab_step(lab_net_raft(net, members_leader(net)),
+			(struct raft_message){
+				.type = MSG_TRANSFER_LEADER, .from = net->o.before + any});
+	if (lab_chance(&net->dice, 15))
+		lab_step(lab_net_raft(net, any), (struct raft_message){.type = MSG_HUP});
+	if (lab_chance(&net->dice, 10))
+		members_restart(net, any);
+	for (raft_id id = 1; id <= MEMBERS_NODES; id++)
+		if (!lab_chance(&net->dice, life->busy))
+			lab_net_work(net, id);
+	if (lab_chance(&net->dice, 40))
+		lab_compact(net->ms[any], net->applied_index[any], &net->members[any]);
+	lab_net_carry(net, members_arrives);
 }
 
-/* Draws what holds for all of a life. */
+/* members_begin draws the settings of a whole life. */
 static void members_begin(struct members_life *life, uint64_t seed)
 {
+	struct lab_net_options o = {
+		.n = MEMBERS_NODES, .seed = seed, .quiet = true, .members_change = true};
+	struct lab_net *net = &life->net;
 	uint64_t begin = 1;
 
-	*life = (struct members_life){.dice = seed, .seed = seed};
-	life->lose = members_chance(life, 500) ? members_draw(life, 150) : 0;
-	life->change = 30 + members_draw(life, 70);
-	life->busy = members_chance(life, 500) ? members_draw(life, 600) : 0;
-	life->c.pre_vote = members_chance(life, 500);
-	life->c.check_quorum = members_chance(life, 500);
-	life->c.step_down_on_removal = members_chance(life, 300);
-	life->c.heartbeat_tick = 1 + members_draw(life, 4);
-	life->c.max_size_per_msg = members_chance(life, 300) ? 0 : RAFT_NO_LIMIT;
-	life->c.max_inflight_msgs = members_chance(life, 300) ? 2 : 256;
-	life->c.max_uncommitted_entries_size = members_chance(life, 300) ? 4 : 0;
-	if (members_chance(life, 400)) {
-		life->before = 1ULL << 63;
+	lab_net_init(net, o);
+	life->reads = 0;
+	life->lose = lab_chance(&net->dice, 500) ? lab_draw(&net->dice, 150) : 0;
+	life->change = 30 + lab_draw(&net->dice, 70);
+	life->busy = lab_chance(&net->dice, 500) ? lab_draw(&net->dice, 600) : 0;
+	net->config.pre_vote = lab_chance(&net->dice, 500);
+	net->config.check_quorum = lab_chance(&net->dice, 500);
+	net->config.step_down_on_removal = lab_chance(&net->dice, 300);
+	net->config.heartbeat_tick = 1 + lab_draw(&net->dice, 4);
+	net->config.max_size_per_msg = lab_chance(&net->dice, 300) ? 0 : RAFT_NO_LIMIT;
+	net->config.max_inflight_msgs = lab_chance(&net->dice, 300) ? 2 : 256;
+	net->config.max_uncommitted_entries_size = lab_chance(&net->dice, 300) ? 4 : 0;
+	if (lab_chance(&net->dice, 400)) {
+		net->o.before = 1ULL << 63;
 		begin = MEMBERS_FAR;
 	}
-	life->deaf = members_chance(life, 400) ? members_any(life) : RAFT_NONE;
-	members_found(life, 1 + (raft_id)members_draw(life, 4), begin);
-}
-
-static void members_end(struct members_life *life)
-{
-	for (int i = 0; i < MEMBERS_NODES; i++) {
-		lab_node_stop(life->nodes[i].rn);
-		raft_memory_storage_free(life->nodes[i].ms);
-	}
-	raft_messages_free(&life->wire);
+	life->deaf = lab_chance(&net->dice, 400) ? lab_net_any(net) : RAFT_NONE;
+	members_found(net, 1 + (raft_id)lab_draw(&net->dice, 4), begin);
 }
 
 void lab_members_lives(const char *file, int line, uint64_t first, uint64_t last)
@@ -415,6 +244,6 @@ void lab_members_lives(const char *file, int line, uint64_t first, uint64_t last
 			if (lab_departure_of_behaviour())
 				lab_no_departure(file, line, NULL);
 		}
-		members_end(&life);
+		lab_net_end(&life.net);
 	}
 }

@@ -6,7 +6,6 @@
 #include "lab/labkit/frame.h"
 #include "lab/labkit/net.h"
 #include "lab/labkit/node.h"
-#include "raft/simulation/dice.h"
 #include "lab/labkit/words.h"
 
 #include <stdlib.h>
@@ -20,7 +19,7 @@ enum {
 };
 
 struct moment {
-	uint64_t dice;
+	struct dice dice;
 	enum lab_moments_kind kind;
 	int nodes;
 	struct raft *r;
@@ -29,7 +28,7 @@ struct moment {
 
 static uint64_t draw(struct moment *now, uint64_t below)
 {
-	return splitmix_next(&now->dice) % below;
+	return dice_rest(&now->dice, below);
 }
 
 static raft_id another(struct moment *now)
@@ -112,18 +111,14 @@ static void compact(struct moment *now)
 {
 	static struct raft_storage_ops busy;
 	struct raft_log *l = &now->r->raft_log;
-	struct raft_memory_storage *ms = (struct raft_memory_storage *)l->storage;
 	raft_index i = RAFT_MIN(l->committed, l->unstable.offset - 1);
 	struct raft_conf_state members;
-	struct raft_snapshot *snap = NULL;
 
 	if (l->unstable.snapshot || i <= l->applied)
 		return;
 	raft_log_applied_to(l, i, 0);
 	tracker_conf_state(&now->r->trk, &members);
-	raft_memory_storage_create_snapshot(ms, i, &members, NULL, &snap);
-	raft_snapshot_unref(snap);
-	raft_memory_storage_compact(ms, i);
+	lab_compact((struct raft_memory_storage *)l->storage, i, &members);
 	if (draw(now, 4) == 0) {
 		busy = *l->storage->ops;
 		busy.snapshot = no_snapshot_yet;
@@ -400,7 +395,7 @@ void lab_moments(
 	lab_think(SAY("What may this node know at this moment, and what does it owe to whom?",
 		"此刻这个节点知道什么？它该对谁做什么？"));
 	for (uint64_t seed = first; seed <= last; seed++) {
-		struct moment now = {.dice = seed, .kind = kind};
+		struct moment now = {.dice = {seed}, .kind = kind};
 
 		stand_somewhere(&now);
 		lab_about(SAY(

@@ -4,14 +4,12 @@
 #include "lab/labkit/departure.h"
 #include "lab/labkit/event.h"
 #include "lab/labkit/frame.h"
-#include "lab/labkit/net_internal.h"
 #include "lab/labkit/node.h"
-#include "lab/labkit/node_internal.h"
 #include "lab/labkit/seen.h"
 #include "lab/labkit/words.h"
+#include "raft/raftpb/raftpb.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #define NET_ROUNDS 1000 /* between two ticks; more is without end */
 
@@ -22,27 +20,27 @@ struct raft *lab_net_raft(struct lab_net *net, raft_id id)
 
 /* --- making a net ----------------------------------------------------------------------------- */
 
-/* Starts node id with what its storage has. */
-static void net_start(struct lab_net *net, raft_id id)
+void lab_net_init(struct lab_net *net, struct lab_net_options o)
 {
-	struct raft_config c = lab_config(id, net->ms[id], net->o.quiet);
-
-	c.pre_vote = net->o.pre_vote;
-	c.check_quorum = net->o.check_quorum;
-	c.applied = net->applied_index[id];
-	net->rn[id] = lab_node_start(c, net->o.seed, &net->ticks);
+	*net = (struct lab_net){.o = o, .n = o.n, .config = lab_config, .dice = {o.seed}};
+	net->config.pre_vote = o.pre_vote;
+	net->config.check_quorum = o.check_quorum;
+	raft_network_init(&net->network, &net->rounds, (unsigned)o.n);
+	net->cut = net->network.unplugged;
+	net->link_down = net->network.cut;
+	for (int id = 1; id <= o.n; id++) {
+		net->ms[id] = lab_storage(o.members_change ? 0 : o.n);
+		raft_network_start(&net->network, (unsigned)id);
+	}
 }
 
 struct lab_net *lab_net_make(struct lab_net_options o)
 {
-	struct lab_net *net = raft_calloc(1, sizeof(*net));
+	struct lab_net *net = raft_malloc(sizeof(*net));
 
-	net->o = o;
-	net->n = o.n;
-	for (int id = 1; id <= o.n; id++) {
-		net->ms[id] = lab_storage(o.n);
-		net_start(net, (raft_id)id);
-	}
+	lab_net_init(net, o);
+	for (int id = 1; id <= o.n; id++)
+		lab_net_restart(net, (raft_id)id);
 	return net;
 }
 
@@ -51,42 +49,127 @@ struct lab_net *lab_net_new(int n, bool pre_vote)
 	return lab_net_make((struct lab_net_options){.n = n, .pre_vote = pre_vote, .seed = 1});
 }
 
-void lab_net_free(struct lab_net *net)
+void lab_net_end(struct lab_net *net)
 {
 	for (int id = 1; id <= net->n; id++) {
 		lab_node_stop(net->rn[id]);
 		raft_memory_storage_free(net->ms[id]);
 	}
-	raft_messages_free(&net->wire);
+	raft_network_free(&net->network);
+}
+
+void lab_net_free(struct lab_net *net)
+{
+	lab_net_end(net);
 	free(net);
 }
 
+/* The node's life on the network goes on: it still gets the messages that are on their way. */
 void lab_net_restart(struct lab_net *net, raft_id id)
 {
-	lab_node_stop(net->rn[id]);
-	net_start(net, id);
+	struct raft_config c = net->config;
+
+	if (net->rn[id])
+		lab_node_stop(net->rn[id]);
+	c.id = net->o.before + id;
+	c.storage = raft_memory_storage_base(net->ms[id]);
+	c.applied = net->applied_index[id];
+	net->members[id] = net->ms[id]->snapshot->metadata.conf_state;
+	net->rn[id] = lab_node_start(c, net->o.quiet, net->o.seed, &net->ticks);
+}
+
+/* --- messages --------------------------------------------------------------------------------- */
+
+struct net_letter {
+	struct lab_net *net;
+	struct raft_message m;
+};
+
+static void net_arrive(void *letter, bool lost)
+{
+	struct net_letter *l = letter;
+
+	if (!lost)
+		l->net->arrives(l->net, &l->m);
+	raft_message_free(&l->m);
+	free(l);
+}
+
+void lab_net_post(struct lab_net *net, struct raft_message *m, bool copy)
+{
+	struct net_letter *l = raft_malloc(sizeof(*l));
+
+	*l = (struct net_letter){net, copy ? raft_message_copy(m) : raft_message_move(m)};
+	raft_network_send(&net->network, (unsigned)(l->m.to - net->o.before), 1, net_arrive, l);
+}
+
+bool lab_net_carry(struct lab_net *net, void (*arrives)(struct lab_net *, struct raft_message *))
+{
+	net->arrives = arrives;
+	return raft_clock_run(&net->rounds, net->rounds.now + 1);
+}
+
+void lab_net_deliver(struct lab_net *net, struct raft_message *m)
+{
+	raft_id to = m->to - net->o.before;
+	struct raft_message own = raft_message_move(m);
+
+	if (net->cut[to])
+		raft_message_free(&own);
+	else
+		lab_receive(net->rn[to], &own);
+}
+
+/* A message to a node that is cut off leaves, too: the node may be back when it arrives. */
+static bool net_leaves(struct lab_net *net, raft_id from, const struct raft_message *m)
+{
+	enum raft_route route = raft_network_route(&net->network, from, m->to - net->o.before);
+
+	return route == RAFT_ROUTE_OPEN || route == RAFT_ROUTE_UNPLUGGED;
+}
+
+static void net_send(struct lab_net *net, raft_id from, struct raft_message *ms, size_t len)
+{
+	for (size_t i = 0; i < len; i++) {
+		if ((unsigned)ms[i].type <= MSG_FORGET_LEADER)
+			net->sent[ms[i].type]++;
+		if (!net->o.quiet && lab_traced() && net_leaves(net, from, &ms[i]))
+			printf("-> %s\n", lab_message(&ms[i]));
+	}
+	lab_arrange_messages(ms, len);
+	for (size_t i = 0; i < len; i++)
+		if (net_leaves(net, from, &ms[i]))
+			lab_net_post(net, &ms[i], false);
 }
 
 /* --- what is due ------------------------------------------------------------------------------ */
 
-static void net_send(struct lab_net *net, raft_id from, struct raft_message *m)
+void lab_net_save(struct lab_net *net, raft_id id, struct raft_hard_state hs,
+	const struct raft_entry *ents, size_t len, struct raft_snapshot *snap)
 {
-	if ((unsigned)m->type <= MSG_FORGET_LEADER)
-		net->sent[m->type]++;
-	if (net->cut[from] || m->to < 1 || m->to > (raft_id)net->n || net->link_down[from][m->to])
-		return;
-	if (!net->o.quiet && lab_traced())
-		printf("-> %s\n", lab_message(m));
-	raft_messages_push(&net->wire, m);
+	if (!raft_hard_state_empty(hs))
+		raft_memory_storage_set_hard_state(net->ms[id], hs);
+	if (!raft_snapshot_empty(snap)) {
+		raft_memory_storage_apply_snapshot(net->ms[id], snap);
+		net->members[id] = snap->metadata.conf_state;
+		net->applied_index[id] = snap->metadata.index;
+	}
+	raft_memory_storage_append(net->ms[id], ents, len);
 }
 
-static void net_send_all(struct lab_net *net, raft_id from, const struct raft_ready *rd)
+static void net_apply_with_changes(struct lab_net *net, raft_id id, const struct raft_entry *e)
 {
-	uint32_t before = net->wire.len;
+	struct raft_conf_change_v2 cc;
 
-	for (size_t i = 0; i < rd->messages_len; i++)
-		net_send(net, from, &rd->messages[i]);
-	lab_arrange_messages(net->wire.v + before, net->wire.len - before);
+	net->applied_index[id] = e->index;
+	if (e->type == RAFT_ENTRY_NORMAL)
+		return;
+	LAB_EXPECT(raftpb_entry_conf_change_decode(e, &cc) == RAFT_OK,
+		SAY("a change of members arrives as it was proposed", "成员变更到达时与提议的一样"),
+		SAY("entry %llu cannot be read", "日志项 %llu 无法解读", e->index));
+	LAB_DO(lab_net_raft(net, id), "raft_apply_conf_change",
+		raft_rawnode_apply_conf_change(net->rn[id], &cc, &net->members[id]));
+	raftpb_conf_change_v2_free(&cc);
 }
 
 bool lab_net_work(struct lab_net *net, raft_id id)
@@ -97,53 +180,44 @@ bool lab_net_work(struct lab_net *net, raft_id id)
 	if (!raft_rawnode_has_ready(rn))
 		return false;
 	rd = raft_rawnode_ready(rn);
-	if (!raft_hard_state_empty(rd->hard_state))
-		raft_memory_storage_set_hard_state(net->ms[id], rd->hard_state);
-	raft_memory_storage_append(net->ms[id], rd->entries, rd->entries_len);
-	net_send_all(net, id, rd);
+	lab_net_save(net, id, rd->hard_state, rd->entries, rd->entries_len, rd->snapshot);
+	net_send(net, id, rd->messages, rd->messages_len);
 	for (size_t i = 0; i < rd->committed_entries_len; i++)
-		lab_net_apply(net, id, &rd->committed_entries[i]);
-	if (rn->steps_on_advance.len > 0)
+		if (net->o.members_change)
+			net_apply_with_changes(net, id, &rd->committed_entries[i]);
+		else
+			lab_net_apply(net, id, &rd->committed_entries[i]);
+	if (rn->steps_on_advance.len > 0 || net->o.members_change)
 		lab_advance(rn);
 	else
 		raft_rawnode_advance(rn);
 	return true;
 }
 
-void lab_net_deliver(struct lab_net *net, struct raft_message *m)
-{
-	if (net->cut[m->to])
-		raft_message_free(m);
-	else
-		lab_receive(net->rn[m->to], m);
-}
-
 bool lab_net_round(struct lab_net *net)
 {
-	struct raft_messages wire;
 	bool busy = false;
 
 	for (int id = 1; id <= net->n; id++)
 		busy |= lab_net_work(net, (raft_id)id);
 	lab_net_check_leaders(net);
-	wire = net->wire;
-	net->wire = (struct raft_messages){0};
-	for (uint32_t i = 0; i < wire.len; i++)
-		lab_net_deliver(net, &wire.v[i]);
-	busy |= wire.len > 0;
-	raft_messages_free(&wire);
-	return busy;
+	return lab_net_carry(net, lab_net_deliver) || busy;
 }
 
-/* What a net does that does not become quiet. */
+static void net_note_first(struct lab_net *net, struct raft_message *m)
+{
+	if (!net->endless)
+		net->endless = lab_message(m);
+}
+
+/* net_restlessness says what a net does that does not become quiet. */
 static const char *net_restlessness(struct lab_net *net)
 {
 	for (int round = 0; round < 2; round++) {
 		for (int id = 1; id <= net->n; id++)
 			lab_net_work(net, (raft_id)id);
-		if (net->wire.len > 0)
-			return SAY("they go on and on: %s", "它们不停地交换消息：%s",
-				lab_message(&net->wire.v[0]));
+		if (lab_net_carry(net, net_note_first))
+			return SAY("they go on and on: %s", "它们不停地交换消息：%s", net->endless);
 	}
 	for (int id = 1; id <= net->n; id++)
 		if (raft_rawnode_has_ready(net->rn[id]))

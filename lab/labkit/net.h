@@ -1,27 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A net: nodes 1..n and the messages between them. Time is logical: it passes only
- * by lab_net_tick(), and between two ticks all messages are delivered, in an order
- * that is always the same.
+ * A net: nodes 1..n on a simulated network (raft/simulation/network.h). Time is logical: it passes
+ * only by lab_net_tick(). Between two ticks all messages are delivered, always in the same order.
  *
- * The net sets the random election timeout of a node itself, whenever the node has
- * drawn one, from its id, its term and the net's seed: so a solution that draws once
- * more than the reference does not live another life for that.
+ * When a node has drawn a random election timeout, the net replaces it by one that depends on the
+ * node's id, its term and the net's seed. So a solution that draws once more than the reference
+ * still has the same run.
  *
- * It also watches over the paper's safety properties (figure 3), whatever the test
- * is about: election safety, leader completeness, state machine safety.
+ * In every test, the net also checks the safety properties of the paper's figure 3: election
+ * safety, leader completeness and state machine safety.
  *
- * lab/cluster/sim.h has clusters of the same nodes, in which a schedule chooses each packet,
- * crash and write, and the whole run is recorded. A net lives twice in each test, with the
- * reference and with the student's text: so its order is fixed, and it remembers only what is
- * compared.
+ * A net runs twice in each test, with the reference and with the student's text. So its order is
+ * fixed, and it remembers only what is compared. In lab/cluster/sim.h, a schedule chooses each
+ * packet, crash and write instead, and the whole run is recorded.
  */
 #ifndef LAB_NET_H
 #define LAB_NET_H
 
 #include "raft/raft_internal.h"
-
-#include <stdint.h>
+#include "raft/simulation/dice.h"
+#include "raft/simulation/network.h"
 
 #define LAB_NODES 7
 #define LAB_NET_TERMS 256   /* more elections than this are too many */
@@ -33,6 +31,10 @@ struct lab_net_options {
 	bool check_quorum;
 	uint64_t seed; /* of the election timeouts */
 	bool quiet;    /* print nothing */
+
+	/* For members.h. Safety is not checked if members change. */
+	bool members_change;
+	raft_id before; /* node 1 has the id before + 1 in raft, and so on */
 };
 
 struct lab_net {
@@ -44,17 +46,24 @@ struct lab_net {
 
 	/* Tests set these. cut: nothing goes in or out, and no tick passes there;
 	 * link_down[a][b]: what a sends to b is lost. */
-	bool cut[LAB_NODES + 1];
-	bool link_down[LAB_NODES + 1][LAB_NODES + 1];
+	bool *cut, **link_down;
 
 	/* Tests read these. */
 	char applied[LAB_NODES + 1][256]; /* the payloads applied, one after another */
 	raft_index applied_index[LAB_NODES + 1];
 	int sent[MSG_FORGET_LEADER + 1]; /* messages sent so far, by type */
 
+	/* For random lives. */
+	struct raft_config config; /* of each node that starts */
+	struct dice dice;
+	struct raft_conf_state members[LAB_NODES + 1]; /* as of applied_index */
+
 	/* For the net itself. */
-	struct raft_messages wire;
-	raft_id leader_of[LAB_NET_TERMS]; /* by term: who was seen as its leader */
+	struct raft_network network;
+	struct raft_clock rounds; /* a message takes one round */
+	void (*arrives)(struct lab_net *net, struct raft_message *m);
+	const char *endless;              /* a message of nodes that never become quiet */
+	raft_id leader_of[LAB_NET_TERMS]; /* by term: the node that was seen to lead */
 	struct {
 		raft_term term;
 		uint32_t letter;          /* 0x100 is an empty payload */
@@ -116,5 +125,54 @@ void lab_net_check(struct lab_net *net);
  * NULL. */
 #define lab_expect_no_departure(net) lab_no_departure(__FILE__, __LINE__, (net))
 void lab_no_departure(const char *file, int line, struct lab_net *net);
+
+/* --- for random lives ------------------------------------------------------------------------- */
+
+/* lab_net_init makes a net whose nodes have not started. You may change its config and its storages,
+ * and then start each node by lab_net_restart(). lab_net_end frees everything but *net itself. */
+void lab_net_init(struct lab_net *net, struct lab_net_options o);
+void lab_net_end(struct lab_net *net);
+
+/* lab_draw returns a number in [0, n). lab_chance returns true in so many of 1000 cases. */
+static inline int lab_draw(struct dice *d, int n)
+{
+	return (int)dice_rest(d, (uint64_t)n);
+}
+
+static inline bool lab_chance(struct dice *d, int of_1000)
+{
+	return lab_draw(d, 1000) < of_1000;
+}
+
+/* lab_net_any draws one of the nodes. */
+static inline raft_id lab_net_any(struct lab_net *net)
+{
+	return 1 + dice_rest(&net->dice, (uint64_t)net->n);
+}
+
+/* lab_net_work saves, sends and applies one Ready of a node. Returns: false if it had none. */
+bool lab_net_work(struct lab_net *net, raft_id id);
+
+/* lab_net_save writes to a node's storage. snap may be NULL. */
+void lab_net_save(struct lab_net *net, raft_id id, struct raft_hard_state hs,
+	const struct raft_entry *ents, size_t len, struct raft_snapshot *snap);
+
+/* lab_net_post sends *m, or with copy a copy of it. It arrives in the next lab_net_carry(). */
+void lab_net_post(struct lab_net *net, struct raft_message *m, bool copy);
+
+/* lab_net_carry passes each message that is on its way to arrives(), which delivers it, posts it
+ * again, or leaves it to be lost. Returns: false if there was none. */
+bool lab_net_carry(struct lab_net *net, void (*arrives)(struct lab_net *, struct raft_message *));
+
+/* lab_net_deliver gives *m to its receiver, unless that node is cut off. */
+void lab_net_deliver(struct lab_net *net, struct raft_message *m);
+
+/* lab_net_apply notes that a node applies an entry. It fails the test if another node has applied
+ * another entry at this index. */
+void lab_net_apply(struct lab_net *net, raft_id id, const struct raft_entry *e);
+
+/* lab_net_check_leaders fails the test if a term has two leaders, or if a new leader lacks a
+ * committed entry. */
+void lab_net_check_leaders(struct lab_net *net);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The safety properties of the paper's figure 3, watched while a net lives. */
 #include "lab/labkit/frame.h"
-#include "lab/labkit/net_internal.h"
+#include "lab/labkit/net.h"
 #include "lab/labkit/words.h"
 
 #include <string.h>

@@ -2,7 +2,6 @@
 #include "lab/labkit/node.h"
 
 #include "lab/labkit/frame.h"
-#include "lab/labkit/node_internal.h"
 #include "raft/simulation/dice.h"
 #include "lab/labkit/words.h"
 
@@ -149,27 +148,33 @@ struct raft_memory_storage *lab_storage(int n)
 	return ms;
 }
 
-struct raft_config lab_config(raft_id id, struct raft_memory_storage *ms, bool quiet)
+void lab_compact(
+	struct raft_memory_storage *ms, raft_index index, const struct raft_conf_state *members)
+{
+	if (raft_memory_storage_create_snapshot(ms, index, members, NULL, NULL) == RAFT_OK)
+		raft_memory_storage_compact(ms, index);
+}
+
+const struct raft_config lab_config = {.election_tick = LAB_ELECTION_TICK,
+	.heartbeat_tick = 1,
+	.max_size_per_msg = RAFT_NO_LIMIT,
+	.max_inflight_msgs = 256,
+	.seed = 1};
+
+static struct node_logger *node_logger_new(bool quiet)
 {
 	struct node_logger *l = raft_calloc(1, sizeof(*l));
 
 	l->base = (struct raft_logger){
 		.level = quiet ? RAFT_LOG_NONE : RAFT_LOG_DEBUG, .log = node_log};
 	l->text = raft_calloc(1, quiet ? 1 : NODE_LOG_TEXT);
-	return (struct raft_config){.id = id,
-		.election_tick = LAB_ELECTION_TICK,
-		.heartbeat_tick = 1,
-		.storage = raft_memory_storage_base(ms),
-		.max_size_per_msg = RAFT_NO_LIMIT,
-		.max_inflight_msgs = 256,
-		.logger = &l->base,
-		.seed = 1};
+	return l;
 }
 
 struct raft *lab_node(raft_id id, int n, raft_term term, const raft_term *log, size_t len)
 {
 	struct raft_memory_storage *ms = lab_storage(n);
-	struct raft_config c = lab_config(id, ms, false);
+	struct raft_config c = lab_config;
 	struct raft *r;
 
 	for (size_t i = 0; i < len; i++) {
@@ -178,6 +183,9 @@ struct raft *lab_node(raft_id id, int n, raft_term term, const raft_term *log, s
 		raft_memory_storage_append(ms, &e, 1);
 	}
 	raft_memory_storage_set_hard_state(ms, (struct raft_hard_state){.term = term});
+	c.id = id;
+	c.storage = raft_memory_storage_base(ms);
+	c.logger = &node_logger_new(false)->base;
 	raft_config_validate(&c); /* fills in what stands for no limit */
 	r = raft_new(&c);
 	lab_settle_timeout(r);
@@ -223,12 +231,15 @@ void lab_push_letter(struct raft_entries *ents, char letter)
 
 /* --- election timeouts ------------------------------------------------------------------- */
 
-struct raft_rawnode *lab_node_start(struct raft_config c, uint64_t seed, const int *ticks)
+struct raft_rawnode *lab_node_start(
+	struct raft_config c, bool quiet, uint64_t seed, const int *ticks)
 {
-	struct node_logger *l = (struct node_logger *)c.logger;
+	struct node_logger *l = node_logger_new(quiet);
 	struct raft_rawnode *rn;
-	enum raft_error err = raft_rawnode_new(&c, &rn);
+	enum raft_error err;
 
+	c.logger = &l->base;
+	err = raft_rawnode_new(&c, &rn);
 	LAB_EXPECT(err == RAFT_OK, SAY("a RawNode", "一个 RawNode"),
 		lab_say("%s", raft_strerror(err)));
 	l->ticks = ticks;

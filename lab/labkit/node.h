@@ -69,10 +69,28 @@ int lab_watched(const struct raft *r);
 
 /* --- for the kit itself ---------------------------------------------------------------- */
 
-/* lab_storage makes a storage whose members are the nodes 1..n; lab_config a
- * configuration with a logger that prints, unless quiet. */
+/* The configuration of all nodes, without id, storage and logger. */
+extern const struct raft_config lab_config;
+
+/* lab_storage makes a storage whose members are the nodes 1..n. */
 struct raft_memory_storage *lab_storage(int n);
-struct raft_config lab_config(raft_id id, struct raft_memory_storage *ms, bool quiet);
+
+/* lab_compact replaces the log up to index by a snapshot, unless there is a newer one. */
+void lab_compact(
+	struct raft_memory_storage *ms, raft_index index, const struct raft_conf_state *members);
+
+/* lab_node_start makes a node of a net, which has seen so many ticks. Its election timeouts follow
+ * the net's seed, and it prints its log unless quiet. lab_node_stop frees it. */
+struct raft_rawnode *lab_node_start(
+	struct raft_config c, bool quiet, uint64_t seed, const int *ticks);
+void lab_node_stop(struct raft_rawnode *rn);
+
+/* lab_node_ticks gives the ticks of the node's net; -1: it is in none. */
+int lab_node_ticks(const struct raft *r);
+
+/* lab_settle_timeout replaces the node's random election timeout, if it has drawn a
+ * new one: by 10 ticks, or in a net by one that depends on id, term and seed. */
+void lab_settle_timeout(struct raft *r);
 
 /* lab_nth_message is the i-th message in the outbox, those that wait for the disk
  * last; NULL behind the last one. */

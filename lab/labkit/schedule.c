@@ -4,9 +4,10 @@
 #include "lab/labkit/departure.h"
 #include "lab/labkit/event.h"
 #include "lab/labkit/frame.h"
-#include "lab/labkit/net_internal.h"
-#include "raft/simulation/dice.h"
+#include "lab/labkit/net.h"
 #include "lab/labkit/words.h"
+
+#include <string.h>
 
 /* Out of 1000: rounds in which a tick passes; messages that wait for the next round;
  * ticks that one node has alone, or misses, in a life whose clocks run apart. */
@@ -14,39 +15,36 @@
 #define SCHEDULE_LATE 300
 #define SCHEDULE_SPREAD 50
 
-static int below(uint64_t *state, int n)
-{
-	return (int)(splitmix_next(state) % (uint64_t)n);
-}
-
-static bool chance(uint64_t *state, int of_1000)
-{
-	return below(state, 1000) < of_1000;
-}
+struct life {
+	struct lab_net net; /* must be first */
+	const struct lab_schedule *s;
+	bool late[LAB_NODES + 1][LAB_NODES + 1]; /* [from][to]: the link waits in this round */
+};
 
 struct lab_schedule lab_schedule(uint64_t seed)
 {
-	uint64_t state = seed * 0xd1342543de82ef95 + 1;
+	struct dice d = {seed * 0xd1342543de82ef95 + 1};
 	struct lab_schedule s = {.seed = seed, .rounds = 240};
 
-	s.n = chance(&state, 100) ? 1 + below(&state, 2) : 3 + below(&state, 3);
-	s.pre_vote = chance(&state, 500);
-	s.check_quorum = chance(&state, 500);
-	s.lose = chance(&state, 600) ? below(&state, 150) : 0;
-	s.cut = chance(&state, 700) ? 10 + below(&state, 30) : 0;
-	s.propose = below(&state, 250);
-	s.forward = below(&state, 100);
-	s.transfer = chance(&state, 400) ? below(&state, 30) : 0;
-	s.restart = chance(&state, 400) ? below(&state, 20) : 0;
+	s.n = lab_chance(&d, 100) ? 1 + lab_draw(&d, 2) : 3 + lab_draw(&d, 3);
+	s.pre_vote = lab_chance(&d, 500);
+	s.check_quorum = lab_chance(&d, 500);
+	s.lose = lab_chance(&d, 600) ? lab_draw(&d, 150) : 0;
+	s.cut = lab_chance(&d, 700) ? 10 + lab_draw(&d, 30) : 0;
+	s.propose = lab_draw(&d, 250);
+	s.forward = lab_draw(&d, 100);
+	s.transfer = lab_chance(&d, 400) ? lab_draw(&d, 30) : 0;
+	s.restart = lab_chance(&d, 400) ? lab_draw(&d, 20) : 0;
 	return s;
 }
 
 /* --- what may happen in a round --------------------------------------------------------------- */
 
-/* A node or a link is cut off; every third time all is mended. */
-static void life_cut(struct lab_net *net, uint64_t *state)
+/* life_cut cuts off a node or a link. Every third time, it repairs all links instead. */
+static void life_cut(struct lab_net *net)
 {
-	int a = 1 + below(state, net->n), b = 1 + below(state, net->n), what = below(state, 6);
+	raft_id a = lab_net_any(net), b = lab_net_any(net);
+	int what = lab_draw(&net->dice, 6);
 
 	if (what < 2) {
 		for (int x = 1; x <= net->n; x++) {
@@ -62,10 +60,10 @@ static void life_cut(struct lab_net *net, uint64_t *state)
 	}
 }
 
-/* The first node that leads; nobody: the one that is drawn anyway. */
-static raft_id life_leader(struct lab_net *net, uint64_t *state)
+/* life_leader returns the first node that leads, or else a random one. It draws in both cases. */
+static raft_id life_leader(struct lab_net *net)
 {
-	raft_id drawn = 1 + (raft_id)below(state, net->n);
+	raft_id drawn = lab_net_any(net);
 
 	for (int id = 1; id <= net->n; id++)
 		if (lab_net_raft(net, (raft_id)id)->state == RAFT_STATE_LEADER && !net->cut[id])
@@ -73,57 +71,49 @@ static raft_id life_leader(struct lab_net *net, uint64_t *state)
 	return drawn;
 }
 
-/* Delivers what is on the wire; some of it later, some never. A message that is late
- * lets those behind it on the same link wait as well. */
-static void life_deliver(struct lab_net *net, const struct lab_schedule *s, uint64_t *state)
+/* Some messages are late, and some are lost. A late one holds up the others on its link. */
+static void life_arrives(struct lab_net *net, struct raft_message *m)
 {
-	struct raft_messages wire = net->wire;
-	bool late[LAB_NODES + 1][LAB_NODES + 1] = {{false}};
+	struct life *life = (struct life *)net;
+	bool *waits = &life->late[m->from <= LAB_NODES ? m->from : 0][m->to];
 
-	net->wire = (struct raft_messages){0};
-	for (uint32_t i = 0; i < wire.len; i++) {
-		struct raft_message *m = &wire.v[i];
-		bool *waits = &late[m->from <= LAB_NODES ? m->from : 0][m->to];
-
-		*waits = chance(state, SCHEDULE_LATE) || *waits;
-		if (*waits)
-			raft_messages_push(&net->wire, m);
-		else if (chance(state, s->lose))
-			raft_message_free(m);
-		else
-			lab_net_deliver(net, m);
-	}
-	raft_messages_free(&wire);
+	*waits = lab_chance(&net->dice, SCHEDULE_LATE) || *waits;
+	if (*waits)
+		lab_net_post(net, m, false);
+	else if (!lab_chance(&net->dice, life->s->lose))
+		lab_net_deliver(net, m);
 }
 
-static void life_round(
-	struct lab_net *net, const struct lab_schedule *s, uint64_t *state, int round, int spread)
+static void life_round(struct life *life, int round, int spread)
 {
-	bool tick = chance(state, SCHEDULE_TICK);
+	struct lab_net *net = &life->net;
+	const struct lab_schedule *s = life->s;
+	bool tick = lab_chance(&net->dice, SCHEDULE_TICK);
 	char letter = (char)('a' + round % 26);
 
-	if (chance(state, s->cut))
-		life_cut(net, state);
-	if (chance(state, s->restart))
-		lab_net_restart(net, 1 + (raft_id)below(state, net->n));
+	if (lab_chance(&net->dice, s->cut))
+		life_cut(net);
+	if (lab_chance(&net->dice, s->restart))
+		lab_net_restart(net, lab_net_any(net));
 	net->ticks += tick;
 	for (int id = 1; id <= net->n; id++)
-		if (tick != chance(state, spread) && !net->cut[id])
+		if (tick != lab_chance(&net->dice, spread) && !net->cut[id])
 			lab_tick(lab_net_raft(net, (raft_id)id));
-	if (chance(state, s->propose))
-		lab_net_offer(net, life_leader(net, state), letter);
-	if (chance(state, s->forward))
-		lab_net_offer(net, 1 + (raft_id)below(state, net->n), letter);
-	if (chance(state, s->transfer)) {
-		/* Drawn first: compilers differ in which argument of a call that would be. */
-		raft_id to = 1 + (raft_id)below(state, net->n);
+	if (lab_chance(&net->dice, s->propose))
+		lab_net_offer(net, life_leader(net), letter);
+	if (lab_chance(&net->dice, s->forward))
+		lab_net_offer(net, lab_net_any(net), letter);
+	if (lab_chance(&net->dice, s->transfer)) {
+		/* Draw it first: compilers evaluate arguments in different orders. */
+		raft_id to = lab_net_any(net);
 
-		lab_net_ask_transfer(net, life_leader(net, state), to);
+		lab_net_ask_transfer(net, life_leader(net), to);
 	}
 	for (int id = 1; id <= net->n; id++)
 		lab_net_work(net, (raft_id)id);
 	lab_net_check_leaders(net);
-	life_deliver(net, s, state);
+	memset(life->late, 0, sizeof(life->late));
+	lab_net_carry(net, life_arrives);
 }
 
 static struct lab_schedule_tally life_tally(const struct lab_net *net)
@@ -139,21 +129,26 @@ struct lab_schedule_tally lab_schedule_live(
 	const char *file, int line, const struct lab_schedule *s)
 {
 	struct lab_schedule_tally tally;
-	uint64_t state = s->seed;
-	int spread = chance(&state, 500) ? SCHEDULE_SPREAD : 0;
-	struct lab_net *net = lab_net_make((struct lab_net_options){.n = s->n,
-		.pre_vote = s->pre_vote,
-		.check_quorum = s->check_quorum,
-		.seed = s->seed,
-		.quiet = true});
+	static struct life life;
+	struct lab_net *net = &life.net;
+	int spread;
 
+	life.s = s;
+	lab_net_init(net, (struct lab_net_options){.n = s->n,
+				  .pre_vote = s->pre_vote,
+				  .check_quorum = s->check_quorum,
+				  .seed = s->seed,
+				  .quiet = true});
+	for (int id = 1; id <= net->n; id++)
+		lab_net_restart(net, (raft_id)id);
+	spread = lab_chance(&net->dice, 500) ? SCHEDULE_SPREAD : 0;
 	for (int round = 0; round < s->rounds; round++) {
-		life_round(net, s, &state, round, spread);
+		life_round(&life, round, spread);
 		if (lab_departure_of_behaviour())
 			lab_no_departure(file, line, NULL);
 	}
 	lab_net_check(net);
 	tally = life_tally(net);
-	lab_net_free(net);
+	lab_net_end(net);
 	return tally;
 }

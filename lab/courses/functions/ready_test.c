@@ -6,9 +6,7 @@
  * Ready wait, and now and then one starts again with what it has saved.
  */
 #include "lab/labkit/labkit.h"
-#include "lab/labkit/node_internal.h"
 #include "lab/labkit/seen.h"
-#include "raft/simulation/dice.h"
 
 #include <string.h>
 
@@ -19,33 +17,24 @@ enum {
 	BEGIN = 5, /* the index of the snapshot with which some clusters begin */
 };
 
-struct application {
-	struct raft_rawnode *rn;
-	struct raft_memory_storage *ms;
-	raft_index applied;
-	bool works; /* on a Ready */
-};
-
 struct life {
-	uint64_t dice, seed;
-	int nodes, ticks;
-	struct raft_config c;
-	struct application yours[NODES + 1], twins[NODES + 1]; /* by id */
-	struct raft_messages wire;
+	struct lab_net yours; /* must be first; it has the messages and the dice of both */
+	struct lab_net twins;
+	bool works[NODES + 1]; /* [id]: both applications are working on a Ready */
 };
 
-/* BOTH does something with the application a of node id, and with that of its twin. */
-#define BOTH(life, id, a, ...)                                                                     \
+/* BOTH does something with the student's net, and then with the net of the twins. */
+#define BOTH(life, ...)                                                                            \
 	do {                                                                                       \
-		struct application *a = &(life)->yours[id];                                        \
+		struct lab_net *net = &(life)->yours;                                              \
 		__VA_ARGS__;                                                                       \
-		a = &(life)->twins[id];                                                            \
+		net = &(life)->twins;                                                              \
 		LAB_AS_REFERENCE(__VA_ARGS__);                                                     \
 	} while (0)
 
 static uint64_t draw(struct life *life, uint64_t below)
 {
-	return splitmix_next(&life->dice) % below;
+	return dice_rest(&life->yours.dice, below);
 }
 
 /* --- what is in a Ready --------------------------------------------------------------------- */
@@ -92,69 +81,38 @@ static const char *say_ready(const struct raft_ready *rd)
 
 /* --- applications --------------------------------------------------------------------------- */
 
-/* Starts a node with what its storage has. */
-static void start(struct life *life, raft_id id, struct application *a)
-{
-	struct raft_config c = lab_config(id, a->ms, true);
-
-	c.async_storage_writes = life->c.async_storage_writes;
-	c.check_quorum = life->c.check_quorum;
-	c.applied = a->applied;
-	a->rn = lab_node_start(c, life->seed, &life->ticks);
-	a->works = false;
-}
-
-static void save(struct application *a, struct raft_hard_state hs, const struct raft_entry *ents,
-	size_t n, struct raft_snapshot *snap)
-{
-	if (!raft_hard_state_empty(hs))
-		raft_memory_storage_set_hard_state(a->ms, hs);
-	if (snap) {
-		raft_memory_storage_apply_snapshot(a->ms, snap);
-		a->applied = snap->metadata.index;
-	}
-	raft_memory_storage_append(a->ms, ents, n);
-}
-
 /* Does what a message to a storage thread says. */
-static void work_for(struct application *a, const struct raft_message *m)
+static void work_for(struct lab_net *net, raft_id id, const struct raft_message *m)
 {
 	if (m->type == MSG_STORAGE_APPEND)
-		save(a, (struct raft_hard_state){m->term, m->vote, m->commit}, m->entries.v,
-			m->entries.len, m->snapshot);
+		lab_net_save(net, id, (struct raft_hard_state){m->term, m->vote, m->commit},
+			m->entries.v, m->entries.len, m->snapshot);
 	else if (m->type == MSG_STORAGE_APPLY)
-		a->applied = m->entries.v[m->entries.len - 1].index;
+		net->applied_index[id] = m->entries.v[m->entries.len - 1].index;
 }
 
-static void work(struct application *a, const struct raft_ready *rd)
+static void work(struct lab_net *net, raft_id id, const struct raft_ready *rd)
 {
-	if (a->rn->async_storage_writes) {
+	if (net->rn[id]->async_storage_writes) {
 		for (size_t i = 0; i < rd->messages_len; i++)
-			work_for(a, &rd->messages[i]);
+			work_for(net, id, &rd->messages[i]);
 		return;
 	}
-	save(a, rd->hard_state, rd->entries, rd->entries_len, rd->snapshot);
+	lab_net_save(net, id, rd->hard_state, rd->entries, rd->entries_len, rd->snapshot);
 	if (rd->committed_entries_len > 0)
-		a->applied = rd->committed_entries[rd->committed_entries_len - 1].index;
-	a->works = true;
+		net->applied_index[id] = rd->committed_entries[rd->committed_entries_len - 1].index;
 }
 
 /* What storage threads answer goes the same way as what is for others. */
 static void send(struct life *life, const struct raft_ready *rd)
 {
 	for (size_t i = 0; i < rd->messages_len; i++) {
-		const struct raft_message *m = &rd->messages[i];
+		struct raft_message *m = &rd->messages[i];
 
-		for (uint32_t j = 0; j < m->responses.len; j++) {
-			struct raft_message answer = raft_message_copy(&m->responses.v[j]);
-
-			raft_messages_push(&life->wire, &answer);
-		}
-		if (!raft_is_local_msg_target(m->to)) {
-			struct raft_message copy = raft_message_copy(m);
-
-			raft_messages_push(&life->wire, &copy);
-		}
+		for (uint32_t j = 0; j < m->responses.len; j++)
+			lab_net_post(&life->yours, &m->responses.v[j], true);
+		if (!raft_is_local_msg_target(m->to))
+			lab_net_post(&life->yours, m, true);
 	}
 }
 
@@ -162,12 +120,12 @@ static void send(struct life *life, const struct raft_ready *rd)
 
 static void take_ready(struct life *life, raft_id id)
 {
-	struct application *yours = &life->yours[id], *twin = &life->twins[id];
+	struct raft_rawnode *yours = life->yours.rn[id], *twin = life->twins.rn[id];
 	const struct raft_ready *rd, *wanted;
 	const char *is, *should;
-	bool has = raft_rawnode_has_ready(yours->rn), must;
+	bool has = raft_rawnode_has_ready(yours), must;
 
-	LAB_AS_REFERENCE(must = raft_rawnode_has_ready(twin->rn));
+	LAB_AS_REFERENCE(must = raft_rawnode_has_ready(twin));
 	LAB_EXPECT(has == must,
 		must ? SAY("node %llu has a Ready", "节点 %llu 有 Ready", id)
 		     : SAY("node %llu has no Ready", "节点 %llu 没有 Ready", id),
@@ -175,63 +133,43 @@ static void take_ready(struct life *life, raft_id id)
 			has ? "true" : "false"));
 	if (!has)
 		return;
-	rd = raft_rawnode_ready(yours->rn);
-	LAB_AS_REFERENCE(wanted = raft_rawnode_ready(twin->rn));
+	rd = raft_rawnode_ready(yours);
+	LAB_AS_REFERENCE(wanted = raft_rawnode_ready(twin));
 	is = say_ready(rd);
 	should = say_ready(wanted);
 	LAB_EXPECT(strcmp(is, should) == 0,
 		SAY("the Ready of node %llu has%s", "节点 %llu 的 Ready 有%s", id, should),
 		SAY("it has%s", "它有%s", is));
 	send(life, rd);
-	work(yours, rd);
-	work(twin, wanted);
-}
-
-static void advance(struct application *a)
-{
-	lab_advance(a->rn);
-	a->works = false;
+	work(&life->yours, id, rd);
+	work(&life->twins, id, wanted);
+	life->works[id] = !yours->async_storage_writes;
 }
 
 static void step(struct life *life, raft_id id, struct raft_message *m)
 {
 	struct raft_message copy = raft_message_copy(m);
 
-	BOTH(life, id, a, {
-		lab_step(a->rn->raft, raft_message_move(m));
+	BOTH(life, {
+		lab_step(lab_net_raft(net, id), raft_message_move(m));
 		m = &copy;
 	});
 }
 
-static void tick(struct application *a)
+static void tick(struct raft_rawnode *rn)
 {
-	lab_event_begin(a->rn->raft, LAB_EVENT_TICK, NULL, NULL);
-	raft_rawnode_tick(a->rn);
+	lab_event_begin(rn->raft, LAB_EVENT_TICK, NULL, NULL);
+	raft_rawnode_tick(rn);
 	lab_event_end();
 }
 
-/* Makes a snapshot of what is applied, in place of the log up to there. */
-static void compact(struct application *a)
+/* A few messages between nodes are lost. */
+static void arrives(struct lab_net *yours, struct raft_message *m)
 {
-	struct raft_conf_state members = a->ms->snapshot->metadata.conf_state;
-	struct raft_snapshot *snap = NULL;
+	struct life *life = (struct life *)yours;
 
-	if (raft_memory_storage_create_snapshot(a->ms, a->applied, &members, NULL, &snap) ==
-		RAFT_OK)
-		raft_memory_storage_compact(a->ms, a->applied);
-	raft_snapshot_unref(snap);
-}
-
-/* Delivers what is on the wire, but for a few messages between nodes. */
-static void deliver(struct life *life)
-{
-	struct raft_messages wire = life->wire;
-
-	life->wire = (struct raft_messages){0};
-	for (uint32_t i = 0; i < wire.len; i++)
-		if (raft_is_local_msg_target(wire.v[i].from) || wire.v[i].from == wire.v[i].to ||
-			draw(life, 12) != 0)
-			step(life, wire.v[i].to, &wire.v[i]);
+	if (raft_is_local_msg_target(m->from) || m->from == m->to || draw(life, 12) != 0)
+		step(life, m->to, m);
 }
 
 /* What a node may hear that it has nothing to answer to: that others are in a later term, or that
@@ -242,9 +180,9 @@ static void disturb(struct life *life, raft_id id)
 
 	if (draw(life, 2))
 		m = (struct raft_message){.type = MSG_HEARTBEAT_RESP,
-			.from = 1 + draw(life, (uint64_t)life->nodes),
+			.from = lab_net_any(&life->yours),
 			.to = id,
-			.term = life->yours[id].rn->raft->term + 1};
+			.term = life->yours.rn[id]->raft->term + 1};
 	step(life, id, &m);
 }
 
@@ -259,37 +197,44 @@ static void ask(struct life *life, raft_id id)
 static void round_of(struct life *life, raft_id id)
 {
 	if (draw(life, 3) != 0)
-		BOTH(life, id, a, tick(a));
+		BOTH(life, tick(net->rn[id]));
 	if (draw(life, 6) == 0)
 		ask(life, id);
 	if (draw(life, 20) == 0)
 		disturb(life, id);
-	if (draw(life, 40) == 0)
-		BOTH(life, id, a, start(life, id, a));
-	if (!life->yours[id].works)
+	if (draw(life, 40) == 0) {
+		BOTH(life, lab_net_restart(net, id));
+		life->works[id] = false;
+	}
+	if (!life->works[id])
 		take_ready(life, id);
-	if (life->yours[id].works && draw(life, 3) != 0)
-		BOTH(life, id, a, advance(a));
+	if (life->works[id] && draw(life, 3) != 0) {
+		BOTH(life, lab_advance(net->rn[id]));
+		life->works[id] = false;
+	}
 	if (draw(life, 20) == 0)
-		BOTH(life, id, a, compact(a));
+		BOTH(life, lab_compact(net->ms[id], net->applied_index[id], &net->members[id]));
 }
 
 static void begin(struct life *life, uint64_t seed)
 {
-	*life = (struct life){.dice = seed, .seed = seed};
-	life->nodes = 1 + (int)draw(life, NODES);
-	life->c.async_storage_writes = draw(life, 3) == 0;
-	life->c.check_quorum = draw(life, 2) != 0;
-	bool by_snapshot = draw(life, 3) == 0;
+	struct dice dice = {seed};
+	int nodes = 1 + lab_draw(&dice, NODES);
+	bool async = lab_draw(&dice, 3) == 0, check_quorum = lab_draw(&dice, 2) != 0;
+	bool by_snapshot = lab_draw(&dice, 3) == 0;
+	struct lab_net_options o = {
+		.n = nodes, .check_quorum = check_quorum, .seed = seed, .quiet = true};
 
-	for (int id = 1; id <= life->nodes; id++)
-		BOTH(life, id, a, {
-			a->ms = lab_storage(life->nodes);
+	BOTH(life, lab_net_init(net, o); net->config.async_storage_writes = async);
+	life->yours.dice = dice;
+	memset(life->works, 0, sizeof(life->works));
+	for (int id = 1; id <= nodes; id++)
+		BOTH(life, {
 			if (by_snapshot) {
-				a->ms->snapshot->metadata.index = a->applied = BEGIN;
-				a->ms->ents.v[0].index = BEGIN;
+				net->ms[id]->snapshot->metadata.index = BEGIN;
+				net->ms[id]->ents.v[0].index = net->applied_index[id] = BEGIN;
 			}
-			start(life, (raft_id)id, a);
+			lab_net_restart(net, (raft_id)id);
 		});
 }
 
@@ -297,13 +242,15 @@ static void begin(struct life *life, uint64_t seed)
 
 static void refuse_configuration(void)
 {
-	struct raft_config c = lab_config(1, lab_storage(1), true);
+	struct raft_config c = lab_config;
 	struct raft_rawnode *rn = NULL;
 	enum raft_error err;
 
 	lab_about(SAY(
 		"A RawNode is to be made whose election timeout is no longer than its heartbeat's.",
 		"要创建的 RawNode，选举超时不比心跳超时长。"));
+	c.id = 1;
+	c.storage = raft_memory_storage_base(lab_storage(1));
 	c.election_tick = c.heartbeat_tick;
 	err = raft_rawnode_new(&c, &rn);
 	LAB_EXPECT(err == RAFT_ERR_CONFIG_ELECTION_TICK,
@@ -317,9 +264,9 @@ static void refuse_to_advance(struct life *life)
 	struct raft_rawnode *rn;
 
 	begin(life, 1);
-	life->c.async_storage_writes = true;
-	start(life, 1, &life->yours[1]);
-	rn = life->yours[1].rn;
+	life->yours.config.async_storage_writes = true;
+	lab_net_restart(&life->yours, 1);
+	rn = life->yours.rn[1];
 	lab_about(SAY(
 		"Storage threads say themselves what they have done, and yet raft_rawnode_advance() is called.",
 		"存储线程自己会报告做完的事，却仍有人调用 raft_rawnode_advance()。"));
@@ -339,13 +286,15 @@ LAB_TEST(TestAnyReady2AC)
 		lab_about(SAY(
 			"Random life %llu of %d nodes, whose applications save %s. What each Ready has is compared.",
 			"%2$d 个节点的第 %1$llu 次随机运行，应用%3$s保存。比较每个 Ready 的内容。",
-			(unsigned long long)seed, life.nodes,
-			life.c.async_storage_writes ? WORDS("in another thread", "在另一个线程里")
-						    : WORDS("at once", "立即")));
-		for (life.ticks = 0; life.ticks < ROUNDS; life.ticks++) {
-			for (int id = 1; id <= life.nodes; id++)
+			(unsigned long long)seed, life.yours.n,
+			life.yours.config.async_storage_writes
+				? WORDS("in another thread", "在另一个线程里")
+				: WORDS("at once", "立即")));
+		for (int round = 0; round < ROUNDS; round++) {
+			life.yours.ticks = life.twins.ticks = round;
+			for (int id = 1; id <= life.yours.n; id++)
 				round_of(&life, (raft_id)id);
-			deliver(&life);
+			lab_net_carry(&life.yours, arrives);
 		}
 	}
 	refuse_to_advance(&life);
