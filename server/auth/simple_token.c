@@ -12,8 +12,8 @@
 enum { SWEEP_NS = 1000000000 };
 
 struct simple_token {
-	struct simple_token *next;
-	char *token, *user;
+	struct hash_entry entry; /* the token */
+	char *user;
 	uint64_t ends_ns;
 };
 
@@ -34,23 +34,9 @@ bool simple_token_letters(char text[SIMPLE_TOKEN_LETTERS + 1])
 	return true;
 }
 
-/* Most of a token of ours is random already. */
-static struct simple_token **bucket_of(struct simple_tokens *t, const char *token)
+static void drop(struct simple_tokens *t, struct simple_token *s)
 {
-	uint32_t h = 2166136261u;
-
-	for (const char *p = token; *p; p++)
-		h = (h ^ (unsigned char)*p) * 16777619u;
-	return &t->buckets[h % SIMPLE_TOKEN_BUCKETS];
-}
-
-static void drop(struct simple_tokens *t, struct simple_token **at)
-{
-	struct simple_token *s = *at;
-
-	*at = s->next;
-	t->n--;
-	free(s->token);
+	hash_table_remove(&t->table, s);
 	free(s->user);
 	free(s);
 }
@@ -58,20 +44,18 @@ static void drop(struct simple_tokens *t, struct simple_token **at)
 /* Drops those that are too old (user NULL), or those of user. */
 static void drop_all(struct simple_tokens *t, const char *user, uint64_t now_ns)
 {
-	for (size_t i = 0; i < SIMPLE_TOKEN_BUCKETS; i++) {
-		struct simple_token **p = &t->buckets[i];
-		while (*p) {
-			if (user ? strcmp((*p)->user, user) == 0 : (*p)->ends_ns < now_ns)
-				drop(t, p);
-			else
-				p = &(*p)->next;
-		}
+	for (struct simple_token *s = hash_table_next(&t->table, NULL), *next; s; s = next) {
+		next = hash_table_next(&t->table, s);
+		if (user ? strcmp(s->user, user) == 0 : s->ends_ns < now_ns)
+			drop(t, s);
 	}
+	hash_table_shrink(&t->table);
 }
 
 void simple_tokens_clear(struct simple_tokens *t)
 {
 	drop_all(t, NULL, UINT64_MAX);
+	hash_table_free(&t->table);
 }
 
 void simple_tokens_add(
@@ -83,29 +67,24 @@ void simple_tokens_add(
 		drop_all(t, NULL, now_ns);
 		t->swept_ns = now_ns;
 	}
-	struct simple_token **p = bucket_of(t, token), *s = xcalloc(1, sizeof *s);
-	s->token = xstrdup(token);
+	struct simple_token *s = hash_table_get(&t->table, token, strlen(token), sizeof *s);
+	free(s->user);
 	s->user = xstrdup(user);
 	s->ends_ns = now_ns + t->ttl_ns;
-	s->next = *p;
-	*p = s;
-	t->n++;
 }
 
 const char *simple_tokens_user(struct simple_tokens *t, const char *token, uint64_t now_ns)
 {
-	struct simple_token **p = bucket_of(t, token);
+	struct simple_token *s = hash_table_find(&t->table, token, strlen(token));
 
-	while (*p && strcmp((*p)->token, token) != 0)
-		p = &(*p)->next;
-	if (!*p)
+	if (!s)
 		return NULL;
-	if ((*p)->ends_ns < now_ns) {
-		drop(t, p);
+	if (s->ends_ns < now_ns) {
+		drop(t, s);
 		return NULL;
 	}
-	(*p)->ends_ns = now_ns + t->ttl_ns;
-	return (*p)->user;
+	s->ends_ns = now_ns + t->ttl_ns;
+	return s->user;
 }
 
 void simple_tokens_invalidate(struct simple_tokens *t, const char *user)

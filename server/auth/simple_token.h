@@ -8,14 +8,15 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { SIMPLE_TOKEN_LETTERS = 16, SIMPLE_TOKEN_BUCKETS = 1024 };
+#include "server/mvcc/hash_table.h"
+
+enum { SIMPLE_TOKEN_LETTERS = 16 };
 
 struct simple_tokens {
 	uint64_t ttl_ns;
 	bool enabled;
 	uint64_t swept_ns; /* when the old ones were last thrown out */
-	struct simple_token *buckets[SIMPLE_TOKEN_BUCKETS];
-	size_t n;
+	struct hash_table table;
 };
 
 /* simple_tokens_clear forgets all. */

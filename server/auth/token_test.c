@@ -33,7 +33,7 @@ TEST(simple_token_time)
 	struct simple_tokens t = {.ttl_ns = 300 * SECOND};
 
 	simple_tokens_add(&t, "x.1", "u", SECOND);
-	EXPECT_EQ(0, t.n); /* auth is off */
+	EXPECT_EQ(0, t.table.n); /* auth is off */
 	t.enabled = true;
 	simple_tokens_add(&t, "x.1", "u", SECOND);
 	EXPECT_STR_EQ("u", simple_tokens_user(&t, "x.1", 2 * SECOND));
@@ -42,7 +42,8 @@ TEST(simple_token_time)
 	EXPECT_STR_EQ("u", simple_tokens_user(&t, "x.1", 300 * SECOND));
 	EXPECT_STR_EQ("u", simple_tokens_user(&t, "x.1", 600 * SECOND));
 	EXPECT(!simple_tokens_user(&t, "x.1", 901 * SECOND));
-	EXPECT_EQ(0, t.n);
+	EXPECT_EQ(0, t.table.n);
+	simple_tokens_clear(&t);
 }
 
 TEST(simple_tokens_old_ones_go)
@@ -54,9 +55,9 @@ TEST(simple_tokens_old_ones_go)
 		snprintf(name, sizeof name, "x.%d", i);
 		simple_tokens_add(&t, name, "u", (uint64_t)i * SECOND / 10);
 	}
-	EXPECT(t.n <= 120);
+	EXPECT(t.table.n <= 120);
 	simple_tokens_clear(&t);
-	EXPECT_EQ(0, t.n);
+	EXPECT_EQ(0, t.table.n);
 }
 
 TEST(simple_token_invalidate_user)

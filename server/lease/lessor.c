@@ -14,7 +14,6 @@
 #include "server/base/util.h"
 
 enum {
-	CHAINS_AT_FIRST = 64,
 	/* of leasepb.Lease */
 	FIELD_ID = 1,
 	FIELD_TTL = 2,
@@ -22,69 +21,52 @@ enum {
 	RECORD_MAX = 3 * (1 + PB_MAX_VARINT),
 };
 
-/* --- the table of leases --------------------------------------------------------- */
-
-static struct lease **chain_of(const struct lessor *le, int64_t id)
-{
-	return &le->chains[keyed_hash_bytes(&le->items.hash, &id, sizeof id) & (le->n_chains - 1)];
-}
-
-static struct lease **find(const struct lessor *le, int64_t id)
-{
-	struct lease **p = chain_of(le, id);
-
-	while (*p && (*p)->id != id)
-		p = &(*p)->next_in_chain;
-	return p;
-}
+/* --- the tables of leases and of their keys --------------------------------------- */
 
 struct lease *lessor_find(const struct lessor *le, int64_t id)
 {
-	return le->n ? *find(le, id) : NULL;
-}
-
-static void resize(struct lessor *le, size_t n_chains)
-{
-	struct lease **old = le->chains, *next;
-	size_t n_old = le->n_chains;
-
-	le->chains = xcalloc(n_chains, sizeof(struct lease *));
-	le->n_chains = n_chains;
-	for (size_t i = 0; i < n_old; i++) {
-		for (struct lease *l = old[i]; l; l = next) {
-			struct lease **to = chain_of(le, l->id);
-			next = l->next_in_chain;
-			l->next_in_chain = *to;
-			*to = l;
-		}
-	}
-	free(old);
+	return hash_table_find(&le->leases, &id, sizeof id);
 }
 
 static struct lease *add(struct lessor *le, int64_t id, int64_t ttl)
 {
-	if (le->n == le->n_chains)
-		resize(le, 2 * le->n_chains);
-	struct lease *l = xcalloc(1, sizeof *l);
+	struct lease *l = hash_table_get(&le->leases, &id, sizeof id, sizeof *l);
+
 	l->id = id;
 	l->ttl = ttl < le->min_ttl ? le->min_ttl : ttl;
 	l->expiry_ns = UINT64_MAX;
-	struct lease **to = chain_of(le, id);
-	l->next_in_chain = *to;
-	*to = l;
-	le->n++;
 	return l;
+}
+
+static void detach(struct lease_item *it)
+{
+	assert(it->lease->n_items > 0 && *it->peer.le_prev == it);
+	LIST_REMOVE(it, peer);
+	it->lease->n_items--;
+}
+
+static void attach(struct lease_item *it, struct lease *l)
+{
+	if (it->lease)
+		detach(it);
+	it->lease = l;
+	LIST_INSERT_HEAD(&l->items, it, peer);
+	l->n_items++;
+}
+
+static void drop_item(struct lessor *le, struct lease_item *it)
+{
+	detach(it);
+	hash_table_remove(&le->items, it);
+	free(it);
 }
 
 static void drop(struct lessor *le, struct lease *l)
 {
-	struct lease **p = find(le, l->id);
-
-	assert(*p == l && le->n > 0);
-	*p = l->next_in_chain;
-	le->n--;
+	hash_table_remove(&le->leases, l);
 	due_heap_remove(&le->heap, &l->due);
-	lease_items_clear(&le->items, &l->items);
+	while (!LIST_EMPTY(&l->items))
+		drop_item(le, LIST_FIRST(&l->items));
 	lessor_dismiss_waiters(l, true);
 	free(l);
 }
@@ -152,9 +134,10 @@ static bool load_all(struct lessor *le, char **error)
 
 static void drop_all(struct lessor *le)
 {
-	for (size_t i = 0; i < le->n_chains; i++)
-		while (le->chains[i])
-			drop(le, le->chains[i]);
+	for (struct lease *l = lessor_next(le, NULL), *next; l; l = next) {
+		next = lessor_next(le, l);
+		drop(le, l);
+	}
 }
 
 bool lessor_open(struct backend *b, int64_t min_ttl, struct lessor **out, char **error)
@@ -163,8 +146,6 @@ bool lessor_open(struct backend *b, int64_t min_ttl, struct lessor **out, char *
 
 	le->b = b;
 	le->min_ttl = min_ttl;
-	lease_items_init(&le->items);
-	resize(le, CHAINS_AT_FIRST);
 	if (load_all(le, error)) {
 		*out = le;
 		return true;
@@ -184,9 +165,9 @@ void lessor_close(struct lessor *le)
 {
 	lessor_dismiss(le);
 	drop_all(le);
-	free(le->chains);
+	hash_table_free(&le->leases);
 	due_heap_free(&le->heap);
-	lease_items_free(&le->items);
+	hash_table_free(&le->items);
 	free(le);
 }
 
@@ -244,11 +225,12 @@ void lessor_key_put(void *lessor, const void *key, size_t key_len, int64_t lease
 {
 	struct lessor *le = lessor;
 	struct lease *l = lease ? lessor_find(le, lease) : NULL;
+	struct lease_item *it;
 
 	if (l)
-		lease_items_put(&le->items, &l->items, key, key_len);
-	else
-		lease_items_remove(&le->items, key, key_len);
+		attach(hash_table_get(&le->items, key, key_len, sizeof *it), l);
+	else if ((it = hash_table_find(&le->items, key, key_len)))
+		drop_item(le, it);
 }
 
 /* --- what there is ---------------------------------------------------------------------- */
@@ -260,14 +242,14 @@ bool lessor_has(const struct lessor *le, int64_t id)
 
 size_t lessor_count(const struct lessor *le)
 {
-	return le->n;
+	return le->leases.n;
 }
 
 int64_t lessor_lease_of(const struct lessor *le, const void *key, size_t key_len)
 {
-	struct lease_item_list *list = lease_items_list_of(&le->items, key, key_len);
+	const struct lease_item *it = hash_table_find(&le->items, key, key_len);
 
-	return list ? container_of(list, struct lease, items)->id : 0;
+	return it ? it->lease->id : 0;
 }
 
 bool lessor_lookup(const struct lessor *le, int64_t id, uint64_t now_ns, struct lessor_lease *out)
@@ -281,7 +263,7 @@ bool lessor_lookup(const struct lessor *le, int64_t id, uint64_t now_ns, struct 
 		.id = id,
 		.granted_ttl = l->ttl,
 		.remaining_ttl = (int64_t)left_ns / 1000000000,
-		.n_keys = l->items.n,
+		.n_keys = l->n_items,
 	};
 	return true;
 }
@@ -297,12 +279,11 @@ static int by_expiry(const void *pa, const void *pb)
 
 struct lease **lessor_all(const struct lessor *le)
 {
-	struct lease **all = xcalloc(le->n + 1, sizeof *all);
+	struct lease **all = xcalloc(le->leases.n + 1, sizeof *all);
 	size_t n = 0;
 
-	for (size_t i = 0; i < le->n_chains; i++)
-		for (struct lease *l = le->chains[i]; l; l = l->next_in_chain)
-			all[n++] = l;
+	for (struct lease *l = lessor_next(le, NULL); l; l = lessor_next(le, l))
+		all[n++] = l;
 	qsort(all, n, sizeof(struct lease *), by_expiry);
 	return all;
 }
@@ -310,10 +291,10 @@ struct lease **lessor_all(const struct lessor *le)
 int64_t *lessor_list(const struct lessor *le, size_t *n)
 {
 	struct lease **all = lessor_all(le);
-	int64_t *ids = xcalloc(le->n + 1, sizeof *ids);
+	int64_t *ids = xcalloc(le->leases.n + 1, sizeof *ids);
 
-	*n = le->n;
-	for (size_t i = 0; i < le->n; i++)
+	*n = le->leases.n;
+	for (size_t i = 0; i < le->leases.n; i++)
 		ids[i] = all[i]->id;
 	free(all);
 	return ids;
@@ -331,11 +312,11 @@ struct lessor_key *lessor_keys(const struct lessor *le, int64_t id, size_t *n)
 	const struct lease *l = lessor_find(le, id);
 
 	*n = 0;
-	if (!l || !l->items.n)
+	if (!l || !l->n_items)
 		return NULL;
-	struct lessor_key *keys = xcalloc(l->items.n, sizeof *keys);
-	for (const struct lease_item *it = LIST_FIRST(&l->items.keys); it; it = LIST_NEXT(it, peer))
-		keys[(*n)++] = (struct lessor_key){it->key, it->key_len};
+	struct lessor_key *keys = xcalloc(l->n_items, sizeof *keys);
+	for (const struct lease_item *it = LIST_FIRST(&l->items); it; it = LIST_NEXT(it, peer))
+		keys[(*n)++] = (struct lessor_key){it->entry.key, it->entry.key_len};
 	qsort(keys, *n, sizeof *keys, by_key);
 	return keys;
 }

@@ -3,18 +3,28 @@
 #ifndef SERVER_LEASE_LESSOR_INTERNAL_H
 #define SERVER_LEASE_LESSOR_INTERNAL_H
 
+#include <sys/queue.h>
+
 #include "server/base/due_heap.h"
-#include "server/lease/lease_items.h"
 #include "server/lease/lessor.h"
+#include "server/mvcc/hash_table.h"
+
+/* A key that is attached to a lease. */
+struct lease_item {
+	struct hash_entry entry;
+	struct lease *lease;
+	LIST_ENTRY(lease_item) peer; /* of the same lease */
+};
 
 struct lease {
-	struct lease *next_in_chain;
+	struct hash_entry entry;
 	struct due due; /* when to look at it next; see lessor_expired */
 	int64_t id;
 	int64_t ttl;           /* seconds */
 	int64_t remaining_ttl; /* of the last checkpoint; 0: none */
 	uint64_t expiry_ns;    /* UINT64_MAX: never */
-	struct lease_item_list items;
+	LIST_HEAD(, lease_item) items;
+	size_t n_items;
 	struct lessor_waiter *waiters;
 };
 
@@ -23,10 +33,15 @@ struct lessor {
 	int64_t min_ttl;
 	bool primary;
 	struct due_heap heap;
-	struct lease_items items;
-	struct lease **chains;
-	size_t n_chains, n;
+	struct hash_table leases; /* by id */
+	struct hash_table items;  /* by key */
 };
+
+/* lessor_next returns the lease after l, as hash_table_next does. */
+static inline struct lease *lessor_next(const struct lessor *le, const struct lease *l)
+{
+	return hash_table_next(&le->leases, l);
+}
 
 /* lessor_find gives the lease; NULL: there is none. */
 struct lease *lessor_find(const struct lessor *le, int64_t id);

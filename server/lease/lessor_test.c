@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "raft/test/runner.h"
-#include "server/lease/lease_items.h"
 #include "server/mvcc/kvstore.h"
 #include "server/test/testdir.h"
 
@@ -108,46 +107,42 @@ static int64_t remaining(struct env *e, int64_t id, uint64_t now)
 
 TEST(lease_items_are_in_one_list)
 {
-	enum { KEYS = 500, LISTS = 7 };
-	struct lease_items t;
-	struct lease_item_list lists[LISTS] = {{.n = 0}};
-	int where[KEYS];
+	enum { KEYS = 500, LEASES = 7 };
+	struct env e = env_make();
+	int64_t where[KEYS] = {0};
+	struct lessor_lease l;
+	size_t n = 0;
 
 	srandom(2);
-	lease_items_init(&t);
-	memset(where, -1, sizeof where);
+	for (int64_t id = 1; id <= LEASES; id++)
+		grant(&e, id, 10, 0);
 	for (int round = 0; round < 50000; round++) {
-		int key = (int)(random() % KEYS), list = (int)(random() % LISTS);
-		switch (random() % 50) {
-		case 0:
-			lease_items_clear(&t, &lists[list]);
+		int key = (int)(random() % KEYS);
+		int64_t id = 1 + random() % LEASES, what = random() % 50;
+		if (what == 0) {
+			lessor_remove(e.le, id);
+			grant(&e, id, 10, 0);
 			for (int i = 0; i < KEYS; i++)
-				if (where[i] == list)
-					where[i] = -1;
-			break;
-		default:
-			lease_items_put(&t, &lists[list], &key, sizeof key);
-			where[key] = list;
-			break;
-		case 1 ... 15:
-			lease_items_remove(&t, &key, sizeof key);
-			where[key] = -1;
+				if (where[i] == id)
+					where[i] = 0;
+		} else {
+			where[key] = what <= 15 ? 0 : id;
+			lessor_key_put(e.le, &key, sizeof key, where[key]);
 		}
 		key = (int)(random() % KEYS);
-		EXPECT((where[key] < 0 ? NULL : &lists[where[key]]) ==
-			lease_items_list_of(&t, &key, sizeof key));
+		EXPECT_EQ(where[key], lessor_lease_of(e.le, &key, sizeof key));
 	}
-	size_t n = 0;
-	for (int i = 0; i < LISTS; i++) {
-		n += lists[i].n;
-		lease_items_clear(&t, &lists[i]);
-		EXPECT_EQ(0, lists[i].n);
+	for (int64_t id = 1; id <= LEASES; id++) {
+		EXPECT(lessor_lookup(e.le, id, 0, &l));
+		n += l.n_keys;
+		lessor_remove(e.le, id);
 	}
-	for (int i = 0; i < KEYS; i++)
-		n -= where[i] >= 0;
+	for (int key = 0; key < KEYS; key++) {
+		n -= where[key] != 0;
+		EXPECT_EQ(0, lessor_lease_of(e.le, &key, sizeof key));
+	}
 	EXPECT_EQ(0, n);
-	EXPECT_EQ(0, t.n);
-	lease_items_free(&t);
+	env_free(&e);
 }
 
 /* --- what the log says ------------------------------------------------------------- */

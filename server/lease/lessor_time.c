@@ -21,14 +21,14 @@ void lessor_refresh(struct lessor *le, struct lease *l, uint64_t now_ns, uint64_
 
 /* No more than three quarters of what can be revoked shall run out in any second:
  * those that come too early are put off, so that new leases, too, are revoked in
- * time. le->n leases, in the order of their expiry. */
+ * time. le->leases.n leases, in the order of their expiry. */
 static void spread(struct lessor *le, uint64_t now_ns, uint64_t extend_ns)
 {
 	const uint64_t per_second = LESSOR_REVOKE_RATE * 3 / 4;
 	struct lease **all = lessor_all(le);
 	uint64_t window_ns = all[0]->expiry_ns, end_ns = window_ns + SECOND_NS, in_window = 0;
 
-	for (size_t i = 0; i < le->n; i++) {
+	for (size_t i = 0; i < le->leases.n; i++) {
 		struct lease *l = all[i];
 		if (l->expiry_ns > end_ns) {
 			window_ns = l->expiry_ns;
@@ -51,10 +51,9 @@ static void spread(struct lessor *le, uint64_t now_ns, uint64_t extend_ns)
 void lessor_promote(struct lessor *le, uint64_t now_ns, uint64_t extend_ns)
 {
 	le->primary = true;
-	for (size_t i = 0; i < le->n_chains; i++)
-		for (struct lease *l = le->chains[i]; l; l = l->next_in_chain)
-			lessor_refresh(le, l, now_ns, extend_ns);
-	if (le->n >= LESSOR_REVOKE_RATE)
+	for (struct lease *l = lessor_next(le, NULL); l; l = lessor_next(le, l))
+		lessor_refresh(le, l, now_ns, extend_ns);
+	if (le->leases.n >= LESSOR_REVOKE_RATE)
 		spread(le, now_ns, extend_ns);
 }
 
@@ -62,9 +61,8 @@ void lessor_demote(struct lessor *le)
 {
 	le->primary = false;
 	due_heap_clear(&le->heap);
-	for (size_t i = 0; i < le->n_chains; i++)
-		for (struct lease *l = le->chains[i]; l; l = l->next_in_chain)
-			l->expiry_ns = UINT64_MAX;
+	for (struct lease *l = lessor_next(le, NULL); l; l = lessor_next(le, l))
+		l->expiry_ns = UINT64_MAX;
 	lessor_dismiss(le);
 }
 
@@ -114,9 +112,8 @@ void lessor_dismiss_waiters(struct lease *l, bool gone)
 
 void lessor_dismiss(struct lessor *le)
 {
-	for (size_t i = 0; i < le->n_chains; i++)
-		for (struct lease *l = le->chains[i]; l; l = l->next_in_chain)
-			lessor_dismiss_waiters(l, false);
+	for (struct lease *l = lessor_next(le, NULL); l; l = lessor_next(le, l))
+		lessor_dismiss_waiters(l, false);
 }
 
 /* --- running out ------------------------------------------------------------------------- */

@@ -9,19 +9,16 @@
  * for those that a change concerns skips those that are not to be told now.
  */
 
-#include "server/base/keyed_hash.h"
+#include "server/mvcc/hash_table.h"
 #include "server/mvcc/watch_ranges.h"
 
 struct watch_key;
 
+/* A zeroed group is empty. */
 struct watch_group {
-	struct keyed_hash hash;
-	struct watch_key **slots;
-	size_t n_slots, n_keys; /* slots: a power of two */
+	struct hash_table keys; /* of struct watch_key */
 	struct watch_ranges ranges;
 };
-
-void watch_group_init(struct watch_group *g);
 
 /* watch_group_free frees the table. Requires: the group is empty. */
 void watch_group_free(struct watch_group *g);

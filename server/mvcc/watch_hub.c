@@ -286,7 +286,6 @@ struct watch_hub *watch_hub_start(struct kvstore *kv)
 	mailbox_init(&hub->inbox);
 	hub->feed.to = &hub->inbox;
 	hub->feed.mail_kind = HUB_FEED;
-	watch_group_init(&hub->group);
 	arena_init(&hub->arena);
 	TAILQ_INIT(&hub->unsynced);
 	ring_init(&hub->timers);

@@ -668,7 +668,7 @@ TEST_TIMEOUT(watch_hub_many, 60)
 	for (int i = 0; i < 2 * N; i++)
 		told_free(t[i]);
 	free(t);
-	EXPECT_EQ(0, e.hub->group.n_keys);
+	EXPECT_EQ(0, e.hub->group.keys.n);
 	EXPECT(!e.hub->group.ranges.root);
 	env_free(&e);
 }
