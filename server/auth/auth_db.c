@@ -16,15 +16,6 @@ static const char key_enabled[] = "authEnabled", key_revision[] = "authRevision"
 
 /* --- writing --------------------------------------------------------------------- */
 
-static void put_message(struct auth_store *s, enum backend_bucket bucket, const char *name,
-	const ProtobufCMessage *m)
-{
-	size_t len = protobuf_c_message_get_packed_size(m);
-	uint8_t *value = backend_reserve(s->backend, bucket, name, strlen(name), len);
-
-	protobuf_c_message_pack(m, value);
-}
-
 static ProtobufCBinaryData bytes_of(const char *s)
 {
 	return (ProtobufCBinaryData){strlen(s), (uint8_t *)(uintptr_t)s};
@@ -42,7 +33,7 @@ void auth_db_put_user(struct auth_store *s, const struct auth_user *u)
 	m.roles = u->roles;
 	if (u->has_options)
 		m.options = &options;
-	put_message(s, BACKEND_AUTH_USERS, u->id.name, &m.base);
+	backend_put_message(s->backend, BACKEND_AUTH_USERS, m.name.data, m.name.len, &m.base);
 }
 
 void auth_db_put_role(struct auth_store *s, const struct auth_role *r)
@@ -52,7 +43,7 @@ void auth_db_put_role(struct auth_store *s, const struct auth_role *r)
 	m.name = bytes_of(r->id.name);
 	m.n_keypermission = r->n_perms;
 	m.keypermission = r->perms;
-	put_message(s, BACKEND_AUTH_ROLES, r->id.name, &m.base);
+	backend_put_message(s->backend, BACKEND_AUTH_ROLES, m.name.data, m.name.len, &m.base);
 }
 
 void auth_db_put_enabled(struct auth_store *s, bool enabled)

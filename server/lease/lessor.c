@@ -6,20 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "raft/raftpb/pb_wire.h"
+#include "server/api/leasepb/lease.pb-c.h"
 #include "server/base/bytes.h"
 #include "server/base/disk.h"
 #include "server/lease/lessor_internal.h"
 #include "server/metrics/metrics.h"
 #include "server/base/util.h"
-
-enum {
-	/* of leasepb.Lease */
-	FIELD_ID = 1,
-	FIELD_TTL = 2,
-	FIELD_REMAINING_TTL = 3,
-	RECORD_MAX = 3 * (1 + PB_MAX_VARINT),
-};
 
 /* --- the tables of leases and of their keys --------------------------------------- */
 
@@ -75,14 +67,13 @@ static void drop(struct lessor *le, struct lease *l)
 
 static void persist(struct lessor *le, const struct lease *l)
 {
-	unsigned char record[RECORD_MAX], *p = record;
+	Leasepb__Lease record = LEASEPB__LEASE__INIT;
 	uint64_t key = htobe64((uint64_t)l->id);
 
-	p = pb_put_uint(p, FIELD_ID, (uint64_t)l->id);
-	p = pb_put_uint(p, FIELD_TTL, (uint64_t)l->ttl);
-	if (l->remaining_ttl)
-		p = pb_put_uint(p, FIELD_REMAINING_TTL, (uint64_t)l->remaining_ttl);
-	backend_put(le->b, BACKEND_LEASE, &key, sizeof key, record, (size_t)(p - record));
+	record.id = l->id;
+	record.ttl = l->ttl;
+	record.remainingttl = l->remaining_ttl;
+	backend_put_message(le->b, BACKEND_LEASE, &key, sizeof key, &record.base);
 }
 
 struct load {
@@ -93,28 +84,16 @@ struct load {
 static bool load_lease(void *arg, struct backend_value key, struct backend_value value)
 {
 	struct load *load = arg;
-	struct pb_reader r = pb_read_from(value.data, value.len);
-	int64_t fields[FIELD_REMAINING_TTL + 1] = {0};
-	struct pb_field f;
+	Leasepb__Lease *r = leasepb__lease__unpack(NULL, value.len, value.data);
 
-	load->malformed = key.len != sizeof(uint64_t);
-	while (r.p < r.end && !load->malformed) {
-		bool read = pb_read_next(&r, &f);
-		if (read && pb_is_unknown(&f, FIELD_REMAINING_TTL))
-			continue;
-		load->malformed = !read || f.tag != PB_VARINT(pb_number(&f));
-		if (!load->malformed)
-			fields[pb_number(&f)] = (int64_t)f.v;
-	}
-	int64_t id = fields[FIELD_ID], ttl = fields[FIELD_TTL];
 	/* Every lease that was granted is within these limits. */
-	if (id == 0 || ttl > LESSOR_TTL_MAX || lessor_find(load->le, id))
-		load->malformed = true;
+	load->malformed = !r || key.len != sizeof(uint64_t) || r->id == 0 ||
+			  r->ttl > LESSOR_TTL_MAX || lessor_find(load->le, r->id);
 	if (!load->malformed) {
-		struct lease *l = add(load->le, id, ttl);
-		int64_t left = fields[FIELD_REMAINING_TTL];
-		l->remaining_ttl = left > 0 && left < l->ttl ? left : 0;
+		add(load->le, r->id, r->ttl);
+		lessor_checkpoint(load->le, r->id, r->remainingttl, false);
 	}
+	leasepb__lease__free_unpacked(r, NULL);
 	return !load->malformed;
 }
 

@@ -149,6 +149,14 @@ void backend_put_number(struct backend *b, enum backend_bucket bucket, const cha
 	backend_put(b, bucket, key, strlen(key), &v, sizeof(v));
 }
 
+void backend_put_message(struct backend *b, enum backend_bucket bucket, const void *key,
+	size_t key_len, const ProtobufCMessage *m)
+{
+	size_t len = protobuf_c_message_get_packed_size(m);
+
+	protobuf_c_message_pack(m, backend_reserve(b, bucket, key, key_len, len));
+}
+
 uint64_t backend_number(struct backend_value v)
 {
 	uint64_t be = 0;

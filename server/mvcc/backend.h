@@ -34,6 +34,7 @@
  * is no room for it.
  */
 
+#include <protobuf-c/protobuf-c.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -117,6 +118,10 @@ void backend_put(struct backend *b, enum backend_bucket bucket, const void *key,
 void backend_put_number(struct backend *b, enum backend_bucket bucket, const char *key, uint64_t v);
 uint64_t backend_number(struct backend_value v);
 
+/* backend_put_message puts the encoding of m. [write] */
+void backend_put_message(struct backend *b, enum backend_bucket bucket, const void *key,
+	size_t key_len, const ProtobufCMessage *m);
+
 /* backend_reserve is backend_put with a value that the caller fills in: it
  * returns where the value_len bytes go, to be written before the next call. */
 void *backend_reserve(struct backend *b, enum backend_bucket bucket, const void *key,
@@ -160,6 +165,9 @@ void backend_read_end(struct backend_read *r);
  * Ownership: the caller frees *value. Returns: false if there is none. [read] */
 bool backend_get(struct backend *b, enum backend_bucket bucket, const void *key, size_t key_len,
 	void **value, size_t *value_len);
+
+/* backend_get_number reads a number that backend_put_number has put; 0: there is none. [read] */
+uint64_t backend_get_number(struct backend *b, enum backend_bucket bucket, const char *key);
 
 /* backend_for_each calls fn for all pairs of bucket, in the order of keys, until fn
  * returns false. What is pending for it is committed first and waited for.

@@ -131,6 +131,16 @@ bool backend_get(struct backend *b, enum backend_bucket bucket, const void *key,
 	return found;
 }
 
+uint64_t backend_get_number(struct backend *b, enum backend_bucket bucket, const char *key)
+{
+	struct backend_read r = {.b = b};
+	struct backend_value v;
+	uint64_t n = backend_read_get(&r, bucket, key, strlen(key), &v) ? backend_number(v) : 0;
+
+	backend_read_end(&r);
+	return n;
+}
+
 /* Whether a bucket has writes that are in memory only. */
 static bool is_pending(struct backend *b, enum backend_bucket bucket)
 {

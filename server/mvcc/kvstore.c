@@ -12,32 +12,13 @@ enum {
 	COMPACT_WAIT_MS = 5,
 };
 
-/* The value of this name in the bucket meta, empty if there is none; valid until
- * backend_read_end(r). */
-static struct backend_value read_meta(struct backend_read *r, const char *name)
-{
-	struct backend_value v;
-
-	return backend_read_get(r, BACKEND_META, name, strlen(name), &v)
-		       ? v
-		       : (struct backend_value){0};
-}
-
-static uint64_t meta_number(struct kvstore *s, const char *name)
-{
-	struct backend_read r = {.b = s->b};
-	uint64_t n = backend_number(read_meta(&r, name));
-
-	backend_read_end(&r);
-	return n;
-}
-
 int64_t kvstore_meta_rev(struct kvstore *s, const char *name)
 {
 	struct backend_read r = {.b = s->b};
-	struct backend_value v = read_meta(&r, name);
-	int64_t rev = revision_main(v.data, v.len);
+	struct backend_value v = {0};
 
+	backend_read_get(&r, BACKEND_META, name, strlen(name), &v);
+	int64_t rev = revision_main(v.data, v.len);
 	backend_read_end(&r);
 	return rev;
 }
@@ -124,8 +105,8 @@ static bool load(struct kvstore *s, char **error)
 {
 	s->rev = 1;
 	s->compact_rev = s->whole_from = -1;
-	s->consistent_index = meta_number(s, KVSTORE_CONSISTENT_INDEX);
-	s->consistent_term = meta_number(s, KVSTORE_TERM);
+	s->consistent_index = backend_get_number(s->b, BACKEND_META, KVSTORE_CONSISTENT_INDEX);
+	s->consistent_term = backend_get_number(s->b, BACKEND_META, KVSTORE_TERM);
 	s->index_changed = false;
 	if (!kvstore_restore(s, error))
 		return false;
@@ -190,7 +171,7 @@ int64_t kvstore_compact_rev(const struct kvstore *s)
 
 int64_t kvstore_origin(struct kvstore *s)
 {
-	return (int64_t)meta_number(s, KVSTORE_ORIGIN);
+	return (int64_t)backend_get_number(s->b, BACKEND_META, KVSTORE_ORIGIN);
 }
 
 void kvstore_put_origin(struct backend *b, int64_t rev)

@@ -44,7 +44,8 @@ void nodes_recall(struct store *s)
 	char key[32];
 
 	for (size_t i = 0; i < s->nodes.n; i++)
-		s->nodes.v[i].data = store_number(s, data_key(s->nodes.neighbours[i].id, key));
+		s->nodes.v[i].data = backend_get_number(
+			s->b, BACKEND_META, data_key(s->nodes.neighbours[i].id, key));
 }
 
 /* Gives the place of a node; behind the last, if there is none. */

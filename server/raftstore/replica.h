@@ -151,10 +151,6 @@ size_t replica_state_key(uint64_t id, uint8_t key[STATE_KEY]);
 /* replica_state_save writes it into the database's batch. */
 void replica_state_save(struct replica *r);
 
-/* replica_state_fill gives it as messages, which point into r. */
-void replica_state_fill(
-	const struct replica *r, Raftstore__RangeState *st, Raftstore__Range *range);
-
 /* replica_state_set makes r what st says; its keys must not overlap those of others. */
 void replica_state_set(struct replica *r, const Raftstore__RangeState *st);
 

@@ -4,23 +4,6 @@
 
 #include "server/raftstore/store_internal.h"
 
-void replica_state_fill(const struct replica *r, Raftstore__RangeState *st, Raftstore__Range *range)
-{
-	raftstore__range_state__init(st);
-	raftstore__range__init(range);
-	range->id = r->range.id;
-	range->version = r->range.version;
-	range->start = r->range.start;
-	range->end = r->range.end;
-	range->n_members = r->store->o->n_members;
-	range->members = (uint64_t *)(uintptr_t)r->store->o->members;
-	st->range = range;
-	st->applied = r->applied;
-	st->applied_term = r->applied_term;
-	st->revision = r->revision;
-	st->size = r->size;
-}
-
 /* Replicas stand behind "range" and their ids, so that they come in their order. */
 size_t replica_state_key(uint64_t id, uint8_t key[STATE_KEY])
 {
@@ -32,15 +15,24 @@ size_t replica_state_key(uint64_t id, uint8_t key[STATE_KEY])
 
 void replica_state_save(struct replica *r)
 {
-	Raftstore__RangeState st;
-	Raftstore__Range range;
+	Raftstore__RangeState st = RAFTSTORE__RANGE_STATE__INIT;
+	Raftstore__Range range = RAFTSTORE__RANGE__INIT;
 	uint8_t key[STATE_KEY];
 
 	assert(r->range.id == r->group.id);
-	replica_state_fill(r, &st, &range);
-	raftstore__range_state__pack(&st,
-		backend_reserve(r->store->b, BACKEND_META, key, replica_state_key(r->group.id, key),
-			raftstore__range_state__get_packed_size(&st)));
+	range.id = r->range.id;
+	range.version = r->range.version;
+	range.start = r->range.start;
+	range.end = r->range.end;
+	range.n_members = r->store->o->n_members;
+	range.members = (uint64_t *)(uintptr_t)r->store->o->members;
+	st.range = &range;
+	st.applied = r->applied;
+	st.applied_term = r->applied_term;
+	st.revision = r->revision;
+	st.size = r->size;
+	backend_put_message(
+		r->store->b, BACKEND_META, key, replica_state_key(r->group.id, key), &st.base);
 	r->changed = false;
 }
 

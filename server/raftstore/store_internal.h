@@ -48,9 +48,6 @@ struct store {
 	uint64_t checkpoint; /* this number, and then the log can begin anew; 0: nobody waits */
 };
 
-/* store_number reads a number in the bucket META; 0: there is none. */
-uint64_t store_number(struct store *s, const char *key);
-
 /* store_count looks how many ranges have leaders, and how many are awake. */
 void store_count(struct store *s);
 

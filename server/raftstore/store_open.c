@@ -33,19 +33,6 @@ enum {
 #define KEY_DATA "data"
 #define KEY_INITIAL "initial ranges"
 
-/* --- numbers in the database ---------------------------------------------------------- */
-
-uint64_t store_number(struct store *s, const char *key)
-{
-	struct backend_read r = {.b = s->b};
-	struct backend_value v;
-	uint64_t n =
-		backend_read_get(&r, BACKEND_META, key, strlen(key), &v) ? backend_number(v) : 0;
-
-	backend_read_end(&r);
-	return n;
-}
-
 /* --- a new cluster -------------------------------------------------------------------- */
 
 /* The first ranges are cut at numbers, so that who has a thousand of them can say in which a key
@@ -157,7 +144,7 @@ static char *continue_cluster(struct store *s, const char *log_dir)
 {
 	struct reading rd = {.s = s};
 
-	set_cluster(s, store_number(s, KEY_INITIAL));
+	set_cluster(s, backend_get_number(s->b, BACKEND_META, KEY_INITIAL));
 	if (!backend_for_each(s->b, BACKEND_META, read_state, &rd))
 		return xstrdup("cannot read the database");
 	if (!rd.why)
@@ -246,7 +233,7 @@ static bool see_any(void *arg, struct backend_value key, struct backend_value va
 
 static char *begin_or_continue(struct store *s, const char *log_dir)
 {
-	uint64_t format = store_number(s, KEY_FORMAT);
+	uint64_t format = backend_get_number(s->b, BACKEND_META, KEY_FORMAT);
 	bool used = false;
 
 	if (format > FORMAT)
@@ -264,8 +251,8 @@ static char *begin_or_continue(struct store *s, const char *log_dir)
 /* Says in the database which data this is, and which start. */
 static char *sign(struct store *s)
 {
-	s->run = store_number(s, KEY_RUN) + 1;
-	s->data = store_number(s, KEY_DATA);
+	s->run = backend_get_number(s->b, BACKEND_META, KEY_RUN) + 1;
+	s->data = backend_get_number(s->b, BACKEND_META, KEY_DATA);
 	while (!s->data)
 		if (TEMP_FAILURE_RETRY(getrandom(&s->data, sizeof s->data, 0)) != sizeof s->data)
 			return xasprintf("cannot get a random number: %m");
