@@ -222,8 +222,8 @@ void backend_view_take(struct backend *b, struct backend_view *v);
 
 /* backend_view_for_each calls fn for all pairs of bucket in the order of keys, and
  * between(arg), which may wait, after each few hundred kilobytes; until one of
- * them returns false. Keys and values are valid in fn only, which must not wait:
- * writing may wait for it. One thread at a time for each view.
+ * them returns false. between may be NULL. Keys and values are valid in fn only,
+ * which must not wait: writing may wait for it. One thread at a time for each view.
  * Returns: false if fn or between did, or if v->lost. */
 bool backend_view_for_each(struct backend_view *v, enum backend_bucket bucket, backend_pair_fn *fn,
 	bool (*between)(void *arg), void *arg);

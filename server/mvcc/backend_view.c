@@ -187,7 +187,7 @@ bool backend_view_from(struct backend_view *v, enum backend_bucket bucket,
 		backend_walk(v->b, v->txn, v->b->dbi[bucket],
 			(struct backend_value){w.next.data, w.next.len}, walk_pair, &w);
 		look_away(v);
-		w.stopped = w.stopped || !between(arg);
+		w.stopped = w.stopped || (between && !between(arg));
 	}
 	strbuf_free(&w.next);
 	return !w.stopped && !v->lost;

@@ -23,12 +23,6 @@ static bool look_at_meta(void *arg, struct backend_value key, struct backend_val
 	return true;
 }
 
-static bool go_on(void *arg)
-{
-	(void)arg;
-	return true;
-}
-
 /* Revisions of the store, as kvstore_restore would have them. */
 static void view_revisions(struct backend_view *v, struct kvstore_hash *h)
 {
@@ -36,7 +30,7 @@ static void view_revisions(struct backend_view *v, struct kvstore_hash *h)
 	int64_t last = revision_main(key, backend_view_last(v, BACKEND_KEY, key));
 
 	h->compact_rev = -1;
-	backend_view_for_each(v, BACKEND_META, look_at_meta, go_on, &h->compact_rev);
+	backend_view_for_each(v, BACKEND_META, look_at_meta, NULL, &h->compact_rev);
 	last = last < 0 ? 1 : last;
 	h->rev = last > h->compact_rev ? last : h->compact_rev;
 }

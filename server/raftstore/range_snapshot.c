@@ -86,12 +86,6 @@ static bool add_pair(void *arg, struct backend_value key, struct backend_value v
 	return true;
 }
 
-static bool go_on(void *arg)
-{
-	(void)arg;
-	return true;
-}
-
 static bool read_range(struct look *l)
 {
 	struct making *m = (struct making *)l;
@@ -99,12 +93,11 @@ static bool read_range(struct look *l)
 	size_t len = replica_state_key(l->range, key);
 
 	backend_view_from(
-		&l->view, BACKEND_META, (struct backend_value){key, len}, add_state, go_on, m);
+		&l->view, BACKEND_META, (struct backend_value){key, len}, add_state, NULL, m);
 	if (l->view.lost || !m->index)
 		return false;
 	backend_view_from(&l->view, BACKEND_KEY,
-		(struct backend_value){m->range.start.data, m->range.start.len}, add_pair, go_on,
-		m);
+		(struct backend_value){m->range.start.data, m->range.start.len}, add_pair, NULL, m);
 	uint32_t crc = crc32c(0, m->out.data, m->out.len);
 	strbuf_append(&m->out, &crc, CHECKSUM);
 	return !l->view.lost;

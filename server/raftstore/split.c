@@ -35,18 +35,12 @@ static bool count(void *arg, struct backend_value key, struct backend_value valu
 	return true;
 }
 
-static bool go_on(void *arg)
-{
-	(void)arg;
-	return true;
-}
-
 static bool find_middle(struct look *l)
 {
 	struct middle *m = (struct middle *)l;
 
 	backend_view_from(&l->view, BACKEND_KEY,
-		(struct backend_value){m->start.data, m->start.len}, count, go_on, m);
+		(struct backend_value){m->start.data, m->start.len}, count, NULL, m);
 	return !l->view.lost;
 }
 

@@ -156,12 +156,6 @@ static bool between(void *arg)
 	return !is_over(o);
 }
 
-static bool never(void *arg)
-{
-	(void)arg;
-	return true;
-}
-
 /* Which entry the view is at. */
 static bool read_index(void *arg, struct backend_value key, struct backend_value value)
 {
@@ -231,9 +225,9 @@ static bool send_view(struct sending *o, struct backend_view *view)
 {
 	const struct view_file file = {.view = view, .arg = o, .emit = emit, .between = between};
 	struct strbuf members = {0};
-	bool ok = backend_view_for_each(view, BACKEND_META, read_index, never, &o->at) &&
+	bool ok = backend_view_for_each(view, BACKEND_META, read_index, NULL, &o->at) &&
 		  backend_view_for_each(
-			  view, BACKEND_MEMBERS, read_member, never, &o->at.conf_state) &&
+			  view, BACKEND_MEMBERS, read_member, NULL, &o->at.conf_state) &&
 		  v2_members_write(view, &members) && o->at.index;
 
 	if (!ok) {

@@ -68,24 +68,18 @@ static bool put_version(void *out, struct backend_value key, struct backend_valu
 	return true;
 }
 
-static bool never(void *arg)
-{
-	(void)arg;
-	return true;
-}
-
 bool v2_members_write(struct backend_view *view, struct strbuf *out)
 {
 	strbuf_puts(out, "{\"Root\":{\"Path\":\"/\",\"CreatedIndex\":0,\"ModifiedIndex\":0,"
 			 "\"ExpireTime\":\"0001-01-01T00:00:00Z\",\"Value\":\"\",\"Children\":{");
 	begin_dir(out, "/", "0", 1);
 	begin_dir(out, "/0/", "members", 7);
-	bool ok = backend_view_for_each(view, BACKEND_MEMBERS, put_member, never, out);
+	bool ok = backend_view_for_each(view, BACKEND_MEMBERS, put_member, NULL, out);
 	end_dir(out);
 	begin_dir(out, "/0/", "removed_members", 15);
-	ok = ok && backend_view_for_each(view, BACKEND_MEMBERS_REMOVED, put_removed, never, out);
+	ok = ok && backend_view_for_each(view, BACKEND_MEMBERS_REMOVED, put_removed, NULL, out);
 	end_dir(out);
-	ok = ok && backend_view_for_each(view, BACKEND_CLUSTER, put_version, never, out);
+	ok = ok && backend_view_for_each(view, BACKEND_CLUSTER, put_version, NULL, out);
 	end_dir(out);
 	begin_dir(out, "/", "1", 1);
 	end_dir(out);
