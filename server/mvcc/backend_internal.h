@@ -172,7 +172,11 @@ int backend_replace_now(struct backend *b);
 struct backend_snapshot *backend_snapshot_take(struct backend *b);
 void backend_snapshot_release(struct backend *b, struct backend_snapshot *snap);
 
-/* backend_walk calls fn for the pairs of a database from a key on, until fn returns false. */
+/* backend_try_walk calls fn for the pairs of a database from a key on, until fn returns false.
+ * Returns: 0 if fn did; MDB_NOTFOUND after the last pair; or LMDB's error, with which backend_walk
+ *          ends the process. */
+int backend_try_walk(
+	MDB_txn *txn, MDB_dbi dbi, struct backend_value from, backend_pair_fn *fn, void *arg);
 void backend_walk(const struct backend *b, MDB_txn *txn, MDB_dbi dbi, struct backend_value from,
 	backend_pair_fn *fn, void *arg);
 

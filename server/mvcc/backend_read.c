@@ -156,22 +156,30 @@ static bool is_pending(struct backend *b, enum backend_bucket bucket)
 	return found;
 }
 
-void backend_walk(const struct backend *b, MDB_txn *txn, MDB_dbi dbi, struct backend_value from,
-	backend_pair_fn *fn, void *arg)
+int backend_try_walk(
+	MDB_txn *txn, MDB_dbi dbi, struct backend_value from, backend_pair_fn *fn, void *arg)
 {
 	MDB_val k = {from.len, (void *)(uintptr_t)from.data}, v;
 	MDB_cursor *cursor;
 	int rc = mdb_cursor_open(txn, dbi, &cursor);
 
 	if (rc)
-		backend_die(b, "cannot read", rc);
+		return rc;
 	rc = mdb_cursor_get(cursor, &k, &v, from.len ? MDB_SET_RANGE : MDB_FIRST);
 	while (!rc && fn(arg, (struct backend_value){k.mv_data, k.mv_size},
 			      (struct backend_value){v.mv_data, v.mv_size}))
 		rc = mdb_cursor_get(cursor, &k, &v, MDB_NEXT);
+	mdb_cursor_close(cursor);
+	return rc;
+}
+
+void backend_walk(const struct backend *b, MDB_txn *txn, MDB_dbi dbi, struct backend_value from,
+	backend_pair_fn *fn, void *arg)
+{
+	int rc = backend_try_walk(txn, dbi, from, fn, arg);
+
 	if (rc && rc != MDB_NOTFOUND)
 		backend_die(b, "cannot read", rc);
-	mdb_cursor_close(cursor);
 }
 
 bool backend_read_each(

@@ -12,14 +12,14 @@ struct reading {
 	unsigned sum;
 };
 
-static bool read_pair(void *arg, struct bbolt_bytes key, struct bbolt_bytes value)
+static bool read_pair(void *arg, struct backend_value key, struct backend_value value)
 {
 	struct reading *r = arg;
 
 	for (size_t i = 0; i < key.len; i++)
-		r->sum += key.data[i];
+		r->sum += ((const unsigned char *)key.data)[i];
 	for (size_t i = 0; i < value.len; i++)
-		r->sum += value.data[i];
+		r->sum += ((const unsigned char *)value.data)[i];
 	return true;
 }
 

@@ -39,7 +39,7 @@ struct walk {
 	bool root; /* of the database: its values are buckets */
 	bool any;
 	struct bbolt_bytes last; /* key */
-	bool (*pair)(void *arg, struct bbolt_bytes key, struct bbolt_bytes value);
+	backend_pair_fn *pair;
 	bool (*bucket)(void *arg, struct bbolt_bytes name, const struct bbolt_bucket *bucket);
 	void *arg;
 };
@@ -154,7 +154,8 @@ static bool walk_pair(
 				: "page %" PRIu64 ": a bucket in a bucket",
 			id);
 	if (!w->root)
-		return !w->pair || w->pair(w->arg, key, v);
+		return !w->pair || w->pair(w->arg, (struct backend_value){key.data, key.len},
+					   (struct backend_value){v.data, v.len});
 	if (!parse_bucket(w->b, key, v, &bucket))
 		return false;
 	if (w->b->seen) {
@@ -227,8 +228,8 @@ bool bbolt_for_each_bucket(const struct bbolt *b,
 	return walk_page(&w, b->root, 0);
 }
 
-bool bbolt_for_each(const struct bbolt *b, const struct bbolt_bucket *bucket,
-	bool (*fn)(void *arg, struct bbolt_bytes key, struct bbolt_bytes value), void *arg)
+bool bbolt_for_each(
+	const struct bbolt *b, const struct bbolt_bucket *bucket, backend_pair_fn *fn, void *arg)
 {
 	struct walk w = {.b = b, .pair = fn, .arg = arg};
 

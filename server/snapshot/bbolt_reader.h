@@ -13,6 +13,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "server/mvcc/backend.h"
 #include "server/snapshot/bbolt_format.h"
 
 struct bbolt;
@@ -63,7 +64,7 @@ bool bbolt_for_each_bucket(const struct bbolt *b,
 
 /* bbolt_for_each calls fn for all pairs of a bucket in the order of keys, until it
  * returns false. The bytes are valid until bbolt_close. Returns: false if fn did. */
-bool bbolt_for_each(const struct bbolt *b, const struct bbolt_bucket *bucket,
-	bool (*fn)(void *arg, struct bbolt_bytes key, struct bbolt_bytes value), void *arg);
+bool bbolt_for_each(
+	const struct bbolt *b, const struct bbolt_bucket *bucket, backend_pair_fn *fn, void *arg);
 
 #endif

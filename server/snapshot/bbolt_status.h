@@ -12,10 +12,6 @@ struct bbolt_status {
 	uint64_t total_size; /* bytes of the pages */
 };
 
-/* bbolt_status_add adds a pair; revisions: those of its bucket have revisions for keys. */
-void bbolt_status_add(
-	struct bbolt_status *st, bool revisions, struct bbolt_bytes key, struct bbolt_bytes value);
-
 /* bbolt_status_read goes through all of b.
  * Source: etcd clientv3/snapshot v3Manager.Status. */
 void bbolt_status_read(const struct bbolt *b, struct bbolt_status *st);

@@ -87,7 +87,7 @@ struct compare {
 	struct strbuf key, value;
 };
 
-static bool compare_pair(void *arg, struct bbolt_bytes key, struct bbolt_bytes value)
+static bool compare_pair(void *arg, struct backend_value key, struct backend_value value)
 {
 	struct compare *c = arg;
 
@@ -247,9 +247,10 @@ TEST(bbolt_passes_differ)
 
 /* --- damage ---------------------------------------------------------------------- */
 
-static bool count_pair(void *arg, struct bbolt_bytes key, struct bbolt_bytes value)
+static bool count_pair(void *arg, struct backend_value key, struct backend_value value)
 {
-	*(size_t *)arg += 1 + (key.len ? key.data[0] : 0) + (value.len ? value.data[0] : 0);
+	*(size_t *)arg += 1 + (key.len ? ((const unsigned char *)key.data)[0] : 0) +
+			  (value.len ? ((const unsigned char *)value.data)[0] : 0);
 	return true;
 }
 

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "server/base/disk.h"
+#include "server/mvcc/backend_internal.h"
 #include "server/snapshot/bbolt_reader.h"
 #include "server/mvcc/kvstore_internal.h"
 #include "server/base/util.h"
@@ -134,30 +135,18 @@ static char *open_ours(struct stored_db *db, const char *path)
 	return error;
 }
 
-static bool damaged(struct stored_db *db, int rc)
-{
-	free(db->damage);
-	db->damage = xasprintf("the database is damaged: %s", mdb_strerror(rc));
-	return false;
-}
-
 static bool for_each_of_ours(struct stored_db *db, const char *name, backend_pair_fn *fn, void *arg)
 {
-	MDB_val key, value;
-	MDB_cursor *cursor;
-	bool more = true;
 	MDB_dbi dbi;
 	int rc = mdb_dbi_open(db->txn, name, 0, &dbi);
 
-	if (rc == MDB_NOTFOUND)
-		return true;
-	if (rc || (rc = mdb_cursor_open(db->txn, dbi, &cursor)))
-		return damaged(db, rc);
-	while (more && !(rc = mdb_cursor_get(cursor, &key, &value, MDB_NEXT)))
-		more = fn(arg, (struct backend_value){key.mv_data, key.mv_size},
-			(struct backend_value){value.mv_data, value.mv_size});
-	mdb_cursor_close(cursor);
-	return !rc || rc == MDB_NOTFOUND ? more : damaged(db, rc);
+	if (!rc)
+		rc = backend_try_walk(db->txn, dbi, (struct backend_value){0}, fn, arg);
+	if (rc && rc != MDB_NOTFOUND) {
+		free(db->damage);
+		db->damage = xasprintf("the database is damaged: %s", mdb_strerror(rc));
+	}
+	return rc == MDB_NOTFOUND; /* no such bucket, or no more pairs */
 }
 
 /* --- etcd's ------------------------------------------------------------------------ */
@@ -169,28 +158,13 @@ struct finding {
 	void *arg;
 };
 
-static bool tell(void *arg, struct bbolt_bytes key, struct bbolt_bytes value)
-{
-	struct finding *f = arg;
-
-	return f->fn(f->arg, (struct backend_value){key.data, key.len},
-		(struct backend_value){value.data, value.len});
-}
-
 static bool find(void *arg, struct bbolt_bytes name, const struct bbolt_bucket *bucket)
 {
 	struct finding *f = arg;
 
 	if (name.len != strlen(f->name) || memcmp(name.data, f->name, name.len) != 0)
 		return true;
-	return bbolt_for_each(f->b, bucket, tell, f);
-}
-
-static char *open_etcds(struct stored_db *db, const char *path)
-{
-	char error[BBOLT_ERROR_SIZE];
-
-	return bbolt_open(path, &db->bbolt, error) ? NULL : xstrdup(error);
+	return bbolt_for_each(f->b, bucket, f->fn, f->arg);
 }
 
 /* --- both -------------------------------------------------------------------------- */
@@ -198,12 +172,13 @@ static char *open_etcds(struct stored_db *db, const char *path)
 char *stored_db_open(const char *path, struct stored_db **out)
 {
 	struct stored_db *db = xcalloc(1, sizeof *db);
-	char *error = stored_db_too_new(path);
+	char why[BBOLT_ERROR_SIZE], *error = stored_db_too_new(path);
 
 	*out = NULL;
-	if (!error)
-		error = stored_db_look(path) == STORED_DB_OURS ? open_ours(db, path)
-							       : open_etcds(db, path);
+	if (!error && stored_db_look(path) == STORED_DB_OURS)
+		error = open_ours(db, path);
+	else if (!error && !bbolt_open(path, &db->bbolt, why))
+		error = xstrdup(why);
 	if (error)
 		stored_db_close(db);
 	else
