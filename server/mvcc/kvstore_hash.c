@@ -11,9 +11,9 @@ enum { SLICE_KEYS = 4096 };
 
 /* --- what the view knows of itself --------------------------------------------------- */
 
-static bool look_at_meta(void *arg, struct backend_value key, struct backend_value value)
+bool kvstore_find_compaction(void *arg, struct backend_value key, struct backend_value value)
 {
-	int64_t *compacted = arg; /* or to be compacted */
+	int64_t *compacted = arg;
 
 	if (backend_value_is(key, KVSTORE_SCHEDULED_COMPACT) ||
 		backend_value_is(key, KVSTORE_FINISHED_COMPACT)) {
@@ -30,7 +30,7 @@ static void view_revisions(struct backend_view *v, struct kvstore_hash *h)
 	int64_t last = revision_main(key, backend_view_last(v, BACKEND_KEY, key));
 
 	h->compact_rev = -1;
-	backend_view_for_each(v, BACKEND_META, look_at_meta, NULL, &h->compact_rev);
+	backend_view_for_each(v, BACKEND_META, kvstore_find_compaction, NULL, &h->compact_rev);
 	last = last < 0 ? 1 : last;
 	h->rev = last > h->compact_rev ? last : h->compact_rev;
 }
@@ -38,12 +38,12 @@ static void view_revisions(struct backend_view *v, struct kvstore_hash *h)
 /* --- everything ------------------------------------------------------------------------ */
 
 struct hashing {
+	struct kvstore_hasher one; /* of one revision; first, for kvstore_hasher_add */
 	uint32_t crc;
 	enum backend_bucket bucket;
 	bool (*between)(void *arg);
 	void *arg;
 	bool stopped;
-	struct kvstore_hasher one; /* of one revision */
 };
 
 static bool call_between(void *arg)
@@ -223,9 +223,9 @@ void kvstore_hasher_free(struct kvstore_hasher *h)
 	free(h->listed);
 }
 
-bool kvstore_hasher_add(
-	struct kvstore_hasher *h, struct backend_value key, struct backend_value value)
+bool kvstore_hasher_add(void *hasher, struct backend_value key, struct backend_value value)
 {
+	struct kvstore_hasher *h = hasher;
 	struct revision rev;
 	bool tombstone;
 
@@ -248,13 +248,6 @@ bool kvstore_hasher_add(
 	return true;
 }
 
-static bool hash_revision(void *arg, struct backend_value key, struct backend_value value)
-{
-	struct hashing *h = arg;
-
-	return kvstore_hasher_add(&h->one, key, value);
-}
-
 /* Hashes the pairs of a view that count. Returns: false if a later compaction has come. */
 static bool hash_kept(struct kvstore *s, struct backend_view *v, struct kept *k,
 	bool (*between)(void *arg), void *arg, uint32_t *hash, bool *stopped)
@@ -266,7 +259,7 @@ static bool hash_kept(struct kvstore *s, struct backend_view *v, struct kept *k,
 
 	hasher_begin(&h.one, k);
 	if (known && !*stopped) {
-		backend_view_for_each(v, BACKEND_KEY, hash_revision, call_between, &h);
+		backend_view_for_each(v, BACKEND_KEY, kvstore_hasher_add, call_between, &h);
 		*stopped = h.stopped;
 	}
 	*hash = h.one.crc;

@@ -55,9 +55,8 @@ void kvstore_hasher_init(
 	struct kvstore_hasher *h, const struct index *idx, int64_t rev, int64_t compact_rev);
 void kvstore_hasher_free(struct kvstore_hasher *h);
 
-/* kvstore_hasher_add takes the next pair of the bucket `key`, in the order of revisions.
- * Returns: false if no later one counts. */
-bool kvstore_hasher_add(
-	struct kvstore_hasher *h, struct backend_value key, struct backend_value value);
+/* kvstore_hasher_add gives a struct kvstore_hasher the next pair of the bucket `key`, in the order
+ * of revisions. Returns: false if no later one counts. */
+backend_pair_fn kvstore_hasher_add;
 
 #endif

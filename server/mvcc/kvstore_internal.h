@@ -63,6 +63,10 @@ bool kvstore_compact_waits(const struct kvstore *s);
  * Returns: its main part, -1 if it is not there. */
 int64_t kvstore_meta_rev(struct kvstore *s, const char *name);
 
+/* kvstore_find_compaction is for a walk over the bucket meta. It raises the int64_t at arg to the
+ * revision of the last compaction, finished or not. */
+backend_pair_fn kvstore_find_compaction;
+
 /* kvstore_put_meta_rev writes one. */
 void kvstore_put_meta_rev(struct backend *b, const char *name, int64_t main);
 

@@ -11,6 +11,7 @@
 #include "server/snapshot/offline_source.h"
 
 struct histories {
+	struct offline_source source;
 	struct index index;
 	int64_t last; /* revision */
 	bool bad;
@@ -35,45 +36,38 @@ static bool add_change(void *arg, struct backend_value key, struct backend_value
 	return true;
 }
 
-static char *read_histories(struct stored_db *db, struct histories *h)
+/* Ownership: histories_close(h), in any case. Returns: NULL; or what is wrong, to be freed. */
+static char *histories_open(const char *file, struct histories *h)
 {
 	*h = (struct histories){0};
-	if (stored_db_for_each(db, BACKEND_KEY, add_change, h))
-		return NULL;
-	return xstrdup(h->bad ? "a pair makes no sense" : stored_db_damage(db));
+	char *error = offline_source_open(file, true, &h->source);
+	if (error || stored_db_for_each(h->source.db, BACKEND_KEY, add_change, h))
+		return error;
+	return xstrdup(h->bad ? "a pair makes no sense" : stored_db_damage(h->source.db));
+}
+
+static void histories_close(struct histories *h)
+{
+	index_free(&h->index);
+	offline_source_close(&h->source);
 }
 
 /* --- the hash ---------------------------------------------------------------------- */
 
-static int64_t compacted_at(struct stored_db *db, const char *name)
-{
-	struct backend_value value;
-
-	return stored_db_get(db, BACKEND_META, name, &value) ? revision_main(value.data, value.len)
-							     : -1;
-}
-
-static bool add_pair(void *arg, struct backend_value key, struct backend_value value)
-{
-	return kvstore_hasher_add(arg, key, value);
-}
-
 static char *hash_histories(
 	struct stored_db *db, const struct histories *all, int64_t rev, struct offline_hash *out)
 {
-	int64_t finished = compacted_at(db, KVSTORE_FINISHED_COMPACT);
-	int64_t scheduled = compacted_at(db, KVSTORE_SCHEDULED_COMPACT);
-	int64_t compacted = scheduled > finished ? scheduled : finished;
-	int64_t last = all->last > 1 ? all->last : 1;
+	int64_t compacted = -1, last = all->last > 1 ? all->last : 1;
 	struct kvstore_hasher h;
 
+	stored_db_for_each(db, BACKEND_META, kvstore_find_compaction, &compacted);
 	last = last > compacted ? last : compacted;
 	if (rev > 0 && rev < compacted)
 		return xstrdup("mvcc: required revision has been compacted");
 	if (rev > last)
 		return xstrdup("mvcc: required revision is a future revision");
 	kvstore_hasher_init(&h, &all->index, rev > 0 ? rev : last, compacted);
-	stored_db_for_each(db, BACKEND_KEY, add_pair, &h);
+	stored_db_for_each(db, BACKEND_KEY, kvstore_hasher_add, &h);
 	*out = (struct offline_hash){h.crc, h.rev, compacted};
 	kvstore_hasher_free(&h);
 	return NULL;
@@ -81,16 +75,12 @@ static char *hash_histories(
 
 char *offline_hash_kv(const char *file, int64_t rev, struct offline_hash *h)
 {
-	struct offline_source source;
-	struct histories all = {0};
-	char *error = offline_source_open(file, true, &source);
+	struct histories all;
+	char *error = histories_open(file, &all);
 
 	if (!error)
-		error = read_histories(source.db, &all);
-	if (!error)
-		error = hash_histories(source.db, &all, rev, h);
-	index_free(&all.index);
-	offline_source_close(&source);
+		error = hash_histories(all.source.db, &all, rev, h);
+	histories_close(&all);
 	return error;
 }
 
@@ -111,18 +101,14 @@ static void read_version(struct stored_db *db, struct offline_content *c)
 
 char *offline_content(const char *file, struct offline_content *c)
 {
-	struct offline_source source;
-	struct histories all = {0};
-	char *error = offline_source_open(file, true, &source);
+	struct histories all;
+	char *error = histories_open(file, &all);
 
 	*c = (struct offline_content){0};
-	if (!error)
-		error = read_histories(source.db, &all);
 	if (!error) {
 		c->keys = index_count_live(&all.index);
-		read_version(source.db, c);
+		read_version(all.source.db, c);
 	}
-	index_free(&all.index);
-	offline_source_close(&source);
+	histories_close(&all);
 	return error;
 }

@@ -60,15 +60,10 @@ static bool note_revision(void *arg, struct backend_value key, struct backend_va
  * it out, and goes on from there. */
 static char *bump_revision(const struct import_db *i, int64_t by)
 {
-	static const char *const compactions[] = {
-		KVSTORE_SCHEDULED_COMPACT, KVSTORE_FINISHED_COMPACT};
-	struct backend_value value;
 	int64_t last = 1;
 
 	stored_db_for_each(i->from, BACKEND_KEY, note_revision, &last);
-	for (size_t k = 0; k < 2; k++)
-		if (stored_db_get(i->from, BACKEND_META, compactions[k], &value))
-			note_revision(&last, value, value);
+	stored_db_for_each(i->from, BACKEND_META, kvstore_find_compaction, &last);
 	if (by > INT64_MAX / 2 - last)
 		return xasprintf("--bump-revision=%" PRId64 " leaves no revisions to use", by);
 	kvstore_put_meta_rev(i->to, KVSTORE_SCHEDULED_COMPACT, last + by);
