@@ -30,6 +30,13 @@ enum {
 	READ_BYTES = 1 << 20,
 };
 
+enum wal_decode {
+	WAL_DECODE_RECORD, /* *rec is the next record */
+	WAL_DECODE_END,    /* there is no more */
+	WAL_DECODE_TORN,   /* the last write was cut short; it begins at offset */
+	WAL_DECODE_FAULT,  /* see *fault */
+};
+
 static const struct wal_segment *segment(const struct wal_decoder *d)
 {
 	return &d->segs->v[d->cur];
@@ -52,20 +59,6 @@ static enum wal_error enter_segment(struct wal_decoder *d, size_t i, struct wal_
 		return wal_fault_errno(fault, segment(d)->path, "cannot stat");
 	d->size = (uint64_t)st.st_size;
 	return WAL_OK;
-}
-
-enum wal_error wal_decoder_init(
-	struct wal_decoder *d, const struct wal_segments *segs, struct wal_fault *fault)
-{
-	*d = (struct wal_decoder){.segs = segs};
-	return enter_segment(d, 0, fault);
-}
-
-void wal_decoder_free(struct wal_decoder *d)
-{
-	strbuf_free(&d->buf);
-	free(d->torn);
-	d->torn = NULL;
 }
 
 /* Makes len bytes of the file at off available, fewer only at its end.
@@ -162,8 +155,7 @@ static enum wal_decode torn(struct wal_decoder *d, struct wal_fault *fault, cons
 {
 	if (d->offset == 0)
 		return corrupt(d, fault, "the segment has no head");
-	free(d->torn);
-	d->torn = xstrdup(what);
+	d->torn = what;
 	return WAL_DECODE_TORN;
 }
 
@@ -251,7 +243,7 @@ static enum wal_decode check_crc(struct wal_decoder *d, const struct wal_record 
 	return WAL_DECODE_RECORD;
 }
 
-enum wal_decode wal_decoder_next(
+static enum wal_decode next_record(
 	struct wal_decoder *d, struct wal_record *rec, struct wal_fault *fault)
 {
 	const unsigned char *p;
@@ -300,4 +292,18 @@ enum wal_decode wal_decoder_next(
 	if (result == WAL_DECODE_RECORD)
 		d->offset += WAL_LENGTH_BYTES + len + pad;
 	return result;
+}
+
+enum wal_error wal_decoder_read(struct wal_decoder *d, const struct wal_segments *segs,
+	wal_take *take, void *arg, struct wal_fault *fault)
+{
+	enum wal_decode result = WAL_DECODE_RECORD;
+	struct wal_record rec;
+
+	*d = (struct wal_decoder){.segs = segs};
+	enum wal_error err = enter_segment(d, 0, fault);
+	while (!err && (result = next_record(d, &rec, fault)) == WAL_DECODE_RECORD)
+		err = take(arg, &rec, fault);
+	strbuf_free(&d->buf);
+	return result == WAL_DECODE_FAULT ? fault->code : err;
 }

@@ -98,7 +98,8 @@ enum wal_error wal_segments_list(
 	return WAL_OK;
 }
 
-enum wal_error wal_segments_select(
+/* Drops the segments before the one that index is in. */
+static enum wal_error select_from(
 	struct wal_segments *segs, const char *dir, raft_index index, struct wal_fault *fault)
 {
 	size_t i = segs->n;
@@ -160,8 +161,7 @@ enum wal_error wal_segments_find(const char *dir, raft_index index, bool lock,
 	if (!err && index == UINT64_MAX && segs->n == 0)
 		err = wal_fault_set(fault, WAL_ERR_NOT_FOUND, "wal: %s has no segments", dir);
 	if (!err)
-		err = wal_segments_select(
-			segs, dir, index == UINT64_MAX ? segs->v[0].index : index, fault);
+		err = select_from(segs, dir, index == UINT64_MAX ? segs->v[0].index : index, fault);
 	return err ? err : wal_segments_open(segs, lock, fault);
 }
 

@@ -363,7 +363,7 @@ static char *without_trailing_slashes(const char *dir)
 	return s;
 }
 
-static void wal_free(struct wal *w)
+void wal_free(struct wal *w)
 {
 	wal_segments_drop(&w->segs, w->segs.n);
 	strbuf_free(&w->buf);

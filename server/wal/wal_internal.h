@@ -40,14 +40,9 @@ char *wal_segment_path(const char *dir, uint64_t seq, raft_index index);
 enum wal_error wal_segments_list(
 	const char *dir, struct wal_segments *segs, struct wal_fault *fault);
 
-/* wal_segments_select drops the segments before the one that index is in.
- * Returns: WAL_ERR_NOT_FOUND if there is none or one is missing behind it. */
-enum wal_error wal_segments_select(
-	struct wal_segments *segs, const char *dir, raft_index index, struct wal_fault *fault);
-
-/* wal_segments_find is all of it: it lists, selects and opens the segments from the one on that
- * index is in; UINT64_MAX: from the first one there is. Returns: WAL_ERR_NOT_FOUND if there is
- * none. */
+/* wal_segments_find lists and opens the segments from the one on that index is in; UINT64_MAX: from
+ * the first one there is.
+ * Returns: WAL_ERR_NOT_FOUND if there is none, or one is missing behind it. */
 enum wal_error wal_segments_find(const char *dir, raft_index index, bool lock,
 	struct wal_segments *segs, struct wal_fault *fault);
 
@@ -91,32 +86,27 @@ struct wal_decoder {
 	uint32_t crc;      /* the chain up to here */
 	struct strbuf buf; /* bytes [buf_off, buf_off + buf.len) of the file */
 	uint64_t buf_off;
-	char *torn; /* what is wrong with a torn tail */
+	const char *torn; /* what is wrong with a torn tail; NULL: there is none */
 };
 
-enum wal_decode {
-	WAL_DECODE_RECORD, /* *rec is the next record */
-	WAL_DECODE_END,    /* there is no more */
-	WAL_DECODE_TORN,   /* the last write was cut short; it begins at offset */
-	WAL_DECODE_FAULT,  /* see *fault */
-};
+/* A wal_take is told of one record; rec->data is valid during the call. */
+typedef enum wal_error wal_take(void *arg, const struct wal_record *rec, struct wal_fault *fault);
 
-/* wal_decoder_init starts at the first of the opened segs (at least one). */
-enum wal_error wal_decoder_init(
-	struct wal_decoder *d, const struct wal_segments *segs, struct wal_fault *fault);
-
-/* wal_decoder_next reads one record and checks it against the chain.
- * Ownership: rec->data is valid until the next call. */
-enum wal_decode wal_decoder_next(
-	struct wal_decoder *d, struct wal_record *rec, struct wal_fault *fault);
+/* wal_decoder_read gives take all records of the opened segs (at least one), each checked against
+ * the chain, until it returns an error. A torn last write is no error: it begins at d->offset, and
+ * d->torn describes it. */
+enum wal_error wal_decoder_read(struct wal_decoder *d, const struct wal_segments *segs,
+	wal_take *take, void *arg, struct wal_fault *fault);
 
 /* wal_decoder_corrupt reports the record just read as damaged. */
 enum wal_error wal_decoder_corrupt(
 	const struct wal_decoder *d, struct wal_fault *fault, const char *what);
 
-void wal_decoder_free(struct wal_decoder *d);
-
 /* --- wal_open.c ----------------------------------------------------------- */
+
+/* wal_drop_entries drops the entries from index on: a new leader's entries replace those that were
+ * never committed. */
+void wal_drop_entries(struct raft_entries *ents, raft_index index);
 
 /* wal_prepare_tail makes the last segment as large as one is; behind its records are
  * zeros. Without room for it writes wait, but nothing fails. */
@@ -146,5 +136,7 @@ struct wal {
 	bool unnamed;                 /* the name of the last segment may not be on the disk */
 	uint64_t syncs;               /* since it was opened */
 };
+
+void wal_free(struct wal *w);
 
 #endif

@@ -24,9 +24,9 @@ struct reader {
 	raft_term applied_term; /* of the entry at `applied`; 0: it has not come */
 };
 
-static void drop_from(struct raft_entries *ents, size_t len)
+void wal_drop_entries(struct raft_entries *ents, raft_index index)
 {
-	while (ents->len > len)
+	while (ents->len && ents->v[ents->len - 1].index >= index)
 		raft_buf_unref(ents->v[--ents->len].buf);
 }
 
@@ -44,7 +44,7 @@ static enum wal_error take_entry(
 	r->last_term = e.term;
 	if (e.index <= r->applied) {
 		/* It replaces earlier entries of its index and of later ones. */
-		drop_from(ents, 0);
+		wal_drop_entries(ents, 0);
 		r->applied_term = e.index == r->applied ? e.term : 0;
 		if (e.index == base->index && e.index > r->start.index)
 			base->term = e.term;
@@ -61,8 +61,7 @@ static enum wal_error take_entry(
 		raft_buf_unref(e.buf);
 		return WAL_ERR_CORRUPT;
 	}
-	/* A new leader's entries replace what was never committed. */
-	drop_from(ents, (size_t)up);
+	wal_drop_entries(ents, e.index);
 	raft_entries_push(ents, &e);
 	raft_buf_unref(e.buf);
 	return WAL_OK;
@@ -107,7 +106,7 @@ static enum wal_error take_snapshot(
 		return wal_decoder_corrupt(
 			&r->d, fault, "malformed snapshot record before this offset");
 	if (r->last_index < snap.index || begins_anew(r, snap)) {
-		drop_from(&r->out->entries, 0);
+		wal_drop_entries(&r->out->entries, 0);
 		r->last_index = snap.index;
 		r->last_term = snap.term;
 	}
@@ -125,8 +124,10 @@ static enum wal_error take_snapshot(
 	return WAL_OK;
 }
 
-static enum wal_error take(struct reader *r, const struct wal_record *rec, struct wal_fault *fault)
+static enum wal_error take(void *arg, const struct wal_record *rec, struct wal_fault *fault)
 {
+	struct reader *r = arg;
+
 	if (rec->type != WAL_RECORD_CRC && rec->type != WAL_RECORD_METADATA && !r->has_metadata)
 		return wal_decoder_corrupt(
 			&r->d, fault, "a record before this offset precedes the metadata");
@@ -154,36 +155,24 @@ static enum wal_error take(struct reader *r, const struct wal_record *rec, struc
 static enum wal_error read_all(
 	struct reader *r, const struct wal_segments *segs, struct wal_fault *fault)
 {
-	struct wal_record rec;
-	enum wal_error err = WAL_OK;
+	enum wal_error err = wal_decoder_read(&r->d, segs, take, r, fault);
 
-	while (!err) {
-		switch (wal_decoder_next(&r->d, &rec, fault)) {
-		case WAL_DECODE_RECORD:
-			err = take(r, &rec, fault);
-			break;
-		case WAL_DECODE_END:
-			if (!r->has_metadata)
-				return wal_decoder_corrupt(&r->d, fault, "the metadata is missing");
-			if (!r->has_snapshot)
-				return wal_fault_set(fault, WAL_ERR_SNAPSHOT_NOT_FOUND,
-					"wal: %s has no record of the snapshot at index "
-					"%llu, term %llu",
-					segs->v[0].path, r->start.index, r->start.term);
-			return WAL_OK;
-		case WAL_DECODE_TORN:
-			/* The decoder stands behind the last whole record, and so
-			 * does the chain: what was read stays as it is. */
-			if (!r->has_metadata || !r->has_snapshot)
-				return wal_decoder_corrupt(&r->d, fault, r->d.torn);
-			return wal_repair(&segs->v[segs->n - 1], r->d.offset, r->d.torn,
-				&r->out->repair, fault);
-		case WAL_DECODE_FAULT:
-			err = fault->code;
-			break;
-		}
-	}
-	return err;
+	if (err)
+		return err;
+	if (r->d.torn && (!r->has_metadata || !r->has_snapshot))
+		return wal_decoder_corrupt(&r->d, fault, r->d.torn);
+	/* The decoder stands behind the last whole record, and so does the chain: what was read
+	 * stays as it is. */
+	if (r->d.torn)
+		return wal_repair(
+			&segs->v[segs->n - 1], r->d.offset, r->d.torn, &r->out->repair, fault);
+	if (!r->has_metadata)
+		return wal_decoder_corrupt(&r->d, fault, "the metadata is missing");
+	if (!r->has_snapshot)
+		return wal_fault_set(fault, WAL_ERR_SNAPSHOT_NOT_FOUND,
+			"wal: %s has no record of the snapshot at index %llu, term %llu",
+			segs->v[0].path, r->start.index, r->start.term);
+	return WAL_OK;
 }
 
 enum wal_error wal_prepare_tail(const struct wal_segment *seg, struct wal_fault *fault)
@@ -245,8 +234,6 @@ static enum wal_error open_for_append(struct wal *w, struct reader *r, struct wa
 	enum wal_error err = wal_segments_find(w->dir, r->start.index, true, &w->segs, fault);
 
 	if (!err)
-		err = wal_decoder_init(&r->d, &w->segs, fault);
-	if (!err)
 		err = read_all(r, &w->segs, fault);
 	if (!err)
 		err = wal_prepare_tail(&w->segs.v[w->segs.n - 1], fault);
@@ -280,12 +267,9 @@ enum wal_error wal_open_applied(const char *dir, struct wal_snapshot snap, raft_
 	w->last_term = r.last_term;
 	w->offset = r.d.offset;
 	w->crc = r.d.crc;
-	wal_decoder_free(&r.d);
 	if (err) {
 		wal_contents_free(contents);
-		wal_segments_drop(&w->segs, w->segs.n);
-		free(w->dir);
-		free(w);
+		wal_free(w);
 		return err;
 	}
 	*out = w;
@@ -299,46 +283,47 @@ void wal_contents_free(struct wal_contents *contents)
 	*contents = (struct wal_contents){0};
 }
 
-/* Looks for a better *snap in one segment. *found: there is one. */
-static enum wal_error newest_in(struct wal_segment *seg, raft_index most, struct wal_snapshot *snap,
-	bool *found, struct wal_fault *fault)
-{
-	struct wal_segments one = {.v = seg, .n = 1};
-	enum wal_decode result = WAL_DECODE_RECORD;
-	struct wal_decoder d = {0};
-	struct wal_snapshot at;
-	struct wal_record rec;
-	enum wal_error err = wal_segments_open(&one, false, fault);
+/* The search for the newest snapshot record up to the index `most`. */
+struct search {
+	struct wal_decoder d;
+	raft_index most;
+	struct wal_snapshot *best;
+	bool found;
+};
 
-	if (!err)
-		err = wal_decoder_init(&d, &one, fault);
-	while (!err && (result = wal_decoder_next(&d, &rec, fault)) == WAL_DECODE_RECORD) {
-		if (rec.type != WAL_RECORD_SNAPSHOT)
-			continue;
-		if (!wal_decode_snapshot(&rec, &at)) {
-			err = wal_decoder_corrupt(
-				&d, fault, "malformed snapshot record before this offset");
-		} else if (at.index <= most && (!*found || at.index >= snap->index)) {
-			*snap = at;
-			*found = true;
-		}
+static enum wal_error take_newer(void *arg, const struct wal_record *rec, struct wal_fault *fault)
+{
+	struct search *s = arg;
+	struct wal_snapshot at;
+
+	if (rec->type != WAL_RECORD_SNAPSHOT)
+		return WAL_OK;
+	if (!wal_decode_snapshot(rec, &at))
+		return wal_decoder_corrupt(
+			&s->d, fault, "malformed snapshot record before this offset");
+	if (at.index <= s->most && (!s->found || at.index >= s->best->index)) {
+		*s->best = at;
+		s->found = true;
 	}
-	wal_decoder_free(&d);
-	return err || result != WAL_DECODE_FAULT ? err : fault->code;
+	return WAL_OK;
 }
 
 enum wal_error wal_newest_snapshot(
 	const char *dir, raft_index most, struct wal_snapshot *snap, struct wal_fault *fault)
 {
 	struct wal_segments segs;
-	bool found = false;
+	struct search s = {.most = most, .best = snap};
 	enum wal_error err = wal_segments_list(dir, &segs, fault);
 
 	*snap = (struct wal_snapshot){0};
 	if (!err && segs.n == 0)
 		err = wal_fault_set(fault, WAL_ERR_NOT_FOUND, "wal: %s has no segments", dir);
-	for (size_t i = segs.n; !err && !found && i > 0; i--)
-		err = newest_in(&segs.v[i - 1], most, snap, &found, fault);
+	for (size_t i = segs.n; !err && !s.found && i > 0; i--) {
+		struct wal_segments one = {.v = &segs.v[i - 1], .n = 1};
+		err = wal_segments_open(&one, false, fault);
+		if (!err)
+			err = wal_decoder_read(&s.d, &one, take_newer, &s, fault);
+	}
 	wal_segments_drop(&segs, segs.n);
 	return err;
 }

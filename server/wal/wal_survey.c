@@ -11,13 +11,6 @@ struct reader {
 	struct wal_survey *s;
 };
 
-/* A new leader's entries replace what was never committed. */
-static void drop_from(struct raft_entries *ents, raft_index index)
-{
-	while (ents->len && ents->v[ents->len - 1].index >= index)
-		raft_buf_unref(ents->v[--ents->len].buf);
-}
-
 static enum wal_error take_change(
 	struct reader *r, const struct wal_record *rec, struct wal_fault *fault)
 {
@@ -39,8 +32,8 @@ static enum wal_error take_entry(
 
 	if (!wal_decode_entry(rec, r->applied, &e))
 		return wal_decoder_corrupt(&r->d, fault, "malformed entry before this offset");
-	drop_from(&s->changes, e.index);
-	drop_from(&s->entries, e.index);
+	wal_drop_entries(&s->changes, e.index);
+	wal_drop_entries(&s->entries, e.index);
 	s->last_index = e.index;
 	if (e.index == r->applied)
 		s->applied_term = e.term;
@@ -74,8 +67,10 @@ static enum wal_error take_snapshot(
 	return WAL_OK;
 }
 
-static enum wal_error take(struct reader *r, const struct wal_record *rec, struct wal_fault *fault)
+static enum wal_error take(void *arg, const struct wal_record *rec, struct wal_fault *fault)
 {
+	struct reader *r = arg;
+
 	switch (rec->type) {
 	case WAL_RECORD_CRC:
 		return WAL_OK;
@@ -97,29 +92,6 @@ static enum wal_error take(struct reader *r, const struct wal_record *rec, struc
 	return wal_decoder_corrupt(&r->d, fault, "a record before this offset makes no sense");
 }
 
-static enum wal_error read_all(struct reader *r, struct wal_fault *fault)
-{
-	enum wal_error err = wal_decoder_init(&r->d, &r->s->segments, fault);
-	struct wal_record rec;
-
-	while (!err) {
-		switch (wal_decoder_next(&r->d, &rec, fault)) {
-		case WAL_DECODE_RECORD:
-			err = take(r, &rec, fault);
-			break;
-		case WAL_DECODE_TORN:
-			r->s->torn = xstrdup(r->d.torn);
-			return WAL_OK;
-		case WAL_DECODE_END:
-			return WAL_OK;
-		case WAL_DECODE_FAULT:
-			err = fault->code;
-			break;
-		}
-	}
-	return err;
-}
-
 enum wal_error wal_survey_read(const char *dir, raft_index applied, bool lock, struct wal_survey *s,
 	struct wal_fault *fault)
 {
@@ -128,10 +100,10 @@ enum wal_error wal_survey_read(const char *dir, raft_index applied, bool lock, s
 	*s = (struct wal_survey){0};
 	enum wal_error err = wal_segments_find(dir, UINT64_MAX, lock, &s->segments, fault);
 	if (!err)
-		err = read_all(&r, fault);
+		err = wal_decoder_read(&r.d, &s->segments, take, &r, fault);
+	s->torn = r.d.torn;
 	if (!err && s->metadata.node_id == 0)
 		err = wal_decoder_corrupt(&r.d, fault, "the metadata is missing");
-	wal_decoder_free(&r.d);
 	return err;
 }
 
@@ -141,6 +113,5 @@ void wal_survey_free(struct wal_survey *s)
 	raft_entries_free(&s->entries);
 	wal_segments_drop(&s->segments, s->segments.n);
 	free(s->snapshots);
-	free(s->torn);
 	*s = (struct wal_survey){0};
 }

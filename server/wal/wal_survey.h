@@ -16,7 +16,7 @@ struct wal_survey {
 	raft_term applied_term;      /* of the entry `applied`; 0: it is not there */
 	struct raft_entries entries; /* those behind it */
 	raft_index last_index;
-	char *torn; /* what is missing of the last write; NULL: nothing */
+	const char *torn; /* what is missing of the last write; NULL: nothing */
 
 	struct wal_segments segments; /* open, and locked if that was asked for */
 };
