@@ -14,7 +14,12 @@ struct path {
 	struct arena *arena;
 	bool *taken;
 	size_t len, cap;
-	size_t next; /* of the walk under way */
+	size_t next; /* the txn that runs next */
+
+	/* The first put and the first range on it that cannot be done. */
+	enum rpc_error put_error, range_error;
+	/* The lowest key from which on an operation so far deletes everything; NULL: none does. */
+	const ProtobufCBinaryData *deleted_from;
 };
 
 static void path_push(struct path *p, bool taken)
@@ -114,19 +119,6 @@ static bool holds(struct kvstore_read *tr, const Etcdserverpb__Compare *c)
 	return ok;
 }
 
-static void find_path(struct kvstore_read *tr, const Etcdserverpb__TxnRequest *t, struct path *p)
-{
-	bool taken = true;
-
-	for (size_t i = 0; i < t->n_compare && taken; i++)
-		taken = holds(tr, t->compare[i]);
-	path_push(p, taken);
-	struct branch b = branch_of(t, taken);
-	for (size_t i = 0; i < b.n; i++)
-		if (b.ops[i]->request_case == ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_TXN)
-			find_path(tr, b.ops[i]->request_txn, p);
-}
-
 /* --- checking ------------------------------------------------------------------ */
 
 static bool key_exists(struct kvstore_read *tr, ProtobufCBinaryData key)
@@ -140,67 +132,62 @@ static bool key_exists(struct kvstore_read *tr, ProtobufCBinaryData key)
 	return exists;
 }
 
-/* The puts of the path, in order. *deleted_from is the lowest key from which on
- * an earlier operation of the path deletes everything, NULL if none does: a put
- * that needs the old value of such a key finds none. Deletes of this form are what
- * etcd 3.4, and we until we saw it, have let into the log before a put. (etcd does
- * not look at this, and panics when it comes to the put.) */
-static enum rpc_error check_puts(struct applier *a, struct kvstore_read *tr,
-	const Etcdserverpb__TxnRequest *t, struct path *p, const ProtobufCBinaryData **deleted_from)
+static bool is_deleted(const struct path *p, ProtobufCBinaryData key)
 {
-	struct branch b = branch_of(t, p->taken[p->next++]);
-	enum rpc_error err;
+	const ProtobufCBinaryData *from = p->deleted_from;
 
-	for (size_t i = 0; i < b.n; i++) {
-		const Etcdserverpb__RequestOp *op = b.ops[i];
-		if (op->request_case == ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_TXN) {
-			if ((err = check_puts(a, tr, op->request_txn, p, deleted_from)) != RPC_OK)
-				return err;
-		} else if (op->request_case ==
-			   ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_DELETE_RANGE) {
-			const Etcdserverpb__DeleteRangeRequest *d = op->request_delete_range;
-			if (d->range_end.len == 1 && d->range_end.data[0] == 0 &&
-				(!*deleted_from ||
-					bytes_compare(d->key.data, d->key.len,
-						(*deleted_from)->data, (*deleted_from)->len) < 0))
-				*deleted_from = &d->key;
-		} else if (op->request_case == ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_PUT) {
-			const Etcdserverpb__PutRequest *r = op->request_put;
-			if ((r->ignore_value || r->ignore_lease) &&
-				(!key_exists(tr, r->key) ||
-					(*deleted_from && bytes_compare(r->key.data, r->key.len,
-								  (*deleted_from)->data,
-								  (*deleted_from)->len) >= 0)))
-				return RPC_KEY_NOT_FOUND;
-			if (!lease_apply_exists(a, r->lease))
-				return RPC_LEASE_NOT_FOUND;
-		}
-	}
-	return RPC_OK;
+	return from && bytes_compare(key.data, key.len, from->data, from->len) >= 0;
 }
 
-static enum rpc_error check_ranges(
-	struct applier *a, const Etcdserverpb__TxnRequest *t, struct path *p)
+static void note_delete(struct path *p, const Etcdserverpb__DeleteRangeRequest *r)
 {
-	struct branch b = branch_of(t, p->taken[p->next++]);
-	enum rpc_error err;
+	if (r->range_end.len == 1 && r->range_end.data[0] == 0 && !is_deleted(p, r->key))
+		p->deleted_from = &r->key;
+}
 
+/* A put that needs the old value of a key finds none if an earlier operation has deleted it. Only
+ * deletes without an end count here: etcd 3.4 and our early releases have let these into the log
+ * before a put. (etcd does not check this, and panics when it comes to the put.) */
+static enum rpc_error check_put(struct applier *a, struct kvstore_read *tr,
+	const Etcdserverpb__PutRequest *r, const struct path *p)
+{
+	if ((r->ignore_value || r->ignore_lease) &&
+		(!key_exists(tr, r->key) || is_deleted(p, r->key)))
+		return RPC_KEY_NOT_FOUND;
+	return lease_apply_exists(a, r->lease) ? RPC_OK : RPC_LEASE_NOT_FOUND;
+}
+
+static enum rpc_error check_range(struct applier *a, const Etcdserverpb__RangeRequest *r)
+{
+	if (r->revision > kvstore_rev(a->kv))
+		return RPC_FUTURE_REV;
+	return r->revision && r->revision < kvstore_compact_rev(a->kv) ? RPC_COMPACTED : RPC_OK;
+}
+
+/* Finds the path, and checks the operations on it. As in etcd, the error of a put comes before that
+ * of a range. */
+static enum rpc_error check(struct applier *a, struct kvstore_read *tr,
+	const Etcdserverpb__TxnRequest *t, struct path *p)
+{
+	bool taken = true;
+
+	for (size_t i = 0; i < t->n_compare && taken; i++)
+		taken = holds(tr, t->compare[i]);
+	path_push(p, taken);
+	struct branch b = branch_of(t, taken);
 	for (size_t i = 0; i < b.n; i++) {
 		const Etcdserverpb__RequestOp *op = b.ops[i];
-		if (op->request_case == ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_TXN) {
-			if ((err = check_ranges(a, op->request_txn, p)) != RPC_OK)
-				return err;
-		} else if (op->request_case == ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_RANGE) {
-			int64_t rev = op->request_range->revision;
-			if (rev == 0)
-				continue;
-			if (rev > kvstore_rev(a->kv))
-				return RPC_FUTURE_REV;
-			if (rev < kvstore_compact_rev(a->kv))
-				return RPC_COMPACTED;
-		}
+		Etcdserverpb__RequestOp__RequestCase kind = op->request_case;
+		if (kind == ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_TXN)
+			check(a, tr, op->request_txn, p);
+		else if (kind == ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_DELETE_RANGE)
+			note_delete(p, op->request_delete_range);
+		else if (kind == ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_PUT && !p->put_error)
+			p->put_error = check_put(a, tr, op->request_put, p);
+		else if (kind == ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_RANGE && !p->range_error)
+			p->range_error = check_range(a, op->request_range);
 	}
-	return RPC_OK;
+	return p->put_error ? p->put_error : p->range_error;
 }
 
 /* --- doing --------------------------------------------------------------------- */
@@ -314,23 +301,6 @@ bool kv_txn_depends_on_release(const Etcdserverpb__TxnRequest *r, bool users)
 {
 	return any_depends_on_release(r->success, r->n_success, users) ||
 	       any_depends_on_release(r->failure, r->n_failure, users);
-}
-
-/* Finds the path, and what is wrong on it. */
-static enum rpc_error check(struct applier *a, struct kvstore_read *tr,
-	const Etcdserverpb__TxnRequest *t, struct path *p)
-{
-	const ProtobufCBinaryData *deleted_from = NULL;
-	enum rpc_error err = RPC_OK;
-
-	find_path(tr, t, p);
-	if (!kv_txn_is_readonly(t))
-		err = check_puts(a, tr, t, p, &deleted_from);
-	p->next = 0;
-	if (err == RPC_OK)
-		err = check_ranges(a, t, p);
-	p->next = 0;
-	return err;
 }
 
 enum rpc_error kv_apply_check_txn(struct applier *a, const Etcdserverpb__TxnRequest *t)
