@@ -11,6 +11,8 @@
 void applier_pack(const struct applier *a, Etcdserverpb__ResponseHeader *header,
 	const ProtobufCMessage *resp, struct applier_reply *reply)
 {
+	if (!reply)
+		return;
 	header->cluster_id = a->cluster_id;
 	header->member_id = a->member_id;
 	header->raft_term = a->term;

@@ -53,12 +53,12 @@ struct applier_rest {
 };
 
 /* applier_pack completes the header, which belongs to resp, and encodes resp.
- * Its revision is the caller's to fill in. */
+ * Its revision is the caller's to fill in. It does nothing if nobody waits (reply is NULL). */
 void applier_pack(const struct applier *a, Etcdserverpb__ResponseHeader *header,
 	const ProtobufCMessage *resp, struct applier_reply *reply);
 
-/* applier_answer does both, if anybody waits (reply is not NULL): *header, which is a field of
- * resp, becomes one with the revision of the store. */
+/* applier_answer does both: *header, which is a field of resp, becomes one with the revision of the
+ * store. */
 void applier_answer(struct applier *a, Etcdserverpb__ResponseHeader **header,
 	const ProtobufCMessage *resp, struct applier_reply *reply);
 

@@ -52,6 +52,15 @@ static void answer(struct rpc_call *call, enum rpc_error error, const struct app
 	call->done(call);
 }
 
+/* Keeps a call, whose request is applied, until more has been done for it. */
+static void answer_later(
+	struct mail_list *list, struct rpc_call *call, const struct applier_reply *reply)
+{
+	call->response = reply->data;
+	call->response_len = reply->len;
+	mail_list_add(list, &call->mail);
+}
+
 /* --- reading --------------------------------------------------------------------- */
 
 struct rest_job {
@@ -165,9 +174,7 @@ static void apply_member_change(struct etcdserver *s, struct raft_entry *e)
 	if (!call)
 		return;
 	call->error = err;
-	call->response = reply.data;
-	call->response_len = reply.len;
-	mail_list_add(&s->apply.answers, &call->mail);
+	answer_later(&s->apply.answers, call, &reply);
 }
 
 static void apply_v2(struct etcdserver *s, struct applier *a, const struct raft_entry *e)
@@ -207,15 +214,6 @@ static void warn_slow(struct etcdserver *s, const Etcdserverpb__InternalRaftRequ
 		LOG_STR("request", request.data), LOG_STR("response", response),
 		LOG_STR("error", rpc_error_text(err)));
 	strbuf_free(&request);
-}
-
-/* Keeps a call, whose request is applied, until more has been done for it. */
-static void answer_later(
-	struct mail_list *list, struct rpc_call *call, const struct applier_reply *reply)
-{
-	call->response = reply->data;
-	call->response_len = reply->len;
-	mail_list_add(list, &call->mail);
 }
 
 static void apply_request(

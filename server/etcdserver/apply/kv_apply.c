@@ -198,8 +198,7 @@ enum rpc_error kv_apply_range(
 	}
 	if (err == RPC_OK) {
 		Etcdserverpb__RangeResponse *resp = load_range(a, &tr, r, &res);
-		if (reply)
-			applier_pack(a, resp->header, &resp->base, reply);
+		applier_pack(a, resp->header, &resp->base, reply);
 	}
 	kvstore_read_end(&tr);
 	server_metrics_range(err, begin_ns);
@@ -251,7 +250,7 @@ enum rpc_error kv_apply_put(
 		return RPC_LEASE_NOT_FOUND;
 	kvstore_write_begin(a->kv, &tw);
 	enum rpc_error err = kv_apply_op_put(a, &tw, r, &resp);
-	if (err == RPC_OK && reply)
+	if (err == RPC_OK)
 		applier_pack(a, resp->header, &resp->base, reply);
 	kvstore_write_end(&tw);
 	return err;
@@ -288,8 +287,7 @@ enum rpc_error kv_apply_delete_range(
 
 	kvstore_write_begin(a->kv, &tw);
 	kv_apply_op_delete_range(a, &tw, r, &resp);
-	if (reply)
-		applier_pack(a, resp->header, &resp->base, reply);
+	applier_pack(a, resp->header, &resp->base, reply);
 	kvstore_write_end(&tw);
 	return RPC_OK;
 }

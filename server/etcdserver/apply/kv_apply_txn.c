@@ -248,8 +248,7 @@ static void finish(struct applier *a, Etcdserverpb__TxnResponse *resp, int64_t r
 	struct applier_reply *reply)
 {
 	resp->header->revision = rev;
-	if (reply)
-		applier_pack(a, resp->header, &resp->base, reply);
+	applier_pack(a, resp->header, &resp->base, reply);
 }
 
 static bool all_ranges(Etcdserverpb__RequestOp *const *ops, size_t n, bool serializable)

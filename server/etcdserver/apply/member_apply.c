@@ -20,26 +20,6 @@ static Etcdserverpb__Member *find(const Etcdserverpb__MemberListResponse *list, 
 	return NULL;
 }
 
-static void reply_add(struct applier *a, Etcdserverpb__ResponseHeader *header,
-	const Etcdserverpb__MemberListResponse *list, uint64_t id, struct applier_reply *reply)
-{
-	Etcdserverpb__MemberAddResponse resp = ETCDSERVERPB__MEMBER_ADD_RESPONSE__INIT;
-
-	resp.header = header;
-	resp.member = find(list, id);
-	resp.members = list->members;
-	resp.n_members = list->n_members;
-	applier_pack(a, header, &resp.base, reply);
-}
-
-/* The responses of all others have the same fields under the same numbers. */
-static void reply_list(struct applier *a, Etcdserverpb__ResponseHeader *header,
-	Etcdserverpb__MemberListResponse *list, struct applier_reply *reply)
-{
-	list->header = header;
-	applier_pack(a, header, &list->base, reply);
-}
-
 /* etcd's lines and fields. */
 static void log_change(const struct applier *a, const struct raft_conf_change *cc, bool promoted,
 	const Etcdserverpb__MemberListResponse *list)
@@ -72,6 +52,7 @@ enum rpc_error member_apply(struct applier *a, const struct raft_conf_change *cc
 {
 	Etcdserverpb__ResponseHeader header = ETCDSERVERPB__RESPONSE_HEADER__INIT;
 	Etcdserverpb__MemberListResponse list = ETCDSERVERPB__MEMBER_LIST_RESPONSE__INIT;
+	Etcdserverpb__MemberAddResponse added = ETCDSERVERPB__MEMBER_ADD_RESPONSE__INIT;
 	bool promoted;
 	enum rpc_error err = membership_apply(a->members, a->backend, cc, known, &promoted);
 
@@ -81,13 +62,14 @@ enum rpc_error member_apply(struct applier *a, const struct raft_conf_change *cc
 		server_metrics_promotion(RPC_OK);
 	membership_list(a->members, a->arena, &list);
 	log_change(a, cc, promoted, &list);
-	if (!reply)
-		return RPC_OK;
-	if (!promoted && (cc->type == RAFT_CONF_CHANGE_ADD_NODE ||
-				 cc->type == RAFT_CONF_CHANGE_ADD_LEARNER_NODE))
-		reply_add(a, &header, &list, cc->node_id, reply);
-	else
-		reply_list(a, &header, &list, reply);
+	bool adds = !promoted && (cc->type == RAFT_CONF_CHANGE_ADD_NODE ||
+					 cc->type == RAFT_CONF_CHANGE_ADD_LEARNER_NODE);
+	added.header = list.header = &header;
+	added.member = find(&list, cc->node_id);
+	added.members = list.members;
+	added.n_members = list.n_members;
+	/* The responses to all other changes have the fields of a list, under the same numbers. */
+	applier_pack(a, &header, adds ? &added.base : &list.base, reply);
 	return RPC_OK;
 }
 
