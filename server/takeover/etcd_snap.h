@@ -7,6 +7,7 @@
 
 #include <jansson.h>
 
+#include "raft/strbuf.h"
 #include "server/membership/membership.h"
 #include "server/wal/wal.h"
 
@@ -30,5 +31,10 @@ bool etcd_snap_read(const void *json, size_t len, struct etcd_snap *snap);
 
 /* etcd_snap_load_members puts the members into m and b, and takes those that have left out of b. */
 void etcd_snap_load_members(const struct etcd_snap *snap, struct membership *m, struct backend *b);
+
+/* etcd_snap_write appends that JSON, with the members and the cluster's version that a view of the
+ * database has. A snapshot for an etcd 3.4 or 3.5 has to carry it beside the database: these
+ * releases take both from it. Returns: false if the view was stopped. */
+bool etcd_snap_write(struct backend_view *view, struct strbuf *out);
 
 #endif

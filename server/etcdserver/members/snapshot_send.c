@@ -13,9 +13,9 @@
 #include "server/etcdserver/etcdserver.h"
 #include "server/etcdserver/jobs.h"
 #include "server/etcdserver/members/peers.h"
-#include "server/etcdserver/members/v2_members.h"
 #include "server/rafthttp/frames.h"
 #include "server/snapshot/view_file.h"
+#include "server/takeover/etcd_snap.h"
 
 enum {
 	BLOCK_BYTES = 256 << 10,
@@ -228,7 +228,7 @@ static bool send_view(struct sending *o, struct backend_view *view)
 	bool ok = backend_view_for_each(view, BACKEND_META, read_index, NULL, &o->at) &&
 		  backend_view_for_each(
 			  view, BACKEND_MEMBERS, read_member, NULL, &o->at.conf_state) &&
-		  v2_members_write(view, &members) && o->at.index;
+		  etcd_snap_write(view, &members) && o->at.index;
 
 	if (!ok) {
 		strbuf_free(&members);
