@@ -28,7 +28,6 @@
 #include "server/etcdserver/apply/quota.h"
 #include "server/etcdserver/members/join.h"
 #include "server/etcdserver/members/received.h"
-#include "server/etcdserver/raft_lines.h"
 #include "server/base/log.h"
 #include "server/snapshot/restore_cluster.h"
 #include "server/takeover/data_dir.h"
@@ -333,7 +332,7 @@ static const char *start_raft(struct etcdserver *s)
 	struct raft_thread *t = &s->raft;
 	raft_index last;
 
-	t->logger = raft_lines_logger(s->cfg->log_level);
+	t->logger = raft_warnings_logger(s->cfg->log_level);
 	t->tick_ns = s->cfg->heartbeat_ms * 1000000ull;
 	struct raft_config c = {
 		.id = s->member_id,

@@ -4,6 +4,7 @@
 #define SERVER_ETCDSERVER_RAFT_WARNINGS_H
 
 #include "raft/raft.h"
+#include "server/base/log.h"
 
 struct raft_thread;
 
@@ -20,5 +21,10 @@ void raft_warnings_tick(struct raft_thread *t, uint64_t now_ns);
 
 /* raft_warnings_timeout: a request's time is up. */
 void raft_warnings_timeout(struct raft_thread *t, uint64_t now_ns);
+
+/* raft_warnings_logger makes the logger of a raft thread, whose field `logger` it becomes. Its last
+ * line, before raft stops the process, says what an operator can do: raft itself only knows which
+ * of its rules is broken. */
+struct raft_logger raft_warnings_logger(enum log_level least);
 
 #endif
