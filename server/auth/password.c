@@ -2,6 +2,8 @@
 #include "server/auth/password.h"
 
 #include <crypt.h>
+#include <ctype.h>
+#include <openssl/crypto.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,15 +15,11 @@ enum { PREFIX = 7, SETTING = PREFIX + 22, HASH = SETTING + 31, PHRASE_MAX = 72 }
 
 static const char alphabet[] = "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
-static bool is_digit(char c)
-{
-	return c >= '0' && c <= '9';
-}
-
 bool password_hash_valid(const char *s)
 {
 	if (strlen(s) != HASH || strncmp(s, "$2", 2) != 0 || s[2] < 'a' || s[2] > 'z' ||
-		s[3] != '$' || !is_digit(s[4]) || !is_digit(s[5]) || s[6] != '$')
+		s[3] != '$' || !isdigit((unsigned char)s[4]) || !isdigit((unsigned char)s[5]) ||
+		s[6] != '$')
 		return false;
 	int cost = (s[4] - '0') * 10 + s[5] - '0';
 	return cost >= PASSWORD_COST_MIN && cost <= PASSWORD_COST_MAX &&
@@ -82,23 +80,14 @@ char *password_hash(const char *password, unsigned cost)
 	return hash;
 }
 
-/* Takes equally long wherever the difference is. */
-static bool equal(const char *a, const char *b, size_t len)
-{
-	unsigned char difference = 0;
-
-	for (size_t i = 0; i < len; i++)
-		difference |= (unsigned char)(a[i] ^ b[i]);
-	return difference == 0;
-}
-
 bool password_matches(const char *hash, const char *password)
 {
 	if (!password_hash_valid(hash))
 		return false;
 	struct crypt_data *data = xcalloc(1, sizeof *data);
+	/* The comparison takes equally long wherever the difference is. */
 	bool matches = hash_with(hash, password, data) &&
-		       equal(data->output + PREFIX, hash + PREFIX, HASH - PREFIX);
+		       CRYPTO_memcmp(data->output + PREFIX, hash + PREFIX, HASH - PREFIX) == 0;
 	explicit_bzero(data, sizeof *data);
 	free(data);
 	return matches;

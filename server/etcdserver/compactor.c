@@ -22,10 +22,7 @@ static void note(struct compactor *c, int64_t revision)
 		memmove(c->revs, c->revs + 1, (c->n - 1) * sizeof *c->revs);
 		c->n--;
 	}
-	if (c->n == c->cap) {
-		c->cap = c->cap ? 2 * c->cap : 16;
-		c->revs = xreallocarray(c->revs, c->cap, sizeof *c->revs);
-	}
+	c->revs = xgrow(c->revs, c->n, &c->cap, sizeof *c->revs);
 	c->revs[c->n++] = revision;
 }
 

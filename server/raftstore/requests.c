@@ -17,9 +17,7 @@ enum { PATIENCE = 7 };
 
 static void request_free(struct store *s, struct request *q)
 {
-	*(q->prev ? &q->prev->next : &s->requests.first) = q->next;
-	if (q->next)
-		q->next->prev = q->prev;
+	LIST_REMOVE(q, link);
 	questions_free(s, q);
 	s->requests.bytes -= q->bytes;
 	protobuf_c_message_free_unpacked((ProtobufCMessage *)(uintptr_t)q->message, NULL);
@@ -127,18 +125,6 @@ static range_key end_of(range_key key, range_key range_end)
 	return (range_key){next.len, (uint8_t *)strbuf_take(&next)};
 }
 
-static struct request *request_new(
-	struct store *s, struct rpc_call *call, const ProtobufCMessage *m)
-{
-	struct request *q = xcalloc(1, sizeof *q);
-
-	*q = (struct request){.call = call, .message = m, .next = s->requests.first};
-	if (q->next)
-		q->next->prev = q;
-	s->requests.first = q;
-	return q;
-}
-
 void requests_begin(struct store *s, struct rpc_call *call)
 {
 	const ProtobufCMessage *m = protobuf_c_message_unpack(
@@ -149,7 +135,9 @@ void requests_begin(struct store *s, struct rpc_call *call)
 		rpc_call_fail(call, RPC_MALFORMED);
 		return;
 	}
-	struct request *q = request_new(s, call, m);
+	struct request *q = xmalloc(sizeof *q);
+	*q = (struct request){.call = call, .message = m};
+	LIST_INSERT_HEAD(&s->requests.all, q, link);
 	enum rpc_error err = call->request_len > s->o->max_request ? RPC_REQUEST_TOO_LARGE
 								   : check(q, &key, &range_end);
 	if (err == RPC_OK && (key.len > KEYS_MAX_LEN || range_end.len > KEYS_MAX_LEN))
@@ -174,8 +162,8 @@ bool request_is_late(const struct request *q)
 
 void requests_tick(struct store *s)
 {
-	for (struct request *q = s->requests.first, *next; q; q = next) {
-		next = q->next;
+	for (struct request *q = LIST_FIRST(&s->requests.all), *next; q; q = next) {
+		next = LIST_NEXT(q, link);
 		if (request_is_late(q))
 			requests_fail(s, q, rpc_late(q->call->method));
 		else if (++q->ticks > PATIENCE * s->o->election_ticks)
@@ -189,8 +177,8 @@ void requests_tick(struct store *s)
 
 void requests_end(struct store *s)
 {
-	while (s->requests.first)
-		requests_fail(s, s->requests.first, RPC_STOPPED);
+	while (!LIST_EMPTY(&s->requests.all))
+		requests_fail(s, LIST_FIRST(&s->requests.all), RPC_STOPPED);
 	assert(!s->requests.bytes && !s->requests.under_way); /* all was given back */
 	free(s->requests.slots);
 	free(s->requests.free);

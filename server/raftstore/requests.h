@@ -14,6 +14,8 @@
 #ifndef SERVER_RAFTSTORE_REQUESTS_H
 #define SERVER_RAFTSTORE_REQUESTS_H
 
+#include <sys/queue.h>
+
 #include "raft/raft.h"
 #include "server/etcdserver/call.h"
 #include "server/raftstore/range.h"
@@ -38,7 +40,7 @@ struct question {
 };
 
 struct request {
-	struct request *prev, *next;
+	LIST_ENTRY(request) link;
 	struct rpc_call *call;
 	const ProtobufCMessage *message;
 	unsigned ticks; /* since something was answered */
@@ -57,7 +59,7 @@ struct request {
 };
 
 struct requests {
-	struct request *first;
+	LIST_HEAD(, request) all;
 	size_t bytes;     /* of the answers of all */
 	size_t under_way; /* of the ranges that are asked side by side (questions.c) */
 

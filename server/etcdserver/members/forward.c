@@ -43,11 +43,8 @@ static void on_answer(struct rafthttp_question *q)
 {
 	struct forward *f = container_of(q, struct forward, question);
 	struct peers *p = f->peers;
-	struct forward **at = &p->forwards.asked;
 
-	while (*at != f)
-		at = &(*at)->next;
-	*at = f->next;
+	LIST_REMOVE(f, link);
 	p->forwards.n_asked--;
 	if (!is_final(q->status)) {
 		wait_for_turn(p, f);
@@ -66,8 +63,7 @@ static bool ask(struct peers *p, struct forward *f, raft_id leader)
 	if (!rafthttp_ask(p->t, leader, &f->question))
 		return false;
 	f->leader = leader;
-	f->next = all->asked;
-	all->asked = f;
+	LIST_INSERT_HEAD(&all->asked, f, link);
 	all->n_asked++;
 	return true;
 }
@@ -92,8 +88,8 @@ static void take_back(struct peers *p, raft_id leader, uint64_t now, bool all)
 {
 	struct forward *next;
 
-	for (struct forward *f = p->forwards.asked; f; f = next) {
-		next = f->next;
+	for (struct forward *f = LIST_FIRST(&p->forwards.asked); f; f = next) {
+		next = LIST_NEXT(f, link);
 		if (all || f->leader != leader || f->deadline_ns <= now)
 			http_abort(&f->question.request->x);
 	}
@@ -119,7 +115,7 @@ static void look(struct net_timer *timer)
 			wait_for_turn(p, f);
 	}
 	ask_more(p);
-	if (p->forwards.waiting.first || p->forwards.asked)
+	if (p->forwards.waiting.first || p->forwards.n_asked)
 		net_timer_set(p->dialer.net, timer, now + LOOK_NS);
 }
 

@@ -5,6 +5,8 @@
 #ifndef SERVER_ETCDSERVER_FORWARD_H
 #define SERVER_ETCDSERVER_FORWARD_H
 
+#include <sys/queue.h>
+
 #include "raft/raft.h"
 #include "server/api/rpctypes.h"
 #include "server/etcdserver/mail_list.h"
@@ -30,7 +32,7 @@ struct forward {
 	/* forward.c's */
 	struct net_task task;
 	struct peers *peers;
-	struct forward *next;
+	LIST_ENTRY(forward) link; /* while it is asked */
 	raft_id leader; /* who is asked */
 	uint64_t deadline_ns;
 };
@@ -41,7 +43,7 @@ void forward_to_leader(struct etcdserver *s, struct forward *f);
 /* Those that are under way, in struct peers. */
 struct forwards {
 	struct mail_list waiting; /* for their turn, or for a leader */
-	struct forward *asked;
+	LIST_HEAD(, forward) asked;
 	unsigned n_asked;
 	struct net_timer timer;
 };

@@ -39,7 +39,7 @@ struct peers {
 	struct net_timer farewell;   /* this member has been removed, and leaves soon */
 	struct raft_messages outbox; /* the raft thread's: to be sent at the end of its turn */
 	bool silent;                 /* ... which nothing is any more */
-	struct receiving *receiving; /* net's thread's: snapshots that come in, ... */
+	LIST_HEAD(, receiving) receiving; /* net's thread's: snapshots that come in, ... */
 	char *received_dir;          /* ... where to (received.h), ... */
 	_Atomic raft_index received; /* ... and the last one that has come; 0: none is there */
 	struct forwards forwards;

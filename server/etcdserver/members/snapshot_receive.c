@@ -42,7 +42,7 @@ struct piece {
 struct receiving {
 	struct peers *peers;
 	struct http_exchange *x; /* net's thread's; NULL: it is over */
-	struct receiving *next;  /* net's thread's, too: of all whose x is there */
+	LIST_ENTRY(receiving) link; /* net's thread's, too: of all whose x is there */
 	struct mailbox inbox;    /* the job's: pieces */
 
 	/* The job's. */
@@ -87,19 +87,17 @@ static void on_end(struct http_exchange *x)
 
 static void on_closed(struct http_exchange *x)
 {
-	struct receiving *r = x->state, **at = &r->peers->receiving;
+	struct receiving *r = x->state;
 
-	while (*at != r)
-		at = &(*at)->next;
-	*at = r->next;
+	LIST_REMOVE(r, link);
 	r->x = NULL;
 	send_piece(r, PIECE_LOST, NULL, 0);
 }
 
 void snapshot_receive_stop(struct peers *p)
 {
-	while (p->receiving)
-		http_abort(p->receiving->x);
+	while (!LIST_EMPTY(&p->receiving))
+		http_abort(LIST_FIRST(&p->receiving)->x);
 }
 
 /* The answer, and then the end of it: `closed` has come, or comes now. */
@@ -320,6 +318,5 @@ void snapshot_receive(void *peers, struct http_exchange *x)
 	}
 	x->handler = &handler;
 	x->state = r;
-	r->next = p->receiving;
-	p->receiving = r;
+	LIST_INSERT_HEAD(&p->receiving, r, link);
 }
