@@ -35,11 +35,20 @@ static void init_locks(struct backend *b)
 	pthread_condattr_destroy(&attr);
 }
 
+void backend_remove(const char *path)
+{
+	char *lock = xasprintf("%s-lock", path);
+
+	unlink(path);
+	unlink(lock);
+	free(lock);
+}
+
 /* Makes a database under another name first: who is killed meanwhile leaves none that is half
  * made, and that LMDB would refuse. */
 static int create_file(const char *path, size_t map_size)
 {
-	char *made = xasprintf("%s.new", path), *lock = xasprintf("%s-lock", made);
+	char *made = xasprintf("%s.new", path);
 	MDB_dbi dbi[BACKEND_N_BUCKETS];
 	MDB_env *env = NULL;
 
@@ -54,10 +63,7 @@ static int create_file(const char *path, size_t map_size)
 	CRASH_POINT(backend_before_create);
 	if (!rc && rename(made, path) != 0)
 		rc = errno;
-	if (rc)
-		unlink(made);
-	unlink(lock);
-	free(lock);
+	backend_remove(made);
 	free(made);
 	return rc;
 }

@@ -108,6 +108,9 @@ bool backend_open(const char *path, size_t map_size, struct backend **b, char **
  * b. Returns: false if the last writes could not be made durable. [write] */
 bool backend_close(struct backend *b);
 
+/* backend_remove removes a database file that is not open, and its lock file; none is fine. */
+void backend_remove(const char *path);
+
 /* backend_put sets key to value in bucket; both are copied.
  * Requires: 0 < key_len <= BACKEND_MAX_KEY. [write] */
 void backend_put(struct backend *b, enum backend_bucket bucket, const void *key, size_t key_len,

@@ -6,7 +6,6 @@
  * attempt removes. */
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "server/base/crash_point.h"
 #include "server/base/log.h"
@@ -92,12 +91,11 @@ static int build(struct backend *b, const char *path, struct target *t)
 
 int backend_defragment_now(struct backend *b)
 {
-	char *path = xasprintf("%s.defrag", b->path), *lock = xasprintf("%s-lock", path);
+	char *path = xasprintf("%s.defrag", b->path);
 	struct target t = {0};
 	int rc;
 
-	unlink(path);
-	unlink(lock);
+	backend_remove(path);
 	CRASH_POINT(defrag_before_copy);
 	rc = build(b, path, &t);
 	CRASH_POINT(defrag_before_rename);
@@ -106,11 +104,9 @@ int backend_defragment_now(struct backend *b)
 	if (rc) {
 		if (t.env)
 			backend_env_close(t.env);
-		unlink(path);
-		unlink(lock);
+		backend_remove(path);
 	}
 	free(path);
-	free(lock);
 	return rc;
 }
 

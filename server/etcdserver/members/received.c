@@ -12,6 +12,7 @@
 #include "server/base/dirs.h"
 #include "server/base/log.h"
 #include "server/base/util.h"
+#include "server/mvcc/backend.h"
 #include "server/wal/wal.h"
 
 #define NAME "received-%016llx.db"
@@ -21,24 +22,13 @@ char *received_path(const char *dir, raft_index index)
 	return xasprintf("%s/" NAME, dir, index);
 }
 
-/* With its lock file, which is of no use. */
+/* Its lock file is of no use, and is removed. */
 static bool move(const char *from, const char *to)
 {
-	char *lock = xasprintf("%s-lock", from);
-	bool ok = rename(from, to) == 0;
-
-	unlink(lock);
-	free(lock);
-	return ok;
-}
-
-static void discard(const char *path)
-{
-	char *lock = xasprintf("%s-lock", path);
-
-	unlink(path);
-	unlink(lock);
-	free(lock);
+	if (rename(from, to) != 0)
+		return false;
+	backend_remove(from);
+	return true;
 }
 
 bool received_keep(const char *dir, const char *path, raft_index index)
@@ -49,7 +39,7 @@ bool received_keep(const char *dir, const char *path, raft_index index)
 
 	pthread_mutex_lock(&one_at_a_time);
 	if (access(to, F_OK) == 0)
-		discard(path);
+		backend_remove(path);
 	else
 		ok = move(path, to) && dirs_sync(dir);
 	pthread_mutex_unlock(&one_at_a_time);
@@ -77,7 +67,7 @@ void received_drop(const char *dir, raft_index applied)
 		if (!index || index > applied)
 			continue;
 		char *path = received_path(dir, index);
-		discard(path);
+		backend_remove(path);
 		free(path);
 	}
 	if (d)
@@ -113,15 +103,10 @@ static void finish_one(const struct data_paths *p, const char *name)
 	free(path);
 }
 
-static int by_name(const struct dirent **a, const struct dirent **b)
-{
-	return strcmp((*a)->d_name, (*b)->d_name);
-}
-
 void received_finish(const struct data_paths *p)
 {
 	struct dirent **names;
-	int n = scandir(p->snap, &names, NULL, by_name); /* the newest last */
+	int n = scandir(p->snap, &names, NULL, alphasort); /* the newest last */
 
 	for (int i = 0; i < n; i++) {
 		finish_one(p, names[i]->d_name);
