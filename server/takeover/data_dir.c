@@ -30,27 +30,6 @@ static bool has(const char *dir, const char *name)
 	return there;
 }
 
-/* Calls fn for each name in dir, until it returns false. Returns: how many it was called
- * for. */
-static size_t for_each_name(
-	const char *dir, bool (*fn)(void *arg, const char *dir, const char *name), void *arg)
-{
-	DIR *dp = opendir(dir);
-	struct dirent *de;
-	bool more = true;
-	size_t n = 0;
-
-	while (dp && more && (de = readdir(dp))) {
-		if (strcmp(de->d_name, ".") == 0 || strcmp(de->d_name, "..") == 0)
-			continue;
-		n++;
-		more = fn(arg, dir, de->d_name);
-	}
-	if (dp)
-		closedir(dp);
-	return n;
-}
-
 /* --- no member there ---------------------------------------------------------------- */
 
 struct others {
@@ -59,9 +38,8 @@ struct others {
 	char *data_dir; /* one of them, which is a data directory itself */
 };
 
-static bool see_other(void *arg, const char *dir, const char *name)
+static void see_other(struct others *o, const char *dir, const char *name)
 {
-	struct others *o = arg;
 	char *path = xasprintf("%s/%s", dir, name);
 
 	if (!o->data_dir && has(path, "member"))
@@ -69,20 +47,24 @@ static bool see_other(void *arg, const char *dir, const char *name)
 	free(path);
 	/* what mkfs makes is no news */
 	if (strcmp(name, "lost+found") == 0)
-		return true;
+		return;
 	if (o->n++ < NAMES_SHOWN)
 		strbuf_printf(&o->names, "%s%s", o->names.len ? ", " : "", name);
 	else if (o->n == NAMES_SHOWN + 1)
 		strbuf_puts(&o->names, ", ...");
-	return true;
 }
 
 /* A new member begins beside other things, if they are harmless. */
 static void tell_of_others(const char *data_dir)
 {
 	struct others o = {0};
+	DIR *dir = opendir(data_dir);
 
-	for_each_name(data_dir, see_other, &o);
+	for (const struct dirent *e; dir && (e = readdir(dir));)
+		if (strcmp(e->d_name, ".") != 0 && strcmp(e->d_name, "..") != 0)
+			see_other(&o, data_dir, e->d_name);
+	if (dir)
+		closedir(dir);
 	if (o.data_dir)
 		log_warn("there is no member in the data directory, but in one below it; a new one "
 			 "begins here. If that is not meant, stop this server, and start it with "
@@ -174,19 +156,11 @@ static char *check_database(const struct data_paths *p)
 	}
 }
 
-static bool any(void *arg, const char *dir, const char *name)
-{
-	(void)arg;
-	(void)dir;
-	(void)name;
-	return false;
-}
-
 char *data_dir_check(const char *data_dir, const struct data_paths *p)
 {
 	if (!dirs_exists(p->member))
 		return check_without_member(data_dir);
-	if (!for_each_name(p->member, any, NULL))
+	if (!dirs_has_file(p->member, "") && !has(p->member, "lost+found"))
 		log_warn(
 			"the directory of the member is empty; a new one begins. If there was data, "
 			"stop this server, and look whether its disk is mounted",
