@@ -164,31 +164,23 @@ static const char *way_out(struct etcdserver *s)
 	return text;
 }
 
-/* Those that DNS names. It is asked once: its next answer may be another one. */
-static char *discovered_members(struct etcdserver *s, struct restore_cluster *c)
-{
-	char *why = s->discovered ? NULL : discovery_ask(s->cfg, &s->discovered);
-	struct offline_restore r = {.name = s->cfg->name,
-		.initial_cluster = s->discovered,
-		.initial_cluster_token = s->cfg->initial_cluster_token};
-
-	*c = (struct restore_cluster){0};
-	return why ? why : restore_cluster_parse(&r, c);
-}
-
 /* Finds the first members of a new cluster. check: whether it has this member with the URLs that it
  * advertises. Returns: NULL, or what is wrong, to be freed. */
 static char *first_members(struct etcdserver *s, struct restore_cluster *c, bool check)
 {
-	if (*s->cfg->discovery_srv)
-		return discovered_members(s, c);
 	const struct config_urls *own = &s->cfg->initial_advertise_peer_urls;
-	char *urls = config_urls_join(own->texts, own->n, ",");
+	bool by_dns = *s->cfg->discovery_srv;
+	/* DNS is asked once: its next answer may be another one. */
+	char *why = by_dns && !s->discovered ? discovery_ask(s->cfg, &s->discovered) : NULL;
+	char *urls = check && !by_dns ? config_urls_join(own->texts, own->n, ",") : NULL;
 	struct offline_restore r = {.name = s->cfg->name,
-		.initial_cluster = s->cfg->initial_cluster,
+		.initial_cluster = by_dns ? s->discovered : s->cfg->initial_cluster,
 		.initial_cluster_token = s->cfg->initial_cluster_token,
-		.peer_urls = check ? urls : NULL};
-	char *why = restore_cluster_parse(&r, c);
+		.peer_urls = urls};
+
+	*c = (struct restore_cluster){0};
+	if (!why)
+		why = restore_cluster_parse(&r, c);
 	free(urls);
 	return why;
 }

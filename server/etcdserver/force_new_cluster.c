@@ -72,22 +72,6 @@ static void drop_uncommitted(struct membership *members, uint64_t self, struct w
 	c->entries = kept;
 }
 
-static void push_removal(struct raft_entries *ents, raft_index index, raft_term term, uint64_t id)
-{
-	struct raft_conf_change cc = {.type = RAFT_CONF_CHANGE_REMOVE_NODE, .node_id = id};
-	struct raft_buf *buf = raft_buf_new(raftpb_conf_change_size(&cc));
-	struct raft_entry e = {.term = term,
-		.index = index,
-		.type = RAFT_ENTRY_CONF_CHANGE,
-		.len = (uint32_t)buf->len,
-		.data = buf->data,
-		.buf = buf};
-
-	raftpb_conf_change_encode(&cc, buf->data);
-	raft_entries_push(ents, &e);
-	raft_buf_unref(buf);
-}
-
 bool force_new_cluster(struct membership *members, uint64_t self, struct wal *wal,
 	struct wal_contents *c, raft_index snapshot, struct wal_fault *fault)
 {
@@ -97,9 +81,11 @@ bool force_new_cluster(struct membership *members, uint64_t self, struct wal *wa
 	raft_index last = first ? c->entries.v[first - 1].index : snapshot;
 
 	for (size_t i = 0; i < ids.n; i++) {
+		struct raft_conf_change cc = {
+			.type = RAFT_CONF_CHANGE_REMOVE_NODE, .node_id = ids.v[i]};
 		log_warn("forcing a new cluster: removing member",
 			LOG_ID("removed-member-id", ids.v[i]));
-		push_removal(&c->entries, ++last, c->hard_state.term, ids.v[i]);
+		membership_push_change(&c->entries, ++last, c->hard_state.term, &cc);
 	}
 	free(ids.v);
 	c->hard_state.commit = last;

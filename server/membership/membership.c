@@ -2,6 +2,7 @@
 #include "server/membership/membership_internal.h"
 
 #include <assert.h>
+#include <endian.h>
 #include <inttypes.h>
 #include <jansson.h>
 #include <openssl/sha.h>
@@ -54,12 +55,11 @@ void membership_free(struct membership *m)
 uint64_t membership_sha1(const void *data, size_t len)
 {
 	unsigned char digest[SHA_DIGEST_LENGTH];
-	uint64_t first = 0;
+	uint64_t first;
 
 	SHA1(data, len, digest);
-	for (int i = 0; i < 8; i++)
-		first = first << 8 | digest[i];
-	return first;
+	memcpy(&first, digest, sizeof first);
+	return be64toh(first);
 }
 
 uint64_t membership_member_id(const struct config_urls *peer_urls, const char *token)
@@ -85,31 +85,34 @@ uint64_t membership_added_id(const struct config_urls *peer_urls, uint64_t now_s
 
 uint64_t membership_first_cluster_id(const uint64_t *ids, size_t n)
 {
-	uint64_t *sorted = xreallocarray(NULL, n, sizeof *sorted);
-	struct strbuf sb = {0};
+	uint64_t *sorted = xmemdup(ids, n * sizeof *ids);
 
-	memcpy(sorted, ids, n * sizeof *sorted);
 	qsort(sorted, n, sizeof *sorted, id_order);
 	for (size_t i = 0; i < n; i++)
-		for (int shift = 56; shift >= 0; shift -= 8)
-			strbuf_putc(&sb, (char)(sorted[i] >> shift));
-	uint64_t id = membership_sha1(sb.data, sb.len);
-	strbuf_free(&sb);
+		sorted[i] = htobe64(sorted[i]);
+	uint64_t id = membership_sha1(sorted, n * sizeof *sorted);
 	free(sorted);
 	return id;
 }
 
 /* --- JSON ---------------------------------------------------------------------- */
 
-static void put_strings(struct strbuf *t, const char *key, char *const *list)
+static size_t strings_count(char *const *list)
 {
-	strbuf_putc(t, '"');
-	strbuf_puts(t, key);
-	strbuf_puts(t, "\":[");
-	for (char *const *s = list; s && *s; s++) {
-		if (s != list)
-			strbuf_putc(t, ',');
-		json_text_string(t, *s, strlen(*s));
+	size_t n = 0;
+
+	while (list && list[n])
+		n++;
+	return n;
+}
+
+/* Appends a field that is not the first of its object. */
+static void put_strings(struct strbuf *t, const char *key, char *const *list, size_t n)
+{
+	strbuf_printf(t, ",\"%s\":[", key);
+	for (size_t i = 0; i < n; i++) {
+		strbuf_puts(t, i ? "," : "");
+		json_text_string(t, list[i], strlen(list[i]));
 	}
 	strbuf_putc(t, ']');
 }
@@ -118,18 +121,16 @@ static char *member_json(const struct member *mb)
 {
 	struct strbuf t = {0};
 
-	strbuf_printf(&t, "{\"id\":%" PRIu64 ",", mb->id);
-	put_strings(&t, "peerURLs", mb->peer_urls);
+	strbuf_printf(&t, "{\"id\":%" PRIu64, mb->id);
+	put_strings(&t, "peerURLs", mb->peer_urls, strings_count(mb->peer_urls));
 	if (mb->learner)
 		strbuf_puts(&t, ",\"isLearner\":true");
 	if (*mb->name) {
 		strbuf_puts(&t, ",\"name\":");
 		json_text_string(&t, mb->name, strlen(mb->name));
 	}
-	if (mb->client_urls && *mb->client_urls) {
-		strbuf_putc(&t, ',');
-		put_strings(&t, "clientURLs", mb->client_urls);
-	}
+	if (strings_count(mb->client_urls))
+		put_strings(&t, "clientURLs", mb->client_urls, strings_count(mb->client_urls));
 	strbuf_putc(&t, '}');
 	return t.data;
 }
@@ -171,12 +172,8 @@ char *membership_attributes_json(const char *name, char *const *client_urls, siz
 
 	strbuf_puts(&t, "{\"name\":");
 	json_text_string(&t, name, strlen(name));
-	strbuf_puts(&t, ",\"clientURLs\":[");
-	for (size_t i = 0; i < n; i++) {
-		strbuf_puts(&t, i ? "," : "");
-		json_text_string(&t, client_urls[i], strlen(client_urls[i]));
-	}
-	strbuf_puts(&t, "]}");
+	put_strings(&t, "clientURLs", client_urls, n);
+	strbuf_putc(&t, '}');
 	return t.data;
 }
 
@@ -244,7 +241,7 @@ void membership_save(struct backend *b, const struct member *mb)
 }
 
 /* The buckets have ids in hexadecimal. */
-static uint64_t id_of(struct backend_value key)
+uint64_t membership_id_of(struct backend_value key)
 {
 	char hex[24] = "";
 
@@ -259,7 +256,7 @@ static bool load_one(void *arg, struct backend_value key, struct backend_value v
 	json_t *object = json_loadb(value.data, value.len, MEMBER_JSON_FLAGS, NULL);
 
 	if (object)
-		membership_insert(m, membership_member_of(id_of(key), object));
+		membership_insert(m, membership_member_of(membership_id_of(key), object));
 	json_decref(object);
 	return true;
 }
@@ -267,7 +264,7 @@ static bool load_one(void *arg, struct backend_value key, struct backend_value v
 static bool load_removed(void *arg, struct backend_value key, struct backend_value value)
 {
 	(void)value;
-	membership_note_removed(arg, id_of(key));
+	membership_note_removed(arg, membership_id_of(key));
 	return true;
 }
 
@@ -449,9 +446,7 @@ static char *arena_string(struct arena *arena, const char *s)
 
 static char **arena_strings(struct arena *arena, char *const *list, size_t *n)
 {
-	*n = 0;
-	while (list && list[*n])
-		++*n;
+	*n = strings_count(list);
 	char **copy = arena_calloc(arena, *n + 1, sizeof *copy);
 	for (size_t i = 0; i < *n; i++)
 		copy[i] = arena_string(arena, list[i]);

@@ -62,6 +62,13 @@ char *membership_attributes_json(const char *name, char *const *client_urls, siz
 /* membership_json lists all members, as GET /members does. Ownership: as above. */
 char *membership_json(struct membership *m);
 
+/* membership_push_change appends the entry of a ConfChange that no raft has proposed. */
+void membership_push_change(struct raft_entries *ents, raft_index index, raft_term term,
+	const struct raft_conf_change *cc);
+
+/* membership_id_of is the id in a key of the bucket `members` or `members_removed`. */
+uint64_t membership_id_of(struct backend_value key);
+
 /* membership_load reads what b has, and forgets what was known before. */
 void membership_load(struct membership *m, struct backend *b);
 

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "raft/raftpb/raftpb.h"
 #include "server/membership/membership_internal.h"
 #include "server/base/log.h"
 #include "server/base/util.h"
@@ -159,6 +160,22 @@ enum rpc_error membership_apply(struct membership *m, struct backend *b,
 	}
 	json_decref(object);
 	return err;
+}
+
+void membership_push_change(struct raft_entries *ents, raft_index index, raft_term term,
+	const struct raft_conf_change *cc)
+{
+	struct raft_buf *buf = raft_buf_new(raftpb_conf_change_size(cc));
+	struct raft_entry e = {.term = term,
+		.index = index,
+		.type = RAFT_ENTRY_CONF_CHANGE,
+		.len = (uint32_t)buf->len,
+		.data = buf->data,
+		.buf = buf};
+
+	raftpb_conf_change_encode(cc, buf->data);
+	raft_entries_push(ents, &e);
+	raft_buf_unref(buf);
 }
 
 /* --- is the cluster fit for it? ----------------------------------------------------------- */

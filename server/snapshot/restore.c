@@ -18,9 +18,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "raft/raftpb/raftpb.h"
 #include "server/base/dirs.h"
 #include "server/base/data_paths.h"
+#include "server/membership/membership.h"
 #include "server/mvcc/kvstore_internal.h"
 #include "server/mvcc/revision.h"
 #include "server/snapshot/import_db.h"
@@ -94,7 +94,7 @@ static char *make_database(
 static enum wal_error save_entries(
 	struct wal *w, const struct restore_cluster *cluster, struct wal_fault *fault)
 {
-	struct raft_entry *ents = xcalloc(cluster->n, sizeof *ents);
+	struct raft_entries ents = {0};
 	struct raft_hard_state hs = {
 		.term = FIRST_TERM, .vote = cluster->v[0].id, .commit = cluster->n};
 
@@ -104,19 +104,10 @@ static enum wal_error save_entries(
 			.node_id = m->id,
 			.context = m->json,
 			.context_len = (uint32_t)strlen(m->json)};
-		size_t len = raftpb_conf_change_size(&cc);
-		void *data = xmalloc(len);
-		raftpb_conf_change_encode(&cc, data);
-		ents[i] = (struct raft_entry){.term = FIRST_TERM,
-			.index = i + 1,
-			.type = RAFT_ENTRY_CONF_CHANGE,
-			.len = (uint32_t)len,
-			.data = data};
+		membership_push_change(&ents, i + 1, FIRST_TERM, &cc);
 	}
-	enum wal_error err = wal_save(w, &hs, ents, cluster->n, true, fault);
-	for (size_t i = 0; i < cluster->n; i++)
-		free((void *)(uintptr_t)ents[i].data);
-	free(ents);
+	enum wal_error err = wal_save(w, &hs, ents.v, ents.len, true, fault);
+	raft_entries_free(&ents);
 	return err;
 }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A snapshot for a member that the log does not reach any more: a job writes a view of the database
  * into a request, a bit at a time, as the member takes it; applying goes on beside it. */
-#include <endian.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <pthread.h>
@@ -160,30 +159,21 @@ static bool between(void *arg)
 static bool read_index(void *arg, struct backend_value key, struct backend_value value)
 {
 	struct raft_snapshot_metadata *at = arg;
-	uint64_t number;
 
-	if (value.len != sizeof number)
-		return true;
-	memcpy(&number, value.data, sizeof number);
-	if (key.len == 16 && memcmp(key.data, "consistent_index", 16) == 0)
-		at->index = be64toh(number);
-	else if (key.len == 4 && memcmp(key.data, "term", 4) == 0)
-		at->term = be64toh(number);
+	if (backend_value_is(key, KVSTORE_CONSISTENT_INDEX))
+		at->index = backend_number(value);
+	else if (backend_value_is(key, KVSTORE_TERM))
+		at->term = backend_number(value);
 	return true;
 }
 
 static bool read_member(void *arg, struct backend_value key, struct backend_value value)
 {
 	struct raft_conf_state *cs = arg;
-	char hex[24] = "";
+	bool learner = memmem(value.data, value.len, "\"isLearner\":true", 16);
+	struct raft_ids *ids = learner ? &cs->learners : &cs->voters;
 
-	if (key.len < sizeof hex)
-		memcpy(hex, key.data, key.len);
-	uint64_t id = strtoull(hex, NULL, 16);
-	if (memmem(value.data, value.len, "\"isLearner\":true", 16))
-		cs->learners.id[cs->learners.len++] = id;
-	else
-		cs->voters.id[cs->voters.len++] = id;
+	ids->id[ids->len++] = membership_id_of(key);
 	return true;
 }
 
