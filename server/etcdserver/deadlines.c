@@ -57,7 +57,7 @@ void deadlines_refuse(struct raft_thread *t)
 {
 	struct rpc_call *call;
 
-	while ((call = wait_take_any(t->wait)))
+	while ((call = wait_take_expired(t->wait, UINT64_MAX)))
 		rpc_call_fail(call, RPC_STOPPED);
 	rpc_calls_fail(&t->reads.confirming, RPC_STOPPED);
 	rpc_calls_fail(&t->reads.next, RPC_STOPPED);

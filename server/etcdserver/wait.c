@@ -123,13 +123,3 @@ struct rpc_call *wait_take_expired(struct wait *w, uint64_t now_ns)
 	pthread_mutex_unlock(&w->lock);
 	return call;
 }
-
-struct rpc_call *wait_take_any(struct wait *w)
-{
-	pthread_mutex_lock(&w->lock);
-	struct rpc_call *call = first(w);
-	if (call)
-		take_out(w, call);
-	pthread_mutex_unlock(&w->lock);
-	return call;
-}

@@ -43,11 +43,8 @@ bool wait_has(struct wait *w, uint64_t id);
 size_t wait_ids(struct wait *w, uint64_t **ids);
 
 /* wait_take_expired takes out one whose deadline has passed, the earliest first; NULL if there is
- * none. Any thread. */
+ * none. At UINT64_MAX all deadlines have passed. Any thread. */
 struct rpc_call *wait_take_expired(struct wait *w, uint64_t now_ns);
-
-/* wait_take_any takes out one, whatever its deadline; NULL if there is none. Any thread. */
-struct rpc_call *wait_take_any(struct wait *w);
 
 /* wait_next_ns tells when the next deadline passes; UINT64_MAX: nobody waits. Any thread. */
 static inline uint64_t wait_next_ns(const struct wait *w)

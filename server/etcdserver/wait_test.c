@@ -43,7 +43,7 @@ TEST(wait_for_who_comes_late)
 	EXPECT(!wait_take_expired(&w, 5000));
 	wait_register(&w, &late);
 	EXPECT(wait_take_expired(&w, 5000) == &late);
-	EXPECT(wait_take_any(&w) == &patient);
-	EXPECT(!wait_take_any(&w));
+	EXPECT(wait_take_expired(&w, UINT64_MAX) == &patient);
+	EXPECT(!wait_take_expired(&w, UINT64_MAX));
 	wait_destroy(&w);
 }

@@ -215,11 +215,6 @@ bool kvstore_when_durable(struct kvstore *s, void (*fn)(void *arg), void *arg)
 	return backend_when_durable(s->b, fn, arg);
 }
 
-bool kvstore_make_room(struct kvstore *s)
-{
-	return backend_make_room(s->b);
-}
-
 bool kvstore_sync(struct kvstore *s)
 {
 	bool handed_over;

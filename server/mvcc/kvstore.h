@@ -126,10 +126,6 @@ int kvstore_due_ms(const struct kvstore *s, uint64_t now_ns);
  * there is nothing to do. Call it between transactions. [write] */
 void kvstore_tick(struct kvstore *s, uint64_t now_ns);
 
-/* kvstore_make_room waits if the disk is far behind, without the store's lock; see
- * backend_make_room. */
-bool kvstore_make_room(struct kvstore *s);
-
 /* kvstore_sync makes everything applied so far durable, and waits for it: it takes
  * kvstore_lock, but not for that. For the thread that writes.
  * Returns: false if the disk refuses; see backend_failing. */

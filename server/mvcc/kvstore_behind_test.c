@@ -81,7 +81,7 @@ TEST(kvstore_behind_and_the_file_grows)
 	sem_post(&r.go_on);
 	kvstore_tick(r.s, util_mono_ns());
 	kvstore_unlock(r.s);
-	EXPECT(kvstore_make_room(r.s));
+	EXPECT(backend_make_room(b));
 	kvstore_tick(r.s, util_mono_ns());
 	EXPECT_EQ(0, backend_pending(b));
 	pthread_join(thread, NULL);

@@ -394,7 +394,7 @@ static void mark_snapshot(struct etcdserver *s)
  * written at all, no more is taken that would have to wait in memory. */
 static void keep_up(struct etcdserver *s)
 {
-	bool full = !kvstore_make_room(s->kv);
+	bool full = !backend_make_room(s->backend);
 
 	if (full != atomic_load_explicit(&s->database_full, memory_order_relaxed))
 		atomic_store(&s->database_full, full);
