@@ -91,10 +91,8 @@ struct auth_info auth_root(const struct auth_store *s);
  * Ranges are those of the wire: end empty: one key; end "\0": from key on. [any] */
 enum rpc_error auth_check_range(struct auth_store *s, const struct auth_info *who, const void *key,
 	size_t key_len, const void *end, size_t end_len);
-enum rpc_error auth_check_put(
-	struct auth_store *s, const struct auth_info *who, const void *key, size_t key_len);
-enum rpc_error auth_check_delete_range(struct auth_store *s, const struct auth_info *who,
-	const void *key, size_t key_len, const void *end, size_t end_len);
+enum rpc_error auth_check_write(struct auth_store *s, const struct auth_info *who, const void *key,
+	size_t key_len, const void *end, size_t end_len);
 
 /* auth_check_user: may who do what any user may? A name that is no user's may not. [any] */
 enum rpc_error auth_check_user(struct auth_store *s, const struct auth_info *who);
@@ -145,8 +143,9 @@ struct auth_role {
 	size_t n_perms;
 };
 
-const struct auth_user *auth_user(const struct auth_store *s, const char *name);
-const struct auth_role *auth_role(const struct auth_store *s, const char *name);
+/* These give the one of this name, or NULL. Only the files of auth/ may change it. */
+struct auth_user *auth_user(const struct auth_store *s, const char *name);
+struct auth_role *auth_role(const struct auth_store *s, const char *name);
 /* These give all, in the order of names. */
 const struct auth_named *const *auth_users(const struct auth_store *s, size_t *n);
 const struct auth_named *const *auth_roles(const struct auth_store *s, size_t *n);

@@ -104,14 +104,8 @@ enum rpc_error auth_check_range(struct auth_store *s, const struct auth_info *wh
 	return check(s, who, key, key_len, end, end_len, false);
 }
 
-enum rpc_error auth_check_put(
-	struct auth_store *s, const struct auth_info *who, const void *key, size_t key_len)
-{
-	return check(s, who, key, key_len, NULL, 0, true);
-}
-
-enum rpc_error auth_check_delete_range(struct auth_store *s, const struct auth_info *who,
-	const void *key, size_t key_len, const void *end, size_t end_len)
+enum rpc_error auth_check_write(struct auth_store *s, const struct auth_info *who, const void *key,
+	size_t key_len, const void *end, size_t end_len)
 {
 	return check(s, who, key, key_len, end, end_len, true);
 }

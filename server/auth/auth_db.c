@@ -86,9 +86,8 @@ static bool load_user(void *arg, struct backend_value key, struct backend_value 
 {
 	struct loading *l = arg;
 	char *name = xmemdup(key.data, key.len);
-	Authpb__User *m = auth_find_user(l->s, name)
-				  ? NULL
-				  : authpb__user__unpack(NULL, value.len, value.data);
+	Authpb__User *m =
+		auth_user(l->s, name) ? NULL : authpb__user__unpack(NULL, value.len, value.data);
 
 	if (m) {
 		struct auth_user *u = auth_new_user(l->s, name);
@@ -110,9 +109,8 @@ static bool load_role(void *arg, struct backend_value key, struct backend_value 
 {
 	struct loading *l = arg;
 	char *name = xmemdup(key.data, key.len);
-	Authpb__Role *m = auth_find_role(l->s, name)
-				  ? NULL
-				  : authpb__role__unpack(NULL, value.len, value.data);
+	Authpb__Role *m =
+		auth_role(l->s, name) ? NULL : authpb__role__unpack(NULL, value.len, value.data);
 
 	if (m) {
 		struct auth_role *r = auth_new_role(l->s, name);

@@ -32,10 +32,6 @@ struct auth_store {
 
 /* --- auth_table.c: the table in memory ------------------------------------------------ */
 
-/* auth_find_user and auth_find_role give the one of this name, NULL: there is none. */
-struct auth_user *auth_find_user(const struct auth_store *s, const char *name);
-struct auth_role *auth_find_role(const struct auth_store *s, const char *name);
-
 /* These make an empty one, in its place; name is copied and must be new. */
 struct auth_user *auth_new_user(struct auth_store *s, const char *name);
 struct auth_role *auth_new_role(struct auth_store *s, const char *name);

@@ -30,7 +30,7 @@ enum rpc_error auth_role_add(struct auth_store *s, const char *name)
 
 	if (err != RPC_OK)
 		return err;
-	if (auth_find_role(s, name))
+	if (auth_role(s, name))
 		return RPC_ROLE_ALREADY_EXIST;
 	pthread_rwlock_wrlock(&s->lock);
 	commit(s, auth_new_role(s, name));
@@ -45,7 +45,7 @@ enum rpc_error auth_role_delete(struct auth_store *s, const char *name)
 		log_warn("cannot delete 'root' role", LOG_STR("role-name", name));
 		return RPC_INVALID_AUTH_MGMT;
 	}
-	struct auth_role *r = auth_find_role(s, name);
+	struct auth_role *r = auth_role(s, name);
 	if (!r)
 		return RPC_ROLE_NOT_FOUND;
 	pthread_rwlock_wrlock(&s->lock);
@@ -83,7 +83,7 @@ enum rpc_error auth_check_permission(const Authpb__Permission *perm)
 enum rpc_error auth_role_grant_permission(
 	struct auth_store *s, const char *name, const Authpb__Permission *perm)
 {
-	struct auth_role *r = auth_find_role(s, name);
+	struct auth_role *r = auth_role(s, name);
 	enum rpc_error err = auth_check_permission(perm);
 	size_t i = 0;
 
@@ -107,7 +107,7 @@ enum rpc_error auth_role_grant_permission(
 enum rpc_error auth_role_revoke_permission(
 	struct auth_store *s, const char *name, ProtobufCBinaryData key, ProtobufCBinaryData end)
 {
-	struct auth_role *r = auth_find_role(s, name);
+	struct auth_role *r = auth_role(s, name);
 
 	if (!r)
 		return RPC_ROLE_NOT_FOUND;

@@ -80,16 +80,6 @@ uint64_t auth_revision(const struct auth_store *s)
 	return atomic_load_explicit(&s->revision, memory_order_acquire);
 }
 
-const struct auth_user *auth_user(const struct auth_store *s, const char *name)
-{
-	return auth_find_user(s, name);
-}
-
-const struct auth_role *auth_role(const struct auth_store *s, const char *name)
-{
-	return auth_find_role(s, name);
-}
-
 const struct auth_named *const *auth_users(const struct auth_store *s, size_t *n)
 {
 	*n = s->users.n;

@@ -66,7 +66,7 @@ void auth_drop_all(struct auth_store *s)
 
 /* --- users ----------------------------------------------------------------------- */
 
-struct auth_user *auth_find_user(const struct auth_store *s, const char *name)
+struct auth_user *auth_user(const struct auth_store *s, const char *name)
 {
 	return (struct auth_user *)find(&s->users, name);
 }
@@ -123,7 +123,7 @@ bool auth_user_drop_role(struct auth_user *u, const char *role)
 
 /* --- roles ----------------------------------------------------------------------- */
 
-struct auth_role *auth_find_role(const struct auth_store *s, const char *name)
+struct auth_role *auth_role(const struct auth_store *s, const char *name)
 {
 	return (struct auth_role *)find(&s->roles, name);
 }

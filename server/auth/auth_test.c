@@ -85,7 +85,7 @@ static enum rpc_error may_put(struct env *e, const char *user, const char *key)
 {
 	struct auth_info who = as(e, user);
 
-	return auth_check_put(e->s, &who, key, strlen(key));
+	return auth_check_write(e->s, &who, key, strlen(key), NULL, 0);
 }
 
 TEST(auth_fresh)
@@ -201,11 +201,11 @@ TEST(auth_old_revision)
 
 	enable(&e);
 	struct auth_info who = as(&e, "root"), nobody = {0};
-	EXPECT_EQ(RPC_OK, auth_check_put(e.s, &who, "k", 1));
+	EXPECT_EQ(RPC_OK, auth_check_write(e.s, &who, "k", 1, NULL, 0));
 	EXPECT_EQ(RPC_OK, auth_role_add(e.s, "r"));
-	EXPECT_EQ(RPC_AUTH_OLD_REVISION, auth_check_put(e.s, &who, "k", 1));
+	EXPECT_EQ(RPC_AUTH_OLD_REVISION, auth_check_write(e.s, &who, "k", 1, NULL, 0));
 	EXPECT_EQ(RPC_OK, auth_check_admin(e.s, &who)); /* does not ask for it */
-	EXPECT_EQ(RPC_USER_EMPTY, auth_check_put(e.s, &nobody, "k", 1));
+	EXPECT_EQ(RPC_USER_EMPTY, auth_check_write(e.s, &nobody, "k", 1, NULL, 0));
 	EXPECT_EQ(RPC_USER_EMPTY, auth_check_admin(e.s, &nobody));
 	EXPECT_EQ(RPC_USER_EMPTY, auth_check_user(e.s, &nobody));
 	who.user = "nobody";
@@ -216,7 +216,7 @@ TEST(auth_old_revision)
 	EXPECT_EQ(RPC_PERMISSION_DENIED, auth_check_admin(e.s, &who));
 	EXPECT_EQ(RPC_OK, auth_check_user(e.s, &who));
 	who = auth_root(e.s);
-	EXPECT_EQ(RPC_OK, auth_check_put(e.s, &who, "k", 1));
+	EXPECT_EQ(RPC_OK, auth_check_write(e.s, &who, "k", 1, NULL, 0));
 	env_free(&e);
 }
 

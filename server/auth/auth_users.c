@@ -40,7 +40,7 @@ enum rpc_error auth_user_add(
 		return err;
 	if (!no_password && !password_hash_valid(hash))
 		return RPC_AUTH_FAILED;
-	if (auth_find_user(s, name))
+	if (auth_user(s, name))
 		return RPC_USER_ALREADY_EXIST;
 	pthread_rwlock_wrlock(&s->lock);
 	struct auth_user *u = auth_new_user(s, name);
@@ -60,7 +60,7 @@ enum rpc_error auth_user_delete(struct auth_store *s, const char *name)
 		log_warn("cannot delete 'root' user", LOG_STR("user-name", name));
 		return RPC_INVALID_AUTH_MGMT;
 	}
-	struct auth_user *u = auth_find_user(s, name);
+	struct auth_user *u = auth_user(s, name);
 	if (!u)
 		return RPC_USER_NOT_FOUND;
 	pthread_rwlock_wrlock(&s->lock);
@@ -75,7 +75,7 @@ enum rpc_error auth_user_delete(struct auth_store *s, const char *name)
 
 enum rpc_error auth_user_change_password(struct auth_store *s, const char *name, const char *hash)
 {
-	struct auth_user *u = auth_find_user(s, name);
+	struct auth_user *u = auth_user(s, name);
 
 	if (!u)
 		return RPC_USER_NOT_FOUND;
@@ -92,7 +92,7 @@ enum rpc_error auth_user_change_password(struct auth_store *s, const char *name,
 
 enum rpc_error auth_user_grant_role(struct auth_store *s, const char *name, const char *role)
 {
-	struct auth_user *u = auth_find_user(s, name);
+	struct auth_user *u = auth_user(s, name);
 
 	if (!u)
 		return RPC_USER_NOT_FOUND;
@@ -119,7 +119,7 @@ enum rpc_error auth_user_revoke_role(struct auth_store *s, const char *name, con
 			LOG_STR("role-name", role));
 		return RPC_INVALID_AUTH_MGMT;
 	}
-	struct auth_user *u = auth_find_user(s, name);
+	struct auth_user *u = auth_user(s, name);
 	if (!u)
 		return RPC_USER_NOT_FOUND;
 	pthread_rwlock_wrlock(&s->lock);
@@ -180,7 +180,7 @@ enum rpc_error auth_authenticate(struct auth_store *s, const char *user, const c
 		return RPC_AUTH_NOT_ENABLED;
 	/* The password was checked before this came into the log; if the table has
 	 * changed since, it is checked once more. */
-	const struct auth_user *u = auth_find_user(s, user);
+	const struct auth_user *u = auth_user(s, user);
 	if (!u || u->no_password)
 		return RPC_AUTH_FAILED;
 	return token_assign(s->tokens, user, drawn, index, now_ns, token);

@@ -15,18 +15,9 @@ static enum rpc_error may_range(struct applier *a, const struct auth_info *who,
 	return auth_check_range(a->auth, who, key.data, key.len, end.data, end.len);
 }
 
-typedef enum rpc_error may_fn(
-	struct auth_store *s, const struct auth_info *who, const void *key, size_t key_len);
-
-static enum rpc_error may_read(
-	struct auth_store *s, const struct auth_info *who, const void *key, size_t key_len)
-{
-	return auth_check_range(s, who, key, key_len, NULL, 0);
-}
-
-/* May who do this to all keys of a lease? Root may, without a look at each. */
+/* May who read, or write, all keys of a lease? Root may, without a look at each. */
 static enum rpc_error may_each_key(
-	struct applier *a, const struct auth_info *who, int64_t lease, may_fn *may)
+	struct applier *a, const struct auth_info *who, int64_t lease, bool write)
 {
 	enum rpc_error err = RPC_OK;
 	size_t n;
@@ -35,7 +26,8 @@ static enum rpc_error may_each_key(
 		return RPC_OK;
 	struct lessor_key *keys = lessor_keys(a->lessor, lease, &n);
 	for (size_t i = 0; i < n && err == RPC_OK; i++)
-		err = may(a->auth, who, keys[i].data, keys[i].len);
+		err = (write ? auth_check_write : auth_check_range)(
+			a->auth, who, keys[i].data, keys[i].len, NULL, 0);
 	free(keys);
 	return err;
 }
@@ -43,13 +35,13 @@ static enum rpc_error may_each_key(
 /* A user that attaches a key to a lease can delete, by revoking it, all other keys of it. */
 static enum rpc_error may_use_lease(struct applier *a, const struct auth_info *who, int64_t lease)
 {
-	return lease ? may_each_key(a, who, lease, auth_check_put) : RPC_OK;
+	return lease ? may_each_key(a, who, lease, true) : RPC_OK;
 }
 
 static enum rpc_error may_put(
 	struct applier *a, const struct auth_info *who, const Etcdserverpb__PutRequest *r)
 {
-	enum rpc_error err = auth_check_put(a->auth, who, r->key.data, r->key.len);
+	enum rpc_error err = auth_check_write(a->auth, who, r->key.data, r->key.len, NULL, 0);
 
 	if (err == RPC_OK)
 		err = may_use_lease(a, who, r->lease);
@@ -61,7 +53,7 @@ static enum rpc_error may_put(
 static enum rpc_error may_delete_range(
 	struct applier *a, const struct auth_info *who, const Etcdserverpb__DeleteRangeRequest *r)
 {
-	enum rpc_error err = auth_check_delete_range(
+	enum rpc_error err = auth_check_write(
 		a->auth, who, r->key.data, r->key.len, r->range_end.data, r->range_end.len);
 
 	if (err == RPC_OK && r->prev_kv)
@@ -163,7 +155,7 @@ enum rpc_error auth_apply_read_leases(
 	if (err != RPC_OK || auth_check_admin(a->auth, &who.info) == RPC_OK)
 		return err;
 	for (size_t i = 0; i < n && err == RPC_OK; i++)
-		err = may_each_key(a, &who.info, leases[i], may_read);
+		err = may_each_key(a, &who.info, leases[i], false);
 	return err;
 }
 
