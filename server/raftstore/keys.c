@@ -6,13 +6,6 @@
 #include "server/base/log.h"
 #include "server/raftstore/store_internal.h"
 
-/* A request is unpacked in the store's arena; so is what is found. */
-static ProtobufCMessage *unpack(
-	struct store *s, const ProtobufCMessageDescriptor *type, ProtobufCBinaryData request)
-{
-	return protobuf_c_message_unpack(type, &s->arena.protobuf, request.len, request.data);
-}
-
 static void respond(struct store *s, Raftstore__Answer *a, const ProtobufCMessage *response)
 {
 	a->response.len = protobuf_c_message_get_packed_size(response);
@@ -113,8 +106,8 @@ static void find_all(struct found *f, range_key start, range_key end)
 void keys_get(const struct replica *r, ProtobufCBinaryData request, Raftstore__Answer *a)
 {
 	struct store *s = r->store;
-	const Etcdserverpb__RangeRequest *q = (const Etcdserverpb__RangeRequest *)unpack(
-		s, &etcdserverpb__range_request__descriptor, request);
+	const Etcdserverpb__RangeRequest *q =
+		etcdserverpb__range_request__unpack(&s->arena.protobuf, request.len, request.data);
 	Etcdserverpb__RangeResponse response = ETCDSERVERPB__RANGE_RESPONSE__INIT;
 
 	a->outcome = RAFTSTORE__ANSWER__OUTCOME__AGAIN;
@@ -147,20 +140,11 @@ static Mvccpb__KeyValue *get(struct store *s, range_key key, uint64_t *size)
 	return kv;
 }
 
-static void put(struct replica *r, range_key key, Mvccpb__KeyValue *kv)
-{
-	size_t len = mvccpb__key_value__get_packed_size(kv);
-
-	mvccpb__key_value__pack(
-		kv, backend_reserve(r->store->b, BACKEND_KEY, key.data, key.len, len));
-	r->size += key.len + len;
-}
-
 void keys_put(struct replica *r, ProtobufCBinaryData request, Raftstore__Answer *a)
 {
 	struct store *s = r->store;
-	const Etcdserverpb__PutRequest *q = (const Etcdserverpb__PutRequest *)unpack(
-		s, &etcdserverpb__put_request__descriptor, request);
+	const Etcdserverpb__PutRequest *q =
+		etcdserverpb__put_request__unpack(&s->arena.protobuf, request.len, request.data);
 	Etcdserverpb__PutResponse response = ETCDSERVERPB__PUT_RESPONSE__INIT;
 	Mvccpb__KeyValue now = MVCCPB__KEY_VALUE__INIT;
 	uint64_t size;
@@ -177,7 +161,10 @@ void keys_put(struct replica *r, ProtobufCBinaryData request, Raftstore__Answer 
 	now.version = before ? before->version + 1 : 1;
 	now.value = q->ignore_value ? before->value : q->value;
 	r->size -= size;
-	put(r, q->key, &now);
+	size_t len = mvccpb__key_value__get_packed_size(&now);
+	mvccpb__key_value__pack(
+		&now, backend_reserve(s->b, BACKEND_KEY, q->key.data, q->key.len, len));
+	r->size += q->key.len + len;
 	response.prev_kv = q->prev_kv ? before : NULL;
 	stamp(r, a);
 	respond(s, a, &response.base);
@@ -186,9 +173,8 @@ void keys_put(struct replica *r, ProtobufCBinaryData request, Raftstore__Answer 
 void keys_delete_range(struct replica *r, ProtobufCBinaryData request, Raftstore__Answer *a)
 {
 	struct store *s = r->store;
-	const Etcdserverpb__DeleteRangeRequest *q =
-		(const Etcdserverpb__DeleteRangeRequest *)unpack(
-			s, &etcdserverpb__delete_range_request__descriptor, request);
+	const Etcdserverpb__DeleteRangeRequest *q = etcdserverpb__delete_range_request__unpack(
+		&s->arena.protobuf, request.len, request.data);
 	Etcdserverpb__DeleteRangeResponse response = ETCDSERVERPB__DELETE_RANGE_RESPONSE__INIT;
 
 	a->outcome = RAFTSTORE__ANSWER__OUTCOME__AGAIN;

@@ -32,6 +32,13 @@ void parcel_add(struct raft_entries *items, enum parcel_kind kind, const Protobu
 	add(items, 0, kind, buf);
 }
 
+void parcel_pack(struct strbuf *out, const ProtobufCMessage *m)
+{
+	size_t len = protobuf_c_message_get_packed_size(m);
+
+	out->len += protobuf_c_message_pack(m, (uint8_t *)strbuf_reserve(out, len));
+}
+
 bool parcel_raft(const struct raft_entry *item, struct raft_message *m)
 {
 	if (!item->buf)

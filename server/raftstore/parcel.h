@@ -11,6 +11,7 @@
 #include <protobuf-c/protobuf-c.h>
 
 #include "raft/raft.h"
+#include "raft/strbuf.h"
 
 enum parcel_kind {
 	PARCEL_RAFT,   /* a raft message */
@@ -24,6 +25,9 @@ enum parcel_kind {
 void parcel_add_raft(struct raft_entries *items, uint64_t range, enum parcel_kind kind,
 	const struct raft_message *m);
 void parcel_add(struct raft_entries *items, enum parcel_kind kind, const ProtobufCMessage *m);
+
+/* parcel_pack appends the encoding of m. Messages of protobuf that follow each other are one. */
+void parcel_pack(struct strbuf *out, const ProtobufCMessage *m);
 
 static inline uint64_t parcel_range(const struct raft_entry *item)
 {

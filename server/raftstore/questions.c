@@ -115,13 +115,6 @@ static void cut(struct store *s, struct question *u, const struct range *range)
 
 /* --- asking --------------------------------------------------------------------------- */
 
-static void pack(struct strbuf *out, const ProtobufCMessage *m)
-{
-	size_t len = protobuf_c_message_get_packed_size(m);
-
-	out->len += protobuf_c_message_pack(m, (uint8_t *)strbuf_reserve(out, len));
-}
-
 /* Says in p what is asked. *packed is its memory. */
 static void fill_part(const struct question *u, Raftstore__Part *p, struct strbuf *packed)
 {
@@ -130,7 +123,7 @@ static void fill_part(const struct question *u, Raftstore__Part *p, struct strbu
 	p->request = u->number;
 	if (REQUEST_IS_PUT(q)) {
 		p->kind = RAFTSTORE__PART__KIND__PUT;
-		pack(packed, q->message);
+		parcel_pack(packed, q->message);
 	} else if (REQUEST_IS_GET(q)) {
 		Etcdserverpb__RangeRequest r = *(const Etcdserverpb__RangeRequest *)q->message;
 		bool enough = r.limit && q->count >= r.limit; /* the rest is only counted */
@@ -139,14 +132,14 @@ static void fill_part(const struct question *u, Raftstore__Part *p, struct strbu
 		r.key = u->key;
 		r.range_end = keys_range_end(u->end);
 		p->kind = RAFTSTORE__PART__KIND__GET;
-		pack(packed, &r.base);
+		parcel_pack(packed, &r.base);
 	} else {
 		Etcdserverpb__DeleteRangeRequest r =
 			*(const Etcdserverpb__DeleteRangeRequest *)q->message;
 		r.key = u->key;
 		r.range_end = keys_range_end(u->end);
 		p->kind = RAFTSTORE__PART__KIND__DELETE_RANGE;
-		pack(packed, &r.base);
+		parcel_pack(packed, &r.base);
 	}
 	p->what = (ProtobufCBinaryData){packed->len, (uint8_t *)packed->data};
 }
@@ -235,7 +228,7 @@ static void keep(struct strbuf *response, size_t n)
 	if (had > n) {
 		strbuf_clear(response);
 		r->n_kvs = n;
-		pack(response, &r->base);
+		parcel_pack(response, &r->base);
 		r->n_kvs = had;
 	}
 	etcdserverpb__range_response__free_unpacked(r, NULL);

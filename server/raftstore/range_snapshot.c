@@ -40,13 +40,6 @@ struct making {
 	raft_term term;
 };
 
-static void pack(struct strbuf *out, const Raftstore__RangeSnapshot *part)
-{
-	size_t len = raftstore__range_snapshot__get_packed_size(part);
-
-	out->len += raftstore__range_snapshot__pack(part, (uint8_t *)strbuf_reserve(out, len));
-}
-
 /* The state of the range, as it was written together with its keys. */
 static bool add_state(void *arg, struct backend_value key, struct backend_value value)
 {
@@ -64,7 +57,7 @@ static bool add_state(void *arg, struct backend_value key, struct backend_value 
 	m->term = part.state->applied_term;
 	m->range.start = range_key_copy(part.state->range->start);
 	m->range.end = range_key_copy(part.state->range->end);
-	pack(&m->out, &part);
+	parcel_pack(&m->out, &part.base);
 	raftstore__range_state__free_unpacked(part.state, NULL);
 	return false;
 }
@@ -82,7 +75,7 @@ static bool add_pair(void *arg, struct backend_value key, struct backend_value v
 		return false;
 	part.n_pairs = 1;
 	part.pairs = &pairs;
-	pack(&m->out, &part);
+	parcel_pack(&m->out, &part.base);
 	return true;
 }
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "server/raftstore/keys.h"
+#include "server/raftstore/parcel.h"
 #include "server/raftstore/store_internal.h"
 #include "server/v3rpc/kv_check.h"
 #include "server/v3rpc/service.h"
@@ -33,13 +34,6 @@ void requests_fail(struct store *s, struct request *q, enum rpc_error error)
 	rpc_call_fail(call, error);
 }
 
-static void append(struct strbuf *out, const ProtobufCMessage *m)
-{
-	size_t len = protobuf_c_message_get_packed_size(m);
-
-	out->len += protobuf_c_message_pack(m, (uint8_t *)strbuf_reserve(out, len));
-}
-
 /* Behind the pairs of all ranges: messages of protobuf that follow each other are one, in which the
  * last number counts. */
 static void append_end(struct request *q, Etcdserverpb__ResponseHeader *header)
@@ -50,16 +44,16 @@ static void append_end(struct request *q, Etcdserverpb__ResponseHeader *header)
 		r.header = header;
 		r.count = q->count;
 		r.more = asked->limit && q->count > asked->limit && !asked->count_only;
-		append(&q->response, &r.base);
+		parcel_pack(&q->response, &r.base);
 	} else if (REQUEST_IS_PUT(q)) {
 		Etcdserverpb__PutResponse r = ETCDSERVERPB__PUT_RESPONSE__INIT;
 		r.header = header;
-		append(&q->response, &r.base);
+		parcel_pack(&q->response, &r.base);
 	} else {
 		Etcdserverpb__DeleteRangeResponse r = ETCDSERVERPB__DELETE_RANGE_RESPONSE__INIT;
 		r.header = header;
 		r.deleted = q->count;
-		append(&q->response, &r.base);
+		parcel_pack(&q->response, &r.base);
 	}
 }
 

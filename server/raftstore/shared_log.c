@@ -27,24 +27,18 @@ enum {
 
 /* --- beginning ------------------------------------------------------------------------ */
 
-static char *fault_text(enum wal_error err, const struct wal_fault *fault)
-{
-	return err == WAL_OK ? NULL : xstrdup(fault->text);
-}
-
 char *shared_log_create(struct shared_log *l, const char *dir, const struct wal_metadata *who)
 {
 	struct wal_fault fault;
 
-	return fault_text(wal_create(dir, who, &l->wal, &fault), &fault);
+	return wal_create(dir, who, &l->wal, &fault) == WAL_OK ? NULL : xstrdup(fault.text);
 }
 
 /* Tells what one parcel says. Returns: false if it makes no sense. */
 static bool tell(const struct raft_entry *e, shared_log_saved *saved, void *arg)
 {
 	struct raft_message parcel, m;
-	size_t offset = e->len ? (size_t)((const uint8_t *)e->data - e->buf->data) : 0;
-	bool ok = e->len && raftpb_message_decode(e->buf, offset, e->len, &parcel) == RAFT_OK;
+	bool ok = parcel_raft(e, &parcel);
 
 	if (!ok)
 		return false;
