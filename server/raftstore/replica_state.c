@@ -36,23 +36,45 @@ void replica_state_save(struct replica *r)
 	r->changed = false;
 }
 
-void replica_state_set(struct replica *r, const Raftstore__RangeState *st)
+static void set_range(struct replica *r, const struct range *range)
 {
 	struct range_map *map = &r->store->map;
 
-	assert(st->range && st->range->id == r->group.id);
 	range_map_remove(map, &r->range);
 	free(r->range.start.data);
 	free(r->range.end.data);
-	r->range = (struct range){.id = st->range->id,
-		.version = st->range->version,
-		.start = range_key_copy(st->range->start),
-		.end = range_key_copy(st->range->end)};
+	r->range = (struct range){range->id, range->version, range_key_copy(range->start),
+		range_key_copy(range->end)};
+	r->strange = false;
+	range_map_add(map, &r->range);
+	r->store->counts.ranges = map->n;
+}
+
+void replica_state_set(struct replica *r, const Raftstore__RangeState *st)
+{
+	const Raftstore__Range *range = st->range;
+
+	assert(range && range->id == r->group.id);
+	set_range(r, &(struct range){range->id, range->version, range->start, range->end});
 	r->applied = st->applied;
 	r->applied_term = st->applied_term;
 	r->revision = st->revision;
 	r->size = st->size;
-	r->strange = false;
-	range_map_add(map, &r->range);
-	r->store->counts.ranges = map->n;
+}
+
+struct replica *replica_state_begin(
+	struct store *s, const struct range *range, int64_t revision, uint64_t size)
+{
+	struct replica *r = replica_get(s, range->id);
+
+	assert(!r->range.id &&
+		!r->arrives); /* its keys were nobody's, or another range's, until now */
+	set_range(r, range);
+	r->applied = FIRST_INDEX;
+	r->applied_term = FIRST_TERM;
+	r->revision = revision;
+	r->size = size;
+	replica_state_save(r);
+	replica_log_restart(r, FIRST_INDEX, FIRST_TERM);
+	return r;
 }

@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/split.h"
 
-#include <assert.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "server/base/log.h"
 #include "server/raftstore/apply.h"
@@ -98,44 +96,13 @@ void split_consider(struct replica *r)
 
 /* --- cutting -------------------------------------------------------------------------- */
 
-static bool same_members(const struct store *s, const Raftstore__Split *split)
-{
-	return split->n_members == s->o->n_members &&
-	       memcmp(split->members, s->o->members, s->o->n_members * sizeof *s->o->members) == 0;
-}
-
-/* The right part begins with what it has, and an empty log. It may have been heard of before, and
- * have voted: that stays. */
-static void begin_right(
-	const struct replica *left, const Raftstore__Split *split, range_key end, uint64_t size)
-{
-	struct store *s = left->store;
-	struct replica *r = replica_get(s, split->new_id);
-	Raftstore__RangeState st = RAFTSTORE__RANGE_STATE__INIT;
-	Raftstore__Range range = RAFTSTORE__RANGE__INIT;
-
-	assert(!r->range.id && !r->arrives); /* its keys were ours until now */
-	range.id = split->new_id;
-	range.version = left->range.version;
-	range.start = split->key;
-	range.end = end;
-	st.range = &range;
-	st.applied = FIRST_INDEX;
-	st.applied_term = FIRST_TERM;
-	st.revision = left->revision;
-	st.size = size;
-	replica_state_set(r, &st);
-	replica_state_save(r);
-	replica_log_restart(r, FIRST_INDEX, FIRST_TERM);
-	replica_arrive(r);
-}
-
 void split_apply(struct replica *r, const Raftstore__Split *split)
 {
 	struct store *s = r->store;
 	range_key end = r->range.end;
 
-	if (split->version != r->range.version || !same_members(s, split) ||
+	if (split->version != r->range.version ||
+		!store_has_members(s, split->members, split->n_members) ||
 		!range_has(&r->range, split->key) ||
 		range_key_compare(split->key, r->range.start) == 0)
 		return;
@@ -143,7 +110,9 @@ void split_apply(struct replica *r, const Raftstore__Split *split)
 	r->range.version++;
 	/* Keys may have changed since they were counted. */
 	uint64_t stays = split->size < r->size ? split->size : r->size / 2;
-	begin_right(r, split, end, r->size - stays);
+	/* The right part may have been heard of before, and have voted: that stays. */
+	const struct range right = {split->new_id, r->range.version, split->key, end};
+	replica_arrive(replica_state_begin(s, &right, r->revision, r->size - stays));
 	r->size = stays;
 	free(end.data);
 	s->counts.splits++;

@@ -48,6 +48,12 @@ struct store {
 	uint64_t checkpoint; /* this number, and then the log can begin anew; 0: nobody waits */
 };
 
+/* store_has_members tells whether these are the nodes of the cluster. */
+static inline bool store_has_members(const struct store *s, const uint64_t *members, size_t n)
+{
+	return n == s->o->n_members && memcmp(members, s->o->members, n * sizeof *members) == 0;
+}
+
 /* store_count looks how many ranges have leaders, and how many are awake. */
 void store_count(struct store *s);
 

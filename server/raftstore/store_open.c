@@ -48,21 +48,12 @@ static range_key cut(size_t i, size_t n, char text[24])
 
 static void make_range(struct store *s, size_t i)
 {
-	struct replica *r = replica_get(s, i + 1);
-	Raftstore__RangeState st = RAFTSTORE__RANGE_STATE__INIT;
-	Raftstore__Range range = RAFTSTORE__RANGE__INIT;
+	size_t n = s->o->initial_ranges;
 	char start[24], end[24];
+	const struct range range = {
+		.id = i + 1, .version = 1, .start = cut(i, n, start), .end = cut(i + 1, n, end)};
 
-	range.id = r->group.id;
-	range.version = 1;
-	range.start = cut(i, s->o->initial_ranges, start);
-	range.end = cut(i + 1, s->o->initial_ranges, end);
-	st.range = &range;
-	st.applied = FIRST_INDEX;
-	st.applied_term = FIRST_TERM;
-	replica_state_set(r, &st);
-	replica_state_save(r);
-	replica_log_restart(r, FIRST_INDEX, FIRST_TERM);
+	replica_state_begin(s, &range, 0, 0);
 }
 
 /* The number by which its nodes know a cluster: of other names, or other ranges, is another one. */
@@ -99,9 +90,7 @@ static char *check_state(const struct store *s, const Raftstore__RangeState *st)
 {
 	if (!st || !st->range)
 		return xstrdup("the database has the state of a range that makes no sense");
-	if (st->range->n_members != s->o->n_members ||
-		memcmp(st->range->members, s->o->members,
-			s->o->n_members * sizeof *s->o->members) != 0)
+	if (!store_has_members(s, st->range->members, st->range->n_members))
 		return xasprintf(
 			"the data in %s is that of a cluster with other nodes: "
 			"--initial-cluster has to name those, or --data-dir another directory",
