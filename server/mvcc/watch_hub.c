@@ -2,6 +2,7 @@
 #include "server/mvcc/watch_hub.h"
 
 #include <assert.h>
+#include <search.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -173,29 +174,15 @@ uint64_t watch_hub_events(struct watch_hub *hub)
 
 /* --- timers -------------------------------------------------------------------------- */
 
-static void ring_init(struct watch_timer *head)
-{
-	head->prev = head->next = head;
-}
-
-static void ring_put(struct watch_timer *head, struct watch_timer *t)
-{
-	t->prev = head->prev;
-	t->next = head;
-	t->prev->next = t;
-	head->prev = t;
-}
-
 static void ring_take(struct watch_timer *t)
 {
 	assert(t->prev->next == t && t->next->prev == t); /* it is in one */
-	t->prev->next = t->next;
-	t->next->prev = t->prev;
+	remque(t);
 }
 
 void watch_timer_add(struct watch_hub *hub, struct watch_timer *t)
 {
-	ring_put(t->due_ns ? &hub->timers : &hub->polls, t);
+	insque(t, t->due_ns ? hub->timers.prev : hub->polls.prev);
 	if (t->due_ns && t->due_ns < hub->next_due_ns)
 		hub->next_due_ns = t->due_ns;
 }
@@ -216,10 +203,10 @@ static void run_ring(struct watch_hub *hub, struct watch_timer *ring, uint64_t n
 		return;
 	left = *ring;
 	left.next->prev = left.prev->next = &left;
-	ring_init(ring);
+	ring->next = ring->prev = ring;
 	while ((t = left.next) != &left) {
 		ring_take(t);
-		ring_put(ring, t);
+		insque(t, ring->prev);
 		if (t->due_ns <= now)
 			t->fn(hub, t);
 	}
@@ -288,8 +275,8 @@ struct watch_hub *watch_hub_start(struct kvstore *kv)
 	hub->feed.mail_kind = HUB_FEED;
 	arena_init(&hub->arena);
 	TAILQ_INIT(&hub->unsynced);
-	ring_init(&hub->timers);
-	ring_init(&hub->polls);
+	hub->timers.next = hub->timers.prev = &hub->timers;
+	hub->polls.next = hub->polls.prev = &hub->polls;
 	hub->next_due_ns = UINT64_MAX;
 	kv->feed = &hub->feed;
 	if (pthread_create(&hub->thread, NULL, run, hub) != 0)

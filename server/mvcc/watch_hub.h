@@ -156,7 +156,7 @@ const uint8_t *watch_event_wire(
 
 /* A thing that waits for the time, or for progress of the hub; in the hub's thread. */
 struct watch_timer {
-	struct watch_timer *prev, *next; /* the hub's */
+	struct watch_timer *next, *prev; /* the hub's; first, as insque(3) wants them */
 	/* Of util_mono_ns(); 0: after each round of work. */
 	uint64_t due_ns;
 	/* May set due_ns anew, or remove any timer. */
