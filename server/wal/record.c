@@ -191,7 +191,7 @@ bool wal_decode_entry(const struct wal_record *rec, raft_index skip, struct raft
 	if (v[1] == RAFT_ENTRY_CONF_CHANGE && !data.data)
 		return false;
 	*e = (struct raft_entry){.type = (enum raft_entry_type)v[1], .term = v[2], .index = v[3]};
-	if (data.v && e->index > skip) {
+	if (data.v && (e->index > skip || e->type != RAFT_ENTRY_NORMAL)) {
 		e->buf = raft_buf_new(data.v);
 		memcpy(e->buf->data, data.data, data.v);
 		e->data = e->buf->data;

@@ -75,7 +75,7 @@ void wal_encode_snapshot(struct strbuf *out, uint32_t *crc, struct wal_snapshot 
  * Returns:   false if it is malformed.
  * Ownership: the payload of *e is a copy, one reference, the caller's. */
 bool wal_decode_metadata(const struct wal_record *rec, struct wal_metadata *md);
-/* ... of an entry with an index up to `skip` there is none. */
+/* ... of a normal entry with an index up to `skip` there is none. */
 bool wal_decode_entry(const struct wal_record *rec, raft_index skip, struct raft_entry *e);
 bool wal_decode_state(const struct wal_record *rec, struct raft_hard_state *hs);
 bool wal_decode_snapshot(const struct wal_record *rec, struct wal_snapshot *snap);

@@ -43,6 +43,7 @@ static enum wal_error take_entry(
 	r->last_index = e.index;
 	r->last_term = e.term;
 	if (e.index <= r->applied) {
+		raft_buf_unref(e.buf);
 		/* It replaces earlier entries of its index and of later ones. */
 		wal_drop_entries(ents, 0);
 		r->applied_term = e.index == r->applied ? e.term : 0;

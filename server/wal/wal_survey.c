@@ -11,18 +11,6 @@ struct reader {
 	struct wal_survey *s;
 };
 
-static enum wal_error take_change(
-	struct reader *r, const struct wal_record *rec, struct wal_fault *fault)
-{
-	struct raft_entry e;
-
-	if (!wal_decode_entry(rec, 0, &e))
-		return wal_decoder_corrupt(&r->d, fault, "malformed entry before this offset");
-	raft_entries_push(&r->s->changes, &e);
-	raft_buf_unref(e.buf);
-	return WAL_OK;
-}
-
 /* The entries behind `applied` must be there one by one; those before may begin anywhere. */
 static enum wal_error take_entry(
 	struct reader *r, const struct wal_record *rec, struct wal_fault *fault)
@@ -37,16 +25,16 @@ static enum wal_error take_entry(
 	s->last_index = e.index;
 	if (e.index == r->applied)
 		s->applied_term = e.term;
-	if (e.index > r->applied) {
-		bool follows = e.index == r->applied + s->entries.len + 1;
-		if (follows)
-			raft_entries_push(&s->entries, &e);
-		raft_buf_unref(e.buf);
-		if (!follows)
-			return wal_decoder_corrupt(&r->d, fault,
-				"entries are missing before the one that ends at this offset");
-	}
-	return e.type == RAFT_ENTRY_NORMAL ? WAL_OK : take_change(r, rec, fault);
+	bool follows = e.index == r->applied + s->entries.len + 1;
+	if (follows)
+		raft_entries_push(&s->entries, &e);
+	if (e.type != RAFT_ENTRY_NORMAL)
+		raft_entries_push(&s->changes, &e);
+	raft_buf_unref(e.buf);
+	if (e.index > r->applied && !follows)
+		return wal_decoder_corrupt(&r->d, fault,
+			"entries are missing before the one that ends at this offset");
+	return WAL_OK;
 }
 
 static enum wal_error take_snapshot(
