@@ -14,15 +14,13 @@
 /* A major and minor version out of three numbers. */
 void metrics_fn_cluster_version(struct strbuf *out, const char *name, struct etcdserver *s)
 {
-	char version[16], *dot;
+	char version[16];
 
 	etcdserver_cluster_version(s, version);
-	dot = strchr(version, '.');
-	dot = dot ? strchr(dot + 1, '.') : NULL;
-	if (!dot)
-		return; /* not decided */
-	*dot = 0;
-	strbuf_printf(out, "%s{cluster_version=\"%s\"} 1\n", name, version);
+	unsigned number = cluster_version_number(version); /* 0: not decided */
+	if (number)
+		strbuf_printf(out, "%s{cluster_version=\"%u.%u\"} 1\n", name, number / 1000,
+			number % 1000);
 }
 
 void metrics_fn_server_version(struct strbuf *out, const char *name, struct etcdserver *s)

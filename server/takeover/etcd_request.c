@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "raft/raftpb/pb_wire.h"
+#include "server/api/etcdserverpb/etcdserver.pb-c.h"
 #include "server/api/etcdserverpb/raft_internal.pb-c.h"
 #include "server/api/raft_request.h"
 #include "server/auth/password.h"
@@ -118,20 +119,15 @@ static void put_hash(struct raft_entry *e, const struct parsed *p, unsigned cost
 
 /* --- v2 ---------------------------------------------------------------------------- */
 
-/* etcdserverpb.Request {1: id, 2: method, 3: path, ...}: keys of users are below /1. */
+/* Keys of users are below /1. */
 static bool changes_v2_key(const struct raft_entry *e)
 {
-	struct pb_reader r = pb_read_from(e->data, e->len);
-	struct pb_field f, method = {0}, path = {0};
+	Etcdserverpb__Request *r = etcdserverpb__request__unpack(NULL, e->len, e->data);
+	bool changes = r && strlen(r->path) > 2 && strncmp(r->path, "/1", 2) == 0 &&
+		       strcmp(r->method, "QGET") != 0;
 
-	while (r.p < r.end && pb_read_next(&r, &f)) {
-		if (f.tag == PB_BYTES(2))
-			method = f;
-		else if (f.tag == PB_BYTES(3))
-			path = f;
-	}
-	return path.v > 2 && memcmp(path.data, "/1", 2) == 0 &&
-	       !(method.v == 4 && memcmp(method.data, "QGET", 4) == 0);
+	etcdserverpb__request__free_unpacked(r, NULL);
+	return changes;
 }
 
 enum etcd_request etcd_request_translate(struct raft_entry *e, unsigned cost)
