@@ -82,34 +82,29 @@ static void send_parcel(void *arg, struct raft_message *m)
 	rafthttp_send(p->peers, &ms);
 }
 
-static void on_received(void *arg, struct raft_message *m)
+/* Ownership: the payloads of m go to the store. */
+static void tell(struct program *p, enum store_mail what, struct raft_message m)
 {
-	struct program *p = arg;
-	struct store_letter *letter = xcalloc(1, sizeof *letter);
+	struct store_letter *letter = xmalloc(sizeof *letter);
 
-	letter->mail.kind = STORE_PARCEL;
-	letter->m = raft_message_move(m);
+	*letter = (struct store_letter){.mail.kind = what, .m = m};
 	mailbox_send(&p->inbox, &letter->mail);
 }
 
-static void tell(struct program *p, enum store_mail what, raft_id id)
+static void on_received(void *arg, struct raft_message *m)
 {
-	struct store_letter *letter = xcalloc(1, sizeof *letter);
-
-	letter->mail.kind = what;
-	letter->m.from = id;
-	mailbox_send(&p->inbox, &letter->mail);
+	tell(arg, STORE_PARCEL, raft_message_move(m));
 }
 
 /* The kernel of a dead process says so: nobody has to wait until it has been silent for long. */
 static void on_ended(void *arg, raft_id id)
 {
-	tell(arg, STORE_NODE_ENDED, id);
+	tell(arg, STORE_NODE_ENDED, (struct raft_message){.from = id});
 }
 
 static void on_missed(void *arg, raft_id id)
 {
-	tell(arg, STORE_NODE_MISSED, id);
+	tell(arg, STORE_NODE_MISSED, (struct raft_message){.from = id});
 }
 
 /* A parcel's payloads are its own, so any thread may free it. */

@@ -87,9 +87,7 @@ static void save(struct raft_app *a, struct raft_hard_state hs, const struct raf
 		.entries = {.v = (struct raft_entry *)(uintptr_t)ents, .len = (uint32_t)len}};
 
 	shared_log_add(&r->store->log, r->group.id, &m, sync);
-	if (!raft_hard_state_empty(hs))
-		raft_memory_storage_set_hard_state(r->entries, hs);
-	replica_log_add(r, ents, len);
+	replica_log_saved(r, &m);
 }
 
 static void apply(struct raft_app *a, const struct raft_entry *e)

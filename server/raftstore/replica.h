@@ -123,11 +123,9 @@ bool replica_owes(struct raft_group *g);
 void replica_log_begin(struct replica *r, raft_index index, raft_term term);
 void replica_log_restart(struct replica *r, raft_index index, raft_term term);
 
-/* replica_log_saved takes in what was saved before this start. */
+/* replica_log_saved takes in a MsgStorageAppend that was saved, now or before this start. Its
+ * entries replace those that they contradict. */
 void replica_log_saved(struct replica *r, const struct raft_message *m);
-
-/* replica_log_add appends entries, replacing what they contradict. */
-void replica_log_add(struct replica *r, const struct raft_entry *ents, size_t len);
 
 /* replica_log_state gives all that the log has, as it is written into a new one. Ownership: the
  * caller frees *m. */

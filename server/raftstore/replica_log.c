@@ -119,17 +119,6 @@ void replica_log_restart(struct replica *r, raft_index index, raft_term t)
 	raft_message_free(&m);
 }
 
-void replica_log_saved(struct replica *r, const struct raft_message *m)
-{
-	struct raft_hard_state hs = {m->term, m->vote, m->commit};
-
-	if (!raft_snapshot_empty(m->snapshot))
-		replica_log_begin(r, m->snapshot->metadata.index, m->snapshot->metadata.term);
-	if (!raft_hard_state_empty(hs))
-		raft_memory_storage_set_hard_state(r->entries, hs);
-	replica_log_add(r, m->entries.v, m->entries.len);
-}
-
 /* What comes in one parcel shares a buffer, which lives as long as any of it. An entry that stays
  * in the log for long is not to keep the messages of a thousand groups. */
 static struct raft_buf *own_payload(const struct raft_entry *e)
@@ -144,14 +133,19 @@ static struct raft_buf *own_payload(const struct raft_entry *e)
 	return buf;
 }
 
-void replica_log_add(struct replica *r, const struct raft_entry *ents, size_t len)
+void replica_log_saved(struct replica *r, const struct raft_message *m)
 {
+	struct raft_hard_state hs = {m->term, m->vote, m->commit};
 	struct raft_entries own = {0};
 
-	for (size_t i = 0; i < len; i++) {
-		struct raft_entry e = ents[i];
-		e.buf = own_payload(&ents[i]);
-		if (e.buf != ents[i].buf)
+	if (!raft_snapshot_empty(m->snapshot))
+		replica_log_begin(r, m->snapshot->metadata.index, m->snapshot->metadata.term);
+	if (!raft_hard_state_empty(hs))
+		raft_memory_storage_set_hard_state(r->entries, hs);
+	for (uint32_t i = 0; i < m->entries.len; i++) {
+		struct raft_entry e = m->entries.v[i];
+		e.buf = own_payload(&e);
+		if (e.buf != m->entries.v[i].buf)
 			e.data = e.buf->data;
 		raft_entries_push(&own, &e);
 		raft_buf_unref(e.buf);

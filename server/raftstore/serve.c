@@ -69,13 +69,12 @@ void serve_refuse(struct store *s, raft_id to, uint64_t request)
 	answer_without(s, to, request, RAFTSTORE__ANSWER__OUTCOME__AGAIN);
 }
 
-static void send_away(struct store *s, struct parts *list)
+static void send_first_away(struct store *s, struct parts *list)
 {
-	while (list->first) {
-		struct part *p = take(list);
-		serve_refuse(s, p->from, p->request);
-		free(p);
-	}
+	struct part *p = take(list);
+
+	serve_refuse(s, p->from, p->request);
+	free(p);
 }
 
 /* --- requests ------------------------------------------------------------------------- */
@@ -152,8 +151,8 @@ static void read_now(struct replica *r, const struct part *p)
 
 void serve_ready(struct replica *r)
 {
-	if (r->reads.first && !replica_leads(r))
-		send_away(r->store, &r->reads);
+	while (r->reads.first && !replica_leads(r))
+		send_first_away(r->store, &r->reads);
 	while (r->reads.first && r->reads.first->index && r->reads.first->index <= r->applied) {
 		struct part *p = take(&r->reads);
 		read_now(r, p);
@@ -181,11 +180,8 @@ void serve_applied(struct replica *r, Raftstore__Answer *a)
 
 void serve_overtaken(struct replica *r, raft_term term)
 {
-	while (r->proposals.first && r->proposals.first->term < term) {
-		struct part *p = take(&r->proposals);
-		serve_refuse(r->store, p->from, p->request);
-		free(p);
-	}
+	while (r->proposals.first && r->proposals.first->term < term)
+		send_first_away(r->store, &r->proposals);
 }
 
 void serve_lose_track(struct replica *r)
