@@ -274,29 +274,22 @@ static char *match(const struct restore_cluster *c, const struct asked_members *
 	return error;
 }
 
-static char *describe(const struct asked_members *members)
+/* Ownership: why is freed. */
+static char *explain(const struct asked_members *members, char *why)
 {
 	struct strbuf text = {0};
 
-	strbuf_printf(&text, "{ClusterID:%" PRIx64 " Members:[", members->cluster);
+	strbuf_printf(&text, "error validating peerURLs {ClusterID:%" PRIx64 " Members:[",
+		members->cluster);
 	for (size_t i = 0; i < members->n; i++) {
 		const struct asked_member *m = &members->v[i];
 		char *urls = config_urls_join(m->peer_urls.texts, m->peer_urls.n, " ");
 		strbuf_printf(&text, "%s%s(%" PRIx64 ")=[%s]", i ? " " : "", m->name, m->id, urls);
 		free(urls);
 	}
-	strbuf_puts(&text, "]}");
-	return strbuf_take(&text);
-}
-
-static char *explain(const struct asked_members *members, char *why)
-{
-	char *all = describe(members);
-	char *text = xasprintf("error validating peerURLs %s: %s", all, why);
-
-	free(all);
+	strbuf_printf(&text, "]}: %s", why);
 	free(why);
-	return text;
+	return strbuf_take(&text);
 }
 
 static char *bootstrapped(uint64_t id)

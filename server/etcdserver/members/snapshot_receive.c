@@ -153,8 +153,6 @@ static void take_data(struct receiving *r, const uint8_t *data, size_t len)
 
 static void read_message(struct receiving *r)
 {
-	if (r->error)
-		return;
 	size_t len = r->head.len > LENGTH_BYTES ? r->head.len - LENGTH_BYTES : 0;
 	struct raft_buf *block = raft_buf_new(len);
 
@@ -202,11 +200,8 @@ static char *fill(const struct receiving *r, struct stored_db *from)
 /* Makes a database of the file. */
 static void make_database(struct receiving *r)
 {
-	const struct raft_snapshot_metadata *at = r->error ? NULL : &r->m.snapshot->metadata;
+	const struct raft_snapshot_metadata *at = &r->m.snapshot->metadata;
 	struct stored_db *from;
-
-	if (!at)
-		return;
 	char *error = stored_db_open(r->file, &from);
 	if (!error && stored_db_applied(from) != at->index)
 		error = xasprintf("the snapshot is of entry %llu, and says %" PRIu64, at->index,
@@ -239,13 +234,6 @@ static void receive_all(struct receiving *r, bool *lost)
 	}
 }
 
-/* Waits until nobody in net's thread has r any more. */
-static void wait_lost(struct receiving *r, bool lost)
-{
-	while (!lost)
-		receive_all(r, &lost);
-}
-
 static void nothing(void *arg)
 {
 	(void)arg;
@@ -266,8 +254,10 @@ static void run(void *arg)
 		close(r->fd);
 	if (lost)
 		fail(r, xstrdup("the connection was lost"));
-	read_message(r);
-	make_database(r);
+	if (!r->error)
+		read_message(r);
+	if (!r->error)
+		make_database(r);
 	unlink(r->file);
 	server_metrics_snapshot_end(SNAPSHOT_RECEIVED, r->from, !r->error, begin_ns);
 	if (r->error)
@@ -279,7 +269,8 @@ static void run(void *arg)
 	if (!r->error)
 		peers_receive(r->peers, &r->m);
 	net_do(net, answer, r);
-	wait_lost(r, lost);
+	while (!lost) /* until nobody in net's thread has r any more */
+		receive_all(r, &lost);
 	net_do(net, nothing, NULL); /* behind the last on_taken */
 	raft_message_free(&r->m);
 	strbuf_free(&r->head);
