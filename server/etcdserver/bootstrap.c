@@ -43,58 +43,39 @@ static char error[3072];
 
 /* --- the directory --------------------------------------------------------------- */
 
-static const char *make_dirs(const char *path)
+static char *lock_dir(struct etcdserver *s)
 {
-	char *failed = dirs_make(path);
+	const char *dir = s->cfg->data_dir;
 
-	return failed ? FAIL_FOR(failed, "cannot create the directory %s: %s", failed,
-				strerror(errno))
-		      : NULL;
-}
-
-static const char *lock_dir(struct etcdserver *s)
-{
-	s->lock_fd = TEMP_FAILURE_RETRY(open(s->cfg->data_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+	s->lock_fd = TEMP_FAILURE_RETRY(open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
 	if (s->lock_fd < 0)
-		return FAIL("cannot open the data directory %s: %s%s", s->cfg->data_dir,
-			strerror(errno), data_dir_owner(s->cfg->data_dir));
+		return xasprintf("cannot open the data directory %s: %s%s", dir, strerror(errno),
+			data_dir_owner(dir));
 	if (TEMP_FAILURE_RETRY(flock(s->lock_fd, LOCK_EX | LOCK_NB)) != 0)
-		return FAIL("the data directory %s is in use by another process", s->cfg->data_dir);
+		return xasprintf("the data directory %s is in use by another process", dir);
 	return NULL;
 }
 
-/* Takes over the data directory of an etcd. Files that are neither its nor ours are an error. */
-static const char *look_around(struct etcdserver *s, const struct data_paths *p)
-{
-	char *why = takeover_run(s->cfg);
-
-	if (!why)
-		why = data_dir_check(s->cfg->data_dir, p);
-	return why ? FAIL_FOR(why, "%s", why) : NULL;
-}
-
+/* Also takes over the data directory of an etcd. Files that are neither its nor ours are an error. */
 static const char *prepare_dirs(struct etcdserver *s, const struct data_paths *p)
 {
-	const char *err;
-
 	if (access(p->restoring, F_OK) == 0)
 		return FAIL("restoring a snapshot into %s has not come to its end: run `etcdctl "
 			    "snapshot restore` again",
 			s->cfg->data_dir);
-	err = make_dirs(s->cfg->data_dir);
-	if (!err)
-		err = lock_dir(s);
-	if (!err)
-		err = look_around(s, p);
-	if (!err)
-		err = make_dirs(p->snap);
-	if (!err) {
-		/* The WAL creates its directory itself, but not those above. */
-		char *parent = dirs_parent(p->wal);
-		err = make_dirs(parent);
-		free(parent);
-	}
-	return err;
+	char *above_wal = dirs_parent(p->wal), *why = data_dir_make(s->cfg->data_dir);
+	if (!why)
+		why = lock_dir(s);
+	if (!why)
+		why = takeover_run(s->cfg);
+	if (!why)
+		why = data_dir_check(s->cfg->data_dir, p);
+	if (!why)
+		why = data_dir_make(p->snap);
+	if (!why) /* the WAL creates its directory itself, but not those above */
+		why = data_dir_make(above_wal);
+	free(above_wal);
+	return why ? FAIL_FOR(why, "%s", why) : NULL;
 }
 
 /* --- the database ---------------------------------------------------------------- */

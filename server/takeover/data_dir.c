@@ -30,6 +30,16 @@ static bool has(const char *dir, const char *name)
 	return there;
 }
 
+char *data_dir_make(const char *path)
+{
+	char *failed = dirs_make(path), *error = NULL;
+
+	if (failed)
+		error = xasprintf("cannot create the directory %s: %s", failed, strerror(errno));
+	free(failed);
+	return error;
+}
+
 /* --- no member there ---------------------------------------------------------------- */
 
 struct others {

@@ -12,6 +12,9 @@
  * Returns:  NULL; or why no server can start there, to be freed. */
 char *data_dir_check(const char *data_dir, const struct data_paths *p);
 
+/* data_dir_make is dirs_make. Returns: NULL; or what is wrong, to be freed. */
+char *data_dir_make(const char *path);
+
 /* data_dir_owner tells whose a path is, if it is not this process's and may be the reason why
  * it cannot be opened: ": it belongs to the user NAME: ...", or "".
  * Returns: a text until the next call. */

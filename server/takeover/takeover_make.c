@@ -13,6 +13,7 @@
 #include "server/snapshot/import_db.h"
 #include "server/snapshot/restore_mark.h"
 #include "server/base/log.h"
+#include "server/takeover/data_dir.h"
 #include "server/takeover/etcd_request.h"
 #include "server/takeover/etcd_snap.h"
 #include "server/base/util.h"
@@ -235,16 +236,6 @@ static void clear(const struct takeover_places *p)
 		dirs_remove(p->made.wal);
 }
 
-static char *make_dirs(const struct takeover_places *p)
-{
-	char *failed = dirs_make(p->made.snap), *error = NULL;
-
-	if (failed)
-		error = xasprintf("cannot create the directory %s: %s", failed, strerror(errno));
-	free(failed);
-	return error;
-}
-
 /* Whatever failed then, it is the reason. */
 static char *blame_full_disk(const struct takeover_places *p, char *error)
 {
@@ -267,7 +258,7 @@ char *takeover_make(const struct config *cfg, const struct takeover_places *plac
 	int mark = -1;
 
 	clear(places);
-	char *error = make_dirs(places);
+	char *error = data_dir_make(places->made.snap);
 	if (!error && (mark = restore_mark_set(&places->made)) < 0)
 		error = xasprintf("cannot write %s: %s", places->made.restoring, strerror(errno));
 	if (!error)
