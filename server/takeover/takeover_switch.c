@@ -75,8 +75,10 @@ static char *name_for(const char *path)
 	return name;
 }
 
-static char *cannot_rename(const char *from, const char *to)
+static char *put(const char *from, const char *to)
 {
+	if (rename(from, to) == 0)
+		return NULL;
 	return xasprintf("cannot rename %s to %s: %s", from, to, strerror(errno));
 }
 
@@ -84,25 +86,13 @@ static char *cannot_rename(const char *from, const char *to)
  * there was nothing; or what is wrong. */
 static char *keep(const char *path, char **kept)
 {
-	char *name = name_for(path), *error = NULL;
-
-	*kept = NULL;
-	if (!dirs_exists(path)) {
-		free(name);
-		return NULL;
+	*kept = dirs_exists(path) ? name_for(path) : NULL;
+	char *error = *kept ? put(path, *kept) : NULL;
+	if (error) {
+		free(*kept);
+		*kept = NULL;
 	}
-	if (rename(path, name) == 0) {
-		*kept = name;
-		return NULL;
-	}
-	error = cannot_rename(path, name);
-	free(name);
 	return error;
-}
-
-static char *put(const char *made, const char *path)
-{
-	return rename(made, path) == 0 ? NULL : cannot_rename(made, path);
 }
 
 /* The WAL in a place of its own. What is there is etcd's as long as its successor waits. */
