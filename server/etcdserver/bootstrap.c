@@ -56,7 +56,7 @@ static char *lock_dir(struct etcdserver *s)
 	return NULL;
 }
 
-/* Also takes over the data directory of an etcd. Files that are neither its nor ours are an error. */
+/* Also takes over an etcd's data directory. Files that are neither its nor ours are an error. */
 static const char *prepare_dirs(struct etcdserver *s, const struct data_paths *p)
 {
 	if (access(p->restoring, F_OK) == 0)

@@ -152,8 +152,8 @@ void replica_state_save(struct replica *r);
 /* replica_state_set makes r what st says; its keys must not overlap those of others. */
 void replica_state_set(struct replica *r, const Raftstore__RangeState *st);
 
-/* replica_state_begin makes a new range of the id, the version and the keys of `range`, with an empty
- * log, and writes both down. Returns: its replica. */
+/* replica_state_begin makes a new range of the id, the version and the keys of `range`, with an
+ * empty log, and writes both down. Returns: its replica. */
 struct replica *replica_state_begin(
 	struct store *s, const struct range *range, int64_t revision, uint64_t size);
 

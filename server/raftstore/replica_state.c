@@ -67,8 +67,8 @@ struct replica *replica_state_begin(
 {
 	struct replica *r = replica_get(s, range->id);
 
-	assert(!r->range.id &&
-		!r->arrives); /* its keys were nobody's, or another range's, until now */
+	/* Its keys were nobody's, or another range's, until now. */
+	assert(!r->range.id && !r->arrives);
 	set_range(r, range);
 	r->applied = FIRST_INDEX;
 	r->applied_term = FIRST_TERM;
