@@ -33,7 +33,7 @@ struct forward {
 	struct net_task task;
 	struct peers *peers;
 	LIST_ENTRY(forward) link; /* while it is asked */
-	raft_id leader; /* who is asked */
+	raft_id leader;           /* who is asked */
 	uint64_t deadline_ns;
 };
 

@@ -35,13 +35,13 @@ struct peers {
 	struct work_pool resolvers;
 	char *urls; /* of this member */
 	struct net_task follow;
-	atomic_bool following;       /* it is on its way */
-	struct net_timer farewell;   /* this member has been removed, and leaves soon */
-	struct raft_messages outbox; /* the raft thread's: to be sent at the end of its turn */
-	bool silent;                 /* ... which nothing is any more */
+	atomic_bool following;            /* it is on its way */
+	struct net_timer farewell;        /* this member has been removed, and leaves soon */
+	struct raft_messages outbox;      /* the raft thread's: to be sent at the end of its turn */
+	bool silent;                      /* ... which nothing is any more */
 	LIST_HEAD(, receiving) receiving; /* net's thread's: snapshots that come in, ... */
-	char *received_dir;          /* ... where to (received.h), ... */
-	_Atomic raft_index received; /* ... and the last one that has come; 0: none is there */
+	char *received_dir;               /* ... where to (received.h), ... */
+	_Atomic raft_index received;      /* ... and the last one that has come; 0: none is there */
 	struct forwards forwards;
 	struct peer_metrics metrics;
 	_Atomic uint64_t round_trip_ns; /* to the member that takes longest to answer; 0: unknown */

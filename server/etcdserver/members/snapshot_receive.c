@@ -41,9 +41,9 @@ struct piece {
 
 struct receiving {
 	struct peers *peers;
-	struct http_exchange *x; /* net's thread's; NULL: it is over */
+	struct http_exchange *x;    /* net's thread's; NULL: it is over */
 	LIST_ENTRY(receiving) link; /* net's thread's, too: of all whose x is there */
-	struct mailbox inbox;    /* the job's: pieces */
+	struct mailbox inbox;       /* the job's: pieces */
 
 	/* The job's. */
 	char *file, *db;
