@@ -8,7 +8,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "server/mvcc/hash_table.h"
+#include "server/base/hash_table.h"
 
 enum { SIMPLE_TOKEN_LETTERS = 16 };
 

@@ -7,7 +7,7 @@
 
 #include "server/base/due_heap.h"
 #include "server/lease/lessor.h"
-#include "server/mvcc/hash_table.h"
+#include "server/base/hash_table.h"
 
 /* A key that is attached to a lease. */
 struct lease_item {

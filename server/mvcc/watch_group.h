@@ -9,7 +9,7 @@
  * for those that a change concerns skips those that are not to be told now.
  */
 
-#include "server/mvcc/hash_table.h"
+#include "server/base/hash_table.h"
 #include "server/mvcc/watch_ranges.h"
 
 struct watch_key;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "server/mvcc/hash_table.h"
+#include "server/base/hash_table.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -3,8 +3,8 @@
  *
  * Your struct begins with a struct hash_entry. The table allocates the struct, together with a copy
  * of the key. One thread at a time. */
-#ifndef SERVER_MVCC_HASH_TABLE_H
-#define SERVER_MVCC_HASH_TABLE_H
+#ifndef SERVER_BASE_HASH_TABLE_H
+#define SERVER_BASE_HASH_TABLE_H
 
 #include "server/base/keyed_hash.h"
 
