@@ -5,7 +5,7 @@
 #ifndef LAB_SIM_ARGS_H
 #define LAB_SIM_ARGS_H
 
-#include "lab/sim/driver/search.h"
+#include "lab/sim/search/search.h"
 #include "lab/cluster/options.h"
 
 #include <stdbool.h>

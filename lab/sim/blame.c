@@ -4,9 +4,9 @@
  */
 #include "lab/sim/blame.h"
 #include "lab/labkit/mask.h"
-#include "lab/sim/at_fault.h"
-#include "lab/sim/play/guard.h"
-#include "lab/sim/play/play.h"
+#include "lab/sim/faulty_steps.h"
+#include "lab/sim/guard.h"
+#include "lab/sim/play.h"
 #include "lab/labkit/language.h"
 
 #include <stdlib.h>

@@ -9,7 +9,7 @@
 
 #include "lab/labkit/departure.h"
 #include "lab/timeline/trace_json.h"
-#include "lab/sim/play/run.h"
+#include "lab/sim/run.h"
 
 #include <stdio.h>
 

@@ -7,7 +7,7 @@
 #include "lab/labkit/departure.h"
 #include "lab/labkit/mask.h"
 #include "lab/sim/blame.h"
-#include "lab/sim/play/play.h"
+#include "lab/sim/play.h"
 #include "lab/timeline/tell.h"
 
 #include <stdlib.h>

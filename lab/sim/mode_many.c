@@ -8,8 +8,8 @@
  */
 #include "lab/sim/driver/drill.h"
 #include "lab/sim/modes.h"
-#include "lab/sim/play/guard.h"
-#include "lab/sim/play/play.h"
+#include "lab/sim/guard.h"
+#include "lab/sim/play.h"
 #include "lab/sim/report.h"
 #include "lab/sim/seconds.h"
 #include "lab/labkit/language.h"

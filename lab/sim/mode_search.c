@@ -3,8 +3,8 @@
  * Searching, in another process: what is found may take that down.
  */
 #include "lab/sim/modes.h"
-#include "lab/sim/play/guard.h"
-#include "lab/sim/play/play.h"
+#include "lab/sim/guard.h"
+#include "lab/sim/play.h"
 #include "lab/sim/report.h"
 #include "lab/labkit/language.h"
 

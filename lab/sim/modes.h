@@ -6,7 +6,7 @@
 #define LAB_SIM_MODES_H
 
 #include "lab/sim/args.h"
-#include "lab/sim/play/run.h"
+#include "lab/sim/run.h"
 
 /* mode_many plays the runs of all seeds and drills asked for, on all cores. */
 int mode_many(const struct args *a);

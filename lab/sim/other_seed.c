@@ -3,8 +3,8 @@
  * The runs of the next seeds, made small one after the other.
  */
 #include "lab/sim/other_seed.h"
-#include "lab/sim/play/guard.h"
-#include "lab/sim/play/play.h"
+#include "lab/sim/guard.h"
+#include "lab/sim/play.h"
 #include "lab/sim/shrink/expand_calm.h"
 #include "lab/sim/shrink/shrink_run.h"
 

@@ -7,7 +7,7 @@
 #define LAB_SIM_OTHER_SEED_H
 
 #include "lab/sim/args.h"
-#include "lab/sim/play/run.h"
+#include "lab/sim/run.h"
 
 /* A run of more events is too long to be understood. */
 #define TOO_LONG 40

@@ -5,7 +5,7 @@
 #include "lab/sim/report.h"
 #include "lab/sim/blame.h"
 #include "lab/sim/driver/drill.h"
-#include "lab/sim/play/guard.h"
+#include "lab/sim/guard.h"
 #include "lab/sim/other_seed.h"
 #include "lab/sim/shrink/expand_calm.h"
 #include "lab/sim/shrink/shrink_run.h"

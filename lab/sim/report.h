@@ -6,7 +6,7 @@
 #define LAB_SIM_REPORT_H
 
 #include "lab/sim/args.h"
-#include "lab/sim/play/run.h"
+#include "lab/sim/run.h"
 
 #include <stdio.h>
 

@@ -3,8 +3,8 @@
  * Telling, in a process that the code under test may take down with it.
  */
 #include "lab/sim/summary.h"
-#include "lab/sim/play/guard.h"
-#include "lab/sim/play/play.h"
+#include "lab/sim/guard.h"
+#include "lab/sim/play.h"
 #include "lab/timeline/story.h"
 #include "lab/sim/timeline.h"
 #include "lab/labkit/language.h"

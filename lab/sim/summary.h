@@ -6,7 +6,7 @@
 #define LAB_SIM_SUMMARY_H
 
 #include "lab/sim/blame.h"
-#include "lab/sim/play/run.h"
+#include "lab/sim/run.h"
 #include "lab/sim/replay_command.h"
 
 #define SUMMARY_TEXT 16384

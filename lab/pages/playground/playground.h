@@ -6,7 +6,7 @@
 #ifndef LAB_PAGES_PLAYGROUND_PLAYGROUND_H
 #define LAB_PAGES_PLAYGROUND_PLAYGROUND_H
 
-#include "lab/sim/at_fault.h"
+#include "lab/sim/faulty_steps.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -3,8 +3,8 @@
  * The actions of a calm, as a trace has them.
  */
 #include "lab/sim/shrink/expand_calm.h"
-#include "lab/sim/play/guard.h"
-#include "lab/sim/play/play.h"
+#include "lab/sim/guard.h"
+#include "lab/sim/play.h"
 #include "lab/cluster/trace.h"
 
 /* do_caught does an action that may end in a crash. */

@@ -6,7 +6,7 @@
 #ifndef LAB_SIM_SHRINK_EXPAND_CALM_H
 #define LAB_SIM_SHRINK_EXPAND_CALM_H
 
-#include "lab/sim/play/run.h"
+#include "lab/sim/run.h"
 
 /* expand_calm puts in place of a calm in which run fails all that happens in it, if it fails in
  * the same way then. */

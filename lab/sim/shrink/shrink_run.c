@@ -5,8 +5,8 @@
  * what it has found does not fail in another one, each trial gets a process of its own.
  */
 #include "lab/sim/shrink/shrink_run.h"
-#include "lab/sim/play/guard.h"
-#include "lab/sim/play/play.h"
+#include "lab/sim/guard.h"
+#include "lab/sim/play.h"
 #include "lab/sim/shrink/shrink.h"
 
 struct task {

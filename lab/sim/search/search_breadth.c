@@ -4,7 +4,7 @@
  * move that led to it and where from; it is reached again by all moves from the beginning,
  * which takes a few microseconds.
  */
-#include "lab/sim/driver/search_internal.h"
+#include "lab/sim/search/search_internal.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,10 +4,10 @@
  * elections and heartbeats happen whenever they can. The search knows states by their hashes, so it
  * visits each only once. In turn with that, it makes deep random probes.
  */
-#ifndef LAB_SIM_DRIVER_SEARCH_H
-#define LAB_SIM_DRIVER_SEARCH_H
+#ifndef LAB_SIM_SEARCH_SEARCH_H
+#define LAB_SIM_SEARCH_SEARCH_H
 
-#include "lab/sim/play/run.h"
+#include "lab/sim/run.h"
 
 struct sim_found;
 

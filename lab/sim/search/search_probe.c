@@ -11,7 +11,7 @@
  * stand). Of each outline the first way to it is kept, and most probes begin at one that has been
  * tried seldom.
  */
-#include "lab/sim/driver/search_internal.h"
+#include "lab/sim/search/search_internal.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -8,10 +8,10 @@
  *	search_breadth.c    all states, nearest first
  *	search_probe.c      random runs, from the beginning or from where few have been
  */
-#ifndef LAB_SIM_DRIVER_SEARCH_INTERNAL_H
-#define LAB_SIM_DRIVER_SEARCH_INTERNAL_H
+#ifndef LAB_SIM_SEARCH_SEARCH_INTERNAL_H
+#define LAB_SIM_SEARCH_SEARCH_INTERNAL_H
 
-#include "lab/sim/driver/search.h"
+#include "lab/sim/search/search.h"
 #include "raft/simulation/dice.h"
 
 /* ---- Moves (search_world.c) ------------------------------------------------------- */

@@ -5,7 +5,7 @@
  * Leman: a node's colour is mixed with those of the others and with the labels between them,
  * and then all are added up, so that their order plays no part.
  */
-#include "lab/sim/driver/search_internal.h"
+#include "lab/sim/search/search_internal.h"
 #include "lab/judge/check_internal.h"
 
 #include <string.h>

@@ -3,7 +3,7 @@
  * The search: that it tells states apart, and nodes not; that it keeps within its bounds; and
  * that it finds nothing wrong. (What it finds where something is wrong: lab/sim/test/search_test.py.)
  */
-#include "lab/sim/driver/search_internal.h"
+#include "lab/sim/search/search_internal.h"
 #include "lab/cluster/sim_testing.h"
 
 #include <math.h>

@@ -3,7 +3,7 @@
  * The order of a search: small bounds first, which are done soon, and probes between the
  * parts that are breadth first, so that what lies deep need not wait for what is broad.
  */
-#include "lab/sim/driver/search_internal.h"
+#include "lab/sim/search/search_internal.h"
 #include "lab/sim/seconds.h"
 
 struct sim_bounds sim_bounds_default(void)

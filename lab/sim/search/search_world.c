@@ -3,7 +3,7 @@
  * The moves of a search. Of a link only its oldest and its newest message can arrive: together
  * with the loss of the oldest when it is full, that gives late, lost and overtaken messages.
  */
-#include "lab/sim/driver/search_internal.h"
+#include "lab/sim/search/search_internal.h"
 
 /* note_failure tells the search if w has failed. */
 static void note_failure(const struct search_world *w)

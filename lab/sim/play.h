@@ -3,10 +3,10 @@
  * Playing runs, and recording them. The code under test may crash or hang in all of these: see
  * guard.h for who survives that.
  */
-#ifndef LAB_SIM_PLAY_PLAY_H
-#define LAB_SIM_PLAY_PLAY_H
+#ifndef LAB_SIM_PLAY_H
+#define LAB_SIM_PLAY_H
 
-#include "lab/sim/play/run.h"
+#include "lab/sim/run.h"
 
 /* What is played in this process just now; NULL: nothing. */
 extern struct sim *volatile play_sim;

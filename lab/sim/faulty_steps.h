@@ -3,8 +3,8 @@
  * Which steps of the lab a failure is due to, found by trying the run with the reference's text in
  * some of them.
  */
-#ifndef LAB_SIM_AT_FAULT_H
-#define LAB_SIM_AT_FAULT_H
+#ifndef LAB_SIM_FAULTY_STEPS_H
+#define LAB_SIM_FAULTY_STEPS_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -2,11 +2,11 @@
 /*
  * Doing something with code that may crash, or never return, in a process of its own.
  */
-#ifndef LAB_SIM_PLAY_GUARD_H
-#define LAB_SIM_PLAY_GUARD_H
+#ifndef LAB_SIM_GUARD_H
+#define LAB_SIM_GUARD_H
 
 #include "lab/process/apart.h"
-#include "lab/sim/play/run.h"
+#include "lab/sim/run.h"
 
 #include <setjmp.h>
 

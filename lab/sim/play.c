@@ -2,7 +2,7 @@
 /*
  * Playing runs.
  */
-#include "lab/sim/play/play.h"
+#include "lab/sim/play.h"
 #include "lab/sim/driver/chaos.h"
 #include "lab/sim/driver/drill.h"
 #include "lab/cluster/trace.h"

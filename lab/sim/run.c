@@ -2,7 +2,7 @@
 /*
  * Records of runs in shared memory.
  */
-#include "lab/sim/play/run.h"
+#include "lab/sim/run.h"
 #include "lab/process/apart.h"
 
 #include <string.h>

@@ -3,7 +3,7 @@
  * Who fails with the reference in all other steps is at fault. If nobody does, but the run goes
  * well with the reference in one step, it is that one; else the fewest steps that fail together.
  */
-#include "lab/sim/at_fault.h"
+#include "lab/sim/faulty_steps.h"
 #include "lab/labkit/mask.h"
 
 #include <stddef.h>

@@ -2,9 +2,9 @@
 /*
  * Guarded processes.
  */
-#include "lab/sim/play/guard.h"
+#include "lab/sim/guard.h"
 #include "lab/process/apart.h"
-#include "lab/sim/play/play.h"
+#include "lab/sim/play.h"
 #include "raft/test/runner_internal.h"
 
 #include <stdio.h>

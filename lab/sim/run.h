@@ -4,8 +4,8 @@
  * action before doing it; so if the code under test crashes, or does not return, another
  * process knows what it was doing.
  */
-#ifndef LAB_SIM_PLAY_RUN_H
-#define LAB_SIM_PLAY_RUN_H
+#ifndef LAB_SIM_RUN_H
+#define LAB_SIM_RUN_H
 
 #include "lab/sim/driver/schedule.h"
 
