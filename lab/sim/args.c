@@ -215,6 +215,42 @@ struct sim_options args_given(const struct args *a)
 	return with_given(a, sim_options_default());
 }
 
+/* ---- Writing ------------------------------------------------------------------------------------- */
+
+/* No shell gives these characters a meaning. */
+#define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789%+,-./:=@_"
+
+/* quote adds a word so that a shell takes it as one. */
+static void quote(struct strbuf *b, const char *word)
+{
+	const char *mark = *word && word[strspn(word, PLAIN)] == '\0' ? "" : "'";
+
+	strbuf_puts(b, mark);
+	for (; *word; word++)
+		strbuf_printf(b, *word == '\'' ? "'\\%c'" : "%c", *word);
+	strbuf_puts(b, mark);
+}
+
+char *args_command(const struct args *a, const struct run *run, const char *file)
+{
+	struct strbuf b = {0};
+
+	quote(&b, a->program);
+	if (file) {
+		strbuf_puts(&b, " --replay ");
+		quote(&b, file);
+	} else if (a->mode == ARGS_SEARCH) {
+		strbuf_puts(&b, " --search");
+	} else {
+		strbuf_printf(&b, run->drill ? " --drill %llu" : " --seed %llu",
+			(unsigned long long)(run->drill ? run->drill : run->seed));
+	}
+	for (size_t i = 0; i < SIM_OPTION_COUNT && !file; i++)
+		if (sim_option_get(&a->given, i))
+			strbuf_printf(&b, " --%s=%u", sim_option[i].name, sim_option_get(&a->cluster, i));
+	return strbuf_take(&b);
+}
+
 /* ---- All of it ------------------------------------------------------------------------------------- */
 
 static unsigned cores(void)

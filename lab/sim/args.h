@@ -51,6 +51,10 @@ struct sim_options args_cluster(const struct args *a, uint64_t seed);
 /* args_given gives a cluster with the default options, except for those that were given. */
 struct sim_options args_given(const struct args *a);
 
+/* args_command gives the command line that plays a run again, for a shell: that of a schedule if
+ * file is not NULL. Ownership: the caller frees it. */
+char *args_command(const struct args *a, const struct run *run, const char *file);
+
 /* args_usage prints the help. */
 void args_usage(const struct args *a);
 

@@ -4,10 +4,8 @@
  * timeline is, and compared as the lab's tests compare (lab/labkit/departure.h), which tell it in
  * the same words.
  */
-#include "lab/labkit/departure.h"
 #include "lab/labkit/mask.h"
 #include "lab/sim/blame.h"
-#include "lab/sim/play.h"
 #include "lab/timeline/tell.h"
 
 #include <stdlib.h>
@@ -146,16 +144,16 @@ static size_t compare(const struct sim_trace *wrong, const struct run *run)
 void blame_find_departure(struct blame *blame, const struct run *run, bool zh)
 {
 	struct run *right = run_new();
-	struct sim_schedule s = run_schedule(run);
-	struct sim_trace *wrong;
+	struct sim_trace *with_reference = sim_trace_new(), *wrong = sim_trace_new();
 
 	lab_speak(zh);
-	run_set(right, &s); /* which is not fatal */
-	lab_mask_swap(~blame->steps);
-	record(play_traced(right, NULL));
+	run_set(right, run_schedule(run)); /* which is not fatal */
+	lab_mask_swap(~blame->faulty.steps);
+	run_trace(right, with_reference);
+	record(with_reference);
 	lab_mask_swap(~0ULL);
-	wrong = play_traced(run, NULL);
-	blame->event = compare(wrong, run);
+	run_trace(run, wrong);
+	blame->left.event = compare(wrong, run);
 	if (lab_departure())
 		*(zh ? &blame->zh : &blame->en) = *lab_departure();
 }

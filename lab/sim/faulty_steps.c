@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Who fails with the reference in all other steps is at fault. If nobody does, but the run goes
- * well with the reference in one step, it is that one; else the fewest steps that fail together.
+ * A step is at fault if the run fails with the reference in all other steps. If there is no such
+ * step, the steps are at fault in which the reference alone mends the run; else the fewest steps
+ * that fail together.
  */
 #include "lab/sim/faulty_steps.h"
 #include "lab/labkit/mask.h"
@@ -19,10 +20,10 @@ static uint64_t all_steps(void)
 	return all;
 }
 
-struct at_fault find_at_fault(bool (*fails)(void *arg, uint64_t students), void *arg)
+struct faulty_steps faulty_steps_find(bool (*fails)(void *arg, uint64_t students), void *arg)
 {
 	uint64_t all = all_steps();
-	struct at_fault f = {0};
+	struct faulty_steps f = {0};
 
 	/* If it goes well now, it depends on chance: nothing can be said. */
 	if (!all || !fails(arg, all))
@@ -34,7 +35,6 @@ struct at_fault find_at_fault(bool (*fails)(void *arg, uint64_t students), void 
 		f.steps |= fails(arg, step) ? step : 0;
 	if (f.steps)
 		return f;
-	f.together = true;
 	for (uint64_t step = 1; step & all; step <<= 1)
 		f.steps |= fails(arg, all & ~step) ? 0 : step;
 	if (f.steps)

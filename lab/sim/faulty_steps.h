@@ -10,14 +10,13 @@
 #include <stdint.h>
 
 /* Steps are bits as in lab/labkit/mask.h. */
-struct at_fault {
-	uint64_t steps; /* 0: none is known to be */
-	bool together;  /* none of them fails alone */
+struct faulty_steps {
+	uint64_t steps; /* 0: none is known to be at fault */
 	bool outside;   /* it fails with the reference in all steps, too */
 };
 
-/* find_at_fault finds them. fails plays the run with the student's text in some steps, and the
+/* faulty_steps_find finds them. fails plays the run with the student's text in some steps, and the
  * reference's in the others, and tells whether a rule breaks. */
-struct at_fault find_at_fault(bool (*fails)(void *arg, uint64_t students), void *arg);
+struct faulty_steps faulty_steps_find(bool (*fails)(void *arg, uint64_t students), void *arg);
 
 #endif

@@ -1,13 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/*
- * Guarded processes.
- */
 #include "lab/sim/guard.h"
-#include "lab/process/apart.h"
-#include "lab/sim/play.h"
 #include "raft/test/runner_internal.h"
 
-#include <stdio.h>
+#include <setjmp.h>
 #include <stdio_ext.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,17 +12,17 @@
 
 #define SLOWNESS (apart_sanitized() ? 5 : 1)
 
-/* What a run may take of memory; and where there is little, as what is endless ends soon then. */
+/* The limits of guard_narrow(), and the memory that a run may take. */
 #define MEMORY_NARROW (1ull << 26)
 #define STACK_NARROW (1ull << 20)
 
 static rlim_t memory = 1ull << 30;
 
-/* ---- In the other process: does it get on? ----------------------------------------------- */
+/* ---- In the other process: does it make progress? ----------------------------------------------- */
 
 /* So many times in a row nothing may have happened. */
 #define LOOKS 3
-/* Time on the wall, for who sleeps: in seconds. A trial has no reason to. */
+/* So many seconds on the wall clock a process may sleep. A trial has no reason to. */
 #define SLEEP 30
 #define SLEEP_TRIAL 3
 
@@ -37,18 +32,19 @@ static struct run *watched;
 static unsigned looks_outside = LOOKS;
 #define SECONDS_OUTSIDE 10
 
-sigjmp_buf *volatile guard_escape;
+/* The way out of guard_try(); NULL outside of it. */
+static sigjmp_buf *volatile escape;
 
 static bool gets_on(uint64_t *seen)
 {
-	const struct sim *sim = play_sim;
-	uint64_t moves = play_steps;
+	const struct sim *sim = run_pulse.sim;
+	uint64_t moves = run_pulse.steps;
 	bool moved;
 
 	/* A calm is one action, but time passes in it, and messages are sent. */
 	if (sim)
 		moves += sim->now + sim->packets;
-	moved = play_judged || *seen != moves;
+	moved = run_pulse.judging || *seen != moves;
 	*seen = moves;
 	return moved;
 }
@@ -73,11 +69,11 @@ static void on_processor_time(int sig, siginfo_t *info, void *context)
 	(void)sig;
 	(void)info;
 	idle = gets_on(&seen) ? 0 : idle + 1;
-	if (idle < (guard_escape ? LOOKS : looks_outside))
+	if (idle < (escape ? LOOKS : looks_outside))
 		return;
 	idle = 0;
-	if (guard_escape)
-		siglongjmp(*guard_escape, GUARD_HUNG);
+	if (escape)
+		siglongjmp(*escape, GUARD_HUNG);
 	give_up(context);
 }
 
@@ -92,8 +88,8 @@ static bool sleeps(void)
 	return used < CLOCKS_PER_SEC / 1000;
 }
 
-/* Who sleeps in a trial may wait for a lock that a trial before had when it was left: the next
- * ones would, too. */
+/* A trial that sleeps may wait for a lock that an earlier trial held when it was left. The next
+ * trials would wait, too, so the process ends. */
 static void on_wall_time(int sig, siginfo_t *info, void *context)
 {
 	static uint64_t seen;
@@ -102,16 +98,16 @@ static void on_wall_time(int sig, siginfo_t *info, void *context)
 	(void)sig;
 	(void)info;
 	idle = sleeps() && !gets_on(&seen) ? idle + 1 : 0;
-	if (idle >= (guard_escape ? SLEEP_TRIAL : SLEEP) * SLOWNESS)
+	if (idle >= (escape ? SLEEP_TRIAL : SLEEP) * SLOWNESS)
 		give_up(context);
 }
 
 static void on_crash(int sig, siginfo_t *info, void *context)
 {
 	(void)info;
-	if (guard_escape) {
+	if (escape) {
 		apart_catch(on_crash); /* that of the next trial, too */
-		siglongjmp(*guard_escape, sig);
+		siglongjmp(*escape, sig);
 	}
 	note_place(context);
 	raise(sig);
@@ -125,6 +121,19 @@ void guard_catch(double seconds)
 	__fsetlocking(stderr, FSETLOCKING_BYCALLER);
 	looks_outside = (unsigned)(LOOKS * (1 + SECONDS_OUTSIDE / seconds));
 	apart_every(ITIMER_PROF, seconds * SLOWNESS / LOOKS, on_processor_time);
+}
+
+int guard_try(void (*fn)(void *arg), void *arg)
+{
+	sigjmp_buf here;
+	int sig = sigsetjmp(here, 1);
+
+	if (sig == 0) {
+		escape = &here;
+		fn(arg);
+	}
+	escape = NULL;
+	return sig;
 }
 
 void guard_narrow(void)
@@ -148,7 +157,7 @@ static void limit_memory(void)
 	fclose(f);
 }
 
-/* What is printed is not read to its end if it is longer. */
+/* A process may print so many bytes. */
 #define OUTPUT (1 << 20)
 
 void guard_end_output(void)
@@ -162,7 +171,7 @@ static void begin(struct run *run, double seconds, int output)
 	watched = run;
 	limit_memory();
 	if (output >= 0) {
-		setvbuf(stdout, NULL, _IOLBF, 0); /* what was said before a crash shall be seen */
+		setvbuf(stdout, NULL, _IOLBF, 0); /* so that a crash loses no output */
 		signal(SIGXFSZ, SIG_IGN);
 		apart_limit(RLIMIT_FSIZE, OUTPUT, false);
 	}
@@ -178,7 +187,7 @@ pid_t guard_fork(struct run *run, double seconds, int output)
 {
 	pid_t pid;
 
-	run->over = run->hung = false;
+	run->over = run->hung = run->fatal = false;
 	pid = apart_fork(output);
 	if (pid == 0)
 		begin(run, seconds, output);
@@ -208,15 +217,15 @@ static const char *action_of(const struct run *run, char buf[SIM_ACTION_TEXT])
 		snprintf((f)->text_zh, sizeof((f)->text_zh), zh, __VA_ARGS__);                     \
 	} while (0)
 
-bool guard_verdict(struct run *run, int status)
+void guard_verdict(struct run *run, int status)
 {
 	struct sim_failure *f = &run->failure;
 	char buf[SIM_ACTION_TEXT];
 	const char *what = action_of(run, buf);
 
-	/* Who fails first and crashes then, has failed. */
+	/* If a run fails and then crashes, the first failure counts. */
 	if (run->over || f->property)
-		return true;
+		return;
 	*f = (struct sim_failure){
 		.property = run->hung ? SIM_HANG : SIM_CRASHED,
 		.step = run->len > 0 ? run->len - 1 : 0,
@@ -231,23 +240,34 @@ bool guard_verdict(struct run *run, int status)
 		say(f, "\"%s\" ends the program with status %d", "“%s”使程序退出，状态为 %d", what,
 			WEXITSTATUS(status));
 	run->fatal = true;
-	return false;
 }
 
-bool guard_wait(struct run *run, pid_t pid)
+bool guard_enter(struct run *run, double seconds, int output)
 {
-	return guard_verdict(run, apart_wait(pid));
+	pid_t pid = guard_fork(run, seconds, output);
+
+	if (pid > 0)
+		guard_verdict(run, apart_wait(pid));
+	return pid == 0;
 }
 
-bool guard_schedule(struct run *run, const struct sim_schedule *s, double seconds)
+enum sim_property guard_schedule(struct run *run, struct sim_schedule s, double seconds)
 {
-	pid_t pid = guard_fork(run, seconds, APART_NOWHERE);
-
-	if (pid == 0) {
-		play_schedule(run, s, RUN_ACTIONS);
+	if (guard_enter(run, seconds, APART_NOWHERE)) {
+		run_play_schedule(run, s, RUN_ACTIONS);
 		guard_exit();
 	}
-	return guard_wait(run, pid);
+	return run->failure.property;
+}
+
+char *guard_printed(int output, size_t most)
+{
+	size_t size = RAFT_MIN(most, OUTPUT);
+	char *text = raft_malloc(size + 1);
+	ssize_t len = pread(output, text, size, 0);
+
+	text[len > 0 ? len : 0] = '\0';
+	return text;
 }
 
 /* ---- Where it crashed ----------------------------------------------------------------------- */

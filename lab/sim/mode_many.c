@@ -4,12 +4,10 @@
  * fails ends, and another takes its place if more failures are wanted.
  *
  * Runs are begun in order, and once enough have failed only those before them are of
- * interest. So what is reported does not depend on who was quick.
+ * interest. So what is reported does not depend on which worker was quick.
  */
-#include "lab/sim/driver/drill.h"
 #include "lab/sim/modes.h"
 #include "lab/sim/guard.h"
-#include "lab/sim/play.h"
 #include "lab/sim/report.h"
 #include "lab/sim/seconds.h"
 #include "lab/labkit/language.h"
@@ -21,10 +19,9 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
-/* What workers share with us. */
+/* The workers share this with us. */
 struct board {
 	_Atomic uint64_t next; /* run to be begun, from 0 */
 	_Atomic uint64_t stop; /* none from here on */
@@ -33,11 +30,14 @@ struct board {
 };
 
 struct worker {
-	const struct args *args;
-	struct board *board;
 	struct run *run;
 	int output; /* what the run prints */
 	pid_t pid;  /* 0: none */
+};
+
+struct failed_run {
+	struct run *run;
+	char *printed; /* by a fatal run; else NULL */
 };
 
 struct many {
@@ -53,61 +53,38 @@ struct many {
 
 /* ---- In a worker ---------------------------------------------------------------------------- */
 
-static void play(struct worker *w, uint64_t turn)
+static void work(const struct args *a, struct board *board, const struct worker *w)
 {
-	const struct args *a = w->args;
-
-	w->run->turn = turn;
-	if (turn < a->seeds) {
-		struct sim_options o = args_cluster(a, a->first + turn);
-
-		play_seed(w->run, &o, a->first + turn, RUN_ACTIONS);
-	} else {
-		play_drill(w->run, turn - a->seeds + 1, RUN_ACTIONS);
-	}
-}
-
-static void work(struct worker *w)
-{
-	struct board *board = w->board;
 	struct run *run = w->run;
-	uint64_t turn;
 
-	while ((turn = board->next++) < board->stop) {
-		fflush(NULL);
+	while (!run->failure.property && (run->turn = board->next++) < board->stop) {
+		uint64_t seed = a->first + run->turn;
+		struct sim_options o = args_cluster(a, seed);
+
 		if (ftruncate(w->output, 0) == 0)
 			lseek(w->output, 0, SEEK_SET);
-		play(w, turn);
+		if (run->turn < a->seeds)
+			run_play_seed(run, &o, seed, RUN_ACTIONS);
+		else
+			run_play_drill(run, run->turn - a->seeds + 1, RUN_ACTIONS);
 		board->runs++;
 		board->events += run->events;
 		fflush(NULL);
 		board->prints = board->prints || lseek(w->output, 0, SEEK_END) > 0;
-		if (run->failure.property)
-			return;
 	}
 }
 
-static void start(struct worker *w)
+static void start(const struct many *m, struct worker *w)
 {
-	run_begin(w->run, 0, &(struct sim_options){0});
+	run_begin(w->run, &(struct sim_options){0});
 	w->pid = guard_fork(w->run, GUARD_SECONDS, w->output);
 	if (w->pid == 0) {
-		work(w);
+		work(m->args, m->board, w);
 		guard_exit();
 	}
 }
 
-/* ---- What they find -------------------------------------------------------------------------- */
-
-static char *printed_by(const struct worker *w)
-{
-	static const size_t size = 1 << 16;
-	char *text = raft_malloc(size);
-	ssize_t len = pread(w->output, text, size - 1, 0);
-
-	text[len > 0 ? len : 0] = '\0';
-	return text;
-}
+/* ---- Failures -------------------------------------------------------------------------------- */
 
 static void drop(struct failed_run *f)
 {
@@ -126,9 +103,8 @@ static void keep(struct many *m, struct worker *w)
 		drop(&m->found[--m->found_len]);
 	memmove(&m->found[place + 1], &m->found[place], (m->found_len - place) * sizeof(*m->found));
 	m->found_len++;
-	m->found[place] =
-		(struct failed_run){.run = w->run, .printed = w->run->fatal ? printed_by(w) : NULL};
-	report_name(&m->found[place]);
+	m->found[place].run = w->run;
+	m->found[place].printed = w->run->fatal ? guard_printed(w->output, REPORT_PRINTED) : NULL;
 	if (m->found_len == most)
 		m->board->stop = m->found[most - 1].run->turn;
 	w->run = run_new();
@@ -148,7 +124,7 @@ static void ended(struct many *m, struct worker *w, int status)
 	if (w->run->turn < m->board->stop)
 		keep(m, w);
 	if (m->board->next < m->board->stop)
-		start(w);
+		start(m, w);
 }
 
 /* ---- On the screen --------------------------------------------------------------------------- */
@@ -253,19 +229,15 @@ int mode_many(const struct args *a)
 
 	m.board->stop = a->seeds + a->drills;
 	for (unsigned i = 0; i < a->jobs; i++) {
-		m.workers[i] = (struct worker){
-			.args = a,
-			.board = m.board,
-			.run = run_new(),
-			.output = memfd_create("sim", MFD_CLOEXEC),
-		};
-		start(&m.workers[i]);
+		m.workers[i].run = run_new();
+		m.workers[i].output = memfd_create("sim", MFD_CLOEXEC);
+		start(&m, &m.workers[i]);
 	}
 	watch(&m);
 	summary(&m);
 	for (unsigned i = 0; i < m.found_len; i++) {
 		putchar('\n');
-		report_failure(a, &m.found[i]);
+		report_failure(a, m.found[i].run, m.found[i].printed);
 		drop(&m.found[i]);
 	}
 	for (unsigned i = 0; i < a->jobs; i++)

@@ -2,15 +2,12 @@
 /*
  * One run, played where what the code prints can be seen.
  */
-#include "lab/sim/driver/drill.h"
-#include "lab/sim/export/export_datadriven.h"
-#include "lab/sim/modes.h"
-#include "lab/sim/guard.h"
-#include "lab/sim/play.h"
-#include "lab/sim/report.h"
-#include "lab/sim/summary.h"
-#include "lab/sim/timeline.h"
 #include "lab/labkit/language.h"
+#include "lab/sim/export/export_datadriven.h"
+#include "lab/sim/guard.h"
+#include "lab/sim/modes.h"
+#include "lab/sim/report.h"
+#include "lab/sim/show.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -18,94 +15,54 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-struct task {
-	const struct args *args;
-	struct run *run;
-	struct sim_schedule schedule;
-};
-
 /* ---- Reading a schedule ---------------------------------------------------------------------- */
 
-/* Whose run notes what the reader plays. */
+/* This run notes what the reader plays. */
 static struct run *reading;
 
 static void note(const struct sim_schedule *s, size_t n)
 {
-	play_steps++;
+	run_pulse.steps++;
 	reading->options = s->options;
 	while (reading->len < n && run_add(reading, &s->actions.v[reading->len]))
 		;
 }
 
-static void read_file(const struct task *t)
+static void read_file(const char *file, struct run *run)
 {
-	const char *file = t->args->file;
 	struct sim_schedule s;
 	FILE *in = fopen(file, "r");
 	int first = in ? getc(in) : EOF; /* folders can be opened, but not read */
-	char *error = t->run->failure.text;
-	size_t size = sizeof(t->run->failure.text);
+	char *error = run->failure.text;
 
-	reading = t->run;
+	reading = run;
 	sim_schedule_playing = note;
 	if (in && first != EOF)
 		ungetc(first, in);
-	if (!in || ferror(in))
-		snprintf(error, size, "%s: %s", file, strerror(errno));
-	else if (sim_schedule_read(in, file, &s, error, size))
-		run_set(t->run, &s);
+	if (!in || ferror(in)) {
+		snprintf(error, sizeof(run->failure.text), "%s: %s", file, strerror(errno));
+	} else if (sim_schedule_read(in, file, &s, error, sizeof(run->failure.text))) {
+		run_set(run, s);
+		run->failure.property = s.expect;
+	}
 }
 
-/* read_schedule reads it in another process, because some lines are understood only by playing. */
-static struct sim_schedule read_schedule(const struct task *t)
+/* read_schedule reads in another process, because some lines are understood only by playing. */
+static struct sim_schedule read_schedule(const char *file, struct run *run)
 {
-	pid_t pid;
-
-	run_begin(t->run, 0, &(struct sim_options){0});
-	pid = guard_fork(t->run, 10 * GUARD_SECONDS, APART_AS_HERE);
-	if (pid == 0) {
-		read_file(t);
+	if (guard_enter(run, 10 * GUARD_SECONDS, APART_AS_HERE)) {
+		read_file(file, run);
 		guard_exit();
 	}
-	guard_wait(t->run, pid);
-	/* If the code under test has crashed, that is what is to be seen: all it did is known. */
-	if (t->run->failure.text[0] && !(t->run->fatal && t->run->len > 0)) {
-		fprintf(stderr, "sim: %s\n", t->run->failure.text);
+	/* A crash of the code under test is no error of the file: the run up to there is known. */
+	if (run->failure.text[0] && !(run->fatal && run->len > 0)) {
+		fprintf(stderr, "sim: %s\n", run->failure.text);
 		exit(2);
 	}
-	return run_schedule(t->run);
+	return run_schedule(run);
 }
 
-/* ---- Playing --------------------------------------------------------------------------------- */
-
-static void play(const struct task *t)
-{
-	size_t limit = RAFT_MIN(t->args->stop_at, SIZE_MAX);
-	struct sim_options o = args_cluster(t->args, t->args->seed);
-
-	if (t->args->mode == ARGS_SEED)
-		play_seed(t->run, &o, t->args->seed, limit);
-	else if (t->args->mode == ARGS_DRILL)
-		play_drill(t->run, t->args->drill, limit);
-	else
-		play_schedule(t->run, &t->schedule, limit);
-}
-
-static void name_of(const struct args *a, char *buf, size_t size)
-{
-	const char *slash = a->file ? strrchr(a->file, '/') : NULL;
-	const char *base = slash ? slash + 1 : a->file;
-	size_t len = base ? strcspn(base, ".") : 0;
-
-	if (a->mode == ARGS_SEED)
-		snprintf(buf, size, "seed-%llu", (unsigned long long)a->seed);
-	else if (a->mode == ARGS_DRILL)
-		snprintf(buf, size, "drill-%llu", (unsigned long long)a->drill);
-	else
-		snprintf(buf, size, "%.*s", (int)RAFT_MIN(len, size - 1), base);
-}
-
-/* ---- What it prints -------------------------------------------------------------------------- */
+/* ---- The output of the run ------------------------------------------------------------------- */
 
 /* A run prints into a file, and of a very long text only its ends are passed on. */
 #define HEAD_LINES 50
@@ -119,83 +76,47 @@ static const char *after_lines(const char *text, size_t lines)
 	return text;
 }
 
-static void pass_on(const char *text)
+static void pass_on(int output)
 {
+	char *text = guard_printed(output, SIZE_MAX);
+	const char *rest = after_lines(text, HEAD_LINES);
 	size_t lines = 0;
-	const char *head = after_lines(text, HEAD_LINES), *tail;
 
-	for (const char *p = head; *p; p = after_lines(p, 1))
+	show_printed(text, (size_t)(rest - text));
+	for (const char *p = rest; *p; p = after_lines(p, 1))
 		lines++;
-	if (lines <= TAIL_LINES) {
-		report_printed(stdout, text, strlen(text));
-		return;
+	if (lines > TAIL_LINES) {
+		printf(WORDS("... (%zu lines more)\n", "……（还有 %zu 行）\n"), lines - TAIL_LINES);
+		rest = after_lines(rest, lines - TAIL_LINES);
 	}
-	tail = after_lines(head, lines - TAIL_LINES);
-	report_printed(stdout, text, (size_t)(head - text));
-	printf(WORDS("... (%zu lines more)\n", "……（还有 %zu 行）\n"), lines - TAIL_LINES);
-	report_printed(stdout, tail, strlen(tail));
-}
-
-static void pass_on_all(int fd)
-{
-	off_t size = lseek(fd, 0, SEEK_END);
-	char *text = raft_calloc((size_t)RAFT_MAX(size, 0) + 1, 1);
-
-	if (size > 0 && pread(fd, text, (size_t)size, 0) > 0)
-		pass_on(text);
+	show_printed(rest, strlen(rest));
 	free(text);
-	close(fd);
+	close(output);
 }
 
-/* ---- What becomes of it ---------------------------------------------------------------------- */
+/* ---- A run that did not fail, or was stopped --------------------------------------------------- */
 
-/* print_passed_over: who has written a schedule wants to know whether it was done. */
-static void print_passed_over(const struct task *t)
+/* show_clean shows it. s: the schedule that was played; empty if there was none. */
+static int show_clean(const struct args *a, const struct run *run, const struct sim_schedule *s)
 {
-	size_t all = t->schedule.actions.len, done = t->run->len;
-
-	if (t->args->stop_at == UINT64_MAX && done < all)
-		printf(WORDS("%zu of %zu actions could not happen, and were passed over\n",
-			       "%zu 个动作（共 %zu 个）无法发生，已跳过\n"),
-			all - done, all);
-}
-
-static void print_clean(const struct task *t)
-{
-	const struct run *run = t->run;
+	struct show show = {a, run, .file = a->file, .page = a->trace, .output = APART_NOWHERE};
+	bool whole = a->stop_at == UINT64_MAX;
 
 	printf(WORDS("nothing went wrong in %zu events (digest %016llx)\n",
 		       "%zu 个事件中没有出错（摘要 %016llx）\n"),
 		run->events, (unsigned long long)run->digest);
-	print_passed_over(t);
-	if (t->schedule.expect && t->args->stop_at == UINT64_MAX)
+	if (whole && run->len < s->actions.len)
+		printf(WORDS("%zu of %zu actions could not happen, and were passed over\n",
+			       "%zu 个动作（共 %zu 个）无法发生，已跳过\n"),
+			s->actions.len - run->len, s->actions.len);
+	if (whole && s->expect)
 		printf(WORDS("The schedule was made of a run that broke this: %s\n",
 			       "这份时间表出自一次失败的运行，它曾破坏：%s\n"),
-			sim_property_text(t->schedule.expect, lab_chinese()));
+			sim_property_text(s->expect, lab_chinese()));
+	return (whole && !a->trace) || show_run(&show) ? 0 : 2;
 }
 
-/* show tells of a run that did not fail, or was stopped. */
-static int show(const struct task *t)
-{
-	const struct args *a = t->args;
-	struct command c = {.args = a, .seed = t->run->seed, .drill = a->drill, .file = a->file};
-	struct summary *summary = apart_share(sizeof(*summary));
-	int status = 0;
-
-	print_clean(t);
-	if (a->trace || a->stop_at != UINT64_MAX) {
-		summary_make(summary, t->run, a->trace, &c, NULL);
-		fputs(summary->nodes, stdout);
-		if (summary->error[0]) {
-			fprintf(stderr, "sim: %s\n", summary->error);
-			status = 2;
-		} else if (a->trace) {
-			printf(WORDS("timeline: %s\n", "时间线：%s\n"), a->trace);
-		}
-	}
-	apart_unshare(summary, sizeof(*summary));
-	return status;
-}
+/* ---- A script for etcd's rafttest -------------------------------------------------------------- */
 
 /* write_script writes the run as a script, and says what the script can't express. */
 static const char *write_script(FILE *out, const struct sim_schedule *s)
@@ -211,16 +132,13 @@ static const char *write_script(FILE *out, const struct sim_schedule *s)
 	return why;
 }
 
-static int export(const struct task *t)
+static int export(const char *path, struct sim_schedule s)
 {
-	const char *path = t->args->export;
-	struct sim_schedule s = run_schedule(t->run);
 	FILE *out = fopen(path, "w");
 	const char *why = out ? write_script(out, &s) : strerror(errno);
 
 	if (out && fclose(out) != 0 && !why)
 		why = strerror(errno);
-	sim_schedule_free(&s);
 	if (!why)
 		return 0;
 	if (out)
@@ -229,45 +147,80 @@ static int export(const struct task *t)
 	return 2;
 }
 
-static int end(const struct task *t)
-{
-	struct failed_run f = {.run = t->run, .schedule = t->args->file};
+/* ---- In a debugger ----------------------------------------------------------------------------- */
 
-	if (t->args->export)
-		return export(t);
-	if (!t->run->failure.property)
-		return show(t);
-	if (t->args->debug)
-		return mode_debug(t->run);
-	name_of(t->args, f.name, sizeof(f.name));
-	report_failure(t->args, &f);
-	return 1;
+/* sim_violating_step does nothing: it is the place for a breakpoint. After `finish` the debugger
+ * stands in front of the sim_do() that breaks a property. */
+void sim_violating_step(const struct sim_action *action, struct sim *sim);
+__attribute__((noinline)) void sim_violating_step(const struct sim_action *action, struct sim *sim)
+{
+	static const void *volatile next_step;
+
+	next_step = action; /* breaks what is promised: "break raft_step", "continue" */
+	next_step = sim;
+	(void)next_step;
 }
+
+/* debug plays a failed run once more, in this process. */
+__attribute__((noinline)) static void debug(const struct run *run)
+{
+	size_t step = run->len > 0 ? RAFT_MIN(run->failure.step, run->len - 1) : 0;
+	char action[SIM_ACTION_TEXT];
+	struct sim *sim;
+
+	printf(WORDS("event %zu, \"%s\", will break this: %s\n  %s\n",
+		       "第 %zu 个事件“%s”将破坏：%s\n  %s\n"),
+		step + 1, run->len > 0 ? sim_action_format(&run->v[step], action) : "",
+		sim_property_text(run->failure.property, lab_chinese()),
+		sim_failure_text(&run->failure, lab_chinese()));
+	fflush(stdout);
+	if (run->len == 0)
+		sim_violating_step(NULL, NULL);
+	sim = sim_new(&run->options);
+	for (size_t i = 0; i < run->len; i++) {
+		if (i == step) {
+			show_nodes(stdout, sim);
+			puts(WORDS("\"break raft_step\" and \"continue\" lead from here into raft.c.",
+				"从这里输入 break raft_step，再输入 continue，就进入 raft.c。"));
+			fflush(stdout);
+			sim_violating_step(&run->v[i], sim);
+		}
+		sim_do(sim, &run->v[i]);
+	}
+	sim_finish(sim);
+	puts(sim_failure_text(&sim->failure, lab_chinese()));
+	sim_free(sim);
+}
+
+/* ---- All of it --------------------------------------------------------------------------------- */
 
 int mode_one(const struct args *a)
 {
-	struct task t = {.args = a, .run = run_new()};
-	int status, output;
-	pid_t pid;
+	struct run *run = run_new();
+	struct sim_schedule s = a->file ? read_schedule(a->file, run) : (struct sim_schedule){0};
+	struct sim_options o = args_cluster(a, a->seed);
+	/* For a debugger the run is played once more, and its output is seen then. */
+	int output = a->debug ? APART_NOWHERE : memfd_create("sim", MFD_CLOEXEC), status = 1;
 
-	if (a->mode == ARGS_REPLAY)
-		t.schedule = read_schedule(&t);
-	/* For a debugger it is played once more, and what it prints is seen then. */
-	output = a->debug ? APART_NOWHERE : memfd_create("sim", MFD_CLOEXEC);
-	pid = guard_fork(t.run, GUARD_SECONDS, output);
-	if (pid == 0) {
-		play(&t);
+	if (guard_enter(run, GUARD_SECONDS, output)) {
+		if (a->mode == ARGS_SEED)
+			run_play_seed(run, &o, a->seed, a->stop_at);
+		else if (a->mode == ARGS_DRILL)
+			run_play_drill(run, a->drill, a->stop_at);
+		else
+			run_play_schedule(run, s, a->stop_at);
 		guard_exit();
 	}
-	guard_wait(t.run, pid);
 	if (!a->debug)
-		pass_on_all(output);
-	if (a->mode == ARGS_SEED)
-		t.run->seed = a->seed;
-	if (a->mode == ARGS_DRILL)
-		t.run->drill = a->drill;
-	status = end(&t);
-	sim_schedule_free(&t.schedule);
-	run_free(t.run);
+		pass_on(output);
+	if (a->export)
+		status = export(a->export, run_schedule(run));
+	else if (!run->failure.property)
+		status = show_clean(a, run, &s);
+	else if (a->debug)
+		debug(run);
+	else
+		report_failure(a, run, NULL);
+	run_free(run);
 	return status;
 }

@@ -1,82 +1,49 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Searching, in another process: what is found may take that down.
+ * The search runs in another process: a failure that it finds may end that process.
  */
-#include "lab/sim/modes.h"
-#include "lab/sim/guard.h"
-#include "lab/sim/play.h"
-#include "lab/sim/report.h"
 #include "lab/labkit/language.h"
+#include "lab/sim/guard.h"
+#include "lab/sim/modes.h"
+#include "lab/sim/report.h"
 
-#include <stdio.h>
 #include <unistd.h>
 
-struct task {
-	struct run *run;
-	struct sim_found *found; /* in memory that processes share */
-	bool terminal;
-};
-
-static void print_progress(const struct sim_found *found)
+/* progress copies the counts to arg, which the two processes share. */
+static void progress(void *arg, const struct sim_found *f)
 {
+	run_pulse.steps++;
+	*(struct sim_found *)arg = *f;
 	printf(WORDS("\r%zu states, %zu probes, %.1f million actions, %.0f s\033[K",
 		       "\r%zu 个状态，%zu 次探测，%.1f 百万个动作，%.0f 秒\033[K"),
-		found->states, found->probes, (double)found->actions / 1e6, found->seconds);
-	fflush(stdout);
-}
-
-static void progress(void *arg, const struct sim_found *found)
-{
-	const struct task *t = arg;
-
-	play_steps++;
-	*t->found = *found;
-	if (t->terminal)
-		print_progress(found);
-}
-
-static void search(const struct args *a, struct task *t)
-{
-	struct sim_bounds b = a->bounds;
-
-	b.vary = a->cluster_len == 0;
-	b.progress = progress;
-	b.progress_arg = t;
-	*t->found = sim_search(t->run, &b);
-}
-
-static void print_result(const struct task *t)
-{
-	const struct sim_found *f = t->found;
-
-	if (t->terminal)
-		fputs("\r\033[K", stdout);
-	printf(WORDS("searched %zu states and %zu probes, %.1f million actions in %.1f s",
-		       "搜索了 %zu 个状态和 %zu 次探测，%.1f 百万个动作，用时 %.1f 秒"),
 		f->states, f->probes, (double)f->actions / 1e6, f->seconds);
-	puts(t->run->failure.property ? "" : WORDS(": nothing went wrong", "：没有出错"));
 	fflush(stdout);
 }
 
 int mode_search(const struct args *a)
 {
-	struct task t = {.run = run_new(),
-		.found = apart_share(sizeof(*t.found)),
-		.terminal = isatty(STDOUT_FILENO)};
+	struct sim_found *f = apart_share(sizeof(*f));
 	struct sim_options o = args_given(a);
-	struct failed_run f = {.run = t.run, .name = "search"};
-	pid_t pid;
+	struct sim_bounds b = a->bounds;
+	bool terminal = isatty(STDOUT_FILENO);
+	struct run *run = run_new();
 
-	run_begin(t.run, 0, &o);
-	pid = guard_fork(t.run, 2 * GUARD_SECONDS, t.terminal ? APART_AS_HERE : APART_NOWHERE);
-	if (pid == 0) {
-		search(a, &t);
+	b.vary = a->cluster_len == 0;
+	b.progress = progress;
+	b.progress_arg = f;
+	run_begin(run, &o);
+	if (guard_enter(run, 2 * GUARD_SECONDS, terminal ? APART_AS_HERE : APART_NOWHERE)) {
+		*f = sim_search(run, &b);
 		guard_exit();
 	}
-	guard_wait(t.run, pid);
-	print_result(&t);
-	if (!t.run->failure.property)
+	if (terminal)
+		fputs("\r\033[K", stdout);
+	printf(WORDS("searched %zu states and %zu probes, %.1f million actions in %.1f s",
+		       "搜索了 %zu 个状态和 %zu 次探测，%.1f 百万个动作，用时 %.1f 秒"),
+		f->states, f->probes, (double)f->actions / 1e6, f->seconds);
+	puts(run->failure.property ? "" : WORDS(": nothing went wrong", "：没有出错"));
+	if (!run->failure.property)
 		return 0;
-	report_failure(a, &f);
+	report_failure(a, run, NULL);
 	return 1;
 }

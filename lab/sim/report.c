@@ -1,68 +1,40 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/*
- * The report of a failure.
- */
 #include "lab/sim/report.h"
-#include "lab/sim/blame.h"
+#include "lab/labkit/language.h"
 #include "lab/sim/driver/drill.h"
 #include "lab/sim/guard.h"
-#include "lab/sim/other_seed.h"
-#include "lab/sim/shrink/expand_calm.h"
-#include "lab/sim/shrink/shrink_run.h"
 #include "lab/sim/seconds.h"
-#include "lab/sim/summary.h"
-#include "lab/sim/timeline.h"
-#include "lab/labkit/language.h"
+#include "lab/sim/show.h"
+#include "lab/sim/shrink/shrink_run.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
-void report_printed(FILE *out, const char *text, size_t len)
-{
-	for (const char *end = text + len; text < end; text++) {
-		unsigned char c = (unsigned char)*text;
+#define NAME 64
 
-		/* U+0080 to U+009F are such characters, too. */
-		if ((c < ' ' && c != '\n' && c != '\t') || c == 0x7f ||
-			(c == 0xc2 && text + 1 < end && (unsigned char)text[1] < 0xa0))
-			fprintf(out, "\\x%02x", c == 0xc2 ? (unsigned char)*++text : c);
-		else
-			putc(c, out);
-	}
+/* name_of gives the name of a run, which its files have, too. */
+static void name_of(const struct args *a, const struct run *run, char name[NAME])
+{
+	const char *base = a->file ? basename(a->file) : "search";
+
+	if (run->seed || run->drill)
+		snprintf(name, NAME, run->drill ? "drill-%llu" : "seed-%llu",
+			(unsigned long long)(run->drill ? run->drill : run->seed));
+	else
+		snprintf(name, NAME, "%.*s", (int)strcspn(base, "."), base);
 }
 
-/* What shrinking may take, in seconds. */
-#define PATIENCE 8.0
-/* Each trial that hangs takes its time. */
-#define PATIENCE_HANG 20.0
+/* ---- The broken property ------------------------------------------------------------------ */
 
-static char *file_name(const struct args *a, const struct failed_run *f, const char *ending)
+static void print_commands(const struct args *a, const struct run *run, const char *file)
 {
-	char *path = raft_malloc(strlen(a->out) + strlen(f->name) + strlen(ending) + 2);
+	char *command = args_command(a, run, file);
 
-	sprintf(path, "%s/%s%s", a->out, f->name, ending);
-	return path;
-}
-
-void report_name(struct failed_run *f)
-{
-	const struct run *run = f->run;
-
-	snprintf(f->name, sizeof(f->name), "%s-%llu", run->drill ? "drill" : "seed",
-		(unsigned long long)(run->drill ? run->drill : run->seed));
-}
-
-/* ---- What is broken ----------------------------------------------------------------------- */
-
-static void print_commands(const struct command *c)
-{
-	fputs("replay: ", stdout);
-	command_replay(stdout, c);
-	fputs("\ndebug: ", stdout);
-	command_debug(stdout, c);
-	putchar('\n');
+	printf("replay: %s\n", command);
+	printf("debug: gdb -q -ex 'break sim_violating_step' -ex run --args %s --debug\n", command);
+	free(command);
 }
 
 /* print_options prints those that are not as usual, as they are given on a command line. */
@@ -80,9 +52,8 @@ static void print_options(const struct sim_options *o)
 	putchar('\n');
 }
 
-static void print_what(const struct failed_run *f)
+static void print_what(const struct run *run, const char *name)
 {
-	const struct run *run = f->run;
 	const struct sim_failure *failure = &run->failure;
 	char place[160], title[160];
 
@@ -91,7 +62,7 @@ static void print_what(const struct failed_run *f)
 	else if (run->drill)
 		printf(WORDS("drill %llu", "演练 %llu"), (unsigned long long)run->drill);
 	else
-		fputs(f->name, stdout);
+		fputs(name, stdout);
 	printf(WORDS(", event %zu: %s\n", "，第 %zu 个事件：%s\n"),
 		run->events > 0 ? run->events : failure->step + 1,
 		sim_property_text(failure->property, lab_chinese()));
@@ -117,7 +88,7 @@ static void print_printed(const char *text)
 		int len = (int)strcspn(text, "\n");
 
 		fputs("  ", stdout);
-		report_printed(stdout, text, (size_t)len);
+		show_printed(text, (size_t)len);
 		putchar('\n');
 		text += len + (text[len] == '\n');
 	}
@@ -125,7 +96,7 @@ static void print_printed(const char *text)
 		puts("  ...");
 }
 
-/* print_advice helps those who have not filled in anything yet. */
+/* print_advice helps a student who has not filled in anything yet. */
 static void print_advice(const struct run *run)
 {
 	if (!run->idle || run->failure.property != SIM_PROGRESS)
@@ -138,36 +109,9 @@ static void print_advice(const struct run *run)
 
 /* ---- The smaller run ----------------------------------------------------------------------- */
 
-static bool save(const struct run *run, const struct command *from, const char *path)
-{
-	struct sim_schedule s = run_schedule(run);
-	FILE *out;
-	bool ok = false;
-
-	timeline_make_folder(path);
-	out = fopen(path, "w");
-	if (out) {
-		fprintf(out, "# %s\n# ", sim_property_text(run->failure.property, false));
-		command_replay(out, from);
-		putc('\n', out);
-		sim_schedule_write(out, &s);
-		ok = !ferror(out);
-		ok = fclose(out) == 0 && ok;
-	}
-	if (!ok)
-		fprintf(stderr, "sim: %s: %s\n", path, strerror(errno));
-	sim_schedule_free(&s);
-	return ok;
-}
-
-static void print_summary(const struct summary *t, const char *page)
-{
-	fputs(t->story, stdout);
-	if (t->error[0])
-		fprintf(stderr, "sim: %s\n", t->error);
-	else
-		printf(WORDS("timeline: %s\n", "时间线：%s\n"), page);
-}
+/* Shrinking may take so many seconds; more if trials hang, because each of them takes its time. */
+#define PATIENCE 8.0
+#define PATIENCE_HANG 20.0
 
 /* say_wait says in a terminal what there is to wait for, and takes it back. */
 static void say_wait(bool begins)
@@ -206,73 +150,122 @@ static void shrink(struct run *run, size_t before)
 			run->v[run->len - 1].times);
 }
 
-static void report_files(const struct args *a, const struct failed_run *f, struct command c)
+/* report_files saves the schedule, and shows the run with the steps that are to blame. */
+static void report_files(const struct args *a, const struct run *run, const char *name)
 {
-	char *schedule = file_name(a, f, ".sim"), *page = file_name(a, f, ".html");
-	struct summary *summary = apart_share(sizeof(*summary));
-	struct blame blame;
+	struct blame *blame = blame_find(run);
+	struct strbuf schedule = {0}, page = {0};
+	struct show s = {.args = a, .run = run, .file = a->file};
 
-	/* That of a schedule is there already. */
-	if (!f->schedule && save(f->run, &c, schedule))
-		c.file = schedule;
-	blame_find(&blame, f->run);
-	summary_make(summary, f->run, a->trace ? a->trace : page, &c, &blame);
-	print_summary(summary, a->trace ? a->trace : page);
-	if (!f->run->fatal && a->mode != ARGS_SEED && a->mode != ARGS_REPLAY)
-		print_printed(summary->printed); /* else it was seen before */
-	blame_print(stdout, &blame, sim_options_nodes(&f->run->options));
-	if (!f->schedule && c.file)
-		print_commands(&c);
-	apart_unshare(summary, sizeof(*summary));
-	free(schedule);
-	free(page);
+	strbuf_printf(&schedule, "%s/%s.sim", a->out, name);
+	strbuf_printf(&page, "%s/%s.html", a->out, name);
+	if (!a->file && show_save(a, run, schedule.data))
+		s.file = schedule.data;
+	s.page = a->trace ? a->trace : page.data;
+	s.left = blame->left.event == SIZE_MAX ? NULL : &blame->left;
+	s.output = memfd_create("sim", MFD_CLOEXEC);
+	show_run(&s);
+	if (!run->fatal && a->mode != ARGS_SEED && a->mode != ARGS_REPLAY) {
+		char *printed = guard_printed(s.output, 2047);
+
+		print_printed(printed); /* in the other cases it was shown before */
+		free(printed);
+	}
+	blame_print(blame, sim_options_nodes(&run->options));
+	if (s.file != a->file)
+		print_commands(a, run, s.file);
+	close(s.output);
+	apart_unshare(blame, sizeof(*blame));
+	strbuf_free(&schedule);
+	strbuf_free(&page);
 }
 
-static void report(const struct args *a, const struct failed_run *f, bool alone);
+/* ---- Another seed ------------------------------------------------------------------------- */
 
-/* report_shorter reports another seed in the place of f, whose run stays long. Returns: false if
- * there is none that is better. */
-static bool report_shorter(const struct args *a, const struct failed_run *f)
+/* A run of more events is too long to be understood. The same mistake makes other seeds fail, too,
+ * and some of their runs get short. */
+#define TOO_LONG 40
+
+/* So many other runs are shrunk, for so many seconds each. */
+#define OTHER_RUNS 8
+#define OTHER_PATIENCE 2.0
+/* Each is looked for among so many seeds, and must fail within so many events. */
+#define OTHER_SEEDS 2000
+#define OTHER_EVENTS 20000
+
+/* play_until_failure plays the seeds from first on. Returns: whether one fails; run has it then. */
+static bool play_until_failure(const struct args *a, struct run *run, uint64_t first)
 {
-	struct failed_run other = {0};
+	run->failure.property = SIM_NO_PROPERTY;
+	if (guard_enter(run, GUARD_SECONDS, APART_NOWHERE)) {
+		for (uint64_t i = 0; i < OTHER_SEEDS && !run->failure.property; i++) {
+			struct sim_options o = args_cluster(a, first + i);
 
-	say_wait(true);
-	other.run = find_other_seed(a, f->run);
-	say_wait(false);
-	if (!other.run)
-		return false;
-	report_name(&other);
-	puts(WORDS("So many are hard to follow. Another seed fails in a run that gets shorter:\n",
-		"这么多事件很难看懂。另一个种子的运行也会失败，而且能缩得更短：\n"));
-	report(a, &other, true);
-	run_free(other.run);
-	return true;
+			run_play_seed(run, &o, first + i, OTHER_EVENTS);
+		}
+		guard_exit();
+	}
+	return run->failure.property != SIM_NO_PROPERTY;
 }
 
-/* report: alone says that there is no other run to be looked for. */
-static void report(const struct args *a, const struct failed_run *f, bool alone)
+/* find_shorter looks for a later seed whose run fails, and shrinks to less than half of run.
+ * Returns: whether there is one; other has its whole run then. */
+static bool find_shorter(const struct args *a, const struct run *run, struct run *other)
 {
-	struct command c = {
-		.args = a, .seed = f->run->seed, .drill = f->run->drill, .file = f->schedule};
-	size_t events = f->run->len;
+	size_t len = run->len / 2;
+	uint64_t best = 0;
 
-	print_what(f);
-	print_printed(f->printed);
-	if (c.seed || c.drill || f->schedule)
-		print_commands(&c);
-	print_advice(f->run);
+	other->seed = run->seed;
+	for (int i = 0; i < OTHER_RUNS && (!best || len > TOO_LONG); i++) {
+		if (!play_until_failure(a, other, other->seed + 1))
+			break;
+		shrink_split_calm(other);
+		if (shrink_run(other, OTHER_PATIENCE) == SHRINK_DONE && other->len < len) {
+			len = other->len;
+			best = other->seed;
+		}
+	}
+	return best && play_until_failure(a, other, best);
+}
+
+/* ---- All of it ---------------------------------------------------------------------------- */
+
+/* report reports a run. any: the run of another seed may take its place. */
+static void report(const struct args *a, struct run *run, const char *printed, bool any)
+{
+	struct run *other = run_new();
+	size_t events = run->len;
+	bool replaced = false;
+	char name[NAME];
+
+	name_of(a, run, name);
+	print_what(run, name);
+	print_printed(printed);
+	if (a->mode != ARGS_SEARCH)
+		print_commands(a, run, a->file);
+	print_advice(run);
 	fflush(stdout);
-	expand_calm(f->run);
-	if (!f->schedule && !a->no_shrink)
-		shrink(f->run, events);
-	if (alone || a->no_shrink || f->run->drill || f->run->len <= TOO_LONG ||
-		!report_shorter(a, f))
-		report_files(a, f, c);
+	shrink_split_calm(run);
+	if (!a->file && !a->no_shrink)
+		shrink(run, events);
+	if (any && !a->no_shrink && !run->drill && run->len > TOO_LONG) {
+		say_wait(true);
+		replaced = find_shorter(a, run, other);
+		say_wait(false);
+	}
+	if (replaced) {
+		puts(WORDS("So many are hard to follow. Another seed fails in a run that gets shorter:\n",
+			"这么多事件很难看懂。另一个种子的运行也会失败，而且能缩得更短：\n"));
+		report(a, other, NULL, false);
+	} else {
+		report_files(a, run, name);
+	}
+	run_free(other);
 	fflush(stdout);
 }
 
-void report_failure(const struct args *a, const struct failed_run *f)
+void report_failure(const struct args *a, struct run *run, const char *printed)
 {
-	/* Who asks for one run wants that, and who asks for many has others. */
-	report(a, f, a->mode != ARGS_MANY || a->keep_going > 1);
+	/* A user who asks for one run wants that run; with --keep-going there are others anyway. */
+	report(a, run, printed, a->mode == ARGS_MANY && a->keep_going == 1);
 }

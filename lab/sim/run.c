@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/*
- * Records of runs in shared memory.
- */
 #include "lab/sim/run.h"
 #include "lab/process/apart.h"
+#include "lab/sim/driver/chaos.h"
+#include "lab/sim/driver/drill.h"
 
 #include <string.h>
+
+volatile struct run_pulse run_pulse;
+
+/* ---- The record ----------------------------------------------------------------------- */
 
 struct run *run_new(void)
 {
@@ -17,48 +20,204 @@ void run_free(struct run *run)
 	apart_unshare(run, sizeof(*run));
 }
 
-void run_begin(struct run *run, uint64_t seed, const struct sim_options *o)
+void run_begin(struct run *run, const struct sim_options *o)
 {
-	run->seed = seed;
-	run->drill = 0;
+	size_t from = offsetof(struct run, len);
+
+	memset((char *)run + from, 0, offsetof(struct run, v) - from);
 	run->options = *o;
-	run->len = run->events = 0;
-	run->over = run->hung = run->fatal = false;
-	run->failure = (struct sim_failure){0};
-	run->digest = 0;
-	run->idle = false;
-	run->frames_len = 0;
+}
+
+bool run_add(struct run *run, const struct sim_action *a)
+{
+	if (run->len == RUN_ACTIONS)
+		return false;
+	run->v[run->len] = *a;
+	__asm__ volatile("" ::: "memory"); /* the compiler must not count it first */
+	run->len++;
+	return true;
 }
 
 struct sim_schedule run_schedule(const struct run *run)
 {
-	struct sim_schedule s = {.options = run->options, .expect = run->failure.property};
+	struct sim_actions actions = {.v = (struct sim_action *)run->v, .len = run->len};
 
-	for (size_t i = 0; i < run->len; i++)
-		sim_actions_push(&s.actions, &run->v[i]);
-	return s;
+	return (struct sim_schedule){run->options, actions, run->failure.property};
 }
 
-void run_set(struct run *run, const struct sim_schedule *s)
+void run_set(struct run *run, struct sim_schedule s)
 {
-	size_t len = RAFT_MIN(s->actions.len, RUN_ACTIONS);
-
-	run_begin(run, 0, &s->options);
-	run->failure.property = s->expect;
-	if (len > 0)
-		memcpy(run->v, s->actions.v, len * sizeof(*run->v));
-	run->len = len;
+	run_begin(run, &s.options);
+	for (size_t i = 0; i < s.actions.len; i++)
+		run_add(run, &s.actions.v[i]);
 }
 
 void run_take(struct run *run, const struct run *from)
 {
-	uint64_t seed = run->seed, drill = run->drill;
-	struct sim_schedule s = run_schedule(from);
-
-	run_set(run, &s);
-	run->seed = seed;
-	run->drill = drill;
+	run_set(run, run_schedule(from));
 	run->failure = from->failure;
 	run->fatal = from->fatal;
-	sim_schedule_free(&s);
+}
+
+/* ---- Playing -------------------------------------------------------------------------- */
+
+static struct sim *new_cluster(const struct sim_options *o)
+{
+	struct sim *sim;
+
+	run_pulse.sim = NULL;
+	run_pulse.steps++;
+	run_pulse.sim = sim = sim_new(o);
+	return sim;
+}
+
+static struct sim *begin(struct run *run, const struct sim_options *o)
+{
+	run_begin(run, o);
+	return new_cluster(o);
+}
+
+/* step does an action and notes it, if it can be done. */
+static void step(struct run *run, struct sim *sim, const struct sim_action *a)
+{
+	if (sim->failure.property || !sim_can(sim, a) || !run_add(run, a))
+		return;
+	run_pulse.steps++;
+	sim_do(sim, a);
+}
+
+static uint64_t digest_of(const struct sim *sim)
+{
+	struct dice rng = {sim->steps};
+
+	for (raft_id id = 1; id <= sim->nodes; id++) {
+		const struct sim_node *n = &sim->node[id];
+		const struct raft *r = sim_raft(sim, id);
+
+		rng.state ^= dice_next(&rng) + n->kv.digest;
+		rng.state ^= dice_next(&rng) + n->applied;
+		rng.state ^= dice_next(&rng) + (r ? r->term : 0);
+	}
+	rng.state ^= dice_next(&rng) + sim->packets;
+	return dice_next(&rng);
+}
+
+static bool nobody_committed(const struct sim *sim)
+{
+	for (raft_id id = 1; id <= sim->nodes; id++)
+		if (sim->node[id].applied > 1 || sim->node[id].restored > 1)
+			return false;
+	return true;
+}
+
+static void judge(struct sim *sim)
+{
+	run_pulse.judging = true;
+	sim_finish(sim);
+	run_pulse.judging = false;
+}
+
+static void end(struct run *run, struct sim *sim, bool whole)
+{
+	if (whole)
+		judge(sim);
+	run->failure = sim->failure;
+	run->events = sim->events;
+	run->digest = digest_of(sim);
+	run->idle = nobody_committed(sim);
+	run_pulse.sim = NULL;
+	sim_free(sim);
+	run->over = true;
+}
+
+/* A run of so many actions goes over to its calm end at once. */
+#define STORM (RUN_ACTIONS / 2)
+
+void run_play_seed(struct run *run, const struct sim_options *o, uint64_t seed, size_t limit)
+{
+	struct sim_weather w = sim_weather_draw(o, seed);
+	struct sim_chaos *c;
+	struct sim_action a;
+	struct sim *sim;
+
+	run->seed = seed;
+	run->drill = 0;
+	sim = begin(run, o);
+	c = sim_chaos_new(sim, &w, seed);
+	while (run->len < limit && run->len < STORM && sim_chaos_next(c, &a))
+		step(run, sim, &a);
+	sim_chaos_free(c);
+	a = (struct sim_action){.kind = SIM_CALM, .at = sim->now, .times = 60 * o->election_tick};
+	if (run->len == STORM && run->len < limit)
+		step(run, sim, &a);
+	end(run, sim, run->len < limit);
+}
+
+void run_play_drill(struct run *run, uint64_t number, size_t limit)
+{
+	struct drill d = drill_begin(number);
+	struct sim_action a;
+	struct sim *sim;
+
+	run->seed = 0;
+	run->drill = number;
+	sim = begin(run, &d.schedule->options);
+	while (run->len < limit && !sim->failure.property && drill_next(&d, sim, &a))
+		step(run, sim, &a);
+	end(run, sim, run->len < limit);
+}
+
+void run_play_schedule(struct run *run, struct sim_schedule s, size_t limit)
+{
+	struct sim *sim = begin(run, &s.options);
+	size_t i = 0;
+
+	for (; i < s.actions.len && run->len < limit && !sim->failure.property; i++)
+		step(run, sim, &s.actions.v[i]);
+	end(run, sim, i == s.actions.len);
+}
+
+/* ---- Playing again, with a trace -------------------------------------------------------- */
+
+struct sim *run_replay(const struct run *run, size_t len, struct sim_trace *t)
+{
+	struct sim *sim = new_cluster(&run->options);
+
+	sim_trace_begin(t, sim);
+	for (size_t i = 0; i < len; i++) {
+		run_pulse.steps++;
+		sim_do(sim, &run->v[i]);
+	}
+	return sim;
+}
+
+/* last_words begins the last action, and leaves it at that: the process would not survive it. */
+static void last_words(struct sim *sim, const struct sim_action *a)
+{
+	const struct sim_link *link = &sim->link[a->peer][a->node];
+	int i;
+
+	sim->now = RAFT_MAX(sim->now, a->at);
+	if (a->kind == SIM_CALM)
+		return;
+	sim_trace_event(sim->trace, a);
+	if (a->kind != SIM_DELIVER && a->kind != SIM_COPY)
+		return;
+	i = sim_find_packet(sim, a->peer, a->node, a->type, a->nth);
+	if (i >= 0)
+		sim_trace_arrived(sim->trace, &link->v[i], SIM_ARRIVED, a->kind == SIM_COPY);
+}
+
+struct sim *run_trace(const struct run *run, struct sim_trace *t)
+{
+	bool fatal = run->fatal && run->len > 0;
+	struct sim *sim = run_replay(run, run->len - fatal, t);
+
+	if (fatal && !sim->failure.property) {
+		last_words(sim, &run->v[run->len - 1]);
+		sim->failure = run->failure;
+	}
+	judge(sim);
+	sim_trace_end(t, sim);
+	return sim;
 }

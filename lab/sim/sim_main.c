@@ -4,23 +4,7 @@
  * explains what goes wrong in them.
  */
 #include "lab/labkit/mask.h"
-#include "lab/sim/args.h"
 #include "lab/sim/modes.h"
-
-static int run(const struct args *a)
-{
-	switch (a->mode) {
-	case ARGS_HELP:
-		args_usage(a);
-		return 0;
-	case ARGS_SEARCH:
-		return mode_search(a);
-	case ARGS_MANY:
-		return mode_many(a);
-	default:
-		return mode_one(a);
-	}
-}
 
 int main(int argc, char **argv)
 {
@@ -29,5 +13,15 @@ int main(int argc, char **argv)
 	(void)argc;
 	lab_mask_swap(~0ULL); /* the student's text in the blanks, not the reference */
 	args_parse(&a, argv);
-	return run(&a);
+	switch (a.mode) {
+	case ARGS_HELP:
+		args_usage(&a);
+		return 0;
+	case ARGS_SEARCH:
+		return mode_search(&a);
+	case ARGS_MANY:
+		return mode_many(&a);
+	default:
+		return mode_one(&a);
+	}
 }

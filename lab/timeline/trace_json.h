@@ -11,9 +11,8 @@
 /* Where the run leaves the path of one that goes well, and why. */
 struct sim_trace_left {
 	size_t event;
-	const char *const
-		*steps;   /* of the lab that are at fault: their names, NULL behind the last */
-	const int *lines; /* and where they begin in the source */
+	const char *steps[64 + 1]; /* the names of the faulty steps, NULL behind the last */
+	int lines[64];             /* and where they begin in the source */
 	const char *reference_en, *reference_zh; /* what would have happened */
 	const char *yours_en, *yours_zh;         /* what does */
 };

@@ -176,11 +176,9 @@ TEST(sim_trace_json_of_a_run_that_left_the_path)
 {
 	struct sim *sim = new_test_sim(sim_options_default());
 	struct sim_trace *t = record_test_sim(sim);
-	const char *steps[] = {"Election Step5", "Replication Step1", NULL};
-	const int lines[] = {17, 18};
 	const struct sim_trace_left left = {.event = 3,
-		.steps = steps,
-		.lines = lines,
+		.steps = {"Election Step5", "Replication Step1"},
+		.lines = {17, 18},
 		.reference_en = "a",
 		.reference_zh = "甲",
 		.yours_en = "b",

@@ -302,12 +302,12 @@ static bool fails(void *arg, uint64_t students)
 	return !whole || trial->broken;
 }
 
-struct at_fault playground_at_fault(
+struct faulty_steps playground_at_fault(
 	const struct playground *pg, bool (*survives)(void (*fn)(void *arg), void *arg))
 {
 	struct trial trial = {.trace = pg->run.trace, .survives = survives};
 
-	return find_at_fault(fails, &trial);
+	return faulty_steps_find(fails, &trial);
 }
 
 /* ---- News ------------------------------------------------------------------------- */

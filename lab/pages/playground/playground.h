@@ -54,7 +54,7 @@ void playground_again(const struct playground *pg, size_t last, void (*begins)(s
 /* playground_at_fault finds the steps of the lab due to which a rule is broken, by playing the run
  * again and again. survives does fn(arg), and tells whether the code under test has come back from
  * it. */
-struct at_fault playground_at_fault(
+struct faulty_steps playground_at_fault(
 	const struct playground *pg, bool (*survives)(void (*fn)(void *arg), void *arg));
 
 /* playground_news tells what has happened since it was asked last, as JSON (lab/timeline/format.md). */

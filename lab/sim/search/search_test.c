@@ -120,7 +120,7 @@ static struct run *new_run(struct sim_options o)
 	struct run *run = run_new();
 
 	raft_testing_defer(deferred_run, run);
-	run_begin(run, 0, &o);
+	run_begin(run, &o);
 	return run;
 }
 

@@ -15,7 +15,7 @@ static void note_failure(const struct search_world *w)
 void search_world_begin(struct search_world *w, struct search *s, const struct sim_options *o,
 	const struct search_limits *limits)
 {
-	run_begin(s->run, 0, o);
+	run_begin(s->run, o);
 	*w = (struct search_world){.sim = sim_new(o), .limits = limits, .search = s};
 	note_failure(w);
 }

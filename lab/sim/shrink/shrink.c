@@ -10,6 +10,7 @@
 #include "lab/sim/seconds.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 bool shrink_out_of_time(const struct shrink *s)
 {
@@ -313,9 +314,11 @@ size_t sim_shrink(struct sim_schedule *schedule, enum sim_property property, dou
 			break;
 	}
 	if (best.actions.len > 0) {
-		sim_actions_free(&schedule->actions);
-		*schedule = best;
+		memcpy(schedule->actions.v, best.actions.v, best.actions.len * sizeof(*best.actions.v));
+		schedule->actions.len = best.actions.len;
+		schedule->options = best.options;
 	}
+	sim_actions_free(&best.actions);
 	sim_actions_free(&middle.actions);
 	free(s.v);
 	if (s.record)

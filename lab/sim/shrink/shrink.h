@@ -8,8 +8,8 @@
 
 #include "lab/sim/driver/schedule.h"
 
-/* sim_shrink cuts s down as far as it can in about seconds, more if it gets on well. They are
- * counted by what is played, so that the result is the same each time, unless that takes several
+/* sim_shrink cuts s down, in place, as far as it can in about so many seconds; more if it goes
+ * well. They are counted by what is played, so that the result is the same each time, unless that takes several
  * times as long as it should. play runs a schedule and gives
  * its failure, as sim_schedule_play() does, with the step in which it shows; a program that the
  * code under test can crash plays in another process. (Each success is played once more in this

@@ -1,98 +1,66 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Shrinking takes thousands of trials, so all of them are done in one process as long as that
- * goes well; a trial that crashes or hangs is left by a jump. If that process comes to grief, or
- * what it has found does not fail in another one, each trial gets a process of its own.
+ * Shrinking takes thousands of trials, so one process does all of them; it leaves a trial that
+ * crashes or hangs by a jump. If that process dies, or if its result does not fail in another
+ * process, each trial gets a process of its own.
  */
 #include "lab/sim/shrink/shrink_run.h"
 #include "lab/sim/guard.h"
-#include "lab/sim/play.h"
 #include "lab/sim/shrink/shrink.h"
 
-struct task {
-	struct run *result;
-	struct run *trial; /* where trials are played */
-	enum sim_property property;
-	bool apart; /* each trial in its own process */
-	double seconds, trial_seconds;
+struct trial {
+	struct run *run; /* its record */
+	const struct sim_schedule *schedule;
+	bool apart;     /* in its own process */
+	double seconds; /* that an action may take */
 };
 
-/* ---- A trial ------------------------------------------------------------------------ */
-
-static void play_here(struct task *t, const struct sim_schedule *s)
+static void play_here(void *arg)
 {
-	sigjmp_buf escape;
-	int sig = sigsetjmp(escape, 1);
+	struct trial *t = arg;
 
-	if (sig == 0) {
-		guard_escape = &escape;
-		play_schedule(t->trial, s, RUN_ACTIONS);
-	} else {
-		t->trial->hung = sig == GUARD_HUNG;
-		guard_verdict(t->trial, sig);
-	}
-	guard_escape = NULL;
+	run_play_schedule(t->run, *t->schedule, RUN_ACTIONS);
 }
 
 static struct sim_failure try(const struct sim_schedule *s, void *arg)
 {
-	struct task *t = arg;
+	struct trial *t = arg;
+	int sig;
 
-	if (t->apart)
-		guard_schedule(t->trial, s, t->trial_seconds);
-	else
-		play_here(t, s);
-	play_steps++; /* of this process, too: it gets on */
-	return t->trial->failure;
+	t->schedule = s;
+	if (t->apart) {
+		guard_schedule(t->run, *s, t->seconds);
+	} else if ((sig = guard_try(play_here, t)) != 0) {
+		t->run->hung = sig == GUARD_HUNG;
+		guard_verdict(t->run, sig);
+	}
+	run_pulse.steps++; /* this process makes progress, too */
+	return t->run->failure;
 }
 
-/* ---- All of them ---------------------------------------------------------------------- */
-
-static void shrink(struct task *t)
+/* attempt shrinks a run in another process. Returns: whether the result fails in a third one; then
+ * t.run has it. */
+static bool attempt(struct trial t, const struct run *run, double seconds)
 {
-	struct sim_schedule s = run_schedule(t->result);
+	enum sim_property property = run->failure.property;
+	struct run *small = run_new();
+	bool ok;
 
-	if (t->property == SIM_CRASHED)
-		guard_narrow();
-	if (!t->apart)
-		guard_catch(t->trial_seconds);
-	sim_shrink(&s, t->property, t->seconds, try, t);
-	run_set(t->result, &s);
-	sim_schedule_free(&s);
-}
+	run_set(small, run_schedule(run));
+	if (guard_enter(small, 10 * GUARD_SECONDS, APART_NOWHERE)) {
+		struct sim_schedule s = run_schedule(small);
 
-/* again plays the small run once more, in a new process, for its failure. */
-static bool again(struct task *t)
-{
-	struct sim_schedule s = run_schedule(t->result);
-
-	t->apart = true;
-	try(&s, t);
-	sim_schedule_free(&s);
-	return t->trial->failure.property == t->property;
-}
-
-/* attempt shrinks a run. Returns: whether it has come to a good end; then t->trial has the
- * smaller one. */
-static bool attempt(struct task *t, const struct sim_schedule *s)
-{
-	pid_t pid;
-
-	run_set(t->result, s);
-	t->result->failure = (struct sim_failure){0};
-	pid = guard_fork(t->result, 10 * GUARD_SECONDS, APART_NOWHERE);
-	if (pid == 0) {
-		shrink(t);
+		if (property == SIM_CRASHED)
+			guard_narrow();
+		if (!t.apart)
+			guard_catch(t.seconds);
+		sim_shrink(&s, property, seconds, try, &t);
+		run_set(small, s);
 		guard_exit();
 	}
-	return guard_wait(t->result, pid) && again(t);
-}
-
-/* fails_again plays the run as it was once more, with all the time that it had. */
-static bool fails_again(struct task *t, const struct sim_schedule *s)
-{
-	guard_schedule(t->trial, s, GUARD_SECONDS);
-	return t->trial->failure.property == t->property;
+	ok = !small->fatal && guard_schedule(t.run, run_schedule(small), t.seconds) == property;
+	run_free(small);
+	return ok;
 }
 
 /* To start a process takes as long as to play so many runs. */
@@ -100,27 +68,65 @@ static bool fails_again(struct task *t, const struct sim_schedule *s)
 
 enum shrink_end shrink_run(struct run *run, double seconds)
 {
-	struct task t = {
-		.result = run_new(),
-		.trial = run_new(),
-		.property = run->failure.property,
-		.seconds = seconds,
-		.trial_seconds = run->failure.property == SIM_CRASHED ? GUARD_SECONDS_TRIAL_CRASH
-								      : GUARD_SECONDS_TRIAL,
-	};
-	struct sim_schedule s = run_schedule(run);
+	enum sim_property property = run->failure.property;
+	struct trial t = {.run = run_new(),
+		.seconds = property == SIM_CRASHED ? GUARD_SECONDS_TRIAL_CRASH : GUARD_SECONDS_TRIAL};
 	enum shrink_end end = SHRINK_DONE;
-	bool ok = attempt(&t, &s);
+	bool ok = attempt(t, run, seconds);
 
 	t.apart = true;
-	t.seconds /= APART;
-	ok = ok || attempt(&t, &s);
-	if (ok)
-		run_take(run, t.trial);
+	if (ok || attempt(t, run, seconds / APART))
+		run_take(run, t.run);
+	else if (guard_schedule(t.run, run_schedule(run), GUARD_SECONDS) == property)
+		end = SHRINK_NOT;
 	else
-		end = fails_again(&t, &s) ? SHRINK_NOT : SHRINK_DIFFERS;
-	sim_schedule_free(&s);
-	run_free(t.result);
-	run_free(t.trial);
+		end = SHRINK_DIFFERS;
+	run_free(t.run);
 	return end;
+}
+
+/* ---- The calm at the end -------------------------------------------------------------- */
+
+struct calm {
+	struct sim *sim;
+	const struct sim_action *action;
+};
+
+static void do_calm(void *arg)
+{
+	struct calm *c = arg;
+
+	sim_do(c->sim, c->action);
+}
+
+/* split replaces the last action of a run by the events that a trace records of it. */
+static void split(struct run *run)
+{
+	struct sim_trace *t = sim_trace_new();
+	struct calm c = {run_replay(run, run->len - 1, t), &run->v[run->len - 1]};
+	size_t first = t->events_len;
+
+	guard_catch(GUARD_SECONDS);
+	guard_try(do_calm, &c);
+	run->len--;
+	for (size_t i = first; i < t->events_len; i++)
+		run_add(run, &t->events[i].action);
+}
+
+void shrink_split_calm(struct run *run)
+{
+	enum sim_property property = run->failure.property;
+	struct run *copy;
+
+	if (run->len == 0 || run->v[run->len - 1].kind != SIM_CALM || property == SIM_PROGRESS)
+		return;
+	copy = run_new();
+	run_set(copy, run_schedule(run));
+	if (guard_enter(copy, GUARD_SECONDS, APART_NOWHERE)) {
+		split(copy);
+		guard_exit();
+	}
+	if (!copy->fatal && guard_schedule(copy, run_schedule(copy), GUARD_SECONDS) == property)
+		run_take(run, copy);
+	run_free(copy);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Shrinking, where each trial may crash the program.
+ * Shrinking a run of code that may crash or hang in each trial.
  */
 #ifndef LAB_SIM_SHRINK_SHRINK_RUN_H
 #define LAB_SIM_SHRINK_SHRINK_RUN_H
@@ -9,12 +9,17 @@
 
 enum shrink_end {
 	SHRINK_DONE,
-	SHRINK_NOT,     /* it fails again and again, but a smaller one was not found */
+	SHRINK_NOT,     /* it fails each time, but no smaller run was found */
 	SHRINK_DIFFERS, /* it does not fail in the same way a second time */
 };
 
 /* shrink_run makes a run that fails as small as it gets in so many seconds, and plays it again for
  * its own failure. If it can't, run is as it was. */
 enum shrink_end shrink_run(struct run *run, double seconds);
+
+/* shrink_split_calm prepares for that. A calm at the end of a run is one action that is made of
+ * many. If one of them breaks a property, they replace the calm, provided that the run still fails
+ * in the same way. */
+void shrink_split_calm(struct run *run);
 
 #endif

@@ -23,7 +23,7 @@ SECONDS = 60  # what is promised, on a machine that may be busy with other tests
 
 # Searches, and plays again what was found.
 PROGRAM = r"""
-#include "lab/sim/driver/search.h"
+#include "lab/sim/search/search.h"
 #include <stdlib.h>
 
 int main(int argc, char **argv)
@@ -35,7 +35,7 @@ int main(int argc, char **argv)
 	struct sim *sim;
 
 	b.seconds = argc > 1 ? atof(argv[1]) : b.seconds;
-	run_begin(run, 0, &o);
+	run_begin(run, &o);
 	f = sim_search(run, &b);
 	sim = sim_new(&run->options);
 	for (size_t i = 0; i < run->len; i++)
