@@ -78,6 +78,12 @@ struct sim_action {
 	struct raft_conf_change_single changes[SIM_CHANGES];
 };
 
+/* sim_action_takes_packet tells whether a is about a message on its way. */
+static inline bool sim_action_takes_packet(const struct sim_action *a)
+{
+	return a->kind == SIM_DELIVER || a->kind == SIM_COPY || a->kind == SIM_DROP;
+}
+
 /* sim_action_word gives "deliver" for SIM_DELIVER. */
 const char *sim_action_word(enum sim_action_kind kind);
 

@@ -3,7 +3,7 @@
  * Shrinking: the judge of all trials, and the order of the passes.
  *
  * A pass marks actions with edits, and lets trials find out how many of them can be done
- * while the same property still breaks. Each success is recorded anew (shrink_record.c), so that
+ * while the same property still breaks. Each success is recorded anew (shrink_trial.c), so that
  * the passes know what each action does.
  */
 #include "lab/sim/shrink/shrink_internal.h"
@@ -29,21 +29,27 @@ bool shrink_out_of_time(const struct shrink *s)
 /* The clock on the wall has a say only if all takes much longer than thought. */
 #define WALL 40
 
+static struct sim_action *calm_of(const struct sim_actions *actions)
+{
+	struct sim_action *last = actions->len > 0 ? &actions->v[actions->len - 1] : NULL;
+
+	return last && last->kind == SIM_CALM ? last : NULL;
+}
+
 static uint64_t work_of(const struct sim_schedule *trial, const struct sim_failure *f)
 {
-	const struct sim_action *last =
-		trial->actions.len > 0 ? &trial->actions.v[trial->actions.len - 1] : NULL;
+	const struct sim_action *calm = calm_of(&trial->actions);
 	uint64_t work = WORK_RUN + trial->actions.len;
 
 	if (f->property && f->property != SIM_PROGRESS && f->property != SIM_LINEARIZABILITY)
 		work = WORK_RUN + RAFT_MIN(f->step, trial->actions.len);
-	else if (last && last->kind == SIM_CALM)
+	else if (calm)
 		work += sim_options_nodes(&trial->options) *
-			(f->property == SIM_PROGRESS ? last->times : trial->options.election_tick);
+			(f->property == SIM_PROGRESS ? calm->times : trial->options.election_tick);
 	return work + (f->property == SIM_HANG ? WORK_HANG : 0);
 }
 
-/* Who has become smaller by this part since patience was looked at last, gets more of it. */
+/* A run that has lost this part of its length since the last look gets more patience. */
 #define FAST_PART 8
 
 /* encourage lets it go on if it still gets smaller fast. */
@@ -84,13 +90,6 @@ static bool fails(struct shrink *s, const struct sim_options *o, const struct si
  * only slow. */
 #define CALM_TIMEOUTS 60
 #define CALM_LONGER 3
-
-static struct sim_action *calm_of(const struct sim_actions *actions)
-{
-	struct sim_action *last = actions->len > 0 ? &actions->v[actions->len - 1] : NULL;
-
-	return last && last->kind == SIM_CALM ? last : NULL;
-}
 
 /* fails_for_good plays all. If progress is missed, it must be missed for long: a right raft may
  * need a while, too, in a cluster that is another one by now. */
@@ -133,12 +132,6 @@ static size_t shortest(
 	return high;
 }
 
-/* ends_in_step tells whether a failure's step is the action that breaks the property. */
-static bool ends_in_step(const struct shrink *s)
-{
-	return s->property != SIM_LINEARIZABILITY && !shrink_is_fatal(s);
-}
-
 static void take(struct shrink *s, const struct sim_options *o, const struct sim_actions *actions,
 	size_t len, const size_t *from)
 {
@@ -149,12 +142,11 @@ static void take(struct shrink *s, const struct sim_options *o, const struct sim
 			v[i] = s->v[from[i]];
 		if (v[i].now)
 			v[i].edit = SHRINK_KEEP;
-		v[i].now = false;
 		v[i].a = actions->v[i];
 	}
 	free(s->v);
 	s->v = v;
-	s->len = s->cap = len;
+	s->len = len;
 	s->options = *o;
 	shrink_record(s);
 }
@@ -162,10 +154,13 @@ static void take(struct shrink *s, const struct sim_options *o, const struct sim
 bool shrink_try(struct shrink *s, const struct sim_options *o, struct sim_actions *actions,
 	const size_t *from)
 {
+	/* Is the failure's step the action that breaks the property? */
+	bool ends_in_step = s->property != SIM_LINEARIZABILITY && s->property != SIM_CRASHED &&
+			    s->property != SIM_HANG;
 	size_t step;
 	bool works = !shrink_out_of_time(s) && fails_for_good(s, o, actions, &step);
 
-	if (works && ends_in_step(s)) {
+	if (works && ends_in_step) {
 		take(s, o, actions, actions->len, from);
 		s->len = RAFT_MIN(s->len, step + 1); /* it counts what happened */
 	} else if (works) {
@@ -183,8 +178,8 @@ bool shrink_try(struct shrink *s, const struct sim_options *o, struct sim_action
 #define PARTS 64
 #define SHORT 1000
 
-/* What is smallest depends on what was taken away first, so it is begun anew a few times; many
- * more would not find much. */
+/* The result depends on what was taken away first, so the shrinker starts again a few times. Many
+ * more attempts would not find much. */
 #define ATTEMPTS 16
 #define ATTEMPTS_PLAIN 12
 
@@ -198,7 +193,7 @@ static void coarse(struct shrink *s)
 	shrink_options(s);
 	shrink_groups(s);
 	shrink_nodes(s);
-	/* What is short gets smaller without it, most times. */
+	/* A short run usually gets smaller without layers. */
 	for (size_t parts = 4; s->len > SHORT || s->attempt >= ATTEMPTS_PLAIN; parts *= 2) {
 		if (s->len / parts <= PARTS / 4)
 			break;

@@ -6,125 +6,77 @@
 
 /* ---- Taking away --------------------------------------------------------------- */
 
-/* delete_all tries to do without all actions that match. */
-static bool delete_all(struct shrink *s,
-	bool (*matches)(const struct shrink_item *it, unsigned which), unsigned which)
-{
-	bool any = false;
+/* Actions that may go together. `which` names the node, client, kind or type of message. */
+enum group { IDLE, FAULTS, OF_NODE, OF_CLIENT, OF_KIND, OF_TYPE };
 
-	for (size_t i = 0; i < s->len; i++) {
-		s->v[i].now = matches(&s->v[i], which);
-		s->v[i].edit = s->v[i].now ? SHRINK_DELETE : SHRINK_KEEP;
-		any |= s->v[i].now;
+static bool belongs(const struct shrink_item *it, enum group group, raft_id which)
+{
+	const struct sim_action *a = &it->a;
+	bool of_link = a->kind == SIM_CUT || a->kind == SIM_HEAL;
+
+	switch (group) {
+	case IDLE:
+		return it->effect == SHRINK_IDLE && !of_link;
+	case FAULTS:
+		return of_link || a->kind == SIM_CRASH || a->kind == SIM_RESTART || a->kind == SIM_COPY;
+	case OF_NODE:
+		return a->node == which || a->peer == which;
+	case OF_CLIENT:
+		return a->client == which;
+	case OF_KIND:
+		return a->kind == which;
+	default:
+		return sim_action_takes_packet(a) && a->type == which;
 	}
-	any = any && shrink_try_now(s, &s->options);
-	shrink_clear_edits(s);
-	return any;
 }
 
-static bool is_idle(const struct shrink_item *it, unsigned which)
-{
-	(void)which;
-	return it->effect == SHRINK_IDLE && it->a.kind != SIM_CUT && it->a.kind != SIM_HEAL;
-}
-
-static bool is_kind(const struct shrink_item *it, unsigned kind)
-{
-	return it->a.kind == kind;
-}
-
-static bool is_type(const struct shrink_item *it, unsigned type)
-{
-	return shrink_takes_packet(&it->a) && it->a.type == type;
-}
-
-static bool is_client(const struct shrink_item *it, unsigned client)
-{
-	return it->a.client == client;
-}
-
-static bool is_of_node(const struct shrink_item *it, unsigned id)
-{
-	return it->a.kind != SIM_CALM &&
-	       (it->a.node == id || (it->a.peer == id && shrink_has_peer(&it->a)));
-}
-
-static bool is_fault(const struct shrink_item *it, unsigned which)
-{
-	(void)which;
-	return it->a.kind == SIM_CRASH || it->a.kind == SIM_RESTART || it->a.kind == SIM_CUT ||
-	       it->a.kind == SIM_HEAL || it->a.kind == SIM_COPY;
-}
-
-bool shrink_groups(struct shrink *s)
-{
-	bool better = delete_all(s, is_idle, 0);
-
-	for (unsigned id = 1; id <= sim_options_nodes(&s->options); id++)
-		better |= delete_all(s, is_of_node, id);
-	for (unsigned c = 1; c <= SIM_CLIENTS; c++)
-		better |= delete_all(s, is_client, c);
-	better |= delete_all(s, is_fault, 0);
-	for (unsigned kind = 0; kind < SIM_CALM; kind++)
-		better |= delete_all(s, is_kind, kind);
-	for (unsigned type = MSG_HUP; type <= MSG_FORGET_LEADER; type++)
-		better |= delete_all(s, is_type, type);
-	return better;
-}
-
-/* delete_parts tries to do without those that match, in this many parts. */
-static bool delete_parts(struct shrink *s,
-	bool (*matches)(const struct shrink_item *it, unsigned which), unsigned which, size_t parts)
+/* delete_group tries to do without a group: all at once if parts is 0, else in so many parts. */
+static bool delete_group(struct shrink *s, enum group group, raft_id which, size_t parts)
 {
 	size_t n = 0;
 
 	for (size_t i = 0; i < s->len; i++)
-		if (matches(&s->v[i], which)) {
-			s->v[i].edit = SHRINK_DELETE;
+		if (belongs(&s->v[i], group, which)) {
+			shrink_delete(&s->v[i]);
 			n++;
 		}
-	return shrink_try_all(s, n / parts + 1);
+	return parts ? shrink_try_groups(s, n / parts + 1) : shrink_try_together(s, &s->options);
 }
 
-static bool is_kind_without_packet(const struct shrink_item *it, unsigned kind)
+void shrink_groups(struct shrink *s)
 {
-	return it->a.kind == kind && !shrink_takes_packet(&it->a);
-}
-
-bool shrink_layers(struct shrink *s, size_t parts)
-{
-	bool better = false;
-
-	for (unsigned type = MSG_HUP; type <= MSG_FORGET_LEADER; type++)
-		better |= delete_parts(s, is_type, type, parts);
+	delete_group(s, IDLE, 0, 0);
+	for (raft_id id = 1; id <= sim_options_nodes(&s->options); id++)
+		delete_group(s, OF_NODE, id, 0);
+	for (unsigned c = 1; c <= SIM_CLIENTS; c++)
+		delete_group(s, OF_CLIENT, c, 0);
+	delete_group(s, FAULTS, 0, 0);
 	for (unsigned kind = 0; kind < SIM_CALM; kind++)
-		better |= delete_parts(s, is_kind_without_packet, kind, parts);
-	for (unsigned id = 1; id <= sim_options_nodes(&s->options); id++)
-		better |= delete_parts(s, is_of_node, id, parts);
-	return better;
+		delete_group(s, OF_KIND, kind, 0);
+	for (unsigned type = MSG_HUP; type <= MSG_FORGET_LEADER; type++)
+		delete_group(s, OF_TYPE, type, 0);
+}
+
+void shrink_layers(struct shrink *s, size_t parts)
+{
+	for (unsigned type = MSG_HUP; type <= MSG_FORGET_LEADER; type++)
+		delete_group(s, OF_TYPE, type, parts);
+	for (unsigned kind = 0; kind < SIM_CALM; kind++)
+		if (!sim_action_takes_packet(&(struct sim_action){.kind = kind}))
+			delete_group(s, OF_KIND, kind, parts);
+	for (raft_id id = 1; id <= sim_options_nodes(&s->options); id++)
+		delete_group(s, OF_NODE, id, parts);
 }
 
 bool shrink_chunks(struct shrink *s, size_t at_least)
 {
 	for (size_t i = 0; i < s->len; i++)
-		s->v[i].edit = SHRINK_DELETE;
-	return shrink_try_all(s, at_least);
+		shrink_delete(&s->v[i]);
+	return shrink_try_groups(s, at_least);
 }
 
 /* More actions than this have too many pairs. */
 #define MANY 64
-
-/* delete_pair tries to do without two. */
-static bool delete_pair(struct shrink *s, size_t i, size_t j)
-{
-	bool works;
-
-	s->v[i].now = s->v[j].now = true;
-	s->v[i].edit = s->v[j].edit = SHRINK_DELETE;
-	works = shrink_try_now(s, &s->options);
-	shrink_clear_edits(s);
-	return works;
-}
 
 /* shrink_pairs finds what makes sense only together: a crash and the restart, a cut and a
  * message that is late thanks to it. */
@@ -135,21 +87,18 @@ bool shrink_pairs(struct shrink *s)
 	if (s->len > MANY)
 		return false;
 	for (size_t i = 0; i + 1 < s->len; i++)
-		for (size_t j = i + 1; i + 1 < s->len && j < s->len && !shrink_out_of_time(s);)
-			if (delete_pair(s, i, j))
+		for (size_t j = i + 1; i + 1 < s->len && j < s->len && !shrink_out_of_time(s);) {
+			shrink_delete(&s->v[i]);
+			shrink_delete(&s->v[j]);
+			if (shrink_try_together(s, &s->options))
 				better = true;
 			else
 				j++;
+		}
 	return better;
 }
 
 /* ---- Clocks ------------------------------------------------------------------------- */
-
-static void replace_by(struct shrink_item *it, enum sim_action_kind kind)
-{
-	it->edit = SHRINK_REPLACE;
-	it->to = (struct sim_action){.kind = kind, .at = it->a.at, .node = it->a.node};
-}
 
 /* shrink_clocks does away with time: a tick that makes a node campaign, or beat, becomes just
  * that, and the others go. */
@@ -161,51 +110,31 @@ bool shrink_clocks(struct shrink *s, size_t at_least)
 		if (it->a.kind != SIM_TICK_CLOCK)
 			continue;
 		if (it->effect == SHRINK_CAMPAIGNS)
-			replace_by(it, SIM_CAMPAIGN);
+			shrink_replace_by(it, SIM_CAMPAIGN);
 		else if (it->effect == SHRINK_BEATS)
-			replace_by(it, SIM_BEAT);
+			shrink_replace_by(it, SIM_BEAT);
 		else if (it->effect == SHRINK_IDLE)
-			it->edit = SHRINK_DELETE;
+			shrink_delete(it);
 	}
-	return shrink_try_all(s, at_least);
-}
-
-static bool is_tick(const struct shrink_item *it, raft_id id)
-{
-	return it->a.kind == SIM_TICK_CLOCK && it->a.node == id;
+	return shrink_try_groups(s, at_least);
 }
 
 /* next_tick finds the tick of i's node behind i, if nothing else happens there in between.
  * Returns: its place, or s->len. */
 static size_t next_tick(const struct shrink *s, size_t i)
 {
-	for (size_t j = i + 1; j < s->len; j++) {
-		if (is_tick(&s->v[j], s->v[i].a.node))
-			return j;
-		if (is_of_node(&s->v[j], (unsigned)s->v[i].a.node) || s->v[j].a.kind == SIM_CALM)
-			break;
-	}
+	for (size_t j = i + 1; j < s->len && s->v[j].a.kind != SIM_CALM; j++)
+		if (belongs(&s->v[j], OF_NODE, s->v[i].a.node))
+			return s->v[j].a.kind == SIM_TICK_CLOCK ? j : s->len;
 	return s->len;
 }
 
-/* merge tries to let all the ticks of i and j happen at i, or else at j. */
-static bool merge(struct shrink *s, size_t i, size_t j)
+/* merge tries to let the ticks of `goes` happen together with those of `stays`. */
+static bool merge(struct shrink *s, size_t stays, size_t goes)
 {
-	unsigned times = s->v[i].a.times + s->v[j].a.times;
-
-	for (int at_j = 0; at_j < 2; at_j++) {
-		struct shrink_item *stays = &s->v[at_j ? j : i], *goes = &s->v[at_j ? i : j];
-
-		stays->now = goes->now = true;
-		stays->edit = SHRINK_REPLACE;
-		stays->to = stays->a;
-		stays->to.times = times;
-		goes->edit = SHRINK_DELETE;
-		if (shrink_try_now(s, &s->options))
-			return true;
-		stays->edit = goes->edit = SHRINK_KEEP;
-	}
-	return false;
+	shrink_replace(&s->v[stays])->times += s->v[goes].a.times;
+	shrink_delete(&s->v[goes]);
+	return shrink_try_together(s, &s->options);
 }
 
 bool shrink_ticks(struct shrink *s)
@@ -216,7 +145,7 @@ bool shrink_ticks(struct shrink *s)
 		while (s->v[i].a.kind == SIM_TICK_CLOCK) {
 			size_t j = next_tick(s, i);
 
-			if (j == s->len || !merge(s, i, j))
+			if (j == s->len || !(merge(s, i, j) || merge(s, j, i)))
 				break;
 			better = true;
 			if (i >= s->len)
@@ -233,14 +162,10 @@ static bool campaign_instead(struct shrink *s, size_t i, size_t j, raft_id id)
 {
 	if (s->v[i].a.kind == SIM_CALM || s->v[j].a.kind == SIM_CALM)
 		return false;
-	replace_by(&s->v[i], SIM_CAMPAIGN);
+	shrink_replace_by(&s->v[i], SIM_CAMPAIGN);
 	s->v[i].to.node = id;
-	s->v[j].edit = SHRINK_DELETE;
-	s->v[i].now = s->v[j].now = true;
-	if (shrink_try_now(s, &s->options))
-		return true;
-	s->v[i].edit = s->v[j].edit = SHRINK_KEEP;
-	return false;
+	shrink_delete(&s->v[j]);
+	return shrink_try_together(s, &s->options);
 }
 
 /* shrink_campaigns finds shorter ways to a higher term: to campaign once more takes one action,
@@ -259,79 +184,38 @@ bool shrink_campaigns(struct shrink *s)
 
 /* ---- Simpler ones ------------------------------------------------------------------- */
 
-static bool is_change(const struct shrink_item *it)
+/* remove_change takes the ith part out of a membership change. */
+static void remove_change(struct sim_action *a, unsigned i)
 {
-	return it->a.kind == SIM_CHANGE;
-}
-
-/* without_change is a membership change without its ith part. */
-static struct sim_action without_change(struct sim_action a, unsigned i)
-{
-	for (a.changes_len--; i < a.changes_len; i++)
-		a.changes[i] = a.changes[i + 1];
-	a.changes[a.changes_len] = (struct raft_conf_change_single){0};
-	return a;
-}
-
-static bool smaller_changes(struct shrink *s)
-{
-	bool better = false;
-
-	for (unsigned part = 0; part < SIM_CHANGES; part++) {
-		for (size_t i = 0; i < s->len; i++) {
-			struct shrink_item *it = &s->v[i];
-
-			if (!is_change(it) || it->a.changes_len <= part || it->a.changes_len == 1)
-				continue;
-			it->edit = SHRINK_REPLACE;
-			it->to = without_change(it->a, part);
-		}
-		better |= shrink_try_all(s, 1);
-	}
-	for (size_t i = 0; i < s->len; i++) {
-		struct shrink_item *it = &s->v[i];
-
-		if (!is_change(it) || it->a.transition == RAFT_CONF_CHANGE_TRANSITION_AUTO)
-			continue;
-		it->edit = SHRINK_REPLACE;
-		it->to = it->a;
-		it->to.transition = RAFT_CONF_CHANGE_TRANSITION_AUTO;
-	}
-	return shrink_try_all(s, 1) || better;
+	for (a->changes_len--; i < a->changes_len; i++)
+		a->changes[i] = a->changes[i + 1];
+	a->changes[a->changes_len] = (struct raft_conf_change_single){0};
 }
 
 bool shrink_kinds(struct shrink *s)
 {
 	bool better;
 
-	for (size_t i = 0; i < s->len; i++) {
-		struct shrink_item *it = &s->v[i];
-
-		if (it->a.kind == SIM_COPY) {
-			it->edit = SHRINK_REPLACE;
-			it->to = it->a;
-			it->to.kind = SIM_DELIVER;
-		} else if (it->a.kind == SIM_DELIVER && it->effect == SHRINK_CAMPAIGNS &&
-			   it->a.type != MSG_PRE_VOTE_RESP) {
-			replace_by(it, SIM_CAMPAIGN);
-		}
+	for (struct shrink_item *it = s->v; it < s->v + s->len; it++)
+		if (it->a.kind == SIM_COPY)
+			shrink_replace(it)->kind = SIM_DELIVER;
+		else if (it->a.kind == SIM_DELIVER && it->effect == SHRINK_CAMPAIGNS &&
+			 it->a.type != MSG_PRE_VOTE_RESP)
+			shrink_replace_by(it, SIM_CAMPAIGN);
+	better = shrink_try_groups(s, 1);
+	for (unsigned part = 0; part < SIM_CHANGES; part++) {
+		for (size_t i = 0; i < s->len; i++)
+			if (s->v[i].a.changes_len > RAFT_MAX(part, 1))
+				remove_change(shrink_replace(&s->v[i]), part);
+		better |= shrink_try_groups(s, 1);
 	}
-	better = shrink_try_all(s, 1);
-	return smaller_changes(s) || better;
+	for (size_t i = 0; i < s->len; i++)
+		if (s->v[i].a.transition != RAFT_CONF_CHANGE_TRANSITION_AUTO)
+			shrink_replace(&s->v[i])->transition = RAFT_CONF_CHANGE_TRANSITION_AUTO;
+	return shrink_try_groups(s, 1) || better;
 }
 
 /* ---- Counts ---------------------------------------------------------------------------- */
-
-static bool try_instead(struct shrink *s, size_t i, const struct sim_action *a)
-{
-	s->v[i].now = true;
-	s->v[i].edit = SHRINK_REPLACE;
-	s->v[i].to = *a;
-	if (shrink_try_now(s, &s->options))
-		return true;
-	s->v[i].edit = SHRINK_KEEP;
-	return false;
-}
 
 /* fewer_times finds the smallest number of times by halving. */
 static bool fewer_times(struct shrink *s, size_t i)
@@ -340,13 +224,13 @@ static bool fewer_times(struct shrink *s, size_t i)
 	unsigned lowest = 1; /* below it, it does not work */
 
 	while (i < s->len && s->v[i].a.times > lowest && !shrink_out_of_time(s)) {
-		struct sim_action a = s->v[i].a;
+		unsigned times = lowest + (s->v[i].a.times - lowest) / 2;
 
-		a.times = lowest + (a.times - lowest) / 2;
-		if (try_instead(s, i, &a))
+		shrink_replace(&s->v[i])->times = times;
+		if (shrink_try_together(s, &s->options))
 			better = true;
 		else
-			lowest = a.times + 1;
+			lowest = times + 1;
 	}
 	return better;
 }
@@ -356,14 +240,12 @@ bool shrink_counts(struct shrink *s)
 	bool better = false;
 
 	for (size_t i = 0; i < s->len && !shrink_out_of_time(s); i++) {
-		struct sim_action a = s->v[i].a;
-
-		if (a.kind == SIM_TICK_CLOCK || a.kind == SIM_PUT)
+		if (s->v[i].a.kind == SIM_TICK_CLOCK || s->v[i].a.kind == SIM_PUT)
 			better |= fewer_times(s, i);
-		for (a.nth = 0; shrink_takes_packet(&a) && i < s->len && a.nth < s->v[i].a.nth;
-			a.nth++)
-			if (try_instead(s, i, &a))
-				better = true;
+		for (unsigned nth = 0; i < s->len && nth < s->v[i].a.nth; nth++) {
+			shrink_replace(&s->v[i])->nth = nth;
+			better |= shrink_try_together(s, &s->options);
+		}
 	}
 	return better;
 }

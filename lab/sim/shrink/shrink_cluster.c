@@ -20,52 +20,35 @@ static bool stays(size_t i)
 	       at == offsetof(struct sim_options, careful);
 }
 
-/* without_threads: there is no work of storage threads any more. */
-static void without_threads(struct shrink *s)
-{
-	for (size_t i = 0; i < s->len; i++)
-		if (s->v[i].a.kind == SIM_APPEND || s->v[i].a.kind == SIM_APPLY) {
-			s->v[i].now = true;
-			s->v[i].edit = SHRINK_DELETE;
-		}
-}
-
 /* without_pre_votes: a campaign begins where it would have come out of a pre-vote. */
 static void without_pre_votes(struct shrink *s)
 {
 	for (size_t i = 0; i < s->len; i++) {
 		struct shrink_item *it = &s->v[i];
-		bool about = shrink_takes_packet(&it->a) &&
+		bool about = sim_action_takes_packet(&it->a) &&
 			     (it->a.type == MSG_PRE_VOTE || it->a.type == MSG_PRE_VOTE_RESP);
 
-		if (!about && it->a.kind != SIM_CAMPAIGN)
-			continue;
-		it->now = true;
-		it->edit = SHRINK_DELETE;
-		if (about && it->effect == SHRINK_CAMPAIGNS) {
-			it->edit = SHRINK_REPLACE;
-			it->to = (struct sim_action){
-				.kind = SIM_CAMPAIGN, .at = it->a.at, .node = it->a.node};
-		}
+		if (about && it->effect == SHRINK_CAMPAIGNS)
+			shrink_replace_by(it, SIM_CAMPAIGN);
+		else if (about || it->a.kind == SIM_CAMPAIGN)
+			shrink_delete(it);
 	}
 }
 
 static bool try_options(struct shrink *s, const struct sim_options *o)
 {
-	bool works;
-
 	if (sim_options_check(o))
 		return false;
-	if (s->options.async && !o->async)
-		without_threads(s);
-	works = shrink_try_now(s, o);
-	shrink_clear_edits(s);
-	if (works || !s->options.pre_vote || o->pre_vote)
-		return works;
+	/* Without storage threads their work is gone, too. */
+	for (size_t i = 0; i < s->len && s->options.async && !o->async; i++)
+		if (s->v[i].a.kind == SIM_APPEND || s->v[i].a.kind == SIM_APPLY)
+			shrink_delete(&s->v[i]);
+	if (shrink_try_together(s, o))
+		return true;
+	if (!s->options.pre_vote || o->pre_vote)
+		return false;
 	without_pre_votes(s);
-	works = shrink_try_now(s, o);
-	shrink_clear_edits(s);
-	return works;
+	return shrink_try_together(s, o);
 }
 
 /* shrink_options tries each option as it is when nobody says anything. */
@@ -105,7 +88,7 @@ static bool remap(struct sim_action *a, const raft_id *to)
 	if (a->kind == SIM_CALM)
 		return true;
 	a->node = to[a->node];
-	if (shrink_has_peer(a)) {
+	if (a->peer) {
 		a->peer = to[a->peer];
 		if (!a->peer)
 			return false;
@@ -125,20 +108,10 @@ static bool remap(struct sim_action *a, const raft_id *to)
 /* try_numbers tries a cluster o in which node id has the number to[id]. */
 static bool try_numbers(struct shrink *s, const struct sim_options *o, const raft_id *to)
 {
-	struct sim_action left;
-
-	for (size_t i = 0; i < s->len; i++) {
-		struct shrink_item *it = &s->v[i];
-
-		left = it->a;
-		it->edit = remap(&left, to) ? SHRINK_REPLACE : SHRINK_DELETE;
-		it->now = true;
-		it->to = left;
-	}
-	if (shrink_try_now(s, o))
-		return true;
-	shrink_clear_edits(s);
-	return false;
+	for (size_t i = 0; i < s->len; i++)
+		if (!remap(shrink_replace(&s->v[i]), to))
+			shrink_delete(&s->v[i]);
+	return shrink_try_together(s, o);
 }
 
 /* class_of is the number in o of nodes such as id was before. */
@@ -181,7 +154,7 @@ bool shrink_nodes(struct shrink *s)
 static size_t first_seen(const struct shrink *s, raft_id id)
 {
 	for (size_t i = 0; i < s->len; i++)
-		if (s->v[i].a.kind != SIM_CALM && s->v[i].a.node == id)
+		if (s->v[i].a.node == id)
 			return i;
 	return s->len;
 }

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the files of the shrinker share.
+ * The files of the shrinker:
  *
  *	shrink.c            the judge of all trials, and the order of the passes
- *	shrink_record.c     the smallest run so far, played again to see who sent what
  *	shrink_trial.c      a trial: the run without some of its actions, or with others
  *	shrink_actions.c    passes over the actions
  *	shrink_cluster.c    passes over the options and the nodes
  *	shrink_tidy.c       the same run, so that it reads well
+ *	shrink_run.c        all of that with code that may crash
  */
 #ifndef LAB_SIM_SHRINK_SHRINK_INTERNAL_H
 #define LAB_SIM_SHRINK_SHRINK_INTERNAL_H
@@ -16,10 +16,10 @@
 #include "lab/sim/shrink/shrink.h"
 #include "raft/simulation/dice.h"
 
-/* What a trial does to an action. */
+/* The change that a trial makes to an action. */
 enum shrink_edit { SHRINK_KEEP, SHRINK_DELETE, SHRINK_REPLACE };
 
-/* What a node did in an action, as far as that matters to us. */
+/* The effect of an action on its node, as far as it matters here. */
 enum shrink_effect {
 	SHRINK_MOVED,     /* nothing of the following, but its state is another one */
 	SHRINK_IDLE,      /* nobody could tell that it happened, but by its clocks */
@@ -30,14 +30,13 @@ enum shrink_effect {
 struct shrink_item {
 	struct sim_action a;
 
-	/* What a pass would like to do to it, and whether the next trial does it. */
+	/* The edit that a pass wants, and whether the next trial makes it. */
 	enum shrink_edit edit;
 	struct sim_action to; /* REPLACE: by this */
 	bool now;
 	bool tried; /* in a group of the present size, in vain */
 
-	/* What the record says. */
-	bool happened;
+	/* From the record. */
 	enum shrink_effect effect;
 	size_t packet;         /* the message that it takes: its place in the record + 1; 0: none */
 	size_t sent, sent_len; /* the places of the messages that it sends */
@@ -47,7 +46,7 @@ struct shrink {
 	/* The smallest failing run so far. */
 	struct sim_options options;
 	struct shrink_item *v;
-	size_t len, cap;
+	size_t len;
 
 	struct sim_trace *record; /* of it, but for its last action */
 
@@ -66,12 +65,6 @@ struct shrink {
 	struct dice rng;
 };
 
-/* shrink_is_fatal tells whether the failure ends the process, or never ends. */
-static inline bool shrink_is_fatal(const struct shrink *s)
-{
-	return s->property == SIM_CRASHED || s->property == SIM_HANG;
-}
-
 /* ---- shrink.c ------------------------------------------------------------------- */
 
 bool shrink_out_of_time(const struct shrink *s);
@@ -83,34 +76,45 @@ bool shrink_out_of_time(const struct shrink *s);
 bool shrink_try(struct shrink *s, const struct sim_options *o, struct sim_actions *actions,
 	const size_t *from);
 
-/* ---- shrink_record.c --------------------------------------------------------------- */
+/* ---- shrink_trial.c ---------------------------------------------------------------- */
 
 /* shrink_record plays all but the last action, which may end the process, and notes what it sees.
  * Actions that do not happen are taken out. */
 void shrink_record(struct shrink *s);
 
-/* ---- shrink_trial.c ---------------------------------------------------------------- */
+/* A pass marks actions for deletion, or for replacement by a copy that it then changes. */
+static inline void shrink_delete(struct shrink_item *it)
+{
+	it->edit = SHRINK_DELETE;
+}
 
-/* shrink_build makes the list of actions that the edits of now ask for. What takes a message
- * still takes the same one, if it is sent. from, if not NULL, has room for s->len places and
- * gets where in s->v each one comes from. order, if not NULL, gives the places in s->v of
- * what is to be done first, second, ... */
-void shrink_build(
-	const struct shrink *s, const size_t *order, struct sim_actions *actions, size_t *from);
+static inline struct sim_action *shrink_replace(struct shrink_item *it)
+{
+	it->edit = SHRINK_REPLACE;
+	it->to = it->a;
+	return &it->to;
+}
 
-/* shrink_try_now tries the edits of now, with these options. */
-bool shrink_try_now(struct shrink *s, const struct sim_options *o);
+/* shrink_replace_by makes it another kind of action of the same node. */
+static inline void shrink_replace_by(struct shrink_item *it, enum sim_action_kind kind)
+{
+	*shrink_replace(it) = (struct sim_action){.kind = kind, .at = it->a.at, .node = it->a.node};
+}
 
-/* shrink_try_all tries all edits: all at once, then in ever smaller groups of neighbours, down to
- * at_least. Afterwards there are none left. Returns: whether any of them could be done. */
-bool shrink_try_all(struct shrink *s, size_t at_least);
-void shrink_clear_edits(struct shrink *s);
+/* Then it tries the edits, and afterwards there are none. Each returns whether the run changed.
+ * shrink_try_together makes one trial of all edits, with these options. shrink_try_groups goes on
+ * with ever smaller groups of neighbours, down to at_least. */
+bool shrink_try_together(struct shrink *s, const struct sim_options *o);
+bool shrink_try_groups(struct shrink *s, size_t at_least);
 
-/* ---- Passes: each tells whether it made something smaller ------------------------------ */
+/* shrink_try_order tries the actions in another order: s->v[order[0]] first. */
+void shrink_try_order(struct shrink *s, const size_t *order);
+
+/* ---- Passes. A result tells whether the run got smaller ------------------------------- */
 
 /* shrink_actions.c */
-bool shrink_groups(struct shrink *s);                  /* all of a node, kind, client */
-bool shrink_layers(struct shrink *s, size_t parts);    /* many of a kind, or of a node */
+void shrink_groups(struct shrink *s);                  /* all of a node, kind, client */
+void shrink_layers(struct shrink *s, size_t parts);    /* many of a kind, or of a node */
 bool shrink_chunks(struct shrink *s, size_t at_least); /* so many in a row, or more */
 bool shrink_pairs(struct shrink *s);
 bool shrink_clocks(struct shrink *s, size_t at_least); /* ticks become what they lead to */
@@ -126,16 +130,5 @@ void shrink_renumber(struct shrink *s); /* node 1 comes first, then 2, ... */
 
 /* shrink_tidy.c */
 void shrink_tidy(struct shrink *s);
-
-static inline bool shrink_takes_packet(const struct sim_action *a)
-{
-	return a->kind == SIM_DELIVER || a->kind == SIM_COPY || a->kind == SIM_DROP;
-}
-
-static inline bool shrink_has_peer(const struct sim_action *a)
-{
-	return shrink_takes_packet(a) || a->kind == SIM_CUT || a->kind == SIM_HEAL ||
-	       a->kind == SIM_TRANSFER || a->kind == SIM_REPORT || a->kind == SIM_UNREACHABLE;
-}
 
 #endif

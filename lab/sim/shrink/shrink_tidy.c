@@ -5,37 +5,37 @@
  */
 #include "lab/sim/shrink/shrink_internal.h"
 
-#include <stdlib.h>
+#include <math.h>
 
 /* ---- Names ---------------------------------------------------------------------- */
 
 enum { CLIENTS = 1, KEYS = 2, VALUES = 4 };
 
+static bool is_op(const struct sim_action *a)
+{
+	return a->kind == SIM_PUT || a->kind == SIM_GET;
+}
+
 /* rename_ops lets all operations be of client 1 and key a, and numbers the values. */
 static bool rename_ops(struct shrink *s, unsigned what)
 {
 	uint64_t value = 0;
-	bool works, any = false;
 
 	for (size_t i = 0; i < s->len; i++) {
-		struct shrink_item *it = &s->v[i];
+		struct sim_action *a;
 
-		if (it->a.kind != SIM_PUT && it->a.kind != SIM_GET)
+		if (!is_op(&s->v[i].a))
 			continue;
-		it->to = it->a;
+		a = shrink_replace(&s->v[i]);
 		if (what & CLIENTS)
-			it->to.client = 1;
+			a->client = 1;
 		if (what & KEYS)
-			it->to.key = 1;
-		if (it->a.kind == SIM_PUT && (what & VALUES))
-			it->to.value = value + 1;
-		value += it->a.times > 1 ? it->a.times : 1;
-		it->edit = SHRINK_REPLACE;
-		any = it->now = true;
+			a->key = 1;
+		if (a->kind == SIM_PUT && (what & VALUES))
+			a->value = value + 1;
+		value += RAFT_MAX(a->times, 1);
 	}
-	works = any && shrink_try_now(s, &s->options);
-	shrink_clear_edits(s);
-	return works;
+	return shrink_try_together(s, &s->options);
 }
 
 /* ---- Order ------------------------------------------------------------------------- */
@@ -46,9 +46,10 @@ static bool concerns(const struct sim_action *a, raft_id id)
 	return a->node == id || ((a->kind == SIM_CUT || a->kind == SIM_HEAL) && a->peer == id);
 }
 
-static bool is_op(const struct sim_action *a)
+/* sends tells whether `sender` sends the message that `it` takes. */
+static bool sends(const struct shrink_item *sender, const struct shrink_item *it)
 {
-	return a->kind == SIM_PUT || a->kind == SIM_GET;
+	return it->packet > sender->sent && it->packet <= sender->sent + sender->sent_len;
 }
 
 /* must_follow tells whether i, which comes behind j now, has to. */
@@ -60,10 +61,7 @@ static bool must_follow(const struct shrink *s, size_t i, size_t j)
 		return true;
 	if (concerns(&it->a, before->a.node) || concerns(&before->a, it->a.node))
 		return true;
-	if (is_op(&it->a) && is_op(&before->a))
-		return true;
-	return it->packet && it->packet - 1 >= before->sent &&
-	       it->packet - 1 < before->sent + before->sent_len;
+	return (is_op(&it->a) && is_op(&before->a)) || sends(before, it);
 }
 
 /* Of what can come next, messages go first, the one sent first before the others; then what
@@ -85,10 +83,16 @@ static bool can_go(const struct shrink *s, const bool *done, size_t i)
 	return !done[i];
 }
 
-static void find_order(const struct shrink *s, size_t *order)
-{
-	bool *done = raft_calloc(s->len + 1, sizeof(*done));
+/* Looking for an order takes time that goes with the cube of the length. */
+#define MANY 300
 
+static void put_in_order(struct shrink *s)
+{
+	bool done[MANY] = {false};
+	size_t order[MANY];
+
+	if (s->len > MANY)
+		return;
 	for (size_t n = 0; n < s->len; n++) {
 		size_t best = s->len;
 
@@ -98,23 +102,7 @@ static void find_order(const struct shrink *s, size_t *order)
 		done[best] = true;
 		order[n] = best;
 	}
-	free(done);
-}
-
-/* Looking for an order takes time that goes with the cube of the length. */
-#define MANY 300
-
-static void put_in_order(struct shrink *s)
-{
-	size_t *order = raft_calloc(s->len + 1, sizeof(*order));
-	struct sim_actions actions = {0};
-
-	if (s->len <= MANY) {
-		find_order(s, order);
-		shrink_build(s, order, &actions, NULL);
-		shrink_try(s, &s->options, &actions, NULL);
-	}
-	free(order);
+	shrink_try_order(s, order);
 }
 
 /* ---- Times --------------------------------------------------------------------------- */
@@ -122,24 +110,6 @@ static void put_in_order(struct shrink *s)
 #define STEP (SIM_TICK / 2)   /* a message takes so long, or longer */
 #define APART (SIM_TICK / 10) /* between any two actions */
 #define LONG (2 * SIM_TICK)   /* what many ticks in a row take in the diagram */
-
-static uint64_t later(uint64_t a, uint64_t b)
-{
-	return a > b ? a : b;
-}
-
-/* sender_of finds what sent the packet that i takes. Returns: its place; i if it takes none. */
-static size_t sender_of(const struct shrink *s, size_t i)
-{
-	size_t packet = s->v[i].packet, j = 0;
-
-	if (!packet)
-		return i;
-	while (j < i &&
-		!(packet - 1 >= s->v[j].sent && packet - 1 < s->v[j].sent + s->v[j].sent_len))
-		j++;
-	return j;
-}
 
 /* set_times gives each action a time: messages of one moment arrive at about one moment, and
  * what begins by itself waits until something has been seen of what was before. */
@@ -149,38 +119,34 @@ static void set_times(struct shrink *s)
 
 	for (size_t i = 0; i < s->len; i++) {
 		struct shrink_item *it = &s->v[i];
-		size_t sender = sender_of(s, i);
 		uint64_t took = it->a.kind == SIM_TICK_CLOCK ? it->a.times * SIM_TICK : 0;
+		size_t sender = 0;
 
-		if (i > 0)
-			now += sender < i ? APART : STEP;
+		while (sender < i && !sends(&s->v[sender], it))
+			sender++;
 		if (sender < i)
-			now = later(now, s->v[sender].to.at + STEP);
+			now = RAFT_MAX(now + APART, s->v[sender].to.at + STEP);
+		else if (i > 0)
+			now += STEP;
 		if (it->a.kind != SIM_CALM)
-			now = later(now, at_node[it->a.node] + APART);
-		now += took < LONG ? took : LONG;
-		it->to = it->a;
-		it->to.at = now;
-		it->edit = SHRINK_REPLACE;
-		it->now = true;
-		if (it->a.kind != SIM_CALM)
-			at_node[it->a.node] = now;
+			now = RAFT_MAX(now, at_node[it->a.node] + APART);
+		now += RAFT_MIN(took, LONG);
+		shrink_replace(it)->at = at_node[it->a.node] = now;
 	}
-	shrink_try_now(s, &s->options);
-	shrink_clear_edits(s);
+	shrink_try_together(s, &s->options);
 }
 
 /* ---- All ------------------------------------------------------------------------------- */
 
 /* Tidying takes a few dozen runs, and is worth it even when patience is at its end. */
-#define EXTRA_NS 500000000
 #define EXTRA_WORK 200000
 
 void shrink_tidy(struct shrink *s)
 {
-	uint64_t end = s->end, work_end = s->work_end;
+	uint64_t work_end = s->work_end;
+	double end = s->end;
 
-	s->end += EXTRA_NS;
+	s->end = HUGE_VAL;
 	s->work_end = RAFT_MAX(s->work, work_end) + EXTRA_WORK;
 	if (!rename_ops(s, CLIENTS | KEYS | VALUES)) {
 		rename_ops(s, KEYS);

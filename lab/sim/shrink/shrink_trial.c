@@ -5,14 +5,90 @@
  *
  * `deliver 1->2 MsgApp #1` means another message as soon as an earlier one is not sent, or is
  * not taken off the link any more. So each trial is played on paper first: what is on its
- * way on each link, if everybody sends what they sent before; and the numbers are set right.
+ * way on each link, if each node sends what it sent before; and the numbers are set right.
+ * For that, the smallest run so far is recorded as a timeline is.
  */
 #include "lab/sim/shrink/shrink_internal.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* What is on its way, as in struct sim_link: the places of messages in s->record, oldest first. */
+/* ---- The record ------------------------------------------------------------------- */
+
+/* message_of tells which message a takes. Returns: its place in the record + 1; 0 if it takes none. */
+static size_t message_of(const struct sim *sim, const struct sim_action *a)
+{
+	int i;
+
+	if (!sim_action_takes_packet(a) || !sim_can(sim, a))
+		return 0;
+	i = sim_find_packet(sim, a->peer, a->node, a->type, a->nth);
+	return sim->trace->of_packet[sim->link[a->peer][a->node].v[i].id];
+}
+
+static bool same(const struct sim_view *a, const struct sim_view *b)
+{
+	return a->role == b->role && a->term == b->term && a->vote == b->vote &&
+	       a->lead == b->lead && a->commit == b->commit && a->applied == b->applied &&
+	       a->first == b->first && a->last == b->last && a->stable == b->stable;
+}
+
+static bool sent_one_of(
+	const struct sim_trace *t, size_t from, enum raft_message_type a, enum raft_message_type b)
+{
+	for (; from < t->messages_len; from++)
+		if (t->messages[from].type == a || t->messages[from].type == b)
+			return true;
+	return false;
+}
+
+/* effect_of tells what came of an action, whose first event and whose first message these are. */
+static enum shrink_effect effect_of(const struct sim_trace *t, size_t event, size_t sent)
+{
+	const struct sim_view *before, *after;
+
+	if (event == t->events_len)
+		return SHRINK_MOVED;
+	before = &t->events[t->events[event].before].view;
+	after = &t->last[t->events[event].node];
+	if (sent_one_of(t, sent, MSG_VOTE, MSG_PRE_VOTE) ||
+		(after->term > before->term && after->role == 'L'))
+		return SHRINK_CAMPAIGNS;
+	if (sent_one_of(t, sent, MSG_HEARTBEAT, MSG_HEARTBEAT))
+		return SHRINK_BEATS;
+	return same(before, after) && t->messages_len == sent ? SHRINK_IDLE : SHRINK_MOVED;
+}
+
+void shrink_record(struct shrink *s)
+{
+	struct sim *sim = sim_new(&s->options);
+	struct sim_trace *t = sim_trace_new();
+	size_t len = 0;
+
+	sim_trace_begin(t, sim);
+	for (size_t i = 0; i < s->len; i++) {
+		struct shrink_item it = s->v[i];
+		size_t event = t->events_len;
+
+		it.packet = message_of(sim, &it.a);
+		it.sent = t->messages_len;
+		if (i + 1 < s->len && !sim_do(sim, &it.a))
+			continue;
+		it.sent_len = t->messages_len - it.sent;
+		it.effect = effect_of(t, event, it.sent);
+		s->v[len++] = it;
+	}
+	s->len = len;
+	sim_trace_end(t, sim);
+	sim_free(sim);
+	if (s->record)
+		sim_trace_free(s->record);
+	s->record = t;
+}
+
+/* ---- On paper ----------------------------------------------------------------------- */
+
+/* As struct sim_link: the places in the record of the messages on their way, oldest first. */
 struct paper_link {
 	uint32_t len;
 	bool cut;
@@ -20,15 +96,15 @@ struct paper_link {
 };
 
 struct paper {
-	const struct shrink *s;
+	const struct sim_trace_message *messages; /* of the record */
 	struct paper_link link[SIM_MAX_NODES + 1][SIM_MAX_NODES + 1];
 };
 
 static struct paper *paper_new(const struct shrink *s)
 {
-	struct paper *p = raft_malloc(sizeof(*p));
+	struct paper *p = raft_malloc(sizeof(*p)); /* to clear all of it would take long */
 
-	p->s = s;
+	p->messages = s->record->messages;
 	for (int from = 0; from <= SIM_MAX_NODES; from++)
 		for (int to = 0; to <= SIM_MAX_NODES; to++) {
 			p->link[from][to].len = 0;
@@ -46,7 +122,7 @@ static void paper_remove(struct paper_link *l, uint32_t i)
 static void paper_send(struct paper *p, const struct shrink_item *it)
 {
 	for (size_t i = it->sent; i < it->sent + it->sent_len; i++) {
-		const struct sim_trace_message *m = &p->s->record->messages[i];
+		const struct sim_trace_message *m = &p->messages[i];
 		struct paper_link *l = &p->link[m->from][m->to];
 
 		if (l->cut || m->copy)
@@ -57,99 +133,82 @@ static void paper_send(struct paper *p, const struct shrink_item *it)
 	}
 }
 
-/* paper_find gives the place on the link of the nth packet of a type; or the link's length. */
-static uint32_t paper_find(const struct paper *p, const struct paper_link *l,
-	enum raft_message_type type, unsigned nth)
+/* paper_take takes a's message off its link, and gives a the number that the message has there, or
+ * would have. packet: its place in the record + 1; 0: a's number says which message it is. */
+static void paper_take(struct paper *p, struct sim_action *a, size_t packet)
 {
-	uint32_t i = 0;
-
-	while (i < l->len && (p->s->record->messages[l->v[i]].type != type || nth-- > 0))
-		i++;
-	return i;
-}
-
-/* paper_take_packet takes this one off its link: not that which a names, if nodes get other
- * numbers. Returns: its number among those of its type, or which it would have if it was there. */
-static unsigned paper_take_packet(struct paper *p, size_t packet, bool stays)
-{
-	const struct sim_trace_message *m = &p->s->record->messages[packet];
-	struct paper_link *l = &p->link[m->from][m->to];
+	/* The record's link is not the one that a names if the nodes get other numbers. */
+	const struct sim_trace_message *m = packet ? &p->messages[packet - 1] : NULL;
+	struct paper_link *l = m ? &p->link[m->from][m->to] : &p->link[a->peer][a->node];
 	unsigned n = 0;
 	uint32_t i;
 
-	for (i = 0; i < l->len; i++) {
-		if (p->s->record->messages[l->v[i]].type != m->type)
-			continue;
-		if (l->v[i] >= packet)
-			break;
-		n++;
-	}
-	if (i < l->len && l->v[i] == packet && !stays)
+	for (i = 0; i < l->len; i++)
+		if (p->messages[l->v[i]].type == a->type) {
+			if (m ? l->v[i] >= packet - 1 : n == a->nth)
+				break;
+			n++;
+		}
+	if (m)
+		a->nth = n;
+	if (i < l->len && (!m || l->v[i] == packet - 1) && a->kind != SIM_COPY)
 		paper_remove(l, i);
-	return n;
-}
-
-/* paper_take takes a packet off its link. packet: the place + 1 of that which a means; 0: whichever
- * its number says. */
-static void paper_take(struct paper *p, struct sim_action *a, size_t packet)
-{
-	struct paper_link *l = &p->link[a->peer][a->node];
-	uint32_t i;
-
-	if (packet) {
-		a->nth = paper_take_packet(p, packet - 1, a->kind == SIM_COPY);
-		return;
-	}
-	i = paper_find(p, l, a->type, a->nth);
-	if (i < l->len && a->kind != SIM_COPY)
-		paper_remove(l, i);
-}
-
-/* build_item adds what becomes of an item. Returns: whether anything does. */
-static bool build_item(struct paper *p, const struct shrink_item *it, struct sim_actions *actions)
-{
-	enum shrink_edit edit = it->now ? it->edit : SHRINK_KEEP;
-	struct sim_action a = edit == SHRINK_REPLACE ? it->to : it->a;
-	bool same_packet = shrink_takes_packet(&a) && a.nth == it->a.nth;
-
-	if (edit == SHRINK_DELETE)
-		return false;
-	if (it->a.kind == SIM_CUT || it->a.kind == SIM_HEAL)
-		p->link[it->a.peer][it->a.node].cut = it->a.kind == SIM_CUT;
-	if (shrink_takes_packet(&a))
-		paper_take(p, &a, same_packet ? it->packet : 0);
-	paper_send(p, it);
-	sim_actions_push(actions, &a);
-	return true;
-}
-
-void shrink_build(
-	const struct shrink *s, const size_t *order, struct sim_actions *actions, size_t *from)
-{
-	struct paper *p = paper_new(s);
-
-	for (size_t i = 0; i < s->len; i++) {
-		size_t at = order ? order[i] : i;
-
-		if (build_item(p, &s->v[at], actions) && from)
-			from[actions->len - 1] = at;
-	}
-	free(p);
 }
 
 /* ---- Trials ------------------------------------------------------------------------- */
 
-bool shrink_try_now(struct shrink *s, const struct sim_options *o)
+/* try tries the run with the edits that are marked `now`. order: see shrink_try_order(); or NULL. */
+static bool try(struct shrink *s, const struct sim_options *o, const size_t *order)
 {
 	size_t *from = raft_calloc(s->len + 1, sizeof(*from));
+	struct paper *p = paper_new(s);
 	struct sim_actions actions = {0};
 	bool works;
 
-	shrink_build(s, NULL, &actions, from);
+	for (size_t i = 0; i < s->len; i++) {
+		struct shrink_item *it = &s->v[order ? order[i] : i];
+		enum shrink_edit edit = it->now ? it->edit : SHRINK_KEEP;
+		struct sim_action a = edit == SHRINK_REPLACE ? it->to : it->a;
+
+		if (edit == SHRINK_DELETE)
+			continue;
+		if (it->a.kind == SIM_CUT || it->a.kind == SIM_HEAL)
+			p->link[it->a.peer][it->a.node].cut = it->a.kind == SIM_CUT;
+		if (sim_action_takes_packet(&a))
+			paper_take(p, &a, a.nth == it->a.nth ? it->packet : 0);
+		paper_send(p, it);
+		from[actions.len] = (size_t)(it - s->v);
+		sim_actions_push(&actions, &a);
+	}
+	free(p);
 	works = shrink_try(s, o, &actions, from);
-	for (size_t i = 0; !works && i < s->len; i++)
+	for (size_t i = 0; i < s->len; i++)
 		s->v[i].now = false;
 	free(from);
+	return works;
+}
+
+void shrink_try_order(struct shrink *s, const size_t *order)
+{
+	try(s, &s->options, order);
+}
+
+static void clear_edits(struct shrink *s)
+{
+	for (size_t i = 0; i < s->len; i++)
+		s->v[i].edit = SHRINK_KEEP;
+}
+
+bool shrink_try_together(struct shrink *s, const struct sim_options *o)
+{
+	bool differs = o != &s->options, works;
+
+	for (size_t i = 0; i < s->len; i++) {
+		s->v[i].now = s->v[i].edit != SHRINK_KEEP;
+		differs |= s->v[i].now;
+	}
+	works = differs && try(s, o, NULL);
+	clear_edits(s);
 	return works;
 }
 
@@ -192,26 +251,18 @@ static bool choose(struct shrink *s, size_t n)
 	return count > 0;
 }
 
-void shrink_clear_edits(struct shrink *s)
-{
-	for (size_t i = 0; i < s->len; i++) {
-		s->v[i].edit = SHRINK_KEEP;
-		s->v[i].now = s->v[i].tried = false;
-	}
-}
-
-bool shrink_try_all(struct shrink *s, size_t at_least)
+bool shrink_try_groups(struct shrink *s, size_t at_least)
 {
 	bool better = false;
 
 	for (size_t n = count_edits(s); n >= at_least && n > 0; n /= 2) {
 		while (!shrink_out_of_time(s) && choose(s, n))
-			better |= shrink_try_now(s, &s->options);
+			better |= try(s, &s->options, NULL);
 		for (size_t i = 0; i < s->len; i++)
 			s->v[i].tried = false;
 		while (n > count_edits(s))
 			n /= 2;
 	}
-	shrink_clear_edits(s);
+	clear_edits(s);
 	return better;
 }
