@@ -29,14 +29,9 @@ static void format_changes(const struct sim_action *a, struct strbuf *b)
 {
 	static const char *const how[] = {"", " implicit", " explicit"};
 
-	for (unsigned i = 0; i < a->changes_len; i++) {
-		const struct raft_conf_change_single *c = &a->changes[i];
-		char sign = c->type == RAFT_CONF_CHANGE_REMOVE_NODE        ? '-'
-			    : c->type == RAFT_CONF_CHANGE_ADD_LEARNER_NODE ? '~'
-									   : '+';
-
-		strbuf_printf(b, " %c%llu", sign, c->node_id);
-	}
+	for (const struct raft_conf_change_single *c = a->changes; c < a->changes + a->changes_len;
+		c++)
+		strbuf_printf(b, " %c%llu", SIM_CHANGE_SIGNS[c->type & 3], c->node_id);
 	strbuf_puts(b, how[a->transition]);
 }
 
@@ -107,247 +102,179 @@ char *sim_action_format(const struct sim_action *a, char *buf)
 
 /* ---- Reading ------------------------------------------------------------------ */
 
-/* What is left of a line. Each taker skips blanks first, and moves on if it succeeds. */
-struct cursor {
-	const char *s;
-};
+/* Each take_ function skips blanks at *s, and moves *s behind what it reads. */
 
-static void skip_blanks(struct cursor *c)
+static const char *skip_blanks(const char **s)
 {
-	while (*c->s == ' ' || *c->s == '\t')
-		c->s++;
+	return *s += strspn(*s, " \t");
 }
 
-static bool take_number(struct cursor *c, uint64_t *n)
+static bool take_number(const char **s, uint64_t *n)
 {
-	const char *s;
-	uint64_t v = 0;
+	const char *first = skip_blanks(s);
 
-	skip_blanks(c);
-	for (s = c->s; *s >= '0' && *s <= '9'; s++) {
-		if (v > (UINT64_MAX - 9) / 10)
+	for (*n = 0; **s >= '0' && **s <= '9'; ++*s) {
+		if (*n > (UINT64_MAX - 9) / 10)
 			return false;
-		v = v * 10 + (uint64_t)(*s - '0');
+		*n = *n * 10 + (uint64_t)(**s - '0');
 	}
-	if (s == c->s)
-		return false;
-	c->s = s;
-	*n = v;
-	return true;
+	return *s > first;
 }
 
-static bool take_text(struct cursor *c, const char *text)
+static bool take_text(const char **s, const char *text)
 {
-	size_t len = strlen(text);
-
-	skip_blanks(c);
-	if (strncmp(c->s, text, len) != 0)
+	if (strncmp(skip_blanks(s), text, strlen(text)) != 0)
 		return false;
-	c->s += len;
+	*s += strlen(text);
 	return true;
 }
 
 /* take_word takes letters; false if there are none, or more than fit. */
-static bool take_word(struct cursor *c, char *word, size_t size)
+static bool take_word(const char **s, char word[32])
 {
-	size_t n = 0;
+	size_t n = strspn(skip_blanks(s), "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ");
 
-	skip_blanks(c);
-	while ((c->s[n] | 32) >= 'a' && (c->s[n] | 32) <= 'z')
-		n++;
-	if (n == 0 || n >= size)
-		return false;
-	memcpy(word, c->s, n);
-	word[n] = '\0';
-	c->s += n;
-	return true;
+	snprintf(word, 32, "%.*s", (int)n, *s);
+	*s += n;
+	return n > 0 && n < 32;
 }
 
-static bool take_node(struct cursor *c, raft_id *id)
+static bool take_small(const char **s, unsigned low, unsigned high, unsigned *out)
 {
 	uint64_t n;
-	struct cursor was = *c;
+	bool ok = take_number(s, &n) && n >= low && n <= high;
 
-	if (!take_number(c, &n) || n < 1 || n > SIM_MAX_NODES) {
-		*c = was;
-		return false;
-	}
-	*id = n;
-	return true;
-}
-
-static bool take_small(struct cursor *c, unsigned low, unsigned high, unsigned *out)
-{
-	uint64_t n;
-	struct cursor was = *c;
-
-	if (!take_number(c, &n) || n < low || n > high) {
-		*c = was;
-		return false;
-	}
 	*out = (unsigned)n;
-	return true;
+	return ok;
 }
 
-static bool take_link(struct cursor *c, raft_id *from, raft_id *to)
+static bool take_node(const char **s, raft_id *id)
 {
-	return take_node(c, from) && take_text(c, "->") && take_node(c, to);
+	unsigned n;
+	bool ok = take_small(s, 1, SIM_MAX_NODES, &n);
+
+	*id = n;
+	return ok;
 }
 
-static bool take_type(struct cursor *c, enum raft_message_type *type)
+static bool take_link(const char **s, raft_id *from, raft_id *to)
+{
+	return take_node(s, from) && take_text(s, "->") && take_node(s, to);
+}
+
+static bool take_type(const char **s, enum raft_message_type *type)
 {
 	char word[32];
 
-	if (!take_word(c, word, sizeof(word)))
-		return false;
-	for (int t = MSG_HUP; t <= MSG_FORGET_LEADER; t++)
-		if (strcmp(word, raft_message_type_name((enum raft_message_type)t)) == 0) {
-			*type = (enum raft_message_type)t;
+	take_word(s, word);
+	for (*type = MSG_HUP; *type <= MSG_FORGET_LEADER; ++*type)
+		if (strcmp(word, raft_message_type_name(*type)) == 0)
 			return true;
-		}
 	return false;
 }
 
-static bool take_client_and_key(struct cursor *c, struct sim_action *a)
+static bool take_client_and_key(const char **s, struct sim_action *a)
 {
-	skip_blanks(c);
-	if (*c->s != 'c')
+	if (!take_text(s, "c") || !take_small(s, 1, SIM_CLIENTS, &a->client))
 		return false;
-	c->s++;
-	if (!take_small(c, 1, SIM_CLIENTS, &a->client))
+	if (*skip_blanks(s) < 'a' || **s >= 'a' + SIM_KEYS)
 		return false;
-	skip_blanks(c);
-	if (*c->s < 'a' || *c->s >= 'a' + SIM_KEYS)
-		return false;
-	a->key = (unsigned)(*c->s++ - 'a') + 1;
+	a->key = (unsigned)(*(*s)++ - 'a') + 1;
 	return true;
 }
 
-static bool take_changes(struct cursor *c, struct sim_action *a)
+static bool take_changes(const char **s, struct sim_action *a)
 {
-	for (;;) {
-		enum raft_conf_change_type type;
-		raft_id id;
+	while (strspn(skip_blanks(s), "+-~") > 0) {
+		struct raft_conf_change_single *c = &a->changes[a->changes_len];
+		char sign[2] = {*(*s)++};
 
-		skip_blanks(c);
-		if (*c->s == '+')
-			type = RAFT_CONF_CHANGE_ADD_NODE;
-		else if (*c->s == '-')
-			type = RAFT_CONF_CHANGE_REMOVE_NODE;
-		else if (*c->s == '~')
-			type = RAFT_CONF_CHANGE_ADD_LEARNER_NODE;
-		else
-			break;
-		c->s++;
-		if (a->changes_len == SIM_CHANGES || !take_node(c, &id))
+		if (a->changes_len++ == SIM_CHANGES || !take_node(s, &c->node_id))
 			return false;
-		a->changes[a->changes_len++] =
-			(struct raft_conf_change_single){.type = type, .node_id = id};
+		c->type = (enum raft_conf_change_type)strcspn(SIM_CHANGE_SIGNS, sign);
 	}
-	if (take_text(c, "implicit"))
+	if (take_text(s, "implicit"))
 		a->transition = RAFT_CONF_CHANGE_TRANSITION_JOINT_IMPLICIT;
-	else if (take_text(c, "explicit"))
+	else if (take_text(s, "explicit"))
 		a->transition = RAFT_CONF_CHANGE_TRANSITION_JOINT_EXPLICIT;
 	else
-		take_text(c, "auto");
+		take_text(s, "auto");
 	return a->changes_len > 0;
 }
 
-static bool take_rest(struct cursor *c, struct sim_action *a)
+static bool take_rest(const char **s, struct sim_action *a)
 {
-	uint64_t value = 0;
-
 	switch (a->kind) {
 	case SIM_TICK_CLOCK:
 		a->times = 1;
-		return take_node(c, &a->node) &&
-		       (!take_text(c, "x") || take_small(c, 1, 100000, &a->times));
+		return take_node(s, &a->node) &&
+		       (!take_text(s, "x") || take_small(s, 1, 100000, &a->times));
 	case SIM_DELIVER:
 	case SIM_COPY:
 	case SIM_DROP:
-		return take_link(c, &a->peer, &a->node) && take_type(c, &a->type) &&
-		       (!take_text(c, "#") || take_small(c, 0, SIM_LINK_LEN, &a->nth));
+		return take_link(s, &a->peer, &a->node) && take_type(s, &a->type) &&
+		       (!take_text(s, "#") || take_small(s, 0, SIM_LINK_LEN, &a->nth));
 	case SIM_CUT:
 	case SIM_HEAL:
-		return take_link(c, &a->peer, &a->node);
+		return take_link(s, &a->peer, &a->node);
 	case SIM_PUT:
-		if (!take_node(c, &a->node) || !take_client_and_key(c, a) || !take_text(c, "=") ||
-			!take_number(c, &value))
-			return false;
-		a->value = value;
-		return !take_text(c, "x") || take_small(c, 1, SIM_WRITES, &a->times);
+		return take_node(s, &a->node) && take_client_and_key(s, a) && take_text(s, "=") &&
+		       take_number(s, &a->value) &&
+		       (!take_text(s, "x") || take_small(s, 1, SIM_WRITES, &a->times));
 	case SIM_GET:
-		return take_node(c, &a->node) && take_client_and_key(c, a);
+		return take_node(s, &a->node) && take_client_and_key(s, a);
 	case SIM_CHANGE:
-		return take_node(c, &a->node) && take_changes(c, a);
+		return take_node(s, &a->node) && take_changes(s, a);
 	case SIM_TRANSFER:
-		return take_node(c, &a->node) && take_node(c, &a->peer);
+		return take_node(s, &a->node) && take_node(s, &a->peer);
 	case SIM_REPORT:
-		if (!take_link(c, &a->node, &a->peer))
+		if (!take_link(s, &a->node, &a->peer))
 			return false;
-		a->ok = take_text(c, "ok");
-		return a->ok || take_text(c, "failed");
+		a->ok = take_text(s, "ok");
+		return a->ok || take_text(s, "failed");
 	case SIM_UNREACHABLE:
-		return take_link(c, &a->node, &a->peer);
+		return take_link(s, &a->node, &a->peer);
 	case SIM_CALM:
-		if (!take_small(c, 1, 1000000, &a->times))
+		if (!take_small(s, 1, 1000000, &a->times))
 			return false;
-		a->ok = take_text(c, "majority");
+		a->ok = take_text(s, "majority");
 		return true;
 	default:
-		return take_node(c, &a->node);
+		return take_node(s, &a->node);
 	}
 }
 
-/* take_time takes "14.250". */
-static bool take_time(struct cursor *c, uint64_t *at)
+bool sim_time_parse(const char **text, uint64_t *at)
 {
-	uint64_t ticks, part = 0;
+	const char *s = *text;
+	uint64_t ticks;
 
-	if (!take_number(c, &ticks) || ticks > UINT32_MAX)
+	if (!take_number(&s, &ticks) || ticks > UINT32_MAX)
 		return false;
-	if (*c->s == '.') {
-		unsigned unit = SIM_TICK / 10;
-
-		for (c->s++; *c->s >= '0' && *c->s <= '9'; c->s++, unit /= 10)
-			part += (uint64_t)(*c->s - '0') * unit;
-	}
-	*at = ticks * SIM_TICK + part;
-	return true;
-}
-
-bool sim_time_parse(const char **s, uint64_t *at)
-{
-	struct cursor c = {*s};
-
-	if (!take_time(&c, at))
-		return false;
-	*s = c.s;
+	*at = ticks * SIM_TICK;
+	if (*s == '.')
+		for (uint64_t unit = SIM_TICK / 10; *++s >= '0' && *s <= '9'; unit /= 10)
+			*at += (uint64_t)(*s - '0') * unit;
+	*text = s;
 	return true;
 }
 
 const char *sim_action_parse(const char *line, struct sim_action *a)
 {
 	static char error[160];
-	struct cursor c = {line};
-	uint64_t at = a->at;
 	char word[32];
 
-	*a = (struct sim_action){.at = at};
-	skip_blanks(&c);
-	if (*c.s >= '0' && *c.s <= '9' && !take_time(&c, &a->at))
+	*a = (struct sim_action){.at = a->at};
+	if (*skip_blanks(&line) >= '0' && *line <= '9' && !sim_time_parse(&line, &a->at))
 		return "the time is not a number of ticks such as 14.250";
-	if (!take_word(&c, word, sizeof(word)))
+	if (!take_word(&line, word))
 		return "an action is missing";
 	for (size_t k = 0; k < KINDS; k++) {
 		if (strcmp(word, words[k].word) != 0)
 			continue;
 		a->kind = (enum sim_action_kind)k;
-		if (take_rest(&c, a)) {
-			skip_blanks(&c);
-			if (*c.s == '\0' || *c.s == '\n' || *c.s == '#')
-				return NULL;
-		}
+		if (take_rest(&line, a) && strcspn(skip_blanks(&line), "#\n") == 0)
+			return NULL;
 		snprintf(error, sizeof(error), "it should read: %s %s", word, words[k].form);
 		return error;
 	}

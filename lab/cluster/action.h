@@ -78,11 +78,17 @@ struct sim_action {
 	struct raft_conf_change_single changes[SIM_CHANGES];
 };
 
+/* An action as a value: SIM_ACTION(SIM_CRASH, .node = 3). */
+#define SIM_ACTION(its_kind, ...) ((struct sim_action){.kind = (its_kind), __VA_ARGS__})
+
 /* sim_action_takes_packet tells whether a is about a message on its way. */
 static inline bool sim_action_takes_packet(const struct sim_action *a)
 {
 	return a->kind == SIM_DELIVER || a->kind == SIM_COPY || a->kind == SIM_DROP;
 }
+
+/* The signs of the parts of a membership change, by enum raft_conf_change_type. */
+#define SIM_CHANGE_SIGNS "+-=~"
 
 /* sim_action_word gives "deliver" for SIM_DELIVER. */
 const char *sim_action_word(enum sim_action_kind kind);
