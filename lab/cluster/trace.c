@@ -5,6 +5,7 @@
 #include "lab/cluster/trace.h"
 #include "lab/cluster/sim_internal.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -30,6 +31,7 @@ void sim_trace_free(struct sim_trace *t)
 	free(t->progress);
 	free(t->lines);
 	free(t->answers);
+	free(t->op_events);
 	free(t->ops);
 	free(t->confs);
 	free(t->of_packet);
@@ -41,11 +43,9 @@ void sim_trace_free(struct sim_trace *t)
 static struct sim_trace_event *add_event(struct sim_trace *t, const struct sim_action *a)
 {
 	size_t before = t->last_event[a->node];
-	struct sim_trace_event *e;
+	struct sim_trace_event *e = SIM_PUSH(t, events);
 
-	t->events = raft_grow(t->events, &t->events_cap, t->events_len + 1, sizeof(*t->events));
-	t->last_event[a->node] = t->events_len;
-	e = &t->events[t->events_len++];
+	t->last_event[a->node] = t->events_len - 1;
 	*e = (struct sim_trace_event){
 		.action = *a,
 		.node = a->node,
@@ -67,17 +67,20 @@ void sim_trace_event(struct sim_trace *t, const struct sim_action *a)
 
 	if (a->kind == SIM_TICK_CLOCK)
 		e->action.times = 1;
-	if (a->kind == SIM_PUT || a->kind == SIM_GET)
-		e->op = t->sim->ops_len + 1;
+	if (a->kind != SIM_PUT && a->kind != SIM_GET)
+		return;
+	e->op = t->sim->ops_len + 1;
+	while (t->op_events_len < t->sim->ops_len + RAFT_MAX(a->times, 1))
+		*SIM_PUSH(t, op_events) = (struct sim_op_events){.call = t->events_len - 1};
 }
 
 void sim_trace_answer(struct sim_trace *t, size_t op)
 {
 	size_t event = t->events_len - 1;
 
-	t->answers =
-		raft_grow(t->answers, &t->answers_cap, t->answers_len + 1, sizeof(*t->answers));
-	t->answers[t->answers_len++] = (struct sim_trace_answer){.event = event, .op = op};
+	assert(op < t->op_events_len); /* an event has asked it */
+	*SIM_PUSH(t, answers) = (struct sim_trace_answer){.event = event, .op = op};
+	t->op_events[op].ret = event;
 	t->events[event].ops_answered++;
 }
 
@@ -101,14 +104,12 @@ void sim_trace_line(struct sim_trace *t, bool note, const char *file, int line, 
 		file = NULL;
 		text = "(more was said, and is left out)";
 	}
-	t->lines = raft_grow(t->lines, &t->lines_cap, t->lines_len + 1, sizeof(*t->lines));
-	t->lines[t->lines_len] = (struct sim_trace_line){
+	*SIM_PUSH(t, lines) = (struct sim_trace_line){
 		.event = t->events_len - 1,
 		.note = note,
 		.line = in_raft_c(file) ? line : 0,
-		.text = raft_malloc(strlen(text) + 1),
+		.text = strcpy(raft_malloc(strlen(text) + 1), text),
 	};
-	strcpy(t->lines[t->lines_len++].text, text);
 }
 
 const struct sim_cell *sim_trace_cell(const struct sim_trace *t, size_t event, raft_index i)
@@ -126,21 +127,9 @@ const struct sim_cell *sim_trace_cell(const struct sim_trace *t, size_t event, r
 
 static struct sim_trace_message *add_message(struct sim_trace *t, struct sim_trace_message m)
 {
-	t->messages =
-		raft_grow(t->messages, &t->messages_cap, t->messages_len + 1, sizeof(*t->messages));
-	t->messages[t->messages_len] = m;
-	t->messages[t->messages_len].id = t->messages_len + 1;
-	return &t->messages[t->messages_len++];
-}
-
-/* remember notes which message a packet is. Packets' ids ascend. */
-static void remember(struct sim_trace *t, uint64_t packet, size_t id)
-{
-	t->of_packet =
-		raft_grow(t->of_packet, &t->of_packet_cap, packet + 1, sizeof(*t->of_packet));
-	while (t->packets <= packet)
-		t->of_packet[t->packets++] = 0;
-	t->of_packet[packet] = (uint32_t)id;
+	m.id = t->messages_len + 1;
+	*SIM_PUSH(t, messages) = m;
+	return &t->messages[m.id - 1];
 }
 
 static void end_of(struct sim_trace *t, struct sim_trace_message *m, enum sim_fate fate)
@@ -175,7 +164,9 @@ void sim_trace_sent(struct sim_trace *t, const struct sim_packet *p, enum sim_fa
 			   .sent_event = t->events_len - 1,
 		   });
 	lab_see_message(m, &new->seen);
-	remember(t, p->id, new->id);
+	while (t->of_packet_len <= p->id)
+		*SIM_PUSH(t, of_packet) = 0;
+	t->of_packet[p->id] = (uint32_t)new->id;
 	if (fate != SIM_ON_ITS_WAY)
 		end_of(t, new, fate);
 }
@@ -184,7 +175,6 @@ void sim_trace_arrived(
 	struct sim_trace *t, const struct sim_packet *p, enum sim_fate fate, bool copy)
 {
 	struct sim_trace_event *e = &t->events[t->events_len - 1];
-	enum sim_action_kind kind = e->action.kind;
 	struct sim_trace_message *m = &t->messages[t->of_packet[p->id] - 1];
 
 	if (copy) {
@@ -194,7 +184,7 @@ void sim_trace_arrived(
 	end_of(t, m, fate);
 	/* Others are lost in an event because their link is full; that is after its own
 	 * message has arrived. */
-	if (!e->message && (kind == SIM_DELIVER || kind == SIM_COPY || kind == SIM_DROP))
+	if (!e->message && sim_action_takes_packet(&e->action))
 		e->message = m->id;
 }
 

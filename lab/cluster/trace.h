@@ -8,6 +8,21 @@
 
 #include "lab/labkit/seen.h"
 #include "lab/cluster/sim.h"
+#include "raft/memory.h"
+
+/* SIM_LIST declares an array that grows, as members of a structure: name, name_len and name_cap.
+ * SIM_PUSH adds an element to that of *s, and gives its address. The array may move. */
+#define SIM_LIST(type, name)                                                                       \
+	type *name;                                                                                \
+	size_t name##_len;                                                                         \
+	uint32_t name##_cap
+#define SIM_PUSH(s, name)                                                                          \
+	((s)->name = raft_grow(                                                                    \
+		 (s)->name, &(s)->name##_cap, (s)->name##_len + 1, sizeof(*(s)->name)),            \
+		&(s)->name[(s)->name##_len++])
+
+/* The letters of roles, by enum raft_state. */
+#define SIM_ROLES "FCLP"
 
 enum sim_fate { SIM_ON_ITS_WAY, SIM_ARRIVED, SIM_LOST, SIM_LOST_BY_CUT, SIM_RECEIVER_DOWN };
 
@@ -83,6 +98,11 @@ struct sim_trace_answer {
 	size_t event, op; /* op: its place in ops */
 };
 
+/* The events in which an operation was asked and answered. */
+struct sim_op_events {
+	size_t call, ret; /* ret is 0 as long as there is no answer */
+};
+
 /* A node's log as it was shown last. */
 struct sim_trace_log {
 	raft_index first;
@@ -93,24 +113,13 @@ struct sim_trace {
 	const struct sim *sim; /* until sim_trace_end */
 	struct sim_options options;
 	unsigned nodes;
-	struct sim_trace_event *events;
-	size_t events_len;
-	uint32_t events_cap;
-	struct sim_trace_message *messages;
-	size_t messages_len;
-	uint32_t messages_cap;
-	struct sim_cell *cells;
-	size_t cells_len;
-	uint32_t cells_cap;
-	struct sim_progress *progress;
-	size_t progress_len;
-	uint32_t progress_cap;
-	struct sim_trace_line *lines;
-	size_t lines_len;
-	uint32_t lines_cap;
-	struct sim_trace_answer *answers;
-	size_t answers_len;
-	uint32_t answers_cap;
+	SIM_LIST(struct sim_trace_event, events);
+	SIM_LIST(struct sim_trace_message, messages);
+	SIM_LIST(struct sim_cell, cells);
+	SIM_LIST(struct sim_progress, progress);
+	SIM_LIST(struct sim_trace_line, lines);
+	SIM_LIST(struct sim_trace_answer, answers);
+	SIM_LIST(struct sim_op_events, op_events); /* of each of sim->ops */
 	struct sim_op *ops; /* copied at the end */
 	size_t ops_len;
 	struct sim_failure failure; /* set at the end */
@@ -121,12 +130,8 @@ struct sim_trace {
 	struct sim_trace_log log[SIM_MAX_NODES + 1];
 	struct sim_progress progress_of[SIM_MAX_NODES + 1]
 				       [SIM_MAX_NODES + 1]; /* [leader][member] */
-	struct raft_conf_state **confs;                     /* all that views show */
-	size_t confs_len;
-	uint32_t confs_cap;
-	uint32_t *of_packet; /* [packet's id]: the message's place + 1; 0: none */
-	size_t packets;
-	uint32_t of_packet_cap;
+	SIM_LIST(struct raft_conf_state *, confs);          /* all that views show */
+	SIM_LIST(uint32_t, of_packet); /* [packet's id]: the message's place + 1; 0: none */
 };
 
 struct sim_trace *sim_trace_new(void);

@@ -35,26 +35,11 @@ static const struct raft_conf_state *keep_conf(
 		return old;
 	new = raft_malloc(sizeof(*new));
 	*new = *cs;
-	t->confs = raft_grow(t->confs, &t->confs_cap, t->confs_len + 1, sizeof(*t->confs));
-	t->confs[t->confs_len++] = new;
+	*SIM_PUSH(t, confs) = new;
 	return new;
 }
 
 /* ---- Views ------------------------------------------------------------------------ */
-
-static char role_of(const struct raft *r)
-{
-	switch (r->state) {
-	case RAFT_STATE_LEADER:
-		return 'L';
-	case RAFT_STATE_CANDIDATE:
-		return 'C';
-	case RAFT_STATE_PRE_CANDIDATE:
-		return 'P';
-	default:
-		return 'F';
-	}
-}
 
 /* look_at_disk: what a node that is down will find when it comes up. */
 static void look_at_disk(const struct sim_node *n, struct sim_view *v, struct raft_conf_state *cs)
@@ -101,7 +86,7 @@ static void look_at_raft(const struct sim_node *n, struct sim_view *v, struct ra
 
 	look_at_disk(n, v, cs);
 	tracker_conf_state(&r->trk, cs);
-	v->role = role_of(r);
+	v->role = r->state <= RAFT_STATE_PRE_CANDIDATE ? SIM_ROLES[r->state] : 'F';
 	v->learner = r->is_learner;
 	v->term = r->term;
 	v->vote = r->vote;
@@ -143,7 +128,7 @@ static void label_change(const struct raft_entry *e, struct sim_cell *cell)
 		const struct raft_conf_change_single *c = &cc.changes[i];
 		char one[32];
 		size_t len = (size_t)snprintf(one, sizeof(one), "%s%c%llu", i > 0 ? " " : "",
-			"+-=~"[c->type & 3], (unsigned long long)c -> node_id);
+			SIM_CHANGE_SIGNS[c->type & 3], c->node_id);
 
 		if (len >= room)
 			break;
@@ -171,19 +156,6 @@ static struct sim_cell cell_of(const struct raft_entry *e)
 
 /* ---- Logs -------------------------------------------------------------------------- */
 
-/* entry_at finds the entry at i where raft would. Returns: NULL if there is a hole. */
-static const struct raft_entry *entry_at(const struct sim_node *n, raft_index i)
-{
-	const struct unstable *u = n->rn ? &n->rn->raft->raft_log.unstable : NULL;
-	const struct raft_entries *disk = &n->disk.seen->ents;
-
-	if (u && i >= u->offset)
-		return i - u->offset < u->entries.len ? &u->entries.v[i - u->offset] : NULL;
-	if (i <= disk->v[0].index || i - disk->v[0].index >= disk->len)
-		return NULL;
-	return &disk->v[i - disk->v[0].index];
-}
-
 /* Payloads are shared: mostly it is the very same one. */
 static bool same_entry(const struct raft_entry *a, const struct raft_entry *b)
 {
@@ -201,12 +173,6 @@ static void forget_front(struct sim_trace_log *log, raft_index first)
 	log->first = first;
 }
 
-static void add_cell(struct sim_trace *t, const struct raft_entry *e)
-{
-	t->cells = raft_grow(t->cells, &t->cells_cap, t->cells_len + 1, sizeof(*t->cells));
-	t->cells[t->cells_len++] = cell_of(e);
-}
-
 /* look_at_log notes the cells from the first on that is another one than before. All are
  * compared: a log that is wrong may be so anywhere. */
 static void look_at_log(struct sim_trace *t, const struct sim_node *n, struct sim_trace_event *ev)
@@ -218,9 +184,9 @@ static void look_at_log(struct sim_trace *t, const struct sim_node *n, struct si
 
 	forget_front(log, v->first);
 	while (same < log->ents.len && v->first + same <= v->last &&
-		(e = entry_at(n, v->first + same)) && same_entry(e, &log->ents.v[same]))
+		(e = sim_check_entry(n, v->first + same)) && same_entry(e, &log->ents.v[same]))
 		same++;
-	e = v->first + same <= v->last ? entry_at(n, v->first + same) : NULL;
+	e = v->first + same <= v->last ? sim_check_entry(n, v->first + same) : NULL;
 	if (same == log->ents.len && !e && !ev->start)
 		return;
 	raft_entries_truncate(&log->ents, same);
@@ -228,8 +194,8 @@ static void look_at_log(struct sim_trace *t, const struct sim_node *n, struct si
 	ev->log_event = t->events_len - 1;
 	ev->log_from = v->first + same;
 	ev->cells = t->cells_len;
-	for (raft_index i = ev->log_from; i <= v->last && (e = entry_at(n, i)); i++) {
-		add_cell(t, e);
+	for (raft_index i = ev->log_from; i <= v->last && (e = sim_check_entry(n, i)); i++) {
+		*SIM_PUSH(t, cells) = cell_of(e);
 		raft_entries_push(&log->ents, e);
 	}
 	ev->cells_len = t->cells_len - ev->cells;
@@ -255,9 +221,7 @@ static void look_at_progress(
 			(known[pr->id].match == pr->match && known[pr->id].next == pr->next))
 			continue;
 		known[pr->id] = (struct sim_progress){pr->id, pr->match, pr->next};
-		t->progress = raft_grow(
-			t->progress, &t->progress_cap, t->progress_len + 1, sizeof(*t->progress));
-		t->progress[t->progress_len++] = known[pr->id];
+		*SIM_PUSH(t, progress) = known[pr->id];
 	}
 	ev->progress_len = t->progress_len - ev->progress;
 }

@@ -37,6 +37,10 @@ void sim_check_snapshot(struct sim *sim, struct sim_node *n, const struct raft_s
  * it is a membership change, raft has been told. */
 void sim_check_apply(struct sim *sim, struct sim_node *n, const struct raft_entry *e);
 
+/* sim_check_entry finds a node's entry at i where raft would, but without asking raft, which may
+ * panic. Returns: NULL if there is none. */
+const struct raft_entry *sim_check_entry(const struct sim_node *n, raft_index i);
+
 /* sim_check_history judges the clients' history (linearizable.h). With lease_reads, a read
  * may be as old as the election of the leader who followed the one that served it; why,
  * check_history.c says. */

@@ -196,24 +196,23 @@ static void judge_gone(
 
 /* ---- Looking ----------------------------------------------------------------------- */
 
-/* entry_at finds the entry at i where raft would. Returns: NULL if it is not there. */
-static const struct raft_entry *entry_at(const struct sim_node *n, raft_index i)
+const struct raft_entry *sim_check_entry(const struct sim_node *n, raft_index i)
 {
-	const struct unstable *u = &n->rn->raft->raft_log.unstable;
-	const struct raft_entries *stable = &n->disk.seen->ents;
+	const struct unstable *u = n->rn ? &n->rn->raft->raft_log.unstable : NULL;
+	const struct raft_entries *disk = &n->disk.seen->ents;
 
-	if (i >= u->offset)
+	if (u && i >= u->offset)
 		return i - u->offset < u->entries.len ? &u->entries.v[i - u->offset] : NULL;
-	if (i <= stable->v[0].index || i - stable->v[0].index >= stable->len)
+	if (i <= disk->v[0].index || i - disk->v[0].index >= disk->len)
 		return NULL;
-	return &stable->v[i - stable->v[0].index];
+	return &disk->v[i - disk->v[0].index];
 }
 
 /* look_at_entry compares the entry at i with what was there. Returns: false after a failure. */
 static bool look_at_entry(struct sim *sim, struct sim_node *n, raft_index i, bool leads)
 {
 	struct check_log *log = &sim->check->node[n->id].log;
-	const struct raft_entry *e = entry_at(n, i);
+	const struct raft_entry *e = sim_check_entry(n, i);
 	struct check_cell *cell = i <= check_log_last(log) ? &log->v[i - log->base] : NULL;
 	uint64_t digest;
 

@@ -20,17 +20,6 @@ static uint64_t hash(uint64_t h, const char *s)
 	return h;
 }
 
-static int64_t state_of(char role)
-{
-	static const char roles[] = {[RAFT_STATE_FOLLOWER] = 'F',
-		[RAFT_STATE_CANDIDATE] = 'C',
-		[RAFT_STATE_LEADER] = 'L',
-		[RAFT_STATE_PRE_CANDIDATE] = 'P'};
-	const char *at = memchr(roles, role, sizeof(roles));
-
-	return at ? at - roles : -1; /* it is down */
-}
-
 static void see_node(const struct sim_trace *t, size_t event, struct lab_seen *seen)
 {
 	const struct sim_trace_event *e = &t->events[event];
@@ -42,7 +31,7 @@ static void see_node(const struct sim_trace *t, size_t event, struct lab_seen *s
 		.vote = v->vote,
 		.lead = v->lead,
 		.commit = v->commit,
-		.state = state_of(v->role),
+		.state = v->role == '-' ? -1 : (int64_t)strcspn(SIM_ROLES, (char[]){v->role, '\0'}),
 		.clock = v->elapsed,
 		.log_len = v->last + 1 > v->first ? v->last + 1 - v->first : 0};
 	n = RAFT_MIN(seen->log_len, LAB_SEEN_ENTRIES);

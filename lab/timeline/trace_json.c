@@ -7,9 +7,6 @@
 #include "lab/timeline/json.h"
 #include "lab/timeline/story.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 /* ---- Views ------------------------------------------------------------------------ */
 
 static void ids_at(struct json *j, const char *name, const struct raft_ids *ids)
@@ -111,13 +108,6 @@ static void progress(struct json *j, const struct sim_trace *t, const struct sim
 	json_end(j, ']');
 }
 
-/* Deliveries have the sender in their message. */
-static bool names_peer(enum sim_action_kind kind)
-{
-	return kind == SIM_CUT || kind == SIM_HEAL || kind == SIM_TRANSFER || kind == SIM_REPORT ||
-	       kind == SIM_UNREACHABLE;
-}
-
 void sim_trace_json_event(
 	struct json *j, const struct sim_trace *t, size_t i, struct sim_view now[SIM_MAX_NODES + 1])
 {
@@ -131,7 +121,7 @@ void sim_trace_json_event(
 	json_text_at(j, "k", e->start ? "start" : sim_action_word(e->action.kind));
 	if (e->message)
 		json_number_at(j, "m", e->message - 1);
-	if (names_peer(e->action.kind))
+	if (e->action.peer && !sim_action_takes_packet(&e->action)) /* else the message has it */
 		json_number_at(j, "p", e->action.peer);
 	if (e->op)
 		json_number_at(j, "o", e->op - 1);
@@ -211,18 +201,6 @@ static void messages(struct json *j, const struct sim_trace *t)
 	json_end(j, ']');
 }
 
-static struct sim_op_events *events_of_ops(const struct sim_trace *t)
-{
-	struct sim_op_events *of = raft_calloc(t->ops_len + 1, sizeof(*of));
-
-	for (size_t i = 0; i < t->events_len; i++)
-		if (t->events[i].op && t->events[i].op <= t->ops_len)
-			of[t->events[i].op - 1].call = i + 1;
-	for (size_t i = 0; i < t->answers_len; i++)
-		of[t->answers[i].op].ret = t->answers[i].event + 1;
-	return of;
-}
-
 void sim_trace_json_op(struct json *j, const struct sim_op *o, const struct sim_op_events *at)
 {
 	json_begin(j, '{');
@@ -231,9 +209,9 @@ void sim_trace_json_op(struct json *j, const struct sim_op *o, const struct sim_
 	json_text_at(j, "key", (char[]){(char)('a' + o->key - 1), '\0'});
 	json_number_at(j, "v", o->value);
 	json_number_at(j, "n", o->node);
-	json_number_at(j, "call", at->call ? at->call - 1 : 0);
+	json_number_at(j, "call", at->call);
 	if (at->ret)
-		json_number_at(j, "ret", at->ret - 1);
+		json_number_at(j, "ret", at->ret);
 	if (o->refused)
 		json_bool_at(j, "refused", true);
 	json_end(j, '}');
@@ -241,15 +219,12 @@ void sim_trace_json_op(struct json *j, const struct sim_op *o, const struct sim_
 
 static void ops(struct json *j, const struct sim_trace *t)
 {
-	struct sim_op_events *of = events_of_ops(t);
-
 	json_begin_at(j, "ops", '[');
 	for (size_t i = 0; i < t->ops_len; i++) {
 		json_line(j);
-		sim_trace_json_op(j, &t->ops[i], &of[i]);
+		sim_trace_json_op(j, &t->ops[i], &t->op_events[i]);
 	}
 	json_end(j, ']');
-	free(of);
 }
 
 /* ---- The end ------------------------------------------------------------------------------ */
@@ -330,14 +305,12 @@ static void source(struct json *j, const char *path)
 {
 	FILE *in = fopen(path, "r");
 	struct strbuf b = {0};
-	char part[4096];
 	size_t n;
 
 	if (!in)
 		return;
-	while ((n = fread(part, 1, sizeof(part), in)) > 0)
-		for (size_t i = 0; i < n; i++)
-			strbuf_putc(&b, part[i]);
+	while ((n = fread(strbuf_reserve(&b, BUFSIZ), 1, BUFSIZ, in)) > 0)
+		b.len += n;
 	if (b.len > 0 && !ferror(in)) {
 		json_begin_at(j, "source", '{');
 		json_text_at(j, "path", path);
@@ -361,8 +334,6 @@ static void titles(struct json *j, const struct sim_trace *t, const struct sim_t
 		json_both_at(j, "title", page->title_en, page->title_zh);
 	else
 		json_both_at(j, "title", en, zh);
-	if (page->about_en || page->about_zh)
-		json_both_at(j, "about", page->about_en, page->about_zh);
 }
 
 static void cluster(struct json *j, const struct sim_trace *t)

@@ -21,7 +21,7 @@ struct sim_trace_left {
 struct sim_trace_page {
 	const char *command; /* what replays it */
 	uint64_t seed;       /* 0: it has none */
-	const char *title_en, *title_zh, *about_en, *about_zh;
+	const char *title_en, *title_zh;
 	const char *source; /* path of raft.c; its text goes into the page */
 	const struct sim_trace_left *left;
 };
@@ -40,11 +40,6 @@ void sim_trace_json_event(struct json *j, const struct sim_trace *t, size_t even
 	struct sim_view now[SIM_MAX_NODES + 1]);
 /* due: when it will arrive, if it is on its way and that is known; else 0. */
 void sim_trace_json_message(struct json *j, const struct sim_trace_message *m, uint64_t due);
-
-/* Which events asked and answered an op; both + 1; 0: none. */
-struct sim_op_events {
-	size_t call, ret;
-};
 void sim_trace_json_op(struct json *j, const struct sim_op *op, const struct sim_op_events *events);
 
 /* "failure" and "story", with their names. */

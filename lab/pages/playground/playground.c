@@ -20,10 +20,9 @@ struct flying {
 
 /* How much has been told. */
 struct told {
-	size_t events, messages, ops, answers;
+	size_t events, messages, ops;
 	struct sim_view view[SIM_MAX_NODES + 1]; /* of each node */
-	struct flying *flying;
-	uint32_t flying_len, flying_cap;
+	SIM_LIST(struct flying, flying);
 };
 
 struct playground {
@@ -34,8 +33,6 @@ struct playground {
 	char error[256];
 	bool intervening;
 	struct told told;
-	struct sim_op_events *ops; /* of each op that was told of, and those behind */
-	uint32_t ops_len, ops_cap;
 	bool ended; /* a rule is broken, and the record of the run is closed */
 };
 
@@ -238,7 +235,6 @@ void playground_free(struct playground *pg)
 	strbuf_free(&pg->text);
 	strbuf_free(&pg->said);
 	free(pg->told.flying);
-	free(pg->ops);
 	free(pg);
 }
 
@@ -365,58 +361,28 @@ static void messages(struct playground *pg, struct json *j)
 		struct flying f = {.message = told->messages, .due = due(pg, m)};
 
 		sim_trace_json_message(j, m, f.due);
-		if (m->fate != SIM_ON_ITS_WAY)
-			continue;
-		told->flying =
-			raft_grow(told->flying, &told->flying_cap, told->flying_len + 1, sizeof(f));
-		told->flying[told->flying_len++] = f;
+		if (m->fate == SIM_ON_ITS_WAY)
+			*SIM_PUSH(told, flying) = f;
 	}
 	json_end(j, ']');
 }
 
-/* find_ops notes which events the ops belong to; first: of the events not told yet. Returns: the
- * first op of which there is something new. */
-static size_t find_ops(struct playground *pg, size_t first)
-{
-	const struct sim_trace *t = pg->run.trace;
-	size_t len = pg->run.sim->ops_len, news = pg->ops_len;
-
-	pg->ops = raft_grow(pg->ops, &pg->ops_cap, len + 1, sizeof(*pg->ops));
-	while (pg->ops_len < len)
-		pg->ops[pg->ops_len++] = (struct sim_op_events){0};
-	for (size_t i = first; i < t->events_len; i++)
-		if (t->events[i].op && t->events[i].op <= len)
-			pg->ops[t->events[i].op - 1].call = i + 1;
-	/* One proposal may write more than once. */
-	for (size_t i = RAFT_MAX(pg->told.ops, 1); i < len; i++)
-		if (!pg->ops[i].call)
-			pg->ops[i].call = pg->ops[i - 1].call;
-	for (size_t i = pg->told.answers; i < t->answers_len; i++) {
-		pg->ops[t->answers[i].op].ret = t->answers[i].event + 1;
-		news = RAFT_MIN(news, t->answers[i].op);
-	}
-	return news;
-}
-
+/* ops tells of those that are new, or were answered in first_event or later. */
 static void ops(struct playground *pg, struct json *j, size_t first_event)
 {
-	const struct sim_trace *t = pg->run.trace;
-	size_t first = find_ops(pg, first_event);
+	const struct sim_op_events *at = pg->run.trace->op_events;
 
 	json_begin_at(j, "ops", '[');
-	for (size_t i = first; i < pg->ops_len; i++) {
-		bool answered = pg->ops[i].ret > first_event;
-
-		if (i < pg->told.ops && !answered)
+	for (size_t i = 0; i < pg->run.sim->ops_len; i++) {
+		if (i < pg->told.ops && at[i].ret < first_event)
 			continue;
 		json_begin(j, '[');
 		json_number(j, i);
-		sim_trace_json_op(j, &pg->run.sim->ops[i], &pg->ops[i]);
+		sim_trace_json_op(j, &pg->run.sim->ops[i], &at[i]);
 		json_end(j, ']');
 	}
 	json_end(j, ']');
-	pg->told.ops = pg->ops_len;
-	pg->told.answers = t->answers_len;
+	pg->told.ops = pg->run.sim->ops_len;
 }
 
 void playground_news(struct playground *pg, FILE *out)
