@@ -8,6 +8,7 @@
 #include "lab/sim/search/search_internal.h"
 #include "lab/judge/check_internal.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static inline uint64_t add(uint64_t h, uint64_t x)
@@ -249,9 +250,41 @@ uint64_t search_outline_of_votes(const struct search_world *w)
 		const struct raft *r = sim_raft(sim, id);
 
 		if (r)
-			sum += splitmix_spread(add(rank(terms, r->term) << 8 | (uint64_t)r->state << 4,
-				whose(n, r->vote) << 4 | whose(n, r->lead) << 2 |
-					whose(n, n->disk.safe->hard_state.vote)));
+			sum += splitmix_spread(
+				add(rank(terms, r->term) << 8 | (uint64_t)r->state << 4,
+					whose(n, r->vote) << 4 | whose(n, r->lead) << 2 |
+						whose(n, n->disk.safe->hard_state.vote)));
 	}
 	return splitmix_spread(sum + w->crashes);
+}
+
+/* ---- Sets ---------------------------------------------------------------------------------- */
+
+/* slot_of finds the slot that has hash, or the empty one for it. */
+static uint64_t *slot_of(const struct search_set *set, uint64_t hash)
+{
+	size_t i = hash & (set->slots - 1);
+
+	while (set->slot[i] && set->slot[i] != hash)
+		i = (i + 1) & (set->slots - 1);
+	return &set->slot[i];
+}
+
+bool search_set_add(struct search_set *set, uint64_t hash)
+{
+	struct search_set old = *set;
+
+	if (2 * old.len >= old.slots) {
+		set->slots = old.slots ? 2 * old.slots : 1 << 12;
+		set->slot = raft_calloc(set->slots, sizeof(*set->slot));
+		for (size_t i = 0; i < old.slots; i++)
+			*slot_of(set, old.slot[i]) = old.slot[i];
+		free(old.slot);
+	}
+	hash += hash == 0;
+	if (*slot_of(set, hash))
+		return false;
+	*slot_of(set, hash) = hash;
+	set->len++;
+	return true;
 }

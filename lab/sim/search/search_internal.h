@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the files of the search share.
+ * The files of the search:
  *
  *	search.c            what is tried in which order
  *	search_world.c      moves: the actions of a search, and a cluster that remembers its budgets
@@ -40,7 +40,7 @@ struct search_move {
 	uint8_t kind, node, peer, place;
 };
 
-/* What may happen in a part of the search. */
+/* The limits of a part of the search. */
 struct search_limits {
 	raft_term terms;
 	unsigned puts, gets, crashes, copies, transfers, changes;
@@ -62,6 +62,8 @@ struct search_world {
 void search_world_begin(struct search_world *w, struct search *s, const struct sim_options *o,
 	const struct search_limits *limits);
 void search_world_end(struct search_world *w);
+/* search_world_walk does the moves of a way. Returns: false after a failure. */
+bool search_world_walk(struct search_world *w, const struct search_move *way, size_t len);
 /* search_world_moves lists what may happen now. Returns: how many moves. */
 unsigned search_world_moves(const struct search_world *w, struct search_move *moves);
 /* search_world_do does one. Where a link is too full then, its oldest messages are lost.
@@ -77,11 +79,20 @@ void search_world_finish(struct search_world *w);
  * index and term of an entry tell its payload, as long as nothing is wrong. */
 uint64_t search_hash(const struct search_world *w);
 
-/* Outlines are coarse hashes: of who leads, what the logs are, and what is committed; and of how
- * the nodes stand in elections. Terms are told apart by their order only, so that the same
+/* Outlines are coarse hashes: one of the leaders, the logs and the commit indexes, and one of
+ * the state of elections. Terms are told apart by their order only, so that the same
  * happening later has the same outline. */
 uint64_t search_outline_of_logs(const struct search_world *w);
 uint64_t search_outline_of_votes(const struct search_world *w);
+
+/* A set of hashes. All zeros is an empty one; free slot to free it. */
+struct search_set {
+	uint64_t *slot;    /* with open addressing; 0 is an empty slot */
+	size_t len, slots; /* slots is a power of two */
+};
+
+/* search_set_add adds a hash. Returns: whether it is new. */
+bool search_set_add(struct search_set *set, uint64_t hash);
 
 /* ---- The search under way (search.c) ------------------------------------------------ */
 

@@ -19,7 +19,6 @@
 /* ---- Places ------------------------------------------------------------------------- */
 
 struct place {
-	uint64_t outline;
 	struct search_move *way;
 	size_t way_len;
 	unsigned on_link, tried;
@@ -31,43 +30,20 @@ struct place {
 /* Clusters of one kind, and the places that are known of them. */
 struct field {
 	struct sim_options options;
-	struct place *places;
-	uint32_t len, cap;
-	uint32_t slot[4 * MANY_PLACES]; /* hash table of places; 0: empty, else place + 1 */
+	struct search_set outlines;
+	SIM_LIST(struct place, places);
 };
-
-static struct field *field_new(const struct sim_options *o)
-{
-	struct field *f = raft_calloc(1, sizeof(*f));
-
-	f->options = *o;
-	return f;
-}
-
-static void field_free(struct field *f)
-{
-	for (uint32_t i = 0; i < f->len; i++)
-		free(f->places[i].way);
-	free(f->places);
-	free(f);
-}
 
 static void see_outline(struct field *f, uint64_t outline, const struct search_move *way,
 	size_t len, unsigned on_link)
 {
-	size_t mask = sizeof(f->slot) / sizeof(*f->slot) - 1, i = outline & mask;
-	struct place p = {.outline = outline, .way_len = len, .on_link = on_link};
+	struct place p = {.way_len = len, .on_link = on_link};
 
-	for (; f->slot[i]; i = (i + 1) & mask)
-		if (f->places[f->slot[i] - 1].outline == outline)
-			return;
-	if (f->len == MANY_PLACES)
+	if (f->places_len == MANY_PLACES || !search_set_add(&f->outlines, outline))
 		return;
 	p.way = raft_calloc(len + 1, sizeof(*way));
 	memcpy(p.way, way, len * sizeof(*way));
-	f->places = raft_grow(f->places, &f->cap, f->len + 1, sizeof(*f->places));
-	f->places[f->len++] = p;
-	f->slot[i] = f->len;
+	*SIM_PUSH(f, places) = p;
 }
 
 /* see notes where w is, to which this way has led, if that is new. */
@@ -84,7 +60,7 @@ static struct place *rare(struct field *f, struct dice *rng)
 	struct place *best = NULL;
 
 	for (int i = 0; i < 4; i++) {
-		struct place *p = &f->places[dice_below(rng, f->len)];
+		struct place *p = &f->places[dice_below(rng, (uint32_t)f->places_len)];
 
 		if (!best || p->tried < best->tried)
 			best = p;
@@ -107,14 +83,7 @@ struct probe {
 
 static unsigned one_of(struct dice *rng, unsigned a, unsigned b, unsigned c)
 {
-	switch (dice_below(rng, 3)) {
-	case 0:
-		return a;
-	case 1:
-		return b;
-	default:
-		return c;
-	}
+	return (unsigned[]){a, b, c}[dice_below(rng, 3)];
 }
 
 static void draw_weather(struct probe *p, struct dice *rng, unsigned nodes)
@@ -193,7 +162,7 @@ static bool choose(const struct probe *p, struct dice *rng, const struct search_
 struct search_probes {
 	struct search *search;
 	struct dice rng;
-	struct field *fields[FIELDS]; /* [0] as asked for */
+	struct field fields[FIELDS]; /* [0] as asked for */
 	unsigned fields_len;
 	size_t far;              /* longer ways are not kept: little could follow */
 	struct search_move *way; /* of the probe under way */
@@ -202,7 +171,7 @@ struct search_probes {
 static void add_field(struct search_probes *p, struct sim_options o)
 {
 	if (!sim_options_check(&o))
-		p->fields[p->fields_len++] = field_new(&o);
+		p->fields[p->fields_len++].options = o;
 }
 
 struct search_probes *search_probes_new(struct search *s, const struct sim_options *o)
@@ -241,8 +210,12 @@ struct search_probes *search_probes_new(struct search *s, const struct sim_optio
 
 void search_probes_free(struct search_probes *p)
 {
-	for (unsigned i = 0; i < p->fields_len; i++)
-		field_free(p->fields[i]);
+	for (unsigned i = 0; i < p->fields_len; i++) {
+		for (size_t k = 0; k < p->fields[i].places_len; k++)
+			free(p->fields[i].places[k].way);
+		free(p->fields[i].places);
+		free(p->fields[i].outlines.slot);
+	}
 	free(p->way);
 	free(p);
 }
@@ -251,16 +224,16 @@ void search_probes_see(struct search_probes *p, const struct search_world *w,
 	const struct search_move *way, size_t len)
 {
 	for (unsigned i = 0; i < p->fields_len && len <= p->far; i++)
-		if (memcmp(&p->fields[i]->options, &w->sim->options, sizeof(w->sim->options)) == 0)
-			see(p->fields[i], w, way, len);
+		if (memcmp(&p->fields[i].options, &w->sim->options, sizeof(w->sim->options)) == 0)
+			see(&p->fields[i], w, way, len);
 }
 
 /* draw_field: half of the probes are of clusters like those that are searched breadth first. */
 static struct field *draw_field(struct search_probes *p)
 {
 	if (p->fields_len > 1 && dice_chance(&p->rng, 400))
-		return p->fields[1];
-	return p->fields[dice_below(&p->rng, p->fields_len)];
+		return &p->fields[1];
+	return &p->fields[dice_below(&p->rng, p->fields_len)];
 }
 
 /* ---- Probes --------------------------------------------------------------------------------- */
@@ -273,18 +246,17 @@ static size_t begin(
 	struct search_probes *ps, struct field *f, struct probe *p, struct search_world *w)
 {
 	struct place *from = NULL;
-	size_t len = 0;
 
-	if (f->len > 0 && dice_chance(&ps->rng, 800)) {
+	if (f->places_len > 0 && dice_chance(&ps->rng, 800)) {
 		from = rare(f, &ps->rng);
 		p->limits.on_link = from->on_link;
 	}
 	search_world_begin(w, ps->search, &f->options, &p->limits);
-	while (from && len < from->way_len) {
-		ps->way[len] = from->way[len];
-		search_world_do(w, ps->way[len++]);
-	}
-	return len;
+	if (!from)
+		return 0;
+	memcpy(ps->way, from->way, from->way_len * sizeof(*ps->way));
+	search_world_walk(w, ps->way, from->way_len);
+	return from->way_len;
 }
 
 /* choose_or_wait draws a move; if this weather lets nothing happen, in another. */
@@ -295,14 +267,6 @@ static bool choose_or_wait(struct search_probes *ps, struct probe *p, const stru
 		return true;
 	draw_weather(p, &ps->rng, w->sim->nodes);
 	return choose(p, &ps->rng, w, m);
-}
-
-/* finish judges what can be judged only at the end. */
-static void finish(struct search_probes *ps, struct search_world *w)
-{
-	if (!w->sim->failure.property && dice_chance(&ps->rng, 20))
-		search_world_do(w, (struct search_move){.kind = MOVE_CALM});
-	search_world_finish(w);
 }
 
 /* probe makes one. */
@@ -321,7 +285,9 @@ static void probe(struct search_probes *ps, struct field *f)
 		if (len <= ps->far)
 			see(f, &w, ps->way, len);
 	}
-	finish(ps, &w);
+	if (!w.sim->failure.property && dice_chance(&ps->rng, 20))
+		search_world_do(&w, (struct search_move){.kind = MOVE_CALM});
+	search_world_finish(&w);
 	search_world_end(&w);
 }
 

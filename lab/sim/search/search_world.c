@@ -26,7 +26,7 @@ void search_world_end(struct search_world *w)
 	w->sim = NULL;
 }
 
-/* ---- What may happen --------------------------------------------------------------- */
+/* ---- Possible moves ---------------------------------------------------------------- */
 
 static unsigned link_moves(
 	const struct search_world *w, raft_id from, raft_id to, struct search_move *moves)
@@ -61,7 +61,7 @@ static bool make_change(const struct sim *sim, struct search_move m, struct sim_
 	raft_id id = m.peer;
 	int left = (int)voters->len;
 
-	*a = (struct sim_action){.kind = SIM_CHANGE, .node = m.node, .changes_len = 1};
+	*a = SIM_ACTION(SIM_CHANGE, .node = m.node, .changes_len = 1);
 	if (m.place != SIMPLE) {
 		a->changes_len = 2;
 		a->transition = m.place == IMPLICIT ? RAFT_CONF_CHANGE_TRANSITION_JOINT_IMPLICIT
@@ -183,8 +183,7 @@ static void timeout(struct search_world *w, raft_id id)
 	unsigned ticks = w->sim->options.election_tick;
 	bool leads = sim_raft(w->sim, id)->state == RAFT_STATE_LEADER;
 
-	act(w, (struct sim_action){
-		       .kind = SIM_TICK_CLOCK, .node = id, .times = leads ? ticks : 2 * ticks});
+	act(w, SIM_ACTION(SIM_TICK_CLOCK, .node = id, .times = leads ? ticks : 2 * ticks));
 }
 
 /* More than any cluster needs to recover, in election timeouts. */
@@ -228,8 +227,8 @@ bool search_world_do(struct search_world *w, struct search_move m)
 		break;
 	case MOVE_REBOOT:
 		w->crashes++;
-		act(w, (struct sim_action){.kind = SIM_CRASH, .node = m.node});
-		act(w, (struct sim_action){.kind = SIM_RESTART, .node = m.node});
+		act(w, SIM_ACTION(SIM_CRASH, .node = m.node));
+		act(w, SIM_ACTION(SIM_RESTART, .node = m.node));
 		break;
 	case MOVE_CHANGE:
 		w->changes++;
@@ -240,8 +239,8 @@ bool search_world_do(struct search_world *w, struct search_move m)
 		timeout(w, m.node);
 		break;
 	case MOVE_CALM:
-		act(w, (struct sim_action){.kind = SIM_CALM,
-			       .times = CALM_TIMEOUTS * w->sim->options.election_tick});
+		act(w, SIM_ACTION(
+			       SIM_CALM, .times = CALM_TIMEOUTS * w->sim->options.election_tick));
 		return !w->sim->failure.property;
 	default:
 		w->transfers += m.kind == MOVE_TRANSFER;
@@ -250,6 +249,14 @@ bool search_world_do(struct search_world *w, struct search_move m)
 	}
 	overflow(w, m.node);
 	return !w->sim->failure.property;
+}
+
+bool search_world_walk(struct search_world *w, const struct search_move *way, size_t len)
+{
+	for (size_t i = 0; i < len; i++)
+		if (!search_world_do(w, way[i]))
+			return false;
+	return true;
 }
 
 void search_world_finish(struct search_world *w)
