@@ -33,7 +33,7 @@ static void leave_out(struct calm *c)
 
 	for (uint32_t i = cs->voters.len / 2 + 1; i < cs->voters.len; i++) {
 		c->out[cs->voters.id[i]] = true;
-		do_now(c->sim, (struct sim_action){.kind = SIM_CRASH, .node = cs->voters.id[i]});
+		do_now(c->sim, SIM_ACTION(SIM_CRASH, .node = cs->voters.id[i]));
 	}
 }
 
@@ -43,11 +43,10 @@ static void repair(struct calm *c)
 
 	for (raft_id from = 1; from <= sim->nodes; from++)
 		for (raft_id to = 1; to <= sim->nodes; to++)
-			do_now(sim,
-				(struct sim_action){.kind = SIM_HEAL, .peer = from, .node = to});
+			do_now(sim, SIM_ACTION(SIM_HEAL, .peer = from, .node = to));
 	for (raft_id id = 1; id <= sim->nodes; id++)
 		if (!c->out[id])
-			do_now(sim, (struct sim_action){.kind = SIM_RESTART, .node = id});
+			do_now(sim, SIM_ACTION(SIM_RESTART, .node = id));
 }
 
 /* ---- A round: what was on its way arrives, disks do their work -------------------------- */
@@ -59,19 +58,17 @@ static void deliver_link(struct sim *sim, raft_id from, raft_id to)
 	const struct sim_link *link = &sim->link[from][to];
 
 	for (uint32_t n = link->len; n > 0 && link->len > 0 && !sim->failure.property; n--)
-		do_now(sim, (struct sim_action){.kind = SIM_DELIVER,
-				    .peer = from,
-				    .node = to,
-				    .type = link->v[0].m.type});
+		do_now(sim, SIM_ACTION(SIM_DELIVER, .peer = from, .node = to,
+				    .type = link->v[0].m.type));
 }
 
 static void round_of(struct sim *sim)
 {
 	for (raft_id id = 1; id <= sim->nodes; id++) {
 		while (!sim->failure.property && sim->node[id].append_work.len > 0)
-			do_now(sim, (struct sim_action){.kind = SIM_APPEND, .node = id});
+			do_now(sim, SIM_ACTION(SIM_APPEND, .node = id));
 		while (!sim->failure.property && sim->node[id].apply_work.len > 0)
-			do_now(sim, (struct sim_action){.kind = SIM_APPLY, .node = id});
+			do_now(sim, SIM_ACTION(SIM_APPLY, .node = id));
 	}
 	for (raft_id from = 1; from <= sim->nodes; from++)
 		for (raft_id to = 1; to <= sim->nodes; to++)
@@ -80,34 +77,21 @@ static void round_of(struct sim *sim)
 
 /* ---- Snapshots that never arrived ----------------------------------------------------- */
 
-struct waiting {
-	unsigned len;
-	raft_id id[SIM_MAX_NODES];
-};
-
-static void note_waiting(void *arg, const struct raft_progress_status *pr)
-{
-	struct waiting *w = arg;
-
-	if (pr->state == RAFT_PROGRESS_SNAPSHOT && pr->id <= SIM_MAX_NODES)
-		w->id[w->len++] = pr->id;
-}
-
 /* report_lost_snapshots tells leaders of snapshots that they wait for in vain: that is
  * the application's part (ReportSnapshot), and nobody else may be left to do it. */
 static void report_lost_snapshots(struct sim *sim)
 {
-	for (raft_id id = 1; id <= sim->nodes; id++) {
-		struct waiting w = {0};
+	for (raft_id id = 1; id <= sim->nodes; id++)
+		for (raft_id to = 1; to <= SIM_MAX_NODES; to++) {
+			const struct raft *r = sim_raft(sim, id);
+			const struct progress *pr = r && r->state == RAFT_STATE_LEADER
+							    ? tracker_get(&r->trk, to)
+							    : NULL;
 
-		if (sim_raft(sim, id) && sim_raft(sim, id)->state == RAFT_STATE_LEADER)
-			raft_rawnode_with_progress(sim->node[id].rn, note_waiting, &w);
-		for (unsigned i = 0; i < w.len; i++)
-			if (sim_find_packet(sim, id, w.id[i], MSG_SNAP, 0) < 0)
-				do_now(sim,
-					(struct sim_action){
-						.kind = SIM_REPORT, .node = id, .peer = w.id[i]});
-	}
+			if (pr && pr->state == RAFT_PROGRESS_SNAPSHOT &&
+				sim_find_packet(sim, id, to, MSG_SNAP, 0) < 0)
+				do_now(sim, SIM_ACTION(SIM_REPORT, .node = id, .peer = to));
+		}
 }
 
 /* ---- Nodes that were removed -------------------------------------------------------------- */
@@ -154,9 +138,9 @@ static void run_members(struct calm *c)
 
 	for (raft_id id = 1; id <= sim->nodes; id++) {
 		if (is_member(&members, id) && !c->out[id])
-			do_now(sim, (struct sim_action){.kind = SIM_RESTART, .node = id});
+			do_now(sim, SIM_ACTION(SIM_RESTART, .node = id));
 		else if (sim->node[id].applied > 0 && all_know(sim, &members, id))
-			do_now(sim, (struct sim_action){.kind = SIM_CRASH, .node = id});
+			do_now(sim, SIM_ACTION(SIM_CRASH, .node = id));
 	}
 }
 
@@ -182,11 +166,8 @@ static void write(struct calm *c, raft_id lead, unsigned now)
 		return;
 	c->asked_at = now;
 	c->value = CALM_VALUE + sim->ops_len;
-	do_now(sim, (struct sim_action){.kind = SIM_PUT,
-			    .node = lead,
-			    .client = SIM_CLIENTS,
-			    .key = SIM_KEYS,
-			    .value = c->value});
+	do_now(sim, SIM_ACTION(SIM_PUT, .node = lead, .client = SIM_CLIENTS, .key = SIM_KEYS,
+			    .value = c->value));
 	c->op = sim->ops_len - 1;
 }
 
@@ -328,7 +309,7 @@ static void one_tick(struct calm *c)
 	report_lost_snapshots(sim);
 	run_members(c);
 	for (raft_id id = 1; id <= sim->nodes; id++)
-		do_now(sim, (struct sim_action){.kind = SIM_TICK_CLOCK, .node = id, .times = 1});
+		do_now(sim, SIM_ACTION(SIM_TICK_CLOCK, .node = id, .times = 1));
 	for (unsigned i = 1; i <= ROUNDS && !sim->failure.property; i++) {
 		sim->now = began + i * SIM_TICK / (ROUNDS + 1);
 		round_of(sim);

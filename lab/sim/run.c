@@ -147,7 +147,7 @@ void run_play_seed(struct run *run, const struct sim_options *o, uint64_t seed, 
 	while (run->len < limit && run->len < STORM && sim_chaos_next(c, &a))
 		step(run, sim, &a);
 	sim_chaos_free(c);
-	a = (struct sim_action){.kind = SIM_CALM, .at = sim->now, .times = 60 * o->election_tick};
+	a = SIM_ACTION(SIM_CALM, .at = sim->now, .times = 60 * o->election_tick);
 	if (run->len == STORM && run->len < limit)
 		step(run, sim, &a);
 	end(run, sim, run->len < limit);

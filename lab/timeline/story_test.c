@@ -321,11 +321,11 @@ TEST(sim_story_of_nothing)
 TEST_TIMEOUT(sim_story_is_short, 60)
 {
 	for (uint64_t seed = 1; seed <= 12 / runner_slowness(); seed++) {
-		struct sim_schedule s = {.options = sim_options_draw(seed)};
-		struct sim_weather w = sim_weather_draw(&s.options, seed);
+		struct sim_schedule s = {0};
 		struct sim_trace *t = sim_trace_new();
 
-		sim_chaos_run(&s, &w, seed, t);
+		sim_chaos_run_seed(seed, &s);
+		sim_schedule_play(&s, t, NULL);
 		for (int p = SIM_NO_PROPERTY; p <= SIM_HANG; p++)
 			for (int zh = 0; zh < 2; zh++) {
 				struct sim_story story;

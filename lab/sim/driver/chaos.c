@@ -3,7 +3,6 @@
  * A run by chance: clocks tick, messages travel, disks work, and there is trouble.
  */
 #include "lab/sim/driver/chaos_internal.h"
-#include "lab/cluster/trace.h"
 
 #include <stdlib.h>
 
@@ -55,10 +54,10 @@ void chaos_at(struct sim_chaos *c, uint64_t at, struct sim_action a)
 
 void chaos_bounce(struct sim_chaos *c, raft_id id, uint64_t at)
 {
-	chaos_at(c, at, (struct sim_action){.kind = SIM_CRASH, .node = id});
-	chaos_at(c, at, (struct sim_action){.kind = SIM_RESTART, .node = id});
+	chaos_at(c, at, SIM_ACTION(SIM_CRASH, .node = id));
+	chaos_at(c, at, SIM_ACTION(SIM_RESTART, .node = id));
 	if (dice_chance(&c->rng, 500))
-		chaos_at(c, at, (struct sim_action){.kind = SIM_CAMPAIGN, .node = id});
+		chaos_at(c, at, SIM_ACTION(SIM_CAMPAIGN, .node = id));
 }
 
 /* ---- Messages ------------------------------------------------------------------------ */
@@ -126,14 +125,9 @@ void chaos_report(struct sim_chaos *c, const struct sim_action *a)
 
 	if (a->type == MSG_SNAP)
 		chaos_at(c, at,
-			(struct sim_action){.kind = SIM_REPORT,
-				.node = a->peer,
-				.peer = a->node,
-				.ok = arrived});
+			SIM_ACTION(SIM_REPORT, .node = a->peer, .peer = a->node, .ok = arrived));
 	else if (!arrived && dice_chance(&c->rng, 200))
-		chaos_at(c, at,
-			(struct sim_action){
-				.kind = SIM_UNREACHABLE, .node = a->peer, .peer = a->node});
+		chaos_at(c, at, SIM_ACTION(SIM_UNREACHABLE, .node = a->peer, .peer = a->node));
 }
 
 /* ---- Clocks and disks -------------------------------------------------------------------- */
@@ -191,15 +185,15 @@ bool chaos_take(struct sim_chaos *c, const struct due *d, struct sim_action *a)
 		return true;
 	case DUE_TICK:
 		plan_node(c, DUE_TICK, id, d->at + c->period[id]);
-		*a = (struct sim_action){.kind = SIM_TICK_CLOCK, .node = id, .times = 1};
+		*a = SIM_ACTION(SIM_TICK_CLOCK, .node = id, .times = 1);
 		return true;
 	case DUE_APPEND:
 		c->appends[id] -= c->appends[id] > 0;
-		*a = (struct sim_action){.kind = SIM_APPEND, .node = id};
+		*a = SIM_ACTION(SIM_APPEND, .node = id);
 		return true;
 	case DUE_APPLY:
 		c->applies[id] -= c->applies[id] > 0;
-		*a = (struct sim_action){.kind = SIM_APPLY, .node = id};
+		*a = SIM_ACTION(SIM_APPLY, .node = id);
 		return true;
 	case DUE_PARTED:
 		return chaos_parted(c, id, d->action.peer, a);
@@ -215,6 +209,12 @@ bool chaos_take(struct sim_chaos *c, const struct due *d, struct sim_action *a)
  * than so many ticks, because where timeouts are all but equal votes are split again and again. */
 #define CALM_TIMEOUTS 60
 #define CALM_TICKS 900
+
+struct sim_action sim_chaos_calm(const struct sim_options *o)
+{
+	return SIM_ACTION(
+		SIM_CALM, .times = RAFT_MAX(CALM_TIMEOUTS * o->election_tick, CALM_TICKS));
+}
 
 bool sim_chaos_next(struct sim_chaos *c, struct sim_action *a)
 {
@@ -234,10 +234,9 @@ bool sim_chaos_next(struct sim_chaos *c, struct sim_action *a)
 		chaos_plan_asking(c);
 	}
 	c->over = true;
-	*a = (struct sim_action){.kind = SIM_CALM,
-		.at = c->end,
-		.times = RAFT_MAX(CALM_TIMEOUTS * c->sim->options.election_tick, CALM_TICKS),
-		.ok = c->weather.change_every == 0 && dice_chance(&c->rng, 400)};
+	*a = sim_chaos_calm(&c->sim->options);
+	a->at = c->end;
+	a->ok = c->weather.change_every == 0 && dice_chance(&c->rng, 400);
 	return true;
 }
 
@@ -280,36 +279,25 @@ void sim_chaos_free(struct sim_chaos *c)
 	free(c);
 }
 
-struct sim_failure sim_chaos_run(
-	struct sim_schedule *s, const struct sim_weather *w, uint64_t seed, struct sim_trace *trace)
+struct sim_failure sim_chaos_run_seed(uint64_t seed, struct sim_schedule *s)
 {
-	struct sim *sim = sim_new(&s->options);
-	struct sim_chaos *c = sim_chaos_new(sim, w, seed);
+	struct sim_options o = sim_options_draw(seed);
+	struct sim_weather w = sim_weather_draw(&o, seed);
+	struct sim *sim = sim_new(&o);
+	struct sim_chaos *c = sim_chaos_new(sim, &w, seed);
 	struct sim_failure failure;
 	struct sim_action a;
 
+	s->options = o;
 	s->actions.len = 0;
-	if (trace)
-		sim_trace_begin(trace, sim);
 	while (sim_chaos_next(c, &a)) {
 		sim_actions_push(&s->actions, &a);
 		sim_do(sim, &a);
 	}
 	sim_finish(sim);
-	if (trace)
-		sim_trace_end(trace, sim);
 	failure = sim->failure;
 	s->expect = failure.property;
 	sim_chaos_free(c);
 	sim_free(sim);
 	return failure;
-}
-
-struct sim_failure sim_chaos_run_seed(uint64_t seed, struct sim_schedule *s)
-{
-	struct sim_weather w;
-
-	s->options = sim_options_draw(seed);
-	w = sim_weather_draw(&s->options, seed);
-	return sim_chaos_run(s, &w, seed, NULL);
 }

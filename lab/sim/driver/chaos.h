@@ -41,6 +41,10 @@ struct sim_weather {
 	                                  * whose process ends */
 };
 
+/* No faults, and a message takes a part of a tick. */
+#define SIM_FAIR_WEATHER                                                                           \
+	((struct sim_weather){.min_delay = 300, .max_delay = 500, .max_disk_delay = 200})
+
 /* sim_weather_draw chooses weather for a run of such a cluster; the same for the same seed. */
 struct sim_weather sim_weather_draw(const struct sim_options *o, uint64_t seed);
 
@@ -55,13 +59,11 @@ void sim_chaos_free(struct sim_chaos *c);
  * Returns: false when the run is over. */
 bool sim_chaos_next(struct sim_chaos *c, struct sim_action *a);
 
-/* sim_chaos_run is a whole run of a cluster with s->options. s->actions gets what happened;
- * trace, if not NULL, records it.
- * Returns: the failure. */
-struct sim_failure sim_chaos_run(
-	struct sim_schedule *s, const struct sim_weather *w, uint64_t seed, struct sim_trace *trace);
+/* sim_chaos_calm is the calm that ends a run of such a cluster. */
+struct sim_action sim_chaos_calm(const struct sim_options *o);
 
-/* sim_chaos_run_seed draws options and weather from seed, and then the run. */
+/* sim_chaos_run_seed draws options and weather from seed, and then the run, and writes it into s.
+ * Returns: the failure. */
 struct sim_failure sim_chaos_run_seed(uint64_t seed, struct sim_schedule *s);
 
 #endif

@@ -102,7 +102,7 @@ static void begin(struct sim_chaos *c, raft_id id, raft_id lost)
 static void forget(struct sim_chaos *c, raft_id id, raft_id leader, struct sim_action *a)
 {
 	begin(c, id, leader);
-	*a = (struct sim_action){.kind = SIM_FORGET, .node = id};
+	*a = SIM_ACTION(SIM_FORGET, .node = id);
 }
 
 bool chaos_parted(struct sim_chaos *c, raft_id id, raft_id peer, struct sim_action *a)
@@ -148,7 +148,7 @@ static bool asks(struct sim_chaos *c, raft_id id)
 
 bool chaos_asks(struct sim_chaos *c, raft_id id, struct sim_action *a)
 {
-	*a = (struct sim_action){.kind = SIM_CAMPAIGN, .node = id};
+	*a = SIM_ACTION(SIM_CAMPAIGN, .node = id);
 	return c->sim->now >= c->early[id].next && c->sim->node[id].rn && asks(c, id);
 }
 

@@ -27,8 +27,8 @@ static void cut(struct sim_chaos *c, raft_id from, raft_id to, uint64_t at, uint
 			(struct held){.from = at, .until = until + dice_below(&c->rng, SIM_TICK)};
 		return;
 	}
-	chaos_at(c, at, (struct sim_action){.kind = SIM_CUT, .peer = from, .node = to});
-	chaos_at(c, until, (struct sim_action){.kind = SIM_HEAL, .peer = from, .node = to});
+	chaos_at(c, at, SIM_ACTION(SIM_CUT, .peer = from, .node = to));
+	chaos_at(c, until, SIM_ACTION(SIM_HEAL, .peer = from, .node = to));
 }
 
 /* isolate cuts a node off, in one direction or both; some others may stay within reach. */
@@ -73,9 +73,9 @@ static void crash(struct sim_chaos *c, raft_id id)
 
 	if (dice_chance(&c->rng, 500))
 		hang(c, id, at + 1);
-	chaos_at(c, at, (struct sim_action){.kind = SIM_CRASH, .node = id});
+	chaos_at(c, at, SIM_ACTION(SIM_CRASH, .node = id));
 	chaos_at(c, at + (dice_chance(&c->rng, 400) ? 1 : a_while(c)),
-		(struct sim_action){.kind = SIM_RESTART, .node = id});
+		SIM_ACTION(SIM_RESTART, .node = id));
 }
 
 static void crash_some(struct sim_chaos *c)
@@ -94,7 +94,7 @@ static void campaign(struct sim_chaos *c, raft_id id)
 {
 	if (id)
 		chaos_at(c, c->sim->now + dice_below(&c->rng, SIM_TICK / 4),
-			(struct sim_action){.kind = SIM_CAMPAIGN, .node = id});
+			SIM_ACTION(SIM_CAMPAIGN, .node = id));
 }
 
 static void put(struct sim_chaos *c, raft_id id)
@@ -102,12 +102,9 @@ static void put(struct sim_chaos *c, raft_id id)
 	unsigned writes = dice_chance(&c->rng, 150) ? 2 + dice_below(&c->rng, 3) : 1;
 
 	chaos_at(c, c->sim->now,
-		(struct sim_action){.kind = SIM_PUT,
-			.node = id,
-			.client = 1 + dice_below(&c->rng, SIM_CLIENTS),
-			.key = 1 + dice_below(&c->rng, SIM_KEYS),
-			.value = c->value + 1,
-			.times = writes});
+		SIM_ACTION(SIM_PUT, .node = id, .client = 1 + dice_below(&c->rng, SIM_CLIENTS),
+			.key = 1 + dice_below(&c->rng, SIM_KEYS), .value = c->value + 1,
+			.times = writes));
 	c->value += writes;
 }
 
@@ -134,8 +131,7 @@ static void topple(struct sim_chaos *c)
 		campaign(c, chaos_up(c));
 		break;
 	case 3:
-		chaos_at(c, c->sim->now,
-			(struct sim_action){.kind = SIM_FORGET, .node = chaos_node(c)});
+		chaos_at(c, c->sim->now, SIM_ACTION(SIM_FORGET, .node = chaos_node(c)));
 		campaign(c, chaos_up(c));
 		break;
 	default:
@@ -219,8 +215,7 @@ static void change(struct sim_chaos *c)
 	chaos_at(c, c->sim->now, a);
 	/* Nobody else would leave an explicit joint configuration. Twice: it may be lost. */
 	for (int i = 0; i < 2 && a.transition == RAFT_CONF_CHANGE_TRANSITION_JOINT_EXPLICIT; i++)
-		chaos_at(c, c->sim->now + a_while(c),
-			(struct sim_action){.kind = SIM_LEAVE, .node = a.node});
+		chaos_at(c, c->sim->now + a_while(c), SIM_ACTION(SIM_LEAVE, .node = a.node));
 }
 
 static void transfer(struct sim_chaos *c)
@@ -229,8 +224,7 @@ static void transfer(struct sim_chaos *c)
 
 	if (lead)
 		chaos_at(c, c->sim->now,
-			(struct sim_action){
-				.kind = SIM_TRANSFER, .node = lead, .peer = chaos_node(c)});
+			SIM_ACTION(SIM_TRANSFER, .node = lead, .peer = chaos_node(c)));
 }
 
 /* ---- Clients ------------------------------------------------------------------------------ */
@@ -254,10 +248,9 @@ static raft_id asked(struct sim_chaos *c)
 static void get(struct sim_chaos *c)
 {
 	chaos_at(c, c->sim->now,
-		(struct sim_action){.kind = SIM_GET,
-			.node = asked(c),
+		SIM_ACTION(SIM_GET, .node = asked(c),
 			.client = 1 + dice_below(&c->rng, SIM_CLIENTS),
-			.key = 1 + dice_below(&c->rng, SIM_KEYS)});
+			.key = 1 + dice_below(&c->rng, SIM_KEYS)));
 }
 
 /* ---- All kinds ---------------------------------------------------------------------------- */
@@ -277,7 +270,7 @@ static void split_now(struct sim_chaos *c)
 
 static void compact(struct sim_chaos *c)
 {
-	chaos_at(c, c->sim->now, (struct sim_action){.kind = SIM_COMPACT, .node = chaos_node(c)});
+	chaos_at(c, c->sim->now, SIM_ACTION(SIM_COMPACT, .node = chaos_node(c)));
 }
 
 static void write_something(struct sim_chaos *c)

@@ -4,6 +4,7 @@
  * between, or in the place of one of them, something that may happen as well.
  */
 #include "lab/sim/driver/drill.h"
+#include "lab/sim/driver/chaos.h"
 
 #include <string.h>
 
@@ -103,14 +104,10 @@ static struct sim_action other_action(struct drill *d, const struct sim *sim)
 	return a;
 }
 
-/* As in other runs by chance (lab/sim/driver/chaos.c). */
-#define CALM_TIMEOUTS 60
-#define CALM_TICKS 900
-
 bool drill_next(struct drill *d, const struct sim *sim, struct sim_action *a)
 {
 	if (d->down && dice_chance(&d->rng, 800)) {
-		*a = (struct sim_action){.kind = SIM_RESTART, .node = d->down};
+		*a = SIM_ACTION(SIM_RESTART, .node = d->down);
 		d->down = RAFT_NONE;
 	} else if (dice_chance(&d->rng, d->other)) {
 		*a = other_action(d, sim);
@@ -123,8 +120,7 @@ bool drill_next(struct drill *d, const struct sim *sim, struct sim_action *a)
 		*a = other_action(d, sim);
 	} else if (d->calm) {
 		d->calm = false;
-		*a = (struct sim_action){.kind = SIM_CALM,
-			.times = RAFT_MAX(CALM_TIMEOUTS * sim->options.election_tick, CALM_TICKS)};
+		*a = sim_chaos_calm(&sim->options);
 	} else {
 		return false;
 	}

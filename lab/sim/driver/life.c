@@ -20,11 +20,9 @@ struct sim_life {
 	struct sim_chaos *chaos;
 	uint64_t last;   /* when something has happened last */
 	size_t messages; /* of the trace that were looked at */
-	struct wish *wishes;
-	uint32_t wishes_len, wishes_cap;
+	SIM_LIST(struct wish, wishes);
 	bool paused[SIM_MAX_NODES + 1];
-	struct due *waiting; /* what was due at paused nodes, in that order */
-	uint32_t waiting_len, waiting_cap;
+	SIM_LIST(struct due, waiting); /* what was due at paused nodes, in that order */
 	void (*watch)(void *arg, const struct sim_action *a);
 	void *watch_arg;
 };
@@ -126,7 +124,7 @@ const char *sim_moment_parse(const char *line, struct sim_moment *m)
 
 struct sim_life *sim_life_new(struct sim *sim)
 {
-	struct sim_weather calm = {.min_delay = 300, .max_delay = 500, .max_disk_delay = 200};
+	struct sim_weather calm = SIM_FAIR_WEATHER;
 	struct sim_life *l = raft_calloc(1, sizeof(*l));
 
 	l->sim = sim;
@@ -160,10 +158,8 @@ static void report_cut_off(struct sim_life *l)
 		const struct sim_trace_message *m = &t->messages[l->messages];
 
 		if (m->type == MSG_SNAP && m->fate == SIM_LOST_BY_CUT)
-			chaos_report(l->chaos, &(struct sim_action){.kind = SIM_DROP,
-						       .type = m->type,
-						       .peer = m->from,
-						       .node = m->to});
+			chaos_report(l->chaos, &SIM_ACTION(SIM_DROP, .type = m->type,
+						       .peer = m->from, .node = m->to));
 	}
 }
 
@@ -177,13 +173,6 @@ static void act(struct sim_life *l, struct sim_action *a, uint64_t at)
 }
 
 /* ---- By itself -------------------------------------------------------------------- */
-
-/* wait_for keeps what is due at a node that is paused. */
-static void wait_for(struct sim_life *l, const struct due *d)
-{
-	l->waiting = raft_grow(l->waiting, &l->waiting_cap, l->waiting_len + 1, sizeof(*d));
-	l->waiting[l->waiting_len++] = *d;
-}
 
 static void again(struct sim_life *l, struct due d, uint64_t later)
 {
@@ -236,7 +225,7 @@ bool sim_life_step(struct sim_life *l, uint64_t until)
 	while (l->last < until && chaos_due(l->chaos, until, &d)) {
 		d.at = RAFT_MAX(d.at, l->last + 1);
 		if (l->paused[d.action.node]) {
-			wait_for(l, &d);
+			*SIM_PUSH(l, waiting) = d;
 			continue;
 		}
 		l->sim->now = d.at;
@@ -304,9 +293,7 @@ static void add_wish(struct sim_life *l, uint64_t packet, uint64_t delay)
 	struct wish *w = find_wish(l, packet);
 
 	if (!w) {
-		l->wishes =
-			raft_grow(l->wishes, &l->wishes_cap, l->wishes_len + 1, sizeof(*l->wishes));
-		w = &l->wishes[l->wishes_len++];
+		w = SIM_PUSH(l, wishes);
 		*w = (struct wish){.packet = packet};
 	}
 	w->delay += delay;

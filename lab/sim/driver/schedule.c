@@ -128,7 +128,7 @@ static bool add(struct reader *r, const struct sim_action *a)
 /* read_run lets the cluster live without faults: messages take a part of a tick. */
 static bool read_run(struct reader *r, char *rest)
 {
-	struct sim_weather w = {.min_delay = 300, .max_delay = 500, .max_disk_delay = 200};
+	struct sim_weather w = SIM_FAIR_WEATHER;
 	struct sim_chaos *c;
 	struct sim_action a;
 	char more[2];
