@@ -3,6 +3,7 @@
  * A run as a script: action by action.
  */
 #include "lab/sim/export/export_internal.h"
+#include "lab/cluster/escape.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -101,7 +102,7 @@ static size_t take(struct export *x, const struct sim_action *a)
 		return 1; /* too much would be lost */
 	if (n == 0)
 		note_early(x, a, &x->env->messages.v[own]);
-	export_run(x, NULL, drop ? "deliver-msgs drop=(%llu) type=%s" : "deliver-msgs %llu type=%s",
+	export_run(x, drop ? "deliver-msgs drop=(%llu) type=%s" : "deliver-msgs %llu type=%s",
 		a->node, raft_message_type_name(a->type));
 	export_settle(x, a->node);
 	return n > 0 ? n : 1;
@@ -131,10 +132,9 @@ static void tick(struct export *x, raft_id id)
 	int clock = r->election_elapsed + 1;
 
 	if (r->state != RAFT_STATE_LEADER && (fires(x, id) || clock >= ELECTION_TICK))
-		export_run(x, NULL, "set-randomized-election-timeout %llu timeout=%d", id,
+		export_run(x, "set-randomized-election-timeout %llu timeout=%d", id,
 			fires(x, id) ? clock : NEVER);
-	export_run(x, NULL, "tick-heartbeat %llu", id);
-	export_settle(x, id);
+	export_run(x, "tick-heartbeat %llu", id);
 }
 
 /* ---- Membership ------------------------------------------------------------------------------ */
@@ -142,17 +142,13 @@ static void tick(struct export *x, raft_id id)
 static void change(struct export *x, const struct sim_action *a)
 {
 	static const char *const how[] = {"", " transition=implicit", " transition=explicit"};
+	static const char letters[] = "vrul"; /* by enum raft_conf_change_type */
 	struct strbuf b = {0};
 
-	for (unsigned i = 0; i < a->changes_len; i++) {
-		const struct raft_conf_change_single *c = &a->changes[i];
-		char what = c->type == RAFT_CONF_CHANGE_REMOVE_NODE        ? 'r'
-			    : c->type == RAFT_CONF_CHANGE_ADD_LEARNER_NODE ? 'l'
-									   : 'v';
-
-		strbuf_printf(&b, "%s%c%llu", i > 0 ? " " : "", what, c->node_id);
-	}
-	export_run(x, b.data, "propose-conf-change %llu%s", a->node, how[a->transition]);
+	for (unsigned i = 0; i < a->changes_len; i++)
+		strbuf_printf(&b, "%c%c%llu", i > 0 ? ' ' : '\n', letters[a->changes[i].type],
+			a->changes[i].node_id);
+	export_run(x, "propose-conf-change %llu%s%s", a->node, how[a->transition], b.data);
 	strbuf_free(&b);
 }
 
@@ -166,7 +162,7 @@ static void compact(struct export *x, raft_id id)
 	if (applied <= first + x->s->options.log_tail)
 		export_alter(x, "there is nothing to cut off in the script");
 	else
-		export_run(x, NULL, "compact %llu %llu", id, applied - x->s->options.log_tail);
+		export_run(x, "compact %llu %llu", id, applied - x->s->options.log_tail);
 }
 
 /* ---- A calm, about --------------------------------------------------------------------------- */
@@ -174,33 +170,41 @@ static void compact(struct export *x, raft_id id)
 static void calm(struct export *x)
 {
 	memset(x->cut, 0, sizeof(x->cut));
-	export_run(x, NULL, "stabilize");
+	export_run(x, "stabilize");
 	for (raft_id id = 1; id <= x->env->nodes_len; id++)
 		if (export_raft(x, id)->state == RAFT_STATE_LEADER)
-			export_run(x, NULL, "tick-heartbeat %llu", id);
-	export_run(x, NULL, "stabilize");
+			export_run(x, "tick-heartbeat %llu", id);
+	export_run(x, "stabilize");
 }
 
 /* ---- Actions --------------------------------------------------------------------------------- */
 
-/* say does one action in the script. Returns: how many it has done, counted in actions of
- * the run. */
-static size_t say(struct export *x, const struct sim_action *a)
+/* The command for an action, of its node and its peer; or why a script has none that does the same. */
+static const struct {
+	const char *command, *lacks;
+} in_script[] = {
+	[SIM_CAMPAIGN] = {.command = "campaign %llu"},
+	[SIM_LEAVE] = {.command = "propose-conf-change %llu"},
+	[SIM_TRANSFER] = {.command = "transfer-leadership from=%llu to=%llu"},
+	[SIM_FORGET] = {.command = "forget-leader %llu"},
+	[SIM_UNREACHABLE] = {.command = "report-unreachable %llu %llu"},
+	[SIM_BEAT] = {.lacks = "a script has no heartbeat without a tick"},
+	[SIM_GET] = {.lacks = "a script cannot read"},
+	[SIM_REPORT] = {.lacks = "a script cannot report how a snapshot went"},
+	[SIM_CRASH] = {.lacks = "a script cannot end a node"},
+	[SIM_RESTART] = {.lacks = "a script cannot end a node"},
+	[SIM_CALM] = {.lacks = "a script has no time to be calm in"},
+};
+
+/* say does an action that takes no message in the script. */
+static void say(struct export *x, const struct sim_action *a)
 {
+	if (in_script[a->kind].lacks)
+		export_alter(x, in_script[a->kind].lacks);
 	switch (a->kind) {
-	case SIM_DELIVER:
-	case SIM_COPY:
-	case SIM_DROP:
-		return take(x, a);
 	case SIM_BEAT:
-		export_alter(x, "a script has no heartbeat without a tick");
-		tick(x, a->node);
-		return 1;
 	case SIM_TICK_CLOCK:
 		tick(x, a->node);
-		return 1;
-	case SIM_CAMPAIGN:
-		export_run(x, NULL, "campaign %llu", a->node);
 		break;
 	case SIM_APPEND:
 	case SIM_APPLY:
@@ -213,48 +217,28 @@ static size_t say(struct export *x, const struct sim_action *a)
 	case SIM_CUT:
 	case SIM_HEAL:
 		x->cut[a->peer][a->node] = a->kind == SIM_CUT;
-		return 1;
+		return;
 	case SIM_PUT:
 		if (a->times > 1)
 			export_alter(x, "a script proposes one entry at a time");
-		export_run(x, NULL, "propose %llu c%u-%c%llu", a->node, a->client,
+		export_run(x, "propose %llu c%u-%c%llu", a->node, a->client,
 			(char)('a' + a->key - 1), (unsigned long long)a->value);
 		break;
 	case SIM_CHANGE:
 		change(x, a);
 		break;
-	case SIM_LEAVE:
-		export_run(x, NULL, "propose-conf-change %llu", a->node);
-		break;
-	case SIM_TRANSFER:
-		export_run(x, NULL, "transfer-leadership from=%llu to=%llu", a->node, a->peer);
-		break;
-	case SIM_FORGET:
-		export_run(x, NULL, "forget-leader %llu", a->node);
-		break;
 	case SIM_COMPACT:
 		compact(x, a->node);
 		break;
-	case SIM_UNREACHABLE:
-		export_run(x, NULL, "report-unreachable %llu %llu", a->node, a->peer);
-		break;
-	case SIM_GET:
-		export_alter(x, "a script cannot read");
-		return 1;
-	case SIM_REPORT:
-		export_alter(x, "a script cannot report how a snapshot went");
-		return 1;
 	case SIM_CALM:
-		export_alter(x, "a script has no time to be calm in");
 		calm(x);
-		return 1;
-	case SIM_CRASH:
-	case SIM_RESTART:
-		export_alter(x, "a script cannot end a node");
-		return 1;
+		return;
+	default:
+		if (!in_script[a->kind].command)
+			return;
+		export_run(x, in_script[a->kind].command, a->node, a->peer);
 	}
 	export_settle(x, a->node);
-	return 1;
 }
 
 /* ---- Is the script's cluster the run's? ------------------------------------------------------ */
@@ -324,13 +308,15 @@ static void one_action(struct export *x)
 	x->altered = false;
 	if (!is_known(x, a))
 		export_alter(x, "the script's cluster has no such node");
+	else if (sim_action_takes_packet(a))
+		n = take(x, a);
 	else
-		n = say(x, a);
+		say(x, a);
 	follow_run(x, n);
 	compare(x);
 	x->loss->changed += x->altered;
 	if (leaders(x) != led)
-		export_run(x, NULL, "raft-state");
+		export_run(x, "raft-state");
 	if (a->kind != SIM_CALM && x->at / LOOK_EVERY != (x->at + n) / LOOK_EVERY)
 		export_look(x, a->node);
 	x->at += n;
@@ -349,32 +335,14 @@ static const char *fill_in(FILE *out, const struct strbuf *script)
 	return ok ? NULL : "the script does not run to its end";
 }
 
-static _Thread_local struct export *exporting;
-
-void export_panic(const char *msg)
+static void go_through(void *arg)
 {
-	(void)msg;
-	longjmp(exporting->on_panic, 1);
-}
+	struct export *x = arg;
 
-/* go_through does all actions. Returns: false if raft panics in the script. */
-static bool go_through(struct export *x)
-{
-	void (*hook)(const char *) = raft_panic_hook;
-	volatile bool ok = false;
-
-	exporting = x;
-	if (setjmp(x->on_panic) == 0) {
-		export_begin(x);
-		while (x->at < x->s->actions.len)
-			one_action(x);
-		export_look_at_all(x);
-		ok = true;
-	} else {
-		x->env = NULL; /* its state is unknown */
-	}
-	raft_panic_hook = hook;
-	return ok;
+	export_begin(x);
+	while (x->at < x->s->actions.len)
+		one_action(x);
+	export_look_at_all(x);
 }
 
 /* single_ticks is a run in which each tick is an action of its own. */
@@ -400,6 +368,8 @@ const char *sim_export_datadriven(
 	struct sim_schedule ticks = single_ticks(s);
 	struct sim_options can = s->options;
 	struct export x = {.s = &ticks, .loss = loss, .sim = sim_new(&s->options)};
+	void (*hook)(const char *) = raft_panic_hook;
+	bool whole;
 	const char *why;
 
 	*loss = (struct sim_export_loss){0};
@@ -408,7 +378,11 @@ const char *sim_export_datadriven(
 		strcpy(loss->first,
 			"a script's nodes have election-tick 3, heartbeat-tick 1, no limit of "
 			"entries per message, and forward proposals");
-	why = go_through(&x) ? fill_in(out, &x.script) : "raft panics in the script";
+	whole = sim_try(go_through, &x);
+	raft_panic_hook = hook;
+	if (!whole)
+		x.env = NULL; /* its state is unknown */
+	why = whole ? fill_in(out, &x.script) : "raft panics in the script";
 	sim_free(x.sim);
 	export_end(&x);
 	sim_actions_free(&ticks.actions);

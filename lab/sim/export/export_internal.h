@@ -9,8 +9,6 @@
 #include "lab/sim/export/export_datadriven.h"
 #include "raft/test/datadriven/interaction_env.h"
 
-#include <setjmp.h>
-
 struct export
 {
 	const struct sim_schedule *s;
@@ -24,7 +22,6 @@ struct export
 	size_t at;    /* the present action */
 	bool altered; /* the script does not say it as it is */
 	struct sim_export_loss *loss;
-	jmp_buf on_panic;
 };
 
 /* ---- export_script.c -------------------------------------------------------------- */
@@ -33,18 +30,16 @@ struct export
 void export_begin(struct export *x);
 void export_end(struct export *x);
 
-/* export_run adds a command to the script, and does it. input may be NULL. */
-void export_run(struct export *x, const char *input, const char *fmt, ...)
-	__attribute__((format(printf, 3, 4)));
+/* export_run adds a command to the script, and does it. A second line is the command's input. If
+ * raft panics, it leaves by sim_escape(). */
+RAFT_PRINTF(2, 3) void export_run(struct export *x, const char *fmt, ...);
 
 /* export_settle lets a node do all of its Readys. What it sends on links that are cut is lost. */
 void export_settle(struct export *x, raft_id id);
 /* export_thread lets a storage thread do one work, and the node hear of it. */
 void export_thread(struct export *x, raft_id id, bool append);
 
-/* export_count tells how many messages of that type are on their way to a node. */
-size_t export_count(const struct export *x, raft_id to, enum raft_message_type type);
-/* export_message finds the nth of those from a node. Returns: its place in
+/* export_message finds the nth message of a type on a link. Returns: its place in
  * x->env->messages, or -1. */
 int export_message(const struct export *x, raft_id from, raft_id to, enum raft_message_type type,
 	unsigned nth);
@@ -61,7 +56,5 @@ static inline struct raft *export_raft(const struct export *x, raft_id id)
 
 /* export_alter notes that the script does not say the present action as it is, and why. */
 void export_alter(struct export *x, const char *why);
-/* export_panic is raft_panic_hook while a command is done. */
-void export_panic(const char *msg);
 
 #endif

@@ -3,34 +3,36 @@
  * A script that grows, command by command, each of them done as soon as it is written.
  */
 #include "lab/sim/export/export_internal.h"
+#include "lab/cluster/escape.h"
 
-#include <stdarg.h>
-#include <stdlib.h>
 #include <string.h>
 
-void export_run(struct export *x, const char *input, const char *fmt, ...)
+static void on_panic(const char *msg)
 {
-	struct datadriven_cmd d = {.file = "", .text = (char *)"", .expected = (char *)""};
-	struct strbuf line = {0}, answer = {0};
+	(void)msg;
+	sim_escape();
+}
+
+void export_run(struct export *x, const char *fmt, ...)
+{
+	struct datadriven_cmd d = {.file = ""};
+	struct strbuf text = {0}, answer = {0};
 	va_list ap;
-	char *text;
+	char *input;
 
 	va_start(ap, fmt);
-	if (vasprintf(&text, fmt, ap) < 0)
-		raft_panicf(&raft_default_logger, "out of memory");
+	strbuf_vprintf(&text, fmt, ap);
 	va_end(ap);
-	strbuf_puts(&line, text);
-	strbuf_printf(&x->script, "%s\n%s%s----\n\n", text, input ? input : "", input ? "\n" : "");
-	free(text);
+	strbuf_printf(&x->script, "%s\n----\n\n", text.data);
 
-	raft_panic_hook = export_panic;
-	datadriven_parse_line(line.data, &d);
-	d.input = (char *)(input ? input : "");
+	raft_panic_hook = on_panic;
+	input = text.data;
+	datadriven_parse_line(strsep(&input, "\n"), &d);
+	d.input = input ? input : (char *)"";
 	datadriven_interaction.handle(x->env, &d, &answer);
 	d.input = NULL;
-	d.text = d.expected = NULL;
 	datadriven_cmd_free(&d);
-	strbuf_free(&line);
+	strbuf_free(&text);
 	strbuf_free(&answer);
 }
 
@@ -73,12 +75,12 @@ void export_begin(struct export *x)
 	add_ids(&b, "learners", o->voters + 1, o->learners);
 	strbuf_puts(&b, " index=2");
 	add_features(&b, o);
-	export_run(x, NULL, "%s", b.data);
+	export_run(x, "%s", b.data);
 	b.len = 0;
 	if (o->spares > 0) {
 		strbuf_printf(&b, "add-nodes %u", o->spares);
 		add_features(&b, o);
-		export_run(x, NULL, "%s", b.data);
+		export_run(x, "%s", b.data);
 	}
 	strbuf_free(&b);
 }
@@ -91,16 +93,6 @@ void export_end(struct export *x)
 }
 
 /* ---- Messages --------------------------------------------------------------------------- */
-
-size_t export_count(const struct export *x, raft_id to, enum raft_message_type type)
-{
-	const struct raft_messages *ms = &x->env->messages;
-	size_t n = 0;
-
-	for (uint32_t i = 0; i < ms->len; i++)
-		n += ms->v[i].to == to && ms->v[i].type == type;
-	return n;
-}
 
 int export_message(
 	const struct export *x, raft_id from, raft_id to, enum raft_message_type type, unsigned nth)
@@ -147,7 +139,7 @@ static void lose(struct export *x, uint32_t old)
 					"messages of its type for its node");
 			i++;
 		} else {
-			export_run(x, NULL, "deliver-msgs drop=(%llu) type=%s", m->to,
+			export_run(x, "deliver-msgs drop=(%llu) type=%s", m->to,
 				raft_message_type_name(m->type));
 			i = old;
 		}
@@ -164,7 +156,7 @@ void export_settle(struct export *x, raft_id id)
 	uint32_t old = x->env->messages.len;
 
 	for (int i = 0; i < MANY_READYS && raft_rawnode_has_ready(x->env->nodes[id - 1]->rn); i++)
-		export_run(x, NULL, "process-ready %llu", id);
+		export_run(x, "process-ready %llu", id);
 	lose(x, old);
 }
 
@@ -180,16 +172,14 @@ static void hear(struct export *x, raft_id id)
 
 	for (uint32_t i = 0; i < ms->len; i++) {
 		enum raft_message_type type = ms->v[i].type;
-		size_t own = 0;
 
 		if (!is_own(&ms->v[i], id))
 			continue;
 		for (uint32_t j = 0; j < ms->len; j++)
-			own += ms->v[j].type == type && is_own(&ms->v[j], id);
-		if (export_count(x, id, type) > own)
-			export_alter(x, "what others have sent arrives together with what the "
-					"node's storage says");
-		export_run(x, NULL, "deliver-msgs %llu type=%s", id, raft_message_type_name(type));
+			if (ms->v[j].to == id && ms->v[j].type == type && !is_own(&ms->v[j], id))
+				export_alter(x, "what others have sent arrives together with what "
+						"the node's storage says");
+		export_run(x, "deliver-msgs %llu type=%s", id, raft_message_type_name(type));
 		i = UINT32_MAX; /* from the beginning: they are others now */
 	}
 }
@@ -198,7 +188,7 @@ void export_thread(struct export *x, raft_id id, bool append)
 {
 	uint32_t old = x->env->messages.len;
 
-	export_run(x, NULL, "process-%s-thread %llu", append ? "append" : "apply", id);
+	export_run(x, "process-%s-thread %llu", append ? "append" : "apply", id);
 	lose(x, old);
 	hear(x, id);
 }
@@ -207,14 +197,14 @@ void export_thread(struct export *x, raft_id id, bool append)
 
 void export_look(struct export *x, raft_id id)
 {
-	export_run(x, NULL, "raft-log %llu", id);
+	export_run(x, "raft-log %llu", id);
 	if (export_raft(x, id)->state == RAFT_STATE_LEADER)
-		export_run(x, NULL, "status %llu", id);
+		export_run(x, "status %llu", id);
 }
 
 void export_look_at_all(struct export *x)
 {
-	export_run(x, NULL, "raft-state");
+	export_run(x, "raft-state");
 	for (raft_id id = 1; id <= x->env->nodes_len; id++)
 		export_look(x, id);
 }
