@@ -247,7 +247,8 @@ char *args_command(const struct args *a, const struct run *run, const char *file
 	}
 	for (size_t i = 0; i < SIM_OPTION_COUNT && !file; i++)
 		if (sim_option_get(&a->given, i))
-			strbuf_printf(&b, " --%s=%u", sim_option[i].name, sim_option_get(&a->cluster, i));
+			strbuf_printf(
+				&b, " --%s=%u", sim_option[i].name, sim_option_get(&a->cluster, i));
 	return strbuf_take(&b);
 }
 

@@ -180,7 +180,8 @@ __attribute__((noinline)) static void debug(const struct run *run)
 	for (size_t i = 0; i < run->len; i++) {
 		if (i == step) {
 			show_nodes(stdout, sim);
-			puts(WORDS("\"break raft_step\" and \"continue\" lead from here into raft.c.",
+			puts(WORDS(
+				"\"break raft_step\" and \"continue\" lead from here into raft.c.",
 				"从这里输入 break raft_step，再输入 continue，就进入 raft.c。"));
 			fflush(stdout);
 			sim_violating_step(&run->v[i], sim);

@@ -254,7 +254,8 @@ static void report(const struct args *a, struct run *run, const char *printed, b
 		say_wait(false);
 	}
 	if (replaced) {
-		puts(WORDS("So many are hard to follow. Another seed fails in a run that gets shorter:\n",
+		puts(WORDS(
+			"So many are hard to follow. Another seed fails in a run that gets shorter:\n",
 			"这么多事件很难看懂。另一个种子的运行也会失败，而且能缩得更短：\n"));
 		report(a, other, NULL, false);
 	} else {

@@ -122,7 +122,8 @@ static const char *find_source(const char *program)
 	strbuf_puts(&path, "raft/raft.c");
 	for (int up = 0; up <= DEPTH && access(path.data, R_OK) != 0; up++) {
 		strbuf_clear(&path);
-		strbuf_printf(&path, "%.*s/%.*sraft/raft.c", folder, program, 3 * up, "../../../../");
+		strbuf_printf(
+			&path, "%.*s/%.*sraft/raft.c", folder, program, 3 * up, "../../../../");
 	}
 	return access(path.data, R_OK) == 0 ? path.data : NULL;
 }
@@ -186,7 +187,8 @@ bool show_run(const struct show *s)
 		else if (screen)
 			show_nodes(screen, sim);
 		if (s->page && !write_timeline(s, t))
-			snprintf(error, sizeof(copy->failure.text), "%s: %s", s->page, strerror(errno));
+			snprintf(error, sizeof(copy->failure.text), "%s: %s", s->page,
+				strerror(errno));
 		guard_exit();
 	}
 	ok = !s->page || !*error;

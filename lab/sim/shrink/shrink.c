@@ -309,7 +309,8 @@ size_t sim_shrink(struct sim_schedule *schedule, enum sim_property property, dou
 			break;
 	}
 	if (best.actions.len > 0) {
-		memcpy(schedule->actions.v, best.actions.v, best.actions.len * sizeof(*best.actions.v));
+		memcpy(schedule->actions.v, best.actions.v,
+			best.actions.len * sizeof(*best.actions.v));
 		schedule->actions.len = best.actions.len;
 		schedule->options = best.options;
 	}

@@ -18,7 +18,8 @@ static bool belongs(const struct shrink_item *it, enum group group, raft_id whic
 	case IDLE:
 		return it->effect == SHRINK_IDLE && !of_link;
 	case FAULTS:
-		return of_link || a->kind == SIM_CRASH || a->kind == SIM_RESTART || a->kind == SIM_COPY;
+		return of_link || a->kind == SIM_CRASH || a->kind == SIM_RESTART ||
+		       a->kind == SIM_COPY;
 	case OF_NODE:
 		return a->node == which || a->peer == which;
 	case OF_CLIENT:

@@ -70,7 +70,8 @@ enum shrink_end shrink_run(struct run *run, double seconds)
 {
 	enum sim_property property = run->failure.property;
 	struct trial t = {.run = run_new(),
-		.seconds = property == SIM_CRASHED ? GUARD_SECONDS_TRIAL_CRASH : GUARD_SECONDS_TRIAL};
+		.seconds =
+			property == SIM_CRASHED ? GUARD_SECONDS_TRIAL_CRASH : GUARD_SECONDS_TRIAL};
 	enum shrink_end end = SHRINK_DONE;
 	bool ok = attempt(t, run, seconds);
 
