@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/sim/args.h"
 #include "lab/labkit/language.h"
-#include "lab/sim/driver/drill.h"
+#include "lab/sim/schedule/drill.h"
 #include "lab/sim/export/export_datadriven.h"
 
 #include <errno.h>

@@ -9,7 +9,7 @@
 #include "lab/sim/modes.h"
 #include "lab/sim/guard.h"
 #include "lab/sim/report.h"
-#include "lab/sim/seconds.h"
+#include "lab/sim/clock.h"
 #include "lab/labkit/language.h"
 
 #include <errno.h>
@@ -138,7 +138,7 @@ static void progress(const struct many *m)
 	printf(WORDS("\r%llu of %llu runs, %.1f million events, %.0f s",
 		       "\r%llu / %llu 次运行，%.1f 百万个事件，%.0f 秒"),
 		(unsigned long long)m->board->runs, (unsigned long long)all,
-		(double)m->board->events / 1e6, seconds_of(CLOCK_MONOTONIC) - m->began);
+		(double)m->board->events / 1e6, clock_seconds(CLOCK_MONOTONIC) - m->began);
 	if (m->found_len > 0)
 		printf(WORDS(", %u failed", "，%u 个失败"), m->found_len);
 	fputs("\033[K", stdout);
@@ -169,7 +169,7 @@ static void summary(const struct many *m)
 			(unsigned long long)(m->board->runs - m->args->seeds));
 	printf(WORDS(", %llu events in %.1f s, %.0f a second on each core",
 		       "，%llu 个事件，用时 %.1f 秒，每核每秒 %.0f 个"),
-		(unsigned long long)m->board->events, seconds_of(CLOCK_MONOTONIC) - m->began,
+		(unsigned long long)m->board->events, clock_seconds(CLOCK_MONOTONIC) - m->began,
 		(double)m->board->events / RAFT_MAX(cpu, 1e-6));
 	if (m->found_len > 0)
 		printf(WORDS(", %u failed\n", "，%u 个失败\n"), m->found_len);
@@ -223,7 +223,7 @@ int mode_many(const struct args *a)
 		.workers = raft_calloc(a->jobs, sizeof(*m.workers)),
 		.found = raft_calloc(a->keep_going + 1, sizeof(*m.found)),
 		.terminal = isatty(STDOUT_FILENO),
-		.began = seconds_of(CLOCK_MONOTONIC),
+		.began = clock_seconds(CLOCK_MONOTONIC),
 		.cpu = cpu_seconds(),
 	};
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/sim/report.h"
 #include "lab/labkit/language.h"
-#include "lab/sim/driver/drill.h"
+#include "lab/sim/schedule/drill.h"
 #include "lab/sim/guard.h"
-#include "lab/sim/seconds.h"
+#include "lab/sim/clock.h"
 #include "lab/sim/show.h"
 #include "lab/sim/shrink/shrink_run.h"
 
@@ -125,7 +125,7 @@ static void say_wait(bool begins)
 /* shrink makes the run small; before is how many events it had. */
 static void shrink(struct run *run, size_t before)
 {
-	double began = seconds_of(CLOCK_MONOTONIC);
+	double began = clock_seconds(CLOCK_MONOTONIC);
 	enum shrink_end end;
 
 	say_wait(true);
@@ -143,7 +143,7 @@ static void shrink(struct run *run, size_t before)
 		return;
 	printf(WORDS("shrunk from %zu events to %zu in %.1f s:\n",
 		       "从 %zu 个事件缩减到 %zu 个，用时 %.1f 秒：\n"),
-		before, run->len, seconds_of(CLOCK_MONOTONIC) - began);
+		before, run->len, clock_seconds(CLOCK_MONOTONIC) - began);
 	if (run->len > 0 && run->v[run->len - 1].kind == SIM_CALM)
 		printf(WORDS("  (the last one is a calm of %u ticks, in which much happens by itself)\n",
 			       "  （最后一个是 %u 个 tick 的平静，其间许多事自然发生）\n"),

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/sim/run.h"
 #include "lab/process/apart.h"
-#include "lab/sim/driver/chaos.h"
-#include "lab/sim/driver/drill.h"
+#include "lab/sim/chaos/chaos.h"
+#include "lab/sim/schedule/drill.h"
 
 #include <string.h>
 

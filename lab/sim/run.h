@@ -7,7 +7,7 @@
 #ifndef LAB_SIM_RUN_H
 #define LAB_SIM_RUN_H
 
-#include "lab/sim/driver/schedule.h"
+#include "lab/sim/schedule/schedule.h"
 
 /* No run has more actions: a storm of messages ends here. */
 #define RUN_ACTIONS (1u << 18)

@@ -5,7 +5,7 @@
  */
 #include "lab/judge/check_internal.h"
 #include "lab/judge/check_testing.h"
-#include "lab/sim/driver/chaos.h"
+#include "lab/sim/chaos/chaos.h"
 #include "lab/timeline/story.h"
 
 #include <string.h>

@@ -5,7 +5,7 @@
 #include "lab/pages/playground/playground.h"
 #include "lab/labkit/mask.h"
 #include "lab/runs/missions/missions.h"
-#include "lab/sim/driver/schedule.h"
+#include "lab/sim/schedule/schedule.h"
 #include "lab/timeline/trace_json.h"
 #include "raft/strbuf.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A cluster to play with: it lives by itself (lab/sim/driver/life.h), people intervene, and are
+ * A cluster to play with: it lives by itself (lab/sim/schedule/life.h), people intervene, and are
  * told what has happened since they asked last. The page has it as WebAssembly (exports.c).
  */
 #ifndef LAB_PAGES_PLAYGROUND_PLAYGROUND_H
@@ -18,7 +18,7 @@ struct playground;
 struct playground *playground_new(void);
 void playground_free(struct playground *pg);
 
-/* playground_begin begins a run, given as the text of a schedule (lab/sim/driver/schedule.h), ""
+/* playground_begin begins a run, given as the text of a schedule (lab/sim/schedule/schedule.h), ""
  * for a cluster with the usual options, and plays it as far as it says. To be called first, and
  * once.
  *

@@ -10,7 +10,7 @@
 #ifndef LAB_SIM_EXPORT_EXPORT_DATADRIVEN_H
 #define LAB_SIM_EXPORT_EXPORT_DATADRIVEN_H
 
-#include "lab/sim/driver/schedule.h"
+#include "lab/sim/schedule/schedule.h"
 
 /* How a script differs from its run. */
 struct sim_export_loss {

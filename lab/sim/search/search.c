@@ -4,7 +4,7 @@
  * parts that are breadth first, so that what lies deep need not wait for what is broad.
  */
 #include "lab/sim/search/search_internal.h"
-#include "lab/sim/seconds.h"
+#include "lab/sim/clock.h"
 
 struct sim_bounds sim_bounds_default(void)
 {
@@ -32,7 +32,7 @@ bool search_time_is_up(struct search *s, double until)
 
 	if (s->countdown-- == 0) {
 		s->countdown = 16;
-		s->now = seconds_of(CLOCK) - s->began;
+		s->now = clock_seconds(CLOCK) - s->began;
 		s->found.seconds = s->now;
 		if (b->progress && s->now >= s->told + 1) {
 			s->told = s->now;
@@ -71,7 +71,7 @@ static struct search_limits within(struct search_limits l, const struct sim_boun
 
 struct sim_found sim_search(struct run *run, const struct sim_bounds *b)
 {
-	struct search s = {.run = run, .bounds = b, .began = seconds_of(CLOCK)};
+	struct search s = {.run = run, .bounds = b, .began = clock_seconds(CLOCK)};
 	struct search_probes *p = search_probes_new(&s, &run->options);
 	struct sim_options o = run->options;
 
@@ -88,7 +88,7 @@ struct sim_found sim_search(struct run *run, const struct sim_bounds *b)
 		else
 			search_probe(p, until);
 	}
-	s.found.seconds = seconds_of(CLOCK) - s.began;
+	s.found.seconds = clock_seconds(CLOCK) - s.began;
 	search_probes_free(p);
 	return s.found;
 }

@@ -7,14 +7,14 @@
  * the passes know what each action does.
  */
 #include "lab/sim/shrink/shrink_internal.h"
-#include "lab/sim/seconds.h"
+#include "lab/sim/clock.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 bool shrink_out_of_time(const struct shrink *s)
 {
-	return s->work >= s->work_end || seconds_of(CLOCK_MONOTONIC) >= s->end;
+	return s->work >= s->work_end || clock_seconds(CLOCK_MONOTONIC) >= s->end;
 }
 
 /* ---- Patience --------------------------------------------------------------------- */
@@ -293,7 +293,7 @@ size_t sim_shrink(struct sim_schedule *schedule, enum sim_property property, dou
 		.play = play,
 		.play_arg = arg,
 		.patience = (uint64_t)(seconds * WORK_SECOND),
-		.end = seconds_of(CLOCK_MONOTONIC) + WALL,
+		.end = clock_seconds(CLOCK_MONOTONIC) + WALL,
 	};
 
 	s.work_end = s.patience;

@@ -6,7 +6,7 @@
 #ifndef LAB_SIM_SHRINK_SHRINK_H
 #define LAB_SIM_SHRINK_SHRINK_H
 
-#include "lab/sim/driver/schedule.h"
+#include "lab/sim/schedule/schedule.h"
 
 /* sim_shrink cuts s down, in place, as far as it can in about so many seconds; more if it goes
  * well. They are counted by what is played, so that the result is the same each time, unless that takes several

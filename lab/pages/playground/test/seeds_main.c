@@ -4,7 +4,7 @@
  * machine and for WebAssembly, and has to say the same.
  */
 #include "lab/pages/playground/playground.h"
-#include "lab/sim/driver/chaos.h"
+#include "lab/sim/chaos/chaos.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,7 +4,7 @@
  * process has ended, and does what the server does then (raft/extra/early_election.h). A crash
  * refuses as long as it lasts; so does, now and then, a network that is cut in both directions.
  */
-#include "lab/sim/driver/chaos_internal.h"
+#include "lab/sim/chaos/chaos_internal.h"
 
 /* ---- Connections ------------------------------------------------------------------ */
 

@@ -2,8 +2,8 @@
 /*
  * A cluster that lives by itself, and those who intervene.
  */
-#include "lab/sim/driver/life.h"
-#include "lab/sim/driver/chaos_internal.h"
+#include "lab/sim/schedule/life.h"
+#include "lab/sim/chaos/chaos_internal.h"
 
 #include <stdlib.h>
 #include <string.h>

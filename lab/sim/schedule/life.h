@@ -6,8 +6,8 @@
  * No two things happen at the same moment but interventions, and those come after what has
  * happened by itself. So a moment and what was done then say all of a run.
  */
-#ifndef LAB_SIM_DRIVER_LIFE_H
-#define LAB_SIM_DRIVER_LIFE_H
+#ifndef LAB_SIM_SCHEDULE_LIFE_H
+#define LAB_SIM_SCHEDULE_LIFE_H
 
 #include "lab/cluster/trace.h"
 

@@ -3,7 +3,7 @@
  * Trouble of each kind. What hurts most is what happens to leaders, around elections, and to
  * several at once: so that is what happens most.
  */
-#include "lab/sim/driver/chaos_internal.h"
+#include "lab/sim/chaos/chaos_internal.h"
 
 /* a_while is a time in which elections can happen: a fraction of an election timeout, up to
  * four of them. */

@@ -4,10 +4,10 @@
  * and out of order, links are cut, nodes crash, clocks differ, members come and go. All of
  * it is drawn from one seed. At the end all faults cease, and it must recover.
  */
-#ifndef LAB_SIM_DRIVER_CHAOS_H
-#define LAB_SIM_DRIVER_CHAOS_H
+#ifndef LAB_SIM_CHAOS_CHAOS_H
+#define LAB_SIM_CHAOS_CHAOS_H
 
-#include "lab/sim/driver/schedule.h"
+#include "lab/sim/schedule/schedule.h"
 #include "raft/simulation/dice.h"
 
 /* As long as the weather lasts, then comes the calm.

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "lab/sim/driver/schedule.h"
-#include "lab/sim/driver/chaos.h"
+#include "lab/sim/schedule/schedule.h"
+#include "lab/sim/chaos/chaos.h"
 #include "raft/test/raft_testing.h"
 
 #include <stdlib.h>

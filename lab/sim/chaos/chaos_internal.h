@@ -2,10 +2,10 @@
 /*
  * What the files of chaos.h share.
  */
-#ifndef LAB_SIM_DRIVER_CHAOS_INTERNAL_H
-#define LAB_SIM_DRIVER_CHAOS_INTERNAL_H
+#ifndef LAB_SIM_CHAOS_CHAOS_INTERNAL_H
+#define LAB_SIM_CHAOS_CHAOS_INTERNAL_H
 
-#include "lab/sim/driver/chaos.h"
+#include "lab/sim/chaos/chaos.h"
 #include "raft/simulation/agenda.h"
 #include "raft/extra/early_election.h"
 

@@ -3,8 +3,8 @@
  * Drills are made of the schedules that drills.S has: their actions one after the other, and in
  * between, or in the place of one of them, something that may happen as well.
  */
-#include "lab/sim/driver/drill.h"
-#include "lab/sim/driver/chaos.h"
+#include "lab/sim/schedule/drill.h"
+#include "lab/sim/chaos/chaos.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "lab/sim/driver/chaos_internal.h"
+#include "lab/sim/chaos/chaos_internal.h"
 #include "lab/cluster/sim_testing.h"
 
 #define TIMEOUT 10 /* ticks */

@@ -4,7 +4,7 @@
  * some of them and not in others, and each kind of trouble rules some of them alone (swarm
  * testing, Groce et al. 2012).
  */
-#include "lab/sim/driver/chaos.h"
+#include "lab/sim/chaos/chaos.h"
 
 static unsigned pick(struct dice *r, const unsigned *v, uint32_t n)
 {

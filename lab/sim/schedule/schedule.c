@@ -2,9 +2,9 @@
 /*
  * Schedules: files of options and actions.
  */
-#include "lab/sim/driver/schedule.h"
-#include "lab/sim/driver/chaos.h"
-#include "lab/sim/driver/life.h"
+#include "lab/sim/schedule/schedule.h"
+#include "lab/sim/chaos/chaos.h"
+#include "lab/sim/schedule/life.h"
 
 #include <stdarg.h>
 #include <stdlib.h>

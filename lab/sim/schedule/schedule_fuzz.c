@@ -4,7 +4,7 @@
  * If not, writing it down and reading that gives the same run; and whatever it does to a
  * cluster, the cluster is safe.
  */
-#include "lab/sim/driver/schedule.h"
+#include "lab/sim/schedule/schedule.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 /*
  * A run by chance: clocks tick, messages travel, disks work, and there is trouble.
  */
-#include "lab/sim/driver/chaos_internal.h"
+#include "lab/sim/chaos/chaos_internal.h"
 
 #include <stdlib.h>
 

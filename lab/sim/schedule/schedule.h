@@ -15,10 +15,10 @@
  *	12.350 crash 3
  *	31.200 stop
  */
-#ifndef LAB_SIM_DRIVER_SCHEDULE_H
-#define LAB_SIM_DRIVER_SCHEDULE_H
+#ifndef LAB_SIM_SCHEDULE_SCHEDULE_H
+#define LAB_SIM_SCHEDULE_SCHEDULE_H
 
-#include "lab/sim/driver/life.h"
+#include "lab/sim/schedule/life.h"
 
 struct sim_schedule {
 	struct sim_options options;

@@ -7,10 +7,10 @@
  * lab/runs/drills/, as it stands there; in all others something is different, each time
  * something else.
  */
-#ifndef LAB_SIM_DRIVER_DRILL_H
-#define LAB_SIM_DRIVER_DRILL_H
+#ifndef LAB_SIM_SCHEDULE_DRILL_H
+#define LAB_SIM_SCHEDULE_DRILL_H
 
-#include "lab/sim/driver/schedule.h"
+#include "lab/sim/schedule/schedule.h"
 #include "raft/simulation/dice.h"
 
 /* So many for each seed take less time than it does; with the usual 1000 seeds they are enough for
