@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- What came of an event ------------------------------------------------------------------- */
+/* ---- The outcome of an event ----------------------------------------------------------------- */
 
 static uint64_t hash(uint64_t h, const char *s)
 {
@@ -95,7 +95,7 @@ static void record(const struct sim_trace *right)
 	lab_record_replay();
 }
 
-/* What is just being compared, for say_event, which takes no argument of ours. */
+/* The event that is being compared, for say_event, which takes no argument of ours. */
 static const struct sim_trace *comparing;
 static size_t compared;
 

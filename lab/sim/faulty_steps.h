@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Which steps of the lab a failure is due to, found by trying the run with the reference's text in
- * some of them.
+ * The steps of the lab that cause a failure. They are found by playing the run with the reference's
+ * text in some steps.
  */
 #ifndef LAB_SIM_FAULTY_STEPS_H
 #define LAB_SIM_FAULTY_STEPS_H

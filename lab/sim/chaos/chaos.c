@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-/* ---- What is due ----------------------------------------------------------------------- */
+/* ---- The agenda ------------------------------------------------------------------------ */
 
 void chaos_plan(struct sim_chaos *c, const struct due *d)
 {
@@ -81,8 +81,8 @@ static uint64_t delay(struct sim_chaos *c, raft_id from, raft_id to)
 	return dice_chance(&c->rng, w->slow) ? d * 10 : d;
 }
 
-/* break_promise crashes a node that has just promised something, or leads because it did: it must
- * not forget it. */
+/* break_promise may crash a node that has just sent a vote, an acknowledgement or entries. The node
+ * must remember them after its restart. */
 static void break_promise(struct sim_chaos *c, const struct raft_message *m)
 {
 	bool promise = m->type == MSG_VOTE_RESP || m->type == MSG_APP_RESP || m->type == MSG_APP;
@@ -137,10 +137,10 @@ static void plan_node(struct sim_chaos *c, enum due_kind kind, raft_id id, uint6
 	chaos_plan(c, &(struct due){.at = at, .kind = kind, .action = {.node = id}});
 }
 
-/* A disk that is behind writes what waits for it at once, but for the first few. */
+/* A disk that is behind takes time for so many writes, and does the others together with them. */
 #define WRITES_APART 8
 
-/* plan_work does so for one node. */
+/* plan_work puts the work of one node's storage threads on the agenda. */
 static void plan_work(struct sim_chaos *c, raft_id id)
 {
 	const struct sim_node *n = &c->sim->node[id];

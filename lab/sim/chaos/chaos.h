@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Chance at work: a run of a cluster under load, in which messages are late, lost, doubled
+ * A random run of a cluster under load, in which messages are late, lost, doubled
  * and out of order, links are cut, nodes crash, clocks differ, members come and go. All of
  * it is drawn from one seed. At the end all faults cease, and it must recover.
  */
@@ -10,34 +10,32 @@
 #include "lab/sim/schedule/schedule.h"
 #include "raft/simulation/dice.h"
 
-/* As long as the weather lasts, then comes the calm.
- *
- * What may happen, and how often. Chances are in a thousand; what happens every so many ticks
- * does so on average, and with 0 never. */
+/* The faults and the load of a run. A calm follows them. Chances are in a thousand. A field named
+ * _every is an average in ticks, and 0 means never. */
 struct sim_weather {
-	unsigned ticks;                  /* how long, before the calm at the end */
-	unsigned min_delay, max_delay;   /* of a message, in thousandths of a tick */
-	unsigned lose, duplicate;        /* chance, of each message */
-	unsigned slow;                   /* chance that one takes ten times as long */
-	unsigned cut_every;              /* one node, or one direction, is cut off for a while */
-	unsigned split_every;            /* the cluster falls into two parts for a while */
-	unsigned hold;                   /* chance that a link which is cut off loses nothing: what is
+	unsigned ticks;                /* how long, before the calm at the end */
+	unsigned min_delay, max_delay; /* of a message, in thousandths of a tick */
+	unsigned lose, duplicate;      /* chance, of each message */
+	unsigned slow;                 /* chance that one takes ten times as long */
+	unsigned cut_every;            /* one node, or one direction, is cut off for a while */
+	unsigned split_every;          /* the cluster falls into two parts for a while */
+	unsigned hold;                 /* chance that a link which is cut off loses nothing: what is
 	                                  * sent arrives when that is over */
 	unsigned crash_every;
-	unsigned promise_crash;          /* chance that a node crashes that has just sent a vote,
+	unsigned promise_crash; /* chance that a node crashes that has just sent a vote,
 	                                  * entries or an acknowledgement, and comes back at once */
-	unsigned topple_every;           /* something happens to the leader, of all nodes */
-	unsigned rival_every;            /* two nodes campaign at once */
-	unsigned mute_every;             /* all messages of one type are lost for a while */
-	unsigned change_every;           /* a member is added, promoted, demoted or removed */
+	unsigned topple_every;  /* something happens to the leader, of all nodes */
+	unsigned rival_every;   /* two nodes campaign at once */
+	unsigned mute_every;    /* all messages of one type are lost for a while */
+	unsigned change_every;  /* a member is added, promoted, demoted or removed */
 	unsigned transfer_every;
 	unsigned compact_every;
-	unsigned put_every, get_every;   /* thousandths of a tick */
-	unsigned skew;                   /* clocks differ by up to so many thousandths */
-	unsigned max_disk_delay;         /* async: thousandths of a tick */
-	bool early_election;             /* who is refused by its leader's machine asks for votes */
-	unsigned refuse;                 /* chance that a network refuses what is cut off, ... */
-	unsigned close;                  /* ... and that it closes connections before, like a machine
+	unsigned put_every, get_every; /* thousandths of a tick */
+	unsigned skew;                 /* clocks differ by up to so many thousandths */
+	unsigned max_disk_delay;       /* async: thousandths of a tick */
+	bool early_election;           /* a node that its leader's machine refuses campaigns */
+	unsigned refuse;               /* chance that a network refuses what is cut off, ... */
+	unsigned close;                /* ... and that it closes connections before, like a machine
 	                                  * whose process ends */
 };
 
@@ -50,12 +48,12 @@ struct sim_weather sim_weather_draw(const struct sim_options *o, uint64_t seed);
 
 struct sim_chaos;
 
-/* sim_chaos_new makes the chance for what happens to sim from now on. One at a time; free it
+/* sim_chaos_new begins to choose the actions of sim. A cluster has only one at a time. Free it
  * before sim. */
 struct sim_chaos *sim_chaos_new(struct sim *sim, const struct sim_weather *w, uint64_t seed);
 void sim_chaos_free(struct sim_chaos *c);
 
-/* sim_chaos_next chooses what happens next. The caller does it (sim_do) before he asks again.
+/* sim_chaos_next chooses what happens next. The caller does it (sim_do) before it asks again.
  * Returns: false when the run is over. */
 bool sim_chaos_next(struct sim_chaos *c, struct sim_action *a);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the files of chaos.h share.
+ * The files of chaos.h share this.
  */
 #ifndef LAB_SIM_CHAOS_CHAOS_INTERNAL_H
 #define LAB_SIM_CHAOS_CHAOS_INTERNAL_H
@@ -9,7 +9,7 @@
 #include "raft/simulation/agenda.h"
 #include "raft/extra/early_election.h"
 
-/* ---- What is due, and when ----------------------------------------------------------- */
+/* ---- The agenda ---------------------------------------------------------------------- */
 
 enum due_kind {
 	DUE_ACTION, /* one that was decided before */
@@ -66,7 +66,7 @@ struct sim_chaos {
  * Returns: false if there is nothing. */
 void chaos_plan(struct sim_chaos *c, const struct due *d);
 bool chaos_due(struct sim_chaos *c, uint64_t until, struct due *d);
-/* chaos_plan_work sees to it that all work of the nodes' storage threads is on the agenda. */
+/* chaos_plan_work puts all work of the nodes' storage threads on the agenda. */
 void chaos_plan_work(struct sim_chaos *c);
 /* chaos_take makes an action of what is due. Returns: false if nothing comes of it now. */
 bool chaos_take(struct sim_chaos *c, const struct due *d, struct sim_action *a);
@@ -85,13 +85,13 @@ raft_id chaos_up(struct sim_chaos *c);
 
 /* chaos_connections: a is about to happen, and connections may break by it, or stand again. */
 void chaos_connections(struct sim_chaos *c, const struct sim_action *a);
-/* chaos_parted: what a node does when its connections with another one have ended; chaos_asks: when
- * it may be its turn to ask for votes. Returns: false if that is nothing. */
+/* chaos_parted gives a node's action when its connections with a peer have ended, and chaos_asks when
+ * it may be its turn to ask for votes. Returns: false if it does nothing. */
 bool chaos_parted(struct sim_chaos *c, raft_id id, raft_id peer, struct sim_action *a);
 /* chaos_hears: a is about to deliver a message. Returns: true if something else comes first. */
 bool chaos_hears(struct sim_chaos *c, struct sim_action *a);
 bool chaos_asks(struct sim_chaos *c, raft_id id, struct sim_action *a);
-/* chaos_plan_asking sees to it that the next turn of each is on the agenda. */
+/* chaos_plan_asking puts the next turn of each node on the agenda. */
 void chaos_plan_asking(struct sim_chaos *c);
 
 /* ---- Trouble (chaos_trouble.c) ----------------------------------------------------------- */

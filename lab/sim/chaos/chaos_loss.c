@@ -84,7 +84,7 @@ void chaos_connections(struct sim_chaos *c, const struct sim_action *a)
 	}
 }
 
-/* ---- What a node does about it ----------------------------------------------------- */
+/* ---- The reaction of a node -------------------------------------------------------- */
 
 static void begin(struct sim_chaos *c, raft_id id, raft_id lost)
 {
@@ -112,7 +112,7 @@ bool chaos_parted(struct sim_chaos *c, raft_id id, raft_id peer, struct sim_acti
 
 	if (!r || r->lead != peer || link.hears || !link.refused)
 		return false;
-	/* The end comes behind what was sent. */
+	/* A connection ends only after its messages have arrived. */
 	if (c->sim->link[peer][id].len > 0 || !early_link_is_dead(&link, PATIENCE)) {
 		look_soon(c, id, peer);
 		return false;

@@ -74,7 +74,7 @@ TEST(sim_a_leader_that_ends_is_followed_by_one_at_once)
 		chaos_at(chaos, ended, (struct sim_action){.kind = SIM_CRASH, .node = lead});
 		next = live(TIMEOUT, term);
 		EXPECT(next && next != lead);
-		/* by one election, in which nobody had to wait for more than his turn */
+		/* by one election, in which no node had to wait for more than its turn */
 		EXPECT_EQ(term + 1, sim_raft(sim, next)->term);
 		EXPECT(sim->now - ended < TIMEOUT * SIM_TICK / 2);
 	}

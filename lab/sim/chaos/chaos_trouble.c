@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Trouble of each kind. What hurts most is what happens to leaders, around elections, and to
- * several at once: so that is what happens most.
+ * Trouble of each kind. Faults hurt most if they hit leaders, elections, or several nodes at once,
+ * so these are the most frequent.
  */
 #include "lab/sim/chaos/chaos_internal.h"
 
@@ -16,8 +16,8 @@ static uint64_t a_while(struct sim_chaos *c)
 
 /* ---- Links ------------------------------------------------------------------------ */
 
-/* cut lets nothing through from from to to. What is sent meanwhile is lost, or comes late, as on a
- * connection that stands still and then goes on. */
+/* cut blocks a link for a time. Its messages are lost, or arrive late, as on a connection that
+ * stalls and then goes on. */
 static void cut(struct sim_chaos *c, raft_id from, raft_id to, uint64_t at, uint64_t until)
 {
 	if (from == to)
@@ -229,7 +229,7 @@ static void transfer(struct sim_chaos *c)
 
 /* ---- Clients ------------------------------------------------------------------------------ */
 
-/* asked is whom a client asks: mostly one who believes to lead. He may be wrong. */
+/* asked chooses the node that a client asks: mostly one that believes it leads, perhaps wrongly. */
 static raft_id asked(struct sim_chaos *c)
 {
 	raft_id any = chaos_node(c);

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- What can't be said --------------------------------------------------------------- */
+/* ---- Differences ---------------------------------------------------------------------- */
 
 /* differs notes where the script first differs from the run. */
 static void differs(struct export *x, const char *why)
@@ -279,7 +279,7 @@ static void compare(struct export *x)
 
 /* ---- The whole ------------------------------------------------------------------------------- */
 
-/* So many actions, and somebody's log is looked at. */
+/* After so many actions the script shows the log of a node. */
 #define LOOK_EVERY 20
 
 static bool is_known(const struct export *x, const struct sim_action *a)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the files of the export share: a script that grows, and the cluster of rafttest that it
+ * The files of the export share a script that grows, and the cluster of rafttest that it
  * describes, alive, so that it is known what is on its way there.
  */
 #ifndef LAB_SIM_EXPORT_EXPORT_INTERNAL_H
@@ -34,7 +34,7 @@ void export_end(struct export *x);
  * raft panics, it leaves by sim_escape(). */
 RAFT_PRINTF(2, 3) void export_run(struct export *x, const char *fmt, ...);
 
-/* export_settle lets a node do all of its Readys. What it sends on links that are cut is lost. */
+/* export_settle lets a node do all of its Readys. Its messages on links that are cut are lost. */
 void export_settle(struct export *x, raft_id id);
 /* export_thread lets a storage thread do one work, and the node hear of it. */
 void export_thread(struct export *x, raft_id id, bool append);

@@ -123,8 +123,8 @@ static bool can_lose(const struct export *x, uint32_t old, const struct raft_mes
 	return true;
 }
 
-/* lose drops what was sent on links that are cut. What was on its way already are the first
- * old messages. */
+/* lose drops what was sent on links that are cut. The first `old` messages were on their way
+ * before, and stay. */
 static void lose(struct export *x, uint32_t old)
 {
 	const struct raft_messages *ms = &x->env->messages;

@@ -35,8 +35,7 @@ static void read_beginnings(void)
 		next = next ? next + 1 : drill_texts_end;
 		in = fmemopen((char *)b->text, (size_t)(next - b->text), "r");
 		if (!in || !sim_schedule_read(in, "drill", &b->schedule, error, sizeof(error)))
-			beginnings_len--; /* lab/sim/test/drill_test.py sees to it that all can be
-					     read */
+			beginnings_len--; /* lab/sim/test/drill_test.py reads them all */
 		if (in)
 			fclose(in);
 	}
@@ -58,7 +57,7 @@ void drill_title(uint64_t number, bool zh, char *buf, size_t size)
 	snprintf(buf, size, "%.*s", (int)strcspn(title, "\n"), title);
 }
 
-/* ---- What is different ----------------------------------------------------------------------- */
+/* ---- Variations ------------------------------------------------------------------------------ */
 
 /* other_message lets one on its way arrive, arrive and stay, or get lost. */
 static bool other_message(struct drill *d, const struct sim *sim, struct sim_action *a)

@@ -3,9 +3,8 @@
  * Drills: short runs that begin as runs in which a wrong Raft is known to fail, such as the
  * paper's figures, and then go other ways. Chance alone takes long to come so far.
  *
- * A drill is known by its number, from 1. The first ones are what stands in lab/runs/gallery/ and
- * lab/runs/drills/, as it stands there; in all others something is different, each time
- * something else.
+ * A drill is known by its number, from 1. The first ones are the schedules of lab/runs/gallery/ and
+ * lab/runs/drills/, unchanged. Each of the others is a random variation of one of them.
  */
 #ifndef LAB_SIM_SCHEDULE_DRILL_H
 #define LAB_SIM_SCHEDULE_DRILL_H

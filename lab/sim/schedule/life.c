@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A cluster that lives by itself, and those who intervene.
+ * A cluster that lives by itself, and interventions in it.
  */
 #include "lab/sim/schedule/life.h"
 #include "lab/sim/chaos/chaos_internal.h"
@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What somebody wants of a message that is on its way: looked at when it would arrive. */
+/* A delay or copies of a message that is on its way. They take effect when it would arrive. */
 struct wish {
 	uint64_t packet;
 	uint64_t delay;
@@ -149,7 +149,7 @@ void sim_life_watch(
 	l->watch_arg = arg;
 }
 
-/* report_cut_off tells who sent a snapshot on a link that is cut: else he would wait for ever. */
+/* report_cut_off tells the sender of a snapshot that its link is cut, or it would wait for ever. */
 static void report_cut_off(struct sim_life *l)
 {
 	const struct sim_trace *t = l->sim->trace;
@@ -191,7 +191,7 @@ static struct wish *find_wish(const struct sim_life *l, uint64_t packet)
 /* How much later the next copy of a message arrives. */
 #define COPY_DELAY (SIM_TICK / 4)
 
-/* obey does with a message that would arrive now what somebody wants.
+/* obey grants the wish for a message that would arrive now.
  * Returns: false if it does not arrive now. */
 static bool obey(struct sim_life *l, struct due *d)
 {
@@ -353,7 +353,7 @@ const char *sim_life_intervene(struct sim_life *l, uint64_t at, const struct sim
 {
 	if (l->sim->failure.property)
 		return "the run has ended: a rule is broken";
-	/* What the intervention sets free, as what waited at a paused node, comes after it. */
+	/* Events that the intervention sets free, such as those of a paused node, come after it. */
 	l->sim->now = l->last = at = RAFT_MAX(at, l->last);
 	switch (i->kind) {
 	case SIM_ACT:

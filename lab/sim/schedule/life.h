@@ -4,14 +4,14 @@
  * it drawn from the seed of its options. People intervene.
  *
  * No two things happen at the same moment but interventions, and those come after what has
- * happened by itself. So a moment and what was done then say all of a run.
+ * happened by itself. So the interventions and their times describe a whole run.
  */
 #ifndef LAB_SIM_SCHEDULE_LIFE_H
 #define LAB_SIM_SCHEDULE_LIFE_H
 
 #include "lab/cluster/trace.h"
 
-/* What people can do. A message is named by its place in the trace. */
+/* The interventions. A message is named by its place in the trace. */
 #define SIM_INTERVENTIONS(X)                                                                       \
 	X(SIM_ACT, "", "")            /* any action (action.h); clients need no number */          \
 	X(SIM_PAUSE, "pause", "NODE") /* it does nothing, and what is sent to it waits */          \
@@ -41,14 +41,14 @@ const char *sim_intervention_parse(const char *line, struct sim_intervention *i)
 /* No run lasts longer, in ticks. */
 #define SIM_LIFE_TICKS 100000
 
-/* A moment of which a run tells: "12.350 crash 3", or "31.200 stop", when nobody intervened. */
+/* A line of a run: "12.350 crash 3", or "31.200 stop", when nobody intervened. */
 struct sim_moment {
 	uint64_t at;
 	bool stop;
 	struct sim_intervention what;
 };
 
-/* sim_moment_parse reads a line; m->at has the moment before, than which it can't be earlier.
+/* sim_moment_parse reads a line; its time must not be earlier than m->at, the time before.
  * Returns: NULL, or what is wrong with it, for people. */
 const char *sim_moment_parse(const char *line, struct sim_moment *m);
 

@@ -20,7 +20,7 @@
 
 struct reader {
 	struct sim_schedule *s;
-	bool begun;      /* there was an action */
+	bool begun; /* there was an action */
 	/* Plays along from the first `run` or `live` on, which have to know where it stands; before,
 	 * sim is NULL. life is NULL as long as nothing happens by itself. */
 	struct sim_going_on run;
@@ -166,8 +166,8 @@ static bool read_live(struct reader *r)
 	return true;
 }
 
-/* read_moment lets the cluster live until somebody intervened, or the end. What could not happen
- * then is passed over: it may have been another raft.c. */
+/* read_moment lets the cluster live until an intervention, or the end. An intervention that
+ * can't happen is skipped: the run may have been made with another raft.c. */
 static bool read_moment(struct reader *r, const char *line)
 {
 	struct sim_moment m = {.at = r->run.at};

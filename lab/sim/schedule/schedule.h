@@ -27,8 +27,8 @@ struct sim_schedule {
 };
 
 /* sim_schedule_read reads one; errors are said as "file:line: what is wrong" in error.
- * What needs playing, that is a line `run TICKS`, which lets the cluster live for so long without
- * faults, and all behind `live`, is expanded into the actions that this means. */
+ * A line `run TICKS` lets the cluster live for so long without faults. The reader plays such lines,
+ * and those behind `live`, and replaces them by the actions that happen. */
 bool sim_schedule_read(
 	FILE *in, const char *file, struct sim_schedule *s, char *error, size_t error_len);
 
@@ -45,7 +45,7 @@ struct sim_going_on {
 };
 
 /* sim_schedule_begin reads a run up to the line `live`, or all of it if there is none, and lets the
- * cluster live. What follows in the file, lines for sim_moment_parse(), is left to the caller.
+ * cluster live. The caller reads the rest of the file, with sim_moment_parse().
  *
  * Ownership: the caller frees it with sim_going_on_free(). On error there is nothing to free. */
 bool sim_schedule_begin(

@@ -59,7 +59,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	text_again = written(&again, &len_again);
 	if (strcmp(text, text_again) != 0)
 		abort();
-	/* What a panic was about to free is lost. */
+	/* A panic leaks memory. */
 	if (__lsan_disable)
 		__lsan_disable();
 	f = sim_schedule_play(&again, NULL, NULL);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The order of a search: small bounds first, which are done soon, and probes between the
- * parts that are breadth first, so that what lies deep need not wait for what is broad.
+ * parts that are breadth first, so that deep failures need not wait for the broad search.
  */
 #include "lab/sim/search/search_internal.h"
 #include "lab/sim/clock.h"
@@ -23,7 +23,7 @@ struct sim_bounds sim_bounds_default(void)
 
 /* ---- Time --------------------------------------------------------------------------- */
 
-/* That of the processor: a busy machine looks into as many states. */
+/* Processor time, so that a busy machine visits as many states as an idle one. */
 #define CLOCK CLOCK_THREAD_CPUTIME_ID
 
 bool search_time_is_up(struct search *s, double until)

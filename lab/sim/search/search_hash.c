@@ -69,8 +69,8 @@ static uint64_t add_unstable(uint64_t h, const struct unstable *u)
 	return add_entries(h, u->entries.v, u->entries.len);
 }
 
-/* whose tells how id stands to the node itself: nobody, itself, another one. Which other one
- * is an edge's label. */
+/* whose tells whether id is no node, this node, or another one. The label of an edge says
+ * which other one. */
 static unsigned whose(const struct sim_node *n, raft_id id)
 {
 	return id == RAFT_NONE ? 0 : id == n->id ? 1 : 2;
@@ -136,7 +136,7 @@ static uint64_t add_progress(uint64_t h, const struct progress *pr)
 			      (uint64_t)pr->msg_app_flow_paused << 1 | pr->recent_active);
 }
 
-/* edge is how from stands to to, and what is on its way to it. */
+/* edge hashes what node `from` knows of node `to`, and its messages to that node. */
 static uint64_t edge(const struct sim *sim, const struct sim_node *from, raft_id to)
 {
 	const struct sim_link *link = &sim->link[from->id][to];

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Deep random probes. Plain chance seldom gets far: most of what happens undoes what was
- * rare about a state. Two things help, and neither knows what is looked for.
+ * Deep random probes. Plain chance seldom gets far, because most moves lead from a rare state to
+ * a common one. Two methods help, and neither knows which failure is looked for.
  *
  * Swarms (Groce et al. 2012): each probe draws what may happen in it and how often. So some
  * probes are without crashes, others full of them. And within a probe the weather changes every

@@ -171,7 +171,7 @@ static struct sim_found search_of(struct sim_options o, struct sim_bounds b)
 	struct sim_found f = sim_search(run, &b);
 
 	EXPECT_STR_EQ("", run->failure.text);
-	/* What it did last is known, should the code under test end the process there. */
+	/* The last action is known, in case the code under test ends the process there. */
 	EXPECT(run->len > 0 && run->v[0].node >= 1 && run->v[0].node <= 9);
 	return f;
 }

@@ -51,7 +51,7 @@ static bool try_options(struct shrink *s, const struct sim_options *o)
 	return shrink_try_together(s, o);
 }
 
-/* shrink_options tries each option as it is when nobody says anything. */
+/* shrink_options tries the default of each option. */
 bool shrink_options(struct shrink *s)
 {
 	struct sim_options plain = sim_options_default(), o = plain;
@@ -149,7 +149,7 @@ bool shrink_nodes(struct shrink *s)
 	return better;
 }
 
-/* ---- Who is who -------------------------------------------------------------------------- */
+/* ---- Numbers of the nodes ---------------------------------------------------------------- */
 
 static size_t first_seen(const struct shrink *s, raft_id id)
 {

@@ -22,7 +22,7 @@ enum shrink_edit { SHRINK_KEEP, SHRINK_DELETE, SHRINK_REPLACE };
 /* The effect of an action on its node, as far as it matters here. */
 enum shrink_effect {
 	SHRINK_MOVED,     /* nothing of the following, but its state is another one */
-	SHRINK_IDLE,      /* nobody could tell that it happened, but by its clocks */
+	SHRINK_IDLE,      /* nothing changed but its clocks */
 	SHRINK_CAMPAIGNS, /* it began an election */
 	SHRINK_BEATS,     /* a leader sent heartbeats */
 };

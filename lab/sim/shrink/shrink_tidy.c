@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Shrinking: the same run, so that it reads well and looks well in a diagram. What is changed
- * here must not keep the run from failing, so each change is a trial, too.
+ * Shrinking: the same run, so that it reads well and looks good in a diagram. The run must
+ * still fail afterwards, so each change is a trial, too.
  */
 #include "lab/sim/shrink/shrink_internal.h"
 
