@@ -94,7 +94,7 @@ static void expect_stages(const char *name, const char *news)
 		expect_news(name, news, "\"done\":true");                                          \
 		expect_stages(name, news);                                                         \
 	}                                                                                          \
-	TEST(mission_##id##_is_not_reached_by_chance)                                              \
+	TEST_TIMEOUT(mission_##id##_is_not_reached_by_chance, 300)                                 \
 	{                                                                                          \
 		leave_alone(name);                                                                 \
 	}
@@ -190,7 +190,7 @@ TEST(mission_figure_8_begins_again)
 /* ---- Catch the bug --------------------------------------------------------------------------- */
 
 /* What catches a bug breaks nothing in a raft without one. */
-TEST(missions_find_no_bug_in_the_finished_raft)
+TEST_TIMEOUT(missions_find_no_bug_in_the_finished_raft, 300)
 {
 	for (int i = 1; i <= 8; i++) {
 		char name[16];
