@@ -245,7 +245,8 @@ char *args_command(const struct args *a, const struct run *run, const char *file
 		strbuf_printf(&b, run->drill ? " --drill %llu" : " --seed %llu",
 			(unsigned long long)(run->drill ? run->drill : run->seed));
 	}
-	for (size_t i = 0; i < SIM_OPTION_COUNT && !file; i++)
+	/* A schedule and a drill bring their own options. */
+	for (size_t i = 0; i < SIM_OPTION_COUNT && !file && !run->drill; i++)
 		if (sim_option_get(&a->given, i))
 			strbuf_printf(
 				&b, " --%s=%u", sim_option[i].name, sim_option_get(&a->cluster, i));

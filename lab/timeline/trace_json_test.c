@@ -172,6 +172,20 @@ TEST(sim_trace_json_of_hostile_words)
 	EXPECT(strstr(page, "\"failure\":null,"));
 }
 
+/* All writes of one proposal begin in its event. */
+TEST(sim_trace_json_of_several_writes)
+{
+	struct sim *sim = new_test_sim(sim_options_default());
+	struct sim_trace *t = record_test_sim(sim);
+	const char *text;
+
+	play(sim, "put 1 c1 a=5 x2\n");
+	sim_trace_end(t, sim);
+	text = json(t, &(struct sim_trace_page){0});
+	EXPECT(strstr(text, "\"v\":5,\"n\":1,\"call\":3"));
+	EXPECT(strstr(text, "\"v\":6,\"n\":1,\"call\":3"));
+}
+
 TEST(sim_trace_json_of_a_run_that_left_the_path)
 {
 	struct sim *sim = new_test_sim(sim_options_default());

@@ -300,6 +300,13 @@ class Mistakes(unittest.TestCase):
         for argv in self.command("replay", said):
             self.assertIn("Segmentation fault", run([*argv, "--no-shrink"], status=1))
 
+    def test_crash_in_a_drill(self):
+        """The report names the drill, although its process did not live to the end of the run."""
+        self.link(APPENDS, APPENDS + "\tif (m->entries.len > 1)\n\t\t*(volatile int *)8 = 1;\n")
+        said = self.fails("--no-shrink", "--voters=1", "--learners=0", "--spares=0", seeds=1)
+        self.assertRegex(said, r"(?m)^drill \d+, event")
+        self.assertIn("Segmentation fault", run([*self.command("replay", said)[0], "--no-shrink"], status=1))
+
     def test_endless_loop(self):
         self.link(APPENDS, APPENDS + "\twhile (m->entries.len > 1)\n\t\tr->id += 0;\n")
         said = self.fails("--no-shrink")
