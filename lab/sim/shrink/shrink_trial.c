@@ -139,19 +139,19 @@ static void paper_take(struct paper *p, struct sim_action *a, size_t packet)
 {
 	/* The record's link is not the one that a names if the nodes get other numbers. */
 	const struct sim_trace_message *m = packet ? &p->messages[packet - 1] : NULL;
-	struct paper_link *l = m ? &p->link[m->from][m->to] : &p->link[a->peer][a->node];
+	struct paper_link *l = packet ? &p->link[m->from][m->to] : &p->link[a->peer][a->node];
 	unsigned n = 0;
 	uint32_t i;
 
 	for (i = 0; i < l->len; i++)
 		if (p->messages[l->v[i]].type == a->type) {
-			if (m ? l->v[i] >= packet - 1 : n == a->nth)
+			if (packet ? l->v[i] >= packet - 1 : n == a->nth)
 				break;
 			n++;
 		}
-	if (m)
+	if (packet)
 		a->nth = n;
-	if (i < l->len && (!m || l->v[i] == packet - 1) && a->kind != SIM_COPY)
+	if (i < l->len && (!packet || l->v[i] == packet - 1) && a->kind != SIM_COPY)
 		paper_remove(l, i);
 }
 
