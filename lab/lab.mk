@@ -65,7 +65,7 @@ $(BUILD)/drills.txt: $(DRILLS)
 	@mkdir -p $(@D)
 	@for f in $^; do echo "= $$f"; sed -n '/^# title/p; /^[^#]/p' "$$f"; done >$@
 
-$(B)/obj/lab/runs/drills.o: lab/sim/driver/drills.S $(BUILD)/drills.txt
+$(B)/obj/lab/runs/drills.o: lab/sim/schedule/drills.S $(BUILD)/drills.txt
 	@mkdir -p $(@D)
 	$(call say,AS,$@)$(CC) -DTEXTS='"$(BUILD)/drills.txt"' -c -o $@ $<
 

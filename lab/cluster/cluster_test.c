@@ -3,7 +3,7 @@
  * Clusters in which nodes go away and come back. The original: rafttest/node_test.go. (That
  * all apply the same, the judge sees to.)
  */
-#include "lab/sim/driver/chaos.h"
+#include "lab/sim/chaos/chaos.h"
 #include "lab/cluster/sim_testing.h"
 #include "raft/test/raft_testing.h"
 

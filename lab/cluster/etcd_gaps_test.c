@@ -2,7 +2,7 @@
 /*
  * What the simulator found in the original: etcd_gaps/README.md tells each run.
  */
-#include "lab/sim/driver/schedule.h"
+#include "lab/sim/schedule/schedule.h"
 #include "raft/test/raft_testing.h"
 
 #include <errno.h>

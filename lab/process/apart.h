@@ -3,7 +3,7 @@
  * A process of its own for a student's code, which may crash, hang, use up the memory, or ask the
  * kernel for what a test has no business with.
  *
- * Whoever starts it decides what each of these ends means: the simulator (lab/sim/play/guard.h), the
+ * Whoever starts it decides what each of these ends means: the simulator (lab/sim/guard.h), the
  * testers of courses, and the tests of single steps (sandbox.h), which raft's test runner starts.
  */
 #ifndef LAB_PROCESS_APART_H

@@ -6,7 +6,7 @@
  */
 #include "lab/labkit/call.h"
 #include "lab/labkit/labkit.h"
-#include "lab/sim/driver/chaos.h"
+#include "lab/sim/chaos/chaos.h"
 #include "lab/cluster/escape.h"
 #include "raft/simulation/dice.h"
 #include "lab/cluster/sim_internal.h"

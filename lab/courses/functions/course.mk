@@ -9,7 +9,7 @@ FUNCTIONS_TESTS := $(patsubst %,raft/test/%_test.c,raft_election raft_paper raft
 	raft_leader_rules raft_conf_change rawnode_conf_change)
 # The clusters in which the application of part 2B lives, and the groups of part 3B.
 FUNCTIONS_SIM := $(filter-out %_main.c %_testing.c,\
-	$(filter lab/cluster/% lab/judge/% lab/sim/driver/chaos%,$(call plain,$(LAB_C))))
+	$(filter lab/cluster/% lab/judge/% lab/sim/chaos/chaos%,$(call plain,$(LAB_C))))
 FUNCTIONS_O := $(call objects,$(FUNCTIONS_SIM) $(filter lab/courses/functions/%,$(LAB_C)) $(FUNCTIONS_TESTS) \
 	$(filter-out raft/test/datadriven/%,$(call plain,$(RTEST_C))))
 $(B)/functions_base.o: $(LABKIT_O) $(FUNCTIONS_O) \

@@ -29,9 +29,9 @@ KEY = os.path.join(FOLDER, "base.key")
 
 # What of the simulator needs no system: its programs, and what runs code in other processes, stay out.
 SOURCES = ("raft/*.c", "raft/confchange/*.c", "raft/extra/*.c", "raft/quorum/*.c", "raft/raftpb/*.c",
-           "raft/simulation/*.c", "raft/tracker/*.c", "lab/cluster/*.c", "lab/judge/*.c", "lab/sim/driver/chaos*.c",
-           "lab/sim/driver/life.c", "lab/sim/driver/schedule.c", "lab/timeline/json.c", "lab/timeline/story.c",
-           "lab/timeline/tell.c", "lab/timeline/trace_json.c", "lab/sim/at_fault.c", "lab/labkit/language.c",
+           "raft/simulation/*.c", "raft/tracker/*.c", "lab/cluster/*.c", "lab/judge/*.c", "lab/sim/chaos/chaos*.c",
+           "lab/sim/schedule/life.c", "lab/sim/schedule/schedule.c", "lab/timeline/json.c", "lab/timeline/story.c",
+           "lab/timeline/tell.c", "lab/timeline/trace_json.c", "lab/sim/faulty_steps.c", "lab/labkit/language.c",
            "lab/labkit/mask.c", "lab/labkit/seen.c", "lab/labkit/text.c", "lab/pages/playground/*.c",
            "lab/runs/missions/*.c")
 HEADERS = ("raft/**/*.h", "lab/**/*.h", "lab/**/*.inc")
