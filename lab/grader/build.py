@@ -10,7 +10,8 @@ import shlex
 import shutil
 from dataclasses import dataclass
 
-from lab.grader import apart, blanks, rules
+from lab.grader import apart, blanks, rules, words
+from lab.grader.program import Program
 from lab.grader.steps import TOP
 
 BUILD = os.path.join("build", "lab")
@@ -33,6 +34,10 @@ class BuildError(Exception):
         self.key = key
         self.log = log
         self.names = names
+
+    def say(self, lang, indent=""):
+        """The text in a language, and below it the log."""
+        return "\n".join([words.say(lang, self.key, **self.names), *(indent + line for line in self.log.splitlines())])
 
 
 @dataclass
@@ -95,7 +100,7 @@ class Build:
         self.cc = shlex.split(os.environ.get("CC") or "cc") or ["cc"]
         self.env = {k: v for k, v in os.environ.items() if k not in FOREIGN}
         self.env["LC_ALL"] = "C"
-        self._lock = None
+        self._made = False
         self._features = None
 
     @property
@@ -119,7 +124,9 @@ class Build:
             raise BuildError("tools-missing", packages=" ".join(self.missing()), tools=" ".join(self.absent()))
 
     def make_base(self, waiting=None):
-        """Builds lab_base.o if it is not up to date. BuildError says why that cannot be done."""
+        """Builds lab_base.o if it is not up to date, once for all files. BuildError says why that cannot be done."""
+        if self._made:
+            return
         self.check_tools()
         with self._locked(waiting or self.waiting):
             jobs = str(len(os.sched_getaffinity(0)))
@@ -127,6 +134,7 @@ class Build:
                                "CC=" + shlex.join(self.cc), self.target + "-base"], self.top, env=self.env)
         if status != 0 or not os.path.exists(self.base):
             raise BuildError("base-failed", log)
+        self._made = True
 
     def _locked(self, waiting):
         folder = os.path.join(self.top, BUILD)
@@ -210,6 +218,10 @@ class Build:
         """Links the program of all tests, in a scratch directory."""
         return self._run_compiler([*(SANITIZE if self.san else []), "-o", to, self.base, obj],
                                   os.path.dirname(to))
+
+    def program(self, path, lang):
+        """The program that link() has made."""
+        return Program(path, self.top, lang, self.san)
 
 
 def _text_of(path):

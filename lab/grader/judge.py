@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""judge(): from the text of a raft.c to a Verdict. Prints nothing."""
+"""From the text of a raft.c to a Verdict. Prints nothing."""
 
 import os
 import re
@@ -15,7 +15,6 @@ from lab.grader.build import Build, BuildError
 from lab.grader.dual import dual
 from lab.grader.failure import make_failure, most_telling
 from lab.grader.kinds import kind_of
-from lab.grader.program import Program
 from lab.grader.verdict import COMPILE_ERROR, EMPTY, FAILED, NOT_JUDGED, PASSED, TAMPERED, Failure, StepVerdict, Verdict
 
 SHARED = "_members_come_and_go_"  # in the name of a test that each step has, and that is the same
@@ -25,21 +24,13 @@ MEDDLING = {"kill", "sigqueue", "ptrace", "process_vm_readv", "process_vm_writev
             "pwrite", "ftruncate", "prctl", "setrlimit", "reboot"}
 
 
-def judge(source_text, file, reference, lang, only=None, build=None, own_outside=False):
-    """The Verdict on a raft.c.
+class Case:
+    """One raft.c before the judge. A context: what it builds is gone at its end.
 
     only: ids of steps; all other blanks have the reference, and are not judged.
     build: a Build, if there is one already. own_outside: it is the tree's own raft.c; the verdict
-    is the same as on any other file, and besides it is looked whether what was changed outside
-    the blanks can stay there. BuildError if nothing can be built here."""
-    with Case(source_text, file, reference, lang, only, build, own_outside) as case:
-        return case.verdict()
-
-
-class Case:
-    """One raft.c before the judge. A context: what it builds is gone at its end."""
-
-    program_of = Program  # what runs the tests: in a page that is another
+    is the same as on any other file, and also says whether the changes outside the blanks can stay.
+    BuildError if nothing can be built here."""
 
     def __init__(self, source_text, file, reference, lang, only=None, build=None, own_outside=False, parts=()):
         self.parts = parts  # parts of the course that were asked for
@@ -84,6 +75,7 @@ class Case:
     def verdict(self):
         """Judges; to be called once."""
         self.prepare()
+        self.run_named()
         if self.compiled:
             self.run_tests()
         if not self.kind:
@@ -136,7 +128,7 @@ class Case:
             self.outside_fails(compiled)
         if not compiled.ok or not self.build.link(self.path(name + ".o"), self.path(name)).ok:
             return None
-        return self.program_of(self.path(name), self.build.top, self.lang, self.build.san)
+        return self.build.program(self.path(name), self.lang)
 
     def passes_in_own(self, id_):
         program = self.own_program([id_])
@@ -227,7 +219,7 @@ class Case:
         while ids:
             linked = self.build.link(obj, self.path("lab_test"))
             if linked.ok:
-                self.program = self.program_of(self.path("lab_test"), self.build.top, self.lang, self.build.san)
+                self.program = self.build.program(self.path("lab_test"), self.lang)
                 break
             ids, obj = self.compile_dual(self.blame_link(ids, linked))
         self.compiled = ids
@@ -318,6 +310,9 @@ class Case:
             place="{}:{}".format(*compiled.places[0]) if compiled.places else "")
 
     # --- running --------------------------------------------------------------------------
+
+    def run_named(self):
+        """Runs the tests that a course reports by their names, if it has any."""
 
     def run_tests(self):
         trusted = [id_ for id_ in self.compiled if self.source.blanks[id_].same_as(self.reference.texts[id_])]

@@ -6,7 +6,7 @@ import ctypes
 import errno
 import os
 
-from lab.grader import courses, handed_out, words
+from lab.grader import courses, handed_out
 from lab.grader.build import Build, BuildError
 from lab.grader.reference import RAFT_C, NoReference
 from lab.grader.steps import TOP
@@ -35,21 +35,9 @@ def _told(lang):
     try:
         yield
     except BuildError as error:
-        why = words.say(lang, error.key, **error.names)
-        raise LabError(f"{why}\n{error.log}".strip()) from error
+        raise LabError(error.say(lang)) from error
     except NoReference as error:
         raise LabError(str(error)) from error
-
-
-class PreparedBuild(Build):
-    """A Build whose base is made once, not for each file."""
-
-    made = False
-
-    def make_base(self, *args, **options):
-        if not self.made:
-            super().make_base(*args, **options)
-            self.made = True
 
 
 class Lab:
@@ -60,7 +48,7 @@ class Lab:
         self.course = course or courses.make(courses.FIRST)
         self.table = self.course.table
         self.own = own
-        self.build = PreparedBuild(base=self.course.base)
+        self.build = Build(base=self.course.base)
         if own and handed_out.changed_files(self.course.files):
             self.build.top = handed_out.tree()
         self.reference = None
@@ -91,7 +79,7 @@ class Lab:
             return self.verdict(text, RAFT_C, self.reference, lang, set(only) if only else None, True, parts)
 
     def verdict(self, text, file, reference, lang, only=None, own_outside=False, parts=()):
-        """judge.judge() of this course."""
+        """The Verdict on a text; judge.Case explains the arguments."""
         with self.course.case(text, file, reference, lang, only, self.build, own_outside, parts) as case:
             return case.verdict()
 

@@ -244,15 +244,12 @@ class FunctionsCase(Case):
 
     def compile(self, wanted: list[str]) -> None:
         super().compile(wanted)
-        if self.program is None:  # nothing of the student's can be compiled
-            self.compile_nothing()
-        self.run_named()
-
-    def compile_nothing(self) -> None:
-        """Builds the program in which all functions are missing."""
+        if self.program:
+            return
+        # Nothing of the student's compiles: all functions are missing in this program.
         obj = self.path("nothing.o")
         compiled = self.compile_mixed([], obj)
         linked = self.build.link(obj, self.path("lab_test")) if compiled.ok else compiled
         if not linked.ok:
             raise BuildError("link-fails", linked.log)
-        self.program = self.program_of(self.path("lab_test"), self.build.top, self.lang, self.build.san)
+        self.program = self.build.program(self.path("lab_test"), self.lang)

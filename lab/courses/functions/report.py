@@ -40,6 +40,11 @@ class FunctionsReport(Report):
                 out.append(("    " if results else "") + self.say("part-untried", part=part.upper(), count=untried))
         return [*out, "", *self.output()]
 
+    def for_page(self) -> dict[str, object]:
+        return {"tests": {part: [{"name": test.name, "result": "passed" if test.passed else test.result,
+                                  "message": self.why(test)}
+                                 for test in self.verdict.named if part_of(test.name) == part] for part in PARTS}}
+
     def output(self) -> list[str]:
         """What the student's code has printed, if no failure is told that shows it."""
         first = next((r for r in self.verdict.named if r.printed), None)

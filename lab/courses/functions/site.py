@@ -15,7 +15,7 @@ from lab.grader.words import read_on
 from lab.pages.site.courses import FOLDER, IS_HANDOUT, LANGS, OBJECTS, READ_ON, as_json, packed_tree, read, titles
 from lab.pages.site.markdown import to_html
 
-PYTHON = ("functions.tsv", "texts.en.md", "texts.zh.md", "course.py", "source.py", "case.py", "report.py", "in_page.py")
+PYTHON = ("functions.tsv", "texts.en.md", "texts.zh.md", "course.py", "source.py", "case.py", "report.py")
 
 
 def handed_out() -> dict[str, bytes]:

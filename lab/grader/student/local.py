@@ -102,9 +102,7 @@ class Run:
             if self.options.command == "gdb":
                 return self.debug(text, reference)
             return self.test(text, reference)
-        except SourceError as error:
-            print(str(error).replace(TOP + os.sep, ""))
-        except NoReference as error:
+        except (SourceError, NoReference) as error:
             print(str(error).replace(TOP + os.sep, ""))
         except BuildError as error:
             self.tell(error.key, **error.names)

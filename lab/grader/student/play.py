@@ -30,8 +30,7 @@ def build(out: str, watched: bool, lang: str, only_raft_c: bool = False, address
     except SourceError as error:
         print(str(error).replace(TOP + os.sep, ""))
     except BuildError as error:
-        print(say(lang, error.key, **error.names))
-        print("\n".join("    " + line for line in error.log.splitlines()))
+        print(error.say(lang, "    "))
         if watched:
             tell(out, error.log)
     return False

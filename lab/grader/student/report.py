@@ -97,6 +97,10 @@ class Report:
     def note(self):
         return [self.say("printed-note", lab=onward.path("raftLab_test.sh"))] if self.printed else []
 
+    def for_page(self):
+        """What a course tells the web page besides its steps."""
+        return {}
+
     def first_failed(self):
         """What is known of the first step that failed."""
         step = self.first_to_mend()

@@ -23,7 +23,7 @@ def make(build):
     if status == 0:
         return
     if "python3: not found" in log:
-        raise BuildError("tools-missing", log, tools="python3", packages="python3")
+        raise BuildError("tools-missing", tools="python3", packages="python3")
     raise BuildError("sim-fails", Compiled(False, log).errors)
 
 
@@ -51,9 +51,7 @@ def main(argv, lang, course):
     try:
         make(Build())
     except BuildError as error:
-        print(say(lang, error.key, **error.names))
-        if error.key != "tools-missing":
-            print("\n".join("    " + line for line in error.log.splitlines()))
+        print(error.say(lang, "    "))
         return 2
     if "--help" not in argv:
         warn(lang, course.source, course.files)

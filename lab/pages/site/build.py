@@ -27,7 +27,7 @@ from lab.grader.build import BuildError  # noqa: E402
 from lab.grader.reference import RAFT_C, SEALED, NoReference, Reference, seal  # noqa: E402
 from lab.grader.steps import TABLE, read_steps  # noqa: E402
 from lab.grader.student.hint import read_hints  # noqa: E402
-from lab.grader.words import read_on, say  # noqa: E402
+from lab.grader.words import read_on  # noqa: E402
 from lab.handout import stays, teachers  # noqa: E402
 from lab.pages.playground import base  # noqa: E402
 from lab.runs.missions import in_page  # noqa: E402
@@ -271,7 +271,7 @@ def main() -> int:
     try:
         print(make(sys.argv[1].rstrip("/")))
     except BuildError as error:
-        print(f"site: {say('en', error.key, **error.names)}\n{error.log}".strip(), file=sys.stderr)
+        print(f"site: {error.say('en')}", file=sys.stderr)
         return 1
     except (Refused, NoReference, OSError, ValueError) as why:
         print(f"site: {why}", file=sys.stderr)

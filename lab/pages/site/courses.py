@@ -125,7 +125,7 @@ def needs(name: str) -> dict[str, Any]:
     if name in WITH_TESTERS:
         return own | {"tests": [f"{FOLDER}{part}.o" for part in (name, "process", "watch")],
                       "python": "lab.pages.site.tested.in_page"}
-    return own | {"tests": [f"{FOLDER}{name}.o", "runner.o"], "python": f"lab.courses.{name}.in_page"}
+    return own | {"tests": [f"{FOLDER}{name}.o", "runner.o"], "python": "lab.pages.site.in_page"}
 
 
 def described() -> bytes:

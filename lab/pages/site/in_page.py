@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The grader in a page: lab/grader/ as it is, in a Python that is WebAssembly and has neither threads nor processes.
-What compiles and what runs the tests is JavaScript (page/worker.js), and comes here as the module raftlab_host."""
+JavaScript compiles and runs the tests (page/worker.js), and comes here as the module raftlab_host.
+
+This module serves the courses in which students write parts of raft/; tested/ serves those with a tester."""
 
 import concurrent.futures
 import fnmatch
@@ -10,43 +12,21 @@ import os
 import re
 import sys
 from dataclasses import asdict
+from types import SimpleNamespace
 from typing import Any
 
-TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
-sys.path.insert(0, TOP)
-os.chdir(TOP)
 
-
-class Later:
-    """A call that is made when somebody asks for its result."""
-
-    def __init__(self, call: Any, args: Any):
-        self.call = functools.cache(lambda: call(*args))
-
-    def result(self) -> Any:
-        return self.call()
-
-
-class OneByOne:
-    """A pool for a place without threads."""
+class OneByOne(concurrent.futures.Executor):
+    """A pool for a place without threads. It makes a call when somebody asks for the result."""
 
     def __init__(self, _workers: int = 1):
         pass
 
-    def __enter__(self) -> "OneByOne":
-        return self
+    def submit(self, call: Any, /, *args: Any, **options: Any) -> Any:
+        return SimpleNamespace(result=functools.cache(lambda: call(*args, **options)))
 
-    def __exit__(self, *_: object) -> None:
-        self.shutdown()
-
-    def submit(self, call: Any, *args: Any) -> Later:
-        return Later(call, args)
-
-    def map(self, call: Any, *several: Any) -> Any:
+    def map(self, call: Any, *several: Any, **_limits: Any) -> Any:
         return map(call, *several)
-
-    def shutdown(self) -> None:
-        """There is nothing to wait for."""
 
 
 if sys.platform == "emscripten":
@@ -62,17 +42,24 @@ from lab.grader.blanks import encode  # noqa: E402
 from lab.grader.build import Build, BuildError, Compiled  # noqa: E402
 from lab.grader.judge import Case  # noqa: E402
 from lab.grader.program import Result, _notes  # noqa: E402
-from lab.grader.reference import RAFT_C, Reference  # noqa: E402
+from lab.grader.reference import RAFT_C  # noqa: E402
+from lab.grader.steps import TOP  # noqa: E402
 from lab.pages.playground import module as playground  # noqa: E402
 from lab.pages.playground import wasm  # noqa: E402
 from lab.pages.playground.build import page_of  # noqa: E402
 from lab.pages.site import reached  # noqa: E402
 
 WIDE = 1 << 20  # columns: the page breaks lines itself
+COURSE = courses.make(courses.of_tree())
+os.chdir(TOP)
 
 
 class PageBuild(Build):
     """The compiler in the page. What all files have in common was compiled when the site was made."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.joined: dict[str, str] = {}  # the linker gets the parts of these objects, a path a line
 
     def check_tools(self) -> None:
         """They are in the page."""
@@ -100,12 +87,26 @@ class PageBuild(Build):
                    *self._includes(text), "-I.", "-x", "c", "-"]
         return self._run_compiler(options, scratch, text=f'#line 1 "{file}"\n{text}')
 
+    def join(self, objects: list[str], to: str) -> Compiled:
+        self.joined[to] = "\n".join(objects)
+        return Compiled(True, "")
+
     def link(self, obj: str, to: str) -> Compiled:
-        reached.set_apart(obj)
-        ok, log = host.link(obj, to).to_py()
-        if ok:
+        objects = self.joined.get(obj, obj)
+        reached.set_apart(objects)
+        linked = link(objects, to)
+        if linked.ok:
             reached.number(to)
-        return Compiled(ok, re.sub(r"undefined symbol: (\w+)", r"undefined reference to `\1'", log))
+        return linked
+
+    def program(self, path: str, lang: str) -> "PageProgram":
+        return PageProgram(path, lang)
+
+
+def link(objects: str, to: str) -> Compiled:
+    """Links objects, a path a line, to the tests. The log has the words of the terminal's linker."""
+    ok, log = host.link(objects, to).to_py()
+    return Compiled(ok, re.sub(r"undefined symbol: (\w+)", r"undefined reference to `\1'", log))
 
 
 AT_THEIR_END = ("pass", "fail", "reference")  # results of tests that nothing has stopped
@@ -114,7 +115,7 @@ AT_THEIR_END = ("pass", "fail", "reference")  # results of tests that nothing ha
 class PageProgram:
     """Runs the tests one after the other, each in an instance of the module."""
 
-    def __init__(self, path: str, _top: str, lang: str, _san: str = ""):
+    def __init__(self, path: str, lang: str):
         self.path, self.lang = path, lang
         self.names = host.tests(path).to_py()
         self.places: list[tuple[int, str]] | None = None
@@ -183,12 +184,6 @@ def places_in(module: Any) -> list[tuple[int, str]]:
     return sorted(found.items())
 
 
-class PageCase(Case):
-    """One raft.c before the judge, in the page."""
-
-    program_of = PageProgram  # type: ignore[assignment]
-
-
 def pairs(lines: list[str]) -> list[tuple[str, str]]:
     """What layout.table() made, as (label, text); lines that are no table have no label."""
     found: list[tuple[str, str]] = []
@@ -203,44 +198,44 @@ def pairs(lines: list[str]) -> list[tuple[str, str]]:
     return found
 
 
-def diagnostics(case: Case) -> list[dict[str, Any]]:
-    """What the compiler says of the file as it is."""
-    compiled = case.plain.result() if case.plain else None
-    log = compiled.log if compiled else ""
-    found = re.findall(r"^raft/(?:extra/)?(\w+\.c):(\d+):(\d+): (?:fatal )?(error|warning): (.*)", log, re.M)
+def diagnostics(log: str, files: str = r"raft/(?:extra/)?(\w+\.c)") -> list[dict[str, Any]]:
+    """The compiler's messages about these files, for the editor."""
+    found = re.findall(rf"^{files}:(\d+):(\d+): (?:fatal )?(error|warning): (.*)", log, re.M)
     return [{"file": file, "line": int(line), "column": int(column), "severity": severity, "message": text}
             for file, line, column, severity, text in found]
 
 
 def check(text: str, lang: str, ids: str = "") -> str:
-    """What ./raftLab_test.sh finds out about this raft.c, as JSON; ids: of the steps that are asked for, if not all."""
+    """The verdict of ./raftLab_test.sh on this text, as JSON; ids: of the steps that are asked for, if not all."""
     only = set(ids.split()) or None
     try:
-        with PageCase(text, RAFT_C, Reference.load(), lang, only, PageBuild(), True) as case:
-            found = case.verdict()
-            return json.dumps(told(found, case, lang, bool(only)))
+        with COURSE.case(text, RAFT_C, COURSE.reference(), lang, only, PageBuild(), True) as case:
+            return json.dumps(told(case.verdict(), case, lang, bool(only)))
     except BuildError as error:
-        return json.dumps({"error": f"{words.say(lang, error.key, **error.names)}\n{error.log}".strip()})
+        return json.dumps({"error": error.say(lang)})
 
 
 def warm_up() -> None:
     """The engine translates clang's WebAssembly when it first runs: so it does, before somebody waits for it."""
-    reference = Reference.load()
-    with PageCase(reference.solved(), RAFT_C, reference, "en", None, PageBuild()) as case:
+    if len(COURSE.files) > 1:  # a check would have to wait until all of them are compiled
+        host.clang(json.dumps(["-c", "-o", "out", "-x", "c", "-"]), b"int main(void) { return 0; }", "/tmp/warm.o")
+        return
+    reference = COURSE.reference()
+    with COURSE.case(reference.solved(), RAFT_C, reference, "en", None, PageBuild()) as case:
         case.prepare()
         case.program.run([], ["=" + case.program.tests()[0]])
 
 
 def prepare(text: str) -> None:
     """Compiles what may be checked soon: the compiler's answers are kept (page/grader.js)."""
-    with PageCase(text, RAFT_C, Reference.load(), "en", None, PageBuild(), True) as case:
+    with COURSE.case(text, RAFT_C, COURSE.reference(), "en", None, PageBuild(), True) as case:
         case.prepare()
         case.warnings()
 
 
 def told(found: v.Verdict, case: Case, lang: str, in_full: bool) -> dict[str, Any]:
     """A verdict for the page."""
-    report = courses.make(found.course).report(found, case.source, lang, sys.stdout, in_full)
+    report = COURSE.report(found, case.source, lang, sys.stdout, in_full)
     text = "\n".join(report.lines(case.warnings()))
     report.columns, report.in_full = WIDE, True
     steps = []
@@ -252,7 +247,8 @@ def told(found: v.Verdict, case: Case, lang: str, in_full: bool) -> dict[str, An
         failure = asdict(of_step.failures[0]) if of_step.failures else {}
         steps.append({"id": step.id, "status": of_step.status, "says": told_of, "failure": failure})
     return {"verdict": found.verdict, "seconds": found.seconds, "text": text, "steps": steps,
-            "outside": report.outside(), "compiler": diagnostics(case)}
+            "outside": report.outside(), "compiler": diagnostics(case.plain.result().log if case.plain else ""),
+            **report.for_page()}
 
 
 # --- the playground -------------------------------------------------------------------------
@@ -282,4 +278,4 @@ def play(text: str, lang: str) -> str:
     try:
         return json.dumps({"page": page_of(playground.own_module())})
     except BuildError as error:
-        return json.dumps({"error": f"{words.say(lang, error.key, **error.names)}\n{error.log}".strip()})
+        return json.dumps({"error": error.say(lang)})

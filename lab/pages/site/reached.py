@@ -5,6 +5,7 @@ after the verdict: the compiler takes twice as long if it has to tell them."""
 
 import json
 import re
+from pathlib import Path
 
 from lab.grader.blanks import Source
 from lab.grader.reference import RAFT_C
@@ -13,25 +14,15 @@ from lab.pages.playground import wasm
 STEP, OF_STUDENTS = b"__sanitizer_cov_trace_pc", b"__sanitizer_cov_trace_qc"
 
 
-def read(path: str) -> bytes:
-    with open(path, "rb") as file:
-        return file.read()
-
-
-def write(path: str, data: bytes) -> None:
-    with open(path, "wb") as file:
-        file.write(data)
-
-
 def set_apart(objects: str) -> None:
     """Has the steps of these objects, a path a line, call a function of their own."""
-    for path in objects.split("\n"):
-        write(path, read(path).replace(STEP, OF_STUDENTS))
+    for path in map(Path, objects.split("\n")):
+        path.write_bytes(path.read_bytes().replace(STEP, OF_STUDENTS))
 
 
 def number(path: str) -> None:
     """Has the steps of a program's raft.c say their number."""
-    module = read(path)
+    module = Path(path).read_bytes()
     parts = {kind: (content, end) for kind, _, _, content, end in wasm.sections(module)}
     functions = wasm.exports(module, *parts[wasm.EXPORTS])
     begin, end = parts[wasm.CODE]
@@ -39,7 +30,7 @@ def number(path: str) -> None:
     for place, step in enumerate(re.finditer(re.escape(call), module[begin:end])):
         if place < wasm.MOST_PLACES:
             code[step.start():step.end()] = wasm.call_with(place, functions["steps_at"])
-    write(path, module[:begin] + code + module[end:])
+    Path(path).write_bytes(module[:begin] + code + module[end:])
 
 
 def lines_of_places(module: bytes, text: str) -> list[list[int]]:
@@ -59,7 +50,7 @@ def has_code(line: str) -> bool:
 def unreached(path: str, text: str, passed: str, been: str) -> str:
     """The lines of these steps, "e1 e2", that no test has run, as JSON. path: of the program made with its lines; been:
     the numbers of the places where tests have been, as JSON."""
-    places, lines = lines_of_places(read(path), text), text.split("\n")
+    places, lines = lines_of_places(Path(path).read_bytes(), text), text.split("\n")
     reached = {line for place in json.loads(been) if place < len(places) for line in places[place]}
     missed = {line for there in places for line in there} - reached
     return json.dumps(sorted(

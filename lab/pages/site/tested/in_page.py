@@ -11,9 +11,10 @@ import subprocess
 import tempfile
 from typing import Any
 
-import raftlab_host as host  # type: ignore  # pylint: disable=import-error
+from lab.pages.site import in_page  # the first: the grader finds no threads here
+from lab.pages.site.in_page import COURSE, WIDE, host
 
-from lab.grader import courses, tester
+from lab.grader import tester
 from lab.grader import verdict as v
 from lab.grader.blanks import encode
 from lab.grader.explain import step_lines
@@ -21,8 +22,6 @@ from lab.grader.tested import Part
 from lab.pages.playground import wasm
 from lab.timeline import bundle
 
-WIDE = 1 << 20  # columns: the page breaks lines itself
-COURSE = courses.make(courses.of_tree())
 SOURCE = pathlib.Path(COURSE.files[0])
 # What C lets pass with a warning, as the terminal's compiler does, and Clang does not; and what tells of steps.
 FLAGS = (*tester.FLAGS, "-fno-caret-diagnostics", "-I.", f"-Ilab/courses/{COURSE.name}", *(
@@ -78,7 +77,7 @@ def _symbol(reader: wasm.Reader) -> tuple[int, str]:
     return at, name if defined else ""
 
 
-# --- in place of what program.py does with processes ----------------------------------------
+# --- in place of what tester.py does with processes ----------------------------------------
 
 
 def link(source: pathlib.Path, program: pathlib.Path, _tester: tester.Tester, *flags: str) -> str:
@@ -89,10 +88,10 @@ def link(source: pathlib.Path, program: pathlib.Path, _tester: tester.Tester, *f
     if ok:
         path = pathlib.Path(code)
         path.write_bytes(with_own_names(path.read_bytes()))
-        ok, log = host.link(code, to).to_py()
-        Here.log += log
+        linked = in_page.link(code, to)
+        ok, Here.log = linked.ok, Here.log + linked.log
     if not ok:
-        raise tester.NotBuilt(re.sub(r"undefined symbol: (\w+)", r"undefined reference to `\1'", Here.log))
+        raise tester.NotBuilt(Here.log)
     host.tester(to, text)
     Here.rows = []
     return Here.log
@@ -131,13 +130,6 @@ def prepare(text: str) -> None:
         link(source, pathlib.Path(scratch) / "test", COURSE.tester)
 
 
-def diagnostics() -> list[dict[str, Any]]:
-    """What the compiler has said, by line."""
-    found = re.findall(rf"^{SOURCE}:(\d+):(\d+): (?:fatal )?(error|warning): (.*)", Here.log, re.M)
-    return [{"line": int(line), "column": int(column), "severity": severity, "message": text}
-            for line, column, severity, text in found]
-
-
 def story(row: tester.Row, lang: str) -> dict[str, str]:
     """What the tester says of a run, played once more, and its timeline as a page."""
     done = run("", row.test, "--seed", row.seed, RAFTLAB_LANG=lang)
@@ -171,4 +163,4 @@ def check(text: str, lang: str, _ids: str = "") -> str:
     tests = {part.id: tests_of(part, titles) for part in found.table}
     steps = [of_part(part, found.steps[part.id], lang) for part in found.table]
     return json.dumps({"verdict": found.verdict, "seconds": found.seconds, "text": "", "steps": steps, "outside": [],
-                       "tests": tests, "compiler": diagnostics()})
+                       "tests": tests, "compiler": in_page.diagnostics(Here.log, f"({SOURCE})")})
