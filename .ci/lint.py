@@ -26,7 +26,7 @@ CLANG_FORMAT, CLANG_TIDY, FLAKE8, MYPY = TOOLS = ("clang-format-19", "clang-tidy
 KINDS = (".c", ".h", ".py")
 NOT_OURS = {"./.git", "./build", "./bin", "./handout", "./data", "./default.etcd"}  # as .gitignore has it
 # No tool can judge these: texts of blanks, which are no whole C files.
-NO_SOURCES = ("lab/mistakes/*.c", "lab/alternatives/*.c", "lab/courses/blanks/*/solution.c")
+NO_SOURCES = ("lab/mistakes/*.c", "lab/alternatives/*.c", "lab/courses/*/*/solution.c")
 
 # The storeys of server/, from bottom to top. A file includes those of its own and of lower ones.
 STOREYS = ("base", "api", "metrics", "config", "net", "wal", "mvcc", "lease", "membership", "auth",

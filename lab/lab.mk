@@ -4,20 +4,12 @@
 
 LABKIT_C   := $(filter lab/labkit/% lab/process/%,$(LAB_C))
 LABKIT_O   := $(call objects,$(call plain,$(LABKIT_C)))
-LAB_TEST_O := $(call objects,$(call is,test,$(filter lab/courses/blanks/%,$(LAB_C))))
 RUNNER_O   := $(call objects,$(filter raft/test/runner%,$(call plain,$(RTEST_C))))
 
-# All of the tests of the lab but raft.c: the grader compiles that one itself, with the
-# student's text and the reference's in each blank, and links it to this.
-$(B)/lab_base.o: $(LABKIT_O) $(LAB_TEST_O) $(RUNNER_O) $(filter-out %/raft/raft.o,$(LIBRAFT_O))
-	$(call say,LINK,$@)$(CC) -nostdlib -r $(if $(RAFT_LTO),-flinker-output=nolto-rel) -o $@ $^
-
-# The same tests of raft.c as it stands here.
-$(B)/lab_test: $(B)/lab_base.o $(B)/obj/raft/raft.o
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
-
-# What courses bring along. They may add to STUDENTS: files of raft/ that students write besides raft.c.
+# What courses bring along. They may add to STUDENTS: files of raft/ that students write besides raft.c, and to
+# MEASURED: courses whose `make check-NAME` belongs to our tests.
 STUDENTS := raft
+MEASURED :=
 -include $(wildcard lab/courses/*/course.mk)
 
 # The kit's own tests.
@@ -72,7 +64,7 @@ $(B)/obj/lab/runs/drills.o: lab/sim/schedule/drills.S $(BUILD)/drills.txt
 # What students write has the reference's text beside it in each blank (with_reference.py). If that can't be
 # compiled, it is the file as it is.
 $(patsubst %,$(B)/obj/lab/sim/%.o,$(STUDENTS)): $(B)/obj/lab/sim/%.o: raft/%.c lab/sim/with_reference.py \
-		$(wildcard lab/grader/*.py lab/reference.sealed lab/courses/blanks/*/solution.c)
+		$(wildcard lab/grader/*.py lab/reference.sealed lab/courses/*/*/solution.c)
 	@mkdir -p $(@D)
 	$(call say,CC,$@){ python3 -B lab/sim/with_reference.py $< || echo '#error'; } | $(CC) $(CPPFLAGS) $(CFLAGS) -w \
 		-MMD -MP -MF $(@:.o=.d) -MT $@ -c -o $@ -x c - 2>/dev/null || $(CC) $(CPPFLAGS) $(CFLAGS) -c -o $@ $<
@@ -114,21 +106,20 @@ playground:
 gallery: $(B)/sim
 	@python3 -B lab/runs/gallery/gallery.py $< $(BUILD)/gallery
 
-.PHONY: lab-base lab-test lab-guide handout check-lab check-grader check-mutations
-
-lab-base: $(B)/lab_base.o
-lab-test: $(B)/lab_test
+.PHONY: lab-guide lab-guide-check handout check-lab check-grader check-mutations
 
 ## Teach
-## lab-guide: put Documentation/lab-guide.*md together from their parts in lab/
-lab-guide:
-	@[ -f lab/courses/blanks/guide.py ] || echo "lab-guide: this is a handout; the guide's parts are where its solutions are"
-	@[ ! -f lab/courses/blanks/guide.py ] || python3 -B lab/courses/blanks/guide.py
+## lab-guide: put Documentation/lab-guide.*md and the table of courses.*md together from their parts in lab/courses/
+GUIDES := $(wildcard lab/courses/guide.py lab/courses/*/guide.py)
+lab-guide lab-guide-check:
+	@$(if $(GUIDES),,echo "lab-guide: this is a handout; the guide's parts are where its solutions are")
+	@for guide in $(GUIDES); do python3 -B $$guide $(if $(filter %-check,$@),check) || exit; done
 
-lab-guide-check:
-	@python3 -B lab/courses/blanks/guide.py check
+# For `make help`.
+help_on_courses = echo; echo 'Courses [COURSE=name]'; \
+	awk -F/ 'sub(/^title /, "") { split(FILENAME, path); printf "  %-17s %s\n", path[3], $$0 }' lab/courses/*/course.txt
 
-## handout: the student's tree, without the solutions [COURSE=functions|figure2|store LABS="safety ready snapshots" TEXTS=short OUT=dir]
+## handout: the student's tree, without the solutions [COURSE=name LABS="safety ready snapshots" TEXTS=short OUT=dir]
 handout:
 	@python3 -B lab/handout.py $(if $(COURSE),--course "$(COURSE)") $(if $(LABS),--labs "$(LABS)") $(if $(TEXTS),--texts "$(TEXTS)") $(if $(OUT),"$(OUT)")
 
@@ -138,9 +129,9 @@ check-lab:
 	@[ -f lab/quality/check.py ] || echo "check-lab: this is a handout; the lab is checked where its solutions are"
 	@[ ! -f lab/quality/check.py ] || python3 -B lab/quality/check.py $(ARGS)
 
-## check-grader: measure the grader by lab/courses/blanks/answers/ [ARGS="e5 pairs -v"]
+## check-grader: measure the grader by the answers of the first course [ARGS="e5 pairs -v"]
 check-grader:
-	@[ -d lab/quality ] || echo "check-grader: this is a handout; the grader is measured where the bank is"
+	@[ -d lab/quality ] || echo "check-grader: this is a handout; the grader is measured where the answers are"
 	@[ ! -d lab/quality ] || python3 -B -m lab.quality.grader.check $(ARGS)
 
 ## check-mutations: see that our tests notice each mistake of lab/quality/mutations/; with GATE=1, those of make test [ARGS="'vote-*' -a -v"]

@@ -1,39 +1,28 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The descriptions of the courses, lab/courses/NAME/course.txt. Handout, grader, web page and make read them, so you
-add a course by adding its folder. A line is a word and what belongs to it; `#` begins a comment:
+"""The descriptions of the courses, lab/courses/NAME/course.txt. Handout, grader, web page, make and docs read them, so
+you add a course by adding its folder. A line is a word and what belongs to it; `#` begins a comment:
 
     title From an empty file        the course's name, for people
     title.zh 从空文件开始
-    file figure2.c                  the files that students write and hand in, the one that has the most first
+    row a file | a Raft | a book    for Documentation/courses.md: you get | you write | similar to; row.zh likewise
+    file NAME.c                     the files that students write and hand in, the one that has the most first
     calls raft_*                    functions of that file; the course has a tester of its own that calls them
-    on figure2                      the file stands on that of another course
+    on OTHER                        the file stands on that of another course
     with lab/timeline/json.c        a C file of the tree that the tester needs
     out server                      not handed out, besides what lab/teacher.txt names; as there
     put lab/x/README.md README.md   a file of the tree that stands elsewhere in the handout, too
-    run lab.x.handout               a module whose hand_out(DIR) finishes the handout: it takes the solutions out
+    run lab.x.handout               a module whose hand_out(DIR) finishes the handout, in place of course.py
     first                           the course of a tree that names none
 
-The parts of a course with a tester stand in its parts.tsv, in the form of lab/courses/blanks/steps.tsv."""
+The parts of a course with a tester stand in its parts.tsv, in the form of the first course's steps.tsv."""
 
 import glob
 import os
-import re
 from dataclasses import dataclass, field
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-FORM = "a line is `title TEXT`, `title.zh TEXT`, `file NAME...`, `calls PATTERN...`, `on COURSE`, `with FILE...`, " \
-    "`out PATTERN`, `put FILE AS`, `run MODULE` or `first`"
-
-
-@dataclass(frozen=True)
-class Sign:
-    """By what a course's file is known, here and in the web page: so many different places of a text that match."""
-
-    pattern: str  # which Python and JavaScript read alike
-    enough: int = 1
-
-    def is_in(self, text: str) -> bool:
-        return len(set(re.findall(self.pattern, text, re.M))) >= self.enough
+FORM = "a line is `title TEXT`, `title.zh TEXT`, `row TEXT`, `row.zh TEXT`, `file NAME...`, `calls PATTERN...`, " \
+    "`on COURSE`, `with FILE...`, `out PATTERN`, `put FILE AS`, `run MODULE` or `first`"
 
 
 @dataclass
@@ -43,6 +32,7 @@ class Description:
     name: str
     folder: str  # from the top of the tree
     title: dict[str, str] = field(default_factory=dict)  # by language
+    row: dict[str, str] = field(default_factory=dict)
     files: tuple[str, ...] = ()
     calls: tuple[str, ...] = ()
     below: str = ""  # the name of the course that this one stands on
@@ -64,8 +54,8 @@ class Description:
 
     def take(self, word: str, rest: list[str]) -> bool:
         """Whether a line is one of a description."""
-        if word in ("title", "title.zh") and rest:
-            self.title["zh" if word == "title.zh" else "en"] = " ".join(rest)
+        if word.removesuffix(".zh") in ("title", "row") and rest:
+            getattr(self, word.removesuffix(".zh"))["zh" if word.endswith(".zh") else "en"] = " ".join(rest)
         elif word == "file" and rest:
             self.files += tuple(rest)
         elif word == "calls" and rest:
@@ -74,11 +64,10 @@ class Description:
             self.parts_of_tester += tuple(rest)
         elif word == "put" and len(rest) == 2:
             self.put.append((rest[0], rest[1]))
-        elif word in ("on", "out", "run") and len(rest) == 1:
-            if word == "out":
-                self.out += rest
-            else:
-                setattr(self, {"on": "below"}.get(word, word), rest[0])
+        elif word == "out" and len(rest) == 1:
+            self.out += rest
+        elif word in ("on", "run") and len(rest) == 1:
+            setattr(self, {"on": "below"}.get(word, word), rest[0])
         elif word == "first" and not rest:
             self.first = True
         else:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The handout of a course that has a tester of its own: make handout COURSE=figure2 OUT=dir
+"""The handout of a course that has a tester of its own: make handout COURSE=name OUT=dir
 
 The course's folder becomes its root, with an almost empty file for students to write, and without the solution. Of the
 rest of the tree it has what the tester needs. If the course stands on another one, the other one's solution is there,

@@ -20,6 +20,7 @@ BIGGEST = 1 << 20  # bytes; raft.c has 64 KiB
 # In this order: the first mark begins with the third.
 WIDE = ((b"\xff\xfe\0\0", "utf-32"), (b"\0\0\xfe\xff", "utf-32"), (b"\xff\xfe", "utf-16"), (b"\xfe\xff", "utf-16"))
 MARKER = re.compile(r"/\*[\s*]*RaftLab\s+([A-Z][a-z]+\s+Step\d+)(?:\s+(end)\s*(?::(.*?))?[\s*]*\*/|\s*:.*?\*/)", re.S)
+ANY_MARKER = r"/\*[\s*]*RaftLab\s+[A-Z][a-z]+\s+Step\d+\s*(?::|end\b)"  # its beginning, for JavaScript, too
 # Opens a marker within a comment that was not closed before it.
 INNER = re.compile(r"/\*[ \t*]*RaftLab\s+[A-Z][a-z]+\s+Step\d+(?:\s*:|\s+end\b)")
 # What git leaves of two versions that it could not merge.
@@ -182,7 +183,7 @@ class Source:
     def line_of(self, offset):
         return bisect_right(self._lines, offset)
 
-    # A course may have blanks in several files (functions.py); here they are all in one.
+    # A course may have blanks in several files; here they are all in one.
     files = ("raft/raft.c",)
 
     def file_of(self, _id):

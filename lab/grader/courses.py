@@ -2,7 +2,7 @@
 """The courses that the grader knows: what a student hands in, how it is recognised, and who judges it.
 
 Each is a folder (lab/courses/description.py). One that has a tester of its own is a Tested. The files of the others
-are judged by this folder's programs, and Course in their course.py tells these what they have to know."""
+are judged by this folder's programs, and have a course.py (see the course.py here)."""
 
 import functools
 import importlib
@@ -36,7 +36,7 @@ def make(name: str) -> Any:
     """The course of that name."""
     if name in WITH_TESTERS:
         return Tested(WITH_TESTERS[name])
-    return importlib.import_module(ALL[name].folder.replace("/", ".") + ".course").Course()
+    return importlib.import_module(ALL[name].folder.replace("/", ".") + ".course").Course(ALL[name])
 
 
 def names() -> list[str]:

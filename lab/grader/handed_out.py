@@ -2,12 +2,13 @@
 """The lab as it was handed out. Whoever changes another file than raft/raft.c, a header say, is
 graded without that; so the student's own run does without it as well."""
 
+import io
 import os
 import shutil
-import subprocess
 import tarfile
 from collections.abc import Sequence
 
+from lab.grader.git import git, says
 from lab.grader.reference import RAFT_C
 from lab.grader.steps import TOP
 
@@ -16,18 +17,9 @@ HANDOUT = "lab/HANDOUT"  # that the teacher makes, and nobody changes
 MATTERS = ("raft", "lab", "Makefile")  # what the tests are built of
 
 
-def _git(*args: str) -> bytes:
-    """What git prints; "" if there is no git, or no repository."""
-    try:
-        return subprocess.run(["git", *args], cwd=TOP, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                              stderr=subprocess.DEVNULL, check=False).stdout
-    except OSError:
-        return b""
-
-
 def _commit() -> str:
     """The last commit that the teacher has made: a handout may be followed by a better one."""
-    return _git("log", "-1", "--format=%H", "--", HANDOUT).decode().strip()
+    return says("log", "-1", "--format=%H", "--", HANDOUT).strip()
 
 
 def changed_files(own: Sequence[str] = (RAFT_C,)) -> list[str]:
@@ -36,9 +28,9 @@ def changed_files(own: Sequence[str] = (RAFT_C,)) -> list[str]:
     commit = _commit()
     if not commit:
         return []
-    names = _git("diff", "--name-only", "-z", commit, "--", *MATTERS) + \
-        _git("ls-files", "--others", "--exclude-standard", "-z", "--", *MATTERS)
-    return [name for name in os.fsdecode(names).split("\0") if name and name not in own]
+    names = says("diff", "--name-only", "-z", commit, "--", *MATTERS) + \
+        says("ls-files", "--others", "--exclude-standard", "-z", "--", *MATTERS)
+    return [name for name in names.split("\0") if name and name not in own]
 
 
 def tree() -> str:
@@ -50,9 +42,7 @@ def tree() -> str:
     aside = f"{there}.{os.getpid()}"
     try:
         os.makedirs(aside)
-        with subprocess.Popen(["git", "archive", commit], cwd=TOP, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                              stderr=subprocess.DEVNULL) as process, \
-                tarfile.open(fileobj=process.stdout, mode="r|") as archive:
+        with tarfile.open(fileobj=io.BytesIO(git("archive", commit).stdout)) as archive:
             archive.extractall(aside)  # from the student's own repository
         os.rename(aside, there)
     except (OSError, tarfile.TarError):

@@ -7,11 +7,11 @@ import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from lab.courses.description import Sign
 from lab.grader import expanded, outside, rules, words
 from lab.grader.blame import find_blame
 from lab.grader.blanks import BIGGEST, Source, encode, sign_of
 from lab.grader.build import Build, BuildError
+from lab.grader.course import Sign
 from lab.grader.dual import dual
 from lab.grader.failure import make_failure, most_telling
 from lab.grader.kinds import kind_of

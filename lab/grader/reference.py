@@ -8,11 +8,11 @@ import base64
 import binascii
 import gzip
 import os
-import subprocess
 import textwrap
 import zlib
 
 from lab.grader import blanks
+from lab.grader.git import git
 from lab.grader.steps import FOLDER, TOP, read_steps
 
 SEALED = os.path.join("lab", "reference.sealed")
@@ -44,11 +44,7 @@ def unseal(sealed):
 
 def at_head(path, top=TOP):
     """The text of a file as it was last committed, or None."""
-    try:
-        done = subprocess.run(["git", "show", "HEAD:./" + path], cwd=top, capture_output=True, check=False,
-                              stdin=subprocess.DEVNULL)
-    except OSError:
-        return None
+    done = git("show", "HEAD:./" + path, folder=top)
     return blanks.decode(done.stdout) if done.returncode == 0 else None
 
 

@@ -52,19 +52,23 @@ class Step:
         return self.title_zh if lang == "zh" else self.title_en
 
 
+def read_rows(path):
+    """Yields (place, fields) for each line of a table whose fields are separated by tabs."""
+    with open(path, encoding="utf-8") as table:
+        for number, line in enumerate(table, 1):
+            if line.rstrip("\r\n") and not line.startswith("#"):
+                yield f"{path}:{number}", line.rstrip("\r\n").split("\t")
+
+
 def read_steps(path=TABLE, kind=Step):
     """The steps of the table, in its order. ValueError says what is wrong with it."""
     steps = []
-    with open(path, encoding="utf-8") as table:
-        for number, line in enumerate(table, 1):
-            fields = line.rstrip("\r\n").split("\t")
-            if line.startswith("#") or fields == [""]:
-                continue
-            if len(fields) != 6 or not fields[2].isdigit():
-                raise ValueError(f"{path}:{number}: a step has six fields, separated by tabs: "
-                                 "id, marker, points, what to read, title, title in Chinese")
-            step = kind(fields[0], fields[1], int(fields[2]), *fields[3:])
-            if any(step.id == s.id or step.marker == s.marker for s in steps):
-                raise ValueError(f"{path}:{number}: {step.id} ({step.marker}) is there already")
-            steps.append(step)
+    for place, fields in read_rows(path):
+        if len(fields) != 6 or not fields[2].isdigit():
+            raise ValueError(f"{place}: a step has six fields, separated by tabs: "
+                             "id, marker, points, what to read, title, title in Chinese")
+        step = kind(fields[0], fields[1], int(fields[2]), *fields[3:])
+        if any(step.id == s.id or step.marker == s.marker for s in steps):
+            raise ValueError(f"{place}: {step.id} ({step.marker}) is there already")
+        steps.append(step)
     return steps

@@ -9,10 +9,11 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from lab.courses.description import Description, Sign
+from lab.courses.description import Description
 from lab.grader import tester, verdict as v
 from lab.grader.blanks import encode, read_source
 from lab.grader.build import BuildError
+from lab.grader.course import Course, Sign
 from lab.grader.steps import TOP, Step, read_steps
 from lab.grader.words import say
 
@@ -42,13 +43,12 @@ class Part(Step):
         return test.endswith(self.marker) if self.marker[-1].isalpha() else not re.search(r"\d[A-Z]$", test)
 
 
-class Tested:
-    """A course that has a tester of its own, as the grader wants a course, and a lab that judges it."""
+class Tested(Course):
+    """A course that has a tester of its own, and the lab (prepared.py) that judges it."""
 
     def __init__(self, described: Description) -> None:
-        self.name = described.name
-        self.below = described.below
-        self.files = described.files
+        super().__init__(described)
+        self.sign = Sign(rf'^[ \t]*#[ \t]*include[ \t]*"{self.name}\.h"')
         self.empty = os.path.join(TOP, described.folder, "empty.c")
         self.tester = tester.of(described)
         self.table: list[Part] = read_steps(os.path.join(TOP, described.folder, "parts.tsv"), Part)
@@ -56,14 +56,6 @@ class Tested:
     @property
     def course(self) -> "Tested":
         return self
-
-    @property
-    def sign(self) -> Sign:
-        """Its file includes the header of that name."""
-        return Sign(rf'^[ \t]*#[ \t]*include[ \t]*"{self.name}\.h"')
-
-    def recognises(self, text: str) -> bool:
-        return self.sign.is_in(text)
 
     def worked(self, text: str) -> bool:
         """Whether somebody has begun to write it."""

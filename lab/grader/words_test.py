@@ -13,7 +13,6 @@ import unittest
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
 
 from lab.grader import testing, words  # noqa: E402 (the path comes first)
-from lab.grader.words import judging, student, teacher  # noqa: E402
 
 TEXT = r'("(?:[^"\\]|\\.)*")'
 ENTRY = re.compile(rf'([\w"-][^:\n]*): \[{TEXT},\s*{TEXT}\]')  # of a table in JavaScript
@@ -23,7 +22,7 @@ AS_IT_IS = re.compile(  # in Chinese, too
 
 class Words(unittest.TestCase):
     def test_both_languages_name_the_same(self):
-        self.assertEqual(len(words.WORDS), sum(len(area.WORDS) for area in (judging, student, teacher)))
+        self.assertEqual(len(words.WORDS), sum(len(area.WORDS) for area in words.AREAS))
         found = list(words.WORDS.items())
         for path in sorted(pathlib.Path(testing.TOP).glob("lab/**/*words.js")):  # the pages' tables
             entries = ENTRY.findall(path.read_text(encoding="utf-8"))

@@ -2,7 +2,7 @@
 #
 # The course functions, for make.
 
-# All of the tests but the five files that are the student's (lab_base.o in lab/lab.mk). Some are those of raft/test/, by
+# All of the tests but the five files that are the student's (lab/grader/build.py). Some are those of raft/test/, by
 # the names that they have in TinyKV.
 FUNCTIONS_TESTS := $(patsubst %,raft/test/%_test.c,raft_election raft_paper raft_paper_log raft_step raft_vote \
 	raft_log_replication raft_append raft_progress raft_restore raft_checkquorum rawnode raft_leader_transfer \
@@ -17,6 +17,7 @@ $(B)/functions_base.o: $(LABKIT_O) $(FUNCTIONS_O) \
 	$(call say,LINK,$@)$(CC) -nostdlib -r $(if $(RAFT_LTO),-flinker-output=nolto-rel) -o $@ $^
 
 STUDENTS += $(if $(shell grep -s '^Course: functions' lab/HANDOUT),log rawnode)
+MEASURED += functions
 
 .PHONY: functions-base check-functions
 functions-base: $(B)/functions_base.o
@@ -24,7 +25,7 @@ functions-base: $(B)/functions_base.o
 ## Measure the course and its tests
 ## check-functions: measure the course `functions` by lab/courses/functions/answers/ [ARGS="raft_new"]
 check-functions:
-	@[ -d lab/quality ] || echo "check-functions: this is a handout; the course is measured where the bank is"
+	@[ -d lab/quality ] || echo "check-functions: this is a handout; the course is measured where the answers are"
 	@[ ! -d lab/quality ] || python3 -B -m lab.courses.functions.measure $(ARGS)
 
 # The parts of the course `functions`, by TinyKV's names.

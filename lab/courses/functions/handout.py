@@ -1,34 +1,29 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What lab/handout.py calls to finish a handout of this course, of all functions or of some labs (labs.tsv)."""
+"""Finishes a handout of this course for lab/handout.py: of all functions, or of some labs (labs.tsv)."""
 
-import os
-from dataclasses import dataclass
+from pathlib import Path
+from typing import NamedTuple
 
-from lab.grader.blanks import encode
 from lab.courses.description import Description
-from lab.courses.functions.source import (COURSE, Functions, bundle, read_table, read_texts, read_tree, unbundle,
-                                          without_markers)
-from lab.grader.reference import SEALED, seal
-from lab.grader.steps import TOP
+from lab.courses.functions.source import COURSE, read_texts
+from lab.grader import courses
+from lab.grader.steps import read_rows
 
-TABLE = os.path.join("lab", "courses", "functions", "functions.tsv")
+FOLDER = "lab/courses/functions"
 
 
-@dataclass(frozen=True)
-class Lab:
+class Lab(NamedTuple):
     """A line of labs.tsv."""
 
     name: str
     functions: list[str]
-    title_en: str
-    title_zh: str
+    titles: dict[str, str]  # by the end of a page's name
 
 
 def read_labs() -> list[Lab]:
     """The labs, in the order of their table."""
-    with open(os.path.join(COURSE, "labs.tsv"), encoding="utf-8") as file:
-        lines = [line.rstrip("\n").split("\t") for line in file if not line.startswith("#")]
-    return [Lab(name, functions.split(), en, zh) for name, functions, en, zh in lines]
+    return [Lab(name, functions.split(), {".md": en, ".zh.md": zh})
+            for _, (name, functions, en, zh) in read_rows(Path(COURSE, "labs.tsv"))]
 
 
 def hand_out(out: str, _course: Description | None = None, labs: str = "", texts: str = "") -> None:
@@ -37,30 +32,22 @@ def hand_out(out: str, _course: Description | None = None, labs: str = "", texts
     true afterwards; how to bring that about becomes the last hint."""
     if texts not in ("", "short"):
         raise ValueError(f"there are no texts {texts}; TEXTS=short has only what must be true afterwards")
-    table = read_table()
-    if labs:
-        chosen = _chosen(labs.replace(",", " ").split())
-        wanted = [name for lab in chosen for name in lab.functions]
-        table = [function for function in table if function.id in wanted]
-        _write_table(out, wanted)
-        _write_readme(out, chosen)
-    solved = bundle({name: without_markers(text) for name, text in unbundle(read_tree(TOP)).items()})
-    empty = Functions(solved, table).emptied(read_texts("en", "short") if texts else None)
-    left = [blank.name for blank in Functions(empty, table).blanks.values() if blank.filled]
-    if left:
-        raise ValueError("there are solutions left in " + ", ".join(left))
-    for name, text in {**unbundle(empty), SEALED: seal(solved)}.items():
-        with open(os.path.join(out, name), "wb") as file:
-            file.write(encode(text))
-    for lang in ("en", "zh") if texts else ():
-        with open(os.path.join(out, "lab", "courses", "functions", f"texts.{lang}.md"), "w", encoding="utf-8") as file:
-            file.write(_with_short(read_texts(lang), read_texts(lang, "short")))
+    course, chosen = courses.make("functions"), _chosen(labs.replace(",", " ").split())
+    table = [function for function in course.table if any(function.id in lab.functions for lab in chosen)]
+    files = course.handed_out(table, texts=read_texts("en", texts or "texts"))
+    if chosen:
+        files[f"{FOLDER}/functions.tsv"] = _table([function.id for function in table]).encode()
+        files |= {"README" + end: _readme(chosen, end).encode() for end in chosen[0].titles}
+    if texts:
+        files |= {f"{FOLDER}/texts.{lang}.md": _with_short(lang).encode() for lang in ("en", "zh")}
+    for name, data in files.items():
+        Path(out, name).write_bytes(data)
 
 
-def _with_short(texts: dict[str, list[str]], short: dict[str, list[str]]) -> str:
+def _with_short(lang: str) -> str:
     """The texts of the functions, each with the short one first, and the long one as its last hint."""
-    out = []
-    for name, (long, *hints) in texts.items():
+    out, short = [], read_texts(lang, "short")
+    for name, (long, *hints) in read_texts(lang).items():
         out += [f"# {name}\n{short[name][0]}\n"]
         out += [*(f"## {i}\n{hint}\n" for i, hint in enumerate([*hints, long], 1)), "\n"]
     return "".join(out)
@@ -74,21 +61,14 @@ def _chosen(names: list[str]) -> list[Lab]:
     return [lab for name, lab in labs.items() if name in names]
 
 
-def _write_table(out: str, wanted: list[str]) -> None:
-    """The handout's table has the functions that are to be written."""
-    path = os.path.join(out, TABLE)
-    with open(path, encoding="utf-8") as file:
-        lines = [line for line in file if line.startswith("#") or line.split("\t")[0] in wanted]
-    with open(path, "w", encoding="utf-8") as file:
-        file.writelines(lines)
+def _table(wanted: list[str]) -> str:
+    """The handout's table has only the functions that students write."""
+    lines = Path(COURSE, "functions.tsv").read_text(encoding="utf-8").splitlines(keepends=True)
+    return "".join(line for line in lines if line.startswith("#") or line.split("\t")[0] in wanted)
 
 
-def _write_readme(out: str, labs: list[Lab]) -> None:
-    """In place of the course's: what these labs are."""
-    for name, title in (("LABS.md", "title_en"), ("LABS.zh.md", "title_zh")):
-        with open(os.path.join(COURSE, name), encoding="utf-8") as file:
-            text = file.read()
-        rows = "".join(f"| {getattr(lab, title)} | {', '.join(f'`{function}`' for function in lab.functions)} |\n"
-                       for lab in labs)
-        with open(os.path.join(out, name.replace("LABS", "README")), "w", encoding="utf-8") as file:
-            file.write(text.replace("LABS\n", rows).replace("FIRST", labs[0].functions[0]))
+def _readme(labs: list[Lab], end: str) -> str:
+    """Describes these labs, in place of the course's README."""
+    rows = "".join(f"| {lab.titles[end]} | {', '.join(f'`{name}`' for name in lab.functions)} |\n" for lab in labs)
+    text = Path(COURSE, "LABS" + end).read_text(encoding="utf-8")
+    return text.replace("LABS\n", rows).replace("FIRST", labs[0].functions[0])

@@ -4,11 +4,16 @@
 # page's. The application of part 2B and the groups of part 3B live in simulated clusters, which count no steps.
 SITE_OWN   := $(addprefix raft/test/,runner.c runner_run.c runner_child.c runner_trace.c)
 SITE_NAMED := $(patsubst %.c,$(SITE_O)/%.o,$(filter lab/courses/functions/%,$(LAB_C)) $(FUNCTIONS_TESTS))
-$(SITE_NAMED): SITE_LINES := -gline-tables-only -gdwarf-4
-$(SITE_NAMED): SITE_JUMPS := -mexception-handling -mllvm -wasm-enable-sjlj
+$(SITE_NAMED): SITE_LINES := $(WITH_LINES)
+$(SITE_NAMED): SITE_JUMPS := $(WITH_JUMPS)
 SITE_SIM := $(patsubst %.c,$(SITE_O)/%.o,$(FUNCTIONS_SIM))
 $(SITE_SIM): SITE_GIVEN :=
-$(SITE_O)/lab/cluster/escape.o: SITE_JUMPS := -mexception-handling -mllvm -wasm-enable-sjlj
+$(SITE_O)/lab/cluster/escape.o: SITE_JUMPS := $(WITH_JUMPS)
+# Each instance of the tests has a record of its own, all of which is memory. These tests write 16 MB there at most.
+SITE_RECORD := $(SITE_O)/functions/lab/labkit/record.o
+$(SITE_RECORD): SITE_LINES := '-DRECORD_SIZE=((size_t)32 << 20)'
+$(SITE_RECORD): lab/labkit/record.c
+	$(SITE_COMPILE)
 SITE_FUNCTIONS := $(SITE_NAMED) $(SITE_SIM) $(SITE_RECORD) $(patsubst %.c,$(SITE_O)/%.o,$(filter-out %/record.c,$(SITE_KIT)) \
 	$(filter-out $(SITE_OWN) raft/test/datadriven/%,$(call plain,$(RTEST_C))) \
 	$(filter-out raft/raft.c raft/log.c raft/rawnode.c raft/extra/app.c raft/extra/multi.c,$(call plain,$(RAFT_C))))

@@ -12,9 +12,9 @@ from dataclasses import dataclass
 
 from lab.courses.description import read
 from lab.grader import ctokens
-from lab.grader.blanks import MARKER, Blank, Problem
+from lab.grader.blanks import MARKER, Blank, Problem, read_source
 from lab.grader.cfile import CFile, Item
-from lab.grader.steps import TOP, Step
+from lab.grader.steps import TOP, Step, read_rows
 
 COURSE = os.path.join(TOP, "lab", "courses", "functions")
 FILES = read("lab/courses/functions").files
@@ -59,7 +59,6 @@ class Function(Step):
         """Whether it is meant by "raft_new", "raft_new()" or "newRaft"."""
         return name.strip().removesuffix("()") in (self.id, self.original)
 
-
     def hints(self, lang: str) -> dict[int, str]:
         """{level: text}; 0 is what the function must do."""
         return dict(enumerate(read_texts(lang)[self.id]))
@@ -68,16 +67,12 @@ class Function(Step):
 def read_table(path: str = os.path.join(COURSE, "functions.tsv")) -> list[Function]:
     """The functions of the table, in its order. ValueError says what is wrong with it."""
     found: list[Function] = []
-    with open(path, encoding="utf-8") as table:
-        for number, line in enumerate(table, 1):
-            fields = line.rstrip("\r\n").split("\t")
-            if line.startswith("#") or fields == [""]:
-                continue
-            if len(fields) != 8 or fields[1] not in FILES or not fields[3].isdigit():
-                raise ValueError(f"{path}:{number}: a function has eight fields, separated by tabs: name, file, part, "
-                                 "points, name in TinyKV, what to read, title, title in Chinese")
-            name, file, part, points, original, read_on, en, zh = fields
-            found.append(Function(name, name + "()", int(points), read_on, en, zh, file, part, original))
+    for place, fields in read_rows(path):
+        if len(fields) != 8 or fields[1] not in FILES or not fields[3].isdigit():
+            raise ValueError(f"{place}: a function has eight fields, separated by tabs: name, file, part, "
+                             "points, name in TinyKV, what to read, title, title in Chinese")
+        name, file, part, points, original, read_on, en, zh = fields
+        found.append(Function(name, name + "()", int(points), read_on, en, zh, file, part, original))
     return found
 
 
@@ -252,8 +247,4 @@ def without_markers(text: str) -> str:
 
 def read_tree(top: str) -> str:
     """The submission that a tree is: its five files."""
-    files = {}
-    for name in FILES:
-        with open(os.path.join(top, name), encoding="utf-8", errors="surrogateescape", newline="") as file:
-            files[name] = file.read()
-    return bundle(files)
+    return bundle({name: read_source(os.path.join(top, name)) for name in FILES})

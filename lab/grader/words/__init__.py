@@ -1,12 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """All that the grader says to people, in English and Chinese side by side."""
 
+import importlib
 import os
 import re
 
+from lab.courses.description import TOP, read_all
 from lab.grader.words import judging, student, teacher
 
-WORDS = judging.WORDS | student.WORDS | teacher.WORDS
+# A course may have messages of its own.
+AREAS = [judging, student, teacher] + [importlib.import_module(course.folder.replace("/", ".") + ".words")
+                                       for course in read_all().values()
+                                       if os.path.exists(os.path.join(TOP, course.folder, "words.py"))]
+WORDS = {key: texts for area in AREAS for key, texts in area.WORDS.items()}
 
 
 def read_on(lang, text):

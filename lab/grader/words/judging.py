@@ -132,14 +132,6 @@ WORDS = {
         "blank.",
         "{steps}：只有带上空以外添加的内容才正确，而那些不参加评分。请把它写进空里。"),
     "outside-files": ("Changed besides: {files}; that is not graded.", "此外还改动了：{files}；这些改动不参加评分。"),
-    "outside-given": ("Given functions were changed: {places}. That is not graded, and did not count here.",
-                      "给定的函数有改动：{places}。这些改动不参加评分，这里也没有算上。"),
-    "outside-earlier": ("These files are of an earlier handout, without {parts}: that is not graded.",
-                        "这些文件来自更早发放的版本，没有 {parts} 部分：这些部分不评分。"),
-    # --- functions
-    "function-missing": ("{name} is not there; its first line has to stay as it was handed out",
-                         "{name} 不见了；它的首行要保持原样"),
-    "file-missing": ("{name} was not handed in", "没有交 {name}"),
     # --- courses with testers of their own
     "where-to-read-tested": ("README.md, {marker}; {paper}", "README.zh.md 的 {marker}；{paper}"),
     "tested-rule": ("the first rule that this run breaks: {rule}; make {test} SEED={seed} plays it again",
@@ -147,8 +139,6 @@ WORDS = {
     "tested-again": ("make {test} SEED={seed} plays it again", "make {test} SEED={seed} 可以重放"),
     "tested-early": ("code runs before or after the tests ({name}), where none belongs to Raft",
                       "有代码在测试之前或之后运行（{name}），那里没有 Raft 的事"),
-    "todo-empty": ("{name} is not written yet", "{name} 还没有写"),
-    "todo-broken": ("{name} does not compile", "{name} 编译不过"),
     # --- what cannot be helped by mending a blank
     "markers-stay": (
         "The comments that begin and end a blank have to stay as they were handed out; git diff raft/raft.c shows "

@@ -16,33 +16,25 @@ import sys
 import tarfile
 import tempfile
 from collections.abc import Iterator
+from pathlib import Path
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(HERE)))
 sys.path[0] = TOP
 
 # pylint: disable=wrong-import-position
-from lab.grader.blanks import encode  # noqa: E402
 from lab.grader.build import BuildError  # noqa: E402
-from lab.grader.reference import RAFT_C, SEALED, NoReference, Reference, seal  # noqa: E402
-from lab.grader.steps import TABLE, read_steps  # noqa: E402
-from lab.grader.student.hint import read_hints  # noqa: E402
-from lab.grader.words import read_on  # noqa: E402
+from lab.grader.reference import NoReference  # noqa: E402
 from lab.handout import stays, teachers  # noqa: E402
-from lab.pages.playground import base  # noqa: E402
-from lab.runs.missions import in_page  # noqa: E402
 from lab.timeline.bundle import VIEWER  # noqa: E402
-from lab.pages.playground.module import make_base  # noqa: E402
 from lab.pages.site import courses  # noqa: E402
-from lab.pages.site.courses import LANGS, READ_ON, packed_tree  # noqa: E402
+from lab.pages.site.courses import packed_tree, read  # noqa: E402
 from lab.pages.site.licences import licences  # noqa: E402
-from lab.pages.site.markdown import to_html  # noqa: E402
 
 SMALL = 600000  # bytes of a file that the service worker fetches before it begins (sw.js)
 PAGE = os.path.join(HERE, "page")
 NPM = os.path.join(TOP, "build", "site", "npm")
 PACKAGES = os.path.join(NPM, "node_modules")
-HANDOUT = os.path.join("lab", "HANDOUT")
 PARTS_OF_PAGES = (".py", ".js", ".inc", ".css", ".html", ".sim")
 # What Python needs of the tree; in_page.py and the grader read it.
 FOLDERS = {"lab/grader": (".py",), "lab/courses/": ("description.py", "course.txt", "parts.tsv"),
@@ -57,15 +49,6 @@ LIBRARIES = ("libc.a", "libm.a", "libsetjmp.a", "libclang_rt.builtins.a", "crt1-
 PYTHON = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json")
 
 
-class Refused(Exception):
-    """Why there is no site."""
-
-
-def read(path: str) -> bytes:
-    with open(path, "rb") as file:
-        return file.read()
-
-
 # --- what npm fetches -----------------------------------------------------------------------
 
 
@@ -75,9 +58,9 @@ def run(*argv: str) -> None:
         done = subprocess.run(argv, cwd=NPM, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                               check=False)
     except OSError as error:
-        raise Refused(f"{argv[0]}: {error.strerror} (./build.sh --deps site)") from None
+        raise ValueError(f"{argv[0]}: {error.strerror} (./build.sh --deps site)") from None
     if done.returncode:
-        raise Refused(f"{' '.join(argv[:2])}: {done.stdout.decode(errors='replace').strip()}")
+        raise ValueError(f"{' '.join(argv[:2])}: {done.stdout.decode(errors='replace').strip()}")
 
 
 def fetch_packages() -> None:
@@ -92,7 +75,7 @@ def fetch_packages() -> None:
         shutil.copy(os.path.join(HERE, name), NPM)
     try:
         run("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
-    except Refused:
+    except ValueError:
         os.remove(lock)
         raise
 
@@ -130,33 +113,10 @@ def students_tree() -> bytes:
             for name in names:
                 path = os.path.relpath(os.path.join(here, name), TOP)
                 if name.endswith(kinds) and not name.endswith("_test.py") and not stays(path, hidden):
-                    files[path] = read(os.path.join(TOP, path))
+                    files[path] = read(path)
     for path in ("raft/test/runner.h", "raft/test/runner_kit.h", "raft/test/runner_internal.h"):
-        files[path] = read(os.path.join(TOP, path))
+        files[path] = read(path)
     return packed_tree(files)
-
-
-def tree_of_blanks(reference: Reference) -> bytes:
-    """What the course of the ten blanks has besides."""
-    return packed_tree({
-        os.path.relpath(in_page.READY_MADE, TOP): json.dumps(in_page.bugs()).encode(),
-        os.path.relpath(TABLE, TOP): read(TABLE), RAFT_C: encode(reference.source.emptied()),
-        "lab/courses/blanks/course.py": read(os.path.join(TOP, "lab/courses/blanks/course.py")),
-        SEALED: encode(seal(reference.solved())), HANDOUT: courses.IS_HANDOUT.encode()})
-
-
-def course(reference: Reference) -> bytes:
-    """The steps and their texts, for the page."""
-    steps = []
-    for step in read_steps():
-        texts = {}
-        for lang in LANGS:
-            with open(os.path.join(step.folder, f"guide.{lang}.md"), encoding="utf-8") as file:
-                texts[lang] = to_html(f"{file.read()}\n\n{READ_ON[lang]} {read_on(lang, step.read_on)}")
-        titles = {lang: step.title(lang) for lang in LANGS}
-        hints = {lang: [to_html(text) for _, text in sorted(read_hints(step, lang).items())] for lang in LANGS}
-        steps.append({"id": step.id, "marker": step.marker, "title": titles, "text": texts, "hints": hints})
-    return courses.as_json({"files": {"raft.c": reference.source.emptied()}, "steps": steps})
 
 
 def theme() -> bytes:
@@ -170,11 +130,10 @@ def theme() -> bytes:
 
 def files() -> Iterator[tuple[str, bytes, bool]]:
     """(name, content, whether it lies there packed) of all files but those that speak of the others."""
-    reference = Reference.load(os.path.join(TOP, RAFT_C))
-    make_base()
+    described = courses.as_json({name: courses.described(name) for name in courses.chosen()})
     for name in sorted(os.listdir(PAGE)):
         if name not in ("sw.js", "editor_kit.js") and name.endswith((".js", ".css", ".html")):
-            text = read(os.path.join(PAGE, name)).replace(b'"@COURSES@"', courses.described())
+            text = read(os.path.join(PAGE, name)).replace(b'"@COURSES@"', described)
             yield name, text.replace(b'"../../../timeline/viewer/', b'"./'), False
     for name in ("dom.js", "words.js"):
         yield name, read(os.path.join(VIEWER, name)), False
@@ -182,13 +141,6 @@ def files() -> Iterator[tuple[str, bytes, bool]]:
     yield "editor.js", editor(), False
     yield "LICENSES.txt", licences(PACKAGES), False
     yield "tree.zip", students_tree(), False
-    yield "runner.o", read(os.path.join(TOP, "build/site/obj/lab/pages/site/runner.o")), True
-    if courses.FIRST in courses.chosen():
-        yield "lab.json", course(reference), False
-        yield "blanks.zip", tree_of_blanks(reference), False
-        yield "tests.o", read(os.path.join(TOP, "build/site/tests.o")), True
-        for path in base.PARTS:
-            yield os.path.basename(path), read(os.path.join(TOP, path)), True
     clang = os.path.join(PACKAGES, "@yowasp/clang/gen")
     yield "clang/clang.js", read(os.path.join(clang, "bundle.js")), False
     yield "clang/llvm-resources.tar", compilers_files(), True
@@ -207,19 +159,16 @@ def as_js(name: str) -> str:
 
 
 def put(folder: str, name: str, data: bytes) -> None:
-    path = os.path.join(folder, name)
-    os.makedirs(os.path.dirname(path), exist_ok=True)
-    with open(path, "wb") as file:
-        file.write(data)
+    path = Path(folder, name)
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_bytes(data)
 
 
 def packed_once(data: bytes) -> bytes:
     """Packed as well as gzip can, which takes a while for a compiler: so it is kept."""
     path = os.path.join(TOP, "build", "site", "packed", hashlib.sha256(data).hexdigest()[:24])
     if not os.path.exists(path):
-        os.makedirs(os.path.dirname(path), exist_ok=True)
-        with open(path + ".new", "wb") as file:
-            file.write(gzip.compress(data, 9, mtime=0))
+        put(TOP, path + ".new", gzip.compress(data, 9, mtime=0))
         os.replace(path + ".new", path)
     return read(path)
 
@@ -229,9 +178,11 @@ def fill(folder: str) -> None:
     sizes: dict[str, int] = {}
     small: dict[str, str] = {}
     large: dict[str, str] = {}  # or of a course that is not the first
+    first = f"{courses.FOLDER}{courses.FIRST}."
 
     def add(name: str, data: bytes) -> None:
-        hashes = large if len(data) > SMALL or name.startswith(courses.FOLDER) else small
+        later = name.startswith((courses.FOLDER, "tested/")) and not name.startswith(first)
+        hashes = large if len(data) > SMALL or later else small
         hashes[name] = hashlib.sha256(data).hexdigest()
         put(folder, name, data)
     for name, data, packed in files():
@@ -250,9 +201,9 @@ def is_ours(folder: str) -> bool:
 
 
 def make(folder: str) -> str:
-    """Returns a line that says what was made. Refused says why nothing was."""
+    """Returns a line that says what was made. ValueError says why nothing was."""
     if not is_ours(folder):
-        raise Refused(f"{folder} is in use; remove it or choose another OUT=dir")
+        raise ValueError(f"{folder} is in use; remove it or choose another OUT=dir")
     fetch_packages()
     parent = os.path.dirname(os.path.abspath(folder))
     os.makedirs(parent, exist_ok=True)
@@ -273,7 +224,7 @@ def main() -> int:
     except BuildError as error:
         print(f"site: {error.say('en')}", file=sys.stderr)
         return 1
-    except (Refused, NoReference, OSError, ValueError) as why:
+    except (NoReference, OSError, ValueError) as why:
         print(f"site: {why}", file=sys.stderr)
         return 1
     return 0

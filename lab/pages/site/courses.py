@@ -1,33 +1,36 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the page fetches when somebody chooses another course than the ten blanks: its texts, what Python needs for it,
-and what its files are linked to. All of it comes from the course's own folder."""
+"""The page fetches three files for a course: NAME.json has its texts, NAME.zip the files that Python needs, and NAME.o
+the tests. All of it comes from the course's folder: from the README if the course has a tester, else from site.py."""
 
-import glob
 import importlib
 import io
 import json
 import os
 import re
 import zipfile
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from dataclasses import asdict
+from pathlib import Path
 from typing import Any
 
-from lab.grader.courses import ALL, FIRST, WITH_TESTERS
+from lab.grader.courses import ALL, FIRST, WITH_TESTERS, make
 from lab.grader.steps import TOP, Step
-from lab.grader.tested import Tested
 from lab.grader.words import read_on
+from lab.handout import stays, teachers
+from lab.pages.playground import base
+from lab.pages.playground.module import make_base
 from lab.pages.site.markdown import to_html
+from lab.runs.missions import in_page
 
 LANGS = ("en", "zh")
 READ_ON = {"en": "**Read on:**", "zh": "**参阅：**"}
 FOLDER = "courses/"  # in the site
 IS_HANDOUT = "This tree is a part of a handout of the lab, for a page.\n"
-OBJECTS = os.path.join(TOP, "build", "site")
+OBJECTS = "build/site/obj/lab/pages/site/"
 
 
 def read(path: str) -> bytes:
-    with open(os.path.join(TOP, path), "rb") as file:
-        return file.read()
+    return Path(TOP, path).read_bytes()
 
 
 def packed_tree(files: dict[str, bytes]) -> bytes:
@@ -43,26 +46,34 @@ def as_json(course: dict[str, Any]) -> bytes:
     return json.dumps(course, ensure_ascii=False).encode()
 
 
-def titles(step: Step) -> dict[str, str]:
-    return {lang: step.title(lang) for lang in LANGS}
+# --- texts ----------------------------------------------------------------------------------
 
 
-# --- courses with testers of their own ------------------------------------------------------
+def step_of(step: Step, texts: dict[str, str], hints: dict[str, list[str]], **more: str) -> dict[str, Any]:
+    """A step for page/side.js. By language: texts in Markdown, and hints in HTML."""
+    return {"id": step.id, "marker": step.marker, "title": {lang: step.title(lang) for lang in LANGS}, "hints": hints,
+            "text": {lang: to_html(f"{text}\n\n{READ_ON[lang]} {read_on(lang, step.read_on)}")
+                     for lang, text in texts.items()}, **more}
 
 
-def readme(name: str, lang: str) -> str:
-    return read(f"lab/courses/{name}/README{'.zh' * (lang == 'zh')}.md").decode()
+def readme(course: Any, lang: str) -> str:
+    return read(f"{course.folder}/README{'.zh' * (lang == 'zh')}.md").decode()
 
 
-def begin_of(name: str, text: str) -> str:
-    """What is to be written, and how one begins: the first paragraph and the first list, without the commands."""
-    first = next(part for part in text.split("\n\n") if f"`{name}.c`" in part)
-    steps = next(part for part in text.split("\n\n") if part.startswith("1. "))
-    return to_html(re.sub(r"`make (\w+)`", r"\1", f"{first}\n\n{steps}"))
+def begin_of(course: Any, lang: str, file: str) -> str:
+    """The task, and how to begin: the README's first paragraph that names this file, and its first list."""
+    parts = readme(course, lang).split("\n\n")
+    first = next(part for part in parts if f"`{file}`" in part)
+    return f"{first}\n\n{next(part for part in parts if part.startswith('1. '))}"
+
+
+def beside(paths: Iterable[str]) -> dict[str, str]:
+    """Given files that the page shows."""
+    return {os.path.basename(path): read(path).decode() for path in paths}
 
 
 def parts_of(text: str) -> dict[str, str]:
-    """{"3A": what is said of that part}"""
+    """{"3A": the README's paragraph on that part}"""
     return {part: f"**{part}{rest}" for part, rest in re.findall(r"^\*\*(\d[A-D]?)([,，].*?)\n\n", text, re.M | re.S)}
 
 
@@ -72,43 +83,53 @@ def hints_of(text: str) -> str:
     return to_html("\n".join(f"- **{seen}**: {question}" for seen, question in rows[1:]))
 
 
-def headers_of(course: Tested) -> list[str]:
-    """The course's own header, and that of the course below it."""
-    names = filter(None, (course.name, WITH_TESTERS[course.name].below))
-    return [f"{WITH_TESTERS[name].folder}/{name}.h" for name in names]
+def headers_of(course: Any) -> list[str]:
+    """The header of a course with a tester, and that of the course below it."""
+    return [f"{ALL[name].folder}/{name}.h" for name in (course.name, course.below) if name]
 
 
-def texts_of_tested(course: Tested) -> bytes:
-    texts = {lang: readme(course.name, lang) for lang in LANGS}
-    parts = {lang: parts_of(text) for lang, text in texts.items()}
-    steps = [{"id": part.id, "marker": part.marker, "label": part.marker, "group": part.id, "title": titles(part),
-              "text": {lang: to_html(f"{parts[lang][part.marker]}\n\n{READ_ON[lang]} {read_on(lang, part.read_on)}")
-                       for lang in LANGS},
-              "hints": {lang: [hints_of(text)] for lang, text in texts.items()}} for part in course.table]
-    return as_json({"files": {course.files[0]: read(f"lab/courses/{course.name}/empty.c").decode()}, "steps": steps,
-                    "begin": {lang: begin_of(course.name, text) for lang, text in texts.items()},
-                    "beside": {os.path.basename(path): read(path).decode() for path in headers_of(course)}})
+def texts_of_tested(course: Any) -> dict[str, Any]:
+    """The texts of a course with a tester. The page has no commands, so `make 3A` becomes 3A."""
+    steps = [step_of(part, {lang: parts_of(readme(course, lang))[part.marker] for lang in LANGS},
+                     {lang: [hints_of(readme(course, lang))] for lang in LANGS}, label=part.marker, group=part.id)
+             for part in course.table]
+    return {"steps": steps, "beside": beside(headers_of(course)),
+            "begin": {lang: to_html(re.sub(r"`make (\w+)`", r"\1", begin_of(course, lang, course.files[0])))
+                      for lang in LANGS}}
 
 
-def files_of_tested(course: Tested) -> Iterator[tuple[str, bytes, bool]]:
-    """Those of a course that has a tester of its own."""
-    python = [os.path.relpath(path, TOP) for path in glob.glob(os.path.join(TOP, "lab/pages/site/tested/*.py"))]
-    tree = {path: read(path) for path in [*python, *headers_of(course)]}
-    tree["lab/HANDOUT"] = f"{IS_HANDOUT}Course: {course.name}\n".encode()
-    yield f"{FOLDER}{course.name}.json", texts_of_tested(course), False
-    yield f"{FOLDER}{course.name}.zip", packed_tree(tree), False
-    yield f"{FOLDER}{course.name}.o", read(os.path.join(OBJECTS, f"{course.name}.o")), True
+# --- files ----------------------------------------------------------------------------------
 
 
-def files_of_processes() -> Iterator[tuple[str, bytes, bool]]:
-    """What these testers have in common."""
-    for name in ("process", "watch"):
-        yield f"{FOLDER}{name}.o", read(os.path.join(OBJECTS, "obj/lab/pages/site/tested", name + ".o")), True
+def texts_and_tree(name: str) -> tuple[bytes, bytes]:
+    """NAME.json and NAME.zip"""
+    course = make(name)
+    if name in WITH_TESTERS:
+        texts, given = texts_of_tested(course), {course.files[0]: read(course.empty)}
+        paths = ["lab/pages/site/tested/in_page.py", *headers_of(course)]
+    else:
+        texts, given = importlib.import_module(f"lab.courses.{name}.site").texts(course), course.handed_out()
+        paths = [f"{course.folder}/{file}" for file in os.listdir(os.path.join(TOP, course.folder))]
+        paths = [path for path in paths
+                 if path.endswith((".py", ".tsv", ".md")) and not stays(path, teachers() + ALL[name].out)]
+    texts["files"] = {os.path.basename(file): given[file].decode() for file in course.files}
+    tree = {path: read(path) for path in paths} | given | {"lab/HANDOUT": f"{IS_HANDOUT}Course: {name}\n".encode()}
+    if name == FIRST:  # it has the playground
+        make_base()
+        tree[os.path.relpath(in_page.READY_MADE, TOP)] = json.dumps(in_page.bugs()).encode()
+    return as_json(texts), packed_tree(tree)
+
+
+def objects(name: str) -> dict[str, dict[str, str]]:
+    """A student's code is linked to these, for the tests and for the playground: {name in the site: file}"""
+    hosts = ("tested/process.o", "tested/watch.o") if name in WITH_TESTERS else ("runner.o",)
+    return {"tests": {f"{FOLDER}{name}.o": f"build/site/{name}.o"} | {host: OBJECTS + host for host in hosts},
+            "playground": {os.path.basename(path): path for path in base.PARTS if name == FIRST}}
 
 
 def chosen() -> list[str]:
-    """The names of the courses that the page shall have: make site COURSES="functions figure2". ValueError names one
-    that there is not."""
+    """The names of the courses that the page shall have: make site COURSES="NAME...". ValueError names one that there
+    is not."""
     names = os.environ.get("COURSES", "").split() or list(ALL)
     unknown = [name for name in names if name not in ALL]
     if unknown:
@@ -116,34 +137,20 @@ def chosen() -> list[str]:
     return names
 
 
-def needs(name: str) -> dict[str, Any]:
-    """What the page fetches when that course is chosen (page/courses.js)."""
-    if name == FIRST:
-        return {"texts": "lab.json", "trees": ["tree.zip", "blanks.zip"], "tests": ["tests.o", "runner.o"],
-                "playground": ["base.o", "exports.o"], "python": "lab.pages.site.in_page"}
-    own = {"texts": f"{FOLDER}{name}.json", "trees": ["tree.zip", f"{FOLDER}{name}.zip"], "playground": []}
-    if name in WITH_TESTERS:
-        return own | {"tests": [f"{FOLDER}{part}.o" for part in (name, "process", "watch")],
-                      "python": "lab.pages.site.tested.in_page"}
-    return own | {"tests": [f"{FOLDER}{name}.o", "runner.o"], "python": "lab.pages.site.in_page"}
-
-
-def described() -> bytes:
-    """The courses of the page, for page/courses.js."""
-    return as_json({name: {"name": ALL[name].title, **needs(name)} for name in chosen()})
-
-
-def files_of(name: str) -> Iterator[tuple[str, bytes, bool]]:
-    """Those of a course; the first one's are the page's own."""
-    if name in WITH_TESTERS:
-        yield from files_of_tested(Tested(WITH_TESTERS[name]))
-    elif name != FIRST:
-        yield from importlib.import_module(f"lab.courses.{name}.site").files()
+def described(name: str) -> dict[str, Any]:
+    """A course for page/courses.js."""
+    return {"name": ALL[name].title, "first": name == FIRST, "sign": asdict(make(name).sign),
+            "texts": f"{FOLDER}{name}.json", "trees": ["tree.zip", f"{FOLDER}{name}.zip"],
+            "python": "lab.pages.site.tested.in_page" if name in WITH_TESTERS else "lab.pages.site.in_page",
+            **{use: list(files) for use, files in objects(name).items()}}
 
 
 def files() -> Iterator[tuple[str, bytes, bool]]:
     """As build.files()."""
+    linked: dict[str, str] = {}
     for name in chosen():
-        yield from files_of(name)
-    if set(WITH_TESTERS).intersection(chosen()):
-        yield from files_of_processes()
+        for end, data in zip((".json", ".zip"), texts_and_tree(name)):
+            yield FOLDER + name + end, data, False
+        for some in objects(name).values():
+            linked |= some
+    yield from ((name, read(path), True) for name, path in linked.items())

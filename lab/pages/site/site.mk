@@ -10,25 +10,17 @@ SITE_SYSTEM := $(addprefix $(SITE_O)/lab/pages/site/,system.o jump.o)
 # What this one exports is lost when it is joined to others.
 SITE_RUNNER := $(SITE_O)/lab/pages/site/runner.o
 SITE_KIT   := $(filter-out lab/process/%,$(call plain,$(LABKIT_C)))
-SITE_TESTS := $(patsubst %.c,$(SITE_O)/%.o,$(call is,test,$(filter lab/courses/blanks/%,$(LAB_C))) $(SITE_KIT) \
-	$(filter-out raft/raft.c,$(call plain,$(RAFT_C))))
 
 $(SITE_SYSTEM) $(SITE_RUNNER): SITE_GIVEN :=
-# Where a test was stopped is told by its lines, too.
-$(SITE_O)/lab/courses/blanks/%.o: SITE_LINES := -gline-tables-only -gdwarf-4
-# One test expects a panic: setjmp() is made of WebAssembly's exceptions.
-$(SITE_O)/lab/courses/blanks/r1/r1_test.o $(SITE_RUNNER): SITE_JUMPS := -mexception-handling -mllvm -wasm-enable-sjlj
-# Each instance of the tests has a record of its own, all of which is memory. The tests of steps write 4 MB there at most,
-# those of functions 16.
-SITE_RECORD := $(SITE_O)/functions/lab/labkit/record.o
-$(SITE_O)/lab/labkit/record.o: SITE_LINES := '-DRECORD_SIZE=((size_t)8 << 20)'
-$(SITE_RECORD): SITE_LINES := '-DRECORD_SIZE=((size_t)32 << 20)'
+# A test that is compiled with these tells the line where it was stopped, and can expect a panic: setjmp() is made of
+# WebAssembly's exceptions.
+WITH_LINES := -gline-tables-only -gdwarf-4
+WITH_JUMPS := -mexception-handling -mllvm -wasm-enable-sjlj
+$(SITE_RUNNER): SITE_JUMPS := $(WITH_JUMPS)
 define SITE_COMPILE
 	@mkdir -p $(@D)
 	$(call say,CLANG,$@)$(SITE_CC) $(SITE_GIVEN) $(SITE_JUMPS) $(SITE_LINES) -w -MMD -MP -c -o $@ $<
 endef
-$(SITE_O)/functions/%.o: %.c
-	$(SITE_COMPILE)
 $(SITE_O)/%.o: %.c
 	$(SITE_COMPILE)
 
@@ -49,12 +41,10 @@ $(BUILD)/site/$(1).o: $(call site_tested,$(1)) $(SITE_SYSTEM)
 endef
 $(foreach c,$(TESTED),$(eval $(call site_of_tested,$c)))
 
-# What other courses bring along: they add to SITE_COURSES.
+# Each other course has a site.mk, which adds $(BUILD)/site/NAME.o to SITE_COURSES.
 SITE_COURSES :=
 -include $(wildcard lab/courses/*/site.mk)
 
-SITE_PARTS := $(addprefix $(BUILD)/site/,tests.o $(TESTED:%=%.o)) $(SITE_COURSES) $(SITE_RUNNER) $(SITE_HOST)
-$(BUILD)/site/tests.o: $(SITE_TESTS) $(SITE_SYSTEM)
-	$(call say,LINK,$@)wasm-ld -r -o $@ $^
+SITE_PARTS := $(TESTED:%=$(BUILD)/site/%.o) $(SITE_COURSES) $(SITE_RUNNER) $(SITE_HOST)
 
--include $(patsubst %.o,%.d,$(SITE_TESTS) $(SITE_SYSTEM) $(SITE_RUNNER) $(SITE_TESTED) $(SITE_HOST))
+-include $(patsubst %.o,%.d,$(SITE_SYSTEM) $(SITE_RUNNER) $(SITE_TESTED) $(SITE_HOST))

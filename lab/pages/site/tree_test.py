@@ -4,8 +4,6 @@
 "N passed, M failed"."""
 
 import io
-import itertools
-import os
 import pathlib
 import subprocess
 import sys
@@ -16,28 +14,17 @@ import zipfile
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 
 from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.grader.reference import RAFT_C, Reference  # noqa: E402
 from lab.pages.site import build, courses  # noqa: E402
-
-
-def trees():
-    """{name: the zip}, those that courses.needs() names."""
-    found = {"tree.zip": build.students_tree(),
-             "blanks.zip": build.tree_of_blanks(Reference.load(os.path.join(testing.TOP, RAFT_C)))}
-    for course in courses.chosen():
-        found |= dict(itertools.islice(((name, data) for name, data, _ in courses.files_of(course)
-                                        if name.endswith(".zip")), 1))  # what comes behind that must be built
-    return found
 
 
 class Tree(unittest.TestCase):
     def test_each_course_finds_what_it_imports(self):
-        packed = trees()
+        common = build.students_tree()
         for course in courses.chosen():
-            needs = courses.needs(course)
+            needs = courses.described(course)
             with tempfile.TemporaryDirectory() as folder, self.subTest(course):
-                for name in needs["trees"]:
-                    zipfile.ZipFile(io.BytesIO(packed[name])).extractall(folder)
+                for packed in (common, courses.texts_and_tree(course)[1]):
+                    zipfile.ZipFile(io.BytesIO(packed)).extractall(folder)
                 pathlib.Path(folder, "raftlab_host.py").write_text("GIVEN = None\n", encoding="utf-8")  # page/grader.js
                 page = "from lab.timeline import bundle; bundle.page()" if needs["playground"] else ""
                 done = subprocess.run([sys.executable, "-B", "-c", f"import {needs['python']}\n{page}"], cwd=folder,

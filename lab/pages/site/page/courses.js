@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The courses by name, as ../courses.py describes them: the name for people, and what the page fetches when a course is
-// chosen. That is its texts, what Python has besides the tree of the first one, the objects that the student's file is linked
+// The courses by name, as ../courses.py describes them: the name for people, whether it is the first one, the sign of its
+// files, and what the page fetches when it is chosen: its texts, Python's files, the objects that the student's file is linked
 // to, and the module that judges.
 export const COURSES = "@COURSES@";
 

@@ -92,7 +92,7 @@ export class Desk {
 }
 
 // How a function of that name begins.
-export const head = (name) => new RegExp(`^[a-z][\\w *]*\\b${name}\\(`, "m");
+const head = (name) => new RegExp(`^[a-z][\\w *]*\\b${name}\\(`, "m");
 
 export function joined(files) {
 	const texts = Object.entries(files);

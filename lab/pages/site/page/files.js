@@ -2,24 +2,21 @@
 // What a student writes as files, and its earlier versions.
 import { el } from "../../../timeline/viewer/dom.js";
 import { languageName, say } from "../../../timeline/viewer/words.js";
-import { head, joined } from "./desk.js";
+import { COURSES } from "./courses.js";
+import { joined } from "./desk.js";
 
-const BLANKS = /RaftLab\s+(Election|Replication)\s+Step/, ENOUGH = 3; // functions in a file that is taken for one of that course
-
-// By what a file of each course is known, as lab/grader/courses.py says it.
-const SIGNS = {
-	blanks: (text) => BLANKS.test(text),
-	functions: (text, { steps }) => !BLANKS.test(text) && steps.filter(({ id }) => head(id).test(text)).length >= ENOUGH,
-};
-// A file of any other course includes the header of its name.
-const includes = (name) => (text) => new RegExp(`^[ \\t]*#[ \\t]*include[ \\t]*"${name}\\.h"`, "m").test(text);
+// Whether a text has the sign of a course's file (lab/grader/course.py).
+function has({ pattern, enough, unless }, text) {
+	const found = new Set([...text.matchAll(new RegExp(pattern, "gm"))].map((match) => match.at(-1)));
+	return found.size >= enough && !new RegExp(unless).test(text);
+}
 
 export function openFile(page) {
 	const input = el("input", { type: "file", accept: ".c,text/*" });
 	input.onchange = async () => {
-		const [file] = input.files, text = await file.text();
-		if (!(SIGNS[page.name] ?? includes(page.name))(text, page.course)) {
-			page.tell(say(page.name === "blanks" ? "no-lab-file" : "other-file", { name: file.name, file: page.desk.shown }));
+		const [file] = input.files, text = await file.text(), { sign, first } = COURSES[page.name];
+		if (!has(sign, text)) {
+			page.tell(say(first ? "no-lab-file" : "other-file", { name: file.name, file: page.desk.shown }));
 			return;
 		}
 		page.tell();

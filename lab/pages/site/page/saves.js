@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps in the browser what a student writes in a course: what stands there now, and earlier versions of it.
+import { COURSES } from "./courses.js";
+
 const NAME = `raftlab ${new URL(".", location.href).pathname}`; // several folders may be of one origin
 const MOST = 200, OFTEN = 5 * 60 * 1000; // versions; milliseconds between two that nobody asked for
 
@@ -41,7 +43,7 @@ export class Saves {
 
 	// changed(text) is called when another tab has written.
 	static async open(course, changed) {
-		const saves = new Saves(), name = course === "blanks" ? NAME : `${NAME} ${course}`, request = indexedDB.open(name, 1);
+		const saves = new Saves(), name = COURSES[course].first ? NAME : `${NAME} ${course}`, request = indexedDB.open(name, 1);
 		saves.#channel = new BroadcastChannel(name);
 		request.onupgradeneeded = () => {
 			request.result.createObjectStore("now");

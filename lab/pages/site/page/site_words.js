@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the page says, in English and Chinese. The texts of the lab itself come from lab.json and the grader.
+// What the page says, in English and Chinese. The texts of the lab itself come from courses/NAME.json and the grader.
 import { kept } from "../../../timeline/viewer/dom.js";
 import { learnWords, speak } from "../../../timeline/viewer/words.js";
 

@@ -1,0 +1,46 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Writes the first table of Documentation/courses.md from the courses' descriptions: make lab-guide
+
+With the argument "check" nothing is written, and the exit status says whether the pages are up to date."""
+
+import re
+import sys
+from collections.abc import Callable
+from pathlib import Path
+
+sys.path[0] = str(Path(__file__).resolve().parents[2])
+
+from lab.courses.description import TOP, read_all  # noqa: E402 (the path comes first)
+
+ROWS = re.compile(r"(?<=\|---\|\n)(?:\|.*\n)*")
+
+
+def update(page: str, parts: str, make: Callable[[str, Path], str]) -> int:
+    """Writes or checks Documentation/PAGE.md in both languages. make(language, path) gives its text, from the parts in
+    that folder. Returns: the exit status."""
+    status = 0
+    try:
+        for lang, name in (("en", f"Documentation/{page}.md"), ("zh", f"Documentation/{page}.zh.md")):
+            path = Path(TOP, name)
+            text = make(lang, path)
+            if sys.argv[1:] != ["check"]:
+                path.write_text(text, encoding="utf-8")
+            elif path.read_text(encoding="utf-8") != text:
+                print(f"{name} is not what its parts in {parts} make: run make lab-guide")
+                status = 1
+    except (OSError, ValueError) as error:
+        print(f"guide.py: {error}", file=sys.stderr)
+        return 1
+    return status
+
+
+def with_table(lang: str, path: Path) -> str:
+    """The page with a row for each course. A course without a line `row` has its title there."""
+    rows = "".join(f"| `{name}` | {course.row.get(lang) or course.title.get(lang, '') + ' | |'} |\n"
+                   for name, course in read_all().items())
+    return ROWS.sub(lambda _: rows, path.read_text(encoding="utf-8"), 1)
+
+
+if __name__ == "__main__":
+    sys.exit(update("courses", "lab/courses/*/course.txt", with_table))

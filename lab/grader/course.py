@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A course, as grader, handout and web page see it. courses.py finds the courses of the tree."""
+
+import os
+import re
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from lab.courses.description import TOP, Description
+from lab.grader.blanks import encode, read_source
+from lab.grader.reference import SEALED, Reference, seal
+
+
+@dataclass(frozen=True)
+class Sign:
+    """Marks a course's file, here and in the web page. Python and JavaScript read the patterns alike."""
+
+    pattern: str
+    enough: int = 1  # so many different places of the text must match
+    unless: str = "(?!)"  # a text that matches this belongs to another course
+
+    def is_in(self, text: str) -> bool:
+        return len(set(re.findall(self.pattern, text, re.M))) >= self.enough and not re.search(self.unless, text)
+
+
+class Course:
+    """The files that students hand in, and the steps that give points."""
+
+    table: Sequence[Any]  # of steps.Step
+    sign: Sign
+
+    def __init__(self, described: Description) -> None:
+        self.name, self.folder = described.name, described.folder
+        self.files, self.below = described.files, described.below
+
+    def recognises(self, text: str) -> bool:
+        return self.sign.is_in(text)
+
+    def gather(self, text: str, _others: Callable[[str], str]) -> dict[str, str]:
+        """A submission's files, given the text of one. others(name) gives the text of a file beside it, or ""."""
+        return {self.files[0]: text}
+
+
+class InRaft(Course):
+    """Students write parts of raft/, and the grader tries each part in place of the reference's. The course.py of such
+    a course has a subclass named Course."""
+
+    base: str  # `make BASE-base` builds all of the tests but the students' files
+    source: Any  # reads a submission, as blanks.Source does
+    case: Any  # judges it, as judge.Case does
+    report: Any  # tells the student, as student.report.Report does
+
+    def reference(self, own: bool = False) -> Reference:
+        """own: this tree's own files are judged."""
+        raise NotImplementedError
+
+    def as_text(self, files: dict[str, str]) -> str:
+        """A submission as the one text that source and case take."""
+        return files[self.files[0]]
+
+    def read(self) -> str:
+        """The submission that this tree is. SourceError if it can't be read."""
+        return self.as_text({name: read_source(os.path.join(TOP, name)) for name in self.files})
+
+    def filled(self, text: str, table: Sequence[Any] = ()) -> list[str]:
+        """The names of the steps that somebody has written."""
+        return [blank.name for blank in self.source(text, table or self.table).blanks.values() if blank.filled]
+
+    def worked(self, text: str) -> bool:
+        return bool(self.filled(text))
+
+    def handed_out(self, table: Sequence[Any] = (), **how: Any) -> dict[str, bytes]:
+        """The students' files without the solutions of these steps, or of all, and the sealed solutions. These are the
+        teacher's, whatever raft/ has. how: arguments of source.emptied()"""
+        solved = self.reference().solved()
+        empty = self.source(solved, table or self.table).emptied(**how)
+        if self.filled(empty, table):
+            raise ValueError("there are solutions left in " + ", ".join(self.filled(empty, table)))
+        return {name: encode(text) for name, text in {**self.gather(empty, lambda _: ""), SEALED: seal(solved)}.items()}
