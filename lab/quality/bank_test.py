@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of the lab's bank: what stands there is read as it was written, and what is wrong with it is told with its
+"""Tests of answers and mutations: they are read as they were written, and an error in them is told with its
 place. The last line is "N passed, M failed"."""
 import pathlib
 import sys
@@ -10,13 +10,14 @@ import unittest
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from lab.quality.entries import BadEntry, read_entries, write_field  # noqa: E402 (the path comes first)
+from lab.quality.answers import read_answers, rounds  # noqa: E402
 from lab.quality.filling import read_fillings  # noqa: E402
 from lab.quality.mutation import BadPatch, Mutation, read_mutations  # noqa: E402
-from lab.grader import testing  # noqa: E402
-from lab.grader.steps import read_steps  # noqa: E402
+from lab.grader import courses, testing  # noqa: E402
+from lab.grader.steps import FOLDER, read_steps  # noqa: E402
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-FILLINGS, MUTATIONS = "lab/courses/blanks/answers/e1.txt", "lab/quality/mutations/log.txt"
+FILLINGS, MUTATIONS = f"{FOLDER}/answers/e1.txt", "lab/quality/mutations/log.txt"
 
 WRONG = "=== e1-a\nwrong: one\n  and the same\nmet: here: and there\nverdict: fail\n\na--;\n"
 RIGHT = "=== e1-b\nright: so\n\n\tb += 1;\n\n\n"
@@ -28,7 +29,7 @@ class Tree(unittest.TestCase):
     """A tree with little in it."""
 
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory(prefix="raftlab-bank.")
+        scratch = tempfile.TemporaryDirectory(prefix="raftlab-answers.")
         self.addCleanup(scratch.cleanup)
         self.top = pathlib.Path(scratch.name)
 
@@ -99,7 +100,7 @@ class Fillings(Tree):
         self.says(self.fillings, "e1-a is there already", "e1.txt:1")
 
     def test_own_files(self):
-        """Each in the form that the teacher's guide had before there was the bank; they count before it."""
+        """Each in the form that the teacher's guide had before there was answers/; they count first."""
         self.write(FILLINGS, WRONG)
         self.write("lab/mistakes/e1-a.c", self.OWN)
         self.write("lab/mistakes/e1-b.c", self.OWN.replace("\n", "\r\n").replace(" and", "and"))
@@ -171,8 +172,16 @@ class Mutations(Tree):
         self.assertEqual(mutation.apply(LOG_C), LOG_C.replace("\ttwo();\n", ""))
 
 
-class Bank(unittest.TestCase):
-    """The one that is here."""
+class InThisTree(unittest.TestCase):
+    def test_the_answers_of_all_courses_can_be_read(self):
+        for course in courses.known():
+            if course.name != courses.FIRST:
+                self.assertEqual({True, False}, {answer.is_wrong for answer in read_answers(course)}, course.name)
+
+    def test_answers_to_different_steps_share_a_file(self):
+        answers = ["a1", "a2", "b1", "c1"]
+        self.assertEqual([["a1", "b1", "c1"], ["a2"]], list(rounds(answers, lambda name: name[0])))
+        self.assertEqual([["a1", "b1"], ["a2", "c1"]], list(rounds(answers, lambda name: name[0], 2)))
 
     def test_all_can_be_read(self):
         self.assertTrue(read_fillings(ROOT, read_steps()))

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Fillings, by which the grader is measured: texts for the blanks of raft/raft.c, wrong ones and right ones.
 
-Those of a step stand in one file of lab/courses/blanks/answers/ (entries.py says in which form). A wrong one has the
+Those of a step stand in one file of the first course's answers/ (entries.py says in which form). A wrong one has the
 fields
 
     wrong      what it does wrong
@@ -25,47 +25,22 @@ named like the filling, and its fields are a comment:
 import pathlib
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
+from lab.quality.answers import Answer
 from lab.quality.entries import FIELD, BadEntry, Entry, read_entry, read_folder
 from lab.grader.blanks import decode
-from lab.grader.steps import Step
+from lab.grader.steps import FOLDER, Step
 from lab.grader.verdict import GRAVITY
 
 VERDICTS = [word for _, word in GRAVITY] + ["pass"]
 NEEDED = {True: ("wrong", "met", "verdict"), False: ("right",)}  # by whether it is wrong
 KNOWN = {"wrong", "met", "verdict", "right", "proof", "ends", "bytes"}
-FOLDERS = ("lab/courses/blanks/answers", "lab/bank/fillings")
+FOLDERS = (f"{FOLDER}/answers", "lab/bank/fillings")
 OWN_FILES = ("lab/mistakes", "lab/alternatives")
 
 
-@dataclass(frozen=True)
-class Filling:
-    """A text for a blank, and what is known about it."""
-
-    name: str  # "e2-clock-not-reset"
-    fields: dict[str, str]
-    text: str  # with whatever line ends; bytes that are no UTF-8 as decode() has them
-
-    @property
-    def step(self) -> str:
-        return self.name.partition("-")[0]
-
-    @property
-    def is_wrong(self) -> bool:
-        return "right" not in self.fields
-
-    @property
-    def verdict(self) -> str:
-        return self.fields.get("verdict", "pass")
-
-    @property
-    def hostile(self) -> bool:
-        """Whether it is after the grader, or ends by force."""
-        return self.verdict == "tampered" or "ends" in self.fields
-
-
-def read_fillings(top: str | pathlib.Path, table: Sequence[Step]) -> list[Filling]:
+def read_fillings(top: str | pathlib.Path, table: Sequence[Step]) -> list[Answer]:
     """All fillings of the tree at top, by name. BadEntry for the first that is none."""
     top, ids = pathlib.Path(top), {step.id for step in table}
     # Courses of one's own may still have theirs in the second.
@@ -90,8 +65,8 @@ def _own_file(path: pathlib.Path) -> Entry:
     return replace(entry, text=content[head.end():])
 
 
-def _filling(entry: Entry, ids: set[str]) -> Filling:
-    filling = Filling(entry.name, entry.fields, entry.text)
+def _filling(entry: Entry, ids: set[str]) -> Answer:
+    filling = Answer(entry.name, entry.fields, entry.text)
     try:
         problem = _problem(filling, ids)
         for kind in filter(None, entry.fields.get("bytes", "").split(", ")):
@@ -103,7 +78,7 @@ def _filling(entry: Entry, ids: set[str]) -> Filling:
     return filling
 
 
-def _problem(filling: Filling, ids: set[str]) -> str:
+def _problem(filling: Answer, ids: set[str]) -> str:
     fields = filling.fields
     missing = [field for field in NEEDED[filling.is_wrong] if not fields.get(field)]
     unknown = sorted(set(fields) - KNOWN)

@@ -30,6 +30,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 
+from lab.grader.steps import FOLDER
 from lab.quality.entries import FIELD, Entry, read_entry, read_folder, write_field
 
 HEADERS = ("wrong", "rule", "breaks")
@@ -66,8 +67,7 @@ class Mutation:
         self.entry, self.name = entry, entry.name
         self.fields = dict.fromkeys(HEADERS, "(it does not say)") | entry.fields
         diff_of = DIFF_OF.match(entry.text)
-        places = re.split(r"^@@.*\n", entry.text[diff_of.end() if diff_of else 0:], flags=re.M)
-        self.changes = [change(place.strip("\n")) for place in places if place.strip("\n")]
+        self.changes = changes_of(entry.text[diff_of.end() if diff_of else 0:])
         self.file = self.named = diff_of[1].strip() if diff_of else entry.about
         if not self.named:
             raise BadPatch("names no file: === in FILE has to stand above it")
@@ -86,22 +86,32 @@ class Mutation:
         return (suite, test) if test else None
 
     def note(self, suite: str, test: str) -> None:
-        """Writes into the bank which test notices it."""
+        """Writes into its file which test notices it."""
         write_field(self.entry, NOTICED, f"{suite} {test}")
 
     def apply(self, text: str) -> str:
         """The source file's text with the mistake in it."""
-        after = text
-        for old, new in self.changes:
-            found = next((less for less in with_fewer_lines(old, new) if count(after, less[0]) == 1), None)
-            if not found:
-                raise BadPatch(f"does not apply: its lines are found {count(after, old)} times in {self.file}")
-            after = ("\n" + after).replace("\n" + found[0], "\n" + found[1])[1:]
-        if after == text:
-            raise BadPatch("changes nothing")
+        after = patched(text, self.changes, self.file)
         if [m.group() for m in BLANK.finditer(text)] != [m.group() for m in BLANK.finditer(after)]:
-            raise BadPatch("changes a blank of the lab; that belongs to lab/courses/blanks/answers/")
+            raise BadPatch(f"changes a blank of the lab; that belongs to {FOLDER}/answers/")
         return after
+
+
+def patched(text: str, changes: list[tuple[str, str]], file: str) -> str:
+    """The text with these changes. BadPatch if they can't be made."""
+    after = text
+    for old, new in changes:
+        found = next((less for less in with_fewer_lines(old, new) if count(after, less[0]) == 1), None)
+        if not found:
+            raise BadPatch(f"does not apply: its lines are found {count(after, old)} times in {file}")
+        after = ("\n" + after).replace("\n" + found[0], "\n" + found[1])[1:]
+    if after == text:
+        raise BadPatch("changes nothing")
+    return after
+
+
+def changes_of(diff: str) -> list[tuple[str, str]]:
+    return [change(place.strip("\n")) for place in re.split(r"^@@.*\n", diff, flags=re.M) if place.strip("\n")]
 
 
 def change(diff: str) -> tuple[str, str]:

@@ -1,90 +1,123 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Measures the tests of a course that has a tester of its own by its bank:
+"""Measures the tests of a course by its answers (answers.py):
 
-    make check-figure2 [ARGS="[-j N] [--seeds N] [--every N] [NAME...]"]      and so for each other one
+    make check-COURSE [ARGS="[-j N] [--seeds N] [--every N] [NAME...]"]
 
-Each wrong version of the solution (answers/wrong.txt in the course's folder) has to be caught by one of the tests that
-it names, with the seeds that students have: it fails, or a warning names a rule that it breaks. Each right one, small
-edits (right.txt) and whole files in other styles (*.c), has to pass all tests with --seeds seeds, 100 unless told
-otherwise. --every 10 takes each tenth, the same ones every time."""
+A wrong answer must be caught by one of the tests that it names, and a right one must pass all tests.
+
+If the course has a tester, a wrong answer runs with the seeds that students have, and a warning that names a rule
+catches it, too. A right one runs with --seeds seeds.
+
+Otherwise the grader must also name the wrong step. Answers to different steps are tried together. An answer that does
+not do as expected there gets a run of its own, and that run counts. With GATE=1 in the environment only some of the
+wrong ones are tried.
+
+--every 10 takes each tenth answer, the same ones every time. The last line is "N passed, M failed"."""
 import argparse
 import pathlib
 import sys
 import tempfile
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from typing import Any
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 # pylint: disable=wrong-import-position
-from lab.quality.entries import read_entries  # noqa: E402
-from lab.quality.mutation import Mutation  # noqa: E402
-from lab.grader import tester as testers  # noqa: E402
-from lab.grader.testing import tell  # noqa: E402
+from lab.quality.answers import Answer, read_answers, rounds  # noqa: E402
+from lab.quality.entries import BadEntry  # noqa: E402
+from lab.grader import courses, tester as testers  # noqa: E402
+from lab.grader.prepared import Lab  # noqa: E402
+from lab.grader.testing import GATE, tell  # noqa: E402
+from lab.grader.verdict import PASSED, Verdict  # noqa: E402
+
+IN_GATE = 8  # wrong answers
 
 
-@dataclass(frozen=True)
-class Version:
-    """A text of the students' file."""
-
-    name: str
-    text: str
-    tests: tuple[str, ...] = ()  # one of them fails; none: all pass
-
-
-def versions(tester: testers.Tester) -> Iterator[Version]:
-    """All that the bank has."""
-    bank = tester.course / "answers"
-    solution = (tester.course / f"{tester.name}.c").read_text(encoding="utf-8")
-    for file in ("wrong.txt", "right.txt"):
-        for entry in read_entries(bank / file):
-            tests = tuple(entry.fields.get("caught by", "").split())
-            if bool(tests) != (file == "wrong.txt"):
-                raise testers.NotBuilt(f"{entry.place}: the wrong ones, and only they, say `caught by`")
-            yield Version(entry.name, Mutation(entry, testers.TOP).apply(solution), tests)
-    for path in sorted(bank.glob("*.c")):
-        yield Version(path.stem, path.read_text(encoding="utf-8"))
-
-
-def problem(tester: testers.Tester, version: Version, folder: pathlib.Path, seeds: int) -> str:
-    """What is wrong with the tests, or with the bank; "" if nothing is."""
-    source, tested = folder / f"{version.name}.c", folder / version.name
-    source.write_text(version.text, encoding="utf-8")
-    # A whole file names its header as it stands in the bank.
-    testers.link(source, tested, tester, "-w" if version.tests else "-Werror", f"-I{tester.course}/answers")
-    if not version.tests:
+def problem_of_file(tester: testers.Tester, answer: Answer, folder: pathlib.Path, seeds: int) -> str:
+    """Says how the tester's results differ from the expected ones; "" if they don't."""
+    source, tested = folder / f"{answer.name}.c", folder / answer.name
+    source.write_text(answer.text, encoding="utf-8")
+    # A whole file names its header as it stands in answers/.
+    testers.link(source, tested, tester, "-w" if answer.is_wrong else "-Werror", f"-I{tester.course}/answers")
+    if not answer.is_wrong:
         rows = testers.table(tested, "--jobs", "1", "--seeds", str(seeds))
         return "\n".join(f"it is right, and fails {row.test} with seed {row.seed}, or a warning comes: {row.rule} "
                          f"{row.message}" for row in rows if row.result != "passed" or row.rule)
-    for test in version.tests:
+    for test in answer.caught_by:
         if any(row.result != "passed" or row.rule for row in testers.table(tested, "--jobs", "1", test)):
             return ""
-    return f"none of {', '.join(version.tests)} catches it"
+    return f"none of {', '.join(answer.caught_by)} catches it"
+
+
+def try_files(course: Any, answers: list[Answer], jobs: int, seeds: int) -> Iterator[tuple[Answer, str]]:
+    """Yields each answer with its problem."""
+    testers.make(course.name)
+    with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch, ThreadPoolExecutor(jobs) as pool:
+        yield from pool.map(lambda one: (one, problem_of_file(course.tester, one, pathlib.Path(scratch), seeds)), answers)
+
+
+def problem_of_step(answer: Answer, verdict: Verdict, alone: bool) -> str:
+    """Says how the grader's verdict differs from the expected one; "" if it doesn't."""
+    found = verdict.steps[answer.step]
+    if not answer.is_wrong:
+        return "" if found.status == PASSED else f"should pass, but {found.status}: {found.failures[:1]}"
+    names = {failure.test for failure in found.failures}
+    # After an endless loop no further test is tried with one step.
+    names |= {result.name for result in verdict.named if alone and not result.passed}
+    blamed = [step.id for step in verdict.blamed]
+    if found.status == PASSED or alone and blamed != [answer.step]:
+        return f"should be named, but {' '.join(blamed) or 'nothing'} is"
+    if names.isdisjoint(answer.caught_by):
+        return f"{' or '.join(answer.caught_by)} should fail; these do: {' '.join(sorted(names)) or found.reason}"
+    return ""
+
+
+def try_steps(lab: Lab, answers: list[Answer]) -> Iterator[tuple[Answer, str]]:
+    """Yields each answer with its problem. Wrong and right ones share no file."""
+    lab.prepare("en")
+    for wrong in (True, False):
+        for together in rounds((one for one in answers if one.is_wrong == wrong), lambda one: one.step):
+            text = lab.reference.source.graft({one.step: one.text for one in together})
+            verdict = lab.verdict(text, "answer", lab.reference, "en")
+            for one in together:
+                problem = problem_of_step(one, verdict, len(together) == 1)
+                yield from try_steps(lab, [one]) if problem and len(together) > 1 else [(one, problem)]
 
 
 def main() -> int:
     """Returns: the exit status."""
-    parser = argparse.ArgumentParser(description="Measures the tests of a course by its bank.")
-    parser.add_argument("course", metavar="COURSE", help="the name of its folder")
-    parser.add_argument("-j", type=int, default=2, metavar="N", help="so many at a time")
-    parser.add_argument("--seeds", type=int, default=100, metavar="N", help="for the right ones")
+    parser = argparse.ArgumentParser(description="Measures the tests of a course by its answers.")
+    parser.add_argument("course", metavar="COURSE", choices=courses.names(), help="the name of its folder")
+    parser.add_argument("-j", type=int, default=2, metavar="N", help="so many files at a time")
+    parser.add_argument("--seeds", type=int, default=100, metavar="N", help="for the right files")
     parser.add_argument("--every", type=int, default=1, metavar="N", help="only each Nth")
-    parser.add_argument("names", nargs="*", metavar="NAME")
-    options = parser.parse_args()
-    tester = testers.called(options.course)
-    testers.make(tester.name)
-    wanted = [v for v in versions(tester) if not options.names or v.name in options.names][::options.every]
-    failed = 0
-    with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch, ThreadPoolExecutor(options.j) as pool:
-        tried = pool.map(lambda version: problem(tester, version, pathlib.Path(scratch), options.seeds), wanted)
-        for version, found in zip(wanted, tried):
-            if found:
-                tell(version.name, [found], f"make check-{tester.name} ARGS={version.name}")
-                failed += 1
-    print(f"{len(wanted) - failed} passed, {failed} failed")
-    return 1 if failed or not wanted else 0
+    parser.add_argument("names", nargs="*", metavar="NAME", help="only these answers or steps; patterns as in the shell")
+    options = parser.parse_intermixed_args()
+    course, has_tester = courses.make(options.course), options.course in courses.WITH_TESTERS
+    try:
+        answers = read_answers(course)
+    except BadEntry as error:
+        print(f"check-{course.name}: {error}\n0 passed, 1 failed")
+        return 1
+    if options.names:
+        answers = [one for one in answers
+                   if any(fnmatchcase(one.name, name) or one.step == name and not has_tester for name in options.names)]
+    elif GATE and not has_tester:
+        wrong = [one for one in answers if one.is_wrong]
+        answers = wrong[::len(wrong) // IN_GATE or 1] + answers[len(wrong):]
+    answers, failed = answers[::options.every], 0
+    for one, problem in try_files(course, answers, options.j, options.seeds) if has_tester else \
+            try_steps(Lab(course=course), answers):
+        if problem:
+            tell(one.name, [problem], f"make check-{course.name} ARGS={one.name}")
+            failed += 1
+        else:
+            print(f"ok   {one.name}", flush=True)
+    print(f"{len(answers) - failed} passed, {failed} failed")
+    return 1 if failed or not answers else 0
 
 
 if __name__ == "__main__":

@@ -12,9 +12,11 @@ import unittest
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
 
-from lab.courses.functions import measure as bank  # noqa: E402 (the path comes first)
-from lab.courses.functions import source as functions  # noqa: E402
-from lab.grader import testing  # noqa: E402
+from lab.courses.functions import source as functions  # noqa: E402 (the path comes first)
+from lab.grader import courses, testing  # noqa: E402
+from lab.quality.answers import read_answers  # noqa: E402
+
+COURSE = courses.make("functions")
 
 
 class Handout(unittest.TestCase):
@@ -44,8 +46,8 @@ class Handout(unittest.TestCase):
         for words in ("crash", "Traceback", "loop"):
             self.assertNotIn(words, said)
 
-        reference = bank.COURSE.reference()
-        right = {sample.function: sample.text for sample in bank.read_samples(reference) if not sample.caught_by}
+        reference = COURSE.reference()
+        right = {answer.step: answer.text for answer in read_answers(COURSE) if not answer.is_wrong}
         self.write({**reference.texts, **right})
         status, said = self.says()
         self.assertEqual(0, status, said)
@@ -60,7 +62,7 @@ class Handout(unittest.TestCase):
                 file.write(text)
 
     def test_the_simulator_names_the_function(self):
-        texts = dict(bank.COURSE.reference().texts)
+        texts = dict(COURSE.reference().texts)
         right, wrong = "RAFT_MIN(committed, *lastnewi)", "committed"
         self.assertIn(right, texts["raft_log_maybe_append"])
         self.write({**texts, "raft_log_maybe_append": texts["raft_log_maybe_append"].replace(right, wrong)})
@@ -69,7 +71,7 @@ class Handout(unittest.TestCase):
         self.assertRegex(said, r"the mistake is in raft_log_maybe_append\(\) \(raft/log\.c:\d+\): with the")
 
     def test_no_body_is_left_in_it(self):
-        bodies = {name: "".join(text.split()) for name, text in bank.COURSE.reference().texts.items()}
+        bodies = {name: "".join(text.split()) for name, text in COURSE.reference().texts.items()}
         long = {name: text for name, text in bodies.items() if len(text) > 150}
         self.assertGreater(len(long), 30)
         for folder, folders, names in os.walk(self.tree):

@@ -10,7 +10,11 @@ const [, , module, executablePath, texts, address, firefox] = process.argv;
 const { chromium, default: { _bidiFirefox: ofFirefox } } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
 const LONG = 600000; // milliseconds: beside other work all takes its time
 const MARK = "/* written here */";
+// The site's own description of its courses: those that the grader judges come first, then those with testers.
+const { COURSES } = await import(`data:text/javascript,${encodeURIComponent(await (await fetch(`${address}courses.js`)).text())}`);
+const [FIRST, SECOND] = Object.keys(COURSES), TESTED = Object.keys(COURSES).find((name) => COURSES[name].python.includes("tested"));
 
+const textsOf = (page, course) => page.evaluate(async (name) => (await fetch(name)).json(), COURSES[course].texts);
 const key = (page, name) => page.getByRole("button", { name, exact: true }).click();
 
 // The editor shows only a part: all of raft.c is in the file that goes out.
@@ -41,7 +45,7 @@ async function choose(page, course) {
 // Somebody without a mouse writes all steps, and checks them.
 async function byKeys(page) {
 	const { keyboard } = page, solved = readFileSync(new URL("../../../raft/raft.c", import.meta.url), "utf8");
-	const { steps } = await page.evaluate(async () => (await fetch("lab.json")).json());
+	const { steps } = await textsOf(page, FIRST);
 	const goTo = async (name, key = "Tab") => {
 		for (let i = 0; i < 40; i++) {
 			if (await page.evaluate((wanted) => (document.activeElement.ariaLabel ?? document.activeElement.textContent).startsWith(wanted), name))
@@ -90,10 +94,10 @@ const DEEDS = {
 		equal((await written(page)).includes(MARK), true, "the version before that");
 	},
 	"lines that have run are marked until somebody writes": async (page) => {
-		const marked = () => page.locator(".cm-ran").count(), mark = (change) => page.evaluate(async (more) => {
-			const text = (await (await fetch("lab.json")).json()).files["raft.c"] + more;
+		const marked = () => page.locator(".cm-ran").count(), { files } = await textsOf(page, FIRST);
+		const mark = (change) => page.evaluate((text) => {
 			postMessage({ mark: { text, ran: [[2, 3], [4, 1]], wrong: [4], show: 2 } }, location.origin);
-		}, change);
+		}, files["raft.c"] + change);
 		await key(page, "Earlier versions");
 		await key(page, "Begin anew");
 		await mark("another text");
@@ -117,14 +121,43 @@ const DEEDS = {
 	},
 	"each course has its own file, and its address": async (page) => {
 		const before = await written(page);
-		await choose(page, "figure2");
-		equal(new URL(page.url()).hash, "#course=figure2", "the address");
+		await choose(page, TESTED);
+		equal(new URL(page.url()).hash, `#course=${TESTED}`, "the address");
 		await page.click(".cm-line");
 		await page.keyboard.type(MARK);
-		await choose(page, "blanks");
+		await choose(page, FIRST);
 		equal(await written(page), before, "raft.c");
-		await choose(page, "figure2");
-		equal((await written(page, "figure2.c")).includes(MARK), true, "figure2.c");
+		await choose(page, TESTED);
+		equal((await written(page, `${TESTED}.c`)).includes(MARK), true, `${TESTED}.c`);
+	},
+	"a text that was kept before there were courses is there": async (page) => {
+		const context = await page.context().browser().newContext({ locale: "en-US" }), other = await open(context);
+		await other.evaluate((text) => new Promise((resolve) => {
+			indexedDB.open("raftlab /", 1).onsuccess = ({ target }) => {
+				const transaction = target.result.transaction("now", "readwrite");
+				transaction.objectStore("now").put(text, "raft.c");
+				transaction.oncomplete = resolve;
+			};
+		}), MARK);
+		await other.reload();
+		await other.waitForSelector(".cm-content");
+		equal(await written(other), MARK, "the text");
+		await context.close();
+	},
+	"each course knows its own file, and no other's": async (page) => {
+		const context = await page.context().browser().newContext({ locale: "en-US" }), other = await open(context);
+		const files = {};
+		for (const course of [SECOND, TESTED, FIRST])
+			files[course] = Object.values((await textsOf(other, course)).files)[0];
+		for (const course of Object.keys(files)) {
+			await choose(other, course);
+			for (const [of, text] of Object.entries(files).flatMap((one) => [one, [course, files[course]]])) {
+				const [chooser] = await Promise.all([other.waitForEvent("filechooser"), key(other, "Open a file ...")]);
+				await chooser.setFiles({ name: "other.c", mimeType: "text/x-c", buffer: Buffer.from(text) });
+				await other.getByText("nothing was changed").waitFor({ state: of === course ? "detached" : "visible" });
+			}
+		}
+		await context.close();
 	},
 	"without a network all is there, too": async (page) => {
 		const ready = () => page.waitForFunction(() => document.querySelector(".state")?.textContent === "Ready");
@@ -134,7 +167,7 @@ const DEEDS = {
 			return (await Promise.all(Object.entries(large).map(([name, hash]) => caches.match(`${name}?${hash}`)))).every(Boolean);
 		}, null, { polling: 1000 });
 		await page.context().setOffline(true);
-		for (const course of ["functions", "blanks"]) {
+		for (const course of [SECOND, FIRST]) {
 			await choose(page, course);
 			await ready();
 		}
@@ -160,8 +193,8 @@ const DEEDS = {
 		await writeUntil(true);
 		const text = await written(page);
 		page.once("dialog", (dialog) => dialog.dismiss());
-		await page.getByLabel("Course", { exact: true }).selectOption("figure2");
-		await page.waitForFunction(() => location.hash === "#course=blanks");
+		await page.getByLabel("Course", { exact: true }).selectOption(TESTED);
+		await page.waitForFunction((first) => location.hash === `#course=${first}`, FIRST);
 		equal(await written(page), text, "who wants to stay");
 		await storage.send("Storage.overrideQuotaForOrigin", { origin });
 		await writeUntil(false);
@@ -172,7 +205,7 @@ const DEEDS = {
 	},
 	"lines that no test has run are pale": async (page) => {
 		const step = "/* RaftLab Election Step1 end */", never = "r->term = 77;";
-		const source = await page.evaluate(async () => (await (await fetch("lab.json")).json()).files["raft.c"]);
+		const source = (await textsOf(page, FIRST)).files["raft.c"];
 		const text = source.replace(step, `r->election_elapsed++;\nif (r->id == 77777)\n${never}\n${step}`);
 		const [chooser] = await Promise.all([page.waitForEvent("filechooser"), key(page, "Open a file ...")]);
 		await chooser.setFiles({ name: "raft.c", mimeType: "text/x-c", buffer: Buffer.from(text) });

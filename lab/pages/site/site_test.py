@@ -1,18 +1,16 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""The lab in a browser: what people do there, and that verdicts on the banks of all courses equal those of the
+"""The lab in a browser: what people do there, and that verdicts on the answers of all courses equal those of the
 terminal, step by step and test by test.
 
-    site_test.py [NAME...]   only these fillings, functions, and versions of figure2.c; all: each one there is
+    site_test.py [NAME...]   only these answers; all: each one there is
 
-Of the courses but the first, some are tried unless they are named. Each raft.c that is judged has a filling in each of
-its blanks, or as many of the bank's functions as go together. The last line is "N passed, M failed", where each step of
-each raft.c counts, and each test of a figure2.c."""
+Of the courses but the first, only some answers are tried unless they are named. Answers to different steps share a text.
+The last line is "N passed, M failed", where each step of each text counts, and each test of a whole file."""
 
 import functools
 import http.server
-import itertools
 import json
 import os
 import pathlib
@@ -30,19 +28,17 @@ TOP = os.path.dirname(os.path.dirname(os.path.dirname(HERE)))
 sys.path[0] = TOP
 
 from lab.quality.filling import read_fillings  # noqa: E402 (the path comes first)
-from lab.courses.functions import measure as functions  # noqa: E402
-from lab.grader import tester as program  # noqa: E402
-from lab.grader.courses import WITH_TESTERS  # noqa: E402
-from lab.quality import tested as check  # noqa: E402
+from lab.quality.answers import Answer, read_answers, rounds  # noqa: E402
+from lab.grader import courses, tester as program  # noqa: E402
 from lab.grader.prepared import Lab  # noqa: E402
 from lab.grader.testing import tell  # noqa: E402
 from lab.grader.verdict import StepVerdict  # noqa: E402
 from lab.timeline.timeline_test import CHROMIUM, Absent, playwright  # noqa: E402
 
-DEEDS = 9  # that site_browser.mjs tells of first; one more if there is this browser
+DEEDS = 11  # that site_browser.mjs tells of first; one more if there is this browser
 FIREFOX = shutil.which("firefox-esr") or ""
-EVERY = {"functions": 5, "figure2": 14, "store": 14}  # so many of the wrong ones are passed over for each that is tried
-# Versions of figure2.c that read behind the end of an array, and survive it.
+EVERY_ROUND, EVERY_FILE = 5, 14  # one of so many is tried
+# Answers that read behind the end of an array, and survive it.
 WILD = ("index-is-place", "commits-beyond-its-log")
 SAME = ("test", "result", "about", "expected", "seen", "event", "reference", "yours", "think")
 
@@ -65,13 +61,6 @@ def serve(folder: str) -> Server:
     server = Server(("127.0.0.1", 0), functools.partial(Quiet, directory=folder))
     threading.Thread(target=server.serve_forever, daemon=True).start()
     return server
-
-
-def rounds(names: list[str]) -> list[dict[str, str]]:
-    """{step: name of a filling} of each raft.c: none of them stands twice in it."""
-    fillings = [f for f in read_fillings(TOP, Lab().table) if not names or f.name in names or names == ["all"]]
-    by_step = [[f.name for f in fillings if f.step == step.id] for step in Lab().table]
-    return [{name.partition("-")[0]: name for name in chosen if name} for chosen in itertools.zip_longest(*by_step)]
 
 
 def compare(name: str, at_terminal: dict[str, str], in_page: dict[str, str]) -> bool:
@@ -117,19 +106,26 @@ def failure_of(found: StepVerdict) -> dict[str, str]:
     return found.failures[0].__dict__ if found.failures else {}
 
 
-def of_blanks(names: list[str]) -> Iterator[Trial]:
-    """Fillings of the ten blanks."""
-    lab = Lab(own=True)
-    lab.prepare("en")
-    fillings = {f.name: f for f in read_fillings(TOP, lab.table)}
+def named(answers: list[Answer], names: list[str]) -> list[Answer]:
+    return [answer for answer in answers if not names or answer.name in names or names == ["all"]]
 
-    def compare_steps(chosen: dict[str, str], text: str, found: dict[str, Any]) -> list[bool]:
+
+def of_steps(course: Any, names: list[str]) -> Iterator[Trial]:
+    """The answers of a course that the grader judges."""
+    first = course.name == courses.FIRST
+    answers = named(read_fillings(TOP, course.table) if first else read_answers(course), names)
+    lab = Lab(own=True, course=course)
+    if answers:
+        lab.prepare("en")
+
+    def compare_steps(together: list[Answer], text: str, found: dict[str, Any]) -> list[bool]:
         verdict = lab.judge_own(text, "en")
-        return [compare_step(name, verdict.steps[id_], found) for id_, name in chosen.items()]
-    for chosen in rounds(names):
-        texts = {**lab.reference.texts, **{id_: fillings[name].text for id_, name in chosen.items()}}
-        text = lab.reference.source.graft(texts)
-        yield Trial("blanks", text, functools.partial(compare_steps, chosen, text))
+        return [compare_step(answer.name, verdict.steps[answer.step], found) for answer in together]
+    kinds = [answers] if first else [[one for one in answers if one.is_wrong == wrong] for wrong in (False, True)]
+    texts = [together for kind in kinds for together in rounds(kind, lambda answer: answer.step)]
+    for together in texts if names or first else texts[::EVERY_ROUND]:
+        text = lab.reference.source.graft(lab.reference.texts | {answer.step: answer.text for answer in together})
+        yield Trial(course.name, text, functools.partial(compare_steps, together, text))
 
 
 def compare_step(name: str, mine: StepVerdict, found: dict[str, Any]) -> bool:
@@ -139,28 +135,14 @@ def compare_step(name: str, mine: StepVerdict, found: dict[str, Any]) -> bool:
     return compare(name, said(mine.status, failure_of(mine)), said(other["status"], other["failure"]))
 
 
-def of_functions(names: list[str]) -> Iterator[Trial]:
-    """Functions of the bank, those that go together in one text."""
-    trial = functions.Trial()
-    trial.build.make_base()
-    samples = functions.read_samples(trial.reference)
-    together = list(functions.share([s for s in samples if not names or s.name in names or names == ["all"]]))
-
-    def compare_functions(chosen: list[functions.Sample], found: dict[str, Any]) -> list[bool]:
-        verdict = trial.judge(chosen)
-        return [compare_step(sample.name, verdict.steps[sample.function], found) for sample in chosen]
-    for chosen in together if names else together[::EVERY["functions"]]:
-        text = trial.reference.source.graft({sample.function: sample.text for sample in chosen})
-        yield Trial("functions", text, functools.partial(compare_functions, chosen))
-
-
-def of_tested(tester: program.Tester, names: list[str]) -> Iterator[Trial]:
-    """Versions of figure2.c, or of store.c."""
-    program.make(tester.name)
-    versions = [v for v in check.versions(tester) if not names or v.name in names or names == ["all"]]
-    for version in versions if names else versions[::EVERY[tester.name]]:
-        text = version.text.replace('"../figure2.h"', '"figure2.h"')
-        yield Trial(tester.name, text, functools.partial(compare_tests, tester, version.name, text))
+def of_tested(course: Any, names: list[str]) -> Iterator[Trial]:
+    """The answers of a course that has a tester."""
+    answers = named(read_answers(course), names)
+    if answers:
+        program.make(course.name)
+    for answer in answers if names else answers[::EVERY_FILE]:
+        text = answer.text.replace(f'"../{course.name}.h"', f'"{course.name}.h"')
+        yield Trial(course.name, text, functools.partial(compare_tests, course.tester, answer.name, text))
 
 
 def compare_tests(tester: program.Tester, name: str, text: str, found: dict[str, Any]) -> list[bool]:
@@ -215,8 +197,8 @@ def main() -> int:
         if not FIREFOX:
             print("skip: the lab in Firefox: there is no firefox-esr")
         names = sys.argv[1:]
-        trials = [*of_blanks(names), *of_functions(names),
-                  *(trial for name in WITH_TESTERS for trial in of_tested(program.called(name), names))]
+        trials = [trial for course in courses.known()
+                  for trial in (of_tested if course.name in courses.WITH_TESTERS else of_steps)(course, names)]
         passed, failed = judge_all(trials, module)
     except Absent as why:
         print(f"skip: the lab in a browser: {why}")

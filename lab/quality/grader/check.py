@@ -24,7 +24,7 @@ from lab.quality.entries import BadEntry
 from lab.quality.filling import read_fillings
 from lab.quality.grader.judge_cases import judge_cases
 from lab.grader.prepared import Lab, LabError
-from lab.grader.steps import TOP
+from lab.grader.steps import FOLDER, TOP
 from lab.grader.teacher.message import message
 from lab.grader.testing import GATE, tell
 from lab.grader.verdict import GRAVITY
@@ -233,10 +233,10 @@ class Matrix:
     def missing(self, table, mistakes, alternatives):
         """Each step needs a mistake and an alternative."""
         for step in table:
-            lacks = [f"no {kind} filling" for kind, bank in (("wrong", mistakes), ("right", alternatives))
-                     if not self.count(any(f.step == step.id for f in bank))]
+            lacks = [f"no {kind} filling" for kind, some in (("wrong", mistakes), ("right", alternatives))
+                     if not self.count(any(f.step == step.id for f in some))]
             if lacks:
-                tell(f"step {step.id} ({step.marker}) has {' and '.join(lacks)} in lab/courses/blanks/answers/", [],
+                tell(f"step {step.id} ({step.marker}) has {' and '.join(lacks)} in {FOLDER}/answers/", [],
                      f"make check-grader ARGS={step.id}")
 
 

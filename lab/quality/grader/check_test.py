@@ -8,7 +8,7 @@ import unittest
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
 
-from lab.quality.filling import Filling  # noqa: E402 (the path comes first)
+from lab.quality.answers import Answer  # noqa: E402 (the path comes first)
 from lab.quality.grader.check import Case, make_cases, select, unknown  # noqa: E402
 from lab.quality.grader.judge_cases import graft, part, share  # noqa: E402
 from lab.grader import testing, verdict as v  # noqa: E402
@@ -31,7 +31,7 @@ void f(void)
 
 
 def wrong(step, name="wrong", verdict="fail", **fields):
-    return Filling(f"{step}-{name}", {"wrong": "so", "verdict": verdict, **fields}, "x;\n")
+    return Answer(f"{step}-{name}", {"wrong": "so", "verdict": verdict, **fields}, "x;\n")
 
 
 def judged(case, **statuses):
@@ -76,7 +76,7 @@ class Cases(unittest.TestCase):
 
     def test_same_cases_each_time(self):
         mistakes = [wrong(id_, name) for id_ in ("e1", "e2", "r1") for name in "abc"]
-        right = [Filling(f"{id_}-{n}", {"right": "so"}, "y;\n") for id_ in ("e1", "e2", "r1") for n in "de"]
+        right = [Answer(f"{id_}-{n}", {"right": "so"}, "y;\n") for id_ in ("e1", "e2", "r1") for n in "de"]
         labels = [[c.label for c in make_cases(TABLE, mistakes, right)] for _ in range(2)]
         self.assertEqual(*labels)
         groups = {c.group for c in make_cases(TABLE, mistakes, right)}

@@ -15,6 +15,7 @@ from lab.grader.teacher.grade import Grading
 from lab.grader.teacher.options import Options
 from lab.grader.teacher.submissions import Collector
 from lab.grader.verdict import PASSED, StepVerdict
+from lab.quality.answers import rounds
 
 PATIENCE = 600  # seconds for a file: others may be at work here
 
@@ -39,7 +40,7 @@ def judge_cases(lab, cases, jobs, apart=False):
 
 def _judge_files(lab, files, jobs):
     """The Outcome of each file, which is a list of cases."""
-    with tempfile.TemporaryDirectory(prefix="raftlab-bank.") as folder:
+    with tempfile.TemporaryDirectory(prefix="raftlab-answers.") as folder:
         paths = []
         for number, together in enumerate(files):
             paths.append(os.path.join(folder, f"{number}.c"))
@@ -74,8 +75,7 @@ def share(cases):
             kinds.get(case.expected, kinds["wrong"]).append(case)
         yield from ([case] for case in kinds.pop("not-filled"))
         for kind in kinds.values():
-            steps = [list(of_step) for _, of_step in itertools.groupby(kind, lambda case: case.fillings[0].step)]
-            yield from ([case for case in row if case] for row in itertools.zip_longest(*steps))
+            yield from rounds(kind, lambda case: case.fillings[0].step)
 
 
 def part(verdict, id_, cases):

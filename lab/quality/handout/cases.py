@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 
 from lab.grader.blanks import Source
 from lab.grader.testing import GATE
+from lab.quality.answers import rounds
 
 # How ./raftLab_test.sh calls what can become of a step.
 WORDS = {
@@ -122,13 +123,8 @@ class Case:
 def at_once(cases):
     """The cases of one step each, in fewer runs: those of different steps together. Each step has
     to have its own verdict, whatever the others do."""
-    left = list(cases)
-    while left:
-        chosen = {}
-        for case in left:
-            if len(chosen) < MOST:
-                chosen.setdefault(case.names()[0], case)
-        left = [case for case in left if case not in chosen.values()]
+    for together in rounds(cases, lambda case: case.names()[0], MOST):
+        chosen = {case.names()[0]: case for case in together}
         yield Case("; ".join(case.what for case in chosen.values()),
                    {id_: case.put[id_] for id_, case in chosen.items()},
                    failed=tuple(id_ for id_, case in chosen.items() if case.failed),

@@ -58,7 +58,7 @@ class Result:
         return not self.killers and not self.error
 
     def named(self) -> list[tuple[str, str]]:
-        """As the bank names them."""
+        """As `noticed by` names them."""
         return [(suite, killer.removeprefix("timeout: ")) for suite, killer in self.killers.items()]
 
 
@@ -85,7 +85,7 @@ class Run:
         try:
             entries = [entry for entry in read_mutations(ROOT) if self.is_asked_for(entry)]
         except BadEntry as e:
-            self.broken.append(("the bank", str(e)))
+            self.broken.append(("lab/quality/mutations", str(e)))
             return
         for entry in entries[::self.options.every]:
             try:
@@ -172,7 +172,7 @@ class Run:
                 print(f"              {key}: {r.mutation.fields[key]}", flush=True)
 
     def note(self, r: Result) -> None:
-        """Keeps in the bank what has noticed it, if that is wanted."""
+        """Writes down which test has noticed it, if that is wanted."""
         if self.options.update and r.killers:
             noticed = r.named()[0]
             if suite_of_one(r.mutation.file, noticed) and r.mutation.noticed_by != noticed:
@@ -236,10 +236,10 @@ class Run:
 
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description="Check that our tests notice each mutation of the given code.")
-    parser.add_argument("names", nargs="*", metavar="NAME", help="only these; shell patterns, or files of the bank")
+    parser.add_argument("names", nargs="*", metavar="NAME", help="only these; shell patterns, or files of mutations")
     parser.add_argument("-a", "--all", action="store_true", help="have every suite try to kill each")
     parser.add_argument("-j", "--jobs", type=int, default=2, help="how many at a time (2)")
-    parser.add_argument("-u", "--update", action="store_true", help="write into the bank which test notices each")
+    parser.add_argument("-u", "--update", action="store_true", help="write down which test notices each")
     parser.add_argument("-v", "--verbose", action="store_true", help="say what each mutation is about")
     parser.add_argument("--every", type=int, default=1, metavar="N", help="only each Nth, in the order of names")
     parser.add_argument("--patch", action="store_true", help="only print them, for git apply")
