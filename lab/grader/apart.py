@@ -7,7 +7,8 @@ import os
 import signal
 import subprocess
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from typing import Any
 
 FOR_EVER = 300  # seconds on the wall without any of the processor's: who waits so long waits in vain
 LOOK = 0.5  # seconds between two looks at what a command has used
@@ -37,8 +38,8 @@ def family(pid: int, known: dict[int, tuple[int, float]]) -> list[int]:
 class Clock:
     """The processor time of a process and all that stem from it."""
 
-    def __init__(self, pid: int) -> None:
-        self.pid = pid
+    def __init__(self, pid: int, patience: float = FOR_EVER) -> None:
+        self.pid, self.patience = pid, patience
         self.spent, self.at_work = 0.0, time.monotonic()  # and when it last became more
 
     def is_over(self, seconds: float) -> bool:
@@ -47,17 +48,18 @@ class Clock:
         spent = sum(known[one][1] for one in family(self.pid, known))
         if spent > self.spent:
             self.spent, self.at_work = spent, time.monotonic()
-        return spent > seconds or time.monotonic() - self.at_work > FOR_EVER
+        return spent > seconds or time.monotonic() - self.at_work > self.patience
 
 
 def run(argv: Sequence[str | os.PathLike[str]], cwd: str | os.PathLike[str], data: bytes | None = None,
-        seconds: float = float("inf"), env: dict[str, str] | None = None, enough: bytes = b"\0") -> tuple[int, str]:
-    """Runs a command. seconds: of processor time, for it and all that it starts; enough: no more is wanted once it has
-    printed this. Returns: its status, which is -SIGKILL if it was ended, and what it has printed."""
-    with subprocess.Popen(argv, cwd=cwd, env=env, start_new_session=True,
-                          stdin=subprocess.DEVNULL if data is None else subprocess.PIPE,
-                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
-        clock = Clock(process.pid)
+        seconds: float = float("inf"), enough: Callable[[bytes], bool] = lambda output: b"\0" in output,
+        patience: float = FOR_EVER, **options: Any) -> tuple[int, str]:
+    """Runs a command. seconds: of processor time, for it and all that it starts; enough(output) is asked now and then
+    whether to end it; patience: as FOR_EVER; options: of Popen. Returns: its status, which is -SIGKILL if it was ended,
+    and its output."""
+    with subprocess.Popen(argv, cwd=cwd, start_new_session=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                          stdin=subprocess.DEVNULL if data is None else subprocess.PIPE, **options) as process:
+        clock = Clock(process.pid, patience)
         try:
             while True:
                 try:
@@ -65,17 +67,9 @@ def run(argv: Sequence[str | os.PathLike[str]], cwd: str | os.PathLike[str], dat
                     return process.returncode, output.decode("utf-8", "replace")
                 except subprocess.TimeoutExpired as late:
                     data = None  # communicate() goes on with what it was given
-                    if enough in (late.output or b"") or clock.is_over(seconds):
+                    if enough(late.output or b"") or clock.is_over(seconds):
                         break
-            kill_session(process.pid)
-            output, _ = process.communicate()
-        except BaseException:
-            kill_session(process.pid)
-            raise
-        return -signal.SIGKILL, output.decode("utf-8", "replace")
-
-
-def kill_session(pid: int) -> None:
-    """Ends a process that began a session, and all of that session's first group."""
-    with contextlib.suppress(OSError):
-        os.killpg(pid, signal.SIGKILL)
+        finally:
+            with contextlib.suppress(OSError):
+                os.killpg(process.pid, signal.SIGKILL)
+        return -signal.SIGKILL, process.communicate()[0].decode("utf-8", "replace")

@@ -64,8 +64,10 @@ class TooLong(Exception):
 
 def run(*command: str | pathlib.Path, seconds: float = float("inf"), enough: bytes = b"\0",
         **env: str) -> subprocess.CompletedProcess[str]:
-    """Runs a command at the top of the tree; what it says is in stdout. seconds, enough: as apart.run() has them"""
-    return subprocess.CompletedProcess(command, *apart.run(command, TOP, seconds=seconds, enough=enough, env=ENV | env))
+    """Runs a command at the top of the tree; what it says is in stdout. It ends after so many seconds of
+    processor time, or when it has printed enough."""
+    done = apart.run(command, TOP, seconds=seconds, enough=lambda output: enough in output, env=ENV | env)
+    return subprocess.CompletedProcess(command, *done)
 
 
 def make(*names: str) -> None:

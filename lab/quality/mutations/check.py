@@ -39,7 +39,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 from lab.quality.entries import BadEntry, Entry  # noqa: E402
 from lab.quality.mutation import HEADERS, BadPatch, Mutation, read_mutations  # noqa: E402
 from lab.quality.mutations.suites import ROOT, suite_of_one, suites_of  # noqa: E402
-from lab.quality.mutations.tree import BadTree, Processes, Stopped, Tree  # noqa: E402
+from lab.quality.mutations.tree import STOP, BadTree, Stopped, Tree  # noqa: E402
 
 GATE_PERCENT = 95
 
@@ -72,7 +72,6 @@ class Run:
     def __init__(self, options: argparse.Namespace) -> None:
         self.options = options
         self.gate = os.environ.get("GATE") == "1"
-        self.processes = Processes()
         self.lock = threading.Lock()
         self.queue: collections.deque[Mutation] = collections.deque()
         self.wanted = 0
@@ -113,14 +112,14 @@ class Run:
 
     def trees(self, scratch: pathlib.Path) -> list[Tree]:
         """Returns: a tree for each worker, in which all is built; none if what notices mistakes notices one there."""
-        first = Tree(scratch / "1", self.processes)
+        first = Tree(scratch / "1")
         first.path.mkdir()
         first.copy_sources()
         if not self.is_silent(first, {(m.file, m.noticed_by) for m in self.queue if m.noticed_by}):
             return []
         trees = [first]
         for i in range(1, min(self.options.jobs, max(1, len(self.queue)))):
-            trees.append(Tree(scratch / str(i + 1), self.processes))
+            trees.append(Tree(scratch / str(i + 1)))
             shutil.copytree(first.path, trees[-1].path, symlinks=True)
         return trees
 
@@ -153,8 +152,6 @@ class Run:
             except (BadPatch, BadTree, OSError) as e:
                 error = str(e)
             except Stopped:
-                return
-            if self.processes.stopped:
                 return
             with self.lock:
                 self.results.append(Result(mutation, killers, error, time.monotonic() - began))
@@ -261,10 +258,9 @@ def main() -> int:
         if run.queue:
             run.go(scratch)
     except KeyboardInterrupt:
-        run.processes.stop()
         print("\nstopped", flush=True)
     finally:
-        run.processes.stop()
+        STOP.set()
         while any(t is not threading.current_thread() for t in threading.enumerate()):
             time.sleep(0.05)
         shutil.rmtree(scratch, ignore_errors=True)

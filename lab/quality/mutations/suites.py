@@ -48,9 +48,12 @@ class Suite:
     def is_e2e(self) -> bool:
         return self.name == "e2e"
 
-    def name_of(self, failure: str) -> str:
-        """What a mutation calls the test that has failed."""
-        return f"{self.command[-1]} {failure}" if self.is_e2e else failure
+    def first_failure(self, output: str) -> str | None:
+        """The first test that failed in this output, as a mutation names it."""
+        found = next(filter(None, map(self.failed.match, output.splitlines())), None)
+        if not found:
+            return None
+        return "timeout: " * found[0].startswith("timeout") + f"{self.command[-1]} " * self.is_e2e + found[1]
 
 
 def unit_suite(name: str, program: str, directory: str, keep: Callable[[str], bool], memory: int = 0) -> Suite:

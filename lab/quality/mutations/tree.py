@@ -5,10 +5,11 @@ import pathlib
 import resource
 import shutil
 import signal
-import subprocess
 import threading
+import time
 from collections.abc import Callable
 
+from lab.grader import apart
 from lab.quality.mutation import Mutation
 from lab.quality.mutations.suites import ROOT, Suite, suite_of_one, suites_for
 
@@ -26,46 +27,7 @@ class Stopped(Exception):
     """Somebody pressed Ctrl-C."""
 
 
-class Processes:
-    """What runs, so that it can be stopped."""
-
-    def __init__(self) -> None:
-        self.lock = threading.Lock()
-        self.running: set[subprocess.Popen[str]] = set()
-        self.stopped = False
-
-    def start(self, argv: list[str], cwd: pathlib.Path, env: dict[str, str],
-              limits: Callable[[], None] | None = None) -> subprocess.Popen[str]:
-        with self.lock:
-            if self.stopped:
-                raise Stopped()
-            p = subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                                 text=True, errors="replace", start_new_session=True, cwd=cwd, env=env,
-                                 preexec_fn=limits)
-            self.running.add(p)
-            return p
-
-    def kill(self, p: subprocess.Popen[str]) -> None:
-        try:
-            os.killpg(p.pid, signal.SIGKILL)
-        except ProcessLookupError:
-            pass
-
-    def reap(self, p: subprocess.Popen[str]) -> int:
-        """Ends p and what it has left behind in its session."""
-        with self.lock:
-            if p in self.running:
-                self.kill(p)
-                self.running.discard(p)
-        if p.stdout:
-            p.stdout.close()
-        return p.wait()
-
-    def stop(self) -> None:
-        with self.lock:
-            self.stopped = True
-            for p in self.running:
-                self.kill(p)
+STOP = threading.Event()  # ends all that runs
 
 
 def limits_of(suite: Suite) -> Callable[[], None]:
@@ -88,8 +50,8 @@ def left_out(directory: str, names: list[str]) -> list[str]:
 class Tree:
     """A copy of the sources, and of what is built of them already."""
 
-    def __init__(self, path: pathlib.Path, processes: Processes) -> None:
-        self.path, self.processes = path, processes
+    def __init__(self, path: pathlib.Path) -> None:
+        self.path = path
 
     def copy_sources(self) -> None:
         shutil.copy2(ROOT / "Makefile", self.path)
@@ -98,44 +60,34 @@ class Tree:
                 shutil.copytree(ROOT / name, self.path / name, ignore=left_out)
         (self.path / "tmp").mkdir()
 
-    def environment(self) -> dict[str, str]:
-        """Ours without what a make above us has put into it."""
+    def command(self, argv: list[str], enough: Callable[[bytes], bool] = lambda _: False,
+                limits: Callable[[], None] | None = None) -> tuple[int, str]:
+        """As apart.run(), without the variables of a make above us. Stopped if STOP is set meanwhile."""
         env = {k: v for k, v in os.environ.items() if k not in ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "MAKEOVERRIDES")}
-        return env | {"LC_ALL": "C.UTF-8", "BIN_DIR": "bin", "TMPDIR": str(self.path / "tmp")}
+        env |= {"LC_ALL": "C.UTF-8", "BIN_DIR": "bin", "TMPDIR": str(self.path / "tmp")}
+        until = time.monotonic() + WALL_SECONDS
+        done = apart.run(argv, self.path, env=env, preexec_fn=limits, patience=WALL_SECONDS,
+                         enough=lambda output: STOP.is_set() or time.monotonic() > until or enough(output))
+        if STOP.is_set():
+            raise Stopped()
+        return done
 
     def make(self, programs: tuple[str, ...], jobs: int = 1) -> None:
-        p = self.processes.start([*MAKE, f"-j{jobs}", *programs], self.path, self.environment())
-        try:
-            said = p.stdout.read() if p.stdout else ""
-        finally:
-            status = self.processes.reap(p)
+        status, said = self.command([*MAKE, f"-j{jobs}", *programs])
         if status != 0:
             raise BadTree("does not compile:\n" + said)
 
     def run(self, suite: Suite) -> str | None:
-        """Runs a suite up to its first failure. Returns: its name, or None."""
+        """Runs a suite up to its first failure; one of whole programs to its end, where it stops its servers. Returns:
+        the failure's name, or None."""
         if not suite.tests and not suite.is_e2e:
             return None  # there are no tests in it; without names it would run all
-        p = self.processes.start([*suite.command, *suite.tests], self.path, self.environment(), limits_of(suite))
-        timer = threading.Timer(WALL_SECONDS, self.processes.kill, [p])
-        timer.start()
-        killer, last = None, ""
-        try:
-            for line in p.stdout or ():
-                found = None if killer else suite.failed.match(line)
-                if found:
-                    killer = ("timeout: " if line.startswith("timeout") else "") + suite.name_of(found.group(1))
-                    if not suite.is_e2e:
-                        break
-                last = line.strip() or last
-            if suite.is_e2e:
-                p.wait()  # it ends the servers that it has started
-        finally:
-            timer.cancel()
-            status = self.processes.reap(p)
-        if killer is None and status != 0:
-            killer = "timeout" if status in (-signal.SIGKILL, -signal.SIGXCPU) else f"status {status}, {last}"
-        return killer
+        status, said = self.command([*suite.command, *suite.tests], limits=limits_of(suite), enough=lambda output: (
+            not suite.is_e2e and bool(suite.first_failure(output.decode(errors="replace")))))
+        killer, last = suite.first_failure(said), said.strip().rpartition("\n")[2].strip()
+        if killer or status == 0:
+            return killer
+        return "timeout" if status in (-signal.SIGKILL, -signal.SIGXCPU) else f"status {status}, {last}"
 
     def run_suites(self, mutation: Mutation, to_the_end: bool, only_known: bool) -> dict[str, str]:
         """Returns: by suite, which of its tests failed first."""
