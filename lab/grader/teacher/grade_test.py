@@ -194,7 +194,7 @@ class Case:
         self.message = message  # a part of it
 
 
-# What the gate grades; what else students and cheats do, it tries in a handout (lab/quality/handout/).
+# What the gate grades; what else students and cheats do, it tries in a handout (make check-lab).
 GATE = ("right.c", "empty.c", "one wrong.c", "marker lost.c", "no markers.c", "nothing.c", "binary.c", "huge.c",
         "crlf.c", "work.zip")
 

@@ -8,11 +8,11 @@ import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
-from lab.quality.handout import files, handout as handouts, hostile, student, surroundings, usage
-from lab.quality.handout.cases import Course, at_once, try_case
-from lab.quality.handout.table import check_table
-from lab.quality.handout.tally import Tally
-from lab.quality.handout.tree import Pool, environment, run
+from lab.courses.blanks.quality import contents, files, hostile, student, surroundings, usage
+from lab.courses.blanks.quality.cases import Course, at_once, try_case
+from lab.courses.blanks.quality.table import check_table
+from lab.courses.blanks.quality.tally import Tally
+from lab.courses.blanks.quality.tree import Pool, environment, run
 from lab.grader.blanks import read_source
 from lab.grader.testing import GATE
 
@@ -65,10 +65,10 @@ class _Suite:
         if self.alone(GUIDES):
             return
         with self.tally.part(HANDOUT):
-            first = handouts.make_handout(self.tally, self.top, self.scratch)
+            first = contents.make_handout(self.tally, self.top, self.scratch)
             # One part by its full name is to be had without the others.
             if first and (self.alone(HANDOUT) or not any(word.startswith("=") for word in self.words)):
-                handouts.check_handout(self.tally, self.top, self.course, first)
+                contents.check_handout(self.tally, self.top, self.course, first)
         if first and not self.alone(HANDOUT):
             self.in_handouts(first)
 
@@ -96,7 +96,7 @@ class _Suite:
                 raise
         if not self.words:
             first.write(self.course.source.emptied())
-            handouts.no_solution(self.tally, self.course, first, "what a run leaves behind")
+            contents.no_solution(self.tally, self.course, first, "what a run leaves behind")
         surroundings.leftovers(self.tally, [*trees, *([self.spare] if self.spare else [])])
 
     def build(self, tree):

@@ -2,7 +2,7 @@
 """Code that misbehaves. Each has a verdict of its own, soon, and disturbs nobody: neither the
 other steps, nor the terminal, nor what is written to it, nor other processes."""
 
-from lab.quality.handout.cases import HERE, Case
+from lab.courses.blanks.quality.cases import HERE, Case
 
 SOON = 10  # seconds; a slow machine takes three
 HACKED = "\"HAC\" \"KED\""  # what is printed shall not be found in what is quoted of the source

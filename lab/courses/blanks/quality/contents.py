@@ -9,7 +9,7 @@ import re
 import shutil
 import tarfile
 
-from lab.quality.handout.tree import Handout, environment, run
+from lab.courses.blanks.quality.tree import Handout, environment, run
 from lab.grader.blanks import Source
 from lab.grader.testing import GATE
 

@@ -146,7 +146,7 @@ class _Checker:
     def folders(self):
         ids = {step.id for step in self.steps}
         for name in sorted(os.listdir(self.path("lab/courses/blanks"))):
-            if os.path.isdir(self.path("lab/courses/blanks/" + name)) and name not in (*ids, "answers", "cluster"):
+            if os.path.isdir(self.path("lab/courses/blanks/" + name)) and name not in (*ids, "answers", "cluster", "quality"):
                 self.tally.line(f"lab/courses/blanks/{name}: {TABLE} has no such step")
 
     def cluster(self):

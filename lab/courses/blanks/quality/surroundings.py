@@ -14,7 +14,7 @@ import termios
 import threading
 import time
 
-from lab.quality.handout.tree import LONGEST, SCRIPT, Handout, environment
+from lab.courses.blanks.quality.tree import LONGEST, SCRIPT, Handout, environment
 from lab.grader.testing import left_of
 
 COLOUR = "\x1b["

@@ -2,7 +2,7 @@
 """What happens to students: nothing filled in, some of it, all of it, and all of it wrong."""
 
 from lab.quality.filling import read_fillings
-from lab.quality.handout.cases import Case
+from lab.courses.blanks.quality.cases import Case
 
 # Wrong in a way that hurts in any blank, for a step that lab/quality/ knows nothing of.
 CRASH = "*(volatile int *)0 = 1;\n"

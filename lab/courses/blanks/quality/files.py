@@ -4,7 +4,7 @@ are lost or moved are told with their place, and what stands outside the blanks 
 
 import re
 
-from lab.quality.handout.cases import Case
+from lab.courses.blanks.quality.cases import Case
 
 
 def marker(course, id_, end=False):

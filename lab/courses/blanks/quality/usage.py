@@ -5,7 +5,7 @@ import json
 import os
 import re
 
-from lab.quality.handout.cases import Case, try_case
+from lab.courses.blanks.quality.cases import Case, try_case
 
 CHINESE = re.compile(r"[\u3000-\u303f\u4e00-\u9fff\uff00-\uffef]")
 # A sentence in English: four words in a row. What the compiler says is left as it is.
