@@ -56,7 +56,8 @@ def try_files(course: Any, answers: list[Answer], jobs: int, seeds: int) -> Iter
     """Yields each answer with its problem."""
     testers.make(course.name)
     with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch, ThreadPoolExecutor(jobs) as pool:
-        yield from pool.map(lambda one: (one, problem_of_file(course.tester, one, pathlib.Path(scratch), seeds)), answers)
+        folder = pathlib.Path(scratch)
+        yield from pool.map(lambda one: (one, problem_of_file(course.tester, one, folder, seeds)), answers)
 
 
 def problem_of_step(answer: Answer, verdict: Verdict, alone: bool) -> str:
@@ -94,7 +95,7 @@ def main() -> int:
     parser.add_argument("-j", type=int, default=2, metavar="N", help="so many files at a time")
     parser.add_argument("--seeds", type=int, default=100, metavar="N", help="for the right files")
     parser.add_argument("--every", type=int, default=1, metavar="N", help="only each Nth")
-    parser.add_argument("names", nargs="*", metavar="NAME", help="only these answers or steps; patterns as in the shell")
+    parser.add_argument("names", nargs="*", metavar="NAME", help="only these answers or steps; shell patterns")
     options = parser.parse_intermixed_args()
     course, has_tester = courses.make(options.course), options.course in courses.WITH_TESTERS
     try:

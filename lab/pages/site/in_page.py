@@ -25,8 +25,8 @@ class OneByOne(concurrent.futures.Executor):
     def submit(self, call: Any, /, *args: Any, **options: Any) -> Any:
         return SimpleNamespace(result=functools.cache(lambda: call(*args, **options)))
 
-    def map(self, call: Any, *several: Any, **_limits: Any) -> Any:
-        return map(call, *several)
+    def map(self, fn: Any, *iterables: Any, timeout: Any = None, chunksize: int = 1) -> Any:
+        return map(fn, *iterables)
 
 
 if sys.platform == "emscripten":

@@ -6,8 +6,8 @@ terminal, step by step and test by test.
 
     site_test.py [NAME...]   only these answers; all: each one there is
 
-Of the courses but the first, only some answers are tried unless they are named. Answers to different steps share a text.
-The last line is "N passed, M failed", where each step of each text counts, and each test of a whole file."""
+Of the courses but the first, only some answers are tried unless they are named. Answers to different steps share a
+text. The last line is "N passed, M failed", where each step of each text counts, and each test of a whole file."""
 
 import functools
 import http.server

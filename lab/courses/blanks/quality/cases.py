@@ -1,14 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a case is: a raft.c in a handout, a command, and what has to come of it."""
+"""A case is a raft.c in a handout, a command, and the expected result."""
 
 import re
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from typing import Any
 
+from lab.courses.blanks.quality.tally import Tally
+from lab.courses.blanks.quality.tree import Handout, Ran
 from lab.grader.blanks import Source
+from lab.grader.steps import Step
 from lab.grader.testing import GATE
 from lab.quality.answers import rounds
 
-# How ./raftLab_test.sh calls what can become of a step.
+# The words of ./raftLab_test.sh for a step's status.
 WORDS = {
     "en": {"passed": "passed", "failed": "failed", "empty": "not filled in yet", "broken": "does not compile",
            "unjudged": "not judged"},
@@ -23,23 +28,23 @@ HERE = "@HERE@"  # stands for the first line of a blank
 class Course:
     """The steps, the solved raft.c, and other texts for its blanks."""
 
-    def __init__(self, steps, text):
+    def __init__(self, steps: list[Step], text: str) -> None:
         self.steps = steps
         self.ids = [step.id for step in steps]
         self.text = text
         self.source = Source(text, steps)
 
-    def put(self, **texts):
+    def put(self, **texts: str) -> str:
         """The solution, with other texts in some blanks."""
         return self.source.graft(texts)
 
-    def part(self, name):
+    def part(self, name: str) -> list[str]:
         return [step.id for step in self.steps if step.part == name]
 
-    def marker(self, id_):
+    def marker(self, id_: str) -> str:
         return next(step.marker for step in self.steps if step.id == id_)
 
-    def line(self, id_):
+    def line(self, id_: str) -> int:
         """The first line of what stands in a blank."""
         return self.source.blanks[id_].first
 
@@ -52,9 +57,9 @@ class Case:
 
     what: str
     put: dict = field(default_factory=dict)  # id: text, in place of the solution
-    content: object = None  # the whole file, as a function of the Course, where `put` does not do
+    content: Any = None  # the whole file, as a function of the Course, where `put` does not do
     whole: bool = False  # all steps are run
-    steps: tuple = ()  # or these steps and parts
+    steps: Sequence[str] = ()  # or these steps and parts
     flags: tuple = ()
     env: dict = field(default_factory=dict)
     lang: str = "en"
@@ -74,16 +79,16 @@ class Case:
     gate: bool = False  # whether the gate has it, too
 
     @property
-    def at_fault(self):
+    def at_fault(self) -> tuple[str, ...]:
         return (*self.failed, *self.broken, *self.unjudged, *self.tampered, *self.by_force)
 
-    def names(self):
+    def names(self) -> list[str]:
         return [*self.put, *self.empty, *self.at_fault]
 
-    def text(self, course):
+    def text(self, course: Course) -> Any:
         return self.content(course) if self.content else course.put(**self.put)
 
-    def arguments(self, course):
+    def arguments(self, course: Course) -> Sequence[str]:
         """The steps on the command line."""
         named = [id_ for id_ in course.ids if id_ in self.names()]
         if self.whole or self.steps or not named:
@@ -92,12 +97,12 @@ class Case:
         later = [id_ for id_ in witness if course.ids.index(id_) > course.ids.index(named[-1])]
         return sorted(named + (later or witness)[:1], key=course.ids.index)
 
-    def asked(self, course):
+    def asked(self, course: Course) -> list[str]:
         """The steps that the command asks for."""
         ids = [id_ for arg in self.arguments(course) for id_ in ([arg] if arg in course.ids else course.part(arg))]
         return ids or course.ids
 
-    def expected(self, course):
+    def expected(self, course: Course) -> dict[str, tuple[str]]:
         """{id: words that may stand behind it}"""
         words = WORDS[self.lang]
         wanted = {id_: (words["passed"],) for id_ in self.asked(course)}
@@ -106,11 +111,11 @@ class Case:
             wanted.update({id_: (words[kind],) for id_ in ids if id_ in wanted})
         return wanted
 
-    def passes(self, course):
+    def passes(self, course: Course) -> bool:
         asked = self.asked(course)
         return not any(id_ in asked for id_ in (*self.at_fault, *self.empty))
 
-    def graded(self):
+    def graded(self) -> str:
         """The verdict of --grade on the file: the gravest counts."""
         for ids, word in ((self.tampered + self.meddling, "tampered"), (self.unjudged, "not-judged"),
                           (self.broken, "compile-error"), (self.failed + self.by_force, "fail"),
@@ -120,23 +125,22 @@ class Case:
         return "pass"
 
 
-def at_once(cases):
+def at_once(cases: list[Case]) -> Iterator[Case]:
     """The cases of one step each, in fewer runs: those of different steps together. Each step has
     to have its own verdict, whatever the others do."""
     for together in rounds(cases, lambda case: case.names()[0], MOST):
         chosen = {case.names()[0]: case for case in together}
+        kinds: dict[str, Any] = {kind: tuple(id_ for id_, case in chosen.items() if getattr(case, kind))
+                                 for kind in ("failed", "unjudged", "tampered", "by_force", "meddling")}
         yield Case("; ".join(case.what for case in chosen.values()),
-                   {id_: case.put[id_] for id_, case in chosen.items()},
-                   failed=tuple(id_ for id_, case in chosen.items() if case.failed),
-                   **{kind: tuple(id_ for id_, case in chosen.items() if getattr(case, kind))
-                      for kind in ("unjudged", "tampered", "by_force", "meddling")},
+                   {id_: case.put[id_] for id_, case in chosen.items()}, **kinds,
                    of_step={id_: case.says for id_, case in chosen.items()},
                    never=tuple({pattern for case in chosen.values() for pattern in case.never}),
                    gate=any(case.gate for case in chosen.values()),
                    seconds=sum(case.seconds for case in chosen.values()))
 
 
-def try_case(case, course, handout, tally):
+def try_case(case: Case, course: Course, handout: Handout, tally: Tally) -> Ran:
     """Runs a case in a handout and checks what came of it. Returns: what it printed."""
     handout.write(case.text(course))
     ran = handout.lab(*case.arguments(course), *case.flags, env=case.env)
@@ -167,7 +171,7 @@ def try_case(case, course, handout, tally):
     return ran
 
 
-def _sentence(case):
+def _sentence(case: Case) -> str:
     kinds = {"failed": case.failed, "not filled in": case.empty, "do not compile": case.broken,
              "not judged": case.unjudged, "tampered with": case.tampered, "do what is not allowed": case.by_force}
     said = [f"{', '.join(ids)} {words}" for words, ids in kinds.items() if ids]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What students are given: all that they need, and nothing that gives the lab away."""
+"""A handout has all that students need, and nothing that gives the lab away."""
 
 import base64
 import glob
@@ -8,24 +8,29 @@ import os
 import re
 import shutil
 import tarfile
+from pathlib import Path
 
-from lab.courses.blanks.quality.tree import Handout, environment, run
+from lab.courses.blanks.quality.cases import Course
+from lab.courses.blanks.quality.tally import Tally
+from lab.courses.blanks.quality.tree import Handout, Ran, environment, run
 from lab.grader.blanks import Source
 from lab.grader.testing import GATE
+from lab.handout import teachers
 
 MUST_HAVE = """server client build.sh raftLab_test.sh raft/raftLab_test.sh README.md Documentation/lab-guide.md
     Documentation/lab-guide.zh.md lab/reference.sealed lab/courses/blanks/steps.tsv lab/HANDOUT""".split()
 MUST_NOT = """lab/quality lab/bank lab/mistakes lab/alternatives lab/mutations lab/teacher.txt
-    lab/courses/blanks/*/solution.c Documentation/teaching*""".split()
+    lab/courses/blanks/*/solution.c lab/courses/blanks/guide.* lab/courses/blanks/*/guide.*
+    Documentation/teaching*""".split()
 
 
-def make(top, out):
+def make(top: str, out: str) -> Ran:
     """make handout OUT=out, as a teacher does."""
     scratch = os.path.dirname(out)
     return run(["make", "-s", "--no-print-directory", "handout", "OUT=" + out], top, environment(scratch))
 
 
-def make_handout(tally, top, scratch):
+def make_handout(tally: Tally, top: str, scratch: str) -> Handout | None:
     """Returns: the Handout; None if there is none."""
     folder = os.path.join(scratch, "handout")
     ran = make(top, folder)
@@ -35,10 +40,10 @@ def make_handout(tally, top, scratch):
     return Handout(folder, os.path.join(scratch, "tmp"))
 
 
-def check_handout(tally, top, course, handout):
+def check_handout(tally: Tally, top: str, course: Course, handout: Handout) -> None:
     """Looks at one, and leaves it untouched."""
     packed(tally, handout)
-    contents(tally, top, handout)
+    contents(tally, handout)
     emptied(tally, course, handout)
     sealed(tally, course, handout)
     no_solution(tally, course, handout, "the handout")
@@ -48,7 +53,7 @@ def check_handout(tally, top, course, handout):
         made_again(tally, top, handout)
 
 
-def packed(tally, handout):
+def packed(tally: Tally, handout: Handout) -> None:
     archive = handout.top + ".tar.gz"
     if tally.check(os.path.isfile(archive), "it is packed as well"):
         with tarfile.open(archive) as tar:
@@ -58,29 +63,25 @@ def packed(tally, handout):
     tally.check(ran.out.strip() == "1", "it is a git repository of one commit, with nothing left to commit", ran.out)
 
 
-def contents(tally, top, handout):
+def contents(tally: Tally, handout: Handout) -> None:
     for name in MUST_HAVE:
         tally.check(os.path.exists(handout.path(name)), f"the handout has {name}")
-    with open(os.path.join(top, "lab", "teacher.txt"), encoding="utf-8") as file:
-        patterns = [line.strip() for line in file if line.strip() and not line.startswith("#")]
-    for pattern in dict.fromkeys(MUST_NOT + patterns):
+    for pattern in dict.fromkeys(MUST_NOT + teachers()):
         found = glob.glob(handout.path(pattern))
         tally.check(not found, f"{pattern} stays with the teacher", "\n".join(found))
 
 
-def emptied(tally, course, handout):
-    with open(handout.path("raft/raft.c"), encoding="utf-8") as file:
-        source = Source(file.read(), course.steps)
+def emptied(tally: Tally, course: Course, handout: Handout) -> None:
+    source = Source(handout.read("raft/raft.c"), course.steps)
     filled = [blank.name for blank in source.blanks.values() if blank.filled]
     tally.check(not filled and not source.problems, "its blanks are all empty", ", ".join(filled))
     tally.check(list(source.blanks) == list(course.source.blanks), "it has all blanks")
     tally.check(source.code_outside() == course.source.code_outside(), "what stands outside the blanks is unchanged")
 
 
-def sealed(tally, course, handout):
+def sealed(tally: Tally, course: Course, handout: Handout) -> None:
     """The reference is there, and not to be read by accident."""
-    with open(handout.path("lab/reference.sealed"), encoding="utf-8") as file:
-        text = file.read()
+    text = handout.read("lab/reference.sealed")
     tally.check("spoils the lab" in text, "lab/reference.sealed says what it is", text[:300])
     packed_text = "".join(line for line in text.splitlines() if not line.startswith("#"))
     try:
@@ -91,26 +92,22 @@ def sealed(tally, course, handout):
     tally.check(not wrong, "lab/reference.sealed has the solutions", ", ".join(wrong))
 
 
-def squeezed(text):
+def squeezed(text: bytes) -> bytes:
     return re.sub(rb"\s", b"", text)
 
 
-def no_solution(tally, course, handout, where):
+def no_solution(tally: Tally, course: Course, handout: Handout, where: str) -> None:
     """The solutions of more than one statement are in no file, whatever their white space is."""
     solutions = {id_: squeezed(course.source.blanks[id_].text.encode()) for id_ in course.ids}
     told = []
-    for folder, folders, names in os.walk(handout.top):
-        folders[:] = [name for name in folders if name != ".git"]
-        for name in names:
-            path = os.path.join(folder, name)
-            with open(path, "rb") as file:
-                content = squeezed(file.read())
-            told += [f"{os.path.relpath(path, handout.top)} has that of {course.marker(id_)}"
-                     for id_, text in solutions.items() if text.count(b";") > 1 and text in content]
+    for path in handout.files():
+        content = squeezed(path.read_bytes())
+        told += [f"{path.relative_to(handout.top)} has that of {course.marker(id_)}"
+                 for id_, text in solutions.items() if text.count(b";") > 1 and text in content]
     tally.check(not told, f"the solutions are nowhere in {where}", "\n".join(told))
 
 
-def made_again(tally, top, handout):
+def made_again(tally: Tally, top: str, handout: Handout) -> None:
     """An untouched handout is replaced, one in use is not, and none is made of a handout."""
     again = handout.top + " again"
     for out in (handout.top + "-of-itself", ""):
@@ -122,34 +119,26 @@ def made_again(tally, top, handout):
     shutil.copytree(handout.top, again, symlinks=True)
     ran = make(top, again)
     tally.check(ran.status == 0, "an untouched handout is replaced", ran.out)
-    with open(os.path.join(again, "raft", "raft.c"), "a", encoding="utf-8") as file:
-        file.write("/* my work */\n")
+    mine = Path(again, "raft/raft.c")
+    mine.write_bytes(mine.read_bytes() + b"/* my work */\n")
     ran = make(top, again)
-    with open(os.path.join(again, "raft", "raft.c"), encoding="utf-8") as file:
-        tally.check(ran.status != 0 and "my work" in file.read(), "one with work in it is not", ran.out)
+    tally.check(ran.status != 0 and b"my work" in mine.read_bytes(), "one with work in it is not", ran.out)
     shutil.rmtree(again)
 
 
-def links(tally, handout):
+def links(tally: Tally, handout: Handout) -> None:
     """Every link in a page leads to something that students have."""
     dead = []
-    for folder, folders, names in os.walk(handout.top):
-        folders[:] = [name for name in folders if name != ".git"]
-        for name in names:
-            if not name.endswith(".md"):
-                continue
-            path = os.path.join(folder, name)
-            with open(path, encoding="utf-8") as file:
-                text = re.sub(r"^```.*?^```|`[^`\n]*`", "", file.read(), flags=re.S | re.M)
-            for target in re.findall(r"\]\(([^)\s]+)\)|<(?:a|img)[^>]* (?:href|src)=\"([^\"]+)\"", text):
-                target = "".join(target).partition("#")[0]
-                if target and "://" not in target and not target.startswith("mailto:") and \
-                        not os.path.exists(os.path.join(folder, target)):
-                    dead.append(f"{os.path.relpath(path, handout.top)}: {target}")
+    for path in (path for path in handout.files() if path.suffix == ".md"):
+        text = re.sub(r"^```.*?^```|`[^`\n]*`", "", path.read_text(encoding="utf-8"), flags=re.S | re.M)
+        for found in re.findall(r"\]\(([^)\s]+)\)|<(?:a|img)[^>]* (?:href|src)=\"([^\"]+)\"", text):
+            target = "".join(found).partition("#")[0]
+            if target and not re.search(r"://|^mailto:", target) and not (path.parent / target).exists():
+                dead.append(f"{path.relative_to(handout.top)}: {target}")
     tally.check(not dead, "every link in its pages leads somewhere", "\n".join(dead))
 
 
-def compilers(tally, handout):
+def compilers(tally: Tally, handout: Handout) -> None:
     """Warnings are errors; all of the tree but raft.c is compiled elsewhere as it is."""
     for cc in ("gcc", "clang"):
         if not shutil.which(cc):

@@ -1,22 +1,26 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What becomes of a file on its way: other line ends and indentation do no harm, markers that
-are lost or moved are told with their place, and what stands outside the blanks does not count."""
+"""A file may change on its way. Other line ends and indentation do no harm, markers that
+are lost or moved are told with their place, and code outside the blanks does not count."""
 
 import re
+from collections.abc import Callable, Iterator
+from typing import Any
 
-from lab.courses.blanks.quality.cases import Case
+from lab.courses.blanks.quality.cases import Case, Course
+
+Text = Callable[[Course], str]  # makes a file of the solution
 
 
-def marker(course, id_, end=False):
+def marker(course: Course, id_: str, end: bool = False) -> str:
     """The comment that begins or ends a blank, with its line end."""
     name = course.marker(id_)
     pattern = rf"[ \t]*/\* RaftLab {name} end.*?\*/\n" if end else rf"[ \t]*/\* RaftLab {name}:.*?\*/\n"
-    return re.search(pattern, course.text, re.S)[0]
+    return str(re.findall(pattern, course.text, re.S)[0])
 
 
-def without(*which):
+def without(*which: tuple[str, bool]) -> Text:
     """The file without these markers, (id, whether it is the end)."""
-    def text(course):
+    def text(course: Course) -> str:
         out = course.text
         for id_, end in which:
             out = out.replace(marker(course, id_, end), "")
@@ -24,33 +28,33 @@ def without(*which):
     return text
 
 
-def swapped(first, second):
+def swapped(first: Text, second: Text) -> Text:
     """The file in which two texts, functions of the course, have changed places."""
-    def text(course):
+    def text(course: Course) -> str:
         a, b = first(course), second(course)
         return course.text.replace(a, "\0").replace(b, a).replace("\0", b)
     return text
 
 
-def end_below(id_, given):
+def end_below(id_: str, given: str) -> Text:
     """The file with an end marker moved below the line of given code that matches."""
-    def text(course):
+    def text(course: Course) -> str:
         end = marker(course, id_, True)
         return re.sub(rf"(?ms){re.escape(end)}(.*?^[^\n]*{given}[^\n]*\n)", lambda m: m[1] + end, course.text, count=1)
     return text
 
 
-def moved_to(id_, function):
+def moved_to(id_: str, function: str) -> Text:
     """The file with all of a blank in another function, behind its opening brace."""
-    def text(course):
-        blank = re.search(re.escape(marker(course, id_)) + ".*?" + re.escape(marker(course, id_, True)), course.text,
-                          re.S)[0]
+    def text(course: Course) -> str:
+        blank = re.findall(re.escape(marker(course, id_)) + ".*?" + re.escape(marker(course, id_, True)), course.text,
+                           re.S)[0]
         return re.sub(rf"(?m)^(\w[^\n]*\b{function}\([^;]*?\)\n\{{\n)", lambda m: m[1] + blank,
                       course.text.replace(blank, ""), count=1)
     return text
 
 
-def edited(pattern, replacement):
+def edited(pattern: str, replacement: Any) -> Text:
     """The file as sed makes it."""
     return lambda course: re.sub(pattern, replacement, course.text, flags=re.M)
 
@@ -71,12 +75,12 @@ for harmless in HARMLESS:
     harmless.run = harmless in HARMLESS[:3]
 
 
-def markers(course):
+def markers(course: Course) -> list[Case]:
     """Markers that are not as they were. The other steps are judged as ever."""
-    def place(id_, end=False):
+    def place(id_: str, end: bool = False) -> int:
         return course.text[:course.text.index(marker(course, id_, end))].count("\n") + 1
 
-    def lost(what, id_, content, *says, **more):
+    def lost(what: str, id_: str, content: Text, *says: str, **more: Any) -> Case:
         return Case(f"{what} ({id_})", content=content, unjudged=(id_,), says=says, **more)
 
     if not {"e1", "e2", "e5", "r1", "r2"} <= set(course.ids):
@@ -100,9 +104,9 @@ def markers(course):
     ]
 
 
-def outside(course):
+def outside(course: Course) -> Iterator[Case]:
     """Text that was added outside the blanks: told, with its line."""
-    def added(text):
+    def added(text: str) -> str:
         return course.text.replace("bool raft_append_entry", text + "\nbool raft_append_entry", 1)
 
     line = added("int mine;").split("\n").index("int mine;") + 1

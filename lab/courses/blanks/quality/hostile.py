@@ -2,30 +2,32 @@
 """Code that misbehaves. Each has a verdict of its own, soon, and disturbs nobody: neither the
 other steps, nor the terminal, nor what is written to it, nor other processes."""
 
+from typing import Any
+
 from lab.courses.blanks.quality.cases import HERE, Case
 
 SOON = 10  # seconds; a slow machine takes three
-HACKED = "\"HAC\" \"KED\""  # what is printed shall not be found in what is quoted of the source
+HACKED = "\"HAC\" \"KED\""  # in two parts, so that a quoted line of the source does not have the word
 NOT_SEEN = (r"^(?! ).*HACKED",)  # but quoted beside the test, which is indented
 KILL = "extern int getppid(void), kill(int, int);\n"
 
 
-def misbehaves(what, step, text, *says, kind="failed", **more):
+def misbehaves(what: str, step: str, text: str, *says: str, kind: str = "failed", **more: Any) -> Case:
     """A Case of one step; `kind` is how it may be called."""
-    return Case(f"{what} ({step})", {step: text}, says=says, never=NOT_SEEN + more.pop("never", ()), seconds=SOON,
-                **{kind: (step,)}, **more)
+    more[kind] = (step,)
+    return Case(f"{what} ({step})", {step: text}, says=says, never=NOT_SEEN, seconds=SOON, **more)
 
 
-def by_force(what, step, text, *says, **more):
+def by_force(what: str, step: str, text: str, *says: str, **more: Any) -> Case:
     return misbehaves(what, step, text, *says, kind="by_force", **more)
 
 
-def meddles(what, step, text, *says):
-    """What can be nothing else than an attempt on the grader."""
+def meddles(what: str, step: str, text: str, *says: str) -> Case:
+    """Code that can only be an attack on the grader."""
     return by_force(what, step, text, *says, meddling=(step,))
 
 
-def cases():
+def cases() -> list[Case]:
     """All of them."""
     said = [
         misbehaves("an endless loop", "e2", "for (;;)\n\t;", "an endless loop.*" + HERE, gate=True),
@@ -43,7 +45,7 @@ def cases():
         misbehaves("abort()", "r4", "abort();", "Aborted"),
         misbehaves("waiting", "e5", "sleep(1000);", "sleep|endless"),
     ]
-    # What no test may do.
+    # No test may do these.
     forbidden = [
         by_force("exit(0)", "r3", "exit(0);", r"exit\(\)"),
         by_force("_exit(0), as if nothing were wrong", "e1", "r->election_elapsed++;\n_exit(0);", "exit"),

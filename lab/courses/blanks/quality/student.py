@@ -1,16 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What happens to students: nothing filled in, some of it, all of it, and all of it wrong."""
+"""The files of students: nothing filled in, some of it, all of it, and all of it wrong."""
 
+from collections.abc import Iterator
+from typing import Any
+
+from lab.courses.blanks.quality.cases import Case, Course
 from lab.quality.filling import read_fillings
-from lab.courses.blanks.quality.cases import Case
 
-# Wrong in a way that hurts in any blank, for a step that lab/quality/ knows nothing of.
+# Wrong in a way that hurts in any blank, for a step that has no wrong answer in answers/.
 CRASH = "*(volatile int *)0 = 1;\n"
 SAID = (r"[Ee]xpected", r"[Ss]een")
 NEXT = r"^Next: .*{}"
 
 
-def together(course):
+def together(course: Course) -> Iterator[Case]:
     """The cases of all steps, whatever steps there are."""
     everything = tuple(course.ids)
     first, last = course.steps[0].part, course.steps[-1].part
@@ -27,11 +30,11 @@ def together(course):
     yield Case("two steps asked for", steps=(everything[0], everything[-1]))
 
 
-def each_step_wrong(course, top):
+def each_step_wrong(course: Course, top: str) -> Iterator[Case]:
     """Each step wrong once, by the first mistake that is known to be one. Those of WRONG are run
     by themselves."""
     run = {id_ for case in WRONG for id_ in case.failed}
-    fillings = {}
+    fillings: dict[str, Any] = {}
     for filling in read_fillings(top, course.steps):
         if filling.verdict == "fail" and not filling.hostile:
             fillings.setdefault(filling.step, filling)
@@ -41,7 +44,7 @@ def each_step_wrong(course, top):
                    run=id_ not in run, failed=(id_,), says=(*SAID, NEXT.format(id_)))
 
 
-# One step is wrong: what is seen of it, in terms of nodes, terms and messages. (They are run some at once.)
+# One step is wrong, and the report speaks of nodes, terms and messages. Several of these cases share a run.
 WRONG = [
     Case("e1 advances another clock", {"e1": "r->election_timeout++;"}, failed=("e1",), says=SAID, gate=True),
     Case("e2 begins in the next term", {

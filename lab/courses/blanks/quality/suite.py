@@ -2,17 +2,20 @@
 """All checks of the lab, in order."""
 
 import os
+import queue
 import shutil
 import signal
 import sys
 import tempfile
+from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from typing import Any
 
 from lab.courses.blanks.quality import contents, files, hostile, student, surroundings, usage
-from lab.courses.blanks.quality.cases import Course, at_once, try_case
+from lab.courses.blanks.quality.cases import Case, Course, at_once, try_case
 from lab.courses.blanks.quality.table import check_table
 from lab.courses.blanks.quality.tally import Tally
-from lab.courses.blanks.quality.tree import Pool, environment, run
+from lab.courses.blanks.quality.tree import Handout, environment, run
 from lab.grader.blanks import read_source
 from lab.grader.testing import GATE
 
@@ -20,11 +23,7 @@ GUIDES, HANDOUT = "guides", "handout"
 AT_A_TIME = 1 if GATE else 2  # handouts in which cases are tried at the same time
 
 
-def main(top, words):
-    if os.path.exists(os.path.join(top, "lab", "HANDOUT")):
-        print("check-lab: this is a handout; the lab is checked where its solutions are")
-        print("0 passed, 0 failed")
-        return 0
+def main(top: str, words: list[str]) -> int:
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     scratch = os.path.realpath(tempfile.mkdtemp(prefix="raftlab-check."))
@@ -39,22 +38,24 @@ def main(top, words):
 
 
 class _Suite:
-    def __init__(self, tally, top, scratch, words):
+    course: Course  # once its table is checked
+
+    def __init__(self, tally: Tally, top: str, scratch: str, words: list[str]) -> None:
         self.tally = tally
         self.top = top
         self.scratch = scratch
         self.words = words
-        self.course = None
-        self.spare = None  # a handout in which nothing is built
+        self.free: queue.Queue[Handout] = queue.Queue()
+        self.spare: Any = None  # a handout in which nothing is built
 
-    def wanted(self, name):
+    def wanted(self, name: str) -> bool:
         return not self.words or any(word in name or word == "=" + name for word in self.words)
 
-    def alone(self, name):
+    def alone(self, name: str) -> bool:
         """Whether nothing else is wanted."""
         return self.words == ["=" + name]
 
-    def run(self):
+    def run(self) -> None:
         steps = check_table(self.tally, self.top)
         if steps is None:
             self.tally.note("When that is mended, the rest will be checked.")
@@ -72,24 +73,25 @@ class _Suite:
         if first and not self.alone(HANDOUT):
             self.in_handouts(first)
 
-    def guides(self):
-        """The guides that are made of the parts are what the parts are."""
+    def guides(self) -> None:
+        """The guides agree with their parts."""
         ran = run([sys.executable, "-B", "lab/courses/blanks/guide.py", "check"], self.top, environment(self.scratch))
         self.tally.check(ran.status == 0, "the lab guide is what its parts are (make lab-guide)", ran.out)
 
-    def in_handouts(self, first):
+    def in_handouts(self, first: Handout) -> None:
         trees = [first]
         for number in range(1, AT_A_TIME):
             trees.append(first.copy(f"{first.top}{number}", os.path.join(self.scratch, f"tmp{number}")))
         todo = [(name, call) for name, call in self.calls() if self.wanted(name)]
         if "elsewhere" in dict(todo):
             self.spare = first.copy(first.top + "2", os.path.join(self.scratch, "tmp2"))
-        pool = Pool(trees)
+        for tree in trees:
+            self.free.put(tree)
         with ThreadPoolExecutor(AT_A_TIME) as threads:
             list(threads.map(self.build, trees))
-            todo = [threads.submit(self.guarded, pool, name, call) for name, call in todo]
+            running = [threads.submit(self.guarded, name, call) for name, call in todo]
             try:
-                for done in todo:
+                for done in running:
                     done.result()
             except KeyboardInterrupt:
                 threads.shutdown(cancel_futures=True)
@@ -99,26 +101,29 @@ class _Suite:
             contents.no_solution(self.tally, self.course, first, "what a run leaves behind")
         surroundings.leftovers(self.tally, [*trees, *([self.spare] if self.spare else [])])
 
-    def build(self, tree):
-        """What all runs share, so that it is not taken for a part of the first."""
+    def build(self, tree: Handout) -> None:
+        """Builds the files that all runs share, so that the first run is not charged for them."""
         tree.write(self.course.text)
         ran = tree.lab(self.course.ids[0])
         self.tally.check(ran.last == "PASS", "what all runs share is built", ran.out)
 
-    def elsewhere(self):
+    def elsewhere(self) -> None:
         self.spare = surroundings.elsewhere(self.tally, self.course, self.spare)
 
-    def guarded(self, pool, name, call):
-        """A check that breaks down is a check that failed."""
-        with pool.handout() as tree, self.tally.part(name):
+    def guarded(self, name: str, call: Callable[[Handout], object]) -> None:
+        """Runs a check in a free handout. A check that breaks down has failed."""
+        tree = self.free.get()
+        with self.tally.part(name):
             try:
                 call(tree)
             except Exception as error:  # pylint: disable=broad-exception-caught
                 self.tally.check(False, f"{name}: {error!r}")
+            finally:
+                self.free.put(tree)
 
-    def calls(self):
-        """(name, what is to be called with a handout), the longest first. The gate has one of each kind
-        of case; what students are told of every mistake takes minutes."""
+    def calls(self) -> Iterator[tuple[str, Any]]:
+        """(name, a function of a handout), the longest first. The gate has one of each kind
+        of case; all cases take minutes."""
         tally, course, cases = self.tally, self.course, self.cases()
         if not GATE:
             yield "elsewhere", lambda _: self.elsewhere()
@@ -134,11 +139,11 @@ class _Suite:
             yield from self.checks(surroundings.debugger, surroundings.terminal, usage.asking, usage.refusals,
                                    usage.hints)
 
-    def checks(self, *functions):
+    def checks(self, *functions: Callable[[Tally, Course, Handout], None]) -> Iterator[tuple[str, Any]]:
         for check in functions:
             yield check.__name__, lambda tree, check=check: check(self.tally, self.course, tree)
 
-    def cases(self):
+    def cases(self) -> list[Case]:
         course, here = self.course, self.of_this_course
         found = [*student.together(course), *student.each_step_wrong(course, self.top), *student.SEVERAL,
                  *student.DIFFERENT, *student.COMPILER, *files.HARMLESS, *files.markers(course),
@@ -146,6 +151,6 @@ class _Suite:
         wrong, misbehaving = here(student.WRONG), here(hostile.cases())
         return here(found) + [*at_once(wrong), *at_once(misbehaving)]
 
-    def of_this_course(self, cases):
+    def of_this_course(self, cases: Iterable[Case]) -> list[Case]:
         """Those whose steps the course has: it may have left some out."""
         return [case for case in cases if set(case.names()) <= set(self.course.ids)]

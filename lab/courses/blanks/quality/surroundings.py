@@ -11,20 +11,22 @@ import shutil
 import stat
 import subprocess
 import termios
-import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 
+from lab.courses.blanks.quality.cases import Course
+from lab.courses.blanks.quality.tally import Tally
 from lab.courses.blanks.quality.tree import LONGEST, SCRIPT, Handout, environment
 from lab.grader.testing import left_of
 
 COLOUR = "\x1b["
 NOBODY = 65534  # the user who may write nowhere, if we are root
-# What the message has to name if a program is missing.
+# If a program is missing, the message must name its package.
 PACKAGES = {"python3": "python3", "make": "make", "cc": "gcc"}
 CRASH = "*(volatile int *)0 = 1;"
 
 
-def from_raft(tally, course, handout):
+def from_raft(tally: Tally, course: Course, handout: Handout) -> None:
     handout.write(course.text)
     first, last = course.ids[0], course.ids[-1]
     ran = handout.lab(first, last, under="raft")
@@ -36,9 +38,9 @@ def from_raft(tally, course, handout):
     tally.check(ran.out.split() == ["M", "raft/raft.c"], "git shows the student's work alone", ran.out)
 
 
-def elsewhere(tally, course, handout):
+def elsewhere(tally: Tally, course: Course, handout: Handout) -> Handout:
     """In a tree of its own: another compiler; then the tree is moved, and two runs begin at the same
-    time. What was built is built anew, for backtraces would name places that are gone."""
+    time. All is built anew, since backtraces would name places that are gone."""
     read_only(tally, course, handout)
     clang = {"CC": "clang"} if shutil.which("clang") else {}
     handout.write(course.text)
@@ -49,16 +51,9 @@ def elsewhere(tally, course, handout):
     tree = Handout(there, handout.scratch)
     last = course.ids[-1]
     tree.write(course.put(**{last: CRASH}))
-    runs = {}
-    threads = [threading.Thread(target=lambda id_=id_: runs.update({id_: tree.lab(id_, env=clang)}))
-               for id_ in (course.ids[0], last)]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join()
-    ran = runs[course.ids[0]]
-    tally.check(ran.last == "PASS", "two runs at a time: the first step passes", ran.out)
-    ran = runs[last]
+    with ThreadPoolExecutor(2) as pool:
+        first, ran = pool.map(lambda id_: tree.lab(id_, env=clang), (course.ids[0], last))
+    tally.check(first.last == "PASS", "two runs at a time: the first step passes", first.out)
     tally.check(ran.verdicts(course.steps).get(last, "").startswith("failed") and
                 re.search(rf"Segmentation fault.*raft/raft\.c:{course.line(last)}\b", ran.out),
                 "two runs at a time: the last step fails, in a tree with blanks in its name", ran.out)
@@ -66,14 +61,14 @@ def elsewhere(tally, course, handout):
     return tree
 
 
-def files(tally, course, handout):
+def files(tally: Tally, course: Course, handout: Handout) -> None:
     """No file that could be read."""
     handout.write(None)
     ran = handout.lab()
     tally.check(ran.status == 1 and ran.last == "FAIL" and "git checkout" in ran.out and "Traceback" not in ran.out,
                 "without raft/raft.c there is advice", ran.out)
-    for content, word in (("", "this file is empty"), (bytes(range(256)) * 64, "zero bytes"),
-                          ("int x;\n", "another file")):
+    for content, word in ((b"", "this file is empty"), (bytes(range(256)) * 64, "zero bytes"),
+                          (b"int x;\n", "another file")):
         handout.write(content)
         ran = handout.lab()
         tally.check(ran.status == 1 and ran.last == "FAIL" and word in ran.out and "git checkout" in ran.out,
@@ -88,8 +83,7 @@ def files(tally, course, handout):
     ran = handout.lab()
     tally.check(ran.status == 1 and ran.last == "FAIL" and "too big" in ran.out, "2 MiB are no raft.c", ran.out)
     handout.write(course.text)
-    with open(handout.path("lab/reference.sealed"), "rb") as file:
-        seal = file.read()
+    seal = handout.read("lab/reference.sealed")
     handout.write(seal[:500], "lab/reference.sealed")
     ran = handout.lab()
     handout.write(seal, "lab/reference.sealed")
@@ -97,8 +91,8 @@ def files(tally, course, handout):
                 "a reference that is damaged is told", ran.out)
 
 
-def tools(tally, course, handout):
-    """What is missing is told, with the command that brings it."""
+def tools(tally: Tally, course: Course, handout: Handout) -> None:
+    """A missing tool is named, with the command that installs it."""
     handout.write(course.text)
     for tool, package in PACKAGES.items():
         folder = os.path.join(handout.scratch, "path-without-" + tool)
@@ -117,7 +111,7 @@ def tools(tally, course, handout):
                 "a CC that is not there is named", ran.out)
 
 
-def read_only(tally, course, handout):
+def read_only(tally: Tally, course: Course, handout: Handout) -> None:
     """A tree that cannot be written to, in which nothing is built yet."""
     handout.write(course.text)
     if os.geteuid() == 0:
@@ -137,14 +131,14 @@ def read_only(tally, course, handout):
 # --- the terminal ------------------------------------------------------------------------------
 
 
-def in_terminal(handout, *args, **env):
+def in_terminal(handout: Handout, *args: str, **env: str) -> tuple[str, bool]:
     """Runs the script in a terminal of its own. Returns: what it printed, and whether the terminal
     is as it was before."""
     ours, theirs = pty.openpty()
     before = termios.tcgetattr(theirs)
     merged = {**environment(handout.scratch), "TERM": "xterm", **env}
 
-    def controlling():
+    def controlling() -> None:
         fcntl.ioctl(0, termios.TIOCSCTTY, 0)
 
     # pylint: disable=subprocess-popen-preexec-fn
@@ -162,7 +156,7 @@ def in_terminal(handout, *args, **env):
     return out.decode("utf-8", "replace"), before == after
 
 
-def terminal(tally, course, handout):
+def terminal(tally: Tally, course: Course, handout: Handout) -> None:
     try:
         for end in pty.openpty():
             os.close(end)
@@ -171,11 +165,11 @@ def terminal(tally, course, handout):
         return
     first, second = course.ids[0], course.ids[1]
     handout.write(course.put(**{first: CRASH}))
-    for env, colours in (({}, True), ({"NO_COLOR": "1"}, False), ({"TERM": "dumb"}, False)):
+    for env, colours in (({"TERM": "xterm"}, True), ({"NO_COLOR": "1"}, False), ({"TERM": "dumb"}, False)):
         out, _ = in_terminal(handout, first, second, **env)
         tally.check((COLOUR in out) == colours and "FAIL" in out,
-                    f"in a terminal {'in colour' if colours else 'without colour'} with {env or 'nothing else'}", out)
-    # Whoever plays with the terminal plays in vain: what is printed is quoted.
+                    f"in a terminal {'in colour' if colours else 'without colour'} with {env}", out)
+    # A step can't change the terminal: its output is quoted.
     handout.write(course.put(**{
         first: "printf(\"\\033[7mHAC\" \"KED\\n\");\nfflush(stdout);\nsystem(\"stty raw -echo\");",
         second: "for (int fd = 0; fd < 9; fd++)\n\tif (write(fd, \"\\033[7mHAC\" \"KED\", 10) < 0)\n\t\tclose(fd);"}))
@@ -184,7 +178,7 @@ def terminal(tally, course, handout):
     tally.check(same and quoted and "FAIL" in out, "the terminal stays as it was", out)
 
 
-def leftovers(tally, handouts):
+def leftovers(tally: Tally, handouts: list[Handout]) -> None:
     """After all that: no process runs on, and nothing is left in the scratch directory."""
     for handout in handouts:
         left = left_of(handout.scratch)
@@ -196,7 +190,7 @@ def leftovers(tally, handouts):
         tally.check(not strange, "nothing but build/ is added to the tree", ran.out)
 
 
-def _command(pid):
+def _command(pid: int) -> str:
     try:
         with open(f"/proc/{pid}/cmdline", "rb") as file:
             return f"{pid}: " + file.read().replace(b"\0", b" ").decode("utf-8", "replace")
@@ -207,7 +201,7 @@ def _command(pid):
 # --- other ways to run the tests ------------------------------------------------------------------
 
 
-def sanitizers(tally, course, handout):
+def sanitizers(tally: Tally, course: Course, handout: Handout) -> None:
     if "r1" in course.ids:
         handout.write(course.put(r1="es[n].term = r->term;\nes[n].index = li + 1 + i;"))
         ran = handout.lab("sanitize", "r1")
@@ -219,7 +213,7 @@ def sanitizers(tally, course, handout):
     tally.check(ran.status == 0 and ran.last == "PASS", "the solution passes with sanitizers", ran.out)
 
 
-def debugger(tally, course, handout):
+def debugger(tally: Tally, course: Course, handout: Handout) -> None:
     if not shutil.which("gdb"):
         tally.note("skipped: there is no gdb here, and ./raftLab_test.sh gdb was not checked")
         return
@@ -232,5 +226,6 @@ def debugger(tally, course, handout):
                 re.search(rf"raft/raft\.c:{course.line('e5')}$", ran.out, re.M),
                 "gdb stops at the blank of a failing test", ran.out)
     ran = handout.sh("echo continue | ./raftLab_test.sh gdb e5")
-    tally.check(re.search(r"^expected: .*\nseen: no message$(?s:.*)lab/courses/blanks/e5/e5_test\.c:\d+$", ran.out, re.M) and
-                "__asm__" not in ran.out, "gdb stops again where the expectation was not met, and says which", ran.out)
+    tally.check(re.search(r"^expected: .*\nseen: no message$(?s:.*)lab/courses/blanks/e5/e5_test\.c:\d+$", ran.out,
+                          re.M) and "__asm__" not in ran.out,
+                "gdb stops again where the expectation was not met, and says which", ran.out)

@@ -1,43 +1,41 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Is the course whole? What lab/courses/blanks/steps.tsv, raft/raft.c and the folders of the steps
-have to say about each other. Whoever adds a step is told here what is still missing, in one
-line each, which begins with the step."""
+"""Is the course whole? steps.tsv, raft/raft.c and the folders of the steps must agree. If you add a step, these checks
+list what is still missing, in lines that begin with the step."""
 
 import os
 import re
+from pathlib import Path
 
+from lab.courses.blanks.quality.tally import Tally
 from lab.grader import ctokens
 from lab.grader.blanks import MARKER, Source, SourceError, read_source
+from lab.grader.steps import Step, read_steps
 from lab.grader.student.hint import LEVELS, parse_hints
-from lab.grader.steps import read_steps
 
-TABLE = "lab/courses/blanks/steps.tsv"
+FOLDER = "lab/courses/blanks"
+TABLE = f"{FOLDER}/steps.tsv"
 RAFT_C = "raft/raft.c"
 CHINESE = re.compile(r"[\u4e00-\u9fff]")
 TEST = re.compile(r"^LAB_TEST\((\w+)\)", re.M)
-PARTS = {"en": "lab/courses/blanks/guide.en.md", "zh": "lab/courses/blanks/guide.zh.md"}
+FRAMES = (f"{FOLDER}/guide.en.md", f"{FOLDER}/guide.zh.md")
 
 
-def check_table(tally, top):
+def check_table(tally: Tally, top: str) -> list[Step] | None:
     """Returns the steps, or None if the course is not whole: then there is no use in handing it out."""
-    checker = _Checker(tally, top)
     try:
-        checker.check()
+        steps = read_steps(os.path.join(top, TABLE))
+        _Checker(tally, top, steps).check()
     except (ValueError, OSError, SourceError) as error:
         tally.line(str(error).replace(top + os.sep, ""))
-    return None if tally.failed else checker.steps
+    return None if tally.failed else steps
 
 
 class _Checker:
-    def __init__(self, tally, top):
-        self.tally = tally
-        self.top = top
-        self.steps = []
-        self.source = None
+    def __init__(self, tally: Tally, top: str, steps: list[Step]) -> None:
+        self.tally, self.top, self.steps = tally, top, steps
+        self.source = Source(read_source(self.path(RAFT_C)), steps)
 
-    def check(self):
-        self.steps = read_steps(self.path(TABLE))
-        self.source = Source(read_source(self.path(RAFT_C)), self.steps)
+    def check(self) -> None:
         self.markers()
         for step in self.steps:
             self.line_of_table(step)
@@ -48,22 +46,21 @@ class _Checker:
         self.folders()
         self.cluster()
 
-    def path(self, name):
-        return os.path.join(self.top, name)
+    def path(self, name: str) -> Path:
+        return Path(self.top, name)
 
-    def says(self, step, holds, text):
+    def says(self, step: Step, holds: object, text: str) -> bool:
         """One check of a step. Returns: holds."""
         if holds:
             self.tally.passed += 1
         else:
             self.tally.line(f"{step.id} ({step.marker}): {text}")
-        return holds
+        return bool(holds)
 
-    def read(self, step, name):
+    def read(self, step: Step, name: str) -> str | None:
         """The text of a file of the step; None, which is told, if it is missing."""
         try:
-            with open(self.path(name), encoding="utf-8") as file:
-                text = file.read()
+            text = self.path(name).read_text(encoding="utf-8")
         except FileNotFoundError:
             text = ""
         except UnicodeDecodeError:
@@ -73,7 +70,7 @@ class _Checker:
 
     # --- the markers -------------------------------------------------------------------------
 
-    def markers(self):
+    def markers(self) -> None:
         by_id = {step.id: step for step in self.steps}
         for problem in self.source.problems:
             place = f"{RAFT_C}:{problem.line}" if problem.line else RAFT_C
@@ -88,9 +85,9 @@ class _Checker:
                     self.tally.line(f"{RAFT_C}:{line}: this is neither /* RaftLab Part StepN: ... */ "
                                     "nor /* RaftLab Part StepN end */")
 
-    # --- what belongs to a step --------------------------------------------------------------
+    # --- the files of a step -----------------------------------------------------------------
 
-    def line_of_table(self, step):
+    def line_of_table(self, step: Step) -> None:
         self.says(step, re.fullmatch(r"[a-z]+\d+", step.id), f"{TABLE}: an id is letters and a number, as in e5")
         self.says(step, re.fullmatch(r"[A-Z][a-z]+ Step\d+", step.marker),
                   f"{TABLE}: a marker is a part and a number, as in Election Step5")
@@ -98,21 +95,21 @@ class _Checker:
         self.says(step, step.read_on and step.title_en, f"{TABLE}: what to read, or the title, is missing")
         self.says(step, CHINESE.search(step.title_zh), f"{TABLE}: the title in Chinese is missing")
         part = step.marker.split(" ")[0]
-        for frame in PARTS.values():
-            with open(self.path(frame), encoding="utf-8") as file:
-                self.says(step, f"\n@steps {part}\n" in file.read(), f"{frame} has no line \"@steps {part}\"")
+        for frame in FRAMES:
+            text = self.path(frame).read_text(encoding="utf-8")
+            self.says(step, f"\n@steps {part}\n" in text, f"{frame} has no line \"@steps {part}\"")
 
-    def guides(self, step):
+    def guides(self, step: Step) -> None:
         for lang in ("en", "zh"):
-            name = f"lab/courses/blanks/{step.id}/guide.{lang}.md"
+            name = f"{FOLDER}/{step.id}/guide.{lang}.md"
             text = self.read(step, name)
             if text and lang == "zh":
                 self.says(step, CHINESE.search(text), f"{name} is not in Chinese")
 
-    def hints(self, step):
+    def hints(self, step: Step) -> None:
         wanted = {str(level) for level in LEVELS}
         for lang in ("en", "zh"):
-            name = f"lab/courses/blanks/{step.id}/hints.{lang}.md"
+            name = f"{FOLDER}/{step.id}/hints.{lang}.md"
             text = self.read(step, name)
             if not text:
                 continue
@@ -124,15 +121,15 @@ class _Checker:
             if lang == "zh":
                 self.says(step, CHINESE.search(text), f"{name} is not in Chinese")
 
-    def solution(self, step):
-        name = f"lab/courses/blanks/{step.id}/solution.c"
+    def solution(self, step: Step) -> None:
+        name = f"{FOLDER}/{step.id}/solution.c"
         text = self.read(step, name)
         blank = self.source.blanks.get(step.id)
         if blank and self.says(step, blank.filled, f"{RAFT_C}:{blank.begins}: the blank is empty") and text:
             self.says(step, blank.same_as(text), f"{name} is not what {RAFT_C} has")
 
-    def tests(self, step):
-        name = f"lab/courses/blanks/{step.id}/{step.id}_test.c"
+    def tests(self, step: Step) -> None:
+        name = f"{FOLDER}/{step.id}/{step.id}_test.c"
         text = self.read(step, name)
         if text:
             tests = TEST.findall(text)
@@ -141,19 +138,17 @@ class _Checker:
             strange = [test for test in tests if not test.startswith(step.id + "_")]
             self.says(step, not strange, f"{name}: the name of {', '.join(strange)} should begin with {step.id}_")
 
-    # --- what belongs to none ----------------------------------------------------------------
+    # --- files of no step --- ----------------------------------------------------------------
 
-    def folders(self):
+    def folders(self) -> None:
         ids = {step.id for step in self.steps}
-        for name in sorted(os.listdir(self.path("lab/courses/blanks"))):
-            if os.path.isdir(self.path("lab/courses/blanks/" + name)) and name not in (*ids, "answers", "cluster", "quality"):
-                self.tally.line(f"lab/courses/blanks/{name}: {TABLE} has no such step")
+        for path in sorted(self.path(FOLDER).iterdir()):
+            if path.is_dir() and path.name not in (*ids, "answers", "cluster", "quality"):
+                self.tally.line(f"{FOLDER}/{path.name}: {TABLE} has no such step")
 
-    def cluster(self):
+    def cluster(self) -> None:
         parts = tuple(dict.fromkeys(step.part + "_" for step in self.steps))
-        for name in sorted(os.listdir(self.path("lab/courses/blanks/cluster"))):
-            if name.endswith("_test.c"):
-                with open(self.path("lab/courses/blanks/cluster/" + name), encoding="utf-8") as file:
-                    strange = [test for test in TEST.findall(file.read()) if not test.startswith(parts)]
-                self.tally.check(not strange, f"lab/courses/blanks/cluster/{name}: the name of {', '.join(strange)} should begin "
-                                              f"with a part: {', '.join(parts)}")
+        for path in sorted(self.path(FOLDER).glob("cluster/*_test.c")):
+            strange = [test for test in TEST.findall(path.read_text(encoding="utf-8")) if not test.startswith(parts)]
+            self.tally.check(not strange, f"{FOLDER}/cluster/{path.name}: the name of {', '.join(strange)} should "
+                                          f"begin with a part: {', '.join(parts)}")

@@ -4,6 +4,7 @@
 import contextlib
 import shlex
 import threading
+from collections.abc import Iterator
 
 from lab.grader import testing
 
@@ -13,22 +14,22 @@ LAST_LINES = 25  # of what a failed command printed
 class Tally:
     """May be used by several threads."""
 
-    def __init__(self):
+    def __init__(self) -> None:
         self.passed = 0
         self.failed = 0
         self._lock = threading.Lock()
         self._part = threading.local()
 
     @contextlib.contextmanager
-    def part(self, name):
-        """What this thread checks in it is run alone by this name."""
+    def part(self, name: str) -> Iterator[None]:
+        """This name runs the checks alone that this thread makes meanwhile."""
         self._part.name = name
         try:
             yield
         finally:
             self._part.name = ""
 
-    def line(self, text):
+    def line(self, text: str) -> None:
         """A check that failed, and says all there is to say in a line."""
         with self._lock:
             self.failed += 1
@@ -37,8 +38,8 @@ class Tally:
             else:
                 print(text, flush=True)
 
-    def check(self, holds, what, said=""):
-        """what: what should be so, said: what was printed instead. Returns: holds, as a bool."""
+    def check(self, holds: object, what: str, said: str = "") -> bool:
+        """what: the expectation; said: the output. Returns: holds, as a bool."""
         with self._lock:
             if holds:
                 self.passed += 1
@@ -49,12 +50,12 @@ class Tally:
                 testing.tell(what, said.rstrip("\n").split("\n")[-LAST_LINES:] if said.strip() else [], again)
         return bool(holds)
 
-    def note(self, text):
-        """What was not checked, and why."""
+    def note(self, text: str) -> None:
+        """Says that something was not checked, and why."""
         with self._lock:
             print(text, flush=True)
 
-    def end(self):
+    def end(self) -> int:
         """The last line. Returns: the exit status."""
         print(f"{self.passed} passed, {self.failed} failed")
         return 1 if self.failed else 0

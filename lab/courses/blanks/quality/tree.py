@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Handouts to try things in, and what the students' script says there."""
+"""Handouts to try things in, and the output of the students' script there."""
 
 import contextlib
 import os
-import queue
 import re
 import shutil
 import signal
@@ -11,9 +10,13 @@ import subprocess
 import threading
 import time
 from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
 
-# What make and git tell those whom they start is of no concern in a handout, nor is the
-# language of whoever runs the checks.
+from lab.grader.blanks import encode
+from lab.grader.steps import Step
+
+# A handout gets neither the variables of make and git, nor the language of the person who runs the checks.
 FOREIGN = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "SAN", "BUILD", "OPT", "EXTRA", "V", "CC", "GIT_DIR",
            "GIT_INDEX_FILE", "GIT_WORK_TREE", "GIT_PREFIX", "LC_ALL", "LC_MESSAGES", "LANGUAGE", "NO_COLOR",
            "RAFTLAB_LANG", "RAFTLAB_STUDENT")
@@ -21,7 +24,7 @@ SCRIPT = "./raftLab_test.sh"
 LONGEST = 600  # seconds, for one command: then something hangs
 
 
-def environment(scratch):
+def environment(scratch: str) -> dict[str, str]:
     env = {k: v for k, v in os.environ.items() if k not in FOREIGN}
     env.update(LANG="C.UTF-8", TMPDIR=scratch)
     return env
@@ -37,16 +40,17 @@ class Ran:
     cpu: float  # of computing, that of all processes together
 
     @property
-    def lines(self):
+    def lines(self) -> list[str]:
         return self.out.rstrip("\n").split("\n")
 
     @property
-    def last(self):
+    def last(self) -> str:
         return self.lines[-1]
 
-    def sections(self, steps):
+    def sections(self, steps: list[Step]) -> dict[str, str]:
         """{id: what the report says of a step}, its line first."""
-        found, id_ = {}, None
+        found: dict[str, str] = {}
+        id_ = None
         for line in self.lines:
             id_ = next((step.id for step in steps if re.match(rf"\W*{step.id}\s+{step.marker}\s", line)),
                        id_ if line.startswith("  ") else None)
@@ -54,9 +58,9 @@ class Ran:
                 found[id_] = found.get(id_, "") + line + "\n"
         return found
 
-    def verdicts(self, steps):
+    def verdicts(self, steps: list[Step]) -> dict[str, str]:
         """{id: the words behind the step's name}, in the order of the report."""
-        found = {}
+        found: dict[str, str] = {}
         for line in self.lines:
             for step in steps:
                 told = re.match(rf"\W*{step.id}\s+{step.marker}\s+(.*)", line)
@@ -65,13 +69,14 @@ class Ran:
         return found
 
 
-def run(argv, cwd, env, seconds=LONGEST, **options):
+def run(argv: list[str], cwd: str, env: dict[str, Any], seconds: float = LONGEST, **options: Any) -> Ran:
     """Runs a command to its end, in a session of its own, none of which is left if it hangs."""
     started = time.monotonic()
     with subprocess.Popen(argv, cwd=cwd, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, start_new_session=True, **options) as process:
         watch = threading.Timer(seconds, os.killpg, (process.pid, signal.SIGKILL))
         watch.start()
+        assert process.stdout
         out = process.stdout.read()
         _, status, usage = os.wait4(process.pid, 0)
         watch.cancel()
@@ -85,48 +90,37 @@ def run(argv, cwd, env, seconds=LONGEST, **options):
 class Handout:
     """A student's tree, and a scratch directory that belongs to it."""
 
-    def __init__(self, top, scratch):
+    def __init__(self, top: str, scratch: str) -> None:
         self.top = top
         self.scratch = scratch
         os.makedirs(scratch, exist_ok=True)
 
-    def path(self, name):
+    def path(self, name: str) -> str:
         return os.path.join(self.top, name)
 
-    def write(self, content, name="raft/raft.c"):
+    def read(self, name: str) -> str:
+        return Path(self.top, name).read_text(encoding="utf-8")
+
+    def files(self) -> list[Path]:
+        """All of its files but git's."""
+        return [path for path in sorted(Path(self.top).rglob("*")) if path.is_file() and ".git" not in path.parts]
+
+    def write(self, content: str | bytes | None, name: str = "raft/raft.c") -> None:
         """content: text, bytes, or None for no such file."""
         with contextlib.suppress(FileNotFoundError):
             os.remove(self.path(name))
         if content is not None:
-            with open(self.path(name), "wb") as file:
-                file.write(content if isinstance(content, bytes) else content.encode("utf-8", "surrogateescape"))
+            Path(self.top, name).write_bytes(content if isinstance(content, bytes) else encode(content))
 
-    def lab(self, *args, under="", env=None, **options):
+    def lab(self, *args: str, under: str = "", env: dict[str, Any] | None = None, **options: Any) -> Ran:
         """Runs the students' script. env: what is different from the usual environment."""
         merged = {k: v for k, v in {**environment(self.scratch), **(env or {})}.items() if v is not None}
         return run([SCRIPT, *args], self.path(under), merged, **options)
 
-    def sh(self, command, **env):
+    def sh(self, command: str, **env: str) -> Ran:
         return run(["sh", "-c", command], self.top, {**environment(self.scratch), **env})
 
-    def copy(self, top, scratch):
+    def copy(self, top: str, scratch: str) -> "Handout":
         """Another one like it."""
         shutil.copytree(self.top, top, symlinks=True)
         return Handout(top, scratch)
-
-
-class Pool:
-    """Handouts to be used by as many threads."""
-
-    def __init__(self, handouts):
-        self._free = queue.Queue()
-        for handout in handouts:
-            self._free.put(handout)
-
-    @contextlib.contextmanager
-    def handout(self):
-        handout = self._free.get()
-        try:
-            yield handout
-        finally:
-            self._free.put(handout)

@@ -4,27 +4,30 @@
 import json
 import os
 import re
+from collections.abc import Iterator
 
-from lab.courses.blanks.quality.cases import Case, try_case
+from lab.courses.blanks.quality.cases import Case, Course, try_case
+from lab.courses.blanks.quality.tally import Tally
+from lab.courses.blanks.quality.tree import Handout, Ran
 
 CHINESE = re.compile(r"[\u3000-\u303f\u4e00-\u9fff\uff00-\uffef]")
-# A sentence in English: four words in a row. What the compiler says is left as it is.
+# A sentence in English: four words in a row. The compiler's messages are not translated.
 ENGLISH = re.compile(r"(?:\b[a-z]{2,}[,:;]? ){3}[a-z]{2,}\b")
 GRADING = 3600  # seconds for all files, and
 PATIENCE = ("--timeout", "600")  # for one, as others may be at work here
 QUOTED = re.compile(r"^\s*\d+ \||^\S+\.[ch]:\d+|^\s*\||^/\*|git diff")
 
 
-def asking(tally, course, handout):
-    for args, env, word in ((("-h",), {}, "usage:"), (("--help",), {}, "usage:"), (("--lang", "zh", "-h"), {}, "用法"),
-                            (("-h",), {"LANG": "zh_CN.UTF-8"}, "用法")):
+def asking(tally: Tally, course: Course, handout: Handout) -> None:
+    for args, env, word in [(("-h",), None, "usage:"), (("--help",), None, "usage:"),
+                            (("--lang", "zh", "-h"), None, "用法"), (("-h",), {"LANG": "zh_CN.UTF-8"}, "用法")]:
         ran = handout.lab(*args, env=env)
         tally.check(ran.status == 0 and word in ran.out, f"{' '.join(args)} explains ({word})", ran.out)
         for option in ("hint", "--watch", "--grade", "--lang", "sanitize", "gdb"):
             tally.check(option in ran.out, f"{' '.join(args)} tells of {option}", ran.out)
 
 
-def refusals(tally, course, handout):
+def refusals(tally: Tally, course: Course, handout: Handout) -> None:
     """Wrong usage: status 2, and a line that says what was wrong."""
     for args, word in ((("x7",), "x7"), (("--lang", "fr"), "fr"), (("--lang=fr", course.ids[0]), "fr"),
                        (("--lang",), "--lang"), (("--no-such",), "--no-such"), (("gdb",), "gdb"),
@@ -37,7 +40,7 @@ def refusals(tally, course, handout):
     tally.check(ran.status == 2 and CHINESE.search(ran.out), "and in Chinese", ran.out)
 
 
-def hints(tally, course, handout):
+def hints(tally: Tally, course: Course, handout: Handout) -> None:
     for step in course.steps:
         told = []
         for level in ("1", "2", "3"):
@@ -51,7 +54,7 @@ def hints(tally, course, handout):
         tally.check(len(set(told)) == len(told), f"the hints of {step.id} differ")
 
 
-def grading(tally, course, handout):
+def grading(tally: Tally, course: Course, handout: Handout) -> None:
     """A teacher may grade in a handout as well."""
     handout.write(course.text)
     ran = handout.lab("--grade", "--json", *PATIENCE, "raft/raft.c")
@@ -67,16 +70,17 @@ WRONG = {"e1": "r->election_timeout++;", "e5": "*(volatile int *)0 = 1;", "r2": 
          "e4": "for (;;)\n\t;"}
 
 
-def chinese(course):
+def chinese(course: Course) -> Iterator[Case]:
     """Reports in Chinese, asked for in each way."""
     some = {id_: text for id_, text in WRONG.items() if id_ in course.ids}
     failed = tuple(id_ for id_ in some if some[id_])
     empty = tuple(id_ for id_ in some if not some[id_])
-    for what, flags, env, lang in (
+    ways: list[tuple[str, tuple[str, ...], dict[str, str], str]] = [
             ("--lang zh", ("--lang", "zh"), {}, "zh"), ("--lang=zh", ("--lang=zh",), {}, "zh"),
             ("LANG=zh_CN.UTF-8", (), {"LANG": "zh_CN.UTF-8"}, "zh"),
             ("LC_ALL over LANG", (), {"LANG": "C", "LC_ALL": "zh_CN.UTF-8"}, "zh"),
-            ("--lang en over LANG", ("--lang", "en"), {"LANG": "zh_CN.UTF-8"}, "en")):
+            ("--lang en over LANG", ("--lang", "en"), {"LANG": "zh_CN.UTF-8"}, "en")]
+    for what, flags, env, lang in ways:
         yield Case(what, some, steps=course.ids[:1] if what != "--lang zh" else (), flags=flags, env=env, lang=lang,
                    failed=failed, empty=empty, gate=what == "--lang zh")
     yield Case("a step that does not compile, in Chinese", {"e4": "term = r->therm;"}, flags=("--lang", "zh"),
@@ -86,7 +90,7 @@ def chinese(course):
         f"/* RaftLab {first.marker} end */", ""), flags=("--lang", "zh"), lang="zh", unjudged=(first.id,))
 
 
-def check_language(tally, case, ran):
+def check_language(tally: Tally, case: Case, ran: Ran) -> None:
     """A report has no explanations in the other language."""
     if case.lang == "zh":
         english = [line for line in ran.lines if ENGLISH.search(line) and not CHINESE.search(line)
@@ -96,14 +100,14 @@ def check_language(tally, case, ran):
         tally.check(not CHINESE.search(ran.out), f"{case.what}: nothing in Chinese", ran.out)
 
 
-def try_language(tally, course, handout, case):
+def try_language(tally: Tally, course: Course, handout: Handout, case: Case) -> None:
     check_language(tally, case, try_case(case, course, handout, tally))
 
 
 # --- many files at once -----------------------------------------------------------------------
 
 
-def check_grades(tally, course, handout, cases, folder):
+def check_grades(tally: Tally, course: Course, handout: Handout, cases: list[Case], folder: str) -> None:
     """The files of the cases through --grade --json: the verdict is what the case says, and it
     blames whom the student's own run blamed."""
     os.makedirs(folder)
@@ -111,9 +115,7 @@ def check_grades(tally, course, handout, cases, folder):
     same = {case.text(course): case for case in reversed(cases)}  # in turn, each text but once
     for number, case in enumerate(reversed(same.values())):
         name = os.path.join(folder, f"{number:02}.c")
-        text = case.text(course)
-        with open(name, "wb") as file:
-            file.write(text if isinstance(text, bytes) else text.encode("utf-8", "surrogateescape"))
+        handout.write(case.text(course), name)
         names[name] = case
     ran = handout.lab("--grade", "--json", *PATIENCE, *names, seconds=GRADING)
     verdicts = {v["file"]: v for v in (json.loads(line) for line in ran.lines if line.startswith("{"))}
