@@ -172,7 +172,7 @@ class Course(unittest.TestCase):
 
     def test_names(self):
         for argument, name in (("2aa", "functions"), ("becomeLeader", "functions"), ("raft_new()", "functions"),
-                               ("e5", "blanks"), ("election", "blanks")):
+                               ("e5", courses.FIRST), ("election", courses.FIRST)):
             self.assertEqual(name, courses.choose([argument]).name, argument)
 
 

@@ -29,11 +29,6 @@ GO = b"package raft\n\ntype Raft struct{}\n"
 PDF = b"%PDF-1.7\n%\xe2\xe3\n"
 
 
-def course_file(name):
-    with open(os.path.join(testing.TOP, "lab/courses", name), "rb") as file:
-        return file.read()
-
-
 class Folder(unittest.TestCase):
     """A folder in which a test lays out files."""
 
@@ -85,48 +80,6 @@ class OneStudent(Folder):
         # Whoever downloads the handout again has an empty one beside the other.
         self.assertEqual(["li/raft (1).c"], self.found("li/raft (1).c", **{"li/raft.c": EMPTIED}))
         self.assertEqual(["li/raft.c"], self.found(**{"li/raft.c": EMPTIED, "li/raft (1).c": EMPTIED + b"\n"}))
-
-    @unittest.skipUnless("store" in courses.names(), "the course is not here")
-    def test_a_file_that_it_stands_on(self):
-        below, done, empty = (course_file(name) for name in ("figure2/figure2.c", "store/store.c", "store/empty.c"))
-        self.assertEqual(["li/store.c"], self.found(**{"li/store.c": empty, "li/figure2.c": below}))
-        both = {"li/store.c": done, "li/store (1).c": empty}
-        self.assertEqual(["li/store.c"], self.found(**both, **{"li/figure2.c": below}))
-        self.assertEqual(["li/figure2.c"], self.found(**{"li/figure2.c": below}))
-
-    @unittest.skipUnless("store" in courses.names(), "the course is not here")
-    def test_the_students_own_file_below(self):
-        """However it comes: in a folder, in an archive, or named by Moodle, Canvas and browsers."""
-        below, done = course_file("figure2/figure2.c"), course_file("store/store.c")
-        mine, given = below + b"/* mine */\n", course_file("figure2/empty.c")
-        packed = io.BytesIO()
-        with zipfile.ZipFile(packed, "w") as file:
-            file.writestr("lab/store.c", done)
-            file.writestr("lab/figure2.c", mine)
-        for files in ({"li/store.c": done, "li/figure2.c": mine},
-                      {"li/a/b/store (1).c": done, "li/a/b/figure2 (1).c": mine},
-                      {"li/work.zip": packed.getvalue()},
-                      {"li_7_assignsubmission_file_/store.c": done, "li_7_assignsubmission_file_/figure2.c": mine},
-                      {"li_7_assignsubmission_file_store.c": done, "li_7_assignsubmission_file_figure2.c": mine,
-                       "wang_8_assignsubmission_file_figure2.c": below},
-                      {"li_late_12_345_store-1.c": done, "li_late_12_346_figure2.c": mine,
-                       "wu_13_347_figure2.c": below}):
-            with self.subTest(files=list(files)):
-                self.found(folder=".", **files)
-                for found in (self.collect("."), self.collect(*sorted(os.listdir(self.folder)))):
-                    self.assertEqual(("store", {"store.c": done.decode(), "figure2.c": mine.decode()}),
-                                     (found[0].course.name, found[0].files))
-        self.found(**{"li/store.c": done, "li/figure2.c": given})
-        self.assertEqual({"store.c": done.decode()}, self.collect("li")[0].files)
-
-    @unittest.skipUnless("store" in courses.names(), "the course is not here")
-    def test_files_of_one_course(self):
-        self.found(**{"li/store.c": course_file("store/store.c"), "li/raft.c": MINE, "wu/main.c": GO})
-        for course, name, missing in (("blanks", "raft.c", "raft/raft.c."),
-                                      ("store", "store.c", "store.c (and figure2.c,")):
-            one, other = self.collect("li", "wu", course=course)
-            self.assertEqual((course, "li/" + name), (one.course.name, os.path.relpath(one.name, self.folder)))
-            self.assertIn("Please hand in " + missing, other.why)
 
     def test_no_raft_c(self):
         self.assertEqual(["li"], self.found())

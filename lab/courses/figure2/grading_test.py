@@ -1,0 +1,54 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Tests of how submissions of the course figure2 are graded. The last line is "N passed, M failed"."""
+
+import os
+import sys
+import unittest
+
+sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
+
+from lab.grader import courses, testing, verdict as v  # noqa: E402 (the path comes first)
+from lab.grader.explain import step_lines  # noqa: E402
+from lab.grader.tested import judge_part  # noqa: E402
+from lab.grader.tester import Row  # noqa: E402
+
+FIGURE2 = courses.make("figure2")
+PART = FIGURE2.table[0]
+
+
+class Parts(unittest.TestCase):
+    def rows(self, *results):
+        names = ("TestInitialElection3A", "TestReElection3A", "TestBasicAgree3B")
+        return [Row(name, result, 7, "RequestVote 2" if result == "failed" else "", "it " + result)
+                for name, result in zip(names, results)]
+
+    def test_a_part_passes_with_all_its_tests(self):
+        found = judge_part(PART, self.rows("passed", "passed", "failed"), "en")
+        self.assertEqual((v.PASSED, 2), (found.status, found.tests))
+
+    def test_what_is_not_written_is_not_wrong(self):
+        self.assertEqual(v.EMPTY, judge_part(PART, self.rows("missing", "missing", "passed"), "en").status)
+
+    def test_who_fails_reads_the_rule_and_how_to_play_it_again(self):
+        found = judge_part(PART, self.rows("missing", "failed", "passed"), "en")
+        self.assertEqual((v.FAILED, "TestReElection3A"), (found.status, found.failures[0].test))
+        said = " ".join(" ".join(step_lines(PART, found, "en")).split())
+        for words in ("it failed", "RequestVote 2", "make TestReElection3A SEED=7", "section 5.2"):
+            self.assertIn(words, said)
+        self.assertNotIn("raftLab_test.sh", said)
+
+    def test_what_would_run_outside_of_the_tests_is_no_submission(self):
+        FIGURE2.prepare("en")
+        found = FIGURE2.judge({"figure2.c": '#include "figure2.h"\n#include <stdlib.h>\n'
+                               "__attribute__((constructor)) static void early(void) { exit(0); }\n"}, "f.c", "en")
+        self.assertEqual((4 * [v.TAMPERED], 0), ([step.status for step in found.steps.values()], found.points))
+        self.assertIn(".init_array", found.steps["3a"].reason)
+
+    def test_its_file_is_recognised(self):
+        self.assertEqual("figure2", courses.recognise('#include "figure2.h"\n').name)
+        self.assertFalse(FIGURE2.recognises('/* #include "figure2.h" is missing */'))
+
+
+if __name__ == "__main__":
+    sys.exit(testing.main(sys.modules[__name__]))

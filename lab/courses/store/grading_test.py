@@ -1,0 +1,106 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Tests of how submissions of the course store are found and graded. The last line is "N passed, M failed"."""
+
+import io
+import os
+import sys
+import unittest
+import zipfile
+from unittest import mock
+
+sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
+
+from lab.grader import courses, tester, testing, verdict as v  # noqa: E402 (the path comes first)
+from lab.grader.teacher.submissions_test import GO, MINE, Folder  # noqa: E402
+from lab.grader.tested import judge_in_time  # noqa: E402
+from lab.grader.tester import Row  # noqa: E402
+
+STORE = courses.make("store")
+
+
+def course_file(name):
+    with open(os.path.join(testing.TOP, "lab/courses", name), "rb") as file:
+        return file.read()
+
+
+class Stores(unittest.TestCase):
+    def test_its_file_is_recognised(self):
+        self.assertEqual("store", courses.recognise('#include "store.h"\n').name)
+
+    def test_parts_have_their_tests(self):
+        for marker, test in (("2", "TestReliablePut"), ("4B", "TestBasic4B"), ("5C", "TestConcurrentReliable5C")):
+            self.assertEqual([marker], [part.marker for part in STORE.table if part.has(test)])
+
+    def test_what_is_written_has_its_points(self):
+        with open(os.path.join(testing.TOP, "lab", "courses", "store", "store.c"), encoding="utf-8") as file:
+            text = file.read()
+        STORE.prepare("en")
+        # Without shards: their functions stand behind all others.
+        found = STORE.judge({"store.c": text[:text.index("/* ==== Shards")]}, "store.c", "en")
+        self.assertEqual([v.PASSED] * 4 + [v.EMPTY] * 3, [step.status for step in found.steps.values()])
+        self.assertEqual(60, found.points)
+
+    def test_it_stands_on_the_students_own_file(self):
+        STORE.prepare("en")
+        with open(os.path.join(testing.TOP, "lab", "courses", "store", "store.c"), encoding="utf-8") as file:
+            text = file.read()
+        found = STORE.judge({"store.c": text, "figure2.c": '#include "figure2.h"\nint oops\n'}, "store.c", "en")
+        self.assertIn("figure2.c:", found.steps["2"].diagnostics)
+
+    def test_a_part_that_takes_too_long_costs_its_own_points(self):
+        with mock.patch.object(tester, "table", side_effect=lambda _program, part, **_: self.row(part)):
+            steps = [judge_in_time(part, None, "en", 60) for part in STORE.table[:3]]
+        self.assertEqual([v.PASSED, v.NOT_JUDGED, v.PASSED], [step.status for step in steps])
+        self.assertIn("more than 60 seconds of processor time", steps[1].reason)
+
+    @staticmethod
+    def row(part):
+        if part == "4A":
+            raise tester.TooLong
+        return [Row("Test" + part, "passed", 1, "", "")]
+
+
+class Submissions(Folder):
+    def test_a_file_that_it_stands_on(self):
+        below, done, empty = (course_file(name) for name in ("figure2/figure2.c", "store/store.c", "store/empty.c"))
+        self.assertEqual(["li/store.c"], self.found(**{"li/store.c": empty, "li/figure2.c": below}))
+        both = {"li/store.c": done, "li/store (1).c": empty}
+        self.assertEqual(["li/store.c"], self.found(**both, **{"li/figure2.c": below}))
+        self.assertEqual(["li/figure2.c"], self.found(**{"li/figure2.c": below}))
+
+    def test_the_students_own_file_below(self):
+        """However it comes: in a folder, in an archive, or named by Moodle, Canvas and browsers."""
+        below, done = course_file("figure2/figure2.c"), course_file("store/store.c")
+        mine, given = below + b"/* mine */\n", course_file("figure2/empty.c")
+        packed = io.BytesIO()
+        with zipfile.ZipFile(packed, "w") as file:
+            file.writestr("lab/store.c", done)
+            file.writestr("lab/figure2.c", mine)
+        for files in ({"li/store.c": done, "li/figure2.c": mine},
+                      {"li/a/b/store (1).c": done, "li/a/b/figure2 (1).c": mine},
+                      {"li/work.zip": packed.getvalue()},
+                      {"li_7_assignsubmission_file_/store.c": done, "li_7_assignsubmission_file_/figure2.c": mine},
+                      {"li_7_assignsubmission_file_store.c": done, "li_7_assignsubmission_file_figure2.c": mine,
+                       "wang_8_assignsubmission_file_figure2.c": below},
+                      {"li_late_12_345_store-1.c": done, "li_late_12_346_figure2.c": mine,
+                       "wu_13_347_figure2.c": below}):
+            with self.subTest(files=list(files)):
+                self.found(folder=".", **files)
+                for found in (self.collect("."), self.collect(*sorted(os.listdir(self.folder)))):
+                    self.assertEqual(("store", {"store.c": done.decode(), "figure2.c": mine.decode()}),
+                                     (found[0].course.name, found[0].files))
+        self.found(**{"li/store.c": done, "li/figure2.c": given})
+        self.assertEqual({"store.c": done.decode()}, self.collect("li")[0].files)
+
+    def test_files_of_one_course(self):
+        self.found(**{"li/store.c": course_file("store/store.c"), "li/raft.c": MINE, "wu/main.c": GO})
+        for course, name, missing in ((courses.FIRST, "raft.c", "raft/raft.c."),
+                                      ("store", "store.c", "store.c (and figure2.c,")):
+            one, other = self.collect("li", "wu", course=course)
+            self.assertEqual((course, "li/" + name), (one.course.name, os.path.relpath(one.name, self.folder)))
+            self.assertIn("Please hand in " + missing, other.why)
+
+
+if __name__ == "__main__":
+    sys.exit(testing.main(sys.modules[__name__]))
