@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""You add a course by adding its folder: the one below stands in the handout, the grader, the web page and make without
-a word about it anywhere else. The last line is "N passed, M failed"."""
+"""You add a course by adding its folder: the one below stands in the handout, the grader, the web page, make and the
+documentation without a word about it anywhere else. No file outside a course's folder names the course.
+The last line is "N passed, M failed"."""
 import json
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -13,7 +15,8 @@ import unittest
 TOP = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(TOP))
 
-from lab.grader import testing  # noqa: E402 (the path comes first)
+from lab import handout  # noqa: E402 (the path comes first)
+from lab.grader import courses, testing  # noqa: E402
 from lab.grader.tester import ENV  # noqa: E402
 
 README = """Write `toy.c`.
@@ -33,12 +36,15 @@ README = """Write `toy.c`.
 | another number | which one comes next? |
 """
 TOY = {
-    "course.txt": "title A toy\ntitle.zh 玩具\nfile toy.c\ncalls toy_*\nout *\nrun lab.courses.handout\n",
+    "course.txt": "title A toy\ntitle.zh 玩具\nrow a header | a line | counting\nrow.zh 头文件 | 一行 | 数数\n"
+                  "file toy.c\ncalls toy_*\nout *\nrun lab.courses.handout\n",
     "parts.tsv": "2\t2\t100\tRaft paper, section 2\tCounting\t计数\n",
     "README.md": README, "README.zh.md": README,
     "toy.h": "int toy_next(int n); /* the number after n */\n",
     "empty.c": '#include "toy.h"\n',
     "toy.c": '#include "toy.h"\n\nint toy_next(int n)\n{\n\treturn n + 1;\n}\n',
+    "answers/all.txt": "=== stays\nwrong: adds nothing\ncaught by: TestNext\n\n-\treturn n + 1;\n+\treturn n;\n\n"
+                       "=== turned\nright: the same sum\n\n-\treturn n + 1;\n+\treturn 1 + n;\n",
     "tester/course.c": """#include "../toy.h"
 #include "lab/tester/missing.h"
 #include "lab/tester/tester.h"
@@ -65,7 +71,7 @@ class Added(unittest.TestCase):
         cls.scratch = tempfile.TemporaryDirectory(prefix="raftlab-toy.")
         cls.addClassCleanup(cls.scratch.cleanup)
         cls.tree = pathlib.Path(cls.scratch.name, "tree")
-        for name in ("lab", "raft"):
+        for name in ("lab", "raft", "Documentation"):
             shutil.copytree(TOP / name, cls.tree / name, ignore=shutil.ignore_patterns("__pycache__"))
         for name in ("Makefile", "build.sh", "raftLab_test.sh", "LICENSE"):
             shutil.copy(TOP / name, cls.tree)
@@ -84,6 +90,21 @@ class Added(unittest.TestCase):
     def test_make_tests_its_solution(self):
         self.assertIn("1 passed, 0 failed", self.says("make", "-s", "toy"))
 
+    def test_make_measures_its_tests(self):
+        self.assertIn("2 passed, 0 failed", self.says("make", "-s", "check-toy", "ARGS=--seeds 1"))
+
+    def test_make_help_has_it(self):
+        self.assertRegex(self.says("make", "-s", "help"), r"\n  toy +A toy\n")
+
+    def test_the_documentation_has_it(self):
+        self.assertIn("courses.md is not what", self.says("make", "-s", "lab-guide-check", status=2))
+        self.says("make", "-s", "lab-guide")
+        self.says("make", "-s", "lab-guide-check")
+        for page, row in (("courses.md", "a header | a line | counting"), ("courses.zh.md", "头文件 | 一行 | 数数")):
+            before, after = ((top / "Documentation" / page).read_text(encoding="utf-8") for top in (TOP, self.tree))
+            self.assertIn(f"| `toy` | {row} |\n", after)
+            self.assertEqual(before, after.replace(f"| `toy` | {row} |\n", ""))
+
     def test_it_is_handed_out(self):
         self.says("make", "-s", "handout", "COURSE=toy", "OUT=given")
         self.assertIn("toy.c has no toy_next() yet", self.says("make", where="given", status=2))
@@ -92,14 +113,51 @@ class Added(unittest.TestCase):
 
     def test_it_is_graded(self):
         self.assertIn("100", self.says("./raftLab_test.sh", "--grade", "lab/courses/toy/toy.c"))
+        self.assertIn("toy", self.says("./raftLab_test.sh", "--grade", "--help"))
 
     def test_the_page_has_it(self):
         told = self.says(sys.executable, "-B", "-c", "from lab.pages.site import courses as c; "
-                         "print(c.described().decode()); "
-                         "print(c.texts_of_tested(c.Tested(c.WITH_TESTERS['toy'])).decode())")
+                         "print(c.as_json(c.described('toy')).decode()); print(c.texts_and_tree('toy')[0].decode()); "
+                         "assert 'toy' in c.chosen()")
         described, texts = map(json.loads, told.splitlines())
-        self.assertEqual({"en": "A toy", "zh": "玩具"}, described["toy"]["name"])
+        self.assertEqual({"en": "A toy", "zh": "玩具"}, described["name"])
+        self.assertRegex(texts["files"]["toy.c"], described["sign"]["pattern"])
         self.assertEqual("Counting", texts["steps"][0]["title"]["en"])
+
+
+# Pages of prose may name courses, and so may the list of files that no linter looks at.
+MAY_NAME = re.compile(r".*\.md|NOTICE|\.ci/unlinted\.txt")
+
+
+def naming(name):
+    """A pattern for a course's name: in a path, a module, a string or a command, or anywhere if it is no word."""
+    if not name.isalpha():
+        return re.compile(rf"\b{name}\b")
+    element = r"(?<!id=)(?<!ById\()"  # of a web page
+    return re.compile(rf"(?:\bcourses[/.]|\bcheck-|(?i:\bcourses?[=:] ?\"?)){name}\b|{element}([\"'`]){name}\1")
+
+
+class Named(unittest.TestCase):
+    def test_the_pattern(self):
+        for text in ("lab/courses/toy/x", "lab.courses.toy.x", '== "toy"', "COURSE=toy", "make check-toy", "`toy`"):
+            self.assertRegex(text, naming("toy"))
+        for text in ("a toy", "courses/toys", "toy.c", 'id="toy"'):
+            self.assertNotRegex(text, naming("toy"))
+
+    def test_no_file_outside_names_a_course(self):
+        """But a course may name the one that it stands on."""
+        found = []
+        for file in handout.tracked()[0]:
+            if MAY_NAME.fullmatch(file) or not (TOP / file).is_file():
+                continue
+            text = (TOP / file).read_text(encoding="utf-8", errors="replace")
+            home = next((one for one in courses.ALL.values() if file.startswith(one.folder + "/")), None)
+            for name in courses.ALL:
+                if name in text and not (home and name in (home.name, home.below)):
+                    found += [f"{file}:{number}: {line.strip()}" for number, line in enumerate(text.split("\n"), 1)
+                              if name in line and naming(name).search(line)]
+        if found:
+            self.fail("\n".join(["these lines name a course; read its description instead:", *found]))
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
 other. A hint is shown when it is asked for by its level, and the first one without
 asking: nothing is remembered, so the same command always shows the same hint.
 
-The hints of a step are in lab/courses/blanks/<id>/hints.<lang>.md, each under a heading
+The hints of a step are in hints.<lang>.md in the step's folder, each under a heading
 "## LEVEL". Neither a compiler nor a build is needed."""
 
 import os
