@@ -17,8 +17,8 @@ ROWS = re.compile(r"(?<=\|---\|\n)(?:\|.*\n)*")
 
 
 def update(page: str, parts: str, make: Callable[[str, Path], str]) -> int:
-    """Writes or checks Documentation/PAGE.md in both languages. make(language, path) gives its text, from the parts in
-    that folder. Returns: the exit status."""
+    """Writes or checks a page of Documentation/ in both languages. make(language, path) gives its text, from the parts
+    in that folder. Returns: the exit status."""
     status = 0
     try:
         for lang, name in (("en", f"Documentation/{page}.md"), ("zh", f"Documentation/{page}.zh.md")):
