@@ -111,6 +111,7 @@ help:
 		/^## [a-z0-9-]+: / { name = $$2; sub(/:$$/, "", name); sub(/^## [^:]*: /, ""); \
 			told[group] = told[group] sprintf("  %-17s %s\n", name, $$0) } \
 		END { for (i = 1; i <= n; i++) if (told[names[i]]) printf "\n%s\n%s", names[i], told[names[i]] }' $(MAKEFILE_LIST)
+	@$(help_on_courses)
 
 # --- compiling -------------------------------------------------------------
 $(B)/obj/%.o: %.c
@@ -382,7 +383,7 @@ $(call each,$(filter-out $(for_all),$(PY_TESTS)),,BIN_DIR=$(B)/address/bin pytho
 $(call each,$(filter-out $(for_all),$(LAB_PY_TESTS)),,python3 -B)
 $(if $(wildcard lab/quality/check.py),check-lab$(tab)$(MAKE) -s check-lab)
 $(if $(wildcard lab/quality),check-grader$(tab)$(MAKE) -s check-grader)
-$(if $(wildcard lab/quality),check-functions$(tab)$(MAKE) -s check-functions)
+$(if $(wildcard lab/quality),$(foreach c,$(MEASURED),check-$c$(tab)$(MAKE) -s check-$c$(newline)))
 $(if $(wildcard lab/quality),check-mutations$(tab)$(MAKE) -s check-mutations ARGS="--every 10")
 $(foreach c,$(TESTED),check-$c$(tab)$(MAKE) -s check-$c ARGS="--every $(if $(call below,$c),12,10) --seeds 2"$(newline))
 endef
@@ -407,7 +408,7 @@ libraft in WebAssembly$(tab)sh raft/test/as_test.sh sh raft/test/install/wasm_te
 $(call each,$(LAB_PY_TESTS),,python3 -B)
 $(if $(wildcard lab/quality/check.py),check-lab$(tab)$(MAKE) -s check-lab)
 $(if $(wildcard lab/quality),check-grader$(tab)$(MAKE) -s check-grader)
-$(if $(wildcard lab/quality),check-functions$(tab)$(MAKE) -s check-functions)
+$(if $(wildcard lab/quality),$(foreach c,$(MEASURED),check-$c$(tab)$(MAKE) -s check-$c$(newline)))
 $(if $(wildcard lab/quality),check-mutations$(tab)$(MAKE) -s check-mutations)
 $(foreach c,$(TESTED),check-$c$(tab)$(MAKE) -s check-$c$(newline))
 endef

@@ -39,8 +39,8 @@
 			raft_notef((r)->logger, __FILE__, __LINE__, __VA_ARGS__);                  \
 	} while (0)
 
-/* RAFT_TODO marks a function that a student has not written yet (make handout
- * COURSE=functions). If it is called, it says so. Its arguments are the parameters of the
+/* RAFT_TODO marks a function that a student has not written yet (in a handout
+ * of whole functions). If it is called, it says so. Its arguments are the parameters of the
  * function: without them, the compiler would warn about unused parameters. */
 #define RAFT_TODO(...) raft_todo(__FILE__, __LINE__, __func__, __VA_ARGS__)
 _Noreturn void raft_todo(const char *file, int line, const char *function, ...);

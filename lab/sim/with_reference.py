@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Prints a file of raft/ with two texts in each blank, what stands there and the reference's, for
-build/sim: so it can find out which step a failure is due to. In a handout of the course `functions` that are
-the bodies of the functions that students write. What it prints must not be left lying about, for it
+build/sim: so it can find out which step a failure is due to. If students write whole functions, the blanks are
+the bodies of these functions. What it prints must not be left lying about, for it
 spoils the lab: the compiler gets it through a pipe.
 
     with_reference.py [raft/raft.c]

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Tests a student's file: build/figure2 --help
+ * Tests a student's file: build/COURSE --help
  */
 #include "lab/tester/play.h"
 #include "lab/tester/running.h"
