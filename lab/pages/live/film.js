@@ -3,6 +3,7 @@
 // performance.now(). As long as nothing of importance happens, that is a blink after it has happened. But the
 // messages of an election take less than a millisecond each, too little for anybody to see: they are given
 // time to fly. What comes after them at the same member follows a little faster, until it has caught up.
+import { lastAtMost } from "../../timeline/viewer/sorted.js";
 import { Entries } from "./entry.js";
 
 const ROLE_OF = { StateFollower: "F", StatePreCandidate: "P", StateCandidate: "C", StateLeader: "L" };
@@ -21,22 +22,10 @@ const MOST_WAITING = 2000;
 const SILENCE = 1600; // who is there says something twice a second
 const PATIENCE = 300; // with a message that was heard before it was sent, by clocks that differ
 
-export function isSlow(type) {
-	return SLOW.has(type);
-}
+export const isSlow = (type) => SLOW.has(type);
 
-// The place of the last item at or before x; -1: there is none.
-export function placeAt(items, x) {
-	let low = 0, high = items.length;
-	while (low < high) {
-		const middle = (low + high) >> 1;
-		if (items[middle].x <= x)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low - 1;
-}
+// The position of the last item at or before x, or -1.
+export const placeAt = (items, x) => lastAtMost(items, x, "x");
 
 class Member {
 	constructor(id) {

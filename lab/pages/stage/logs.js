@@ -3,7 +3,7 @@
 // entries until somebody scrolls back.
 import { el, keep, kept } from "../../timeline/viewer/dom.js";
 import { TERM_COLOURS } from "../../timeline/viewer/kinds.js";
-import { lastAtMost } from "../../timeline/viewer/run.js";
+import { lastAtMost } from "../../timeline/viewer/sorted.js";
 import { languageName, say } from "../../timeline/viewer/words.js";
 import "./stage_words.js";
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What leaders know of the members' logs: next and match index, as raft.c has them.
-import { lastAtMost } from "../../timeline/viewer/run.js";
+import { lastAtMost } from "../../timeline/viewer/sorted.js";
 
 export class Progress {
 	constructor(run) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Time as an axis, for a run that goes on: what viewer/axis.js is for one that has ended, and with the same
 // names. Positions are ticks.
-import { lastAtMost } from "../../timeline/viewer/run.js";
+import { lastAtMost } from "../../timeline/viewer/sorted.js";
 import { ON_WAY } from "../../timeline/viewer/kinds.js";
 
 const BLOCK = 64;

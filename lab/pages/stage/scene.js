@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // How the cluster stands at a moment of a run: what the stage draws (stage.js says what that is), and what is said about it.
 import { ARRIVED, ON_WAY } from "../../timeline/viewer/kinds.js";
-import { lastAtMost } from "../../timeline/viewer/run.js";
+import { lastAtMost } from "../../timeline/viewer/sorted.js";
 import { say } from "../../timeline/viewer/words.js";
 import "./stage_words.js";
 
@@ -145,9 +145,7 @@ export class Scene {
 	// How much is left of a node's election clock, from 1 to 0: it campaigns with that tick which is one too many.
 	clockLeft({ place, view }) {
 		const { run, moment, event } = this, { events, views } = run.before[place];
-		let k = events.length - 1, ticked = -1;
-		while (k > 0 && events[k] > event)
-			k--;
+		let k = Math.max(0, lastAtMost(events, event)), ticked = -1;
 		for (; k > 0; k--) {
 			if (ticked < 0 && run.events[events[k]].k === "tick")
 				ticked = run.times[events[k]];

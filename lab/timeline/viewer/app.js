@@ -31,7 +31,6 @@ export class App {
 		this.untold = !run.story.en.length;
 		if (this.untold)
 			run.story = leadersStory(run);
-		this.bandStarts = run.bands.map((bands) => Int32Array.from(bands, (band) => band.from));
 		this.ofPlace = run.ids.map(() => null);
 		this.widths = new Map();
 		this.useAxis(readHash().a ?? run.open.a);

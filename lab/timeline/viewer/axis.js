@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where on the long axis an event stands. "time": at its time, in ticks. "event": one
 // after the other, so that none hides another; clocks that only tick take little room.
-import { lastAtMost } from "./run.js";
+import { lastAtMost } from "./sorted.js";
 import { ON_WAY } from "./kinds.js";
 
 const QUIET = 0.3;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The lanes: each node's role as a band, with its term as text; what is shaded behind them.
 import { HALF } from "./kinds.js";
-import { lastAtMost } from "./run.js";
+import { lastAtMost } from "./sorted.js";
 import { hatch } from "./shapes.js";
 import { say } from "./words.js";
 
@@ -92,7 +92,7 @@ export function drawGround(c, app, x) {
 
 function eachBand(app, place, x, see) {
 	const bands = app.run.bands[place], right = app.view.width;
-	let k = Math.max(0, lastAtMost(app.bandStarts[place], app.axis.nearest(app.view.left) - 1));
+	let k = Math.max(0, lastAtMost(bands, app.axis.nearest(app.view.left) - 1, "from"));
 	for (; k < bands.length; k++) {
 		const from = x(bands[k].from), to = x(bands[k].to);
 		if (from > right)

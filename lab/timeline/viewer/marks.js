@@ -2,7 +2,7 @@
 // What happens at a node: ticks of its clock, votes, what it commits, notes; and what
 // clients ask.
 import { HALF } from "./kinds.js";
-import { lastAtMost } from "./run.js";
+import { lastAtMost } from "./sorted.js";
 import { crossPath, flagPath } from "./shapes.js";
 
 const UNDER = HALF.L + 8;
@@ -10,9 +10,8 @@ const UNDER = HALF.L + 8;
 // Calls see(item, x, room until the next one in its lane) for those in view.
 function eachMark(app, items, x, see) {
 	const low = app.axis.nearest(app.view.left) - 1, high = app.axis.nearest(app.view.right) + 1;
-	items.events ??= Int32Array.from(items, (item) => item.event);
-	const first = Math.max(0, lastAtMost(items.events, low)), after = app.run.ids.map(() => Infinity);
-	for (let k = lastAtMost(items.events, high); k >= first; k--) {
+	const first = Math.max(0, lastAtMost(items, low, "event")), after = app.run.ids.map(() => Infinity);
+	for (let k = lastAtMost(items, high, "event"); k >= first; k--) {
 		const item = items[k], at = x(item.event);
 		see(item, at, after[item.place] - at);
 		after[item.place] = at;

@@ -5,7 +5,7 @@
 // sends for two fingers.
 import { arrowOf } from "./arrows.js";
 import { HALF } from "./kinds.js";
-import { lastAtMost } from "./run.js";
+import { lastAtMost } from "./sorted.js";
 
 // The event of that node that stands nearest to x; -1: it has none.
 function nearestOf(app, place, x) {

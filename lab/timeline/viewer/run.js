@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The run (format.md), checked, and arranged for looking things up. One that goes on grows by append().
 import { groupOf, isAnswer, ARRIVED, LOST, CUT, DOWN, ON_WAY } from "./kinds.js";
+import { lastAtMost } from "./sorted.js";
 
 export class BadRun extends Error {}
 
@@ -15,19 +16,6 @@ const number = (value, otherwise = 0) => (Number.isFinite(value) ? value : other
 const text = (value) => (typeof value === "string" ? value : value === undefined || value === null ? "" : String(value));
 const list = (value) => (Array.isArray(value) ? value : []);
 const both = (value) => ({ en: text(value?.en), zh: text(value?.zh) || text(value?.en) });
-
-// last place in a sorted array whose value is <= x; -1: none
-export function lastAtMost(sorted, x, length = sorted.length) {
-	let low = 0, high = length;
-	while (low < high) {
-		const middle = (low + high) >> 1;
-		if (sorted[middle] <= x)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low - 1;
-}
 
 function newView(old, changes) {
 	const view = { ...old };
@@ -118,8 +106,6 @@ export class Run {
 			if (m.fate === DOWN && m.end >= 0)
 				this.trouble[m.end] = 1;
 		this.findCuts(from);
-		for (const marks of [this.votes, this.commits, this.notes])
-			marks.events = undefined; // marks.js makes it anew
 	}
 
 	// An event by its place in the list, as it is numbered here.

@@ -59,11 +59,7 @@ export class Story {
 	// The line of the story that is told at the cursor, or was told last before it. When
 	// another one becomes that, it is scrolled into view.
 	update() {
-		let now = -1;
-		this.lines.forEach((line, i) => {
-			if (line.event <= this.app.cursor)
-				now = i;
-		});
+		const now = this.lines.findLastIndex((line) => line.event <= this.app.cursor);
 		this.items.forEach((item, i) => {
 			item.classList.toggle("now", i === now);
 			item.classList.toggle("exactly", this.lines[i].event === this.app.cursor);

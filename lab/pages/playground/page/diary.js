@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What has happened, a line each: of all that a run has, only what one wants to remember.
 import { el } from "../../../timeline/viewer/dom.js";
-import { lastAtMost } from "../../../timeline/viewer/run.js";
+import { lastAtMost } from "../../../timeline/viewer/sorted.js";
 import { languageName, say } from "../../../timeline/viewer/words.js";
 import { listed } from "../../stage/tell.js";
 
@@ -87,7 +87,7 @@ export class Diary {
 
 	// The last line at a moment, for who can't see: text, or "".
 	latest(moment) {
-		const k = lastAtMost(this.lines.map((line) => line.moment), moment);
+		const k = lastAtMost(this.lines, moment, "moment");
 		return k < 0 ? "" : this.textOf(this.lines[k]);
 	}
 

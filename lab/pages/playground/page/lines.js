@@ -7,7 +7,7 @@
 import { eventText } from "../../../timeline/viewer/describe.js";
 import { el, iconButton } from "../../../timeline/viewer/dom.js";
 import { ARRIVED } from "../../../timeline/viewer/kinds.js";
-import { lastAtMost } from "../../../timeline/viewer/run.js";
+import { lastAtMost } from "../../../timeline/viewer/sorted.js";
 import { learnWords, say } from "../../../timeline/viewer/words.js";
 import { Beside } from "./beside.js";
 

@@ -61,7 +61,7 @@ export class Strip {
 	}
 
 	begin({ run, axis }) {
-		Object.assign(this, { run, axis, bandStarts: run.bands.map(() => []), ops: -1 });
+		Object.assign(this, { run, axis, ops: -1 });
 		this.view.left = BEGIN;
 		this.layout = this.drawn = "";
 	}
@@ -92,10 +92,6 @@ export class Strip {
 		if (!width || !height)
 			return;
 		Object.assign(this, { colours, font: `11px ${colours.sans}`, moment: scene.moment, cursor: scene.event });
-		run.bands.forEach((bands, place) => {
-			for (let k = this.bandStarts[place].length; k < bands.length; k++)
-				this.bandStarts[place].push(bands[k].from);
-		});
 		if (this.ops !== run.ops.length + run.answeredBy.size) {
 			this.ops = run.ops.length + run.answeredBy.size;
 			this.clients = new Clients(run, axis);
