@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // All that has happened in the cluster so far, and what people did to it.
+import { Axis } from "../../timeline/viewer/axis.js";
 import { Run } from "../../timeline/viewer/run.js";
 import { Entries } from "./entries.js";
-import { Progress } from "./progress.js";
-import { RunningAxis } from "./running_axis.js";
 
 const LINE = /^\s*(\d+)(?:\.(\d{1,3}))?\s+(\S.*?)\s*$/;
 
@@ -20,7 +19,15 @@ export function readText(text) {
 	return { head: head.filter((line) => line.trim()), deeds };
 }
 
-export function momentText(moment) {
+// The options that a run's text sets: { voters: "5", ... }.
+export function optionsOf(text) {
+	return Object.fromEntries([...text.matchAll(/^set (\S+) (\S+)/gm)].map(([, name, value]) => [name, value]));
+}
+
+// The name of the mission that a run's text belongs to, or undefined.
+export const missionName = (text) => /^#\s*mission\s+(\S+)/m.exec(text)?.[1];
+
+function momentText(moment) {
 	return `${Math.floor(moment / 1000)}.${String(Math.floor(moment) % 1000).padStart(3, "0")}`;
 }
 
@@ -35,9 +42,8 @@ export class Recording {
 	constructor(news, text) {
 		const nodes = news.events.filter((event) => event.k === "start").map((event) => event.n);
 		this.run = new Run({ format: 1, tick: 1000, nodes, events: [], messages: [] });
-		this.axis = new RunningAxis(this.run);
+		this.axis = new Axis(this.run, "time", true);
 		this.entries = new Entries(this.run);
-		this.progress = new Progress(this.run);
 		this.version = 0; // another one whenever there is something new in it
 		this.maySleep = false; // whether the page shows what a raft.c learns
 		this.raw = { nodes, events: [], messages: [], ops: [] }; // as in format.md
@@ -60,7 +66,6 @@ export class Recording {
 		run.append({ ...news, end: news.now });
 		this.axis.grow(news.changed.map(([i]) => i));
 		this.entries.grow();
-		this.progress.grow();
 		if (news.failure) {
 			Object.assign(raw, { failure: news.failure, story: news.story });
 			run.readFailure(news.failure, news.story);

@@ -226,7 +226,7 @@ export class Scene {
 
 	// What the leader knows of the others' logs: Map of id to { match, next }.
 	progress() {
-		const { leader, recording, event } = this, known = leader ? recording.progress.at(leader.place, event, this.since(leader)) : new Map();
+		const { leader, run, event } = this, known = leader ? run.progressAt(leader.place, event, this.since(leader)) : new Map();
 		known.delete(leader?.id);
 		return known;
 	}

@@ -2,7 +2,7 @@
 // The stage: draws a cluster at a moment. Over the picture lies a button for each node, for keys and screen
 // readers, and for fingers.
 //
-// What it draws is a scene: that of a run (scene.js), or of members that tell what they do (../live/live_scene.js). A scene has
+// The stage draws a scene (scene.js), of which it uses
 //
 //	nodes                   by place: { id, name, place, view: { role, term }, isUp, isPaused, isSeen, isAsleep, votes }
 //	isCut(a, b)             whether nothing gets from one place to another

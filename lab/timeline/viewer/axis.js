@@ -1,86 +1,77 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where on the long axis an event stands. "time": at its time, in ticks. "event": one
-// after the other, so that none hides another; clocks that only tick take little room.
-import { lastAtMost } from "./sorted.js";
+// The position of events and messages on the long axis. In mode "time" an event stands at its time, in ticks. In mode
+// "event" events follow each other, so that none hides another; ticks that change nothing take little room.
 import { ON_WAY } from "./kinds.js";
+import { lastAtMost } from "./sorted.js";
 
 const QUIET = 0.3;
 const BLOCK = 64;
-const ON_WAY_LENGTH = 2; // a message that nobody sees arrive is drawn that long
+const ON_WAY_LENGTH = 2; // of a message that is still on its way when the run ends
 
 export class Axis {
-	constructor(run, mode) {
-		this.mode = mode;
-		this.run = run;
-		this.at = new Float64Array(run.count);
-		if (mode === "time") {
-			this.at.set(run.times.map((t) => t / run.tick));
-			this.end = Math.max(run.end / run.tick, 1);
-		} else {
-			let at = 0.5;
-			for (let i = 0; i < run.count; i++) {
-				const step = run.quiet[i] ? QUIET : 1;
-				this.at[i] = at + step / 2;
-				at += step;
-			}
-			this.end = at + 0.5;
+	// goesOn: the run has not ended, so a message on its way reaches as far as it is due.
+	constructor(run, mode, goesOn = false) {
+		Object.assign(this, { run, mode, goesOn, at: [], filled: 0.5, begin: [], finish: [], bends: new Map() });
+		this.blocks = []; // the span of each BLOCK messages, which finds those in view without a look at all
+		this.grow([]);
+	}
+
+	// Places what is new in the run. changed: the numbers of messages whose fate has changed.
+	grow(changed) {
+		const { run, at } = this, byTime = this.mode === "time";
+		for (let e = at.length; e < run.count; e++) {
+			const step = run.quiet[e] ? QUIET : 1;
+			at.push(byTime ? run.times[e] / run.tick : this.filled + step / 2);
+			this.filled += step;
 		}
-		this.placeMessages();
+		this.end = byTime ? Math.max(1, run.end / run.tick) : this.filled + 0.5;
+		for (let i = this.begin.length; i < run.messages.length; i++)
+			this.place(i);
+		for (const i of changed) {
+			const finish = this.finish[i], share = this.share(i, this.end);
+			this.place(i);
+			if (this.finish[i] !== finish && this.finish[i] > this.end)
+				this.bends.set(i, { at: this.end, share });
+		}
 	}
 
-	// begin and finish of each message; those sorted by begin; and the largest finish of each
-	// block of them, so that those in view are found without looking at all.
-	placeMessages() {
-		const { messages } = this.run, n = messages.length;
-		this.begin = new Float64Array(n);
-		this.finish = new Float64Array(n);
-		messages.forEach((m, i) => {
-			const byTime = this.mode === "time";
-			this.begin[i] = byTime ? m.sent / this.run.tick : this.at[m.sentEvent] ?? 0;
-			if (m.fate === ON_WAY)
-				this.finish[i] = Math.min(this.end, this.begin[i] + ON_WAY_LENGTH);
-			else if (byTime)
-				this.finish[i] = (m.arrived ?? m.sent) / this.run.tick;
-			else
-				this.finish[i] = this.at[m.end] ?? this.begin[i];
-		});
-		this.order = Uint32Array.from(messages.keys()).sort((a, b) => this.begin[a] - this.begin[b]);
-		this.sorted = Float64Array.from(this.order, (i) => this.begin[i]);
-		this.blocks = new Float64Array(Math.ceil(n / BLOCK)).fill(-1);
-		this.order.forEach((i, k) => {
-			const block = Math.floor(k / BLOCK);
-			this.blocks[block] = Math.max(this.blocks[block], this.finish[i]);
-		});
+	place(i) {
+		const { run } = this, m = run.messages[i], position = (time, e) => (this.mode === "time" ? time / run.tick : this.at[e]);
+		const begin = this.begin[i] = position(m.sent, m.sentEvent) ?? 0;
+		const expected = this.goesOn ? Math.max(m.due / run.tick, begin) : Math.min(this.end, begin + ON_WAY_LENGTH);
+		this.finish[i] = m.fate === ON_WAY ? expected : position(m.arrived ?? m.sent, m.end) ?? begin;
+		const block = this.blocks[Math.floor(i / BLOCK)] ??= { begin: Infinity, finish: -Infinity };
+		block.begin = Math.min(block.begin, begin);
+		block.finish = Math.max(block.finish, this.finish[i]);
 	}
 
-	// Calls see(message's number) for those that can be seen between low and high.
+	// How far a message has come, from 0 to 1. A message that is delayed on its way flies on more slowly from there.
+	share(i, position) {
+		const begin = this.begin[i], finish = this.finish[i], bend = this.bends.get(i) ?? { at: begin, share: 0 };
+		if (position < bend.at && bend.at > begin)
+			return bend.share * (position - begin) / (bend.at - begin);
+		return bend.share + (1 - bend.share) * (position - bend.at) / (finish - bend.at);
+	}
+
+	// Calls see(number) for each message that can be seen between low and high.
 	eachMessage(low, high, see) {
-		const stop = lastAtMost(this.sorted, high) + 1;
-		for (let k = 0; k < stop; k++) {
-			if (k % BLOCK === 0 && this.blocks[k / BLOCK] < low) {
-				k += BLOCK - 1;
-				continue;
-			}
-			const i = this.order[k];
-			if (this.finish[i] >= low)
-				see(i);
-		}
-	}
-
-	// About how many messages begin there.
-	messagesBetween(low, high) {
-		return lastAtMost(this.sorted, high) - lastAtMost(this.sorted, low);
+		const { begin, finish, blocks } = this;
+		blocks.forEach((block, k) => {
+			if (block.begin > high || block.finish < low)
+				return;
+			for (let i = k * BLOCK; i < Math.min(begin.length, (k + 1) * BLOCK); i++)
+				if (begin[i] <= high && finish[i] >= low)
+					see(i);
+		});
 	}
 
 	// The event that stands nearest.
 	nearest(position) {
-		const i = lastAtMost(this.at, position);
-		if (i < 0)
-			return 0;
+		const i = Math.max(0, lastAtMost(this.at, position));
 		return i + 1 < this.run.count && this.at[i + 1] - position < position - this.at[i] ? i + 1 : i;
 	}
 
-	// Where event e stands; the end of the run for one behind the last.
+	// The position of event e; the end of the run if e lies behind the last event.
 	of(e) {
 		return e < this.run.count ? this.at[e] : this.end;
 	}

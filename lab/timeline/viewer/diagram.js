@@ -97,17 +97,14 @@ export class Diagram {
 
 	drawMessages(c) {
 		const { app } = this, { view, axis } = app;
-		app.crowded = axis.messagesBetween(view.left, view.right) > MOST_ARROWS;
-		app.seen = [];
-		if (app.crowded) {
+		const inView = [];
+		axis.eachMessage(view.left, view.right, (i) => inView.push(i));
+		app.crowded = inView.length > MOST_ARROWS;
+		app.seen = app.crowded ? [] : inView.filter((i) => !messageHidden(app, app.run.messages[i]));
+		if (app.crowded)
 			app.density.draw(c, app);
-			return;
-		}
-		axis.eachMessage(view.left, view.right, (i) => {
-			if (!messageHidden(app, app.run.messages[i]))
-				app.seen.push(i);
-		});
-		drawArrows(c, app, app.seen);
+		else
+			drawArrows(c, app, app.seen);
 	}
 
 	// The messages of the event at the cursor, and the one pointed at.

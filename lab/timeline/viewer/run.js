@@ -70,7 +70,7 @@ export class Run {
 		this.place = []; // of the node
 		this.after = []; // the node's view
 		this.previous = [];
-		this.before = this.ids.map(() => ({ events: [], views: [], logs: [], logEvents: [] }));
+		this.before = this.ids.map(() => ({ events: [], views: [], logs: [], logEvents: [], progress: [] }));
 		this.bands = this.ids.map(() => []); // { from, to, role, term }; the last one has no end: to is Infinity
 		this.views = this.ids.map(() => FIRST_VIEW); // the latest
 		this.votes = [];
@@ -145,6 +145,8 @@ export class Run {
 			for (const line of list(event.l))
 				if (line[2])
 					this.notes.push({ event: i, place, text: text(line[1]), line: number(line[0]) });
+			for (const [id, match, next] of list(event.pr).map(list))
+				this.before[place].progress.push({ event: i, id, match, next });
 			this.count++;
 		}
 	}
@@ -271,6 +273,15 @@ export class Run {
 	viewAt(place, e) {
 		const history = this.before[place], k = lastAtMost(history.events, e);
 		return k < 0 ? FIRST_VIEW : history.views[k];
+	}
+
+	// What a node that has led since one event knew of the members' logs after event e: Map of id to { match, next }.
+	progressAt(place, e, since) {
+		const { progress } = this.before[place], found = new Map();
+		for (let k = lastAtMost(progress, e, "event"); k >= 0 && progress[k].event >= since; k--)
+			if (!found.has(progress[k].id))
+				found.set(progress[k].id, progress[k]);
+		return found;
 	}
 
 	// The cells of a node's log from index low to high after event e: Map of index to

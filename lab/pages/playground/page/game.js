@@ -19,7 +19,7 @@ import { Logs } from "../../stage/logs.js";
 import { LongRun } from "./long_run.js";
 import { Missions } from "./missions.js";
 import { Player } from "../../stage/player.js";
-import { readText } from "../../stage/recording.js";
+import { missionName } from "../../stage/recording.js";
 import { ShareDialog } from "./share.js";
 import { Stage } from "../../stage/stage.js";
 import { Strip } from "./strip.js";
@@ -137,7 +137,7 @@ export class Game extends Player {
 		}
 		this.known = recording;
 		this.shown = ""; // of the one before
-		const name = readText(this.cluster.engine.text()).head.map((line) => /^#\s*mission\s+(\S+)/.exec(line)?.[1]).find(Boolean);
+		const name = missionName(this.cluster.engine.text());
 		if (name !== this.missions.current?.name || !name)
 			this.missions.enter(name);
 	}

@@ -5,6 +5,7 @@ import { say } from "../../../timeline/viewer/words.js";
 import { bugAnswer, bugModule, finishedModule, hasBugs, isBug } from "./bugs.js";
 import { Engine, packedModule } from "../../stage/engine.js";
 import { blanks } from "../../stage/missing.js";
+import { missionName } from "../../stage/recording.js";
 
 const OWN = "raft", FINISHED = "finished";
 
@@ -34,7 +35,7 @@ export class Rafts {
 
 	// Uses the raft.c with which a run is to be played: its text names the bug, if it is one's.
 	useFor(text) {
-		const mission = /^#\s*mission\s+(\S+)/m.exec(text)?.[1], isTour = /^# tour$/m.test(text);
+		const mission = missionName(text), isTour = /^# tour$/m.test(text);
 		return this.use(isBug(mission) ? mission : isTour && blanks.empty.length && hasBugs ? FINISHED : OWN);
 	}
 

@@ -3,17 +3,16 @@
 // own, whose parts stand in this one.
 import { say } from "../../../timeline/viewer/words.js";
 import { unpacked } from "../../stage/engine.js";
-import { readText } from "../../stage/recording.js";
+import { optionsOf } from "../../stage/recording.js";
 
 const MOST_KEPT = 60000; // milliseconds that a page has to open
 
 // text: the run's; event: at which the timeline opens.
 export async function openTimeline({ raw, run }, text, event) {
 	const [head, tail] = new TextDecoder().decode(await unpacked(document.getElementById("timeline").textContent)).split("\0");
-	const options = Object.fromEntries(readText(text).head.map((line) => /^set (\S+) (\S+)/.exec(line)).filter(Boolean).map(([, name, value]) => [name, value]));
 	const whole = {
-		...raw, format: 1, tick: run.tick, end: run.end, options, title: { en: say("playground"), zh: say("playground") }, open: { e: event + run.starts, a: "time" },
-		command: "build/sim --replay run.sim", source: JSON.parse(document.getElementById("source").textContent),
+		...raw, format: 1, tick: run.tick, end: run.end, title: { en: say("playground"), zh: say("playground") }, open: { e: event + run.starts, a: "time" },
+		options: optionsOf(text), command: "build/sim --replay run.sim", source: JSON.parse(document.getElementById("source").textContent),
 	};
 	const page = new Blob([head, JSON.stringify(whole).replace(/</g, "\\u003c"), tail], { type: "text/html" }), url = URL.createObjectURL(page);
 	open(url);
