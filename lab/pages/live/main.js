@@ -6,8 +6,7 @@ import { readColours, stillness, themeIsDark, toggleTheme, watchTheme } from "..
 import { Board } from "./board.js";
 import { Feed } from "./feed.js";
 import { Film, placeAt } from "./film.js";
-import { drawKey } from "./key.js";
-import { Picture } from "./picture.js";
+import { markerKey, Picture } from "./picture.js";
 import { askForUser } from "./sign_in.js";
 import { nameOf, sayWith } from "./live_words.js";
 import { storyLine, survey, tell } from "./tell.js";
@@ -78,7 +77,7 @@ class Page {
 	recolour() {
 		this.colours = readColours();
 		this.themeButton.title = this.themeButton.ariaLabel = say(themeIsDark() ? "to-light" : "to-dark");
-		drawKey(this.key, this.colours);
+		this.key.replaceChildren(...markerKey(this.colours));
 	}
 
 	changeTheme() {

@@ -1,14 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // The lanes: what each member is, and the messages between them, as in the timeline of the lab; but here time
 // runs, and the right edge is now.
-import { GROUPS, HALF, groupOf, isAnswer } from "../../timeline/viewer/kinds.js";
-import { drawShape, crossPath, nobodyPath, hatch } from "../../timeline/viewer/shapes.js";
+import { el } from "../../timeline/viewer/dom.js";
+import { DOWN, GROUPS, HALF, LOST, groupOf, isAnswer } from "../../timeline/viewer/kinds.js";
+import { Pen } from "../../timeline/viewer/pen.js";
+import { drawBand, drawMarker, lossPath, markerSign, roleColours } from "../../timeline/viewer/shapes.js";
 import { say } from "../../timeline/viewer/words.js";
 import { isSlow, placeAt } from "./film.js";
 import { nameOf } from "./live_words.js";
 
 const GIVEN_UP = 1500; // milliseconds after which a message that nobody has heard is lost
 const LONGEST = 4000; // that one flies
+const IN_KEY = ["beat", "app", "prop", "read", "prevote", "vote", "snap"];
+
+// The elements that say what the markers mean.
+export function markerKey(colours) {
+	const item = (word, message, style) => el("span", {}, markerSign(colours, message, 22, 6.5, style), say(word));
+	return [...GROUPS.flatMap(({ id }, group) => (IN_KEY.includes(id) ? [item(`kind-${id}`, { group })] : [])),
+		item("answer", { group: 0, answer: true }, { stroke: colours.soft })];
+}
 
 export class Picture {
 	constructor(canvas) {
@@ -17,15 +27,8 @@ export class Picture {
 
 	// Takes the size that the page has given, and the middles of the rows beside.
 	fit(rows, unit) {
-		const { canvas } = this, ratio = devicePixelRatio || 1, box = canvas.getBoundingClientRect();
-		this.width = box.width;
-		this.height = box.height;
-		const width = Math.round(box.width * ratio), height = Math.round(box.height * ratio);
-		if (canvas.width !== width || canvas.height !== height)
-			Object.assign(canvas, { width, height });
-		this.c = canvas.getContext("2d");
-		this.c.setTransform(ratio, 0, 0, ratio, 0, 0);
-		this.unit = unit;
+		const box = this.canvas.getBoundingClientRect();
+		Object.assign(this, { width: box.width, height: box.height, unit });
 		this.rows = rows.map((row) => {
 			const { top, height: high } = row.getBoundingClientRect();
 			return { y: top - box.top + high / 2, high };
@@ -37,12 +40,9 @@ export class Picture {
 	}
 
 	draw(film, colours, now) {
-		const { c } = this, list = film.list();
-		this.colours = colours;
-		this.now = now;
+		const pen = new Pen(this.canvas, this.width, this.height, colours, devicePixelRatio || 1), list = film.list();
+		Object.assign(this, { pen, colours, now });
 		this.lanes = new Map(list.map((m, i) => [m.id, this.rows[i]]));
-		c.clearRect(0, 0, this.width, this.height);
-		c.textBaseline = "middle";
 		const placed = list.filter((m) => this.lanes.get(m.id)), y = (m) => this.lanes.get(m.id).y;
 		this.texts = [];
 		this.drawSlow(film);
@@ -51,105 +51,66 @@ export class Picture {
 		this.drawMessages(film, true);
 		this.texts.forEach((text) => this.write(...text));
 		placed.forEach((m) => this.drawVotes(film, m, y(m)));
-		c.fillStyle = colours.accent;
-		c.fillRect(this.edge, 0, 1.5 * this.size, this.height);
+		pen.box(this.edge, 0, 1.5 * this.size, this.height, { fill: colours.accent });
 	}
 
 	x(moment) {
 		return this.edge - (this.now - moment) * this.scale;
 	}
 
-	font(size, weight = 600) {
-		return `${weight} ${Math.round(size * this.unit)}px ${this.colours.sans}`;
+	font(fill, size, weight = 600) {
+		return { fill, size: Math.round(size * this.unit), weight };
 	}
 
 	drawSlow(film) {
-		const { c, colours } = this;
+		const { pen, colours } = this, text = say("slow-motion"), font = this.font(colours.cut, 0.62);
 		for (const { x, end } of film.slow) {
 			const from = Math.max(0, this.x(x)), to = Math.min(this.edge, this.x(end));
 			if (to <= 0 || to - from < 2)
 				continue;
-			c.fillStyle = colours["cut-ground"];
-			c.fillRect(from, 0, to - from, this.height);
-			c.font = this.font(0.62);
-			if (to - from > c.measureText(say("slow-motion")).width + 10) {
-				c.fillStyle = colours.cut;
-				c.fillText(say("slow-motion"), from + 6, 0.55 * this.unit);
-			}
+			pen.box(from, 0, to - from, this.height, { fill: colours["cut-ground"] });
+			if (to - from > pen.widthOf(text, font) + 10)
+				pen.text(text, from + 6, 0.55 * this.unit, font);
 		}
 	}
 
 	// --- members --------------------------------------------------------------------------------
 
 	drawMember(member, y) {
-		const { c, colours } = this, { bands } = member;
-		c.fillStyle = colours.rule;
-		c.fillRect(0, Math.round(y), this.edge, 1);
-		for (let k = Math.max(0, placeAt(bands, this.now - this.edge / this.scale)); k < bands.length; k++) {
-			if (bands[k].x > this.now)
-				break;
-			const from = Math.max(-20, this.x(bands[k].x)), to = Math.min(this.edge, k + 1 < bands.length ? this.x(bands[k + 1].x) : this.edge);
-			this.drawBand(bands[k], from, to, y);
+		const { pen, colours, edge } = this, { bands } = member;
+		pen.box(0, Math.round(y), edge, 1, { fill: colours.rule });
+		for (let k = Math.max(0, placeAt(bands, this.now - edge / this.scale)); k < bands.length && bands[k].x <= this.now; k++) {
+			const from = Math.max(-20, this.x(bands[k].x)), to = Math.min(edge, k + 1 < bands.length ? this.x(bands[k + 1].x) : edge);
+			const { role } = bands[k], gap = to < edge && role !== "-" && role !== "P" ? 1.5 : 0;
+			if (to <= from)
+				continue;
+			drawBand(pen, role, from, y, Math.max(1, to - from - gap), HALF[role] * this.size, { bold: 1.5 });
+			if (role !== "-")
+				this.texts.push([bands[k], Math.max(0, from), to, y]);
 		}
 	}
 
-	drawBand({ role, term }, from, to, y) {
-		const { c, colours } = this, half = HALF[role] * this.size, width = to - from;
-		if (width <= 0)
-			return;
-		if (role === "-") {
-			hatch(c, from, y - half, width, 2 * half, 9, colours.hatch);
-			c.strokeStyle = colours["role-down"];
-			c.lineWidth = 1;
-			c.setLineDash([5, 5]);
-			c.strokeRect(from, y - half, width, 2 * half);
-			c.setLineDash([]);
-		} else if (role === "P") {
-			c.fillStyle = colours.panel;
-			c.fillRect(from, y - half, width, 2 * half);
-			c.strokeStyle = colours["role-P"];
-			c.lineWidth = 3;
-			c.strokeRect(from + 1.5, y - half + 1.5, Math.max(0, width - 3), 2 * half - 3);
-		} else {
-			c.fillStyle = colours[`role-${role}`];
-			c.fillRect(from, y - half, Math.max(1, width - (to < this.edge ? 1.5 : 0)), 2 * half);
-		}
-		if (role !== "-")
-			this.texts.push([[`${say(`role-${role}`)} · ${say("term")} ${term}`, `${say("term")} ${term}`, `${term}`],
-				Math.max(0, from), to, y, colours[`role-${role}-ink`]]);
-	}
-
-	// The longest of the texts that there is room for.
-	write(texts, from, to, y, colour) {
-		const { c } = this;
-		c.font = this.font(0.78);
-		const text = texts.find((t) => c.measureText(t).width + 14 < to - from);
-		if (!text)
-			return;
-		c.fillStyle = colour;
-		c.fillText(text, from + 7, y + 1);
+	// Names a band by the longest text that there is room for.
+	write({ role, term }, from, to, y) {
+		const { pen } = this, font = this.font(roleColours(this.colours, role).ink, 0.78);
+		const texts = [`${say(`role-${role}`)} · ${say("term")} ${term}`, `${say("term")} ${term}`, `${term}`];
+		const text = texts.find((t) => pen.widthOf(t, font) + 14 < to - from);
+		if (text)
+			pen.text(text, from + 7, y + 1, font);
 	}
 
 	drawVotes(film, member, y) {
-		const { c, colours, size } = this, { states } = member;
+		const { pen, colours, size } = this, { states } = member, font = this.font(colours["kind-vote"], 0.68, 700);
 		for (let k = Math.max(1, placeAt(states, this.now - this.edge / this.scale)); k < states.length && states[k].x <= this.now; k++) {
 			const { vote, x } = states[k], to = film.members.get(vote);
 			if (vote === states[k - 1].vote || !to || [states[k].role, states[k - 1].role].includes("-"))
 				continue;
-			c.font = this.font(0.68, 700);
-			const text = `✓ ${nameOf(to)}`, width = c.measureText(text).width + 12, high = 1.05 * this.unit;
+			const text = `✓ ${nameOf(to)}`, width = pen.widthOf(text, font) + 12, high = 1.05 * this.unit;
 			const top = y < this.height / 2 ? y - HALF.L * size - high - 3 : y + HALF.L * size + 3;
 			if (this.x(x) + 6 + width > this.edge)
 				continue; // not yet
-			c.fillStyle = colours.panel;
-			c.strokeStyle = colours["kind-vote"];
-			c.lineWidth = 1.5;
-			c.beginPath();
-			c.roundRect(this.x(x) + 6, top, width, high, 4);
-			c.fill();
-			c.stroke();
-			c.fillStyle = colours["kind-vote"];
-			c.fillText(text, this.x(x) + 12, top + high / 2 + 1);
+			pen.box(this.x(x) + 6, top, width, high, { fill: colours.panel, stroke: font.fill, width: 1.5, corner: 4 });
+			pen.text(text, this.x(x) + 12, top + high / 2 + 1, font);
 		}
 	}
 
@@ -191,24 +152,13 @@ export class Picture {
 		return near;
 	}
 
-	drawLine({ type, line: { reject } }, { x1, y1, x2, y2 }, slow, gone, lost) {
-		const { c, colours, size } = this, group = groupOf(type), colour = colours.kinds[group], { id, shape } = GROUPS[group];
-		const beat = id === "beat", r = (slow ? 6.2 : beat ? 2 : 4) * size ** 0.7;
-		c.globalAlpha = slow ? 1 : beat ? 0.35 : 0.75;
-		c.strokeStyle = colour;
-		c.lineWidth = slow ? 2.2 * size ** 0.5 : beat ? 0.8 : 1.4;
-		c.beginPath();
-		c.moveTo(x1, y1);
-		c.lineTo(x2, y2);
-		c.stroke();
-		c.beginPath();
-		if (gone || lost) {
-			(gone ? nobodyPath : crossPath)(c, x2, y2, slow ? r : 1.6 * size);
-			c.lineWidth = slow ? 2.5 : 1;
-			c.stroke();
-		} else {
-			drawShape(c, shape, x2, y2, r, colour, colours.panel, isAnswer(type), reject);
-		}
-		c.globalAlpha = 1;
+	drawLine({ type, line }, { x1, y1, x2, y2 }, slow, gone, lost) {
+		const { pen, size } = this, group = groupOf(type), beat = GROUPS[group].id === "beat", r = (slow ? 6.2 : beat ? 2 : 4) * size ** 0.7;
+		const style = { stroke: this.colours.kinds[group], alpha: slow ? 1 : beat ? 0.35 : 0.75 };
+		pen.line([[x1, y1], [x2, y2]], { ...style, width: slow ? 2.2 * size ** 0.5 : beat ? 0.8 : 1.4 });
+		if (gone || lost)
+			pen.path((c) => lossPath(c, gone ? DOWN : LOST, x2, y2, slow ? r : 1.6 * size), { ...style, width: slow ? 2.5 : 1 });
+		else
+			drawMarker(pen, { group, answer: isAnswer(type), x: line }, x2, y2, r, style);
 	}
 }

@@ -8,6 +8,9 @@ const MOVING = 450; // milliseconds that nodes take to make room
 // Half the height of a vote, of those that a candidate has above it.
 export const ballotSize = (r) => Math.max(9, r * 0.26);
 
+// The point [x, y] at a share of a line.
+export const pointOn = ({ x1, y1, x2, y2 }, share) => [x1 + (x2 - x1) * share, y1 + (y2 - y1) * share];
+
 export class Ring {
 	constructor() {
 		this.spots = new Map(); // place of the node -> { x, y, from, to, since }

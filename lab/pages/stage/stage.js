@@ -13,12 +13,12 @@
 //	describe(node)          all of that for somebody who can't see it
 //	client()                { name, calls, state }, or null
 import { el } from "../../timeline/viewer/dom.js";
-import { fitCanvas } from "../../timeline/viewer/shapes.js";
+import { linePath, Pen } from "../../timeline/viewer/pen.js";
 import { drawConfetti } from "./confetti.js";
 import { drawClient } from "./draw_client.js";
 import { drawFlying, drawLost } from "./draw_messages.js";
 import { drawNode } from "./draw_node.js";
-import { Ring } from "./ring.js";
+import { pointOn, Ring } from "./ring.js";
 
 const LOST_SEEN = 0.9; // ticks
 const SMALL = 260; // pixels of a stage that has room for the nodes alone
@@ -72,20 +72,19 @@ export class Stage {
 		this.moves = this.ring.move(now);
 		if (this.moves || moved)
 			this.placeButtons();
-		const c = fitCanvas(this.canvas, this.width, this.height);
-		c.clearRect(0, 0, this.width, this.height);
-		this.drawLinks(c);
-		this.drawHint(c, now);
+		const pen = new Pen(this.canvas, this.width, this.height, colours);
+		this.drawLinks(pen);
+		this.drawHint(pen, now);
 		this.words = [];
 		const flying = scene.flying(), client = !this.isSmall && scene.client();
 		for (const node of scene.nodes)
-			drawNode(c, this, node);
+			drawNode(pen, this, node);
 		if (client)
-			drawClient(c, this, client);
-		drawLost(c, this, scene.lost(LOST_SEEN));
-		drawFlying(c, this, flying);
-		this.drawKnife(c);
-		if (this.celebrated && (still || !drawConfetti(c, colours, this.width, this.height, now - this.celebrated)))
+			drawClient(pen, this, client);
+		drawLost(pen, this, scene.lost(LOST_SEEN));
+		drawFlying(pen, this, flying);
+		this.drawKnife(pen);
+		if (this.celebrated && (still || !drawConfetti(pen, this.width, this.height, now - this.celebrated)))
 			this.celebrated = 0;
 		this.moves ||= Boolean(this.celebrated || this.knife || (this.hinted !== undefined && !this.rests));
 		return flying;
@@ -93,92 +92,46 @@ export class Stage {
 
 	// ---- links
 
-	drawLinks(c) {
+	drawLinks(pen) {
 		const { ring, scene, colours } = this, same = (link, a, b) => link && link[0] === a && link[1] === b;
 		for (const [a, b] of ring.links()) {
 			const there = !scene.isCut(a, b), back = !scene.isCut(b, a), line = ring.line(a, b);
 			const looked = same(this.pointed?.link, a, b) || same(this.chosen?.link, a, b);
-			c.strokeStyle = looked ? colours.accent : there && back ? colours.rule : colours.cut;
-			c.lineWidth = looked ? 4 : 2;
-			c.globalAlpha = there && back ? 1 : 0.75;
+			const style = { stroke: looked ? colours.accent : there && back ? colours.rule : colours.cut, width: looked ? 4 : 2 };
 			if (there && back)
-				this.drawPart(c, line, 0, 1);
+				pen.line([pointOn(line, 0), pointOn(line, 1)], style);
 			else
-				this.drawCut(c, line, this.scarOf(a, b), there, back);
-			c.globalAlpha = 1;
+				this.drawCut(pen, line, this.scarOf(a, b), there - back, { ...style, alpha: 0.75 });
 		}
 	}
 
-	drawPart(c, { x1, y1, x2, y2 }, from, to) {
-		c.beginPath();
-		c.moveTo(x1 + (x2 - x1) * from, y1 + (y2 - y1) * from);
-		c.lineTo(x1 + (x2 - x1) * to, y1 + (y2 - y1) * to);
-		c.stroke();
+	// The ends of a link that was cut. An arrow shows the way that still works: 1 or -1 along the line, 0 for none.
+	drawCut(pen, line, scar, way, style) {
+		const { x1, y1, x2, y2, ux, uy } = line, gap = 13 / Math.max(40, Math.hypot(x2 - x1, y2 - y1)), [x, y] = pointOn(line, scar);
+		for (const part of [[0, Math.max(0, scar - gap)], [1, Math.min(1, scar + gap)]])
+			pen.line(part.map((share) => pointOn(line, share)), { ...style, dash: [7, 5] });
+		const at = (along, aside) => [x + ux * along - uy * aside, y + uy * along + ux * aside];
+		const sign = way ? [[at(-7 * way, -6), at(6 * way, 0), at(-7 * way, 6)]] : [-4, 4].map((along) => [at(along, 7), at(along, -7)]);
+		pen.path((c) => sign.forEach((points) => linePath(c, points)), { ...style, width: 2.5 });
 	}
 
-	// The ends of what was cut; an arrow says in which direction it still goes.
-	drawCut(c, line, scar, there, back) {
-		const { x1, y1, x2, y2, ux, uy } = line, gap = 13 / Math.max(40, Math.hypot(x2 - x1, y2 - y1));
-		c.setLineDash([7, 5]);
-		this.drawPart(c, line, 0, Math.max(0, scar - gap));
-		this.drawPart(c, line, 1, Math.min(1, scar + gap));
-		c.setLineDash([]);
-		const x = x1 + (x2 - x1) * scar, y = y1 + (y2 - y1) * scar, way = there ? 1 : -1;
-		c.lineWidth = 2.5;
-		c.beginPath();
-		if (there || back) {
-			c.moveTo(x - (ux * 7 - uy * 6) * way, y - (uy * 7 + ux * 6) * way);
-			c.lineTo(x + ux * 6 * way, y + uy * 6 * way);
-			c.lineTo(x - (ux * 7 + uy * 6) * way, y - (uy * 7 - ux * 6) * way);
-		} else {
-			for (const side of [-1, 1]) {
-				c.moveTo(x + ux * side * 4 - uy * 7, y + uy * side * 4 + ux * 7);
-				c.lineTo(x + ux * side * 4 + uy * 7, y + uy * side * 4 - ux * 7);
-			}
-		}
-		c.stroke();
-	}
-
-	drawKnife(c) {
-		const { knife, colours, ring } = this;
+	drawKnife(pen) {
+		const { knife, ring } = this, colour = this.colours.cut;
 		if (!knife)
 			return;
-		c.lineCap = c.lineJoin = "round";
-		c.strokeStyle = colours.cut;
-		for (const [width, alpha] of [[11, 0.2], [3, 1]]) {
-			c.lineWidth = width;
-			c.globalAlpha = alpha;
-			c.beginPath();
-			knife.forEach(({ x, y }, i) => (i ? c.lineTo(x, y) : c.moveTo(x, y)));
-			c.stroke();
-		}
-		c.fillStyle = colours.cut;
-		const cuts = ring.crossed(knife).map(({ a, b, share }) => {
-			const { x1, y1, x2, y2 } = ring.line(a, b);
-			return { x: x1 + (x2 - x1) * share, y: y1 + (y2 - y1) * share, r: 6 };
-		});
-		for (const { x, y, r } of [...cuts, { ...knife.at(-1), r: 8 }]) {
-			c.beginPath();
-			c.arc(x, y, r, 0, 2 * Math.PI);
-			c.fill();
-		}
-		c.lineCap = "butt";
-		c.lineJoin = "miter";
+		const points = knife.map(({ x, y }) => [x, y]);
+		pen.line(points, { stroke: colour, width: 11, alpha: 0.2, round: true });
+		pen.line(points, { stroke: colour, width: 3, round: true });
+		for (const { a, b, share } of ring.crossed(knife))
+			pen.circle(...pointOn(ring.line(a, b), share), 6, { fill: colour });
+		pen.circle(...points.at(-1), 8, { fill: colour });
 	}
 
 	// The node that one is invited to try something with.
-	drawHint(c, now) {
-		const spot = this.ring.spots.get(this.hinted);
-		if (!spot)
-			return;
-		const share = this.rests ? 0.4 : (now % 1600) / 1600;
-		c.strokeStyle = this.colours.accent;
-		c.lineWidth = 3;
-		c.globalAlpha = 1 - share;
-		c.beginPath();
-		c.arc(spot.x, spot.y, this.ring.r + 13 + 16 * share, 0, 2 * Math.PI);
-		c.stroke();
-		c.globalAlpha = 1;
+	drawHint(pen, now) {
+		const spot = this.ring.spots.get(this.hinted), share = this.rests ? 0.4 : (now % 1600) / 1600;
+		if (spot)
+			pen.circle(spot.x, spot.y, this.ring.r + 13 + 16 * share, { stroke: this.colours.accent, width: 3, alpha: 1 - share });
 	}
 
 	// ---- buttons

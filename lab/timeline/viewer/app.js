@@ -32,7 +32,6 @@ export class App {
 		if (this.untold)
 			run.story = leadersStory(run);
 		this.ofPlace = run.ids.map(() => null);
-		this.widths = new Map();
 		this.useAxis(readHash().a ?? run.open.a);
 		watchTheme(() => this.recolour());
 		watchPrinting(() => {
@@ -286,7 +285,6 @@ export class App {
 
 	recolour() {
 		this.colours = readColours();
-		this.font = `11px ${this.colours.sans}`;
 		this.overview.made = null;
 		const label = say(themeIsDark() ? "to-light" : "to-dark");
 		this.themeButton.setAttribute("aria-label", label);
@@ -366,17 +364,6 @@ export class App {
 	}
 
 	// ---- for drawing
-
-	widthOf(text) {
-		if (!this.widths.has(text)) {
-			if (this.widths.size > 5000)
-				this.widths.clear();
-			this.measure ??= document.createElement("canvas").getContext("2d");
-			this.measure.font = this.font;
-			this.widths.set(text, this.measure.measureText(text).width);
-		}
-		return this.widths.get(text);
-	}
 
 	eventsOf(place) {
 		if (!this.ofPlace[place]) {

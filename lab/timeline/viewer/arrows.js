@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The messages: a line from where one is sent to where it arrives, or as far as it got.
 import { HALF, GROUPS, ARRIVED, LOST, CUT, DOWN, ON_WAY, FATES } from "./kinds.js";
-import { shapePath, drawShape, crossPath, barsPath, nobodyPath } from "./shapes.js";
+import { linePath } from "./pen.js";
+import { drawMarker, lossPath, shapePath, strikePath } from "./shapes.js";
 
 const EDGE = HALF.L + 1;
 const MOST_MARKED = 400; // with more in view, only lines are drawn
@@ -27,136 +28,69 @@ export function arrowOf(app, i) {
 	}
 }
 
-function endMark(c, fate, line, r) {
-	const [x1, y1, x2, y2] = line;
-	if (fate === LOST)
-		crossPath(c, x2, y2, r);
-	else if (fate === CUT)
-		barsPath(c, x2, y2, x2 - x1, y2 - y1, r + 1);
-	else
-		nobodyPath(c, x2, y2, r + 0.5);
-}
-
+const LOSS_LARGER = { [LOST]: 0, [CUT]: 1, [DOWN]: 0.5 }; // pixels, so that all signs look equally large
+const lossOf = (c, fate, [x1, y1, x2, y2], r) => lossPath(c, fate, x2, y2, r + LOSS_LARGER[fate], x2 - x1, y2 - y1);
 const dashOf = (m) => (m.copy ? [6, 4] : m.fate === ON_WAY ? [1.5, 4] : []);
+const pointsOf = ([x1, y1, x2, y2]) => [[x1, y1], [x2, y2]];
 
 // Draws many: all lines of one colour at once, then the markers.
-export function drawArrows(c, app, seen) {
-	const { run, colours } = app, lines = new Map(), marks = seen.length < MOST_MARKED, r = seen.length < FEW ? 5 : 3.2;
-	const ends = [];
+export function drawArrows(pen, app, seen) {
+	const { run, colours } = app, alike = new Map(), marks = seen.length < MOST_MARKED, ends = [];
 	for (const i of seen) {
 		const m = run.messages[i], line = arrowOf(app, i);
 		if (!line)
 			continue;
 		const key = m.group * 4 + (m.copy ? 1 : m.fate === ON_WAY ? 2 : 0);
-		if (!lines.has(key))
-			lines.set(key, { m, path: [] });
-		lines.get(key).path.push(line);
+		if (!alike.has(key))
+			alike.set(key, { m, lines: [] });
+		alike.get(key).lines.push(line);
 		if (m.fate === ARRIVED)
-			ends.push([m, line]);
+			ends.push({ m, x: line[2], y: line[3] });
 	}
-	for (const { m, path } of lines.values()) {
-		c.beginPath();
-		for (const [x1, y1, x2, y2] of path) {
-			c.moveTo(x1, y1);
-			c.lineTo(x2, y2);
-		}
-		c.setLineDash(marks ? dashOf(m) : []);
-		c.strokeStyle = colours.kinds[m.group];
-		c.lineWidth = marks ? 1.4 : 1;
-		c.globalAlpha = marks ? 0.85 : 0.55;
-		c.stroke();
+	for (const { m, lines } of alike.values()) {
+		const style = marks ? { dash: dashOf(m), width: 1.4, alpha: 0.85 } : { alpha: 0.55 };
+		pen.path((c) => lines.forEach((line) => linePath(c, pointsOf(line))), { ...style, stroke: colours.kinds[m.group] });
 	}
-	c.setLineDash([]);
-	c.globalAlpha = 1;
 	if (marks)
-		drawEnds(c, app, ends, r);
+		drawEnds(pen, ends, seen.length < FEW ? 5 : 3.2);
 }
 
-function drawEnds(c, app, ends, r) {
-	const { colours } = app;
-	GROUPS.forEach((group, g) => {
-		for (const hollow of [false, true]) {
-			c.beginPath();
-			for (const [m, line] of ends)
-				if (m.group === g && m.answer === hollow)
-					shapePath(c, group.shape, line[2], line[3], r);
-			c.fillStyle = hollow ? colours.panel : colours.kinds[g];
-			c.fill();
-			c.strokeStyle = colours.kinds[g];
-			c.lineWidth = 1.4;
-			c.stroke();
-		}
-		c.beginPath();
-		for (const [m, line] of ends)
-			if (m.group === g && m.x.reject) {
-				c.moveTo(line[2] - r * 1.6, line[3] + r * 1.6);
-				c.lineTo(line[2] + r * 1.6, line[3] - r * 1.6);
-			}
-		c.stroke();
+function drawEnds(pen, ends, r) {
+	GROUPS.forEach(({ shape }, group) => {
+		const own = ends.filter(({ m }) => m.group === group), style = { stroke: pen.colours.kinds[group], width: 1.4 };
+		for (const [answer, fill] of [[false, style.stroke], [true, pen.colours.panel]])
+			pen.path((c) => own.forEach(({ m, x, y }) => m.answer === answer && shapePath(c, shape, x, y, r)), { ...style, fill });
+		pen.path((c) => own.forEach(({ m, x, y }) => m.x.reject && strikePath(c, x, y, r * 1.6)), style);
 	});
 }
 
-// Where those end that don't arrive; above the bands, where they are easily overlooked.
-export function drawLosses(c, app, seen) {
+// The ends of messages that don't arrive. They lie above the bands, where they are easily overlooked.
+export function drawLosses(pen, app, seen) {
 	if (seen.length >= MOST_MARKED)
 		return;
-	c.beginPath();
-	for (const i of seen) {
-		const m = app.run.messages[i], line = m.fate === ARRIVED || m.fate === ON_WAY ? null : arrowOf(app, i);
-		if (line)
-			endMark(c, m.fate, line, seen.length < FEW ? 4.5 : 3);
-	}
-	c.strokeStyle = app.colours.bad;
-	c.lineWidth = 2;
-	c.stroke();
+	pen.path((c) => {
+		for (const i of seen) {
+			const { fate } = app.run.messages[i], line = fate !== ARRIVED && fate !== ON_WAY && arrowOf(app, i);
+			if (line)
+				lossOf(c, fate, line, seen.length < FEW ? 4.5 : 3);
+		}
+	}, { stroke: app.colours.bad, width: 2 });
 }
 
-// One that is looked at: above all others, and with its marker at any zoom.
-export function drawOneArrow(c, app, i) {
-	const { colours, run } = app, m = run.messages[i], line = arrowOf(app, i);
+// One message along a line, with its end. The sizes are those of its line, its marker, and the sign of its loss.
+export function drawArrow(pen, m, line, { width, marker, loss, lossWidth }) {
+	pen.line(pointsOf(line), { stroke: pen.colours.kinds[m.group], width, dash: dashOf(m) });
+	if (m.fate === ARRIVED)
+		drawMarker(pen, m, line[2], line[3], marker);
+	else if (m.fate !== ON_WAY)
+		pen.path((c) => lossOf(c, m.fate, line, loss), { stroke: pen.colours.bad, width: lossWidth });
+}
+
+// A message that is looked at: above all others, and with its marker at any zoom.
+export function drawOneArrow(pen, app, i) {
+	const line = arrowOf(app, i);
 	if (!line)
 		return;
-	for (const [width, colour] of [[6, colours.panel], [2.8, colours.kinds[m.group]]]) {
-		c.beginPath();
-		c.moveTo(line[0], line[1]);
-		c.lineTo(line[2], line[3]);
-		c.setLineDash(width > 5 ? [] : dashOf(m));
-		c.lineWidth = width;
-		c.strokeStyle = colour;
-		c.stroke();
-	}
-	c.setLineDash([]);
-	if (m.fate === ARRIVED) {
-		drawShape(c, GROUPS[m.group].shape, line[2], line[3], 6, colours.kinds[m.group], colours.panel, m.answer, m.x.reject);
-	} else if (m.fate !== ON_WAY) {
-		c.beginPath();
-		endMark(c, m.fate, line, 6);
-		c.strokeStyle = colours.bad;
-		c.lineWidth = 2.5;
-		c.stroke();
-	}
-}
-
-// What stands for a kind or a fate in the legend.
-export function drawSample(c, app, width, height, { group = 0, fate = ARRIVED, copy = false, answer = false, bare = false }) {
-	const { colours } = app, y = height / 2, end = fate === ARRIVED || fate === DOWN ? width - 8 : width * 0.6;
-	if (!bare) {
-		c.beginPath();
-		c.moveTo(2, y);
-		c.lineTo(end, y);
-		c.setLineDash(dashOf({ copy, fate }));
-		c.strokeStyle = colours.kinds[group];
-		c.lineWidth = 2;
-		c.stroke();
-		c.setLineDash([]);
-	}
-	if (fate === ARRIVED) {
-		drawShape(c, GROUPS[group].shape, end, y, 5, colours.kinds[group], colours.panel, answer, false);
-	} else if (fate !== ON_WAY) {
-		c.beginPath();
-		endMark(c, fate, [2, y, end, y], 4.5);
-		c.strokeStyle = colours.bad;
-		c.lineWidth = 2;
-		c.stroke();
-	}
+	pen.line(pointsOf(line), { stroke: app.colours.panel, width: 6 });
+	drawArrow(pen, app.run.messages[i], line, { width: 2.8, marker: 6, loss: 6, lossWidth: 2.5 });
 }

@@ -2,7 +2,7 @@
 // The lanes: each node's role as a band, with its term as text; what is shaded behind them.
 import { HALF } from "./kinds.js";
 import { lastAtMost } from "./sorted.js";
-import { hatch } from "./shapes.js";
+import { drawBand, roleColours } from "./shapes.js";
 import { say } from "./words.js";
 
 const RANK = { "-": 0, F: 1, P: 2, C: 3, L: 4 };
@@ -41,51 +41,37 @@ function cutText(run, links) {
 	return links.filter((link) => !isBoth(link) || link[0] < link[1]).map((link) => link.map((place) => run.ids[place]).join(isBoth(link) ? "–" : "→")).join("  ");
 }
 
-function drawCuts(c, app, x) {
-	const { run, lanes, colours } = app, right = app.view.width;
+function drawCuts(pen, app, x) {
+	const { run, lanes, colours } = app, right = app.view.width, { cutTop: top, cutHeight: height } = lanes, fill = colours.cut;
 	for (const cut of run.cuts) {
-		const from = Math.max(-1, x(cut.from)), to = Math.min(right + 1, x(cut.to));
+		const from = Math.max(-1, x(cut.from)), to = Math.min(right + 1, x(cut.to)), width = to - from;
 		if (to < 0 || from > right)
 			continue;
-		c.fillStyle = colours["cut-ground"];
-		c.fillRect(from, lanes.cutTop, to - from, lanes.bottom - lanes.cutTop);
+		pen.box(from, top, width, lanes.bottom - top, { fill: colours["cut-ground"] });
 		const { group, largest } = cut.groups ??= groupsOf(run, cut.links);
 		group.forEach((g, i) => {
-			if (g !== largest && to - from > 3)
-				hatch(c, from, lanes.y[i] - lanes.lane / 2 + 3, to - from, lanes.lane - 6, 9, colours["cut-ground"]);
+			if (g !== largest && width > 3)
+				pen.hatch(from, lanes.y[i] - lanes.lane / 2 + 3, width, lanes.lane - 6, 9, colours["cut-ground"]);
 		});
-		c.fillStyle = colours.cut;
-		c.fillRect(from, lanes.cutTop + lanes.cutHeight - 4, to - from, 2);
-		c.fillRect(from, lanes.cutTop + 3, 1.5, lanes.cutHeight - 5);
-		if (to - from > 40) {
-			c.save();
-			c.beginPath();
-			c.rect(from, lanes.cutTop, to - from, lanes.cutHeight);
-			c.clip();
-			c.font = `11px ${colours.sans}`;
-			c.textAlign = "left";
-			c.fillText(`${say("cut")}:  ${cut.text ??= cutText(run, cut.links)}`, Math.max(0, from) + 7, lanes.cutTop + 12);
-			c.restore();
-		}
+		pen.box(from, top + height - 4, width, 2, { fill });
+		pen.box(from, top + 3, 1.5, height - 5, { fill });
+		if (width > 40)
+			pen.inside((c) => c.rect(from, top, width, height), () =>
+				pen.text(`${say("cut")}:  ${cut.text ??= cutText(run, cut.links)}`, Math.max(0, from) + 7, top + 12, { fill, baseline: "alphabetic" }));
 	}
 }
 
 // What lies behind the messages.
-export function drawGround(c, app, x) {
-	const { run, lanes, colours, chosen } = app;
-	if (chosen >= 0) {
-		c.fillStyle = colours.sunken;
-		c.fillRect(0, lanes.y[chosen] - lanes.lane / 2, app.view.width, lanes.lane);
-	}
-	drawCuts(c, app, x);
-	run.ids.forEach((_, i) => {
-		c.fillStyle = colours.rule;
-		c.fillRect(0, Math.round(lanes.y[i]), app.view.width, 1);
+export function drawGround(pen, app, x) {
+	const { lanes, colours, chosen } = app;
+	if (chosen >= 0)
+		pen.box(0, lanes.y[chosen] - lanes.lane / 2, app.view.width, lanes.lane, { fill: colours.sunken });
+	drawCuts(pen, app, x);
+	lanes.y.forEach((y, i) => {
+		pen.box(0, Math.round(y), app.view.width, 1, { fill: colours.rule });
 		eachBand(app, i, x, (band, from, to) => {
-			if (band.role === "-" && to - from > 2) {
-				c.fillStyle = colours.shade;
-				c.fillRect(from, lanes.y[i] - lanes.lane / 2 + 2, to - from, lanes.lane - 4);
-			}
+			if (band.role === "-" && to - from > 2)
+				pen.box(from, y - lanes.lane / 2 + 2, to - from, lanes.lane - 4, { fill: colours.shade });
 		});
 	});
 }
@@ -98,53 +84,21 @@ function eachBand(app, place, x, see) {
 		if (from > right)
 			break;
 		if (to >= 0)
-			see(bands[k], Math.max(from, -20), Math.min(to, right + 20), from);
+			see(bands[k], Math.max(from, -20), Math.min(to, right + 20));
 	}
 }
 
-function bandRect(c, app, band, from, to, y) {
-	const { colours } = app, half = HALF[band.role], width = Math.max(1, to - from);
-	switch (band.role) {
-	case "-":
-		hatch(c, from, y - half, width, 2 * half, 6, colours.hatch);
-		c.setLineDash([3, 3]);
-		c.strokeStyle = colours["role-down"];
-		c.lineWidth = 1;
-		c.strokeRect(from + 0.5, y - half + 0.5, width - 1, 2 * half - 1);
-		c.setLineDash([]);
-		break;
-	case "P":
-		c.fillStyle = colours.panel;
-		c.fillRect(from, y - half, width, 2 * half);
-		c.strokeStyle = colours["role-P"];
-		c.lineWidth = 2;
-		c.strokeRect(from + 1, y - half + 1, Math.max(0, width - 2), 2 * half - 2);
-		break;
-	default:
-		c.fillStyle = colours[`role-${band.role}`];
-		c.fillRect(from, y - half, Math.max(width, 1), 2 * half);
-	}
-}
-
-function bandText(c, app, band, from, to, y) {
-	const room = to - Math.max(from, 0) - 10;
-	const long = `${say(`role-${band.role}`)} · ${say("term")} ${band.term}`;
-	for (const text of [long, `${say("term")} ${band.term}`, `${say("T")}${band.term}`, `${band.term}`]) {
-		if (app.widthOf(text) > room)
-			continue;
-		c.fillStyle = band.role === "-" ? app.colours.soft : app.colours[`role-${band.role}-ink`];
-		const at = Math.max(from, 0) + 5;
-		if (band.role === "-") {
-			c.fillStyle = app.colours.panel;
-			c.fillRect(at - 2, y - 6, app.widthOf(text) + 4, 12);
-			c.fillStyle = app.colours.soft;
-		}
-		c.fillText(text, at, y + 0.5);
+function bandText(pen, { role, term }, from, to, y) {
+	const at = Math.max(from, 0) + 5, texts = [`${say(`role-${role}`)} · ${say("term")} ${term}`, `${say("term")} ${term}`, `${say("T")}${term}`, `${term}`];
+	const text = texts.find((one) => pen.widthOf(one) <= to - at - 5);
+	if (!text)
 		return;
-	}
+	if (role === "-")
+		pen.box(at - 2, y - 6, pen.widthOf(text) + 4, 12, { fill: pen.colours.panel });
+	pen.text(text, at, y + 0.5, { fill: roleColours(pen.colours, role).ink });
 }
 
-export function drawBands(c, app, x) {
+export function drawBands(pen, app, x) {
 	const { run, lanes } = app;
 	run.ids.forEach((_, i) => {
 		let column = -Infinity, best = null;
@@ -158,23 +112,19 @@ export function drawBands(c, app, x) {
 				column = Math.floor(from);
 				best = band.role;
 			}
-			bandRect(c, app, band, from, to - (to - from > 6 ? 1 : 0), lanes.y[i]);
+			drawBand(pen, band.role, from, lanes.y[i], Math.max(1, to - from - (to - from > 6 ? 1 : 0)), HALF[band.role]);
 		});
 	});
 }
 
 // Drawn behind all that stands in the bands, so that nothing strikes them out.
-export function drawTerms(c, app, x) {
+export function drawTerms(pen, app, x) {
 	const { run, lanes, cursor } = app, at = x(cursor);
-	c.font = app.font;
-	c.textAlign = "left";
-	c.textBaseline = "middle";
 	run.ids.forEach((_, i) => eachBand(app, i, x, (band, from, to) => {
 		if (to - from <= 14 || app.hidden.has(`role:${band.role}`))
 			return;
 		// A band that begins at the cursor has its text beside the cursor's ring.
 		const hidden = i === run.place[cursor] && Math.abs(at - Math.max(from, 0)) < 14;
-		bandText(c, app, band, hidden ? at + (run.failure?.event === cursor ? 14 : 6) : from, to, lanes.y[i]);
+		bandText(pen, band, hidden ? at + (run.failure?.event === cursor ? 14 : 6) : from, to, lanes.y[i]);
 	}));
-	c.textBaseline = "alphabetic";
 }

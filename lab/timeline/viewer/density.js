@@ -39,7 +39,7 @@ export class Density {
 		return most;
 	}
 
-	draw(c, app) {
+	draw(pen, app) {
 		const { view, lanes, colours, run } = app;
 		let level = 0;
 		while (level + 1 < this.levels && this.unit * 2 ** level * view.scale < 3)
@@ -55,35 +55,18 @@ export class Density {
 		const room = Math.max(6, lanes.lane / 2 - HALF.L - 4), tall = room / this.scale;
 		const base = new Float32Array(last - first + 1);
 		run.ids.forEach((_, place) => {
+			// A bar for each bin that has messages of a kind. top(height, bin) says where it begins.
+			const bars = (kind, fill, heightOf, top) => pen.path((c) => {
+				this.counts.get(place * 16 + kind)?.[level].subarray(first, last + 1).forEach((count, bin) => {
+					if (count)
+						c.rect(view.x((first + bin) * unit), top(heightOf(count * tall), bin), width, heightOf(count * tall));
+				});
+			}, { fill });
 			base.fill(lanes.y[place] - HALF.L - 1);
-			for (const kind of app.hidden.has("fate:arrived") ? [] : shown) {
-				const counts = this.counts.get(place * 16 + kind)?.[level];
-				if (!counts)
-					continue;
-				c.beginPath();
-				for (let i = first; i <= last; i++) {
-					if (!counts[i])
-						continue;
-					const height = Math.max(0.7, counts[i] * tall);
-					base[i - first] -= height;
-					c.rect(view.x(i * unit), base[i - first], width, height);
-				}
-				c.fillStyle = colours.kinds[kind];
-				c.fill();
-			}
-			this.drawLost(c, app, place, level, first, last, unit, width, tall, room);
+			for (const kind of app.hidden.has("fate:arrived") ? [] : shown)
+				bars(kind, colours.kinds[kind], (height) => Math.max(0.7, height), (height, bin) => (base[bin] -= height));
+			if (!app.hidden.has("fate:lost"))
+				bars(LOST_KIND, colours.bad, (height) => Math.min(room, Math.max(1.5, height)), () => lanes.y[place] + HALF.L + 1);
 		});
-	}
-
-	drawLost(c, app, place, level, first, last, unit, width, tall, room) {
-		const lost = this.counts.get(place * 16 + LOST_KIND)?.[level];
-		if (!lost || app.hidden.has("fate:lost"))
-			return;
-		c.beginPath();
-		for (let i = first; i <= last; i++)
-			if (lost[i])
-				c.rect(app.view.x(i * unit), app.lanes.y[place] + HALF.L + 1, width, Math.min(room, Math.max(1.5, lost[i] * tall)));
-		c.fillStyle = app.colours.bad;
-		c.fill();
 	}
 }

@@ -5,11 +5,13 @@ import { drawGround, drawBands, drawTerms } from "./bands.js";
 import { drawArrows, drawLosses, drawOneArrow, messageHidden } from "./arrows.js";
 import { drawMarks, drawClients } from "./marks.js";
 import { HALF } from "./kinds.js";
-import { fitCanvas } from "./shapes.js";
+import { Pen } from "./pen.js";
+import { roleColours } from "./shapes.js";
 import { say } from "./words.js";
 
 // With more messages than that in view, they are counted instead (density.js).
 const MOST_ARROWS = 1000;
+const SIGN_FONT = { weight: 600, align: "center", baseline: "alphabetic" }; // the words above a marked event
 
 function niceStep(least) {
 	const power = 10 ** Math.floor(Math.log10(least));
@@ -22,11 +24,16 @@ export function timeText(run, time, step = 0.01) {
 	return (time / run.tick).toFixed(digits);
 }
 
+const signWidth = (pen, word) => pen.widthOf(say(word), SIGN_FONT) + 14;
+
+function drawSign(pen, word, middle, fill) {
+	pen.box(middle - signWidth(pen, word) / 2, 4, signWidth(pen, word), 18, { fill, corner: 4 });
+	pen.text(say(word), middle, 17, { ...SIGN_FONT, fill: pen.colours.panel });
+}
+
 export class Diagram {
 	constructor(app, canvas, frame) {
-		this.app = app;
-		this.canvas = canvas;
-		this.frame = frame;
+		Object.assign(this, { app, canvas, frame });
 	}
 
 	// The frame's size, or what is hidden, has changed.
@@ -48,67 +55,58 @@ export class Diagram {
 
 	draw() {
 		const { app } = this, { lanes, colours, view, axis } = app;
-		const c = fitCanvas(this.canvas, lanes.width, lanes.height), x = (e) => view.x(axis.of(e));
-		c.fillStyle = colours.panel;
-		c.fillRect(0, 0, lanes.width, lanes.height);
-		c.save();
-		c.translate(lanes.gutter, 0);
-		c.beginPath();
-		c.rect(0, 0, view.width, lanes.height);
-		c.clip();
-		this.drawGrid(c);
-		drawGround(c, app, x);
-		this.drawFailureLine(c, x);
-		this.drawMessages(c);
-		drawBands(c, app, x);
-		drawLosses(c, app, app.seen);
-		this.drawLooked(c);
-		drawMarks(c, app, x);
-		drawTerms(c, app, x);
-		if (lanes.clientRows)
-			drawClients(c, app);
-		this.drawLeft(c, x);
-		this.drawFailure(c, x);
-		this.drawCursor(c, x);
-		c.restore();
-		this.drawGutter(c);
+		const pen = new Pen(this.canvas, lanes.width, lanes.height, colours), x = (e) => view.x(axis.of(e));
+		pen.box(0, 0, lanes.width, lanes.height, { fill: colours.panel });
+		pen.inside((c) => c.rect(lanes.gutter, 0, view.width, lanes.height), () => {
+			pen.c.translate(lanes.gutter, 0);
+			this.drawGrid(pen);
+			drawGround(pen, app, x);
+			this.drawFailureLine(pen, x);
+			this.drawMessages(pen);
+			drawBands(pen, app, x);
+			drawLosses(pen, app, app.seen);
+			this.drawLooked(pen);
+			drawMarks(pen, app, x);
+			drawTerms(pen, app, x);
+			if (lanes.clientRows)
+				drawClients(pen, app);
+			this.drawLeft(pen, x);
+			this.drawFailure(pen, x);
+			this.drawCursor(pen, x);
+		});
+		this.drawGutter(pen);
 	}
 
-	drawGrid(c) {
+	drawGrid(pen) {
 		const { app } = this, { view, lanes, colours, axis, run } = app, step = niceStep(96 / view.scale);
-		c.font = `11px ${colours.sans}`;
-		c.textAlign = "center";
 		const marked = [run.failure, run.left].filter(Boolean).map(({ event }) => view.x(axis.of(event)));
 		let last = "";
 		for (let k = Math.max(0, Math.ceil(view.left / step)); k * step <= Math.min(view.right, axis.end); k++) {
 			const x = Math.round(view.x(k * step));
-			c.fillStyle = colours.grid;
-			c.fillRect(x, AXIS_HEIGHT, 1, lanes.bottom - AXIS_HEIGHT);
-			c.fillStyle = colours.soft;
+			pen.box(x, AXIS_HEIGHT, 1, lanes.bottom - AXIS_HEIGHT, { fill: colours.grid });
 			const time = axis.mode === "time" ? k * step * run.tick : run.times[axis.nearest(k * step)] ?? 0;
 			const text = timeText(run, time, axis.mode === "time" ? step : 0.1);
 			if (text !== last && marked.every((at) => Math.abs(x - at) > 78)) // where "it broke here" stands
-				c.fillText(text, x, 17);
+				pen.text(text, x, 17, { fill: colours.soft, align: "center", baseline: "alphabetic" });
 			last = text;
 		}
-		c.fillStyle = colours.rule;
-		c.fillRect(0, AXIS_HEIGHT - 1, view.width, 1);
+		pen.box(0, AXIS_HEIGHT - 1, view.width, 1, { fill: colours.rule });
 	}
 
-	drawMessages(c) {
+	drawMessages(pen) {
 		const { app } = this, { view, axis } = app;
 		const inView = [];
 		axis.eachMessage(view.left, view.right, (i) => inView.push(i));
 		app.crowded = inView.length > MOST_ARROWS;
 		app.seen = app.crowded ? [] : inView.filter((i) => !messageHidden(app, app.run.messages[i]));
 		if (app.crowded)
-			app.density.draw(c, app);
+			app.density.draw(pen, app);
 		else
-			drawArrows(c, app, app.seen);
+			drawArrows(pen, app, app.seen);
 	}
 
 	// The messages of the event at the cursor, and the one pointed at.
-	drawLooked(c) {
+	drawLooked(pen) {
 		const { app } = this, { run, cursor } = app;
 		const looked = new Set(run.sentBy.get(cursor) ?? []), m = run.events[cursor]?.m;
 		if (run.messages[m])
@@ -116,129 +114,67 @@ export class Diagram {
 		if (app.pointed?.message !== undefined)
 			looked.add(app.pointed.message);
 		for (const i of looked)
-			drawOneArrow(c, app, i);
+			drawOneArrow(pen, app, i);
 	}
 
-	drawFailureLine(c, x) {
-		const { app } = this, { run, lanes, colours } = app;
+	drawFailureLine(pen, x) {
+		const { run, lanes, colours } = this.app;
 		if (!run.failure)
 			return;
-		c.fillStyle = colours.bad;
-		c.globalAlpha = 0.12;
-		c.fillRect(x(run.failure.event) - 9, AXIS_HEIGHT, 18, lanes.bottom);
-		c.globalAlpha = 1;
-		c.fillRect(x(run.failure.event) - 1, AXIS_HEIGHT, 2, lanes.bottom);
+		pen.box(x(run.failure.event) - 9, AXIS_HEIGHT, 18, lanes.bottom, { fill: colours.bad, alpha: 0.12 });
+		pen.box(x(run.failure.event) - 1, AXIS_HEIGHT, 2, lanes.bottom, { fill: colours.bad });
 	}
 
 	// Where the path was left; its words stand beside those of the failure, if there is room.
-	drawLeft(c, x) {
+	drawLeft(pen, x) {
 		const { run, lanes, colours, view } = this.app;
 		if (!run.left)
 			return;
 		const at = x(run.left.event), broke = run.failure ? x(run.failure.event) : Infinity;
-		c.fillStyle = colours.accent;
 		for (let y = AXIS_HEIGHT; y < lanes.bottom; y += 8)
-			c.fillRect(at - 1, y, 2, 5);
-		c.font = `600 11px ${colours.sans}`;
-		c.textAlign = "center";
-		const text = say("left-path"), width = c.measureText(text).width + 14, besides = c.measureText(say("it-broke-here")).width + 14;
-		const middle = Math.max(width / 2, Math.min(at, broke - (width + besides) / 2 - 4));
-		if (at < 0 || at > view.width || middle + (width + besides) / 2 > broke + 1 || Math.abs(at - middle) > width)
-			return;
-		c.beginPath();
-		c.roundRect(middle - width / 2, 4, width, 18, 4);
-		c.fill();
-		c.fillStyle = colours.panel;
-		c.fillText(text, middle, 17);
+			pen.box(at - 1, y, 2, 5, { fill: colours.accent });
+		const width = signWidth(pen, "left-path"), apart = (width + signWidth(pen, "it-broke-here")) / 2;
+		const middle = Math.max(width / 2, Math.min(at, broke - apart - 4));
+		if (at >= 0 && at <= view.width && middle + apart <= broke + 1 && Math.abs(at - middle) <= width)
+			drawSign(pen, "left-path", middle, colours.accent);
 	}
 
-	drawFailure(c, x) {
-		const { app } = this, { run, lanes, colours, view } = app;
+	drawFailure(pen, x) {
+		const { run, lanes, colours, view } = this.app;
 		if (!run.failure)
 			return;
-		const at = x(run.failure.event);
-		c.strokeStyle = colours.bad;
-		c.lineWidth = 2.5;
-		for (const place of run.failure.places) {
-			c.beginPath();
-			c.arc(at, lanes.y[place], HALF.L + 5, 0, 2 * Math.PI);
-			c.stroke();
-		}
-		c.font = `600 11px ${colours.sans}`;
-		c.textAlign = "center";
-		const text = say("it-broke-here"), width = c.measureText(text).width + 14;
-		const middle = Math.min(Math.max(at, width / 2), view.width - width / 2);
-		if (at < -width || at > view.width + width)
-			return;
-		c.fillStyle = colours.bad;
-		c.beginPath();
-		c.roundRect(middle - width / 2, 4, width, 18, 4);
-		c.fill();
-		c.fillStyle = colours.panel;
-		c.fillText(text, middle, 17);
+		const at = x(run.failure.event), width = signWidth(pen, "it-broke-here");
+		for (const place of run.failure.places)
+			pen.circle(at, lanes.y[place], HALF.L + 5, { stroke: colours.bad, width: 2.5 });
+		if (at >= -width && at <= view.width + width)
+			drawSign(pen, "it-broke-here", Math.min(Math.max(at, width / 2), view.width - width / 2), colours.bad);
 	}
 
-	drawCursor(c, x) {
-		const { app } = this, { lanes, colours, run } = app;
+	drawCursor(pen, x) {
+		const { lanes, colours, run, cursor } = this.app, at = x(cursor), fill = colours.accent;
 		if (!run.count)
 			return;
-		const at = x(app.cursor), y = lanes.y[run.place[app.cursor]];
-		c.fillStyle = colours.accent;
-		c.fillRect(at - 0.75, AXIS_HEIGHT - 8, 1.5, lanes.bottom);
-		c.beginPath();
-		c.moveTo(at - 6, AXIS_HEIGHT - 9);
-		c.lineTo(at + 6, AXIS_HEIGHT - 9);
-		c.lineTo(at, AXIS_HEIGHT - 1);
-		c.fill();
-		c.beginPath();
-		c.arc(at, y, 6, 0, 2 * Math.PI);
-		c.fillStyle = colours.panel;
-		c.fill();
-		c.lineWidth = 3;
-		c.strokeStyle = colours.accent;
-		c.stroke();
+		pen.box(at - 0.75, AXIS_HEIGHT - 8, 1.5, lanes.bottom, { fill });
+		pen.line([[at - 6, AXIS_HEIGHT - 9], [at + 6, AXIS_HEIGHT - 9], [at, AXIS_HEIGHT - 1]], { fill });
+		pen.circle(at, lanes.y[run.place[cursor]], 6, { fill: colours.panel, stroke: fill, width: 3 });
 	}
 
-	drawGutter(c) {
-		const { app } = this, { run, lanes, colours } = app;
-		c.textBaseline = "middle";
-		if (!lanes.narrow) {
-			c.font = `11px ${colours.sans}`;
-			c.fillStyle = colours.soft;
-			c.textAlign = "right";
-			c.fillText(say("time-in-ticks"), lanes.gutter - 10, 13);
-			if (lanes.cutHeight)
-				c.fillText(say("network"), lanes.gutter - 10, lanes.cutTop + 9);
-			if (lanes.clientRows)
-				c.fillText(say("clients"), lanes.gutter - 10, lanes.clientTop + lanes.clientRows * lanes.clientRow / 2 - 1);
-		}
+	drawGutter(pen) {
+		const { run, lanes, colours, cursor, chosen } = this.app, { narrow, gutter } = lanes;
+		const r = narrow ? 12 : 14, x = narrow ? gutter / 2 : gutter - 26;
+		const label = (word, y, right = gutter - 10) => narrow || pen.text(say(word), right, y, { fill: colours.soft, align: "right" });
+		label("time-in-ticks", 13);
+		if (lanes.cutHeight)
+			label("network", lanes.cutTop + 9);
+		if (lanes.clientRows)
+			label("clients", lanes.clientTop + lanes.clientRows * lanes.clientRow / 2 - 1);
 		run.ids.forEach((id, i) => {
-			const { role } = run.viewAt(i, app.cursor), y = lanes.y[i], r = lanes.narrow ? 12 : 14;
-			const x = lanes.narrow ? lanes.gutter / 2 : lanes.gutter - 26;
-			c.beginPath();
-			c.arc(x, y, r, 0, 2 * Math.PI);
-			c.fillStyle = role === "-" || role === "P" ? colours.panel : colours[`role-${role}`];
-			c.fill();
-			c.setLineDash(role === "-" ? [3, 3] : []);
-			c.strokeStyle = colours[role === "-" ? "role-down" : `role-${role}`];
-			c.lineWidth = 2;
-			c.stroke();
-			c.setLineDash([]);
-			c.font = `600 ${lanes.narrow ? 12 : 14}px ${colours.sans}`;
-			c.textAlign = "center";
-			c.fillStyle = role === "-" ? colours.soft : colours[`role-${role}-ink`];
-			c.fillText(String(id), x, y + 1);
-			if (app.chosen === i) {
-				c.fillStyle = colours.accent;
-				c.fillRect(0, y - lanes.lane / 2 + 2, 4, lanes.lane - 4);
-			}
-			if (!lanes.narrow) {
-				c.font = `11px ${colours.sans}`;
-				c.textAlign = "right";
-				c.fillStyle = colours.soft;
-				c.fillText(say("node"), x - r - 6, y + 1);
-			}
+			const { role } = run.viewAt(i, cursor), y = lanes.y[i], { fill, edge, ink } = roleColours(colours, role);
+			pen.circle(x, y, r, { fill, stroke: edge, width: 2, dash: role === "-" ? [3, 3] : [] });
+			pen.text(String(id), x, y + 1, { fill: ink, size: r, weight: 600, align: "center" });
+			if (chosen === i)
+				pen.box(0, y - lanes.lane / 2 + 2, 4, lanes.lane - 4, { fill: colours.accent });
+			label("node", y + 1, x - r - 6);
 		});
-		c.textBaseline = "alphabetic";
 	}
 }

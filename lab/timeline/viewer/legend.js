@@ -2,66 +2,38 @@
 // What stands for what; each item hides and shows what it stands for.
 import { el } from "./dom.js";
 import { say } from "./words.js";
-import { drawSample } from "./arrows.js";
-import { drawShape, fitCanvas, flagPath, hatch } from "./shapes.js";
-import { GROUPS, ROLES, FATES, MARKS, HALF, ARRIVED, COPY } from "./kinds.js";
+import { drawArrow } from "./arrows.js";
+import { Pen } from "./pen.js";
+import { drawBand, drawFlag, shapePath } from "./shapes.js";
+import { GROUPS, ROLES, FATES, MARKS, HALF, ARRIVED, DOWN, COPY } from "./kinds.js";
 
 const WIDTH = 30, HEIGHT = 22;
 
-function roleSample(c, { colours }, role) {
-	const half = HALF[role] - 2, y = HEIGHT / 2;
-	if (role === "-") {
-		hatch(c, 2, y - half, WIDTH - 4, 2 * half, 5, colours.soft);
-		c.setLineDash([3, 3]);
-		c.strokeStyle = colours["role-down"];
-		c.strokeRect(2.5, y - half, WIDTH - 5, 2 * half);
-		c.setLineDash([]);
-		return;
-	}
-	c.fillStyle = c.strokeStyle = colours[`role-${role}`];
-	c.lineWidth = 2;
-	if (role === "P")
-		c.strokeRect(3, y - half, WIDTH - 6, 2 * half);
-	else
-		c.fillRect(2, y - half, WIDTH - 4, 2 * half);
+function roleSample(pen, role) {
+	drawBand(pen, role, 2, HEIGHT / 2, WIDTH - 4, HALF[role] - (role === "P" ? 1 : 2), { hatch: pen.colours.soft });
 }
 
-function markSample(c, { colours }, mark) {
-	const x = WIDTH / 2, y = HEIGHT / 2;
-	c.lineWidth = 1.8;
-	c.beginPath();
+function messageSample(pen, group, fate = ARRIVED, copy = false) {
+	const line = [2, HEIGHT / 2, fate === ARRIVED || fate === DOWN ? WIDTH - 8 : WIDTH * 0.6, HEIGHT / 2];
+	drawArrow(pen, { group, fate, copy }, line, { width: 2, marker: 5, loss: 4.5, lossWidth: 2 });
+}
+
+function markSample(pen, mark) {
+	const { colours } = pen, x = WIDTH / 2, y = HEIGHT / 2, width = 1.8;
 	switch (mark) {
 	case "vote":
-		c.roundRect(x - 9, y - 7.5, 18, 15, 4);
-		c.moveTo(x - 5, y);
-		c.lineTo(x - 1, y + 4);
-		c.lineTo(x + 5, y - 4);
-		c.strokeStyle = colours["kind-vote"];
-		c.stroke();
-		break;
+		pen.box(x - 9, y - 7.5, 18, 15, { stroke: colours["kind-vote"], width, corner: 4 });
+		return pen.line([[x - 5, y], [x - 1, y + 4], [x + 5, y - 4]], { stroke: colours["kind-vote"], width });
 	case "commit":
-		drawShape(c, "up", x, y, 4.5, colours.good, colours.good, false, false);
-		break;
+		return pen.path((c) => shapePath(c, "up", x, y, 4.5), { fill: colours.good, stroke: colours.good, width: 1.5 });
 	case "note":
-		flagPath(c, x - 4, y + 7);
-		c.fillStyle = colours.note;
-		c.strokeStyle = colours["note-ink"];
-		c.fill();
-		c.stroke();
-		break;
+		return drawFlag(pen, x - 4, y + 7, width);
 	case "client":
-		c.rect(4, y - 5, WIDTH - 8, 10);
-		c.fillStyle = c.strokeStyle = colours["kind-prop"];
-		c.globalAlpha = 0.25;
-		c.fill();
-		c.globalAlpha = 1;
-		c.stroke();
-		break;
+		pen.box(4, y - 5, WIDTH - 8, 10, { fill: colours["kind-prop"], alpha: 0.25 });
+		return pen.box(4, y - 5, WIDTH - 8, 10, { stroke: colours["kind-prop"], width });
 	default:
 		for (const at of [7, 12, 17, 22])
-			c.rect(at, at === 17 ? y - 7 : y + 3, 1.2, at === 17 ? 14 : 4);
-		c.fillStyle = colours.soft;
-		c.fill();
+			pen.box(at, at === 17 ? y - 7 : y + 3, 1.2, at === 17 ? 14 : 4, { fill: colours.soft });
 	}
 }
 
@@ -75,12 +47,12 @@ export class Legend {
 		const most = [...kinds][0] ?? 0;
 		this.reset = el("button", { type: "button", class: "reset", hidden: true, onclick: () => app.showAll() }, say("show-all"));
 		this.element = el("section", { class: "legend", "aria-label": say("legend") },
-			this.group("role", ROLES.filter((r) => roles.has(r)), (c, role) => roleSample(c, app, role)),
-			this.group("kind", GROUPS.filter((_, i) => kinds.has(i)).map((g) => g.id), (c, id) =>
-				drawSample(c, app, WIDTH, HEIGHT, { group: GROUPS.findIndex((g) => g.id === id) })),
-			this.group("fate", FATES.filter((_, i) => fates.has(i) && i !== ARRIVED), (c, fate) =>
-				drawSample(c, app, WIDTH, HEIGHT, { group: most, fate: fate === "copy" ? ARRIVED : FATES.indexOf(fate), copy: fate === "copy" })),
-			this.group("mark", MARKS.filter((m) => has[m]), (c, mark) => markSample(c, app, mark)), this.reset);
+			this.group("role", ROLES.filter((r) => roles.has(r)), roleSample),
+			this.group("kind", GROUPS.filter((_, i) => kinds.has(i)).map((g) => g.id), (pen, id) =>
+				messageSample(pen, GROUPS.findIndex((g) => g.id === id))),
+			this.group("fate", FATES.filter((_, i) => fates.has(i) && i !== ARRIVED), (pen, fate) =>
+				messageSample(pen, most, fate === "copy" ? ARRIVED : FATES.indexOf(fate), fate === "copy")),
+			this.group("mark", MARKS.filter((m) => has[m]), markSample), this.reset);
 	}
 
 	group(what, ids, draw) {
@@ -93,17 +65,14 @@ export class Legend {
 				canvas.style.height = `${HEIGHT}px`;
 				const button = el("button", { type: "button", class: "legend-item", "data-key": key, onclick: () => this.app.toggle(key) },
 					canvas, el("span", {}, say(`${what}-${id}`)));
-				this.items.push({ key, canvas, button, draw: (c) => draw(c, id) });
+				this.items.push({ key, canvas, button, draw: (pen) => draw(pen, id) });
 				return button;
 			}));
 	}
 
 	draw() {
-		for (const { canvas, draw } of this.items) {
-			const c = fitCanvas(canvas, WIDTH, HEIGHT);
-			c.clearRect(0, 0, WIDTH, HEIGHT);
-			draw(c);
-		}
+		for (const { canvas, draw } of this.items)
+			draw(new Pen(canvas, WIDTH, HEIGHT, this.app.colours));
 	}
 
 	update() {

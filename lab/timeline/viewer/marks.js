@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // What happens at a node: ticks of its clock, votes, what it commits, notes; and what
 // clients ask.
-import { HALF } from "./kinds.js";
+import { HALF, LOST } from "./kinds.js";
 import { lastAtMost } from "./sorted.js";
-import { crossPath, flagPath } from "./shapes.js";
+import { drawFlag, lossPath } from "./shapes.js";
 
 const UNDER = HALF.L + 8;
+
+const write = (pen, text, x, y, fill) => pen.text(text, x, y, { fill, baseline: "alphabetic" });
 
 // Calls see(item, x, room until the next one in its lane) for those in view.
 function eachMark(app, items, x, see) {
@@ -18,110 +20,62 @@ function eachMark(app, items, x, see) {
 	}
 }
 
-function drawTicks(c, app, x) {
-	const { run, lanes, axis, view } = app;
-	c.beginPath();
+function drawTicks(pen, { run, lanes, axis, view }, x) {
 	const last = Math.min(axis.nearest(view.right), run.count - 1);
-	for (let i = axis.nearest(view.left); i <= last; i++) {
-		const half = HALF[run.after[i].role];
-		const length = run.quiet[i] ? 4 : 2 * half;
-		c.rect(x(i) - 0.5, lanes.y[run.place[i]] + half - length, 1, length);
-	}
-	c.fillStyle = app.colours.ink;
-	c.globalAlpha = 0.28;
-	c.fill();
-	c.globalAlpha = 1;
+	pen.path((c) => {
+		for (let i = axis.nearest(view.left); i <= last; i++) {
+			const half = HALF[run.after[i].role], length = run.quiet[i] ? 4 : 2 * half;
+			c.rect(x(i) - 0.5, lanes.y[run.place[i]] + half - length, 1, length);
+		}
+	}, { fill: pen.colours.ink, alpha: 0.28 });
 }
 
-function pill(c, app, text, x, y, ink, ground) {
-	const width = app.widthOf(text) + 20;
-	c.fillStyle = ground;
-	c.strokeStyle = ink;
-	c.lineWidth = 1.3;
-	c.beginPath();
-	c.roundRect(x - 8, y, width, 15, 4);
-	c.fill();
-	c.stroke();
-	c.beginPath();
-	c.moveTo(x - 4, y + 8);
-	c.lineTo(x - 1, y + 11);
-	c.lineTo(x + 4, y + 4.5);
-	c.lineWidth = 1.8;
-	c.stroke();
-	c.fillStyle = ink;
-	c.fillText(text, x + 7, y + 11.5);
-}
-
-function drawVotes(c, app, x) {
-	const { colours, lanes, run } = app;
-	eachMark(app, run.votes, x, (vote, at, room) => {
-		const y = lanes.y[vote.place] + UNDER;
-		if (room > 22 && !app.crowded) {
-			pill(c, app, String(vote.vote), at, y, colours["kind-vote"], colours.panel);
+function drawVotes(pen, app, x) {
+	const { colours, lanes, run } = app, stroke = colours["kind-vote"];
+	eachMark(app, run.votes, x, ({ place, vote }, at, room) => {
+		const y = lanes.y[place] + UNDER;
+		if (room <= 22 || app.crowded) {
+			pen.box(at - 1, y, 2, 5, { fill: stroke });
 			return;
 		}
-		c.fillStyle = colours["kind-vote"];
-		c.fillRect(at - 1, y, 2, 5);
+		pen.box(at - 8, y, pen.widthOf(vote) + 20, 15, { fill: colours.panel, stroke, width: 1.3, corner: 4 });
+		pen.line([[at - 4, y + 8], [at - 1, y + 11], [at + 4, y + 4.5]], { stroke, width: 1.8 });
+		write(pen, vote, at + 7, y + 11.5, stroke);
 	});
 }
 
-function drawCommits(c, app, x) {
-	const { colours, lanes, run } = app;
-	const voting = new Set(run.votes.map((v) => v.event));
-	c.fillStyle = colours.good;
-	eachMark(app, run.commits, x, (commit, at, room) => {
-		const y = lanes.y[commit.place] + UNDER + 1, text = String(commit.commit);
-		c.beginPath();
-		c.moveTo(at, y - 1);
-		c.lineTo(at + 4, y + 5);
-		c.lineTo(at - 4, y + 5);
-		c.closePath();
-		c.fill();
-		if (room > app.widthOf(text) + 12 && !voting.has(commit.event))
-			c.fillText(text, at + 6, y + 8);
+function drawCommits(pen, app, x) {
+	const { colours, lanes, run } = app, voting = new Set(run.votes.map((v) => v.event));
+	eachMark(app, run.commits, x, ({ place, event, commit }, at, room) => {
+		const y = lanes.y[place] + UNDER + 1;
+		pen.line([[at, y - 1], [at + 4, y + 5], [at - 4, y + 5]], { fill: colours.good });
+		if (room > pen.widthOf(commit) + 12 && !voting.has(event))
+			write(pen, commit, at + 6, y + 8, colours.good);
 	});
 }
 
 // A text that was cut to what fits.
-function fitText(app, text, room) {
+function fitText(pen, text, room) {
 	const short = text.length > 120 ? `${text.slice(0, 120)}…` : text;
-	if (app.widthOf(short) <= room)
+	if (pen.widthOf(short) <= room)
 		return short;
 	let n = short.length;
-	while (n > 0 && app.widthOf(`${short.slice(0, n)}…`) > room)
+	while (n > 0 && pen.widthOf(`${short.slice(0, n)}…`) > room)
 		n = Math.floor(n * 0.85);
 	return n > 3 ? `${short.slice(0, n)}…` : "";
 }
 
-function drawNotes(c, app, x) {
-	const { colours, lanes, run } = app;
-	eachMark(app, run.notes, x, (note, at, room) => {
-		const y = lanes.y[note.place] - HALF.L - 1, text = fitText(app, note.text, Math.min(room - 16, 240));
-		if (text && !app.crowded) {
-			c.fillStyle = colours.note;
-			c.strokeStyle = colours["note-ink"];
-			c.lineWidth = 1;
-			c.beginPath();
-			c.roundRect(at + 4, y - 17, app.widthOf(text) + 10, 16, 3);
-			c.fill();
-			c.stroke();
-			c.fillStyle = colours["note-ink"];
-			c.fillText(text, at + 9, y - 5);
-			c.beginPath();
-			c.moveTo(at, y);
-			c.lineTo(at, y - 17);
-			c.lineTo(at + 4, y - 17);
-			c.lineWidth = 1.6;
-			c.stroke();
-		} else {
-			c.beginPath();
-			flagPath(c, at, y);
-			c.fillStyle = colours.note;
-			c.strokeStyle = colours["note-ink"];
-			c.lineWidth = 1.4;
-			c.fill();
-			c.stroke();
+function drawNotes(pen, app, x) {
+	const { note: fill, "note-ink": stroke } = app.colours;
+	eachMark(app, app.run.notes, x, (note, at, room) => {
+		const y = app.lanes.y[note.place] - HALF.L - 1, text = !app.crowded && fitText(pen, note.text, Math.min(room - 16, 240));
+		if (!text) {
+			drawFlag(pen, at, y, 1.4);
+			return;
 		}
+		pen.box(at + 4, y - 17, pen.widthOf(text) + 10, 16, { fill, stroke, corner: 3 });
+		write(pen, text, at + 9, y - 5, stroke);
+		pen.line([[at, y], [at, y - 17], [at + 4, y - 17]], { stroke, width: 1.6 });
 	});
 }
 
@@ -131,7 +85,7 @@ function opText(op) {
 	return op.ret < 0 ? `${op.key}?` : `${op.key}→${op.value || "∅"}`;
 }
 
-export function drawClients(c, app) {
+export function drawClients(pen, app) {
 	const { run, lanes, colours, view, clients } = app;
 	clients.each(view.left, view.right, (i) => {
 		const op = run.ops[i], x1 = view.x(clients.begin[i]), x2 = view.x(clients.finish[i]);
@@ -140,49 +94,28 @@ export function drawClients(c, app) {
 			return;
 		const open = op.ret < 0, text = opText(op);
 		// One that gets no answer has no end: it is as long as its text, if there is room.
-		const wanted = app.crowded ? 4 : app.widthOf(text) + (op.refused ? 24 : 10);
+		const wanted = app.crowded ? 4 : pen.widthOf(text) + (op.refused ? 24 : 10);
 		const width = open ? Math.max(4, Math.min(wanted, view.x(clients.next[i]) - x1 - 4)) : Math.max(3, x2 - x1);
-		const colour = colours[op.kind === "put" ? "kind-prop" : "kind-read"];
-		c.globalAlpha = app.crowded || squeezed ? 0.5 : 0.22;
-		c.fillStyle = colour;
-		c.fillRect(x1, squeezed ? y + height : y, width, squeezed ? 2 : height);
-		c.globalAlpha = 1;
-		if (app.crowded || squeezed)
+		const colour = colours[op.kind === "put" ? "kind-prop" : "kind-read"], isPlain = app.crowded || squeezed;
+		pen.box(x1, squeezed ? y + height : y, width, squeezed ? 2 : height, { fill: colour, alpha: isPlain ? 0.5 : 0.22 });
+		if (isPlain)
 			return;
-		c.strokeStyle = colour;
-		c.lineWidth = 1.4;
-		c.beginPath();
-		c.moveTo(x1 + width, y);
-		c.lineTo(x1, y);
-		c.lineTo(x1, y + height);
-		c.lineTo(x1 + width, y + height);
-		if (!open)
-			c.lineTo(x1 + width, y);
-		c.stroke();
-		if (op.refused) {
-			c.beginPath();
-			crossPath(c, x1 + width - Math.min(width / 2, 9), y + height / 2, 4);
-			c.strokeStyle = colours.bad;
-			c.lineWidth = 2;
-			c.stroke();
-		}
-		const left = Math.max(x1, 0);
-		if (x1 + width - left > app.widthOf(text) + (op.refused ? 20 : 8)) {
-			c.fillStyle = colours.ink;
-			c.fillText(text, left + 5, y + height - 3.5);
-		}
+		const left = Math.max(x1, 0), right = x1 + width, corners = [[right, y], [x1, y], [x1, y + height], [right, y + height]];
+		pen.line(open ? corners : [...corners, corners[0]], { stroke: colour, width: 1.4 });
+		if (op.refused)
+			pen.path((c) => lossPath(c, LOST, right - Math.min(width / 2, 9), y + height / 2, 4), { stroke: colours.bad, width: 2 });
+		if (right - left > pen.widthOf(text) + (op.refused ? 20 : 8))
+			write(pen, text, left + 5, y + height - 3.5, colours.ink);
 	});
 }
 
-export function drawMarks(c, app, x) {
-	c.font = app.font;
-	c.textAlign = "left";
+export function drawMarks(pen, app, x) {
 	if (!app.hidden.has("mark:tick") && app.view.scale * app.axis.end / Math.max(1, app.run.count) > 5)
-		drawTicks(c, app, x);
+		drawTicks(pen, app, x);
 	if (!app.hidden.has("mark:commit") && !app.crowded && app.seen.length < 450)
-		drawCommits(c, app, x);
+		drawCommits(pen, app, x);
 	if (!app.hidden.has("mark:vote"))
-		drawVotes(c, app, x);
+		drawVotes(pen, app, x);
 	if (!app.hidden.has("mark:note"))
-		drawNotes(c, app, x);
+		drawNotes(pen, app, x);
 }

@@ -3,12 +3,14 @@
 // The strip lies under an ordinary range input, which moves the cursor. Seen whole, the run
 // above begins and ends where the strip does.
 import { el } from "./dom.js";
-import { fitCanvas } from "./shapes.js";
+import { Pen } from "./pen.js";
 import { eventText } from "./describe.js";
 import { BEFORE } from "./view.js";
 import { say } from "./words.js";
 
 const STEPS = 10000;
+const STRIP_HEIGHT = 34;
+const THICKNESS = { F: 0.3, "-": 0.12, P: 0.85, C: 0.85, L: 1 }; // of a lane, by role; later roles lie on top
 
 export class Overview {
 	constructor(app) {
@@ -28,31 +30,20 @@ export class Overview {
 
 	// The strip without what moves; made when the run, its axis or the colours change.
 	picture() {
-		const { app } = this, { run, axis, colours } = app, height = 34;
-		const picture = document.createElement("canvas"), c = fitCanvas(picture, this.width, height);
-		c.fillStyle = colours.sunken;
-		c.fillRect(0, 0, this.width, height);
-		for (const cut of run.cuts) {
-			c.fillStyle = colours["cut-ground"];
-			c.fillRect(this.x(axis.of(cut.from)), 0, Math.max(1, this.x(axis.of(cut.to)) - this.x(axis.of(cut.from))), height);
+		const { run, axis, colours } = this.app, picture = el("canvas"), pen = new Pen(picture, this.width, STRIP_HEIGHT, colours);
+		const x = (e) => this.x(axis.of(e)), lane = (STRIP_HEIGHT - 8) / Math.max(1, run.ids.length);
+		pen.box(0, 0, this.width, STRIP_HEIGHT, { fill: colours.sunken });
+		for (const { from, to } of run.cuts)
+			pen.box(x(from), 0, Math.max(1, x(to) - x(from)), STRIP_HEIGHT, { fill: colours["cut-ground"] });
+		for (const [role, share] of Object.entries(THICKNESS)) {
+			const fill = colours[role === "-" ? "faint" : `role-${role}`], thick = share * Math.max(1.5, lane - 1);
+			run.bands.forEach((bands, place) => {
+				for (const { from, to } of bands.filter((band) => band.role === role))
+					pen.box(x(from), 4 + lane * (place + 0.5) - thick / 2, Math.max(role === "F" ? 0.5 : 1, x(to) - x(from)), thick, { fill });
+			});
 		}
-		const lane = (height - 8) / Math.max(1, run.ids.length);
-		run.bands.forEach((bands, place) => {
-			for (const role of ["F", "-", "P", "C", "L"]) {
-				c.fillStyle = colours[role === "-" ? "faint" : `role-${role}`];
-				for (const band of bands) {
-					if (band.role !== role)
-						continue;
-					const from = this.x(axis.of(band.from)), to = this.x(axis.of(band.to));
-					const thick = { L: 1, C: 0.85, P: 0.85, F: 0.3, "-": 0.12 }[role] * Math.max(1.5, lane - 1);
-					c.fillRect(from, 4 + lane * (place + 0.5) - thick / 2, Math.max(role === "F" ? 0.5 : 1, to - from), thick);
-				}
-			}
-		});
-		if (run.failure) {
-			c.fillStyle = colours.bad;
-			c.fillRect(this.x(axis.of(run.failure.event)) - 1.5, 0, 3, height);
-		}
+		if (run.failure)
+			pen.box(x(run.failure.event) - 1.5, 0, 3, STRIP_HEIGHT, { fill: colours.bad });
 		return picture;
 	}
 
@@ -65,21 +56,16 @@ export class Overview {
 	}
 
 	draw() {
-		const { app } = this, { view, colours, axis } = app, height = 34;
+		const { view, colours, axis } = this.app, veil = { fill: colours.panel, alpha: 0.6 };
 		if (this.width <= 2 * BEFORE)
 			return;
 		this.made ??= this.picture();
-		const c = fitCanvas(this.canvas, this.width, height);
-		c.drawImage(this.made, 0, 0, this.width, height);
+		const pen = new Pen(this.canvas, this.width, STRIP_HEIGHT, colours);
+		pen.c.drawImage(this.made, 0, 0, this.width, STRIP_HEIGHT);
 		const from = Math.max(0, this.x(Math.max(0, view.left))), to = Math.min(this.width, this.x(Math.min(axis.end, view.right)));
-		c.fillStyle = colours.panel;
-		c.globalAlpha = 0.6;
-		c.fillRect(0, 0, from, height);
-		c.fillRect(to, 0, this.width - to, height);
-		c.globalAlpha = 1;
-		c.strokeStyle = colours.soft;
-		c.lineWidth = 1.5;
-		c.strokeRect(from + 0.75, 0.75, Math.max(3, to - from - 1.5), height - 1.5);
+		pen.box(0, 0, from, STRIP_HEIGHT, veil);
+		pen.box(to, 0, this.width - to, STRIP_HEIGHT, veil);
+		pen.box(from + 0.75, 0.75, Math.max(3, to - from - 1.5), STRIP_HEIGHT - 1.5, { stroke: colours.soft, width: 1.5 });
 	}
 
 	update() {

@@ -1,104 +1,91 @@
 // SPDX-License-Identifier: Apache-2.0
-// The markers: one shape for each kind of message, and crosses where one ends.
+// How all pages draw nodes and messages: the band of a role, the marker of a message, the sign where a message is lost.
+import { el } from "./dom.js";
+import { CUT, DOWN, GROUPS } from "./kinds.js";
+import { circlePath, linePath, Pen } from "./pen.js";
 
-// Makes the canvas as large as the place it has, in the screen's own pixels.
-export function fitCanvas(canvas, width, height) {
-	const ratio = Math.min(devicePixelRatio || 1, 2);
-	const w = Math.round(width * ratio), h = Math.round(height * ratio);
-	if (canvas.width !== w || canvas.height !== h) {
-		canvas.width = w;
-		canvas.height = h;
-	}
-	const c = canvas.getContext("2d");
-	c.setTransform(ratio, 0, 0, ratio, 0, 0);
-	return c;
-}
+// The corners of each shape but the circle, around 0 and for a radius of 1.
+const CORNERS = {
+	square: [[-0.85, -0.85], [0.85, -0.85], [0.85, 0.85], [-0.85, 0.85]],
+	up: [[0, -1.1], [1.05, 0.8], [-1.05, 0.8]],
+	down: [[0, 1.1], [1.05, -0.8], [-1.05, -0.8]],
+	right: [[1.1, 0], [-0.8, 1.05], [-0.8, -1.05]],
+	diamond: [[0, -1.25], [1.25, 0], [0, 1.25], [-1.25, 0]],
+	hexagon: [[-1.1, 0], [-0.55, -0.95], [0.55, -0.95], [1.1, 0], [0.55, 0.95], [-0.55, 0.95]],
+	plus: [[-0.4, -1.1], [0.4, -1.1], [0.4, -0.4], [1.1, -0.4], [1.1, 0.4], [0.4, 0.4], [0.4, 1.1],
+		[-0.4, 1.1], [-0.4, 0.4], [-1.1, 0.4], [-1.1, -0.4], [-0.4, -0.4]],
+	bar: [[-0.35, -1.1], [0.35, -1.1], [0.35, 1.1], [-0.35, 1.1]],
+};
 
 // Adds the outline of a shape around (x, y) to the path.
 export function shapePath(c, shape, x, y, r) {
-	const polygon = (...points) => {
-		points.forEach(([dx, dy], i) => (i ? c.lineTo(x + dx * r, y + dy * r) : c.moveTo(x + dx * r, y + dy * r)));
+	if (shape === "circle") {
+		circlePath(c, x, y, r);
+	} else {
+		linePath(c, CORNERS[shape].map(([dx, dy]) => [x + dx * r, y + dy * r]));
 		c.closePath();
-	};
-	switch (shape) {
-	case "square": return polygon([-0.85, -0.85], [0.85, -0.85], [0.85, 0.85], [-0.85, 0.85]);
-	case "up": return polygon([0, -1.1], [1.05, 0.8], [-1.05, 0.8]);
-	case "down": return polygon([0, 1.1], [1.05, -0.8], [-1.05, -0.8]);
-	case "right": return polygon([1.1, 0], [-0.8, 1.05], [-0.8, -1.05]);
-	case "diamond": return polygon([0, -1.25], [1.25, 0], [0, 1.25], [-1.25, 0]);
-	case "hexagon": return polygon([-1.1, 0], [-0.55, -0.95], [0.55, -0.95], [1.1, 0], [0.55, 0.95], [-0.55, 0.95]);
-	case "plus": return polygon([-0.4, -1.1], [0.4, -1.1], [0.4, -0.4], [1.1, -0.4], [1.1, 0.4], [0.4, 0.4], [0.4, 1.1],
-		[-0.4, 1.1], [-0.4, 0.4], [-1.1, 0.4], [-1.1, -0.4], [-0.4, -0.4]);
-	case "bar": return polygon([-0.35, -1.1], [0.35, -1.1], [0.35, 1.1], [-0.35, 1.1]);
-	default:
-		c.moveTo(x + r, y);
-		c.arc(x, y, r, 0, 2 * Math.PI);
 	}
 }
 
-// A marker: filled for a request, hollow for an answer, struck through for a refusal.
-export function drawShape(c, shape, x, y, r, colour, ground, hollow, struck) {
-	c.beginPath();
-	shapePath(c, shape, x, y, r);
-	c.fillStyle = hollow ? ground : colour;
-	c.fill();
-	c.lineWidth = 1.5;
-	c.strokeStyle = colour;
-	c.stroke();
-	if (struck) {
-		c.beginPath();
-		c.moveTo(x - r * 1.5, y + r * 1.5);
-		c.lineTo(x + r * 1.5, y - r * 1.5);
-		c.stroke();
+// Adds a stroke through (x, y) that rises to the right, or falls if way is -1.
+export function strikePath(c, x, y, r, way = 1) {
+	linePath(c, [[x - r, y + r * way], [x + r, y - r * way]]);
+}
+
+// The marker of a message: filled for a request, hollow for an answer, struck through for a refusal.
+export function drawMarker(pen, { group, answer, x: says }, x, y, r, { stroke = pen.colours.kinds[group], alpha } = {}) {
+	const style = { stroke, width: 1.5, alpha };
+	pen.path((c) => shapePath(c, GROUPS[group].shape, x, y, r), { ...style, fill: answer ? pen.colours.panel : stroke });
+	if (says?.reject)
+		pen.path((c) => strikePath(c, x, y, r * 1.5), style);
+}
+
+// A marker on a canvas of its own, for a list of what the markers mean.
+export function markerSign(colours, message, size, r, style) {
+	const canvas = el("canvas", { "aria-hidden": "true" });
+	drawMarker(new Pen(canvas, size, size, colours, 2), message, size / 2, size / 2, r, style);
+	return canvas;
+}
+
+// Adds the sign for a message that does not arrive: two bars across its direction (dx, dy) at a cut, a ring with a
+// stroke if the receiver is down, else a cross.
+export function lossPath(c, fate, x, y, r, dx = 0, dy = 0) {
+	if (fate === CUT) {
+		const length = Math.hypot(dx, dy) || 1, ux = dx / length, uy = dy / length;
+		for (const along of [0, 4])
+			linePath(c, [r, -r].map((aside) => [x + ux * along - uy * aside, y + uy * along + ux * aside]));
+	} else if (fate === DOWN) {
+		circlePath(c, x, y, r);
+		strikePath(c, x, y, r * 0.7);
+	} else {
+		strikePath(c, x, y, r, -1);
+		strikePath(c, x, y, r);
 	}
 }
 
-export function crossPath(c, x, y, r) {
-	c.moveTo(x - r, y - r);
-	c.lineTo(x + r, y + r);
-	c.moveTo(x + r, y - r);
-	c.lineTo(x - r, y + r);
+// The colours of a role: { fill, edge, ink }. A pre-candidate and a node that is down are hollow.
+export function roleColours(colours, role) {
+	const isDown = role === "-", edge = colours[isDown ? "role-down" : `role-${role}`];
+	return { fill: isDown || role === "P" ? colours.panel : edge, edge, ink: isDown ? colours.soft : colours[`role-${role}-ink`] };
 }
 
-// Two bars across a line that goes in direction (dx, dy): it met a cut.
-export function barsPath(c, x, y, dx, dy, r) {
-	const length = Math.hypot(dx, dy) || 1, ux = dx / length, uy = dy / length;
-	for (const along of [0, 4]) {
-		c.moveTo(x + ux * along - uy * r, y + uy * along + ux * r);
-		c.lineTo(x + ux * along + uy * r, y + uy * along - ux * r);
-	}
-}
-
-// A ring with a stroke: nobody was there.
-export function nobodyPath(c, x, y, r) {
-	c.moveTo(x + r, y);
-	c.arc(x, y, r, 0, 2 * Math.PI);
-	c.moveTo(x - r * 0.7, y + r * 0.7);
-	c.lineTo(x + r * 0.7, y - r * 0.7);
-}
-
-export function flagPath(c, x, y) {
-	c.moveTo(x, y);
-	c.lineTo(x, y - 13);
-	c.lineTo(x + 9, y - 10);
-	c.lineTo(x, y - 7);
-}
-
-// Slanted lines over a rectangle.
-export function hatch(c, x, y, width, height, step, colour) {
-	if (width <= 0)
+// A stretch of a lane in which a node has one role. y is its middle; bold makes its lines heavier.
+export function drawBand(pen, role, x, y, width, half, { bold = 1, hatch = pen.colours.hatch } = {}) {
+	const { fill, edge } = roleColours(pen.colours, role);
+	const outline = (line, dash) =>
+		pen.box(x + line / 2, y - half + line / 2, Math.max(0, width - line), 2 * half - line, { stroke: edge, width: line, dash });
+	if (role === "-") {
+		pen.hatch(x, y - half, width, 2 * half, 6 * bold, hatch);
+		outline(1, [3 * bold, 3 * bold]);
 		return;
-	c.save();
-	c.beginPath();
-	c.rect(x, y, width, height);
-	c.clip();
-	c.beginPath();
-	for (let at = x - height - ((x - height) % step) - step; at < x + width; at += step) {
-		c.moveTo(at, y + height);
-		c.lineTo(at + height, y);
 	}
-	c.strokeStyle = colour;
-	c.lineWidth = 1;
-	c.stroke();
-	c.restore();
+	pen.box(x, y - half, width, 2 * half, { fill });
+	if (role === "P")
+		outline(2 * bold);
+}
+
+// The flag of a note.
+export function drawFlag(pen, x, y, width) {
+	const { note: fill, "note-ink": stroke } = pen.colours;
+	pen.line([[x, y], [x, y - 13], [x + 9, y - 10], [x, y - 7]], { fill, stroke, width });
 }

@@ -49,7 +49,6 @@ export function readColours() {
 	const style = getComputedStyle(document.documentElement), isDark = themeIsDark();
 	const pick = (value) => /^light-dark\((.+?),\s*(.+)\)$/.exec(value)?.[isDark ? 2 : 1] ?? value;
 	const colours = Object.fromEntries(NAMES.map((name) => [name, pick(style.getPropertyValue(`--${name}`).trim())]));
-	colours.paper = colours.panel; // also where what is drawn lies on another ground
 	colours.kinds = GROUPS.map((g) => colours[`kind-${g.id}`]);
 	colours.terms = Array.from({ length: TERM_COLOURS }, (_, i) => colours[`term-${i}`]);
 	colours.sans = style.getPropertyValue("--sans").trim();

@@ -2,7 +2,7 @@
 // The help, with all keys; and what a new cluster shall be.
 import { el, iconButton } from "../../../timeline/viewer/dom.js";
 import { GROUPS } from "../../../timeline/viewer/kinds.js";
-import { drawShape } from "../../../timeline/viewer/shapes.js";
+import { markerSign } from "../../../timeline/viewer/shapes.js";
 import { inLanguage, say } from "../../../timeline/viewer/words.js";
 import { allMeanings } from "./glossary.js";
 
@@ -41,13 +41,6 @@ const EXPLAINED = [
 	["Drag a line across the stage: it cuts all links that it crosses.", "在舞台上划一条线：它会切断所经过的所有链路。"],
 ];
 
-function sign(group, colours) {
-	const canvas = el("canvas", { width: 2 * SIGN, height: 2 * SIGN, "aria-hidden": "true" }), c = canvas.getContext("2d");
-	c.scale(2, 2);
-	drawShape(c, group.shape, SIGN / 2, SIGN / 2, 7, colours.kinds[GROUPS.indexOf(group)], colours.panel, false, false);
-	return canvas;
-}
-
 export class Guide {
 	constructor(game) {
 		this.game = game;
@@ -66,7 +59,7 @@ export class Guide {
 	openHelp() {
 		const { colours } = this.game;
 		this.show("help", el("button", { type: "button", class: "text-button main", id: "help-tour", onclick: () => this.takeTour() }, say("tour")), el("div", { class: "reading" }, ...EXPLAINED.map((text) => el("p", {}, inLanguage(text)))),
-			el("ul", { class: "kinds" }, ...GROUPS.filter(({ id }) => SHOWN_KINDS.includes(id)).map((group) => el("li", {}, sign(group, colours), say(`kind-${group.id}`)))),
+			el("ul", { class: "kinds" }, ...GROUPS.map(({ id }, group) => SHOWN_KINDS.includes(id) && el("li", {}, markerSign(colours, { group }, SIGN, 7), say(`kind-${id}`)))),
 			el("dl", { class: "key-list" }, ...HELP_KEYS.map(([keys, ...texts]) => el("div", {}, el("dt", {}, ...keys.split(/\s{2,}/).map((key) => el("kbd", {}, key))), el("dd", {}, inLanguage(texts))))),
 			el("h3", {}, say("words")), el("dl", { class: "words" }, ...allMeanings().map(({ name, why }) => el("div", {}, el("dt", {}, name), el("dd", {}, why)))));
 	}

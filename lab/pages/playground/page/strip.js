@@ -13,15 +13,10 @@ const AHEAD = 26; // pixels free behind now
 
 class Picture extends Diagram {
 	// A line that moves with time, not from event to event.
-	drawCursor(c) {
-		const { app } = this, x = app.view.x(app.moment / app.run.tick);
-		c.fillStyle = app.colours.accent;
-		c.fillRect(x - 1, AXIS_HEIGHT - 8, 2, app.lanes.bottom);
-		c.beginPath();
-		c.moveTo(x - 7, AXIS_HEIGHT - 11);
-		c.lineTo(x + 7, AXIS_HEIGHT - 11);
-		c.lineTo(x, AXIS_HEIGHT - 2);
-		c.fill();
+	drawCursor(pen) {
+		const { app } = this, x = app.view.x(app.moment / app.run.tick), fill = app.colours.accent;
+		pen.box(x - 1, AXIS_HEIGHT - 8, 2, app.lanes.bottom, { fill });
+		pen.line([[x - 7, AXIS_HEIGHT - 11], [x + 7, AXIS_HEIGHT - 11], [x, AXIS_HEIGHT - 2]], { fill });
 	}
 }
 
@@ -38,7 +33,7 @@ export class Strip {
 				return this.left + this.width / this.scale;
 			},
 		};
-		Object.assign(this, { hidden: new Set(), chosen: -1, pointed: null, seen: [], density: { draw: () => {} }, widths: new Map() });
+		Object.assign(this, { hidden: new Set(), chosen: -1, pointed: null, seen: [], density: { draw: () => {} } });
 		this.watch(go);
 	}
 
@@ -91,7 +86,7 @@ export class Strip {
 		const { run, view, axis, element } = this, { clientWidth: width, clientHeight: height } = element;
 		if (!width || !height)
 			return;
-		Object.assign(this, { colours, font: `11px ${colours.sans}`, moment: scene.moment, cursor: scene.event });
+		Object.assign(this, { colours, moment: scene.moment, cursor: scene.event });
 		if (this.ops !== run.ops.length + run.answeredBy.size) {
 			this.ops = run.ops.length + run.answeredBy.size;
 			this.clients = new Clients(run, axis);
@@ -111,16 +106,5 @@ export class Strip {
 			return;
 		this.drawn = key;
 		this.picture.draw();
-	}
-
-	widthOf(text) {
-		if (!this.widths.has(text)) {
-			if (this.widths.size > 2000)
-				this.widths.clear();
-			this.measure ??= document.createElement("canvas").getContext("2d");
-			this.measure.font = this.font;
-			this.widths.set(text, this.measure.measureText(text).width);
-		}
-		return this.widths.get(text);
 	}
 }

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+// Draws on a canvas. Each call brings its whole style, so nothing depends on what was drawn before.
+//
+//	shapes: { fill, stroke, width, dash, alpha, round, corner }     round: the ends of lines; corner: a box's radius
+//	texts:  { fill, size, weight, align, baseline }
+
+const MOST_WIDTHS = 5000;
+const widths = new Map(); // of texts, by font and text
+
+// Adds a line through points [x, y] to the path.
+export function linePath(c, points) {
+	points.forEach(([x, y], i) => (i ? c.lineTo(x, y) : c.moveTo(x, y)));
+}
+
+export function circlePath(c, x, y, r) {
+	c.moveTo(x + r, y);
+	c.arc(x, y, r, 0, 2 * Math.PI);
+}
+
+export class Pen {
+	// Empties the canvas and gives it this size, with `ratio` of its own pixels to each pixel of the page.
+	constructor(canvas, width, height, colours, ratio = Math.min(devicePixelRatio || 1, 2)) {
+		const size = { width: Math.round(width * ratio), height: Math.round(height * ratio) };
+		if (canvas.width !== size.width || canvas.height !== size.height)
+			Object.assign(canvas, size);
+		this.colours = colours;
+		this.c = canvas.getContext("2d");
+		this.c.setTransform(ratio, 0, 0, ratio, 0, 0);
+		this.c.clearRect(0, 0, width, height);
+	}
+
+	// trace(c) adds the outline to the path.
+	path(trace, { fill, stroke, width = 1, dash = [], alpha = 1, round = false }) {
+		const { c } = this;
+		c.beginPath();
+		trace(c);
+		c.globalAlpha = alpha;
+		if (fill) {
+			c.fillStyle = fill;
+			c.fill();
+		}
+		if (stroke) {
+			Object.assign(c, { strokeStyle: stroke, lineWidth: width, lineCap: round ? "round" : "butt", lineJoin: round ? "round" : "miter" });
+			c.setLineDash(dash);
+			c.stroke();
+		}
+		c.globalAlpha = 1;
+	}
+
+	line(points, style) {
+		this.path((c) => linePath(c, points), style);
+	}
+
+	circle(x, y, r, style) {
+		this.path((c) => circlePath(c, x, y, r), style);
+	}
+
+	box(x, y, width, height, style) {
+		this.path((c) => (style.corner ? c.roundRect(x, y, width, height, style.corner) : c.rect(x, y, width, height)), style);
+	}
+
+	#font({ size = 11, weight = 400 }) {
+		return `${weight} ${size}px ${this.colours.sans}`;
+	}
+
+	text(text, x, y, style) {
+		const { fill, align = "left", baseline = "middle" } = style;
+		Object.assign(this.c, { font: this.#font(style), fillStyle: fill, textAlign: align, textBaseline: baseline });
+		this.c.fillText(text, x, y);
+	}
+
+	widthOf(text, style = {}) {
+		const key = `${style.size} ${style.weight} ${text}`;
+		if (!widths.has(key)) {
+			if (widths.size > MOST_WIDTHS)
+				widths.clear();
+			this.c.font = this.#font(style);
+			widths.set(key, this.c.measureText(text).width);
+		}
+		return widths.get(key);
+	}
+
+	// Shows of draw() only what lies inside the outline that trace(c) adds.
+	inside(trace, draw) {
+		const { c } = this;
+		c.save();
+		c.beginPath();
+		trace(c);
+		c.clip();
+		draw();
+		c.restore();
+	}
+
+	// Slanted lines over a rectangle.
+	hatch(x, y, width, height, step, stroke) {
+		this.inside((c) => c.rect(x, y, Math.max(0, width), height), () => this.path((c) => {
+			for (let at = x - height - ((x - height) % step) - step; at < x + width; at += step)
+				linePath(c, [[at, y + height], [at + height, y]]);
+		}, { stroke }));
+	}
+}
