@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who the members are, and their logs below each other, index by index, as in the paper's figures.
-import { el } from "../../timeline/viewer/dom.js";
+import { el, refill, setText } from "../../timeline/viewer/dom.js";
 import { say } from "../../timeline/viewer/words.js";
 import { TERM_COLOURS } from "../../timeline/viewer/kinds.js";
 import { entryLines, entryText } from "./entry.js";
@@ -23,14 +23,6 @@ function termAt(log, index) {
 		if (first <= index)
 			term = its;
 	return term;
-}
-
-// Changes an element only if that is another than before.
-function put(element, key, make) {
-	if (element.dataset.key === key)
-		return;
-	element.dataset.key = key;
-	element.replaceChildren(...[make()].flat());
 }
 
 function roleText({ state, member }) {
@@ -86,7 +78,7 @@ export class Board {
 		this.logs.classList.toggle("many", all.length > 6);
 		const short = shortNames(all.map(({ member }) => member));
 		const high = Math.max(1, ...all.map(({ state }) => state?.last ?? 0)), low = Math.max(1, high - this.room(unit) + 1);
-		put(this.indexes, `${low} ${high}`, () => Array.from({ length: high - low + 1 }, (_, k) => el("span", {}, String(low + k))));
+		refill(this.indexes, `${low} ${high}`, () => Array.from({ length: high - low + 1 }, (_, k) => el("span", {}, String(low + k))));
 		all.forEach((one, i) => {
 			this.updateWho(rows[i], one, entries, short[i]);
 			this.updateLog(rows[i], one, entries, short[i], low, high);
@@ -95,7 +87,7 @@ export class Board {
 
 	updateWho(row, { member, state }, entries, short) {
 		const role = state?.role ?? "-", text = roleText({ member, state });
-		put(row.who, [short, member.name, text, state?.term, member.view].join(), () => [
+		refill(row.who, [short, member.name, text, state?.term, member.view].join(), () => [
 			el("span", { class: `badge role-${role === "-" ? "down" : role}` }, short),
 			el("span", { class: "what" }, el("span", { class: "role" }, text),
 				state && role !== "-" && el("span", { class: "term" }, `${say("term")} ${state.term}`),
@@ -103,19 +95,18 @@ export class Board {
 		row.lane.classList.toggle("is-down", role === "-");
 		const last = state?.log && entries.at(state.last, termAt(state.log, state.last));
 		const words = state && role !== "-" ? say("member-says", nameOf(member), text, state.term, state.last, state.commit, state.applied ?? "?") + (last ? ` ${say("last-entry", entryText(last))}` : "") : `${nameOf(member)}: ${text}`;
-		if (row.words.textContent !== words)
-			row.words.textContent = words;
+		setText(row.words, words);
 	}
 
 	updateLog(row, { state }, entries, short, low, high) {
 		if (!state?.log) {
-			put(row.log, "", () => []);
+			refill(row.log, "", () => []);
 			return;
 		}
 		const { role, last, commit, applied, first, log } = state;
 		row.log.classList.toggle("is-down", role === "-");
 		const known = Array.from({ length: high - low + 1 }, (_, k) => (entries.at(low + k, termAt(log, low + k)) ? 1 : 0));
-		put(row.log, [role, last, commit, applied, first, log.join(), low, high, short, known.join("")].join(), () => [
+		refill(row.log, [role, last, commit, applied, first, log.join(), low, high, short, known.join("")].join(), () => [
 			el("span", { class: `badge role-${role === "-" ? "down" : role}` }, short),
 			el("span", { class: "cells" }, cells(state, low, high, entries)),
 			el("span", { class: "numbers" }, say("committed-to", commit))]);

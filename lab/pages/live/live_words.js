@@ -3,7 +3,7 @@
 import { learnWords, say } from "../../timeline/viewer/words.js";
 import { el } from "../../timeline/viewer/dom.js";
 
-const LIVE_WORDS = {
+learnWords({
 	"live": ["RaftLab live", "RaftLab 实况"],
 	"told": ["What has happened", "经过"],
 	"try": ["Stop the leader, and watch the others elect another one.", "停掉 leader，看其他成员如何选出新的 leader。"],
@@ -88,9 +88,7 @@ const LIVE_WORDS = {
 	"password": ["Password", "密码"],
 	"sign-in": ["Watch", "观看"],
 	"sign-in-failed": ["That did not work: {0}", "未成功：{0}"],
-};
-
-learnWords(LIVE_WORDS);
+});
 
 // A text in which members stand out: their names are elements.
 export function sayWith(key, ...values) {

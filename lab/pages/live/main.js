@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page /lab: hears what the members tell, and shows it.
-import { el, iconButton } from "../../timeline/viewer/dom.js";
+import { el, iconButton, refill } from "../../timeline/viewer/dom.js";
+import { pageTools, watchKeys } from "../../timeline/viewer/widgets.js";
 import { say, speak, switchLanguage, languageName } from "../../timeline/viewer/words.js";
-import { readColours, stillness, themeIsDark, toggleTheme, watchTheme } from "../../timeline/viewer/theme.js";
+import { readColours, stillness, toggleTheme, watchTheme } from "../../timeline/viewer/theme.js";
 import { Board } from "./board.js";
 import { Feed } from "./feed.js";
 import { Film, placeAt } from "./film.js";
@@ -50,7 +51,6 @@ class Page {
 	}
 
 	build() {
-		const button = (name, label, action) => iconButton(name, label, action);
 		this.title = el("h2");
 		this.text = el("p", { class: "why" });
 		this.headline = el("section", { class: "headline", role: "status", "aria-live": "polite" }, this.title, this.text);
@@ -58,15 +58,13 @@ class Page {
 		this.canvas = el("canvas", { role: "img", "aria-label": say("picture") });
 		this.picture = new Picture(this.canvas);
 		this.lines = el("ol", { class: "story", "aria-label": say("told"), tabindex: "0" });
-		this.holdButton = button("pause", say("hold"), () => this.hold());
+		this.holdButton = iconButton("pause", say("hold"), () => this.hold());
 		this.heldText = el("span", { class: "held" });
 		this.key = el("div", { class: "key", "aria-hidden": "true" });
 		document.title = say("live");
 		speak();
 		document.body.replaceChildren(el("div", { class: "page" },
-			el("header", { class: "top" }, el("h1", {}, say("live")), this.heldText, el("div", { class: "tools" }, this.holdButton,
-				el("button", { type: "button", class: "text-button", "aria-label": say("language-label"), onclick: () => this.changeLanguage() }, say("language")),
-				this.themeButton = button("theme", "", () => this.changeTheme()))),
+			el("header", { class: "top" }, el("h1", {}, say("live")), this.heldText, el("div", { class: "tools" }, this.holdButton, pageTools(() => this.changeLanguage()))),
 			this.headline,
 			el("main", {}, el("div", { class: "stage" }, this.board.lanes, this.canvas),
 				el("div", { class: "log-side" }, this.board.indexes, this.board.logs)),
@@ -76,13 +74,7 @@ class Page {
 
 	recolour() {
 		this.colours = readColours();
-		this.themeButton.title = this.themeButton.ariaLabel = say(themeIsDark() ? "to-light" : "to-dark");
 		this.key.replaceChildren(...markerKey(this.colours));
-	}
-
-	changeTheme() {
-		toggleTheme();
-		this.recolour();
 	}
 
 	changeLanguage() {
@@ -100,17 +92,6 @@ class Page {
 	step(by) {
 		const now = performance.now(), moment = (this.held || now) + by;
 		this.hold(moment >= now ? 0 : moment);
-	}
-
-	watchKeys() {
-		const keys = { " ": () => this.hold(), ArrowLeft: () => this.step(-BACK), ArrowRight: () => this.step(BACK), End: () => this.hold(0),
-			t: () => this.changeTheme(), l: () => this.changeLanguage() };
-		document.addEventListener("keydown", (event) => {
-			if (event.ctrlKey || event.metaKey || event.altKey || event.target.closest?.("input, button, dialog") || !Object.hasOwn(keys, event.key))
-				return;
-			event.preventDefault();
-			keys[event.key]();
-		});
 	}
 
 	// --- each frame -----------------------------------------------------------------------------
@@ -160,18 +141,18 @@ class Page {
 	// mayTry: the cluster stands the loss of its leader.
 	putStory(moment, mayTry) {
 		const told = this.story.filter((line) => line.x <= moment).reverse(), key = `${told.length} ${told[0]?.x} ${languageName()} ${mayTry}`;
-		if (this.lines.dataset.key === key)
-			return;
-		this.lines.dataset.key = key;
-		const lines = told.map(({ tone, parts, x }) => el("li", { "data-tone": tone },
-			el("time", {}, new Date(performance.timeOrigin + x).toTimeString().slice(0, 8)), el("span", {}, ...parts.map((p) => p.cloneNode?.(true) ?? p))));
-		this.lines.replaceChildren(...(told.length ? lines : mayTry ? [el("li", {}, say("try"))] : []));
+		const item = ({ tone, parts, x }) => el("li", { "data-tone": tone },
+			el("time", {}, new Date(performance.timeOrigin + x).toTimeString().slice(0, 8)), el("span", {}, ...parts.map((p) => p.cloneNode?.(true) ?? p)));
+		refill(this.lines, key, () => (told.length || !mayTry ? told.map(item) : [el("li", {}, say("try"))]));
 	}
 
 	start() {
 		watchTheme(() => this.recolour());
-		this.build(); // in the colours of the system
-		this.watchKeys();
+		this.build();
+		watchKeys({
+			" ": () => this.hold(), ArrowLeft: () => this.step(-BACK), ArrowRight: () => this.step(BACK), End: () => this.hold(0),
+			t: toggleTheme, l: () => this.changeLanguage(),
+		}, ({ target }) => target.closest?.("input, button, dialog"));
 		this.feed.run();
 		const next = () => {
 			this.frame();

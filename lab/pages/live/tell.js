@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What is going on, in a sentence or two that need no knowledge of Raft; and what has happened, a line each.
+import { roleNews } from "../../timeline/viewer/kinds.js";
 import { sayWith, named, namedAll } from "./live_words.js";
 import { blanks, whatIsMissing } from "./missing.js";
 
@@ -75,16 +76,9 @@ export function storyLine(film, { member, before, state, snapshot }) {
 		return before.role === "-" ? null : line("bad", "said-gone");
 	if (before.role === "-" && !state.inferred)
 		return line("good", "said-back");
-	if (state.role !== before.role) {
-		if (state.role === "L")
-			return line("good", "said-leads", state.term);
-		if (state.role === "C")
-			return line("vote", "said-stands", state.term);
-		if (state.role === "P")
-			return line("vote", "said-asks");
-		if (before.role === "L")
-			return line("bad", "said-down");
-	}
+	const news = roleNews(before.role, state.role);
+	if (news)
+		return line(...news, state.term);
 	const voted = state.vote !== before.vote && state.vote !== "0" && state.vote !== member.id && film.members.get(state.vote);
 	return voted ? line("vote", "said-votes", named(voted), state.term) : null;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The sentence that says what is going on, and what a screen reader hears of it: not each word, but the latest one as soon
 // as it has come to its end.
-import { el } from "../../timeline/viewer/dom.js";
+import { el, setText } from "../../timeline/viewer/dom.js";
 
 const SPOKEN_EVERY = 2500; // milliseconds
 
@@ -15,9 +15,8 @@ export class Headline {
 	}
 
 	show({ tone, title, why }) {
-		for (const [element, text] of [[this.title, title], [this.why, why]])
-			if (element.textContent !== text)
-				element.textContent = text;
+		setText(this.title, title);
+		setText(this.why, why);
 		this.element.dataset.tone = tone;
 	}
 

@@ -3,7 +3,7 @@
 // goes through here; the parts are drawn anew once before the next frame.
 import { el, icon, iconButton } from "./dom.js";
 import { say, speak, inLanguage, languageName, switchLanguage } from "./words.js";
-import { readColours, themeIsDark, toggleTheme, watchTheme, watchPrinting, stillness } from "./theme.js";
+import { readColours, watchTheme, watchPrinting, stillness } from "./theme.js";
 import { Axis } from "./axis.js";
 import { View } from "./view.js";
 import { Clients } from "./lanes.js";
@@ -18,7 +18,8 @@ import { Source } from "./source.js";
 import { Help } from "./help.js";
 import { Callout } from "./callout.js";
 import { watchPointer } from "./pointer.js";
-import { watchKeys } from "./keys.js";
+import { listenToKeys } from "./keys.js";
+import { pageTools, Toast } from "./widgets.js";
 import { readHash, writeHash } from "./hash.js";
 import { eventText, changeTexts, messageText, brokeText, leadersStory } from "./describe.js";
 
@@ -34,11 +35,8 @@ export class App {
 		this.ofPlace = run.ids.map(() => null);
 		this.useAxis(readHash().a ?? run.open.a);
 		watchTheme(() => this.recolour());
-		watchPrinting(() => {
-			this.recolour();
-			this.show();
-		});
-		watchKeys(this);
+		watchPrinting(() => this.show());
+		listenToKeys(this);
 		this.sizes = new ResizeObserver(() => this.resized());
 		addEventListener("hashchange", () => this.obeyHash());
 	}
@@ -54,7 +52,7 @@ export class App {
 		this.callout = new Callout(this);
 		this.frame = el("div", { class: "frame" }, this.canvas, this.callout.element, this.tip);
 		this.readOut = el("p", { class: "unseen", id: "read-out", role: "status", "aria-live": "polite" });
-		this.toast = el("p", { class: "toast", role: "status", "aria-live": "polite", hidden: true });
+		this.toast = new Toast(1800);
 		this.diagram = new Diagram(this, this.canvas, this.frame);
 		this.source = new Source(this);
 		this.overview = new Overview(this);
@@ -68,7 +66,7 @@ export class App {
 				el("div", { class: "left" }, this.story.element, this.now.element),
 				el("section", { class: "stage", "aria-label": say("diagram") }, this.bar(), this.frame, this.overview.element),
 				this.legend.element, this.nodes.element),
-			this.source.element, this.help.element, this.readOut, this.toast);
+			this.source.element, this.help.element, this.readOut, this.toast.element);
 		this.sizes.disconnect();
 		this.sizes.observe(this.frame);
 		watchPointer(this, this.canvas);
@@ -80,17 +78,13 @@ export class App {
 		const { run } = this, options = run.options.filter(([, value]) => value !== "0" && value !== "");
 		const facts = [say("count-nodes", run.ids.length), say("count-events", Math.max(0, run.count - 1).toLocaleString("en")),
 			run.seed && say("seed", run.seed)].filter(Boolean);
-		this.themeButton = iconButton("theme", say(themeIsDark() ? "to-light" : "to-dark"), () => this.switchTheme(), { id: "theme" });
 		this.root.classList.toggle("many", run.ids.length > 5);
 		return el("header", { class: "top" },
 			el("div", { class: "titles" }, el("h1", {}, inLanguage(run.title) || say("viewer")),
 				el("p", { class: "facts" }, ...facts.map((fact) => el("span", {}, fact)),
 					options.length > 0 && el("details", { class: "options" }, el("summary", {}, say("options")),
 						el("span", { class: "option-list" }, ...options.map(([name, value]) => el("code", {}, `${name}=${value}`)))))),
-			el("div", { class: "tools" },
-				el("button", { type: "button", class: "text-button", id: "language", lang: languageName() === "zh" ? "en" : "zh-CN", "aria-label": say("language-label"), onclick: () => this.switchLanguage() }, say("language")),
-				this.themeButton,
-				el("button", { type: "button", class: "icon-button", id: "help", "aria-label": say("help"), title: `${say("help")} (?)`, onclick: () => this.help.toggle() }, "?")));
+			el("div", { class: "tools" }, pageTools(() => this.switchLanguage(), () => this.help.toggle())));
 	}
 
 	bar() {
@@ -225,11 +219,6 @@ export class App {
 		this.changed();
 	}
 
-	switchTheme() {
-		toggleTheme();
-		this.recolour();
-	}
-
 	switchLanguage() {
 		switchLanguage();
 		this.build();
@@ -242,7 +231,7 @@ export class App {
 		if (place)
 			this.source.open(place, document.activeElement);
 		else
-			this.tell(say("no-source"));
+			this.toast.tell(say("no-source"));
 	}
 
 	escape() {
@@ -286,9 +275,6 @@ export class App {
 	recolour() {
 		this.colours = readColours();
 		this.overview.made = null;
-		const label = say(themeIsDark() ? "to-light" : "to-dark");
-		this.themeButton.setAttribute("aria-label", label);
-		this.themeButton.title = `${label} (t)`;
 		this.legend.draw();
 		this.changed();
 	}
@@ -356,21 +342,8 @@ export class App {
 		}
 	}
 
-	tell(text) {
-		this.toast.textContent = text;
-		this.toast.hidden = false;
-		clearTimeout(this.toastLater);
-		this.toastLater = setTimeout(() => (this.toast.hidden = true), 1800);
-	}
-
-	// ---- for drawing
-
+	// The events of one node.
 	eventsOf(place) {
-		if (!this.ofPlace[place]) {
-			const events = [];
-			this.run.place.forEach((p, e) => p === place && events.push(e));
-			this.ofPlace[place] = Int32Array.from(events);
-		}
-		return this.ofPlace[place];
+		return (this.ofPlace[place] ??= Int32Array.from(this.run.place.keys()).filter((e) => this.run.place[e] === place));
 	}
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Events and messages in words. lab/timeline/tell.c tells events by the same sentences.
-import { languageName, learnWords, say } from "./words.js";
+import { inLanguage, languageName, learnWords, say } from "./words.js";
 import { EVENT_WORDS } from "./event_words.js";
 import { ARRIVED, DOWN, FATES } from "./kinds.js";
 
@@ -17,6 +17,12 @@ const n = (value) => (Number.isFinite(value) ? value : 0);
 export function brokeText(run) {
 	const last = run.story.zh.at(-1);
 	return languageName() === "zh" && last?.event === run.failure.event ? last.text : run.failure.detail;
+}
+
+// "Election Safety: at most ..." is the name of a promise, and the rest.
+export function promiseOf(failure) {
+	const text = inLanguage(failure.text), [, name, rest] = /^([^:：]{1,40})[:：]\s*(.+)$/s.exec(text) ?? [null, failure.property, text];
+	return { name, rest };
 }
 
 // The papers' names of messages are etcd's to the words, and a pre-vote says what a vote says.

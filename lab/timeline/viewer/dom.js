@@ -17,6 +17,26 @@ export function el(tag, props = {}, ...children) {
 	return e;
 }
 
+// Changes the text only if it is another, so that a screen reader reads it once.
+export function setText(element, text) {
+	if (element.textContent !== text)
+		element.textContent = text;
+}
+
+// Gives an element the children that make() returns, unless it has those that belong to this key.
+export function refill(element, key, make) {
+	if (element.dataset.key === key)
+		return;
+	element.dataset.key = key;
+	element.replaceChildren(...make());
+}
+
+// The point of a mouse or finger, from the element's top left corner.
+export function pointIn(element, { clientX, clientY }) {
+	const { left, top } = element.getBoundingClientRect();
+	return { x: clientX - left, y: clientY - top };
+}
+
 const ICONS = {
 	first: "M5 4v16M20 5 9 12l11 7z",
 	back: "M17 4 7 12l10 8z",

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The help: keys, and how to read the picture.
-import { el, iconButton } from "./dom.js";
-import { languageName, say } from "./words.js";
+import { el } from "./dom.js";
+import { closeButton, keyList } from "./widgets.js";
+import { inLanguage, say } from "./words.js";
 
 const KEYS = [
 	["← →", "one event back, on; of the chosen node only, if one is chosen", "上一个、下一个事件；若选定了节点，则只在该节点的事件间移动"],
@@ -37,13 +38,10 @@ const READING = [
 
 export class Help {
 	constructor() {
-		const zh = languageName() === "zh";
 		this.element = el("dialog", { class: "help", "aria-labelledby": "help-title" },
-			el("header", {}, el("h2", { id: "help-title" }, say("help")), iconButton("close", `${say("close")} (Esc)`, () => this.element.close())),
+			el("header", {}, el("h2", { id: "help-title" }, say("help")), closeButton(() => this.element.close(), `${say("close")} (Esc)`)),
 			el("div", { class: "help-body", tabindex: "0", "data-own-keys": true },
-				el("ul", { class: "reading" }, ...READING.map((text) => el("li", {}, text[zh ? 1 : 0]))),
-				el("dl", { class: "key-list" }, ...KEYS.map(([keys, en, chinese]) => el("div", {},
-					el("dt", {}, ...keys.split(/\s{2,}/).map((k) => el("kbd", {}, k))), el("dd", {}, zh ? chinese : en))))));
+				el("ul", { class: "reading" }, ...READING.map((text) => el("li", {}, inLanguage(text)))), keyList(KEYS)));
 		this.element.addEventListener("click", (event) => {
 			if (event.target === this.element)
 				this.element.close();

@@ -29,6 +29,13 @@ export function isAnswer(type) {
 export const ROLES = ["F", "P", "C", "L", "-"];
 export const HALF = { F: 7, P: 9, C: 9, L: 11, "-": 7 };
 
+const NEW_ROLE = { L: ["good", "said-leads"], C: ["vote", "said-stands"], P: ["vote", "said-asks"] };
+
+// The line of a story that a change of role is worth: [tone, word], or nothing.
+export function roleNews(before, role) {
+	return role !== before && (NEW_ROLE[role] ?? (before === "L" && ["bad", "said-down"]));
+}
+
 // What becomes of a message.
 export const FATES = ["arrived", "lost", "cut", "down", "onway", "copy"];
 export const ARRIVED = 0;

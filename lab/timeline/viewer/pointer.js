@@ -4,6 +4,7 @@
 // wherever something is out of sight: there it zooms with Ctrl, which is what a touchpad
 // sends for two fingers.
 import { arrowOf } from "./arrows.js";
+import { pointIn } from "./dom.js";
 import { HALF } from "./kinds.js";
 import { lastAtMost } from "./sorted.js";
 
@@ -62,10 +63,6 @@ const TAP = 6; // pixels that a tap may wander
 export function watchPointer(app, canvas) {
 	const down = new Map();
 	let moved = 0, pinch = 0;
-	const place = (event) => {
-		const box = canvas.getBoundingClientRect();
-		return { x: event.clientX - box.left, y: event.clientY - box.top };
-	};
 	const spread = () => {
 		const [a, b] = [...down.values()];
 		return { size: Math.max(20, Math.abs(a.x - b.x)), middle: (a.x + b.x) / 2 - app.lanes.gutter };
@@ -74,16 +71,17 @@ export function watchPointer(app, canvas) {
 	canvas.addEventListener("pointerdown", (event) => {
 		if (event.button > 0)
 			return;
-		down.set(event.pointerId, place(event));
+		down.set(event.pointerId, pointIn(canvas, event));
 		canvas.setPointerCapture(event.pointerId);
 		moved = down.size > 1 ? Infinity : 0;
 		pinch = down.size === 2 ? spread().size : 0;
 		app.stop();
 	});
 	canvas.addEventListener("pointermove", (event) => {
-		const now = place(event), was = down.get(event.pointerId);
+		const now = pointIn(canvas, event), was = down.get(event.pointerId);
 		if (!was) {
-			point(now, event.pointerType === "mouse");
+			if (event.pointerType === "mouse")
+				app.point(pick(app, now.x, now.y, 7), now.x, now.y);
 			return;
 		}
 		moved += Math.hypot(now.x - was.x, now.y - was.y);
@@ -103,7 +101,7 @@ export function watchPointer(app, canvas) {
 	const up = (event) => {
 		if (!down.delete(event.pointerId) || event.type === "pointercancel" || moved > TAP)
 			return;
-		const { x, y } = place(event), near = event.pointerType === "mouse" ? 8 : 18;
+		const { x, y } = pointIn(canvas, event), near = event.pointerType === "mouse" ? 8 : 18;
 		if (x < app.lanes.gutter) {
 			app.choose(app.lanes.at(y));
 			return;
@@ -116,7 +114,7 @@ export function watchPointer(app, canvas) {
 	canvas.addEventListener("pointerleave", () => app.point(null));
 	const scrolls = () => [canvas.parentElement, document.documentElement].some((e) => e.scrollHeight > e.clientHeight + 1);
 	canvas.addEventListener("wheel", (event) => {
-		const unit = event.deltaMode === 1 ? 16 : 1, { x } = place(event);
+		const unit = event.deltaMode === 1 ? 16 : 1, { x } = pointIn(canvas, event);
 		if (event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY))
 			app.view.panBy((event.deltaX || event.deltaY) * unit);
 		else if (!event.ctrlKey && scrolls())
@@ -126,9 +124,4 @@ export function watchPointer(app, canvas) {
 		event.preventDefault();
 		app.moved();
 	}, { passive: false });
-
-	function point({ x, y }, mouse) {
-		if (mouse)
-			app.point(pick(app, x, y, 7), x, y);
-	}
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The source that was compiled, in a drawer, at the line that spoke or the function that
 // handled the event.
-import { el, iconButton, copyText } from "./dom.js";
+import { el } from "./dom.js";
+import { closeButton, copyButton } from "./widgets.js";
 import { say } from "./words.js";
 
 const BY_MESSAGE = {
@@ -78,9 +79,7 @@ export class Source {
 		this.place = el("code", { class: "source-place" });
 		this.code = el("div", { class: "code", tabindex: "0", role: "region", "aria-label": say("source"), "data-own-keys": true });
 		this.element = el("aside", { class: "drawer", hidden: true, "aria-label": say("source") },
-			el("header", {}, this.place,
-				iconButton("copy", say("copy"), async () => app.tell(say(await copyText(this.place.textContent) ? "copied" : "not-copied"))),
-				iconButton("close", `${say("close")} (Esc)`, () => this.close())),
+			el("header", {}, this.place, copyButton(() => this.place.textContent, app.toast), closeButton(() => this.close(), `${say("close")} (Esc)`)),
 			this.code);
 	}
 

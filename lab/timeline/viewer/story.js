@@ -1,21 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 // What one reads first: which property broke and how it came to that, or what to look at.
-import { el, icon, iconButton, copyText } from "./dom.js";
+import { el, icon } from "./dom.js";
+import { copyButton } from "./widgets.js";
 import { say, inLanguage, languageName } from "./words.js";
-import { brokeText } from "./describe.js";
+import { brokeText, promiseOf } from "./describe.js";
 import { timeText } from "./diagram.js";
+
+// A button that goes to an event, as the key does.
+function jumpButton(app, event, id, word, key) {
+	const where = say("where", event, timeText(app.run, app.run.times[event] ?? 0)), onclick = () => app.go(event, { near: true });
+	return el("button", { type: "button", class: "jump", id, "aria-label": `${say(word)}: ${where}`, title: `${say(word)} (${key})`, onclick }, icon("target"), where);
+}
 
 function failureCard(app) {
 	const { run } = app, { failure } = run;
 	if (!failure)
 		return el("section", { class: "card good" }, el("h2", {}, el("span", { class: "sign", "aria-hidden": "true" }, "✓"), say("no-failure")));
-	const where = say("where", failure.event, timeText(run, run.times[failure.event] ?? 0));
-	// "Election Safety: at most ..." has its name in front.
-	const promise = inLanguage(failure.text), [, name, rest] = /^([^:：]{1,40})[:：]\s*(.+)$/s.exec(promise) ?? [null, failure.property, promise];
+	const { name, rest } = promiseOf(failure);
 	return el("section", { class: "card bad", "aria-labelledby": "broken" },
 		el("p", { class: "kicker" }, el("span", { class: "sign", "aria-hidden": "true" }, "✗"), say("broken"),
-			el("button", { type: "button", class: "jump", id: "jump", "aria-label": `${say("jump-failure")}: ${where}`, title: `${say("jump-failure")} (f)`,
-				onclick: () => app.go(failure.event, { near: true }) }, icon("target"), where)),
+			jumpButton(app, failure.event, "jump", "jump-failure", "f")),
 		el("h2", { id: "broken" }, name),
 		el("dl", {},
 			el("dt", {}, say("promise")), el("dd", { class: "promise" }, rest),
@@ -27,11 +31,9 @@ function leftCard(app) {
 	const { run } = app, { left } = run;
 	if (!left)
 		return null;
-	const where = say("where", left.event, timeText(run, run.times[left.event] ?? 0));
 	return el("section", { class: "card left-path", "aria-labelledby": "left-path" },
 		el("p", { class: "kicker" }, el("span", { class: "sign", "aria-hidden": "true" }, "↯"), el("span", { id: "left-path" }, say("left-path")),
-			el("button", { type: "button", class: "jump", id: "jump-left", "aria-label": `${say("jump-left")}: ${where}`, title: `${say("jump-left")} (p)`,
-				onclick: () => app.go(left.event, { near: true }) }, icon("target"), where)),
+			jumpButton(app, left.event, "jump-left", "jump-left", "p")),
 		el("dl", {},
 			el("dt", {}, say("reference")), el("dd", {}, inLanguage(left.reference)),
 			el("dt", {}, say("yours")), el("dd", { class: "happened" }, inLanguage(left.yours)),
@@ -53,7 +55,7 @@ export class Story {
 			lines.length > 0 && el("section", { class: "tale" }, el("h2", {}, say(app.untold ? "story-leaders" : run.failure ? "story" : "story-good")), el("ol", {}, ...this.items)),
 			run.command && el("section", { class: "replay" }, el("h2", {}, say("replay")),
 				el("div", { class: "command" }, el("code", { tabindex: "0" }, run.command),
-					iconButton("copy", say("copy"), async () => app.tell(say(await copyText(run.command) ? "copied" : "not-copied")), { id: "copy-command" })))));
+					copyButton(() => run.command, app.toast, { id: "copy-command" })))));
 	}
 
 	// The line of the story that is told at the cursor, or was told last before it. When

@@ -12,6 +12,7 @@ export const stillness = matchMedia("(prefers-reduced-motion: reduce)");
 
 let chosen = null; // null: as the system has it
 let onPaper = false;
+const watchers = [];
 
 export function themeIsDark() {
 	return !onPaper && (chosen ?? (dark.matches ? "dark" : "light")) === "dark";
@@ -19,6 +20,7 @@ export function themeIsDark() {
 
 function putTheme() {
 	document.documentElement.dataset.theme = themeIsDark() ? "dark" : "light";
+	watchers.forEach((changed) => changed());
 }
 
 export function toggleTheme() {
@@ -26,23 +28,23 @@ export function toggleTheme() {
 	putTheme();
 }
 
-// Paper is light. Calls changed before a page is printed, and when it has been.
-export function watchPrinting(changed) {
+// Calls changed() whenever the page has other colours.
+export function watchTheme(changed) {
+	watchers.push(changed);
+}
+
+// Paper is light. Calls redraw() before a page is printed, and afterwards.
+export function watchPrinting(redraw) {
 	for (const [name, begins] of [["beforeprint", true], ["afterprint", false]])
 		addEventListener(name, () => {
 			onPaper = begins;
 			putTheme();
-			changed();
+			redraw();
 		});
 }
 
-export function watchTheme(changed) {
-	putTheme();
-	dark.addEventListener("change", () => {
-		putTheme();
-		changed();
-	});
-}
+dark.addEventListener("change", putTheme);
+putTheme();
 
 // A picture is drawn in one of the two colours that theme.css has for each name.
 export function readColours() {

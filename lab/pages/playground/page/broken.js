@@ -3,15 +3,9 @@
 // line by line.
 import { el } from "../../../timeline/viewer/dom.js";
 import { inLanguage, languageName, say } from "../../../timeline/viewer/words.js";
-import { brokeText } from "../../../timeline/viewer/describe.js";
+import { brokeText, promiseOf } from "../../../timeline/viewer/describe.js";
 import { storyLine } from "./diary.js";
 import { lineOfStep } from "../../stage/missing.js";
-
-// "Election Safety: at most ..." is its name and the promise.
-export function promiseOf(failure) {
-	const text = inLanguage(failure.text), [, name, rest] = /^([^:：]{1,40})[:：]\s*(.+)$/s.exec(text) ?? [null, failure.property, text];
-	return { name, rest };
-}
 
 // "Replication Step4 (raft/raft.c:1110)", as build/sim says it.
 function withPlace(step) {

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Time and the whole cluster: the buttons around the stage.
 import { el, icon, iconButton } from "../../../timeline/viewer/dom.js";
+import { textButton } from "../../../timeline/viewer/widgets.js";
 import { say } from "../../../timeline/viewer/words.js";
 
 const SLOWEST = -4, QUICKEST = 3; // powers of two
 
-function wide(id, name, key, action) {
-	return el("button", { type: "button", class: "text-button", id, title: `${say(name)} (${key})`, onclick: action }, say(name));
-}
+const wide = (id, word, key, action) => textButton(word, action, { id, title: `${say(word)} (${key})` });
 
 export class Controls {
 	constructor(game) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What has happened, a line each: of all that a run has, only what one wants to remember.
 import { el } from "../../../timeline/viewer/dom.js";
+import { roleNews } from "../../../timeline/viewer/kinds.js";
 import { lastAtMost } from "../../../timeline/viewer/sorted.js";
 import { languageName, say } from "../../../timeline/viewer/words.js";
 import { listed } from "../../stage/tell.js";
@@ -18,20 +19,10 @@ function lineOf(run, e) {
 	case "start": return null;
 	default:
 	}
-	if (view.role !== old.role) {
-		if (view.role === "L")
-			return ["good", "said-leads", id, view.term];
-		if (view.role === "C")
-			return ["vote", "said-stands", id, view.term];
-		if (view.role === "P")
-			return ["vote", "said-asks", id];
-		if (old.role === "L")
-			return ["bad", "said-down", id];
-	}
-	const vote = view.vote && (view.vote !== old.vote || view.term !== old.term);
-	if (vote)
-		return ["vote", "said-votes", id, view.vote, view.term];
-	return null;
+	const news = roleNews(old.role, view.role), votes = view.vote && (view.vote !== old.vote || view.term !== old.term);
+	if (news)
+		return [...news, id, view.term];
+	return votes ? ["vote", "said-votes", id, view.vote, view.term] : null;
 }
 
 const answerOf = (run, op) => (op.kind === "put" ? ["good", "said-confirmed", `${op.key}=${op.value}`] : ["good", "said-read", op.node, op.key, op.value || "–"]);

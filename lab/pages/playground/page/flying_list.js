@@ -1,35 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 // The messages that are on their way, as a list: for who can't hit them, or see them.
-import { el, iconButton } from "../../../timeline/viewer/dom.js";
+import { el } from "../../../timeline/viewer/dom.js";
 import { messageText } from "../../../timeline/viewer/describe.js";
+import { textButton } from "../../../timeline/viewer/widgets.js";
 import { say } from "../../../timeline/viewer/words.js";
 import { messageDeeds } from "./deeds.js";
-import { linesKey } from "./lines.js";
+import { Dialog } from "./dialog.js";
 
-export class FlyingList {
+export class FlyingList extends Dialog {
 	constructor(game) {
-		this.game = game;
-		this.element = el("dialog", { class: "dialog", id: "flying-list", "aria-labelledby": "flying-title" });
-		this.element.addEventListener("close", () => game.hold("list", false));
+		super(game, "flying-list");
 	}
 
 	open() {
-		this.game.hold("list", true);
-		this.build();
-		this.element.showModal();
+		const { game } = this, { run } = game.recording, flying = game.scene.flying();
+		const item = ({ number, m }) => el("li", {}, el("span", {}, messageText(run, m)), el("div", { class: "row" },
+			...messageDeeds(number).map((deed) => textButton(deed.word, () => this.take(deed), { "data-do": deed.word })),
+			textButton("do-lines", () => this.showLines(number), { "data-do": "do-lines" })));
+		this.show("in-flight", el("ul", { class: "flying" }, ...(flying.length ? flying.map(item) : [el("li", {}, say("none-in-flight"))])));
 	}
 
-	build() {
-		const { game } = this, { run } = game.recording, flying = game.scene.flying();
-		const item = ({ number, m }) => el("li", {}, el("span", {}, messageText(run, m)), el("div", { class: "row" }, ...messageDeeds(number).map((deed) =>
-			el("button", { type: "button", class: "text-button", "data-do": deed.word, onclick: () => this.take(deed) }, say(deed.word))), linesKey(number, () => this.element.close())));
-		this.element.replaceChildren(el("header", {}, el("h2", { id: "flying-title" }, say("in-flight")), iconButton("close", say("close"), () => this.element.close())),
-			el("ul", { class: "flying" }, ...(flying.length ? flying.map(item) : [el("li", {}, say("none-in-flight"))])));
+	showLines(number) {
+		this.element.close();
+		dispatchEvent(new CustomEvent("lines:message", { detail: number })); // lines.js hears it
 	}
 
 	take(deed) {
 		this.game.act(deed.lines);
-		this.build();
+		this.open();
 		(this.element.querySelector(".flying button") ?? this.element.querySelector("header button")).focus();
 	}
 }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The playground: which moment of which cluster is looked at, and the parts that show it.
-import { el, iconButton } from "../../../timeline/viewer/dom.js";
+import { promiseOf } from "../../../timeline/viewer/describe.js";
+import { el } from "../../../timeline/viewer/dom.js";
+import { pageTools, textButton, Toast } from "../../../timeline/viewer/widgets.js";
 import { say, speak, switchLanguage } from "../../../timeline/viewer/words.js";
-import { readColours, themeIsDark, toggleTheme } from "../../../timeline/viewer/theme.js";
+import { readColours } from "../../../timeline/viewer/theme.js";
 import { writeLecture } from "./address.js";
-import { brokenCard, faultCard, promiseOf } from "./broken.js";
+import { brokenCard, faultCard } from "./broken.js";
 import { Controls } from "./controls.js";
 import { Demos } from "./demos.js";
 import { Diary } from "./diary.js";
@@ -50,8 +52,8 @@ export class Game extends Player {
 		speak();
 		this.headline = new Headline();
 		this.controls = new Controls(this);
-		this.toast = el("p", { class: "toast", role: "status", hidden: true, id: "toast" });
-		this.pastSign = el("p", { class: "past", hidden: true, "data-above": true, id: "past" }, el("span", {}, say("past")), el("button", { type: "button", class: "text-button", onclick: () => this.look(Infinity) }, say("to-now")));
+		this.toast = new Toast(3200);
+		this.pastSign = el("p", { class: "past", hidden: true, "data-above": true, id: "past" }, el("span", {}, say("past")), textButton("to-now", () => this.look(Infinity)));
 		this.stage = new Stage(say("stage"), (place) => this.hands.chooseNode(place));
 		this.hands = new Hands(this, this.stage);
 		this.hints = new Hints();
@@ -70,7 +72,7 @@ export class Game extends Player {
 				el("div", { class: "board" }, this.stage.element, el("div", { class: "beside" }, this.controls.hands, this.logs.element, el("div", { class: "notes" }, this.pastSign, this.hints.element))),
 				this.controls.element, this.strip.element),
 			el("aside", {}, this.card, this.printedPart, this.missions.element, el("section", { class: "told" }, el("h2", {}, say("diary")), this.diary.list))),
-		this.hands.above, this.flyingList.element, this.share.element, this.guide.element, this.headline.spoken, this.toast);
+		this.hands.above, this.flyingList.element, this.share.element, this.guide.element, this.headline.spoken, this.toast.element);
 		this.sizes?.disconnect();
 		this.sizes = new ResizeObserver(() => this.resized());
 		for (const element of [this.stage.element, this.logs.scroll, this.strip.element])
@@ -81,13 +83,9 @@ export class Game extends Player {
 	}
 
 	header() {
-		this.themeButton = iconButton("theme", "", () => this.switchTheme(), { id: "theme" });
 		return el("header", { class: "top" }, el("h1", {}, say("playground")), this.rafts.chooser(() => this.chooseRaft()),
-			el("div", { class: "tools" },
-				el("button", { type: "button", class: "text-button", id: "new", onclick: () => this.guide.openNew() }, say("new")),
-				el("button", { type: "button", class: "text-button", id: "share", onclick: () => this.share.open() }, say("share")),
-				el("button", { type: "button", class: "text-button", id: "language", "aria-label": say("language-label"), onclick: () => this.switchLanguage() }, say("language")),
-				this.themeButton, el("button", { type: "button", class: "icon-button", id: "help", "aria-label": say("help"), title: `${say("help")} (?)`, onclick: () => this.guide.openHelp() }, "?")));
+			el("div", { class: "tools" }, textButton("new", () => this.guide.openNew(), { id: "new" }), textButton("share", () => this.share.open(), { id: "share" }),
+				pageTools(() => this.switchLanguage(), () => this.guide.openHelp())));
 	}
 
 	resized() {
@@ -107,12 +105,6 @@ export class Game extends Player {
 	recolour() {
 		this.frames.wake();
 		this.colours = readColours();
-		this.themeButton.title = this.themeButton.ariaLabel = say(themeIsDark() ? "to-light" : "to-dark");
-	}
-
-	switchTheme() {
-		toggleTheme();
-		this.recolour();
 	}
 
 	switchLanguage() {
@@ -190,12 +182,12 @@ export class Game extends Player {
 		this.moment = this.now;
 		this.steps = [];
 		if (why)
-			this.tell(say(why));
+			this.toast.tell(say(why));
 		else
 			lines.forEach((line) => this.hints.did(line));
 		const op = this.recording.run.ops.at(-1);
 		if (!why && /^(put|get) /.test(lines[0]) && op?.refused)
-			this.tell(say("said-refused", op.node));
+			this.toast.tell(say("said-refused", op.node));
 		this.share.remember();
 		return !why;
 	}
@@ -213,7 +205,7 @@ export class Game extends Player {
 				throw error;
 			await this.rafts.use(name);
 			this.cluster.engine = this.rafts.engine;
-			this.tell(say(error.message));
+			this.toast.tell(say(error.message));
 			return false;
 		}
 		Object.assign(this, { moment: this.now, playing, steps: [], halt: Infinity });
@@ -252,7 +244,7 @@ export class Game extends Player {
 		this.longRun.use();
 		this.pause();
 		this.look(moment);
-		this.tell(say(again ? "redone" : "undone"));
+		this.toast.tell(say(again ? "redone" : "undone"));
 	}
 
 	// ---- time
@@ -319,13 +311,6 @@ export class Game extends Player {
 	explained() {
 		const { said } = this.demos;
 		return said && !this.playing ? { tone: "vote", title: say(`demo-${said}`), why: say(`demo-${said}-why`) } : null;
-	}
-
-	tell(text) {
-		this.toast.textContent = text;
-		this.toast.hidden = false;
-		clearTimeout(this.toastLater);
-		this.toastLater = setTimeout(() => (this.toast.hidden = true), 3200);
 	}
 
 	show(recording) {

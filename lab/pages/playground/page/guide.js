@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The help, with all keys; and what a new cluster shall be.
-import { el, iconButton } from "../../../timeline/viewer/dom.js";
+import { el } from "../../../timeline/viewer/dom.js";
 import { GROUPS } from "../../../timeline/viewer/kinds.js";
 import { markerSign } from "../../../timeline/viewer/shapes.js";
+import { keyList, textButton } from "../../../timeline/viewer/widgets.js";
 import { inLanguage, say } from "../../../timeline/viewer/words.js";
+import { Dialog } from "./dialog.js";
 import { allMeanings } from "./glossary.js";
 
 const SIZES = [3, 5, 7];
@@ -41,26 +43,17 @@ const EXPLAINED = [
 	["Drag a line across the stage: it cuts all links that it crosses.", "在舞台上划一条线：它会切断所经过的所有链路。"],
 ];
 
-export class Guide {
+export class Guide extends Dialog {
 	constructor(game) {
-		this.game = game;
-		this.size = 5;
-		this.options = new Set();
-		this.element = el("dialog", { class: "dialog", id: "guide", "aria-labelledby": "guide-title" });
-		this.element.addEventListener("close", () => game.hold("guide", false));
-	}
-
-	show(title, ...content) {
-		this.game.hold("guide", true);
-		this.element.replaceChildren(el("header", {}, el("h2", { id: "guide-title" }, say(title)), iconButton("close", say("close"), () => this.element.close())), ...content);
-		this.element.showModal();
+		super(game, "guide");
+		Object.assign(this, { size: 5, options: new Set() });
 	}
 
 	openHelp() {
 		const { colours } = this.game;
-		this.show("help", el("button", { type: "button", class: "text-button main", id: "help-tour", onclick: () => this.takeTour() }, say("tour")), el("div", { class: "reading" }, ...EXPLAINED.map((text) => el("p", {}, inLanguage(text)))),
+		this.show("help", textButton("tour", () => this.takeTour(), { class: "text-button main", id: "help-tour" }), el("div", { class: "reading" }, ...EXPLAINED.map((text) => el("p", {}, inLanguage(text)))),
 			el("ul", { class: "kinds" }, ...GROUPS.map(({ id }, group) => SHOWN_KINDS.includes(id) && el("li", {}, markerSign(colours, { group }, SIGN, 7), say(`kind-${id}`)))),
-			el("dl", { class: "key-list" }, ...HELP_KEYS.map(([keys, ...texts]) => el("div", {}, el("dt", {}, ...keys.split(/\s{2,}/).map((key) => el("kbd", {}, key))), el("dd", {}, inLanguage(texts))))),
+			keyList(HELP_KEYS),
 			el("h3", {}, say("words")), el("dl", { class: "words" }, ...allMeanings().map(({ name, why }) => el("div", {}, el("dt", {}, name), el("dd", {}, why)))));
 	}
 

@@ -87,7 +87,7 @@ export class Hands {
 
 	add() {
 		if (!this.game.act(addLines(this.game.scene)))
-			this.game.tell(say(this.game.scene.leader ? "no-spare" : "why-no-leader"));
+			this.game.toast.tell(say(this.game.scene.leader ? "no-spare" : "why-no-leader"));
 	}
 
 	point(found, x, y) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // For who is here for the first time: one thing at a time that is worth trying next. Each goes when it was done.
-import { el, icon, keepNames, keptNames } from "../../../timeline/viewer/dom.js";
+import { el, icon, keepNames, keptNames, setText } from "../../../timeline/viewer/dom.js";
 import { say } from "../../../timeline/viewer/words.js";
 
 const KEPT = "raftlab-playground-hints";
@@ -44,9 +44,7 @@ export class Hints {
 			return undefined;
 		}
 		this.now = next;
-		const text = say(`hint-${next.name}`);
-		if (this.text.textContent !== text)
-			this.text.textContent = text;
+		setText(this.text, say(`hint-${next.name}`));
 		this.element.hidden = false;
 		return next.node?.(scene);
 	}

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The keyboard: time and the whole cluster from everywhere, a node and its links when it is in focus.
 import { el } from "../../../timeline/viewer/dom.js";
+import { toggleTheme } from "../../../timeline/viewer/theme.js";
+import { hasModifier } from "../../../timeline/viewer/widgets.js";
 import { say } from "../../../timeline/viewer/words.js";
 import { linkDeeds, nodeDeeds } from "./deeds.js";
 import { DEMOS } from "./demos.js";
@@ -11,7 +13,7 @@ function everywhere(game) {
 		"[": () => game.setSpeed(game.pace.speed / 2), "]": () => game.setSpeed(game.pace.speed * 2),
 		W: () => game.hands.write(), h: () => game.hands.heal(), "+": () => game.hands.add(), "=": () => game.hands.add(), m: () => game.flyingList.open(),
 		v: () => game.openTimeline(), z: () => game.undo(), Z: () => game.undo(true), n: () => game.logs.switchProgress(), L: () => game.setLecture(!game.isLecture), ...Object.fromEntries(DEMOS.map(({ name, key }) => [key, () => game.demos.start(name)])),
-		t: () => game.switchTheme(), l: () => game.switchLanguage(), "?": () => game.guide.openHelp(),
+		t: toggleTheme, l: () => game.switchLanguage(), "?": () => game.guide.openHelp(),
 	};
 }
 
@@ -80,7 +82,7 @@ function onStage(game, focus, event) {
 	else if (event.key === "ArrowDown" || event.key === "ArrowUp")
 		focus.show(place, event.key === "ArrowDown" ? 0 : -1);
 	else if (deed?.why)
-		game.tell(deed.why);
+		game.toast.tell(deed.why);
 	else if (deed)
 		game.act(deed.lines);
 	else
@@ -89,7 +91,7 @@ function onStage(game, focus, event) {
 }
 
 const WRITING = "textarea, [contenteditable], input:not([type=range])"; // there a space is a space
-const isSpace = ({ key, ctrlKey, metaKey, altKey, target }) => key === " " && !ctrlKey && !metaKey && !altKey && !target.closest?.(`dialog[open], ${WRITING}`);
+const isSpace = (event) => event.key === " " && !hasModifier(event) && !event.target.closest?.(`dialog[open], ${WRITING}`);
 
 // Space stops and starts time wherever the focus is; a button is pressed by Enter. In a dialog time stands anyway.
 function watchSpace(game) {
@@ -114,7 +116,7 @@ export function watchKeyboard(game) {
 			game.undo(event.shiftKey);
 			return;
 		}
-		if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented || own || (isButton && key === "Enter"))
+		if (hasModifier(event) || event.defaultPrevented || own || (isButton && key === "Enter"))
 			return;
 		const node = /^[1-9]$/.test(key) && game.stage.buttons.get(game.scene.run.placeOf.get(Number(key)));
 		if (!onStage(game, focus, event)) {

@@ -5,9 +5,10 @@
 // Others tell of it by events on window: lines:moment, lines:message (its number), lines:broken (the steps at fault),
 // lines:fault.
 import { eventText } from "../../../timeline/viewer/describe.js";
-import { el, iconButton } from "../../../timeline/viewer/dom.js";
+import { el } from "../../../timeline/viewer/dom.js";
 import { ARRIVED } from "../../../timeline/viewer/kinds.js";
 import { lastAtMost } from "../../../timeline/viewer/sorted.js";
+import { closeButton } from "../../../timeline/viewer/widgets.js";
 import { learnWords, say } from "../../../timeline/viewer/words.js";
 import { Beside } from "./beside.js";
 
@@ -30,14 +31,6 @@ learnWords({
 // The functions of a text, in order: { name, line }, where each begins.
 function functionsOf(text) {
 	return text.split("\n").map((line, i) => ({ name: /^\w[^;=]*?\b(\w+)\(/.exec(line)?.[1], line: i + 1 })).filter(({ name }) => name);
-}
-
-// In the list of messages on their way.
-export function linesKey(number, close) {
-	return el("button", { type: "button", class: "text-button", "data-do": "do-lines", onclick: () => {
-		close();
-		dispatchEvent(new CustomEvent("lines:message", { detail: number }));
-	} }, say("do-lines"));
 }
 
 export class Lines {
@@ -150,7 +143,7 @@ export class Lines {
 			return;
 		const { run, event, why, ran } = this.shown, what = event === undefined ? "" : `${say("tick-at", (run.times[event] / run.tick).toFixed(1))}: ${eventText(run, event)}`;
 		this.element.replaceChildren(
-			el("header", {}, el("h2", { id: "lines-title" }, say("lines")), iconButton("close", say("close"), () => this.close())),
+			el("header", {}, el("h2", { id: "lines-title" }, say("lines")), closeButton(() => this.close())),
 			el("p", {}, [why(), what].filter(Boolean).join(" ")),
 			...(!this.beside.isThere ? [] : [el("p", { class: "soft" }, say(marked ? "lines-marked" : "lines-old"))]),
 			...(ran.length ? this.byFunction(ran).map((one) => (marked ? this.drawName(one) : this.drawLines(one))) : [el("p", {}, say("lines-none", this.source.path))]));

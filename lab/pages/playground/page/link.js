@@ -1,19 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // A run as a link and as a file.
-async function through(bytes, stream) {
-	return new Uint8Array(await new Response(new Blob([bytes]).stream().pipeThrough(stream)).arrayBuffer());
-}
+import { unpacked } from "../../stage/engine.js";
 
 // The run's text as it stands behind #r= in the address.
 export async function packText(text) {
-	const bytes = await through(new TextEncoder().encode(text), new CompressionStream("deflate-raw"));
+	const bytes = new Uint8Array(await new Response(new Blob([text]).stream().pipeThrough(new CompressionStream("deflate-raw"))).arrayBuffer());
 	return btoa(String.fromCharCode(...bytes)).replace(/\+/g, "-").replace(/\//g, "_").replace(/=+$/, "");
 }
 
 // Throws if it is none.
 export async function unpackText(packed) {
-	const bytes = Uint8Array.from(atob(packed.replace(/-/g, "+").replace(/_/g, "/")), (c) => c.charCodeAt(0));
-	return new TextDecoder("utf-8", { fatal: true }).decode(await through(bytes, new DecompressionStream("deflate-raw")));
+	return new TextDecoder("utf-8", { fatal: true }).decode(await unpacked(packed.replace(/-/g, "+").replace(/_/g, "/")));
 }
 
 // Who can follow a link to this page: "all", "here" on this computer, or "nobody", if it stands in another page that has

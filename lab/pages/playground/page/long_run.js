@@ -31,6 +31,6 @@ export class LongRun {
 		await game.begin(missions.current?.begin ?? `${next.join("\n")}\n`);
 		this.begins = false;
 		cluster.done = cluster.engine === engine ? [before] : [];
-		game.tell(say("renewed"));
+		game.toast.tell(say("renewed"));
 	}
 }

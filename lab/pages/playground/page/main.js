@@ -11,7 +11,7 @@ import { Game } from "./game.js";
 import { watchKeyboard } from "./keyboard.js";
 import { runInPage, unpackText, watchDrops } from "./link.js";
 import { missionOf } from "./missions.js";
-import { learnPlayWords } from "./play_words.js";
+import "./play_words.js";
 import { Lines } from "./lines.js";
 import { Rafts } from "./rafts.js";
 import { asksForTour } from "./tour.js";
@@ -38,7 +38,7 @@ async function follow(game, address, otherwise = "") {
 	game.setLecture(address.isLecture);
 	if (asksForTour(location.hash) && await game.tour.open())
 		return;
-	const text = await textOf(game, address).catch(() => game.tell(say("bad-link")));
+	const text = await textOf(game, address).catch(() => game.toast.tell(say("bad-link")));
 	if (!(text && await game.begin(text, !address.run)) && otherwise)
 		await game.begin(otherwise);
 	await game.demos.start(address.show);
@@ -56,7 +56,6 @@ const parsed = () => document.readyState !== "loading" || new Promise((done) => 
 async function play() {
 	const { path, text } = JSON.parse(document.getElementById("source").textContent) ?? {};
 	Object.assign(blanks, JSON.parse(document.getElementById("blanks").textContent), { path, text: text ?? "" });
-	learnPlayWords();
 	const root = el("div", { class: "page", inert: true }), rafts = new Rafts(), game = new Game(root, rafts), address = readAddress();
 	document.body.append(root);
 	watchTheme(() => game.recolour());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The choice of what to do, beside what it is about. Time stands still as long as one chooses.
 import { el } from "../../../timeline/viewer/dom.js";
+import { hasModifier } from "../../../timeline/viewer/widgets.js";
 import { say } from "../../../timeline/viewer/words.js";
 
 const MARGIN = 8;
@@ -62,7 +63,7 @@ export class Menu {
 	keyDown(event) {
 		const buttons = [...this.element.querySelectorAll(event.key === "Tab" ? "button, .word" : "button")], at = buttons.indexOf(document.activeElement);
 		const move = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }[event.key], deed = this.deeds.find(({ key }) => key === event.key);
-		if (event.ctrlKey || event.metaKey || event.altKey)
+		if (hasModifier(event))
 			return;
 		if (move)
 			buttons[(at + move + buttons.length) % buttons.length].focus();

@@ -2,6 +2,7 @@
 // The missions: a list, and the one that is under way. Their texts stand in the page, what is done comes with the
 // news.
 import { el, icon, keepNames, keptNames } from "../../../timeline/viewer/dom.js";
+import { textButton } from "../../../timeline/viewer/widgets.js";
 import { inLanguage, say } from "../../../timeline/viewer/words.js";
 import { blanks } from "../../stage/missing.js";
 
@@ -85,13 +86,13 @@ export class Missions {
 			current.stages?.length > 0 && el("ul", { class: "stages" }, ...current.stages.map((stage, i) => el("li", { class: i < (state?.reached ?? 0) ? "done" : "" }, inLanguage(stage)))),
 			!done && !current.bug && blanks.atWork && blanks.empty.length > 0 && el("p", { class: "soft" }, say("play-finished")),
 			!done && current.hints.length > 0 && el("div", { class: "tips" }, ...current.hints.slice(0, hints).map((hint) => el("p", { class: "tip-text" }, inLanguage(hint))),
-				hints < current.hints.length && el("button", { type: "button", class: "text-button", id: "tip", onclick: () => this.tip() }, say(hints ? "more-tips" : "tip"))),
+				hints < current.hints.length && textButton(hints ? "more-tips" : "tip", () => this.tip(), { id: "tip" })),
 			done && el("div", { class: "reached", role: "status" }, el("p", { class: "well-done" }, say("well-done")), texts.changed?.flatMap(this.changed), texts.done && el("p", {}, inLanguage(texts.done)),
 				texts.read?.length > 0 && el("ul", { class: "read" }, ...texts.read.map((place) => el("li", {}, inLanguage(place))))),
 			el("div", { class: "row" },
 				done && next && el("button", { type: "button", class: "text-button main", id: "next-mission", onclick: () => this.on.begin(next) }, say("next-mission")),
-				el("button", { type: "button", class: "text-button", id: "again", onclick: () => this.on.begin(current) }, say("again")),
-				el("button", { type: "button", class: "text-button", id: "leave", onclick: () => this.on.leave() }, say("all-missions"))),
+				textButton("again", () => this.on.begin(current), { id: "again" }),
+				textButton("all-missions", () => this.on.leave(), { id: "leave" })),
 		];
 	}
 

@@ -2,7 +2,7 @@
 // The words of the playground, in English and Chinese, beside those of the timeline. {0}, {1}: what is put in.
 import { learnWords } from "../../../timeline/viewer/words.js";
 
-const PLAY_WORDS = {
+learnWords({
 	"playground": ["Raft playground", "Raft 游乐场"],
 	"time": ["Time", "时间"],
 	"cluster": ["The cluster", "集群"],
@@ -49,7 +49,6 @@ const PLAY_WORDS = {
 	"demo-figure-8-d": ["(d): node 5 leads again, and a=1 is overwritten", "(d)：节点 5 再次当选，a=1 被覆盖"],
 	"demo-figure-8-d-why": ["What most nodes had is lost. So a leader counts only for entries of its own term; those before are committed with them.", "多数节点拥有过的日志项丢了。因此 leader 只为自己任期的日志项计数，之前的随之一起提交。"],
 
-	"outside": ["no member", "非成员"],
 	"link": ["Link {0} – {1}", "链路 {0} – {1}"],
 	"link-whole": ["Link {0} – {1}: works", "链路 {0} – {1}：正常"],
 	"link-cut": ["Link {0} – {1}: cut", "链路 {0} – {1}：已断开"],
@@ -160,8 +159,4 @@ const PLAY_WORDS = {
 	"hint-message": ["Choose a message in flight, and lose it.", "点选一条途中的消息，让它丢失。"],
 	"hint-missions": ["Ready for a mission?", "来做个任务吧？"],
 	"hint-close": ["No hint, thanks", "不用提示"],
-};
-
-export function learnPlayWords() {
-	learnWords(PLAY_WORDS);
-}
+});

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Mouse and fingers on the stage: a tap chooses what is there, a stroke is a knife. A finger that is swiped scrolls the
 // page, as everywhere; it becomes a knife once it has stayed where it is for a moment.
+import { pointIn } from "../../../timeline/viewer/dom.js";
+
 const TAP = 9; // pixels that a tap may wander
 const HELD = 350; // milliseconds
 const near = (event) => (event.pointerType === "mouse" ? 7 : 18);
@@ -9,10 +11,6 @@ const near = (event) => (event.pointerType === "mouse" ? 7 : 18);
 export function watchPointing(stage, on) {
 	const { element } = stage;
 	let down = null, found = null, ownClick = false, isKnife = false, later = 0;
-	const place = (event) => {
-		const box = element.getBoundingClientRect();
-		return { x: event.clientX - box.left, y: event.clientY - box.top };
-	};
 	const outside = (event) => event.target.closest?.("[data-above]"); // what lies on the stage is none of it
 	const draw = () => {
 		isKnife = true;
@@ -24,7 +22,7 @@ export function watchPointing(stage, on) {
 	element.addEventListener("pointerdown", (event) => {
 		if (event.button > 0 || !event.isPrimary || outside(event))
 			return;
-		down = place(event);
+		down = pointIn(element, event);
 		found = stage.at(down.x, down.y, near(event));
 		ownClick = Boolean(found && !("place" in found));
 		isKnife = false;
@@ -37,7 +35,7 @@ export function watchPointing(stage, on) {
 			}, HELD);
 	});
 	element.addEventListener("pointermove", (event) => {
-		const now = place(event);
+		const now = pointIn(element, event);
 		if (!down) {
 			if (event.pointerType === "mouse")
 				on.look(outside(event) ? null : stage.at(now.x, now.y, near(event)), now.x, now.y);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The timeline below the stage: the picture of the lab's timeline, of a run that goes on. Who drags along it
 // goes back in time.
-import { el } from "../../../timeline/viewer/dom.js";
+import { el, pointIn } from "../../../timeline/viewer/dom.js";
 import { AXIS_HEIGHT, Clients } from "../../../timeline/viewer/lanes.js";
 import { Diagram } from "../../../timeline/viewer/diagram.js";
 
@@ -40,7 +40,7 @@ export class Strip {
 	watch(go) {
 		let drags = false;
 		const { element, view } = this, drag = (event) => {
-			const x = event.clientX - element.getBoundingClientRect().left - this.lanes.gutter;
+			const x = pointIn(element, event).x - this.lanes.gutter;
 			go((view.left + Math.max(0, x) / view.scale) * this.run.tick);
 		};
 		element.addEventListener("pointerdown", (event) => {

@@ -2,9 +2,10 @@
 // The tour: for who has never heard of Raft. It stands where the headline does, and leads from step to step of a run; in
 // between the cluster lives, as it always does. Whoever does something to it has left the tour, and plays on from there.
 import { el, icon, iconButton, keep, kept } from "../../../timeline/viewer/dom.js";
+import { hasModifier, textButton } from "../../../timeline/viewer/widgets.js";
 import { say } from "../../../timeline/viewer/words.js";
 import { ALONE, STEPS, TourPlan } from "./tour_plan.js";
-import { learnTourWords } from "./tour_words.js";
+import "./tour_words.js";
 
 const KEPT_TOUR = "raftlab-playground-tour"; // that it was offered
 const FOR_OTHERS = "dialog[open], .menu, input, select, textarea, [data-place], .link-focus, .word"; // keys there are not ours
@@ -16,7 +17,6 @@ export function asksForTour(hash) {
 
 export class Tour {
 	constructor(game) {
-		learnTourWords();
 		Object.assign(this, { game, at: -1, isOffered: false, began: 0 });
 		this.element = el("section", { class: "tour", id: "tour", hidden: true });
 		document.addEventListener("keydown", (event) => this.keyDown(event), true);
@@ -45,7 +45,7 @@ export class Tour {
 	// Opens it, from its beginning. Returns: whether there is a raft.c that comes so far.
 	async open() {
 		if (!this.game.rafts.canTour) {
-			this.game.tell(say("tour-stuck"));
+			this.game.toast.tell(say("tour-stuck"));
 			return false;
 		}
 		this.keep();
@@ -61,7 +61,7 @@ export class Tour {
 		if (!step) {
 			await game.begin(this.plan.steps.at(-1)?.text ?? game.guide.text());
 			this.leave();
-			game.tell(say("tour-stuck"));
+			game.toast.tell(say("tour-stuck"));
 			return;
 		}
 		this.at = at;
@@ -129,7 +129,7 @@ export class Tour {
 
 	question() {
 		return [this.text("offer"), el("div", { class: "tour-keys" },
-			el("button", { type: "button", class: "text-button", id: "tour-play", onclick: () => this.leave() }, say("tour-play")),
+			textButton("tour-play", () => this.leave(), { id: "tour-play" }),
 			el("button", { type: "button", class: "text-button main", id: "tour-take", onclick: () => this.open() }, say("tour-take")))];
 	}
 
@@ -137,14 +137,14 @@ export class Tour {
 		const { at } = this, { name, values } = this.plan.steps[at], isLast = at + 1 === STEPS.length, where = say("tour-step", at + 1, STEPS.length);
 		return [this.text(name, values), iconButton("close", say("tour-leave"), () => this.leave(), { id: "tour-leave" }), el("div", { class: "tour-keys" },
 			el("span", { class: "tour-where", role: "img", "aria-label": where, title: where }, ...STEPS.map((_, i) => el("i", { class: i <= at ? "done" : "" }))),
-			el("button", { type: "button", class: "text-button", id: "tour-back", title: "←", disabled: at === 0, onclick: () => this.back() }, say("tour-back")),
-			isLast && el("button", { type: "button", class: "text-button", id: "tour-mission", onclick: () => this.game.beginMission(this.game.missions.first) }, say("tour-mission")),
+			textButton("tour-back", () => this.back(), { id: "tour-back", title: "←", disabled: at === 0 }),
+			isLast && textButton("tour-mission", () => this.game.beginMission(this.game.missions.first), { id: "tour-mission" }),
 			el("button", { type: "button", class: "text-button main", id: "tour-next", title: "→", onclick: () => this.next() }, say(isLast ? "tour-play-on" : "tour-next"), !isLast && icon("next")))];
 	}
 
 	keyDown(event) {
 		const { key, target } = event, deed = { ArrowRight: () => this.next(), Enter: () => this.next(), ArrowLeft: () => this.back(), Escape: () => this.leave() }[key];
-		if (!this.isOpen || !deed || event.ctrlKey || event.metaKey || event.altKey || target.closest?.(FOR_OTHERS) || (key === "Enter" && target.closest?.("button, a")))
+		if (!this.isOpen || !deed || hasModifier(event) || target.closest?.(FOR_OTHERS) || (key === "Enter" && target.closest?.("button, a")))
 			return;
 		event.preventDefault();
 		event.stopPropagation();

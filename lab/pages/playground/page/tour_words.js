@@ -49,6 +49,4 @@ export const TOUR_WORDS = {
 	"tour-yours-why": ["Stop a node, cut a link, lose a message: will they still agree?", "停掉节点、切断链路、丢掉消息：它们还能保持一致吗？"],
 };
 
-export function learnTourWords() {
-	learnWords(TOUR_WORDS);
-}
+learnWords(TOUR_WORDS);

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// A dialog of the playground. Time stands still while it is open.
+import { el } from "../../../timeline/viewer/dom.js";
+import { closeButton } from "../../../timeline/viewer/widgets.js";
+import { say } from "../../../timeline/viewer/words.js";
+
+export class Dialog {
+	constructor(game, id) {
+		this.game = game;
+		this.element = el("dialog", { class: "dialog", id, "aria-labelledby": `${id}-title`, onclose: () => game.hold(id, false) });
+	}
+
+	// Opens it with this content, or gives an open one another.
+	show(title, ...content) {
+		const { element } = this, header = el("header", {}, el("h2", { id: `${element.id}-title` }, say(title)), closeButton(() => element.close()));
+		this.game.hold(element.id, true);
+		element.replaceChildren(header, ...content.filter(Boolean));
+		if (!element.open)
+			element.showModal();
+	}
+}
