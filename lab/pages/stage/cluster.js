@@ -75,9 +75,9 @@ export class Cluster {
 	// Does these lines at a moment. If that lies in the past, what came behind it is another future from now on.
 	// Returns: why none of it could be done, or "".
 	intervene(lines, moment) {
-		const before = { text: this.engine.text(), moment };
+		const before = { text: this.engine.text(), moment }, isPast = moment < this.now;
 		let why = "", some = false;
-		if (moment < this.now)
+		if (isPast)
 			this.begin(stoppedAt(before.text, moment));
 		this.#live(() => {
 			for (const line of lines)
@@ -92,7 +92,7 @@ export class Cluster {
 		});
 		this.recording.readDeeds(this.engine.text());
 		if (!some) {
-			if (moment < before.now)
+			if (isPast && why)
 				this.begin(before.text);
 			return why;
 		}

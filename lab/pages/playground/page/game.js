@@ -179,7 +179,7 @@ export class Game extends Player {
 		this.demos.stop();
 		this.longRun.use();
 		const why = this.cluster.intervene(lines, Math.floor(this.moment));
-		this.moment = this.now;
+		this.moment = why ? this.moment : this.now;
 		this.steps = [];
 		if (why)
 			this.toast.tell(say(why));

@@ -424,6 +424,16 @@ for (const viewport of SMALL)
 		equal((await look()).seen.map((row) => row[1]), Array(5).fill("a=1"), "the oldest");
 	}, { viewport });
 
+test("a deed that is refused in the past leaves the future as it was", async (p) => {
+	await p.open("right", { lives: true, elected: false, hash: hashOf("8.000 pause 2\n12.000 crash 1\n13.000 stop\n") });
+	await p.set("#moment", 10000);
+	await p.settle();
+	await p.press("2", "w");
+	equal(await p.text("#toast"), "the node is paused", "the refusal");
+	equal(await p.done(), ["pause 2", "crash 1"], "the run");
+	equal(await p.text("#clock"), "tick 10.0", "the moment");
+});
+
 test("committed and applied, and what the leader knows", async (p) => {
 	await p.open("right", { hash: `${hashOf("8.000 put 3 a=1\n12.000 crash 5\n12.100 put 3 a=2\n20.000 compact 1\n20.100 cut 3->1\n20.100 cut 3->2\n20.100 cut 3->4\n20.200 put 3 a=3\n20.300 stop\n")}`, elected: false });
 	const entry = (node, text) => p.page.getAttribute(`[data-log="${node}"] .entry:has(b:text-is("${text}"))`, "class");
