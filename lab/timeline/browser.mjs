@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the timeline does in a real browser: node browser.mjs PLAYWRIGHT CHROMIUM FOLDER
-// For each test a line "ok NAME" or "FAILED NAME: why". timeline_test.py starts it. TESTS
-// in the environment: only those whose names it matches.
+// timeline_test.py starts it; harness.mjs says what it prints.
 import { pathToFileURL } from "node:url";
 import { join } from "node:path";
 

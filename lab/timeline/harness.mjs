@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What tests of a page in a real browser have in common. For each test a line "ok NAME" or "FAILED NAME: why".
+// What tests of a page in a real browser have in common. For each test a line "ok NAME" or "FAILED NAME<tab>why".
 // TESTS in the environment: only those whose names it matches.
 import { pathToFileURL } from "node:url";
 
@@ -69,7 +69,7 @@ async function perform(browser, driver, { name, body, options }) {
 		equal(wrong, [], "what went wrong besides");
 		console.log(`ok ${name} (${((Date.now() - begin) / 1000).toFixed(1)} s)`);
 	} catch (error) {
-		console.log(`FAILED ${name}: ${error.message}`);
+		console.log(`FAILED ${name}\t${error.message}`);
 	}
 	await context.close();
 }

@@ -197,7 +197,7 @@ def in_browser(script, module, folder, again):
             passed += line.startswith("ok ")
             if line.startswith("FAILED "):
                 failed += 1
-                name, _, why = line.removeprefix("FAILED ").rstrip().partition(": ")
+                name, _, why = line.removeprefix("FAILED ").rstrip().partition("\t")
                 pattern = re.sub(r"[^\w ,:;-]", ".", name)
                 testing.tell(name, [why], f"TESTS='^{pattern}$' {again}")
             elif line.strip():

@@ -384,6 +384,7 @@ for (const [colorScheme, locale, viewport] of [["light", "en-US", PHONE], ["dark
 		await check("at first");
 		await p.click('[data-place="0"]');
 		await check("the menu");
+		await p.page.mouse.move(0, 0); // on a word of a dialog it would open an explanation, which takes the next Escape
 		await p.press("Escape", "?");
 		await check("the help");
 		await p.press("Escape", "m");
