@@ -1,33 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
-// Plays with the playground as somebody would who sees it for the first time, and takes pictures of it:
-// node film.mjs PLAYWRIGHT CHROMIUM PAGE.html FOLDER light|dark. For each picture a line "FILE MILLISECONDS".
-// Time is the film's own: it looks the same on any machine.
+// Takes pictures of the playground: node film.mjs PLAYWRIGHT CHROMIUM PAGE.html OUT light|dark|preview.
+//
+// light, dark: plays as a newcomer would, and writes the frames into the folder OUT, with a line "FILE MILLISECONDS" for
+// each. preview: writes to OUT the picture that others show of a link to the page. Both look the same on any machine.
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { deflateRawSync } from "node:zlib";
 
-const [, , module, chromiumPath, path, folder, colorScheme] = process.argv;
+const [, , module, chromiumPath, path, out, kind] = process.argv;
 const { chromium } = await import(pathToFileURL(module));
 const WIDTH = 820, HEIGHT = 500;
-const RUN = `set voters 5
-set spares 2
-set election-tick 6
-set heartbeat-tick 2
-set seed 132
-live
-4.500 stop
-`; // nobody wants to see all of the waiting
+const CLUSTER = "set voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n";
+const PREVIEW = "8.000 put 3 a=1\n9.000 put 3 a=2\n10.000 crash 4\n11.000 put 3 a=3\n12.000 put 3 a=4\n12.150 stop\n";
+const FILM = "4.500 stop\n"; // nobody wants to see all of the waiting
 const BEGIN = 60000, FRAME = 100; // milliseconds
 const LOOK = `
 	.in-lecture { display: none !important; }
 	#hand { position: fixed; z-index: 99; top: 0; left: 0; width: 26px; pointer-events: none; }`;
 
 const browser = await chromium.launch({ executablePath: chromiumPath });
-const page = await browser.newPage({ viewport: { width: WIDTH, height: HEIGHT }, colorScheme, locale: "en-US" });
+const viewport = kind === "preview" ? { width: 1200, height: 630 } : { width: WIDTH, height: HEIGHT };
+const page = await browser.newPage({ viewport, colorScheme: kind === "dark" ? "dark" : "light", locale: "en-US" });
+
+async function open(deeds) {
+	await page.goto(`${pathToFileURL(path).href}#lecture&r=${deflateRawSync(CLUSTER + deeds).toString("base64url")}`);
+	await page.waitForSelector(".page:not([inert])");
+}
+
+if (kind === "preview") {
+	await open(PREVIEW);
+	await page.waitForFunction(() => document.querySelectorAll("[data-log] .committed").length > 5);
+	await page.screenshot({ path: out });
+	await browser.close();
+	process.exit();
+}
 await page.addInitScript(() => localStorage.setItem("raftlab-playground-hints", '["stop","write","start","knife","heal","past","message","missions"]'));
 await page.clock.install({ time: 0 });
-await page.goto(`${pathToFileURL(path).href}#lecture&r=${deflateRawSync(RUN).toString("base64url")}`);
-await page.waitForSelector(".page:not([inert])");
+await open(FILM);
 await page.clock.pauseAt(BEGIN); // from now on time passes only when it is told to
 await page.evaluate((css) => {
 	const sheet = new CSSStyleSheet(); // the page's policy allows no other style
@@ -48,7 +57,7 @@ await page.keyboard.press(" "); // a run that was opened stands still
 let count = 0, hand = { x: WIDTH - 70, y: HEIGHT + 30 };
 
 async function picture(milliseconds = FRAME) {
-	const name = join(folder, `${String(count++).padStart(4, "0")}.png`);
+	const name = join(out, `${String(count++).padStart(4, "0")}.png`);
 	await page.evaluate(({ x, y }) => (document.getElementById("hand").style.transform = `translate(${x}px, ${y}px)`), hand);
 	await page.screenshot({ path: name, clip: { x: 0, y: 0, width: WIDTH, height: HEIGHT } });
 	console.log(`${name} ${milliseconds}`);

@@ -36,7 +36,8 @@ def film(colours: str) -> str:
 
 def preview() -> str:
     """Takes the picture for links. Returns: its path."""
-    subprocess.run(["node", os.path.join(HERE, "preview.mjs"), playwright(), CHROMIUM, PAGE, PREVIEW], check=True)
+    subprocess.run(["node", os.path.join(HERE, "film.mjs"), playwright(), CHROMIUM, PAGE, PREVIEW, "preview"],
+                   check=True)
     return PREVIEW
 
 
