@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Elements, made by hand: what comes from a run becomes text, never markup.
+// Makes elements. Texts from a run stay texts and never become markup. The lab's site loads this file alone, so it has no imports.
 
 export function el(tag, props = {}, ...children) {
 	const e = document.createElement(tag);
@@ -59,7 +59,7 @@ const ICONS = {
 };
 const FILLED = new Set(["back", "next", "play", "theme"]);
 
-// A part of a drawing.
+// An SVG element.
 export function shape(tag, props, ...children) {
 	const e = document.createElementNS("http://www.w3.org/2000/svg", tag);
 	for (const [name, value] of Object.entries(props))
@@ -73,7 +73,7 @@ export function icon(name) {
 		shape("path", { d: ICONS[name] }), ...(name === "theme" ? [shape("circle", { cx: 12, cy: 12, r: 9, fill: "none" })] : []));
 }
 
-// A button with an icon: what it does is its name, and what shows when one points at it.
+// A button with an icon. The label is its name and its tooltip.
 export function iconButton(name, label, onclick, props = {}) {
 	return el("button", { type: "button", class: "icon-button", "aria-label": label, title: label, onclick, ...props },
 		icon(name));
@@ -107,7 +107,7 @@ export function saveFile(text, name, type = "text/plain") {
 	setTimeout(() => URL.revokeObjectURL(url), 10000);
 }
 
-// What the browser keeps of an earlier visit; undefined if there is nothing. A page from the disk may have no storage.
+// The value that an earlier visit has stored, or undefined. A page from the disk may have no storage.
 export function kept(name) {
 	try {
 		return localStorage.getItem(name) ?? undefined;
@@ -119,9 +119,9 @@ export function kept(name) {
 export function keep(name, value) {
 	try {
 		localStorage.setItem(name, value);
-	} catch { /* then it is forgotten with the page */ }
+	} catch { /* without storage the value ends with the page */ }
 }
 
-// The same of names.
+// The same for a set of names.
 export const keptNames = (name) => new Set(kept(name)?.match(/[\w-]+/g));
 export const keepNames = (name, names) => keep(name, JSON.stringify([...names]));

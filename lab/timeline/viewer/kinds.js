@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The visual language: which colour, shape and word stands for what. The diagram, the
-// legend and the help all take it from here.
+// The kinds of messages, roles and marks that all pages show. Their ids name colours in theme.css and words in words.js.
 
 // Kinds of messages, by etcd's names and the paper's. A request's marker is filled, its answer's hollow.
 export const GROUPS = [
@@ -36,7 +35,7 @@ export function roleNews(before, role) {
 	return role !== before && (NEW_ROLE[role] ?? (before === "L" && ["bad", "said-down"]));
 }
 
-// What becomes of a message.
+// The fates of a message.
 export const FATES = ["arrived", "lost", "cut", "down", "onway", "copy"];
 export const ARRIVED = 0;
 export const LOST = 1;
@@ -45,7 +44,7 @@ export const DOWN = 3;
 export const ON_WAY = 4;
 export const COPY = 5; // besides one of the others
 
-// What else can be seen in a lane.
+// The marks in a lane.
 export const MARKS = ["vote", "commit", "note", "client", "tick"];
 
 export const TERM_COLOURS = 6;

@@ -10,7 +10,7 @@ const NAMES = ["ground", "panel", "sunken", "ink", "soft", "faint", "rule", "gri
 const dark = matchMedia("(prefers-color-scheme: dark)");
 export const stillness = matchMedia("(prefers-reduced-motion: reduce)");
 
-let chosen = null; // null: as the system has it
+let chosen = null; // null: the system's choice
 let onPaper = false;
 const watchers = [];
 

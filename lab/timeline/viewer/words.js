@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// All words of the viewer itself, in English and Chinese. {0}, {1}: what is put in.
+// The one table of words, in English and Chinese, and the language of the page. It begins with the timeline's words, which other
+// pages use too; they add their own with learnWords(). {0} and {1} stand for values.
 
 const WORDS = {
 	"viewer": ["RaftLab timeline", "RaftLab 时间线"],
@@ -141,7 +142,7 @@ export function languageName() {
 	return LANGUAGES[language];
 }
 
-// Speaks the language of that name from now on, or goes on with the one that it is; the page says which.
+// Switches to the language of that name, or keeps the present one, and marks the document with it.
 export function speak(name = languageName()) {
 	language = Math.max(0, LANGUAGES.indexOf(name));
 	document.documentElement.lang = TAGS[language];
@@ -151,12 +152,12 @@ export function switchLanguage() {
 	speak(LANGUAGES[1 - language]);
 }
 
-// For a page that has words of its own beside these.
+// Adds words, or replaces them.
 export function learnWords(more) {
 	Object.assign(WORDS, more);
 }
 
-// values: by their places, or an object that has them by name.
+// The text of a key. The values come in order, or as one object that has them by name.
 export function say(key, ...values) {
 	const words = WORDS[key], [first] = values, named = first?.constructor === Object ? first : values;
 	if (!words)
@@ -164,7 +165,7 @@ export function say(key, ...values) {
 	return words[language].replace(/\{(\w+)\}/g, (_, k) => String(named[k]));
 }
 
-// Of a text in both languages: { en, zh }, as a run brings it, or [en, zh].
+// Picks the page's language from { en, zh }, as a run has it, or from [en, zh].
 export function inLanguage(texts) {
 	return texts[language] || texts[LANGUAGES[language]] || texts.en;
 }
