@@ -5,7 +5,7 @@
 One page with all of its style and code in it: its policy allows only that code and that
 style, by their digests. Without a FOLDER it is the viewer, which asks for nothing. OUT.html is cut
 in two where the run goes: OUT.html.head and OUT.html.tail, which page.c writes around a run.
-A FOLDER has another page, which may use the viewer's modules and colours beside its own, and those of
+A FOLDER has another page, which may use the viewer's modules beside its own, and those of lab/pages/parts and
 lab/pages/stage; its policy is in OUT.html.policy, for who serves it to add whom the page may ask.
 
 The code are modules with named imports and exports, or with neither. Here they become one script,
@@ -27,7 +27,8 @@ from lab.grader.blanks import Source, read_source  # noqa: E402 (the path comes 
 from lab.grader.steps import TABLE  # noqa: E402
 
 VIEWER = os.path.join(HERE, "viewer")
-STAGE = os.path.join(ROOT, "lab", "pages", "stage")  # what other pages have in common
+STAGE = os.path.join(ROOT, "lab", "pages", "stage")  # the cluster that pages draw
+PARTS = os.path.join(ROOT, "lab", "pages", "parts")  # elements, words, colours and shapes of all pages
 STYLES = ("theme.css", "layout.css", "parts.css")  # of the viewer; another page has the first and its own
 MAIN = "main.js"
 WORDS = "event_words"  # what C programs include is a module here
@@ -47,7 +48,7 @@ def read(name, folder=None):
     """The text of a page's file, or else of one that pages share, without its licence line."""
     if name == f"{WORDS}.js":
         return words()
-    paths = [os.path.join(place, name) for place in (folder or VIEWER, STAGE, VIEWER)]
+    paths = [os.path.join(place, name) for place in (folder or VIEWER, STAGE, VIEWER, PARTS)]
     with open(next(filter(os.path.exists, paths), paths[0]), encoding="utf-8") as file:
         return SPDX.sub("", file.read(), count=1)
 

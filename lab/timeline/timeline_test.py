@@ -122,7 +122,7 @@ class Page(unittest.TestCase):
     def test_a_name_in_two_modules_is_refused(self):
         with tempfile.TemporaryDirectory() as folder:
             shutil.copytree(bundle.VIEWER, folder, dirs_exist_ok=True)
-            with open(os.path.join(folder, "dom.js"), "a", encoding="utf-8") as file:
+            with open(os.path.join(folder, "hash.js"), "a", encoding="utf-8") as file:
                 file.write("const niceStep = 1;\n")
             before, bundle.VIEWER = bundle.VIEWER, folder
             try:

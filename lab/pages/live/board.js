@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who the members are, and their logs below each other, index by index, as in the paper's figures.
-import { el, refill, setText } from "../../timeline/viewer/dom.js";
-import { say } from "../../timeline/viewer/words.js";
-import { TERM_COLOURS } from "../../timeline/viewer/kinds.js";
+import { el, refill, setText } from "../parts/dom.js";
+import { say } from "../parts/words.js";
+import { TERM_COLOURS } from "../parts/kinds.js";
 import { entryLines, entryText } from "./entry.js";
 import { nameOf } from "./live_words.js";
 

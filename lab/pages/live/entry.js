@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the entries of the log ask for: of a put its key and its value, of others a word.
-import { el } from "../../timeline/viewer/dom.js";
-import { say } from "../../timeline/viewer/words.js";
+import { el } from "../parts/dom.js";
+import { say } from "../parts/words.js";
 
 const MOST_ENTRIES = 2000;
 

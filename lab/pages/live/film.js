@@ -3,7 +3,7 @@
 // performance.now(). As long as nothing of importance happens, that is a blink after it has happened. But the
 // messages of an election take less than a millisecond each, too little for anybody to see: they are given
 // time to fly. What comes after them at the same member follows a little faster, until it has caught up.
-import { lastAtMost } from "../../timeline/viewer/sorted.js";
+import { lastAtMost } from "../parts/sorted.js";
 import { Entries } from "./entry.js";
 
 const ROLE_OF = { StateFollower: "F", StatePreCandidate: "P", StateCandidate: "C", StateLeader: "L" };

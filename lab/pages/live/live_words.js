@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The words of this page, in English and Chinese, beside those of the timeline. {0}, {1}: what is put in.
-import { learnWords, say } from "../../timeline/viewer/words.js";
-import { el } from "../../timeline/viewer/dom.js";
+import { learnWords, say } from "../parts/words.js";
+import { el } from "../parts/dom.js";
 
 learnWords({
 	"live": ["RaftLab live", "RaftLab 实况"],

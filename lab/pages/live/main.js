@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page /lab: hears what the members tell, and shows it.
-import { el, iconButton, refill } from "../../timeline/viewer/dom.js";
-import { pageTools, watchKeys } from "../../timeline/viewer/widgets.js";
-import { say, speak, switchLanguage, languageName } from "../../timeline/viewer/words.js";
-import { readColours, stillness, toggleTheme, watchTheme } from "../../timeline/viewer/theme.js";
+import { el, iconButton, refill } from "../parts/dom.js";
+import { pageTools, watchKeys } from "../parts/widgets.js";
+import { say, speak, switchLanguage, languageName } from "../parts/words.js";
+import { readColours, stillness, toggleTheme, watchTheme } from "../parts/theme.js";
 import { Board } from "./board.js";
 import { Feed } from "./feed.js";
 import { Film, placeAt } from "./film.js";

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The lanes: what each member is, and the messages between them, as in the timeline of the lab; but here time
 // runs, and the right edge is now.
-import { el } from "../../timeline/viewer/dom.js";
-import { DOWN, GROUPS, HALF, LOST, groupOf, isAnswer } from "../../timeline/viewer/kinds.js";
-import { Pen } from "../../timeline/viewer/pen.js";
-import { drawBand, drawMarker, lossPath, markerSign, roleColours } from "../../timeline/viewer/shapes.js";
-import { say } from "../../timeline/viewer/words.js";
+import { el } from "../parts/dom.js";
+import { DOWN, GROUPS, HALF, LOST, groupOf, isAnswer } from "../parts/kinds.js";
+import { Pen } from "../parts/pen.js";
+import { drawBand, drawMarker, lossPath, markerSign, roleColours } from "../parts/shapes.js";
+import { say } from "../parts/words.js";
 import { isSlow, placeAt } from "./film.js";
 import { nameOf } from "./live_words.js";
 

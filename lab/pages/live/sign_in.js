@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // With users switched on, only one with the role root may watch. What is typed goes to the member alone, and
 // the token that it gives is forgotten with the page.
-import { el } from "../../timeline/viewer/dom.js";
-import { say } from "../../timeline/viewer/words.js";
+import { el } from "../parts/dom.js";
+import { say } from "../parts/words.js";
 
 // Resolves when somebody has signed in, who may still be refused.
 export function askForUser(feed, why) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A mission is done: the messages' shapes rain for a moment.
-import { GROUPS } from "../../timeline/viewer/kinds.js";
-import { shapePath } from "../../timeline/viewer/shapes.js";
+import { GROUPS } from "../parts/kinds.js";
+import { shapePath } from "../parts/shapes.js";
 
 const PIECES = 90;
 const FALL = 2600; // milliseconds

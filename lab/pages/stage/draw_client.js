@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The client, in the middle of the nodes: what it asks for, of which node, and the answer.
-import { groupOf } from "../../timeline/viewer/kinds.js";
-import { drawMarker } from "../../timeline/viewer/shapes.js";
+import { groupOf } from "../parts/kinds.js";
+import { drawMarker } from "../parts/shapes.js";
 import { drawWord } from "./draw_messages.js";
 
 const BOX_WIDTH = 54, BOX_HEIGHT = 30;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Messages as they fly along the links, with a word beside those that matter; and what becomes of those that
 // don't arrive.
-import { CUT, DOWN } from "../../timeline/viewer/kinds.js";
-import { drawMarker, lossPath } from "../../timeline/viewer/shapes.js";
+import { CUT, DOWN } from "../parts/kinds.js";
+import { drawMarker, lossPath } from "../parts/shapes.js";
 
 const ASIDE = 7; // pixels: messages in both directions pass beside each other
 const AT_HOME = 0.16; // up to there a word would hide the node that says it

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // A node on the stage: its role by colour and sign, its term, the clock that runs down around it, the value that it holds.
-import { circlePath } from "../../timeline/viewer/pen.js";
-import { roleColours } from "../../timeline/viewer/shapes.js";
-import { say } from "../../timeline/viewer/words.js";
+import { circlePath } from "../parts/pen.js";
+import { roleColours } from "../parts/shapes.js";
+import { say } from "../parts/words.js";
 import { ballotSize } from "./ring.js";
 
 const LATE = 0.28; // of its clock that is left: it will soon ask for votes

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The sentence that says what is going on, and what a screen reader hears of it: not each word, but the latest one as soon
 // as it has come to its end.
-import { el, setText } from "../../timeline/viewer/dom.js";
+import { el, setText } from "../parts/dom.js";
 
 const SPOKEN_EVERY = 2500; // milliseconds
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // All logs in one table, index below index. Of long ones only what is in view is in the page; it follows the newest
 // entries until somebody scrolls back.
-import { el, keep, kept } from "../../timeline/viewer/dom.js";
-import { TERM_COLOURS } from "../../timeline/viewer/kinds.js";
-import { lastAtMost } from "../../timeline/viewer/sorted.js";
-import { languageName, say } from "../../timeline/viewer/words.js";
+import { el, keep, kept } from "../parts/dom.js";
+import { TERM_COLOURS } from "../parts/kinds.js";
+import { lastAtMost } from "../parts/sorted.js";
+import { languageName, say } from "../parts/words.js";
 import "./stage_words.js";
 
 const FIRST_INDEX = 2; // a new cluster's log begins there

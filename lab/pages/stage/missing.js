@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // In a student's copy: which step of the lab keeps the cluster from electing a leader or from committing, judged
 // by what does not follow where something should.
-import { ARRIVED } from "../../timeline/viewer/kinds.js";
-import { say } from "../../timeline/viewer/words.js";
+import { ARRIVED } from "../parts/kinds.js";
+import { say } from "../parts/words.js";
 
 const STILL = 2.2; // ticks after which a clock that has not moved does not tick
 const SOON = 1.2; // ticks in which an answer comes

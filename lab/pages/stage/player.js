@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows a cluster that lives: which of its moments is looked at. Time goes on by itself, stands, or is gone through event by
 // event; behind the last moment the cluster lives on.
-import { languageName } from "../../timeline/viewer/words.js";
-import { stillness } from "../../timeline/viewer/theme.js";
+import { languageName } from "../parts/words.js";
+import { stillness } from "../parts/theme.js";
 import { Cluster } from "./cluster.js";
 import { Frames } from "./frames.js";
 import { Pace } from "./pace.js";

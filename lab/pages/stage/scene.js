@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // How the cluster stands at a moment of a run: what the stage draws (stage.js says what that is), and what is said about it.
-import { ARRIVED, ON_WAY } from "../../timeline/viewer/kinds.js";
-import { lastAtMost } from "../../timeline/viewer/sorted.js";
-import { say } from "../../timeline/viewer/words.js";
+import { ARRIVED, ON_WAY } from "../parts/kinds.js";
+import { lastAtMost } from "../parts/sorted.js";
+import { say } from "../parts/words.js";
 import "./stage_words.js";
 
 const BEAT = 0.45; // ticks that one can see a leader's heart beat

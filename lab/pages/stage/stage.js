@@ -12,8 +12,8 @@
 //	caption(node)           the word below it: { text, tone }
 //	describe(node)          all of that for somebody who can't see it
 //	client()                { name, calls, state }, or null
-import { el } from "../../timeline/viewer/dom.js";
-import { linePath, Pen } from "../../timeline/viewer/pen.js";
+import { el } from "../parts/dom.js";
+import { linePath, Pen } from "../parts/pen.js";
 import { drawConfetti } from "./confetti.js";
 import { drawClient } from "./draw_client.js";
 import { drawFlying, drawLost } from "./draw_messages.js";

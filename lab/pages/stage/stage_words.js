@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What is said of a cluster on the stage, in English and Chinese, beside the words of the timeline. {0}, {1}: what is put in.
-import { learnWords } from "../../timeline/viewer/words.js";
+import { learnWords } from "../parts/words.js";
 
 learnWords({
 	"stage": ["The nodes. Arrow keys go round them and their links, Enter opens what can be done.", "各节点。方向键在节点与链路间移动，回车打开可做的操作。"],

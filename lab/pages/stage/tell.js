@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What is going on, in plain words: a sentence, and one that says why. For somebody who has never heard of Raft.
-import { ARRIVED } from "../../timeline/viewer/kinds.js";
-import { say } from "../../timeline/viewer/words.js";
+import { ARRIVED } from "../parts/kinds.js";
+import { say } from "../parts/words.js";
 import { whatIsMissing } from "./missing.js";
 import "./stage_words.js";
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The viewer: the run, what of it is looked at, and the parts that show it. Whatever changes
 // goes through here; the parts are drawn anew once before the next frame.
-import { el, icon, iconButton } from "./dom.js";
-import { say, speak, inLanguage, languageName, switchLanguage } from "./words.js";
-import { readColours, watchTheme, watchPrinting, stillness } from "./theme.js";
+import { el, icon, iconButton } from "../../pages/parts/dom.js";
+import { say, speak, inLanguage, languageName, switchLanguage } from "../../pages/parts/words.js";
+import { readColours, watchTheme, watchPrinting, stillness } from "../../pages/parts/theme.js";
 import { Axis } from "./axis.js";
 import { View } from "./view.js";
 import { Clients } from "./lanes.js";
@@ -19,7 +19,7 @@ import { Help } from "./help.js";
 import { Callout } from "./callout.js";
 import { watchPointer } from "./pointer.js";
 import { listenToKeys } from "./keys.js";
-import { pageTools, Toast } from "./widgets.js";
+import { pageTools, Toast } from "../../pages/parts/widgets.js";
 import { readHash, writeHash } from "./hash.js";
 import { eventText, changeTexts, messageText, brokeText, leadersStory } from "./describe.js";
 

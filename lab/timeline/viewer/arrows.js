@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The messages: a line from where one is sent to where it arrives, or as far as it got.
-import { HALF, GROUPS, ARRIVED, LOST, CUT, DOWN, ON_WAY, FATES } from "./kinds.js";
-import { linePath } from "./pen.js";
-import { drawMarker, lossPath, shapePath, strikePath } from "./shapes.js";
+import { HALF, GROUPS, ARRIVED, LOST, CUT, DOWN, ON_WAY, FATES } from "../../pages/parts/kinds.js";
+import { linePath } from "../../pages/parts/pen.js";
+import { drawMarker, lossPath, shapePath, strikePath } from "../../pages/parts/shapes.js";
 
 const EDGE = HALF.L + 1;
 const MOST_MARKED = 400; // with more in view, only lines are drawn

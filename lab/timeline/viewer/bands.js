@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The lanes: each node's role as a band, with its term as text; what is shaded behind them.
-import { HALF } from "./kinds.js";
-import { lastAtMost } from "./sorted.js";
-import { drawBand, roleColours } from "./shapes.js";
-import { say } from "./words.js";
+import { HALF } from "../../pages/parts/kinds.js";
+import { lastAtMost } from "../../pages/parts/sorted.js";
+import { drawBand, roleColours } from "../../pages/parts/shapes.js";
+import { say } from "../../pages/parts/words.js";
 
 const RANK = { "-": 0, F: 1, P: 2, C: 3, L: 4 };
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The failure, explained where it broke: a box in the diagram, beside the line.
-import { el } from "./dom.js";
-import { say, inLanguage } from "./words.js";
+import { el } from "../../pages/parts/dom.js";
+import { say, inLanguage } from "../../pages/parts/words.js";
 import { brokeText } from "./describe.js";
 
 const WIDTH_OF_BOX = 262; // as in parts.css

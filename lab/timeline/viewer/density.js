@@ -2,7 +2,7 @@
 // Zoomed out, messages are counted, not drawn: above each lane stands how many reach that
 // node, by kind; below it, how many of those sent to it are lost. The counts are made once,
 // for bins of several widths, each twice as wide as the one before.
-import { GROUPS, HALF, ARRIVED } from "./kinds.js";
+import { GROUPS, HALF, ARRIVED } from "../../pages/parts/kinds.js";
 
 const BINS = 16384;
 const LOST_KIND = GROUPS.length;

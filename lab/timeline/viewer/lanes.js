@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // How the diagram's height is shared out: time on top, then the network, clients, and a
 // lane for each node.
-import { lastAtMost } from "./sorted.js";
+import { lastAtMost } from "../../pages/parts/sorted.js";
 
 export const AXIS_HEIGHT = 26;
 const CUT_HEIGHT = 20, CLIENT_ROW = 17, GAP = 6;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // What stands for what; each item hides and shows what it stands for.
-import { el } from "./dom.js";
-import { say } from "./words.js";
+import { el } from "../../pages/parts/dom.js";
+import { say } from "../../pages/parts/words.js";
 import { drawArrow } from "./arrows.js";
-import { Pen } from "./pen.js";
-import { drawBand, drawFlag, shapePath } from "./shapes.js";
-import { GROUPS, ROLES, FATES, MARKS, HALF, ARRIVED, DOWN, COPY } from "./kinds.js";
+import { Pen } from "../../pages/parts/pen.js";
+import { drawBand, drawFlag, shapePath } from "../../pages/parts/shapes.js";
+import { GROUPS, ROLES, FATES, MARKS, HALF, ARRIVED, DOWN, COPY } from "../../pages/parts/kinds.js";
 
 const WIDTH = 30, HEIGHT = 22;
 

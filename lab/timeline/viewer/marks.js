@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // What happens at a node: ticks of its clock, votes, what it commits, notes; and what
 // clients ask.
-import { HALF, LOST } from "./kinds.js";
-import { lastAtMost } from "./sorted.js";
-import { drawFlag, lossPath } from "./shapes.js";
+import { HALF, LOST } from "../../pages/parts/kinds.js";
+import { lastAtMost } from "../../pages/parts/sorted.js";
+import { drawFlag, lossPath } from "../../pages/parts/shapes.js";
 
 const UNDER = HALF.L + 8;
 

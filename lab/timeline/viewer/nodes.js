@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // What each node is at the cursor; the logs one below the other, index by index, as in the
 // paper's figures.
-import { el } from "./dom.js";
-import { say } from "./words.js";
+import { el } from "../../pages/parts/dom.js";
+import { say } from "../../pages/parts/words.js";
 import { confText } from "./describe.js";
-import { TERM_COLOURS } from "./kinds.js";
+import { TERM_COLOURS } from "../../pages/parts/kinds.js";
 
 const CELL = 40; // pixels, as in parts.css
 const BESIDE = 76; // what stands in front of the cells, and padding

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The event at the cursor in words, with what raft itself said; and the events around it.
-import { el } from "./dom.js";
-import { say } from "./words.js";
+import { el } from "../../pages/parts/dom.js";
+import { say } from "../../pages/parts/words.js";
 import { eventText, changeTexts, messageText, shortText, brokeText } from "./describe.js";
 import { timeText } from "./diagram.js";
-import { GROUPS } from "./kinds.js";
+import { GROUPS } from "../../pages/parts/kinds.js";
 
 const AROUND = 7;
 

@@ -2,11 +2,11 @@
 // The slider: the whole run in a strip, with who led, where it broke, and what is in view.
 // The strip lies under an ordinary range input, which moves the cursor. Seen whole, the run
 // above begins and ends where the strip does.
-import { el } from "./dom.js";
-import { Pen } from "./pen.js";
+import { el } from "../../pages/parts/dom.js";
+import { Pen } from "../../pages/parts/pen.js";
 import { eventText } from "./describe.js";
 import { BEFORE } from "./view.js";
-import { say } from "./words.js";
+import { say } from "../../pages/parts/words.js";
 
 const STEPS = 10000;
 const STRIP_HEIGHT = 34;

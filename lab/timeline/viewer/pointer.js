@@ -4,9 +4,9 @@
 // wherever something is out of sight: there it zooms with Ctrl, which is what a touchpad
 // sends for two fingers.
 import { arrowOf } from "./arrows.js";
-import { pointIn } from "./dom.js";
-import { HALF } from "./kinds.js";
-import { lastAtMost } from "./sorted.js";
+import { pointIn } from "../../pages/parts/dom.js";
+import { HALF } from "../../pages/parts/kinds.js";
+import { lastAtMost } from "../../pages/parts/sorted.js";
 
 // The event of that node that stands nearest to x; -1: it has none.
 function nearestOf(app, place, x) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The run (format.md), checked, and arranged for looking things up. One that goes on grows by append().
-import { groupOf, isAnswer, ARRIVED, LOST, CUT, DOWN, ON_WAY } from "./kinds.js";
-import { lastAtMost } from "./sorted.js";
+import { groupOf, isAnswer, ARRIVED, LOST, CUT, DOWN, ON_WAY } from "../../pages/parts/kinds.js";
+import { lastAtMost } from "../../pages/parts/sorted.js";
 
 export class BadRun extends Error {}
 

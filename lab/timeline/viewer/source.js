@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The source that was compiled, in a drawer, at the line that spoke or the function that
 // handled the event.
-import { el } from "./dom.js";
-import { closeButton, copyButton } from "./widgets.js";
-import { say } from "./words.js";
+import { el } from "../../pages/parts/dom.js";
+import { closeButton, copyButton } from "../../pages/parts/widgets.js";
+import { say } from "../../pages/parts/words.js";
 
 const BY_MESSAGE = {
 	MsgApp: ["raft_handle_append_entries"], MsgAppResp: ["step_leader_app_resp"],

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What one reads first: which property broke and how it came to that, or what to look at.
-import { el, icon } from "./dom.js";
-import { copyButton } from "./widgets.js";
-import { say, inLanguage, languageName } from "./words.js";
+import { el, icon } from "../../pages/parts/dom.js";
+import { copyButton } from "../../pages/parts/widgets.js";
+import { say, inLanguage, languageName } from "../../pages/parts/words.js";
 import { brokeText, promiseOf } from "./describe.js";
 import { timeText } from "./diagram.js";
 

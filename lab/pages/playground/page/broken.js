@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // When a rule of Raft is broken: which one, what happened, in which step the mistake is, and how it came to that,
 // line by line.
-import { el } from "../../../timeline/viewer/dom.js";
-import { inLanguage, languageName, say } from "../../../timeline/viewer/words.js";
+import { el } from "../../parts/dom.js";
+import { inLanguage, languageName, say } from "../../parts/words.js";
 import { brokeText, promiseOf } from "../../../timeline/viewer/describe.js";
 import { storyLine } from "./diary.js";
 import { lineOfStep } from "../../stage/missing.js";

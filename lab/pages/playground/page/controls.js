@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Time and the whole cluster: the buttons around the stage.
-import { el, icon, iconButton } from "../../../timeline/viewer/dom.js";
-import { textButton } from "../../../timeline/viewer/widgets.js";
-import { say } from "../../../timeline/viewer/words.js";
+import { el, icon, iconButton } from "../../parts/dom.js";
+import { textButton } from "../../parts/widgets.js";
+import { say } from "../../parts/words.js";
 
 const SLOWEST = -4, QUICKEST = 3; // powers of two
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What one can do to a node, a link or a message: a word for it, its key, and the lines that the engine takes.
-import { say } from "../../../timeline/viewer/words.js";
+import { say } from "../../parts/words.js";
 
 const READ = "a"; // what clients write and read
 const LATER = 2; // ticks that a message is held up

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // A dialog of the playground. Time stands still while it is open.
-import { el } from "../../../timeline/viewer/dom.js";
-import { closeButton } from "../../../timeline/viewer/widgets.js";
-import { say } from "../../../timeline/viewer/words.js";
+import { el } from "../../parts/dom.js";
+import { closeButton } from "../../parts/widgets.js";
+import { say } from "../../parts/words.js";
 
 export class Dialog {
 	constructor(game, id) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // What has happened, a line each: of all that a run has, only what one wants to remember.
-import { el } from "../../../timeline/viewer/dom.js";
-import { roleNews } from "../../../timeline/viewer/kinds.js";
-import { lastAtMost } from "../../../timeline/viewer/sorted.js";
-import { languageName, say } from "../../../timeline/viewer/words.js";
+import { el } from "../../parts/dom.js";
+import { roleNews } from "../../parts/kinds.js";
+import { lastAtMost } from "../../parts/sorted.js";
+import { languageName, say } from "../../parts/words.js";
 import { listed } from "../../stage/tell.js";
 
 const SHOWN = 60;

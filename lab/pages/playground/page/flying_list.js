@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The messages that are on their way, as a list: for who can't hit them, or see them.
-import { el } from "../../../timeline/viewer/dom.js";
+import { el } from "../../parts/dom.js";
 import { messageText } from "../../../timeline/viewer/describe.js";
-import { textButton } from "../../../timeline/viewer/widgets.js";
-import { say } from "../../../timeline/viewer/words.js";
+import { textButton } from "../../parts/widgets.js";
+import { say } from "../../parts/words.js";
 import { messageDeeds } from "./deeds.js";
 import { Dialog } from "./dialog.js";
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The playground: which moment of which cluster is looked at, and the parts that show it.
 import { promiseOf } from "../../../timeline/viewer/describe.js";
-import { el } from "../../../timeline/viewer/dom.js";
-import { pageTools, textButton, Toast } from "../../../timeline/viewer/widgets.js";
-import { say, speak, switchLanguage } from "../../../timeline/viewer/words.js";
-import { readColours } from "../../../timeline/viewer/theme.js";
+import { el } from "../../parts/dom.js";
+import { pageTools, textButton, Toast } from "../../parts/widgets.js";
+import { say, speak, switchLanguage } from "../../parts/words.js";
+import { readColours } from "../../parts/theme.js";
 import { writeLecture } from "./address.js";
 import { brokenCard, faultCard } from "./broken.js";
 import { Controls } from "./controls.js";

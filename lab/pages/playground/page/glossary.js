@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Explains words where they stand: to who points at one, touches it, or comes to it by Tab. Whatever part of the page says a word of
 // the glossary, it is found and marked, once in a sentence. What is a button already has its own meaning, and stays as it is.
-import { el } from "../../../timeline/viewer/dom.js";
-import { inLanguage, learnWords, say } from "../../../timeline/viewer/words.js";
+import { el } from "../../parts/dom.js";
+import { inLanguage, learnWords, say } from "../../parts/words.js";
 import { GLOSSARY, MESSAGES } from "./glossary_words.js";
 
 const NOT_THERE = "button, select, textarea, pre, code, kbd, h1, canvas, .word, .words, .unseen, .tip, .toast";

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The help, with all keys; and what a new cluster shall be.
-import { el } from "../../../timeline/viewer/dom.js";
-import { GROUPS } from "../../../timeline/viewer/kinds.js";
-import { markerSign } from "../../../timeline/viewer/shapes.js";
-import { keyList, textButton } from "../../../timeline/viewer/widgets.js";
-import { inLanguage, say } from "../../../timeline/viewer/words.js";
+import { el } from "../../parts/dom.js";
+import { GROUPS } from "../../parts/kinds.js";
+import { markerSign } from "../../parts/shapes.js";
+import { keyList, textButton } from "../../parts/widgets.js";
+import { inLanguage, say } from "../../parts/words.js";
 import { Dialog } from "./dialog.js";
 import { allMeanings } from "./glossary.js";
 

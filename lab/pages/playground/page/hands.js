@@ -2,8 +2,8 @@
 // What one does to the cluster on the stage: chooses a node, a link or a message and what is to become of it, or
 // cuts through links.
 import { messageText } from "../../../timeline/viewer/describe.js";
-import { el } from "../../../timeline/viewer/dom.js";
-import { say } from "../../../timeline/viewer/words.js";
+import { el } from "../../parts/dom.js";
+import { say } from "../../parts/words.js";
 import { addLines, healLines, knifeLines, linkDeeds, messageDeeds, nodeDeeds, writeLines } from "./deeds.js";
 import { DEMOS } from "./demos.js";
 import { withMeaning } from "./glossary.js";

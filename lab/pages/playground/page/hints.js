@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // For who is here for the first time: one thing at a time that is worth trying next. Each goes when it was done.
-import { el, icon, keepNames, keptNames, setText } from "../../../timeline/viewer/dom.js";
-import { say } from "../../../timeline/viewer/words.js";
+import { el, icon, keepNames, keptNames, setText } from "../../parts/dom.js";
+import { say } from "../../parts/words.js";
 
 const KEPT = "raftlab-playground-hints";
 const SETTLED = 2.5; // ticks with a leader, before anything is said

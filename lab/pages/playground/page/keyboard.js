@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The keyboard: time and the whole cluster from everywhere, a node and its links when it is in focus.
-import { el } from "../../../timeline/viewer/dom.js";
-import { toggleTheme } from "../../../timeline/viewer/theme.js";
-import { hasModifier } from "../../../timeline/viewer/widgets.js";
-import { say } from "../../../timeline/viewer/words.js";
+import { el } from "../../parts/dom.js";
+import { toggleTheme } from "../../parts/theme.js";
+import { hasModifier } from "../../parts/widgets.js";
+import { say } from "../../parts/words.js";
 import { linkDeeds, nodeDeeds } from "./deeds.js";
 import { DEMOS } from "./demos.js";
 

@@ -5,11 +5,11 @@
 // Others tell of it by events on window: lines:moment, lines:message (its number), lines:broken (the steps at fault),
 // lines:fault.
 import { eventText } from "../../../timeline/viewer/describe.js";
-import { el } from "../../../timeline/viewer/dom.js";
-import { ARRIVED } from "../../../timeline/viewer/kinds.js";
-import { lastAtMost } from "../../../timeline/viewer/sorted.js";
-import { closeButton } from "../../../timeline/viewer/widgets.js";
-import { learnWords, say } from "../../../timeline/viewer/words.js";
+import { el } from "../../parts/dom.js";
+import { ARRIVED } from "../../parts/kinds.js";
+import { lastAtMost } from "../../parts/sorted.js";
+import { closeButton } from "../../parts/widgets.js";
+import { learnWords, say } from "../../parts/words.js";
 import { Beside } from "./beside.js";
 
 const PASSING = 160; // milliseconds: who drags along the timeline passes by many moments

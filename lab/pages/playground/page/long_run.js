@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A run that went on for ever would take all memory. So where a projector was left on, another one begins at last; where
 // somebody plays, it may be longer by half. The old one can be had back.
-import { say } from "../../../timeline/viewer/words.js";
+import { say } from "../../parts/words.js";
 import { readText } from "../../stage/recording.js";
 
 const MOST_EVENTS = 150000; // some 100 MB, half an hour at the highest speed

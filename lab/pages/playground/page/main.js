@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page begins: with what its address names, else with a cluster that has just been started. The first picture stands
 // before the rest of the page is there, and its engine.
-import { el } from "../../../timeline/viewer/dom.js";
-import { say } from "../../../timeline/viewer/words.js";
-import { watchTheme } from "../../../timeline/viewer/theme.js";
+import { el } from "../../parts/dom.js";
+import { say } from "../../parts/words.js";
+import { watchTheme } from "../../parts/theme.js";
 import { readAddress } from "./address.js";
 import { firstRecording } from "../../stage/first.js";
 import { blanks } from "../../stage/missing.js";

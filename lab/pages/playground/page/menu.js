@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The choice of what to do, beside what it is about. Time stands still as long as one chooses.
-import { el } from "../../../timeline/viewer/dom.js";
-import { hasModifier } from "../../../timeline/viewer/widgets.js";
-import { say } from "../../../timeline/viewer/words.js";
+import { el } from "../../parts/dom.js";
+import { hasModifier } from "../../parts/widgets.js";
+import { say } from "../../parts/words.js";
 
 const MARGIN = 8;
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The missions: a list, and the one that is under way. Their texts stand in the page, what is done comes with the
 // news.
-import { el, icon, keepNames, keptNames } from "../../../timeline/viewer/dom.js";
-import { textButton } from "../../../timeline/viewer/widgets.js";
-import { inLanguage, say } from "../../../timeline/viewer/words.js";
+import { el, icon, keepNames, keptNames } from "../../parts/dom.js";
+import { textButton } from "../../parts/widgets.js";
+import { inLanguage, say } from "../../parts/words.js";
 import { blanks } from "../../stage/missing.js";
 
 const KEPT_DONE = "raftlab-playground-missions";

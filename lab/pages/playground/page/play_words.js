@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The words of the playground, in English and Chinese, beside those of the timeline. {0}, {1}: what is put in.
-import { learnWords } from "../../../timeline/viewer/words.js";
+import { learnWords } from "../../parts/words.js";
 
 learnWords({
 	"playground": ["Raft playground", "Raft 游乐场"],

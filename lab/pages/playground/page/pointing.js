@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Mouse and fingers on the stage: a tap chooses what is there, a stroke is a knife. A finger that is swiped scrolls the
 // page, as everywhere; it becomes a knife once it has stayed where it is for a moment.
-import { pointIn } from "../../../timeline/viewer/dom.js";
+import { pointIn } from "../../parts/dom.js";
 
 const TAP = 9; // pixels that a tap may wander
 const HELD = 350; // milliseconds

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whose raft.c is at work: one's own, the finished one in its place, or one with a mistake in it.
-import { el } from "../../../timeline/viewer/dom.js";
-import { say } from "../../../timeline/viewer/words.js";
+import { el } from "../../parts/dom.js";
+import { say } from "../../parts/words.js";
 import { bugAnswer, bugModule, finishedModule, hasBugs, isBug } from "./bugs.js";
 import { Engine, packedModule } from "../../stage/engine.js";
 import { blanks } from "../../stage/missing.js";

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Hands a run on: as a link, as a file, and as the command that plays it natively, with the debugger if need be.
-import { el, saveFile } from "../../../timeline/viewer/dom.js";
-import { copyButton, textButton } from "../../../timeline/viewer/widgets.js";
-import { say } from "../../../timeline/viewer/words.js";
+import { el, saveFile } from "../../parts/dom.js";
+import { copyButton, textButton } from "../../parts/widgets.js";
+import { say } from "../../parts/words.js";
 import { writeAddress } from "./address.js";
 import { Dialog } from "./dialog.js";
 import { linkReaches, linkTo, packText, pageWith } from "./link.js";

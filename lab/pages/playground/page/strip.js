@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The timeline below the stage: the picture of the lab's timeline, of a run that goes on. Who drags along it
 // goes back in time.
-import { el, pointIn } from "../../../timeline/viewer/dom.js";
+import { el, pointIn } from "../../parts/dom.js";
 import { AXIS_HEIGHT, Clients } from "../../../timeline/viewer/lanes.js";
 import { Diagram } from "../../../timeline/viewer/diagram.js";
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The run so far in the lab's timeline, with raft's own words and the lines of raft.c that said them: a page of its
 // own, whose parts stand in this one.
-import { say } from "../../../timeline/viewer/words.js";
+import { say } from "../../parts/words.js";
 import { unpacked } from "../../stage/engine.js";
 import { optionsOf } from "../../stage/recording.js";
 

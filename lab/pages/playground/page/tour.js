@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The tour: for who has never heard of Raft. It stands where the headline does, and leads from step to step of a run; in
 // between the cluster lives, as it always does. Whoever does something to it has left the tour, and plays on from there.
-import { el, icon, iconButton, keep, kept } from "../../../timeline/viewer/dom.js";
-import { hasModifier, textButton } from "../../../timeline/viewer/widgets.js";
-import { say } from "../../../timeline/viewer/words.js";
+import { el, icon, iconButton, keep, kept } from "../../parts/dom.js";
+import { hasModifier, textButton } from "../../parts/widgets.js";
+import { say } from "../../parts/words.js";
 import { ALONE, STEPS, TourPlan } from "./tour_plan.js";
 import "./tour_words.js";
 

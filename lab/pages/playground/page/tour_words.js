@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the tour says, in English and Chinese. Of each step two texts: what happens, and what there is to know about it. Both are
 // true from the step's beginning to its end, which lab/pages/playground/test/tour.mjs checks.
-import { learnWords } from "../../../timeline/viewer/words.js";
+import { learnWords } from "../../parts/words.js";
 
 export const TOUR_WORDS = {
 	"tour": ["Raft in two minutes", "两分钟看懂 Raft"],

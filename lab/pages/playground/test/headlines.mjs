@@ -10,7 +10,7 @@ const [, , folder, module, runs] = process.argv;
 globalThis.navigator ??= { language: "en" };
 const load = (name) => import(pathToFileURL(join(folder, "lab", name)));
 const [{ Engine, Refusal }, { Recording }, { Scene }, { tell }, { learnWords }] =
-	await Promise.all(["pages/stage/engine.js", "pages/stage/recording.js", "pages/stage/scene.js", "pages/stage/tell.js", "timeline/viewer/words.js"].map(load));
+	await Promise.all(["pages/stage/engine.js", "pages/stage/recording.js", "pages/stage/scene.js", "pages/stage/tell.js", "pages/parts/words.js"].map(load));
 
 // A headline is judged by its key and by what is put in, so these stand in place of the words.
 const keys = readFileSync(join(folder, "lab/pages/stage/stage_words.js"), "utf8").match(/"tell-[\w-]+"(?=: \[)/g).map((key) => JSON.parse(key));

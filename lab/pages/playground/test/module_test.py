@@ -191,7 +191,7 @@ class InWebAssembly(unittest.TestCase):
 
     def judged(self, script, *args):
         """What a script says that holds the page's texts against clusters: its last line, if nothing is wrong."""
-        for name in ("lab/pages/playground/page", "lab/pages/stage", "lab/timeline/viewer"):
+        for name in ("lab/pages/playground/page", "lab/pages/parts", "lab/pages/stage", "lab/timeline/viewer"):
             shutil.copytree(os.path.join(TOP, name), self.path(os.path.join("page", name)), dirs_exist_ok=True)
         with open(self.path("page/package.json"), "w", encoding="utf-8") as file:
             json.dump({"type": "module"}, file)
