@@ -64,7 +64,8 @@ class Page {
 		document.title = say("live");
 		speak();
 		document.body.replaceChildren(el("div", { class: "page" },
-			el("header", { class: "top" }, el("h1", {}, say("live")), this.heldText, el("div", { class: "tools" }, this.holdButton, pageTools(() => this.changeLanguage()))),
+			el("header", { class: "top" }, el("h1", {}, say("live")), this.heldText,
+				el("div", { class: "tools" }, this.holdButton, pageTools(() => this.changeLanguage()))),
 			this.headline,
 			el("main", {}, el("div", { class: "stage" }, this.board.lanes, this.canvas),
 				el("div", { class: "log-side" }, this.board.indexes, this.board.logs)),

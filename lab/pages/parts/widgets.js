@@ -18,16 +18,17 @@ export function copyButton(text, toast, props) {
 
 function nameThemeButton(button = document.getElementById("theme")) {
 	const label = say(themeIsDark() ? "to-light" : "to-dark");
-	return Object.assign(button ?? {}, { ariaLabel: label, title: `${label} (t)` });
+	return button && Object.assign(button, { ariaLabel: label, title: `${label} (t)` });
 }
 watchTheme(nameThemeButton);
 
 // The buttons at the top right of a page: language, colours, and the help if there is one.
 export function pageTools(switchLanguage, openHelp) {
+	const lang = languageName() === "zh" ? "en" : "zh-CN", help = { id: "help", "aria-label": say("help"), title: `${say("help")} (?)` };
 	return [
-		textButton("language", switchLanguage, { id: "language", lang: languageName() === "zh" ? "en" : "zh-CN", "aria-label": say("language-label") }),
+		textButton("language", switchLanguage, { id: "language", lang, "aria-label": say("language-label") }),
 		nameThemeButton(iconButton("theme", "", toggleTheme, { id: "theme" })),
-		openHelp && el("button", { type: "button", class: "icon-button", id: "help", "aria-label": say("help"), title: `${say("help")} (?)`, onclick: openHelp }, "?"),
+		openHelp && el("button", { type: "button", class: "icon-button", onclick: openHelp, ...help }, "?"),
 	];
 }
 

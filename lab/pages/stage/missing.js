@@ -84,9 +84,10 @@ function whyNotSent(scene) {
 }
 
 // The event since which nobody has led, or the leader has had what it does not commit; -1: that is not so.
-function stuckSince({ run, event, leader, nodes }) {
+function stuckSince(scene) {
+	const { run, event, leader } = scene;
 	if (!leader)
-		return Math.max(0, ...nodes.flatMap(({ place }) => run.bands[place].filter((band) => band.role === "L" && band.to <= event).map((band) => band.to)));
+		return scene.ledLast()?.until ?? 0;
 	const { events, views } = run.before[leader.place];
 	const k = views.findIndex((view, i) => events[i] <= event && view.role === "L" && view.commit === leader.view.commit && view.last > view.commit);
 	return leader.view.last > leader.view.commit && k >= 0 ? events[k] : -1;

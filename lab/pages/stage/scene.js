@@ -73,7 +73,13 @@ export class Scene {
 		return Math.max(this.since(node), asked ? asked.sentEvent : 0);
 	}
 
-	// How long that is, in ticks.
+	// The node whose time as leader has ended last, and the event at which it did: { node, until }, or undefined.
+	ledLast() {
+		const led = (node) => this.run.bands[node.place].filter((band) => band.role === "L" && band.to <= this.event);
+		return this.nodes.flatMap((node) => led(node).map(({ to }) => ({ node, until: to }))).sort((a, b) => b.until - a.until)[0];
+	}
+
+	// How long ago an event was, in ticks.
 	ticksSince(event) {
 		return (this.moment - this.run.times[event]) / this.run.tick;
 	}

@@ -89,14 +89,8 @@ function tellLeader(scene) {
 	return told("good", "tell-leads", [id, view.term], voters.length > 1 ? "tell-leads-why" : "tell-single-why");
 }
 
-// Who led last, if it can't do so any more.
-function ledLast({ run, event, nodes }) {
-	const ends = nodes.flatMap((node) => run.bands[node.place].filter((band) => band.role === "L" && band.to <= event).map((band) => ({ node, at: band.to })));
-	return ends.sort((a, b) => b.at - a.at)[0]?.node;
-}
-
 function tellNobody(scene) {
-	const { needed, voters } = scene, last = ledLast(scene);
+	const { needed, voters } = scene, last = scene.ledLast()?.node;
 	if (!scene.canElect)
 		return told("bad", "tell-few", [], "tell-few-why", [needed, voters.length]);
 	if (!last)

@@ -55,9 +55,10 @@ function drawCuts(pen, app, x) {
 		});
 		pen.box(from, top + height - 4, width, 2, { fill });
 		pen.box(from, top + 3, 1.5, height - 5, { fill });
-		if (width > 40)
+		const text = width > 40 && `${say("cut")}:  ${cut.text ??= cutText(run, cut.links)}`;
+		if (text)
 			pen.inside((c) => c.rect(from, top, width, height), () =>
-				pen.text(`${say("cut")}:  ${cut.text ??= cutText(run, cut.links)}`, Math.max(0, from) + 7, top + 12, { fill, baseline: "alphabetic" }));
+				pen.text(text, Math.max(0, from) + 7, top + 12, { fill, baseline: "alphabetic" }));
 	}
 }
 
@@ -89,7 +90,8 @@ function eachBand(app, place, x, see) {
 }
 
 function bandText(pen, { role, term }, from, to, y) {
-	const at = Math.max(from, 0) + 5, texts = [`${say(`role-${role}`)} · ${say("term")} ${term}`, `${say("term")} ${term}`, `${say("T")}${term}`, `${term}`];
+	const at = Math.max(from, 0) + 5;
+	const texts = [`${say(`role-${role}`)} · ${say("term")} ${term}`, `${say("term")} ${term}`, `${say("T")}${term}`, `${term}`];
 	const text = texts.find((one) => pen.widthOf(one) <= to - at - 5);
 	if (!text)
 		return;

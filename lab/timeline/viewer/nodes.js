@@ -86,10 +86,9 @@ export class Nodes {
 		const { app } = this, { run, cursor } = app, down = view.role === "-";
 		const old = place === run.place[cursor] ? run.previous[cursor] : view;
 		const cells = run.cellsAt(place, cursor, low, indexes[indexes.length - 1] ?? 0);
-		const before = view.first - 1 >= low ? [] : view.first < low ? [el("span", { class: "cell-before", title: say("earlier") }, "…")]
-			: [el("span", { class: "cell-before" })];
+		const hasEarlier = view.first < low, before = el("span", { class: "cell-before", title: hasEarlier && say("earlier") }, hasEarlier && "…");
 		const compact = indexes.filter((i) => i < view.first);
-		const log = el("span", { class: "cells" }, ...(before.length ? before : [el("span", { class: "cell-before" })]),
+		const log = el("span", { class: "cells" }, before,
 			...compact.map((i, k) => el("span", { class: "cell compacted", title: say("compacted-title", view.first - 1) }, k === compact.length - 1 ? String(i) : "")),
 			...indexes.filter((i) => i >= view.first).map((i) => (cells.has(i) ? cellOf(view, i, cells.get(i), i >= fresh) : el("span", { class: "cell none" }))));
 		const facts = FACTS.map((name) => {

@@ -79,7 +79,8 @@ export class Source {
 		this.place = el("code", { class: "source-place" });
 		this.code = el("div", { class: "code", tabindex: "0", role: "region", "aria-label": say("source"), "data-own-keys": true });
 		this.element = el("aside", { class: "drawer", hidden: true, "aria-label": say("source") },
-			el("header", {}, this.place, copyButton(() => this.place.textContent, app.toast), closeButton(() => this.close(), `${say("close")} (Esc)`)),
+			el("header", {}, this.place, copyButton(() => this.place.textContent, app.toast),
+				closeButton(() => this.close(), `${say("close")} (Esc)`)),
 			this.code);
 	}
 

@@ -2,7 +2,7 @@
 // Which part of the axis is in view: left is the position at the left edge, scale how many
 // pixels a position is wide.
 
-const MOST = { event: 220, time: 4000 };
+const MOST_SCALE = { event: 220, time: 4000 };
 export const BEFORE = 24; // pixels free before the run
 
 export class View {
@@ -15,7 +15,7 @@ export class View {
 
 	setAxis(axis) {
 		this.end = axis.end;
-		this.most = MOST[axis.mode];
+		this.most = MOST_SCALE[axis.mode];
 	}
 
 	// What was seen whole is seen whole; else what was in the middle stays there, or the

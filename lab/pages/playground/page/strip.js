@@ -4,6 +4,7 @@
 import { el, pointIn } from "../../parts/dom.js";
 import { AXIS_HEIGHT, Clients } from "../../../timeline/viewer/lanes.js";
 import { Diagram } from "../../../timeline/viewer/diagram.js";
+import { View } from "../../../timeline/viewer/view.js";
 
 const TICK = 46; // pixels
 const ROOMY = 46; // pixels of a lane that has room for votes and commits
@@ -27,12 +28,7 @@ export class Strip {
 		this.canvas = el("canvas", { "aria-hidden": "true" });
 		this.element = el("div", { class: "strip", id: "strip" }, this.canvas);
 		this.picture = new Picture(this, this.canvas, this.element);
-		this.view = {
-			left: 0, scale: TICK, width: 0, x: (position) => (position - this.view.left) * this.view.scale,
-			get right() {
-				return this.left + this.width / this.scale;
-			},
-		};
+		this.view = Object.assign(new View(), { scale: TICK, width: 0 });
 		Object.assign(this, { hidden: new Set(), chosen: -1, pointed: null, seen: [], density: { draw: () => {} } });
 		this.watch(go);
 	}
@@ -41,7 +37,7 @@ export class Strip {
 		let drags = false;
 		const { element, view } = this, drag = (event) => {
 			const x = pointIn(element, event).x - this.lanes.gutter;
-			go((view.left + Math.max(0, x) / view.scale) * this.run.tick);
+			go(view.position(Math.max(0, x)) * this.run.tick);
 		};
 		element.addEventListener("pointerdown", (event) => {
 			if (event.button > 0)
