@@ -40,8 +40,11 @@ export class ShareDialog extends Dialog {
 	remember() {
 		clearTimeout(this.later);
 		document.documentElement.dataset.address = "behind";
-		this.later = setTimeout(async () => {
-			writeAddress(`r=${await packText(this.game.cluster.engine.text())}`);
+		const own = this.later = setTimeout(async () => {
+			const packed = await packText(this.game.cluster.engine.text());
+			if (own !== this.later) // another deed came while the run was packed
+				return;
+			writeAddress(`r=${packed}`);
 			delete document.documentElement.dataset.address;
 		}, REMEMBERED);
 	}
