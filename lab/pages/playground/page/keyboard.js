@@ -83,9 +83,10 @@ function onStage(game, focus, event) {
 		focus.show(place, event.key === "ArrowDown" ? 0 : -1);
 	else if (deed?.why)
 		game.toast.tell(deed.why);
-	else if (deed)
+	else if (deed) {
 		game.act(deed.lines);
-	else
+		game.frame(performance.now()); // the next key may come before the next frame, and needs the new scene
+	} else
 		return false;
 	return true;
 }
