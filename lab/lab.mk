@@ -19,7 +19,7 @@ $(B)/labkit_test: $(call objects,$(call is,test,$(LABKIT_C))) $(LABKIT_O) $(RUNN
 # The timeline: the viewer's files as one page, and that page as part of a program.
 TIMELINE := $(BUILD)/timeline.html
 
-$(TIMELINE): lab/timeline/bundle.py $(wildcard lab/timeline/viewer/*)
+$(TIMELINE): lab/timeline/bundle.py $(wildcard lab/pages/parts/* lab/timeline/viewer/*)
 	@mkdir -p $(@D)
 	$(call say,BUNDLE,$@)python3 -B $< $@
 
@@ -30,7 +30,7 @@ $(B)/obj/lab/timeline/template.o: lab/timeline/template.S $(TIMELINE)
 # The page /lab of a running cluster, which bin/etcd has in it. It names the blanks that are empty.
 LIVE := $(BUILD)/live.html
 
-$(LIVE): lab/timeline/bundle.py $(wildcard lab/pages/live/* lab/pages/stage/* lab/timeline/viewer/*) raft/raft.c
+$(LIVE): lab/timeline/bundle.py $(wildcard lab/pages/live/* lab/pages/parts/*) raft/raft.c
 	@mkdir -p $(@D)
 	$(call say,BUNDLE,$@)python3 -B $< $@ lab/pages/live
 

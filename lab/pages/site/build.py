@@ -26,7 +26,7 @@ sys.path[0] = TOP
 from lab.grader.build import BuildError  # noqa: E402
 from lab.grader.reference import NoReference  # noqa: E402
 from lab.handout import stays, teachers  # noqa: E402
-from lab.timeline.bundle import VIEWER  # noqa: E402
+from lab.timeline.bundle import PARTS as PAGE_PARTS  # noqa: E402
 from lab.pages.site import courses  # noqa: E402
 from lab.pages.site.courses import packed_tree, read  # noqa: E402
 from lab.pages.site.licences import licences  # noqa: E402
@@ -40,6 +40,7 @@ PARTS_OF_PAGES = (".py", ".js", ".inc", ".css", ".html", ".sim")
 FOLDERS = {"lab/grader": (".py",), "lab/courses/": ("description.py", "course.txt", "parts.tsv"),
            "lab/pages/site": (".py", ".h"),
            "lab/pages/playground": PARTS_OF_PAGES, "lab/pages/stage": PARTS_OF_PAGES, "lab/timeline": PARTS_OF_PAGES,
+           "lab/pages/parts": PARTS_OF_PAGES,
            "lab/runs/missions": (".py", ".sim"), "lab/runs/gallery": ("scenario.py",),
            "lab/sim": (".py",), "lab/labkit": (".h",), "raft": (".h",)}
 # Of the compiler's headers and libraries: what C needs, for WebAssembly.
@@ -121,7 +122,7 @@ def students_tree() -> bytes:
 
 def theme() -> bytes:
     """The colours of all pages: here dark or light as the system has it."""
-    light, dark = read(os.path.join(VIEWER, "theme.css")).split(b':root[data-theme="dark"] {')
+    light, dark = read(os.path.join(PAGE_PARTS, "theme.css")).split(b':root[data-theme="dark"] {')
     return light + b"@media (prefers-color-scheme: dark) {\n:root {" + dark + b"}\n"
 
 
@@ -134,9 +135,9 @@ def files() -> Iterator[tuple[str, bytes, bool]]:
     for name in sorted(os.listdir(PAGE)):
         if name not in ("sw.js", "editor_kit.js") and name.endswith((".js", ".css", ".html")):
             text = read(os.path.join(PAGE, name)).replace(b'"@COURSES@"', described)
-            yield name, text.replace(b'"../../../timeline/viewer/', b'"./'), False
+            yield name, text.replace(b'"../../parts/', b'"./'), False
     for name in ("dom.js", "words.js"):
-        yield name, read(os.path.join(VIEWER, name)), False
+        yield name, read(os.path.join(PAGE_PARTS, name)), False
     yield "theme.css", theme(), False
     yield "editor.js", editor(), False
     yield "LICENSES.txt", licences(PACKAGES), False

@@ -18,7 +18,7 @@ import play
 import preview
 from scenario import HERE, ORDER, BadScenario, Scenario
 
-THEME = os.path.join(HERE, "../../timeline/viewer/theme.css")
+THEME = os.path.join(HERE, "../../pages/parts/theme.css")
 
 
 def read(path):

@@ -28,7 +28,8 @@ def read(path: str) -> str:
 
 def style() -> str:
     """The gallery's rules for pictures, with the colours in them: not every viewer knows variables."""
-    colours = dict(re.findall(r"(--[\w-]+): ([^;]+);", read("timeline/viewer/theme.css").split("\n}\n")[0]))
+    light = re.sub(r"light-dark\((#\w+), #\w+\)", r"\1", read("pages/parts/theme.css").split("\n}\n")[0])
+    colours = dict(re.findall(r"(--[\w-]+): ([^;]+);", light))
     rules = re.findall(r"(?m)^svg (?:text|path|rect|\.).*$", read("runs/gallery/index.html"))
     rules += [".ground { fill: var(--sunken); }", "svg .title { font-size: 15px; fill: var(--ink); }",
               "svg .about { font-weight: 400; fill: var(--ink); }"]

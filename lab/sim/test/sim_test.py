@@ -240,9 +240,10 @@ class Mistakes(unittest.TestCase):
         """What the story tells of an event is what the timeline shows there."""
         self.link(*FORGETS_ITS_VOTE)
         run([self.program, "--seeds", 300, "--keep-going", 5], status=1)
-        viewer = shutil.copytree(bundle.VIEWER, self.dir / "viewer")
+        viewer = shutil.copytree(bundle.VIEWER, self.dir / "timeline/viewer")
+        shutil.copytree(bundle.PARTS, self.dir / "pages/parts")
         (viewer / "event_words.js").write_text(bundle.words(), encoding="utf-8")
-        (viewer / "package.json").write_text('{"type": "module"}', encoding="utf-8")
+        (self.dir / "package.json").write_text('{"type": "module"}', encoding="utf-8")
         said = run(["node", "--no-warnings", "lab/sim/test/same_words.mjs", viewer, *self.failures.glob("*.html")])
         self.assertRegex(said, r"\A[1-9]\d+ sentences\n\Z")
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The files that a student writes, each in an editor of its own, of which one is shown. All of them are one text elsewhere:
 // what is kept, checked and brought back. If there are several, a line stands before each, as the grader knows it.
-import { el } from "../../../timeline/viewer/dom.js";
+import { el } from "../../parts/dom.js";
 import { Writing } from "./writing.js";
 
 const SECTION = /^#line 1 "raft\/(\w+\.c)"\n/m;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a student writes as files, and its earlier versions.
-import { el } from "../../../timeline/viewer/dom.js";
-import { languageName, say } from "../../../timeline/viewer/words.js";
+import { el } from "../../parts/dom.js";
+import { languageName, say } from "../../parts/words.js";
 import { COURSES } from "./courses.js";
 import { joined } from "./desk.js";
 

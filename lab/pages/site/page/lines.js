@@ -2,7 +2,7 @@
 // Lines of raft.c that are marked in the editor: those that an event of the playground has run, and how often; and those
 // of one's own that no test has ever run.
 import { Decoration, EditorView, gutter, GutterMarker, RangeSet, StateEffect, StateField, WidgetType } from "./editor.js";
-import { say } from "../../../timeline/viewer/words.js";
+import { say } from "../../parts/words.js";
 
 class Times extends GutterMarker {
 	constructor(times, wrong) {

@@ -5,8 +5,8 @@ import { Desk, joined } from "./desk.js";
 import { Lab } from "./lab.js";
 import { isLasting, Saves } from "./saves.js";
 import { LANGUAGE } from "./site_words.js";
-import { el, keep, kept, saveFile } from "../../../timeline/viewer/dom.js";
-import { inLanguage, languageName, say, speak } from "../../../timeline/viewer/words.js";
+import { el, keep, kept, saveFile } from "../../parts/dom.js";
+import { inLanguage, languageName, say, speak } from "../../parts/words.js";
 import { Side } from "./side.js";
 import { askVersions, openFile } from "./files.js";
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps: what is to be done in each, its hints, and what the tests say of it.
-import { el } from "../../../timeline/viewer/dom.js";
-import { inLanguage, say } from "../../../timeline/viewer/words.js";
+import { el } from "../../parts/dom.js";
+import { inLanguage, say } from "../../parts/words.js";
 
 const NARROW = matchMedia("(max-width: 50em)"); // as in site.css
 

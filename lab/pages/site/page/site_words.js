@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the page says, in English and Chinese. The texts of the lab itself come from courses/NAME.json and the grader.
-import { kept } from "../../../timeline/viewer/dom.js";
-import { learnWords, speak } from "../../../timeline/viewer/words.js";
+import { kept } from "../../parts/dom.js";
+import { learnWords, speak } from "../../parts/words.js";
 
 learnWords({
 	check: ["Check", "检查"],
