@@ -11,10 +11,28 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/times.h>
+#include <unistd.h>
+
+/* Clocks end the shrinking only if the code under test is very slow, or sleeps. A busy machine
+ * reaches neither limit. In seconds: */
+#define MOST_WORKED 40
+#define MOST_WAITED 600
+
+/* worked returns the processor time of this process and of its trials. */
+static double worked(void)
+{
+	struct tms t;
+
+	times(&t);
+	return (double)(t.tms_utime + t.tms_stime + t.tms_cutime + t.tms_cstime) /
+	       (double)sysconf(_SC_CLK_TCK);
+}
 
 bool shrink_out_of_time(const struct shrink *s)
 {
-	return s->work >= s->work_end || clock_seconds(CLOCK_MONOTONIC) >= s->end;
+	return s->work >= s->work_end || worked() >= s->worked_end ||
+	       clock_seconds(CLOCK_MONOTONIC) >= s->end;
 }
 
 /* ---- Patience --------------------------------------------------------------------- */
@@ -26,8 +44,6 @@ bool shrink_out_of_time(const struct shrink *s)
 #define WORK_RUN 100
 /* A run that does not end is waited for. */
 #define WORK_HANG 12000
-/* The clock on the wall has a say only if all takes much longer than thought. */
-#define WALL 40
 
 static struct sim_action *calm_of(const struct sim_actions *actions)
 {
@@ -293,7 +309,8 @@ size_t sim_shrink(struct sim_schedule *schedule, enum sim_property property, dou
 		.play = play,
 		.play_arg = arg,
 		.patience = (uint64_t)(seconds * WORK_SECOND),
-		.end = clock_seconds(CLOCK_MONOTONIC) + WALL,
+		.worked_end = worked() + MOST_WORKED,
+		.end = clock_seconds(CLOCK_MONOTONIC) + MOST_WAITED,
 	};
 
 	s.work_end = s.patience;
