@@ -16,6 +16,8 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from fnmatch import fnmatchcase
 
+import english
+
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 LIST = ".ci/unlinted.txt"
 HANDOUT = "lab/HANDOUT"  # stands in what students get
@@ -122,19 +124,12 @@ def check_storeys(tally: Tally, files: list[str]) -> None:
 
 # --- English --------------------------------------------------------------------------------
 
-# At the beginning of a paragraph, an item, a cell of a table, or after another sentence.
-ODD_SENTENCE = re.compile(r"(?:^(?:- |\| |\d+\. )?|(?<=[.:!?] )|(?<=[.:!?]\n))(?:Who|Whoever|What|Whatever) "
-                          r"[^.?!|]*[.?!|]", re.M)
-CODE = re.compile(r"^```.*?^```$|^ {4}[^\n]*$", re.S | re.M)
-
 
 def check_english(tally: Tally) -> None:
-    """No sentence begins with Who or What unless it is a question: readers have to read it twice."""
-    for path in (name for name in files_of((".md",)) if not name.endswith(".zh.md")):
-        with open(path, encoding="utf-8") as file:
-            text = CODE.sub("", file.read())
-        odd = [" ".join(found.split()) for found in ODD_SENTENCE.findall(text) if not found.endswith("?")]
-        tally.check(f"English {path}", odd and [*odd, "name the person or thing: \"A student who ...\""])
+    """Pages, headers and the lab have no sentences that readers have to read twice."""
+    for path in filter(english.is_checked, files_of(english.KINDS)):
+        odd = english.odd_sentences(path)
+        tally.check(f"English {path}", odd and [*odd, english.ADVICE], f".ci/english.py {path}")
 
 
 # --- the tools ----------------------------------------------------------------------------

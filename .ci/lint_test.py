@@ -136,13 +136,20 @@ def check_english(tree):
     expect("questions, code and Chinese pages may begin with Who or What", tree, set())
     write(tree, {"odd.md": "It ends.\nWho is no member has changed nothing.\n"})
     expect("a sentence that begins with Who is found", tree, {"English odd.md"}, says="Who is no member")
+    write(tree, {"odd.md": "", "lab/good.js": '// Who leads, and\n// since when?\nsay("What is wrong?");\n',
+                 "old.js": "// What is old stays.\n"})
+    expect("questions in the lab, and other old files, are left alone", tree, set())
+    write(tree, {"lab/comment.js": "// It ends. What is\n// sent arrives.\n", "odd.zh.md": "半数以上\n",
+                 "lab/message.js": 'say("One that waits is lost");\n'})
+    expect("comments and messages of the lab are checked, and Chinese majorities", tree,
+           {"English lab/comment.js", "English lab/message.js", "English odd.zh.md"}, says="What is sent arrives.")
 
 
 def main(scratch):
     for check in (check_files, check_list, check_storeys, check_english):
         tree = os.path.join(scratch, check.__name__)
         os.makedirs(os.path.join(tree, ".ci"))
-        for name in (LINT, *SETTINGS):
+        for name in (LINT, ".ci/english.py", *SETTINGS):
             shutil.copy(os.path.join(TOP, name), os.path.join(tree, name))
         check(tree)
 

@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Finds sentences that readers have to read twice: .ci/english.py FILE...
+
+`make lint` checks all pages, all headers, and the comments and messages of the lab."""
+
+import re
+import sys
+from fnmatch import fnmatchcase
+
+KINDS = (".md", ".h", ".c", ".inc", ".py", ".js", ".mjs", ".html", ".sim", ".tsv", ".sh")
+CHECKED = ("*.md", "*.h", "lab/*", "raftLab_test.sh", "build.sh")
+ADVICE = "name the person or thing: \"A student who ...\", \"Entries that ...\""
+
+# These words begin a sentence without naming its subject. A question may begin with them.
+VAGUE = r"(?:Who|Whoever|Whom|What|Whatever|One that|One who|Those that|Those who) "
+# In a page, a sentence begins a paragraph, an item or a cell of a table, or follows another sentence.
+IN_PAGE = re.compile(rf"(?:^(?:- |\| |\d+\. )?|(?<=[.:!?] )|(?<=[.:!?]\n)){VAGUE}[^.?!|]*[.?!|]", re.M)
+# In a program, it also begins a comment or a string, and ends with it.
+IN_PROGRAM = re.compile(rf"(?:(?<=[*/#.:!?] )|(?<=[\"`\t])){VAGUE}(?:[^.?!\"\n]|\.\w|\\\")*[.?!]?")
+EXAMPLE = re.compile(r"^```.*?^```$|^ {4}[^\n]*$", re.S | re.M)
+# A comment or a string continues in the next line.
+WRAPPED = re.compile(r"(?<=[^.:\n/])\n\s*(?:\*|//|#)? *(?=[a-z])|\"\s*\\?\n\s*f?\"")
+HALF = "半数以上"  # includes exactly half, which is no majority
+
+
+def is_checked(path: str) -> bool:
+    return any(fnmatchcase(path, pattern) for pattern in CHECKED)
+
+
+def odd_sentences(path: str) -> list[str]:
+    """The sentences of a file that have to be rewritten."""
+    with open(path, encoding="utf-8", errors="replace") as file:
+        text = file.read()
+    if path.endswith(".zh.md"):
+        found = []
+    elif path.endswith(".md"):
+        found = IN_PAGE.findall(EXAMPLE.sub("", text))
+    else:
+        found = IN_PROGRAM.findall(WRAPPED.sub(lambda match: "" if '"' in match[0] else " ", text))
+    odd = [" ".join(sentence.split()) for sentence in found if not sentence.endswith("?")]
+    return odd + [f"{HALF}: write 过半数" for line in text.splitlines() if HALF in line and "过半数" not in line]
+
+
+if __name__ == "__main__":
+    lines = [f"{path}: {sentence}" for path in sys.argv[1:] if path.endswith(KINDS) for sentence in odd_sentences(path)]
+    sys.exit("\n".join([*lines, ADVICE]) if lines else 0)
