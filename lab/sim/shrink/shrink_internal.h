@@ -59,7 +59,7 @@ struct shrink {
 	/* When to stop: what was done, in actions, and the clock, in seconds. */
 	uint64_t work, work_end, patience;
 	double worked_end, end; /* in seconds of the processor; by the clock */
-	size_t fast_len; /* how long the run was when it was last seen to get smaller fast */
+	size_t fast_len;        /* how long the run was when it was last seen to get smaller fast */
 
 	unsigned attempt; /* from 0: each goes through the run in another order */
 	struct dice rng;
