@@ -486,15 +486,15 @@ bool raft_append_entry(struct raft *r, struct raft_entry *es, size_t n)
 /* raft_tick_election is the tick of followers and candidates. */
 void raft_tick_election(struct raft *r)
 {
-	/* RaftLab Election Step1: a tick has passed. Move the logical clock,
-	 * election_elapsed, on by one. */
+	/* RaftLab Election Step1: a tick has passed. Increase the election timer,
+	 * election_elapsed, by one. */
 	r->election_elapsed++;
 	/* RaftLab Election Step1 end */
 
 	if (raft_promotable(r) && raft_past_election_timeout(r)) {
-		/* RaftLab Election Step2: nobody has been heard of for too long.
-		 * Restart the clock, and have raft_step handle a MsgHup of our own,
-		 * which begins an election. */
+		/* RaftLab Election Step2: the election timeout has expired.
+		 * Restart the election timer. Then pass a MsgHup from this node to
+		 * raft_step, which starts an election. */
 		r->election_elapsed = 0;
 		raft_step(r, &(struct raft_message){.from = r->id, .type = MSG_HUP});
 		/* RaftLab Election Step2 end */
@@ -551,7 +551,7 @@ void raft_become_candidate(struct raft *r)
 		raft_panicf(r->logger, "invalid transition [leader -> candidate]");
 	/* RaftLab Election Step3: become a candidate. Set the step function, begin
 	 * the next term (raft_reset), set the tick function, vote for yourself, and
-	 * set the state. raft_become_follower above shows the form. */
+	 * set the state. raft_become_follower above is an example. */
 	r->step = raft_step_candidate;
 	raft_reset(r, r->term + 1);
 	r->tick = raft_tick_election;
@@ -841,10 +841,10 @@ static void step_vote(struct raft *r, const struct raft_message *m)
 		return;
 	}
 
-	/* RaftLab Election Step5: grant the vote. Answer m->from with the response
-	 * that fits the request (raft_vote_resp_msg_type), in the term of the
-	 * request: in a pre-vote, ours is another one. The rejection above shows
-	 * the form. */
+	/* RaftLab Election Step5: grant the vote. Send m->from the response that
+	 * fits the request (raft_vote_resp_msg_type). Use the term of the request:
+	 * in a pre-vote, it can differ from this node's term. The rejection above
+	 * is an example. */
 	struct raft_message resp = {
 		.to = m->from,
 		.term = m->term,
@@ -998,8 +998,8 @@ static enum raft_error step_leader_prop(struct raft *r, struct raft_message *m)
 
 	if (!raft_append_entry(r, m->entries.v, m->entries.len))
 		return RAFT_ERR_PROPOSAL_DROPPED;
-	/* RaftLab Replication Step2: the entries are in our log. Send them to the
-	 * others now; don't let them wait for a heartbeat. */
+	/* RaftLab Replication Step2: the entries are in the leader's log. Send them
+	 * to the other nodes now, without waiting for a heartbeat. */
 	raft_bcast_append(r);
 	/* RaftLab Replication Step2 end */
 	return RAFT_OK;
@@ -1108,8 +1108,8 @@ static void step_leader_app_resp(struct raft *r, const struct raft_message *m, s
 
 	raft_index committed = r->raft_log.committed;
 	/* RaftLab Replication Step4: one more member has the entries up to m->index.
-	 * Try to advance the commit index (raft_maybe_commit); if it has moved, let
-	 * everybody know (raft_bcast_append). */
+	 * Try to advance the commit index (raft_maybe_commit). If it has changed,
+	 * send it to all other nodes (raft_bcast_append). */
 	if (raft_maybe_commit(r))
 		raft_bcast_append(r);
 	/* RaftLab Replication Step4 end */
@@ -1343,8 +1343,8 @@ static void step_candidate_vote_resp(struct raft *r, const struct raft_message *
 		if (r->state == RAFT_STATE_PRE_CANDIDATE) {
 			raft_campaign(r, CAMPAIGN_ELECTION);
 		} else {
-			/* RaftLab Election Step6: a quorum has voted for us. Become the
-			 * leader, and assert it: send everybody a MsgApp. */
+			/* RaftLab Election Step6: a majority has voted for this node.
+			 * Become the leader, and send every other node a MsgApp. */
 			raft_become_leader(r);
 			raft_bcast_append(r);
 			/* RaftLab Election Step6 end */
@@ -1492,8 +1492,8 @@ enum raft_error raft_step_follower(struct raft *r, struct raft_message *m)
 	case MSG_PROP:
 		return step_follower_prop(r, m);
 	case MSG_APP:
-		/* RaftLab Replication Step3: the leader of our term has spoken. Restart
-		 * the election clock, remember who leads, and handle the entries
+		/* RaftLab Replication Step3: this message is from the current leader.
+		 * Restart the election timer, remember the leader, and handle the entries
 		 * (raft_handle_append_entries). */
 		r->election_elapsed = 0;
 		r->lead = m->from;

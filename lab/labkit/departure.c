@@ -46,8 +46,8 @@ static void say_node(
 		const char *role = lab_role_or_null((enum raft_state)s->state);
 
 		say_comma(t, start);
-		lab_text_either(t, "is %s in term %llu", "是 %s，任期 %llu",
-			role ? role : WORDS("in no role that exists", "不存在的角色"), s->term);
+		lab_text_either(t, "is %s in term %llu", "是%s，任期 %llu",
+			role ? role : WORDS("in an invalid role", "不存在的角色"), s->term);
 	}
 	if (s->vote != other->vote) {
 		say_comma(t, start);
@@ -61,9 +61,9 @@ static void say_node(
 		say_comma(t, start);
 		if (s->lead)
 			lab_text_either(t, "knows node %llu as the leader",
-				"知道 leader 是节点 %llu", s->lead);
+				"知道领导者是节点 %llu", s->lead);
 		else
-			lab_text_either(t, "knows no leader", "不知道谁是 leader");
+			lab_text_either(t, "knows no leader", "不知道谁是领导者");
 	}
 	if (!same_log(s, other)) {
 		say_comma(t, start);
@@ -137,7 +137,7 @@ static void say_messages(struct lab_text *t, size_t start, const struct lab_outc
 		if (o->nmsgs == 0)
 			lab_text_either(t, "sends nothing", "没有发送消息");
 		else
-			lab_text_either(t, "sends nothing of the kind", "没有发送这样的消息");
+			lab_text_either(t, "sends no such message", "没有发送这样的消息");
 	}
 }
 
@@ -236,8 +236,8 @@ static void depart_elsewhere(void (*event)(struct lab_text *text))
 {
 	memset(&first, 0, sizeof(first));
 	event(&first.event);
-	lab_text_either(&first.reference, "it does not come to that", "不会发生这件事");
-	lab_text_either(&first.yours, "it does", "发生了");
+	lab_text_either(&first.reference, "this event does not happen", "不会发生这件事");
+	lab_text_either(&first.yours, "this event happens", "发生了这件事");
 	behaviour = first;
 	have_first = have_behaviour = true;
 }

@@ -31,10 +31,10 @@ static void event_text_step(struct lab_text *t, raft_id id)
 	if (m->type == MSG_PROP && m->from == id) {
 		if (m->len == 1)
 			lab_text_either(t, "a client proposes an entry at node %llu",
-				"客户端在节点 %llu 提议一个日志项", id);
+				"客户端在节点 %llu 提议一个日志条目", id);
 		else
 			lab_text_either(t, "a client proposes %llu entries at node %llu",
-				"客户端提议 %llu 个日志项，在节点 %llu", (unsigned long long)m->len,
+				"客户端提议 %llu 个日志条目，在节点 %llu", (unsigned long long)m->len,
 				id);
 	} else if (m->type == MSG_TRANSFER_LEADER) {
 		lab_text_either(t, "node %llu is asked to hand leadership over to node %llu",
@@ -64,7 +64,7 @@ static void event_text(struct lab_text *t)
 		break;
 	case LAB_EVENT_SAVED:
 		lab_text_either(t,
-			"node %llu has saved its state and takes in its messages to itself",
+			"node %llu has saved its state and handles its messages to itself",
 			"节点 %llu 已保存状态，处理给自己的消息", id);
 		break;
 	}
@@ -158,9 +158,9 @@ void lab_event_end(void)
 	nmsgs = (uint64_t)event_new(&r->msgs, now.msgs) +
 		event_new(&r->msgs_after_append, now.msgs_after_append);
 	LAB_EXPECT(nmsgs < EVENT_MESSAGES,
-		SAY("an event leads to a few messages", "一个事件只引出几条消息"),
+		SAY("an event causes only a few messages", "一个事件只引出几条消息"),
 		SAY("%llu messages", "%llu 条消息", (unsigned long long)nmsgs));
-	LAB_EXPECT(lab_mask_intact(), SAY("a step of Raft", "Raft 的一步"),
+	LAB_EXPECT(lab_mask_intact(), SAY("your code changes only the state of Raft", "你的代码只修改 Raft 的状态"),
 		SAY("it writes to the tester's variables", "它改写测试程序的变量"));
 	if (lab_phase() == LAB_REFERENCE) {
 		o = lab_record_room(nmsgs);

@@ -117,7 +117,7 @@ TEST(labkit_speaks_chinese)
 	expect_notes("departs: raft_x() 被调用，在节点 1\\nreference: 节点 1 还没有投票\\n"
 		     "yours: 节点 1 选票投给了节点 3",
 		naughty_chinese);
-	EXPECT(strstr(report_message, "expected: 甲\\nseen: 节点 1 是 follower，任期 4") != NULL);
+	EXPECT(strstr(report_message, "expected: 甲\\nseen: 节点 1 是跟随者，任期 4") != NULL);
 }
 
 /* --- departures -------------------------------------------------------------------------- */

@@ -11,8 +11,8 @@
 static inline void cluster_lives(uint64_t first, uint64_t last, bool calm, bool proposals)
 {
 	lab_think(SAY(
-		"What has this node to do at this moment, according to the figure that the step refers to?",
-		"按照该步骤提到的那张图，这个节点此刻该做什么？"));
+		"What should this node do at this event? See the figure that the step refers to.",
+		"这个节点在这个事件中应该做什么？请看该步骤提到的那张图。"));
 	for (uint64_t seed = first; seed <= last; seed++) {
 		struct lab_schedule s = lab_schedule(seed);
 
@@ -21,10 +21,10 @@ static inline void cluster_lives(uint64_t first, uint64_t last, bool calm, bool 
 		if (calm)
 			s.lose = s.cut = s.restart = 0;
 		lab_about(SAY(
-			"Random life %llu of %d nodes (pre-vote %s, check-quorum %s). The reference has lived it, and now your nodes do; "
-			"from the moment told below on they behave differently from the reference.",
-			"%2$d 个节点的第 %1$llu 次随机运行（pre-vote %3$s，check-quorum %4$s）。参考实现先走了一遍，现在轮到你的节点；"
-			"从下面说的那一刻起，它们的行为与参考实现不同。",
+			"Random run %llu of %d nodes (pre-vote %s, check-quorum %s). The reference ran first, then your code. Your nodes "
+			"behave differently from the event shown below on.",
+			"%2$d 个节点的第 %1$llu 次随机运行（pre-vote %3$s，check-quorum %4$s）。先运行参考实现，再运行你的代码。从下面"
+			"的事件起，你的节点的行为与参考实现不同。",
 			(unsigned long long)seed, s.n,
 			s.pre_vote ? WORDS("on", "启用") : WORDS("off", "未启用"),
 			s.check_quorum ? WORDS("on", "启用") : WORDS("off", "未启用")));

@@ -228,15 +228,15 @@ void lab_members_lives(const char *file, int line, uint64_t first, uint64_t last
 	static struct members_life life;
 
 	lab_think(SAY(
-		"What is different for this node at this moment: who votes, who only listens, where its log begins?",
-		"此刻对这个节点来说有什么不同：谁能投票，谁只是旁听，它的日志从哪里开始？"));
+		"What is special here? Which nodes are voters or learners, and where does this node's log begin?",
+		"这里有什么特殊之处？哪些节点有投票权，哪些是 learner？这个节点的日志从哪里开"
+		"始？"));
 	for (uint64_t seed = first; seed <= last; seed++) {
 		lab_about(SAY(
-			"Random life %llu of a cluster to which nodes are added and from which nodes are removed. The "
-			"reference has lived it, and now your nodes do; from the moment told below on they behave "
-			"differently.",
-			"一个不断增减成员的集群的第 %llu 次随机运行。参考实现先走了一遍，现在轮到你的节点；"
-			"从下面说的那一刻起，它们的行为与参考实现不同。",
+			"Random run %llu of a cluster whose members change. The reference ran first, then your code. "
+			"Your nodes behave differently from the event shown below on.",
+			"成员不断变更的集群的第 %llu 次随机运行。先运行参考实现，再运行你的代码。从下面的事"
+			"件起，你的节点的行为与参考实现不同。",
 			(unsigned long long)seed));
 		members_begin(&life, seed);
 		for (int round = 0; round < MEMBERS_ROUNDS; round++) {

@@ -392,15 +392,15 @@ static void compare(const char *file, int line, size_t place, enum raft_error er
 void lab_moments(
 	const char *file, int line, enum lab_moments_kind kind, uint64_t first, uint64_t last)
 {
-	lab_think(SAY("What may this node know at this moment, and what does it owe to whom?",
-		"此刻这个节点知道什么？它该对谁做什么？"));
+	lab_think(SAY("What does this node know at this point, and which messages must it send?",
+		"此刻这个节点知道什么？它必须发送哪些消息？"));
 	for (uint64_t seed = first; seed <= last; seed++) {
 		struct moment now = {.dice = {seed}, .kind = kind};
 
 		stand_somewhere(&now);
 		lab_about(SAY(
-			"Node 1 is %s in term %llu, and a few things happen to it (random moment %llu).",
-			"节点 1 是任期 %2$llu 的 %1$s，随后发生几件事（随机时刻 %3$llu）。",
+			"Node 1 is %s in term %llu, and handles a few random events (seed %llu).",
+			"节点 1 是任期 %2$llu 的%1$s，随后处理几个随机事件（种子 %3$llu）。",
 			lab_role((enum raft_state)now.r->state), now.r->term,
 			(unsigned long long)seed));
 		for (size_t i = 0; i < EVENTS; i++) {

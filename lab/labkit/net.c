@@ -165,8 +165,8 @@ static void net_apply_with_changes(struct lab_net *net, raft_id id, const struct
 	if (e->type == RAFT_ENTRY_NORMAL)
 		return;
 	LAB_EXPECT(raftpb_entry_conf_change_decode(e, &cc) == RAFT_OK,
-		SAY("a change of members arrives as it was proposed", "成员变更到达时与提议的一样"),
-		SAY("entry %llu cannot be read", "日志项 %llu 无法解读", e->index));
+		SAY("a membership change arrives unchanged", "成员变更到达时与提议的一样"),
+		SAY("entry %llu cannot be read", "日志条目 %llu 无法解读", e->index));
 	LAB_DO(lab_net_raft(net, id), "raft_apply_conf_change",
 		raft_rawnode_apply_conf_change(net->rn[id], &cc, &net->members[id]));
 	raftpb_conf_change_v2_free(&cc);
@@ -217,25 +217,25 @@ static const char *net_restlessness(struct lab_net *net)
 		for (int id = 1; id <= net->n; id++)
 			lab_net_work(net, (raft_id)id);
 		if (lab_net_carry(net, net_note_first))
-			return SAY("they go on and on: %s", "它们不停地交换消息：%s", net->endless);
+			return SAY("they keep sending messages: %s", "它们不停地交换消息：%s", net->endless);
 	}
 	for (int id = 1; id <= net->n; id++)
 		if (raft_rawnode_has_ready(net->rn[id]))
 			return SAY(
-				"node %d has something to save or to apply again and again; its log is "
-				"%s, committed up to %llu",
+				"node %d always has more to save or to apply; its log is %s, committed "
+				"up to %llu",
 				"节点 %d 总有东西要保存或应用；它的日志是 %s，已提交到 %llu", id,
 				lab_whole_log(lab_net_raft(net, (raft_id)id)),
 				lab_net_raft(net, (raft_id)id)->raft_log.committed);
-	return SAY("they go on and on", "它们不停地继续");
+	return SAY("they never stop", "它们不停地继续");
 }
 
 void lab_net_run(struct lab_net *net)
 {
 	for (int round = 0; lab_net_round(net); round++)
 		LAB_EXPECT(round < NET_ROUNDS,
-			SAY("without a tick the nodes become quiet after some messages",
-				"没有 tick 时，节点交换几条消息后就安静下来"),
+			SAY("without a tick, the nodes stop after a few messages",
+				"没有 tick 时，节点交换几条消息后就会停止"),
 			net_restlessness(net));
 }
 
@@ -327,8 +327,8 @@ raft_id lab_net_elect(struct lab_net *net)
 			return lead;
 	}
 	lab_fail(__FILE__, __LINE__,
-		SAY("within 200 ticks %d nodes have a leader whom all follow",
-			"200 个 tick 之内，%d 个节点有了大家都跟随的 leader", net->n),
+		SAY("within 200 ticks, all %d nodes follow one leader",
+			"200 个 tick 之内，%d 个节点都跟随同一个领导者", net->n),
 		lab_net_states(net));
 }
 

@@ -17,8 +17,8 @@ static void safety_leader_is_complete(struct lab_net *net, struct raft *r)
 		LAB_EXPECT(term == net->committed[i].term,
 			SAY("node %llu, the new leader of term %llu, has every entry that was committed, "
 			    "such as %llu/%llu (term/index)",
-				"节点 %llu 是任期 %llu 的新 leader，它拥有每一个已提交的日志项，例如 "
-				"%llu/%llu（任期/索引）",
+				"节点 %llu 是任期 %llu 的新领导者，它拥有每一个已提交的日志条目，例"
+				"如 %llu/%llu（任期/索引）",
 				r->id, r->term, net->committed[i].term, i),
 			SAY("its log is %s", "它的日志是 %s", lab_whole_log(r)));
 	}
@@ -36,15 +36,15 @@ void lab_net_check_leaders(struct lab_net *net)
 		LAB_EXPECT(r->term < LAB_NET_TERMS,
 			SAY("the term goes up by one with each election", "每次选举任期加一"),
 			SAY("node %d leads in term %llu after a few elections",
-				"几次选举之后，节点 %d 已是任期 %llu 的 leader", id, r->term));
+				"几次选举之后，节点 %d 已是任期 %llu 的领导者", id, r->term));
 		seen = &net->leader_of[r->term];
 		if (*seen == (raft_id)id)
 			continue;
 		LAB_EXPECT(*seen == RAFT_NONE,
-			SAY("term %llu has one leader at most", "任期 %llu 最多有一个 leader",
+			SAY("term %llu has one leader at most", "任期 %llu 最多有一个领导者",
 				r->term),
 			SAY("node %llu and node %d both lead in it",
-				"节点 %llu 和节点 %d 都是它的 leader", *seen, id));
+				"节点 %llu 和节点 %d 都是它的领导者", *seen, id));
 		*seen = (raft_id)id;
 		safety_leader_is_complete(net, r);
 	}
@@ -57,8 +57,8 @@ static void safety_applied_once(struct lab_net *net, raft_id id, const struct ra
 	raft_term term;
 
 	LAB_EXPECT(e->index >= 1 && e->index <= LAB_NET_ENTRIES,
-		SAY("entries are numbered one after another", "日志项按顺序编号"),
-		SAY("node %llu applies entry %llu", "节点 %llu 应用日志项 %llu", id, e->index));
+		SAY("entries are numbered one after another", "日志条目按顺序编号"),
+		SAY("node %llu applies entry %llu", "节点 %llu 应用日志条目 %llu", id, e->index));
 	term = net->committed[e->index].term;
 	if (term == 0) {
 		net->committed[e->index].term = e->term;
@@ -68,7 +68,7 @@ static void safety_applied_once(struct lab_net *net, raft_id id, const struct ra
 	}
 	LAB_EXPECT(term == e->term && net->committed[e->index].letter == letter,
 		SAY("all nodes apply the same entry at index %llu, the one of term %llu",
-			"所有节点在索引 %llu 应用同一个日志项，即任期 %llu 的那个", e->index, term),
+			"所有节点在索引 %llu 应用同一个日志条目，即任期 %llu 的那个", e->index, term),
 		SAY("node %llu applies another one there, of term %llu",
 			"节点 %llu 在那里应用了另一个，任期 %llu", id, e->term));
 }
@@ -80,9 +80,9 @@ void lab_net_apply(struct lab_net *net, raft_id id, const struct raft_entry *e)
 
 	LAB_EXPECT(e->index == net->applied_index[id] + 1,
 		SAY("node %llu, which has applied %llu entries, applies entry %llu next",
-			"节点 %llu 已应用 %llu 个日志项，下一个是 %llu", id, net->applied_index[id],
+			"节点 %llu 已应用 %llu 个日志条目，下一个是 %llu", id, net->applied_index[id],
 			net->applied_index[id] + 1),
-		SAY("it applies entry %llu", "它应用了日志项 %llu", e->index));
+		SAY("it applies entry %llu", "它应用了日志条目 %llu", e->index));
 	net->applied_index[id] = e->index;
 	safety_applied_once(net, id, e);
 	if (e->len == 1 && n + 1 < sizeof(net->applied[id]))
@@ -103,7 +103,7 @@ static void safety_logs_match(struct raft *a, struct raft *b)
 
 		LAB_EXPECT(x == y || !agreed,
 			SAY("two logs that have the same entry at one index have the same entries before it",
-				"两份日志在某个索引处的日志项相同，则它之前的日志项也都相同"),
+				"两份日志在某个索引处的日志条目相同，则它之前的日志条目也都相同"),
 			SAY("node %llu has %s and node %llu has %s",
 				"节点 %llu 的是 %s，节点 %llu 的是 %s", a->id, lab_whole_log(a),
 				b->id, lab_whole_log(b)));

@@ -124,13 +124,13 @@ const char *lab_role_or_null(enum raft_state state)
 {
 	switch (state) {
 	case RAFT_STATE_FOLLOWER:
-		return WORDS("a follower", "follower");
+		return WORDS("a follower", "跟随者");
 	case RAFT_STATE_CANDIDATE:
-		return WORDS("a candidate", "candidate");
+		return WORDS("a candidate", "候选人");
 	case RAFT_STATE_LEADER:
-		return WORDS("the leader", "leader");
+		return WORDS("the leader", "领导者");
 	case RAFT_STATE_PRE_CANDIDATE:
-		return WORDS("a pre-candidate", "pre-candidate");
+		return WORDS("a pre-candidate", "预候选人");
 	}
 	return NULL;
 }
@@ -161,7 +161,7 @@ static void seen_text_append(struct lab_text *t, const struct lab_seen_message *
 {
 	size_t n = m->len < LAB_SEEN_ENTRIES ? m->len : LAB_SEEN_ENTRIES;
 
-	lab_text_either(t, " after %llu/%llu entries [", " 接在 %llu/%llu 之后 日志项 [",
+	lab_text_either(t, " after %llu/%llu entries [", " 接在 %llu/%llu 之后 日志条目 [",
 		m->log_term, m->index);
 	seen_text_entries(t, m->entries, n);
 	lab_text_add(t, "%s] commit %llu", n < m->len ? " ..." : "", m->commit);
@@ -201,7 +201,7 @@ void lab_text_message(struct lab_text *t, const struct lab_seen_message *m)
 		lab_text_either(t, " of %llu/%llu", " 到 %llu/%llu", m->log_term, m->index);
 		break;
 	case MSG_PROP:
-		lab_text_either(t, " entries: %llu", " 日志项：%llu", (unsigned long long)m->len);
+		lab_text_either(t, " entries: %llu", " 日志条目：%llu", (unsigned long long)m->len);
 		break;
 	default:
 		break;

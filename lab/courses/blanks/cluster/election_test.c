@@ -17,8 +17,8 @@ static void election_expect_leader(struct lab_net *net, raft_id lead, raft_term 
 	const struct raft *r = lab_net_raft(net, lead);
 
 	LAB_EXPECT(lab_net_leader(net) == lead && r->state == RAFT_STATE_LEADER && r->term == term,
-		SAY("node %llu leads in term %llu, and all who can be reached follow it",
-			"节点 %llu 是任期 %llu 的 leader，所有能联系到的节点都跟随它", lead, term),
+		SAY("node %llu leads in term %llu, and all reachable nodes follow it",
+			"节点 %llu 是任期 %llu 的领导者，所有能联系到的节点都跟随它", lead, term),
 		lab_net_states(net));
 }
 
@@ -26,15 +26,16 @@ static void election_expect_sent(struct lab_net *net, enum raft_message_type typ
 {
 	LAB_EXPECT(net->sent[type] == want,
 		SAY("%d %s are sent, all before a tick passes",
-			"共发送 %d 条 %s，其间没有 tick 流逝", want, raft_message_type_name(type)),
+			"共发送 %d 条 %s，其间没有经过 tick", want, raft_message_type_name(type)),
 		SAY("%d", "%d 条", net->sent[type]));
 }
 
 static void election_ask(void)
 {
 	lab_think(SAY(
-		"Follow one election on paper: who sends what to whom, in which term, and what becomes of it?",
-		"在纸上走一遍一次选举：谁在哪个任期给谁发什么，结果如何？"));
+		"Trace one election on paper. Which messages does each node send, in which term, and with "
+		"what result?",
+		"在纸上推演一次选举。每个节点在哪个任期发送哪些消息？结果如何？"));
 }
 
 /* How most tests begin. */
@@ -43,10 +44,11 @@ static raft_id election_begins(struct lab_net *net)
 	raft_id lead;
 
 	lab_about(SAY("%d nodes start and elect their first leader.",
-		"%d 个节点启动，选出第一个 leader。", net->n));
+		"%d 个节点启动，选出第一个领导者。", net->n));
 	lab_think(SAY(
-		"Follow one election on paper: who sends what to whom, in which term, and what becomes of it?",
-		"在纸上走一遍一次选举：谁在哪个任期给谁发什么，结果如何？"));
+		"Trace one election on paper. Which messages does each node send, in which term, and with "
+		"what result?",
+		"在纸上推演一次选举。每个节点在哪个任期发送哪些消息？结果如何？"));
 	lead = lab_net_elect(net);
 	lab_expect_no_departure(net);
 	return lead;
@@ -98,9 +100,8 @@ LAB_TEST(election_takes_so_many_messages)
 				"节点 %d（共 %d 个节点）竞选，pre-vote %s。", last, n,
 				pre_vote ? WORDS("on", "启用") : WORDS("off", "未启用")));
 			lab_think(SAY(
-				"Which messages does an election need, up to the moment when everybody has committed the new "
-				"leader's first entry?",
-				"一次选举，直到大家都提交了新 leader 的第一条日志项，需要哪些消息？"));
+				"Which messages are needed until all nodes have committed the new leader's first entry?",
+				"到所有节点都提交新领导者的第一个日志条目为止，需要哪些消息？"));
 			lab_net_campaign(net, (raft_id)last);
 			election_expect_leader(net, (raft_id)last, 1);
 			election_expect_sent(net, MSG_PRE_VOTE, pre_vote ? others : 0);
@@ -122,8 +123,8 @@ LAB_TEST(election_winner_is_left_alone)
 	raft_term term = lab_net_raft(net, lead)->term;
 
 	lab_about(SAY("Five nodes have a leader; 50 ticks pass.",
-		"五个节点有了 leader；50 个 tick 过去。"));
-	lab_think(SAY("What keeps a follower from campaigning?", "是什么让 follower 不去竞选？"));
+		"五个节点有了领导者；50 个 tick 过去。"));
+	lab_think(SAY("What keeps a follower from campaigning?", "是什么让跟随者不去竞选？"));
 	for (int i = 0; i < 50; i++)
 		lab_net_tick(net);
 	election_expect_leader(net, lead, term);
@@ -134,10 +135,10 @@ LAB_TEST(election_split_vote_is_tried_again)
 {
 	struct lab_net *net = lab_net_new(2, false);
 
-	lab_about(SAY("Two nodes time out with the same tick, and each votes for itself.",
+	lab_about(SAY("Two nodes time out at the same tick, and each votes for itself.",
 		"两个节点在同一个 tick 超时，各自投票给自己。"));
-	lab_think(SAY("What does a candidate do that gets no majority?",
-		"得不到多数票的 candidate 怎么办？"));
+	lab_think(SAY("What does a candidate do if it gets no majority?",
+		"得不到过半数的选票的候选人怎么办？"));
 	for (raft_id id = 1; id <= 2; id++)
 		lab_net_raft(net, id)->randomized_election_timeout = 10;
 	for (int i = 0; i < 10; i++)
@@ -146,13 +147,14 @@ LAB_TEST(election_split_vote_is_tried_again)
 		struct raft *r = lab_net_raft(net, id);
 
 		LAB_EXPECT(r->lead == RAFT_NONE && r->term == 1 && r->vote == id,
-			SAY("node %llu has voted for itself in term 1, as has the other: nobody leads that term",
-				"节点 %llu 在任期 1 投票给自己，另一个也一样：这个任期没有 leader",
+			SAY("node %llu and the other node each vote for themselves in term 1, so that term has "
+			    "no leader",
+				"节点 %llu 在任期 1 投票给自己，另一个也一样：这个任期没有领导者",
 				id),
 			lab_state_of(r));
 	}
 	LAB_EXPECT(lab_net_raft(net, lab_net_elect(net))->term > 1,
-		SAY("a later term has a leader", "更晚的任期有了 leader"), lab_net_states(net));
+		SAY("a later term has a leader", "更晚的任期有了领导者"), lab_net_states(net));
 	lab_expect_no_departure(net);
 }
 
@@ -164,14 +166,14 @@ LAB_TEST(election_lost_leader_is_replaced)
 		raft_term term = lab_net_raft(net, old)->term;
 
 		lab_about(SAY("The leader of term %2$llu, node %1$llu, is cut off.",
-			"任期 %2$llu 的 leader 节点 %1$llu 与大家断开。", old, term));
+			"任期 %2$llu 的领导者节点 %1$llu 与大家断开。", old, term));
 		lab_think(SAY(
-			"How does a follower notice, and when?", "follower 怎样、什么时候发觉？"));
+			"How and when does a follower notice?", "跟随者怎样、什么时候发觉？"));
 		net->cut[old] = true;
 		lead = lab_net_elect(net);
 		LAB_EXPECT(lead != old && lab_net_raft(net, lead)->term > term,
 			SAY("another node leads in a later term",
-				"另一个节点在更晚的任期成为 leader"),
+				"另一个节点在更晚的任期成为领导者"),
 			lab_net_states(net));
 		lab_expect_no_departure(net);
 	}
@@ -181,17 +183,17 @@ LAB_TEST(election_minority_elects_nobody)
 {
 	struct lab_net *net = lab_net_new(5, false);
 
-	lab_about(SAY("Of five nodes three are cut off; 60 ticks pass.",
+	lab_about(SAY("Three of five nodes are cut off. 60 ticks pass.",
 		"五个节点中有三个断开；60 个 tick 过去。"));
-	lab_think(SAY("How many votes make a leader of five nodes?",
-		"五个节点需要几票才能选出 leader？"));
+	lab_think(SAY("How many votes does a leader need in a cluster of five?",
+		"五个节点需要几票才能选出领导者？"));
 	net->cut[1] = net->cut[2] = net->cut[3] = true;
 	for (int i = 0; i < 60; i++)
 		lab_net_tick(net);
 	for (raft_id id = 4; id <= 5; id++)
 		LAB_EXPECT(lab_net_raft(net, id)->state != RAFT_STATE_LEADER,
-			SAY("two of five nodes are no majority: they elect nobody",
-				"五个节点中的两个不是多数派：它们选不出 leader"),
+			SAY("two of five nodes are not a majority, so they elect no leader",
+				"五个节点中的两个不过半数，所以选不出领导者"),
 			lab_net_states(net));
 	lab_expect_no_departure(net);
 }
@@ -203,10 +205,11 @@ LAB_TEST(election_old_leader_steps_down)
 	raft_id old = election_begins(net), lead;
 
 	lab_about(SAY(
-		"The leader, node %llu, is cut off; the others elect another. Then it comes back.",
-		"leader 节点 %llu 断开；其他节点选出另一个。然后它又回来了。", old));
+		"Leader %llu is cut off, and the others elect a new leader. Then the old leader "
+		"reconnects.",
+		"领导者节点 %llu 断开，其他节点选出新的领导者。然后原来的领导者重新连上。", old));
 	lab_think(SAY("What does a leader do when it sees a higher term?",
-		"leader 看到更高的任期时会怎样？"));
+		"领导者看到更高的任期时会怎样？"));
 	net->cut[old] = true;
 	lead = lab_net_elect(net);
 	net->cut[old] = false;
@@ -223,12 +226,13 @@ LAB_TEST(election_can_be_handed_over)
 		raft_term term = lab_net_raft(net, old)->term;
 
 		lab_about(SAY(
-			"Leader %llu hands over to node %llu; pre-vote and check-quorum are %s.",
-			"leader 节点 %llu 把领导权移交给节点 %llu；pre-vote 和 check-quorum %s。",
+			"Leader %llu transfers leadership to node %llu. Pre-vote and check-quorum "
+			"are %s.",
+			"领导者节点 %llu 把领导权移交给节点 %llu；pre-vote 和 check-quorum %s。",
 			old, next, on ? WORDS("on", "启用") : WORDS("off", "未启用")));
 		lab_think(SAY(
-			"Followers that hear from a leader ignore whoever campaigns against it. Why not here?",
-			"能收到 leader 消息的 follower 不理会与它竞争的节点。为什么这里例外？"));
+			"Followers with an active leader ignore vote requests. Why not here?",
+			"领导者仍活跃时，跟随者会忽略投票请求。为什么这里例外？"));
 		memset(net->sent, 0, sizeof(net->sent));
 		lab_net_transfer(net, old, next);
 		election_expect_leader(net, next, term + 1);
@@ -245,17 +249,17 @@ LAB_TEST(election_lease_protects_the_leader)
 	raft_id lead = election_begins(net), other = lead % 3 + 1;
 	raft_term term = lab_net_raft(net, lead)->term;
 
-	lab_about(SAY("With check-quorum on, node %llu campaigns although leader %llu is there.",
-		"启用 check-quorum；尽管 leader 节点 %2$llu 还在，节点 %1$llu 仍去竞选。", other,
+	lab_about(SAY("With check-quorum on, node %llu campaigns although leader %llu is active.",
+		"启用 check-quorum；尽管领导者节点 %2$llu 还在，节点 %1$llu 仍去竞选。", other,
 		lead));
-	lab_think(SAY("Whose MsgVote is answered in spite of a leader that is there?",
-		"leader 还在时，谁的 MsgVote 仍会得到回答？"));
+	lab_think(SAY("Which MsgVote gets a response although the leader is active?",
+		"领导者仍活跃时，哪种 MsgVote 会得到响应？"));
 	memset(net->sent, 0, sizeof(net->sent));
 	lab_net_campaign(net, other);
 	LAB_EXPECT(lab_net_raft(net, lead)->state == RAFT_STATE_LEADER &&
 			   lab_net_raft(net, lead)->term == term,
-		SAY("nobody votes for it: node %llu still leads in term %llu",
-			"没有谁投票给它：节点 %llu 仍是任期 %llu 的 leader", lead, term),
+		SAY("the candidate gets no votes: node %llu still leads in term %llu",
+			"候选人得不到选票：节点 %llu 仍是任期 %llu 的领导者", lead, term),
 		lab_net_states(net));
 	election_expect_sent(net, MSG_VOTE, 2);
 	election_expect_sent(net, MSG_VOTE_RESP, 0);
@@ -268,14 +272,14 @@ LAB_TEST(election_lonely_leader_steps_down)
 	raft_id lead = election_begins(net);
 
 	lab_about(SAY("With check-quorum on, leader %llu can reach nobody for 20 ticks.",
-		"启用 check-quorum；leader 节点 %llu 有 20 个 tick 联系不到任何节点。", lead));
-	lab_think(SAY("What counts as being heard of?", "怎样才算收到了对方的消息？"));
+		"启用 check-quorum；领导者节点 %llu 有 20 个 tick 联系不到任何节点。", lead));
+	lab_think(SAY("When does a leader consider another node active?", "领导者什么时候认为另一个节点是活跃的？"));
 	for (raft_id id = 1; id <= 3; id++)
 		net->link_down[lead][id] = net->link_down[id][lead] = true;
 	for (int i = 0; i < 20; i++)
 		lab_net_tick(net);
 	LAB_EXPECT(lab_net_raft(net, lead)->state != RAFT_STATE_LEADER,
-		SAY("it does not lead any more", "它不再是 leader"), lab_net_states(net));
+		SAY("it does not lead any more", "它不再是领导者"), lab_net_states(net));
 	lab_expect_no_departure(net);
 }
 

@@ -14,8 +14,9 @@ static struct lab_net *replication_net(int n, bool pre_vote, bool check_quorum)
 static void replication_ask(void)
 {
 	lab_think(SAY(
-		"Follow one proposal on paper: who sends what to whom until everybody has applied it?",
-		"在纸上走一遍一个提议：直到大家都应用它，谁给谁发了什么？"));
+		"Trace one proposal on paper. Which messages are sent until all nodes have applied "
+		"it?",
+		"在纸上推演一个提议。到所有节点都应用它为止，要发送哪些消息？"));
 }
 
 static void replication_expect(struct lab_net *net, raft_id id, const char *want)
@@ -39,7 +40,7 @@ static void replication_expect_sent(struct lab_net *net, enum raft_message_type 
 {
 	LAB_EXPECT(net->sent[type] == want,
 		SAY("%d %s are sent, all before a tick passes",
-			"共发送 %d 条 %s，其间没有 tick 流逝", want, raft_message_type_name(type)),
+			"共发送 %d 条 %s，其间没有经过 tick", want, raft_message_type_name(type)),
 		SAY("%d", "%d 条", net->sent[type]));
 }
 
@@ -49,10 +50,11 @@ static raft_id replication_begins(struct lab_net *net)
 	raft_id lead;
 
 	lab_about(SAY("%d nodes start and elect their first leader.",
-		"%d 个节点启动，选出第一个 leader。", net->n));
+		"%d 个节点启动，选出第一个领导者。", net->n));
 	lab_think(SAY(
-		"Follow one election on paper: who sends what to whom, in which term, and what becomes of it?",
-		"在纸上走一遍一次选举：谁在哪个任期给谁发什么，结果如何？"));
+		"Trace one election on paper. Which messages does each node send, in which term, and with "
+		"what result?",
+		"在纸上推演一次选举。每个节点在哪个任期发送哪些消息？结果如何？"));
 	lead = lab_net_elect(net);
 	lab_expect_no_departure(net);
 	return lead;
@@ -66,7 +68,7 @@ LAB_TEST(replication_reaches_every_node_without_a_tick)
 
 		lab_about(SAY(
 			"%d nodes have a leader, node %llu; five entries are proposed to it, one after another. No tick passes.",
-			"%d 个节点有了 leader，节点 %llu；先后向它提议五条日志项。没有 tick 流逝。",
+			"%d 个节点有了领导者，节点 %llu；先后向它提议五个日志条目。没有经过 tick。",
 			n, lead));
 		replication_ask();
 		for (char c = 'a'; c <= 'e'; c++)
@@ -85,10 +87,11 @@ LAB_TEST(replication_takes_so_many_messages)
 		raft_id lead = replication_begins(net);
 
 		lab_about(SAY("An entry is proposed to node %2$llu, leader of %1$d nodes.",
-			"向 %d 个节点的 leader 节点 %llu 提议一条日志项。", n, lead));
+			"向 %d 个节点的领导者节点 %llu 提议一个日志条目。", n, lead));
 		lab_think(SAY(
-			"Which two things have to be told to each follower, and what does it say to each?",
-			"要告诉每个 follower 的是哪两件事？它对每件事怎样回答？"));
+			"Which two things must the leader send each follower? How does the follower "
+			"respond?",
+			"要告诉每个跟随者的是哪两件事？它对每件事怎样响应？"));
 		memset(net->sent, 0, sizeof(net->sent));
 		lab_net_propose(net, lead, 'x');
 		replication_expect_all(net, "x");
@@ -106,7 +109,7 @@ LAB_TEST(replication_is_a_pipeline)
 	raft_id lead = replication_begins(net);
 
 	lab_about(SAY("Three entries are proposed to leader %llu before any message is delivered.",
-		"在任何消息送达之前，先后向 leader 节点 %llu 提议三条日志项。", lead));
+		"在任何消息送达之前，先后向领导者节点 %llu 提议三个日志条目。", lead));
 	replication_ask();
 	memset(net->sent, 0, sizeof(net->sent));
 	for (char c = 'a'; c <= 'c'; c++)
@@ -124,9 +127,9 @@ LAB_TEST(replication_forwards_to_the_leader)
 	raft_id lead = replication_begins(net), other = lead % 3 + 1;
 
 	lab_about(SAY("An entry is proposed to follower %llu; the leader is node %llu.",
-		"向 follower 节点 %llu 提议一条日志项；leader 是节点 %llu。", other, lead));
+		"向跟随者节点 %llu 提议一个日志条目；领导者是节点 %llu。", other, lead));
 	lab_think(SAY("How does a follower know whom to forward a proposal to?",
-		"follower 怎样知道该把提议转发给谁？"));
+		"跟随者怎样知道该把提议转发给谁？"));
 	lab_net_propose(net, other, 'f');
 	replication_expect_all(net, "f");
 	lab_expect_no_departure(net);
@@ -138,8 +141,9 @@ LAB_TEST(replication_goes_on_without_a_minority)
 	raft_id lead = replication_begins(net), a = lead % 5 + 1, b = a % 5 + 1;
 
 	lab_about(SAY(
-		"Of five nodes two are cut off, %llu and %llu; an entry is proposed to leader %llu. Then the two come back.",
-		"五个节点中，节点 %llu 和 %llu 断开；向 leader 节点 %llu 提议一条日志项。然后两者回来。",
+		"Nodes %llu and %llu of five are cut off. An entry is proposed to leader %llu. Then the two nodes "
+		"reconnect.",
+		"五个节点中，节点 %llu 和 %llu 断开；向领导者节点 %llu 提议一个日志条目。然后两者回来。",
 		a, b, lead));
 	replication_ask();
 	net->cut[a] = net->cut[b] = true;
@@ -158,9 +162,10 @@ LAB_TEST(replication_minority_commits_nothing)
 	struct lab_net *net = lab_net_new(3, false);
 	raft_id lead = replication_begins(net);
 
-	lab_about(SAY("Leader %llu of three nodes is left alone; an entry is proposed to it.",
-		"三个节点的 leader 节点 %llu 孤身一个；向它提议一条日志项。", lead));
-	lab_think(SAY("When may an entry be committed?", "日志项什么时候可以提交？"));
+	lab_about(SAY("Leader %llu of three is cut off from its followers. An entry is proposed to "
+	              "it.",
+		"三个节点的领导者节点 %llu 与跟随者断开；向它提议一个日志条目。", lead));
+	lab_think(SAY("When may an entry be committed?", "日志条目什么时候可以提交？"));
 	for (raft_id id = 1; id <= 3; id++)
 		net->cut[id] = id != lead;
 	lab_net_propose(net, lead, 'n');
@@ -176,12 +181,13 @@ LAB_TEST(replication_survives_the_leader)
 	raft_id old = replication_begins(net), lead;
 
 	lab_about(SAY(
-		"Leader %llu commits \"p\", is cut off, and takes \"l\", which only it has. The others elect another and commit \"q\". Then "
-		"it comes back.",
-		"leader 节点 %llu 提交了 \"p\"，随后断开，又收下只有它自己才有的 \"l\"。其他节点选出另一个 leader 并提交 \"q\"。然后它回来了。",
+		"Leader %llu commits \"p\", is cut off, and appends \"l\" to its own log only. The others elect a new leader and commit "
+		"\"q\". Then the old leader reconnects.",
+		"领导者节点 %llu 提交 \"p\" 后断开，又把 \"l\" 只追加到自己的日志。其他节点选出新的领导者并提交 \"q\"。然后原来的领导者重新连"
+		"上。",
 		old));
-	lab_think(SAY("What becomes of an entry that its leader could not commit?",
-		"leader 没能提交的日志项会怎样？"));
+	lab_think(SAY("What happens to an entry that its leader could not commit?",
+		"领导者没能提交的日志条目会怎样？"));
 	lab_net_propose(net, old, 'p');
 	net->cut[old] = true;
 	lab_net_propose(net, old, 'l');
@@ -200,17 +206,18 @@ LAB_TEST(replication_node_that_is_behind_is_not_elected)
 	raft_id lead = replication_begins(net), behind = lead % 3 + 1;
 
 	lab_about(SAY(
-		"Node %llu is cut off while \"a\" is committed; when it is back it campaigns against leader %llu.",
-		"节点 %llu 断开期间，\"a\" 被提交；它回来之后与 leader 节点 %llu 竞争。", behind,
+		"Node %llu is cut off while \"a\" is committed. Then it reconnects and campaigns against leader "
+		"%llu.",
+		"节点 %llu 断开期间，\"a\" 被提交；它回来之后与领导者节点 %llu 竞争。", behind,
 		lead));
-	lab_think(SAY("What do voters compare before they say yes?", "投票者在赞成之前比较什么？"));
+	lab_think(SAY("What does a node compare before it grants a vote?", "投票者在赞成之前比较什么？"));
 	net->cut[behind] = true;
 	lab_net_propose(net, lead, 'a');
 	net->cut[behind] = false;
 	lab_net_campaign(net, behind);
 	LAB_EXPECT(lab_net_raft(net, behind)->state != RAFT_STATE_LEADER,
 		SAY("a node without the committed entry \"a\" gets no majority",
-			"没有已提交的日志项 \"a\" 的节点得不到多数票"),
+			"没有已提交的日志条目 \"a\" 的节点得不到过半数的选票"),
 		lab_net_states(net));
 	lab_net_elect(net);
 	replication_expect_all(net, "a");
@@ -225,9 +232,9 @@ LAB_TEST(replication_leader_is_left_alone)
 
 	lab_about(SAY(
 		"Three nodes have a leader, node %llu. In 100 ticks an entry is proposed every tenth tick.",
-		"三个节点有了 leader，节点 %llu。100 个 tick 里，每十个 tick 提议一条日志项。",
+		"三个节点有了领导者，节点 %llu。100 个 tick 里，每十个 tick 提议一个日志条目。",
 		lead));
-	lab_think(SAY("What keeps a follower from campaigning?", "是什么让 follower 不去竞选？"));
+	lab_think(SAY("What keeps a follower from campaigning?", "是什么让跟随者不去竞选？"));
 	memset(net->sent, 0, sizeof(net->sent));
 	for (int i = 0; i < 100; i++) {
 		lab_net_tick(net);
@@ -235,7 +242,7 @@ LAB_TEST(replication_leader_is_left_alone)
 			lab_net_propose(net, lead, 'x');
 	}
 	LAB_EXPECT(net->sent[MSG_VOTE] == 0 && lab_net_raft(net, lead)->state == RAFT_STATE_LEADER,
-		SAY("nobody campaigns against leader %llu", "没有谁与 leader 节点 %llu 竞争", lead),
+		SAY("nobody campaigns against leader %llu", "没有谁与领导者节点 %llu 竞争", lead),
 		SAY("%d MsgVote; %s", "%d 条 MsgVote；%s", net->sent[MSG_VOTE],
 			lab_net_states(net)));
 	replication_expect_all(net, "xxxxxxxxxx");
@@ -246,9 +253,9 @@ LAB_TEST(replication_survives_restarts)
 {
 	struct lab_net *net = lab_net_new(3, false);
 
-	lab_about(SAY("Three nodes commit an entry, all of them crash and come back; three times.",
-		"三个节点提交一条日志项，全部崩溃后重启；如此三次。"));
-	lab_think(SAY("What does a node know that comes back?", "重启的节点知道什么？"));
+	lab_about(SAY("Three times in a row, three nodes commit an entry, crash and restart.",
+		"三个节点提交一个日志条目，全部崩溃后重启；如此三次。"));
+	lab_think(SAY("What does a node still know after a restart?", "节点重启之后还知道什么？"));
 	for (int i = 0; i < 3; i++) {
 		lab_net_propose(net, lab_net_elect(net), (char)('a' + i));
 		for (raft_id id = 1; id <= 3; id++)

@@ -25,7 +25,7 @@ static void e3_about(void)
 {
 	lab_about(SAY(
 		"Node 3 of five, which followed node 2 in term 3 and voted for it, becomes a candidate.",
-		"五个节点中的节点 3 在任期 3 跟随节点 2，并投票给了它；现在它成为 candidate。"));
+		"五个节点中的节点 3 在任期 3 跟随节点 2，并投票给了它；现在它成为候选人。"));
 }
 
 LAB_TEST(e3_candidate_is_in_its_state)
@@ -33,10 +33,10 @@ LAB_TEST(e3_candidate_is_in_its_state)
 	struct raft *r;
 
 	e3_about();
-	lab_think(SAY("Which field says what role a node has?", "哪个字段说明节点的角色？"));
+	lab_think(SAY("Which field holds a node's role?", "哪个字段保存节点的角色？"));
 	r = e3_candidate();
 	LAB_EXPECT(r->state == RAFT_STATE_CANDIDATE,
-		SAY("node 3 is a candidate in term 4", "节点 3 是任期 4 的 candidate"),
+		SAY("node 3 is a candidate in term 4", "节点 3 是任期 4 的候选人"),
 		lab_state_of(r));
 }
 
@@ -45,15 +45,15 @@ LAB_TEST(e3_candidate_enters_the_next_term)
 	struct raft *r;
 
 	e3_about();
-	lab_think(SAY("How many terms does raft_reset() go on by itself?",
-		"raft_reset() 自己会把任期推进多少？"));
+	lab_think(SAY("Does raft_reset() increase the term by itself?",
+		"raft_reset() 会自己增加任期吗？"));
 	r = e3_candidate();
 	if (r->lead == 2)
-		lab_think(SAY("Which function enters a term, and clears what belonged to the one before?",
-			"哪个函数进入一个任期，并清掉属于上一个任期的东西？"));
+		lab_think(SAY("Which function enters a term, and clears the state of the old term?",
+			"哪个函数进入新任期，并清除旧任期的状态？"));
 	LAB_EXPECT(r->term == 4,
 		SAY("the candidate raises its term by one, from 3 to 4",
-			"candidate 把任期加一，从 3 到 4"),
+			"候选人把任期加一，从 3 到 4"),
 		lab_state_of(r));
 }
 
@@ -67,7 +67,7 @@ LAB_TEST(e3_candidate_votes_for_itself)
 	r = e3_candidate();
 	LAB_EXPECT(r->vote == 3,
 		SAY("candidate 3 votes for itself in its new term",
-			"candidate 节点 3 在新的任期投票给自己"),
+			"候选人节点 3 在新的任期投票给自己"),
 		lab_state_of(r));
 }
 
@@ -80,7 +80,7 @@ LAB_TEST(e3_candidate_knows_no_leader)
 		"选举才刚刚开始的任期，由谁领导？"));
 	r = e3_candidate();
 	LAB_EXPECT(r->lead == RAFT_NONE,
-		SAY("in term 4 there is no leader yet", "任期 4 还没有 leader"), lab_state_of(r));
+		SAY("in term 4 there is no leader yet", "任期 4 还没有领导者"), lab_state_of(r));
 }
 
 LAB_TEST(e3_candidate_starts_its_clock_anew)
@@ -89,10 +89,10 @@ LAB_TEST(e3_candidate_starts_its_clock_anew)
 
 	e3_about();
 	lab_think(SAY(
-		"What has raft_reset() to do with the clock?", "raft_reset() 和时钟有什么关系？"));
+		"What does raft_reset() do to the timer?", "raft_reset() 对计时器做了什么？"));
 	r = e3_candidate();
 	LAB_EXPECT(r->election_elapsed == 0,
-		SAY("the candidate's clock starts anew", "candidate 的时钟重新开始"),
+		SAY("the candidate's election timer restarts", "候选人的选举计时器归零"),
 		SAY("election_elapsed is %d", "election_elapsed 是 %d", r->election_elapsed));
 }
 
@@ -106,9 +106,9 @@ LAB_TEST(e3_old_votes_do_not_count)
 	lab_step(r,
 		(struct raft_message){.type = MSG_VOTE_RESP, .from = 5, .to = 3, .term = r->term});
 	LAB_EXPECT(r->state == RAFT_STATE_CANDIDATE,
-		SAY("node 5 votes for node 3; votes of nodes 1 and 4 for an earlier election do not count in term 4, "
-		    "so node 3 is still a candidate",
-			"节点 5 投票给节点 3；节点 1 和 4 在更早的选举里投的票在任期 4 不算，所以节点 3 仍是 candidate"),
+		SAY("node 3 is still a candidate after node 5's vote: the old votes of nodes 1 and 4 do not count in "
+		    "term 4",
+			"得到节点 5 的票之后，节点 3 仍是候选人：节点 1 和 4 以前投的票在任期 4 不算数"),
 		lab_state_of(r));
 }
 
@@ -121,8 +121,9 @@ LAB_TEST(e3_becoming_a_candidate_sends_nothing)
 		SAY("Which function sends the requests for votes?", "投票请求是哪个函数发送的？"));
 	r = e3_candidate();
 	LAB_EXPECT(r->msgs.len + r->msgs_after_append.len == 0,
-		SAY("raft_become_candidate() sets what node 3 is; it sends nothing, not even to itself",
-			"raft_become_candidate() 只设定节点 3 是什么；它什么也不发送，对自己也不发"),
+		SAY("raft_become_candidate() only sets fields; node 3 sends nothing, not even to "
+		    "itself",
+			"raft_become_candidate() 只设置字段；节点 3 不发送消息，也不发给自己"),
 		lab_outbox(r));
 }
 
@@ -131,12 +132,12 @@ LAB_TEST(e3_candidate_has_its_step_function)
 	struct raft *r;
 
 	e3_about();
-	lab_think(SAY("Which function takes in the messages that come to a candidate?",
-		"到达 candidate 的消息由哪个函数处理？"));
+	lab_think(SAY("Which function handles the messages that a candidate receives?",
+		"候选人收到的消息由哪个函数处理？"));
 	r = e3_candidate();
 	LAB_EXPECT(r->step == raft_step_candidate,
-		SAY("messages to a candidate are taken in by raft_step_candidate()",
-			"candidate 收到的消息由 raft_step_candidate() 处理"),
+		SAY("raft_step_candidate() handles the messages that a candidate receives",
+			"候选人收到的消息由 raft_step_candidate() 处理"),
 		SAY("r->step is %s", "r->step 是 %s",
 			r->step == raft_step_follower ? "raft_step_follower"
 			: r->step == raft_step_leader ? "raft_step_leader"
@@ -148,13 +149,14 @@ LAB_TEST(e3_candidate_has_its_tick_function)
 	struct raft *r = lab_node(3, 5, 3, NULL, 0);
 
 	e3_about();
-	lab_think(SAY("What becomes of a candidate that nobody votes for?",
-		"没有谁投票的 candidate 会怎样？"));
+	lab_think(SAY("What must a candidate do if it gets no votes?",
+		"候选人没有得到选票时，必须做什么？"));
 	r->tick = raft_tick_heartbeat; /* so that one who forgets it is seen */
 	e3_become_candidate(r);
 	LAB_EXPECT(r->tick == raft_tick_election,
-		SAY("a candidate's ticks lead to the next election: r->tick is raft_tick_election",
-			"candidate 的 tick 通向下一次选举：r->tick 是 raft_tick_election"),
+		SAY("a candidate counts ticks until the next election: r->tick is "
+		    "raft_tick_election",
+			"候选人为下一次选举计时：r->tick 是 raft_tick_election"),
 		SAY("r->tick is %s", "r->tick 是 %s",
 			r->tick == raft_tick_heartbeat ? "raft_tick_heartbeat" : "?"));
 }
@@ -164,14 +166,14 @@ LAB_TEST(e3_every_campaign_has_a_term_of_its_own)
 	struct raft *r;
 
 	lab_about(SAY("Candidate 3 of term 4 gets no majority, and becomes a candidate again.",
-		"任期 4 的 candidate 节点 3 没有得到多数票，再次成为 candidate。"));
+		"任期 4 的候选人节点 3 没有得到过半数的选票，再次成为候选人。"));
 	lab_think(
-		SAY("Does it matter what the node was before?", "节点之前是什么角色，有关系吗？"));
+		SAY("Does the node's previous role matter?", "节点之前是什么角色，有关系吗？"));
 	r = e3_candidate();
 	e3_become_candidate(r);
 	LAB_EXPECT(r->term == 5 && r->vote == 3 && r->state == RAFT_STATE_CANDIDATE,
 		SAY("it is a candidate in term 5 with its own vote",
-			"它是任期 5 的 candidate，有自己的一票"),
+			"它是任期 5 的候选人，有自己的一票"),
 		lab_state_of(r));
 }
 
@@ -181,10 +183,10 @@ LAB_TEST(e3_pre_candidate_becomes_a_candidate)
 
 	lab_about(SAY(
 		"Node 1 was a pre-candidate in term 3, got the pre-votes of nodes 2 and 3, and becomes a candidate.",
-		"节点 1 在任期 3 是 pre-candidate，得到了节点 2 和 3 的 pre-vote，现在成为 candidate。"));
+		"节点 1 在任期 3 是预候选人，得到了节点 2 和 3 的 pre-vote，现在成为候选人。"));
 	lab_think(SAY(
-		"Has a pre-candidate entered the next term already, and do pre-votes count as votes?",
-		"pre-candidate 已经进入下一个任期了吗？pre-vote 算作选票吗？"));
+		"Has a pre-candidate already entered the next term? Do pre-votes count as votes?",
+		"预候选人已经进入下一个任期了吗？pre-vote 算作选票吗？"));
 	r->pre_vote = r->check_quorum = true;
 	LAB_AS_REFERENCE(raft_become_pre_candidate(r));
 	tracker_record_vote(&r->trk, 2, true);
@@ -193,13 +195,13 @@ LAB_TEST(e3_pre_candidate_becomes_a_candidate)
 	LAB_EXPECT(r->term == 4 && r->vote == 1 && r->lead == RAFT_NONE &&
 			   r->state == RAFT_STATE_CANDIDATE,
 		SAY("it is a candidate in term 4 with its own vote",
-			"它是任期 4 的 candidate，有自己的一票"),
+			"它是任期 4 的候选人，有自己的一票"),
 		lab_state_of(r));
 	lab_step(r, (struct raft_message){
 			    .type = MSG_VOTE_RESP, .from = 2, .to = 1, .term = 4, .reject = true});
 	LAB_EXPECT(r->state == RAFT_STATE_CANDIDATE && r->step == raft_step_candidate,
-		SAY("node 2 says no in the real election, and nothing is decided",
-			"在真正的选举中节点 2 回答“否”，胜负未定"),
+		SAY("node 2 rejects the real vote request, so the election is still open",
+			"节点 2 拒绝了真正的投票请求，所以选举还没有结果"),
 		lab_state_of(r));
 }
 
@@ -207,13 +209,13 @@ LAB_TEST(e3_node_that_is_alone_votes_for_itself)
 {
 	struct raft *r = lab_node(1, 1, 0, NULL, 0);
 
-	lab_about(SAY("Node 1, alone in its cluster and just made, becomes a candidate.",
-		"节点 1 刚刚建立，是集群里唯一的节点；它成为 candidate。"));
+	lab_about(SAY("Node 1 is new and the only node of its cluster. It becomes a candidate.",
+		"节点 1 刚刚建立，是集群里唯一的节点；它成为候选人。"));
 	lab_think(SAY("Does it matter how many nodes there are?", "有几个节点，有关系吗？"));
 	e3_become_candidate(r);
 	LAB_EXPECT(r->term == 1 && r->vote == 1 && r->state == RAFT_STATE_CANDIDATE,
 		SAY("it is a candidate in term 1 with its own vote",
-			"它是任期 1 的 candidate，有自己的一票"),
+			"它是任期 1 的候选人，有自己的一票"),
 		lab_state_of(r));
 }
 
@@ -224,17 +226,17 @@ LAB_TEST(e3_own_vote_does_not_count_before_it_is_saved)
 	struct raft *r = lab_node(1, 3, 3, NULL, 0);
 
 	lab_about(SAY(
-		"Node 1 becomes a candidate in term 4. Node 2 is quick: its vote comes before node 1 has written "
-		"its own to disk.",
-		"节点 1 成为任期 4 的 candidate。节点 2 很快：它的票到达时，节点 1 还没有把自己的票写入磁盘。"));
-	lab_think(SAY("What if node 1 crashed now, and had forgotten its vote when it came back?",
+		"Node 1 becomes a candidate in term 4. Node 2's vote arrives before node 1 has written its own "
+		"vote to disk.",
+		"节点 1 成为任期 4 的候选人。节点 2 的票到达时，节点 1 还没有把自己的票写入磁盘。"));
+	lab_think(SAY("What if node 1 crashed now, and restarted without its vote?",
 		"如果节点 1 此刻崩溃，重启之后忘了自己投的票，会怎样？"));
 	e3_become_candidate(r);
 	lab_step(r,
 		(struct raft_message){.type = MSG_VOTE_RESP, .from = 2, .to = 1, .term = r->term});
 	LAB_EXPECT(r->state == RAFT_STATE_CANDIDATE,
-		SAY("one vote of three is counted, node 2's: node 1 is still a candidate",
-			"三票中只计入了一票，即节点 2 的：节点 1 仍是 candidate"),
+		SAY("only node 2's vote counts so far, one of three: node 1 is still a candidate",
+			"三票中只计入了一票，即节点 2 的：节点 1 仍是候选人"),
 		lab_state_of(r));
 }
 
@@ -244,9 +246,9 @@ LAB_TEST(e3_each_candidacy_draws_a_timeout)
 	int drawn = 0, different = 0;
 
 	lab_about(SAY("Node 1 becomes a candidate twenty times in a row.",
-		"节点 1 接连二十次成为 candidate。"));
-	lab_think(SAY("What keeps two candidates from colliding again and again?",
-		"是什么让两个 candidate 不会一再相撞？"));
+		"节点 1 接连二十次成为候选人。"));
+	lab_think(SAY("What keeps two candidates from splitting the vote every time?",
+		"是什么避免了两个候选人每次都平分选票？"));
 	for (int i = 0; i < 20; i++) {
 		int before = drawn;
 
@@ -261,7 +263,7 @@ LAB_TEST(e3_each_candidacy_draws_a_timeout)
 			SAY("they are %d and %d", "它们是 %d 和 %d", r->election_timeout, drawn));
 	}
 	LAB_EXPECT(different > 0,
-		SAY("randomized_election_timeout is drawn anew for each term",
+		SAY("each term gets a new randomized_election_timeout",
 			"每个任期都重新抽取 randomized_election_timeout"),
 		SAY("it was %d each time", "每次都是 %d", drawn));
 }

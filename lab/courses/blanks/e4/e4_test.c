@@ -29,12 +29,13 @@ static void e4_expect_requests(struct raft *r, int n, raft_term term)
 	const struct raft_message *own = lab_to_itself(r, MSG_VOTE_RESP);
 
 	if (r->state != RAFT_STATE_CANDIDATE)
-		lab_think(SAY("What is a node before it asks for votes, and what makes it that?",
-			"节点在请求投票之前先要成为什么？是什么让它成为那样？"));
+		lab_think(SAY("Which role must a node have to ask for votes? Which function sets "
+		              "it?",
+			"节点请求投票时必须是什么角色？哪个函数设置这个角色？"));
 	LAB_EXPECT(r->state == RAFT_STATE_CANDIDATE && r->term == term && r->vote == 1 &&
 			   r->lead == RAFT_NONE,
 		SAY("node 1 is a candidate in term %llu with its own vote",
-			"节点 1 是任期 %llu 的 candidate，有自己的一票", term),
+			"节点 1 是任期 %llu 的候选人，有自己的一票", term),
 		lab_state_of(r));
 	LAB_EXPECT(lab_count(r, MSG_VOTE, 0) == n - 1 && steps_messages(r) == n - 1,
 		SAY("one MsgVote to each of the other nodes (%d), and nothing else",
@@ -44,9 +45,9 @@ static void e4_expect_requests(struct raft *r, int n, raft_term term)
 		const struct raft_message *m = LAB_SENT(r, MSG_VOTE, (raft_id)to);
 
 		if (m->term != term)
-			lab_think(SAY("In which term is node 1 when its requests leave, and how does the loop "
-				      "below the blank know?",
-				"请求发出时节点 1 处在哪个任期？空下面的循环又是怎么知道的？"));
+			lab_think(SAY("In which term does node 1 send its requests? Where does the loop below "
+			              "the blank get that term?",
+				"节点 1 在哪个任期发送请求？填空下面的循环从哪里得到这个任期？"));
 		LAB_EXPECT(m->term == term && m->index == 2 && m->log_term == 3,
 			SAY("the MsgVote to node %d asks for term %llu, and says that the log ends in 3/2 (term/index)",
 				"给节点 %d 的 MsgVote 请求任期 %llu 的票，并说明日志止于 3/2（任期/索引）",
@@ -54,10 +55,10 @@ static void e4_expect_requests(struct raft *r, int n, raft_term term)
 			lab_message(m));
 	}
 	LAB_EXPECT(own && own->term == term && !own->reject && r->msgs_after_append.len == 1,
-		SAY("its own vote of term %llu goes to itself as one MsgVoteResp, to be counted when it is on disk",
-			"它自己在任期 %llu 的一票作为一条 MsgVoteResp 发给自己，写入磁盘后才计入",
+		SAY("node 1 sends itself one MsgVoteResp for term %llu; this vote counts when it is on disk",
+			"节点 1 给自己发送一条任期 %llu 的 MsgVoteResp；这一票写入磁盘后才计入",
 			term),
-		SAY("%s; %u such messages wait", "%s；等待的这类消息有 %u 条", lab_message(own),
+		SAY("%s; %u such messages are waiting", "%s；等待的这类消息有 %u 条", lab_message(own),
 			r->msgs_after_append.len));
 }
 
@@ -67,8 +68,9 @@ LAB_TEST(e4_candidate_asks_every_other_node)
 
 	lab_about(SAY("Node 1 of three, in term 5, campaigns.",
 		"三个节点中的节点 1 处在任期 5，开始竞选。"));
-	lab_think(SAY("What kind of message asks for a real vote, and who tells the loop below the blank?",
-		"哪一种消息是在请求真正的一票？由谁告诉空下面的循环？"));
+	lab_think(SAY("Which message type asks for a real vote? Where does the loop below the blank get "
+	              "it?",
+		"哪种消息请求真正的投票？填空下面的循环从哪里得到它？"));
 	e4_campaign(r, CAMPAIGN_ELECTION);
 	e4_expect_requests(r, 3, 6);
 }
@@ -93,10 +95,10 @@ LAB_TEST(e4_candidate_that_lost_asks_for_the_next_term)
 {
 	struct raft *r = e4_node(3);
 
-	lab_about(SAY("Node 1, a candidate in term 6 already, campaigns once more.",
-		"节点 1 已经是任期 6 的 candidate，再次竞选。"));
-	lab_think(SAY("What has become of r->term when raft_become_candidate() returns?",
-		"raft_become_candidate() 返回之后，r->term 变成了什么？"));
+	lab_about(SAY("Node 1 is already a candidate in term 6, and campaigns again.",
+		"节点 1 已经是任期 6 的候选人，再次竞选。"));
+	lab_think(SAY("What is r->term when raft_become_candidate() returns?",
+		"raft_become_candidate() 返回时，r->term 是多少？"));
 	lab_be_candidate(r);
 	e4_campaign(r, CAMPAIGN_ELECTION);
 	e4_expect_requests(r, 3, 7);
@@ -107,11 +109,11 @@ LAB_TEST(e4_won_pre_vote_leads_to_a_real_election)
 	struct raft *r = e4_node(3);
 
 	lab_about(SAY(
-		"With pre-vote on, pre-candidate 1 of term 5 hears yes from itself and from node 2, and goes on to "
-		"the real election.",
-		"启用 pre-vote；任期 5 的 pre-candidate 节点 1 得到自己和节点 2 的赞成，进入真正的选举。"));
+		"Pre-vote is on. Pre-candidate 1 of term 5 gets its own pre-vote and node 2's, and starts the real "
+		"election.",
+		"启用 pre-vote；任期 5 的预候选人节点 1 得到自己和节点 2 的赞成，进入真正的选举。"));
 	lab_think(SAY(
-		"With pre-vote on raft_campaign() runs twice. What is different the second time?",
+		"With pre-vote on, raft_campaign() runs twice. What is different the second time?",
 		"启用 pre-vote 时 raft_campaign() 运行两次。第二次有什么不同？"));
 	r->pre_vote = r->check_quorum = true;
 	LAB_AS_REFERENCE(raft_campaign(r, CAMPAIGN_PRE_ELECTION));
@@ -122,7 +124,7 @@ LAB_TEST(e4_won_pre_vote_leads_to_a_real_election)
 		r, (struct raft_message){.type = MSG_PRE_VOTE_RESP, .from = 2, .to = 1, .term = 6});
 	e4_expect_requests(r, 3, 6);
 	LAB_EXPECT(r->pre_vote && r->check_quorum,
-		SAY("pre_vote and check_quorum are node 1's configuration, which stays",
+		SAY("pre_vote and check_quorum are settings of node 1, and do not change",
 			"pre_vote 和 check_quorum 是节点 1 的配置，保持不变"),
 		SAY("pre_vote is %d, check_quorum is %d", "pre_vote 是 %d，check_quorum 是 %d",
 			r->pre_vote, r->check_quorum));
@@ -134,22 +136,23 @@ LAB_TEST(e4_own_vote_counts_once_it_is_saved)
 	struct raft_message own;
 
 	lab_about(SAY(
-		"Node 1 campaigns for term 6. Node 2's vote comes before node 1 has written its own to disk.",
+		"Node 1 campaigns for term 6. Node 2's vote arrives before node 1 has written its own vote "
+		"to disk.",
 		"节点 1 竞选任期 6。节点 2 的票到达时，节点 1 还没有把自己的票写入磁盘。"));
-	lab_think(SAY("By which message does a candidate hear of its own vote?",
-		"candidate 通过哪条消息得知自己的一票？"));
+	lab_think(SAY("Which message delivers a candidate's own vote?",
+		"候选人通过哪条消息得知自己的一票？"));
 	e4_campaign(r, CAMPAIGN_ELECTION);
 	e4_expect_requests(r, 3, 6);
 	own = *lab_to_itself(r, MSG_VOTE_RESP);
 	lab_step(r, (struct raft_message){.type = MSG_VOTE_RESP, .from = 2, .to = 1, .term = 6});
 	LAB_EXPECT(r->state == RAFT_STATE_CANDIDATE,
-		SAY("one vote is counted, node 2's: node 1 is still a candidate",
-			"只计入了节点 2 的一票：节点 1 仍是 candidate"),
+		SAY("only node 2's vote counts so far: node 1 is still a candidate",
+			"只计入了节点 2 的一票：节点 1 仍是候选人"),
 		lab_state_of(r));
 	lab_step(r, own);
 	LAB_EXPECT(r->state == RAFT_STATE_LEADER && r->term == 6,
 		SAY("with its own vote node 1 has two of three: it leads in term 6",
-			"加上自己的一票，节点 1 有了三票中的两票：它是任期 6 的 leader"),
+			"加上自己的一票，节点 1 有了三票中的两票：它是任期 6 的领导者"),
 		lab_state_of(r));
 }
 
@@ -158,15 +161,15 @@ LAB_TEST(e4_ordinary_campaign_is_no_transfer)
 {
 	struct raft *r = e4_node(3);
 
-	lab_about(SAY("Node 1, in term 5, campaigns because its timeout is over.",
+	lab_about(SAY("Node 1, in term 5, campaigns because its timeout has expired.",
 		"节点 1 处在任期 5，因超时而竞选。"));
-	lab_think(SAY("Who reads the context of a MsgVote, and what does it allow?",
-		"谁会读 MsgVote 的 context？它允许了什么？"));
+	lab_think(SAY("Which code reads the context of a MsgVote? What does it allow?",
+		"哪段代码读取 MsgVote 的 context？它允许什么？"));
 	e4_campaign(r, CAMPAIGN_ELECTION);
 	LAB_EXPECT(!e4_says_transfer(LAB_SENT(r, MSG_VOTE, 2)),
-		SAY("the MsgVote does not say that the leader hands over",
-			"MsgVote 没有说 leader 在移交领导权"),
-		SAY("it does", "它说了"));
+		SAY("the MsgVote is not marked as a leadership transfer",
+			"MsgVote 没有被标记为领导权移交"),
+		SAY("its context marks a transfer", "它的 context 标明了移交"));
 }
 
 LAB_TEST(e4_transfer_is_a_real_election)
@@ -174,18 +177,20 @@ LAB_TEST(e4_transfer_is_a_real_election)
 	struct raft *r = e4_node(3);
 
 	lab_about(SAY(
-		"The leader of term 5 hands over to node 1, which campaigns for that (CAMPAIGN_TRANSFER).",
-		"任期 5 的 leader 把领导权移交给节点 1，节点 1 为此竞选（CAMPAIGN_TRANSFER）。"));
+		"The leader of term 5 transfers leadership to node 1, so node 1 campaigns "
+		"(CAMPAIGN_TRANSFER).",
+		"任期 5 的领导者把领导权移交给节点 1，节点 1 为此竞选（CAMPAIGN_TRANSFER）。"));
 	lab_think(SAY(
-		"Which types of campaign come into this branch?", "哪几种竞选会进入这个分支？"));
+		"Which types of campaign reach this branch?", "哪几种竞选会进入这个分支？"));
 	r->pre_vote = r->check_quorum = true;
 	e4_campaign(r, CAMPAIGN_TRANSFER);
 	e4_expect_requests(r, 3, 6);
 	LAB_EXPECT(e4_says_transfer(LAB_SENT(r, MSG_VOTE, 2)) &&
 			   e4_says_transfer(LAB_SENT(r, MSG_VOTE, 3)),
-		SAY("each MsgVote of a transfer says so in its context, so that the others vote in spite of their leader",
-			"移交时的每条 MsgVote 都在 context 里说明这一点，其他节点才会不顾现有的 leader 而投票"),
-		SAY("it does not", "没有说明"));
+		SAY("the context of each MsgVote marks the transfer, so that the other nodes vote although they have a "
+		    "leader",
+			"每条 MsgVote 的 context 都标明这是移交，这样其他节点即使有领导者也会投票"),
+		SAY("the context does not mark it", "context 没有标明"));
 }
 
 /* The given branch beside the blank. */
@@ -196,7 +201,7 @@ LAB_TEST(e4_pre_vote_stays_as_it_was)
 
 	lab_about(SAY("Node 1, in term 5, campaigns in a pre-vote.",
 		"节点 1 处在任期 5，进行 pre-vote。"));
-	lab_think(SAY("Is your text in the right branch?", "你的代码在正确的分支里吗？"));
+	lab_think(SAY("Is your code in the right branch?", "你的代码在正确的分支里吗？"));
 	e4_campaign(r, CAMPAIGN_PRE_ELECTION);
 	m = LAB_SENT(r, MSG_PRE_VOTE, 2);
 	LAB_EXPECT(r->state == RAFT_STATE_PRE_CANDIDATE && r->term == 5 && m->term == 6,

@@ -13,11 +13,11 @@ LAB_TEST(e6_joint_quorum_may_have_as_many_against_it)
 	struct raft *r = lab_node(1, 3, 3, NULL, 0);
 
 	lab_about(SAY(
-		"The members are being changed from 1, 2, 3 to 1, 2, 7. Candidate 1 gets a no from nodes 3 and 7 and a yes "
-		"from node 2.",
-		"成员正从 1、2、3 变为 1、2、7。candidate 节点 1 收到节点 3 和 7 的反对票，以及节点 2 的赞成票。"));
-	lab_think(SAY("Which two majorities are needed here, and who has looked at them already?",
-		"这里需要哪两个多数？是谁已经看过它们了？"));
+		"The members are changing from 1, 2, 3 to 1, 2, 7. Nodes 3 and 7 reject candidate 1, and node 2 votes for "
+		"it.",
+		"成员正从 1、2、3 变为 1、2、7。候选人节点 1 收到节点 3 和 7 的反对票，以及节点 2 的赞成票。"));
+	lab_think(SAY("Which two majorities are needed? Which function has already checked them?",
+		"这里需要哪两组过半数的节点？哪个函数已经检查过了？"));
 	steps_change_members(r);
 	lab_be_candidate(r);
 	for (int i = 0; i < 3; i++)
@@ -28,7 +28,7 @@ LAB_TEST(e6_joint_quorum_may_have_as_many_against_it)
 				    .reject = votes[i].reject});
 	LAB_EXPECT(r->state == RAFT_STATE_LEADER && lab_count(r, MSG_APP, 0) == 4,
 		SAY("nodes 1 and 2 are a majority of 1, 2, 3 and of 1, 2, 7: node 1 leads, and tells nodes 2, 3, 7 and 9",
-			"节点 1 和 2 既是 1、2、3 的多数，也是 1、2、7 的多数：节点 1 成为 leader，并告诉节点 2、3、7、9"),
+			"节点 1 和 2 在 1、2、3 和 1、2、7 中都过半数：节点 1 成为领导者，并通知节点 2、3、7、9"),
 		SAY("%s; %s", "%s；%s", lab_state_of(r), lab_outbox(r)));
 }
 

@@ -25,19 +25,20 @@ static void r1_append(struct raft *r, size_t n)
 
 	if (LAB_TRY(r, "raft_append_entry", taken = raft_append_entry(r, es, n))) {
 		LAB_EXPECT(taken && r->term == term,
-			SAY("raft_append_entry() takes the entries, and leader 1 stays in term %llu",
-				"raft_append_entry() 接受这些日志项，leader 节点 1 仍在任期 %llu",
+			SAY("raft_append_entry() accepts the entries, and leader 1 stays in term "
+			    "%llu",
+				"raft_append_entry() 接受这些日志条目，领导者节点 1 仍在任期 %llu",
 				term),
 			SAY("it returned %s; %s", "它返回 %s；%s", taken ? "true" : "false",
 				lab_state_of(r)));
 		return;
 	}
 	lab_fail(__FILE__, __LINE__,
-		SAY("the leader of term %1$llu, whose log ends at index %2$llu, numbers the new entries, %3$zu in all, from %1$llu/%4$llu "
-		    "(term/index) on",
-			"任期 %1$llu 的 leader 的日志止于索引 %2$llu，它给 %3$zu 条日志项编号，从 %1$llu/%4$llu（任期/索引）开始",
+		SAY("the log of the leader of term %1$llu ends at index %2$llu, so the new entries (%3$zu in all) start at %1$llu/%4$llu "
+		    "(term/index)",
+			"任期 %1$llu 的领导者的日志止于索引 %2$llu，所以 %3$zu 个新日志条目从 %1$llu/%4$llu（任期/索引）开始",
 			term, li, n, li + 1),
-		SAY("%s, and the log cannot take that: %s", "%s，日志无法接受：%s",
+		SAY("%s, which the log refuses: %s", "%s，日志无法接受：%s",
 			lab_entries(es, n), runner_panic_message()));
 }
 
@@ -47,11 +48,11 @@ static void r1_expect_log(struct raft *r, const char *want)
 	const struct raft_entries *new = &r->raft_log.unstable.entries;
 
 	if (new->len > 0 && new->v[new->len - 1].term != r->term)
-		lab_think(SAY("In which term is an entry created, and who knows that?",
-			"日志项是在哪个任期创建的？谁知道这一点？"));
+		lab_think(SAY("In which term is an entry created? Which field holds that term?",
+			"日志条目是在哪个任期创建的？哪个字段保存这个任期？"));
 	LAB_EXPECT(strcmp(want, got) == 0,
 		SAY("then the log of leader 1 is (term/index) %s",
-			"之后 leader 节点 1 的日志是（任期/索引）%s", want),
+			"之后领导者节点 1 的日志是（任期/索引）%s", want),
 		SAY("it is %s", "它是 %s", got));
 }
 
@@ -61,8 +62,8 @@ LAB_TEST(r1_entries_continue_the_log)
 
 	lab_about(SAY(
 		"The log of node 1, leader of term 4, is 1/1 2/2 2/3 (term/index); it appends three entries.",
-		"任期 4 的 leader 节点 1 的日志是 1/1 2/2 2/3（任期/索引）；它追加三条日志项。"));
-	lab_think(SAY("Where is the log's end when i is 0, and when i is 1?",
+		"任期 4 的领导者节点 1 的日志是 1/1 2/2 2/3（任期/索引）；它追加三个日志条目。"));
+	lab_think(SAY("Where does the log end when i is 0, and when i is 1?",
 		"i 为 0 时日志止于哪里？i 为 1 时呢？"));
 	r1_append(r, 3);
 	r1_expect_log(r, "[1/1 2/2 2/3 4/4 4/5 4/6]");
@@ -73,7 +74,7 @@ LAB_TEST(r1_first_index_is_one)
 	struct raft *r = r1_leader(0);
 
 	lab_about(SAY("The log of node 1, leader of term 4, is empty; it appends three entries.",
-		"任期 4 的 leader 节点 1 的日志是空的；它追加三条日志项。"));
+		"任期 4 的领导者节点 1 的日志是空的；它追加三个日志条目。"));
 	lab_think(SAY("What is li when the log is empty?", "日志为空时 li 是多少？"));
 	r1_append(r, 3);
 	r1_expect_log(r, "[4/1 4/2 4/3]");
@@ -85,9 +86,9 @@ LAB_TEST(r1_one_entry_is_a_batch_too)
 
 	lab_about(SAY(
 		"Node 1, leader of term 4, appends one entry to its log 1/1 2/2 2/3 (term/index).",
-		"任期 4 的 leader 节点 1 给日志 1/1 2/2 2/3（任期/索引）追加一条日志项。"));
+		"任期 4 的领导者节点 1 给日志 1/1 2/2 2/3（任期/索引）追加一个日志条目。"));
 	lab_think(SAY("Does the number of entries in the batch matter?",
-		"一批里有几条日志项，有关系吗？"));
+		"一批里有几个日志条目，有关系吗？"));
 	r1_append(r, 1);
 	r1_expect_log(r, "[1/1 2/2 2/3 4/4]");
 }
@@ -98,8 +99,8 @@ LAB_TEST(r1_batches_follow_each_other)
 	struct raft *r = r1_leader(0);
 
 	lab_about(SAY(
-		"Node 1, leader of term 4, appends three batches to its empty log: of three entries, of one, and of two.",
-		"任期 4 的 leader 节点 1 的日志是空的；它追加三批日志项：三条、一条、两条。"));
+		"Node 1, leader of term 4, appends batches of three, one and two entries to its empty log.",
+		"任期 4 的领导者节点 1 向空日志追加三批日志条目，分别是三个、一个和两个。"));
 	lab_think(SAY(
 		"What is li for the second batch, while the first is neither on disk nor committed?",
 		"第一批还没有写入磁盘，也没有提交；对第二批来说 li 是多少？"));
@@ -115,8 +116,8 @@ LAB_TEST(r1_term_is_the_leaders_own)
 
 	lab_about(SAY(
 		"Node 1 leads in term 4 and appends an entry; it leads again in term 7, and appends two more.",
-		"节点 1 在任期 4 是 leader，追加一条日志项；它在任期 7 又是 leader，再追加两条。"));
-	lab_think(SAY("Whose term does an entry bear?", "日志项带着谁的任期？"));
+		"节点 1 在任期 4 是领导者，追加一个日志条目；它在任期 7 又是领导者，再追加两条。"));
+	lab_think(SAY("Which term does a new entry get?", "新的日志条目得到哪个任期？"));
 	r1_append(r, 1);
 	r->term = 7;
 	lab_be_leader(r);
@@ -132,8 +133,9 @@ LAB_TEST(r1_numbers_may_be_large)
 
 	lab_about(
 		SAY("Node 1 leads in term 5000000000, and its log has 300 entries; it appends two.",
-			"节点 1 在任期 5000000000 是 leader，日志有 300 条日志项；它再追加两条。"));
-	lab_think(SAY("Of which C type are terms and indexes?", "任期和索引是什么 C 类型？"));
+			"节点 1 在任期 5000000000 是领导者，日志有 300 个日志条目；它再追加两"
+			"条。"));
+	lab_think(SAY("Which C type do terms and indexes have?", "任期和索引是什么 C 类型？"));
 	for (int i = 0; i < 300; i++)
 		log[i] = 1;
 	r = lab_node(1, 3, 5000000000, log, 300);
@@ -142,7 +144,7 @@ LAB_TEST(r1_numbers_may_be_large)
 	last = raft_log_last_entry_id(&r->raft_log);
 	LAB_EXPECT(last.term == 5000000000 && last.index == 302,
 		SAY("then the log of leader 1 ends in 5000000000/302 (term/index)",
-			"之后 leader 节点 1 的日志止于 5000000000/302（任期/索引）"),
+			"之后领导者节点 1 的日志止于 5000000000/302（任期/索引）"),
 		SAY("it ends in %llu/%llu", "它止于 %llu/%llu", last.term, last.index));
 }
 
@@ -152,14 +154,15 @@ LAB_TEST(r1_leader_acknowledges_its_own_entries)
 	const struct raft_message *m;
 
 	lab_about(SAY("Node 1, leader of term 4, appends three entries to its log of three.",
-		"任期 4 的 leader 节点 1 的日志有三条日志项，它再追加三条。"));
-	lab_think(SAY("What is done after the loop, and is it done once?",
-		"循环之后做了什么？做了一次吗？"));
+		"任期 4 的领导者节点 1 的日志有三个日志条目，它再追加三条。"));
+	lab_think(SAY("What does the code after the loop do? Does it happen only once?",
+		"循环之后的代码做什么？这件事只做了一次吗？"));
 	r1_append(r, 3);
 	m = lab_to_itself(r, MSG_APP_RESP);
 	LAB_EXPECT(m && m->index == 6 && r->msgs_after_append.len == 1 && steps_messages(r) == 0,
-		SAY("once they are on disk the leader tells itself so: one MsgAppResp for index 6",
-			"写入磁盘之后 leader 告诉自己：一条索引为 6 的 MsgAppResp"),
+		SAY("the leader acknowledges the entries to itself when they are on disk: one "
+		    "MsgAppResp for index 6",
+			"日志条目写入磁盘后，领导者向自己确认：一条索引为 6 的 MsgAppResp"),
 		SAY("%s; %u such messages", "%s；这类消息有 %u 条", lab_message(m),
 			r->msgs_after_append.len));
 }
@@ -173,10 +176,11 @@ LAB_TEST(r1_payload_and_type_stay)
 	lab_about(SAY(
 		"Node 1, leader of term 4, appends an entry with the payload \"a\", a membership change with the payload "
 		"\"b\", and an empty entry.",
-		"任期 4 的 leader 节点 1 追加一条内容为 \"a\" 的日志项、一条内容为 \"b\" 的成员变更，和一条空日志项。"));
+		"任期 4 的领导者节点 1 追加一条内容为 \"a\" 的日志条目、一条内容为 \"b\" 的成员变更，和一个空日志条"
+		"目。"));
 	lab_think(SAY(
-		"Which fields does an entry have, and which of them are still missing when it comes?",
-		"日志项有哪些字段？它到来时还缺哪些？"));
+		"Which fields does an entry have? Which are not yet set before the blank?",
+		"日志条目有哪些字段？在填空之前，哪些还没有设置？"));
 	lab_push_letter(&es, 'a');
 	lab_push_letter(&es, 'b');
 	raft_entries_push(&es, &(struct raft_entry){0});
@@ -186,13 +190,13 @@ LAB_TEST(r1_payload_and_type_stay)
 	LAB_EXPECT(log->v[0].len == 1 && log->v[1].len == 1 && log->v[2].len == 0 &&
 			   *(const char *)log->v[0].data == 'a' &&
 			   *(const char *)log->v[1].data == 'b',
-		SAY("the payloads are in the log as they came", "日志里的内容和到来时一样"),
-		SAY("they are others", "内容变了"));
+		SAY("the payloads in the log are unchanged", "日志里的内容保持不变"),
+		SAY("they have changed", "内容变了"));
 	LAB_EXPECT(log->v[0].type == RAFT_ENTRY_NORMAL &&
 			   log->v[1].type == RAFT_ENTRY_CONF_CHANGE &&
 			   log->v[2].type == RAFT_ENTRY_NORMAL,
-		SAY("entry 2 is a membership change, entries 1 and 3 are ordinary ones",
-			"日志项 2 是成员变更，1 和 3 是普通日志项"),
+		SAY("entry 2 is a membership change; entries 1 and 3 are normal entries",
+			"日志条目 2 是成员变更，1 和 3 是普通日志条目"),
 		SAY("their types are %d, %d, %d", "它们的类型是 %d、%d、%d", (int)log->v[0].type,
 			(int)log->v[1].type, (int)log->v[2].type));
 }
@@ -204,8 +208,8 @@ LAB_TEST(r1_limit_of_uncommitted_bytes_holds)
 
 	lab_about(SAY(
 		"Node 1, leader of term 4, may hold four uncommitted bytes. It gets three proposals of two bytes each.",
-		"任期 4 的 leader 节点 1 最多可以有四个未提交的字节。它收到三个提议，每个两字节。"));
-	lab_think(SAY("Who counts the bytes?", "字节由谁来数？"));
+		"任期 4 的领导者节点 1 最多可以有四个未提交的字节。它收到三个提议，每个两字节。"));
+	lab_think(SAY("Which function counts the bytes?", "哪个函数统计字节数？"));
 	r->max_uncommitted_size = 4;
 	for (int i = 0; i < 3; i++) {
 		enum raft_error err = lab_propose(r, 2);
@@ -213,7 +217,7 @@ LAB_TEST(r1_limit_of_uncommitted_bytes_holds)
 		LAB_EXPECT(err == want[i],
 			SAY("proposal %d is %s", "第 %d 个提议%s", i + 1,
 				want[i] ? WORDS("dropped", "被丢弃")
-					: WORDS("taken", "被接受")),
+					: WORDS("accepted", "被接受")),
 			SAY("raft_step() returns: %s", "raft_step() 返回：%s", raft_strerror(err)));
 	}
 	r1_expect_log(r, "[4/1 4/2 4/3 4/4]");

@@ -33,15 +33,16 @@ static const raft_id r4_others[] = {2, 3, 4, 5, 6, 7};
 static void r4_expect_told(struct raft *r, raft_index committed, const raft_id *others, int n)
 {
 	LAB_EXPECT(r->raft_log.committed == committed,
-		SAY("leader 1 commits up to %llu", "leader 节点 1 提交到 %llu", committed),
+		SAY("leader 1 commits up to %llu", "领导者节点 1 提交到 %llu", committed),
 		SAY("it has committed up to %llu", "它提交到 %llu", r->raft_log.committed));
 	for (int i = 0; i < n; i++) {
 		const struct raft_message *m = LAB_SENT(r, MSG_APP, others[i]);
 
 		LAB_EXPECT(m->commit == committed && lab_count(r, MSG_APP, others[i]) == 1 &&
 				   m->index == 3 && m->entries.len == 0,
-			SAY("before any tick passes, leader 1 tells node %llu by one MsgApp: commit %llu",
-				"不等任何 tick 流逝，leader 节点 1 用一条 MsgApp 告诉节点 %llu：提交到 %llu",
+			SAY("before any tick passes, leader 1 sends node %llu one MsgApp with commit "
+			    "index %llu",
+				"在下一个 tick 之前，领导者节点 1 用一条 MsgApp 告诉节点 %llu：提交到 %llu",
 				others[i], committed),
 			lab_outbox(r));
 	}
@@ -52,12 +53,12 @@ static void r4_expect_told(struct raft *r, raft_index committed, const raft_id *
 static void r4_expect_nothing_told(struct raft *r, raft_index committed)
 {
 	LAB_EXPECT(r->raft_log.committed == committed,
-		SAY("leader 1 has committed up to %llu, as before", "leader 节点 1 仍只提交到 %llu",
+		SAY("leader 1 has committed up to %llu, as before", "领导者节点 1 仍只提交到 %llu",
 			committed),
 		SAY("it has committed up to %llu", "它提交到 %llu", r->raft_log.committed));
 	LAB_EXPECT(steps_messages(r) == 0,
-		SAY("the commit index did not move, so there is nothing to tell",
-			"提交索引没有移动，所以没有什么可说的"),
+		SAY("the commit index has not changed, so the leader sends nothing",
+			"提交索引没有改变，所以领导者不发送消息"),
 		lab_outbox(r));
 }
 
@@ -66,15 +67,15 @@ LAB_TEST(r4_entry_on_a_majority_is_committed_and_told)
 	struct raft *r = r4_leader(3, 4, 4);
 
 	lab_about(SAY(
-		"Node 1 leads three nodes in term 4, its log has three entries of term 4. Node 2 answers that it has them all.",
-		"节点 1 在任期 4 领导三个节点，日志有三条任期 4 的日志项。节点 2 回答说它全都有了。"));
+		"Node 1 leads three nodes in term 4, and has three entries of term 4. Node 2 acknowledges all three.",
+		"节点 1 在任期 4 领导三个节点，有三个任期 4 的日志条目。节点 2 确认了全部三个。"));
 	lab_think(SAY("What does raft_maybe_commit() do, and what does it leave to you?",
 		"raft_maybe_commit() 做了什么？又把什么留给了你？"));
 	r4_has(r, 2, 3);
 	r4_expect_told(r, 3, r4_others, 2);
 	LAB_EXPECT(r->raft_log.applied == 0,
-		SAY("the application applies what is committed, and tells raft when it has: applied stays 0",
-			"已提交的日志项由应用程序应用，应用之后才告诉 raft：applied 仍是 0"),
+		SAY("applied stays 0 until the application reports that it has applied the entries",
+			"在应用程序报告已应用这些日志条目之前，applied 仍是 0"),
 		SAY("it is %llu", "它是 %llu", r->raft_log.applied));
 }
 
@@ -83,10 +84,10 @@ LAB_TEST(r4_every_move_is_told_once)
 	struct raft *r = r4_leader(3, 4, 4);
 
 	lab_about(SAY(
-		"Leader 1 of three nodes hears of node 2 that it has entry 1, then 2, then 3; then node 3 says the same.",
-		"三个节点的 leader 节点 1 先后听到节点 2 说有了日志项 1、2、3；随后节点 3 也这样说。"));
-	lab_think(SAY("Of which answers is there something new to tell?",
-		"哪些回答带来了值得告诉大家的新消息？"));
+		"Node 1 leads three nodes. Node 2 acknowledges entry 1, then 2, then 3. Then node 3 does the same.",
+		"节点 1 领导三个节点。节点 2 先后确认日志条目 1、2、3。随后节点 3 也一样。"));
+	lab_think(SAY("After which responses do the followers need a message?",
+		"收到哪些响应之后，需要通知跟随者？"));
 	for (raft_index i = 1; i <= 3; i++) {
 		r4_has(r, 2, i);
 		r4_expect_told(r, i, r4_others, 2);
@@ -102,10 +103,11 @@ LAB_TEST(r4_majority_is_counted_in_any_size)
 	static const int sizes[] = {2, 4, 5, 7};
 
 	lab_about(SAY(
-		"In clusters of 2, 4, 5 and 7 nodes follower after follower tells leader 1 that it has entry 3.",
-		"在 2、4、5、7 个节点的集群里，follower 一个接一个地告诉 leader 节点 1：有了日志项 3。"));
+		"In clusters of 2, 4, 5 and 7 nodes, the followers of leader 1 acknowledge entry 3 one by one.",
+		"在 2、4、5、7 个节点的集群里，跟随者逐个向领导者节点 1 确认日志条目 3。"));
 	lab_think(
-		SAY("Who knows how many nodes are a majority?", "多少个节点才是多数派，谁知道？"));
+		SAY("Which function knows how many nodes are a majority?", "哪个函数知道多少个节点才过半"
+		                                                "数？"));
 	for (int i = 0; i < 4; i++) {
 		int n = sizes[i], quorum = n / 2 + 1;
 		struct raft *r = r4_leader(n, 4, 4);
@@ -129,10 +131,10 @@ LAB_TEST(r4_commit_is_what_a_majority_has)
 	struct raft *r = r4_leader(5, 4, 4);
 
 	lab_about(SAY(
-		"Of five nodes node 2 has entry 1, then node 3 tells leader 1 that it has entry 3, then node 4 that it has entry 2.",
-		"五个节点中，节点 2 有日志项 1；然后节点 3 告诉 leader 节点 1 它有日志项 3；然后节点 4 说它有日志项 2。"));
-	lab_think(SAY("Which index does a majority have: that of the last answer?",
-		"多数派都有的是哪个索引？是最后那个回答里的吗？"));
+		"Node 1 leads five nodes. Node 2 acknowledges entry 1, then node 3 entry 3, then node 4 entry 2.",
+		"节点 1 领导五个节点。节点 2 确认日志条目 1，然后节点 3 确认条目 3，节点 4 确认条目 2。"));
+	lab_think(SAY("Which index does a majority have? Is it the index in the last response?",
+		"过半数的节点拥有哪个索引？是最后一条响应里的索引吗？"));
 	r4_has(r, 2, 1);
 	r4_expect_nothing_told(r, 0);
 	r4_has(r, 3, 3);
@@ -147,9 +149,10 @@ LAB_TEST(r4_node_that_is_alone_commits)
 	struct raft_message own;
 
 	lab_about(SAY(
-		"Node 1, alone in its cluster, leads in term 4; a proposed entry 4 has come to its disk.",
-		"节点 1 是集群里唯一的节点，在任期 4 是 leader；提议的日志项 4 已写入它的磁盘。"));
-	lab_think(SAY("Whose answers come to this blank?", "哪些节点的回答会执行到这个空？"));
+		"Node 1, alone in its cluster, leads in term 4. It has written the proposed entry 4 to "
+		"disk.",
+		"节点 1 是集群里唯一的节点，在任期 4 是领导者；提议的日志条目 4 已写入它的磁盘。"));
+	lab_think(SAY("Whose responses reach this blank?", "哪些节点的响应会执行到填空？"));
 	lab_propose(r, 1);
 	own = *lab_to_itself(r, MSG_APP_RESP);
 	lab_step(r, own);
@@ -162,18 +165,19 @@ LAB_TEST(r4_own_disk_may_be_the_last)
 	struct raft_message own;
 
 	lab_about(SAY(
-		"Entry 4 is proposed to leader 1 of three nodes. Node 2 has it first; then it comes to the leader's own, slow disk.",
-		"有人向三个节点的 leader 节点 1 提议日志项 4。节点 2 先有了它；然后它才写入 leader 自己那很慢的磁盘。"));
-	lab_think(SAY("Does it matter whose answer makes the majority?",
-		"是谁的回答凑成了多数，有关系吗？"));
+		"Entry 4 is proposed to leader 1 of three. Node 2 acknowledges it before the leader has written it to its own slow "
+		"disk.",
+		"有人向三个节点的领导者节点 1 提议日志条目 4。节点 2 先有了它；然后它才写入领导者自己那很慢的磁盘。"));
+	lab_think(SAY("Does it matter which response completes the majority?",
+		"是哪条响应使数量过半，有关系吗？"));
 	lab_propose(r, 1);
 	own = *lab_to_itself(r, MSG_APP_RESP);
 	lab_step(r, (struct raft_message){
 			    .type = MSG_APP_RESP, .from = 2, .to = 1, .term = 4, .index = 4});
 	LAB_EXPECT(r->raft_log.committed == 3,
 		SAY("nodes 1 and 2 have entry 3 on disk, only node 2 has entry 4: commit 3",
-			"日志项 3 在节点 1 和 2 的磁盘上，日志项 4 只在节点 2 上：提交到 3"),
-		SAY("leader 1 has committed up to %llu", "leader 节点 1 提交到 %llu",
+			"日志条目 3 在节点 1 和 2 的磁盘上，日志条目 4 只在节点 2 上：提交到 3"),
+		SAY("leader 1 has committed up to %llu", "领导者节点 1 提交到 %llu",
 			r->raft_log.committed));
 	tracker_for_each(&r->trk, pr)
 		pr->recent_active = pr->id == 1; /* a quorum check has just begun anew */
@@ -181,8 +185,10 @@ LAB_TEST(r4_own_disk_may_be_the_last)
 	lab_step(r, own);
 	LAB_EXPECT(r->raft_log.committed == 4 && LAB_SENT(r, MSG_APP, 2)->commit == 4 &&
 			   LAB_SENT(r, MSG_APP, 3)->commit == 4 && steps_messages(r) == 2,
-		SAY("now two of three have entry 4: commit 4, told to nodes 2 and 3 by one MsgApp each",
-			"现在三个节点中有两个有日志项 4：提交到 4，用一条 MsgApp 分别告诉节点 2 和 3"),
+		SAY("now two of three nodes have entry 4: leader 1 commits it, and sends nodes 2 and 3 "
+		    "one MsgApp each",
+			"现在三个节点中有两个有日志条目 4：提交到 4，用一条 MsgApp 分别告诉节点 2 和 "
+			"3"),
 		SAY("committed %llu; %s", "提交到 %llu；%s", r->raft_log.committed, lab_outbox(r)));
 }
 
@@ -192,11 +198,12 @@ LAB_TEST(r4_older_terms_are_not_counted)
 	struct raft *r = r4_leader(3, 2, 3);
 
 	lab_about(SAY(
-		"Node 1 leads in term 4, but its log, 2/1 3/2 3/3 (term/index), is of older terms. Node 2 has all of it.",
-		"节点 1 在任期 4 是 leader，但它的日志 2/1 3/2 3/3（任期/索引）属于旧的任期。节点 2 全都有。"));
+		"Node 1 leads in term 4, but its entries 2/1 3/2 3/3 (term/index) are from older terms. Node 2 has all "
+		"of them.",
+		"节点 1 在任期 4 是领导者，但它的日志 2/1 3/2 3/3（任期/索引）属于旧的任期。节点 2 全都有。"));
 	lab_think(SAY(
 		"Why can an entry of an older term be lost although a majority has it (figure 8)?",
-		"为什么旧任期的日志项即使多数派都有，也可能丢失（图 8）？"));
+		"为什么旧任期的日志条目即使已在过半数的节点上，也可能丢失（图 8）？"));
 	r4_has(r, 2, 3);
 	r4_expect_nothing_told(r, 0);
 	r4_has(r, 3, 3);
@@ -209,9 +216,10 @@ LAB_TEST(r4_older_terms_come_along)
 
 	lab_about(SAY(
 		"Node 1 leads five nodes in term 4, its log is 3/1 4/2 4/3 (term/index). Nodes 2 and 3 have entry 1, then entry 2.",
-		"节点 1 在任期 4 领导五个节点，日志是 3/1 4/2 4/3（任期/索引）。节点 2 和 3 先有了日志项 1，再有了日志项 2。"));
+		"节点 1 在任期 4 领导五个节点，日志是 3/1 4/2 4/3（任期/索引）。节点 2 和 3 先有了日志条目 1，再有了日志条目 2"
+		"。"));
 	lab_think(SAY("How does an entry of an older term get committed?",
-		"旧任期的日志项是怎样提交的？"));
+		"旧任期的日志条目是怎样提交的？"));
 	r4_has(r, 2, 1);
 	r4_has(r, 3, 1);
 	r4_expect_nothing_told(r, 0);
@@ -227,11 +235,11 @@ LAB_TEST(r4_members_decide_and_all_are_told)
 	struct raft *r = lab_node(1, 3, 4, log, 3);
 
 	lab_about(SAY(
-		"The members are being changed from 1, 2, 3 to 1, 2, 7, and node 9 is a learner. Nodes 9, 3 and 7 answer leader 1 that "
-		"they have entry 3.",
-		"成员正从 1、2、3 变为 1、2、7，节点 9 是 learner。节点 9、3、7 先后回答 leader 节点 1：有了日志项 3。"));
-	lab_think(SAY("Who counts for the quorum, and who has to hear of it?",
-		"谁计入多数派？谁需要得到通知？"));
+		"The members are changing from 1, 2, 3 to 1, 2, 7, and node 9 is a learner. Nodes 9, 3 and 7 acknowledge entry 3 to "
+		"leader 1.",
+		"成员正从 1、2、3 变为 1、2、7，节点 9 是 learner。节点 9、3、7 先后向领导者节点 1 确认日志条目 3。"));
+	lab_think(SAY("Which nodes count for the majority? Which nodes need the commit index?",
+		"哪些节点计入过半数？哪些节点需要知道提交索引？"));
 	steps_change_members(r);
 	lab_be_leader(r);
 	r4_has(r, 9, 3);
@@ -249,11 +257,11 @@ LAB_TEST(r4_slow_followers_are_told_as_well)
 	struct progress *probed = tracker_get(&r->trk, 5);
 
 	lab_about(SAY(
-		"Leader 1 of five nodes probes node 5, whose log may be another, and has heard nothing of node 4 lately. Nodes 2 and 3 "
-		"have entry 3.",
-		"五个节点的 leader 节点 1 在探测节点 5，它的日志可能不同；最近也没有收到节点 4 的消息。节点 2 和 3 有了日志项 3。"));
-	lab_think(SAY("Who decides to whom a MsgApp may be sent now?",
-		"现在可以给谁发 MsgApp，由谁决定？"));
+		"Leader 1 of five probes node 5, whose log may differ, and has no recent message from node 4. Nodes 2 and 3 "
+		"acknowledge entry 3.",
+		"五个节点的领导者节点 1 在探测节点 5，它的日志可能不同；最近也没有收到节点 4 的消息。节点 2 和 3 有了日志条目 3。"));
+	lab_think(SAY("Which function decides which nodes may get a MsgApp now?",
+		"现在可以给哪些节点发 MsgApp，由哪个函数决定？"));
 	tracker_get(&r->trk, 4)->recent_active = false;
 	progress_become_probe(probed);
 	probed->next = 4;
@@ -269,11 +277,11 @@ LAB_TEST(r4_commit_reaches_who_could_not_be_told)
 	struct progress *probed = tracker_get(&r->trk, 5);
 
 	lab_about(SAY(
-		"Leader 1 of five nodes waits for node 5 to answer a probe; nodes 2 and 3 have entry 3. Then node 5 answers that it has "
-		"entry 3, too.",
-		"五个节点的 leader 节点 1 在等节点 5 回答一次探测；节点 2 和 3 有了日志项 3。然后节点 5 回答说它也有日志项 3。"));
-	lab_think(SAY("What is done after the blank, and what does it look at?",
-		"空之后做了什么？它看的是什么？"));
+		"Leader 1 of five waits for node 5 to answer a probe. Nodes 2 and 3 acknowledge entry 3. Then node 5 acknowledges it, "
+		"too.",
+		"五个节点的领导者节点 1 在等节点 5 响应探测。节点 2 和 3 确认日志条目 3。然后节点 5 也确认了它。"));
+	lab_think(SAY("What does the code after the blank do? Which values does it read?",
+		"填空之后的代码做什么？它读取哪些值？"));
 	progress_become_probe(probed);
 	probed->next = 4;
 	probed->msg_app_flow_paused = true;
@@ -291,22 +299,22 @@ LAB_TEST(r4_probed_follower_gets_the_rest)
 	const struct raft_message *m;
 
 	lab_about(SAY(
-		"Leader 1 of five nodes probes node 5 with entry 1. Node 5 answers that it has it: nothing is committed by that.",
-		"五个节点的 leader 节点 1 用日志项 1 探测节点 5。节点 5 回答说有了：提交索引不因此移动。"));
-	lab_think(SAY("What is done after the blank, and is it reached?",
-		"空之后做了什么？会执行到那里吗？"));
+		"Leader 1 of five probes node 5 with entry 1. Node 5 acknowledges it, which commits nothing.",
+		"五个节点的领导者节点 1 用日志条目 1 探测节点 5。节点 5 确认了它，但提交索引不因此改变。"));
+	lab_think(SAY("What does the code after the blank do? Does your code let it run?",
+		"填空之后的代码做什么？你的代码会让它执行吗？"));
 	progress_become_probe(probed);
 	probed->match = 0;
 	probed->next = 1;
 	r4_has(r, 5, 1);
 	LAB_EXPECT(r->raft_log.committed == 0,
 		SAY("two of five nodes have entry 1: not committed",
-			"五个节点中有两个有日志项 1：不提交"),
-		SAY("leader 1 has committed up to %llu", "leader 节点 1 提交到 %llu",
+			"五个节点中有两个有日志条目 1：不提交"),
+		SAY("leader 1 has committed up to %llu", "领导者节点 1 提交到 %llu",
 			r->raft_log.committed));
 	m = LAB_SENT(r, MSG_APP, 5);
 	LAB_EXPECT(m->index == 1 && m->entries.len == 2 && steps_messages(r) == 1,
-		SAY("node 5 gets what it lacks: one MsgApp after 4/1 with entries 4/2 4/3 (term/index)",
+		SAY("node 5 gets its missing entries: one MsgApp after 4/1 with 4/2 4/3 (term/index)",
 			"节点 5 得到它缺的部分：一条在 4/1 之后、带着 4/2 4/3（任期/索引）的 MsgApp"),
 		lab_outbox(r));
 }
@@ -317,17 +325,17 @@ LAB_TEST(r4_waiting_reads_begin_with_the_first_commit)
 	struct raft_message read = {.type = MSG_READ_INDEX, .from = 1, .to = 1};
 
 	lab_about(SAY(
-		"A read waits at leader 1, which has committed nothing in term 4 yet. Node 2 answers that it has entry 3.",
-		"leader 节点 1 在任期 4 还没有提交过；有一个读请求在等待。节点 2 回答说它有了日志项 3。"));
-	lab_think(SAY("What is done after the blank when the commit index has moved?",
-		"提交索引移动之后，空的后面做了什么？"));
+		"A read waits at leader 1, which has committed nothing in term 4 yet. Node 2 acknowledges entry 3.",
+		"领导者节点 1 在任期 4 还没有提交过；有一个读请求在等待。节点 2 确认了日志条目 3。"));
+	lab_think(SAY("What does the code after the blank do when the commit index changes?",
+		"提交索引改变时，填空之后的代码做什么？"));
 	lab_push_letter(&read.entries, 'r');
 	lab_step(r, read);
 	r4_has(r, 2, 3);
 	LAB_EXPECT(r->raft_log.committed == 3 && lab_count(r, MSG_APP, 0) == 2 &&
 			   lab_count(r, MSG_HEARTBEAT, 0) == 2 && steps_messages(r) == 4,
-		SAY("leader 1 commits up to 3, tells nodes 2 and 3, and asks both by a heartbeat whether it still leads, for the read",
-			"leader 节点 1 提交到 3，告诉节点 2 和 3，并为这个读请求用心跳询问两者自己是否仍是 leader"),
+		SAY("leader 1 commits up to 3, tells nodes 2 and 3, and sends both a heartbeat to confirm its leadership for the read",
+			"领导者节点 1 提交到 3，告诉节点 2 和 3，并为这个读请求用心跳询问两者自己是否仍是领导者"),
 		SAY("committed %llu; %s", "提交到 %llu；%s", r->raft_log.committed, lab_outbox(r)));
 }
 
@@ -336,16 +344,17 @@ LAB_TEST(r4_transfer_goes_on)
 	struct raft *r = r4_leader(3, 4, 4);
 
 	lab_about(SAY(
-		"Leader 1 of three nodes is handing over to node 2 and waits for it to have all entries. Now node 2 has them.",
-		"三个节点的 leader 节点 1 正把领导权移交给节点 2，在等它拥有全部日志项。现在节点 2 都有了。"));
-	lab_think(SAY("What is done after the blank, and is it reached?",
-		"空之后做了什么？会执行到那里吗？"));
+		"Leader 1 of three is transferring leadership to node 2, which must first have all entries. Now node 2 has "
+		"them.",
+		"三个节点的领导者节点 1 正把领导权移交给节点 2，在等它拥有全部日志条目。现在节点 2 都有了。"));
+	lab_think(SAY("What does the code after the blank do? Does your code let it run?",
+		"填空之后的代码做什么？你的代码会让它执行吗？"));
 	r->lead_transferee = 2;
 	r4_has(r, 2, 3);
 	LAB_EXPECT(r->raft_log.committed == 3 && lab_count(r, MSG_APP, 0) == 2 &&
 			   lab_count(r, MSG_TIMEOUT_NOW, 2) == 1 && steps_messages(r) == 3,
 		SAY("leader 1 commits up to 3, tells nodes 2 and 3, and sends node 2 a MsgTimeoutNow",
-			"leader 节点 1 提交到 3，告诉节点 2 和 3，并给节点 2 发送 MsgTimeoutNow"),
+			"领导者节点 1 提交到 3，告诉节点 2 和 3，并给节点 2 发送 MsgTimeoutNow"),
 		SAY("committed %llu; %s", "提交到 %llu；%s", r->raft_log.committed, lab_outbox(r)));
 }
 
@@ -354,12 +363,12 @@ LAB_TEST(r4_clocks_of_the_leader_run_on)
 	struct raft *r = r4_leader(3, 4, 4);
 
 	lab_about(SAY(
-		"Leader 1 sends a heartbeat every third tick. Two ticks pass, node 2 answers that it has entry 3, a third tick passes. "
-		"Nobody else is heard of until an election timeout is over.",
-		"leader 节点 1 每三个 tick 发送一次心跳。过了两个 tick，节点 2 回答说有了日志项 3，又过了第三个 tick。"
-		"直到选举超时，再没有收到别的消息。"));
-	lab_think(SAY("What has a commit to do with the leader's clocks?",
-		"提交和 leader 的时钟有什么关系？"));
+		"Leader 1 sends a heartbeat every third tick. Between ticks 2 and 3, node 2 acknowledges entry 3. No other message "
+		"arrives.",
+		"领导者节点 1 每三个 tick 发送一次心跳。在第 2 和第 3 个 tick 之间，节点 2 确认日志条目 3。此外没有收"
+		"到别的消息。"));
+	lab_think(SAY("Should a commit change the leader's timers?",
+		"提交应该改变领导者的计时器吗？"));
 	r->heartbeat_timeout = 3;
 	lab_tick(r);
 	lab_tick(r);
@@ -367,8 +376,9 @@ LAB_TEST(r4_clocks_of_the_leader_run_on)
 	lab_forget_messages(r);
 	lab_tick(r);
 	LAB_EXPECT(lab_count(r, MSG_HEARTBEAT, 0) == 2 && r->election_elapsed == 3,
-		SAY("the third tick brings a heartbeat to each follower, commit or not, and election_elapsed shows 3",
-			"无论有没有提交，第三个 tick 都给每个 follower 发心跳，election_elapsed 是 3"),
+		SAY("the third tick sends a heartbeat to each follower, even after a commit, and election_elapsed is "
+		    "3",
+			"无论有没有提交，第三个 tick 都给每个跟随者发心跳，election_elapsed 是 3"),
 		SAY("%s; election_elapsed is %d", "%s；election_elapsed 是 %d", lab_outbox(r),
 			r->election_elapsed));
 }

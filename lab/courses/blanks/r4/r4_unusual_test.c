@@ -30,11 +30,11 @@ static void r4_has_it(struct raft *r, raft_id from, raft_index want)
 	lab_step(r, (struct raft_message){
 			    .type = MSG_APP_RESP, .from = from, .to = 1, .term = 4, .index = 1});
 	LAB_EXPECT(r->raft_log.committed == want,
-		want ? SAY("with node %llu enough nodes have the entry: commit 1",
-			       "加上节点 %llu，有这个日志项的节点够了：提交到 1", from)
-		     : SAY("with node %llu there are still not enough nodes that have the entry: commit 0",
-			       "加上节点 %llu，有这个日志项的节点还是不够：提交到 0", from),
-		SAY("leader 1 has committed up to %llu", "leader 节点 1 提交到 %llu",
+		want ? SAY("with node %llu, enough nodes have the entry: the commit index is 1",
+			       "加上节点 %llu，有这个日志条目的节点够了：提交到 1", from)
+		     : SAY("with node %llu, too few nodes have the entry: the commit index is 0",
+			       "加上节点 %llu，有这个日志条目的节点还是不够：提交到 0", from),
+		SAY("leader 1 has committed up to %llu", "领导者节点 1 提交到 %llu",
 			r->raft_log.committed));
 }
 
@@ -56,11 +56,11 @@ LAB_TEST(r4_each_half_needs_a_majority_of_its_own)
 	struct raft *r = r4_leader_of(3);
 
 	lab_about(SAY(
-		"The members are being changed from 1, 2, 3 to 1, 4, 5, 6, 7. Nodes 4, 5, 6, 7 and then 2 answer "
-		"leader 1 that they have its entry.",
-		"成员正从 1、2、3 变为 1、4、5、6、7。节点 4、5、6、7，然后是 2，先后回答 leader 节点 1 说有了它的日志项。"));
+		"The members are changing from 1, 2, 3 to 1, 4, 5, 6, 7. Nodes 4, 5, 6, 7 and then 2 acknowledge "
+		"the entry of leader 1.",
+		"成员正从 1、2、3 变为 1、4、5、6、7。节点 4、5、6、7 和 2 先后确认领导者节点 1 的日志条目。"));
 	lab_think(SAY("What would happen if nodes 2 and 3 elected a leader now?",
-		"如果节点 2 和 3 此刻选出一个 leader，会发生什么？"));
+		"如果节点 2 和 3 此刻选出一个领导者，会发生什么？"));
 	r4_change(r, to_new, 6);
 	lab_be_leader(r);
 	for (raft_id id = 4; id <= 7; id++)
@@ -69,9 +69,9 @@ LAB_TEST(r4_each_half_needs_a_majority_of_its_own)
 
 	r = r4_leader_of(7);
 	lab_about(SAY(
-		"The members are being changed from 1 to 7 to 1, 2, 3. Nodes 4, 5, 6 and then 2 answer leader 1 "
-		"that they have its entry.",
-		"成员正从 1 到 7 变为 1、2、3。节点 4、5、6，然后是 2，先后回答 leader 节点 1 说有了它的日志项。"));
+		"The members are changing from all of 1..7 to 1, 2, 3. Nodes 4, 5, 6 and then 2 acknowledge the "
+		"entry of leader 1.",
+		"成员正从 1 至 7 这七个节点变为 1、2、3。节点 4、5、6 和 2 先后确认领导者节点 1 的日志条目。"));
 	r4_change(r, to_few, 4);
 	lab_be_leader(r);
 	for (raft_id id = 4; id <= 6; id++)
@@ -88,8 +88,8 @@ LAB_TEST(r4_leader_that_was_removed_does_not_count)
 
 	lab_about(SAY(
 		"Leader 1 has been removed; nodes 2, 3 and 4 are left. It still leads until they have its last entry.",
-		"leader 节点 1 已被移除，剩下节点 2、3、4。在它们得到最后的日志项之前，它仍是 leader。"));
-	lab_think(SAY("Of which nodes is a majority needed now?", "现在需要哪些节点中的多数？"));
+		"领导者节点 1 已被移除，剩下节点 2、3、4。在它们得到最后的日志条目之前，它仍是领导者。"));
+	lab_think(SAY("Which nodes count for the majority now?", "现在哪些节点计入过半数？"));
 	lab_be_leader(r);
 	r4_change(r, &remove, 1);
 	r4_has_it(r, 2, 0);
@@ -101,8 +101,8 @@ LAB_TEST(r4_cluster_may_be_large)
 	struct raft *r = r4_leader_of(RAFT_MAX_MEMBERS);
 
 	lab_about(SAY(
-		"Node 1 leads %d nodes; one after another answers that it has the leader's entry.",
-		"节点 1 领导 %d 个节点；它们一个接一个地回答说有了 leader 的日志项。",
+		"Node 1 leads %d nodes. The followers acknowledge its entry one by one.",
+		"节点 1 领导 %d 个节点。跟随者逐个确认它的日志条目。",
 		RAFT_MAX_MEMBERS));
 	lab_think(SAY("How many nodes can a cluster have?", "一个集群可以有多少个节点？"));
 	lab_be_leader(r);
