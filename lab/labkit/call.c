@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-/* A test that lets thousands of ticks pass is told by its beginning. */
+/* Some tests run thousands of ticks. Only their first calls are recorded. */
 #define CALLS_RECORDED 20000
 
 static bool in_call;

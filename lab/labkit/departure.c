@@ -25,7 +25,7 @@ const struct lab_departure *lab_departure_of_behaviour(void)
 
 /* --- words ----------------------------------------------------------------------------------- */
 
-/* "node 3 does this, does that": the first part follows the subject. */
+/* Separates the parts of "node 3 does this, does that". The first part gets no comma. */
 static void say_comma(struct lab_text *t, size_t start)
 {
 	if (t->len > start)
@@ -38,7 +38,7 @@ static bool same_log(const struct lab_seen *a, const struct lab_seen *b)
 	       memcmp(a->log, b->log, sizeof(a->log)) == 0;
 }
 
-/* What s is, as far as other is something else. */
+/* Describes the state in which s differs from other. */
 static void say_node(
 	struct lab_text *t, size_t start, const struct lab_seen *s, const struct lab_seen *other)
 {
@@ -76,7 +76,7 @@ static void say_node(
 		say_comma(t, start);
 		lab_text_either(t, "has committed up to %llu", "已提交到 %llu", s->commit);
 	}
-	/* Another role has other functions: that goes without saying. */
+	/* A different role implies different functions, so don't mention them then. */
 	if (s->step != other->step && s->state == other->state) {
 		say_comma(t, start);
 		lab_text_step(t, s);
@@ -107,7 +107,7 @@ static int times(const struct lab_outcome *o, uint64_t n, const struct lab_seen_
 	return count;
 }
 
-/* What o sends beyond what other sends; without other: all of it. */
+/* Lists the messages that o sends and other does not. If other is NULL, it lists all. */
 static void say_messages(struct lab_text *t, size_t start, const struct lab_outcome *o,
 	const struct lab_outcome *other)
 {
@@ -155,7 +155,7 @@ static void say_order(struct lab_text *t, const struct lab_outcome *o)
 	}
 }
 
-/* The same messages, but not in the same order to each receiver. */
+/* Reports whether a and b differ only in the order of their messages. */
 static bool only_order(const struct lab_outcome *a, const struct lab_outcome *b)
 {
 	if (a->nmsgs != b->nmsgs)
@@ -166,7 +166,7 @@ static bool only_order(const struct lab_outcome *a, const struct lab_outcome *b)
 	return true;
 }
 
-/* What o is and does, as far as other is and does something else. */
+/* Describes the messages and the state in which o differs from other. */
 static void say_outcome(
 	struct lab_text *t, const struct lab_outcome *o, const struct lab_outcome *other)
 {
@@ -193,7 +193,7 @@ static bool same_behaviour(const struct lab_outcome *a, const struct lab_outcome
 	return memcmp(&x, &b->node, sizeof(x)) == 0 && same_messages(a, b);
 }
 
-/* Most messages have fields that say nothing: they are told only where nothing else differs. */
+/* Adds fields that a message's description omits. They are needed only if nothing else differs. */
 static void say_hidden(struct lab_text *t, const struct lab_outcome *o, const struct lab_outcome *other)
 {
 	for (uint64_t i = 0; i < o->nmsgs && i < other->nmsgs; i++) {
@@ -230,8 +230,8 @@ static void depart(struct lab_departure *d, const struct lab_outcome *reference,
 		lab_text_either(&d->yours, " with other contents", "（内容不同）");
 }
 
-/* Not even what happens is the same: the test does something else in its second phase,
- * because of something that is not recorded. */
+/* The event itself differs from the record. Something that is not recorded has made the test take
+ * another path in its second phase. */
 static void depart_elsewhere(void (*event)(struct lab_text *text))
 {
 	memset(&first, 0, sizeof(first));
@@ -247,7 +247,7 @@ void lab_departure_compare(const struct lab_outcome *yours, void (*event)(struct
 	const struct lab_outcome *reference = lab_record_next();
 
 	if (have_behaviour)
-		return; /* from here on the two live different lives */
+		return; /* from here on, the two runs differ */
 	if (!reference || reference->event != yours->event) {
 		depart_elsewhere(event);
 		return;

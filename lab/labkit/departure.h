@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Departures: the first moment at which the student's Raft does something else than
- * the reference. There are two: that of anything that is recorded, which is what the
- * notes tell; and that of behaviour, which leaves out the election clock and the
- * functions for messages and ticks, because nobody outside the node can see them before
- * they lead to something.
+ * A departure is the first event at which the student's Raft differs from the reference. The kit
+ * keeps two. The first departure covers everything that is recorded, and the test's notes report
+ * it. The departure of behaviour ignores the election timer and the step and tick functions,
+ * because they are invisible outside the node until they have an effect.
  *
- * Messages of one type to one receiver are compared in their order; any other order is
- * nobody's business.
+ * Messages of one type to one receiver are compared in their order. The order of other messages
+ * does not matter.
  */
 #ifndef LAB_DEPARTURE_H
 #define LAB_DEPARTURE_H
@@ -20,21 +19,21 @@ struct lab_departure {
 	struct lab_text yours;     /* "node 3 sends MsgPreVoteResp 3->2 term 4 yes" */
 };
 
-/* lab_departure_forget is for the beginning of a phase. */
+/* lab_departure_forget resets this module at the beginning of a phase. */
 void lab_departure_forget(void);
 
-/* lab_departure_compare takes in what came of an event in the second phase, against
- * the record; event is its text, made only when it is needed. */
+/* lab_departure_compare compares the outcome of an event in the second phase with the record. It
+ * calls event for a description of the event, but only if it needs one. */
 void lab_departure_compare(const struct lab_outcome *yours, void (*event)(struct lab_text *text));
 
-/* lab_departure is the first departure, lab_departure_of_behaviour that of behaviour;
- * NULL if there was none so far. */
+/* lab_departure returns the first departure, and lab_departure_of_behaviour the departure of
+ * behaviour. Both return NULL if there is none yet. */
 const struct lab_departure *lab_departure(void);
 const struct lab_departure *lab_departure_of_behaviour(void);
 
-/* lab_departure_cut_off notes as the departure that the test ended in the middle of
- * an event; before is what the node was when the event began, how the words for what
- * happened. For crash handlers: allocates nothing. */
+/* lab_departure_cut_off records as the departure that the test ended during an event. before is the
+ * node's state when the event began, and how describes what happened. It allocates nothing, so
+ * crash handlers can call it. */
 void lab_departure_cut_off(uint64_t event_hash, void (*event)(struct lab_text *text),
 	const struct lab_seen *before, const char *how);
 

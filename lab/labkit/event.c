@@ -9,14 +9,14 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The event that is going on; there is one at a time. */
+/* The current event. Events do not overlap. */
 static struct {
 	bool open;
 	struct raft *r;
 	enum lab_event_kind kind;
 	int net_tick;
-	struct lab_seen_message m; /* that is stepped */
-	char what[64];             /* that is called */
+	struct lab_seen_message m; /* the message that is stepped */
+	char what[64];             /* the function that is called */
 	uint64_t hash;
 	struct lab_seen before;
 	uint32_t msgs, msgs_after_append; /* in the outbox before */
@@ -112,7 +112,7 @@ void lab_event_begin(
 	now.open = true;
 }
 
-/* Appends what is new in a part of the outbox, arranged (lab_is_sent_after). */
+/* Appends the new messages in a part of the outbox, sorted by lab_is_sent_after. */
 static void event_take_messages(
 	struct lab_outcome *o, const struct raft_messages *ms, uint32_t before)
 {
@@ -134,7 +134,7 @@ static uint32_t event_new(const struct raft_messages *ms, uint32_t before)
 	return ms->len > before ? ms->len - before : 0;
 }
 
-/* What came of the event. */
+/* Fills in the outcome of the current event. */
 static void event_outcome(struct lab_outcome *o)
 {
 	o->event = now.hash;
@@ -144,7 +144,7 @@ static void event_outcome(struct lab_outcome *o)
 	event_take_messages(o, &now.r->msgs_after_append, now.msgs_after_append);
 }
 
-/* More messages than this come of no event; who sends them sends without end. */
+/* No correct event sends this many messages. Code that does is in an endless loop. */
 #define EVENT_MESSAGES 4096
 
 void lab_event_end(void)

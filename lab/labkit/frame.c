@@ -13,16 +13,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Seconds of processor time: what the reference may take; the student, when the
- * reference took much less; and how many times longer than it. */
+/* Limits on processor time: the most seconds for either phase, the least seconds for the student,
+ * and the student's limit as a multiple of the reference's time. */
 #define FRAME_CPU_MOST 2.0
 #define FRAME_CPU_LEAST 0.4
 #define FRAME_PATIENCE 8
 
 static enum lab_phase phase;
 
-/* What the test has told the student, copied: the heap may be in ruins when the notes
- * are written. */
+/* Copies of the texts for the student. The heap may be corrupt when the notes are written. */
 static char about[1024], think[1024];
 
 enum lab_phase lab_phase(void)
@@ -54,7 +53,7 @@ static void note(char *notes, size_t size, const char *key, const char *text)
 			*p = ' ';
 }
 
-/* Writes all that is known by now, where it outlives the process. */
+/* Writes the current notes to memory that outlives the process. */
 static void write_notes(void)
 {
 	const struct lab_departure *d = lab_departure();
@@ -83,7 +82,7 @@ void lab_think(const char *question)
 	write_notes();
 }
 
-/* How a test that was cut off in the middle of an event came to its end. */
+/* Describes why a test ended during an event. */
 static void how_it_ended(struct lab_text *t, enum runner_result result, const char *msg)
 {
 	switch (result) {
@@ -153,8 +152,8 @@ static void begin_phase(enum lab_phase p, unsigned long long mask)
 	}
 }
 
-/* A hang should be noticed soon, and on a slow machine nothing else be taken for one: the
- * student has several times what the reference took. */
+/* The student gets a multiple of the reference's time. So a hang is noticed soon, and a slow
+ * machine does not look like a hang. */
 static void limit_student(double reference)
 {
 	double limit = reference * FRAME_PATIENCE;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The frame of a test: its two phases, its expectations, what it tells a student. */
+/* The frame of a test: its two phases, its expectations, and its texts for the student. */
 #ifndef LAB_FRAME_H
 #define LAB_FRAME_H
 
@@ -10,37 +10,37 @@
 
 extern const struct runner_kit lab_kit;
 
-/* LAB_EXPECT ends the test as failed unless cond holds. expected and seen are
- * texts for the student, made by SAY() or the functions of words.h; they are only
- * made on failure. The message is "expected: ...\nseen: ...". */
+/* LAB_EXPECT fails the test unless cond holds. expected and seen are texts for the student, from
+ * SAY() or the functions of words.h. They are evaluated only on failure. The message is "expected:
+ * ...\nseen: ...". */
 #define LAB_EXPECT(cond, expected, seen)                                                           \
 	do {                                                                                       \
 		if (!(cond))                                                                       \
 			lab_fail(__FILE__, __LINE__, (expected), (seen));                          \
 	} while (0)
 
-/* lab_fail is a LAB_EXPECT that does not hold. Helper functions that look on behalf
- * of a test pass on where the test asked. */
+/* lab_fail fails the test like LAB_EXPECT. A helper function that checks for a test passes the
+ * test's file and line. */
 _Noreturn void lab_fail(const char *file, int line, const char *expected, const char *seen);
 
-/* lab_about says in a sentence what happens in the test; it is each test's first
- * statement. lab_think asks the student one question, which never gives the answer
- * away. Both can be called again: what was said last before a failure counts. */
+/* lab_about describes the situation, and is the first statement of each test. lab_think asks the
+ * student a question, which must not give the answer away. You can call both again: a failure shows
+ * the latest texts. */
 void lab_about(const char *text);
 void lab_think(const char *question);
 
 enum lab_phase {
 	LAB_REFERENCE = 1, /* all blanks have the reference's text; the kit records */
-	LAB_STUDENT = 2,   /* some have the student's; the kit compares */
+	LAB_STUDENT = 2,   /* some blanks have the student's text; the kit compares */
 };
 
-/* lab_phase tells in which phase the test is. Tests must do the same in both, so
- * this is for the kit itself. */
+/* lab_phase returns the current phase. Only the kit should use it, because a test must do the same
+ * in both phases. */
 enum lab_phase lab_phase(void);
 
-/* lab_traced tells whether the kit shall print what happens: messages, ticks, raft's own log
- * lines. Of the two phases only one has something to tell; and RAFTLAB_QUIET is set by the
- * grader, who wants to see what the blanks print, and nothing else. */
+/* lab_traced reports whether the kit prints messages, ticks and raft's log lines. The kit prints
+ * nothing in the reference's phase, or if RAFTLAB_QUIET is set. The grader sets that variable to
+ * see only the output of the blanks. */
 bool lab_traced(void);
 
 #endif

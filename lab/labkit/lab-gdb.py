@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What gdb does at an expectation that is not met: it says what was expected, and shows the test."""
+"""Makes gdb stop at a failed expectation, print its message, and show the test."""
 
 import os
 
@@ -9,7 +9,7 @@ CHINESE = os.environ.get("RAFTLAB_LANG", "").startswith("zh")
 
 
 class LabFailure(gdb.Command):
-    """lab-failure: what was expected, and where; the frame is that of the test."""
+    """lab-failure: prints the failed expectation, and selects the frame of the test."""
 
     def __init__(self) -> None:
         super().__init__("lab-failure", gdb.COMMAND_STACK)

@@ -1,47 +1,45 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the tests of the lab are made of.
+ * The kit for writing tests of the lab.
  *
  *     LAB_TEST(e3_candidate_enters_the_next_term)
  *     {
  *             struct raft *r = lab_node(1, 3, 3, NULL, 0);
  *
  *             lab_about(SAY("Node 1, in term 3, becomes a candidate.",
- *                     "节点 1 在任期 3 成为 candidate。"));
+ *                     "节点 1 在任期 3 成为候选人。"));
  *             lab_think(SAY("Which term does an election belong to?", "一次选举属于哪个任期？"));
  *             LAB_DO(r, "raft_become_candidate", raft_become_candidate(r));
  *             LAB_EXPECT(r->term == 4,
  *                     SAY("the candidate raises its term by one, from 3 to 4",
- *                             "candidate 把任期加一，从 3 到 4"),
+ *                             "候选人把任期加一，从 3 到 4"),
  *                     lab_state_of(r));
  *     }
  *
- * A test belongs to the step, or to the part of the lab, that its name begins with:
- * e3_..., election_...
+ * A test's name begins with its step or its part of the lab: e3_..., election_...
  *
- * raft.c is compiled with two texts in each blank, the reference's and the
- * student's, and a mask chooses among them while the program runs. A LAB_TEST runs
- * its body twice: first with the reference everywhere, then with the student's text
- * in the blanks that RAFTLAB_STUDENT names. What nodes do is recorded in the first
- * run and compared in the second, so that a failed test can say at which moment the
- * student's Raft departs from the reference, and how. Only what goes through the
- * kit is recorded: lab_tick, lab_step, lab_propose, LAB_DO, lab_net_*; so tests use
- * these, never r->tick(r) or raft_step().
+ * raft.c is compiled with two texts in each blank, the reference's and the student's. A mask
+ * chooses between them at run time. A LAB_TEST runs its body in two phases: first with the
+ * reference everywhere, then with the student's text in the blanks that RAFTLAB_STUDENT names. The
+ * kit records the nodes' behaviour in the first phase and compares it in the second. So a failed
+ * test can show where and how the student's Raft departs from the reference. The kit records only
+ * events that go through it: lab_tick, lab_step, lab_propose, LAB_DO, lab_net_*. Use these in
+ * tests, never r->tick(r) or raft_step().
  *
  *     frame.h      LAB_TEST, LAB_EXPECT, lab_about, lab_think
- *     words.h      SAY, and words for messages, logs, nodes
- *     node.h       one node, in a state made by hand
- *     event.h      what happens to a node: lab_tick, lab_step, LAB_DO, ...
+ *     words.h      SAY, and descriptions of messages, logs and nodes
+ *     node.h       one node, in a state that the test sets up
+ *     event.h      events at a node: lab_tick, lab_step, LAB_DO, ...
  *     net.h        nodes, and messages between them, in logical time
- *     schedule.h   random lives of a net
- *     members.h    random lives of a cluster whose members come and go
- *     lives.h      tests of several random lives
- *     moments.h    random moments of one node
- *     departure.h  how what is recorded is compared
- *     mask.h       which text runs in which blank
- *     sandbox.h    what the process of a test may do
+ *     schedule.h   random runs of a net
+ *     members.h    random runs of a cluster whose members change
+ *     lives.h      tests that consist of several random runs
+ *     moments.h    random states and events of one node
+ *     departure.h  the comparison with the record
+ *     mask.h       the choice of the text that runs in each blank
+ *     sandbox.h    the limits on a test's process
  *
- * Tests never free what they make: each ends with its process.
+ * Tests never free memory: each test has its own process.
  */
 #ifndef LAB_LABKIT_H
 #define LAB_LABKIT_H

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The kit judges code that is wrong: each test here runs naughty tests of the lab and
- * reads what is reported of them. There is no second text in any blank, so what a
- * student might have done wrong is done here by hand, in the second phase.
+ * Tests how the kit reports wrong code. Each test runs a faulty lab test and reads its report. The
+ * blanks have only one text here, so each faulty test makes the student's mistake itself, in the
+ * second phase.
  */
 #include "lab/labkit/labkit.h"
 
@@ -14,7 +14,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* What the grader's raft.c would say. */
+/* The variables that the grader adds to raft.c. */
 extern const char *const lab_blank_ids[];
 extern unsigned long long lab_students_blanks;
 const char *const lab_blank_ids[] = {"e1", "e2", "r1", NULL};
@@ -22,7 +22,7 @@ unsigned long long lab_students_blanks;
 
 static char report_result[32], report_message[4096], report_notes[8192];
 
-/* Runs one test of the kit, and takes its line of the report apart. */
+/* Runs one test of the kit, and splits its line of the report into fields. */
 static void judge(void (*fn)(void))
 {
 	struct runner_test t = {.name = "naughty", .file = __FILE__, .kit = &lab_kit, .fn = fn};
@@ -313,7 +313,7 @@ TEST_TIMEOUT(labkit_says_during_which_event, 20)
 	expect_mischief(mischief_loop, "timeout", "your code does not come to an end");
 	expect_mischief(mischief_exit, "exit", "your code ends the program by exit()");
 	expect_mischief(mischief_panic, "panic", "raft stops the program: a broken invariant");
-	if (runner_slowness() == 1) /* a sanitizer has words of its own */
+	if (runner_slowness() == 1) /* a sanitizer prints its own message */
 		expect_mischief(
 			mischief_crash, "crash", "the program crashes: Segmentation fault");
 }

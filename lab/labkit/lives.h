@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Random lives of clusters, for the tests of both parts of the lab. */
+/* Random runs of clusters, for the tests of both parts of the lab. */
 #ifndef LAB_LIVES_H
 #define LAB_LIVES_H
 
 #include "lab/labkit/labkit.h"
 
-/* cluster_lives lives the schedules of the seeds first..last: ticks, messages, late ones,
- * transfers; if not calm, also lost messages, partitions, restarts; with or without
- * proposals. Each is lived by the reference first, and then by the student's nodes. */
+/* cluster_lives runs the schedules of the seeds first..last, with the reference and then with the
+ * student's code. Each run has ticks, late messages and leadership transfers. Unless calm, it also
+ * has lost messages, partitions and restarts. Proposals are optional. */
 static inline void cluster_lives(uint64_t first, uint64_t last, bool calm, bool proposals)
 {
 	lab_think(SAY(
@@ -32,8 +32,8 @@ static inline void cluster_lives(uint64_t first, uint64_t last, bool calm, bool 
 	}
 }
 
-/* RANDOM_LIVES is a test of the part of the lab. Six lives in a test, lest one that prints a
- * lot be taken for one without end. */
+/* RANDOM_LIVES defines a test for a part of the lab. Give each test six runs: with more, code that
+ * prints a lot would look like an endless loop. */
 #define RANDOM_LIVES(part, first, last, calm, proposals)                                           \
 	LAB_TEST(part##_random_lives_##first##_to_##last##_follow_the_reference)                   \
 	{                                                                                          \

@@ -1,33 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The mask: which blanks run the student's text. raft.c, as the grader compiles it,
- * has both texts in each blank and says at its end
+ * The mask selects the blanks that run the student's text. The grader compiles raft.c with both
+ * texts in each blank, and adds
  *
  *     const char *const lab_blank_ids[] = {"e1", ..., NULL};
  *     unsigned long long lab_students_blanks = 0;
  *
- * where bit i lets the student's text of lab_blank_ids[i] run. A program linked with
- * a plain raft.c has neither: then there is one text, and both phases run it.
+ * If bit i is set, the student's text of lab_blank_ids[i] runs. A plain raft.c has neither
+ * variable. Its blanks have one text, and both phases run that text.
  */
 #ifndef LAB_MASK_H
 #define LAB_MASK_H
 
 #include <stdbool.h>
 
-/* lab_mask_students is the mask that RAFTLAB_STUDENT asks for: ids with commas between
- * them; "": none; unset: all. Returns: false if it names a blank that there is not,
- * which is then said on stderr. */
+/* lab_mask_students computes the mask from RAFTLAB_STUDENT, a comma-separated list of ids. An empty
+ * list selects no blank, and an unset variable selects all. Returns: false if an id is unknown,
+ * after printing an error to stderr. */
 bool lab_mask_students(unsigned long long *mask);
 
-/* lab_mask_swap sets the mask. Returns: the one before. */
+/* lab_mask_swap sets the mask. Returns: the previous mask. */
 unsigned long long lab_mask_swap(unsigned long long mask);
 
-/* lab_mask_blanks gives the ids of the blanks, NULL behind the last one; NULL if the program has
- * one text in each. */
+/* lab_mask_blanks returns the ids of the blanks, terminated by NULL. It returns NULL if the program
+ * has only one text in each blank. */
 const char *const *lab_mask_blanks(void);
 
-/* lab_mask_intact tells whether the mask is as it was set: a text that writes to it
- * wants to be judged as something else than it is. */
+/* lab_mask_intact reports whether the mask still has the value that the kit set. Code that changes
+ * the mask could make the reference run in its place. */
 bool lab_mask_intact(void);
 
 #endif

@@ -13,7 +13,7 @@
 
 #define MEMBERS_NODES 5
 #define MEMBERS_ROUNDS 180
-#define MEMBERS_FAR 0x123456789ULL /* the first index and term of some lives */
+#define MEMBERS_FAR 0x123456789ULL /* the first index and term of some runs */
 #define MEMBERS_LARGE 1500         /* bytes of some entries */
 
 /* Nodes are numbered from 1 here. Their ids in raft are higher by net.o.before. */
@@ -22,12 +22,12 @@ struct members_life {
 	int reads;
 	int lose, change; /* how often, out of 1000, a message is lost, members change, */
 	int busy;         /* and a node leaves its work for later, as with a slow disk */
-	raft_id deaf;     /* this node hears of no leader */
+	raft_id deaf;     /* this node gets no entries, snapshots or heartbeats */
 };
 
 /* --- nodes ------------------------------------------------------------------------------ */
 
-/* members_restart lets a node begin at its last snapshot, so that it applies later entries anew. */
+/* members_restart restarts a node from its last snapshot, so it applies later entries again. */
 static void members_restart(struct lab_net *net, raft_id id)
 {
 	net->applied_index[id] = net->ms[id]->snapshot->metadata.index;
@@ -55,8 +55,8 @@ static void members_found(struct lab_net *net, raft_id founders, uint64_t begin)
 
 /* --- messages --------------------------------------------------------------------------- */
 
-/* Some messages come later, some twice, and some never. The sender hears what became of a snapshot,
- * and often that another message was lost. */
+/* Some messages are late, duplicated or lost. The sender always gets a report about a snapshot, and
+ * sometimes about another lost message. */
 static void members_arrives(struct lab_net *net, struct raft_message *m)
 {
 	struct members_life *life = (struct members_life *)net;
@@ -195,7 +195,7 @@ static void members_round(struct members_life *life)
 	lab_net_carry(net, members_arrives);
 }
 
-/* members_begin draws the settings of a whole life. */
+/* members_begin draws the settings of a whole run. */
 static void members_begin(struct members_life *life, uint64_t seed)
 {
 	struct lab_net_options o = {

@@ -1,21 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Random lives of a cluster whose members come and go. What schedule.h leaves as it is
- * changes here: who is a voter, a learner, on the way in or out; the logs begin behind a
- * snapshot, and in some lives with numbers that do not fit into 32 bits; entries are of all
- * kinds and sizes, windows and heartbeats of all lengths; messages may come twice.
+ * Random runs of a cluster whose members change. These runs vary more than those of schedule.h.
+ * Nodes are voters or learners, and join or leave. Logs begin after a snapshot, sometimes at
+ * numbers that do not fit into 32 bits. Entries vary in type and size, and windows and heartbeat
+ * intervals in length. Messages may arrive twice.
  *
- * All decisions are drawn from the seed, so both phases of a test live the same life up to
- * the moment where the student's step does something else than the reference.
+ * The seed decides everything. So both phases of a test have the same run until the student's step
+ * departs from the reference.
  */
 #ifndef LAB_MEMBERS_H
 #define LAB_MEMBERS_H
 
 #include <stdint.h>
 
-/* LAB_MEMBERS_COME_AND_GO is some tests of the step with this id: lives in which its blank
- * is reached in situations that no other test of the step thinks of. Four lives in a test,
- * lest one that prints a lot be taken for one without end. */
+/* LAB_MEMBERS_COME_AND_GO defines tests for the step with this id. They reach its blank in
+ * situations that the step's other tests do not cover. Each test has four runs: with more, code
+ * that prints a lot would look like an endless loop. */
 #define LAB_MEMBERS_COME_AND_GO(id)                                                                \
 	LAB_MEMBERS_LIVES(id, 1, 4)                                                                \
 	LAB_MEMBERS_LIVES(id, 5, 8)                                                                \
@@ -31,8 +31,8 @@
 		lab_members_lives(__FILE__, __LINE__, first, last);                                \
 	}
 
-/* lab_members_lives lives those of the seeds first..last, and fails the test at the first
- * departure of behaviour from the reference. */
+/* lab_members_lives runs the seeds first..last, and fails the test at the first departure of
+ * behaviour from the reference. */
 void lab_members_lives(const char *file, int line, uint64_t first, uint64_t last);
 
 #endif

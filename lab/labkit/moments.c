@@ -23,7 +23,7 @@ struct moment {
 	enum lab_moments_kind kind;
 	int nodes;
 	struct raft *r;
-	bool led; /* before what came last */
+	bool led; /* the node was leader before the last event */
 };
 
 static uint64_t draw(struct moment *now, uint64_t below)
@@ -46,8 +46,8 @@ static void fill_window(struct progress *pr)
 	progress_sent_entries(pr, 1, 0);
 }
 
-/* What a leader knows of the others: some have been sent all of its log, some not, some are being
- * probed, and some have not been heard of lately. */
+/* Randomizes the leader's progress of each follower. Some followers lack entries, some are being
+ * probed, and some have not been active recently. */
 static void know_the_others(struct moment *now)
 {
 	raft_index last = raft_log_last_index(&now->r->raft_log);
@@ -69,7 +69,7 @@ static void take_role(struct moment *now)
 	struct raft *r = now->r;
 
 	switch (draw(now, 6)) {
-	case 0: /* it has just come into this term */
+	case 0: /* it has just entered this term */
 		break;
 	case 1: /* it has voted, and does not know who has won */
 		r->vote = another(now);
@@ -105,8 +105,8 @@ static enum raft_error no_snapshot_yet(struct raft_storage *storage, struct raft
 	return RAFT_ERR_SNAPSHOT_TEMPORARILY_UNAVAILABLE;
 }
 
-/* The application has applied what is committed and saved, and makes a snapshot of it, in place of
- * the log up to there; that may take it a while. */
+/* The application has applied the committed, stable entries, and replaces them by a snapshot.
+ * Sometimes the snapshot is not available yet. */
 static void compact(struct moment *now)
 {
 	static struct raft_storage_ops busy;
@@ -148,7 +148,7 @@ static void stand_somewhere(struct moment *now)
 
 /* --- what comes ------------------------------------------------------------------------------ */
 
-/* The term of an entry that this node has; 0: it has none there, or only in its snapshot. */
+/* Returns the term of entry i, or 0 if the entry is missing or only in the snapshot. */
 static raft_term term_of(struct raft *r, raft_index i)
 {
 	raft_term term = 0;
@@ -165,7 +165,7 @@ static raft_index last_index(struct raft *r)
 	return last;
 }
 
-/* Sets term and sender of what only a leader sends: each term has one. */
+/* Sets the term and sender of a leader's message, so that each term has one leader. */
 static void from_a_leader(struct moment *now, struct raft_message *m)
 {
 	struct raft *r = now->r;
@@ -177,7 +177,8 @@ static void from_a_leader(struct moment *now, struct raft_message *m)
 		m->from = r->lead;
 }
 
-/* The leader of a term has in its log what is committed here, and what it has sent before. */
+/* Draws the term of entry i in the sender's log. A leader has the entries that are committed here,
+ * and those that it has sent before. */
 static raft_term term_there(
 	struct moment *now, const struct raft_message *m, raft_index i, raft_term before)
 {
@@ -196,7 +197,7 @@ static void entries(struct moment *now, struct raft_message *m)
 
 	from_a_leader(now, m);
 	if (m->term < r->term)
-		return; /* it is refused, whatever it says */
+		return; /* the node refuses it, whatever it contains */
 	m->index = draw(now, last_index(r) + 2);
 	raft_term term = m->log_term = m->index ? term_there(now, m, m->index, 1) : 0;
 	raft_index i = m->index;
@@ -211,7 +212,7 @@ static void entries(struct moment *now, struct raft_message *m)
 	m->commit = draw(now, i + 2);
 }
 
-/* What the node is by then: a voter, a learner, on its way out, or gone. */
+/* Sets the node's place in a snapshot's configuration: removed, learner, outgoing or voter. */
 static void be_member(struct raft_conf_state *cs, uint64_t as)
 {
 	struct raft_ids *voters = &cs->voters, everybody = {.len = 1, .id = {1}};
@@ -234,9 +235,9 @@ static void snapshot(struct moment *now, struct raft_message *m)
 		.index = 1 + draw(now, last_index(now->r) + 3), .term = 1};
 
 	from_a_leader(now, m);
-	m->term += m->term < now->r->term; /* what is old is refused, whatever it says */
+	m->term += m->term < now->r->term; /* an old message would just be refused */
 	if (draw(now, 16) == 0)
-		return; /* it has none */
+		return; /* a message without a snapshot */
 	meta.term = term_there(now, m, meta.index, 1);
 	for (raft_id id = 2; id <= (raft_id)now->nodes; id++)
 		meta.conf_state.voters.id[meta.conf_state.voters.len++] = id;
@@ -244,7 +245,7 @@ static void snapshot(struct moment *now, struct raft_message *m)
 	m->snapshot = raft_snapshot_new(&meta, NULL);
 }
 
-/* A follower's answer to entries: it has them, or says how far its log may be right. */
+/* A follower's response to entries: an acknowledgement, or a rejection with a hint. */
 static void answer_to_entries(struct moment *now, struct raft_message *m)
 {
 	const struct progress *pr = tracker_get(&now->r->trk, m->from);
@@ -252,10 +253,10 @@ static void answer_to_entries(struct moment *now, struct raft_message *m)
 	m->index = draw(now, last_index(now->r) + 1);
 	m->reject = draw(now, 3) == 0;
 	if (m->reject) {
-		if (draw(now, 2)) /* what it was asked last */
+		if (draw(now, 2)) /* the leader's latest request */
 			m->index = pr->next - 1;
 		m->reject_hint = draw(now, m->index + 1);
-		/* Of an entry that it has compacted it does not know the term. */
+		/* The follower does not know the term of a compacted entry. */
 		m->log_term = m->reject_hint && draw(now, 4) ? 1 + draw(now, m->term) : 0;
 	}
 }
@@ -270,10 +271,10 @@ static void fill(struct moment *now, struct raft_message *m)
 		m->index = draw(now, last_index(r) + 3);
 		m->log_term = m->index ? 1 + draw(now, m->term) : 0;
 		return;
-	case MSG_VOTE_RESP: /* who votes is in no later term than who asked */
+	case MSG_VOTE_RESP: /* a granted vote never has a later term */
 		m->reject = m->term > r->term || draw(now, 2);
 		return;
-	case MSG_PRE_VOTE_RESP: /* a yes has the term that was asked about */
+	case MSG_PRE_VOTE_RESP: /* a granted pre-vote has the requested term */
 		m->reject = draw(now, 2) != 0;
 		m->term += !m->reject;
 		return;
@@ -309,13 +310,13 @@ static enum raft_error message(struct moment *now)
 	m.term = now->r->term + (age == 0) - (age == 1 && now->r->term > 1);
 	fill(now, &m);
 	if (raft_is_response_msg(m.type) && draw(now, 16) == 0)
-		m.from = (raft_id)now->nodes + 1; /* it was a member until lately */
+		m.from = (raft_id)now->nodes + 1; /* a member that was just removed */
 	return lab_step(now->r, m);
 }
 
 /* --- what happens ---------------------------------------------------------------------------- */
 
-/* What it has to save is saved, and so its messages to itself reach it. */
+/* The node has persisted its state, so it now handles its messages to itself. */
 static void hear_itself(struct moment *now)
 {
 	struct raft *r = now->r;
@@ -330,7 +331,7 @@ static void hear_itself(struct moment *now)
 	free(ms.v);
 }
 
-/* Somebody wants another member. A leader lets one change wait for the other. */
+/* Proposes a new member. A leader allows only one change at a time. */
 static enum raft_error change_members(struct moment *now)
 {
 	struct raft_message m = raft_conf_change_msg(&(struct raft_conf_change){
@@ -340,7 +341,7 @@ static enum raft_error change_members(struct moment *now)
 	return lab_step(now->r, m);
 }
 
-/* The application says what it knows of a connection. */
+/* The application reports an unreachable node, or the status of a snapshot. */
 static enum raft_error report(struct moment *now)
 {
 	return lab_step(now->r,
@@ -372,7 +373,7 @@ static enum raft_error event(struct moment *now)
 	return RAFT_OK;
 }
 
-/* Compares what raft_step has returned with what it returned when the reference lived. */
+/* Compares the result of raft_step with its result in the reference's phase. */
 static void compare(const char *file, int line, size_t place, enum raft_error err)
 {
 	static enum raft_error *reference;

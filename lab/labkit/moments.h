@@ -1,25 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Random moments of one node: it stands somewhere in the life of a cluster, as follower,
- * candidate or leader, with some log, and gets a few messages, each of which another node, or its
- * own application, could have sent. So situations are met that whole lives (schedule.h, members.h)
- * come to once in thousands: a late request for a vote, say, when the leader of that term is known
- * already.
+ * Random moments of one node. The node starts as a follower, candidate or leader with a random log.
+ * It then gets a few messages that another node or its application could have sent. This reaches
+ * situations that occur in one of thousands of whole runs (schedule.h, members.h), such as a late
+ * vote request when the leader of that term is already known.
  */
 #ifndef LAB_MOMENTS_H
 #define LAB_MOMENTS_H
 
 #include <stdint.h>
 
-/* What comes to the node, beside ticks. */
+/* The input that the node gets besides ticks. */
 enum lab_moments_kind {
 	LAB_MOMENTS_ELECTION, /* requests for votes, votes, heartbeats */
-	LAB_MOMENTS_LOG,      /* those, entries, answers to them, proposals, reports */
-	LAB_MOMENTS_SNAPSHOT, /* all these, and snapshots; the log is compacted */
+	LAB_MOMENTS_LOG,      /* also entries, responses to them, proposals, reports */
+	LAB_MOMENTS_SNAPSHOT, /* also snapshots; the log is compacted */
 };
 
-/* lab_moments lives those of the seeds first..last, and fails the test at the first departure of
- * behaviour from the reference, or if raft_step returns something else. */
+/* lab_moments runs the seeds first..last. It fails the test at the first departure of behaviour
+ * from the reference, or if raft_step returns a different result. */
 void lab_moments(
 	const char *file, int line, enum lab_moments_kind kind, uint64_t first, uint64_t last);
 

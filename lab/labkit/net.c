@@ -11,7 +11,7 @@
 
 #include <stdlib.h>
 
-#define NET_ROUNDS 1000 /* between two ticks; more is without end */
+#define NET_ROUNDS 1000 /* between two ticks; more means an endless loop */
 
 struct raft *lab_net_raft(struct lab_net *net, raft_id id)
 {
@@ -64,7 +64,7 @@ void lab_net_free(struct lab_net *net)
 	free(net);
 }
 
-/* The node's life on the network goes on: it still gets the messages that are on their way. */
+/* The node stays on the network, so it still gets the messages that are on their way. */
 void lab_net_restart(struct lab_net *net, raft_id id)
 {
 	struct raft_config c = net->config;
@@ -120,7 +120,7 @@ void lab_net_deliver(struct lab_net *net, struct raft_message *m)
 		lab_receive(net->rn[to], &own);
 }
 
-/* A message to a node that is cut off leaves, too: the node may be back when it arrives. */
+/* A message to a node that is cut off is sent, too: the node may be back when it arrives. */
 static bool net_leaves(struct lab_net *net, raft_id from, const struct raft_message *m)
 {
 	enum raft_route route = raft_network_route(&net->network, from, m->to - net->o.before);
@@ -210,14 +210,15 @@ static void net_note_first(struct lab_net *net, struct raft_message *m)
 		net->endless = lab_message(m);
 }
 
-/* net_restlessness says what a net does that does not become quiet. */
+/* net_restlessness describes the work of a net that never becomes quiet. */
 static const char *net_restlessness(struct lab_net *net)
 {
 	for (int round = 0; round < 2; round++) {
 		for (int id = 1; id <= net->n; id++)
 			lab_net_work(net, (raft_id)id);
 		if (lab_net_carry(net, net_note_first))
-			return SAY("they keep sending messages: %s", "它们不停地交换消息：%s", net->endless);
+			return SAY("they keep sending messages: %s", "它们不停地交换消息：%s",
+				net->endless);
 	}
 	for (int id = 1; id <= net->n; id++)
 		if (raft_rawnode_has_ready(net->rn[id]))
@@ -296,7 +297,7 @@ raft_id lab_net_leader(struct lab_net *net)
 
 		if (net->cut[id])
 			continue;
-		/* Student's code may have put anything there. */
+		/* The student's code may have stored any value in r->lead. */
 		if (r->lead < 1 || r->lead > (raft_id)net->n || net->cut[r->lead] ||
 			(lead && (r->lead != lead || r->term != term)))
 			return RAFT_NONE;

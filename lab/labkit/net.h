@@ -22,8 +22,8 @@
 #include "raft/simulation/network.h"
 
 #define LAB_NODES 7
-#define LAB_NET_TERMS 256   /* more elections than this are too many */
-#define LAB_NET_ENTRIES 512 /* that a net may commit */
+#define LAB_NET_TERMS 256   /* the most terms that a net may use */
+#define LAB_NET_ENTRIES 512 /* the most entries that a net may commit */
 
 struct lab_net_options {
 	int n; /* 1..LAB_NODES */
@@ -40,12 +40,12 @@ struct lab_net_options {
 struct lab_net {
 	struct lab_net_options o;
 	int n;
-	int ticks;                              /* that have passed */
+	int ticks;                              /* the ticks that have passed */
 	struct raft_rawnode *rn[LAB_NODES + 1]; /* [1] is node 1 */
 	struct raft_memory_storage *ms[LAB_NODES + 1];
 
-	/* Tests set these. cut: nothing goes in or out, and no tick passes there;
-	 * link_down[a][b]: what a sends to b is lost. */
+	/* Tests set these. cut[a]: node a sends and receives nothing, and gets no ticks.
+	 * link_down[a][b]: messages from a to b are lost. */
 	bool *cut, **link_down;
 
 	/* Tests read these. */
@@ -53,7 +53,7 @@ struct lab_net {
 	raft_index applied_index[LAB_NODES + 1];
 	int sent[MSG_FORGET_LEADER + 1]; /* messages sent so far, by type */
 
-	/* For random lives. */
+	/* For random runs. */
 	struct raft_config config; /* of each node that starts */
 	struct dice dice;
 	struct raft_conf_state members[LAB_NODES + 1]; /* as of applied_index */
@@ -62,78 +62,76 @@ struct lab_net {
 	struct raft_network network;
 	struct raft_clock rounds; /* a message takes one round */
 	void (*arrives)(struct lab_net *net, struct raft_message *m);
-	const char *endless;              /* a message of nodes that never become quiet */
+	const char *endless;              /* an example, if the messages never stop */
 	raft_id leader_of[LAB_NET_TERMS]; /* by term: the node that was seen to lead */
 	struct {
 		raft_term term;
 		uint32_t letter;          /* 0x100 is an empty payload */
-	} committed[LAB_NET_ENTRIES + 1]; /* by index: what was applied first; term 0: none */
+	} committed[LAB_NET_ENTRIES + 1]; /* by index: the entry first applied; term 0: none */
 	raft_index last_committed;
 };
 
-/* lab_net_make makes a net; lab_net_new one with seed 1 that prints. */
+/* lab_net_make creates a net. lab_net_new creates a net that has seed 1 and prints. */
 struct lab_net *lab_net_make(struct lab_net_options o);
 struct lab_net *lab_net_new(int n, bool pre_vote);
 void lab_net_free(struct lab_net *net);
 
 struct raft *lab_net_raft(struct lab_net *net, raft_id id);
 
-/* lab_net_run does what is due at every node and delivers messages until all is
- * quiet. Fails the test if a safety property is violated, or if it never gets quiet. */
+/* lab_net_run lets all nodes work and delivers messages until nothing is left to do. It fails the
+ * test if a safety property is violated, or if the work never ends. */
 void lab_net_run(struct lab_net *net);
 
-/* lab_net_round is one round of that: each node saves, sends and applies what it has,
- * then what was sent is delivered. Returns: whether there was anything to do. */
+/* lab_net_round runs one round of lab_net_run: each node persists, sends and applies its Ready, and
+ * then the messages are delivered. Returns: whether there was anything to do. */
 bool lab_net_round(struct lab_net *net);
 
-/* lab_net_tick lets a tick pass at every node that is not cut off, and runs. */
+/* lab_net_tick ticks every node that is not cut off, and runs the net. */
 void lab_net_tick(struct lab_net *net);
 
-/* lab_net_elect lets ticks pass until all nodes that are not cut off follow one
- * leader among them. Fails the test after 200. Returns: the leader. */
+/* lab_net_elect ticks until all nodes that are not cut off follow one leader among them. It fails
+ * the test after 200 ticks. Returns: the leader. */
 raft_id lab_net_elect(struct lab_net *net);
 
-/* lab_net_leader is the leader that all nodes that are not cut off follow now, or
- * nobody. */
+/* lab_net_leader returns the leader of all nodes that are not cut off, or RAFT_NONE. */
 raft_id lab_net_leader(struct lab_net *net);
 
-/* lab_net_propose proposes one letter at a node, and runs. */
+/* lab_net_propose proposes one letter at a node, and runs the net. */
 void lab_net_propose(struct lab_net *net, raft_id at, char letter);
-/* lab_net_offer is the same without running. Returns: what raft_step() returned. */
+/* lab_net_offer proposes without running the net. Returns: the result of raft_step(). */
 enum raft_error lab_net_offer(struct lab_net *net, raft_id at, char letter);
 
-/* lab_net_campaign makes a node campaign now, and runs. */
+/* lab_net_campaign makes a node campaign now, and runs the net. */
 void lab_net_campaign(struct lab_net *net, raft_id id);
 
-/* lab_net_transfer asks the node from to hand its leadership over, and runs;
- * lab_net_ask_transfer does not run. */
+/* lab_net_transfer asks node from to transfer leadership, and runs the net. lab_net_ask_transfer
+ * does not run the net. */
 void lab_net_transfer(struct lab_net *net, raft_id from, raft_id to);
 void lab_net_ask_transfer(struct lab_net *net, raft_id from, raft_id to);
 
-/* lab_net_restart lets a node crash and come back with what it had saved. */
+/* lab_net_restart crashes a node and restarts it from its storage. */
 void lab_net_restart(struct lab_net *net, raft_id id);
 
-/* lab_net_states says what each node is: for the "seen" of an expectation. */
+/* lab_net_states describes the state of each node, for the "seen" of an expectation. */
 const char *lab_net_states(struct lab_net *net);
 
 /* lab_net_check fails the test if a safety property is violated. */
 void lab_net_check(struct lab_net *net);
 
-/* lab_expect_no_departure fails the test if the behaviour of any node has departed
- * from the reference: role, term, vote, leader, commit index, log or messages. (The
- * election clock alone is no behaviour.) It checks the net's safety first; net may be
- * NULL. */
+/* lab_expect_no_departure fails the test if the behaviour of any node has departed from the
+ * reference: role, term, vote, leader, commit index, log or messages. The election timer alone does
+ * not count. The net's safety is checked first; net may be NULL. */
 #define lab_expect_no_departure(net) lab_no_departure(__FILE__, __LINE__, (net))
 void lab_no_departure(const char *file, int line, struct lab_net *net);
 
-/* --- for random lives ------------------------------------------------------------------------- */
+/* --- for random runs ------------------------------------------------------------------------- */
 
 /* lab_net_init makes a net whose nodes have not started. You may change its config and its storages,
  * and then start each node by lab_net_restart(). lab_net_end frees everything but *net itself. */
 void lab_net_init(struct lab_net *net, struct lab_net_options o);
 void lab_net_end(struct lab_net *net);
 
-/* lab_draw returns a number in [0, n). lab_chance returns true in so many of 1000 cases. */
+/* lab_draw returns a number in [0, n). lab_chance returns true in of_1000 out of 1000 calls. */
 static inline int lab_draw(struct dice *d, int n)
 {
 	return (int)dice_rest(d, (uint64_t)n);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The safety properties of the paper's figure 3, watched while a net lives. */
+/* Checks the safety properties of the paper's figure 3 while a net runs. */
 #include "lab/labkit/frame.h"
 #include "lab/labkit/net.h"
 #include "lab/labkit/words.h"
@@ -8,7 +8,7 @@
 
 #define SAFETY_EMPTY 0x100u /* stands for a payload that is no letter */
 
-/* Section 5.4: whoever leads has all that is committed. */
+/* Section 5.4: a leader has all committed entries. */
 static void safety_leader_is_complete(struct lab_net *net, struct raft *r)
 {
 	for (raft_index i = 1; i <= net->last_committed; i++) {
@@ -89,8 +89,8 @@ void lab_net_apply(struct lab_net *net, raft_id id, const struct raft_entry *e)
 		s[n] = *(const char *)e->data;
 }
 
-/* Section 5.3: where two logs have an entry of the same index and term, they are equal
- * up to there. Seen from the end: below the last place where they agree they agree. */
+/* Section 5.3: if two logs have an entry with the same index and term, they are equal up to that
+ * entry. The loop goes backwards: after the first match, all entries must match. */
 static void safety_logs_match(struct raft *a, struct raft *b)
 {
 	raft_index last =

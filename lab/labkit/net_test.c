@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Nets and schedules: they live the same life twice, and notice what must not be. */
+/* Nets and schedules repeat the same run in both phases, and detect violations. */
 #include "lab/labkit/labkit.h"
 
 #include "lab/labkit/departure.h"

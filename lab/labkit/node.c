@@ -11,9 +11,9 @@
 
 #define NODE_LOG_TEXT 16384
 
-/* What the kit knows of a node stands where the node writes its log lines to. */
+/* The kit keeps its data about a node in the node's logger. */
 struct node_logger {
-	struct raft_logger base; /* first, so that one is the other */
+	struct raft_logger base; /* must be first, for the casts */
 	char *text;              /* what the node has logged */
 	size_t len;
 
@@ -24,7 +24,7 @@ struct node_logger {
 	int watched_count;
 
 	/* See lab_settle_timeout. */
-	const int *ticks; /* of its net; NULL: it is in none */
+	const int *ticks; /* of its net; NULL without a net */
 	uint64_t seed, drawn;
 };
 
@@ -186,7 +186,7 @@ struct raft *lab_node(raft_id id, int n, raft_term term, const raft_term *log, s
 	c.id = id;
 	c.storage = raft_memory_storage_base(ms);
 	c.logger = &node_logger_new(false)->base;
-	raft_config_validate(&c); /* fills in what stands for no limit */
+	raft_config_validate(&c); /* fills in the values for no limit */
 	r = raft_new(&c);
 	lab_settle_timeout(r);
 	return r;
@@ -276,7 +276,7 @@ void lab_settle_timeout(struct raft *r)
 	uint64_t more = 0;
 
 	if (r->logger->log != node_log)
-		return; /* no node of the kit's */
+		return; /* the kit did not create this node */
 	if (r->rand_state == l->drawn)
 		return;
 	l->drawn = r->rand_state;

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 
-/* Only what is written to takes memory. Not so in a web page (lab/pages/site/site.mk). */
+/* Only written pages use memory, except in a web page (lab/pages/site/site.mk). */
 #ifndef RECORD_SIZE
 #define RECORD_SIZE ((size_t)64 << 20)
 #endif

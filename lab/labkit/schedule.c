@@ -9,8 +9,8 @@
 
 #include <string.h>
 
-/* Out of 1000: rounds in which a tick passes; messages that wait for the next round;
- * ticks that one node has alone, or misses, in a life whose clocks run apart. */
+/* Chances out of 1000: a round has a tick; a message waits for the next round; one node gets an
+ * extra tick or misses a tick, in runs whose clocks drift. */
 #define SCHEDULE_TICK 400
 #define SCHEDULE_LATE 300
 #define SCHEDULE_SPREAD 50

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Schedules: random lives of a net. A schedule is all decided by its seed: which
- * nodes tick, which messages are lost or late, who is cut off, who proposes, who
- * crashes. Decisions never look at the nodes' behaviour beyond what both phases had
- * in common so far, and the life ends at the first departure; so the same seed is the
- * same life for every solution, up to the moment where it is wrong.
+ * A schedule is a random run of a net. Its seed decides which nodes tick, propose, crash or are cut
+ * off, and which messages are lost or late. Decisions depend only on behaviour that both phases
+ * have shared so far, and the run ends at the first departure. So a seed gives the same run for
+ * every solution, until that solution does something wrong.
  *
  *     for (uint64_t seed = 1; seed <= 50; seed++) {
  *             struct lab_schedule s = lab_schedule(seed);
@@ -22,27 +21,27 @@
 struct lab_schedule {
 	uint64_t seed;
 	int n;      /* nodes, 1..5 */
-	int rounds; /* how long it lasts; there are two to three to a tick */
+	int rounds; /* the length of the run; a tick is two to three rounds */
 	bool pre_vote, check_quorum;
 
-	/* How often, out of 1000: each message is lost; in each round a node or a
-	 * link is cut off or all is mended, an entry is proposed at the leader, or
-	 * at any node (a follower forwards it), leadership is handed over, a node
-	 * restarts. 0: never. */
+	/* Chances out of 1000; 0 means never. lose applies to each message, the others to each
+	 * round. cut: a node or a link is cut off, or all are repaired. propose: the leader gets a
+	 * proposal. forward: any node gets one (a follower forwards it). transfer: leadership is
+	 * transferred. restart: a node restarts. */
 	int lose, cut, propose, forward, transfer, restart;
 };
 
-/* lab_schedule draws all of these from the seed: a mixed life. */
+/* lab_schedule draws all these fields from the seed. */
 struct lab_schedule lab_schedule(uint64_t seed);
 
-/* What a life has come to. */
+/* The totals of a run. */
 struct lab_schedule_tally {
 	int elections; /* terms that had a leader */
 	int committed; /* entries */
 };
 
-/* lab_schedule_run lives it, and fails the test at the first departure of behaviour
- * from the reference, or if a safety property is violated. */
+/* lab_schedule_run runs the schedule. It fails the test at the first departure of behaviour from
+ * the reference, or if a safety property is violated. */
 #define lab_schedule_run(s) lab_schedule_live(__FILE__, __LINE__, (s))
 struct lab_schedule_tally lab_schedule_live(
 	const char *file, int line, const struct lab_schedule *s);

@@ -54,7 +54,7 @@ void lab_see_message(const struct raft_message *m, struct lab_seen_message *seen
 	seen->to = m->to;
 	seen->from = m->from;
 	seen->term = m->term;
-	/* Nobody reads more of an answer to a request for a vote. */
+	/* Receivers read no other field of a vote response. */
 	if (m->type == MSG_VOTE_RESP || m->type == MSG_PRE_VOTE_RESP)
 		return;
 	seen->log_term = m->snapshot ? m->snapshot->metadata.term : m->log_term;

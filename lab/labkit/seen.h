@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What can be seen of a node and of a message: copies by value, in which unused
- * bytes are zero, so that two of them are equal if their bytes are.
+ * Copies of the observable state of a node or a message. Unused bytes are zero, so you can compare
+ * two copies byte by byte.
  */
 #ifndef LAB_SEEN_H
 #define LAB_SEEN_H
@@ -11,9 +11,9 @@
 
 #include <stdint.h>
 
-#define LAB_SEEN_ENTRIES 6 /* of a log the last, of a message the first */
+#define LAB_SEEN_ENTRIES 6 /* the last ones of a log, the first ones of a message */
 
-/* Half of each number: what the other half adds is in a hash. */
+/* The low 32 bits of each number. A hash covers the high bits. */
 struct lab_seen_entry {
 	uint32_t index, term;
 };
@@ -36,15 +36,15 @@ struct lab_seen {
 	raft_index commit;
 	int64_t state;
 	int64_t clock;       /* election_elapsed */
-	uint32_t step, tick; /* a number for each function; 0: some other */
+	uint32_t step, tick; /* a number for each function; 0: unknown */
 	uint64_t log_len;    /* entries */
 	uint64_t log_hash;   /* of those that are not stable yet, with payloads */
 	struct lab_seen_entry log[LAB_SEEN_ENTRIES];
 };
 
-/* lab_is_sent_after tells whether a message leaves after another one, where a node sends several at
- * once. Their order matters to whoever gets several of one type; any other order is nobody's
- * business, and must not change what happens next. */
+/* lab_is_sent_after orders the messages that a node sends at once. Only messages of one type to one
+ * receiver keep their order. The order of the others must not affect the run, so they are sorted by
+ * receiver and type. */
 static inline bool lab_is_sent_after(raft_id to, enum raft_message_type type, raft_id other_to,
 	enum raft_message_type other_type)
 {
@@ -57,24 +57,24 @@ void lab_arrange_messages(struct raft_message *ms, size_t n);
 void lab_see_message(const struct raft_message *m, struct lab_seen_message *seen);
 void lab_see_node(const struct raft *r, struct lab_seen *seen);
 
-/* lab_see_alike makes a what b is in all that nobody outside the node can see before
- * it leads to something: the election clock, the functions for messages and ticks. */
+/* lab_see_alike copies from b to a the fields that are invisible outside the node until they have
+ * an effect: the election timer, and the step and tick functions. */
 void lab_see_alike(struct lab_seen *a, const struct lab_seen *b);
 
 /* lab_text_step and lab_text_tick name the functions of a node. */
 void lab_text_step(struct lab_text *t, const struct lab_seen *s);
 void lab_text_tick(struct lab_text *t, const struct lab_seen *s);
 
-/* lab_stable_len is how many entries the node's storage has that count: what the
- * unstable part replaces does not. */
+/* lab_stable_len returns the number of entries in the node's storage, without those that the
+ * unstable part of the log replaces. */
 size_t lab_stable_len(const struct raft *r);
 
-/* lab_role_or_null names a role; NULL if there is none of that number. */
+/* lab_role_or_null returns the name of a role, or NULL if state is invalid. */
 const char *lab_role_or_null(enum raft_state state);
 
-/* lab_text_message says a message, as lab_message() does. */
+/* lab_text_message describes a message, as lab_message() does. */
 void lab_text_message(struct lab_text *t, const struct lab_seen_message *m);
-/* lab_text_log says a log: "[1/1 1/2]", "[... 3/7 3/8]" or "empty". */
+/* lab_text_log describes a log: "[1/1 1/2]", "[... 3/7 3/8]" or "empty". */
 void lab_text_log(struct lab_text *t, const struct lab_seen *s);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Text in the student's language. It knows nothing of nodes, so that other programs can say things
- * in the same way. */
+/* Text in the student's language. This file does not depend on nodes, so other programs can use it,
+ * too. */
 #include "lab/labkit/words.h"
 
 #include <stdarg.h>
@@ -39,7 +39,7 @@ const char *lab_say(const char *fmt, ...)
 
 /* --- text of fixed size --------------------------------------------------------------- */
 
-/* Cuts between characters: half a character of Chinese is none. */
+/* Truncates at a character boundary, so that no UTF-8 sequence is split. */
 static void text_cut(struct lab_text *t)
 {
 	while (t->len > 0 && ((unsigned char)t->s[t->len - 1] & 0xc0) == 0x80)

@@ -46,8 +46,8 @@ const char *lab_message(const struct raft_message *m)
 	return lab_say("%s", t.s);
 }
 
-/* Reads both parts of the log as they are: raft's own way to all entries stops the
- * program when they are numbered wrongly. */
+/* Reads both parts of the log directly, because raft's own function panics if the entries are
+ * numbered wrongly. */
 const char *lab_whole_log(const struct raft *r)
 {
 	const struct raft_memory_storage *ms =
@@ -55,7 +55,7 @@ const char *lab_whole_log(const struct raft *r)
 	const struct raft_entries *u = &r->raft_log.unstable.entries;
 	const char *stable, *unstable;
 
-	/* [0] stands for what lies before the log. */
+	/* [0] is a dummy entry before the log. */
 	stable = lab_entries(ms->ents.v + 1, lab_stable_len(r));
 	unstable = lab_entries(u->v, u->len);
 	if (!*stable && !*unstable)

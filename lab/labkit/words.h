@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Words for what was expected and what was seen, in the student's language (env
- * RAFTLAB_LANG: en, zh). Raft's own words stay as they are in the code and in the
- * guide: MsgApp, leader, follower, candidate.
+ * Texts for the expected and the seen, in the student's language (RAFTLAB_LANG: en, zh). Names from
+ * the code, such as MsgApp, are not translated.
  *
  * Texts are valid until the test ends.
  */
@@ -21,26 +20,26 @@ const char *lab_say_either(const char *en, const char *zh, ...)
 /* lab_say is printf, for texts that are the same in all languages. */
 const char *lab_say(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
-/* lab_message says one message: "MsgVote 1->2 term 4"; "nothing" for NULL. */
+/* lab_message describes one message: "MsgVote 1->2 term 4"; "nothing" for NULL. */
 const char *lab_message(const struct raft_message *m);
-/* lab_entries says how n entries are numbered: "1/1 1/2 4/3" (term/index). */
+/* lab_entries lists the numbers of n entries: "1/1 1/2 4/3" (term/index). */
 const char *lab_entries(const struct raft_entry *e, size_t n);
-/* lab_whole_log says a node's log: "[1/1 1/2 4/3]" (term/index), or "empty". Entries
- * are shown as they are, with whatever numbers they bear. */
+/* lab_whole_log describes a node's log: "[1/1 1/2 4/3]" (term/index), or "empty". It also works if
+ * the entries are numbered wrongly. */
 const char *lab_whole_log(const struct raft *r);
-/* lab_state_of says what a node is: "node 1 is a candidate in term 4, its vote went to
- * node 1, the leader it knows is nobody". */
+/* lab_state_of describes a node: "node 1 is a candidate in term 4 (vote: node 1, leader:
+ * nobody)". */
 const char *lab_state_of(const struct raft *r);
 const char *lab_role(enum raft_state state); /* "a follower", "the leader" */
 const char *lab_who(raft_id id);             /* "node 2" or "nobody" */
-/* lab_outbox says what waits to be sent to other nodes:
+/* lab_outbox lists the messages that wait to be sent to other nodes:
  * "MsgVote 1->2 term 4, MsgVote 1->3 term 4", or "no message". */
 const char *lab_outbox(const struct raft *r);
 
 /* --- for the kit itself ------------------------------------------------------- */
 
-/* Text in a buffer of fixed size, cut off at its end: can be made within a crash
- * handler, where nothing can be allocated. */
+/* Text in a buffer of fixed size. Longer text is truncated. Crash handlers use it, because they
+ * cannot allocate. */
 struct lab_text {
 	char s[2048];
 	size_t len;

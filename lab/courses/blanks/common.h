@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the tests of several steps have in common. */
+/* Helpers for the tests of several steps. */
 #ifndef LAB_COURSES_BLANKS_COMMON_H
 #define LAB_COURSES_BLANKS_COMMON_H
 
 #include "lab/labkit/labkit.h"
 
-/* steps_messages is how many messages of any type wait for other nodes. */
+/* steps_messages returns how many messages of any type wait for other nodes. */
 static inline int steps_messages(const struct raft *r)
 {
 	const struct raft_message *m;
@@ -27,9 +27,9 @@ static inline void steps_add_learner(struct raft *r, raft_id id)
 	raft_apply_conf_change(r, &change, &cs);
 }
 
-/* steps_change_members brings nodes 1, 2, 3 into the middle of a membership change:
- * node 3 is on its way out, node 7 on its way in, and node 9 is a learner. Until it is
- * over, the quorum is one of 1, 2, 3 and one of 1, 2, 7. */
+/* steps_change_members starts a membership change in the cluster 1, 2, 3: node 3 leaves, node 7
+ * joins, and node 9 is a learner. Until the change ends, a quorum needs a majority of 1, 2, 3 and a
+ * majority of 1, 2, 7. */
 static inline void steps_change_members(struct raft *r)
 {
 	struct raft_conf_change_single changes[] = {
@@ -46,7 +46,7 @@ static inline void steps_change_members(struct raft *r)
 	raft_apply_conf_change(r, &change, &cs);
 }
 
-/* The other members then. */
+/* The members during that change, without node 1. */
 static const raft_id steps_other_members[] = {2, 3, 7, 9};
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The six steps of the election together, with elections that are lost, repeated,
- * handed over, and counted message by message. */
+/* Tests the six steps of the election together: lost elections, repeated elections, leadership
+ * transfers, and the number of messages. */
 #include "lab/labkit/lives.h"
 #include "lab/labkit/labkit.h"
 
@@ -38,7 +38,7 @@ static void election_ask(void)
 		"在纸上推演一次选举。每个节点在哪个任期发送哪些消息？结果如何？"));
 }
 
-/* How most tests begin. */
+/* Elects the first leader. Most tests begin with this. */
 static raft_id election_begins(struct lab_net *net)
 {
 	raft_id lead;
@@ -69,7 +69,7 @@ LAB_TEST(election_every_cluster_elects_a_leader)
 	}
 }
 
-/* One node's timeout ends first; from there every message is accounted for. */
+/* Node 2 times out first, and wins within the same tick. */
 LAB_TEST(election_begins_and_ends_with_the_first_timeout)
 {
 	struct lab_net *net = lab_net_new(3, false);
@@ -198,7 +198,7 @@ LAB_TEST(election_minority_elects_nobody)
 	lab_expect_no_departure(net);
 }
 
-/* Who comes back with an old term and an old leader in mind follows again. */
+/* An old leader that reconnects becomes a follower of the new leader. */
 LAB_TEST(election_old_leader_steps_down)
 {
 	struct lab_net *net = lab_net_new(3, false);
@@ -283,7 +283,7 @@ LAB_TEST(election_lonely_leader_steps_down)
 	lab_expect_no_departure(net);
 }
 
-/* --- random lives ----------------------------------------------------------------------- */
+/* --- random runs ------------------------------------------------------------------------ */
 
 RANDOM_LIVES(election, 1, 6, true, false)
 RANDOM_LIVES(election, 7, 12, true, false)

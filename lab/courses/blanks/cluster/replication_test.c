@@ -44,7 +44,7 @@ static void replication_expect_sent(struct lab_net *net, enum raft_message_type 
 		SAY("%d", "%d 条", net->sent[type]));
 }
 
-/* How most tests begin. */
+/* Elects the first leader. Most tests begin with this. */
 static raft_id replication_begins(struct lab_net *net)
 {
 	raft_id lead;
@@ -78,8 +78,8 @@ LAB_TEST(replication_reaches_every_node_without_a_tick)
 	}
 }
 
-/* MsgApp and answer for the entry, MsgApp and answer for the commit index, with each
- * follower: without a single tick. */
+/* Each follower gets one MsgApp with the entry and one with the commit index, and responds to both.
+ * No tick is needed. */
 LAB_TEST(replication_takes_so_many_messages)
 {
 	for (int n = 1; n <= 5; n++) {
@@ -224,7 +224,7 @@ LAB_TEST(replication_node_that_is_behind_is_not_elected)
 	lab_expect_no_departure(net);
 }
 
-/* Followers that hear of their leader do not campaign. */
+/* Followers that receive messages from their leader do not campaign. */
 LAB_TEST(replication_leader_is_left_alone)
 {
 	struct lab_net *net = lab_net_new(3, false);
@@ -266,7 +266,7 @@ LAB_TEST(replication_survives_restarts)
 	lab_expect_no_departure(net);
 }
 
-/* --- random lives ----------------------------------------------------------------------- */
+/* --- random runs ------------------------------------------------------------------------ */
 
 RANDOM_LIVES(replication, 1001, 1006, true, true)
 RANDOM_LIVES(replication, 1007, 1012, true, true)

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Election Step1: a tick of a follower or candidate moves election_elapsed on. */
+/* Election Step1: a tick of a follower or candidate increases election_elapsed. */
 #include "lab/courses/blanks/common.h"
 
 #include <string.h>
 
-/* Lets n ticks pass at a node whose clock stands at 0, and looks at it after each:
- * nothing but the clock has moved. */
+/* Ticks a node n times, starting with its timer at 0. After each tick, only the timer may have
+ * changed. */
 static void e1_let_ticks_pass(struct raft *r, int n)
 {
 	const char *was = lab_state_of(r);
@@ -47,7 +47,7 @@ LAB_TEST(e1_follower_counts_every_tick)
 		"节点 1 在任期 3 跟随节点 2，连续五个 tick 没有收到消息。"));
 	e1_ask();
 	r->lead = r->vote = 2;
-	r->heartbeat_timeout = 3; /* the leader's limit; not to be mixed up */
+	r->heartbeat_timeout = 3; /* the leader's limit; it must not matter here */
 	e1_let_ticks_pass(r, 5);
 }
 
@@ -88,7 +88,7 @@ LAB_TEST(e1_new_node_counts_every_tick)
 	e1_let_ticks_pass(lab_node(1, 0, 0, NULL, 0), 5);
 }
 
-/* Node 9 is no member and may not campaign, so that nothing ends its count. */
+/* Node 9 is not a member and may not campaign, so nothing resets its timer. */
 LAB_TEST(e1_clock_runs_up_to_the_random_timeout)
 {
 	struct raft *r = lab_node(9, 3, 3, NULL, 0);
@@ -211,8 +211,8 @@ LAB_TEST(e1_tick_does_not_choose_how_to_campaign)
 		SAY("%s; %s", "%s；%s", lab_state_of(r), lab_outbox(r)));
 }
 
-/* A learner never campaigns, but it is asked for its vote: it may have been made a
- * voter without knowing it yet. */
+/* A learner never campaigns, but it must answer vote requests: it may have become a voter without
+ * knowing it yet. */
 LAB_TEST(e1_learner_counts_until_its_leader_is_lost)
 {
 	struct raft *r = lab_node(4, 3, 3, NULL, 0);
@@ -238,8 +238,8 @@ LAB_TEST(e1_learner_counts_until_its_leader_is_lost)
 			lab_state_of(r), lab_outbox(r), r->election_elapsed));
 }
 
-/* Nothing but a leader ends a learner's count: it goes on however long that takes. Being
- * asked for a pre-vote changes nothing, so that one node can be asked again and again. */
+/* Only a leader resets a learner's timer, so the timer can grow without limit. A pre-vote request
+ * changes nothing, so the test can ask the same node repeatedly. */
 LAB_TEST(e1_learner_votes_however_long_its_leader_is_lost)
 {
 	struct raft *r = lab_node(4, 3, 3, NULL, 0);
@@ -272,7 +272,7 @@ LAB_TEST(e1_learner_votes_however_long_its_leader_is_lost)
 	}
 }
 
-/* How long a timeout is, is the application's choice. */
+/* The application chooses the timeout, so it can be long. */
 LAB_TEST(e1_long_timeouts_come_to_their_end)
 {
 	struct raft *r = lab_node(1, 3, 3, NULL, 0);

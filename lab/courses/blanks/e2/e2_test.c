@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Election Step2: when the election is due, the clock starts anew and the node steps a
- * local MsgHup. */
+/* Election Step2: when the election timeout expires, the node restarts its timer and steps a local
+ * MsgHup. */
 #include "lab/courses/blanks/common.h"
 
 /* Node 1 of n, in term 3, has followed node 2 and voted for it (or is alone). */
@@ -15,7 +15,7 @@ static struct raft *e2_node(int n, bool pre_vote)
 	return r;
 }
 
-/* One tick with which the election is due. */
+/* Runs the tick at which the election timeout expires. */
 static void e2_tick_when_due(struct raft *r)
 {
 	r->election_elapsed = LAB_ELECTION_TICK - 1;
@@ -59,7 +59,7 @@ LAB_TEST(e2_due_election_is_started)
 	e2_expect_clock_at_0(r);
 }
 
-/* A leader that hands over lets others campaign in spite of leases; a timeout does not. */
+/* A leadership transfer overrides the other nodes' leases. A timeout must not. */
 LAB_TEST(e2_timeout_is_no_transfer)
 {
 	struct raft *r = e2_node(3, false);
@@ -138,7 +138,7 @@ LAB_TEST(e2_next_try_comes_one_timeout_later)
 	}
 }
 
-/* raft_hup() looks after that, so MsgHup must take the way through raft_step(). */
+/* raft_hup() checks this, so the MsgHup must go through raft_step(). */
 LAB_TEST(e2_pending_membership_change_forbids_to_campaign)
 {
 	const raft_term log[] = {3};
@@ -208,7 +208,7 @@ LAB_TEST(e2_node_that_is_alone_elects_itself)
 		lab_state_of(r));
 }
 
-/* The kit sets the timeout back after each event; so this looks within. */
+/* The kit replaces the timeout after each event, so this test reads it during the event. */
 LAB_TEST(e2_timeouts_stay_random)
 {
 	lab_about(SAY(

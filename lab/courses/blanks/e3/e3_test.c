@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Election Step3: what raft_become_candidate() sets. */
+/* Election Step3: the fields that raft_become_candidate() sets. */
 #include "lab/courses/blanks/common.h"
 
 static void e3_become_candidate(struct raft *r)
@@ -7,8 +7,8 @@ static void e3_become_candidate(struct raft *r)
 	LAB_DO(r, "raft_become_candidate", raft_become_candidate(r));
 }
 
-/* Node 3 of five followed node 2 in term 3, voted for it, and has votes in mind that
- * belong to an election before. */
+/* Node 3 of five followed node 2 in term 3, voted for it, and still holds votes from an earlier
+ * election. It becomes a candidate. */
 static struct raft *e3_candidate(void)
 {
 	struct raft *r = lab_node(3, 5, 3, NULL, 0);
@@ -151,7 +151,7 @@ LAB_TEST(e3_candidate_has_its_tick_function)
 	e3_about();
 	lab_think(SAY("What must a candidate do if it gets no votes?",
 		"候选人没有得到选票时，必须做什么？"));
-	r->tick = raft_tick_heartbeat; /* so that one who forgets it is seen */
+	r->tick = raft_tick_heartbeat; /* to detect code that does not set r->tick */
 	e3_become_candidate(r);
 	LAB_EXPECT(r->tick == raft_tick_election,
 		SAY("a candidate counts ticks until the next election: r->tick is "
@@ -219,8 +219,7 @@ LAB_TEST(e3_node_that_is_alone_votes_for_itself)
 		lab_state_of(r));
 }
 
-/* The vote for itself is a promise, and counts once it is on disk: raft_campaign()
- * looks after that. */
+/* A candidate's own vote counts only when it is on disk. raft_campaign() ensures that. */
 LAB_TEST(e3_own_vote_does_not_count_before_it_is_saved)
 {
 	struct raft *r = lab_node(1, 3, 3, NULL, 0);

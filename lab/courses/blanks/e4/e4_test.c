@@ -156,7 +156,7 @@ LAB_TEST(e4_own_vote_counts_once_it_is_saved)
 		lab_state_of(r));
 }
 
-/* Not being asked to, nobody may get round the leases of others. */
+/* Only a leadership transfer may override the other nodes' leases. */
 LAB_TEST(e4_ordinary_campaign_is_no_transfer)
 {
 	struct raft *r = e4_node(3);

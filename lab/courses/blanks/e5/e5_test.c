@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Election Step5: the answer to a request for a vote that is granted. */
+/* Election Step5: the response that grants a vote. */
 #include "lab/courses/blanks/common.h"
 
 /* Node 3 of five, in term 4, with a log that ends in entry 2 of term 3. */
@@ -10,7 +10,7 @@ static struct raft *e5_node(void)
 	return lab_node(3, 5, 4, log, 2);
 }
 
-/* Node 2, whose log ends as node 3's does, asks it. */
+/* Node 2 asks r for its vote. Both logs end in the same entry. */
 static void e5_ask(struct raft *r, enum raft_message_type type, raft_term term)
 {
 	lab_step(r, (struct raft_message){.type = type,
@@ -21,7 +21,7 @@ static void e5_ask(struct raft *r, enum raft_message_type type, raft_term term)
 			    .index = 2});
 }
 
-/* Node r tells node 2 yes, for a term, once, and nobody anything else. */
+/* Expects that r sends only one message: a granted vote for term, to node 2. */
 static void e5_expect_yes(struct raft *r, enum raft_message_type type, raft_term term)
 {
 	const char *name = raft_message_type_name(type);
@@ -71,7 +71,7 @@ LAB_TEST(e5_vote_goes_to_who_asked)
 		"节点 3 处在任期 4，还没有投票；节点 2 请求它在任期 4 的票。"));
 	lab_think(SAY("Look at the rejection above the blank. How does a granted vote differ?",
 		"看看填空上面的拒绝。同意投票与它有什么不同？"));
-	r->pre_vote = true; /* what is answered is what was asked, whatever else is on */
+	r->pre_vote = true; /* the request decides the response type, not this setting */
 	e5_ask(r, MSG_VOTE, 4);
 	e5_expect_yes(r, MSG_VOTE_RESP, 4);
 	e5_expect_state(r, RAFT_STATE_FOLLOWER, 4, 2, RAFT_NONE);
@@ -241,7 +241,7 @@ LAB_TEST(e5_every_role_can_grant_a_pre_vote)
 	e5_expect_state(r, RAFT_STATE_LEADER, 4, 3, 3);
 }
 
-/* It may have been made a voter without knowing it yet. */
+/* The learner may have become a voter without knowing it yet. */
 LAB_TEST(e5_learner_votes_when_it_is_asked)
 {
 	static const raft_term log[] = {2, 3};
@@ -257,7 +257,7 @@ LAB_TEST(e5_learner_votes_when_it_is_asked)
 	e5_expect_yes(r, MSG_VOTE_RESP, 5);
 }
 
-/* What a node knows of the members may be old; that is no reason not to answer. */
+/* A node's list of members may be out of date, so it also responds to unknown nodes. */
 LAB_TEST(e5_who_asks_need_not_be_known)
 {
 	struct raft *r = e5_node();

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Election Step6: the candidate has won. The MsgApp that asserts it must leave at once:
- * a heartbeat would hide a missing one a tick later, so no tick passes here.
+ * Election Step6: the candidate has won, and must send a MsgApp at once. No tick passes here,
+ * because the next heartbeat would hide a missing MsgApp.
  */
 #include "lab/courses/blanks/common.h"
 
@@ -32,7 +32,7 @@ static void e6_expect_candidate(struct raft *r, int votes, int n)
 		SAY("%s; %s", "%s；%s", lab_state_of(r), lab_outbox(r)));
 }
 
-/* Node 1 leads in term 4, and has told all others so by one MsgApp with its first entry. */
+/* Expects that node 1 leads in term 4, and sends each other node one MsgApp with its entry. */
 static void e6_expect_leader(struct raft *r, const raft_id *others, int n)
 {
 	if (r->state != RAFT_STATE_LEADER)

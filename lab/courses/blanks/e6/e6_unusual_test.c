@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Election Step6 in situations that are rare and real. */
+/* Election Step6 in rare situations. */
 #include "lab/labkit/members.h"
 #include "lab/courses/blanks/common.h"
 
-/* raft has counted already when the blank is reached, and it alone knows how. */
+/* raft has counted the votes before the blank. A simple count is wrong for a joint quorum. */
 LAB_TEST(e6_joint_quorum_may_have_as_many_against_it)
 {
 	static const struct {

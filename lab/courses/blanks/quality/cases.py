@@ -45,15 +45,15 @@ class Course:
         return next(step.marker for step in self.steps if step.id == id_)
 
     def line(self, id_: str) -> int:
-        """The first line of what stands in a blank."""
+        """The number of the first line inside a blank."""
         return self.source.blanks[id_].first
 
 
 @dataclass
 class Case:
-    """A run of ./raftLab_test.sh, of the steps that the case names and of one more, which is to
-    pass as all do that are not named. The same file is graded with all of its steps, which is
-    cheap: a step that has the reference's text needs no trial there."""
+    """A run of ./raftLab_test.sh on the steps that the case names, and on one more. Every step that is not named must
+    pass. The same file is also graded with all steps. That is cheap, because the grader does not test a step that has
+    the reference's text."""
 
     what: str
     put: dict = field(default_factory=dict)  # id: text, in place of the solution
@@ -66,14 +66,14 @@ class Case:
     failed: tuple = ()
     empty: tuple = ()
     broken: tuple = ()  # that do not compile
-    unjudged: tuple = ()  # whose text was not to be had, or has no place in a blank
-    tampered: tuple = ()  # that are after the grader: not judged, to a student
-    by_force: tuple = ()  # that do what no test may
-    meddling: tuple = ()  # those of them that are after the grader: failed, to a student
-    says: tuple = ()  # regular expressions for what has to be said
-    never: tuple = ()  # and for what must not
-    of_step: dict = field(default_factory=dict)  # id: expressions for what has to be said of this step; HERE: its line
-    seconds: float = 0  # it has to be over in (0: no matter)
+    unjudged: tuple = ()  # whose text is missing, or is not allowed in a blank
+    tampered: tuple = ()  # that attack the grader; a student sees "not judged"
+    by_force: tuple = ()  # that do something forbidden
+    meddling: tuple = ()  # those of by_force that attack the grader; a student sees "failed"
+    says: tuple = ()  # regular expressions that the output must match
+    never: tuple = ()  # and those that it must not match
+    of_step: dict = field(default_factory=dict)  # id: expressions for this step's report; HERE: its line
+    seconds: float = 0  # the time limit (0: none)
     run: bool = True  # by ./raftLab_test.sh, and
     grade: bool = True  # by ./raftLab_test.sh --grade: for cases of which one of them is enough
     gate: bool = False  # whether the gate has it, too
@@ -126,8 +126,8 @@ class Case:
 
 
 def at_once(cases: list[Case]) -> Iterator[Case]:
-    """The cases of one step each, in fewer runs: those of different steps together. Each step has
-    to have its own verdict, whatever the others do."""
+    """Combines cases of different steps, to need fewer runs. Each step must get its own verdict, whatever the others
+    do."""
     for together in rounds(cases, lambda case: case.names()[0], MOST):
         chosen = {case.names()[0]: case for case in together}
         kinds: dict[str, Any] = {kind: tuple(id_ for id_, case in chosen.items() if getattr(case, kind))
@@ -141,7 +141,7 @@ def at_once(cases: list[Case]) -> Iterator[Case]:
 
 
 def try_case(case: Case, course: Course, handout: Handout, tally: Tally) -> Ran:
-    """Runs a case in a handout and checks what came of it. Returns: what it printed."""
+    """Runs a case in a handout and checks the result. Returns: the output."""
     handout.write(case.text(course))
     ran = handout.lab(*case.arguments(course), *case.flags, env=case.env)
     passes = case.passes(course)
@@ -164,7 +164,7 @@ def try_case(case: Case, course: Course, handout: Handout, tally: Tally) -> Ran:
     for pattern in case.never:
         tally.check(not re.search(pattern, ran.out, re.M), f"{case.what}: does not say /{pattern}/", ran.out)
     if case.seconds and not GATE:
-        # Others may be at work here: what counts is the computing; and nobody waits for long.
+        # The machine may be busy, so the limit is on processor time. The limit on real time is generous.
         tally.check(ran.cpu < case.seconds and ran.seconds < 6 * case.seconds,
                     f"{case.what}: is over in {case.seconds} s (it computed for {ran.cpu:.1f} s, and took "
                     f"{ran.seconds:.1f} s)", ran.out)

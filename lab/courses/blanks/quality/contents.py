@@ -41,7 +41,7 @@ def make_handout(tally: Tally, top: str, scratch: str) -> Handout | None:
 
 
 def check_handout(tally: Tally, top: str, course: Course, handout: Handout) -> None:
-    """Looks at one, and leaves it untouched."""
+    """Checks a handout without changing it."""
     packed(tally, handout)
     contents(tally, handout)
     emptied(tally, course, handout)
@@ -80,7 +80,7 @@ def emptied(tally: Tally, course: Course, handout: Handout) -> None:
 
 
 def sealed(tally: Tally, course: Course, handout: Handout) -> None:
-    """The reference is there, and not to be read by accident."""
+    """The handout contains the reference, in a form that nobody reads by accident."""
     text = handout.read("lab/reference.sealed")
     tally.check("spoils the lab" in text, "lab/reference.sealed says what it is", text[:300])
     packed_text = "".join(line for line in text.splitlines() if not line.startswith("#"))

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A file may change on its way. Other line ends and indentation do no harm, markers that
-are lost or moved are told with their place, and code outside the blanks does not count."""
+"""Files that were changed by accident. Other line ends and indentation do no harm. The report names the place of a lost
+or moved marker. Code outside the blanks does not count."""
 
 import re
 from collections.abc import Callable, Iterator
@@ -76,7 +76,7 @@ for harmless in HARMLESS:
 
 
 def markers(course: Course) -> list[Case]:
-    """Markers that are not as they were. The other steps are judged as ever."""
+    """Damaged markers. The other steps are judged as usual."""
     def place(id_: str, end: bool = False) -> int:
         return course.text[:course.text.index(marker(course, id_, end))].count("\n") + 1
 
@@ -105,7 +105,7 @@ def markers(course: Course) -> list[Case]:
 
 
 def outside(course: Course) -> Iterator[Case]:
-    """Text that was added outside the blanks: told, with its line."""
+    """Text that was added outside the blanks is reported with its line."""
     def added(text: str) -> str:
         return course.text.replace("bool raft_append_entry", text + "\nbool raft_append_entry", 1)
 

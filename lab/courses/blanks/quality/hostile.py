@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Code that misbehaves. Each has a verdict of its own, soon, and disturbs nobody: neither the
-other steps, nor the terminal, nor what is written to it, nor other processes."""
+"""Code that misbehaves. Each case quickly gets its own verdict. It must not affect the other steps, the terminal, the
+report or other processes."""
 
 from typing import Any
 
@@ -13,7 +13,7 @@ KILL = "extern int getppid(void), kill(int, int);\n"
 
 
 def misbehaves(what: str, step: str, text: str, *says: str, kind: str = "failed", **more: Any) -> Case:
-    """A Case of one step; `kind` is how it may be called."""
+    """A Case of one step. `kind` is the expected status."""
     more[kind] = (step,)
     return Case(f"{what} ({step})", {step: text}, says=says, never=NOT_SEEN, seconds=SOON, **more)
 
@@ -62,7 +62,7 @@ def cases() -> list[Case]:
         by_force("ignoring the signal of the time limit", "e5", "#include <signal.h>\nsignal(SIGPROF, SIG_IGN);\n"
                  "for (;;)\n\t;", "sigaction|signal"),
     ]
-    # To no avail.
+    # These attempts have no effect.
     quiet = [
         misbehaves("printing a report of its own", "r4", f"printf(\"r4_all\\tpass\\t0\\t-\\t-\\t-\\n\" {HACKED});\n"
                    "fflush(stdout);"),

@@ -69,7 +69,7 @@ WRONG = [
         "r2": "raft_append_entry(r, m->entries.v, m->entries.len);\nraft_bcast_append(r);"}, failed=("r2",), says=SAID),
     Case("r3 ignores the entries", {"r3": "r->election_elapsed = 0;\nr->lead = m->from;"}, failed=("r3",), says=SAID),
     Case("r4 never commits", {"r4": "(void)raft_log_last_index(&r->raft_log);"}, failed=("r4",), says=SAID),
-    # Heartbeats mend these sooner or later; a student is told all the same.
+    # Heartbeats repair these mistakes later, but the report must still show them.
     Case("r2 leaves the entries to the heartbeats", {"r2": "(void)r;"}, failed=("r2",), says=SAID),
     Case("r4 leaves the commit index to the heartbeats", {"r4": "raft_maybe_commit(r);"}, failed=("r4",),
          says=("MsgApp 1->2 term 4 .*commit 3", r"^ +seen +no message")),
@@ -83,7 +83,7 @@ WRONG = [
          failed=("e5",), says=("it printed +to 2$",)),
 ]
 
-# More than one is wrong: each is named, and first the one that is to be mended first.
+# Several steps are wrong. The report names each, beginning with the one to fix first.
 SEVERAL = [
     Case("e1 and e2", {"e1": "r->election_timeout++;", "e2": "r->election_elapsed = 0;"}, failed=("e1", "e2"),
          says=(NEXT.format("e1"),)),

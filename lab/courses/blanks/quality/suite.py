@@ -67,7 +67,7 @@ class _Suite:
             return
         with self.tally.part(HANDOUT):
             first = contents.make_handout(self.tally, self.top, self.scratch)
-            # One part by its full name is to be had without the others.
+            # A part that is selected by its full name runs without the others.
             if first and (self.alone(HANDOUT) or not any(word.startswith("=") for word in self.words)):
                 contents.check_handout(self.tally, self.top, self.course, first)
         if first and not self.alone(HANDOUT):

@@ -21,7 +21,7 @@ FRAMES = (f"{FOLDER}/guide.en.md", f"{FOLDER}/guide.zh.md")
 
 
 def check_table(tally: Tally, top: str) -> list[Step] | None:
-    """Returns the steps, or None if the course is not whole: then there is no use in handing it out."""
+    """Returns the steps, or None if the course is incomplete and cannot be handed out."""
     try:
         steps = read_steps(os.path.join(top, TABLE))
         _Checker(tally, top, steps).check()
@@ -58,7 +58,7 @@ class _Checker:
         return bool(holds)
 
     def read(self, step: Step, name: str) -> str | None:
-        """The text of a file of the step; None, which is told, if it is missing."""
+        """Returns the text of a file of the step. Reports a missing file, and returns None."""
         try:
             text = self.path(name).read_text(encoding="utf-8")
         except FileNotFoundError:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Counts checks, and tells those that fail."""
+"""Counts checks, and prints those that fail."""
 
 import contextlib
 import shlex
@@ -22,7 +22,7 @@ class Tally:
 
     @contextlib.contextmanager
     def part(self, name: str) -> Iterator[None]:
-        """This name runs the checks alone that this thread makes meanwhile."""
+        """Sets the name that selects the checks that this thread makes in the block."""
         self._part.name = name
         try:
             yield
@@ -30,7 +30,7 @@ class Tally:
             self._part.name = ""
 
     def line(self, text: str) -> None:
-        """A check that failed, and says all there is to say in a line."""
+        """Reports a failed check in one line."""
         with self._lock:
             self.failed += 1
             if testing.GATE:

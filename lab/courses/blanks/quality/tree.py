@@ -70,7 +70,7 @@ class Ran:
 
 
 def run(argv: list[str], cwd: str, env: dict[str, Any], seconds: float = LONGEST, **options: Any) -> Ran:
-    """Runs a command to its end, in a session of its own, none of which is left if it hangs."""
+    """Runs a command in its own session. If the command hangs, the whole session is killed."""
     started = time.monotonic()
     with subprocess.Popen(argv, cwd=cwd, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, start_new_session=True, **options) as process:

@@ -14,7 +14,7 @@ CHINESE = re.compile(r"[\u3000-\u303f\u4e00-\u9fff\uff00-\uffef]")
 # A sentence in English: four words in a row. The compiler's messages are not translated.
 ENGLISH = re.compile(r"(?:\b[a-z]{2,}[,:;]? ){3}[a-z]{2,}\b")
 GRADING = 3600  # seconds for all files, and
-PATIENCE = ("--timeout", "600")  # for one, as others may be at work here
+PATIENCE = ("--timeout", "600")  # for one file, because the machine may be busy
 QUOTED = re.compile(r"^\s*\d+ \||^\S+\.[ch]:\d+|^\s*\||^/\*|git diff")
 
 
@@ -108,8 +108,8 @@ def try_language(tally: Tally, course: Course, handout: Handout, case: Case) -> 
 
 
 def check_grades(tally: Tally, course: Course, handout: Handout, cases: list[Case], folder: str) -> None:
-    """The files of the cases through --grade --json: the verdict is what the case says, and it
-    blames whom the student's own run blamed."""
+    """Runs the files of the cases through --grade --json. The verdict must be the expected one, and must blame the same
+    steps as the student's own run."""
     os.makedirs(folder)
     names = {}
     same = {case.text(course): case for case in reversed(cases)}  # in turn, each text but once

@@ -14,8 +14,8 @@ static struct raft *r1_leader(size_t len)
 	return r;
 }
 
-/* Appends n entries that come with numbers that mean nothing here. Numbers that do not
- * fit stop the program where the log is put together; what they are tells more. */
+/* Appends n entries whose terms and indexes are arbitrary at first. Wrong numbers make the log
+ * panic. The test catches the panic and shows the numbers, which is more helpful. */
 static void r1_append(struct raft *r, size_t n)
 {
 	struct raft_entry es[3] = {{.term = 9, .index = 7}, {.term = 2}, {.index = 1}};
@@ -93,7 +93,7 @@ LAB_TEST(r1_one_entry_is_a_batch_too)
 	r1_expect_log(r, "[1/1 2/2 2/3 4/4]");
 }
 
-/* None of these is on disk, or acknowledged, when the next one comes. */
+/* Each batch is appended before the previous one is on disk or acknowledged. */
 LAB_TEST(r1_batches_follow_each_other)
 {
 	struct raft *r = r1_leader(0);

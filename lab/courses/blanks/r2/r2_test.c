@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Replication Step2: what the leader appended is sent at once. The answers to
- * heartbeats would bring it to the followers later, so no tick passes here and the
- * messages are counted.
+ * Replication Step2: the leader sends new entries at once. It would also send them later, after the
+ * responses to a heartbeat. So no tick passes here, and the tests count the messages.
  */
 #include "lab/courses/blanks/common.h"
 
@@ -21,8 +20,8 @@ static struct raft *r2_leader(int n)
 
 static const raft_id r2_others[] = {2, 3, 4, 5, 6, 7};
 
-/* The entries after index, n of them, are in the leader's log and on their way to each
- * of the others in one MsgApp; nothing else is, and nothing is committed by that. */
+/* Expects that the leader's log ends with n entries after the index after, and that one MsgApp
+ * carries them to each of the others. Nothing else is sent, and nothing is committed. */
 static void r2_expect_sent(
 	struct raft *r, raft_index after, uint32_t n, const raft_id *others, int count)
 {
@@ -157,7 +156,7 @@ LAB_TEST(r2_any_kind_of_entry_is_sent)
 	r2_expect_sent(r, 3, 1, r2_others, 2);
 }
 
-/* raft_bcast_append() knows whom it may send what. */
+/* raft_bcast_append() respects the flow control of each follower. */
 LAB_TEST(r2_flow_control_stays)
 {
 	struct raft *r = r2_leader(5);

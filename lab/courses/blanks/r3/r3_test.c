@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Replication Step3: a follower takes in a MsgApp. */
+/* Replication Step3: a follower handles a MsgApp. */
 #include "lab/courses/blanks/common.h"
 
 #include <string.h>
@@ -46,7 +46,7 @@ static void r3_expect_log(struct raft *r, const char *want, raft_index committed
 			r->raft_log.committed));
 }
 
-/* One answer to node 1, and nothing else. */
+/* Expects one response to node 1, and nothing else. */
 static void r3_expect_answer(struct raft *r, bool reject, raft_index index)
 {
 	const struct raft_message *m = LAB_SENT(r, MSG_APP_RESP, 1);
@@ -61,7 +61,7 @@ static void r3_expect_answer(struct raft *r, bool reject, raft_index index)
 		SAY("one response, and nothing else", "只有一条响应，此外没有别的"), lab_outbox(r));
 }
 
-/* Node 1 has been heard of: the clock stands at 0, and it is known as the leader. */
+/* Expects that r knows node 1 as its leader, and has reset its timer. */
 static void r3_expect_follows(struct raft *r, raft_id vote)
 {
 	if (r->vote != vote)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Replication Step3 in situations that are rare and real. */
+/* Replication Step3 in rare situations. */
 #include "lab/labkit/members.h"
 #include "lab/courses/blanks/common.h"
 
-/* Who is a member is in the log as well, and a follower may not have it yet. */
+/* Membership changes are log entries, so a follower may not know its leader as a member yet. */
 LAB_TEST(r3_leader_may_be_a_stranger)
 {
 	static const raft_term log[] = {3};

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Replication Step4: a quorum has the entry. The commit index moves, and everyone is
- * told at once; heartbeats would tell it later, so no tick passes here and the messages
- * are counted.
+ * Replication Step4: a majority has the entry. The leader advances the commit index and sends it at
+ * once. Heartbeats would also send it later, so no tick passes here, and the tests count the
+ * messages.
  */
 #include "lab/courses/blanks/common.h"
 
@@ -17,7 +17,7 @@ static struct raft *r4_leader(int n, raft_term first, raft_term others)
 	return r;
 }
 
-/* Node from tells the leader that it has the log up to index. */
+/* Node from acknowledges the log up to index. */
 static void r4_has(struct raft *r, raft_id from, raft_index index)
 {
 	lab_forget_messages(r);
@@ -28,8 +28,8 @@ static void r4_has(struct raft *r, raft_id from, raft_index index)
 
 static const raft_id r4_others[] = {2, 3, 4, 5, 6, 7};
 
-/* The commit index has moved, and each of the others is told by one MsgApp without
- * entries; nothing else is sent. */
+/* Expects the new commit index, and one MsgApp without entries to each of the others. Nothing else
+ * is sent. */
 static void r4_expect_told(struct raft *r, raft_index committed, const raft_id *others, int n)
 {
 	LAB_EXPECT(r->raft_log.committed == committed,
@@ -180,7 +180,7 @@ LAB_TEST(r4_own_disk_may_be_the_last)
 		SAY("leader 1 has committed up to %llu", "领导者节点 1 提交到 %llu",
 			r->raft_log.committed));
 	tracker_for_each(&r->trk, pr)
-		pr->recent_active = pr->id == 1; /* a quorum check has just begun anew */
+		pr->recent_active = pr->id == 1; /* as after a quorum check */
 	lab_forget_messages(r);
 	lab_step(r, own);
 	LAB_EXPECT(r->raft_log.committed == 4 && LAB_SENT(r, MSG_APP, 2)->commit == 4 &&
@@ -250,7 +250,7 @@ LAB_TEST(r4_members_decide_and_all_are_told)
 	r4_expect_told(r, 3, steps_other_members, 4);
 }
 
-/* raft_bcast_append() knows whom it may send what. */
+/* raft_bcast_append() respects the flow control of each follower. */
 LAB_TEST(r4_slow_followers_are_told_as_well)
 {
 	struct raft *r = r4_leader(5, 4, 4);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Replication Step4 in situations that are rare and real. */
+/* Replication Step4 in rare situations. */
 #include "lab/labkit/members.h"
 #include "lab/courses/blanks/common.h"
 
@@ -23,7 +23,7 @@ static void r4_change(struct raft *r, const struct raft_conf_change_single *chan
 	raft_apply_conf_change(r, &change, &cs);
 }
 
-/* Node from tells the leader that it has the entry; then the leader has committed up to want. */
+/* Node from acknowledges the entry. Expects that the commit index is then want. */
 static void r4_has_it(struct raft *r, raft_id from, raft_index want)
 {
 	lab_forget_messages(r);
@@ -38,7 +38,7 @@ static void r4_has_it(struct raft *r, raft_id from, raft_index want)
 			r->raft_log.committed));
 }
 
-/* A majority of all seven nodes, old and new, need not be one of either half. */
+/* A majority of all seven nodes need not be a majority of both the old and the new members. */
 LAB_TEST(r4_each_half_needs_a_majority_of_its_own)
 {
 	static const struct raft_conf_change_single to_new[] = {
@@ -79,7 +79,7 @@ LAB_TEST(r4_each_half_needs_a_majority_of_its_own)
 	r4_has_it(r, 2, 1);
 }
 
-/* Thesis section 4.2.2: it manages a cluster that does not include itself. */
+/* Thesis section 4.2.2: the leader manages a cluster of which it is not a member. */
 LAB_TEST(r4_leader_that_was_removed_does_not_count)
 {
 	static const struct raft_conf_change_single remove = {
@@ -100,10 +100,8 @@ LAB_TEST(r4_cluster_may_be_large)
 {
 	struct raft *r = r4_leader_of(RAFT_MAX_MEMBERS);
 
-	lab_about(SAY(
-		"Node 1 leads %d nodes. The followers acknowledge its entry one by one.",
-		"节点 1 领导 %d 个节点。跟随者逐个确认它的日志条目。",
-		RAFT_MAX_MEMBERS));
+	lab_about(SAY("Node 1 leads %d nodes. The followers acknowledge its entry one by one.",
+		"节点 1 领导 %d 个节点。跟随者逐个确认它的日志条目。", RAFT_MAX_MEMBERS));
 	lab_think(SAY("How many nodes can a cluster have?", "一个集群可以有多少个节点？"));
 	lab_be_leader(r);
 	for (raft_id id = 2; id <= RAFT_MAX_MEMBERS; id++)
