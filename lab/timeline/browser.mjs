@@ -433,7 +433,7 @@ test("all is there in Chinese", async (v) => {
 	await v.open("failed");
 	await v.click("#language");
 	equal(await v.page.getAttribute("html", "lang"), "zh-CN", "the language");
-	truth((await v.text(".card .promise")).includes("leader"), "the promise");
+	equal(await v.text(".card .promise"), (await v.run()).failure.text.zh, "the promise");
 	equal(await v.text(".card .happened"), (await v.run()).story.zh.at(-1).t, "what happened");
 	equal(await v.text(".chapters li .told"), (await v.run()).story.zh[0].t, "the story");
 	const cells = await v.page.locator("h2, h3, th, .card dt, .legend-item, .legend-name, .now h2").allTextContents();

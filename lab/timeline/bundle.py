@@ -86,7 +86,7 @@ def script(folder=None):
                 owner[top] = name
         text = EXPORT.sub("", IMPORT.sub("", text))
         if re.search(r"^(import|export)\b", text, re.M):
-            raise Broken(f"{name}: an import or export of another form than those that are known here")
+            raise Broken(f"{name}: this form of import or export is not supported")
         under_way.pop()
         parts[name] = f"// ---- {name}\n{text.strip()}\n"
 
@@ -106,10 +106,10 @@ def fill(html, style, code, **more):
     """The page with its style and code in their places."""
     for text, end in ((style, "</style"), (code, "</script"), (code, "<!--")):
         if end in text:
-            raise Broken(f"{end} would end the block that it stands in")
+            raise Broken(f"{end} would end the block that contains it")
     for place, text in {**more, "STYLE": style, "SCRIPT": code}.items():
         if html.count(f"@{place}@") != 1:
-            raise Broken(f"page.html: @{place}@ is wanted once")
+            raise Broken(f"page.html: @{place}@ must occur exactly once")
         html = html.replace(f"@{place}@", text)
     return html
 

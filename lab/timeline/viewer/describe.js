@@ -110,7 +110,7 @@ export function leadersStory(run) {
 	const first = run.bands.flatMap((bands, place) => bands.filter((band) => band.role === "L").map(({ from, term }) => ({ from, term, id: run.ids[place] })))
 		.sort((a, b) => a.from - b.from).slice(0, MOST_LEADERS);
 	const told = (words) => first.map((band) => ({ event: band.from, text: words(band) }));
-	return { en: told(({ id, term }) => `node ${id} leads term ${term}`), zh: told(({ id, term }) => `节点 ${id} 领导任期 ${term}`) };
+	return { en: told(({ id, term }) => `node ${id} leads term ${term}`), zh: told(({ id, term }) => `节点 ${id} 是任期 ${term} 的领导者`) };
 }
 
 // Short, for lists.

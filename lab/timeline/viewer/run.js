@@ -36,7 +36,7 @@ export class Run {
 		if (json === null || typeof json !== "object")
 			throw new BadRun("there is no run in this page");
 		if (json.format !== 1)
-			throw new BadRun(`its format is ${text(json.format) || "not said"}; this page reads format 1`);
+			throw new BadRun(`its format is ${text(json.format) || "missing"}; this page reads format 1`);
 		for (const name of ["events", "messages", "nodes"])
 			if (!Array.isArray(json[name]))
 				throw new BadRun(`it has no list of ${name}`);

@@ -22,7 +22,7 @@ class Player {
 		await this.page.waitForSelector(".page:not([inert])");
 		await this.set("#speed", speed);
 		if (elected)
-			await this.says(/^Node \d leads|^节点 \d 领导/);
+			await this.says(/^Node \d leads|^节点 \d 是任期/);
 		if (!lives)
 			await this.click("#play");
 	}
@@ -86,7 +86,7 @@ class Player {
 	}
 
 	async leader() {
-		return Number((await this.page.locator('[aria-label*="leader"]').first().getAttribute("aria-label")).match(/\d/)[0]);
+		return Number((await this.page.locator('[aria-label*="leader"], [aria-label*="领导者"]').first().getAttribute("aria-label")).match(/\d/)[0]);
 	}
 
 	// A finger that goes along these points; held: it rests on the first one until it is a knife.
@@ -118,7 +118,7 @@ test("a leader is elected before one's eyes, and it is said in words", async (p)
 	truth((await p.text("#hint")).includes("stop it"), "another hint");
 	await p.page.click(`[data-place="${leader - 1}"]`);
 	await p.page.click('[data-do="do-stop"]');
-	await p.says(new RegExp(`Node ${leader} led, and is gone`));
+	await p.says(new RegExp(`The leader, node ${leader}, is down`));
 	await p.says(/leads term \d/);
 	truth(await p.leader() !== leader, "who is stopped leads");
 });
@@ -450,7 +450,7 @@ test("committed and applied, and what the leader knows", async (p) => {
 
 test("Space stops and starts time wherever the focus is", async (p) => {
 	await p.open("right", { lives: true });
-	const stands = async () => /Go on/.test(await p.page.getAttribute("#play", "aria-label"));
+	const stands = async () => /Continue/.test(await p.page.getAttribute("#play", "aria-label"));
 	for (const place of ["#write", "#speed", "#moment", "[data-place='1']", "#log-scroll", "#new"]) {
 		const before = await stands();
 		await p.page.focus(place);
@@ -612,7 +612,7 @@ test("a mission ticks off its stages, and ends with what one has understood", as
 	await p.page.waitForSelector(".reached");
 	truth((await p.text(".reached")).includes("term"), "nothing is said of what one has understood");
 	await p.click("#next-mission");
-	truth((await p.text("#missions-panel")).includes("A write, from question to answer"), "the next mission is another one");
+	truth((await p.text("#missions-panel")).includes("A write, from request to answer"), "the next mission is another one");
 });
 
 test("a bug is caught, and the page shows where it was", async (p) => {

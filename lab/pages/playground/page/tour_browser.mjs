@@ -77,7 +77,7 @@ for (const [viewport, locale] of [[SMALL, "en-US"], [PHONE, "zh-CN"]])
 		await done(steps.length - 1);
 		await page.keyboard.press("Escape");
 		await page.waitForSelector("#headline:not([hidden])");
-		equal(await page.locator('[aria-label*="leader"]').count(), 1, "leaders with whom one goes on");
+		equal(await page.locator('[aria-label*="leader"], [aria-label*="领导者"]').count(), 1, "leaders with whom one goes on");
 	}, { viewport, locale, touch: viewport === PHONE });
 
 test("the tour needs no step of the student's", async (q) => {
