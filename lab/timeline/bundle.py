@@ -115,7 +115,7 @@ def fill(html, style, code, **more):
 
 
 def page():
-    """What stands in front of the run, what behind it."""
+    """The text of the page before the run, and the text after it."""
     style, code = "\n".join(map(read, STYLES)), script()
     html = fill(read("page.html"), style, code, STYLE_DIGEST=digest(style), SCRIPT_DIGEST=digest(code))
     head, run, tail = html.partition("@RUN@")

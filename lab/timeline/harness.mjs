@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What tests of a page in a real browser have in common. For each test a line "ok NAME" or "FAILED NAME<tab>why".
-// TESTS in the environment: only those whose names it matches.
+// Shared code of the tests in a real browser. It prints a line for each test: "ok NAME" or "FAILED NAME<tab>why". If
+// TESTS is set in the environment, only tests whose names match it run.
 import { pathToFileURL } from "node:url";
 
 export const DESKTOP = { width: 1440, height: 900 }, PHONE = { width: 390, height: 844 };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Writing JSON: commas come by themselves.
+ * Writes JSON, and inserts the commas for you.
  *
  *	struct json j = {.out = stdout};
  *	json_begin(&j, '{');
@@ -11,7 +11,7 @@
  *	json_end(&j, ']');
  *	json_end(&j, '}');
  *
- * Names (of keys) are written as they are. Errors are left to who looks at ferror(out).
+ * Keys are written without escaping. The caller checks ferror(out) for errors.
  */
 #ifndef LAB_TIMELINE_JSON_H
 #define LAB_TIMELINE_JSON_H
@@ -23,31 +23,31 @@
 
 struct json {
 	FILE *out;
-	bool comma; /* something stands in front of what comes now */
+	bool comma; /* the next value needs a comma before it */
 };
 
 /* json_begin opens an object or an array by its bracket, json_end closes it. */
 void json_begin(struct json *j, char bracket);
 void json_end(struct json *j, char bracket);
-/* json_key names what is written next; json_begin_at opens that. */
+/* json_key writes the key of the next value. json_begin_at also opens that value. */
 void json_key(struct json *j, const char *name);
 void json_begin_at(struct json *j, const char *name, char bracket);
-/* json_line lets what is written next begin a line. */
+/* json_line starts the next value on a new line. */
 void json_line(struct json *j);
 
-/* json_number writes n; what JavaScript cannot count up to becomes 2^53 - 1. */
+/* json_number writes n, but at most 2^53 - 1, the largest safe integer of JavaScript. */
 void json_number(struct json *j, uint64_t n);
-/* json_bytes writes any bytes as a string. What is not UTF-8 becomes U+FFFD, and "<" is
- * escaped: in a page, the string does not leave its <script>. */
+/* json_bytes writes any bytes as a string. Invalid UTF-8 becomes U+FFFD. "<" is escaped, so that
+ * the string can't end its <script> in a page. */
 void json_bytes(struct json *j, const void *data, size_t len);
 void json_text(struct json *j, const char *s);
 void json_null(struct json *j);
 
-/* The same with their names. */
+/* The same, each with a key. */
 void json_number_at(struct json *j, const char *name, uint64_t n);
 void json_text_at(struct json *j, const char *name, const char *s);
 void json_bool_at(struct json *j, const char *name, bool b);
-/* json_unless_zero leaves a 0 out. */
+/* json_unless_zero writes nothing if n is 0. */
 void json_unless_zero(struct json *j, const char *name, uint64_t n);
 /* json_both_at writes a text in both languages; a NULL is replaced by the other. */
 void json_both_at(struct json *j, const char *name, const char *en, const char *zh);

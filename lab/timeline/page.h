@@ -1,27 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The page that shows a run: one HTML file, which needs nothing else to be looked at.
+ * The page that shows a run: one HTML file that needs no other files.
  *
  *	timeline_page_begin(out);
  *	sim_trace_json(out, trace, &texts);
  *	timeline_page_end(out);
  *
- * What stands between is JSON, of the form that format.md describes. It must not contain
- * "<" (in strings it is written \u003c), which would let it out of its <script>.
+ * Between the two calls, write JSON in the form that format.md describes. It must not contain "<",
+ * which could end its <script>; in strings, write \u003c.
  *
- * The page itself, viewer/ put together by bundle.py, is part of the program: see
- * TIMELINE_O in lab/lab.mk.
+ * bundle.py builds the page from viewer/, and it is linked into the program: see TIMELINE_O in
+ * lab/lab.mk.
  */
 #ifndef LAB_TIMELINE_PAGE_H
 #define LAB_TIMELINE_PAGE_H
 
 #include <stdio.h>
 
-/* timeline_page_begin writes what stands in front of the run's JSON. Errors of writing are
- * left to the caller, who asks ferror(out) or looks at what fclose(out) says. */
+/* timeline_page_begin writes the part of the page before the run's JSON. The caller checks
+ * ferror(out) or the result of fclose(out) for errors. */
 void timeline_page_begin(FILE *out);
 
-/* timeline_page_end writes what stands behind it. */
+/* timeline_page_end writes the part after the JSON. */
 void timeline_page_end(FILE *out);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A failure told in at most SIM_STORY_LINES lines: of all that happened only what can have led to
- * it, each event in a line. Meant for a run that has been shrunk.
+ * Describes a failure in at most SIM_STORY_LINES lines. It lists only the events that can have led
+ * to the failure, one in each line. It is meant for a run that has been shrunk.
  */
 #ifndef LAB_TIMELINE_STORY_H
 #define LAB_TIMELINE_STORY_H
@@ -20,7 +20,8 @@ struct sim_story {
 	size_t len;
 };
 
-/* sim_story_tell tells the trace's failure; zh: in Chinese. The last line is what went wrong. */
+/* sim_story_tell describes the trace's failure, in Chinese if zh is set. The last line states the
+ * failure itself. */
 void sim_story_tell(const struct sim_trace *t, bool zh, struct sim_story *story);
 void sim_story_free(struct sim_story *story);
 

@@ -41,7 +41,7 @@ BAD = '</script><img src=x onerror="window.hacked=1"><script>window.hacked=1</sc
 
 
 def two_leaders(*voters):
-    """What nodes 1 and 2 need to lead in one term, if these voters do not remember their votes."""
+    """The actions that make nodes 1 and 2 lead in one term, if these voters forget their votes."""
     votes = "".join(f"deliver {{n}}->{v} MsgVote\ndeliver {v}->{{n}} MsgVoteResp\n" for v in voters)
     return "crash 1\ncrash 2\nrestart 1\nrestart 2\n" + "".join(
         f"campaign {n}\ndrop {n}->{3 - n} MsgVote\n{votes.format(n=n)}" for n in (1, 2))
@@ -65,7 +65,7 @@ class Player:
 
 
 def runs(player):
-    """Those that the browser opens, by name."""
+    """The runs that the browser opens, by name."""
     good, failed = player.play(TROUBLE), player.play(TROUBLE + two_leaders(3), fails=True)
     event = failed["failure"]["event"]
     voted = next(e for e in reversed(failed["events"]) if any("cast MsgVote" in line[1] for line in e.get("l", [])))
@@ -132,7 +132,7 @@ class Page(unittest.TestCase):
                 bundle.VIEWER = before
 
     def test_events_are_told_in_both_languages(self):
-        """What is put into a sentence is put into its translation."""
+        """A sentence and its translation have the same placeholders."""
         told = re.findall(r'^\t"([^"]+)": \["([^"]+)", "([^"]+)"\],$', bundle.words(), re.M)
         self.assertEqual(bundle.read("event_words.inc").count('\n{"'), len(told))
         for name, en, zh in told:
@@ -154,7 +154,7 @@ class Page(unittest.TestCase):
 
 
 class Absent(Exception):
-    """What a test in a browser lacks here."""
+    """This machine lacks something that a test in a browser needs."""
 
 
 def playwright():

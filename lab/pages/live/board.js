@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who the members are, and their logs below each other, index by index, as in the paper's figures.
+// The list of members, with their logs one below the other, index by index, as in the paper's figures.
 import { el, refill, setText } from "../parts/dom.js";
 import { say } from "../parts/words.js";
 import { TERM_COLOURS } from "../parts/kinds.js";
@@ -8,7 +8,7 @@ import { nameOf } from "./live_words.js";
 
 const ENTRY_WIDTH = 5.8; // at least
 
-// What is left of names when what all begin with is taken away: "infra0" is 0.
+// The names without their common prefix: "infra0" becomes 0.
 function shortNames(members) {
 	const names = members.map(nameOf);
 	let same = 0;

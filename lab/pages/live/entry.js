@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the entries of the log ask for: of a put its key and its value, of others a word.
+// Shows the request in a log entry: the key and value of a put, and one word for other requests.
 import { el } from "../parts/dom.js";
 import { say } from "../parts/words.js";
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// What happens in the cluster, as a film: each event has a moment at which it is shown, in milliseconds of
-// performance.now(). As long as nothing of importance happens, that is a blink after it has happened. But the
-// messages of an election take less than a millisecond each, too little for anybody to see: they are given
-// time to fly. What comes after them at the same member follows a little faster, until it has caught up.
+// The events of the cluster as a film. Each event has a moment at which it is shown, in milliseconds of
+// performance.now(). Usually that is shortly after it happened. But the messages of an election take less than a
+// millisecond each, too short to see, so the film slows them down. Later events of the same member play a little
+// faster, until the member has caught up.
 import { lastAtMost } from "../parts/sorted.js";
 import { Entries } from "./entry.js";
 
@@ -154,8 +154,8 @@ export class Film {
 		return best;
 	}
 
-	// When it happened, by one clock for all. Those that seem to be equal are: lines take a while to get here,
-	// some longer than others.
+	// The time of an event, on one clock for all members. Clocks that differ only a little count as equal, because some
+	// lines take longer to arrive than others.
 	time(member, event) {
 		const ahead = member.clock - this.clock;
 		return event.at + (this.settled && Number.isFinite(ahead) && ahead > ONE_CLOCK ? ahead : 0);
@@ -171,7 +171,8 @@ export class Film {
 			!this.open.get(this.key(line))?.length;
 	}
 
-	// What is the same at both ends. (A snapshot that is sent may be newer than the one that was meant.)
+	// A key that is the same at a message's sender and receiver. (The snapshot that is sent may be newer than the one
+	// that was requested.)
 	key({ sent, heard, id, from, to, term, index = 0 }) {
 		const type = sent ?? heard;
 		return [sent ? id : from, sent ? to : id, type, term, type === "MsgSnap" ? 0 : index].join();
@@ -254,7 +255,7 @@ export class Film {
 			this.push(leader, { ...shared, role: "L", lead: line.lead, last: line.last, commit: line.commit });
 	}
 
-	// What a member without a page must be, by what it says to others.
+	// Infers the state of a member without a page from the messages that it sends to others.
 	infer(member, { heard, term }, x) {
 		const known = member.states.at(-1) ?? { role: "F", term: 0, vote: "0", lead: "0", log: [], first: 1, last: 0, commit: 0 };
 		const now = heard.startsWith("MsgPreVote") ? known.term : Math.max(term, known.term);

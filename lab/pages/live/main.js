@@ -41,7 +41,7 @@ class Page {
 		this.worded = 0;
 	}
 
-	// Who was asked tells no more: it is gone, and with it what came through it.
+	// The member that the page asked has stopped answering. It is gone, and so is the news that came through it.
 	ended(url) {
 		const asked = this.film.list().find((m) => (url ? m.urls.includes(url) : m.id === this.first));
 		this.lost = true;

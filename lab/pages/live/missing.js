@@ -5,7 +5,7 @@ import { sayWith, named } from "./live_words.js";
 
 const LOOK_BACK = 12000;
 
-// What the page was built from: { student, empty: ["Election Step1", ...] }.
+// The state of the blanks when the page was built: { student, empty: ["Election Step1", ...] }.
 export const blanks = JSON.parse(document.getElementById("blanks").textContent);
 
 // Since when nobody has led.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// With users switched on, only one with the role root may watch. What is typed goes to the member alone, and
-// the token that it gives is forgotten with the page.
+// With authentication on, only a user with the role root may watch. Name and password go only to the member. Its token
+// is forgotten when the page closes.
 import { el } from "../parts/dom.js";
 import { say } from "../parts/words.js";
 

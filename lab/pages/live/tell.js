@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What is going on, in a sentence or two that need no knowledge of Raft; and what has happened, a line each.
+// Describes the cluster in a sentence or two that need no knowledge of Raft, and lists past events, one line each.
 import { roleNews } from "../parts/kinds.js";
 import { sayWith, named, namedAll } from "./live_words.js";
 import { blanks, whatIsMissing } from "./missing.js";

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What of a playground's module does not depend on students: the rest of the library, the simulator's world and the
-playground itself, compiled for WebAssembly into build/wasm/.
+"""Compiles the parts of a playground's module that students don't change: the rest of the library, the simulator's
+world and the playground itself. The WebAssembly objects go into build/wasm/.
 
-The compiler takes longer to start than to compile one of these files. So it gets many as one text: those of which none
-has a name of its own that another one has, too. What is compiled is kept under a name made of all that went into it."""
+The compiler takes longer to start than to compile one of these files. So files whose private names don't clash are
+compiled together, as one text. Each result is cached under a name that is derived from all its inputs."""
 
 import contextlib
 import glob
@@ -19,7 +19,7 @@ from lab.grader.steps import TOP
 
 TARGET = ("clang", "--target=wasm32-wasi")
 COMPILE = (*TARGET, "-std=c11", "-Os", "-D_GNU_SOURCE", "-I.", "-w", "-c")
-# For what raft.c may call wrongly. What a null pointer and a wrong index lead to, exports.c says.
+# Checks for mistakes in calls from raft.c. exports.c handles null pointers and wrong indexes.
 CHECKS = ("-fsanitize=null,bounds", "-fno-sanitize-recover=all")
 
 FOLDER = os.path.join("build", "wasm")
@@ -27,7 +27,7 @@ BASE, EXPORTS = (os.path.join(FOLDER, name) for name in ("base.o", "exports.o"))
 PARTS = (BASE, EXPORTS)
 KEY = os.path.join(FOLDER, "base.key")
 
-# What of the simulator needs no system: its programs, and what runs code in other processes, stay out.
+# Only the parts of the simulator that need no operating system: not its programs, nor code that starts processes.
 SOURCES = ("raft/*.c", "raft/confchange/*.c", "raft/extra/*.c", "raft/quorum/*.c", "raft/raftpb/*.c",
            "raft/simulation/*.c", "raft/tracker/*.c", "lab/cluster/*.c", "lab/judge/*.c", "lab/sim/chaos/chaos*.c",
            "lab/sim/schedule/life.c", "lab/sim/schedule/schedule.c", "lab/timeline/json.c", "lab/timeline/story.c",
@@ -54,7 +54,7 @@ def found(patterns: Sequence[str]) -> list[str]:
 
 
 def students() -> list[str]:
-    """What students write, and module.py compiles each time: raft.c, and more in another course."""
+    """The files that students write, and that module.py compiles each time: raft.c, and more in other courses."""
     return list(courses.make(courses.of_tree()).files)
 
 

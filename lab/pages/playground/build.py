@@ -34,8 +34,8 @@ def beside(path: str) -> str:
 
 
 def preview(path: str, address: str) -> str:
-    """What others show of a link to the page, if it is known where it will stand: they want a picture that has an
-    address of its own, and take none that lies in the page."""
+    """The tags for the preview of a link to the page, if the page's address is known. A preview needs a picture with
+    its own address; an embedded picture does not work."""
     if not address or not os.path.exists(PREVIEW):
         return ""
     os.makedirs(os.path.dirname(path), exist_ok=True)

@@ -62,7 +62,7 @@ def included(text: str, file: str = RAFT_C) -> str:
 
 @dataclass(frozen=True)
 class Written:
-    """What a student has written."""
+    """A file that a student has written."""
 
     file: str  # "raft/raft.c"
     text: str

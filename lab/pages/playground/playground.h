@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A cluster to play with: it lives by itself (lab/sim/schedule/life.h), people intervene, and are
- * told what has happened since they asked last. The page has it as WebAssembly (exports.c).
+ * A cluster to play with. It runs by itself (lab/sim/schedule/life.h). The caller intervenes, and
+ * asks for the events since its last question. The page uses it as WebAssembly (exports.c).
  */
 #ifndef LAB_PAGES_PLAYGROUND_PLAYGROUND_H
 #define LAB_PAGES_PLAYGROUND_PLAYGROUND_H
@@ -18,46 +18,45 @@ struct playground;
 struct playground *playground_new(void);
 void playground_free(struct playground *pg);
 
-/* playground_begin begins a run, given as the text of a schedule (lab/sim/schedule/schedule.h), ""
- * for a cluster with the usual options, and plays it as far as it says. To be called first, and
- * once.
+/* playground_begin starts a run and plays it to the end of text. text is a schedule
+ * (lab/sim/schedule/schedule.h), or "" for a cluster with the usual options. Call it first, and
+ * only once.
  *
- * Returns: NULL, or what is wrong with the text, for people; then there is nothing to play with. */
+ * Returns: NULL, or a message about an error in the text. After an error there is no cluster. */
 const char *playground_begin(struct playground *pg, const char *text);
 
-/* playground_advance lets the cluster live until that moment, in thousandths of a tick, or until a
- * rule breaks. */
+/* playground_advance runs the cluster until time, in thousandths of a tick, or until a promise
+ * breaks. */
 void playground_advance(struct playground *pg, uint64_t time);
 
-/* playground_step lets the next thing happen. Returns: false if a rule was broken before. */
+/* playground_step runs the next event. Returns: false if a promise was already broken. */
 bool playground_step(struct playground *pg);
 
-/* playground_intervene does what a line without a time says, now. Returns: NULL, or why nothing has
- * happened. */
+/* playground_intervene performs an action now. line is a line of a schedule, without a time.
+ * Returns: NULL, or the reason why nothing happened. */
 const char *playground_intervene(struct playground *pg, const char *line);
 
-/* playground_text gives the run so far, as it can be read again. Ownership: the playground's, until
- * it is asked again. */
+/* playground_text returns the run so far, as a schedule.
+ * Ownership: the playground's; valid until the next call. */
 const char *playground_text(struct playground *pg);
 
-/* When the code under test has ended in the middle of something, and the program lives on:
- * playground_under_way tells what was being done, as an action (lab/cluster/action.h), and
- * playground_before the text of the run up to the moment before it. */
+/* Use these after the code under test has crashed in the middle of an action. playground_under_way
+ * returns that action (lab/cluster/action.h). playground_before returns the text of the run up to
+ * the moment before it. */
 const char *playground_under_way(struct playground *pg);
 const char *playground_before(struct playground *pg);
 
-/* playground_again does the events of the run once more, in another cluster, up to the one of that
- * number. begins is called before each of them, for the nodes' starts once, with 0, and with
- * SIZE_MAX when it is done. */
+/* playground_again replays the run in another cluster, up to the event with the number last. It
+ * calls begins before each event: once with 0 for the starts of all nodes, and with SIZE_MAX at the
+ * end. */
 void playground_again(const struct playground *pg, size_t last, void (*begins)(size_t event));
 
-/* playground_at_fault finds the steps of the lab due to which a rule is broken, by playing the run
- * again and again. survives does fn(arg), and tells whether the code under test has come back from
- * it. */
+/* playground_at_fault finds the steps of the lab that broke a promise, by replaying the run several
+ * times. survives calls fn(arg), and tells whether the code under test returned. */
 struct faulty_steps playground_at_fault(
 	const struct playground *pg, bool (*survives)(void (*fn)(void *arg), void *arg));
 
-/* playground_news tells what has happened since it was asked last, as JSON (lab/timeline/format.md). */
+/* playground_news writes the events since its last call, as JSON (lab/timeline/format.md). */
 void playground_news(struct playground *pg, FILE *out);
 
 #endif

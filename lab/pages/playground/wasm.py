@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a WebAssembly module knows of lines: the compiler's table, DWARF 4 in its section .debug_line, as the page
-needs it. A browser says of a crash only at which byte of the module it was.
+"""Reads the line table of a WebAssembly module (DWARF 4, in the section .debug_line) and converts it for the page. For
+a crash, a browser reports only the offset in the module.
 
-Code under test tells of each of its steps by a call that says nothing more (-fsanitize-coverage). Those in the files of
-students are made to say which one it is: so the page can ask which lines have run."""
+The code under test reports each of its steps with a call that has no arguments (-fsanitize-coverage). In the files of
+students, these calls are changed to identify the step. So the page can ask which lines have run."""
 
 import itertools
 import json

@@ -36,7 +36,7 @@ PAGE = os.path.join(HERE, "page")
 NPM = os.path.join(TOP, "build", "site", "npm")
 PACKAGES = os.path.join(NPM, "node_modules")
 PARTS_OF_PAGES = (".py", ".js", ".inc", ".css", ".html", ".sim")
-# What Python needs of the tree; in_page.py and the grader read it.
+# The files of the tree that Python needs in the page; in_page.py and the grader read them.
 FOLDERS = {"lab/grader": (".py",), "lab/courses/": ("description.py", "course.txt", "parts.tsv"),
            "lab/pages/site": (".py", ".h"),
            "lab/pages/playground": PARTS_OF_PAGES, "lab/pages/stage": PARTS_OF_PAGES, "lab/timeline": PARTS_OF_PAGES,

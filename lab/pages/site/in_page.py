@@ -55,7 +55,7 @@ os.chdir(TOP)
 
 
 class PageBuild(Build):
-    """The compiler in the page. What all files have in common was compiled when the site was made."""
+    """The compiler in the page. The parts that all files share were compiled when the site was built."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -185,7 +185,7 @@ def places_in(module: Any) -> list[tuple[int, str]]:
 
 
 def pairs(lines: list[str]) -> list[tuple[str, str]]:
-    """What layout.table() made, as (label, text); lines that are no table have no label."""
+    """Parses the output of layout.table() into (label, text). Lines outside a table have no label."""
     found: list[tuple[str, str]] = []
     for line in lines:
         label = re.match(r"(\S.*?)  +(?=\S)", line)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What clang 14 makes of setjmp() for WebAssembly calls these; a newer one calls what is in the
- * library that the page links (-lsetjmp), and so does longjmp() of both. A function that calls
- * setjmp() keeps a table: which jmp_buf was set at which of its places.
+ * clang 14 turns setjmp() for WebAssembly into calls of these functions. A newer clang calls the
+ * library that the page links (-lsetjmp), and so does longjmp() with both compilers. A function
+ * that calls setjmp() keeps a table of which jmp_buf was set at which of its places.
  */
 #include <stdint.h>
 #include <stdlib.h>

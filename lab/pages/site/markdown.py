@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the lab's texts have of Markdown, as HTML: paragraphs, lists, `code`, **bold**, links."""
+"""Converts the Markdown of the lab's texts to HTML: paragraphs, lists, `code`, **bold**, links."""
 
 import html
 import re

@@ -110,7 +110,7 @@ _Noreturn void runner_fail(const char *file, int line, const char *fmt, ...)
 	host_leave();
 }
 
-/* Who has called is known to the page. */
+/* The page finds the callers, if they are wanted. */
 static bool callers_wanted;
 
 void runner_note_callers(void)
@@ -281,7 +281,7 @@ EXPORT("endless") void export_endless(void)
 	host_end(RUNNER_TIMEOUT, "printed without end");
 }
 
-/* What it asks for when a test has ended. */
+/* The values that the page asks for when a test has ended. */
 #define TELL(type, name, value)                                                                    \
 	EXPORT(#name) type export_##name(void)                                                     \
 	{                                                                                          \

@@ -74,7 +74,7 @@ async function byKeys(page) {
 	await page.getByText("All steps pass").waitFor();
 }
 
-// What people do there, each in the page that the one before has left.
+// The actions of users. Each continues in the page that the previous action left.
 const DEEDS = {
 	"what was written is there again": async (page) => {
 		await page.click(".cm-line");

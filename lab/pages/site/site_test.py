@@ -79,7 +79,7 @@ def make_site(folder: str) -> None:
 
 
 def said(status: str, failure: dict[str, str]) -> dict[str, str]:
-    """What is compared of a step."""
+    """The fields of a step's verdict that are compared."""
     if failure.get("result", "fail") != "fail":
         return {"status": status, "result": "stopped"}  # where and how a crash is noticed depends on the system
     return {"status": status, **{key: failure.get(key, "") for key in SAME}}
@@ -95,7 +95,7 @@ def tried(deed: dict[str, str]) -> bool:
 
 @dataclass
 class Trial:
-    """What is judged, and what compares the page's verdict with the terminal's: a result for each step or test."""
+    """Code to check, and a function that compares the page's verdict with the terminal's for each step or test."""
 
     course: str
     text: str

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a test finds on Linux, and not in WebAssembly's C library: a heap that notices when it is
- * misused and gives memory that is not empty, and the calls that no test may make.
+ * Provides features of Linux that WebAssembly's C library lacks: a heap that detects misuse and
+ * returns memory that is not zeroed, and the calls that no test may make.
  */
 #include "lab/pages/site/host.h"
 #include "lab/pages/site/system/forbidden.h"
@@ -15,7 +15,7 @@
 
 /* ---- Memory -------------------------------------------------------------------------- */
 
-/* What new memory is full of, and what is given back: as MALLOC_PERTURB_=165 does it. */
+/* The bytes that fill new and freed memory, as with MALLOC_PERTURB_=165. */
 #define FRESH 0x5a
 #define STALE 0xa5
 #define ALIVE 0x52616674u
@@ -88,8 +88,8 @@ void *__wrap_realloc(void *p, size_t size)
 	return larger;
 }
 
-/* What malloc() grows by. The C library's asks the engine for each page, and each time that takes
- * it longer than to fill a hundred of them. */
+/* sbrk grows the heap for malloc(). The C library's version asks the engine for each page, and each
+ * request takes longer than filling a hundred pages. */
 void *sbrk(intptr_t more)
 {
 	static uintptr_t top, end;

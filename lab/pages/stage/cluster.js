@@ -48,7 +48,7 @@ export class Cluster {
 		this.on.grown(this.recording, news);
 	}
 
-	// What the student's code does may end in a crash, or never.
+	// The student's code may crash, or never return.
 	#live(how) {
 		let fault = null;
 		try {

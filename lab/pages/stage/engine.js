@@ -61,7 +61,7 @@ class Places {
 		this.places = places.map(([file, ...numbers]) => ({ file: files[file], numbers }));
 	}
 
-	// What exports.c has noted of each place, [event, times, event, times, ...], by lines.
+	// Converts the counts of exports.c for each place, [event, times, event, times, ...], to counts by line.
 	ran(noted) {
 		const found = new Map();
 		this.places.forEach(({ file, numbers }, i) => {
@@ -266,7 +266,7 @@ export class Engine {
 		};
 	}
 
-	// What has happened since the last call; `printed` is what the code has written meanwhile.
+	// The events since the last call. `printed` is the code's output in that time.
 	news() {
 		const news = this.#news({ events: 0, messages: 0, ops: 0 }), missed = this.#missed;
 		if (missed)

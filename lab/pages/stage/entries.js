@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What has become of log entries: which are committed for good, and which writes a node has lost.
+// Tracks which log entries are committed, and which writes a node has lost.
 
 const IS_WRITE = /=/; // "a=5"; "+6" changes the members
 
@@ -34,8 +34,8 @@ export class Entries {
 			this.#compare(event, place, old, view);
 	}
 
-	// What is neither in the node's log any more nor committed, so that its snapshot has it, is lost. A write that was passed
-	// on twice may be there once more, in another entry.
+	// A write is lost if it has left the node's log and is not committed; a committed write is in the snapshot. A write
+	// that was forwarded twice may still exist in another entry.
 	#compare(event, place, old, view) {
 		const { run } = this, before = run.cellsAt(place, event - 1, old.first, old.last), now = run.cellsAt(place, event, view.first, view.last);
 		const gone = [...before].filter(([index, [term, label]]) => IS_WRITE.test(label) && now.get(index)?.[0] !== term && !this.isCommitted(index, term, event) &&

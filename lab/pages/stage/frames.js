@@ -21,7 +21,7 @@ export class Frames {
 		});
 	}
 
-	// Whatever people do may change what is to be seen. away(is): the page is out of sight within another one, or back.
+	// Any input may change the picture. away(is) is called when an embedded page leaves the view, or returns.
 	watch(page, away) {
 		new IntersectionObserver((seen) => away(!seen.at(-1).isIntersecting)).observe(page);
 		for (const name of TOUCHED)

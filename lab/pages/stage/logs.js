@@ -52,7 +52,7 @@ export class Logs {
 		this.height = this.scroll.clientHeight;
 	}
 
-	// What there is to see of a node.
+	// The visible state of a node.
 	look({ run, event }, { id, view, place }) {
 		return [id, view.role, view.first, view.last, view.commit, view.applied, lastAtMost(run.before[place].logEvents, event)].join(" ");
 	}

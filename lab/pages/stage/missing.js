@@ -31,7 +31,7 @@ function ended({ run, moment }, since, ...types) {
 	return found;
 }
 
-// What an event has sent, of a type.
+// The messages of a type that an event has sent.
 const sentBy = (run, e, type) => (run.sentBy.get(e) ?? []).map((i) => run.messages[i]).filter((m) => m.type.startsWith(type));
 
 // The last moment at which a node's clock ran out, and nothing came of it: the event; -1: there is none.
@@ -75,7 +75,7 @@ function whyNoCommit(scene, since) {
 	return ["missing-commit", leader, "Replication Step4"];
 }
 
-// What a client wrote a short while ago is in the leader's log, and waits there for a heartbeat.
+// A client's recent write is in the leader's log, and waits there for a heartbeat.
 function whyNotSent(scene) {
 	const { run, event, leader } = scene;
 	const put = leader && blanks.empty.includes("Replication Step2") && run.ops.findLast((op) => op.kind === "put" && op.call <= event);
@@ -96,7 +96,7 @@ function stuckSince(scene) {
 // "Election Step3" is e3 for raftLab_test.sh.
 const shortName = (step) => step.replace(/^(\w)\w* Step(\d+)$/, (_, kind, number) => kind.toLowerCase() + number);
 
-// What is said instead of how things stand, or null: { tone, title, why, step }.
+// A headline that replaces the usual one, or null: { tone, title, why, step }.
 export function whatIsMissing(scene) {
 	const { leader } = scene, since = stuckSince(scene), isStuck = since >= 0 && (!leader || scene.ticksSince(since) > COMMITS);
 	if (!blanks.student || !blanks.atWork || !(leader ? scene.reached(leader).length >= scene.needed : scene.canElect))

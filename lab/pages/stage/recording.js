@@ -72,7 +72,8 @@ export class Recording {
 		}
 	}
 
-	// Who is paused is in no event: nothing happens there. A node that is stopped meanwhile starts awake.
+	// No event records a pause, because a paused node does nothing. A node that is stopped during a pause restarts
+	// unpaused.
 	readDeeds(text) {
 		this.version++;
 		this.pauses = readText(text).deeds.map(([at, what]) => [at, ...what.split(/\s+/)]).filter(([, word]) => ["pause", "resume", "crash"].includes(word));

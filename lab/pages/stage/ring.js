@@ -64,7 +64,7 @@ export class Ring {
 		return { x1: from.x + ux * edge + x, y1: from.y + uy * edge + y, x2: to.x - ux * edge + x, y2: to.y - uy * edge + y, ux, uy };
 	}
 
-	// What the nodes cover, with the words below them.
+	// The areas that the nodes cover, with their labels.
 	boxes() {
 		const { r } = this;
 		return this.order.map((place) => this.spots.get(place)).map(({ x, y }) => ({ left: x - r, top: y - r, width: 2 * r, height: 2 * r + 32 }));

@@ -84,8 +84,8 @@ export class Scene {
 		return (this.moment - this.run.times[event]) / this.run.tick;
 	}
 
-	// Who has answered a candidate: { yes: [ids], no: [ids], coming: [ids], whose yes is still on its way }; its own vote is the first.
-	// A pre-candidate can't tell an answer from a late one to what it asked before, so that counts, too.
+	// The answers to a candidate: { yes: [ids], no: [ids], coming: [ids whose yes is still on its way] }. Its own vote
+	// is first. A pre-candidate can't tell a new answer from a late answer to an earlier request, so both count.
 	votesFor(node) {
 		const { run } = this, { term, role } = node.view, isPre = role === "P", type = isPre ? "MsgPreVoteResp" : "MsgVoteResp";
 		const asked = this.asksSince(node), from = run.bands[node.place].find((band) => band.term >= term - 1)?.from ?? 0;
@@ -111,7 +111,7 @@ export class Scene {
 		return found;
 	}
 
-	// Those that came to an end a short while ago (in ticks), without having arrived.
+	// The messages that were lost within the last `ago` ticks.
 	lost(ago) {
 		const { axis, run } = this.recording, now = this.moment / run.tick, found = [];
 		axis.eachMessage(now - ago, now, (number) => {
@@ -131,7 +131,7 @@ export class Scene {
 		return !EVERYDAY.has(type) && !(type === "MsgApp" && !x.n);
 	}
 
-	// What a message says, in a word or two; "" for everyday ones.
+	// A message's label, a word or two; "" for routine messages.
 	wordOf({ type, x, from, sentEvent }) {
 		switch (type) {
 		case "MsgVote": return say("says-vote");
@@ -177,7 +177,8 @@ export class Scene {
 		return Math.min(1, (moment - sent) / run.tick / BEAT);
 	}
 
-	// What a client would read at a node: the last write that it has applied, { label, term }, or undefined.
+	// The value that a client would read at a node: the last write that the node applied, { label, term }, or
+	// undefined.
 	valueOf({ view, isAsleep }) {
 		const { committed } = this.recording.entries;
 		for (let index = isAsleep || view.role === "-" ? 0 : view.applied; index > 0; index--)
@@ -207,7 +208,7 @@ export class Scene {
 		return [say("node-says", id, say(`role-${view.role}`), view.term, view.last - 1, view.commit - 1), value && say("node-holds", value.label), isPaused && say("paused")].filter(Boolean).join(", ");
 	}
 
-	// What the client has asked, and heard, a short while ago; and how its last question stands.
+	// The client's recent requests and answers, and the state of its last request.
 	client() {
 		const { run, event } = this, asked = run.ops.filter((op) => op && op.call <= event), last = asked.at(-1), calls = [];
 		if (!last && this.recording.maySleep) // nobody has come so far that a client could ask
@@ -230,14 +231,14 @@ export class Scene {
 		return this.recording.entries.isCommitted(index, term, this.event);
 	}
 
-	// What the leader knows of the others' logs: Map of id to { match, next }.
+	// The leader's view of the other logs: Map of id to { match, next }.
 	progress() {
 		const { leader, run, event } = this, known = leader ? run.progressAt(leader.place, event, this.since(leader)) : new Map();
 		known.delete(leader?.id);
 		return known;
 	}
 
-	// What clients have written and a node has just lost, if that is not long ago (in ticks): { id, labels }.
+	// The writes that a node has lost within the last `ago` ticks: { id, labels }.
 	lostWrites(ago) {
 		const { run } = this, lost = this.recording.entries.lastLost(this.event);
 		return lost && this.ticksSince(lost.event) <= ago ? { id: run.ids[lost.place], labels: lost.labels } : null;
@@ -253,7 +254,7 @@ export class Scene {
 		return label ? { term, label } : null;
 	}
 
-	// What was committed last at the leader, and carried out, if that is not long ago (in ticks) and has a name.
+	// The entry that the leader last committed and applied, if that was within `ago` ticks and the entry has a label.
 	committed(ago) {
 		const { leader, run } = this, commit = leader && run.commits.findLast((c) => c.event <= this.event && c.place === leader.place);
 		if (!commit || commit.commit > leader.view.applied || this.ticksSince(commit.event) > ago)

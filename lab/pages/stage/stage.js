@@ -46,12 +46,12 @@ export class Stage {
 		this.isSmall = Math.min(this.width, this.height) < SMALL;
 	}
 
-	// What it shows beside the scene: as long as that and the scene are the same, and nothing moves, it need not be drawn.
+	// The stage's own state. No new drawing is needed while this and the scene stay the same, and nothing moves.
 	get look() {
 		return JSON.stringify([this.width, this.height, this.pointed, this.chosen, this.hinted, this.celebrated, this.knife?.length]);
 	}
 
-	// What jumps is seen to move.
+	// Turns a jump of a value into a smooth movement.
 	ease(key, value) {
 		const before = this.eased.get(key) ?? value, now = this.still || value < before ? value : before + (value - before) * Math.min(1, this.passed / EASE);
 		this.eased.set(key, now);
@@ -158,7 +158,7 @@ export class Stage {
 			this.canvas.after(...order);
 	}
 
-	// What a screen reader says of each node; changed only when it is another text.
+	// Sets each node's text for screen readers, if it has changed.
 	nameButtons() {
 		for (const [place, button] of this.buttons) {
 			const text = this.scene.describe(this.scene.nodes[place]);
@@ -167,7 +167,7 @@ export class Stage {
 		}
 	}
 
-	// What is at a point: { message }, { place } or { link }; near: how far beside it one may point.
+	// The thing at a point: { message }, { place } or { link }. near is the tolerance.
 	at(x, y, near) {
 		let best = null, least = near + 8;
 		for (const hit of this.hits) {

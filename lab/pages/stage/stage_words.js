@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What is said of a cluster on the stage, in English and Chinese, beside the words of the timeline. {0}, {1}: what is put in.
+// The texts of the stage, in English and Chinese. They add to the words of the timeline. {0} and {1} stand for values.
 import { learnWords } from "../parts/words.js";
 
 learnWords({
@@ -31,10 +31,10 @@ learnWords({
 	"tell-dark": ["All nodes are stopped", "所有节点都停了"],
 	"tell-dark-why": ["Start one: choose it, then “Start it”.", "选一个节点，然后点“启动”。"],
 	"tell-begin": ["Nobody leads yet", "还没有领导者"],
-	"tell-begin-why": ["The ring around a node is its timer. The node whose timer expires first asks for votes. It needs more than half of them.", "节点周围的圆环是它的计时器。最先到时的节点会请求投票，它需要过半数的选票。"],
+	"tell-begin-why": ["The ring around a node is its timer. The first timer that expires starts an election. The winner needs more than half of the votes.", "节点周围的圆环是它的计时器。最先到时的节点会发起选举，它需要过半数的选票。"],
 	"tell-nobody": ["Nobody leads", "没有领导者"],
 	"tell-lost": ["The leader, node {0}, is down", "领导者节点 {0} 停止了"],
-	"tell-lost-why": ["It sends no heartbeats, so the other timers run down. The node whose timer expires first asks for votes.", "它不再发送心跳，其他节点的计时器一直在走。最先到时的节点会请求投票。"],
+	"tell-lost-why": ["It sends no heartbeats, so the other timers run down. The node whose timer expires first starts an election.", "它不再发送心跳，其他节点的计时器一直在走。最先到时的节点会发起选举。"],
 	"tell-few": ["Nobody can be elected", "选不出领导者"],
 	"tell-few-why": ["A leader needs {0} of {1} votes, but too few nodes reach each other. Start nodes, or heal links.", "需要 {1} 个节点中 {0} 个的选票，而互相能联系到的不够。请启动节点或恢复链路。"],
 	"tell-stands": ["Node {0}’s timer has expired: it asks for votes in term {1}", "节点 {0} 的计时器到时：它在任期 {1} 请求投票"],

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What is going on, in plain words: a sentence, and one that says why. For somebody who has never heard of Raft.
+// Describes the cluster for beginners: a headline, and a sentence that explains it.
 import { ARRIVED } from "../parts/kinds.js";
 import { say } from "../parts/words.js";
 import { whatIsMissing } from "./missing.js";
@@ -46,8 +46,8 @@ function tellCandidates(scene) {
 	return told("vote", key, [id, view.term], asksFirst ? "tell-asks-why" : "tell-stands-why", [yes.length, needed, voters.length]);
 }
 
-// What a client has asked for, and the leader has not committed yet. One of an earlier term has to wait for one of the
-// leader's own.
+// Describes a client's request that the leader has not committed yet. An entry of an earlier term must wait for an
+// entry of the leader's own term.
 function tellWaiting({ leader }, { term, label }) {
 	if (term < leader.view.term)
 		return tellEntry(label, "tell-inherited", "tell-inherited-change", "tell-inherited-why", [term, leader.view.term]);

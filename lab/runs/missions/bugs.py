@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Catch the bug: the finished raft.c with one mistake of lab/quality/ in it, as modules for the page.
+"""Catch the bug: builds the finished raft.c with one mistake of lab/quality/ in it, as modules for the page.
 
-They have everything but raft.c in common. So the page gets the module without a mistake whole, and a patch of it for
-each of the others (patch.py). What was wrong stands packed beside that, so that nobody reads it by chance."""
+The modules differ only in raft.c. So the page gets the whole module without a mistake, and a patch for each of the
+others (patch.py). Each solution is packed, too, so that nobody reads it by accident."""
 
 import difflib
 import hashlib
@@ -23,7 +23,7 @@ from lab.runs.missions.patch import Base
 from lab.pages.playground.module import LINK, PARTS, TARGET, included, packed
 from lab.sim.test.mistakes import ROOT, Mistake
 
-# What a mistake does not call any more is kept all the same: else all functions behind it would have other numbers.
+# Keeps a function that one mistake no longer calls. Otherwise all later functions would get other numbers.
 KEPT = """
 __attribute__((export_name("kept"))) bool kept(struct raft_log *l, struct entry_id id)
 {
@@ -87,8 +87,8 @@ def as_read(found: Iterator[Change], source: str) -> Iterator[Change]:
 
 
 def solution(mission: Mission, source: str, wrong: str) -> dict[str, Any]:
-    """What the page shows when the bug is caught. It names no lines, for the student's raft.c has others; but the step
-    of the lab that they are in, for that is the student's to write (page/missions.js)."""
+    """The solution that the page shows when the bug is caught. It has no line numbers, because the student's raft.c has
+    others. It names the step that contains the lines, because the student has to write that step (page/missions.js)."""
     blanks = Source(source).blanks.values()
     return answer(mission, "") | {
         "changed": [{"function": function_at(source, line), "was": was, "is": becomes,

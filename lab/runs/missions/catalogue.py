@@ -23,7 +23,7 @@ Text = dict[str, str]  # by language
 
 
 class BadMission(Exception):
-    """What is wrong with a file."""
+    """An error in a mission's file."""
 
 
 @dataclass
@@ -99,7 +99,7 @@ def to_read(mission: Mission, source: str) -> list[dict[str, Any]]:
 
 
 def question(mission: Mission) -> dict[str, Any]:
-    """What the page has of a mission before it is reached."""
+    """The texts that the page gets before the mission is solved."""
     shown = {"name": mission.name, "title": mission.one("title"), "task": mission.one("task"),
              "hints": mission.texts["hint"], "begin": mission.begin}
     return shown | ({"stages": mission.texts["stage"]} if "stage" in mission.texts else {})

@@ -19,7 +19,7 @@ PACKED = ("module", "answer")  # of a bug: what nobody is to read by chance
 
 @functools.cache
 def bugs() -> dict[str, Any]:
-    """What bugs.py packs; none if this is a handout that was made without.
+    """The bugs that bugs.py packs; none in a handout that was made without them.
 
     Requires: make_base() of lab/pages/playground/module.py."""
     if BANK.exists():

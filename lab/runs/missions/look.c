@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What stages ask about the cluster.
+ * The questions that stages ask about the cluster.
  */
 #include "lab/runs/missions/missions_internal.h"
 #include "raft/ids.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Missions: something that a player is to bring about in a living cluster. Whoever lets it live
- * tells of each event, and learns when it has come about.
+ * Missions: goals that a player has to reach in a running cluster. The caller runs the cluster,
+ * reports each event, and learns when the goal is reached.
  *
  *	struct mission *m = mission_new("two-leaders", sim);
  *	...
  *	if (mission_allows(m, "cut 1->2"))	before each intervention
- *		...				do it, and if it could happen:
+ *		...				do it, and if it was possible:
  *		mission_moved(m, "cut 1->2");
  *	...
  *	sim_do(sim, &action);			each event
@@ -14,8 +14,8 @@
  *	...
  *	mission_json(&j, m);
  *
- * In the text of a run a comment names the mission that is played: "# mission two-leaders".
- * All functions take a NULL as "none": everything is allowed, nothing is to be reached.
+ * In the text of a run, a comment names the mission: "# mission two-leaders". All functions accept
+ * NULL for "no mission": then everything is allowed, and there is no goal.
  */
 #ifndef LAB_RUNS_MISSIONS_MISSIONS_H
 #define LAB_RUNS_MISSIONS_MISSIONS_H
@@ -23,8 +23,8 @@
 #include "lab/timeline/json.h"
 #include "lab/cluster/trace.h"
 
-/* A mission begins with a cluster that has a leader, and perhaps a past. What is done before this
- * moment belongs to that: it is always allowed, and it is no move of the player's. */
+/* A mission begins with a cluster that has a leader, and perhaps earlier events. Actions before
+ * this moment set that up: they are always allowed, and don't count as moves. */
 #define MISSION_BEGINS (10 * SIM_TICK)
 
 struct mission;
@@ -37,16 +37,16 @@ struct mission;
 struct mission *mission_new(const char *name, const struct sim *sim);
 void mission_free(struct mission *m);
 
-/* mission_allows tells whether the player may do what a line says ("crash 2") now. */
+/* mission_allows tells whether the player may perform an action ("crash 2") now. */
 bool mission_allows(const struct mission *m, const char *line);
-/* mission_moved: the player has done it. */
+/* mission_moved records that the player has performed it. */
 void mission_moved(struct mission *m, const char *line);
 
-/* mission_look looks at the cluster after an event, also after the one that broke a rule. It costs
- * no more than a look at each node. */
+/* mission_look checks the cluster. Call it after each event, also after one that broke a promise.
+ * It costs no more than one look at each node. */
 void mission_look(struct mission *m);
 
-/* mission_json writes what has been reached, as README.md says; null if there is no mission. */
+/* mission_json writes the mission's state, as README.md describes; null if there is no mission. */
 void mission_json(struct json *j, const struct mission *m);
 
 #endif

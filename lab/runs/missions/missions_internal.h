@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the files of missions.h share. A mission has a few stages, one after the other. Each is a
- * function that looks at the cluster after an event and tells whether the stage is reached; it may
- * remember what the next ones need.
+ * Declarations that the files behind missions.h share. A mission has a few stages, in order. Each
+ * stage is a function that checks the cluster after an event and tells whether the stage is
+ * reached. It may store values for later stages.
  *
- * All looks go to what the trace knows of each node. It knows it of nodes that are down, too, and
- * asks nothing of a raft that may be wrong.
+ * Stages read only the trace's view of each node. The trace also knows nodes that are down, and it
+ * does not call a raft that may be wrong.
  */
 #ifndef LAB_RUNS_MISSIONS_MISSIONS_INTERNAL_H
 #define LAB_RUNS_MISSIONS_MISSIONS_INTERNAL_H
@@ -36,7 +36,7 @@ struct mission {
 	unsigned reached;              /* stages */
 	unsigned moves;
 	uint64_t drawn_at; /* when a link was cut or healed last; UINT64_MAX: never */
-	/* What stages remember, for themselves and for those after them. */
+	/* Values that stages store, for themselves and for later stages. */
 	raft_id node;
 	raft_term term;
 	uint64_t at;
@@ -51,15 +51,16 @@ static inline const struct sim_view *mission_view(const struct mission *m, raft_
 	return &m->trace->last[id];
 }
 
-/* mission_event is what has just happened. */
+/* mission_event returns the latest event. */
 const struct sim_trace_event *mission_event(const struct mission *m);
 
-/* mission_leader is who leads in the highest term, mission_stale_leader who still leads in the
- * lowest of several. Returns: 0 if there is none. */
+/* mission_leader returns the leader of the highest term. If there are several leaders,
+ * mission_stale_leader returns that of the lowest term. Returns: 0 if there is none. */
 raft_id mission_leader(const struct mission *m);
 raft_id mission_stale_leader(const struct mission *m);
 
-/* mission_quorum is how many votes it takes, as the best informed node knows the members. */
+/* mission_quorum returns the size of a majority, by the members that the best informed node
+ * knows. */
 unsigned mission_quorum(const struct mission *m);
 bool mission_is_voter(const struct mission *m, raft_id id);
 
@@ -74,7 +75,7 @@ struct mission_entry mission_last_write(const struct mission *m, raft_id id);
 /* mission_holders counts the voters that have an entry in their logs, up or down. */
 unsigned mission_holders(const struct mission *m, struct mission_entry e);
 
-/* mission_committed tells whether any node knows that it is committed up to index. */
+/* mission_committed tells whether any node knows that the log is committed up to index. */
 bool mission_committed(const struct mission *m, raft_index index);
 
 /* mission_in_force tells whether any node has applied the write of an operation. */

@@ -27,7 +27,7 @@ class Base:
         return min(size, most)
 
     def patch_to(self, new: bytes) -> bytes:
-        """What makes new of it."""
+        """The patch that turns the base into new."""
         steps, start, size, fresh, at = [], 0, 0, bytearray(), 0
         while at < len(new):
             follows = start + size + len(fresh)  # mostly it goes on as in the base

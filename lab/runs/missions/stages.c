@@ -188,7 +188,7 @@ static bool write_vanished(struct mission *m)
 
 /* ---- Far behind ----------------------------------------------------------------------------- */
 
-/* What a node lacks is not in the leader's log any more. */
+/* A node lacks entries that the leader's log no longer has. */
 static bool left_behind(struct mission *m)
 {
 	raft_id lead = mission_leader(m);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The viewer: the run, what of it is looked at, and the parts that show it. Whatever changes
-// goes through here; the parts are drawn anew once before the next frame.
+// The viewer: the run, the current view of it, and the parts that show it. All changes go through here, and the parts
+// are redrawn once before the next frame.
 import { el, icon, iconButton } from "../../pages/parts/dom.js";
 import { say, speak, inLanguage, languageName, switchLanguage } from "../../pages/parts/words.js";
 import { readColours, watchTheme, watchPrinting, stillness } from "../../pages/parts/theme.js";
@@ -323,7 +323,7 @@ export class App {
 			this.readOut.textContent = say("nothing");
 	}
 
-	// What the mouse points at: {event, message?, op?} or null.
+	// Sets the thing under the mouse: {event, message?, op?} or null.
 	point(found, x, y) {
 		const same = found && this.pointed && found.event === this.pointed.event && found.message === this.pointed.message;
 		this.canvas.classList.toggle("on-something", Boolean(found));

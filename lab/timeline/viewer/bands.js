@@ -62,7 +62,7 @@ function drawCuts(pen, app, x) {
 	}
 }
 
-// What lies behind the messages.
+// Draws the background of the messages.
 export function drawGround(pen, app, x) {
 	const { lanes, colours, chosen } = app;
 	if (chosen >= 0)

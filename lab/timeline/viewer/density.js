@@ -25,7 +25,7 @@ export class Density {
 			}
 	}
 
-	// What a full bar stands for at a level: nearly the most that any bin there has.
+	// The count that a full bar represents at a level: nearly the maximum of the bins there.
 	full(level, shown) {
 		const sums = new Float64Array(BINS >> level);
 		let most = 1;

@@ -13,7 +13,7 @@ const phrase = (name, ...values) => say(`event ${name}`, ...values);
 const joined = (...parts) => parts.filter(Boolean).join(phrase("comma"));
 const n = (value) => (Number.isFinite(value) ? value : 0);
 
-// What went wrong. The detail is English; the story's last line says the same in both languages.
+// Describes the failure. Its detail is English; the story's last line has the same in both languages.
 export function brokeText(run) {
 	const last = run.story.zh.at(-1);
 	return languageName() === "zh" && last?.event === run.failure.event ? last.text : run.failure.detail;
@@ -28,7 +28,7 @@ export function promiseOf(failure) {
 // The papers' names of messages are etcd's to the words, and a pre-vote says what a vote says.
 const LIKE = { RequestVote: "MsgVote", AppendEntries: "MsgApp", InstallSnapshot: "MsgSnap", MsgPreVote: "MsgVote" };
 
-// What a message says, without its kind: "term 2, entries 5–6 behind 4 (term 2), commit 4".
+// The content of a message, without its kind: its term, its entries, its commit index, and so on.
 function contentText({ type, term, x }) {
 	const [, request, answer] = /^(.*?)(Resp)?$/s.exec(type), index = n(x.index), count = n(x.n);
 	const like = (Object.hasOwn(LIKE, request) ? LIKE[request] : request) + (answer ?? "");
@@ -84,7 +84,7 @@ function logText(run, e, old, view) {
 	return phrase(name, from, from + cells.length - 1, term, label ? phrase("comma") + label : "");
 }
 
-// What changed at the node, as short sentences.
+// The changes at the node, as short sentences.
 export function changeTexts(run, e) {
 	const old = run.previous[e], view = run.after[e], place = run.place[e], changes = (name) => view[name] !== old[name];
 	const committed = run.cellsAt(place, e, view.commit, view.commit).get(view.commit);

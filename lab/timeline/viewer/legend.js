@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What stands for what; each item hides and shows what it stands for.
+// The legend. A click on an item hides or shows the things of that kind.
 import { el } from "../../pages/parts/dom.js";
 import { say } from "../../pages/parts/words.js";
 import { drawArrow } from "./arrows.js";

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What happens at a node: ticks of its clock, votes, what it commits, notes; and what
-// clients ask.
+// Draws the marks at a node (ticks of its clock, votes, commits, notes), and the requests of clients.
 import { HALF, LOST } from "../../pages/parts/kinds.js";
 import { lastAtMost } from "../../pages/parts/sorted.js";
 import { drawFlag, lossPath } from "../../pages/parts/shapes.js";
@@ -93,7 +92,7 @@ export function drawClients(pen, app) {
 		if (x2 < -90)
 			return;
 		const open = op.ret < 0, text = opText(op);
-		// One that gets no answer has no end: it is as long as its text, if there is room.
+		// A request without an answer has no end. It is as long as its text, if there is room.
 		const wanted = app.crowded ? 4 : pen.widthOf(text) + (op.refused ? 24 : 10);
 		const width = open ? Math.max(4, Math.min(wanted, view.x(clients.next[i]) - x1 - 4)) : Math.max(3, x2 - x1);
 		const colour = colours[op.kind === "put" ? "kind-prop" : "kind-read"], isPlain = app.crowded || squeezed;

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What each node is at the cursor; the logs one below the other, index by index, as in the
-// paper's figures.
+// The state of each node at the cursor, with the logs one below the other, index by index, as in the paper's figures.
 import { el } from "../../pages/parts/dom.js";
 import { say } from "../../pages/parts/words.js";
 import { confText } from "./describe.js";
@@ -50,7 +49,7 @@ export class Nodes {
 			el("header", {}, el("h2", {}, say("nodes")), this.key()), this.scroll);
 	}
 
-	// What the cells mean.
+	// The legend of the cells.
 	key() {
 		const sample = (names, text) => el("span", { class: "key" }, el("span", { class: `cell small term-2 ${names}`, "aria-hidden": "true" }, "3"), text);
 		return el("div", { class: "keys" }, sample("", say("key-uncommitted")), sample("committed", say("key-committed")),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The run (format.md), checked, and arranged for looking things up. One that goes on grows by append().
+// The run (format.md), checked and indexed. If the run continues, append() extends it.
 import { groupOf, isAnswer, ARRIVED, LOST, CUT, DOWN, ON_WAY } from "../../pages/parts/kinds.js";
 import { lastAtMost } from "../../pages/parts/sorted.js";
 
@@ -88,8 +88,7 @@ export class Run {
 		this.quiet = [];
 	}
 
-	// What comes behind all that was there: events, messages, ops as [number, OP], and messages whose fate has
-	// changed as [number, MESSAGE].
+	// Appends new events and messages. ops are [number, OP], and messages whose fate has changed are [number, MESSAGE].
 	append({ events = [], messages = [], changed = [], ops = [], end = 0 }) {
 		const from = this.count, sent = this.messages.length;
 		this.readEvents(events);
@@ -269,13 +268,13 @@ export class Run {
 			this.important[note.event] = 1;
 	}
 
-	// What a node was after event e.
+	// The state of a node after event e.
 	viewAt(place, e) {
 		const history = this.before[place], k = lastAtMost(history.events, e);
 		return k < 0 ? FIRST_VIEW : history.views[k];
 	}
 
-	// What a node that has led since one event knew of the members' logs after event e: Map of id to { match, next }.
+	// A leader's view of the members' logs after event e: Map of id to { match, next }. It has led since event `since`.
 	progressAt(place, e, since) {
 		const { progress } = this.before[place], found = new Map();
 		for (let k = lastAtMost(progress, e, "event"); k >= 0 && progress[k].event >= since; k--)

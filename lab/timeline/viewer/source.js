@@ -22,7 +22,7 @@ const BY_EVENT = {
 	report: ["step_leader_snap_status"], unreachable: ["step_leader_unreachable"],
 };
 
-// Who is no leader handles what is meant for one in its own way.
+// A node that is not the leader handles messages for the leader in other functions.
 function actual(name, role) {
 	if (!name.startsWith("step_leader_") || role === "L")
 		return name;
@@ -101,7 +101,7 @@ export class Source {
 			names = [tick];
 		else if ((event.k === "deliver" || event.k === "copy") && m && run.previous[e].role !== "-")
 			names = [...(Object.hasOwn(BY_MESSAGE, m.type) ? BY_MESSAGE[m.type] : []), "raft_step"];
-		// Who knows the function itself has it as the event's text.
+		// If the writer of the run knew the function, its name is the event's text.
 		const name = [event.x, ...names.map((wanted) => actual(wanted, run.previous[e].role))]
 			.find((wanted) => wanted && this.functionLine(wanted));
 		return name ? [name, this.functionLine(name)] : null;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What one reads first: which property broke and how it came to that, or what to look at.
+// The part that you read first: which property broke and how that happened, or the points to notice.
 import { el, icon } from "../../pages/parts/dom.js";
 import { copyButton } from "../../pages/parts/widgets.js";
 import { say, inLanguage, languageName } from "../../pages/parts/words.js";

@@ -18,8 +18,8 @@ export class View {
 		this.most = MOST_SCALE[axis.mode];
 	}
 
-	// What was seen whole is seen whole; else what was in the middle stays there, or the
-	// place that one looks at, if that was in view.
+	// If the whole run was visible, it stays visible. Otherwise the middle stays in the middle, and the current place
+	// stays in view if it was in view.
 	resize(width, place, whole) {
 		if (width === this.width)
 			return;

@@ -19,7 +19,7 @@ function put(parts) {
 
 const parts = () => location.hash.slice(1).split("&").filter(Boolean);
 
-// What is played is another thing now: writeAddress("mission=figure-8").
+// Records in the address that the page now plays something else: writeAddress("mission=figure-8").
 export function writeAddress(what) {
 	put([...parts().filter((part) => LECTURE.test(part)), what]);
 }

@@ -31,7 +31,7 @@ export async function bugModule(name) {
 	return patched(await finishedModule(), await unpacked(bugOf(name).module));
 }
 
-// What was wrong: { done, read, changed: [{ function, was: [...], is: [...] }, ...] }.
+// The solution of a bug: { done, read, changed: [{ function, was: [...], is: [...] }, ...] }.
 export async function bugAnswer(name) {
 	return JSON.parse(new TextDecoder().decode(await unpacked(bugOf(name).answer)));
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What one can do to a node, a link or a message: a word for it, its key, and the lines that the engine takes.
+// The actions on a node, a link or a message. Each has a label, a key, and the lines that go to the engine.
 import { say } from "../../parts/words.js";
 
 const READ = "a"; // what clients write and read
@@ -68,7 +68,7 @@ export function healLines(scene) {
 	return [...scene.cut].map((link) => link.split(" ").map((place) => scene.nodes[place].id)).map(([a, b]) => `heal ${a}->${b}`);
 }
 
-// What a client writes without saying where goes to who leads, or else to anybody.
+// A write without a chosen node goes to the leader, or to any node if there is no leader.
 export function writeLines(scene) {
 	const node = scene.leader ?? scene.nodes.find((one) => one.isSeen && one.isUp);
 	return node ? [`put ${node.id} ${READ}=${nextValue(scene)}`] : [];

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What lectures show again and again, at one key each: a split vote, a partition, Figure 8. It is done by the deeds that
-// one has by hand, with the raft.c that is at work, and can be undone like them.
+// Demonstrations for lectures, on one key each: a split vote, a partition, Figure 8. They use the same actions as a
+// player and the current raft.c, and can be undone in the same way.
 import { healLines } from "./deeds.js";
 import { Scene } from "../../stage/scene.js";
 

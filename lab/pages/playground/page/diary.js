@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What has happened, a line each: of all that a run has, only what one wants to remember.
+// The list of a run's important events, one line each.
 import { el } from "../../parts/dom.js";
 import { roleNews } from "../../parts/kinds.js";
 import { lastAtMost } from "../../parts/sorted.js";
@@ -27,7 +27,7 @@ function lineOf(run, e) {
 
 const answerOf = (run, op) => (op.kind === "put" ? ["good", "said-confirmed", `${op.key}=${op.value}`] : ["good", "said-read", op.node, op.key, op.value || "–"]);
 
-// What stands in a line of a story: its time leads to its moment, and so does all of the line but the words that are explained in it.
+// One line of a story. A click on its time or its text goes to its moment, except on a word of the glossary.
 export function storyLine(moment, text, go) {
 	const time = (moment / 1000).toFixed(1);
 	return [el("button", { type: "button", title: say("go-there"), "aria-label": `${say("go-there")}: ${time}`, onclick: () => go(moment) }, el("time", {}, time)), el("span", {}, text)];

@@ -249,7 +249,7 @@ export class Game extends Player {
 
 	// ---- time
 
-	// Whoever has chosen something meanwhile, or not, sees time go on, or stop.
+	// Starts or stops time. If a choice of the player holds time, this always starts it.
 	play() {
 		this.playing = !this.playing || this.holds.size > 0;
 		this.hands.menu.close();
@@ -307,7 +307,7 @@ export class Game extends Player {
 		this.headline.speak(failure && !isPast ? `${said.title}. ${said.why}` : this.diary.latest(this.moment));
 	}
 
-	// What a demonstration has come to.
+	// The headline of the stage at which a demonstration has stopped, or null.
 	explained() {
 		const { said } = this.demos;
 		return said && !this.playing ? { tone: "vote", title: say(`demo-${said}`), why: say(`demo-${said}-why`) } : null;

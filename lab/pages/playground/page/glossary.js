@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Explains words where they stand: to who points at one, touches it, or comes to it by Tab. Whatever part of the page says a word of
-// the glossary, it is found and marked, once in a sentence. What is a button already has its own meaning, and stays as it is.
+// Explains a word when you point at it, touch it, or reach it with Tab. Words of the glossary are found and marked in
+// all parts of the page, once in a sentence. Buttons stay as they are, because a click on them has another meaning.
 import { el } from "../../parts/dom.js";
 import { inLanguage, learnWords, say } from "../../parts/words.js";
 import { GLOSSARY, MESSAGES } from "./glossary_words.js";

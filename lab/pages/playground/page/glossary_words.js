@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the words mean that the page uses, for who has never heard of Raft, in English and Chinese. Of each: how it is written, its
-// name first, and what it means. A longer one stands before those that are a part of it.
+// The glossary of the page for beginners, in English and Chinese. Each item has the spellings of a word, its name
+// first, and its meaning. A phrase comes before the words that it contains.
 
 export const GLOSSARY = [
 	[["Hard state", "持久状态"], ["The state that a node writes to disk before it answers, because it must never forget it: its term, its vote and its commit index.",
@@ -34,7 +34,7 @@ export const GLOSSARY = [
 	[["tick|ticks", "时刻"], ["The unit of time here: one step of a node’s clock.", "这里的时间单位：节点的时钟走一格。"]],
 ];
 
-// What a message says to who gets it. From whom to whom stands before that, if it is known.
+// The meaning of each type of message. The page puts sender and receiver in front of it, if they are known.
 export const MESSAGES = {
 	MsgVote: ["Will you vote for me?", "你投票给我吗？"],
 	MsgVoteResp: ["Yes, I vote for you; or: no.", "好，我投给你；或者：不。"],

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What one does to the cluster on the stage: chooses a node, a link or a message and what is to become of it, or
-// cuts through links.
+// The player's input on the stage: choosing a node, a link or a message and an action for it, or cutting through links.
 import { messageText } from "../../../timeline/viewer/describe.js";
 import { el } from "../../parts/dom.js";
 import { say } from "../../parts/words.js";
@@ -41,7 +40,7 @@ export class Hands {
 		this.menu.open({ ...menu, x: left + menu.x, y: top + menu.y }, (deed) => this.game.act(deed.lines));
 	}
 
-	// What lectures need, below the button for it.
+	// Opens the menu for lectures, below its button.
 	chooseDemo(button) {
 		const { left, width, top } = button.getBoundingClientRect(), lecture = { key: "L", word: "lecture", why: "" };
 		this.game.hold("menu", true);

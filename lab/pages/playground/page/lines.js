@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which lines did that? Whoever chooses a moment or a message sees the lines of raft.c that ran then, and how often: in
-// the editor beside this page, or else here. So does who sees a promise broken, or raft.c crash.
+// Shows which lines of raft.c ran at a chosen moment or for a chosen message, and how often. They appear in the editor
+// beside this page, or else here. The same happens when a promise breaks or raft.c crashes.
 //
-// Others tell of it by events on window: lines:moment, lines:message (its number), lines:broken (the steps at fault),
-// lines:fault.
+// Other modules trigger this with events on window: lines:moment, lines:message (its number), lines:broken (the steps
+// at fault), lines:fault.
 import { eventText } from "../../../timeline/viewer/describe.js";
 import { el } from "../../parts/dom.js";
 import { ARRIVED } from "../../parts/kinds.js";
@@ -102,7 +102,7 @@ export class Lines {
 		return this.game.cluster.engine;
 	}
 
-	// Those of one's own file that have run up to an event, as Engine.ran() gives them. What is played again may crash.
+	// The lines of the player's file that ran up to an event, as Engine.ran() gives them. The replay may crash.
 	ranUntil(event) {
 		try {
 			return this.engine.ran(event && event + this.run.starts).filter(({ file, line }) => file === this.source.path && !WITHOUT_CODE.test(this.texts[line]));

@@ -13,8 +13,8 @@ export async function unpackText(packed) {
 	return new TextDecoder("utf-8", { fatal: true }).decode(await unpacked(packed.replace(/-/g, "+").replace(/_/g, "/")));
 }
 
-// Who can follow a link to this page: "all", "here" on this computer, or "nobody", if it stands in another page that has
-// made it itself.
+// Tells who can follow a link to this page: "all", "here" (only this computer), or "nobody" (another page has generated
+// and embedded this one).
 export function linkReaches() {
 	const { protocol, hostname } = location;
 	if (!/^https?:$/.test(protocol))

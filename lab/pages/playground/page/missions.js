@@ -65,8 +65,8 @@ export class Missions {
 			bugs.length > 0 && el("h2", {}, say("bugs")), bugs.length > 0 && el("p", { class: "soft" }, say("bugs-why")), bugs.length > 0 && el("ol", { class: "bugs" }, ...bugs.map(item))];
 	}
 
-	// What was changed in the raft.c of a bug: as far to the left as it goes, so that it can be read in a narrow column.
-	// Of a step of the lab students see only what was wrong, once they have written it themselves.
+	// Shows the changed lines in the raft.c of a bug, without their common indentation, so that they fit a narrow
+	// column. In a step of the lab, students see only the wrong lines, and only after they have written that step.
 	changed({ function: name, was: right, is, step }) {
 		if (blanks.empty.includes(step))
 			return [el("p", {}, say("changed-step", step))];

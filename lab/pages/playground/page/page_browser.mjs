@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What one can do in the playground: node page_browser.mjs PLAYWRIGHT CHROMIUM FOLDER (page_test.py starts it).
-// Nothing here depends on how fast the machine is: a test waits for what has to happen.
+// Tests the playground in a browser: node page_browser.mjs PLAYWRIGHT CHROMIUM FOLDER (page_test.py starts it). No test
+// depends on the speed of the machine: each waits for the result that it expects.
 import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -66,7 +66,7 @@ class Player {
 		return this.page.textContent(selector);
 	}
 
-	// What was done, as it stands in the address: ["crash 2", ...].
+	// The player's actions, as the address records them: ["crash 2", ...].
 	async done() {
 		await this.page.waitForFunction(() => !document.documentElement.dataset.address);
 		const packed = new URLSearchParams((await this.page.evaluate(() => location.hash)).slice(1)).get("r");

@@ -41,7 +41,7 @@ def faulty(right: str) -> bytes:
 
 
 def pages() -> dict[str, str]:
-    """Those that the browser opens, by name."""
+    """The pages that the browser opens, by name."""
     right = read_source(os.path.join(TOP, RAFT_C))
     wrong, empty, endless = right.replace(*FORGETS_ITS_VOTE), BLANK.sub(r"\1\2", right), BLANK.sub(LOOPS, right)
     assert len({right, wrong, empty, endless}) == 4, "raft.c has other lines now"

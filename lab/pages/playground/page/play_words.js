@@ -98,7 +98,7 @@ learnWords({
 	"said-lost": ["Node {0} loses {1}, which was not committed", "节点 {0} 失去了未提交的 {1}"],
 	"said-read": ["Read at node {0}: {1} is {2}", "在节点 {0} 读到：{1} 为 {2}"],
 	"said-note": ["Note at node {0}: {1}", "节点 {0} 的注记：{1}"],
-	"printed": ["What raft.c printed", "raft.c 的输出"],
+	"printed": ["Output of raft.c", "raft.c 的输出"],
 	"said-cut": ["Cut: {0}", "断开：{0}"],
 	"said-mended": ["Healed: {0}", "恢复：{0}"],
 

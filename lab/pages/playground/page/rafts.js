@@ -52,7 +52,7 @@ export class Rafts {
 		return steps.length ? steps : blanks.empty;
 	}
 
-	// What was wrong in the raft.c of a bug.
+	// The mistake in the raft.c of a bug.
 	async answer(mission) {
 		return mission.bug ? bugAnswer(mission.name) : null;
 	}

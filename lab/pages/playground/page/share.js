@@ -36,7 +36,7 @@ export class ShareDialog extends Dialog {
 			this.element.close();
 	}
 
-	// What was done stands in the address.
+	// Records the player's actions in the address.
 	remember() {
 		clearTimeout(this.later);
 		document.documentElement.dataset.address = "behind";

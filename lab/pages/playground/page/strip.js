@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The timeline below the stage: the picture of the lab's timeline, of a run that goes on. Who drags along it
-// goes back in time.
+// The timeline below the stage. It is the picture of the lab's timeline, for a run that is still growing. Drag along it
+// to go back in time.
 import { el, pointIn } from "../../parts/dom.js";
 import { AXIS_HEIGHT, Clients } from "../../../timeline/viewer/lanes.js";
 import { Diagram } from "../../../timeline/viewer/diagram.js";
@@ -21,7 +21,7 @@ class Picture extends Diagram {
 	}
 }
 
-// What the viewer's modules want of an app, for a run that grows.
+// Offers the viewer's modules the interface of an app, for a run that grows.
 export class Strip {
 	// go(moment): shows it.
 	constructor(go) {
@@ -96,7 +96,7 @@ export class Strip {
 			view.left = Math.max(BEGIN, at - room * 0.1);
 		else if (at > view.left + room)
 			view.left = at - room;
-		// Who would see less than half a pixel?
+		// A change of less than half a pixel needs no new drawing.
 		const key = [Math.round(2 * at * view.scale), Math.round(2 * view.left * view.scale), run.count, run.messages.length, colours.panel, this.layout].join();
 		if (this.drawn === key)
 			return;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The tour: for who has never heard of Raft. It stands where the headline does, and leads from step to step of a run; in
-// between the cluster lives, as it always does. Whoever does something to it has left the tour, and plays on from there.
+// The tour for beginners. It replaces the headline, and leads through a run step by step. Between the steps the cluster
+// runs as usual. A player who acts on the cluster leaves the tour, and plays on from there.
 import { el, icon, iconButton, keep, kept } from "../../parts/dom.js";
 import { hasModifier, textButton } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";
@@ -26,8 +26,8 @@ export class Tour {
 		return this.at >= 0;
 	}
 
-	// Who is here for the first time may choose before anything moves. Not if the page stands within another one, which has
-	// its own reason to show it.
+	// Offers the tour to a first-time visitor before anything moves. An embedded page does not, because the outer page
+	// has its own reason to show it.
 	offer() {
 		if (parent !== window || !this.game.rafts.canTour || kept(KEPT_TOUR))
 			return;

@@ -43,7 +43,7 @@ export const STEPS = [
 	{ name: "yours" },
 ];
 
-// What the tour shows, found step by step.
+// Finds the run that the tour shows, step by step.
 export class TourPlan {
 	constructor(engine) {
 		Object.assign(this, { engine, steps: [], text: "", recording: null, at: 0 });

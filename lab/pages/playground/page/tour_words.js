@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the tour says, in English and Chinese. Of each step two texts: what happens, and what there is to know about it. Both are
-// true from the step's beginning to its end, which lab/pages/playground/test/tour.mjs checks.
+// The texts of the tour, in English and Chinese. Each step has a headline and an explanation. Both are true from the
+// step's beginning to its end, which lab/pages/playground/test/tour.mjs checks.
 import { learnWords } from "../../parts/words.js";
 
 export const TOUR_WORDS = {

@@ -65,7 +65,7 @@ class World {
 		return this.recording.isPaused(id, this.moment);
 	}
 
-	// What changes from now on until somebody meddles again.
+	// Tests the changes between now and the player's next action.
 	later(what) {
 		const { run } = this;
 		for (let e = this.event + 1; e < run.count && run.times[e] < this.next; e++)
@@ -74,7 +74,7 @@ class World {
 		return false;
 	}
 
-	// What comes of the first ring that is full, if nobody meddles before: whether its node asks for votes. Voters have one.
+	// Whether the first voter whose timer expires asks for votes, unless the player acts before that.
 	firstAsks() {
 		const { run } = this;
 		for (let e = this.event + 1; e < run.count && run.times[e] < this.next; e++) {
@@ -127,7 +127,8 @@ function commitsWhenTold(w, leader, index) {
 	return !w.later((view, before, id, e) => id === leader.id && view.role === "L" && view.term === leader.term && before.commit < index && (view.commit >= index) !== isSo(e));
 }
 
-// What a leader has committed last is at more than half of those that were voters then: the members may change with it.
+// More than half of the voters have the entry that a leader committed last. These are the voters at that time, because
+// the entry may change the members.
 function gotCommitted(w, leader) {
 	const { event, commit } = w.run.commits.findLast((one) => one.place === leader.place && one.event <= w.event), [term] = w.log(leader).get(commit);
 	return [w.run.previous[event], w.run.after[event]].some(({ conf: { v } }) => 2 * v.filter((id) => w.has(w.node(id), commit, term)).length > v.length);
@@ -187,7 +188,7 @@ const TRUE = {
 	"tell-gone-why": (w, ...rest) => rest.length > 0 && !w.run.ops.some((op) => op.ret >= 0 && op.kind === "put" && w.title[2].split(" ").includes(`${op.key}=${op.value}`)),
 };
 
-// What the picture shows: a solid frame is for good, so no node ever has another entry committed there.
+// A solid frame in the picture is final: no node ever commits another entry at that index.
 function framesHold(w, scene, kept) {
 	for (const node of w.nodes)
 		for (const [index, [term]] of w.log(node))

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""raft.c in WebAssembly: it does what it does here, and the page survives what a student writes. The last line is
-"N passed, M failed". What is wanted is said by `./build.sh --list playground`, and node; without them it is skipped."""
+"""raft.c behaves in WebAssembly as it does natively, and the page survives a student's code. The last line is "N
+passed, M failed". The tests need node and the packages of `./build.sh --list playground`, or they are skipped."""
 
 import json
 import os
@@ -90,7 +90,7 @@ class InWebAssembly(unittest.TestCase):
         return os.path.join(self.folder, name)
 
     def ask(self, text, *calls):
-        """What the engine answers, with this raft.c."""
+        """The engine's answers with this raft.c."""
         with open(self.path("raft.c"), "w", encoding="utf-8") as file:
             file.write(text)
         with open(self.path("raft.wasm"), "wb") as file:
@@ -110,7 +110,7 @@ class InWebAssembly(unittest.TestCase):
         run([*base.TARGET, "-O1", "-D_GNU_SOURCE", "-I.", "-w", "-Wl,--export-table,--export=__stack_pointer",
              "-o", program, os.path.join(HERE, "seeds_main.c"), raft, *base.PARTS])
         here = run([f"{BUILD}/seeds", 1, SEEDS]).splitlines()
-        # What it prints is whole if it ends with "done"; how node ends is of no interest.
+        # The output is complete if it ends with "done". The exit status of node does not matter.
         ran = subprocess.run(["node", "--no-warnings", os.path.join(HERE, "seeds.mjs"), program, "1", str(SEEDS)],
                              cwd=TOP, capture_output=True, text=True, timeout=SECONDS, check=False)
         there = ran.stdout.splitlines()
@@ -190,7 +190,7 @@ class InWebAssembly(unittest.TestCase):
         self.assertEqual(f"{FIVE}live\n60.000 stop\n", text)
 
     def judged(self, script, *args):
-        """What a script says that holds the page's texts against clusters: its last line, if nothing is wrong."""
+        """Runs a script that checks the page's texts against clusters. Returns its last line, if nothing is wrong."""
         for name in ("lab/pages/playground/page", "lab/pages/parts", "lab/pages/stage", "lab/timeline/viewer"):
             shutil.copytree(os.path.join(TOP, name), self.path(os.path.join("page", name)), dirs_exist_ok=True)
         with open(self.path("page/package.json"), "w", encoding="utf-8") as file:

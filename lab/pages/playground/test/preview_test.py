@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What a link to the playground shows (build.py). The last line is "N passed, M failed"."""
+"""Tests the preview of a link to the playground (build.py). The last line is "N passed, M failed"."""
 
 import os
 import sys

@@ -27,7 +27,7 @@ class Moment {
 		return this.nodes.find((node) => node.id === Number(id));
 	}
 
-	// What clients have written, as it stands in a node's log.
+	// The writes of clients in a node's log.
 	writes({ place }) {
 		return [...this.run.cellsAt(place, this.event, 0, Infinity)].sort(([a], [b]) => a - b).map(([, [, label]]) => label).filter(Boolean).join(" ");
 	}
@@ -41,7 +41,7 @@ class Moment {
 		return 2 * nodes.length > this.voters.length;
 	}
 
-	// Those that have the leader's last entry.
+	// The nodes that have the leader's last entry.
 	holders() {
 		const { last } = this.leaders[0];
 		return this.up.filter((node) => node.last >= last);

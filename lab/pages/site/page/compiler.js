@@ -43,7 +43,7 @@ export class Compiler {
 		}
 	}
 
-	// What the driver of clang would start. It wants to see the files that are named.
+	// The command that clang's driver would run. The driver needs the files that argv names.
 	#commandOf(argv, files = {}) {
 		const key = argv.join("\0");
 		if (!this.#commands.has(key)) {

@@ -70,7 +70,7 @@ export class Desk {
 			writing.label(say(file));
 	}
 
-	// What the compiler says: as Writing takes it, and the file if there are several.
+	// Shows the compiler's messages. They have the form that Writing takes, and name the file if there are several.
 	complain(found) {
 		for (const [name, { writing }] of this.#rooms)
 			writing.complain(found.filter(({ file }) => !file || file === name));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the page uses of CodeMirror: esbuild makes one file of it (build.py).
+// The parts of CodeMirror that the page uses. esbuild bundles them into one file (build.py).
 export { basicSetup, EditorView } from "codemirror";
 export { cpp } from "@codemirror/lang-cpp";
 export { indentWithTab } from "@codemirror/commands";

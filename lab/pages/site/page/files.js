@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a student writes as files, and its earlier versions.
+// Saves and opens a student's code as files, and lists its earlier versions.
 import { el } from "../../parts/dom.js";
 import { languageName, say } from "../../parts/words.js";
 import { COURSES } from "./courses.js";

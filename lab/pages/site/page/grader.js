@@ -92,7 +92,7 @@ export class Grader {
 		return this.#keep(this.#answer(argv, text), to);
 	}
 
-	// What the compiler says to that; it is asked but once.
+	// The compiler's answer for these arguments and this text. It is computed only once.
 	#answer(argv, text) {
 		const key = [...argv, DECODER.decode(text)].join("\0"), known = this.#answers.get(key);
 		const answer = known ?? this.#compiler.compile(argv, text);
@@ -147,7 +147,7 @@ export class Grader {
 		this.#lab.prepare(text);
 	}
 
-	// What no test has run of the steps that passed, after the check of this text: {text, lines}
+	// The lines of passed steps that no test has run, after the check of this text: {text, lines}
 	unreached(text, verdict) {
 		const passed = verdict.steps?.filter(({ status }) => status === "passed").map(({ id }) => id) ?? [], { path, been } = this.#reached.most ?? {};
 		if (!passed.length || !path)
@@ -159,7 +159,7 @@ export class Grader {
 		return { text, lines: JSON.parse(unreached("/lines", text, passed.join(" "), been)) };
 	}
 
-	// What ./raftLab_test.sh says of this raft.c. ids: "e1 e2", or "" for all steps.
+	// The verdict of ./raftLab_test.sh on this raft.c. ids: "e1 e2", or "" for all steps.
 	check(text, lang, ids = "") {
 		this.#made.clear();
 		this.#reached.begin();

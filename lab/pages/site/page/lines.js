@@ -53,7 +53,7 @@ const putRan = StateEffect.define(), putUnreached = StateEffect.define();
 const NOTHING = { lines: Decoration.none, times: RangeSet.empty };
 const ran = marks(putRan, NOTHING, () => NOTHING, ({ lines }) => lines);
 
-// What stays is on lines that nobody has touched.
+// After an edit, marks stay only on unchanged lines.
 const unreached = marks(putUnreached, Decoration.none, (lines, changes) => {
 	const touched = [];
 	changes.iterChangedRanges((_from, _to, from, to) => touched.push([from, to]));

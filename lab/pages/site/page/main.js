@@ -256,8 +256,8 @@ async function withServiceWorker() {
 	} catch { /* a private window, or no https: then without */ }
 }
 
-// All that the folder has is kept, so that the page works without a network, in each of its courses. What came past the
-// service worker, or was not wanted yet, is fetched when there is nothing else to do.
+// Stores all files of the folder, so that every course works offline. Files that bypassed the service worker, or were
+// not needed yet, are fetched when the page is idle.
 async function keepAll() {
 	if (!navigator.serviceWorker?.controller)
 		return;

@@ -75,8 +75,8 @@ export class Saves {
 		return this.#own;
 	}
 
-	// Keeps the text, and now and then a version of it. What another tab has written meanwhile becomes a version, too.
-	// Rejects if the storage is full.
+	// Stores the text, and now and then a version of it. A text that another tab has written meanwhile becomes a
+	// version, too. Rejects if the storage is full.
 	async keep(text) {
 		await this.#change(async (now, versions) => {
 			const other = await done(now.get("raft.c"));

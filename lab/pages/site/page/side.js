@@ -112,7 +112,7 @@ export class Side {
 			...(story ? this.#drawStory(story) : []), ...(tests.length ? [this.#drawTests(tests)] : []));
 	}
 
-	// What the tester says of a run, and the run itself.
+	// Draws the tester's report on a run, and the run itself.
 	#drawStory({ text, timeline }) {
 		const key = () => this.#page.showPage(timeline, say("timeline"));
 		return [el("pre", { class: "story" }, text), ...(timeline ? [el("button", { onclick: key }, say("timeline"))] : [])];
@@ -146,7 +146,7 @@ export class Side {
 		];
 	}
 
-	// What the course is about.
+	// Draws the introduction to the course.
 	#drawBegin() {
 		const { begin } = this.#page.course;
 		return begin ? html("div", {}, inLanguage(begin)) : el("p", {}, say("welcome"));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the page says, in English and Chinese. The texts of the lab itself come from courses/NAME.json and the grader.
+// The texts of the page, in English and Chinese. The texts of the lab come from courses/NAME.json and the grader.
 import { kept } from "../../parts/dom.js";
 import { learnWords, speak } from "../../parts/words.js";
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the folder's files, so that the page works offline. It knows the hash of each file and keeps only what matches:
-// never the page of a login that has ended, never half of a folder that is being copied. When the page has been
-// published again, only the files that changed are fetched. What students write is stored elsewhere (saves.js).
+// Stores the folder's files, so that the page works offline. It knows the hash of each file, and stores only files that
+// match. So it never stores a login page, or half of a folder that is being copied. After the page is published again,
+// it fetches only the changed files. saves.js stores the students' code.
 const { small, large } = "@FILES@"; // {name: SHA-256}: fetched at once, and when the page first asks; build.py writes them
 const FILES = { ...small, ...large }, HERE = registration.scope;
 const NAME = `raftlab ${HERE} `, KEPT = `${NAME}files`; // several folders may share an origin

@@ -12,7 +12,7 @@ const TIMELINE = 4; // the file that a recorded run writes
 const NO_FOLDERS = { fd_close: () => 0, path_create_directory: () => 0, path_unlink_file: () => 0 }; // but the tester asks
 const SEGV = 256, FPE = 257; // ends.h
 
-// What was written, or its end.
+// Collects output, and keeps only its end if there is too much.
 class Output {
 	#parts = []; #length = 0;
 
@@ -97,7 +97,7 @@ class Run extends Instance {
 	}
 }
 
-// What is known of the parts while tests run.
+// The state of the parts while tests run.
 class Parts {
 	#part = ""; #wrong = "";
 

@@ -41,7 +41,7 @@ class Test extends Instance {
 		return this.memory.slice(this.#bottom, this.#bottom + 256);
 	}
 
-	// Who writes beyond the stack's end, or to constants, is stopped by Linux. Here that is found out later.
+	// Linux stops a program that writes beyond the stack or to constants. Here that is detected afterwards.
 	get #damaged() {
 		return this.#behindStack().some((byte, i) => byte !== this.#constants[i]);
 	}

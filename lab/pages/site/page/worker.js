@@ -56,7 +56,7 @@ grader.then((begun) => {
 const PAUSE = 400; // milliseconds in which nobody writes
 let later = 0;
 
-// What nobody has asked for is done after a while, unless there is something else to do by then.
+// Does work that nobody has asked for yet after a delay, unless there is other work by then.
 async function doLater(deed, time) {
 	const begun = await grader;
 	clearTimeout(later);

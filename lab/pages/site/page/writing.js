@@ -37,7 +37,7 @@ export class Writing {
 		this.#view.dispatch({ changes: { from: 0, to: this.#view.state.doc.length, insert: text } });
 	}
 
-	// What a screen reader calls it.
+	// Sets the editor's name for screen readers.
 	label(text) {
 		this.#view.dispatch({ effects: this.#label.reconfigure(EditorView.contentAttributes.of({ "aria-label": text })) });
 	}
@@ -70,7 +70,7 @@ export class Writing {
 		markUnreached(this.#view, text === this.text ? lines : []);
 	}
 
-	// What the compiler says: [{line, column, severity, message}]
+	// Shows the compiler's messages: [{line, column, severity, message}]
 	complain(found) {
 		const { doc } = this.#view.state, known = found.filter(({ line }) => line <= doc.lines);
 		this.#view.dispatch(setDiagnostics(this.#view.state, known.map(({ line, column, severity, message }) => {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Calls that Linux has and WebAssembly has not: in a page they can be compiled, and end the test as
- * the sandbox does (lab/process/filter.c). Each line is what it returns, its name, what it is
- * called when it is told, and its parameters.
+ * Calls that Linux has and WebAssembly lacks. In a page they compile, and they end the test as the
+ * sandbox does (lab/process/filter.c). Each line has the return type, the function's name, its name
+ * in reports, and its parameters.
  */
 #ifndef LAB_SITE_FORBIDDEN_H
 #define LAB_SITE_FORBIDDEN_H

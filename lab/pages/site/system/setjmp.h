@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The C library's setjmp.h refuses to be read; what the compiler wants is in lab/pages/site/jump.c. */
+/* The C library's setjmp.h does not compile here. lab/pages/site/jump.c has the functions that the
+ * compiler needs. */
 #ifndef LAB_SITE_SETJMP_H
 #define LAB_SITE_SETJMP_H
 

@@ -6,7 +6,7 @@
 #ifndef LAB_SITE_UNISTD_H
 #define LAB_SITE_UNISTD_H
 
-/* Allowed, and of no use to anybody. */
+/* Allowed, but its result has no meaning here. */
 int getpid(void);
 int getppid(void);
 

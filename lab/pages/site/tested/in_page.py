@@ -23,7 +23,7 @@ from lab.pages.playground import wasm
 from lab.timeline import bundle
 
 SOURCE = pathlib.Path(COURSE.files[0])
-# What C lets pass with a warning, as the terminal's compiler does, and Clang does not; and what tells of steps.
+# The tester's flags. Some mistakes are errors in Clang, but must be warnings as with the terminal's compiler.
 FLAGS = (*tester.FLAGS, "-fno-caret-diagnostics", "-I.", f"-Ilab/courses/{COURSE.name}", *(
     "-Wno-error=" + name for name in ("implicit-function-declaration", "implicit-int", "int-conversion",
                                       "incompatible-pointer-types", "return-mismatch")))
@@ -35,7 +35,7 @@ WEAK, LOCAL, UNDEFINED, NAMED = 1, 2, 16, 64
 
 
 class Here:
-    """What the compiler has said last, and the tests."""
+    """The compiler's last output, and the tests."""
 
     log = ""
     rows: list[tester.Row] = []
@@ -131,7 +131,7 @@ def prepare(text: str) -> None:
 
 
 def story(row: tester.Row, lang: str) -> dict[str, str]:
-    """What the tester says of a run, played once more, and its timeline as a page."""
+    """Replays a run. Returns the tester's report, and the timeline as a page."""
     done = run("", row.test, "--seed", row.seed, RAFTLAB_LANG=lang)
     head, tail = bundle.page()
     recorded = host.timeline() if row.result != "passed" or row.rule else ""
@@ -155,7 +155,7 @@ def of_part(part: Part, found: v.StepVerdict, lang: str) -> dict[str, Any]:
 
 
 def check(text: str, lang: str, _ids: str = "") -> str:
-    """What becomes of this file, as JSON."""
+    """The verdict on this file, as JSON."""
     Here.rows, Here.log = [], ""
     found = COURSE.judge({str(SOURCE): text}, str(SOURCE), lang)
     listed = run("", "--list", RAFTLAB_LANG=lang).stdout if Here.rows else ""

@@ -92,7 +92,7 @@ EXPORT("tester") int export_tester(char *arguments)
 	return status;
 }
 
-/* What stands around the run in its timeline, the page has already. */
+/* The page already has the HTML that surrounds a run in its timeline. */
 void timeline_page_begin(FILE *out)
 {
 	(void)out;

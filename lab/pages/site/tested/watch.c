@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What else may happen in an instance of the tester: it is stopped, or does not come to an end.
+ * Handles an instance of the tester that is stopped, or that does not end.
  *
- * Processor time is counted in steps, which only the student's code does.
+ * Processor time is counted in steps, and only the student's code makes steps.
  */
 #include "lab/tester/running.h"
 #include "lab/tester/verdict.h"

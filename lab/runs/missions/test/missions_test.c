@@ -169,7 +169,7 @@ TEST(mission_chosen_leader_takes_one)
 		"\"moves\":1,\"best\":1,");
 }
 
-/* Who tells node 3 to ask for votes has not understood when it does so by itself. */
+/* The player must learn when node 3 asks for votes by itself, and so can't order it to. */
 TEST(missions_refuse_other_hands)
 {
 	expect_news("chosen-leader",
@@ -189,7 +189,7 @@ TEST(mission_figure_8_begins_again)
 
 /* ---- Catch the bug --------------------------------------------------------------------------- */
 
-/* What catches a bug breaks nothing in a raft without one. */
+/* The moves that catch a bug break nothing in a raft without bugs. */
 TEST_TIMEOUT(missions_find_no_bug_in_the_finished_raft, 300)
 {
 	for (int i = 1; i <= 8; i++) {

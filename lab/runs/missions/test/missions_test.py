@@ -32,7 +32,7 @@ BREAKS = {"bug-1": "Hard state:", "bug-2": "Leader Append-Only:",
 
 
 class Texts(unittest.TestCase):
-    """What stands in NAME.sim."""
+    """The texts in NAME.sim."""
 
     @classmethod
     def setUpClass(cls):
@@ -62,7 +62,7 @@ class Texts(unittest.TestCase):
             self.assertLessEqual(len(mission.one("done")["en"]), 450, mission.name)
 
     def test_bugs_do_not_tell(self):
-        """What a page shows of a bug before it is caught does not name the mistake."""
+        """Before a bug is caught, its texts do not name the mistake."""
         for mission in self.missions:
             self.assertEqual(bool(mission.mistake), mission.name in catalogue.BUGS)
             if mission.mistake:
@@ -70,7 +70,7 @@ class Texts(unittest.TestCase):
 
 
 class Solutions(unittest.TestCase):
-    """What the page shows of a bug that is caught."""
+    """The solution that the page shows when a bug is caught."""
 
     def test_changes_are_shown(self):
         """Those in steps of the lab have their name: the page shows them to who has written these."""
