@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where the lines come from: the member whose page this is, or another one when that does not answer any more.
+// Receives the lines from the member that served this page, or from another member if that one stops answering.
 
 const SILENT = 2500; // milliseconds: it hangs
 const PAUSE = 400; // before somebody is asked again

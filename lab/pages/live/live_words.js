@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The words of this page, in English and Chinese, beside those of the timeline. {0}, {1}: what is put in.
+// The texts of /lab, in English and Chinese. They add to the words of the timeline. {0} and {1} stand for values.
 import { learnWords, say } from "../parts/words.js";
 import { el } from "../parts/dom.js";
 

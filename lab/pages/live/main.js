@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The page /lab: hears what the members tell, and shows it.
+// The page /lab: receives the members' events, and shows them.
 import { el, iconButton, refill } from "../parts/dom.js";
 import { pageTools, watchKeys } from "../parts/widgets.js";
 import { say, speak, switchLanguage, languageName } from "../parts/words.js";

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// In a student's copy: which step of the lab it may be that keeps the cluster from electing a leader or from
-// committing, judged by which message never comes.
+// In a handout, finds the step of the lab that may keep the cluster from electing a leader or from committing. The clue
+// is which message never arrives.
 import { sayWith, named } from "./live_words.js";
 
 const LOOK_BACK = 12000;

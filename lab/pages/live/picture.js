@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The lanes: what each member is, and the messages between them, as in the timeline of the lab; but here time
-// runs, and the right edge is now.
+// The lanes: each member's role, and the messages between members, as in the lab's timeline. Here time runs, and the
+// right edge is the present.
 import { el } from "../parts/dom.js";
 import { DOWN, GROUPS, HALF, LOST, groupOf, isAnswer } from "../parts/kinds.js";
 import { Pen } from "../parts/pen.js";

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Puts the playground's page together, for `./raftLab_test.sh play`: one file that needs nothing else. In it are the
-page (page/), the module packed by deflate and written in base64, and raft.c, whose lines the page shows.
+"""Builds the playground's page for `./raftLab_test.sh play`, as one file that needs no others. It contains the page
+(page/), the module (deflated, in base64), and raft.c, whose lines the page shows.
 
-A page that is watched asks again and again for a small script beside it, which says whether there is a newer one
-(reload.js): from a disk a browser loads nothing else."""
+With --watch, the page polls a small script beside it, which tells whether there is a newer page (reload.js). A script
+is the only thing that a browser loads from a disk."""
 
 import hashlib
 import html

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Makes the lab as a folder of static files: python3 -B lab/pages/site/build.py DIR (make site OUT=DIR)
+"""Builds the lab as a folder of static files: python3 -B lab/pages/site/build.py DIR (make site OUT=DIR)
 
-In it are the page (page/), clang and Python as WebAssembly, which npm fetches, the tests compiled for it (site.mk), and
-of this tree what a student has: no solution is there that a handout does not have sealed."""
+The folder contains the page (page/), clang and Python as WebAssembly (npm fetches them), the compiled tests (site.mk),
+and the files of this tree that a student gets. Solutions are sealed, as in a handout."""
 
 import gzip
 import hashlib

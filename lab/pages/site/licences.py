@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""LICENSES.txt of the site: the whole texts of the licences of all that the folder has of others."""
+"""Writes the site's LICENSES.txt: the full licence texts of all third-party code in the folder."""
 
 import glob
 import json

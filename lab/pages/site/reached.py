@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Which lines of one's own no test has run. Code under test tells of each of its steps; the program of the tests is
-made so that those of raft.c say which they are, in their order (runner.c). The lines that they belong to are looked up
-after the verdict: the compiler takes twice as long if it has to tell them."""
+"""Finds the student's lines that no test has run. The code under test reports each of its steps, and the test program
+is built so that the steps of raft.c report their numbers (runner.c). Their lines are looked up after the verdict,
+because the compiler takes twice as long when it has to record lines."""
 
 import json
 import re

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The tests of the lab as a WebAssembly module: what raft/test/runner.h promises, where there are
- * no processes and no signals. Each test has an instance of the module for itself, which tests.js
- * starts; when a test ends by force, that asks here what is to be said of it.
+ * The tests of the lab as a WebAssembly module. This file implements raft/test/runner.h without
+ * processes and signals. tests.js starts a separate instance of the module for each test. If a test
+ * is ended by force, tests.js asks this file for the result.
  *
  * Processor time is counted in steps, so that a verdict does not depend on the machine.
  */

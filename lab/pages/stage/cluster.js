@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The cluster that lives: an engine, all that has happened in it so far, and what was there before it was changed.
+// The running cluster: an engine, its events so far, and its earlier versions for undo.
 import { Fault, Refusal } from "./engine.js";
 import { stoppedAt, Recording } from "./recording.js";
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The student's raft.c at work: the module of lab/pages/playground/exports.c, and what that wants of its host.
+// Runs the student's raft.c: loads the module of lab/pages/playground/exports.c, and provides its imports.
 //
 //	const engine = await Engine.load(await packedModule("raft"));
 //	engine.begin("set voters 5\n");

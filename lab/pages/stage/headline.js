@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The sentence that says what is going on, and what a screen reader hears of it: not each word, but the latest one as soon
-// as it has come to its end.
+// The headline. A screen reader does not get every change: when it has finished one headline, it gets the latest.
 import { el, setText } from "../parts/dom.js";
 
 const SPOKEN_EVERY = 2500; // milliseconds

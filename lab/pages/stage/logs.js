@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// All logs in one table, index below index. Of long ones only what is in view is in the page; it follows the newest
-// entries until somebody scrolls back.
+// All logs in one table, aligned by index. Only the visible part of a long log is in the document. The table follows
+// the newest entries until you scroll back.
 import { el, keep, kept } from "../parts/dom.js";
 import { TERM_COLOURS } from "../parts/kinds.js";
 import { lastAtMost } from "../parts/sorted.js";

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// In a student's copy: which step of the lab keeps the cluster from electing a leader or from committing, judged
-// by what does not follow where something should.
+// In a handout, finds the step of the lab that keeps the cluster from electing a leader or from committing. The clue is
+// which expected event does not happen.
 import { ARRIVED } from "../parts/kinds.js";
 import { say } from "../parts/words.js";
 

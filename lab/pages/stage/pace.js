@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How fast time runs: so slowly that one can follow, whenever something flies that matters; else as fast as a
-// cluster can be looked at without getting bored.
+// The speed of time: slow enough to follow while an important message is on its way, and faster otherwise.
 
 const FLIGHT = 1500; // milliseconds that a message which matters flies
 const FIRST_FLIGHT = 2600; // until there has been a leader: one reads on top what is going on

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows a cluster that lives: which of its moments is looked at. Time goes on by itself, stands, or is gone through event by
-// event; behind the last moment the cluster lives on.
+// Controls which moment of a running cluster is shown. Time runs, is stopped, or moves event by event. After the last
+// recorded moment, the cluster continues to run.
 import { languageName } from "../parts/words.js";
 import { stillness } from "../parts/theme.js";
 import { Cluster } from "./cluster.js";

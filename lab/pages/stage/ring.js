@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Where everything stands on the stage: the nodes on a ring, and the links between them.
+// The layout of the stage: the nodes on a ring, and the links between them.
 
 const WIDEST = 1.8; // of the ring, to its height
 const TALLEST = 1.3; // to its width

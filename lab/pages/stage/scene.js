@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How the cluster stands at a moment of a run: what the stage draws (stage.js says what that is), and what is said about it.
+// The state of the cluster at one moment of a run. The stage draws it (see stage.js), and the headline describes it.
 import { ARRIVED, ON_WAY } from "../parts/kinds.js";
 import { lastAtMost } from "../parts/sorted.js";
 import { say } from "../parts/words.js";

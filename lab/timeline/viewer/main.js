@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the run that stands in the page, and shows it; or says why it can't.
+// Reads the run in the page and shows it, or explains why it can't.
 import { el } from "../../pages/parts/dom.js";
 import { say } from "../../pages/parts/words.js";
 import { Run, BadRun } from "./run.js";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The event at the cursor in words, with what raft itself said; and the events around it.
+// Describes the event at the cursor, with raft's log lines, and lists the events around it.
 import { el } from "../../pages/parts/dom.js";
 import { say } from "../../pages/parts/words.js";
 import { eventText, changeTexts, messageText, shortText, brokeText } from "./describe.js";

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The source that was compiled, in a drawer, at the line that spoke or the function that
-// handled the event.
+// A drawer with the compiled source. It opens at the line that logged, or at the function that handled the event.
 import { el } from "../../pages/parts/dom.js";
 import { closeButton, copyButton } from "../../pages/parts/widgets.js";
 import { say } from "../../pages/parts/words.js";

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Addresses that one can read, and write by hand: #mission=figure-8, #bug=3, #nodes=3, #show=partition, #lecture, also
-// several of them: #lecture&nodes=3. And #r=RUN, which link.js packs.
+// Addresses that you can read and write by hand: #mission=figure-8, #bug=3, #nodes=3, #show=partition, #lecture, or a
+// combination such as #lecture&nodes=3. link.js packs #r=RUN.
 
 const LECTURE = /^lecture(=|$)/;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The editor beside this page, where that stands in a frame of the lab's site (lab/pages/site/page/lines.js).
+// Talks to the editor beside this page, if the page is in a frame of the lab's site (lab/pages/site/page/lines.js).
 
 function isFramed() {
 	try {

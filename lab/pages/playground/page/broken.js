@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// When a rule of Raft is broken: which one, what happened, in which step the mistake is, and how it came to that,
-// line by line.
+// Shows a broken promise of Raft: its name, what happened, the step with the mistake, and the events that led there.
 import { el } from "../../parts/dom.js";
 import { inLanguage, languageName, say } from "../../parts/words.js";
 import { brokeText, promiseOf } from "../../../timeline/viewer/describe.js";

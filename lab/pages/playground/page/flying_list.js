@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The messages that are on their way, as a list: for who can't hit them, or see them.
+// Lists the messages on their way, for players who can't see them or click on them.
 import { el } from "../../parts/dom.js";
 import { messageText } from "../../../timeline/viewer/describe.js";
 import { textButton } from "../../parts/widgets.js";

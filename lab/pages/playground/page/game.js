@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The playground: which moment of which cluster is looked at, and the parts that show it.
+// The playground: the current cluster and moment, and the parts that show them.
 import { promiseOf } from "../../../timeline/viewer/describe.js";
 import { el } from "../../parts/dom.js";
 import { pageTools, textButton, Toast } from "../../parts/widgets.js";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The help, with all keys; and what a new cluster shall be.
+// The help with all keys, and the dialog for a new cluster.
 import { el } from "../../parts/dom.js";
 import { GROUPS } from "../../parts/kinds.js";
 import { markerSign } from "../../parts/shapes.js";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// For who is here for the first time: one thing at a time that is worth trying next. Each goes when it was done.
+// Hints for first-time visitors: one thing to try at a time. A hint disappears when the player has followed it.
 import { el, icon, keepNames, keptNames, setText } from "../../parts/dom.js";
 import { say } from "../../parts/words.js";
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A run that went on for ever would take all memory. So where a projector was left on, another one begins at last; where
-// somebody plays, it may be longer by half. The old one can be had back.
+// Limits the length of a run, which would otherwise use up all memory. An unattended page starts a new run at the
+// limit. If somebody is playing, the run may be half as long again. Undo brings the old run back.
 import { say } from "../../parts/words.js";
 import { readText } from "../../stage/recording.js";
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The page begins: with what its address names, else with a cluster that has just been started. The first picture stands
-// before the rest of the page is there, and its engine.
+// Starts the page with the run that its address names, or else with a new cluster. The first picture appears before the
+// rest of the page and its engine have loaded.
 import { el } from "../../parts/dom.js";
 import { say } from "../../parts/words.js";
 import { watchTheme } from "../../parts/theme.js";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The choice of what to do, beside what it is about. Time stands still as long as one chooses.
+// The menu of actions, beside the thing that they apply to. Time stops while it is open.
 import { el } from "../../parts/dom.js";
 import { hasModifier } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";

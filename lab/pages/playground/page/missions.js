@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The missions: a list, and the one that is under way. Their texts stand in the page, what is done comes with the
-// news.
+// The list of missions, and the current mission. Their texts are in the page. The engine's news report the progress.
 import { el, icon, keepNames, keptNames } from "../../parts/dom.js";
 import { textButton } from "../../parts/widgets.js";
 import { inLanguage, say } from "../../parts/words.js";

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The words of the playground, in English and Chinese, beside those of the timeline. {0}, {1}: what is put in.
+// The texts of the playground, in English and Chinese. They add to the words of the timeline. {0} and {1} stand for
+// values.
 import { learnWords } from "../../parts/words.js";
 
 learnWords({

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mouse and fingers on the stage: a tap chooses what is there, a stroke is a knife. A finger that is swiped scrolls the
-// page, as everywhere; it becomes a knife once it has stayed where it is for a moment.
+// Mouse and fingers on the stage: a tap chooses a thing, and a stroke cuts links. A swipe of a finger scrolls the page
+// as usual. To cut, the finger must first rest for a moment.
 import { pointIn } from "../../parts/dom.js";
 
 const TAP = 9; // pixels that a tap may wander

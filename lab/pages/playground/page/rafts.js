@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Whose raft.c is at work: one's own, the finished one in its place, or one with a mistake in it.
+// Chooses the raft.c that runs: the player's own, the finished one, or one with a mistake.
 import { el } from "../../parts/dom.js";
 import { say } from "../../parts/words.js";
 import { bugAnswer, bugModule, finishedModule, hasBugs, isBug } from "./bugs.js";

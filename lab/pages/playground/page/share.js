@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Hands a run on: as a link, as a file, and as the command that plays it natively, with the debugger if need be.
+// Shares a run: as a link, as a file, and as the command that replays it natively, for example in a debugger.
 import { el, saveFile } from "../../parts/dom.js";
 import { copyButton, textButton } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";

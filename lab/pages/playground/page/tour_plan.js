@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The tour's steps, and the run that they are shown with. Nothing is drawn for them: the cluster lives, and each step ends
-// when what it tells of has come about. When that is depends on raft.c alone, so it is found by living ahead.
+// The tour's steps, and the run that shows them. The cluster really runs, and each step ends when the event that it
+// describes has happened. That moment depends only on raft.c, so the plan finds it by running ahead.
 import { Recording, stoppedAt } from "../../stage/recording.js";
 import { Scene } from "../../stage/scene.js";
 

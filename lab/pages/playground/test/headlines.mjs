@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Is every headline of the page true of what is on the stage? node headlines.mjs FOLDER RAFT.wasm RUNS (module_test.py starts
-// it). FOLDER has the page's files. Clusters live, people meddle at random, and each headline is held against the nodes'
-// states, logs and messages; what it foretells, against what came. A line for each that is wrong, and the last one counts.
+// Checks that every headline of the page is true: node headlines.mjs FOLDER RAFT.wasm RUNS (module_test.py starts it).
+// FOLDER has the page's files. Clusters run with random interventions. Each headline is compared with the nodes'
+// states, logs and messages, and each prediction with the later events. It prints a line for each false headline, and
+// then the totals.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

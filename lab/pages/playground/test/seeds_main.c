@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* seeds FIRST LAST: a line for each seed that says what comes of it, in digests: a run by chance as
- * build/sim plays it, and one in the playground, in which somebody meddles. It is compiled for this
- * machine and for WebAssembly, and has to say the same.
- */
+/* seeds FIRST LAST prints a line for each seed, with the digests of two runs: a random run as
+ * build/sim plays it, and a run in the playground with interventions. The program is compiled
+ * natively and for WebAssembly, and both must print the same. */
 #include "lab/pages/playground/playground.h"
 #include "lab/sim/chaos/chaos.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Is every sentence of the tour true of what is on the stage, from a step's beginning to its end? node tour.mjs FOLDER RAFT.wasm
-// (module_test.py starts it). FOLDER has the page's files. Each step is played as the page does it, and its texts are held against
-// the nodes' states, logs and messages. A line for each that is wrong, and the last one counts.
+// Checks that every sentence of the tour is true during its whole step: node tour.mjs FOLDER RAFT.wasm (module_test.py
+// starts it). FOLDER has the page's files. Each step is played as in the page, and its texts are compared with the
+// nodes' states, logs and messages. It prints a line for each false text, and then the totals.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

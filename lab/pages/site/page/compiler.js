@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// clang and lld in the page. They are one program of WebAssembly, which comes packed, and then works without waiting
-// for anything: whoever calls it gets its answer as a function's result.
+// clang and lld in the page. They are one compressed WebAssembly program. Once it has loaded, all calls are
+// synchronous.
 import { concatenated } from "./bytes.js";
 
 export const TARGET = "--target=wasm32-wasip1";

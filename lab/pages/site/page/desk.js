@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The files that a student writes, each in an editor of its own, of which one is shown. All of them are one text elsewhere:
-// what is kept, checked and brought back. If there are several, a line stands before each, as the grader knows it.
+// The files that a student writes. Each has its own editor, and one is visible. For saving, checking and restoring,
+// they are joined into one text. If there are several, each begins with a line that the grader recognises.
 import { el } from "../../parts/dom.js";
 import { Writing } from "./writing.js";
 

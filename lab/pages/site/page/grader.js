@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// lab/grader/ at work in a page: gives Python what compiles and what runs the tests (lab/pages/site/in_page.py).
+// Runs lab/grader/ in a page. It gives Python a compiler and a test runner (lab/pages/site/in_page.py).
 import { Compiler, GIVEN, TARGET } from "./compiler.js";
 import { Tester } from "./tester.js";
 import { Reached, WITH_LINES } from "./reached.js";

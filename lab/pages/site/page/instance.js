@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// An instance of a module that students' code was linked to, and what it finds of a system: an environment, and files to
-// print to. All other calls are forbidden by name.
+// An instance of a module that contains a student's code, and its minimal system: an environment, and files to print
+// to. All other system calls are forbidden by name.
 const ENCODER = new TextEncoder(), DECODER = new TextDecoder();
 const ROOT = 3; // the number of a folder
 const ABSENT = 8, SUCCESS = 0; // of WASI's error numbers: no such file descriptor

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lines of raft.c that are marked in the editor: those that an event of the playground has run, and how often; and those
-// of one's own that no test has ever run.
+// Marks lines of raft.c in the editor: the lines that an event of the playground ran, with their counts, and the
+// student's lines that no test has run.
 import { Decoration, EditorView, gutter, GutterMarker, RangeSet, StateEffect, StateField, WidgetType } from "./editor.js";
 import { say } from "../../parts/words.js";
 

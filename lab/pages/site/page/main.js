@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The page: the steps of a course and what is said of them on one side, what is written on the other.
+// The page: the steps of a course and their verdicts on one side, the editor on the other.
 import { chosen, COURSES } from "./courses.js";
 import { Desk, joined } from "./desk.js";
 import { Lab } from "./lab.js";

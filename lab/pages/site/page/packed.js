@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Files that lie packed in the folder, since servers of static files seldom pack anything. Their names end in
-// ".packed": some servers say of a ".gz" that it is packed for the way, and then browsers unpack it themselves.
+// Loads files that are stored compressed, because static servers seldom compress. Their names end in ".packed": some
+// servers send a ".gz" with a Content-Encoding, and then browsers unpack it themselves.
 
 const TYPES = { wasm: "application/wasm", js: "text/javascript", json: "application/json" };
 

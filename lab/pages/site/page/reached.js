@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which lines of one's own no test has run. Tests tell where they have been; which lines that are is looked up when nobody
-// waits, for it takes a second or two (lab/pages/site/reached.py).
+// Finds the student's lines that no test has run. Tests report the places that they reached. Looking up their lines
+// takes a second or two, so it happens when the page is idle (lab/pages/site/reached.py).
 
 export const PATIENCE = 1500; // milliseconds after a verdict
 export const WITH_LINES = ["-gline-tables-only", "-gdwarf-4", "-mllvm", "-use-unknown-locations=Enable"];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps in the browser what a student writes in a course: what stands there now, and earlier versions of it.
+// Stores a student's code for a course in the browser: the current text, and earlier versions.
 import { COURSES } from "./courses.js";
 
 const NAME = `raftlab ${new URL(".", location.href).pathname}`; // several folders may be of one origin

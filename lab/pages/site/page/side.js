@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The steps: what is to be done in each, its hints, and what the tests say of it.
+// Shows the steps: the task of each, its hints, and its test results.
 import { el } from "../../parts/dom.js";
 import { inLanguage, say } from "../../parts/words.js";
 

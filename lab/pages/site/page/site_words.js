@@ -46,7 +46,7 @@ learnWords({
 	tasks: ["Back to the steps", "返回步骤"],
 	go: ["Show in the editor", "在编辑器中显示"],
 	passed: ["passed", "通过"], failed: ["failed", "未通过"], "not-filled": ["not filled in yet", "尚未填写"],
-	"compile-error": ["does not compile", "无法编译"], "not-judged": ["not checked", "未检查"], tampered: ["not checked", "未检查"],
+	"compile-error": ["does not compile", "无法编译"], "not-judged": ["not judged", "未评判"], tampered: ["not judged", "未评判"],
 	"not-checked": ["not checked yet", "尚未检查"],
 	whole: ["Full output of the tests", "测试的全部输出"],
 	next: ["Next step", "下一步"],

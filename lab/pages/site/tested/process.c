@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A course's own tester in a web page: all of it but its process.c and
- * watch.c, in whose place stands what is in this folder.
+ * Runs a course's tester in a web page. The files of this folder replace the tester's process.c and
+ * watch.c.
  *
- * Where the tester begins a process, the page (tester.js) makes another instance of this module,
- * gives it a copy of this one's memory, as fork() does, and has it run to its end.
+ * Where the tester would start a process, the page (tester.js) creates another instance of this
+ * module, copies this instance's memory into it as fork() does, and runs it to its end.
  */
 #include "lab/tester/process.h"
 #include "lab/timeline/page.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * rand() as glibc has it: who takes chance from there shall see the same runs in a page as at the
- * terminal. Each number is the sum of two earlier ones.
+ * The rand() of glibc, so that code that uses it has the same runs in a page as at the terminal.
+ * Each number is the sum of two earlier ones.
  */
 #include <stdint.h>
 #include <stdlib.h>
