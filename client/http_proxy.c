@@ -10,7 +10,7 @@
 #include "client/endpoint.h"
 #include "server/base/base64.h"
 
-/* http_proxy_env: the name in capitals counts first. */
+/* http_proxy_env prefers the name in capitals. */
 static const char *http_proxy_env(const char *name, const char *small_name)
 {
 	const char *value = getenv(name);
@@ -19,9 +19,9 @@ static const char *http_proxy_env(const char *name, const char *small_name)
 	return value ? value : "";
 }
 
-/* --- who goes without it ------------------------------------------------------------ */
+/* --- NO_PROXY ----------------------------------------------------------------------- */
 
-/* An IP address; no bytes if it is none. */
+/* An IP address. It has no bytes if the text was not an address. */
 struct http_proxy_ip {
 	uint8_t bytes[16];
 	size_t len;
@@ -57,9 +57,9 @@ static bool http_proxy_same_net(struct http_proxy_ip a, struct http_proxy_ip b, 
 	return true;
 }
 
-/* http_proxy_names tells whether an entry of NO_PROXY stands for a host: its address, a net that it
- * is in, or its name; a domain stands for all that is in it, and one that begins with a dot only
- * for that. */
+/* http_proxy_names reports whether an entry of NO_PROXY matches a host by address, network or name.
+ * A domain matches itself and its subdomains. With a leading dot, it matches only the
+ * subdomains. */
 static bool http_proxy_names(const char *entry, const char *host)
 {
 	const char *slash = strchr(entry, '/');

@@ -41,8 +41,8 @@ static int probe_connect_local(const char *path)
 	return probe_connect(AF_UNIX, (const void *)&to, sizeof(to));
 }
 
-/* probe_resolve finds the address of a host. DNS may be down, and getaddrinfo() alone would wait
- * for it for long; a question that is not answered in time keeps its memory. */
+/* probe_resolve finds the address of a host. It has a time limit, because getaddrinfo() waits for
+ * long if DNS is down. The memory of a lookup that times out is not freed. */
 static struct addrinfo *probe_resolve(const char *host, const char *port)
 {
 	static const struct addrinfo hints = {
@@ -86,7 +86,7 @@ static int probe_connect_host(struct pool *p, const char *address)
 	return fd;
 }
 
-/* probe_lead asks a proxy for the way to the server. Returns: NULL, or what it says. */
+/* probe_lead asks a proxy for a tunnel to the server. Returns: NULL, or the proxy's refusal. */
 static const char *probe_lead(
 	int fd, struct pool *p, const struct http_proxy *proxy, const char *server)
 {
@@ -138,8 +138,8 @@ static int probe_wanted(SSL *ssl, void *arg)
 	return 1;
 }
 
-/* probe_send sends what TLS has written. (A socket that it writes to itself could end the program
- * by SIGPIPE.) */
+/* probe_send sends the output of TLS. If TLS wrote to the socket itself, SIGPIPE could end the
+ * program. */
 static void probe_send(struct probe *b)
 {
 	char bytes[PROBE_BYTES];

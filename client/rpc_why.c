@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why there is no connection. The library tells that to calls that do not wait for one, and in
- * its own words; here they become those of etcd's client, which people and scripts look for. */
+/* Explains why there is no connection. The library gives the reason only to calls that don't wait
+ * for a connection. This file converts it to the wording of etcd's client, which people and scripts
+ * look for. */
 #include <grpc/grpc.h>
 #include <grpc/support/time.h>
 #include <string.h>
@@ -8,9 +9,9 @@
 #include "client/rpc_internal.h"
 #include "client/tls_why.h"
 
-enum { RPC_WHY_MS = 20 }; /* who is still trying to connect knows nothing yet */
+enum { RPC_WHY_MS = 20 }; /* a channel that is still connecting has no reason yet */
 
-#define RPC_EXPLAIN INT64_C(1000000000) /* ns, before a server that puzzles is looked at again */
+#define RPC_EXPLAIN INT64_C(1000000000) /* ns between probes of a failing server */
 
 /* rpc_lower is text with a small first letter, unless it is an abbreviation. */
 static const char *rpc_lower(struct pool *p, const char *text)
@@ -22,7 +23,7 @@ static const char *rpc_lower(struct pool *p, const char *text)
 	return copy;
 }
 
-/* rpc_last returns what stands behind the last separator in text; text if it has none. */
+/* rpc_last returns the text after the last separator, or all of it if there is none. */
 static const char *rpc_last(const char *text, const char *separator)
 {
 	const char *last = text;
@@ -130,7 +131,7 @@ static void rpc_tell(struct rpc *r, const char *line)
 	pthread_mutex_unlock(&lock);
 }
 
-/* rpc_explain_one looks at a server, unless the error tells enough: that it is not there. */
+/* rpc_explain_one probes a server, unless the error already shows that it is unreachable. */
 static void rpc_explain_one(struct rpc *r, struct rpc_endpoint *e)
 {
 	const char *text = rpc_ask(r, e->channel), *reason;

@@ -86,7 +86,7 @@ static int session_tls_root(struct ctl *ctl, const char *path, const char **root
 	struct strbuf *roots = pool_text(ctl->pool);
 	if (!system_roots_add(roots, text, strlen(text)))
 		return ctl_fail(ctl, CTL_BAD_ARGS,
-			"there is no certificate in %s: --cacert wants those of authorities, in PEM",
+			"there is no certificate in %s: --cacert needs CA certificates in PEM",
 			path);
 	*root = roots->data;
 	return CTL_OK;

@@ -37,7 +37,7 @@ static const char *tls_why_issuer(struct pool *p, const X509 *cert)
 	return tls_why_text(p, text);
 }
 
-/* tls_why_names lists whom the server's certificate is for. */
+/* tls_why_names lists the names in the server's certificate. */
 static const char *tls_why_names(struct pool *p, const SSL *ssl)
 {
 	struct strbuf *t = pool_text(p);
@@ -52,7 +52,8 @@ static const char *tls_why_names(struct pool *p, const SSL *ssl)
 	return t->len ? t->data : "nobody";
 }
 
-/* tls_why_dates tells whether now is outside of a certificate's time. whose: the words for it. */
+/* tls_why_dates reports a certificate that has expired or is not valid yet. `whose` names its owner
+ * in the text. */
 static const char *tls_why_dates(struct pool *p, const X509 *cert, const char *whose)
 {
 	if (X509_cmp_current_time(X509_get0_notAfter(cert)) < 0)
@@ -67,7 +68,7 @@ static const char *tls_why_dates(struct pool *p, const X509 *cert, const char *w
 
 /* --- whose certificate is refused -------------------------------------------------------- */
 
-/* tls_why_server: what is wrong with the server's certificate; NULL: nothing. */
+/* tls_why_server returns the problem with the server's certificate, or NULL. */
 static const char *tls_why_server(
 	struct pool *p, const struct tls_why *why, SSL *ssl, const char *host)
 {
@@ -138,7 +139,7 @@ static const char *tls_why_refused(
 
 /* --- the attempt --------------------------------------------------------------------------- */
 
-/* tls_why_ctx has whom the user trusts, and the user's own certificate, if TLS was tried. */
+/* tls_why_ctx makes a context with the user's authorities and certificate, if TLS was tried. */
 static SSL_CTX *tls_why_ctx(struct pool *p, const struct tls_why *why)
 {
 	SSL_CTX *ctx = tls_context(TLS_client_method(), "", "");
@@ -147,7 +148,7 @@ static SSL_CTX *tls_why_ctx(struct pool *p, const struct tls_why *why)
 		.cert.text = (char *)(uintptr_t)tls->cert, .key.text = (char *)(uintptr_t)tls->key};
 	const char *root;
 
-	/* gRPC's library takes the first way to an authority, and no other */
+	/* gRPC's library tries only the first chain to an authority */
 	SSL_CTX_set_cert_verify_callback(ctx, NULL, NULL);
 	if (!why->secure)
 		return ctx;
@@ -194,7 +195,7 @@ const char *tls_why(struct pool *p, const struct tls_why *why)
 		host = why->tls->server_name;
 	if (error && why->proxy)
 		reason = pool_printf(p,
-			"the proxy %s (HTTPS_PROXY) does not lead there: %s. If the server needs no proxy, name it in NO_PROXY.",
+			"the proxy %s (HTTPS_PROXY) refused or failed: %s. If the server needs no proxy, name it in NO_PROXY.",
 			why->proxy->address, error);
 	else if (!error && probe_tls(&b, ctx, host))
 		reason = why->secure ? tls_why_refused(p, why, &b, host) : tls_why_scheme(p, why);

@@ -1,11 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What `make cluster` shows: three members on this machine, and in a few words what they say: who
-votes for whom, who leads, who comes and goes. Lines that are typed into it kill members and start
-them again. Ctrl-C, or the end of the terminal, ends them all.
+"""`make cluster`: runs three members on this machine, and summarizes their logs: votes, leaders, starts and stops. You
+can type commands that kill members and start them again. Ctrl-C, or closing the terminal, stops all members.
 
-Members write their logs to files, which are read here: so none waits for a terminal that stands
-still, and the whole log is there to look into."""
+Members write their logs to files, which this program reads. So a stalled terminal blocks no member, and you can read
+the full logs."""
 
 import argparse
 import ctypes
@@ -28,46 +27,46 @@ COLOURS = {"a": "36", "b": "33", "c": "35", "warn": "31", "dim": "2", "bold": "1
 ID = re.compile(r"\b[0-9a-f]{15,16}\b")
 PR_SET_PDEATHSIG = 1
 ENDS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
-# Our members have the page /lab; and the oldest etcd may take part, or take a place later.
+# Our members serve the page /lab. The oldest supported etcd can be a member, now or later.
 OURS = ["--lab-page", "--max-cluster-version=3.4"]
-# A member that is told to end has so long.
+# The time that a member gets to shut down.
 GRACE_SECONDS = 10
-# An election takes a second or two; who has no leader for so long has a reason.
+# An election takes a second or two. Without a leader after this time, something is wrong.
 PATIENCE_SECONDS = 8
 HELP = """\
-  kill [NAME]      kill -9: the leader, if none is named
-  stop [NAME]      end it in good order
-  start [NAME]     start it again: all that are down, if none is named
-  pause [NAME]     let it hang, and  continue [NAME]  go on
-  status           who leads, and how far each member is
-  quit             end all, as Ctrl-C does"""
+  kill [NAME]      kill -9 a member (default: the leader)
+  stop [NAME]      shut it down cleanly
+  start [NAME]     start it again (default: all that are down)
+  pause [NAME]     freeze it, until you type: continue [NAME]
+  status           show the leader and each member's progress
+  quit             stop all members, as Ctrl-C does"""
 
-# What raft says, and how it is told. \1 is a member's id.
+# Raft's log lines, and the text that is shown for each.
 RAFT = [(re.compile(pattern), text) for pattern, text in (
-    (r"is starting a new election at term (\d+)", r"hears of no leader in term \1, and asks who would vote for it"),
-    (r"became candidate at term (\d+)", r"stands for election in term \1"),
+    (r"is starting a new election at term (\d+)", r"has no leader in term \1, and asks who would vote for it"),
+    (r"became candidate at term (\d+)", r"becomes a candidate in term \1"),
     (r"cast MsgPreVote for (\w+) ", r"would vote for \1"),
     (r"cast MsgVote for (\w+) .* at term (\d+)", r"votes for \1 in term \2"),
     (r"rejected MsgPreVote from (\w+) ", r"would not vote for \1"),
     (r"rejected MsgVote from (\w+) .* at term (\d+)", r"does not vote for \1 in term \2"),
-    (r"ignored MsgP?r?e?Vote from (\w+) .*lease is not expired", r"has a leader, and does not listen to \1"),
+    (r"ignored MsgP?r?e?Vote from (\w+) .*lease is not expired", r"has a leader, and ignores \1"),
     (r"became leader at term (\d+)", r"LEADS in term \1"),
-    (r"stepped down to follower since quorum is not active", "steps down: it hears of no majority"),
-    (r"starts to transfer leadership to (\w+)", r"hands the lead to \1"),
-    (r"received MsgTimeoutNow from (\w+)", r"is to lead in place of \1"),
+    (r"stepped down to follower since quorum is not active", "steps down: it can't reach a majority"),
+    (r"starts to transfer leadership to (\w+)", r"transfers leadership to \1"),
+    (r"received MsgTimeoutNow from (\w+)", r"is asked to take over from \1"),
 )]
-# A member need not have waited for an election timeout. Its log says before why, and then it is told so.
+# Log lines that explain an election without a timeout, and the text that is then shown for the election.
 AT_ONCE = (("the leader refuses connections", "asks at once who would vote for it"),
            ("received MsgTimeoutNow from", ""))
 
 
 def hexadecimal(number: str) -> str:
-    """An id as logs have it, with all its digits."""
+    """An id with all its 16 digits."""
     return number.rjust(16, "0")
 
 
 class Terminal:
-    """Where lines are shown; it may be closed while members are still to be ended."""
+    """The output. The terminal may be closed before the members have stopped."""
 
     def __init__(self) -> None:
         self.coloured = sys.stdout.isatty() and "NO_COLOR" not in os.environ
@@ -95,7 +94,7 @@ class Terminal:
 
 
 class Member:
-    """One process, its log, and what is known of it."""
+    """One process, its log and its state."""
 
     def __init__(self, name: str, program: str, port: int, folder: pathlib.Path) -> None:
         self.name, self.program = name, program
@@ -105,7 +104,7 @@ class Member:
         self.rest = b""
         self.process: subprocess.Popen[bytes] | None = None
         self.paused = self.published = False
-        self.asks: str | None = None  # what to say when it asks for votes; None: that it hears of no leader
+        self.asks: str | None = None  # the text to show when it asks for votes; None: the text for a timeout
 
     def start(self, cluster: str, more: list[str]) -> None:
         command = [self.program, "--name", self.name, "--data-dir", str(self.data), "--logger=zap",
@@ -113,7 +112,7 @@ class Member:
                    "--listen-peer-urls", self.peer, "--initial-advertise-peer-urls", self.peer,
                    "--initial-cluster", cluster, "--initial-cluster-token", "make-cluster", *more]
         libc = ctypes.CDLL(None)  # before the fork
-        # In a session of its own, Ctrl-C does not reach it; it ends with us, however we end.
+        # A separate session keeps Ctrl-C from the member. PR_SET_PDEATHSIG stops it when this program ends.
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                                             start_new_session=True,
@@ -128,7 +127,7 @@ class Member:
             self.process.send_signal(number)
 
     def new_lines(self) -> list[bytes]:
-        """What has been logged since the last time, in whole lines."""
+        """The complete lines that were logged since the last call."""
         if not self.log.exists():
             return []
         with open(self.log, "rb") as log:
@@ -140,7 +139,7 @@ class Member:
 
 
 class Cluster:
-    """The three members, and who of them leads."""
+    """The three members and their leader."""
 
     def __init__(self, members: list[Member], bin_dir: str, more: list[str]) -> None:
         self.members, self.bin, self.more = members, bin_dir, more
@@ -152,7 +151,7 @@ class Cluster:
         self.explained = False
         self.ending = False
 
-    # --- what is shown ---------------------------------------------------------------------
+    # --- output ----------------------------------------------------------------------------
 
     def named(self, text: str) -> str:
         def name(match: re.Match[str]) -> str:
@@ -208,7 +207,7 @@ class Cluster:
         elif message == "peer became active":
             self.tell(m.name, f"is connected with {peer}", "dim")
         elif message.startswith("peer became inactive") and m.runs() and not self.ending:
-            self.tell(m.name, f"has lost {peer}")
+            self.tell(m.name, f"has lost its connection to {peer}")
         elif message.startswith(AT_ONCE[0][0]):
             self.tell(m.name, f"is refused by {self.named(line['leader-member-id'])}, whose process must have ended")
         elif "database snapshot" in message or message == "applied snapshot":
@@ -220,13 +219,13 @@ class Cluster:
             self.tell(m.name, self.named(message + reason), "warn")
 
     def name_page(self, m: Member) -> None:
-        """Once, as soon as it is there."""
+        """Prints the address of /lab once, as soon as a member serves it."""
         if not self.page and self.is_ours(m):
             self.page = f"{m.client}/lab"
             self.terminal.say(f"\n{self.terminal.paint('Watch them in a browser:', 'bold')} {self.page}\n")
 
     def explain(self) -> None:
-        """Once, if no member gets its name into the log, as each does first: what may be missing."""
+        """Prints a hint, once, if no member can commit its name to the log. That is each member's first write."""
         up = [m for m in self.members if m.runs() and not m.paused]
         if any(m.published for m in up) or len(up) < 2:
             self.useless_since = time.monotonic()
@@ -246,9 +245,9 @@ class Cluster:
             self.terminal.say("Blanks of raft/raft.c that are still empty: " + ", ".join(missing) + ".")
         if self.page:
             self.terminal.say(f"{self.page} shows where it stops.")
-        self.terminal.say("./raftLab_test.sh tells which steps are wrong.\n")
+        self.terminal.say("./raftLab_test.sh shows which steps are wrong.\n")
 
-    # --- what is done ----------------------------------------------------------------------
+    # --- commands --------------------------------------------------------------------------
 
     def is_ours(self, m: Member) -> bool:
         return m.program == f"{self.bin}/etcd"
@@ -267,7 +266,7 @@ class Cluster:
                 self.tell(m.name, f"has ended ({how}). To start it again, type: start {m.name}", "warn")
                 if status == -signal.SIGABRT and not self.explained:
                     self.explained = True
-                    self.tell_missing(f"{m.name} found its own raft in a state that cannot be.")
+                    self.tell_missing(f"{m.name} found its Raft in an impossible state.")
 
     def status(self) -> None:
         self.terminal.say()
@@ -277,7 +276,7 @@ class Cluster:
                             "endpoint", "status", "-w", "table"], stdin=subprocess.DEVNULL, check=False)
 
     def obey(self, line: str) -> None:
-        """Does what was typed."""
+        """Runs a typed command."""
         word, _, name = line.strip().partition(" ")
         chosen = [m for m in self.members if m.name == name.strip()]
         if word in ("kill", "stop", "pause") and not name:
@@ -300,12 +299,12 @@ class Cluster:
                 does[word](m)
         elif word in does:
             self.terminal.say("There is no such member." if name else
-                              "All are up." if word in ("start", "continue") else "Nobody leads now.")
+                              "All are up." if word in ("start", "continue") else "No member leads now.")
         elif word:
             self.terminal.say(HELP)
 
     def end(self) -> None:
-        """Ends all members, by their ids, whatever comes meanwhile."""
+        """Stops all members. Further signals are ignored meanwhile."""
         for number in ENDS:
             signal.signal(number, signal.SIG_IGN)
         self.ending = True
@@ -343,8 +342,8 @@ def is_free(port: int) -> bool:
 
 
 def choose_port(folder: pathlib.Path, wanted: int) -> int:
-    """The first of six ports: those that the data in the folder knows, those that were asked for,
-    etcd's own, or any that are free."""
+    """The first of six ports. In order of preference: the ports of the existing data, the requested ports, etcd's
+    default ports, any free ports."""
     kept = folder / "port"
     known = int(kept.read_text(encoding="ascii")) if kept.exists() else wanted
     for port in [known] if known else [2379, *range(20000 + os.getpid() % 10000, 32000, 6)]:
@@ -353,29 +352,29 @@ def choose_port(folder: pathlib.Path, wanted: int) -> int:
             kept.write_text(f"{port}\n", encoding="ascii")
             return port
         if known:
-            sys.exit(f"cluster: port {taken[0]} is taken")
-    sys.exit("cluster: no six free ports beside each other")
+            sys.exit(f"cluster: port {taken[0]} is in use")
+    sys.exit("cluster: found no six free ports in a row")
 
 
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description="Three members of a cluster on this machine.")
     parser.add_argument("bin", help="the directory of etcd and etcdctl")
-    parser.add_argument("--data", help="keep the data there, and go on with what is there")
+    parser.add_argument("--data", help="keep the data in this directory, and reuse it at the next start")
     parser.add_argument("--port", type=int, default=0, help="the first of six ports (2379, if they are free)")
-    parser.add_argument("--real", help="a program that takes the third place, such as /usr/bin/etcd")
+    parser.add_argument("--real", help="another program to run as the third member, such as /usr/bin/etcd")
     parser.add_argument("more", nargs="*", help="after --: flags for each member")
     return parser.parse_args()
 
 
 def introduce(cluster: Cluster, folder: pathlib.Path) -> None:
     say = cluster.terminal.say
-    say(f"Three members, with their data and whole logs in {folder}")
+    say(f"Three members, with their data and full logs in {folder}")
     say("In another terminal:\n")
     if cluster.members[0].client != "http://127.0.0.1:2379":
         say(f"  export ETCDCTL_ENDPOINTS={cluster.members[0].client}")
     say(f"  {cluster.bin}/etcdctl endpoint status --cluster -w table")
     say(f"  {cluster.bin}/etcdctl put greeting hello\n")
-    say(f"Here, type a line:\n\n{HELP}\n")
+    say(f"In this terminal, you can type:\n\n{HELP}\n")
 
 
 def run(cluster: Cluster) -> None:

@@ -6,18 +6,18 @@ set -eu
 # The same check as dpkg-buildpackage makes: build-essential counts, too.
 dpkg-checkbuilddeps server/debian/control || {
 	[ "$(id -u)" = 0 ] && sudo= || sudo='sudo '
-	echo "deb: install what is missing with:" >&2
+	echo "deb: install the missing packages with:" >&2
 	echo "    ${sudo}apt-get update && ${sudo}apt-get build-dep -y --no-install-recommends ./server" >&2
 	exit 1
 }
 mkdir -p "$1"
-# Compilers are told of this place, by options that a space would split.
+# This path goes into compiler options, which a space would split.
 copy=$(mktemp -d "${TMPDIR:-/tmp}/raftlab-deb.XXXXXX")
 trap 'rm -rf "$copy"' EXIT
 trap 'exit 1' HUP INT TERM
 mkdir "$copy/raftlab"
 if [ -e .git ] && git ls-files >"$copy/files" 2>/dev/null; then
-	# What is deleted but still known to git is left out.
+	# Deleted files that git still lists are left out.
 	git ls-files -z -co --exclude-standard | xargs -0 sh -c 'for f; do [ ! -e "$f" ] || printf "%s\0" "$f"; done' - |
 		tar -c --null -T - | tar -x -C "$copy/raftlab"
 else

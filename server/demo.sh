@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# What `make demo` shows: a node is started, a key goes in and comes out again.
+# `make demo`: starts a node, puts a key and gets it.
 # usage: demo.sh DIR, the directory of etcd and etcdctl
 set -eu
 bin=$1
@@ -11,7 +11,7 @@ trap 'exit 1' INT TERM
 
 say() { printf '\n$ %s\n' "$*"; }
 
-# A port may be taken: the node says so and ends, and the next is tried.
+# If a port is in use, the node logs that and exits. Then the next port is tried.
 port=$((20000 + $$ % 20000))
 for try in 1 2 3 4 5 6 7 8 9 10; do
 	client=http://127.0.0.1:$port
@@ -23,7 +23,7 @@ for try in 1 2 3 4 5 6 7 8 9 10; do
 	while [ $wait -lt 600 ] && ! grep -q '"fatal"' "$dir/log"; do
 		if grep -q 'there is no leader' "$dir/log"; then
 			grep 'there is no leader' "$dir/log"
-			echo 'The node has no leader, so it can store nothing. Are all blanks filled in? ./raftLab_test.sh tells.'
+			echo 'The node has no leader, so it can store nothing. Are all blanks filled in? Run ./raftLab_test.sh.'
 			exit 1
 		fi
 		if grep -q 'serving client traffic' "$dir/log"; then
@@ -35,7 +35,7 @@ for try in 1 2 3 4 5 6 7 8 9 10; do
 	kill $pid 2>/dev/null || true
 	wait $pid 2>/dev/null || true
 	pid=
-	# Only a port that is taken is worth another try.
+	# Retry only if the port was in use.
 	[ $try -lt 10 ] && grep -q 'cannot listen' "$dir/log" || { tail -n 3 "$dir/log"; exit 1; }
 	port=$((port + 2))
 done

@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# install.sh BIN DESTDIR PREFIX [PROGRAM...] installs those of the programs that stand in BIN,
-# with manual pages, completion and a unit for systemd, and says which are missing.
+# install.sh BIN DESTDIR PREFIX [PROGRAM...] installs the programs that exist in BIN,
+# with manual pages, completion and a unit for systemd, and lists the missing ones.
 # With REMOVE=1 it removes them.
 set -eu
 bin=$1 stage=$2 prefix=$3 share=$2$3/share left_out= data=/var/lib/raftlab-etcd
@@ -11,7 +11,7 @@ beside=$units/etcd.service.d/raftlab.conf
 destination=$2$3
 shift 3
 
-put() { # put MODE FILE: what comes from standard input, whole or not at all
+put() { # put MODE FILE: writes standard input to FILE, atomically
 	mkdir -p "$(dirname "$2")"
 	cat >"$2.new"
 	chmod "$1" "$2.new"
@@ -39,7 +39,7 @@ add() {
 	fi
 }
 
-# The service that runs from here ends before its program goes.
+# Stops the service of this installation before its program is removed.
 stop() {
 	unit=$units/raftlab-etcd.service
 	if [ -z "$stage" ] && [ "$(systemctl show -P FragmentPath raftlab-etcd 2>/dev/null)" = "$unit" ]; then
@@ -70,4 +70,4 @@ for program; do
 		left_out="$left_out $program"
 	fi
 done
-[ -z "$left_out" ] || echo "left out, since not built (./build.sh does that):$left_out"
+[ -z "$left_out" ] || echo "left out, since not built (run ./build.sh first):$left_out"

@@ -40,12 +40,12 @@ extern char **environ;
 /* How long calls under way may take to end by themselves when we stop. */
 enum { GRACE_MS = 500, LARGE_BYTES = 256 << 10, FILES_MIN = 64 };
 
-/* How often it is looked for a signal while clients are not served yet; and how often systemd is
- * told that this takes longer, for how long. */
+/* While clients are not served yet: how often to check for a signal, and how often to ask systemd
+ * for more time. */
 enum { RECOVERY_LOOK_MS = 100, RECOVERY_LOOKS_PER_NOTICE = 100, LAB_LOOKS = 20 };
 #define RECOVERY_NOTICE "EXTEND_TIMEOUT_USEC=60000000"
 
-/* What is served at some of the URLs. */
+/* The service at some of the URLs. */
 struct entrance {
 	struct http_port port; /* first */
 	const struct hall *hall;
@@ -56,8 +56,8 @@ struct entrance {
 /* There are four lists of URLs; each has an entrance with TLS and one without. */
 enum { ENTRANCES = 8, LISTENERS = WEB_METRICS + 1 };
 
-/* What systemd's watchdog wants to hear goes the way of a client's read: through net's thread,
- * raft's, and the apply thread. If one of them hangs, there is silence. */
+/* Each ping of systemd's watchdog takes the path of a client's read: through net's thread, raft's
+ * thread and the apply thread. If one of them hangs, the pings stop. */
 struct watchdog {
 	struct net_task task;
 	struct rpc_call call;
@@ -110,7 +110,7 @@ static void print_version(void)
 		arch);
 }
 
-/* Each connection is a file descriptor: ask for as many as may be had. */
+/* Each connection needs a file descriptor, so raise the limit as far as allowed. */
 static void raise_limits(void)
 {
 	struct rlimit rl;
@@ -129,7 +129,7 @@ static sigset_t block_signals(void)
 {
 	sigset_t set;
 
-	/* A write that cannot be shall fail, and say why. */
+	/* An impossible write must return an error instead of raising a signal. */
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGXFSZ, SIG_IGN);
 	sigemptyset(&set);
@@ -204,7 +204,7 @@ static bool bind_urls(
 	return true;
 }
 
-/* Ports are taken first: nothing on disk is touched when one is not to be had. */
+/* Ports are bound first, so that nothing on disk is touched if one is not available. */
 static bool bind_ports(struct hall *h, const struct config *c, char *error, size_t size)
 {
 	const struct entrance client = {
@@ -235,8 +235,8 @@ static void end_seclusion(void *arg)
 	((struct hall *)arg)->secluded = false;
 }
 
-/* Members that start at the same time all make the first check: none is to wait for another that
- * serves nobody yet. */
+/* Members that start together all run the first check. Serve peers early, so that they don't wait
+ * for each other. */
 static void open_to_peers(struct hall *h, struct etcdserver *s)
 {
 	struct net *net = h->front->http.conns.net;
@@ -285,10 +285,10 @@ static void watchdog_ask(struct net_task *t)
 	etcdserver_uncork(h->front->server);
 }
 
-/* Clients are let in when this member has all that they may have seen of it. That takes as long as
- * there is no quorum, and systemd must not take it for a failure. But --lab-page is to show what
- * hinders raft.
- * Returns: 0, or the signal that ends us before. */
+/* Clients are admitted when this member has recovered all the state that they may have seen. That
+ * needs a quorum, and systemd must not treat the wait as a failure. --lab-page is an exception,
+ * because the page must show what blocks raft.
+ * Returns: 0, or the signal that arrived first. */
 static int await_recovery(struct etcdserver *s, const sigset_t *signals)
 {
 	static const struct timespec no_time = {0};
@@ -305,10 +305,10 @@ static int await_recovery(struct etcdserver *s, const sigset_t *signals)
 	return 0;
 }
 
-/* Waits for the signal that ends us, and shows meanwhile that we live if systemd asks for it. */
+/* Waits for the signal to stop. Meanwhile it pings systemd's watchdog, if there is one. */
 static int await_signal(struct hall *h, const sigset_t *signals)
 {
-	/* One that is answered only when its time is over still comes early enough. */
+	/* Even a read that ends only by its timeout is early enough. */
 	uint64_t pause_ns = notify_watchdog_ns() / 3;
 	const struct timespec pause = {
 		(time_t)(pause_ns / NET_SECOND_NS), (long)(pause_ns % NET_SECOND_NS)};
@@ -363,8 +363,8 @@ static int run(const struct config *c)
 		rpc_metrics_time_calls();
 	rpc_metrics_warn_of(c->warning_unary_request_duration_ns);
 	raise_limits();
-	/* What is large goes back to the system when it is freed. (Left alone, glibc raises
-	 * the limit with the first such block, and keeps the next ones.) */
+	/* Return large blocks to the system when they are freed. By default, glibc raises the
+	 * threshold at the first such block, and keeps the later ones. */
 	mallopt(M_MMAP_THRESHOLD, LARGE_BYTES);
 	if (!bind_ports(&h, c, error, sizeof error))
 		log_fatal(error);

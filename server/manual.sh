@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# manual.sh BIN PROGRAM writes the program's manual page: what it is for, and what its --help
-# says of commands and flags.
+# manual.sh BIN PROGRAM writes the program's manual page: its purpose, and the commands
+# and flags from its --help.
 set -eu
 usage='.RI [ command ]
 .RI [ flags ]'
@@ -11,34 +11,34 @@ etcd)
 	usage='.RI [ flags ]'
 	what='key\-value store that survives failures'
 	about='.B etcd
-keeps keys and values, tells who watches of each change, and answers the clients of etcd 3.
-What it has acknowledged is on disk.
+stores keys and values, notifies watchers of each change, and serves the clients of etcd 3.
+Every acknowledged write is on disk.
 .PP
 Without flags it serves clients at http://127.0.0.1:2379 and keeps its data in
 .IR default.etcd .
-SIGTERM ends it.
-As a service of systemd it says when it is ready, and when it stops.' ;;
+SIGTERM stops it.
+As a systemd service, it notifies systemd when it is ready and when it stops.' ;;
 etcdctl)
 	what='client of etcd'
 	about='.B etcdctl
-reads, writes and watches keys, and looks after members, users, leases and snapshots.
-It asks the server at 127.0.0.1:2379 unless
+reads, writes and watches keys, and manages members, users, leases and snapshots.
+It connects to the server at 127.0.0.1:2379 unless
 .B \-\-endpoints
 names others.
 .PP
 .B etcdctl
 .I command
 .B \-\-help
-tells of one command.' ;;
+describes one command.' ;;
 *)
 	what='works on the files of etcd'
 	about=".B $2
-works on data directories and snapshots while no server does.
+works on data directories and snapshots while no server uses them.
 .PP
 .B $2
 .I command
 .B \\-\\-help
-tells of one command." ;;
+describes one command." ;;
 esac
 release=$("$1/etcd" --version 2>/dev/null | sed -n 's/^RaftLab Version: //p' || true)
 cat <<END
@@ -63,7 +63,7 @@ END
 	/^[^ \t]/ { print ".PP"; print text($0); next }
 	{
 		sub(/^[ \t]+/, "")
-		# A term and what it means are parted by a tab or by spaces, or stand on lines of their own.
+		# A tab, several spaces or a line break separates a term from its description.
 		if (match($0, /\t+|   *[^ \t]/) || /^-/) {
 			at = RSTART ? RSTART : length($0) + 1
 			print ".TP"

@@ -123,7 +123,7 @@ static int check_load(struct ctl *ctl, struct rpc *rpc, const struct benchmark_c
 	if (interrupt_noted())
 		error = check_delete(ctl, rpc, load->prefix, rpc_dial_timeout(rpc), &revision);
 	if (error)
-		ctl_fail(ctl, CTL_INTERRUPTED, "the keys below %s are still there (%s)",
+		ctl_fail(ctl, CTL_INTERRUPTED, "the keys under %s were not deleted (%s)",
 			load->prefix, error);
 	interrupt_release();
 	return code;

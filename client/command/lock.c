@@ -15,7 +15,7 @@ static const char *lock_run_program(struct ctl *ctl, struct election *e, int *co
 	const char *extra[2], *bad, *error;
 
 	if (!election_warn(e,
-		    "Warning: the lock is lost, since its session has expired; the command goes on"))
+		    "Warning: the lock is lost because its session expired; the command continues"))
 		return LOCK_EXPIRED;
 	extra[0] = pool_printf(ctl->pool, "ETCD_LOCK_KEY=%s", election_key(e));
 	extra[1] = pool_printf(ctl->pool, "ETCD_LOCK_REV=%" PRId64, election_revision(e));

@@ -49,8 +49,8 @@ static int migrate_run(struct ctl *ctl)
 			errno == ENOENT ? "no such file or directory" : strerror(errno));
 	if (!offline_is_ours(db))
 		return ctl_fail(ctl, CTL_ERROR,
-			"%s is the data directory of an etcd: this server takes it as it is, and "
-			"for another etcd the etcdutl of that one migrates it",
+			"%s is the data directory of an etcd: this server can use it unchanged. "
+			"To migrate it for another etcd, use that etcd's etcdutl",
 			dir->string);
 	fprintf(ctl->out,
 		"%s needs no migration: the files are the same for all versions. To go to an "
@@ -63,7 +63,7 @@ const struct command command_offline_migrate = {
 	.name = "migrate",
 	.summary = "Tells why a data directory needs no migration between versions",
 	.flags = FLAGS({"data-dir", 0, FLAG_STRING, "", "Required. The data directory"},
-		{"force", 0, FLAG_BOOL, "false", "Changes nothing, as there is nothing to force"},
+		{"force", 0, FLAG_BOOL, "false", "Has no effect"},
 		{"target-version", 0, FLAG_STRING, "",
 			"Required. The version to migrate to, like 3.6"}),
 	.run = migrate_run,

@@ -22,7 +22,7 @@ static const struct flag_def restore_flags[] = {
 	{"initial-memory-map-size", 0, FLAG_INT, "0",
 		"Initial memory map size of the database in bytes (has no effect)"},
 	{"mark-compacted", 0, FLAG_BOOL, "false",
-		"Mark what is before the latest revision after restore as compacted (required if "
+		"Mark all revisions before the latest as compacted after restore (required if "
 		"--bump-revision > 0, disallowed otherwise)"},
 	{"name", 0, FLAG_STRING, "default", "Human-readable name for this member"},
 	{"skip-hash-check", 0, FLAG_BOOL, "false",
@@ -117,8 +117,8 @@ static int restore_run(struct ctl *ctl)
 		return restore_fail(ctl, error);
 	if (!r.initial_cluster_token)
 		snapshot_log(ctl,
-			"the cluster is of this snapshot: only members that are restored from it, "
-			"and are given no other token, are in it",
+			"the cluster is tied to this snapshot: restore all its members "
+			"from the same file, with the same token",
 			"initial-cluster-token", made.token, NULL);
 	r.initial_cluster_token = made.token;
 	restore_log_members(ctl, &r);

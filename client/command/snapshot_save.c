@@ -282,7 +282,7 @@ const struct command command_snapshot_save = {
 	.summary = "Stores an etcd node backend snapshot to a given file",
 	.flags = FLAGS(
 		{"data-dir", 0, FLAG_STRING, "",
-			"Optional. Data directory of a member that is not running, to be saved without it"},
+			"Optional. Data directory of a stopped member, to take the snapshot from"},
 		{"wal-dir", 0, FLAG_STRING, "",
 			"Path to the WAL directory of that member (use --data-dir if none given)"}),
 	.run = save_run,

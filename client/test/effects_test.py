@@ -204,7 +204,7 @@ def test_lock_lost_while_a_command_runs() -> None:
             until(lambda: os.path.exists(flag))
             for key in line(s):
                 ctl(s, "lease", "revoke", key[2:])
-            equal(["Warning: the lock is lost, since its session has expired; the command goes on"], p.lines(1))
+            equal(["Warning: the lock is lost because its session expired; the command continues"], p.lines(1))
             os.unlink(flag)
             equal((3, "Error: exit status 3\n"), p.ends())
 

@@ -265,7 +265,7 @@ def through_a_proxy(d):
         watch.proc.terminate()
         said = watch.result()[2].decode()
         beside.check("a proxy that refuses", said == (
-            "Warning: cannot connect to elsewhere.invalid:2379: the proxy %s (HTTPS_PROXY) does not lead there: it says "
+            "Warning: cannot connect to elsewhere.invalid:2379: the proxy %s (HTTPS_PROXY) refused or failed: it says "
             "HTTP/1.1 407 Who are you?. If the server needs no proxy, name it in NO_PROXY.\n" % tunnel.ep), said)
     for server in (plain, secure):
         server.stop()

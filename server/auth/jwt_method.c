@@ -39,7 +39,7 @@ bool jwt_method_takes(const struct jwt_method *m, const EVP_PKEY *key)
 	if (m->curve && type == EVP_PKEY_EC)
 		return EVP_PKEY_get_group_name(key, curve, sizeof curve, &len) == 1 &&
 		       strcmp(curve, m->curve) == 0;
-	/* Any secret is one, and a key of RSA can be marked as being for PSS alone. */
+	/* Any key is a valid HMAC secret. An RSA key can be marked for PSS only. */
 	return type == m->key_type || m->key_type == EVP_PKEY_HMAC ||
 	       (m->pss && type == EVP_PKEY_RSA_PSS);
 }
@@ -61,7 +61,7 @@ static bool begin(const struct jwt_method *m, EVP_PKEY *key, bool sign, EVP_MD_C
 }
 
 /* --- ECDSA -----------------------------------------------------------------------------------
- * A token has the numbers r and s one behind the other, each as long as the key; OpenSSL has them
+ * A token holds r followed by s, each as long as the key. OpenSSL encodes the two numbers
  * as DER. */
 
 static int number_len(const EVP_PKEY *key)
@@ -120,7 +120,7 @@ bool jwt_method_sign(const struct jwt_method *m, EVP_PKEY *key, const char *text
 	return ok && (m->key_type != EVP_PKEY_EC || from_der(key, signature));
 }
 
-/* A secret has no public half that verifies: the right signature is made once more. */
+/* HMAC has no public key: to verify, compute the signature again. */
 static bool verify_hmac(const struct jwt_method *m, EVP_PKEY *key, const char *text, size_t len,
 	const struct strbuf *signature)
 {

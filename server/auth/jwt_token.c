@@ -78,7 +78,7 @@ char *jwt_tokens_sign(struct jwt_tokens *t, const char *user, uint64_t revision,
 
 /* --- verifying ------------------------------------------------------------------- */
 
-/* A claim of a time: absent is as good as any, something else than a number is not. */
+/* Reads a time claim. It may be absent, but otherwise it must be a number. */
 static bool time_claim(json_t *claims, const char *name, double absent, double *value)
 {
 	json_t *v = json_object_get(claims, name);
@@ -107,7 +107,7 @@ static bool read_claims(json_t *claims, struct claims *c)
 	return true;
 }
 
-/* The object that a part of a token holds; NULL: it is none. */
+/* Returns the object in a part of a token, or NULL if it is invalid. */
 static json_t *read_part(const char *part, size_t len)
 {
 	struct strbuf text = {0};
@@ -119,8 +119,8 @@ static json_t *read_part(const char *part, size_t len)
 	return object;
 }
 
-/* The key goes with one method alone: a token that names another one was not made by us, whatever
- * its signature says. */
+/* The key belongs to one method. A token that names another method is not ours, even if its
+ * signature verifies. */
 static bool right_method(const struct jwt_tokens *t, const char *head, size_t len)
 {
 	json_t *object = read_part(head, len);
@@ -231,7 +231,7 @@ struct jwt_tokens *jwt_tokens_new(const char *options, char **error)
 
 	pthread_mutex_init(&t->lock, NULL);
 	*error = jwt_options_parse(&t->options, options);
-	/* Whether the key suits the method (RSA's has to be long enough) shows when it is used. */
+	/* Only a trial shows whether the key suits the method: an RSA key must be long enough. */
 	if (!*error && jwt_tokens_can_sign(t)) {
 		struct claims c = {0};
 		char *text = jwt_tokens_sign(t, "root", 1, 0);

@@ -16,9 +16,9 @@
 
 struct record {
 	char name[48];
-	_Atomic uint64_t passed; /* so often, by all processes that have used the file */
-	_Atomic uint64_t left;   /* the process ends when it has passed so often; 0: it goes on */
-	_Atomic uint64_t stall;  /* so many milliseconds each thread that passes stands still */
+	_Atomic uint64_t passed; /* passes by all processes that have used the file */
+	_Atomic uint64_t left;   /* passes until the process is killed; 0: never */
+	_Atomic uint64_t stall;  /* milliseconds that each passing thread sleeps */
 };
 
 static struct record *records;

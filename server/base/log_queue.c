@@ -68,7 +68,7 @@ static bool tell_dropped(struct log_queue *q)
 	if (q->used + LOG_QUEUE_LAST_WORDS + FREE_AGAIN > LOG_QUEUE_BYTES)
 		return false;
 	log_line_make(&text, caller, LOG_WARN, __FILE__, __LINE__,
-		"dropped log lines that nobody took in time",
+		"dropped log lines because the output was too slow",
 		(const struct log_field[]){LOG_U64("dropped-lines", q->dropped), {0}});
 	append(q, LOG_WARN, caller, text.data, text.len);
 	q->dropped = 0;

@@ -7,11 +7,11 @@
 
 #include "server/base/util.h"
 
-/* A fault that was not seen for so long is over. Each of a member's URLs comes up again before: one
- * that does not answer takes some seconds. */
+/* An error that was not seen for so long has ended. All URLs of a member are tried within this
+ * time, although each may take a few seconds to time out. */
 #define GONE_NS (15 * SECOND_NS)
 
-/* Returns: the place of a text, or else the one that was not used for longest. */
+/* Returns: the slot of a text, or else the least recently used slot. */
 static struct said_text *place_of(struct said *s, const char *text)
 {
 	struct said_text *oldest = s->v;

@@ -115,7 +115,7 @@ static bool check_tls_versions(struct config *c)
 		const char *v = i ? most : least;
 		if (*v && strcmp(v, "TLS1.2") != 0 && strcmp(v, "TLS1.3") != 0)
 			return config_fail(c,
-				"unexpected TLS version \"%s\" (there are TLS1.2 and TLS1.3)", v);
+				"unexpected TLS version \"%s\" (use TLS1.2 or TLS1.3)", v);
 	}
 	if (*most && strcmp(least, most) > 0)
 		return config_fail(
@@ -247,7 +247,7 @@ static bool check_compaction(struct config *c)
 	if (!revisions && *c->auto_compaction_mode &&
 		strcmp(c->auto_compaction_mode, "periodic") != 0)
 		return config_fail(c,
-			"unknown auto-compaction-mode \"%s\": there are periodic and revision",
+			"unknown auto-compaction-mode \"%s\": use periodic or revision",
 			c->auto_compaction_mode);
 	if (*s && strspn(s, "0123456789") == strlen(s)) {
 		int64_t unit = revisions ? 1 : 3600ll * 1000000000, n;
@@ -285,7 +285,7 @@ static bool check_numbers(struct config *c)
 			"negative nor longer than an hour");
 	if (strcmp(c->metrics, "basic") != 0 && strcmp(c->metrics, "extensive") != 0)
 		config_warn(
-			c, "--metrics=%s is taken for basic: it is that or extensive", c->metrics);
+			c, "--metrics=%s is treated as basic: use basic or extensive", c->metrics);
 	return true;
 }
 

@@ -193,8 +193,8 @@ static bool parse(struct config *c, int argc, char *const *argv, char *const *en
 bool config_parse(struct config *c, int argc, char *const *argv, char *const *env)
 {
 	static const char hint[] =
-		"; the quotes around the value of %s are part of it: a shell takes them "
-		"away, but not who reads an env-file";
+		"; the quotes around the value of %s are part of it: a shell removes them, "
+		"but an env-file keeps them";
 
 	if (parse(c, argc, argv, env))
 		return true;

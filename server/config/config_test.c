@@ -256,7 +256,7 @@ TEST(config_words_that_mean_the_default)
 	EXPECT(PARSE(
 		"--auto-compaction-mode=", "--auto-compaction-retention=2", "--metrics=EXTENSIVE"));
 	EXPECT_EQ(7200000000000, c.auto_compaction);
-	EXPECT(strstr(c.warnings[0], "--metrics=EXTENSIVE is taken for basic"));
+	EXPECT(strstr(c.warnings[0], "--metrics=EXTENSIVE is treated as basic"));
 	config_free(&c);
 }
 
@@ -323,7 +323,7 @@ TEST(config_errors_name_the_flag)
 			"invalid value \"unix://\" for flag -listen-metrics-urls: URL address does "
 			"not have the form \"host:port\": unix://"},
 		{{"etcd", "--tls-min-version=TLS1.1"},
-			"unexpected TLS version \"TLS1.1\" (there are TLS1.2 and TLS1.3)"},
+			"unexpected TLS version \"TLS1.1\" (use TLS1.2 or TLS1.3)"},
 		{{"etcd", "--tls-min-version=TLS1.3", "--tls-max-version=TLS1.2"},
 			"--tls-min-version TLS1.3 is above --tls-max-version TLS1.2"},
 		{{"etcd", "--listen-peer-urls=http://127.0.0.1:99999"},
@@ -333,7 +333,7 @@ TEST(config_errors_name_the_flag)
 			"--advertise-client-urls \"http://:1\" must be \"host:port\" (unexpected "
 			"empty host (http://:1))"},
 		{{"etcd", "--auto-compaction-mode=daily"},
-			"unknown auto-compaction-mode \"daily\": there are periodic and revision"},
+			"unknown auto-compaction-mode \"daily\": use periodic or revision"},
 		{{"etcd", "--auto-compaction-retention=soon"},
 			"error parsing CompactionRetention: time: invalid duration \"soon\""},
 		{{"etcd", "--quota-backend-bytes=2GB"},
@@ -344,8 +344,8 @@ TEST(config_errors_name_the_flag)
 			"invalid value \"4294967296\" for flag -max-concurrent-streams: value out "
 			"of range"},
 		{{"etcd", "--log-level", "loud"},
-			"invalid value \"loud\" for flag -log-level: there are debug, info, "
-			"warn, error, panic and fatal"},
+			"invalid value \"loud\" for flag -log-level: use debug, info, "
+			"warn, error, panic or fatal"},
 		{{"etcd", "gateway", "start"},
 			"there is no 'etcd gateway' here: name all members in the --endpoints of "
 			"the clients, or run the gateway of an etcd in front of this server"},

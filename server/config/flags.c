@@ -67,7 +67,7 @@ static const struct config_flag flags[] = {
 		"How often the server pings a client to see if the connection is alive\n"
 		"    (0 to disable)."),
 	FLAG("grpc-keepalive-timeout", FLAG_DURATION, grpc_keepalive_timeout_ns, "20s",
-		"How long the answer may take before the connection is closed (0 to disable)."),
+		"Time to wait for the reply to a ping before disconnecting (0 to disable)."),
 	FLAG_AT(PLACE_SOCKET, "socket-reuse-port", FLAG_BOOL, socket_reuse_port, "false",
 		"Listen on ports that other processes listen on, too (SO_REUSEPORT)."),
 
@@ -85,7 +85,7 @@ static const struct config_flag flags[] = {
 	FLAG("discovery-srv", FLAG_STRING, discovery_srv, "",
 		"DNS domain whose SRV records name the members, instead of initial-cluster."),
 	FLAG("discovery-srv-name", FLAG_STRING, discovery_srv_name, "",
-		"Suffix to the names of the services that are looked up there."),
+		"Suffix of the DNS SRV names that discovery looks up."),
 	FLAG("advertise-client-urls", FLAG_URLS, advertise_client_urls, "http://localhost:2379",
 		"List of this member's client URLs to advertise to the public."),
 	FLAG("strict-reconfig-check", FLAG_BOOL, strict_reconfig_check, "true",
@@ -98,8 +98,8 @@ static const struct config_flag flags[] = {
 	FLAG("max-learners", FLAG_UINT, max_learners, "1",
 		"Maximum number of learners that the cluster may have."),
 	FLAG("max-cluster-version", FLAG_STRING, max_cluster_version, "",
-		"The version that this member, when it leads, does not raise the cluster's above, as\n"
-		"    3.4: servers of that version can then join, or come back."),
+		"The highest cluster version that this member sets when it leads, for example\n"
+		"    3.4. Servers of that version can then join or rejoin."),
 	FLAG("auto-compaction-retention", FLAG_STRING, auto_compaction_retention, "0",
 		"Auto compaction retention length. 0 means disable auto compaction."),
 	FLAG("auto-compaction-mode", FLAG_STRING, auto_compaction_mode, "periodic",
@@ -142,7 +142,7 @@ static const struct config_flag flags[] = {
 	FLAG_PEER("peer-cert-allowed-hostname", FLAG_LIST, peer_cert_allowed_hostname, "",
 		"Comma-separated list of host names that other members' certificates may have."),
 	FLAG_PEER("peer-skip-client-san-verification", FLAG_BOOL, peer_skip_client_san_verification,
-		"false", "Let members in whose address is not that of their certificate."),
+		"false", "Accept members whose address does not match their certificate."),
 	FLAG_ONLY("peer-crl-file", FLAG_STRING, peer_crl_file, "",
 		"Path to the peer certificate revocation list file."),
 	FLAG("cipher-suites", FLAG_LIST, cipher_suites, "",
@@ -173,9 +173,9 @@ static const struct config_flag flags[] = {
 		"List of URLs to listen on for the metrics and health endpoints."),
 
 	SECTION("Logging"),
-	FLAG("logger", FLAG_STRING, logger, "zap", "What writes log lines; 'zap' is the only one."),
+	FLAG("logger", FLAG_STRING, logger, "zap", "The logger. Only 'zap' is supported."),
 	FLAG("log-format", FLAG_STRING, log_format, "json",
-		"The form of log lines; 'json' is the only one."),
+		"The format of log lines. Only 'json' is supported."),
 	FLAG("log-outputs", FLAG_STRING, log_outputs, "default",
 		"'stdout', 'stderr', 'systemd/journal', a file, or several of them with commas."),
 	FLAG("log-level", FLAG_LEVEL, log_level, "info",
@@ -184,20 +184,20 @@ static const struct config_flag flags[] = {
 	SECTION("Features"),
 	FLAG("lab-page", FLAG_BOOL, lab_page, "false",
 		"Serve the page /lab to clients: the cluster's members, their logs and messages, live.\n"
-		"    Members that do not have it are shown by what the others know."),
+		"    For a member without this flag, it shows what the others know."),
 	FLAG("feature-gates", FLAG_STRING, feature_gates, "",
 		"Pairs Name=true or Name=false with commas between them: InitialCorruptCheck,\n"
-		"    CompactHashCheck, and others that need no switch here."),
+		"    CompactHashCheck, and others that have no effect here."),
 	FLAG("experimental-initial-corrupt-check", FLAG_BOOL, initial_corrupt_check, "false",
 		"The older name of --feature-gates=InitialCorruptCheck=true: check the data for\n"
 		"    corruption before serving any client or peer traffic."),
 	FLAG("corrupt-check-time", FLAG_DURATION, corrupt_check_ns, "0s",
 		"How often the leader compares the data of all members (0: never)."),
 	FLAG("experimental-compact-hash-check-enabled", FLAG_BOOL, compact_hash_check, "false",
-		"The older name of --feature-gates=CompactHashCheck=true: the leader compares what\n"
-		"    compactions have met at all members."),
+		"The older name of --feature-gates=CompactHashCheck=true: the leader compares the\n"
+		"    compaction hashes of all members."),
 	FLAG("compact-hash-check-time", FLAG_DURATION, compact_hash_check_ns, "1m",
-		"How often it does."),
+		"How often the leader compares the compaction hashes."),
 	FLAG("compaction-batch-limit", FLAG_INT64, compaction_batch_limit, "1000",
 		"Maximum revisions deleted in each compaction batch."),
 	FLAG("watch-progress-notify-interval", FLAG_DURATION, watch_progress_notify_interval_ns,
@@ -209,7 +209,7 @@ static const struct config_flag flags[] = {
 		"A warning is logged if answering a request takes longer than this (0: never)."),
 	FLAG("bootstrap-defrag-threshold-megabytes", FLAG_UINT,
 		bootstrap_defrag_threshold_megabytes, "0",
-		"Defragment at the start if that frees at least so much (0: never)."),
+		"Defragment at the start if that frees at least this many MB (0: never)."),
 
 	SECTION("Unsafe feature"),
 	FLAG("force-new-cluster", FLAG_BOOL, force_new_cluster, "false",

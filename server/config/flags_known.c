@@ -21,10 +21,10 @@
 #define IDLE_EXPERIMENTAL(n, k, def)                                                               \
 	{.name = "experimental-" n, .kind = k, .preset = def, .idle = true, .same_as = n}
 
-#define TRACING "leave it out; --metrics=extensive has the times of calls"
+#define TRACING "leave it out; --metrics=extensive measures how long calls take"
 #define ROTATION "let the journal (--log-outputs=systemd/journal) or logrotate's copytruncate do it"
 #define DISCOVERY "name the members by --initial-cluster"
-#define CHECKPOINTS "leave it out: after a restart, leases have their whole time again"
+#define CHECKPOINTS "leave it out: after a restart, each lease gets its full TTL again"
 #define V2 "clients have to use the v3 API"
 #define OLD_CA(whose) "use --" whose "trusted-ca-file and --" whose "client-cert-auth"
 

@@ -206,7 +206,7 @@ static const char *set_field(const struct config_flag *f, void *field, const cha
 	case FLAG_LEVEL:
 		return log_level_parse(value, field)
 			       ? NULL
-			       : "there are debug, info, warn, error, panic and fatal";
+			       : "use debug, info, warn, error, panic or fatal";
 	case FLAG_SECTION:
 		break;
 	}

@@ -182,7 +182,7 @@ static bool set_value(
 		return true;
 	char *value = value_of(r, f, v);
 	if (!value)
-		return fail_at(r, key, "%s does not take such a value", scalar(key));
+		return fail_at(r, key, "%s does not accept this value", scalar(key));
 	/* An empty text leaves the default, as it does in etcd. */
 	bool ok = !*value || config_flag_set(r->c, f, value, f->name);
 	free(value);

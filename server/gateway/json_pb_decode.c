@@ -67,8 +67,8 @@ static bool fail_type(struct decoder *d, const struct json_value *v, const char 
 
 /* --- single values --------------------------------------------------------------------- */
 
-/* The text between the quotes of a string. Escapes are undone, unless that leaves something that
- * needs one. */
+/* The text between the quotes of a string. Escapes are decoded, unless the result would need an
+ * escape again. */
 static const char *raw_text(struct decoder *d, const struct json_value *v)
 {
 	size_t len;
@@ -79,8 +79,8 @@ static const char *raw_text(struct decoder *d, const struct json_value *v)
 	return text;
 }
 
-/* The text of a number, which may stand in quotes: then what is between them is read
- * as JSON. *text is NULL for null. */
+/* The text of a number. If it is quoted, the text inside the quotes is read as JSON. *text is NULL
+ * for null. */
 static bool number_text(
 	struct decoder *d, const struct json_value *v, const char *go_type, const char **text)
 {
@@ -197,7 +197,7 @@ static bool get_enum(struct decoder *d, const struct json_value *v,
 	return true;
 }
 
-/* Go takes an array of small numbers for bytes, too. */
+/* Go also accepts an array of small numbers as bytes. */
 static bool get_byte_array(struct decoder *d, const struct json_value *v, ProtobufCBinaryData *out)
 {
 	uint8_t *data = arena_alloc(d->arena, v->n + 1), *to = data;
@@ -255,7 +255,7 @@ static bool get_string(struct decoder *d, const struct json_value *v, char **out
 		return fail_type(d, v, "string");
 	size_t len;
 	*out = json_value_text(v, d->arena, &len);
-	/* a string ends at its first NUL here: better none than another one */
+	/* C strings end at a NUL: refuse the string instead of cutting it */
 	return strlen(*out) == len || fail(d, "invalid character '\\x00' in string");
 }
 
@@ -309,7 +309,7 @@ static bool get_repeated(struct decoder *d, const struct json_value *v,
 	*(void **)((char *)msg + f->offset) = to;
 	for (const struct json_value *item = v->first; item; item = item->next, to += size) {
 		if (*item->text == 'n')
-			return fail(d, "null is no element of %s", f->name);
+			return fail(d, "null is not allowed in %s", f->name);
 		if (!get_value(d, item, f, to))
 			return false;
 	}

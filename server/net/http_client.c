@@ -40,8 +40,7 @@ static void on_dialed(void *arg, int fd, SSL *tls, const char *error)
 	if (cc)
 		client_conn_carry(cc, r);
 	else
-		http_request_end(
-			r, error ? error : "the kernel has no room for another connection");
+		http_request_end(r, error ? error : "the kernel cannot watch another connection");
 }
 
 void http_request_connect(struct http_request *r)

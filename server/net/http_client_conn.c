@@ -196,7 +196,7 @@ static bool read_head(struct client_conn *cc, char *text, size_t len)
 	}
 	int status = atoi(http_field(&r->x, ":status"));
 	if (status == 101 || (status < 200 && ++cc->interim > INTERIM_MAX)) {
-		client_conn_fail(r, "an answer to what was not asked");
+		client_conn_fail(r, "an answer that was not requested");
 		return false;
 	}
 	if (status == 100)

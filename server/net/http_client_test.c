@@ -358,7 +358,7 @@ TEST(http_client_reads_all_kinds_of_answers)
 		{"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nabc\r\n", 200, "ab",
 			"malformed chunked encoding"},
 		{"HTTP/1.1 103 Hints\r\nLink: x\r\n\r\nHTTP/1.1 200 OK\r\n\r\nab", 200, "ab", NULL},
-		{"HTTP/1.1 101 X\r\n\r\n", 0, "", "an answer to what was not asked"},
+		{"HTTP/1.1 101 X\r\n\r\n", 0, "", "an answer that was not requested"},
 		{"HTTP/1.1 200 OK\r\nA", 0, "", EOF_ERROR},
 		{"HTTP/1.1 200 OK\r\nA\r\n\r\n", 0, "", "malformed HTTP response"},
 		{"HTTP/2 200 OK\r\n\r\n", 0, "", "malformed HTTP response"},
@@ -391,7 +391,7 @@ TEST(http_client_bounds_heads)
 	expect("GET", NULL, 0, "", "the answer's head is too large");
 	part.answer = "HTTP/1.1 100 C\r\n\r\nHTTP/1.1 100 C\r\n\r\nHTTP/1.1 100 C\r\n\r\n"
 		      "HTTP/1.1 100 C\r\n\r\nHTTP/1.1 100 C\r\n\r\nHTTP/1.1 100 C\r\n\r\n";
-	expect("GET", NULL, 0, "", "an answer to what was not asked");
+	expect("GET", NULL, 0, "", "an answer that was not requested");
 	close_stage();
 	strbuf_free(&text);
 }

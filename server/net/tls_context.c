@@ -43,7 +43,7 @@ void tls_trust(SSL_CTX *ctx, const char *authorities)
 
 /* --- names ----------------------------------------------------------------------------------- */
 
-/* With a NUL inside, it would be another one for us than for who has signed it. */
+/* A name with a NUL is refused: we would read a different name than the authority has signed. */
 static char *host_text(const ASN1_STRING *s)
 {
 	size_t len = (size_t)ASN1_STRING_length(s);
@@ -181,12 +181,12 @@ int tls_verify(int good, X509_STORE_CTX *store)
 	return 0;
 }
 
-/* --- the way to an authority ------------------------------------------------------------------ */
+/* --- the chain to an authority ---------------------------------------------------------------- */
 
 enum { WAYS_MAX = 10 };
 
-/* Does the failure say that a certificate of those in between leads nowhere? One that is revoked
- * is a reason to stay outside, whatever else there is. */
+/* Is the failure caused by an intermediate certificate that leads to no trusted authority? A
+ * revoked certificate is always fatal. */
 static bool leads_nowhere(X509_STORE_CTX *store)
 {
 	return X509_STORE_CTX_get_error_depth(store) > 0 &&
@@ -194,9 +194,9 @@ static bool leads_nowhere(X509_STORE_CTX *store)
 	       X509_STORE_CTX_get_error(store) != X509_V_ERR_CERT_REVOKED;
 }
 
-/* Authorities sign each other: then there are several certificates of the same one, and only some
- * lead to who is trusted here. OpenSSL follows the first that fits, and goes back for none that the
- * other side has sent. So it is asked again without the one at which it got lost. */
+/* With cross-signing, an authority has several certificates, and only some lead to an authority
+ * that we trust. OpenSSL follows the first that fits, and does not backtrack among those that the
+ * other side has sent. So we retry without the certificate at which it failed. */
 static int find_way(X509_STORE_CTX *store, void *arg)
 {
 	STACK_OF(X509) *sent = X509_STORE_CTX_get0_untrusted(store);
@@ -231,7 +231,7 @@ static int version_of(const char *name)
 					     : 0;
 }
 
-/* Go has two names without the end that the standard gives them. */
+/* Go names two suites without the suffix that the standard gives them. */
 static const char *find_suite(const char *name)
 {
 	char *whole = xasprintf("%s_SHA256", name);
@@ -242,7 +242,7 @@ static const char *find_suite(const char *name)
 	return found;
 }
 
-/* Go knows them, and OpenSSL is built without them today: nobody agrees on one. */
+/* Go knows these suites, but current builds of OpenSSL lack them, so they are never negotiated. */
 static bool is_given_up(const char *name)
 {
 	return strncmp(name, "TLS_", 4) == 0 &&
@@ -270,7 +270,7 @@ bool tls_use_ciphers(SSL_CTX *ctx, const struct config_list *names, char *error,
 		good = good || is_given_up(names->v[i]);
 	}
 	if (good && names->n && !old.len && !new.len) {
-		snprintf(error, size, "none of the TLS cipher suites is safe enough to be had");
+		snprintf(error, size, "none of the TLS cipher suites is safe enough to be used");
 		good = false;
 	}
 	good = good && (!old.len || SSL_CTX_set_cipher_list(ctx, old.data) == 1) &&
@@ -289,7 +289,7 @@ SSL_CTX *tls_context(const SSL_METHOD *method, const char *min_version, const ch
 		log_fatal("cannot set up TLS");
 	SSL_CTX_set_min_proto_version(ctx, least ? least : TLS1_2_VERSION);
 	SSL_CTX_set_max_proto_version(ctx, version_of(max_version));
-	/* what a connection at rest would keep in buffers is most of its cost */
+	/* buffers are most of the cost of an idle connection */
 	SSL_CTX_set_mode(ctx, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_ENABLE_PARTIAL_WRITE |
 				      SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
 	SSL_CTX_set_options(ctx, SSL_OP_NO_RENEGOTIATION);

@@ -64,14 +64,14 @@ static X509 *first_certificate(const char *text)
 EVP_PKEY *tls_read_key(const char *text)
 {
 	BIO *bio = BIO_new_mem_buf(text, -1);
-	/* The empty password is tried: there is nobody to ask for another. */
+	/* Use the empty password, because a server can't prompt for one. */
 	EVP_PKEY *key = PEM_read_bio_PrivateKey(bio, NULL, NULL, "");
 
 	BIO_free(bio);
 	return key;
 }
 
-/* A file may have one list of each authority: of the one that has signed, and of those above it. */
+/* A file may hold one list for each authority in the chain. */
 STACK_OF(X509_CRL) * tls_read_revoked(const struct tls_file *file)
 {
 	if (!file->text)
@@ -141,7 +141,7 @@ static const char *find_mistake(const struct tls_files *t)
 	const char *mistake = NULL;
 
 	if (t->cert.path && strstr(t->key.text, "ENCRYPTED"))
-		mistake = "tls: the private key has a password, which nobody can be asked for";
+		mistake = "tls: the private key has a password, which is not supported";
 	else if (t->cert.path)
 		mistake = tls_pair_fault(t->cert.text, t->key.text);
 	if (!mistake && t->ca.path && !ca)

@@ -92,7 +92,7 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 	if (!s->open)
 		hear_why(s, (struct http_request *)x, data, len);
 	else if (!frames_read(&s->frames, data, len, got, (void *)(uintptr_t)s->peer->t->o)) {
-		log_warn("a peer writes what makes no sense; asking for the stream again",
+		log_warn("received invalid data from a peer; reopening the stream",
 			LOG_ID("peer-id", s->peer->id), LOG_STR("stream", names[s->frames.kind]));
 		s->peer->t->o->garbled(s->peer->t->o->arg, s->peer->id);
 		http_abort(x);

@@ -67,7 +67,7 @@ static void tell(const struct peer *p, const struct http_request *r, const char 
 			LOG_STR("remote-peer-server-version", version), why);
 	else if (strcmp(error, TROUBLE_LOG) == 0)
 		log_error("this member and another one have different entries in their logs, and "
-			  "keep apart",
+			  "do not connect",
 			self, peer, at, why, hint_of(p->t, error));
 	else
 		log_warn("prober detected unhealthy status", self, peer, at, why);

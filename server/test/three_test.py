@@ -86,7 +86,7 @@ def test_the_leader_is_killed_and_comes_back():
             until(lambda: "LEADS in term" in shown.text()[before:], "it does not say so")
             said = shown.text()[before:]
             assert f"is refused by {old}, whose process must have ended" in said, said
-            assert "asks at once who would vote for it" in said and "hears of no leader" not in said, said
+            assert "asks at once who would vote for it" in said and "has no leader in term" not in said, said
             until(lambda: shown.ctl(others[0], "put", "k", "2"), "two cannot write")
             shown.type("start")
             until(lambda: shown.ctl(old, "get", "k", "--print-value-only") == "2\n", "it does not catch up")

@@ -117,11 +117,11 @@ bool concurrency_entered(struct concurrency *c, const Etcdserverpb__TxnResponse 
 {
 	const Etcdserverpb__RangeResponse *oldest = r->responses[1]->response_range;
 
-	/* a session that comes again has its key already */
+	/* a session that enters again already has its key */
 	c->rev = r->succeeded ? r->header->revision
 			      : r->responses[0]->response_range->kvs[0]->create_revision;
 	bool first = oldest->n_kvs == 0 || oldest->kvs[0]->create_revision == c->rev;
-	/* what it has won with that it keeps, whatever becomes of this call */
+	/* a key from an earlier call stays, even if this call fails */
 	c->entered = r->succeeded || !first;
 	return first;
 }
@@ -162,8 +162,8 @@ void concurrency_delete_mine(
 	if_mine(c, key, rev, op, then);
 }
 
-/* Another call of the same session may have put the key anew: that is not ours. Whoever comes next
- * waits for this, whether or not the client does. */
+/* Another call of the same session may have created the key again; that key must stay. The next
+ * participant waits for this deletion, even if the client does not. */
 static void leave(struct concurrency *c, local_client_then *then)
 {
 	c->lc.until_ns = 0;
@@ -218,8 +218,7 @@ static void watch_deletion(struct local_client *lc, ProtobufCBinaryData key, int
 	local_client_watch(lc, key.data, key.len, NULL, 0, start, WATCH_NO_PUT, deleted, go_on);
 }
 
-/* The youngest of those that are older: one waits for one, so that a deletion wakes
- * one. */
+/* Watches only the youngest of the older keys, so that a deletion wakes only one waiter. */
 static void found_older(struct local_client *lc, const void *response)
 {
 	const Etcdserverpb__TxnResponse *r = response;
@@ -236,8 +235,8 @@ static void found_older(struct local_client *lc, const void *response)
 	}
 }
 
-/* That the key is there, and which is before it, is asked for at once: between two questions
- * it could go. */
+/* One request checks that the key exists and finds its predecessor. Between two requests, the key
+ * could be deleted. */
 void concurrency_wait(struct concurrency *c)
 {
 	Etcdserverpb__RangeRequest r;

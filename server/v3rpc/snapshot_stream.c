@@ -168,7 +168,7 @@ static void run(void *arg)
 			send_hash(sn);
 		else if (v.view.lost)
 			rpc_stream_finish(sn->st, RPC_CODE_UNAVAILABLE,
-				"the database had to be opened anew; take another snapshot");
+				"the database had to be reopened; take another snapshot");
 		else
 			rpc_stream_fail(sn->st, RPC_STOPPED);
 		EVP_MD_CTX_free(sn->sha);

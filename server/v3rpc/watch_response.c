@@ -70,8 +70,8 @@ static void name_revision(const struct watch_response_events *how, const struct 
 			largest = i;
 	const struct mvcc_kv *kv = &batch->events[largest]->kv;
 	char *key = xmemdup(kv->key, kv->key_len);
-	log_warn("a revision is too large for the watches of clients that take no more than 4 MB "
-		 "at once, gRPC's default: let them take more, or ask for fragments",
+	log_warn("a revision is too large for the watches of clients that accept at most 4 MB "
+		 "(gRPC's default): raise their limit, or ask for fragments",
 		LOG_I64("revision", revision), LOG_U64("bytes", part->bytes),
 		LOG_U64("events", part->end - part->from), LOG_STR("largest-key", key));
 	free(key);
