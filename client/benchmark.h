@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Many clients that put at the same time, and what came of it. */
+/* A load of many clients that put at the same time, and its results. */
 #ifndef CLIENT_BENCHMARK_H
 #define CLIENT_BENCHMARK_H
 
@@ -23,7 +23,7 @@ struct benchmark_stats {
 
 struct benchmark_config {
 	const char *prefix; /* of the keys */
-	size_t key_size;    /* bytes behind the prefix */
+	size_t key_size;    /* bytes after the prefix */
 	size_t value_size;
 	size_t clients;
 	int64_t rate;    /* puts a second; 0: as fast as they go */
@@ -36,16 +36,15 @@ struct benchmark_result {
 	struct benchmark_stats stats;
 };
 
-/* benchmark_run runs clients, each a thread with a connection of its own, and shows
- * how far they are on ctl->out if that is a terminal. It ends early when
- * interrupt_noted().
+/* benchmark_run runs the clients, each in a thread with its own connection. If ctl->out is a
+ * terminal, it shows their progress there. It stops early if interrupt_noted().
  * Requires: session_open().
- * Returns:  CTL_OK and *result; or the exit code, having printed why. */
+ * Returns:  CTL_OK and *result; or the exit code, after printing the error. */
 int benchmark_run(
 	struct ctl *ctl, const struct benchmark_config *config, struct benchmark_result *result);
 
-/* benchmark_stats_note notes a request that took so many seconds; error is NULL, or a
- * text that need not outlive the call. */
+/* benchmark_stats_note records a request and its duration. error is NULL, or a text that need not
+ * outlive the call. */
 void benchmark_stats_note(struct benchmark_stats *s, const char *error, double seconds);
 
 /* benchmark_stats_deviation returns the standard deviation of the latencies of the

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Commands: what they are called, how one is found on the command line, its
- * help, and what it is given to run with.
+ * Commands: their names, their help, how the command line selects one, and the context in which it
+ * runs.
  *
- * A command is a constant (command/put.c has command_put, and so on); root.c
- * hangs them all into one tree. Adding one is a new file and a line there.
+ * A command is a constant: command/put.c defines command_put, and so on. root.c builds one tree of
+ * them. To add a command, write a new file and add a line to root.c.
  */
 #ifndef CLIENT_COMMAND_H
 #define CLIENT_COMMAND_H
@@ -18,7 +18,7 @@
 enum ctl_exit {
 	CTL_OK = 0,
 	CTL_ERROR = 1,          /* the server, or the command line's flags */
-	CTL_BAD_CONNECTION = 2, /* nowhere to connect to */
+	CTL_BAD_CONNECTION = 2, /* no endpoint can be used */
 	CTL_INVALID_INPUT = 3,  /* txn's standard input */
 	CTL_BAD_FEATURE = 4,    /* known, with a value that is not supported */
 	CTL_INTERRUPTED = 5,
@@ -40,14 +40,14 @@ struct command {
 	const struct command *const *children; /* NULL, or ended by NULL */
 	/* NULL: the command only groups its children. Returns an exit code. */
 	int (*run)(struct ctl *ctl);
-	const struct rpc_method *method; /* of a command that session_run() runs; */
-	const char *misuse;              /* said if it has too few arguments, or too many */
+	const struct rpc_method *method; /* for session_run() */
+	const char *misuse;              /* error for a wrong number of arguments */
 	bool bare_usage;                 /* the usage line does not end in [flags] */
-	bool patient; /* waits for its answer for ever: --command-timeout means nothing */
-	/* Of a root: prints the help text of ctl->command. with_help: --help is among its flags;
-	 * cobra adds that when a command runs, not where it only shows one for want of another. */
+	bool patient;                    /* has no time limit: ignores --command-timeout */
+	/* Roots only: prints the help text of ctl->command. with_help: list --help among the flags.
+	 * cobra lists it for the command that runs, but not for one that it shows as a fallback. */
 	void (*help)(struct ctl *ctl, bool with_help);
-	bool help_is_error; /* of a root: a wrong flag brings the help on standard error */
+	bool help_is_error; /* roots only: a wrong flag prints the help on standard error */
 };
 
 /* clang-format off */
@@ -57,7 +57,7 @@ struct command {
 
 enum { COMMAND_DEPTH = 3 };
 
-/* The things that a command was about, for answers that name them. */
+/* The objects of a command, for output that names them. */
 struct subject {
 	ProtobufCBinaryData end; /* of a range */
 	uint64_t id;             /* of a lease or member */
@@ -80,7 +80,7 @@ struct ctl {
 	const struct command *path[COMMAND_DEPTH + 1]; /* from the root, ended by NULL */
 	const struct command *command;                 /* the last of path */
 	struct flagset flags;                          /* and its arguments */
-	/* what session_open() fills in */
+	/* Set by session_open(). */
 	const struct printer *printer;
 	const char **endpoints;
 	size_t n_endpoints;
@@ -101,7 +101,7 @@ int ctl_main(const struct command *root, int argc, char **argv);
 /* ctl_fail prints "Error: ..." on ctl->err. Returns: code. */
 int ctl_fail(struct ctl *ctl, int code, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 
-/* ctl_bad_usage prints what is wrong with the command line, and the command's help.
+/* ctl_bad_usage prints an error about the command line, and the command's help.
  * Returns: the exit code. */
 int ctl_bad_usage(struct ctl *ctl, const char *error);
 
@@ -111,23 +111,23 @@ struct command_found {
 	const struct command *command;                 /* the last of path */
 	const char **rest;                             /* the other words, in order */
 	size_t n_rest;
-	const char *unknown; /* no command of the root; NULL: none such */
+	const char *unknown; /* a word that names no command of the root, or NULL */
 };
 
-/* command_find walks from root along the words that name commands; a beginning
- * of a name is enough where only one command has it. */
+/* command_find walks from root along the words that name commands. A prefix of a name is enough if
+ * it is unique. */
 struct command_found command_find(
 	struct pool *p, const struct command *root, const char *const *words, size_t n);
 
-/* command_suggest returns what is said after an unknown command's name:
- * empty, or a list of what may have been meant. */
+/* command_suggest returns the text that follows the error about an unknown command: a list of
+ * similar commands, or "". */
 const char *command_suggest(struct pool *p, const struct command *root, const char *unknown);
 
 /* help_sections is etcdctl's form of help, help_usage that of etcdutl. */
 void help_sections(struct ctl *ctl, bool with_help);
 void help_usage(struct ctl *ctl, bool with_help);
 
-/* help_flag returns --help as the help of c has it. */
+/* help_flag returns the definition of --help for c. */
 struct flag_def help_flag(struct pool *p, const struct command *c);
 
 #endif

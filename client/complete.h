@@ -4,10 +4,9 @@
 
 #include "client/command.h"
 
-/* complete_run answers a shell's question how the last of n words may go on: one
- * possibility a line, with a tab and a description if described, and at last a
- * line ":4", or ":0" where the shell may offer names of files. The protocol is
- * cobra's, so that scripts made for the original work.
+/* complete_run prints the completions of the last of n words for a shell, one per line. If
+ * described is set, a tab and a description follow each. The last line is ":4", or ":0" if the
+ * shell may offer file names. This is cobra's protocol, so scripts for etcd's own etcdctl work.
  * Returns: the exit code. */
 int complete_run(struct ctl *ctl, const char *const *words, size_t n, bool described);
 

@@ -4,15 +4,14 @@
 
 #include "client/util.h"
 
-/* endpoint_target finds what to connect to for an endpoint as etcdctl takes
- * it: host:port, http://host:port or https://host:port (a path behind is
- * ignored), unix://path or unixs://path.
+/* endpoint_target converts an endpoint to gRPC's notation. An endpoint is host:port,
+ * http://host:port or https://host:port (a path after it is ignored), unix://path or unixs://path.
  *
- * Returns: NULL and the target, in gRPC's notation; or why there is none. */
+ * Returns: NULL and the target; or the error. */
 const char *endpoint_target(struct pool *p, const char *endpoint, const char **target);
 
-/* endpoint_host returns the host of host:port, an IPv6 address without its brackets; and the port,
- * NULL if there is none. */
+/* endpoint_host returns the host of host:port, without the brackets of an IPv6 address. *port is
+ * the port, or NULL. */
 const char *endpoint_host(struct pool *p, const char *address, const char **port);
 
 /* The use of TLS that an endpoint's scheme asks for. */

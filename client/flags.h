@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Command line flags, by the rules of Go's pflag, which etcdctl follows:
- * --name=value, --name value, -n value, -nvalue, -n=value, several booleans in
- * one -abc, flags and arguments in any order, "--" ends the flags.
+ * Command line flags, by the rules of Go's pflag, which etcdctl follows: --name=value, --name
+ * value, -n value, -nvalue, -n=value, several booleans in one -abc, flags and arguments in any
+ * order, "--" ends the flags.
  *
- * libc's getopt_long does most of this but not all: it takes "-w=x" for the
- * value "=x", accepts abbreviated names, reads a boolean's "=false" only as a
- * string of ours, and its complaints are not etcdctl's; scripts match on those.
+ * libc's getopt_long is not close enough. It reads "-w=x" as the value "=x", accepts abbreviated
+ * names, and does not parse a boolean's "=false". Its errors also differ from etcdctl's, and
+ * scripts match on those.
  */
 #ifndef CLIENT_FLAGS_H
 #define CLIENT_FLAGS_H
@@ -22,7 +22,7 @@ enum flag_kind {
 	FLAG_INT, /* int64_t; 0x10, 010, 0b1 and 1_000 are understood */
 	FLAG_STRING,
 	FLAG_DURATION, /* nanoseconds; 1m30s */
-	FLAG_LIST,     /* strings in CSV; given again, it adds */
+	FLAG_LIST,     /* strings in CSV; repeating the flag appends */
 };
 
 /* The definition of a flag. A list of them ends with one that has no name. */
@@ -66,15 +66,15 @@ void flagset_init(struct flagset *fs, struct pool *p);
 /* flagset_add adds a list of flags with their defaults; NULL is an empty one. defs outlives fs. */
 void flagset_add(struct flagset *fs, const struct flag_def *defs);
 
-/* flagset_parse reads n words, setting flags and collecting arguments.
- * Returns: NULL, or the complaint in pflag's words. */
+/* flagset_parse reads n words, sets flags and collects arguments.
+ * Returns: NULL, or the error in pflag's wording. */
 const char *flagset_parse(struct flagset *fs, const char *const *words, size_t n);
 
 /* flagset_find returns the flag of that name, NULL if there is none. */
 struct flag *flagset_find(const struct flagset *fs, const char *name);
 
-/* flag_set gives f the value that text spells.
- * Returns: NULL, or what is wrong with it. */
+/* flag_set parses text as the value of f.
+ * Returns: NULL, or the error. */
 const char *flag_set(struct pool *p, struct flag *f, const char *text);
 
 /* flag_text returns f's value as pflag prints it. */

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How Go reads and writes text. etcdctl's input and output are what Go's
- * library makes of them (strconv, fmt, time, unicode/utf8), down to the words
- * of its errors; these are the parts of it that show.
+ * Reading and writing text as Go does. etcdctl's input, output and error texts are defined by Go's
+ * library (strconv, fmt, time, unicode/utf8). These are the parts that a user can see.
  */
 #ifndef CLIENT_GO_TEXT_H
 #define CLIENT_GO_TEXT_H
@@ -24,10 +23,9 @@ size_t go_rune_width(int32_t rune);
 /* go_quoted returns the C string s as %q prints it. */
 const char *go_quoted(struct pool *p, const char *s);
 
-/* go_scan_quoted reads one quoted string at *s, as fmt.Sscanf's %q does: white
- * space is skipped, "..." has escapes, `...` has none, and bytes that are not
- * UTF-8 turn into U+FFFD. *s is moved behind it.
- * Returns: NULL, or what is wrong; then *out is empty and *s unchanged. */
+/* go_scan_quoted reads one quoted string at *s, as fmt.Sscanf's %q does, and moves *s past it.
+ * White space is skipped, "..." has escapes, `...` has none, and invalid UTF-8 becomes U+FFFD.
+ * Returns: NULL, or the error; then *out is empty and *s unchanged. */
 const char *go_scan_quoted(struct pool *p, const char **s, ProtobufCBinaryData *out);
 
 /* go_parse_int is strconv.ParseInt(s, base, 64) for base 0, 10 or 16.
@@ -40,7 +38,7 @@ const char *go_parse_hex(const char *s, uint64_t *out);
 /* go_parse_bool is strconv.ParseBool. Returns: NULL or "invalid syntax". */
 const char *go_parse_bool(const char *s, bool *out);
 
-/* go_strconv_error words the error that one of these has returned for s, if it has, as strconv. */
+/* go_strconv_error formats `bad`, the error of one of these functions for s, as strconv does. */
 const char *go_strconv_error(struct pool *p, const char *function, const char *s, const char *bad);
 
 /* go_parse_duration is time.ParseDuration; nanoseconds. Returns: NULL, or the

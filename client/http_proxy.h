@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The proxy through which the environment leads connections to other hosts: HTTPS_PROXY and
- * NO_PROXY, as etcd's client reads them. */
+/* The proxy for connections to other hosts. HTTPS_PROXY and NO_PROXY are read as etcd's client
+ * reads them. */
 #ifndef CLIENT_HTTP_PROXY_H
 #define CLIENT_HTTP_PROXY_H
 
@@ -8,12 +8,11 @@
 
 struct http_proxy {
 	const char *address; /* host:port */
-	const char
-		*header; /* who asks it, as "Proxy-Authorization:..."; NULL: nobody in particular */
+	const char *header;  /* the credentials, as "Proxy-Authorization:...", or NULL */
 };
 
-/* http_proxy_find returns the proxy for a server, host:port; NULL: there is none, as for this
- * machine itself. */
+/* http_proxy_find returns the proxy for a server (host:port), or NULL for a direct connection.
+ * Connections to this machine are always direct. */
 const struct http_proxy *http_proxy_find(struct pool *p, const char *server);
 
 #endif

@@ -8,14 +8,14 @@
 /* keepalive_once renews a lease and returns NULL and the answer, or the error. */
 const char *keepalive_once(struct rpc *r, int64_t id, int64_t timeout, ProtobufCMessage **reply);
 
-/* keepalive_run renews a lease at each third of its time, over a new stream when
- * one breaks, until the lease is gone, or may be because nobody has answered for
- * as long as it lives; or until rpc_interrupt(). Each answer is given to
- * renewed, which may be NULL, and lives no longer than that. */
+/* keepalive_run renews a lease after each third of its TTL, and reopens the stream if it breaks. It
+ * returns when the lease is gone, when no server has answered for a whole TTL, or after
+ * rpc_interrupt(). Each answer is passed to renewed, which may be NULL, and is valid only during
+ * that call. */
 void keepalive_run(struct rpc *r, int64_t id,
 	void (*renewed)(void *arg, const ProtobufCMessage *reply), void *arg);
 
-/* A lease that a thread keeps alive meanwhile. */
+/* A lease that a background thread keeps alive. */
 struct keepalive;
 
 /* keepalive_start starts the thread, with a connection of its own.
@@ -25,8 +25,7 @@ struct keepalive;
 const char *keepalive_start(struct pool *p, const struct rpc_config *config, int64_t id,
 	void (*lost)(void *arg), void *arg, struct keepalive **out);
 
-/* keepalive_stop ends the thread; the lease goes on until its time is up. NULL is
- * allowed. */
+/* keepalive_stop ends the thread. The lease lives until it expires. NULL is allowed. */
 void keepalive_stop(struct keepalive *k);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* When a lease is to be renewed: the rhythm of etcd's client, without its clock. */
+/* When to renew a lease: the schedule of etcd's client. The caller supplies the time. */
 #ifndef CLIENT_KEEPALIVE_PACE_H
 #define CLIENT_KEEPALIVE_PACE_H
 
@@ -13,7 +13,7 @@
 struct keepalive_pace {
 	int64_t start;    /* of the stream */
 	int64_t next;     /* when to ask */
-	int64_t deadline; /* when the lease may be gone, for all we know */
+	int64_t deadline; /* when the lease may have expired */
 };
 
 /* keepalive_pace_stream: a stream begins now, and the lease is renewed at once. */

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The requests of get, put and del, built from flags and arguments: for the
- * commands of these names, and for the lines of a txn, which are written alike.
+ * The requests of get, put and del, built from flags and arguments. These commands and the lines of
+ * a txn have the same syntax.
  *
- * Each kv_request_ function returns CTL_OK and the request in *out (memory of
- * ctl->pool), or has printed what is wrong and returns the exit code.
+ * Each kv_request_ function returns CTL_OK and the request in *out (allocated from ctl->pool), or
+ * prints the error and returns the exit code.
  */
 #ifndef CLIENT_KV_REQUEST_H
 #define CLIENT_KV_REQUEST_H
@@ -12,12 +12,12 @@
 #include "client/command.h"
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 
-/* kv_request_prefix_end returns the first key behind all that begin with key: its last
- * byte that can be raised is, and what follows is cut off. A single NUL stands
- * for no end. */
+/* kv_request_prefix_end returns the first key after all keys that begin with `key`. It increments
+ * the last byte that is below 0xff and cuts off the rest. A single NUL means that there is no
+ * end. */
 ProtobufCBinaryData kv_request_prefix_end(struct pool *p, ProtobufCBinaryData key);
 
-/* kv_request_prefix makes a range of all keys that begin with *key; if that is empty, of all. */
+/* kv_request_prefix makes the range of all keys that begin with *key, which may be empty. */
 void kv_request_prefix(struct pool *p, ProtobufCBinaryData *key, ProtobufCBinaryData *end);
 
 /* Where put may look for its value when it is not among the arguments. */

@@ -5,11 +5,9 @@
 
 #include "client/command.h"
 
-/* prompt_password asks for a password, without showing it where input is a terminal.
- * A signal that ends the program meanwhile leaves the terminal as it was, with exit
- * code 255 as in etcdctl.
- * Returns: what was typed, without white space at its ends; empty at the end of
- * input. */
+/* prompt_password asks for a password, without echo if the input is a terminal. If a signal ends
+ * the program meanwhile, the terminal is restored and the exit code is 255, as in etcdctl.
+ * Returns: the trimmed input; empty at the end of input. */
 const char *prompt_password(struct ctl *ctl, const char *prompt);
 
 #endif

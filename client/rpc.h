@@ -2,14 +2,12 @@
 /*
  * Calls to a server over gRPC's C core, as etcd's client makes them:
  *
- *  - A call goes to the first endpoint that is connected; the next one takes
- *    its turn with the next call. While none is, the call waits.
- *  - A call that changes nothing is sent again, elsewhere if possible, when
- *    the server is unavailable. One that may change something never is: the
- *    first may have been carried out.
- *  - Every failed attempt is one line of JSON on the log, as in etcdctl.
- *  - With a user's name and password, a token is fetched by rpc_login() and
- *    goes with every call; one that the server no longer knows is renewed.
+ * - Calls go to the connected endpoints in turn. If none is connected, a call waits.
+ * - A read-only call is retried, at another endpoint if possible, when the server is unavailable.
+ *   Other calls are not retried, because the first attempt may have taken effect.
+ * - Every failed attempt is logged as one line of JSON, as in etcdctl.
+ * - Given a user name and password, rpc_login() fetches a token, which is sent with every call. If
+ *   the server no longer knows the token, it is renewed.
  *
  * Streams are in rpc_stream.h.
  */
@@ -24,22 +22,22 @@
 
 struct rpc;
 
-/* The security of a connection; the texts of files in PEM. */
+/* The TLS settings of a connection. The strings are the contents of PEM files. */
 struct rpc_tls {
-	bool on;          /* whatever the endpoint says, but for http:// */
+	bool on;          /* use TLS for every endpoint except http:// */
 	const char *root; /* NULL: the certificates that the system trusts */
-	const char *cert; /* NULL: none, as is key then */
+	const char *cert; /* NULL: no certificate and no key */
 	const char *key;
-	bool skip_verify; /* take any server for the right one */
+	bool skip_verify; /* accept any server certificate */
 	/* the name that certificates must have; NULL: the endpoint's host */
 	const char *server_name;
-	const char *flags; /* what the names of these flags begin with: "--" */
+	const char *flags; /* the prefix of these flags' names: "--" */
 };
 
 struct rpc_config {
 	const char *const *endpoints;
 	size_t n_endpoints;
-	/* nanoseconds; the first holds for one attempt to connect to one endpoint */
+	/* Nanoseconds. dial_timeout limits one attempt to connect to one endpoint. */
 	int64_t dial_timeout;
 	int64_t keepalive_time;
 	int64_t keepalive_timeout;
@@ -47,7 +45,7 @@ struct rpc_config {
 	int64_t max_reply;   /* 0: no limit */
 	struct rpc_tls tls;
 	bool alone; /* share no connection with others of the same endpoint */
-	/* for rpc_login() and the renewing of tokens; NULL: nobody */
+	/* For rpc_login() and for renewing tokens. NULL: no user. */
 	const char *user;
 	const char *password;
 	FILE *log;
@@ -74,44 +72,44 @@ extern const struct rpc_method rpc_role_add, rpc_role_get, rpc_role_list, rpc_ro
 	rpc_role_grant_permission, rpc_role_revoke_permission;
 extern const struct rpc_method rpc_watch, rpc_lease_keep_alive, rpc_snapshot; /* streams */
 
-/* A timeout that never comes. */
+/* No time limit. */
 #define RPC_FOREVER INT64_MAX
 
 /* The error of a call that rpc_interrupt() has ended. */
 #define RPC_INTERRUPTED "context canceled"
 
-/* rpc_init starts the library, rpc_shutdown ends it. verbose lets its own log
- * through, to standard error. */
+/* rpc_init starts gRPC's library, rpc_shutdown ends it. With verbose, the library logs to standard
+ * error. */
 void rpc_init(bool verbose);
 void rpc_shutdown(void);
 
-/* rpc_open begins to connect to all endpoints, and does not wait.
+/* rpc_open starts connecting to all endpoints, and does not wait.
  *
  * Requires:  rpc_init(). One thread at a time uses *out and p.
- * Ownership: the caller ends *out with rpc_close(); its memory is p's.
- * Returns:   NULL; or why not one endpoint can be connected to, ever. */
+ * Ownership: the caller ends *out with rpc_close(). Its memory belongs to p.
+ * Returns:   NULL; or the error, if no endpoint is usable. */
 const char *rpc_open(struct pool *p, const struct rpc_config *config, struct rpc **out);
 
 /* rpc_close closes all connections. NULL is allowed. */
 void rpc_close(struct rpc *r);
 
-/* rpc_use_pool lets replies and errors live in p from now on, so that a
- * program that runs for long can free them. p outlives r's next call. */
+/* rpc_use_pool allocates future replies and errors from p, so that a long-running program can free
+ * them. p must outlive r's next call. */
 void rpc_use_pool(struct rpc *r, struct pool *p);
 
 /* rpc_pool returns that pool. */
 struct pool *rpc_pool(const struct rpc *r);
 
-/* rpc_dial_timeout returns that of the configuration. */
+/* rpc_dial_timeout returns the configured dial timeout. */
 int64_t rpc_dial_timeout(const struct rpc *r);
 
-/* rpc_login asks for a token, no longer than the dial timeout. Nothing is done
- * without a user's name and password, or if the server has no authentication.
- * Returns: NULL or the error's text. */
+/* rpc_login fetches a token, and waits at most for the dial timeout. It does nothing without a user
+ * name and password, or if the server has authentication off.
+ * Returns: NULL, or the error. */
 const char *rpc_login(struct rpc *r);
 
-/* rpc_connect is rpc_open() and rpc_login(). The caller ends *out, which is NULL if there is none,
- * also after an error. */
+/* rpc_connect is rpc_open() and rpc_login(). The caller ends *out, which may be NULL, also after an
+ * error. */
 const char *rpc_connect(struct pool *p, const struct rpc_config *config, struct rpc **out);
 
 /* rpc_call sends request and waits for the answer, no longer than timeout
@@ -122,19 +120,20 @@ const char *rpc_connect(struct pool *p, const struct rpc_config *config, struct 
 const char *rpc_call(struct rpc *r, const struct rpc_method *m, const ProtobufCMessage *request,
 	int64_t timeout, ProtobufCMessage **reply);
 
-/* rpc_call_patiently makes a call that may be made twice, whatever m says, until a server answers
- * it or refuses it: servers restart, and so do the proxies in front of them. */
+/* rpc_call_patiently retries a call until a server answers or refuses it, even if m is not
+ * repeatable. Use it for calls that are safe to repeat and must survive restarts of servers and
+ * proxies. */
 const char *rpc_call_patiently(struct rpc *r, const struct rpc_method *m,
 	const ProtobufCMessage *request, ProtobufCMessage **reply);
 
-/* rpc_interrupt ends what r is doing, and all that it is asked to do later,
- * with RPC_INTERRUPTED. Any thread may call it. */
+/* rpc_interrupt makes r's current and future calls fail with RPC_INTERRUPTED. Any thread may call
+ * it. */
 void rpc_interrupt(struct rpc *r);
 
-/* rpc_resume takes rpc_interrupt() back. */
+/* rpc_resume undoes rpc_interrupt(). */
 void rpc_resume(struct rpc *r);
 
-/* rpc_is_interrupted tells whether rpc_interrupt() holds. */
+/* rpc_is_interrupted reports whether rpc_interrupt() is in effect. */
 bool rpc_is_interrupted(struct rpc *r);
 
 #endif

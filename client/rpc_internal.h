@@ -18,10 +18,10 @@ struct rpc_endpoint {
 	const char *server;             /* host:port, or the path of a socket */
 	const struct http_proxy *proxy; /* NULL: none */
 	grpc_channel *channel;
-	bool watched;    /* a change of its state will come out of the queue */
-	bool learner;    /* it has refused to serve, since it is no full member yet */
-	bool explained;  /* it has been told why there is no connection */
-	int64_t explain; /* when to look into that, again; now_ns() */
+	bool watched;    /* the queue will report a change of its state */
+	bool learner;    /* it has refused a call because it is a learner */
+	bool explained;  /* the user knows why there is no connection */
+	int64_t explain; /* when to check that again; now_ns() */
 };
 
 /* A call that runs. */
@@ -31,11 +31,11 @@ struct rpc_running {
 };
 
 struct rpc {
-	struct pool *home; /* of what it keeps */
-	struct pool *pool; /* of what it returns */
+	struct pool *home; /* for its own data */
+	struct pool *pool; /* for its results */
 	struct rpc_endpoint *endpoints;
 	size_t n;
-	size_t next; /* whose turn it is */
+	size_t next; /* the endpoint for the next call */
 	struct rpc_tls tls;
 	bool secure; /* TLS is used */
 	const char *names;
@@ -49,7 +49,7 @@ struct rpc {
 	bool stale_login;  /* the next stream needs a new token */
 	unsigned brief;    /* streams in a row that the other side has ended soon */
 	FILE *log;
-	pthread_mutex_t lock; /* of what follows */
+	pthread_mutex_t lock; /* protects the fields below */
 	bool interrupted;
 	struct rpc_running *running;
 };
@@ -60,8 +60,8 @@ struct rpc_metadata {
 	size_t n;
 };
 
-/* rpc_metadata_fill writes the version and the token. leader asks a member that
- * knows of no leader to refuse. */
+/* rpc_metadata_fill writes the version and the token. With leader, a member that has no leader
+ * refuses the call. */
 void rpc_metadata_fill(const struct rpc *r, bool leader, struct rpc_metadata *m);
 
 /* rpc_backoff is how long to wait, in nanoseconds, before the next attempt when n have failed. */
@@ -80,7 +80,7 @@ gpr_timespec rpc_deadline(int64_t timeout);
  * watched. Returns: false when the deadline has passed. */
 bool rpc_wait(struct rpc *r, gpr_timespec deadline, void **tag);
 
-/* rpc_pick waits until an endpoint is connected. Learners come last: when no other can be.
+/* rpc_pick waits until an endpoint is connected. It picks a learner only as a last resort.
  * Returns: NULL when the deadline has passed, or when interrupted. */
 struct rpc_endpoint *rpc_pick(struct rpc *r, gpr_timespec deadline);
 
@@ -88,21 +88,23 @@ struct rpc_endpoint *rpc_pick(struct rpc *r, gpr_timespec deadline);
 void rpc_log_failure(
 	struct rpc *r, const char *what, const char *target, unsigned attempt, const char *error);
 
-/* rpc_why tells why endpoints are not connected, as etcd's client words it. NULL: nobody knows. */
+/* rpc_why returns why endpoints are not connected, in the wording of etcd's client; NULL if the
+ * reason is unknown. */
 const char *rpc_why(struct rpc *r);
 
-/* rpc_explain tells the user, once for each endpoint, why a server that is there cannot be talked
- * to. Nothing is done while there may be a connection soon; late: that is not to be expected. */
+/* rpc_explain tells the user, once per endpoint, why a reachable server can't be used. It does
+ * nothing while a connection may still succeed soon, unless late is set. */
 void rpc_explain(struct rpc *r, bool late);
 
-/* rpc_why_text turns what the library says of a connection into that. */
+/* rpc_why_text converts the library's connection error to the wording of rpc_why. */
 const char *rpc_why_text(struct pool *p, const char *text);
 
-/* rpc_elsewhere notes that e has answered with this error. Returns: whether another endpoint may do
- * what it does not, as it is a learner. */
+/* rpc_elsewhere records that e has answered with this error. Returns: true if e is a learner and
+ * another endpoint may serve the call. */
 bool rpc_elsewhere(struct rpc *r, struct rpc_endpoint *e, const char *error);
 
-/* rpc_stale_login tells whether an error is about who asks, and a new token, or none, may help. */
+/* rpc_stale_login reports whether the error is about the caller's identity, so that a retry with a
+ * new token, or without one, may help. */
 bool rpc_stale_login(const struct rpc *r, const char *error);
 
 /* rpc_enlist notes that a call runs, and cancels it if r is interrupted;

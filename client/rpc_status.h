@@ -7,21 +7,20 @@
 
 #include "client/util.h"
 
-/* rpc_status_text words a failed call as grpc-go does: code and description. */
+/* rpc_status_text formats a failed call as grpc-go does: code and description. */
 const char *rpc_status_text(struct pool *p, grpc_status_code code, const char *description);
 
-/* rpc_status_error words it as etcd's client returns it: an error of etcd's own
- * is its text alone. */
+/* rpc_status_error formats it as etcd's client does: for etcd's own errors, only the text. */
 const char *rpc_status_error(struct pool *p, grpc_status_code code, const char *description);
 
-/* rpc_status_retry tells whether a call that changes nothing is worth sending
- * again: the server is there but not able, or gone. */
+/* rpc_status_retry reports whether a read-only call is worth retrying: the server is gone, or is
+ * unable to serve at the moment. */
 bool rpc_status_retry(grpc_status_code code);
 
-/* rpc_status_final tells whether a call that ended so would end so again. etcd's own word is final,
- * unless it says that the server is not able just now. What a proxy or the network says is not, but
- * where a call gets no answer at all since it is refused: answered tells whether there was one
- * before. */
+/* rpc_status_final reports whether a retry would fail in the same way. An error from etcd is final,
+ * unless it means that the server is unavailable for now. An error from a proxy or the network is
+ * not final, unless it refuses a call that has never received an answer. answered: the call has
+ * received one. */
 bool rpc_status_final(grpc_status_code code, const char *description, bool answered);
 
 /* The error of a call whose time is up. */

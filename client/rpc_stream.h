@@ -2,9 +2,9 @@
 /*
  * Streams: calls that send and receive any number of messages.
  *
- * A stream belongs to one endpoint, and ends when that goes away: who needs it
- * to go on opens another. Several may be open at a time, of one struct rpc or
- * of several. One thread receives; the same one or one other sends.
+ * A stream belongs to one endpoint and ends if that endpoint fails. To continue, open a new stream.
+ * Several streams may be open at a time, on one struct rpc or on several. One thread receives, and
+ * one thread sends. They may be the same.
  */
 #ifndef CLIENT_RPC_STREAM_H
 #define CLIENT_RPC_STREAM_H
@@ -19,14 +19,13 @@ enum rpc_stream_event {
 	RPC_STREAM_END,     /* see rpc_stream_error() */
 };
 
-/* rpc_stream_open waits up to timeout nanoseconds for a connected endpoint, and
- * begins a stream there. The stream itself has no time limit. If the other side has ended the last
- * streams soon, the next one waits, longer each time.
+/* rpc_stream_open waits up to timeout nanoseconds for a connected endpoint, and opens a stream
+ * there. The stream itself has no time limit. If the server ended the previous streams early, the
+ * function first pauses, longer each time.
  *
- * Ownership: the caller ends *out with rpc_stream_close(), before rpc_close().
- *            Its memory is that of r's pool at this time.
- * Returns:   NULL; or the error's text: the time is up, r is interrupted, or the user is refused.
- */
+ * Ownership: the caller ends *out with rpc_stream_close(), before rpc_close(). Its memory belongs
+ *            to r's current pool.
+ * Returns:   NULL; or the error: timeout, interruption, or a refused user. */
 const char *rpc_stream_open(
 	struct rpc *r, const struct rpc_method *m, int64_t timeout, struct rpc_stream **out);
 
@@ -46,12 +45,12 @@ enum rpc_stream_event rpc_stream_receive(
  * end. Requires: rpc_stream_receive() returned RPC_STREAM_END. */
 const char *rpc_stream_error(const struct rpc_stream *s);
 
-/* rpc_stream_again tells whether the stream has ended without the server's last word: another one
- * may go on, at another endpoint perhaps. A proxy, say, ends streams that are silent. */
+/* rpc_stream_again reports whether the stream ended without a final status from the server. Then a
+ * new stream may succeed, perhaps at another endpoint. For example, proxies close idle streams. */
 bool rpc_stream_again(const struct rpc_stream *s);
 
-/* rpc_stream_refused is for an error that came as a message. If it is about the user's token, the
- * stream is ended, and the next one gets a new token. Returns: whether that is so. */
+/* rpc_stream_refused handles an error that arrived as a message. If the error is about the token,
+ * it ends the stream, and the next stream gets a new token. Returns: true in that case. */
 bool rpc_stream_refused(struct rpc_stream *s, const char *error);
 
 /* rpc_stream_close ends the stream, whatever its state. NULL is allowed. */

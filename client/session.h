@@ -9,17 +9,17 @@
 #include "client/command.h"
 #include "client/rpc.h"
 
-/* TLS and the user, as the flags have them. */
+/* The TLS settings and the user, from the flags. */
 struct session {
 	struct rpc_tls tls;
-	const char *user; /* NULL: nobody */
+	const char *user; /* NULL: no user */
 	const char *password;
 };
 
-/* session_open takes over the environment, looks for endpoints in DNS if it is told to, reads
- * the files of TLS, asks for a password that is not given, and fills in
- * ctl->printer, ctl->session and ctl->endpoints. Nothing is connected yet.
- * Returns: CTL_OK, or the exit code, having printed why. */
+/* session_open applies the environment, looks up endpoints in DNS if requested, reads the TLS
+ * files, and prompts for a missing password. It sets ctl->printer, ctl->session and ctl->endpoints,
+ * but does not connect.
+ * Returns: CTL_OK; or the exit code, after printing the error. */
 int session_open(struct ctl *ctl);
 
 /* session_config is the configuration for calls to n endpoints. */
@@ -29,25 +29,25 @@ struct rpc_config session_config(struct ctl *ctl, const char *const *endpoints, 
  * the commands for which etcdctl sets no limit. */
 int64_t session_timeout(const struct ctl *ctl);
 
-/* session_connect begins to connect to ctl->endpoints, and logs in. It and what follows open the
- * session if that has not been done.
+/* session_connect starts connecting to ctl->endpoints, and logs in. This function and those below
+ * open the session if it is not open yet.
  * Ownership: the caller ends *out with session_close().
- * Returns:   CTL_OK; or the exit code, having printed why. */
+ * Returns:   CTL_OK; or the exit code, after printing the error. */
 int session_connect(struct ctl *ctl, struct rpc **out);
 
 /* session_close closes the connections. NULL is allowed. */
 void session_close(struct rpc *r);
 
 /* session_call makes one call to ctl->endpoints.
- * Returns: CTL_OK and the reply; or the exit code, having printed why. */
+ * Returns: CTL_OK and the reply; or the exit code, after printing the error. */
 int session_call(struct ctl *ctl, const struct rpc_method *m, const ProtobufCMessage *request,
 	ProtobufCMessage **reply);
 
 /* session_print makes one call, and prints the answer. Returns: the exit code. */
 int session_print(struct ctl *ctl, const struct rpc_method *m, const ProtobufCMessage *request);
 
-/* session_run runs a command that is one call: ctl->command->method. The texts in its request are
- * the arguments, in their order. Returns: the exit code. */
+/* session_run runs a command that is one call of ctl->command->method. The arguments fill the
+ * string fields of the request, in order. Returns: the exit code. */
 int session_run(struct ctl *ctl);
 
 /* session_ask makes one call to n endpoints, over a connection of its own.
@@ -58,20 +58,20 @@ const char *session_ask(struct ctl *ctl, const char *const *endpoints, size_t n,
 	ProtobufCMessage **reply);
 
 /* session_secure reads the flags about TLS and the user into *s.
- * Returns: CTL_OK; or the exit code, having printed why. */
+ * Returns: CTL_OK; or the exit code, after printing the error. */
 int session_secure(struct ctl *ctl, struct session *s);
 
-/* session_discover adds the endpoints that DNS has, if --discovery-srv names a domain, to those of
- * ctl. Returns: CTL_OK; or the exit code, having printed why. */
+/* session_discover adds the endpoints from DNS to ctl, if --discovery-srv names a domain.
+ * Returns: CTL_OK; or the exit code, after printing the error. */
 int session_discover(struct ctl *ctl);
 
-/* session_user takes a user's name and password out of name[:password], unless the password is
- * given; if it is nowhere, it is asked for. Both are NULL if there is no user. */
+/* session_user splits name[:password], unless the password is given separately. If there is no
+ * password, it prompts for one. Without a user, both results are NULL. */
 void session_user(struct ctl *ctl, const char *user, const char *given, const char *prompt,
 	const char **name, const char **password);
 
-/* session_tls reads the files of TLS into *tls; empty names stand for none.
- * Returns: CTL_OK; or the exit code, having printed why. */
+/* session_tls reads the TLS files into *tls. An empty name means no file.
+ * Returns: CTL_OK; or the exit code, after printing the error. */
 int session_tls(
 	struct ctl *ctl, const char *cert, const char *key, const char *root, struct rpc_tls *tls);
 

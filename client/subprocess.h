@@ -6,18 +6,17 @@
 
 #include "client/command.h"
 
-/* subprocess_run runs a program with our standard output and error, and no input, and
- * waits for it. extra are n NAME=value for its environment, which already holds
- * ctl->environ; override tells which wins. *code gets what a shell would tell: its exit
- * status, 128 and the signal that has ended it, 127 if there is no such program, 126 if it
- * cannot be run.
- * Returns: NULL if it ended with 0; or what happened, as Go's os/exec words it. */
+/* subprocess_run runs a program with our standard output and error and no input, and waits for it.
+ * Its environment is ctl->environ plus the n NAME=value strings of extra; override decides which
+ * wins. *code is set as in a shell: the exit status, 128 plus the signal that ended the program,
+ * 127 if it was not found, or 126 if it can't be run.
+ * Returns: NULL if it exited with 0; or the error, in the wording of Go's os/exec. */
 const char *subprocess_run(struct ctl *ctl, const char *const *argv, const char *const *extra,
 	size_t n, bool override, int *code);
 
-/* subprocess_takes_signal leaves a signal that has come to the program that runs, which is told
- * of it unless it heard it itself, as all do that a terminal's Ctrl-C is for.
- * Returns: false if none runs. Any thread may call it. */
+/* subprocess_takes_signal forwards a signal to the running program, unless the program has received
+ * it too, as with Ctrl-C on a terminal.
+ * Returns: false if no program runs. Any thread may call it. */
 bool subprocess_takes_signal(const siginfo_t *info);
 
 #endif

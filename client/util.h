@@ -2,9 +2,8 @@
 /*
  * Memory that lives as long as one run of a command.
  *
- * etcdctl runs one command and ends. Whatever a command allocates comes from a
- * pool and is freed with it, in one place; so nothing here has an owner to be
- * remembered, and leaving early leaks nothing.
+ * etcdctl runs one command and exits. A command allocates everything from a pool, which is freed in
+ * one place. So you need not track ownership, and an early return leaks nothing.
  */
 #ifndef CLIENT_UTIL_H
 #define CLIENT_UTIL_H
@@ -63,7 +62,7 @@ char *pool_vprintf(struct pool *p, const char *fmt, va_list ap)
 /* pool_text returns an empty text, which ends with the pool. Its data is never NULL. */
 struct strbuf *pool_text(struct pool *p);
 
-/* pool_read returns all that f has up to its end, or until ferror(f). */
+/* pool_read reads f to its end, or until ferror(f). */
 struct strbuf *pool_read(struct pool *p, FILE *f);
 
 /* pool_bytes returns the bytes of the C string s, without its NUL; not a copy. */

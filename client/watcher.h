@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Watching keys, as etcd's client does it: any number of watches share a
- * stream, and when that breaks, all go on over another one from where they were.
+ * Watching keys, as etcd's client does it. Any number of watches share a stream. If it breaks, they
+ * all resume on a new stream from the revisions that they had reached.
  */
 #ifndef CLIENT_WATCHER_H
 #define CLIENT_WATCHER_H
@@ -17,19 +17,19 @@ struct watch_spec {
 	ProtobufCBinaryData end; /* empty: key alone */
 	int64_t rev;             /* 0: from now on */
 	bool prev_kv;
-	bool progress_notify; /* the server tells now and then how far it is */
-	void *owner;          /* comes back with its events */
+	bool progress_notify; /* the server reports its revision from time to time */
+	void *owner;          /* returned with each event */
 };
 
-/* News of a watch. */
+/* An event of a watch. */
 struct watcher_event {
 	void *owner;
 	const Etcdserverpb__WatchResponse *response;
-	const char *error; /* why it is over; NULL: it is not */
-	size_t watches;    /* whom it is for: 1; or all, and owner is one of them */
+	const char *error; /* why the watch has ended, or NULL */
+	size_t watches;    /* how many it concerns: 1; or all, including owner */
 };
 
-/* watcher_open makes a watcher without a watch. r serves it alone.
+/* watcher_open makes a watcher without watches. Don't use r for anything else.
  * Ownership: the caller ends it with watcher_close(), before rpc_close(). */
 struct watcher *watcher_open(struct rpc *r);
 
@@ -39,13 +39,13 @@ void watcher_close(struct watcher *w);
 /* watcher_add starts a watch; keys are copied. Any thread may call it. */
 void watcher_add(struct watcher *w, const struct watch_spec *spec);
 
-/* watcher_progress asks the server to tell how far it is. Any thread may. */
+/* watcher_progress asks the server for its current revision. Any thread may call it. */
 void watcher_progress(struct watcher *w);
 
-/* watcher_next waits for the next event, for ever.
- * Requires:  a watch, or that another thread adds one.
+/* watcher_next waits for the next event, without a time limit.
+ * Requires:  there is a watch, or another thread will add one.
  * Ownership: the event lives in p.
- * Returns:   false if all watches are over, or rpc_interrupt(). */
+ * Returns:   false if all watches have ended, or after rpc_interrupt(). */
 bool watcher_next(struct watcher *w, struct pool *p, struct watcher_event *e);
 
 #endif

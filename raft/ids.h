@@ -12,10 +12,10 @@
 /* raft_ids_has tells whether id is in the set. */
 bool raft_ids_has(const struct raft_ids *s, raft_id id);
 
-/* raft_ids_add puts id in, if it is not. Returns: false if the set is full. */
+/* raft_ids_add adds id if it is missing. Returns: false if the set is full. */
 bool raft_ids_add(struct raft_ids *s, raft_id id);
 
-/* raft_ids_del takes id out, if it is in. */
+/* raft_ids_del removes id if it is in the set. */
 void raft_ids_del(struct raft_ids *s, raft_id id);
 
 /* raft_ids_union is the set of all that are in a or b, as a new array of

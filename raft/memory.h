@@ -5,11 +5,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* raft_out_of_memory says so, and ends the program. */
+/* raft_out_of_memory prints an error and ends the program. */
 _Noreturn void raft_out_of_memory(size_t size);
 
-/* raft_malloc and its kin never return NULL: out of memory is reported and
- * stops the program, in one place. raft_calloc zeroes. */
+/* raft_malloc and the functions below never return NULL: they call raft_out_of_memory instead.
+ * raft_calloc returns zeroed memory. */
 void *raft_malloc(size_t size);
 void *raft_calloc(size_t n, size_t size);
 void *raft_realloc(void *p, size_t size);

@@ -802,7 +802,7 @@ enum raft_progress_state {
 
 RAFT_API const char *raft_progress_state_name(enum raft_progress_state state);
 
-/* What a leader knows about a member. */
+/* The leader's view of a member. */
 struct raft_progress_status {
 	raft_id id;
 	raft_index match;            /* up to here, the log is equal to the leader's */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the files of raft/ share with each other and with white-box tests.
- * Nothing here is for applications; their manual is raft.h.
+ * Shared by the files of raft/ and by white-box tests. Applications use only raft.h.
  */
 #ifndef RAFT_RAFT_INTERNAL_H
 #define RAFT_RAFT_INTERNAL_H

@@ -6,8 +6,8 @@
 
 #include "client/command.h"
 
-/* check_memory asks the metrics of an endpoint how much memory its process
- * takes. Returns: bytes; 0 if that is not found out, having printed why. */
+/* check_memory reads the memory use of an endpoint's process from its metrics.
+ * Returns: bytes; or 0, after printing the error. */
 double check_memory(struct ctl *ctl, const char *endpoint);
 
 #endif

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Shared by the files of make-mirror: reading the source (make_mirror.c), writing the
- * destination (mirror_write.c), and what is there but no longer at the source
- * (mirror_stale.c).
+ * Shared by the files of make-mirror. make_mirror.c reads the source, mirror_write.c writes the
+ * destination, and mirror_stale.c deletes keys that the source no longer has.
  */
 #ifndef CLIENT_COMMAND_MIRROR_H
 #define CLIENT_COMMAND_MIRROR_H
@@ -13,7 +12,7 @@
 #include "client/rpc.h"
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 
-/* Revisions of the destination, from and to included. */
+/* A range of revisions of the destination, both ends included. */
 struct mirror_span {
 	int64_t from;
 	int64_t to;
@@ -25,7 +24,7 @@ struct mirror_stale {
 	ProtobufCBinaryData value;
 	int64_t revision; /* of the destination, that wrote the value; 0: it was not read yet */
 	bool copied;      /* the source once had that value */
-	bool lost;        /* and has deleted it */
+	bool lost;        /* and has deleted the key since */
 };
 
 struct mirror {
@@ -34,21 +33,21 @@ struct mirror {
 	struct rpc *to;
 	const char *prefix;
 	const char *to_prefix;
-	int64_t revision; /* of the source: up to here all is mirrored */
+	int64_t revision; /* of the source: the last one that is mirrored */
 	int64_t batch;    /* keys to be read next */
 	bool singly;      /* the first keys are few: each is put alone */
 	size_t max_ops;   /* in a transaction */
 	struct pool pool; /* of a batch */
 	_Atomic int64_t total;
 
-	/* the revisions that this program has written, in order, as far as it remembers */
+	/* The revisions that this program remembers having written, in order. */
 	struct mirror_span *written;
 	size_t n_written;
 
-	struct pool stale_pool;     /* of what follows */
+	struct pool stale_pool;     /* for the fields below */
 	struct mirror_stale *stale; /* sorted by key */
 	size_t n_stale;
-	struct mirror_stale **lost; /* those that are to be deleted */
+	struct mirror_stale **lost; /* the keys to delete */
 	size_t n_lost;
 
 	pthread_t counter;
@@ -62,13 +61,13 @@ void mirror_range(const char *prefix, struct pool *p, Etcdserverpb__RangeRequest
 
 /* --- writing ---------------------------------------------------------------------- */
 
-/* mirror_key is what a key of the source is called at the destination. */
+/* mirror_key returns the name that a key of the source has at the destination. */
 ProtobufCBinaryData mirror_key(struct mirror *m, ProtobufCBinaryData key);
 
 /* mirror_op makes the operation that puts a pair, or deletes it; it lives in m->pool. */
 Etcdserverpb__RequestOp *mirror_op(struct mirror *m, const Mvccpb__KeyValue *kv, bool put);
 
-/* mirror_write carries out operations in their order, all at once if the destination takes as
+/* mirror_write executes operations in order, in one transaction if the destination accepts that
  * many. Returns: NULL, or the error. */
 const char *mirror_write(struct mirror *m, Etcdserverpb__RequestOp **ops, size_t n);
 
@@ -77,17 +76,17 @@ bool mirror_wrote(const struct mirror *m, int64_t revision);
 
 /* --- keys that the source has lost ------------------------------------------------ */
 
-/* mirror_stale_find looks, when all keys have been put, for those at the destination that have
- * not: that were last written at its revision `last` or before. What this program had put is
- * deleted; the others are remembered in m->stale. Returns: NULL, or the error. */
+/* mirror_stale_find runs after all keys have been put. It finds the other keys of the destination:
+ * those last written at its revision `last` or before. It deletes the keys that this program had
+ * put, and remembers the rest in m->stale. Returns: NULL, or the error. */
 const char *mirror_stale_find(struct mirror *m, int64_t last);
 
-/* mirror_stale_event takes an event of the source's past. A key that the source has deleted is
- * lost if its value at the destination is one that the source had: what others have written
- * there stays. Returns: NULL, or the error. */
+/* mirror_stale_event processes a past event of the source. A key that the source has deleted counts
+ * as lost only if the destination holds a value that the source once had. So values of other
+ * writers are kept. Returns: NULL, or the error. */
 const char *mirror_stale_event(struct mirror *m, const Mvccpb__Event *event);
 
-/* mirror_stale_delete deletes the lost ones. Returns: NULL, or the error. */
+/* mirror_stale_delete deletes the lost keys. Returns: NULL, or the error. */
 const char *mirror_stale_delete(struct mirror *m);
 
 /* mirror_stale_forget ends the search. */

@@ -5,12 +5,12 @@
 
 #include "client/command.h"
 
-/* defrag_data_dir defragments the database of a data directory. It waits while a server uses
- * it, and says what to do instead, which ends the sentence "to defrag a running etcd, ...".
- * Returns: NULL, or what went wrong. */
+/* defrag_data_dir defragments the database of a data directory. While a server uses it, the
+ * function waits and prints advice: `instead` ends the sentence "to defrag a running etcd, ...".
+ * Returns: NULL, or the error. */
 const char *defrag_data_dir(struct ctl *ctl, const char *data_dir, const char *instead);
 
-/* The commands of etcdutl alone. */
+/* Commands that only etcdutl has. */
 extern const struct command command_offline_defrag;
 extern const struct command command_offline_hashkv;
 extern const struct command command_offline_migrate;

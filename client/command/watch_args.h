@@ -18,10 +18,10 @@ struct watch_args {
 
 extern const struct flag_def watch_flags[];
 
-/* watch_args_command reads the words of the command line; watch_args_line those
- * of a line, the first of which is "watch". env_key and env_end are
- * ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END, empty if there are none.
- * Returns: NULL, or what is wrong. */
+/* watch_args_command parses the words of the command line. watch_args_line parses an input line
+ * whose first word is "watch". env_key and env_end are ETCDCTL_WATCH_KEY and
+ * ETCDCTL_WATCH_RANGE_END, or empty.
+ * Returns: NULL, or the error. */
 const char *watch_args_command(
 	struct ctl *ctl, const char *env_key, const char *env_end, struct watch_args *out);
 const char *watch_args_line(struct ctl *ctl, const char **words, size_t n, const char *env_key,

@@ -15,7 +15,7 @@
 struct printer_row {
 	const ProtobufCMessageDescriptor *type;
 	void (*print)(struct ctl *ctl, const ProtobufCMessage *m);
-	const char *text; /* NULL, as is print: it cannot be, since etcdctl has no such message */
+	const char *text; /* if this and print are NULL, the type can't be printed */
 };
 
 struct printer {
@@ -35,11 +35,12 @@ extern const struct printer printer_protobuf;
 /* printer_find returns the format of that name, NULL if there is none. */
 const struct printer *printer_find(const char *name);
 
-/* printer_reply prints m, an answer.
- * Returns: CTL_OK; CTL_BAD_FEATURE, having said so, if ctl->printer cannot. */
+/* printer_reply prints the answer m.
+ * Returns: CTL_OK; or CTL_BAD_FEATURE, after printing an error, if the format does not support
+ *          m. */
 int printer_reply(struct ctl *ctl, const ProtobufCMessage *m);
 
-/* printer_cannot says that ctl->printer cannot print something. Returns: CTL_BAD_FEATURE. */
+/* printer_cannot prints that the format does not support this output. Returns: CTL_BAD_FEATURE. */
 int printer_cannot(struct ctl *ctl);
 
 /* --- endpoints -------------------------------------------------------------------- */
@@ -58,8 +59,8 @@ struct endpoint_reply {
 	const ProtobufCMessage *reply;
 };
 
-/* These print what is known of n endpoints; printer_status and printer_hashkv want answers of
- * that type. Returns: as printer_reply. */
+/* These print the results of n endpoints. printer_status and printer_hashkv require answers of the
+ * matching type. Returns: as printer_reply. */
 int printer_health(struct ctl *ctl, const struct endpoint_health *h, size_t n);
 int printer_status(struct ctl *ctl, const struct endpoint_reply *list, size_t n);
 int printer_hashkv(struct ctl *ctl, const struct endpoint_reply *list, size_t n);
@@ -68,7 +69,7 @@ int printer_hashkv(struct ctl *ctl, const struct endpoint_reply *list, size_t n)
 
 enum { PRINTER_COLUMNS = 16 };
 
-/* A cell of a table, which stands between commas in the format simple; and its column's heading. */
+/* A table cell and the heading of its column. The format simple separates cells by commas. */
 struct printer_cell {
 	const char *heading, *text;
 };
@@ -86,7 +87,7 @@ void printer_rows(struct ctl *ctl, const struct printer_cells *rows, size_t n);
 struct printer_value {
 	const char *heading, *text; /* as of a cell */
 	const char *field, *json;   /* its names in the formats fields and json, */
-	const char *value;          /* and what stands there */
+	const char *value;          /* and its value in them */
 };
 
 /* printer_record prints n values that belong together. Returns: as printer_reply. */
@@ -100,7 +101,7 @@ void printer_members(struct ctl *ctl, const ProtobufCMessage *m);
 /* printer_join returns n texts with a separator between them. */
 const char *printer_join(struct pool *p, char *const *list, size_t n, const char *separator);
 
-/* printer_size words a number of bytes for people: 20 kB. */
+/* printer_size formats a number of bytes for people: 20 kB. */
 const char *printer_size(struct pool *p, uint64_t bytes);
 
 /* printer_enum returns the name of a value. */
@@ -114,15 +115,15 @@ const Etcdserverpb__ResponseHeader *printer_of_header(const ProtobufCMessage *m)
 /* printer_header returns h, or a header of zeros for none. */
 const Etcdserverpb__ResponseHeader *printer_header(const Etcdserverpb__ResponseHeader *h);
 
-/* printer_of_op returns the answer to one operation of a transaction; NULL if it is none that
- * txn can ask for. */
+/* printer_of_op returns the answer to one operation of a transaction, or NULL for a kind of
+ * operation that txn can't request. */
 const ProtobufCMessage *printer_of_op(const Etcdserverpb__ResponseOp *op);
 
-/* printer_field finds the field that a name is for: letters may be large or small, and
- * "granted-ttl" is grantedTTL; "Key" also stands for keys. Requires: there is one. */
+/* printer_field finds a field by name, ignoring case. "granted-ttl" finds grantedTTL, and "Key"
+ * also finds keys. Requires: the field exists. */
 const ProtobufCFieldDescriptor *printer_field(const ProtobufCMessage *m, const char *name);
 
-/* printer_name takes the next of names, which stand between spaces. Returns: NULL at the end. */
+/* printer_name returns the next name of a list separated by spaces, or NULL at its end. */
 const char *printer_name(struct pool *p, const char **names);
 
 /* printer_print_fields prints fields of m in the format fields: names has their names, with

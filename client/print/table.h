@@ -4,9 +4,9 @@
 
 #include "client/print/printer.h"
 
-/* table_print prints n_rows rows, with a heading, as the library draws them that etcdctl uses:
- * headings centred and in capitals, cells to the right, what is longer than 30 characters broken
- * at its spaces. Requires: as printer_rows. */
+/* table_print prints n_rows rows and a heading as etcdctl does. Headings are centred and in
+ * capitals, cells are right-aligned, and text longer than 30 characters is wrapped at spaces.
+ * Requires: as printer_rows. */
 void table_print(struct ctl *ctl, const struct printer_cells *rows, size_t n_rows);
 
 #endif

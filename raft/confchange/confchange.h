@@ -8,13 +8,13 @@
 
 #include "raft/tracker/tracker.h"
 
-/* What a change starts from. Nothing here is written to. */
+/* The state before a change. It is only read. */
 struct confchange_changer {
 	const struct progress_tracker *tracker;
 	raft_index last_index; /* where probing a new member begins */
 };
 
-/* Room for what went wrong, in the original's words. */
+/* Room for the error text, in the original's wording. */
 struct confchange_error {
 	char text[128];
 };
@@ -29,8 +29,8 @@ struct confchange_result {
 
 /* confchange_simple makes changes that alter at most one voter in all.
  *
- * Returns: false, *err and no result if that is not so, if no voter would be
- *          left, or if the configuration is joint. */
+ * Returns: false, *err and no result if more voters would change, if no voter would be left, or if
+ *          the configuration is joint. */
 bool confchange_simple(const struct confchange_changer *c,
 	const struct raft_conf_change_single *ccs, size_t len, struct confchange_result *result,
 	struct confchange_error *err);

@@ -32,7 +32,7 @@
 
 #include "raft/raft.h"
 
-/* What a member knows about its connections with another member. */
+/* The state of a member's connections with another member. */
 struct early_link {
 	bool hears;    /* there is a connection on which the other member writes */
 	bool is_heard; /* there is a connection on which the other member reads */

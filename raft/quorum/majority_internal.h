@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files of quorum/ share. */
+/* Shared by the files of quorum/. */
 #ifndef RAFT_QUORUM_MAJORITY_INTERNAL_H
 #define RAFT_QUORUM_MAJORITY_INTERNAL_H
 

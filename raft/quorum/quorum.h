@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Quorums: what a set of voters has agreed on. A majority configuration is a
- * set of ids (struct raft_ids); a joint one is a pair of them that must both
- * agree (thesis section 4.3). Knows nothing of messages or logs.
- * The original: package quorum.
+ * Quorums: the decisions of a set of voters. A majority configuration is a set of ids (struct
+ * raft_ids). A joint configuration is a pair of such sets, which must both agree (thesis section
+ * 4.3). This code does not use messages or logs. The original: package quorum.
  */
 #ifndef RAFT_QUORUM_QUORUM_H
 #define RAFT_QUORUM_QUORUM_H
@@ -20,7 +19,7 @@ struct quorum_joint_config {
  * to everything, so that the other half of a joint one decides alone. */
 #define QUORUM_INFINITY UINT64_MAX
 
-/* How an election stands. */
+/* The state of an election. */
 enum quorum_vote_result {
 	QUORUM_VOTE_PENDING = 1, /* neither yet */
 	QUORUM_VOTE_LOST,        /* a quorum can no longer be won */
@@ -49,8 +48,8 @@ struct quorum_votes {
  * acknowledged (paper section 5.3 and figure 2: "a majority of matchIndex[i] >= N"). */
 raft_index quorum_majority_committed_index(
 	const struct raft_ids *c, struct quorum_acked_indexer l);
-/* quorum_majority_of is the same for those who know the indexes of all n voters
- * already; it sorts them. This is the commit path of a leader. */
+/* quorum_majority_of does the same for an array with the indexes of all n voters, which it sorts. A
+ * leader commits through this function. */
 raft_index quorum_majority_of(raft_index *acked, size_t n);
 enum quorum_vote_result quorum_majority_vote_result(
 	const struct raft_ids *c, struct quorum_votes votes);

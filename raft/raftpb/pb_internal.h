@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the files of raftpb/ share with each other.
+ * Shared by the files of raftpb/.
  */
 #ifndef RAFT_RAFTPB_PB_INTERNAL_H
 #define RAFT_RAFTPB_PB_INTERNAL_H
@@ -9,13 +9,13 @@
 #include "raft/raftpb/pb_wire.h"
 #include "raft/raftpb/raftpb.h"
 
-/* pb_entry_read reads an entry whose payload lies in block, *without* taking the
- * reference to it: who reads many entries takes them in one go.
- * Returns: false if it is malformed. */
+/* pb_entry_read reads an entry whose payload lies in block. It does *not* take a reference to
+ * block, so that a caller can take the references of many entries at once.
+ * Returns: false if the entry is malformed. */
 bool pb_entry_read(struct raft_buf *block, struct pb_reader r, struct raft_entry *e);
 
-/* pb_snapshot_merge reads a snapshot into *snap: as everywhere in protobuf, what
- * is there already stays unless it is said again, and lists grow.
+/* pb_snapshot_merge reads a snapshot into *snap. As everywhere in protobuf, fields that are missing
+ * from the input keep their values, and lists are appended to.
  * Requires: snap has no other owner. */
 enum raft_error pb_snapshot_merge(
 	struct raft_buf *block, struct pb_reader r, struct raft_snapshot *snap);

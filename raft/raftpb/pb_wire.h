@@ -1,14 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The protobuf wire format by hand. A protobuf library copies each bytes field into
- * memory of its own, where a payload shall be a view into the block that was
- * received; and it costs an allocation and 60-80 ns per entry, where a message of 64
- * entries is what a busy server reads and writes all the time. So libraft needs no
- * such library at all.
+ * The protobuf wire format, without a library. A library would copy each bytes field, but a payload
+ * must be a view into the received block. It would also cost an allocation and 60-80 ns per entry,
+ * and a busy server reads and writes messages of 64 entries all the time.
  *
- * A field is told by its tag: PB_VARINT(2) is field 2 as a varint, PB_BYTES(4)
- * field 4 as a length and so many bytes. All our numbers are below 16, so each
- * tag is one byte.
+ * A tag identifies a field: PB_VARINT(2) is field 2 as a varint, and PB_BYTES(4) is field 4 as a
+ * length and that many bytes. All our field numbers are below 16, so each tag is one byte.
  */
 #ifndef RAFT_RAFTPB_PB_WIRE_H
 #define RAFT_RAFTPB_PB_WIRE_H
@@ -79,7 +76,7 @@ static inline unsigned char *pb_put_bytes(
 
 /* ---- Reading ------------------------------------------------------------ */
 
-/* What is left to read. Invariant: p <= end; nothing at or after end is touched. */
+/* The unread input. Invariant: p <= end; nothing at or after end is touched. */
 struct pb_reader {
 	const unsigned char *p, *end;
 };
@@ -128,7 +125,7 @@ static inline bool pb_skip(struct pb_reader *r, uint64_t n)
 	return true;
 }
 
-/* pb_next_is passes over the next tag if it is that one. */
+/* pb_next_is skips the next tag if it equals `tag`. */
 static inline bool pb_next_is(struct pb_reader *r, uint32_t tag)
 {
 	if (r->p == r->end || *r->p != tag)
@@ -168,17 +165,17 @@ static inline bool pb_read_limited(struct pb_reader *r, struct pb_field *f, int 
 	}
 }
 
-/* pb_read_field reads one field of a message between members, whose writers give a tag or a
- * length no more than five bytes.
+/* pb_read_field reads one field of a message between members. Members write a tag or a length in at
+ * most five bytes.
  *
- * Returns: false if the bytes are no field. */
+ * Returns: false if the field is malformed. */
 static inline bool pb_read_field(struct pb_reader *r, struct pb_field *f)
 {
 	return pb_read_limited(r, f, 5) && f->tag >= PB_VARINT(1) && f->tag <= UINT32_MAX;
 }
 
-/* pb_read_any and pb_read_next are for files, and what clients send: a tag or a length may be
- * written in more bytes than it needs. pb_read_any also takes the number 0, which no field has. */
+/* pb_read_any and pb_read_next are for files and for input from clients, where a tag or a length
+ * may have more bytes than it needs. pb_read_any also accepts the invalid field number 0. */
 static inline bool pb_read_any(struct pb_reader *r, struct pb_field *f)
 {
 	return pb_read_limited(r, f, PB_MAX_VARINT);

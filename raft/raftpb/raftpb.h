@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How raft's values look as bytes: etcd's raftpb (raft.proto), so that files and
- * peers of etcd can be read and written. The only code of the library that knows
- * protobuf; everything else sees plain structs.
+ * The wire format of raft's values. It is etcd's raftpb (raft.proto), so it works with etcd's files
+ * and members. Only this part of the library knows protobuf; the rest sees plain structs.
  *
- * Encodings are byte for byte those of the original, which writes every
- * non-optional field even if it is zero.
+ * Encodings are byte for byte those of the original, which writes every non-optional field even if
+ * it is zero.
  */
 #ifndef RAFT_RAFTPB_RAFTPB_H
 #define RAFT_RAFTPB_RAFTPB_H
@@ -33,9 +32,8 @@ RAFT_API size_t raftpb_conf_change_encode(const struct raft_conf_change *cc, voi
 RAFT_API size_t raftpb_conf_change_v2_size(const struct raft_conf_change_v2 *cc);
 RAFT_API size_t raftpb_conf_change_v2_encode(const struct raft_conf_change_v2 *cc, void *out);
 
-/* Decoding takes bytes from anywhere and never crashes on them:
- * RAFT_ERR_MALFORMED, with the result left all zeros, if they are no encoding,
- * are nested deeper than responses can be, or name a type that there is not;
+/* Decoding is safe for any input. It returns RAFT_ERR_MALFORMED, with an all-zero result, if the
+ * bytes are invalid, are nested deeper than responses can be, or name an unknown type. It returns
  * RAFT_ERR_TOO_MANY_MEMBERS for a ConfState past RAFT_MAX_MEMBERS. */
 
 /* raftpb_message_decode reads the message that fills block from offset on, for

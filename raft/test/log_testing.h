@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the tests of logs and storages share, beside raft_testing.h: logs made in
- * one line, ranges of entries, and the comparison of entries and of messages.
+ * Helpers for the tests of logs and storages, beside raft_testing.h: logs made in one line, ranges
+ * of entries, and comparisons of entries and of messages.
  */
 #ifndef RAFTTEST_LOG_TESTING_H
 #define RAFTTEST_LOG_TESTING_H
@@ -18,11 +18,10 @@ struct raft_entries *index_term_range(raft_index first, raft_term from, raft_ter
 /* index_range makes the entries [from, to) whose terms are their indexes. */
 struct raft_entries *index_range(raft_index from, raft_index to);
 
-/* ents_slice is the entries [lo, hi) of an array, by place; a view, good as long
- * as ents. */
+/* ents_slice returns a view of the positions [lo, hi) of an array. It is valid as long as ents. */
 struct raft_entries ents_slice(const struct raft_entries *ents, uint32_t lo, uint32_t hi);
 
-/* new_log makes a log on storage, without limit of what is being applied. */
+/* new_log makes a log on storage, without a limit on the size of entries being applied. */
 struct raft_log *new_log(struct raft_memory_storage *storage);
 struct raft_log *new_log_with_size(struct raft_memory_storage *storage, uint64_t max_applying);
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the white-box tests of raft share: rafts, storages, entries and messages
- * made in one line, and a network of rafts in one process (raft_testing_network.h).
- * The original: the helpers at both ends of raft_test.go.
+ * Helpers for the white-box tests of raft: rafts, storages, entries and messages made in one line,
+ * and a network of rafts in one process (raft_testing_network.h). The original: the helpers at both
+ * ends of raft_test.go.
  *
  *	struct raft_memory_storage *s = new_test_memory_storage(with_peers(1, 2));
  *	struct raft *r = new_test_raft(1, 10, 1, s);
@@ -12,12 +12,11 @@
  *	raft_step_msg(r, msg_prop(1, "somedata"));
  *	EXPECT_EQ(1, raft_read_messages(r)->len);
  *
- * Nothing that a new_...() returns is to be freed by the test, nor is a list of
- * messages or entries given as a pointer: they last until the end of the test
- * and are freed then, newest first (raft_testing_defer).
+ * Don't free the result of a new_...(), or a list of messages or entries that is returned as a
+ * pointer. They are freed at the end of the test, newest first (raft_testing_defer).
  *
- * What comes by value is the caller's, as everywhere in raft: messages and
- * entries are moved into whatever takes them.
+ * As everywhere in raft, the caller owns a result that is returned by value. Passing messages and
+ * entries to a function moves them.
  *
  * All logging goes to standard error, which the runner shows if a test fails.
  */
@@ -35,8 +34,8 @@ void raft_testing_defer(void (*fn)(void *), void *p);
 /* raft_testing_text takes the text out of b and keeps it until then. */
 const char *raft_testing_text(struct strbuf *b);
 
-/* TEST_CASE notes, as printf, which row of a table is being tried. Whoever runs the test in
- * a frame of its own may take the notes by raft_testing_on_case. */
+/* TEST_CASE records, with a printf format, which row of a table is being tested. Code that runs the
+ * test in its own framework can receive these notes by raft_testing_on_case. */
 #define TEST_CASE(...) raft_testing_case(__VA_ARGS__)
 void raft_testing_case(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 extern void (*raft_testing_on_case)(const char *text);
@@ -86,7 +85,7 @@ struct raft *new_test_raft(
 struct raft_rawnode *new_test_rawnode(
 	raft_id id, int election, int heartbeat, struct raft_memory_storage *storage);
 
-/* What is done to a configuration before it is used; NULL: nothing. */
+/* A function that changes a configuration before it is used. It may be NULL. */
 typedef void config_func(struct raft_config *c);
 
 void pre_vote_config(struct raft_config *c);
@@ -101,7 +100,7 @@ struct raft *ents_with_config_of(config_func *cfg, const raft_term *terms, size_
 /* voted_with_config makes a raft that has voted in term, and has an empty log. */
 struct raft *voted_with_config(config_func *cfg, raft_id vote, raft_term term);
 
-/* set_randomized_election_timeout takes chance out of it; v in ticks. */
+/* set_randomized_election_timeout fixes the timeout at v ticks. */
 void set_randomized_election_timeout(struct raft *r, int v);
 
 /* raft_tick_n calls r->tick(r) n times. */
@@ -117,7 +116,7 @@ void raft_become(struct raft *r, enum raft_state state, raft_term term, raft_id 
 /* raft_set_state changes the role and nothing else (not tick, for one). */
 void raft_set_state(struct raft *r, enum raft_state state);
 
-/* raft_progress is what leader r knows about member id, who must be one. */
+/* raft_progress is leader r's progress record for id, which must be a member. */
 #define raft_progress(r, id) raft_progress_at(__FILE__, __LINE__, (r), (id))
 struct progress *raft_progress_at(const char *file, int line, const struct raft *r, raft_id id);
 
@@ -167,8 +166,8 @@ void storage_append(struct raft_memory_storage *storage, const struct raft_entri
 const struct raft_entries *all_entries(struct raft *r);
 const struct raft_entries *raft_unstable_ents(struct raft *r);
 
-/* next_ents moves what is unstable to storage and lets all that is committed be
- * applied. Returns: what was to be applied. */
+/* next_ents moves the unstable entries to storage, and marks all committed entries as applied.
+ * Returns: the newly applied entries. */
 const struct raft_entries *next_ents(struct raft *r, struct raft_memory_storage *storage);
 
 /* ---- Snapshots --------------------------------------------------------------------- */
@@ -199,9 +198,8 @@ enum raft_error raft_step_msg(struct raft *r, struct raft_message m);
 /* context_is tells whether c holds the string want. */
 bool context_is(const struct raft_context *c, const char *want);
 
-/* raft_read_messages takes what r has to send, once all that had to be made
- * stable before has been (raft_advance_messages_after_append). The messages in
- * the list may be moved out of it. */
+/* raft_read_messages calls raft_advance_messages_after_append, and then takes the messages that r
+ * has to send. You may move messages out of the list. */
 struct raft_messages *raft_read_messages(struct raft *r);
 
 /* expect_one_message is the only message that r has to send. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A network of rafts in one process, without time: network_send() delivers a
- * message, then all that is sent on account of it, in order, until there is
- * silence. Messages can be dropped by link, by kind, or by a hook.
+ * A network of rafts in one process, without time. network_send() delivers a message, and then in
+ * order all messages that it causes, until none is left. Messages can be dropped by link, by kind,
+ * or by a hook.
  *
  *	struct network *nt = new_network(NULL, NULL, NOP_STEPPER);
  *
@@ -41,9 +41,8 @@ struct network {
 #define NOP_STEPPER (&raft_testing_nop_stepper)
 extern struct raft raft_testing_nop_stepper;
 
-/* new_network connects peers. NULL stands for a new raft; a raft is given the
- * next id and, as configuration, all peers as voters, save those it knows as
- * learners. */
+/* new_network connects peers. NULL stands for a new raft. Each raft gets the next id, and a
+ * configuration in which all peers are voters, except those that it knows as learners. */
 #define new_network(...) new_network_with_config(NULL, __VA_ARGS__)
 /* new_network_with_config: cfg changes the configuration of the rafts it makes. */
 #define new_network_with_config(cfg, ...)                                                          \

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the tests and the fuzz target of raftpb share: each kind of encoding
- * behind one function that decodes and encodes again.
+ * Shared by the tests and the fuzz target of raftpb: for each kind of encoding, one function that
+ * decodes and encodes again.
  */
 #ifndef RAFT_RAFTPB_RAFTPB_TESTING_H
 #define RAFT_RAFTPB_RAFTPB_TESTING_H
@@ -10,10 +10,9 @@
 
 #include <stdlib.h>
 
-/* A raftpb_recode decodes all of block and encodes the result anew.
+/* A raftpb_recode decodes all of block and encodes the result again.
  *
- * Returns: what decoding says; on RAFT_OK *out is the encoding, *len bytes, to be
- *          freed. */
+ * Returns: the result of decoding. On RAFT_OK, *out is the encoding of *len bytes, to be freed. */
 typedef enum raft_error (*raftpb_recode)(struct raft_buf *block, unsigned char **out, size_t *len);
 
 /* The body that they have in common: value is decoded already. */
@@ -105,7 +104,7 @@ static inline enum raft_error recode_conf_change_v2(
 	return RAFT_OK;
 }
 
-/* recode_entry_conf_change takes block for the payload of an entry. */
+/* recode_entry_conf_change treats block as the payload of an entry. */
 static inline enum raft_error recode_entry_conf_change(
 	struct raft_buf *block, unsigned char **out, size_t *len)
 {

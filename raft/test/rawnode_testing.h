@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the tests of RawNode share: one that lives until the end of the test, and
- * the application's side of Ready in a few lines. Only entries are saved, as in
- * the original's tests; hard states are what the tests look at.
+ * Helpers for the tests of RawNode: a node that lives until the end of the test, and the
+ * application's side of Ready in a few lines. As in etcd's tests, only entries are saved. The tests
+ * inspect the hard states themselves.
  */
 #ifndef RAFTTEST_RAWNODE_TESTING_H
 #define RAFTTEST_RAWNODE_TESTING_H
@@ -18,8 +18,8 @@ const struct raft_ready *rawnode_save(struct raft_rawnode *rn, struct raft_memor
 /* rawnode_save_and_advance deals with one Ready. */
 void rawnode_save_and_advance(struct raft_rawnode *rn, struct raft_memory_storage *s);
 
-/* rawnode_lead has the node, a cluster of one, campaign, and deals with Readys until
- * one says that it leads; its first entry is appended, but not applied. */
+/* rawnode_lead makes a cluster of one node campaign, and handles Readys until the node leads. Its
+ * first entry is appended, but not applied. */
 void rawnode_lead(struct raft_rawnode *rn, struct raft_memory_storage *s);
 
 /* expect_ready compares a Ready with its description, without the soft state. */

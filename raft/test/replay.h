@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A fuzz target as a unit test: it gets each file of its corpus once, so that what was
- * ever found stays found where there is no fuzzer. The Makefile puts this before x_fuzz.c
- * (-include), with FUZZ_TARGET=x_fuzz and FUZZ_CORPUS="path/to/x_fuzz.corpus".
+ * Runs a fuzz target as a unit test, once for each file of its corpus. So old findings are tested
+ * even without a fuzzer. The Makefile includes this file before x_fuzz.c (-include), with
+ * FUZZ_TARGET=x_fuzz and FUZZ_CORPUS="path/to/x_fuzz.corpus".
  */
 #ifndef RAFTTEST_REPLAY_H
 #define RAFTTEST_REPLAY_H
@@ -25,7 +25,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-/* The input is as large as the file and no larger, so that a sanitizer sees who reads on. */
+/* The input buffer is exactly as large as the file, so that a sanitizer sees reads past its end. */
 static void replay_file(const char *name)
 {
 	char path[512];

@@ -82,9 +82,9 @@
 #define EXPECT_MEM_EQ(want, got, len)                                                              \
 	runner_expect_mem_eq(__FILE__, __LINE__, #got, (want), (got), (len))
 
-/* EXPECT_PANIC expects the statement to end in raft_panicf() or abort(). What
- * it had allocated by then is not counted as a leak. The message can be read
- * afterwards with runner_panic_message(). Not to be nested. */
+/* EXPECT_PANIC expects the statement to end in raft_panicf() or abort(). Memory that it had
+ * allocated is not counted as a leak. Afterwards, runner_panic_message() returns the message. Don't
+ * nest it. */
 #define EXPECT_PANIC(...)                                                                          \
 	do {                                                                                       \
 		if (sigsetjmp(*runner_panic_arm(), 1) == 0) {                                      \
@@ -98,14 +98,14 @@
 /* FAIL ends the test as failed, with a message made as by printf. */
 #define FAIL(...) runner_fail(__FILE__, __LINE__, __VA_ARGS__)
 
-/* runner_note_callers has the report of a test that fails next name who has called. */
+/* runner_note_callers adds the current callers to the report of the next failure. */
 void runner_note_callers(void);
 
-/* runner_slowness is how much longer this program takes than a plain one: 5 if it is
- * sanitized, else 1. A test that tries many cases may try the fewer. */
+/* runner_slowness returns how many times slower this program is than a plain one: 5 if it is
+ * sanitized, else 1. A test with many cases may divide their number by it. */
 unsigned runner_slowness(void);
 
-/* --- what the macros are made of -------------------------------------------- */
+/* --- internals of the macros ------------------------------------------------- */
 
 #define RUNNER_UNSIGNED(x)                                                                         \
 	_Generic((x), unsigned long : true, unsigned long long : true, default : false)
@@ -146,7 +146,7 @@ const char *runner_panic_message(void);
 
 struct runner_options {
 	int jobs;          /* how many tests at a time; 0: one per processor */
-	double timeout;    /* each test has at least so many seconds; 0: 10 where it says nothing */
+	double timeout;    /* each test gets at least so many seconds; 0: its own, or 10 */
 	bool no_fork;      /* run in this process */
 	bool stop_on_hang; /* after the first timeout start no further test */
 	bool verbose;      /* print a line for passed tests, too */

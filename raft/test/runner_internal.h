@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files of the runner share. */
+/* Shared by the files of the runner. */
 #ifndef RAFTTEST_RUNNER_INTERNAL_H
 #define RAFTTEST_RUNNER_INTERNAL_H
 
@@ -7,8 +7,8 @@
 
 #define RUNNER_FRAMES 48
 
-/* What a test's process tells its parent, in memory that both see. A pipe
- * would do as well, but here a crash handler can write with no system call. */
+/* The report of a test's process to its parent, in shared memory. Unlike a pipe, this lets a crash
+ * handler write without a system call. */
 struct runner_slot {
 	unsigned long long cookie; /* drawn anew for each test */
 	unsigned long long done;   /* equals cookie once the body came to its end */
@@ -31,8 +31,8 @@ _Noreturn void runner_child_run(const struct runner_test *t, struct runner_slot 
 /* runner_inline_run runs t in the calling process and comes back. */
 void runner_inline_run(const struct runner_test *t, struct runner_slot *slot);
 
-/* runner_frames notes where a signal has found the process, given the third argument of its handler:
- * at most so many return addresses, innermost first. Returns: how many. */
+/* runner_frames records where a signal has interrupted the process. context is the third argument
+ * of the handler. It stores up to `most` return addresses, innermost first. Returns: how many. */
 int runner_frames(void *context, void **frames, int most);
 
 /* runner_trace_print prints the slot's backtrace, one indented line per frame
@@ -44,7 +44,7 @@ void runner_trace_print(FILE *out, struct runner_slot *slot, char *places, size_
 /* runner_trace_stop ends the process that helps with that, if there is one. */
 void runner_trace_stop(void);
 
-/* RUNNER_DEADLINE_SIGNAL asks a test's process to say where it is, and to end. */
+/* RUNNER_DEADLINE_SIGNAL asks a test's process to record its backtrace and exit. */
 #define RUNNER_DEADLINE_SIGNAL SIGXCPU
 
 #endif

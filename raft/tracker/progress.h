@@ -33,9 +33,9 @@ struct progress {
 
 	enum raft_progress_state state;
 
-	/* In SNAPSHOT: the index of the snapshot that was sent. The follower
-	 * leaves this state when it acknowledges an index from which the log can
-	 * go on, whatever snapshot brought it there, or by ReportSnapshot. */
+	/* In SNAPSHOT: the index of the snapshot that was sent. The follower leaves this state by
+	 * ReportSnapshot, or when it acknowledges an index from which the log can continue. It may
+	 * have reached that index by any snapshot. */
 	raft_index pending_snapshot;
 
 	/* A message has come from the follower in this election timeout; always
@@ -58,7 +58,7 @@ void progress_reset_state(struct progress *pr, enum raft_progress_state state);
 void progress_become_probe(struct progress *pr);
 /* progress_become_replicate goes to REPLICATE, from next = match + 1. */
 void progress_become_replicate(struct progress *pr);
-/* progress_become_snapshot goes to SNAPSHOT: one up to snapshoti was sent. */
+/* progress_become_snapshot goes to SNAPSHOT, after a snapshot up to snapshoti was sent. */
 void progress_become_snapshot(struct progress *pr, raft_index snapshoti);
 
 /* progress_sent_entries notes that a MsgApp with so many entries from next on,
@@ -75,7 +75,7 @@ static inline void progress_sent_commit(struct progress *pr, raft_index commit)
 }
 
 /* progress_maybe_update notes that the follower acknowledged index n.
- * Returns: false if that is old news. */
+ * Returns: false if the acknowledgement is stale. */
 bool progress_maybe_update(struct progress *pr, raft_index n);
 
 /* progress_maybe_decr_to notes that the follower rejected the MsgApp at index

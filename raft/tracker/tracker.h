@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The progress tracker: who is in the configuration, how far each one's log is
- * known to match, and who voted how. The original: tracker/tracker.go.
+ * The progress tracker: the members of the configuration, how far the log of each is known to
+ * match, and their votes. The original: tracker/tracker.go.
  */
 #ifndef RAFT_TRACKER_TRACKER_H
 #define RAFT_TRACKER_TRACKER_H
@@ -43,8 +43,8 @@ struct progress_map {
 struct progress *progress_map_search(const struct progress_map *m, raft_id id);
 static inline struct progress *progress_map_get(const struct progress_map *m, raft_id id)
 {
-	/* Up to so many members are looked at one by one: that is faster than
-	 * halving, because the branches are easy to predict. */
+	/* Up to this many members, a linear search is faster than a binary search, because its
+	 * branches are easy to predict. */
 	enum { FEW = 8 };
 	if (m->len > FEW)
 		return progress_map_search(m, id);
@@ -60,10 +60,10 @@ void progress_map_del(struct progress_map *m, raft_id id);
 /* progress_map_copy copies the members; their inflights' rings stay shared, so
  * that only one of the two maps may live on (progress_map_replace). */
 struct progress_map progress_map_copy(const struct progress_map *m);
-/* progress_map_replace frees what *m has and with does not have, then moves
- * with into *m. */
+/* progress_map_replace frees the parts of *m that `with` does not share, and then moves `with` into
+ * *m. */
 void progress_map_replace(struct progress_map *m, struct progress_map *with);
-/* progress_map_discard frees a copy with whatever original does not have. */
+/* progress_map_discard frees a copy, except for the parts that it shares with original. */
 void progress_map_discard(struct progress_map *copy, const struct progress_map *original);
 void progress_map_free(struct progress_map *m);
 /* progress_map_string writes one "id: progress" line for each member. */
@@ -119,7 +119,7 @@ bool tracker_is_singleton(const struct progress_tracker *p);
 /* tracker_committed is the largest index that the voters' matches commit. */
 raft_index tracker_committed(const struct progress_tracker *p);
 
-/* tracker_quorum_active: a quorum was heard of lately. */
+/* tracker_quorum_active reports whether a quorum has been active recently. */
 bool tracker_quorum_active(const struct progress_tracker *p);
 
 /* tracker_voter_nodes and tracker_learner_nodes list ids, sorted; room for
@@ -131,7 +131,7 @@ size_t tracker_learner_nodes(const struct progress_tracker *p, raft_id *out);
 void tracker_reset_votes(struct progress_tracker *p);
 /* tracker_record_vote notes a vote; the first one of each id counts. */
 void tracker_record_vote(struct progress_tracker *p, raft_id id, bool granted);
-/* tracker_tally_votes counts the votes of voters and says how the election stands. */
+/* tracker_tally_votes counts the votes of voters, and returns the state of the election. */
 enum quorum_vote_result tracker_tally_votes(
 	const struct progress_tracker *p, int *granted, int *rejected);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* message_fields: what is set in a message of any type, from protobuf-c's descriptors. */
+/* message_fields: lists the fields that are set in any message, by protobuf-c's descriptors. */
 #ifndef SERVER_API_MESSAGE_FIELDS_H
 #define SERVER_API_MESSAGE_FIELDS_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* raft_request: the numbers of the fields of an InternalRaftRequest, which is what a log
- * entry holds (raft_internal.proto). They say which request it is; the code that is
- * generated of the .proto has no names for them. */
+/* raft_request: the field numbers of InternalRaftRequest, the payload of a log entry
+ * (raft_internal.proto). The number identifies the kind of request. The generated code has no names
+ * for these numbers. */
 #ifndef SERVER_API_RAFT_REQUEST_H
 #define SERVER_API_RAFT_REQUEST_H
 

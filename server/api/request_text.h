@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* request_text: what a request asks for, in a line for the log, as etcd writes it:
+/* request_text: describes a request in one line for the log, as etcd does:
  *
  *	key:"foo" range_end:"fop" limit:5
  *
- * Values are shown by their size, and secrets not at all. */
+ * For values it shows only the size. Secrets are left out. */
 #ifndef SERVER_API_REQUEST_TEXT_H
 #define SERVER_API_REQUEST_TEXT_H
 

@@ -5,20 +5,21 @@
 #ifndef SERVER_API_RPCTYPES_H
 #define SERVER_API_RPCTYPES_H
 
-/* The codes of gRPC (https://grpc.github.io/grpc/core/md_doc_statuscodes.html) with the HTTP status
- * that grpc-gateway 1.9 makes of each, and their names in Go, in whose order metrics have them.
+/* The codes of gRPC (https://grpc.github.io/grpc/core/md_doc_statuscodes.html), the HTTP status
+ * that grpc-gateway 1.9 maps each to, and their names in Go. Metrics list them in the order of
+ * these names.
  *
- * A code is an instruction: by it, clients make a call again or not. Those of etcd (clientv3) do so
+ * The code decides whether a client retries a call. etcd's clientv3 retries
  *
- *   always       after CANCELED and DEADLINE_EXCEEDED, until their own clock has rung;
+ *   always       after CANCELED and DEADLINE_EXCEEDED, until its own deadline;
  *                with a new token, after INVALID_AUTH_TOKEN, AUTH_OLD_REVISION and USER_EMPTY;
  *                at another member, after NOT_SUPPORTED_FOR_LEARNER;
  *   for reads    after UNAVAILABLE, and for LeaseGrant, LeaseRevoke, Alarm and MoveLeader;
  *   never        after anything else.
  *
- * jetcd does the second and the fourth. So an error after which they always do says that nothing
- * has come of the call, and nothing will. HTTP/2 says that by REFUSED_STREAM and by GOAWAY
- * (http2.c), after which gRPC itself makes any call again. */
+ * jetcd follows the second and the fourth line. So return an error of the first three lines only if
+ * the call has had no effect and never will. HTTP/2 gives the same guarantee by REFUSED_STREAM and
+ * GOAWAY (http2.c), after which gRPC itself retries any call. */
 #define RPC_CODES(X)                                                                               \
 	X(ABORTED, 10, 409, "Aborted")                                                             \
 	X(ALREADY_EXISTS, 6, 409, "AlreadyExists")                                                 \
@@ -127,7 +128,7 @@ enum rpc_code {
 	X(ELECTION_NOT_LEADER, UNKNOWN, "election: not leader")                                    \
 	X(LOCK_EXPIRED, UNKNOWN, "mutex: session is expired")                                      \
 	X(MISSING_LEADER_KEY, UNKNOWN, "\"leader\" field must be provided")                        \
-	/* not in etcd's table: what it calls these when they come up */                           \
+	/* not in etcd's table: the texts that it uses for these errors */                         \
 	X(EXPIRED, DEADLINE_EXCEEDED, "context deadline exceeded")                                 \
 	X(PROPOSAL_DROPPED, UNKNOWN, "raft proposal dropped")                                      \
 	X(MALFORMED, INTERNAL, "grpc: error unmarshalling request: unexpected EOF")                \
@@ -141,7 +142,7 @@ enum rpc_code {
 	X(NAME_WITH_NUL, INVALID_ARGUMENT, "etcdserver: a name or password has a NUL in it")       \
 	/* ours: etcd 3.5 ends when its log has such a request */                                  \
 	X(UNKNOWN_ALARM, INVALID_ARGUMENT, "etcdserver: unknown alarm or alarm action")            \
-	/* ours: etcd ends, or tells what its file system said */                                  \
+	/* ours: etcd exits, or returns the file system's error */                                 \
 	X(BACKEND_FAILED, UNKNOWN, "backend: cannot commit; see the server's log")                 \
 	X(DEFRAGMENT_FAILED, UNKNOWN, "backend: cannot defragment; see the server's log")          \
 	/* ours: etcd grows its stack instead */                                                   \

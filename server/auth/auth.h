@@ -1,21 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* auth: users, roles, and who may do what (etcd's package auth).
+/* auth: users, roles and permissions (etcd's package auth).
  *
  *     token, certificate ──► auth_identify ──► struct auth_info {user, revision}
  *                                                    │
- *                      what is asked for ──► auth_check_... ──► RPC_OK or what is wrong
+ *                            the request ──► auth_check_... ──► RPC_OK or an error
  *
- * A table of users and roles in memory, and in the buckets auth, authUsers and
- * authRoles of the database, where the real etcd understands it. Each change
- * makes a new revision of the table; what was asked under an older one is refused
- * when it comes to be applied (RPC_AUTH_OLD_REVISION).
+ * The table of users and roles is kept in memory, and in etcd's format in the buckets auth,
+ * authUsers and authRoles of the database. Each change increments the table's revision. A request
+ * made under an older revision is refused when it is applied (RPC_AUTH_OLD_REVISION).
  *
- * Threads: only the apply thread changes the table, and all that it reads there
- * needs no lock. The functions marked [any] may be called by any thread; while
- * auth is off they cost one atomic load.
+ * Threads: only the apply thread changes the table, so it reads without a lock. Any thread may call
+ * the functions marked [any]. While auth is off, they cost one atomic load.
  *
- * Names of more than AUTH_NAME_MAX bytes, or with a NUL in them, are refused; etcd takes some of
- * them, or refuses them in other words. */
+ * Names that are longer than AUTH_NAME_MAX bytes or contain a NUL are refused. etcd accepts some of
+ * them, or refuses them with a different error. */
 #ifndef SERVER_AUTH_AUTH_H
 #define SERVER_AUTH_AUTH_H
 
@@ -38,16 +36,16 @@ struct auth_options {
 	unsigned token_ttl_seconds; /* of simple tokens; 0: the default, 300 */
 };
 
-/* auth_open takes up what the database has of users and roles.
+/* auth_open loads users and roles from the database.
  *
- * Requires:   no other thread uses b; options outlive the call only.
- * Ownership:  b must outlive the store; auth_close(*s). *error is the caller's.
+ * Requires:   no other thread uses b. options need not outlive the call.
+ * Ownership:  b must outlive the store; auth_close(*s). The caller frees *error.
  * Returns:    true, or false and *error, one line. */
 bool auth_open(
 	struct backend *b, const struct auth_options *o, struct auth_store **s, char **error);
 void auth_close(struct auth_store *s);
 
-/* auth_reload takes up what the database has now, since another file is in its place.
+/* auth_reload loads the table again after the database file was replaced.
  * Returns: as auth_open. */
 bool auth_reload(struct auth_store *s, char **error);
 
@@ -55,9 +53,9 @@ bool auth_reload(struct auth_store *s, char **error);
 bool auth_enabled(const struct auth_store *s);
 uint64_t auth_revision(const struct auth_store *s);
 
-/* --- who asks ---------------------------------------------------------------------- */
+/* --- identity ---------------------------------------------------------------------- */
 
-/* Revision 0 and no user: nobody. */
+/* Revision 0 and no user: an anonymous client. */
 struct auth_info {
 	const char *user;
 	uint64_t revision;
@@ -65,63 +63,63 @@ struct auth_info {
 
 struct auth_identity {
 	struct auth_info info;
-	char name[AUTH_NAME_MAX + 1]; /* what info.user points to */
+	char name[AUTH_NAME_MAX + 1]; /* info.user points here */
 };
 
-/* auth_identify resolves what a client says of itself: token, else cert_user; both
- * may be NULL. A token counts as used (its time starts anew). While auth is off,
- * nobody is asked: all are nobody. [any]
+/* auth_identify identifies a client by its token, or else by cert_user. Both may be NULL. Using a
+ * token restarts its time to live. While auth is off, all clients are anonymous. [any]
  *
- * Returns:    RPC_OK and *who, which may be nobody; or RPC_INVALID_AUTH_TOKEN.
+ * Returns:    RPC_OK and *who, which may be anonymous; or RPC_INVALID_AUTH_TOKEN.
  * Source:     etcd EtcdServer.AuthInfoFromCtx. */
 enum rpc_error auth_identify(struct auth_store *s, const char *token, const char *cert_user,
 	uint64_t now_ns, struct auth_identity *who);
 
-/* auth_prefetch checks a signed token, which takes a while, so that the apply thread
- * finds it checked. token may be NULL. [any] */
+/* auth_prefetch verifies a signed token in advance, so that the apply thread need not do this slow
+ * work. token may be NULL. [any] */
 void auth_prefetch(struct auth_store *s, const char *token);
 
-/* auth_root is who the server itself acts as, when it revokes a lease. [any] */
+/* auth_root returns the identity with which the server itself revokes a lease. [any] */
 struct auth_info auth_root(const struct auth_store *s);
 
-/* --- what it may do ------------------------------------------------------------------ */
+/* --- permissions --------------------------------------------------------------------- */
 
-/* These give RPC_OK when auth is off, RPC_USER_EMPTY for nobody,
- * RPC_AUTH_OLD_REVISION if the table has changed since, else RPC_PERMISSION_DENIED.
- * Ranges are those of the wire: end empty: one key; end "\0": from key on. [any] */
+/* These return RPC_OK if the access is allowed or auth is off. Otherwise they return RPC_USER_EMPTY
+ * for an anonymous client, RPC_AUTH_OLD_REVISION if the table has changed since auth_identify, or
+ * RPC_PERMISSION_DENIED. Ranges are as in the API: an empty end means one key, and "\0" all keys
+ * from key on. [any] */
 enum rpc_error auth_check_range(struct auth_store *s, const struct auth_info *who, const void *key,
 	size_t key_len, const void *end, size_t end_len);
 enum rpc_error auth_check_write(struct auth_store *s, const struct auth_info *who, const void *key,
 	size_t key_len, const void *end, size_t end_len);
 
-/* auth_check_user: may who do what any user may? A name that is no user's may not. [any] */
+/* auth_check_user checks that `who` is an existing user. [any] */
 enum rpc_error auth_check_user(struct auth_store *s, const struct auth_info *who);
 
-/* auth_check_admin: may who do what only users with the role root may? Besides:
- * RPC_USER_NOT_FOUND. [any] */
+/* auth_check_admin checks that `who` has the role root. May also fail with RPC_USER_NOT_FOUND.
+ * [any] */
 enum rpc_error auth_check_admin(struct auth_store *s, const struct auth_info *who);
 
 /* --- passwords and tokens ------------------------------------------------------------ */
 
-/* auth_check_password compares, which takes some 60 ms. [any]
- * Returns:    RPC_OK and the revision of the table that was looked at; or
- *             RPC_AUTH_NOT_ENABLED, RPC_AUTH_FAILED, RPC_NO_PASSWORD_USER. */
+/* auth_check_password verifies a password, in about 60 ms. [any]
+ * Returns:    RPC_OK and the revision of the table that it used; or RPC_AUTH_NOT_ENABLED,
+ *             RPC_AUTH_FAILED, RPC_NO_PASSWORD_USER. */
 enum rpc_error auth_check_password(
 	struct auth_store *s, const char *user, const char *password, uint64_t *revision);
 
-/* auth_hash_password makes what the database has of a password, in some 60 ms. [any]
- * Ownership: the caller frees it. Returns: NULL if there is no randomness. */
+/* auth_hash_password hashes a password for the database, in about 60 ms. [any]
+ * Ownership: the caller frees it. Returns: NULL if no random bytes are available. */
 char *auth_hash_password(struct auth_store *s, const char *password);
 
-/* auth_draw_token makes what goes into the log for a token of user: letters drawn at
- * random, or the signed token itself. [any]
- * Ownership: the caller frees *text. Returns: RPC_OK, or what is wrong. */
+/* auth_draw_token makes the part of user's token that goes into the log: random letters, or the
+ * whole signed token. [any]
+ * Ownership: the caller frees *text. Returns: RPC_OK, or the error. */
 enum rpc_error auth_draw_token(
 	struct auth_store *s, const char *user, uint64_t revision, char **text);
 
 /* --- the table: apply thread only ----------------------------------------------------- */
 
-/* A user or a role: both begin with it. */
+/* The first field of both a user and a role. */
 struct auth_named {
 	char *name;
 };
@@ -132,8 +130,8 @@ struct auth_user {
 	bool has_options, no_password;
 	char **roles; /* sorted */
 	size_t n_roles;
-	bool root; /* one of them is root */
-	/* All that the roles together allow. */
+	bool root; /* one of the roles is root */
+	/* The union of the roles' permissions. */
 	struct range_perm read, write;
 };
 
@@ -143,25 +141,25 @@ struct auth_role {
 	size_t n_perms;
 };
 
-/* These give the one of this name, or NULL. Only the files of auth/ may change it. */
+/* These return the user or role of this name, or NULL. Only the files of auth/ may change it. */
 struct auth_user *auth_user(const struct auth_store *s, const char *name);
 struct auth_role *auth_role(const struct auth_store *s, const char *name);
-/* These give all, in the order of names. */
+/* These return all users or roles, sorted by name. */
 const struct auth_named *const *auth_users(const struct auth_store *s, size_t *n);
 const struct auth_named *const *auth_roles(const struct auth_store *s, size_t *n);
 bool auth_has_role(const struct auth_store *s, const char *user, const char *role);
 
-/* These tell what is wrong with a request whatever the store has. Older releases of etcd take it,
- * and some end by it: it must not get into the log. */
+/* These find errors in a request that don't depend on the store. Such a request must not reach the
+ * log: older etcd releases accept it, and some crash on it. */
 enum rpc_error auth_check_user_name(const char *name);
 enum rpc_error auth_check_role_name(const char *name);
 enum rpc_error auth_check_permission(const Authpb__Permission *perm); /* NULL: none is given */
 
-/* Each of these does what the request of this name asks for, or nothing and says
- * what is wrong. Source: etcd auth/store.go. */
+/* Each of these applies the request of the same name, or changes nothing and returns the error.
+ * Source: etcd auth/store.go. */
 enum rpc_error auth_enable(struct auth_store *s);
 void auth_disable(struct auth_store *s);
-/* hash is what auth_hash_password() made. */
+/* hash is the result of auth_hash_password(). */
 enum rpc_error auth_user_add(
 	struct auth_store *s, const char *name, const char *hash, bool no_password);
 enum rpc_error auth_user_delete(struct auth_store *s, const char *name);
@@ -175,8 +173,8 @@ enum rpc_error auth_role_grant_permission(
 enum rpc_error auth_role_revoke_permission(
 	struct auth_store *s, const char *name, ProtobufCBinaryData key, ProtobufCBinaryData end);
 
-/* auth_authenticate gives user a token. drawn is what auth_draw_token() made, index
- * that of the entry that is applied.
+/* auth_authenticate gives user a token. drawn is the result of auth_draw_token(), and index is the
+ * index of the entry being applied.
  * Ownership: the caller frees *token. */
 enum rpc_error auth_authenticate(struct auth_store *s, const char *user, const char *drawn,
 	uint64_t index, uint64_t now_ns, char **token);

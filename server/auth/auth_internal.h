@@ -24,15 +24,14 @@ struct auth_store {
 	atomic_bool enabled;
 	_Atomic uint64_t revision;
 
-	/* Held by the apply thread while it changes the table, and by all others while
-	 * they look into it. */
+	/* The apply thread holds it to change the table. Other threads hold it to read. */
 	pthread_rwlock_t lock;
 	struct auth_table users, roles;
 };
 
 /* --- auth_table.c: the table in memory ------------------------------------------------ */
 
-/* These make an empty one, in its place; name is copied and must be new. */
+/* These insert an empty user or role. name is copied and must be new. */
 struct auth_user *auth_new_user(struct auth_store *s, const char *name);
 struct auth_role *auth_new_role(struct auth_store *s, const char *name);
 
@@ -42,18 +41,18 @@ void auth_drop_role(struct auth_store *s, struct auth_role *r);
 /* auth_drop_all empties both tables. */
 void auth_drop_all(struct auth_store *s);
 
-/* auth_user_add_role puts role in its place; false: it is there. */
+/* auth_user_add_role inserts role in sorted order. Returns: false if u already has it. */
 bool auth_user_add_role(struct auth_user *u, const char *role);
-/* auth_user_drop_role takes it out; false: it is not there. */
+/* auth_user_drop_role removes role. Returns: false if u does not have it. */
 bool auth_user_drop_role(struct auth_user *u, const char *role);
 
-/* auth_role_add_perm copies perm to the place of its key, behind its equals. */
+/* auth_role_add_perm inserts a copy of perm in key order, after those with the same key. */
 void auth_role_add_perm(struct auth_role *r, const Authpb__Permission *perm);
 void auth_role_drop_perm(struct auth_role *r, size_t i);
 
 /* --- auth_db.c: the table in the database --------------------------------------------- */
 
-/* auth_db_load fills the tables. Returns: false and *error if they make no sense. */
+/* auth_db_load fills the tables. Returns: false and *error if the stored data is invalid. */
 bool auth_db_load(struct auth_store *s, char **error);
 void auth_db_put_user(struct auth_store *s, const struct auth_user *u);
 void auth_db_put_role(struct auth_store *s, const struct auth_role *r);
@@ -63,7 +62,7 @@ void auth_db_next_revision(struct auth_store *s);
 
 /* --- auth_check.c ---------------------------------------------------------------------- */
 
-/* auth_refresh works out anew what each user may do. */
+/* auth_refresh recomputes the permissions of each user. */
 void auth_refresh(struct auth_store *s);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* jwt_keys: what the options of --auth-token=jwt,... say, and the keys read. */
+/* jwt_keys: the options of --auth-token=jwt,..., and the keys that they name. */
 #ifndef SERVER_AUTH_JWT_KEYS_H
 #define SERVER_AUTH_JWT_KEYS_H
 
@@ -18,7 +18,7 @@ struct jwt_options {
 
 /* jwt_options_parse reads the options and the files that they name.
  * Ownership: jwt_options_free(o), in any case.
- * Returns:   NULL, or what is wrong: the caller frees it. */
+ * Returns:   NULL, or the error, which the caller frees. */
 char *jwt_options_parse(struct jwt_options *o, const char *text);
 void jwt_options_free(struct jwt_options *o);
 

@@ -21,10 +21,10 @@ struct jwt_method {
 /* jwt_method_find returns NULL if there is none of this name. */
 const struct jwt_method *jwt_method_find(const char *name);
 
-/* jwt_method_takes tells whether a key is one for this method. */
+/* jwt_method_takes reports whether a key suits this method. */
 bool jwt_method_takes(const struct jwt_method *m, const EVP_PKEY *key);
 
-/* jwt_method_sign makes the signature of text[0..len), as a token has it in base64.
+/* jwt_method_sign signs text[0..len). A token holds these bytes in base64.
  * Requires: *signature is empty.
  * Returns:  false if the key can't sign this way. */
 bool jwt_method_sign(const struct jwt_method *m, EVP_PKEY *key, const char *text, size_t len,

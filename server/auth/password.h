@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* password: what the database has of a password: bcrypt's text, "$2a$10$..." of 60
- * characters, as the real etcd writes and reads it. */
+/* password: password hashes as etcd stores them: bcrypt's text "$2a$10$...", 60 characters. */
 #ifndef SERVER_AUTH_PASSWORD_H
 #define SERVER_AUTH_PASSWORD_H
 
@@ -9,21 +8,22 @@
 
 enum { PASSWORD_COST_MIN = 4, PASSWORD_COST_DEFAULT = 10, PASSWORD_COST_MAX = 31 };
 
-/* password_hash takes some 60 ms at cost 10, and twice as long at each one more.
- * As everywhere with bcrypt only the first 72 bytes count.
- * Ownership: the caller frees it. Returns: NULL if there is no randomness. */
+/* password_hash takes about 60 ms at cost 10. Each further step of cost doubles that. bcrypt uses
+ * only the first 72 bytes of the password.
+ * Ownership: the caller frees it. Returns: NULL if no random bytes are available. */
 char *password_hash(const char *password, unsigned cost);
 
 /* password_hash_valid tells whether s is such a text. */
 bool password_hash_valid(const char *s);
 
-/* password_hash_pack gives a hash as the log of a cluster has it since etcd 3.5: in base64.
- * password_hash_unpack reads that, and a hash as it is, which earlier releases of this server wrote.
- * Ownership: the caller frees what it gets. Returns: unpack: NULL if it is neither. */
+/* password_hash_pack encodes a hash in base64, as log entries hold it since etcd 3.5.
+ * password_hash_unpack accepts that, and also the plain hash that earlier releases of this server
+ * wrote.
+ * Ownership: the caller frees the result. Returns: unpack returns NULL for any other text. */
 char *password_hash_pack(const char *hash);
 char *password_hash_unpack(const char *packed, size_t len);
 
-/* password_matches takes as long. */
+/* password_matches takes as long as password_hash. */
 bool password_matches(const char *hash, const char *password);
 
 #endif

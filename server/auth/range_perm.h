@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* range_perm: the keys that somebody may read, or write: intervals of keys. Filled
- * once, made one by range_perm_unite(), then only asked. */
+/* range_perm: the keys that a user may read, or may write, as a set of intervals. Add all
+ * intervals, call range_perm_unite(), and then only query the set. */
 #ifndef SERVER_AUTH_RANGE_PERM_H
 #define SERVER_AUTH_RANGE_PERM_H
 
@@ -26,10 +26,10 @@ struct range_perm {
 void range_perm_add(
 	struct range_perm *p, const void *key, size_t key_len, const void *end, size_t end_len);
 
-/* range_perm_unite sorts what was added and joins what touches. */
+/* range_perm_unite sorts the intervals and merges those that touch. */
 void range_perm_unite(struct range_perm *p);
 
-/* range_perm_covers: is all of a range of the same form allowed? */
+/* range_perm_covers reports whether a whole range, given as above, is allowed. */
 bool range_perm_covers(const struct range_perm *p, const void *key, size_t key_len, const void *end,
 	size_t end_len);
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* token: what a client shows instead of its password. Three kinds, as --auth-token
- * says (etcd's TokenProvider):
+/* token: a client sends a token instead of its password. --auth-token selects one of three kinds
+ * (etcd's TokenProvider):
  *
- *   simple   16 letters, ".", a number: known to this process alone, for as long as
- *            it is used at least once in --auth-token-ttl
- *   jwt      a JSON Web Token: signed, holds the name, the revision of the table of
- *            users, and when it ends
+ *   simple   16 letters, ".", a number. Only this process knows it. It stays valid while
+ *            it is used at least once per --auth-token-ttl
+ *   jwt      a signed JSON Web Token with the user's name, the revision of the table of
+ *            users, and the time of expiry
  *   (none)   no client gets a token
  *
  * All functions may be called by any thread. */
@@ -20,9 +20,9 @@
 
 struct token_provider;
 
-/* token_provider_new understands what stands behind --auth-token.
- * Ownership: token_provider_free; *error is the caller's.
- * Returns:   NULL and *error if it makes no sense. */
+/* token_provider_new parses the value of --auth-token.
+ * Ownership: token_provider_free; the caller frees *error.
+ * Returns:   NULL and *error if the value is invalid. */
 struct token_provider *token_provider_new(const char *spec, unsigned ttl_seconds, char **error);
 void token_provider_free(struct token_provider *p);
 
@@ -31,9 +31,8 @@ void token_provider_enable(struct token_provider *p);
 void token_provider_disable(struct token_provider *p);
 void token_provider_invalidate_user(struct token_provider *p, const char *user);
 
-/* token_info says whose a token is.
- * Returns:    false if it is not valid. *revision is left alone if the token does not
- *             tell it. */
+/* token_info finds the user of a token.
+ * Returns:    false if it is not valid. *revision is unchanged if the token holds none. */
 bool token_info(struct token_provider *p, const char *token, uint64_t now_ns, char *name,
 	size_t name_size, uint64_t *revision);
 

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* arena: memory for one request, given back all at once.
+/* arena: memory for one request, freed all at once.
  *
- * Unpacking a request and building its answer take many small pieces that die
- * together; bumping a pointer through one block halves the cost of a Put. Also
- * an allocator for protobuf-c: what is unpacked with it is never freed piece by
- * piece. */
+ * Unpacking a request and building its answer need many small allocations with the same lifetime.
+ * Bumping a pointer through one block halves the cost of a Put. An arena is also an allocator for
+ * protobuf-c. Never free such a message piece by piece. */
 #ifndef SERVER_BASE_ARENA_H
 #define SERVER_BASE_ARENA_H
 
@@ -22,9 +21,9 @@ void arena_init(struct arena *a);
 void *arena_alloc(struct arena *a, size_t n);
 /* arena_calloc is the same for an array of n zeroed things. */
 void *arena_calloc(struct arena *a, size_t n, size_t size);
-/* arena_reset gives everything back but keeps the first block. */
+/* arena_reset frees all allocations, but keeps the first block. */
 void arena_reset(struct arena *a);
-/* arena_free gives everything back. */
+/* arena_free frees everything. */
 void arena_free(struct arena *a);
 
 #endif

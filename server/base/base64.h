@@ -18,16 +18,16 @@ static inline size_t base64_room(size_t len)
 
 /* base64_decode decodes len characters.
  * Requires: to has base64_room(len) bytes.
- * Returns:  true and how many bytes it has got; or false, and in *n the place where Go
- *           finds fault. */
+ * Returns:  true and the decoded length in *n; or false, and in *n the offset of the error as Go
+ *           reports it. */
 bool base64_decode(const char *s, size_t len, uint8_t *to, size_t *n);
 
 /* base64_encode appends s[0..len) in base64 (RFC 4648, padded). */
 void base64_encode(struct strbuf *t, const uint8_t *s, size_t len);
 
-/* base64url_encode and base64url_decode append to a text, too. Theirs is the alphabet for URLs,
- * without padding, as in Go's base64.RawURLEncoding.
- * Returns: false if these len characters are no such text. */
+/* base64url_encode and base64url_decode also append to a text. They use the URL alphabet without
+ * padding, as Go's base64.RawURLEncoding does.
+ * Returns: false if the input is invalid. */
 void base64url_encode(struct strbuf *t, const uint8_t *s, size_t len);
 bool base64url_decode(struct strbuf *t, const char *s, size_t len);
 

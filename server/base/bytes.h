@@ -6,9 +6,8 @@
 #include <stdint.h>
 #include <string.h>
 
-/* bytes_compare is < 0, 0 or > 0 as a sorts before, as, or after b, byte by
- * byte, a prefix before what it is a prefix of: the order of keys. A pointer may
- * be NULL if its length is 0. */
+/* bytes_compare returns < 0, 0 or > 0 if a sorts before, equal to, or after b. This is the order of
+ * keys: byte by byte, with a prefix first. A pointer may be NULL if its length is 0. */
 static inline int bytes_compare(const void *a, size_t a_len, const void *b, size_t b_len)
 {
 	size_t n = a_len < b_len ? a_len : b_len;
@@ -33,7 +32,7 @@ static inline int id_order(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-/* hex_digit is the value of a digit; -1: it is none. */
+/* hex_digit returns the value of a hexadecimal digit, or -1. */
 static inline int hex_digit(char c)
 {
 	return c >= '0' && c <= '9'   ? c - '0'

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* crash_point: named places at which a test ends the server, or holds it up.
+/* crash_point: named places at which a test kills or pauses the server.
  *
  * A crash does the most harm between two steps that belong together. CRASH_POINT(name) marks such a
- * place. A test chooses one, and the process is killed there; server/test/crash_points.py says how.
- * Where etcd's own tests have a place like it, it has their name.
+ * place. A test chooses one, and the process is killed there (see server/test/crash_points.py).
+ * Places that etcd's own tests also have use etcd's names.
  *
- * Only the sanitized builds and build/points/etcd have these places: in all others the macros leave
- * nothing behind. */
+ * Only the sanitized builds and build/points/etcd have crash points. In all other builds the macros
+ * generate no code. */
 #ifndef SERVER_BASE_CRASH_POINT_H
 #define SERVER_BASE_CRASH_POINT_H
 
@@ -16,8 +16,8 @@
 #define CRASH_POINT(name) crash_point_pass(#name)
 /* The same, but it counts only if the condition holds. */
 #define CRASH_POINT_IF(condition, name) ((condition) ? crash_point_pass(#name) : (void)0)
-/* Sets a variable to the number that the environment has under its name, if any: with a smaller
- * limit, a test gets to a place sooner. */
+/* Sets a variable from the environment variable of the same name, if that is set. With a smaller
+ * limit, a test reaches a crash point sooner. */
 #define CRASH_POINT_LIMIT(variable) crash_point_limit(#variable, &(variable))
 #else
 #define CRASH_POINT(name) ((void)0)

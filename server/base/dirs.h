@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* dirs: names that survive a power loss. A new file or directory is there for good only
- * when the directory that it is in has been synced. */
+/* dirs: names that survive a power loss. A new file or directory is durable only after its parent
+ * directory has been synced. */
 #ifndef SERVER_BASE_DIRS_H
 #define SERVER_BASE_DIRS_H
 
@@ -11,40 +11,40 @@
  * Ownership: the caller frees it. */
 char *dirs_parent(const char *path);
 
-/* dirs_follow is where the links at the end of path lead to, be something there or not: what
- * replaces or makes a file does it there, and leaves the links. One in /proc, as behind the names
- * of a shell's `>(...)`, leads to what is open and has no name, and is where it ends.
- * Returns: the path, to be freed; NULL, and errno, if they lead nowhere. */
+/* dirs_follow resolves the symbolic links at the end of path. The target need not exist. Create or
+ * replace a file at the result, so that the links are kept. It stops at a link in /proc, as behind
+ * a shell's `>(...)`, because that refers to an open file without a name.
+ * Returns: the path, to be freed; or NULL and errno. */
 char *dirs_follow(const char *path);
 
 /* dirs_sync makes the names in a directory durable. Returns: false, and errno. */
 bool dirs_sync(const char *path);
 
-/* dirs_sync_name makes the name of what is at path durable. Returns: as above. */
+/* dirs_sync_name makes the directory entry of path durable. Returns: as above. */
 bool dirs_sync_name(const char *path);
 
-/* dirs_make makes a directory, and those above it that are missing, for good.
+/* dirs_make creates a directory and its missing parents, durably.
  * Requires: path is not empty.
- * Returns:  NULL; or which one cannot be made, to be freed, and errno. */
+ * Returns:  NULL; or the path that could not be created, to be freed, and errno. */
 char *dirs_make(const char *path);
 
-/* dirs_remove removes a directory with all that is in it, or a file; none is fine. */
+/* dirs_remove removes a file, or a directory with its contents. path need not exist. */
 void dirs_remove(const char *path);
 
-/* dirs_clear removes what is in a directory, but for what belongs to its file system. */
+/* dirs_clear empties a directory, except for the file system's own entries. */
 void dirs_clear(const char *path);
 
-/* dirs_is_free tells whether something new may be put at path: there is nothing, or an empty
- * directory, such as one where a file system is mounted. */
+/* dirs_is_free reports whether path does not exist or is an empty directory, such as a mount
+ * point. */
 bool dirs_is_free(const char *path);
 
-/* dirs_give makes somebody else the owner of a directory, or a file, and of all that is in it. */
+/* dirs_give changes the owner of a file, or of a directory and its contents. */
 void dirs_give(const char *path, uid_t owner, gid_t group);
 
 /* dirs_has_file tells whether a directory holds a name with this ending. */
 bool dirs_has_file(const char *path, const char *ending);
 
-/* dirs_exists tells whether there is something at path. */
+/* dirs_exists reports whether path exists. */
 bool dirs_exists(const char *path);
 
 #endif

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* json_scan: reads JSON as Go's encoding/json does, and says what is wrong with it in Go's words.
+/* json_scan: reads JSON as Go's encoding/json does, with Go's error texts.
  *
- * json_scan() checks a text and finds where its value ends. The text may come piece by piece: each
- * byte is checked once. json_value_read() makes a tree of what was found to be good. (jansson has
- * no 64-bit numbers without sign, and refuses text that Go mends.) */
+ * json_scan() validates a text and finds the end of its value. The text may arrive in pieces, and
+ * each byte is checked once. json_value_read() builds a tree from validated text. (jansson has no
+ * unsigned 64-bit numbers, and refuses text that Go repairs.) */
 #ifndef SERVER_BASE_JSON_SCAN_H
 #define SERVER_BASE_JSON_SCAN_H
 
@@ -15,11 +15,11 @@
 /* Levels of JSON; Go stops at 10000. */
 enum { JSON_SCAN_DEPTH_MAX = 2000 };
 
-/* A value, as far as it has come. json_scan_begin() makes it ready for one. */
+/* The state of scanning one value. json_scan_begin() initializes it. */
 struct json_scan {
 	size_t at; /* bytes that have been checked */
 	enum {
-		JSON_SCAN_VALUE, /* what may follow: a value */
+		JSON_SCAN_VALUE, /* expected next: a value */
 		JSON_SCAN_FIRST, /* a value, or the end of the array */
 		JSON_SCAN_FIRST_KEY,
 		JSON_SCAN_KEY,
@@ -41,26 +41,26 @@ struct json_scan {
 	} next;
 	bool is_key;      /* the string */
 	const char *word; /* true, false or null */
-	int n;            /* letters of the word, or digits of the escape, that have come */
+	int n;            /* letters of the word, or digits of the escape, read so far */
 	size_t depth;
-	char error[96];                   /* what is wrong */
+	char error[96];                   /* the error text */
 	char inside[JSON_SCAN_DEPTH_MAX]; /* the brackets around it */
 };
 
 enum json_scan_result {
 	JSON_SCAN_EMPTY, /* blanks only */
-	JSON_SCAN_MORE,  /* it has not come whole */
+	JSON_SCAN_MORE,  /* the value is incomplete */
 	JSON_SCAN_OK,    /* it is text[0..s->at) */
 	JSON_SCAN_ERROR,
 };
 
 void json_scan_begin(struct json_scan *s);
 
-/* json_scan goes on in text[0..len), which begins as at the last call. A number ends only with
- * what is behind it. */
+/* json_scan continues to scan text[0..len), which must begin with the text of the last call. A
+ * number is complete only when a byte follows it. */
 enum json_scan_result json_scan(struct json_scan *s, const char *text, size_t len);
 
-/* json_scan_end says what JSON_SCAN_MORE becomes if there is no more: one of the last two. */
+/* json_scan_end ends the input after JSON_SCAN_MORE. It returns one of the last two results. */
 enum json_scan_result json_scan_end(struct json_scan *s);
 
 /* json_scan_first does all of this for the first value of text[0..len). */
@@ -76,19 +76,19 @@ struct json_value {
 	const char *key;          /* if it is in an object */
 	struct json_value *first; /* of the n values in it */
 	size_t n;
-	struct json_value *next; /* beside it */
+	struct json_value *next; /* the next sibling */
 };
 
-/* json_value_read gives the value text[0..len), in which json_scan() has found no fault, and so no
- * more than JSON_SCAN_DEPTH_MAX levels: it goes down by recursion.
- * Ownership: it lives in arena, and points into text. */
+/* json_value_read builds the tree of text[0..len), which json_scan() must have accepted. That
+ * limits the recursion to JSON_SCAN_DEPTH_MAX levels.
+ * Ownership: the tree lives in arena, and points into text. */
 struct json_value *json_value_read(const char *text, size_t len, struct arena *arena);
 
 /* json_value_get finds a member of an object: the last of that name, as Go does; or NULL. */
 const struct json_value *json_value_get(const struct json_value *object, const char *key);
 
-/* json_value_text gives what a string holds, or a number as it was written; with a NUL behind it.
- * Bytes that are no UTF-8, and halves of surrogate pairs, become U+FFFD. */
+/* json_value_text returns the content of a string, or a number as it was written, terminated by a
+ * NUL. Invalid UTF-8 and unpaired surrogates become U+FFFD. */
 char *json_value_text(const struct json_value *v, struct arena *arena, size_t *len);
 
 #endif

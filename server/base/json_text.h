@@ -20,8 +20,8 @@ void json_text_base64(struct strbuf *t, const uint8_t *s, size_t len);
 enum { JSON_TEXT_TIME = 40 };
 const char *json_text_time(char text[JSON_TEXT_TIME], uint64_t ns, int digits);
 
-/* json_text_utf8 is the length of the UTF-8 sequence at s, which has len > 0 bytes; 0: it is none.
- * Overlong forms, surrogates and what lies beyond U+10FFFF are none. */
+/* json_text_utf8 returns the length of the UTF-8 sequence at s, which has len > 0 bytes, or 0 if it
+ * is invalid. Overlong forms, surrogates and values beyond U+10FFFF are invalid. */
 size_t json_text_utf8(const char *s, size_t len);
 
 #endif

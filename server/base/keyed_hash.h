@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* keyed_hash: a hash for tables whose keys are chosen by others (SipHash-1-3).
- * Nobody who does not know the secret can choose many keys that collide. */
+/* keyed_hash: a hash for tables whose keys come from outside (SipHash-1-3). Without the secret, an
+ * attacker can't choose many keys that collide. */
 #ifndef SERVER_BASE_KEYED_HASH_H
 #define SERVER_BASE_KEYED_HASH_H
 

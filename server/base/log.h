@@ -4,8 +4,8 @@
  *	{"level":"info","ts":"2026-01-31T12:00:00.000Z","caller":"server/main.c:10",
  *	 "msg":"ready to serve client requests","address":"127.0.0.1:2379"}
  *
- * Nobody who logs waits for whoever reads the log: log_output.h. Arguments are evaluated only
- * when the level is on. */
+ * A thread that logs never waits for the reader of the log (log_output.h). Arguments are evaluated
+ * only when the level is on. */
 #ifndef SERVER_BASE_LOG_H
 #define SERVER_BASE_LOG_H
 
@@ -49,23 +49,23 @@ struct log_field {
 #define LOG_LIST(k, v)                                                                             \
 	((struct log_field){.key = (k), .kind = LOG_FIELD_LIST, .list = (const char *const *)(v)})
 
-/* log_setup says which lines appear, and where, and has them written by threads of their own. Until
- * it is called they are those from info on, on stderr. outputs is a list of `default` (stderr),
- * `stdout`, `stderr`, `systemd/journal` and file names, separated by commas. What the
- * journal does not take goes to stderr.
+/* log_setup sets the level and the outputs, and starts the threads that write lines. Before it is
+ * called, the level is info and the output is stderr. outputs is a list of `default` (stderr),
+ * `stdout`, `stderr`, `systemd/journal` and file names, separated by commas. Lines that the journal
+ * does not accept go to stderr.
  *
  * Requires:   no other thread logs yet.
- * Returns:    NULL, or what is wrong, in a static buffer. */
+ * Returns:    NULL, or the error, in a static buffer. */
 const char *log_setup(enum log_level level, const char *outputs);
 
-/* log_level_parse understands debug, info, warn, error, panic and fatal, in capitals, too, and what
- * else zap does. */
+/* log_level_parse accepts debug, info, warn, error, panic and fatal, also in capitals, and zap's
+ * other names. */
 bool log_level_parse(const char *s, enum log_level *level);
 
 extern _Atomic enum log_level log_threshold;
 
-/* log_emit writes one line; use the macros. fields ends with one without a key.
- * line 0: there is none to name. */
+/* log_emit writes one line; use the macros instead. A field without a key ends `fields`. If line is
+ * 0, no line number is shown. */
 void log_emit(enum log_level level, const char *file, int line, const char *msg,
 	const struct log_field *fields);
 
@@ -79,7 +79,7 @@ void log_emit(enum log_level level, const char *file, int line, const char *msg,
 #define log_info(...) log_at(LOG_INFO, __VA_ARGS__)
 #define log_warn(...) log_at(LOG_WARN, __VA_ARGS__)
 #define log_error(...) log_at(LOG_ERROR, __VA_ARGS__)
-/* log_fatal says why the process cannot go on, and ends it with status 1. */
+/* log_fatal logs why the process can't continue, and exits with status 1. */
 #define log_fatal(...)                                                                             \
 	do {                                                                                       \
 		log_at(LOG_FATAL, __VA_ARGS__);                                                    \
@@ -88,7 +88,7 @@ void log_emit(enum log_level level, const char *file, int line, const char *msg,
 
 _Noreturn void log_exit(void);
 
-/* log_flush waits until all lines are written. The end of the process does, too. */
+/* log_flush waits until all lines are written. The process also does this when it exits. */
 void log_flush(void);
 
 #endif

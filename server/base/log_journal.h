@@ -12,15 +12,15 @@
 /* Where the journal listens. Tests have a socket of their own. */
 extern const char *log_journal_path;
 
-/* log_journal_open makes ready to send.
+/* log_journal_open prepares for sending.
  *
  * Requires:   no other thread logs yet.
  * Returns:    false, with errno, if no journal listens. */
 bool log_journal_open(void);
 
-/* log_journal_send sends one line, without a newline. caller is that of the line,
- * file:number. A journal that was restarted is found again.
- * Returns:    false if the line did not get there. */
+/* log_journal_send sends one line, without a newline. caller is the line's file:number. Sending
+ * resumes after a restart of the journal.
+ * Returns:    false if the line was not delivered. */
 bool log_journal_send(enum log_level level, const char *caller, const char *line, size_t len);
 
 #endif

@@ -7,7 +7,7 @@
 #include "server/base/util.h"
 
 enum {
-	LOG_LINE_MAX = 8192, /* with its newline; what would make a line longer is left out */
+	LOG_LINE_MAX = 8192, /* with its newline; anything beyond this is left out */
 	LOG_CALLER_MAX = 80, /* with its NUL */
 };
 

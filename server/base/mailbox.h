@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* mailbox: how threads hand work to each other: many senders, one receiver.
+/* mailbox: passes work between threads, from many senders to one receiver.
  *
- * The receiver takes all that has come at once, so what arrives while it works
- * becomes its next batch: that is where group commit comes from. A sender wakes
- * the receiver only when it sleeps. Mails are members of what they carry;
- * sending never allocates and never fails. */
+ * The receiver takes all waiting mails at once. Mails that arrive while it works form its next
+ * batch, which gives group commit. A sender wakes the receiver only if it sleeps. A mail is
+ * embedded in the struct that it carries, so sending never allocates and never fails. */
 #ifndef SERVER_BASE_MAILBOX_H
 #define SERVER_BASE_MAILBOX_H
 
@@ -28,27 +27,27 @@ struct mailbox {
 /* mail_of is the name of container_of in net/. */
 #define mail_of container_of
 
-/* mailbox_init makes it an empty one; it holds nothing that would have to be freed. */
+/* mailbox_init makes mb empty. A mailbox needs no freeing. */
 void mailbox_init(struct mailbox *mb);
 
-/* mailbox_send puts m at the end. Any thread.
- * Ownership: what m is part of is the receiver's from now on. */
+/* mailbox_send appends m. Any thread.
+ * Ownership: the struct that contains m passes to the receiver. */
 void mailbox_send(struct mailbox *mb, struct mail *m);
 
 /* mailbox_send_list puts a list of mails, linked by next and ending in NULL,
  * at the end, with one wake-up. first may be NULL. */
 void mailbox_send_list(struct mailbox *mb, struct mail *first);
 
-/* mailbox_send_lazily is mailbox_send without waking the receiver: it finds m when it
- * is awake the next time. mailbox_wake wakes it. */
+/* mailbox_send_lazily is mailbox_send without the wake-up: the receiver finds m when it next wakes.
+ * mailbox_wake wakes it. */
 void mailbox_send_lazily(struct mailbox *mb, struct mail *m);
 void mailbox_wake(struct mailbox *mb);
 
-/* mailbox_take gives all that has come, oldest first; it waits for something
- * until deadline_ns (of util_mono_ns; 0: doesn't wait, UINT64_MAX: for ever).
+/* mailbox_take returns all waiting mails, oldest first. If there are none, it waits until
+ * deadline_ns (of util_mono_ns; 0: no wait, UINT64_MAX: for ever).
  *
- * Ownership: the mails are the caller's; read next before you give one away.
- * Returns:   NULL if nothing came. */
+ * Ownership: the caller owns the mails. Read `next` before you pass one on.
+ * Returns:   NULL if no mail arrived. */
 struct mail *mailbox_take(struct mailbox *mb, uint64_t deadline_ns);
 
 #endif

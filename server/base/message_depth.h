@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* message_depth: how deeply messages nest inside an encoded one.
+/* message_depth: measures the nesting of an encoded message.
  *
- * protobuf-c unpacks by recursion without any limit, so a Txn nested some
- * thousand times (34 KB) would overflow the stack. Whatever comes from outside
- * is measured before it is unpacked. */
+ * protobuf-c unpacks by recursion without any limit, so a Txn nested a few thousand times (34 KB)
+ * would overflow the stack. All input from outside is measured before it is unpacked. */
 #ifndef SERVER_BASE_MESSAGE_DEPTH_H
 #define SERVER_BASE_MESSAGE_DEPTH_H
 
@@ -17,9 +16,9 @@
  * larger --max-txn-ops does not raise it. */
 enum { MESSAGE_DEPTH_MAX = 300 };
 
-/* message_depth_check tells whether the encoding data[0..len) of a message of type desc
- * nests messages less than max deep. Bytes that are no valid encoding are left
- * to the unpacker: true, if nothing before them was too deep. */
+/* message_depth_check reports whether data[0..len), an encoded message of type desc, nests less
+ * than max levels deep. Invalid bytes are left to the unpacker: the result is true if nothing
+ * before them was too deep. */
 bool message_depth_check(
 	const ProtobufCMessageDescriptor *desc, const uint8_t *data, size_t len, int max);
 

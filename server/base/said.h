@@ -1,18 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* said: what is wrong with a connection is wrong again ten times a second, and the log has to have
- * it once; and again when it comes back after it had gone, or is something else. */
+/* said: keeps repeated errors out of the log. A broken connection fails ten times a second. Its
+ * error is logged once, and again only if it changes, or returns after it had gone. */
 #ifndef SERVER_BASE_SAID_H
 #define SERVER_BASE_SAID_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { SAID_MAX = 64 }; /* things that are wrong at a time */
+enum { SAID_MAX = 64 }; /* different errors at a time */
 
 struct said {
-	/* The log has each thing at once, and if there are too many, the one that was not seen for
-	 * longest is forgotten. Otherwise it has those that have lasted for a second, since much is
-	 * over by then, and none beyond SAID_MAX: so nobody can fill it by making up new ones. */
+	/* true: each error is logged at once, and a full table forgets the error that was seen
+	 * longest ago. false: an error is logged after it has lasted for a second, since many end
+	 * sooner. Errors beyond SAID_MAX are ignored, so that nobody can flood the log by inventing
+	 * new ones. */
 	bool at_once;
 	struct said_text {
 		char *text; /* NULL: the place is free */
@@ -21,10 +22,10 @@ struct said {
 	} v[SAID_MAX];
 };
 
-/* said_now notes that this is wrong at this moment. Returns: whether the log is to be told. */
+/* said_now records that this error occurs now. Returns: whether to log it. */
 bool said_now(struct said *s, const char *text, uint64_t now_ns);
 
-/* said_forget: what begins with this is well again; "": all is. */
+/* said_forget forgets the errors that begin with this text. "" forgets all. */
 void said_forget(struct said *s, const char *beginning);
 
 #endif

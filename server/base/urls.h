@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* urls: lists of URLs, as flags hold them and members have them. */
+/* urls: lists of URLs, for flags and members. */
 #ifndef SERVER_BASE_URLS_H
 #define SERVER_BASE_URLS_H
 
@@ -33,8 +33,8 @@ struct config_urls {
 
 /* config_urls_parse parses URLs separated by commas.
  *
- * Returns:    NULL, or what is wrong, in etcd's words (types.NewURLs), in a buffer
- *             of the calling thread. *urls is then empty. */
+ * Returns:    NULL; or the error in etcd's wording (types.NewURLs), in a buffer of the calling
+ *             thread. *urls is then empty. */
 const char *config_urls_parse(struct config_urls *urls, const char *list);
 void config_urls_free(struct config_urls *urls);
 

@@ -3,12 +3,10 @@
 #define SERVER_BASE_UTIL_H
 
 /*
- * Used by every file of the server: memory that never fails, text that
- * grows, and the two clocks.
+ * Used by every file of the server: allocation that never fails, growing text, and the two clocks.
  *
- * Out of memory is not an error that callers handle. It is said on stderr, and
- * the program ends, which keeps a whole class of half-tested paths out of the
- * server; the WAL makes the crash harmless.
+ * Callers don't handle running out of memory. The program prints a message on stderr and ends. This
+ * keeps a whole class of half-tested paths out of the server, and the WAL makes the crash harmless.
  */
 
 #include <stdarg.h>
@@ -30,8 +28,8 @@ static inline void *xmalloc(size_t size)
 	return raft_malloc(size);
 }
 
-/* xmalloc_whole is xmalloc() of what is written at once, from end to end: a large block's pages are
- * had together, where each would cost a fault. */
+/* xmalloc_whole is xmalloc() for a block that you fill at once. It maps the pages of a large block
+ * together, which saves a page fault for each. */
 void *xmalloc_whole(size_t size);
 
 /* xcalloc returns n * size zeroed bytes; the product is checked. */
@@ -49,8 +47,7 @@ void *xreallocarray(void *p, size_t n, size_t size);
 /* xgrow makes room for one more in an array of n elements of this size, which has room for *cap. */
 void *xgrow(void *v, size_t n, size_t *cap, size_t size);
 
-/* xmemdup copies len bytes and puts a NUL behind them, so that what is text
- * can be printed. */
+/* xmemdup copies len bytes and appends a NUL, so that text can be printed. */
 void *xmemdup(const void *p, size_t len);
 
 char *xstrdup(const char *s);
@@ -71,7 +68,7 @@ uint64_t util_real_ns(void);
 /* util_file_limit is how many file descriptors this process may have. */
 int util_file_limit(void);
 
-/* util_files_kept is how many of them connections leave to files. */
+/* util_files_kept is how many of them are reserved for files. Connections can't use these. */
 int util_files_kept(void);
 
 #endif

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* work_pool: a few threads for work that takes long and waits for nothing but the
- * processor, like hashing a password. They are started when there is something to
- * do, as many as there are processors, but no more than four: so the threads that answer
- * everybody else get their turns. Their priority is that of all threads, because a client
- * waits for each job, and where other programs are busy, too, it would wait for them. */
+/* work_pool: a few threads for long computations, such as hashing a password. They start on demand,
+ * one per processor but at most four, so that the threads that serve other requests still run. They
+ * have normal priority: a client waits for each job, and a lower priority would make it wait for
+ * other busy programs too. */
 #ifndef SERVER_BASE_WORK_POOL_H
 #define SERVER_BASE_WORK_POOL_H
 
@@ -13,7 +12,7 @@
 
 enum { WORK_POOL_THREADS = 4, WORK_POOL_QUEUE = 1024 };
 
-/* A member of what the work is about. */
+/* Embed this in the struct that describes the work. */
 struct work_pool_job {
 	struct work_pool_job *next;
 	void (*run)(struct work_pool_job *job);
@@ -26,21 +25,20 @@ struct work_pool {
 	size_t queued;
 	pthread_t threads[WORK_POOL_THREADS];
 	unsigned n_threads, idle;
-	unsigned max_threads; /* more than processors, say, for jobs that wait */
+	unsigned max_threads; /* jobs that wait may need more than one per processor */
 	bool stopping;
 };
 
 void work_pool_init(struct work_pool *p);
 
-/* work_pool_submit has job->run called in one of the threads. Any thread.
- * Returns: false if too much is queued, or the pool is stopping: the job stays the
- * caller's. */
+/* work_pool_submit queues a job. One of the pool's threads calls job->run. Any thread.
+ * Returns: false if the queue is full or the pool is stopping. The caller then keeps the job. */
 bool work_pool_submit(struct work_pool *p, struct work_pool_job *job);
 
-/* work_pool_stop does what is queued and ends the threads. No more is taken. */
+/* work_pool_stop finishes the queued jobs and ends the threads. Later jobs are refused. */
 void work_pool_stop(struct work_pool *p);
 
-/* work_pool_destroy: work_pool_stop came before, if anything was submitted. */
+/* work_pool_destroy requires work_pool_stop first, if any job was submitted. */
 void work_pool_destroy(struct work_pool *p);
 
 #endif

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* config: what bin/etcd is told, by flags, environment or a file.
+/* config: the settings of bin/etcd, from flags, the environment or a file.
  *
- * One table in flags.c drives the flags, their ETCD_... variables, the keys of
- * --config-file and --help. Names, defaults and syntax are those of etcd 3.6, and
- * the names that 3.4 and 3.5 had are good as well (Go's flag package: one dash or
- * two, `-name value` or `-name=value`, booleans only `-name` or `-name=true`). A
- * flag wins over its variable; with --config-file all others of both are ignored.
- * The flags of etcd that are not served yet are in the table too: with another
- * value than their default they are refused by name. */
+ * One table in flags.c drives the flags, their ETCD_... variables, the keys of --config-file and
+ * --help. Names, defaults and syntax are those of etcd 3.6, and the names of 3.4 and 3.5 also work.
+ * The syntax is that of Go's flag package: one dash or two, `-name value` or `-name=value`, and for
+ * booleans only `-name` or `-name=true`. A flag overrides its variable. With --config-file, all
+ * other flags and variables are ignored. The table also has etcd's flags that are not supported
+ * yet. Any value but their default is refused, and the error names the flag. */
 #ifndef SERVER_CONFIG_CONFIG_H
 #define SERVER_CONFIG_CONFIG_H
 
@@ -24,8 +23,8 @@ struct config_list {
 	size_t n;
 };
 
-/* Durations are in nanoseconds; negative ones are possible where nothing else is
- * said. What each field does is the help text of its flag in flags.c. */
+/* Durations are in nanoseconds, and may be negative unless noted otherwise. The help text of each
+ * field's flag in flags.c describes the field. */
 struct config {
 	/* member */
 	char *name;
@@ -65,10 +64,10 @@ struct config {
 	char *max_cluster_version;  /* "3.4"; empty: that of the lowest member */
 	char *auto_compaction_mode; /* periodic or revision */
 	char *auto_compaction_retention;
-	/* The same, understood: nanoseconds or revisions; 0: off. */
+	/* The same, parsed: nanoseconds or revisions; 0: off. */
 	int64_t auto_compaction;
 
-	/* security: empty file names are none */
+	/* security: an empty file name means no file */
 	char *cert_file;
 	char *key_file;
 	char *trusted_ca_file;
@@ -80,7 +79,7 @@ struct config {
 	/* the same among members */
 	char *peer_cert_file, *peer_key_file;
 	char *peer_client_cert_file,
-		*peer_client_key_file; /* where we connect; empty: those above */
+		*peer_client_key_file; /* for outgoing connections; empty: the files above */
 	char *peer_trusted_ca_file, *peer_crl_file;
 	bool peer_client_cert_auth, peer_auto_tls, peer_skip_client_san_verification;
 	struct config_list peer_cert_allowed_cn, peer_cert_allowed_hostname; /* empty: any */
@@ -124,56 +123,52 @@ struct config {
 
 	/* Set by config_parse. */
 	bool help, version;
-	bool asks_dns; /* who the members are: discovery_srv is given, and there is no log that
-			  tells */
+	bool asks_dns; /* look up the members: discovery_srv is set, and there is no WAL yet */
 	/* ETCD_... variables that name no flag, as in the environment; ends in NULL. */
 	char **unknown_env;
-	/* Flags that were given, and change nothing in this server. */
+	/* Flags that were given, but have no effect in this server. */
 	const char *idle[32];
 	size_t n_idle;
-	/* What the log is to warn of, a sentence each; ends in NULL. */
+	/* Warnings for the log, one sentence each; ends in NULL. */
 	char **warnings;
-	char quoted[96]; /* the first of those whose value has quotes around it; "": there is none
-			  */
+	char quoted[96]; /* the first variable whose value is in quotes, or "" */
 	char error[1024];
-	bool wrong_usage; /* error is about an argument as such, not about what it means */
+	bool wrong_usage; /* the error is about an argument's syntax, not its meaning */
 };
 
-/* config_parse fills *c from the defaults, the environment and the arguments
- * (argv[0] is skipped) or the file they name, and checks that they make sense
- * together. With --help or --version it stops at once, with only `help` or
- * `version` set.
+/* config_parse fills *c from the defaults, the environment and the arguments (argv[0] is skipped)
+ * or the file that they name. It then checks that the settings are consistent. With --help or
+ * --version it stops at once, with only `help` or `version` set.
  *
  * Ownership:  call config_free(c), whatever the result.
- * Returns:    false if something is wrong: c->error is one line that says what. */
+ * Returns:    false on error; c->error describes it in one line. */
 bool config_parse(struct config *c, int argc, char *const *argv, char *const *env);
 
-/* config_parse_yaml fills *c from the defaults and the text of a configuration
- * file, as config_parse does from the file itself.
+/* config_parse_yaml fills *c from the defaults and the text of a configuration file, as
+ * config_parse does from the file itself.
  *
  * Ownership:  call config_free(c), whatever the result.
- * Returns:    false if something is wrong: c->error says what, and in which line
- *             of `file`. */
+ * Returns:    false on error; c->error describes it, and names the line of `file`. */
 bool config_parse_yaml(struct config *c, const char *file, const char *text, size_t len);
 
 void config_free(struct config *c);
 
-/* config_duration_parse understands Go's durations: "1h30m", "1.5s", "-10ms",
- * "0"; units are ns, us, µs, ms, s, m, h.
+/* config_duration_parse parses Go's durations: "1h30m", "1.5s", "-10ms", "0". The units are ns, us,
+ * µs, ms, s, m, h.
  *
- * Returns:    false if s is none, or too long for 64 bits of nanoseconds. */
+ * Returns:    false if s is invalid, or too long for 64 bits of nanoseconds. */
 bool config_duration_parse(const char *s, int64_t *ns);
 
-/* config_list_has says whether one of the list's strings is s. */
+/* config_list_has reports whether the list contains s. */
 bool config_list_has(const struct config_list *list, const char *s);
 
 /* One of --feature-gates, as etcd 3.6 has them. */
 struct config_gate {
 	const char *name, *stage; /* "ALPHA", "BETA" */
-	bool on;                  /* this server does it */
+	bool on;                  /* the feature is active in this server */
 };
 
-/* config_gate_at gives the i-th. Returns: false behind the last. */
+/* config_gate_at gets the i-th gate. Returns: false after the last. */
 bool config_gate_at(const struct config *c, size_t i, struct config_gate *gate);
 
 /* config_usage prints the help text of all flags on stdout. */

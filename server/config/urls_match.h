@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* urls_match: whether lists of URLs lead to the same places, where one may name a host and the
- * other give its address. Members are told of each other by both. */
+/* urls_match: checks whether two lists of URLs lead to the same places. One list may use host names
+ * and the other addresses, because members can be configured with either. */
 #ifndef SERVER_CONFIG_URLS_MATCH_H
 #define SERVER_CONFIG_URLS_MATCH_H
 
@@ -8,16 +8,16 @@
 
 #include "server/base/urls.h"
 
-/* etcd's patience with names: for all that are compared for one purpose together. The name of a
- * container may come into DNS only after the container. */
+/* How long etcd waits for names to resolve, in total for one check. The name of a container may
+ * appear in DNS only after the container has started. */
 #define URLS_MATCH_SECONDS 30
 
 /* urls_match_deadline is that time from now on, for urls_match. */
 uint64_t urls_match_deadline(void);
 
-/* urls_match compares the texts first; only if that leaves something open does it look up names,
- * each second until the deadline. As in etcd, "localhost" is no name to be looked up. Returns: NULL
- * if they match; or why they don't, to be freed. */
+/* urls_match compares the texts first. If that does not decide, it looks up the names once a second
+ * until the deadline. As in etcd, "localhost" is not looked up.
+ * Returns: NULL if the lists match; or the reason, to be freed. */
 char *urls_match(const struct config_urls *a, const struct config_urls *b, uint64_t deadline_ns);
 
 #endif

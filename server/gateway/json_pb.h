@@ -20,16 +20,15 @@
 #include "server/base/arena.h"
 #include "server/base/util.h"
 
-/* json_pb_decode makes a message of type desc of the text json[0..len). What
- * follows the first JSON value is ignored, and an empty text is an empty message,
- * as in the original.
+/* json_pb_decode decodes json[0..len) as a message of type desc. As in etcd, text after the first
+ * JSON value is ignored, and an empty text is an empty message.
  *
- * Ownership:  *msg lives in arena, and is never to be freed by protobuf-c.
- * Returns:    false if that cannot be done; error says why. */
+ * Ownership:  *msg lives in arena. Never free it with protobuf-c.
+ * Returns:    false on failure, with the reason in error. */
 bool json_pb_decode(const ProtobufCMessageDescriptor *desc, const char *json, size_t len,
 	struct arena *arena, ProtobufCMessage **msg, char *error, size_t error_size);
 
-/* json_pb_decode_scanned does the same with a value in which json_scan() has found no fault. */
+/* json_pb_decode_scanned does the same for a value that json_scan() has accepted. */
 bool json_pb_decode_scanned(const ProtobufCMessageDescriptor *desc, const char *json, size_t len,
 	struct arena *arena, ProtobufCMessage **msg, char *error, size_t error_size);
 

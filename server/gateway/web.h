@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* web: what is asked without gRPC: the JSON gateway, and the pages beside it.
+/* web: requests that are not gRPC: the JSON gateway and the pages.
  *
  *   client port     /v3/... (the gateway), /health, /livez, /readyz, /version, /metrics,
  *                   /debug/vars, /config/local/log, /lab
@@ -12,7 +12,7 @@
 
 enum web_port { WEB_CLIENT, WEB_PEER, WEB_METRICS };
 
-/* web_serve answers a request that has come in at such a port. */
+/* web_serve answers a request that has arrived at such a port. */
 void web_serve(struct rpc_front *f, enum web_port port, struct http_exchange *x);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* metrics: numbers for dashboards, in the text form of Prometheus, under the names that
- * etcd gives them. Any file may bump one, from any thread, for the price of a relaxed
- * atomic addition; metrics_table.h has them all, and series.h counts those with labels. */
+/* metrics: numbers for dashboards, in the text format of Prometheus and under etcd's names. Any
+ * thread may update one, at the cost of a relaxed atomic addition. metrics_table.h lists all
+ * metrics, and series.h handles those with labels. */
 #ifndef SERVER_METRICS_METRICS_H
 #define SERVER_METRICS_METRICS_H
 
@@ -54,7 +54,7 @@ static inline void metrics_gauge_add(enum metrics_gauge g, int64_t v)
 {
 	int64_t was = atomic_fetch_add_explicit(&metrics_gauges[g], v, memory_order_relaxed);
 
-	assert(was + v >= 0); /* nothing ends that has not begun */
+	assert(was + v >= 0); /* a gauge is never negative */
 	(void)was;
 }
 
@@ -67,7 +67,7 @@ static inline void metrics_observe_since(enum metrics_histogram h, uint64_t star
 	metrics_observe(h, (double)(util_mono_ns() - start_ns) / 1e9);
 }
 
-/* metrics_write appends all metrics, as they are now. s is asked for its own. */
+/* metrics_write appends the current values of all metrics, including those that it reads from s. */
 void metrics_write(struct strbuf *out, struct etcdserver *s);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files of metrics/ share. */
+/* Shared by the files of metrics/. */
 #ifndef SERVER_METRICS_METRICS_INTERNAL_H
 #define SERVER_METRICS_METRICS_INTERNAL_H
 
@@ -14,7 +14,7 @@ struct metrics_observed {
 
 extern struct metrics_observed metrics_histograms[METRICS_HISTOGRAMS];
 
-/* first, first * factor, ...: n of them. Or those that are listed, unless that is NULL. */
+/* n bounds: first, first * factor, and so on; or the listed bounds, if the list is not NULL. */
 extern const struct metrics_bounds {
 	double first, factor;
 	unsigned n;
@@ -43,7 +43,7 @@ void metrics_put(struct strbuf *out, const char *name, double v);
 void metrics_put_histogram(struct strbuf *out, const char *name, const char *labels,
 	const struct metrics_observed *from, const struct metrics_bounds *bounds);
 
-/* metrics_put_family appends the lines of all series that there are. */
+/* metrics_put_family appends the lines of all series of a family. */
 void metrics_put_family(struct strbuf *out, enum metrics_family f, const char *name);
 
 /* metrics_put_grpc_times appends how long calls took, if they are timed. */

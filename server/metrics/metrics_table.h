@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The metrics that there are, in the order of their names: those of etcd 3.4 to 3.6 that are
- * measured here too, with its help texts and buckets.
+/* All metrics, sorted by name. They are the metrics of etcd 3.4 to 3.6 that this server measures
+ * too, with etcd's help texts and buckets.
  *
  *   C(id, name, help)                            a counter
  *   G(id, name, type, help)                      a gauge, or what etcd calls one
  *   S(id, name, help)                            the counter id under a second name
  *   H(id, name, help, first bound, factor, n)    a histogram of n bounds
- *   F(function, name, type, help)                asked for when somebody looks
+ *   F(function, name, type, help)                computed when the metrics are read
  *   L(id, name, type, help)                      counters or gauges with labels: series.h
- *   T(id, name, help, first bound, factor, n)    histograms with labels
- */
+ *   T(id, name, help, first bound, factor, n)    histograms with labels */
 #ifndef SERVER_METRICS_METRICS_TABLE_H
 #define SERVER_METRICS_METRICS_TABLE_H
 

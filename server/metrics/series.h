@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* series: metrics that are there several times, with labels: once for each member, say. A series
- * is made when it is first asked for, as in etcd, and stays. */
+/* series: metrics with labels, for example one value per member. As in etcd, a series is created at
+ * its first use and never removed. */
 #ifndef SERVER_METRICS_SERIES_H
 #define SERVER_METRICS_SERIES_H
 
 #include "server/metrics/metrics.h"
 
-/* The metrics that have them: rows L and T of metrics_table.h. */
+/* The metrics with labels: rows L and T of metrics_table.h. */
 enum metrics_family {
 	METRICS_TABLE(METRICS_NOTHING, METRICS_NOTHING, METRICS_NOTHING, METRICS_NOTHING,
 		METRICS_NOTHING, METRICS_ID, METRICS_ID) METRICS_FAMILIES
@@ -14,10 +14,10 @@ enum metrics_family {
 
 struct metrics_series;
 
-/* metrics_series finds or makes the series of a family with these labels, which are a printf
- * format for the text between the braces: To="8e9e05c52164694d". Any thread; who counts often
- * keeps what it returns.
- * Requires: that those who ask from outside cannot make as many of them as they like. */
+/* metrics_series finds or creates the series of a family with these labels. `labels` is a printf
+ * format for the text between the braces: To="8e9e05c52164694d". If you count often, keep the
+ * result. Any thread.
+ * Requires: clients can't cause an unlimited number of different labels. */
 struct metrics_series *metrics_series(enum metrics_family f, const char *labels, ...)
 	__attribute__((format(printf, 2, 3)));
 

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* conn: a connection: bytes that come and go, with or without TLS around them. What they
- * mean is its protocol's business:
+/* conn: a connection that carries bytes, with or without TLS. Its protocol interprets them:
  *
  *        network                                        protocol
  *           │  readable ─► (TLS) ─► receive ───────────► │
@@ -9,10 +8,10 @@
  *           │  all of it sent ─────────────────────────► sent
  *           └  closed by either side ──────────────────► closed
  *
- * `produce` is asked for more only when all that was there before has been sent: so a
- * client that reads slowly has no more of its answers here than it has room for anyway.
+ * `produce` is called again only after its earlier output has been sent. So answers for a slow
+ * client don't pile up here.
  *
- * All functions are for net's thread. */
+ * Call all functions in net's thread. */
 #ifndef SERVER_NET_CONN_H
 #define SERVER_NET_CONN_H
 
@@ -37,20 +36,20 @@ struct conns {
 };
 
 struct conn_protocol {
-	/* These bytes have come; valid during the call. */
+	/* Bytes have arrived. They are valid during the call. */
 	void (*receive)(struct conn *c, const uint8_t *data, size_t len);
-	/* Nothing more will come. NULL: the connection is closed then. */
+	/* The other side has stopped sending. If this is NULL, the connection is closed. */
 	void (*ended)(struct conn *c);
-	/* Appends what there is to say, up to about CONN_PIECE bytes. May be NULL. */
+	/* Appends pending output, up to about CONN_PIECE bytes. May be NULL. */
 	void (*produce)(struct conn *c, struct strbuf *out);
-	/* All that was produced is the network's. May be NULL. */
+	/* The kernel has accepted all output. May be NULL. */
 	void (*sent)(struct conn *c);
-	/* The time that conn_expire() has set is over. */
+	/* The deadline of conn_expire() has passed. */
 	void (*expired)(struct conn *c);
 	/* The connection is lost or closed: frees c->state. */
 	void (*closed)(struct conn *c);
-	/* Bytes that came before the connection was lost are received first: a server that refuses
-	 * a long request says why, and closes. */
+	/* Deliver the bytes that arrived before the connection was lost. A server that refuses a
+	 * long request sends its reason and then closes. */
 	bool hears_all;
 };
 
@@ -61,58 +60,58 @@ struct conn {
 	struct net *net;
 	const struct conn_protocol *protocol;
 	void *state;
-	const void *port; /* where it has come in; for who made it */
+	const void *port; /* the port that accepted it; for its creator */
 	int fd;           /* -1: closed */
 	SSL *tls;         /* NULL: none */
 
 	/* conn.c's */
 	struct net_output output;
 	struct net_timer timer;
-	struct net_task turn;   /* what is left to do at the end of this turn */
-	bool readable, hung_up; /* as epoll has said */
+	struct net_task turn;   /* the work for the end of this turn */
+	bool readable, hung_up; /* as reported by epoll */
 	bool held;              /* not read for now */
 	bool writable;
-	bool more;                /* there is more to say, in the next turn */
-	uint64_t sent;            /* bytes, so far: that the network has */
-	bool finishing, finished; /* no more is said; all of it has gone */
+	bool more;                /* more output follows in the next turn */
+	uint64_t sent;            /* bytes that the kernel has accepted so far */
+	bool finishing, finished; /* no new output; all output has been sent */
 	struct strbuf rest;       /* produced, from rest_at on not sent yet */
 	size_t rest_at;
 	int undelivered;       /* bytes that the kernel had for the client at the last look */
-	uint64_t delivered_ns; /* when they had become other ones */
+	uint64_t delivered_ns; /* when that number last changed */
 
-	char remote[REMOTE_TEXT]; /* conn_remote's; "": not asked for */
+	char remote[REMOTE_TEXT]; /* cache of conn_remote, or "" */
 
 	size_t unread; /* http_unread.c's: bytes of answers that wait for this client */
 };
 
 /* conn_new serves fd, which is non-blocking.
- * Ownership: fd and tls are its own; it frees itself after protocol->closed().
- * Returns:   NULL if that cannot be had (fd is closed then). */
+ * Ownership: takes over fd and tls. The connection frees itself after protocol->closed().
+ * Returns:   NULL on failure, after closing fd. */
 struct conn *conn_new(struct conns *all, int fd, SSL *tls, const struct conn_protocol *protocol,
 	void *state, const void *port);
 
 /* conn_remote is the address of the other end, for the log; valid as long as c. */
 const char *conn_remote(struct conn *c);
 
-/* conn_say has protocol->produce() asked at the end of this turn. */
+/* conn_say schedules protocol->produce() for the end of this turn. */
 void conn_say(struct conn *c);
 
-/* conn_hold stops reading, or goes on. */
+/* conn_hold pauses or resumes reading. */
 void conn_hold(struct conn *c, bool hold);
 
-/* conn_expire has protocol->expired() called at due_ns; UINT64_MAX: never. */
+/* conn_expire schedules protocol->expired() for due_ns. UINT64_MAX means never. */
 void conn_expire(struct conn *c, uint64_t due_ns);
 
-/* conn_delivers: there is more to send than the kernel has room for, but the client has read some
- * of it within so long. */
+/* conn_delivers reports whether output waits for room in the kernel, but the client has read some
+ * of it within the last within_ns. */
 bool conn_delivers(struct conn *c, uint64_t within_ns);
 
-/* conn_finish closes the connection when all that there is to say has been said, and the
- * client has had time to read it. */
+/* conn_finish closes the connection after all output has been sent and the client has had time to
+ * read it. */
 void conn_finish(struct conn *c);
 
-/* conn_close closes it now. protocol->closed() is called before this returns, and c is there
- * until the end of the turn. */
+/* conn_close closes the connection now, and calls protocol->closed() before it returns. c stays
+ * valid until the end of the turn. */
 void conn_close(struct conn *c);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* dial: connections that we make: a name becomes addresses, one of them answers, and TLS begins.
- * None of that holds up net's thread: names are looked up in a pool's, since the system's
- * resolver, which knows all that a machine's owner has set up, can only be waited for. */
+/* dial: outgoing connections. It resolves a name, connects to one of its addresses, and starts TLS,
+ * all without blocking net's thread. Names are resolved in a pool: only the system's resolver
+ * honours the machine's configuration, and it blocks. */
 #ifndef SERVER_NET_DIAL_H
 #define SERVER_NET_DIAL_H
 
@@ -11,30 +11,31 @@
 #include "server/net/net.h"
 #include "server/base/work_pool.h"
 
-/* Shared by all connections, which it outlives; the pool is stopped before net is. */
+/* Shared by all connections, and must outlive them. Stop the pool before net. */
 struct dialer {
 	struct net *net;
-	/* A pool of its own, with all the threads that there may be: its jobs wait for other
-	 * machines, and passwords should not. */
+	/* A separate pool with the maximum number of threads. Its jobs wait for other machines, and
+	 * must not delay password checks. */
 	struct work_pool *resolvers;
-	struct tls_client *tls; /* NULL: there is none, and so no https */
+	struct tls_client *tls; /* NULL: https is not available */
 	uint64_t connect_ns;    /* for finding an address that answers */
 	uint64_t handshake_ns;  /* for TLS after it */
 };
 
 struct dial;
 
-/* dial_begin connects to a URL, which it copies. done is called once, later: with a connection,
- * whose tls is NULL where there is none, or with fd -1 and the reason, valid during the call.
- * Ownership: fd and tls are done's. The result is there until done is called. */
+/* dial_begin connects to a URL, which it copies. done is called once, later. On success it gets fd
+ * and tls, which is NULL without TLS. On failure it gets fd -1 and the reason, which is valid
+ * during the call.
+ * Ownership: done takes over fd and tls. The result is valid until done is called. */
 struct dial *dial_begin(const struct dialer *dialer, const struct config_url *to,
 	void (*done)(void *arg, int fd, SSL *tls, const char *error), void *arg);
 
-/* dial_was_refused tells `done` whether the connection was refused at each address there is: the
- * machine is there, and nobody listens. */
+/* dial_was_refused tells `done` whether every address refused the connection. Then the machine is
+ * up, but no process listens. */
 bool dial_was_refused(const struct dial *d);
 
-/* dial_cancel ends it: done is not called. */
+/* dial_cancel cancels the attempt. done is not called. */
 void dial_cancel(struct dial *d);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* http_client: requests of ours to another server, by HTTP/1.1. A request is an exchange
- * (http.h) like those that come in, seen from its other end: what is written is the request's
- * body, and the fields and the data that come are the answer's.
+/* http_client: our requests to another server, by HTTP/1.1. A request is an exchange (http.h) with
+ * the roles reversed: you write the body of the request, and receive the fields and data of the
+ * answer.
  *
  *        caller                                         http_client.c
  *           │  http_request_new                          │  connects, or has a connection
@@ -10,15 +10,15 @@
  *           │  drained: all of it has been sent          │
  *           │◄───────────────────────────────────────────┤
  *           │  head: r->status, http_field()             │
- *           │  data, data, ...                           │  http_taken: there may be more
+ *           │  data, data, ...                           │  http_taken: ready for more
  *           │  closed: always, and nothing after it      │
  *           │◄───────────────────────────────────────────┤
  *
- * The answer may come, and end, before the request has: what is left of that is not sent.
+ * The answer may end before the request has been sent completely. The rest is then dropped.
  *
- * A user that writes more only when `drained` is called has no more than that in memory here. One
- * that does not call http_taken() gets a few hundred KB of an answer; the rest waits in the
- * network. All functions are for net's thread. */
+ * To limit memory, write more only when `drained` is called. Until you call http_taken(), you get a
+ * few hundred KB of an answer, and the rest waits in the network. Call all functions in net's
+ * thread. */
 #ifndef SERVER_NET_HTTP_CLIENT_H
 #define SERVER_NET_HTTP_CLIENT_H
 
@@ -27,50 +27,49 @@
 
 struct http_client;
 
-/* http_client_new makes one for a server: its requests share connections, one after the other.
- * rest_ns: how long a connection may stay unused; less than the server's own patience.
- * Ownership: `to` is copied; all, which has other connections too, and the dialer must outlive
- * it. */
+/* http_client_new makes a client for one server. Its requests reuse connections. rest_ns is how
+ * long a connection may stay idle, and should be below the server's idle timeout.
+ * Ownership: `to` is copied. `all`, which has other connections too, and the dialer must outlive
+ *            the client. */
 struct http_client *http_client_new(struct http_server *all, const struct dialer *dialer,
 	const struct config_url *to, uint64_t rest_ns);
 
-/* http_client_free ends all that there is, requests too: their `closed` must not begin new ones.
+/* http_client_free ends all connections and requests. Their `closed` must not begin new ones.
  * Requires: net still runs. */
 void http_client_free(struct http_client *c);
 
 struct http_request {
 	struct http_exchange x; /* first */
-	/* Of the answer; 0: its head has not come. */
+	/* Of the answer; 0 until its head has arrived. */
 	int status;
-	/* When `closed` is called: why the answer has not come whole; NULL: it has. Valid during
-	 * the call. */
+	/* Valid during `closed`: why the answer is incomplete, or NULL if it is complete. */
 	const char *error;
-	/* ... and that is because no connection was had: nobody listens (dial_was_refused). */
+	/* The error is that no process listens (dial_was_refused). */
 	bool refused;
-	/* ... or because the server closed the connection, as a kernel does for a process that
-	 * ends. One that is reset may have been broken off by anything in between. */
+	/* The error is that the server closed the connection, as the kernel does when a process
+	 * ends. A reset does not count, because anything in between may have caused it. */
 	bool closed;
 
 	/* Time limits; 0: none. To be set before the caller returns to net. */
-	uint64_t send_ns;   /* until a bit more of what waits has been sent */
+	uint64_t send_ns;   /* for each bit of progress in sending */
 	uint64_t answer_ns; /* from the request's end to the answer's head */
-	uint64_t read_ns;   /* until a bit more of the answer's body comes */
-	/* The body waits until the server wants it, or has said nothing for a second. */
+	uint64_t read_ns;   /* for each bit of the answer's body */
+	/* Send the body only after the server asks for it, or is silent for a second. */
 	bool ask_first;
 
 	/* http_client.c's */
 	struct http_client *client;
 	LIST_ENTRY(http_request) link;
 	struct dial *dial;  /* there is no connection yet */
-	struct strbuf head; /* but for how the body comes */
+	struct strbuf head; /* without the fields that frame the body */
 	char method[16];
 	bool head_sent, chunked;
 	bool ended;     /* the end has been given to the connection */
 	bool sending;   /* not all of that has been sent yet */
-	bool uninvited; /* ask_first: there was no answer to that yet */
-	bool stays;     /* the connection does, after this answer */
+	bool uninvited; /* ask_first: the server has not reacted yet */
+	bool stays;     /* the connection stays open after this answer */
 	uint64_t moved_ns, heard_ns;
-	size_t given; /* of the answer, to a handler that has not dealt with it */
+	size_t given; /* bytes passed to the handler, but not taken yet */
 	/* The first bytes that were sent on a connection that had been used before. If it turns out
 	 * to be dead, a new one gets the same. */
 	struct strbuf first;
@@ -78,11 +77,11 @@ struct http_request {
 	struct net_task turn;
 };
 
-/* http_request_new begins a request: "GET" "/version", and fields beside Host and those that say
- * how the body comes. Who has finished it before returning to net sends a body of known length.
- * handler->end and handler->lasts have no meaning here.
- * Ownership: all is copied but the handler. The request is there until `closed` has returned,
- *            which is not before this does. */
+/* http_request_new begins a request, such as "GET" "/version". It adds Host and the framing of the
+ * body to your fields. If you finish the request before you return to net, the body has a known
+ * length. handler->end and handler->lasts are not used.
+ * Ownership: everything but the handler is copied. The request is valid until `closed` has
+ *            returned. `closed` is not called before this function returns. */
 struct http_request *http_request_new(struct http_client *c, const char *method, const char *target,
 	const struct http_field *fields, size_t n, const struct http_handler *handler, void *state);
 

@@ -8,7 +8,7 @@
 #include "server/net/http_client.h"
 
 struct http_client {
-	struct http_port port; /* where nobody comes in: for http.c, which counts heads */
+	struct http_port port; /* accepts nothing; http.c needs it to count heads */
 	const struct dialer *dialer;
 	struct config_url to;
 	uint64_t rest_ns;
@@ -20,46 +20,46 @@ struct http_client {
 struct client_conn {
 	struct conn *conn;
 	struct http_client *client;
-	struct http_request *r;   /* NULL: it rests */
-	struct client_conn *next; /* of those that do */
+	struct http_request *r;   /* NULL: the connection is idle */
+	struct client_conn *next; /* the next idle connection */
 	bool used;                /* it has carried another request before */
-	bool heard;               /* something of the answer has come */
-	bool asked;               /* something of the request was given to the connection */
-	uint64_t sent_before;     /* bytes of the connection: before that */
-	struct strbuf in;         /* a head that has not come whole */
-	size_t head_seen;         /* in so many bytes of it there is no end */
+	bool heard;               /* part of the answer has arrived */
+	bool asked;               /* part of the request was passed to the connection */
+	uint64_t sent_before;     /* the connection's count of bytes before that */
+	struct strbuf in;         /* an incomplete head */
+	size_t head_seen;         /* bytes of it already searched for its end */
 	unsigned interim;
 	struct http1_body body;
-	const char *why; /* it has been closed; NULL: nobody has said */
+	const char *why; /* why it was closed, or NULL */
 };
 
 /* --- http_client.c ------------------------------------------------------------------------- */
 
-/* http_request_end tells the caller. error: NULL if the answer has come whole. */
+/* http_request_end notifies the caller. error is NULL if the answer is complete. */
 void http_request_end(struct http_request *r, const char *error);
 
 /* http_request_connect finds a connection for it, or makes one. */
 void http_request_connect(struct http_request *r);
 
-/* http_request_later has the caller told at the end of this turn that all it has written is sent:
- * so others have their turn, too, before it writes more. One that is over is freed then. */
+/* http_request_later schedules `drained` for the end of this turn, so that others get their turn
+ * before the caller writes more. A request that has ended is freed at that time. */
 void http_request_later(struct http_request *r);
 
 /* --- http_client_conn.c -------------------------------------------------------------------- */
 
-/* client_conn_new makes one of fd and tls, which are its own.
+/* client_conn_new makes a connection, and takes over fd and tls.
  * Returns: NULL if there is no room for it. */
 struct client_conn *client_conn_new(struct http_client *c, int fd, SSL *tls);
 
-/* client_conn_resting gives one that is as good as new. Returns: NULL: there is none. */
+/* client_conn_resting returns a usable idle connection, or NULL. */
 struct client_conn *client_conn_resting(struct http_client *c);
 
 void client_conn_carry(struct client_conn *cc, struct http_request *r);
 
-/* client_conn_fail ends the request that is on a connection, and that. */
+/* client_conn_fail ends a request and its connection. */
 void client_conn_fail(struct http_request *r, const char *why);
 
-/* client_conn_taken: the caller has dealt with what was given to it. */
+/* client_conn_taken: the caller has processed the data that it received. */
 void client_conn_taken(struct client_conn *cc);
 
 #endif

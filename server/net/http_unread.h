@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* http_unread: what clients have been answered and have not read yet. It is counted, for each
- * connection and for all, and who reads nothing of it for too long is sent away when there is much.
+/* http_unread: counts the bytes of answers that clients have not read yet, per connection and in
+ * total. If the total is large, clients that have read nothing for too long are dropped.
  *
- * What always holds, for requests that others make (ours wait for servers, and their callers bound
- * them):
+ * Invariants, for incoming requests only (the callers of our own requests set their own limits):
  *
  *   an exchange is in the server's list  <=>  progress_ns is set  <=>  something of it is unsent
  *   the server's count  =  the sum over its connections  =  what the exchanges in the list have
  *                          unsent, and EXCHANGE_BYTES for each of them
  *
- * All functions are for net's thread. */
+ * Call all functions in net's thread. */
 #ifndef SERVER_NET_HTTP_UNREAD_H
 #define SERVER_NET_HTTP_UNREAD_H
 
@@ -17,13 +16,13 @@
 
 void http_unread_init(struct http_server *s);
 
-/* http_unread_add is for len bytes that wait from now on: more than none. */
+/* http_unread_add counts len > 0 newly queued bytes. */
 void http_unread_add(struct http_exchange *x, size_t len);
 
-/* http_unread_sent is for len bytes that have been sent, which may be none. */
+/* http_unread_sent subtracts len bytes that have been sent. len may be 0. */
 void http_unread_sent(struct http_exchange *x, size_t len);
 
-/* http_unread_drop is for an exchange that ends, whatever waits. */
+/* http_unread_drop subtracts all unsent bytes of an exchange that ends. */
 void http_unread_drop(struct http_exchange *x);
 
 #endif

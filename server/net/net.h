@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* net: the one thread that has all connections. It sleeps until one of them has something,
- * somebody posts a task, or a timer is due; then it works off what there is, in this order:
+/* net: the one thread that serves all connections. It sleeps until a connection is ready, a task is
+ * posted, or a timer is due. Then it runs one turn, in this order:
  *
- *   connections   what clients have sent is read, and becomes requests     (conn.h)
- *   the round     what requests ask for is handed over together            (net_new)
- *   tasks         answers, from whatever thread has them                   (net_post)
- *   output        each connection that has something to say is written to, once
+ *   connections   input from clients is read, and becomes requests         (conn.h)
+ *   the round     these requests are handed over together                  (net_new)
+ *   tasks         answers, posted by any thread                            (net_post)
+ *   output        each connection with output is written to, once
  *
- * So with many clients each turn wakes the other threads once, and writes once to each
- * connection, however much has come. Nothing here may wait.
+ * So under any load, a turn wakes the other threads once and writes once to each connection. Code
+ * in this thread must never block.
  *
- * It waits by epoll. io_uring hands the kernel many calls at once, but where 64 connections are
- * answered that saved none of the kernel's time (8 to 9 us for an answer, by either; Linux 6.18):
- * most of it is TCP's. */
+ * It waits by epoll. io_uring passes many calls to the kernel at once, but with 64 connections that
+ * saved no kernel time (8 to 9 us per answer with either; Linux 6.18). Most of that time is spent
+ * in TCP. */
 #ifndef SERVER_NET_NET_H
 #define SERVER_NET_NET_H
 
@@ -27,29 +27,28 @@ struct net;
 
 #define NET_SECOND_NS SECOND_NS
 
-/* net_new makes one that does not run yet. round(arg), which may be NULL, is called after
- * what connections had to say, before tasks, and at the end of the turn. */
+/* net_new makes a net that does not run yet. round(arg), which may be NULL, is called between the
+ * connections' input and the tasks, and again at the end of the turn. */
 struct net *net_new(void (*round)(void *arg), void *arg);
 
-/* net_start runs it in a thread of its own, net_stop ends that thread; net_free is for
- * who has closed all connections. */
+/* net_start starts the thread, and net_stop ends it. Close all connections before net_free. */
 void net_start(struct net *n);
 void net_stop(struct net *n);
 void net_free(struct net *n);
 
 /* --- tasks ------------------------------------------------------------------------- */
 
-/* A task is a member of what it is about, and is posted at most once at a time. */
+/* Embed a task in the struct that it works on. Don't post it again before it has run. */
 struct net_task {
 	struct mail mail;
 	bool posted; /* net.c sets it: it has not run yet */
 	void (*run)(struct net_task *t);
 };
 
-/* net_post has t->run(t) called in net's thread. Any thread; never fails. */
+/* net_post schedules t->run(t) in net's thread. Any thread; never fails. */
 void net_post(struct net *n, struct net_task *t);
 
-/* net_do has run(arg) called in net's thread, and waits for it. Any other thread. */
+/* net_do runs run(arg) in net's thread, and waits for it. Any other thread. */
 void net_do(struct net *n, void (*run)(void *arg), void *arg);
 
 /* --- in net's thread only ------------------------------------------------------------ */
@@ -59,7 +58,7 @@ struct net_timer {
 	void (*run)(struct net_timer *t);
 };
 
-/* net_timer_set has t->run(t) called at due_ns (of net_now), instead of any earlier wish. */
+/* net_timer_set schedules t->run(t) for due_ns (of net_now). This replaces an earlier setting. */
 void net_timer_set(struct net *n, struct net_timer *t, uint64_t due_ns);
 void net_timer_clear(struct net *n, struct net_timer *t);
 
@@ -75,32 +74,32 @@ struct net_watch {
  * Returns: false if the kernel has no room for it. */
 bool net_watch(struct net *n, int fd, uint32_t events, struct net_watch *w);
 
-/* net_unwatch ends that for an fd that stays open. Events that have come already are still told
- * in this turn. */
+/* net_unwatch stops watching an fd that stays open. Events that have already arrived are still
+ * delivered in this turn. */
 void net_unwatch(struct net *n, int fd);
 
-/* net_later has t->run(t) called at the end of this turn, when no event speaks of what may
- * have been closed in it any more. */
+/* net_later schedules t->run(t) for the end of this turn. By then no event refers to anything that
+ * was closed during the turn. */
 void net_later(struct net *n, struct net_task *t);
 
-/* net_buffer is room for what a connection has sent, until the next one is read. */
+/* net_buffer holds the input of a connection until the next connection is read. */
 enum { NET_BUFFER = 64 * 1024 };
 uint8_t *net_buffer(struct net *n);
 
-/* net_scratch is an empty text for whoever needs one during a call. */
+/* net_scratch returns an empty text for use during one call. */
 struct strbuf *net_scratch(struct net *n);
 
-/* net_again has the next turn begin at once, since something is left to do. */
+/* net_again starts the next turn without sleeping, because work is left. */
 void net_again(struct net *n);
 
-/* A connection that has something to say. */
+/* A connection that has output. */
 struct net_output {
 	struct net_output *next;
 	bool queued;
 	void (*flush)(struct net_output *o);
 };
 
-/* net_flush_soon has o->flush(o) called at the end of this turn. */
+/* net_flush_soon schedules o->flush(o) for the end of this turn. */
 void net_flush_soon(struct net *n, struct net_output *o);
 
 #endif

@@ -8,15 +8,15 @@
 
 enum { REMOTE_TEXT = INET6_ADDRSTRLEN + sizeof "[]:65535" };
 
-/* remote_name writes an address of the internet (a struct sockaddr) without its port, "" for others.
- * One of IPv4 looks the same in whatever way it is given. */
+/* remote_name writes the IP address of a struct sockaddr without the port, or "" for other
+ * families. An IPv4 address looks the same when it is mapped to IPv6. */
 void remote_name(const void *address, char host[INET6_ADDRSTRLEN]);
 
-/* remote_host writes the address without its port; "" if the network has forgotten it, or there is
- * none. Returns: the port; 0: none. */
+/* remote_host writes the address without its port, or "" if it is not available.
+ * Returns: the port, or 0. */
 unsigned remote_host(int fd, char host[INET6_ADDRSTRLEN]);
 
-/* remote_text writes both. */
+/* remote_text writes the address and the port. */
 void remote_text(int fd, char text[REMOTE_TEXT]);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* srv: which hosts serve something at a domain, as DNS has it (SRV records, RFC 2782). */
+/* srv: finds the hosts of a service in a domain by DNS SRV records (RFC 2782). */
 #ifndef SERVER_NET_SRV_H
 #define SERVER_NET_SRV_H
 
@@ -11,7 +11,7 @@ struct srv_record {
 	char *host; /* without a dot at its end */
 };
 
-/* Those to be tried first come first. */
+/* The records, in the order in which to try them. */
 struct srv_records {
 	struct srv_record *v;
 	size_t n;
@@ -23,7 +23,7 @@ struct srv_records {
 char *srv_lookup(const char *service, const char *domain, struct srv_records *r);
 void srv_free(struct srv_records *r);
 
-/* srv_read finds the records in a name server's answer; none, if it makes no sense. */
+/* srv_read parses a name server's answer. An invalid answer gives no records. */
 void srv_read(const unsigned char *answer, size_t len, struct srv_records *r);
 
 #endif

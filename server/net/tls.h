@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* tls: the certificates of a port with TLS, and whom it lets in, as etcd's flags say it. The
- * files may be renewed while the server runs. All functions but tls_new are for net's thread. */
+/* tls: the certificates of a TLS port and the clients that it accepts, as set by etcd's flags. The
+ * files may be renewed while the server runs. Call all functions but tls_new in net's thread. */
 #ifndef SERVER_NET_TLS_H
 #define SERVER_NET_TLS_H
 
@@ -10,18 +10,19 @@
 
 struct tls;
 
-/* Whose connections come in. */
+/* The kind of client that a port serves. */
 enum tls_side { TLS_CLIENTS, TLS_PEERS };
 
-/* tls_new reads the files that c names for their connections.
+/* tls_new reads the files that c names for this side.
  * http1: HTTP/1.1 is served beside HTTP/2.
- * Returns: NULL if something is wrong with them: error says what. */
+ * Returns: NULL on failure, with the reason in error. */
 struct tls *tls_new(
 	const struct config *c, enum tls_side side, bool http1, char *error, size_t size);
 void tls_free(struct tls *t);
 
-/* tls_lookups is for ports of members, whose certificates are for their addresses (tls_address.h):
- * it looks up their names. NULL: any address will do. tls_end ends that, and comes before tls_free.
+/* tls_lookups returns the pool that resolves the names in members' certificates, which must match
+ * their addresses (tls_address.h). NULL: any address is accepted. tls_end stops the pool; call it
+ * before tls_free.
  * Requires: net runs. Any thread. */
 struct work_pool *tls_lookups(struct tls *t);
 void tls_end(struct tls *t);
@@ -29,11 +30,11 @@ void tls_end(struct tls *t);
 /* tls_accept begins the server's side of a connection. */
 SSL *tls_accept(struct tls *t, int fd);
 
-/* tls_side_of is that of the port at which a connection has come in. */
+/* tls_side_of returns the side of the port that accepted the connection. */
 enum tls_side tls_side_of(const SSL *s);
 
-/* tls_user is who the client is by its certificate: the last common name that stands there,
- * which may be empty. Returns: malloc'd; NULL if there is no certificate. */
+/* tls_user returns the client's user name: the last common name in its certificate, which may be
+ * empty. Returns: malloc'd; NULL if there is no certificate. */
 char *tls_user(const SSL *s);
 
 /* tls_log_rejected logs a failed handshake with etcd's words and fields. The same reason from the

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* tls_address: is the certificate of who connects for the address that the connection comes from?
- * Etcd's rule among members (checkCertSAN): one of its IP addresses is that one, or one of its DNS
- * names leads there, or is what the address is called. So a stolen certificate is of no use at
- * another machine. One that names neither is for any address.
+/* tls_address: checks that a peer's certificate matches the address from which it connects, so that
+ * a stolen certificate is useless on another machine. The rule is etcd's (checkCertSAN): the
+ * certificate lists that address, or a DNS name that resolves to it, or the name from its reverse
+ * lookup. A certificate without addresses and names matches any address.
  *
- * Names are looked up in threads of their own, and the connection waits. */
+ * Names are resolved in other threads, while the connection waits. */
 #ifndef SERVER_NET_TLS_ADDRESS_H
 #define SERVER_NET_TLS_ADDRESS_H
 
@@ -19,13 +19,13 @@ enum tls_address {
 	TLS_ADDRESS_NAMED /* its names have to be looked up */
 };
 
-/* tls_address_check looks at what the certificate itself says; who shows none is good. */
+/* tls_address_check decides without DNS, if it can. A peer without a certificate passes. */
 enum tls_address tls_address_check(const SSL *s, int fd);
 
 struct tls_lookup;
 
-/* tls_lookup_begin finds out what its names say: found(arg, good) is called in net's thread, later.
- * Returns: NULL if the pool is full. */
+/* tls_lookup_begin resolves the certificate's names, and later calls found(arg, good) in net's
+ * thread. Returns: NULL if the pool is full. */
 struct tls_lookup *tls_lookup_begin(struct work_pool *pool, struct net *net, const SSL *s, int fd,
 	void (*found)(void *arg, bool good), void *arg);
 

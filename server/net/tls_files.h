@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* tls_files: our certificate and its key, and the authority that others have theirs from, as
- * files that may be renewed while the server runs. What is new counts if it is whole and fits
- * together; until then the old goes on. */
+/* tls_files: the files of our certificate, its key, and the authority for the other side's
+ * certificates. They may be renewed while the server runs. The old contents stay in use until the
+ * new ones are complete and fit together. */
 #ifndef SERVER_NET_TLS_FILES_H
 #define SERVER_NET_TLS_FILES_H
 
@@ -30,21 +30,21 @@ struct tls_files {
 	};
 };
 
-/* tls_files_read reads the files whose paths you have set: a certificate with its key, or none of
- * our own, and the files about the other side's certificates.
+/* tls_files_read reads the files whose paths you have set: optionally our certificate and its key,
+ * and the files for checking the other side's certificates.
  *
- * Ownership:  the paths stay the caller's; tls_files_close() frees the rest, also where this fails.
- * Returns:    false if something is wrong with them: error says what. */
+ * Ownership:  the caller keeps the paths. tls_files_close() frees the rest, also after a failure.
+ * Returns:    false on failure, with the reason in error. */
 bool tls_files_read(struct tls_files *t, char *error, size_t size);
 
-/* tls_files_renew reads them again if they have changed. What is wrong is logged.
- * Returns: true if the texts are other ones now. */
+/* tls_files_renew reads the files again if they have changed, and logs any error.
+ * Returns: true if new contents are in use now. */
 bool tls_files_renew(struct tls_files *t);
 
 void tls_files_close(struct tls_files *t);
 
-/* tls_pair_fault tries whether a certificate and a private key, in PEM, can be read and belong
- * together. Returns: NULL; or what is wrong, in the words of Go's crypto/tls. */
+/* tls_pair_fault checks that a certificate and a private key, in PEM, are readable and belong
+ * together. Returns: NULL; or the error, in the wording of Go's crypto/tls. */
 const char *tls_pair_fault(const char *cert_text, const char *key_text);
 
 #endif

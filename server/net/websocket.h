@@ -23,14 +23,14 @@ struct websocket_frame {
 	size_t len;
 };
 
-/* websocket_answer_key says to a client's Sec-WebSocket-Key that it has been understood. */
+/* websocket_answer_key computes the answer to a client's Sec-WebSocket-Key. */
 void websocket_answer_key(const char *key, char answer[32]);
 
-/* websocket_read reads the frame that data[0..len) begins with, and unmasks it in place.
- * Returns: its length; 0 if it has not come whole; SIZE_MAX if it is refused. */
+/* websocket_read reads the frame at the start of data[0..len), and unmasks it in place.
+ * Returns: its length; 0 if it is incomplete; SIZE_MAX if it is refused. */
 size_t websocket_read(char *data, size_t len, struct websocket_frame *frame);
 
-/* websocket_put_head appends what stands before len bytes of a whole message. */
+/* websocket_put_head appends the frame header for a whole message of len bytes. */
 void websocket_put_head(struct strbuf *out, enum websocket_opcode opcode, size_t len);
 
 #endif

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* frames: what the streams between members look like as bytes; etcd's message and msgappv2
- * codecs. There are two, since a long MsgApp would hold up the heartbeats behind it:
+/* frames: the wire format of the streams between members (etcd's message and msgappv2 codecs).
+ * There are two streams, so that a long MsgApp does not delay heartbeats:
  *
  *   message   any message: its length in 8 bytes, and the message
- *   msgapp    MsgApp alone. Most continue where the last one ended, in the same term, and come
- *             as their entries and the commit index; who they are for is known.
+ *   msgapp    only MsgApp. Most continue where the last one ended, in the same term. For
+ *             these, only the entries and the commit index are sent.
  *
- * Numbers have their highest byte first. */
+ * Numbers are big-endian. */
 #ifndef SERVER_RAFTHTTP_FRAMES_H
 #define SERVER_RAFTHTTP_FRAMES_H
 
@@ -29,16 +29,16 @@ struct frames_writer {
 /* frames_write appends m to out. m stays the caller's. */
 void frames_write(struct frames_writer *w, const struct raft_message *m, struct strbuf *out);
 
-/* frames_write_alive appends what says that there is nothing to say. */
+/* frames_write_alive appends a keep-alive frame. */
 void frames_write_alive(const struct frames_writer *w, struct strbuf *out);
 
-/* Zero it, and set the first three. */
+/* Zero it, and set the first three fields. */
 struct frames_reader {
 	enum frames_kind kind;
 	raft_id from, to;
 
 	struct frames_place place;
-	struct strbuf in; /* what has come of the next part */
+	struct strbuf in; /* the bytes of the next part received so far */
 	enum {
 		FRAMES_TYPE,
 		FRAMES_LENGTH,
@@ -48,12 +48,12 @@ struct frames_reader {
 		FRAMES_COMMIT
 	} part;
 	uint64_t len;          /* of that part, where it varies */
-	uint64_t entries_left; /* of those that m gets */
+	uint64_t entries_left; /* entries still to be read into m */
 	struct raft_message m;
 };
 
-/* frames_read takes in len bytes and calls got for each message that is whole.
- * Ownership: m is got's. Returns: false if they make no sense; the stream has to end then. */
+/* frames_read consumes len bytes, and calls got for each complete message.
+ * Ownership: got takes over m. Returns: false if the bytes are invalid; then end the stream. */
 bool frames_read(struct frames_reader *r, const uint8_t *data, size_t len,
 	void (*got)(void *arg, struct raft_message *m), void *arg);
 

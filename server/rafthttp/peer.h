@@ -9,20 +9,20 @@
 
 enum { STREAMS = 2 }; /* one of each enum frames_kind */
 
-/* etcd's ConnReadTimeout: who says nothing for so long, not even that it is alive, is gone. */
+/* etcd's ConnReadTimeout: a member that sends not even a keep-alive for so long counts as gone. */
 #define SILENCE_NS (5 * NET_SECOND_NS)
 
-/* On which a member writes, and we read. */
+/* A stream from the member to us. */
 struct stream_in {
 	struct peer *peer;
 	struct http_request *request; /* NULL: there is none */
 	struct frames_reader frames;
 	struct net_timer retry;
-	uint64_t asked_ns, pause_ns; /* when it was asked for, and how long until it is again */
+	uint64_t asked_ns, pause_ns; /* when it was requested, and the pause before a retry */
 	bool open;
 };
 
-/* On which we write. */
+/* A stream from us to the member. */
 struct stream_out {
 	struct peer *peer;
 	struct frames_writer frames;
@@ -38,14 +38,14 @@ struct peer {
 	size_t chosen; /* the one that is asked next */
 	struct stream_in in[STREAMS];
 	struct stream_out out[STREAMS];
-	bool *refused;      /* nobody listens at this URL, ... */
-	uint64_t parted_ns; /* ... since the last stream between us has ended, at this time */
-	bool closed;        /* the member has closed one, which was not merely broken off */
-	bool ended;         /* its process has, as far as can be seen */
-	unsigned posts;     /* messages under way by themselves */
-	uint64_t active_ns; /* when both streams stood again; 0: they do not */
-	bool leaving;       /* nothing new is begun */
-	bool contradicts;   /* its log is not of one with ours */
+	bool *refused;      /* for each URL: it has refused a connection ... */
+	uint64_t parted_ns; /* ... since this time, when our last stream ended */
+	bool closed;        /* the member closed a stream; it did not just break */
+	bool ended;         /* its process seems to have ended */
+	unsigned posts;     /* messages in flight in separate requests */
+	uint64_t active_ns; /* since when both streams are open, or 0 */
+	bool leaving;       /* no new request is started */
+	bool contradicts;   /* its log conflicts with ours */
 };
 
 struct rafthttp {
@@ -60,35 +60,36 @@ struct peer *peer_find(const struct rafthttp *t, raft_id id);
 /* peer_try_next: the URL at which r was sent does not work. */
 void peer_try_next(struct peer *p, const struct http_request *r);
 
-/* ended.c: whether the other process has. peer_met: a stream stands. peer_parted: one has ended, in
- * either direction. peer_refused: r, which was begun at this time, met nobody who listens. */
+/* ended.c detects that the member's process has ended. Call peer_met when a stream opens, and
+ * peer_parted when one ends, in either direction. Call peer_refused when the connection for r,
+ * begun at the given time, was refused. */
 void peer_met(struct peer *p);
 void peer_parted(struct peer *p);
 void peer_refused(struct peer *p, const struct http_request *r, uint64_t begun_ns);
 
-/* peer_request begins a request to a member, at the URL that has worked, and says who we are. type
- * is that of its body; NULL: there is none. token is that of the user whose request it passes on,
- * or NULL. */
+/* peer_request begins a request to a member at the URL that last worked, with the fields that
+ * identify us. type is the content type, or NULL without a body. token is the user's token for a
+ * forwarded request, or NULL. */
 struct http_request *peer_request(const struct peer *p, const char *method, const char *path,
 	const char *type, const char *token, const struct http_handler *handler, void *state);
 
-/* What members say of their logs, in a field of each request, and of the answer that is a stream.
- * peer_log gives ours, to be freed. peer_fits tells whether that of a member, who may say nothing,
- * can be of one with it. */
+/* Members describe their logs in this field of each request, and of each answer that opens a
+ * stream. peer_log returns our description, to be freed. peer_fits reports whether a member's
+ * description, which may be missing, is compatible with ours. */
 #define PEER_LOG "X-Raft-Writes"
 char *peer_log(const struct rafthttp *t);
 bool peer_fits(const struct rafthttp *t, const struct http_exchange *x);
 
-/* stream_in_begin asks for the stream; it is asked for again when it ends. stream_in_hurry has that
- * happen now. */
+/* stream_in_begin requests the stream, and requests it again whenever it ends. stream_in_hurry
+ * skips the pause before that. */
 void stream_in_begin(struct stream_in *s);
 void stream_in_hurry(struct stream_in *s);
 void stream_in_end(struct stream_in *s);
 
-/* stream_out_open: a member has asked for it in x. An earlier one ends. */
+/* stream_out_open serves the stream that a member has requested in x. It ends an earlier one. */
 void stream_out_open(struct stream_out *s, struct http_exchange *x);
 
-/* stream_out_write: Returns: false if the member does not take what is there already. */
+/* stream_out_write queues m. Returns: false if the member is not reading the queued data. */
 bool stream_out_write(struct stream_out *s, const struct raft_message *m);
 void stream_out_write_alive(struct stream_out *s);
 void stream_out_end(struct stream_out *s);

@@ -148,7 +148,7 @@ struct client {
 	struct answer *first, **tail;
 	char end[128]; /* why it has ended */
 	bool opened, ended;
-	bool full; /* takes nothing more for now */
+	bool full; /* accepts no more answers for now */
 	int refs;  /* the service's */
 };
 
@@ -271,7 +271,7 @@ static inline const char *client_hear(struct client *c)
 
 #define HEAR(want, client) EXPECT_JSON(want, client_hear(client))
 
-/* The client takes no more, or again what comes. */
+/* Pauses or resumes the client's reading. */
 static inline void client_set_full(struct client *c, bool full)
 {
 	pthread_mutex_lock(&c->lock);
@@ -281,7 +281,7 @@ static inline void client_set_full(struct client *c, bool full)
 		c->st.method->stream->drained(&c->st);
 }
 
-/* The client goes; waits until the service has tidied up behind it. */
+/* Disconnects the client, and waits until the service has cleaned up. */
 static inline void client_close(struct client *c)
 {
 	if (c->opened)

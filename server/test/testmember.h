@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* For tests: a member in the test's own process, and calls that go in as a front gives them. */
+/* For tests: a member in the test's own process, and calls to it as a front makes them. */
 #ifndef SERVER_TEST_TESTMEMBER_H
 #define SERVER_TEST_TESTMEMBER_H
 
@@ -16,7 +16,7 @@ static char *dir;
 static struct config config;
 static struct etcdserver *server;
 static struct arena arena;
-static char token[512]; /* who asks; empty: nobody */
+static char token[512]; /* the caller; empty: anonymous */
 
 static inline void start(void)
 {
@@ -54,7 +54,7 @@ static inline const struct rpc_method *method(const char *name)
 	return NULL;
 }
 
-/* Begins a call that waits no longer than that; 0: as long as the server lets it. */
+/* Begins a call with a time limit. 0 leaves the limit to the server. */
 static inline void begin_within(
 	struct test_call *c, uint64_t timeout_ns, const char *name, const void *request, size_t len)
 {

@@ -1,24 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* bearer: the token by which a client says who it is, out of the fields of a request:
+/* bearer: extracts the client's token from the fields of a request:
  *
- *   authorization: Bearer TOKEN              so most HTTP clients; the bare TOKEN, too
+ *   authorization: Bearer TOKEN              most HTTP clients; the bare TOKEN works too
  *   token: TOKEN                             gRPC's metadata only
- *   sec-websocket-protocol: Bearer, TOKEN    all that a page in a browser can say
- *   cookie: token=TOKEN                      of a websocket, too
+ *   sec-websocket-protocol: Bearer, TOKEN    the only field that a web page can set
+ *   cookie: token=TOKEN                      also for a websocket
  *
- * The word "Bearer" counts in capitals or not (RFC 9110, 11.1). */
+ * The word "Bearer" is case-insensitive (RFC 9110, 11.1). */
 #ifndef SERVER_V3RPC_BEARER_H
 #define SERVER_V3RPC_BEARER_H
 
-/* These give a token that is malloc'd. */
+/* These return a malloc'd token. */
 
-/* bearer_token reads a field that says who asks. Returns: NULL if said is. */
+/* bearer_token parses an authorization or token field. For NULL it returns NULL. */
 char *bearer_token(const char *said);
 
-/* bearer_of_protocols reads a list of websocket protocols: the token stands behind "Bearer".
- * *protocol (malloc'd) is that word as the client wrote it, which the answer has to name: a browser
- * closes a websocket that speaks none of its protocols.
- * Returns: NULL if there is none; *protocol is NULL if nothing says "Bearer". */
+/* bearer_of_protocols reads a list of websocket protocols, in which the token follows "Bearer".
+ * *protocol (malloc'd) is that word as the client wrote it. The answer must name it, because a
+ * browser closes a websocket that speaks none of its protocols.
+ * Returns: NULL if there is no token. *protocol is NULL if the list has no "Bearer". */
 char *bearer_of_protocols(const char *list, char **protocol);
 
 /* bearer_of_cookies reads the field `cookie`. Returns: NULL if there is no such cookie. */

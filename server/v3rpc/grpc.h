@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* grpc: the methods of service.h over gRPC, which is HTTP/2 with rules: the path names the
- * method, each message has its length before it, and what came of the call stands in the
- * trailers (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md). */
+/* grpc: serves the methods of service.h over gRPC, which is built on HTTP/2. The path names the
+ * method, each message is prefixed by its length, and the trailers hold the status
+ * (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md). */
 #ifndef SERVER_V3RPC_GRPC_H
 #define SERVER_V3RPC_GRPC_H
 

@@ -2,7 +2,7 @@
 /* Shared by the files of gRPC:
  *
  *   grpc.c           the head of a request, and the end of an answer
- *   grpc_message.c   messages in what has come
+ *   grpc_message.c   splits the input into messages
  *   grpc_call.c      calls with one answer
  *   grpc_stream.c    streams */
 #ifndef SERVER_V3RPC_GRPC_INTERNAL_H
@@ -12,18 +12,18 @@
 
 enum { GRPC_HEAD = 5 }; /* before each message: is it compressed, and how long is it */
 
-/* The asker, and how the call is to be made: from the head of a request. */
+/* The caller and the options of a call, from the head of its request. */
 struct grpc_asker {
 	bool require_leader;
 	int compression;         /* that messages may have; 0: none */
 	uint64_t deadline_ns;    /* 0: none */
-	char *token, *cert_user; /* malloc'd; NULL: not said */
-	const char *version;     /* of the API, for which it was made; NULL: not said */
+	char *token, *cert_user; /* malloc'd, or NULL */
+	const char *version;     /* the client's API version, or NULL */
 };
 
 /* --- grpc.c ------------------------------------------------------------------------------ */
 
-/* The end of a call, as the fields that tell it. */
+/* The status of a call, as trailer fields. */
 struct grpc_status {
 	struct http_field fields[2];
 	size_t n;
@@ -31,8 +31,8 @@ struct grpc_status {
 	char *text; /* malloc'd */
 };
 
-/* grpc_finish ends x, a call of m, behind what has been written. *st belongs to it until it is
- * closed; the caller frees st->text then. */
+/* grpc_finish ends x, a call of m, after the data written so far. *st must stay valid until x is
+ * closed; the caller then frees st->text. */
 void grpc_finish(struct http_exchange *x, const struct rpc_method *m, struct grpc_status *st,
 	enum rpc_code code, const char *text);
 
@@ -45,9 +45,9 @@ void grpc_write(struct http_exchange *x, uint8_t *data, size_t len);
 /* --- grpc_message.c ----------------------------------------------------------------------- */
 
 struct grpc_inflow {
-	struct strbuf raw; /* what has come */
-	size_t at;         /* of that, what has been read */
-	size_t counted;    /* of that, what front_buffer() knows of */
+	struct strbuf raw; /* the received bytes */
+	size_t at;         /* how many of them have been read */
+	size_t counted;    /* how many of them front_buffer() has counted */
 	uint8_t *plain;    /* the last message, if it was compressed */
 };
 
@@ -56,15 +56,15 @@ struct grpc_fault {
 	char text[128];
 };
 
-/* grpc_compression understands the field grpc-encoding. */
+/* grpc_compression parses the field grpc-encoding. */
 bool grpc_compression(const char *encoding, int *compression);
 
 /* grpc_inflow_add takes in a piece of a request's body.
  * Returns: false if there is no room for more. */
 bool grpc_inflow_add(struct rpc_front *f, struct grpc_inflow *in, const uint8_t *data, size_t len);
 
-/* grpc_inflow_next gives the next message, valid until the next call.
- * Returns: 1; 0 if it has not come whole; -1 if it is none that is taken: *fault says why. */
+/* grpc_inflow_next gets the next message, which is valid until the next call.
+ * Returns: 1; 0 if it is incomplete; -1, with *fault, if it is refused. */
 int grpc_inflow_next(struct rpc_front *f, struct grpc_inflow *in, int compression,
 	const uint8_t **data, size_t *len, struct grpc_fault *fault);
 
@@ -72,7 +72,7 @@ void grpc_inflow_free(struct rpc_front *f, struct grpc_inflow *in);
 
 /* --- grpc_call.c, grpc_stream.c ------------------------------------------------------------ */
 
-/* These take over what a holds. */
+/* These take over the contents of a. */
 void grpc_call_begin(struct rpc_front *f, struct http_exchange *x, const struct rpc_method *m,
 	const struct grpc_asker *a);
 void grpc_stream_begin(struct rpc_front *f, struct http_exchange *x, const struct rpc_method *m,

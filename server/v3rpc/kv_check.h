@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kv_check: what a KV request must fulfil before it may enter the log; the
- * checks of etcd's v3rpc/key.go, in their order, with their errors. */
+/* kv_check: the checks that a KV request must pass before it enters the log. Their order and errors
+ * are those of etcd's v3rpc/key.go. */
 #ifndef SERVER_V3RPC_KV_CHECK_H
 #define SERVER_V3RPC_KV_CHECK_H
 
@@ -20,13 +20,12 @@ enum rpc_error kv_check_delete_range(const Etcdserverpb__DeleteRangeRequest *r);
  * Requires:   a nesting that message_depth_check() allows. */
 enum rpc_error kv_check_txn(const Etcdserverpb__TxnRequest *r, unsigned max_ops);
 
-/* kv_overlap_in tells whether one operation puts a key that another puts or deletes, too,
- * in whatever order, and however deep in transactions within the transaction: etcd's rule that a
- * transaction changes a key at most once. Deletions may overlap, and so may the two branches of a
- * transaction: only one of them runs.
+/* kv_overlap_in reports whether one operation puts a key that another puts or deletes, in any order
+ * and at any depth of nesting. This is etcd's rule that a transaction changes a key at most once.
+ * Deletions may overlap. So may the two branches of a transaction, because only one runs.
  *
- * Takes n log n comparisons of keys for n operations, and for each of them a step a level
- * of nesting. Requires: as kv_check_txn. */
+ * For n operations it needs n log n comparisons of keys, and for each one step per level of
+ * nesting. Requires: as kv_check_txn. */
 bool kv_overlap_in(const Etcdserverpb__TxnRequest *txn);
 
 #endif

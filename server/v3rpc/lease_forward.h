@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* lease_forward: how long leases live is the leader's business: other members ask it, by etcd's
- * /leases and /leases/internal. */
+/* lease_forward: only the leader tracks when leases expire. Other members forward such requests to
+ * it, by etcd's /leases and /leases/internal. */
 #ifndef SERVER_V3RPC_LEASE_FORWARD_H
 #define SERVER_V3RPC_LEASE_FORWARD_H
 
@@ -14,7 +14,7 @@ struct lease_renewal {
 	void (*done)(struct lease_renewal *r);
 	/* For done(). */
 	enum rpc_error error;
-	bool here;   /* this member leads by now: it has to do it itself */
+	bool here;   /* this member leads now, and must renew the lease itself */
 	int64_t ttl; /* 0: there is no such lease */
 
 	struct forward forward;
@@ -23,17 +23,17 @@ struct lease_renewal {
 
 void lease_forward_renew(struct etcdserver *s, struct lease_renewal *r, int64_t id);
 
-/* lease_forward_time_to_live answers a call for a lease's time: read does it in the apply thread,
- * or says RPC_NOT_LEADER; then the leader is asked. */
+/* lease_forward_time_to_live answers a call for a lease's remaining time. It runs `read` in the
+ * apply thread. If that returns RPC_NOT_LEADER, it asks the leader. */
 void lease_forward_time_to_live(
 	struct etcdserver *s, struct rpc_call *call, int64_t lease, rpc_read *read);
 
-/* lease_forward_here tells whether reads that concern time have to be linearizable here: if this
- * member leads, or has to wait for a leader. */
+/* lease_forward_here reports whether reads of a lease's time must be linearizable here. That is the
+ * case if this member leads, or has to wait for a leader. */
 bool lease_forward_here(struct etcdserver *s);
 
 /* lease_forward_read_time answers a LeaseTimeToLiveRequest, and lease_forward_read_renewal renews a
- * lease, for another member, which has looked already whether the client may ask. */
+ * lease. Both serve another member, which has already checked the client's permission. */
 rpc_read lease_forward_read_time, lease_forward_read_renewal;
 
 #endif

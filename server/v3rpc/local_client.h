@@ -32,16 +32,16 @@ enum { LOCAL_CLIENT_WATCHERS = 2 }; /* at once */
 struct local_client_kind {
 	struct rpc_stream_handler stream; /* first: LOCAL_CLIENT_STREAM, or _CALL: one answer */
 	size_t size; /* of the structure that begins with a struct local_client */
-	/* lc->request has come. */
+	/* lc->request has arrived. */
 	void (*begin)(struct local_client *lc);
-	/* The client has gone, nothing is under way, and no answer was given: puts
-	 * things in order by at most one local_client_call. */
+	/* The client has gone without an answer, and no call is running. Cleans up, with at most
+	 * one local_client_call. */
 	void (*abandoned)(struct local_client *lc);
-	/* Frees what is in the rest of the structure. */
+	/* Frees the other fields of the structure. */
 	void (*release)(struct local_client *lc);
 };
 
-/* The continuation of local_client_call: what was answered, until it returns. */
+/* The continuation of local_client_call. response is valid until it returns. */
 typedef void local_client_then(struct local_client *lc, const void *response);
 
 struct local_client {
@@ -53,7 +53,7 @@ struct local_client {
 	/* For requests and answers under construction; emptied before each `then`. */
 	struct arena arena;
 	int64_t lease;     /* see local_client_session */
-	uint64_t until_ns; /* of calls to come, as in struct rpc_call; first the client's */
+	uint64_t until_ns; /* of future calls, as in struct rpc_call; at first the client's */
 
 	/* local_client.c's */
 	struct rpc_call call;
@@ -67,16 +67,16 @@ struct local_client {
 	bool (*changed)(struct local_client *lc, const struct watch_batch *batch);
 	void (*unwatched)(struct local_client *lc);
 	struct watch_task begin, answered, unwatch, end, drained;
-	atomic_bool draining; /* the task drained is on its way */
+	atomic_bool draining; /* the task `drained` is posted */
 	bool busy;            /* a call is under way */
-	bool unwatching;      /* the watchers have nothing more to say, ... */
-	bool unwatch_posted;  /* ... and the task that cancels them is on its way */
+	bool unwatching;      /* the watchers are no longer needed, ... */
+	bool unwatch_posted;  /* ... and the task that cancels them is posted */
 	bool replied;         /* finished, from our side */
 	bool ended;           /* the client has gone, or has all that it wanted */
 	bool cleaning;        /* abandoned() was called */
 };
 
-/* No more of many answers are sent than the client takes. */
+/* Answers are sent only as fast as the client reads them. */
 #define LOCAL_CLIENT_STREAM                                                                        \
 	.stream = {.open = local_client_open,                                                      \
 		.message = local_client_message,                                                   \
@@ -92,32 +92,31 @@ void local_client_message(struct rpc_stream *st, const uint8_t *data, size_t len
 void local_client_drained(struct rpc_stream *st);
 void local_client_ended(struct rpc_stream *st);
 
-/* local_client_call has a method of the server answer, as if the client had asked for it
- * itself. Does nothing when the client has gone and there is nothing to put in order.
- * If it is answered with an error, then is not called but local_client_fail(), or what the caller
- * has put into lc->failed since.
- * Requires:  no call is under way. */
+/* local_client_call calls a method of the server on behalf of the client. It does nothing if the
+ * client has gone and no cleanup is needed. After an error, local_client_fail() is called instead
+ * of `then`. To replace it, set lc->failed after this call.
+ * Requires:  no call is running. */
 void local_client_call(struct local_client *lc, const char *service, const char *method,
 	const ProtobufCMessage *request, local_client_then *then);
 
-/* local_client_session goes on with lc->lease: the one that the client has named, or if it
- * is 0, a new one of 60 s (concurrency.NewSession). Nobody renews it: etcd ends the
- * session, though not the lease, as soon as it is there. */
+/* local_client_session sets lc->lease and continues. It is the lease that the client has named, or
+ * for 0 a new lease of 60 s (concurrency.NewSession). It is not renewed, because etcd ends the
+ * session at once and keeps only the lease. */
 void local_client_session(
 	struct local_client *lc, int64_t lease, void (*then)(struct local_client *lc));
 
-/* local_client_watch has `changed` told of events, until it returns false or the client goes;
- * then, if the client has not gone, `unwatched` goes on. It may watch several
- * things at once, with the same two functions: the first that ends, ends all.
- * Requires:  not more than LOCAL_CLIENT_WATCHERS; end may be NULL; start_revision > 0. */
+/* local_client_watch passes events to `changed` until that returns false or the client goes. If the
+ * client has not gone, `unwatched` is called next. You may start several watches with the same two
+ * functions. When one ends, all end.
+ * Requires:  at most LOCAL_CLIENT_WATCHERS; end may be NULL; start_revision > 0. */
 void local_client_watch(struct local_client *lc, const void *key, size_t key_len, const void *end,
 	size_t end_len, int64_t start_revision, unsigned filters,
 	bool (*changed)(struct local_client *lc, const struct watch_batch *batch),
 	void (*unwatched)(struct local_client *lc));
 
-/* rpc_stream_reply(lc->stream, response) sends an answer, others may follow; local_client_reply
- * sends the only one, or with NULL, ends the answers; local_client_fail ends them with an error: in
- * etcd all that come out of these services are of the code Unknown. */
+/* local_client_reply sends the only answer, or with NULL ends a series of answers that were sent by
+ * rpc_stream_reply(lc->stream, response). local_client_fail ends the answers with an error. As in
+ * etcd, all errors of these services have the code Unknown. */
 void local_client_reply(struct local_client *lc, const ProtobufCMessage *response);
 void local_client_fail(struct local_client *lc, enum rpc_error error);
 

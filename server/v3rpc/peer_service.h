@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* peer_service: what other members ask for, on the peer port. Of the leader, since it alone knows:
+/* peer_service: requests from other members, on the peer port. Only the leader can answer these:
  *
  *   POST /leases               renews a lease
- *   POST /leases/internal      tells how long it lives
- *   POST /members/promote/ID   makes a voter of a learner
+ *   POST /leases/internal      returns its remaining time
+ *   POST /members/promote/ID   promotes a learner to a voter
  *
- * Of any:
+ * Any member answers these:
  *
  *   GET /members/hashkv        the hash of the keys at a revision (etcdserver/members/corrupt.h)
- *   GET /downgrade/enabled     has one begun? */
+ *   GET /downgrade/enabled     whether a downgrade has begun */
 #ifndef SERVER_V3RPC_PEER_SERVICE_H
 #define SERVER_V3RPC_PEER_SERVICE_H
 

@@ -13,17 +13,17 @@
 /* Room that etcd adds to the largest allowed request for gRPC's part of it. */
 enum { RPC_OVERHEAD_BYTES = 512 * 1024 };
 
-/* The users that may call a method while users are switched on. It is checked before the method
- * sees its request. One that reads or changes keys needs permission for each of them besides: see
+/* The users that may call a method while auth is on. This is checked before the method sees its
+ * request. A method that reads or changes keys also needs permission for each key: see
  * auth_apply.h. */
 enum access {
 	/* Users with the role root. */
 	ACCESS_ROOT,
 	/* Users with permission for all keys that the request is about. */
 	ACCESS_KEYS,
-	/* Any user. What it does to leases needs permission for the keys they hold. */
+	/* Any user. An operation on a lease needs permission for the lease's keys. */
 	ACCESS_USER,
-	/* Any user may ask about alarms; who raises or lowers them needs the role root. */
+	/* Any user may list alarms. Raising or clearing one needs the role root. */
 	ACCESS_ALARM,
 	/* Users with the role root; others about themselves and their own roles. */
 	ACCESS_SELF,
@@ -31,9 +31,9 @@ enum access {
 	ACCESS_ANYBODY,
 };
 
-/* RPC_HANDLER is the head of a function that takes up a call with one answer: it checks the
- * request, which is unpacked in arena, and starts, or ends, the call. What is in arena need not
- * outlive it. Returns: RPC_OK; or what the answer is: then the call has not been started. */
+/* RPC_HANDLER declares the handler of a call with one answer. The handler checks the request, which
+ * is unpacked in arena, and starts or ends the call. Data in arena need not outlive the handler.
+ * Returns: RPC_OK; or the error to answer with, if the call has not been started. */
 #define RPC_HANDLER(name)                                                                          \
 	enum rpc_error name(__attribute__((unused)) struct etcdserver *s, struct rpc_call *call,   \
 		__attribute__((unused)) void *request,                                             \
@@ -50,7 +50,7 @@ struct rpc_method {
 	const char *name; /* "Range" */
 	const ProtobufCMessageDescriptor *request, *response;
 	enum access access;
-	/* Of the JSON gateway: "/v3/kv/range"; NULL: not there. Some have a second one. */
+	/* The path in the JSON gateway, such as "/v3/kv/range", or NULL. Some methods have two. */
 	const char *http_path, *http_path2;
 	enum rpc_error (*check)(const struct rpc_call *call); /* runs before handle; may be NULL */
 	RPC_HANDLER((*handle));                               /* NULL: a stream */
@@ -61,7 +61,7 @@ struct rpc_method {
 	bool reads; /* it changes nothing, so clients may call it twice */
 };
 
-/* RPC_METHOD begins the line of a method whose messages are called after it:
+/* RPC_METHOD begins the row of a method whose messages are named after it:
  * RPC_METHOD("Put", etcdserverpb__put, ACCESS_KEYS, "/v3/kv/put"), .handle = ... */
 #define RPC_METHOD(name_, message, access_, path)                                                  \
 	.name = name_, .request = &message##_request__descriptor,                                  \
@@ -89,35 +89,35 @@ extern const struct rpc_service rpc_lock_service;
 extern const struct rpc_service rpc_election_service;
 extern const struct rpc_service rpc_auth_service;
 
-/* rpc_method_at gives all methods of all services, one after the other; NULL
- * behind the last. *service (may be NULL) gets whose it is. */
+/* rpc_method_at returns the i-th method of all services, or NULL after the last. If service is not
+ * NULL, it is set to the method's service. */
 const struct rpc_method *rpc_method_at(size_t i, const struct rpc_service **service);
 
 /* rpc_method_named finds "Range" of "etcdserverpb.KV"; NULL: there is none. */
 const struct rpc_method *rpc_method_named(const char *service, const char *name);
 
-/* rpc_repeatable: nobody is harmed if a client makes a call of m twice. */
+/* rpc_repeatable reports whether a client can safely call m twice. */
 bool rpc_repeatable(const struct rpc_method *m);
 
-/* rpc_late is what a call of m ends with when its client's time is over after the server has taken
- * it up. It may have been done by then, or be in the log. A client whose clock is behind ours makes
- * any call again after RPC_EXPIRED (rpctypes.h): so this is for calls that are repeatable, and the
- * others end with RPC_TIMEOUT. */
+/* rpc_late returns the error for a call of m whose deadline passes after the server has started it.
+ * By then the call may have taken effect, or be in the log. A client whose clock is behind ours
+ * retries any call after RPC_EXPIRED (rpctypes.h). So only repeatable calls get that error, and the
+ * others get RPC_TIMEOUT. */
 enum rpc_error rpc_late(const struct rpc_method *m);
 
-/* rpc_call_start takes a call up. call->done() may run before it returns.
+/* rpc_call_start starts a call. call->done() may run before it returns.
  *
- * Requires:   m is no stream; the first part of *call is filled in, the rest zero;
- *             arena is the calling thread's, and empty. It is reset. */
+ * Requires:   m is not a stream. The first part of *call is filled in, and the rest is zero. arena
+ *             is empty and belongs to the calling thread; it is reset afterwards. */
 void rpc_call_start(struct etcdserver *s, const struct rpc_method *m, struct rpc_call *call,
 	struct arena *arena);
 
-/* rpc_stream_admit looks at who wants to open a stream of st->method, before its handler does.
- * Returns: RPC_OK, or why the stream ends at once. */
+/* rpc_stream_admit checks the user that opens a stream of st->method, before the handler runs.
+ * Returns: RPC_OK, or the error that ends the stream at once. */
 enum rpc_error rpc_stream_admit(struct rpc_stream *st);
 
-/* rpc_may_call tells whether who calls (rpc_call.token, cert_user; rpc_stream's) may call m at all.
- * The streams of ACCESS_KEYS are let through, since they refuse in words of their own.
+/* rpc_may_call checks whether the caller (token and cert_user of an rpc_call or rpc_stream) may
+ * call m at all. Streams with ACCESS_KEYS pass, because they refuse with their own errors.
  * Returns: RPC_OK, RPC_INVALID_AUTH_TOKEN, RPC_USER_EMPTY, RPC_USER_NOT_FOUND or
  *          RPC_PERMISSION_DENIED. */
 enum rpc_error rpc_may_call(
@@ -125,10 +125,10 @@ enum rpc_error rpc_may_call(
 
 /* --- for services ------------------------------------------------------------------ */
 
-/* rpc_propose is the handler of methods whose requests go into the log as they come. */
+/* rpc_propose is the handler of methods whose requests go into the log unchanged. */
 RPC_HANDLER(rpc_propose);
 
-/* rpc_call_again is a call of ours for the same client, with the same request and patience. */
+/* rpc_call_again makes an internal call with the same client, request and deadline. */
 struct rpc_call rpc_call_again(const struct rpc_call *call, void (*done)(struct rpc_call *call));
 
 /* rpc_try_first runs read for the call's request, as a linearizable read. If that succeeds, then()
@@ -137,7 +137,7 @@ typedef enum rpc_error rpc_tried(struct etcdserver *s, struct rpc_call *call, vo
 void rpc_try_first(
 	struct etcdserver *s, struct rpc_call *call, rpc_read *read, rpc_tried *then, void *arg);
 
-/* rpc_header says who answers, in which term, and at which revision. */
+/* rpc_header returns the response header: this member, the term and the revision. */
 Etcdserverpb__ResponseHeader rpc_header(struct etcdserver *s);
 
 #endif

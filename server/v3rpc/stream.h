@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* stream: a call of which the client gets any number of answers, for as long as
- * both sides like (Watch, LeaseKeepAlive, Snapshot, Observe), whichever front
- * brought it.
+/* stream: a call with any number of answers, which lasts until either side ends it (Watch,
+ * LeaseKeepAlive, Snapshot, Observe). It works the same for every front.
  *
  *   front                          service
  *     │  open                         │
- *     ├──────────────────────────────►│  st->state = its own
+ *     ├──────────────────────────────►│  sets st->state
  *     │  message, message, ...        │
  *     ├──────────────────────────────►│
  *     │                 rpc_stream_send, any thread
@@ -19,9 +18,9 @@
  *     │  ended                        │  always, and nothing after it
  *     └──────────────────────────────►│
  *
- * The functions of the handler never run at the same time for the same stream.
- * They must not wait. A stream lives until the last reference is given back; who
- * keeps a pointer beyond `ended` holds one. */
+ * The functions of the handler never run at the same time for the same stream. They must not block.
+ * A stream lives until its last reference is released. To keep a pointer beyond `ended`, hold a
+ * reference. */
 #ifndef SERVER_V3RPC_STREAM_H
 #define SERVER_V3RPC_STREAM_H
 
@@ -46,9 +45,8 @@ struct rpc_stream_handler {
 	void (*drained)(struct rpc_stream *st);
 	/* Finished, cancelled, or the connection is lost. */
 	void (*ended)(struct rpc_stream *st);
-	/* For clients, it is a call with one request and one answer (over gRPC there
-	 * is no difference), but one that may take long, and has to know when its
-	 * client goes. */
+	/* Clients see a call with one request and one answer (over gRPC there is no difference). It
+	 * is a stream here because it may take long, and must notice when its client goes. */
 	bool one_answer;
 };
 
@@ -61,14 +59,14 @@ struct rpc_stream_front {
 	void (*unref)(struct rpc_stream *st);
 };
 
-/* A front embeds it in what it knows of the call. */
+/* A front embeds this in its own struct for the call. */
 struct rpc_stream {
 	const struct rpc_stream_front *front;
 	const struct rpc_method *method;
 	struct etcdserver *server;
-	bool require_leader; /* the client wants the stream to end if there is none */
-	/* The asker, as in struct rpc_call; valid until the stream is gone. Once it is open, there
-	 * is only the user's name if the token was good: see rpc_stream_admit. */
+	bool require_leader; /* the stream ends if there is no leader */
+	/* The caller, as in struct rpc_call; valid until the stream is freed. Once it is open, a
+	 * valid token is replaced by the user's name: see rpc_stream_admit. */
 	const char *token, *cert_user;
 	char *user;          /* that name; malloc'd, the front frees it */
 	uint64_t until_ns;   /* as in struct rpc_call */
@@ -102,15 +100,15 @@ static inline void rpc_stream_reply(struct rpc_stream *st, const ProtobufCMessag
 	rpc_stream_send(st, data, len);
 }
 
-/* rpc_stream_queued is how many bytes wait for the network: who sends much asks
- * first, and goes on at `drained`. Any thread. */
+/* rpc_stream_queued returns how many bytes wait for the network. If you send much, check it first,
+ * and continue at `drained`. Any thread. */
 static inline size_t rpc_stream_queued(struct rpc_stream *st)
 {
 	return st->front->queued(st);
 }
 
-/* rpc_stream_finish ends the stream behind what is queued. Any thread; the first
- * one counts. text is copied; it may be NULL for RPC_CODE_OK. */
+/* rpc_stream_finish ends the stream after the queued answers. Only the first call counts. text is
+ * copied, and may be NULL for RPC_CODE_OK. Any thread. */
 static inline void rpc_stream_finish(struct rpc_stream *st, enum rpc_code code, const char *text)
 {
 	st->front->finish(st, code, text);

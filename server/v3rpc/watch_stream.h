@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* watch_stream: one call of Watch, with all its watches. As etcd's
- * serverWatchStream.
+/* watch_stream: one call of Watch, with all its watches (etcd's serverWatchStream).
  *
- * What the client asks for is taken up in the front's thread and carried out, in
- * order, in the hub's. There all that is sent is sent from, so it needs no lock,
- * and an answer and the events that belong behind it never change places. */
+ * The front's thread receives the client's requests, and the hub's thread executes them in order.
+ * Only the hub's thread sends. So no lock is needed, and an answer is never reordered with the
+ * events that follow it. */
 #ifndef SERVER_V3RPC_WATCH_STREAM_H
 #define SERVER_V3RPC_WATCH_STREAM_H
 
@@ -20,7 +19,7 @@ struct watch_service {
 	uint64_t cluster_id, member_id;
 	uint64_t (*term)(struct etcdserver *s);
 	size_t fragment_bytes;
-	uint64_t progress_ns; /* how often those are told of the revision that want to be */
+	uint64_t progress_ns; /* the interval of progress notifications */
 	/* May the client watch this? Asked again before events are sent; NULL: it may. */
 	enum rpc_error (*may)(struct rpc_stream *st, const void *key, size_t key_len,
 		const void *end, size_t end_len);
@@ -31,9 +30,9 @@ struct watch_stream;
 /* watch_stream_open: st->state is the stream's from now on. */
 void watch_stream_open(struct rpc_stream *st, const struct watch_service *service);
 
-/* watch_stream_request carries out what the client asks for. permission: RPC_OK, or
- * why it may not watch this.
- * Ownership: req is the stream's from now on. */
+/* watch_stream_request executes a request of the client. permission is RPC_OK, or the reason why
+ * the client may not watch this range.
+ * Ownership: the stream takes over req. */
 void watch_stream_request(
 	struct watch_stream *ws, Etcdserverpb__WatchRequest *req, enum rpc_error permission);
 

@@ -10,14 +10,14 @@
 
 enum { WATCH_INVALID_ID = -1 };
 
-/* All of this belongs to the hub's thread, but what is atomic. */
+/* Only the hub's thread uses these fields, except for the atomic ones. */
 struct watch {
 	int64_t id;
-	int64_t start;           /* the revision that it was to begin with; 0: any */
+	int64_t start;           /* the requested start revision; 0: any */
 	struct watcher *watcher; /* NULL: it has ended, by compaction */
 	struct watch_stream *stream;
 	bool progress, progress_due, prev_kv, fragment, stalled;
-	bool refused; /* the client knows; soon it is gone */
+	bool refused; /* the client was told; it will be removed soon */
 	LIST_ENTRY(watch) link, stalled_link;
 };
 
@@ -35,10 +35,10 @@ struct watch_stream {
 	LIST_HEAD(, watch) stalled;
 	atomic_bool has_stalled, drained_posted;
 
-	atomic_llong pending; /* events that are not all on their way, for /metrics */
+	atomic_llong pending; /* events not yet sent, for /metrics */
 
-	/* Progress that was asked for, to be told when all watches have come as
-	 * far as the store was then. */
+	/* Progress requests. They are answered when all watches have reached the revision that the
+	 * store had at the time of the request. */
 	uint64_t n_asked;
 	int64_t asked_at;
 	struct watch_timer asked;
@@ -52,30 +52,30 @@ extern const struct watch_handler watch_stream_handler;
 /* watch_stream_send sends resp with a header of this revision. */
 void watch_stream_send(struct watch_stream *ws, int64_t rev, Etcdserverpb__WatchResponse *resp);
 
-/* watch_stream_send_progress says that everything up to rev has been told. */
+/* watch_stream_send_progress tells the client that all events up to rev have been sent. */
 void watch_stream_send_progress(struct watch_stream *ws, int64_t watch_id, int64_t rev);
 
-/* watch_may_progress tells whether w may be told that everything up to rev has been told: a
- * client goes on from there, so not before the watch begins. */
+/* watch_may_progress reports whether w may get a progress notification for rev. A client resumes
+ * from there, so rev must not be before the start of the watch. */
 bool watch_may_progress(const struct watch *w, int64_t rev);
 
 /* watch_stream_find finds a watch; NULL: there is none of this id. */
 struct watch *watch_stream_find(const struct watch_stream *ws, int64_t id);
 
-/* watch_stream_insert puts one in. Requires: its id is free. */
+/* watch_stream_insert adds a watch. Requires: its id is free. */
 void watch_stream_insert(struct watch_stream *ws, struct watch *w);
 
 /* watch_stream_remove ends a watch, and frees it. */
 void watch_stream_remove(struct watch_stream *ws, struct watch *w);
 
-/* watch_refusal_text is what a client is told that may not watch what it wants to. */
+/* watch_refusal_text returns the text for a client that lacks the permission for a watch. */
 const char *watch_refusal_text(enum rpc_error permission);
 
-/* watch_refusal_of tells whether the client of w may no longer have it. Then w is
- * cancelled, with a header of revision rev, and removed soon. */
+/* watch_refusal_of reports whether the client has lost the permission for w. If so, it cancels w
+ * with a header of revision rev, and schedules its removal. */
 bool watch_refusal_of(struct watch *w, const struct watcher *watcher, int64_t rev);
 
-/* watch_refusal_end forgets that there are some to be removed. */
+/* watch_refusal_end cancels the scheduled removal of refused watches. */
 void watch_refusal_end(struct watch_hub *hub, struct watch_stream *ws);
 
 /* watch_stream_answer_progress is ws->asked.fn. */

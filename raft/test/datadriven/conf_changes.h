@@ -17,7 +17,7 @@ struct conf_changes {
 /* conf_changes_parse reads s into *ccs, which is empty.
  *
  * Ownership: the caller frees ccs->v, also on error.
- * Returns:   false and, in *err, what the original says. */
+ * Returns:   false on error, with etcd's text in *err. */
 bool conf_changes_parse(const char *s, struct conf_changes *ccs, struct strbuf *err);
 
 #endif

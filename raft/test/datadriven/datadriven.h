@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Datadriven scripts: text files of commands, each with the output that it must
- * have. The format is that of CockroachDB's package of this name, in which
- * etcd's raft library keeps the stories it has to get right:
+ * Datadriven scripts: text files of commands, each with its expected output. The format is that of
+ * CockroachDB's package of this name, which etcd's raft library uses for its tests:
  *
  *	# A comment.
  *	command arg key=value key=(v1, v2) \
@@ -11,12 +10,12 @@
  *	----
  *	the output
  *
- * A blank line ends the output. One that has blank lines itself stands between
- * two lines "----" before and two after. "subtest NAME" and "subtest end" group
- * commands. Lines may end in CRLF; rewriting makes them LF.
+ * A blank line ends the output. If the output itself has blank lines, put two lines "----" before
+ * it and two after it. "subtest NAME" and "subtest end" group commands. Lines may end in CRLF;
+ * rewriting makes them LF.
  *
- * What the commands mean is the matter of an environment; datadriven_envs lists
- * them, and a script is run by the one that knows its first known command.
+ * An environment defines the commands, and datadriven_envs lists the environments. The first known
+ * command of a script selects its environment.
  */
 #ifndef RAFTTEST_DATADRIVEN_H
 #define RAFTTEST_DATADRIVEN_H
@@ -50,11 +49,11 @@ struct datadriven_cmd {
 	size_t expected_line; /* where it begins; 0 if there was no line "----" */
 };
 
-/* datadriven_parse_line takes a directive apart: d->cmd and d->args are set, cmd
- * is "" for a blank line. The original: ParseLine.
+/* datadriven_parse_line parses a directive into d->cmd and d->args. For a blank line, cmd is "".
+ * The original: ParseLine.
  *
- * Ownership: datadriven_cmd_free(d) frees what is set, also on error.
- * Returns:   0, or the column (from 1) of what makes no sense. */
+ * Ownership: call datadriven_cmd_free(d), also on error.
+ * Returns:   0, or the column (from 1) of the syntax error. */
 size_t datadriven_parse_line(const char *line, struct datadriven_cmd *d);
 void datadriven_cmd_free(struct datadriven_cmd *d);
 
@@ -68,8 +67,8 @@ struct datadriven_reader {
 	size_t text_cap;
 
 	struct datadriven_cmd cmd; /* the command read last */
-	struct strbuf *rewrite;    /* if not NULL: gets the script back, but for the outputs */
-	struct strbuf error;       /* what datadriven_next() has to say, with file:line */
+	struct strbuf *rewrite;    /* if not NULL: gets the script without its outputs */
+	struct strbuf error;       /* the error of datadriven_next(), with file:line */
 };
 
 enum datadriven_next {
@@ -89,9 +88,8 @@ char *datadriven_trim(char *s);
 
 /* ---- Arguments (datadriven_scan.c) --------------------------------------- */
 
-/* datadriven_fatalf gives up the script that is being run: it is malformed, and
- * what the environment would make of it is not known. Does not return; may only
- * be called from an environment's handle(). */
+/* datadriven_fatalf aborts the running script because it is malformed. It does not return. Call it
+ * only from an environment's handle(). */
 _Noreturn void datadriven_fatalf(const struct datadriven_cmd *d, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3)));
 
@@ -101,7 +99,7 @@ const char *datadriven_parse_uint(const char *s, unsigned long long *n);
 const char *datadriven_parse_int(const char *s, long long *n);
 const char *datadriven_parse_bool(const char *s, bool *b);
 
-/* datadriven_number_error writes how Go's strconv.func complains about s. */
+/* datadriven_number_error writes the error that Go's strconv.func gives for s. */
 void datadriven_number_error(struct strbuf *b, const char *func, const char *s, const char *why);
 
 /* datadriven_scan_* read value i of arg, or give up the script. */
@@ -119,15 +117,14 @@ const struct datadriven_arg *datadriven_only_value(const struct datadriven_cmd *
 /* ---- Environments ---------------------------------------------------------- */
 
 struct datadriven_env {
-	/* knows tells whether cmd is a command of this environment; none has two. */
+	/* knows reports whether cmd belongs to this environment. No command belongs to two. */
 	bool (*knows)(const char *cmd);
 
 	/* open makes an environment for one script; close frees it. */
 	void *(*open)(void);
 	void (*close)(void *env);
 
-	/* handle runs d and writes its output to out. It may not end in a newline;
-	 * one is added then. */
+	/* handle runs d and writes its output to out. A missing final newline is added. */
 	void (*handle)(void *env, const struct datadriven_cmd *d, struct strbuf *out);
 };
 
@@ -135,13 +132,13 @@ extern const struct datadriven_env datadriven_interaction; /* interaction_env.c 
 extern const struct datadriven_env datadriven_confchange;  /* confchange_env.c */
 extern const struct datadriven_env datadriven_quorum;      /* quorum_env.c */
 
-/* datadriven_recognise picks the environment for a script by its commands; that
- * of interaction scripts if it has none that is known. */
+/* datadriven_recognise picks the environment for a script by its commands. If none is known, it
+ * picks the interaction environment. */
 const struct datadriven_env *datadriven_recognise(const char *text, size_t len);
 
 /* ---- Running (datadriven.c) ------------------------------------------------ */
 
-/* Where a script is; may lie in memory shared with a watching process. */
+/* The position in a script. It may be in memory shared with a watching process. */
 struct datadriven_place {
 	size_t line;
 	char text[160]; /* the command, cut off if it is long */
@@ -153,15 +150,13 @@ enum datadriven_result {
 	DATADRIVEN_PANICKED, /* the script made raft panic */
 };
 
-/* datadriven_run runs a script. What is wrong is written to report, which may
- * be NULL: a unified diff for each output that is not the expected one, and why
- * the script was given up if it was malformed or raft panicked.
+/* datadriven_run runs a script. If report is not NULL, it gets a unified diff for each unexpected
+ * output, and the reason if the script was malformed or raft panicked.
  *
- * rewrite, if not NULL, gets the script with the actual outputs; outputs are not
- * compared then. place, if not NULL, follows the script.
+ * If rewrite is not NULL, it gets the script with the actual outputs, and outputs are not compared.
+ * If place is not NULL, it tracks the position in the script.
  *
- * A panic inside raft leaves its memory behind: nothing is known of its state.
- * Not to be nested. */
+ * A panic inside raft leaks raft's memory, because its state is unknown. Don't nest calls. */
 enum datadriven_result datadriven_run(const char *file, const char *text, size_t len,
 	struct strbuf *rewrite, struct datadriven_place *place, FILE *report);
 
@@ -183,10 +178,9 @@ struct datadriven_tally {
 	size_t passed, failed; /* files */
 };
 
-/* datadriven_path runs the script at path or, if it is a directory, all scripts
- * below it in order of their names: files that end in .txt or have no extension,
- * hidden and backup files aside. Each runs in a process of its own, so that
- * whatever it provokes ends that script only. */
+/* datadriven_path runs the script at path. For a directory, it runs all scripts below it in the
+ * order of their names. Scripts are files that end in .txt or have no extension, except hidden and
+ * backup files. Each runs in its own process, so a crash ends only that script. */
 void datadriven_path(
 	const char *path, const struct datadriven_options *o, struct datadriven_tally *tally);
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The interaction environment: a cluster in one process, of which a script moves
- * every single message. What its files share; scripts are run by datadriven.h.
- * The original: package rafttest, InteractionEnv.
+ * Shared by the files of the interaction environment: a cluster in one process, in which a script
+ * moves every single message. datadriven.h runs the scripts. The original: package rafttest,
+ * InteractionEnv.
  */
 #ifndef RAFTTEST_INTERACTION_ENV_H
 #define RAFTTEST_INTERACTION_ENV_H
@@ -10,7 +10,7 @@
 #include "raft/raft_internal.h"
 #include "raft/test/datadriven/datadriven.h"
 
-/* Beyond any story; a bound, so that a script cannot eat all memory. */
+/* More than any script needs. The limit keeps a script from using all memory. */
 #define INTERACTION_MAX_NODES 128
 
 /* Raft's view of a node's log: a MemoryStorage, but for its snapshots. */
@@ -41,8 +41,8 @@ struct interaction_env {
 	struct raft_messages messages; /* on their way */
 
 	struct strbuf *out;
-	struct strbuf indented; /* what out is between interaction_indent and _outdent */
-	struct strbuf *outer;   /* what it was before */
+	struct strbuf indented; /* replaces out from interaction_indent to _outdent */
+	struct strbuf *outer;   /* the previous out */
 	struct strbuf error;    /* the present command failed with this */
 };
 
@@ -59,14 +59,14 @@ void interaction_print(struct interaction_env *env, char *text);
 void interaction_indent(struct interaction_env *env);
 void interaction_outdent(struct interaction_env *env);
 
-/* interaction_errorf says why the present command fails, which is output like
- * any other, and is never silenced. Returns: false. */
+/* interaction_errorf sets the error of the current command. The error is part of the output, and is
+ * never silenced. Returns: false. */
 bool interaction_errorf(struct interaction_env *env, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3)));
 /* interaction_check is interaction_errorf for an error of raft, if it is one. */
 bool interaction_check(struct interaction_env *env, enum raft_error err);
 
-/* interaction_set_level: of the log; false and an error if name is none. */
+/* interaction_set_level sets the log level. An unknown name gives false and an error. */
 bool interaction_set_level(struct interaction_env *env, const char *name);
 
 /* ---- Arguments (interaction_env.c) ---------------------------------------- */
@@ -90,7 +90,7 @@ size_t interaction_count_nodes(const struct datadriven_cmd *d);
 
 /* ---- Commands -------------------------------------------------------------- */
 
-/* Each runs one command. Returns: false if it failed, with the error said. */
+/* Each runs one command. Returns: false if it failed, after setting the error. */
 typedef bool interaction_handler(struct interaction_env *env, const struct datadriven_cmd *d);
 
 /* interaction_env_nodes.c */

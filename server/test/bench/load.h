@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* load: a load generator for servers of etcd's API, of which each answer is
- * checked: it must be a success, a write must have a revision that no other write
- * has, a read must give the value that the key was given.
+/* load: a load generator for servers of etcd's API. It checks each answer: the request must
+ * succeed, a write must get a unique revision, and a read must return the value that was written.
  *
- *   workload.c    what is asked, and whether the answer is right
- *   h2_conn.c     carries it over gRPC, on nghttp2
- *   http1_conn.c  carries it to the JSON gateway
- *   load.c        who asks when (closed or open loop), and how long it took
+ *   workload.c    makes requests and checks answers
+ *   h2_conn.c     carries them over gRPC, on nghttp2
+ *   http1_conn.c  carries them to the JSON gateway
+ *   load.c        schedules requests (closed or open loop), and times them
  *   load_main.c   the program */
 #ifndef SERVER_TEST_BENCH_LOAD_H
 #define SERVER_TEST_BENCH_LOAD_H
@@ -18,7 +17,7 @@
 enum load_op {
 	LOAD_PUT,
 	LOAD_RANGE,              /* linearizable */
-	LOAD_RANGE_SERIALIZABLE, /* the member's own word */
+	LOAD_RANGE_SERIALIZABLE, /* answered by the member alone */
 	LOAD_FILL,               /* txns of `batch` puts, each key once, in scattered order */
 	LOAD_JSON_PUT,           /* put through the JSON gateway, over HTTP/1.1 */
 	LOAD_CREATE,             /* a txn that puts a key that is not there yet, each once */
@@ -30,7 +29,7 @@ struct load_options {
 	const char *host, *port;
 	enum load_op op;
 	unsigned connections;
-	unsigned clients;  /* who ask one at a time, spread over the connections */
+	unsigned clients;  /* each has one request at a time; spread over the connections */
 	uint64_t requests; /* to be measured */
 	uint64_t warmup;   /* before that */
 	double seconds;    /* 0: until all requests are done; else when to stop at the latest */
@@ -39,7 +38,7 @@ struct load_options {
 	unsigned value_size, batch;
 };
 
-/* --- what is asked ---------------------------------------------------------------- */
+/* --- requests --------------------------------------------------------------------- */
 
 enum { LOAD_KEY = 8, LOAD_MAX_REQUEST = 1 << 20 };
 
@@ -47,15 +46,15 @@ enum { LOAD_KEY = 8, LOAD_MAX_REQUEST = 1 << 20 };
  * text. Returns: its length; at most LOAD_MAX_REQUEST bytes go to buf. */
 size_t workload_request(const struct load_options *o, uint64_t seq, uint8_t *buf);
 
-/* workload_check looks at the answer to it. *revision is what a write was given.
- * Returns: NULL, or what is wrong. */
+/* workload_check checks the answer to it. *revision is set to the revision of a write.
+ * Returns: NULL, or the error. */
 const char *workload_check(const struct load_options *o, uint64_t seq, const uint8_t *data,
 	size_t len, int64_t *revision);
 
 /* workload_path is the method's path, or the gateway's. */
 const char *workload_path(const struct load_options *o);
 
-/* --- who carries it ----------------------------------------------------------------- */
+/* --- transports --------------------------------------------------------------------- */
 
 struct load;
 struct conn;
@@ -84,7 +83,7 @@ struct conn {
 struct conn_ops {
 	void (*open)(struct conn *c);
 	void (*submit)(struct conn *c, struct request *r);
-	/* Reads what has come; false: the connection is lost. */
+	/* Reads the input; false: the connection is lost. */
 	bool (*receive)(struct conn *c);
 	/* Sends what can be sent. Returns: whether something is left. */
 	bool (*flush)(struct conn *c);
@@ -92,7 +91,7 @@ struct conn_ops {
 
 extern const struct conn_ops h2_conn, http1_conn;
 
-/* --- for them ------------------------------------------------------------------------ */
+/* --- for transports ------------------------------------------------------------------ */
 
 const struct load_options *load_options_of(const struct load *l);
 void load_mark_dirty(struct conn *c);
@@ -113,7 +112,7 @@ struct load_result {
 	double cpu;                       /* of this program, in microseconds for each request */
 };
 
-/* load_run does it. */
+/* load_run runs the load. */
 struct load_result load_run(const struct load_options *o);
 
 uint64_t load_now(void);
