@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* entry_payload: the payloads of normal entries. A request arrives encoded and goes into the log as
- * it came, wrapped: it is copied once, and never encoded again. */
+/* entry_payload: builds the payloads of normal entries. A request arrives encoded, and goes into
+ * the log unchanged inside a wrapper. It is copied once, and never encoded again. */
 #ifndef SERVER_ETCDSERVER_ENTRY_PAYLOAD_H
 #define SERVER_ETCDSERVER_ENTRY_PAYLOAD_H
 
 #include "raft/raft.h"
 #include "server/auth/auth.h"
 
-/* entry_payload makes an InternalRaftRequest with a header of this id and who asks, whose field
- * `field` is the already encoded request. */
+/* entry_payload builds an InternalRaftRequest. Its header holds the id and the user. Its field
+ * number `field` holds the request, which is encoded already. */
 struct raft_buf *entry_payload(unsigned field, const uint8_t *request, size_t len, uint64_t id,
 	const struct auth_info *who);
 

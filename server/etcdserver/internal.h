@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The whole server, for the files that start it, stop it, and run its threads. All others have the
- * header of the part that they are about. */
+/* The state of the whole server, for the files that start it, stop it, and run its threads. Other
+ * files include only the header of the part that they need. */
 #ifndef SERVER_ETCDSERVER_INTERNAL_H
 #define SERVER_ETCDSERVER_INTERNAL_H
 
@@ -24,8 +24,8 @@ struct etcdserver {
 	uint64_t member_id;
 	uint64_t request_timeout_ns;
 	int lock_fd;      /* of the data directory */
-	bool joins;       /* a cluster that exists, at this start */
-	char *discovered; /* the members that DNS has named, as --initial-cluster would; or NULL */
+	bool joins;       /* this start joins an existing cluster */
+	char *discovered; /* the members found in DNS, in the form of --initial-cluster; or NULL */
 	atomic_bool expelled; /* it has been removed from its cluster */
 
 	struct backend *backend;
@@ -41,7 +41,7 @@ struct etcdserver {
 	struct apply_thread apply;
 	struct peers peers;
 	struct wait wait;            /* the calls whose proposals are under way */
-	_Atomic uint64_t removal_id; /* of the last call that asks to remove this member */
+	_Atomic uint64_t removal_id; /* of the last call that asked to remove this member */
 	struct auth_calls auth_calls;
 	struct jobs jobs;
 	struct work_pool readers; /* for long answers */
@@ -55,40 +55,40 @@ struct etcdserver {
 	/* Published for any thread to read. */
 	_Atomic uint64_t term, leader, committed, applied;
 	_Atomic int64_t revision;
-	atomic_bool stopped;       /* no call is taken any more */
-	atomic_bool database_full; /* changes that wait for it have reached their limit */
+	atomic_bool stopped;       /* no more calls are accepted */
+	atomic_bool database_full; /* the changes that wait for the database are at their limit */
 	struct mail wake, wake_apply, stop_raft, stop_wal, stop_apply;
 
 	/* startup.c */
 	uint64_t publish_id;   /* of the entry by which this start publishes the member */
-	atomic_bool published; /* that entry is applied, and so is all that came before it */
+	atomic_bool published; /* that entry is applied, and so are all earlier ones */
 	sem_t recovered;       /* ends etcdserver_recover */
-	uint64_t progress_ns;  /* main's: when something was last seen to be applied */
+	uint64_t progress_ns;  /* main thread only: when it last saw an entry applied */
 	atomic_bool open;      /* to clients */
 	atomic_bool said_ready;
 };
 
-/* etcdserver_release closes what is open and frees s; its threads don't run. */
+/* etcdserver_release closes everything that is open, and frees s. Requires: no thread of s runs. */
 bool etcdserver_release(struct etcdserver *s);
 
-/* etcdserver_install puts a leader's snapshot of this entry in the place of all that the log has
- * built. Apply thread. */
+/* etcdserver_install replaces all state that was built from the log with the leader's snapshot at
+ * this entry. Apply thread. */
 void etcdserver_install(struct etcdserver *s, struct wal_snapshot at);
 
 /* The threads' main functions; the argument is the struct etcdserver. */
 void *etcdserver_raft_main(void *s);
 void *etcdserver_apply_main(void *s);
 
-/* startup_campaign: a lone voter has nobody to wait for. As soon as it has applied what it had
- * committed, its clock is turned forward until it campaigns, tick by tick, so that an election
- * comes about in the way it always does. startup_publish tells the others this member's name and
- * client URLs through the log. Raft thread. */
+/* startup_campaign lets a lone voter campaign without waiting for a timeout. As soon as the voter
+ * has applied its committed entries, its clock is advanced tick by tick, so the election starts in
+ * the normal way. startup_publish sends this member's name and client URLs to the others through
+ * the log. Raft thread. */
 void startup_campaign(struct etcdserver *s);
 void startup_publish(struct etcdserver *s, uint64_t now_ns);
 
-/* startup_published: an entry with this id has published what this member says of itself. Earlier
- * starts have left such entries, too. That of this one came into the log behind all that was
- * committed before: so that is applied by now. Apply thread. */
+/* startup_published is called when the entry with this id has published this member's attributes.
+ * Earlier starts have left such entries too. The entry of this start follows all entries that were
+ * committed before the start, so those are applied by then. Apply thread. */
 void startup_published(struct etcdserver *s, uint64_t id, const char *attributes);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* jobs: work that takes seconds (a snapshot, a hash of everything), each in a thread
- * of its own, which looks at the store through a view. The server waits for its jobs
- * before it ends; they ask now and then whether it wants to. */
+/* jobs: work that takes seconds, such as a snapshot or a hash of the database. Each job runs in its
+ * own thread, and reads the store through a view. The server waits for its jobs before it stops, so
+ * a job checks regularly whether the server is stopping. */
 #ifndef SERVER_ETCDSERVER_JOBS_H
 #define SERVER_ETCDSERVER_JOBS_H
 
@@ -23,15 +23,15 @@ struct jobs {
 };
 
 void jobs_init(struct jobs *j);
-/* jobs_wait waits for all that run. Requires: none is started any more. */
+/* jobs_wait waits for all running jobs. Requires: no more jobs are started. */
 void jobs_wait(struct jobs *j);
 void jobs_destroy(struct jobs *j);
 
-/* etcdserver_start_job has run(arg) called in a thread of its own.
- * Returns: false if too many are running, or the server has been stopped. */
+/* etcdserver_start_job calls run(arg) in a new thread.
+ * Returns: false if too many jobs are running, or the server has stopped. */
 bool etcdserver_start_job(struct etcdserver *s, void (*run)(void *arg), void *arg);
 
-/* A view of the store on its way: everything applied when it was asked for. */
+/* A requested view of the store. It shows everything that was applied when it was requested. */
 struct etcdserver_view {
 	struct backend_view view;
 	struct mail mail;
@@ -40,15 +40,15 @@ struct etcdserver_view {
 
 /* etcdserver_view_take asks the apply thread for a view, and waits for it.
  * Requires:   the caller is a job.
- * Ownership:  etcdserver_view_release(v).
- * Returns:    false if what is pending cannot be committed; error says why. */
+ * Ownership:  release the view with etcdserver_view_release(v).
+ * Returns:    false if the pending writes cannot be committed; error holds the reason. */
 bool etcdserver_view_take(struct etcdserver *s, struct etcdserver_view *v, char error[256]);
 void etcdserver_view_release(struct etcdserver_view *v);
 
-/* etcdserver_view_take_alone is the same while the server's threads do not run yet. */
+/* etcdserver_view_take_alone does the same before the server's threads have started. */
 bool etcdserver_view_take_alone(struct etcdserver *s, struct etcdserver_view *v, char error[256]);
 
-/* etcdserver_view_pin is the apply thread's part of it. */
+/* etcdserver_view_pin is the apply thread's part of etcdserver_view_take. */
 void etcdserver_view_pin(struct etcdserver *s, struct etcdserver_view *v);
 
 #endif

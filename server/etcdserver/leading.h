@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* leading: what the raft thread does about who leads: it hands the lead over, and says whether a
- * learner can be promoted. All is its own. */
+/* leading: transfers leadership, and decides whether a learner can be promoted. Raft thread
+ * only. */
 #ifndef SERVER_ETCDSERVER_LEADING_H
 #define SERVER_ETCDSERVER_LEADING_H
 
@@ -11,36 +11,36 @@ struct raft_thread;
 struct rpc_call;
 
 struct leading {
-	struct mail_list transfers; /* calls that wait for another leader, ... */
-	struct mail_list held;      /* ... and what others propose meanwhile */
+	struct mail_list transfers; /* calls that wait for a leadership transfer */
+	struct mail_list held;      /* other members' proposals during the transfer */
 	unsigned n_held;
-	unsigned silent_ticks; /* since another member was heard that leads */
+	unsigned silent_ticks; /* since the last message from the leader */
 };
 
-/* leading_transfer begins to hand the lead to call->id. */
+/* leading_transfer starts to transfer leadership to call->id. */
 void leading_transfer(struct raft_thread *t, struct rpc_call *call);
 
 /* leading_look answers those calls whose transfer has ended. */
 void leading_look(struct raft_thread *t);
 
-/* leading_hears: m is about to be given to raft. */
+/* Call leading_hears before m is passed to raft. */
 void leading_hears(struct leading *l, const struct raft_message *m);
 
-/* leading_takes_proposals: there is a leader, as far as raft knows at this moment, it is a member
- * still, and it is not handing the lead over. What is proposed otherwise is thrown away. Nor is it
- * silent: a leader that stands still would carry out what was sent to it when it goes on, however
- * late that is for the client. */
+/* leading_takes_proposals reports whether a proposal can be made now. Raft must know a leader that
+ * is still a member and is not transferring leadership, or the proposal would be dropped. The
+ * leader must also not be silent. A paused leader would carry out the proposal when it resumes,
+ * however late that is for the client. */
 bool leading_takes_proposals(const struct raft_thread *t);
 
-/* leading_hold keeps a proposal of another member until somebody leads again: raft would throw it
- * away, and that member would wait for nothing. Returns: false: m stays the caller's. */
+/* leading_hold keeps another member's proposal until there is a leader again. Otherwise raft would
+ * drop it, and that member would wait in vain. Returns: false if the caller still owns m. */
 bool leading_hold(struct leading *l, struct raft_message *m);
 
 /* leading_promote proposes that the learner call->id becomes a voter, if it has nearly all of the
  * log. */
 void leading_promote(struct raft_thread *t, struct rpc_call *call);
 
-/* leading_stop frees what is held. */
+/* leading_stop frees the held proposals. */
 void leading_stop(struct leading *l);
 
 #endif

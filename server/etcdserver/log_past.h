@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* log_past: whether the logs of two members can belong together.
+/* log_past: checks whether the logs of two members can belong together.
  *
- * Members that were set back to an older state go on with other entries than those that they have
- * forgotten. If the terms are the same by chance, raft takes the new entries for the old ones, and
- * members hold different data for good. So members tell each other, when they connect, sums of the
- * committed writes: between two entries that both members have, both sums must grow alike.
+ * Members that were reset to an older state write new entries in place of the entries that they
+ * have lost. If the terms are the same by chance, raft mistakes the new entries for the old ones,
+ * and the members' data differs forever. So members exchange sums of the committed writes when they
+ * connect. Between two entries that both members have, both sums must grow by the same amount.
  *
- * Members also tell the revision that their cluster began with, its origin: 1, or that of a
- * snapshot. One that was restored beside others that were not has another origin.
+ * Members also exchange their origin: the revision at which their cluster began. It is 1, or the
+ * revision of a snapshot. If only one of two members was restored, their origins differ.
  *
- * Members are apart only if they must hold different data. What one of them does not know is not
- * compared: the origin of a member that was added later or began with an earlier release, and
- * entries that are not in memory. */
+ * Two members conflict only if their data must differ. Values that one of them does not know are
+ * not compared. These are the origin of a member that was added later or began with an earlier
+ * release, and entries that are not in memory. */
 #ifndef SERVER_ETCDSERVER_LOG_PAST_H
 #define SERVER_ETCDSERVER_LOG_PAST_H
 
@@ -22,9 +22,9 @@
 #include "raft/raft.h"
 
 struct log_past {
-	int64_t origin; /* 0: unknown; set before others are there */
+	int64_t origin; /* 0: unknown; set before other threads run */
 	pthread_mutex_t lock;
-	raft_index first; /* sums[0] is the one up to this entry, from anywhere */
+	raft_index first; /* sums[0] is the sum up to this entry; its start value is arbitrary */
 	uint32_t *sums;
 	size_t n, cap; /* n is 0 only before log_past_begin */
 };
@@ -32,21 +32,20 @@ struct log_past {
 void log_past_init(struct log_past *p);
 void log_past_destroy(struct log_past *p);
 
-/* log_past_begin: the log begins behind this entry, and nothing is known of what was before. */
+/* log_past_begin starts the log after entry `at`. Nothing is known about earlier entries. */
 void log_past_begin(struct log_past *p, raft_index at);
 
-/* log_past_add: these entries are committed, in order. Those that are known already are left out.
- */
+/* log_past_add adds committed entries, in order. It skips entries that it knows already. */
 void log_past_add(struct log_past *p, const struct raft_entry *ents, size_t n);
 
-/* log_past_cut forgets what is before this entry. */
+/* log_past_cut forgets the entries before `at`. */
 void log_past_cut(struct log_past *p, raft_index at);
 
-/* log_past_tell gives a text for other members: "ORIGIN INDEX:SUM INDEX:SUM ...", in hexadecimal.
- * Most sums are of late entries. Any thread. Ownership: the caller frees it. */
+/* log_past_tell returns a text for other members: "ORIGIN INDEX:SUM INDEX:SUM ...", in hexadecimal.
+ * Most sums are of recent entries. Any thread. Ownership: the caller frees the text. */
 char *log_past_tell(struct log_past *p);
 
-/* log_past_fits tells whether another member that says this can have the same log. Any thread. */
+/* log_past_fits reports whether the member that sent `theirs` can have the same log. Any thread. */
 bool log_past_fits(struct log_past *p, const char *theirs);
 
 #endif

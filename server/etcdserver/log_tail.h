@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* log_tail: the part of the log that is in memory: what is not applied yet, and how much more for
- * members that are behind. All but `outdated` is the raft thread's. */
+/* log_tail: the part of the log that is in memory. It holds the entries that are not applied yet,
+ * and some older ones for slow members. Raft thread only, except for `outdated`. */
 #ifndef SERVER_ETCDSERVER_LOG_TAIL_H
 #define SERVER_ETCDSERVER_LOG_TAIL_H
 
@@ -16,25 +16,26 @@ struct log_tail {
 	const struct config *cfg;
 	struct membership *members;
 	struct raft_memory_storage *storage;
-	raft_index compacted;         /* it begins behind this entry */
+	raft_index compacted;         /* the log begins after this entry */
 	uint64_t bytes_since_compact; /* of applied entries */
-	unsigned snapshots_sent;      /* that are under way: the log behind them has to stay, ... */
-	uint64_t keep_until_ns;       /* ... and for a while after them */
-	/* Up to here the log may hold what older members do not know. */
+	unsigned snapshots_sent;      /* in progress; the log after them must be kept */
+	uint64_t keep_until_ns;       /* keep the log until then, after a snapshot has ended */
+	/* Up to this index, the log may hold entries that older members do not know. */
 	_Atomic raft_index outdated;
-	struct log_past past; /* of what is applied */
+	struct log_past past; /* of the applied entries */
 };
 
-/* log_tail_begin: the log in memory begins behind this entry; it may have applied ones already. */
+/* log_tail_begin starts the log in memory after entry `at`. It may hold applied entries already. */
 void log_tail_begin(struct log_tail *t, raft_index at);
 
-/* log_tail_applied: these entries are applied. It cuts the log, if that is worth while. */
+/* log_tail_applied records that these entries are applied, and compacts the log if that pays
+ * off. */
 void log_tail_applied(struct log_tail *t, const struct raft_entries *applied);
 
-/* log_tail_snapshot_ended: a snapshot is sent, or given up. */
+/* Call log_tail_snapshot_ended when sending a snapshot has succeeded or failed. */
 void log_tail_snapshot_ended(struct log_tail *t);
 
-/* log_tail_payload gives the bytes that entries carry. */
+/* log_tail_payload returns the total size of the entries' payloads, in bytes. */
 size_t log_tail_payload(const struct raft_entries *ents);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* mail_list: mails that wait in one thread, in the order in which they came. Zeroed, it is empty.
- * To look through one, copy and empty it, take each mail, and add what stays. */
+/* mail_list: a queue of mails inside one thread, in order of arrival. A zeroed list is empty. To
+ * filter a list, copy and empty it, take each mail from the copy, and add back those to keep. */
 #ifndef SERVER_ETCDSERVER_MAIL_LIST_H
 #define SERVER_ETCDSERVER_MAIL_LIST_H
 
@@ -19,7 +19,7 @@ static inline void mail_list_add(struct mail_list *l, struct mail *m)
 	l->end = &m->next;
 }
 
-/* mail_list_take takes out the first. Returns: NULL if there is none. */
+/* mail_list_take removes and returns the first mail; NULL if the list is empty. */
 static inline struct mail *mail_list_take(struct mail_list *l)
 {
 	struct mail *m = l->first;
@@ -29,7 +29,7 @@ static inline struct mail *mail_list_take(struct mail_list *l)
 	return m;
 }
 
-/* mail_list_empty empties l. Returns: what was in it. */
+/* mail_list_empty empties l. Returns: its former contents. */
 static inline struct mail_list mail_list_empty(struct mail_list *l)
 {
 	struct mail_list all = *l;

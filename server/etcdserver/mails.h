@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* mails: what the raft, WAL and apply threads send each other. */
+/* mails: the messages between the raft, WAL and apply threads. */
 #ifndef SERVER_ETCDSERVER_MAILS_H
 #define SERVER_ETCDSERVER_MAILS_H
 
@@ -15,13 +15,13 @@ enum mail_kind {
 	MAIL_PROPOSAL,  /* struct proposal */
 	MAIL_READ,      /* struct rpc_call: linearizable */
 	MAIL_SAVED,     /* struct work, back from the WAL thread */
-	MAIL_NOT_SAVED, /* the same, of what could not be saved */
+	MAIL_NOT_SAVED, /* the same, if saving failed */
 	MAIL_APPLIED,   /* struct work, back from the apply thread */
 	MAIL_PEER,      /* struct peers_letter, from another member */
-	MAIL_SENT,      /* struct peers_letter, sent to one */
-	MAIL_SILENCE,   /* struct notice: nothing goes to the other members any more */
-	MAIL_TRANSFER,  /* struct rpc_call: to hand the lead to its id */
-	MAIL_PROMOTE,   /* struct rpc_call: to make a voter of its id */
+	MAIL_SENT,      /* struct peers_letter, after it was sent */
+	MAIL_SILENCE,   /* struct notice: send nothing more to other members */
+	MAIL_TRANSFER,  /* struct rpc_call: transfer leadership to its id */
+	MAIL_PROMOTE,   /* struct rpc_call: make the member with its id a voter */
 	/* to the WAL thread */
 	MAIL_SAVE,     /* struct work: a MsgStorageAppend */
 	MAIL_SNAPSHOT, /* struct snapshot_mark: the store is durable up to here */
@@ -30,20 +30,20 @@ enum mail_kind {
 	MAIL_APPLY,    /* struct work: a MsgStorageApply */
 	MAIL_READ_AT,  /* struct read_batch */
 	MAIL_READ_NOW, /* struct rpc_call: serializable */
-	MAIL_VIEW,     /* struct etcdserver_view: of what is applied by now */
-	MAIL_INSTALL,  /* struct install: another state takes the place of this one */
+	MAIL_VIEW,     /* struct etcdserver_view: of everything applied so far */
+	MAIL_INSTALL,  /* struct install: replace the state with a snapshot */
 	/* to any of them */
-	MAIL_WAKE, /* struct mail: look at what the server's state is now */
-	MAIL_STOP, /* struct mail: finish what came before, then end */
+	MAIL_WAKE, /* struct mail: check the server's state again */
+	MAIL_STOP, /* struct mail: finish the earlier mails, then stop */
 };
 
-/* Its sender waits until it is read. */
+/* A mail whose sender waits until it is read. */
 struct notice {
 	struct mail mail;
 	sem_t read;
 };
 
-/* mails_notify sends a notice, and waits until all that came before is dealt with. */
+/* mails_notify sends a notice, and waits until the receiver has handled all earlier mails. */
 static inline void mails_notify(struct mailbox *to, struct notice *n, enum mail_kind kind)
 {
 	n->mail.kind = (int)kind;
@@ -54,13 +54,13 @@ static inline void mails_notify(struct mailbox *to, struct notice *n, enum mail_
 	sem_destroy(&n->read);
 }
 
-/* A message of raft to one of its storage threads, on its way there and back. */
+/* A message from raft to one of its storage threads. The same struct is sent back. */
 struct work {
 	struct mail mail;
 	struct raft_message m;
-	bool sync; /* to be saved: it has to be on disk before anybody is told */
-	/* Calls whose change of the members is applied here: they are answered when
-	 * raft has applied it, too, and takes another one. */
+	bool sync; /* it must be on disk before any response is sent */
+	/* Calls whose membership change is applied by this work. They are answered when raft has
+	 * applied the change too, and accepts the next one. */
 	struct mail_list answers;
 };
 
@@ -70,7 +70,7 @@ static inline void work_free(struct work *w)
 	free(w);
 }
 
-/* A snapshot of a leader, which the log goes on behind. */
+/* A snapshot from the leader. The log continues after it. */
 struct install {
 	struct notice notice;
 	struct wal_snapshot at;

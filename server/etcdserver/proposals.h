@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* proposals: what calls, and this member itself, want to have in the log, until raft has taken it.
- * All is the raft thread's. */
+/* proposals: holds the requests of calls, and of this member itself, until raft accepts them. Raft
+ * thread only. */
 #ifndef SERVER_ETCDSERVER_PROPOSALS_H
 #define SERVER_ETCDSERVER_PROPOSALS_H
 
@@ -11,10 +11,10 @@ struct raft_thread;
 
 struct proposal {
 	struct mail mail;
-	uint64_t id; /* of the call that waits for it; 0: nobody does */
+	uint64_t id; /* of the call that waits for it; 0: none */
 	uint64_t deadline_ns;
 	bool conf_change;  /* data is an encoded raft_conf_change */
-	raft_term only_in; /* not 0: it makes sense only if this member leads in this term */
+	raft_term only_in; /* if not 0, propose it only as the leader of this term */
 	struct raft_buf *data;
 };
 
@@ -23,12 +23,12 @@ struct proposals {
 	size_t unsaved_bytes;     /* of the entries that the WAL thread has */
 };
 
-/* proposals_advance gives raft those that wait, if it takes any now.
- * Requires: proposals_expire has been called since the time of one of them was up. */
+/* proposals_advance passes the waiting proposals to raft, if raft accepts proposals now.
+ * Requires: proposals_expire has removed all expired proposals. */
 void proposals_advance(struct raft_thread *t, uint64_t now_ns);
 
-/* proposals_expire forgets those whose time is up, and answers the calls that wait for them.
- * *next_ns: the earliest deadline of the others, if it is earlier than what was there. */
+/* proposals_expire drops the expired proposals, and answers their calls. It lowers *next_ns to the
+ * earliest remaining deadline. */
 void proposals_expire(struct raft_thread *t, uint64_t now_ns, uint64_t *next_ns);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of the raft thread: the RawNode, and all that waits for it. The parts have headers of
- * their own. */
+/* The state of the raft thread: the RawNode, and everything that waits for it. Each part has its
+ * own header. */
 #ifndef SERVER_ETCDSERVER_RAFT_THREAD_H
 #define SERVER_ETCDSERVER_RAFT_THREAD_H
 
@@ -20,7 +20,7 @@
 struct raft_thread {
 	struct etcdserver *server;
 	struct peers *peers;
-	struct wait *wait, *hashing; /* calls, for an entry to be applied, and for a password */
+	struct wait *wait, *hashing; /* calls that wait for an entry, and for a password hash */
 	struct mailbox *apply;       /* the apply thread's */
 
 	pthread_t thread;
@@ -39,8 +39,8 @@ struct raft_thread {
 	raft_index first_commit; /* to be applied before a lone voter campaigns */
 	bool fast_forwarded;     /* a lone voter has campaigned, or there are other voters */
 	uint64_t next_publish_ns;
-	struct raft_hard_state handed_out; /* the last that went to the WAL thread */
-	raft_index stable;                 /* the last entry that raft was told is saved, ... */
+	struct raft_hard_state handed_out; /* the last one sent to the WAL thread */
+	raft_index stable;                 /* the last entry reported to raft as saved */
 	raft_term stable_term, stable_said_in;
 	bool stopping;
 };

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* reads: linearizable reads, until the index is known at which they can be carried out. All is the
- * raft thread's. */
+/* reads: holds linearizable reads until their read index is known. Raft thread only. */
 #ifndef SERVER_ETCDSERVER_READS_H
 #define SERVER_ETCDSERVER_READS_H
 
@@ -12,8 +11,8 @@ struct raft_thread;
 
 struct reads {
 	struct mail_list next;       /* calls that will share the next ReadIndex */
-	struct mail_list confirming; /* those that the one under way is for */
-	uint64_t id, retry_ns;       /* of that one */
+	struct mail_list confirming; /* calls of the ReadIndex in progress */
+	uint64_t id, retry_ns;       /* of that ReadIndex */
 	raft_term committed_term;    /* of the last entry handed to the apply thread */
 };
 
@@ -22,17 +21,18 @@ struct read_batch {
 	struct mail mail;
 	raft_index index;
 	struct mail_list calls;
-	struct read_batch *next; /* the apply thread's list of those that wait */
+	struct read_batch *next; /* in the apply thread's list of waiting batches */
 };
 
-/* reads_advance asks raft for the index of those that wait, or again if there was no answer. */
+/* reads_advance asks raft for a read index for the waiting calls, or retries an unanswered
+ * request. */
 void reads_advance(struct raft_thread *t, uint64_t now_ns);
 
-/* reads_confirmed: raft has given the index. They go on to the apply thread. */
+/* reads_confirmed passes the calls to the apply thread when raft has returned their index. */
 void reads_confirmed(struct raft_thread *t, const struct raft_read_state *rs);
 
-/* reads_expire answers those whose time is up. *next_ns: the earliest deadline of the others, if it
- * is earlier than what was there. */
+/* reads_expire answers the calls whose deadline has passed. It lowers *next_ns to the earliest
+ * remaining deadline. */
 void reads_expire(struct reads *r, uint64_t now_ns, uint64_t *next_ns);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* server_metrics: what is counted here once for each member, or kind of request. */
+/* server_metrics: the metrics that are counted per member or per kind of request. */
 #ifndef SERVER_ETCDSERVER_SERVER_METRICS_H
 #define SERVER_ETCDSERVER_SERVER_METRICS_H
 
@@ -10,17 +10,17 @@
 
 struct peers;
 
-/* server_metrics_applied: what a request in the log asked for took so long. The apply thread. */
+/* server_metrics_applied records how long it took to apply a request. Apply thread. */
 void server_metrics_applied(
 	const Etcdserverpb__InternalRaftRequest *r, enum rpc_error err, uint64_t took_ns);
 
-/* server_metrics_range: a range that was read since begin_ns. Any thread. */
+/* server_metrics_range records a range read that started at begin_ns. Any thread. */
 void server_metrics_range(enum rpc_error err, uint64_t begin_ns);
 
-/* server_metrics_promotion: what came of a learner's promotion by this member, which leads. */
+/* server_metrics_promotion records the result of a learner's promotion, on the leader. */
 void server_metrics_promotion(enum rpc_error err);
 
-/* A snapshot that one member gives another: begun, and over. Any thread. */
+/* These record the start and the end of a snapshot transfer between members. Any thread. */
 enum server_metrics_way { SNAPSHOT_SENT, SNAPSHOT_RECEIVED };
 void server_metrics_snapshot_begin(enum server_metrics_way way, raft_id other);
 void server_metrics_snapshot_end(
@@ -31,11 +31,11 @@ void server_metrics_snapshot_end(
 struct peer_metrics {
 	struct peer_metrics_one *others;
 	struct net_timer probe;
-	struct question question; /* how long they take to answer */
+	struct question question; /* measures the round trip to each member */
 };
 
-/* All in net's thread. While others say anything, they are also asked how long they take to
- * answer. The last two are called by rafthttp, with the struct peers. */
+/* These run in net's thread. While messages arrive from other members, their round-trip times are
+ * measured too. rafthttp calls the last two functions, with the struct peers. */
 void peer_metrics_end(struct peers *p);
 void peer_metrics_received(struct peers *p, const struct raft_message *m);
 void peer_metrics_done(struct peers *p, const struct raft_message *m);
@@ -43,7 +43,7 @@ void peer_metrics_lost(struct peers *p, raft_id id);
 void peer_metrics_disconnected(void *p, raft_id id);
 void peer_metrics_garbled(void *p, raft_id from);
 
-/* When a leader has sent each member its last heartbeat. */
+/* When the leader last sent a heartbeat to each member. */
 struct heartbeat_times {
 	raft_term term;
 	size_t n;
@@ -53,8 +53,8 @@ struct heartbeat_times {
 	} to[RAFT_MAX_MEMBERS];
 };
 
-/* peer_metrics_heartbeat: the leader sends one, and counts it if it is late: that is what makes
- * others stand for election. The raft thread. */
+/* peer_metrics_heartbeat is called when the leader sends a heartbeat. It counts late heartbeats,
+ * because they make other members start elections. Raft thread. */
 void peer_metrics_heartbeat(
 	struct heartbeat_times *times, const struct raft_message *m, uint64_t interval_ns);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The WAL thread: makes what raft wants saved durable, and says so. All that
- * has arrived while the last sync ran goes to the disk together. */
+/* The WAL thread makes raft's entries and state durable, and reports back to raft. Everything that
+ * arrives during one sync is written together with the next. */
 #ifndef SERVER_ETCDSERVER_WAL_THREAD_H
 #define SERVER_ETCDSERVER_WAL_THREAD_H
 
@@ -21,11 +21,11 @@ struct wal_thread {
 	struct mailbox inbox;
 	struct wal *wal;
 	atomic_bool failing; /* nothing can be acknowledged at present */
-	bool refused;        /* entries that make no sense, which was logged */
+	bool refused;        /* entries were out of order, and that was logged */
 	bool gave_up;        /* the server stops, and nothing is saved any more */
-	raft_index taken_up; /* of the last snapshot of a leader */
-	unsigned saves;      /* of the last batch, ... */
-	uint64_t taken_ns;   /* ... and when that was taken */
+	raft_index taken_up; /* index of the last snapshot from a leader */
+	unsigned saves;      /* number of saves in the last batch */
+	uint64_t taken_ns;   /* when that batch was taken from the mailbox */
 };
 
 /* The thread's main function; the argument is its struct wal_thread. */

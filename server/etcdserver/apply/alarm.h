@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* alarm: which member has raised which alarm (etcd's api/v3alarm). Alarms come and
- * go through the log: the apply thread changes them; any thread may ask. They are
- * kept in the backend's bucket `alarm`, an encoded AlarmMember as the key of each. */
+/* alarm: which member has raised which alarm (etcd's api/v3alarm). Alarms are raised and cleared
+ * through the log. The apply thread changes them, and any thread may read them. They are stored in
+ * the backend's bucket `alarm`: each key is an encoded AlarmMember. */
 #ifndef SERVER_ETCDSERVER_ALARM_H
 #define SERVER_ETCDSERVER_ALARM_H
 
@@ -13,8 +13,7 @@
 
 #include "server/mvcc/backend.h"
 
-/* The kinds are those of etcdserverpb.AlarmType; others can be raised, too, and
- * mean nothing. */
+/* The kinds are those of etcdserverpb.AlarmType. Other kinds can be raised, but have no effect. */
 struct alarm {
 	uint64_t member;
 	uint32_t kind;
@@ -30,17 +29,16 @@ struct alarms {
 void alarms_init(struct alarms *a);
 void alarms_free(struct alarms *a);
 
-/* alarms_load reads what b has, and forgets what was known before. */
+/* alarms_load replaces the alarms in memory with those stored in b. */
 void alarms_load(struct alarms *a, struct backend *b);
 
-/* alarms_raise adds one and writes it to b. Returns: false if it was there. */
+/* alarms_raise adds an alarm and writes it to b. Returns: false if it was raised already. */
 bool alarms_raise(struct alarms *a, struct backend *b, struct alarm alarm);
-/* alarms_clear removes one. Returns: false if it was not there. */
+/* alarms_clear removes an alarm. Returns: false if it was not raised. */
 bool alarms_clear(struct alarms *a, struct backend *b, struct alarm alarm);
 
-/* alarms_list copies those of this kind, or all if kind is 0, and leaves room for
- * one more behind them.
- * Ownership: the caller frees *list. Returns: how many there are. */
+/* alarms_list copies the alarms of this kind, or all if kind is 0. The list has room for one more.
+ * Ownership: the caller frees *list. Returns: the number of alarms. */
 size_t alarms_list(struct alarms *a, uint32_t kind, struct alarm **list);
 
 #endif

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* applier: what a committed entry does to the stores, and what is answered
- * (etcd's applierV3). Everything here runs in the apply thread, but for the rest of a long read.
+/* applier: applies a committed entry to the stores and builds the answer (etcd's applierV3).
+ * Everything here runs in the apply thread, except the rest of a long read.
  *
- * Each service has a file of its own: kv_apply.h, and so on; applier_apply()
- * knows which request is whose. */
+ * Each service has its own file, such as kv_apply.h. applier_apply() passes each request to the
+ * right one. */
 #ifndef SERVER_ETCDSERVER_APPLIER_H
 #define SERVER_ETCDSERVER_APPLIER_H
 
@@ -31,47 +31,47 @@ struct applier {
 	struct etcdserver *server;
 	struct kvstore *kv;
 	struct lessor *lessor;   /* NULL: there are no leases */
-	struct auth_store *auth; /* NULL: nobody is asked who they are */
+	struct auth_store *auth; /* NULL: users are not checked */
 	struct alarms *alarms;   /* NULL: there are none */
 	struct backend *backend; /* for members and alarms */
 	struct membership *members;
-	uint64_t index;      /* of the entry that is applied */
+	uint64_t index;      /* of the entry being applied */
 	struct arena *arena; /* for answers under construction; reset by the caller */
 	/* For the header of each answer, besides the revision. */
 	uint64_t cluster_id, member_id, term;
-	bool may_leave_rest; /* the caller knows what to do with a reply->rest */
-	bool outdates;       /* set by applying: older members do not know what came before */
+	bool may_leave_rest; /* the caller can handle a reply->rest */
+	bool outdates;       /* set by applying: older members can't read earlier entries */
 };
 
-/* The rest of a long read, when its keys are found: any thread can do it, while the store goes on.
- */
+/* The rest of a long read, after its keys are found. Any thread can do this work while the store
+ * continues to change. */
 struct applier_rest {
-	struct applier a; /* a copy of whose work it is, with this arena */
+	struct applier a; /* a copy of the original applier, with this arena */
 	struct arena arena;
-	/* Makes the answer; frees the rest. */
+	/* Builds the answer and frees the rest. */
 	void (*run)(struct applier_rest *rest, struct applier_reply *reply);
 };
 
-/* applier_pack completes the header, which belongs to resp, and encodes resp.
- * Its revision is the caller's to fill in. It does nothing if nobody waits (reply is NULL). */
+/* applier_pack completes the header of resp and encodes resp. The caller fills in the header's
+ * revision. It does nothing if no client waits (reply is NULL). */
 void applier_pack(const struct applier *a, Etcdserverpb__ResponseHeader *header,
 	const ProtobufCMessage *resp, struct applier_reply *reply);
 
-/* applier_answer does both: *header, which is a field of resp, becomes one with the revision of the
- * store. */
+/* applier_answer sets *header, a field of resp, to a header with the store's revision. Then it
+ * calls applier_pack. */
 void applier_answer(struct applier *a, Etcdserverpb__ResponseHeader **header,
 	const ProtobufCMessage *resp, struct applier_reply *reply);
 
-/* applier_done answers with a header and nothing else, unless err is an error. Many responses are
- * no more than that, and then equal on the wire. Returns: err. */
+/* applier_done answers with only a header, unless err is an error. Many responses consist of a
+ * header alone, so they are the same on the wire. Returns: err. */
 enum rpc_error applier_done(struct applier *a, enum rpc_error err, struct applier_reply *reply);
 
-/* applier_apply does what r asks for.
+/* applier_apply carries out the request r.
  *
- * Ownership:  the caller frees reply->data; reply is NULL if nobody waits for the
- *             answer, as when the log is replayed.
- * Returns:    RPC_OK and *reply, or what is wrong: then nothing has changed.
- *             *known: false if this version does not know the request. */
+ * Ownership:  the caller frees reply->data. reply is NULL if no client waits for the answer, as
+ *             when the log is replayed.
+ * Returns:    RPC_OK and *reply, or an error. After an error, nothing has changed. *known is false
+ *             if this version does not know the request. */
 enum rpc_error applier_apply(struct applier *a, const Etcdserverpb__InternalRaftRequest *r,
 	struct applier_reply *reply, bool *known);
 

@@ -15,17 +15,17 @@ struct apply_thread {
 	pthread_t thread;
 	struct mailbox inbox;
 	struct arena requests, replies;
-	struct read_batch *waiting;   /* for an index that is not applied yet, ... */
-	uint64_t waiting_due_ns;      /* ... and when the first of them waits no longer */
-	struct mail_list answers;     /* for the struct work under way */
-	struct mail_list compactions; /* calls that wait for a physical compaction, ... */
-	struct mail_list disarmed;    /* ... and for what becomes of a full disk */
-	raft_index done;              /* in the store before this run: raft begins behind it */
-	raft_index snapshot;          /* of the last record in the WAL, or under way to it */
-	uint64_t unmarked_bytes;      /* of entries applied since */
-	struct wal_snapshot marking;  /* to be recorded when the store is durable, ... */
-	atomic_bool marking_waits;    /* ... which it is not yet */
-	bool mark_now;                /* however little has been applied */
+	struct read_batch *waiting;   /* reads whose index is not applied yet */
+	uint64_t waiting_due_ns;      /* when the first of these reads times out */
+	struct mail_list answers;     /* for the current struct work */
+	struct mail_list compactions; /* calls that wait for a physical compaction */
+	struct mail_list disarmed;    /* calls that wait to learn if the disk is still full */
+	raft_index done;              /* applied before this start; raft begins after it */
+	raft_index snapshot;          /* index of the last snapshot record sent to the WAL */
+	uint64_t unmarked_bytes;      /* size of the entries applied since then */
+	struct wal_snapshot marking;  /* to be recorded when the store is durable */
+	atomic_bool marking_waits;    /* the store is not durable up to `marking` yet */
+	bool mark_now;                /* record a snapshot even if little was applied */
 	raft_term last_term;
 	struct lease_rounds leases;
 	struct auto_compact auto_compact;

@@ -9,8 +9,8 @@
  * revision alone. */
 Etcdserverpb__ResponseHeader *kv_apply_new_header(struct applier *a, int64_t rev);
 
-/* kv_apply_pairs makes the pairs of an answer, in the arena; they borrow keys and values.
- * kv_apply_error is what clients call the store's errors. */
+/* kv_apply_pairs builds the pairs of an answer in the arena. They borrow keys and values.
+ * kv_apply_error converts an error of the store to the error that clients see. */
 Mvccpb__KeyValue **kv_apply_pairs(struct applier *a, const struct mvcc_kv *kvs, size_t n);
 enum rpc_error kv_apply_error(enum mvcc_error err);
 

@@ -9,9 +9,9 @@
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 #include "server/mvcc/kvstore.h"
 
-/* kv_sort sorts n pairs by target. Where it is the same, the order is etcd's, too:
- * with a limit it decides who is in the answer. For that the pairs must come in the
- * order of their keys. */
+/* kv_sort sorts n pairs by target. Pairs with equal targets get the same order as in etcd, because
+ * with a limit this order decides which pairs are in the answer.
+ * Requires: the pairs are sorted by key. */
 void kv_sort(struct mvcc_kv *kvs, size_t n, Etcdserverpb__RangeRequest__SortTarget target,
 	bool descending);
 

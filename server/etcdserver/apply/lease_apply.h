@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* lease_apply: what the requests of the Lease service do, and what is answered;
- * and the part of the apply thread that has leases run out. Everything here runs
- * in the apply thread. */
+/* lease_apply: applies and answers the requests of the Lease service, and revokes expired leases.
+ * Everything here runs in the apply thread. */
 #ifndef SERVER_ETCDSERVER_LEASE_APPLY_H
 #define SERVER_ETCDSERVER_LEASE_APPLY_H
 
@@ -11,29 +10,30 @@
 enum rpc_error lease_apply_grant(
 	struct applier *a, const Etcdserverpb__LeaseGrantRequest *r, struct applier_reply *reply);
 
-/* lease_apply_revoke deletes the keys of the lease, in one revision, and it. */
+/* lease_apply_revoke deletes the lease, and all its keys in one revision. */
 enum rpc_error lease_apply_revoke(
 	struct applier *a, const Etcdserverpb__LeaseRevokeRequest *r, struct applier_reply *reply);
 
 enum rpc_error lease_apply_checkpoint(struct applier *a,
 	const Etcdserverpb__LeaseCheckpointRequest *r, struct applier_reply *reply);
 
-/* lease_apply_exists tells whether a key may be put with this lease; 0 may. */
+/* lease_apply_exists reports whether a key may be put with this lease. Lease 0 is always
+ * allowed. */
 bool lease_apply_exists(const struct applier *a, int64_t lease);
 
 struct lease_rounds {
 	struct etcdserver *server;
 	struct lessor *lessor;
-	uint64_t last_ns; /* when leases were last looked through */
-	uint64_t term;    /* in which this member began to look after them */
+	uint64_t last_ns; /* when leases were last checked for expiry */
+	uint64_t term;    /* in which this member began to check them */
 };
 
-/* lease_apply_leading is called at the first entry of a term: the leader has all
- * leases begin anew, with everything applied that came before. */
+/* lease_apply_leading is called at the first entry of a term, when all earlier entries are applied.
+ * The leader then restarts the time of all leases. */
 void lease_apply_leading(struct lease_rounds *l, uint64_t term);
 
-/* lease_apply_tick proposes to revoke what has run out, now and then, if this
- * member leads. lease_apply_due_ns is when it has something to do. */
+/* lease_apply_tick periodically proposes to revoke expired leases, if this member leads.
+ * lease_apply_due_ns returns when to call it next. */
 void lease_apply_tick(struct lease_rounds *l, uint64_t now_ns);
 uint64_t lease_apply_due_ns(const struct lease_rounds *l);
 

@@ -1,37 +1,37 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* member_apply: what a committed change of the members does, and what is answered. */
+/* member_apply: applies a committed membership change, and builds the answer. */
 #ifndef SERVER_ETCDSERVER_MEMBER_APPLY_H
 #define SERVER_ETCDSERVER_MEMBER_APPLY_H
 
 #include "raft/raft.h"
 #include "server/etcdserver/apply/applier.h"
 
-/* member_apply makes the change; reply (NULL: nobody waits) gets the encoded response
- * of the method that proposes such a change.
+/* member_apply makes the change. reply gets the encoded response of the method that proposes such a
+ * change. It is NULL if no client waits.
  *
  * Ownership:  the caller frees reply->data.
- * Returns:    RPC_OK, or why it is refused: then nothing has changed. *known: false if
+ * Returns:    RPC_OK, or why the change is refused; then nothing has changed. *known is false if
  *             this version does not know the change. */
 enum rpc_error member_apply(struct applier *a, const struct raft_conf_change *cc,
 	struct applier_reply *reply, bool *known);
 
-/* member_apply_version notes which version the cluster speaks from now on; one that this server
- * does not speak ends the process. After an older one (a->outdates), nobody gets the log before any
- * more: a member that joins would meet in it what it does not know. member_apply_attributes notes
- * what a member says of itself. */
+/* member_apply_version records the new cluster version. If this server does not support that
+ * version, the process exits. After a change to an older version (a->outdates), the earlier log is
+ * no longer sent to other members: a member that joins could find entries in it that it does not
+ * know. member_apply_attributes records the attributes that a member publishes. */
 void member_apply_version(struct applier *a, const char *version);
 void member_apply_attributes(struct applier *a, const Etcdserverpb__ClusterMemberAttrSetRequest *r);
 
-/* member_apply_downgrade begins or ends a downgrade of the cluster; reply gets the encoded
- * DowngradeResponse, as above. Whether it can be was asked before it came into the log. */
+/* member_apply_downgrade starts or ends a downgrade of the cluster. reply gets the encoded
+ * DowngradeResponse, as above. The request was checked before it went into the log. */
 enum rpc_error member_apply_downgrade(struct applier *a,
 	const Etcdserverpb__DowngradeInfoSetRequest *r, struct applier_reply *reply);
 
-/* member_apply_check_downgrade tells whether the cluster can be downgraded to target: to the minor
- * version before its own, if that knows of downgrades. */
+/* member_apply_check_downgrade checks whether the cluster can be downgraded to target. The target
+ * must be the previous minor version, and that version must support downgrades. */
 enum rpc_error member_apply_check_downgrade(struct applier *a, const char *target);
 
-/* member_apply_reply_downgrade answers with this version of the cluster: "3.6" of "3.6.0". */
+/* member_apply_reply_downgrade answers with this cluster version, shortened: "3.6" for "3.6.0". */
 void member_apply_reply_downgrade(
 	struct applier *a, const char *version, struct applier_reply *reply);
 

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* corrupt: do all members hold the same? They compare hashes of their keys (hash_kv.h), as etcd's
- * do, over GET /members/hashkv on the peer port, and whose data is wrong gets the alarm CORRUPT,
- * which stops all writes until somebody has looked into it. When:
+/* corrupt: checks that all members hold the same data. As in etcd, members compare hashes of their
+ * keys (hash_kv.h) through GET /members/hashkv on the peer port. A member with wrong data gets the
+ * alarm CORRUPT, which stops all writes until an operator has dealt with it. There are three
+ * checks:
  *
- * - at a start, a member with data compares it with the others' before it serves anybody, and
- *   does not start if it differs (--feature-gates=InitialCorruptCheck=true);
- * - now and then, the leader compares what all have (--corrupt-check-time);
- * - after compactions, the leader compares what they have met, and the majority tells who is
- *   wrong (--feature-gates=CompactHashCheck=true, --compact-hash-check-time).
+ * - At startup, a member that has data compares it with the others' before it serves clients. It
+ *   does not start if the data differs (--feature-gates=InitialCorruptCheck=true).
+ * - Periodically, the leader compares the data of all members (--corrupt-check-time).
+ * - After compactions, the leader compares the hashes that they computed. The majority decides
+ *   which member is wrong (--feature-gates=CompactHashCheck=true, --compact-hash-check-time).
  *
  * corrupt_judge.h has the rules. */
 #ifndef SERVER_ETCDSERVER_CORRUPT_H
@@ -23,15 +24,15 @@ struct peers;
 
 struct corrupt {
 	struct net_timer now_and_then, compactions;
-	atomic_bool under_way; /* a check that the leader makes */
-	int64_t checked;       /* that check's: the last compaction that all agree about */
+	atomic_bool under_way; /* the leader is running a check */
+	int64_t checked;       /* owned by that check: the last compaction that all agree on */
 };
 
-/* corrupt_check_first is the check at a start: after etcdserver_connect, before etcdserver_start.
- * Returns: false if this member must not start. */
+/* corrupt_check_first is the check at startup. Call it after etcdserver_connect and before
+ * etcdserver_start. Returns: false if this member must not start. */
 bool corrupt_check_first(struct etcdserver *s);
 
-/* Begin and end the others, in net's thread. */
+/* Start and stop the other two checks, in net's thread. */
 void corrupt_begin(struct peers *p);
 void corrupt_end(struct peers *p);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* corrupt_judge: whose data is wrong, by what members say of it? Etcd's rules (its corrupt.go), and
- * its words in the log. */
+/* corrupt_judge: decides from the members' hashes whose data is wrong. The rules and the log
+ * messages are those of etcd's corrupt.go. */
 #ifndef SERVER_ETCDSERVER_CORRUPT_JUDGE_H
 #define SERVER_ETCDSERVER_CORRUPT_JUDGE_H
 
@@ -10,7 +10,7 @@
 struct corrupt_answer {
 	uint64_t member;
 	enum rpc_error
-		error; /* RPC_OK: there is a hash; RPC_COMPACTED, RPC_FUTURE_REV; any other: none */
+		error; /* RPC_OK: h is set; RPC_COMPACTED, RPC_FUTURE_REV; others: no answer */
 	struct hash_kv h;
 };
 
@@ -19,31 +19,31 @@ struct corrupt_answers {
 	size_t n;
 };
 
-/* corrupt_judge_first is for a member that starts: does its hash agree with all others that have
- * compacted as far? */
+/* corrupt_judge_first is for a starting member. It reports whether the member's hash agrees with
+ * those of all other members that have compacted to the same revision. */
 bool corrupt_judge_first(
 	uint64_t self, const struct hash_kv *own, const struct corrupt_answers *others);
 
-/* corrupt_judge_leader is for the leader: `before` is its hash of the revision that the others were
- * asked for, `after` the one it has when it has applied all that was committed by then.
- * Returns: true if somebody's data is wrong: *who. */
+/* corrupt_judge_leader is for the leader. `before` is the leader's hash of the revision that the
+ * others were asked for. `after` is its hash after it has applied all entries committed by then.
+ * Returns: true if a member's data is wrong; *who is that member. */
 bool corrupt_judge_leader(uint64_t self, const struct hash_kv *before, const struct hash_kv *after,
 	const struct corrupt_answers *others, uint64_t *who);
 
-/* corrupt_judge_behind is for the leader, too: a member has fewer revisions, and `own` is the leader's
- * hash of the member's last one. Returns: true if the member's data is wrong. */
+/* corrupt_judge_behind is for the leader, when a member has fewer revisions. `own` is the leader's
+ * hash of the member's last revision. Returns: true if the member's data is wrong. */
 bool corrupt_judge_behind(const struct hash_kv *own, const struct corrupt_answer *a);
 
 /* The outcome of comparing the hashes of a compaction. */
 enum corrupt_verdict {
-	CORRUPT_UNKNOWN, /* some have said nothing, those that have agree */
+	CORRUPT_UNKNOWN, /* some members did not answer; the others agree */
 	CORRUPT_NOBODY,
-	CORRUPT_SOME, /* those that the majority does not agree with */
-	CORRUPT_ALL   /* they differ, and there is no majority */
+	CORRUPT_SOME, /* some members differ from the majority */
+	CORRUPT_ALL   /* the hashes differ, and there is no majority */
 };
 
-/* corrupt_judge_compaction: with CORRUPT_SOME, the ids are in who, which has room for all members.
- */
+/* corrupt_judge_compaction compares the hashes of a compaction. With CORRUPT_SOME, it stores the
+ * ids of the wrong members in `who`, which must have room for all members. */
 enum corrupt_verdict corrupt_judge_compaction(uint64_t self, const struct hash_kv *own,
 	const struct corrupt_answers *others, uint64_t *who, size_t *n);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* forward: what only the leader knows (how long a lease lives, how far a learner is) is asked of it
- * by HTTP, as etcd's members do it. Where there is no leader, or it goes before it has answered,
- * the next one is asked, as long as the time allows. */
+/* forward: asks the leader over HTTP for things that only it knows, such as the remaining time of a
+ * lease or the progress of a learner. etcd's members do the same. If there is no leader, or the
+ * leader fails before it answers, the next leader is asked, until the deadline. */
 #ifndef SERVER_ETCDSERVER_FORWARD_H
 #define SERVER_ETCDSERVER_FORWARD_H
 
@@ -16,31 +16,31 @@ struct etcdserver;
 struct peers;
 
 struct forward {
-	/* The caller's, until done: path, token, body and len, of a request that may well be made
-	 * twice. */
+	/* Set by the caller and valid until done(): path, token, body and len. The request must be
+	 * safe to send twice. */
 	struct rafthttp_question question;
-	uint64_t until_ns; /* when the caller stops waiting; 0: when the server does */
+	uint64_t until_ns; /* when the caller stops waiting; 0: use the server's timeout */
 	/* Called once, in net's thread, or at once if the server has been stopped. */
 	void (*done)(struct forward *f);
 
-	/* For done(): why nobody has answered; or that this member leads itself by now, and knows
-	 * the answer; or question has a status of 200, 401, 403, 404 or 412 and what the leader
-	 * says. */
+	/* The result, for done(). Either `error` says why there is no answer. Or `here` is set:
+	 * this member leads now, and knows the answer itself. Or `question` holds the leader's
+	 * answer, with a status of 200, 401, 403, 404 or 412. */
 	enum rpc_error error;
 	bool here;
 
-	/* forward.c's */
+	/* Private to forward.c. */
 	struct net_task task;
 	struct peers *peers;
 	LIST_ENTRY(forward) link; /* while it is asked */
-	raft_id leader;           /* who is asked */
+	raft_id leader;           /* the member that is asked */
 	uint64_t deadline_ns;
 };
 
-/* forward_to_leader asks. Any thread. */
+/* forward_to_leader sends the request to the leader. Any thread. */
 void forward_to_leader(struct etcdserver *s, struct forward *f);
 
-/* Those that are under way, in struct peers. */
+/* The forwarded requests in progress; part of struct peers. */
 struct forwards {
 	struct mail_list waiting; /* for their turn, or for a leader */
 	LIST_HEAD(, forward) asked;
@@ -48,7 +48,7 @@ struct forwards {
 	struct net_timer timer;
 };
 
-/* forward_stop fails all. In net's thread. */
+/* forward_stop fails all forwarded requests. In net's thread. */
 void forward_stop(struct peers *p);
 
 #endif

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* hash_kv: what the keys of this member are at a revision, as one number, which others compare with
- * theirs (mvcc/kvstore_hash.h).
+/* hash_kv: the hash of this member's keys at a revision, which other members compare with theirs
+ * (mvcc/kvstore_hash.h).
  *
- * Each compaction leaves the hash of what it has met (etcd's hashStorage): whoever asks for such a
- * revision gets the same number before and behind it. All members compact at the same revisions, so
- * there is something to compare however many writes come (corrupt.h). */
+ * Each compaction keeps the hash of the data that it has visited (etcd's hashStorage). So a request
+ * for that revision gets the same hash before and after the compaction. All members compact at the
+ * same revisions, so they have hashes to compare even under constant writes (corrupt.h). */
 #ifndef SERVER_ETCDSERVER_HASH_KV_H
 #define SERVER_ETCDSERVER_HASH_KV_H
 
@@ -19,9 +19,9 @@ struct etcdserver;
 
 struct hash_kv {
 	uint32_t hash;
-	int64_t rev;         /* the keys are those of then, */
-	int64_t compact_rev; /* with what this compaction had left; -1: there was none */
-	int64_t store_rev;   /* that of the store now */
+	int64_t rev;         /* the revision that is hashed */
+	int64_t compact_rev; /* the last compaction before that; -1: none */
+	int64_t store_rev;   /* the store's current revision */
 };
 
 enum { HASHES_KEPT = 10 };
@@ -35,22 +35,23 @@ struct hashes {
 void hashes_init(struct hashes *h);
 void hashes_destroy(struct hashes *h);
 
-/* hashes_clear forgets them: they are of other data. */
+/* hashes_clear forgets all hashes. Call it when the data is replaced. */
 void hashes_clear(struct hashes *h);
 
-/* hashes_add keeps one, and forgets the oldest if there are too many; hashes_list copies them.
- * Returns: how many there are. Any thread. */
+/* hashes_add stores a hash, and drops the oldest if there are too many. hashes_list copies the
+ * hashes, and returns their number. Any thread. */
 void hashes_add(struct hashes *h, struct hash_kv one);
 size_t hashes_list(struct hashes *h, struct hash_kv list[HASHES_KEPT]);
 
-/* hash_kv_at finds the hash of revision rev; 0: of now. It takes as long as reading the database.
- * Requires: the caller is a job (jobs.h); alone: the server's threads do not run yet.
+/* hash_kv_at computes the hash of revision rev, or of the current revision if rev is 0. It takes as
+ * long as reading the database.
+ * Requires: the caller is a job (jobs.h). For hash_kv_alone, the server's threads do not run yet.
  * Returns:  RPC_OK, RPC_COMPACTED, RPC_FUTURE_REV, RPC_STOPPED or RPC_BACKEND_FAILED. */
 enum rpc_error hash_kv_at(struct etcdserver *s, int64_t rev, struct hash_kv *h);
 enum rpc_error hash_kv_alone(struct etcdserver *s, struct hash_kv *h);
 
-/* hash_kv_compacting has the hash made of what the compaction that has just begun will meet;
- * before: the one before it, -1: none. Apply thread. */
+/* hash_kv_compacting starts to hash the data that the compaction just started will visit. `before`
+ * is the revision of the previous compaction, or -1. Apply thread. */
 void hash_kv_compacting(struct etcdserver *s, int64_t before);
 
 #endif

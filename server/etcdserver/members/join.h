@@ -1,18 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* join: what a member without a log asks the others of its cluster, before it begins one. */
+/* join: the questions that a member without a log asks the other members before it creates its
+ * log. */
 #ifndef SERVER_ETCDSERVER_JOIN_H
 #define SERVER_ETCDSERVER_JOIN_H
 
 #include "server/config/config.h"
 #include "server/snapshot/restore_cluster.h"
 
-/* join_existing finds the member that starts here among those of a running cluster, by its peer
- * URLs, and puts that cluster's id and the member's into c, which has what --initial-cluster says.
- * Returns: NULL; or what does not fit, to be freed. */
+/* join_existing finds this member in a running cluster, by its peer URLs. c holds the contents of
+ * --initial-cluster, and gets the ids of the cluster and of this member.
+ * Returns: NULL, or an error message, which the caller frees. */
 char *join_existing(const struct config *cfg, struct restore_cluster *c);
 
-/* join_check_new asks whether the member of a new cluster has started before, and so lost its data.
- * Nobody may answer: all of them may be new.
+/* join_check_new asks whether this member of a new cluster has started before, and so has lost its
+ * data. It is no error if no member answers, since all of them may be new.
  * Returns: as above. */
 char *join_check_new(const struct config *cfg, const struct restore_cluster *c);
 

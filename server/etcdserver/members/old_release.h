@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* old_release: real etcds beside us that are too old for users. What applying a
- * request refuses is decided by each member for itself, and later releases
- * refuse more: a key that is not the user's in a transaction within a
- * transaction, or beside a lease, and a permission for no key at all. If such a
- * member lets one of these into the log, it changes the data of some members
- * and not that of others, for good. What this member is asked for it refuses
- * before; of the rest it can only warn. (By whom a request was let in the log
- * does not say, nor which release each member is: so we cannot do as the oldest
- * does, and be sure that all others of us do so, too.) */
+/* old_release: detects etcd members in the cluster whose release is too old to run with auth.
+ *
+ * Each member decides for itself whether to refuse a request when it applies it, and later releases
+ * refuse more. They also refuse a key without permission in a nested transaction or on the same
+ * lease, and a permission with no key. If an old member lets such a request into the log, only some
+ * members apply it, and their data differs forever.
+ *
+ * This member refuses such requests from its own clients before it proposes them. About the others
+ * it can only warn. It can't imitate the oldest release and be sure that all other members do the
+ * same: the log records neither which member accepted a request, nor the release of each member. */
 #ifndef SERVER_ETCDSERVER_OLD_RELEASE_H
 #define SERVER_ETCDSERVER_OLD_RELEASE_H
 
@@ -18,23 +19,23 @@
 struct etcdserver;
 
 struct old_release {
-	_Atomic uint64_t member; /* the one that is too old; 0: none is known */
-	atomic_uint release;     /* its own, as 3004023 */
-	_Atomic uint64_t told;   /* the member that was warned of last */
+	_Atomic uint64_t member; /* the member that is too old; 0: none is known */
+	atomic_uint release;     /* its release, such as 3004023 */
+	_Atomic uint64_t told;   /* the member named in the last warning */
 };
 
-/* old_release_number makes 3004023 of "3.4.23"; 0 of what is none. */
+/* old_release_number converts "3.4.23" to 3004023. Returns: 0 if text is not a release. */
 unsigned old_release_number(const char *text);
 
-/* old_release_successor gives the first release of the same version that
- * refuses what we refuse; 0: this one does. */
+/* old_release_successor returns the first release of the same minor version that refuses the same
+ * requests as this server, or 0 if `release` does so already. */
 unsigned old_release_successor(unsigned release);
 
-/* old_release_seen: the member says that it is of this release. Any thread. */
+/* old_release_seen records the release that a member reports. Any thread. */
 void old_release_seen(struct etcdserver *s, uint64_t member, const char *release);
 
-/* old_release_warn says once that there is such a member, as a warning if users are on;
- * switched_on: they were just now, and it is said again. Any thread. */
+/* old_release_warn logs once that a member is too old; as a warning if auth is on. If auth was just
+ * enabled (switched_on), it logs the message again. Any thread. */
 void old_release_warn(struct etcdserver *s, bool switched_on);
 
 #endif

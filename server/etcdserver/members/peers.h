@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* peers: the other members, as the raft thread has them: it sends them messages, and gets theirs as
- * letters in its mailbox. Who they are follows the membership. All that is said between them is
- * rafthttp's, in net's thread. */
+/* peers: connects the raft thread to the other members. The raft thread sends them messages, and
+ * receives theirs as letters in its mailbox. The set of peers follows the membership. rafthttp does
+ * all communication, in net's thread. */
 #ifndef SERVER_ETCDSERVER_PEERS_H
 #define SERVER_ETCDSERVER_PEERS_H
 
@@ -20,7 +20,7 @@
 struct etcdserver;
 struct trace;
 
-/* All that concerns other members. */
+/* All state that concerns other members. */
 struct peers {
 	struct etcdserver *server;
 	const struct config *cfg;
@@ -31,20 +31,20 @@ struct peers {
 
 	struct rafthttp *t; /* NULL: not open */
 	struct rafthttp_options options;
-	struct dialer dialer; /* its net is NULL until it is open for the first time */
+	struct dialer dialer; /* dialer.net is NULL until the first peers_open */
 	struct work_pool resolvers;
 	char *urls; /* of this member */
 	struct net_task follow;
-	atomic_bool following;            /* it is on its way */
-	struct net_timer farewell;        /* this member has been removed, and leaves soon */
-	struct raft_messages outbox;      /* the raft thread's: to be sent at the end of its turn */
-	bool silent;                      /* ... which nothing is any more */
-	LIST_HEAD(, receiving) receiving; /* net's thread's: snapshots that come in, ... */
-	char *received_dir;               /* ... where to (received.h), ... */
-	_Atomic raft_index received;      /* ... and the last one that has come; 0: none is there */
+	atomic_bool following;            /* the task `follow` is queued */
+	struct net_timer farewell;        /* this member has been removed, and stops soon */
+	struct raft_messages outbox;      /* raft thread only: sent at the end of its turn */
+	bool silent;                      /* raft thread only: nothing is sent any more */
+	LIST_HEAD(, receiving) receiving; /* net's thread only: incoming snapshots */
+	char *received_dir;               /* where they are stored (received.h) */
+	_Atomic raft_index received;      /* index of the last one received; 0: none */
 	struct forwards forwards;
 	struct peer_metrics metrics;
-	_Atomic uint64_t round_trip_ns; /* to the member that takes longest to answer; 0: unknown */
+	_Atomic uint64_t round_trip_ns; /* to the slowest member; 0: unknown */
 	struct heartbeat_times heartbeats; /* the raft thread's */
 	struct cluster_version version;
 	struct old_release old_release;
@@ -54,15 +54,15 @@ struct peers {
 
 struct peers *etcdserver_peers(struct etcdserver *s);
 
-/* A mail from net's thread: MAIL_PEER, something from another member; MAIL_SENT, messages that
- * were sent, to be freed. */
+/* A mail from net's thread. MAIL_PEER carries a message or news from another member. MAIL_SENT
+ * returns messages that were sent, so that they can be freed. */
 struct peers_letter {
 	struct mail mail;
 	enum {
 		PEERS_MESSAGE,
 		PEERS_UNREACHABLE,
-		PEERS_ENDED, /* its process has, and ... */
-		PEERS_BACK,  /* ... runs again, or has not */
+		PEERS_ENDED, /* the member's process has ended */
+		PEERS_BACK,  /* it runs again, or had not ended */
 		PEERS_HAS_SNAPSHOT,
 		PEERS_LACKS_SNAPSHOT
 	} what;
@@ -71,58 +71,58 @@ struct peers_letter {
 	struct raft_messages sent;
 };
 
-/* peers_letter_free frees such a letter, with its messages. The raft thread's, or when that has
- * ended. */
+/* peers_letter_free frees a letter and its messages. Call it in the raft thread, or after that
+ * thread has ended. */
 void peers_letter_free(struct mail *letter);
 
-/* peers_tls is what connections to members have in common when they are with TLS; what is wrong
- * with the files ends the process. Ownership: tls_client_free. */
+/* peers_tls returns the TLS settings for connections to other members. An error in the TLS files
+ * ends the process. Ownership: free the result with tls_client_free. */
 struct tls_client *peers_tls(const struct config *c);
 
-/* peers_open begins to talk to all there are. Requires: net runs. */
+/* peers_open starts communication with all members. Requires: net runs. */
 void peers_open(struct peers *p, struct http_server *connections);
 
-/* peers_close ends that. Requires: net and the raft thread run, and etcdserver_stop was called. */
+/* peers_close stops it. Requires: net and the raft thread run, and etcdserver_stop was called. */
 void peers_close(struct peers *p);
 
-/* peers_send has a message of raft's sent to m->to by the next peers_flush. Both are the raft
- * thread's. Ownership: m holds nothing afterwards. */
+/* peers_send queues a raft message for m->to, and peers_flush sends the queue. Raft thread.
+ * Ownership: m is empty afterwards. */
 void peers_send(struct peers *p, struct raft_message *m);
 void peers_flush(struct peers *p);
 
-/* outbox_add puts m into the outbox: what there is to say to other members in one turn of the raft
- * thread. Under load most of that is how far the log has come, again and again: what the next
- * message to the same member says as well is left out. To raft that is a lost message, and it minds
- * none. Ownership: m holds nothing afterwards. */
+/* outbox_add adds m to the outbox, which collects the messages of one turn of the raft thread.
+ * Under load, most of them only report the progress of the log. A message is dropped if the next
+ * message to the same member carries the same information. Raft sees that as a lost message, which
+ * it tolerates. Ownership: m is empty afterwards. */
 void outbox_add(struct raft_messages *box, struct raft_message *m);
 
-/* peers_silence sends what there is, and nothing from then on. The raft thread's. */
+/* peers_silence sends the queued messages, and nothing after them. Raft thread. */
 void peers_silence(struct peers *p);
 
-/* peers_receive has the raft thread take a message as if it had just come.
- * Ownership: m holds nothing afterwards. Any thread. */
+/* peers_receive passes a message to the raft thread as if it had just arrived.
+ * Ownership: m is empty afterwards. Any thread. */
 void peers_receive(struct peers *p, struct raft_message *m);
 
-/* peers_report_snapshot tells it how sending a snapshot has ended. Any thread. */
+/* peers_report_snapshot tells the raft thread whether sending a snapshot has failed. Any thread. */
 void peers_report_snapshot(struct peers *p, raft_id to, bool failed);
 
 /* peers_each calls visit for each other member, in order of their ids. Any thread. */
 void peers_each(
 	struct peers *p, void (*visit)(void *arg, const Etcdserverpb__Member *m), void *arg);
 
-/* peers_longest_active is the voter that messages have come from for the longest time; 0: they come
- * from none. In net's thread. */
+/* peers_longest_active returns the voter from which messages have been arriving for the longest
+ * time, or 0 if there is none. In net's thread. */
 raft_id peers_longest_active(struct peers *p);
 
-/* peers_follow looks who is a member now, soon. Any thread. */
+/* peers_follow schedules an update of the peers from the membership. Any thread. */
 void peers_follow(struct peers *p);
 
-/* snapshot_send begins to send one to a member; peers_report_snapshot tells the end.
- * Returns: false if it cannot be begun now. */
+/* snapshot_send starts to send a snapshot to a member. peers_report_snapshot reports the result.
+ * Returns: false if sending cannot start now. */
 bool snapshot_send(struct peers *p, raft_id to, raft_term term);
 
-/* snapshot_receive answers a request that brings one: rafthttp's serve_snapshot.
- * snapshot_receive_stop gives up those that come in. In net's thread. */
+/* snapshot_receive serves a request that carries a snapshot; it is rafthttp's serve_snapshot.
+ * snapshot_receive_stop aborts all incoming snapshots. In net's thread. */
 void snapshot_receive(void *peers, struct http_exchange *x);
 void snapshot_receive_stop(struct peers *p);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* question: what this member asks all others at once. It is part of what the asker knows of it. In
- * net's thread. */
+/* question: a request that this member sends to all other members at once. The caller embeds the
+ * struct in its own state. In net's thread. */
 #ifndef SERVER_ETCDSERVER_QUESTION_H
 #define SERVER_ETCDSERVER_QUESTION_H
 
@@ -10,20 +10,21 @@ struct peers;
 
 struct question {
 	struct peers *peers;
-	const char *path, *body; /* of a GET; body NULL: it has none */
-	uint64_t patience_ns;    /* how long each may take to answer */
-	/* Called once for each member. status 0: it has not answered. */
+	const char *path, *body; /* of a GET; body may be NULL */
+	uint64_t patience_ns;    /* how long each member may take to answer */
+	/* Called once for each member. status is 0 if the member has not answered. */
 	void (*answered)(
 		struct question *q, raft_id member, int status, const struct strbuf *answer);
-	/* Called after the last one. May be NULL. */
+	/* Called after the last call of answered(). May be NULL. */
 	void (*done)(struct question *q);
 
-	/* question.c's */
+	/* Private to question.c. */
 	uint64_t begin_ns;
-	unsigned waiting; /* for so many; 0: nobody is asked */
+	unsigned waiting; /* number of missing answers; 0: no question is in progress */
 };
 
-/* question_ask asks. Requires: a struct question, with its first part filled in and the rest zero. */
+/* question_ask sends the request.
+ * Requires: the argument is a struct question, with its first part filled in and the rest zero. */
 void question_ask(void *question);
 
 #endif

@@ -1,24 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* received: databases made of snapshots, on their way into the place of the one that is served.
- * Each is a file named by the entry that it is at, in the directory of the database. */
+/* received: databases that were built from received snapshots, and wait to replace the current
+ * database. Each is a file in the database's directory, named after the index of its snapshot. */
 #ifndef SERVER_ETCDSERVER_RECEIVED_H
 #define SERVER_ETCDSERVER_RECEIVED_H
 
 #include "raft/raft.h"
 #include "server/base/data_paths.h"
 
-/* received_path is where the one of this entry is. Ownership: free() it. */
+/* received_path returns the path of the file for this index. Ownership: free() it. */
 char *received_path(const char *dir, raft_index index);
 
-/* received_keep gives the file at path that name, or removes it if there is one of this entry: that
- * may be on its way already. Returns: false and errno. */
+/* received_keep renames the file at path to that name. If a file for this index exists, it may be
+ * in use already, so the new file is removed instead. Returns: false and errno on failure. */
 bool received_keep(const char *dir, const char *path, raft_index index);
 
-/* received_drop removes those that are of no use any more when this entry is applied. */
+/* received_drop removes the files that are obsolete once the entry `applied` is applied. */
 void received_drop(const char *dir, raft_index applied);
 
-/* received_finish is for the start, before the database is opened: one that the WAL goes on behind
- * becomes the database, as it should have; what else has been left is removed. */
+/* received_finish runs at startup, before the database is opened. If the WAL continues after a
+ * received snapshot, it finishes the installation of that snapshot. It removes all other
+ * leftovers. */
 void received_finish(const struct data_paths *p);
 
 #endif
