@@ -11,7 +11,7 @@
  *                │                   │ ────────────────► ┌──────────┐
  *                └───────────────────┘ ◄──────────────── │ apply    │──► store, membership
  *                              entries to apply, applied │ thread   │──► done(): the answer
- *                                                         └──────────┘
+ *                                                        └──────────┘
  *
  * Rules:
  *   1. The raft thread never waits for the disk: it uses raft's asynchronous storage

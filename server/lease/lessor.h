@@ -1,20 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* lessor: the leases, and which keys go with them (etcd's lease/lessor.go).
+/* lessor: the leases and their keys (etcd's lease/lessor.go).
  *
- * Grants, revocations and what keys are attached come out of the log, so all
- * members agree on them. When a lease runs out is the leader's business alone:
- * it is nowhere on disk. Who becomes the leader gives every lease its full time
- * again (lessor_promote); then the clock runs, a client renews its lease without
- * the log, and when one has run out the leader has it revoked through the log.
+ * Grants, revocations and attached keys come from the log, so all members agree on them. Only the
+ * leader tracks when a lease expires, and that time is not stored on disk. A new leader resets
+ * every lease to its full TTL (lessor_promote). Clients renew leases without the log. When a lease
+ * expires, the leader revokes it through the log.
  *
- * A lease is persisted in the bucket "lease", as leasepb.Lease under its id in
- * eight bytes, in the same batch as everything else that its entry does. The
- * keys are not: each pair says which lease it has, and restoring the store
- * attaches them again.
+ * A lease is persisted in the bucket "lease", as a leasepb.Lease under its id in eight bytes. It is
+ * written in the same batch as the other effects of its entry. Its keys are not stored with it:
+ * each pair names its lease, and restoring the store attaches the keys again.
  *
- * Everything here belongs to the apply thread. Times are of the monotonic clock,
- * in nanoseconds, and passed in; lessor_promote, _renew, _ttl and the like never
- * look at a clock themselves. */
+ * Only the apply thread may call these functions. Times are nanoseconds of the monotonic clock. The
+ * caller passes them in; no function here reads a clock. */
 #ifndef SERVER_LEASE_LESSOR_H
 #define SERVER_LEASE_LESSOR_H
 
@@ -31,9 +28,9 @@ enum lessor_error {
 	LESSOR_NOT_FOUND,
 	LESSOR_EXISTS,
 	LESSOR_TTL_TOO_LARGE,
-	/* Its time has run out, but it is not revoked yet. */
+	/* The lease has expired, but is not revoked yet. */
 	LESSOR_EXPIRED,
-	/* Somebody else leads. */
+	/* Another member leads. */
 	LESSOR_NOT_PRIMARY,
 };
 
@@ -45,44 +42,42 @@ enum {
 	LESSOR_REVOKE_RATE = 1000,
 };
 
-/* lessor_open loads the leases of b. A TTL of less than min_ttl seconds is taken
- * for min_ttl.
+/* lessor_open loads the leases of b. A TTL below min_ttl seconds is raised to min_ttl.
  *
- * Requires:   nothing is pending in b that may not be committed.
- * Ownership:  b must outlive the lessor; lessor_close(*le); *error is a text that
- *             the caller frees.
- * Returns:    true, or false and *error if the bucket makes no sense.
+ * Requires:   all pending writes of b may be committed.
+ * Ownership:  b must outlive the lessor. Free *le with lessor_close. The caller frees *error.
+ * Returns:    true, or false and *error if the bucket is malformed.
  * Source:     NewLessor, initAndRecover. */
 bool lessor_open(struct backend *b, int64_t min_ttl, struct lessor **le, char **error);
 void lessor_close(struct lessor *le);
 
-/* lessor_reload takes up what the backend has now, since another file is in its place: other
- * leases, without keys, at a member that does not lead. Returns: as lessor_open. */
+/* lessor_reload loads the leases again after the backend's file was replaced. Afterwards the leases
+ * have no keys, and the lessor is not primary. Returns: the same as lessor_open. */
 bool lessor_reload(struct lessor *le, char **error);
 
-/* lessor_min_ttl is the least TTL, in seconds, for these settings: one and a half
- * elections. Source: etcdserver.NewServer. */
+/* lessor_min_ttl returns the minimum TTL for these settings, in seconds: one and a half election
+ * timeouts. Source: etcdserver.NewServer. */
 int64_t lessor_min_ttl(unsigned heartbeat_ms, unsigned election_ms);
 
-/* --- what the log says --------------------------------------------------------- */
+/* --- changes from the log ------------------------------------------------------ */
 
 /* lessor_grant makes a lease; *granted is its TTL, in seconds. */
 enum lessor_error lessor_grant(
 	struct lessor *le, int64_t id, int64_t ttl, uint64_t now_ns, int64_t *granted);
 
-/* lessor_remove forgets a lease, which has to be there, and detaches what is still
- * attached to it; to delete the keys is the caller's, before. */
+/* lessor_remove removes a lease, which must exist, and detaches its remaining keys. The caller must
+ * delete the keys first. */
 void lessor_remove(struct lessor *le, int64_t id);
 
-/* lessor_checkpoint notes how much of its time a lease has left, for whoever
- * becomes the leader next. persist: after a restart, too. */
+/* lessor_checkpoint records the remaining time of a lease for the next leader. With `persist`, that
+ * time also survives a restart. */
 void lessor_checkpoint(struct lessor *le, int64_t id, int64_t remaining_ttl, bool persist);
 
-/* lessor_key_put says which lease a key is attached to from now on; 0, or one that does not
- * exist: none. It is what kvstore_open_leased takes: le is a struct lessor. */
+/* lessor_key_put attaches a key to a lease. If the lease is 0 or does not exist, the key is
+ * detached. Pass this function to kvstore_open_leased; le is a struct lessor. */
 void lessor_key_put(void *le, const void *key, size_t key_len, int64_t lease);
 
-/* --- what there is --------------------------------------------------------------- */
+/* --- queries --------------------------------------------------------------------- */
 
 bool lessor_has(const struct lessor *le, int64_t id);
 size_t lessor_count(const struct lessor *le);
@@ -98,11 +93,11 @@ struct lessor_lease {
 	size_t n_keys;
 };
 
-/* lessor_lookup tells of one lease. Returns: false if it does not exist. */
+/* lessor_lookup describes one lease in *out. Returns: false if it does not exist. */
 bool lessor_lookup(const struct lessor *le, int64_t id, uint64_t now_ns, struct lessor_lease *out);
 
-/* lessor_list gives all ids, those that run out first in front.
- * Ownership: the caller frees them. */
+/* lessor_list returns the ids of all leases, in order of expiry.
+ * Ownership: the caller frees the array. */
 int64_t *lessor_list(const struct lessor *le, size_t *n);
 
 struct lessor_key {
@@ -117,42 +112,41 @@ struct lessor_key *lessor_keys(const struct lessor *le, int64_t id, size_t *n);
 
 /* --- time: only at the leader ---------------------------------------------------- */
 
-/* lessor_promote begins: every lease gets its whole time, and extend_ns. If there
- * are so many that they would run out faster than they can be revoked, they are
- * spread out. */
+/* lessor_promote starts the clocks: every lease gets its full TTL plus extend_ns. If leases would
+ * expire faster than they can be revoked, their expiry times are spread out. */
 void lessor_promote(struct lessor *le, uint64_t now_ns, uint64_t extend_ns);
 
-/* lessor_demote ends it: no lease runs out any more. */
+/* lessor_demote stops the clocks: no lease expires any more. */
 void lessor_demote(struct lessor *le);
 
 bool lessor_is_primary(const struct lessor *le);
 
-/* lessor_renew gives a lease its whole time again. *ttl: in seconds.
- * Returns: LESSOR_OK, _NOT_FOUND, _NOT_PRIMARY, or _EXPIRED: then it must not be
- * renewed, and the client learns so when it is gone; see lessor_wait. */
+/* lessor_renew resets a lease to its full TTL, and stores that in *ttl, in seconds.
+ * Returns: LESSOR_OK, _NOT_FOUND, _NOT_PRIMARY, or _EXPIRED. An expired lease must not be renewed.
+ *          Its client is answered when the lease is revoked; see lessor_wait. */
 enum lessor_error lessor_renew(struct lessor *le, int64_t id, uint64_t now_ns, int64_t *ttl);
 
-/* Somebody who waits for an expired lease to be revoked. */
+/* A caller that waits for an expired lease to be revoked. */
 struct lessor_waiter {
 	struct lessor_waiter *next;
-	/* gone: it is revoked; false: it never will be, by this leader. */
+	/* gone is true if the lease is revoked, and false if this leader will never revoke it. */
 	void (*done)(struct lessor_waiter *w, bool gone);
 };
 
-/* lessor_wait has w->done called once, when the lease is removed, or when the
- * lessor is demoted or closed. Requires: the lease exists. */
+/* lessor_wait calls w->done once, when the lease is removed, or when the lessor is demoted or
+ * closed. Requires: the lease exists. */
 void lessor_wait(struct lessor *le, int64_t id, struct lessor_waiter *w);
 
-/* lessor_dismiss ends all waiting as a demotion would. */
+/* lessor_dismiss releases all waiters, as a demotion would. */
 void lessor_dismiss(struct lessor *le);
 
-/* lessor_expired gives up to max leases that have run out. If they are still there
- * after retry_ns, they are given out again.
- * Returns: how many. Source: findExpiredLeases. */
+/* lessor_expired stores the ids of up to max expired leases in ids. A lease that still exists after
+ * retry_ns is reported again.
+ * Returns: the number of ids. Source: findExpiredLeases. */
 size_t lessor_expired(
 	struct lessor *le, uint64_t now_ns, uint64_t retry_ns, int64_t *ids, size_t max);
 
-/* lessor_due_ns is when lessor_expired will find something; UINT64_MAX: never. */
+/* lessor_due_ns returns when lessor_expired will next find a lease; UINT64_MAX: never. */
 uint64_t lessor_due_ns(const struct lessor *le);
 
 #endif

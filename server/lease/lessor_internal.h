@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What lessor.c (what the log says) and lessor_time.c (what the clock says) share. */
+/* Shared by lessor.c (changes from the log) and lessor_time.c (expiry). */
 #ifndef SERVER_LEASE_LESSOR_INTERNAL_H
 #define SERVER_LEASE_LESSOR_INTERNAL_H
 
@@ -43,16 +43,16 @@ static inline struct lease *lessor_next(const struct lessor *le, const struct le
 	return hash_table_next(&le->leases, l);
 }
 
-/* lessor_find gives the lease; NULL: there is none. */
+/* lessor_find returns the lease with this id, or NULL. */
 struct lease *lessor_find(const struct lessor *le, int64_t id);
 
-/* lessor_refresh lets a lease run from now_ns on. */
+/* lessor_refresh restarts the time of a lease at now_ns. */
 void lessor_refresh(struct lessor *le, struct lease *l, uint64_t now_ns, uint64_t extend_ns);
 
-/* lessor_dismiss_waiters tells those who wait for one lease. */
+/* lessor_dismiss_waiters releases the waiters of one lease. */
 void lessor_dismiss_waiters(struct lease *l, bool gone);
 
-/* lessor_all gives all leases, those that run out first in front; free() it. */
+/* lessor_all returns all leases, in order of expiry. The caller frees the array. */
 struct lease **lessor_all(const struct lessor *le);
 
 #endif

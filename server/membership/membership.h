@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* membership: who belongs to the cluster, as the log says (etcd's
- * api/membership). The apply thread changes it; any thread may ask. It is kept
- * in the backend's bucket `members`, one JSON object per member, as etcd's. */
+/* membership: the members of the cluster, according to the log (etcd's api/membership). The apply
+ * thread changes the list, and any thread may read it. As in etcd, it is stored in the backend's
+ * bucket `members`, one JSON object per member. */
 #ifndef SERVER_MEMBERSHIP_MEMBERSHIP_H
 #define SERVER_MEMBERSHIP_MEMBERSHIP_H
 
@@ -28,70 +28,70 @@ struct membership {
 	pthread_mutex_t lock;
 	uint64_t cluster_id;
 	size_t max_learners;
-	struct member *members; /* sorted by id; no two have the same */
+	struct member *members; /* sorted by id; ids are unique */
 	size_t n;
-	uint64_t *removed; /* ids that must not come back */
+	uint64_t *removed; /* ids that must not be used again */
 	size_t n_removed;
 	char version[16];   /* of the cluster, "3.6.0"; "" until decided */
-	char downgrade[16]; /* to which version it is being downgraded; "": to none */
+	char downgrade[16]; /* the target version of a downgrade; "": none */
 };
 
 void membership_init(struct membership *m);
 void membership_free(struct membership *m);
 
-/* membership_member_id is the id of a first member: SHA-1 of its peer URLs,
- * sorted, and the token. membership_first_cluster_id is that of the cluster. */
+/* membership_member_id computes the id of an initial member: the SHA-1 of its sorted peer URLs and
+ * the token. membership_first_cluster_id computes the id of the cluster from those ids. */
 uint64_t membership_member_id(const struct config_urls *peer_urls, const char *token);
 uint64_t membership_first_cluster_id(const uint64_t *ids, size_t n);
 
-/* membership_added_id is the id of one that is added at this time (seconds since
- * 1970). Drawn before it is proposed: applying must not look at a clock. */
+/* membership_added_id computes the id of a member that is added at now_s (seconds since 1970). Call
+ * it before proposing the change, because applying must not read a clock. */
 uint64_t membership_added_id(const struct config_urls *peer_urls, uint64_t now_s);
 
-/* membership_member_json makes the context of a ConfChange that adds a member or
- * changes its URLs, a list that ends in NULL or is NULL; membership_promote_json
- * that of one which makes a learner vote.
+/* membership_member_json builds the context of a ConfChange that adds a member or changes its URLs.
+ * peer_urls ends in NULL, or is NULL. membership_promote_json builds the context of a ConfChange
+ * that promotes a learner.
  * Ownership: the caller frees the text. */
 char *membership_member_json(uint64_t id, char *const *peer_urls, const char *name, bool learner);
 char *membership_promote_json(uint64_t id);
 
-/* membership_attributes_json is what a member says of itself: its name, and how clients reach it.
- * Ownership: as above. */
+/* membership_attributes_json builds the attributes that a member publishes: its name and its client
+ * URLs. Ownership: as above. */
 char *membership_attributes_json(const char *name, char *const *client_urls, size_t n);
 
 /* membership_json lists all members, as GET /members does. Ownership: as above. */
 char *membership_json(struct membership *m);
 
-/* membership_push_change appends the entry of a ConfChange that no raft has proposed. */
+/* membership_push_change appends an entry with a ConfChange that did not go through raft. */
 void membership_push_change(struct raft_entries *ents, raft_index index, raft_term term,
 	const struct raft_conf_change *cc);
 
 /* membership_id_of is the id in a key of the bucket `members` or `members_removed`. */
 uint64_t membership_id_of(struct backend_value key);
 
-/* membership_load reads what b has, and forgets what was known before. */
+/* membership_load replaces the members in memory with those stored in b. */
 void membership_load(struct membership *m, struct backend *b);
 
-/* membership_apply makes a committed ConfChange, and writes it to b.
+/* membership_apply applies a committed ConfChange, and writes the result to b.
  *
- * Returns:    RPC_OK; or why it is refused (etcd's ValidateConfigurationChange):
- *             nothing has changed then. *known is false if its context makes no
- *             sense. *promoted: it made a learner vote. */
+ * Returns:    RPC_OK, or why the change is refused (etcd's ValidateConfigurationChange); then
+ *             nothing has changed. *known is false if the context is malformed. *promoted is true
+ *             if a learner became a voter. */
 enum rpc_error membership_apply(struct membership *m, struct backend *b,
 	const struct raft_conf_change *cc, bool *known, bool *promoted);
 
-/* What a member knows of its connections: for how many nanoseconds it has had one to another; 0:
- * there is none. */
+/* A member's view of its connections. active() returns for how many nanoseconds the member has been
+ * connected to another member, or 0 if it is not connected. */
 struct membership_contacts {
 	uint64_t self;
 	uint64_t (*active)(void *arg, uint64_t id);
 	void *arg;
 };
 
-/* What --strict-reconfig-check asks: will there be a majority of voters that have started, and are
- * connected? Who is added counts as down, since it is not there yet; etcd wants those that are
- * there to have been so for five seconds. The log says why a change is refused. Returns: RPC_OK, or
- * what it is refused with. */
+/* The checks of --strict-reconfig-check: after the change, a majority of the voters must be started
+ * and connected. A new member counts as down, since it does not run yet. As in etcd, the others
+ * must have been connected for five seconds. The reason for a refusal is logged.
+ * Returns: RPC_OK, or the error to refuse the change with. */
 enum rpc_error membership_may_add(
 	struct membership *m, const struct membership_contacts *c, bool learner);
 enum rpc_error membership_may_promote(
@@ -99,34 +99,33 @@ enum rpc_error membership_may_promote(
 enum rpc_error membership_may_remove(
 	struct membership *m, const struct membership_contacts *c, uint64_t id);
 
-/* membership_apply_v2 applies what a member published of itself, or the version
- * of the cluster: the path and value of an etcdserverpb.Request.
- * Returns: false if they make no sense; nothing is changed then. */
+/* membership_apply_v2 applies a member's published attributes, or the cluster version. path and val
+ * come from an etcdserverpb.Request.
+ * Returns: false if they are malformed; then nothing has changed. */
 bool membership_apply_v2(
 	struct membership *m, struct backend *b, const char *path, const char *val);
 
-/* membership_conf_state gives the configuration that raft begins with when the
- * log no longer tells it. */
+/* membership_conf_state gives raft its initial configuration, when the log no longer holds it. */
 void membership_conf_state(struct membership *m, struct raft_conf_state *cs);
 
-/* membership_size is the number of members, membership_voters that of those who
- * vote; membership_has tells if id is one, membership_is_learner if it is one that
- * does not vote. */
+/* membership_size returns the number of members, and membership_voters the number of voters.
+ * membership_has reports whether id is a member, and membership_is_learner whether it is a
+ * learner. */
 size_t membership_size(struct membership *m);
 size_t membership_voters(struct membership *m);
 bool membership_has(struct membership *m, uint64_t id);
 bool membership_is_learner(struct membership *m, uint64_t id);
 
-/* membership_removed gives the ids of those who have left for good. Ownership: free() them. */
+/* membership_removed returns the ids of all removed members. Ownership: free() the array. */
 uint64_t *membership_removed(struct membership *m, size_t *n);
 bool membership_was_removed(struct membership *m, uint64_t id);
 
 /* membership_version copies the cluster's version; "" if undecided. */
 void membership_version(struct membership *m, char version[16]);
 
-/* membership_set_downgrade begins a downgrade of the cluster, or ends it with "": its
- * version is `version` from now on. membership_downgrade copies to which one; "" if there
- * is none under way. */
+/* membership_set_downgrade starts a downgrade of the cluster to target, or ends it if target is "".
+ * The cluster's version becomes `version`. membership_downgrade copies the target, which is "" if
+ * no downgrade is in progress. */
 void membership_set_downgrade(
 	struct membership *m, struct backend *b, const char *target, const char *version);
 void membership_downgrade(struct membership *m, char target[16]);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What membership.c (the list, and asking) and membership_change.c share. All of it
+/* Shared by membership.c (the list and its queries) and membership_change.c. Call these functions
  * with the lock held. */
 #ifndef SERVER_MEMBERSHIP_MEMBERSHIP_INTERNAL_H
 #define SERVER_MEMBERSHIP_MEMBERSHIP_INTERNAL_H
@@ -8,8 +8,8 @@
 
 #include "server/membership/membership.h"
 
-/* Ids are 64-bit numbers without sign, which jansson does not have; whoever
- * needs one gets it from elsewhere, so a rounded one does no harm. */
+/* Ids are unsigned 64-bit numbers, which jansson does not support. No code reads an id from the
+ * parsed JSON, so rounding does no harm. */
 #define MEMBER_JSON_FLAGS JSON_DECODE_INT_AS_REAL
 
 void membership_member_free(struct member *mb);
@@ -17,11 +17,11 @@ void membership_member_free(struct member *mb);
 struct member membership_member_of(uint64_t id, const json_t *object);
 
 struct member *membership_find(struct membership *m, uint64_t id);
-/* membership_insert takes mb over. */
+/* membership_insert adds mb, and takes ownership of it. */
 void membership_insert(struct membership *m, struct member mb);
-/* membership_count counts the members that vote, or those that do not. */
+/* membership_count counts the voters, or the learners. */
 size_t membership_count(const struct membership *m, bool learners);
-/* membership_is_removed is membership_was_removed. */
+/* membership_is_removed is membership_was_removed for a caller that holds the lock. */
 bool membership_is_removed(const struct membership *m, uint64_t id);
 void membership_note_removed(struct membership *m, uint64_t id);
 void membership_save(struct backend *b, const struct member *mb);

@@ -21,26 +21,26 @@ struct backend_snapshot {
 
 struct backend {
 	char *path;
-	/* The backend's thread may put another in its place, under the lock: other
-	 * threads take the lock, or hold the environment (backend_env_hold). */
+	/* The backend's thread may replace it, with the lock held. Other threads take the lock, or
+	 * hold the environment (backend_env_hold). */
 	MDB_env *env;
 	MDB_dbi dbi[BACKEND_N_BUCKETS]; /* the same in all environments */
 
-	/* The owner's. */
+	/* Owner's thread only. */
 	struct batch *current;
 	void (*on_commit)(void *arg);
 	void *on_commit_arg;
-	int batch_ms;        /* when a commit is due, ... */
-	size_t batch_limit;  /* ... or with so many writes */
-	uint64_t late_until; /* the size of the file up to which it may be late; 0: never */
-	bool late;           /* the current batch may */
-	bool awaited;        /* but somebody waits for it to be durable */
+	int batch_ms;        /* a commit is due after this time, ... */
+	size_t batch_limit;  /* ... or after this many writes */
+	uint64_t late_until; /* commits may be late up to this file size; 0: never */
+	bool late;           /* the current batch may be late */
+	bool awaited;        /* but a caller waits for it to be durable */
 
-	/* The thread's. */
+	/* Backend's thread only. */
 	pthread_t thread;
-	bool unsure;    /* the disk may lack what the system takes for saved: backend_env_mend */
-	bool unnamed;   /* the file has come to its place, which the disk may not know */
-	bool read_only; /* env is good for reading only: backend_reopen */
+	bool unsure;    /* the disk may lack pages that Linux treats as saved: backend_env_mend */
+	bool unnamed;   /* the file was renamed, and the new name may not be durable */
+	bool read_only; /* env can only be read; see backend_reopen */
 
 	pthread_mutex_t lock; /* for all below */
 	pthread_cond_t work;  /* there is something to do */
@@ -50,56 +50,55 @@ struct backend {
 	 * the lock, sees its writes in one of them. Read atomically elsewhere. */
 	struct batch *flushing;
 	bool stop;
-	/* The thread works in rounds. Who wants something of it says what, asks for one, and
-	 * waits until that has ended. */
+	/* The thread works in rounds. A caller sets the fields for its request, asks for a round,
+	 * and waits until that round has ended. */
 	uint64_t asked, begun, ended;
 	uint64_t attempts; /* to commit */
 	uint64_t commits;
 	int error; /* of the last attempt; LMDB's or errno's. Read atomically elsewhere */
 	struct backend_snapshot *idle;
-	struct backend_view *views_flushing; /* that wait for the batch being committed, ... */
-	struct backend_view *views;          /* ... and for the current one */
-	struct backend_view *views_open;     /* that have what they waited for */
-	MDB_env *leaving;                    /* replaced; nothing is written before all have left */
-	bool sync; /* somebody wants all that is committed to be durable */
-	/* Whom to tell, once so many commits have been made, that they are durable; NULL:
-	 * nobody. */
+	struct backend_view *views_flushing; /* wait for the batch being committed */
+	struct backend_view *views;          /* wait for the current batch */
+	struct backend_view *views_open;     /* ready, and not yet released */
+	MDB_env *leaving;                    /* replaced; writes wait until it has no users */
+	bool sync; /* request: make all commits durable */
+	/* Called when the first durable_after commits are durable; may be NULL. */
 	void (*on_durable)(void *arg);
 	void *on_durable_arg;
 	uint64_t durable_after;
-	bool defragment;         /* somebody wants it */
-	int defragment_error;    /* of the last time */
-	const char *replacement; /* somebody wants this file in the place of ours */
+	bool defragment;         /* request: defragment */
+	int defragment_error;    /* of the last defragmentation */
+	const char *replacement; /* request: replace the database with this file */
 	int replacement_error;
 };
 
-/* --- backend_error.c: what goes wrong ------------------------------------------------ */
+/* --- backend_error.c: errors --------------------------------------------------------- */
 
-/* backend_error puts an error of LMDB's, or the system's, into words. Returns: text. */
+/* backend_error describes an error of LMDB or of the system. Returns: text. */
 const char *backend_error(const char *path, int rc, char text[BACKEND_ERROR_SIZE]);
 
-/* backend_die logs that the database cannot be read, and ends the process: there
- * is no answer that would not be a lie. */
+/* backend_die logs that the database cannot be read, and ends the process, because any answer could
+ * be wrong. */
 _Noreturn void backend_die(const struct backend *b, const char *what, int rc);
 _Noreturn void backend_damaged(const char *path, const char *what, const char *error);
 
-/* backend_reason finds out why a commit of so many bytes failed with rc: LMDB says EIO of
- * a disk that has taken a part only. No transaction may be under way. */
+/* backend_reason finds the real cause when a commit of this size has failed with rc. LMDB reports
+ * EIO if the disk accepted only part of a write. Requires: no transaction is open. */
 int backend_reason(MDB_env *env, int rc, size_t bytes);
 
 /* --- backend_env.c: environments ------------------------------------------------------- */
 
-/* The users of an environment: it is closed when it has been replaced and the last has
- * gone. Kept as its user context; changed under the lock. */
+/* Counts the users of an environment. A replaced environment is closed when its last user leaves.
+ * The struct is the environment's user context, and is changed with the lock held. */
 struct backend_users {
 	size_t n;
 	bool replaced;
 };
 
-/* backend_env_open opens or creates a database file at path, in an address space of
- * map_size bytes (0: as much as it may ever need), or, if the process cannot have that,
- * of half of it, and so on, but not less than `least`.
- * Returns: 0 and *env; or LMDB's or errno's error. */
+/* backend_env_open opens or creates a database file at path, with map_size bytes of address space
+ * (0: as much as it may ever need). If the process can't get that much, the size is halved
+ * repeatedly, but not below `least`.
+ * Returns: 0 and *env, or an LMDB error or errno value. */
 int backend_env_open(
 	const char *path, size_t map_size, size_t least, unsigned flags, MDB_env **env);
 void backend_env_close(MDB_env *env);
@@ -107,22 +106,22 @@ void backend_env_close(MDB_env *env);
 /* backend_env_buckets opens, and creates, all buckets. */
 int backend_env_buckets(MDB_env *env, unsigned flags, MDB_dbi dbi[BACKEND_N_BUCKETS]);
 
-/* backend_env_match opens them in an environment that is to take the place of b's. LMDB counts them
- * up, so they get the same numbers. Returns: MDB_BAD_DBI if not. */
+/* backend_env_match opens the buckets in an environment that will replace b's. LMDB numbers them in
+ * order, so they get the same handles. Returns: MDB_BAD_DBI if they don't. */
 int backend_env_match(const struct backend *b, MDB_env *env, unsigned flags);
 
-/* backend_env_sync is mdb_env_sync, which a signal does not end. */
+/* backend_env_sync is mdb_env_sync, but a signal does not interrupt it. */
 int backend_env_sync(MDB_env *env);
 
-/* backend_env_lock_anew puts a new lock file into the place of the one at path. */
+/* backend_env_lock_anew replaces the lock file of path with a new one. */
 int backend_env_lock_anew(const char *path);
 
-/* backend_env_mend writes the pages anew that say where the data is, and syncs. LMDB
- * relies on it that what it wrote there is on the disk when the next transaction but one
- * begins: that one uses the pages again which only an older state needs. After a sync, or a
- * write, that failed, it need not be there, nor would the next sync bring it: Linux takes
- * the page for clean. Who opens a file cannot know what has been before.
- * In the backend's thread, between two transactions. */
+/* backend_env_mend rewrites the meta pages, which point to the data, and syncs. LMDB assumes that a
+ * meta page is on disk two transactions later, because that transaction reuses pages that only an
+ * older state needs. After a failed sync or write, the page may not be on disk. The next sync would
+ * not write it either, because Linux treats the page as clean. A process that opens the file cannot
+ * know whether such a failure happened earlier.
+ * Call it in the backend's thread, between two transactions. */
 int backend_env_mend(MDB_env *env);
 
 /* backend_env_hold keeps the present environment from being closed until
@@ -130,38 +129,37 @@ int backend_env_mend(MDB_env *env);
 MDB_env *backend_env_hold(struct backend *b);
 void backend_env_drop(struct backend *b, MDB_env *env);
 
-/* backend_env_users is how many hold it. */
+/* backend_env_users returns the number of users that hold env. */
 size_t backend_env_users(MDB_env *env);
 
-/* backend_env_replace has everybody use env from now on. In the backend's thread, with
- * the lock held. Returns: the old one, if somebody still uses it. */
+/* backend_env_replace makes env the current environment. In the backend's thread, with the lock
+ * held. Returns: the old environment, if it still has users. */
 MDB_env *backend_env_replace(struct backend *b, MDB_env *env);
 
 /* --- backend_thread.c: writing ----------------------------------------------------------- */
 
 void *backend_main(void *b);
 
-/* backend_ask has the thread do a round that begins now, and waits for its end. With the
- * lock held. */
+/* backend_ask asks the thread for a new round, and waits until it ends. With the lock held. */
 void backend_ask(struct backend *b);
 
 /* backend_wait_committed hands the current batch over and waits for it.
  * Returns: false if the attempt failed. */
 bool backend_wait_committed(struct backend *b);
 
-/* backend_reopen takes up the same file in a new environment: because a write of LMDB's own
- * has failed, after which it refuses to go on in the old one, or because that is too small.
- * In the backend's thread, without the lock.
- * Returns: 0, or why it cannot be written yet. It can be read in any case. */
+/* backend_reopen opens the same file in a new environment. That is needed if the old one is too
+ * small, or after LMDB has failed to write, since LMDB then refuses to continue. In the backend's
+ * thread, without the lock.
+ * Returns: 0, or why the database cannot be written yet. It can always be read. */
 int backend_reopen(struct backend *b);
 int backend_grow(struct backend *b);
 
-/* backend_defragment_now does it, in the backend's thread, without the lock. */
+/* backend_defragment_now defragments the database. In the backend's thread, without the lock. */
 int backend_defragment_now(struct backend *b);
 
-/* backend_replace.c: backend_put_in_place has the file at path, which env has open, become the
- * database; backend_replace_now does so with b->replacement. In the backend's thread, without the
- * lock. Returns: 0, or why not: all is as before. */
+/* backend_replace.c: backend_put_in_place makes the file at path, which is open in env, the
+ * database. backend_replace_now does the same with b->replacement. In the backend's thread, without
+ * the lock. Returns: 0, or an error; then nothing has changed. */
 int backend_put_in_place(struct backend *b, const char *path, MDB_env *env);
 int backend_replace_now(struct backend *b);
 
@@ -172,9 +170,10 @@ int backend_replace_now(struct backend *b);
 struct backend_snapshot *backend_snapshot_take(struct backend *b);
 void backend_snapshot_release(struct backend *b, struct backend_snapshot *snap);
 
-/* backend_try_walk calls fn for the pairs of a database from a key on, until fn returns false.
- * Returns: 0 if fn did; MDB_NOTFOUND after the last pair; or LMDB's error, with which backend_walk
- *          ends the process. */
+/* backend_try_walk calls fn for the pairs of a database, starting at `from`, until fn returns
+ * false.
+ * Returns: 0 if fn stopped the walk, MDB_NOTFOUND after the last pair, or LMDB's error. On such an
+ *          error, backend_walk ends the process. */
 int backend_try_walk(
 	MDB_txn *txn, MDB_dbi dbi, struct backend_value from, backend_pair_fn *fn, void *arg);
 void backend_walk(const struct backend *b, MDB_txn *txn, MDB_dbi dbi, struct backend_value from,
@@ -183,19 +182,20 @@ void backend_walk(const struct backend *b, MDB_txn *txn, MDB_dbi dbi, struct bac
 /* backend_snapshots_free frees the idle ones. */
 void backend_snapshots_free(struct backend *b);
 
-/* backend_views_serve gives the views of a list what they wait for, with the lock
- * held; backend_views_ready tells them, without it. */
+/* backend_views_serve gives the views of a list their transactions, with the lock held.
+ * backend_views_ready calls their ready(), without the lock. */
 void backend_views_serve(struct backend *b, struct backend_view *list, bool ok);
 void backend_views_ready(struct backend_view *list);
 
-/* backend_views_waiting takes out all that wait for a commit; with the lock held. */
+/* backend_views_waiting removes and returns all views that wait for a commit. With the lock
+ * held. */
 struct backend_view *backend_views_waiting(struct backend *b);
 
-/* backend_views_end takes from all views of env what they have, as soon as they don't look
- * at it; with the lock held. */
+/* backend_views_end ends the transactions of all views of env, as soon as they are not reading.
+ * With the lock held. */
 void backend_views_end(struct backend *b, MDB_env *env);
 
-/* backend_file_size is backend_size for who has the lock. */
+/* backend_file_size is backend_size for a caller that holds the lock. */
 uint64_t backend_file_size(struct backend *b);
 
 #endif

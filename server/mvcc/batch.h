@@ -3,9 +3,9 @@
 #define SERVER_MVCC_BATCH_H
 
 /*
- * A batch: puts and deletes in the order they were made, in memory, findable
- * by key. It grows at one end only and bytes in it never move, so pointers
- * into it stay good until the last reference is dropped.
+ * A batch holds puts and deletes in memory, in the order they were made, and finds them by key. It
+ * only grows, and its bytes never move. So pointers into it stay valid until its last reference is
+ * dropped.
  */
 
 #include <stdbool.h>
@@ -36,7 +36,7 @@ struct batch {
 	uint64_t first_ns; /* util_mono_ns() of the first op */
 };
 
-/* batch_new makes an empty one; the caller holds the one reference. */
+/* batch_new makes an empty batch. The caller holds its only reference. */
 struct batch *batch_new(void);
 
 struct batch *batch_ref(struct batch *batch);

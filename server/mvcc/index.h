@@ -5,18 +5,16 @@
 /*
  * All keys in order, each with its history: a B-tree of struct key_index.
  *
- * Our own tree because no library of Debian's has one for memory: GLib's
- * GTree, libbsd's and libavl's trees are binary (20 cache misses for a lookup
- * among a million keys, and 40 to 60 bytes of overhead for each), Judy's
- * strings end at a NUL, and an in-memory SQLite or LMDB copies what we only
- * want to point to. Here a lookup among a million takes four nodes, and a key
- * costs 12 bytes of its node.
+ * No library in Debian has a suitable B-tree for memory. The trees of GLib, libbsd and libavl are
+ * binary: a lookup among a million keys costs 20 cache misses, and each key has 40 to 60 bytes of
+ * overhead. Judy's strings end at a NUL. An in-memory SQLite or LMDB copies the data instead of
+ * pointing to it. In this tree, a lookup among a million keys visits four nodes, and a key costs 12
+ * bytes of its node.
  *
- * Beside each pointer a node keeps four bytes of the key, those behind the
- * prefix that all keys of the node share, so that the search hardly ever has
- * to follow the pointers.
+ * With each pointer, a node stores the four bytes of the key that follow the common prefix of the
+ * node's keys. So a search rarely has to follow the pointers.
  *
- * Not thread-safe; reading may be done by several threads at once.
+ * Not thread-safe, but several threads may read at once.
  */
 
 #include <stdbool.h>
@@ -34,21 +32,21 @@ struct index {
 /* A zeroed struct index is an empty one; index_free frees all keys in it. */
 void index_free(struct index *idx);
 
-/* index_get finds a key. Returns: NULL if it is not there. */
+/* index_get finds a key. Returns: NULL if the key is not in the index. */
 struct key_index *index_get(const struct index *idx, const void *key, size_t key_len);
 
-/* index_upsert finds a key or puts it in, without revisions. */
+/* index_upsert finds a key, or inserts it without revisions. */
 struct key_index *index_upsert(struct index *idx, const void *key, size_t key_len);
 
-/* index_remove takes a key out and frees it. Returns: false if it was not there. */
+/* index_remove removes a key and frees it. Returns: false if the key was not in the index. */
 bool index_remove(struct index *idx, const void *key, size_t key_len);
 
 enum {
-	INDEX_MAX_DEPTH = 14, /* of 16-fold nodes at the least */
+	INDEX_MAX_DEPTH = 14, /* with at least 16 children per node */
 };
 
-/* A place between keys. Any change of the tree (not of the keys' histories)
- * makes it invalid. */
+/* A position between keys. Any change of the tree invalidates it, but a change of a key's history
+ * does not. */
 struct index_iter {
 	int depth;
 	struct {
@@ -60,8 +58,7 @@ struct index_iter {
 /* index_seek goes to the first key >= key; a key_len of 0 is the beginning. */
 void index_seek(const struct index *idx, struct index_iter *it, const void *key, size_t key_len);
 
-/* index_next returns the key at the place and goes on behind it; NULL at the
- * end. */
+/* index_next returns the key at the position, and advances past it; NULL at the end. */
 struct key_index *index_next(struct index_iter *it);
 
 /* index_count_live is the number of keys that exist now. */

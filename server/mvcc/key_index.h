@@ -3,23 +3,24 @@
 #define SERVER_MVCC_KEY_INDEX_H
 
 /*
- * The history of one key: which revisions changed it. As etcd's key_index.go.
+ * The history of one key: the revisions that changed it. As etcd's key_index.go.
  *
- * A generation is a life of the key, from the put that created it to the
- * deletion (tombstone) that ended it. For put(1.0) put(2.0) delete(3.0)
- * put(4.0) delete(5.0):
+ * A generation lasts from the put that created the key to the deletion (tombstone) that ended it.
+ * For put(1.0) put(2.0) delete(3.0) put(4.0) delete(5.0):
  *
  *     older: {1.0, 2.0, 3.0(t)} {4.0, 5.0(t)}    cur: {}
  *
- * Compacting at a revision forgets what only reads before it could see: all
- * but the last change at or before it, and that one, too, if it is a
- * tombstone of an earlier revision. One of that very revision stays, for those
- * who watch from there on. After compact(2): {2.0, 3.0(t)} {4.0, 5.0(t)} {};
- * after compact(4): {4.0, 5.0(t)} {}; after compact(5): {5.0(t)} {}; after
- * compact(6) nothing, and the key goes.
+ * Compacting at a revision drops the changes that only earlier reads could see. It keeps the last
+ * change at or before that revision, unless this change is a tombstone of an earlier revision. A
+ * tombstone of exactly that revision stays, for watchers that start there.
  *
- * There are as many of these as keys, so they are packed: a key that was
- * written once takes 48 bytes and its own.
+ *     compact(2): {2.0, 3.0(t)} {4.0, 5.0(t)} {}
+ *     compact(4): {4.0, 5.0(t)} {}
+ *     compact(5): {5.0(t)} {}
+ *     compact(6): nothing, and the key is removed
+ *
+ * Each key has one of these structs, so they are packed. A key that was written once takes 48 bytes
+ * plus its own length.
  */
 
 #include <stdbool.h>
@@ -32,8 +33,8 @@
  * is empty if the key does not exist now. */
 struct key_generation {
 	int64_t created; /* main revision of its first put */
-	int64_t version; /* changes it ever had, those compacted away included */
-	uint32_t n;      /* changes it has */
+	int64_t version; /* number of all changes, including compacted ones */
+	uint32_t n;      /* number of changes still stored */
 	uint32_t sub;    /* n == 1: the revision's sub; else the capacity of revs */
 	union {
 		int64_t main;          /* n == 1 */
@@ -56,8 +57,8 @@ void key_index_free(struct key_index *ki);
 /* key_index_put notes a put. Requires: rev is newer than all before. */
 void key_index_put(struct key_index *ki, struct revision rev);
 
-/* key_index_restore notes a change that the database has: created and version are the pair's. The
- * changes before it may be compacted away. */
+/* key_index_restore records a change that was read from the database. created and version come from
+ * the pair. Earlier changes may have been compacted. */
 void key_index_restore(struct key_index *ki, struct revision rev, bool tombstone, int64_t created,
 	int64_t version);
 
@@ -75,20 +76,20 @@ bool key_index_get(const struct key_index *ki, int64_t at_rev, struct revision *
  * those of its last put. */
 bool key_index_live(const struct key_index *ki, int64_t *created, int64_t *version);
 
-/* A place in a history: so many generations, and so many changes of the next one, are
- * behind it. It stays good while the history grows. */
+/* A position in a history: after `lives` generations, and `changes` changes of the next one. It
+ * stays valid while the history grows. */
 struct key_place {
 	uint32_t lives, changes;
 };
 
-/* key_index_outdated tells of the revisions that key_index_compact will forget, in their
- * order: from *at on, which it moves, and of at most `most`. A key may have a million.
- * Returns: of how many; fewer than `most`: that was the last. */
+/* key_index_outdated calls fn, in order, for the revisions that key_index_compact will drop. A key
+ * may have a million, so it starts at *at, reports at most `most`, and advances *at.
+ * Returns: the number reported. Fewer than `most` means that there are no more. */
 size_t key_index_outdated(const struct key_index *ki, int64_t at_rev, struct key_place *at,
 	size_t most, void (*fn)(void *arg, struct revision rev, bool tombstone), void *arg);
 
-/* key_index_compact forgets, see above.
- * Returns: true if none is left: the caller drops the key. */
+/* key_index_compact compacts the history, as described above.
+ * Returns: true if no revision is left; the caller then removes the key. */
 bool key_index_compact(struct key_index *ki, int64_t at_rev);
 
 #endif

@@ -2,8 +2,8 @@
 #ifndef SERVER_MVCC_KV_CODEC_H
 #define SERVER_MVCC_KV_CODEC_H
 
-/* mvccpb.KeyValue as stored: proto3, ascending fields, zeros left out, which
- * are the very bytes that etcd stores and hashes. */
+/* Encodes mvccpb.KeyValue for storage: proto3, fields in ascending order, zeros left out. These are
+ * exactly the bytes that etcd stores and hashes. */
 
 #include "server/mvcc/kvstore.h"
 

@@ -3,14 +3,14 @@
 #define SERVER_MVCC_KVSTORE_H
 
 /*
- * The store: every key with its history. An ordered index in memory (index.h)
- * knows the revisions of each key; the backend (backend.h) holds the pair of
- * each revision. As etcd's mvcc/kvstore.go, kvstore_txn.go.
+ * The store: every key with its history. An ordered index in memory (index.h) knows the revisions
+ * of each key. The backend (backend.h) holds the pair of each revision. As etcd's mvcc/kvstore.go,
+ * kvstore_txn.go.
  *
- * Every transaction that changes something makes one new main revision; the
- * changes in it count sub from 0. A fresh store is at revision 1.
+ * Every transaction that changes something makes one new main revision. Its changes are numbered by
+ * sub, from 0. A new store is at revision 1.
  *
- * How the apply thread uses it, for each entry:
+ * For each entry, the apply thread calls:
  *
  *     struct kvstore_write tw;
  *     kvstore_write_begin(s, &tw);
@@ -19,18 +19,17 @@
  *     kvstore_write_end(&tw);
  *     kvstore_set_consistent_index(s, entry index, entry term);
  *
- * and after each batch of entries, and whenever kvstore_due_ms has passed:
+ * After each batch of entries, and whenever kvstore_due_ms has passed, it calls:
  *
  *     kvstore_tick(s, util_mono_ns());
  *
- * Threads: functions marked [write] belong to one thread, the apply thread, and
- * need the store for themselves; those marked [read] may run in several threads
- * at once, but not beside a [write]. So the apply thread holds kvstore_lock while
- * it writes (it needs no lock to read), and readers in other threads hold
- * kvstore_read_lock, for milliseconds at most: applying waits for them.
+ * Threads: only the apply thread calls the functions marked [write], which need exclusive access to
+ * the store. Functions marked [read] may run in several threads at once, but not during a [write].
+ * So the apply thread holds kvstore_lock while it writes; it needs no lock to read. Readers in
+ * other threads hold kvstore_read_lock, for milliseconds at most, because applying waits for them.
  *
- * Ranges: as on the wire. An empty end means the one key; end "\0" (one zero
- * byte) means all keys >= key; else all with key <= k < end.
+ * Ranges are as on the wire. An empty end means the single key. The end "\0" (one zero byte) means
+ * all keys >= key. Any other end means all k with key <= k < end.
  */
 
 #include <stdbool.h>
@@ -47,7 +46,7 @@ enum mvcc_error {
 	MVCC_ERR_FUTURE_REV,
 };
 
-/* mvccpb.KeyValue. key and value belong to whoever made it; see there. */
+/* mvccpb.KeyValue. Each function that returns one documents who owns key and value. */
 struct mvcc_kv {
 	const void *key;
 	size_t key_len;
@@ -61,21 +60,19 @@ struct mvcc_kv {
 
 struct kvstore;
 
-/* kvstore_open builds the store of backend b: creates it or restores the
- * index from the backend's pairs, and takes an unfinished compaction up
- * again.
+/* kvstore_open builds the store of backend b. It creates a new store, or restores the index from
+ * the backend's pairs and resumes an unfinished compaction.
  *
- * Ownership:  b stays the caller's and must outlive the store.
- *             *error is a text that the caller frees.
- * Returns:    true, or false and *error if the pairs make no sense.
+ * Ownership:  the caller keeps b, which must outlive the store. The caller frees *error.
+ * Returns:    true, or false and *error if the pairs are malformed.
  * Source:     etcd mvcc.NewStore, store.restore. */
 bool kvstore_open(struct backend *b, struct kvstore **s, char **error);
 
-/* A kvstore_lease_fn is told which lease a key has from now on; 0: none, or the key is gone. */
+/* A kvstore_lease_fn is called with a key's new lease; 0 if it has none, or was deleted. */
 typedef void kvstore_lease_fn(void *arg, const void *key, size_t key_len, int64_t lease);
 
-/* kvstore_open_leased is the same for a store whose keys may have leases: on_lease(arg, ...) is
- * told of each key, beginning with what is restored. */
+/* kvstore_open_leased is kvstore_open for a store whose keys may have leases. It calls
+ * on_lease(arg, ...) for the restored keys, and later for each change. */
 bool kvstore_open_leased(
 	struct backend *b, kvstore_lease_fn *on_lease, void *arg, struct kvstore **s, char **error);
 
@@ -83,10 +80,11 @@ bool kvstore_open_leased(
  * is to be closed next. [write] */
 void kvstore_close(struct kvstore *s);
 
-/* kvstore_reload takes up what the backend has now, since another file is in its place
- * (backend_replace); who is told of leases comes before it. Who watches is told what has changed
- * since what he has seen, from the new history. Returns: false and *error, the caller's, if that
- * makes no sense: the store is of no use then. [write] */
+/* kvstore_reload rebuilds the store after the backend's file was replaced (backend_replace). Reload
+ * the receiver of on_lease first. Watchers then receive the changes that they have missed, from the
+ * new history.
+ * Returns: false and *error if the new data is malformed; the store is unusable then. The caller
+ *          frees *error. [write] */
 bool kvstore_reload(struct kvstore *s, char **error);
 
 /* The lock of the store; see above. A waiting writer goes first. */
@@ -110,15 +108,15 @@ void kvstore_put_origin(struct backend *b, int64_t rev);
  * transactions. [write] */
 void kvstore_set_consistent_index(struct kvstore *s, uint64_t index, uint64_t term);
 
-/* kvstore_save_index puts it into the batch whose effects it covers. [write] */
+/* kvstore_save_index writes that index into the batch that holds the entries' effects. [write] */
 void kvstore_save_index(struct kvstore *s);
 
-/* kvstore_consistent_index is the last index set, after kvstore_open that of
- * the backend, 0 if none; *term (may be NULL) its term. [read] */
+/* kvstore_consistent_index returns the last index set, and its term in *term (which may be NULL).
+ * After kvstore_open, it is the index stored in the backend, or 0 if there is none. [read] */
 uint64_t kvstore_consistent_index(const struct kvstore *s, uint64_t *term);
 
-/* kvstore_due_ms tells in how many milliseconds kvstore_tick has something to
- * do: 0 now, -1 not before something is written. [read] */
+/* kvstore_due_ms returns in how many milliseconds kvstore_tick has work to do: 0 for now, and -1 if
+ * there is no work until the next write. [read] */
 int kvstore_due_ms(const struct kvstore *s, uint64_t now_ns);
 
 /* kvstore_tick hands the pending writes to the backend if they are due, and
@@ -126,13 +124,13 @@ int kvstore_due_ms(const struct kvstore *s, uint64_t now_ns);
  * there is nothing to do. Call it between transactions. [write] */
 void kvstore_tick(struct kvstore *s, uint64_t now_ns);
 
-/* kvstore_sync makes everything applied so far durable, and waits for it: it takes
- * kvstore_lock, but not for that. For the thread that writes.
- * Returns: false if the disk refuses; see backend_failing. */
+/* kvstore_sync makes everything applied so far durable, and waits for that. It takes kvstore_lock,
+ * but does not hold it while it waits. Call it in the thread that writes.
+ * Returns: false if writing to the disk fails; see backend_failing. */
 bool kvstore_sync(struct kvstore *s);
 
-/* kvstore_when_durable is kvstore_sync without the waiting; see backend_when_durable.
- * Only then may a snapshot record be saved in the WAL. [write] */
+/* kvstore_when_durable is kvstore_sync without waiting; see backend_when_durable. A snapshot record
+ * may be saved in the WAL only after fn is called. [write] */
 bool kvstore_when_durable(struct kvstore *s, void (*fn)(void *arg), void *arg);
 
 /* --- reading ------------------------------------------------------------ */
@@ -149,14 +147,14 @@ struct kvstore_read {
  * kvstore_read_end must follow in the same thread. [read] */
 void kvstore_read_begin(struct kvstore *s, struct kvstore_read *tr);
 
-/* kvstore_read_end ends it: all values that kvstore_range gave for tr die. */
+/* kvstore_read_end ends the read. All values that kvstore_range returned for tr become invalid. */
 void kvstore_read_end(struct kvstore_read *tr);
 
 struct kvstore_range_options {
 	int64_t limit;   /* at most that many pairs; <= 0: all */
 	int64_t rev;     /* the store as it was at rev; <= 0: now */
 	bool count_only; /* no pairs */
-	bool uncounted;  /* stop behind the last pair: res->count is how many there are */
+	bool uncounted;  /* stop after the last pair; res->count counts only the pairs returned */
 };
 
 struct kvstore_range_result {
@@ -181,9 +179,9 @@ enum mvcc_error kvstore_range(struct kvstore_read *tr, const void *key, size_t k
 	const void *end, size_t end_len, const struct kvstore_range_options *opts,
 	struct kvstore_range_result *res);
 
-/* kvstore_find and kvstore_load are its two halves: which pairs there are, and what is in them.
- * The first is quick, however large they are. The second may run later, in any thread and beside
- * a [write]; until then only n, count and rev of res have a meaning. */
+/* These are the two halves of kvstore_range. kvstore_find finds the pairs, and is quick however
+ * large they are. kvstore_load reads their contents. It may run later, in any thread and during a
+ * [write]. Until then, only n, count and rev of res are valid. */
 enum mvcc_error kvstore_find(struct kvstore_read *tr, const void *key, size_t key_len,
 	const void *end, size_t end_len, const struct kvstore_range_options *opts,
 	struct kvstore_range_result *res);
@@ -193,9 +191,8 @@ void kvstore_range_free(struct kvstore_range_result *res);
 
 /* --- writing ------------------------------------------------------------ */
 
-/* A write transaction. What it changed is seen by its own reads (through
- * .read) at once, and by others when it ends; it cannot be undone, so check
- * before you write. */
+/* A write transaction. Its own reads (through .read) see its changes at once. Other readers see
+ * them when it ends. It cannot be undone, so check before you write. */
 struct kvstore_write {
 	struct kvstore_read read;
 	int64_t begin_rev;
@@ -227,12 +224,12 @@ void kvstore_write_end(struct kvstore_write *tw);
 
 /* --- compaction --------------------------------------------------------- */
 
-/* kvstore_compact forgets what no read at rev or later can see. Reads before
- * rev are refused from now on; the room is given back bit by bit in
- * kvstore_tick, or at once by kvstore_compact_finish. Survives a crash.
+/* kvstore_compact drops the history that no read at rev or later can see. From now on, reads before
+ * rev are refused. The space is freed gradually by kvstore_tick, or at once by
+ * kvstore_compact_finish. A compaction survives a crash.
  *
- * Returns:    MVCC_OK; MVCC_ERR_COMPACTED if rev is not newer than the last
- *             compaction; MVCC_ERR_FUTURE_REV.
+ * Returns:    MVCC_OK; MVCC_ERR_COMPACTED if rev is not newer than the last compaction;
+ *             MVCC_ERR_FUTURE_REV.
  * [write]     Source: etcd store.Compact, scheduleCompaction. */
 enum mvcc_error kvstore_compact(struct kvstore *s, int64_t rev);
 
@@ -245,13 +242,13 @@ void kvstore_set_compact_batch(struct kvstore *s, size_t deletes);
 /* kvstore_compacting tells whether a compaction is still under way. [read] */
 bool kvstore_compacting(const struct kvstore *s);
 
-/* kvstore_compact_hold has the one that has just been asked for delete nothing yet, so that a view
- * of the backend that is asked for now still has all [write]; kvstore_compact_go_on has it begin.
- * Any thread. */
+/* kvstore_compact_hold keeps the compaction that was just requested from deleting anything, so a
+ * view of the backend that is requested now still has all data. [write]
+ * kvstore_compact_go_on lets the compaction start. Any thread. */
 void kvstore_compact_hold(struct kvstore *s);
 void kvstore_compact_go_on(struct kvstore *s);
 
-/* kvstore_compact_finish does the rest of it now. [write] */
+/* kvstore_compact_finish completes the compaction now. [write] */
 void kvstore_compact_finish(struct kvstore *s);
 
 #endif

@@ -21,7 +21,7 @@ struct kvstore {
 	struct index index;
 	size_t live;               /* keys of the index that exist at the last revision */
 	int64_t rev;               /* of the last transaction */
-	uint64_t compact_begin_ns; /* when that was */
+	uint64_t compact_begin_ns; /* when the last compaction began */
 	size_t compact_batch;      /* deletions in a slice */
 	int64_t compact_rev;       /* of the last compaction asked for, or -1 */
 	int64_t whole_from;        /* no change of a revision from here on is lost */
@@ -30,14 +30,14 @@ struct kvstore {
 	uint64_t consistent_term;
 	bool index_changed; /* since it was last put into a batch */
 
-	/* The compaction under way: up to compact_rev. The index is done with all keys
-	 * before compact_next, and in the history of that one up to compact_place. */
+	/* The compaction in progress, up to compact_rev. In the index, it has finished all keys
+	 * before compact_next, and that key's history up to compact_place. */
 	bool compacting;
-	bool compact_walked; /* with all keys */
+	bool compact_walked; /* it has finished all keys */
 	struct strbuf compact_next;
 	struct key_place compact_place;
-	/* Revisions that the index has forgotten and the database has yet to delete; while it
-	 * does, the index waits. */
+	/* Revisions that the index has dropped and the database must still delete. The walk over
+	 * the index pauses while they are deleted. */
 	struct revision_sorter compact_list;
 	bool compact_deleting;
 	size_t compact_unwritten; /* deletions in the backend's current batch */
@@ -45,7 +45,7 @@ struct kvstore {
 
 	struct page_counts pages;
 
-	struct watch_feed *feed; /* what is changed goes there; NULL: nobody cares */
+	struct watch_feed *feed; /* receives the changes; may be NULL */
 };
 
 /* kvstore_restore fills a fresh s from the backend.
@@ -55,19 +55,19 @@ bool kvstore_restore(struct kvstore *s, char **error);
 /* kvstore_compact_slice does some more of the compaction under way. */
 void kvstore_compact_slice(struct kvstore *s);
 
-/* kvstore_compact_waits tells whether the compaction is ahead of the disk, or held, and should
- * not go on before the current batch is handed over. */
+/* kvstore_compact_waits reports whether the compaction must pause: it is held, or it is ahead of
+ * the disk and waits until the current batch is handed over. */
 bool kvstore_compact_waits(const struct kvstore *s);
 
 /* kvstore_meta_rev reads a revision from the bucket meta.
- * Returns: its main part, -1 if it is not there. */
+ * Returns: its main part, or -1 if it is missing. */
 int64_t kvstore_meta_rev(struct kvstore *s, const char *name);
 
 /* kvstore_find_compaction is for a walk over the bucket meta. It raises the int64_t at arg to the
  * revision of the last compaction, finished or not. */
 backend_pair_fn kvstore_find_compaction;
 
-/* kvstore_put_meta_rev writes one. */
+/* kvstore_put_meta_rev writes a revision to the bucket meta. */
 void kvstore_put_meta_rev(struct backend *b, const char *name, int64_t main);
 
 /* The names in the bucket meta, etcd's. */
@@ -75,9 +75,9 @@ void kvstore_put_meta_rev(struct backend *b, const char *name, int64_t main);
 #define KVSTORE_TERM "term"
 #define KVSTORE_SCHEDULED_COMPACT "scheduledCompactRev"
 #define KVSTORE_FINISHED_COMPACT "finishedCompactRev"
-/* Ours: from this revision on a restored store goes on. Nothing has changed at it. */
+/* Not in etcd: the revision at which a restored store continues. It has no changes. */
 #define KVSTORE_BUMPED "bumpedRev"
-/* Ours: kvstore_origin. No snapshot has it. */
+/* Not in etcd: see kvstore_origin. Snapshots leave it out. */
 #define KVSTORE_ORIGIN "origin"
 
 #endif

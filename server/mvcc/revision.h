@@ -3,10 +3,10 @@
 #define SERVER_MVCC_REVISION_H
 
 /*
- * A revision names one change of the store: main counts the transactions that
- * changed something, sub the changes inside one, from 0. On disk it is etcd's
- * 17 bytes, main and sub big-endian around a '_', so that byte order is
- * revision order; a deletion has a 't' behind it.
+ * A revision names one change of the store. main counts the transactions that changed something,
+ * and sub counts the changes inside one transaction, from 0. On disk it takes 17 bytes, as in etcd:
+ * main and sub, big-endian, with a '_' between them. So byte order is revision order. A deletion is
+ * marked by a 't' at the end.
  */
 
 #include <stdbool.h>
@@ -40,7 +40,7 @@ size_t revision_encode(
  * Returns: false if the bytes are no revision. */
 bool revision_decode(const void *bytes, size_t len, struct revision *rev, bool *tombstone);
 
-/* revision_main is the main part of an encoded revision; -1 if the bytes are none. */
+/* revision_main returns the main part of an encoded revision; -1 if the bytes are no revision. */
 int64_t revision_main(const void *bytes, size_t len);
 
 #endif

@@ -3,12 +3,12 @@
 #define SERVER_MVCC_REVISION_SORTER_H
 
 /*
- * A sorter takes revisions in any order and gives them back in theirs.
+ * A sorter accepts revisions in any order, and returns them sorted.
  *
- * A compaction finds what goes key by key, while the database has it in the order of
- * revisions: in that order each page is written once. There may be millions, so
- * they are kept as sorted runs, of which each is written as the distances between
- * neighbours: two bytes a revision or so.
+ * A compaction finds the revisions to delete key by key, but the database stores them in revision
+ * order. Deleting in that order writes each page only once. There may be millions of revisions, so
+ * they are kept as sorted runs. A run stores the distances between neighbours, which takes about
+ * two bytes per revision.
  */
 
 #include "server/mvcc/revision.h"
@@ -25,12 +25,12 @@ struct revision_sorter {
 	bool taking;
 };
 
-/* revision_sorter_add puts a revision in.
- * Requires: what was there is taken, if anything has been. */
+/* revision_sorter_add adds a revision.
+ * Requires: if taking has begun, all revisions have been taken. */
 void revision_sorter_add(struct revision_sorter *s, struct revision rev, bool tombstone);
 
-/* revision_sorter_take takes the first one out.
- * Returns: false if there is none. */
+/* revision_sorter_take removes the smallest revision.
+ * Returns: false if the sorter is empty. */
 bool revision_sorter_take(struct revision_sorter *s, struct revision *rev, bool *tombstone);
 
 void revision_sorter_free(struct revision_sorter *s);

@@ -3,10 +3,10 @@
 #define SERVER_MVCC_WATCH_GROUP_H
 
 /*
- * All watchers by what they watch: a hash table of keys and a tree of ranges.
- * Watchers of the same key or range hang on one entry. As etcd's
- * watcher_group.go, but there is one group for all states of a watcher: who looks
- * for those that a change concerns skips those that are not to be told now.
+ * All watchers, indexed by their keys: a hash table of single keys, and a tree of ranges. Watchers
+ * of the same key or range share one entry. As etcd's watcher_group.go, but one group holds the
+ * watchers of all states. So the caller of watch_group_match must skip the watchers that should get
+ * no event now.
  */
 
 #include "server/base/hash_table.h"

@@ -13,7 +13,7 @@
 
 enum watcher_state {
 	WATCHER_NEW,
-	/* Gets what the feed brings. min_rev may be in the future. */
+	/* Gets its events from the feed. min_rev may be in the future. */
 	WATCHER_SYNCED,
 	/* In hub->unsynced: gets the history from min_rev <= hub->told on. */
 	WATCHER_UNSYNCED,
@@ -21,7 +21,7 @@ enum watcher_state {
 	WATCHER_STALLED,
 };
 
-/* An event that a watcher is to be told of. */
+/* An event to be delivered to a watcher. */
 struct watch_hit {
 	struct watch_event *event;
 	struct watch_hit *next;
@@ -31,7 +31,7 @@ struct watcher {
 	struct watch_hub *hub;
 	struct watch_request req; /* key and end: behind this struct */
 	enum watcher_state state;
-	int64_t min_rev;            /* it has been told everything before */
+	int64_t min_rev;            /* it has received all earlier revisions */
 	LIST_ENTRY(watcher) all;    /* hub->watchers */
 	TAILQ_ENTRY(watcher) queue; /* hub->unsynced */
 
@@ -40,11 +40,11 @@ struct watcher {
 	struct watch_range *on_range;
 	LIST_ENTRY(watcher) peer;
 
-	/* During a dispatch: what matched. */
+	/* During a dispatch: the events that matched. */
 	struct watch_hit *hits, **hits_tail;
 	size_t n_hits;
 	struct watcher *touched_next;
-	bool joined; /* is to get this slice of the history */
+	bool joined; /* gets the current slice of the history */
 };
 
 struct watch_hub {
@@ -57,7 +57,8 @@ struct watch_hub {
 	struct watch_group group;
 	struct watcher_list watchers;                /* all */
 	TAILQ_HEAD(watcher_queue, watcher) unsynced; /* those that need the history, in turn */
-	int64_t told;                                /* the feed has come up to here */
+	int64_t told;                                /* the feed has delivered up to this
+	                                              * revision */
 	struct watch_timer timers, polls;            /* heads of rings */
 	uint64_t next_due_ns;                        /* not later than the first timer */
 	bool stopping;
@@ -74,17 +75,16 @@ struct watch_hub {
 /* watcher_set_state moves w between the states. */
 void watcher_set_state(struct watcher *w, enum watcher_state state);
 
-/* watch_dispatch tells all watchers that `wants` says yes to of the changes; they
- * have been told everything up to batch revision rev then. Those that have no room
- * are stalled. */
+/* watch_dispatch delivers the changes to all watchers for which `wants` returns true. Those
+ * watchers have then received everything up to revision rev. Watchers without room are stalled. */
 void watch_dispatch(struct watch_hub *hub, const struct change *changes, size_t n, int64_t rev,
 	bool (*wants)(const struct watcher *w));
 
-/* watch_dispatch_block tells the synced watchers what a block brings. */
+/* watch_dispatch_block delivers the changes of a block to the synced watchers. */
 void watch_dispatch_block(struct watch_hub *hub, const struct feed_block *block);
 
-/* watch_catch_up gives the next of the unsynced watchers, and all others that it
- * concerns, a slice of the history. */
+/* watch_catch_up delivers a slice of the history to the next unsynced watcher, and to all other
+ * watchers that need the same slice. */
 void watch_catch_up(struct watch_hub *hub);
 
 /* watch_event_prev finds the pair before the change. */

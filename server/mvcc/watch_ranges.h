@@ -3,13 +3,12 @@
 #define SERVER_MVCC_WATCH_RANGES_H
 
 /*
- * The ranges that are watched, and which of them a key lies in: an interval
- * tree, as etcd's pkg/adt. It is a treap (a search tree kept in balance by random
- * priorities) ordered by where the ranges begin; each node knows the range of its
- * subtree that ends last, so a search leaves out what ends before the key. A key
- * that lies in k of n ranges is answered in about k + log n steps.
+ * An interval tree that finds the watched ranges that contain a key, as etcd's pkg/adt. It is a
+ * treap (a search tree balanced by random priorities), ordered by the start of the ranges. Each
+ * node points to the range in its subtree that ends last, so a search skips subtrees that end
+ * before the key. A search that matches k of n ranges takes about k + log n steps.
  *
- * Our own because no library of Debian's has one for keys that are bytes.
+ * No library in Debian has an interval tree whose keys are byte strings.
  */
 
 #include <stdbool.h>
@@ -25,7 +24,7 @@ struct watch_range {
 	struct watch_range *left, *right;
 	const struct watch_range *last; /* of this subtree, the one that ends last */
 	uint32_t priority;
-	bool open; /* goes on to the last of all keys */
+	bool open; /* the range has no end */
 	size_t start_len, end_len;
 	unsigned char bytes[]; /* start, end */
 };
@@ -36,8 +35,8 @@ struct watch_ranges {
 	uint64_t random;
 };
 
-/* watch_ranges_get finds the range [start, end), end "\0" meaning all keys from
- * start on, or puts it in, without watchers. */
+/* watch_ranges_get finds the range [start, end), or inserts it without watchers. The end "\0" means
+ * all keys from start on. */
 struct watch_range *watch_ranges_get(struct watch_ranges *t, const void *start, size_t start_len,
 	const void *end, size_t end_len);
 

@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* apply: what the entries of a range's log do to its keys. All replicas have the same log, and come
- * to the same result: so whatever decides must stand in the entry, or in what the entries before it
- * have left. A range may have been split since a command was proposed; so it is looked at here, and
- * not only there, whether its keys are still in the range. */
+/* apply: applies the entries of a range's log to its keys. All replicas have the same log and must
+ * reach the same result. So the result may depend only on the entry, and on the state that earlier
+ * entries have left. A range may have been split since a command was proposed, so applying checks
+ * again whether the command's keys are in the range. */
 #ifndef SERVER_RAFTSTORE_APPLY_H
 #define SERVER_RAFTSTORE_APPLY_H
 
 #include "server/raftstore/replica.h"
 
-/* apply_entry applies the next entry, and answers who waits for it. */
+/* apply_entry applies the next entry, and answers the request that waits for it. */
 void apply_entry(struct replica *r, const struct raft_entry *e);
 
-/* replica_propose puts a command into the log, if nothing goes wrong.
- * Returns: false if it is certain not to get there. */
+/* replica_propose proposes a command, which may still get lost.
+ * Returns: false if the command will certainly not reach the log. */
 bool replica_propose(struct replica *r, const Raftstore__Command *c);
 
 #endif

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A cluster of stores in one process, with real databases and logs, and a clock and a network that
- *are the test's: nothing happens by itself, and nothing depends on how fast the machine is.
+/* A cluster of stores in one process, with real databases and logs. The test controls the clock and
+ * the network, so nothing happens by itself, and nothing depends on the machine's speed.
  *
  *	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 4});
  *	cluster_put(c, 0, "key", "value");
- *	cluster_free(c);
- */
+ *	cluster_free(c); */
 #ifndef SERVER_RAFTSTORE_CLUSTER_TESTING_H
 #define SERVER_RAFTSTORE_CLUSTER_TESTING_H
 
@@ -27,47 +26,48 @@ struct cluster_node {
 	struct store_options o;
 	struct store *s; /* NULL: it is down */
 	struct mailbox inbox;
-	struct raft_messages arrived; /* at its door, not yet inside */
+	struct raft_messages arrived; /* received, but not yet given to the store */
 	bool doomed;                  /* cluster_doom */
-	bool image;                   /* there is a copy of its files, as they were then */
+	bool image;                   /* its files were copied when it ended */
 	bool stunned;                 /* its clock stands still */
-	bool paused;                  /* it does nothing, and what comes waits at its door */
+	bool paused;                  /* it does no work, and its messages wait in `arrived` */
 	char *dir;
 };
 
 struct cluster {
-	struct raft_cluster *net; /* there, node 0 is number 1 */
+	struct raft_cluster *net; /* in this network, node 0 has the id 1 */
 	struct cluster_node nodes[NODES];
 	raft_id members[NODES];
 	bool missed
 		[NODES]
-		[NODES];  /* something has not arrived: both are told when the next message does */
-	uint64_t moments; /* at which requests have begun or ended */
+		[NODES];  /* a message was lost; both nodes learn that with the next one */
+	uint64_t moments; /* counts the starts and ends of requests */
 	char *root;
 };
 
-/* cluster_make makes one whose nodes are up. */
+/* cluster_make makes a cluster and starts its nodes. */
 struct cluster *cluster_make(const struct cluster_options *o);
 void cluster_free(struct cluster *c);
 
-/* cluster_tick lets n ticks pass; with 0, all happens that happens without one. */
+/* cluster_tick lets n ticks pass. With 0, it does all work that needs no tick. */
 void cluster_tick(struct cluster *c, unsigned n);
 
-/* cluster_until ticks until that holds. Returns: how many times; the test fails if it is never. */
+/* cluster_until ticks until holds(c) is true, and fails the test if that never happens.
+ * Returns: the number of ticks. */
 unsigned cluster_until(struct cluster *c, bool (*holds)(const struct cluster *c));
 bool cluster_led(
-	const struct cluster *c); /* each range has a leader whom all nodes that are up know */
+	const struct cluster *c); /* each range has a leader that all running nodes know */
 bool cluster_asleep(const struct cluster *c); /* no replica ticks */
 
 /* cluster_kill ends a node as kill -9 does: its files stay as they are at this moment. */
 void cluster_kill(struct cluster *c, int node);
 void cluster_start(struct cluster *c, int node);
 
-/* cluster_doom has a node end the next time that it says something, with what it had on its disk
- * at that moment: what it says must not rely on more. */
+/* cluster_doom kills a node the next time that it sends a message. The node keeps only the data
+ * that was on its disk at that moment, so the message must not rely on more. */
 void cluster_doom(struct cluster *c, int node);
 
-/* cluster_part has the others give up their connections to a node: what waits at its door is lost. */
+/* cluster_part closes the other nodes' connections to a node. Its waiting messages are lost. */
 void cluster_part(struct cluster *c, int node);
 
 /* A client's request. */
@@ -85,15 +85,13 @@ struct asked *cluster_ask(
 enum rpc_error cluster_answered(struct cluster *c, struct asked *a);
 void asked_free(struct asked *a);
 
-/* cluster_ask_put, _get and _delete are cluster_ask for this key, or for those from there up to
- * end.
- */
+/* These call cluster_ask for one key, or for the keys from key up to end. */
 struct asked *cluster_ask_put(struct cluster *c, int node, const char *key, const char *value);
 struct asked *cluster_ask_get(struct cluster *c, int node, const char *key, const char *end);
 struct asked *cluster_ask_delete(struct cluster *c, int node, const char *key, const char *end);
 
-/* asked_found gives what a get has found. Ownership: etcdserverpb__range_response__free_unpacked.
- */
+/* asked_found returns the response of a get.
+ * Ownership: free it with etcdserverpb__range_response__free_unpacked. */
 Etcdserverpb__RangeResponse *asked_found(const struct asked *a);
 
 enum rpc_error cluster_put(struct cluster *c, int node, const char *key, const char *value);

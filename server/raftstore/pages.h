@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* pages: what a node says of itself to browsers and dashboards: /metrics, in the text form of
- * Prometheus, and /health. */
+/* pages: a node's pages for browsers and dashboards: /metrics, in the text format of Prometheus,
+ * and /health. */
 #ifndef SERVER_RAFTSTORE_PAGES_H
 #define SERVER_RAFTSTORE_PAGES_H
 

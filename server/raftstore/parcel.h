@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* parcel: what many Raft groups have to say at the same time, as one message. Another node gets
- * one a round, and so does the log: that is why ten thousand groups cost it no more messages and
- * syncs than one.
+/* parcel: combines the messages of many Raft groups into one. In each round, every other node gets
+ * one parcel, and so does the log. So ten thousand groups need no more messages and syncs than one
+ * group.
  *
- * A parcel is a message of raft's itself, whose entries are the items: so what carries and saves
- * those carries and saves parcels, too. */
+ * A parcel is itself a raft message, whose entries are the items. So the code that sends and saves
+ * raft messages also sends and saves parcels. */
 #ifndef SERVER_RAFTSTORE_PARCEL_H
 #define SERVER_RAFTSTORE_PARCEL_H
 
@@ -20,13 +20,13 @@ enum parcel_kind {
 	PARCEL_ANSWER, /* raftstore.Answer */
 };
 
-/* parcel_add_raft adds a message, or what a replica saves, which is said by a MsgStorageAppend; m
- * stays the caller's. parcel_add adds another one. */
+/* parcel_add_raft adds a raft message, or a MsgStorageAppend with the state that a replica saves.
+ * The caller keeps m. parcel_add adds a protobuf message. */
 void parcel_add_raft(struct raft_entries *items, uint64_t range, enum parcel_kind kind,
 	const struct raft_message *m);
 void parcel_add(struct raft_entries *items, enum parcel_kind kind, const ProtobufCMessage *m);
 
-/* parcel_pack appends the encoding of m. Messages of protobuf that follow each other are one. */
+/* parcel_pack appends the encoding of m. Concatenated protobuf messages decode as one message. */
 void parcel_pack(struct strbuf *out, const ProtobufCMessage *m);
 
 static inline uint64_t parcel_range(const struct raft_entry *item)
@@ -39,8 +39,8 @@ static inline enum parcel_kind parcel_kind(const struct raft_entry *item)
 	return (enum parcel_kind)item->term;
 }
 
-/* parcel_raft takes a raft message out. Ownership: raft_message_free(m).
- * Returns: false if it is none. */
+/* parcel_raft decodes a raft message. Ownership: free m with raft_message_free.
+ * Returns: false if the item is not a raft message. */
 bool parcel_raft(const struct raft_entry *item, struct raft_message *m);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* range: a part of the keys, and the table that says in which range a key is. */
+/* range: a part of the keys, and the table that finds the range of a key. */
 #ifndef SERVER_RAFTSTORE_RANGE_H
 #define SERVER_RAFTSTORE_RANGE_H
 
@@ -8,7 +8,7 @@
 #include "server/base/bytes.h"
 #include "server/base/util.h"
 
-/* Keys, which may have any bytes in them. As the end of a range, an empty one stands for none. */
+/* A key, which may contain any bytes. As the end of a range, an empty key means no end. */
 typedef ProtobufCBinaryData range_key;
 
 struct range {
@@ -28,7 +28,7 @@ static inline range_key range_key_copy(range_key k)
 	return (range_key){k.len, k.len ? xmemdup(k.data, k.len) : NULL};
 }
 
-/* range_before_end: does this key stand before that end? */
+/* range_before_end reports whether key sorts before end. */
 static inline bool range_before_end(range_key key, range_key end)
 {
 	return end.len == 0 || range_key_compare(key, end) < 0;
@@ -46,27 +46,26 @@ static inline bool range_overlaps(const struct range *a, const struct range *b)
 	return range_before_end(a->start, b->end) && range_before_end(b->start, a->end);
 }
 
-/* Ranges that do not overlap, in the order of their keys. Each is a member of something else. */
+/* Ranges that do not overlap, in key order. Each range is embedded in another struct. */
 struct range_map {
 	struct range **v;
 	size_t n, cap;
 };
 
-/* range_map_find gives the range that has a key; NULL: none has. */
+/* range_map_find returns the range that contains key, or NULL. */
 struct range *range_map_find(const struct range_map *m, range_key key);
 
-/* range_map_overlapping gives the first range that has keys in common with r, but for `except`;
- * NULL: none has. */
+/* range_map_overlapping returns the first range other than `except` that overlaps r, or NULL. */
 struct range *range_map_overlapping(
 	const struct range_map *m, const struct range *r, const struct range *except);
 
 /* range_map_has_gap tells whether there are keys that no range has. */
 bool range_map_has_gap(const struct range_map *m);
 
-/* range_map_add puts r in. Requires: it overlaps none of them. */
+/* range_map_add adds r. Requires: r overlaps no range of the map. */
 void range_map_add(struct range_map *m, struct range *r);
 
-/* range_map_remove takes r out, if it is in. */
+/* range_map_remove removes r, if it is in the map. */
 void range_map_remove(struct range_map *m, const struct range *r);
 
 #endif

@@ -1,16 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* requests: what clients ask of this node, for whichever ranges it is. A request is cut into
- * questions, one for each range that has keys of it. Each goes to the node that leads the range,
- * which may be this one. What the leaders answer is put together to etcd's answer, in the order of
- * the keys.
+/* requests: the client requests that this node serves, for any range. A request is cut into
+ * questions, one for each range that holds some of its keys. Each question goes to the leader of
+ * its range, which may be this node. The leaders' answers are joined into etcd's response, in key
+ * order.
  *
  *	the response     its questions
- *	a - f            f - k        k - p   p - z
- *	is there         is asked     is      nobody was
- *	                              there   asked yet
+ *	a - f            f - k        k - p      p - z
+ *	complete         asked        answered   not asked yet
  *
- * A change goes a second time only if the first leader says that nothing has come of it, and
- * nothing will. If the leader dies with it, nobody knows: the client is told so. */
+ * A write is sent again only if the first leader confirms that it had no effect, and never will. If
+ * the leader fails before it answers, the outcome is unknown, and the client is told so. */
 #ifndef SERVER_RAFTSTORE_REQUESTS_H
 #define SERVER_RAFTSTORE_REQUESTS_H
 
@@ -26,11 +25,11 @@ struct store;
 struct question {
 	struct request *request;
 	struct question *next;
-	/* By which the answer names it: its slot, and how many there have been before. It has these
-	 * keys as long as it has this number. 0: nobody was asked yet. */
+	/* Identifies the question in its answer: its slot, and the count of earlier questions. Its
+	 * keys stay the same as long as this number does. 0: not asked yet. */
 	uint64_t number;
 	range_key key, end;
-	raft_id asked; /* who owes an answer; 0: nobody */
+	raft_id asked; /* the node that owes an answer; 0: none */
 	unsigned moves;
 	size_t weight; /* in requests.under_way */
 
@@ -43,14 +42,14 @@ struct request {
 	LIST_ENTRY(request) link;
 	struct rpc_call *call;
 	const ProtobufCMessage *message;
-	unsigned ticks; /* since something was answered */
+	unsigned ticks; /* since the last answer */
 
-	/* In the order of their keys. The last one may be the rest, for which nobody was asked yet.
-	 */
+	/* In key order. The last question may cover the remaining keys, and is then not asked
+	 * yet. */
 	struct question *first, *last;
-	size_t open; /* of which somebody was */
+	size_t open; /* number of questions that were asked */
 
-	/* What stands before those. */
+	/* The joined answers for the keys before those questions. */
 	struct strbuf response;
 	size_t ranges;
 	int64_t count, revision;
@@ -61,33 +60,33 @@ struct request {
 struct requests {
 	LIST_HEAD(, request) all;
 	size_t bytes;     /* of the answers of all */
-	size_t under_way; /* of the ranges that are asked side by side (questions.c) */
+	size_t under_way; /* limits the ranges asked in parallel (questions.c) */
 
 	struct question **slots; /* by their numbers; NULL: free */
 	size_t n, cap;
-	size_t *free; /* those behind which there are others */
+	size_t *free; /* indexes of the free slots below n */
 	size_t n_free, free_cap;
-	uint64_t last; /* how many there have been */
+	uint64_t last; /* number of questions so far */
 };
 
-/* requests_begin takes a client's request up. call->method says what it is. */
+/* requests_begin starts a client's request. call->method gives its kind. */
 void requests_begin(struct store *s, struct rpc_call *call);
 
-/* requests_finish answers a request with its response, requests_fail with an error. Both free it.
- */
+/* requests_finish answers a request with its response, and requests_fail with an error. Both free
+ * the request. */
 void requests_finish(struct store *s, struct request *q);
 void requests_fail(struct store *s, struct request *q, enum rpc_error error);
 
-/* requests_tick asks again what could not be asked, and gives up what has taken too long. A change
- * that nobody has begun ends with RPC_EXPIRED, as in bin/etcd (deadlines.h): clients may make it
- * again. */
+/* requests_tick retries the questions that could not be asked, and fails requests that have timed
+ * out. A write that no node has begun ends with RPC_EXPIRED, as in bin/etcd (deadlines.h), so the
+ * client may retry it. */
 void requests_tick(struct store *s);
 
-/* request_is_late: its client has stopped waiting. Nobody is asked for it any more, and the next tick
- * ends it. */
+/* request_is_late reports whether the client has stopped waiting. No more questions are asked for
+ * such a request, and the next tick ends it. */
 bool request_is_late(const struct request *q);
 
-/* requests_end answers all that the store is no more. */
+/* requests_end fails all requests, because the store is closing. */
 void requests_end(struct store *s);
 
 static inline bool request_is(const struct request *q, const ProtobufCMessageDescriptor *type)
@@ -100,22 +99,23 @@ static inline bool request_is(const struct request *q, const ProtobufCMessageDes
 
 /* --- questions.c ---------------------------------------------------------------------- */
 
-/* questions_begin asks for these keys. It takes them over. */
+/* questions_begin asks for these keys. It takes ownership of key and end. */
 void questions_begin(struct store *s, struct request *q, range_key key, range_key end);
 
-/* questions_tick asks again where nobody owes an answer. */
+/* questions_tick repeats the questions to which no node owes an answer. */
 void questions_tick(struct store *s, struct request *q);
 
-/* questions_begun tells whether a part of a change was done, or may be. */
+/* questions_begun reports whether a part of a write was applied, or still may be. */
 bool questions_begun(const struct request *q);
 
-/* questions_answered: the node `from` says what has come of a question. */
+/* questions_answered handles the answer of the node `from` to a question. */
 void questions_answered(struct store *s, raft_id from, const Raftstore__Answer *a);
 
-/* questions_missed: answers of a node may be lost; if it has died, those that have not come are. */
+/* Call questions_missed if answers of a node may be lost. If the node has died, all its outstanding
+ * answers are lost. */
 void questions_missed(struct store *s, raft_id node, bool died);
 
-/* questions_free forgets those of a request. What is still answered is nobody's. */
+/* questions_free frees the questions of a request. Later answers to them are ignored. */
 void questions_free(struct store *s, struct request *q);
 
 #endif

@@ -1,36 +1,37 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* serve: what a leader owes those who ask for its keys. A change is answered when its entry is
- * applied, by whichever replica has put it into the log; a read when a majority has said that this
- * is still the leader, and all is applied that was committed then (thesis, section 6.4). */
+/* serve: how a leader answers requests for its keys. A write is answered when its entry is applied,
+ * by the replica that proposed it. A read is answered when a majority has confirmed that this
+ * replica still leads, and all entries committed by then are applied (thesis, section 6.4). */
 #ifndef SERVER_RAFTSTORE_SERVE_H
 #define SERVER_RAFTSTORE_SERVE_H
 
 #include "server/raftstore/replica.h"
 
-/* serve_part takes up what the node `from` asks of one range. Returns: false if it cannot: nothing
- * comes of it, and there is no answer. serve_refuse tells another node so. */
+/* serve_part starts the request of the node `from` for one range.
+ * Returns: false if it can't; then the request has no effect, and gets no answer. serve_refuse
+ *          reports that to another node. */
 bool serve_part(struct store *s, raft_id from, const Raftstore__Part *p);
 void serve_refuse(struct store *s, raft_id to, uint64_t request);
 
-/* serve_ask asks the others, once for all reads that have come since the last time; serve_confirmed
- * is their answer: reads that have waited for it see all up to index. serve_ready answers those
- * whose time has come. */
+/* serve_ask asks the group for one read index for all reads that have arrived since the last call.
+ * serve_confirmed handles the answer: the reads that waited for it must see all entries up to
+ * index. serve_ready answers the reads whose index is applied. */
 void serve_ask(struct replica *r);
 void serve_confirmed(struct replica *r, uint64_t question, raft_index index);
 void serve_ready(struct replica *r);
 
-/* serve_applied answers who waits for this command, if somebody does here. a is what to say.
- * serve_overtaken tells those that wait for entries of earlier terms than this that theirs have
- * been replaced: the log has gone on without them. */
+/* serve_waits_for reports whether a request on this node waits for the command, and serve_applied
+ * answers that request with a. serve_overtaken tells the requests that wait for entries of terms
+ * before `term` that their entries have been replaced. */
 bool serve_waits_for(const struct replica *r, const Raftstore__Command *c);
 void serve_applied(struct replica *r, Raftstore__Answer *a);
 void serve_overtaken(struct replica *r, raft_term term);
 
-/* serve_lose_track: the range has come whole from another node. Commands that somebody waits for
- * here may be in it or not: nobody can tell. */
+/* Call serve_lose_track when a snapshot has replaced the range. It is then unknown whether the
+ * commands that requests wait for have been applied. */
 void serve_lose_track(struct replica *r);
 
-/* serve_drop forgets all who wait. */
+/* serve_drop drops all waiting requests. */
 void serve_drop(struct replica *r);
 
 #endif

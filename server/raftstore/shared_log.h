@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* shared_log: the one log on disk in which all ranges of a node save what raft must not forget.
+/* shared_log: the single log on disk in which all ranges of a node persist raft's state.
  *
- * It is the WAL of bin/etcd (wal.h). There, entry n is the n-th of a group; here it is the n-th
- * parcel of what has come from all groups together, and one sync makes that durable. Damage, torn
- * ends, full disks and failed syncs are the WAL's business.
+ * It uses the WAL of bin/etcd (wal.h). In bin/etcd, entry n of the WAL is entry n of one group.
+ * Here it is the n-th parcel, which holds the writes of all groups, and one sync makes it durable.
+ * The WAL handles damage, torn writes, full disks and failed syncs.
  *
- * A log that only grows would fill the disk, and most ranges rest: their last words may be a year
- * old. So every now and then the state of all ranges is written anew, and what stands before that
- * is removed (checkpoint.c). */
+ * A log that only grows would fill the disk. But most ranges are idle, so their last record may be
+ * a year old. So the state of all ranges is rewritten from time to time, and the log before it is
+ * removed (checkpoint.c). */
 #ifndef SERVER_RAFTSTORE_SHARED_LOG_H
 #define SERVER_RAFTSTORE_SHARED_LOG_H
 
@@ -19,38 +19,40 @@ struct shared_log {
 	raft_index last;           /* the newest parcel */
 	struct raft_entries items; /* of the next one */
 	size_t bytes;              /* in them */
-	bool must_sync;            /* somebody relies on them */
+	bool must_sync;            /* a message will rely on these items */
 	uint64_t written;          /* bytes, since the last checkpoint */
-	raft_index checkpoint;     /* the parcel before its first; 0: none is being written */
+	raft_index checkpoint;     /* the parcel before the checkpoint in progress; 0: none */
 	uint64_t syncs;            /* so far */
 	const _Atomic bool *stopping;
-	unsigned refusals;          /* of the disk, one after the other */
-	_Atomic uint64_t *refusing; /* 1 meanwhile, for other threads */
+	unsigned refusals;          /* number of consecutive failed writes */
+	_Atomic uint64_t *refusing; /* 1 while writes fail, for other threads */
 };
 
-/* What a replica has saved comes as a MsgStorageAppend: term, vote and commit (all 0: as they
- * were), entries, and a snapshot without data where the log begins anew, behind its index. */
+/* A replica's saved state is passed as a MsgStorageAppend. It holds term, vote and commit (all 0 if
+ * unchanged), and entries. A snapshot without data means that the log restarts after the snapshot's
+ * index. */
 typedef void shared_log_saved(void *arg, uint64_t range, struct raft_message *m);
 
-/* shared_log_create makes an empty one in dir, which it takes for its own; shared_log_open goes on
- * with one, and tells all that has been saved in it, oldest first. `stopping` ends the patience
- * with a disk that does not write. Ownership: shared_log_close(l); m is saved()'s. Returns:   NULL,
- * or what is wrong, to be freed. */
+/* shared_log_create creates an empty log in dir, and uses that directory for itself.
+ * shared_log_open opens an existing log, and calls saved() for everything in it, oldest first.
+ * Failed writes are retried until `stopping` is set.
+ * Ownership: close l with shared_log_close. saved() owns m.
+ * Returns:   NULL, or an error message, which the caller frees. */
 char *shared_log_create(struct shared_log *l, const char *dir, const struct wal_metadata *who);
 char *shared_log_open(struct shared_log *l, const char *dir, const struct wal_metadata *who,
 	shared_log_saved *saved, void *arg);
 
-/* shared_log_add has m saved for a range, with the next flush. must_sync: what is said afterwards
- * relies on it. */
+/* shared_log_add adds m for a range; the next flush saves it. Set must_sync if later messages rely
+ * on m. */
 void shared_log_add(
 	struct shared_log *l, uint64_t range, const struct raft_message *m, bool must_sync);
 
-/* shared_log_flush writes what was added, with one write, and waits for the disk if that is needed.
- * A disk that refuses is tried again until it takes it. */
+/* shared_log_flush writes all added items in one write, and syncs if necessary. It retries a failed
+ * write until it succeeds. */
 void shared_log_flush(struct shared_log *l);
 
-/* Between these two, the caller adds the whole state of all ranges. Then nothing before that is
- * needed any more. */
+/* Between these two calls, the caller adds the whole state of all ranges. The log before them is
+ * then no longer needed. */
 void shared_log_begin_checkpoint(struct shared_log *l);
 void shared_log_end_checkpoint(struct shared_log *l);
 

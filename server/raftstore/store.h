@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* store: what one node has of a database that is cut into ranges, each replicated by a Raft group
- * of its own: hundreds of groups in one process, as in TinyKV's raftstore, TiKV and CockroachDB.
+/* store: one node's part of a database that is cut into ranges. Each range is replicated by its own
+ * Raft group, so one process runs hundreds of groups, as in TinyKV's raftstore, TiKV and
+ * CockroachDB.
  *
  *     clients' requests    other nodes' parcels    ticks          (store_take, store_tick)
  *              └───────────────────┼──────────────────┘
@@ -11,12 +12,12 @@
  *     the shared log        a parcel for each     the database
  *     one write, one sync   other node            keys and values, in batches
  *
- * That is a round (store_work). What comes in while one is under way becomes the next, so the more
- * there is to do, the more groups share a sync and a message. And a group in which nothing happens
- * costs nothing: it sleeps (raft/extra/multi.h).
+ * The picture shows one round (store_work). Input that arrives during a round goes into the next
+ * round. So the higher the load, the more groups share a sync and a message. An idle group costs
+ * nothing, because it sleeps (raft/extra/multi.h).
  *
- * A store belongs to one thread, and its time is counted in ticks. It reads a clock only to see whether
- * a client still waits, and when the database is to be written. */
+ * A store belongs to one thread, and counts time in ticks. It reads a clock only to check whether a
+ * client still waits, and whether the database is due to be written. */
 #ifndef SERVER_RAFTSTORE_STORE_H
 #define SERVER_RAFTSTORE_STORE_H
 
@@ -30,23 +31,23 @@ struct store_options {
 	raft_id self;
 	const raft_id *members; /* of the cluster, with self, ascending */
 	size_t n_members;
-	const char *names;       /* of them: what tells this cluster from others */
-	unsigned election_ticks; /* without a word from a node until it is taken for dead */
+	const char *names;       /* of the members; identifies this cluster */
+	unsigned election_ticks; /* of silence, after which a node counts as dead */
 	size_t initial_ranges;   /* of a new cluster */
 	uint64_t range_bytes;    /* a range with more than this is split */
-	uint64_t log_bytes;      /* after so many, the log begins anew */
+	uint64_t log_bytes;      /* the log restarts after this many bytes */
 	uint64_t max_request;    /* bytes of a request */
-	uint64_t max_answers;    /* of all that is being put together for clients */
+	uint64_t max_answers;    /* bytes of all responses under construction */
 
-	/* What comes for the store from other threads goes through this mailbox, from which the
-	 * store's thread gives it to store_take(). */
+	/* Other threads send their mails to this mailbox. The store's thread passes them to
+	 * store_take(). */
 	struct mailbox *inbox;
-	/* Sends a parcel to the node that it names. Ownership: m holds nothing afterwards. */
+	/* Sends a parcel to m->to. Ownership: m is empty afterwards. */
 	void (*send)(void *arg, struct raft_message *m);
 	void *arg;
 };
 
-/* How many there are, and what has been done. Any thread may read them. */
+/* The metrics of the store. Any thread may read them. */
 #define STORE_COUNTS(X)                                                                            \
 	X(ranges, "gauge", "Ranges of which this node has a replica.")                             \
 	X(leaders, "gauge", "Ranges that this node leads.")                                        \
@@ -68,13 +69,13 @@ struct store_counts {
 #undef X
 };
 
-/* What store_take() takes; mail.kind says it. */
+/* The values of mail.kind that store_take() accepts. */
 enum store_mail {
 	STORE_PARCEL,      /* a struct store_letter, malloc'd: another node's parcel */
-	STORE_NODE_ENDED,  /* the same, of which m.from counts: that node's process has ended */
+	STORE_NODE_ENDED,  /* the same: the process of node m.from has ended */
 	STORE_NODE_MISSED, /* the same: messages between it and this node may be lost */
 	STORE_CALL,        /* a struct rpc_call: a client's Range, Put or DeleteRange */
-	STORE_LOOK,        /* the store's own */
+	STORE_LOOK,        /* private to the store */
 	STORE_DURABLE,
 };
 
@@ -83,12 +84,12 @@ struct store_letter {
 	struct raft_message m;
 };
 
-/* store_open goes on with what is in o->dir, or begins a new cluster there.
- * Ownership:  o and what it points to must outlive *s; store_close(*s).
- * Returns:    NULL; or why it cannot, to be freed. */
+/* store_open opens the data in o->dir, or starts a new cluster there.
+ * Ownership:  o and everything it points to must outlive *s. Free *s with store_close.
+ * Returns:    NULL, or an error message, which the caller frees. */
 char *store_open(const struct store_options *o, struct store **s);
 
-/* store_cluster is the number by which the nodes of a cluster know each other. */
+/* store_cluster returns the cluster's id, by which its nodes recognise each other. */
 uint64_t store_cluster(const struct store *s);
 
 const struct store_counts *store_counts(const struct store *s);
@@ -98,14 +99,14 @@ void store_take(struct store *s, struct mail *m);
 /* store_tick moves the clock on. */
 void store_tick(struct store *s);
 
-/* store_work does all there is to do. */
+/* store_work runs one round: it does all pending work. */
 void store_work(struct store *s);
 
-/* store_close answers those who wait that there is no store any more, and makes all durable.
- * Returns: false if the database could not be written: the log has what it lacks. */
+/* store_close fails all waiting requests, and makes everything durable.
+ * Returns: false if the database could not be written. The missing writes are still in the log. */
 bool store_close(struct store *s);
 
-/* store_stop ends the patience with a disk that does not write. Any thread. */
+/* store_stop stops the retries of failed disk writes. Any thread. */
 void store_stop(struct store *s);
 
 #endif

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* bbolt_format: the bytes of a bbolt database, as etcd's snapshots are one.
+/* bbolt_format: the layout of a bbolt database, which is the format of etcd's snapshots.
  *
  *     [page 0: meta][page 1: meta][page 2 ...][SHA-256 of all before: 32 bytes]
  *
- * Everything is little-endian. A page that does not fit has an overflow: the
- * pages behind it continue it, without headers of their own. */
+ * Everything is little-endian. If the content of a page does not fit, it overflows into the
+ * following pages, which have no headers. */
 #ifndef SERVER_BBOLT_FORMAT_H
 #define SERVER_BBOLT_FORMAT_H
 
@@ -14,7 +14,7 @@
 #include <string.h>
 
 enum {
-	BBOLT_PAGE_SIZE = 4096, /* that we write; others are read, too */
+	BBOLT_PAGE_SIZE = 4096, /* for writing; other sizes can be read */
 	BBOLT_MIN_PAGE_SIZE = 512,
 	BBOLT_MAX_PAGE_SIZE = 65536,
 	BBOLT_HASH_BYTES = 32,

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* bbolt_status: what `etcdctl snapshot status` tells of a file. */
+/* bbolt_status: the values that `etcdctl snapshot status` prints for a file. */
 #ifndef SERVER_BBOLT_STATUS_H
 #define SERVER_BBOLT_STATUS_H
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* bbolt_writer: a bbolt database from sorted pairs, from front to back, in memory
- * that does not grow with the database.
+/* bbolt_writer: writes a bbolt database from sorted pairs, from front to back. Memory use does not
+ * grow with the database.
  *
- * The first page names the last ones, so whoever streams has to know them before
- * he begins. Therefore two passes over the same pairs: the first, with emit NULL,
- * only reckons (values may be NULL); its layout is given to the second.
+ * The first page refers to the last pages, so a streaming writer must know them before it begins.
+ * So you make two passes over the same pairs. The first pass, with emit NULL, only computes the
+ * layout, and its values may be NULL. The second pass gets that layout.
  *
  *     w = bbolt_writer_new(NULL, NULL, NULL);          w = bbolt_writer_new(&layout, emit, arg);
  *     bbolt_writer_bucket(w, "alarm");                  the same again; emit gets the bytes
@@ -12,10 +12,10 @@
  *     bbolt_writer_bucket(w, "auth"); ...
  *     bbolt_writer_end(w, &layout);
  *
- * Pages get their numbers in the order in which they are written: leaves as they
- * fill up, branches in between when they do, a bucket's root last of its own, the
- * root of all behind everything. Every branch has two children or more: bbolt's
- * deletions rely on it, so each level keeps its last full page back. */
+ * Pages are numbered in the order in which they are written. Leaves and branches are written as
+ * they fill up. A bucket's root is its last page, and the root of all buckets comes at the end.
+ * bbolt's deletions rely on every branch having at least two children, so each level holds back its
+ * last full page. */
 #ifndef SERVER_BBOLT_WRITER_H
 #define SERVER_BBOLT_WRITER_H
 
@@ -25,7 +25,7 @@
 
 struct bbolt_writer;
 
-/* What comes out: the number of the root's page, and how many pages there are. */
+/* The result of a pass: the number of the root page, and the total number of pages. */
 struct bbolt_layout {
 	uint64_t root;
 	uint64_t pages;
@@ -49,13 +49,12 @@ void bbolt_writer_bucket(struct bbolt_writer *w, const char *name);
 void bbolt_writer_add(struct bbolt_writer *w, const void *key, size_t key_len, const void *value,
 	size_t value_len);
 
-/* bbolt_writer_failed tells whether emit has refused. */
+/* bbolt_writer_failed reports whether emit has returned false. */
 bool bbolt_writer_failed(const struct bbolt_writer *w);
 
-/* bbolt_writer_end writes what is left, and releases w. The hash behind the
- * database is the caller's.
- * Returns: false if emit refused, or if this pass came out otherwise than the one
- *          before; *layout is what it is in any case. */
+/* bbolt_writer_end writes the remaining pages, and frees w. The caller appends the hash.
+ * Returns: false if emit returned false, or if the layout differs from that of the first pass.
+ *          *layout is always set. */
 bool bbolt_writer_end(struct bbolt_writer *w, struct bbolt_layout *layout);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* import_db: what another database holds goes into one of ours: pairs with their
- * history, leases, users and roles, alarms, and how far it is compacted. Not the members,
- * the version of the cluster and the place in the log, which are its new owner's. */
+/* import_db: copies another database into one of this server's. It copies pairs with their history,
+ * leases, users and roles, alarms, and the compaction revision. The members, the cluster version
+ * and the position in the log are left to the new owner. */
 #ifndef SERVER_SNAPSHOT_IMPORT_DB_H
 #define SERVER_SNAPSHOT_IMPORT_DB_H
 
@@ -11,19 +11,19 @@
 
 struct import_db {
 	struct stored_db *from;
-	struct backend *to; /* NULL: it is only looked whether all can be taken */
-	EVP_MD_CTX *digest; /* takes in all that ours gets; may be NULL */
-	/* Called now and then with the bytes that are done, of all; may be NULL. */
+	struct backend *to; /* NULL: only check that everything can be imported */
+	EVP_MD_CTX *digest; /* hashes all imported data; may be NULL */
+	/* Called regularly with the bytes done and the total; may be NULL. */
 	void (*progress)(void *arg, uint64_t done, uint64_t total);
 	void *arg;
-	bool members; /* also them, and the version of the cluster: it is the same cluster */
+	bool members; /* same cluster: also import the members and the cluster version */
 };
 
-/* import_db_run does it. What was put is not durable yet.
- * Returns: NULL; or what is wrong, to be freed. */
+/* import_db_run runs the import. The writes are not durable yet.
+ * Returns: NULL, or an error message, which the caller frees. */
 char *import_db_run(const struct import_db *i);
 
-/* import_db_put_index writes down which entry of the log the database is at. */
+/* import_db_put_index records the last log entry that the database has applied. */
 void import_db_put_index(struct backend *b, uint64_t index, uint64_t term);
 
 #endif

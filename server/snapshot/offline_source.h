@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* offline_source: where `snapshot restore` and `snapshot save --data-dir` read from: a
- * snapshot, a copied database, or the data directory of a member that does not run, ours
- * or etcd's. */
+/* offline_source: the input of `snapshot restore` and `snapshot save --data-dir`. It is a snapshot,
+ * a copied database, or the data directory of a stopped member, from this server or from etcd. */
 #ifndef SERVER_SNAPSHOT_OFFLINE_SOURCE_H
 #define SERVER_SNAPSHOT_OFFLINE_SOURCE_H
 
@@ -10,20 +9,20 @@
 struct offline_source {
 	struct stored_db *db;
 	char *path;     /* of the file */
-	char *data_dir; /* that it is the database of; NULL: none */
-	int locks[2];   /* no server starts there meanwhile */
+	char *data_dir; /* that holds the file; NULL: none */
+	int locks[2];   /* keep servers from starting in data_dir */
 };
 
-/* offline_source_open opens what is at path. A file must have a hash at its end that is
- * right, unless skip_hash_check.
- * Ownership: offline_source_close(s), in any case.
- * Returns:   NULL; or what is wrong, to be freed. */
+/* offline_source_open opens the source at path. A file must end in a correct hash, unless
+ * skip_hash_check is set.
+ * Ownership: call offline_source_close(s), even after an error.
+ * Returns:   NULL, or an error message, which the caller frees. */
 char *offline_source_open(const char *path, bool skip_hash_check, struct offline_source *s);
 void offline_source_close(struct offline_source *s);
 
-/* offline_source_unapplied looks for acknowledged changes that the database does not have,
- * as after a crash: they are in the WAL (wal_dir; NULL or empty: in the data directory).
- * Returns: NULL; or a text for the user about them, to be freed. */
+/* offline_source_unapplied looks in the WAL for acknowledged changes that the database lacks, as
+ * after a crash. If wal_dir is NULL or empty, the WAL is in the data directory.
+ * Returns: NULL, or a message for the user, which the caller frees. */
 char *offline_source_unapplied(struct offline_source *s, const char *wal_dir);
 
 /* offline_os_error is strerror in Go's words: "open FILE: no such file or directory". */

@@ -14,14 +14,14 @@ struct restore_member {
 
 struct restore_cluster {
 	struct initial_cluster initial;
-	struct restore_member *v; /* as many, in the order of ids */
+	struct restore_member *v; /* one for each initial member, sorted by id */
 	size_t n;
 	uint64_t id, self;
 };
 
 /* restore_cluster_parse checks r's flags against each other.
- * Ownership:  restore_cluster_free(c), in any case.
- * Returns:    NULL; or what is wrong, to be freed. */
+ * Ownership:  call restore_cluster_free(c), even after an error.
+ * Returns:    NULL, or an error message, which the caller frees. */
 char *restore_cluster_parse(const struct offline_restore *r, struct restore_cluster *c);
 void restore_cluster_free(struct restore_cluster *c);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* restore_mark: a file that says of a data directory that a snapshot is being restored
- * into it. While it is there, no server starts. Who restores holds a lock on it, which
- * goes with the process: so the next one can tell that the last was killed. */
+/* restore_mark: a file that marks a data directory while a snapshot is restored into it. No server
+ * starts while the file exists. The restoring process holds a lock on the file, which ends with the
+ * process. So the next restore can detect that the previous one was killed. */
 #ifndef SERVER_SNAPSHOT_RESTORE_MARK_H
 #define SERVER_SNAPSHOT_RESTORE_MARK_H
 
@@ -12,9 +12,9 @@
 /* restore_mark_left tells whether a restore into the directory was killed. */
 bool restore_mark_left(const struct data_paths *p);
 
-/* restore_mark_set marks a directory, whose p->member there must be.
- * Returns: what to give to restore_mark_clear; -1 with errno if somebody else restores
- *          into it, or if it cannot be written. */
+/* restore_mark_set marks a directory. Requires: p->member exists.
+ * Returns: the value to pass to restore_mark_clear. -1 with errno if another process is restoring
+ *          into the directory, or if the mark cannot be written. */
 int restore_mark_set(const struct data_paths *p);
 void restore_mark_clear(const struct data_paths *p, int mark);
 

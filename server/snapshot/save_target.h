@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* save_target: where `snapshot save` writes to.
+/* save_target: the output of `snapshot save`.
  *
- * A plain file gets its name when all of it is on the disk: until then it grows beside it, as
- * FILE.part, and what had the name before stays. Links are followed: it is the file at their
- * end that is replaced, or made. Whoever owned it before owns it after, with the same mode.
+ * A regular file is first written as FILE.part, and renamed when all of it is on disk. Until then,
+ * an existing FILE stays as it is. Links are followed: their target is replaced or created. A
+ * replaced file keeps its owner and mode.
  *
- * Whatever else has the name is written into, and never replaced: a pipe, a device, a file
- * descriptor such as `>(...)` of a shell. "-" is standard output. */
+ * Any other kind of file is written to directly, and never replaced: a pipe, a device, or a file
+ * descriptor such as a shell's `>(...)`. "-" is standard output. */
 #ifndef SERVER_SNAPSHOT_SAVE_TARGET_H
 #define SERVER_SNAPSHOT_SAVE_TARGET_H
 
@@ -14,25 +14,25 @@
 #include <stddef.h>
 
 struct save_target {
-	char *path; /* the plain file that there will be; NULL: it is none */
-	char *name; /* of what is written to, for errors */
+	char *path; /* of the final regular file; NULL for other kinds */
+	char *name; /* of the file being written, for errors */
 	int fd;     /* -1: not open */
 };
 
-/* save_target_open makes ready to write; with a pipe it waits for a reader.
- * Ownership: save_target_close(t), in any case.
- * Returns:   NULL; or what is wrong, to be freed, as from the functions below. */
+/* save_target_open opens the target. For a pipe, it waits for a reader.
+ * Ownership: call save_target_close(t), even after an error.
+ * Returns:   NULL, or an error message, which the caller frees. So do the functions below. */
 char *save_target_open(struct save_target *t, const char *name);
 
 char *save_target_write(struct save_target *t, const void *data, size_t len);
 
-/* save_target_finish gives the file its name; all that was written is on the disk then. */
+/* save_target_finish makes the written data durable, and gives the file its final name. */
 char *save_target_finish(struct save_target *t);
 
 /* save_target_close removes a file that was not finished. */
 void save_target_close(struct save_target *t);
 
-/* save_target_is_output: what is said on standard output would stand amid the data. */
+/* save_target_is_output reports whether text on standard output would mix with the data. */
 bool save_target_is_output(const struct save_target *t);
 
 #endif

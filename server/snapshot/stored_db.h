@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* stored_db: a database that nobody writes to, ours (LMDB) or etcd's (bbolt, also as a
- * snapshot), read alike. Nothing in the file is changed. */
+/* stored_db: reads a database that no process writes to. It may be this server's (LMDB) or etcd's
+ * (bbolt, also as a snapshot). The file is never changed. */
 #ifndef SERVER_SNAPSHOT_STORED_DB_H
 #define SERVER_SNAPSHOT_STORED_DB_H
 
@@ -16,21 +16,22 @@ enum stored_db_kind {
 	STORED_DB_UNKNOWN, /* or it cannot be read */
 };
 
-/* stored_db_look tells by its first pages what a file is. */
+/* stored_db_look recognises the kind of a file by its first pages. */
 enum stored_db_kind stored_db_look(const char *path);
 
-/* stored_db_too_new tells whether a database of ours was written by a release whose format
- * this one does not know. Returns: NULL; or what to do, to be freed. */
+/* stored_db_too_new checks whether a database of this server has a newer format than this release
+ * knows. Returns: NULL, or advice for the user, which the caller frees. */
 char *stored_db_too_new(const char *path);
 
 struct stored_db;
 
-/* stored_db_open opens a file of either kind. That of etcd is checked as a whole.
- * Ownership: stored_db_close(*db). Returns: NULL; or what is wrong, to be freed. */
+/* stored_db_open opens a file of either kind. A file of etcd is checked completely.
+ * Ownership: close *db with stored_db_close.
+ * Returns:   NULL, or an error message, which the caller frees. */
 char *stored_db_open(const char *path, struct stored_db **db);
 void stored_db_close(struct stored_db *db);
 
-/* stored_db_size is what the pages in use take, in bytes. */
+/* stored_db_size returns the size of the pages in use, in bytes. */
 uint64_t stored_db_size(const struct stored_db *db);
 
 /* stored_db_for_each calls fn for all pairs of a bucket in the order of keys, until it
@@ -40,15 +41,15 @@ uint64_t stored_db_size(const struct stored_db *db);
 bool stored_db_for_each(
 	struct stored_db *db, enum backend_bucket bucket, backend_pair_fn *fn, void *arg);
 
-/* stored_db_damage is what stored_db_for_each has met, NULL: nothing. */
+/* stored_db_damage describes the damage that stored_db_for_each has found, or returns NULL. */
 const char *stored_db_damage(const struct stored_db *db);
 
-/* stored_db_get finds one pair. Returns: false if it is not there. */
+/* stored_db_get finds one pair. Returns: false if the key does not exist. */
 bool stored_db_get(struct stored_db *db, enum backend_bucket bucket, const char *key,
 	struct backend_value *value);
 
-/* stored_db_applied is the index of the last entry of the log that the database has the
- * effects of; 0: none, or it is a snapshot's. */
+/* stored_db_applied returns the index of the last log entry that the database has applied. It is 0
+ * if there is none, or if the database is a snapshot. */
 uint64_t stored_db_applied(struct stored_db *db);
 
 #endif

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* view_file: what a database holds, as a file of etcd's. It is gone through twice: the first time
- * only reckons how large the file will be. */
+/* view_file: writes the contents of a database as a file in etcd's format. The database is read
+ * twice; the first pass only computes the size of the file. */
 #ifndef SERVER_SNAPSHOT_VIEW_FILE_H
 #define SERVER_SNAPSHOT_VIEW_FILE_H
 
 #include "server/mvcc/kvstore_internal.h"
 #include "server/snapshot/stored_db.h"
 
-/* snapshot_has tells whether a pair of our database belongs in a snapshot: etcd 3.4 keeps
- * no term beside the index of the last entry, and no origin of the log. */
+/* snapshot_has reports whether a pair of this server's database belongs in a snapshot. etcd 3.4
+ * stores neither the term of the last entry nor the origin of the log. */
 static inline bool snapshot_has(enum backend_bucket bucket, struct backend_value key)
 {
 	return bucket != BACKEND_META ||
@@ -17,19 +17,19 @@ static inline bool snapshot_has(enum backend_bucket bucket, struct backend_value
 
 struct view_file {
 	struct backend_view *view; /* of a server's database, or */
-	struct stored_db *db;      /* one that nobody writes to */
+	struct stored_db *db;      /* a database that no process writes to */
 	void *arg;
-	/* Told before the first byte; may be NULL. */
+	/* Called before the first byte; may be NULL. */
 	void (*begin)(void *arg, uint64_t size);
 	/* Takes the next bytes. Returns: false to stop. */
 	bool (*emit)(void *arg, const void *data, size_t len);
-	/* Called now and then for a view, with nothing locked: it may wait. Returns: false to stop.
-	 */
+	/* Called regularly for a view, with no lock held, so it may wait. Returns: false to
+	 * stop. */
 	bool (*between)(void *arg);
 };
 
-/* view_file_write does it. Returns: false if it was stopped, if the view was lost,
- * or the file is damaged. */
+/* view_file_write writes the file. Returns: false if it was stopped, the view was lost, or the
+ * database is damaged. */
 bool view_file_write(const struct view_file *f);
 
 #endif

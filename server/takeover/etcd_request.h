@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* etcd_request: the requests in etcd's log, as our server applies them.
+/* etcd_request: translates the requests in etcd's log for this server.
  *
- * Most are the same bytes. Not so
- *   - passwords: etcd 3.4 has them as they were typed, 3.5 as a hash in a field of its
- *     own; ours has the hash in the place of the password;
- *   - what the members tell of themselves, and the version of the cluster: our server says
- *     that anew when it starts;
- *   - requests of the v2 API, which ours has not.
- * The last two become entries without a request, so that all others keep their index. */
+ * Most requests keep their bytes. The exceptions are:
+ * - Passwords. etcd 3.4 logs them as typed, and 3.5 logs a hash in a separate field. This server
+ *   puts the hash in the password field.
+ * - The attributes of members, and the cluster version. This server publishes them again when it
+ *   starts.
+ * - Requests of the v2 API, which this server does not have.
+ * The last two kinds become entries without a request, so all other entries keep their index. */
 #ifndef SERVER_TAKEOVER_ETCD_REQUEST_H
 #define SERVER_TAKEOVER_ETCD_REQUEST_H
 
@@ -16,7 +16,7 @@
 enum etcd_request {
 	ETCD_REQUEST_TAKEN,
 	ETCD_REQUEST_V2_KEY,  /* a change of a key of the v2 API, which is left out */
-	ETCD_REQUEST_UNKNOWN, /* of a newer etcd: nothing was done */
+	ETCD_REQUEST_UNKNOWN, /* from a newer etcd; the entry is unchanged */
 };
 
 /* etcd_request_translate translates a normal entry in place. cost is that of bcrypt. */

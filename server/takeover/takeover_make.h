@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* takeover_make: makes a member of ours of the files of an etcd that does not run. */
+/* takeover_make: builds this server's files from the files of a stopped etcd. */
 #ifndef SERVER_TAKEOVER_TAKEOVER_MAKE_H
 #define SERVER_TAKEOVER_TAKEOVER_MAKE_H
 
@@ -13,8 +13,9 @@ struct takeover_source {
 	struct wal_survey log; /* read for stored_db_applied(db) */
 };
 
-/* takeover_make makes the member at places->made, all of it durable.
- * Returns: NULL; or what is wrong, to be freed: nothing is left there then. */
+/* takeover_make builds the member's files at places->made, and makes them durable.
+ * Returns: NULL, or an error message, which the caller frees. After an error, nothing is left
+ *          there. */
 char *takeover_make(const struct config *cfg, const struct takeover_places *places,
 	struct takeover_source *source);
 

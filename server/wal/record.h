@@ -33,7 +33,7 @@ enum wal_record_type {
 
 enum {
 	WAL_LENGTH_BYTES = 8,
-	/* What one disk write never tears. */
+	/* A disk writes a sector completely or not at all. */
 	WAL_SECTOR_BYTES = 512,
 };
 
@@ -48,34 +48,31 @@ struct wal_record {
 /* wal_frame_length makes the length field for a record of len bytes. */
 uint64_t wal_frame_length(uint64_t len);
 
-/* wal_frame_parse takes a length field apart. Returns: false if no writer
- * makes such a one. */
+/* wal_frame_parse decodes a length field. Returns: false if the field is invalid. */
 bool wal_frame_parse(uint64_t field, uint64_t *len, unsigned *pad);
 
 /* wal_record_parse reads a walpb.Record. Returns: false if it is malformed. */
 bool wal_record_parse(const unsigned char *p, size_t len, struct wal_record *rec);
 
-/* wal_record_plausible tells whether what begins at p (avail bytes of it) can
- * be the record of len bytes that its length field promises, as far as its
- * head has been written: the fields inside have to add up to len. A torn
- * record passes, one with a damaged length field does not. */
+/* wal_record_plausible checks the beginning of a record, of which avail bytes are at p, against the
+ * length len from its length field. The fields inside must add up to len, as far as they were
+ * written. A torn record passes the check. A record with a damaged length field does not. */
 bool wal_record_plausible(const unsigned char *p, size_t avail, uint64_t len);
 
-/* wal_encode_* append one record to out and move the chain *crc on. */
+/* wal_encode_* append one record to out, and update the CRC chain *crc. */
 void wal_encode_crc(struct strbuf *out, uint32_t crc);
 void wal_encode_metadata(struct strbuf *out, uint32_t *crc, const struct wal_metadata *md);
 void wal_encode_entry(struct strbuf *out, uint32_t *crc, const struct raft_entry *e);
 void wal_encode_state(struct strbuf *out, uint32_t *crc, const struct raft_hard_state *hs);
 void wal_encode_snapshot(struct strbuf *out, uint32_t *crc, struct wal_snapshot snap);
 
-/* wal_decode_* read the data of a record. The CRC vouches for the data but not
- * for the type, so they are strict: what cannot be such a message, or such an
- * entry or state, is refused.
+/* wal_decode_* decode the data of a record. The CRC covers the data but not the type, so these
+ * functions are strict. They refuse data that is not a valid message, entry or state of that type.
  *
- * Returns:   false if it is malformed.
- * Ownership: the payload of *e is a copy, one reference, the caller's. */
+ * Returns:   false if the data is malformed.
+ * Ownership: the payload of *e is a copy, and the caller holds its one reference. */
 bool wal_decode_metadata(const struct wal_record *rec, struct wal_metadata *md);
-/* ... of a normal entry with an index up to `skip` there is none. */
+/* Normal entries with an index up to `skip` get no payload. */
 bool wal_decode_entry(const struct wal_record *rec, raft_index skip, struct raft_entry *e);
 bool wal_decode_state(const struct wal_record *rec, struct raft_hard_state *hs);
 bool wal_decode_snapshot(const struct wal_record *rec, struct wal_snapshot *snap);

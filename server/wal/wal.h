@@ -3,17 +3,16 @@
 #define SERVER_WAL_WAL_H
 
 /*
- * The write-ahead log: what raft must not forget, on disk before anyone is
- * told about it. The files are etcd 3.4's, byte for byte (wal/ of etcd), so
- * that its tools read ours.
+ * The write-ahead log persists raft's state before any message depends on it. The files are byte
+ * for byte those of etcd 3.4 (its wal/), so etcd's tools can read them.
  *
  *   dir/0000000000000000-0000000000000000.wal      <sequence>-<first index>.wal
  *   dir/0000000000000001-00000000000123ab.wal      each 64 MB, preallocated
  *
- * A segment is a run of records (record.h). Its first three are crc, metadata
- * and the last HardState (the very first segment: crc, metadata, snapshot
- * {0,0}). The CRC chains through all records of all segments, so no record
- * can be lost, moved or changed without it being noticed.
+ * A segment is a sequence of records (record.h). Its first three records are crc, metadata and the
+ * last HardState. In the very first segment they are crc, metadata and snapshot {0,0}. The CRC
+ * chains through all records of all segments, so a lost, moved or changed record is always
+ * detected.
  *
  * How to use it:
  *
@@ -23,16 +22,15 @@
  *     wal_close(w)
  *
  * Invariants:
- *   1. What wal_save with must_sync, wal_save_snapshot and wal_cut reported as
- *      WAL_OK survives kill -9 and power loss.
- *   2. A segment has its final name only when its head is on disk.
- *   3. Only the last segment can end in a torn write; that is repaired by
- *      wal_open, which keeps a copy. All other damage is refused, never
- *      guessed around.
- *   4. After a failed sync Linux takes for clean what never reached the disk. So
- *      what a sync was to save stays in memory until one has worked, and is written
- *      anew before the next; and wal_open writes anew all of the last segment, of
- *      which a run before this one may have left just that.
+ *   1. If wal_save with must_sync, wal_save_snapshot or wal_cut returns WAL_OK, its
+ *      data survives kill -9 and power loss.
+ *   2. A segment gets its final name only when its head is on disk.
+ *   3. Only the last segment can end in a torn write. wal_open repairs that, and keeps
+ *      a copy. It refuses all other damage, and never guesses.
+ *   4. After a failed sync, Linux treats pages as clean that never reached the disk. So
+ *      data stays in memory until a sync succeeds, and is written again before each
+ *      retry. wal_open rewrites the whole last segment, because an earlier run may have
+ *      left such pages.
  *
  * Not thread-safe: a struct wal belongs to one thread at a time.
  */
@@ -56,9 +54,9 @@ enum wal_error {
 	WAL_ERR_ORDER,              /* an entry does not follow the one before */
 };
 
-/* An error in detail, for the log and for people: which file, which offset, what
- * is wrong with it and what can be done. Every function that can fail takes a
- * pointer to one (never NULL) and fills it in when it returns an error. */
+/* The details of an error, for the log: the file, the offset, the problem and a remedy. Every
+ * function that can fail takes a pointer to this struct (never NULL), and fills it in when it
+ * returns an error. */
 struct wal_fault {
 	enum wal_error code;
 	int os_error; /* the system's error number, or 0 */
@@ -83,27 +81,27 @@ struct wal_contents {
 	struct wal_metadata metadata;
 	/* The last one written; empty (all zero) if there was none. */
 	struct raft_hard_state hard_state;
-	/* Where the entries begin: behind the snapshot, or what was applied. The
-	 * term is 0 if the WAL ends before it. */
+	/* The entries begin after this one: the snapshot, or the last applied entry. The term is 0
+	 * if the WAL ends before it. */
 	struct wal_snapshot base;
-	/* The entries behind it, consecutive from base.index + 1; a later record
-	 * has replaced an earlier one of the same index and all that followed it. */
+	/* The entries from base.index + 1 on, without gaps. A later record has replaced an earlier
+	 * entry with the same index, and all entries after that. */
 	struct raft_entries entries;
 	raft_index last_index; /* of all that was read */
-	/* NULL, or what was repaired and where the copy is: to be logged. */
+	/* NULL, or a message for the log about the repair and the location of the copy. */
 	char *repair;
 };
 
 enum {
-	/* etcd's readers refuse records from here on. */
+	/* etcd's readers refuse records of this size or larger. */
 	WAL_MAX_RECORD_BYTES = 10 * 1024 * 1024,
 	/* The largest payload of an entry whose record stays below that, with room for
 	 * the fields around it. */
 	WAL_MAX_ENTRY_DATA = WAL_MAX_RECORD_BYTES - 128,
 };
 
-/* The preallocated size of a segment in bytes: a save that ends behind it
- * cuts. etcd's is 64,000,000. Tests set a smaller one. */
+/* The preallocated size of a segment in bytes. A save that goes past it starts a new segment. etcd
+ * uses 64,000,000. Tests set a smaller size. */
 extern uint64_t wal_segment_size;
 
 struct wal;
@@ -111,9 +109,8 @@ struct wal;
 /* wal_exists tells whether dir holds at least one file named *.wal. */
 bool wal_exists(const char *dir);
 
-/* wal_create makes a new WAL at dir, ready for wal_save. It is built in
- * dir.tmp, or inside a directory that is there, and renamed, so that after a
- * crash there is a whole one or none.
+/* wal_create makes a new WAL at dir, ready for wal_save. The WAL is built in dir.tmp, or inside dir
+ * if that exists, and is then renamed. So a crash leaves a complete WAL or none.
  *
  * Requires:   the parent directory exists.
  * Ownership:  wal_close(*w) releases it.
@@ -136,34 +133,31 @@ enum wal_error wal_create(
 enum wal_error wal_open(const char *dir, struct wal_snapshot snap, struct wal **w,
 	struct wal_contents *contents, struct wal_fault *fault);
 
-/* wal_open_applied is wal_open for one who has the effects of all entries up to
- * `applied` (>= snap.index): of those only the form is checked, and none is kept. */
+/* wal_open_applied is wal_open for a caller that has applied all entries up to `applied` (>=
+ * snap.index). It checks the form of those entries, but does not keep them. */
 enum wal_error wal_open_applied(const char *dir, struct wal_snapshot snap, raft_index applied,
 	struct wal **w, struct wal_contents *contents, struct wal_fault *fault);
 
 /* wal_contents_free releases the entries and the repair message. */
 void wal_contents_free(struct wal_contents *contents);
 
-/* wal_append encodes n entries and then the hard state (NULL or an empty one:
- * none) into the memory of w. Nothing reaches the disk before wal_flush, so
- * that the batches of several Ready's share one write and one sync.
+/* wal_append encodes n entries and then the hard state into the memory of w. A NULL or empty hard
+ * state is skipped. Nothing reaches the disk before wal_flush, so several Ready batches can share
+ * one write and one sync.
  *
- * Ownership:  nothing is kept; entries are copied as bytes.
- * Returns:    WAL_OK; or, and then nothing of the call is appended,
- *             WAL_ERR_TOO_LARGE if an entry has more than
- *             WAL_MAX_ENTRY_DATA bytes, WAL_ERR_ORDER if the log could not be read again: if one
- *             has neither the next index nor, as the first of the call, one
- *             that there was before, or a term lower than the one before. */
+ * Ownership:  w keeps no reference; the entries are copied as bytes.
+ * Returns:    WAL_OK, or an error; then nothing is appended. WAL_ERR_TOO_LARGE if an entry has more
+ *             than WAL_MAX_ENTRY_DATA bytes. WAL_ERR_ORDER if the log could not be read again: an
+ *             entry has a lower term than the entry before it, or does not have the next index. The
+ *             first entry of a call may also repeat an earlier index. */
 enum wal_error wal_append(struct wal *w, const struct raft_hard_state *hs,
 	const struct raft_entry *ents, size_t n, struct wal_fault *fault);
 
-/* wal_flush writes what was appended with one write and, if sync, waits until
- * it is on disk with one fdatasync. Cuts when the segment is full (a cut
- * always syncs). sync should be raft's MustSync: entries were appended, or
- * term or vote changed; a commit index alone may be lost.
+/* wal_flush writes the appended records in one write. If sync is set, it then waits for one
+ * fdatasync. When the segment is full it cuts, and a cut always syncs. sync should be raft's
+ * MustSync: entries were appended, or the term or vote changed. A commit index alone may be lost.
  *
- * Returns:    WAL_OK; WAL_ERR_IO: nothing is lost, and the call can be repeated
- *             when the disk takes it. */
+ * Returns:    WAL_OK or WAL_ERR_IO. After an error nothing is lost, and you can retry the call. */
 enum wal_error wal_flush(struct wal *w, bool sync, struct wal_fault *fault);
 
 /* wal_save is wal_append and wal_flush in one.
@@ -179,18 +173,17 @@ enum wal_error wal_save(struct wal *w, const struct raft_hard_state *hs,
  * Source:     etcd WAL.SaveSnapshot. */
 enum wal_error wal_save_snapshot(struct wal *w, struct wal_snapshot snap, struct wal_fault *fault);
 
-/* wal_begin_behind is wal_save_snapshot for a leader's snapshot: nothing of the log before it is
- * valid any more, not even behind snap.index, where an old leader's entries may be. A reader sees
- * that from the term: the entry at snap.index has another one, or is not there. */
+/* wal_begin_behind is wal_save_snapshot for a leader's snapshot. It invalidates the whole earlier
+ * log, including an old leader's entries after snap.index. A reader detects that because the entry
+ * at snap.index has a different term, or is missing. */
 enum wal_error wal_begin_behind(struct wal *w, struct wal_snapshot snap, struct wal_fault *fault);
 
 /* wal_cut ends the current segment and starts the next one.
  * wal_flush calls it when a segment is full. */
 enum wal_error wal_cut(struct wal *w, struct wal_fault *fault);
 
-/* wal_release_to gives up the locks of the segments that hold nothing but
- * entries before index, all but the newest of them: reading from a snapshot
- * at index never needs those.
+/* wal_release_to unlocks the segments that hold only entries before index, except the newest of
+ * them. Reading from a snapshot at index never needs the unlocked segments.
  * Source: etcd WAL.ReleaseLockTo. */
 void wal_release_to(struct wal *w, raft_index index);
 
@@ -199,16 +192,15 @@ void wal_release_to(struct wal *w, raft_index index);
  * Returns: WAL_OK or WAL_ERR_IO.   Source: etcd --max-wals, fileutil.PurgeFile. */
 enum wal_error wal_purge(struct wal *w, size_t max_files, size_t *removed, struct wal_fault *fault);
 
-/* wal_newest_snapshot finds the snapshot record of dir with the greatest index that is
- * not greater than `most`; {0, 0} if there is none. It reads from the newest segment
- * backwards, and no further than it has to.
+/* wal_newest_snapshot finds the snapshot record in dir with the greatest index <= `most`, or {0, 0}
+ * if there is none. It reads backwards from the newest segment, only as far as needed.
  *
- * Requires: that all up to `most` is committed. */
+ * Requires: all entries up to `most` are committed. */
 enum wal_error wal_newest_snapshot(
 	const char *dir, raft_index most, struct wal_snapshot *snap, struct wal_fault *fault);
 
-/* wal_close writes and syncs what was appended, releases the locks and frees
- * w. Returns: what the last flush returned; w is gone in any case. */
+/* wal_close writes and syncs the appended records, releases the locks and frees w.
+ * Returns: the result of the last flush. w is freed even after an error. */
 enum wal_error wal_close(struct wal *w, struct wal_fault *fault);
 
 #endif

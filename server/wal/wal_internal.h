@@ -34,20 +34,20 @@ enum wal_error wal_fault_errno(struct wal_fault *fault, const char *path, const 
 /* wal_segment_path makes the name of a segment in dir; the caller frees it. */
 char *wal_segment_path(const char *dir, uint64_t seq, raft_index index);
 
-/* wal_segments_list finds the segments of dir, in the order of sequence, not
- * opened. Other files are none of its business.
- * Returns: WAL_OK, also for none; WAL_ERR_IO; WAL_ERR_NOT_FOUND without dir. */
+/* wal_segments_list finds the segments of dir in sequence order, without opening them. It ignores
+ * other files.
+ * Returns: WAL_OK, even if there are none; WAL_ERR_IO; WAL_ERR_NOT_FOUND if dir does not exist. */
 enum wal_error wal_segments_list(
 	const char *dir, struct wal_segments *segs, struct wal_fault *fault);
 
-/* wal_segments_find lists and opens the segments from the one on that index is in; UINT64_MAX: from
- * the first one there is.
- * Returns: WAL_ERR_NOT_FOUND if there is none, or one is missing behind it. */
+/* wal_segments_find lists and opens the segments, starting with the one that contains index. With
+ * UINT64_MAX, it starts with the oldest segment.
+ * Returns: WAL_ERR_NOT_FOUND if there is no such segment, or a later one is missing. */
 enum wal_error wal_segments_find(const char *dir, raft_index index, bool lock,
 	struct wal_segments *segs, struct wal_fault *fault);
 
-/* wal_segments_open opens all; lock takes etcd's lock on each and opens it for
- * writing, too. */
+/* wal_segments_open opens all segments. With `lock`, it also takes etcd's lock on each, and opens
+ * it for writing. */
 enum wal_error wal_segments_open(struct wal_segments *segs, bool lock, struct wal_fault *fault);
 
 /* wal_segments_drop closes and forgets the first n. */
@@ -64,8 +64,8 @@ enum wal_error wal_preallocate(int fd, const char *path, uint64_t size, struct w
  * only on an error, in errno. */
 size_t wal_write_at(int fd, const void *data, size_t len, uint64_t off);
 
-/* wal_read_data reads what is written at or behind *off, and moves that over a hole before it.
- * Returns: the number of bytes; 0: there is nothing more; -1 and errno. */
+/* wal_read_data reads the first data at or after *off, and advances *off past any hole before it.
+ * Returns: the number of bytes; 0 at the end; -1 and errno on an error. */
 ssize_t wal_read_data(int fd, void *buf, size_t size, uint64_t *off);
 
 /* wal_extend makes the file at least size bytes long. */
@@ -81,7 +81,7 @@ struct wal_decoder {
 	const struct wal_segments *segs;
 	size_t cur;        /* the segment being read */
 	uint64_t size;     /* of its file */
-	uint64_t offset;   /* behind its last valid record */
+	uint64_t offset;   /* after its last valid record */
 	bool started;      /* a crc record was seen: the chain is known */
 	uint32_t crc;      /* the chain up to here */
 	struct strbuf buf; /* bytes [buf_off, buf_off + buf.len) of the file */
@@ -89,12 +89,12 @@ struct wal_decoder {
 	const char *torn; /* what is wrong with a torn tail; NULL: there is none */
 };
 
-/* A wal_take is told of one record; rec->data is valid during the call. */
+/* A wal_take is called for one record. rec->data is valid during the call. */
 typedef enum wal_error wal_take(void *arg, const struct wal_record *rec, struct wal_fault *fault);
 
-/* wal_decoder_read gives take all records of the opened segs (at least one), each checked against
- * the chain, until it returns an error. A torn last write is no error: it begins at d->offset, and
- * d->torn describes it. */
+/* wal_decoder_read passes all records of the opened segs (at least one) to take, until take returns
+ * an error. It checks each record against the CRC chain. A torn last write is no error: it begins
+ * at d->offset, and d->torn describes it. */
 enum wal_error wal_decoder_read(struct wal_decoder *d, const struct wal_segments *segs,
 	wal_take *take, void *arg, struct wal_fault *fault);
 
@@ -108,14 +108,14 @@ enum wal_error wal_decoder_corrupt(
  * never committed. */
 void wal_drop_entries(struct raft_entries *ents, raft_index index);
 
-/* wal_prepare_tail makes the last segment as large as one is; behind its records are
- * zeros. Without room for it writes wait, but nothing fails. */
+/* wal_prepare_tail extends the last segment with zeros to the full segment size. A full disk is no
+ * error here, but later writes have to wait. */
 enum wal_error wal_prepare_tail(const struct wal_segment *seg, struct wal_fault *fault);
 
 /* --- repair.c ------------------------------------------------------------- */
 
-/* wal_repair copies the segment to <name>.broken, if there is room for it, and cuts it
- * off at offset. *message says so. Source: etcd wal.Repair. */
+/* wal_repair copies the segment to <name>.broken, if there is room, and truncates the segment at
+ * offset. *message describes the repair. Source: etcd wal.Repair. */
 enum wal_error wal_repair(const struct wal_segment *seg, uint64_t offset, const char *why,
 	char **message, struct wal_fault *fault);
 
@@ -132,7 +132,7 @@ struct wal {
 	uint32_t crc;                 /* the chain, including buf */
 	struct strbuf buf;            /* encoded, and not known to be on the disk */
 	size_t written;               /* of buf, since the last sync */
-	bool stale;                   /* what is behind offset comes from a sync that failed */
+	bool stale;                   /* the data after offset is from a failed sync */
 	bool unnamed;                 /* the name of the last segment may not be on the disk */
 	uint64_t syncs;               /* since it was opened */
 };
