@@ -60,8 +60,8 @@ static char *lock_dir(struct etcdserver *s)
 static const char *prepare_dirs(struct etcdserver *s, const struct data_paths *p)
 {
 	if (access(p->restoring, F_OK) == 0)
-		return FAIL("restoring a snapshot into %s has not come to its end: run `etcdctl "
-			    "snapshot restore` again",
+		return FAIL("restoring a snapshot into %s did not finish: run `etcdctl snapshot "
+			    "restore` again",
 			s->cfg->data_dir);
 	char *above_wal = dirs_parent(p->wal), *why = data_dir_make(s->cfg->data_dir);
 	if (!why)
@@ -135,10 +135,11 @@ static const char *way_out(struct etcdserver *s)
 	static char text[512];
 
 	if (membership_size(&s->members) > 1)
-		return "remove this member from the cluster (etcdctl member remove), and add it as "
-		       "a new one with an empty data directory: the others have all of it";
+		return "remove this member from the cluster (etcdctl member remove), and add "
+		       "it as a new one with an empty data directory: the other members have "
+		       "all the data";
 	snprintf(text, sizeof text,
-		"restore a snapshot, or make a new member of what the database has: `etcdctl "
+		"restore a snapshot, or make a new member from the database: `etcdctl "
 		"snapshot save FILE --data-dir=%s`, then `etcdctl snapshot restore FILE "
 		"--data-dir=NEW`",
 		s->cfg->data_dir);

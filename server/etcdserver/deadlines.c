@@ -5,7 +5,7 @@
 #include "server/etcdserver/raft_thread.h"
 #include "server/metrics/metrics.h"
 
-/* Has a leader gone soon after the call came, which may have taken it along? */
+/* Was a new leader elected soon after the call arrived? Then the old leader may have lost it. */
 static bool has_met_election(const struct raft_thread *t, const struct rpc_call *call)
 {
 	uint64_t elections_ns = 2 * etcdserver_config(t->server)->election_ms * 1000000ull;
@@ -35,7 +35,7 @@ uint64_t deadlines_next_ns(const struct raft_thread *t)
 	return hashing < next ? hashing : next;
 }
 
-/* Answers all whose time is up, however long those before them may wait. */
+/* Answers every expired call, even if earlier calls have later deadlines. */
 void deadlines_look(struct raft_thread *t, uint64_t now)
 {
 	uint64_t *due_ns = &t->deadlines.due_ns;
@@ -46,7 +46,7 @@ void deadlines_look(struct raft_thread *t, uint64_t now)
 		proposals_expire(t, now, due_ns);
 		reads_expire(&t->reads, now, due_ns);
 	}
-	/* What raft has taken is not among the proposals any more: these may still be done. */
+	/* Raft has accepted the proposals of these calls, so they may still be applied. */
 	while (now >= wait_next_ns(t->wait) && (call = wait_take_expired(t->wait, now)))
 		deadlines_over(t, call, now, false);
 	while (now >= wait_next_ns(t->hashing) && (call = wait_take_expired(t->hashing, now)))

@@ -66,7 +66,7 @@ void etcdserver_resign(struct etcdserver *s)
 		return;
 	net_do(s->peers.dialer.net, choose_heir, &r);
 	if (!r.heir) {
-		log_warn("no other member is connected that could lead");
+		log_warn("no other member that could lead is connected");
 		return;
 	}
 	rpc_waited_init(&w);
@@ -160,7 +160,7 @@ bool etcdserver_release(struct etcdserver *s)
 	if (s->lessor)
 		lessor_close(s->lessor);
 	if (s->backend && !backend_close(s->backend)) {
-		log_error("cannot make the database durable; the WAL holds what it lacks");
+		log_error("cannot make the database durable; the missing writes are in the WAL");
 		ok = false;
 	}
 	free_leftovers(s); /* closing the backend may have sent a mark */

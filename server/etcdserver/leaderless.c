@@ -11,8 +11,8 @@
 #include "server/etcdserver/raft_thread.h"
 #include "server/metrics/metrics.h"
 
-/* A member's turn to ask for votes is longer than an election, which takes two round trips and a
- * sync. */
+/* A member's turn to ask for votes must be longer than an election, which takes two round trips and
+ * a sync. */
 #define SYNC_NS (SECOND_NS / 20)
 
 /* --- writes that went to the leader ---------------------------------------------------------- */
@@ -61,7 +61,7 @@ static bool is_on(const struct raft_thread *t)
 	return cfg->early_election && cfg->pre_vote;
 }
 
-/* lost: the member that led; RAFT_NONE: this one did. */
+/* `lost` is the former leader, or RAFT_NONE if this member was the leader. */
 static void begin(struct raft_thread *t, raft_id lost)
 {
 	const struct config *cfg = etcdserver_config(t->server);
@@ -130,6 +130,6 @@ void leaderless_look(struct raft_thread *t, uint64_t now_ns)
 	if (!l->leader || !st.soft_state.lead)
 		return;
 	if (st.soft_state.lead == l->leader && st.hard_state.term == l->lost_in)
-		l->n_lost = 0; /* it was not lost, and neither is what it has */
+		l->n_lost = 0; /* the leader was not lost, so neither are its proposals */
 	l->leader = RAFT_NONE;
 }

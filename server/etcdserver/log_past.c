@@ -24,8 +24,7 @@ void log_past_destroy(struct log_past *p)
 	free(p->sums);
 }
 
-/* --- what is known ------------------------------------------------------------------------------
- */
+/* --- the sums -------------------------------------------------------------------------------- */
 
 static void push(struct log_past *p, uint32_t sum)
 {
@@ -42,9 +41,9 @@ void log_past_begin(struct log_past *p, raft_index at)
 	pthread_mutex_unlock(&p->lock);
 }
 
-/* Healthy members may differ in other entries. Each member makes the first ones of a cluster itself,
- * and may know the others by other names. What an etcd wrote may have been translated by the member
- * that took over its log. */
+/* Only writes of keys count, because healthy members may differ in other entries. Each member
+ * creates the first entries of a cluster itself, and may know the others by different names. An
+ * entry written by etcd may have been translated by the member that took over its log. */
 static bool writes_keys(const struct raft_entry *e)
 {
 	const unsigned char *tag = e->data;
@@ -86,8 +85,7 @@ void log_past_cut(struct log_past *p, raft_index at)
 	pthread_mutex_unlock(&p->lock);
 }
 
-/* --- comparing ----------------------------------------------------------------------------------
- */
+/* --- comparing ------------------------------------------------------------------------------- */
 
 char *log_past_tell(struct log_past *p)
 {

@@ -8,7 +8,7 @@
 #include "raft/test/runner.h"
 #include "server/api/raft_request.h"
 
-/* Entries of one history up to `same`, and of another behind it; all in one term. */
+/* Adds entries of one history up to `same`, and of another history after it, all in one term. */
 static void add(struct log_past *p, raft_index from, raft_index to, raft_index same, char other)
 {
 	for (raft_index i = from; i <= to; i++) {
@@ -30,7 +30,7 @@ static struct log_past make(raft_index from, raft_index to, raft_index same, cha
 	return p;
 }
 
-/* Whether either of them notices. */
+/* Reports whether both members accept the other's log. */
 static bool fit(struct log_past *a, struct log_past *b)
 {
 	char *ours = log_past_tell(a), *theirs = log_past_tell(b);
@@ -58,12 +58,12 @@ TEST(log_past_of_one_history)
 	EXPECT(fit_and_free(make(0, ALL, ALL, 0), make(0, 100, ALL, 0)));
 	EXPECT(fit_and_free(make(40, 50, ALL, 0), make(7, 200, ALL, 0)));
 	EXPECT(fit_and_free(make(100, 200, ALL, 0), make(7, 100, ALL, 0)));
-	EXPECT(fit_and_free(make(100, 200, ALL, 0), make(7, 90, 50, 'x'))); /* nobody knows */
+	EXPECT(fit_and_free(make(100, 200, ALL, 0), make(7, 90, 50, 'x'))); /* no overlap */
 }
 
 TEST(log_past_of_two_histories)
 {
-	/* the one that has more notices, wherever it began, and however much more it has */
+	/* the longer log shows the difference, wherever it begins and however long it is */
 	for (raft_index same = 0; same < 100; same += 9)
 		for (raft_index more = 0; more < 200; more += 19)
 			EXPECT(!fit_and_free(
@@ -111,14 +111,14 @@ TEST(log_past_follows_the_log)
 {
 	struct log_past a = make(0, 100, 100, 0), b = make(0, 100, 90, 'x');
 
-	log_past_cut(&a, 95); /* it has the difference before that no more */
+	log_past_cut(&a, 95); /* the earlier difference is forgotten */
 	log_past_cut(&a, 20);
 	EXPECT_EQ(95, a.first);
 	EXPECT_EQ(6, a.n);
 	EXPECT(!fit(&a, &b));
 	log_past_cut(&a, 100);
 	EXPECT(fit(&a, &b));
-	add(&a, 99, 110, 200, 0); /* from what is known on */
+	add(&a, 99, 110, 200, 0); /* overlaps known entries */
 	EXPECT_EQ(11, a.n);
 	log_past_begin(&b, 105); /* a snapshot */
 	add(&b, 106, 120, 200, 0);

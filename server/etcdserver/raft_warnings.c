@@ -9,7 +9,7 @@
 #include "server/etcdserver/blanks.h"
 #include "server/etcdserver/internal.h"
 
-/* In the words of etcd's raft, of which that part is the server's here. */
+/* The wording is that of etcd's raft. Here, that part of raft belongs to the server. */
 void raft_warnings_leader(struct raft_thread *t, raft_id before, raft_id leader)
 {
 	struct raft_basic_status st = raft_rawnode_basic_status(t->node);
@@ -44,13 +44,12 @@ static void look_for_leader(struct raft_thread *t, uint64_t now)
 		LOG_U64("term", etcdserver_term(t->server)), LOG_U64("voters", voters),
 		LOG_U64("majority", voters / 2 + 1),
 		LOG_STR("hint",
-			blanks_hint(
-				"a majority of the voters has to run, and to reach each other; the "
-				"log says why a member is not reached")));
+			blanks_hint("a majority of the voters must be running and connected; other "
+				    "lines of this log show why a member can't be reached")));
 }
 
-/* The database is behind the WAL at any time; if it cannot follow, that must be
- * seen before the machine is out of memory as well. */
+/* The database always lags behind the WAL. If it can't be written, the operator must learn that
+ * before the pending writes fill the memory. */
 static void look_at_database(struct raft_thread *t, uint64_t now)
 {
 	struct raft_warnings *w = &t->warnings;
@@ -59,8 +58,8 @@ static void look_at_database(struct raft_thread *t, uint64_t now)
 
 	if (failing && now >= w->database_ns) {
 		w->database_ns = now + 10 * SECOND_NS;
-		log_error("cannot write the database; trying again. What it lacks is in the WAL, "
-			  "and in memory",
+		log_error("cannot write the database; trying again. The missing writes are in the "
+			  "WAL and in memory",
 			LOG_STR("error", why),
 			LOG_STR("alarm", etcdserver_disk_full(t->server) ? "NOSPACE" : "none"));
 	} else if (!failing && w->database_ns) {
@@ -102,7 +101,8 @@ static const enum log_level levels[] = {
 	[RAFT_LOG_PANIC] = LOG_PANIC,
 };
 
-/* What raft says of a leader that takes more for acknowledged than there is. */
+/* Raft's message when a leader believes that this member has acknowledged more entries than it
+ * has. */
 #define LOST "Was the raft log corrupted, truncated, or lost?"
 
 static _Noreturn void end_without_entries(const struct etcdserver *s, const char *said)

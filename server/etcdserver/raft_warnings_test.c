@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How a member ends that has lost a part of its log. */
+/* How a member exits when it has lost a part of its log. */
 #include <fcntl.h>
 #include <sys/wait.h>
 
@@ -7,7 +7,8 @@
 
 enum { OTHER = 7, LATER_TERM = 99 };
 
-/* A leader elected later says something. Returns: the log's last word, until the next call. */
+/* Delivers a message from a later leader. Returns: the last line logged, valid until the next
+ * call. */
 static const char *last_word_on(struct raft_message m)
 {
 	static char said[8192];

@@ -52,7 +52,7 @@ TEST(restart_where_a_restore_has_not_ended)
 	EXPECT(mkdir(config.data_dir, 0700) == 0 && mkdir(member, 0700) == 0);
 	mark = xasprintf("%s/restoring", member);
 	testdir_write(mark, "", 0);
-	expect_no_start("has not come to its end");
+	expect_no_start("did not finish");
 	free(mark);
 	free(member);
 	free(config.data_dir);

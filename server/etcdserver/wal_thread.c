@@ -24,8 +24,8 @@ enum {
 static void refuse(struct wal_thread *w, const struct wal_fault *fault)
 {
 	if (!w->refused)
-		log_error("raft wants an entry saved that is out of order; it is dropped, and so "
-			  "are those that come after it",
+		log_error("raft wants to save an entry that is out of order; this entry and all "
+			  "later ones are dropped",
 			LOG_STR("error", fault->text),
 			LOG_STR("hint", blanks_hint("this is a fault of raft, or of the disk")));
 	w->refused = true;
@@ -99,7 +99,7 @@ static void save_snapshot(struct wal_thread *w, struct snapshot_mark *mark)
 		log_info("saved snapshot record", LOG_U64("snapshot-index", mark->at.index),
 			LOG_U64("removed-wal-files", removed));
 	else
-		log_warn("cannot save snapshot record; the WAL stays longer",
+		log_warn("cannot save snapshot record; old WAL files are kept longer",
 			LOG_STR("error", fault.text));
 	free(mark);
 }

@@ -61,7 +61,7 @@ struct backend {
 	struct backend_view *views;          /* wait for the current batch */
 	struct backend_view *views_open;     /* ready, and not yet released */
 	MDB_env *leaving;                    /* replaced; writes wait until it has no users */
-	bool sync; /* request: make all commits durable */
+	bool sync;                           /* request: make all commits durable */
 	/* Called when the first durable_after commits are durable; may be NULL. */
 	void (*on_durable)(void *arg);
 	void *on_durable_arg;

@@ -94,7 +94,7 @@ bool backend_replace(struct backend *b, const char *path, char **error)
 	rc = b->replacement_error;
 	pthread_mutex_unlock(&b->lock);
 	if (rc)
-		*error = xasprintf("backend: cannot put %s in the place of %s: %s", path, b->path,
+		*error = xasprintf("backend: cannot move %s to %s: %s", path, b->path,
 			backend_error(path, rc, why));
 	return rc == 0;
 }

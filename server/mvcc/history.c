@@ -30,7 +30,7 @@ static bool take(void *arg, struct backend_value key, struct backend_value value
 	bool tombstone;
 
 	if (!revision_decode(key.data, key.len, &rev, &tombstone))
-		log_fatal("the database is damaged: a key of the history is no revision");
+		log_fatal("the database is damaged: a key of the history is not a revision");
 	if (rev.main > r->to)
 		return false;
 	/* A change that was committed just now is in the database and in a batch. */

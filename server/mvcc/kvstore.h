@@ -102,10 +102,9 @@ int64_t kvstore_compact_rev(const struct kvstore *s);
 int64_t kvstore_origin(struct kvstore *s);
 void kvstore_put_origin(struct backend *b, int64_t rev);
 
-/* kvstore_set_consistent_index says that everything up to and including the
- * raft entry {index, term} is applied. It is written with the next batch, in
- * the same transaction as the effects of these entries. Call it between
- * transactions. [write] */
+/* kvstore_set_consistent_index records that all raft entries up to and including {index, term} are
+ * applied. The index is written with the next batch, in the same transaction as the effects of
+ * these entries. Call it between transactions. [write] */
 void kvstore_set_consistent_index(struct kvstore *s, uint64_t index, uint64_t term);
 
 /* kvstore_save_index writes that index into the batch that holds the entries' effects. [write] */
@@ -199,7 +198,7 @@ struct kvstore_write {
 	int64_t changes;
 };
 
-/* kvstore_write_begin starts one. Only one may be open, and nothing else of
+/* kvstore_write_begin starts a write transaction. Only one may be open, and no other function of
  * the store may be used until kvstore_write_end. [write] */
 void kvstore_write_begin(struct kvstore *s, struct kvstore_write *tw);
 

@@ -162,7 +162,7 @@ static bool restore_pair(void *arg, struct backend_value key, struct backend_val
 	struct mvcc_kv kv;
 
 	if (!revision_decode(key.data, key.len, &c->rev, &c->tombstone))
-		return bad_pair(r, r->last, "is followed by something that is none");
+		return bad_pair(r, r->last, "is followed by a key that is not a revision");
 	/* as when one change both puts and deletes */
 	if (revision_cmp(c->rev, r->last) <= 0)
 		return bad_pair(r, c->rev, "does not come after the one before");

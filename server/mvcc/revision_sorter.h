@@ -15,7 +15,7 @@
 
 struct revision_run;
 
-/* A zeroed one is empty. */
+/* A zeroed sorter is empty. */
 struct revision_sorter {
 	struct revision *fresh; /* the run that is being filled; see revision_sorter_add */
 	size_t n_fresh;

@@ -29,7 +29,7 @@ struct watch_hit {
 
 struct watcher {
 	struct watch_hub *hub;
-	struct watch_request req; /* key and end: behind this struct */
+	struct watch_request req; /* key and end are stored after this struct */
 	enum watcher_state state;
 	int64_t min_rev;            /* it has received all earlier revisions */
 	LIST_ENTRY(watcher) all;    /* hub->watchers */
@@ -57,8 +57,7 @@ struct watch_hub {
 	struct watch_group group;
 	struct watcher_list watchers;                /* all */
 	TAILQ_HEAD(watcher_queue, watcher) unsynced; /* those that need the history, in turn */
-	int64_t told;                                /* the feed has delivered up to this
-	                                              * revision */
+	int64_t told;                                /* last revision from the feed */
 	struct watch_timer timers, polls;            /* heads of rings */
 	uint64_t next_due_ns;                        /* not later than the first timer */
 	bool stopping;

@@ -29,7 +29,7 @@ struct watch_range {
 	unsigned char bytes[]; /* start, end */
 };
 
-/* A zeroed one is empty. */
+/* A zeroed tree is empty. */
 struct watch_ranges {
 	struct watch_range *root;
 	uint64_t random;

@@ -52,7 +52,7 @@ void apply_entry(struct replica *r, const struct raft_entry *e)
 	const Raftstore__Command *c =
 		raftstore__command__unpack(&s->arena.protobuf, e->len, e->data);
 	if (!c)
-		log_fatal("a log has an entry that makes no sense", LOG_ID("range", r->group.id),
+		log_fatal("a log has a malformed entry", LOG_ID("range", r->group.id),
 			LOG_U64("index", e->index));
 	s->counts.commands_applied++;
 	apply_command(r, c);

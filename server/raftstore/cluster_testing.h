@@ -38,10 +38,8 @@ struct cluster {
 	struct raft_cluster *net; /* in this network, node 0 has the id 1 */
 	struct cluster_node nodes[NODES];
 	raft_id members[NODES];
-	bool missed
-		[NODES]
-		[NODES];  /* a message was lost; both nodes learn that with the next one */
-	uint64_t moments; /* counts the starts and ends of requests */
+	bool missed[NODES][NODES]; /* a message was lost; both nodes learn that with the next one */
+	uint64_t moments;          /* counts the starts and ends of requests */
 	char *root;
 };
 
@@ -55,8 +53,7 @@ void cluster_tick(struct cluster *c, unsigned n);
 /* cluster_until ticks until holds(c) is true, and fails the test if that never happens.
  * Returns: the number of ticks. */
 unsigned cluster_until(struct cluster *c, bool (*holds)(const struct cluster *c));
-bool cluster_led(
-	const struct cluster *c); /* each range has a leader that all running nodes know */
+bool cluster_led(const struct cluster *c); /* each range has a leader that all running nodes know */
 bool cluster_asleep(const struct cluster *c); /* no replica ticks */
 
 /* cluster_kill ends a node as kill -9 does: its files stay as they are at this moment. */

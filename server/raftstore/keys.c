@@ -55,8 +55,7 @@ static Mvccpb__KeyValue *stored(
 	Mvccpb__KeyValue *kv = mvccpb__key_value__unpack(&s->arena.protobuf, value.len, value.data);
 
 	if (!kv)
-		log_fatal("the database has a value that makes no sense",
-			LOG_STR("directory", s->o->dir));
+		log_fatal("the database has a malformed value", LOG_STR("directory", s->o->dir));
 	kv->key = copy(s, key);
 	return kv;
 }

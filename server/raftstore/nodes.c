@@ -185,7 +185,7 @@ static void warn_of_forgetful(struct node *n, raft_id id)
 	if (n->forgetful)
 		return;
 	n->forgetful = true;
-	log_warn("a node has lost its data, or gone back to an older state of it, and cannot take "
+	log_warn("a node has lost its data, or was reset to older data, and cannot take "
 		 "part any more",
 		LOG_U64("node", id));
 }
@@ -196,8 +196,9 @@ static void disown(struct store *s)
 	if (s->nodes.disowned)
 		return;
 	s->nodes.disowned = true;
-	log_error("this node has lost the data by which the others know it, and cannot take part "
-		  "any more; to begin a new cluster, stop all nodes, and remove the data of each",
+	log_error("this node has lost the data by which the others know it, and cannot "
+		  "take part any more; to start a new cluster, stop all nodes and remove "
+		  "their data",
 		LOG_STR("directory", s->o->dir));
 }
 

@@ -12,12 +12,12 @@
 struct store;
 
 struct node {
-	uint64_t data;   /* the permanent id of its data; 0: no message from it yet */
-	uint64_t run;    /* its number of starts; 0: no message from it yet */
-	unsigned silent; /* ticks since its last message */
-	bool beat;       /* a parcel is due, even an empty one */
-	bool missed;     /* messages may have been lost since the last tick */
-	bool forgetful;  /* it has lost its data, and that was logged */
+	uint64_t data;             /* the permanent id of its data; 0: no message from it yet */
+	uint64_t run;              /* its number of starts; 0: no message from it yet */
+	unsigned silent;           /* ticks since its last message */
+	bool beat;                 /* a parcel is due, even an empty one */
+	bool missed;               /* messages may have been lost since the last tick */
+	bool forgetful;            /* it has lost its data, and that was logged */
 	struct raft_entries items; /* of the next parcel */
 	struct raft_entries bulk;  /* long items, which must not delay the others */
 };

@@ -26,51 +26,55 @@ enum { RANGES_MAX = 100000, MIB = 1 << 20 };
 
 static const struct flag flags[] = {
 	{"name", TEXT, SHARED(name), "this node's name in --initial-cluster (default)", 0, 0},
-	{"data-dir", TEXT, SHARED(data_dir), "where its data is (NAME.raftstore)", 0, 0},
+	{"data-dir", TEXT, SHARED(data_dir), "data directory (NAME.raftstore)", 0, 0},
 	{"initial-cluster", TEXT, SHARED(initial_cluster),
-		"all nodes, and where they reach each other: a=http://HOST:PORT,b=..., up to 7; the names "
-		"stay, URLs may change (default=http://localhost:2380)",
+		"all nodes (up to 7) and their peer URLs: a=http://HOST:PORT,b=...; "
+		"URLs may change later, names may not (default=http://localhost:2380)",
 		0, 0},
 	{"listen-peer-urls", URLS, SHARED(listen_peer_urls),
-		"where other nodes reach this one (as --initial-cluster says)", 0, 0},
+		"URLs to listen on for other nodes (this node's URL in "
+		"--initial-cluster)",
+		0, 0},
 	{"listen-client-urls", URLS, SHARED(listen_client_urls),
-		"where clients do (http://localhost:2379)", 0, 0},
+		"URLs to listen on for clients (http://localhost:2379)", 0, 0},
 	{"initial-ranges", COUNT, OWN(initial_ranges),
-		"ranges of a new cluster, cut at 1, 2, ... or 0001, 0002, ...; the same for all nodes (1)",
+		"number of ranges in a new cluster, cut at 1, 2, ... or 0001, 0002, "
+		"...; the same for all nodes (1)",
 		1, RANGES_MAX},
-	{"range-bytes", BYTES, OWN(range_bytes), "a range with more is split (8388608)", 1024,
-		64 * MIB},
+	{"range-bytes", BYTES, OWN(range_bytes), "size above which a range is split (8388608)",
+		1024, 64 * MIB},
 	{"log-bytes", BYTES, OWN(log_bytes),
-		"after so many the log begins anew; a node that has missed more gets whole ranges "
-		"(67108864)",
+		"size at which the log restarts; a node that has missed more receives "
+		"whole ranges (67108864)",
 		1024, 1 << 30},
-	{"max-request-bytes", BYTES, SHARED(max_request_bytes), "of a request (1572864)", 1024,
-		4 * MIB},
+	{"max-request-bytes", BYTES, SHARED(max_request_bytes),
+		"maximum size of a request (1572864)", 1024, 4 * MIB},
 	{"heartbeat-interval", MILLISECONDS, SHARED(heartbeat_ms),
-		"how often nodes say that they live, in ms (100)", 10, 10000},
+		"time between heartbeats, in ms (100)", 10, 10000},
 	{"election-timeout", MILLISECONDS, SHARED(election_ms),
-		"silence after which a node is taken for dead, in ms (1000)", 100, 50000},
-	{"cert-file", TEXT, SHARED(cert_file), "certificate for clients", 0, 0},
-	{"key-file", TEXT, SHARED(key_file), "its key", 0, 0},
+		"time without a message after which a node counts as dead, in ms (1000)", 100,
+		50000},
+	{"cert-file", TEXT, SHARED(cert_file), "certificate that this node shows to clients", 0, 0},
+	{"key-file", TEXT, SHARED(key_file), "private key of that certificate", 0, 0},
 	{"trusted-ca-file", TEXT, SHARED(trusted_ca_file), "authority of clients' certificates", 0,
 		0},
 	{"client-cert-auth", SWITCH, SHARED(client_cert_auth), "clients need a certificate", 0, 0},
-	{"peer-cert-file", TEXT, SHARED(peer_cert_file), "certificate among nodes", 0, 0},
-	{"peer-key-file", TEXT, SHARED(peer_key_file), "its key", 0, 0},
+	{"peer-cert-file", TEXT, SHARED(peer_cert_file),
+		"certificate that this node shows to other nodes", 0, 0},
+	{"peer-key-file", TEXT, SHARED(peer_key_file), "private key of that certificate", 0, 0},
 	{"peer-trusted-ca-file", TEXT, SHARED(peer_trusted_ca_file),
 		"authority of nodes' certificates", 0, 0},
 	{"peer-client-cert-auth", SWITCH, SHARED(peer_client_cert_auth), "nodes need a certificate",
 		0, 0},
-	{"help", SWITCH, OWN(help), "say this", 0, 0},
+	{"help", SWITCH, OWN(help), "print this help", 0, 0},
 };
 
 static bool fail(struct options *o, const char *what, const char *flag, const char *value)
 {
 	const char *quote = *value ? "\"" : "";
 
-	snprintf(o->error, sizeof o->error,
-		"--%s: %s%s%s%s%s; raftstore --help lists what there is", flag, what,
-		*value ? ": " : "", quote, value, quote);
+	snprintf(o->error, sizeof o->error, "--%s: %s%s%s%s%s; raftstore --help lists all flags",
+		flag, what, *value ? ": " : "", quote, value, quote);
 	return false;
 }
 
@@ -137,7 +141,7 @@ static bool read_flags(struct options *o, int argc, char *const *argv)
 		const struct flag *f = name > argv[i] ? flag_named(name, len) : NULL;
 		if (!f) {
 			snprintf(o->error, sizeof o->error,
-				"there is no flag \"%.200s\"; raftstore --help lists what there is",
+				"there is no flag \"%.200s\"; raftstore --help lists all flags",
 				argv[i]);
 			return false;
 		}

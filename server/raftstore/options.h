@@ -9,10 +9,9 @@
 struct options {
 	/* For the code shared with bin/etcd: connections, certificates and logging. */
 	struct config config;
-	struct initial_cluster
-		cluster; /* the nodes, sorted by name and numbered from 1 */
-	size_t self;     /* this node's position in cluster */
-	char *names;     /* of all nodes, in that order */
+	struct initial_cluster cluster; /* the nodes, sorted by name and numbered from 1 */
+	size_t self;                    /* this node's position in cluster */
+	char *names;                    /* of all nodes, in that order */
 	uint64_t initial_ranges, range_bytes, log_bytes;
 	bool help;
 	char error[512];

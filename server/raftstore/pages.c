@@ -39,8 +39,9 @@ static void on_end(struct http_exchange *x)
 		strbuf_printf(&body, "{\"health\":\"%s\"}\n", well ? "true" : "false");
 		answer(x, well ? 200 : 503, "application/json", &body);
 	} else {
-		strbuf_puts(
-			&body, "There are /metrics and /health; keys are asked for by etcdctl.\n");
+		strbuf_puts(&body,
+			"This server has the pages /metrics and /health. Use etcdctl to read "
+			"keys.\n");
 		answer(x, 404, "text/plain", &body);
 	}
 }

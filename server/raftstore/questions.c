@@ -8,12 +8,13 @@
 #include "server/raftstore/store_internal.h"
 
 enum {
-	/* How often a question may be sent on at once. A range that has just moved is found by
-	 * that; more would go in circles. */
+	/* How often a question may be retried without waiting for a tick. That is enough to find a
+	 * range that has just moved. More retries would go in circles. */
 	MOVES = 3,
 	SLOT_BITS = 24,
-	/* Bytes of ranges that are asked beside the first one of each request, so that neither a
-	 * leader nor a connection has too much to do at once; a range counts as SMALL at least. */
+	/* Limits the total size of the ranges that are asked in addition to each request's first
+	 * range, so that no leader or connection is overloaded. A range counts as at least SMALL
+	 * bytes. */
 	UNDER_WAY_MAX = 16 << 20,
 	SMALL = 16 << 10,
 };
@@ -25,7 +26,8 @@ static size_t slot_of(uint64_t number)
 	return number & ((1 << SLOT_BITS) - 1);
 }
 
-/* In it is the run, too: an answer may come for somebody who has asked before this start. */
+/* The number includes s->run, because an answer may arrive for a question from before this
+ * start. */
 static void give_number(struct store *s, struct question *u)
 {
 	struct requests *all = &s->requests;
@@ -61,7 +63,7 @@ static struct question *find(const struct requests *all, uint64_t number)
 
 /* --- questions of a request ----------------------------------------------------------- */
 
-/* Puts one behind u; NULL: it is the first. */
+/* Inserts a question after u, or at the front if u is NULL. */
 static void add(struct request *q, struct question *u, range_key key, range_key end)
 {
 	struct question *new = xcalloc(1, sizeof *new), **at = u ? &u->next : &q->first;
@@ -102,7 +104,8 @@ void questions_free(struct store *s, struct request *q)
 		free_first(s, q);
 }
 
-/* Leaves u the keys of this range. The others are another question, and so is u. */
+/* Limits u to the keys of this range. The other keys become a new question, and u gets a new
+ * number. */
 static void cut(struct store *s, struct question *u, const struct range *range)
 {
 	if (range->end.len == 0 || (u->end.len && range_key_compare(u->end, range->end) <= 0))
@@ -115,7 +118,7 @@ static void cut(struct store *s, struct question *u, const struct range *range)
 
 /* --- asking --------------------------------------------------------------------------- */
 
-/* Says in p what is asked. *packed is its memory. */
+/* Encodes the question in p, which points into *packed. */
 static void fill_part(const struct question *u, Raftstore__Part *p, struct strbuf *packed)
 {
 	const struct request *q = u->request;
@@ -144,8 +147,8 @@ static void fill_part(const struct question *u, Raftstore__Part *p, struct strbu
 	p->what = (ProtobufCBinaryData){packed->len, (uint8_t *)packed->data};
 }
 
-/* Asks the leader of the range that has the first key. Where none is known, the next tick tries
- * again. */
+/* Asks the leader of the range that contains the first key. If no leader is known, the next tick
+ * tries again. */
 static void ask(struct store *s, struct question *u)
 {
 	const struct range *range = range_map_find(&s->map, u->key);
@@ -173,8 +176,8 @@ static void ask(struct store *s, struct question *u)
 	strbuf_free(&packed);
 }
 
-/* The more ranges have answered, the more are asked at a time: so a request that has a limit does
- * not get much more than that, and the others are slow only at the start. */
+/* The more ranges have answered, the more are asked at a time. So a request with a limit does not
+ * receive much more than its limit, and other requests are slow only at the start. */
 static bool may_ask(const struct store *s, const struct request *q)
 {
 	return !q->open || (q->open <= q->ranges && s->requests.under_way < UNDER_WAY_MAX);
@@ -218,7 +221,8 @@ static int64_t limit_of(const struct request *q)
 	return REQUEST_IS_GET(q) ? ((const Etcdserverpb__RangeRequest *)q->message)->limit : 0;
 }
 
-/* Takes what is more than the limit out of an answer: it was asked for when less was there. */
+/* Keeps only the first n pairs of an answer. Fewer pairs had arrived when the question was asked,
+ * so the answer may exceed the limit. */
 static void keep(struct strbuf *response, size_t n)
 {
 	Etcdserverpb__RangeResponse *r = etcdserverpb__range_response__unpack(
@@ -234,7 +238,7 @@ static void keep(struct strbuf *response, size_t n)
 	etcdserverpb__range_response__free_unpacked(r, NULL);
 }
 
-/* Puts together what has come without a gap, and goes on. */
+/* Appends the answers up to the first gap to the response, and continues the request. */
 static void put_together(struct store *s, struct request *q)
 {
 	int64_t limit = limit_of(q);
@@ -275,8 +279,7 @@ void questions_answered(struct store *s, raft_id from, const Raftstore__Answer *
 {
 	struct question *u = find(&s->requests, a->request);
 
-	/* Another node may have been asked meanwhile. What this one has done counts all the same.
-	 */
+	/* Another node may have been asked meanwhile. This node's result still counts. */
 	if (!u || u->answered ||
 		(a->outcome == RAFTSTORE__ANSWER__OUTCOME__AGAIN && u->asked != from))
 		return;
@@ -297,7 +300,7 @@ void questions_answered(struct store *s, raft_id from, const Raftstore__Answer *
 	}
 }
 
-/* Reads are asked again, which harms nobody. */
+/* Reads are retried, which is always safe. */
 void questions_missed(struct store *s, raft_id node, bool died)
 {
 	for (size_t i = 0; i < s->requests.n; i++) {

@@ -340,8 +340,8 @@ static int stop(struct program *p)
 	net_do(p->dialer.net, end_calls, p);
 	bool ok = store_close(p->store);
 	if (!ok)
-		log_error("could not write the database; the log has what it lacks, and nothing "
-			  "that was acknowledged is lost");
+		log_error("could not write the database; the missing writes are in the log, and "
+			  "nothing that was acknowledged is lost");
 	work_pool_stop(&p->resolvers);
 	work_pool_destroy(&p->resolvers);
 	for (int i = 0; i < PORTS; i++)

@@ -170,7 +170,7 @@ def test_a_full_disk():
         with subprocess.Popen([OURS, "--endpoints=127.0.0.1:%d" % c.ports["a"], "--command-timeout=100s", "put", "k",
                                "x" * 100000], stdout=subprocess.DEVNULL) as put:
             until(lambda: any('"false"' in page(c, name, "/health") for name in NAMES))
-            until(lambda: any("make room" in c.log(name) for name in NAMES))
+            until(lambda: any("free some space" in c.log(name) for name in NAMES))
             for process in c.processes.values():
                 resource.prlimit(process.pid, resource.RLIMIT_FSIZE, free)
             equal(0, put.wait(PATIENCE))
@@ -198,7 +198,7 @@ def test_another_clusters_data():
         c.urls = c.urls.replace("c=", "d=")
         c.start("a")
         assert c.processes.pop("a").wait(PATIENCE) != 0
-        assert "is that of another node or cluster" in c.log("a"), c.log("a")[-500:]
+        assert "belongs to another node or cluster" in c.log("a"), c.log("a")[-500:]
 
 
 main(globals())

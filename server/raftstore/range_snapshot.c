@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A range as it goes from one node to another: made beside the store's work, with a checksum behind
- * it.
+/* Sends a whole range from one node to another. The snapshot is made in parallel with the store's
+ * work, and ends in a checksum.
  *
- * What comes is put into the database first, all of it or nothing. When it is durable there, raft
- * takes the message in: its answer to the leader says that everything up to the snapshot's index is
- * safe. */
+ * A received snapshot is first written to the database, atomically. Raft gets the message only when
+ * that write is durable, because raft's answer tells the leader that everything up to the
+ * snapshot's index is safe. */
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,18 +19,18 @@
 
 enum {
 	CHECKSUM = 4,
-	/* Ticks in which raft asks for a snapshot that has been made for it. */
+	/* A finished snapshot is kept for this many ticks, for raft to ask for it. */
 	ASKED_FOR = 3,
-	/* Ticks that one may take to arrive; then it is sent again, or a newer one. Mostly it is
-	 * known earlier that it does not; releases before this one do not say so. */
+	/* Ticks that a snapshot may take to arrive. Then it, or a newer one, is sent again. Usually
+	 * a failure is reported earlier, but older releases do not report it. */
 	PATIENCE = 100,
-	/* Bytes of ranges that are on their way: they are in memory. A range counts as SMALL at
-	 * least, and one may always go. */
+	/* Limits the bytes of all snapshots in transit, since they are in memory. A range counts as
+	 * at least SMALL bytes, and one snapshot is always allowed. */
 	SENDING_MAX = 32 << 20,
 	SMALL = 128 << 10,
 };
 
-/* --- making one ----------------------------------------------------------------------- */
+/* --- making a snapshot ---------------------------------------------------------------- */
 
 struct making {
 	struct look look; /* first */
@@ -62,7 +62,7 @@ static bool add_state(void *arg, struct backend_value key, struct backend_value 
 	return false;
 }
 
-/* Messages of protobuf that follow each other are one. */
+/* Concatenated protobuf messages decode as one message. */
 static bool add_pair(void *arg, struct backend_value key, struct backend_value value)
 {
 	struct making *m = arg;
@@ -119,14 +119,14 @@ static void made(struct look *l, bool ok)
 	free(m);
 }
 
-/* Counts it among those that are under way. Returns: false if there are enough. */
+/* Counts r's snapshot as in transit. Returns: false if that would exceed the limit. */
 static bool begin_sending(struct replica *r)
 {
 	struct store *s = r->store;
 	uint64_t size = SMALL + r->size;
 
 	if (r->sending)
-		return true; /* an older one is */
+		return true; /* an older snapshot is counted already */
 	if (s->sending && s->sending + size > SENDING_MAX)
 		return false;
 	r->sending = size;
@@ -148,19 +148,19 @@ void range_snapshot_make(struct replica *r)
 	look_begin(r->store, &m->look);
 }
 
-/* --- on their way --------------------------------------------------------------------- */
+/* --- snapshots in transit ------------------------------------------------------------- */
 
 struct waiting {
 	struct replica *r;
-	raft_id missed; /* this member does not get what is on its way to it; 0: all do, maybe */
-	bool late;      /* nobody does any more */
+	raft_id missed; /* this member's snapshot is lost; 0: no loss is known */
+	bool late;      /* time is up for all members */
 	size_t n;
 };
 
 static void look_at_member(void *arg, const struct raft_progress_status *pr)
 {
 	struct waiting *w = arg;
-	/* Raft sees by itself that one has arrived, unless the log has begun anew meanwhile. */
+	/* Raft notices an arrival itself, unless the log was restarted meanwhile. */
 	bool arrived = pr->match >= pr->pending_snapshot;
 
 	if (pr->state != RAFT_PROGRESS_SNAPSHOT)
@@ -171,7 +171,7 @@ static void look_at_member(void *arg, const struct raft_progress_status *pr)
 		w->n++;
 }
 
-/* Returns: whether somebody still waits for r's. */
+/* Returns: whether a member still waits for r's snapshot. */
 static bool look_at_members(struct replica *r, raft_id missed, bool late)
 {
 	struct waiting w = {.r = r, .missed = missed, .late = late};
@@ -211,9 +211,9 @@ void range_snapshots_tick(struct store *s)
 	}
 }
 
-/* --- taking one in -------------------------------------------------------------------- */
+/* --- receiving a snapshot ------------------------------------------------------------- */
 
-/* Reads what has come. Returns: NULL if it is damaged; else it is in the store's arena. */
+/* Decodes a snapshot into the store's arena. Returns: NULL if it is damaged. */
 static const Raftstore__RangeSnapshot *unpack(struct store *s, const struct raft_snapshot *snap)
 {
 	const uint8_t *data = snap->data;
@@ -232,8 +232,8 @@ static const Raftstore__RangeSnapshot *unpack(struct store *s, const struct raft
 		       : NULL;
 }
 
-/* As long as another range here has some of these keys, which it will give away as soon as it has
- * caught up, they would have two owners. */
+/* Another range on this node may still hold some of these keys, until it has caught up. The keys
+ * must not have two owners. */
 static bool is_free(const struct replica *r, const Raftstore__Range *range)
 {
 	const struct range wanted = {.start = range->start, .end = range->end};
@@ -241,8 +241,8 @@ static bool is_free(const struct replica *r, const Raftstore__Range *range)
 	return !range_map_overlapping(&r->store->map, &wanted, &r->range);
 }
 
-/* Waits until its keys are free. It is silent until then, since a leader that hears it sends the
- * snapshot again. */
+/* Stops r until its keys are free. It sends nothing until then, because any message would make the
+ * leader send the snapshot again. */
 static void wait_for_keys(struct replica *r, range_key start)
 {
 	assert(!r->range.id); /* a range that is known here only becomes smaller */
@@ -252,7 +252,7 @@ static void wait_for_keys(struct replica *r, range_key start)
 	replica_stop(r);
 }
 
-/* Tells the sender that m has not got in. Releases before this one ignore it, and wait. */
+/* Tells the sender that m was not accepted. Older releases ignore this, and wait. */
 static void refuse(struct replica *r, const struct raft_message *m)
 {
 	struct store *s = r->store;
@@ -265,7 +265,7 @@ static void refuse(struct replica *r, const struct raft_message *m)
 	parcel_add_raft(nodes_items(&s->nodes, m->from, 0), r->group.id, PARCEL_RAFT, &word);
 }
 
-/* Whether raft will take what this says, and not only answer that it has more already. */
+/* Reports whether raft will accept this snapshot, and not just answer that it has newer entries. */
 static bool is_news(const struct replica *r, const struct raft_message *m)
 {
 	struct raft_hard_state hs = raft_rawnode_basic_status(r->group.app.rn).hard_state;
@@ -287,13 +287,13 @@ static void put_in_place(struct replica *r, const Raftstore__RangeSnapshot *rs)
 	s->counts.snapshots_installed++;
 }
 
-/* Returns: false if it does not get in. */
+/* Returns: false if the snapshot is not accepted. */
 static bool take_in(struct replica *r, struct raft_message *m)
 {
 	const Raftstore__RangeSnapshot *rs = unpack(r->store, m->snapshot);
 
 	if (!rs || rs->state->range->id != r->group.id) {
-		log_warn("a range has come damaged from another node; it will be sent again",
+		log_warn("received a damaged range from another node; it will be sent again",
 			LOG_ID("range", r->group.id), LOG_U64("node", m->from));
 		return false;
 	}

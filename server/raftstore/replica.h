@@ -60,7 +60,7 @@ struct replica {
 	bool making;
 	struct raft_snapshot *snapshot; /* once it is made */
 	unsigned snapshot_ticks;        /* since then */
-	uint64_t sending;               /* its bytes; 0: there is none */
+	uint64_t sending;               /* the snapshot's size; 0: none is being sent */
 	struct replica *next_sending;
 
 	struct parts reads, proposals; /* oldest first */

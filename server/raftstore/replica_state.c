@@ -4,7 +4,7 @@
 
 #include "server/raftstore/store_internal.h"
 
-/* Replicas stand behind "range" and their ids, so that they come in their order. */
+/* The key is "range" and the id in big-endian, so the states are sorted by id. */
 size_t replica_state_key(uint64_t id, uint8_t key[STATE_KEY])
 {
 	memcpy(key, "range", 5);
@@ -67,7 +67,7 @@ struct replica *replica_state_begin(
 {
 	struct replica *r = replica_get(s, range->id);
 
-	/* Its keys were nobody's, or another range's, until now. */
+	/* Until now, its keys belonged to another range, or to none. */
 	assert(!r->range.id && !r->arrives);
 	set_range(r, range);
 	r->applied = FIRST_INDEX;

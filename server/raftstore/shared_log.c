@@ -60,7 +60,7 @@ static char *tell_all(struct shared_log *l, const char *dir, const struct wal_co
 	for (uint32_t i = 0; i < c->entries.len; i++) {
 		l->written += c->entries.v[i].len;
 		if (!tell(&c->entries.v[i], saved, arg))
-			return xasprintf("the log at %s holds something else than ranges at %llu",
+			return xasprintf("the log at %s holds data that is not from ranges at %llu",
 				dir, c->entries.v[i].index);
 	}
 	return NULL;
@@ -80,7 +80,7 @@ char *shared_log_open(struct shared_log *l, const char *dir, const struct wal_me
 		return xstrdup(fault.text);
 	char *why = c.metadata.node_id == who->node_id && c.metadata.cluster_id == who->cluster_id
 			    ? tell_all(l, dir, &c, saved, arg)
-			    : xasprintf("the data in %s is that of another node or cluster", dir);
+			    : xasprintf("the data in %s belongs to another node or cluster", dir);
 	wal_contents_free(&c);
 	return why;
 }
@@ -157,8 +157,8 @@ static bool must_stop(const struct shared_log *l)
 static void wait_for_disk(struct shared_log *l, const struct wal_fault *fault)
 {
 	if (l->refusals++ % SAY_EVERY == 0)
-		log_error("cannot write the log; trying again each second, and silent until then: "
-			  "make room, or see what is wrong with the disk",
+		log_error("cannot write the log; trying again each second, and sending nothing "
+			  "until it works: free some space, or check the disk",
 			LOG_STR("error", fault->text));
 	atomic_store(l->refusing, 1);
 	for (int ms = 0; ms < RETRY_MS; ms += LOOK_MS) {

@@ -17,7 +17,7 @@
 struct shared_log {
 	struct wal *wal;
 	raft_index last;           /* the newest parcel */
-	struct raft_entries items; /* of the next one */
+	struct raft_entries items; /* of the next parcel */
 	size_t bytes;              /* in them */
 	bool must_sync;            /* a message will rely on these items */
 	uint64_t written;          /* bytes, since the last checkpoint */

@@ -221,8 +221,8 @@ static void look_at_database(struct store *s)
 		return;
 	s->counts.disk_refuses = refuses;
 	if (refuses)
-		log_error("cannot write the database; trying again. What it lacks is in the log, "
-			  "and in memory",
+		log_error("cannot write the database; trying again. The missing writes are in the "
+			  "log and in memory",
 			LOG_STR("error", why));
 	else
 		log_info("the database can be written again");

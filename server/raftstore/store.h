@@ -53,15 +53,15 @@ struct store_options {
 	X(leaders, "gauge", "Ranges that this node leads.")                                        \
 	X(leaderless, "gauge", "Ranges of which this node knows no leader.")                       \
 	X(awake, "gauge", "Replicas that do not sleep.")                                           \
-	X(nodes_alive, "gauge", "Other nodes that have been heard lately.")                        \
-	X(disk_refuses, "gauge", "1 while the disk does not take what is written.")                \
+	X(nodes_alive, "gauge", "Other nodes that have sent a message recently.")                  \
+	X(disk_refuses, "gauge", "1 while writes to the disk fail.")                               \
 	X(log_syncs, "counter", "Times that the log was made durable.")                            \
-	X(parcels_sent, "counter", "Messages to other nodes.")                                     \
-	X(messages_sent, "counter", "What groups have said in them.")                              \
+	X(parcels_sent, "counter", "Parcels sent to other nodes.")                                 \
+	X(messages_sent, "counter", "Raft messages sent in parcels.")                              \
 	X(commands_applied, "counter", "Changes of keys, and splits, that were applied.")          \
 	X(splits, "counter", "Ranges that were split.")                                            \
 	X(snapshots_installed, "counter", "Ranges that were taken over from another node.")        \
-	X(checkpoints, "counter", "Times that the log has begun anew.")
+	X(checkpoints, "counter", "Times that the log was restarted.")
 
 struct store_counts {
 #define X(name, type, help) _Atomic uint64_t name;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Clients write, delete and read while nodes end at the worst moment, stand still, are cut off,
- * lose messages, split ranges and forget their logs. Many ask for the same keys at the same time,
- * and reads go over several ranges. Whether what they were told is linearizable, key by key, says
- * the simulator's judge. */
+/* Clients write, delete and read while nodes crash at the worst moment, pause, are cut off, lose
+ * messages, split ranges and compact their logs. Many clients use the same keys at the same time,
+ * and reads span several ranges. The simulator's judge checks that the history of each key is
+ * linearizable. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,16 +13,16 @@
 
 enum { KEYS = 30, STEPS = 200, AT_ONCE = 24, JUDGE_STEPS = 2000000 };
 
-/* A client's request. It is written for [first, last], or what stands there is read or deleted. */
+/* A client's request. It writes, reads or deletes the keys [first, last]. */
 struct operation {
 	struct asked *asked;
 	enum { READ, WRITE, DELETE } kind;
 	unsigned first, last;
-	uint64_t value;   /* that it writes: its number, so that each is another one */
-	int64_t revision; /* at which others have read that; 0: nobody has */
+	uint64_t value;   /* the value to write: its own number, so it is unique */
+	int64_t revision; /* at which that value was read; 0: never */
 };
 
-/* Values are numbers; 0: nothing is there. */
+/* Values are numbers; 0 means that the key does not exist. */
 struct history {
 	struct operation operations[STEPS * AT_ONCE + NODES + 1];
 	size_t n;
@@ -37,7 +37,7 @@ static unsigned draw(struct cluster *c, unsigned below)
 
 /* --- clients -------------------------------------------------------------------------- */
 
-/* A value that tells its number, and is long enough to have ranges split. */
+/* A value that contains its number, and is long enough to make ranges split. */
 static const char *text_of(uint64_t value)
 {
 	static char text[256];
@@ -77,7 +77,7 @@ static void ask_by_chance(struct cluster *c, struct history *h)
 		ask(c, h, node, q);
 }
 
-/* --- what they were told -------------------------------------------------------------- */
+/* --- answers -------------------------------------------------------------------------- */
 
 static void note(struct history *h, const struct operation *q, unsigned key, uint64_t value)
 {
@@ -89,7 +89,7 @@ static void note(struct history *h, const struct operation *q, unsigned key, uin
 		.ret = q->asked->call.error == RPC_OK ? q->asked->ended : LIN_PENDING};
 }
 
-/* A value that is there at two revisions was written twice. */
+/* A value that appears at two revisions was written twice. */
 static uint64_t value_of(struct history *h, const Mvccpb__KeyValue *kv)
 {
 	uint64_t value = (uint64_t)atoi((const char *)kv->value.data);
@@ -159,7 +159,7 @@ static int count_up(const struct cluster *c)
 	return n;
 }
 
-/* A node that stood still goes on. Its connections may have been given up meanwhile. */
+/* Resumes a paused node. Its connections may have been closed meanwhile. */
 static void resume(struct cluster *c, int node)
 {
 	if (c->nodes[node].paused && draw(c, 2))
@@ -176,7 +176,7 @@ static void start_all(struct cluster *c)
 	}
 }
 
-/* Nobody hears a node, or it hears nobody, or both. */
+/* Drops the messages from a node, or to it, or both. */
 static void isolate(struct cluster *c, int node)
 {
 	unsigned how = draw(c, 3);
@@ -187,7 +187,7 @@ static void isolate(struct cluster *c, int node)
 		raft_cluster_cut(c->net, RAFT_NONE, c->members[node], true);
 }
 
-/* Something goes wrong, or is mended. */
+/* Injects a fault, or ends one. */
 static void trouble(struct cluster *c)
 {
 	int a = draw(c, NODES), b = draw(c, NODES);
@@ -226,8 +226,8 @@ static void trouble(struct cluster *c)
 	}
 }
 
-/* A node ends just when it has split a range, taken one over, or begun its log anew: what it has in
- * memory alone is lost then. */
+/* Kills a node just after it has split a range, installed a snapshot or restarted its log. Any
+ * state that is only in memory is lost then. */
 static void strike_at_turning_points(struct cluster *c, uint64_t seen[NODES])
 {
 	for (int i = 0; i < NODES; i++) {
@@ -243,7 +243,7 @@ static void strike_at_turning_points(struct cluster *c, uint64_t seen[NODES])
 	}
 }
 
-/* Soon after all trouble, each node has all keys to offer. */
+/* Soon after the faults end, each node must serve all keys. */
 static void end_trouble(struct cluster *c, struct history *h)
 {
 	const size_t first = h->n;

@@ -15,10 +15,9 @@
 struct store {
 	const struct store_options *o;
 	struct store_counts counts;
-	uint64_t
-		data; /* a unique id, given to this directory when it was created */
-	uint64_t run; /* how often this node has been started */
-	uint64_t ids; /* given to new ranges in this run */
+	uint64_t data; /* a unique id, given to this directory when it was created */
+	uint64_t run;  /* how often this node has been started */
+	uint64_t ids;  /* given to new ranges in this run */
 	uint64_t cluster;
 	uint64_t ticks;
 	_Atomic bool stopping;

@@ -89,11 +89,11 @@ struct reading {
 static char *check_state(const struct store *s, const Raftstore__RangeState *st)
 {
 	if (!st || !st->range)
-		return xstrdup("the database has the state of a range that makes no sense");
+		return xstrdup("the database has a malformed state of a range");
 	if (!store_has_members(s, st->range->members, st->range->n_members))
 		return xasprintf(
-			"the data in %s is that of a cluster with other nodes: "
-			"--initial-cluster has to name those, or --data-dir another directory",
+			"the data in %s belongs to a cluster with other nodes: name those nodes "
+			"in --initial-cluster, or give another --data-dir",
 			s->o->dir);
 	return NULL;
 }

@@ -101,7 +101,7 @@ static char *lock(const char *path, int *fd)
 	if (*fd < 0)
 		return offline_os_error("open", path);
 	if (TEMP_FAILURE_RETRY(flock(*fd, LOCK_SH | LOCK_NB)) != 0 && errno == EWOULDBLOCK)
-		return xasprintf("%s is in use by a server: ask that one for a snapshot, with "
+		return xasprintf("%s is in use by a server: ask that server for a snapshot, with "
 				 "`snapshot save FILE` and its --endpoints, or stop it first",
 			path);
 	return NULL;
@@ -156,9 +156,9 @@ char *offline_source_unapplied(struct offline_source *s, const char *wal_dir)
 			"member stopped may be missing: %s",
 			fault.text);
 	else if (requests)
-		text = xasprintf("the WAL holds %zu later entries that the database does not have "
-				 "yet, and they are missing here: to have them, let a server start "
-				 "in %s first",
+		text = xasprintf(
+			"the WAL holds %zu later entries that the database does not have yet, "
+			"and they are missing here: to include them, start a server in %s first",
 			requests, s->data_dir);
 	wal_survey_free(&log);
 	data_paths_free(&p);

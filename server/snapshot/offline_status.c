@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* `etcdctl snapshot status`, for a file of etcd's and for a copy of our database. The copy has the
- * same status as a snapshot made of it, but for the size. */
+/* `etcdctl snapshot status`, for a file of etcd and for a copy of this server's database. A copy
+ * has the same status as a snapshot made from it, except for the size. */
 #include <endian.h>
 #include <string.h>
 

@@ -60,8 +60,9 @@ char *packed_refuse(const char *path)
 	struct stat st;
 
 	if (stat(path, &st) == 0 && !S_ISREG(st.st_mode) && !S_ISDIR(st.st_mode))
-		return xasprintf("%s is no plain file: write what comes from it into one, and "
-				 "take that",
+		return xasprintf(
+			"%s is not a regular file: save its contents to a file, and use that "
+			"file",
 			path);
 	int fd = TEMP_FAILURE_RETRY(open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK));
 	if (fd < 0)
@@ -69,8 +70,9 @@ char *packed_refuse(const char *path)
 	ssize_t len = TEMP_FAILURE_RETRY(pread(fd, head, sizeof head, 0));
 	close(fd);
 	name = len > 0 ? packed_by(head, (size_t)len, &undo) : NULL;
-	return name ? xasprintf("%s was made by %s, and is no snapshot yet: unpack it first, with "
-				"`%s`",
+	return name ? xasprintf(
+			      "%s was made by %s, and is not a snapshot yet: unpack it first, with "
+			      "`%s`",
 			      path, name, undo)
 		    : NULL;
 }

@@ -37,7 +37,8 @@ static char *open_part(struct save_target *t)
 		if (t->fd < 0 || fstat(t->fd, &opened) != 0)
 			return offline_os_error("open", t->name);
 		if (!S_ISREG(opened.st_mode))
-			return xasprintf("open %s: it is in the way, and no plain file", t->name);
+			return xasprintf(
+				"open %s: it is in the way, and is not a regular file", t->name);
 		if (flock(t->fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
 			return xasprintf("open %s: another save is writing to it", t->name);
 		if (lstat(t->name, &named) == 0 && same_file(&opened, &named))

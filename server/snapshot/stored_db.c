@@ -104,8 +104,8 @@ static char *fill_up(const char *path, uint64_t size)
 		return NULL;
 	if (truncate(path, (off_t)size) == 0)
 		return NULL;
-	return xasprintf("%s has to be made longer to be read, which fails: %s: make a copy of it "
-			 "that can be written to, and take that",
+	return xasprintf("%s must be extended before it can be read, but that fails: %s: make a "
+			 "writable copy, and use the copy",
 		path, strerror(errno));
 }
 

@@ -76,15 +76,14 @@ static void tell_of_others(const char *data_dir)
 	if (dir)
 		closedir(dir);
 	if (o.data_dir)
-		log_warn("there is no member in the data directory, but in one below it; a new one "
-			 "begins here. If that is not meant, stop this server, and start it with "
-			 "the other --data-dir",
+		log_warn("the data directory holds no member, but a directory below it does; a "
+			 "new member starts here. If you did not intend that, stop this server, "
+			 "and start it with the other --data-dir",
 			LOG_STR("data-dir", data_dir), LOG_STR("other-data-dir", o.data_dir));
 	else if (o.n)
-		log_warn(
-			"the data directory holds files that are no server's; they are left alone, "
-			"and a new member begins beside them. If that is not meant, stop this "
-			"server, and start it with another --data-dir",
+		log_warn("the data directory holds files that do not belong to a server; they "
+			 "are left alone, and a new member starts next to them. If you did not "
+			 "intend that, stop this server, and start it with another --data-dir",
 			LOG_STR("data-dir", data_dir), LOG_STR("files", o.names.data));
 	strbuf_free(&o.names);
 	free(o.data_dir);
@@ -104,14 +103,15 @@ static bool is_inside(const char *data_dir)
 static char *check_without_member(const char *data_dir)
 {
 	if (is_inside(data_dir))
-		return xasprintf("%s is the inside of a data directory: give the one that has the "
-				 "directory `member` as --data-dir",
+		return xasprintf(
+			"%s is the inside of a data directory: set --data-dir to the directory "
+			"that contains `member`",
 			data_dir);
 	if (has(data_dir, "proxy"))
 		return xasprintf(
 			"%s belongs to a proxy of etcd 2 or 3 (--proxy=on), which keeps no "
-			"data, but the addresses of the cluster's members: start with "
-			"another --data-dir",
+			"data, only the addresses of the cluster's members: start with another "
+			"--data-dir",
 			data_dir);
 	tell_of_others(data_dir);
 	return NULL;
@@ -129,7 +129,7 @@ const char *data_dir_owner(const char *path)
 	*text = 0;
 	if (owner && geteuid() != 0 && st.st_uid != geteuid())
 		snprintf(text, sizeof text,
-			": it belongs to the user %s: start the server as that one",
+			": it belongs to the user %s: start the server as that user",
 			owner->pw_name);
 	errno = err;
 	return text;
@@ -149,16 +149,16 @@ static char *check_database(const struct data_paths *p)
 		if (access(p->db, R_OK) != 0)
 			return cannot_read(p->db);
 		return xasprintf(
-			"%s is no database, neither of this server nor of an etcd: put the "
-			"right file back, or start with another --data-dir",
+			"%s is not a database of this server or of etcd: put the right file "
+			"back, or start with another --data-dir",
 			p->db);
 	case STORED_DB_NONE:
 		if (dirs_has_file(p->snap, ".snap"))
 			return xasprintf(
-				"%s holds snapshot files of an etcd, but not its database: "
-				"put the file db back there, or start with another "
-				"--data-dir. (Of an etcd 2 there is none: its keys are "
-				"those of the v2 API, which this server has not.)",
+				"%s holds snapshot files of an etcd, but not its database: put "
+				"the file db back there, or start with another --data-dir. "
+				"(etcd 2 has no such file: its keys belong to the v2 API, which "
+				"this server does not support.)",
 				p->snap);
 		return NULL;
 	default:
@@ -171,9 +171,8 @@ char *data_dir_check(const char *data_dir, const struct data_paths *p)
 	if (!dirs_exists(p->member))
 		return check_without_member(data_dir);
 	if (!dirs_has_file(p->member, "") && !has(p->member, "lost+found"))
-		log_warn(
-			"the directory of the member is empty; a new one begins. If there was data, "
-			"stop this server, and look whether its disk is mounted",
+		log_warn("the directory of the member is empty; a new member starts. If there "
+			 "was data, stop this server, and check whether its disk is mounted",
 			LOG_STR("path", p->member));
 	return check_database(p);
 }

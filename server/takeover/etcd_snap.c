@@ -78,7 +78,7 @@ static bool load(const char *dir, struct wal_snapshot at, struct etcd_snap *snap
 	if (ok)
 		snap->index = at.index;
 	else if (file.len)
-		log_warn("a snapshot file of etcd is damaged; an older one is taken",
+		log_warn("a snapshot file of etcd is damaged; using an older one",
 			LOG_STR("path", path));
 	strbuf_free(&file);
 	free(path);

@@ -36,15 +36,15 @@ static char *lock_database(const char *path, int *fd)
 static char *explain_wal(const struct takeover_places *p, const struct wal_fault *fault)
 {
 	if (fault->code == WAL_ERR_NOT_FOUND)
-		return xasprintf("there is no WAL at %s: if etcd had it elsewhere, give the same "
-				 "--wal-dir; if it is lost, `etcdctl snapshot restore %s "
-				 "--skip-hash-check --data-dir=NEW` makes a new member of what the "
-				 "database has",
+		return xasprintf(
+			"there is no WAL at %s: if etcd had it elsewhere, give the same "
+			"--wal-dir; if it is lost, `etcdctl snapshot restore %s "
+			"--skip-hash-check --data-dir=NEW` makes a new member from the database",
 			p->old.wal, p->old.db);
 	if (fault->code == WAL_ERR_IO || fault->code == WAL_ERR_LOCKED)
 		return xasprintf("%s%s", fault->text, data_dir_owner(p->old.wal));
-	return xasprintf("%s; what the database has can be had by `etcdctl snapshot restore %s "
-			 "--skip-hash-check --data-dir=NEW`",
+	return xasprintf("%s; to recover the data in the database, run `etcdctl snapshot restore "
+			 "%s --skip-hash-check --data-dir=NEW`",
 		fault->text, p->old.db);
 }
 
@@ -96,9 +96,10 @@ static char *switch_over(const struct takeover_places *p)
 	char *way_back, *error = takeover_switch(p, &way_back);
 
 	if (!error && *way_back)
-		log_info("the files of etcd are kept as they were; to go back to it, stop this "
-			 "server, and type the commands; but one of several members has promised "
-			 "the others more since: remove it, and add a new one",
+		log_info("the files of etcd are kept as they were; to go back to etcd, stop this "
+			 "server, and type the commands. In a cluster of several members, "
+			 "remove this member and add a new one instead: the old files lack what "
+			 "it has acknowledged since",
 			LOG_STR("commands", way_back));
 	free(way_back);
 	return error;
@@ -160,7 +161,7 @@ char *takeover_run(const struct config *cfg)
 	char *error = NULL;
 
 	if (takeover_switch_pending(&p)) {
-		log_info("going on with taking over the data of etcd");
+		log_info("continuing to take over the data of etcd");
 		error = switch_over(&p);
 	} else if (stored_db_look(p.old.db) == STORED_DB_ETCD) {
 		error = take_over(cfg, &p);

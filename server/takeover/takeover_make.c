@@ -66,7 +66,7 @@ static char *check_members(struct making *m)
 	m->goes_on = membership_size(&m->members) > 1 && !m->cfg->force_new_cluster;
 	if (!m->goes_on && membership_is_learner(&m->members, self))
 		return xstrdup(
-			"the member is a learner of a cluster, which cannot go on alone: save "
+			"the member is a learner of a cluster, and cannot continue alone: save "
 			"a snapshot from the cluster, and restore that (`etcdctl snapshot "
 			"save`, `restore`; Documentation/operating.md)");
 	return NULL;

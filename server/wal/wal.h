@@ -63,7 +63,7 @@ struct wal_fault {
 	char text[1024];
 };
 
-/* etcdserverpb.Metadata: who wrote this log. Repeated in each segment. */
+/* etcdserverpb.Metadata: the member that wrote this log. Repeated in each segment. */
 struct wal_metadata {
 	uint64_t node_id;
 	uint64_t cluster_id;

@@ -27,7 +27,7 @@ void etcdserver_install(struct etcdserver *s, struct wal_snapshot at)
 	metrics_gauge_set(METRICS_SNAPSHOT_APPLYING, 1);
 	kvstore_lock(s->kv);
 	if (!reload(s, path, &error))
-		log_fatal("cannot take up the leader's snapshot; start this member again",
+		log_fatal("cannot install the leader's snapshot; restart this member",
 			LOG_STR("error", error));
 	CRASH_POINT(raft_after_apply_snap);
 	s->apply.snapshot = at.index;

@@ -23,7 +23,7 @@ struct cluster_version {
 	atomic_uint lowest;       /* of the members, as cluster_version_number; 0: not known yet */
 	unsigned found;           /* net's thread only: the lowest answer so far */
 	bool missing;             /* a member has not answered */
-	uint64_t next_ns; /* raft thread only: when to check for a new version */
+	uint64_t next_ns;         /* raft thread only: when to check for a new version */
 };
 
 /* Begin and end asking, in net's thread. */

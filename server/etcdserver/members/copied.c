@@ -16,8 +16,8 @@ static bool listens_at(const struct config *c, const struct config_urls *urls)
 	return false;
 }
 
-/* Whether the flags are those of m. The flags of a member that exists are not used for anything
- * else, and may be old: so the name, the URLs and the port must all say it. */
+/* Reports whether the flags describe m. An existing member does not otherwise use these flags, so
+ * they may be outdated. That is why the name, the URLs and the port must all match. */
 static bool is_meant(const struct peers *p, const Etcdserverpb__Member *m, const char *own_name)
 {
 	char *list = config_urls_join(m->peerurls, m->n_peerurls, ",");
@@ -52,7 +52,7 @@ void copied_refuse(const struct peers *p)
 	const Etcdserverpb__Member *own = NULL;
 	struct arena arena;
 
-	if (p->cfg->force_new_cluster) /* the others are on their way out */
+	if (p->cfg->force_new_cluster) /* the other members are about to be removed */
 		return;
 	arena_init(&arena);
 	membership_list(p->members, &arena, &all);

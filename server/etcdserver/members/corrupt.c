@@ -110,7 +110,7 @@ static void raise_alarm(struct etcdserver *s, uint64_t member)
 	rpc_waited_init(&w);
 	alarm_propose(s, &w.call, member, ETCDSERVERPB__ALARM_TYPE__CORRUPT);
 	if (rpc_waited_end(&w) != RPC_OK)
-		log_warn("cannot raise an alarm: the next check will",
+		log_warn("cannot raise an alarm; the next check will try again",
 			LOG_ID("corrupt-member-id", member),
 			LOG_STR("error", rpc_error_text(w.call.error)));
 }

@@ -91,7 +91,8 @@ bool corrupt_judge_behind(const struct hash_kv *own, const struct corrupt_answer
 {
 	if (a->h.compact_rev != own->compact_rev || a->h.hash == own->hash)
 		return false;
-	log_warn("a member that has fewer revisions than the leader has other data",
+	log_warn("a member that has fewer revisions than the leader also has different "
+		 "data",
 		LOG_ID("follower-peer-id", a->member), LOG_I64("follower-revision", own->rev),
 		LOG_I64("leader-revision", own->store_rev), LOG_U64("leader-hash", own->hash),
 		LOG_U64("follower-hash", a->h.hash));

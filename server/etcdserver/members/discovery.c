@@ -136,12 +136,12 @@ static char *find_self(const struct config *c, const char *cluster)
 		error = xstrdup(wrong);
 	else if (!self)
 		error = xasprintf(
-			"cannot find local etcd member \"%s\" in SRV records: none leads to what "
-			"--initial-advertise-peer-urls says",
+			"cannot find local etcd member \"%s\" in SRV records: none matches "
+			"--initial-advertise-peer-urls",
 			c->name);
 	else if (self->urls.n != c->initial_advertise_peer_urls.n)
-		error = xasprintf("the SRV records have %zu of the %zu URLs that "
-				  "--initial-advertise-peer-urls says",
+		error = xasprintf("the SRV records have %zu of the %zu URLs in "
+				  "--initial-advertise-peer-urls",
 			self->urls.n, c->initial_advertise_peer_urls.n);
 	initial_cluster_free(&all);
 	return error;

@@ -137,7 +137,7 @@ static enum rpc_error hash_view(
 
 	do {
 		if (!take(s, &v, error)) {
-			log_warn("cannot look at the database", LOG_STR("error", error));
+			log_warn("cannot read the database", LOG_STR("error", error));
 			return RPC_BACKEND_FAILED;
 		}
 		uint64_t begin_ns = util_mono_ns();

@@ -294,8 +294,9 @@ static char *explain(const struct asked_members *members, char *why)
 
 static char *bootstrapped(uint64_t id)
 {
-	return xasprintf("member %" PRIx64 " has already been bootstrapped: its data directory is "
-			 "lost, and with it what it has promised the others. Remove it from the "
+	return xasprintf("member %" PRIx64
+			 " has already been bootstrapped: its data directory is lost, with its "
+			 "votes and the entries that it has acknowledged. Remove it from the "
 			 "cluster (etcdctl member remove), add it again, and start it with "
 			 "--initial-cluster-state=existing",
 		id);

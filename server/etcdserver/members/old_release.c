@@ -59,14 +59,14 @@ void old_release_warn(struct etcdserver *s, bool switched_on)
 	write_release(release, o->release);
 	write_release(successor, old_release_successor(o->release));
 	if (auth_enabled(etcdserver_auth(s)))
-		log_warn("users are on beside a member whose etcd is too old for them: it lets "
-			 "them write what later releases refuse, and then the members' data "
-			 "differs for good; update it",
+		log_warn("authentication is enabled, but a member's etcd is too old for users: "
+			 "it accepts writes that later releases refuse, and then the members' "
+			 "data differs permanently; update that member",
 			LOG_ID("peer-id", member), LOG_STR("peer-release", release),
 			LOG_STR("update-to", successor));
 	else
-		log_info("a member's etcd is too old for users: update it before they are "
-			 "switched on",
+		log_info("a member's etcd is too old for users: update it before you enable "
+			 "authentication",
 			LOG_ID("peer-id", member), LOG_STR("peer-release", release),
 			LOG_STR("update-to", successor));
 }

@@ -258,18 +258,21 @@ struct tls_client *peers_tls(const struct config *c)
 
 /* For the log, when a member of another cluster is met. */
 static const char other_cluster[] =
-	"these two members are of different clusters: one was restored from a snapshot that the "
-	"other was not restored from, or they first started with another --initial-cluster or "
-	"--initial-cluster-token. Restore all members from one snapshot; or remove and add the one "
-	"that is wrong (etcdctl member remove, member add), and start it with an empty data "
-	"directory and --initial-cluster-state=existing";
+	"these two members are of different clusters: they were not both "
+	"restored from the same snapshot, or they first started with a "
+	"different --initial-cluster or --initial-cluster-token. Restore all "
+	"members from one snapshot; or remove and add the wrong member (etcdctl "
+	"member remove, member add), and start it with an empty data directory "
+	"and --initial-cluster-state=existing";
 
 static const char other_log[] =
-	"one of the two was set back to an older state, or restored from another snapshot, and has "
-	"gone on from there. Find out which members are right: `etcdctl snapshot save FILE "
-	"--data-dir=DIR` saves what a stopped one has. Remove and add the others (etcdctl member "
+	"one of the two was set back to an older state, or restored from "
+	"another snapshot, and has continued from there. Find out which members "
+	"are right: `etcdctl snapshot save FILE --data-dir=DIR` saves the data "
+	"of a stopped member. Remove and add the others (etcdctl member "
 	"remove, member add), and start them with empty data directories and "
-	"--initial-cluster-state=existing; or restore all members from one snapshot";
+	"--initial-cluster-state=existing; or restore all members from one "
+	"snapshot";
 
 void peers_open(struct peers *p, struct http_server *connections)
 {

@@ -44,7 +44,7 @@ struct peers {
 	_Atomic raft_index received;      /* index of the last one received; 0: none */
 	struct forwards forwards;
 	struct peer_metrics metrics;
-	_Atomic uint64_t round_trip_ns; /* to the slowest member; 0: unknown */
+	_Atomic uint64_t round_trip_ns;    /* to the slowest member; 0: unknown */
 	struct heartbeat_times heartbeats; /* the raft thread's */
 	struct cluster_version version;
 	struct old_release old_release;

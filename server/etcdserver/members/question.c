@@ -9,7 +9,7 @@
 
 enum { ANSWER_MAX = 4096 };
 
-/* One member's part in it. */
+/* The request to one member. */
 struct part {
 	struct rafthttp_question asked;
 	struct question *question;
@@ -55,7 +55,7 @@ void question_ask(void *question)
 
 	assert(!q->waiting);
 	q->begin_ns = util_mono_ns();
-	q->waiting = 1; /* it is not over before all are asked */
+	q->waiting = 1; /* keeps done() back until all members are asked */
 	peers_each(q->peers, ask, q);
 	end_one(q);
 }

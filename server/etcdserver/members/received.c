@@ -91,11 +91,11 @@ static void finish_one(const struct data_paths *p, const char *name)
 	raft_index index = index_of(name);
 
 	if (index && is_in_wal(p, index)) {
-		log_info("putting a received snapshot in the database's place",
+		log_info("replacing the database with a received snapshot",
 			LOG_U64("snapshot-index", index));
 		CRASH_POINT(received_before_finish);
 		if (!move(path, p->db) || !dirs_sync(p->snap))
-			log_fatal("cannot put a received snapshot in the database's place",
+			log_fatal("cannot replace the database with a received snapshot",
 				LOG_STR("path", path));
 	} else if (strncmp(name, "received-", 9) == 0 || strncmp(name, "incoming-", 9) == 0) {
 		unlink(path);

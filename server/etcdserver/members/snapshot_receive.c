@@ -204,8 +204,8 @@ static void make_database(struct receiving *r)
 	struct stored_db *from;
 	char *error = stored_db_open(r->file, &from);
 	if (!error && stored_db_applied(from) != at->index)
-		error = xasprintf("the snapshot is of entry %llu, and says %" PRIu64, at->index,
-			stored_db_applied(from));
+		error = xasprintf("the snapshot should be at entry %llu, but is at %" PRIu64,
+			at->index, stored_db_applied(from));
 	if (!error)
 		error = fill(r, from);
 	stored_db_close(from);
