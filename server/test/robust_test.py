@@ -314,7 +314,7 @@ DAMAGES = [
     ("database: two pages", lambda m, w, end: os.truncate(m + "/snap/db", 8192), "cannot open the database"),
     ("database: cut in the middle", lambda m, w, end: os.truncate(
         m + "/snap/db", os.path.getsize(m + "/snap/db") // 8192 * 4096), "database"),
-    ("database: text", lambda m, w, end: overwrite(m + "/snap/db", 0, b"no database " * 1000), "is no database"),
+    ("database: text", lambda m, w, end: overwrite(m + "/snap/db", 0, b"no database " * 1000), "is not a database"),
     ("lock file: garbage", lambda m, w, end: overwrite(m + "/snap/db-lock", 0, b"x" * 8192), None),
     ("member: a file", lambda m, w, end: (shutil.rmtree(m), open(m, "w").close()), "Not a directory"),
 ]

@@ -544,7 +544,7 @@ def test_killed_restore():
               "while the first is at it")
         with Server(OURS, data_dir=tmp("new"), wait=False) as refused:
             equal(1, refused.proc.wait(PATIENCE), refused.log_text())
-            assert "has not come to its end" in refused.log_text(), refused.log_text()
+            assert "did not finish" in refused.log_text(), refused.log_text()
         equal(0, run(OUR_CTL, "snapshot", "restore", *args)[0])
         equal(["snap", "wal"], sorted(os.listdir(data + "/member")))
         with started(OURS, tmp("new")) as again:
