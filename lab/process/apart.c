@@ -77,7 +77,7 @@ int apart_wait(pid_t pid)
 	return status;
 }
 
-/* ---- In that process -------------------------------------------------------------------- */
+/* ---- In the child ----------------------------------------------------------------------- */
 
 extern void __asan_init(void) __attribute__((weak));
 extern void __tsan_init(void) __attribute__((weak));
@@ -135,7 +135,7 @@ bool apart_confine(rlim_t memory, rlim_t output, unsigned files, const struct it
 	apart_limit(RLIMIT_STACK, STACK, true);
 	apart_limit(RLIMIT_FSIZE, output, true);
 	apart_limit(RLIMIT_CORE, 0, true);
-	apart_limit(RLIMIT_NOFILE, files, true); /* those that are open */
-	apart_limit(RLIMIT_NPROC, 0, true);      /* root is not bound by it */
+	apart_limit(RLIMIT_NOFILE, files, true); /* the files that are already open */
+	apart_limit(RLIMIT_NPROC, 0, true);      /* this limit does not apply to root */
 	return lab_filter_calls(files, timer);
 }

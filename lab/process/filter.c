@@ -21,13 +21,14 @@
 
 #ifdef ARCH
 
-/* Whatever their arguments: what memory, time, printing, jumping out of a signal handler, and the end
- * of the program need. None of them reaches beyond the process. */
+/* These calls are allowed with any arguments. A process needs them for memory, time, printing,
+ * jumping out of a signal handler, and exiting. None of them affects anything outside the
+ * process. */
 static const int allowed[] = {
 #ifdef SYS_time
 	SYS_time,
 #endif
-	SYS_newfstatat, /* what fstat() is made of: tells, and changes nothing */
+	SYS_newfstatat, /* implements fstat(); changes nothing */
 	SYS_brk, SYS_munmap, SYS_mremap, SYS_madvise, SYS_futex, SYS_fstat, SYS_getrandom,
 	SYS_clock_gettime, SYS_gettimeofday, SYS_times, SYS_sysinfo, SYS_getrusage, SYS_getpid,
 	SYS_getppid, SYS_gettid, SYS_sched_yield, SYS_rt_sigprocmask, SYS_rt_sigreturn,
@@ -56,10 +57,10 @@ static void emit_return(struct program *p, uint32_t verdict)
 	emit(p, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, verdict));
 }
 
-/* What an argument must be. All that are looked at are ints, or flags that stand in the low half; both
- * machines are little-endian. A pointer has two halves. */
+/* A condition on an argument. All checked arguments are ints, or flags in the low 32 bits. Both
+ * supported machines are little-endian. A pointer needs one check for each half. */
 struct check {
-	int half; /* 2 * i: the low one of argument i */
+	int half; /* 2 * i: the low half of argument i */
 	unsigned short test;
 	uint32_t value;
 	bool holds; /* whether the test must hold, or must not */
@@ -70,7 +71,7 @@ struct check {
 #define WITH(half, bit) {half, BPF_JSET, bit, true}
 #define WITHOUT(half, bits) {half, BPF_JSET, bits, false}
 
-/* allow lets a system call pass if n checks are met. */
+/* allow permits a system call if all n checks pass. */
 static void allow(struct program *p, int nr, int n, const struct check *check)
 {
 	uint8_t others = (uint8_t)(n ? 2 * n + 2 : 1);
@@ -105,12 +106,12 @@ static void make_program(struct program *p, unsigned files, const struct itimerv
 	allow(p, SYS_read, 1, (struct check[]){IS(0, 0)});
 	allow(p, SYS_ioctl, 1,
 		(struct check[]){IS(2, TCGETS)}); /* "is it a terminal?", asks stdio */
-	/* What abort() does. */
+	/* abort() needs these calls. */
 	allow(p, SYS_tgkill, 2, (struct check[]){IS(0, (uint32_t)getpid()), IS(4, SIGABRT)});
 	if (timer)
 		allow(p, SYS_setitimer, 2,
 			(struct check[]){IS(2, (uint32_t)at), IS(3, (uint32_t)(at >> 32))});
-	/* Memory without a file behind it, and not to be executed. */
+	/* Anonymous memory that is not executable. */
 	allow(p, SYS_mmap, 2, (struct check[]){WITHOUT(4, PROT_EXEC), WITH(6, MAP_ANONYMOUS)});
 	allow(p, SYS_mprotect, 1, (struct check[]){WITHOUT(4, PROT_EXEC)});
 	emit_return(p, SECCOMP_RET_TRAP);
@@ -139,7 +140,7 @@ bool lab_filter_calls(unsigned files, const struct itimerval *timer)
 
 #endif
 
-/* By the name of the function that a student would call. */
+/* Each call has the name of the function that a student would use. */
 #define SAME(call) {SYS_##call, #call}
 static const struct {
 	int nr;

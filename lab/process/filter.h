@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Which system calls a process may make: a seccomp program of a few dozen instructions, put
- * together here. libseccomp would do it more comfortably, but it would be one package more between
- * a student and the first passed step.
+ * Limits the system calls of a process, with a seccomp program of a few dozen instructions.
+ * libseccomp would make this easier, but students would have to install one more package before
+ * their first step.
  */
 #ifndef LAB_FILTER_H
 #define LAB_FILTER_H
@@ -10,15 +10,16 @@
 #include <stdbool.h>
 #include <sys/time.h>
 
-/* lab_filter_calls leaves the calling process, for good, what computing, allocating and printing
- * take: it can write to its first `files` files, and open no others. Whatever else it asks of the
- * kernel raises SIGSYS. timer: the one value that setitimer() takes; NULL: none.
+/* lab_filter_calls permanently limits the calling process to the system calls for computing,
+ * allocating and printing. The process can write to its first `files` files, and can't open others.
+ * Any other system call raises SIGSYS. `timer` is the only pointer that setitimer() accepts; NULL:
+ * none.
  *
- * Returns: false if this kernel, or this kind of processor, has no such filter. */
+ * Returns: false if this kernel or processor does not support the filter. */
 bool lab_filter_calls(unsigned files, const struct itimerval *timer);
 
-/* lab_syscall_name names a system call as a student knows it: "open", "fork"; NULL if
- * it is none of those. */
+/* lab_syscall_name returns the name by which a student knows a system call, such as "open" or
+ * "fork". It returns NULL for a call that is not in its list. */
 const char *lab_syscall_name(int nr);
 
 #endif

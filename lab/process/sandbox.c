@@ -10,8 +10,8 @@
 #define SANDBOX_MEMORY ((rlim_t)300 << 20) /* bytes of address space */
 #define SANDBOX_OUTPUT ((rlim_t)1 << 20)   /* bytes */
 
-/* The one argument with which the filter allows setitimer(): whoever wants to stop the
- * timer would have to find it first. */
+/* The filter allows setitimer() only with this address. Code that wants to stop the timer would
+ * have to find the address first. */
 static struct itimerval sandbox_timer;
 static bool in_sandbox;
 

@@ -1,22 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The sandbox: what the process of a test may do. A step of Raft computes, allocates
- * memory and perhaps prints; it opens no file, starts no process, talks to nobody.
+ * The sandbox limits the process of a test. A step of Raft computes, allocates memory and may
+ * print. It does not open files, start processes or use the network.
  *
- * Off in sanitized programs, which need far more memory and system calls of their own.
+ * The sandbox is off in programs with sanitizers, which need far more memory and make their own
+ * system calls.
  */
 #ifndef LAB_SANDBOX_H
 #define LAB_SANDBOX_H
 
-/* lab_sandbox closes the sandbox around the calling process, for good. A system call
- * that is not allowed raises SIGSYS. */
+/* lab_sandbox puts the calling process into the sandbox permanently. A forbidden system call raises
+ * SIGSYS. */
 void lab_sandbox(void);
 
-/* lab_sandbox_time gives a process in the sandbox so many seconds of processor time from
- * now on; elsewhere it does nothing. */
+/* lab_sandbox_time allows a process in the sandbox `seconds` of processor time from now on. Outside
+ * the sandbox it does nothing. */
 void lab_sandbox_time(double seconds);
 
-/* lab_sandbox_used is how many seconds of processor time this process has taken. */
+/* lab_sandbox_used returns the seconds of processor time that this process has used. */
 double lab_sandbox_used(void);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The sandbox, from inside: each attempt to get out has a result of its own. */
+/* Tests the sandbox from inside. Each attempt to escape has its own result. */
 #include "lab/labkit/labkit.h"
 
 #include "raft/test/runner_kit.h"
@@ -30,7 +30,7 @@ static void expect(const char *result, const char *message, void (*attempt)(void
 	struct runner_test t = {
 		.name = "attempt", .file = __FILE__, .kit = &lab_kit, .fn = attempt};
 	struct runner_test *tests[] = {&t};
-	/* The wall's clock is not what is tried here: a busy machine takes its time. */
+	/* Wall time is not under test, and a busy machine is slow. */
 	struct runner_options o = {.jobs = 1, .timeout = 60, .report = tmpfile()};
 	char line[4096], got[64], text[256] = "";
 
@@ -49,7 +49,7 @@ static void expect(const char *result, const char *message, void (*attempt)(void
 		EXPECT_STR_EQ(message, text);
 }
 
-/* What a step may do: compute, allocate, print, look at the time, read nothing. */
+/* A step may compute, allocate, print, read the time, and read its empty input. */
 static void attempt_nothing_bad(void)
 {
 	char *big = malloc(50 << 20);

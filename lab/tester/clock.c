@@ -20,7 +20,7 @@ void pass_time(long time)
 	raft_clock_run(&test_clock, test_clock.now + (uint64_t)time);
 }
 
-/* ---- Chance ---- */
+/* ---- Random numbers ---- */
 
 static struct dice dice[CHANCES];
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Logical time, and chance.
+ * Logical time and random numbers.
  *
- * Time is a number that jumps from one event to the next. What happens at the same moment happens
- * in the order in which it was planned. All clusters of a process live in this time.
+ * Time is a number that jumps from one event to the next. Events at the same moment run in the
+ * order in which they were planned. All clusters of a process share this clock.
  */
 #ifndef LAB_TESTER_CLOCK_H
 #define LAB_TESTER_CLOCK_H
@@ -18,15 +18,15 @@ extern struct raft_clock test_clock; /* for networks (raft/simulation/network.h)
 
 long clock_now(void);
 
-/* clock_plan has happen(what) called after a while. */
+/* clock_plan schedules a call of happen(what), `after` microseconds from now. */
 void clock_plan(long after, void (*happen)(void *what), void *what);
 
-/* pass_time lets time go by, and all happen that is planned for it. */
+/* pass_time advances the clock, and runs all events that become due. */
 void pass_time(long time);
 
-/* ---- Chance ---- */
+/* ---- Random numbers ---- */
 
-/* Three sequences that know nothing of each other: another raft meets the same troubles. */
+/* The three sequences are independent, so every student's Raft meets the same faults. */
 enum chance { CHANCE_TEST, CHANCE_NETWORK, CHANCE_RAFT, CHANCES };
 
 void chance_begin(unsigned long seed);
@@ -34,7 +34,7 @@ void chance_begin(unsigned long seed);
 /* Returns: a number from 0 to n - 1. */
 long chance_below(enum chance sequence, long n);
 
-/* Returns: true in so many cases of a thousand. */
+/* Returns: true with a probability of permille / 1000. */
 bool chance_permille(enum chance sequence, int permille);
 
 #endif

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-/* The original's limit for a test, in its own time. */
+/* MIT's time limit for a test, here in logical time. */
 #define MOST_TIME (120 * SECOND)
 
 _Noreturn void play_here(const struct test *test, unsigned long seed)
@@ -19,13 +19,13 @@ _Noreturn void play_here(const struct test *test, unsigned long seed)
 		course.world->begin(test->setting);
 	test->run();
 	if (clock_now() > MOST_TIME)
-		fail("the test took %ld seconds of its time, more than %ld",
-			"测试用了 %ld 秒（其自身时间），超过了 %ld 秒", clock_now() / SECOND,
+		fail("the test took %ld seconds of logical time, more than %ld",
+			"测试用了 %ld 秒逻辑时间，超过了 %ld 秒", clock_now() / SECOND,
 			MOST_TIME / SECOND);
 	verdict_end(PASSED);
 }
 
-/* ---- Recorded ---- */
+/* ---- Recorded runs ---- */
 
 #define MOST_SOURCE (1 << 20) /* bytes */
 
@@ -34,13 +34,13 @@ static const char *timeline_path;
 static FILE *timeline_file;
 static struct timeline timeline;
 
-/* open_timeline opens the files that a recorded run needs: later it can open none. */
+/* open_timeline opens the files that a recorded run needs. Later the process can't open files. */
 static void open_timeline(const struct play *play)
 {
 	FILE *source;
 
 	timeline.play = play;
-	timeline_file = process_file(timeline_path, "w"); /* the first: the next one is closed */
+	timeline_file = process_file(timeline_path, "w"); /* first, so that it gets descriptor 3 */
 	source = process_file(course.path, "r");
 	if (source) {
 		char *text = raft_malloc(MOST_SOURCE);
@@ -55,7 +55,7 @@ void play_show(void)
 {
 	FILE *out = timeline_file;
 
-	timeline_file = NULL; /* if that crashes, there is no second time */
+	timeline_file = NULL; /* if writing crashes, don't try again */
 	if (out && course.world)
 		verdict->has_timeline = course.world->show(&timeline, out);
 }
@@ -95,8 +95,9 @@ void play_ended(struct play *play, const char *signal, int status)
 	if (v->ending != ENDED_EARLY)
 		return;
 	if (signal) {
-		snprintf(v->text[0], sizeof(v->text[0]), "the program was ended: %s", signal);
-		snprintf(v->text[1], sizeof(v->text[1]), "程序被终止：%s", signal);
+		snprintf(v->text[0], sizeof(v->text[0]), "the program was killed by a signal: %s",
+			signal);
+		snprintf(v->text[1], sizeof(v->text[1]), "程序被信号终止：%s", signal);
 	} else {
 		snprintf(v->text[0], sizeof(v->text[0]),
 			"the program ended in the middle of the test, with status %d", status);
@@ -104,7 +105,7 @@ void play_ended(struct play *play, const char *signal, int status)
 	}
 }
 
-/* keep_better keeps the one of two that says more. */
+/* keep_better keeps the more useful run: a failed run, and then the lower seed. */
 static void keep_better(struct play *best, struct play other)
 {
 	bool fails = other.verdict->ending != PASSED,
@@ -136,7 +137,7 @@ struct play play_many(const struct test *test, unsigned long first, unsigned lon
 		keep_better(&best, process_wait(processes, jobs)->play);
 		running_now--;
 		if (best.verdict && best.verdict->ending != PASSED)
-			last = next - 1; /* no more than have begun */
+			last = next - 1; /* start no more runs */
 	}
 	free(processes);
 	return best;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Runs tests, each in a process of its own.
+ * Runs tests, each in its own process.
  */
 #ifndef LAB_TESTER_PLAY_H
 #define LAB_TESTER_PLAY_H
@@ -10,40 +10,41 @@
 #include <stddef.h>
 #include <stdio.h>
 
-/* So much of what a run has printed is kept: its end. */
+/* The number of bytes that are kept from the end of a run's output. */
 #define PLAY_OUTPUT 4096
 
 /* One run of one test. */
 struct play {
 	const struct test *test;
 	unsigned long seed;
-	struct verdict *verdict; /* what came of it */
-	char *output;            /* what the student's code has printed: its end; on the heap */
+	struct verdict *verdict; /* the result */
+	char *output;            /* the end of the student's output; on the heap */
 };
 
-/* What stands in the page beside a run that is recorded. */
+/* The information that a timeline page shows in addition to the recorded run. */
 struct timeline {
 	const char *title[2];
-	const char *command; /* what replays it */
+	const char *command; /* the command that repeats the run */
 	const struct play *play;
 	const char *source; /* the text of the student's file */
 	size_t source_len;
 };
 
-/* play_here runs the test in this process, which ends with it. */
+/* play_here runs the test in this process, and then ends the process. */
 _Noreturn void play_here(const struct test *test, unsigned long seed);
 
-/* play_many runs a test with the seeds first..last, so many at a time. After one that fails, no
- * later ones begin. Returns: the first that failed, or else the first. To be given to play_free().
- */
+/* play_many runs a test with the seeds first..last, `jobs` at a time. After a failure it starts no
+ * more runs.
+ * Returns: the first run that failed, or else the first run. Free it with play_free(). */
 struct play play_many(const struct test *test, unsigned long first, unsigned long last, int jobs);
 
-/* play_recorded runs a test with one seed, notes the first rule that it breaks, and writes its
- * timeline to path. Returns: what came of it, to be given to play_free(). */
+/* play_recorded runs a test with one seed, notes the first rule that the run breaks, and writes the
+ * timeline to path.
+ * Returns: the run. Free it with play_free(). */
 struct play play_recorded(const struct test *test, unsigned long seed, const char *path,
 	const char *const title[2], const char *command);
 
-/* play_show writes the timeline, if this run is recorded, before it ends. */
+/* play_show writes the timeline if this run is recorded. Call it before the run ends. */
 void play_show(void);
 
 void play_free(struct play *play);

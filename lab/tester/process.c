@@ -45,7 +45,7 @@ void play_free(struct play *play)
 	free(play->output);
 }
 
-/* end takes what the process leaves. */
+/* end collects the output and the exit status of a process. */
 static void end(struct process *p, int status)
 {
 	off_t size = lseek(p->output, 0, SEEK_END);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A process for each run of a test: whatever the student's code does there, it does to nobody else.
+ * Each run of a test has its own process, so the student's code can't affect other runs.
  *
- * In a web page there are no processes, and an instance of a WebAssembly module takes their place
+ * A web page has no processes. It uses an instance of a WebAssembly module instead
  * (lab/pages/site/tested/).
  */
 #ifndef LAB_TESTER_PROCESS_H
@@ -16,24 +16,23 @@ struct process {
 	int output; /* the file that it prints to */
 };
 
-/* process_file opens a file for a process that is recorded. Returns: NULL if it can't. */
+/* process_file opens a file for a recorded run. Returns: NULL on failure. */
 FILE *process_file(const char *path, const char *mode);
 
-/* process_begin begins one that calls play_in_process(). */
+/* process_begin starts a process that calls play_in_process(). */
 struct process process_begin(const struct test *test, unsigned long seed);
 
-/* process_wait waits for one of these n to end. Returns: that one, whose play has all that is known
- * of it, and which has no pid any more. */
+/* process_wait waits until one of the n processes ends.
+ * Returns: that process. Its play is complete, and its pid is 0. */
 struct process *process_wait(struct process *processes, int n);
 
-/* play_in_process is the whole life of a process. files: so many of its files it may write to. */
+/* play_in_process is the main function of a process. It may write to its first `files` files. */
 _Noreturn void play_in_process(const struct play *play, unsigned files);
 
-/* heap_bytes tells how many bytes this process has on its heap. */
+/* heap_bytes returns the number of bytes that this process has allocated on its heap. */
 long heap_bytes(void);
 
-/* play_ended notes how a process has ended that did not say so itself: by a signal, or else with a
- * status. */
+/* play_ended notes the signal, or else the exit status, of a process that left no verdict. */
 void play_ended(struct play *play, const char *signal, int status);
 
 #endif

@@ -1,32 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What runs now of the student's: one function at a time. So a crash, or a function that does not
- * return, has a name; and gdb can stop there.
+ * Tracks which of the student's functions is running. Only one runs at a time. So the tester can
+ * name a function that crashes or hangs, and gdb can stop in it.
  */
 #ifndef LAB_TESTER_RUNNING_H
 #define LAB_TESTER_RUNNING_H
 
 struct server;
-struct cluster; /* both are the course's */
+struct cluster; /* the course defines both */
 
 struct running {
-	struct server *server;   /* whose it is; NULL: a client's */
-	struct cluster *cluster; /* that of the server, or that the client asks */
-	int id;                  /* the number of that server, or client */
+	struct server *server;   /* NULL: the function belongs to a client */
+	struct cluster *cluster; /* the server's cluster, or the cluster that the client uses */
+	int id;                  /* the number of that server or client */
 	const char *function;    /* NULL: none */
-	const char *last;        /* the same, but between them the one that ran last */
-	unsigned long number;    /* of this call among all, from 1 */
+	const char *last;        /* the current function, or else the last one that ran */
+	unsigned long number;    /* counts all calls, from 1 */
 };
 
 extern struct running running;
 
-/* running_enter and running_leave stand around each call of a function of the student's. last and number follow by
- * themselves. */
+/* Call running_enter and running_leave before and after each call to the student's code.
+ * running_enter sets `last` and `number` itself. */
 void running_enter(struct running what);
 void running_leave(void);
 
-/* WITHIN runs a function of the student's within another one, or beside them all: it is no call that
- * counts. */
+/* WITHIN runs one of the student's functions inside another, or between two calls. The call is not
+ * counted in `number`. */
 #define WITHIN(what, ...)                                                                          \
 	do {                                                                                       \
 		struct running outer_ = running;                                                   \
@@ -38,7 +38,7 @@ void running_leave(void);
 		running = outer_;                                                                  \
 	} while (0)
 
-/* debug_moment is called right before call number debug_number, for gdb. */
+/* debug_moment is called just before call number debug_number. Set a breakpoint on it in gdb. */
 extern unsigned long debug_number;
 void debug_moment(void);
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Tests of a whole file that students write. lab/courses/NAME/tester/ has those of a course; this
- * folder has what such courses have in common. Each test runs with many seeds, each time in a
- * process of its own (play.h) and in logical time (clock.h). verdict.h says how it can end.
+ * The tester for courses in which students write a whole file. The tests of a course are in
+ * lab/courses/NAME/tester/, and this folder has the shared code. Each test runs with many seeds.
+ * Each run has its own process (play.h) and uses logical time (clock.h). verdict.h lists the ways
+ * in which a run can end.
  *
  *	static void count(void)
  *	{
@@ -22,7 +23,7 @@
 
 #include <stdio.h>
 
-struct setting; /* what a test finds when it begins: the course's */
+struct setting; /* the initial setup of a test; the course defines it */
 
 struct test {
 	const char *name;
@@ -31,7 +32,7 @@ struct test {
 	void (*run)(void);
 };
 
-/* A part of a course; its tests end with one that has no name. */
+/* A part of a course. A test without a name ends its list of tests. */
 struct part {
 	const char *name;
 	const struct test *tests;
@@ -39,27 +40,27 @@ struct part {
 
 struct timeline; /* play.h */
 
-/* What tests are about, such as a cluster. */
+/* The system that the tests run on, such as a cluster. */
 struct world {
 	void (*begin)(const struct setting *setting);
-	/* measure fills in the numbers that stand behind a test that has passed. */
+	/* measure fills in the numbers that are printed for a passed test. */
 	void (*measure)(struct verdict *v);
-	/* show writes the timeline of a run that was recorded. Returns: whether it could. */
+	/* show writes the timeline of a recorded run. Returns: whether it succeeded. */
 	bool (*show)(const struct timeline *page, FILE *out);
 };
 
-/* What this program tests: a student's file. */
+/* The student's file that this program tests, and its tests. */
 struct course {
 	const char *file;          /* "toy.c" */
-	const char *path;          /* where it was when it was compiled */
-	const struct part *parts;  /* the last one has no name */
-	const char *first_rule[2]; /* how the rule is announced that a run breaks first */
+	const char *path;          /* the file's path at compile time */
+	const struct part *parts;  /* a part without a name ends the list */
+	const char *first_rule[2]; /* the words that introduce the first broken rule */
 	const struct world *world; /* NULL: its tests need none */
 };
 
 extern const struct course course;
 
-/* The path of a course; make knows it. */
+/* The path of the student's file. make defines it. */
 #ifndef COURSE_C
 #define COURSE_C ""
 #endif

@@ -16,35 +16,35 @@
 #include <sys/sysinfo.h>
 #include <unistd.h>
 
-/* A test that passes with one seed may have been lucky. */
+/* A test can pass with one seed by luck. */
 #define SEEDS 20
-#define ASKED 3 /* so many of the runs that passed are looked at for rules that they break */
+#define ASKED 3 /* this many passed runs are checked for broken rules */
 
 static struct options {
 	const char *program;
 	unsigned long first, last;
 	int jobs;
-	unsigned long debug; /* which moment; 0: none */
+	unsigned long debug; /* the call to stop at; 0: none */
 	bool debugging, table;
 	char **wanted; /* names of parts and tests; none: all */
 	int n_wanted;
 } options = {.first = 1, .last = SEEDS};
 
-/* ---- What is wanted ---- */
+/* ---- Options ---- */
 
 static const char usage[] =
 	"usage: %s [OPTION...] [PART|TEST...]\n"
 	"\n"
 	"Runs the tests of %s, each with seeds 1 to 20.\n"
 	"\n"
-	"  --seed N      only with this one\n"
-	"  --seeds N     with so many\n"
-	"  --first N     beginning with this one\n"
-	"  --jobs N      so many at a time; else one per processor\n"
-	"  --debug N     in this process, for gdb: debug_moment() is called before call number N\n"
-	"                of a function of yours\n"
-	"  --table       one line per test for programs: name, result, seed, rule, message\n"
-	"  --list        the names of all tests\n"
+	"  --seed N      use only seed N\n"
+	"  --seeds N     use N seeds\n"
+	"  --first N     begin with seed N\n"
+	"  --jobs N      run N seeds at a time (default: one per processor)\n"
+	"  --debug N     run in this process, for gdb, and call debug_moment() before\n"
+	"                call number N to your code\n"
+	"  --table       print one line per test, for scripts: name, result, seed, rule, message\n"
+	"  --list        print the names of all tests\n"
 	"\n"
 	"RAFTLAB_LANG=zh: 用中文\n";
 
@@ -67,7 +67,7 @@ static int list(void)
 
 static _Noreturn void refuse(const char *why, const char *what)
 {
-	fprintf(stderr, "%s: %s: %s (--help says more)\n", options.program, what, why);
+	fprintf(stderr, "%s: %s: %s (see --help)\n", options.program, what, why);
 	exit(2);
 }
 
@@ -95,7 +95,7 @@ static void check_wanted(void)
 				found = found || strcasecmp(options.wanted[i], t->name) == 0;
 		}
 		if (!found)
-			refuse(WORDS("there is no such part or test; --list names them",
+			refuse(WORDS("there is no such part or test; --list shows all names",
 				       "没有这样的部分或测试；--list 列出所有名称"),
 				options.wanted[i]);
 	}
@@ -153,29 +153,29 @@ static void read_options(int argc, char **argv)
 		}
 	}
 	if (seeds == 0 || options.jobs == 0)
-		refuse(WORDS("one at least", "至少为 1"), "0");
+		refuse(WORDS("must be at least 1", "至少为 1"), "0");
 	options.last = options.first + seeds - 1;
 	options.wanted = argv + optind;
 	options.n_wanted = argc - optind;
 	check_wanted();
 }
 
-/* ---- What is said ---- */
+/* ---- Output ---- */
 
 static double seconds(long time)
 {
 	return (double)time / SECOND;
 }
 
-/* The original's line. */
+/* The same line as MIT's tester prints. */
 static void say_passed(const struct verdict *v)
 {
 	printf("  ... Passed --  %5.1f  %d %5ld %8ld %4d\n", seconds(v->end.at), v->servers,
 		v->calls, v->bytes, v->entries);
 }
 
-/* say_output shows what the student's code has printed: once, as it is much the same in all tests.
- */
+/* say_output shows the output of the student's code. It does so only once, because the output is
+ * similar in all tests. */
 static void say_output(const char *output)
 {
 	static bool told;
@@ -199,11 +199,11 @@ static void say_rule(const struct verdict *v)
 
 	printf(WORDS("  %s, at %.3f s: %s\n    %s\n", "  %s，在 %.3f 秒时：%s\n    %s\n"),
 		course.first_rule[zh], seconds(v->broke.at), v->rule->place, v->rule->text[zh]);
-	if (strcmp(v->broken[zh], v->text[zh]) != 0) /* or it was said already */
+	if (strcmp(v->broken[zh], v->text[zh]) != 0) /* don't repeat the failure message */
 		printf("    %s\n", v->broken[zh]);
 }
 
-/* say_debug gives the line that leads gdb into the function in which it went wrong. */
+/* say_debug prints a gdb command that stops in the function that went wrong. */
 static void say_debug(const struct play *play, const struct moment *moment)
 {
 	printf("%sgdb -q -ex 'break debug_moment' -ex run -ex 'tbreak %s' -ex continue "
@@ -212,17 +212,17 @@ static void say_debug(const struct play *play, const struct moment *moment)
 		play->test->name, play->seed, moment->number);
 }
 
-static int warnings; /* tests that pass, and break a rule */
+static int warnings; /* the number of tests that passed but broke a rule */
 
-/* say_warning tells of a rule that a run broke without failing its test: with other seeds it may.
- */
+/* say_warning reports a rule that a passed run broke. The test may fail with other seeds. */
 static void say_warning(const struct play *play, const char *path)
 {
 	const struct verdict *v = play->verdict;
 	bool zh = lab_chinese();
 
-	printf(WORDS("  but beware, with seed %lu it breaks a rule of the figure at %.3f s: %s\n",
-		       "  但请注意：种子 %lu 的运行在 %.3f 秒时违反了图中的规则：%s\n"),
+	printf(WORDS("  warning: with seed %lu, the run breaks a rule of the figure "
+		     "at %.3f s: %s\n",
+		       "  警告：种子 %lu 的运行在 %.3f 秒时违反了图中的规则：%s\n"),
 		play->seed, seconds(v->broke.at), v->rule->place);
 	if (warnings++ > 0)
 		return;
@@ -232,8 +232,8 @@ static void say_warning(const struct play *play, const char *path)
 	say_debug(play, &v->broke);
 }
 
-/* say_failed tells a failure. All that helps is said of the first; the others may well come from
- * the same mistake, and can be had one by one. */
+/* say_failed reports a failure. Only the first failure gets all details. The others may have the
+ * same cause, and the student can repeat them one by one. */
 static void say_failed(const struct play *play, const char *path)
 {
 	static bool told;
@@ -252,14 +252,15 @@ static void say_failed(const struct play *play, const char *path)
 		if (moment->function[0])
 			say_debug(play, moment);
 	} else if (v->rule) {
-		printf(WORDS("  breaks first: %s\n", "  最先违反：%s\n"), v->rule->place);
+		printf(WORDS("  first broken rule: %s\n", "  最先违反的规则：%s\n"),
+			v->rule->place);
 	}
 	printf("%s%s %s --seed %lu\n", WORDS("  again:    ", "  重放：    "), options.program,
 		play->test->name, play->seed);
 	told = true;
 }
 
-/* Programs read one line per test. */
+/* say_row prints one line per test, for other programs to read. */
 static void say_row(const struct play *play)
 {
 	static const char *const result[] = {
@@ -280,12 +281,12 @@ static char *timeline_path(const struct play *play)
 	if (asprintf(&folder, "%s.failures", options.program) < 0 ||
 		asprintf(&path, "%s/%s-%lu.html", folder, play->test->name, play->seed) < 0)
 		abort();
-	mkdir(folder, 0777); /* if it can't, there is no timeline */
+	mkdir(folder, 0777); /* if this fails, no timeline is written */
 	free(folder);
 	return path;
 }
 
-/* play_for_page plays a run recorded; title: what came of it. */
+/* play_for_page repeats a run and records it. `title` describes the result. */
 static struct play play_for_page(
 	const struct test *test, unsigned long seed, const char *path, const char *const title[2])
 {
@@ -303,7 +304,7 @@ static struct play play_for_page(
 	return play;
 }
 
-/* look_again plays a failure once more, for its timeline and the rule that it breaks. */
+/* look_again repeats a failed run, to get its timeline and the rule that it breaks. */
 static void look_again(struct play *play, const char *path)
 {
 	const struct verdict *v = play->verdict;
@@ -318,16 +319,17 @@ static void look_again(struct play *play, const char *path)
 	play_free(&again);
 	if (!options.table)
 		puts(WORDS(
-			"  Played once more, the run goes another way: your code depends on something "
-			"else than the seed. A clock, an address, memory that was never written?",
-			"  重放时运行走了不同的路：你的代码依赖种子以外的东西。时钟、地址，还是未初始化的内存？"));
+			"  The same seed gave a different run, so your code depends on more than "
+			"the seed. Does it use a clock, an address, or uninitialized memory?",
+			"  同一个种子得到了不同的运行，说明你的代码依赖种子以外的东西。"
+			"是否用到了时钟、地址或未初始化的内存？"));
 }
 
-/* ask_referee looks at some of the runs that have passed, until one breaks a rule.
- * Returns: the last one. */
+/* ask_referee checks a few passed runs, and stops at the first that breaks a rule.
+ * Returns: the last run that it checked. */
 static struct play ask_referee(const struct test *test, const char *path)
 {
-	static const char *const title[2] = {"it passes, and breaks a rule", "通过，但违反了规则"};
+	static const char *const title[2] = {"passed, but broke a rule", "通过，但违反了规则"};
 	unsigned long seed = options.first;
 
 	for (;; seed++) {
@@ -341,7 +343,7 @@ static struct play ask_referee(const struct test *test, const char *path)
 	}
 }
 
-/* run_test runs one test with all seeds, and tells what came of it. */
+/* run_test runs one test with all seeds, and reports the result. */
 static enum ending run_test(const struct part *part, const struct test *test)
 {
 	struct play play, asked = {0};
@@ -393,13 +395,17 @@ static int run_all(void)
 			passed += ending == PASSED;
 			failed += ending != PASSED;
 			if (ending == MISSING && !options.table) {
-				puts(WORDS("The other tests wait for that.", "其他测试有待于此。"));
+				puts(WORDS(
+					"Write that function first. The remaining tests did not run.",
+					"请先写出这个函数。其余测试没有运行。"));
 				return 1;
 			}
 		}
 	if (!options.table && warnings > 0 && failed == 0)
-		puts(WORDS("All pass, but see above: a rule of the figure was broken on the way.",
-			"全部通过，但请看上文：途中违反了图中的规则。"));
+		puts(WORDS(
+			"All tests passed, but a run broke a rule of the figure. See the warning "
+			"above.",
+			"所有测试都通过了，但有运行违反了图中的规则。请看上面的警告。"));
 	if (!options.table)
 		printf(WORDS("%d passed, %d failed\n", "%d 个通过，%d 个失败\n"), passed, failed);
 	return failed > 0;

@@ -22,11 +22,11 @@ _Noreturn void verdict_end(enum ending ending)
 	if (course.world)
 		course.world->measure(verdict);
 	play_show();
-	fflush(stdout); /* what the student's code has printed */
+	fflush(stdout); /* the student's output */
 	_exit(0);
 }
 
-/* make_texts fills in a text in both languages, by the same arguments. */
+/* make_texts formats a text in both languages, from the same arguments. */
 static void make_texts(char text[2][TEXT_ROOM], const char *en, const char *zh, va_list ap)
 {
 	va_list again;
@@ -78,14 +78,14 @@ _Noreturn void violates(const struct rule *rule, const char *en, const char *zh,
 
 _Noreturn void verdict_missing(const char *file, const char *function)
 {
-	snprintf(verdict->text[0], TEXT_ROOM, "%s.c has no %s() yet: %s.h says what it is to do",
-		file, function, file);
+	snprintf(verdict->text[0], TEXT_ROOM, "%s.c has no %s() yet: %s.h describes it", file,
+		function, file);
 	snprintf(verdict->text[1], TEXT_ROOM, "%s.c 中还没有 %s()：%s.h 说明了它要做什么", file,
 		function, file);
 	verdict_end(MISSING);
 }
 
-/* What stops a function of the student's. */
+/* Describes why one of the student's functions was stopped. */
 _Noreturn void verdict_stopped(enum ending ending, const char *what)
 {
 	static const char *const text[][2] = {

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How a test ends.
+ * The ways in which a test ends.
  *
- * A test runs in a process of its own. What came of it stands in memory that it shares with the
- * process that started it.
+ * A test runs in its own process. It writes its verdict to memory that it shares with its parent.
  */
 #ifndef LAB_TESTER_VERDICT_H
 #define LAB_TESTER_VERDICT_H
@@ -12,79 +11,78 @@
 #include <stdbool.h>
 
 enum ending {
-	ENDED_EARLY, /* the process ended, and nobody knows why */
+	ENDED_EARLY, /* the process ended without a verdict */
 	PASSED,
 	FAILED,
 	MISSING,   /* a function is not written yet */
-	CRASHED,   /* a signal in a function of the student's */
-	FORBIDDEN, /* it wanted of the kernel what a test may not have */
-	HANGS      /* a function of the student's does not return */
+	CRASHED,   /* a signal in one of the student's functions */
+	FORBIDDEN, /* the code made a system call that a test may not make */
+	HANGS      /* one of the student's functions does not return */
 };
 
-/* A moment of the run: call number `number` of a function of the student's. */
+/* A moment of the run: call number `number` to the student's code. */
 struct moment {
 	unsigned long number;
 	long at; /* microseconds since the test began */
 	char function[40];
 };
 
-/* A rule that can be judged from outside. */
+/* A rule that can be checked from outside. */
 struct rule {
 	const char *place;   /* its box and number: "RequestVote 2" */
-	const char *text[2]; /* what it says, in English and Chinese */
+	const char *text[2]; /* the rule, in English and Chinese */
 };
 
 #define TEXT_ROOM 400
 
 struct verdict {
 	enum ending ending;
-	char text[2][TEXT_ROOM]; /* what went wrong, in English and Chinese */
-	struct moment end;       /* the last one */
+	char text[2][TEXT_ROOM]; /* the failure, in English and Chinese */
+	struct moment end;       /* the last moment of the run */
 
-	/* The first rule that the run broke; NULL: none that can be told. */
+	/* The first rule that the run broke; NULL: none was found. */
 	const struct rule *rule;
-	char broken[2][TEXT_ROOM]; /* what was done in its place */
+	char broken[2][TEXT_ROOM]; /* how the run broke it */
 	struct moment broke;
 	bool has_timeline;
 
-	/* The original's five numbers, of which the first is end.at; those of all clusters. */
+	/* The five numbers that MIT's tester prints, summed over all clusters. end.at is first. */
 	int servers;
 	long calls, bytes;
 	int entries;
 };
 
-/* Where this process writes its own. */
+/* The verdict of this process. */
 extern struct verdict *verdict;
 
-/* fail ends the test as failed. The text is made as by printf, in both languages from the same
- * arguments. */
+/* fail ends the test as failed. Both texts are printf formats for the same arguments. */
 _Noreturn void fail(const char *en, const char *zh, ...)
 	__attribute__((format(printf, 1, 3), format(printf, 2, 3)));
 
-/* breaks notes that the run breaks this rule, unless it broke one before, and goes on; violates ends
- * the test with that. The text says what was done, as in fail().
+/* breaks notes that the run breaks this rule, unless it has already broken a rule. The test
+ * continues. violates does the same, but ends the test. The texts describe what happened, and are
+ * formats as in fail().
  *
- * Requires: it is certain that this rule is broken. Where two mistakes look alike from outside, the
- * rule has to be one that both of them break. */
+ * Requires: the rule is certainly broken. If two mistakes look the same from outside, name a rule
+ *           that both of them break. */
 void breaks(const struct rule *rule, const char *en, const char *zh, ...)
 	__attribute__((format(printf, 2, 4), format(printf, 3, 4)));
 _Noreturn void violates(const struct rule *rule, const char *en, const char *zh, ...)
 	__attribute__((format(printf, 2, 4), format(printf, 3, 4)));
 
-/* verdict_missing ends the test: the student's file has not got this function. file: its name
- * without the ending, which is that of its header, too. */
+/* verdict_missing ends the test because the student's file lacks this function. `file` is the name
+ * that the file and its header share, without .c or .h. */
 _Noreturn void verdict_missing(const char *file, const char *function);
 
-/* verdict_end ends the process with what is known of the test. */
+/* verdict_end completes the verdict and ends the process. */
 _Noreturn void verdict_end(enum ending ending);
 
-/* verdict_stopped ends the process in the middle of a function of the student's. what: the signal,
- * or the call that is not allowed; "" if the function does not return. */
+/* verdict_stopped ends the process inside one of the student's functions. `what` names the signal
+ * or the forbidden call. It is "" if the function does not return. */
 _Noreturn void verdict_stopped(enum ending ending, const char *what);
 
-/* verdict_watch turns what else may happen in this process into verdicts: a signal, a function of
- * the student's that does not return. And it sees to it that nothing else happens: from now on the
- * process computes, and writes to its first `files` files. */
+/* verdict_watch turns signals, and functions that don't return, into verdicts. It also confines the
+ * process: from now on, the process can only compute and write to its first `files` files. */
 void verdict_watch(unsigned files);
 
 #endif

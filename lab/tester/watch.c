@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What else may happen in the process of a test: signals, and no end. */
+/* Detects signals and endless loops in the process of a test. */
 #include "lab/tester/running.h"
 #include "lab/tester/verdict.h"
 
@@ -11,8 +11,8 @@
 #define MEMORY ((rlim_t)1 << 30)
 #define OUTPUT ((rlim_t)64 << 20)
 
-/* What takes longer than this, of the processor's time or by the clock on the wall, does not
- * return. The functions of a server take microseconds. */
+/* A function that exceeds this processor time or wall time counts as hanging. The functions of a
+ * server normally take microseconds. */
 #define PROCESSOR_SECONDS 2
 #define WALL_SECONDS 60
 
@@ -25,7 +25,7 @@ static void stopped(int sig, siginfo_t *info, void *context)
 		verdict_stopped(FORBIDDEN, call ? call : "syscall");
 	if (running.function)
 		verdict_stopped(CRASHED, strsignal(sig));
-	/* The same comes again, and ends the process; but abort() would ask for more than is allowed. */
+	/* The signal occurs again and ends the process. But abort() would make forbidden calls. */
 	if (sig == SIGABRT)
 		raise(sig);
 }
@@ -54,7 +54,7 @@ void verdict_watch(unsigned files)
 {
 	apart_every(ITIMER_PROF, 1, look_at_time);
 	apart_every(ITIMER_REAL, 1, look_at_time);
-	if (apart_sanitized()) /* the sanitizer says more */
+	if (apart_sanitized()) /* the sanitizer's report is more useful */
 		return;
 	apart_catch(stopped);
 	signal(SIGXFSZ, SIG_IGN);

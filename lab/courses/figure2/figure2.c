@@ -2,34 +2,35 @@
 /*
  * Figure 2 of the Raft paper, as code.
  *
- * Lay the page beside it. What the figure says stands here once, in the order in which a cluster
- * comes to life, and is marked by its box and number: [RequestVote 2] is the second rule for who
- * receives that call, [Leaders 4] the fourth of the rules for leaders. [InstallSnapshot] is
- * Figure 13. What has no mark is what the figure leaves to you.
+ * Keep the figure next to you while you read. Each of its rules appears here once, in the order in
+ * which a new cluster needs them. A mark names the rule's box and number: [RequestVote 2] is the
+ * second rule for the receiver of that call, and [Leaders 4] is the fourth rule for leaders.
+ * [InstallSnapshot] refers to Figure 13. Code without a mark does things that the figure leaves to
+ * you.
  *
- * The service above and the servers around are reached by the functions of figure2.h.
+ * The functions of figure2.h connect this server to its service and to the other servers.
  *
- * raft/raft.c has the same rules, and more, since a server with users needs it:
+ * raft/raft.c follows the same rules, and adds features that a production server needs:
  *
  *	here                     there                             why
- *	calls with answers       messages, also for answers        a network promises no answer
- *	see_term()               the head of raft_step()           one way in for all messages
- *	start_election()         raft_hup(), raft_campaign()       first ask who would agree
- *	raft_request_vote()      step_vote()                       a leader that is heard stays
+ *	calls with answers       messages, also for answers        an answer may never arrive
+ *	see_term()               the start of raft_step()          all messages enter there
+ *	start_election()         raft_hup(), raft_campaign()       ask for pre-votes first
+ *	raft_request_vote()      step_vote()                       keep a leader that works
  *	next_index, match_index  raft/tracker/progress.h           send without waiting
  *	first_to_send()          raft_log_find_conflict_by_term()  one round trip for many terms
  *	advance_commit_index()   raft_maybe_commit()               members change: two majorities
- *	become_leader()          the same, and an empty entry      commits what others have left
+ *	become_leader()          the same, and an empty entry      commit entries of older terms
  *	persist() per message    struct raft_ready                 one write for many entries
- *	apply_command()          struct raft_ready                 applied in the service's time
+ *	apply_command()          struct raft_ready                 the service sets its own pace
  */
 #include "figure2.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* In ticks of 10 ms. Ten heartbeats a second; a follower that has missed two or three of them loses
- * patience, and not at the same time as the others, or they would split the vote for ever. */
+/* In ticks of 10 ms. A leader sends ten heartbeats a second. A follower starts an election after it
+ * has missed two or three. Its timeout is random, or the servers would split the vote forever. */
 #define HEARTBEAT 10
 #define SHORTEST_TIMEOUT 30
 #define LONGEST_TIMEOUT 60
@@ -45,10 +46,9 @@ struct raft {
 	int me;
 	enum role role;
 
-	/* Persistent on all servers: persist() is called between a change and the next word to
-	 * others. log[0] stands for what is in the snapshot: its index is snapshot_index, and of
-	 * the entry only the term is known. While there is no snapshot that is entry 0 of term 0,
-	 * which all logs have in common. */
+	/* Persistent on all servers. After a change, call persist() before you send anything.
+	 * log[0] represents the last entry in the snapshot. Its index is snapshot_index, and only
+	 * its term is known. Without a snapshot it is entry 0 of term 0, which all logs share. */
 	int current_term;
 	int voted_for;
 	struct entry *log;
@@ -60,12 +60,12 @@ struct raft {
 	int commit_index;
 	int last_applied;
 
-	/* Volatile on leaders, by server: where the next call to it begins, and how much of its log
-	 * is known to be ours. */
+	/* Volatile on leaders. For each server: the next entry to send to it, and the last entry
+	 * that is known to match our log. */
 	int *next_index;
 	int *match_index;
 
-	/* Of candidates: how many have voted for us, ourselves included. */
+	/* On candidates: the number of votes received, including our own. */
 	int votes;
 
 	/* In ticks. */
@@ -100,8 +100,8 @@ static struct entry *entry_at(const struct raft *r, int index)
 	return &r->log[index - r->snapshot_index];
 }
 
-/* has_entry tells whether the log agrees with another one at index. Then it does so up to there:
- * that is the Log Matching Property. What is in a snapshot was committed, so all agree on it. */
+/* has_entry reports whether our log matches another log at index. If so, all earlier entries match
+ * too (the Log Matching Property). Entries in a snapshot are committed, so they always match. */
 static bool has_entry(const struct raft *r, int index, int term)
 {
 	return index < r->snapshot_index ||
@@ -119,7 +119,7 @@ static void append_entry(struct raft *r, struct entry entry)
 	r->log[r->log_length++] = entry;
 }
 
-/* truncate_log removes what stands behind index. */
+/* truncate_log removes all entries after index. */
 static void truncate_log(struct raft *r, int index)
 {
 	r->log_length = index - r->snapshot_index + 1;
@@ -127,8 +127,8 @@ static void truncate_log(struct raft *r, int index)
 
 /* ==== Rules for all servers ================================================================ */
 
-/* [All 1] What is committed is applied, in order. The commit index never goes back, whatever an old
- * call may say. */
+/* [All 1] Apply committed entries in order. An old call may carry a lower commit index, but ours
+ * never decreases. */
 static void commit(struct raft *r, int index)
 {
 	if (index > r->commit_index)
@@ -139,8 +139,8 @@ static void commit(struct raft *r, int index)
 	}
 }
 
-/* [All 2] Every call and every answer passes here first: who hears of a higher term enters it, as a
- * follower that has not voted yet. */
+/* [All 2] Every call and every answer goes through this function first. A server that sees a higher
+ * term enters that term, as a follower that has not voted yet. */
 static void see_term(struct raft *r, int term)
 {
 	if (term <= r->current_term)
@@ -156,8 +156,8 @@ static void restart_election_timer(struct raft *r)
 	r->until_election = random_between(SHORTEST_TIMEOUT, LONGEST_TIMEOUT);
 }
 
-/* follow is what a call from the leader of the current term does, whatever else is in it: a
- * follower stays patient [Followers 2], and a candidate gives up [Candidates 3]. */
+/* follow runs for every call from the leader of the current term, even if we then refuse the call.
+ * A follower restarts its election timer [Followers 2]. A candidate steps down [Candidates 3]. */
 static void follow(struct raft *r)
 {
 	r->role = FOLLOWER;
@@ -193,9 +193,9 @@ static void start_election(struct raft *r)
 			call_request_vote(r->peers, peer, &args);
 }
 
-/* is_up_to_date compares a candidate's log with ours by their last entries: the later term wins,
- * and of two that end with the same term the longer one (section 5.4.1). So who gets a majority has
- * all that is committed. */
+/* is_up_to_date compares the last entry of a candidate's log with ours. The higher term wins. If
+ * the terms are equal, the longer log wins (section 5.4.1). So a candidate that gets a majority has
+ * all committed entries. */
 static bool is_up_to_date(const struct raft *r, int index, int term)
 {
 	int our_term = entry_at(r, last_index(r))->term;
@@ -213,7 +213,7 @@ void raft_request_vote(
 	if (args->term < r->current_term)
 		return;
 
-	/* [RequestVote 2] One vote in each term, which may be asked for twice. */
+	/* [RequestVote 2] Grant one vote per term. The same candidate may ask for it twice. */
 	if ((r->voted_for == 0 || r->voted_for == args->candidate_id) &&
 		is_up_to_date(r, args->last_log_index, args->last_log_term)) {
 		r->voted_for = args->candidate_id;
@@ -231,7 +231,7 @@ void raft_request_vote_answered(struct raft *r, int peer, const struct request_v
 	(void)peer;
 	see_term(r, reply->term);
 
-	/* It may be a vote for what we were a while ago: a candidate in an earlier term. */
+	/* The answer may be late, and belong to our election in an earlier term. */
 	if (r->role != CANDIDATE || args->term != r->current_term || !reply->vote_granted)
 		return;
 
@@ -245,8 +245,8 @@ void raft_request_vote_answered(struct raft *r, int peer, const struct request_v
 
 static void send_snapshot(struct raft *r, int peer);
 
-/* [Leaders 3] replicate sends a follower all that it may lack. If that is nothing, it is a
- * heartbeat. */
+/* [Leaders 3] replicate sends a follower all entries that it may lack. If there are none, the call
+ * is a heartbeat. */
 static void replicate(struct raft *r, int peer)
 {
 	int prev = r->next_index[peer] - 1;
@@ -277,7 +277,8 @@ static void replicate_to_all(struct raft *r)
 	r->until_heartbeat = HEARTBEAT;
 }
 
-/* [Leaders 1] Nothing is known of the followers' logs: hope for the best, count on nothing. */
+/* [Leaders 1] A new leader knows nothing about the followers' logs. next_index guesses that they
+ * are complete. match_index decides about commits, so it starts at 0. */
 static void become_leader(struct raft *r)
 {
 	r->role = LEADER;
@@ -288,9 +289,10 @@ static void become_leader(struct raft *r)
 	replicate_to_all(r);
 }
 
-/* first_to_send is what a follower asks for that does not have entry `index`: all behind its log
- * or, where it has another entry, all of that entry's term. So the leader goes back by terms, not
- * by entries (end of section 5.3). */
+/* first_to_send runs on a follower whose log does not match at `index`. It returns the index from
+ * which the leader should send. If the log is too short, that is the index after its end. Otherwise
+ * it is the first index of the conflicting term. So the leader goes back by terms, not by entries
+ * (end of section 5.3). */
 static int first_to_send(const struct raft *r, int index)
 {
 	if (index > last_index(r))
@@ -318,8 +320,8 @@ void raft_append_entries(
 		return;
 	}
 
-	/* [AppendEntries 3, 4] The log is cut only where it differs. A call that was late may end
-	 * before our log does, and says nothing about the rest. */
+	/* [AppendEntries 3, 4] Truncate the log only at a conflict. A delayed call may end before
+	 * our log does, and the entries after its end must stay. */
 	for (int i = 0; i < args->n_entries; i++) {
 		int index = args->prev_log_index + 1 + i;
 
@@ -332,15 +334,15 @@ void raft_append_entries(
 		persist(r);
 	reply->success = true;
 
-	/* [AppendEntries 5] Only up to here is our log known to be the leader's. */
+	/* [AppendEntries 5] We know that our log matches the leader's only up to last_new. */
 	int last_new = args->prev_log_index + args->n_entries;
 
 	commit(r, args->leader_commit < last_new ? args->leader_commit : last_new);
 }
 
-/* [Leaders 4] The terms in a log never fall, so the search may end at the first entry of an earlier
- * one. Such an entry is not safe on however many servers it is (Figure 8); it is committed by one
- * of this term behind it. */
+/* [Leaders 4] An entry of an earlier term is not safe, however many servers have it (Figure 8). It
+ * is committed only together with a later entry of the current term. Terms never decrease along a
+ * log, so the backward search can stop at the first entry of an earlier term. */
 static void advance_commit_index(struct raft *r)
 {
 	for (int n = last_index(r); n > r->commit_index; n--) {
@@ -357,8 +359,8 @@ static void advance_commit_index(struct raft *r)
 	}
 }
 
-/* note_match: a follower's log agrees with ours up to index. Answers overtake each other, so one
- * that comes later may tell of less. */
+/* note_match records that a follower's log matches ours up to index. Answers can arrive out of
+ * order, so a later answer may report a lower index. */
 static void note_match(struct raft *r, int peer, int index)
 {
 	if (index > r->match_index[peer])
@@ -374,7 +376,7 @@ void raft_append_entries_answered(struct raft *r, int peer, const struct append_
 	if (r->role != LEADER || args->term != r->current_term)
 		return;
 
-	/* [Leaders 3] What it has is what was sent then, not what the log is now. */
+	/* [Leaders 3] The follower has the entries of this call. Our log may have grown since. */
 	if (reply->success) {
 		note_match(r, peer, args->prev_log_index + args->n_entries);
 	} else if (args->prev_log_index == r->next_index[peer] - 1) {
@@ -385,8 +387,9 @@ void raft_append_entries_answered(struct raft *r, int peer, const struct append_
 
 /* ==== InstallSnapshot ====================================================================== */
 
-/* begin_log_behind forgets the entries up to index, which are in the snapshot. What follows stays
- * if it belongs to that [InstallSnapshot 6], else nothing does [InstallSnapshot 7]. */
+/* begin_log_behind drops the entries up to index, which the snapshot replaces. If our log matches
+ * the snapshot at index, later entries stay [InstallSnapshot 6]. Otherwise they are dropped too
+ * [InstallSnapshot 7]. */
 static void begin_log_behind(struct raft *r, int index, int term, const struct snapshot *snapshot)
 {
 	int kept = has_entry(r, index, term) ? last_index(r) - index : 0;
@@ -461,8 +464,7 @@ void raft_tick(struct raft *r)
 	}
 }
 
-/* [Leaders 2] The client is answered by the service, when the command comes out of apply_command().
- */
+/* [Leaders 2] The service answers the client when it gets the command from apply_command(). */
 bool raft_start(struct raft *r, const struct command *command, int *index, int *term)
 {
 	if (r->role != LEADER)

@@ -2,27 +2,26 @@
 /*
  * Raft from an empty file: the interface.
  *
- * You write figure2.c, one server of a Raft cluster, as Figure 2 of the paper describes it
- * ("In Search of an Understandable Consensus Algorithm", extended version), and Figure 13 for
- * snapshots. This header is all you need to know of the rest. It has two halves: the functions that
- * you write, and what you are given to write them with.
+ * You write figure2.c: one server of a Raft cluster. Figure 2 of the paper ("In Search of an
+ * Understandable Consensus Algorithm", extended version) describes it, and Figure 13 adds
+ * snapshots. This header is the only other file that you need to read. It has two halves: the
+ * functions that you write, and the functions that you can call.
  *
  * Events, not threads
  *
- * In MIT's lab a server is a handful of goroutines around a lock. Here it is a struct to which
- * things happen: a call has come, an answer has come, time has passed, a client has a command.
- * For each there is a function of yours. It changes the struct, perhaps makes calls, and returns.
- * Nothing else runs meanwhile, so there is nothing to lock and nothing to wait for. A call never
- * blocks: its answer is an event of its own, later, or never.
+ * In MIT's lab, a server is a few goroutines that share a lock. Here it is a struct that receives
+ * events: a call arrives, an answer arrives, time passes, a client sends a command. You write one
+ * function for each kind of event. The function changes the struct, may call other servers, and
+ * returns. Nothing else runs at the same time, so you need no lock and never wait. A call never
+ * blocks. Its answer arrives later as a separate event, or it never arrives.
  *
- * What is lost by this are the data races. What is won is that a run depends on nothing but your
- * code and one number, the seed. A test that takes a minute of the cluster's time takes
- * milliseconds of yours; one that fails, fails again, at the same moment, as often as you like,
- * also in gdb. And what is hard about Raft stays as hard: answers to questions that you no longer
- * remember having asked, two leaders at once, logs that disagree.
+ * So you won't meet data races. A run depends only on your code and on one number, the seed. A test
+ * that takes a minute of the cluster's time takes milliseconds of real time. A run that fails will
+ * fail again at the same moment, as often as you repeat it, also in gdb. The hard parts of Raft
+ * remain: answers to old calls, two leaders at the same time, and logs that disagree.
  *
  *	in MIT's lab                           here
- *	Make(peers, me, persister, applyCh)    raft_make(), with the same four
+ *	Make(peers, me, persister, applyCh)    raft_make(), with the same four arguments
  *	Start, GetState, Snapshot, Kill        raft_start(), raft_get_state(), ...
  *	peers[i].Call("Raft.RequestVote", ..)  call_request_vote(): returns at once
  *	Call() returns true                    raft_request_vote_answered()
@@ -30,30 +29,30 @@
  *	the handler RequestVote(args, reply)   raft_request_vote()
  *	ticker(), time.Sleep(), time.Now()     raft_tick(), every 10 ms
  *	applyCh <- ApplyMsg{...}               apply_command(), apply_snapshot()
- *	labgob, persister.Save()               persister_save(): takes a struct as it is
+ *	labgob, persister.Save()               persister_save(): no encoding needed
  *	the lock, -race, killed()              not needed
  *	rand                                   random_between()
  *	tester.Annotate()                      annotate()
  *
- * Servers are numbered from 1, as entries of the log are, so 0 can say "none".
+ * Servers and log entries are numbered from 1, so you can use 0 for "none".
  *
- * Memory: what a pointer in arguments points to is yours until your function returns; copy what
- * you want to keep. What you pass to the functions below is copied before they return. Commands
- * and snapshots are the exception: they stay where they are as long as the test lasts, and nobody
- * changes them. Keep the pointer; never free it.
+ * Memory: pointers in the arguments of your function are valid until it returns. Copy the data that
+ * you want to keep. The given functions copy the data that you pass to them. Commands and snapshots
+ * are the exception: they stay valid until the test ends, and they never change. Keep the pointer,
+ * and never free it.
  */
 #ifndef FIGURE2_H
 #define FIGURE2_H
 
 #include <stdbool.h>
 
-/* ==== What stands in logs and calls ======================================================== */
+/* ==== Entries, calls and replies =========================================================== */
 
-struct command;  /* what a client wants; only the tester looks inside */
-struct snapshot; /* what a service is after some entries; only the tester looks inside */
+struct command;  /* a client's request; only the tester looks inside */
+struct snapshot; /* the service's state after some entry; only the tester looks inside */
 
 struct entry {
-	int term; /* in which a leader received it */
+	int term; /* the term in which a leader received the command */
 	const struct command *command;
 };
 
@@ -74,7 +73,7 @@ struct append_entries_args {
 	int leader_id;
 	int prev_log_index;
 	int prev_log_term;
-	const struct entry *entries; /* those behind prev_log_index; none in a heartbeat */
+	const struct entry *entries; /* the entries after prev_log_index; none in a heartbeat */
 	int n_entries;
 	int leader_commit;
 };
@@ -82,13 +81,13 @@ struct append_entries_args {
 struct append_entries_reply {
 	int term;
 	bool success;
-	/* Not in the figure: room for a follower to say more than "no" (end of section 5.3), so
-	 * that nextIndex need not go back by one entry per call. They mean what you want them to.
-	 */
+	/* Not in the figure. A follower that refuses a call can put hints here (end of section
+	 * 5.3), so that nextIndex can go back by more than one entry per call. You decide what
+	 * these fields mean. */
 	int xterm, xindex, xlen;
 };
 
-/* Figure 13, but a snapshot is sent whole: no offset, no done. */
+/* As in Figure 13, but a snapshot is sent in one piece: `offset` and `done` are not needed. */
 struct install_snapshot_args {
 	int term;
 	int leader_id;
@@ -101,41 +100,44 @@ struct install_snapshot_reply {
 	int term;
 };
 
-/* ==== What you write ======================================================================= */
+/* ==== The functions that you write ========================================================= */
 
-struct raft; /* a server; what is in it is up to you */
+struct raft; /* a server; you choose its fields */
 
 struct peers;
 struct persister;
 struct apply_ch;
 
-/* raft_make starts server number `me` of a cluster of peers->count. It may have lived before: then
- * persister_read() gives what it has saved last.
+/* raft_make starts server number `me` of a cluster of peers->count servers. If this is a restart,
+ * persister_read() returns the state that the server saved last.
  * Returns: the server. The three pointers stay valid until raft_kill(). */
 struct raft *raft_make(
 	struct peers *peers, int me, struct persister *persister, struct apply_ch *apply_ch);
 
-/* raft_kill frees the server. It has crashed, or the test is over; nothing more happens to it. */
+/* raft_kill frees the server, because it has crashed or the test is over. No event follows. */
 void raft_kill(struct raft *r);
 
-/* raft_tick is called every 10 ms. Nothing else tells you that time passes. */
+/* raft_tick is called every 10 ms. It is your only clock. */
 void raft_tick(struct raft *r);
 
-/* raft_get_state is asked by the tester only.
- * Returns: whether the server believes that it is the leader, and in *term its current term. */
+/* raft_get_state stores the server's current term in *term. Only the tester calls it.
+ * Returns: whether the server believes that it is the leader. */
 bool raft_get_state(struct raft *r, int *term);
 
-/* raft_start is a client's wish to have a command in the log. It does not wait for agreement; there
- * may never be one. A server that is no leader returns false, and nothing else happens.
- * Returns: true if it is the leader; then *index is where the command will stand if it is ever
- * committed, and *term the current term. */
+/* raft_start asks the server to append a client's command to the log. It does not wait for
+ * agreement, and the command may never be committed.
+ * Returns: false if the server is not the leader; then it does nothing. Otherwise true; then *index
+ *          is the index that the command will have if it is ever committed, and *term is the
+ *          current term. */
 bool raft_start(struct raft *r, const struct command *command, int *index, int *term);
 
-/* raft_snapshot says that the service has all entries up to index in a snapshot: the log need not
- * keep them any longer. Only 3D calls it, and never within another function of yours. */
+/* raft_snapshot reports that the service has made a snapshot of all entries up to and including
+ * index. The log can drop those entries. Only the tests of 3D call this function, and never while
+ * another of your functions is running. */
 void raft_snapshot(struct raft *r, int index, const struct snapshot *snapshot);
 
-/* A call has come from another server: fill in the reply. All in it is 0 or false at first. */
+/* These functions handle a call from another server. Fill in the reply. All of its fields start as
+ * 0 or false. */
 void raft_request_vote(
 	struct raft *r, const struct request_vote_args *args, struct request_vote_reply *reply);
 void raft_append_entries(
@@ -143,8 +145,9 @@ void raft_append_entries(
 void raft_install_snapshot(struct raft *r, const struct install_snapshot_args *args,
 	struct install_snapshot_reply *reply);
 
-/* A call of yours was answered by server `peer`: here are both, what you asked and what it says.
- * Each call is answered at most once; others may have been made, and answered, in the meantime. */
+/* These functions handle the answer of server `peer` to one of your calls. `args` is a copy of the
+ * arguments that you sent. Each call is answered at most once. You may have made other calls since
+ * then, and their answers may have arrived first. */
 void raft_request_vote_answered(struct raft *r, int peer, const struct request_vote_args *args,
 	const struct request_vote_reply *reply);
 void raft_append_entries_answered(struct raft *r, int peer, const struct append_entries_args *args,
@@ -152,27 +155,27 @@ void raft_append_entries_answered(struct raft *r, int peer, const struct append_
 void raft_install_snapshot_answered(struct raft *r, int peer,
 	const struct install_snapshot_args *args, const struct install_snapshot_reply *reply);
 
-/* ==== What you are given =================================================================== */
+/* ==== The functions that you can call ====================================================== */
 
 /* ---- The other servers ---- */
 
 struct peers {
-	int count; /* of all servers, this one included: they are 1, 2, ... count */
+	int count; /* the number of servers, including this one; their ids are 1 to count */
 };
 
-/* These call another server. The call, or its answer, may be lost, be late, and overtake others. */
+/* These functions call another server. The network may lose, delay or reorder calls and answers. */
 void call_request_vote(struct peers *peers, int peer, const struct request_vote_args *args);
 void call_append_entries(struct peers *peers, int peer, const struct append_entries_args *args);
 void call_install_snapshot(struct peers *peers, int peer, const struct install_snapshot_args *args);
 
 /* ---- The disk ---- */
 
-/* What survives a crash. Of a server that has never saved anything, all is 0. */
+/* The state that survives a crash. If a server has never saved anything, all fields are 0. */
 struct persistent_state {
 	int current_term;
 	int voted_for; /* 0: nobody */
 
-	/* What the log has forgotten, as the snapshot knows it; 0 and NULL until there is one. */
+	/* The snapshot, and the last entry that it replaces. 0 and NULL if there is no snapshot. */
 	int last_included_index;
 	int last_included_term;
 	const struct snapshot *snapshot;
@@ -181,31 +184,30 @@ struct persistent_state {
 	int log_length;
 };
 
-/* persister_save replaces all that was saved before. */
+/* persister_save writes the state to the disk. It replaces everything that was saved before. */
 void persister_save(struct persister *persister, const struct persistent_state *state);
 
-/* Returns: what was saved last; valid until the next persister_save(). */
+/* Returns: the state that was saved last. It is valid until the next persister_save(). */
 const struct persistent_state *persister_read(struct persister *persister);
 
-/* ---- The service, which stands on Raft ---- */
+/* ---- The service that runs on Raft ---- */
 
-/* apply_command hands on a committed entry. The service wants each index once, in order: after a
- * restart from the beginning, or from behind the snapshot, if there is one. */
+/* apply_command passes a committed entry to the service. Apply each index once, in order. After a
+ * restart, begin again at index 1, or at the first index after the snapshot if there is one. */
 void apply_command(struct apply_ch *apply_ch, int index, const struct command *command);
 
-/* apply_snapshot replaces the service's state by that of a snapshot that came from another server.
- * The next command is that of index + 1. (After a restart the service finds its snapshot itself.)
- */
+/* apply_snapshot replaces the service's state with a snapshot from another server. The next command
+ * to apply is at index + 1. After a restart, the service loads the saved snapshot itself. */
 void apply_snapshot(
 	struct apply_ch *apply_ch, int index, int term, const struct snapshot *snapshot);
 
-/* ---- Chance, and words ---- */
+/* ---- Random numbers and notes ---- */
 
-/* random_between draws a number from low to high, both included. It follows from the seed, as
- * everything does; so do not ask a clock, or /dev/urandom. */
+/* random_between returns a random number from low to high, both included. The seed decides the
+ * numbers, so you can repeat a run. Don't read a clock or /dev/urandom. */
 int random_between(int low, int high);
 
-/* annotate puts a line of yours into the timeline, at the server and moment at which it is said:
+/* annotate adds your own text to the timeline, at the current server and time:
  *
  *	annotate("voting for %d in term %d", args->candidate_id, args->term);
  */

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of the course figure2: its solution passes, and whatever else a student's figure2.c does gets a clear
-answer. The last line is "N passed, M failed"."""
+"""Tests of the course figure2: the solution passes, and the tester explains every kind of failure in a student's
+figure2.c. The last line is "N passed, M failed"."""
 import pathlib
 import re
 import shutil
@@ -25,12 +25,12 @@ NAMES = """TestInitialElection3A TestReElection3A TestManyElections3A TestAskTwi
     TestSnapshotInstallUnreliable3D TestSnapshotInstallLate3D TestSnapshotWithinLog3D
     TestSnapshotInstallCrash3D TestSnapshotInstallUnCrash3D TestSnapshotAllCrash3D
     TestSnapshotInit3D""".split()
-# The beginning of a function, behind which a line is put.
+# Tests insert a line after this beginning of a function.
 TICK = "void raft_tick(struct raft *r)\n{\n"
 
 
 class Program(unittest.TestCase):
-    """Programs that are made of other texts than the solution."""
+    """Builds the tester with other versions of figure2.c."""
 
     @classmethod
     def setUpClass(cls):
@@ -50,7 +50,7 @@ class Program(unittest.TestCase):
         return self.folder / "test"
 
     def says(self, text, *words, arguments=("TestInitialElection3A",), **env):
-        """What the tests say of a text; they fail, and in these words."""
+        """Expects the tests to fail for this text, with these words. Returns: their output."""
         done = program.run(self.build(text), *arguments, **env)
         self.assertEqual(done.returncode, 1, done.stdout)
         for word in words:
@@ -137,8 +137,8 @@ class Broken(Program):
     def test_a_rule_that_a_run_breaks_and_passes(self):
         careless = self.solution.replace("\tr->role = FOLLOWER;\n\tpersist(r);", "\tr->role = FOLLOWER;")
         said = program.run(self.build(careless), "TestFailAgree3B").stdout
-        self.assertRegex(said, r"\.\.\. Passed --.*\n  but beware, with seed 1 it breaks a rule .*: State\n")
-        self.assertTrue(said.endswith("a rule of the figure was broken on the way.\n1 passed, 0 failed\n"), said)
+        self.assertRegex(said, r"\.\.\. Passed --.*\n  warning: with seed 1, the run breaks a rule .*: State\n")
+        self.assertTrue(said.endswith("a rule of the figure. See the warning above.\n1 passed, 0 failed\n"), said)
 
     def test_what_is_printed_is_shown_once(self):
         said = program.run(self.build("#include <stdio.h>\n" + self.with_line('\tputs("tick");')), "3A").stdout
@@ -196,28 +196,28 @@ class Broken(Program):
     def test_calls_without_end(self):
         answered = ("\tsee_term(r, reply->term);\n"
                     "\tif (r->role != LEADER || args->term != r->current_term)\n\t\treturn;\n")
-        self.says(self.with_line("\treplicate_to_all(r);", answered), "calls, and go on")
+        self.says(self.with_line("\treplicate_to_all(r);", answered), "calls and don't stop")
 
     def test_arguments_that_are_none(self):
         self.says(self.solution.replace("if (peer != r->me)\n\t\t\tcall_request_vote",
                                         "if (true)\n\t\t\tcall_request_vote"),
-                  r"server \d uses call_request_vote\(\) with peer \d")
+                  r"server \d calls call_request_vote\(\) with peer \d")
         self.says(self.solution.replace(".log_length = r->log_length - 1", ".log_length = -1"), "a log of -1 entries")
 
     def test_what_depends_on_more_than_the_seed(self):
-        # Only a run that is recorded has one more file: its timeline.
+        # Only a recorded run has file descriptor 3: its timeline.
         text = self.with_line("\tstruct stat s;\n\tif (fstat(3, &s) != 0)\n\t\tabort();")
         self.says("#include <sys/stat.h>\n" + text,
-                  "depends on something else than the seed", "has crashed",
+                  "depends on more than the seed", "has crashed",
                   arguments=("TestInitialElection3A", "--seed", "1"))
 
     def test_chinese(self):
-        self.says(self.with_line("\treturn;"), "五秒内没有选出 leader", "失败：种子 1", "0 个通过，1 个失败",
+        self.says(self.with_line("\treturn;"), "五秒内没有选出领导者", "失败：种子 1", "0 个通过，1 个失败",
                   RAFTLAB_LANG="zh")
 
 
 class Handout(Program):
-    """What students get."""
+    """The folder that students get."""
 
     def make(self, folder, *arguments):
         return program.run("make", "-s", "--no-print-directory", "-C", folder, *arguments)
@@ -233,7 +233,7 @@ class Handout(Program):
 
         done = self.make(folder, "3A")
         self.assertEqual(done.stdout.splitlines()[:2], ["Test (3A): initial election ...",
-                         "  figure2.c has no raft_make() yet: figure2.h says what it is to do"], done.stdout)
+                         "  figure2.c has no raft_make() yet: figure2.h describes it"], done.stdout)
         (folder / "figure2.c").write_text(self.solution, encoding="utf-8")
         self.assertRegex(self.make(folder, "3d", "SEEDS=1").stdout, "\n9 passed, 0 failed\n$")
         self.assertRegex(self.make(folder, "TestBackup3B", "SEED=7").stdout, "\n1 passed, 0 failed\n$")
@@ -247,7 +247,7 @@ class Options(unittest.TestCase):
     def test_what_is_refused(self):
         for arguments, word in (("3E", "no such part or test"), ("--seed x", "not a number"),
                                 ("--seed -1", "not a number"),
-                                ("--seeds 0", "one at least"), ("--jobs 0", "one at least"), ("--what", "unrecognized"),
+                                ("--seeds 0", "at least 1"), ("--jobs 0", "at least 1"), ("--what", "unrecognized"),
                                 ("--debug 3", "name a test")):
             done = program.run(f"{program.BUILD}/figure2", *arguments.split())
             self.assertEqual(done.returncode, 2, done.stdout)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Another style: what is saved is the struct itself, the log is an array in which each entry has
- * its index for ever, and all sending is left to the clock. */
+/* Another style: the server keeps its state in the struct that it saves. The log is an array in
+ * which entries never move. Only the clock sends calls. */
 #include "../figure2.h"
 
 #include <stdlib.h>
@@ -10,7 +10,7 @@
 
 struct follower {
 	int next, match;
-	bool behind; /* it is to be called with the next tick */
+	bool behind; /* call it on the next tick */
 };
 
 struct raft {
@@ -254,7 +254,7 @@ void raft_append_entries_answered(struct raft *r, int peer, const struct append_
 	if (reply->success) {
 		matches(r, peer, a->prev_log_index + a->n_entries);
 	} else if (f->next == a->prev_log_index + 1) {
-		/* Back by half of what is not known; or to the end of the follower's log. */
+		/* Go back by half of the unknown range, or to the end of its log. */
 		f->next = f->match + 1 + (a->prev_log_index - f->match) / 2;
 		f->next = f->next > reply->xlen + 1 ? reply->xlen + 1 : f->next;
 		f->behind = true;

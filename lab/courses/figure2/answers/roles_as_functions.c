@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Another style: a server is what it does. A role is a set of functions, and the log a list. */
+/* Another style: each role is a set of functions, and the log is a linked list. */
 #include "../figure2.h"
 
 #include <stdlib.h>
@@ -22,8 +22,8 @@ struct raft {
 	int id, term, vote, votes, timer;
 	struct node *first, *last, *committed;
 	const struct snapshot *snapshot;
-	struct node **sent; /* by server: the last one that it is believed to have */
-	int *has;           /* by server: up to where it is known to have all */
+	struct node **sent; /* by server: the last node that it is believed to have */
+	int *has;           /* by server: the last index that is known to match */
 	struct peers *peers;
 	struct persister *persister;
 	struct apply_ch *apply_ch;
@@ -66,7 +66,7 @@ static struct node *find(struct raft *r, int index)
 	return n;
 }
 
-/* copy gives the entries behind a node as an array. */
+/* copy returns the entries after a node as an array. */
 static struct entry *copy(struct node *n, int *count)
 {
 	struct entry *entries;
@@ -238,7 +238,7 @@ static const struct role follower = {stand, ignore_vote, ignore_append};
 static const struct role candidate = {stand, win, ignore_append};
 static const struct role leader = {lead, ignore_vote, appended};
 
-/* ---- What the tests call ---- */
+/* ---- Functions that the tests call ---- */
 
 struct raft *raft_make(struct peers *peers, int me, struct persister *p, struct apply_ch *apply_ch)
 {
@@ -295,7 +295,7 @@ bool raft_start(struct raft *r, const struct command *command, int *index, int *
 	return true;
 }
 
-/* forget drops the nodes before one, which stands for the snapshot from then on. */
+/* forget drops the nodes before the given node, which then represents the snapshot. */
 static void forget(struct raft *r, struct node *n, const struct snapshot *snapshot)
 {
 	while (r->first && r->first != n) {

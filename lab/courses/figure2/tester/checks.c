@@ -7,14 +7,14 @@
 
 struct cluster *cluster;
 
-/* ---- What a test finds ---- */
+/* ---- The world of a test ---- */
 
 static void begin_world(const struct setting *setting)
 {
 	cluster = cluster_new(setting);
 }
 
-/* measure takes the numbers of all clusters together. */
+/* measure adds up the numbers of all clusters. */
 static void measure(struct verdict *v)
 {
 	for (const struct cluster *c = clusters; c; c = c->next) {
@@ -49,7 +49,7 @@ const struct command *any_command(void)
 	return command(++last);
 }
 
-/* ---- What happens to servers ---- */
+/* ---- Faults ---- */
 
 void cluster_connect(int id)
 {
@@ -79,7 +79,7 @@ void cluster_restart_all(void)
 		cluster_restart(id);
 }
 
-/* ---- Who leads ---- */
+/* ---- Leaders ---- */
 
 /* leader_now finds the leader of the highest term; 0: there is none. */
 static int leader_now(void)
@@ -94,7 +94,7 @@ static int leader_now(void)
 			continue;
 		if (leader && term == highest)
 			fail("term %d has two leaders: servers %d and %d",
-				"任期 %d 有两个 leader：服务器 %d 和 %d", term, leader, id);
+				"任期 %d 有两个领导者：服务器 %d 和 %d", term, leader, id);
 		if (!leader || term > highest) {
 			leader = id;
 			highest = term;
@@ -105,7 +105,7 @@ static int leader_now(void)
 
 int check_one_leader(void)
 {
-	story("Is there one leader?", "是否有且仅有一个 leader？");
+	story("Is there one leader?", "是否有且仅有一个领导者？");
 	for (int tries = 0; tries < 10; tries++) {
 		int leader;
 
@@ -116,7 +116,7 @@ int check_one_leader(void)
 			return leader;
 		}
 	}
-	fail("no leader in five seconds", "五秒内没有选出 leader");
+	fail("no leader in five seconds", "五秒内没有选出领导者");
 }
 
 void check_no_leader(void)
@@ -125,8 +125,8 @@ void check_no_leader(void)
 
 	if (leader)
 		fail("server %d believes that it leads, but it cannot reach a majority",
-			"服务器 %d 认为自己是 leader，但它无法联系到多数派", leader);
-	story("There is no leader, as it should be", "没有 leader，符合预期");
+			"服务器 %d 认为自己是领导者，但它联系不到过半数服务器", leader);
+	story("There is no leader, as expected", "没有领导者，符合预期");
 }
 
 int check_terms(void)
@@ -150,7 +150,7 @@ int check_terms(void)
 	return of_first;
 }
 
-/* ---- What is agreed on ---- */
+/* ---- Agreement ---- */
 
 int committed_by(int index)
 {
@@ -167,8 +167,9 @@ void check_not_committed(int index)
 
 	if (servers > 0)
 		fail("entry %d was applied by %d servers, but no majority can have it",
-			"第 %d 项已被 %d 个服务器应用，但不可能有多数派拥有它", index, servers);
-	story("Entry %d is not committed, as it should be", "第 %d 项未提交，符合预期", index);
+			"条目 %d 已被 %d 个服务器应用，但它不可能已复制到过半数服务器", index,
+			servers);
+	story("Entry %d is not committed, as expected", "条目 %d 未提交，符合预期", index);
 }
 
 const struct command *agreed_at(int index)
@@ -190,12 +191,12 @@ struct agreement {
 	int servers;
 	bool once;
 	long begun, submitted;
-	int tried; /* server asked last */
-	int index; /* where a leader has put it; 0: there was no leader */
+	int tried; /* the server that was asked last */
+	int index; /* the index that a leader gave the command; 0: no leader accepted it */
 	bool done;
 };
 
-/* submit asks one server after the other until one leads. */
+/* submit offers the command to one server after the other, until a leader accepts it. */
 static void submit(struct agreement *a)
 {
 	for (int i = 0; i < cluster->count && !a->index; i++) {
@@ -221,12 +222,12 @@ static _Noreturn void no_agreement(const struct agreement *a)
 
 	if (a->index && agreed_at(a->index) && agreed_at(a->index) != a->command)
 		most = 0;
-	fail("no agreement on command %ld: %d servers should have applied it, %d have",
+	fail("no agreement on command %ld: %d servers should have applied it, but %d did",
 		"命令 %ld 未达成一致：应有 %d 个服务器应用它，实际有 %d 个", a->command->value,
 		a->servers, most);
 }
 
-/* pursue does what can be done for an agreement now. */
+/* pursue checks an agreement, and submits its command again if necessary. */
 static void pursue(struct agreement *a)
 {
 	long now = clock_now();
@@ -251,7 +252,7 @@ static void go_on(void *what)
 	struct agreement *a = what;
 	struct cluster *tested = cluster;
 
-	cluster = a->cluster; /* by now the test may be about another one */
+	cluster = a->cluster; /* the test may have selected another cluster by now */
 	pursue(a);
 	cluster = tested;
 	if (!a->done)
@@ -322,8 +323,8 @@ const struct command *wait_committed(int index, int servers, int term)
 			return NULL;
 	}
 	if (committed_by(index) < servers)
-		fail("%d servers should have applied entry %d, %d have",
-			"应有 %d 个服务器应用第 %d 项，实际有 %d 个", servers, index,
+		fail("%d servers should have applied entry %d, but %d did",
+			"应有 %d 个服务器应用条目 %d，实际有 %d 个", servers, index,
 			committed_by(index));
 	return agreed_at(index);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What tests are made of: asking the cluster what it thinks, having it agree on commands, letting
- * time pass. A check that is not met ends the test.
+ * The building blocks of tests. They check the state of the cluster, make it agree on commands, and
+ * let time pass. A check that fails ends the test.
  */
 #ifndef FIGURE2_CHECKS_H
 #define FIGURE2_CHECKS_H
@@ -12,77 +12,77 @@
 #include "record.h"
 #include "safety.h"
 
-/* The tests allow elections a second, which is much more than the paper's timeouts take. */
+/* The tests allow one second for an election. The paper's timeouts are much shorter. */
 #define ELECTION_TIMEOUT SECOND
 
-/* The cluster that the test is about: all below that names a server, an entry or a number of
- * servers means this one's. A test finds it running. One that has more of them turns to another by
- * setting it. */
+/* The cluster under test. All functions below refer to its servers and entries. It is already
+ * running when a test begins. A test with several clusters sets this variable to select one. */
 extern struct cluster *cluster;
 
-/* What the tests of parts 3A to 3D, and of courses that stand on them, are about. */
+/* The world of the tests of parts 3A to 3D, and of the courses that build on them. */
 extern const struct world clusters_world;
 
-/* story tells what the test does and finds; it stands in the timeline. */
+/* story adds a line to the timeline about an action or a finding of the test. */
 #define story(...) record_story(cluster, __VA_ARGS__)
 
-/* ---- What happens to servers ---- */
+/* ---- Faults ---- */
 
 void cluster_connect(int id);
 void cluster_disconnect(int id);
 void cluster_crash(int id);
 void cluster_restart(int id);
-void cluster_restart_all(void); /* none of them lives on meanwhile */
+void cluster_restart_all(void); /* all servers are down before the first one restarts */
 
-/* ---- Who leads ---- */
+/* ---- Leaders ---- */
 
-/* check_one_leader waits up to five seconds for one among the connected servers.
+/* check_one_leader waits up to five seconds for a leader among the connected servers.
  * Returns: the leader of the highest term. */
 int check_one_leader(void);
 
-/* check_no_leader: none of the connected servers believes that it leads. */
+/* check_no_leader checks that no connected server believes that it is the leader. */
 void check_no_leader(void);
 
-/* check_terms: all connected servers are in the same term.
- * Returns: that. */
+/* check_terms checks that all connected servers are in the same term.
+ * Returns: that term. */
 int check_terms(void);
 
-/* ---- What is agreed on ---- */
+/* ---- Agreement ---- */
 
 /* committed_by counts the servers that have applied an entry. */
 int committed_by(int index);
 
 void check_not_committed(int index);
 
-/* agreed_at gives what was applied at an index. See safety_agreed(). */
+/* agreed_at returns the command that was applied at an index. See safety_agreed(). */
 const struct command *agreed_at(int index);
 
-/* agree gives the command to a leader and waits until so many servers have applied it. If that
- * takes more than two seconds, it looks for another leader; but with once, it gives up at once.
- * After ten seconds it gives up, too, which fails the test. Returns: the command's index. */
+/* agree submits the command to a leader, and waits until `servers` servers have applied it. After
+ * two seconds it looks for a leader again, and after ten seconds it fails the test. agree_once does
+ * not retry: it fails the test after the two seconds.
+ * Returns: the command's index. */
 int agree(const struct command *command, int servers);
 int agree_once(const struct command *command, int servers);
 
-/* The same in the background: agreement_begin goes on while time passes, agreement_end waits for
- * it. */
+/* agreement_begin is like agree, but works in the background while time passes. agreement_end waits
+ * for the result. */
 struct agreement *agreement_begin(const struct command *command, int servers);
 int agreement_end(struct agreement *a);
 
-/* wait_committed waits until so many servers have applied an entry, half a minute at most.
- * Returns: its command; NULL if a server has got beyond `term` meanwhile (0: any may). */
+/* wait_committed waits up to half a minute until `servers` servers have applied an entry.
+ * Returns: the entry's command; NULL if a server's term exceeds `term` meanwhile (0: no limit). */
 const struct command *wait_committed(int index, int servers, int term);
 
-/* start gives a command to a server that is up. See raft_start(). */
+/* start submits a command to a server that is up. See raft_start(). */
 bool start(int id, const struct command *command, int *index, int *term);
 
-/* command makes one that is `value`; any_command one that is no other. */
+/* command makes a command with this value. any_command makes one with a new, unique value. */
 const struct command *command(long value);
 const struct command *any_command(void);
 
-/* any gives a number from 0 to n - 1. */
+/* any returns a random number from 0 to n - 1. */
 int any(int n);
 
-/* after counts servers in a ring: after(id, 1) is the next. */
+/* after returns the server n places after id, in a ring: after(id, 1) is the next server. */
 int after(int id, int n);
 
 #endif

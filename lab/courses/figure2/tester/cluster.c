@@ -106,11 +106,11 @@ void apply_command(struct apply_ch *apply_ch, int index, const struct command *c
 	record_apply(s, index, command);
 	if (index != apply_ch->last_applied + 1)
 		fail("server %d applies entry %d after entry %d",
-			"服务器 %1$d 在第 %3$d 项之后应用了第 %2$d 项", s->id, index,
+			"服务器 %1$d 在条目 %3$d 之后应用了条目 %2$d", s->id, index,
 			apply_ch->last_applied);
 	if (!command)
 		fail("server %d applies entry %d without a command",
-			"服务器 %d 应用的第 %d 项没有命令", s->id, index);
+			"服务器 %d 应用的条目 %d 没有命令", s->id, index);
 	safety_apply(s, index, command);
 	apply_ch->last_applied = index;
 	if (s->cluster->is.application)
@@ -125,39 +125,39 @@ void apply_snapshot(struct apply_ch *apply_ch, int index, int term, const struct
 
 	(void)term;
 	if (!snapshot)
-		fail("server %d applies no snapshot, but NULL", "服务器 %d 应用的快照为 NULL",
+		fail("server %d applies a snapshot that is NULL", "服务器 %d 应用的快照为 NULL",
 			s->id);
 	if (snapshot->index != index)
-		fail("server %d applies the snapshot of entry %d as that of entry %d",
-			"服务器 %d 把第 %d 项的快照当作第 %d 项的快照应用", s->id, snapshot->index,
+		fail("server %d applies the snapshot of entry %d with index %d",
+			"服务器 %d 应用条目 %d 的快照时，给出的索引却是 %d", s->id, snapshot->index,
 			index);
 	if (index < apply_ch->last_applied)
 		fail("server %d goes back: it applies the snapshot of entry %d after entry %d",
-			"服务器 %1$d 后退：已应用到第 %3$d 项，却又应用第 %2$d 项的快照", s->id,
+			"服务器 %1$d 后退：已应用到条目 %3$d，却又应用条目 %2$d 的快照", s->id,
 			index, apply_ch->last_applied);
 	apply_ch->last_applied = apply_ch->last_snapshot = index;
 	if (s->cluster->is.application)
 		s->cluster->is.application->restore(s, snapshot);
 }
 
-/* snapshot_after gives the state that all services have after an entry. It says no more than which
- * entry that is, so it is the same in all clusters. */
+/* snapshot_after returns the state of a service after an entry. That state holds only the entry's
+ * index, so all clusters can share it. */
 static const struct snapshot *snapshot_after(int index)
 {
 	static struct snapshot *made[1 << 10];
 	int i = index / SNAPSHOT_INTERVAL;
 
 	if (i >= (int)(sizeof(made) / sizeof(*made)))
-		fail("there are %d entries, more than a test makes", "已有 %d 项，多于测试所产生的",
-			index);
+		fail("the log has %d entries, more than any test submits",
+			"日志有 %d 个条目，超过了任何测试提交的数量", index);
 	if (!made[i])
 		made[i] = raft_calloc(1, sizeof(**made));
 	made[i]->index = index;
 	return made[i];
 }
 
-/* make_snapshot does what the service would do in a thread of its own: soon after it has applied
- * entry 9, 19, 29, ... it says that it has all up to there in a snapshot. */
+/* make_snapshot does the work of a service's background thread. Soon after the service has applied
+ * entry 9, 19, 29, ..., it passes a snapshot of that entry to raft_snapshot(). */
 static void make_snapshot(struct server *s)
 {
 	int next = (s->service.last_snapshot + 1) / SNAPSHOT_INTERVAL * SNAPSHOT_INTERVAL +
@@ -168,7 +168,7 @@ static void make_snapshot(struct server *s)
 	s->service.last_snapshot = next;
 	server_enter(s, "raft_snapshot");
 	raft_snapshot(s->raft, next, snapshot_after(next));
-	server_leave(s); /* which makes the one after it */
+	server_leave(s); /* this makes the next snapshot, if it is due */
 }
 
 const struct command *command_new(long value, int size)
@@ -181,8 +181,7 @@ const struct command *command_new(long value, int size)
 
 /* ---- Servers ---- */
 
-/* All servers tick at the same moments: so it happens often enough that two of them stand for
- * election at once. */
+/* All servers tick at the same moments, so that two of them often start an election together. */
 static void tick(void *server)
 {
 	struct server *s = server;
@@ -307,12 +306,12 @@ void cluster_has_spoken(struct server *s)
 		clock_plan(0, restart, s);
 }
 
-/* ---- Chance ---- */
+/* ---- Random numbers ---- */
 
 int random_between(int low, int high)
 {
 	if (high < low)
-		fail("random_between(%d, %d): there is no such number",
-			"random_between(%d, %d)：没有这样的数", low, high);
+		fail("random_between(%d, %d): low is greater than high",
+			"random_between(%d, %d)：low 大于 high", low, high);
 	return low + (int)chance_below(CHANCE_RAFT, (long)high - low + 1);
 }

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A cluster: servers with their disks, each with a student's raft in it and a service on top, which
- * applies what is committed and checks that all apply the same.
+ * A cluster of servers. Each server has a disk, runs the student's Raft, and has a service on top.
+ * The service applies committed entries, and checks that all servers apply the same commands.
  *
- * A process may have several. They live in one logical time, draw from the same chance (clock.h),
- * and have nothing else in common.
+ * A process may have several clusters. They share only logical time and random numbers (clock.h).
  *
- * Lives and links are those of raft/simulation/network.h. Its letters are calls here, each of which
- * has an answer that comes later, or never (network.h).
+ * raft/simulation/network.h simulates the restarts and the links. Its messages are calls here. The
+ * answer to a call arrives later, or never (network.h).
  */
 #ifndef FIGURE2_CLUSTER_H
 #define FIGURE2_CLUSTER_H
@@ -21,27 +20,27 @@
 
 struct command {
 	long value;
-	int size; /* in bytes, as far as calls and logs are measured */
+	int size; /* in bytes; used to measure calls and logs */
 
-	/* Of an application's command: */
+	/* Only in an application's command: */
 	const void *bytes;
-	char label[24]; /* as it stands in the timeline's logs */
-	void *from;     /* whose it is */
+	char label[24]; /* its text in the timeline's logs */
+	void *from;     /* its sender */
 };
 
 struct snapshot {
-	int index; /* it is the service's state after this entry */
+	int index; /* the snapshot holds the service's state after this entry */
 
-	/* Of an application's snapshot: */
+	/* Only in an application's snapshot: */
 	const void *bytes;
 	int size;
 };
 
 struct persister {
 	struct persistent_state state;
-	struct entry *log; /* what state.log points to */
+	struct entry *log; /* the array that state.log points to */
 	int log_room;
-	bool changed; /* since record.c looked last */
+	bool changed; /* since record.c last checked */
 };
 
 struct apply_ch {
@@ -51,9 +50,9 @@ struct apply_ch {
 
 struct server;
 
-/* What stands on Raft, if that is more than the checks: another course's. Its functions are called
- * where the servers' are; apply and restore within one of a student's raft, so they only take note.
- */
+/* The service that another course runs on Raft, in addition to the checks. Its functions are called
+ * at the same points as the server's. apply and restore run inside a function of the student's
+ * Raft, so they must only record the event. */
 struct application {
 	void (*start)(struct server *s);
 	void (*stop)(struct server *s);
@@ -63,34 +62,34 @@ struct application {
 };
 
 struct server {
-	struct peers peers; /* the first member: who has this has the server */
+	struct peers peers; /* must be first: its address is also the server's */
 	int id;
 	struct cluster *cluster;
 	struct raft_host *host; /* in the cluster's net */
 	struct raft *raft;      /* NULL: it is down */
 	struct persister disk;
 	struct apply_ch service;
-	struct replica *replica; /* an application's */
+	struct replica *replica; /* belongs to the application */
 
-	/* What is known of it while the run is recorded. */
-	struct persister before; /* its disk, before the function that runs now */
+	/* Used only while the run is recorded. */
+	struct persister before; /* the disk before the current function began */
 	struct conduct *conduct; /* referee.c */
 	struct commits *commits; /* commits.c */
 };
 
-/* What kind of cluster it is: that of a test, for instance. */
+/* The configuration of a cluster. Each test has one. */
 struct setting {
 	int servers; /* MOST_SERVERS at most */
 	bool unreliable;
-	bool saves;        /* servers have to save what they know: from 3C on */
-	bool snapshots;    /* services make one every SNAPSHOT_INTERVAL entries */
-	bool without_raft; /* the application is all that its servers have */
+	bool saves;        /* servers must persist their state: from 3C on */
+	bool snapshots;    /* services make a snapshot every SNAPSHOT_INTERVAL entries */
+	bool without_raft; /* the servers run only the application */
 	const struct application *application; /* NULL: none */
-	int most_log_bytes;                    /* for that; 0: make no snapshots */
-	int number;                            /* the application's for the cluster */
+	int most_log_bytes;                    /* for the application; 0: make no snapshots */
+	int number;                            /* the application's number for the cluster */
 };
 
-/* As struct test wants it: SERVERS(3, .saves = true). */
+/* SERVERS makes the setting for a struct test: SERVERS(3, .saves = true). */
 #define SERVERS(...)                                                                               \
 	&(const struct setting)                                                                    \
 	{                                                                                          \
@@ -110,21 +109,21 @@ struct cluster {
 	long calls; /* so far */
 	long bytes; /* in calls and answers */
 
-	struct safety *safety; /* what is known of it: safety.c */
+	struct safety *safety; /* the state of the checks in safety.c */
 	struct record *record; /* NULL: the run is not recorded */
 	struct cluster *next;
 };
 
-/* All of this process, the latest first. */
+/* All clusters of this process, the newest first. */
 extern struct cluster *clusters;
 
 #define TICK (10 * MS)
 #define SNAPSHOT_INTERVAL 10
 
-/* cluster_new starts a cluster, whose servers are all connected. */
+/* cluster_new starts a cluster. All of its servers are connected. */
 struct cluster *cluster_new(const struct setting *setting);
 
-/* cluster_divide: server id is on side[id] now, and reaches only those on the same. */
+/* cluster_divide partitions the network. Server id reaches only servers with the same side[id]. */
 void cluster_divide(struct cluster *c, const int side[]);
 
 void server_connect(struct server *s, bool connected);
@@ -133,21 +132,21 @@ bool server_takes_part(const struct server *s); /* it is up and connected */
 void server_crash(struct server *s);
 void server_restart(struct server *s);
 
-/* cluster_has_spoken: a server has given a vote, or won an election. In a shaky cluster it may
- * crash right after that, and come back at once: what it has said must hold all the same. */
+/* cluster_has_spoken reports that a server has granted a vote or won an election. In a shaky
+ * cluster, the server may then crash and restart at once. It must still remember its vote. */
 void cluster_has_spoken(struct server *s);
 
-/* command_new makes a command, which lives as long as the test. */
+/* command_new makes a command that stays valid until the test ends. */
 const struct command *command_new(long value, int size);
 
 /* ---- The student's functions ---- */
 
-/* These stand around each call of a function of the student's. */
+/* Call these before and after each call to the student's code. */
 void server_enter(struct server *s, const char *function);
 void server_leave(struct server *s);
 void client_enter(struct cluster *c, int client, const char *function);
 
-/* A function of a server's, for WITHIN(). */
+/* function_of describes a function of a server, for WITHIN(). */
 struct running function_of(struct server *s, const char *function);
 
 bool server_get_state(struct server *s, int *term);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Several clusters in one process, with the solution in all of them: build/figure2_test
+ * Tests several clusters in one process. All of them run the solution: build/figure2_test
  */
 #include "checks.h"
 #include "lab/tester/play.h"
@@ -15,8 +15,8 @@ static struct cluster *begin_another(int servers)
 	return cluster_new(SERVERS(servers, .saves = true));
 }
 
-/* Each cluster has an entry 1 of its own. One is split so that nobody has a majority; the other one
- * goes on, and keeps its leader. */
+/* Each cluster has its own entry 1. One cluster is split so that no side has a majority. The other
+ * cluster continues, and keeps its leader. */
 static void one_is_split(void)
 {
 	struct cluster *split = cluster, *whole = begin_another(5);
@@ -50,7 +50,7 @@ static void one_is_split(void)
 	agreement_end(late);
 }
 
-/* The first cluster has no trouble, the second one has. */
+/* The first cluster works, and the second cluster fails. */
 static void other_fails(void)
 {
 	agree(command(100), 3);
@@ -74,7 +74,7 @@ static void expect(bool holds, const char *what, const struct verdict *v)
 	failed++;
 }
 
-/* has tells whether a word stands in a file. */
+/* has reports whether a file contains a word. */
 static bool has(const char *path, const char *word)
 {
 	static char text[1 << 24];

@@ -7,23 +7,23 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What one server knows. */
+/* The knowledge of one server. */
 struct commits {
-	int committed; /* up to here */
-	int applied;   /* in this life, one by one: so its commit index was there */
+	int committed; /* entries up to this index are committed */
+	int applied;   /* since the restart; its commit index was at least this high */
 
-	/* What it has heard from the leader of the term. */
+	/* Received from the leader of this term. */
 	int term;
 	int leader_commit;
-	int matched; /* how far its log is known to be the leader's */
+	int matched; /* its log is known to match the leader's up to here */
 
 	/* While it leads a term. */
 	int leads_in;
-	int terms;                       /* it has led so many */
-	int told[MOST_SERVERS + 1];      /* how far a follower has said yes */
-	bool answered[MOST_SERVERS + 1]; /* at all */
-	bool refused[MOST_SERVERS + 1];  /* since it has said yes */
-	int first_own, last_sent; /* of the entries that it has sent: the first of its term */
+	int terms;                       /* the number of terms that it has led */
+	int told[MOST_SERVERS + 1];      /* the last index that a follower acknowledged */
+	bool answered[MOST_SERVERS + 1]; /* the follower has answered at least once */
+	bool refused[MOST_SERVERS + 1];  /* the follower's latest answer was a refusal */
+	int first_own, last_sent;        /* entries sent: the first of its own term, and the last */
 };
 
 static int max(int a, int b)
@@ -36,19 +36,19 @@ static int min(int a, int b)
 	return a < b ? a : b;
 }
 
-/* ---- What a leader is told ---- */
+/* ---- Answers that a leader receives ---- */
 
-/* holders counts the servers that have an entry, by what they have told a leader. */
+/* holders counts the leader and the followers that have acknowledged an entry. */
 static int holders(const struct server *s, int index)
 {
 	int count = 1;
 
 	for (int id = 1; id <= s->cluster->count; id++)
-		count += s->commits->told[id] >= index; /* the leader has told itself nothing */
+		count += s->commits->told[id] >= index; /* told[] is 0 for the leader itself */
 	return count;
 }
 
-/* on_majority gives the last entry that a majority has said to have. */
+/* on_majority returns the last index that a majority has acknowledged. */
 static int on_majority(const struct server *s)
 {
 	const int *told = s->commits->told;
@@ -67,7 +67,7 @@ void commits_start(struct server *s)
 	s->commits->committed = s->disk.state.last_included_index;
 }
 
-/* leader gives what is known of one; nothing of what it was told in another term. */
+/* leader returns the knowledge of a leader. It clears the answers of earlier terms. */
 static struct commits *leader(const struct server *s, int term)
 {
 	struct commits *k = s->commits;
@@ -96,7 +96,7 @@ void commits_answer(const struct server *s, const struct call *call, int term)
 		if (!k->refused[peer])
 			*told = max(*told, append->prev_log_index + append->n_entries);
 	}
-	/* What is in a snapshot is committed, so it stays where it is: an old answer is as good. */
+	/* Entries in a snapshot are committed and never removed, so an old answer also counts. */
 	if (call->kind == INSTALL_SNAPSHOT && call->reply.install_snapshot.term <= install->term)
 		*told = max(*told, install->last_included_index);
 
@@ -105,7 +105,7 @@ void commits_answer(const struct server *s, const struct call *call, int term)
 		k->committed = max(k->committed, majority);
 }
 
-/* ---- What a follower is told ---- */
+/* ---- Calls that a follower receives ---- */
 
 static struct commits after(const struct commits *k, const struct append_entries_args *args)
 {
@@ -149,10 +149,10 @@ int commits_known(const struct server *s, const struct call *call)
 	return then.committed;
 }
 
-/* ---- Judging a leader ---- */
+/* ---- Checking a leader ---- */
 
-/* must_have_miscounted: a leader that commits an entry too early may also believe of a follower
- * that it has the entry; but not if there was nothing to mislead it. */
+/* A leader that commits too early has either miscounted, or believes wrongly that a follower has
+ * the entry. must_have_miscounted reports whether nothing could have caused that belief. */
 static bool must_have_miscounted(const struct server *s, int index)
 {
 	const struct commits *k = s->commits;
@@ -173,37 +173,41 @@ static void judge_too_early(const struct server *s, int index, int term, const s
 
 	if (miscounts || !answer || answer->kind != APPEND_ENTRIES)
 		breaks(miscounts ? LEADERS_4 : LEADERS_3_4,
-			"Server %d, leader of term %d, takes entry %d for committed, which %d of %d "
-			"servers have said in this term to have.",
-			"任期 %2$d 的 leader 服务器 %1$d 认为第 %3$d 项已提交，而 %5$d 个服务器中只有 "
-			"%4$d 个在本任期确认拥有它。",
+			"Server %d, leader of term %d, treats entry %d as committed. Only %d of "
+			"%d servers have acknowledged that entry in this term.",
+			"服务器 %1$d（任期 %2$d 的领导者）把条目 %3$d 视为已提交，"
+			"但 %5$d 个服务器中只有 %4$d 个在本任期确认了该条目。",
 			s->id, term, index, holders(s, index), s->cluster->count);
 	else if (args->term != term)
 		breaks(LEADERS_3_4,
-			"Server %d, leader of term %d, commits entry %d when server %d answers a call of "
-			"term %d. %d of %d servers have said in this term to have it.",
-			"服务器 %4$d 对任期 %5$d 的调用的应答到达时，任期 %2$d 的 leader 服务器 %1$d "
-			"提交了第 %3$d 项。%7$d 个服务器中只有 %6$d 个在本任期确认拥有它。",
+			"Server %d, leader of term %d, commits entry %d when server %d answers a "
+			"call of term %d. Only %d of %d servers have acknowledged that entry in "
+			"this term.",
+			"服务器 %1$d（任期 %2$d 的领导者）收到服务器 %4$d "
+			"对任期 %5$d 的调用的应答后，"
+			"提交了条目 %3$d。%7$d 个服务器中只有 %6$d 个在本任期确认了该条目。",
 			s->id, term, index, answer->to->id, args->term, holders(s, index),
 			s->cluster->count);
 	else
 		breaks(LEADERS_3_4,
-			"Server %d, leader of term %d, commits entry %d when server %d has said that it has "
-			"those up to %d. %d of %d servers have said in this term to have entry %d.",
-			"服务器 %4$d 确认拥有至第 %5$d 项时，任期 %2$d 的 leader 服务器 %1$d "
-			"提交了第 %3$d 项。%7$d 个服务器中只有 %6$d 个在本任期确认拥有第 %8$d 项。",
+			"Server %d, leader of term %d, commits entry %d when server %d has "
+			"acknowledged entries up to %d. Only %d of %d servers have acknowledged "
+			"entry %d in this term.",
+			"服务器 %4$d 确认到条目 %5$d 时，"
+			"服务器 %1$d（任期 %2$d 的领导者）提交了条目 %3$d。"
+			"%7$d 个服务器中只有 %6$d 个在本任期确认了条目 %8$d。",
 			s->id, term, index, answer->to->id, k->told[answer->to->id],
 			holders(s, index), s->cluster->count, index);
 }
 
-/* judge_old_entry: a majority has it, and that is not enough (Figure 8). */
+/* judge_old_entry reports a commit of an old entry. A majority is not enough (Figure 8). */
 static void judge_old_entry(const struct server *s, int index, int term)
 {
 	breaks(LEADERS_4,
-		"Server %d, leader of term %d, commits entry %d of an earlier term, and no majority has "
-		"one of its own term behind it.",
-		"任期 %2$d 的 leader 服务器 %1$d 提交了更早任期的第 %3$d "
-		"项，而其后没有被多数派拥有的本任期日志项。",
+		"Server %d, leader of term %d, commits entry %d of an earlier term, before a "
+		"majority has any entry of the current term.",
+		"服务器 %d（任期 %d 的领导者）提交了更早任期的条目 %d，"
+		"但本任期还没有条目复制到过半数服务器。",
 		s->id, term, index);
 }
 
@@ -215,10 +219,9 @@ void commits_call(const struct server *s, const struct call *call)
 
 	if (args->leader_commit < k->applied)
 		breaks(LEADER_COMMIT,
-			"Server %d has applied the entries up to %d, and its calls as leader say that those "
-			"up to %d are committed.",
-			"服务器 %d 已应用至第 %d 项，而它作为 leader 的调用却说只提交到第 %d 项。",
-			s->id, k->applied, args->leader_commit);
+			"Server %d has applied entries up to %d, but sends leaderCommit %d.",
+			"服务器 %d 已应用到条目 %d，发出的 leaderCommit 却是 %d。", s->id,
+			k->applied, args->leader_commit);
 	if (args->leader_commit > k->committed && args->leader_commit > on_majority(s))
 		judge_too_early(s, args->leader_commit, args->term, NULL);
 	else if (args->leader_commit > k->committed)
@@ -226,9 +229,9 @@ void commits_call(const struct server *s, const struct call *call)
 
 	if (args->n_entries > 0 && first <= k->told[peer] && !k->refused[peer])
 		breaks(LEADERS_3,
-			"Server %d sends server %d the entries from %d on, though that has said to have "
-			"those up to %d.",
-			"服务器 %d 向服务器 %d 发送从第 %d 项起的日志项，而后者已确认拥有至第 %d 项。",
+			"Server %d sends server %d the entries from %d on, but that follower has "
+			"already acknowledged entries up to %d.",
+			"服务器 %d 向服务器 %d 发送从 %d 开始的条目，但后者已确认到条目 %d。",
 			s->id, peer, first, k->told[peer]);
 
 	for (int i = args->n_entries - 1; i >= 0 && args->entries[i].term == args->term; i--)
@@ -245,18 +248,18 @@ void commits_snapshot(const struct server *s, const struct call *call)
 
 	if (args->last_included_index <= k->told[peer] && !k->refused[peer])
 		breaks(LEADERS_3,
-			"Server %d sends server %d a snapshot of entry %d, though that has said to have the "
-			"entries up to %d.",
-			"服务器 %d 向服务器 %d 发送第 %d 项的快照，而后者已确认拥有至第 %d 项。",
-			s->id, peer, args->last_included_index, k->told[peer]);
+			"Server %d sends server %d a snapshot of entry %d, but that follower has "
+			"already acknowledged entries up to %d.",
+			"服务器 %d 向服务器 %d 发送条目 %d 的快照，但后者已确认到条目 %d。", s->id,
+			peer, args->last_included_index, k->told[peer]);
 }
 
 void commits_apply(const struct server *s, int index, int term, const struct call *answer)
 {
 	const struct commits *k = leader(s, term);
 
-	/* If there are entries of its own term, it may be that it is about to commit one of them,
-	 * with those before it. */
+	/* If the leader has entries of its own term, it may be about to commit one of them,
+	 * together with the entries before it. */
 	if (index > on_majority(s))
 		judge_too_early(s, index, term, answer);
 	else if (!k->first_own)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What figure2.c does not have yet. */
+/* Placeholders for the functions that figure2.c does not have yet. */
 #include "../figure2.h"
 #include "lab/tester/missing.h"
 

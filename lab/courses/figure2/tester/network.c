@@ -9,22 +9,22 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LOST 100           /* of a thousand */
+#define LOST 100           /* per thousand */
 #define SHORT_DELAY 27     /* ms */
-#define LATE_ANSWERS 667   /* of a thousand, with long reordering */
-#define LATE_CALLS 100     /* the same */
-#define FEW_LATE_CALLS 50  /* in other unreliable networks */
+#define LATE_ANSWERS 667   /* per thousand, with long reordering */
+#define LATE_CALLS 100     /* per thousand, with long reordering */
+#define FEW_LATE_CALLS 50  /* per thousand, in other unreliable networks */
 #define LATE_AT_LEAST 200  /* ms */
 #define LATE_AT_MOST 2000L /* ms more */
 
-/* So many in one test are no way to agree on anything. */
+/* A test that makes more calls than this fails. */
 #define MOST_CALLS 300000L
 
 #define HEADER 16 /* bytes */
-/* Arguments that have a pointer take as many bytes wherever this runs. */
+/* A pointer counts as 8 bytes, so that sizes are the same on all machines. */
 #define WITH_POINTER(args) ((long)sizeof(*(args)) - (long)sizeof(void *) + 8)
 
-/* network_delay is the time that everything takes. */
+/* network_delay returns the normal delay of a message. */
 static long network_delay(const struct cluster *c)
 {
 	long slow = c->is.unreliable ? chance_below(CHANCE_NETWORK, SHORT_DELAY) * MS : 0;
@@ -32,7 +32,7 @@ static long network_delay(const struct cluster *c)
 	return slow + MS / 10 + chance_below(CHANCE_NETWORK, MS / 2);
 }
 
-/* late gives by how much it comes too late: in most cases 0. */
+/* late returns the extra delay of a message, which is usually 0. */
 static long late(long of_a_thousand)
 {
 	if (of_a_thousand == 0 || !chance_permille(CHANCE_NETWORK, of_a_thousand))
@@ -54,7 +54,8 @@ bool network_loses(const struct cluster *c)
 	return c->is.unreliable && chance_permille(CHANCE_NETWORK, LOST);
 }
 
-/* is_lost decides whether a call or its answer is lost when it leaves. If so, the call ends. */
+/* is_lost decides whether a call or its answer is lost when it is sent. If so, it frees the
+ * call. */
 static bool is_lost(struct call *call, int message, struct server *from, struct server *to)
 {
 	enum raft_route route = raft_network_route(&from->cluster->net, from->id, to->id);
@@ -73,7 +74,7 @@ void network_deliver(struct server *s)
 		raft_network_resend(&s->cluster->net, s->id, network_delay(s->cluster));
 }
 
-/* ---- The answer's way back ---- */
+/* ---- Answers ---- */
 
 static void take_answer(struct call *call)
 {
@@ -116,7 +117,7 @@ static void answer_arrives(void *what, bool lost)
 	free(call);
 }
 
-/* ---- The call's way ---- */
+/* ---- Calls ---- */
 
 static void handle(struct call *call)
 {
@@ -168,8 +169,9 @@ static void send(struct call *call, long bytes)
 
 	c->bytes += bytes;
 	if (++c->calls > MOST_CALLS)
-		fail("the servers have made %ld calls, and go on: do answers cause calls without end?",
-			"服务器已发出 %ld 次调用，仍未停止：是否有应答不断引发新的调用？",
+		fail("the servers have made %ld calls and don't stop: does each answer cause "
+		     "a new call?",
+			"服务器已发出 %ld 次调用，仍未停止：是否每个应答都引发新的调用？",
 			MOST_CALLS);
 	call->message = record_call(call);
 	if (!is_lost(call, call->message, call->from, call->to))
@@ -187,7 +189,7 @@ void network_give(struct call *call)
 	record_loss(call, call->answer, "lost");
 }
 
-/* ---- What the students' code calls ---- */
+/* ---- Functions that the student's code calls ---- */
 
 static struct call *new_call(struct peers *peers, int peer, enum call_kind kind, int entries)
 {
@@ -197,11 +199,12 @@ static struct call *new_call(struct peers *peers, int peer, enum call_kind kind,
 	struct call *call;
 
 	if (peer < 1 || peer > peers->count || peer == from->id)
-		fail("server %d uses %s() with peer %d: the others are 1 to %d",
-			"服务器 %1$d 以 peer %3$d 调用 %2$s()：其他服务器的编号为 1 到 %4$d",
+		fail("server %d calls %s() with peer %d: peer must be another server from 1 "
+		     "to %d",
+			"服务器 %d 调用 %s() 时 peer 为 %d：peer 必须是 1 到 %d 中的另一个服务器",
 			from->id, name[kind], peer, peers->count);
 	if (entries < 0)
-		fail("server %d uses %s() with n_entries %d",
+		fail("server %d calls %s() with n_entries %d",
 			"服务器 %d 调用 %s() 时 n_entries 为 %d", from->id, name[kind], entries);
 	call = raft_calloc(1, sizeof(*call) + (size_t)entries * sizeof(struct entry));
 	call->kind = kind;

@@ -9,11 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Of the function that is about to run, or runs: the message that it takes, the command that it is
- * given; -1: none. */
+/* The message and the command that the current or next function handles; -1: none. */
 static int arriving = -1, submitting = -1;
 
-/* Where a rule was broken first; NULL: nowhere yet. */
+/* The cluster and the event that first broke a rule; NULL: none yet. */
 static const struct cluster *broken_at;
 static int broken_in;
 
@@ -137,8 +136,8 @@ void record_enter(struct server *s)
 	referee_enter(s);
 }
 
-/* has_happened tells whether there is anything to be seen of a tick, or of a command that was
- * refused. */
+/* has_happened reports whether an event is worth recording. A tick or a refused command often has
+ * no visible effect. */
 static bool has_happened(const struct record *record)
 {
 	const struct event *e = &record->now;
@@ -151,7 +150,7 @@ static bool has_happened(const struct record *record)
 	       memcmp(&e->view, &seen(e->server)->view, sizeof(e->view)) != 0;
 }
 
-/* note_applied ends the wishes for what was applied behind this index. */
+/* note_applied completes the requests whose commands were applied after index `before`. */
 static void note_applied(const struct cluster *c, int before)
 {
 	const struct record *record = c->record;
@@ -348,7 +347,7 @@ void record_loss(const struct call *call, int message, const char *why)
 	m->lost = why;
 }
 
-/* ---- Words ---- */
+/* ---- Notes ---- */
 
 static char *make_text(const char *format, va_list ap)
 {
@@ -400,6 +399,6 @@ bool record_show(const struct timeline *page, FILE *out)
 	else if (verdict->rule)
 		broken_in = record_now(c->record);
 	if (c->record->now.server)
-		end(c->record); /* the function has not come to its end */
+		end(c->record); /* the function has not returned */
 	return timeline_run(page, c, broken_in, out);
 }

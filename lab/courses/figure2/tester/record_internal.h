@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the record consists of, for its files: record.c notes what happens, timeline.c writes it as
- * JSON (lab/timeline/format.md).
+ * The data structures of the record. record.c fills them, and timeline.c writes them as JSON
+ * (lab/timeline/format.md).
  */
 #ifndef FIGURE2_RECORD_INTERNAL_H
 #define FIGURE2_RECORD_INTERNAL_H
@@ -21,7 +21,7 @@
 	((list).v = raft_grow((list).v, &(list).cap, (list).len + 1, sizeof(*(list).v)),           \
 		(list).v[(list).len++] = __VA_ARGS__)
 
-/* What can be seen of a server from outside. */
+/* The state of a server that is visible from outside. */
 struct view {
 	char role; /* as in format.md */
 	int term, vote, lead, applied;
@@ -29,39 +29,39 @@ struct view {
 };
 
 struct note {
-	int line; /* in figure2.c; 0: the tester says it */
+	int line; /* in figure2.c; 0: the tester wrote the note */
 	char *text;
 };
 
-/* What happens at a server. */
+/* One event at a server. */
 struct event {
-	const struct server *server; /* NULL: nothing does now */
+	const struct server *server; /* NULL: no event is in progress */
 	const char *kind;            /* as in format.md */
-	const char *function;        /* of the student's; NULL: none */
+	const char *function;        /* the student's function; NULL: none */
 	int message, wish;           /* -1: none */
 	int peer;                    /* 0: none */
-	struct view view;            /* after it */
-	int log_from;                /* from there on the log has changed; 0: it has not */
+	struct view view;            /* after the event */
+	int log_from;                /* the first index that changed; 0: none */
 };
 
 struct message {
 	enum call_kind kind;
 	bool is_answer;
 	int from, to, term;
-	long sent, arrived;      /* -1: it is on its way */
-	const char *lost;        /* why; NULL: it is not */
+	long sent, arrived;      /* -1: still in transit */
+	const char *lost;        /* the reason; NULL: not lost */
 	int sent_in, arrived_in; /* events; -1: none */
 	int index, log_term, commit, entries, hint;
 	bool refused;
 };
 
 struct wish {
-	const struct command *command;    /* NULL: that of an application's client */
+	const struct command *command;    /* NULL: a request of an application's client */
 	int server, asked_in, applied_in; /* -1: not yet */
 	struct client_wish of;
 };
 
-/* JSON that grows while the run goes on. */
+/* JSON text that grows during the run. */
 struct stream {
 	struct json json;
 	char *text;
@@ -70,28 +70,29 @@ struct stream {
 
 struct record {
 	struct event now;
-	LIST(struct note) notes; /* of that */
+	LIST(struct note) notes; /* the notes of the current event */
 	struct stream events, story[2];
 	int n_events;
 	LIST(struct message) messages;
 	LIST(struct wish) wishes;
-	struct seen { /* what was known of a server before */
+	struct seen { /* the last known state of a server */
 		struct view view;
-		int asked_in; /* the term in which it asked for votes last */
+		int asked_in; /* the last term in which it asked for votes */
 		int heard_in, heard_from;
 	} seen[MOST_SERVERS + 1]; /* by id */
 };
 
-/* record_now gives the number of the event that happens now, or was the last one. */
+/* record_now returns the number of the current event, or else of the last event. */
 int record_now(const struct record *record);
 
-/* timeline_event writes what happens now. */
+/* timeline_event writes the current event. */
 void timeline_event(struct record *record);
 
 /* timeline_story writes a line of the story in one language. */
 void timeline_story(struct record *record, int language, const char *text);
 
-/* timeline_run writes all there is, unless that is too much. broken_in: the event in which a rule was broken first. */
+/* timeline_run writes the whole run, unless it has too many messages. broken_in is the first event
+ * that broke a rule. */
 bool timeline_run(const struct timeline *page, const struct cluster *c, int broken_in, FILE *out);
 
 #endif

@@ -10,52 +10,52 @@
 #include <limits.h>
 #include <string.h>
 
-/* ---- What is known of a server ---- */
+/* ---- The state of a server ---- */
 
 struct conduct {
-	/* Before the function that runs now. */
+	/* Before the current function began. */
 	bool is_up, leads;
 	int term, snapshot;
 
-	int met; /* the highest term that it has started with, or entered when it heard of it */
+	int met; /* the highest term that it started with, or entered because of a message */
 
-	/* By what it has said. */
+	/* Its latest vote, as its messages show. */
 	int voted_in, voted_for;
 	unsigned voted_life;
 
 	/* Its election timer. */
-	long begun;         /* when it came to life, or stood for election last */
+	long begun;         /* when it started, or last started an election */
 	long patient_since; /* when it had to restart the timer; 0: never */
 
-	/* The leader that it has heard last. It may note that as the one that it has voted for: who
-	 * leads already gains nothing by it. */
+	/* The leader that called it last. The server may store that leader as its vote. This is
+	 * harmless, because the leader has already won. */
 	int heard_from, heard_in;
 	long heard;
 	bool stood; /* it was a candidate in that term */
 
 	/* As leader. */
 	long leads_since;
-	int calls_in;                  /* a term */
-	long called[MOST_SERVERS + 1]; /* when it called them last in that; 0: never */
+	int calls_in;                  /* the term of its latest calls */
+	long called[MOST_SERVERS + 1]; /* its last call to each server in that term; 0: none */
 
-	bool saves;     /* it has a log on its disk: the work has come to 3C */
-	bool overruled; /* a leader has told it to remove entries, and it has not saved that yet */
+	bool saves;     /* it has a log on its disk, so the student has reached 3C */
+	bool overruled; /* a leader may have replaced entries, and the server has not saved yet */
 };
 
-/* What the function that runs now is about. */
+/* The call or answer that the current function handles. */
 static const struct call *call;
 static bool is_answer;
 
-/* It has called others as a leader would. */
+/* The current function has sent entries, a heartbeat or a snapshot. */
 static bool calls_as_leader;
 
-/* The first entry that it has sent, and that was not on its disk. */
+/* The first entry that the current function sent before it was on the disk. */
 static struct {
 	int index; /* 0: none */
 	struct entry entry;
 } unsaved;
 
-/* must_save: what is on its disk is what it has. */
+/* must_save reports whether the server's disk must show its current state. */
 static bool must_save(const struct server *s)
 {
 	return s->cluster->is.saves || s->conduct->saves;
@@ -63,10 +63,10 @@ static bool must_save(const struct server *s)
 
 /* ---- Loyalty ---- */
 
-/* A server that leads, or has heard of a leader a moment ago, may pay no attention to others who
- * want to lead (end of section 6 of the paper). Once one has done so all the same, they are not
- * made like that. How long it lasts may be up to chance, so it takes much less than this to prove
- * it. All servers are made of the same code, whatever cluster they belong to. */
+/* A server is "loyal" if it ignores candidates while it leads, or shortly after a call from a
+ * leader (end of section 6 of the paper). If a server does follow a candidate at such a time, the
+ * student's code has no such feature. The period may be random, so note_disloyal() leaves a wide
+ * margin. These variables are global, because the servers of all clusters run the same code. */
 static long may_be_loyal_for = SECOND;
 static bool leaders_may_be_loyal = true;
 
@@ -87,7 +87,7 @@ static void note_disloyal(const struct conduct *k)
 		may_be_loyal_for = proven;
 }
 
-/* ---- Calls that are received ---- */
+/* ---- Calls that a server receives ---- */
 
 static void judge_grant(struct server *s, struct conduct *k, bool up_to_date)
 {
@@ -97,25 +97,27 @@ static void judge_grant(struct server *s, struct conduct *k, bool up_to_date)
 
 	if (args->term < k->term)
 		breaks(REQUEST_VOTE_1,
-			"Server %d is in term %d, and votes for server %d in term %d.",
+			"Server %d is in term %d, but votes for server %d in term %d.",
 			"服务器 %d 处于任期 %d，却投票给服务器 %d（任期 %d）。", s->id, k->term,
 			args->candidate_id, args->term);
 	else if (twice && k->voted_life != s->host->life)
 		breaks(STATE,
-			"Server %d votes for server %d in term %d; before its restart it has voted for server "
-			"%d.",
+			"Server %d votes for server %d in term %d, but it voted for server %d "
+			"before its restart.",
 			"服务器 %1$d 在任期 %3$d 投票给服务器 %2$d，而重启前它已投给服务器 %4$d。",
 			s->id, args->candidate_id, args->term, k->voted_for);
 	else if (twice)
 		breaks(REQUEST_VOTE_2,
-			"Server %d votes for server %d in term %d, after it has voted for server %d.",
+			"Server %d votes for server %d in term %d, "
+			"after it has voted for server %d.",
 			"服务器 %1$d 在任期 %3$d 投票给服务器 %2$d，而它已投给服务器 %4$d。", s->id,
 			args->candidate_id, args->term, k->voted_for);
 	else if (must_save(s) && !up_to_date)
 		breaks(REQUEST_VOTE_2,
-			"Server %d, whose last entry is %d of term %d, votes for server %d, whose last is %d of "
-			"term %d.",
-			"服务器 %d 的最后日志项为 %d（任期 %d），却投票给服务器 %d，其最后日志项为 %d（任期 %d）。",
+			"The last entry of server %d is %d of term %d, but it votes for server "
+			"%d, whose last entry is %d of term %d.",
+			"服务器 %d 的最后一个条目是 %d（任期 %d），却投票给服务器 %d，"
+			"而后者的最后一个条目是 %d（任期 %d）。",
 			s->id, disk_log_last(&s->before.state),
 			disk_log_term(&s->before.state, disk_log_last(&s->before.state)),
 			args->candidate_id, args->last_log_index, args->last_log_term);
@@ -129,7 +131,7 @@ static void judge_vote(struct server *s, struct conduct *k)
 			  (args->last_log_term == last_term &&
 				  args->last_log_index >= disk_log_last(&s->before.state));
 	bool free = k->voted_in < args->term || k->voted_for == args->candidate_id;
-	/* As long as there were no commands, all logs are empty. */
+	/* Before the first command, all logs are empty. */
 	bool knows_log = must_save(s) || s->cluster->record->wishes.len == 0;
 
 	if (call->reply.request_vote.vote_granted) {
@@ -141,13 +143,14 @@ static void judge_vote(struct server *s, struct conduct *k)
 	} else if (args->term >= k->term && free && knows_log && up_to_date && !may_be_loyal(k) &&
 		   k->heard_in != args->term) {
 		breaks(REQUEST_VOTE_2,
-			"Server %d refuses its vote to server %d in term %d, though nothing speaks against it.",
+			"Server %d refuses to vote for server %d in term %d, but has no reason "
+			"to refuse.",
 			"服务器 %1$d 在任期 %3$d 拒绝投票给服务器 %2$d，尽管没有理由拒绝。", s->id,
 			args->candidate_id, args->term);
 	}
 }
 
-/* hears_leader: a call of the leader of the term has come. */
+/* hears_leader notes a call from the leader of the term. */
 static void hears_leader(struct server *s, struct conduct *k, int term)
 {
 	k->heard = k->patient_since = clock_now();
@@ -156,7 +159,7 @@ static void hears_leader(struct server *s, struct conduct *k, int term)
 	k->stood = k->voted_in == term && k->voted_for == s->id;
 }
 
-/* judge_taken: a server has said that it has what was sent. */
+/* judge_taken checks a server that has acknowledged entries. */
 static void judge_taken(struct server *s)
 {
 	const struct append_entries_args *args = &call->args.append_entries;
@@ -173,22 +176,25 @@ static void judge_taken(struct server *s)
 						disk_log_last(now) > disk_log_last(&s->before.state)
 					? APPEND_ENTRIES_4
 					: STATE,
-				"Server %d says that it has entry %d of term %d; its disk does not.",
-				"服务器 %d 声称有第 %d 项（任期 %d），但其磁盘上没有。", s->id,
+				"Server %d acknowledges entry %d of term %d, but that entry is "
+				"not on its disk.",
+				"服务器 %d 确认了条目 %d（任期 %d），但磁盘上没有该条目。", s->id,
 				index, args->entries[i].term);
 	}
 	if (conflict > last_new && disk_log_last(now) < disk_log_last(&s->before.state))
 		breaks(APPEND_ENTRIES_3,
-			"Server %d had entries up to %d, and removes those behind %d; none of them differs from what was "
-			"sent.",
-			"服务器 %d 原有至 %d 的日志项，却删除了 %d 之后的；它们与发来的内容并无冲突。",
+			"Server %d had entries up to %d, and removes all after %d. None of them "
+			"conflicts with the call.",
+			"服务器 %d 的日志原本到条目 %d，它删除了条目 %d 之后的全部条目，"
+			"但这些条目与本次调用并无冲突。",
 			s->id, disk_log_last(&s->before.state), disk_log_last(now));
 	if (conflict <= last_new && conflict <= disk_log_last(&s->before.state) &&
 		disk_log_last(now) > last_new)
 		breaks(APPEND_ENTRIES_3,
-			"Server %d has another entry %d than the leader, and keeps entries up to %d; only those up to %d "
-			"were sent.",
-			"服务器 %d 的第 %d 项与 leader 的不同，却仍保留至 %d 的日志项；leader 只发来至 %d 的。",
+			"Server %d has a conflict with the leader at entry %d, but keeps entries "
+			"up to %d. The call ends at entry %d.",
+			"服务器 %d 的条目 %d 与领导者冲突，却保留了直到 %d 的条目。"
+			"本次调用只到条目 %d。",
 			s->id, conflict, disk_log_last(now), last_new);
 }
 
@@ -201,9 +207,10 @@ static void judge_entries(struct server *s, struct conduct *k)
 	if (args->term < k->term) {
 		if (success)
 			breaks(APPEND_ENTRIES_1,
-				"Server %d is in term %d, and takes entries of a leader of term %d.",
-				"服务器 %d 处于任期 %d，却接受任期 %d 的 leader 的日志项。", s->id,
-				k->term, args->term);
+				"Server %d is in term %d, but accepts entries from a leader of "
+				"term %d.",
+				"服务器 %d 处于任期 %d，却接受了任期 %d 的领导者发来的条目。",
+				s->id, k->term, args->term);
 		return;
 	}
 	hears_leader(s, k, args->term);
@@ -213,16 +220,20 @@ static void judge_entries(struct server *s, struct conduct *k)
 		return;
 	if (success && !matches)
 		breaks(APPEND_ENTRIES_2,
-			"Server %d accepts what is behind entry %d of term %d, which it does not have.",
-			"服务器 %d 接受了第 %d 项（任期 %d）之后的内容，而它没有该项。", s->id,
-			args->prev_log_index, args->prev_log_term);
+			"Server %d accepts a call with prevLogIndex %d and prevLogTerm %d, but "
+			"has no such entry.",
+			"服务器 %d 接受了 prevLogIndex 为 %d、prevLogTerm 为 %d 的调用，"
+			"但它没有该条目。",
+			s->id, args->prev_log_index, args->prev_log_term);
 	else if (success)
 		judge_taken(s);
 	else if (matches && args->prev_log_index >= s->before.state.last_included_index)
 		breaks(APPEND_ENTRIES_2,
-			"Server %d refuses what is behind entry %d of term %d, which it has.",
-			"服务器 %d 拒绝了第 %d 项（任期 %d）之后的内容，而它有该项。", s->id,
-			args->prev_log_index, args->prev_log_term);
+			"Server %d refuses a call with prevLogIndex %d and prevLogTerm %d, but "
+			"it has that entry.",
+			"服务器 %d 拒绝了 prevLogIndex 为 %d、prevLogTerm 为 %d 的调用，"
+			"但它有该条目。",
+			s->id, args->prev_log_index, args->prev_log_term);
 }
 
 static void judge_snapshot(struct server *s, struct conduct *k)
@@ -236,9 +247,10 @@ static void judge_snapshot(struct server *s, struct conduct *k)
 	if (args->term < k->term) {
 		if (is_taken)
 			breaks(INSTALL_SNAPSHOT_1,
-				"Server %d is in term %d, and takes a snapshot of a leader of term %d.",
-				"服务器 %d 处于任期 %d，却接受任期 %d 的 leader 的快照。", s->id,
-				k->term, args->term);
+				"Server %d is in term %d, but accepts a snapshot from a leader "
+				"of term %d.",
+				"服务器 %d 处于任期 %d，却接受了任期 %d 的领导者发来的快照。",
+				s->id, k->term, args->term);
 		return;
 	}
 	hears_leader(s, k, args->term);
@@ -247,27 +259,29 @@ static void judge_snapshot(struct server *s, struct conduct *k)
 	if (!is_taken)
 		return;
 	if (now->last_included_index < args->last_included_index) {
-		breaks(STATE,
-			"Server %d takes the snapshot of entry %d, and its disk does not have it.",
-			"服务器 %d 接受了第 %d 项的快照，而其磁盘上没有。", s->id,
+		breaks(STATE, "Server %d accepts the snapshot of entry %d, but does not save it.",
+			"服务器 %d 接受了条目 %d 的快照，却没有保存。", s->id,
 			args->last_included_index);
 		return;
 	}
 	if (keeps ? disk_log_last(now) < disk_log_last(&s->before.state)
 		  : disk_log_last(now) > now->last_included_index)
 		breaks(INSTALL_SNAPSHOT_7,
-			keeps ? "Server %d had entries up to %d behind the snapshot of entry %d, and ends at %d now."
-			      : "Server %d had entries up to %d that do not belong to the snapshot of entry %d, and "
-				"still has those up to %d.",
-			keeps ? "服务器 %1$d 在快照（第 %3$d 项）之后原有至 %2$d 的日志项，现在只到 %4$d。"
-			      : "服务器 %1$d 原有至 %2$d 的日志项，与快照（第 %3$d 项）不符，却仍保留至 %4$d。",
+			keeps ? "Server %d had entries up to %d that match the snapshot of entry "
+				"%d, but its log now ends at %d."
+			      : "Server %d had entries up to %d that don't match the snapshot of "
+				"entry %d, but it keeps entries up to %d.",
+			keeps ? "服务器 %d 的日志原本到条目 %d，且与条目 %d 的快照匹配，"
+				"现在却只到条目 %d。"
+			      : "服务器 %d 的日志原本到条目 %d，与条目 %d 的快照不匹配，"
+				"却保留了直到 %d 的条目。",
 			s->id, disk_log_last(&s->before.state), args->last_included_index,
 			disk_log_last(now));
 }
 
-/* ---- What is applied ---- */
+/* ---- Applied entries ---- */
 
-/* judge_followers_commit: a follower applies more than the calls of its leader let it. */
+/* judge_followers_commit checks a follower that applies more than its leader's calls allow. */
 static void judge_followers_commit(struct server *s, struct conduct *k, int index)
 {
 	const struct append_entries_args *args = &call->args.append_entries;
@@ -275,24 +289,28 @@ static void judge_followers_commit(struct server *s, struct conduct *k, int inde
 
 	if (args->term < k->term)
 		breaks(APPEND_ENTRIES_1,
-			"Server %d is in term %d, and applies entry %d because of a leader of term %d.",
-			"服务器 %1$d 处于任期 %2$d，却因任期 %4$d 的 leader 应用了第 %3$d 项。",
-			s->id, k->term, index, args->term);
+			"Server %d is in term %d, but applies entry %d after a call from a "
+			"leader of term %d.",
+			"服务器 %1$d 处于任期 %2$d，却因任期 %4$d 的领导者应用了条目 %3$d。", s->id,
+			k->term, index, args->term);
 	else if (must_save(s) &&
 		 !disk_log_has(&s->before.state, args->prev_log_index, args->prev_log_term))
 		breaks(APPEND_ENTRIES_2,
-			"Server %d applies entry %d because of a call with what is behind entry %d of term %d, "
-			"which it does not have.",
-			"服务器 %d 应用了第 %d 项，所依据的调用发来第 %d 项（任期 %d）之后的内容，而它没有该项。",
+			"Server %d applies entry %d after a call with prevLogIndex %d and "
+			"prevLogTerm %d, but has no entry that matches those.",
+			"服务器 %d 应用了条目 %d，"
+			"所依据的调用中 prevLogIndex 为 %d、prevLogTerm 为 %d，"
+			"但它没有与之匹配的条目。",
 			s->id, index, args->prev_log_index, args->prev_log_term);
 	else if (index > commits_known(s, call))
 		breaks(APPEND_ENTRIES_5,
-			"Server %d applies entry %d: leaderCommit is %d, and the last new entry is %d.",
-			"服务器 %d 应用了第 %d 项：leaderCommit 为 %d，最后一个新日志项为 %d。",
+			"Server %d applies entry %d: leaderCommit is %d, "
+			"and the last new entry is %d.",
+			"服务器 %d 应用了条目 %d：leaderCommit 为 %d，最后一个新日志条目为 %d。",
 			s->id, index, args->leader_commit, last_new);
 }
 
-/* judge_what_is_applied: what has just been sent is what stands there now. */
+/* judge_what_is_applied checks that a follower applies the entry that it has just received. */
 static void judge_what_is_applied(struct server *s, int index, const struct command *command)
 {
 	const struct append_entries_args *args = &call->args.append_entries;
@@ -301,8 +319,9 @@ static void judge_what_is_applied(struct server *s, int index, const struct comm
 	if (args->term >= s->conduct->term && i >= 0 && i < args->n_entries &&
 		args->entries[i].command != command)
 		breaks(APPEND_ENTRIES_4,
-			"Server %d applies another entry %d than the one that it has just been sent.",
-			"服务器 %d 应用的第 %d 项，与刚刚发来的该项不同。", s->id, index);
+			"Server %d applies an entry %d that differs from the entry that it has "
+			"just received.",
+			"服务器 %d 应用的条目 %d 与它刚收到的条目不同。", s->id, index);
 }
 
 void referee_apply(struct server *s, int index, const struct command *command)
@@ -310,10 +329,10 @@ void referee_apply(struct server *s, int index, const struct command *command)
 	bool is_sent = call && !is_answer && call->kind == APPEND_ENTRIES;
 	int term;
 
-	/* What comes behind a snapshot may be wrong by that. */
+	/* With snapshots, a gap may have another cause than this rule. */
 	if (index != s->service.last_applied + 1 && !s->cluster->is.snapshots)
 		breaks(ALL_1, "Server %d applies entry %d after entry %d.",
-			"服务器 %1$d 在第 %3$d 项之后应用了第 %2$d 项。", s->id, index,
+			"服务器 %1$d 在条目 %3$d 之后应用了条目 %2$d。", s->id, index,
 			s->service.last_applied);
 	if (index > commits_known(s, NULL)) {
 		if (is_sent)
@@ -322,8 +341,9 @@ void referee_apply(struct server *s, int index, const struct command *command)
 			commits_apply(s, index, term, is_answer ? call : NULL);
 		else
 			breaks(APPEND_ENTRIES_5,
-				"Server %d applies entry %d; it has heard of no leader who had committed that.",
-				"服务器 %d 应用了第 %d 项，而没有 leader 告诉过它该项已提交。",
+				"Server %d applies entry %d, but no leader has told it that this "
+				"entry is committed.",
+				"服务器 %d 应用了条目 %d，但没有领导者告诉过它该条目已提交。",
 				s->id, index);
 	}
 	if (is_sent)
@@ -333,7 +353,7 @@ void referee_apply(struct server *s, int index, const struct command *command)
 
 /* ---- Elections ---- */
 
-/* Ten heartbeats a second are what is allowed, so nobody may lose patience sooner than this. */
+/* A leader may send only ten heartbeats a second, so no election may start sooner than this. */
 #define TOO_SOON (100 * MS)
 
 static const struct server *leader_of(const struct cluster *c, int term)
@@ -348,12 +368,12 @@ static const struct server *leader_of(const struct cluster *c, int term)
 	return NULL;
 }
 
-/* judge_patience: a server stands for election. */
+/* judge_patience checks the moment at which a server starts an election. */
 static void judge_patience(struct server *s, struct conduct *k)
 {
-	/* The shortest time after which one did so that had heard nothing: election timeouts are
-	 * not much longer. If they are too short, it is no wonder that they end too soon; and if
-	 * one ends much earlier, it was not restarted. */
+	/* The shortest wait so far before an election by a server that had received nothing.
+	 * Election timeouts are not much longer than this. If it is very short, early elections
+	 * prove nothing. If an election starts much earlier, the timer was not restarted. */
 	static long shortest = LONG_MAX;
 	long now = clock_now(), waited = now - k->patient_since;
 	const struct server *leader = leader_of(s->cluster, k->term);
@@ -365,15 +385,17 @@ static void judge_patience(struct server *s, struct conduct *k)
 			shortest = now - k->begun;
 	} else if (waited < TOO_SOON && shortest >= TOO_SOON) {
 		breaks(k->stood && k->heard == k->patient_since ? CANDIDATES_3 : FOLLOWERS_2,
-			"Server %d stands for election %ld ms after it has heard of a leader or granted a vote.",
-			"服务器 %d 在听到 leader 或投出票 %ld ms 后就参加选举。", s->id,
+			"Server %d starts an election only %ld ms after it received a leader's "
+			"call or granted a vote.",
+			"服务器 %d 在收到领导者的调用或投出选票后仅 %ld ms 就发起选举。", s->id,
 			waited / MS);
 	} else if (l && (waited >= shortest / 2 || shortest < TOO_SOON) &&
 		   (called ? called <= k->patient_since : now - l->leads_since > TOO_SOON)) {
 		breaks(LEADERS_1,
-			"Server %d, leader of term %d, has not called server %d for %ld ms, which stands for "
-			"election now.",
-			"任期 %2$d 的 leader 服务器 %1$d 已有 %4$ld ms 没有调用服务器 %3$d，后者因此参加选举。",
+			"Server %d, leader of term %d, has not called server %d for %ld ms, so "
+			"that server starts an election.",
+			"服务器 %d（任期 %d 的领导者）没有调用服务器 %d 已有 %ld ms，"
+			"后者因此发起选举。",
 			leader->id, k->term, s->id,
 			(now - (called ? called : l->leads_since)) / MS);
 	}
@@ -387,11 +409,12 @@ static void judge_candidate(
 	int last_term = disk_log_term(log, disk_log_last(log));
 
 	if (k->voted_in == args->term && k->voted_for == s->id)
-		return; /* it asks one server after the other, or again */
+		return; /* it asks the next server, or asks again */
 	if (args->term <= k->met || args->term <= k->voted_in)
 		breaks(CANDIDATES_1,
-			"Server %d stands for election in term %d, in which it was already.",
-			"服务器 %d 在任期 %d 参加选举，而它早已处于该任期。", s->id, args->term);
+			"Server %d starts an election in term %d, which is not a new term for it.",
+			"服务器 %d 在任期 %d 发起选举，但这对它来说不是新任期。", s->id,
+			args->term);
 	judge_patience(s, k);
 	if (must_save(s) &&
 		(args->last_log_index != disk_log_last(log) || args->last_log_term != last_term))
@@ -400,9 +423,10 @@ static void judge_candidate(
 						args->last_log_term)
 				? STATE
 				: CANDIDATES_1,
-			"Server %d asks for votes with entry %d of term %d as its last; on its disk that is %d of "
-			"term %d.",
-			"服务器 %d 拉票时称其最后日志项为 %d（任期 %d）；磁盘上为 %d（任期 %d）。",
+			"Server %d requests votes with lastLogIndex %d and lastLogTerm %d, but "
+			"the last entry on its disk is %d of term %d.",
+			"服务器 %d 请求投票时 lastLogIndex 为 %d、lastLogTerm 为 %d，"
+			"但磁盘上的最后一个条目是 %d（任期 %d）。",
 			s->id, args->last_log_index, args->last_log_term, disk_log_last(log),
 			last_term);
 	k->voted_in = args->term;
@@ -416,13 +440,13 @@ static void judge_victory(struct server *s, int term)
 
 	if (votes < s->cluster->count / 2 + 1)
 		breaks(CANDIDATES_2, "Server %d leads term %d with %d of %d votes.",
-			"服务器 %1$d 以 %3$d 票（共 %4$d 个服务器）成为任期 %2$d 的 leader。",
-			s->id, term, votes, s->cluster->count);
+			"服务器 %1$d 以 %3$d 票（共 %4$d 个服务器）成为任期 %2$d 的领导者。", s->id,
+			term, votes, s->cluster->count);
 }
 
 /* ---- A leader's calls ---- */
 
-/* note_sent: an entry may be saved later, as long as that is in the same function. */
+/* note_sent notes an entry that is not on the disk. The same function may still save it. */
 static void note_sent(const struct persistent_state *log, const struct append_entries_args *args)
 {
 	for (int i = 0; i < args->n_entries && !unsaved.index; i++)
@@ -441,13 +465,15 @@ static void judge_sent(struct server *s)
 		return;
 	if (place)
 		breaks(LEADERS_3,
-			"Server %d sends as entry %d of term %d what is entry %d of term %d on its disk.",
-			"服务器 %d 作为第 %d 项（任期 %d）发送的，在其磁盘上是第 %d 项（任期 %d）。",
+			"Server %d sends a command as entry %d of term %d, but on its disk that "
+			"command is entry %d of term %d.",
+			"服务器 %d 把一条命令作为条目 %d（任期 %d）发送，"
+			"但在磁盘上该命令是条目 %d（任期 %d）。",
 			s->id, unsaved.index, unsaved.entry.term, place, disk_log_term(log, place));
 	else
 		breaks(STATE,
-			"Server %d sends an entry %d of term %d, which its disk does not have.",
-			"服务器 %d 发送第 %d 项（任期 %d），而其磁盘上没有该项。", s->id,
+			"Server %d sends entry %d of term %d, but that entry is not on its disk.",
+			"服务器 %d 发送了条目 %d（任期 %d），但磁盘上没有该条目。", s->id,
 			unsaved.index, unsaved.entry.term);
 }
 
@@ -465,9 +491,11 @@ static void judge_leaders_call(struct server *s, const struct call *c)
 						args->prev_log_term)
 				? STATE
 				: LEADERS_3,
-			"Server %d sends what is behind entry %d of term %d, which its disk does not have.",
-			"服务器 %d 发送第 %d 项（任期 %d）之后的内容，而其磁盘上没有该项。", s->id,
-			args->prev_log_index, args->prev_log_term);
+			"Server %d sends a call with prevLogIndex %d and prevLogTerm %d, but no "
+			"such entry is on its disk.",
+			"服务器 %d 发出 prevLogIndex 为 %d、prevLogTerm 为 %d 的调用，"
+			"但磁盘上没有该条目。",
+			s->id, args->prev_log_index, args->prev_log_term);
 	note_sent(log, args);
 }
 
@@ -536,28 +564,30 @@ static void judge_term(struct server *s, struct conduct *k, int term, bool leads
 
 	if (!is_answer && heard < k->term && answered < k->term)
 		breaks(refusal[call->kind],
-			"Server %d is in term %d, gets a call of term %d, and answers with term %d.",
+			"Server %d is in term %d and receives a call of term %d, but answers "
+			"with term %d.",
 			"服务器 %d 处于任期 %d，收到任期 %d 的调用，却以任期 %d 应答。", s->id,
 			k->term, heard, answered);
 	if (!is_answer && must_save(s) && answered > s->disk.state.current_term)
-		breaks(STATE, "Server %d speaks of term %d, and its disk knows only of term %d.",
-			"服务器 %d 对外说出任期 %d，而磁盘上只有任期 %d。", s->id, answered,
+		breaks(STATE, "Server %d answers with term %d, but the term on its disk is %d.",
+			"服务器 %d 以任期 %d 应答，但磁盘上的任期是 %d。", s->id, answered,
 			s->disk.state.current_term);
 	if (heard > term && (is_answer || call->kind != REQUEST_VOTE || !may_be_loyal(k)))
-		breaks(ALL_2, "Server %d hears of term %d, and stays in term %d.",
+		breaks(ALL_2, "Server %d sees term %d, but stays in term %d.",
 			"服务器 %d 得知任期 %d，却仍停留在任期 %d。", s->id, heard, term);
 	if (heard > k->term && k->leads && leads && term > k->term)
 		breaks(ALL_2,
-			"Server %d, leader of term %d, hears of term %d, and leads on in that.",
-			"任期 %2$d 的 leader 服务器 %1$d 得知任期 %3$d，却在其中继续领导。", s->id,
-			k->term, heard);
+			"Server %d, leader of term %d, sees term %d, and continues as leader in "
+			"that term.",
+			"服务器 %d（任期 %d 的领导者）得知任期 %d 后，在新任期中仍以领导者自居。",
+			s->id, k->term, heard);
 	if (heard > k->term && heard <= term && !is_answer && call->kind == REQUEST_VOTE)
 		note_disloyal(k);
 	if (heard > k->met && heard <= term)
 		k->met = heard;
 }
 
-/* judge_disk: what a server has said stays on its disk, until a leader knows better. */
+/* judge_disk checks that votes and entries stay on the disk, unless a leader replaces them. */
 static void judge_disk(struct server *s, struct conduct *k)
 {
 	const struct persistent_state *disk = &s->disk.state;
@@ -565,23 +595,25 @@ static void judge_disk(struct server *s, struct conduct *k)
 	int lost = s->disk.changed && !k->overruled ? disk_log_lost(&s->before.state, now) : 0;
 
 	if (disk->current_term < k->voted_in)
-		breaks(STATE, "Server %d has voted in term %d, and its disk knows only of term %d.",
-			"服务器 %d 已在任期 %d 投票，而其磁盘上只有任期 %d。", s->id, k->voted_in,
+		breaks(STATE, "Server %d has voted in term %d, but the term on its disk is %d.",
+			"服务器 %d 已在任期 %d 投票，但磁盘上的任期是 %d。", s->id, k->voted_in,
 			disk->current_term);
 	else if (disk->current_term == k->voted_in && disk->voted_for != k->voted_for &&
 		 !(k->heard_in == k->voted_in && k->heard_from == disk->voted_for))
 		breaks(STATE,
-			"Server %d has voted for server %d in term %d; on its disk that is %d.",
-			"服务器 %1$d 在任期 %3$d 投票给服务器 %2$d，而其磁盘上为 %4$d。", s->id,
-			k->voted_for, k->voted_in, disk->voted_for);
+			"Server %d has voted for server %d in term %d, but votedFor on its disk "
+			"is %d.",
+			"服务器 %1$d 在任期 %3$d 投票给服务器 %2$d，但磁盘上的 votedFor 是 %4$d。",
+			s->id, k->voted_for, k->voted_in, disk->voted_for);
 	if (disk->last_included_index > 0 && !disk->snapshot)
 		breaks(STATE,
-			"The log on the disk of server %d begins behind entry %d, and there is no snapshot.",
-			"服务器 %d 磁盘上的日志从第 %d 项之后开始，却没有快照。", s->id,
+			"The saved log of server %d begins after entry %d, but no snapshot is "
+			"saved.",
+			"服务器 %d 磁盘上的日志从条目 %d 之后开始，却没有快照。", s->id,
 			disk->last_included_index);
 	if (lost)
-		breaks(STATE, "Server %d had entry %d of term %d on its disk, and has it no more.",
-			"服务器 %d 的磁盘上原有第 %d 项（任期 %d），现在却没有了。", s->id, lost,
+		breaks(STATE, "Server %d had entry %d of term %d on its disk, but has lost it.",
+			"服务器 %d 的磁盘上原有条目 %d（任期 %d），现在却没有了。", s->id, lost,
 			disk_log_term(&s->before.state, lost));
 	if (s->disk.changed)
 		k->overruled = false;
@@ -599,8 +631,8 @@ void referee_leave(struct server *s)
 	if (!k->is_up)
 		k->met = term;
 	if (!k->is_up && term < s->before.state.current_term)
-		breaks(STATE, "Server %d starts in term %d, and its disk has said %d.",
-			"服务器 %d 以任期 %d 启动，而其磁盘上为 %d。", s->id, term,
+		breaks(STATE, "Server %d starts in term %d, but the term on its disk is %d.",
+			"服务器 %d 以任期 %d 启动，但磁盘上的任期是 %d。", s->id, term,
 			s->before.state.current_term);
 	if (call) {
 		judge_term(s, k, term, leads);
@@ -624,8 +656,9 @@ void referee_leave(struct server *s)
 	if (leads)
 		commits_leave(s, term);
 	else if (calls_as_leader && !k->leads)
-		breaks(LEADERS_2, "Server %d calls others as a leader does, and does not lead.",
-			"服务器 %d 像 leader 一样调用其他服务器，而它并不是 leader。", s->id);
+		breaks(LEADERS_2,
+			"Server %d sends AppendEntries or InstallSnapshot, but is not the leader.",
+			"服务器 %d 不是领导者，却发送了 AppendEntries 或 InstallSnapshot。", s->id);
 	calls_as_leader = false;
 	call = NULL;
 }

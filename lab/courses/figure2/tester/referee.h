@@ -1,28 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Finds the first rule of the figure that a run breaks (rules.h).
+ * The referee finds the first rule of the figure that a run breaks (rules.h).
  *
- * It looks at what can be seen from outside: what servers say to each other, what is on their
- * disks, what they apply, whether they believe that they lead. So it does not see every mistake. It
- * never fails a test: of one that has failed it says where the trouble may have begun, and of one
- * that has passed, what may go wrong another time.
+ * It sees the servers only from outside: their messages, their disks, the entries that they apply,
+ * and whether they believe that they lead. So it misses some mistakes. The referee never fails a
+ * test. For a failed test, it shows where the trouble may have begun. For a passed test, it shows
+ * what may go wrong with another seed.
  */
 #ifndef FIGURE2_REFEREE_H
 #define FIGURE2_REFEREE_H
 
 #include "network.h"
 
-/* Around each function of the student's. */
+/* Call these before and after each call to the student's code. */
 void referee_enter(struct server *s);
 void referee_leave(struct server *s);
 
-/* A call, or its answer, is what the next function is about. */
+/* referee_arrival notes the call or answer that the next function will handle. */
 void referee_arrival(const struct call *call, bool is_answer);
 
-/* The function that runs now makes a call. */
+/* referee_call checks a call that the current function makes. */
 void referee_call(const struct call *call);
 
-/* A server is about to apply an entry. */
+/* referee_apply checks an entry that a server is about to apply. */
 void referee_apply(struct server *s, int index, const struct command *command);
 
 #endif

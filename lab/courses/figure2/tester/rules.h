@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The rules of the figure that can be judged from outside. Each is an array of one, so that its name
- * is its address.
+ * The rules of the figure that can be checked from outside. Each is an array of one element, so you
+ * can use its name as a pointer.
  */
 #ifndef FIGURE2_RULES_H
 #define FIGURE2_RULES_H

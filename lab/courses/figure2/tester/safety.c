@@ -8,7 +8,7 @@
 #include <string.h>
 
 struct safety {
-	/* Who has voted for a server, in the latest term of which it has heard a vote. */
+	/* The votes that each server has received, in the latest term in which it received any. */
 	struct votes {
 		int term;
 		bool from[MOST_SERVERS + 1];
@@ -19,7 +19,7 @@ struct safety {
 
 	struct agreed { /* by index */
 		const struct command *command;
-		int server; /* who applied it first */
+		int server; /* the server that applied it first */
 	} *agreed;
 	int indexes;
 };
@@ -29,7 +29,7 @@ struct safety *safety_new(void)
 	return raft_calloc(1, sizeof(struct safety));
 }
 
-/* grow gives an array, whose new elements are 0, room for element i. */
+/* grow makes room for element i in an array. New elements are 0. */
 static void *grow(void *array, int *room, int i, size_t size)
 {
 	int more = 2 * i + 64;
@@ -77,11 +77,10 @@ bool safety_leader(const struct server *s, int term)
 		return false;
 	if (safety->leader_of[term])
 		fail("term %d has two leaders: servers %d and %d",
-			"任期 %d 有两个 leader：服务器 %d 和 %d", term, safety->leader_of[term],
-			id);
+			"任期 %d 有两个领导者：服务器 %d 和 %d", term, safety->leader_of[term], id);
 	if (2 * safety_votes(s, term) <= count)
 		fail("server %d leads term %d with %d of %d votes",
-			"服务器 %1$d 以 %3$d 票（共 %4$d 个服务器）成为任期 %2$d 的 leader", id,
+			"服务器 %1$d 以 %3$d 票（共 %4$d 个服务器）成为任期 %2$d 的领导者", id,
 			term, safety_votes(s, term), count);
 	safety->leader_of[term] = id;
 	return true;
@@ -124,8 +123,8 @@ void safety_apply(const struct server *s, int index, const struct command *comma
 	if (there->command)
 		return;
 	if (c->is.saves && 2 * disks_with(c, index, command) <= c->count)
-		fail("server %d applies entry %d, which is on %d of %d disks",
-			"服务器 %d 应用了第 %d 项，而它只在 %d 个磁盘上（共 %d 个）", s->id, index,
+		fail("server %d applies entry %d, which is on only %d of %d disks",
+			"服务器 %d 应用了条目 %d，而它只在 %d 个磁盘上（共 %d 个）", s->id, index,
 			disks_with(c, index, command), c->count);
 	*there = (struct agreed){command, s->id};
 }

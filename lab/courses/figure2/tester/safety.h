@@ -1,36 +1,36 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What must never happen, looked at whenever it might. A test ends at once when it does, and not
- * only if something comes of it that the test would see: most of the time nothing does.
+ * Checks the safety properties after every event that could break them. A violation ends the test
+ * at once, because most violations have no effect that the test would notice later.
  *
- * lab/judge/ and lab/labkit/net_safety.c watch over the same promises, by looking into raft's
- * log. Here there are only votes, disks, and what is applied.
+ * lab/judge/ and lab/labkit/net_safety.c check the same properties by reading raft's log. These
+ * checks see only votes, disks and applied entries.
  */
 #ifndef FIGURE2_SAFETY_H
 #define FIGURE2_SAFETY_H
 
 #include "cluster.h"
 
-/* safety_new begins what is known of a cluster. */
+/* safety_new allocates the state of the checks for one cluster. */
 struct safety *safety_new(void);
 
-/* safety_vote: an answer has reached a candidate, by which another server votes for it. */
+/* safety_vote notes that a candidate has received another server's vote. */
 void safety_vote(const struct server *candidate, int voter, int term);
 
-/* safety_votes counts those who have voted for a server in a term, as far as it has heard, itself
- * included. */
+/* safety_votes counts the votes that a server has received in a term, including its own. */
 int safety_votes(const struct server *candidate, int term);
 
-/* safety_leader: a server believes that it leads. A majority has voted for it, and nobody else
- * leads that term. Returns: whether it is new. */
+/* safety_leader checks a server that believes that it leads. A majority must have voted for it, and
+ * the term must have no other leader.
+ * Returns: whether the server is a new leader. */
 bool safety_leader(const struct server *s, int term);
 
-/* safety_apply: a server applies a command. All apply the same at an index; and once a server has
- * to save what it knows, the command is on the disks of a majority. */
+/* safety_apply checks a command that a server applies. All servers must apply the same command at
+ * an index. If servers must persist their state, the command must be on a majority of the disks. */
 void safety_apply(const struct server *s, int index, const struct command *command);
 
-/* safety_agreed gives what was applied at an index, wherever it was first; NULL: nothing yet. What
- * was agreed on stays so, even if all who knew have crashed. */
+/* safety_agreed returns the first command that any server applied at an index, or NULL. The result
+ * never changes, even if all servers that applied the command have crashed. */
 const struct command *safety_agreed(const struct cluster *c, int index);
 
 #endif

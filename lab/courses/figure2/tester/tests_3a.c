@@ -9,11 +9,11 @@ static void initial_election(void)
 	int term;
 
 	check_one_leader();
-	pass_time(50 * MS); /* all followers have heard of it by now */
+	pass_time(50 * MS); /* all followers know the leader by now */
 	term = check_terms();
 	if (term < 1)
 		fail("there is a leader in term %d; the first term is 1",
-			"任期 %d 中有 leader；第一个任期应为 1", term);
+			"任期 %d 中有领导者；第一个任期应为 1", term);
 
 	/* Nothing fails, so nothing changes. */
 	pass_time(2 * ELECTION_TIMEOUT);
@@ -30,11 +30,11 @@ static void reelection(void)
 	cluster_disconnect(first);
 	check_one_leader();
 
-	/* The old leader comes back as a follower, and disturbs nobody. */
+	/* The old leader returns as a follower, and does not disturb the new leader. */
 	cluster_connect(first);
 	second = check_one_leader();
 
-	/* One of three is no majority. */
+	/* One server of three is not a majority. */
 	cluster_disconnect(second);
 	cluster_disconnect(after(second, 1));
 	pass_time(2 * ELECTION_TIMEOUT);
@@ -52,7 +52,7 @@ static void many_elections(void)
 	for (int round = 1; round < 10; round++) {
 		int away[3];
 
-		/* Perhaps the same twice; at least four are left. */
+		/* A server may be chosen twice. At least four stay connected. */
 		for (int i = 0; i < 3; i++)
 			cluster_disconnect(away[i] = 1 + any(cluster->count));
 		check_one_leader();
@@ -62,7 +62,7 @@ static void many_elections(void)
 	check_one_leader();
 }
 
-/* ask has a server asked for its vote. Returns: whether it has given it. */
+/* ask requests a server's vote. Returns: whether the server granted it. */
 static bool ask(int id, int candidate, int term)
 {
 	struct call call = {.kind = REQUEST_VOTE,
@@ -74,8 +74,8 @@ static bool ask(int id, int candidate, int term)
 	return call.reply.request_vote.vote_granted;
 }
 
-/* An answer may be lost, so a candidate may have to ask twice. It does so when nobody has heard of
- * a leader for a while: until then a server need not listen to others. */
+/* An answer may be lost, so a candidate may ask twice. The test first disconnects all servers for a
+ * while, because a server may ignore candidates shortly after a call from a leader. */
 static void ask_twice(void)
 {
 	int leader = check_one_leader(), voter = after(leader, 1), candidate = after(leader, 2),
@@ -86,9 +86,10 @@ static void ask_twice(void)
 	pass_time(2 * ELECTION_TIMEOUT);
 	server_get_state(&cluster->server[voter], &term);
 	if (ask(voter, candidate, term + 1) && !ask(voter, candidate, term + 1))
-		fail("server %d votes for server %d in term %d, is asked again, and refuses",
-			"服务器 %1$d 在任期 %3$d 投票给服务器 %2$d，再次被问时却拒绝", voter,
-			candidate, term + 1);
+		fail("server %d votes for server %d in term %d, but refuses when that "
+		     "candidate asks again",
+			"服务器 %1$d 在任期 %3$d 投票给服务器 %2$d，该候选人再次请求时却拒绝了",
+			voter, candidate, term + 1);
 	for (int id = 1; id <= cluster->count; id++)
 		cluster_connect(id);
 	check_one_leader();
@@ -101,7 +102,7 @@ const struct test tests_3a[] = {
 		.run = reelection},
 	{"TestManyElections3A", {"multiple elections", "多次选举"}, SERVERS(7),
 		.run = many_elections},
-	{"TestAskTwice3A", {"a candidate asks twice", "candidate 重复拉票"}, SERVERS(3),
+	{"TestAskTwice3A", {"a candidate asks twice", "候选人重复请求投票"}, SERVERS(3),
 		.run = ask_twice},
 	{0},
 };

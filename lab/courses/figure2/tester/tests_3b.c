@@ -7,18 +7,18 @@
 static void expect_index(int index, int want)
 {
 	if (index != want)
-		fail("the command is at index %d, and should be at %d",
+		fail("the command is at index %d, but should be at %d",
 			"命令位于索引 %d，应位于 %d", index, want);
 }
 
-/* start_at_leader gives a command to a server that must take it. */
+/* start_at_leader submits a command to a server that must accept it. */
 static int start_at_leader(int id, long value)
 {
 	int index, term;
 
 	if (!start(id, command(value), &index, &term))
-		fail("server %d led a moment ago, and refuses command %ld",
-			"服务器 %d 刚才还是 leader，却拒绝了命令 %ld", id, value);
+		fail("server %d was the leader a moment ago, but refuses command %ld",
+			"服务器 %d 刚才还是领导者，却拒绝了命令 %ld", id, value);
 	return index;
 }
 
@@ -27,12 +27,12 @@ static void basic_agree(void)
 	for (int index = 1; index <= 3; index++) {
 		if (committed_by(index) > 0)
 			fail("entry %d was applied before there was a command for it",
-				"第 %d 项在有命令之前就已被应用", index);
+				"条目 %d 在有命令之前就已被应用", index);
 		expect_index(agree_once(command(100 * index), cluster->count), index);
 	}
 }
 
-/* Each command is sent to each follower once, and not much more than that. */
+/* The leader should send each command to each follower about once. */
 static void rpc_bytes(void)
 {
 	const int size = 5000, commands = 10;
@@ -122,19 +122,19 @@ static void fail_no_agree(void)
 	pass_time(2 * ELECTION_TIMEOUT);
 	check_not_committed(index);
 
-	/* The three may elect one of their own, who does not know the entry. */
+	/* The three may elect one of themselves, and that leader lacks the entry. */
 	for (int i = 1; i <= 3; i++)
 		cluster_connect(after(leader, i));
 	index = start_at_leader(check_one_leader(), 30);
 	if (index != 2 && index != 3)
-		fail("the command is at index %d, and should be at 2 or 3",
+		fail("the command is at index %d, but should be at 2 or 3",
 			"命令位于索引 %d，应位于 2 或 3", index);
 	agree(command(1000), 5);
 }
 
 #define TRIES 5
 
-/* settled: a test that counts on one leader has to try again if the term has changed. */
+/* settled reports whether all servers are still in this term. If not, the test must retry. */
 static bool settled(int term)
 {
 	for (int id = 1; id <= cluster->count; id++) {
@@ -142,7 +142,8 @@ static bool settled(int term)
 
 		server_get_state(&cluster->server[id], &now);
 		if (now != term) {
-			story("The term has changed: once more", "任期变了：重试");
+			story("The term has changed, so the test tries again",
+				"任期变了，测试重试");
 			return false;
 		}
 	}
@@ -171,7 +172,8 @@ static bool concurrent_starts_once(void)
 		if (!got)
 			return false;
 		if (got != wanted[i])
-			fail("command %ld should be at index %d, and %ld is",
+			fail("command %ld should be at index %d, but that index has command "
+			     "%ld",
 				"索引 %2$d 处应为命令 %1$ld，实际为 %3$ld", wanted[i]->value,
 				index[i], got->value);
 	}
@@ -186,7 +188,7 @@ static void try_until(bool (*once)(void))
 		if (once())
 			return;
 	}
-	fail("the leader has changed in each of %d tries", "%d 次尝试中每次都更换了 leader", TRIES);
+	fail("the leader has changed in each of %d tries", "%d 次尝试中每次都更换了领导者", TRIES);
 }
 
 static void concurrent_starts(void)
@@ -200,7 +202,7 @@ static void rejoin(void)
 
 	agree(command(101), 3);
 
-	/* A leader that is cut off goes on writing into its log. */
+	/* A disconnected leader keeps appending to its log. */
 	first = check_one_leader();
 	cluster_disconnect(first);
 	for (long value = 102; value <= 104; value++)
@@ -217,7 +219,7 @@ static void rejoin(void)
 	agree(command(105), 3);
 }
 
-/* fill_log gives a server that cannot commit them fifty commands. */
+/* fill_log submits fifty commands to a server that cannot commit them. */
 static void fill_log(int id)
 {
 	int index, term;
@@ -233,8 +235,8 @@ static void agree_on_fifty(void)
 		agree(any_command(), 3);
 }
 
-/* part_from_three has the leader and one follower get a log of their own, which they cannot commit.
- * Returns: that leader. */
+/* part_from_three isolates the leader and one follower, and gives them entries that they cannot
+ * commit. Returns: that leader. */
 static int part_from_three(void)
 {
 	int first = check_one_leader();
@@ -245,7 +247,7 @@ static int part_from_three(void)
 	return first;
 }
 
-/* change_sides: they are gone, and the other three are there. */
+/* change_sides disconnects those two servers, and connects the other three. */
 static void change_sides(int first)
 {
 	cluster_disconnect(first);
@@ -260,12 +262,12 @@ static void backup(void)
 
 	agree(any_command(), 5);
 
-	/* Two get a log of their own, the other three another one, */
+	/* Two servers get one log, and the other three get a different log. */
 	first = part_from_three();
 	change_sides(first);
 	agree_on_fifty();
 
-	/* and of these, two once more. */
+	/* Two of those three get more entries, which they cannot commit. */
 	second = check_one_leader();
 	other = after(first, 2);
 	if (second == other)
@@ -273,7 +275,7 @@ static void backup(void)
 	cluster_disconnect(other);
 	fill_log(second);
 
-	/* The first two come back, with one who knows better. */
+	/* The first two return, together with a server that has the committed entries. */
 	for (int id = 1; id <= cluster->count; id++)
 		cluster_disconnect(id);
 	cluster_connect(first);
@@ -286,7 +288,7 @@ static void backup(void)
 	agree(any_command(), 5);
 }
 
-/* ask_in_vain asks a server for its vote, in its own term, for a candidate whose log is empty. */
+/* ask_in_vain requests a server's vote, in its own term, for a candidate with an empty log. */
 static void ask_in_vain(int id, int candidate)
 {
 	struct call call = {.kind = REQUEST_VOTE,
@@ -297,11 +299,11 @@ static void ask_in_vain(int id, int candidate)
 	server_get_state(call.to, &call.args.request_vote.term);
 	network_give(&call);
 	if (call.reply.request_vote.vote_granted)
-		fail("server %d votes for a candidate whose log is empty, and its own is not",
-			"服务器 %d 投票给日志为空的 candidate，而它自己的日志不为空", id);
+		fail("server %d has entries, but votes for a candidate whose log is empty",
+			"服务器 %d 投票给日志为空的候选人，而它自己的日志不为空", id);
 }
 
-/* Who cannot win must not keep the others from trying. */
+/* A candidate that cannot win must not keep the other servers from starting an election. */
 static void stubborn_candidate(void)
 {
 	int away, term;
@@ -309,20 +311,21 @@ static void stubborn_candidate(void)
 	agree(any_command(), 3);
 	away = check_one_leader();
 	cluster_disconnect(away);
-	story("Each 20 ms a candidate with an empty log asks for votes",
-		"日志为空的 candidate 每 20 毫秒拉一次票");
+	story("Every 20 ms, a candidate with an empty log asks for votes",
+		"日志为空的候选人每 20 毫秒请求一次投票");
 	for (long began = clock_now(); clock_now() < began + 5 * SECOND; pass_time(20 * MS))
 		for (int i = 1; i <= 2; i++) {
 			if (server_get_state(&cluster->server[after(away, i)], &term))
 				return;
 			ask_in_vain(after(away, i), away);
 		}
-	fail("a candidate that cannot win asks for votes again and again, and for 5 s nobody else stands for election",
-		"一个不可能当选的 candidate 不断拉票，5 秒内没有其他服务器参选");
+	fail("a candidate that cannot win keeps asking for votes, and no other server becomes "
+	     "leader in 5 s",
+		"一个不可能当选的候选人不断请求投票，5 秒内没有其他服务器成为领导者");
 }
 
-/* come_to_lead has a server lead, by taking the leader away as long as that is another one.
- * Returns: false if chance was against it. */
+/* come_to_lead disconnects each leader in turn until server id is elected.
+ * Returns: false if the server was never elected. */
 static bool come_to_lead(int id)
 {
 	for (int tries = 0; tries < 40; tries++) {
@@ -337,16 +340,16 @@ static bool come_to_lead(int id)
 	return false;
 }
 
-/* What a leader knows of the others' logs holds for one term. */
+/* A leader's knowledge of the other logs is valid for one term only. */
 static void leads_again(void)
 {
 	int first, index, term;
 
 	agree(any_command(), 5);
 
-	/* A leader and one follower get a log of their own, which the others overrule. The last
-	 * answers to that leader are late: that the follower has its entries, and that others
-	 * refuse it as an old one. */
+	/* A leader and one follower get entries that the others later replace. The last answers to
+	 * that leader are delayed: the follower's acknowledgements, and the refusals of servers in
+	 * a newer term. */
 	first = part_from_three();
 	cluster->net.host[first].closed = true;
 	pass_time(200 * MS);
@@ -358,7 +361,7 @@ static void leads_again(void)
 	cluster->net.host[first].closed = false;
 	agree(any_command(), 5);
 
-	/* Later it leads again, and has a new entry with another follower alone. */
+	/* Later the same server leads again. Its new entry reaches only one other follower. */
 	if (!come_to_lead(first))
 		return;
 	agree(any_command(), 5);
@@ -377,8 +380,9 @@ static void leads_again(void)
 	agree(any_command(), 5);
 }
 
-/* A heartbeat may end before the log of a follower does, and say that more is committed. Here it
- * comes to a leader that was cut off, whose own entries are others than those. */
+/* A heartbeat may match only the start of a follower's log, but carry a higher commit index. Here
+ * an old leader receives such a heartbeat. Its own later entries differ from the committed
+ * entries. */
 static void heartbeat(void)
 {
 	int old = check_one_leader(), leader, index, first_term, term;
@@ -402,12 +406,13 @@ static void heartbeat(void)
 			.leader_commit = 4}};
 
 	server_get_state(call.from, &call.args.append_entries.term);
-	story("Server %d gets a heartbeat: only entry 1 is known to be the leader's",
-		"服务器 %d 收到心跳：只有第 1 项已知与 leader 相同", old);
+	story("Server %d receives a heartbeat: only entry 1 is known to match the leader's log",
+		"服务器 %d 收到心跳：只能确定条目 1 与领导者的日志匹配", old);
 	network_give(&call);
 
-	story("It gets more of them, with what is behind entry 1000, and refuses that",
-		"它收到更多心跳，其内容在第 1000 项之后，因而被拒绝");
+	story("The server receives more heartbeats, with prevLogIndex 1000, and should refuse "
+	      "them",
+		"该服务器又收到 prevLogIndex 为 1000 的心跳，应当拒绝");
 	call.args.append_entries.prev_log_index = 1000;
 	for (int i = 0; i < 40; i++) {
 		pass_time(50 * MS);
@@ -415,14 +420,15 @@ static void heartbeat(void)
 	}
 	server_get_state(call.to, &term);
 	if (term != call.args.append_entries.term)
-		fail("server %d hears of its leader every 50 ms, and stands for election",
-			"服务器 %d 每 50 毫秒听到一次 leader，却参加选举", old);
+		fail("server %d receives a call from its leader every 50 ms, but starts an "
+		     "election",
+			"服务器 %d 每 50 毫秒收到一次领导者的调用，却发起了选举", old);
 	cluster_connect(old);
 	agree(any_command(), 3);
 }
 
-/* A call comes late, when all that it says has long been done. The follower that gets it is the
- * only one left that knows what was committed since, and has to tell the other one. */
+/* An old call arrives late. Its receiver is the only connected server that knows the newer commit
+ * index, and must pass that index on to the other follower. */
 static void late_call(void)
 {
 	int leader, index, term;
@@ -451,7 +457,7 @@ static void late_call(void)
 
 #define COMMANDS 10
 
-/* How many calls the agreement on the last commands has taken. */
+/* count_once counts the calls that the servers need to agree on ten commands. */
 static bool count_once(void)
 {
 	const struct command *wanted[COMMANDS + 1];
@@ -474,7 +480,8 @@ static bool count_once(void)
 		if (!got)
 			return false;
 		if (got != wanted[i])
-			fail("command %ld should be at index %d, and %ld is",
+			fail("command %ld should be at index %d, but that index has command "
+			     "%ld",
 				"索引 %2$d 处应为命令 %1$ld，实际为 %3$ld", wanted[i]->value,
 				first + 1 + i, got->value);
 	}
@@ -493,7 +500,7 @@ static void count(void)
 
 	check_one_leader();
 	if (cluster->calls < 1 || cluster->calls > 30)
-		fail("the first election took %ld calls; 1 to 30 are right",
+		fail("the first election took %ld calls, but should take 1 to 30",
 			"首次选举用了 %ld 次调用；应为 1 到 30 次", cluster->calls);
 	try_until(count_once);
 
@@ -508,32 +515,33 @@ static void count(void)
 const struct test tests_3b[] = {
 	{"TestBasicAgree3B", {"basic agreement", "基本的一致"}, SERVERS(3), .run = basic_agree},
 	{"TestRPCBytes3B", {"RPC byte count", "RPC 字节数"}, SERVERS(3), .run = rpc_bytes},
-	{"TestFollowerFailure3B", {"progressive failure of followers", "follower 相继故障"},
+	{"TestFollowerFailure3B", {"progressive failure of followers", "跟随者相继故障"},
 		SERVERS(3), .run = follower_failure},
-	{"TestLeaderFailure3B", {"failure of leaders", "leader 故障"}, SERVERS(3),
+	{"TestLeaderFailure3B", {"failure of leaders", "领导者故障"}, SERVERS(3),
 		.run = leader_failure},
-	{"TestFailAgree3B", {"agreement after follower reconnects", "follower 重新连接后的一致"},
+	{"TestFailAgree3B", {"agreement after follower reconnects", "跟随者重新连接后的一致"},
 		SERVERS(3), .run = fail_agree},
 	{"TestFailNoAgree3B",
-		{"no agreement if too many followers disconnect", "过多 follower 断开则不能一致"},
+		{"no agreement if too many followers disconnect", "过多跟随者断开则不能一致"},
 		SERVERS(5), .run = fail_no_agree},
 	{"TestConcurrentStarts3B", {"concurrent raft_start()s", "并发的 raft_start()"}, SERVERS(3),
 		.run = concurrent_starts},
-	{"TestRejoin3B", {"rejoin of partitioned leader", "被隔离的 leader 重新加入"}, SERVERS(3),
+	{"TestRejoin3B", {"rejoin of partitioned leader", "被隔离的领导者重新加入"}, SERVERS(3),
 		.run = rejoin},
 	{"TestBackup3B",
 		{"leader backs up quickly over incorrect follower logs",
-			"leader 快速回退 follower 的错误日志"},
+			"领导者快速回退跟随者的错误日志"},
 		SERVERS(5), .run = backup},
-	{"TestLeadsAgain3B", {"a former leader leads again", "从前的 leader 再次领导"}, SERVERS(5),
+	{"TestLeadsAgain3B", {"a former leader leads again", "前任领导者再次当选"}, SERVERS(5),
 		.run = leads_again},
 	{"TestStubbornCandidate3B",
 		{"a candidate that cannot win asks again and again",
-			"不可能当选的 candidate 不断拉票"},
+			"不可能当选的候选人不断请求投票"},
 		SERVERS(3), .run = stubborn_candidate},
-	{"TestHeartbeat3B", {"heartbeats of a leader with another log", "日志不同的 leader 的心跳"},
+	{"TestHeartbeat3B",
+		{"heartbeats from a leader with a different log", "来自日志不同的领导者的心跳"},
 		SERVERS(3), .run = heartbeat},
-	{"TestLateCall3B", {"a call comes late", "调用迟到"}, SERVERS(3), .run = late_call},
+	{"TestLateCall3B", {"a call arrives late", "调用迟到"}, SERVERS(3), .run = late_call},
 	{"TestCount3B", {"RPC counts aren't too high", "RPC 次数不过多"}, SERVERS(3), .run = count},
 	{0},
 };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * 3C: remembering through crashes, over a network that loses and delays.
+ * 3C: persisting state across crashes, on a network that loses and delays calls.
  */
 #include "checks.h"
 
@@ -33,8 +33,8 @@ static void persist_basics(void)
 	agree(command(16), 3);
 }
 
-/* All start at once, and calls are slow, so that often two stand for election in one term; and who
- * has voted or won may crash. A server that forgets its vote lets both win. */
+/* All servers start at once and calls are slow, so one term often has two candidates. A server may
+ * crash right after it votes or wins. If it forgets its vote, both candidates win. */
 static void contested_elections(void)
 {
 	cluster->is.unreliable = cluster->shaky = true;
@@ -59,7 +59,7 @@ static void persist_more(void)
 		cluster_crash(after(leader, 2));
 		agree(command(value++), 3);
 
-		/* The two that come back first have missed the last entry. */
+		/* The two servers that restart first have missed the last entry. */
 		cluster_crash(leader);
 		cluster_crash(after(leader, 3));
 		cluster_crash(after(leader, 4));
@@ -86,7 +86,7 @@ static void persist_partitioned(void)
 	cluster_disconnect(after(leader, 2));
 	agree(command(102), 2);
 
-	/* Of the two that have entry 2, one comes back: it must win. */
+	/* Two servers have entry 2. Only one of them restarts, so it must win. */
 	cluster_crash(leader);
 	cluster_crash(after(leader, 1));
 	cluster_connect(after(leader, 2));
@@ -97,15 +97,15 @@ static void persist_partitioned(void)
 	agree(command(104), 3);
 }
 
-/* pass_a_while is mostly a few milliseconds, too short to commit anything, and sometimes longer. */
+/* pass_a_while usually waits a few milliseconds, too short for a commit, and sometimes longer. */
 static void pass_a_while(void)
 {
 	pass_time(any(1000) < 100 ? any(500) * MS : any(13) * MS);
 }
 
-/* The figure as it is drawn, but that nobody knows who will lead: the servers that can are chosen
- * by who is up. An old entry comes to be on a majority, and is overwritten all the same: who counts
- * copies, and calls it committed, is caught. */
+/* This follows Figure 8. The test can't choose a leader, so it chooses which servers are up. An old
+ * entry reaches a majority, and is still overwritten. This catches a leader that commits an old
+ * entry by counting its copies. */
 static void play_figure_8(void)
 {
 	int first, third, index, term;
@@ -117,8 +117,7 @@ static void play_figure_8(void)
 	start(first, any_command(), &index, &term);
 	pass_time(200 * MS);
 
-	/* (b) The others know nothing of it. Their leader gets another one, which reaches nobody.
-	 */
+	/* (b) The other three lack that entry. Their leader gets another, which reaches nobody. */
 	cluster_crash(first);
 	cluster_crash(after(first, 1));
 	for (int i = 2; i <= 4; i++)
@@ -129,13 +128,13 @@ static void play_figure_8(void)
 	cluster_crash(third);
 	cluster_connect(third);
 
-	/* (c) The first entry goes on its way again, in a new term. */
+	/* (c) The first entry is replicated again, in a new term. */
 	cluster_restart(first);
 	cluster_restart(after(first, 1));
 	check_one_leader();
 	pass_time(300 * MS);
 
-	/* (d) Of the three that are left only one can win, and has the other entry. */
+	/* (d) Only one of the remaining three servers can win, and it has the other entry. */
 	cluster_crash(first);
 	cluster_crash(after(first, 1));
 	cluster_restart(third);
@@ -146,7 +145,7 @@ static void play_figure_8(void)
 	agree(any_command(), 5);
 }
 
-/* After that, chance: leaders crash, mostly before their entry is committed. */
+/* After the figure, leaders crash at random, usually before their entry is committed. */
 static void figure_8(void)
 {
 	int up = 5;
@@ -198,9 +197,9 @@ static void unreliable_agree(void)
 	agree(command(100), 5);
 }
 
-/* Again and again nobody can reach anybody for a while, so that all stand for election; and many
- * answers come when who has asked is in another term. Who takes them for new ones wins without a
- * majority. */
+/* In each round all servers are disconnected for a while, so they all start elections. Many answers
+ * arrive when the candidate is already in a later term. A candidate that counts those old votes
+ * wins without a majority. */
 static void late_votes(void)
 {
 	cluster->long_reordering = true;
@@ -215,7 +214,7 @@ static void late_votes(void)
 	cluster->long_reordering = false;
 }
 
-/* The same as above with servers that are cut off, and go on, in place of crashes. */
+/* Like figure_8(), but servers are disconnected and keep running, instead of crashing. */
 static void figure_8_unreliable(void)
 {
 	int connected = 5;
@@ -255,12 +254,12 @@ static void figure_8_unreliable(void)
 
 /* ---- Churn ---- */
 
-/* A client, who gives all servers a command, waits a little for it to be committed, and remembers
- * those that were. */
+/* A client submits a command to all servers, and waits briefly for the commit. It remembers the
+ * commands that were committed. */
 struct client {
 	int number;
 	const struct command *command;
-	int index; /* 0: no leader has taken it */
+	int index; /* 0: no leader has accepted the command */
 	int looked;
 	const struct command **seen;
 	int n_seen, room;
@@ -336,7 +335,7 @@ static void check_remains(const struct client *c, int last)
 		while (index <= last && agreed_at(index) != c->seen[i])
 			index++;
 		if (index > last)
-			fail("command %ld was committed, and is in the log no more",
+			fail("command %ld was committed, but is no longer in the log",
 				"命令 %ld 曾已提交，却不在日志中了", c->seen[i]->value);
 	}
 }
@@ -380,7 +379,7 @@ const struct test tests_3c[] = {
 		.run = persist_more},
 	{"TestPersist33C",
 		{"partitioned leader and one follower crash, leader restarts",
-			"被隔离的 leader 与一个 follower 崩溃，leader 重启"},
+			"被隔离的领导者与一个跟随者崩溃，领导者重启"},
 		SERVERS(3, .saves = true), .run = persist_partitioned},
 	{"TestFigure83C", {"Figure 8", "图 8"}, SERVERS(5, .saves = true), .run = figure_8},
 	{"TestUnreliableAgree3C", {"unreliable agreement", "不可靠网络中的一致"},

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * 3D: snapshots in place of long logs.
+ * 3D: snapshots replace long logs.
  */
 #include "checks.h"
 
@@ -8,7 +8,7 @@
 
 #define MOST_LOG_BYTES 2000
 
-/* log_bytes is the size of the largest log on a disk. */
+/* log_bytes returns the size of the largest log on any disk. */
 static long log_bytes(void)
 {
 	long most = 0;
@@ -25,13 +25,13 @@ static long log_bytes(void)
 	return most;
 }
 
-/* Half of what makes a snapshot, up to one and a half. */
+/* some_commands returns a count between 0.5 and 1.5 times the snapshot interval. */
 static int some_commands(void)
 {
 	return SNAPSHOT_INTERVAL / 2 + any(SNAPSHOT_INTERVAL);
 }
 
-/* start_some gives commands to a server, if it is up; it takes them if it leads. */
+/* start_some submits commands to a server, if it is up. Only a leader accepts them. */
 static void start_some(int id, int commands)
 {
 	int index, term;
@@ -40,7 +40,7 @@ static void start_some(int id, int commands)
 		start(id, any_command(), &index, &term);
 }
 
-/* snapshots has one server after the other miss so much that its leader may no longer have it. */
+/* snapshots makes one server in each round miss so many entries that it may need a snapshot. */
 static void snapshots(int rounds, void (*away)(int id), void (*back)(int id))
 {
 	int leader;
@@ -82,7 +82,7 @@ static void snapshot_disconnect(void)
 	snapshots(30, cluster_disconnect, cluster_connect);
 }
 
-/* The leader learns late what its followers have, and sends snapshots of it. */
+/* Answers are late, so the leader sends snapshots of entries that its followers already have. */
 static void snapshot_late(void)
 {
 	cluster->long_reordering = true;
@@ -107,12 +107,13 @@ static void snapshot_all_crash(void)
 		cluster_restart_all();
 		behind = agree(any_command(), 3);
 		if (behind <= before)
-			fail("after a restart the next entry is %d, though there was one at %d",
-				"重启后下一项为 %d，而之前已有第 %d 项", behind, before);
+			fail("after a restart the next command gets index %d, but index %d "
+			     "was already committed",
+				"重启后下一条命令的索引是 %d，但索引 %d 早已提交", behind, before);
 	}
 }
 
-/* Whether a server that starts from a snapshot keeps it when it saves something else. */
+/* A server that restarts from a snapshot must keep that snapshot when it next saves its state. */
 static void snapshot_init(void)
 {
 	for (int i = 0; i < SNAPSHOT_INTERVAL + 2; i++)
@@ -128,8 +129,7 @@ static int last_on_disk(const struct server *s)
 	return s->disk.state.last_included_index + s->disk.state.log_length;
 }
 
-/* give_snapshot calls a follower as its leader would, with a snapshot of that entry, which it has.
- */
+/* give_snapshot sends a follower a snapshot of an entry that it has, in the leader's name. */
 static void give_snapshot(struct server *s, int leader, int index)
 {
 	static struct snapshot snapshots[2 * SNAPSHOT_INTERVAL];
@@ -149,16 +149,17 @@ static void give_snapshot(struct server *s, int leader, int index)
 	server_get_state(s, &call.args.install_snapshot.term);
 	network_give(&call);
 	if (last_on_disk(s) < last)
-		fail("server %d has entries up to %d, gets a snapshot of entry %d, and forgets those behind it",
-			"服务器 %d 有至 %d 的日志项，收到第 %d 项的快照后丢掉了其后的日志项", s->id,
-			last, index);
+		fail("server %d has entries up to %d, receives a snapshot of entry %d, and "
+		     "drops the entries after the snapshot",
+			"服务器 %d 的日志到条目 %d，收到条目 %d 的快照后却丢弃了快照之后的条目",
+			s->id, last, index);
 	if (s->service.last_applied < applied)
-		fail("server %d has applied entries up to %d, and goes back to a snapshot of entry %d",
-			"服务器 %d 已应用至第 %d 项，却退回到第 %d 项的快照", s->id, applied,
-			index);
+		fail("server %d has applied entries up to %d, but goes back to a snapshot of "
+		     "entry %d",
+			"服务器 %d 已应用至条目 %d，却退回到条目 %d 的快照", s->id, applied, index);
 }
 
-/* A snapshot that comes late, or while a follower has more than it knows to be committed. */
+/* A snapshot arrives late, or while the follower has uncommitted entries after the snapshot. */
 static void snapshot_within_log(void)
 {
 	for (int i = 0; i < SNAPSHOT_INTERVAL + 3; i++)
@@ -188,7 +189,7 @@ const struct test tests_3d[] = {
 	{"TestSnapshotInstallLate3D", {"install snapshots (late answers)", "安装快照（应答迟到）"},
 		SERVERS(3, .snapshots = true, .saves = true), .run = snapshot_late},
 	{"TestSnapshotWithinLog3D",
-		{"a snapshot of what a follower has", "follower 已有内容的快照"},
+		{"a snapshot of entries that the follower has", "跟随者已有条目的快照"},
 		SERVERS(3, .snapshots = true, .saves = true), .run = snapshot_within_log},
 	{"TestSnapshotInstallCrash3D", {"install snapshots (crash)", "安装快照（崩溃）"},
 		SERVERS(3, .snapshots = true, .saves = true), .run = snapshot_crash},

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The record of a run as the timeline's page. lab/timeline/trace_json.c writes the same JSON of a
- * trace, which is made of raft/raft.h's nodes and messages.
+ * Writes the record of a run as a timeline page. lab/timeline/trace_json.c writes the same JSON for
+ * a trace of the nodes and messages of raft/raft.h.
  */
 #include "lab/tester/play.h"
 #include "lab/timeline/page.h"
@@ -9,10 +9,10 @@
 
 #include <string.h>
 
-/* Of a run with more, no browser makes a picture. */
+/* A browser can't draw a run with more messages. */
 #define MOST_MESSAGES 100000
 
-/* ---- While the run goes on ---- */
+/* ---- During the run ---- */
 
 static void all_vote(struct json *j, const struct cluster *c)
 {
@@ -114,7 +114,7 @@ void timeline_story(struct record *record, int language, const char *text)
 	json_end(j, '}');
 }
 
-/* ---- At its end ---- */
+/* ---- After the run ---- */
 
 static void stream_at(struct json *j, const char *name, const struct stream *stream)
 {
