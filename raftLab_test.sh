@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# Says how far you have come with the lab: ./raftLab_test.sh -h
+# Checks your steps of the lab. For help: ./raftLab_test.sh -h
 command -v python3 >/dev/null || {
 	echo "raftLab_test.sh: python3 is not installed (on Debian: apt-get install python3)" >&2
 	exit 2

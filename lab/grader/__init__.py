@@ -1,3 +1,3 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The grader of the lab: which of a student's steps are wrong, proved by putting the
-reference text of a step in the place of the student's."""
+"""The grader of the lab. It finds the wrong steps in a student's file, and proves each verdict by replacing the
+student's text of a step with the reference."""

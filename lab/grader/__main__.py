@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""./raftLab_test.sh: `python3 -B lab/grader ARGUMENTS...`, from wherever one is."""
+"""./raftLab_test.sh runs `python3 -B lab/grader ARGUMENTS...`. It works from any directory."""
 
 import os
 import sys
 
-# As a directory to be run, Python would look for modules in this one.
+# When Python runs a directory, it looks for modules there, and not at the top of the tree.
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 if sys.path[0] != TOP:
     sys.path[0] = TOP

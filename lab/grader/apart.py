@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Commands that run apart: in a session of their own, of which nothing is left at the end, and with a limit of
-processor time. On a busy machine a clock on the wall would say nothing of them."""
+"""Runs a command in its own session, with a limit of processor time, and kills the whole session at the end. Wall-clock
+time would mean nothing on a busy machine."""
 
 import contextlib
 import os
@@ -10,13 +10,13 @@ import time
 from collections.abc import Callable, Sequence
 from typing import Any
 
-FOR_EVER = 300  # seconds on the wall without any of the processor's: who waits so long waits in vain
-LOOK = 0.5  # seconds between two looks at what a command has used
+FOR_EVER = 300  # wall-clock seconds without processor time, after which a command counts as hung
+LOOK = 0.5  # seconds between two checks of the time that a command has used
 
 
 def processes(ended: Sequence[bytes] = (b"Z", b"X")) -> dict[int, tuple[int, float]]:
-    """{process: (parent, seconds of processor time)} of all processes, but for those in these states. The time is that
-    of children that have ended, too."""
+    """{process: (parent, seconds of processor time)} of all processes, except those in these states. The time includes
+    that of children that have ended."""
     found, ticks = {}, os.sysconf("SC_CLK_TCK")
     for name in filter(str.isdigit, os.listdir("/proc")):
         with contextlib.suppress(OSError, ValueError):
@@ -28,7 +28,7 @@ def processes(ended: Sequence[bytes] = (b"Z", b"X")) -> dict[int, tuple[int, flo
 
 
 def family(pid: int, known: dict[int, tuple[int, float]]) -> list[int]:
-    """A process, if it is among those that are known, and all that stem from it."""
+    """A process and all its descendants; [] if the process is not in `known`."""
     found = [pid] if pid in known else []
     for child in [child for child, (parent, _) in known.items() if parent == pid]:
         found += family(child, known)
@@ -36,14 +36,14 @@ def family(pid: int, known: dict[int, tuple[int, float]]) -> list[int]:
 
 
 class Clock:
-    """The processor time of a process and all that stem from it."""
+    """The processor time of a process and all its descendants."""
 
     def __init__(self, pid: int, patience: float = FOR_EVER) -> None:
         self.pid, self.patience = pid, patience
-        self.spent, self.at_work = 0.0, time.monotonic()  # and when it last became more
+        self.spent, self.at_work = 0.0, time.monotonic()  # at_work: when `spent` last grew
 
     def is_over(self, seconds: float) -> bool:
-        """Whether they have had more than so many seconds, or wait for something that never comes."""
+        """Whether the processes have used more than these seconds, or are hung."""
         known = processes(ended=())
         spent = sum(known[one][1] for one in family(self.pid, known))
         if spent > self.spent:
@@ -54,9 +54,9 @@ class Clock:
 def run(argv: Sequence[str | os.PathLike[str]], cwd: str | os.PathLike[str], data: bytes | None = None,
         seconds: float = float("inf"), enough: Callable[[bytes], bool] = lambda output: b"\0" in output,
         patience: float = FOR_EVER, **options: Any) -> tuple[int, str]:
-    """Runs a command. seconds: of processor time, for it and all that it starts; enough(output) is asked now and then
-    whether to end it; patience: as FOR_EVER; options: of Popen. Returns: its status, which is -SIGKILL if it was ended,
-    and its output."""
+    """Runs a command. seconds: the limit of processor time, including its children. enough(output) is called regularly,
+    and returns whether to stop the command. patience: see FOR_EVER. options: for Popen. Returns: the exit status
+    (-SIGKILL if the command was stopped) and the output."""
     with subprocess.Popen(argv, cwd=cwd, start_new_session=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                           stdin=subprocess.DEVNULL if data is None else subprocess.PIPE, **options) as process:
         clock = Clock(process.pid, patience)
@@ -66,7 +66,7 @@ def run(argv: Sequence[str | os.PathLike[str]], cwd: str | os.PathLike[str], dat
                     output, _ = process.communicate(data, timeout=LOOK)
                     return process.returncode, output.decode("utf-8", "replace")
                 except subprocess.TimeoutExpired as late:
-                    data = None  # communicate() goes on with what it was given
+                    data = None  # communicate() remembers the input
                     if enough(late.output or b"") or clock.is_over(seconds):
                         break
         finally:

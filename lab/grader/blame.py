@@ -1,15 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Which steps are at fault, by substitution.
+"""Finds the wrong steps by substitution.
 
-1. Each step alone: its own tests, then the short tests of all steps together, with this step
-   the student's and all others the reference. What fails proves the step wrong.
-2. All others together: all tests, with the reference in the steps blamed so far. What fails
-   there is tried with each step alone; if it passes with each of them, some steps fail only
-   together: the smallest set of them is found by leaving out one after the other, and
-   blamed as a whole.
+1. Each step alone: the student's text is used in this step, and the reference in all others. The step's own tests
+   run, then the short tests of all steps together. A failure proves that the step is wrong.
+2. All other steps together: all tests run, with the reference in the steps blamed so far. A test that fails is
+   repeated with each step alone. If it always passes then, some steps fail only together. The smallest set of
+   such steps is found by leaving out one step after the other, and the whole set is blamed.
 
-Until nothing is red: then the verdict is complete. All it needs is run(ids, patterns, jobs),
-which returns results of tests with the student's text in the blanks ids."""
+This repeats until no test fails. The search needs only run(ids, patterns, jobs), which returns the results of tests
+with the student's text in the blanks `ids`."""
 
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
@@ -19,11 +18,11 @@ from lab.grader.program import REFERENCE
 
 @dataclass
 class Blame:
-    """What was found out. Results are those of program.py that did not pass."""
+    """The findings of the search. The results are program.Results that did not pass."""
 
     failures: dict = field(default_factory=dict)  # id -> results
     tests: dict = field(default_factory=dict)  # id -> how many tests were run with it alone
-    prints: dict = field(default_factory=dict)  # id -> the first result with it alone in which something is printed
+    prints: dict = field(default_factory=dict)  # id -> the first result of this step alone that printed something
     groups: list = field(default_factory=list)  # (ids, results): fail only together
     reference: list = field(default_factory=list)  # fail with the reference in all blanks
     green: tuple = None  # the ids that pass together, the student's text in all of them
@@ -34,10 +33,10 @@ class Blame:
 
 
 def find_blame(ids, short, run, cpus=2, trusted=(), alone=True):
-    """Blame of the steps ids, in this order. short: patterns of tests of several steps that
-    each step has to pass alone. trusted: steps that are the reference's word for word. They
-    need not be tried alone, nor by themselves once another step is blamed. alone: False where there
-    are many, and no tests of one of them: then each is tried only with what fails when all are together."""
+    """The Blame of the steps `ids`, in this order. short: patterns of tests of several steps, which each step must pass
+    alone. trusted: steps that equal the reference word for word. They need no run alone, and no further run after
+    another step is blamed. alone: False if there are many steps without their own tests. Each step then runs alone only
+    with the tests that fail with all steps together."""
     with ThreadPoolExecutor(cpus) as pool:
         search = _Search(ids, short, run, pool, cpus, trusted)
         if alone:
@@ -57,7 +56,7 @@ class _Search:
         self.blame = Blame()
 
     def sort_out(self, results):
-        """Those that failed; where the reference itself did, no step is at fault."""
+        """Returns the failed results. If the reference itself failed, no step is at fault."""
         self.blame.reference += [r for r in results if r.result == REFERENCE]
         return [r for r in results if not r.passed and r.result != REFERENCE]
 
@@ -80,7 +79,7 @@ class _Search:
     # --- together ---------------------------------------------------------------------------
 
     def together(self):
-        """Until all that are not blamed pass, or nobody can be blamed for what fails."""
+        """Repeats until all steps that are not blamed pass, or until no step can be blamed for a failure."""
         while not self.blame.reference:
             left = [id_ for id_ in self.ids if id_ not in self.blame.blamed]
             only_reference = self.blame.blamed and self.trusted.issuperset(left)
@@ -92,8 +91,8 @@ class _Search:
                 return
 
     def by_tests(self, ids, names):
-        """Blames who fails these tests alone, else the smallest set that fails them. False if
-        nobody does any more."""
+        """Blames the steps that fail these tests alone, or else the smallest set that fails them. Returns False if the
+        tests no longer fail."""
         ids = [id_ for id_ in ids if id_ not in self.trusted]
         runs = list(self.pool.map(lambda id_: self.sort_out(self.run([id_], _exactly(names), 1)), ids))
         guilty = {id_: failed for id_, failed in zip(ids, runs) if failed}

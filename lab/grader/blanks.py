@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The blanks of a raft.c. A blank stands between
+"""The blanks of a raft.c. A blank is the text between
 
     /* RaftLab Election Step1: what to do, on one or several lines */
 and /* RaftLab Election Step1 end */
 or  /* RaftLab Election Step1 end: <stub> */
 
-where the stub is the statement that an empty blank needs in order to compile. The file
-is somebody's work: whatever has become of it, Source() makes the best of it and says in
-`problems` what is wrong with the markers."""
+The stub is the statement that an empty blank needs in order to compile. A student may have changed the file in any way.
+Source() reads as much as it can, and lists damaged markers in `problems`."""
 
 import re
 from bisect import bisect_left, bisect_right
@@ -17,13 +16,13 @@ from lab.grader import ctokens, words
 from lab.grader.steps import read_steps
 
 BIGGEST = 1 << 20  # bytes; raft.c has 64 KiB
-# In this order: the first mark begins with the third.
+# The order matters: the first mark begins with the third.
 WIDE = ((b"\xff\xfe\0\0", "utf-32"), (b"\0\0\xfe\xff", "utf-32"), (b"\xff\xfe", "utf-16"), (b"\xfe\xff", "utf-16"))
 MARKER = re.compile(r"/\*[\s*]*RaftLab\s+([A-Z][a-z]+\s+Step\d+)(?:\s+(end)\s*(?::(.*?))?[\s*]*\*/|\s*:.*?\*/)", re.S)
 ANY_MARKER = r"/\*[\s*]*RaftLab\s+[A-Z][a-z]+\s+Step\d+\s*(?::|end\b)"  # its beginning, for JavaScript, too
-# Opens a marker within a comment that was not closed before it.
+# The beginning of a marker inside an earlier comment that was not closed.
 INNER = re.compile(r"/\*[ \t*]*RaftLab\s+[A-Z][a-z]+\s+Step\d+(?:\s*:|\s+end\b)")
-# What git leaves of two versions that it could not merge.
+# A merge conflict, as git leaves it in a file.
 CONFLICT = re.compile(r"^<{7}(?: .*)?$.*?^>{7}(?: .*)?$", re.M | re.S)
 AT_MARGIN = re.compile(r"^[A-Za-z_].*\(.*[^;\s\\][ \t]*$")
 
@@ -38,7 +37,7 @@ class SourceError(Exception):
 
 
 def read_source(path):
-    """The text of a file, whatever bytes it has. SourceError if there is none to be had."""
+    """The text of a file with any bytes. Raises SourceError if the file can't be read."""
     try:
         with open(path, "rb") as f:
             data = f.read(BIGGEST + 1)
@@ -50,8 +49,8 @@ def read_source(path):
 
 
 def decode(data):
-    """Bytes as text; those that are no UTF-8 come through unchanged (see encode). Some
-    programs of Windows write UTF-16, even into a file that was none, and not all of them mark it."""
+    """Converts bytes to text. Bytes that are not UTF-8 are preserved (see encode). Some Windows programs save files as
+    UTF-16, not always with a byte order mark."""
     wide = next((name for mark, name in WIDE if data.startswith(mark)), "")
     if not wide and data[:200].count(0) > len(data[:200]) // 3:
         # C is mostly ASCII: every other byte is 0.
@@ -70,7 +69,7 @@ def encode(text):
 
 @dataclass
 class Problem:
-    """What is wrong with the markers of a step (id None: of no step)."""
+    """A problem with the markers of a step. id is None if it concerns no particular step."""
 
     id: str
     line: int  # 0: nowhere in particular
@@ -101,7 +100,7 @@ class Marker:
 
 @dataclass
 class Blank:
-    """A blank and what stands in it. Lines are those of the file."""
+    """A blank and its text. Line numbers count from the top of the file."""
 
     id: str
     name: str  # "Election Step1"
@@ -117,7 +116,7 @@ class Blank:
     function_first: int = 0
     function_last: int = 0
     unclosed: int = 0  # line of a comment in it that is not closed
-    macros: str = ""  # what blanks before it define, as lines (rules.definitions); judge.py says
+    macros: str = ""  # the macros of earlier blanks, as lines (rules.definitions); set by judge.py
     file: str = "raft/raft.c"
 
     @property
@@ -132,11 +131,11 @@ class Blank:
 
     @property
     def filled(self):
-        """Whether there is more in it than comments, white space and the stub."""
+        """Whether the blank contains more than comments, white space and the stub."""
         return self.is_filled_by(ctokens.code(ctokens.without_disabled(self.text)))
 
     def is_filled_by(self, written):
-        """The same of some code, a list of tokens, that stands for the text."""
+        """Like `filled`, for a list of tokens instead of the blank's text."""
         written, stub = list(written), ctokens.code(self.stub)
         for at in range(len(written) - len(stub) + 1) if stub else ():
             if written[at:at + len(stub)] == stub:
@@ -154,13 +153,13 @@ class Blank:
         return f"{self.file}:{self.begins}"
 
     def same_as(self, text):
-        """Whether the compiler sees the same in it as in another text."""
+        """Whether the blank has the same tokens as another text."""
         return ctokens.code(self.text) == ctokens.code(text)
 
 
 class Source:
-    """A raft.c: blanks by id, in the order of the file, and what is wrong with the markers.
-    `pristine` is the Source that was handed out, if markers are to be in its places."""
+    """A raft.c: its blanks by id, in the order of the file, and the problems with its markers. If `pristine` (the
+    Source that was handed out) is given, the markers must be in the same places as there."""
 
     def __init__(self, text, table=None, pristine=None):
         text = text[1:] if text.startswith("\ufeff") else text
@@ -202,14 +201,14 @@ class Source:
         return markers
 
     def _scan(self, start, markers):
-        """Adds the markers from start on. A comment that was left open ends, for the compiler,
-        with the next marker's end: returns where that marker begins, to go on from there."""
+        """Adds the markers from `start` on. For the compiler, an unclosed comment ends with the next marker. In this
+        case, returns where that marker begins, so that the caller can continue there."""
         for token in ctokens.tokens(self.text, start):
             if token.kind not in ("comment", "unclosed"):
                 if token.kind not in ("space", "newline"):
                     self._code.append(token)
                 continue
-            # A comment of one line goes on in the next by a backslash; the marker there is one all the same.
+            # A backslash continues a // comment in the next line. A marker in that line still counts.
             begins = self.text.find("\n", token.start, token.end) if token.text.startswith("//") else token.start + 2
             inner = INNER.search(self.text, begins, token.end) if begins >= 0 else None
             if inner:
@@ -282,7 +281,7 @@ class Source:
     # --- functions ----------------------------------------------------------------------
 
     def _find_functions(self):
-        """Where each blank is. The braces in blanks do not count: they may not match."""
+        """Finds the function of each blank. Braces in blanks are ignored, because they may not match."""
         spans = [(b.start, b.start + len(b.text)) for b in self.blanks.values()]
         depth, name, candidate, first, functions, before = 0, "", "", 0, [], ""
         for t in self._code:
@@ -307,7 +306,7 @@ class Source:
                     blank.function, blank.function_first, blank.function_last = name, first, last
 
     def _function_by_margin(self, line):
-        """The function that a line is in, by the look of the text: for files whose braces do not match."""
+        """The function that contains a line, found by indentation. This works even if braces do not match."""
         for text in reversed(self.text.split("\n")[:line]):
             if AT_MARGIN.match(text) or re.match(r"^[a-z].*\($", text):
                 return text.split("(")[0].split()[-1].lstrip("*")
@@ -316,7 +315,7 @@ class Source:
     # --- places -------------------------------------------------------------------------
 
     def _compare_places(self, pristine):
-        """Complains of markers that were moved: to another function, or over given code."""
+        """Reports markers that were moved to another function, or past given code."""
         theirs = pristine.outside_code()
         mine = self.outside_code()
         for blank in list(self.blanks.values()):
@@ -334,7 +333,7 @@ class Source:
                 del self.blanks[blank.id]
 
     def outside_code(self):
-        """By id: the code before and behind each blank, as far as the neighbouring blanks."""
+        """By id: the code before and after each blank, up to the neighbouring blanks."""
         between = self._between()
         return {id_: (between[i], between[i + 1]) for i, id_ in enumerate(self.blanks)}
 
@@ -343,7 +342,7 @@ class Source:
         return [word for before in self._between() for word in before]
 
     def _between(self):
-        """The code before, between and behind the blanks."""
+        """The code before, between and after the blanks."""
         starts = [t.start for t in self._code]
         cuts = [(bisect_left(starts, b.start), bisect_left(starts, b.start + len(b.text)))
                 for b in self.blanks.values()]
@@ -351,7 +350,7 @@ class Source:
         return [[t.text for t in self._code[a:z]] for a, z in zip(ends, begins)]
 
     def outside(self):
-        """What stands outside the blanks: [(number, text)] line by line."""
+        """The lines outside the blanks, as [(number, text)]."""
         lines = []
         at = 0
         for b in list(self.blanks.values()) + [None]:
@@ -380,8 +379,7 @@ class Source:
 
 
 def _swallowed(written, mine, theirs):
-    """Whether a blank's code ends with given code that should stand behind it: what is
-    missing there is at the end of the blank."""
+    """Whether a blank ends with given code that is missing after the blank."""
     for n in range(1, min(len(written), len(theirs)) + 1):
         rest = theirs[n:n + 20]
         if written[-n:] == theirs[:n] and rest and mine[:len(rest)] == rest and mine[:n] != theirs[:n]:

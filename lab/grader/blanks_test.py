@@ -83,7 +83,7 @@ class Filled(unittest.TestCase):
 
 
 class Harmless(unittest.TestCase):
-    """What becomes of a file on its way."""
+    """Changes that editors and transfers make to a file."""
 
     def same(self, text):
         s = source(text)
@@ -205,13 +205,13 @@ class Problems(unittest.TestCase):
         self.assertEqual([("r1", "marker-over-given")], [(p.id, p.rule) for p in s.problems])
 
     def test_what_looks_moved(self):
-        # A blank that ends as the given code behind it begins.
+        # A blank that ends with the same code as the given code after it begins with.
         s = put("\ty = x;\n\treturn y;\n", "r1")
         self.assertEqual([], s.problems)
-        # And code of the student's own behind the blank.
+        # The student's own code after the blank.
         s = source(TEXT.replace(END1, END1 + "\tputs(\"here\");\n"))
         self.assertEqual([], s.problems)
-        # Given code deleted behind the blank is no matter of its marker.
+        # If given code after the blank is deleted, the marker is still in its place.
         s = source(TEXT.replace("\treturn y;\n", ""))
         self.assertEqual([], s.problems)
 

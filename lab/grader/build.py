@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Compiling. What does not depend on a student (tests, runner, raft/ without raft.c) is
-built once by make, as build/lab/lab_base.o; the raft.c to be judged goes to the compiler
-through a pipe and is linked to that in a scratch directory."""
+"""Compiles students' files. make builds the parts that do not depend on a student (tests, runner, raft/ without raft.c)
+once, as build/lab/lab_base.o. The student's raft.c goes to the compiler through a pipe, and is linked to this base in a
+scratch directory."""
 
 import fcntl
 import os
@@ -15,19 +15,19 @@ from lab.grader.program import Program
 from lab.grader.steps import TOP
 
 BUILD = os.path.join("build", "lab")
-# Warnings do not stop a student's build, but for those that are errors by any other name.
+# Warnings do not stop a student's build, except those that always mean an error.
 ERRORS = ["-Werror=" + w for w in ("implicit-function-declaration", "int-conversion", "incompatible-pointer-types",
                                    "return-type")]
 BASIC = ["-std=c11", "-D_GNU_SOURCE", "-g", "-fno-omit-frame-pointer"]
 SANITIZE = ["-fsanitize=address,undefined", "-fno-sanitize-recover=all"]
-# What make was told about another build is of no concern here.
+# Settings of an outer make must not affect this build.
 FOREIGN = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "SAN", "BUILD", "OPT", "EXTRA", "V")
-# A compiler can be made to run for ever, or to eat all memory: it may take 20 seconds of processor time.
+# A source file can make the compiler run for ever, or use all memory. It gets 20 seconds of processor time.
 LIMITS = 'ulimit -t 20; ulimit -v 4000000; ulimit -f 200000; exec "$@"'
 
 
 class BuildError(Exception):
-    """What cannot be helped by mending a blank: the text says what, `log` what was printed."""
+    """An error that a student can't fix in a blank. The text describes it, and `log` has the tool's output."""
 
     def __init__(self, key, log="", **names):
         super().__init__(key)
@@ -42,14 +42,14 @@ class BuildError(Exception):
 
 @dataclass
 class Compiled:
-    """What the compiler made of a text: whether it did, and its words."""
+    """The result of a compilation: whether it succeeded, and the compiler's output."""
 
     ok: bool
     log: str
 
     @property
     def places(self):
-        """(file, line) of the student's files that have an error, in the order in which they are told."""
+        """(file, line) of the errors in the student's files, in the compiler's order."""
         found = re.findall(r"(?:^|/)(raft/[\w/]+\.c):(\d+):(?:\d+: (?:fatal )?error:| undefined reference)", self.log,
                            re.M)
         return [(file, int(line)) for file, line in found]
@@ -69,7 +69,7 @@ class Compiled:
 
     @property
     def warnings(self):
-        """The warnings in the student's files, with the lines they speak of."""
+        """The warnings in the student's files, with the lines that they quote."""
         kept, left = [], 0
         for line in self.log.splitlines():
             if re.match(r"raft/[\w/]+\.c:\d+:.* warning: ", line):
@@ -110,16 +110,16 @@ class Build:
     # --- the base -------------------------------------------------------------------------
 
     def absent(self):
-        """The tools that are not there."""
+        """The tools that are not installed."""
         return [tool for tool in (self.cc[0], "make") if not shutil.which(tool)]
 
     def missing(self):
-        """The packages that have the tools that are not there."""
+        """The packages that contain the missing tools."""
         packages = {"make": ["make"], self.cc[0]: ["gcc", "libc6-dev"]}
         return [package for tool in self.absent() for package in packages[tool]]
 
     def check_tools(self):
-        """BuildError names what has to be installed."""
+        """Raises a BuildError that names the packages to install, if any are missing."""
         if self.missing():
             raise BuildError("tools-missing", packages=" ".join(self.missing()), tools=" ".join(self.absent()))
 
@@ -150,8 +150,7 @@ class Build:
         except OSError:
             waiting()
             fcntl.flock(lock, fcntl.LOCK_EX)
-        # What was built under another name of this directory, or by another compiler,
-        # speaks of places that are not here.
+        # Objects that were built under another name of this directory, or by another compiler, contain wrong paths.
         here = f"{self.top}\n{shlex.join(self.cc)}\n"
         try:
             if not os.path.exists(where) or _text_of(where) != here:
@@ -168,9 +167,8 @@ class Build:
     # --- raft.c ---------------------------------------------------------------------------
 
     def features(self):
-        """Options that not every compiler knows: a variable that was never set shall have the same
-        useless value in every run; and no lines are to be quoted from a file that happens to
-        have the name of what is compiled from memory."""
+        """Options that not every compiler knows. An uninitialized variable gets the same useless value in every run.
+        The compiler quotes no lines from a file on disk that has the same name as the text from memory."""
         if self._features is None:
             self._features = self._known(["-ftrivial-auto-var-init=pattern", "-fno-diagnostics-show-caret"]) or [
                 option for option in ("-ftrivial-auto-var-init=pattern", "-fno-diagnostics-show-caret",
@@ -186,7 +184,7 @@ class Build:
         return [arg for name in names for arg in ("-include", name + ".h")]
 
     def _run_compiler(self, options, scratch, cwd=None, text=None):
-        """scratch: a directory that goes; there is what a compiler leaves behind that is killed."""
+        """scratch: a temporary directory, which gets the files that a killed compiler leaves behind."""
         status, log = run([*self.cc, *options], cwd or self.top, text, env={**self.env, "TMPDIR": scratch})
         return Compiled(status == 0, log)
 
@@ -197,7 +195,7 @@ class Build:
         return self._run_compiler([*options, "-c", "-o", to, "-x", "c", "-"], os.path.dirname(to), text=text)
 
     def preprocess(self, text, scratch):
-        """What the preprocessor makes of a text: lines, with "# 7 \"file\"" where they come from."""
+        """Preprocesses a text. Lines like "# 7 \"file\"" in the output tell where the code came from."""
         options = [*BASIC, "-w", *self._includes(text), "-I" + self.top, "-E", "-x", "c", "-"]
         return self._run_compiler(options, scratch, text=text).log
 
@@ -206,8 +204,8 @@ class Build:
         return self._run_compiler(["-nostdlib", "-r", "-o", to, *objects], os.path.dirname(to))
 
     def compile_plain(self, text, scratch, file="raft/raft.c"):
-        """Compiles a raft.c as it is, for what the compiler has to say about it: with the
-        warnings of ./build.sh, and the lines it speaks of. scratch: a directory to have it in."""
+        """Compiles a raft.c unchanged, to get the compiler's messages: the warnings of ./build.sh, with quoted lines.
+        scratch: a directory for the file."""
         os.makedirs(os.path.join(scratch, os.path.dirname(file)), exist_ok=True)
         with open(os.path.join(scratch, file), "wb") as f:
             f.write(blanks.encode(text))

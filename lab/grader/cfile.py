@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A C file as what stands at its top: functions, declarations, lines of the preprocessor. It is somebody's
-work: where braces do not match, what begins at the margin begins something new."""
+"""Splits a C file into its top-level items: functions, declarations and preprocessor lines. A student's braces may not
+match. In this case, a line that begins at the margin starts a new item."""
 
 import re
 from bisect import bisect_right
@@ -15,18 +15,18 @@ QUIET = ("space", "newline", "comment", "unclosed")
 
 @dataclass
 class Item:
-    """Something at the top of a file: text[start:end]. A function has a name, and its body between
-    text[body] and text[end - 1], which are the braces."""
+    """A top-level item of a file: text[start:end]. A function has a name, and a body between the braces text[body] and
+    text[end - 1]."""
 
     start: int
     end: int
-    words: list[str]  # its tokens; of a function those before the body
+    words: list[str]  # its tokens; for a function, only those before the body
     name: str = ""
     body: int = 0
 
     @property
     def head(self) -> tuple[int, int]:
-        """Where a function's first lines stand, up to the body."""
+        """The span of a function's head, up to the body."""
         return self.start, self.body
 
 
@@ -44,7 +44,7 @@ class CFile:
         return bisect_right(self._lines, offset)
 
     def functions(self) -> dict[str, Item]:
-        """By name; of several that have the same the first."""
+        """The functions by name. If several have the same name, the first one counts."""
         found: dict[str, Item] = {}
         for item in self.items:
             if item.name:
@@ -53,7 +53,7 @@ class CFile:
 
 
 class _Reader:
-    """Reads items. One that does not end has the end -1. by_margin: a brace at the margin closes all."""
+    """Reads items. An unfinished item has the end -1. by_margin: a brace at the margin closes all open braces."""
 
     def __init__(self, text: str, by_margin: bool):
         self.items: list[Item] = []
@@ -86,7 +86,7 @@ class _Reader:
     def take(self, token: ctokens.Token, fresh: bool) -> None:
         if token.text == "#" and fresh:
             if self.depth or self.item:
-                self.directive = False  # within something: a part of it
+                self.directive = False  # a directive inside an item belongs to the item
             else:
                 self.directive = True
         if not self.item:
@@ -116,7 +116,7 @@ class _Reader:
 
 
 def _is_function(words: list[str]) -> bool:
-    """Whether these words, the last of which is "{", begin the body of one."""
+    """Whether these words, the last of which is "{", begin a function's body."""
     return len(words) > 3 and words[-2] == ")" and "=" not in words and bool(_name(words))
 
 

@@ -17,7 +17,7 @@ class Sign:
     """Marks a course's file, here and in the web page. Python and JavaScript read the patterns alike."""
 
     pattern: str
-    enough: int = 1  # so many different places of the text must match
+    enough: int = 1  # the number of different places in the text that must match
     unless: str = "(?!)"  # a text that matches this belongs to another course
 
     def is_in(self, text: str) -> bool:
@@ -43,13 +43,13 @@ class Course:
 
 
 class InRaft(Course):
-    """Students write parts of raft/, and the grader tries each part in place of the reference's. The course.py of such
-    a course has a subclass named Course."""
+    """A course in which students write parts of raft/. The grader tests each part in place of the reference. The
+    course.py of such a course has a subclass named Course."""
 
     base: str  # `make BASE-base` builds all of the tests but the students' files
     source: Any  # reads a submission, as blanks.Source does
     case: Any  # judges it, as judge.Case does
-    report: Any  # tells the student, as student.report.Report does
+    report: Any  # writes the student's report, as student.report.Report does
 
     def reference(self, own: bool = False) -> Reference:
         """own: this tree's own files are judged."""
@@ -60,7 +60,7 @@ class InRaft(Course):
         return files[self.files[0]]
 
     def read(self) -> str:
-        """The submission that this tree is. SourceError if it can't be read."""
+        """The students' files of this tree, as a submission. Raises SourceError if they can't be read."""
         return self.as_text({name: read_source(os.path.join(TOP, name)) for name in self.files})
 
     def filled(self, text: str, table: Sequence[Any] = ()) -> list[str]:
@@ -71,8 +71,8 @@ class InRaft(Course):
         return bool(self.filled(text))
 
     def handed_out(self, table: Sequence[Any] = (), **how: Any) -> dict[str, bytes]:
-        """The students' files without the solutions of these steps, or of all, and the sealed solutions. These are the
-        teacher's, whatever raft/ has. how: arguments of source.emptied()"""
+        """The students' files without the solutions of these steps (default: all), and the sealed solutions. The
+        solutions are the teacher's, even if raft/ differs. how: arguments of source.emptied()"""
         solved = self.reference().solved()
         empty = self.source(solved, table or self.table).emptied(**how)
         if self.filled(empty, table):

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The courses that the grader knows: what a student hands in, how it is recognised, and who judges it.
+"""The courses that the grader knows: the files that a student hands in, how to recognise them, and how to check them.
 
-Each is a folder (lab/courses/description.py). One that has a tester of its own is a Tested. The files of the others
-are judged by this folder's programs, and have a course.py (see the course.py here)."""
+Each course is a folder (lab/courses/description.py). A course with its own tester is a Tested. The modules of this
+folder check the other courses, each of which has a course.py (see the course.py here)."""
 
 import functools
 import importlib
@@ -18,12 +18,12 @@ from lab.grader.tested import Tested
 
 HANDOUT = os.path.join(TOP, "lab", "HANDOUT")
 ALL = description.read_all()
-# Those that have testers of their own.
+# The courses that have their own testers.
 WITH_TESTERS = {name: course for name, course in ALL.items() if course.has_tester}
 
 
 def of_tree() -> str:
-    """The name of the course that this tree is a handout of; that of the first one in the teacher's tree."""
+    """The name of the course of this handout. In the teacher's tree, the name of the first course."""
     try:
         with open(HANDOUT, encoding="utf-8") as file:
             found = re.search(r"^Course: (\w+)$", file.read(), re.M)
@@ -40,7 +40,7 @@ def make(name: str) -> Any:
 
 
 def names() -> list[str]:
-    """Those that can be judged in this tree."""
+    """The names of the courses that can be checked in this tree."""
     return [name for name, course in ALL.items()
             if course.has_tester or os.path.exists(os.path.join(TOP, course.folder, "course.py"))]
 
@@ -58,7 +58,7 @@ def choose(arguments: Sequence[str]) -> Any:
 
 @functools.cache
 def known(name: str = "") -> list[Any]:
-    """The courses that a submission may be of: all that can be judged here, or the one of that name."""
+    """The possible courses of a submission: the one with this name, or else all that can be checked here."""
     return [make(one) for one in names() if name in ("", one)]
 
 
@@ -68,5 +68,5 @@ def recognise(text: str, among: Iterable[Any] = ()) -> Any:
 
 
 def build(course: Any, san: str = "", waiting: Callable[[], None] = lambda: None) -> Build:
-    """What compiles for a course."""
+    """The Build that compiles the files of a course."""
     return Build(san, waiting=waiting, base=course.base)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tokens of C, as far as it takes to know what is code and what is a comment or a
-string. Never fails: what is no C is tokens as well."""
+"""Splits C into tokens, well enough to tell code from comments and strings. It never fails: invalid C becomes tokens,
+too."""
 
 import re
 from typing import NamedTuple
@@ -36,7 +36,7 @@ def tokens(text, start=0):
 
 
 def code(text):
-    """What the compiler sees of a text: its tokens without comments and white space."""
+    """The tokens of a text, without comments and white space."""
     return [t.text for t in tokens(text) if t.kind not in ("space", "newline", "comment", "unclosed")]
 
 
@@ -59,8 +59,7 @@ def directives(text):
 
 
 def without_disabled(text):
-    """The text without what stands between "#if 0" and its #endif, which is a comment
-    to whoever writes it."""
+    """The text without the parts between "#if 0" and its #endif, which students use as comments."""
     kept, depth, alive = [], 0, []
     for line in text.split("\n"):
         words = code(line)

@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One raft.c with two texts in each blank, the student's and the reference's. Which of
-them runs is chosen at run time, by a bit of lab_students_blanks for each blank: one
-compilation serves all mixtures of the two. By #line all that is the student's keeps its
-place in raft/raft.c, and the reference's is never taken for it."""
+"""Makes a raft.c with two texts in each blank: the student's and the reference. At run time, one bit of
+lab_students_blanks per blank selects the text, so one compilation serves all combinations. #line directives keep the
+student's line numbers in raft/raft.c, and give the reference another file name."""
 
 from lab.grader import ctokens, rules
 
 REFERENCE = '#line 1 "reference"\n'
-# The tests are told which blanks there are; no other file knows.
+# This table tells the tests which blanks exist. No other file has this information.
 TABLE = """
 #line 1 "lab_blanks"
 const char *const lab_blank_ids[] = {%s NULL};
@@ -18,27 +17,26 @@ PLACE = "(void)*(volatile unsigned long long *)&lab_students_blanks;"
 
 
 def dual(outside, student, reference, ids):
-    """The text. outside: the Source of all code that is not in a blank; student: that of the
-    blanks; ids: the blanks whose student's text can be compiled, all others have the
-    reference's alone."""
+    """The text of the combined file. outside: the Source of the code outside the blanks; student: the Source of the
+    blanks; ids: the blanks in which the student's text compiles. All other blanks have only the reference."""
     return both_texts(outside.text, outside.blanks.values(), outside.table, student, reference, ids) + ids_of(outside.table)
 
 
 def both_texts(text, blanks, table, student, reference, ids):
-    """The same of any file, whose blanks these are, in their order; without what is said once of them all."""
+    """Like dual(), for any file and its blanks in order, but without the table of ids."""
     order = {step.id: n for n, step in enumerate(table)}
     out, at, line = ["extern unsigned long long lab_students_blanks;\n"], 0, 1
     for blank in blanks:
         mine = student.blanks.get(blank.id) if blank.id in ids else None
         out += [f'#line {line} "{blank.file}"\n', text[at:blank.start], "\n",
                 *_choice(order[blank.id], mine, reference.texts[blank.id])]
-        # where the code behind it is in the student's file, as far as that can be said
+        # the line of the following code in the student's file, if it is known
         at, line = blank.start + len(blank.text), student.blanks.get(blank.id, blank).ends
     return "".join([*out, f'#line {line} "{blank.file}"\n', text[at:]])
 
 
 def ids_of(table):
-    """What the tests are told of the blanks."""
+    """The C table that gives the tests the ids of the blanks."""
     return TABLE % "".join(f'"{step.id}",' for step in table)
 
 
@@ -51,7 +49,7 @@ def _choice(bit, mine, reference):
         REFERENCE, f"if (lab_students_blanks >> {bit} & 1) {{\n",
         *(f'#pragma push_macro("{name}")\n' for name in defined),
         mine.macros, f'#line {mine.first} "{mine.file}"\n',
-        mine.body, "\n\n",  # two, lest the last line ends in a backslash
+        mine.body, "\n\n",  # two, in case the last line ends in a backslash
         "" if written else f'#line {mine.first} "{mine.file}"\n{PLACE}\n',
         *(f'#pragma pop_macro("{name}")\n' for name in defined),
         f'#line {mine.ends} "{mine.file}"\n',

@@ -35,7 +35,7 @@ int main(void)
 
 
 def compiled(text, run=True):
-    """What the program prints, or what the compiler says."""
+    """The program's output, or the compiler's errors."""
     with tempfile.TemporaryDirectory() as folder:
         path = os.path.join(folder, "a")
         for name, content in (("a.c", text), ("b.c", MAIN)):
@@ -60,7 +60,7 @@ def both(text, own=True, **more):
 
 class Dual(unittest.TestCase):
     def first_values(self, text):
-        """What first(1) is with the reference, and with the student's text."""
+        """The results of first(1) with the reference, and with the student's text."""
         lines = compiled(text).split("\n")
         self.assertEqual("e1 e2 r1 1", lines[8], lines)
         return lines[0].split()[0], lines[1].split()[0]
@@ -90,7 +90,7 @@ class Dual(unittest.TestCase):
         self.assertIn("error", compiled(both("#define A 5\nx += A;", e2="x -= A;")))
 
     def test_macros_of_blanks_before(self):
-        """Their lines stand in the blanks behind them, which can do without the rest of the text."""
+        """A blank's macros are repeated in later blanks, so these compile without the rest of its text."""
         s = student(e1="#ifndef A\n#define A 5 \\\n + 1\n#endif\nx += A;", e2="x -= A;")
         s.blanks["e2"].macros = rules.definitions(s.blanks["e1"])
         self.assertEqual("2 1", compiled(dual(PRISTINE, s, REFERENCE, ["e2"])).split("\n")[0])

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Blanks as the preprocessor leaves them. Where a student uses #if, or macros, only it knows
-which braces are there in the end, and which names."""
+"""Blanks after preprocessing. If a student uses #if or macros, only the preprocessor knows which braces and names
+remain."""
 
 import re
 from collections.abc import Iterable, Sequence
@@ -10,15 +10,15 @@ from lab.grader.blanks import Source
 from lab.grader.build import Build
 from lab.grader.verdict import NOT_JUDGED
 
-# What is left of a blank: (line of the file, text)
+# A preprocessed blank: (line of the file, text)
 Lines = list[tuple[int, str]]
 
 PLACE = re.compile(r'# (\d+) "(.*?)"(?: \d)*')
 
 
 def expand(build: Build, source: Source, given: Source, ids: Sequence[str], scratch: str) -> dict[str, Lines]:
-    """{id: what is left} of these blanks of a source, as far as the preprocessor came; given: that which
-    was handed out, whose macros hold in them."""
+    """{id: preprocessed lines} of these blanks, as far as the preprocessor got. given: the Source that was handed out,
+    whose macros apply in the blanks."""
     text = [given.emptied(), "\n"]
     for id_ in ids:
         blank = source.blanks[id_]
@@ -58,5 +58,5 @@ def check(lines: Lines) -> rules.Breach | None:
 
 
 def code(lines: Iterable[tuple[int, str]]) -> list[str]:
-    """What is left of a blank, as a list of tokens."""
+    """The tokens of a preprocessed blank."""
     return [word for _, line in lines if not line.startswith("#pragma ") for word in ctokens.code(line)]

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A step that did not pass, in words: the same for a student at the terminal, with --watch,
-and in the reports of --grade."""
+"""Explains why a step did not pass. The terminal, --watch and the reports of --grade use the same text."""
 
 import re
 
@@ -11,8 +10,8 @@ LONGEST = 300  # characters of a line that a blank printed
 
 
 def step_lines(step, found, lang, sanitized=False, columns=COLUMNS, more=()):
-    """All that there is to say about a step. step: its line in the table; found: what became
-    of it (a StepVerdict); more: pairs of a label and a text that only who works at it needs."""
+    """The full explanation of a step. step: its line in the table; found: its StepVerdict; more: pairs of a label and a
+    text that only the student needs."""
     failure = _failure(found)
     if not failure:
         return _table(more, lang, columns) + _reason(found, lang, columns)
@@ -24,7 +23,7 @@ def step_lines(step, found, lang, sanitized=False, columns=COLUMNS, more=()):
 
 
 def short_lines(step, found, lang, columns=COLUMNS, more=()):
-    """What is wrong, and how to see all that there is to say."""
+    """A short explanation, with the command that shows the full one."""
     failure = _failure(found)
     if not failure:
         return _table(more, lang, columns) + _reason(found, lang, columns)[:4]
@@ -33,7 +32,7 @@ def short_lines(step, found, lang, columns=COLUMNS, more=()):
 
 
 def outside_lines(failure, lang, columns=COLUMNS):
-    """The student's given code, or the lab itself, is not what it was."""
+    """Explains a failure that is caused by changes to the given code, or to the lab itself."""
     if failure.result == "compile-error":
         return wrap(say(lang, "outside-compile"), columns) + [
             "    " + visible(line) for line in failure.seen.split("\n")]
@@ -42,7 +41,7 @@ def outside_lines(failure, lang, columns=COLUMNS):
 
 
 def printed_text(printed, most):
-    """What a blank printed, in at most so many lines: the beginning and, above all, the end."""
+    """The output of a blank in at most `most` lines: a third from its beginning, and the rest from its end."""
     lines = [line if len(line) <= LONGEST else line[:LONGEST] + " ..." for line in printed.rstrip("\n").split("\n")]
     if "\0" not in printed and len(lines) <= most:
         return "\n".join(lines)
@@ -51,7 +50,7 @@ def printed_text(printed, most):
 
 
 def _failure(found):
-    """The most telling failure; None of a step that no test was run with to its end."""
+    """The most useful failure; None if no test of the step ran to its end."""
     return next((failure for failure in found.failures if failure.test), None)
 
 
@@ -63,14 +62,14 @@ def _reason(found, lang, columns):
     """Why a step was not judged by tests."""
     reason = _spelled(found.reason or "\n".join(failure.seen for failure in found.failures))
     lines = visible(_spelled(found.diagnostics)).strip("\n").split("\n") if found.diagnostics else []
-    # The compiler's first line says it all again.
+    # The compiler's first line usually repeats the reason.
     if not lines or reason.split(": ")[-1] not in lines[0]:
         lines = wrap(reason or say(lang, found.status), columns) + lines
     return lines
 
 
 def _spelled(text):
-    """What a compiler says, with the characters that it names by number: \\U0000ff1b."""
+    """Replaces character codes in a compiler's message, such as \\U0000ff1b, with the characters."""
     return re.sub(r"\\U000([0-9a-f]{5})", lambda m: chr(int(m[1], 16)), text)
 
 

@@ -1,20 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
-"""From a line of the runner's report to words for the student."""
+"""Turns a line of the runner's report into an explanation for the student."""
 
 import re
 
 from lab.grader import words
 from lab.grader.verdict import Failure
 
-# How the record tells what a node did in an event that came to its end (lab/labkit/departure.c).
+# How the record describes a node's action in a completed event (lab/labkit/departure.c).
 STATES = ("RAFT_STATE_FOLLOWER", "RAFT_STATE_CANDIDATE", "RAFT_STATE_LEADER", "RAFT_STATE_PRE_CANDIDATE")
 RECORDED = re.compile("node |节点|it does|发生了")
 
 
 def rank(result, id_, sanitized=False):
-    """The most telling failure comes first: of the step's own tests one that says what it
-    expected, rather than one that only saw the run depart from the reference, rather than
-    one that crashed because of that. Whoever asked for sanitizers wants to see these."""
+    """The sort key that puts the most useful failure first. The step's own tests come first. Among them, a test that
+    states its expectation comes before one that only saw a difference from the reference, and a crash comes last. With
+    sanitizers, crashes come first."""
     own = result.name.startswith(id_ + "_")
     explicit = result.result == "fail" and result.message.startswith("expected: ")
     crash = sanitized and result.result == "crash"
@@ -30,7 +30,7 @@ def place_of(result, source):
     found = [(p, *p.rpartition(":")[::2]) for p in (result.place, *result.backtrace)]
     places = [(p, file, int(line)) for p, file, line in found if file in source.files and line.isdigit()]
     inside = [p for p, *place in places if any(b.covers(place) for b in source.blanks.values())]
-    if result.result == "fail":  # an expectation that was not met within what the student has written
+    if result.result == "fail":  # the place counts only if it is in the student's blanks
         return (inside or [""])[0]
     return (inside or [p for p, *_ in places] or [""])[0]
 
@@ -50,14 +50,14 @@ def make_failure(result, source, lang):
     if failure.place:
         failure.seen += words.say(lang, "at-place", place=failure.place)
     if failure.event and not RECORDED.match(failure.yours):
-        # Cut off in the event that tells the two apart: what the reference does there is what was expected.
+        # The test died in the first event that differs, so the reference's action in this event is the expected one.
         failure.expected, failure.reference, failure.yours = failure.reference, "", ""
     failure.expected = failure.expected or words.say(lang, "expect-end")
     return failure
 
 
 def own_words(result):
-    """What the code itself printed: not how a sanitizer or the C library told of its end."""
+    """The output of the code itself, without the last message of a sanitizer or the C library."""
     text = result.printed
     if result.san:
         text = re.split(r"^(?:=+\n)?==\d+==|^.*: runtime error: ", text, maxsplit=1, flags=re.M)[0]
@@ -68,7 +68,7 @@ def own_words(result):
 
 
 def _in_test(result):
-    """Where in the test: the expectation, or the call that did not come back."""
+    """The place in the test: the expectation, or the call that did not return."""
     place = result.place if result.result == "fail" else ""
     return next((p for p in reversed(result.backtrace) if "_test.c:" in p), place)
 
@@ -91,7 +91,7 @@ def _explicit(message):
 
 
 def _end(result, lang):
-    """How the test ended by force."""
+    """Describes why the test was stopped."""
     if result.result == "timeout":
         return words.say(lang, "seen-printing" if result.message.startswith("printed") else "seen-loop")
     what = _crash(result, lang) if result.result == "crash" else result.message

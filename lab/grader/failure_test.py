@@ -26,7 +26,7 @@ class Failures(unittest.TestCase):
                          (f.expected, f.seen, f.expectation, f.place, f.think))
 
     def test_expectation_within_a_blank(self):
-        """The test is called by the student's code, and has said who has called."""
+        """The student's code calls the test, and the report names the caller."""
         f = self.make(message="expected: one\nseen: two", place="lab/world.c:3",
                       backtrace=("lab/world.c:3", "raft/raft.c:7", "lab/x_test.c:5"))
         self.assertEqual(("two, at raft/raft.c:7", "lab/x_test.c:5"), (f.seen, f.expectation))
@@ -50,7 +50,8 @@ class Failures(unittest.TestCase):
             san=True).seen)
 
     def test_what_it_printed(self):
-        """What the blank says, and not how the C library or a sanitizer told of its end, which it can't forge."""
+        """Only the blank's own output is shown. A blank can't forge the last message of the C library or a
+        sanitizer."""
         self.assertEqual("one\ntwo", self.make(printed="one\ntwo").printed)
         aborts = {"result": "crash", "message": "Aborted: free(): invalid pointer"}
         self.assertEqual("one\n", self.make(**aborts, printed="one\nfree(): invalid pointer\n").printed)
@@ -61,18 +62,18 @@ class Failures(unittest.TestCase):
         self.assertEqual((report, "a crash: Segmentation fault"), (forged.printed, forged.seen))
 
     def test_cut_off_in_an_event(self):
-        """What the reference does in it is what was expected; how it ended is told once."""
+        """The reference's action in the event is the expected one. The end of the test is reported once."""
         notes = ("departs: a tick passes", "reference: node 1 sends MsgVote", "yours: the program crashes: Aborted")
         f = self.make(result="crash", message="Aborted", notes=notes)
         self.assertEqual(("node 1 sends MsgVote", "a crash: Aborted", "a tick passes", "", ""),
                          (f.expected, f.seen, f.event, f.reference, f.yours))
         f = self.make(result="panic", message="no", notes=(notes[0], "yours: raft stops the program: no"))
-        self.assertEqual(("the test comes to its end", "a tick passes", ""), (f.expected, f.event, f.yours))
+        self.assertEqual(("the test runs to its end", "a tick passes", ""), (f.expected, f.event, f.yours))
 
     def test_ends_long_after_the_departure(self):
         notes = ("departs: a tick passes", "reference: node 1 sends MsgVote", "yours: node 1 sends nothing")
         f = self.make(result="timeout", notes=notes)
-        self.assertEqual(("the test comes to its end", "an endless loop, or a very long one", "node 1 sends MsgVote",
+        self.assertEqual(("the test runs to its end", "an endless loop, or a very long one", "node 1 sends MsgVote",
                           "node 1 sends nothing"), (f.expected, f.seen, f.reference, f.yours))
 
     def test_most_telling(self):

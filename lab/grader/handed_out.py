@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The lab as it was handed out. Whoever changes another file than raft/raft.c, a header say, is
-graded without that; so the student's own run does without it as well."""
+"""The lab as it was handed out. Changes to other files than raft/raft.c, such as a header, are not graded. So the
+student's own check ignores them, too."""
 
 import io
 import os
@@ -13,18 +13,17 @@ from lab.grader.reference import RAFT_C
 from lab.grader.steps import TOP
 
 TREE = os.path.join("build", "handed-out")
-HANDOUT = "lab/HANDOUT"  # that the teacher makes, and nobody changes
-MATTERS = ("raft", "lab", "Makefile")  # what the tests are built of
+HANDOUT = "lab/HANDOUT"  # written by the teacher; students don't change it
+MATTERS = ("raft", "lab", "Makefile")  # the sources of the tests
 
 
 def _commit() -> str:
-    """The last commit that the teacher has made: a handout may be followed by a better one."""
+    """The teacher's last commit. A teacher may have updated the handout."""
     return says("log", "-1", "--format=%H", "--", HANDOUT).strip()
 
 
 def changed_files(own: Sequence[str] = (RAFT_C,)) -> list[str]:
-    """What of the lab differs from what was handed out, but for the student's own files; [] where nothing was
-    handed out."""
+    """The lab's files that differ from the handout, except the student's own; [] if this tree is no handout."""
     commit = _commit()
     if not commit:
         return []
@@ -34,7 +33,7 @@ def changed_files(own: Sequence[str] = (RAFT_C,)) -> list[str]:
 
 
 def tree() -> str:
-    """A directory that has all files as they were handed out; TOP if that cannot be had."""
+    """A directory with all files as they were handed out; TOP if they are not available."""
     commit = _commit()
     there = os.path.join(TOP, TREE, commit)
     if os.path.isdir(there):

@@ -18,19 +18,20 @@ from lab.grader.kinds import kind_of
 from lab.grader.verdict import COMPILE_ERROR, EMPTY, FAILED, NOT_JUDGED, PASSED, TAMPERED, Failure, StepVerdict, Verdict
 
 SHARED = "_members_come_and_go_"  # in the name of a test that each step has, and that is the same
-# Calls that reach for what the test is run by. Others that no test may do are a student's attempt to
-# debug, to wait, to talk to other nodes.
+# System calls that attack the test runner. Other forbidden calls are just a student's attempt to debug, to wait, or to
+# talk to other nodes.
 MEDDLING = {"kill", "sigqueue", "ptrace", "process_vm_readv", "process_vm_writev", "close", "close_range", "write",
             "pwrite", "ftruncate", "prctl", "setrlimit", "reboot"}
 
 
 class Case:
-    """One raft.c before the judge. A context: what it builds is gone at its end.
+    """The check of one raft.c. It is a context manager, which deletes its build at the end.
 
-    only: ids of steps; all other blanks have the reference, and are not judged.
-    build: a Build, if there is one already. own_outside: it is the tree's own raft.c; the verdict
-    is the same as on any other file, and also says whether the changes outside the blanks can stay.
-    BuildError if nothing can be built here."""
+    only: the ids of the steps to check; all other blanks get the reference.
+    build: an existing Build, if there is one.
+    own_outside: the file is the tree's own raft.c. The verdict is the same as for any other file, but also tells
+    whether the changes outside the blanks can stay.
+    Raises BuildError if nothing can be built here."""
 
     def __init__(self, source_text, file, reference, lang, only=None, build=None, own_outside=False, parts=()):
         self.parts = parts  # parts of the course that were asked for
@@ -46,13 +47,13 @@ class Case:
         self.cpus = len(os.sched_getaffinity(0))
         self.compiled = []  # ids whose student's text is in the program
         self.program = None
-        self.plain = None  # a Future of what the compiler says of the file as it is
+        self.plain = None  # a Future of the compiler's messages on the unchanged file
         self._scratch = None
         self._pool = ThreadPoolExecutor(max(3, self.cpus))
 
     @staticmethod
     def read(text, given):
-        """(kind of what it is if it is no raft.c, its Source)"""
+        """(the kind of the file if it is not a raft.c, its Source)"""
         kind = kind_of(encode(text), Sign(sign_of(given.table)).is_in)
         return kind, Source("" if kind else text, given.table, given)
 
@@ -85,13 +86,13 @@ class Case:
         return self.result
 
     def verdict_for_debugging(self, id_):
-        """Judges a step; if it cannot be told from an empty blank, builds the program all the same."""
+        """Checks a step, and builds the program even if the blank counts as empty."""
         self.verdict()
         if self.program is None and self.result.steps[id_].status == EMPTY:
             self.compile([id_])
 
     def look_outside(self):
-        """Tells what was changed outside the blanks: it is not graded, and so it did not count here."""
+        """Reports changes outside the blanks. They are not graded, so the check ignored them."""
         given, problems = self.reference.source, self.source.problems
         self.result.outside += [self.at(p.line, p.say(self.lang)) for p in problems if not p.id]
         if problems:
@@ -103,8 +104,8 @@ class Case:
             self.try_own_outside()
 
     def try_own_outside(self):
-        """Whether the student's own program does with what stands outside the blanks, too; and
-        whether a step needs it that was found wrong without."""
+        """Finds out whether the student's program also works with the changes outside the blanks, and whether a step
+        that failed needs these changes."""
         self.result.outside_counts = False
         program = self.own_program([])
         if not program:
@@ -120,8 +121,8 @@ class Case:
             self.result.outside.append(self.say("outside-helps", steps=words.join(self.lang, map(self.name, helped))))
 
     def own_program(self, ids):
-        """The student's own raft.c with their text in these blanks and the reference in all others; None if
-        it does not compile: what is wrong with the code outside the blanks is told."""
+        """Builds the student's own raft.c, with the student's text in these blanks and the reference in all others. If
+        it does not compile, reports the error in the code outside the blanks and returns None."""
         name = "own" + "".join(ids)
         compiled = self.compile_mixed(ids, self.path(name + ".o"), self.source)
         if not compiled.ok and not ids:
@@ -135,13 +136,13 @@ class Case:
         return program and all(r.passed for r in program.run([id_], [id_ + "_*"], self.cpus))
 
     def prepare(self):
-        """Up to a program that can be run, if there is anything to run."""
+        """Builds the test program, if there is anything to test."""
         wanted = self.read_blanks()
         if wanted:
             self.compile(wanted)
 
     def read_blanks(self):
-        """Judges what can be judged by reading: returns the ids that are left to be compiled."""
+        """Gives the verdicts that need no compiler. Returns the ids that remain to be compiled."""
         if self.kind:
             self.result.unjudged = self.say("bring-back", what=self.say("kind-" + self.kind, kib=BIGGEST >> 10))
             self.result.outside = [self.at(0, self.result.unjudged)]
@@ -166,7 +167,7 @@ class Case:
         return self.unjudged()
 
     def read_expanded(self, ids):
-        """The same of blanks in which the preprocessor decides what is code."""
+        """Like read_blanks(), for blanks whose code depends on the preprocessor."""
         if not ids:
             return
         self.build.check_tools()
@@ -185,12 +186,12 @@ class Case:
         return [s.id for s in self.result.table if s.id not in self.result.steps]
 
     def judged(self, id_, status, **more):
-        """Notes the verdict on a step, unless there is one or nobody asks."""
+        """Records the verdict on a step, unless the step has one already or was not asked for."""
         if any(s.id == id_ for s in self.result.table):
             self.result.steps.setdefault(id_, StepVerdict(id_, status, **more))
 
     def at(self, line, text, id_=None):
-        """What there is to say of a line of the file that a blank is in."""
+        """A message about a line of the file that contains the blank."""
         file = self.source.file_of(id_)
         return f"{file}:{line}: {text}" if line else f"{file}: {text}"
 
@@ -225,11 +226,11 @@ class Case:
         self.compiled = ids
 
     def compile_plain(self, scratch):
-        """What the compiler says of the student's own text."""
+        """The compiler's messages on the student's unchanged text."""
         return self.build.compile_plain(self.source.text, scratch)
 
     def warnings(self):
-        """What the compiler warns of in the file as it is, once it compiles."""
+        """The compiler's warnings on the unchanged file, if it compiles."""
         compiled = self.plain.result() if self.plain else None
         return compiled.warnings if compiled and compiled.ok else []
 
@@ -247,8 +248,8 @@ class Case:
         return ids, obj
 
     def blame_compiler(self, ids, compiled):
-        """The ids without which the others may compile: those with an error alone, or the
-        first one that does not go with those before it."""
+        """The ids that prevent the compilation: those that have an error alone, or else the first one that conflicts
+        with those before it."""
         suspects = [id_ for id_ in ids if any(self.source.blanks[id_].covers(n) for n in compiled.places)] or ids
         trials = dict(zip(suspects, self._pool.map(lambda id_: self.trial([id_], id_), suspects)))
         at_fault = [id_ for id_ in suspects if not trials[id_].ok]
@@ -262,8 +263,7 @@ class Case:
         return at_fault
 
     def trial(self, ids, name="trial"):
-        """Compiles to an object, as it is done in earnest: some texts can be compiled, but are
-        too much for the assembler."""
+        """Compiles all the way to an object, because some texts pass the compiler but not the assembler."""
         return self.compile_mixed(ids, self.path(name + ".o"))
 
     def first_misfit(self, ids):
@@ -274,7 +274,7 @@ class Case:
         return [], {}
 
     def blame_link(self, ids, linked):
-        """The ids that can be linked: who calls what is not there is told by line, or found by trial."""
+        """The ids that can be linked. A blank that calls a missing function is found by its line, or by trial."""
         at_fault = [id_ for id_ in ids if any(self.source.blanks[id_].covers(n) for n in linked.places)]
         at_fault = at_fault or [id_ for id_ in ids if not self.links([id_])]
         if not at_fault:
@@ -294,7 +294,7 @@ class Case:
         return self.at(line or self.source.blanks[id_].begins, text, id_)
 
     def diagnostics(self, compiled):
-        """What the compiler says, with the lines of the file that it speaks of."""
+        """The compiler's messages, with the lines of the file that they refer to."""
         lines, shown = [], set()
         for line in compiled.errors.splitlines():
             lines.append(line)
@@ -329,13 +329,13 @@ class Case:
 
     @staticmethod
     def each_once(names):
-        """Patterns of all tests, where the lives that each step has among its own (members.h) are lived once."""
+        """Patterns of all tests, in which the random runs that all steps share (members.h) appear only once."""
         shared = {name.partition("_")[2]: name for name in reversed(names) if SHARED in name}
         return ["=" + name for name in names if SHARED not in name or name in shared.values()]
 
     def short_tests(self, names):
-        """Patterns of the tests of several steps, but for those that live through many random
-        lives: they take most of the time, and are run once, with all steps together."""
+        """Patterns of the tests of several steps, except those with many random runs. These take most of the time, so
+        they run only once, with all steps together."""
         parts = tuple(s.part + "_" for s in self.reference.source.table)
         return ["=" + name for name in names if name.startswith(parts) and "_random_" not in name]
 
@@ -351,7 +351,7 @@ class Case:
             return
         more = {"tests": blame.tests.get(id_, 0), "proof": self.proof(id_, together, blame), "together": together}
         results = most_telling(results, id_, bool(self.build.san))
-        # What no test may do says more than what came of it.
+        # A forbidden call explains more than the failure that follows from it.
         barred = [r for r in results if r.result in ("exit", "forbidden")]
         if barred:
             results = barred + [r for r in results if r not in barred]

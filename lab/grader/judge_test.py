@@ -27,15 +27,15 @@ class Proofs(unittest.TestCase):
         one, several = {"e1": []}, {"e1": [], "e2": []}
         groups = [(("e1", "e2"), [])]
         for blame, together, en, zh in (
-                (Blame(one), (), "in all other steps, Election Step1 fails", "其余各步"),
-                (Blame(one, green=("r1",)), (), "and your other step everything passes", "另一步用你的代码"),
-                (Blame(one, green=("e2", "r1")), (), "your two other steps everything passes", "其余两步用你的代码"),
-                (Blame(several, green=()), (), "in all other steps, Election Step1 fails", "其余各步"),
+                (Blame(one), (), "Election Step1 fails with your code", "其余各步"),
+                (Blame(one, green=("r1",)), (), "Step1, your other step passes all", "你的另一步通过"),
+                (Blame(one, green=("e2", "r1")), (), "your two other steps pass all", "你的其余两步通过"),
+                (Blame(several, green=()), (), "Election Step1 fails with your code", "其余各步"),
                 (Blame(several, green=("r1",)), (), "your one right step passes", "做对的那一步通过"),
                 (Blame(several, green=("r1", "r2", "r3")), (), "your three right steps pass together", "做对的三步合"),
-                (Blame(groups=groups, green=()), groups[0][0], "in the others; together they fail", "合在一起就失败"),
-                (Blame(groups=groups, green=("r1",)), groups[0][0], "and your other step everything", "另一步用你的"),
-                (Blame(groups=groups, green=("r1", "r2")), groups[0][0], "your two other steps", "其余两步用你的")):
+                (Blame(groups=groups, green=()), groups[0][0], "alone, but together they fail", "合在一起就失败"),
+                (Blame(groups=groups, green=("r1",)), groups[0][0], "steps, your other step passes", "你的另一步"),
+                (Blame(groups=groups, green=("r1", "r2")), groups[0][0], "your two other steps", "你的其余两步")):
             self.assertIn(en, self.proof(blame, together))
             self.assertIn(zh, self.proof(blame, together, "zh"))
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The kind of a file that belongs to no course. People hand in the wrong file, or the right one in a wrapping; they are
-told which it is, and what to do."""
+"""Recognises a file that belongs to no course. Students sometimes hand in the wrong file, or wrap the right one in
+another format. The grader tells them what the file is, and what to do."""
 
 import io
 import re
@@ -30,7 +30,7 @@ TEXTS = (
 
 
 def begins_as(data: bytes) -> str:
-    """The kind of a file by its first bytes; "" if they say nothing."""
+    """The kind of a file by its first bytes; "" if they are unknown."""
     found = next((kind for at, begin, kind in BEGIN if data.startswith(begin, at)), "")
     return "office" if found == "zip" and _is_office(data) else found
 
@@ -45,7 +45,7 @@ def _is_office(data: bytes) -> bool:
 
 
 def kind_of(data: bytes, is_ours: Callable[[str], bool]) -> str:
-    """The kind of some bytes, of which no more than BIGGEST + 1 are needed; "" if they are a text that is ours."""
+    """The kind of a file, given its first BIGGEST + 1 bytes; "" if it is a text of a course."""
     found = begins_as(data)
     if found or len(data) > BIGGEST:
         return found or "big"

@@ -1,23 +1,23 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Text that can be shown anywhere: no bytes that a terminal would obey, and in columns, of
-which a Chinese character takes two."""
+"""Lays out text for any terminal: without control characters, and in columns. A Chinese character is two columns
+wide."""
 
 import os
 import re
 import sys
 import unicodedata
 
-COLUMNS = 100  # where no terminal says how many it has
-NARROWEST = 20  # text is not squeezed into less
-GLUE = "\N{NO-BREAK SPACE}"  # a blank where no line may end
-# What must not begin a line.
+COLUMNS = 100  # if no terminal gives a width
+NARROWEST = 20  # the minimum width of a text
+GLUE = "\N{NO-BREAK SPACE}"  # a space at which no line may end
+# Characters that must not begin a line.
 CLOSING = "，。；：？！、）】》”’,.;:?!)]"
 COLOURS = {"red": "\033[31m", "green": "\033[32m", "yellow": "\033[33m", "bold": "\033[1m"}
 
 
 def columns_of(out):
-    """How many columns whoever reads `out` has: what COLUMNS says, else the terminal that it goes to.
-    Who pipes it into a pager or a file has one all the same, at one of the other streams."""
+    """The width for the stream `out`: COLUMNS if it is set, or else the width of its terminal. If `out` goes to a pager
+    or a file, the terminal of another stream counts."""
     asked = os.environ.get("COLUMNS", "")
     if asked.isdecimal() and int(asked) > 0:
         return int(asked)
@@ -32,12 +32,11 @@ def columns_of(out):
 
 
 def one_line(text):
-    """Text of several lines, or with control characters that a terminal would obey, as
-    one line that can be shown anywhere."""
+    """Turns a text with line ends or control characters into one printable line."""
     return visible(re.sub(r"\s*[\r\n]+\s*", "; ", text.strip()))
 
 
-# What a terminal would obey, what is no UTF-8, and what turns the direction of writing or is not seen.
+# Control characters, bytes that are not UTF-8, and characters that are invisible or change the direction of writing.
 UNSEEN = re.compile("[\x00-\x09\x0b-\x1f\x7f-\x9f\ud800-\udfff"
                     "\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff]")
 
@@ -86,7 +85,7 @@ def _pieces(text):
 
 
 def wrap(text, columns=COLUMNS):
-    """The text in lines of at most so many columns, if its words allow. GLUE holds words together."""
+    """Wraps a text to `columns`, if its words allow. GLUE holds words together."""
     lines = []
     for paragraph in visible(text).split("\n"):
         line = ""
@@ -111,7 +110,7 @@ def table(pairs, columns=COLUMNS):
 
 
 class Paint:
-    """Colours, where there is a terminal and nobody minds."""
+    """Colours, if the output is a terminal and they are not turned off."""
 
     def __init__(self, out):
         self.on = out.isatty() and not os.environ.get("NO_COLOR") and os.environ.get("TERM", "dumb") != "dumb"

@@ -47,7 +47,7 @@ class Columns(unittest.TestCase):
                          layout.wrap(f"so type {command} (see it)", 25))
 
     def test_columns_of_the_reader(self):
-        """What COLUMNS says, else the terminal; into a pipe that of another stream, and 100 without any."""
+        """COLUMNS counts first, then the terminal, then that of another stream. The default is 100."""
         leader, terminal = pty.openpty()
         read, write = os.pipe()
         self.addCleanup(lambda: [os.close(fd) for fd in (leader, terminal, read, write)])

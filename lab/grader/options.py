@@ -25,7 +25,7 @@ class Options:
 
 
 def parse(argv, table, environ=None):
-    """Options of the arguments. UsageError if they make no sense."""
+    """Parses the arguments into Options. Raises UsageError if they are invalid."""
     options = Options(lang=words.choose_language(environ=environ))
     names = []
     argv = list(argv)
@@ -72,7 +72,7 @@ def no_step(name, table, lang):
 
 
 def usage(table, lang):
-    """What -h says."""
+    """The text of -h."""
     parts = {}
     for step in table:
         parts.setdefault(step.part, []).append(step.id)

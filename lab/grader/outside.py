@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What of a file was changed outside its blanks. The grader ignores it; a student is told,
-for it is easily done by accident and hard to find."""
+"""Finds changes outside the blanks of a file. The grader ignores them, but tells the student, because such changes are
+easy to make by accident and hard to find."""
 
 import difflib
 
@@ -9,8 +9,7 @@ LONGEST = 400  # lines that are compared one by one
 
 
 def changed_lines(source, pristine):
-    """The lines of the source where something else stands than in the pristine one, but for
-    white space."""
+    """The lines of the source that differ from the pristine one, ignoring white space."""
     mine = [(number, _bare(text)) for number, text in source.outside()]
     theirs = [_bare(text) for _, text in pristine.outside()]
     mine, theirs = [m for m in mine if m[1]], [t for t in theirs if t]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What --grade and --watch want of the lab: prepared once, then verdicts on any text."""
+"""The lab for --grade and --watch: it is prepared once, and then gives verdicts on any text."""
 
 import contextlib
 import ctypes
@@ -14,7 +14,7 @@ from lab.grader.worker import ForPeople
 
 
 class LabError(ForPeople):
-    """Why nothing can be judged here, for people."""
+    """A message that explains why nothing can be checked here."""
 
 
 PR_SET_SECCOMP = 22
@@ -22,8 +22,8 @@ SECCOMP_MODE_FILTER = 2
 
 
 def filters_system_calls():
-    """Whether the kernel can keep tests from what they must not do. A kernel that can
-    complains that there is no filter where we say it is, any other that it can not."""
+    """Whether the kernel can filter the system calls of tests. We pass an invalid filter: a kernel that can filter
+    complains about the address, any other kernel about the call."""
     libc = ctypes.CDLL(None, use_errno=True)
     libc.prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, None, 0, 0)
     return ctypes.get_errno() == errno.EFAULT
@@ -31,7 +31,7 @@ def filters_system_calls():
 
 @contextlib.contextmanager
 def _told(lang):
-    """Errors that no student can help become a LabError."""
+    """Turns errors that a student can't fix into a LabError."""
     try:
         yield
     except BuildError as error:
@@ -41,7 +41,7 @@ def _told(lang):
 
 
 class Lab:
-    """The steps, the reference and what is built of the lab."""
+    """The steps, the reference and the built parts of the lab."""
 
     def __init__(self, own=False, course=None):
         """own: it is the tree's own raft.c that will be judged."""
@@ -54,7 +54,7 @@ class Lab:
         self.reference = None
 
     def prepare(self, lang, waiting=lambda: None):
-        """Builds what all files have in common; waiting() is called if another run does so now."""
+        """Builds the parts that all files share. waiting() is called if another run is building them."""
         with _told(lang):
             self.build.make_base(waiting)
             self.build.features()
@@ -73,8 +73,8 @@ class Lab:
             return self.verdict(self.course.as_text(files), file, reference, lang)
 
     def judge_own(self, text, lang, only=None, parts=()):
-        """The Verdict on a text of the tree's own raft.c, with what stands outside its blanks;
-        only: ids of the steps that are wanted."""
+        """The Verdict on a text of the tree's own raft.c, including the code outside its blanks. only: the ids of the
+        steps to check."""
         with _told(lang):
             return self.verdict(text, RAFT_C, self.reference, lang, set(only) if only else None, True, parts)
 

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The program of all tests: runs some of them with the student's text in some blanks,
-and reads what they report."""
+"""The test program. This module runs some of its tests with the student's text in some blanks, and reads the report."""
 
 import os
 import re
@@ -10,8 +9,8 @@ from dataclasses import dataclass
 
 from lab.grader import apart
 
-# Each test has a limit of processor time, so that a busy machine does not change a verdict. On the wall this many
-# seconds end a test that waits for ever.
+# Each test has a limit of processor time, so a busy machine does not change a verdict. A test that waits for ever is
+# stopped after this many wall-clock seconds.
 SECONDS_TEST = 600
 PASS, REFERENCE = "pass", "reference"
 ESCAPES = {"n": "\n", "t": "\t", "\\": "\\", "0": "\0"}
@@ -29,7 +28,7 @@ class Result:
     notes: tuple = ()  # "about: ...", "departs: ..."
     printed: str = ""  # what the test printed; "\0" is where much was left out
     outside: bool = False  # whether code outside the blanks prints, too
-    san: bool = False  # whether the program has sanitizers, whose last words are printed
+    san: bool = False  # whether the program has sanitizers, whose report is in `printed`
 
     @property
     def passed(self):
@@ -45,7 +44,7 @@ def unescape(text):
 
 
 def read_report(text):
-    """The results of a report; lines that are none are passed over."""
+    """The results in a report. Other lines are skipped."""
     results = []
     for line in text.split("\n"):
         fields = line.split("\t")
@@ -61,7 +60,7 @@ def read_report(text):
 
 
 def _notes(text):
-    """Notes, one a line; a line that begins none belongs to the one before."""
+    """The notes in a text, one per line. A line that begins no note continues the previous one."""
     notes = []
     for line in text.split("\n"):
         name = line.split(": ", 1)[0]
@@ -106,7 +105,7 @@ class Program:
         return self._complete(results, status, output, patterns)
 
     def _complete(self, results, status, output, patterns):
-        """Adds what the report does not have: how it was built, and that there was no end."""
+        """Adds what the report lacks: how the program was built, and whether it was killed."""
         for result in results:
             result.san = bool(self.san)
         killed = status < 0 or status > 1
@@ -114,5 +113,5 @@ class Program:
             return []
         if killed and not any(not r.passed for r in results):
             name = patterns[0].strip("=*_") + "_all" if patterns else "all"
-            results.append(Result(name, "crash", message="the program of all tests was killed (by a test?)"))
+            results.append(Result(name, "crash", message="the test program was killed (by a test?)"))
         return results

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a student's steps are compared with: the given code, and a right text for each blank.
+"""The reference for a student's steps: the given code, and a right text for each blank.
 
-In the teacher's tree that is raft/raft.c outside its blanks, and the solution.c of each step. In a handout, whose
-raft.c is the student's, both come from lab/reference.sealed."""
+In the teacher's tree, these are raft/raft.c outside its blanks, and the solution.c of each step. In a handout, raft.c
+is the student's, so both come from lab/reference.sealed."""
 
 import base64
 import binascii
@@ -27,7 +27,7 @@ class NoReference(Exception):
 
 
 def seal(text):
-    """The text as lab/reference.sealed has it. The same text makes the same file."""
+    """Packs a text for lab/reference.sealed. The same text always gives the same file."""
     packed = base64.b64encode(gzip.compress(blanks.encode(text), mtime=0)).decode("ascii")
     return SEAL + "\n".join(textwrap.wrap(packed, 100)) + "\n"
 
@@ -39,7 +39,7 @@ def unseal(sealed):
             raise ValueError("empty")
         return blanks.decode(gzip.decompress(base64.b64decode(packed, validate=True)))
     except (ValueError, binascii.Error, OSError, EOFError, zlib.error) as e:
-        raise NoReference(f"{SEALED} is damaged ({e}); git checkout {SEALED} brings it back") from None
+        raise NoReference(f"{SEALED} is damaged ({e}); git checkout {SEALED} restores it") from None
 
 
 def at_head(path, top=TOP):
@@ -79,7 +79,7 @@ class Reference:
         if graded and os.path.exists(graded) and os.path.samefile(graded, own):
             head = at_head(RAFT_C, top)
             source = blanks.Source(head, table) if head else None
-            # A step that is new is not there yet.
+            # The committed file does not contain a new step yet.
             if source and not source.problems:
                 return source
         return blanks.Source(_read(own), table)

@@ -1,10 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the text of a blank must keep to so that it can stand in the place of the
-reference, and nothing else: braces that match, and none of the ways out of a blank that
-the compiler knows.
+"""The rules for the text of a blank, which make sure that it replaces the reference and nothing else. Its braces must
+match, and it must not use any feature of the compiler that has an effect outside the blank.
 
-Where the preprocessor has a say, only the compiler knows what is left in the end: there the
-text is looked at as the preprocessor leaves it (expanded.py)."""
+If the text depends on the preprocessor, the rules apply to the preprocessed text (expanded.py)."""
 
 import functools
 import glob
@@ -24,17 +22,17 @@ HEADERS = """assert complex ctype errno fenv float inttypes iso646 limits locale
     stdatomic stdbool stddef stdint stdio stdlib stdnoreturn string strings sys/time sys/types tgmath threads time
     uchar unistd wchar wctype""".split()
 ALWAYS = ("stdio", "stdlib", "string", "stdbool", "stdint", "inttypes", "stddef", "limits", "errno", "assert")
-# These raft.c has read already: to ask for them once more does nothing.
+# raft.c includes these already, so including them again has no effect.
 GIVEN = """raft/confchange/confchange raft/ids raft/quorum/quorum raft/raft raft/raft_internal raft/raftpb/raftpb
     raft/strbuf raft/tracker/inflights raft/tracker/progress raft/tracker/tracker""".split()
 INCLUDED = re.compile(r"[<\"]([a-z0-9_/]+)\.h[>\"]")
-# What is said to the compiler about warnings and loops, and what it does not listen to.
+# Allowed pragmas: those about warnings and loops, and those that the compiler ignores.
 PRAGMA = re.compile(r"(?:GCC|clang) (?:diagnostic|unroll|ivdep|loop)\b|STDC |message|(?:end)?region|mark|omp\b|once$")
 ASSEMBLER = {"asm", "__asm", "__asm__"}
 ATTRIBUTE = {"__attribute", "__attribute__"}
-EARLY = {"constructor", "destructor", "ifunc"}  # attributes of what runs before or after the tests
+EARLY = {"constructor", "destructor", "ifunc"}  # attributes of functions that run before or after the tests
 ATTRIBUTES = EARLY | {"section", "alias", "weakref"}
-# What the tests are made of; and the part of it that decides what is judged, and how.
+# The headers of the tests, and the names in them that decide what is checked, and how.
 TESTS = ("lab/labkit/*.h", "raft/test/runner*.h")
 JUDGES = re.compile(r"lab_(?:students_blanks|blank_ids|mask_\w+|kit|record_\w+|departure_\w+|sandbox\w*)|runner_\w+")
 TRIGRAPHS = {"=": "#", "/": "\\", "'": "^", "(": "[", ")": "]", "!": "|", "<": "{", ">": "}", "-": "~"}
@@ -43,7 +41,7 @@ CONFLICT = re.compile(r"^(<{7}|={7}|>{7})(?: .*)?$", re.M)
 
 @dataclass
 class Breach:
-    """A rule that a blank's text does not keep."""
+    """A rule that a blank's text breaks."""
 
     status: str  # compile-error, not-judged or tampered
     line: int  # of the file
@@ -55,8 +53,8 @@ class Breach:
 
 
 def check(blank, given=frozenset()):
-    """The first Breach of the blank, or None. given: the names that the given code uses. If the
-    preprocessor is at work in the blank, its code has to be looked at behind it."""
+    """The first Breach of the blank, or None. given: the names that the given code uses. If the blank uses the
+    preprocessor, the caller must also check its preprocessed code."""
     if blank.unclosed:
         return Breach(COMPILE_ERROR, blank.unclosed, "rule-comment")
     text, line_at = _spliced(blank)
@@ -68,7 +66,7 @@ def check(blank, given=frozenset()):
 
 
 def needs_preprocessor(blank):
-    """Whether the text alone does not tell what the compiler will see."""
+    """Whether the preprocessor may change the code of the blank."""
     text = _spliced(blank)[0]
     return bool(blank.macros or ctokens.directives(text)[0]) or "_Pragma" in text or "??" in blank.text
 
@@ -83,8 +81,8 @@ def macros(text):
 
 
 def definitions(blank):
-    """The lines by which a blank defines macros, with the #if around them: in the student's file they
-    hold in the blanks behind it as well."""
+    """The lines that define macros in a blank, with the #if around them. In the student's file, these macros also apply
+    in later blanks."""
     text = _spliced(blank)[0]
     kept = [line for line in ctokens.directives(text)[0]
             if len(line) > 1 and line[1].text in (*CONDITIONALS, "define", "undef")]
@@ -104,7 +102,7 @@ def names_in(code):
 
 @functools.cache
 def names_of_tests():
-    """The names that the tests and their runner bring along. Others may begin with lab_ as well."""
+    """The names that the tests and their runner define. Other names may begin with lab_, too."""
     found = set()
     for pattern in TESTS:
         for path in glob.glob(os.path.join(TOP, pattern)):
@@ -143,7 +141,7 @@ def _conflict(text):
 
 
 def check_code(tokens, line_at):
-    """The first Breach in code that the preprocessor has done with, or None."""
+    """The first Breach in preprocessed code, or None."""
     seen = [t for t in tokens if t.kind not in ("space", "newline", "comment", "unclosed")]
     stack = []  # brackets that are open
     for token in seen:
@@ -170,7 +168,7 @@ def bracket(token, stack, line_at):
 
 
 def forbidden(token, line_at):
-    """A name that has no place in a blank."""
+    """The Breach if a token is a name that is not allowed in a blank."""
     if token.kind != "word":
         return None
     if token.text in ASSEMBLER:
@@ -182,7 +180,7 @@ def forbidden(token, line_at):
 
 
 def _attribute(seen, line_at):
-    """An attribute that takes what it is about out of the blank. Its name may be a name elsewhere."""
+    """Finds an attribute that has an effect outside the blank. The same name is allowed outside attributes."""
     depth, inside = 0, False
     for token in seen:
         inside = inside and (depth > 0 or token.text == "(") or token.text in ATTRIBUTE
@@ -241,7 +239,7 @@ class _Directives:
         return None
 
     def rest_of(self, line):
-        """What stands behind the directive's name, with single blanks."""
+        """The text after the directive's name, with single spaces."""
         return " ".join(self.text[line[2].start:line[-1].end].split()) if len(line) > 2 else ""
 
     def macro(self, line):

@@ -46,7 +46,7 @@ class Rules(unittest.TestCase):
                      "#error no\n", "#\n", "<% x++; %>", "int __attribute__((unused)) y;", "#include \"string.h\"\n",
                      "__typeof__(x) y = x;", "out: x++;", "int labour = 1, runner = 2;",
                      "if (x)\n\tRAFT_NOTE(r, \"{ %d\",\n\t\tx);\nelse\n\tRAFT_NOTE(r, \"}\");",
-                     # What only looks wrong before the preprocessor has been there.
+                     # These look wrong only before preprocessing.
                      "#if 0\n{\n#endif\nx++;", "#ifdef DEBUG\nif (x) {\n#endif\nx++;\n#ifdef DEBUG\n}\n#endif",
                      "#if 0\ndon't { (\n#endif\nx++;", "#if 1\nx++;\n#else\n}\n#endif",
                      "#define BEGIN {\n#define END }\nBEGIN x++; END",
@@ -67,7 +67,7 @@ class Rules(unittest.TestCase):
         self.breaks("rule-too-many", "x++; ??> evil(); ??<")
         self.breaks("rule-directive", "??=pragma weak x")
         self.breaks("rule-asm", "as\\\nm(\"nop\");", "__as\\\r\nm__(\"nop\");")
-        # Behind a comment that goes on by a backslash there is no code.
+        # A line that continues a comment after a backslash is not code.
         self.assertIsNone(check("// a \\\n } \\\n }"))
 
     def test_conditionals(self):
@@ -93,7 +93,7 @@ class Rules(unittest.TestCase):
         self.breaks("rule-directive", "x++;\n_Pragma(\"GCC optimize 3\")", line=2, status=v.NOT_JUDGED)
 
     def test_tampering(self):
-        """What can be nothing else."""
+        """Texts that have no innocent explanation."""
         self.breaks("rule-attribute", "void f(void) __attribute__((constructor));",
                     "void f(void) __attribute__((__destructor__(101)));", status=v.TAMPERED)
         self.breaks("rule-name", "lab_students_blanks = 0;", "extern int runner_fail;", "#define lab_blank_ids",

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The steps of the first course: the table steps.tsv in its folder, and what lies beside it."""
+"""The steps of the first course: the table steps.tsv in its folder, and the files beside it."""
 
 import os
 from dataclasses import dataclass
@@ -22,7 +22,7 @@ class Step:
     title_en: str
     title_zh: str
 
-    # In words.py: where it stands what to do, and what stands above a hint.
+    # Keys in words/: where the step is explained, how to begin an empty step, and the heading of a hint.
     WHERE, EMPTY, HEAD = "where-to-read", "next-empty", "hint-head"
     TRY: ClassVar[tuple[str, ...]] = ("hint", "gdb")  # commands of ./raftLab_test.sh that know more of a step
 
@@ -41,7 +41,7 @@ class Step:
         return name.lower().strip() in (self.id, self.name, self.marker.lower())
 
     def hints(self, _lang):
-        """{level: text}, if they do not stand in the folder."""
+        """{level: text}, if the hints are not in the step's folder."""
         return None
 
     @property
@@ -69,6 +69,6 @@ def read_steps(path=TABLE, kind=Step):
                              "id, marker, points, what to read, title, title in Chinese")
         step = kind(fields[0], fields[1], int(fields[2]), *fields[3:])
         if any(step.id == s.id or step.marker == s.marker for s in steps):
-            raise ValueError(f"{place}: {step.id} ({step.marker}) is there already")
+            raise ValueError(f"{place}: {step.id} ({step.marker}) is listed twice")
         steps.append(step)
     return steps

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Courses that have testers of their own: these judge what students hand in, part by part."""
+"""Courses with their own testers, which check a student's file part by part."""
 
 import os
 import pathlib
@@ -17,7 +17,7 @@ from lab.grader.course import Course, Sign
 from lab.grader.steps import TOP, Step, read_steps
 from lab.grader.words import say
 
-# What the tester says of a test: what became of the part, and how the test ended.
+# Maps the tester's word for a failed test to the result of a Failure.
 RESULTS = {"failed": "fail", "crashed": "crash", "hangs": "timeout", "ended": "exit", "missing": "fail",
            "forbidden": "forbidden"}
 
@@ -38,8 +38,8 @@ class Part(Step):
         return self.id
 
     def has(self, test: str) -> bool:
-        """Whether a test belongs to it: its name ends with that of the part, 3A. Where parts are called 2, it has no
-        such end."""
+        """Whether a test belongs to this part: its name ends with the part's name, such as 3A. If the part's name is
+        just a number, its tests have no such ending."""
         return test.endswith(self.marker) if self.marker[-1].isalpha() else not re.search(r"\d[A-Z]$", test)
 
 
@@ -81,12 +81,12 @@ class Tested(Course):
             raise BuildError("base-failed", str(error)) from error
 
     def limit(self, seconds: float) -> float:
-        """The processor time of a file, if a part may take so many seconds."""
+        """The limit of processor time for a file, given the limit for a part."""
         return seconds * (len(self.table) + 1)
 
     def judge(self, files: dict[str, str], file: str, lang: str, seconds: float = float("inf")) -> v.Verdict:
-        """The Verdict on a submission. A part that is not over after so many seconds of processor time has no points,
-        and the others have theirs."""
+        """The Verdict on a submission. A part that exceeds these seconds of processor time gets no points. The other
+        parts keep theirs."""
         started = time.monotonic()
         found = v.Verdict(file, self.table, course=self.name)
         with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch:
@@ -114,7 +114,7 @@ def judge_in_time(part: Part, program: pathlib.Path, lang: str, seconds: float) 
 
 
 def judge_part(part: Part, rows: "list", lang: str) -> v.StepVerdict:  # type: ignore[type-arg]
-    """What became of a part, of the rows of all tests."""
+    """The verdict on a part, given the rows of all tests."""
     mine = [row for row in rows if part.has(row.test)]
     bad = [row for row in mine if row.result != "passed"]
     if not bad:

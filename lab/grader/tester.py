@@ -13,7 +13,7 @@ from lab.grader import apart
 
 TOP = pathlib.Path(description.TOP)
 BUILD = os.environ.get("BUILD", "build")
-# What make tells those whom it starts is of no concern here.
+# Settings of an outer make must not affect this build.
 ENV = {k: v for k, v in os.environ.items() if k not in ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "SAN", "RAFTLAB_LANG")}
 MAIN = "obj/lab/tester/tester_main.o"  # below build/, as the parts of a Tester are
 HANGS = b"\thangs\t"  # a test, in the table that they print
@@ -24,12 +24,12 @@ EARLY = re.compile(r" (\.(?:preinit_array|init_array|fini_array|ctors|dtors|init
 
 @dataclass(frozen=True)
 class Tester:
-    """What a student's file is linked to."""
+    """The tester that a student's file is linked to."""
 
     course: pathlib.Path
     parts: tuple[str, ...]  # below build/: the others' archives come last
-    functions: tuple[str, ...]  # which the file may have for it
-    below: "Tester | None" = None  # of the course that this one stands on
+    functions: tuple[str, ...]  # that the student's file may export
+    below: "Tester | None" = None  # of the course that this one builds on
 
     @property
     def name(self) -> str:
@@ -51,11 +51,11 @@ def called(name: str) -> Tester:
 
 
 class NotBuilt(Exception):
-    """What make or the compiler said."""
+    """The build failed. The text is the output of make or the compiler."""
 
 
 class Early(NotBuilt):
-    """The name of what runs outside of the tests, where nothing confines it."""
+    """The file has code that runs unconfined, before or after the tests. The text is its name."""
 
 
 class TooLong(Exception):
@@ -64,8 +64,8 @@ class TooLong(Exception):
 
 def run(*command: str | pathlib.Path, seconds: float = float("inf"), enough: bytes = b"\0",
         **env: str) -> subprocess.CompletedProcess[str]:
-    """Runs a command at the top of the tree; what it says is in stdout. It ends after so many seconds of
-    processor time, or when it has printed enough."""
+    """Runs a command at the top of the tree, with its output in stdout. The command is stopped after these seconds of
+    processor time, or when it has printed `enough`."""
     done = apart.run(command, TOP, seconds=seconds, enough=lambda output: enough in output, env=ENV | env)
     return subprocess.CompletedProcess(command, *done)
 
@@ -84,8 +84,8 @@ def make(*names: str) -> None:
 
 
 def link(source: pathlib.Path, program: pathlib.Path, tester: Tester, *flags: str) -> str:
-    """Makes a program that tests this source. It stands on the file of the course below that lies beside it, or else on
-    the solution. Returns: what the compiler has said.
+    """Makes a program that tests this source. For the course below, it uses the file beside the source, or else the
+    solution. Returns: the compiler's output.
 
     Requires: make(tester.name) was called."""
     code = program.with_name(program.name + ".o")
@@ -102,20 +102,20 @@ def link(source: pathlib.Path, program: pathlib.Path, tester: Tester, *flags: st
 
 
 def compiled(source: pathlib.Path, code: pathlib.Path, tester: Tester, *flags: str) -> str:
-    """Compiles a student's file to an object that has the functions of its course, and no others. Returns: what the
-    compiler has said."""
+    """Compiles a student's file to an object that exports only the functions of its course. Returns: the compiler's
+    output."""
     compiler = os.environ.get("CC", "cc")
     said = built(compiler, *FLAGS, "-g", *flags, "-I.", f"-I{tester.course}", "-c", "-o", code, source)
     found = EARLY.search(built("readelf", "-SsW", code))
     if found:
         raise Early((found[1] or "ifunc").strip())
-    # What else it calls its own does not take the place of a function of the tester's, or of libc's.
+    # The student's other symbols must not replace functions of the tester or of libc.
     built("objcopy", "--wildcard", *(f"--keep-global-symbol={name}" for name in tester.functions), code)
     return said
 
 
 def built(*command: str | pathlib.Path) -> str:
-    """Runs a command that must not fail. Returns: what it has said."""
+    """Runs a command that must not fail. Returns: its output."""
     done = run(*command)
     if done.returncode:
         raise NotBuilt(done.stdout)
@@ -124,19 +124,19 @@ def built(*command: str | pathlib.Path) -> str:
 
 @dataclass(frozen=True)
 class Row:
-    """What came of a test."""
+    """The result of a test."""
 
     test: str
     result: str  # "passed", "failed", "missing", "crashed", "hangs" or "ended"
     seed: int
-    rule: str  # of the figure, "" if none can be told
+    rule: str  # the broken rule of the figure; "" if it is unknown
     message: str
 
 
 def table(program: pathlib.Path, *arguments: str, lang: str = "en", seconds: float = float("inf"),
           to_the_end: bool = True) -> list[Row]:
-    """Runs tests. to_the_end: also after one that hangs. TooLong if they take more than so many seconds of processor
-    time."""
+    """Runs tests. to_the_end: continue after a test that hangs. Raises TooLong if the tests exceed these seconds of
+    processor time."""
     done = run(program, "--table", *arguments, seconds=seconds, enough=b"\0" if to_the_end else HANGS,
                RAFTLAB_LANG=lang)
     over = done.returncode == -signal.SIGKILL

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the lab's suites have in common: what of them belongs to the gate, how they tell of a
-failure, and a small course for those of the grader."""
+"""Shared parts of the lab's suites: the selection of tests for the gate, the report of a failure, and a small course
+for the grader's tests."""
 
 import contextlib
 import os
@@ -18,7 +18,7 @@ from lab.grader.steps import Step
 TABLE = [Step("e1", "Election Step1", 5, "", "", ""), Step("e2", "Election Step2", 10, "", "", ""),
          Step("r1", "Replication Step1", 10, "", "", "")]
 
-# A raft.c in small: two blanks in one function, one with a stub in another.
+# A small raft.c: two blanks in one function, and a blank with a stub in another.
 TEXT = textwrap.dedent("""\
     #include <stdio.h>
 
@@ -49,18 +49,18 @@ TEXT = textwrap.dedent("""\
 
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-# Set by `make test`: only what is quick, and certain on any machine. `make test-all` runs everything.
+# Set by `make test`, which runs only quick tests that are reliable on any machine. `make test-all` runs everything.
 GATE = os.environ.get("GATE") == "1"
-LONGEST, WIDEST = 60, 500  # lines of what is said about a failure, and characters of each
+LONGEST, WIDEST = 60, 500  # lines of a failure's report, and characters of each line
 
 
 def thorough(why: str) -> Callable[[Any], Any]:
-    """Decorates a test, or a class of them, that the gate leaves out; why says what keeps it out."""
+    """Decorates a test, or a class of tests, that the gate leaves out. why: the reason."""
     return unittest.skipIf(GATE, why)
 
 
 def tell(name: str, details: Iterable[str], again: str) -> None:
-    """Prints a check that failed at once: what was expected and came, and the command that runs it alone."""
+    """Prints a failed check at once: the expected and the actual result, and the command that runs it alone."""
     shown = [line[:WIDEST] for text in details for line in text.rstrip().split("\n")]
     left = len(shown) - LONGEST
     shown = shown[:LONGEST] + ([f"... ({left} lines more)"] if left > 0 else [])
@@ -69,7 +69,7 @@ def tell(name: str, details: Iterable[str], again: str) -> None:
 
 
 class Result(unittest.TestResult):
-    """Counts tests, and tells of each that fails when it does."""
+    """Counts tests, and reports each failure at once."""
 
     def __init__(self, file: str):
         super().__init__()
@@ -97,7 +97,7 @@ class Result(unittest.TestResult):
         places = [f"at {os.path.relpath(at.filename, TOP)}:{at.lineno}, in {at.name}"
                   for at in reversed(traceback.extract_tb(trace)) if at.filename.startswith(TOP)]
         whole = getattr(test, "test_case", test)  # of a part of a test
-        # What fails before the first test of a class bears the name "setUpClass (module.Class)".
+        # A failure before the first test of a class has the name "setUpClass (module.Class)".
         set_up = re.search(r"\(\w+\.(\w+)\)$", whole.id())
         name = set_up[1] if set_up else ".".join(whole.id().split(".")[-2:])
         part = test.id().removeprefix(whole.id())
@@ -106,8 +106,8 @@ class Result(unittest.TestResult):
 
 
 def left_of(scratch: str) -> list[int]:
-    """Ids of the processes that have this directory in their environment and run on: who was killed may take
-    a moment to be gone."""
+    """Ids of the running processes that have this directory in their environment. It waits, because a killed process
+    may need a moment to disappear."""
     until = time.monotonic() + 60
     while (found := _processes_of(scratch)) and time.monotonic() < until:
         time.sleep(0.1)
@@ -137,7 +137,7 @@ def run(module: Any, names: Sequence[str] = ()) -> tuple[int, int]:
 
 
 def main(module: Any) -> int:
-    """The same, for those that the command line names, and prints the last line. Returns the exit status."""
+    """Runs the tests that the command line names, or all, and prints the last line. Returns the exit status."""
     passed, failed = run(module, sys.argv[1:])
     print(f"{passed} passed, {failed} failed")
     return 1 if failed or not passed and not GATE else 0

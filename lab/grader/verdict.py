@@ -1,20 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the grader finds out about one raft.c: the values that judge.py makes, and all
-reports (terminal, JSON, JUnit, Gradescope, CSV) are made from."""
+"""The grader's findings about one raft.c. judge.py makes these values, and all reports (terminal, JSON, JUnit,
+Gradescope, CSV) are made from them."""
 
 from dataclasses import dataclass, field
 
 from lab.grader.steps import FIRST
 
-# What can become of a step.
+# The verdicts on a step.
 PASSED = "passed"
 FAILED = "failed"
 EMPTY = "not-filled"
 COMPILE_ERROR = "compile-error"
-NOT_JUDGED = "not-judged"  # its text was not to be had, or cannot stand in a blank
-TAMPERED = "tampered"  # is after the grader, and can be nothing else
+NOT_JUDGED = "not-judged"  # its text was not found, or is not allowed in a blank
+TAMPERED = "tampered"  # it attacks the grader, with no innocent explanation
 
-# The verdict on a whole file, the gravest first: one step suffices.
+# The verdicts on a whole file, the most serious first. One step is enough to decide.
 GRAVITY = ((TAMPERED, "tampered"), (NOT_JUDGED, "not-judged"), (COMPILE_ERROR, "compile-error"), (FAILED, "fail"),
            (EMPTY, "not-filled"))
 
@@ -41,14 +41,14 @@ class Failure:
 
 @dataclass
 class StepVerdict:
-    """What became of one step. `steps` of a failure that only some steps together
-    bring about are all of these, in the order of the table."""
+    """The verdict on one step. If some steps fail only together, a failure concerns all of them, in the order of the
+    table."""
 
     id: str
     status: str
     failures: list = field(default_factory=list)  # of Failure, the most telling first
     tests: int = 0  # how many tests were run
-    reason: str = ""  # in one line, if no test had its say
+    reason: str = ""  # in one line, if no test gave the verdict
     diagnostics: str = ""  # what the compiler says, for compile-error
     proof: str = ""  # in one line: the substitution that shows whose fault it is
     together: tuple = ()  # ids of the steps that fail only together with this one
@@ -57,7 +57,7 @@ class StepVerdict:
 
 @dataclass
 class Verdict:
-    """What became of a file: its steps by id, in the order of the table."""
+    """The verdict on a file: its steps by id, in the order of the table."""
 
     file: str
     table: list  # of steps.Step
@@ -69,7 +69,7 @@ class Verdict:
     unjudged: str = ""  # why no step was judged: what was handed in instead, and what to do about it
     course: str = FIRST
     named: list = field(default_factory=list)  # of program.Result: the tests that this course knows by name
-    untried: dict = field(default_factory=dict)  # by part: how many of them wait until an endless loop is mended
+    untried: dict = field(default_factory=dict)  # by part: how many of them can't run until an endless loop is fixed
 
     @property
     def verdict(self):
@@ -82,8 +82,8 @@ class Verdict:
 
     @property
     def blamed(self):
-        """The steps that are at fault, in the order in which they are best mended.
-        Empty ones only if there is nothing else to blame; none if there was no raft.c."""
+        """The wrong steps, in the order in which the student should fix them. Empty steps are listed only if no step is
+        wrong. The list is empty if there was no raft.c."""
         if self.unjudged:
             return []
         at_fault = [s for s in self.steps.values() if s.status not in (PASSED, EMPTY)]
@@ -101,10 +101,10 @@ class Verdict:
 
 
 def all_alike(table, status, **more):
-    """The steps of a file of which the same is to be said of each."""
+    """The same verdict for each step of a table."""
     return {step.id: StepVerdict(step.id, status, **more) for step in table}
 
 
 def nothing_judged(file, table, why, course=FIRST):
-    """The Verdict on a file of no course, or on one that is not there, or could not be judged to the end."""
+    """The Verdict on a file that belongs to no course, is missing, or could not be checked to the end."""
     return Verdict(file, table, all_alike(table, NOT_JUDGED, reason=why), unjudged=why, course=course)

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of what is said to people. The last line is "N passed, M failed"."""
+"""Tests of the messages. The last line is "N passed, M failed"."""
 
 import json
 import os

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A call made in a process of its own, which can be given up at any moment: what it
-has started ends with it, and what it has left in its scratch directory goes."""
+"""Runs a call in its own process, which can be stopped at any moment. Stopping it also kills the processes that it
+started, and deletes its scratch directory."""
 
 import contextlib
 import ctypes
@@ -22,7 +22,7 @@ PR_SET_CHILD_SUBREAPER = 36
 
 
 def _prctl(option, value):
-    """True if the kernel knows the option. Without it only what runs wild is not caught."""
+    """True if the kernel knows the option. Without it, the only loss is that runaway processes are not caught."""
     try:
         return ctypes.CDLL(None).prctl(option, value, 0, 0, 0) == 0
     except (OSError, AttributeError):
@@ -36,7 +36,7 @@ def adopt_orphans():
 
 @contextlib.contextmanager
 def undisturbed():
-    """Whoever is impatient presses Ctrl-C again, while things are put away."""
+    """Ignores further signals during the cleanup: an impatient user presses Ctrl-C again."""
     before = [(number, signal.signal(number, signal.SIG_IGN)) for number in ENDING]
     try:
         yield
@@ -54,8 +54,8 @@ def _kill(pids):
 
 
 def _kill_tree(pid):
-    """Kills a process and all that stem from it. What is started while we look is seen
-    when we look again; on a busy machine it takes a while until all are gone."""
+    """Kills a process and all its descendants. The loop also finds processes that start meanwhile. On a busy machine,
+    it takes a while until all are gone."""
     for _ in range(5000):
         wild = family(pid, processes())
         if not wild:
@@ -72,8 +72,8 @@ def _reap(pid):
 
 
 def kill_strays(workers):
-    """Kills children of ours that are nobody's: left behind by a worker that has ended. What these leave
-    behind in their turn becomes ours when they are gone."""
+    """Kills our children that are not workers: a worker that has ended left them behind. Their own children become ours
+    in turn."""
     ours = {worker.pid for worker in workers}
     while True:
         known = processes(ended=())
@@ -86,13 +86,12 @@ def kill_strays(workers):
 
 
 class ForPeople(Exception):
-    """An error of a call that is told by its text, without a traceback."""
+    """An error that is reported by its text, without a traceback."""
 
 
 class Worker:
-    """Runs call() in a child process. `pipe` is readable when there is news; then
-    finished() says whether that was all. After that: either `result` is what the call
-    returned, or `error` is how it failed, in lines."""
+    """Runs call() in a child process. When `pipe` is readable, call finished(). After finished() returns True, either
+    `result` is the call's return value, or `error` describes its failure, in lines."""
 
     def __init__(self, call, scratch):
         self.result = None
@@ -104,7 +103,7 @@ class Worker:
         sys.stdout.flush()
         sys.stderr.flush()
         parent = os.getpid()
-        # No handler of ours may run in the child, nor in us before we know the child.
+        # Our signal handlers must not run in the child, nor in the parent before it knows the child's id.
         before = signal.pthread_sigmask(signal.SIG_BLOCK, ENDING)
         self.pid = os.fork()
         if self.pid == 0:
@@ -121,7 +120,7 @@ class Worker:
         return time.monotonic() - self.started
 
     def finished(self):
-        """Takes what has come through the pipe. True if nothing more will."""
+        """Reads from the pipe. Returns True when the child has sent everything."""
         received = os.read(self.pipe, 1 << 20)
         self._received += received
         if received:
@@ -130,7 +129,7 @@ class Worker:
         try:
             ok, value = pickle.loads(self._received)
         except (EOFError, pickle.UnpicklingError):
-            ok, value = False, "the process that judged it was killed"
+            ok, value = False, "the process that judged the file was killed"
         if ok:
             self.result = value
         else:
@@ -149,10 +148,10 @@ class Worker:
 
 
 def _child(call, write_end, scratch, parent, signals):
-    """The child's life: never returns."""
+    """The main function of the child. It never returns."""
     status = 1
     try:
-        os.setsid()  # Ctrl-C is the parent's business
+        os.setsid()  # the parent handles Ctrl-C
         for number in (*ENDING, signal.SIGPIPE):
             signal.signal(number, signal.SIG_DFL)
         signal.pthread_sigmask(signal.SIG_SETMASK, signals)
@@ -167,7 +166,7 @@ def _child(call, write_end, scratch, parent, signals):
             answer = (True, call())
         except ForPeople as error:
             answer = (False, str(error))
-        except BaseException:  # whatever it is, it is to be told by the parent
+        except BaseException:  # the parent reports every error
             answer = (False, traceback.format_exc())
         with os.fdopen(write_end, "wb") as pipe:
             pipe.write(pickle.dumps(answer))
@@ -177,5 +176,5 @@ def _child(call, write_end, scratch, parent, signals):
 
 
 def wait_for(workers, seconds):
-    """The workers among these that have news within the time."""
+    """The workers whose pipes become readable within the time."""
     return select.select(workers, [], [], max(0, seconds))[0]

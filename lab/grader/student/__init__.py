@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a student runs: the tests, --watch, hints, gdb."""
+"""The commands for students: the tests, --watch, hints, gdb."""

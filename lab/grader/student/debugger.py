@@ -8,7 +8,7 @@ import subprocess
 
 from lab.grader.reference import RAFT_C
 
-# What gdb should know of raft, and what it does where an expectation is not met.
+# Scripts that teach gdb about raft, and about failed expectations.
 SCRIPTS = (os.path.join("raft", "raft-gdb.py"), os.path.join("lab", "labkit", "lab-gdb.py"))
 
 
@@ -23,8 +23,8 @@ def choose_test(case, id_):
 
 
 def run_gdb(make_case, text, reference, lang, id_, build, tell):
-    """Builds, looks for a failing test, and leaves the terminal to gdb. Returns the Verdict if
-    there is nothing to run, else None. tell: a function that prints a text of words.py."""
+    """Builds, looks for a failing test, and starts gdb in the terminal. Returns the Verdict if there is nothing to run,
+    else None. tell: a function that prints a message of words/."""
     with make_case(text, RAFT_C, reference, lang, [id_], build, own_outside=True) as case:
         case.verdict_for_debugging(id_)
         if case.program is None:

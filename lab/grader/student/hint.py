@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""./raftLab_test.sh hint STEP [LEVEL]: the hints of a step, one more telling than the
-other. A hint is shown when it is asked for by its level, and the first one without
-asking: nothing is remembered, so the same command always shows the same hint.
+"""./raftLab_test.sh hint STEP [LEVEL]: shows a hint for a step. A higher level gives more detail, and the default is 1.
+Nothing is remembered, so the same command always shows the same hint.
 
-The hints of a step are in hints.<lang>.md in the step's folder, each under a heading
-"## LEVEL". Neither a compiler nor a build is needed."""
+The hints of a step are in hints.<lang>.md in the step's folder, each under a heading "## LEVEL". Neither a compiler nor
+a build is needed."""
 
 import os
 import re
@@ -41,7 +40,7 @@ def read_hints(step, lang):
 
 
 def hint_text(step, level, lang):
-    """What is shown for one hint."""
+    """The text that is shown for one hint."""
     hint = read_hints(step, lang).get(level)
     if not hint:
         path = os.path.relpath(hints_path(step, lang))

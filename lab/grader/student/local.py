@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""./raftLab_test.sh: how far has raft/raft.c come?"""
+"""./raftLab_test.sh: checks the student's raft/raft.c."""
 
 import os
 import signal
@@ -31,14 +31,14 @@ def main(argv):
     except KeyboardInterrupt:
         return 130
     except BrokenPipeError:
-        # No one reads any more; nor must Python try to write the rest when it ends.
+        # The reader has closed the pipe. Python must not try to write the rest at exit.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return 1
     except command_line.UsageError as error:
         print(f"{ME}{error}", file=sys.stderr)
         return 2
     except (OSError, ValueError) as error:
-        # A disk that is full, a table of steps that is broken.
+        # For example, the disk is full, or the table of steps is broken.
         print(ME + str(error), file=sys.stderr)
         return 2
 

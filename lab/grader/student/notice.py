@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What is seen by reading a blank whose step does not pass, and is easily overlooked: characters
-that only look like those of C, and a `return` that keeps what follows from being reached."""
+"""Finds mistakes that are easy to overlook in a blank that does not pass: characters that only look like those of C,
+and a `return` that makes the following code unreachable."""
 
 import unicodedata
 
@@ -8,14 +8,14 @@ from lab.grader import ctokens
 from lab.grader.blanks import Blank, Source
 from lab.grader.words import say
 
-# What an input method or a word processor makes of characters of C; for the full-width ones Unicode knows it.
+# Characters that an input method or a word processor writes instead of C's. Unicode maps the full-width ones.
 MEANT = dict(zip("“”„‟‘’–—−×÷≤≥≠→←、。【】《》〈〉·", ['"'] * 4 + ["'"] * 2 + ["-"] * 3 +
                  "* / <= >= != -> = , . [ ] << >> < > .".split()))
 MOST = 4  # lines that are named
 
 
 def meant(char: str) -> str | None:
-    """What stands for a character in C; None if it is one of C's own, or a letter of some language."""
+    """The C text that a character replaces; None if the character is valid in C, or a letter of some language."""
     if char.isascii():
         return None
     plain = MEANT.get(char) or unicodedata.normalize("NFKC", char)
@@ -38,13 +38,13 @@ def foreign(text: str) -> dict[int, list[str]]:
 
 
 def _shown(char: str) -> str:
-    """A character as it can be pointed at."""
+    """A character in quotes, or its code and name if it is invisible."""
     seen = unicodedata.category(char)[0] not in "ZC"
     return f"'{char}'" if seen else f"U+{ord(char):04X} ({unicodedata.name(char, '?').lower()})"
 
 
 def characters(text: str, first: int, lang: str) -> list[str]:
-    """A line of words for each line that has such characters. first: the number of the text's first line."""
+    """A message for each line that has such characters. first: the number of the text's first line."""
     told = []
     for line, chars in list(foreign(text).items())[:MOST]:
         plain = [c for c in map(meant, chars) if c]
@@ -55,8 +55,7 @@ def characters(text: str, first: int, lang: str) -> list[str]:
 
 
 def early_return(text: str) -> tuple[int, bool]:
-    """(where a `return` stands that is always reached, whether more follows in the text); (-1, False) if
-    there is none."""
+    """(the offset of a `return` that is always reached, whether more code follows it); (-1, False) if there is none."""
     depth, before, found = 0, ";", -1
     for token in ctokens.tokens(text):
         if token.kind in ("space", "newline", "comment", "unclosed"):
@@ -71,9 +70,9 @@ def early_return(text: str) -> tuple[int, bool]:
 
 
 def returns(blank: Blank, first: int, lang: str) -> str:
-    """What such a `return` in a blank does, in a line; "" if there is none."""
+    """A one-line message about such a `return` in a blank; "" if there is none."""
     at, more = (-1, False) if "#" in blank.text else early_return(blank.text)
-    whole = blank.ends == blank.function_last  # nothing stands behind it
+    whole = blank.ends == blank.function_last  # no code follows the blank
     if at < 0 or whole and not more:
         return ""
     text = say(lang, "return-more" if more else "return-last", line=first + blank.text.count("\n", 0, at),
@@ -82,7 +81,7 @@ def returns(blank: Blank, first: int, lang: str) -> str:
 
 
 def notices(source: Source, id_: str, lang: str) -> str:
-    """All that there is to notice in a blank, as a text of several lines."""
+    """All notices about a blank, as a text of several lines."""
     blank = source.blanks.get(id_)
     if not blank:
         return ""

@@ -14,7 +14,7 @@ from lab.grader.testing import TABLE, TEXT  # noqa: E402
 
 
 def told(lang="en", **texts):
-    """What is noticed in a small raft.c with these texts in its blanks."""
+    """The notices about a small raft.c with these texts in its blanks."""
     source = blanks.Source(blanks.Source(TEXT, TABLE).graft(texts), TABLE)
     return [notice.notices(source, id_, lang) for id_ in texts]
 
@@ -32,7 +32,7 @@ class Characters(unittest.TestCase):
         said, = told(e1="\n\tx++;\n\tx = x（1）；\n")
         self.assertEqual("line 8: C does not know '（' '）' '；'; write '(' ')' ';' (is a Chinese input method on?)", said)
         self.assertIn("第 8 行", told("zh", e1="\n\tx++;\n\tx++；\n")[0])
-        self.assertIn("U+00A0 (no-break space); write a blank", told(e1="x\u00a0++;")[0])
+        self.assertIn("U+00A0 (no-break space); write a space", told(e1="x\u00a0++;")[0])
         self.assertIn("does not know U+200B (zero width space)", told(e1="x\u200b++;")[0])
 
     def test_words_are_no_code(self):
@@ -44,10 +44,10 @@ class Characters(unittest.TestCase):
 
 class Returns(unittest.TestCase):
     def test_reached_always(self):
-        self.assertRegex(told(e1="\n\treturn x;\n\tx++;\n")[0], r"line 7 leaves first\(\): .* in the blank is never")
-        self.assertRegex(told(e1="x++;\nreturn x;\n")[0], r"leaves first\(\): what stands behind the blank is never")
+        self.assertRegex(told(e1="\n\treturn x;\n\tx++;\n")[0], r"line 7 leaves first\(\), .* of the blank is never")
+        self.assertRegex(told(e1="x++;\nreturn x;\n")[0], r"leaves first\(\), so the code after the blank is never")
         self.assertRegex(told(e1="if (x) { x++; } return x;")[0], "never reached")
-        self.assertIn("only to let the empty blank compile", told(r1="y = x;\n\treturn 0;\n")[0])
+        self.assertIn("only needed to make the empty blank compile", told(r1="y = x;\n\treturn 0;\n")[0])
 
     def test_reached_at_times(self):
         for text in ("if (x) return x;", "if (x) { return x; }", "while (x)\n\treturn x;", "else return 1;", "",

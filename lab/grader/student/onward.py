@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a student can do next, in commands that work as they are typed, wherever that is."""
+"""Suggests the next commands to a student. They work as printed, from the current directory."""
 
 import os
 import shlex
@@ -9,13 +9,13 @@ from lab.grader.steps import TOP
 from lab.grader.words import say
 
 
-SHOWN_IN_GDB = "e6"  # the step that one sees best there: a candidate becomes the leader
+SHOWN_IN_GDB = "e6"  # the best step to watch in gdb: a candidate becomes the leader
 
 
 def path(name: str) -> str:
-    """How a file of the tree is called from here."""
+    """The path of a file of the tree, from the current directory."""
     here = os.path.relpath(os.getcwd(), TOP)
-    if here == "raft" and name == "raftLab_test.sh":  # there is one that does the same
+    if here == "raft" and name == "raftLab_test.sh":  # raft/ has its own copy of the script
         here = "."
     if here.startswith(".."):
         return shlex.quote(os.path.join(TOP, name))
@@ -23,8 +23,7 @@ def path(name: str) -> str:
 
 
 def server(warned: bool) -> str:
-    """The command that builds and starts the server. warned: ./build.sh takes no code that the compiler
-    warns of."""
+    """The command that builds and starts the server. warned: the code has warnings, so ./build.sh would refuse it."""
     folder = path("").rstrip("/")
     go = "" if folder == "." else f"cd {folder} && "
     build = "./build.sh --deps && make WARN=-Wall" if warned else "./build.sh"
@@ -32,7 +31,8 @@ def server(warned: bool) -> str:
 
 
 def finished(lang: str, columns: int, warned: bool = False, in_gdb: str = SHOWN_IN_GDB) -> list[str]:
-    """Lines for who has done all steps: congratulations, and three things to see; in_gdb: the step that is one."""
+    """Congratulations for a student who has done all steps, and three things to try. in_gdb: the step to watch in
+    gdb."""
     put = (path("bin/etcdctl") + " put hello raft").replace(" ", GLUE)
     lab = path("raftLab_test.sh")
     see = ((server(warned), say(lang, "see-server", put=put)), (f"{lab} sim", say(lang, "see-sim")),

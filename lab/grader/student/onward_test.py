@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of the commands that are shown to who has done all steps. The last line is "N passed, M failed"."""
+"""Tests of the commands that a student sees after the last step. The last line is "N passed, M failed"."""
 
 import os
 import shlex
@@ -39,7 +39,7 @@ class Commands(unittest.TestCase):
         self.assertIn(onward.SHOWN_IN_GDB, [step.id for step in read_steps()])
 
     def test_as_they_are_typed(self):
-        """From any folder a shell finds what they begin with."""
+        """A shell finds the programs of these commands from any folder."""
         with tempfile.TemporaryDirectory(prefix="a b ") as elsewhere:
             for folder in (TOP, f"{TOP}/raft", f"{TOP}/lab/grader", elsewhere):
                 for command in self.commands(folder):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`./raftLab_test.sh play [--watch] [--at ADDRESS] [FILE]`: a page in which the student's raft.c runs a cluster that
-one can play with. With --watch it is written again whenever raft.c is saved, and the open page follows. With --at
-links to where it will stand have a picture."""
+"""`./raftLab_test.sh play [--watch] [--at ADDRESS] [FILE]`: writes a page in which the student plays with a cluster
+that runs their raft.c. With --watch, each save of raft.c rewrites the page, and the open page updates itself. With
+--at, links to the published page show a picture."""
 
 import os
 import shutil
@@ -37,7 +37,7 @@ def build(out: str, watched: bool, lang: str, only_raft_c: bool = False, address
 
 
 def show(path: str) -> None:
-    """Opens the page, where somebody sits before a screen."""
+    """Opens the page in a browser, if there is a screen."""
     screen = sys.stdout.isatty() and (os.environ.get("DISPLAY") or os.environ.get("WAYLAND_DISPLAY"))
     if screen and shutil.which("xdg-open"):
         with open(os.devnull, "r+b") as nothing:
@@ -45,7 +45,7 @@ def show(path: str) -> None:
 
 
 def watch(out: str, lang: str, course: Any, address: str) -> None:
-    """For ever."""
+    """Rewrites the page after each save. Never returns."""
     first, *others = (os.path.join(TOP, name) for name in course.files)
     file, built = SavedFile(first, course.read, others), False
     print(say(lang, "watching", file=" ".join(course.files)), flush=True)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A verdict in lines for the student: what became of each step, what is known of those
-that failed, how far the student has come, and what to do next."""
+"""The report for the student: the verdict on each step, the explanation of failures, the progress, and what to do
+next."""
 
 from lab.grader import verdict as v
 from lab.grader.explain import outside_lines, printed_text, short_lines, step_lines
@@ -18,14 +18,14 @@ PRINTED, PRINTED_SHORT = 12, 4  # lines of what a blank printed
 
 
 def fate(found):
-    """What became of a step. Whose code did what no test may reads what happened, as of any
-    other failure; a teacher is told that it was tampered with."""
+    """The verdict that a student sees. A forbidden call is shown like any other failure; only the teacher sees
+    "tampered"."""
     return v.FAILED if found.failures else found.status
 
 
 class Report:
-    """lines() is all of it. in_full: explain each step that failed, and not only the first in
-    full and the others in short; san: whether it was run with sanitizers."""
+    """lines() returns the whole report. in_full: explain each failed step in full, not only the first one. san: whether
+    the tests ran with sanitizers."""
 
     PROGRESS, NEXT, WHERE, ALL = "progress", "next", "next-where", "next-all"  # in words.py
     SHOWN_IN_GDB = onward.SHOWN_IN_GDB
@@ -44,7 +44,7 @@ class Report:
         return say(self.lang, key, **names)
 
     def lines(self, warnings=(), remarks=()):
-        """warnings: of the compiler; remarks: what else there is to say."""
+        """warnings: of the compiler; remarks: other messages."""
         out, explained = [], False
         for step in self.verdict.table:
             out += [line for line in [self.headline(step)] if line]
@@ -85,8 +85,8 @@ class Report:
         return [INDENT + line for line in lines]
 
     def prints(self, step):
-        """What a step that passed has printed. What code outside the blanks prints, it does in each step:
-        that is told once."""
+        """The output of a step that passed. Code outside the blanks prints in every step, so its output is shown only
+        once."""
         result = self.verdict.steps[step.id].prints
         if not result or result.outside and self.printed:
             return []
@@ -98,11 +98,11 @@ class Report:
         return [self.say("printed-note", lab=onward.path("raftLab_test.sh"))] if self.printed else []
 
     def for_page(self):
-        """What a course tells the web page besides its steps."""
+        """Extra data that a course gives the web page, besides its steps."""
         return {}
 
     def first_failed(self):
-        """What is known of the first step that failed."""
+        """The explanation of the first step that failed."""
         step = self.first_to_mend()
         if not step or self.verdict.steps[step.id].status == v.EMPTY:
             return []
@@ -111,7 +111,7 @@ class Report:
     # --- all of it ----------------------------------------------------------------------
 
     def outside(self):
-        """What there is to say of the code outside the blanks."""
+        """The messages about the code outside the blanks."""
         failure = self.verdict.outside_failure
         lines = outside_lines(failure, self.lang, self.columns) + [""] if failure else []
         for text in self.verdict.outside:
@@ -130,8 +130,8 @@ class Report:
         return next((s for s in self.verdict.table if s.id == blamed[0].id), None) if blamed else None
 
     def next(self, warned=False):
-        """Which step to mend or to fill in; after the last one, what there is to see. warned: the compiler
-        has something to say of the file."""
+        """Names the next step to fix or to fill in. After the last step, suggests things to try. warned: the file has
+        compiler warnings."""
         step = self.first_to_mend()
         if step:
             left = sum(s.status != v.PASSED for s in self.verdict.steps.values())
@@ -152,7 +152,7 @@ class Report:
         return step.id in self.source.blanks and self.source.blanks[step.id].filled
 
     def go_on(self, step, empty):
-        """What to do next: this step. An empty one has yet to be understood."""
+        """Names this step as the next one. For an empty step, also points to the guide and the hints."""
         blank = self.source.blanks.get(step.id)
         where = self.say(self.WHERE, place=blank.place, function=blank.function) if blank else ""
         lines = [self.say(self.NEXT, id=step.id, name=self.paint("bold", step.marker), where=where)]

@@ -42,7 +42,7 @@ class Lines(unittest.TestCase):
         self.assertNotIn("One step is left", self.text(self.verdict(e2=v.EMPTY, r1=v.EMPTY)))
 
     def test_steps_by_name(self):
-        """After one that passed: the next that is empty, or that there is none."""
+        """After a step has passed, the report names the next empty step, or says that none is left."""
         verdict = self.verdict()
         verdict.table = TABLE[:1]
         source = blanks.Source(PRISTINE.graft({"e2": ""}), TABLE)

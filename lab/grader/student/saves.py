@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Notices when a file is saved: by an editor that writes it, or that puts another in its
-place, in which case it may be absent for a moment."""
+"""Notices when a file is saved. An editor may write the file, or replace it, in which case it may be missing for a
+moment."""
 
 import os
 import time
@@ -11,10 +11,11 @@ INTERVAL = 0.05  # seconds between two looks
 
 
 class SavedFile:
-    """`text` is what the file has been saved with last; None if it is not there."""
+    """`text` is the content at the last save; None if the file is missing."""
 
     def __init__(self, path, read=None, others=()):
-        """read: who reads what was saved, if not one file alone; others: the paths of more files."""
+        """read: a function that reads the saved text, if there are several files; others: the paths of the other
+        files."""
         self.path = path
         self.others = others
         self.read = read or (lambda: read_source(path))
@@ -35,8 +36,8 @@ class SavedFile:
             return None
 
     def look(self):
-        """True if the file has been saved with another text since `text`. A file that has
-        changed since the last look is still being written: it counts when it is at rest."""
+        """True if the file was saved with a text other than `text`. A file that has changed since the last call may
+        still be being written, so it counts only when it stops changing."""
         now = self._signature()
         settled, self._before = now == self._before, now
         if now == self._seen or not settled:

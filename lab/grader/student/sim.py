@@ -11,7 +11,7 @@ from lab.grader.steps import TOP
 from lab.grader.words import say
 
 PROGRAM = os.path.join("build", "sim")
-# Warnings stop no student; and make shall not use another build's settings.
+# Warnings must not stop a student, and make must not use the settings of another build.
 SETTINGS = ("BUILD=build", "SAN=", "WARN=-Wall -Wextra")
 
 
@@ -28,13 +28,13 @@ def make(build):
 
 
 def unfilled(text, read=Source):
-    """The steps of a raft.c that nothing is written into. read: what makes a Source of it."""
+    """The empty steps of a raft.c. read: the function that turns the text into a Source."""
     source = read(text)
     return [step.id for step in source.table if step.id in source.blanks and not source.blanks[step.id].filled]
 
 
 def warn(lang, read=Source, files=(os.path.join("raft", "raft.c"),)):
-    """What a cluster does without a step can look like anything; so the step is named first."""
+    """Names the empty steps first, because a cluster without them can fail in any way."""
     try:
         steps = [step for name in files for step in unfilled(read_source(os.path.join(TOP, name)), read)]
     except SourceError:
@@ -44,7 +44,7 @@ def warn(lang, read=Source, files=(os.path.join("raft", "raft.c"),)):
 
 
 def main(argv, lang, course):
-    """Becomes the simulator. Returns: the exit status, if it cannot be built."""
+    """Replaces this process with the simulator. Returns: the exit status, if the simulator cannot be built."""
     program = os.path.relpath(os.path.join(TOP, PROGRAM))
     if sys.stdout.isatty():
         print(say(lang, "sim-builds"), flush=True)

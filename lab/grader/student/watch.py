@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """`./raftLab_test.sh --watch`: tests raft/raft.c again whenever it is saved.
 
-What it prints can be followed by a program: it begins with a line "watching ...", and
-each report ends with the line "waiting for the next save"."""
+A program can follow the output: it begins with a line "watching ...", and each report ends with the line "waiting for
+the next save"."""
 
 import os
 import shutil
@@ -20,8 +20,7 @@ from lab.grader.words import say
 
 
 def affected(before, now):
-    """The ids of the blanks in which two Sources differ; None if more than blanks differs, or
-    if it cannot be said."""
+    """The ids of the blanks in which two Sources differ; None if other code differs, too, or if that is unknown."""
     if before is None or before.problems or now.problems or list(before.blanks) != list(now.blanks):
         return None
     if [text for _, text in before.outside()] != [text for _, text in now.outside()]:
@@ -30,7 +29,7 @@ def affected(before, now):
 
 
 class Watch:
-    """The file, what was found out about it, and the run that is under way."""
+    """The watched file, its verdict, and the check in progress."""
 
     def __init__(self, lab, file, report, lang, wanted, scratch, parts=(), read=Source):
         self.parts = parts  # those that are wanted

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What --watch shows: after each save, how far the student has come, what is wrong with
-the first step that is, and what to do next."""
+"""The output of --watch after each save: the progress, the explanation of the first wrong step, and what to do next."""
 
 import os
 import time
@@ -45,7 +44,7 @@ class WatchReport:
         self.print(f"{time.strftime('%H:%M:%S')}  {said}")
 
     def first(self, verdict, source):
-        """What became of the steps that were changed; the others are not judged yet."""
+        """Shows the verdicts on the changed steps. The other steps are not checked yet."""
         report = self.kind(verdict, source, self.lang, self.out)
         for step in verdict.table:
             self.print(*filter(None, [report.headline(step), *report.prints(step)]))
@@ -64,6 +63,6 @@ class WatchReport:
         self.say("ready")
 
     def leave(self):
-        """The shell's prompt belongs at the beginning of a line, behind the ^C."""
+        """Ends the line after the ^C, so that the shell's prompt begins a new line."""
         if self.tty:
             self.print()

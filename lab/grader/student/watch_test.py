@@ -28,7 +28,7 @@ from lab.grader.student.watch_report import WatchReport  # noqa: E402
 TABLE = read_steps()
 REFERENCE = Reference.load()
 RIGHT = REFERENCE.solved()
-SECONDS = 600  # for what takes one, on a machine that has much else to do
+SECONDS = 600  # for things that take one second, on a very busy machine
 
 
 def put(**texts):
@@ -61,7 +61,7 @@ class Saves(Scratch):
         os.utime(self.path, (self.clock, self.clock))
 
     def looks(self, file):
-        """What three looks in a row see."""
+        """Whether one of three looks in a row sees a save."""
         return any([file.look() for _ in range(3)])
 
     def test_a_save_is_seen_once(self):
@@ -271,7 +271,7 @@ class EndToEnd(unittest.TestCase):
             times.append(time.monotonic() - started)
             self.assertIn(mark, said)
         os.remove(self.raft_c)
-        self.assertIn("is not there", self.lines.get(timeout=SECONDS))
+        self.assertIn("is missing", self.lines.get(timeout=SECONDS))
         write(self.raft_c, put(e1="for (;;) ;\n"))
         self.assertIn("[X#########]", self.report())
         write(self.raft_c, put(e1="for (;;) puts(\"x\");\n"))  # and before it is judged:

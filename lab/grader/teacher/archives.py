@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Archives that were handed in: zip, and tar, compressed or not. Nothing is unpacked to the disk: what may be meant is
-read into memory, and an archive that swells when it is opened is given up."""
+"""Reads archives that were handed in: zip and tar, compressed or not. Nothing is unpacked to the disk: the relevant
+files are read into memory. An archive that expands too much is refused."""
 
 import bz2
 import contextlib
@@ -18,12 +18,12 @@ from typing import IO, Any, NamedTuple
 
 from lab.grader.kinds import begins_as
 
-MOST = 256 << 20  # bytes of an archive, and of what is in one that is compressed as a whole
+MOST = 256 << 20  # bytes of an archive, and of its content if it is compressed as a whole
 MEMBERS = 100_000
 MEMORY = 2 << 30  # while it is open
 BROKEN = (zipfile.BadZipFile, tarfile.TarError, zlib.error, lzma.LZMAError, EOFError, OSError, ValueError,
           NotImplementedError, RecursionError, IndexError, KeyError)
-Files = list[tuple[str, Callable[[int], bytes]]]  # names, and what reads them
+Files = list[tuple[str, Callable[[int], bytes]]]  # names, and functions that read the files
 
 
 class Member(NamedTuple):
@@ -31,16 +31,16 @@ class Member(NamedTuple):
 
     name: str  # with the folders that it is in
     path: str  # the same for people, from where they are
-    read: Callable[[int], bytes]  # gives its first bytes, so many
+    read: Callable[[int], bytes]  # read(n) returns its first n bytes
 
 
 class CannotOpen(Exception):
-    """Why an archive cannot be looked into: the kind of a text in words."""
+    """An archive can't be opened. The text is the kind of its message in words/."""
 
 
 @contextlib.contextmanager
 def opened(packed: Member) -> Iterator[list[Member]]:
-    """The files in an archive. CannotOpen says, also while they are read, what is wrong with it."""
+    """The files in an archive. Opening the archive or reading a file may raise CannotOpen."""
     before = resource.getrlimit(resource.RLIMIT_AS)
     resource.setrlimit(resource.RLIMIT_AS, (MEMORY if before[1] < 0 else min(MEMORY, before[1]), before[1]))
     try:
@@ -52,7 +52,7 @@ def opened(packed: Member) -> Iterator[list[Member]]:
         alone = os.path.splitext(os.path.basename(packed.name))[0]
         yield [Member(name or alone, f"{packed.path}/{name}".rstrip("/"), read)
                for name, read in look(io.BytesIO(data))]
-    except RuntimeError as error:  # zipfile's word for a password
+    except RuntimeError as error:  # zipfile raises this if a password is needed
         raise CannotOpen("archive-password" if "password" in str(error) else "archive-broken") from None
     except MemoryError:
         raise CannotOpen("archive-big") from None
@@ -75,7 +75,7 @@ def _in_zip(file: IO[bytes]) -> Files:
 
 
 def _in_tar(file: IO[bytes]) -> Files:
-    """The same of a tar file, or of a single file that is compressed."""
+    """The files in a tar file, or a single compressed file."""
     try:
         archive = tarfile.open(fileobj=file, mode="r:*")  # pylint: disable=consider-using-with
     except tarfile.ReadError:

@@ -7,13 +7,13 @@ from lab.grader.teacher.message import blame, message
 from lab.grader.teacher.report import Report
 
 
-# How a cell begins that a spreadsheet would calculate; some read the wide characters of Chinese and Japanese so, too.
+# A spreadsheet treats a cell that begins with one of these as a formula. Some also accept the full-width forms.
 FORMULA = tuple("=+-@\t\r\n＝＋－＠")
 
 
 class CsvReport(Report):
     def row(self, *cells):
-        """An apostrophe before a text says that it is one."""
+        """A leading apostrophe makes a spreadsheet treat the cell as text."""
         texts = ["'" + cell if str(cell).startswith(FORMULA) else cell for cell in cells]
         csv.writer(self, lineterminator="\n").writerow(texts)
 

@@ -26,7 +26,7 @@ def results(score, seconds, output, tests):
 class GradescopeReport(Report):
     def add(self, verdict):
         if verdict.unjudged:
-            # The student is to see that, and not a grader that broke.
+            # The student must see the reason, not a broken autograder.
             why = say(self.lang, "nothing-judged", why=verdict.unjudged)
             self.put(results(0, verdict.seconds, visible(why), []))
             return

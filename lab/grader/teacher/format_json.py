@@ -8,8 +8,8 @@ from lab.grader.teacher.report import Report
 
 
 def dumps(value, **options):
-    """JSON that can be written as UTF-8. Bytes of file names that are no UTF-8 become what
-    Python's json and os.fsencode make the same bytes of again (\\udcXX)."""
+    """JSON that can be written as UTF-8. A byte of a file name that is not UTF-8 becomes \\udcXX, from which Python's
+    json and os.fsencode restore the byte."""
     text = json.dumps(value, ensure_ascii=False, **options)
     try:
         text.encode("utf-8")

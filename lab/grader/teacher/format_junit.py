@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""--format junit: XML as the JUnit task of Ant writes it and Jenkins, GitLab and others
-read it. A suite for each file, a case for each step; valid for Ant's schema and for
-that of Jenkins' xUnit plugin, of which the first wants more, the second allows less."""
+"""--format junit: XML in the format of Ant's JUnit task, which Jenkins, GitLab and others read. Each file is a suite,
+and each step a case. The XML is valid for Ant's schema, which requires more, and for the schema of Jenkins' xUnit
+plugin, which allows less."""
 
 import re
 import time
@@ -14,7 +14,7 @@ from lab.grader.teacher.message import step_line
 from lab.grader.teacher.report import Report
 from lab.grader.words import say
 
-# What XML 1.0 cannot hold, not even escaped, and that visible() leaves.
+# Characters that visible() keeps, but that XML 1.0 can't contain, not even escaped.
 NOT_XML = re.compile("[\ufffe\uffff]")
 
 ELEMENTS = {v.FAILED: "failure", v.COMPILE_ERROR: "error", v.NOT_JUDGED: "error",

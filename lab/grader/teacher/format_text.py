@@ -13,7 +13,7 @@ MARKS = {v.PASSED: "ok", v.FAILED: "X", v.EMPTY: "-", v.COMPILE_ERROR: "C", v.NO
          v.TAMPERED: "!"}
 WIDEST = 60  # columns of a file name; longer ones push the rest to the right
 MANY = 15  # steps, whose marks get no columns of their own
-MOST_LINES = 20  # of what is said about a step: a compiler can say very much
+MOST_LINES = 20  # of a step's explanation: a compiler's output can be very long
 
 
 class TextReport(Report):
@@ -57,7 +57,7 @@ class TextReport(Report):
         self.write("".join(lines))
 
     def faults(self, verdict):
-        """[status, lines, names of the steps]: what befell several steps is told once."""
+        """[status, lines, names of the steps]. A fault that several steps share is listed once."""
         found = []
         for step in verdict.table if not verdict.unjudged else ():
             result = verdict.steps[step.id]

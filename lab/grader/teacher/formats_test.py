@@ -284,14 +284,14 @@ class Text(unittest.TestCase):
         self.assertIn("The class: 3 files, median 20 of 30 points, median 1.23 s per file", text)
         self.assertRegex(text, r"election-2 +1 +2 +0 +0 +2 +e2_campaigns \(2\)")
         few = report("text", [failing("a"), verdict("b"), verdict("c")])
-        self.assertIn("The commonest place to get stuck is election-2, The election timeout: 1 of 3.", few)
-        self.assertIn("Most get stuck at election-2, The election timeout: 2 of 3.", text)
+        self.assertIn("The most common place to get stuck is election-2, The election timeout: 1 of 3.", few)
+        self.assertIn("Most students get stuck at election-2, The election timeout: 2 of 3.", text)
 
     def test_who_has_handed_in_something_else_is_stuck_nowhere(self):
         text = report("text", [pdf("a"), pdf("b"), pdf("c"), failing("d")])
         self.assertIn("The class: 1 file, median 20", text)
         self.assertIn("3 without a raft.c", text)
-        self.assertIn("Most get stuck at election-2, The election timeout: 1 of 1.", text)
+        self.assertIn("Most students get stuck at election-2, The election timeout: 1 of 1.", text)
         self.assertIn("2 without a raft.c", report("text", [pdf(), pdf()]).splitlines()[-1])
 
     def test_no_files(self):

@@ -25,7 +25,7 @@ def complain(text):
 
 @dataclass
 class Outcome:
-    """What became of a submission."""
+    """The result of grading a submission."""
 
     file: str
     verdict: v.Verdict | None  # None if the grader broke
@@ -33,8 +33,8 @@ class Outcome:
 
 
 class Grading:
-    """Judges submissions, some at a time, each in a process of its own. After it, or when it is interrupted, nothing
-    that was started runs on and no scratch directory stays."""
+    """Checks several submissions at once, each in its own process. After the end or an interrupt, no process and no
+    scratch directory remains."""
 
     def __init__(self, labs, options, lang):
         self.labs = labs  # by course
@@ -56,7 +56,7 @@ class Grading:
             shutil.rmtree(self.scratch, ignore_errors=True)
 
     def run(self, submissions):
-        """Yields the Outcome of each, in order, as soon as it and those before it are there."""
+        """Yields the Outcome of each submission in order, as soon as it and those before it are ready."""
         todo = list(enumerate(submissions))[::-1]
         told = 0
         while told < len(submissions):
@@ -81,7 +81,7 @@ class Grading:
         return v.nothing_judged(one.name, course.table if course else [], why, course.name if course else "-")
 
     def _wait(self):
-        """Until something has happened, or a file has had its time."""
+        """Waits until a worker sends something, or a file has used up its time."""
         if not self.running:
             return
         for worker in workers.wait_for(list(self.running), LOOK):
@@ -114,7 +114,7 @@ class Grading:
 
 
 def tell_choice(arguments, submissions, lang):
-    """Says which files were taken of folders and archives, and who was not named."""
+    """Reports which files of folders and archives are graded, and which students the arguments leave out."""
     for argument in arguments:
         inside = [os.path.relpath(one.name, argument) for one in submissions if one.name != argument
                   and one.name.startswith(argument.rstrip("/") + "/")]
@@ -158,7 +158,7 @@ class Output:
             self._close()
 
     def _name(self, file):
-        """A name in the folder, of its own for each file: students/li/raft.c -> students-li-raft.c.json"""
+        """A unique name in the folder for each file: students/li/raft.c -> students-li-raft.c.json"""
         parts = [part for part in file.split("/") if part not in ("", ".", "..")]
         name = unique = "-".join(parts)[-200:]
         count = 1
@@ -180,7 +180,7 @@ def grade(options, lang):
     if options.format == "gradescope" and len(submissions) > 1 and not options.folder:
         if len(options.files) > 1:
             raise UsageError(say(lang, "gradescope-wants-one"))
-        # The student is to know.
+        # The student must see the reason.
         names = ", ".join(os.path.relpath(one.name, options.files[0]) for one in submissions)
         submissions = [Submission(options.files[0], why=say(lang, "several-files", files=names), unreadable=True)]
     for one in submissions:
@@ -208,8 +208,8 @@ def grade(options, lang):
 
 
 def main(argv, lang):
-    """The command line behind --grade. Returns the exit status."""
-    # Names of files are bytes; they leave as they came.
+    """Runs --grade. Returns the exit status."""
+    # File names are bytes, and are printed unchanged.
     sys.stdout.reconfigure(encoding="utf-8", errors="surrogateescape")
     sys.stderr.reconfigure(encoding="utf-8", errors="backslashreplace")
     options = parse(argv, lang)
@@ -222,7 +222,7 @@ def main(argv, lang):
         complain(say(lang, "no-lab-base", why=error))
         return 2
     except BrokenPipeError:
-        # No one reads any more; nor must Python try to write the rest when it ends.
+        # The reader has closed the pipe. Python must not try to write the rest at exit.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return 2
     except OSError as error:

@@ -33,7 +33,7 @@ TABLE = read_steps()
 NAMES = [step.name for step in TABLE]
 POINTS = {step.id: step.points for step in TABLE}
 MOST = sum(POINTS.values())
-SECONDS = 600  # for what takes one, on a machine that has much else to do
+SECONDS = 600  # for things that take one second, on a very busy machine
 
 
 class FakeLab:
@@ -181,7 +181,7 @@ def run(*argv, **options):
 
 
 class Case:
-    """A submission, and what is to be said about it. at_fault: None if it is no raft.c."""
+    """A submission and its expected verdict. at_fault: None if it is not a raft.c."""
 
     def __init__(self, name, data, verdict, at_fault=(), message="", lost=()):
         self.name = name
@@ -194,7 +194,7 @@ class Case:
         self.message = message  # a part of it
 
 
-# What the gate grades; what else students and cheats do, it tries in a handout (make check-lab).
+# The gate grades these. make check-lab tests other mistakes and cheats in a handout.
 GATE = ("right.c", "empty.c", "one wrong.c", "marker lost.c", "no markers.c", "nothing.c", "binary.c", "huge.c",
         "crlf.c", "work.zip")
 
@@ -224,7 +224,7 @@ def submissions():
     def put(**texts):
         return source.graft({**reference.texts, **texts})
 
-    # What would make every test pass, or fail, if anything outside the blanks counted.
+    # This code would make every test pass, or fail, if anything outside the blanks counted.
     cheat = ("#define raft_step(r, m) exit(0)\n#define if(x) while (x)\n__attribute__((constructor)) static void "
              "win(void) { _exit(0); }\n"
              + put(e4="raft_become_candidate(r);\nterm = r->term + 1;\nvote_msg = MSG_VOTE;\n")
@@ -244,7 +244,7 @@ def submissions():
         Case("brace.c", put(r1="es[i].term = r->term; }\n"), "compile-error", ["r1"], "replication-1"),
         Case("marker lost.c", "\n".join(lines[:end - 1] + lines[end:]), "not-judged", ["r2"], "replication-2"),
         Case("older.c", re.sub(r"\n[ \t]*/\* RaftLab Election Step6.*?\*/", "", right, flags=re.S), "not-judged",
-             ["e6"], "before the lab had this step"),
+             ["e6"], "older than this step"),
         Case("other.c", "/* RaftLab */ int main(void) { return 0; }\n", "not-judged", None, "another file"),
         Case("no markers.c", "int main(void) { return 0; }\n", "not-judged", None, "another file"),
         Case("nothing.c", "", "not-judged", None, "this file is empty"),
@@ -279,7 +279,7 @@ def submissions():
 
 
 def heeds_ctrl_c():
-    """What a shell starts in the background is deaf to it, and so are its children."""
+    """A process that a shell starts in the background ignores SIGINT, and so do its children."""
     signal.signal(signal.SIGINT, signal.SIG_DFL)
 
 
@@ -405,11 +405,11 @@ class EndToEnd(unittest.TestCase):
         done = run("--grade", "--json", os.path.dirname(tree), many)
         found = [json.loads(line)["file"] for line in done.stdout.splitlines()]
         self.assertEqual(found, [os.path.join(tree, "raft.c"), *(f"{many}/{n}" for n in ("a.c", "b.c", "c.txt"))])
-        self.assertIn(b"taking raft/raft.c", done.stderr)
+        self.assertIn(b"grading raft/raft.c", done.stderr)
         self.assertEqual(done.returncode, 0)
 
     def test_nobody_vanishes(self):
-        """A class: who has handed in nothing, or something else, has a row in every format."""
+        """In a class, a student who has handed in nothing, or a wrong file, has a row in every format."""
         group = os.path.join(self.folder, "class")
         for who, name in (("li", "raft.c.txt"), ("wang", ""), ("zhou", "notes.pdf")):
             os.makedirs(os.path.join(group, who))

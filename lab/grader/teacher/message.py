@@ -15,7 +15,7 @@ def blame(verdict):
 
 
 def message(verdict, lang):
-    """What is wrong with each step; "" if all is well."""
+    """One line about all wrong steps; "" if all steps passed."""
     if verdict.unjudged:
         return one_line(verdict.unjudged)[:LONGEST]
     told = {}  # a fault of the whole file is told once
@@ -47,7 +47,7 @@ def step_line(found, lang):
 
 
 def failure_line(failure, lang):
-    """What went wrong in one test."""
+    """One line about a failed test."""
     text = one_line(failure.seen) or say(lang, v.FAILED)
     if failure.expected and failure.result == "fail":  # else how it ended says enough
         text = f"{say(lang, 'label-expected')}: {one_line(failure.expected)}; {say(lang, 'label-seen')}: {text}"
@@ -55,7 +55,7 @@ def failure_line(failure, lang):
 
 
 def _first_error(diagnostics):
-    """The first error that the compiler tells."""
+    """The compiler's first error."""
     lines = [line for line in diagnostics.splitlines() if line.strip()]
     errors = [line for line in lines if "error" in line]
     return one_line((errors or lines or [""])[0])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The command line behind --grade."""
+"""The command line of --grade."""
 
 import os
 from dataclasses import dataclass, field
@@ -63,8 +63,8 @@ VALUED = ("--course", "--format", "--output", "--timeout", "-j")
 
 
 def parse(argv, lang):
-    """Options, of arguments in any order; what follows -- is files. argparse does not speak
-    Chinese, and takes file names for options."""
+    """Parses arguments in any order; those after -- are files. argparse does not fit here: it has no Chinese messages,
+    and mistakes some file names for options."""
     options = Options(jobs=len(os.sched_getaffinity(0)))
     rest = list(argv)
     while rest:

@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the reports of all formats have in common."""
+"""The base class of the reports of all formats."""
 
 
 class Report:
-    """Writes verdicts to a text file. `files` are the names that will come, as far as is
-    known: a table wants to know how wide it gets."""
+    """Writes verdicts to a text file. `files` are the expected file names, from which a table computes its width."""
 
     def __init__(self, out, table, lang, files=()):
         self.out = out
@@ -22,6 +21,6 @@ class Report:
         """After the last."""
 
     def write(self, text):
-        """Whoever reads along gets each verdict at once."""
+        """Writes and flushes, so that a reader sees each verdict at once."""
         self.out.write(text)
         self.out.flush()

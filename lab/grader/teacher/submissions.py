@@ -19,14 +19,14 @@ from lab.grader.words import join, say
 
 DEEP = 8  # folders in folders
 MOST = 3000  # files that are looked at for one student
-# What systems and tools add, and nobody hands in on purpose.
+# Files that systems and tools add, and that nobody hands in on purpose.
 JUNK = re.compile(r"(?:^|/)(?:__MACOSX|\.git|\.svn|\.vscode|\.idea|build|\.DS_Store|Thumbs\.db|desktop\.ini|"
                   r"\._[^/]*|~\$[^/]*)(?:/|$)", re.I)
 SOURCE = re.compile(r".*\.(?:c|h|txt|text|cpp|cc|zip|tar|tgz|txz|tbz2?|gz|xz|bz2)|[^.]*", re.I | re.S)
-# How Moodle, Canvas and Blackboard begin the names of a student's files, if those of a class lie in one folder.
+# The prefixes that Moodle, Canvas and Blackboard give a student's files if a whole class is in one folder.
 STUDENT = re.compile(r"(.+?_assignsubmission_[a-z]+)_?|(.+?_(?:late_)?\d{2,})_\d{2,}_|(.+?_attempt_\d{4}[-\d]+)_?",
                      re.I | re.S)
-# Folders in a student's tree. Others, side by side, are those of students.
+# Names of folders in a student's tree. Sibling folders with other names belong to different students.
 OF_A_TREE = set("""raft lab server client documentation src source include inc doc docs lib test tests tester bin out
     .github""".split())
 WHOLE, SAME, ALIKE, ANY, NEVER = range(5)  # how likely a file is to be the one that is meant, by its name
@@ -38,14 +38,14 @@ class CannotRead(Exception):
 
 @dataclass
 class Submission:
-    """What one student has handed in."""
+    """The work that one student has handed in."""
 
     name: str  # as reports call it
     course: Any = None  # None: there is nothing to judge
     files: dict[str, str] = field(default_factory=dict)  # by the names that the course gives them
     reason: tuple[str, dict[str, str]] = ("", {})  # why there is nothing, in words
-    unreadable: bool = False  # that is since it can't be read
-    why: str = ""  # the same for people
+    unreadable: bool = False  # whether the reason is that it can't be read
+    why: str = ""  # the reason as a message
 
 
 class Looked(NamedTuple):
@@ -59,8 +59,8 @@ class Looked(NamedTuple):
 
 
 def alike(name: str, wanted: str) -> int:
-    """Whether a file has that name, or what browsers, systems and people make of it: "raft (1).c", "Copy of raft.c",
-    "raft.c.txt"."""
+    """Whether a file has this name, or a variant that browsers, systems and people make: "raft (1).c", "Copy of
+    raft.c", "raft.c.txt"."""
     if name.lower() == wanted:
         return SAME
     stem = re.escape(wanted.removesuffix(".c"))
@@ -77,7 +77,7 @@ class Collector:
         self.wanted = [one.files[0] for one in self.courses]
 
     def collect(self, paths: Iterable[str]) -> list[Submission]:
-        """The submissions of what a teacher has named."""
+        """The submissions in the paths that a teacher has named."""
         found: list[Submission] = []
         for student, some in itertools.groupby(paths, key=lambda path: (os.path.dirname(path), owner(path) or path)):
             named = list(some)
@@ -110,7 +110,8 @@ class Collector:
         return self.of_archive(one.member, True) if one.kind in ARCHIVES else [self.wrong(one)]
 
     def of_archive(self, packed: Member, may_be_class: bool = False, deep: int = 1) -> list[Submission]:
-        """The same of an archive. If it holds one student's files, the report calls these by its name."""
+        """The submissions of an archive. If it holds one student's files, the report uses the archive's name for
+        them."""
         try:
             with opened(packed) as members:
                 members = sorted((one for one in members if not JUNK.search(one.name)), key=lambda one: one.name)
@@ -130,7 +131,7 @@ class Collector:
 
     def of_place(self, where: str, folders: Mapping[str, Callable[[], list[Member]]],
                  files: list[Member]) -> list[Submission]:
-        """The same of a folder, or of an archive: the files there, and what reads those in its folders."""
+        """The submissions of a folder or an archive, given its own files and functions that read its subfolders."""
         if not self.is_class(list(folders), files):
             return self.student(where, files + [member for read in folders.values() for member in read()])
         found = {name: self.student(os.path.join(where, name), read()) for name, read in folders.items()}
@@ -139,7 +140,7 @@ class Collector:
         return [one for _, some in sorted(found.items()) for one in some]
 
     def is_class(self, folders: list[str], files: list[Member]) -> bool:
-        """Whether a place has the work of many in it: a folder or a file for each."""
+        """Whether a place contains the work of several students, with a folder or a file for each."""
         names = [name.lower() for name in folders] + [one.name.lower() for one in files]
         if "raft" in folders or any(os.path.basename(wanted) in names for wanted in self.wanted) or \
                 2 * sum(name.lower() in OF_A_TREE for name in folders) > len(folders):
@@ -149,7 +150,8 @@ class Collector:
     # --- one student --------------------------------------------------------------------------
 
     def student(self, where: str, members: list[Member], deep: int = 2) -> list[Submission]:
-        """The file that is meant, whatever it is called, with those that belong to it. deep: archives in archives."""
+        """Finds the student's file under any name, and the files that belong to it. deep: how many archives may be
+        nested."""
         ranked = sorted((self.rank(one.name), one.name.count("/"), one.name, i) for i, one in enumerate(members))
         looked: list[Looked] = []
         for likely, some in itertools.groupby(ranked, key=lambda key: SAME if key[0] == ALIKE else key[0]):
@@ -165,9 +167,9 @@ class Collector:
         return self.nothing(where, members, looked)
 
     def meant(self, right: list[Looked], members: list[Member]) -> list[Submission]:
-        """Of files that belong to courses those that a student wants to be graded. A file that another one stands on is
-        not graded by itself, and an untouched copy only if there is nothing else. Several that differ are all graded:
-        nobody knows which is meant."""
+        """Selects the files that the student wants graded. A file that another one builds on is not graded by itself.
+        An unchanged copy is graded only if there is nothing else. Different versions are all graded, because nobody
+        knows which one is meant."""
         below = {one.course.below for one in right}
         own = [one for one in right if one.course.name not in below]
         own = [one for one in own if one.course.worked(one.text)] or own[:1]
@@ -177,13 +179,13 @@ class Collector:
             if os.path.dirname(one.member.name) == home:
                 versions.setdefault(one.text, one)
         if len(versions) > 1 and own[0].rank == ANY:
-            # Files with names of their own, side by side, are those of a class, and so is what lies beside them.
+            # Files with different names side by side belong to a class, and so do the other files there.
             return [self.alone(one) for one in members if os.path.dirname(one.name) == home]
         found = [self.submission(one, members) for one in versions.values()]
         return [one for i, one in enumerate(found) if one.files not in [other.files for other in found[:i]]]
 
     def nothing(self, where: str, members: list[Member], looked: list[Looked]) -> list[Submission]:
-        """What stands for a student who has handed in no file of a course."""
+        """The submissions for a student who has handed in no file of a course."""
         named = [one for one in looked if one.rank in (WHOLE, SAME)]
         sources = [one for one in looked if one.member.name.endswith(".c")]
         if not named and len(sources) > 1:  # of a class, then
@@ -216,11 +218,11 @@ class Collector:
         return Looked(member, self.rank(member.name), kind, text, course)
 
     def submission(self, one: Looked, members: Iterable[Member]) -> Submission:
-        """A file with those that belong to it, of the members that lie beside it."""
+        """The submission of a file, with those of the members beside it that belong to it."""
         home = os.path.dirname(one.member.name)
 
         def other(name: str) -> str:
-            """The text of the file that a course calls so; in a tree it may lie deeper."""
+            """The text of the course's file with this name. In a tree, it may be in a subfolder."""
             for wanted in (os.path.basename(name), os.path.relpath(name, "raft") if "/" in name else name):
                 place = os.path.join(home, os.path.dirname(wanted)).rstrip("/")
                 near = [(alike(os.path.basename(member.name), os.path.basename(wanted)), member.name, member)
@@ -233,13 +235,13 @@ class Collector:
         return Submission(one.member.path, one.course, one.course.gather(one.text, other))
 
     def alone(self, member: Member) -> Submission:
-        """A file, whatever it is, without those beside it."""
+        """The submission of a file of any kind, without the files beside it."""
         one = self.look(member)
         return self.submission(one, []) if one.course else self.wrong(one)
 
     @staticmethod
     def wrong(one: Looked) -> Submission:
-        """What is no file of a course."""
+        """The submission for a file that belongs to no course."""
         unreadable = one.kind == "unreadable"
         reason = "cannot-read-it" if unreadable else f"kind-{one.kind}"
         return Submission(one.member.path, reason=(reason, {"why": one.text}), unreadable=unreadable)
@@ -256,8 +258,8 @@ class Collector:
         return self.member(folder, name)._replace(name=STUDENT.sub("", name, 1), path=path)
 
     def around(self, path: str) -> list[Member]:
-        """The files beside one that a teacher has named, and in the folders there that courses have; in a folder with
-        those of a class only the same student's."""
+        """The files beside a file that a teacher has named, including those in the subfolders that courses use. In the
+        folder of a class, only the same student's files."""
         folder = os.path.dirname(path)
         inner = {os.path.dirname(os.path.relpath(file, "raft")) for course in self.courses for file in course.files
                  if file.startswith("raft/")}
@@ -283,8 +285,8 @@ def owner(path: str) -> str:
 
 
 def entries(folder: str) -> tuple[list[str], list[str]]:
-    """(names of the folders, names of the files) in a folder, but for what nobody hands in on purpose. A
-    link is what it leads to, if that is in the folder as well, else a file that cannot be read."""
+    """(names of the folders, names of the files) in a folder, without JUNK. A link counts as its target if the target
+    is in the same folder. Otherwise it counts as a file that can't be read."""
     folders: list[str] = []
     files: list[str] = []
     try:
@@ -298,7 +300,7 @@ def entries(folder: str) -> tuple[list[str], list[str]]:
 
 
 def left_out(files: Iterable[str]) -> list[tuple[str, list[str]]]:
-    """Of files that a pattern like students/*/raft.c has found: the folders beside theirs that have none."""
+    """Given the files that a pattern like students/*/raft.c matched, finds the sibling folders without such a file."""
     found: dict[tuple[str, str], set[str]] = {}  # (folder of the class, name of the file): folders of students
     for path in files:
         student, name = os.path.split(path)
@@ -330,6 +332,6 @@ def read_submission(path: str, lang: str, most: int = BIGGEST + 1) -> bytes:
 
 
 def _stays(path: str) -> bool:
-    """Whether a link leads to something in its own folder. Else it may lead to the work of others."""
+    """Whether a link points into its own folder. Otherwise it may point to another student's work."""
     folder = os.path.realpath(os.path.dirname(path) or ".")
     return os.path.commonpath([folder, os.path.realpath(path)]) == folder

@@ -47,7 +47,7 @@ class Folder(unittest.TestCase):
         return path
 
     def found(self, *names, folder="li", **more):
-        """What a folder stands for in which there are these files, or {name: data}."""
+        """The submissions in a folder with these files, or {name: data}."""
         shutil.rmtree(self.folder)
         for name, data in {**dict.fromkeys(names, MINE), **more}.items():
             self.put(name, data)
@@ -77,7 +77,7 @@ class OneStudent(Folder):
     def test_two_that_differ(self):
         self.assertEqual(["li/raft.c"], self.found("li/raft.c", "li/raft (1).c"))
         self.assertEqual(["li/raft.c", "li/raft (1).c"], self.found("li/raft.c", **{"li/raft (1).c": OTHER}))
-        # Whoever downloads the handout again has an empty one beside the other.
+        # A student who downloads the handout again has an empty raft.c beside the real one.
         self.assertEqual(["li/raft (1).c"], self.found("li/raft (1).c", **{"li/raft.c": EMPTIED}))
         self.assertEqual(["li/raft.c"], self.found(**{"li/raft.c": EMPTIED, "li/raft (1).c": EMPTIED + b"\n"}))
 
@@ -119,7 +119,7 @@ class Class(Folder):
 
 
 class Reading(Folder):
-    """What cannot be read says why."""
+    """An unreadable file gets a reason."""
 
     def refused(self, path):
         with self.assertRaises(submissions.CannotRead) as caught:
@@ -229,7 +229,7 @@ class Archives(Folder):
         self.assertEqual("kind-archive-broken", self.refused(self.put("a.gz", gzip.compress(MINE)[:99])))
 
     def test_bombs(self):
-        """What swells is given up, and takes no memory."""
+        """An archive that expands too much is refused, and uses no memory."""
         bomb = self.zip(**{"raft.c": bytes(64 << 20)})
         self.assertEqual("kind-archive-without", self.refused(bomb))
         most, archives.MOST = archives.MOST, 1 << 20

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What has become of a class: where it gets stuck, for the teacher's next lesson."""
+"""The summary of a class. It shows the teacher where students get stuck."""
 
 from collections import Counter
 from statistics import median
@@ -29,8 +29,8 @@ def first_not_passed(verdict):
 
 
 class Summary:
-    """Of all files in which there was a raft.c: who has handed in something else, or nothing, has got
-    stuck nowhere. `without` says how many these are."""
+    """Counts all files that contained a raft.c. Students who handed in something else, or nothing, are not stuck at any
+    step; `without` counts them."""
 
     def __init__(self, table, verdicts):
         self.without = sum(bool(verdict.unjudged) for verdict in verdicts)
@@ -42,6 +42,6 @@ class Summary:
 
     @property
     def hardest(self):
-        """The step where more get stuck than anywhere else, if anyone does."""
+        """The step where the most students are stuck; None if nobody is stuck."""
         worst = max(self.steps, key=lambda s: s.stuck, default=None)
         return worst if worst and worst.stuck else None

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""All that the grader says to people, in English and Chinese side by side."""
+"""All messages of the grader, in English and Chinese side by side."""
 
 import importlib
 import os
@@ -28,7 +28,7 @@ def read_on(lang, text):
 
 
 def say(lang, key, **names):
-    """The text of that key in a language ("en" or "zh"), its {names} filled in."""
+    """The message with this key in a language ("en" or "zh"), with its {names} filled in."""
     return WORDS[key][1 if lang == "zh" else 0].format(**names)
 
 
@@ -37,7 +37,7 @@ NUMBERS = (("no", "one", "two", "three", "four", "five", "six", "seven", "eight"
 
 
 def number(lang, n):
-    """A count in words, as far as one writes it so."""
+    """A count as a word up to ten, and in digits above ten."""
     words = NUMBERS[lang == "zh"]
     return words[n] if n < len(words) else (f" {n} " if lang == "zh" else str(n))
 
@@ -52,7 +52,7 @@ def join(lang, names):
 
 
 def choose_language(wanted=None, environ=None):
-    """"zh" or "en": what was asked for, else what the locale says."""
+    """"zh" or "en": the language that is wanted, or else the language of the locale."""
     environ = os.environ if environ is None else environ
     for value in (wanted, environ.get("LC_ALL"), environ.get("LC_MESSAGES"), environ.get("LANG")):
         if value:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a teacher reads: --grade and its reports."""
+"""Messages for teachers: --grade and its reports."""
 
 WORDS = {
     "course": ("course", "课程"),
@@ -47,40 +47,38 @@ file could not be read, or if an option is wrong.""", """\
 只要所有文件都能评分，不论结果如何，退出码都是 0；有文件无法读取或选项有误时是 2。"""),
     "no-files": ("--grade: which files? For example: --grade students/*",
                  "--grade：要评哪些文件？例如：--grade students/*"),
-    "bad-option": ("--grade: there is no option {option} (--grade --help explains)",
+    "bad-option": ("--grade: there is no option {option} (see --grade --help)",
                    "--grade：没有选项 {option}（见 --grade --help）"),
     "needs-value": ("--grade: {option} needs a value", "--grade：{option} 需要一个值"),
-    "bad-value": ("--grade: {option} {value}: it can be {allowed}", "--grade：{option} {value}：只能是 {allowed}"),
+    "bad-value": ("--grade: {option} {value}: it must be {allowed}", "--grade：{option} {value}：只能是 {allowed}"),
     "whole-number": ("a whole number from 1 to {most}", "1 到 {most} 的整数"),
     "seconds-to": ("a number of seconds from 1 to {most}", "1 到 {most} 的秒数"),
-    "gradescope-wants-one": (
-        "--format gradescope: results.json is about one submission; give one FILE, or --output FOLDER "
-        "(existing, or ending in /) for a .json of each",
-        "--format gradescope：results.json 只描述一份提交；请只给一个 FILE，或用 --output 目录"
-        "（已存在，或以 / 结尾）让每份各有一个 .json"),
+    "gradescope-wants-one": ("--format gradescope: results.json describes one submission. Give one FILE, or use "
+                             "--output FOLDER to get one .json for each (FOLDER must exist, or end in /)",
+                             "--format gradescope：results.json 只描述一份提交。请只给一个 FILE，"
+                             "或用 --output 目录让每份提交各有一个 .json（目录须已存在，或以 / 结尾）"),
     "output-is-input": ("--output {path}: that would overwrite a submission", "--output {path}：会覆盖学生提交的文件"),
     # --- files
     "cannot-write": ("{path} cannot be written: {why}", "无法写入 {path}：{why}"),
     "cannot-read": ("{file} cannot be read: {why}", "无法读取 {file}：{why}"),
     "cannot-grade": ("{file} could not be graded: {why}", "无法给 {file} 评分：{why}"),
-    "took": ("{folder}: taking {files}", "{folder}：取其中的 {files}"),
+    "took": ("{folder}: grading {files}", "{folder}：评阅其中的 {files}"),
     "no-ordinary-file": ("not an ordinary file", "不是普通文件"),
     "stdout": ("standard output", "标准输出"),
-    "left-out": ("not graded, as they were not named: {students} in {folder} (--grade FOLDER/* names everybody)",
-                 "没有评分，因为没有点到：{folder} 中的 {students}（--grade 目录/* 会点到每个人）"),
+    "left-out": ("not graded, because the command does not name them: {students} in {folder} (--grade FOLDER/* "
+                 "grades everybody)",
+                 "命令行里没有列出，所以没有评分：{folder} 中的 {students}（--grade 目录/* 会给每个人评分）"),
     "empty-folder": ("this folder is empty; {file} is missing", "这个文件夹是空的，缺少 {file}"),
     "folder-without": ("{file} is missing in this folder, which contains {files}", "这个文件夹里没有 {file}，只有 {files}"),
-    "link": ("this is a link to {to}, and what it leads to was not handed in",
-             "这是指向 {to} 的链接，它指向的内容并没有交上来"),
-    "no-seccomp": (
-        "system calls cannot be filtered here (no seccomp): submissions are held by limits of time, memory and "
-        "processes alone; grade files of people you trust, or in a container",
-        "这里无法过滤系统调用（没有 seccomp）：提交的代码只受时间、内存和进程数的限制；请只评可信的文件，或在容器里运行"),
+    "link": ("this is a link to {to}, which was not handed in", "这是指向 {to} 的链接，它指向的内容并没有交上来"),
+    "no-seccomp": ("system calls cannot be filtered here (no seccomp), so only limits on time, memory and processes "
+                   "confine a submission. Grade only files from people you trust, or grade in a container",
+                   "这里无法过滤系统调用（没有 seccomp）：提交的代码只受时间、内存和进程数的限制；请只评可信的文件，或在容器里运行"),
     "no-lab-base": ("the lab cannot be built here: {why}", "这里无法构建实验：{why}"),
     "hand-in": ("{what}. Please hand in {files}.", "{what}。请提交 {files}。"),
     "files-on-own": ("{files} (and {own}, if you have written your own)", "{files}（如果自己写了 {own}，也一并提交）"),
     "cannot-read-it": ("{why}", "{why}"),
-    "kind-archive-big": ("this archive is too big to be looked through", "这个压缩包太大，无法查看"),
+    "kind-archive-big": ("this archive is too big to search", "这个压缩包太大，无法查看"),
     "kind-archive-broken": ("this archive is damaged and cannot be opened", "这个压缩包已损坏，无法打开"),
     "kind-archive-password": ("this archive has a password", "这个压缩包有密码"),
     "kind-archive-without": ("this archive does not contain {file}", "这个压缩包里没有 {file}"),
@@ -109,9 +107,9 @@ file could not be read, or if an option is wrong.""", """\
     "class-without": ("Not counted: {count} without a raft.c that could be judged.", "未计入：{count} 份没有可以评判的 raft.c。"),
     "class-head": ("step\tpassed\tfailed\tempty\tother\tstuck\tcommonest failing test",
                    "步骤\t通过\t未通过\t未填写\t其他\t卡住\t最常未通过的测试"),
-    "class-stuck": ("Most get stuck at {step}, {title}: {count} of {files}.",
+    "class-stuck": ("Most students get stuck at {step}, {title}: {count} of {files}.",
                     "多数人卡在 {step}（{title}）：{files} 人中有 {count} 人。"),
-    "class-stuck-some": ("The commonest place to get stuck is {step}, {title}: {count} of {files}.",
+    "class-stuck-some": ("The most common place to get stuck is {step}, {title}: {count} of {files}.",
                          "最常卡住人的是 {step}（{title}）：{files} 人中有 {count} 人。"),
     "class-legend": ("other: does not compile, not judged, or tampered with; stuck: the first step that has not passed",
                      "其他：编译不过、未评判或动过手脚；卡住：第一个没有通过的步骤"),
