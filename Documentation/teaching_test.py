@@ -1,12 +1,11 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Does what teaching.md tells a teacher to do, in a copy of the tree: adds the step of the
-worked example, file by file and command by command, and compares what the commands
-print with what stands there; makes the archive for Gradescope and grades with it. "..."
-in the page stands for anything. Also: teaching.zh.md has the same blocks.
+"""Follows teaching.md in a copy of the tree. It adds the step of the worked example, file by file and command by
+command, and compares the output with the page, where "..." matches anything. It makes the archive for Gradescope and
+grades with it. It also checks that teaching.zh.md has the same blocks.
 
-With GATE=1 in the environment, commands that build and grade are left out: the example's files
-still fit the tree, and the course is whole with them."""
+With GATE=1 in the environment, commands that build and grade are left out. The test then checks only that the example's
+files fit the tree, and that the course is complete with them."""
 
 import json
 import os
@@ -27,10 +26,10 @@ from lab.handout import tracked  # noqa: E402 (the path comes first) pylint: dis
 EXAMPLE = {"en": "## A worked example", "zh": "## 完整的例子"}
 SECONDS = 3600  # for one command; make check-lab takes the longest
 GATE = os.environ.get("GATE") == "1"
-# What the gate runs of the example, and at its end, in the place of what takes longer.
+# The commands of the example that the gate runs, and a quick replacement for the slow ones at its end.
 QUICK = re.compile(r"git |make check-lab$|make lab-guide$")
 IS_WHOLE = "make check-lab ARGS==guides"
-# What make and git tell those whom they start is of no concern in the copy.
+# Settings of an outer make or git must not affect the copy.
 FOREIGN = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "SAN", "BUILD", "OPT", "EXTRA", "BIN_DIR", "GIT_DIR", "GIT_INDEX_FILE",
            "GIT_WORK_TREE", "GIT_PREFIX", "GATE", "LC_ALL", "LC_MESSAGES", "LANGUAGE")
 

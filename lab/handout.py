@@ -1,16 +1,16 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Makes the students' tree: python3 -B lab/handout.py [--course NAME | --labs "NAME..."] [--texts short] [DIR]
+"""Makes the handout for students: python3 -B lab/handout.py [--course NAME | --labs "NAME..."] [--texts short] [DIR]
 
-The tree has the files that git tracks here, except those that lab/teacher.txt names. The solutions are taken out of
-raft/, and go into lab/reference.sealed: the grader compares with it. The tree is a git repository of one commit, so
-that `git diff` shows the student's work. DIR.tar.gz stands beside it.
+The handout contains the files that git tracks here, except those that lab/teacher.txt names. The solutions move from
+raft/ to lab/reference.sealed, where the grader reads them. The handout is a git repository with one commit, so
+`git diff` shows the student's work. DIR.tar.gz is written beside it.
 
-A course's description (lab/courses/description.py) says how its handout differs. No handout has the folder of another
-course than its own.
+A course's description (lab/courses/description.py) says how its handout differs. A handout never contains the folder
+of another course.
 
-Pages that are for everybody may have parts for teachers alone, which link to what is not handed out: such
-a part stands between two lines, "<!-- teachers -->" and "<!-- all -->", and is taken out."""
+A page may have a part for teachers only, which links to files that are not handed out. Such a part is between the
+lines "<!-- teachers -->" and "<!-- all -->", and is removed from the handout."""
 
 import argparse
 import fnmatch
@@ -42,7 +42,7 @@ NOT_TRACKED = (".git", "build", "bin", "handout", "debian")  # at the top of an 
 FOR_TEACHERS = re.compile(rb"^<!-- teachers -->\n.*?^<!-- all -->\n", re.S | re.M)
 IS_HANDOUT = """\
 This tree is the handout of the lab, made from version {}.
-It has no solutions; no handout can be made from it.
+It has no solutions, so you cannot make a handout from it.
 """
 
 
@@ -55,7 +55,7 @@ def read_course(name: str, labs: str) -> Description:
     return courses.ALL[name]
 
 
-# --- what goes into it --------------------------------------------------------------------
+# --- the list of files --------------------------------------------------------------------
 
 
 def tracked() -> tuple[list[str], str]:
@@ -113,7 +113,7 @@ def fill(out: str, version: str, names: list[str], course: Description, options:
 
 
 def add_bugs(out: str) -> str:
-    """Puts the playground's bugs in, which are made of lab/quality/. Returns: what to say if that can't be."""
+    """Adds the playground's bugs, which are built from lab/quality/. Returns: a message if that fails."""
     try:
         check_tools()
         make_base()
@@ -138,13 +138,13 @@ def commit(out: str, course: Description) -> None:
 
 
 def make_handout(out: str, course_name: str = "", labs: str = "", texts: str = "") -> str:
-    """Returns a line that says what was made. ValueError says why nothing was. labs: names of the parts that students
+    """Returns a line that describes the new handout, or raises ValueError. labs: names of the parts that students
     write, if not all; texts: "short" leaves more for them to find out."""
     if os.path.exists(os.path.join(TOP, HANDOUT)):
-        raise ValueError("this tree is a handout itself: its solutions are taken out already. "
+        raise ValueError("this tree is a handout itself: it has no solutions. "
                          "Make handouts from the tree that has the solutions.")
     if os.path.isdir(out) and os.listdir(out) and not is_untouched(out):
-        raise ValueError(f"{out} is in use (it is no untouched handout); remove it or choose another OUT=dir")
+        raise ValueError(f"{out} is in use (it is not an unchanged handout); remove it or choose another OUT=dir")
     course = read_course(course_name, labs)
     if texts and not course.has_labs:
         raise ValueError(f"TEXTS={texts} goes with COURSE={read_course('', 'any').name} or LABS: other courses have no "
@@ -155,7 +155,7 @@ def make_handout(out: str, course_name: str = "", labs: str = "", texts: str = "
     names = [n for n in names if not stays(n, patterns) and not n.startswith(inside + "/")]
     parent = os.path.dirname(os.path.abspath(out))
     os.makedirs(parent, exist_ok=True)
-    # Made aside: a handout that could not be completed is none.
+    # Use a temporary folder, so that a failure leaves no incomplete handout.
     with tempfile.TemporaryDirectory(prefix=".raftlab.", dir=parent) as aside:
         tree = os.path.join(aside, "tree")
         os.mkdir(tree)
@@ -171,7 +171,7 @@ def make_handout(out: str, course_name: str = "", labs: str = "", texts: str = "
 
 
 def main(argv: list[str]) -> int:
-    parser = argparse.ArgumentParser(prog="lab/handout.py", description="Makes the students' tree.")
+    parser = argparse.ArgumentParser(prog="lab/handout.py", description="Makes the handout for students.")
     parser.add_argument("--course", default="", metavar="NAME")
     parser.add_argument("--labs", default="", metavar="'NAME...'")
     parser.add_argument("--texts", default="", metavar="short")

@@ -6,7 +6,7 @@ LABKIT_C   := $(filter lab/labkit/% lab/process/%,$(LAB_C))
 LABKIT_O   := $(call objects,$(call plain,$(LABKIT_C)))
 RUNNER_O   := $(call objects,$(filter raft/test/runner%,$(call plain,$(RTEST_C))))
 
-# What courses bring along. They may add to STUDENTS: files of raft/ that students write besides raft.c, and to
+# The makefiles of courses. They may add to STUDENTS: files of raft/ that students write besides raft.c, and to
 # MEASURED: courses whose `make check-NAME` belongs to our tests.
 STUDENTS := raft
 MEASURED :=
@@ -27,7 +27,7 @@ $(B)/obj/lab/timeline/template.o: lab/timeline/template.S $(TIMELINE)
 	@mkdir -p $(@D)
 	$(call say,AS,$@)$(CC) -DHEAD='"$(TIMELINE).head"' -DTAIL='"$(TIMELINE).tail"' -c -o $@ $<
 
-# The page /lab of a running cluster, which bin/etcd has in it. It names the blanks that are empty.
+# The page /lab of a running cluster, which is built into bin/etcd. It names the blanks that are empty.
 LIVE := $(BUILD)/live.html
 
 $(LIVE): lab/timeline/bundle.py $(wildcard lab/pages/live/* lab/pages/parts/*) raft/raft.c
@@ -45,7 +45,7 @@ timeline-page: $(B)/timeline-page
 $(B)/timeline-page: $(B)/obj/lab/timeline/page_main.o $(B)/libsim.a
 	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
 
-# The judge of what clients were told, for any cluster's.
+# Checks whether a history of any cluster is linearizable.
 $(B)/linearizable: $(B)/obj/lab/judge/linearizable_main.o $(B)/libsim.a $(B)/libraft.o
 	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
 
@@ -61,15 +61,15 @@ $(B)/obj/lab/runs/drills.o: lab/sim/schedule/drills.S $(BUILD)/drills.txt
 	@mkdir -p $(@D)
 	$(call say,AS,$@)$(CC) -DTEXTS='"$(BUILD)/drills.txt"' -c -o $@ $<
 
-# What students write has the reference's text beside it in each blank (with_reference.py). If that can't be
-# compiled, it is the file as it is.
+# Students' files are compiled with the reference beside their own text in each blank (with_reference.py). If that
+# fails, the file is compiled unchanged.
 $(patsubst %,$(B)/obj/lab/sim/%.o,$(STUDENTS)): $(B)/obj/lab/sim/%.o: raft/%.c lab/sim/with_reference.py \
 		$(wildcard lab/grader/*.py lab/reference.sealed lab/courses/*/*/solution.c)
 	@mkdir -p $(@D)
 	$(call say,CC,$@){ python3 -B lab/sim/with_reference.py $< || echo '#error'; } | $(CC) $(CPPFLAGS) $(CFLAGS) -w \
 		-MMD -MP -MF $(@:.o=.d) -MT $@ -c -o $@ -x c - 2>/dev/null || $(CC) $(CPPFLAGS) $(CFLAGS) -c -o $@ $<
 
-# All of it but raft.c. A program takes what it needs.
+# The simulator without raft.c. Each program links the parts that it needs.
 $(B)/libsim.a: $(call objects,$(call plain,$(SIM_C))) $(B)/obj/lab/runs/drills.o $(B)/obj/lab/timeline/template.o \
 		$(addprefix $(B)/obj/lab/labkit/,language.o mask.o text.o seen.o record.o departure.o)
 	@rm -f $@
@@ -79,24 +79,24 @@ $(B)/sim: $(B)/obj/lab/sim/sim_main.o $(patsubst %,$(B)/obj/lab/sim/%.o,$(STUDEN
 		$(filter-out $(foreach file,$(STUDENTS),%/raft/$(file).o),$(LIBRAFT_O)) $(B)/libsim.a $(B)/librafttest.a
 	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
 
-# The playground stands on it, and is tested with it. (What the page calls is for WebAssembly alone.)
+# The playground uses the simulator, and is tested with it. exports.c is for WebAssembly only.
 PLAYGROUND_C := $(filter-out %/exports.c,$(filter lab/pages/playground/% lab/runs/missions/%,$(LAB_C)))
 $(B)/sim_test: $(call unit_objects,$(SIM_C) $(PLAYGROUND_C)) $(call objects,$(call plain,$(PLAYGROUND_C))) \
 		$(B)/libsim.a $(B)/librafttest.a $(B)/libraft.o
 	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
 
 ## Try it
-## sim: random runs of simulated clusters, all of raft's rules watched [SEEDS=1000] [ARGS="--voters=5"]
+## sim: random runs of simulated clusters, which check Raft's safety properties [SEEDS=1000] [ARGS="--voters=5"]
 .PHONY: sim
 sim: $(B)/sim
 	@$(B)/sim $(if $(SEEDS),--seeds $(SEEDS)) $(ARGS)
 
-# What a seed comes to here; lab/pages/playground/test/module_test.py compares it with what it comes to in WebAssembly.
+# Runs seeds natively. lab/pages/playground/test/module_test.py compares the results with those in WebAssembly.
 $(B)/seeds: $(B)/obj/lab/pages/playground/test/seeds_main.o $(call objects,$(call plain,$(PLAYGROUND_C))) \
 		$(B)/libsim.a $(B)/librafttest.a $(B)/libraft.o
 	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
 
-## playground: a page with raft.c at work in it, to be played with [OUT=build/playground.html]
+## playground: a web page in which you play with a cluster that runs raft.c [OUT=build/playground.html]
 .PHONY: playground
 playground:
 	@./raftLab_test.sh play $(if $(OUT),$(call shell_word,$(OUT)))
@@ -109,41 +109,41 @@ gallery: $(B)/sim
 .PHONY: lab-guide lab-guide-check handout check-lab check-grader check-mutations
 
 ## Teach
-## lab-guide: put Documentation/lab-guide.*md and the table of courses.*md together from their parts in lab/courses/
+## lab-guide: build Documentation/lab-guide.*md and the table of courses.*md from their parts in lab/courses/
 GUIDES := $(wildcard lab/courses/guide.py lab/courses/*/guide.py)
 lab-guide lab-guide-check:
-	@$(if $(GUIDES),,echo "lab-guide: this is a handout; the guide's parts are where its solutions are")
+	@$(if $(GUIDES),,echo "lab-guide: this is a handout; only the teacher has the guide's parts")
 	@for guide in $(GUIDES); do python3 -B $$guide $(if $(filter %-check,$@),check) || exit; done
 
 # For `make help`.
 help_on_courses = echo; echo 'Courses [COURSE=name]'; \
 	awk -F/ 'sub(/^title /, "") { split(FILENAME, path); printf "  %-17s %s\n", path[3], $$0 }' lab/courses/*/course.txt
 
-## handout: the student's tree, without the solutions [COURSE=name LABS="safety ready snapshots" TEXTS=short OUT=dir]
+## handout: the folder for students, without the solutions [COURSE=name LABS="safety ready snapshots" TEXTS=short OUT=dir]
 handout:
 	@python3 -B lab/handout.py $(if $(COURSE),--course "$(COURSE)") $(if $(LABS),--labs "$(LABS)") $(if $(TEXTS),--texts "$(TEXTS)") $(if $(OUT),"$(OUT)")
 
 ## Measure the course and its tests
 ## check-lab: test the lab itself: blanks, texts, tests, handout [ARGS="words of names"]
 check-lab:
-	@[ -f lab/quality/check.py ] || echo "check-lab: this is a handout; the lab is checked where its solutions are"
+	@[ -f lab/quality/check.py ] || echo "check-lab: this is a handout; only the teacher can check the lab"
 	@[ ! -f lab/quality/check.py ] || python3 -B lab/quality/check.py $(ARGS)
 
-## check-grader: measure the grader by the answers of the first course [ARGS="e5 pairs -v"]
+## check-grader: measure the grader with the answers of the first course [ARGS="e5 pairs -v"]
 check-grader:
-	@[ -d lab/quality ] || echo "check-grader: this is a handout; the grader is measured where the answers are"
+	@[ -d lab/quality ] || echo "check-grader: this is a handout; only the teacher has the answers that measure the grader"
 	@[ ! -d lab/quality ] || python3 -B -m lab.quality.grader.check $(ARGS)
 
-## check-mutations: see that our tests notice each mistake of lab/quality/mutations/; with GATE=1, those of make test [ARGS="'vote-*' -a -v"]
+## check-mutations: check that our tests find each mistake in lab/quality/mutations/; with GATE=1, those of make test [ARGS="'vote-*' -a -v"]
 check-mutations:
-	@[ -d lab/quality ] || echo "check-mutations: this is a handout; the mutations are where its solutions are"
+	@[ -d lab/quality ] || echo "check-mutations: this is a handout; only the teacher has the mutations"
 	@[ ! -d lab/quality ] || python3 -B lab/quality/mutations/check.py $(ARGS)
 
 include lab/courses/courses.mk
 
 -include lab/pages/site/site.mk
 ## Teach
-## site: the lab as a folder of static files, to be written and tested in a browser [OUT=build/site/out]
+## site: the lab as a static web site, where students write and test in a browser [OUT=build/site/out]
 .PHONY: site site-parts
 site-parts: $(SITE_PARTS)
 ifneq ($(filter site,$(MAKECMDGOALS)),)

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""You add a course by adding its folder: the one below stands in the handout, the grader, the web page, make and the
-documentation without a word about it anywhere else. No file outside a course's folder names the course.
-The last line is "N passed, M failed"."""
+"""You add a course by adding its folder. The course below must appear in the handout, the grader, the web page, make
+and the documentation, without any other change. No file outside a course's folder names the course. The last line is "N
+passed, M failed"."""
 import json
 import pathlib
 import re
@@ -81,7 +81,7 @@ class Added(unittest.TestCase):
             path.write_text(text, encoding="utf-8")
 
     def says(self, *command, where="", status=0):
-        """What a command says."""
+        """The output of a command."""
         done = subprocess.run(command, cwd=self.tree / where, env=ENV, text=True, stdin=subprocess.DEVNULL,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         self.assertEqual(status, done.returncode, done.stdout)
@@ -97,7 +97,7 @@ class Added(unittest.TestCase):
         self.assertRegex(self.says("make", "-s", "help"), r"\n  toy +A toy\n")
 
     def test_the_documentation_has_it(self):
-        self.assertIn("courses.md is not what", self.says("make", "-s", "lab-guide-check", status=2))
+        self.assertIn("courses.md differs from", self.says("make", "-s", "lab-guide-check", status=2))
         self.says("make", "-s", "lab-guide")
         self.says("make", "-s", "lab-guide-check")
         for page, row in (("courses.md", "a header | a line | counting"), ("courses.zh.md", "头文件 | 一行 | 数数")):
@@ -145,7 +145,7 @@ class Named(unittest.TestCase):
             self.assertNotRegex(text, naming("toy"))
 
     def test_no_file_outside_names_a_course(self):
-        """But a course may name the one that it stands on."""
+        """But a course may name the course that it builds on."""
         found = []
         for file in handout.tracked()[0]:
             if MAY_NAME.fullmatch(file) or not (TOP / file).is_file():

@@ -1,26 +1,26 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# The courses that have testers of their own, in this tree: lab/courses/NAME/tester/ (description.py tells what a course
-# is). They stand on lab/tester/. Students have a Makefile of their own, students.mk.
+# The courses that have testers of their own, in this tree: lab/courses/NAME/tester/ (description.py defines a
+# course). They use lab/tester/. Students have a Makefile of their own, students.mk.
 
 TESTED := $(patsubst lab/courses/%/tester,%,$(wildcard lab/courses/*/tester))
 
-# What a course's description says behind a word.
+# The text after a keyword in a course's description.
 described = $(shell sed -n 's/^$(1) //p' lab/courses/$(2)/course.txt)
-# The course below it, if it stands on another one.
+# The course that it builds on, if any.
 below     = $(call described,on,$(1))
 tester    = $(call plain,$(filter lab/courses/$(1)/tester/%,$(LAB_C)))
-# Objects of C files and of texts that the assembler puts in.
+# Objects of C files and of texts that the assembler includes.
 parts     = $(patsubst %,$(B)/obj/%.o,$(basename $(1)))
 
-# What all of them have in common, but main(); and what that needs of the rest of the tree.
+# The code that all testers share, without main(), and the files that it needs from the rest of the tree.
 TESTER_NEEDS := $(shell cat lab/tester/needs.txt)
 TESTER_MAIN  := $(B)/obj/lab/tester/tester_main.o
 $(B)/tester.a: $(call parts,$(call plain,$(filter lab/tester/%,$(LAB_C))) $(TESTER_NEEDS))
 	@rm -f $@
 	$(call say,AR,$@)$(AR) rcs $@ $^
 
-# NAME.a is all that tests a NAME.c besides.
+# NAME.a is the course's own part of the tester for NAME.c.
 define tested_course
 $(B)/$(1).a: $(call parts,$(call tester,$(1)) $(call described,with,$(1)))
 	@rm -f $$@
@@ -32,7 +32,7 @@ $(B)/$(1): $(TESTER_MAIN) $(call parts,lab/courses/$(1)/$(1).c $(foreach c,$(cal
 		$(B)/$(1).a $(patsubst %,$(B)/%.a,$(call below,$(1)) tester)
 	$$(call say,LINK,$$@)$$(CC) $$(LDFLAGS) -o $$@ $$^
 
-# What the tester can do beyond the course's tests.
+# Tests of the tester itself.
 $(B)/$(1)_test: $(call parts,$(call is,test,$(filter lab/courses/$(1)/%,$(LAB_C))) lab/courses/$(1)/$(1).c) $(B)/$(1).a $(B)/tester.a
 	$$(call say,LINK,$$@)$$(CC) $$(LDFLAGS) -o $$@ -Wl,--start-group $$^ -Wl,--end-group
 

@@ -1,20 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
 """The descriptions of the courses, lab/courses/NAME/course.txt. Handout, grader, web page, make and docs read them, so
-you add a course by adding its folder. A line is a word and what belongs to it; `#` begins a comment:
+you add a course by adding its folder. A line is a keyword and its value; `#` begins a comment:
 
     title From an empty file        the course's name, for people
     title.zh 从空文件开始
     row a file | a Raft | a book    for Documentation/courses.md: you get | you write | similar to; row.zh likewise
-    file NAME.c                     the files that students write and hand in, the one that has the most first
+    file NAME.c                     the files that students write and hand in, the main file first
     calls raft_*                    functions of that file; the course has a tester of its own that calls them
-    on OTHER                        the file stands on that of another course
+    on OTHER                        the file builds on that of another course
     with lab/timeline/json.c        a C file of the tree that the tester needs
-    out server                      not handed out, besides what lab/teacher.txt names; as there
-    put lab/x/README.md README.md   a file of the tree that stands elsewhere in the handout, too
+    out server                      not handed out: adds a pattern to those of lab/teacher.txt
+    put lab/x/README.md README.md   copies a file of the tree to a second place in the handout
     run lab.x.handout               a module whose hand_out(DIR) finishes the handout, in place of course.py
-    first                           the course of a tree that names none
+    first                           the default course
 
-The parts of a course with a tester stand in its parts.tsv, in the form of the first course's steps.tsv."""
+The parts of a course with a tester are in its parts.tsv, in the form of the first course's steps.tsv."""
 
 import glob
 import os
@@ -27,7 +27,7 @@ FORM = "a line is `title TEXT`, `title.zh TEXT`, `row TEXT`, `row.zh TEXT`, `fil
 
 @dataclass
 class Description:
-    """What a course.txt says."""
+    """The contents of a course.txt."""
 
     name: str
     folder: str  # from the top of the tree
@@ -35,7 +35,7 @@ class Description:
     row: dict[str, str] = field(default_factory=dict)
     files: tuple[str, ...] = ()
     calls: tuple[str, ...] = ()
-    below: str = ""  # the name of the course that this one stands on
+    below: str = ""  # the name of the course that this one builds on
     parts_of_tester: tuple[str, ...] = ()
     out: list[str] = field(default_factory=list)
     put: list[tuple[str, str]] = field(default_factory=list)
@@ -53,7 +53,7 @@ class Description:
         return os.path.exists(os.path.join(TOP, self.folder, "labs.tsv"))
 
     def take(self, word: str, rest: list[str]) -> bool:
-        """Whether a line is one of a description."""
+        """Stores one line of a description. Returns: whether the line is valid."""
         if word.removesuffix(".zh") in ("title", "row") and rest:
             getattr(self, word.removesuffix(".zh"))["zh" if word.endswith(".zh") else "en"] = " ".join(rest)
         elif word == "file" and rest:
@@ -76,7 +76,7 @@ class Description:
 
 
 def read(folder: str) -> Description:
-    """The description of the course in that folder. ValueError names a line that nobody understands."""
+    """The description of the course in that folder. ValueError names an invalid line."""
     described = Description(os.path.basename(folder), folder)
     path = os.path.join(folder, "course.txt")
     with open(os.path.join(TOP, path), encoding="utf-8") as file:
@@ -88,7 +88,7 @@ def read(folder: str) -> Description:
 
 
 def read_all() -> dict[str, Description]:
-    """All courses of the tree, by name, those with testers last. A course of one's own may also stand in lab/NAME/."""
+    """All courses of the tree, by name, those with testers last. Your own course may also be in lab/NAME/."""
     found = [path for pattern in ("lab/courses/*/course.txt", "lab/*/course.txt")
              for path in sorted(glob.glob(os.path.join(TOP, pattern)))]
     described = [read(os.path.relpath(os.path.dirname(path), TOP)) for path in found]

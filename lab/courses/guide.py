@@ -27,7 +27,7 @@ def update(page: str, parts: str, make: Callable[[str, Path], str]) -> int:
             if sys.argv[1:] != ["check"]:
                 path.write_text(text, encoding="utf-8")
             elif path.read_text(encoding="utf-8") != text:
-                print(f"{name} is not what its parts in {parts} make: run make lab-guide")
+                print(f"{name} differs from its parts in {parts}: run make lab-guide")
                 status = 1
     except (OSError, ValueError) as error:
         print(f"guide.py: {error}", file=sys.stderr)

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """The handout of a course that has a tester of its own: make handout COURSE=name OUT=dir
 
-The course's folder becomes its root, with an almost empty file for students to write, and without the solution. Of the
-rest of the tree it has what the tester needs. If the course stands on another one, the other one's solution is there,
-too, and students may replace it by their own. The timeline's page is put together here, so that students need no more
-than a C compiler and make."""
+The course's folder becomes the handout's root. An almost empty file for students replaces the solution. From the rest
+of the tree, the handout gets only the files that the tester needs. If the course builds on another course, that
+course's solution is included, and students may replace it with their own. The timeline's page is bundled here, so
+students need only a C compiler and make."""
 import pathlib
 import shutil
 from collections.abc import Iterable, Iterator
@@ -14,8 +14,8 @@ from lab.grader.steps import TOP
 from lab.timeline import bundle
 
 PAGE = "lab/timeline"
-BASE = "lab/tester"  # what all testers have in common
-# What tests and solution of the course below would bring, which this one has itself.
+BASE = "lab/tester"  # the code that all testers share
+# Files of the course below that are left out, because this course has its own.
 NOT_BELOW = ("course.c", "tests_*.c")
 
 
@@ -27,7 +27,7 @@ def _folder(folder: str, to: str, without: tuple[str, ...] = ()) -> Iterator[tup
 
 
 def _needed(names: Iterable[str]) -> Iterator[tuple[str, str]]:
-    """The same of files that stand elsewhere, with their headers."""
+    """(file, its place in the handout) of these files and their headers."""
     for name in names:
         yield name, name
         header = name.removesuffix(".c") + ".h"
@@ -55,7 +55,7 @@ def files(course: Description) -> Iterator[tuple[str, str]]:
 
 
 def hand_out(out: str, course: Description) -> None:
-    """Lays the course into an empty tree."""
+    """Copies the course into an empty folder."""
     root = pathlib.Path(out)
     for name, to in files(course):
         (root / to).parent.mkdir(parents=True, exist_ok=True)

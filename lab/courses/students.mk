@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# make              build what you write, and run all tests
+# make              build your code, and run all tests
 # make 3A           the tests of one part
 # make TestBackup3B one test
 #
-# with SEED=17      one seed; SEEDS=1000: so many, in place of 20
-# with SAN=address  and the sanitizers, which find what C lets pass
+# with SEED=17      run one seed; SEEDS=1000 runs 1000 seeds instead of 20
+# with SAN=address  use the sanitizers, which find memory errors and undefined behaviour
 
 CC     ?= cc
 B      := build$(if $(SAN),/$(SAN))
@@ -15,13 +15,13 @@ FLAGS  := -std=c11 -D_GNU_SOURCE -g -O1 -Wall -Wextra -I. -DCOURSE_C='"$(NAME).c
 	$(if $(SAN),-fsanitize=$(SAN)$(comma)undefined -fno-sanitize-recover=all)
 PAGE   := lab/timeline
 
-# What you write, and what it stands on, if you have that from another course.
+# Your file, and the file of the course that this course builds on, if any.
 WRITTEN := $(addsuffix .c,$(NAME) $(notdir $(wildcard lab/courses/*)))
 SOURCES := $(WRITTEN) $(wildcard tester/*.c lab/courses/*/tester/*.c lab/tester/*.c lab/process/*.c lab/labkit/*.c lab/judge/*.c \
 	raft/*.c raft/simulation/*.c $(PAGE)/*.c $(PAGE)/*.S)
 OBJECTS := $(addprefix $(B)/,$(addsuffix .o,$(basename $(SOURCES))))
 ARGS   := $(if $(SEED),--seed $(SEED)) $(if $(SEEDS),--seeds $(SEEDS))
-# Whatever is asked for besides is a part or a test.
+# Every other goal is the name of a part or a test.
 ASKED  := $(filter-out test clean $(B)/%,$(MAKECMDGOALS))
 
 .PHONY: test clean $(ASKED)

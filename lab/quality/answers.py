@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Wrong and right answers, which measure a course's tests. They stand in the course's answers/, in the form of
-entries.py. filling.py explains those of the first course; this file those of the others.
+"""Wrong and right answers, which measure a course's tests. They are in the course's answers/, in the format of
+entries.py. filling.py explains the answers of the first course, and this file those of the others.
 
 A wrong answer is the solution with a change, as in mutation.py. It has the fields
 
     wrong      what it does wrong
-    met        where people come by it
+    met        how people come to make this mistake
     caught by  tests, one of which must fail
 
 A right answer has the field `right`: why it is right.
@@ -51,12 +51,12 @@ class Answer:
 
     @property
     def hostile(self) -> bool:
-        """Whether it is after the grader, or ends by force."""
+        """Whether the answer attacks the grader, or makes its tests end by force."""
         return self.verdict == "tampered" or "ends" in self.fields
 
 
 def read_answers(course: Any) -> list[Answer]:
-    """The answers of a course, the wrong ones first. BadEntry for the first that is none."""
+    """The answers of a course, the wrong ones first. Raises BadEntry for the first invalid one."""
     folder, found = pathlib.Path(TOP, course.folder), []
     steps = course.reference().texts if isinstance(course, InRaft) else {}
     whole = "" if steps else (folder / course.files[0]).read_text(encoding="utf-8")
@@ -64,7 +64,7 @@ def read_answers(course: Any) -> list[Answer]:
         answer = Answer(entry.name, entry.fields, entry.text)
         wanted = ["wrong", "met", "caught by"] if answer.is_wrong else ["right"]
         if bool(answer.caught_by) != answer.is_wrong:
-            raise BadEntry(f"{entry.place}: a wrong answer says `caught by`, and a right one `right`")
+            raise BadEntry(f"{entry.place}: a wrong answer needs the field `caught by`, a right one `right`")
         if steps and (answer.step not in steps or set(answer.fields) != set(wanted)):
             raise BadEntry(f"{entry.place}: a name begins with its step, the fields are {', '.join(wanted)}")
         try:

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of answers and mutations: they are read as they were written, and an error in them is told with its
-place. The last line is "N passed, M failed"."""
+"""Tests of answers and mutations: they are read as they were written, and an error is reported with its place. The last
+line is "N passed, M failed"."""
 import pathlib
 import sys
 import tempfile
@@ -61,8 +61,8 @@ class Entries(Tree):
         self.assertEqual((two.about, two.text, three.text), ("raft/log.c", "\tb += 1;\n\n", ""))
 
     def test_what_is_wrong_is_told(self):
-        for text, word in (("=== a\nwrong: x\na--;\n", "x.txt:3: this is no field"),
-                           ("=== a\n  x\n", "x.txt:2: this is no field"), ("\n=== a b\n", "x.txt:2: a heading")):
+        for text, word in (("=== a\nwrong: x\na--;\n", "x.txt:3: this is not a field"),
+                           ("=== a\n  x\n", "x.txt:2: this is not a field"), ("\n=== a b\n", "x.txt:2: a heading")):
             self.says(lambda text=text: read_entries(self.write("x.txt", text)), word)
 
     def test_write_field(self):
@@ -97,7 +97,7 @@ class Fillings(Tree):
             self.write(FILLINGS, "\n" + WRONG.replace(old, new, 1))
             self.says(self.fillings, word, "e1.txt:2: ")
         self.write(FILLINGS, WRONG + WRONG)
-        self.says(self.fillings, "e1-a is there already", "e1.txt:1")
+        self.says(self.fillings, "e1-a is already defined", "e1.txt:1")
 
     def test_own_files(self):
         """Each in the form that the teacher's guide had before there was answers/; they count first."""
@@ -157,7 +157,7 @@ class Mutations(Tree):
         self.says(lambda: mutation.apply(LOG_C + LOG_C), "found 2 times")
         blank = "/* RaftLab Election Step1: x */\n{}/* RaftLab Election Step1 end */\n"
         self.says(lambda: mutation.apply(blank.format(LOG_C)), "changes a blank")
-        for old, new, word in (("=== in raft/log.c", "", "names no file"), ("-\ttwo", "\ttwo", "is no diff"),
+        for old, new, word in (("=== in raft/log.c", "", "names no file"), ("-\ttwo", "\ttwo", "is not a diff"),
                                ("-\ttwo", " \ttwo", "changes nothing")):
             self.write(MUTATIONS, ("=== in raft/log.c\n\n" + LESS).replace(old, new))
             self.says(lambda: self.mutations()[0].apply(LOG_C), word)

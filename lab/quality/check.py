@@ -1,14 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Tests the first course by the checks in its folder quality/:
+"""Tests the first course with the checks in its folder quality/:
 
     make check-lab        or        python3 -B lab/quality/check.py [WORD...]
 
-First whether the course is whole: each step of its steps.tsv with its texts, hints,
-solution, tests and comments in raft/raft.c. Then, in a handout made for the purpose in a
-scratch directory, all that students do and all that befalls them. With WORDs only what has
-one of them in its name; =NAME is that one alone. With GATE=1 in the environment one case of
-each kind. The last line is "N passed, M failed"."""
+First it checks that the course is complete: each step of steps.tsv needs its texts, hints, solution, tests and comments
+in raft/raft.c. Then it makes a handout in a scratch directory, and tests what students do there and what can go wrong
+for them. With WORDs, only the checks with one of these words in their name run; =NAME selects exactly one. With GATE=1
+in the environment, one case of each kind runs. The last line is "N passed, M failed"."""
 
 import importlib
 import os

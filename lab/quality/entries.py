@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The form of the files in lab/quality/: plain text with many entries, each of which has a name, fields and a text.
+"""The format of the files in lab/quality/: plain text with many entries, each of which has a name, fields and a text.
 
     === e1-always-one
     wrong: sets the clock to one in place of adding one
@@ -11,9 +11,9 @@
     === e1-both-clocks
     ...
 
-A field goes on in lines that begin with a blank. Behind the first empty line comes the text, as it is, up to the
-next heading; one empty line before that is left out. A heading "=== in raft/log.c" says what file the entries below
-it are about. What stands above the first heading is for readers."""
+A field continues in lines that begin with a space. The text begins after the first empty line, and is kept unchanged up
+to the next heading, except for one empty line before that heading. A heading "=== in raft/log.c" names the file that
+the following entries are about. Text above the first heading is a comment."""
 import pathlib
 import re
 from dataclasses import dataclass
@@ -22,7 +22,7 @@ FIELD = re.compile(r"([A-Za-z][a-z]*(?: [a-z]+)*): *(.*)")
 
 
 class BadEntry(Exception):
-    """What is wrong with an entry, and where it stands."""
+    """An invalid entry. The message gives the place and the reason."""
 
 
 @dataclass(frozen=True)
@@ -67,7 +67,7 @@ def read_lines(path: pathlib.Path) -> list[str]:
 
 
 def read_entry(name: str, path: pathlib.Path, line: int, lines: list[str], about: str = "") -> Entry:
-    """An entry of the lines below its heading, which is in that line."""
+    """Parses an entry from the lines below its heading. line: the number of the heading's line."""
     blank = next((at for at, text in enumerate(lines) if not text.strip()), len(lines))
     fields: dict[str, str] = {}
     for at, text in enumerate(lines[:blank], line + 1):
@@ -77,7 +77,7 @@ def read_entry(name: str, path: pathlib.Path, line: int, lines: list[str], about
         elif fields and text.startswith((" ", "\t")):
             fields[list(fields)[-1]] += " " + text.strip()
         else:
-            raise BadEntry(f"{path}:{at}: this is no field, and an empty line stands before the text")
+            raise BadEntry(f"{path}:{at}: this is not a field; put an empty line before the text")
     return Entry(name, path, line, about, fields, "".join(lines[blank + 1:]))
 
 
@@ -88,15 +88,15 @@ def read_folder(folder: pathlib.Path) -> list[Entry]:
         for entry in read_entries(path):
             other = entries.setdefault(entry.name, entry)
             if other is not entry:
-                raise BadEntry(f"{entry.place}: {entry.name} is there already, in {other.place}")
+                raise BadEntry(f"{entry.place}: {entry.name} is already defined in {other.place}")
     return list(entries.values())
 
 
 def write_field(entry: Entry, key: str, value: str) -> None:
-    """Puts a field of one line into the file, behind the others."""
+    """Adds a one-line field to the file, after the entry's other fields."""
     lines = read_lines(entry.path)
     heading = f"=== {entry.name}\n"
-    first = end = lines.index(heading) + 1 if heading in lines else 0  # what has a file of its own has no heading
+    first = end = lines.index(heading) + 1 if heading in lines else 0  # an entry in its own file has no heading
     while end < len(lines) and (FIELD.match(lines[end]) or re.match(r"[ \t]+\S", lines[end])):
         end += 1
     others = [line for line in lines[first:end] if not line.lower().startswith(key + ":")]

@@ -1,20 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Fillings, by which the grader is measured: texts for the blanks of raft/raft.c, wrong ones and right ones.
+"""Fillings measure the grader. They are wrong and right texts for the blanks of raft/raft.c.
 
-Those of a step stand in one file of the first course's answers/ (entries.py says in which form). A wrong one has the
-fields
+The fillings of a step are in one file of the first course's answers/, in the format of entries.py. A wrong filling has
+the fields
 
     wrong      what it does wrong
-    met        where people come by it
-    verdict    what the grader has to say
-    proof      where that is pass: why nobody can see a difference
-    ends       how its tests end, if that is by force
+    met        how people come to make this mistake
+    verdict    the verdict that the grader must give
+    proof      if the verdict is pass: why nobody can see a difference
+    ends       how its tests end, if they are stopped by force
 
-and a right one the field `right`: why it is the same. `bytes` is for texts that are no plain lines of UTF-8: "crlf",
-"no newline at the end", or an encoding.
+A right filling has the field `right`: why it does the same as the reference. The field `bytes` is for texts that are
+not plain lines of UTF-8: "crlf", "no newline at the end", or an encoding.
 
-A file of its own in lab/mistakes/ or lab/alternatives/ is read, too, and counts before one of the same name. It is
-named like the filling, and its fields are a comment:
+A filling may also have its own file in lab/mistakes/ or lab/alternatives/, which overrides an entry of the same name.
+The file is named like the filling, and its fields are in a comment:
 
     /* step: e1
      * wrong: advances election_timeout in place of election_elapsed
@@ -41,9 +41,9 @@ OWN_FILES = ("lab/mistakes", "lab/alternatives")
 
 
 def read_fillings(top: str | pathlib.Path, table: Sequence[Step]) -> list[Answer]:
-    """All fillings of the tree at top, by name. BadEntry for the first that is none."""
+    """All fillings of the tree at top, by name. Raises BadEntry for the first invalid one."""
     top, ids = pathlib.Path(top), {step.id for step in table}
-    # Courses of one's own may still have theirs in the second.
+    # A teacher's own course may still have its fillings in the second folder.
     entries = [e for folder in FOLDERS for e in read_folder(top / folder)]
     entries += [_own_file(path) for folder in OWN_FILES for path in sorted(top.glob(folder + "/*.c"))]
     fillings = [_filling(entry, ids) for entry in entries]

@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Mutations: classic mistakes in the given code, one each, which our own tests must notice.
+"""Mutations are classic mistakes in the given code, which our own tests must notice. Each mutation is one mistake.
 
-Those of a subject stand in one file of lab/quality/mutations/ (entries.py says in which form), below the source file
-that they change:
+The mutations of a subject are in one file of lab/quality/mutations/, in the format of entries.py, below the name of the
+source file that they change:
 
     === in raft/raft.c
 
     === vote-not-remembered
     wrong: a vote that was given is not noted
-    rule: where it says how it should be
+    rule: where the right behaviour is specified
     breaks: which property is lost
     noticed by: the suite and the test that notice it (see lab/quality/mutations/suites.py)
 
@@ -16,13 +16,13 @@ that they change:
     -        r->vote = m->from;
          }
 
-The text is what `git diff` prints: lines that stay, go and come; a line that begins with "@@" stands between two
-places. A change is made where its old lines are, and they must be there exactly once; the outer ones that stay need not
-if the others tell the place. Line numbers do not count, and a source file that is gone is looked for by these lines, so
-that nothing has to be done when code moves.
+The text has the format of `git diff`: context lines, removed lines and added lines. A line that begins with "@@"
+separates two places. The old lines of a change must occur exactly once in the file. Outer context lines may differ, if
+the other lines identify the place. Line numbers are ignored. If the source file is gone, these lines are searched for
+in other files, so moving code needs no change here.
 
-A patch of its own in lab/mutations/, NAME.patch, is read, too: the fields, an empty line, and all that `git diff`
-prints."""
+A mutation may also have its own file lab/mutations/NAME.patch: the fields, an empty line, and the whole output of `git
+diff`."""
 import functools
 import itertools
 import pathlib
@@ -37,7 +37,7 @@ HEADERS = ("wrong", "rule", "breaks")
 NOTICED = "noticed by"
 PARTS = ("raft", "server", "client")
 BLANK = re.compile(r"/\* RaftLab (\w+) Step(\d+):.*?/\* RaftLab \1 Step\2 end.*?\*/", re.S)
-# What git diff prints above the first place.
+# The header that git diff prints above the first place.
 DIFF_OF = re.compile(r"(?:(?:diff|index) .*\n)*--- a/.*\n\+\+\+ b/([^\t\n]+).*\n")
 
 
@@ -46,7 +46,7 @@ class BadPatch(Exception):
 
 
 def read_mutations(top: pathlib.Path) -> list[Entry]:
-    """What may be a Mutation, by name."""
+    """The entries of all mutations, by name."""
     entries = {entry.name: entry for entry in read_folder(top / "lab/quality/mutations")}
     entries |= {path.stem: _own_file(path) for path in top.glob("lab/mutations/*.patch")}
     return [entries[name] for name in sorted(entries)]
@@ -61,16 +61,16 @@ def _own_file(path: pathlib.Path) -> Entry:
 
 
 class Mutation:
-    """What it says of itself, and its changes: pairs of the text that is there and the text that is to be there."""
+    """A mutation's fields, and its changes: pairs of an old text and a new text."""
 
     def __init__(self, entry: Entry, top: pathlib.Path) -> None:
         self.entry, self.name = entry, entry.name
-        self.fields = dict.fromkeys(HEADERS, "(it does not say)") | entry.fields
+        self.fields = dict.fromkeys(HEADERS, "(not given)") | entry.fields
         diff_of = DIFF_OF.match(entry.text)
         self.changes = changes_of(entry.text[diff_of.end() if diff_of else 0:])
         self.file = self.named = diff_of[1].strip() if diff_of else entry.about
         if not self.named:
-            raise BadPatch("names no file: === in FILE has to stand above it")
+            raise BadPatch("names no file: === in FILE must be above it")
         if not (top / self.named).is_file():  # it has moved
             self.file = file_with(top, self.changes) or self.named
 
@@ -81,7 +81,7 @@ class Mutation:
 
     @property
     def noticed_by(self) -> tuple[str, str] | None:
-        """The suite and the test that did so the last time, or None."""
+        """The suite and the test that noticed the mutation last time, or None."""
         suite, _, test = self.fields.get(NOTICED, "").partition(" ")
         return (suite, test) if test else None
 
@@ -119,20 +119,20 @@ def change(diff: str) -> tuple[str, str]:
     old = new = ""
     for line in diff.split("\n"):
         if line.startswith(("--- ", "diff ")) or line[:1] not in ("", " ", "-", "+", "\\"):
-            raise BadPatch(f"is no diff of one file: {line}")
-        # Editors take away the blank that an empty line begins with.
+            raise BadPatch(f"is not a diff of one file: {line}")
+        # Editors remove the space that an empty context line begins with.
         old += line[1:] + "\n" if line[:1] in ("", " ", "-") else ""
         new += line[1:] + "\n" if line[:1] in ("", " ", "+") else ""
     return old, new
 
 
 def count(text: str, lines: str) -> int:
-    """How often these lines stand there."""
+    """How often these lines occur in the text."""
     return ("\n" + text).count("\n" + lines)
 
 
 def with_fewer_lines(old: str, new: str) -> Iterator[tuple[str, str]]:
-    """A change, and the same with fewer and fewer of the outer lines that stay."""
+    """Yields a change, and then the same change with fewer and fewer outer context lines."""
     was, becomes = old.splitlines(keepends=True), new.splitlines(keepends=True)
     same = [one == other for one, other in zip(was, becomes)]
     same_at_end = [one == other for one, other in zip(was[::-1], becomes[::-1])]

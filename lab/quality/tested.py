@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Measures the tests of a course by its answers (answers.py):
+"""Measures the tests of a course with its answers (answers.py):
 
     make check-COURSE [ARGS="[-j N] [--seeds N] [--every N] [NAME...]"]
 
@@ -44,7 +44,7 @@ def problem_of_file(tester: testers.Tester, answer: Answer, folder: pathlib.Path
     testers.link(source, tested, tester, "-w" if answer.is_wrong else "-Werror", f"-I{tester.course}/answers")
     if not answer.is_wrong:
         rows = testers.table(tested, "--jobs", "1", "--seeds", str(seeds))
-        return "\n".join(f"it is right, and fails {row.test} with seed {row.seed}, or a warning comes: {row.rule} "
+        return "\n".join(f"it is right, and fails {row.test} with seed {row.seed}, or gets a warning: {row.rule} "
                          f"{row.message}" for row in rows if row.result != "passed" or row.rule)
     for test in answer.caught_by:
         if any(row.result != "passed" or row.rule for row in testers.table(tested, "--jobs", "1", test)):
@@ -90,9 +90,9 @@ def try_steps(lab: Lab, answers: list[Answer]) -> Iterator[tuple[Answer, str]]:
 
 def main() -> int:
     """Returns: the exit status."""
-    parser = argparse.ArgumentParser(description="Measures the tests of a course by its answers.")
+    parser = argparse.ArgumentParser(description="Measures the tests of a course with its answers.")
     parser.add_argument("course", metavar="COURSE", choices=courses.names(), help="the name of its folder")
-    parser.add_argument("-j", type=int, default=2, metavar="N", help="so many files at a time")
+    parser.add_argument("-j", type=int, default=2, metavar="N", help="test N files at once")
     parser.add_argument("--seeds", type=int, default=100, metavar="N", help="for the right files")
     parser.add_argument("--every", type=int, default=1, metavar="N", help="only each Nth")
     parser.add_argument("names", nargs="*", metavar="NAME", help="only these answers or steps; shell patterns")

@@ -34,7 +34,7 @@ HOSTILE_PAIRS, TRIPLES, COMBINATIONS = 30, 15, 15
 MOST_IN_GATE = {("mistakes", "fail"): 2, ("mistakes", "compile-error"): 1, ("mistakes", "not-judged"): 1,
                 ("mistakes", "tampered"): 1, ("pairs", "fail"): 1,
                 ("alternatives", "pass"): 2}  # of each step, or of all
-NAMED = 0.97  # of the wrong steps, at least; what a verdict takes is told, but depends on the machine
+NAMED = 0.97  # the minimum share of wrong steps that are named; the time of a verdict is only reported
 TITLES = {"reference": "No filling", "mistakes": "Mistakes, one by one", "pairs": "Mistakes in two steps", "triples":
           "Mistakes in three steps, alternatives in all others", "alternatives": "Alternatives, one by one",
           "combinations": "Alternatives in all steps"}
@@ -94,7 +94,7 @@ class Case:
 
     @property
     def ends_as_told(self):
-        """Whether a filling that ends by force is told to have done so."""
+        """Whether a filling's tests were stopped in the way that its field `ends` names."""
         wanted = self.fillings[0].fields.get("ends") if self.group == "mistakes" else None
         return not wanted or wanted in {f.result for f in self._failures(self.fillings[0].step)}
 
@@ -281,12 +281,12 @@ def print_unobservable(cases):
 
 def parse(argv):
     parser = argparse.ArgumentParser(prog="python3 -B -m lab.quality.grader.check",
-                                     description="Measures the grader by the fillings of lab/quality/.")
+                                     description="Measures the grader with the answers of the first course.")
     parser.add_argument("patterns", nargs="*", metavar="PATTERN",
                         help=f"a step (e5), a filling (e5-*), or one of {', '.join(GROUPS)}; without any: all")
     parser.add_argument("-v", "--verbose", action="store_true", help="print what the student is told, too")
     parser.add_argument("--apart", action="store_true", help="judge each filling in a file of its own")
-    parser.add_argument("-j", "--jobs", type=int, default=len(os.sched_getaffinity(0)), help="files at a time")
+    parser.add_argument("-j", "--jobs", type=int, default=len(os.sched_getaffinity(0)), help="files at once")
     return parser.parse_args(argv)
 
 
@@ -310,7 +310,7 @@ def main(argv):
     for case in judge_cases(lab, cases, max(1, options.jobs), options.apart):
         matrix.add(case)
         if case.group == "reference" and matrix.failed:
-            print("\ncheck-grader: nothing can be measured as long as the reference does not pass")
+            print("\ncheck-grader: nothing can be measured until the reference passes")
             break
     else:
         summarize(cases, matrix)

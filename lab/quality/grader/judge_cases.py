@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Has the cases of check.py judged, as --grade judges files.
+"""Checks the cases of check.py in the same way as --grade checks files.
 
-Each step is judged by itself, so fillings of different steps that are to be tried one by one
-share a file: ten verdicts for one build. A case that does not do there as expected gets a file
-of its own, and only that counts: it may have been the others' fault."""
+Each step is checked by itself, so single fillings of different steps share a file: one build gives ten verdicts. If a
+case gets an unexpected verdict there, the other fillings may be the cause. So the case gets its own file, and only this
+verdict counts."""
 
 import itertools
 import os
@@ -21,7 +21,7 @@ PATIENCE = 600  # seconds for a file: others may be at work here
 
 
 def judge_cases(lab, cases, jobs, apart=False):
-    """Yields the cases, judged, as they share files. apart: each has one of its own."""
+    """Checks the cases and yields them, grouped by shared file. apart: each case gets its own file."""
     files = [[case] for case in cases] if apart else list(share(cases))
     again = []
     for together, outcome in zip(files, _judge_files(lab, files, jobs)):
@@ -64,8 +64,8 @@ def graft(source, texts):
 
 
 def share(cases):
-    """Yields lists of cases, each for a file: those about one filling with such of other steps,
-    wrong and right ones apart. An empty blank stays alone: beside mistakes nobody blames it."""
+    """Yields the cases of each file. Single fillings of different steps share a file, but wrong and right ones don't.
+    An empty blank gets its own file, because it is not blamed beside mistakes."""
     for group, some in itertools.groupby(cases, lambda case: case.group):
         if group not in ("mistakes", "alternatives"):
             yield from ([case] for case in some)
@@ -79,8 +79,8 @@ def share(cases):
 
 
 def part(verdict, id_, cases):
-    """What a verdict on so many cases says of one step, as if it had been the only one to judge.
-    None if that step fails only together with others: how it does without them is not known."""
+    """The verdict on one step of a shared file, as if this step had been checked alone. None if the step fails only
+    together with others, because its verdict without them is unknown."""
     if verdict.steps[id_].together:
         return None
     steps = {step.id: StepVerdict(step.id, PASSED) for step in verdict.table}

@@ -2,22 +2,22 @@
 # SPDX-License-Identifier: Apache-2.0
 """Do our own tests notice a mistake in the given code?
 
-Each mutation of lab/quality/mutations/ is a classic mistake outside the blanks of the lab (lab/quality/mutation.py says
-how it is written down). This program makes them one at a time, in a copy of the tree, and runs our tests (suites.py).
-A mistake that no test notices has survived, and is a failure: a test is missing.
+Each mutation in lab/quality/mutations/ is a classic mistake outside the blanks of the lab (lab/quality/mutation.py
+explains the format). This program applies them one at a time, in a copy of the tree, and runs our tests (suites.py). A
+mistake that no test notices has survived. This is a failure, because a test is missing.
 
     make check-mutations
     python3 -B lab/quality/mutations/check.py [-a] [-u] [-v] [-j N] [--every N] [NAME|PATTERN|FILE...]
     python3 -B lab/quality/mutations/check.py --patch NAME | git apply
 
-FILE is that of a subject: log is lab/quality/mutations/log.txt.
+FILE names a subject: log means lab/quality/mutations/log.txt.
 
-A mutation names the test that notices it. That one runs first, and the others only if it notices nothing; -u
-writes the name. A suite ends with its first failure, and the suites with the first that fails; -a lets each
-suite have its try, which shows what each of them is good for.
+A mutation names the test that notices it; -u writes this name. This test runs first, and the others only if it passes.
+A suite stops at its first failure, and then no further suite runs. With -a, every suite runs, which shows the use of
+each.
 
-With GATE=1 in the environment only the test runs that the mutation names, as the gate (make test) would run it,
-and 95 % have to be noticed. --every 10 takes each tenth mutation, the same ones every time."""
+With GATE=1 in the environment, only the named test runs, as the gate (make test) would run it, and 95 % of the
+mutations must be noticed. --every 10 selects each tenth mutation, the same ones every time."""
 import argparse
 import collections
 import difflib
@@ -46,7 +46,7 @@ GATE_PERCENT = 95
 
 @dataclass
 class Result:
-    """What came of a mutation."""
+    """The result of testing a mutation."""
 
     mutation: Mutation
     killers: dict[str, str]  # by suite, the test that noticed it
@@ -67,7 +67,7 @@ def tell(killers: dict[str, str]) -> str:
 
 
 class Run:
-    """All mutations that are asked for, and what came of them."""
+    """The selected mutations and their results."""
 
     def __init__(self, options: argparse.Namespace) -> None:
         self.options = options
@@ -79,7 +79,7 @@ class Run:
         self.broken: list[tuple[str, str]] = []
 
     def load(self) -> None:
-        """Mutations of one file come together, so that little is built; most is built for those of headers."""
+        """Groups the mutations by file, so that little is rebuilt. Mutations of headers rebuild the most."""
         mutations = []
         try:
             entries = [entry for entry in read_mutations(ROOT) if self.is_asked_for(entry)]
@@ -111,7 +111,7 @@ class Run:
             print("".join(difflib.unified_diff(old, new, "a/" + m.file, "b/" + m.file)), end="")
 
     def trees(self, scratch: pathlib.Path) -> list[Tree]:
-        """Returns: a tree for each worker, in which all is built; none if what notices mistakes notices one there."""
+        """Returns: a fully built tree for each worker; no trees if a test fails without any mutation."""
         first = Tree(scratch / "1")
         first.path.mkdir()
         first.copy_sources()
@@ -124,7 +124,7 @@ class Run:
         return trees
 
     def is_silent(self, tree: Tree, noticed: set[tuple[str, tuple[str, str]]]) -> bool:
-        """Whether these tests pass in the tree as it is: if one fails there, too, it has noticed nothing."""
+        """Whether these tests pass without any mutation. A test that fails there, too, has noticed nothing."""
         killers = {}
         suites = suites_of(noticed)
         try:
@@ -234,10 +234,10 @@ class Run:
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description="Check that our tests notice each mutation of the given code.")
     parser.add_argument("names", nargs="*", metavar="NAME", help="only these; shell patterns, or files of mutations")
-    parser.add_argument("-a", "--all", action="store_true", help="have every suite try to kill each")
+    parser.add_argument("-a", "--all", action="store_true", help="run every suite on each mutation")
     parser.add_argument("-j", "--jobs", type=int, default=2, help="how many at a time (2)")
     parser.add_argument("-u", "--update", action="store_true", help="write down which test notices each")
-    parser.add_argument("-v", "--verbose", action="store_true", help="say what each mutation is about")
+    parser.add_argument("-v", "--verbose", action="store_true", help="describe each mutation")
     parser.add_argument("--every", type=int, default=1, metavar="N", help="only each Nth, in the order of names")
     parser.add_argument("--patch", action="store_true", help="only print them, for git apply")
     return parser.parse_args()

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What may notice a mutation.
+"""The suites that may notice a mutation.
 
     unit, scripts, sim   raft's unit tests, its scripts, its simulator
     server, client       the unit tests of server/ and client/
     e2e                  tests of whole programs: server/test/watch_test.py test_name,
                          client/test/txn_test.py PATTERN, or a whole file
 
-These are the words of a mutation's field `noticed by`. Tests of whole programs take long: one runs only if
-a mutation names it."""
+A mutation's field `noticed by` uses these names. Tests of whole programs take long, so such a test runs only if a
+mutation names it."""
 import functools
 import os
 import pathlib
@@ -17,7 +17,7 @@ from dataclasses import dataclass, replace
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 
-# Only a hang or an endless loop comes that far, however busy the machine is.
+# Only a hang or an endless loop reaches these limits, however busy the machine is.
 TEST_SECONDS = 600  # of a unit test that waits for ever
 CPU_SECONDS = 10    # of processor time of a process of unit tests; the slowest takes a tenth of one
 E2E_CPU_SECONDS = 600
@@ -26,7 +26,7 @@ MEMORY = 1 << 30    # of a process of raft's tests: a loop that allocates ends h
 TEST = re.compile(r"^TEST(?:_TIMEOUT)?\((\w+)", re.M)
 RUNNERS = ("raft/test/runner", "raft/test/datadriven/")
 RUNNER = ("-j1", f"--timeout={TEST_SECONDS}")
-# What the runners of unit tests, of scripts and of whole programs say of a failure.
+# How the runners of unit tests, of scripts and of whole programs report a failure.
 FAILED_TEST = re.compile(r"^(?:fail|timeout|crash|panic|exit|leak|memory|forbidden) (\w+) \(")
 FAILED_SCRIPT = re.compile(r"^(?:\S*/testdata/)?(\S+?\.txt)(?::\d+)?: ")
 FAILED_E2E = re.compile(r"^(?:fail|FAIL) +(.*\S)")
@@ -62,7 +62,7 @@ def unit_suite(name: str, program: str, directory: str, keep: Callable[[str], bo
     for path in sorted((ROOT / directory).rglob("*_test.c")):
         if keep(path.relative_to(ROOT).as_posix()):
             tests += TEST.findall(path.read_text(encoding="utf-8"))
-    # Those of a server wait for the disk: several at a time.
+    # The server's tests wait for the disk, so several run at once.
     more = () if memory else ("-j4",)
     return Suite(name, (f"build/{program}",), (f"build/{program}", *RUNNER, *more),
                  tuple("=" + test for test in tests), FAILED_TEST, memory=memory)
@@ -75,7 +75,7 @@ def e2e_suite(path: str, test: str = "") -> Suite:
 
 @functools.cache
 def suites_for(file: str) -> list[Suite]:
-    """What may notice a mistake in that file, quickest first. What tests the runners themselves is left out."""
+    """The suites that may notice a mistake in this file, quickest first. Tests of the runners are left out."""
     part, near = file.split("/")[0], os.path.dirname(file) + "/"
     if part in ("server", "client"):
         return [unit_suite(part, f"{part}_test", part, lambda path: path.startswith(near)),
@@ -104,7 +104,7 @@ def suite_of_one(file: str, noticed_by: tuple[str, str]) -> Suite | None:
 
 
 def suites_of(noticed: Iterable[tuple[str, tuple[str, str]]]) -> list[Suite]:
-    """The tests that noticed something, (file, (suite, test)), as few suites; a whole one for what is no test."""
+    """Groups tests, given as (file, (suite, test)), into few suites. An unknown test selects its whole suite."""
     suites: dict[object, Suite] = {}
     for file, noticed_by in sorted(noticed):
         one = suite_of_one(file, noticed_by) or next(s for s in suites_for(file) if s.name == noticed_by[0])

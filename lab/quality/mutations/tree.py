@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Copies of the tree, in which mistakes are made, and what runs there."""
+"""Copies of the tree, in which mutations are applied and suites run."""
 import os
 import pathlib
 import resource
@@ -20,7 +20,7 @@ MAKE = ("make", "-s", "BUILD=build", "SAN=", "OPT=-O0 -g0", "grpc_inside=-lgrpc 
 
 
 class BadTree(Exception):
-    """What stands in the tree does not compile."""
+    """The code in the tree does not compile."""
 
 
 class Stopped(Exception):
@@ -41,14 +41,14 @@ def limits_of(suite: Suite) -> Callable[[], None]:
 
 
 def left_out(directory: str, names: list[str]) -> list[str]:
-    """What is not copied: the objects of libraft, too, which are for a link that takes long."""
+    """The names that are not copied. These include the objects of libraft, which only a slow link needs."""
     in_libraft = "/build/obj/raft" in directory and "/raft/test" not in directory
     return [name for name in names
             if name == "__pycache__" or (in_libraft and name.endswith(".o") and not name.endswith("_test.o"))]
 
 
 class Tree:
-    """A copy of the sources, and of what is built of them already."""
+    """A copy of the sources, and of the files that are already built."""
 
     def __init__(self, path: pathlib.Path) -> None:
         self.path = path
