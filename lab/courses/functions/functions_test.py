@@ -241,7 +241,7 @@ class Verdicts(unittest.TestCase):
         self.assertEqual({"2ac"}, {step.part for step in verdict.table})
         said = "\n".join(FunctionsReport(verdict, Functions(text), "en", io.StringIO()).lines())
         self.assertIn("All functions are written; ", said)
-        self.assertNotIn("this Raft is yours", said)
+        self.assertNotIn("see your Raft at work", said)
         said = "\n".join(FunctionsReport(self.judge(text, ("2c",)), Functions(text), "en", io.StringIO()).lines())
         self.assertIn("it printed  a snapshot", said)
 
