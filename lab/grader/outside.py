@@ -10,9 +10,7 @@ LONGEST = 400  # lines that are compared one by one
 
 def changed_lines(source, pristine):
     """The lines of the source that differ from the pristine one, ignoring white space."""
-    mine = [(number, _bare(text)) for number, text in source.outside()]
-    theirs = [_bare(text) for _, text in pristine.outside()]
-    mine, theirs = [m for m in mine if m[1]], [t for t in theirs if t]
+    mine, theirs = _given_lines(source), [text for _, text in _given_lines(pristine)]
     first = 0
     while first < min(len(mine), len(theirs)) and mine[first][1] == theirs[first]:
         first += 1
@@ -30,8 +28,16 @@ def changed_lines(source, pristine):
     return [mine[min(at, len(mine) - 1)][0] for kind, at, _, _, _ in changes if kind != "equal"]
 
 
-def _bare(text):
-    return "".join(text.split())
+def _given_lines(source):
+    """[(number, text without white space)] outside the blanks. The comments that open the blanks are left out, because
+    an older handout has other words there."""
+    lines = []
+    for number, text in source.outside():
+        for blank in source.blanks.values():
+            if blank.begins <= number <= source.line_of(blank.start):
+                text = text.split("/*")[0] if number == blank.begins else ""
+        lines.append((number, "".join(text.split())))
+    return [line for line in lines if line[1]]
 
 
 def same_code(source, pristine):

@@ -20,12 +20,13 @@ class Outside(unittest.TestCase):
 
     def test_unchanged(self):
         for text in (TEXT, TEXT.expandtabs(3), TEXT + "\n\n", TEXT.replace("x++", "x += 2;\n\n\nx--"),
-                     TEXT.replace("\n", "\r\n")):
+                     TEXT.replace("\n", "\r\n"), TEXT.replace("add one\n\t * to x.", "increase x.")):
             self.assertEqual([], self.lines(text))
 
     def test_changed(self):
         self.assertEqual([3], self.lines(TEXT.replace("int first", "/* mine */\nint first")))
         self.assertEqual([15], self.lines(TEXT.replace("return x;", "return x + 1;")))
+        self.assertEqual([5], self.lines(TEXT.replace("/* RaftLab Election Step1:", "x--; /* RaftLab Election Step1:")))
         both = TEXT.replace("int first", "int a;\nint first").replace("return x", "return a")
         self.assertEqual([3, 16], self.lines(both))
         self.assertEqual(1, len(self.lines(TEXT.replace("\treturn x;\n", ""))))
