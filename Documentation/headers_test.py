@@ -64,7 +64,7 @@ EXAMPLES = {
         '#include "lab/cluster/sim.h"',
         """struct sim_options o = sim_options_default();
         struct sim *sim = sim_new(&o);
-        struct sim_action action = {.kind = SIM_CAMPAIGN, .node = 1};
+        struct sim_action action = {.kind = SIM_CAMPAIGN, .node = 1}, cut = {.kind = SIM_CUT, .node = 2, .peer = 1};
         struct json j = {.out = tmpfile()};
         sim_trace_begin(sim_trace_new(), sim);""", "m && ftell(j.out) > 0", "lab/runs/missions/*.c " + SIM),
     "lab/sim/guard.h": Example(

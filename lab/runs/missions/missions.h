@@ -4,14 +4,15 @@
  * reports each event, and learns when the goal is reached.
  *
  *	struct mission *m = mission_new("two-leaders", sim);
- *	...
- *	if (mission_allows(m, "cut 1->2"))	before each intervention
- *		...				do it, and if it was possible:
+ *
+ *	// each intervention of the player
+ *	if (mission_allows(m, "cut 1->2") && sim_do(sim, &cut))
  *		mission_moved(m, "cut 1->2");
- *	...
- *	sim_do(sim, &action);			each event
+ *
+ *	// each other event
+ *	sim_do(sim, &action);
  *	mission_look(m);
- *	...
+ *
  *	mission_json(&j, m);
  *
  * In the text of a run, a comment names the mission: "# mission two-leaders". All functions accept
