@@ -1,8 +1,8 @@
 /*
  * A store on Raft.
  *
- * store.h says which functions the tests call, and which you can call. Begin with store_make() and
- * store_do(), and run `make 2`: it names the function that is missing next.
+ * store.h describes the functions that you write, and the functions that you can call. Start with
+ * store_make() and store_do(). Then run `make 2`: it names the next missing function.
  */
 #include "store.h"
 

@@ -36,7 +36,7 @@ class Stores(unittest.TestCase):
         with open(os.path.join(testing.TOP, "lab", "courses", "store", "store.c"), encoding="utf-8") as file:
             text = file.read()
         STORE.prepare("en")
-        # Without shards: their functions stand behind all others.
+        # Without shards, whose functions are at the end of the file.
         found = STORE.judge({"store.c": text[:text.index("/* ==== Shards")]}, "store.c", "en")
         self.assertEqual([v.PASSED] * 4 + [v.EMPTY] * 3, [step.status for step in found.steps.values()])
         self.assertEqual(60, found.points)

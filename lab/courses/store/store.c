@@ -2,8 +2,8 @@
 /*
  * A store on Raft.
  *
- * In the order in which it is built: the store as one server has it, the clerk who asks it, a lock
- * made of a key; then what lets several servers be one store, and its snapshots.
+ * The file follows the order of the course: the store on one server, its clerk, and a lock made of
+ * one key; then replication, snapshots and shards.
  */
 #include "store.h"
 
@@ -19,7 +19,7 @@ static void *must(void *memory)
 
 /* ==== The store ============================================================================ */
 
-/* All of it is plain data, so a snapshot is the array as it is. */
+/* A pair is plain data, so a snapshot is just the array of pairs. */
 struct pair {
 	char key[KEY_ROOM];
 	char value[VALUE_ROOM];
@@ -74,7 +74,7 @@ static void get(const struct pair *pair, struct reply *reply)
 	strcpy(reply->value, pair->value);
 }
 
-/* The version is what makes it safe to ask twice: a PUT that has taken place cannot do so again. */
+/* The version makes retries safe: a PUT that has taken place can't take place again. */
 static void put(
 	struct store *store, struct pair *pair, const struct request *request, struct reply *reply)
 {
@@ -102,14 +102,14 @@ void store_do(struct store *store, const struct request *request, struct reply *
 
 /* ==== The clerk ============================================================================ */
 
-/* In ticks of 10 ms: when an answer is not to be expected any more. */
+/* The clerk waits so many ticks of 10 ms for a reply before it retries. */
 #define PATIENCE 10
 
 struct clerk {
 	struct client *client;
-	int servers, server; /* the one that has led last, as far as is known */
+	int servers, server; /* server: the last known leader */
 	struct request request;
-	int first_call, last_call; /* of those for this request; 0: there is none */
+	int first_call, last_call; /* the calls for this request; first_call 0: no request */
 	int until_next;
 };
 
@@ -152,13 +152,13 @@ void clerk_answered(struct clerk *clerk, int number, const struct reply *reply)
 	struct reply result = *reply;
 
 	if (!clerk->first_call || number < clerk->first_call)
-		return; /* it is about an earlier request */
+		return; /* the reply belongs to an earlier request */
 	if (reply->error == WRONG_LEADER) {
-		if (number == clerk->last_call) /* else another one is on its way */
+		if (number == clerk->last_call) /* else a newer call is in progress */
 			call_next_server(clerk);
 		return;
 	}
-	/* An earlier call may have done it, and nobody has heard of that. */
+	/* An earlier call may have succeeded, and its reply may be lost. */
 	if (reply->error == WRONG_VERSION && clerk->last_call != clerk->first_call)
 		result.error = MAYBE;
 	clerk->first_call = 0;
@@ -173,9 +173,9 @@ void clerk_tick(struct clerk *clerk)
 
 /* ==== The lock ============================================================================= */
 
-/* It is free if there is no such key, or nothing in it; else its holder's number is there. */
+/* The lock is free if its key is missing or empty. Otherwise the value identifies the holder. */
 
-#define PAUSE 5 /* ticks, before one looks again whether it is free */
+#define PAUSE 5 /* ticks between two checks whether the lock is free */
 
 struct lock {
 	struct client *client;
@@ -239,11 +239,11 @@ static void acquired(struct lock *lock, int version)
 	lock_acquired(lock->client);
 }
 
-/* Now the lock is known as it was a moment ago. */
+/* seen handles the reply to a GET, which shows the state of the lock a moment ago. */
 static void seen(struct lock *lock, const struct reply *reply)
 {
 	if (reply->error == OK && strcmp(reply->value, lock->me) == 0) {
-		acquired(lock, reply->version); /* so that MAYBE was a yes */
+		acquired(lock, reply->version); /* our PUT with MAYBE did take place */
 	} else if (reply->error == OK && reply->value[0]) {
 		lock->doing = WAITING;
 		lock->until_look = PAUSE;
@@ -263,7 +263,7 @@ void lock_answered(struct lock *lock, const struct reply *reply)
 	} else if (lock->doing == TAKING) {
 		look(lock);
 	} else {
-		/* Nobody else writes while we hold it: even MAYBE means that it is free. */
+		/* Nobody else writes while we hold the lock, so even MAYBE means it is free. */
 		lock->doing = IDLE;
 		lock_released(lock->client);
 	}
@@ -277,9 +277,8 @@ void lock_tick(struct lock *lock)
 
 /* ==== The replicated state machine ========================================================= */
 
-/* What stands in the log: a request, and a number that no other one has. At the index that
- * raft_start() has promised, another entry may stand in the end; so who waits has to know his own.
- */
+/* A command in the log: a request with a unique id. A different entry may end up at the index that
+ * raft_start() returned, so the rsm needs the id to recognise a caller's own entry. */
 struct operation {
 	int id;
 	char request[];
@@ -295,7 +294,7 @@ struct rsm {
 	const struct machine *machine;
 	int most_log_bytes;
 	int applied;
-	struct waiting *waiting; /* in order of their index */
+	struct waiting *waiting; /* sorted by index */
 	int count, room;
 };
 
@@ -344,14 +343,14 @@ void rsm_submit(struct rsm *rsm, struct caller *caller, struct bytes request)
 	rsm->waiting[rsm->count++] = waiting;
 }
 
-/* refuse_all ends the waiting of those in the array from `first` on. */
+/* refuse_from refuses the waiting callers from position `first` on. */
 static void refuse_from(struct rsm *rsm, int first)
 {
 	while (rsm->count > first)
 		refuse(rsm->waiting[--rsm->count].caller);
 }
 
-/* A new leader has another log: what we have submitted in an earlier term may be there, or not. */
+/* A new leader has a different log, which may or may not contain our entries of earlier terms. */
 static void refuse_earlier_terms(struct rsm *rsm)
 {
 	int term;
@@ -373,7 +372,7 @@ void rsm_apply(struct rsm *rsm, int index, struct bytes command)
 		return;
 	first = rsm->waiting[0];
 	if (operation->id != first.id) {
-		refuse_from(rsm, 0); /* and what comes behind it is not ours, either */
+		refuse_from(rsm, 0); /* the later entries are not ours either */
 		return;
 	}
 	memmove(rsm->waiting, rsm->waiting + 1, (size_t)--rsm->count * sizeof(first));
@@ -416,17 +415,17 @@ void store_restore(struct store *store, struct bytes snapshot)
 	store->count = store->room = snapshot.size / (int)sizeof(*store->pairs);
 }
 
-/* ==== Shards: what a group has ============================================================= */
+/* ==== Shards: the group ==================================================================== */
 
 struct shard {
 	enum { ABSENT, SERVED, FROZEN } state;
-	int num; /* of the configuration for which that is so */
+	int num; /* the configuration that this state belongs to */
 };
 
 struct group {
 	struct shard shards[SHARDS];
-	struct store *store; /* the keys of those that are here */
-	void *snapshot;      /* the last one */
+	struct store *store; /* the keys of the shards that this group has */
+	void *snapshot;      /* the latest snapshot */
 };
 
 struct group *group_make(bool is_first)
@@ -446,7 +445,7 @@ void group_free(struct group *group)
 	free(group);
 }
 
-/* take_out gives all pairs of a shard, and with remove, forgets them. */
+/* take_out returns all pairs of a shard. If `remove` is true, it also deletes them. */
 static const struct data *take_out(struct store *store, int shard, bool remove)
 {
 	struct pair *pairs = must(malloc(((size_t)store->count + 1) * sizeof(*pairs)));
@@ -474,8 +473,8 @@ static void put_in(struct store *store, const struct data *data)
 		*add(store, pairs[i].key) = pairs[i];
 }
 
-/* Each shard goes through FREEZE and DELETE in one group, and INSTALL in another, with the same
- * num. So a num that the shard knows tells that this has been done already. */
+/* A move is FREEZE and DELETE in one group and INSTALL in another, all with the same num. So if the
+ * shard has this num already, a FREEZE or INSTALL is a repeated request. */
 static void move_shard(struct group *group, const struct request *request, struct reply *reply)
 {
 	struct shard *shard = &group->shards[request->shard];
@@ -528,18 +527,19 @@ void group_restore(struct group *group, struct bytes snapshot)
 		(struct bytes){(const char *)snapshot.at + shards, snapshot.size - shards});
 }
 
-/* ==== Shards: who asks ===================================================================== */
+/* ==== Shards: the clerk ==================================================================== */
 
-/* In ticks: when one asks again who serves a shard that moves, or whose group is silent. */
+/* Ticks until the clerk reads the configuration again: if a shard is moving, and if its group does
+ * not reply. */
 #define MOVING 3
 #define SILENT 100
 
 struct shard_clerk {
 	struct client *client;
-	struct config config; /* the latest that is known; num 0: none yet */
+	struct config config; /* the latest known configuration; num 0: none yet */
 	struct request request;
-	int asked;       /* this group; 0: for the configuration; -1: none */
-	bool was_asked;  /* a group was asked before, where the PUT may have taken place */
+	int asked;       /* the group we wait for; 0: the configuration; -1: none */
+	bool was_asked;  /* the PUT was sent to a group before, and may have taken place */
 	int until_query; /* 0: never */
 };
 
@@ -594,7 +594,7 @@ void shard_answered(struct shard_clerk *clerk, int group, const struct reply *re
 	struct reply result = *reply;
 
 	if (group != clerk->asked)
-		return; /* it is about an earlier request */
+		return; /* the reply belongs to an earlier request */
 	if (group == 0 && reply->error == OK) {
 		clerk->config = config_read(reply->value);
 		ask_owner(clerk);
@@ -618,19 +618,19 @@ void shard_tick(struct shard_clerk *clerk)
 	}
 }
 
-/* ==== Shards: who moves them =============================================================== */
+/* ==== Shards: the controller =============================================================== */
 
-/* The next configuration stands at a key of its own before the first shard moves. So who finds it
- * there can finish what another controller has begun; and of two who want to be next, only one can
- * write it. */
+/* A controller stores the next configuration under this key before it moves the first shard. So a
+ * later controller can find an unfinished change and finish it. And if two controllers compete,
+ * only one can write the key. */
 #define NEXT_KEY "next"
 
 struct controller {
 	struct client *client;
 	enum { READING_NEXT, READING_NOW, WRITING_NEXT, MOVING_SHARDS, POSTING } doing;
 	struct config now, next;
-	int now_version, next_version; /* of the keys */
-	struct request move;           /* the one that is under way */
+	int now_version, next_version; /* the versions of the two keys */
+	struct request move;           /* the request in progress */
 };
 
 struct controller *controller_make(struct client *client)
@@ -661,7 +661,7 @@ static void post(struct controller *controller)
 	write_config(controller, CONFIG_KEY, controller->now_version);
 }
 
-/* move_next goes on with the first shard from `shard` on that has to move. */
+/* move_next starts the next move, with the first shard from `shard` on that has to move. */
 static void move_next(struct controller *controller, int shard)
 {
 	const int *from = controller->now.group, *to = controller->next.group;
@@ -684,7 +684,7 @@ static void moved(struct controller *controller, const struct reply *reply)
 	struct request *move = &controller->move;
 	int from = controller->now.group[move->shard], to = controller->next.group[move->shard];
 
-	if (reply->error == LATE) { /* others are further than we are */
+	if (reply->error == LATE) { /* another controller is ahead of us */
 		controller_done(controller->client);
 	} else if (move->op == FREEZE) {
 		move->op = INSTALL;
@@ -741,8 +741,8 @@ void controller_answered(struct controller *controller, int group, const struct 
 			controller_done(controller->client);
 		break;
 	case WRITING_NEXT:
-		controller_begin(
-			controller); /* whoever has written it: what stands there is next */
+		/* Our PUT may have lost a race. The stored configuration is next in any case. */
+		controller_begin(controller);
 		break;
 	case MOVING_SHARDS:
 		moved(controller, reply);

@@ -2,16 +2,17 @@
 /*
  * A store on your own Raft: the interface.
  *
- * You write store.c: a store of keys and values, who asks it (a clerk), and what lies between the
- * store and Raft (an rsm, a replicated state machine). This header is all you need to know of the
- * rest. It has two halves: the functions that you write, part by part, and what you are given.
+ * You write store.c. It has a key-value store, a clerk that sends a client's requests to the
+ * servers, and an rsm (replicated state machine) that connects the store to Raft. This header is
+ * all that you need to know about the rest of the code. Its first half lists the functions that you
+ * write, part by part. Its second half lists the functions that you can call.
  *
  * Events, not threads
  *
- * As in figure2.h, things happen to your structs, one after the other: a client has a wish, an
- * answer has come, Raft has committed an entry, time has passed. For each there is a function of
- * yours. It changes the struct, perhaps calls what you are given, and returns. Nothing ever waits
- * inside of it. So a run depends on nothing but your code and one number, the seed.
+ * As in figure2.h, your code handles one event at a time: a client makes a request, a reply
+ * arrives, Raft commits an entry, or time passes. You write one function for each kind of event. It
+ * updates your struct, perhaps calls given functions, and returns. It never waits. So a run depends
+ * only on your code and on one number, the seed.
  *
  *	in MIT's labs 2, 4, 5                 here
  *	rpc.PutArgs, GetArgs and their replies struct request, struct reply
@@ -28,32 +29,32 @@
  *	PersistBytes()                         log_bytes()
  *	FreezeShard, InstallShard, DeleteShard group_do()
  *	InitController, ChangeConfigTo         controller_begin(), controller_change()
- *	labgob                                 struct bytes: a struct of plain data as it is
+ *	labgob                                 struct bytes: plain data, copied byte by byte
  *	tester.Annotate()                      annotate()
  *
- * Memory: what a pointer in arguments points to is yours until your function returns; copy what you
- * want to keep. What you pass to the functions below is copied before they return.
+ * Memory: pointers in the arguments of your functions are valid only until the function returns, so
+ * copy the data that you want to keep. The given functions copy your data before they return.
  */
 #ifndef STORE_H
 #define STORE_H
 
 #include "lab/courses/figure2/figure2.h"
 
-/* Any plain data: the bytes of a struct without pointers, or of an array of them. */
+/* Plain data: the bytes of a struct without pointers, or of an array of such structs. */
 struct bytes {
 	const void *at;
 	int size;
 };
 
-/* ==== What clients and servers say to each other =========================================== */
+/* ==== Requests and replies ================================================================= */
 
-#define KEY_ROOM 16   /* the 0 at the end included */
-#define VALUE_ROOM 48 /* the same */
+#define KEY_ROOM 16   /* includes the final 0 byte */
+#define VALUE_ROOM 48 /* includes the final 0 byte */
 
 enum op {
 	GET,
 	PUT,
-	FREEZE, /* these three are part 5's: what a controller wants of a group */
+	FREEZE, /* part 5: a controller sends these three to a group */
 	INSTALL,
 	DELETE
 };
@@ -61,115 +62,118 @@ enum op {
 struct request {
 	enum op op;
 	char key[KEY_ROOM];
-	/* Of a PUT only: */
+	/* Only for a PUT: */
 	char value[VALUE_ROOM];
-	int version; /* it takes place if this is the key's version, which then grows by one; 0:
-		      * there is no such key yet */
-	/* Of part 5's: */
+	int version; /* The PUT succeeds only if this is the key's version, which then increases by
+	              * one. A key that doesn't exist has version 0. */
+	/* Only for FREEZE, INSTALL and DELETE: */
 	int shard, num;
 	const struct data *data;
 };
 
 enum error {
 	OK,
-	NO_KEY,        /* there is none: nothing to GET, or a PUT with a version that is not 0 */
-	WRONG_VERSION, /* the PUT did not take place: the key has another version */
-	MAYBE,         /* only a clerk says so: the PUT may have taken place, or not */
-	WRONG_LEADER,  /* only a server says so, to its clerk: ask another one */
+	NO_KEY,        /* a GET, or a PUT with a version other than 0, found no such key */
+	WRONG_VERSION, /* the PUT did not take place: the key has a different version */
+	MAYBE,         /* from a clerk only: the PUT may or may not have taken place */
+	WRONG_LEADER,  /* from a server to a clerk only: try another server */
 	WRONG_GROUP,   /* part 5: this group does not serve the key's shard */
-	LATE           /* part 5: it is about an earlier move of this shard */
+	LATE           /* part 5: the request belongs to an earlier move of this shard */
 };
 
 struct reply {
 	enum error error;
-	/* Of a GET that is OK: */
+	/* Only for a GET that returns OK: */
 	char value[VALUE_ROOM];
 	int version;
-	/* Of a FREEZE: */
+	/* Only for a FREEZE: */
 	const struct data *data;
 };
 
 /* ==== Part 2: a store on one server ======================================================== */
 
-struct store; /* the keys and values; what is in it is up to you */
+struct store; /* the keys and values; you define its fields */
 
 struct store *store_make(void);
 void store_free(struct store *store);
 
-/* store_do does what a request wishes, and says what came of it. All in the reply is 0 at first.
- * The same requests in the same order must lead to the same replies, on whichever server. */
+/* store_do executes a request and fills in the reply, which starts as all zeros. The same requests
+ * in the same order must produce the same replies on every server. */
 void store_do(struct store *store, const struct request *request, struct reply *reply);
 
-/* ---- A clerk asks in the name of a client ---- */
+/* ---- A clerk sends a client's requests to the servers ---- */
 
-struct client; /* who has the wishes */
+struct client; /* makes the requests; the tests define it */
 struct clerk;
 
 /* clerk_make makes a clerk for a client. Servers are numbered from 1; in part 2 there is one. */
 struct clerk *clerk_make(struct client *client, int servers);
 void clerk_free(struct clerk *clerk);
 
-/* clerk_ask: the client wishes something. It has one wish at a time, and waits for clerk_done(). */
+/* clerk_ask starts a request of the client. The client has one request at a time, and waits until
+ * you call clerk_done(). */
 void clerk_ask(struct clerk *clerk, const struct request *request);
 
-/* clerk_answered: a server answers call number `call` of this clerk. Calls and answers may be lost,
- * come late, and overtake others. */
+/* clerk_answered is called when a server replies to call number `call` of this clerk. Calls and
+ * replies may be lost, delayed or reordered. */
 void clerk_answered(struct clerk *clerk, int call, const struct reply *reply);
 
-/* clerk_tick is called every 10 ms. Nothing else tells you that time passes. */
+/* clerk_tick is called every 10 ms. Ticks are your only clock. */
 void clerk_tick(struct clerk *clerk);
 
-/* ---- A lock that clients share, made of nothing but a key ---- */
+/* ---- A lock that clients share, made of one key ---- */
 
 struct lock;
 
-/* lock_make: `key` is the lock's place in the store. me is no other client's number. */
+/* lock_make makes a client's handle to the lock that is stored at `key`. Each client has a
+ * different number `me`. */
 struct lock *lock_make(struct client *client, int me, const char *key);
 void lock_free(struct lock *lock);
 
-/* lock_acquire: the client wants to be the only one that has the lock, and waits for
- * lock_acquired(). lock_release: it has it, gives it back, and waits for lock_released(). */
+/* lock_acquire is called when the client wants the lock. Call lock_acquired() when this client, and
+ * no other, holds it. lock_release is called when the client gives the lock back. Call
+ * lock_released() when that is done. */
 void lock_acquire(struct lock *lock);
 void lock_release(struct lock *lock);
 
-/* lock_answered: the client's clerk is done with what the lock asked by ask_clerk(). */
+/* lock_answered is called with the reply to the request that the lock passed to ask_clerk(). */
 void lock_answered(struct lock *lock, const struct reply *reply);
 
 /* lock_tick is called every 10 ms. */
 void lock_tick(struct lock *lock);
 
-/* ==== Part 4A: what lies between a service and Raft ======================================== */
+/* ==== Part 4A: the layer between a service and Raft ======================================== */
 
-/* A state machine: a service, as one server alone would have it. */
+/* A state machine: a service written for a single server, without replication. */
 struct machine {
 	void *state;
-	/* do_op does what a request says. Returns: what came of it; valid until it is called again.
-	 */
+	/* do_op executes a request.
+	 * Returns: the result, which is valid until the next call of do_op. */
 	struct bytes (*do_op)(void *state, struct bytes request);
-	/* snapshot gives all that the machine is. Returns: valid until it is called again. */
+	/* snapshot saves the machine's whole state.
+	 * Returns: the state, which is valid until the next call of snapshot. */
 	struct bytes (*snapshot)(void *state);
-	/* restore makes the machine what it was when a snapshot was taken. */
+	/* restore replaces the machine's state with the state in a snapshot. */
 	void (*restore)(void *state, struct bytes snapshot);
 };
 
 struct caller; /* a client that waits for answer() or refuse() */
-struct rsm;    /* one server's end of the replicated state machine */
+struct rsm;    /* one server's part of the replicated state machine */
 
-/* rsm_make: a server has come to life, with this raft and a machine that has done nothing
- * yet. Raft will apply all that is committed, from the first entry or the snapshot on.
- * most_log_bytes: how large its log may grow (part 4C); 0: make no snapshots. The pointers stay
- * valid until rsm_free().
- */
+/* rsm_make is called when a server starts or restarts. The machine has not executed anything yet.
+ * Raft will apply all committed entries, starting from the first entry or from the snapshot.
+ * most_log_bytes is the size limit of the log (part 4C); if it is 0, make no snapshots. The
+ * pointers stay valid until rsm_free(). */
 struct rsm *rsm_make(struct raft *raft, const struct machine *machine, int most_log_bytes);
 void rsm_free(struct rsm *rsm);
 
-/* rsm_submit: a client has called this server. All servers are to do what it requests, in one
- * order. Sooner or later answer() it with what the machine says, or refuse() it: this server does
- * not lead, or leads no longer. */
+/* rsm_submit is called when a client's request reaches this server. All servers must execute the
+ * requests in the same order. Sooner or later you must call answer() with the machine's result, or
+ * refuse() if this server is not the leader, or is no longer the leader. */
 void rsm_submit(struct rsm *rsm, struct caller *caller, struct bytes request);
 
-/* rsm_apply: Raft has committed an entry; `command` is what raft_start() was given for it, perhaps
- * on another server. Each index comes once, in order. */
+/* rsm_apply is called when Raft has committed an entry, once for each index and in order. `command`
+ * is the command that was passed to raft_start(), perhaps on another server. */
 void rsm_apply(struct rsm *rsm, int index, struct bytes command);
 
 /* rsm_tick is called every 10 ms. */
@@ -177,98 +181,104 @@ void rsm_tick(struct rsm *rsm);
 
 /* ==== Part 4C: snapshots =================================================================== */
 
-/* rsm_restore: Raft has a snapshot in place of all entries up to index. It is what raft_snapshot()
- * was given, perhaps on another server, or in an earlier life. */
+/* rsm_restore is called when a snapshot replaces all entries up to index. It is the snapshot that
+ * was passed to raft_snapshot(), perhaps on another server or before a restart. */
 void rsm_restore(struct rsm *rsm, int index, struct bytes snapshot);
 
-/* The same for the store: see struct machine. */
+/* These are snapshot() and restore() of struct machine, for the store. */
 struct bytes store_snapshot(struct store *store);
 void store_restore(struct store *store, struct bytes snapshot);
 
 /* ==== Part 5: shards ======================================================================= */
 
-/* The keys are divided into shards. There are several groups of servers, each a replicated state
- * machine by your rsm. A configuration says which group serves which shard. The latest is kept at a
- * key of the store of part 2, which is group 0 here: it has one server, and no shards. */
+/* The keys are divided into shards. There are several groups of servers, and each group is a state
+ * machine that your rsm replicates. A configuration assigns each shard to a group. The latest
+ * configuration is stored under a key in group 0. That group is the store of part 2: it has one
+ * server, and no shards. */
 
 #define SHARDS 12
 
 struct config {
-	int num;           /* they are numbered from 1 on */
-	int group[SHARDS]; /* by shard; groups are numbered from 1 on */
+	int num;           /* configurations are numbered from 1 */
+	int group[SHARDS]; /* the group of each shard; groups are numbered from 1 */
 };
 
-/* ---- 5A: what a group has ---- */
+/* ---- 5A: a group's state machine ---- */
 
-struct group; /* the machine below your rsm */
+struct group; /* the state machine that your rsm replicates */
 
-/* group_make: the first group begins with all shards, which are empty; the others have none. */
+/* group_make makes a group. The first group starts with all shards, which are empty. The other
+ * groups start with none. */
 struct group *group_make(bool is_first);
 void group_free(struct group *group);
 
-/* group_do does what a request wishes; all in the reply is 0 at first.
+/* group_do executes a request and fills in the reply, which starts as all zeros.
  *
- * GET, PUT: as store_do(), if the group serves the key's shard; else WRONG_GROUP.
- * FREEZE:   from now on the shard is served no more. The reply has all that is in it.
- * INSTALL:  the shard is served from now on, with what a FREEZE has given.
- * DELETE:   what is left of a frozen shard is forgotten.
+ * GET, PUT: like store_do() if the group serves the key's shard, else WRONG_GROUP.
+ * FREEZE:   stop serving the shard. The reply contains all of the shard's data.
+ * INSTALL:  start serving the shard, with the data that a FREEZE returned.
+ * DELETE:   delete the data of a frozen shard.
  *
- * num is that of the configuration for which a shard moves. Calls are made again when answers are
- * lost, and by other controllers: what was done for a num is not undone by hearing of it again, and
- * what comes with a lower one than the group knows for this shard is LATE. */
+ * num is the number of the configuration for which the shard moves. A request can arrive more than
+ * once, because replies get lost and other controllers repeat it. A repeated request must not undo
+ * anything that was done for its num. If num is lower than the latest one that the group knows for
+ * this shard, reply LATE. */
 void group_do(struct group *group, const struct request *request, struct reply *reply);
 
-/* As store_snapshot() and store_restore(). */
+/* Like store_snapshot() and store_restore(). */
 struct bytes group_snapshot(struct group *group);
 void group_restore(struct group *group, struct bytes snapshot);
 
-/* ---- 5A: who asks them ---- */
+/* ---- 5A: the clerk for shards ---- */
 
-struct shard_clerk; /* finds the group, and leaves the rest to your clerks */
+struct shard_clerk; /* finds the right group; your clerks of parts 2 and 4 do the rest */
 
 struct shard_clerk *shard_clerk_make(struct client *client);
 void shard_clerk_free(struct shard_clerk *clerk);
 
-/* shard_ask: the client wishes something, and waits for shard_done(). */
+/* shard_ask starts a request of the client, which waits until you call shard_done(). */
 void shard_ask(struct shard_clerk *clerk, const struct request *request);
 
-/* shard_answered: what ask_group() has asked is answered. */
+/* shard_answered is called with the reply to a request that you passed to ask_group(). */
 void shard_answered(struct shard_clerk *clerk, int group, const struct reply *reply);
 
 /* shard_tick is called every 10 ms. */
 void shard_tick(struct shard_clerk *clerk);
 
-/* ---- 5A to 5C: who moves them ---- */
+/* ---- 5A to 5C: the controller, which moves shards ---- */
 
 struct controller;
 
 struct controller *controller_make(struct client *client);
 void controller_free(struct controller *controller);
 
-/* controller_begin is called once, before anything else: finish what another controller has begun
- * and not finished (5B). controller_change makes a configuration the next one: its shards are
- * moved, and then it is posted at the key CONFIG_KEY of group 0. There may be other controllers,
- * and one configuration of each num (5C): who is too late does nothing. Both end with
- * controller_done(). */
+/* controller_begin is called once, before any change. If another controller has left a change
+ * unfinished, finish it (5B).
+ *
+ * controller_change makes `next` the next configuration. First move its shards, then post it: store
+ * it under the key CONFIG_KEY in group 0. Other controllers may run at the same time, but there
+ * must be only one configuration for each num (5C). A controller that is too late does nothing.
+ *
+ * In both cases, call controller_done() when the work is finished. */
 #define CONFIG_KEY "config"
 void controller_begin(struct controller *controller);
 void controller_change(struct controller *controller, const struct config *next);
 
-/* controller_answered: what ask_group() has asked is answered. */
+/* controller_answered is called with the reply to a request that you passed to ask_group(). */
 void controller_answered(struct controller *controller, int group, const struct reply *reply);
 
-/* ==== What you are given =================================================================== */
+/* ==== Functions that you can call ========================================================== */
 
 /* ---- For clerks and locks ---- */
 
-/* call_server sends a request to a server. Returns: the number of this call, from 1 on. */
+/* call_server sends a request to a server. Returns: the number of this call, starting at 1. */
 int call_server(struct client *client, int server, const struct request *request);
 
-/* clerk_done tells the client what came of its wish. */
+/* clerk_done gives the client the reply to its request. */
 void clerk_done(struct client *client, const struct reply *reply);
 
-/* ask_clerk has the client's clerk ask for something; one thing at a time. lock_answered() follows.
- */
+/* ask_clerk passes a request to the client's clerk. The reply arrives in lock_answered(). Make only
+ * one request at a time. */
 void ask_clerk(struct client *client, const struct request *request);
 
 void lock_acquired(struct client *client);
@@ -276,41 +286,41 @@ void lock_released(struct client *client);
 
 /* ---- For shards ---- */
 
-/* shard_of gives the shard of a key, from 0 on. */
+/* shard_of returns the shard of a key. Shards are numbered from 0. */
 int shard_of(const char *key);
 
-/* A configuration as the value of a key. */
+/* These convert a configuration to the value of a key, and back. */
 void config_write(const struct config *config, char value[VALUE_ROOM]);
 struct config config_read(const char *value);
 
-/* ask_group has your clerk for a group ask it something; shard_answered() or controller_answered()
- * follows. That may take for ever: all servers of a group can be down. If you ask the same group
- * again before it has answered, the earlier question is given up. Group 0 is the one server that
- * keeps configurations. */
+/* ask_group sends a request to a group, through your clerk for that group. The reply arrives in
+ * shard_answered() or controller_answered(). It may never arrive, because all servers of a group
+ * can be down. A new request to the same group cancels an earlier one that has no reply yet. Group
+ * 0 is the single server that stores the configurations. */
 void ask_group(struct client *client, int group, const struct request *request);
 
 void shard_done(struct client *client, const struct reply *reply);
 void controller_done(struct client *client);
 
-/* data_of keeps bytes, so that a pointer to them can be sent: they stay where they are as long as
- * the test lasts. data_bytes gives them back. */
+/* data_of copies bytes, and returns a pointer that you can send in a request or a reply. The
+ * pointer stays valid until the test ends. data_bytes returns the bytes. */
 const struct data *data_of(struct bytes bytes);
 struct bytes data_bytes(const struct data *data);
 
 /* ---- For an rsm ---- */
 
-/* answer and refuse end the wait of who has called rsm_submit(). */
+/* answer and refuse reply to a caller that you received in rsm_submit(). */
 void answer(struct caller *caller, struct bytes result);
 void refuse(struct caller *caller);
 
-/* command_of makes the command that raft_start() wants, snapshot_of the snapshot for
- * raft_snapshot(). Both stay where they are. */
+/* command_of makes a command for raft_start(), and snapshot_of makes a snapshot for
+ * raft_snapshot(). Both pointers stay valid. */
 const struct command *command_of(struct bytes bytes);
 const struct snapshot *snapshot_of(int index, struct bytes bytes);
 
-/* log_bytes: so large is what Raft has on its disk now, without the snapshot. */
+/* log_bytes returns how many bytes Raft has on its disk now, not counting the snapshot. */
 int log_bytes(const struct raft *raft);
 
-/* random_between() and annotate() are those of figure2.h. */
+/* You can also use random_between() and annotate() from figure2.h. */
 
 #endif

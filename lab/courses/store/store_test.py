@@ -20,7 +20,7 @@ TESTS = {"2": 8, "4A": 7, "4B": 13, "4C": 9, "5A": 14, "5B": 2, "5C": 6}
 
 
 class Case(unittest.TestCase):
-    """What all have in common."""
+    """The setup and helpers of all tests."""
 
     @classmethod
     def setUpClass(cls):
@@ -33,7 +33,7 @@ class Case(unittest.TestCase):
         self.solution = (COURSE / "store.c").read_text(encoding="utf-8")
 
     def says(self, text, *arguments, **env):
-        """What the tests say of a text, in which something is missing or wrong."""
+        """The tester's output for an incomplete or wrong store.c."""
         source = self.folder / "store.c"
         source.write_text(text, encoding="utf-8")
         program.link(source, self.folder / "test", TESTER, "-w")
@@ -42,7 +42,7 @@ class Case(unittest.TestCase):
         return done.stdout
 
     def wrong(self, name):
-        """A wrong version of the bank."""
+        """A wrong version from answers/."""
         entry = next(entry for entry in read_entries(COURSE / "answers/wrong.txt") if entry.name == name)
         return Mutation(entry, program.TOP).apply(self.solution)
 
@@ -64,7 +64,7 @@ class Program(Case):
 
     def test_an_unfinished_file_is_told_what_is_next(self):
         self.assertIn("store.c has no store_make() yet", self.says((COURSE / "empty.c").read_text(encoding="utf-8")))
-        shards = self.solution.index("/* ==== Shards: what a group has")
+        shards = self.solution.index("/* ==== Shards: the group")
         self.assertIn("store.c 中还没有 group_make()", self.says(self.solution[:shards], "5A", RAFTLAB_LANG="zh"))
 
     def test_a_broken_rule_is_named(self):

@@ -34,7 +34,7 @@ struct caller *submit(int server, struct bytes request)
 	return caller;
 }
 
-/* ---- A client's ---- */
+/* ---- Calls of clients ---- */
 
 struct caller *call_new(
 	struct client *client, int number, struct server *to, const struct request *request)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What clients ask of servers, on its way there and back.
+ * Calls from clients to servers, and their replies.
  */
 #ifndef STORE_CALLS_H
 #define STORE_CALLS_H
@@ -8,41 +8,42 @@
 #include "../store.h"
 #include "lab/courses/figure2/tester/checks.h"
 
-/* Who waits for answer() or refuse(): lives as long as the test, since a command in a log may be
- * his. */
+/* A call that waits for answer() or refuse(). It is never freed, because a command in a log may
+ * point to it. */
 struct caller {
-	struct server *server; /* whom he has called, in this life */
+	struct server *server; /* the called server; `life` is its life at the time of the call */
 	unsigned life;
 	struct bytes request;
 	struct client *client; /* NULL: the test itself */
-	int number;            /* of the client's calls */
+	int number;            /* counts the calls of this client */
 
 	enum { ON_ITS_WAY, WAITS, ANSWERED, REFUSED, LOST } end;
 	long since;
 
-	/* What the machines have made of it. */
-	int done;             /* so many have done it */
-	bool done_here;       /* that of his server, in the life in which he has called */
-	struct bytes outcome; /* the same on all */
-	int wish;             /* of his client's, which he is about */
-	struct caller *next;  /* the call before, whoever has made it */
+	/* The execution of the request by the state machines. */
+	int done;             /* how many machines have executed it */
+	bool done_here;       /* the called server has executed it, without a restart since */
+	struct bytes outcome; /* the result, which is the same on all servers */
+	int wish;             /* the number of the client's request that this call is for */
+	struct caller *next;  /* the previous call of any client */
 };
 
-/* submit has the test itself call a server, at once. */
+/* submit calls a server directly from the test, without the network. */
 struct caller *submit(int server, struct bytes request);
 
-/* call_new has a client call a server. */
+/* call_new sends a call from a client to a server. */
 struct caller *call_new(
 	struct client *client, int number, struct server *to, const struct request *request);
 
-/* call_arrives hands a struct caller to the student's code, unless it is lost; service.c. */
+/* call_arrives passes a struct caller to the student's code, unless the call is lost
+ * (service.c). */
 void call_arrives(void *call, bool lost);
 
-/* call_answered: so the client is told. client_hears is clients.c's end of it. */
+/* call_answered sends a reply to the client. client_hears receives it (clients.c). */
 void call_answered(struct caller *caller, const struct reply *reply);
 void client_hears(struct caller *caller, const struct reply *reply);
 
-/* Returns: a copy that stays. */
+/* Returns: a copy that is never freed. */
 struct bytes keep(struct bytes bytes);
 
 #endif

@@ -60,7 +60,7 @@ void client_wants_lock(struct client *client, const char *key)
 	running_leave();
 }
 
-/* ---- Its wishes ---- */
+/* ---- Requests ---- */
 
 void client_begins(struct client *client, const struct request *request)
 {
@@ -68,7 +68,7 @@ void client_begins(struct client *client, const struct request *request)
 		client->id, request->op == GET, request->key, strtol(request->value, NULL, 10)};
 
 	if (client->waits)
-		fail("client %d asks for something else before it has its answer",
+		fail("client %d makes a new request before its previous request has a reply",
 			"客户端 %d 在得到应答之前又提出了请求", client->id);
 	client->request = *request;
 	client->waits = true;
@@ -91,7 +91,7 @@ const struct reply *client_wait(struct client *client)
 	while (client->waits && clock_now() - client->since < LONGEST_WAIT)
 		pass_time(MS);
 	if (client->waits)
-		violates(CLERK_3, "client %d waits for %s %s, and has no answer after a minute",
+		violates(CLERK_3, "client %d has no reply to %s %s after one minute",
 			"客户端 %d 等待 %s %s，一分钟后仍没有应答", client->id,
 			client->request.op == GET ? "GET" : "PUT", client->request.key);
 	return &client->reply;
@@ -139,9 +139,9 @@ void client_goes_on(struct client *client, const char *key)
 	client_ask(client, &request);
 }
 
-/* ---- Its clerk's calls ---- */
+/* ---- The clerk's calls ---- */
 
-static struct caller *latest; /* of all calls */
+static struct caller *latest; /* the most recent call of any client */
 
 int call_server(struct client *client, int server, const struct request *request)
 {
@@ -149,7 +149,7 @@ int call_server(struct client *client, int server, const struct request *request
 	struct caller *caller;
 
 	if (server < 1 || server > c->count)
-		fail("client %d calls server %d: there are 1 to %d",
+		fail("client %d calls server %d, but the servers are numbered 1 to %d",
 			"客户端 %d 调用服务器 %d：服务器的编号为 1 到 %d", client->id, server,
 			c->count);
 	client->calls++;
@@ -172,9 +172,9 @@ void client_hears(struct caller *caller, const struct reply *reply)
 	CALL(client, clerk_answered, client->clerk, caller->number, reply);
 }
 
-/* ---- What it is told ---- */
+/* ---- Replies ---- */
 
-/* next_call gives the calls that were made for a client's wish, the latest first. */
+/* next_call iterates over the calls for a client's current request, newest first. */
 static const struct caller *next_call(const struct client *client, const struct caller *from)
 {
 	const struct caller *c = from ? from->next : latest;
@@ -220,22 +220,23 @@ static void judge_reply_to(const struct client *client, const struct reply *repl
 	bool is_put = request->op == PUT, is_maybe = is_put && reply->error == MAYBE;
 
 	if (!client->waits)
-		violates(CLERK_2, "client %d is told %s, and has asked for nothing",
-			"客户端 %d 被告知 %s，而它并未提出请求", client->id,
+		violates(CLERK_2, "client %d receives %s, but has made no request",
+			"客户端 %d 收到 %s，但它没有发出请求", client->id,
 			reply_text(request, reply));
 	if (is_put && reply->error == WRONG_VERSION && took_place(client))
 		violates(CLERK_1,
-			"client %d hears WRONG_VERSION, and its PUT %s=%s has taken place",
-			"客户端 %d 听到 WRONG_VERSION，而它的 PUT %s=%s 已经生效", client->id,
+			"client %d receives WRONG_VERSION, but its PUT %s=%s has taken place",
+			"客户端 %d 收到 WRONG_VERSION，但它的 PUT %s=%s 已经生效", client->id,
 			request->key, request->value);
 	if (is_maybe && called_once(client))
 		violates(CLERK_1,
-			"client %d hears MAYBE after one call: there is no doubt about that",
-			"客户端 %d 只调用了一次就听到 MAYBE：这并无疑问", client->id);
+			"client %d receives MAYBE, but its clerk made only one call, so the result is certain",
+			"客户端 %d 收到 MAYBE，但它的 clerk 只调用了一次，结果是确定的",
+			client->id);
 	if (!is_maybe && !was_answered(client, reply))
 		violates(CLERK_2,
-			"client %d is told %s of its %s %s, and no server has answered that to this request",
-			"客户端 %1$d 对 %3$s %4$s 被告知 %2$s，而没有服务器对这个请求作此应答",
+			"client %d receives %s for its %s %s, but no server sent that reply to this request",
+			"客户端 %1$d 的 %3$s %4$s 收到 %2$s，但没有服务器对这个请求给出过这样的应答",
 			client->id, reply_text(request, reply), is_put ? "PUT" : "GET",
 			request->key);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Clients, each with a clerk of the student's, and perhaps a lock. What they are told is judged,
- * and kept as a history.
+ * Clients. Each has a clerk of the student's, and perhaps a lock. Their replies are checked, and
+ * recorded in the history.
  */
 #ifndef STORE_CLIENTS_H
 #define STORE_CLIENTS_H
@@ -12,35 +12,34 @@
 
 struct client {
 	int id;
-	struct cluster *cluster; /* whom it asks */
+	struct cluster *cluster; /* the servers that it calls */
 	struct clerk *clerk;
 	struct lock *lock; /* NULL: it has none */
 	bool reaches[MOST_SERVERS + 1];
 
-	/* One that asks groups has a client for each of them, and for the server of configurations.
-	 */
-	struct client *of_group[MOST_GROUPS + 1]; /* made when it asks first */
-	struct client *owner;                     /* NULL, or whose such a client is */
-	bool is_aside;                            /* what it is told is not in the history */
-	bool is_gone;                             /* nobody wants to hear of it any more */
+	/* A client of shards has a helper client for each group, group 0 included. */
+	struct client *of_group[MOST_GROUPS + 1]; /* made at the first request to the group */
+	struct client *owner;                     /* of a helper: its client; else NULL */
+	bool is_aside;                            /* its replies are not in the history */
+	bool is_gone;                             /* abandoned: it gets no ticks or replies */
 	struct shard_clerk *shard_clerk;
 	struct controller *controller;
 
-	/* Its wish, or what its lock asks for. */
+	/* The current request of the client, or of its lock. */
 	struct request request;
 	struct reply reply;
 	bool waits;
 	long since;
-	int wishes;          /* so many so far */
-	int recorded;        /* the number of this one in the record */
-	int calls, answered; /* so many; and by whom last */
+	int wishes;          /* the number of requests so far */
+	int recorded;        /* the number of the current request in the record */
+	int calls, answered; /* the number of calls; the server that replied last */
 
-	/* What it does when it has what it wanted: the next thing. NULL: nothing. */
+	/* Called after each reply, to start the next request. May be NULL. */
 	void (*then)(struct client *client);
 	bool wants_lock, has_had_lock;
 };
 
-/* CALL has a client run a function of the student's. */
+/* CALL runs a function of the student's on behalf of a client. */
 #define CALL(c, function, ...)                                                                     \
 	do {                                                                                       \
 		client_enter((c)->cluster, (c)->id, #function);                                    \
@@ -48,33 +47,32 @@ struct client {
 		running_leave();                                                                   \
 	} while (0)
 
-/* client_new makes one that reaches all servers of a cluster; client_without_clerk, one that asks
- * groups.
- */
+/* client_new makes a client that reaches all servers of a cluster. client_without_clerk makes a
+ * client that sends its requests to groups. */
 struct client *client_new(struct cluster *c);
 struct client *client_without_clerk(void);
 
-/* client_ask begins a wish. With client_wait the test waits for the reply, a minute at most. */
+/* client_ask starts a request. client_wait waits for the reply, for at most a minute. */
 void client_ask(struct client *client, const struct request *request);
 const struct reply *client_wait(struct client *client);
 
-/* Both at once. */
+/* These start a request and wait for its reply. */
 const struct reply *client_get(struct client *client, const char *key);
 const struct reply *client_put(
 	struct client *client, const char *key, const char *value, int version);
 
-/* client_goes_on has it read this key, or, if it has just read one, write what belongs there next.
- */
+/* client_goes_on starts a GET of this key. If the client's last request was a GET, it starts a PUT
+ * of the key and version that it read instead. */
 void client_goes_on(struct client *client, const char *key);
 
-/* client_wants_lock gives it a lock at this key. */
+/* client_wants_lock gives the client a lock at this key. */
 void client_wants_lock(struct client *client, const char *key);
 
-/* client_begins and client_ends stand around each wish; client_ends judges what it is told. */
+/* client_begins and client_ends enclose each request. client_ends checks the reply. */
 void client_begins(struct client *client, const struct request *request);
 void client_ends(struct client *client, const struct reply *reply);
 
-/* Of clients that have an owner: their wish has come to this. */
+/* owner_hears passes the reply that a helper client received to its owner. */
 void owner_hears(struct client *owner, int group, const struct reply *reply);
 
 #endif

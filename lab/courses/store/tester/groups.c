@@ -35,13 +35,13 @@ void group_restart(int g)
 		server_restart(&group[g]->server[id]);
 }
 
-/* ---- Who asks them ---- */
+/* ---- Their clients ---- */
 
 void ask_group(struct client *client, int g, const struct request *request)
 {
 	if (g < 0 || g > MOST_GROUPS || !group[g])
-		fail("client %d asks group %d: there is none", "客户端 %d 询问组 %d：没有这个组",
-			client->id, g);
+		fail("client %d asks group %d, which does not exist",
+			"客户端 %d 询问组 %d：没有这个组", client->id, g);
 	if (client->of_group[g] && client->of_group[g]->waits) {
 		client->of_group[g]->is_gone = true;
 		client->of_group[g] = NULL;
@@ -88,7 +88,7 @@ void client_cut(struct client *client, bool is_cut)
 				sizeof(client->reaches));
 }
 
-/* ---- What a student is given ---- */
+/* ---- Given functions ---- */
 
 struct data {
 	struct bytes bytes;
@@ -135,7 +135,7 @@ struct config config_read(const char *value)
 
 	config.num = (int)strtol(value, &end, 10);
 	if (strlen(end) != 1 + SHARDS)
-		fail("config_read() is given \"%s\", which is no configuration",
+		fail("config_read() is given \"%s\", which is not a configuration",
 			"传给 config_read() 的是 \"%s\"，它不是配置", value);
 	for (int i = 0; i < SHARDS; i++)
 		config.group[i] = end[1 + i] - '0';
@@ -171,8 +171,8 @@ bool config_has(const struct config *config, int g)
 	return shards_of(config, g) > 0;
 }
 
-/* extreme gives the group with the most or the fewest shards of those that have any, without `not`.
- */
+/* extreme returns the group with the most or the fewest shards. It skips the group `not`, and
+ * groups without shards. */
 static int extreme(const struct config *config, int not, int sign)
 {
 	int found = 0;
@@ -236,8 +236,8 @@ void controller_done(struct client *client)
 {
 	if (!client->waits)
 		violates(CONTROLLER_1,
-			"controller_done() is called by client %d, which has begun nothing",
-			"客户端 %d 调用了 controller_done()，而它并未开始任何变更", client->id);
+			"controller_done() is called by client %d, which has no change in progress",
+			"客户端 %d 调用了 controller_done()，但它没有正在进行的变更", client->id);
 	client->waits = false;
 }
 
@@ -249,7 +249,7 @@ void controller_wait(struct client *client)
 		pass_time(MS);
 	if (client->waits)
 		violates(CONTROLLER_1,
-			"client %d has begun a change %ld seconds ago, and is not done",
+			"client %d started a change %ld seconds ago, and has not finished it",
 			"客户端 %d 在 %ld 秒前开始变更，仍未完成", client->id,
 			LONGEST_CHANGE / SECOND);
 }
@@ -264,6 +264,7 @@ void change_to(struct config next)
 	controller_wait(client);
 	now = config_now();
 	if (memcmp(&now, &next, sizeof(now)) != 0)
-		violates(CONTROLLER_1, "configuration %d was to be posted, and %d is there",
+		violates(CONTROLLER_1,
+			"configuration %d should be posted, but the current one is %d",
 			"应发布配置 %d，而现在是配置 %d", next.num, now.num);
 }

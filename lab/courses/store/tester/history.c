@@ -9,7 +9,7 @@
 
 #define MOST_KEYS 200
 
-/* What is linearized is each key's version: only one value belongs to it. */
+/* The judge checks the versions of each key. That is enough, because each version has one value. */
 static struct lin_op *ops;
 static int count, room, maybes;
 
@@ -73,8 +73,8 @@ void history_judge(void)
 	if (linearizable(ops, (size_t)count, 1000000, &culprit) != LIN_NO)
 		return;
 	op = &ops[culprit];
-	fail("what clients were told is not linearizable: at %.3f s client %u is told that %s has version "
-	     "%d, after another one was told something newer, or before anybody has written that",
-		"客户端所听到的不可线性化：%.3f 秒时客户端 %u 被告知 %s 的版本为 %d，而此前已有人得知更新的版本，或尚无人写入它",
+	fail("the history is not linearizable: at %.3f s client %u learns that %s has version %d, "
+	     "but another client has already seen a newer version, or nobody has written this one yet",
+		"历史不满足线性一致性：%.3f 秒时客户端 %u 得知 %s 的版本为 %d，但其他客户端已经看到更新的版本，或者还没有人写入这个版本",
 		(double)op->ret / SECOND, op->client, keys[op->key], (int)op->value);
 }

@@ -1,21 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What clients were told, all together.
+ * The history: the requests of all clients, with their replies.
  */
 #ifndef STORE_HISTORY_H
 #define STORE_HISTORY_H
 
 #include "clients.h"
 
-/* history_add notes the last wish of a client, and its reply. */
+/* history_add records a client's last request and its reply. */
 void history_add(const struct client *client);
 
-/* history_judge ends the test if what clients were told is not linearizable.
+/* history_judge fails the test if the history is not linearizable.
  *
- * Requires: none of them waits. */
+ * Requires: no client waits for a reply. */
 void history_judge(void);
 
-/* Returns: how many wishes have ended with MAYBE. */
+/* Returns: how many requests have ended with MAYBE. */
 int history_maybes(void);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Clients that read and write, each one thing after the other, until they are to stop.
+ * Clients that read and write, one request at a time, until the test stops them.
  */
 #ifndef STORE_LOAD_H
 #define STORE_LOAD_H
@@ -10,23 +10,23 @@
 #define MOST_LOAD 20
 
 struct load {
-	char letter; /* keys begin with it, and end with a number by chance, below keys */
+	char letter; /* a key is this letter and a random number below `keys` */
 	int keys;
-	int pause, pauses; /* milliseconds between two wishes: pause, and up to pauses more */
+	int pause, pauses; /* ms between two requests: pause, plus up to `pauses` */
 
 	struct client *client[MOST_LOAD];
 	int clients;
-	int done; /* wishes that were fulfilled */
+	int done; /* completed requests */
 	bool goes_on;
 };
 
-/* load_add has a client take part: at once, or from the next load_begin() on. There is one load at
- * a time. */
+/* load_add adds a client. It starts at once if the load is running, or else at the next
+ * load_begin(). Only one load runs at a time. */
 void load_add(struct load *l, struct client *client);
 
 void load_begin(struct load *l);
 
-/* load_end lets nobody begin anything more, load_wait waits for what they have begun. */
+/* load_end stops new requests. load_wait waits for the requests in progress. */
 void load_end(struct load *l);
 void load_wait(struct load *l);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What store.c does not have yet. */
+/* Stand-ins for the functions that store.c does not have yet. */
 #include "../store.h"
 #include "lab/tester/missing.h"
 

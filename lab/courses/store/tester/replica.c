@@ -12,10 +12,10 @@
 /* PART runs a function of the student's, mostly within another one. */
 #define PART(r, name, ...) WITHIN(function_of((r)->server, name), __VA_ARGS__)
 
-/* ---- What a store has to say ---- */
+/* ---- Correct replies ---- */
 
-/* What all servers are to be together, and what a server alone is. A request changes it when the
- * first machine does it: the others do the same later. */
+/* The models of the replicated store and of the single server. A request changes its model when the
+ * first machine executes it. The other machines execute it later. */
 static struct model *of_all, *of_one;
 
 static struct model *truth(const struct replica *r)
@@ -45,16 +45,16 @@ static void judge_first(struct replica *r, const struct request *request)
 		return;
 	if (r->kind == GROUP)
 		violates(SHARD_1,
-			"%s %s at group %d: the answer is %s, and all groups together know %s",
-			"在组 %3$d 执行 %1$s %2$s：应答为 %4$s，而所有组合在一起应为 %5$s",
+			"%s %s at group %d: the reply is %s, but after the writes in all groups it should be %s",
+			"在组 %3$d 执行 %1$s %2$s：应答为 %4$s，但根据所有组中的写入，应为 %5$s",
 			request->op == GET ? "GET" : "PUT", request->key,
 			r->server->cluster->is.number, got, wanted);
 	if (request->op == PUT)
-		violates(STORE_1, "PUT %s=%s if version %d: the answer is %s, and should be %s",
+		violates(STORE_1, "PUT %s=%s with version %d: the reply is %s, but should be %s",
 			"PUT %s=%s，版本为 %d 时：应答为 %s，应为 %s", request->key, request->value,
 			request->version, got, wanted);
-	violates(STORE_2, "GET %s: the answer is %s, and should be %s",
-		"GET %s：应答为 %s，应为 %s", request->key, got, wanted);
+	violates(STORE_2, "GET %s: the reply is %s, but should be %s", "GET %s：应答为 %s，应为 %s",
+		request->key, got, wanted);
 }
 
 static void judge_again(
@@ -62,8 +62,8 @@ static void judge_again(
 {
 	if (!same_reply(request, first, &r->reply))
 		violates(STORE_3,
-			"server %d does what another one has done before: %s came of it, and was %s",
-			"服务器 %d 执行了另一台已执行过的请求：结果为 %s，而当时为 %s",
+			"server %d executes a request with the result %s, but its first execution had the result %s",
+			"服务器 %d 执行请求的结果为 %s，但该请求第一次执行的结果为 %s",
 			r->server->id, reply_text(request, &r->reply), reply_text(request, first));
 }
 
@@ -104,21 +104,20 @@ struct bytes replica_do(struct replica *r, struct bytes request, struct caller *
 	return result;
 }
 
-/* judge_request: what the machine is to do is what was submitted, not a part of it, or another one.
- */
+/* judge_request checks that the machine executes exactly the request that was submitted. */
 static void judge_request(const struct replica *r, struct bytes request)
 {
 	const struct caller *from = r->applied ? r->applied->from : NULL;
 
 	if (!r->applied)
-		violates(RSM_1, "server %d has its machine do something that no log has committed",
+		violates(RSM_1, "server %d executes a request that is not committed",
 			"服务器 %d 让状态机执行了日志尚未提交的请求", r->server->id);
 	if (r->done > 1)
-		violates(RSM_1, "server %d has its machine do the same request twice",
+		violates(RSM_1, "server %d executes the same request twice",
 			"服务器 %d 让状态机把同一请求执行了两次", r->server->id);
 	if (from && (request.size != from->request.size ||
 			    memcmp(request.at, from->request.at, (size_t)request.size) != 0))
-		violates(RSM_1, "server %d has its machine do something else than was submitted",
+		violates(RSM_1, "server %d executes a request that differs from the submitted one",
 			"服务器 %d 让状态机执行的并不是所提交的请求", r->server->id);
 }
 
@@ -133,8 +132,8 @@ static struct bytes do_op(void *state, struct bytes request)
 
 /* ---- Snapshots ---- */
 
-/* What a machine has said to a GET of each key when a snapshot was taken of it. They are known by
- * their place in memory: two snapshots may have the same bytes. */
+/* A machine's replies to a GET of each key at the time of a snapshot. The address identifies a
+ * snapshot, because two snapshots may have the same bytes. */
 static struct taken {
 	const void *bytes;
 	struct reply *replies;
@@ -175,8 +174,8 @@ static void judge_restored(struct replica *r, const struct taken *taken)
 
 		if (!same_reply(&request, &reply, &taken->replies[i]))
 			violates(SNAPSHOT_1,
-				"GET %s at server %d, restored from a snapshot: the answer is %s, and was %s",
-				"服务器 %2$d 从快照恢复后 GET %1$s：应答为 %3$s，而当时为 %4$s",
+				"GET %s at server %d: the reply is %s after the restore, but was %s when the snapshot was taken",
+				"服务器 %2$d 从快照恢复后 GET %1$s：应答为 %3$s，但创建快照时为 %4$s",
 				model_key(truth(r), i), r->server->id, reply_text(&request, &reply),
 				reply_text(&request, &taken->replies[i]));
 	}
@@ -203,7 +202,7 @@ static void restore(void *state, struct bytes bytes)
 		taken = taken->next;
 	if (!taken)
 		violates(SNAPSHOT_1,
-			"server %d restores its machine from something that is no snapshot",
+			"server %d restores its state machine from bytes that are not a snapshot",
 			"服务器 %d 用并非快照的内容恢复状态机", r->server->id);
 	if (r->kind == COUNTER)
 		memcpy(&r->sum, bytes.at, sizeof(r->sum));
@@ -213,7 +212,7 @@ static void restore(void *state, struct bytes bytes)
 		PART(r, "store_restore", store_restore(r->store, bytes); judge_restored(r, taken));
 }
 
-/* ---- Lives ---- */
+/* ---- Start and stop ---- */
 
 struct replica *replica_new(struct server *s, enum kind kind)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One server in one life, and the machine that its rsm has below it.
+ * A server from its start to its crash, with the state machine that its rsm replicates.
  */
 #ifndef STORE_REPLICA_H
 #define STORE_REPLICA_H
@@ -8,10 +8,9 @@
 #include "calls.h"
 
 enum kind {
-	COUNTER, /* the tester's own: it adds what a request says, an int, and answers with the sum
-		  */
-	STORE,   /* the student's */
-	GROUP,   /* the same, with shards */
+	COUNTER, /* the tester's own: it adds the request, an int, and returns the sum */
+	STORE,   /* the student's store */
+	GROUP,   /* the student's group, a store with shards */
 };
 
 struct replica {
@@ -22,22 +21,22 @@ struct replica {
 	struct group *group;
 	struct machine machine;
 	struct rsm *rsm;
-	int index; /* up to here Raft has handed on */
+	int index; /* the last index that Raft has delivered */
 
-	struct caller *submitting;     /* rsm_submit() runs for him */
-	const struct command *applied; /* rsm_apply() runs for this one, ... */
-	int done;                      /* and has had the machine do so much */
-	struct reply reply;            /* the last one */
+	struct caller *submitting;     /* the caller of the running rsm_submit() */
+	const struct command *applied; /* the command of the running rsm_apply() */
+	int done;                      /* how often that rsm_apply() has called do_op() */
+	struct reply reply;            /* the latest reply */
 };
 
-/* replica_new makes the student's store, or what the kind is, and the machine around it. */
+/* replica_new makes a state machine of this kind, and wraps it in a struct machine. */
 struct replica *replica_new(struct server *s, enum kind kind);
 void replica_free(struct replica *r);
 
-/* replica_do has the machine do what a caller wants (NULL: nobody), and judges the answer. */
+/* replica_do executes a request on the machine, and checks the result. `from` may be NULL. */
 struct bytes replica_do(struct replica *r, struct bytes request, struct caller *from);
 
-/* replica_note_snapshot: of this machine a snapshot was taken now, with these bytes. */
+/* replica_note_snapshot records that these bytes are a snapshot of the machine's current state. */
 void replica_note_snapshot(struct replica *r, const void *bytes);
 
 #endif

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The rules of a service that stands on Raft. A test ends at the moment at which one is broken:
- * that a history is not linearizable teaches nothing, but why it is not does.
+ * The rules of a service on Raft. A test stops at the moment when a rule is broken, because the
+ * rule tells a student more than "the history is not linearizable" does.
  */
 #ifndef STORE_RULES_H
 #define STORE_RULES_H
 
 #include "lab/tester/verdict.h"
 
-/* Each is an array of one, so that its name is its address. */
+/* Each rule is an array of one element, so that its name is its address. */
 extern const struct rule STORE_1[], STORE_2[], STORE_3[], CLERK_1[], CLERK_2[], CLERK_3[], LOCK_1[],
 	LOCK_2[], RSM_1[], RSM_2[], RSM_3[], RSM_4[], SNAPSHOT_1[], SNAPSHOT_2[], SHARD_1[],
 	SHARD_2[], CONTROLLER_1[];

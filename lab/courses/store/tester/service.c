@@ -15,9 +15,9 @@ int counted_by(int server)
 	return cluster->server[server].replica->sum;
 }
 
-/* ---- What an rsm is given ---- */
+/* ---- Given functions for an rsm ---- */
 
-/* label is what stands in the timeline's logs. */
+/* label sets the text of an entry in the timeline. */
 static void label(struct command *command, const struct caller *from)
 {
 	const struct request *request = from->request.at;
@@ -52,13 +52,13 @@ const struct snapshot *snapshot_of(int index, struct bytes bytes)
 	struct replica *r = running.server->replica;
 
 	if (running.server->cluster->is.most_log_bytes == 0)
-		violates(SNAPSHOT_2, "server %d makes a snapshot, and is to make none",
-			"服务器 %d 创建了快照，而它不应创建", running.server->id);
+		violates(SNAPSHOT_2, "server %d makes a snapshot, but most_log_bytes is 0",
+			"服务器 %d 创建了快照，但 most_log_bytes 为 0", running.server->id);
 	if (index != r->index)
 		violates(SNAPSHOT_1,
-			"server %d calls this the snapshot of entry %d, and has done those up to %d",
-			"服务器 %d 称之为第 %d 项的快照，而它已执行至第 %d 项", r->server->id,
-			index, r->index);
+			"server %d makes a snapshot for index %d, but has applied the entries up to index %d",
+			"服务器 %d 为索引 %d 创建快照，但它已应用到索引 %d", r->server->id, index,
+			r->index);
 	snapshot->index = index;
 	snapshot->bytes = keep(bytes).at;
 	snapshot->size = bytes.size;
@@ -66,8 +66,8 @@ const struct snapshot *snapshot_of(int index, struct bytes bytes)
 	return snapshot;
 }
 
-/* What an entry takes beside its command: the same on each machine, in a page too, since snapshots
- * are due by it. */
+/* The size of an entry without its command. It decides when a snapshot is due, so it must be the
+ * same on every platform and in the web page. */
 #define ENTRY_BYTES 16
 
 int persister_size(const struct server *s)
@@ -82,7 +82,7 @@ int persister_size(const struct server *s)
 
 int log_bytes(const struct raft *raft)
 {
-	(void)raft; /* that of the server that runs */
+	(void)raft; /* it belongs to the running server */
 	return persister_size(running.server);
 }
 
@@ -133,12 +133,12 @@ void answer(struct caller *caller, struct bytes result)
 	end(caller, true);
 	if (!caller->done_here)
 		violates(RSM_2,
-			"server %d answers a request with %s, and has not done it: another entry stands "
-			"at its place, or none yet",
-			"服务器 %d 以 %s 应答了一个请求，却尚未执行它：其位置上是另一项，或尚无日志项",
+			"server %d answers a request with %s, but has not executed it: its entry was "
+			"replaced, or is not applied yet",
+			"服务器 %d 以 %s 应答了一个请求，但没有执行它：它的日志条目已被取代，或者尚未应用",
 			caller->server->id, text(caller, result));
 	if (!is_outcome(caller, result))
-		violates(RSM_2, "server %d answers a request with %s, and %s came of it",
+		violates(RSM_2, "server %d answers a request with %s, but the result was %s",
 			"服务器 %d 以 %s 应答了一个请求，而其结果为 %s", caller->server->id,
 			text(caller, result), text(caller, caller->outcome));
 	if (!caller->client)
@@ -185,13 +185,13 @@ void call_arrives(void *call, bool lost)
 	server_leave(s);
 }
 
-/* ---- What Raft hands on ---- */
+/* ---- Entries and snapshots from Raft ---- */
 
-/* It is handed on within a function of raft's; the service gets it right after that. */
+/* Raft delivers this inside one of its functions. The service receives it right afterwards. */
 struct delivery {
 	struct server *server;
 	int index;
-	const struct command *command;   /* this one, ... */
+	const struct command *command;   /* either this ... */
 	const struct snapshot *snapshot; /* or this */
 };
 
@@ -204,7 +204,7 @@ static void give_command(struct replica *r, const struct delivery *d)
 	rsm_apply(r->rsm, d->index, (struct bytes){d->command->bytes, d->command->size});
 	if (r->done == 0 && d->command->from)
 		violates(RSM_1,
-			"server %d does not have its machine do what is committed at index %d",
+			"server %d does not execute the request that is committed at index %d",
 			"服务器 %d 没有让状态机执行索引 %d 处已提交的请求", r->server->id,
 			d->index);
 	server_leave(r->server);
@@ -248,7 +248,7 @@ static void take_snapshot(struct server *s, const struct snapshot *snapshot)
 	plan((struct delivery){s, snapshot->index, .snapshot = snapshot});
 }
 
-/* ---- Lives ---- */
+/* ---- Start and stop ---- */
 
 static void start_alone(struct server *s)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What stands on Raft at each server: the student's rsm with a machine below it, or in part 2 the
+ * The service on each server: the student's rsm with a state machine on Raft, or in part 2 the
  * student's store alone.
  */
 #ifndef STORE_SERVICE_H
@@ -14,10 +14,10 @@ extern const struct application counter_on_rsm;
 extern const struct application store_on_rsm;
 extern const struct application group_on_rsm;
 
-/* Returns: what the machine of a server has counted. */
+/* Returns: the sum in a server's counter. */
 int counted_by(int server);
 
-/* What is on a server's disk, in bytes: the log, and the snapshot (0: there is none). */
+/* The sizes of the log and of the snapshot on a server's disk, in bytes (0: no snapshot). */
 int persister_size(const struct server *s);
 int snapshot_bytes(const struct server *s);
 

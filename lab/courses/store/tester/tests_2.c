@@ -15,16 +15,16 @@
 
 /* ---- The store ---- */
 
-static const struct request put_request = {.op = PUT}; /* of a reply only the error counts */
+static const struct request put_request = {.op = PUT}; /* for reply_text() of an error */
 
-/* expect ends the test if a client's last wish has come to something else. */
+/* expect fails the test if a client's last request had a different result. */
 static void expect(enum error want, const struct client *client)
 {
 	const struct request *request = &client->request;
 	const struct reply wanted = {.error = want};
 
 	if (client->reply.error != want)
-		fail("%s %s with version %d: %s was expected, and %s came",
+		fail("%s %s with version %d: expected %s, got %s",
 			"%s %s，版本为 %d：应为 %s，实为 %s", request->op == GET ? "GET" : "PUT",
 			request->key, request->version, reply_text(&put_request, &wanted),
 			reply_text(&put_request, &client->reply));
@@ -41,7 +41,7 @@ static void reliable_put(void)
 {
 	struct client *client = client_new(cluster);
 
-	story("A key is made, changed, and read", "创建、修改并读取一个键");
+	story("A key is created, changed, and read", "创建、修改并读取一个键");
 	client_get(client, "k");
 	expect(NO_KEY, client);
 	put(client, "k", "1", 1, NO_KEY);
@@ -52,7 +52,7 @@ static void reliable_put(void)
 	client_get(client, "k");
 	expect(OK, client);
 	if (strcmp(client->reply.value, "2") != 0 || client->reply.version != 2)
-		fail("GET gives \"%s\" with version %d, and \"2\" with version 2 was written",
+		fail("GET returns \"%s\" with version %d, but \"2\" with version 2 was written",
 			"GET 得到 \"%s\"（版本 %d），而写入的是 \"2\"（版本 2）",
 			client->reply.value, client->reply.version);
 }
@@ -93,7 +93,7 @@ static void run_race(int n, long time)
 
 static void concurrent_put(void)
 {
-	story("Ten clients change one key: its version tells how many have done it",
+	story("Ten clients change one key: its version counts the successful PUTs",
 		"十个客户端修改同一个键：其版本就是成功的次数");
 	run_race(10, SECOND);
 
@@ -101,14 +101,14 @@ static void concurrent_put(void)
 
 	client_get(last, "k");
 	if (last->reply.version != won)
-		fail("%d PUTs were OK, and the version is %d", "%d 次 PUT 成功，而版本为 %d", won,
-			last->reply.version);
+		fail("%d PUTs returned OK, but the version is %d", "%d 次 PUT 成功，而版本为 %d",
+			won, last->reply.version);
 }
 
 #define MANY_CLIENTS 100000
 #define MOST_BYTES_EACH 200
 
-/* What a server keeps for each client that has ever asked is never freed. */
+/* A server must keep nothing for each client, because it could never free that memory. */
 static void many_clients(void)
 {
 	struct client *client = client_new(cluster);
@@ -126,7 +126,7 @@ static void many_clients(void)
 		store_do(s->replica->store, &request, &reply);
 		server_leave(s);
 		if (reply.error != OK)
-			fail("PUT k with version %d: %s was expected, and %s came",
+			fail("PUT k with version %d: expected %s, got %s",
 				"PUT k，版本为 %d：应为 %s，实为 %s", i, "OK",
 				reply_text(&request, &reply));
 	}
@@ -141,7 +141,7 @@ static void unreliable_net(void)
 	struct client *client = client_new(cluster);
 	int version = 0;
 
-	story("One client writes a hundred times; calls and answers are lost",
+	story("One client writes a hundred times; calls and replies are lost",
 		"一个客户端写一百次；调用和应答会丢失");
 	for (int i = 1; i <= 100; i++) {
 		char value[VALUE_ROOM];
@@ -151,13 +151,13 @@ static void unreliable_net(void)
 		if (client->reply.error != MAYBE)
 			expect(OK, client);
 		if (strcmp(client_get(client, "k")->value, value) != 0)
-			fail("GET gives \"%s\", and \"%s\" was written last",
+			fail("GET returns \"%s\", but \"%s\" was written last",
 				"GET 得到 \"%s\"，而最后写入的是 \"%s\"", client->reply.value,
 				value);
 	}
 	if (history_maybes() == 0)
-		fail("answers were lost, and no client has heard MAYBE",
-			"应答丢失过，却没有客户端听到 MAYBE");
+		fail("replies were lost, but no client received MAYBE",
+			"应答丢失过，却没有客户端收到 MAYBE");
 	history_judge();
 }
 
@@ -165,7 +165,7 @@ static void unreliable_net(void)
 
 static struct client *holder;
 static long lock_until;
-static int entered, returning; /* so often somebody got it; so many are giving it back */
+static int entered, returning; /* acquisitions so far; releases in progress */
 
 static void give_back(void *what)
 {
@@ -189,10 +189,10 @@ static void take(void *what)
 void lock_acquired(struct client *client)
 {
 	if (!client->wants_lock)
-		violates(LOCK_1, "client %d is told that it has the lock, and has not asked for it",
+		violates(LOCK_1, "client %d is told that it has the lock, but did not ask for it",
 			"客户端 %d 被告知得到了锁，而它并未请求", client->id);
 	if (holder)
-		violates(LOCK_1, "client %d gets the lock, and client %d has it",
+		violates(LOCK_1, "client %d gets the lock while client %d still holds it",
 			"客户端 %d 得到了锁，而锁仍在客户端 %d 手中", client->id, holder->id);
 	holder = client;
 	client->wants_lock = false;
@@ -223,16 +223,18 @@ static void share_lock(int n)
 	for (int i = 0; i < n; i++) {
 		served += client[i]->has_had_lock;
 		if (client[i]->wants_lock && !holder)
-			violates(LOCK_2, "client %d waits for the lock, and nobody has it any more",
+			violates(LOCK_2, "client %d waits for the lock, but nobody holds it",
 				"客户端 %d 在等待锁，而锁早已无人持有", client[i]->id);
 	}
 	if (served < (n + 1) / 2 || entered < 10)
-		violates(LOCK_2, "in five seconds the lock was taken %d times, by %d of %d clients",
-			"五秒内锁被得到 %d 次，得到它的客户端有 %d 个（共 %d 个）", entered, served,
-			n);
+		violates(LOCK_2,
+			"in five seconds the lock was acquired only %d times, by %d of %d clients",
+			"五秒内只成功加锁 %d 次，得到过锁的客户端有 %d 个（共 %d 个）", entered,
+			served, n);
 	if (returning > 0)
-		violates(LOCK_2, "%d clients have given the lock back, and are never told so",
-			"%d 个客户端归还了锁，却始终没有得到确认", returning);
+		violates(LOCK_2,
+			"%d clients released the lock, but lock_released() was never called",
+			"%d 个客户端释放了锁，但 lock_released() 始终没有被调用", returning);
 }
 
 static void one_client(void)
@@ -254,17 +256,17 @@ const struct test tests_2[] = {
 		.run = concurrent_put},
 	{"TestMemPutManyClientsReliable", {"memory for many clients", "大量客户端的内存占用"},
 		ALONE(), .run = many_clients},
-	{"TestUnreliableNet", {"one client, lost calls and answers", "一个客户端，调用与应答丢失"},
+	{"TestUnreliableNet", {"one client, lost calls and replies", "一个客户端，调用与应答丢失"},
 		ALONE(.unreliable = true), .run = unreliable_net},
 	{"TestOneClientReliable", {"a lock, one client", "锁，一个客户端"}, ALONE(),
 		.run = one_client},
 	{"TestManyClientsReliable", {"a lock, ten clients", "锁，十个客户端"}, ALONE(),
 		.run = ten_clients},
 	{"TestOneClientUnreliable",
-		{"a lock, one client, lost answers", "锁，一个客户端，应答丢失"},
+		{"a lock, one client, lost replies", "锁，一个客户端，应答丢失"},
 		ALONE(.unreliable = true), .run = one_client},
 	{"TestManyClientsUnreliable",
-		{"a lock, ten clients, lost answers", "锁，十个客户端，应答丢失"},
+		{"a lock, ten clients, lost replies", "锁，十个客户端，应答丢失"},
 		ALONE(.unreliable = true), .run = ten_clients},
 	{0},
 };

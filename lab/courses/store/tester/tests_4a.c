@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Part 4A: a replicated state machine. Below it is a counter, which the tests ask themselves.
+ * Part 4A: a replicated state machine. The machine is a counter, and the tests call it directly.
  */
 #include "rules.h"
 #include "service.h"
 
 #include "raft/memory.h"
 
-/* ---- Asking ---- */
+/* ---- Requests ---- */
 
 static struct caller *add(int server, int more)
 {
@@ -21,7 +21,7 @@ static int result(const struct caller *caller)
 
 #define SOON SECOND
 
-/* wait_for lets time go by until nobody of these waits. Returns: how many do still. */
+/* wait_for advances time until none of these callers waits. Returns: how many still wait. */
 static int wait_for(struct caller *const callers[], int n, long time)
 {
 	long until = clock_now() + time;
@@ -37,7 +37,7 @@ static int wait_for(struct caller *const callers[], int n, long time)
 	}
 }
 
-/* count_one has the cluster count one more, whoever leads. Returns: the sum. */
+/* count_one increments the counter through the current leader. Returns: the sum. */
 static int count_one(void)
 {
 	long until = clock_now() + 10 * SECOND;
@@ -51,19 +51,20 @@ static int count_one(void)
 			caller = add(id, 1);
 			if (wait_for(&caller, 1, 2 * SECOND) > 0)
 				violates(RSM_4,
-					"who has asked server %d has no answer after two seconds, and a majority "
-					"is there",
-					"服务器 %d 的调用者两秒后仍没有应答，而多数派是存在的", id);
+					"a caller of server %d has no answer after two seconds, "
+					"although a majority is connected",
+					"服务器 %d 的调用者两秒后仍没有应答，尽管过半数的服务器是连通的",
+					id);
 			if (caller->end == ANSWERED)
 				return result(caller);
 		}
 		pass_time(50 * MS);
 	}
-	violates(RSM_4, "for ten seconds nobody has counted one more",
+	violates(RSM_4, "no server completed an increment within ten seconds",
 		"十秒内没有服务器完成一次计数");
 }
 
-/* check_all: what was counted comes to all servers that are up. */
+/* check_all checks that all servers reach this sum. */
 static void check_all(int sum)
 {
 	long until = clock_now() + 5 * SECOND;
@@ -72,10 +73,10 @@ static void check_all(int sum)
 		while (counted_by(id) != sum && clock_now() < until)
 			pass_time(10 * MS);
 		if (counted_by(id) != sum)
-			violates(RSM_1, "server %d has counted %d, and all together %d",
+			violates(RSM_1, "server %d has counted to %d, but the sum should be %d",
 				"服务器 %d 计到 %d，而总数为 %d", id, counted_by(id), sum);
 	}
-	story("All have counted %d", "所有服务器都计到 %d", sum);
+	story("All servers have counted to %d", "所有服务器都计到 %d", sum);
 }
 
 /* ---- The tests ---- */
@@ -97,17 +98,18 @@ static void concurrent(void)
 	struct caller *callers[50];
 	int leader = check_one_leader();
 
-	story("Fifty ask at once", "五十个请求同时到来");
+	story("Fifty requests arrive at once", "五十个请求同时到来");
 	for (int i = 0; i < 50; i++)
 		callers[i] = add(leader, 1);
 	if (wait_for(callers, 50, 10 * SECOND) > 0)
 		violates(RSM_4,
-			"of 50 who have asked the leader some have no answer after ten seconds",
-			"向 leader 提出的 50 个请求中，有的十秒后仍没有应答");
+			"some of the 50 requests to the leader have no answer after ten seconds",
+			"向领导者提出的 50 个请求中，有的十秒后仍没有应答");
 	for (int i = 0; i < 50; i++)
 		if (callers[i]->end != ANSWERED)
-			violates(RSM_2, "server %d leads all the time, and refuses a request",
-				"服务器 %d 一直是 leader，却拒绝了请求", leader);
+			violates(RSM_2,
+				"server %d is the leader all the time, but refuses a request",
+				"服务器 %d 一直是领导者，却拒绝了请求", leader);
 	check_all(50);
 }
 
@@ -119,41 +121,41 @@ static void leader_failure(void)
 	story("Server %d is cut off", "服务器 %d 被隔离", leader);
 	cluster_disconnect(leader);
 	if (count_one() != sum + 1)
-		violates(RSM_1, "a new leader has not counted what the old one has",
-			"新 leader 没有计入旧 leader 已计的数");
+		violates(RSM_1, "the new leader's sum does not continue from the old leader's",
+			"新领导者的总数没有接上旧领导者的总数");
 	cluster_connect(leader);
 	check_all(count_one());
 }
 
-/* Requests that reach a leader in a minority stand in a log that is cut later. */
+/* A leader in a minority appends requests to its log, but they are overwritten later. */
 static void leader_partition(void)
 {
 	struct caller *callers[100];
 	int leader, sum = count_one();
 
 	leader = check_one_leader();
-	story("Server %d is cut off, and a hundred ask it", "服务器 %d 被隔离，一百个请求到来",
-		leader);
+	story("Server %d is cut off, and receives a hundred requests",
+		"服务器 %d 被隔离，一百个请求到来", leader);
 	cluster_disconnect(leader);
 	for (int i = 0; i < 100; i++)
 		callers[i] = add(leader, 1);
 	pass_time(SECOND);
 	for (int i = 0; i < 100; i++)
 		if (callers[i]->end == ANSWERED)
-			violates(RSM_2, "server %d answers, and reaches no majority",
-				"服务器 %d 作了应答，却联系不到多数派", leader);
+			violates(RSM_2, "server %d answers a request, but cannot reach a majority",
+				"服务器 %d 作了应答，却联系不到过半数的服务器", leader);
 	for (int i = 0; i < 5; i++)
 		sum = count_one();
 	cluster_connect(leader);
 	if (wait_for(callers, 100, SOON) > 0)
 		violates(RSM_3,
-			"server %d is back for a second, and some who have asked it still wait",
+			"server %d reconnected a second ago, but some of its callers still wait",
 			"服务器 %d 已恢复一秒，仍有调用者在等待", leader);
 	for (int i = 0; i < 100; i++)
 		if (callers[i]->end == ANSWERED)
 			violates(RSM_3,
-				"server %d answers a request that another leader's log has removed",
-				"服务器 %d 应答了一个已被其他 leader 的日志删除的请求", leader);
+				"server %d answers a request whose entry another leader has overwritten",
+				"服务器 %d 应答了一个请求，但其日志条目已被其他领导者覆盖", leader);
 	check_all(sum);
 }
 
@@ -166,13 +168,13 @@ static void restart_replay(void)
 	story("All servers restart", "所有服务器重启");
 	cluster_restart_all();
 	if (count_one() != sum + 1)
-		violates(RSM_1, "after a restart the machines have not done what is in the log",
-			"重启后状态机没有执行日志中的请求");
+		violates(RSM_1, "after a restart the state machines have not replayed the log",
+			"重启后状态机没有重放日志");
 	check_all(sum + 1);
 }
 
-/* Those who wait when a server dies hear nothing; those who ask its next life must not be taken for
- * them. */
+/* Callers that wait during a crash get no answer. The restarted server must not confuse new callers
+ * with them. */
 static void restart_submit(void)
 {
 	struct caller *callers[20];
@@ -191,14 +193,14 @@ static void restart_submit(void)
 		for (int i = 0; i < 20; i++)
 			callers[i] = add(leader, 1);
 		if (wait_for(callers, 20, 10 * SECOND) > 0)
-			violates(RSM_4, "after a restart some who ask have no answer",
+			violates(RSM_4, "after a restart some requests get no answer",
 				"重启后有的请求没有应答");
 	}
 	check_all(count_one());
 }
 
-/* One server after the other leads, takes requests, and is cut off before others have them: at the
- * same place of the log then stand others. */
+/* Each leader in turn accepts requests, and is cut off before it replicates them. Other requests
+ * then get the same indexes. */
 static void leaders_change(void)
 {
 	struct caller *callers[10 * 4];
@@ -213,11 +215,11 @@ static void leaders_change(void)
 		if (round % 2)
 			count_one();
 		else
-			check_one_leader(); /* and nothing else takes their place in the log */
+			check_one_leader(); /* no new entries replace them */
 		cluster_connect(leader);
 		if (wait_for(callers, n, SOON) > 0)
 			violates(RSM_3,
-				"server %d is back for a second, and some who have asked it still wait",
+				"server %d reconnected a second ago, but some of its callers still wait",
 				"服务器 %d 已恢复一秒，仍有调用者在等待", leader);
 	}
 	check_all(count_one());
@@ -226,18 +228,19 @@ static void leaders_change(void)
 #define COUNTERS() SERVERS(3, .saves = true, .application = &counter_on_rsm)
 
 const struct test tests_4a[] = {
-	{"TestBasic4A", {"ten increments reach all", "十次增加到达所有服务器"}, COUNTERS(),
+	{"TestBasic4A", {"ten increments reach all servers", "十次增加到达所有服务器"}, COUNTERS(),
 		.run = basic},
-	{"TestConcurrent4A", {"fifty at once", "五十个同时到来"}, COUNTERS(), .run = concurrent},
-	{"TestLeaderFailure4A", {"the leader is cut off", "leader 被隔离"}, COUNTERS(),
+	{"TestConcurrent4A", {"fifty requests at once", "五十个并发请求"}, COUNTERS(),
+		.run = concurrent},
+	{"TestLeaderFailure4A", {"the leader is cut off", "领导者被隔离"}, COUNTERS(),
 		.run = leader_failure},
-	{"TestLeaderPartition4A", {"a leader without a majority", "没有多数派的 leader"},
-		COUNTERS(), .run = leader_partition},
-	{"TestRestartReplay4A", {"all restart, and go on", "全部重启后继续"}, COUNTERS(),
+	{"TestLeaderPartition4A", {"a leader without a majority", "没有多数派的领导者"}, COUNTERS(),
+		.run = leader_partition},
+	{"TestRestartReplay4A", {"all servers restart and continue", "全部重启后继续"}, COUNTERS(),
 		.run = restart_replay},
-	{"TestRestartSubmit4A", {"restarts with requests on their way", "请求途中重启"}, COUNTERS(),
+	{"TestRestartSubmit4A", {"restarts with requests in progress", "请求途中重启"}, COUNTERS(),
 		.run = restart_submit},
-	{"TestLeadersChange4A", {"one place, many requests", "同一位置，多个请求"}, COUNTERS(),
+	{"TestLeadersChange4A", {"many requests for one index", "同一索引，多个请求"}, COUNTERS(),
 		.run = leaders_change},
 	{0},
 };

@@ -10,16 +10,16 @@
 #include <stdio.h>
 #include <string.h>
 
-/* ---- Many clients, and what befalls their servers ---- */
+/* ---- Many clients, and faults of their servers ---- */
 
 #define ROUNDS 3
 #define ROUND SECOND
 
-/* What befalls the servers, and the clients meanwhile. */
+/* The clients and the faults of a test. */
 static struct trial {
-	int clients, keys; /* keys: so many, chosen by chance */
+	int clients, keys; /* each request picks one of the keys at random */
 	bool crashes;      /* all servers restart after each round */
-	bool partitions;   /* they are divided anew again and again */
+	bool partitions;   /* the network splits again and again */
 } trial;
 
 static struct load load;
@@ -45,7 +45,7 @@ static void judge_size(void)
 
 		if (cluster->is.most_log_bytes > 0 && persister_size(s) > MOST_LOG)
 			violates(SNAPSHOT_2,
-				"the log of server %d takes %d bytes, and snapshots are due from %d on",
+				"the log of server %d has %d bytes, but a snapshot is due at %d bytes",
 				"服务器 %d 的日志占 %d 字节，而达到 %d 字节就应创建快照", id,
 				persister_size(s), cluster->is.most_log_bytes);
 	}
@@ -72,14 +72,14 @@ static void run_trial(void)
 		load_wait(&load);
 		judge_size();
 	}
-	story("%d wishes were fulfilled", "完成了 %d 个请求", load.done);
+	story("%d requests were completed", "完成了 %d 个请求", load.done);
 	if (load.done < 3 * trial.clients)
-		violates(CLERK_3, "%d clients have had %d answers in %d rounds",
-			"%d 个客户端共得到 %d 个应答（%d 轮）", trial.clients, load.done, ROUNDS);
+		violates(CLERK_3, "%d clients got only %d replies in %d rounds",
+			"%d 个客户端只得到 %d 个应答（%d 轮）", trial.clients, load.done, ROUNDS);
 	history_judge();
 }
 
-/* ---- Single ones ---- */
+/* ---- Other tests ---- */
 
 #define PUTS 1000
 #define MS_EACH 33
@@ -125,22 +125,21 @@ static void one_partition(void)
 	client_ask(reader, &look);
 	pass_time(SECOND);
 	if (!inside->waits || !reader->waits)
-		violates(RSM_2, "a client has an answer, and reaches only two of five servers",
+		violates(RSM_2, "a client got a reply, but can reach only two of five servers",
 			"客户端得到了应答，而它只能联系到五个服务器中的两个");
 	client_put(outside, "1", "15", 2);
-	story("The network is whole again", "网络恢复");
+	story("The partition ends", "网络恢复");
 	cluster_divide(cluster, (int[MOST_SERVERS + 1]){0});
 	for (int id = 1; id <= cluster->count; id++)
 		inside->reaches[id] = reader->reaches[id] = true;
 	pass_time(4 * SECOND);
 	if (inside->waits || reader->waits)
-		violates(CLERK_3,
-			"the network is whole again for four seconds, and a client still waits",
+		violates(CLERK_3, "the partition ended four seconds ago, but a client still waits",
 			"网络恢复四秒后仍有客户端在等待");
 	history_judge();
 }
 
-/* One server misses so much that the others have forgotten it, and is needed then. */
+/* One server misses entries that the others compact. Then it is needed for a majority. */
 static void snapshot_rpc(void)
 {
 	struct client *client = client_new(cluster);
@@ -157,13 +156,13 @@ static void snapshot_rpc(void)
 	cluster_connect(away);
 	pass_time(SECOND);
 	cluster_disconnect(after(away, 1));
-	story("Server %d has missed 50 PUTs, and is needed now",
-		"服务器 %d 错过了 50 次 PUT，现在必不可少", away);
+	story("Server %d has missed 50 PUTs, and is now needed for a majority",
+		"服务器 %d 错过了 50 次 PUT，现在要有它才能过半数", away);
 	client_put(client, "k0", "w", 1);
 	for (int i = 0; i < 50; i++) {
 		snprintf(key, sizeof(key), "k%d", i);
 		if (client_get(client, key)->error != OK)
-			violates(SNAPSHOT_1, "%s is gone", "%s 丢失了", key);
+			violates(SNAPSHOT_1, "key %s is lost", "键 %s 丢失了", key);
 	}
 	cluster_connect(after(away, 1));
 	history_judge();
@@ -184,7 +183,7 @@ static void snapshot_size(void)
 
 		if (size == 0 || size > MOST_SNAPSHOT)
 			violates(SNAPSHOT_2,
-				"one key was written 400 times, and the snapshot of server %d takes %d bytes",
+				"one key was written 400 times, and the snapshot of server %d has %d bytes",
 				"一个键写了 400 次，而服务器 %d 的快照占 %d 字节", id, size);
 	}
 }

@@ -34,8 +34,8 @@ static void write_keys(void)
 		snprintf(value, sizeof(value), "%d, and what else belongs to it",
 			100 * i + versions[i]);
 		if (client_put(user, key(i), value, versions[i]++)->error == WRONG_VERSION)
-			violates(SHARD_1, "key %s has lost what was written to it",
-				"键 %s 丢失了写入的内容", key(i));
+			violates(SHARD_1, "key %s has lost a write", "键 %s 丢失了写入的内容",
+				key(i));
 	}
 }
 
@@ -43,7 +43,7 @@ static void read_keys(void)
 {
 	for (int i = 0; i < KEYS; i++)
 		if (client_get(user, key(i))->version != versions[i])
-			violates(SHARD_1, "key %s was written %d times, and has version %d",
+			violates(SHARD_1, "key %s was written %d times, but has version %d",
 				"键 %s 写入了 %d 次，而版本为 %d", key(i), versions[i],
 				user->reply.version);
 }
@@ -99,7 +99,8 @@ static void init_query(void)
 	begin(1);
 	now = config_now();
 	if (now.num != 1 || now.group[SHARDS - 1] != 1)
-		violates(CONTROLLER_1, "configuration 1 was to be posted, and %d is there",
+		violates(CONTROLLER_1,
+			"configuration 1 should be posted, but the current one is %d",
 			"应发布配置 1，而现在是配置 %d", now.num);
 }
 
@@ -113,14 +114,14 @@ static void static_one_group(void)
 	read_keys();
 	cluster = group[1];
 	leader = check_one_leader();
-	story("Server %d, which leads, stops", "leader 服务器 %d 停止", leader);
+	story("The leader, server %d, stops", "领导者（服务器 %d）停止", leader);
 	server_crash(&cluster->server[leader]);
 	cluster = configurations;
 	write_keys();
 	read_keys();
 }
 
-/* Group 2 has no shard yet: a clerk that does not know better must hear so. */
+/* Group 2 has no shard yet, so it must reply WRONG_GROUP. */
 static void ask_wrong_group(void)
 {
 	struct client *client = client_new(group[2]);
@@ -146,7 +147,7 @@ static void join_basic(void)
 	group_stop(1);
 	found = reached();
 	if (found == 0 || found == KEYS)
-		violates(SHARD_1, "one of two groups is down, and %d of %d keys are there",
+		violates(SHARD_1, "one of two groups is down, and %d of %d keys are available",
 			"两个组中有一个停止，而 %2$d 个键中有 %1$d 个可用", found, KEYS);
 	group_restart(1);
 	read_keys();
@@ -177,7 +178,7 @@ static void delete_basic(void)
 	after = all_snapshots();
 	if (after > before + before / 3)
 		violates(SHARD_1,
-			"what has moved to group 2 is still in group 1: snapshots have grown from %d bytes to %d",
+			"group 1 still has the shards that moved to group 2: snapshots have grown from %d bytes to %d",
 			"已迁移到组 2 的内容仍在组 1 中：快照从 %d 字节增长到 %d 字节", before,
 			after);
 }
@@ -248,7 +249,7 @@ static void progress_shutdown(void)
 	found = reached();
 	if (found < served)
 		violates(SHARD_2,
-			"the groups that live serve %d keys, and %d are reached within two seconds",
+			"the running groups serve %d keys, but only %d can be read within two seconds",
 			"存活的组服务 %d 个键，而两秒内只能访问到 %d 个", served, found);
 }
 
@@ -282,14 +283,15 @@ static void progress_join(void)
 		gets++;
 	}
 	if (gets < 100)
-		violates(SHARD_2, "a shard does not move, and was read %d times in four seconds",
+		violates(SHARD_2,
+			"a shard that does not move was read only %d times in four seconds",
 			"分片没有迁移，而四秒内只读取了 %d 次", gets);
 	group_restart(3);
 	controller_wait(controller);
 	read_keys();
 }
 
-/* ---- Clients that go on meanwhile ---- */
+/* ---- Clients that run during changes ---- */
 
 static struct load load;
 
@@ -306,12 +308,12 @@ static void clients_end(void)
 	load_end(&load);
 	load_wait(&load);
 	if (load.done < 5 * load.clients)
-		violates(SHARD_2, "%d clients have had %d answers", "%d 个客户端共得到 %d 个应答",
+		violates(SHARD_2, "%d clients got only %d replies", "%d 个客户端只得到 %d 个应答",
 			load.clients, load.done);
 	history_judge();
 }
 
-/* toggle has a group join, or leave. */
+/* toggled returns the next configuration, in which group g joins or leaves. */
 static struct config toggled(struct config config, int g)
 {
 	bool alone = true;
@@ -323,8 +325,8 @@ static struct config toggled(struct config config, int g)
 	return alone ? config_with(config, g % 3 + 1) : config_without(config, g);
 }
 
-/* One of the first n groups comes or goes. It is drawn before others have their turn: compilers
- * differ in which argument of a call comes first. */
+/* A random one of the first n groups joins or leaves. The number is drawn in a separate statement,
+ * because compilers evaluate arguments in different orders. */
 static struct config with_chance(int n)
 {
 	int g = 1 + any(n);
@@ -363,7 +365,7 @@ static void join_leave_down(void)
 
 	begin(2);
 	write_keys();
-	story("Group 2 is to join, and is down", "组 2 应加入，但它已停止");
+	story("Group 2 should join, but is down", "组 2 应加入，但它已停止");
 	group_stop(2);
 	controller = controller_new();
 	controller_wait(controller);
@@ -376,7 +378,7 @@ static void join_leave_down(void)
 	pass_time(3 * SECOND);
 	if (controller->waits)
 		violates(CONTROLLER_1,
-			"the group is back for three seconds, and the change is not done",
+			"the group restarted three seconds ago, but the change is not finished",
 			"该组已恢复三秒，变更仍未完成");
 	read_keys();
 	leave(2);
@@ -408,7 +410,7 @@ static void recover(bool returns)
 		next = controller_new();
 		controller_wait(next);
 		if (returns) {
-			story("The old one is back", "旧控制器恢复");
+			story("The old controller reconnects", "旧控制器恢复");
 			client_cut(old, false);
 		}
 		if (user) {
@@ -416,7 +418,8 @@ static void recover(bool returns)
 			read_keys();
 		}
 		if (config_now().num < num)
-			violates(CONTROLLER_1, "configuration %d was posted, and %d is there",
+			violates(CONTROLLER_1,
+				"configuration %d was posted, but the current one is %d",
 				"已发布配置 %d，而现在是配置 %d", num, config_now().num);
 		change_to(toggled(config_now(), 2 + (i + 1) % 3));
 	}
@@ -475,7 +478,8 @@ static void concurrent_controllers(void)
 		controller_wait(controllers[i]);
 	last = config_now().num;
 	if (last < first + 3)
-		violates(CONTROLLER_1, "four controllers that go on and on have made %d changes",
+		violates(CONTROLLER_1,
+			"four controllers kept trying, but completed only %d changes",
 			"四个控制器不停地变更，却只完成了 %d 次", last - first);
 	read_keys();
 	change_to(toggled(config_now(), 1));
@@ -487,11 +491,12 @@ static void concurrent_controllers(void)
 #define SHARDED(...) SERVERS(1, .application = &store_alone, .without_raft = true, __VA_ARGS__)
 
 const struct test tests_5a[] = {
-	{"TestInitQuery5A", {"a configuration is kept", "保存配置"}, SHARDED(), .run = init_query},
-	{"TestStaticOneShardGroup5A", {"one group, its leader stops", "一个组，其 leader 停止"},
+	{"TestInitQuery5A", {"a configuration is stored", "保存配置"}, SHARDED(),
+		.run = init_query},
+	{"TestStaticOneShardGroup5A", {"one group, its leader stops", "一个组，其领导者停止"},
 		SHARDED(), .run = static_one_group},
 	{"TestJoinBasic5A", {"a group joins", "一个组加入"}, SHARDED(), .run = join_basic},
-	{"TestDeleteBasic5A", {"what has moved is deleted", "删除已迁移的内容"}, SHARDED(),
+	{"TestDeleteBasic5A", {"moved shards are deleted", "删除已迁移的分片"}, SHARDED(),
 		.run = delete_basic},
 	{"TestJoinLeaveBasic5A", {"groups join and leave", "组加入和离开"}, SHARDED(),
 		.run = join_leave_basic},
