@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Part 2B: the student's application (raft/extra/app.c) in simulated clusters, whose judge knows what
- * Raft promises, and whose clients what they wrote. The names are those of TinyKV's tests that have
- * many clients, and the same trouble.
+ * Part 2B: the student's application (raft/extra/app.c) in simulated clusters. The judge checks
+ * Raft's promises, and the clients check their writes. The tests are named after TinyKV's tests
+ * with many clients and the same faults.
  */
 #include "lab/labkit/call.h"
 #include "lab/labkit/labkit.h"
@@ -16,15 +16,15 @@
 
 /* --- power ---------------------------------------------------------------------------------- */
 
-enum { POWER_CUTS = 4 }; /* in a thousand moments */
+enum { POWER_CUTS = 4 }; /* per thousand moments */
 
 static struct {
 	struct dice dice;
 	bool may_fail;
-	raft_id fallen; /* the node that has none */
+	raft_id fallen; /* the node whose power has failed */
 } power;
 
-/* The power may fail before anything that an application does: nothing after it takes place. */
+/* The power may fail before any action of an application. It then does nothing more. */
 static void moment(const struct sim_node *n)
 {
 	if (!power.may_fail || !dice_chance(&power.dice, POWER_CUTS))
@@ -118,7 +118,7 @@ static void handle_ready(struct sim *sim, struct sim_node *n)
 
 /* --- what happens to it ----------------------------------------------------------------------- */
 
-/* restart: the power is back. What was not safe on the disk is gone. */
+/* restart restores the power. All writes that were not synced are lost. */
 static void restart(struct sim *sim, uint64_t at)
 {
 	raft_id id = power.fallen;
@@ -138,16 +138,16 @@ static int reads_answered(const struct sim *sim)
 	return n;
 }
 
-/* rule is what was broken, as it should be. */
+/* rule returns the text of the property that was broken. */
 static const char *rule(enum sim_property p)
 {
 	if (p == SIM_PANIC || p == SIM_HANG)
-		return SAY("each node goes on", "每个节点都继续运行");
+		return SAY("each node keeps running", "每个节点都继续运行");
 	return lab_say("%s", sim_property_text(p, lab_chinese()));
 }
 
-/* live is the life of one cluster, up to its end or the first thing that goes wrong. Returns: how
- * many reads were answered. */
+/* live runs one cluster until its end or its first failure.
+ * Returns: how many reads were answered. */
 static int live(const struct sim_options *o, const struct sim_weather *w)
 {
 	struct sim *sim = sim_new(o);
@@ -177,8 +177,8 @@ static void clusters(unsigned voters, const struct sim_weather *w, const char *a
 	int reads = 0;
 
 	lab_about(about);
-	lab_think(SAY("What has to be done before what, if the power may fail in between?",
-		"如果中间随时可能断电，什么必须先于什么完成？"));
+	lab_think(SAY("The power may fail between any two steps. Which must be first?",
+		"任何两步之间都可能断电。哪一步必须先做？"));
 	lab_call_ignore();
 	sim_node_application = handle_ready;
 	o.voters = voters;
@@ -187,7 +187,7 @@ static void clusters(unsigned voters, const struct sim_weather *w, const char *a
 	for (o.seed = 1; o.seed <= 12; o.seed++)
 		reads += live(&o, w);
 	LAB_EXPECT(reads > 0, SAY("clients get answers to reads", "客户端的读取得到回答"),
-		SAY("not one read was answered", "没有一次读取得到回答"));
+		SAY("no read was answered", "没有一次读取得到回答"));
 }
 
 /* CLUSTERS is a test; the rest are fields of struct sim_weather. */
@@ -203,25 +203,25 @@ static void clusters(unsigned voters, const struct sim_weather *w, const char *a
 		clusters(voters, &weather, SAY(en, zh));                                           \
 	}
 
-CLUSTERS(TestConcurrent2B, 5, "Clients write and read in a cluster of five; nothing is wrong.",
+CLUSTERS(TestConcurrent2B, 5, "Clients write and read in a cluster of five, without faults.",
 	"客户端在五个节点的集群里读写；一切正常。")
-CLUSTERS(TestUnreliable2B, 5, "Clients write and read while messages are lost, late and doubled.",
+CLUSTERS(TestUnreliable2B, 5,
+	"Clients write and read while messages are lost, delayed and duplicated.",
 	"客户端读写，同时消息会丢失、迟到、重复。", .lose = 100, .duplicate = 50, .slow = 50)
 CLUSTERS(TestManyPartitionsManyClients2B, 5,
-	"Clients write and read while the cluster falls apart again and again.",
-	"客户端读写，同时集群反复分裂。", .split_every = 40)
+	"Clients write and read while the network splits again and again.",
+	"客户端读写，同时网络反复分区。", .split_every = 40)
 CLUSTERS(TestPersistConcurrent2B, 5,
-	"Clients write and read while nodes crash, also in the middle of their work, and start again with what is on their disks.",
+	"Clients write and read while nodes crash, also in the middle of their work, and restart from their disks.",
 	"客户端读写，同时节点会崩溃，哪怕工作只做到一半，然后从磁盘上的内容重新启动。",
 	.crash_every = 15, .promise_crash = 20)
 CLUSTERS(TestPersistPartitionUnreliable2B, 3,
-	"Nodes crash, the cluster falls apart, messages are lost.",
-	"节点崩溃，集群分裂，消息丢失。", .crash_every = 20, .promise_crash = 20, .split_every = 40,
-	.lose = 50)
+	"Nodes crash, the network splits, and messages are lost.", "节点崩溃，网络分区，消息丢失。",
+	.crash_every = 20, .promise_crash = 20, .split_every = 40, .lose = 50)
 CLUSTERS(TestSnapshotRecover2B, 3,
-	"Nodes crash and are cut off, and logs are cut short: who comes back needs a snapshot.",
-	"节点崩溃或被隔离，日志被截短：回来的节点需要快照。", .crash_every = 30,
+	"Nodes crash and are cut off, and logs are compacted: a node that returns needs a snapshot.",
+	"节点崩溃或被隔离，日志被压缩：回来的节点需要快照。", .crash_every = 30,
 	.promise_crash = 20, .cut_every = 20, .compact_every = 5)
-CLUSTERS(TestConfChangeRecover2B, 3, "Members come and go, and nodes crash.",
+CLUSTERS(TestConfChangeRecover2B, 3, "Members join and leave, and nodes crash.",
 	"成员加入和离开，节点也会崩溃。", .crash_every = 40, .change_every = 15,
 	.compact_every = 10)

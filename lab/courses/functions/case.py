@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The judge of the course `functions`. As with the ten blanks, the program of the tests has two texts of each
-function, the student's and the reference's, and a bit chooses: here the student's is a function of its own, and
-the reference's begins by asking which one is to run.
+"""The judge of the course `functions`. As with the ten blanks, the test program contains two versions of each function,
+the student's and the reference, and a bit chooses between them. The student's version is a separate function, and the
+reference starts by checking which version should run.
 
-Whatever else the student has put into the files, helpers say, comes along at its place; given functions are the
-reference's."""
+Other code that the student has added, such as helpers, is copied to the same place. Given functions are taken from the
+reference."""
 
 import itertools
 import re
@@ -20,7 +20,7 @@ from lab.grader.program import Result
 from lab.grader.verdict import COMPILE_ERROR, EMPTY, PASSED, Failure
 
 PARTS = ("2aa", "2ab", "2ac", "2b", "2c", "3a", "3b")
-OF_CLUSTERS = ("2b", "3b")  # whose tests say what a whole cluster comes to
+OF_CLUSTERS = ("2b", "3b")  # parts whose tests check only the outcome of a whole cluster
 YOURS = "_yours"
 GIVEN_LINE = '#line 1 "reference"\n'
 GIVEN_FUNCTION = '#line {} "{}" /* given */\n'  # where the student's file has it
@@ -31,13 +31,13 @@ struct raft_message;
 int lab_call_begin(struct raft *r, const char *function, const struct raft_message *m);
 void lab_call_end(const int *event);
 """
-# The program is told once which functions there are.
+# This table tells the program which functions exist.
 TABLE = """
 #line 1 "lab_blanks"
 const char *const lab_blank_ids[] = {%s 0};
 unsigned long long lab_students_blanks;
 """
-# Who is called from outside, and so makes an event: by the type of the first parameter.
+# A call of a function with such a first parameter makes an event: {type of the parameter: its node}
 NODES = {"struct raft *": "{}", "struct raft_rawnode *": "{}->raft"}
 
 
@@ -47,7 +47,7 @@ def part_of(test: str) -> str:
 
 
 class FunctionsCase(Case):
-    """One submission before the judge."""
+    """The judging of one submission."""
 
     def __init__(self, *args: Any, **options: Any) -> None:
         super().__init__(*args, **options)
@@ -58,7 +58,7 @@ class FunctionsCase(Case):
         wanted = [function for function in table if function.part in self.parts]
         self.some = not set(wanted) <= set(self.result.table)  # functions were asked for, and not parts
         if self.parts != there and not self.some:
-            # The tests of a part need the functions of those before it.
+            # The tests of a part need the functions of earlier parts.
             late = PARTS[max(map(PARTS.index, self.parts)) + 1:]
             self.result.table = [function for function in table if function.part not in late]
         self.result.course = "functions"
@@ -99,14 +99,14 @@ class FunctionsCase(Case):
         return self.build.join([path for _, path in parts], to)
 
     def _object(self, text: str) -> tuple[Compiled, str]:
-        """What came of compiling a text; of the same one only once."""
+        """Compiles a text, or returns the cached result."""
         if text not in self.objects:
             path = self.path(f"{next(self.numbers)}.o")
             self.objects[text] = (self.build.compile(text, path), path)
         return self.objects[text]
 
     def mixed(self, name: str, ids: list[str]) -> str:
-        """A file with both texts of its functions."""
+        """A file with both versions of its functions."""
         given, mine = self.reference.source.parsed[name], self.source.parsed.get(name)
         theirs = mine.functions() if mine else {}
         added = self.added(name) if mine and self.helpers else {}
@@ -146,7 +146,7 @@ class FunctionsCase(Case):
                 f"if (lab_students_blanks >> {bit} & 1) {instead}\n", GIVEN_LINE, body, "\n"]
 
     def _missing(self, name: str, function: str, line: int) -> str:
-        """What happens if a function is called that has not been written, or does not compile."""
+        """The code that runs if a test calls a function that is not written or does not compile."""
         found = self.result.steps.get(function)
         key = "todo-broken" if found and found.status == COMPILE_ERROR else "todo-empty"
         text = self.say(key, name=function + "()")
@@ -154,7 +154,7 @@ class FunctionsCase(Case):
 
     @staticmethod
     def _event(item: Item, names: list[str]) -> str:
-        """The statement that makes an event of a call."""
+        """The statement that records a call as an event."""
         head = " ".join(item.words).replace("* ", "*").replace("const ", "")
         node = next((form for kind, form in NODES.items() if f"( {kind}{names[0]}" in head), "")
         if not node:
@@ -164,7 +164,7 @@ class FunctionsCase(Case):
                 f'lab_call_begin({node.format(names[0])}, "{item.name}", {message});\n')
 
     def added(self, name: str) -> dict[str, list[str]]:
-        """What the student has put between the functions that there were: {the next of these: texts}"""
+        """The code that the student has added between the given functions: {the next function: texts}"""
         given, mine = self.reference.source.parsed[name], self.source.parsed[name]
         functions = given.functions()
         known = {" ".join(item.words) for item in given.items if not item.name}
@@ -184,7 +184,7 @@ class FunctionsCase(Case):
         return Compiled(all(compiled.ok for compiled in done), "".join(compiled.log for compiled in done))
 
     def blame_compiler(self, ids: list[str], compiled: Compiled) -> list[str]:
-        """First of all what the student has added has to compile."""
+        """The code that the student has added must compile first."""
         if self.helpers and not self.trial([]).ok:
             self.helpers = False
             if not self.trial([]).ok:
@@ -194,7 +194,7 @@ class FunctionsCase(Case):
         return super().blame_compiler(ids, compiled)
 
     def compile_dual(self, ids: list[str]) -> tuple[list[str], str]:
-        """As with the ten blanks; but what was added may have been left out meanwhile."""
+        """As with the ten blanks, but the student's added code may have been left out meanwhile."""
         helpers = self.helpers
         try:
             return super().compile_dual(ids)
@@ -214,19 +214,19 @@ class FunctionsCase(Case):
         blame = find_blame(self.compiled, [], run, self.cpus, trusted, alone=False)
         if blame.reference:
             self.result.outside_failure = self.failure(blame.reference[0])
-        for results in blame.failures.values():  # that says less than an event
+        for results in blame.failures.values():  # a cluster's outcome explains less than an event
             results.sort(key=lambda result: part_of(result.name) in OF_CLUSTERS)
         for id_ in self.compiled:
             blame.tests[id_] = len(tests)
             self.judge_step(id_, blame)
-        # Of the parts before it, the tests of a part say only what they miss, not what is right.
+        # The tests of a part can show that a function of an earlier part is wrong, but not that it is right.
         self.result.table = [f for f in self.result.table if f.part in self.parts or self.some or
                              self.result.steps[f.id].status != PASSED]
 
     def run_named(self) -> None:
-        """Each test by its name, with all that the student has written, or with the functions that were asked for.
-        What is missing in its part, or in one before, is missed; in later parts the reference stands in for it. After
-        an endless loop no more is tried: most tests would come to it, too, and each would take its time."""
+        """Runs each named test with all of the student's functions, or with the requested ones. A missing function
+        fails the tests of its own and later parts. Tests of earlier parts use the reference instead. An endless loop
+        ends the run, because most other tests would also reach it and wait for their time limit."""
         names = self.program.tests()
         for part in self.parts:
             late = PARTS[PARTS.index(part) + 1:]

@@ -2,12 +2,12 @@
 #
 # The course functions, for make.
 
-# All of the tests but the five files that are the student's (lab/grader/build.py). Some are those of raft/test/, by
-# the names that they have in TinyKV.
+# The test program without the student's five files (lab/grader/build.py). Some tests are those of raft/test/, under
+# their names in TinyKV.
 FUNCTIONS_TESTS := $(patsubst %,raft/test/%_test.c,raft_election raft_paper raft_paper_log raft_step raft_vote \
 	raft_log_replication raft_append raft_progress raft_restore raft_checkquorum rawnode raft_leader_transfer \
 	raft_leader_rules raft_conf_change rawnode_conf_change)
-# The clusters in which the application of part 2B lives, and the groups of part 3B.
+# The simulated clusters for the application of part 2B and the groups of part 3B.
 FUNCTIONS_SIM := $(filter-out %_main.c %_testing.c,\
 	$(filter lab/cluster/% lab/judge/% lab/sim/chaos/chaos%,$(call plain,$(LAB_C))))
 FUNCTIONS_O := $(call objects,$(FUNCTIONS_SIM) $(filter lab/courses/functions/%,$(LAB_C)) $(FUNCTIONS_TESTS) \

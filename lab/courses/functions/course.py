@@ -12,7 +12,7 @@ from lab.grader.course import InRaft, Sign
 from lab.grader.reference import SEALED, NoReference, Reference, at_head, unseal
 from lab.grader.steps import TOP
 
-ENOUGH = 3  # functions of the table in a file that is taken for a part of this course
+ENOUGH = 3  # a file belongs to this course if it has so many functions of the table
 
 
 class Course(InRaft):

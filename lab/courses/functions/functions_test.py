@@ -31,7 +31,7 @@ FIRST = "raft_tick_election"
 
 
 def earlier_handout():
-    """The files as they were handed out when part 3A was given: its new functions stood within others."""
+    """The files of the handout in which part 3A was given, and its new functions were parts of others."""
     table = [function for function in COURSE.table if function.part not in functions.NOT_IN_ALL]
     files = unbundle(Functions(REFERENCE.source.text, table).emptied())
     del files["raft/extra/app.c"], files[functions.FILE_OF_3B]
@@ -231,7 +231,7 @@ class Verdicts(unittest.TestCase):
         self.assertEqual(28 + 29, len(verdict.named) + sum(verdict.untried.values()))
         self.assertEqual(29, verdict.untried["2ab"])
         said = "\n".join(FunctionsReport(verdict, Functions(text), "en", io.StringIO()).lines())
-        self.assertIn("\n29 tests of 2AB wait until the endless loop is mended", said)
+        self.assertIn("\n29 tests of 2AB wait until the endless loop is fixed", said)
 
     def test_of_a_part_only_its_own_functions_are_right(self):
         text = REFERENCE.source.graft({

@@ -19,14 +19,14 @@ struct groups_member *groups_find(struct groups_node *n, uint64_t id)
 	for (unsigned i = 0; i < n->all->len; i++)
 		if (n->members[i].group.id == id)
 			return &n->members[i];
-	groups_fail(SAY("a letter bears the id of its group", "每封信都写着组的 id"),
-		SAY("one is for group %llu, which there is not",
+	groups_fail(SAY("each letter has the id of its group", "每封信都写着组的 id"),
+		SAY("a letter is for group %llu, which does not exist",
 			"有一封是给组 %llu 的，而没有这个组", (unsigned long long)id));
 }
 
 /* --- nodes ------------------------------------------------------------------------------------ */
 
-/* take_part makes the groups known to the node, which was just started. */
+/* take_part registers the groups with a node that has just started. */
 static void take_part(struct groups_node *n, raft_id id)
 {
 	struct raft_neighbour *next = n->neighbours;
@@ -64,7 +64,7 @@ void groups_crash(struct groups *all, raft_id node)
 	}
 }
 
-/* The others hear from it that it has begun anew, and leads nothing any more. */
+/* The other nodes learn that this node has restarted, and no longer leads any group. */
 void groups_restart(struct groups *all, raft_id node)
 {
 	struct groups_node *n = &all->node[node];
@@ -79,7 +79,7 @@ void groups_restart(struct groups *all, raft_id node)
 		}
 }
 
-/* work_on has a node do all that there is to do, unless its power fails. */
+/* work_on lets a node finish all its work, unless its power fails. */
 static void work_on(void *arg)
 {
 	struct groups_node *n = arg;
@@ -116,17 +116,17 @@ void groups_settle(struct groups *all)
 		}
 		if (++rounds == GROUPS_ROUNDS)
 			groups_fail(
-				SAY("as long as no time goes by, there is an end to what the nodes say",
-					"只要时间不走，节点之间的消息就会有说完的时候"),
-				SAY("in tick %u they never stop", "在第 %u 个 tick，它们说个没完",
-					all->ticks));
+				SAY("between two ticks, the nodes send a finite number of messages",
+					"两个 tick 之间，节点发送的消息是有限的"),
+				SAY("in tick %u they never stop sending",
+					"在第 %u 个 tick，它们不停地发送消息", all->ticks));
 	}
 	groups_judge(all);
 }
 
 /* --- time ------------------------------------------------------------------------------------- */
 
-/* listen_to_others finds out which nodes live. */
+/* listen_to_others finds out which nodes are alive. */
 static void listen_to_others(struct groups_node *n)
 {
 	struct groups *all = n->all;
@@ -179,7 +179,7 @@ struct groups_member *groups_leader(const struct groups *all, unsigned i)
 	return id ? &all->node[id].members[i] : NULL;
 }
 
-/* has_leader tells whether all living members of group i know the same leader, who lives. */
+/* has_leader tells whether all live members of group i know the same live leader. */
 static bool has_leader(const struct groups *all, unsigned i)
 {
 	const struct groups_member *leader = groups_leader(all, i);
@@ -283,7 +283,7 @@ unsigned groups_unanswered(const struct groups *all)
 
 /* --- beginning -------------------------------------------------------------------------------- */
 
-/* The simulator keeps a panic to itself. Here it ends the test, as any other one. */
+/* The simulator normally catches a panic. Here a panic fails the test, as it does elsewhere. */
 static struct sim *new_sim(unsigned nodes, unsigned i)
 {
 	struct sim_options o = sim_options_default();

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Nodes that have many groups between them (raft/extra/multi.h), in logical time. Each group is a
- * simulated cluster (lab/sim) with its clients and its judge. What the groups of a node share is
- * made here, and counted: the disk's syncs, and the messages to another node.
+ * Nodes that share many groups (raft/extra/multi.h), in logical time. Each group is a simulated
+ * cluster (lab/sim) with its own clients and judge. This module simulates and counts the work that
+ * the groups of a node share: syncs of the disk, and messages to other nodes.
  */
 #ifndef LAB_COURSES_FUNCTIONS_GROUPS_H
 #define LAB_COURSES_FUNCTIONS_GROUPS_H
@@ -15,107 +15,108 @@
 
 enum {
 	GROUPS_NODES = 3,
-	GROUPS_IDLE = 10,     /* ticks without anything to do, after which a group sleeps */
-	GROUPS_SILENT = 10,   /* ticks of silence, after which a node is taken for dead */
-	GROUPS_ROUNDS = 1000, /* more of them without time going by, and there is no end to it */
+	GROUPS_IDLE = 10,     /* idle ticks after which a group sleeps */
+	GROUPS_SILENT = 10,   /* ticks of silence after which a node counts as dead */
+	GROUPS_ROUNDS = 1000, /* more rounds without a tick count as an endless loop */
 };
 
 struct groups;
 
 /* A group's member on a node. */
 struct groups_member {
-	struct raft_group group; /* first */
+	struct raft_group group; /* must be first */
 	struct sim *sim;
 	struct sim_node *n;
-	unsigned reads; /* of clients, which raft has not been asked for yet */
-	bool owes;      /* the application says so, whatever clients wait for */
+	unsigned reads; /* reads of clients that are not passed to raft yet */
+	bool owes;      /* the application always reports a waiting client */
 };
 
 struct groups_node {
-	struct raft_multi multi; /* first */
+	struct raft_multi multi; /* must be first */
 	struct groups *all;
 	struct raft_neighbour neighbours[GROUPS_NODES - 1];
 	struct groups_member *members;     /* by number, from 0 */
-	unsigned silent[GROUPS_NODES + 1]; /* [node]: ticks since it was heard */
+	unsigned silent[GROUPS_NODES + 1]; /* [node]: ticks since its last message */
 
-	bool written;                       /* something that a sync has to make safe */
-	unsigned syncs;                     /* those that had something to do */
-	unsigned parcels[GROUPS_NODES + 1]; /* sent, [to] */
-	unsigned letters[GROUPS_NODES + 1]; /* what was in them */
-	unsigned rounds;                    /* since it was given something to do */
-	struct lab_text calls; /* what it and its first group have called, if all->listen */
+	bool written;                       /* there are writes that need a sync */
+	unsigned syncs;                     /* syncs that had writes to persist */
+	unsigned parcels[GROUPS_NODES + 1]; /* [to]: messages sent */
+	unsigned letters[GROUPS_NODES + 1]; /* [to]: letters in these messages */
+	unsigned rounds;                    /* rounds since it last received work */
+	struct lab_text calls; /* calls of the node and its first group, if all->listen */
 };
 
 struct groups {
-	unsigned nodes, len; /* how many */
+	unsigned nodes, len; /* the numbers of nodes and of groups */
 	struct groups_node node[GROUPS_NODES + 1];
-	struct raft_network net; /* letters wait at a node's door until it has its turn */
-	struct raft_clock clock; /* the net's; it stands still, because letters take no time */
+	struct raft_network net; /* letters wait here until their receiver runs */
+	struct raft_clock clock; /* for `net`; it never advances, as letters take no time */
 	unsigned ticks;
-	uint64_t value; /* the last that a client has written */
+	uint64_t value; /* the last value that a client has written */
 
-	/* Whether a letter gets lost; NULL: none does. */
+	/* Returns whether a letter is lost. If it is NULL, no letters are lost. */
 	bool (*lost)(struct groups *all, raft_id from, raft_id to, const struct raft_letter *l);
-	bool strict;   /* a promise that is not on the disk ends the test (groups_promises.c) */
-	bool listen;   /* note what is called */
-	unsigned cuts; /* how often in a thousand moments the power fails */
+	bool strict;   /* a promise that is not on the disk fails the test (groups_promises.c) */
+	bool listen;   /* record the calls */
+	unsigned cuts; /* power failures per thousand moments */
 	struct dice dice;
 	raft_id fallen; /* the node whose power has failed */
 };
 
-/* groups_new makes nodes with len groups. Group number i has the id (i + 1) * apart: with 3, the
- * first node leads all of three nodes' groups as long as it lives; with 1, they share them. */
+/* groups_new makes nodes with len groups. Group number i has the id (i + 1) * apart. If apart is 3,
+ * the first of three nodes leads all groups while it is alive. If it is 1, the nodes share them. */
 struct groups *groups_new(unsigned nodes, unsigned len, unsigned apart);
 
-/* groups_settle lets the nodes do all that there is to do, without time going by. */
+/* groups_settle lets the nodes finish all their work, without advancing time. */
 void groups_settle(struct groups *all);
-/* groups_tick lets time go by. */
+/* groups_tick advances time. */
 void groups_tick(struct groups *all, unsigned ticks);
-/* groups_until does so until something holds. Returns: after how many ticks, or most + 1. */
+/* groups_until advances time until `holds` is true. Returns: the number of ticks, or most + 1. */
 unsigned groups_until(struct groups *all, bool (*holds)(const struct groups *all), unsigned most);
 
-/* groups_leaderless counts the groups in which not all living members know a leader that lives. */
+/* groups_leaderless counts the groups whose live members don't all know the same live leader. */
 unsigned groups_leaderless(const struct groups *all);
 bool groups_led(const struct groups *all); /* none is leaderless */
-/* Whether all groups sleep, on all living nodes. */
+/* Whether all groups are asleep on all live nodes. */
 bool groups_asleep(const struct groups *all);
-/* groups_leader is the living member who leads group i, or NULL. */
+/* groups_leader returns the live leader of group i, or NULL. */
 struct groups_member *groups_leader(const struct groups *all, unsigned i);
 
-/* groups_put and groups_get have a client ask group i, at a node; the answer comes later. */
+/* groups_put and groups_get send a request to group i at a node. The answer arrives later. */
 void groups_put(struct groups *all, unsigned i, raft_id node);
 void groups_get(struct groups *all, unsigned i, raft_id node);
-/* groups_unanswered counts the questions that wait at living nodes. */
+/* groups_unanswered counts the requests that wait at live nodes. */
 unsigned groups_unanswered(const struct groups *all);
 
-/* groups_crash cuts the power of a node: what no sync has made safe is gone. */
+/* groups_crash cuts the power of a node. All writes that are not synced are lost. */
 void groups_crash(struct groups *all, raft_id node);
 void groups_restart(struct groups *all, raft_id node);
 
-/* groups_count_anew forgets what was counted. */
+/* groups_count_anew resets the counters. */
 void groups_count_anew(struct groups *all);
 
-/* groups_judge ends the test if anything has happened that Raft rules out. */
+/* groups_judge fails the test if a safety property of Raft was broken. */
 void groups_judge(struct groups *all);
 
 /* --- for its own files ------------------------------------------------------------------------ */
 
-/* groups_fail ends the test, and says where that is in the student's functions and in the test. */
+/* groups_fail fails the test, and reports the place in the student's functions and in the test. */
 _Noreturn void groups_fail(const char *expected, const char *seen);
 
-/* What the members on a node call (groups_world.c). */
+/* The callbacks of a member and of a node (groups_world.c). */
 extern const struct raft_app_world groups_member_world;
 extern const struct raft_multi_world groups_node_world;
 
-/* groups_look: the judge sees what raft has done, before its next Ready is taken. */
+/* groups_look shows the state of raft to the judge, before the next Ready is taken. */
 void groups_look(struct groups_member *mb);
 void groups_look_at_all(struct groups_node *n);
 
-/* groups_find gives the node's member of the group with that id. */
+/* groups_find returns the node's member of the group with that id. */
 struct groups_member *groups_find(struct groups_node *n, uint64_t id);
 
-/* groups_check_letter ends the test if a letter that leaves promises what a crash would undo now;
- * groups_check_apply, if a client hears that something is written which it would undo. */
+/* groups_check_letter fails the test if an outgoing letter promises something that a crash would
+ * undo now. groups_check_apply fails it if a crash would undo a write that a client sees as
+ * done. */
 void groups_check_letter(struct groups_node *n, const struct raft_letter *l);
 void groups_check_apply(struct groups_member *mb, const struct raft_entry *e);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the groups of a node call: its disk, the network, their clients. */
+/* The callbacks of a node's groups: the disk, the network and the clients. */
 #include "lab/courses/functions/groups.h"
 
 #include "lab/labkit/labkit.h"
@@ -17,7 +17,7 @@ static struct groups_node *node_of(struct raft_multi *m)
 	return (struct groups_node *)m;
 }
 
-/* moment: the power may fail before anything that a node does. Nothing after it takes place. */
+/* moment may cut the power before any action of a node. The node then does nothing more. */
 static void moment(struct groups_node *n)
 {
 	struct groups *all = n->all;
@@ -28,14 +28,14 @@ static void moment(struct groups_node *n)
 	sim_escape();
 }
 
-/* note keeps what a node calls in its world. */
+/* note records a callback of a node. */
 static void note(struct groups_node *n, const char *what)
 {
 	if (n->all->listen)
 		lab_text_add(&n->calls, "%s%s", n->calls.len ? ", " : "", what);
 }
 
-/* note_call is for what is done for a group: the first one is listened to. */
+/* note_call records a callback for a group. Only the first group is recorded. */
 static void note_call(struct raft_group *g, const char *what)
 {
 	struct groups_node *n = node_of(g->multi);
@@ -62,7 +62,7 @@ static void install(struct raft_app *a, struct raft_snapshot *snap)
 	sim_node_install(mb->sim, mb->n, snap);
 }
 
-/* What is written is safe after the node's next sync. */
+/* A write is durable after the node's next sync. */
 static void save(struct raft_app *a, struct raft_hard_state hs, const struct raft_entry *ents,
 	size_t len, bool sync)
 {
@@ -134,10 +134,10 @@ static void sync_disk(struct raft_multi *m)
 	struct groups_node *n = node_of(m);
 
 	if (++n->rounds == GROUPS_ROUNDS)
-		groups_fail(SAY("a node has done all that there is to do after a few rounds",
+		groups_fail(SAY("a node finishes its work within a few rounds",
 				    "几轮之后，节点就做完了所有要做的事"),
-			SAY("in tick %u node %llu goes on and on",
-				"在第 %u 个 tick，节点 %llu 没完没了", n->all->ticks, m->self));
+			SAY("in tick %u node %llu never finishes",
+				"在第 %u 个 tick，节点 %llu 一直做不完", n->all->ticks, m->self));
 	moment(n);
 	note(n, "sync");
 	n->syncs += n->written;
@@ -190,7 +190,7 @@ static void post(struct raft_multi *m, raft_id to, struct raft_letter *letters, 
 	}
 }
 
-/* Clients' reads come to raft all at once, when their group's turn has come. */
+/* The reads of clients are passed to raft together, at the start of their group's turn. */
 static void before(struct raft_group *g)
 {
 	struct groups_member *mb = member_of(g);

@@ -27,9 +27,9 @@ def read_labs() -> list[Lab]:
 
 
 def hand_out(out: str, _course: Description | None = None, labs: str = "", texts: str = "") -> None:
-    """Takes the functions' bodies out of the tree, and seals them up for the grader. labs: the names of those whose
-    functions alone are taken out; none: all of the course. texts: "short" leaves in each function only what must be
-    true afterwards; how to bring that about becomes the last hint."""
+    """Removes the functions' bodies from the tree, and seals them for the grader. labs: remove only the functions of
+    these labs; by default, remove all. texts: "short" describes each function only by its postcondition, and makes the
+    long description the last hint."""
     if texts not in ("", "short"):
         raise ValueError(f"there are no texts {texts}; TEXTS=short has only what must be true afterwards")
     course, chosen = courses.make("functions"), _chosen(labs.replace(",", " ").split())

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Part 3B: the student's part of raft/extra/multi.c, with a hundred groups on each of three nodes. What
- * it is for can be counted: syncs, messages, ticks.
+ * Part 3B: the student's part of raft/extra/multi.c, with a hundred groups on each of three nodes.
+ * The tests count the work that it should save: syncs, messages and ticks.
  */
 #include "lab/courses/functions/groups.h"
 #include "lab/labkit/labkit.h"
@@ -11,16 +11,16 @@
 enum {
 	MANY = 100,  /* groups */
 	SECOND = 10, /* ticks */
-	SOON = 100,  /* ticks in which all comes to rest that can */
+	SOON = 100,  /* enough ticks for all idle groups to fall asleep */
 };
 
 /* elect has each group elect a leader. */
 static void elect(struct groups *all)
 {
 	LAB_EXPECT(groups_until(all, groups_led, SOON) <= SOON,
-		SAY("each group elects a leader", "每个组都选出 leader"),
-		SAY("after %u ticks %u of %u have none",
-			"%1$u 个 tick 之后，%3$u 个组中有 %2$u 个没有 leader", SOON,
+		SAY("each group elects a leader", "每个组都选出领导者"),
+		SAY("after %u ticks %u of %u groups have no leader",
+			"%1$u 个 tick 之后，%3$u 个组中有 %2$u 个没有领导者", SOON,
 			groups_leaderless(all), all->len));
 }
 
@@ -35,12 +35,12 @@ static struct groups *begin(const char *about, const char *think)
 	return all;
 }
 
-/* fall_asleep lets time go by until nobody has anything to do. */
+/* fall_asleep advances time until all groups are asleep. */
 static void fall_asleep(struct groups *all)
 {
 	LAB_EXPECT(groups_until(all, groups_asleep, SOON) <= SOON,
-		SAY("groups in which nothing happens sleep", "没有事情发生的组会休眠"),
-		SAY("after %u ticks node 1 still has %u that are awake, node 2 %u, node 3 %u",
+		SAY("idle groups fall asleep", "空闲的组会休眠"),
+		SAY("after %u ticks node 1 still has %u groups awake, node 2 has %u, and node 3 has %u",
 			"%u 个 tick 之后，节点 1 还有 %u 个组醒着，节点 2 有 %u 个，节点 3 有 %u 个",
 			SOON, (unsigned)all->node[1].multi.awake_len,
 			(unsigned)all->node[2].multi.awake_len,
@@ -52,7 +52,8 @@ static void expect_answers(struct groups *all, unsigned writes)
 	groups_settle(all);
 	LAB_EXPECT(groups_unanswered(all) == 0,
 		SAY("all writes are answered", "所有写入都得到回答"),
-		SAY("%u of %u are not", "%2$u 个中有 %1$u 个没有", groups_unanswered(all), writes));
+		SAY("%u of %u are not answered", "%2$u 个中有 %1$u 个没有", groups_unanswered(all),
+			writes));
 }
 
 /* write_to has a client write to the first groups at the same time, which node 1 leads. */
@@ -78,8 +79,8 @@ LAB_TEST(TestNoPromiseLeavesBeforeTheDiskHasIt3B)
 	struct groups *all = groups_new(GROUPS_NODES, MANY, 1);
 
 	lab_about(SAY(
-		"Groups elect leaders, and clients write. Whenever a message leaves, the power may fail.",
-		"各组选出 leader，客户端写入。每当有消息发出，都可能断电。"));
+		"Groups elect leaders, and clients write. Whenever a message is sent, the power may fail.",
+		"各组选出领导者，客户端写入。每当有消息发出，都可能断电。"));
 	lab_think(SAY("What does the sender of this message promise, and what if it forgets?",
 		"这条消息的发送者承诺了什么？如果它忘了呢？"));
 	all->strict = true;
@@ -91,9 +92,10 @@ LAB_TEST(TestGroupOfOneAnswersWhenItsDiskHasTheWrite3B)
 {
 	struct groups *all = groups_new(1, MANY, 1);
 
-	lab_about(SAY("Groups with a single member each: what it has saved is committed.",
-		"每组只有一个成员：它保存了的，就是提交了的。"));
-	lab_think(SAY("One Ready follows the other at once. What does the next one rely on?",
+	lab_about(SAY(
+		"Each group has one member, so an entry is committed when that member has saved it.",
+		"每组只有一个成员：条目一经保存，就已提交。"));
+	lab_think(SAY("One Ready follows another at once. What does the second rely on?",
 		"一个 Ready 之后立刻又有一个。后一个依赖什么？"));
 	all->strict = true;
 	elect(all);
@@ -106,8 +108,8 @@ LAB_TEST(TestHundredWritesCostTheSyncsOfOne3B)
 {
 	struct groups *all = begin(SAY("A client writes to one group, then to a hundred at once.",
 					   "客户端先写一个组，然后同时写一百个组。"),
-		SAY("When is there most to gain from waiting for the disk?",
-			"什么时候等磁盘最划算？"));
+		SAY("When should a node sync, so that one sync covers the most writes?",
+			"节点在什么时候同步，才能一次覆盖最多的写入？"));
 	unsigned one[GROUPS_NODES + 1];
 
 	groups_count_anew(all);
@@ -126,7 +128,7 @@ LAB_TEST(TestHundredWritesCostTheSyncsOfOne3B)
 
 LAB_TEST(TestHeartbeatsOfAllGroupsAreOneMessage3B)
 {
-	struct groups *all = begin(SAY("Node 1 leads a hundred groups. A tick goes by.",
+	struct groups *all = begin(SAY("Node 1 leads a hundred groups. One tick passes.",
 					   "节点 1 领导一百个组。过了一个 tick。"),
 		SAY("What do all these heartbeats have in common?", "这些心跳有什么共同之处？"));
 
@@ -136,14 +138,14 @@ LAB_TEST(TestHeartbeatsOfAllGroupsAreOneMessage3B)
 		const struct groups_node *lead = &all->node[1], *other = &all->node[id];
 
 		LAB_EXPECT(lead->parcels[id] == 1 && lead->letters[id] == MANY,
-			SAY("node 1 posts %u heartbeats to node %llu in 1 message",
-				"节点 1 把 %u 个心跳放在 1 条消息里寄给节点 %llu", MANY, id),
-			SAY("%u in %u", "%2$u 条消息里有 %1$u 个", lead->letters[id],
+			SAY("node 1 sends %u heartbeats to node %llu in 1 message",
+				"节点 1 把 %u 个心跳放在 1 条消息里发给节点 %llu", MANY, id),
+			SAY("%u in %u messages", "%2$u 条消息里有 %1$u 个", lead->letters[id],
 				lead->parcels[id]));
 		LAB_EXPECT(other->parcels[1] == 1 && other->letters[1] == MANY,
-			SAY("node %llu posts %u answers to node 1 in 1 message",
-				"节点 %llu 把 %u 个回应放在 1 条消息里寄给节点 1", id, MANY),
-			SAY("%u in %u", "%2$u 条消息里有 %1$u 个", other->letters[1],
+			SAY("node %llu sends %u responses to node 1 in 1 message",
+				"节点 %llu 把 %u 个响应放在 1 条消息里发给节点 1", id, MANY),
+			SAY("%u in %u messages", "%2$u 条消息里有 %1$u 个", other->letters[1],
 				other->parcels[1]));
 	}
 }
@@ -162,7 +164,7 @@ static void expect_silence(struct groups *all, unsigned ticks)
 			parcels += all->node[id].parcels[to];
 	}
 	LAB_EXPECT(parcels == 0 && syncs == 0 && groups_asleep(all),
-		SAY("in %u ticks no group says or saves anything",
+		SAY("in %u ticks no group sends or saves anything",
 			"%u 个 tick 里，没有任何组发送或保存任何东西", ticks),
 		SAY("%u messages and %u syncs; node 1 has %u groups awake",
 			"%u 条消息，%u 次同步；节点 1 有 %u 个组醒着", parcels, syncs,
@@ -173,7 +175,7 @@ LAB_TEST(TestIdleSecondHasNoMessage3B)
 {
 	struct groups *all = begin(SAY("Nothing happens for a while, and then for another second.",
 					   "有一阵子什么都没发生，然后又过了一秒。"),
-		SAY("Who has to know that a group sleeps, and what must be true by then?",
+		SAY("Which members must know that a group sleeps, and what must be true by then?",
 			"一个组休眠要让谁知道？那时什么必须已经成立？"));
 
 	fall_asleep(all);
@@ -189,10 +191,10 @@ static struct groups_member *group_of(struct groups *all, raft_id node)
 LAB_TEST(TestLateEchoWakesNobody3B)
 {
 	struct groups *all = begin(
-		SAY("A leader sleeps. Now the answer to its last heartbeat arrives, which was slow.",
-			"leader 睡着了。这时，对它最后一次心跳的回应才慢吞吞地到达。"),
-		SAY("Does that tell the leader anything it has to act on?",
-			"这个回应里有需要 leader 去处理的事吗？"));
+		SAY("A leader is asleep. Then a delayed response to its last heartbeat arrives.",
+			"领导者已休眠。这时，对它最后一次心跳的响应才迟迟到达。"),
+		SAY("Does the leader have to act on this response?",
+			"这个响应里有需要领导者去处理的事吗？"));
 	struct groups_member *leader;
 	struct raft_letter late;
 
@@ -204,16 +206,16 @@ LAB_TEST(TestLateEchoWakesNobody3B)
 			.to = 1,
 			.term = sim_raft(leader->sim, 1)->term}};
 	raft_multi_receive(&leader->group, &late);
-	LAB_EXPECT(!leader->group.awake, SAY("the leader sleeps on", "leader 继续睡"),
+	LAB_EXPECT(!leader->group.awake, SAY("the leader stays asleep", "领导者继续休眠"),
 		SAY("it is awake", "它醒了"));
 	expect_silence(all, SECOND);
 }
 
 LAB_TEST(TestGroupThatOwesAnAnswerStaysAwake3B)
 {
-	struct groups *all = begin(SAY("Somebody waits for an answer of one of a hundred groups.",
-					   "有人在等一百个组中某一个的回答。"),
-		SAY("Who knows whether somebody waits?", "谁知道有没有人在等？"));
+	struct groups *all = begin(SAY("A client waits for an answer from one of a hundred groups.",
+					   "有客户端在等一百个组中某一个的回答。"),
+		SAY("How can you find out whether a client waits?", "怎样知道有没有客户端在等？"));
 
 	group_of(all, 1)->owes = true;
 	groups_tick(all, SOON);
@@ -222,7 +224,7 @@ LAB_TEST(TestGroupThatOwesAnAnswerStaysAwake3B)
 		SAY("%u groups are awake; that one %s", "有 %u 个组醒着；那个组%s",
 			(unsigned)all->node[1].multi.awake_len,
 			group_of(all, 1)->group.awake ? SAY("is", "醒着")
-						      : SAY("sleeps", "睡着了")));
+						      : SAY("sleeps", "休眠了")));
 	group_of(all, 1)->owes = false;
 	fall_asleep(all);
 }
@@ -237,7 +239,7 @@ static bool entries_to_3(struct groups *all, raft_id from, raft_id to, const str
 LAB_TEST(TestLeaderStaysAwakeForWhoLacksEntries3B)
 {
 	struct groups *all = begin(
-		SAY("Two of three nodes have a client's write. What would bring it to the third is lost.",
+		SAY("Two of three nodes have a client's write. The message to the third node is lost.",
 			"三个节点中有两个得到了客户端的写入。发往第三个的消息丢了。"),
 		SAY("The write is committed. Is there nothing left to do?",
 			"写入已经提交。真的没有事要做了吗？"));
@@ -250,15 +252,15 @@ LAB_TEST(TestLeaderStaysAwakeForWhoLacksEntries3B)
 		groups_tick(all, 1);
 		LAB_EXPECT(group_of(all, 1)->group.awake,
 			SAY("the leader stays awake as long as node 3 lacks entry %llu",
-				"只要节点 3 还缺日志项 %llu，leader 就醒着",
+				"只要节点 3 还缺日志条目 %llu，领导者就醒着",
 				third->raft_log.committed + 1),
-			SAY("after %u ticks it sleeps", "%u 个 tick 之后它睡着了", i + 1));
+			SAY("after %u ticks it sleeps", "%u 个 tick 之后它休眠了", i + 1));
 	}
 	all->lost = NULL;
 	fall_asleep(all);
 	LAB_EXPECT(group_of(all, 3)->n->applied == group_of(all, 1)->n->applied,
-		SAY("node 3 has applied entry %llu when all sleep",
-			"大家都睡下时，节点 3 已应用日志项 %llu", group_of(all, 1)->n->applied),
+		SAY("node 3 has applied entry %llu when all groups are asleep",
+			"所有组都休眠时，节点 3 已应用日志条目 %llu", group_of(all, 1)->n->applied),
 		SAY("it has applied entry %llu", "它只应用到 %llu", group_of(all, 3)->n->applied));
 }
 
@@ -279,15 +281,15 @@ static bool leaders_sleep(const struct groups *all)
 LAB_TEST(TestWhoMissedTheWordToRestWakesTheOthers3B)
 {
 	struct groups *all = begin(
-		SAY("Leaders send their groups to sleep. What they say to node 3 is lost.",
-			"leader 让各自的组休眠。发给节点 3 的话丢了。"),
-		SAY("Node 3 waits for heartbeats that nobody sends. What does it do, and who hears it?",
-			"节点 3 等着没有人再发的心跳。它会做什么？谁会听到？"));
+		SAY("Leaders put their groups to sleep. Their letters to node 3 are lost.",
+			"领导者让各自的组休眠。发给节点 3 的信丢了。"),
+		SAY("Node 3 waits for heartbeats that nobody sends. What does it do, and how do the others react?",
+			"节点 3 等着没有人再发的心跳。它会做什么？其他节点怎样反应？"));
 	raft_term term = sim_raft(group_of(all, 1)->sim, 1)->term;
 
 	all->lost = rest_to_3;
 	LAB_EXPECT(groups_until(all, leaders_sleep, SOON) <= SOON,
-		SAY("leaders sleep", "leader 会休眠"),
+		SAY("leaders sleep", "领导者会休眠"),
 		SAY("after %u ticks %u are awake", "%u 个 tick 之后，有 %u 个醒着", SOON,
 			(unsigned)all->node[1].multi.awake_len));
 	LAB_EXPECT(all->node[3].multi.awake_len == MANY,
@@ -297,12 +299,12 @@ LAB_TEST(TestWhoMissedTheWordToRestWakesTheOthers3B)
 	all->lost = NULL;
 	fall_asleep(all);
 	LAB_EXPECT(sim_raft(group_of(all, 1)->sim, 1)->term == term,
-		SAY("the leader of term %llu leads on", "任期 %llu 的 leader 继续领导", term),
+		SAY("the leader of term %llu stays the leader", "任期 %llu 的领导者继续领导", term),
 		SAY("they are in term %llu", "现在是任期 %llu",
 			sim_raft(group_of(all, 1)->sim, 1)->term));
 }
 
-/* rest_is_believed lets node 2 hear a word to rest. Returns: whether it sleeps. */
+/* rest_is_believed sends node 2 a letter with `rest`. Returns: whether it falls asleep. */
 static bool rest_is_believed(struct groups *all, raft_id from, raft_term term, raft_index index)
 {
 	struct groups_member *mb = group_of(all, 2);
@@ -317,40 +319,40 @@ static bool rest_is_believed(struct groups *all, raft_id from, raft_term term, r
 LAB_TEST(TestRestIsBelievedOnlyIfNothingIsMissing3B)
 {
 	struct groups *all = begin(
-		SAY("Node 2 is told to rest: by a leader of before, about a log that it has "
-		    "not, and at last as it should be.",
-			"有人让节点 2 休眠：先是以前的 leader，然后说的是它没有的日志，最后才是对的。"),
-		SAY("A letter may be late. What has to be as it says?",
-			"信可能迟到。信里说的什么必须仍然成立？"));
+		SAY("Node 2 is told to rest: by a former leader, with an index that does not match its "
+		    "log, and finally by a correct letter.",
+			"节点 2 收到休眠的通知：有的来自以前的领导者，有的索引与它的日志不符，最后一封是正确的。"),
+		SAY("A letter may be late. Which of its fields must still match the node's state?",
+			"信可能迟到。它的哪些字段必须仍与节点的状态一致？"));
 	const struct raft *r = sim_raft(group_of(all, 2)->sim, 2);
 	raft_term term = r->term;
 	raft_index last = r->raft_log.applied;
 
 	LAB_EXPECT(!rest_is_believed(all, 1, term, last + 1),
 		SAY("node 2, which has applied %llu, stays awake for entry %llu",
-			"节点 2 已应用到 %llu，它为日志项 %llu 醒着", last, last + 1),
-		SAY("it sleeps", "它睡着了"));
+			"节点 2 已应用到 %llu，它保持醒着，等待日志条目 %llu", last, last + 1),
+		SAY("it sleeps", "它休眠了"));
 	LAB_EXPECT(!rest_is_believed(all, 1, term, last - 1),
-		SAY("node 2, which has applied %llu, stays awake: the letter is of a time before that entry",
+		SAY("node 2, which has applied %llu, stays awake: the letter is older than that entry",
 			"节点 2 已应用到 %llu，它醒着：信是这一项之前写的", last),
-		SAY("it sleeps", "它睡着了"));
+		SAY("it sleeps", "它休眠了"));
 	LAB_EXPECT(!rest_is_believed(all, 1, term - 1, last),
 		SAY("in term %llu nobody obeys a leader of term %llu",
-			"在任期 %llu，没有人听从任期 %llu 的 leader", term, term - 1),
-		SAY("node 2 sleeps", "节点 2 睡着了"));
+			"在任期 %llu，没有人听从任期 %llu 的领导者", term, term - 1),
+		SAY("node 2 sleeps", "节点 2 休眠了"));
 	LAB_EXPECT(!rest_is_believed(all, 3, term, last),
 		SAY("node 2 obeys its leader, node 1, and not node 3",
-			"节点 2 听从它的 leader 节点 1，而不是节点 3"),
-		SAY("it sleeps", "它睡着了"));
+			"节点 2 听从它的领导者节点 1，而不是节点 3"),
+		SAY("it sleeps", "它休眠了"));
 	for (int twice = 0; twice < 2; twice++)
 		LAB_EXPECT(rest_is_believed(all, 1, term, last) &&
 				   all->node[2].multi.awake_len == MANY - 1,
 			SAY("node 2, which has all entries up to %llu, sleeps, and %u groups are awake",
-				"节点 2 有直到 %llu 的全部日志项，它睡着了，还有 %u 个组醒着", last,
-				MANY - 1),
+				"节点 2 有直到 %llu 的全部日志条目，它休眠了，还有 %u 个组醒着",
+				last, MANY - 1),
 			SAY("%s, and %u are awake", "%s，还有 %u 个醒着",
 				group_of(all, 2)->group.awake ? SAY("it is awake", "它醒着")
-							      : SAY("it sleeps", "它睡着了"),
+							      : SAY("it sleeps", "它休眠了"),
 				(unsigned)all->node[2].multi.awake_len));
 }
 
@@ -361,21 +363,21 @@ enum { NOTICED = GROUPS_SILENT + 5 };
 
 LAB_TEST(TestSleepersNoticeThatTheirLeaderIsDead3B)
 {
-	struct groups *all = begin(SAY("All groups sleep. The node that leads them dies.",
-					   "所有组都在休眠。领导它们的节点死了。"),
-		SAY("Who sleeps misses no heartbeat. How does it hear that its leader is gone?",
-			"睡着的成员不会发现心跳没有了。它怎样得知 leader 不在了？"));
+	struct groups *all = begin(SAY("All groups sleep. The node that leads them fails.",
+					   "所有组都在休眠。领导它们的节点失效了。"),
+		SAY("A sleeping member expects no heartbeats. How does it learn that its leader has failed?",
+			"休眠的成员不等待心跳。它怎样得知领导者已经失效？"));
 	unsigned ticks;
 
 	fall_asleep(all);
 	groups_crash(all, 1);
 	ticks = groups_until(all, groups_led, NOTICED);
 	LAB_EXPECT(ticks <= NOTICED,
-		SAY("after %u ticks all groups have leaders again: %u until the node is taken for dead, and a few "
+		SAY("after %u ticks all groups have leaders again: %u until the node counts as dead, and a few "
 		    "for the election",
-			"%u 个 tick 之后，所有组又有了 leader：%u 个 tick 后认定节点已死，选举再用几个",
+			"%u 个 tick 之后，所有组又有了领导者：%u 个 tick 后认定节点失效，选举再用几个",
 			NOTICED, GROUPS_SILENT),
-		SAY("%u have none", "%u 个还没有", groups_leaderless(all)));
+		SAY("%u groups have no leader", "%u 个还没有", groups_leaderless(all)));
 	write_to_leaders(all);
 }
 
@@ -384,9 +386,10 @@ LAB_TEST(TestOnlyGroupsOfTheDeadNodeWake3B)
 	struct groups *all = groups_new(GROUPS_NODES, MANY, 1);
 	unsigned led = 0;
 
-	lab_about(SAY("The nodes share the lead of a hundred groups, which all sleep. Node 1 dies.",
-		"三个节点分担一百个组的领导，所有组都在休眠。节点 1 死了。"));
-	lab_think(SAY("Whom does that concern?", "这与谁有关？"));
+	lab_about(SAY(
+		"The nodes share the leadership of a hundred groups, which all sleep. Node 1 fails.",
+		"三个节点分担一百个组的领导，所有组都在休眠。节点 1 失效了。"));
+	lab_think(SAY("Which groups does that affect?", "这会影响哪些组？"));
 	elect(all);
 	fall_asleep(all);
 	for (unsigned i = 0; i < MANY; i++)
@@ -410,10 +413,10 @@ static bool led_by_1(const struct groups *all)
 LAB_TEST(TestWhoReturnsGetsWhatItMissed3B)
 {
 	struct groups *all = begin(
-		SAY("Node 1 was away while clients wrote, and all groups sleep when it returns.",
+		SAY("Node 1 was down while clients wrote, and all groups sleep when it returns.",
 			"节点 1 不在的时候有客户端写入；它回来时，所有组都在休眠。"),
-		SAY("Who has what node 1 lacks, and who should lead in the end?",
-			"节点 1 缺的东西在谁那里？最后应该由谁领导？"));
+		SAY("Which nodes have the missing entries, and which node should lead in the end?",
+			"节点 1 缺少的条目在哪些节点上？最后应该由谁领导？"));
 
 	fall_asleep(all);
 	groups_crash(all, 1);
@@ -426,8 +429,8 @@ LAB_TEST(TestWhoReturnsGetsWhatItMissed3B)
 		raft_index want = all->node[2].members[i].n->applied,
 			   got = all->node[1].members[i].n->applied;
 		LAB_EXPECT(got == want,
-			SAY("node 1 has applied entry %llu of group %u when all sleep",
-				"大家都睡下时，节点 1 已应用组 %2$u 的日志项 %1$llu", want,
+			SAY("node 1 has applied entry %llu of group %u when all groups are asleep",
+				"所有组都休眠时，节点 1 已应用组 %2$u 的日志条目 %1$llu", want,
 				(i + 1) * GROUPS_NODES),
 			SAY("entry %llu", "只到 %llu", got));
 	}
@@ -438,7 +441,7 @@ LAB_TEST(TestWhoReturnsGetsWhatItMissed3B)
 
 /* --- the application -------------------------------------------------------------------------- */
 
-/* listen_to has node 1 begin to note what it calls. Returns: the notes. */
+/* listen_to starts recording the calls of node 1. Returns: the record. */
 static const char *listen_to(struct groups *all)
 {
 	all->listen = true;
@@ -449,8 +452,8 @@ static const char *listen_to(struct groups *all)
 LAB_TEST(TestEntriesLeaveWhileTheLeaderWritesThem3B)
 {
 	struct groups *all = begin(SAY("A client writes to a group. Its leader's disk is slow.",
-					   "客户端写入一个组。leader 的磁盘很慢。"),
-		SAY("Two of three disks have to have the write. Must they wait for each other?",
+					   "客户端写入一个组。领导者的磁盘很慢。"),
+		SAY("Two of three disks must store the write. Must they wait for each other?",
 			"三个磁盘中要有两个写好。它们必须互相等待吗？"));
 	const char *calls = listen_to(all), *post, *sync;
 
@@ -458,17 +461,17 @@ LAB_TEST(TestEntriesLeaveWhileTheLeaderWritesThem3B)
 	post = strstr(calls, "post");
 	sync = strstr(calls, "sync");
 	LAB_EXPECT(post && post < sync,
-		SAY("the entry is posted, then the leader syncs its disk: ..., post, post, sync",
-			"先把日志项寄出，leader 再同步自己的磁盘：..., post, post, sync"),
+		SAY("the entry is sent, then the leader syncs its disk: ..., post, post, sync",
+			"先把日志条目发出，领导者再同步自己的磁盘：..., post, post, sync"),
 		lab_say("%.*s", (int)(sync ? sync + 4 - calls : 100), calls));
 }
 
 LAB_TEST(TestApplicationIsCalledAroundEachReady3B)
 {
 	struct groups *all = begin(
-		SAY("A client reads and writes in a group. Later the group is looked after "
-		    "though there is nothing to do.",
-			"客户端在一个组里读写。后来，虽然没有事要做，这个组也被照看了一次。"),
+		SAY("A client reads and writes in a group. Later the group has a turn in a round, "
+		    "although it has no work.",
+			"客户端在一个组里读写。后来，虽然没有工作，这个组也在一轮中被处理了一次。"),
 		SAY("What does an application want to do before a Ready is taken, and what after it?",
 			"在取 Ready 之前和之后，应用程序各想做什么？"));
 	const char *calls = listen_to(all);
@@ -484,12 +487,12 @@ LAB_TEST(TestApplicationIsCalledAroundEachReady3B)
 		lab_say("%.60s", calls));
 }
 
-/* A group whose data has still to come has no node yet. */
+/* A group that still waits for its data has no node yet. */
 LAB_TEST(TestGroupWithoutANodeTakesNoPart3B)
 {
 	struct groups *all = begin(SAY("Node 3 knows of a group, but has no member of it yet.",
 					   "节点 3 知道有一个组，但还没有它的成员。"),
-		SAY("Which functions may meet such a group?", "哪些函数会遇到这样的组？"));
+		SAY("Which functions may be called for such a group?", "哪些函数会遇到这样的组？"));
 	struct groups_member *mb = group_of(all, 3);
 
 	mb->group.app.rn = NULL;
@@ -499,8 +502,8 @@ LAB_TEST(TestGroupWithoutANodeTakesNoPart3B)
 	write_to(all, 1);
 	groups_crash(all, 2);
 	groups_tick(all, GROUPS_SILENT);
-	LAB_EXPECT(!mb->group.busy, SAY("nobody waits for it", "没有人等它"),
-		SAY("it is busy for ever", "它永远忙着"));
+	LAB_EXPECT(!mb->group.busy, SAY("the group is not busy", "该组不再标记为有工作"),
+		SAY("it is busy for ever", "它一直标记为有工作"));
 }
 
 /* --- all at once ------------------------------------------------------------------------------ */
@@ -532,7 +535,7 @@ static void trouble(struct groups *all, unsigned ticks)
 	}
 }
 
-/* recover: the trouble is over. */
+/* recover ends all faults. */
 static void recover(struct groups *all)
 {
 	all->cuts = 0;
@@ -546,7 +549,7 @@ static void recover(struct groups *all)
 	groups_judge(all);
 }
 
-/* count_answers counts those that clients got to questions of a kind. */
+/* count_answers counts the answered requests of one kind. */
 static unsigned count_answers(const struct groups *all, enum sim_op_kind kind)
 {
 	unsigned n = 0;
@@ -568,7 +571,7 @@ LAB_TEST(TestPowerFailsAnywhere3B)
 		"Clients write and read, letters are lost, and the power of a node may fail at any "
 		"moment.",
 		"客户端读写，信会丢失，任何节点在任何时刻都可能断电。"));
-	lab_think(SAY("What has to be done before what?", "什么必须先于什么完成？"));
+	lab_think(SAY("In which order must a node do its work?", "节点必须按什么顺序完成工作？"));
 	for (unsigned seed = 1; seed <= 8; seed++) {
 		struct groups *all = groups_new(GROUPS_NODES, 10, 1);
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a RawNode tells its application. Each node of a small cluster has a twin, which is the
- * reference and gets the same messages: both have to have a Ready at the same moments, with the
- * same in it. Some applications save in threads of their own (async_storage_writes), some let a
- * Ready wait, and now and then one starts again with what it has saved.
+ * Tests of the Readies of a RawNode. Each node of a small cluster has a twin that runs the
+ * reference and receives the same messages. Both must have a Ready at the same moments, with the
+ * same contents. Some applications save in separate threads (async_storage_writes), some delay a
+ * Ready, and sometimes one restarts from its saved state.
  */
 #include "lab/labkit/labkit.h"
 #include "lab/labkit/seen.h"
@@ -51,7 +51,7 @@ static void say_messages(struct lab_text *t, struct raft_message *ms, size_t n)
 	}
 }
 
-/* Names the fields as struct raft_ready does; those that have nothing are left out. */
+/* Uses the field names of struct raft_ready, and omits empty fields. */
 static const char *say_ready(const struct raft_ready *rd)
 {
 	struct lab_text t = {.len = 0};
@@ -81,7 +81,7 @@ static const char *say_ready(const struct raft_ready *rd)
 
 /* --- applications --------------------------------------------------------------------------- */
 
-/* Does what a message to a storage thread says. */
+/* Executes a message to a storage thread. */
 static void work_for(struct lab_net *net, raft_id id, const struct raft_message *m)
 {
 	if (m->type == MSG_STORAGE_APPEND)
@@ -103,7 +103,7 @@ static void work(struct lab_net *net, raft_id id, const struct raft_ready *rd)
 		net->applied_index[id] = rd->committed_entries[rd->committed_entries_len - 1].index;
 }
 
-/* What storage threads answer goes the same way as what is for others. */
+/* Responses of storage threads take the same path as messages to other nodes. */
 static void send(struct life *life, const struct raft_ready *rd)
 {
 	for (size_t i = 0; i < rd->messages_len; i++) {
@@ -172,8 +172,8 @@ static void arrives(struct lab_net *yours, struct raft_message *m)
 		step(life, m->to, m);
 }
 
-/* What a node may hear that it has nothing to answer to: that others are in a later term, or that
- * its application does not believe in its leader any more. */
+/* disturb gives a node input that needs no response: other nodes are in a later term, or the
+ * application no longer trusts the leader. */
 static void disturb(struct life *life, raft_id id)
 {
 	struct raft_message m = {.type = MSG_FORGET_LEADER, .from = id};
@@ -247,7 +247,7 @@ static void refuse_configuration(void)
 	enum raft_error err;
 
 	lab_about(SAY(
-		"A RawNode is to be made whose election timeout is no longer than its heartbeat's.",
+		"A RawNode is configured with an election timeout that is not longer than its heartbeat timeout.",
 		"要创建的 RawNode，选举超时不比心跳超时长。"));
 	c.id = 1;
 	c.storage = raft_memory_storage_base(lab_storage(1));
@@ -268,11 +268,11 @@ static void refuse_to_advance(struct life *life)
 	lab_net_restart(&life->yours, 1);
 	rn = life->yours.rn[1];
 	lab_about(SAY(
-		"Storage threads say themselves what they have done, and yet raft_rawnode_advance() is called.",
+		"Storage threads report their own progress, but raft_rawnode_advance() is called.",
 		"存储线程自己会报告做完的事，却仍有人调用 raft_rawnode_advance()。"));
 	LAB_EXPECT(!LAB_TRY(rn->raft, "raft_rawnode_advance", raft_rawnode_advance(rn)),
 		SAY("raft_panicf() stops the program", "raft_panicf() 终止程序"),
-		SAY("it goes on", "程序继续运行"));
+		SAY("the program continues", "程序继续运行"));
 }
 
 LAB_TEST(TestAnyReady2AC)
@@ -284,8 +284,8 @@ LAB_TEST(TestAnyReady2AC)
 	for (uint64_t seed = 1; seed <= LIVES; seed++) {
 		begin(&life, seed);
 		lab_about(SAY(
-			"Random life %llu of %d nodes, whose applications save %s. What each Ready has is compared.",
-			"%2$d 个节点的第 %1$llu 次随机运行，应用%3$s保存。比较每个 Ready 的内容。",
+			"Random run %llu of %d nodes, whose applications save %s. Each Ready is compared with the reference's.",
+			"%2$d 个节点的第 %1$llu 次随机运行，应用%3$s保存。每个 Ready 都与参考实现的比较。",
 			(unsigned long long)seed, life.yours.n,
 			life.yours.config.async_storage_writes
 				? WORDS("in another thread", "在另一个线程里")

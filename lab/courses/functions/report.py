@@ -15,7 +15,7 @@ SHOWN = 8  # tests of a part that fail, unless the part was asked for
 
 
 class FunctionsReport(Report):
-    """lines() is all of it. in_full: somebody has asked for a part, or for a function."""
+    """lines() returns the whole report. in_full is true if the student asked for a part or a function."""
 
     PROGRESS, NEXT, WHERE, ALL = "progress-functions", "next-function", "next-place", "next-all-functions"
     SHOWN_IN_GDB = "raft_become_leader"
@@ -46,7 +46,7 @@ class FunctionsReport(Report):
                                  for test in self.verdict.named if part_of(test.name) == part] for part in PARTS}}
 
     def output(self) -> list[str]:
-        """What the student's code has printed, if no failure is told that shows it."""
+        """The output of the student's code, unless a reported failure already shows it."""
         first = next((r for r in self.verdict.named if r.printed), None)
         if not first or any(failure.printed for step in self.verdict.steps.values() for failure in step.failures[:1]):
             return []
@@ -61,7 +61,7 @@ class FunctionsReport(Report):
         return line.rstrip()[:self.columns + 10 * self.paint.on]
 
     def why(self, result: Result) -> str:
-        """What went wrong in a test, in a line; "" if nothing did."""
+        """One line that tells why a test failed; "" if it passed."""
         if result.passed:
             return ""
         if result.result == "panic":
@@ -75,5 +75,5 @@ class FunctionsReport(Report):
         return "" if self.quiet(step) else super().headline(step)
 
     def quiet(self, step: object) -> bool:
-        """Whether there is nothing to say of a function: forty lines would hide the one that counts."""
+        """Whether the report omits this function. Forty such lines would hide the important one."""
         return not self.in_full and self.verdict.steps[step.id].status in (v.PASSED, v.EMPTY)  # type: ignore

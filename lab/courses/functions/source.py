@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The course `functions`: what a student writes are whole functions of five files. lab/courses/functions/
-has their table, and what each must do.
+"""The course `functions`, in which a student writes whole functions of five files. lab/courses/functions/ has their
+table and their descriptions.
 
-A submission is one text: the files one after the other, each behind a line `#line 1 "raft/log.c"`, as the C
-preprocessor would say it. Functions() reads it as blanks.Source reads a raft.c with blanks."""
+A submission is one text that contains the files, each after a line such as `#line 1 "raft/log.c"`. Functions() reads it
+as blanks.Source reads a raft.c with blanks."""
 
 import os
 import re
@@ -19,16 +19,16 @@ from lab.grader.steps import TOP, Step, read_rows
 COURSE = os.path.join(TOP, "lab", "courses", "functions")
 FILES = read("lab/courses/functions").files
 TODO = "RAFT_TODO"
-# Of their functions:
+# The prefixes of the functions in each file:
 PREFIXES = ("raft_(?!log|rawnode|app|multi)", "raft_log_", "raft_rawnode_", "raft_app_", "raft_multi_")
 SIGNS = (TODO, "Your code here (", "Some of the given functions wait for yours")
-# The first handouts had no part 2B, and 3A as given code. What these functions of 3A do stood in others there.
+# The first handouts had no part 2B, and 3A was given. These functions of 3A were still parts of other functions.
 NOT_IN_ALL = ("2b", "3a", "3b")
 NEW_IN_3A = {"step_follower_timeout_now", "finish_transfer", "lead_changed_members"}
-# The next ones had no part 3B, and no file for it, which all files speak of since then.
+# The next handouts had no part 3B and no file for it. In later handouts, every file mentions this one.
 FILE_OF_3B = "raft/extra/multi.c"
 SECTION = re.compile(r'^#line 1 "(raft/[\w/]+\.c)"\n', re.M)
-MOVED = re.compile(r"\braft/(?=(?:app|multi)\.[ch]\b)")  # where earlier handouts have what is in raft/extra/
+MOVED = re.compile(r"\braft/(?=(?:app|multi)\.[ch]\b)")  # earlier handouts have these files outside raft/extra/
 WIDTH = 96  # columns of a comment, with the tab before it
 UNUSED = f"""
 /* Some of the given functions wait for yours to call them. To be handed in:
@@ -45,7 +45,7 @@ class Function(Step):
 
     file: str = ""
     section: str = ""  # "2aa"
-    original: str = ""  # what does the same in TinyKV
+    original: str = ""  # its counterpart in TinyKV
 
     @property
     def part(self) -> str:
@@ -56,7 +56,7 @@ class Function(Step):
         return self.id
 
     def is_called(self, name: str) -> bool:
-        """Whether it is meant by "raft_new", "raft_new()" or "newRaft"."""
+        """Whether a name such as "raft_new", "raft_new()" or "newRaft" means this function."""
         return name.strip().removesuffix("()") in (self.id, self.original)
 
     def hints(self, lang: str) -> dict[int, str]:
@@ -77,7 +77,7 @@ def read_table(path: str = os.path.join(COURSE, "functions.tsv")) -> list[Functi
 
 
 def read_texts(lang: str, name: str = "texts") -> dict[str, list[str]]:
-    """{function: [what it must do, first hint, second, third]}; name: "short" has only what must be true afterwards."""
+    """{function: [description, first hint, second, third]}. The file "short" has only postconditions."""
     with open(os.path.join(COURSE, f"{name}.{lang}.md"), encoding="utf-8") as file:
         parts = re.split(r"^# (\w+)\n", file.read(), flags=re.M)
     return {name: [piece.strip() for piece in re.split(r"^## \d\n", text, flags=re.M)]
@@ -93,7 +93,7 @@ def bundle(files: dict[str, str]) -> str:
 
 
 def unbundle(text: str) -> dict[str, str]:
-    """The files of such a text. One that says nothing of files is one of them, which is told by its functions."""
+    """Splits a submission into its files. A text without file markers is one file, recognised by its functions."""
     text = MOVED.sub("raft/extra/", text.removeprefix("\ufeff").replace("\r\n", "\n"))
     parts = SECTION.split(text)
     if len(parts) == 1:
@@ -102,25 +102,25 @@ def unbundle(text: str) -> dict[str, str]:
 
 
 def which(text: str) -> str:
-    """Which of the files a text is, whatever it is called."""
+    """Recognises one of the five files by its contents."""
     counts = {name: len(set(re.findall(rf"^[a-z][\w *]*\b{prefix}\w+\(", text, re.M)))
               for name, prefix in zip(FILES, PREFIXES)}
     return max(FILES, key=lambda name: counts[name])
 
 
 class Body(Blank):
-    """What stands between the braces of a function."""
+    """The text between the braces of a function."""
 
     @property
     def filled(self) -> bool:
-        """Whether somebody has written it, and not only begun."""
+        """Whether the student has written code here and removed RAFT_TODO."""
         words = ctokens.code(ctokens.without_disabled(self.text))
         return TODO not in words and any(word not in "{};" for word in words)
 
 
 class Functions:
-    """The student's files: functions by name in the order of the table, and what is wrong. `pristine` are the
-    Functions that were handed out, if it is to be known what else was changed."""
+    """The student's files: their functions by name, in the order of the table, and their problems. Pass the Functions
+    of the handout as `pristine` to find out which given functions were changed."""
 
     def __init__(self, text: str, table: list[Function] | None = None, pristine: "Functions | None" = None):
         self.text = text
@@ -140,7 +140,7 @@ class Functions:
         self.changed = self._changed(pristine) if pristine else []
 
     def _given(self) -> tuple[str, ...]:
-        """The parts that nobody had to write in the handout that these files were made from."""
+        """The parts that students did not have to write in the handout that these files come from."""
         there = {name for file in self.parsed.values() for name in file.functions()}
         missing = {function.id for function in self.table if function.part == "3a"} - there
         if missing == NEW_IN_3A:
@@ -174,16 +174,16 @@ class Functions:
         return lines[number - 1] if 0 < number <= len(lines) else ""
 
     def outside(self) -> list[tuple[int, str]]:
-        """All that is not in the functions of the table, as words."""
+        """Everything outside the functions of the table, as words."""
         return [(item.start, " ".join(item.words) + file.text[item.body:item.end] * bool(item.body))
                 for file in self.parsed.values() for item in file.items if item.name not in self.blanks]
 
     def code_outside(self) -> list[str]:
-        """The tokens of that."""
+        """The tokens of outside()."""
         return [word for _, text in self.outside() for word in ctokens.code(text)]
 
     def _changed(self, pristine: "Functions") -> list[str]:
-        """Given functions that are not what they were, by place."""
+        """The places of the given functions that were changed."""
         found = []
         written = {function.id for function in self.table}
         new = NEW_IN_3A if "3a" in self.given else set()
@@ -214,7 +214,7 @@ class Functions:
         return bundle(files)
 
     def emptied(self, texts: dict[str, list[str]] | None = None) -> str:
-        """The submission as it is handed out: in each function stands what it must do (texts)."""
+        """The submission as it is handed out: each function contains its description from `texts`."""
         texts = texts or read_texts("en")
         bodies = {f.id: _stub(f, texts[f.id][0], parameters(self.items[f.id].words)) for f in self.table}
         files = {name: without_markers(text) for name, text in unbundle(self.graft(bodies)).items()}
@@ -225,7 +225,7 @@ class Functions:
 
 
 def parameters(words: list[str]) -> list[str]:
-    """The names of a function's parameters, of the words before its body."""
+    """The names of a function's parameters, taken from the words before its body."""
     names, depth = [], 0
     for before, word in zip(words, words[1:]):
         depth += (before == "(") - (before == ")")
@@ -246,5 +246,5 @@ def without_markers(text: str) -> str:
 
 
 def read_tree(top: str) -> str:
-    """The submission that a tree is: its five files."""
+    """The five files of a tree, as one submission."""
     return bundle({name: read_source(os.path.join(top, name)) for name in FILES})

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What no test by name thinks of: clusters that live for a while, calm or in trouble. The reference
- * lives first, and then the student's functions have to do the same, event by event.
+ * These tests cover cases that the named tests miss. Clusters run for a while, with or without
+ * faults. The reference runs first, and then the student's functions must do the same, event by
+ * event.
  */
 #include "lab/labkit/lives.h"
 #include "lab/labkit/members.h"
@@ -12,23 +13,23 @@ LAB_TEST(TestLeaderIsLeftAlone2AA)
 	for (int n = 2; n <= 5; n++) {
 		struct lab_net *net = lab_net_new(n, false);
 
-		lab_about(SAY("%d nodes elect a leader, and nothing is wrong for 60 ticks.",
-			"%d 个节点选出 leader，随后 60 个 tick 一切正常。", n));
-		lab_think(SAY(
-			"What keeps a follower from campaigning?", "是什么让 follower 不去竞选？"));
+		lab_about(SAY("%d nodes elect a leader, and run without faults for 60 ticks.",
+			"%d 个节点选出领导者，随后 60 个 tick 一切正常。", n));
+		lab_think(
+			SAY("What keeps a follower from campaigning?", "是什么让跟随者不去竞选？"));
 		raft_id lead = lab_net_elect(net);
 		raft_term term = lab_net_raft(net, lead)->term;
 		for (int i = 0; i < 60; i++)
 			lab_net_tick(net);
 		LAB_EXPECT(lab_net_leader(net) == lead && lab_net_raft(net, lead)->term == term,
 			SAY("node %llu still leads in term %llu",
-				"节点 %llu 仍是任期 %llu 的 leader", lead, term),
+				"节点 %llu 仍是任期 %llu 的领导者", lead, term),
 			lab_net_states(net));
 		lab_expect_no_departure(net);
 	}
 }
 
-/* LIVES is a test of some random lives. */
+/* LIVES defines a test of some random runs. */
 #define LIVES(name, first, last, calm, proposals)                                                  \
 	LAB_TEST(name)                                                                             \
 	{                                                                                          \
@@ -50,11 +51,11 @@ LAB_TEST(TestMembersComeAndGo3A)
 	lab_members_lives(__FILE__, __LINE__, 1, 16);
 }
 
-/* STOPPED expects that a call ends in raft_panicf(): what can only come of a bug must not go on. */
+/* STOPPED expects that a call ends in raft_panicf(), because only a bug can cause it. */
 #define STOPPED(r, function, ...)                                                                  \
 	LAB_EXPECT(!LAB_TRY(r, #function, function(__VA_ARGS__)),                                  \
 		SAY("raft_panicf() stops the program", "raft_panicf() 终止程序"),                  \
-		SAY("%s() goes on", "%s() 继续运行", #function))
+		SAY("%s() continues", "%s() 继续运行", #function))
 
 LAB_TEST(TestAnyMoment2AA)
 {
@@ -62,9 +63,9 @@ LAB_TEST(TestAnyMoment2AA)
 
 	lab_moments(__FILE__, __LINE__, LAB_MOMENTS_ELECTION, 1, 3000);
 	lab_be_leader(leader);
-	lab_about(SAY("A leader is to become a candidate.", "leader 要变成 candidate。"));
+	lab_about(SAY("A leader is told to become a candidate.", "领导者要变成候选人。"));
 	STOPPED(leader, raft_become_candidate, leader);
-	lab_about(SAY("A follower is to become the leader.", "follower 要变成 leader。"));
+	lab_about(SAY("A follower is told to become the leader.", "跟随者要变成领导者。"));
 	STOPPED(follower, raft_become_leader, follower);
 }
 
@@ -84,12 +85,12 @@ LAB_TEST(TestAnyMoment2AB)
 		SAY("raft_log_term() returns RAFT_ERR_UNAVAILABLE",
 			"raft_log_term() 返回 RAFT_ERR_UNAVAILABLE"),
 		SAY("it returns something else", "它返回别的值"));
-	lab_about(SAY("A log of two entries is to be committed up to the third.",
+	lab_about(SAY("A log of two entries is told to commit up to the third.",
 		"日志只有两项，却要提交到第三项。"));
 	STOPPED(r, raft_log_commit_to, &r->raft_log, 3);
 	r->raft_log.committed = 2;
-	lab_about(SAY("A leader sends another entry in place of one that is committed.",
-		"leader 发来另一个日志项，要取代已提交的一项。"));
+	lab_about(SAY("A leader sends an entry that conflicts with a committed entry.",
+		"领导者发来另一个日志条目，要取代已提交的一项。"));
 	STOPPED(r, raft_log_maybe_append, &r->raft_log, &a, 2, &last);
 }
 
@@ -104,12 +105,12 @@ LAB_TEST(TestAnyMoment2C)
 
 	lab_moments(__FILE__, __LINE__, LAB_MOMENTS_SNAPSHOT, 1, 3000);
 	lab_be_leader(leader);
-	lab_about(SAY("The leader of term 1 is to take a snapshot in.",
-		"任期 1 的 leader 要接受一个快照。"));
+	lab_about(SAY("The leader of term 1 is told to install a snapshot.",
+		"任期 1 的领导者要接受一个快照。"));
 	LAB_DO(leader, "raft_restore", taken = raft_restore(leader, snap));
 	LAB_EXPECT(!taken && leader->state == RAFT_STATE_FOLLOWER && leader->term == 2 &&
 			   leader->lead == RAFT_NONE,
-		SAY("it does not take it, and is a follower in term 2 that knows no leader",
-			"它不接受，并成为任期 2 的 follower，不知道谁是 leader"),
+		SAY("it refuses the snapshot, and is a follower in term 2 without a leader",
+			"它不接受，并成为任期 2 的跟随者，不知道谁是领导者"),
 		lab_state_of(leader));
 }

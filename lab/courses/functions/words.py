@@ -2,24 +2,24 @@
 """The grader's messages for this course, in English and Chinese (lab/grader/words/)."""
 
 WORDS = {
-    "outside-given": ("Given functions were changed: {places}. That is not graded, and did not count here.",
+    "outside-given": ("Given functions were changed: {places}. The grade and the tests ignore these changes.",
                       "给定的函数有改动：{places}。这些改动不参加评分，这里也没有算上。"),
-    "outside-earlier": ("These files are of an earlier handout, without {parts}: that is not graded.",
+    "outside-earlier": ("These files are from an earlier handout without {parts}, so the grade leaves that out.",
                         "这些文件来自更早发放的版本，没有 {parts} 部分：这些部分不评分。"),
-    "function-missing": ("{name} is not there; its first line has to stay as it was handed out",
-                         "{name} 不见了；它的首行要保持原样"),
+    "function-missing": ("{name} is missing; keep its first line as it was in the handout",
+                         "{name} 找不到；它的首行要保持原样"),
     "file-missing": ("{name} was not handed in", "没有交 {name}"),
     "todo-empty": ("{name} is not written yet", "{name} 还没有写"),
     "todo-broken": ("{name} does not compile", "{name} 编译不过"),
-    "where-to-read-function": ("what stands in {marker}; {paper}", "{marker} 里写的说明；{paper}"),
-    "next-empty-function": ("      What it must do stands in it; ./raftLab_test.sh hint {id} gives a hint.",
+    "where-to-read-function": ("the comment in {marker}; {paper}", "{marker} 里写的说明；{paper}"),
+    "next-empty-function": ("      Its comment describes the task; ./raftLab_test.sh hint {id} gives a hint.",
                             "      要做什么，写在函数里；要提示，用 ./raftLab_test.sh hint {id}。"),
     "hint-function": ("{marker}: {title} (hint {level} of {last})", "{marker}：{title}（第 {level} 条提示，共 {last} 条）"),
     "next-function": ("Next: {name}{where}", "下一步：{name}{where}"),
     "next-place": (", {place}", "，{place}"),
     "next-all-functions": ("All functions are written; {lab} runs all tests.", "函数都写好了；{lab} 会运行全部测试。"),
     "part-tests": ("{part}: {passed} of {all} tests pass", "{part}：{all} 个测试中通过了 {passed} 个"),
-    "part-untried": ("{count} tests of {part} wait until the endless loop is mended",
+    "part-untried": ("{count} tests of {part} wait until the endless loop is fixed",
                      "{part} 还有 {count} 个测试，要等死循环改好后再运行"),
     "progress-functions": ("{passed} of {all} functions are right", "{all} 个函数中写对了 {passed} 个"),
     "usage-functions": ("""\
@@ -29,23 +29,23 @@ usage: ./raftLab_test.sh [2aa | 2ab | 2ac | 2b | 2c | 3a | 3b | FUNCTION...]
 Tests the functions that you write in raft/raft.c, raft/log.c, raft/rawnode.c, raft/extra/app.c and raft/extra/multi.c:
 
     ./raftLab_test.sh              all tests
-    ./raftLab_test.sh 2aa          those of a part: 2aa (elections), 2ab (replication), 2ac (RawNode),
-                                   2b (an application), 2c (snapshots), 3a (another leader, other
-                                   members), 3b (many groups on one node); also make project2aa
-    ./raftLab_test.sh raft_new     all tests, with this function yours and all others right
+    ./raftLab_test.sh 2aa          one part: 2aa (elections), 2ab (replication), 2ac (RawNode),
+                                   2b (an application), 2c (snapshots), 3a (leadership transfer,
+                                   membership changes), 3b (many groups on one node); or: make project2aa
+    ./raftLab_test.sh raft_new     all tests, with your raft_new and the reference for the rest
 
-    sanitize   compiled with AddressSanitizer and UBSan
-    gdb        gdb raft_new: the first failing test of a function in gdb, stopped in it
-    hint       hint raft_new 2: a hint; 2 is more telling than 1, 3 is nearly the solution
-    --watch    tests again whenever one of the files is saved
-    sim        whole clusters, with crashes, lost messages and split networks
-    play       a page in which your code runs a cluster that you can play with
+    sanitize   runs the tests with AddressSanitizer and UBSan
+    gdb        gdb raft_new: runs the function's first failing test in gdb, and stops in the function
+    hint       hint raft_new 2: shows a hint; 2 has more detail than 1, and 3 is nearly the solution
+    --watch    tests again whenever you save one of the files
+    sim        simulates whole clusters, with crashes, lost messages and split networks
+    play       opens a page where you can experiment with a cluster that runs your code
     --grade    for teachers: grades files, folders and archives
-    --lang L   en or zh; else as the environment says (LANG)
+    --lang L   en or zh; the default is taken from LANG
 
-A function that is not written yet fails the tests of its own part and of later ones that need it; for
-those of earlier parts a right one stands in. To try some functions alone, name them. What each must do
-stands in it. The last line is PASS or FAIL, the exit status 0 or 1 (2: wrong arguments).""", """\
+If you have not written a function yet, the tests that need it fail in its own part and in later parts.
+Tests of earlier parts use the reference instead. To test only some functions, name them. The comment in
+each function describes its task. The last line is PASS (exit status 0) or FAIL (1). Wrong arguments give 2.""", """\
 用法：./raftLab_test.sh [2aa | 2ab | 2ac | 2b | 2c | 3a | 3b | 函数...]
       ./raftLab_test.sh sanitize | gdb | hint | --watch | sim | play | --grade ...
 
@@ -53,19 +53,19 @@ stands in it. The last line is PASS or FAIL, the exit status 0 or 1 (2: wrong ar
 
     ./raftLab_test.sh              全部测试
     ./raftLab_test.sh 2aa          一个部分的测试：2aa（选举）、2ab（复制）、2ac（RawNode）、
-                                   2b（应用程序）、2c（快照）、3a（更换 leader 和成员）、
+                                   2b（应用程序）、2c（快照）、3a（领导权转移和成员变更）、
                                    3b（一个节点上的许多组）；也可以用 make project2aa
-    ./raftLab_test.sh raft_new     全部测试，只有这个函数是你的，其余都用正确的
+    ./raftLab_test.sh raft_new     全部测试，只用你的 raft_new，其余用参考实现
 
     sanitize   用 AddressSanitizer 和 UBSan 编译
     gdb        gdb raft_new：在 gdb 里运行这个函数第一个失败的测试，停在函数里
-    hint       hint raft_new 2：提示；2 比 1 说得多，3 已经很接近答案
+    hint       hint raft_new 2：提示；2 比 1 详细，3 已经很接近答案
     --watch    每次保存其中一个文件就重新测试
     sim        模拟整个集群：崩溃、丢消息、网络分裂
     play       一个页面，你的代码在里面运行一个集群，可以亲手摆弄
     --grade    供教师使用：给文件、文件夹和压缩包评分
     --lang L   en 或 zh；不写则由环境变量（LANG）决定
 
-还没有写的函数，会使本部分和后面各部分用到它的测试失败；前面各部分的测试里由正确的代码代替。想单独试几个
+还没有写的函数，会使本部分和后面各部分用到它的测试失败；前面各部分的测试里由参考实现代替。想单独试几个
 函数，就写出它们的名字。每个函数要做什么，写在函数里。最后一行是 PASS 或 FAIL，退出码是 0 或 1（2：参数有误）。"""),
 }
