@@ -116,7 +116,7 @@ static void handle_ready(struct sim *sim, struct sim_node *n)
 	moment(n);
 }
 
-/* --- what happens to it ----------------------------------------------------------------------- */
+/* --- faults ----------------------------------------------------------------------------------- */
 
 /* restart restores the power. All writes that were not synced are lost. */
 static void restart(struct sim *sim, uint64_t at)

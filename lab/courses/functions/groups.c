@@ -170,7 +170,7 @@ unsigned groups_until(struct groups *all, bool (*holds)(const struct groups *all
 	return ticks;
 }
 
-/* --- what is to be seen ----------------------------------------------------------------------- */
+/* --- observations ----------------------------------------------------------------------------- */
 
 struct groups_member *groups_leader(const struct groups *all, unsigned i)
 {
@@ -281,7 +281,7 @@ unsigned groups_unanswered(const struct groups *all)
 	return n;
 }
 
-/* --- beginning -------------------------------------------------------------------------------- */
+/* --- setup ------------------------------------------------------------------------------------ */
 
 /* The simulator normally catches a panic. Here a panic fails the test, as it does elsewhere. */
 static struct sim *new_sim(unsigned nodes, unsigned i)

@@ -98,7 +98,7 @@ void groups_count_anew(struct groups *all);
 /* groups_judge fails the test if a safety property of Raft was broken. */
 void groups_judge(struct groups *all);
 
-/* --- for its own files ------------------------------------------------------------------------ */
+/* --- internal --------------------------------------------------------------------------------- */
 
 /* groups_fail fails the test, and reports the place in the student's functions and in the test. */
 _Noreturn void groups_fail(const char *expected, const char *seen);

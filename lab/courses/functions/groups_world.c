@@ -44,7 +44,7 @@ static void note_call(struct raft_group *g, const char *what)
 		note(n, what);
 }
 
-/* --- what a group's member has (raft/extra/app.h) --------------------------------------------------- */
+/* --- callbacks of a member (raft/extra/app.h) ------------------------------------------------- */
 
 static struct groups_member *at_work(struct raft_app *a, const char *what)
 {
@@ -114,7 +114,7 @@ const struct raft_app_world groups_member_world = {
 	.read = answer_read,
 };
 
-/* --- what the groups of a node share (raft/extra/multi.h) ------------------------------------------- */
+/* --- callbacks of a node (raft/extra/multi.h) ------------------------------------------------- */
 
 void groups_look(struct groups_member *mb)
 {

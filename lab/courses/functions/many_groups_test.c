@@ -102,7 +102,7 @@ LAB_TEST(TestGroupOfOneAnswersWhenItsDiskHasTheWrite3B)
 	write_to(all, MANY);
 }
 
-/* --- what is shared --------------------------------------------------------------------------- */
+/* --- shared work ------------------------------------------------------------------------------ */
 
 LAB_TEST(TestHundredWritesCostTheSyncsOfOne3B)
 {
@@ -150,7 +150,7 @@ LAB_TEST(TestHeartbeatsOfAllGroupsAreOneMessage3B)
 	}
 }
 
-/* --- who sleeps ------------------------------------------------------------------------------- */
+/* --- sleep ------------------------------------------------------------------------------------ */
 
 static void expect_silence(struct groups *all, unsigned ticks)
 {
@@ -264,7 +264,7 @@ LAB_TEST(TestLeaderStaysAwakeForWhoLacksEntries3B)
 		SAY("it has applied entry %llu", "它只应用到 %llu", group_of(all, 3)->n->applied));
 }
 
-/* --- the word to rest ------------------------------------------------------------------------- */
+/* --- the letter to rest ----------------------------------------------------------------------- */
 
 static bool rest_to_3(struct groups *all, raft_id from, raft_id to, const struct raft_letter *l)
 {
@@ -356,7 +356,7 @@ LAB_TEST(TestRestIsBelievedOnlyIfNothingIsMissing3B)
 				(unsigned)all->node[2].multi.awake_len));
 }
 
-/* --- nodes that come and go ------------------------------------------------------------------- */
+/* --- nodes that fail and return --------------------------------------------------------------- */
 
 /* Raft's own timeouts are 10 to 20 ticks. */
 enum { NOTICED = GROUPS_SILENT + 5 };
@@ -377,7 +377,7 @@ LAB_TEST(TestSleepersNoticeThatTheirLeaderIsDead3B)
 		    "for the election",
 			"%u 个 tick 之后，所有组又有了领导者：%u 个 tick 后认定节点失效，选举再用几个",
 			NOTICED, GROUPS_SILENT),
-		SAY("%u groups have no leader", "%u 个还没有", groups_leaderless(all)));
+		SAY("%u groups have no leader", "%u 个组还没有领导者", groups_leaderless(all)));
 	write_to_leaders(all);
 }
 
@@ -506,7 +506,7 @@ LAB_TEST(TestGroupWithoutANodeTakesNoPart3B)
 		SAY("it is busy for ever", "它一直标记为有工作"));
 }
 
-/* --- all at once ------------------------------------------------------------------------------ */
+/* --- all faults together ---------------------------------------------------------------------- */
 
 static bool some_letters(struct groups *all, raft_id from, raft_id to, const struct raft_letter *l)
 {

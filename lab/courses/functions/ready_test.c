@@ -37,7 +37,7 @@ static uint64_t draw(struct life *life, uint64_t below)
 	return dice_rest(&life->yours.dice, below);
 }
 
-/* --- what is in a Ready --------------------------------------------------------------------- */
+/* --- the contents of a Ready ---------------------------------------------------------------- */
 
 static void say_messages(struct lab_text *t, struct raft_message *ms, size_t n)
 {
@@ -116,7 +116,7 @@ static void send(struct life *life, const struct raft_ready *rd)
 	}
 }
 
-/* --- one against the other ------------------------------------------------------------------ */
+/* --- comparing the twins -------------------------------------------------------------------- */
 
 static void take_ready(struct life *life, raft_id id)
 {
@@ -238,7 +238,7 @@ static void begin(struct life *life, uint64_t seed)
 		});
 }
 
-/* --- what must not be ----------------------------------------------------------------------- */
+/* --- misuse --------------------------------------------------------------------------------- */
 
 static void refuse_configuration(void)
 {

@@ -234,7 +234,7 @@ NAMED(TestLeaderCommitEntry2AB, leader_commit_entry,
 	"两个跟随者都确认了一个日志条目；领导者提交它，并告诉大家。")
 NAMED(TestLeaderAcknowledgeCommit2AB, leader_acknowledge_commit,
 	"More and more followers acknowledge an entry: a majority commits it.",
-	"确认一个日志条目的跟随者越来越多：多数确认即提交。")
+	"确认一个日志条目的跟随者越来越多：过半数确认即提交。")
 NAMED(TestLeaderCommitPrecedingEntries2AB, leader_commit_preceding_entries,
 	"A new leader has entries of earlier terms, and commits them with its own.",
 	"新领导者有更早任期的日志条目，随自己的日志条目一起提交。")
@@ -258,7 +258,7 @@ NAMED(TestVoter2AB, voter,
 	"请求投票的节点，日志有的更旧，有的相同，有的更新。")
 NAMED(TestLeaderOnlyCommitsLogFromCurrentTerm2AB, leader_only_commits_log_from_current_term,
 	"A majority has entries of terms 1 and 2; the leader is in term 3 (figure 8 of the paper).",
-	"多数节点有任期 1 和 2 的日志条目；领导者处在任期 3（论文图 8）。")
+	"过半数的节点有任期 1 和 2 的日志条目；领导者处在任期 3（论文图 8）。")
 
 /* --- 2AC: RawNode ---------------------------------------------------------------------------- */
 
@@ -278,7 +278,7 @@ NAMED(TestRestoreIgnoreSnapshot2C, restore_ignore_snapshot,
 	"收到的快照比节点已提交的内容更旧。")
 NAMED(TestProvideSnap2C, provide_snap,
 	"Follower 2 needs an entry that the leader's log no longer has.",
-	"follower 2 需要的日志条目，领导者的日志里已经没有了。")
+	"跟随者 2 需要的日志条目，领导者的日志里已经没有了。")
 NAMED(TestRestoreFromSnapMsg2C, restore_from_snap_msg, "The leader of term 2 sends a snapshot.",
 	"任期 2 的领导者发来带快照的消息。")
 

@@ -14,12 +14,12 @@
  * updates your struct, perhaps calls given functions, and returns. It never waits. So a run depends
  * only on your code and on one number, the seed.
  *
- *	in MIT's labs 2, 4, 5                 here
+ *	in MIT's labs 2, 4, 5                  here
  *	rpc.PutArgs, GetArgs and their replies struct request, struct reply
  *	kvsrv1: Get, Put                       store_do()
  *	Clerk.Get, Clerk.Put                   clerk_ask(), which ends with clerk_done()
  *	clnt.Call() returns true               clerk_answered()
- *	clnt.Call() returns false, after a while   nothing happens: count the ticks yourself
+ *	clnt.Call() times out, returns false   nothing happens: count the ticks yourself
  *	MakeLock, Acquire, Release             lock_make(), lock_acquire(), lock_release()
  *	MakeRSM, Submit                        rsm_make(), rsm_submit(), which ends with answer() or
  *	                                       refuse()

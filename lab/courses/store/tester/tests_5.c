@@ -48,7 +48,7 @@ static void read_keys(void)
 				user->reply.version);
 }
 
-/* begin starts so many groups, of which the first has all shards. */
+/* begin starts this number of groups. The first has all shards. */
 static void begin(int groups)
 {
 	struct config first = {.num = 1};
