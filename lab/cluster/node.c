@@ -269,8 +269,9 @@ void sim_node_settle(struct sim *sim, struct sim_node *n)
 		sim_check_node(sim, n);
 		if (++readys == MANY_READYS)
 			sim_fail(sim, (struct sim_failure){.property = SIM_HANG, .node = n->id},
-				"node %llu is never done: each Ready is followed by another one",
-				"节点 %llu 永远做不完：每个 Ready 之后总有下一个", n->id);
+				"node %llu never finishes its work: each Ready is followed by "
+				"another Ready",
+				"节点 %llu 的工作永远做不完：每个 Ready 之后总有下一个 Ready", n->id);
 	}
 	if (sim->trace)
 		sim_trace_node(sim->trace, n);

@@ -32,39 +32,40 @@
 #define SIM_PROPERTIES(X)                                                                          \
 	X(SIM_ELECTION_SAFETY, "election-safety",                                                  \
 		"Election Safety: at most one leader can be elected in a given term.",             \
-		"选举安全性：一个任期内至多选出一个 leader。")                                      \
+		"选举安全性：一个任期内至多选出一个领导者。")                                      \
 	X(SIM_LEADER_APPEND_ONLY, "leader-append-only",                                            \
 		"Leader Append-Only: a leader never overwrites or deletes entries in its log.",    \
-		"leader 只追加：leader 从不覆盖或删除自己日志中的日志项。")                            \
+		"领导者只追加：领导者从不覆盖或删除自己日志中的日志条目。")                        \
 	X(SIM_LOG_MATCHING, "log-matching",                                                        \
 		"Log Matching: if two logs contain an entry with the same index and term, they "   \
 		"are identical in all entries up through it.",                                     \
-		"日志匹配：若两份日志在同一索引处有同一任期的日志项，则到该索引为止两者完全相同。")  \
+		"日志匹配：若两份日志在同一索引处有同一任期的日志条目，"                           \
+		"则到该索引为止两者完全相同。")                                                    \
 	X(SIM_LEADER_COMPLETENESS, "leader-completeness",                                          \
 		"Leader Completeness: an entry committed in a term is in the logs of the leaders " \
 		"of all higher terms.",                                                            \
-		"leader 完整性：某任期内已提交的日志项，必在之后所有任期的 leader 的日志中。")          \
+		"领导者完整性：某任期内已提交的日志条目，必在之后所有任期的领导者的日志中。")      \
 	X(SIM_STATE_MACHINE_SAFETY, "state-machine-safety",                                        \
 		"State Machine Safety: no two nodes ever apply different entries at one index.",   \
-		"状态机安全性：任何两个节点都不会在同一索引处应用不同的日志项。")                    \
+		"状态机安全性：任何两个节点都不会在同一索引处应用不同的日志条目。")                \
 	X(SIM_APPLIED_PREFIX, "applied-prefix",                                                    \
-		"Applied prefix: nodes apply each entry once and in order, and after the same "    \
-		"entry all have the same state.",                                                  \
-		"应用前缀一致：每个日志项按序恰好应用一次，应用同一日志项后所有节点状态相同。")        \
+		"Applied prefix: nodes apply each entry once and in order, and all nodes have "    \
+		"the same state after the same entry.",                                            \
+		"应用前缀一致：每个日志条目按序恰好应用一次，应用同一日志条目后所有节点状态相同。") \
 	X(SIM_COMMIT_QUORUM, "commit-quorum",                                                      \
 		"Commit: an entry is committed only once a quorum has it on disk.",                \
-		"提交：只有多数派已把日志项写入磁盘，该日志项才算提交。")                      \
+		"提交：只有过半数的节点把日志条目写入磁盘之后，该条目才算提交。")                  \
 	X(SIM_HARD_STATE, "hard-state",                                                            \
 		"Hard state: a node's term and commit index never go back, and in one term it "    \
 		"never changes its vote.",                                                         \
-		"持久状态：节点的任期和提交索引从不后退，同一任期内从不改投。")                    \
+		"持久状态：节点的任期和提交索引从不后退，同一任期内从不改投他人。")                \
 	X(SIM_LINEARIZABILITY, "linearizability",                                                  \
-		"Linearizability: each read sees what was written last.",                          \
+		"Linearizability: each read sees the latest write.",                               \
 		"线性一致性：每次读取都看到最后写入的值。")                                        \
 	X(SIM_PROGRESS, "progress",                                                                \
-		"Progress: once all faults have ended, a leader is elected, stays, and commits, "  \
+		"Progress: after all faults have ended, a stable leader is elected and commits, "  \
 		"and all nodes catch up.",                                                         \
-		"进展：一切故障结束之后，会选出稳定的 leader 并能提交，所有节点都会跟上。")          \
+		"进展：一切故障结束之后，会选出稳定的领导者并能提交，所有节点都会跟上。")          \
 	X(SIM_PANIC, "panic", "An invariant of the library itself is broken.",                     \
 		"库自身的不变量被破坏。")                                                          \
 	X(SIM_CRASHED, "crash", "raft.c has ended the program.", "raft.c 使程序终止。")            \

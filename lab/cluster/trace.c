@@ -102,7 +102,7 @@ void sim_trace_line(struct sim_trace *t, bool note, const char *file, int line, 
 	if (++e->lines_len == MANY_LINES) {
 		note = false;
 		file = NULL;
-		text = "(more was said, and is left out)";
+		text = "(further lines are left out)";
 	}
 	*SIM_PUSH(t, lines) = (struct sim_trace_line){
 		.event = t->events_len - 1,

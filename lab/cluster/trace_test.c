@@ -350,7 +350,7 @@ TEST(sim_trace_hears_what_is_said)
 	for (int i = 0; i < 10000; i++)
 		RAFT_NOTE(sim_raft(sim, 1), "again");
 	EXPECT_EQ(500, last_event(t)->lines_len);
-	EXPECT_STR_EQ("(more was said, and is left out)", t->lines[t->lines_len - 1].text);
+	EXPECT_STR_EQ("(further lines are left out)", t->lines[t->lines_len - 1].text);
 
 	play(sim, "crash 1\nrestart 1\n");
 	EXPECT(last_event(t)->lines_len > 0);

@@ -65,7 +65,7 @@ static void look_at_vote(struct sim *sim, struct sim_node *n, struct check_node 
 {
 	struct raft_hard_state before = {.term = cn->term, .vote = cn->vote};
 
-	judge_vote(sim, n, before, raft_hard_state(n->rn->raft), "goes on with");
+	judge_vote(sim, n, before, raft_hard_state(n->rn->raft), "now has");
 	cn->term = n->rn->raft->term;
 	cn->vote = n->rn->raft->vote;
 }
@@ -96,12 +96,12 @@ static void begin_reign(struct sim *sim, struct sim_node *n, struct check_node *
 			continue;
 		if (other == n->id)
 			sim_fail(sim, f, "node %llu becomes leader of term %llu a second time",
-				"节点 %llu 第二次成为任期 %llu 的 leader", n->id, term);
+				"节点 %llu 第二次成为任期 %llu 的领导者", n->id, term);
 		else
 			sim_fail(sim, f,
 				"node %llu becomes leader of term %llu, but node %llu was "
 				"elected in that term already",
-				"节点 %llu 成为任期 %llu 的 leader，而节点 %llu 已在这个任期当选",
+				"节点 %llu 成为任期 %llu 的领导者，而节点 %llu 已在这个任期当选",
 				n->id, term, other);
 		return;
 	}
@@ -124,14 +124,14 @@ void sim_check_started(struct sim *sim, struct sim_node *n)
 	end_reign(sim, cn); /* the one that a crash has ended */
 	if (r->term != safe.term || r->vote != safe.vote)
 		sim_fail(sim, CHECK_FAILURE(SIM_HARD_STATE, n, .term = r->term),
-			"node %llu comes up with term %llu and vote %llu, but term %llu and vote "
+			"node %llu restarts with term %llu and vote %llu, but term %llu and vote "
 			"%llu were on its disk",
 			"节点 %llu 重启后任期为 %llu，选票为 %llu，而磁盘上是任期 %llu，选票 %llu",
 			n->id, r->term, r->vote, safe.term, safe.vote);
 	if (raft_log_last_index(l) != check_log_last(&cn->safe))
 		sim_fail(sim, CHECK_FAILURE(SIM_HARD_STATE, n, .index = raft_log_last_index(l)),
-			"node %llu comes up with a log that ends at index %llu, but on its disk it "
-			"ended at index %llu",
+			"node %llu restarts with a log that ends at index %llu, but the log on "
+			"its disk ended at index %llu",
 			"节点 %llu 重启后日志止于索引 %llu，而磁盘上止于 %llu", n->id,
 			raft_log_last_index(l), check_log_last(&cn->safe));
 	cn->term = r->term;

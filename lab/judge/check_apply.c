@@ -19,7 +19,8 @@ static void judge_state(struct sim *sim, struct sim_node *n, raft_index i, const
 	} else if (p->state != n->kv.digest) {
 		sim_fail(sim,
 			CHECK_FAILURE(SIM_APPLIED_PREFIX, n, .other = p->applied_by, .index = i),
-			"%s index %llu, node %llu's state is not the one that node %u had there",
+			"%s index %llu, node %llu's state differs from node %u's state at that "
+			"index",
 			"%1$.0s到索引 %2$llu 为止，节点 %3$llu 的状态与节点 %4$u 当时的不同", how,
 			i, n->id, p->applied_by);
 	}
@@ -31,9 +32,9 @@ void check_apply_state(struct sim *sim, struct sim_node *n, raft_index i)
 
 	if (i > c->committed) {
 		sim_fail(sim, CHECK_FAILURE(SIM_COMMIT_QUORUM, n, .index = i),
-			"node %llu takes in a snapshot of index %llu, but no leader has committed more "
-			"than %llu",
-			"节点 %llu 采用了索引 %llu 的快照，而 leader 最多只提交到 %llu", n->id, i,
+			"node %llu installs a snapshot of index %llu, but no leader has committed "
+			"more than %llu",
+			"节点 %llu 安装了索引 %llu 的快照，而领导者最多只提交到 %llu", n->id, i,
 			c->committed);
 		return;
 	}
@@ -57,10 +58,10 @@ static void judge_entry(struct sim *sim, struct sim_node *n, const struct raft_e
 		f.other = p->applied_by;
 	}
 	sim_fail(sim, f,
-		"node %llu applies an entry of term %llu at index %llu, but node %llu has %s another "
-		"one there, of term %llu",
-		"节点 %1$llu 应用索引 %3$llu 处任期 %2$llu 的日志项，而节点 %4$llu 在那里%5$.0s的是另一项，"
-		"属于任期 %6$llu",
+		"node %llu applies an entry of term %llu at index %llu, but node %llu has %s a "
+		"different entry there, of term %llu",
+		"节点 %1$llu 应用索引 %3$llu 处任期 %2$llu 的日志条目，而节点 %4$llu "
+		"在那里%5$.0s的是另一个条目，属于任期 %6$llu",
 		n->id, e->term, e->index, f.other, has, p->term);
 }
 
@@ -85,7 +86,7 @@ void sim_check_apply(struct sim *sim, struct sim_node *n, const struct raft_entr
 		sim_fail(sim,
 			CHECK_FAILURE(SIM_COMMIT_QUORUM, n, .term = e->term, .index = e->index),
 			"node %llu applies index %llu, but no leader has committed more than %llu",
-			"节点 %llu 应用了索引 %llu，而 leader 最多只提交到 %llu", n->id, e->index,
+			"节点 %llu 应用了索引 %llu，而领导者最多只提交到 %llu", n->id, e->index,
 			c->committed);
 	else
 		judge_entry(sim, n, e);

@@ -54,8 +54,8 @@ static void judge_leader(struct sim *sim, struct sim_node *n, raft_index committ
 			.index = i),
 		"node %llu leads term %llu, but its log lacks the entry of term %llu at index %llu, "
 		"which node %u committed in term %llu",
-		"节点 %1$llu 领导任期 %2$llu，但它的日志缺少索引 %4$llu 处任期 %3$llu 的日志项，而节点 "
-		"%5$u 已在任期 %6$llu 提交了它",
+		"节点 %1$llu 是任期 %2$llu 的领导者，但它的日志缺少索引 %4$llu 处任期 %3$llu "
+		"的日志条目，而节点 %5$u 已在任期 %6$llu 提交了它",
 		n->id, term, p->term, i, p->commit_node, p->commit_term);
 }
 
@@ -110,10 +110,10 @@ static void judge_quorum(struct sim *sim, struct sim_node *n, raft_index i, uint
 			CHECK_FAILURE(SIM_COMMIT_QUORUM, n, .term = n->rn->raft->term, .index = i),
 			"node %llu, leader of term %llu, commits index %llu, but of the %svoters%s "
 			"%s%s %s it on disk%.0s",
-			count ? "节点 %1$llu 是任期 %2$llu 的 leader，提交了索引 %3$llu，而%4$.0s%9$s%5$s "
-				"中，%6$.0s%8$.0s磁盘上有它的只有%7$s"
-			      : "节点 %1$llu 是任期 %2$llu 的 leader，提交了索引 %3$llu，而%4$.0s%9$s%5$s "
-				"中，%6$.0s%7$.0s%8$.0s没有一个在磁盘上有它",
+			count ? "节点 %1$llu 是任期 %2$llu 的领导者，提交了索引 %3$llu，"
+			        "而%4$.0s%9$s%5$s 中，%6$.0s%8$.0s磁盘上有它的只有%7$s"
+			      : "节点 %1$llu 是任期 %2$llu 的领导者，提交了索引 %3$llu，"
+			        "而%4$.0s%9$s%5$s 中，%6$.0s%7$.0s%8$.0s没有一个在磁盘上有它",
 			n->id, n->rn->raft->term, i, half ? "old " : "", who.data,
 			count ? "only" : "none", count ? have.data : "", count > 1 ? "have" : "has",
 			half ? "旧投票成员" : "投票成员");
@@ -174,10 +174,10 @@ static void judge_difference(struct sim *sim, struct sim_node *n, raft_index i, 
 	f = CHECK_FAILURE(leader ? SIM_LEADER_COMPLETENESS : SIM_STATE_MACHINE_SAFETY, n,
 		.other = p->commit_node, .index = i, .term = term);
 	sim_fail(sim, f,
-		"node %llu%s takes its entry of term %llu at index %llu as committed, but node %u, "
-		"leader of term %llu, has committed one of term %llu there",
-		"节点 %1$llu %2$.0s认为自己在索引 %4$llu 处任期 %3$llu 的日志项已提交，而任期 %6$llu 的 "
-		"leader 节点 %5$u 在那里提交的属于任期 %7$llu",
+		"node %llu%s treats its entry of term %llu at index %llu as committed, but node "
+		"%u, leader of term %llu, has committed an entry of term %llu there",
+		"节点 %1$llu %2$.0s认为自己在索引 %4$llu 处任期 %3$llu 的日志条目已提交，而任期 "
+		"%6$llu 的领导者节点 %5$u 在那里提交的条目属于任期 %7$llu",
 		n->id, leader ? ", a leader," : "", check_log_at(log, i)->term, i, p->commit_node,
 		p->commit_term, p->term);
 }
@@ -199,7 +199,7 @@ void check_commit_look(struct sim *sim, struct sim_node *n, bool leader)
 			"节点 %llu 的提交索引从 %llu 退到 %llu", n->id, cn->committed, i);
 	} else if (i > check_log_last(&cn->log)) {
 		sim_fail(sim, f,
-			"node %llu takes index %llu as committed, but its log ends at %llu",
+			"node %llu treats index %llu as committed, but its log ends at %llu",
 			"节点 %llu 把索引 %llu 当作已提交，而它的日志止于 %llu", n->id, i,
 			check_log_last(&cn->log));
 	} else if (!has(c, &cn->log, common)) {
@@ -209,9 +209,9 @@ void check_commit_look(struct sim *sim, struct sim_node *n, bool leader)
 		extend(sim, n, i);
 	} else if (i > c->committed) {
 		sim_fail(sim, f,
-			"node %llu takes index %llu as committed, but no leader has "
-			"committed more than %llu",
-			"节点 %llu 把索引 %llu 当作已提交，而 leader 最多只提交到 %llu", n->id, i,
+			"node %llu treats index %llu as committed, but no leader has committed "
+			"more than %llu",
+			"节点 %llu 把索引 %llu 当作已提交，而领导者最多只提交到 %llu", n->id, i,
 			c->committed);
 	}
 	cn->committed = i;

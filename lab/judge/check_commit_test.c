@@ -56,8 +56,8 @@ TEST(sim_check_leader_of_lower_term_may_lack_entries)
 	/* But then it must not commit anything of its own there. */
 	commit_at(sim, 3, 2);
 	EXPECT_FAILURE(sim,
-		"node 3, a leader, takes its entry of term 2 at index 2 as committed, but node 1, "
-		"leader of term 3, has committed one of term 3 there",
+		"node 3, a leader, treats its entry of term 2 at index 2 as committed, but node "
+		"1, leader of term 3, has committed an entry of term 3 there",
 		.property = SIM_LEADER_COMPLETENESS, .node = 3, .other = 1, .term = 2, .index = 2);
 }
 
@@ -218,7 +218,7 @@ TEST(sim_check_follower_knows_too_much)
 		  "deliver 1->2 MsgApp\n");
 	commit_at(sim, 2, 3);
 	EXPECT_FAILURE(sim,
-		"node 2 takes index 3 as committed, but no leader has committed more than 2",
+		"node 2 treats index 3 as committed, but no leader has committed more than 2",
 		.property = SIM_COMMIT_QUORUM, .node = 2, .term = 2, .index = 3);
 }
 
@@ -229,8 +229,8 @@ TEST(sim_check_follower_believes_in_other_entries)
 	append_to(sim, 3, 1, 2, "");
 	commit_at(sim, 3, 2);
 	EXPECT_FAILURE(sim,
-		"node 3 takes its entry of term 1 at index 2 as committed, but node 1, leader of term 2, "
-		"has committed one of term 2 there",
+		"node 3 treats its entry of term 1 at index 2 as committed, but node 1, leader of "
+		"term 2, has committed an entry of term 2 there",
 		.property = SIM_STATE_MACHINE_SAFETY, .node = 3, .other = 1, .term = 1, .index = 2);
 }
 
@@ -239,7 +239,7 @@ TEST(sim_check_commit_beyond_the_log)
 	struct sim *sim = elected_sim();
 
 	commit_at(sim, 3, 2);
-	EXPECT_FAILURE(sim, "node 3 takes index 2 as committed, but its log ends at 1",
+	EXPECT_FAILURE(sim, "node 3 treats index 2 as committed, but its log ends at 1",
 		.property = SIM_COMMIT_QUORUM, .node = 3, .term = 1, .index = 2);
 }
 
@@ -251,8 +251,8 @@ TEST(sim_check_applies_another_entry)
 
 	sim_check_apply(sim, &sim->node[2], &(struct raft_entry){.term = 1, .index = 2});
 	EXPECT_FAILURE(sim,
-		"node 2 applies an entry of term 1 at index 2, but node 1 has applied another one "
-		"there, of term 2",
+		"node 2 applies an entry of term 1 at index 2, but node 1 has applied a different "
+		"entry there, of term 2",
 		.property = SIM_STATE_MACHINE_SAFETY, .node = 2, .other = 1, .term = 1, .index = 2);
 }
 
@@ -294,7 +294,8 @@ TEST(sim_check_states_differ)
 
 	sim->node[2].kv.digest++;
 	EXPECT(try_action(sim, "deliver 1->2 MsgApp"));
-	EXPECT_FAILURE(sim, "after index 2, node 2's state is not the one that node 1 had there",
+	EXPECT_FAILURE(sim, "after index 2, node 2's state differs from node 1's state at that "
+	                    "index",
 		.property = SIM_APPLIED_PREFIX, .node = 2, .other = 1, .index = 2);
 }
 
@@ -308,6 +309,7 @@ TEST(sim_check_snapshot_of_another_state)
 		  "crash 1\n");
 	EXPECT(try_action(sim, "restart 1"));
 	EXPECT_FAILURE(sim,
-		"after the snapshot of index 2, node 1's state is not the one that node 1 had there",
+		"after the snapshot of index 2, node 1's state differs from node 1's state at "
+		"that index",
 		.property = SIM_APPLIED_PREFIX, .node = 1, .other = 1, .index = 2);
 }

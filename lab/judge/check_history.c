@@ -119,13 +119,13 @@ static void complain(struct sim *sim, const struct history *h, size_t culprit)
 	said(op, true, what_zh);
 	if (op->kind == LIN_PUT) {
 		sim_fail(sim, f,
-			"when client %u had written %s at node %llu, no order of writes "
-			"explained what had been read before",
+			"after client %u wrote %s at node %llu, no order of the writes explains "
+			"the earlier reads",
 			"客户端 %u 写入 %s（节点 %llu）之后，没有任何写入顺序能解释先前读到的内容",
 			op->client, what, node);
 	} else if (op->value && !writer(h, op->key, op->value)) {
 		sim_fail(sim, f, "client %u read %s at node %llu, which nobody had written",
-			"客户端 %1$u 在节点 %3$llu 读到 %2$s，而没有谁写过它", op->client, what,
+			"客户端 %1$u 在节点 %3$llu 读到 %2$s，但没有客户端写入过这个值", op->client, what,
 			node);
 	} else if ((over = overwriter(h, op)) != NULL) {
 		f.other = sim->ops[h->place[over - h->ops]].node;

@@ -129,23 +129,26 @@ static void say_differs(struct sim *sim, struct sim_node *n, const struct raft_e
 
 	if (other->node == n->id)
 		sim_fail(sim, f,
-			"node %llu has an entry of term %llu at index %llu, where it once had another "
-			"one of that term",
-			"节点 %1$llu 在索引 %3$llu 处有任期 %2$llu 的日志项，而那里曾有同一任期的另一项",
+			"node %llu has an entry of term %llu at index %llu, where it once had a "
+			"different entry of that term",
+			"节点 %1$llu 在索引 %3$llu 处有任期 %2$llu 的日志条目，"
+			"而那里曾有同一任期的另一个条目",
 			n->id, e->term, i);
 	else if (other->prev_term != prev_term)
 		sim_fail(sim, f,
 			"node %llu and node %u both have an entry of term %llu at index %llu, but "
-			"before it node %llu has one of term %llu, and node %u one of term %llu",
-			"节点 %1$llu 和节点 %2$u 在索引 %4$llu 处都有任期 %3$llu 的日志项，但前一项在节点 "
-			"%5$llu 属于任期 %6$llu，在节点 %7$u 属于任期 %8$llu",
+			"before it node %llu has an entry of term %llu, and node %u an entry of "
+			"term %llu",
+			"节点 %1$llu 和节点 %2$u 在索引 %4$llu 处都有任期 %3$llu 的日志条目，"
+			"但前一个条目在节点 %5$llu 属于任期 %6$llu，在节点 %7$u 属于任期 %8$llu",
 			n->id, other->node, e->term, i, n->id, prev_term, other->node,
 			other->prev_term);
 	else
 		sim_fail(sim, f,
 			"node %llu and node %u both have an entry of term %llu at index %llu, but "
-			"not the same one",
-			"节点 %1$llu 和节点 %2$u 在索引 %4$llu 处都有任期 %3$llu 的日志项，内容却不同",
+			"the two entries differ",
+			"节点 %1$llu 和节点 %2$u 在索引 %4$llu 处都有任期 %3$llu 的日志条目，"
+			"内容却不同",
 			n->id, other->node, e->term, i);
 }
 
@@ -161,7 +164,7 @@ static void judge_new(struct sim *sim, struct sim_node *n, const struct raft_ent
 	if (e->index != i)
 		sim_fail(sim, CHECK_FAILURE(SIM_LOG_MATCHING, n, .index = i, .term = e->term),
 			"in node %llu's log the entry at index %llu is numbered %llu",
-			"节点 %llu 的日志中，索引 %llu 处的日志项编号却是 %llu", n->id, i,
+			"节点 %llu 的日志中，索引 %llu 处的日志条目编号却是 %llu", n->id, i,
 			e->index);
 	else if (!known)
 		add_link(sim->check, i,
@@ -184,13 +187,14 @@ static void judge_gone(
 	if (leads)
 		sim_fail(sim, CHECK_FAILURE(SIM_LEADER_APPEND_ONLY, n, .term = term, .index = i),
 			"node %llu, leader of term %llu, %s the entry at index %llu of its own log",
-			"节点 %1$llu 是任期 %2$llu 的 leader，却删除或改写了%3$.0s自己日志的第 %4$llu 项",
+			"节点 %1$llu 是任期 %2$llu 的领导者，却删除或改写了%3$.0s自己日志中索引 "
+			"%4$llu 处的条目",
 			n->id, term, what, i);
 	else if (i <= cn->committed)
 		sim_fail(sim, CHECK_FAILURE(SIM_STATE_MACHINE_SAFETY, n, .term = term, .index = i),
 			"node %llu %s the entry at index %llu of its log, which it knew to be "
 			"committed",
-			"节点 %1$llu 删除或改写了%2$.0s日志项 %3$llu，而它知道这一项已提交", n->id,
+			"节点 %1$llu 删除或改写了%2$.0s日志条目 %3$llu，而它知道这个条目已提交", n->id,
 			what, i);
 }
 
@@ -219,7 +223,7 @@ static bool look_at_entry(struct sim *sim, struct sim_node *n, raft_index i, boo
 	if (!e || i > check_log_last(log) + 1) {
 		sim_fail(sim, CHECK_FAILURE(SIM_LOG_MATCHING, n, .index = i),
 			"node %llu's log has a hole: there is no entry at index %llu",
-			"节点 %llu 的日志有个空洞：索引 %llu 处没有日志项", n->id, i);
+			"节点 %llu 的日志有个空洞：索引 %llu 处没有日志条目", n->id, i);
 		return false;
 	}
 	if (cell && cell->term == e->term && cell->data == e->data)
@@ -248,13 +252,13 @@ static void look_at_snapshot(struct sim *sim, struct sim_node *n, struct check_n
 	if (cn->log.base == md->index && cn->log.v[0].term == md->term)
 		return;
 	if (leads)
-		judge_gone(sim, n, check_log_last(&cn->log), leads, "gives up, for a snapshot,");
+		judge_gone(sim, n, check_log_last(&cn->log), leads, "lets a snapshot replace");
 	if (!link)
 		sim_fail(sim,
 			CHECK_FAILURE(SIM_LOG_MATCHING, n, .index = md->index, .term = md->term),
-			"node %llu takes in a snapshot of index %llu and term %llu, but no log ever had "
-			"such an entry",
-			"节点 %llu 采用了索引 %llu、任期 %llu 的快照，而没有任何日志有过这一项",
+			"node %llu installs a snapshot of index %llu and term %llu, but no log "
+			"ever had such an entry",
+			"节点 %llu 安装了索引 %llu、任期 %llu 的快照，而没有任何日志有过这个条目",
 			n->id, md->index, md->term);
 	begin_at(&cn->log, md->index, md->term, link ? link->digest : 0);
 	cn->offset = md->index + 1;
@@ -305,10 +309,11 @@ void check_log_saved(struct sim *sim, struct sim_node *n, const struct raft_entr
 				CHECK_FAILURE(
 					SIM_LOG_MATCHING, n, .index = e->index, .term = e->term),
 				"node %llu saves an entry of term %llu at index %llu, but %s%.0s",
-				"节点 %1$llu 在索引 %3$llu 处保存了任期 %2$llu 的日志项，但%5$s%4$.0s",
+				"节点 %1$llu 在索引 %3$llu 处保存了任期 %2$llu 的日志条目，"
+				"但%5$s%4$.0s",
 				n->id, e->term, e->index,
-				link ? "has none before it" : "no log ever had one",
-				link ? "前面没有日志项" : "没有任何日志有过这一项");
+				link ? "the entry before it is missing" : "no log ever had such an entry",
+				link ? "缺少它前面的条目" : "没有任何日志有过这个条目");
 			return;
 		}
 		safe->len = (uint32_t)(e->index - safe->base);

@@ -193,7 +193,8 @@ TEST(sim_check_same_place_other_entry)
 	append_to(sim, 3, 2, 2, "other");
 	look_at(sim, 3);
 	EXPECT_FAILURE(sim,
-		"node 3 and node 1 both have an entry of term 2 at index 2, but not the same one",
+		"node 3 and node 1 both have an entry of term 2 at index 2, but the two entries "
+		"differ",
 		.property = SIM_LOG_MATCHING, .node = 3, .other = 1, .term = 2, .index = 2);
 }
 
@@ -206,8 +207,8 @@ TEST(sim_check_same_entry_other_past)
 	append_to(sim, 3, 2, 3, "c1#1 a=5");
 	look_at(sim, 3);
 	EXPECT_FAILURE(sim,
-		"node 3 and node 1 both have an entry of term 2 at index 3, but before it node 3 has "
-		"one of term 1, and node 1 one of term 2",
+		"node 3 and node 1 both have an entry of term 2 at index 3, but before it node 3 "
+		"has an entry of term 1, and node 1 an entry of term 2",
 		.property = SIM_LOG_MATCHING, .node = 3, .other = 1, .term = 2, .index = 3);
 }
 
@@ -218,8 +219,8 @@ TEST(sim_check_entry_is_replaced_in_its_term)
 	append_to(sim, 3, 1, 2, "one");
 	append_to(sim, 3, 1, 2, "another");
 	EXPECT_FAILURE(sim,
-		"node 3 has an entry of term 1 at index 2, where it once had another one of that "
-		"term",
+		"node 3 has an entry of term 1 at index 2, where it once had a different entry of "
+		"that term",
 		.property = SIM_LOG_MATCHING, .node = 3, .other = 3, .term = 1, .index = 2);
 }
 
@@ -259,7 +260,8 @@ TEST(sim_check_snapshot_of_nothing)
 	raft_snapshot_unref(snap);
 	look_at(sim, 3);
 	EXPECT_FAILURE(sim,
-		"node 3 takes in a snapshot of index 2 and term 1, but no log ever had such an entry",
+		"node 3 installs a snapshot of index 2 and term 1, but no log ever had such an "
+		"entry",
 		.property = SIM_LOG_MATCHING, .node = 3, .term = 1, .index = 2);
 }
 
@@ -271,7 +273,7 @@ TEST(sim_check_term_goes_back)
 
 	sim_raft(sim, 2)->term = 1;
 	look_at(sim, 2);
-	EXPECT_FAILURE(sim, "node 2 goes on with term 1, after term 2", .property = SIM_HARD_STATE,
+	EXPECT_FAILURE(sim, "node 2 now has term 1, after term 2", .property = SIM_HARD_STATE,
 		.node = 2, .other = 1, .term = 1);
 }
 
@@ -282,13 +284,13 @@ TEST(sim_check_vote_changes)
 	sim_raft(sim, 2)->vote = 3;
 	look_at(sim, 2);
 	EXPECT_FAILURE(sim,
-		"node 2 goes on with a vote for node 3 in term 2, in which it voted for node 1",
+		"node 2 now has a vote for node 3 in term 2, in which it voted for node 1",
 		.property = SIM_HARD_STATE, .node = 2, .other = 3, .term = 2);
 
 	sim = elected_sim();
 	sim_raft(sim, 2)->vote = RAFT_NONE;
 	look_at(sim, 2);
-	EXPECT_FAILURE(sim, "node 2 goes on with no vote in term 2, in which it voted for node 1",
+	EXPECT_FAILURE(sim, "node 2 now has no vote in term 2, in which it voted for node 1",
 		.property = SIM_HARD_STATE, .node = 2, .term = 2);
 }
 
@@ -327,7 +329,7 @@ TEST(sim_check_disk_forgets)
 	sim->node[2].disk.seen->hard_state.vote = 3;
 	try_action(sim, "restart 2");
 	EXPECT_FAILURE(sim,
-		"node 2 comes up with term 2 and vote 3, but term 2 and vote 1 were on its disk",
+		"node 2 restarts with term 2 and vote 3, but term 2 and vote 1 were on its disk",
 		.property = SIM_HARD_STATE, .node = 2, .term = 2);
 
 	sim = elected_sim();
@@ -335,7 +337,8 @@ TEST(sim_check_disk_forgets)
 	raft_entries_truncate(&sim->node[2].disk.seen->ents, 1);
 	try_action(sim, "restart 2");
 	EXPECT_FAILURE(sim,
-		"node 2 comes up with a log that ends at index 1, but on its disk it ended at index 2",
+		"node 2 restarts with a log that ends at index 1, but the log on its disk ended "
+		"at index 2",
 		.property = SIM_HARD_STATE, .node = 2, .index = 1);
 }
 

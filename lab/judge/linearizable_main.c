@@ -67,7 +67,7 @@ int main(void)
 			ops = raft_realloc(ops, cap * sizeof(*ops));
 		}
 		if (!parse(line, &ops[n++])) {
-			fprintf(stderr, "linearizable: line %zu is no operation: %s\n", n, line);
+			fprintf(stderr, "linearizable: line %zu is not an operation: %s\n", n, line);
 			free(ops);
 			return 2;
 		}

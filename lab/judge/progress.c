@@ -254,7 +254,7 @@ static void complain(struct sim *sim, unsigned ticks, bool majority)
 {
 	const char *how =
 		majority ? "with a majority up and without other faults" : "without any faults";
-	const char *how_zh = majority ? "多数节点在运行，没有其他故障" : "没有任何故障";
+	const char *how_zh = majority ? "过半数的节点在运行，没有其他故障" : "没有任何故障";
 	raft_id lead = sim_leader(sim);
 	struct sim_failure f = {.property = SIM_PROGRESS, .node = lead};
 
@@ -262,7 +262,7 @@ static void complain(struct sim *sim, unsigned ticks, bool majority)
 		return;
 	if (!lead) {
 		sim_fail(sim, f, "after %u ticks %s%.0s there is no leader",
-			"%1$u 个 tick 里%2$.0s%3$s，仍没有 leader", ticks, how, how_zh);
+			"%1$u 个 tick 里%2$.0s%3$s，仍没有领导者", ticks, how, how_zh);
 		return;
 	}
 	f.term = sim_raft(sim, lead)->term;
@@ -270,8 +270,8 @@ static void complain(struct sim *sim, unsigned ticks, bool majority)
 	sim_fail(sim, f,
 		"after %u ticks %s%.0s node %llu leads term %llu, its log ends at %llu, "
 		"it has committed up to %llu, and not all members have applied all of it",
-		"%1$u 个 tick 里%2$.0s%3$s，节点 %4$llu 领导任期 %5$llu，它的日志止于 %6$llu，"
-		"提交到 %7$llu，而并非所有成员都应用了全部",
+		"%1$u 个 tick 里%2$.0s%3$s，节点 %4$llu 是任期 %5$llu 的领导者，它的日志止于 "
+		"%6$llu，提交到 %7$llu，而有的节点还没有应用全部条目",
 		ticks, how, how_zh, lead, f.term,
 		raft_log_last_index(&sim_raft(sim, lead)->raft_log), f.index);
 }
@@ -340,7 +340,7 @@ static void left_alone(struct calm *c)
 		if (sim_leader(sim) != f.node || sim_raft(sim, f.node)->term != f.term) {
 			sim_fail(sim, f,
 				"node %llu has led term %llu without any faults, and is deposed",
-				"节点 %llu 领导任期 %llu，没有任何故障，却被罢免", f.node, f.term);
+				"节点 %llu 是任期 %llu 的领导者，没有任何故障，却失去了领导权", f.node, f.term);
 			return;
 		}
 	}

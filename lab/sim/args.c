@@ -283,7 +283,7 @@ static void check(const struct args *a)
 	const char *wrong = sim_options_check(&o);
 
 	if ((a->mode == ARGS_REPLAY || a->mode == ARGS_DRILL) && a->cluster_len > 0)
-		refuse(WORDS("a schedule or a drill brings its own options of the cluster",
+		refuse(WORDS("a schedule or a drill sets its own cluster options",
 			"时间表和演练自带集群选项"));
 	if (a->needs & 1u << ONE_RUN && !one)
 		refuse(WORDS(
@@ -292,7 +292,7 @@ static void check(const struct args *a)
 			"--debug、--trace、--stop-at 和 --export-datadriven 只用于单次运行："
 			"请加上 --seed、--drill 或 --replay"));
 	if (a->needs & 1u << A_SEARCH && a->mode != ARGS_SEARCH)
-		refuse(WORDS("limits of a search need --search", "搜索的范围需要 --search"));
+		refuse(WORDS("search limits need --search", "搜索的范围需要 --search"));
 	if (wrong)
 		refuse("%s", wrong);
 }

@@ -85,18 +85,21 @@ void blame_print(const struct blame *blame, unsigned nodes)
 	const struct lab_departure *d = lab_chinese() ? &blame->zh : &blame->en;
 
 	if (blame->faulty.outside)
-		fputs(WORDS("With the reference in all steps this run fails as well: the mistake is "
-			    "outside the blanks (git diff shows what was changed).\n",
-			      "所有的步骤都换成参考代码，这次运行仍然失败：错误在空以外（git diff 可以看到改动）。\n"),
+		fputs(WORDS("This run also fails with the reference in all steps, so the mistake "
+		            "is outside the blanks (git diff shows your changes).\n",
+			      "所有步骤都换成参考实现后，这次运行仍然失败，"
+			      "所以错误在填空之外（git diff 可以看到你的改动）。\n"),
 			stdout);
 	if (!blame->faulty.steps)
 		return;
 	if (blame->left.event != SIZE_MAX)
-		printf(WORDS("here you left the path, at event %zu: %s\n  reference: %s\n  yours: %s\n",
-			       "从这里走偏，第 %zu 个事件：%s\n  参考：%s\n  你的：%s\n"),
+		printf(WORDS("your run first differs from the reference at event %zu: %s\n  "
+		             "reference: %s\n  yours: %s\n",
+			       "你的运行从第 %zu 个事件起与参考实现不同：%s\n  参考：%s\n  你的："
+			       "%s\n"),
 			blame->left.event + 1 - nodes, d->event.s, d->reference.s, d->yours.s);
 	fputs(WORDS("the mistake is in ", "错误在 "), stdout);
 	print_steps(blame->faulty.steps);
-	puts(WORDS(": with the reference there, the same run goes well",
-		"：这里换成参考代码，同一次运行就没有错误"));
+	puts(WORDS(": with the reference there, the same run passes",
+		"：这里换成参考实现，同一次运行就能通过"));
 }

@@ -120,8 +120,8 @@ static size_t compare(const struct sim_trace *wrong, const struct run *run)
 		if (run->fatal && compared + 1 == wrong->events_len)
 			lab_departure_cut_off(o->event, say_event, &o->node,
 				run->failure.property == SIM_HANG
-					? WORDS("your code does not come to an end",
-						  "你的代码没有结束")
+					? WORDS("your code does not return",
+						  "你的代码没有返回")
 					: WORDS("the program crashes", "程序崩溃"));
 		else
 			lab_departure_compare(o, say_event);

@@ -176,10 +176,11 @@ static void summary(const struct many *m)
 	else
 		puts(WORDS(", nothing went wrong", "，没有出错"));
 	if (m->found_len == 0 && m->board->prints)
-		printf(WORDS("What raft.c prints is not shown of so many runs, but of one: %s --seed 1\n"
-			     "RAFT_NOTE(r, ...), written like printf, puts it into the timeline.\n",
-			       "这么多次运行，不显示 raft.c 输出的内容；只运行一次时会显示：%s --seed 1\n"
-			       "写法与 printf 一样的 RAFT_NOTE(r, ...) 会把它放进时间线。\n"),
+		printf(WORDS("The output of raft.c is shown only for a single run: %s --seed "
+		             "1\nRAFT_NOTE(r, ...) works like printf, and puts your text into the "
+		             "timeline.\n",
+			       "只有单次运行才显示 raft.c 的输出：%s --seed 1\nRAFT_NOTE(r, ...) "
+			       "的用法与 printf 一样，它把你的文字写进时间线。\n"),
 			m->args->program);
 	fflush(stdout);
 }

@@ -86,7 +86,7 @@ static void pass_on(int output)
 	for (const char *p = rest; *p; p = after_lines(p, 1))
 		lines++;
 	if (lines > TAIL_LINES) {
-		printf(WORDS("... (%zu lines more)\n", "……（还有 %zu 行）\n"), lines - TAIL_LINES);
+		printf(WORDS("... (%zu more lines)\n", "……（还有 %zu 行）\n"), lines - TAIL_LINES);
 		rest = after_lines(rest, lines - TAIL_LINES);
 	}
 	show_printed(rest, strlen(rest));
@@ -106,12 +106,12 @@ static int show_clean(const struct args *a, const struct run *run, const struct 
 		       "%zu 个事件中没有出错（摘要 %016llx）\n"),
 		run->events, (unsigned long long)run->digest);
 	if (whole && run->len < s->actions.len)
-		printf(WORDS("%zu of %zu actions could not happen, and were passed over\n",
+		printf(WORDS("%zu of %zu actions could not happen, and were skipped\n",
 			       "%zu 个动作（共 %zu 个）无法发生，已跳过\n"),
 			s->actions.len - run->len, s->actions.len);
 	if (whole && s->expect)
-		printf(WORDS("The schedule was made of a run that broke this: %s\n",
-			       "这份时间表出自一次失败的运行，它曾破坏：%s\n"),
+		printf(WORDS("The schedule comes from a run that broke this promise: %s\n",
+			       "这份时间表出自一次失败的运行，那次运行打破了这条承诺：%s\n"),
 			sim_property_text(s->expect, lab_chinese()));
 	return (whole && !a->trace) || show_run(&show) ? 0 : 2;
 }
@@ -168,8 +168,8 @@ __attribute__((noinline)) static void debug(const struct run *run)
 	char action[SIM_ACTION_TEXT];
 	struct sim *sim;
 
-	printf(WORDS("event %zu, \"%s\", will break this: %s\n  %s\n",
-		       "第 %zu 个事件“%s”将破坏：%s\n  %s\n"),
+	printf(WORDS("event %zu, \"%s\", will break this promise: %s\n  %s\n",
+		       "第 %zu 个事件“%s”将打破这条承诺：%s\n  %s\n"),
 		step + 1, run->len > 0 ? sim_action_format(&run->v[step], action) : "",
 		sim_property_text(run->failure.property, lab_chinese()),
 		sim_failure_text(&run->failure, lab_chinese()));
@@ -181,7 +181,8 @@ __attribute__((noinline)) static void debug(const struct run *run)
 		if (i == step) {
 			show_nodes(stdout, sim);
 			puts(WORDS(
-				"\"break raft_step\" and \"continue\" lead from here into raft.c.",
+				"To enter raft.c from here, type \"break raft_step\" and "
+				"\"continue\".",
 				"从这里输入 break raft_step，再输入 continue，就进入 raft.c。"));
 			fflush(stdout);
 			sim_violating_step(&run->v[i], sim);

@@ -101,10 +101,10 @@ static void print_advice(const struct run *run)
 {
 	if (!run->idle || run->failure.property != SIM_PROGRESS)
 		return;
-	puts(WORDS("No node has ever committed anything in this run. Are all blanks in raft/raft.c "
-		   "filled in?\n./raftLab_test.sh tells what is missing, step by step.",
-		"这次运行中没有任何节点提交过日志项。raft/raft.c 里的空都填好了吗？\n"
-		"./raftLab_test.sh 会逐步告诉你还缺什么。"));
+	puts(WORDS("No node has ever committed anything in this run. Are all blanks in "
+	           "raft/raft.c filled in?\n./raftLab_test.sh shows which steps are missing.",
+		"这次运行中没有任何节点提交过日志条目。raft/raft.c "
+		"里的填空都完成了吗？\n./raftLab_test.sh 会告诉你还缺哪些步骤。"));
 }
 
 /* ---- The smaller run ----------------------------------------------------------------------- */
@@ -133,11 +133,12 @@ static void shrink(struct run *run, size_t before)
 	say_wait(false);
 	if (end == SHRINK_DIFFERS)
 		puts(WORDS(
-			"It does not fail in the same way a second time: something in raft.c depends "
-			"on chance, such as a variable without a value.",
-			"重放时没有再次以同样方式失败：raft.c 中有什么取决于偶然，例如未初始化的变量。"));
+			"The run does not fail in the same way a second time: something in raft.c "
+			"depends on chance, such as an uninitialized variable.",
+			"重放时没有再次以同样方式失败：raft.c 中有不确定的行为，"
+			"例如使用了未初始化的变量。"));
 	else if (end == SHRINK_NOT)
-		puts(WORDS("It fails each time, but could not be made smaller.",
+		puts(WORDS("The run fails each time, but could not be made smaller.",
 			"每次重放都失败，但没能缩小。"));
 	if (end != SHRINK_DONE)
 		return;
@@ -145,8 +146,9 @@ static void shrink(struct run *run, size_t before)
 		       "从 %zu 个事件缩减到 %zu 个，用时 %.1f 秒：\n"),
 		before, run->len, clock_seconds(CLOCK_MONOTONIC) - began);
 	if (run->len > 0 && run->v[run->len - 1].kind == SIM_CALM)
-		printf(WORDS("  (the last one is a calm of %u ticks, in which much happens by itself)\n",
-			       "  （最后一个是 %u 个 tick 的平静，其间许多事自然发生）\n"),
+		printf(WORDS("  (the last action is a calm: the cluster runs for %u ticks without "
+		             "faults)\n",
+			       "  （最后一个动作是平静期：集群无故障地运行 %u 个 tick）\n"),
 			run->v[run->len - 1].times);
 }
 
@@ -255,7 +257,8 @@ static void report(const struct args *a, struct run *run, const char *printed, b
 	}
 	if (replaced) {
 		puts(WORDS(
-			"So many are hard to follow. Another seed fails in a run that gets shorter:\n",
+			"So many events are hard to follow. Another seed also fails, and its run "
+			"shrinks further:\n",
 			"这么多事件很难看懂。另一个种子的运行也会失败，而且能缩得更短：\n"));
 		report(a, other, NULL, false);
 	} else {

@@ -43,7 +43,7 @@ void show_nodes(FILE *out, const struct sim *sim)
 		fprintf(out,
 			WORDS("  node %llu: %s, term %llu, vote %llu, leader %llu, committed %llu, "
 			      "applied %llu, log up to %llu\n",
-				"  节点 %llu：%s，任期 %llu，投给 %llu，leader %llu，已提交 %llu，"
+				"  节点 %llu：%s，任期 %llu，投给 %llu，领导者 %llu，已提交 %llu，"
 				"已应用 %llu，日志到 %llu\n"),
 			id, r->state <= RAFT_STATE_LEADER ? states[r->state] : "pre-candidate",
 			r->term, r->vote, r->lead, r->raft_log.committed, sim->node[id].applied,
@@ -61,7 +61,7 @@ static void show_story(FILE *out, const struct sim_trace *t, const struct sim_tr
 		bool here = left && left->event == story.line[i].event && i + 1 < story.len;
 
 		fprintf(out, "  %2zu. %s%s\n", i + 1, story.line[i].text,
-			here ? WORDS("  <-- here you left the path", "  <-- 从这里走偏") : "");
+			here ? WORDS("  <-- first difference from the reference", "  <-- 从这里起与参考实现不同") : "");
 	}
 	sim_story_free(&story);
 }

@@ -79,13 +79,13 @@ TEST(sim_story_two_leaders)
 		"Node 3 gets MsgVoteResp from 2: term 2, granted; becomes leader in term 2; log: entry 2 appended (term 2); on disk up to 1\n"
 		"Node 3 becomes leader of term 2, but node 1 was elected in that term already\n",
 
-		"节点 1 选举超时；成为 candidate，任期 2\n"
-		"节点 3 选举超时；成为 candidate，任期 2\n"
-		"节点 2 收到 1 的 MsgVote：任期 2，其最后日志项为 1（任期 1）；在任期 2 投票给 1\n"
-		"节点 2 收到 3 的 MsgVote：任期 2，其最后日志项为 1（任期 1）；在任期 2 投票给 3\n"
-		"节点 1 收到 2 的 MsgVoteResp：任期 2，同意；成为 leader，任期 2；日志：追加日志项 2（任期 2）\n"
-		"节点 3 收到 2 的 MsgVoteResp：任期 2，同意；成为 leader，任期 2；日志：追加日志项 2（任期 2）；已落盘至 1\n"
-		"节点 3 成为任期 2 的 leader，而节点 1 已在这个任期当选\n");
+		"节点 1 选举超时；成为候选人，任期 2\n"
+		"节点 3 选举超时；成为候选人，任期 2\n"
+		"节点 2 收到 1 的 MsgVote：任期 2，其最后日志条目为 1（任期 1）；在任期 2 投票给 1\n"
+		"节点 2 收到 3 的 MsgVote：任期 2，其最后日志条目为 1（任期 1）；在任期 2 投票给 3\n"
+		"节点 1 收到 2 的 MsgVoteResp：任期 2，同意；成为领导者，任期 2；日志：追加日志条目 2（任期 2）\n"
+		"节点 3 收到 2 的 MsgVoteResp：任期 2，同意；成为领导者，任期 2；日志：追加日志条目 2（任期 2）；已落盘至 1\n"
+		"节点 3 成为任期 2 的领导者，而节点 1 已在这个任期当选\n");
 }
 
 /* Node 2 is made to take a candidate's log for a longer one than it is. */
@@ -104,26 +104,26 @@ TEST(sim_story_committed_entry_is_missing)
 		"Node 1's election timeout runs out; becomes candidate in term 2\n"
 		"Node 2 gets MsgVote from 1: term 2, its last entry is 1 (term 1); votes for 1 in term 2\n"
 		"Node 1 gets MsgVoteResp from 2: term 2, granted; becomes leader in term 2; log: entry 2 appended (term 2)\n"
-		"Node 2 gets MsgApp from 1: term 2, entry 2 behind 1 (term 1), commit 1; log: entry 2 appended (term 2)\n"
-		"Node 1 gets MsgAppResp from 2: term 2, has all up to 2; commit 1 → 2 (term 2)\n"
+		"Node 2 gets MsgApp from 1: term 2, entry 2 after 1 (term 1), commit 1; log: entry 2 appended (term 2)\n"
+		"Node 1 gets MsgAppResp from 2: term 2, its log matches up to 2; commit 1 → 2 (term 2)\n"
 		"Node 3's election timeout runs out; becomes candidate in term 2\n"
-		"Node 2 gets MsgVote from 3: term 2, its last entry is 1 (term 1); refuses 3 its vote in term 2; its own last entry is 2 (term 2)\n"
+		"Node 2 gets MsgVote from 3: term 2, its last entry is 1 (term 1); refuses to vote for 3 in term 2; its own last entry is 2 (term 2)\n"
 		"Node 3's election timeout runs out; becomes candidate in term 3\n"
 		"Node 2 gets MsgVote from 3: term 3, its last entry is 1 (term 1); votes for 3 in term 3; its own last entry is 2 (term 2)\n"
 		"Node 3 gets MsgVoteResp from 2: term 3, granted; becomes leader in term 3; log: entry 2 appended (term 3); on disk up to 1\n"
 		"Node 3 leads term 3, but its log lacks the entry of term 2 at index 2, which node 1 committed in term 2\n",
 
-		"节点 1 选举超时；成为 candidate，任期 2\n"
-		"节点 2 收到 1 的 MsgVote：任期 2，其最后日志项为 1（任期 1）；在任期 2 投票给 1\n"
-		"节点 1 收到 2 的 MsgVoteResp：任期 2，同意；成为 leader，任期 2；日志：追加日志项 2（任期 2）\n"
-		"节点 2 收到 1 的 MsgApp：任期 2，日志项 2，接在 1（任期 1）之后，提交 1；日志：追加日志项 2（任期 2）\n"
-		"节点 1 收到 2 的 MsgAppResp：任期 2，已有至 2 的全部日志项；提交 1 → 2（任期 2）\n"
-		"节点 3 选举超时；成为 candidate，任期 2\n"
-		"节点 2 收到 3 的 MsgVote：任期 2，其最后日志项为 1（任期 1）；在任期 2 拒绝投票给 3；自己的最后日志项为 2（任期 2）\n"
-		"节点 3 选举超时；成为 candidate，任期 3\n"
-		"节点 2 收到 3 的 MsgVote：任期 3，其最后日志项为 1（任期 1）；在任期 3 投票给 3；自己的最后日志项为 2（任期 2）\n"
-		"节点 3 收到 2 的 MsgVoteResp：任期 3，同意；成为 leader，任期 3；日志：追加日志项 2（任期 3）；已落盘至 1\n"
-		"节点 3 领导任期 3，但它的日志缺少索引 2 处任期 2 的日志项，而节点 1 已在任期 2 提交了它\n");
+		"节点 1 选举超时；成为候选人，任期 2\n"
+		"节点 2 收到 1 的 MsgVote：任期 2，其最后日志条目为 1（任期 1）；在任期 2 投票给 1\n"
+		"节点 1 收到 2 的 MsgVoteResp：任期 2，同意；成为领导者，任期 2；日志：追加日志条目 2（任期 2）\n"
+		"节点 2 收到 1 的 MsgApp：任期 2，日志条目 2，接在 1（任期 1）之后，提交 1；日志：追加日志条目 2（任期 2）\n"
+		"节点 1 收到 2 的 MsgAppResp：任期 2，日志匹配到索引 2；提交 1 → 2（任期 2）\n"
+		"节点 3 选举超时；成为候选人，任期 2\n"
+		"节点 2 收到 3 的 MsgVote：任期 2，其最后日志条目为 1（任期 1）；在任期 2 拒绝投票给 3；自己的最后日志条目为 2（任期 2）\n"
+		"节点 3 选举超时；成为候选人，任期 3\n"
+		"节点 2 收到 3 的 MsgVote：任期 3，其最后日志条目为 1（任期 1）；在任期 3 投票给 3；自己的最后日志条目为 2（任期 2）\n"
+		"节点 3 收到 2 的 MsgVoteResp：任期 3，同意；成为领导者，任期 3；日志：追加日志条目 2（任期 3）；已落盘至 1\n"
+		"节点 3 是任期 3 的领导者，但它的日志缺少索引 2 处任期 2 的日志条目，而节点 1 已在任期 2 提交了它\n");
 }
 
 /* ---- Logs and disks -------------------------------------------------------------------------- */
@@ -154,25 +154,25 @@ TEST(sim_story_leader_deletes)
 		"Node 1's disk finishes a write; becomes leader in term 2; log: entry 2 appended (term 2); on disk up to 1\n"
 		"Node 1's disk finishes a write; commit 1 → 2 (term 2)\n"
 		"Client 1 asks node 1 to write a=5; log: entry 3 appended (term 2, a=5); on disk up to 2\n"
-		"Node 1 crashes, and loses what it had not synced; log: entries from 3 on are gone; commit 2 → 1\n"
-		"Node 1 starts again from its disk; becomes follower in term 2\n"
+		"Node 1 crashes, and loses its unsynced writes; log: entries from 3 on are deleted; commit 2 → 1\n"
+		"Node 1 restarts from its disk; becomes follower in term 2\n"
 		"Node 1's election timeout runs out; becomes candidate in term 3\n"
 		"Node 1's disk finishes a write; becomes leader in term 3; log: entry 3 appended (term 3); on disk up to 2\n"
 		"Client 1 asks node 1 to write a=6; log: entries 4–5 appended (up to term 3); on disk up to 2\n"
-		"Node 1's clock ticks; log: entries from 5 on are gone; on disk up to 2\n"
+		"Node 1's clock ticks; log: entries from 5 on are deleted; on disk up to 2\n"
 		"Node 1, leader of term 3, deletes the entry at index 5 of its own log\n",
 
-		"节点 1 选举超时；成为 candidate，任期 2\n"
-		"节点 1 的磁盘完成一次写入；成为 leader，任期 2；日志：追加日志项 2（任期 2）；已落盘至 1\n"
+		"节点 1 选举超时；成为候选人，任期 2\n"
+		"节点 1 的磁盘完成一次写入；成为领导者，任期 2；日志：追加日志条目 2（任期 2）；已落盘至 1\n"
 		"节点 1 的磁盘完成一次写入；提交 1 → 2（任期 2）\n"
-		"客户端 1 请节点 1 写入 a=5；日志：追加日志项 3（任期 2，a=5）；已落盘至 2\n"
-		"节点 1 崩溃，丢失未同步的内容；日志：3 起的日志项被删除；提交 2 → 1\n"
-		"节点 1 从磁盘重启；成为 follower，任期 2\n"
-		"节点 1 选举超时；成为 candidate，任期 3\n"
-		"节点 1 的磁盘完成一次写入；成为 leader，任期 3；日志：追加日志项 3（任期 3）；已落盘至 2\n"
-		"客户端 1 请节点 1 写入 a=6；日志：追加日志项 4–5（至任期 3）；已落盘至 2\n"
-		"节点 1 的时钟走一格；日志：5 起的日志项被删除；已落盘至 2\n"
-		"节点 1 是任期 3 的 leader，却删除或改写了自己日志的第 5 项\n");
+		"客户端 1 请节点 1 写入 a=5；日志：追加日志条目 3（任期 2，a=5）；已落盘至 2\n"
+		"节点 1 崩溃，丢失尚未落盘的写入；日志：3 起的日志条目被删除；提交 2 → 1\n"
+		"节点 1 从磁盘重启；成为跟随者，任期 2\n"
+		"节点 1 选举超时；成为候选人，任期 3\n"
+		"节点 1 的磁盘完成一次写入；成为领导者，任期 3；日志：追加日志条目 3（任期 3）；已落盘至 2\n"
+		"客户端 1 请节点 1 写入 a=6；日志：追加日志条目 4–5（至任期 3）；已落盘至 2\n"
+		"节点 1 的时钟走一格；日志：5 起的日志条目被删除；已落盘至 2\n"
+		"节点 1 是任期 3 的领导者，却删除或改写了自己日志中索引 5 处的条目\n");
 }
 
 /* ---- Members ----------------------------------------------------------------------------------- */
@@ -198,13 +198,13 @@ TEST(sim_story_members)
 		"Node 1 is asked to leave the joint configuration; log: entry 4 appended (term 2, leave)\n"
 		"Node 1's election timeout runs out\n"
 		"Node 1's clock ticks; becomes leader in term 1\n"
-		"Node 1 goes on with term 1, after term 2\n",
+		"Node 1 now has term 1, after term 2\n",
 
-		"节点 1 选举超时；成为 leader，任期 2；日志：追加日志项 2（任期 2）；提交 1 → 2（任期 2）\n"
-		"请求节点 1 变更成员：change 1 +2 ~3 explicit；日志：追加日志项 3（任期 2，+2 ~3）；提交 2 → 3（任期 2）；联合：投票者 1 2，旧 1，learner 3\n"
-		"请求节点 1 离开联合配置；日志：追加日志项 4（任期 2，leave）\n"
+		"节点 1 选举超时；成为领导者，任期 2；日志：追加日志条目 2（任期 2）；提交 1 → 2（任期 2）\n"
+		"请求节点 1 变更成员：change 1 +2 ~3 explicit；日志：追加日志条目 3（任期 2，+2 ~3）；提交 2 → 3（任期 2）；联合：投票者 1 2，旧 1，learner 3\n"
+		"请求节点 1 离开联合配置；日志：追加日志条目 4（任期 2，leave）\n"
 		"节点 1 选举超时\n"
-		"节点 1 的时钟走一格；成为 leader，任期 1\n"
+		"节点 1 的时钟走一格；成为领导者，任期 1\n"
 		"节点 1 从任期 2 退到任期 1\n");
 }
 
@@ -229,8 +229,8 @@ TEST(sim_story_old_read)
 		"Client 2 asks node 1 for a; client 2 gets its answer: a: ∅\n"
 		"Client 2 read nothing at a at node 1, after client 1 had written a=5 at node 1\n",
 
-		"节点 1 选举超时；成为 leader，任期 2；日志：追加日志项 2（任期 2）；提交 1 → 2（任期 2）\n"
-		"客户端 1 请节点 1 写入 a=5；日志：追加日志项 3（任期 2，a=5）；提交 2 → 3（任期 2）；客户端 1 得到答复：a=5\n"
+		"节点 1 选举超时；成为领导者，任期 2；日志：追加日志条目 2（任期 2）；提交 1 → 2（任期 2）\n"
+		"客户端 1 请节点 1 写入 a=5；日志：追加日志条目 3（任期 2，a=5）；提交 2 → 3（任期 2）；客户端 1 得到答复：a=5\n"
 		"客户端 2 向节点 1 读取 a；客户端 2 得到答复：a: ∅\n"
 		"客户端 2 在节点 1 读到 a 没有值，而在此之前，客户端 1 已在节点 1 写入 a=5\n");
 }
@@ -254,7 +254,7 @@ TEST(sim_story_nobody_campaigns)
 		"节点 1 的时钟走一格：20 / 1000（20 次）\n"
 		"节点 2 的时钟走一格：20 / 1000（20 次）\n"
 		"节点 3 的时钟走一格：20 / 1000（20 次）\n"
-		"20 个 tick 里没有任何故障，仍没有 leader\n");
+		"20 个 tick 里没有任何故障，仍没有领导者\n");
 }
 
 /* ---- Panics, crashes ---------------------------------------------------------------------------- */
@@ -273,17 +273,17 @@ TEST(sim_story_panic)
 		"Node 1's election timeout runs out; becomes candidate in term 2\n"
 		"Node 2 gets MsgVote from 1: term 2, its last entry is 1 (term 1); votes for 1 in term 2\n"
 		"Node 1 gets MsgVoteResp from 2: term 2, granted; becomes leader in term 2; log: entry 2 appended (term 2)\n"
-		"Node 2 gets MsgApp from 1: term 2, entry 2 behind 1 (term 1), commit 1; log: entry 2 appended (term 2)\n"
-		"Node 1 gets MsgAppResp from 2: term 2, has all up to 2; commit 1 → 2 (term 2)\n"
+		"Node 2 gets MsgApp from 1: term 2, entry 2 after 1 (term 1), commit 1; log: entry 2 appended (term 2)\n"
+		"Node 1 gets MsgAppResp from 2: term 2, its log matches up to 2; commit 1 → 2 (term 2)\n"
 		"Node 1's heartbeat is due\n"
 		"Node 2 gets MsgHeartbeat from 1: term 2, commit 9\n"
 		"Node 2 panics: tocommit(9) is out of range [lastIndex(2)]. Was the raft log corrupted, truncated, or lost?\n",
 
-		"节点 1 选举超时；成为 candidate，任期 2\n"
-		"节点 2 收到 1 的 MsgVote：任期 2，其最后日志项为 1（任期 1）；在任期 2 投票给 1\n"
-		"节点 1 收到 2 的 MsgVoteResp：任期 2，同意；成为 leader，任期 2；日志：追加日志项 2（任期 2）\n"
-		"节点 2 收到 1 的 MsgApp：任期 2，日志项 2，接在 1（任期 1）之后，提交 1；日志：追加日志项 2（任期 2）\n"
-		"节点 1 收到 2 的 MsgAppResp：任期 2，已有至 2 的全部日志项；提交 1 → 2（任期 2）\n"
+		"节点 1 选举超时；成为候选人，任期 2\n"
+		"节点 2 收到 1 的 MsgVote：任期 2，其最后日志条目为 1（任期 1）；在任期 2 投票给 1\n"
+		"节点 1 收到 2 的 MsgVoteResp：任期 2，同意；成为领导者，任期 2；日志：追加日志条目 2（任期 2）\n"
+		"节点 2 收到 1 的 MsgApp：任期 2，日志条目 2，接在 1（任期 1）之后，提交 1；日志：追加日志条目 2（任期 2）\n"
+		"节点 1 收到 2 的 MsgAppResp：任期 2，日志匹配到索引 2；提交 1 → 2（任期 2）\n"
 		"节点 1 该发心跳了\n"
 		"节点 2 收到 1 的 MsgHeartbeat：任期 2，提交 9\n"
 		"节点 2 停止运行：tocommit(9) is out of range [lastIndex(2)]. Was the raft log corrupted, truncated, or lost?\n");

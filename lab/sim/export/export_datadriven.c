@@ -96,8 +96,8 @@ static size_t take(struct export *x, const struct sim_action *a)
 	if (n == 0)
 		export_alter(x, a->kind == SIM_COPY
 					? "a script cannot deliver a message twice"
-					: "a script can only take all messages of one type for "
-					  "one node");
+					: "a script can only deliver or drop all messages of one "
+					  "type for one node together");
 	if (n == 0 && drop)
 		return 1; /* too much would be lost */
 	if (n == 0)
@@ -160,7 +160,7 @@ static void compact(struct export *x, raft_id id)
 	raft_index first = x->env->nodes[id - 1]->storage.ms->ents.v[0].index;
 
 	if (applied <= first + x->s->options.log_tail)
-		export_alter(x, "there is nothing to cut off in the script");
+		export_alter(x, "there is nothing to compact in the script");
 	else
 		export_run(x, "compact %llu %llu", id, applied - x->s->options.log_tail);
 }
@@ -190,10 +190,10 @@ static const struct {
 	[SIM_UNREACHABLE] = {.command = "report-unreachable %llu %llu"},
 	[SIM_BEAT] = {.lacks = "a script has no heartbeat without a tick"},
 	[SIM_GET] = {.lacks = "a script cannot read"},
-	[SIM_REPORT] = {.lacks = "a script cannot report how a snapshot went"},
-	[SIM_CRASH] = {.lacks = "a script cannot end a node"},
-	[SIM_RESTART] = {.lacks = "a script cannot end a node"},
-	[SIM_CALM] = {.lacks = "a script has no time to be calm in"},
+	[SIM_REPORT] = {.lacks = "a script cannot report whether a snapshot arrived"},
+	[SIM_CRASH] = {.lacks = "a script cannot crash or restart a node"},
+	[SIM_RESTART] = {.lacks = "a script cannot crash or restart a node"},
+	[SIM_CALM] = {.lacks = "a script has no clock, so it cannot express a calm"},
 };
 
 /* say does an action that takes no message in the script. */
@@ -267,14 +267,14 @@ static void follow_run(struct export *x, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
 		if (!sim_do(x->sim, &x->s->actions.v[x->at + i]))
-			export_alter(x, "it does not happen in the run");
+			export_alter(x, "the action does not happen in the run");
 }
 
 static void compare(struct export *x)
 {
 	for (raft_id id = 1; id <= x->env->nodes_len && !x->loss->first[0]; id++)
 		if (!is_same(sim_raft(x->sim, id), export_raft(x, id)))
-			differs(x, "from here on the nodes of the script are in other states");
+			differs(x, "from here on the nodes of the script are in different states");
 }
 
 /* ---- The whole ------------------------------------------------------------------------------- */

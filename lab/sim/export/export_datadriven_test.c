@@ -95,18 +95,18 @@ TEST(sim_export_tells_what_is_lost)
 	expect_loss("a script's nodes have election-tick 3, heartbeat-tick 1, no limit of entries "
 		    "per message, and forward proposals",
 		"0 campaign 1\n");
-	expect_loss("crash 2 at 1.000: a script cannot end a node",
+	expect_loss("crash 2 at 1.000: a script cannot crash or restart a node",
 		SCRIPTLIKE "0 campaign 1\n1 crash 2\n");
 	expect_loss("get 1 c1 a at 1.000: a script cannot read",
 		SCRIPTLIKE "0 campaign 1\n1 get 1 c1 a\n");
-	expect_loss("deliver 1->2 MsgVote at 2.000: a script can only take all messages of one "
-		    "type for one node",
+	expect_loss("deliver 1->2 MsgVote at 2.000: a script can only deliver or drop all "
+	            "messages of one type for one node together",
 		SCRIPTLIKE "0 campaign 1\n1 campaign 3\n2 deliver 1->2 MsgVote\n");
 	expect_loss("copy 1->2 MsgVote at 2.000: a script cannot deliver a message twice",
 		SCRIPTLIKE "0 campaign 1\n2 copy 1->2 MsgVote\n");
 	expect_loss("beat 1 at 1.000: a script has no heartbeat without a tick",
 		SCRIPTLIKE "set voters 1\n0 campaign 1\n1 beat 1\n");
-	expect_loss("calm 30 at 1.000: a script has no time to be calm in",
+	expect_loss("calm 30 at 1.000: a script has no clock, so it cannot express a calm",
 		SCRIPTLIKE "0 campaign 1\n1 calm 30\n");
 }
 

@@ -135,8 +135,8 @@ static void lose(struct export *x, uint32_t old)
 		if (!is_cut(x, m)) {
 			i++;
 		} else if (!can_lose(x, old, m)) {
-			export_alter(x, "what is lost on a link that is cut is one of several "
-					"messages of its type for its node");
+			export_alter(x, "a cut link loses only one of several messages of the "
+			                "same type for one node");
 			i++;
 		} else {
 			export_run(x, "deliver-msgs drop=(%llu) type=%s", m->to,
@@ -177,8 +177,8 @@ static void hear(struct export *x, raft_id id)
 			continue;
 		for (uint32_t j = 0; j < ms->len; j++)
 			if (ms->v[j].to == id && ms->v[j].type == type && !is_own(&ms->v[j], id))
-				export_alter(x, "what others have sent arrives together with what "
-						"the node's storage says");
+				export_alter(x, "messages from other nodes arrive together with "
+				                "those from the node's storage");
 		export_run(x, "deliver-msgs %llu type=%s", id, raft_message_type_name(type));
 		i = UINT32_MAX; /* from the beginning: they are others now */
 	}

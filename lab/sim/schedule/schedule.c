@@ -50,7 +50,7 @@ static bool read_set(struct reader *r, char *rest)
 	const char *error;
 
 	if (r->begun)
-		return complain(r, "options stand in front of the first action");
+		return complain(r, "options must come before the first action");
 	if (sscanf(rest, "%39s %39s %1s", name, number, more) != 2)
 		return complain(r, "it should read: set NAME NUMBER");
 	error = sim_options_set(&r->s->options, name, number);

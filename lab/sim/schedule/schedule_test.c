@@ -91,7 +91,7 @@ TEST(sim_schedule_errors)
 	expect_error("t.sim:1: voters is many, which is not a number", "set voters many");
 	expect_error("t.sim:1: there is no property luck", "expect luck");
 	expect_error(
-		"t.sim:2: options stand in front of the first action", "campaign 1\nset voters 3");
+		"t.sim:2: options must come before the first action", "campaign 1\nset voters 3");
 	expect_error("t.sim:2: its time, 1.000, is before that of the line before, 2.000",
 		"2 campaign 1\n1 campaign 2");
 	expect_error("t.sim:1: it should read: run TICKS, with at most 10000", "run 10001");

@@ -99,8 +99,9 @@ class Blame(Scratch):
 
     def test_figure_8(self):
         self.link(r4=FIGURE_8)
-        for lang, left, fault in (("en", "here you left the path", "the mistake is in Replication Step4 (raft/raft.c:"),
-                                  ("zh", "从这里走偏", "错误在 Replication Step4（raft/raft.c:")):
+        for lang, left, fault in (
+                ("en", "first difference from the reference", "the mistake is in Replication Step4 (raft/raft.c:"),
+                ("zh", "从这里起与参考实现不同", "错误在 Replication Step4（raft/raft.c:")):
             said = run([self.program, "--jobs", 3, "--lang", lang], status=1)
             self.assertIn(fault, said)
             self.assertRegex(said, rf"(?m)^ +\d+\. .*<-- {left}$")

@@ -11,7 +11,7 @@ globalThis.navigator ??= { language: "en" };
 const load = (name) => import(pathToFileURL(join(folder, name)));
 const [{ Run }, { switchLanguage }, { eventText, changeTexts }] = await Promise.all(["run.js", "../../pages/parts/words.js", "describe.js"].map(load));
 // Only the story looks at refusals, and at the log of a node that votes: the viewer shows messages and logs beside its words.
-const OWN = /^(refuses|its own last entry|在任期 \d+ 拒绝|自己的最后日志项)/;
+const OWN = /^(refuses|its own last entry|在任期 \d+ 拒绝|自己的最后日志条目)/;
 
 let told = 0;
 for (const language of ["en", "zh"]) {

@@ -284,7 +284,7 @@ class Mistakes(unittest.TestCase):
         for argv in self.command("replay", said)[:1]:
             again = run([*argv, "--no-shrink"], status=1)
             self.assertIn("hello", again)
-            self.assertIn("lines more", again)
+            self.assertIn("more lines", again)
             self.assertLess(len(again.splitlines()), 300, again)
 
     def test_chinese(self):
