@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the simulator found in the original: etcd_gaps/README.md tells each run.
+ * The gaps that the simulator found in etcd's raft. etcd_gaps/README.md explains each run.
  */
 #include "lab/sim/schedule/schedule.h"
 #include "raft/test/raft_testing.h"

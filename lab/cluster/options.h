@@ -11,8 +11,8 @@
 #define SIM_KEYS 4 /* a, b, c, d */
 #define SIM_CLIENTS 8
 
-/* X(field, name, smallest, largest, what it is). A schedule has a line `set NAME NUMBER` for it, the
- * command line --NAME=NUMBER. */
+/* X(field, name, smallest, largest, description). A schedule sets an option by `set NAME NUMBER`,
+ * the command line by --NAME=NUMBER. */
 #define SIM_OPTIONS(X)                                                                             \
 	X(voters, "voters", 1, 7, "voters at the start")                                           \
 	X(learners, "learners", 0, 2, "learners at the start")                                     \
@@ -54,7 +54,7 @@ extern const struct sim_option sim_option[SIM_OPTION_COUNT];
 /* sim_option_get and _set read and write the ith option. */
 unsigned sim_option_get(const struct sim_options *o, size_t i);
 void sim_option_set(struct sim_options *o, size_t i, unsigned value);
-/* sim_option_find. Returns: its place in the table; SIM_OPTION_COUNT if there is none of that name. */
+/* sim_option_find returns the option's index in the table, or SIM_OPTION_COUNT if it is unknown. */
 size_t sim_option_find(const char *name);
 
 /* sim_options_default: three voters, all features off, forwarding on. */

@@ -71,7 +71,8 @@ static void run_deed(void *arg)
 	d->run(d->sim, d->action);
 }
 
-/* guarded does something in which raft may panic. What it was about to free is lost then. */
+/* guarded calls run, in which raft may panic. After a panic, memory that run would have freed
+ * leaks. */
 static void guarded(struct sim *sim, void (*run)(struct sim *, const struct sim_action *),
 	const struct sim_action *a)
 {

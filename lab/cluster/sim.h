@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A simulated cluster: nodes with their disks, the messages between them, clients, and
- * a judge who watches that nothing happens that Raft rules out.
+ * A simulated cluster: nodes with their disks, the messages between them, clients, and a judge that
+ * checks Raft's promises.
  *
  *	struct sim_options o = sim_options_default();
  *	struct sim *sim = sim_new(&o);
@@ -11,13 +11,13 @@
  *		...
  *	sim_free(sim);
  *
- * Nothing happens by itself: each step is an action (action.h). After it, the node that it
- * happened to does at once all the work of its Ready, but for the two that take time in a
- * real system: messages (sim->links) and, with the option async, the work of its storage
- * threads. The same options and actions give the same run, to the last bit.
+ * Nothing happens by itself: each step is an action (action.h). After an action, its node handles
+ * its Ready at once. Only two things wait, because they take time in a real system: messages
+ * (sim->links) and, with the option async, the work of the storage threads. The same options and
+ * actions always give exactly the same run.
  *
- * Who chooses the actions: chaos.h by chance, search.h all of them, schedule.h from a file.
- * Who looks on: check.h and trace.h.
+ * The actions come from chaos.h (at random), search.h (systematically) or schedule.h (from a file).
+ * check.h judges the run, and trace.h records it.
  */
 #ifndef LAB_CLUSTER_SIM_H
 #define LAB_CLUSTER_SIM_H
@@ -86,11 +86,11 @@ const char *sim_property_text(enum sim_property p, bool zh);
 struct sim_failure {
 	enum sim_property property;
 	size_t step;         /* which action of the run; the first is 0 */
-	raft_id node, other; /* where it showed; whom it contradicts */
+	raft_id node, other; /* where it showed; the node that it contradicts */
 	raft_term term;
 	raft_index index;
-	char text[256];    /* the details, in English; of PANIC, its words */
-	char text_zh[256]; /* the same in Chinese; "": text serves for both */
+	char text[256];    /* the details, in English; for PANIC, the panic's message */
+	char text_zh[256]; /* the same in Chinese; "": use text */
 };
 
 static inline const char *sim_failure_text(const struct sim_failure *f, bool zh)
@@ -100,32 +100,32 @@ static inline const char *sim_failure_text(const struct sim_failure *f, bool zh)
 
 /* ---- Parts -------------------------------------------------------------------- */
 
-/* A message on its way. */
+/* A message in flight. */
 struct sim_packet {
-	uint64_t id;   /* from 1, in the order of sending; a copy delivered keeps it */
+	uint64_t id;   /* from 1, in the order of sending; a delivered copy keeps it */
 	uint64_t sent; /* when */
 	struct raft_message m;
 };
 
-/* What is on its way from one node to another, oldest first. */
+/* The messages in flight from one node to another, oldest first. */
 struct sim_link {
 	struct sim_packet *v;
 	uint32_t len, cap;
-	bool cut; /* what is sent is lost */
+	bool cut; /* new messages are lost */
 };
 
-/* More than this on a link, and the oldest is lost. */
+/* If a link has more messages than this, the oldest is lost. */
 #define SIM_LINK_LEN 256
 
-/* The state machine: a few numbers, each key's last write. A client's writes have
- * ascending sequence numbers; one that comes late or twice is ignored (thesis section 6.3). */
+/* The state machine stores the last write of each key. A client's writes have ascending sequence
+ * numbers, and a late or duplicate write is ignored (thesis section 6.3). */
 struct sim_kv {
 	uint64_t value[SIM_KEYS + 1];       /* [key]; 0: nothing */
 	uint32_t last_seq[SIM_CLIENTS + 1]; /* [client] */
 	uint64_t digest;                    /* of all entries applied, in order */
 };
 
-/* More operations than this wait at a node, and the oldest never gets its answer. */
+/* If more operations than this wait at a node, the oldest never gets an answer. */
 #define SIM_OPEN 32
 
 struct sim_node {
@@ -135,31 +135,31 @@ struct sim_node {
 	struct raft_disk disk;
 	struct sim_kv kv;
 	raft_index applied;
-	raft_index restored;               /* what it had when it came up, or installed */
+	raft_index restored;               /* the index at its restart, or of a snapshot */
 	struct raft_conf_state conf_state; /* as of applied */
 	size_t open[SIM_OPEN];             /* operations that wait here for an answer */
 	unsigned open_len;
-	struct raft_messages append_work; /* async: what the threads have still to do */
+	struct raft_messages append_work; /* async: the pending work of the threads */
 	struct raft_messages apply_work;
-	struct raft_logger logger; /* raft's words, for the trace */
+	struct raft_logger logger; /* raft's log lines, for the trace */
 	struct sim *sim;
 };
 
 enum sim_op_kind { SIM_OP_PUT, SIM_OP_GET };
 
-/* What a client asked, and what came of it. Times: a question asked in step s is asked at
- * 2s, an answer given in it, at 2s + 1. */
+/* A client's request and its result. A request in step s has the time 2s, and an answer in step s
+ * has the time 2s + 1. */
 struct sim_op {
 	enum sim_op_kind kind;
 	unsigned client, key;
 	uint32_t seq;          /* of the client, from 1 */
-	uint64_t value;        /* PUT: to write. GET: what was seen */
-	raft_id node;          /* whom it asked */
-	unsigned life;         /* in which of its lives */
+	uint64_t value;        /* PUT: the value to write. GET: the value read */
+	raft_id node;          /* the node that was asked */
+	unsigned life;         /* the node's life at that time */
 	uint64_t call, ret;    /* ret is UINT64_MAX as long as there is no answer */
 	uint64_t called_at;    /* in simulated time */
 	raft_index read_index; /* GET: waits until this is applied; 0: not known yet */
-	bool refused;          /* the node did not even take it: it did not happen */
+	bool refused;          /* the node refused it, so it did not happen */
 };
 
 struct sim_check;
@@ -171,9 +171,9 @@ struct sim {
 	struct sim_node node[SIM_MAX_NODES + 1];
 	struct sim_link link[SIM_MAX_NODES + 1][SIM_MAX_NODES + 1]; /* [from][to] */
 	uint64_t packets;                                           /* sent so far */
-	uint64_t now; /* the time of the action under way */
+	uint64_t now; /* the time of the current action */
 	size_t steps; /* actions done */
-	size_t events; /* what happened, as a timeline counts it: a calm is many events, each tick one */
+	size_t events; /* as a timeline counts: a calm is many events, a tick is one */
 
 	struct sim_op *ops; /* the history; one client's are in order */
 	size_t ops_len, ops_cap;
@@ -181,20 +181,20 @@ struct sim {
 
 	struct sim_failure failure;
 	struct sim_check *check;
-	struct sim_trace *trace; /* NULL: nobody wants to see it */
+	struct sim_trace *trace; /* NULL: the run is not recorded */
 
-	/* Called for each message sent, before it is put on its link (packet id
-	 * sim->packets); NULL: nobody. The random driver draws delays there. */
+	/* Called for each sent message, before it is put on its link (its packet id is
+	 * sim->packets). May be NULL. The random driver chooses delays here. */
 	void (*on_send)(void *arg, raft_id from, raft_id to, const struct sim_packet *p);
 	void *on_send_arg;
 };
 
 /* ---- Doing -------------------------------------------------------------------- */
 
-/* sim_new starts the cluster: voters and learners have all taken in a snapshot at
- * index 1, term 1, that holds the configuration; spares have nothing.
+/* sim_new starts the cluster. Voters and learners begin with a snapshot at index 1, term 1, which
+ * holds the configuration. Spares begin with an empty disk.
  *
- * Requires:  sim_options_check() has no objection.
+ * Requires:  sim_options_check() accepts o.
  * Ownership: the caller frees it with sim_free(). trace may be set before the first step. */
 struct sim *sim_new(const struct sim_options *o);
 void sim_free(struct sim *sim);
@@ -202,19 +202,19 @@ void sim_free(struct sim *sim);
 /* sim_can tells whether an action can happen now. */
 bool sim_can(const struct sim *sim, const struct sim_action *a);
 
-/* sim_do does one action, with all that follows from it at once.
+/* sim_do performs one action, and all work that follows from it at once.
  *
- * Returns: whether it could happen. If not (the message is not there, the node is down,
- *          ...) nothing has changed; a schedule that was cut down is full of these.
- *          After a failure nothing can happen any more. */
+ * Returns: whether the action was possible. If not (the message does not exist, the node is down,
+ *          ...), nothing has changed. A shortened schedule has many such actions. After a failure,
+ *          no action is possible. */
 bool sim_do(struct sim *sim, const struct sim_action *a);
 
-/* sim_finish judges what can be judged only at the end: the clients' history. */
+/* sim_finish judges the clients' history, which is possible only at the end. */
 void sim_finish(struct sim *sim);
 
-/* sim_fail notes the first failure; later ones are ignored. en and zh, a format that gives the
- * numbers of its values, say the same of the same values. There may be nine of them: in the
- * playground, printf takes no more that are numbered. */
+/* sim_fail records the first failure, and ignores later ones. The formats en and zh take the same
+ * arguments; zh may refer to them by number. At most nine arguments are allowed, because the
+ * playground's printf supports no more numbered ones. */
 __attribute__((format(printf, 3, 5), format(printf, 4, 5))) void sim_fail(
 	struct sim *sim, struct sim_failure f, const char *en, const char *zh, ...);
 
@@ -225,20 +225,20 @@ static inline struct raft *sim_raft(const struct sim *sim, raft_id id)
 	return sim->node[id].rn ? sim->node[id].rn->raft : NULL;
 }
 
-/* sim_leader is the node that leads in the highest term that anybody up leads in; 0: nobody. */
+/* sim_leader returns the running leader with the highest term, or 0 if there is none. */
 raft_id sim_leader(const struct sim *sim);
 
 /* sim_find_packet finds the nth message of a type on a link. Returns: its place, or -1. */
 int sim_find_packet(
 	const struct sim *sim, raft_id from, raft_id to, enum raft_message_type type, unsigned nth);
 
-/* sim_packet_action says how to deliver (or drop, or copy) the packet of that id from
- * from to to. Returns: false if it is not on its way. */
+/* sim_packet_action makes the action that delivers (or drops, or copies) the packet with that id on
+ * the link from -> to. Returns: false if the packet is not in flight. */
 bool sim_packet_action(const struct sim *sim, raft_id from, raft_id to, uint64_t id,
 	enum sim_action_kind kind, struct sim_action *a);
 
-/* sim_payload tells what an entry's payload asks. Returns: false if it is not a client's
- * write (empty, or a membership change). */
+/* sim_payload decodes an entry's payload. Returns: false if it is not a client's write, but empty
+ * or a membership change. */
 struct sim_write {
 	unsigned client, key;
 	uint32_t seq;

@@ -78,7 +78,7 @@ TEST(sim_links)
 		  "copy 1->2 MsgVote\n"
 		  "deliver 1->2 MsgVote\n"
 		  "cut 1->3\n");
-	/* What was on its way before the cut arrives. */
+	/* Messages that were in flight before the cut still arrive. */
 	play(sim, "drop 1->3 MsgVote\n"
 		  "deliver 2->1 MsgVoteResp #1\n"
 		  "deliver 2->1 MsgVoteResp\n");

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What tests of the simulator share: clusters that are freed by themselves, and schedules
- * as text.
+ * Helpers for the simulator's tests: clusters that are freed automatically, and schedules as text.
  */
 #ifndef LAB_CLUSTER_SIM_TESTING_H
 #define LAB_CLUSTER_SIM_TESTING_H
@@ -12,14 +11,13 @@
 /* new_test_sim makes a cluster that lasts until the end of the test. */
 struct sim *new_test_sim(struct sim_options o);
 
-/* record_test_sim records what happens to sim from now on, in a record that lasts as long. */
+/* record_test_sim records sim's events from now on. The record lasts until the end of the test. */
 struct sim_trace *record_test_sim(struct sim *sim);
 
 /* try_action does the action in line. Returns: whether it could happen. */
 bool try_action(struct sim *sim, const char *line);
 
-/* play does actions, one a line, all of which must be possible, and none of which may break
- * anything. */
+/* play performs actions, one on each line. Each must be possible, and none may break a promise. */
 void play(struct sim *sim, const char *lines);
 
 /* Node 1 is elected by 2, and its first entry, index 2 of term 2, is committed. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The record of a run: events and messages. What nodes are is in trace_view.c.
+ * The record of a run: events and messages. trace_view.c records the state of the nodes.
  */
 #include "lab/cluster/trace.h"
 #include "lab/cluster/sim_internal.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The record of a run, for the timeline and the story: what happened at which node, what
- * was sent and what became of it, and what each node was after it.
+ * The record of a run, for the timeline and the story: each event, each message and its fate, and
+ * the state of the node after each event.
  */
 #ifndef LAB_CLUSTER_TRACE_H
 #define LAB_CLUSTER_TRACE_H
@@ -10,8 +10,8 @@
 #include "lab/cluster/sim.h"
 #include "raft/memory.h"
 
-/* SIM_LIST declares an array that grows, as members of a structure: name, name_len and name_cap.
- * SIM_PUSH adds an element to that of *s, and gives its address. The array may move. */
+/* SIM_LIST declares a growing array as three members of a structure: name, name_len and name_cap.
+ * SIM_PUSH appends an element to that array of *s, and returns its address. The array may move. */
 #define SIM_LIST(type, name)                                                                       \
 	type *name;                                                                                \
 	size_t name##_len;                                                                         \
@@ -26,7 +26,7 @@
 
 enum sim_fate { SIM_ON_ITS_WAY, SIM_ARRIVED, SIM_LOST, SIM_LOST_BY_CUT, SIM_RECEIVER_DOWN };
 
-/* What a node shows; of one that is down, what is on its disk. */
+/* The visible state of a node. If the node is down, this is the state on its disk. */
 struct sim_view {
 	char role; /* F, P, C, L; '-': down */
 	bool learner;
@@ -34,7 +34,7 @@ struct sim_view {
 	raft_id vote, lead;
 	raft_index commit, applied, first, last, stable; /* stable: last index on disk */
 	int elapsed, timeout; /* ticks since the clock was reset; at how many it campaigns */
-	const struct raft_conf_state *conf; /* kept by the trace; another one if it changed */
+	const struct raft_conf_state *conf; /* owned by the trace; a new pointer after a change */
 };
 
 /* A cell of the log. */
@@ -43,8 +43,7 @@ struct sim_cell {
 	char label[14]; /* "a=5"; "" is an empty entry; "+4", "-2" a membership change */
 };
 
-/* What a leader knows of a member's log: it matches the leader's up to match; next goes out next.
- */
+/* A leader's view of a member's log: it matches up to match, and the next index to send is next. */
 struct sim_progress {
 	raft_id id;
 	raft_index match, next;
@@ -67,7 +66,7 @@ struct sim_trace_message {
 	struct lab_seen_message seen; /* to compare it with that of another run */
 };
 
-/* What raft, or a student's RAFT_NOTE, said. */
+/* A log line of raft, or a student's RAFT_NOTE. */
 struct sim_trace_line {
 	size_t event;
 	bool note;
@@ -76,21 +75,21 @@ struct sim_trace_line {
 };
 
 struct sim_trace_event {
-	bool start;               /* no action: one of the first events, one of each node */
-	struct sim_action action; /* with the time it happened at; ticks come one by one */
-	raft_id node;             /* whose */
-	size_t before;            /* that node's event before this one; of the first, itself */
+	bool start;               /* not an action: the first event of a node */
+	struct sim_action action; /* with its time; ticks are recorded one by one */
+	raft_id node;             /* where it happened */
+	size_t before;            /* the node's previous event; for its first, itself */
 	size_t message;           /* its place in messages + 1; 0: none */
 	size_t sent;              /* the place of the first message that it may have sent */
 	size_t op;                /* PUT, GET: which of sim->ops + 1 */
-	bool changed;             /* view is another one than before */
+	bool changed;             /* view differs from the previous view */
 	struct sim_view view;     /* after it */
 	bool log_changed;         /* from log_from on, the log is these cells now */
 	raft_index log_from;
 	size_t log_event;              /* the last one so far that changed the node's log */
 	size_t cells, cells_len;       /* their places in the array of cells */
-	size_t progress, progress_len; /* of a leader: what has changed */
-	size_t lines, lines_len;       /* what was said */
+	size_t progress, progress_len; /* of a leader: the changes */
+	size_t lines, lines_len;       /* the log lines */
 	size_t answers, ops_answered;  /* the clients who got their answer */
 };
 
@@ -103,7 +102,7 @@ struct sim_op_events {
 	size_t call, ret; /* ret is 0 as long as there is no answer */
 };
 
-/* A node's log as it was shown last. */
+/* A node's log as it was last recorded. */
 struct sim_trace_log {
 	raft_index first;
 	struct raft_entries ents;
@@ -124,7 +123,7 @@ struct sim_trace {
 	size_t ops_len;
 	struct sim_failure failure; /* set at the end */
 	uint64_t end;               /* when */
-	/* what each node showed last */
+	/* the last recorded state of each node */
 	struct sim_view last[SIM_MAX_NODES + 1];
 	size_t last_event[SIM_MAX_NODES + 1];
 	struct sim_trace_log log[SIM_MAX_NODES + 1];
@@ -137,8 +136,8 @@ struct sim_trace {
 struct sim_trace *sim_trace_new(void);
 void sim_trace_free(struct sim_trace *t);
 
-/* sim_trace_begin has t record what happens to sim from now on. The first events show what
- * each node is now.
+/* sim_trace_begin makes t record sim's events from now on. The first events show the current state
+ * of each node.
  *
  * Requires: nothing has happened to sim since sim_new(); t is new. */
 void sim_trace_begin(struct sim_trace *t, struct sim *sim);
@@ -148,24 +147,24 @@ void sim_trace_begin(struct sim_trace *t, struct sim *sim);
  * Requires: sim_finish() was called, or the run has failed. */
 void sim_trace_end(struct sim_trace *t, struct sim *sim);
 
-/* sim_trace_cell finds what the event's node had last in its log at i when the event was over.
- * Returns: NULL if it never had anything there, or it is gone. */
+/* sim_trace_cell finds the entry at index i in the log of the event's node, after the event.
+ * Returns: NULL if the node never had an entry there, or has deleted it. */
 const struct sim_cell *sim_trace_cell(const struct sim_trace *t, size_t event, raft_index i);
 
 /* ---- What sim tells it ---------------------------------------------------------- */
 
-/* An action begins. (CALM tells of each action that it is made of, a tick of each tick.) */
+/* An action begins. CALM reports each of its actions, and a repeated tick reports each tick. */
 void sim_trace_event(struct sim_trace *t, const struct sim_action *a);
-/* A packet is sent, and perhaps lost at once. One to a node that does not exist is not shown. */
+/* A packet is sent, and perhaps lost at once. A packet to an unknown node is not recorded. */
 void sim_trace_sent(struct sim_trace *t, const struct sim_packet *p, enum sim_fate fate);
-/* A packet arrives or is lost; or a copy of it does, and it is still on its way. */
+/* A packet arrives or is lost. If only a copy does, the packet stays in flight. */
 void sim_trace_arrived(
 	struct sim_trace *t, const struct sim_packet *p, enum sim_fate fate, bool copy);
-/* The node has done all that follows from the action. */
+/* The node has finished all work that follows from the action. */
 void sim_trace_node(struct sim_trace *t, const struct sim_node *n);
 /* A client's operation, by its place in sim->ops, has its answer. */
 void sim_trace_answer(struct sim_trace *t, size_t op);
-/* The node says something in the file's line. */
+/* The node logs a text from that file and line. */
 void sim_trace_line(struct sim_trace *t, bool note, const char *file, int line, const char *text);
 
 #endif

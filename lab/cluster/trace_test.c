@@ -197,7 +197,7 @@ TEST(sim_trace_labels_membership_changes)
 	EXPECT_STR_EQ("from 4: 2/leave", cells(t, last_event(t)));
 }
 
-/* What has no room in a cell is left out. */
+/* A label that is too long for a cell is cut. */
 TEST(sim_trace_cuts_long_labels)
 {
 	struct sim_options o = sim_options_default();
@@ -222,7 +222,7 @@ TEST(sim_trace_cuts_long_labels)
 	EXPECT_STR_EQ("from 4: 2/~2 ~3 ~4 ~5", cells(t, last_event(t)));
 }
 
-/* What a panic leaves behind is what one wants to see. */
+/* The trace shows the state in which a panic leaves the node. */
 TEST(sim_trace_shows_a_panic)
 {
 	struct sim *sim = new_test_sim(sim_options_default());

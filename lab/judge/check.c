@@ -162,7 +162,7 @@ void sim_check_node(struct sim *sim, struct sim_node *n)
 		if (elected)
 			begin_reign(sim, n, cn);
 	}
-	/* What is new in a log is unstable, and what ceases to be so moves the offset. */
+	/* New entries are unstable, and entries that become stable move the offset. */
 	if (u->entries.len > 0 || u->offset != cn->offset || u->snapshot ||
 		check_log_last(&cn->log) >= u->offset)
 		check_log_look(sim, n, led && leads);

@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The judge: commitment. What a leader commits becomes part of one log that belongs to the
- * whole cluster and never changes. It is compared with that log
+ * The judge's checks of commits. The entries that leaders commit form one log for the whole
+ * cluster, which never changes. The judge compares that log with:
  *
- *	- whatever any node takes as committed (a difference at one index is all it takes:
- *	  the digests are those of whole prefixes);
- *	- the log of each new leader, and of each leader of a higher term than the one who
- *	  commits: Leader Completeness (paper figure 3, section 5.4);
- *	- what is safe on the disks of the leader's voters: a quorum must have it (section 5.3,
+ *	- the entries that any node treats as committed (one index is enough, because a
+ *	  digest covers the whole prefix);
+ *	- the log of each new leader, and of each leader with a higher term than the leader
+ *	  that commits: Leader Completeness (paper figure 3, section 5.4);
+ *	- the disks of the leader's voters: a quorum must have the entries (section 5.3,
  *	  thesis section 3.8).
  *
- * Only leaders decide what is committed, and are seen to do so before anybody can have heard
- * of it: for a follower to know of more is wrong.
+ * Only leaders commit entries, and the judge sees a commit before any other node can learn of it.
+ * So a follower with a higher commit index is wrong.
  */
 #include "lab/judge/check_internal.h"
 

@@ -18,9 +18,9 @@
 /* The search for one key is given up after so many steps; nothing is known then. */
 #define STEPS 1000000
 
-/* lease_call gives when a read may have taken place at the earliest. Who served it, is not
- * known (a follower asks its leader): any leader of its time is taken for it, also one that
- * has crashed and not come back. */
+/* lease_call returns the earliest time at which a read may have taken place. The leader that served
+ * it is unknown, because a follower asks its leader. So any leader of that time counts, even a
+ * leader that has crashed and not restarted. */
 static uint64_t lease_call(const struct sim_check *c, const struct sim_op *op)
 {
 	raft_term oldest = UINT64_MAX;

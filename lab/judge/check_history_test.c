@@ -145,7 +145,7 @@ TEST(sim_check_lease_allows_old_reads)
 		.property = SIM_LINEARIZABILITY, .node = 1, .other = 2);
 }
 
-/* What was overwritten before the next leader was elected is too old. */
+/* A value that was overwritten before the next leader was elected is too old. */
 TEST(sim_check_lease_allows_no_older_reads)
 {
 	struct sim *sim = read_at_deposed();

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the judge's tests share: ways to tamper with a node, behind raft's back.
+ * Helpers for the judge's tests. They change a node's state directly, without raft.
  */
 #ifndef LAB_JUDGE_CHECK_TESTING_H
 #define LAB_JUDGE_CHECK_TESTING_H
@@ -10,11 +10,11 @@
 /* elected_sim makes three nodes, of which 1 leads term 2 and has committed index 2. */
 struct sim *elected_sim(void);
 
-/* look_at has the judge look at a node. Those below do that themselves. */
+/* look_at makes the judge check a node. The functions below call it themselves. */
 void look_at(struct sim *sim, raft_id id);
-/* make_leader: from now on the node is in this term, and leads it. */
+/* make_leader makes the node the leader of this term. */
 void make_leader(struct sim *sim, raft_id id, raft_term term);
-/* append_to puts an entry into a log as it is, in place of what is there and behind. */
+/* append_to puts an entry into a log, unchecked. It replaces all entries from index on. */
 void append_to(struct sim *sim, raft_id id, raft_term term, raft_index index, const char *text);
 void commit_at(struct sim *sim, raft_id id, raft_index index);
 

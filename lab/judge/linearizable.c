@@ -1,24 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A history is linearizable if that of each key is (Herlihy and Wing's locality), so keys are
- * searched one by one. Before that, operations that have not returned are made harmless as far
- * as possible, since each of them may come at any later place and multiplies the
- * orders to try:
+ * A history is linearizable if the history of each key is (Herlihy and Wing's locality), so keys
+ * are searched one by one. A pending operation may take effect at any later time, which multiplies
+ * the orders to try. So pending operations are first removed or bounded:
  *
- * - A GET without an answer says nothing. It is left out.
- * - A pending PUT whose value no GET has seen is left out. If the history has an order without
- *   it, then it is linearizable, for the PUT may never have happened. If it has an order
- *   with it, then no GET stands between the PUT and the next PUT, so it can be taken out of the
- *   order and no GET sees the difference.
- * - A pending PUT whose value a GET has seen, and nobody else can have written (so it is not 0,
- *   which is there from the start), happened before that GET, so at the latest at its return: it is
- * taken to have returned then. Any order of the history has it before the GET, and so before all
- * that was called after the GET's return, which is all that is newly demanded.
+ * - A GET without an answer proves nothing. It is left out.
+ * - A pending PUT whose value no GET has read is left out. If the history has an order without it,
+ *   the history is linearizable, because the PUT may never have happened. If it has an order with
+ *   it, no GET lies between this PUT and the next, so no GET notices its removal.
+ * - A pending PUT whose value a GET has read, and that nothing else can have written (so not the
+ *   initial 0), happened before that GET returned. It is treated as if it returned then. This only
+ *   adds that the PUT precedes all operations called after that return, which holds in every order
+ *   of the history.
  *
- * What remains pending is PUTs of values that were written more than once.
+ * The only operations that stay pending are PUTs of values that were written more than once.
  *
- * Of all this a SWAP is both: it writes like a PUT, and has seen something like a GET. But what a
- * pending one needs to see, nobody may have to see: it shows only that the value is wanted.
+ * In these rules a SWAP counts as both: it writes like a PUT, and reads like a GET. But a pending
+ * SWAP may never have read its expected value. It only shows that the value may be needed.
  */
 #include "lab/judge/linearizable.h"
 
@@ -168,8 +166,8 @@ static int by_return(const void *x, const void *y)
 	return a < b ? -1 : a > b;
 }
 
-/* culprit_of finds the return that made a key's history one that is not linearizable. What
- * comes later cannot mend it, so it can be searched for by halves. */
+/* culprit_of finds the first return that makes a key's history not linearizable. Later returns
+ * cannot repair the history, so a binary search works. */
 static const struct lin_op *culprit_of(struct history *h)
 {
 	const struct lin_op **returned = raft_malloc(h->n * sizeof(const struct lin_op *));

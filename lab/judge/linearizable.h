@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Is a history of a key-value store linearizable (Herlihy and Wing 1990)? The search is that
- * of Wing and Gong with Lowe's memory of configurations already seen, key by key, as in
- * Porcupine. It knows of nothing but the history: any cluster's will do.
+ * Checks whether a history of a key-value store is linearizable (Herlihy and Wing 1990). As in
+ * Porcupine, it searches key by key, with the algorithm of Wing and Gong and with Lowe's cache of
+ * visited configurations. It needs only the history, so it works for any cluster.
  */
 #ifndef LAB_JUDGE_LINEARIZABLE_H
 #define LAB_JUDGE_LINEARIZABLE_H
@@ -17,16 +17,15 @@
 enum lin_kind {
 	LIN_PUT,
 	LIN_GET,
-	LIN_SWAP, /* a put that took place because something certain was there */
+	LIN_SWAP, /* a put that succeeded because the key had the expected value */
 };
 
 struct lin_op {
 	enum lin_kind kind;
-	unsigned client; /* for people; one client's operations may overlap */
+	unsigned client; /* for messages only; a client's operations may overlap */
 	unsigned key;
-	uint64_t value; /* PUT, SWAP: what is written; GET: what was seen (0: nothing there) */
-	uint64_t seen; /* SWAP: what had to be there. One that found something else is a GET of that
-			*/
+	uint64_t value; /* PUT, SWAP: the value written; GET: the value read (0: none) */
+	uint64_t seen; /* SWAP: the expected value. A failed swap is a GET of what it found */
 	uint64_t call; /* when it was called, and when it returned, on any one clock; */
 	uint64_t ret;  /* call <= ret. LIN_PENDING of a GET: ignored */
 };
@@ -37,14 +36,14 @@ enum lin_verdict {
 	LIN_UNKNOWN, /* the search was given up at its limit of steps */
 };
 
-/* linearizable checks n operations, in any order. Each key starts at 0. One operation is
- * before another if it returned at an earlier time than the other was called; at the same
- * time they are concurrent. Values need not be unique, but it is faster if they are.
+/* linearizable checks n operations, given in any order. Each key starts at 0. An operation precedes
+ * another if it returned before the other was called. With equal times they are concurrent. Values
+ * need not be unique, but unique values make the check faster.
  *
- * limit is in steps of the search for each key; 0: none.
- * *culprit, if culprit is not NULL, is set on LIN_NO to the operation of the first return
- * at which the history stopped being linearizable; operations that return later count as
- * pending then. (With a limit: of the first return at which that could be found out.)
+ * limit is the most steps of the search for each key; 0 means no limit. On LIN_NO, if culprit is
+ * not NULL, *culprit is the first operation whose return makes the history not linearizable.
+ * Operations that return later count as pending for that. With a limit, it is the first return for
+ * which the search could show this.
  *
  * Requires: n < 2^31. */
 enum lin_verdict linearizable(const struct lin_op *ops, size_t n, uint64_t limit, size_t *culprit);

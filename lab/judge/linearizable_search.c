@@ -1,39 +1,35 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * An order of operations is built from its beginning (Wing and Gong 1993). Calls and returns
- * stand in a list, in order of time. What may come next is any operation whose call stands
- * before the first return: nothing else has ended before it began. Taking it removes its call
- * and its return from the list; when no return is left, the order is found. When nothing can be
- * taken, the last choice is taken back, and the next one tried.
+ * The search builds an order of the operations from its beginning (Wing and Gong 1993). A list
+ * holds the calls and returns in order of time. An operation may come next if its call is before
+ * the first return, because then no other operation ended before it began. Taking an operation
+ * removes its call and its return from the list. When no return is left, the order is complete.
+ * When no operation can be taken, the search undoes its last choice and tries the next.
  *
- * Which operations are taken and what the register holds is a configuration. Those that led
- * nowhere are remembered (Lowe 2017), since different orders come to the same one.
+ * A configuration is the set of taken operations and the register's value. The search remembers
+ * configurations that failed (Lowe 2017), since different orders reach the same configuration.
  *
- * Four things about registers keep the search narrow. A GET is said to wait while it is
- * not taken; a value is dead when no waiting GET has seen it.
+ * Four facts about registers keep the search narrow. A GET "waits" while it is not taken. A value
+ * is "dead" if no waiting GET has read it.
  *
- * 1. A GET that may come next and has seen what the register holds is taken at once:
- *    in any order that goes on from here it can be moved to the front, where it changes
- *    nothing.
- * 2. If the register holds a dead value, then a PUT of a dead value that may come next is
- *    taken at once. Take any order that goes on from here, and move the PUT to its front. No
- *    GET sees the difference there: the order begins with a PUT (nobody waits for
- *    what the register holds); nor where the PUT was: behind it no GET came before the
- *    next PUT.
- * 3. A value that a GET waits for, and that no PUT that is left would bring back, must not be
- *    overwritten.
- * 4. Where 1 finds nothing to take, a PUT must be next, and then what the register holds is
- *    forgotten. It matters only if 3 forbids that PUT; but then there are GETs that wait for
- *    what will not come back, and the same operations lead nowhere in whatever order
- *    they were taken. So it is enough to remember which operations were taken.
+ * 1. A GET that may come next and has read the register's value is taken at once. In any order
+ *    that continues from here, it can move to the front, where it changes nothing.
+ * 2. If the register holds a dead value, a PUT of a dead value that may come next is taken at
+ *    once. In any order that continues from here, move that PUT to the front. No GET notices
+ *    this at the front: no GET waits for the register's value, so the order began with a PUT.
+ *    No GET notices it at the old place: there was no GET between that PUT and the next.
+ * 3. A value must not be overwritten if a GET waits for it and no remaining PUT writes it again.
+ * 4. If rule 1 finds no GET, a PUT must come next and overwrites the register. The old value
+ *    matters only if rule 3 forbids that PUT. But then GETs wait for a value that never returns,
+ *    and the same operations fail in every order. So it is enough to remember the set of taken
+ *    operations.
  *
- * So there is a choice only among PUTs whose values were seen, and a wrong one shows
- * soon.
+ * So the search chooses only among PUTs whose values were read, and a wrong choice fails soon.
  *
- * A SWAP is a PUT that can be taken only while the register holds what it needs, and until
- * then waits for that like a GET. So 2 holds for PUTs alone; a pending SWAP need not get what it
- * waits for, so it forbids nothing in 3; and 4 fails: where there are SWAPs, what the register
- * holds is part of what is remembered.
+ * A SWAP is a PUT that can be taken only while the register holds its expected value. Until then it
+ * waits like a GET. So rule 2 holds only for PUTs. A pending SWAP need not get its value, so it
+ * forbids nothing in rule 3. Rule 4 fails: if there are SWAPs, the search also remembers the
+ * register's value.
  */
 #include "lab/judge/linearizable_search.h"
 

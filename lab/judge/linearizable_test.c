@@ -129,8 +129,8 @@ TEST(sim_linearizable_keys)
 
 #define TINY 8
 
-/* explains tries each order by the definition: next may come whatever nothing left over has
- * ended before. What is pending need not come. */
+/* explains tries each order, by the definition: an operation may come next if no remaining
+ * operation ended before it began. A pending operation may be left out. */
 static bool explains(const struct lin_op *ops, size_t n, unsigned left, uint64_t now)
 {
 	bool done = true;
@@ -475,7 +475,7 @@ TEST(sim_linearizable_limit)
 	ops[n++] = (struct lin_op)GET(1, 103, 104);
 	EXPECT_EQ(LIN_UNKNOWN, linearizable(ops, n, 1000, &culprit));
 	EXPECT_EQ(MANY, culprit);
-	/* What is wrong elsewhere is not forgotten over it. */
+	/* This does not hide a violation elsewhere. */
 	ops[n] = (struct lin_op)GET(5, 200, 201);
 	ops[n++].key = 2;
 	EXPECT_EQ(LIN_NO, linearizable(ops, n, 1000, &culprit));

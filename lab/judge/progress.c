@@ -276,7 +276,7 @@ static void complain(struct sim *sim, unsigned ticks, bool majority)
 		raft_log_last_index(&sim_raft(sim, lead)->raft_log), f.index);
 }
 
-/* What moves as long as a cluster works off what has piled up. */
+/* The counters that change while a cluster works off its backlog. */
 struct backlog {
 	raft_index applied; /* by all together */
 	raft_index lag;     /* by how much all together are behind the longest log */

@@ -38,11 +38,11 @@ struct args {
 	struct sim_options cluster,
 		given;        /* options of the cluster; given has a 1 for each that was given */
 	unsigned cluster_len; /* how many were given */
-	unsigned needs;       /* what the other options need: a bit for each enum runs of args.c */
+	unsigned needs;       /* a bit for each enum runs (args.c) that the options need */
 };
 
-/* args_parse reads the command line. If it is wrong, it says so on stderr, and ends the program with
- * status 2. */
+/* args_parse reads the command line. If the command line is wrong, it prints an error on stderr,
+ * and exits with status 2. */
 void args_parse(struct args *a, char **argv);
 
 /* args_cluster gives the cluster of a seed: the seed chooses the options that were not given. */
@@ -51,8 +51,8 @@ struct sim_options args_cluster(const struct args *a, uint64_t seed);
 /* args_given gives a cluster with the default options, except for those that were given. */
 struct sim_options args_given(const struct args *a);
 
-/* args_command gives the command line that plays a run again, for a shell: that of a schedule if
- * file is not NULL. Ownership: the caller frees it. */
+/* args_command returns the shell command that replays a run. If file is not NULL, the command
+ * replays that schedule. Ownership: the caller frees it. */
 char *args_command(const struct args *a, const struct run *run, const char *file);
 
 /* args_usage prints the help. */

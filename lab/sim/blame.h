@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The steps of the lab that cause a failure, and the event at which the run leaves the path that it
- * takes with the reference in these steps. This needs a program whose raft.c has both texts
- * (lab/sim/with_reference.py).
+ * Finds the steps of the lab that cause a failure, and the first event at which the run differs
+ * from the run with the reference in these steps. The program's raft.c must contain both the
+ * student's text and the reference (lab/sim/with_reference.py).
  */
 #ifndef LAB_SIM_BLAME_H
 #define LAB_SIM_BLAME_H
@@ -18,15 +18,15 @@ struct blame {
 	struct lab_departure en, zh; /* the texts that left points to */
 };
 
-/* blame_find plays the failed run again and again, in other processes.
+/* blame_find replays the failed run several times, in other processes.
  * Ownership: the caller frees the result with apart_unshare(). */
 struct blame *blame_find(const struct run *run);
 
-/* blame_print prints all of it. */
+/* blame_print prints the first difference and the faulty steps. */
 void blame_print(const struct blame *blame, unsigned nodes);
 
-/* blame_find_departure plays the run as it is, and with the reference in the faulty steps, and notes
- * where the two part (blame_departure.c). The process may not survive that. */
+/* blame_find_departure plays the run with the student's text, and with the reference in the faulty
+ * steps, and records the first difference (blame_departure.c). It may crash the process. */
 void blame_find_departure(struct blame *blame, const struct run *run, bool zh);
 
 #endif

@@ -12,11 +12,11 @@
 /* Steps are bits as in lab/labkit/mask.h. */
 struct faulty_steps {
 	uint64_t steps; /* 0: none is known to be at fault */
-	bool outside;   /* it fails with the reference in all steps, too */
+	bool outside;   /* the run also fails with the reference in all steps */
 };
 
-/* faulty_steps_find finds them. fails plays the run with the student's text in some steps, and the
- * reference's in the others, and tells whether a rule breaks. */
+/* faulty_steps_find finds the faulty steps. fails plays the run with the student's text in the
+ * steps `students` and the reference in the others, and tells whether a promise is broken. */
 struct faulty_steps faulty_steps_find(bool (*fails)(void *arg, uint64_t students), void *arg);
 
 #endif

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The modes of the program. Each mode reports what it finds, and returns the exit status.
+ * The modes of the program. Each mode reports its findings, and returns the exit status.
  *
- * Actions come from chaos/ (by chance), schedule/ (from a file or a drill) or search/. A mode plays
- * them as a run (run.h), in a guarded process (guard.h). If the run fails, report.h has it shrunk
- * (shrink/), finds the steps at fault (blame.h), and shows it (show.h).
+ * Actions come from chaos/ (at random), schedule/ (from a file or a drill) or search/. A mode plays
+ * them as a run (run.h), in a guarded process (guard.h). If the run fails, report.h shrinks it
+ * (shrink/), finds the faulty steps (blame.h), and shows it (show.h).
  */
 #ifndef LAB_SIM_MODES_H
 #define LAB_SIM_MODES_H

@@ -7,11 +7,11 @@
 
 #include "lab/sim/args.h"
 
-/* report_failure says what is broken and how to see it again. Then it makes run smaller, and says
- * the same of that. printed: the output of the run, if it was not shown yet; else NULL. */
+/* report_failure prints the broken promise, and how to replay the run. Then it shrinks the run, and
+ * reports the shrunk run. printed is the run's output, or NULL if that was already shown. */
 void report_failure(const struct args *a, struct run *run, const char *printed);
 
-/* So many bytes of output are enough for that. */
+/* The report needs at most this many bytes of output. */
 #define REPORT_PRINTED (1 << 16)
 
 #endif

@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Playing a run, and its record in memory that processes share. The player writes down each action
- * before it does it. So if the code under test crashes, or does not return, another process knows
- * what it was doing (guard.h).
+ * Plays a run, and records it in shared memory. The player records each action before it performs
+ * it. So if the code under test crashes or hangs, another process knows the action (guard.h).
  */
 #ifndef LAB_SIM_RUN_H
 #define LAB_SIM_RUN_H
 
 #include "lab/sim/schedule/schedule.h"
 
-/* No run has more actions: a storm of messages ends here. */
+/* The most actions that a run may have. This limit ends a storm of messages. */
 #define RUN_ACTIONS (1u << 18)
 #define RUN_FRAMES 48
 
@@ -19,9 +18,9 @@ struct run {
 	uint64_t seed, drill; /* 0: it is not the run of a seed; not a drill (drill.h) */
 
 	struct sim_options options;
-	volatile size_t len; /* actions; the last one may be under way */
-	size_t events;       /* that have happened, as the timeline counts them */
-	volatile bool over;  /* the run has come to its end, good or bad */
+	volatile size_t len; /* the number of actions; the last may be unfinished */
+	size_t events;       /* as the timeline counts them */
+	volatile bool over;  /* the run has ended, with or without a failure */
 	volatile bool hung;  /* it was ended because it made no progress */
 	struct sim_failure failure;
 	uint64_t digest; /* of the state of the nodes at the end */
@@ -39,16 +38,16 @@ void run_free(struct run *run);
 /* run_begin empties a run, except for its origin. */
 void run_begin(struct run *run, const struct sim_options *o);
 
-/* run_add notes an action that is about to be done. Returns: false if the run is full. */
+/* run_add records the next action. Returns: false if the run is full. */
 bool run_add(struct run *run, const struct sim_action *a);
 
 /* run_schedule shows a run as a schedule. Ownership: the actions are the run's own, not a copy. */
 struct sim_schedule run_schedule(const struct run *run);
 
-/* run_set gives a run the options and actions of a schedule, as far as there is room. */
+/* run_set copies the options and actions of a schedule into a run, as far as there is room. */
 void run_set(struct run *run, struct sim_schedule s);
 
-/* run_take gives a run the actions and the failure of another one. */
+/* run_take copies the actions and the failure of another run. */
 void run_take(struct run *run, const struct run *from);
 
 /* ---- Playing ------------------------------------------------------------------------------ */
@@ -60,18 +59,18 @@ void run_play_drill(struct run *run, uint64_t number, size_t limit);
 void run_play_schedule(struct run *run, struct sim_schedule s, size_t limit);
 
 /* run_replay plays the first len actions of a run again, and records them in t, which stays open.
- * Returns: the cluster. Leave it to the end of the process: to free it may crash. */
+ * Returns: the cluster. Don't free it, because that may crash. */
 struct sim *run_replay(const struct run *run, size_t len, struct sim_trace *t);
 
 /* run_trace does the same with the whole run, and closes t. The last action of a fatal run is
- * recorded, but not done. */
+ * recorded, but not performed. */
 struct sim *run_trace(const struct run *run, struct sim_trace *t);
 
-/* The guard sees by this whether the process makes progress. */
+/* The guard reads this to see whether the process makes progress. */
 extern volatile struct run_pulse {
 	const struct sim *sim; /* the cluster that is being played, or NULL */
 	size_t steps;          /* actions so far */
-	bool judging; /* the judge works, which takes time, and is not the code under test */
+	bool judging; /* the time is spent in the judge, not in the code under test */
 } run_pulse;
 
 #endif

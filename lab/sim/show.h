@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A run shown to people: its story, the state of its nodes, its timeline, and its schedule.
+ * Shows a run to the user: its story, the state of its nodes, its timeline, and its schedule.
  */
 #ifndef LAB_SIM_SHOW_H
 #define LAB_SIM_SHOW_H
@@ -13,8 +13,8 @@ struct show {
 	const struct run *run;
 	const char *file;                  /* the schedule that replays it, or NULL */
 	const char *page;                  /* the path for its timeline, or NULL */
-	const struct sim_trace_left *left; /* where it left the right path, or NULL */
-	int output;                        /* for what the code prints: see apart_fork() */
+	const struct sim_trace_left *left; /* its first difference from the reference, or NULL */
+	int output;                        /* for the code's output: see apart_fork() */
 };
 
 /* show_run plays the run again, in another process. It prints the story of a run that failed, or

@@ -1,14 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Prints a file of raft/ with two texts in each blank, what stands there and the reference's, for
-build/sim: so it can find out which step a failure is due to. If students write whole functions, the blanks are
-the bodies of these functions. What it prints must not be left lying about, for it
-spoils the lab: the compiler gets it through a pipe.
+"""Prints a file of raft/ with two texts in each blank: the student's and the reference. With both, build/sim can find
+the step that causes a failure. If students write whole functions, the blanks are the bodies of these functions. The
+output contains the solution, so don't save it: the compiler gets it through a pipe.
 
     with_reference.py [raft/raft.c]
 
-The exit status is 1, and nothing is printed, if that cannot be done: a comment of a blank is lost, or
-its braces do not match. Then the file is compiled as it is, and the compiler says why."""
+If a blank has lost a comment, or its braces do not match, the program prints nothing and exits with status 1. Then the
+file is compiled unchanged, and the compiler reports the error."""
 
 import os
 import sys
@@ -58,7 +57,7 @@ def is_sound(source: Source) -> bool:
 
 
 def places(source: Source) -> list[str]:
-    """What blame.c wants to know of the blanks, in the order of the table."""
+    """The facts about the blanks that blame.c needs, in the order of the table."""
     blanks = [source.blanks[step.id] for step in source.table]
     return ["const char *const lab_blank_names[] = {", *(f'"{blank.name}", ' for blank in blanks), "0};\n",
             "const char *const lab_blank_files[] = {", *(f'"{blank.file}", ' for blank in blanks), "0};\n",

@@ -11,7 +11,7 @@
  *	json_end(&j, ']');
  *	json_end(&j, '}');
  *
- * Keys are written without escaping. The caller checks ferror(out) for errors.
+ * Names of keys are not escaped. The caller checks for errors with ferror(out).
  */
 #ifndef LAB_TIMELINE_JSON_H
 #define LAB_TIMELINE_JSON_H
@@ -29,13 +29,13 @@ struct json {
 /* json_begin opens an object or an array by its bracket, json_end closes it. */
 void json_begin(struct json *j, char bracket);
 void json_end(struct json *j, char bracket);
-/* json_key writes the key of the next value. json_begin_at also opens that value. */
+/* json_key writes the key of the next value. json_begin_at writes a key, and opens its value. */
 void json_key(struct json *j, const char *name);
 void json_begin_at(struct json *j, const char *name, char bracket);
-/* json_line starts the next value on a new line. */
+/* json_line starts a new line before the next value. */
 void json_line(struct json *j);
 
-/* json_number writes n, but at most 2^53 - 1, the largest safe integer of JavaScript. */
+/* json_number writes n, but at most 2^53 - 1, which is JavaScript's largest exact integer. */
 void json_number(struct json *j, uint64_t n);
 /* json_bytes writes any bytes as a string. Invalid UTF-8 becomes U+FFFD. "<" is escaped, so that
  * the string can't end its <script> in a page. */
@@ -43,13 +43,13 @@ void json_bytes(struct json *j, const void *data, size_t len);
 void json_text(struct json *j, const char *s);
 void json_null(struct json *j);
 
-/* The same, each with a key. */
+/* These write a key and its value. */
 void json_number_at(struct json *j, const char *name, uint64_t n);
 void json_text_at(struct json *j, const char *name, const char *s);
 void json_bool_at(struct json *j, const char *name, bool b);
-/* json_unless_zero writes nothing if n is 0. */
+/* json_unless_zero writes a key and its number, unless the number is 0. */
 void json_unless_zero(struct json *j, const char *name, uint64_t n);
-/* json_both_at writes a text in both languages; a NULL is replaced by the other. */
+/* json_both_at writes a text in both languages. If one is NULL, the other is used for both. */
 void json_both_at(struct json *j, const char *name, const char *en, const char *zh);
 
 #endif

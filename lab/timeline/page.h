@@ -1,24 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The page that shows a run: one HTML file that needs no other files.
+ * The page that shows a run: one self-contained HTML file.
  *
  *	timeline_page_begin(out);
  *	sim_trace_json(out, trace, &texts);
  *	timeline_page_end(out);
  *
- * Between the two calls, write JSON in the form that format.md describes. It must not contain "<",
- * which could end its <script>; in strings, write \u003c.
+ * Between the two calls, write the JSON that format.md describes. It must not contain "<", which
+ * could end its <script>. In strings, write \u003c.
  *
- * bundle.py builds the page from viewer/, and it is linked into the program: see TIMELINE_O in
- * lab/lab.mk.
+ * bundle.py builds the page from viewer/, and the page is linked into the program: see TIMELINE_O
+ * in lab/lab.mk.
  */
 #ifndef LAB_TIMELINE_PAGE_H
 #define LAB_TIMELINE_PAGE_H
 
 #include <stdio.h>
 
-/* timeline_page_begin writes the part of the page before the run's JSON. The caller checks
- * ferror(out) or the result of fclose(out) for errors. */
+/* timeline_page_begin writes the part of the page before the run's JSON. The caller checks for
+ * write errors, with ferror(out) or fclose(out). */
 void timeline_page_begin(FILE *out);
 
 /* timeline_page_end writes the part after the JSON. */

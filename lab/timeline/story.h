@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Describes a failure in at most SIM_STORY_LINES lines. It lists only the events that can have led
- * to the failure, one in each line. It is meant for a run that has been shrunk.
+ * The story of a failure, in at most SIM_STORY_LINES lines. It has a line for each event that can
+ * have led to the failure. It is meant for a shrunk run.
  */
 #ifndef LAB_TIMELINE_STORY_H
 #define LAB_TIMELINE_STORY_H
@@ -20,8 +20,8 @@ struct sim_story {
 	size_t len;
 };
 
-/* sim_story_tell describes the trace's failure, in Chinese if zh is set. The last line states the
- * failure itself. */
+/* sim_story_tell makes the story of the trace's failure, in Chinese if zh is true. The last line
+ * describes the failure. */
 void sim_story_tell(const struct sim_trace *t, bool zh, struct sim_story *story);
 void sim_story_free(struct sim_story *story);
 

@@ -259,7 +259,7 @@ TEST(sim_story_nobody_campaigns)
 
 /* ---- Panics, crashes ---------------------------------------------------------------------------- */
 
-/* What node 3 does reaches nobody, so it has not led to it. */
+/* Node 3's messages reach no other node, so they have not led to the failure. */
 TEST(sim_story_panic)
 {
 	struct sim *sim = recorded(sim_options_default());

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Describes the events of a trace, in the viewer's words (viewer/event_words.inc).
+ * Describes the events of a trace, in the same words as the viewer (viewer/event_words.inc).
  */
 #ifndef LAB_TIMELINE_TELL_H
 #define LAB_TIMELINE_TELL_H
@@ -8,21 +8,21 @@
 #include "lab/cluster/trace.h"
 #include "raft/strbuf.h"
 
-/* weight is the importance of the most important thing described so far: from 1 (a clock ticks) to
- * 6 (a node becomes the leader). */
+/* weight is the importance of the most important sentence so far: from 1 (a clock ticks) to 6 (a
+ * node becomes leader). */
 struct teller {
 	struct strbuf text;
 	bool zh; /* in Chinese */
 	unsigned weight;
 };
 
-/* tell appends the sentence of that name. fmt formats its values, separated by tabs. */
+/* tell adds the sentence of that name. fmt formats its arguments, separated by tabs. */
 __attribute__((format(printf, 3, 4))) void tell(
 	struct teller *w, const char *name, const char *fmt, ...);
 
-/* tell_event describes an event: "Node 2's clock ticks". */
+/* tell_event adds the event: "Node 2 gets MsgVote from 1: term 2, its last entry is 1 (term 1)". */
 void tell_event(struct teller *w, const struct sim_trace *t, size_t event);
-/* tell_changes appends the event's effects on the node: "; votes for 1 in term 2". */
+/* tell_changes adds the event's effects at the node: "; votes for 1 in term 2". */
 void tell_changes(struct teller *w, const struct sim_trace *t, size_t event);
 
 #endif

@@ -172,11 +172,11 @@ EXPORT("ran") const void *export_ran(unsigned event)
 	return ran;
 }
 
-/* What with_reference.py knows of the steps, in the order of their bits. */
+/* The steps, in the order of their bits, as with_reference.py generates them. */
 extern const char *const lab_blank_names[] __attribute__((weak));
 
-/* blame names the steps due to which a rule is broken, one a line. What it tries may leave ruins:
- * nothing else is to be asked behind it. */
+/* blame names the steps that break a promise, one on each line. Its trials may damage the program's
+ * state, so call nothing else after it. */
 EXPORT("blame") const char *export_blame(void)
 {
 	static char names[1024];

@@ -158,8 +158,8 @@ const char *playground_under_way(struct playground *pg)
 
 #define MAX_LINE 256
 
-/* play_moments plays what a run tells behind `live`. What can't happen is passed over, and stays in
- * the text: it may have been another raft.c. */
+/* play_moments plays the lines after `live`. An impossible line is skipped, but stays in the text,
+ * because the run may come from a different raft.c. */
 static const char *play_moments(struct playground *pg, FILE *in)
 {
 	char text[MAX_LINE], *line;

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a scenario says of itself by `# now:`, compared with the run.
+"""Compares a scenario's `# now:` lines with its run.
 
     # now: 2 role C, term 2          node 2's view (lab/timeline/format.md)
     # now: 4 log 2 2 3, learner no   the terms of its log; voters, outgoing, learners: ids
@@ -62,7 +62,7 @@ def fields(text):
 
 
 def wrong_in(state, text):
-    """What is wrong with one line; empty if nothing is."""
+    """Says why one line does not hold. The result is empty if the line holds."""
     op = re.fullmatch(r"op (\d+) (.+)", text)
     if op:
         seen = state.of_op(int(op[1]))

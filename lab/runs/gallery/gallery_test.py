@@ -24,7 +24,7 @@ import play
 from lab.grader import testing
 from scenario import ORDER, Scenario
 
-# What has to be seen in the gallery, and by what one knows that it is.
+# The runs that the gallery must have, and the features that identify them.
 WANTED = {"figure-7": (7, "MsgAppResp"), "snapshot": (3, "MsgSnap"), "joint": (5, "MsgSnap"), "transfer": (3, "MsgTimeoutNow"),
           "pre-vote": (3, "MsgPreVote"), "read-index": (3, "MsgReadIndexResp"), "partition": (5, "MsgHeartbeat")}
 PICTURES = "Documentation/img/gallery"
@@ -42,7 +42,7 @@ class Tally:
 
 
 class Links(html.parser.HTMLParser):
-    """What a page links to, and what it would fetch."""
+    """The links of a page, and the resources that it would fetch."""
 
     def __init__(self):
         super().__init__()
@@ -58,7 +58,7 @@ class Links(html.parser.HTMLParser):
 
 
 def program():
-    """build/sim, up to date. What make tells those whom it starts is of no concern here."""
+    """Brings build/sim up to date. The variables of an outer make are not passed on."""
     env = {k: v for k, v in os.environ.items() if k not in ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "SAN")}
     done = subprocess.run(["make", "-s", f"BUILD={BUILD}", f"{BUILD}/sim"], cwd=TOP, env=env, text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)

@@ -14,7 +14,7 @@ from scenario import HERE, Scenario
 WIDTH, HEIGHT = 600, 335  # of the drawing
 LETTERS = 94  # in a line of text, with the widest fonts
 LINE = 15
-# What a colour means, by its class in the picture; a role is drawn as a band, a message as a line.
+# The meaning of each colour, by its class in the picture. A role is drawn as a band, a message as a line.
 KEY = {"role-F": "follower", "role-P": "pre-candidate", "role-C": "candidate", "role-L": "leader", "role-down": "down",
        "kind-prevote": "MsgPreVote", "kind-vote": "MsgVote", "kind-app": "MsgApp", "kind-beat": "MsgHeartbeat",
        "kind-snap": "MsgSnap", "kind-read": "MsgReadIndex", "kind-transfer": "MsgTimeoutNow"}

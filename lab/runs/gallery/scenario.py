@@ -29,7 +29,7 @@ ORDER = ("election", "split-vote", "partition", "figure-7", "figure-8-d", "figur
 
 
 class BadScenario(Exception):
-    """What is wrong with the file."""
+    """An error in a scenario's file."""
 
 
 class Note:

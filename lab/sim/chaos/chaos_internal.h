@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The files of chaos.h share this.
+ * Declarations that the files of chaos/ share.
  */
 #ifndef LAB_SIM_CHAOS_CHAOS_INTERNAL_H
 #define LAB_SIM_CHAOS_CHAOS_INTERNAL_H
@@ -12,12 +12,12 @@
 /* ---- The agenda ---------------------------------------------------------------------- */
 
 enum due_kind {
-	DUE_ACTION, /* one that was decided before */
+	DUE_ACTION, /* an action that was chosen earlier */
 	DUE_PACKET, /* something happens to the packet: action.kind */
 	DUE_TICK,
 	DUE_APPEND,
 	DUE_APPLY,
-	DUE_PARTED, /* a node notices that its connections with another one have ended */
+	DUE_PARTED, /* a node notices that its connections to another node have ended */
 	DUE_ASK,    /* it may be a node's turn to ask for votes */
 	DUE_TROUBLE,
 };
@@ -32,7 +32,7 @@ struct due {
 
 /* ---- The run (chaos.c) --------------------------------------------------------------- */
 
-/* A link that keeps for later what is sent on it in this time. */
+/* A link that holds back the messages that are sent in this period. */
 struct held {
 	uint64_t from, until;
 };
@@ -57,38 +57,39 @@ struct sim_chaos {
 	struct early_election early[SIM_MAX_NODES + 1];
 	uint64_t planned[SIM_MAX_NODES + 1]; /* what the agenda has of early[].next */
 	uint64_t parted[SIM_MAX_NODES + 1][SIM_MAX_NODES + 1]; /* when connections have ended */
-	/* a network that is cut: it refuses connections, and has closed those that there were */
+	/* a cut network refuses new connections, and has closed the open ones */
 	bool refuses[SIM_MAX_NODES + 1][SIM_MAX_NODES + 1],
 		closed[SIM_MAX_NODES + 1][SIM_MAX_NODES + 1];
 };
 
-/* chaos_plan puts it on the agenda; chaos_due takes the earliest off, unless that is later than until.
- * Returns: false if there is nothing. */
+/* chaos_plan puts d on the agenda. chaos_due removes the earliest item, unless it is later than
+ * until. Returns: false if nothing is due. */
 void chaos_plan(struct sim_chaos *c, const struct due *d);
 bool chaos_due(struct sim_chaos *c, uint64_t until, struct due *d);
 /* chaos_plan_work puts all work of the nodes' storage threads on the agenda. */
 void chaos_plan_work(struct sim_chaos *c);
-/* chaos_take makes an action of what is due. Returns: false if nothing comes of it now. */
+/* chaos_take turns a due item into an action. Returns: false if it gives no action now. */
 bool chaos_take(struct sim_chaos *c, const struct due *d, struct sim_action *a);
-/* chaos_report tells the sender, soon, what becomes of its snapshot or, now and then, of another message. */
+/* chaos_report plans to tell the sender the fate of its snapshot, or sometimes of another
+ * message. */
 void chaos_report(struct sim_chaos *c, const struct sim_action *a);
 /* chaos_at puts an action on the agenda. */
 void chaos_at(struct sim_chaos *c, uint64_t at, struct sim_action a);
-/* chaos_bounce crashes a node then, and lets it come back at once. Every other time it campaigns, at
- * worst for a term that it has forgotten. */
+/* chaos_bounce crashes a node at that time, and restarts it at once. In half of the cases the node
+ * then campaigns, at worst in a term that it has forgotten. */
 void chaos_bounce(struct sim_chaos *c, raft_id id, uint64_t at);
-/* chaos_node is any node; chaos_up, any that is up, or 0. */
+/* chaos_node returns a random node. chaos_up returns a random running node, or 0. */
 raft_id chaos_node(struct sim_chaos *c);
 raft_id chaos_up(struct sim_chaos *c);
 
 /* ---- The loss of a leader (chaos_loss.c) ------------------------------------------------- */
 
-/* chaos_connections: a is about to happen, and connections may break by it, or stand again. */
+/* chaos_connections is called before a happens, which may break or restore connections. */
 void chaos_connections(struct sim_chaos *c, const struct sim_action *a);
-/* chaos_parted gives a node's action when its connections with a peer have ended, and chaos_asks when
- * it may be its turn to ask for votes. Returns: false if it does nothing. */
+/* chaos_parted gives a node's action after its connections to a peer have ended. chaos_asks gives
+ * its action when it may be its turn to ask for votes. Returns: false if there is none. */
 bool chaos_parted(struct sim_chaos *c, raft_id id, raft_id peer, struct sim_action *a);
-/* chaos_hears: a is about to deliver a message. Returns: true if something else comes first. */
+/* chaos_hears is called before a delivers a message. Returns: true if another action goes first. */
 bool chaos_hears(struct sim_chaos *c, struct sim_action *a);
 bool chaos_asks(struct sim_chaos *c, raft_id id, struct sim_action *a);
 /* chaos_plan_asking puts the next turn of each node on the agenda. */
@@ -98,7 +99,7 @@ void chaos_plan_asking(struct sim_chaos *c);
 
 /* chaos_plan_trouble puts the first trouble of each kind on the agenda. */
 void chaos_plan_trouble(struct sim_chaos *c);
-/* chaos_make_trouble puts on the agenda what such trouble means, and the next of its kind. */
+/* chaos_make_trouble plans the actions of this kind of trouble, and its next occurrence. */
 void chaos_make_trouble(struct sim_chaos *c, size_t kind);
 
 #endif

@@ -186,7 +186,7 @@ TEST(sim_votes_may_take_long)
 	}
 }
 
-/* Those who are refused, but are no majority, ask; the others hear the leader. */
+/* A minority of nodes is refused, and asks for votes. The others still receive heartbeats. */
 TEST(sim_a_leader_with_a_quorum_stays_whoever_is_refused)
 {
 	struct sim_weather refusing = fair;

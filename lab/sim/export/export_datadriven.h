@@ -4,8 +4,8 @@
  *
  * A script can't express everything. It has no crashes and no reads, its nodes have election-tick 3
  * and heartbeat-tick 1, and all messages of one type for one node are delivered together. So the
- * script is as close to the run as possible: a delivery takes along the messages that have to come
- * with it, impossible actions are left out, and a calm at the end becomes `stabilize`.
+ * script only comes as close to the run as possible: a delivery includes the messages that must
+ * arrive with it, impossible actions are left out, and a calm at the end becomes `stabilize`.
  */
 #ifndef LAB_SIM_EXPORT_EXPORT_DATADRIVEN_H
 #define LAB_SIM_EXPORT_EXPORT_DATADRIVEN_H
@@ -14,7 +14,7 @@
 
 /* How a script differs from its run. */
 struct sim_export_loss {
-	size_t changed;  /* this many actions are not as they were */
+	size_t changed;  /* the number of actions that differ */
 	char first[320]; /* the first difference, and its reason; "" if there is none */
 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The files of the export share a script that grows, and the cluster of rafttest that it
- * describes, alive, so that it is known what is on its way there.
+ * The files of the export share the growing script, and a running rafttest cluster that executes
+ * it. The cluster shows which messages are in flight in the script.
  */
 #ifndef LAB_SIM_EXPORT_EXPORT_INTERNAL_H
 #define LAB_SIM_EXPORT_EXPORT_INTERNAL_H
@@ -16,11 +16,11 @@ struct export
 	struct interaction_env *env;
 	struct sim *sim; /* the run, step by step with the script */
 	bool cut[SIM_MAX_NODES + 1][SIM_MAX_NODES + 1];
-	/* How many messages from, to, of a type were taken along before it was their turn. */
+	/* The number of messages that were delivered or dropped early, by [from][to][type]. */
 	unsigned early[SIM_MAX_NODES + 1][SIM_MAX_NODES + 1][MSG_FORGET_LEADER + 1];
 
 	size_t at;    /* the present action */
-	bool altered; /* the script does not say it as it is */
+	bool altered; /* the script differs from this action */
 	struct sim_export_loss *loss;
 };
 
@@ -30,13 +30,14 @@ struct export
 void export_begin(struct export *x);
 void export_end(struct export *x);
 
-/* export_run adds a command to the script, and does it. A second line is the command's input. If
- * raft panics, it leaves by sim_escape(). */
+/* export_run adds a command to the script, and executes it. A second line is the command's input.
+ * If raft panics, export_run ends by sim_escape(). */
 RAFT_PRINTF(2, 3) void export_run(struct export *x, const char *fmt, ...);
 
-/* export_settle lets a node do all of its Readys. Its messages on links that are cut are lost. */
+/* export_settle lets a node handle all its Readys. Its messages on cut links are lost. */
 void export_settle(struct export *x, raft_id id);
-/* export_thread lets a storage thread do one work, and the node hear of it. */
+/* export_thread lets a storage thread do one piece of work, and delivers its response to the
+ * node. */
 void export_thread(struct export *x, raft_id id, bool append);
 
 /* export_message finds the nth message of a type on a link. Returns: its place in
@@ -54,7 +55,7 @@ static inline struct raft *export_raft(const struct export *x, raft_id id)
 
 /* ---- export_datadriven.c ------------------------------------------------------------ */
 
-/* export_alter notes that the script does not say the present action as it is, and why. */
+/* export_alter records that the script differs from the current action, and why. */
 void export_alter(struct export *x, const char *why);
 
 #endif

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A cluster that lives by itself: clocks tick, messages take a part of a tick, disks work, all of
- * it drawn from the seed of its options. People intervene.
+ * A cluster that runs by itself: clocks tick, messages take a part of a tick, and disks work. The
+ * seed in its options decides all of that. The user can intervene.
  *
- * No two things happen at the same moment but interventions, and those come after what has
- * happened by itself. So the interventions and their times describe a whole run.
+ * Only interventions can share their time with another event, and they come after that event. So
+ * the interventions and their times describe the whole run.
  */
 #ifndef LAB_SIM_SCHEDULE_LIFE_H
 #define LAB_SIM_SCHEDULE_LIFE_H
@@ -35,47 +35,47 @@ struct sim_intervention {
 };
 
 /* sim_intervention_parse reads a line without a time.
- * Returns: NULL, or what is wrong with it, for people. */
+ * Returns: NULL, or an error message. */
 const char *sim_intervention_parse(const char *line, struct sim_intervention *i);
 
-/* No run lasts longer, in ticks. */
+/* The longest run, in ticks. */
 #define SIM_LIFE_TICKS 100000
 
-/* A line of a run: "12.350 crash 3", or "31.200 stop", when nobody intervened. */
+/* A line of a run: an intervention such as "12.350 crash 3", or only a time: "31.200 stop". */
 struct sim_moment {
 	uint64_t at;
 	bool stop;
 	struct sim_intervention what;
 };
 
-/* sim_moment_parse reads a line; its time must not be earlier than m->at, the time before.
- * Returns: NULL, or what is wrong with it, for people. */
+/* sim_moment_parse reads a line. Its time must not be earlier than m->at, the previous time.
+ * Returns: NULL, or an error message. */
 const char *sim_moment_parse(const char *line, struct sim_moment *m);
 
 struct sim_life;
 
-/* sim_life_new begins the life of sim as it is now. Free it before sim.
+/* sim_life_new lets sim run by itself from its current state. Free the result before sim.
  *
  * Requires: sim is recorded (sim_trace_begin). */
 struct sim_life *sim_life_new(struct sim *sim);
 void sim_life_free(struct sim_life *l);
 
-/* sim_life_watch has fn called before each action that happens in it, with its time. */
+/* sim_life_watch registers fn, which is called before each action. The action has its time set. */
 void sim_life_watch(
 	struct sim_life *l, void (*fn)(void *arg, const struct sim_action *a), void *arg);
 
-/* sim_life_step does what happens next, if that is not later than until.
- * Returns: whether something has happened. After a failure nothing does. */
+/* sim_life_step performs the next action, unless it is later than until.
+ * Returns: whether an action happened. After a failure, none does. */
 bool sim_life_step(struct sim_life *l, uint64_t until);
 
-/* sim_life_intervene does it at a moment that is not before the last event.
- * Returns: NULL, or why that can't happen now, for people. */
+/* sim_life_intervene performs i at the time at, which is not before the last event.
+ * Returns: NULL, or a message that says why i is impossible now. */
 const char *sim_life_intervene(struct sim_life *l, uint64_t at, const struct sim_intervention *i);
 
-/* sim_life_paused tells whether the node is. */
+/* sim_life_paused tells whether the node is paused. */
 bool sim_life_paused(const struct sim_life *l, raft_id id);
 
-/* sim_life_arrival says when a message will arrive if nobody intervenes; 0: that is not known. */
+/* sim_life_arrival returns when a message will arrive without interventions, or 0 if unknown. */
 uint64_t sim_life_arrival(const struct sim_life *l, const struct sim_trace_message *m);
 
 #endif

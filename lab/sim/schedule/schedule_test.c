@@ -117,7 +117,7 @@ TEST(sim_schedule_bytes)
 	fclose(in);
 }
 
-/* Whatever chance does, its record does again. */
+/* The schedule of a random run replays the same run. */
 TEST(sim_schedule_replays_chance)
 {
 	for (uint64_t seed = 1; seed <= 20 / runner_slowness(); seed++) {

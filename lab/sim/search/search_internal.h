@@ -2,11 +2,11 @@
 /*
  * The files of the search:
  *
- *	search.c            what is tried in which order
+ *	search.c            the order of the search's parts
  *	search_world.c      moves: the actions of a search, and a cluster that remembers its budgets
- *	search_hash.c       how states are known again
+ *	search_hash.c       hashes that recognise states
  *	search_breadth.c    all states, nearest first
- *	search_probe.c      random runs, from the beginning or from where few have been
+ *	search_probe.c      random runs, from the beginning or from rarely seen states
  */
 #ifndef LAB_SIM_SEARCH_SEARCH_INTERNAL_H
 #define LAB_SIM_SEARCH_SEARCH_INTERNAL_H
@@ -23,7 +23,7 @@ enum search_move_kind {
 	MOVE_PUT,
 	MOVE_GET,
 	MOVE_BEAT,
-	MOVE_REBOOT, /* a crash and a restart. (To be down is to get no messages.) */
+	MOVE_REBOOT, /* a crash and a restart (lost messages stand in for downtime) */
 	MOVE_APPEND,
 	MOVE_APPLY,
 	MOVE_COMPACT,
@@ -31,7 +31,7 @@ enum search_move_kind {
 	MOVE_CHANGE,   /* peer: of which member; place: how */
 	MOVE_LEAVE,
 	MOVE_TIMEOUT, /* ticks, until its election timeout is over */
-	MOVE_CALM,    /* only as the last one: is there progress, when all faults end? */
+	MOVE_CALM,    /* only as the last move: checks progress after all faults end */
 	MOVE_KINDS
 };
 
@@ -51,7 +51,7 @@ struct search_limits {
 /* No more moves than this are possible in any state. */
 #define SEARCH_MOVES 1024
 
-/* A cluster, and what it may still do. */
+/* A cluster, and its remaining budgets. */
 struct search_world {
 	struct sim *sim;
 	const struct search_limits *limits;
@@ -62,30 +62,30 @@ struct search_world {
 void search_world_begin(struct search_world *w, struct search *s, const struct sim_options *o,
 	const struct search_limits *limits);
 void search_world_end(struct search_world *w);
-/* search_world_walk does the moves of a way. Returns: false after a failure. */
+/* search_world_walk performs a sequence of moves. Returns: false after a failure. */
 bool search_world_walk(struct search_world *w, const struct search_move *way, size_t len);
-/* search_world_moves lists what may happen now. Returns: how many moves. */
+/* search_world_moves lists the possible moves. Returns: their number. */
 unsigned search_world_moves(const struct search_world *w, struct search_move *moves);
-/* search_world_do does one. Where a link is too full then, its oldest messages are lost.
+/* search_world_do performs a move. If a link then has too many messages, the oldest are lost.
  * Returns: false after a failure. */
 bool search_world_do(struct search_world *w, struct search_move m);
-/* search_world_finish judges what the clients were told. */
+/* search_world_finish judges the clients' history. */
 void search_world_finish(struct search_world *w);
 
 /* ---- Hashes (search_hash.c) ------------------------------------------------------- */
 
-/* search_hash is the same for states in which the same can happen, though the nodes may have
- * other names. It takes in all that raft or the judge go by, but no clocks and no payloads:
- * index and term of an entry tell its payload, as long as nothing is wrong. */
+/* search_hash is equal for states that allow the same futures, even if the node ids differ. It
+ * covers all state that raft or the judge use, except clocks and payloads. In a correct run, an
+ * entry's index and term determine its payload. */
 uint64_t search_hash(const struct search_world *w);
 
-/* Outlines are coarse hashes: one of the leaders, the logs and the commit indexes, and one of
- * the state of elections. Terms are told apart by their order only, so that the same
- * happening later has the same outline. */
+/* Outlines are coarse hashes. One covers the leaders, the logs and the commit indexes, and the
+ * other covers the state of elections. Only the order of terms matters, so the same situation in
+ * later terms has the same outline. */
 uint64_t search_outline_of_logs(const struct search_world *w);
 uint64_t search_outline_of_votes(const struct search_world *w);
 
-/* A set of hashes. All zeros is an empty one; free slot to free it. */
+/* A set of hashes. All zeros is an empty set. To free the set, free slot. */
 struct search_set {
 	uint64_t *slot;    /* with open addressing; 0 is an empty slot */
 	size_t len, slots; /* slots is a power of two */
@@ -104,7 +104,7 @@ struct search {
 	unsigned countdown;
 };
 
-/* search_time_is_up looks at the clock, now and then. until is in seconds since the search
+/* search_time_is_up reads the clock, but not at every call. until is in seconds since the search
  * began. */
 bool search_time_is_up(struct search *s, double until);
 
@@ -120,7 +120,7 @@ struct search_probes;
 
 struct search_probes *search_probes_new(struct search *s, const struct sim_options *o);
 void search_probes_free(struct search_probes *p);
-/* search_probes_see: this way leads to w as it is. If that looks new, probes may begin there. */
+/* search_probes_see is told that these moves lead to w. If w looks new, probes may begin there. */
 void search_probes_see(struct search_probes *p, const struct search_world *w,
 	const struct search_move *way, size_t len);
 /* search_probe makes probes, up to a time or a failure. */

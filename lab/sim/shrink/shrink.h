@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A failing run made small: the fewest nodes, options and actions that still break the same
- * property. Delta debugging (Zeller and Hildebrandt 2002) over the actions.
+ * Shrinks a failing run to the fewest nodes, options and actions that still break the same
+ * property. It uses delta debugging (Zeller and Hildebrandt 2002) on the actions.
  */
 #ifndef LAB_SIM_SHRINK_SHRINK_H
 #define LAB_SIM_SHRINK_SHRINK_H
 
 #include "lab/sim/schedule/schedule.h"
 
-/* sim_shrink cuts s down, in place, as far as it can in about so many seconds; more if it goes
- * well. They are counted by what is played, so that the result is the same each time, unless that takes several
- * times as long as it should. play runs a schedule and gives
- * its failure, as sim_schedule_play() does, with the step in which it shows; a program that the
- * code under test can crash plays in another process. (Each success is played once more in this
- * one, up to the failure if that ends a process.) A run that does not fail is left as it is.
- * Returns: how many runs it took. */
+/* sim_shrink shrinks s in place. It works for about `seconds`, or longer if it makes good progress.
+ * It estimates the time from the actions played, so the result is always the same, unless the real
+ * time is several times longer. A run that does not fail stays unchanged.
+ *
+ * play runs a schedule and returns its failure, with the step, as sim_schedule_play() does. If the
+ * code under test can crash, play must use another process. Each successful trial is played again
+ * in this process; if its failure ends a process, only up to that failure.
+ * Returns: the number of runs played. */
 typedef struct sim_failure sim_play(const struct sim_schedule *s, void *arg);
 size_t sim_shrink(struct sim_schedule *s, enum sim_property property, double seconds,
 	sim_play *play, void *arg);

@@ -13,13 +13,13 @@ enum shrink_end {
 	SHRINK_DIFFERS, /* it does not fail in the same way a second time */
 };
 
-/* shrink_run makes a run that fails as small as it gets in so many seconds, and plays it again for
- * its own failure. If it can't, run is as it was. */
+/* shrink_run shrinks a failing run for at most about `seconds`, and replays the result to get its
+ * failure. If it can't shrink the run, the run is unchanged. */
 enum shrink_end shrink_run(struct run *run, double seconds);
 
-/* shrink_split_calm prepares for that. A calm at the end of a run is one action that is made of
- * many. If one of them breaks a property, they replace the calm, provided that the run still fails
- * in the same way. */
+/* shrink_split_calm prepares a run for shrink_run. A calm at the end of a run consists of many
+ * actions. If one of them breaks a property, these actions replace the calm, provided that the run
+ * still fails in the same way. */
 void shrink_split_calm(struct run *run);
 
 #endif

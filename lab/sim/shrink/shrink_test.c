@@ -242,7 +242,7 @@ static void add(struct sim_schedule *s, const char *line)
 	sim_actions_push(&s->actions, &a);
 }
 
-/* What is sent while a full link is cut does not push off what is on its way there. */
+/* Messages that are sent on a full, cut link do not push out the messages in flight. */
 TEST(sim_shrink_cut_of_a_full_link)
 {
 	struct sim_schedule s = {.options = sim_options_default()};

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What is run by default finds the mistakes that are known best, and says in which step of the lab each is. The last
-line is "N passed, M failed".
+"""Tests that the default runs find the best-known mistakes, and name the step of each. The last line is "N passed, M
+failed".
 
     [BUILD=build] lab/sim/test/drill_test.py [NAME...]
 """
@@ -117,7 +117,7 @@ class Blame(Scratch):
         self.assertRegex(run([self.program], status=1), r"the mistake is in Replication Step1 \([^,]*\): with")
 
     def test_outside(self):
-        """What is wrong in the given code is no step's fault."""
+        """A mistake in the given code is not blamed on a step."""
         self.link()
         old, new = "can_vote && raft_log_is_up_to_date(&r->raft_log, cand_last)", "can_vote"
         wrong_raft.link(wrong_raft.replaced((self.dir / "raft.c").read_text(encoding="utf-8"), old, new), self.program)

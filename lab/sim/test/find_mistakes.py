@@ -49,7 +49,7 @@ def worked(session: int) -> float:
 
 
 def play(argv: list[str], output: pathlib.Path) -> tuple[str, float]:
-    """What a program prints, and after how many seconds it had found something; it is stopped if that are too many."""
+    """Returns a program's output, and the seconds until it found a failure. Stops it if it takes too long."""
     with output.open("w", encoding="utf-8") as file:
         p = subprocess.Popen(argv, cwd=ROOT, stdin=subprocess.DEVNULL, stdout=file, stderr=subprocess.STDOUT,
                              start_new_session=True)

@@ -17,7 +17,7 @@ FLAGS = ["-std=c11", "-O2", "-g", "-fno-omit-frame-pointer", "-D_GNU_SOURCE", "-
 
 @dataclass
 class Row:
-    """A mistake, and the run in which it is found. Who adds one writes group and name."""
+    """A mistake, and the run that finds it. To add a mistake, write its group and name."""
 
     group: str
     name: str
@@ -39,13 +39,13 @@ def write_table(rows: list[Row]) -> None:
 
 
 def build() -> None:
-    """What Mistake.link() needs."""
+    """Builds the files that Mistake.link() needs."""
     make(f"{BUILD}/sim", f"{BUILD}/obj/raft/raft.o")
 
 
 class Mistake:
-    """What is wrong, in which file, and that file's text with the mistake in it. raft: the text of raft.c, if it is
-    not to be that of the tree."""
+    """A mistake, its file, and that file's text with the mistake in it. raft replaces the text of the tree's raft.c, if
+    it is given."""
 
     def __init__(self, name: str, raft: str = "") -> None:
         self.name, self.raft = name, raft

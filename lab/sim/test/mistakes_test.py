@@ -25,7 +25,7 @@ RENEW = "if chance (lab/sim/chaos/chaos*.c) has changed: lab/sim/test/find_mista
 
 
 class Wrong(Exception):
-    """What does not hold."""
+    """A failed check."""
 
 
 def check(holds, what):

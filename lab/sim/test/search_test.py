@@ -101,7 +101,7 @@ class Search(unittest.TestCase):
         self.found(["election-safety", "hard-state"], "(r->vote == RAFT_NONE && r->lead == RAFT_NONE)", "true")
 
     def test_missing_log_check(self):
-        """Whoever asks gets the vote, whatever its log lacks (paper section 5.4.1)."""
+        """Every candidate gets the vote, even if its log lacks entries (paper section 5.4.1)."""
         self.found(["leader-completeness"],
                    "can_vote && raft_log_is_up_to_date(&r->raft_log, cand_last)", "can_vote")
 

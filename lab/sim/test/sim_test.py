@@ -91,7 +91,7 @@ class Reference(unittest.TestCase):
 
 
 class Files(unittest.TestCase):
-    """What is written, and read."""
+    """The files that the simulator writes and reads."""
 
     @classmethod
     def setUpClass(cls):
@@ -110,7 +110,7 @@ class Files(unittest.TestCase):
         self.assertTrue(text.rstrip().endswith("</html>"))
 
     def test_long_trace(self):
-        """What a run may print has a limit, its page has none."""
+        """A run's output has a size limit, but its page has none."""
         page = self.dir / "run.html"
         run([SIM, "--seed", 6, "--trace", page])
         self.assertGreater(page.stat().st_size, 1 << 20)
@@ -202,7 +202,7 @@ class Mistakes(unittest.TestCase):
         self.assertRegex(said, r"shrunk from \d+ events to \d+")
         name = re.search(r"seed-(\d+)", said)[0]
         self.assertTrue((self.failures / f"{name}.html").exists(), said)
-        # What was written fails in the same way, again and again.
+        # The saved schedule fails in the same way each time.
         schedule = self.failures / f"{name}.sim"
         again = run([self.program, "--replay", schedule], status=1)
         self.assertEqual(again, run([self.program, "--replay", schedule], status=1))
@@ -237,7 +237,7 @@ class Mistakes(unittest.TestCase):
 
     @unittest.skipUnless(shutil.which("node"), "there is no node")
     def test_the_viewer_says_the_same(self):
-        """What the story tells of an event is what the timeline shows there."""
+        """The story and the timeline describe an event in the same words."""
         self.link(*FORGETS_ITS_VOTE)
         run([self.program, "--seeds", 300, "--keep-going", 5], status=1)
         viewer = shutil.copytree(bundle.VIEWER, self.dir / "timeline/viewer")
@@ -276,7 +276,7 @@ class Mistakes(unittest.TestCase):
 
     @testing.thorough("output without end")
     def test_talk(self):
-        """What raft.c prints does not drown the report; of a single run, more lines are passed on, and not all."""
+        """The output of raft.c does not drown the report. A single run shows more lines, but not all."""
         self.link(APPENDS, APPENDS + "\tputs(\"hello\");\n\twhile (m->entries.len > 1)\n\t\tputs(\"hello\");\n")
         said = self.fails("--no-shrink")
         self.assertIn("does not return", said)
@@ -335,7 +335,7 @@ class Mistakes(unittest.TestCase):
         self.assertRegex(said, r"in raft_handle_append_entries, raft/raft.c:\d+")
 
     def test_empty_blanks(self):
-        """Who has filled in nothing is not drowned in text."""
+        """A student who has filled in nothing gets a short report."""
         wrong_raft.link(Source(wrong_raft.read_raft(), read_steps()).emptied(), self.program)
         said = self.fails()
         self.assertIn("./raftLab_test.sh", said)

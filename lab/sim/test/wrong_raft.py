@@ -46,7 +46,7 @@ def sources(*folders):
 
 
 def objects(without):
-    """What build/sim is linked of, but for the file `without` of raft/."""
+    """The objects of build/sim, except for the file `without` of raft/."""
     for name in sources("raft"):
         if name.as_posix() != without and "test" not in name.parts:
             yield f"{BUILD}/obj/{name.with_suffix('.o')}"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What happens in a run, in words: the name of a sentence, the sentence in English, in Chinese. {0},
- * {1}, ... is what is put in. This is the inside of an array of lab/timeline/tell.c; for the viewer
- * (describe.js) bundle.py makes a module of it.
+ * The sentences that describe a run. Each has a name, an English text and a Chinese text. {0}, {1},
+ * ... are its arguments. lab/timeline/tell.c includes this file in an array, and bundle.py turns it
+ * into a module for the viewer (describe.js).
  */
 /* Events, by their words in format.md: {0} is the node, {1} the other one or the client, {2} the action. */
 {"start", "The nodes start", "各节点启动"},
@@ -32,8 +32,9 @@
 {"copy", "Node {0} gets a copy of {2} from {1}", "节点 {0} 收到 {1} 的 {2} 副本"},
 {"drop", "The network loses {2} from {1} to {0}", "网络丢失 {1} 发给 {0} 的 {2}"},
 {"down", "{2} from {1} is lost: node {0} is down", "{1} 发来的 {2} 丢失：节点 {0} 宕机"},
-/* What messages say: {0} is an index and {1} its term, {2} the commit index, {3} the hint of a refusal ("-no"), {4} the
- * first entry and {5} the last. There may be no entry ("-0"), or one ("-1"). */
+/* The contents of messages: {0} is an index and {1} its term, {2} the commit index, {3} the hint of
+ * a refusal ("-no"), {4} the first entry and {5} the last. There may be no entry ("-0"), or one
+ * ("-1"). */
 {"says", ": {0}", "：{0}"},
 {"in-term", "term {0}", "任期 {0}"},
 {"MsgApp", "entries {4}–{5} after {0} (term {1}), commit {2}", "日志条目 {4}–{5}，接在 {0}（任期 {1}）之后，提交 {2}"},
@@ -47,7 +48,7 @@
 {"MsgVoteResp-no", "refused", "拒绝"},
 {"MsgSnap", "snapshot up to {0} (term {1})", "至 {0}（任期 {1}）的快照"},
 {"MsgReadIndexResp", "read index {0}", "读索引 {0}"},
-/* What changes at the node. */
+/* Changes at the node. */
 {"becomes-F", "becomes follower in term {0}", "成为跟随者，任期 {0}"},
 {"becomes-P", "becomes pre-candidate in term {0}", "成为预候选人，任期 {0}"},
 {"becomes-C", "becomes candidate in term {0}", "成为候选人，任期 {0}"},
