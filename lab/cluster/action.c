@@ -35,7 +35,7 @@ static void format_changes(const struct sim_action *a, struct strbuf *b)
 	strbuf_puts(b, how[a->transition]);
 }
 
-/* format_rest writes what stands behind the word. */
+/* format_rest writes the arguments after the action's word. */
 static void format_rest(const struct sim_action *a, struct strbuf *b)
 {
 	char key = (char)('a' + a->key - 1);
@@ -102,7 +102,7 @@ char *sim_action_format(const struct sim_action *a, char *buf)
 
 /* ---- Reading ------------------------------------------------------------------ */
 
-/* Each take_ function skips blanks at *s, and moves *s behind what it reads. */
+/* Each take_ function skips white space at *s, and advances *s past the text that it reads. */
 
 static const char *skip_blanks(const char **s)
 {
@@ -129,7 +129,7 @@ static bool take_text(const char **s, const char *text)
 	return true;
 }
 
-/* take_word takes letters; false if there are none, or more than fit. */
+/* take_word reads letters. Returns: false if there are none, or too many. */
 static bool take_word(const char **s, char word[32])
 {
 	size_t n = strspn(skip_blanks(s), "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ");

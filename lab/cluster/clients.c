@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Clients: what they asked, and what they were told.
+ * The clients: their requests, and the answers.
  */
 #include "lab/cluster/sim_internal.h"
 
@@ -29,7 +29,7 @@ static void answer(struct sim *sim, struct sim_node *n, unsigned i)
 {
 	size_t op = n->open[i];
 
-	/* The step of the answer lies behind that of the question, always. */
+	/* The time of an answer is always later than the time of its request. */
 	sim->ops[op].ret = sim->steps * 2 + 1;
 	if (sim->trace)
 		sim_trace_answer(sim->trace, op);
@@ -99,7 +99,7 @@ void sim_clients_get(struct sim *sim, struct sim_node *n, const struct sim_actio
 	}
 }
 
-/* answer_reads answers those whose index is applied. */
+/* answer_reads answers the reads whose index is applied. */
 static void answer_reads(struct sim *sim, struct sim_node *n)
 {
 	for (unsigned i = 0; i < n->open_len;) {

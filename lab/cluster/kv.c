@@ -41,7 +41,7 @@ struct raft_buf *sim_write_encode(const struct sim_write *w)
 	return buf;
 }
 
-/* take takes the character c and a number behind it. */
+/* take reads the character c, and the number after it. */
 static bool take(const char **s, const char *end, char c, uint64_t *n)
 {
 	const char *at = *s;

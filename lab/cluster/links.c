@@ -20,8 +20,8 @@ void sim_post(struct sim *sim, struct raft_message *m)
 	bool lost;
 
 	p.m = raft_message_move(m);
-	/* Nobody is there: a membership change may name anyone; and who forwards a
-	 * MsgTransferLeader, sends it in the name of whom it is about. */
+	/* The node may not exist: a membership change may name any id, and a forwarded
+	 * MsgTransferLeader names the transferee as its sender. */
 	lost = p.m.to < 1 || p.m.to > sim->nodes || p.m.from > sim->nodes;
 	link = &sim->link[p.m.from][lost ? 0 : p.m.to];
 	lost |= link->cut;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A node: a RawNode and the application around it, which saves, sends and applies what
- * its Readys say.
+ * A node: a RawNode, and the application that saves, sends and applies its Readys.
  */
 #include "raft/simulation/dice.h"
 #include "lab/cluster/sim_internal.h"
@@ -52,7 +51,7 @@ void sim_node_init(struct sim *sim, struct sim_node *n, const struct raft_conf_s
 		raft_disk_found(&n->disk, first, sim_kv_save(&n->kv));
 }
 
-/* The bytes that entries of clients take, about; for the limit of a message. */
+/* The approximate size of a client's entry, for the size limit of a message. */
 #define ENTRY_BYTES 20
 
 static struct raft_config config(const struct sim *sim, struct sim_node *n)
@@ -155,8 +154,8 @@ void sim_node_save(struct sim *sim, struct sim_node *n, struct raft_hard_state h
 
 /* ---- Applying -------------------------------------------------------------------------- */
 
-/* overtaken: with async, entries that were handed out before a snapshot came may still wait to
- * be applied when raft, or the state machine too, has gone on to the snapshot. */
+/* overtaken: with async, entries that were handed out before a snapshot arrived may still wait to
+ * be applied after raft, or the state machine too, has installed the snapshot. */
 static bool overtaken(const struct sim_node *n, raft_index index)
 {
 	const struct raft_snapshot *snap = n->rn->raft->raft_log.unstable.snapshot;
@@ -197,11 +196,11 @@ bool sim_node_serves_reads(const struct sim_node *n)
 
 /* ---- Ready -------------------------------------------------------------------------------- */
 
-/* askable is how many voters a candidate may ask for their votes while its own is being written.
- * The original asks all, and the others' votes alone can win; if the candidate crashes then, it may
- * be elected a second time in the same term (Documentation/simulator.md). Half of the voters can't
- * elect it without its own vote. If entries are being written, too, nobody may be asked: votes are
- * given for a log that a crash may take away. */
+/* askable returns how many voters a candidate may ask while its own vote is being written. etcd's
+ * raft asks all, so the other votes alone can win. If the candidate then crashes, it may be elected
+ * a second time in the same term (Documentation/simulator.md). Half of the voters can't elect it
+ * without its own vote. If entries are being written too, it may ask no voter, because the votes
+ * would be for a log that a crash may lose. */
 static unsigned askable(const struct sim_node *n)
 {
 	const struct raft_messages *work = &n->append_work;
@@ -256,7 +255,7 @@ static void handle_ready(struct sim *sim, struct sim_node *n)
 
 void (*sim_node_application)(struct sim *sim, struct sim_node *n) = handle_ready;
 
-/* A node that has more Readys than this in a row will never be done. */
+/* A node that has more Readys than this in a row is in an endless loop. */
 #define MANY_READYS 10000
 
 void sim_node_settle(struct sim *sim, struct sim_node *n)
@@ -271,7 +270,7 @@ void sim_node_settle(struct sim *sim, struct sim_node *n)
 			sim_fail(sim, (struct sim_failure){.property = SIM_HANG, .node = n->id},
 				"node %llu never finishes its work: each Ready is followed by "
 				"another Ready",
-				"节点 %llu 的工作永远做不完：每个 Ready 之后总有下一个 Ready", n->id);
+				"节点 %llu 的工作永远做不完：每个 Ready 之后总有下一个", n->id);
 	}
 	if (sim->trace)
 		sim_trace_node(sim->trace, n);
@@ -288,7 +287,7 @@ static struct raft_message take_work(struct raft_messages *work)
 	return m;
 }
 
-/* respond delivers what a message says is to be said once it is done. */
+/* respond delivers the responses that a finished storage message carries. */
 static void respond(struct sim *sim, struct sim_node *n, struct raft_message *m)
 {
 	for (uint32_t i = 0; i < m->responses.len; i++) {

@@ -47,7 +47,7 @@ void sim_fail(struct sim *sim, struct sim_failure f, const char *en, const char 
 
 /* ---- Panics ------------------------------------------------------------------------ */
 
-/* Whose action is under way, for the hook, which takes no argument of ours. */
+/* The cluster whose action is running. The panic hook has no argument for it. */
 static _Thread_local struct sim *acting;
 
 static void on_panic(const char *msg)
@@ -281,7 +281,7 @@ static void compact(struct sim *sim, struct sim_node *n)
 	raft_disk_compact(&n->disk, n->applied - sim->options.log_tail);
 }
 
-/* at_node does what happens inside a node that is up. */
+/* at_node performs an action inside a running node. */
 static void at_node(struct sim *sim, struct sim_node *n, const struct sim_action *a)
 {
 	switch (a->kind) {

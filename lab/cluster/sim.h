@@ -51,7 +51,7 @@
 	X(SIM_APPLIED_PREFIX, "applied-prefix",                                                    \
 		"Applied prefix: nodes apply each entry once and in order, and all nodes have "    \
 		"the same state after the same entry.",                                            \
-		"应用前缀一致：每个日志条目按序恰好应用一次，应用同一日志条目后所有节点状态相同。") \
+		"应用前缀一致：每个日志条目按序恰好应用一次，应用同一条目后所有节点状态相同。")    \
 	X(SIM_COMMIT_QUORUM, "commit-quorum",                                                      \
 		"Commit: an entry is committed only once a quorum has it on disk.",                \
 		"提交：只有过半数的节点把日志条目写入磁盘之后，该条目才算提交。")                  \

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A loop may say the same for ever; nobody reads so much about one event. */
+/* The most lines that one event records. A loop may log the same line forever. */
 #define MANY_LINES 500
 
 struct sim_trace *sim_trace_new(void)
@@ -182,7 +182,7 @@ void sim_trace_arrived(
 		m->copy = true;
 	}
 	end_of(t, m, fate);
-	/* Others are lost in an event because their link is full; that is after its own
+	/* An event also loses other messages if their link is full. That happens after its own
 	 * message has arrived. */
 	if (!e->message && sim_action_takes_packet(&e->action))
 		e->message = m->id;
@@ -216,8 +216,8 @@ void sim_trace_end(struct sim_trace *t, struct sim *sim)
 {
 	const struct sim_trace_event *last = &t->events[t->events_len - 1];
 
-	/* Of a node that ended its action in a panic (perhaps after it had broken something else)
-	 * nobody has told what it is. */
+	/* If the action ended in a panic (perhaps after another failure), the node's state is not
+	 * recorded yet. */
 	if (sim->failure.property)
 		sim_trace_node(t, &sim->node[last->node]);
 	listen_all(sim, NULL);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The record of a run: what a node is after an event, and what that has changed.
+ * Records the state of a node after an event, and the changes to it.
  *
- * A node may be looked at after it has panicked, and its raft may be wrong in any way. So
- * nothing here asks those of raft's own functions that may panic.
+ * The node may have panicked, and its raft may be wrong in any way. So this file calls no function
+ * of raft that may panic.
  */
 #include "lab/cluster/sim_internal.h"
 #include "raft/ids.h"
@@ -25,7 +25,7 @@ static bool same_conf(const struct raft_conf_state *a, const struct raft_conf_st
 	       same_ids(&a->learners_next, &b->learners_next) && a->auto_leave == b->auto_leave;
 }
 
-/* keep_conf gives old again, or a kept copy of cs if that is another one. (Each takes 2 KB.) */
+/* keep_conf returns old if it equals cs, and else a copy of cs that the trace owns (2 KB each). */
 static const struct raft_conf_state *keep_conf(
 	struct sim_trace *t, const struct raft_conf_state *old, const struct raft_conf_state *cs)
 {
@@ -41,7 +41,7 @@ static const struct raft_conf_state *keep_conf(
 
 /* ---- Views ------------------------------------------------------------------------ */
 
-/* look_at_disk: what a node that is down will find when it comes up. */
+/* look_at_disk reads the state with which a node that is down will restart. */
 static void look_at_disk(const struct sim_node *n, struct sim_view *v, struct raft_conf_state *cs)
 {
 	const struct raft_memory_storage *disk = n->disk.seen;
@@ -61,9 +61,9 @@ static void look_at_disk(const struct sim_node *n, struct sim_view *v, struct ra
 	v->stable = v->last;
 }
 
-/* stable_of says how far the log is on disk. Raft itself learns that later, or never if it has
- * gone over to another term meanwhile. last: the end of what is there; of that, what the log
- * has no more will be overwritten. */
+/* stable_of returns the last index of the log that is on disk. Raft learns that later, or never if
+ * its term has changed meanwhile. last is the last index on disk; entries on disk that the log no
+ * longer has will be overwritten. */
 static raft_index stable_of(const struct sim_node *n, raft_index last)
 {
 	const struct raft_entries *disk = &n->disk.seen->ents;
@@ -111,7 +111,7 @@ static bool same_view(const struct sim_view *a, const struct sim_view *b)
 
 /* ---- Cells ------------------------------------------------------------------------- */
 
-/* label_change says a membership change: "+4 -2", as many as there is room for. */
+/* label_change labels a membership change, such as "+4 -2", with as many parts as fit. */
 static void label_change(const struct raft_entry *e, struct sim_cell *cell)
 {
 	struct raft_conf_change_v2 cc;
@@ -156,7 +156,7 @@ static struct sim_cell cell_of(const struct raft_entry *e)
 
 /* ---- Logs -------------------------------------------------------------------------- */
 
-/* Payloads are shared: mostly it is the very same one. */
+/* Payloads are shared, so equal entries usually have the same pointer. */
 static bool same_entry(const struct raft_entry *a, const struct raft_entry *b)
 {
 	return a->term == b->term && a->type == b->type && a->len == b->len &&
@@ -173,8 +173,8 @@ static void forget_front(struct sim_trace_log *log, raft_index first)
 	log->first = first;
 }
 
-/* look_at_log notes the cells from the first on that is another one than before. All are
- * compared: a log that is wrong may be so anywhere. */
+/* look_at_log records the cells from the first changed one on. It compares all cells, because a
+ * wrong log may change anywhere. */
 static void look_at_log(struct sim_trace *t, const struct sim_node *n, struct sim_trace_event *ev)
 {
 	struct sim_trace_log *log = &t->log[n->id];
@@ -203,7 +203,7 @@ static void look_at_log(struct sim_trace *t, const struct sim_node *n, struct si
 
 /* ---- Progress ---------------------------------------------------------------------- */
 
-/* look_at_progress notes what has changed in a leader's; of one that leads anew, all of it. */
+/* look_at_progress records the changes in a leader's progress, or all of it for a new leader. */
 static void look_at_progress(
 	struct sim_trace *t, const struct sim_node *n, struct sim_trace_event *ev)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The judge: elections, and what a node must never take back. Most steps change nothing
- * of that, so that sim_check_node() first of all compares a few numbers.
+ * The judge's checks of terms, votes and elections. Most steps change none of these, so
+ * sim_check_node() first compares a few numbers.
  */
 #include "lab/judge/check_internal.h"
 
@@ -34,8 +34,8 @@ void sim_check_free(struct sim_check *c)
 
 /* ---- Terms and votes --------------------------------------------------------------- */
 
-/* judge_vote: a term never goes back, and a vote binds for its term (paper section 5.2;
- * figure 2: persistent state). how is what n does to break that. */
+/* judge_vote checks that the term never decreases, and that a vote never changes within its term
+ * (paper section 5.2; figure 2: persistent state). how is the verb for the failure's text. */
 static void judge_vote(struct sim *sim, struct sim_node *n, struct raft_hard_state before,
 	struct raft_hard_state now, const char *how)
 {
@@ -79,9 +79,10 @@ static void end_reign(struct sim *sim, struct check_node *cn)
 	cn->leads = false;
 }
 
-/* begin_reign: Election Safety (paper figure 3, section 5.2). Nor may a node be elected twice
- * in a term, in two lives: it would give one index and term to different entries. Its term
- * and its own vote must be on disk before it leads (thesis section 3.8). */
+/* begin_reign checks Election Safety (paper figure 3, section 5.2). A node must not be elected
+ * twice in a term either, before and after a restart: it would give the same index and term to
+ * different entries. Its term and its own vote must be on disk before it leads (thesis section
+ * 3.8). */
 static void begin_reign(struct sim *sim, struct sim_node *n, struct check_node *cn)
 {
 	struct sim_check *c = sim->check;

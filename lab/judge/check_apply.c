@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The judge: state machines. State Machine Safety (paper figure 3, section 5.4.3), and that
- * each node applies each entry once in each of its lives, in order.
+ * The judge's checks of state machines: State Machine Safety (paper figure 3, section 5.4.3), and
+ * that a node applies each entry once and in order between two restarts.
  *
- * An entry that is applied is compared, content and all, with the one that is committed at
- * its index; so any two that are applied there are the same.
+ * Each applied entry, with its payload, is compared with the entry that is committed at its index.
+ * So all nodes apply the same entry there.
  */
 #include "lab/judge/check_internal.h"
 
@@ -42,7 +42,7 @@ void check_apply_state(struct sim *sim, struct sim_node *n, raft_index i)
 	judge_state(sim, n, i, "after the snapshot of");
 }
 
-/* judge_entry compares e, to be applied by n, with what is committed at its index. */
+/* judge_entry compares e, which n applies, with the committed entry at its index. */
 static void judge_entry(struct sim *sim, struct sim_node *n, const struct raft_entry *e)
 {
 	const struct sim_check *c = sim->check;
@@ -70,8 +70,8 @@ void sim_check_apply(struct sim *sim, struct sim_node *n, const struct raft_entr
 	struct sim_check *c = sim->check;
 	struct check_node *cn = &c->node[n->id];
 
-	/* A leader may commit more at once, by its new configuration. The next change could be
-	 * applied before anybody looks again. */
+	/* The new configuration may let a leader commit more at once. The next change could be
+	 * applied before the next check. */
 	if (e->type != RAFT_ENTRY_NORMAL)
 		sim_check_node(sim, n);
 	if (sim->failure.property)

@@ -17,7 +17,7 @@
 
 /* ---- Who has what ----------------------------------------------------------------- */
 
-/* has tells whether log has all that is committed up to i, which is committed. */
+/* has tells whether log has all committed entries up to i. Requires: i is committed. */
 static bool has(const struct sim_check *c, const struct check_log *log, raft_index i)
 {
 	if (i < log->base)
@@ -25,7 +25,7 @@ static bool has(const struct sim_check *c, const struct check_log *log, raft_ind
 	return i <= check_log_last(log) && check_log_at(log, i)->digest == c->places[i].digest;
 }
 
-/* first_lacking is the lowest index of what is committed and not in log. Requires: !has(i). */
+/* first_lacking returns the lowest committed index that log lacks. Requires: !has(i). */
 static raft_index first_lacking(
 	const struct sim_check *c, const struct check_log *log, raft_index i)
 {
@@ -59,9 +59,9 @@ static void judge_leader(struct sim *sim, struct sim_node *n, raft_index committ
 		n->id, term, p->term, i, p->commit_node, p->commit_term);
 }
 
-/* "An entry committed in a term is in the logs of the leaders of all higher terms." Of terms,
- * commit_term only goes up from one index to the next, because who commits an entry commits
- * all before it. */
+/* "An entry committed in a term is in the logs of the leaders of all higher terms." commit_term
+ * never decreases from one index to the next, because a leader that commits an entry also commits
+ * all earlier entries. */
 void check_commit_elected(struct sim *sim, struct sim_node *n)
 {
 	const struct sim_check *c = sim->check;
@@ -79,7 +79,7 @@ static bool has_safe(const struct sim *sim, raft_id id, raft_index i, uint64_t d
 	const struct check_log *safe;
 
 	if (id > sim->nodes)
-		return false; /* a member that there is not */
+		return false; /* this member does not exist */
 	safe = &sim->check->node[id].safe;
 	return i < safe->base ||
 	       (i <= check_log_last(safe) && check_log_at(safe, i)->digest == digest);
@@ -124,8 +124,8 @@ static void judge_quorum(struct sim *sim, struct sim_node *n, raft_index i, uint
 
 /* ---- The cluster's log -------------------------------------------------------------------- */
 
-/* extend: n, leader of its term, has committed up to i, which does not contradict what was
- * committed before. */
+/* extend records that the leader n has committed up to i. Requires: that agrees with the earlier
+ * commits. */
 static void extend(struct sim *sim, struct sim_node *n, raft_index i)
 {
 	struct sim_check *c = sim->check;
@@ -142,9 +142,9 @@ static void extend(struct sim *sim, struct sim_node *n, raft_index i)
 		p->commit_term = term;
 		p->commit_node = (uint8_t)n->id;
 	}
-	/* A leader that was deposed may be the last to learn that it has committed; then the
-	 * entry counts as committed in its term, and binds leaders of more terms: those who are
-	 * up are looked at now, and all others when they are elected. */
+	/* A deposed leader may be the last to learn that it has committed. The entry then counts as
+	 * committed in its term, so leaders of more terms must have it. Running leaders are checked
+	 * now, and all others when they are elected. */
 	for (k = i; k > 0 && c->places[k].commit_term > term; k--) {
 		c->places[k].commit_term = term;
 		c->places[k].commit_node = (uint8_t)n->id;
@@ -157,10 +157,10 @@ static void extend(struct sim *sim, struct sim_node *n, raft_index i)
 	}
 }
 
-/* judge_difference: n takes other entries as committed than the cluster has, up to i. Of a
- * leader this means that it, or the one who committed first, had not the other's entries when
- * it was elected. A follower has been told wrong, or believes too much; it is about to apply
- * the wrong entries, and that would be its failure. */
+/* judge_difference reports that n's committed entries up to i differ from the cluster's. If n is a
+ * leader, either n or the leader that committed first was elected without the other's entries. If n
+ * is a follower, it was told a wrong commit index, or assumes too much. It is about to apply wrong
+ * entries, so that is its failure. */
 static void judge_difference(struct sim *sim, struct sim_node *n, raft_index i, bool leader)
 {
 	struct sim_check *c = sim->check;

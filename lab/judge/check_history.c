@@ -1,21 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The judge: what the clients were told. Their history has to be linearizable
- * (linearizable.h).
+ * The judge's check of the clients' history, which must be linearizable (linearizable.h).
  *
- * Reads by the leader's lease promise less. A leader that was deposed and has not noticed may
- * answer by its lease with what was so when the next leader was elected: nothing that its
- * successors committed, but all that was committed before. How long it can believe in its
- * lease depends on clocks and on how late messages come. etcd's raft keeps no account of that
- * (a late answer to an old heartbeat prolongs the lease), so no time is asked here either:
- * such a read may be as old as the election of the first leader who followed.
+ * Reads by the leader's lease promise less. A deposed leader that has not noticed may answer with
+ * the state at the election of the next leader. That state has all earlier commits, but none of its
+ * successors'. How long it trusts its lease depends on clocks and on message delays. etcd's raft
+ * does not track these (a late answer to an old heartbeat extends the lease), so the judge sets no
+ * time limit either: such a read may be as old as the election of the next leader.
  */
 #include "lab/judge/check_internal.h"
 #include "lab/judge/linearizable.h"
 
 #include <stdlib.h>
 
-/* The search for one key is given up after so many steps; nothing is known then. */
+/* The search for one key gives up after this many steps, without a verdict. */
 #define STEPS 1000000
 
 /* lease_call returns the earliest time at which a read may have taken place. The leader that served
@@ -67,7 +65,7 @@ static void add(struct history *h, const struct sim *sim, size_t i)
 
 /* ---- Saying what is wrong with it --------------------------------------------------- */
 
-/* writer finds who wrote value. Returns: NULL if nobody did. */
+/* writer finds the operation that wrote value. Returns: NULL if there is none. */
 static const struct lin_op *writer(const struct history *h, unsigned key, uint64_t value)
 {
 	for (size_t i = 0; i < h->len; i++)
@@ -76,9 +74,9 @@ static const struct lin_op *writer(const struct history *h, unsigned key, uint64
 	return NULL;
 }
 
-/* overwriter finds an operation that was over before read was called, and that shows that
- * read's value had been overwritten: its own value was written after the writer had his answer.
- * Returns: the first of them, or NULL if the mistake is of another kind. */
+/* overwriter finds an operation that proves that read's value was stale. It ended before read was
+ * called, and its own value was written after the write of read's value was answered.
+ * Returns: the first such operation, or NULL if the mistake is of another kind. */
 static const struct lin_op *overwriter(const struct history *h, const struct lin_op *read)
 {
 	const struct lin_op *by = writer(h, read->key, read->value), *found = NULL;
@@ -125,7 +123,8 @@ static void complain(struct sim *sim, const struct history *h, size_t culprit)
 			op->client, what, node);
 	} else if (op->value && !writer(h, op->key, op->value)) {
 		sim_fail(sim, f, "client %u read %s at node %llu, which nobody had written",
-			"客户端 %1$u 在节点 %3$llu 读到 %2$s，但没有客户端写入过这个值", op->client, what,
+			"客户端 %1$u 在节点 %3$llu 读到 %2$s，但没有客户端写入过这个值",
+			op->client, what,
 			node);
 	} else if ((over = overwriter(h, op)) != NULL) {
 		f.other = sim->ops[h->place[over - h->ops]].node;

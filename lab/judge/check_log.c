@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The judge: logs. Log Matching and Leader Append-Only (paper figure 3, section 5.3).
+ * The judge's checks of logs: Log Matching and Leader Append-Only (paper figure 3, section 5.3).
  *
- * Every entry that stands in a log is a link of a chain: its digest is made of its own
- * content and of the digest of the entry before it. So two logs that have the same entry
- * (index and term) are the same up to there if the two digests are; and it is enough to
- * compare each entry once, when it comes into a log, with the first of its kind.
+ * Every entry in a log is a link of a chain: its digest covers its own content and the digest of
+ * the previous entry. So two logs are equal up to an entry (index and term) if its two digests are
+ * equal. It is enough to compare each entry once, when it enters a log, with the first entry that
+ * had this index and term.
  */
 #include "lab/judge/check_internal.h"
 #include "raft/simulation/dice.h"
@@ -56,7 +56,7 @@ const struct check_link *check_link(const struct sim_check *c, raft_index i, raf
 	return link;
 }
 
-/* add_link adds one that is not there yet. */
+/* add_link adds a new link. */
 static void add_link(struct sim_check *c, raft_index i, struct check_link new)
 {
 	struct check_link *first = &check_place(c, i)->link;
@@ -120,7 +120,7 @@ void check_log_begin(struct sim_check *c, struct sim_node *n)
 
 /* ---- What may come into a log ----------------------------------------------------- */
 
-/* say_differs: e, at i in n's log, is not what other is, though index and term are the same. */
+/* say_differs reports that e, at i in n's log, differs from other, which has its index and term. */
 static void say_differs(struct sim *sim, struct sim_node *n, const struct raft_entry *e,
 	raft_index i, raft_term prev_term, const struct check_link *other)
 {
@@ -152,8 +152,8 @@ static void say_differs(struct sim *sim, struct sim_node *n, const struct raft_e
 			n->id, other->node, e->term, i);
 }
 
-/* judge_new: e follows the last cell of n's log. Log Matching: if any log has ever had an
- * entry of its index and term, both are the same, and all before them. */
+/* judge_new checks Log Matching for e, which follows the last cell of n's log. If any log ever had
+ * an entry of that index and term, the two entries and all before them must be equal. */
 static void judge_new(struct sim *sim, struct sim_node *n, const struct raft_entry *e, raft_index i,
 	uint64_t digest)
 {
@@ -176,8 +176,8 @@ static void judge_new(struct sim *sim, struct sim_node *n, const struct raft_ent
 		say_differs(sim, n, e, i, prev_term, known);
 }
 
-/* judge_gone: the entry at i is not in the log any more. Leader Append-Only; and nobody may
- * take back what he knows to be committed. */
+/* judge_gone judges the deletion of the entry at i. A leader must not delete entries (Leader
+ * Append-Only), and no node may delete an entry that it knows to be committed. */
 static void judge_gone(
 	struct sim *sim, struct sim_node *n, raft_index i, bool leads, const char *what)
 {
@@ -194,7 +194,8 @@ static void judge_gone(
 		sim_fail(sim, CHECK_FAILURE(SIM_STATE_MACHINE_SAFETY, n, .term = term, .index = i),
 			"node %llu %s the entry at index %llu of its log, which it knew to be "
 			"committed",
-			"节点 %1$llu 删除或改写了%2$.0s日志条目 %3$llu，而它知道这个条目已提交", n->id,
+			"节点 %1$llu 删除或改写了%2$.0s日志条目 %3$llu，而它知道这个条目已提交",
+			n->id,
 			what, i);
 }
 
@@ -212,7 +213,7 @@ const struct raft_entry *sim_check_entry(const struct sim_node *n, raft_index i)
 	return &disk->v[i - disk->v[0].index];
 }
 
-/* look_at_entry compares the entry at i with what was there. Returns: false after a failure. */
+/* look_at_entry compares the entry at i with the previous check. Returns: false after a failure. */
 static bool look_at_entry(struct sim *sim, struct sim_node *n, raft_index i, bool leads)
 {
 	struct check_log *log = &sim->check->node[n->id].log;
@@ -242,7 +243,7 @@ static bool look_at_entry(struct sim *sim, struct sim_node *n, raft_index i, boo
 	return !sim->failure.property;
 }
 
-/* look_at_snapshot: a snapshot has taken the place of the log, in memory. */
+/* look_at_snapshot judges a snapshot that has replaced the log in memory. */
 static void look_at_snapshot(struct sim *sim, struct sim_node *n, struct check_node *cn, bool leads)
 {
 	const struct raft_snapshot_metadata *md =
@@ -273,8 +274,8 @@ void check_log_look(struct sim *sim, struct sim_node *n, bool leads)
 	if (l->unstable.snapshot)
 		look_at_snapshot(sim, n, cn, leads);
 	last = raft_log_last_index(l);
-	/* Entries that are found elsewhere than last time are looked at again. Compacted ones
-	 * are not there, and have been known for long. */
+	/* Entries that have moved since the last check are checked again. Compacted entries are
+	 * gone, and were checked long ago. */
 	i = RAFT_MIN(offset, cn->offset);
 	i = RAFT_MIN(i, check_log_last(&cn->log) + 1);
 	i = RAFT_MAX(i, cn->log.base + 1);
@@ -312,14 +313,15 @@ void check_log_saved(struct sim *sim, struct sim_node *n, const struct raft_entr
 				"节点 %1$llu 在索引 %3$llu 处保存了任期 %2$llu 的日志条目，"
 				"但%5$s%4$.0s",
 				n->id, e->term, e->index,
-				link ? "the entry before it is missing" : "no log ever had such an entry",
+				link ? "the entry before it is missing"
+				     : "no log ever had such an entry",
 				link ? "缺少它前面的条目" : "没有任何日志有过这个条目");
 			return;
 		}
 		safe->len = (uint32_t)(e->index - safe->base);
 		push(safe, e->term, link->digest, e->data);
 	}
-	/* It reads these from its disk: they may be others than it thinks. */
+	/* The node reads these entries from its disk, where they may differ from its memory. */
 	if (n->rn && ents[0].index < cn->offset)
 		cn->offset = ents[0].index;
 }

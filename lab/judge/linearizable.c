@@ -25,7 +25,7 @@
 
 #include <stdlib.h>
 
-/* The operations of one key, with room for what is made of them. */
+/* The operations of one key, and working memory for their check. */
 struct history {
 	const struct lin_op **which; /* this key's, in the order of ops */
 	size_t n;
@@ -37,8 +37,8 @@ struct history {
 
 struct value {
 	uint64_t value;
-	uint32_t puts, gets; /* who writes it, and who has seen it or wants to */
-	uint64_t seen; /* when the first that saw it returned; LIN_PENDING: nobody certainly did */
+	uint32_t puts, gets; /* the operations that write it; those that read or expect it */
+	uint64_t seen; /* the return of its first certain reader; LIN_PENDING: none */
 };
 
 /* ---- Values --------------------------------------------------------------------------- */
@@ -50,8 +50,8 @@ static int by_value(const void *x, const void *y)
 	return a->value < b->value ? -1 : a->value > b->value;
 }
 
-/* number_values fills h->values with the values of these operations, ascending. 0 is always
- * there, and the first. Returns: how many. */
+/* number_values fills h->values with the values of these operations, ascending. The first is always
+ * 0. Returns: their number. */
 static size_t number_values(struct history *h, const struct lin_op *ops, size_t n)
 {
 	struct value *v = h->values;
@@ -124,15 +124,15 @@ static enum lin_verdict check(struct history *h, const struct lin_op *ops, size_
 		if (op->ret < v->seen)
 			v->seen = op->ret;
 	}
-	/* It would be found out, but late. */
+	/* The search would find this too, but slowly. */
 	for (size_t i = 1; i < values; i++)
 		if (h->values[i].puts == 0 && h->values[i].seen != LIN_PENDING)
 			return LIN_NO;
 	return lin_search(h->steps, steps_of(h, ops, n, values), values, h->limit);
 }
 
-/* check_until judges what was known of the key when the operation last returned. Of several
- * that returned then, those behind it in ops had not yet. NULL: at the end. */
+/* check_until judges the key's history up to the return of last, or all of it if last is NULL.
+ * Operations that return at the same time count as pending if they follow last in ops. */
 static enum lin_verdict check_until(struct history *h, const struct lin_op *last)
 {
 	struct lin_op *known = raft_malloc(h->n * sizeof(*known));
@@ -178,7 +178,7 @@ static const struct lin_op *culprit_of(struct history *h)
 			returned[high++] = h->which[i];
 	qsort(returned, high, sizeof(const struct lin_op *), by_return);
 
-	/* With all before low it is linearizable; with the last of them all it is not. */
+	/* The returns before low are linearizable. All returns together are not. */
 	high--;
 	while (low < high) {
 		size_t mid = low + (high - low) / 2;
@@ -202,7 +202,7 @@ static void first_of(const struct lin_op **first, const struct lin_op *culprit)
 		*first = culprit;
 }
 
-/* Of one key, in the order of the array that they stand in. */
+/* Sorts by key, and within a key by the place in the array. */
 static int by_key(const void *x, const void *y)
 {
 	const struct lin_op *a = *(const struct lin_op *const *)x;

@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* linearizable: reads what clients of a key-value store were told, and judges it.
+/* linearizable reads the history of a key-value store's clients, and judges it.
  *
  *	build/linearizable <history
  *
- * Each line is an operation, in any order. Keys and values are numbers, 0 is "nothing there", where
- * each key begins; times are of any one clock, and "-" is the return of what was not answered:
+ * Each line is an operation, in any order. Keys and values are numbers. Each key begins at 0, which
+ * means no value. All times are from one clock, and an unanswered operation has the return "-":
  *
  *	put KEY VALUE CALL RETURN
- *	get KEY VALUE CALL RETURN         VALUE is what was seen
- *	swap KEY SEEN VALUE CALL RETURN   it was written because SEEN was there
+ *	get KEY VALUE CALL RETURN         VALUE was read
+ *	swap KEY SEEN VALUE CALL RETURN   VALUE was written because the key had SEEN
  *
- * Prints "yes", "unknown" if the search took too long, or "no N": the operation in line N is the
- * first whose return no order explains. Ends with 0, with 3, with 1; with 2 if a line is wrong. */
+ * It prints "yes" (exit status 0), "unknown" if the search took too long (3), or "no N" (1): the
+ * operation in line N is the first whose return no order explains. A bad line gives status 2. */
 #include "lab/judge/linearizable.h"
 
 #include "raft/raft_internal.h"
@@ -22,10 +22,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A search of a key may take so many steps: some seconds. */
+/* The most steps of the search for one key. They take some seconds. */
 #define STEPS 20000000
 
-/* parse reads one operation. Returns: whether the line is one. */
+/* parse reads one operation. Returns: whether the line is valid. */
 static bool parse(const char *line, struct lin_op *op)
 {
 	char kind[5], ret[21], *end;
@@ -43,7 +43,7 @@ static bool parse(const char *line, struct lin_op *op)
 	}
 	if (read == 0 || line[read] != '\0')
 		return false;
-	/* scanf would take a negative number for a great one. */
+	/* scanf would read a negative number as a large one. */
 	if (strchr(line, '-') != (strcmp(ret, "-") == 0 ? strrchr(line, '-') : NULL))
 		return false;
 	if (strcmp(ret, "-") == 0) {
@@ -67,7 +67,8 @@ int main(void)
 			ops = raft_realloc(ops, cap * sizeof(*ops));
 		}
 		if (!parse(line, &ops[n++])) {
-			fprintf(stderr, "linearizable: line %zu is not an operation: %s\n", n, line);
+			fprintf(stderr, "linearizable: line %zu is not an operation: %s\n", n,
+				line);
 			free(ops);
 			return 2;
 		}

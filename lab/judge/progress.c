@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Calm weather: all faults end, clocks agree, messages and disks are quick. A cluster that
- * works must then elect a leader, commit, and bring everybody up to date, also if only a
- * majority of the voters is up; and as long as nothing happens, that leader has to stay.
+ * The calm: all faults end, clocks agree, and messages and disks are fast. A correct cluster must
+ * then elect a leader, commit, and bring all nodes up to date, even if only a majority of the
+ * voters is up. As long as no fault happens, that leader must stay leader.
  */
 #include "lab/cluster/sim_internal.h"
 #include "raft/ids.h"
@@ -18,7 +18,7 @@ struct calm {
 	bool out[SIM_MAX_NODES + 1]; /* these stay down */
 };
 
-/* do_now does an action, as if somebody had chosen it. */
+/* do_now performs an action of the calm, like any other action. */
 static void do_now(struct sim *sim, struct sim_action a)
 {
 	a.at = sim->now;
@@ -26,7 +26,7 @@ static void do_now(struct sim *sim, struct sim_action a)
 		sim_act(sim, &a);
 }
 
-/* leave_out takes as many voters out as a majority can do without: those of the highest ids. */
+/* leave_out stops the voters with the highest ids, until only a majority is left. */
 static void leave_out(struct calm *c)
 {
 	const struct raft_conf_state *cs = &c->sim->node[1].conf_state;
@@ -77,8 +77,8 @@ static void round_of(struct sim *sim)
 
 /* ---- Snapshots that never arrived ----------------------------------------------------- */
 
-/* report_lost_snapshots tells leaders of snapshots that they wait for in vain: that is
- * the application's part (ReportSnapshot), and nobody else may be left to do it. */
+/* report_lost_snapshots tells leaders about snapshots that will never arrive. That is the
+ * application's job (ReportSnapshot), and in the calm no other driver does it. */
 static void report_lost_snapshots(struct sim *sim)
 {
 	for (raft_id id = 1; id <= sim->nodes; id++)
@@ -102,7 +102,7 @@ static bool is_member(const struct raft_conf_state *cs, raft_id id)
 	       raft_ids_has(&cs->learners, id);
 }
 
-/* best_informed is who has applied most; a member, if there is one among them. */
+/* best_informed returns the node that has applied most. Among equals it prefers a member. */
 static raft_id best_informed(const struct sim *sim)
 {
 	raft_id best = 1;
@@ -117,8 +117,8 @@ static raft_id best_informed(const struct sim *sim)
 	return best;
 }
 
-/* all_know tells whether all members have applied that id is none any more. Before, its
- * vote may still be needed. */
+/* all_know tells whether all members have applied the removal of id. Until then, its vote may still
+ * be needed. */
 static bool all_know(const struct sim *sim, const struct raft_conf_state *members, raft_id id)
 {
 	for (raft_id other = 1; other <= sim->nodes; other++)
@@ -128,9 +128,9 @@ static bool all_know(const struct sim *sim, const struct raft_conf_state *member
 	return true;
 }
 
-/* run_members ends nodes that were removed, and starts those that were added again: that, too,
- * is the application's part. A leader that has removed itself would go on to send heartbeats,
- * and refuse all proposals. */
+/* run_members stops removed nodes, and starts nodes that were added again. That is also the
+ * application's job. A leader that has removed itself would keep sending heartbeats, and refuse all
+ * proposals. */
 static void run_members(struct calm *c)
 {
 	struct sim *sim = c->sim;
@@ -157,7 +157,7 @@ static bool caught_up(const struct calm *c, const struct raft_ids *ids, raft_id 
 	return true;
 }
 
-/* write asks the leader for a write of ours, again if the last one seems to be lost. */
+/* write asks the leader for the calm's write, and retries if the last write seems lost. */
 static void write(struct calm *c, raft_id lead, unsigned now)
 {
 	struct sim *sim = c->sim;
@@ -189,8 +189,8 @@ static bool all_well(struct calm *c, unsigned now)
 	       caught_up(c, &cs->voters_outgoing, lead);
 }
 
-/* estranged: without check_quorum and pre_vote a node ignores who is in a lower term, leader or
- * candidate, who so never hears of the higher one; unless the node campaigns and asks it for its
+/* estranged: without check_quorum and pre_vote, a node ignores a leader or candidate of a lower
+ * term. That sender never learns of the higher term, unless the node campaigns and asks for its
  * vote. */
 static bool estranged(const struct sim *sim, raft_id id, raft_id from)
 {
@@ -202,7 +202,7 @@ static bool estranged(const struct sim *sim, raft_id id, raft_id from)
 }
 
 /* would_vote tells whether voter listens to id, and its log allows it to vote for id (paper section
- * 5.4.1). Raft is not asked: it may be what is wrong. */
+ * 5.4.1). It does not call raft, which may be wrong. */
 static bool would_vote(const struct sim *sim, raft_id voter, raft_id id)
 {
 	struct entry_id own, its;
@@ -223,10 +223,10 @@ static bool majority_would_vote(const struct sim *sim, const struct raft_ids *vo
 	return voters->len == 0 || n > voters->len / 2;
 }
 
-/* somebody_can_win tells whether there is a node whose election the rules allow. After a leader
- * was removed or demoted there may be none, for good: it steps down at once, often before it
- * could tell the voters; so some of them still need its vote, which it refuses if its log is
- * longer. Within Raft there is no way out of that (Documentation/simulator.md). */
+/* somebody_can_win tells whether the rules allow the election of any node. After a leader was
+ * removed or demoted, there may never be such a node. That leader steps down at once, often before
+ * it has told the voters. So some of them still need its vote, which it refuses if its log is
+ * longer. Raft has no way out of this (Documentation/simulator.md). */
 static bool somebody_can_win(const struct sim *sim)
 {
 	for (raft_id id = 1; id <= sim->nodes; id++) {
@@ -240,8 +240,8 @@ static bool somebody_can_win(const struct sim *sim)
 	return false;
 }
 
-/* somebody_is_estranged tells whether the leader will never reach one of its members for good,
- * whose word it may need (Documentation/simulator.md). */
+/* somebody_is_estranged tells whether a member, whose answer the leader may need, ignores the
+ * leader forever (Documentation/simulator.md). */
 static bool somebody_is_estranged(const struct sim *sim, raft_id lead)
 {
 	for (raft_id id = 1; id <= sim->nodes; id++)
@@ -317,12 +317,12 @@ static void one_tick(struct calm *c)
 	sim->now = began + SIM_TICK;
 }
 
-/* In units of the election timeout: who has not heard of the leader yet may stand for election, ... */
+/* In election timeouts: for this long, a node that doesn't know the leader yet may campaign, ... */
 #define SETTLES 2
-/* ... and afterwards nobody has a reason to, however long his own timeout is. */
+/* ... and afterwards no node has a reason to campaign, however long its own timeout is. */
 #define STAYS 2
 
-/* left_alone watches a cluster in which all is well: its leader has to stay. */
+/* left_alone watches a healthy cluster, whose leader must stay leader. */
 static void left_alone(struct calm *c)
 {
 	struct sim *sim = c->sim;
@@ -340,13 +340,14 @@ static void left_alone(struct calm *c)
 		if (sim_leader(sim) != f.node || sim_raft(sim, f.node)->term != f.term) {
 			sim_fail(sim, f,
 				"node %llu has led term %llu without any faults, and is deposed",
-				"节点 %llu 是任期 %llu 的领导者，没有任何故障，却失去了领导权", f.node, f.term);
+				"节点 %llu 是任期 %llu 的领导者，没有任何故障，却失去了领导权",
+				f.node, f.term);
 			return;
 		}
 	}
 }
 
-/* As long as there is less and less left to do, it may last longer; but not for ever. */
+/* The calm may last longer while the backlog shrinks, but not forever. */
 #define PATIENCE 8
 
 void sim_calm(struct sim *sim, unsigned ticks, bool majority)

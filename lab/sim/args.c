@@ -134,8 +134,8 @@ static void set_cluster(struct args *a, size_t i, const char *value)
 	a->cluster_len++;
 }
 
-/* read_option reads the next word, and its value, which is behind "=" or in the word after it.
- * Returns: the words that are left. */
+/* read_option reads the next option. Its value follows "=", or is the next word.
+ * Returns: the remaining words. */
 static char **read_option(struct args *a, char **words)
 {
 	char name[32];
@@ -177,7 +177,7 @@ static void set_given(const struct args *a, struct sim_options *o)
 			sim_option_set(o, i, sim_option_get(&a->cluster, i));
 }
 
-/* with_given gives o with the options that were given. Others that exclude them are changed. */
+/* with_given returns o with the given options. It changes other options that conflict with them. */
 static struct sim_options with_given(const struct args *a, struct sim_options o)
 {
 	const struct sim_options *given = &a->given;
@@ -220,7 +220,7 @@ struct sim_options args_given(const struct args *a)
 /* No shell gives these characters a meaning. */
 #define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789%+,-./:=@_"
 
-/* quote adds a word so that a shell takes it as one. */
+/* quote adds a word, quoted for a shell. */
 static void quote(struct strbuf *b, const char *word)
 {
 	const char *mark = *word && word[strspn(word, PLAIN)] == '\0' ? "" : "'";

@@ -86,7 +86,7 @@ void blame_print(const struct blame *blame, unsigned nodes)
 
 	if (blame->faulty.outside)
 		fputs(WORDS("This run also fails with the reference in all steps, so the mistake "
-		            "is outside the blanks (git diff shows your changes).\n",
+			    "is outside the blanks (git diff shows your changes).\n",
 			      "所有步骤都换成参考实现后，这次运行仍然失败，"
 			      "所以错误在填空之外（git diff 可以看到你的改动）。\n"),
 			stdout);
@@ -94,7 +94,7 @@ void blame_print(const struct blame *blame, unsigned nodes)
 		return;
 	if (blame->left.event != SIZE_MAX)
 		printf(WORDS("your run first differs from the reference at event %zu: %s\n  "
-		             "reference: %s\n  yours: %s\n",
+			     "reference: %s\n  yours: %s\n",
 			       "你的运行从第 %zu 个事件起与参考实现不同：%s\n  参考：%s\n  你的："
 			       "%s\n"),
 			blame->left.event + 1 - nodes, d->event.s, d->reference.s, d->yours.s);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Where a run parts from the same run with the reference in some steps. Both are recorded as a
- * timeline is, and compared as the lab's tests compare (lab/labkit/departure.h), which tell it in
- * the same words.
+ * Finds the first difference between a run and the same run with the reference in some steps. Both
+ * runs are recorded as for a timeline. They are compared and described as in the lab's tests
+ * (lab/labkit/departure.h).
  */
 #include "lab/labkit/mask.h"
 #include "lab/sim/blame.h"
@@ -42,7 +42,7 @@ static void see_node(const struct sim_trace *t, size_t event, struct lab_seen *s
 		seen->log[i] =
 			(struct lab_seen_entry){(uint32_t)index, cell ? (uint32_t)cell->term : 0};
 	}
-	/* Up to here the logs were the same, so what is new in them is enough. */
+	/* The logs were equal up to here, so their new entries are enough. */
 	for (size_t i = 0; i < e->cells_len; i++)
 		seen->log_hash = hash(
 			seen->log_hash ^ t->cells[e->cells + i].term, t->cells[e->cells + i].label);
@@ -95,7 +95,7 @@ static void record(const struct sim_trace *right)
 	lab_record_replay();
 }
 
-/* The event that is being compared, for say_event, which takes no argument of ours. */
+/* The event that is being compared. say_event has no argument for it. */
 static const struct sim_trace *comparing;
 static size_t compared;
 
@@ -108,7 +108,7 @@ static void say_event(struct lab_text *text)
 	strbuf_free(&w.text);
 }
 
-/* compare gives the first event that does not come to the same; SIZE_MAX if there is none. */
+/* compare returns the first event with a different outcome, or SIZE_MAX if there is none. */
 static size_t compare(const struct sim_trace *wrong, const struct run *run)
 {
 	comparing = wrong;
@@ -120,8 +120,7 @@ static size_t compare(const struct sim_trace *wrong, const struct run *run)
 		if (run->fatal && compared + 1 == wrong->events_len)
 			lab_departure_cut_off(o->event, say_event, &o->node,
 				run->failure.property == SIM_HANG
-					? WORDS("your code does not return",
-						  "你的代码没有返回")
+					? WORDS("your code does not return", "你的代码没有返回")
 					: WORDS("the program crashes", "程序崩溃"));
 		else
 			lab_departure_compare(o, say_event);

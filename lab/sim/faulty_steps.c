@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A step is at fault if the run fails with the reference in all other steps. If there is no such
- * step, the steps are at fault in which the reference alone mends the run; else the fewest steps
- * that fail together.
+ * step, a step is at fault if the reference in that step alone repairs the run. Otherwise the
+ * fewest steps that fail together are at fault.
  */
 #include "lab/sim/faulty_steps.h"
 #include "lab/labkit/mask.h"
 
 #include <stddef.h>
 
-/* all_steps has a bit for each; 0: the program has one text in each. */
+/* all_steps has a bit for each step. It is 0 if the program lacks the reference. */
 static uint64_t all_steps(void)
 {
 	const char *const *ids = lab_mask_blanks();
@@ -25,7 +25,7 @@ struct faulty_steps faulty_steps_find(bool (*fails)(void *arg, uint64_t students
 	uint64_t all = all_steps();
 	struct faulty_steps f = {0};
 
-	/* If it goes well now, it depends on chance: nothing can be said. */
+	/* If the run passes now, it depends on chance, and no step can be blamed. */
 	if (!all || !fails(arg, all))
 		return f;
 	f.outside = fails(arg, 0);

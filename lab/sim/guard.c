@@ -20,15 +20,15 @@ static rlim_t memory = 1ull << 30;
 
 /* ---- In the other process: does it make progress? ----------------------------------------------- */
 
-/* So many times in a row nothing may have happened. */
+/* The process hangs if this many checks in a row see no progress. */
 #define LOOKS 3
-/* So many seconds on the wall clock a process may sleep. A trial has no reason to. */
+/* A process may sleep for this many seconds. A trial has no reason to sleep. */
 #define SLEEP 30
 #define SLEEP_TRIAL 3
 
 static struct run *watched;
 
-/* The same, between trials: there the process thinks, and may do so for long. */
+/* The same limit between trials, where the process may compute for long. */
 static unsigned looks_outside = LOOKS;
 #define SECONDS_OUTSIDE 10
 
@@ -77,8 +77,9 @@ static void on_processor_time(int sig, siginfo_t *info, void *context)
 	give_up(context);
 }
 
-/* sleeps tells whether the process has hardly computed since it was asked last. On a busy machine
- * one that computes may get on as slowly as one that sleeps, and its processor time is watched. */
+/* sleeps tells whether the process has used almost no processor time since the last call. On a busy
+ * machine, a working process may be as slow as a sleeping one. Its processor time is watched
+ * instead. */
 static bool sleeps(void)
 {
 	static clock_t before;
@@ -88,8 +89,8 @@ static bool sleeps(void)
 	return used < CLOCKS_PER_SEC / 1000;
 }
 
-/* A trial that sleeps may wait for a lock that an earlier trial held when it was left. The next
- * trials would wait, too, so the process ends. */
+/* A sleeping trial may wait for a lock that an aborted trial still holds. The next trials would
+ * wait too, so the process ends. */
 static void on_wall_time(int sig, siginfo_t *info, void *context)
 {
 	static uint64_t seen;
@@ -157,7 +158,7 @@ static void limit_memory(void)
 	fclose(f);
 }
 
-/* A process may print so many bytes. */
+/* A process may print this many bytes. */
 #define OUTPUT (1 << 20)
 
 void guard_end_output(void)
@@ -202,7 +203,7 @@ _Noreturn void guard_exit(void)
 
 /* ---- In ours --------------------------------------------------------------------------- */
 
-/* action_of says what is under way. */
+/* action_of describes the current action. */
 static const char *action_of(const struct run *run, char buf[SIM_ACTION_TEXT])
 {
 	if (run->len == 0)

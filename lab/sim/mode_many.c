@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Workers, each a process, take run after run: those of the seeds, then the drills. One whose run
- * fails ends, and another takes its place if more failures are wanted.
+ * Each worker is a process that plays run after run: first the seeds, then the drills. A worker
+ * ends when its run fails. A new worker replaces it if more failures are wanted.
  *
- * Runs are begun in order, and once enough have failed only those before them are of
- * interest. So what is reported does not depend on which worker was quick.
+ * Runs begin in order. After enough runs have failed, only earlier runs matter. So the report does
+ * not depend on which worker was faster.
  */
 #include "lab/sim/modes.h"
 #include "lab/sim/guard.h"
@@ -26,7 +26,7 @@ struct board {
 	_Atomic uint64_t next; /* run to be begun, from 0 */
 	_Atomic uint64_t stop; /* none from here on */
 	_Atomic uint64_t runs, events;
-	_Atomic bool prints; /* the code under test does */
+	_Atomic bool prints; /* the code under test has printed something */
 };
 
 struct worker {
@@ -92,7 +92,7 @@ static void drop(struct failed_run *f)
 	free(f->printed);
 }
 
-/* keep puts what w has found in its place; w gets a new one. */
+/* keep files w's failed run in order, and gives w a new run. */
 static void keep(struct many *m, struct worker *w)
 {
 	unsigned place = m->found_len, most = m->args->keep_going;
@@ -110,7 +110,7 @@ static void keep(struct many *m, struct worker *w)
 	w->run = run_new();
 }
 
-/* ended sees to a worker that has ended. */
+/* ended handles a worker that has ended. */
 static void ended(struct many *m, struct worker *w, int status)
 {
 	w->pid = 0;
@@ -145,8 +145,8 @@ static void progress(const struct many *m)
 	fflush(stdout);
 }
 
-/* cpu_seconds is what all processes have used that have ended; not only workers of ours, if
- * another program has become this one. */
+/* cpu_seconds returns the processor time of all finished child processes. After an exec, that
+ * includes the children of the previous program. */
 static double cpu_seconds(void)
 {
 	struct rusage use;
@@ -177,8 +177,8 @@ static void summary(const struct many *m)
 		puts(WORDS(", nothing went wrong", "，没有出错"));
 	if (m->found_len == 0 && m->board->prints)
 		printf(WORDS("The output of raft.c is shown only for a single run: %s --seed "
-		             "1\nRAFT_NOTE(r, ...) works like printf, and puts your text into the "
-		             "timeline.\n",
+			     "1\nRAFT_NOTE(r, ...) works like printf, and puts your text into the "
+			     "timeline.\n",
 			       "只有单次运行才显示 raft.c 的输出：%s --seed 1\nRAFT_NOTE(r, ...) "
 			       "的用法与 printf 一样，它把你的文字写进时间线。\n"),
 			m->args->program);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One run, played where what the code prints can be seen.
+ * Plays one run, and shows the output of the code under test.
  */
 #include "lab/labkit/language.h"
 #include "lab/sim/export/export_datadriven.h"
@@ -54,7 +54,7 @@ static struct sim_schedule read_schedule(const char *file, struct run *run)
 		read_file(file, run);
 		guard_exit();
 	}
-	/* A crash of the code under test is no error of the file: the run up to there is known. */
+	/* A crash of the code under test is not an error in the file. The run up to it is known. */
 	if (run->failure.text[0] && !(run->fatal && run->len > 0)) {
 		fprintf(stderr, "sim: %s\n", run->failure.text);
 		exit(2);
@@ -64,11 +64,11 @@ static struct sim_schedule read_schedule(const char *file, struct run *run)
 
 /* ---- The output of the run ------------------------------------------------------------------- */
 
-/* A run prints into a file, and of a very long text only its ends are passed on. */
+/* A run prints into a file. Of a very long output, only the beginning and the end are shown. */
 #define HEAD_LINES 50
 #define TAIL_LINES 150
 
-/* after_lines gives where the next line begins behind so many. */
+/* after_lines returns the text after that many lines. */
 static const char *after_lines(const char *text, size_t lines)
 {
 	for (; lines > 0 && *text; lines--)
@@ -96,7 +96,8 @@ static void pass_on(int output)
 
 /* ---- A run that did not fail, or was stopped --------------------------------------------------- */
 
-/* show_clean shows it. s: the schedule that was played; empty if there was none. */
+/* show_clean shows a run without a failure. s is the played schedule, or empty if there was
+ * none. */
 static int show_clean(const struct args *a, const struct run *run, const struct sim_schedule *s)
 {
 	struct show show = {a, run, .file = a->file, .page = a->trace, .output = APART_NOWHERE};
@@ -149,8 +150,8 @@ static int export(const char *path, struct sim_schedule s)
 
 /* ---- In a debugger ----------------------------------------------------------------------------- */
 
-/* sim_violating_step does nothing: it is the place for a breakpoint. After `finish` the debugger
- * stands in front of the sim_do() that breaks a property. */
+/* sim_violating_step does nothing: it is the place for a breakpoint. After `finish`, the debugger
+ * stops just before the sim_do() that breaks a property. */
 void sim_violating_step(const struct sim_action *action, struct sim *sim);
 __attribute__((noinline)) void sim_violating_step(const struct sim_action *action, struct sim *sim)
 {
@@ -180,9 +181,8 @@ __attribute__((noinline)) static void debug(const struct run *run)
 	for (size_t i = 0; i < run->len; i++) {
 		if (i == step) {
 			show_nodes(stdout, sim);
-			puts(WORDS(
-				"To enter raft.c from here, type \"break raft_step\" and "
-				"\"continue\".",
+			puts(WORDS("To enter raft.c from here, type \"break raft_step\" and "
+				   "\"continue\".",
 				"从这里输入 break raft_step，再输入 continue，就进入 raft.c。"));
 			fflush(stdout);
 			sim_violating_step(&run->v[i], sim);

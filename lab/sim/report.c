@@ -37,7 +37,7 @@ static void print_commands(const struct args *a, const struct run *run, const ch
 	free(command);
 }
 
-/* print_options prints those that are not as usual, as they are given on a command line. */
+/* print_options prints the options that differ from the defaults, as on a command line. */
 static void print_options(const struct sim_options *o)
 {
 	struct sim_options usual = sim_options_default();
@@ -76,7 +76,7 @@ static void print_what(const struct run *run, const char *name)
 	print_options(&run->options);
 }
 
-/* So many lines of what a program said before it crashed are worth reading. */
+/* The report shows this many lines of the output before a crash. */
 #define PRINTED_LINES 12
 
 static void print_printed(const char *text)
@@ -102,18 +102,18 @@ static void print_advice(const struct run *run)
 	if (!run->idle || run->failure.property != SIM_PROGRESS)
 		return;
 	puts(WORDS("No node has ever committed anything in this run. Are all blanks in "
-	           "raft/raft.c filled in?\n./raftLab_test.sh shows which steps are missing.",
+		   "raft/raft.c filled in?\n./raftLab_test.sh shows which steps are missing.",
 		"这次运行中没有任何节点提交过日志条目。raft/raft.c "
 		"里的填空都完成了吗？\n./raftLab_test.sh 会告诉你还缺哪些步骤。"));
 }
 
 /* ---- The smaller run ----------------------------------------------------------------------- */
 
-/* Shrinking may take so many seconds; more if trials hang, because each of them takes its time. */
+/* Shrinking may take this many seconds. It may take more if trials hang, because they are slow. */
 #define PATIENCE 8.0
 #define PATIENCE_HANG 20.0
 
-/* say_wait says in a terminal what there is to wait for, and takes it back. */
+/* say_wait shows a progress message in a terminal, or erases it. */
 static void say_wait(bool begins)
 {
 	if (!isatty(STDOUT_FILENO))
@@ -147,7 +147,7 @@ static void shrink(struct run *run, size_t before)
 		before, run->len, clock_seconds(CLOCK_MONOTONIC) - began);
 	if (run->len > 0 && run->v[run->len - 1].kind == SIM_CALM)
 		printf(WORDS("  (the last action is a calm: the cluster runs for %u ticks without "
-		             "faults)\n",
+			     "faults)\n",
 			       "  （最后一个动作是平静期：集群无故障地运行 %u 个 tick）\n"),
 			run->v[run->len - 1].times);
 }
@@ -184,14 +184,14 @@ static void report_files(const struct args *a, const struct run *run, const char
 
 /* ---- Another seed ------------------------------------------------------------------------- */
 
-/* A run of more events is too long to be understood. The same mistake makes other seeds fail, too,
- * and some of their runs get short. */
+/* A run of more events is hard to understand. The same mistake makes other seeds fail too, and some
+ * of their runs shrink further. */
 #define TOO_LONG 40
 
-/* So many other runs are shrunk, for so many seconds each. */
+/* The number of other runs to shrink, and the seconds for each. */
 #define OTHER_RUNS 8
 #define OTHER_PATIENCE 2.0
-/* Each is looked for among so many seeds, and must fail within so many events. */
+/* The number of seeds to try for each, and the events within which a run must fail. */
 #define OTHER_SEEDS 2000
 #define OTHER_EVENTS 20000
 

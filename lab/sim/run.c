@@ -130,7 +130,7 @@ static void end(struct run *run, struct sim *sim, bool whole)
 	run->over = true;
 }
 
-/* A run of so many actions goes over to its calm end at once. */
+/* After this many actions, a run skips to its final calm. */
 #define STORM (RUN_ACTIONS / 2)
 
 void run_play_seed(struct run *run, const struct sim_options *o, uint64_t seed, size_t limit)
@@ -191,7 +191,7 @@ struct sim *run_replay(const struct run *run, size_t len, struct sim_trace *t)
 	return sim;
 }
 
-/* last_words begins the last action, and leaves it at that: the process would not survive it. */
+/* last_words records the last action without performing it, because it would end the process. */
 static void last_words(struct sim *sim, const struct sim_action *a)
 {
 	const struct sim_link *link = &sim->link[a->peer][a->node];

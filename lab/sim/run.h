@@ -70,7 +70,7 @@ struct sim *run_trace(const struct run *run, struct sim_trace *t);
 extern volatile struct run_pulse {
 	const struct sim *sim; /* the cluster that is being played, or NULL */
 	size_t steps;          /* actions so far */
-	bool judging; /* the time is spent in the judge, not in the code under test */
+	bool judging;          /* the time is spent in the judge, not in the code under test */
 } run_pulse;
 
 #endif

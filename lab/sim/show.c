@@ -61,7 +61,9 @@ static void show_story(FILE *out, const struct sim_trace *t, const struct sim_tr
 		bool here = left && left->event == story.line[i].event && i + 1 < story.len;
 
 		fprintf(out, "  %2zu. %s%s\n", i + 1, story.line[i].text,
-			here ? WORDS("  <-- first difference from the reference", "  <-- 从这里起与参考实现不同") : "");
+			here ? WORDS("  <-- first difference from the reference",
+				       "  <-- 从这里起与参考实现不同")
+			     : "");
 	}
 	sim_story_free(&story);
 }
@@ -110,7 +112,7 @@ bool show_save(const struct args *a, const struct run *run, const char *path)
 
 /* ---- The timeline. Its process ends soon, and frees nothing. -------------------------------- */
 
-/* A tree has its programs at most so many directories below its top. */
+/* A program lies at most this many directories below the top of its tree. */
 #define DEPTH 4
 
 /* find_source finds raft.c: here, or in the tree that the program lies in. */
@@ -128,7 +130,7 @@ static const char *find_source(const char *program)
 	return access(path.data, R_OK) == 0 ? path.data : NULL;
 }
 
-/* title names the run, and the broken property by the words in front of the colon of its text. */
+/* title names the run and the broken property. It uses the property's text up to the colon. */
 static const char *title(const struct show *s, enum sim_property p, bool zh)
 {
 	const char *text = sim_property_text(p, zh), *colon = strstr(text, zh ? "：" : ":");

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * build/sim: plays runs of simulated clusters, by chance, by search or from a schedule, and
- * explains what goes wrong in them.
+ * build/sim plays runs of simulated clusters (random, searched, or from a schedule), and explains
+ * their failures.
  */
 #include "lab/labkit/mask.h"
 #include "lab/sim/modes.h"

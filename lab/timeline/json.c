@@ -38,7 +38,7 @@ void json_line(struct json *j)
 	j->comma = false;
 }
 
-/* The largest integer of which JavaScript is sure. */
+/* The largest integer that JavaScript represents exactly. */
 #define LARGEST ((1ULL << 53) - 1)
 
 void json_number(struct json *j, uint64_t n)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/timeline/page.h"
 
-/* template.S: the page in front of the run, and behind it. */
+/* template.S has the parts of the page before and after the run. */
 extern const char timeline_page_head[], timeline_page_head_end[];
 extern const char timeline_page_tail[], timeline_page_tail_end[];
 

@@ -15,13 +15,13 @@ struct line {
 
 /* ---- What can have led to the failure --------------------------------------------------- */
 
-/* Whether enough nodes have something, or all of them, is not known to any single one. */
+/* These properties depend on several nodes together, so the events of all nodes matter. */
 static bool concerns_all(enum sim_property p)
 {
 	return p == SIM_PROGRESS || p == SIM_COMMIT_QUORUM || p == SIM_LINEARIZABILITY;
 }
 
-/* find_past finds up to which event + 1 a node's deeds can have led to the failure. */
+/* find_past finds, for each node, the last event + 1 that can have led to the failure. */
 static void find_past(const struct sim_trace *t, size_t past[SIM_MAX_NODES + 1])
 {
 	const struct sim_failure *fail = &t->failure;
@@ -40,8 +40,8 @@ static void find_past(const struct sim_trace *t, size_t past[SIM_MAX_NODES + 1])
 	}
 }
 
-/* How much it matters that an event happened, whatever came of it. Where nothing but the least
- * happened, it is told that clocks tick. */
+/* The importance of an event itself, apart from its effects. If nothing more important happened,
+ * the story reports the ticks. */
 #define LEAST 1
 #define LITTLE 2
 
@@ -71,7 +71,7 @@ static struct line tell_line(const struct sim_trace *t, size_t event, bool zh)
 
 	tell_event(&line.told, t, event);
 	tell_changes(&line.told, t, event);
-	/* Nothing may have come of the last one, but that it broke the property. */
+	/* The last event broke the property, even if it had no other effect. */
 	if (event + 1 == t->events_len && t->failure.property != SIM_PROGRESS)
 		line.told.weight = UINT_MAX;
 	return line;
@@ -79,7 +79,7 @@ static struct line tell_line(const struct sim_trace *t, size_t event, bool zh)
 
 /* ---- Choosing ----------------------------------------------------------------------------- */
 
-/* is_like tells whether two events are the same, whatever terms and indexes they are about. */
+/* is_like tells whether two events are the same, apart from their terms and indexes. */
 static bool is_like(const struct sim_trace *t, const struct line *a, const struct line *b)
 {
 	const struct sim_action *x = &t->events[a->event].action, *y = &t->events[b->event].action;
@@ -88,8 +88,8 @@ static bool is_like(const struct sim_trace *t, const struct line *a, const struc
 	       x->peer == y->peer && x->type == y->type;
 }
 
-/* fold: where nothing moves on, the same happens again and again. Of all these times, the last one
- * is told. Returns: how many lines are left. */
+/* fold keeps only the last of repeated events, which a cluster without progress produces.
+ * Returns: the number of remaining lines. */
 static size_t fold(const struct sim_trace *t, struct line *line, size_t len)
 {
 	size_t first = len; /* of those that are kept, which gather at the end */

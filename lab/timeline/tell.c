@@ -56,7 +56,7 @@ static void say(struct teller *w, const char *name)
 	tell(w, name, "%s", "");
 }
 
-/* add tells of a change, and how much that matters. */
+/* add adds the sentence of a change, with its importance. */
 __attribute__((format(printf, 4, 5))) static void add(
 	struct teller *w, unsigned weight, const char *name, const char *fmt, ...)
 {
@@ -71,7 +71,7 @@ __attribute__((format(printf, 4, 5))) static void add(
 
 /* ---- Events ---------------------------------------------------------------------------- */
 
-/* tell_contents says what stands in a message, without its type. */
+/* tell_contents adds the contents of a message, without its type. */
 static void tell_contents(struct teller *w, const struct sim_trace_message *m)
 {
 	const char *type = m->type == MSG_PRE_VOTE        ? "MsgVote"
@@ -107,7 +107,7 @@ static void tell_message(
 	strbuf_free(&says.text);
 }
 
-/* op: NULL if the program has ended before anybody noted the question. */
+/* op is NULL if the program ended before the request was recorded. */
 static void tell_question(struct teller *w, const struct sim_action *a, const struct sim_op *op)
 {
 	char value[32] = "";
@@ -120,8 +120,8 @@ static void tell_question(struct teller *w, const struct sim_action *a, const st
 		say(w, "refused");
 }
 
-/* With the tick that is one too many the clock is set back, and another timeout is drawn: what it
- * had come to counts. */
+/* The tick that reaches the timeout resets the clock, and draws a new timeout. The sentence shows
+ * the values before that reset. */
 static void tell_tick(
 	struct teller *w, raft_id node, const struct sim_view *old, const struct sim_view *v)
 {
@@ -154,8 +154,8 @@ void tell_event(struct teller *w, const struct sim_trace *t, size_t event)
 
 /* ---- Changes ----------------------------------------------------------------------------- */
 
-/* term_at gives the term of the node's entry at i after the event; 0 if that is not known. At index 1
- * all begin. */
+/* term_at returns the term of the node's entry at i after the event, or 0 if it is unknown. All
+ * logs begin at index 1. */
 static raft_term term_at(const struct sim_trace *t, size_t event, raft_index i)
 {
 	const struct sim_cell *cell = sim_trace_cell(t, event, i);
@@ -163,7 +163,7 @@ static raft_term term_at(const struct sim_trace *t, size_t event, raft_index i)
 	return cell ? cell->term : i == 1;
 }
 
-/* is_asked tells whether the event brings a request for a vote, which has its term. */
+/* is_asked tells whether the event delivers a vote request, which carries its term. */
 static bool is_asked(const struct sim_trace *t, const struct sim_trace_event *e)
 {
 	return e->message && t->messages[e->message - 1].type == MSG_VOTE;
@@ -182,8 +182,8 @@ static void tell_role(struct teller *w, const struct sim_trace *t, const struct 
 		add(w, 2, "term-changes", "%llu\t%llu", old->term, v->term);
 }
 
-/* tell_vote tells of the answer to a candidate, and how the node's own log ends, if that may be a
- * reason against the answer, or for it. */
+/* tell_vote adds the answer to a candidate. It also adds the node's own last entry, if that may
+ * explain or contradict the answer. */
 static void tell_vote(struct teller *w, const struct sim_trace *t, size_t event, bool refuses,
 	raft_id candidate, raft_term term)
 {
@@ -196,7 +196,7 @@ static void tell_vote(struct teller *w, const struct sim_trace *t, size_t event,
 		add(w, 0, "own-log", "%llu\t%llu", e->view.last, last);
 }
 
-/* tell_votes: a vote is told when the node notes it, or else when it is sent. */
+/* tell_votes reports a vote when the node records it, or else when the node sends it. */
 static void tell_votes(
 	struct teller *w, const struct sim_trace *t, size_t event, const struct sim_view *old)
 {

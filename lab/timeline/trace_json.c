@@ -44,7 +44,7 @@ static void cells(struct json *j, const struct sim_trace *t, const struct sim_tr
 	json_end(j, '}');
 }
 
-/* view says what is another than in old; all of it at the start. */
+/* view writes the fields that differ from old, or all fields at the start. */
 static void view(struct json *j, const struct sim_trace *t, const struct sim_trace_event *e,
 	const struct sim_view *old)
 {
@@ -239,7 +239,7 @@ void sim_trace_json_failure(struct json *j, const struct sim_trace *t)
 		json_null(j);
 		return;
 	}
-	/* While calm lasts, nobody knows who panics but the trace. */
+	/* During a calm, only the trace knows which node has panicked. */
 	if (node == 0 && f->property == SIM_PANIC)
 		node = t->events[t->events_len - 1].node;
 	json_begin(j, '{');
@@ -300,7 +300,7 @@ void sim_trace_json_story(struct json *j, const struct sim_trace *t)
 	json_end(j, '}');
 }
 
-/* source puts the file in, if it can be read. */
+/* source adds the file's text, if the file can be read. */
 static void source(struct json *j, const char *path)
 {
 	FILE *in = fopen(path, "r");

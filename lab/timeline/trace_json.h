@@ -11,8 +11,8 @@
 /* The first event at which the run differs from the run with the reference, and why. */
 struct sim_trace_left {
 	size_t event;
-	const char *steps[64 + 1]; /* the names of the faulty steps, ended by NULL */
-	int lines[64];             /* and where they begin in the source */
+	const char *steps[64 + 1];               /* the names of the faulty steps, ended by NULL */
+	int lines[64];                           /* and where they begin in the source */
 	const char *reference_en, *reference_zh; /* the event with the reference */
 	const char *yours_en, *yours_zh;         /* the event with the student's code */
 };

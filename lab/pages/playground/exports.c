@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The playground as a WebAssembly module: what ../stage/engine.js calls, and what it does for us. There
- * is one cluster at a time. Texts come in through room(), and go out as pointers that are valid
- * until the next call. Times are doubles, because JavaScript has no other numbers that are as
- * easily passed.
+ * The playground as a WebAssembly module: the functions that ../stage/engine.js calls, and those
+ * that it provides. There is one cluster at a time. Texts come in through room(), and go out as
+ * pointers that are valid until the next call. Times are doubles, because JavaScript passes them
+ * most easily.
  */
 #include "lab/labkit/mask.h"
 #include "lab/pages/playground/playground.h"
@@ -19,17 +19,17 @@
 
 /* WebAssembly has no longjmp, but its host has exceptions. */
 IMPORT("try") extern bool host_try(void (*fn)(void *arg), void *arg);
-/* try and survive do fn(arg). try returns false if it was left by escape, survive also if it has
- * crashed. */
+/* try and survive call fn(arg). Both return false after an escape, and survive also after a
+ * crash. */
 IMPORT("survive") extern bool host_survive(void (*fn)(void *arg), void *arg);
 IMPORT("escape") extern _Noreturn void host_escape(void);
 
-/* How the code under test has come to its end: engine.js has the words for it. */
+/* The ways in which the code under test can stop. engine.js has the messages. */
 enum fault { FAULT_LOOP, FAULT_NULL, FAULT_BOUNDS };
 IMPORT("fault") extern _Noreturn void host_fault(enum fault fault);
 
-/* raft.c is compiled so that it counts its steps (module.py). An action has some hundred; who needs
- * so many will never be done. */
+/* raft.c is compiled so that it counts its steps (module.py). An action takes some hundred steps,
+ * so this many mean an endless loop. */
 #define STEPS 20000000
 
 static unsigned steps;
@@ -40,16 +40,16 @@ EXPORT("steps") void __sanitizer_cov_trace_pc(void)
 		host_fault(FAULT_LOOP);
 }
 
-/* So many of them have a number (MOST_PLACES in wasm.py). */
+/* The most places that have a number (MOST_PLACES in wasm.py). */
 #define PLACES 8192
 
-/* When a run is played again: in which event each of them was done last, and how often. */
+/* In a replay: the last event that executed each place, and how often. */
 static struct {
 	uint32_t event, times;
 } ran[PLACES];
-static uint32_t again; /* the event under way, from 1; 0: nobody wants to know */
+static uint32_t again; /* the current event, from 1; 0: places are not recorded */
 
-/* Steps in the files of students say which they are (wasm.py). */
+/* Each step in a student's file reports its place (wasm.py). */
 EXPORT("steps_at") void export_steps_at(unsigned place)
 {
 	__sanitizer_cov_trace_pc();
@@ -61,7 +61,7 @@ EXPORT("steps_at") void export_steps_at(unsigned place)
 	ran[place].times++;
 }
 
-/* Each action is tried (lab/cluster/sim.c). */
+/* Each action runs in sim_try (lab/cluster/sim.c). */
 bool sim_try(void (*fn)(void *arg), void *arg)
 {
 	steps = 0;
@@ -73,7 +73,7 @@ _Noreturn void sim_escape(void)
 	host_escape();
 }
 
-/* In WebAssembly a null pointer can be followed; so the compiler has put checks there. */
+/* WebAssembly does not trap on a null pointer, so the compiler has inserted checks. */
 void __ubsan_handle_type_mismatch_v1_abort(void *data, unsigned long pointer)
 {
 	(void)data;
@@ -93,7 +93,7 @@ void __ubsan_handle_out_of_bounds_abort(void *data, unsigned long index)
 static struct playground *pg;
 static char *in, *out;
 
-/* room gives memory for a text of len bytes and the zero behind it. */
+/* room returns memory for a text of len bytes and its final zero. */
 EXPORT("room") char *export_room(unsigned len)
 {
 	free(in);
@@ -101,10 +101,10 @@ EXPORT("room") char *export_room(unsigned len)
 	return in;
 }
 
-/* begin takes the run in room(). Returns: what is wrong with it, or NULL. */
+/* begin starts the run whose text is in room(). Returns: an error message, or NULL. */
 EXPORT("begin") const char *export_begin(void)
 {
-	lab_mask_swap(~0ULL); /* what stands in the blanks, not the reference */
+	lab_mask_swap(~0ULL); /* use the student's text, not the reference */
 	setvbuf(stdout, NULL, _IOLBF, BUFSIZ);
 	if (pg)
 		playground_free(pg);
@@ -122,7 +122,7 @@ EXPORT("step") bool export_step(void)
 	return playground_step(pg);
 }
 
-/* intervene takes the line in room(). Returns: why nothing has happened, or NULL. */
+/* intervene performs the line in room(). Returns: why nothing has happened, or NULL. */
 EXPORT("intervene") const char *export_intervene(void)
 {
 	return playground_intervene(pg, in);
@@ -133,8 +133,8 @@ EXPORT("text") const char *export_text(void)
 	return playground_text(pg);
 }
 
-/* under_way and before are asked when the code under test has crashed: what it was doing, and the
- * run up to there. */
+/* After the code under test has crashed, under_way returns its action, and before returns the run
+ * up to that action. */
 EXPORT("under_way") const char *export_under_way(void)
 {
 	return playground_under_way(pg);
@@ -163,8 +163,8 @@ static void begins(size_t event)
 	again = event == SIZE_MAX ? 0 : (uint32_t)event + 1;
 }
 
-/* ran plays the run once more, up to an event. Returns: for each place the last event that has done
- * it, from 1, and how often it has; 0 and 0 if none has. */
+/* ran replays the run up to an event. Returns: for each place, the last event (from 1) that
+ * executed it, and how often. Both are 0 if no event did. */
 EXPORT("ran") const void *export_ran(unsigned event)
 {
 	memset(ran, 0, sizeof(ran));

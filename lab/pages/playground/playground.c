@@ -12,13 +12,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A message of which it was told that it is on its way. */
+/* A message that was reported as in flight. */
 struct flying {
 	size_t message;
 	uint64_t due;
 };
 
-/* How much has been told. */
+/* The part of the run that was already reported. */
 struct told {
 	size_t events, messages, ops;
 	struct sim_view view[SIM_MAX_NODES + 1]; /* of each node */
@@ -29,17 +29,17 @@ struct playground {
 	struct sim_going_on run;
 	struct mission *mission;
 	struct strbuf text; /* the run, without its end */
-	struct strbuf said; /* what was asked for last */
+	struct strbuf said; /* the text that was returned last */
 	char error[256];
 	bool intervening;
 	struct told told;
-	bool ended; /* a rule is broken, and the record of the run is closed */
+	bool ended; /* a promise is broken, and the record of the run is closed */
 };
 
 /* ---- Living ----------------------------------------------------------------------- */
 
-/* happened looks at what has come of an event or an intervention, and closes the record if a rule
- * is broken. answers: how many clients had their answer before. */
+/* happened handles the result of an event or an intervention, and closes the record if a promise is
+ * broken. answers is the number of answers to clients before it. */
 static void happened(struct playground *pg, size_t answers)
 {
 	struct sim *sim = pg->run.sim;
@@ -87,7 +87,7 @@ static void put_time(struct strbuf *b, uint64_t at)
 		b, "%llu.%03u ", (unsigned long long)(at / SIM_TICK), (unsigned)(at % SIM_TICK));
 }
 
-/* note adds to the text what was done now. */
+/* note adds a line to the run's text, with the current time. */
 static void note(struct playground *pg, const char *line)
 {
 	put_time(&pg->text, pg->run.at);
@@ -126,7 +126,7 @@ const char *playground_intervene(struct playground *pg, const char *line)
 
 /* ---- The text of a run ------------------------------------------------------------ */
 
-/* text_until gives the run as it was until then. */
+/* text_until returns the text of the run up to that time. */
 static const char *text_until(struct playground *pg, uint64_t at)
 {
 	pg->said.len = 0;
@@ -245,8 +245,8 @@ static void nobody_asks(size_t event)
 	(void)event;
 }
 
-/* play_again does the events up to that one again, as far as it can.
- * Returns: whether a rule is broken. Then something may be left that can't be freed. */
+/* play_again replays the events up to last, as far as it can.
+ * Returns: whether a promise is broken. In that case some memory may leak. */
 static bool play_again(const struct sim_trace *t, size_t last, void (*begins)(size_t event))
 {
 	struct sim *sim;
@@ -318,13 +318,13 @@ static void events(struct playground *pg, struct json *j)
 	json_end(j, ']');
 }
 
-/* due is when a message will arrive that is on its way. */
+/* due returns the arrival time of a message in flight. */
 static uint64_t due(const struct playground *pg, const struct sim_trace_message *m)
 {
 	return m->fate == SIM_ON_ITS_WAY ? sim_life_arrival(pg->run.life, m) : 0;
 }
 
-/* changed tells of those that were on their way what has become of them. */
+/* changed reports the changes of messages that were in flight. */
 static void changed(struct playground *pg, struct json *j)
 {
 	const struct sim_trace *t = pg->run.trace;
@@ -367,7 +367,7 @@ static void messages(struct playground *pg, struct json *j)
 	json_end(j, ']');
 }
 
-/* ops tells of those that are new, or were answered in first_event or later. */
+/* ops reports the operations that are new, or were answered in first_event or later. */
 static void ops(struct playground *pg, struct json *j, size_t first_event)
 {
 	const struct sim_op_events *at = pg->run.trace->op_events;

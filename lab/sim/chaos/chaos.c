@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A run by chance: clocks tick, messages travel, disks work, and there is trouble.
+ * A random run: clocks tick, messages travel, disks work, and faults happen.
  */
 #include "lab/sim/chaos/chaos_internal.h"
 
@@ -91,7 +91,7 @@ static void break_promise(struct sim_chaos *c, const struct raft_message *m)
 		chaos_bounce(c, m->from, c->sim->now);
 }
 
-/* sent decides what becomes of a message that was just put on its way. */
+/* sent decides the fate of a message that was just sent. */
 static void sent(void *arg, raft_id from, raft_id to, const struct sim_packet *p)
 {
 	struct sim_chaos *c = arg;
@@ -137,7 +137,7 @@ static void plan_node(struct sim_chaos *c, enum due_kind kind, raft_id id, uint6
 	chaos_plan(c, &(struct due){.at = at, .kind = kind, .action = {.node = id}});
 }
 
-/* A disk that is behind takes time for so many writes, and does the others together with them. */
+/* A disk with a backlog takes time for this many writes, and batches the others with them. */
 #define WRITES_APART 8
 
 /* plan_work puts the work of one node's storage threads on the agenda. */
@@ -205,8 +205,8 @@ bool chaos_take(struct sim_chaos *c, const struct due *d, struct sim_action *a)
 	}
 }
 
-/* How long the calm lasts before it is called a failure: so many election timeouts, and not less
- * than so many ticks, because where timeouts are all but equal votes are split again and again. */
+/* The calm fails after this many election timeouts. It also has a minimum in ticks, because nearly
+ * equal timeouts split the vote again and again. */
 #define CALM_TIMEOUTS 60
 #define CALM_TICKS 900
 

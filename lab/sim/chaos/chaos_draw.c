@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Clusters and weather drawn from a seed. Runs differ as much as they can: each feature is in
- * some of them and not in others, and each kind of trouble rules some of them alone (swarm
- * testing, Groce et al. 2012).
+ * Chooses clusters and weather from a seed. Runs differ as much as possible: each feature is on in
+ * some runs and off in others, and each kind of fault dominates some runs (swarm testing, Groce et
+ * al. 2012).
  */
 #include "lab/sim/chaos/chaos.h"
 
@@ -39,8 +39,8 @@ struct sim_options sim_options_draw(uint64_t seed)
 	return o;
 }
 
-/* often draws how often something happens: never, in every other run; else on average once in
- * low to 8 * low ticks. */
+/* often chooses how often something happens. In half of the runs it never does. In the others it
+ * happens on average once in low to 8 * low ticks. */
 static unsigned often(struct dice *r, unsigned low)
 {
 	return PICK(r, 0, 0, 0, 1, 2, 8) * low;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Connections that break, and new ones that are refused: by them a node notices that its leader's
- * process has ended, and does what the server does then (raft/extra/early_election.h). A crash
- * refuses as long as it lasts; so does, now and then, a network that is cut in both directions.
+ * Broken and refused connections. From them a node learns that its leader's process has ended, and
+ * reacts as the server does (raft/extra/early_election.h). A crashed node refuses connections until
+ * it restarts. Sometimes a network that is cut in both directions refuses them too.
  */
 #include "lab/sim/chaos/chaos_internal.h"
 
@@ -16,11 +16,10 @@ static bool reaches(const struct sim_chaos *c, raft_id from, raft_id to)
 	return !c->sim->link[from][to].cut && !stands_still;
 }
 
-/* Connections that were broken off are tried again for so long before the process counts as ended.
- */
+/* A node retries a broken connection for this long before it considers the process dead. */
 #define PATIENCE SIM_TICK
 
-/* try_again says what comes of a new connection. */
+/* try_again returns the result of a new connection. */
 static struct early_link try_again(const struct sim_chaos *c, raft_id id, raft_id peer)
 {
 	bool there = reaches(c, id, peer), back = reaches(c, peer, id), up = c->sim->node[peer].rn;
@@ -33,7 +32,7 @@ static struct early_link try_again(const struct sim_chaos *c, raft_id id, raft_i
 		.parted = c->sim->now - c->parted[id][peer]};
 }
 
-/* look_soon has a node notice that its connections with another one have ended. */
+/* look_soon lets a node notice soon that its connections to peer have ended. */
 static void look_soon(struct sim_chaos *c, raft_id id, raft_id peer)
 {
 	chaos_plan(c, &(struct due){.at = c->sim->now + 1 + 3 * c->weather.min_delay,

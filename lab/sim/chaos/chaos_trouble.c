@@ -61,7 +61,7 @@ static void split(struct sim_chaos *c, uint64_t delay)
 
 /* ---- Nodes ------------------------------------------------------------------------- */
 
-/* hang lets a node's disk do nothing until then. */
+/* hang stops a node's disk until that time. */
 static void hang(struct sim_chaos *c, raft_id id, uint64_t until)
 {
 	c->disk_busy[id] = RAFT_MAX(c->disk_busy[id], until);
@@ -108,7 +108,7 @@ static void put(struct sim_chaos *c, raft_id id)
 	c->value += writes;
 }
 
-/* topple does something to the leader: at best just after it has taken a write. */
+/* topple hits the leader with a fault, ideally just after it has accepted a write. */
 static void topple(struct sim_chaos *c)
 {
 	raft_id lead = sim_leader(c->sim);
@@ -123,7 +123,7 @@ static void topple(struct sim_chaos *c)
 	case 0:
 		crash(c, lead);
 		break;
-	case 1: /* with one or the other follower: figure 8 begins so */
+	case 1: /* with some of its followers, as at the start of figure 8 */
 		isolate(c, lead, 300);
 		break;
 	case 2:
@@ -140,8 +140,8 @@ static void topple(struct sim_chaos *c)
 	}
 }
 
-/* rivals has several campaign at once. A voter that crashes in the middle, and is back at once,
- * may have forgotten its vote before the next candidate asks for it. */
+/* rivals makes several nodes campaign at once. A voter that crashes and restarts meanwhile may have
+ * forgotten its vote before the next candidate asks. */
 static void rivals(struct sim_chaos *c)
 {
 	unsigned n = 2 + dice_below(&c->rng, 2);
@@ -171,8 +171,8 @@ static void mute(struct sim_chaos *c)
 
 /* ---- Members and leaders -------------------------------------------------------------- */
 
-/* exchange puts others in the place of as many voters as it can, so that the majorities before
- * and after it may have nobody in common; and then the cluster may fall apart. */
+/* exchange replaces as many voters as it can, so that the old and the new majority may share no
+ * node. Then the cluster may split. */
 static void exchange(struct sim_chaos *c, struct sim_action *a)
 {
 	const struct raft_ids *voters = &c->sim->node[a->node].conf_state.voters;
@@ -213,7 +213,7 @@ static void change(struct sim_chaos *c)
 	if (a.changes_len == 0)
 		return;
 	chaos_at(c, c->sim->now, a);
-	/* Nobody else would leave an explicit joint configuration. Twice: it may be lost. */
+	/* Only a request leaves an explicit joint configuration. Ask twice, as one may be lost. */
 	for (int i = 0; i < 2 && a.transition == RAFT_CONF_CHANGE_TRANSITION_JOINT_EXPLICIT; i++)
 		chaos_at(c, c->sim->now + a_while(c), SIM_ACTION(SIM_LEAVE, .node = a.node));
 }

@@ -29,7 +29,7 @@ void export_alter(struct export *x, const char *why)
 
 /* ---- Messages ------------------------------------------------------------------------------ */
 
-/* takes tells whether the action is of that kind and takes that message, as the oldest one. */
+/* takes tells whether the action is of that kind, and consumes that message as the oldest. */
 static bool takes(
 	const struct sim_action *a, const struct raft_message *m, enum sim_action_kind kind)
 {
@@ -37,8 +37,8 @@ static bool takes(
 	       a->nth == 0;
 }
 
-/* follow counts the actions from x->at on that deliver, or drop, in their order all that a script
- * would take with the first. Returns: how many; 0 if they are not all there. */
+/* follow counts the actions from x->at on that deliver or drop, in order, all the messages that a
+ * script handles together with the first. Returns: their number; 0 if some are missing. */
 static size_t follow(const struct export *x, const struct sim_action *first)
 {
 	const struct raft_messages *ms = &x->env->messages;
@@ -55,7 +55,7 @@ static size_t follow(const struct export *x, const struct sim_action *first)
 	return n;
 }
 
-/* note_early notes what a script takes along with a message. */
+/* note_early records the other messages that a script handles together with this message. */
 static void note_early(struct export *x, const struct sim_action *a, const struct raft_message *own)
 {
 	const struct raft_messages *ms = &x->env->messages;
@@ -78,7 +78,7 @@ static bool was_early(struct export *x, const struct sim_action *a)
 	return true;
 }
 
-/* take delivers or drops. Returns: how many actions this was. */
+/* take delivers or drops messages. Returns: the number of actions that this covers. */
 static size_t take(struct export *x, const struct sim_action *a)
 {
 	bool drop = a->kind == SIM_DROP;
@@ -110,10 +110,10 @@ static size_t take(struct export *x, const struct sim_action *a)
 
 /* ---- Clocks ---------------------------------------------------------------------------------- */
 
-/* rafttest's own election timeout, without what is random. */
+/* rafttest's election timeout, without its random part. */
 #define ELECTION_TICK 3
 
-/* Longer than anything. */
+/* Longer than any run. */
 #define NEVER 1000000
 
 /* fires tells whether a node would campaign at its next tick in the run. */
@@ -179,7 +179,7 @@ static void calm(struct export *x)
 
 /* ---- Actions --------------------------------------------------------------------------------- */
 
-/* The command for an action, of its node and its peer; or why a script has none that does the same. */
+/* The command for an action, given its node and its peer; or the reason why a script has none. */
 static const struct {
 	const char *command, *lacks;
 } in_script[] = {
@@ -196,7 +196,7 @@ static const struct {
 	[SIM_CALM] = {.lacks = "a script has no clock, so it cannot express a calm"},
 };
 
-/* say does an action that takes no message in the script. */
+/* say adds an action that consumes no message to the script. */
 static void say(struct export *x, const struct sim_action *a)
 {
 	if (in_script[a->kind].lacks)
@@ -262,7 +262,7 @@ static bool is_same(const struct raft *r, const struct raft *e)
 	       raft_log_last_index(&e->raft_log) == script_index(raft_log_last_index(&r->raft_log));
 }
 
-/* follow_run does in the run what was done in the script. */
+/* follow_run performs the same actions in the run as in the script. */
 static void follow_run(struct export *x, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
@@ -279,7 +279,7 @@ static void compare(struct export *x)
 
 /* ---- The whole ------------------------------------------------------------------------------- */
 
-/* After so many actions the script shows the log of a node. */
+/* The script shows a node's log after every LOOK_EVERY actions. */
 #define LOOK_EVERY 20
 
 static bool is_known(const struct export *x, const struct sim_action *a)

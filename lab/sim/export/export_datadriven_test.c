@@ -100,7 +100,7 @@ TEST(sim_export_tells_what_is_lost)
 	expect_loss("get 1 c1 a at 1.000: a script cannot read",
 		SCRIPTLIKE "0 campaign 1\n1 get 1 c1 a\n");
 	expect_loss("deliver 1->2 MsgVote at 2.000: a script can only deliver or drop all "
-	            "messages of one type for one node together",
+		    "messages of one type for one node together",
 		SCRIPTLIKE "0 campaign 1\n1 campaign 3\n2 deliver 1->2 MsgVote\n");
 	expect_loss("copy 1->2 MsgVote at 2.000: a script cannot deliver a message twice",
 		SCRIPTLIKE "0 campaign 1\n2 copy 1->2 MsgVote\n");

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A script that grows, command by command, each of them done as soon as it is written.
+ * Builds a script command by command, and executes each command as soon as it is written.
  */
 #include "lab/sim/export/export_internal.h"
 #include "lab/cluster/escape.h"
@@ -111,7 +111,7 @@ static bool is_cut(const struct export *x, const struct raft_message *m)
 	return m->from <= SIM_MAX_NODES && m->to <= SIM_MAX_NODES && x->cut[m->from][m->to];
 }
 
-/* can_lose tells whether all that go with m are new, and lost. */
+/* can_lose tells whether all messages that a script drops together with m are new and lost. */
 static bool can_lose(const struct export *x, uint32_t old, const struct raft_message *m)
 {
 	const struct raft_messages *ms = &x->env->messages;
@@ -123,8 +123,8 @@ static bool can_lose(const struct export *x, uint32_t old, const struct raft_mes
 	return true;
 }
 
-/* lose drops what was sent on links that are cut. The first `old` messages were on their way
- * before, and stay. */
+/* lose drops the new messages on cut links. The first `old` messages were already in flight, and
+ * stay. */
 static void lose(struct export *x, uint32_t old)
 {
 	const struct raft_messages *ms = &x->env->messages;
@@ -136,7 +136,7 @@ static void lose(struct export *x, uint32_t old)
 			i++;
 		} else if (!can_lose(x, old, m)) {
 			export_alter(x, "a cut link loses only one of several messages of the "
-			                "same type for one node");
+					"same type for one node");
 			i++;
 		} else {
 			export_run(x, "deliver-msgs drop=(%llu) type=%s", m->to,
@@ -148,7 +148,7 @@ static void lose(struct export *x, uint32_t old)
 
 /* ---- Work ---------------------------------------------------------------------------- */
 
-/* A node that has more Readys than this in a row will never be done. */
+/* A node that has more Readys than this in a row is in an endless loop. */
 #define MANY_READYS 1000
 
 void export_settle(struct export *x, raft_id id)
@@ -165,7 +165,7 @@ static bool is_own(const struct raft_message *m, raft_id id)
 	return m->to == id && (m->from == id || raft_is_local_msg_target(m->from));
 }
 
-/* hear delivers what the node and its threads say to each other. */
+/* hear delivers the messages between the node and its storage threads. */
 static void hear(struct export *x, raft_id id)
 {
 	const struct raft_messages *ms = &x->env->messages;
@@ -178,9 +178,9 @@ static void hear(struct export *x, raft_id id)
 		for (uint32_t j = 0; j < ms->len; j++)
 			if (ms->v[j].to == id && ms->v[j].type == type && !is_own(&ms->v[j], id))
 				export_alter(x, "messages from other nodes arrive together with "
-				                "those from the node's storage");
+						"those from the node's storage");
 		export_run(x, "deliver-msgs %llu type=%s", id, raft_message_type_name(type));
-		i = UINT32_MAX; /* from the beginning: they are others now */
+		i = UINT32_MAX; /* start again: the messages have changed */
 	}
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Drills are made of the schedules that drills.S has: their actions one after the other, and in
- * between, or in the place of one of them, something that may happen as well.
+ * A drill plays the actions of a schedule from drills.S in order. At random, it inserts other
+ * actions between them, or replaces some of them.
  */
 #include "lab/sim/schedule/drill.h"
 #include "lab/sim/chaos/chaos.h"
@@ -10,7 +10,7 @@
 
 /* ---- How they begin ------------------------------------------------------------------------ */
 
-/* The files one after the other, "= NAME" in front of each; without comments but for titles. */
+/* All files in a row, each after a line "= NAME". Comments other than titles are removed. */
 extern const char drill_texts[], drill_texts_end[];
 
 #define BEGINNINGS 64
@@ -59,7 +59,7 @@ void drill_title(uint64_t number, bool zh, char *buf, size_t size)
 
 /* ---- Variations ------------------------------------------------------------------------------ */
 
-/* other_message lets one on its way arrive, arrive and stay, or get lost. */
+/* other_message delivers, copies or drops a message in flight. */
 static bool other_message(struct drill *d, const struct sim *sim, struct sim_action *a)
 {
 	static const enum sim_action_kind kinds[] = {
@@ -79,7 +79,7 @@ static bool other_message(struct drill *d, const struct sim *sim, struct sim_act
 	return false;
 }
 
-/* other_action chooses what may happen at any time. */
+/* other_action chooses an action that may happen at any time. */
 static struct sim_action other_action(struct drill *d, const struct sim *sim)
 {
 	static const enum sim_action_kind kinds[] = {SIM_CRASH, SIM_CRASH, SIM_CAMPAIGN,

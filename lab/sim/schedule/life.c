@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A cluster that lives by itself, and interventions in it.
+ * A cluster that runs by itself, and the user's interventions.
  */
 #include "lab/sim/schedule/life.h"
 #include "lab/sim/chaos/chaos_internal.h"
@@ -37,8 +37,8 @@ static const struct {
 #undef X
 };
 
-/* with_client puts a client into "put 2 a=5", because an action names one: "put 2 c1 a=5". Which
- * one it is, is known when it happens. */
+/* with_client turns "put 2 a=5" into "put 2 c1 a=5", because an action needs a client. The real
+ * client is chosen when the action happens. */
 static bool with_client(const char *line, char *buf, size_t size)
 {
 	char word[8], client[2];
@@ -65,7 +65,7 @@ static const char *parse_action(const char *line, struct sim_intervention *i)
 	return error;
 }
 
-/* parse_rest reads what stands behind the word. */
+/* parse_rest reads the arguments after the word. */
 static bool parse_rest(const char *s, struct sim_intervention *i)
 {
 	unsigned long long n;
@@ -323,7 +323,7 @@ static const char *with_message(struct sim_life *l, uint64_t at, const struct si
 	return NULL;
 }
 
-/* anybody is the next client: each asks alone. */
+/* anybody returns the next client, so that each request has its own client. */
 static unsigned anybody(const struct sim *sim)
 {
 	return (unsigned)(sim->ops_len % SIM_CLIENTS) + 1;

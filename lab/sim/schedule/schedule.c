@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* An action without a time of its own happens so long after the one before it. */
+/* An action without a time happens this long after the previous action. */
 #define STEP (SIM_TICK / 10)
 
 /* Longer files, lines and runs than these are a mistake. */
@@ -21,8 +21,8 @@
 struct reader {
 	struct sim_schedule *s;
 	bool begun; /* there was an action */
-	/* Plays along from the first `run` or `live` on, which have to know where it stands; before,
-	 * sim is NULL. life is NULL as long as nothing happens by itself. */
+	/* Plays the schedule from the first `run` or `live` on, because these need the cluster's
+	 * state. Before that, sim is NULL. life is NULL while nothing happens by itself. */
 	struct sim_going_on run;
 	unsigned runs;
 	const char *file;
@@ -89,8 +89,8 @@ static void tell(const struct reader *r, size_t n)
 		sim_schedule_playing(r->s, n);
 }
 
-/* play_along plays what has been read so far, with a record if that is wanted. Without need nothing is
- * played: it may be there to crash the program. */
+/* play_along plays the actions read so far, and records them if asked. It is called only when
+ * needed, because the schedule may crash the program. */
 static void play_along(struct reader *r, bool recorded)
 {
 	uint64_t at = r->run.at;
@@ -247,8 +247,8 @@ static bool read_line(struct reader *r, char *line)
 	return read_action(r, line);
 }
 
-/* next_line reads one as fgets() does. Windows begins a text with a mark of its encoding, which
- * means nothing. *text tells whether it is text at all: there are no control characters in one. */
+/* next_line reads a line as fgets() does, and skips the byte order mark that Windows writes. *text
+ * is false if the line has control characters. */
 static bool next_line(struct reader *r, FILE *in, char line[MAX_LINE], bool *text)
 {
 	size_t len = 0;

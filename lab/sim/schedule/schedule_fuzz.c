@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Fuzz target: any text as a schedule. It may be refused, with a word on what is wrong with it.
- * If not, writing it down and reading that gives the same run; and whatever it does to a
- * cluster, the cluster is safe.
+ * Fuzz target: any text as a schedule. The reader may refuse it with an error message. Otherwise,
+ * writing and reading it again must give the same run, and the run must be safe.
  */
 #include "lab/sim/schedule/schedule.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The order of a search: small bounds first, which are done soon, and probes between the
- * parts that are breadth first, so that deep failures need not wait for the broad search.
+ * The order of a search. Small bounds come first, because they finish soon. Probes run between the
+ * breadth-first parts, so that deep failures need not wait for the broad search.
  */
 #include "lab/sim/search/search_internal.h"
 #include "lab/sim/clock.h"
@@ -44,7 +44,7 @@ bool search_time_is_up(struct search *s, double until)
 
 /* ---- The search ------------------------------------------------------------------------- */
 
-/* The parts, each with the share of the time, in hundredths, at whose end it stops. */
+/* The parts. Each stops when its percentage of the total time is reached. */
 static const struct part {
 	struct search_limits limits; /* of the states; terms 0: these are probes */
 	double until;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Breadth first: from each state every move, each state once. A state is not kept, only the
- * move that led to it and where from; it is reached again by all moves from the beginning,
- * which takes a few microseconds.
+ * Breadth first: the search tries every move from each state, and visits each state once. It stores
+ * only a state's predecessor and move. To reach the state again, it replays all moves from the
+ * beginning, which takes a few microseconds.
  */
 #include "lab/sim/search/search_internal.h"
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Hashes of states. Nodes that behave alike may change places: what is hashed is a graph
- * whose nodes have colours and whose edges have labels, by the method of Weisfeiler and
- * Leman: a node's colour is mixed with those of the others and with the labels between them,
- * and then all are added up, so that their order plays no part.
+ * Hashes of states. A hash does not change if nodes that behave alike swap their ids. The state is
+ * hashed as a graph with coloured nodes and labelled edges, by the method of Weisfeiler and Leman:
+ * each node's colour is mixed with the other colours and the labels between them. Then all colours
+ * are added, so their order does not matter.
  */
 #include "lab/sim/search/search_internal.h"
 #include "lab/judge/check_internal.h"
@@ -90,7 +90,7 @@ static uint64_t add_disk(uint64_t h, const struct sim_node *n)
 	return d->unsynced ? add_log(add_hard_state(h, n, d->safe->hard_state), d->safe) : h;
 }
 
-/* add_reigns: of which terms the judge has seen it lead. */
+/* add_reigns adds the terms in which the judge has seen the node lead. */
 static uint64_t add_reigns(uint64_t h, const struct sim *sim, const struct sim_node *n)
 {
 	const struct sim_check *c = sim->check;

@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Deep random probes. Plain chance seldom gets far, because most moves lead from a rare state to
- * a common one. Two methods help, and neither knows which failure is looked for.
+ * Deep random probes. Plain random moves seldom get far, because most moves lead from a rare state
+ * to a common one. Two methods help, and neither knows which failure to look for.
  *
- * Swarms (Groce et al. 2012): each probe draws what may happen in it and how often. So some
- * probes are without crashes, others full of them. And within a probe the weather changes every
- * few moves: some nodes hear each other, the others are left alone.
+ * Swarms (Groce et al. 2012): each probe chooses which moves may happen in it, and how often. So
+ * some probes have no crashes, and others have many. Within a probe the weather changes every few
+ * moves: some nodes exchange messages, and the others are isolated.
  *
- * Rare places: states are put together by their outlines (what the logs are; how elections
- * stand). Of each outline the first way to it is kept, and most probes begin at one that has been
- * tried seldom.
+ * Rare places: states are grouped by their outlines (of the logs, and of the elections). The search
+ * keeps the first path to each outline, and most probes begin at a rarely tried outline.
  */
 #include "lab/sim/search/search_internal.h"
 
@@ -46,7 +45,7 @@ static void see_outline(struct field *f, uint64_t outline, const struct search_m
 	*SIM_PUSH(f, places) = p;
 }
 
-/* see notes where w is, to which this way has led, if that is new. */
+/* see records w's outline and the path to it, if the outline is new. */
 static void see(
 	struct field *f, const struct search_world *w, const struct search_move *way, size_t len)
 {
@@ -54,7 +53,7 @@ static void see(
 	see_outline(f, search_outline_of_votes(w), way, len, w->limits->on_link);
 }
 
-/* rare chooses a place: of a few, that which was tried least. */
+/* rare samples a few places, and chooses the least tried. */
 static struct place *rare(struct field *f, struct dice *rng)
 {
 	struct place *best = NULL;
@@ -238,7 +237,7 @@ static struct field *draw_field(struct search_probes *p)
 
 /* ---- Probes --------------------------------------------------------------------------------- */
 
-/* Moves of a probe, behind the place where it begins. */
+/* The moves of a probe after its starting place. */
 #define STEPS 30
 
 /* begin goes to where a probe starts. Returns: the length of the way. */
@@ -259,7 +258,7 @@ static size_t begin(
 	return from->way_len;
 }
 
-/* choose_or_wait draws a move; if this weather lets nothing happen, in another. */
+/* choose_or_wait chooses a move. If the weather allows none, it changes the weather. */
 static bool choose_or_wait(struct search_probes *ps, struct probe *p, const struct search_world *w,
 	struct search_move *m)
 {
@@ -269,7 +268,7 @@ static bool choose_or_wait(struct search_probes *ps, struct probe *p, const stru
 	return choose(p, &ps->rng, w, m);
 }
 
-/* probe makes one. */
+/* probe makes one probe. */
 static void probe(struct search_probes *ps, struct field *f)
 {
 	struct search_world w;

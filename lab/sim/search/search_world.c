@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The moves of a search. Of a link only its oldest and its newest message can arrive: together
- * with the loss of the oldest when it is full, that gives late, lost and overtaken messages.
+ * The moves of a search. Only the oldest and the newest message of a link can arrive, and a full
+ * link loses its oldest. That is enough for late, lost and reordered messages.
  */
 #include "lab/sim/search/search_internal.h"
 
@@ -177,7 +177,7 @@ static void overflow(struct search_world *w, raft_id from)
 			act_on_message(w, SIM_DROP, from, to, 0);
 }
 
-/* timeout: a follower's is random, but less than two of this. */
+/* timeout: a follower's timeout is random, but less than twice the election timeout. */
 static void timeout(struct search_world *w, raft_id id)
 {
 	unsigned ticks = w->sim->options.election_tick;
@@ -189,7 +189,7 @@ static void timeout(struct search_world *w, raft_id id)
 /* More than any cluster needs to recover, in election timeouts. */
 #define CALM_TIMEOUTS 50
 
-/* simple does a move that is one action of a node, without more to say. */
+/* simple performs a move that is one action of a node, without further arguments. */
 static void simple(struct search_world *w, struct search_move m)
 {
 	static const enum sim_action_kind kinds[MOVE_KINDS] = {

@@ -37,12 +37,12 @@ bool shrink_out_of_time(const struct shrink *s)
 
 /* ---- Patience --------------------------------------------------------------------- */
 
-/* Patience is counted in actions played, so that a run shrinks to the same one on each machine,
- * busy or not: a second is what such a machine as we all have does in it. */
+/* Patience is counted in actions played, so that a run shrinks to the same result on every machine,
+ * busy or not. An ordinary machine plays this many actions in a second. */
 #define WORK_SECOND 1000000
-/* Each run begins and ends, which takes as long as so many. */
+/* The start and the end of a run cost as much as this many actions. */
 #define WORK_RUN 100
-/* A run that does not end is waited for. */
+/* The cost of waiting for a run that hangs. */
 #define WORK_HANG 12000
 
 static struct sim_action *calm_of(const struct sim_actions *actions)
@@ -68,7 +68,7 @@ static uint64_t work_of(const struct sim_schedule *trial, const struct sim_failu
 /* A run that has lost this part of its length since the last look gets more patience. */
 #define FAST_PART 8
 
-/* encourage lets it go on if it still gets smaller fast. */
+/* encourage extends the patience if the run still shrinks fast. */
 static void encourage(struct shrink *s)
 {
 	uint64_t end = s->work + s->patience / 4;
@@ -107,8 +107,8 @@ static bool fails(struct shrink *s, const struct sim_options *o, const struct si
 #define CALM_TIMEOUTS 60
 #define CALM_LONGER 3
 
-/* fails_for_good plays all. If progress is missed, it must be missed for long: a right raft may
- * need a while, too, in a cluster that is another one by now. */
+/* fails_for_good plays all actions. A lack of progress counts only if it lasts long, because a
+ * correct raft may also be slow in the changed cluster. */
 static bool fails_for_good(struct shrink *s, const struct sim_options *o,
 	const struct sim_actions *actions, size_t *step)
 {
@@ -128,8 +128,8 @@ static bool fails_for_good(struct shrink *s, const struct sim_options *o,
 	return yes;
 }
 
-/* shortest finds how many actions it takes from the beginning on until it fails.
- * Requires: all of them do fail. */
+/* shortest returns the length of the shortest prefix that fails.
+ * Requires: the whole run fails. */
 static size_t shortest(
 	struct shrink *s, const struct sim_options *o, const struct sim_actions *actions)
 {
@@ -199,7 +199,7 @@ bool shrink_try(struct shrink *s, const struct sim_options *o, struct sim_action
 #define ATTEMPTS 16
 #define ATTEMPTS_PLAIN 12
 
-/* coarse makes a long run short: what it costs to look closely goes with the length. */
+/* coarse shortens a long run first, because the cost of fine passes grows with the length. */
 static void coarse(struct shrink *s)
 {
 	shrink_options(s);
@@ -217,10 +217,10 @@ static void coarse(struct shrink *s)
 	}
 }
 
-/* As long as so many actions still get fewer fast, what else could be simpler can wait. */
+/* While a run of this many actions still shrinks fast, the other simplifications wait. */
 #define FEW 100
 
-/* fine goes on until there is nothing left to take away. */
+/* fine repeats the passes until they remove nothing more. */
 static void fine(struct shrink *s)
 {
 	bool better = true;
@@ -244,10 +244,10 @@ static void fine(struct shrink *s)
 
 /* ---- Attempts --------------------------------------------------------------------------- */
 
-/* If it takes more than this part of all patience to get so far that each action can be looked at,
- * that is done once, and all attempts begin there. */
+/* If the coarse passes use more than this part of the patience, they run only once, and all
+ * attempts begin with their result. */
 #define LABOUR 16
-/* So many actions are few enough. */
+/* A run of this many actions is small enough. */
 #define SMALL 5
 
 static bool try_whole(struct shrink *s, const struct sim_schedule *from)
@@ -270,7 +270,7 @@ static bool begin(struct shrink *s, const struct sim_schedule *from)
 	return try_whole(s, from);
 }
 
-/* cost is what a run asks of its reader. */
+/* cost measures how hard a run is to read. */
 static size_t cost(const struct sim_schedule *s)
 {
 	size_t sum = sim_options_nodes(&s->options) + s->options.async + s->options.pre_vote +

@@ -31,7 +31,7 @@ static bool belongs(const struct shrink_item *it, enum group group, raft_id whic
 	}
 }
 
-/* delete_group tries to do without a group: all at once if parts is 0, else in so many parts. */
+/* delete_group tries to delete a group: all at once if parts is 0, else in that many parts. */
 static bool delete_group(struct shrink *s, enum group group, raft_id which, size_t parts)
 {
 	size_t n = 0;
@@ -79,8 +79,8 @@ bool shrink_chunks(struct shrink *s, size_t at_least)
 /* More actions than this have too many pairs. */
 #define MANY 64
 
-/* shrink_pairs finds what makes sense only together: a crash and the restart, a cut and a
- * message that is late thanks to it. */
+/* shrink_pairs deletes actions that can only go together: a crash and its restart, or a cut and a
+ * message that it delays. */
 bool shrink_pairs(struct shrink *s)
 {
 	bool better = false;
@@ -101,8 +101,8 @@ bool shrink_pairs(struct shrink *s)
 
 /* ---- Clocks ------------------------------------------------------------------------- */
 
-/* shrink_clocks does away with time: a tick that makes a node campaign, or beat, becomes just
- * that, and the others go. */
+/* shrink_clocks removes time. A tick that causes a campaign or a heartbeat becomes that action, and
+ * the other ticks are deleted. */
 bool shrink_clocks(struct shrink *s, size_t at_least)
 {
 	for (size_t i = 0; i < s->len; i++) {
@@ -120,7 +120,7 @@ bool shrink_clocks(struct shrink *s, size_t at_least)
 	return shrink_try_groups(s, at_least);
 }
 
-/* next_tick finds the tick of i's node behind i, if nothing else happens there in between.
+/* next_tick finds the next tick of i's node, if no other action of that node lies between.
  * Returns: its place, or s->len. */
 static size_t next_tick(const struct shrink *s, size_t i)
 {
@@ -158,7 +158,7 @@ bool shrink_ticks(struct shrink *s)
 /* Longer runs have too many ways to do this. */
 #define FEW 24
 
-/* campaign_instead tries to let node id campaign in place of i, and to do without j. */
+/* campaign_instead tries to replace action i with a campaign of node id, and to delete j. */
 static bool campaign_instead(struct shrink *s, size_t i, size_t j, raft_id id)
 {
 	if (s->v[i].a.kind == SIM_CALM || s->v[j].a.kind == SIM_CALM)
@@ -169,8 +169,8 @@ static bool campaign_instead(struct shrink *s, size_t i, size_t j, raft_id id)
 	return shrink_try_together(s, &s->options);
 }
 
-/* shrink_campaigns finds shorter ways to a higher term: to campaign once more takes one action,
- * to hear of the term takes two or more. */
+/* shrink_campaigns finds shorter ways to a higher term. Another campaign takes one action, but
+ * learning the term from a message takes two or more. */
 bool shrink_campaigns(struct shrink *s)
 {
 	if (s->len > FEW)

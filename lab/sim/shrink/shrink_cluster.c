@@ -9,7 +9,8 @@
 
 /* ---- Options ------------------------------------------------------------------------ */
 
-/* Nodes are not taken away by this: see shrink_nodes. And without care, a right raft fails, too. */
+/* These options stay. shrink_nodes removes nodes, and without `careful` a correct raft fails
+ * too. */
 static bool stays(size_t i)
 {
 	size_t at = sim_option[i].offset;
@@ -20,7 +21,7 @@ static bool stays(size_t i)
 	       at == offsetof(struct sim_options, careful);
 }
 
-/* without_pre_votes: a campaign begins where it would have come out of a pre-vote. */
+/* without_pre_votes starts a campaign wherever a pre-vote led to one. */
 static void without_pre_votes(struct shrink *s)
 {
 	for (size_t i = 0; i < s->len; i++) {
@@ -114,7 +115,8 @@ static bool try_numbers(struct shrink *s, const struct sim_options *o, const raf
 	return shrink_try_together(s, o);
 }
 
-/* class_of is the number in o of nodes such as id was before. */
+/* class_of returns o's counter for the kind of node (voter, learner or spare) that id was
+ * before. */
 static unsigned *class_of(struct sim_options *o, const struct sim_options *before, raft_id id)
 {
 	if (id <= before->voters)
@@ -136,8 +138,8 @@ static bool without_nodes(struct shrink *s, raft_id a, raft_id b)
 	return o.voters > 0 && try_numbers(s, &o, to);
 }
 
-/* shrink_nodes tries one by one, and two at a time: five nodes and three have majorities that
- * differ by one, so one node alone is rarely of no use. */
+/* shrink_nodes tries to remove each node, and each pair. The majorities of five and three nodes
+ * differ by one, so a single node can rarely be removed. */
 bool shrink_nodes(struct shrink *s)
 {
 	bool better = false;

@@ -60,7 +60,7 @@ struct shrink {
 	/* The limits: work is counted in actions, and time in seconds. */
 	uint64_t work, work_end, patience;
 	double worked_end, end; /* in seconds of the processor; by the clock */
-	size_t fast_len; /* the run's length when it last shrank fast */
+	size_t fast_len;        /* the run's length when it last shrank fast */
 
 	unsigned attempt; /* from 0; each attempt uses a different order */
 	struct dice rng;

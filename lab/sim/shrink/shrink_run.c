@@ -63,7 +63,7 @@ static bool attempt(struct trial t, const struct run *run, double seconds)
 	return ok;
 }
 
-/* To start a process takes as long as to play so many runs. */
+/* Starting a process takes as long as this many runs. */
 #define APART 100
 
 enum shrink_end shrink_run(struct run *run, double seconds)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Shrinking: the same run, so that it reads well and looks good in a diagram. The run must
- * still fail afterwards, so each change is a trial, too.
+ * Tidies a shrunk run, so that it reads well and looks good in a diagram. The run must still fail
+ * afterwards, so each change is a trial too.
  */
 #include "lab/sim/shrink/shrink_internal.h"
 
@@ -52,7 +52,7 @@ static bool sends(const struct shrink_item *sender, const struct shrink_item *it
 	return it->packet > sender->sent && it->packet <= sender->sent + sender->sent_len;
 }
 
-/* must_follow tells whether i, which comes behind j now, has to. */
+/* must_follow tells whether action i, which now follows j, must stay after j. */
 static bool must_follow(const struct shrink *s, size_t i, size_t j)
 {
 	const struct shrink_item *it = &s->v[i], *before = &s->v[j];
@@ -64,8 +64,8 @@ static bool must_follow(const struct shrink *s, size_t i, size_t j)
 	return (is_op(&it->a) && is_op(&before->a)) || sends(before, it);
 }
 
-/* Of what can come next, messages go first, the one sent first before the others; then what
- * came first before. So each exchange is told to its end. */
+/* Among the actions that can come next, messages go first, in the order of sending. The others keep
+ * their old order. So the story finishes one exchange before it begins the next. */
 static bool goes_first(const struct shrink *s, size_t i, size_t j)
 {
 	bool a = s->v[i].packet != 0, b = s->v[j].packet != 0;
@@ -83,7 +83,7 @@ static bool can_go(const struct shrink *s, const bool *done, size_t i)
 	return !done[i];
 }
 
-/* Looking for an order takes time that goes with the cube of the length. */
+/* The time to find an order grows with the cube of the length. */
 #define MANY 300
 
 static void put_in_order(struct shrink *s)
@@ -107,12 +107,12 @@ static void put_in_order(struct shrink *s)
 
 /* ---- Times --------------------------------------------------------------------------- */
 
-#define STEP (SIM_TICK / 2)   /* a message takes so long, or longer */
+#define STEP (SIM_TICK / 2)   /* the least time that a message takes */
 #define APART (SIM_TICK / 10) /* between any two actions */
-#define LONG (2 * SIM_TICK)   /* what many ticks in a row take in the diagram */
+#define LONG (2 * SIM_TICK)   /* the width of many consecutive ticks in the diagram */
 
-/* set_times gives each action a time: messages of one moment arrive at about one moment, and
- * what begins by itself waits until something has been seen of what was before. */
+/* set_times gives each action a time. Messages that are sent together arrive at about the same
+ * time. A spontaneous action waits until the effects of earlier actions are visible. */
 static void set_times(struct shrink *s)
 {
 	uint64_t now = 0, at_node[SIM_MAX_NODES + 1] = {0};

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A trial: the smallest run so far without some of its actions, with others, or in another
- * order.
+ * A trial is the smallest run so far, with some actions deleted, replaced or reordered.
  *
- * `deliver 1->2 MsgApp #1` means another message as soon as an earlier one is not sent, or is
- * not taken off the link any more. So each trial is played on paper first: what is on its
- * way on each link, if each node sends what it sent before; and the numbers are set right.
- * For that, the smallest run so far is recorded as a timeline is.
+ * `deliver 1->2 MsgApp #1` means a different message if an earlier message is no longer sent, or no
+ * longer removed from the link. So each trial is first played on paper. That tracks the messages in
+ * flight on each link, assuming that each node sends the same as before, and corrects the numbers.
+ * For this, the smallest run so far is recorded as for a timeline.
  */
 #include "lab/sim/shrink/shrink_internal.h"
 
@@ -42,7 +41,7 @@ static bool sent_one_of(
 	return false;
 }
 
-/* effect_of tells what came of an action, whose first event and whose first message these are. */
+/* effect_of returns the effect of an action, given its first event and its first message. */
 static enum shrink_effect effect_of(const struct sim_trace *t, size_t event, size_t sent)
 {
 	const struct sim_view *before, *after;
@@ -221,8 +220,8 @@ static size_t count_edits(const struct shrink *s)
 	return n;
 }
 
-/* first_of tells where in count edits the next group of n begins: from the front, from the back,
- * anywhere. */
+/* first_of returns where the next group of n begins among count edits: at the front, at the back,
+ * or at random. */
 static size_t first_of(struct shrink *s, size_t count, size_t n)
 {
 	if (n >= count || s->attempt == 0)

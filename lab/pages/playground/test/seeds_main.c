@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* seeds FIRST LAST prints a line for each seed, with the digests of two runs: a random run as
- * build/sim plays it, and a run in the playground with interventions. The program is compiled
- * natively and for WebAssembly, and both must print the same. */
+/* seeds FIRST LAST prints two digests for each seed: of a random run as build/sim plays it, and of
+ * a run in the playground with interventions. The program is compiled natively and for WebAssembly,
+ * and both must print the same. */
 #include "lab/pages/playground/playground.h"
 #include "lab/sim/chaos/chaos.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* digest leaves out the numbers that begin an array. Among them are the lines in which raft says
- * something, and of a call that takes two lines, compilers give the first or the last. */
+/* digest skips the first number of each array. These include the line numbers of raft's log calls,
+ * and compilers disagree on the line number of a call that spans two lines. */
 static uint64_t digest(uint64_t h, const char *s)
 {
 	for (; *s; s++) {
@@ -53,7 +53,7 @@ static void meddle(struct playground *pg, struct dice *rng, unsigned nodes)
 #pragma GCC diagnostic ignored "-Wformat-extra-args"
 	snprintf(line, sizeof(line), deeds[deed], first, second);
 #pragma GCC diagnostic pop
-	playground_intervene(pg, line); /* some of it can't be */
+	playground_intervene(pg, line); /* some lines are impossible */
 }
 
 static uint64_t news(struct playground *pg, uint64_t h)
