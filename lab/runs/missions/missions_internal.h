@@ -81,7 +81,7 @@ bool mission_committed(const struct mission *m, raft_index index);
 /* mission_in_force tells whether any node has applied the write of an operation. */
 bool mission_in_force(const struct mission *m, const struct sim_op *op);
 
-/* ---- Missions (stages.c) ------------------------------------------------------------- */
+/* ---- Missions (goals.c) -------------------------------------------------------------- */
 
 /* mission_find. Returns: NULL if there is no mission of that name. */
 const struct mission_kind *mission_find(const char *name);

@@ -95,7 +95,7 @@ bool chaos_asks(struct sim_chaos *c, raft_id id, struct sim_action *a);
 /* chaos_plan_asking puts the next turn of each node on the agenda. */
 void chaos_plan_asking(struct sim_chaos *c);
 
-/* ---- Trouble (chaos_trouble.c) ----------------------------------------------------------- */
+/* ---- Trouble (chaos_faults.c) ------------------------------------------------------------ */
 
 /* chaos_plan_trouble puts the first trouble of each kind on the agenda. */
 void chaos_plan_trouble(struct sim_chaos *c);

@@ -41,7 +41,7 @@ class Texts(unittest.TestCase):
 
     def test_all_are_known(self):
         files = {path.stem for path in HERE.glob("*.sim")}
-        known = re.findall(r'\.name = "([\w-]+)"', (HERE / "stages.c").read_text(encoding="utf-8"))
+        known = re.findall(r'\.name = "([\w-]+)"', (HERE / "goals.c").read_text(encoding="utf-8"))
         self.assertEqual(files, {mission.name for mission in self.missions})
         self.assertEqual(files, set(known))
 
