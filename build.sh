@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# Builds bin/etcd, bin/etcdctl and bin/etcdutl, and first sees to the Debian packages it needs.
+# Builds bin/etcd, bin/etcdctl and bin/etcdutl, and first installs the Debian packages that they need.
 #
 #	./build.sh                      install what is missing, build
 #	./build.sh --deps [GROUP...]    only install; groups: build (default), lab, playground, site, test, faults,
@@ -14,7 +14,7 @@
 set -eu
 cd "$(dirname "$0")"
 
-# What each group needs. This is the only list of packages.
+# The packages of each group. This is the only list of packages.
 packages() {
 	case $1 in
 	lab) # raft/ and raftLab_test.sh: a student needs no more
@@ -65,9 +65,9 @@ missing() {
 	done
 }
 
-# What apt-get does, waiting 10 minutes for its locks: a fresh Debian upgrades itself at first.
+# Runs apt-get, and waits up to 10 minutes for its locks: a fresh Debian upgrades itself at first.
 # (DPkg::Lock::Timeout waits for one lock of three.)
-apt() { # apt COMMAND [PACKAGE...]; what it has said is in $said
+apt() { # apt COMMAND [PACKAGE...]; its output is in $said
 	tries=120
 	until said=$($sudo env DEBIAN_FRONTEND=noninteractive LC_ALL=C \
 		apt-get -y -q -o APT::Install-Recommends=no "$@" 2>&1); do
@@ -82,7 +82,7 @@ apt() { # apt COMMAND [PACKAGE...]; what it has said is in $said
 deps() {
 	list "$@" >/dev/null
 	if ! command -v dpkg-query >/dev/null; then
-		echo "build.sh: not a Debian system; these packages, or what they are called here, are needed:" >&2
+		echo "build.sh: this is not a Debian system. Install these packages, which may have other names here:" >&2
 		list "$@" | tr '\n' ' ' >&2
 		echo >&2
 		return
@@ -135,7 +135,7 @@ case ${1:-} in
 	exit ;;
 '') ;;
 *)
-	echo "build.sh: what is $1? See ./build.sh --help" >&2
+	echo "build.sh: unknown option $1. See ./build.sh --help" >&2
 	exit 1 ;;
 esac
 
