@@ -17,13 +17,13 @@ export function el(tag, props = {}, ...children) {
 	return e;
 }
 
-// Changes the text only if it is another, so that a screen reader reads it once.
+// Sets the text only if it differs, so that a screen reader reads it once.
 export function setText(element, text) {
 	if (element.textContent !== text)
 		element.textContent = text;
 }
 
-// Gives an element the children that make() returns, unless it has those that belong to this key.
+// Replaces an element's children with those that make() returns, unless the key is the same as last time.
 export function refill(element, key, make) {
 	if (element.dataset.key === key)
 		return;
@@ -119,9 +119,9 @@ export function kept(name) {
 export function keep(name, value) {
 	try {
 		localStorage.setItem(name, value);
-	} catch { /* without storage the value ends with the page */ }
+	} catch { /* without storage, the value is lost when the page closes */ }
 }
 
-// The same for a set of names.
+// A set of names that an earlier visit has stored.
 export const keptNames = (name) => new Set(kept(name)?.match(/[\w-]+/g));
 export const keepNames = (name, names) => keep(name, JSON.stringify([...names]));

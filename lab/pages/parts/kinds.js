@@ -24,13 +24,13 @@ export function isAnswer(type) {
 	return type.endsWith("Resp");
 }
 
-// Roles: half the height of the band is a sign too, and a pre-candidate's is hollow.
+// The roles. The height of a band also shows the role, and a pre-candidate's band is hollow.
 export const ROLES = ["F", "P", "C", "L", "-"];
 export const HALF = { F: 7, P: 9, C: 9, L: 11, "-": 7 };
 
 const NEW_ROLE = { L: ["good", "said-leads"], C: ["vote", "said-stands"], P: ["vote", "said-asks"] };
 
-// The line of a story that a change of role is worth: [tone, word], or nothing.
+// The story's line for a change of role: [tone, word], or nothing.
 export function roleNews(before, role) {
 	return role !== before && (NEW_ROLE[role] ?? (before === "L" && ["bad", "said-down"]));
 }
@@ -42,7 +42,7 @@ export const LOST = 1;
 export const CUT = 2;
 export const DOWN = 3;
 export const ON_WAY = 4;
-export const COPY = 5; // besides one of the others
+export const COPY = 5; // in addition to one of the other fates
 
 // The marks in a lane.
 export const MARKS = ["vote", "commit", "note", "client", "tick"];

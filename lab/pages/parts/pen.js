@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Draws on a canvas. Each call brings its whole style, so nothing depends on what was drawn before.
+// Draws on a canvas. Each call passes its whole style, so nothing depends on earlier calls.
 //
 //	shapes: { fill, stroke, width, dash, alpha, round, corner }     round: the ends of lines; corner: a box's radius
 //	texts:  { fill, size, weight, align, baseline }
@@ -80,7 +80,7 @@ export class Pen {
 		return widths.get(key);
 	}
 
-	// Shows of draw() only what lies inside the outline that trace(c) adds.
+	// Calls draw(), clipped to the outline that trace(c) adds.
 	inside(trace, draw) {
 		const { c } = this;
 		c.save();

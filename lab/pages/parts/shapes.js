@@ -40,7 +40,7 @@ export function drawMarker(pen, { group, answer, x: says }, x, y, r, { stroke = 
 		pen.path((c) => strikePath(c, x, y, r * 1.5), style);
 }
 
-// A marker on a canvas of its own, for a list of what the markers mean.
+// Draws a marker on its own canvas, for a legend.
 export function markerSign(colours, message, size, r, style) {
 	const canvas = el("canvas", { "aria-hidden": "true" });
 	drawMarker(new Pen(canvas, size, size, colours, 2), message, size / 2, size / 2, r, style);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The search in sorted lists.
+// Searches sorted lists.
 
 // The last position whose value is at most x, or -1. If the items are objects, field names the one that is sorted.
 export function lastAtMost(items, x, field) {

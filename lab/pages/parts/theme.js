@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Dark or light, and the colours of theme.css for drawing.
+// Chooses the dark or light theme, and reads the colours of theme.css for drawing.
 import { GROUPS, TERM_COLOURS } from "./kinds.js";
 
 const NAMES = ["ground", "panel", "sunken", "ink", "soft", "faint", "rule", "grid", "accent", "on-accent", "bad", "good",
@@ -28,12 +28,12 @@ export function toggleTheme() {
 	putTheme();
 }
 
-// Calls changed() whenever the page has other colours.
+// Calls changed() whenever the page's colours change.
 export function watchTheme(changed) {
 	watchers.push(changed);
 }
 
-// Paper is light. Calls redraw() before a page is printed, and afterwards.
+// Printing uses the light theme. Calls redraw() before and after a page is printed.
 export function watchPrinting(redraw) {
 	for (const [name, begins] of [["beforeprint", true], ["afterprint", false]])
 		addEventListener(name, () => {
@@ -46,7 +46,7 @@ export function watchPrinting(redraw) {
 dark.addEventListener("change", putTheme);
 putTheme();
 
-// A picture is drawn in one of the two colours that theme.css has for each name.
+// Reads the colours for drawing. theme.css has a light and a dark colour for each name; this picks the current one.
 export function readColours() {
 	const style = getComputedStyle(document.documentElement), isDark = themeIsDark();
 	const pick = (value) => /^light-dark\((.+?),\s*(.+)\)$/.exec(value)?.[isDark ? 2 : 1] ?? value;

@@ -46,7 +46,7 @@ export class Toast {
 	}
 }
 
-// rows: [keys, English, Chinese]. Two spaces part one key from the next.
+// rows are [keys, English, Chinese]. Two spaces separate one key from the next.
 export function keyList(rows) {
 	return el("dl", { class: "key-list" }, ...rows.map(([keys, ...texts]) =>
 		el("div", {}, el("dt", {}, ...keys.split(/\s{2,}/).map((key) => el("kbd", {}, key))), el("dd", {}, inLanguage(texts)))));

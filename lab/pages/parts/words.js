@@ -157,7 +157,7 @@ export function learnWords(more) {
 	Object.assign(WORDS, more);
 }
 
-// The text of a key. The values come in order, or as one object that has them by name.
+// The text of a key. Pass the values in order, or by name in one object.
 export function say(key, ...values) {
 	const words = WORDS[key], [first] = values, named = first?.constructor === Object ? first : values;
 	if (!words)

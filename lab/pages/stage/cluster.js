@@ -3,7 +3,7 @@
 import { Fault, Refusal } from "./engine.js";
 import { stoppedAt, Recording } from "./recording.js";
 
-const MOST_UNDONE = 100; // deeds that can be taken back: each keeps the text of its run
+const MOST_UNDONE = 100; // actions that can be undone; each keeps the text of its run
 
 export class Cluster {
 	// on: { begun(recording), grown(recording, news), fault(fault) }
@@ -11,7 +11,7 @@ export class Cluster {
 		Object.assign(this, { engine, on, now: 0, done: [], undone: [], broken: false });
 	}
 
-	// Another run. Throws a Refusal if the text is wrong; then all is as it was.
+	// Starts a new run. If the text is wrong, throws a Refusal and keeps the old run.
 	begin(text) {
 		const before = this.recording && this.engine.text();
 		let fault = null;
@@ -72,8 +72,8 @@ export class Cluster {
 			this.#live(() => this.engine.step());
 	}
 
-	// Does these lines at a moment. If that lies in the past, what came behind it is another future from now on.
-	// Returns: why none of it could be done, or "".
+	// Executes these lines at a moment. If the moment is in the past, the run after it is discarded.
+	// Returns: the reason if no line could be executed, else "".
 	intervene(lines, moment) {
 		const before = { text: this.engine.text(), moment }, isPast = moment < this.now;
 		let why = "", some = false;
@@ -101,7 +101,7 @@ export class Cluster {
 		return "";
 	}
 
-	// Takes back what was done last, or does it again. Returns the moment at which that was; undefined: there is nothing.
+	// Undoes or redoes the last action. Returns the moment of that action, or undefined if there is none.
 	undo(from = this.done, to = this.undone) {
 		const old = from.pop();
 		if (!old)

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// A mission is done: the messages' shapes rain for a moment.
+// Draws confetti in the shapes of messages when a mission is complete.
 import { GROUPS } from "../parts/kinds.js";
 import { shapePath } from "../parts/shapes.js";
 
 const PIECES = 90;
 const FALL = 2600; // milliseconds
 
-// A number from 0 to 1 that belongs to a piece: the same in each frame.
+// A pseudo-random number from 0 to 1 for a piece. It is the same in each frame.
 const chance = (piece, k) => Math.abs(Math.sin(piece * 127.1 + k * 311.7) * 43758.5453) % 1;
 
-// Returns: whether it still rains.
+// Returns: whether confetti is still falling.
 export function drawConfetti(pen, width, height, age) {
 	if (age > FALL)
 		return false;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// The client, in the middle of the nodes: what it asks for, of which node, and the answer.
+// Draws the client in the middle of the nodes, with its requests and their answers.
 import { groupOf } from "../parts/kinds.js";
 import { drawMarker } from "../parts/shapes.js";
 import { drawWord } from "./draw_messages.js";
 
 const BOX_WIDTH = 54, BOX_HEIGHT = 30;
-const CROWN = 36; // pixels above a node, into which nothing flies
+const CROWN = 36; // pixels above a node that requests keep clear of
 
 function drawCall(pen, stage, { place, label, share, isAnswer }) {
 	const { ring, colours } = stage, spot = ring.spots.get(place), { x, y } = ring.middle;
@@ -19,7 +19,7 @@ function drawCall(pen, stage, { place, label, share, isAnswer }) {
 	drawWord(pen, stage, label, { x: at[0], y: at[1], line: { ux, uy } }, 8, colours.accent);
 }
 
-// calls: those under way; state: what it knows of the last one.
+// calls are the requests and answers in flight. state is the state of the last request.
 export function drawClient(pen, stage, { name, calls, state }) {
 	const { ring, colours } = stage, { x, y } = ring.middle, words = { fill: colours.ink, align: "center" };
 	calls.forEach((call) => drawCall(pen, stage, call));

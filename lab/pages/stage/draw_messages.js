@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Messages as they fly along the links, with a word beside those that matter; and what becomes of those that
-// don't arrive.
+// Draws messages in flight, with labels on the important ones, and messages that don't arrive.
 import { CUT, DOWN } from "../parts/kinds.js";
 import { drawMarker, lossPath } from "../parts/shapes.js";
 
 const ASIDE = 7; // pixels: messages in both directions pass beside each other
-const AT_HOME = 0.16; // up to there a word would hide the node that says it
-const MOST_WORDS = 14; // with more on their way, none has any
+const AT_HOME = 0.16; // fraction of the way in which a label would hide the sender
+const MOST_WORDS = 14; // with more messages in flight, none gets a label
 const WORD_HEIGHT = 17; // pixels
 
 // Where a message is: { x, y, line }, or null if one of its ends is not on the stage.
@@ -17,8 +16,8 @@ function placeOf(ring, { from, to }, share) {
 
 const covers = (a, b) => a.left < b.left + b.width && b.left < a.left + a.width && a.top < b.top + (b.height ?? WORD_HEIGHT) && b.top < a.top + WORD_HEIGHT;
 
-// Beside the link, at the side on which it flies, or else at the other one. No word covers another one, nor a node if that
-// can be helped.
+// Draws a label beside the link, on the message's side if there is room, else on the other side. A label never covers
+// another label, and avoids nodes if it can.
 export function drawWord(pen, { ring, colours, width: room, words }, text, { x, y, line }, r, colour) {
 	const font = { fill: colour, size: 12, weight: 650 }, width = pen.widthOf(text, font) + 10, flat = Math.abs(line.ux) > 0.8;
 	const left = line.uy > 0.2 || (Math.abs(line.uy) <= 0.2 && line.ux < 0), inRoom = (at) => Math.max(2, Math.min(room - width - 2, at));
@@ -59,9 +58,9 @@ export function drawFlying(pen, stage, flying) {
 	}
 }
 
-const MEETS = 0.45; // of the time that it is seen, one that was sent into a cut flies up to there
+const MEETS = 0.45; // fraction of its visible time that a message takes to reach a cut
 
-// How far one came that did not arrive.
+// How far a lost message travelled.
 function reached(stage, m) {
 	if (m.fate === CUT)
 		return stage.scarOf(m.from, m.to) - 0.04;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// A node on the stage: its role by colour and sign, its term, the clock that runs down around it, the value that it holds.
+// Draws a node: its role as a colour and a sign, its term, its election clock and its value.
 import { circlePath } from "../parts/pen.js";
 import { roleColours } from "../parts/shapes.js";
 import { say } from "../parts/words.js";
 import { ballotSize } from "./ring.js";
 
-const LATE = 0.28; // of its clock that is left: it will soon ask for votes
+const LATE = 0.28; // with less of its timeout left, a node will soon ask for votes
 const ROOMY_NODE = 30; // pixels: the radius of a node that has room for whole words
 const CROWN_CORNERS = [[-1, 1], [-1.12, 0.12], [-0.5, 0.5], [0, -0.12], [0.5, 0.5], [1.12, 0.12], [1, 1], [-1, 1]];
 
@@ -18,7 +18,7 @@ function drawClock(pen, left, { x, y }, r) {
 		{ stroke: late ? colours["kind-vote"] : colours.faint, width, round: true });
 }
 
-// A leader's heart beats whenever it sends. age: from 0 to 1.
+// Draws the pulse that a leader shows whenever it sends. age is from 0 to 1.
 function drawBeat(pen, { still }, age, { x, y }, r) {
 	if (age < 1 && !still)
 		pen.circle(x, y, r + 4 + 20 * age, { stroke: pen.colours["role-L"], width: 2.5, alpha: 0.55 * (1 - age) });
@@ -55,7 +55,7 @@ function drawNumbers(pen, { colours, isSmall }, { name, view, isAsleep, isPaused
 		pen.text(term, x, y + r * 0.42, centred(ink, Math.max(9.5, Math.round(r * 0.29)), 600));
 }
 
-// The word below the node, on a ground of its own: nothing runs through it.
+// Draws the word below the node on a solid background, so that no line crosses it.
 function drawCaption(pen, { text, tone }, { x, y }, r) {
 	const { colours } = pen, ink = { "": colours.soft, bad: colours.bad, leads: colours.accent, asks: colours["role-P-ink"] }[tone];
 	const font = centred(ink, Math.max(11, Math.round(r * 0.32)), tone ? 700 : 500), width = pen.widthOf(text, font) + 8, at = y + r + 24;
@@ -71,7 +71,7 @@ function drawValue(pen, { label, term }, { x, y }, r) {
 	pen.text(label, x, top + high / 2 + 0.5, font);
 }
 
-// A candidate's votes: a place for each one that it needs, filled as they arrive.
+// Draws a slot for each vote that a candidate needs. The slots fill as votes arrive.
 function drawBallots(pen, { colours, scene, width: room }, node, { x, y }, r) {
 	const { yes, no } = scene.votesFor(node), { needed } = scene.electorate(node), size = ballotSize(r), step = size * 2.5, all = Math.max(needed, yes.length);
 	const width = all * step + 8, top = y - r - 20 - size * 2.3, stroke = colours[node.view.role === "P" ? "kind-prevote" : "kind-vote"];
@@ -100,7 +100,7 @@ export function drawNode(pen, stage, node) {
 		drawBeat(pen, stage, scene.beat(node), spot, r);
 	else if (role !== "-" && node.votes && !node.isAsleep)
 		drawClock(pen, stage.ease(`clock ${node.id}`, scene.clockLeft(node)), spot, r);
-	if (scene.isTroubled(node.place)) // a broken rule shows at this node
+	if (scene.isTroubled(node.place)) // a safety property is violated at this node
 		pen.circle(spot.x, spot.y, r + 17, { stroke: colours.bad, width: 4 });
 	if (node.isAsleep)
 		drawAsleep(pen, spot, r);

@@ -7,7 +7,7 @@
 //	engine.intervene("crash 3");
 //	show(engine.news());
 
-// Thrown by begin() and intervene(): the message says why that can't be done; nothing has happened.
+// Thrown by begin() and intervene() when they refuse a text. The message gives the reason. Nothing has changed.
 export class Refusal extends Error {}
 
 const FAULTS = {
@@ -21,9 +21,10 @@ const FAULTS = {
 	crash: ["crashes", "崩溃了"],
 };
 
-// Thrown when the student's code does not survive what happens: words.en and words.zh say so. step: "Election Step5",
-// or undefined if it is in none; function, file and line, as far as they are known; action: what was happening;
-// printed: its last words. The engine stands before that event, and can go on in another way.
+// Thrown when the student's code crashes or hangs. words.en and words.zh describe the fault. step is the lab's step,
+// such as "Election Step5", or undefined. function, file and line are set if they are known. action is the event in
+// progress, and printed is the code's last output. The engine returns to the state before that event, and can continue
+// differently.
 export class Fault extends Error {
 	constructor(kind, place, action, printed) {
 		const name = place.function ? `${place.function}()` : "raft.c", where = place.line ? `${place.file}:${place.line}` : "";
@@ -36,21 +37,21 @@ export class Fault extends Error {
 const ESCAPE = new Error("raft has panicked");
 const KINDS = ["loop", "null", "bounds"]; // as exports.c numbers them
 const ENCODER = new TextEncoder(), DECODER = new TextDecoder();
-const PRINTED = 4000; // so much of what the code prints is kept
+const PRINTED = 4000; // characters of the code's output that are kept
 
-// The bytes of what module.py has packed.
+// Unpacks a text that module.py has packed.
 export async function unpacked(text) {
 	const packed = Uint8Array.from(atob(text), (c) => c.charCodeAt(0));
 	const stream = new Blob([packed]).stream().pipeThrough(new DecompressionStream("deflate-raw"));
 	return new Uint8Array(await new Response(stream).arrayBuffer());
 }
 
-// The module that stands in the page's element of that name.
+// Unpacks the module in the page's element with this id.
 export function packedModule(id) {
 	return unpacked(document.getElementById(id).textContent);
 }
 
-// Which byte of the module belongs to which line of a student's file, and which lines to which step (wasm.py).
+// Maps the module's bytes to lines of a student's file, and those lines to steps (wasm.py).
 class Places {
 	constructor(module) {
 		const [section] = WebAssembly.Module.customSections(module, "raft.lines");
@@ -92,20 +93,20 @@ export class Engine {
 	#module; #places; #instance; #memory; #stack;
 	#printed = "";
 	#told = { events: 0, messages: 0, ops: 0 };
-	#second = null; // an instance that plays the same run, as { deeds, other }
-	#missed = null; // news that a new instance has told again, without what is known
+	#second = null; // a second instance that replays the run: { deeds, other }
+	#missed = null; // unreported news from the replay after a fault
 
 	// bytes: the WebAssembly module.
 	static async load(bytes) {
 		const engine = new Engine();
 		engine.#module = await WebAssembly.compile(bytes);
 		engine.#places = new Places(engine.#module);
-		Error.stackTraceLimit = 100; // where V8 keeps no more than ten
+		Error.stackTraceLimit = 100; // V8 keeps only ten frames by default
 		engine.#start();
 		return engine;
 	}
 
-	// A new instance: its memory is that of a program that has just begun.
+	// Creates a new instance with fresh memory.
 	#start() {
 		this.#instance = new WebAssembly.Instance(this.#module, this.#host()).exports;
 		this.#memory = this.#instance.memory;
@@ -113,7 +114,7 @@ export class Engine {
 		this.#instance._initialize();
 	}
 
-	// Does what C asks for. Returns: 0 if it was left by an exception that is expected here.
+	// Calls the C function fn(arg). Returns: 0 if it threw an expected exception, else 1.
 	#try(fn, arg, expected) {
 		const { __stack_pointer: stack, __indirect_function_table: table } = this.#instance, was = stack.value;
 		try {
@@ -139,7 +140,7 @@ export class Engine {
 					throw Object.assign(new Error("fault"), { kind: KINDS[kind] });
 				},
 			},
-			// Of the system only what the C library can't do without; the rest does nothing.
+			// Only the system calls that the C library needs are implemented. The others do nothing.
 			wasi_snapshot_preview1: new Proxy({
 				fd_write: (file, vectors, count, written) => this.#write(vectors, count, written),
 				proc_exit: () => {
@@ -171,7 +172,7 @@ export class Engine {
 		return DECODER.decode(memory.subarray(pointer, memory.indexOf(0, pointer)));
 	}
 
-	// ---- When the student's code ends in the middle of something
+	// ---- Recovery after the student's code has crashed
 
 	#kind(error) {
 		if (error.kind)
@@ -180,12 +181,12 @@ export class Engine {
 			return "assert";
 		if (/out of memory/.test(this.#printed))
 			return "memory";
-		// The engine's stack is full, or that of the module, which lies at the beginning of its memory.
+		// The engine's stack or the module's stack has overflowed. The module's stack is at the start of its memory.
 		const full = error instanceof RangeError || /recursion/.test(error.message) || this.#instance.__stack_pointer.value < 0;
 		return full ? "stack" : "crash";
 	}
 
-	// Puts another instance in the place of this one, which may be a ruin: it can still tell how it came to that.
+	// Replaces this instance with a new one. The old instance may be damaged, but can usually still report its run.
 	#recover(error) {
 		const kind = this.#kind(error);
 		let action = "", before = null;
@@ -193,14 +194,14 @@ export class Engine {
 			this.#instance.__stack_pointer.value = this.#stack;
 			action = this.#take(this.#instance.under_way());
 			before = this.#take(this.#instance.before());
-		} catch { /* then nobody knows */ }
+		} catch { /* the instance is too damaged to report */ }
 		const fault = new Fault(kind, this.#places.of(error), action, this.#printed);
 		this.#start();
 		try {
 			this.#give(before ?? "");
 			this.#instance.begin();
 			this.#missed = this.#news(this.#told);
-		} catch { // it was so from the beginning
+		} catch { // the code fails from the start
 			this.#start();
 		}
 		this.#printed = "";
@@ -215,7 +216,7 @@ export class Engine {
 		}
 	}
 
-	// ---- What the page calls
+	// ---- Functions for the page
 
 	#say(text, name) {
 		const refused = this.#guarded((instance) => {
@@ -226,7 +227,7 @@ export class Engine {
 			throw new Refusal(this.#take(refused));
 	}
 
-	// A new cluster: the text of a run, played as far as it says.
+	// Starts a new cluster, and plays the text of a run to its end.
 	begin(text) {
 		this.#told = { events: 0, messages: 0, ops: 0 };
 		this.#missed = null;
@@ -234,17 +235,17 @@ export class Engine {
 		this.#say(text, "begin");
 	}
 
-	// Lives on until that moment, or until a rule breaks.
+	// Runs until that moment, or until a safety property is violated.
 	advance(time) {
 		this.#guarded((instance) => instance.advance(time));
 	}
 
-	// Lives on by one event. Returns: false if a rule is broken.
+	// Runs one event. Returns: false if a safety property is violated.
 	step() {
 		return !!this.#guarded((instance) => instance.step());
 	}
 
-	// Does now what the line says: "crash 2", "lose 17".
+	// Executes a line now, such as "crash 2" or "lose 17".
 	intervene(line) {
 		this.#say(line, "intervene");
 	}
@@ -254,7 +255,7 @@ export class Engine {
 		return this.#take(this.#instance.text());
 	}
 
-	// The news of the instance, without what is known: so many events, messages and ops.
+	// The instance's news without the part that is already known. known has the numbers of events, messages and ops.
 	#news(known) {
 		const news = JSON.parse(this.#take(this.#instance.news())), { events, messages, ops } = known;
 		const later = news.messages.slice(messages);
@@ -281,7 +282,7 @@ export class Engine {
 		return news;
 	}
 
-	// The same run in an instance of its own, which may be further on: what is tried there may crash.
+	// The same run in a separate instance, where a crash does no harm. That instance may be ahead of this one.
 	#twin() {
 		const text = this.text(), [, deeds, now] = /^(.*?)([\d.]+) stop\n$/s.exec(text);
 		if (this.#second?.deeds !== deeds) {
@@ -296,20 +297,21 @@ export class Engine {
 		return this.#second.other;
 	}
 
-	// After a broken rule: the names of the steps at fault, if the module has the reference's text beside the student's.
+	// The names of the steps that caused a violation. The module must contain the reference as well as the student's
+	// code.
 	blame() {
 		const other = this.#twin(), steps = other.#take(other.#instance.blame()).split("\n").filter(Boolean);
-		this.#second = null; // it may be a ruin
+		this.#second = null; // the instance may be damaged
 		return steps;
 	}
 
-	// Where the steps of the lab stand: [{ name, first, last, file }], lines.
+	// The first and last line of each step of the lab: [{ name, first, last, file }].
 	get steps() {
 		return this.#places.steps.map(([name, first, last, file]) => ({ name, first, last, file }));
 	}
 
-	// Which lines have run up to an event, as news() numbers it: [{ file, line, event, times }], event: the last one that
-	// ran the line, times: how often it did.
+	// The lines that have run up to an event, as news() numbers it: [{ file, line, event, times }]. event is the last
+	// event that ran the line, and times is how often that event ran it.
 	ran(event) {
 		const other = this.#twin(), noted = other.#instance.ran(event);
 		return this.#places.ran(new Uint32Array(other.#memory.buffer, noted, 2 * this.#places.places.length));

@@ -8,13 +8,13 @@ export class Entries {
 		Object.assign(this, { run, read: 0, committed: [], lost: [] }); // committed: by index, { term, label, event }
 	}
 
-	// The run has grown.
+	// Reads the run's new events.
 	grow() {
 		for (; this.read < this.run.count; this.read++)
 			this.#see(this.read);
 	}
 
-	// Whether a node knew by then that this entry is committed; then it is so for all.
+	// Whether any node knew at that event that this entry is committed. If so, it counts as committed on all nodes.
 	isCommitted(index, term, event) {
 		const there = this.committed[index];
 		return Boolean(there) && there.term === term && there.event <= event;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The first picture, before there is an engine: a cluster that has just been started, as its text describes it.
+// The first picture, shown before the engine has loaded: the newly started cluster that a run's text describes.
 import { optionsOf, Recording } from "./recording.js";
 
 export function firstRecording(text) {

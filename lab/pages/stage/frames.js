@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Frames are drawn only as long as something moves: a page at rest costs no processor.
+// Draws frames only while something moves, so that an idle page uses no processor time.
 
 const TOUCHED = ["pointerdown", "pointermove", "pointerup", "pointercancel", "pointerout", "click", "keydown", "keyup", "input", "change", "focusin"];
 
 export class Frames {
-	// draw(real): draws one. Returns: after how many milliseconds the next one is wanted; Infinity: none.
+	// draw(real) draws a frame. It returns the milliseconds until the next frame, or Infinity if no frame is needed.
 	constructor(draw) {
 		Object.assign(this, { draw, asked: 0, later: 0 });
 	}

@@ -11,12 +11,12 @@ const FIRST_INDEX = 2; // a new cluster's log begins there
 const INDEXES = 20, BELOW = 10; // pixels of the row of indexes, and below the last one
 const LOWEST = 26, HIGHEST = 54, IN_LECTURE = 100; // pixels of a row
 const BROAD = 11; // rows that are as high as all entries in view are wide: there shall be some
-const ROOMY_ROW = 36; // pixels in which a term has its place above the value, and not beside it
+const ROOMY_ROW = 36; // pixels of a row that has room for the term above the value
 const AROUND = 2; // entries beyond what is in view
 const KEPT_PROGRESS = "raftlab-playground-progress";
 
 export class Logs {
-	// scrolled(): it has to be drawn again.
+	// scrolled() is called when the table must be drawn again.
 	constructor(scrolled) {
 		const key = (names, word) => el("span", { class: "log-key" }, el("i", { class: `entry ${names}`, "aria-hidden": "true" }), say(word));
 		this.rows = el("div", { class: "log-rows", role: "table", "aria-label": say("logs") });
@@ -71,8 +71,8 @@ export class Logs {
 			...nodes.map((node) => this.row(scene, node, indexes, known.get(node.id))));
 	}
 
-	// The rows are as high as there is room for, and so wide that what clients write can be read. Returns: the indexes that
-	// are in view.
+	// Makes the rows as high as the room allows, and the cells wide enough for clients' values. Returns: the indexes
+	// that are in view.
 	layOut(rows, last, letters, isLecture) {
 		const { scroll, element, width } = this, high = Math.floor(Math.max(LOWEST, Math.min(isLecture ? IN_LECTURE : HIGHEST, width / BROAD, (this.height - INDEXES - BELOW) / rows)));
 		const isRoomy = high >= ROOMY_ROW, wide = Math.round(isRoomy ? high * Math.max(0.9, 0.26 * letters) + 12 : 8 * letters + 20), beside = high + 4;
@@ -98,7 +98,7 @@ export class Logs {
 
 	entry(scene, view, index, cell, known) {
 		const marks = `${known?.match === index ? " match" : ""}${known?.next === index ? " next" : ""}`;
-		if (!cell) { // nothing, or only the snapshot is left of it
+		if (!cell) { // no entry, or the snapshot has replaced it
 			const isCompacted = index < view.first;
 			return el("span", { class: `entry ${isCompacted ? "compacted" : "none"}${marks}`, role: "cell", title: isCompacted && say("key-compacted") });
 		}

@@ -4,15 +4,15 @@
 import { ARRIVED } from "../parts/kinds.js";
 import { say } from "../parts/words.js";
 
-const STILL = 2.2; // ticks after which a clock that has not moved does not tick
-const SOON = 1.2; // ticks in which an answer comes
-const COMMITS = 7; // ticks in which an entry is committed, with a heartbeat if need be
+const STILL = 2.2; // ticks after which an unmoved clock counts as stopped
+const SOON = 1.2; // ticks within which an answer should arrive
+const COMMITS = 7; // ticks within which an entry should commit, even if it waits for a heartbeat
 
-// The raft.c that the page was made of: whether it is a student's, which steps are empty (["Election Step1", ...]), its text.
-// atWork: whether that is the one which runs.
+// The raft.c that the page was built from: whether it is a student's, its empty steps (["Election Step1", ...]), and
+// its text. atWork is true if the cluster runs this raft.c.
 export const blanks = { student: false, empty: [], atWork: true, path: "raft/raft.c", text: "" };
 
-// Where a step stands, or a function: "raft/raft.c:489"; "": not in that file.
+// The location of a step or function, such as "raft/raft.c:489", or "" if it is not in that file.
 export function lineOfStep(step) {
 	const lines = blanks.text.split("\n"), at = lines.findIndex((line) => line.includes(`RaftLab ${step}:`) || (/^\w/.test(line) && line.includes(`${step}(`) && !line.endsWith(";")));
 	return at < 0 ? "" : `${blanks.path}:${at + 1}`;
@@ -34,7 +34,7 @@ function ended({ run, moment }, since, ...types) {
 // The messages of a type that an event has sent.
 const sentBy = (run, e, type) => (run.sentBy.get(e) ?? []).map((i) => run.messages[i]).filter((m) => m.type.startsWith(type));
 
-// The last moment at which a node's clock ran out, and nothing came of it: the event; -1: there is none.
+// The last event at which a node's election timeout ran out without effect, or -1.
 function ranOut({ run, event }, { place, view }) {
 	const { events, views } = run.before[place];
 	for (let k = events.length - 1; k > 0; k--) {
@@ -83,7 +83,7 @@ function whyNotSent(scene) {
 	return isIdle && scene.ticksSince(put.call) < COMMITS ? ["missing-send", leader, "Replication Step2"] : null;
 }
 
-// The event since which nobody has led, or the leader has had what it does not commit; -1: that is not so.
+// The event since which there has been no leader, or the leader has had an uncommitted entry. -1 if neither is true.
 function stuckSince(scene) {
 	const { run, event, leader } = scene;
 	if (!leader)

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The speed of time: slow enough to follow while an important message is on its way, and faster otherwise.
 
-const FLIGHT = 1500; // milliseconds that a message which matters flies
-const FIRST_FLIGHT = 2600; // until there has been a leader: one reads on top what is going on
-const WAITING = 1.9, CALM = 0.9; // ticks a second: nobody leads, and nothing flies; there is a leader
-const QUICKENS = 700; // milliseconds in which it gets faster again
+const FLIGHT = 1500; // milliseconds for the flight of an important message
+const FIRST_FLIGHT = 2600; // the same before the first leader, so that you can read the headline
+const WAITING = 1.9, CALM = 0.9; // ticks a second: with no leader and no message in flight; otherwise
+const QUICKENS = 700; // milliseconds that time takes to speed up again
 
 export class Pace {
 	constructor() {
 		this.now = 0.6; // ticks a second
-		this.speed = 1; // what the slider says
+		this.speed = 1; // the slider's value
 	}
 
 	wanted(scene, flying) {
@@ -19,10 +19,10 @@ export class Pace {
 		return scene.leader || flying.length ? CALM : WAITING;
 	}
 
-	// How far time goes on in so many milliseconds: in thousandths of a tick.
+	// Converts real milliseconds to simulated time, in thousandths of a tick.
 	pass(milliseconds, scene, flying) {
 		const wanted = this.wanted(scene, flying);
-		this.now = Math.min(wanted, this.now + (wanted - this.now) * milliseconds / QUICKENS); // it slows down at once
+		this.now = Math.min(wanted, this.now + (wanted - this.now) * milliseconds / QUICKENS); // slowing down is immediate
 		return this.now * this.speed * milliseconds;
 	}
 }

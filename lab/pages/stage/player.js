@@ -9,15 +9,15 @@ import { Pace } from "./pace.js";
 import { Scene } from "./scene.js";
 
 const WORDS_EVERY = 120; // milliseconds; the picture moves with each frame
-const LONGEST = 100; // milliseconds that a frame counts for: who was away has missed nothing
-const GLIDE = 260; // in which one event is gone on or back
-const STILL_STEP = 900; // with little motion, time goes from event to event
+const LONGEST = 100; // most milliseconds that a frame counts for, so that a hidden tab skips nothing
+const GLIDE = 260; // milliseconds for a step of one event, forward or back
+const STILL_STEP = 900; // milliseconds between events with reduced motion
 
-// A page has a stage and colours, and says what else is to be done: begun(recording), grown(recording, news) and
-// showFault(fault), as Cluster calls them, drawBeside(isNew) and putWords().
+// A subclass provides stage and colours, and these methods: drawBeside(isNew), putWords(), and the callbacks of
+// Cluster, which are begun(recording), grown(recording, news) and showFault(fault).
 export class Player {
 	constructor(engine) {
-		Object.assign(this, { moment: 0, playing: true, holds: new Set(), flying: [], steps: [], worded: 0, stepped: 0, halt: Infinity }); // halt: time does not go on beyond that
+		Object.assign(this, { moment: 0, playing: true, holds: new Set(), flying: [], steps: [], worded: 0, stepped: 0, halt: Infinity }); // time stops at halt
 		this.pace = new Pace();
 		this.frames = new Frames((real) => this.frame(real));
 		this.cluster = new Cluster(engine, {
@@ -33,7 +33,7 @@ export class Player {
 		return this.cluster.recording;
 	}
 
-	// Whether time does not go on: it is stopped, somebody chooses, or nobody is left to whom anything could happen.
+	// Whether time is stopped: the player is paused or on hold, or no node runs and no message is in flight.
 	get stands() {
 		const { scene } = this, isDead = this.moment >= this.now && !scene.nodes.some((node) => node.isSeen && node.isUp && !node.isPaused) && !this.flying.length && !scene.lost(1).length;
 		return !this.playing || this.holds.size > 0 || isDead;
@@ -44,7 +44,7 @@ export class Player {
 		this.frames.wake();
 	}
 
-	// Shows a moment of the run, and stays there if it is past.
+	// Shows a moment of the run. If the moment is in the past, the player pauses.
 	look(moment) {
 		this.playing &&= moment >= this.now;
 		this.frames.wake();
@@ -52,7 +52,7 @@ export class Player {
 		this.steps = [];
 	}
 
-	// One event on or back.
+	// Moves one event forward or back.
 	step(way) {
 		const { run } = this.recording, from = this.steps[0]?.to ?? this.moment;
 		this.playing = false;
@@ -80,7 +80,7 @@ export class Player {
 		}
 	}
 
-	// Lets the cluster live until that moment. Returns: the moment that is reached.
+	// Runs the cluster until that moment. Returns: the moment that was reached.
 	advance(moment) {
 		this.cluster.advance(moment);
 		return moment;
@@ -94,7 +94,7 @@ export class Player {
 		this.playing &&= this.moment < this.halt;
 	}
 
-	// Nothing flies: each thing that happens is shown for a while.
+	// With reduced motion, messages are not animated. Each event is shown for a while instead.
 	moveStill(real) {
 		if (real - this.stepped < STILL_STEP / this.pace.speed)
 			return;
@@ -103,10 +103,10 @@ export class Player {
 		this.moveTo(next < 0 ? this.moment + run.tick / 2 : run.times[next]);
 	}
 
-	// Returns: after how many milliseconds there may be another picture; Infinity: time and everything else stand still.
+	// Returns: the milliseconds until the next frame, or Infinity if time is stopped and nothing moves.
 	frame(real) {
 		if (!this.scene)
-			return Infinity; // the page is being made
+			return Infinity; // the page is not ready yet
 		const passed = Math.min(LONGEST, real - (this.last ?? real));
 		this.last = real;
 		this.move(real, passed);
@@ -123,11 +123,11 @@ export class Player {
 			this.putWords();
 		}
 		if (!goesOn)
-			this.last = undefined; // who rests misses nothing
+			this.last = undefined; // idle time does not count
 		return !goesOn ? Infinity : stillness.matches && !this.steps.length ? STILL_STEP / this.pace.speed : 0;
 	}
 
-	// A picture of a cluster that does not live yet.
+	// Shows a cluster that is not running yet.
 	show(recording) {
 		this.cluster.recording = recording;
 		this.scene = new Scene(recording, 0);

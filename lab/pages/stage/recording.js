@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// All that has happened in the cluster so far, and what people did to it.
+// The history of a run so far: the cluster's events and the user's actions.
 import { Axis } from "../../timeline/viewer/axis.js";
 import { Run } from "../../timeline/viewer/run.js";
 import { Entries } from "./entries.js";
 
 const LINE = /^\s*(\d+)(?:\.(\d{1,3}))?\s+(\S.*?)\s*$/;
 
-// The lines of a run's text that happen at a moment, as [moment, what]; the others are its head.
+// Splits a run's text into deeds, which are the timed lines as [moment, what], and head, which is all other lines.
 export function readText(text) {
 	const head = [], deeds = [];
 	for (const line of text.split("\n")) {
@@ -31,21 +31,21 @@ function momentText(moment) {
 	return `${Math.floor(moment / 1000)}.${String(Math.floor(moment) % 1000).padStart(3, "0")}`;
 }
 
-// The same run, but it stops at that moment.
+// The text of the same run, cut off at that moment.
 export function stoppedAt(text, moment) {
 	const { head, deeds } = readText(text);
 	return [...head, ...deeds.filter(([at]) => at <= moment).map(([at, what]) => `${momentText(at)} ${what}`), `${momentText(moment)} stop`, ""].join("\n");
 }
 
 export class Recording {
-	// news: the first of a run, with all of its nodes.
+	// news is the first news of a run. It must have the start events of all nodes.
 	constructor(news, text) {
 		const nodes = news.events.filter((event) => event.k === "start").map((event) => event.n);
 		this.run = new Run({ format: 1, tick: 1000, nodes, events: [], messages: [] });
 		this.axis = new Axis(this.run, "time", true);
 		this.entries = new Entries(this.run);
-		this.version = 0; // another one whenever there is something new in it
-		this.maySleep = false; // whether the page shows what a raft.c learns
+		this.version = 0; // increases whenever the recording changes
+		this.maySleep = false; // whether nodes can be asleep, as with an unfinished raft.c
 		this.raw = { nodes, events: [], messages: [], ops: [] }; // as in format.md
 		this.add(news);
 		this.readDeeds(text);
@@ -79,7 +79,7 @@ export class Recording {
 		this.pauses = readText(text).deeds.map(([at, what]) => [at, ...what.split(/\s+/)]).filter(([, word]) => ["pause", "resume", "crash"].includes(word));
 	}
 
-	// Whether a node's clock has never moved: in a raft.c where nothing does that yet. Others tick soon.
+	// Whether a node's clock has never moved. That happens with a raft.c that does not advance the clock yet.
 	isAsleep(place, event) {
 		const first = this.run.before[place].views.findIndex((view) => view.e > 0 || view.role !== "F");
 		return this.maySleep && (first < 0 || this.run.before[place].events[first] > event);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The layout of the stage: the nodes on a ring, and the links between them.
 
-const WIDEST = 1.8; // of the ring, to its height
-const TALLEST = 1.3; // to its width
+const WIDEST = 1.8; // the ring's greatest ratio of width to height
+const TALLEST = 1.3; // its greatest ratio of height to width
 const MOVING = 450; // milliseconds that nodes take to make room
 
-// Half the height of a vote, of those that a candidate has above it.
+// Half the height of a vote above a candidate.
 export const ballotSize = (r) => Math.max(9, r * 0.26);
 
 // The point [x, y] at a share of a line.
@@ -17,7 +17,7 @@ export class Ring {
 		this.order = [];
 	}
 
-	// places: of the nodes that are to be seen, clockwise from the top.
+	// places lists the visible nodes, clockwise from the top.
 	layOut(width, height, places, still) {
 		const key = [width, height, ...places].join();
 		if (this.key === key)
@@ -28,7 +28,8 @@ export class Ring {
 		this.r = Math.max(21, Math.min(76, size * (places.length > 5 ? 0.082 : 0.1)));
 		const above = this.r + 24 + 2.3 * ballotSize(this.r), below = this.r + 36, beside = this.r + 16;
 		const high = Math.max(40, (height - above - below) / 2);
-		// With an odd number nobody stands right at the bottom: the ring is moved to the middle of what is used.
+		// With an odd number of nodes, no node is at the very bottom. The ring is shifted so that the nodes are
+		// centred.
 		const lowest = Math.max(...places.map((_, i) => -Math.cos(2 * Math.PI * i / places.length)), 0.01);
 		const room = high * 2 / (1 + lowest), wide = Math.min(width / 2 - beside, room * WIDEST), tall = places.length > 1 ? Math.min(room, wide * TALLEST) : 0;
 		const middle = above + tall + (room - tall) * (1 + lowest) / 2;
@@ -42,7 +43,7 @@ export class Ring {
 		return true;
 	}
 
-	// Moves nodes that make room for others. Returns: whether any does.
+	// Moves nodes that make room for others. Returns: whether any node is moving.
 	move(now) {
 		let moves = false;
 		for (const spot of this.spots.values()) {
@@ -54,7 +55,7 @@ export class Ring {
 		return moves;
 	}
 
-	// The line between two nodes, from edge to edge; aside: pixels to the right of who goes along it.
+	// The line from the edge of node a to the edge of node b, shifted `aside` pixels to the right of that direction.
 	line(a, b, aside = 0) {
 		const from = this.spots.get(a), to = this.spots.get(b);
 		if (!from || !to)
@@ -92,7 +93,7 @@ export class Ring {
 		return best;
 	}
 
-	// Which links a stroke crosses: [{ a, b, share }], share: how far from a to b.
+	// The links that a stroke crosses: [{ a, b, share }]. share is the fraction of the way from a to b.
 	crossed(points) {
 		return this.links().flatMap(([a, b]) => {
 			const { x1, y1, x2, y2 } = this.line(a, b);
@@ -106,7 +107,7 @@ export class Ring {
 	}
 }
 
-// How far from (x1, y1) to (x2, y2) that line meets the one from p to q; null: it does not.
+// Where the line from (x1, y1) to (x2, y2) crosses the line from p to q, as a fraction of the first line, or null.
 function meet(x1, y1, x2, y2, p, q) {
 	const dx = x2 - x1, dy = y2 - y1, ex = q.x - p.x, ey = q.y - p.y, across = dx * ey - dy * ex;
 	if (!across)

@@ -5,8 +5,8 @@ import { lastAtMost } from "../parts/sorted.js";
 import { say } from "../parts/words.js";
 import "./stage_words.js";
 
-const BEAT = 0.45; // ticks that one can see a leader's heart beat
-const ASKS = 0.15, ASKED = 0.5, ANSWERS = 0.5; // ticks in which a question gets to its node, and is seen; and its answer
+const BEAT = 0.45; // ticks for which a leader's heartbeat is visible
+const ASKS = 0.15, ASKED = 0.5, ANSWERS = 0.5; // ticks: a request's flight, its time on screen, an answer's flight
 const EVERYDAY = new Set(["MsgHeartbeat", "MsgHeartbeatResp"]);
 const TONES = { L: "leads", C: "asks", P: "asks" };
 
@@ -29,7 +29,7 @@ export class Scene {
 		this.candidates = this.nodes.filter(({ view }) => view.role === "C" || view.role === "P");
 	}
 
-	// As those see it who have applied most; nodes with an empty disk belong to nobody yet.
+	// Uses the membership of the node that has applied the most. A node with an empty disk is not a member yet.
 	findMembers() {
 		const { conf } = this.nodes.reduce((best, node) => (node.view.applied > best.view.applied || (node.view.applied === best.view.applied && node.isUp && !best.isUp) ? node : best)).view;
 		for (const node of this.nodes) {
@@ -45,13 +45,13 @@ export class Scene {
 		return this.cut.has(`${a} ${b}`);
 	}
 
-	// Whose votes a candidate wants, and how many: it goes by the members that it knows of itself.
+	// The voters that a candidate asks, and how many votes it needs. The candidate uses its own view of the membership.
 	electorate({ view: { conf } }) {
 		const voters = this.nodes.filter(({ id }) => conf.v.includes(id) || conf.o.includes(id));
 		return { voters, needed: Math.floor(voters.length / 2) + 1 };
 	}
 
-	// The voters that this node can talk with, itself among them.
+	// The voters that this node can exchange messages with, including itself.
 	reached(node, voters = this.voters) {
 		return voters.filter((other) => other.isUp && !other.isPaused &&
 			(other === node || (!this.isCut(node.place, other.place) && !this.isCut(other.place, node.place))));
@@ -61,19 +61,20 @@ export class Scene {
 		return this.voters.some((node) => node.isUp && !node.isPaused && this.reached(node).length >= this.needed);
 	}
 
-	// Since when a node has had this role and term: the event.
+	// The event at which a node entered its current role and term.
 	since({ place }) {
 		const { run } = this, bands = run.bands[place];
 		return bands.findLast((band) => band.from <= this.event)?.from ?? 0;
 	}
 
-	// Since when a candidate has asked what it asks now: a pre-candidate whose clock runs out asks again, in the same term.
+	// The event at which a candidate began its current round. A pre-candidate that times out asks again in the same
+	// term.
 	asksSince(node) {
 		const { run, event } = this, asked = node.view.role === "P" && run.messages.findLast((m) => m.from === node.place && m.type === "MsgPreVote" && m.sentEvent <= event);
 		return Math.max(this.since(node), asked ? asked.sentEvent : 0);
 	}
 
-	// The node whose time as leader has ended last, and the event at which it did: { node, until }, or undefined.
+	// The last node that stopped leading, and the event at which it stopped: { node, until }, or undefined.
 	ledLast() {
 		const led = (node) => this.run.bands[node.place].filter((band) => band.role === "L" && band.to <= this.event);
 		return this.nodes.flatMap((node) => led(node).map(({ to }) => ({ node, until: to }))).sort((a, b) => b.until - a.until)[0];
@@ -100,7 +101,7 @@ export class Scene {
 		return { yes: [yes[0], ...yes.slice(1).reverse()].filter(Boolean), no, coming };
 	}
 
-	// Messages that are on their way: [{ number, m, share }], share: how far each has come.
+	// The messages in flight: [{ number, m, share }]. share is the fraction of the way that a message has covered.
 	flying() {
 		const { axis, run } = this.recording, now = this.moment / run.tick, found = [];
 		axis.eachMessage(now, now, (number) => {
@@ -122,9 +123,9 @@ export class Scene {
 		return found;
 	}
 
-	// ---- what the stage wants to know
+	// ---- queries of the stage
 
-	// Whether it is worth that time slows down: not for heartbeats, nor for what the leader has committed already.
+	// Whether time should slow down for a message. Heartbeats and answers about committed entries don't slow it down.
 	matters({ type, x, to, sentEvent }) {
 		if (type === "MsgAppResp")
 			return Boolean(x.reject) || (x.index ?? 0) > this.run.viewAt(to, sentEvent).commit;
@@ -148,7 +149,7 @@ export class Scene {
 		}
 	}
 
-	// How much is left of a node's election clock, from 1 to 0: it campaigns with that tick which is one too many.
+	// The remaining part of a node's election timeout, from 1 to 0. At 0, the node starts an election.
 	clockLeft({ place, view }) {
 		const { run, moment, event } = this, { events, views } = run.before[place];
 		let k = Math.max(0, lastAtMost(events, event)), ticked = -1;
@@ -162,11 +163,11 @@ export class Scene {
 			if (run.events[events[i]].k === "tick")
 				ticked = run.times[events[i]];
 		const since = run.times[events[k]], last = ticked < 0 ? since - run.tick / 2 : ticked, ends = last + (view.et - view.e) * run.tick;
-		// It goes on for a tick; if that does not come, the clock stands still.
+		// The clock runs for one tick after the last tick event. Without another tick event, it stops.
 		return Math.min(1, Math.max(0, (ends - Math.min(moment, last + run.tick)) / Math.max(1, ends - since)));
 	}
 
-	// How long ago a leader has sent something, from 0 to 1: then nobody sees it any more.
+	// The time since a leader last sent a request, from 0 to 1. At 1, the heartbeat is no longer visible.
 	beat({ place }) {
 		const { run, moment, recording: { axis } } = this;
 		let sent = -Infinity;
@@ -211,7 +212,7 @@ export class Scene {
 	// The client's recent requests and answers, and the state of its last request.
 	client() {
 		const { run, event } = this, asked = run.ops.filter((op) => op && op.call <= event), last = asked.at(-1), calls = [];
-		if (!last && this.recording.maySleep) // nobody has come so far that a client could ask
+		if (!last && this.recording.maySleep) // the cluster is not ready for a client yet
 			return null;
 		const textOf = (op) => (op.kind === "put" ? `${op.key}=${op.value}` : `${op.key}?`), isAnswered = (op) => op.ret >= 0 && op.ret <= event;
 		for (const op of asked.slice(-8)) {
@@ -224,9 +225,9 @@ export class Scene {
 		return { name: say("client"), calls, state: last && `${textOf(last)} ${last.refused ? "✗" : isAnswered(last) ? "✓" : "…"}` };
 	}
 
-	// ---- what is known of entries
+	// ---- log entries
 
-	// Whether anybody knows by now that this entry is committed: then it is so for all.
+	// Whether any node knows by now that this entry is committed. If so, it counts as committed on all nodes.
 	isCommitted(index, term) {
 		return this.recording.entries.isCommitted(index, term, this.event);
 	}
@@ -244,7 +245,7 @@ export class Scene {
 		return lost && this.ticksSince(lost.event) <= ago ? { id: run.ids[lost.place], labels: lost.labels } : null;
 	}
 
-	// The last that the leader has and that is not committed yet, if a client has asked for it: { term, label }.
+	// The leader's last uncommitted entry that a client requested: { term, label }, or null.
 	waiting() {
 		const { leader } = this;
 		if (!leader || leader.view.last <= leader.view.commit)

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// The stage: draws a cluster at a moment. Over the picture lies a button for each node, for keys and screen
-// readers, and for fingers.
+// The stage draws a cluster at one moment. A button covers each node, for keyboards, screen readers and touch.
 //
-// The stage draws a scene (scene.js), of which it uses
+// The stage uses these parts of a scene (scene.js):
 //
 //	nodes                   by place: { id, name, place, view: { role, term }, isUp, isPaused, isSeen, isAsleep, votes }
-//	isCut(a, b)             whether nothing gets from one place to another
-//	flying(), lost(ticks)   messages on their way, and those that did not arrive
-//	matters(m), wordOf(m)   which of them are worth a look, and what they say
+//	isCut(a, b)             whether the link from one place to another is cut
+//	flying(), lost(ticks)   messages in flight, and messages that did not arrive
+//	matters(m), wordOf(m)   whether a message is important, and its label
 //	clockLeft(node), beat(node), votesFor(node), electorate(node), valueOf(node), isTroubled(place)
-//	caption(node)           the word below it: { text, tone }
-//	describe(node)          all of that for somebody who can't see it
+//	caption(node)           the word below the node: { text, tone }
+//	describe(node)          the node's state as text, for screen readers
 //	client()                { name, calls, state }, or null
 import { el } from "../parts/dom.js";
 import { linePath, Pen } from "../parts/pen.js";
@@ -21,21 +20,21 @@ import { drawNode } from "./draw_node.js";
 import { pointOn, Ring } from "./ring.js";
 
 const LOST_SEEN = 0.9; // ticks
-const SMALL = 260; // pixels of a stage that has room for the nodes alone
-const EASE = 110; // milliseconds in which a clock is wound up again
+const SMALL = 260; // pixels; a smaller stage has no room for the client
+const EASE = 110; // milliseconds for the animation of a clock's reset
 
 export class Stage {
-	// label: what a screen reader calls it; choose(place): what is to happen when a node's button is pressed.
+	// label is the stage's name for screen readers. choose(place) is called when a node's button is pressed.
 	constructor(label, choose) {
 		this.choose = choose;
 		this.ring = new Ring();
 		this.canvas = el("canvas", { "aria-hidden": "true" });
 		this.element = el("div", { class: "stage", role: "group", "aria-label": label, id: "stage" }, this.canvas);
 		this.buttons = new Map(); // place -> button
-		this.scars = new Map(); // "a b" -> how far from a to b the knife went through
+		this.scars = new Map(); // "a b" -> the position of the cut, as a fraction from a to b
 		this.eased = new Map();
-		this.hits = []; // where messages are: { number, x, y }
-		this.words = []; // where something is written beside them
+		this.hits = []; // positions of messages: { number, x, y }
+		this.words = []; // areas that labels cover
 		this.pointed = this.chosen = null; // { place }, { link: [a, b] } or { message }
 		this.knife = null; // points of a stroke that is being drawn
 	}
@@ -63,7 +62,7 @@ export class Stage {
 		return a < b ? this.scars.get(`${a} ${b}`) ?? 0.5 : 1 - (this.scars.get(`${b} ${a}`) ?? 0.5);
 	}
 
-	// still: nothing is to move by itself; stands: time does not go on.
+	// still: animations are off. stands: time is stopped.
 	draw(scene, colours, still, stands) {
 		const now = performance.now();
 		Object.assign(this, { scene, colours, still, rests: still || stands, passed: now - (this.drawn ?? now), drawn: now });
@@ -105,7 +104,7 @@ export class Stage {
 		}
 	}
 
-	// The ends of a link that was cut. An arrow shows the way that still works: 1 or -1 along the line, 0 for none.
+	// Draws a cut link. An arrow shows the direction that still works. way is 1 or -1 along the line, or 0 for none.
 	drawCut(pen, line, scar, way, style) {
 		const { x1, y1, x2, y2, ux, uy } = line, gap = 13 / Math.max(40, Math.hypot(x2 - x1, y2 - y1)), [x, y] = pointOn(line, scar);
 		for (const part of [[0, Math.max(0, scar - gap)], [1, Math.min(1, scar + gap)]])
@@ -127,7 +126,7 @@ export class Stage {
 		pen.circle(...points.at(-1), 8, { fill: colour });
 	}
 
-	// The node that one is invited to try something with.
+	// Highlights the node that the user is invited to try.
 	drawHint(pen, now) {
 		const spot = this.ring.spots.get(this.hinted), share = this.rests ? 0.4 : (now % 1600) / 1600;
 		if (spot)

@@ -5,7 +5,7 @@ import { say } from "../parts/words.js";
 import { whatIsMissing } from "./missing.js";
 import "./stage_words.js";
 
-const NEWLY = 2.6; // ticks that something is news
+const NEWLY = 2.6; // ticks for which an event counts as recent
 const DONE = 1.6;
 
 const told = (tone, key, values = [], why = "", more = []) => ({ tone, title: say(key, ...values), why: why && say(why, ...more) });
@@ -20,8 +20,8 @@ export function listed(ids) {
 	return ids.length < 2 ? String(ids[0] ?? "") : `${ids.slice(0, -1).join(say("comma"))}${say("and")}${ids.at(-1)}`;
 }
 
-// Why a node asks for votes: { clock: its clock ran out, again: it did so before, and was not elected, old: who leads
-// an older term than its own, and reaches it all the same }.
+// Why a node asks for votes: { clock, again, old }. clock: it timed out. again: it asked before, and was not elected.
+// old: a leader of an older term whose messages still reach the node.
 function whyItAsks(scene, node) {
 	const { run } = scene, { place, view } = node, since = scene.asksSince(node), before = run.previous[since];
 	if (run.events[since].k !== "tick" || run.place[since] !== place)
@@ -100,7 +100,7 @@ function tellNobody(scene) {
 
 // { tone, title, why }
 export function tell(scene) {
-	if (!scene.nodes.some((node) => node.isSeen && node.isUp)) // spare ones are no members yet
+	if (!scene.nodes.some((node) => node.isSeen && node.isUp)) // spare nodes are not members yet
 		return told("bad", "tell-dark", [], "tell-dark-why");
 	const missing = whatIsMissing(scene);
 	if (missing)
