@@ -43,7 +43,7 @@ FOLDERS = {"lab/grader": (".py",), "lab/courses/": ("description.py", "course.tx
            "lab/pages/parts": PARTS_OF_PAGES,
            "lab/runs/missions": (".py", ".sim"), "lab/runs/gallery": ("scenario.py",),
            "lab/sim": (".py",), "lab/labkit": (".h",), "raft": (".h",)}
-# Of the compiler's headers and libraries: what C needs, for WebAssembly.
+# The compiler's headers and libraries that C needs for WebAssembly.
 HEADERS = tuple("include/" + name for name in (
     "std", "__std", "limits.h", "inttypes.h", "float.h", "iso646.h", "tgmath.h", "__float"))
 LIBRARIES = ("libc.a", "libm.a", "libsetjmp.a", "libclang_rt.builtins.a", "crt1-reactor.o")
@@ -65,7 +65,7 @@ def run(*argv: str) -> None:
 
 
 def fetch_packages() -> None:
-    """The packages of package-lock.json, if they are not there yet."""
+    """Installs the packages of package-lock.json, if they are missing."""
     os.makedirs(NPM, exist_ok=True)
     lock = os.path.join(NPM, "package-lock.json")
     wanted = read(os.path.join(HERE, "package-lock.json"))
@@ -82,7 +82,7 @@ def fetch_packages() -> None:
 
 
 def editor() -> bytes:
-    """The modules of CodeMirror that the page uses, as one."""
+    """Bundles the modules of CodeMirror that the page uses."""
     shutil.copy(os.path.join(PAGE, "editor_kit.js"), NPM)
     run(os.path.join(PACKAGES, "esbuild", "bin", "esbuild"), "editor_kit.js", "--bundle", "--minify", "--format=esm",
         "--outfile=editor.js")
@@ -90,7 +90,7 @@ def editor() -> bytes:
 
 
 def compilers_files() -> bytes:
-    """The compiler's archive without what only other languages and machines need."""
+    """The compiler's archive, without the files for other languages and machines."""
     whole = read(os.path.join(PACKAGES, "@yowasp/clang/gen/llvm-resources.tar"))
     kept = bytearray()
     with tarfile.open(fileobj=io.BytesIO(whole)) as archive:
@@ -121,7 +121,7 @@ def students_tree() -> bytes:
 
 
 def theme() -> bytes:
-    """The colours of all pages: here dark or light as the system has it."""
+    """The colours of all pages. The site follows the system's choice of dark or light."""
     light, dark = read(os.path.join(PAGE_PARTS, "theme.css")).split(b':root[data-theme="dark"] {')
     return light + b"@media (prefers-color-scheme: dark) {\n:root {" + dark + b"}\n"
 
@@ -130,7 +130,7 @@ def theme() -> bytes:
 
 
 def files() -> Iterator[tuple[str, bytes, bool]]:
-    """(name, content, whether it lies there packed) of all files but those that speak of the others."""
+    """Yields (name, content, whether it is stored packed) for all files, except those that list the other files."""
     described = courses.as_json({name: courses.described(name) for name in courses.chosen()})
     for name in sorted(os.listdir(PAGE)):
         if name not in ("sw.js", "editor_kit.js") and name.endswith((".js", ".css", ".html")):
@@ -166,7 +166,7 @@ def put(folder: str, name: str, data: bytes) -> None:
 
 
 def packed_once(data: bytes) -> bytes:
-    """Packed as well as gzip can, which takes a while for a compiler: so it is kept."""
+    """Compresses data at gzip's best level. That is slow for the compiler, so the result is cached."""
     path = os.path.join(TOP, "build", "site", "packed", hashlib.sha256(data).hexdigest()[:24])
     if not os.path.exists(path):
         put(TOP, path + ".new", gzip.compress(data, 9, mtime=0))
@@ -202,7 +202,7 @@ def is_ours(folder: str) -> bool:
 
 
 def make(folder: str) -> str:
-    """Returns a line that says what was made. ValueError says why nothing was."""
+    """Builds the site, and returns a line that describes it. Raises ValueError with the reason if it can't."""
     if not is_ours(folder):
         raise ValueError(f"{folder} is in use; remove it or choose another OUT=dir")
     fetch_packages()

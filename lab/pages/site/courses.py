@@ -34,7 +34,7 @@ def read(path: str) -> bytes:
 
 
 def packed_tree(files: dict[str, bytes]) -> bytes:
-    """Files as a zip; the same ones make the same zip."""
+    """Packs files as a zip. The same files always give the same zip."""
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
         for path, data in sorted(files.items()):
@@ -78,7 +78,7 @@ def parts_of(text: str) -> dict[str, str]:
 
 
 def hints_of(text: str) -> str:
-    """The table that goes by what the tests say, as a list."""
+    """Converts the README's table of hints, which is keyed by the tests' messages, to a list."""
     rows = re.findall(r"^\| (.+?) \| (.+?) \|$", text.split("\n## ")[3], re.M)
     return to_html("\n".join(f"- **{seen}**: {question}" for seen, question in rows[1:]))
 
@@ -128,8 +128,7 @@ def objects(name: str) -> dict[str, dict[str, str]]:
 
 
 def chosen() -> list[str]:
-    """The names of the courses that the page shall have: make site COURSES="NAME...". ValueError names one that there
-    is not."""
+    """The names of the courses to include: make site COURSES="NAME...". Raises ValueError for an unknown name."""
     names = os.environ.get("COURSES", "").split() or list(ALL)
     unknown = [name for name in names if name not in ALL]
     if unknown:

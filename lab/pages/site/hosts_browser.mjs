@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The lab's page on hosts as there are, and in two tabs, for hosts_test.py. It prints a line of JSON for each thing that is
-// tried: {name, wrong}, wrong: "" or how it went wrong.
+// Tests the lab's page on realistic hosts and in two tabs, for hosts_test.py. It prints a line of JSON for each test:
+// {name, wrong}. wrong is "" or the failure.
 //
 //	node hosts_browser.mjs PLAYWRIGHT CHROMIUM FOLDER POLICY [WORDS of a name]
 import { createHash } from "node:crypto";
@@ -10,7 +10,7 @@ import { pathToFileURL } from "node:url";
 
 const [, , module, executablePath, folder, policy, words = ""] = process.argv;
 const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
-const LONG = 300000; // milliseconds: beside other work all takes its time
+const LONG = 300000; // milliseconds; generous, because the machine may be busy
 const TYPES = { html: "text/html", css: "text/css", js: "text/javascript", json: "application/json" }; // as nginx has them
 
 // A server of static files that lets browsers and proxies keep everything for a year, and redirects /index.html.
@@ -51,7 +51,7 @@ class Host {
 		}
 	}
 
-	// Publishes another content of a file, as build.py would: sw.js has the hashes.
+	// Publishes new content for a file, and updates its hash in sw.js as build.py would.
 	publish(name, text) {
 		const hash = (data) => createHash("sha256").update(data).digest("hex"), old = hash(this.read(name));
 		this.changed[name] = text;
@@ -117,7 +117,7 @@ const DEEDS = {
 		equal([...new Set(host.asked)].filter((name) => name !== "sw.js").join(), "site.css", "files that were fetched");
 	},
 	"a login that has ended leaves nothing behind": async (context, host) => {
-		const page = await open(context, host.address); // what is large is not there yet
+		const page = await open(context, host.address); // the large files are not stored yet
 		host.isLoggedOut = true;
 		await page.evaluate(() => fetch("clang/llvm-resources.tar.packed").then((response) => response.text()).catch(() => {}));
 		host.isLoggedOut = false;

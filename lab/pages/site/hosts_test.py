@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""The lab's page on hosts as there are: with a strict policy, long caching, a login, redirects, a file that is missing;
-and in two tabs.
+"""Tests the lab's page in two tabs, and on realistic hosts: with a strict policy, long caching, a login, redirects, or
+a missing file.
 
-    [SITE=dir] hosts_test.py [WORDS]    of the names of what is tried; SITE: a site that is there already
+    [SITE=dir] hosts_test.py [WORDS]    WORDS select tests by name; SITE is a site that is already built
 
 The last line is "N passed, M failed"."""
 
@@ -23,7 +23,7 @@ from lab.timeline.timeline_test import CHROMIUM, Absent, playwright  # noqa: E40
 
 
 def policy() -> str:
-    """The one that Documentation/site.md names."""
+    """The policy that Documentation/site.md gives."""
     text = pathlib.Path(TOP, "Documentation", "site.md").read_text(encoding="utf-8")
     return " ".join(re.search(r"Content-Security-Policy: (.*?)```", text, re.S).group(1).split())
 

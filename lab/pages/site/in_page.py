@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The grader in a page: lab/grader/ as it is, in a Python that is WebAssembly and has neither threads nor processes.
-JavaScript compiles and runs the tests (page/worker.js), and comes here as the module raftlab_host.
+"""Runs lab/grader/ unchanged in a page, where Python is WebAssembly and has neither threads nor processes.
 
+JavaScript compiles and runs the tests (page/worker.js). Python imports it as the module raftlab_host.
 This module serves the courses in which students write parts of raft/; tested/ serves those with a tester."""
 
 import concurrent.futures
@@ -17,7 +17,7 @@ from typing import Any
 
 
 class OneByOne(concurrent.futures.Executor):
-    """A pool for a place without threads. It makes a call when somebody asks for the result."""
+    """An executor without threads. It runs a call when the result is requested."""
 
     def __init__(self, _workers: int = 1):
         pass
@@ -62,13 +62,13 @@ class PageBuild(Build):
         self.joined: dict[str, str] = {}  # the linker gets the parts of these objects, a path a line
 
     def check_tools(self) -> None:
-        """They are in the page."""
+        """Does nothing: the page contains the tools."""
 
     def make_base(self, waiting: Any = None) -> None:
-        """It is in the page."""
+        """Does nothing: the page contains the compiled base."""
 
     def features(self) -> list[str]:
-        # A const that is lost is an error to Clang alone, where other pointers that don't fit are one.
+        # Only Clang treats a discarded const as an error when incompatible pointers are errors.
         return ["-ftrivial-auto-var-init=pattern", "-fno-caret-diagnostics",
                 "-Wno-error=incompatible-pointer-types-discards-qualifiers"]
 
@@ -104,7 +104,7 @@ class PageBuild(Build):
 
 
 def link(objects: str, to: str) -> Compiled:
-    """Links objects, a path a line, to the tests. The log has the words of the terminal's linker."""
+    """Links objects, one path per line, to the tests. The log uses the wording of the terminal's linker."""
     ok, log = host.link(objects, to).to_py()
     return Compiled(ok, re.sub(r"undefined symbol: (\w+)", r"undefined reference to `\1'", log))
 
@@ -126,7 +126,7 @@ class PageProgram:
 
     @staticmethod
     def matches(name: str, pattern: str) -> bool:
-        """As raft/test/runner.c reads a pattern."""
+        """Matches a pattern as raft/test/runner.c does."""
         if pattern.startswith("="):
             return name == pattern[1:]
         return fnmatch.fnmatchcase(name, pattern) if re.search(r"[*?[]", pattern) else pattern in name
@@ -140,8 +140,8 @@ class PageProgram:
             if patterns and name not in exact and not any(self.matches(name, pattern) for pattern in others):
                 continue
             found = host.run(self.path, name, ",".join(students), self.lang, False).to_py()
-            # Where the first one was stopped is looked up, and who has called, if the test wants that known: that takes
-            # another program.
+            # Looks up where the first stopped test was stopped, and the callers if the test asks for them. That needs a
+            # second program.
             stopped = found["result"] not in AT_THEIR_END
             if found["callers"] or stopped and all(result.result in AT_THEIR_END for result in results):
                 found = host.run(self.path, name, ",".join(students), self.lang, True).to_py()
@@ -170,7 +170,7 @@ class PageProgram:
 
 
 def places_in(module: Any) -> list[tuple[int, str]]:
-    """(byte, "file:line") wherever that changes."""
+    """Lists (byte, "file:line") for each byte at which the source line changes."""
     data = bytes(module)
     parts = {name or kind: (content, end) for kind, name, _, content, end in wasm.sections(data)}
     code, (begin, end) = parts[wasm.CODE][0], parts.get(".debug_line", (0, 0))
@@ -178,7 +178,7 @@ def places_in(module: Any) -> list[tuple[int, str]]:
     while reader.at < end - begin:
         last = reader.fixed(4) + reader.at
         for address, name, line in wasm.unit(reader, last):
-            if line or not name:  # what the compiler has added belongs to the line before it
+            if line or not name:  # generated code belongs to the line before it
                 found[address + code] = f"{name}:{line}" if name else ""
         reader.at = last
     return sorted(found.items())
@@ -206,7 +206,7 @@ def diagnostics(log: str, files: str = r"raft/(?:extra/)?(\w+\.c)") -> list[dict
 
 
 def check(text: str, lang: str, ids: str = "") -> str:
-    """The verdict of ./raftLab_test.sh on this text, as JSON; ids: of the steps that are asked for, if not all."""
+    """The verdict of ./raftLab_test.sh on this text, as JSON. ids selects steps; "" means all."""
     only = set(ids.split()) or None
     try:
         with COURSE.case(text, RAFT_C, COURSE.reference(), lang, only, PageBuild(), True) as case:
@@ -216,7 +216,7 @@ def check(text: str, lang: str, ids: str = "") -> str:
 
 
 def warm_up() -> None:
-    """The engine translates clang's WebAssembly when it first runs: so it does, before somebody waits for it."""
+    """Runs clang once in advance, because the engine compiles clang's WebAssembly on first use."""
     if len(COURSE.files) > 1:  # a check would have to wait until all of them are compiled
         host.clang(json.dumps(["-c", "-o", "out", "-x", "c", "-"]), b"int main(void) { return 0; }", "/tmp/warm.o")
         return
@@ -255,7 +255,7 @@ def told(found: v.Verdict, case: Case, lang: str, in_full: bool) -> dict[str, An
 
 
 def run_for_playground(argv: list[str], _cwd: str, text: str | None = None) -> tuple[int, str]:
-    """In place of build.run(): the commands of lab/pages/playground/module.py, which are clang's."""
+    """Replaces build.run(). Runs the clang commands of lab/pages/playground/module.py."""
     options = list(argv[len(playground.TARGET):])
     to = options[options.index("-o") + 1]
     if "-c" in options:

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 struct jump_place {
-	uintptr_t id; /* 0 behind the last one */
+	uintptr_t id; /* 0 after the last place */
 	uint32_t label;
 };
 

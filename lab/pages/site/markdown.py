@@ -11,7 +11,7 @@ SPANS = ((r"`([^`]+)`", r"<code>\1</code>"), (r"\*\*([^*]+)\*\*", r"<strong>\1</
 
 
 def spans(text: str) -> str:
-    """A text without its line ends, which stand anywhere; between Chinese characters they are no blanks."""
+    """Converts inline markup, and joins lines. A line break between Chinese characters does not become a space."""
     text = re.sub(rf"(?<={CHINESE})\s*\n\s*(?={CHINESE})", "", text)
     text = html.escape(" ".join(text.split()), quote=False)
     for pattern, as_html in SPANS:
@@ -29,5 +29,5 @@ def block(text: str) -> str:
 
 
 def to_html(text: str) -> str:
-    """All of it."""
+    """Converts a whole text."""
     return "\n".join(block(part) for part in re.split(r"\n\s*\n", text.strip()))

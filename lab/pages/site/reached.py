@@ -15,13 +15,13 @@ STEP, OF_STUDENTS = b"__sanitizer_cov_trace_pc", b"__sanitizer_cov_trace_qc"
 
 
 def set_apart(objects: str) -> None:
-    """Has the steps of these objects, a path a line, call a function of their own."""
+    """Makes the steps of these objects, one path per line, call a separate function."""
     for path in map(Path, objects.split("\n")):
         path.write_bytes(path.read_bytes().replace(STEP, OF_STUDENTS))
 
 
 def number(path: str) -> None:
-    """Has the steps of a program's raft.c say their number."""
+    """Makes the steps of a program's raft.c report their numbers."""
     module = Path(path).read_bytes()
     parts = {kind: (content, end) for kind, _, _, content, end in wasm.sections(module)}
     functions = wasm.exports(module, *parts[wasm.EXPORTS])
@@ -34,7 +34,7 @@ def number(path: str) -> None:
 
 
 def lines_of_places(module: bytes, text: str) -> list[list[int]]:
-    """The lines of each step of raft.c, in the program made with its lines, whose steps have no numbers."""
+    """The lines of each step of raft.c. module is built with line information, and its steps have no numbers."""
     parts = {name or kind: (content, end) for kind, name, _, content, end in wasm.sections(module)}
     call = wasm.call(wasm.exports(module, *parts[wasm.EXPORTS])["steps_of_students"])
     code, rows = module[slice(*parts[wasm.CODE])], wasm.table(module[slice(*parts[".debug_line"])], [RAFT_C])
@@ -43,13 +43,13 @@ def lines_of_places(module: bytes, text: str) -> list[list[int]]:
 
 
 def has_code(line: str) -> bool:
-    """Whether there is more in it than braces and a comment."""
+    """Whether a line contains more than braces and a comment."""
     return bool(line.partition("/*")[0].strip(" \t{}"))
 
 
 def unreached(path: str, text: str, passed: str, been: str) -> str:
-    """The lines of these steps, "e1 e2", that no test has run, as JSON. path: of the program made with its lines; been:
-    the numbers of the places where tests have been, as JSON."""
+    """The lines of the passed steps, such as "e1 e2", that no test has run, as JSON. path is the program with line
+    information. been has the numbers of the places that tests reached, as JSON."""
     places, lines = lines_of_places(Path(path).read_bytes(), text), text.split("\n")
     reached = {line for place in json.loads(been) if place < len(places) for line in places[place]}
     missed = {line for there in places for line in there} - reached

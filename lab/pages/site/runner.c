@@ -42,7 +42,7 @@ const struct runner_test *runner_find(const char *name)
 	return t;
 }
 
-/* ---- What tests say ---------------------------------------------------------------- */
+/* ---- Reports of tests -------------------------------------------------------------- */
 
 char *runner_notes(size_t *size)
 {
@@ -63,12 +63,12 @@ void runner_forget_output(void)
 
 void runner_warn(const char *line)
 {
-	(void)line; /* of a sandbox that lacks something: this one is the page's */
+	(void)line; /* a warning about the sandbox; the page has its own */
 }
 
-/* ---- How they end ------------------------------------------------------------------ */
+/* ---- The end of a test ------------------------------------------------------------- */
 
-/* Keeps the first thing that went wrong: later ones are its consequences. */
+/* Keeps only the first failure, because later failures follow from it. */
 static void note(enum runner_result result, const char *msg)
 {
 	if (slot.result != RUNNER_NONE)
@@ -167,20 +167,20 @@ void __sanitizer_cov_trace_pc(void)
 {
 	if (++steps <= most_steps)
 		return;
-	/* How far a loop gets that allocates depends on the machine. */
+	/* The number of steps before an allocating loop fails would depend on the machine. */
 	if (host_starved(160 << 20))
 		host_end(RUNNER_MEMORY, "out of memory");
 	host_end(RUNNER_TIMEOUT,
 		host_flooded() ? "printed without end" : "did not come to an end in time");
 }
 
-/* Steps in raft.c call this one, and then the next, when they have numbers (reached.py). */
+/* Steps in raft.c call this function, or the next one once they have numbers (reached.py). */
 EXPORT("steps_of_students") void __sanitizer_cov_trace_qc(void)
 {
 	__sanitizer_cov_trace_pc();
 }
 
-/* Where the test has been. */
+/* The places that the test has reached. */
 static bool places[8192];
 
 EXPORT("steps_at") void export_steps_at(unsigned place)
@@ -204,7 +204,7 @@ double lab_sandbox_used(void)
 	return (double)steps / STEPS_PER_SECOND;
 }
 
-/* Students may ask for any clock, which then goes as the processor's time. */
+/* Students may ask for any clock. Every clock gives the processor time. */
 int clock_gettime(clockid_t clock, struct timespec *now)
 {
 	(void)clock;
@@ -224,7 +224,7 @@ const char *lab_syscall_name(int nr)
 
 /* ---- What tests.js calls ------------------------------------------------------------- */
 
-/* names gives the names of all tests, one a line. Ownership: the caller's. */
+/* names returns the names of all tests, one per line. Ownership: the caller's. */
 EXPORT("names") char *export_names(void)
 {
 	char *text = NULL;
@@ -242,7 +242,7 @@ EXPORT("room") char *export_room(unsigned len)
 	return calloc(len + 1, 1);
 }
 
-/* run returns only if the test has come to its end. */
+/* run returns only if the test runs to its end. */
 EXPORT("run") void export_run(const char *name)
 {
 	const struct runner_test *t = runner_find(name);
@@ -264,13 +264,13 @@ EXPORT("run") void export_run(const char *name)
 	slot.result = RUNNER_PASS;
 }
 
-/* crashed is called when the module was stopped in the middle of something. */
+/* crashed is called after the engine has stopped the module. */
 EXPORT("crashed") void export_crashed(const char *msg)
 {
 	host_end(RUNNER_CRASH, msg);
 }
 
-/* forbidden is called by what stands for the system. */
+/* forbidden is called by the page's stubs for system calls. */
 EXPORT("forbidden") void export_forbidden(const char *name)
 {
 	host_end(RUNNER_FORBIDDEN, name);

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# The lab as a web page: what of its tests does not depend on raft.c, compiled for WebAssembly.
+# The lab as a web page: compiles the parts of its tests that don't depend on raft.c to WebAssembly.
 
 SITE_O    := $(BUILD)/site/obj
 SITE_CC   := clang --target=wasm32-wasi -std=c11 -Os -D_GNU_SOURCE -Ilab/pages/site/system -I.
-# Given code is compiled as raft.c is: it counts its steps, and ends where it follows a null pointer.
+# Given code is compiled as raft.c is: it counts its steps, and traps on a null pointer.
 SITE_GIVEN := -fsanitize=null -fsanitize-trap=null -fsanitize-coverage=trace-pc
 SITE_SYSTEM := $(addprefix $(SITE_O)/lab/pages/site/,system.o jump.o)
-# What this one exports is lost when it is joined to others.
+# This object stays separate, because joining it to others would lose its exports.
 SITE_RUNNER := $(SITE_O)/lab/pages/site/runner.o
 SITE_KIT   := $(filter-out lab/process/%,$(call plain,$(LABKIT_C)))
 
@@ -24,8 +24,8 @@ endef
 $(SITE_O)/%.o: %.c
 	$(SITE_COMPILE)
 
-# Courses with testers of their own (lab/courses/courses.mk): the tester, but for what starts processes and watches
-# them; that is in tested/. What a course stands on comes with it. Only what students write counts steps.
+# Courses with testers of their own (lab/courses/courses.mk): the tester, except the code that starts and watches
+# processes, which tested/ replaces. A course includes the code that it builds on. Only students' code counts steps.
 SITE_HOST   := $(addprefix $(SITE_O)/lab/pages/site/tested/,process.o watch.o)
 SITE_TESTER := lab/pages/site/tested/rand.c $(filter-out %/process.c %/watch.c lab/process/%,$(filter lab/tester/%,$(LAB_C)) $(TESTER_NEEDS))
 site_tester  = $(filter-out %_test.c,$(filter lab/courses/$(1)/tester/%,$(LAB_C))) $(filter-out %.S %/page.c,$(call described,with,$(1)))

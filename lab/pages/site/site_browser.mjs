@@ -8,7 +8,7 @@ import { pathToFileURL } from "node:url";
 
 const [, , module, executablePath, texts, address, firefox] = process.argv;
 const { chromium, default: { _bidiFirefox: ofFirefox } } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
-const LONG = 600000; // milliseconds: beside other work all takes its time
+const LONG = 600000; // milliseconds; generous, because the machine may be busy
 const MARK = "/* written here */";
 // The site's own description of its courses: those that the grader judges come first, then those with testers.
 const { COURSES } = await import(`data:text/javascript,${encodeURIComponent(await (await fetch(`${address}courses.js`)).text())}`);
@@ -17,7 +17,7 @@ const [FIRST, SECOND] = Object.keys(COURSES), TESTED = Object.keys(COURSES).find
 const textsOf = (page, course) => page.evaluate(async (name) => (await fetch(name)).json(), COURSES[course].texts);
 const key = (page, name) => page.getByRole("button", { name, exact: true }).click();
 
-// The editor shows only a part: all of raft.c is in the file that goes out.
+// The editor shows only part of raft.c, so this reads the whole text from the saved file.
 async function written(page, name = "raft.c") {
 	const [download] = await Promise.all([page.waitForEvent("download"), key(page, "Save as a file")]);
 	equal(download.suggestedFilename(), name, "the file's name");
@@ -42,7 +42,7 @@ async function choose(page, course) {
 	await page.waitForSelector(".cm-content");
 }
 
-// Somebody without a mouse writes all steps, and checks them.
+// Writes and checks all steps with the keyboard alone.
 async function byKeys(page) {
 	const { keyboard } = page, solved = readFileSync(new URL("../../../raft/raft.c", import.meta.url), "utf8");
 	const { steps } = await textsOf(page, FIRST);
@@ -54,7 +54,7 @@ async function byKeys(page) {
 		}
 		throw new Error(`no key leads to ${name}`);
 	};
-	const write = (text) => page.evaluate(async (words) => { // what is typed the editor indents and closes itself
+	const write = (text) => page.evaluate(async (words) => { // the editor would indent typed text and close its brackets
 		const { EditorView } = await import("./editor.js"), view = EditorView.findFromDOM(document.activeElement);
 		view.dispatch(view.state.replaceSelection(words));
 	}, text);
@@ -180,7 +180,7 @@ const DEEDS = {
 	"a full storage is told of, and nothing is lost": async (page) => {
 		const storage = await page.context().newCDPSession(page), { origin } = new URL(address);
 		const isTold = () => page.getByText("save raft.c as a file before you leave").isVisible();
-		const writeUntil = async (told) => { // the browser looks only now and then how much room there is
+		const writeUntil = async (told) => { // the browser checks the free space only now and then
 			for (let i = 0; i < 60 && await isTold() !== told; i++) {
 				await page.click(".cm-line");
 				await page.keyboard.type(MARK);
@@ -211,7 +211,7 @@ const DEEDS = {
 		await chooser.setFiles({ name: "raft.c", mimeType: "text/x-c", buffer: Buffer.from(text) });
 		await page.waitForTimeout(500);
 		await key(page, "Check");
-		await page.getByRole("button", { name: /^e1,/ }).click(); // the editor has only those lines that one sees
+		await page.getByRole("button", { name: /^e1,/ }).click(); // the document has only the editor's visible lines
 		await page.waitForSelector(".cm-unreached");
 		equal((await page.locator(".cm-unreached").allTextContents()).join(), `${never}no test has run this`, "pale lines");
 	},

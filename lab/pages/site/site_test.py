@@ -35,9 +35,9 @@ from lab.grader.testing import tell  # noqa: E402
 from lab.grader.verdict import StepVerdict  # noqa: E402
 from lab.timeline.timeline_test import CHROMIUM, Absent, playwright  # noqa: E402
 
-DEEDS = 11  # that site_browser.mjs tells of first; one more if there is this browser
+DEEDS = 11  # results that site_browser.mjs prints first; one more if Firefox is installed
 FIREFOX = shutil.which("firefox-esr") or ""
-EVERY_ROUND, EVERY_FILE = 5, 14  # one of so many is tried
+EVERY_ROUND, EVERY_FILE = 5, 14  # one in this many is tested
 # Answers that read behind the end of an array, and survive it.
 WILD = ("index-is-place", "commits-beyond-its-log")
 SAME = ("test", "result", "about", "expected", "seen", "event", "reference", "yours", "think")
@@ -51,7 +51,7 @@ class Quiet(http.server.SimpleHTTPRequestHandler):
 
 
 class Server(http.server.ThreadingHTTPServer):
-    """Is not surprised by a browser that leaves a page while it loads."""
+    """Ignores a browser that leaves a page while it loads."""
 
     def handle_error(self, *_args: object) -> None:  # pylint: disable=arguments-differ
         pass
@@ -64,7 +64,7 @@ def serve(folder: str) -> Server:
 
 
 def compare(name: str, at_terminal: dict[str, str], in_page: dict[str, str]) -> bool:
-    """Whether the two say the same of a step; if not, prints what each of them says."""
+    """Whether the terminal and the page agree on a step. If not, prints both results."""
     if at_terminal == in_page:
         return True
     tell(name, [f"{key}: the terminal says {at_terminal.get(key)!r}, the page {in_page.get(key)!r}"
@@ -86,7 +86,7 @@ def said(status: str, failure: dict[str, str]) -> dict[str, str]:
 
 
 def tried(deed: dict[str, str]) -> bool:
-    """Whether something that people do in the page has gone well; if not, prints how."""
+    """Whether a user's action in the page succeeded. If not, prints the failure."""
     wrong = deed.get("wrong", "the browser has ended")
     if wrong:
         tell(deed.get("name", "the page"), [wrong], "python3 lab/pages/site/site_test.py")
@@ -129,7 +129,7 @@ def of_steps(course: Any, names: list[str]) -> Iterator[Trial]:
 
 
 def compare_step(name: str, mine: StepVerdict, found: dict[str, Any]) -> bool:
-    """Whether the page says the same of a step."""
+    """Whether the page agrees with the terminal on a step."""
     steps = {step["id"]: step for step in found.get("steps", [])}
     other = steps.get(mine.id, {"status": str(found), "failure": {}})
     return compare(name, said(mine.status, failure_of(mine)), said(other["status"], other["failure"]))
@@ -146,14 +146,14 @@ def of_tested(course: Any, names: list[str]) -> Iterator[Trial]:
 
 
 def compare_tests(tester: program.Tester, name: str, text: str, found: dict[str, Any]) -> list[bool]:
-    """Whether the page says the same of each test of a file."""
+    """Whether the page agrees with the terminal on each test of a file."""
     with tempfile.TemporaryDirectory() as scratch:
         source, test = pathlib.Path(scratch, f"{tester.name}.c"), pathlib.Path(scratch, "test")
         source.write_text(text, encoding="utf-8")
         program.link(source, test, tester, "-w")
         rows = {row.test: row.__dict__ for row in program.table(test)}
     others = {test["name"]: test for tests in found.get("tests", {}).values() for test in tests}
-    # Whose code reads what is not its own sees something else on each system.
+    # Code that reads outside its own memory sees different values on each system.
     wild = name in WILD or any(row["result"] == "crashed" for row in [*rows.values(), *others.values()])
     keys = ("result", "seed", "rule", "message")
 

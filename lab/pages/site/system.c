@@ -21,7 +21,7 @@
 #define ALIVE 0x52616674u
 #define FREED 0x46726565u
 
-/* In front of each piece of memory. */
+/* The header before each allocated block. */
 struct heap_head {
 	_Alignas(16) size_t size; /* so that what follows is aligned for any type */
 	uint32_t state;
@@ -30,7 +30,7 @@ struct heap_head {
 void *__real_malloc(size_t size);
 void __real_free(void *p);
 
-/* The C library's words for it are those of glibc. */
+/* Returns the header of a block. The messages about misuse are those of glibc. */
 static struct heap_head *head_of(void *p, const char *wild)
 {
 	struct heap_head *h = (struct heap_head *)p - 1;
@@ -95,7 +95,7 @@ void *sbrk(intptr_t more)
 	static uintptr_t top, end;
 	uintptr_t size = (uintptr_t)host_grow(0), bytes = (uintptr_t)more;
 
-	if (end != size) /* the first time, or somebody else has what comes behind */
+	if (end != size) /* the first call, or other code has grown the memory */
 		top = end = size;
 	if (top + bytes > end && host_grow(bytes + size / 4) == (void *)-1 &&
 		host_grow(bytes) == (void *)-1) {
@@ -107,7 +107,7 @@ void *sbrk(intptr_t more)
 	return (void *)(top - bytes);
 }
 
-/* Pages that are empty, and take no memory until they are written to. Nobody gives any back. */
+/* mmap returns empty pages, which use no memory until they are written. They are never freed. */
 void *mmap(void *at, size_t len, int protection, int flags, int fd, long offset)
 {
 	(void)at, (void)protection, (void)flags, (void)fd, (void)offset;
@@ -131,7 +131,7 @@ int mprotect(void *p, size_t len, int protection)
 _Noreturn void __wrap_abort(void)
 {
 	runner_catch_abort();
-	/* Perhaps by somebody who wanted twice as much for an array that grows. */
+	/* The cause may be a failed attempt to double a growing array. */
 	host_end(host_starved(160 << 20) ? RUNNER_MEMORY : RUNNER_CRASH, "Aborted");
 }
 
@@ -144,7 +144,7 @@ _Noreturn void __assert_fail(const char *what, const char *file, int line, const
 	host_end(RUNNER_CRASH, text);
 }
 
-/* Where a student's code jumps to, nobody has been: only given code is compiled for that. */
+/* A student's code can't use setjmp(): only given code is compiled with support for it. */
 int setjmp(jmp_buf env)
 {
 	(void)env;
@@ -157,7 +157,7 @@ _Noreturn void longjmp(jmp_buf env, int value)
 	host_end(RUNNER_CRASH, "Segmentation fault");
 }
 
-/* ---- What no test may do ----------------------------------------------------------------- */
+/* ---- Forbidden calls ----------------------------------------------------------------- */
 
 #define REFUSE(type, name, told, parameters)                                                       \
 	type name parameters                                                                       \

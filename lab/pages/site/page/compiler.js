@@ -6,7 +6,7 @@ import { concatenated } from "./bytes.js";
 export const TARGET = "--target=wasm32-wasip1";
 // Given code is compiled in the same way (site.mk).
 export const GIVEN = ["-fsanitize=null", "-fsanitize-trap=null", "-fsanitize-coverage=trace-pc,no-prune"];
-// The stack comes first in memory: what overflows it traps, and damages nothing. HOST_MEMORY is in host.h, too.
+// The stack is first in memory, so an overflow traps and damages nothing. host.h also defines HOST_MEMORY.
 const HOST_MEMORY = 300 << 20;
 const WRAPPED = ["malloc", "free", "calloc", "realloc", "abort"]; // by system.c
 const LINK = [TARGET, "-mexec-model=reactor", "-Wl,--export-table,--export=__stack_pointer,--stack-first",
@@ -16,13 +16,13 @@ const DECODER = new TextDecoder();
 export class Compiler {
 	#run; #commands = new Map();
 
-	// run: runLLVM() of @yowasp/clang, whose files are there; headers: {name: text or folder}.
+	// run is runLLVM() of @yowasp/clang, with its files loaded. headers is {name: text or folder}.
 	constructor(run, headers) {
 		this.#run = run;
 		this.headers = headers;
 	}
 
-	// One of the programs. Returns: {ok, log, out}, out: what it has written to its output.
+	// Runs clang or lld. Returns: {ok, log, out}; out is the program's standard output.
 	#call(argv, files, stdin) {
 		const printed = [], print = (bytes) => bytes && printed.push(DECODER.decode(bytes, { stream: false }));
 		const parts = [];
@@ -50,7 +50,7 @@ export class Compiler {
 			const { log } = this.#call(["clang", "-###", ...argv], { ...files });
 			const line = log.split("\n").findLast((text) => text.startsWith(' "')) ?? "";
 			const words = [...line.matchAll(/"((?:[^"\\]|\\.)*)"/g)].map(([, word]) => word.replace(/\\(.)/g, "$1"));
-			// A file that is written in many small parts is copied as often (@yowasp/clang); what goes to the output is not.
+			// @yowasp/clang copies a file on every small write. Standard output is not copied, so use that.
 			const command = words.map((word, i) => (words[i - 1] === "-o" ? "-" : word));
 			if (!command.length)
 				return { error: log };
@@ -59,7 +59,7 @@ export class Compiler {
 		return { command: this.#commands.get(key) };
 	}
 
-	// Compiles a text, with arguments that name it "-" and what comes of it "out". Returns: {ok, log, out}
+	// Compiles a text. In argv, the input is "-" and the output is "out". Returns: {ok, log, out}
 	compile(argv, text) {
 		const { command, error } = this.#commandOf([TARGET, "-Ilab/pages/site/system", ...argv]);
 		if (error)
@@ -68,7 +68,7 @@ export class Compiler {
 		return argv.includes("-E") ? { ...made, log: made.log + DECODER.decode(made.out) } : made;
 	}
 
-	// Links objects, {name: bytes}, to a module with the tests, or in another way.
+	// Links objects, {name: bytes}, into a module. By default, the module is a test program.
 	link(objects, more = [], way = LINK) {
 		const argv = [...way, ...more, "-o", "out", ...Object.keys(objects), "-lsetjmp"];
 		const { command, error } = this.#commandOf(argv, objects);

@@ -9,7 +9,7 @@ const SECTION = /^#line 1 "raft\/(\w+\.c)"\n/m;
 export class Desk {
 	#rooms = new Map(); #shown; #tabs = el("nav", { class: "tabs" });
 
-	// files: {name: text}. events as Writing takes them.
+	// files is {name: text}. The callbacks are the same as for Writing.
 	constructor(parent, files, { changed, check }) {
 		parent.append(this.#tabs);
 		for (const [name, text] of Object.entries(files)) {
@@ -53,7 +53,7 @@ export class Desk {
 				this.#rooms.get(name).writing.text = part;
 	}
 
-	// One file alone.
+	// Replaces the text of one file.
 	put(name, text) {
 		this.show(name);
 		this.writing.text = text;
@@ -76,7 +76,7 @@ export class Desk {
 			writing.complain(found.filter(({ file }) => !file || file === name));
 	}
 
-	// Where a step is written: {file, line}; line 0 if it can't be told.
+	// The location of a step: {file, line}. line is 0 if it is unknown.
 	placeOf({ id, marker, file }) {
 		if (!file)
 			return { file: this.#shown, line: this.writing.lineOf(marker) };
@@ -91,7 +91,7 @@ export class Desk {
 	}
 }
 
-// How a function of that name begins.
+// A pattern for the start of the function with that name.
 const head = (name) => new RegExp(`^[a-z][\\w *]*\\b${name}\\(`, "m");
 
 export function joined(files) {

@@ -27,7 +27,7 @@ export function openFile(page) {
 	input.click();
 }
 
-// A list of what can be brought back, the empty file among it.
+// Lists the versions that can be restored, including the empty file.
 export async function askVersions(page, saves) {
 	const versions = await saves?.versions().catch(() => []) ?? [];
 	const dialog = el("dialog", { onclose: () => dialog.remove() });

@@ -6,18 +6,18 @@ import { Reached, WITH_LINES } from "./reached.js";
 import { Program } from "./tests.js";
 
 const TREE = "/tree"; // where Python finds lab/ and raft/
-const KEPT = 32; // so many of the compiler's answers
+const KEPT = 32; // the number of compiler results that are cached
 const DECODER = new TextDecoder();
 
 export class Grader {
 	#python; #compiler; #course; #objects; #lab; #tester; #timeline;
 	#programs = new Map(); #reached = new Reached();
-	#made = new Map(); // by path: what it was made of
-	#answers = new Map(); // the compiler's last ones, by what it was asked
+	#made = new Map(); // by path: the inputs that the file was built from
+	#answers = new Map(); // the compiler's latest results, by request
 
-	// python: a pyodide that has the tree; runLLVM: of @yowasp/clang, loaded; course: of courses.js; objects: {name: bytes}
-	// of what that names. tell(step, wrong) is called as soon as something is known of a step; wrong: "" or what went wrong
-	// first.
+	// python is a pyodide that has the tree. runLLVM is from @yowasp/clang, and loaded. course is from courses.js, and
+	// objects has its files as {name: bytes}. tell(step, wrong) is called as soon as a step has a result; wrong is ""
+	// or the first failure.
 	constructor(python, runLLVM, course, objects, tell = () => {}) {
 		this.#python = python;
 		this.#course = course;
@@ -75,7 +75,7 @@ export class Grader {
 		return this.#python.FS.readFile(path);
 	}
 
-	// Puts what was made where Python wants it. Returns: [whether it was made, what was said]
+	// Writes a tool's output to the path that Python asked for. Returns: [whether the tool succeeded, its log]
 	#keep({ ok, log, out }, to) {
 		if (ok && out && to)
 			this.#python.FS.writeFile(to, out);
@@ -103,7 +103,7 @@ export class Grader {
 		return answer;
 	}
 
-	// paths: of the student's objects, one a line.
+	// paths lists the student's objects, one per line.
 	#link(paths, to, more) {
 		const objects = paths.split("\n");
 		this.#made.set(to, { objects });
@@ -111,8 +111,8 @@ export class Grader {
 		return this.#keep(this.#compiler.link({ ...this.#given(this.#course.tests), ...students }, more), to);
 	}
 
-	// The path of the same program with the lines that its parts come from. The compiler takes twice as long for it, so
-	// it is made when a test was stopped somewhere.
+	// The path of the same program with line information. That doubles the compile time, so it is built only when a
+	// test was stopped.
 	#traced(path) {
 		const made = this.#made.get(path);
 		if (!made.traced) {
@@ -126,7 +126,7 @@ export class Grader {
 		return made.traced;
 	}
 
-	// The program of that path, which Python has linked; those of earlier files are forgotten.
+	// The program that Python has linked at that path. Programs of earlier files are dropped.
 	#program(path) {
 		if (!this.#programs.has(path)) {
 			if (this.#programs.size > 3)
@@ -136,12 +136,12 @@ export class Grader {
 		return this.#programs.get(path);
 	}
 
-	// Has the engine translate what will be wanted soon.
+	// Makes the engine compile the WebAssembly that will be needed soon.
 	warmUp() {
 		this.#lab.warm_up();
 	}
 
-	// Compiles what may be checked soon.
+	// Compiles a text in advance, because it may be checked soon.
 	prepare(text) {
 		this.#made.clear();
 		this.#lab.prepare(text);
@@ -166,7 +166,7 @@ export class Grader {
 		return JSON.parse(this.#lab.check(text, lang, ids));
 	}
 
-	// The playground's page with this raft.c at work in it, as HTML: {page}, or {error} with the compiler's words.
+	// Builds the playground's page with this raft.c. Returns {page} as HTML, or {error} with the compiler's messages.
 	play(text, lang) {
 		this.#made.clear();
 		return JSON.parse(this.#lab.play(text, lang));

@@ -2,7 +2,7 @@
 // An instance of a module that contains a student's code, and its minimal system: an environment, and files to print
 // to. All other system calls are forbidden by name.
 const ENCODER = new TextEncoder(), DECODER = new TextDecoder();
-const ROOT = 3; // the number of a folder
+const ROOT = 3; // the file descriptor of "/"
 const ABSENT = 8, SUCCESS = 0; // of WASI's error numbers: no such file descriptor
 const FORBIDDEN = { fd_close: "close", fd_read: "read", fd_pwrite: "pwrite", path_open: "open", poll_oneoff: "sleep" };
 
@@ -14,7 +14,7 @@ export class Left extends Error { // a test has ended; status: that of its exit(
 }
 
 export class Instance {
-	// write(file, bytes) takes what is printed; lab: functions of host.h; more: of the system.
+	// write(file, bytes) receives the output. lab has the functions of host.h, and more has further system calls.
 	constructor(module, environment, write, lab, more = {}) {
 		this.environment = Object.entries(environment).map(([name, value]) => ENCODER.encode(`${name}=${value}\0`));
 		const system = { ...this.#system(write), ...more };
@@ -64,11 +64,11 @@ export class Instance {
 	}
 
 	#grow(bytes) {
-		if (!bytes) // for which the engine would take as long as for more
+		if (!bytes) // growing by nothing would take as long as real growth
 			return this.exports.memory.buffer.byteLength;
 		try {
 			return this.exports.memory.grow(Math.ceil(bytes / 65536)) * 65536;
-		} catch { // there is no more
+		} catch { // out of memory
 			return -1;
 		}
 	}

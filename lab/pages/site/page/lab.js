@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// The grader's thread as the page sees it (worker.js). It can be ended at any moment, and another one begins.
+// The page's handle on the grader's thread (worker.js). The thread can be ended and replaced at any moment.
 export class Lab {
 	#course; #worker = null; #wanted = null; #hear; #ended = false;
 
-	// course: its name. hear is called with each message of worker.js.
+	// course is the course's name. hear is called with each message from worker.js.
 	constructor(course, hear) {
 		this.#course = course;
 		this.#hear = hear;
@@ -30,7 +30,7 @@ export class Lab {
 		this.ready ||= Boolean(data.ready);
 		if (data.verdict || data.played || data.broken)
 			this.#wanted = null;
-		if (data.broken) // whatever it was, Python may be a ruin
+		if (data.broken) // after any such error, Python may be damaged
 			this.#end();
 		this.#hear(data);
 	}
@@ -39,7 +39,7 @@ export class Lab {
 		this.#want({ check: text, lang });
 	}
 
-	// Somebody writes: that may be checked soon.
+	// Reports an edited text, which may be checked soon.
 	written(text) {
 		this.#worker?.postMessage({ written: text });
 	}

@@ -37,7 +37,7 @@ class Word extends WidgetType {
 
 const LINES = { ran: Decoration.line({ class: "cm-ran" }), wrong: Decoration.line({ class: "cm-ran cm-wrong" }), unreached: Decoration.line({ class: "cm-unreached" }) };
 
-// A set of marks that an effect puts in place of those before. changed(marks, changes): what is left when somebody writes.
+// A set of marks that an effect replaces. changed(marks, changes) returns the marks that remain after an edit.
 function marks(effect, none, changed, of = (value) => value) {
 	return StateField.define({
 		create: () => none,
@@ -71,7 +71,7 @@ export const lineMarks = [
 	}),
 ];
 
-// Marks what the playground tells of (lab/pages/playground/page/beside.js); without that, nothing.
+// Marks the lines that the playground reports (lab/pages/playground/page/beside.js). Without a report, clears them.
 export function markRan(view, { ran: lines = [], wrong = [], show = 0 } = {}) {
 	const { doc } = view.state, at = (line) => doc.line(line).from, known = lines.filter(([line]) => line <= doc.lines);
 	view.dispatch({ effects: [
@@ -84,7 +84,7 @@ export function markRan(view, { ran: lines = [], wrong = [], show = 0 } = {}) {
 	] });
 }
 
-// Makes these lines pale, with a word behind the first of each row of them.
+// Dims these lines, and adds a label after the first line of each group.
 export function markUnreached(view, lines) {
 	const { doc } = view.state, found = lines.filter((line) => line <= doc.lines).map((line) => doc.line(line));
 	view.dispatch({ effects: putUnreached.of(Decoration.set(found.flatMap(({ from, to, number }) => [
@@ -93,7 +93,7 @@ export function markUnreached(view, lines) {
 	]))) });
 }
 
-// Does what the playground wants in its frame. writing: an editor; there may be more of them.
+// Handles requests from the playground's frame. writing is an editor; there may be several.
 export function hearPlayground(writing) {
 	let isMarked = false;
 	addEventListener("message", ({ source, origin, data }) => {

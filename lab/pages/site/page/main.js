@@ -12,9 +12,9 @@ import { askVersions, openFile } from "./files.js";
 
 class Page {
 	#saves = null; #later = 0; #unkept = null; #found = null;
-	#isKept = true; // what stands there
+	#isKept = true; // whether the editor's text is stored
 
-	// name: of courses.js; course: its texts.
+	// name is a key of courses.js. course has the course's texts.
 	constructor(name, course) {
 		this.name = name;
 		this.course = course;
@@ -27,7 +27,7 @@ class Page {
 		this.header = el("header");
 		document.body.append(this.header, this.notice, el("main", {}, this.side.element, this.stage, this.editor));
 		this.lab = new Lab(name, (news) => this.#hear(news));
-		// Where the editor does not hear it.
+		// Handles keys that are pressed outside the editor.
 		addEventListener("keydown", (event) => {
 			if (event.key === "Enter" && (event.ctrlKey || event.metaKey) && !event.defaultPrevented)
 				this.check();
@@ -50,7 +50,7 @@ class Page {
 		this.side.choose(this.course.steps[0].id);
 	}
 
-	// All that has words in it, in that language.
+	// Redraws all texts in that language.
 	speak(other = languageName()) {
 		speak(other);
 		keep(LANGUAGE, other);
@@ -73,7 +73,7 @@ class Page {
 		this.#drawState();
 	}
 
-	// The key to other courses: their addresses differ, and each begins anew.
+	// The control for choosing a course. Each course has its own address, and the page starts again for it.
 	#choice() {
 		if (Object.keys(COURSES).length < 2)
 			return "";
@@ -84,12 +84,12 @@ class Page {
 		return choice;
 	}
 
-	// Words that name the file.
+	// A text with the file's name filled in.
 	say(name, values = {}) {
 		return say(name, { file: this.desk.names.join(", "), ...values });
 	}
 
-	// Nothing: then only what always has to be said.
+	// Shows a message. Without arguments, shows only the permanent notices.
 	tell(...what) {
 		this.notice.replaceChildren(...(what.length || this.#isKept ? what : [this.say("not-kept")]));
 	}
@@ -108,7 +108,7 @@ class Page {
 		return this.#isKept || this.desk.text === joined(this.course.files);
 	}
 
-	// Keeps at once what has been written last. Resolves when that is done.
+	// Stores the latest text at once. Resolves when it is stored.
 	async flush() {
 		const text = this.#unkept;
 		this.#unkept = null;
@@ -122,7 +122,7 @@ class Page {
 		}
 	}
 
-	// An earlier version more; if there is no room for it, what stands there is safe all the same, or has been told of.
+	// Stores a version. A full storage is ignored here: the current text is safe, or the student has been warned.
 	#keepVersion(text, why) {
 		this.#saves?.version(text, why).catch(() => {});
 	}
@@ -135,7 +135,7 @@ class Page {
 			} }, say("take")));
 	}
 
-	// Another text in place of what stands there, which is kept as a version.
+	// Replaces the editor's text, and keeps the old text as a version.
 	replace(text) {
 		const before = this.desk.text;
 		this.#keepVersion(before, "replaced");
@@ -156,7 +156,7 @@ class Page {
 		this.#drawState();
 	}
 
-	// The playground beside the editor, with what stands there now.
+	// Opens the playground beside the editor, with the current text.
 	play() {
 		if (this.lab.busy)
 			return;
@@ -170,7 +170,7 @@ class Page {
 		this.#show(el("iframe", { title, src: address, onload: () => URL.revokeObjectURL(address) }));
 	}
 
-	// A file that is given, to be read.
+	// Shows a given file for reading.
 	#showBeside(file) {
 		this.#show(el("pre", { class: "beside", tabindex: 0, "aria-label": file }, this.course.beside[file]));
 	}
@@ -182,7 +182,7 @@ class Page {
 		} }, say("tasks"));
 		this.stage.replaceChildren(back, element);
 		this.#stageIs(true);
-		if (!this.editor.contains(document.activeElement)) // where somebody may write meanwhile
+		if (!this.editor.contains(document.activeElement)) // the student may be typing in the editor
 			back.focus();
 	}
 
@@ -190,7 +190,7 @@ class Page {
 		this.stage.hidden = !open;
 		this.side.element.hidden = open;
 		if (!open)
-			this.stage.replaceChildren(); // a page at rest costs nothing
+			this.stage.replaceChildren(); // a removed page uses no processor time
 	}
 
 	stop() {
@@ -201,7 +201,7 @@ class Page {
 
 	#hear({ ready, known, wrong, verdict, played, broken, unreached }) {
 		if (ready)
-			keepAll().catch(() => {}); // the next time, then
+			keepAll().catch(() => {}); // the next visit tries again
 		if (unreached)
 			this.desk.writing.pale(unreached);
 		if (known)
@@ -235,8 +235,8 @@ class Page {
 	}
 }
 
-// The page is not controlled by the service worker when it is there for the first time; what the compiler is made of
-// shall come through it, to be kept.
+// On the first visit, the service worker does not control the page yet. The compiler's files should pass through the
+// service worker, so that it stores them.
 async function withServiceWorker() {
 	const workers = navigator.serviceWorker;
 	if (!workers)
@@ -253,7 +253,7 @@ async function withServiceWorker() {
 		const late = new Promise((resolve) => setTimeout(resolve, 4000));
 		if (!workers.controller)
 			await Promise.race([controlled, late]);
-	} catch { /* a private window, or no https: then without */ }
+	} catch { /* a private window, or no https: continue without it */ }
 }
 
 // Stores all files of the folder, so that every course works offline. Files that bypassed the service worker, or were
@@ -273,7 +273,7 @@ history.replaceState(null, "", `#course=${name}`);
 const page = new Page(name, await (await fetch(COURSES[name].texts)).json());
 await page.begin();
 document.getElementById("loading").remove();
-let isAsked = false; // whether all may be lost
+let isAsked = false; // whether the browser was asked to keep the saves
 addEventListener("hashchange", async () => {
 	await page.flush();
 	if (page.isSafe || confirm(page.say("leave"))) {

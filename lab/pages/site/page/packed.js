@@ -4,7 +4,7 @@
 
 const TYPES = { wasm: "application/wasm", js: "text/javascript", json: "application/json" };
 
-// The unpacked file as a Response; tell(bytes) hears how much of the packed one has come.
+// Returns the unpacked file as a Response. tell(bytes) reports how much of the packed file has arrived.
 export async function unpacked(url, tell = () => {}, ask = fetch) {
 	const response = await ask(`${url}.packed`);
 	if (!response.ok)

@@ -6,14 +6,14 @@ export const PATIENCE = 1500; // milliseconds after a verdict
 export const WITH_LINES = ["-gline-tables-only", "-gdwarf-4", "-mllvm", "-use-unknown-locations=Enable"];
 
 export class Reached {
-	#paths = new Map(); // of a program: the numbers of the places in raft.c where its tests have been
+	#paths = new Map(); // by program: the numbers of the places in raft.c that its tests reached
 
 	// A new check begins.
 	begin() {
 		this.#paths.clear();
 	}
 
-	// places: for each place whether a test was there.
+	// places says for each place whether a test reached it.
 	note(path, places) {
 		if (!this.#paths.has(path))
 			this.#paths.set(path, new Set());
@@ -21,7 +21,7 @@ export class Reached {
 		places.forEach((is, place) => is && been.add(place));
 	}
 
-	// The program that had most to do: {path, been}, been: as JSON; undefined if there was none.
+	// The most used program: {path, been}, or undefined if there was none. been is JSON.
 	get most() {
 		const [first] = [...this.#paths].sort(([, a], [, b]) => b.size - a.size);
 		return first && { path: first[0], been: JSON.stringify([...first[1]]) };

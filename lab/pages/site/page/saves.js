@@ -2,8 +2,8 @@
 // Stores a student's code for a course in the browser: the current text, and earlier versions.
 import { COURSES } from "./courses.js";
 
-const NAME = `raftlab ${new URL(".", location.href).pathname}`; // several folders may be of one origin
-const MOST = 200, OFTEN = 5 * 60 * 1000; // versions; milliseconds between two that nobody asked for
+const NAME = `raftlab ${new URL(".", location.href).pathname}`; // several folders may share an origin
+const MOST = 200, OFTEN = 5 * 60 * 1000; // versions; milliseconds between automatic versions
 
 function done(request) {
 	return new Promise((resolve, reject) => {
@@ -12,7 +12,7 @@ function done(request) {
 	});
 }
 
-// Resolves when all of it is on the disk: that a storage is full is told only then.
+// Resolves when the transaction is on disk. The browser reports a full storage only then.
 function written(transaction) {
 	return new Promise((resolve, reject) => {
 		transaction.oncomplete = resolve;
@@ -54,7 +54,7 @@ export class Saves {
 		return saves;
 	}
 
-	// Has deed(now, versions) change both stores, or none of them. Rejects if the storage is full.
+	// Runs deed(now, versions), which changes both stores or neither. Rejects if the storage is full.
 	async #change(deed) {
 		const once = async () => {
 			const transaction = this.#base.transaction(["now", "versions"], "readwrite"), stored = written(transaction);

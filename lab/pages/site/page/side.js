@@ -5,7 +5,7 @@ import { inLanguage, say } from "../../parts/words.js";
 
 const NARROW = matchMedia("(max-width: 50em)"); // as in site.css
 
-// An element with HTML of our own in it, which build.py has made of the lab's texts.
+// An element with trusted HTML, which build.py has generated from the lab's texts.
 function html(name, attributes, text) {
 	const element = el(name, attributes);
 	element.innerHTML = text;
@@ -14,7 +14,7 @@ function html(name, attributes, text) {
 
 export class Side {
 	#page; #chosen = null; #found = new Map(); #hints = new Map(); #verdict = null;
-	#known = new Map(); // while tests run: what went wrong first, by step
+	#known = new Map(); // while tests run: the first failure of each step
 
 	constructor(page) {
 		this.#page = page;
@@ -29,7 +29,7 @@ export class Side {
 		this.#chosen = id;
 		this.draw();
 		const place = this.#page.desk.placeOf(this.#step);
-		if (place.line && !NARROW.matches) // where the two lie below each other, the text would scroll away
+		if (place.line && !NARROW.matches) // in the stacked layout, the task would scroll out of view
 			this.#page.desk.go(place, false);
 	}
 
@@ -40,13 +40,13 @@ export class Side {
 		this.draw();
 	}
 
-	// Something is known already, while tests still run.
+	// Records a step's early result while tests still run.
 	know(id, wrong) {
 		this.#known.set(id, wrong);
 		this.draw();
 	}
 
-	// The grader's verdict. The first step that is wrong comes to the front, unless the one that is shown is wrong, too.
+	// Shows the grader's verdict. Selects the first failed step, unless the current step has also failed.
 	show(verdict) {
 		this.#verdict = verdict;
 		this.#known.clear();
@@ -93,7 +93,7 @@ export class Side {
 			this.focus(focused);
 	}
 
-	// By keyboard one goes on where one was: at the key of that name, or else at the one that leads into the editor.
+	// Restores the keyboard focus: to the button of that name, or else to the button that leads into the editor.
 	focus(name = "go") {
 		const key = (wanted) => this.element.querySelector(`[data-name="${wanted}"]`);
 		(key(name) ?? key("go") ?? key(this.#chosen)).focus();
@@ -127,7 +127,7 @@ export class Side {
 		})));
 	}
 
-	// [label, text] of what the tests say.
+	// Draws the tests' output, which is a list of [label, text].
 	#drawSaid(said) {
 		return el("dl", { class: "says" }, ...said.flatMap(([label, text]) =>
 			(label ? [el("dt", {}, label), el("dd", {}, text)] : [el("pre", {}, text)])));

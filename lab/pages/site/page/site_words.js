@@ -62,6 +62,6 @@ learnWords({
 	unreached: ["no test has run this", "没有测试运行过这里"],
 });
 
-export const LANGUAGE = "raftlab lang"; // what somebody has chosen last, as the browser keeps it
+export const LANGUAGE = "raftlab lang"; // the storage key of the language that was chosen last
 
 speak(kept(LANGUAGE));

@@ -2,7 +2,7 @@
 // Stores the folder's files, so that the page works offline. It knows the hash of each file, and stores only files that
 // match. So it never stores a login page, or half of a folder that is being copied. After the page is published again,
 // it fetches only the changed files. saves.js stores the students' code.
-const { small, large } = "@FILES@"; // {name: SHA-256}: fetched at once, and when the page first asks; build.py writes them
+const { small, large } = "@FILES@"; // {name: SHA-256} from build.py; small is fetched at once, large on demand
 const FILES = { ...small, ...large }, HERE = registration.scope;
 const NAME = `raftlab ${HERE} `, KEPT = `${NAME}files`; // several folders may share an origin
 const TYPES = { html: "text/html", css: "text/css", js: "text/javascript", json: "application/json", txt: "text/plain" };
@@ -20,7 +20,7 @@ async function hashOf(bytes) {
 	return Array.from(hash, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-// fetched passes a file on while it arrives. It keeps the file if the hash is right; if not, the end is an error.
+// fetched streams a file while it arrives. It stores the file if the hash is right, else the stream ends in an error.
 async function fetched(name) {
 	const response = await fetch(addressOf(name), { cache: "no-cache" }), parts = [];
 	if (!response.ok)
@@ -36,7 +36,7 @@ async function fetched(name) {
 			if (await hashOf(bytes) !== FILES[name])
 				throw new TypeError(`${name} is not the file that was published`);
 			const store = await caches.open(KEPT);
-			await store.put(addressOf(name), new Response(bytes, { headers })).catch(() => {}); // no space left: the next time
+			await store.put(addressOf(name), new Response(bytes, { headers })).catch(() => {}); // if full, retry next time
 		},
 	})), { headers });
 }

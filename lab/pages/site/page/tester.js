@@ -32,7 +32,7 @@ class Output {
 	}
 }
 
-// One run of a test: an instance that goes on from another one's memory.
+// One run of a test: an instance that starts with a copy of another instance's memory.
 class Run extends Instance {
 	#printed; #timeline = new Output(); #source;
 
@@ -64,7 +64,7 @@ class Run extends Instance {
 		return this.numbers([read, length]);
 	}
 
-	// Returns: the status with which it ended.
+	// Returns: the run's exit status.
 	begin(parent, play) {
 		const { exports } = this, { memory } = parent, stack = parent.exports.__stack_pointer.value;
 		const more = memory.length - this.memory.length;
@@ -80,7 +80,7 @@ class Run extends Instance {
 		return SEGV;
 	}
 
-	// The engine has stopped it in the middle of something.
+	// Handles a run that the engine has stopped.
 	#stopped(signal) {
 		try {
 			this.exports.__stack_pointer.value = this.exports.spare_stack();
@@ -89,7 +89,7 @@ class Run extends Instance {
 			if (error instanceof Left)
 				return error.status;
 		}
-		return signal; // it can't even tell that any more
+		return signal; // the instance is too damaged to report
 	}
 
 	get left() {
@@ -107,7 +107,7 @@ class Parts {
 
 	// text: lines of `--table`.
 	hear(text) {
-		// The name of a test ends with that of its part; those of part 2 end with none.
+		// A test's name ends with the name of its part, except in part 2.
 		for (const [, part = "2", result, message] of text.matchAll(/^Test\w+?(\d[A-D])?\t(\w+)\t\d+\t[^\t]*\t(.*)$/gm)) {
 			if (this.#part && part !== this.#part && !this.#wrong)
 				this.tell(this.#part.toLowerCase(), "");
@@ -129,7 +129,7 @@ export class Tester {
 		this.#source = source;
 	}
 
-	// tell(part, wrong) is called when a part goes wrong, or has passed, if the tester says a line for each test.
+	// If the tester prints a line for each test, tell(part, wrong) is called when a part fails or passes.
 	run(argv, environment, tell = () => {}) {
 		const said = new Output(), parts = new Parts(tell), main = new Instance(this.#module, environment, (_file, bytes) => {
 			said.add(bytes);

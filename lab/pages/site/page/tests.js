@@ -11,15 +11,15 @@ import { Instance, Left } from "./instance.js";
 const RESULTS = ["none", "pass", "fail", "timeout", "crash", "panic", "exit", "leak", "memory", "forbidden",
 	"reference"]; // runner_kit.h
 const DECODER = new TextDecoder();
-// Bytes: what is kept of what a test prints, and when it will never be done with that.
+// Limits on a test's output, in bytes: how much is kept, and how much counts as endless.
 const MOST_PRINTED = 1 << 20, ENDLESS = 8 << 20;
 const PLACES = 8192; // in runner.c, too
-const HEAD = 2048, TAIL = 12288; // of these bytes so many are told (runner_run.c)
+const HEAD = 2048, TAIL = 12288; // bytes reported from the start and end of the output (runner_run.c)
 
 class Test extends Instance {
 	#bottom;
 	#printed = []; #length = 0; #forgotten = 0; #lost = 0;
-	#constants; // what lies behind the stack, and never changes
+	#constants; // the constant data after the stack
 
 	constructor(module, environment) {
 		super(module, environment, (file, bytes) => this.#write(file, bytes), {
@@ -63,12 +63,12 @@ class Test extends Instance {
 		return this.take(this.exports.names()).split("\n").filter(Boolean);
 	}
 
-	// Why the engine has stopped the module, as Linux calls it.
+	// The name of the Linux signal that corresponds to the engine's error.
 	static #signal(error) {
 		return /divi/.test(error.message) ? "Floating point exception" : "Segmentation fault";
 	}
 
-	// Returns: where it was stopped, as [function, byte of the module], the innermost first; undefined if it was not.
+	// Returns: the stack where the test was stopped, as [function, byte of the module], innermost first, or undefined.
 	#play(name) {
 		const { __stack_pointer: stack, run, crashed } = this.exports;
 		try {
@@ -79,7 +79,7 @@ class Test extends Instance {
 				stack.value = this.#bottom;
 				try {
 					crashed(this.give(Test.#signal(error)));
-				} catch { /* it leaves, too; or it can't even tell that any more */ }
+				} catch { /* the call exits, too, or the instance is too damaged to report */ }
 			}
 			return places.map(([, within, byte]) => [within, parseInt(byte, 16)]);
 		}
@@ -120,14 +120,14 @@ export class Program {
 
 	constructor(bytes) {
 		this.#module = new WebAssembly.Module(bytes);
-		Error.stackTraceLimit = 100; // where V8 keeps no more than ten
+		Error.stackTraceLimit = 100; // V8 keeps only ten frames by default
 	}
 
 	names() {
 		return new Test(this.#module, {}).names();
 	}
 
-	// look(places) hears for each place in raft.c whether the test has been there (reached.py).
+	// look(places) receives, for each place in raft.c, whether the test reached it (reached.py).
 	run(name, environment, look = () => {}) {
 		const test = new Test(this.#module, environment), found = test.run(name);
 		look(test.places);

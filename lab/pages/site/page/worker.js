@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-// The grader's own thread: Python, clang and the tests work here one after the other, and need no shared memory.
+// The grader's thread. Python, clang and the tests run here one after the other, and need no shared memory.
 //
-// How a check travels, from the key to the verdict and back:
+// A check passes through these files:
 //
 //	main.js       the student presses Check
 //	lab.js        posts {check: text, lang, ids} to this thread, and gives the answer to the page
 //	worker.js     hands the text to the grader
-//	grader.js     calls check() in Python, and lends it a compiler and something that runs tests
+//	grader.js     calls check() in Python, and gives it a compiler and a test runner
 //	../in_page.py lab/grader/ as in the terminal: asks for a program, runs its tests, finds the step that is wrong
-//	compiler.js   clang and lld make that program: the student's file, and the tests that were compiled before
-//	tests.js      runs each test in an instance of its own (tester.js: those of a course with a tester)
+//	compiler.js   clang and lld build that program from the student's file and the precompiled tests
+//	tests.js      runs each test in a separate instance (tester.js does so for a course with a tester)
 //
-// This thread's name is that of the course. It is sent {play, lang}, and answers {played}; or {check, lang, ids}, and answers
-// {verdict}, before that {known: step, wrong}, as soon as something is known of a step. It also hears {written} whenever
-// somebody writes: in pauses it compiles that, so that a check finds it ready. While it begins it tells {loaded, total}, and
+// The thread has the name of the course. It answers {play, lang} with {played}, and {check, lang, ids} with {verdict}.
+// Before a verdict, it sends {known: step, wrong} as soon as a step has a result. It receives {written} after each
+// edit, and compiles that text when typing pauses, so that a check is faster. At startup it sends {loaded, total}, and
 // then {ready}.
 import { COURSES } from "./courses.js";
 import { Grader } from "./grader.js";
@@ -23,7 +23,7 @@ import { PATIENCE } from "./reached.js";
 const ask = globalThis.fetch.bind(globalThis);
 const course = COURSES[globalThis.name], objects = [...course.tests, ...course.playground];
 
-// clang and Python ask for their files by fetch; these lie there packed.
+// clang and Python fetch their files. The site stores those files packed, so they are unpacked here.
 function unpackFiles({ packed }) {
 	const wanted = Object.entries(packed).filter(([name]) => /^(clang|python)\//.test(name) || objects.includes(name));
 	const total = wanted.reduce((sum, [, size]) => sum + size, 0);
@@ -53,17 +53,17 @@ grader.then((begun) => {
 	begun.warmUp();
 }).catch((error) => postMessage({ broken: String(error?.message ?? error) }));
 
-const PAUSE = 400; // milliseconds in which nobody writes
+const PAUSE = 400; // milliseconds without typing
 let later = 0;
 
-// Does work that nobody has asked for yet after a delay, unless there is other work by then.
+// Does work in advance after a delay, unless other work has arrived by then.
 async function doLater(deed, time) {
 	const begun = await grader;
 	clearTimeout(later);
 	later = setTimeout(() => {
 		try {
 			deed(begun);
-		} catch { /* who asks for it hears why */ }
+		} catch { /* a real request will report the error */ }
 	}, time);
 }
 

@@ -14,7 +14,7 @@ const COLOURS = HighlightStyle.define([
 export class Writing {
 	#view; #label = new Compartment();
 
-	// changed(text) is called after each change that somebody makes, check() by Ctrl+Enter.
+	// changed(text) is called after each edit by the user. Ctrl+Enter calls check().
 	constructor(parent, text, { changed, check }) {
 		const keys = keymap.of([{ key: "Mod-Enter", run: () => (check(), true) }, indentWithTab]);
 		this.#view = new EditorView({
@@ -42,7 +42,7 @@ export class Writing {
 		this.#view.dispatch({ effects: this.#label.reconfigure(EditorView.contentAttributes.of({ "aria-label": text })) });
 	}
 
-	// Brings a line, from 1, to the upper part of the window, and the cursor there.
+	// Scrolls a line to the upper part of the window, and moves the cursor to it. Lines count from 1.
 	show(number, focus = true) {
 		const line = this.#view.state.doc.line(Math.max(1, Math.min(number, this.#view.state.doc.lines)));
 		const effects = EditorView.scrollIntoView(line.from, { y: "start", yMargin: 90 });
@@ -58,14 +58,14 @@ export class Writing {
 		return at < 0 ? 0 : Math.min(end + 2, lines.length);
 	}
 
-	// Marks the lines that have run, as lines.js says, if this is the text that ran. Returns: whether it is.
+	// Marks the lines that have run (lines.js), if the editor still has the text that ran. Returns: whether it has.
 	mark({ text, ...what }) {
 		const isSame = text === this.text;
 		markRan(this.#view, isSame ? what : {});
 		return isSame;
 	}
 
-	// Makes lines pale that no test has run, if this is still the text that was checked.
+	// Dims the lines that no test has run, if the editor still has the text that was checked.
 	pale({ text, lines }) {
 		markUnreached(this.#view, text === this.text ? lines : []);
 	}

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Courses with testers of their own in a page: lab/grader/tested.py judges, as it does elsewhere, and
-lab/grader/tester.py finds here what compiles, links and runs. That is JavaScript (page/grader.js), and comes as the
-module raftlab_host."""
+"""Runs the courses with their own testers in a page. lab/grader/tested.py gives the verdict, as in the terminal. This
+module gives lab/grader/tester.py the functions that compile, link and run. They call JavaScript (page/grader.js), which
+Python imports as the module raftlab_host."""
 
 import fnmatch
 import json
@@ -11,7 +11,7 @@ import subprocess
 import tempfile
 from typing import Any
 
-from lab.pages.site import in_page  # the first: the grader finds no threads here
+from lab.pages.site import in_page  # first, because it replaces the grader's threads
 from lab.pages.site.in_page import COURSE, WIDE, host
 
 from lab.grader import tester
@@ -42,7 +42,7 @@ class Here:
 
 
 def with_own_names(module: bytes) -> bytes:
-    """The object with only the course's functions to be seen by others. Early if one of its functions would run by
+    """Hides all of an object's symbols except the course's functions. Raises Early if a function would run by
     itself."""
     begin, end = next((at, end) for _, name, _, at, end in wasm.sections(module) if name == LINKING)
     reader, changed = wasm.Reader(module, begin), bytearray(module)
@@ -61,7 +61,7 @@ def with_own_names(module: bytes) -> bytes:
 
 
 def _symbol(reader: wasm.Reader) -> tuple[int, str]:
-    """(where its flags stand, its name if it is defined here)"""
+    """Returns (the position of a symbol's flags, its name if this object defines it)."""
     kind, at, flags = reader.fixed(1), reader.at, reader.leb()
     defined, name = not flags & UNDEFINED, ""
     if kind not in (DATA, SECTION):
@@ -118,12 +118,12 @@ tester.make = lambda *_names: None  # the tester is in the page
 
 
 def warm_up() -> None:
-    """The engine translates clang's WebAssembly when it first runs: so it does, before somebody waits for it."""
+    """Runs clang once in advance, because the engine compiles clang's WebAssembly on first use."""
     COURSE.judge({str(SOURCE): f'#include "{COURSE.name}.h"\nstruct raft {{ int me; }};\n'}, str(SOURCE), "en")
 
 
 def prepare(text: str) -> None:
-    """Compiles what may be checked soon: the compiler's answers are kept (page/grader.js)."""
+    """Compiles a text in advance, because it may be checked soon. page/grader.js caches the result."""
     with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch:
         source = pathlib.Path(scratch) / SOURCE
         source.write_bytes(encode(text))
@@ -144,7 +144,7 @@ def tests_of(part: Part, titles: dict[str, str]) -> list[dict[str, Any]]:
 
 
 def of_part(part: Part, found: v.StepVerdict, lang: str) -> dict[str, Any]:
-    """A part for the page. One test is told at length: the first that goes wrong, or else the first."""
+    """A part's result for the page. It describes one test in detail: the first that failed, or else the first."""
     rows = [row for row in Here.rows if part.has(row.test)]
     told = next((row for row in rows if row.result not in ("passed", "missing")), None) or \
         next((row for row in rows if row.rule), rows[0] if found.status == v.PASSED else None)

@@ -16,8 +16,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* host_play has another instance call export_play(), which writes to the verdict and to what the
- * page gives back as its timeline, if it is recorded. Returns: its status (ends.h). */
+/* host_play runs export_play() in another instance. That instance writes the verdict, and a
+ * timeline if the run is recorded. Returns: its status (ends.h). */
 IMPORT("play")
 extern int host_play(const struct play *play, struct verdict *verdict, size_t verdict_size,
 	char *output, size_t output_size, bool recorded);
@@ -29,8 +29,8 @@ EXPORT("play") void export_play(const struct play *play)
 	play_in_process(play, 0);
 }
 
-/* WASI's libc does not tell what is allocated; but its heap is all of the memory that has come since,
- * and this is where that ends. */
+/* WASI's libc does not report how much is allocated. Its heap is all memory added since the start,
+ * so this uses the end of the memory. */
 long heap_bytes(void)
 {
 	return (long)(uintptr_t)host_grow(0);
@@ -64,7 +64,7 @@ void play_free(struct play *play)
 	free(play->output);
 }
 
-/* They have all ended already. */
+/* Every process has already ended when this is called. */
 struct process *process_wait(struct process *processes, int n)
 {
 	while (n > 1 && !processes->pid)

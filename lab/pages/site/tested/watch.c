@@ -14,9 +14,9 @@
 #include <string.h>
 #include <unistd.h>
 
-/* The functions of a server take some hundreds. */
+/* A server's functions take a few hundred steps. */
 #define MOST_STEPS 20000000
-#define STEPS_OF_A_LINE 2000 /* that is printed */
+#define STEPS_OF_A_LINE 2000 /* the cost of printing a line */
 
 static unsigned long steps;
 
@@ -45,7 +45,7 @@ EXPORT("has_printed") void export_has_printed(void)
 	pass_steps(STEPS_OF_A_LINE);
 }
 
-/* The page sees to it that nothing can be reached but through these functions. */
+/* The page ensures that the code can reach the outside only through these functions. */
 void verdict_watch(unsigned files)
 {
 	(void)files;
@@ -59,7 +59,7 @@ const char *ends_signal(int status)
 	return status >= ENDS_SEGV && status <= ENDS_ABORT ? names[status - ENDS_SEGV] : NULL;
 }
 
-/* stopped is called when the engine has stopped the module in the middle of something. */
+/* stopped is called after the engine has stopped the module. */
 EXPORT("stopped") void export_stopped(int status)
 {
 	if (running.function)
@@ -67,7 +67,7 @@ EXPORT("stopped") void export_stopped(int status)
 	_exit(status);
 }
 
-/* spare_stack gives the end of a stack for that: the other one may be used up. */
+/* spare_stack returns the end of a stack for stopped(), because the normal stack may be full. */
 EXPORT("spare_stack") char *export_spare_stack(void)
 {
 	static _Alignas(16) char stack[1 << 16];
@@ -97,7 +97,7 @@ bool host_starved(size_t more)
 
 void runner_catch_abort(void) {}
 
-/* msg: "Aborted: what the C library says of it", or the name of a call. */
+/* msg is "Aborted: " and the C library's message, or the name of a forbidden call. */
 _Noreturn void host_end(enum runner_result result, const char *msg)
 {
 	const char *said = strstr(msg, ": ");
