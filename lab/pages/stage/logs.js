@@ -10,7 +10,7 @@ import "./stage_words.js";
 const FIRST_INDEX = 2; // a new cluster's log begins there
 const INDEXES = 20, BELOW = 10; // pixels of the row of indexes, and below the last one
 const LOWEST = 26, HIGHEST = 54, IN_LECTURE = 100; // pixels of a row
-const BROAD = 11; // rows that are as high as all entries in view are wide: there shall be some
+const BROAD = 11; // the table is at least this many row heights wide
 const ROOMY_ROW = 36; // pixels of a row that has room for the term above the value
 const AROUND = 2; // entries beyond what is in view
 const KEPT_PROGRESS = "raftlab-playground-progress";

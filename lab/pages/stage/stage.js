@@ -21,7 +21,7 @@ import { pointOn, Ring } from "./ring.js";
 
 const LOST_SEEN = 0.9; // ticks
 const SMALL = 260; // pixels; a smaller stage has no room for the client
-const EASE = 110; // milliseconds for the animation of a clock's reset
+const EASE = 110; // pixels; a smaller stage shows little more than the nodes
 
 export class Stage {
 	// label is the stage's name for screen readers. choose(place) is called when a node's button is pressed.

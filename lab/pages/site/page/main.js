@@ -89,7 +89,7 @@ class Page {
 		return say(name, { file: this.desk.names.join(", "), ...values });
 	}
 
-	// Shows a message. Without arguments, shows only the permanent notices.
+	// Shows a message. Without arguments, clears the message, or warns if the text is not stored.
 	tell(...what) {
 		this.notice.replaceChildren(...(what.length || this.#isKept ? what : [this.say("not-kept")]));
 	}
@@ -273,7 +273,7 @@ history.replaceState(null, "", `#course=${name}`);
 const page = new Page(name, await (await fetch(COURSES[name].texts)).json());
 await page.begin();
 document.getElementById("loading").remove();
-let isAsked = false; // whether the browser was asked to keep the saves
+let isAsked = false; // whether the student has agreed to lose unsaved text
 addEventListener("hashchange", async () => {
 	await page.flush();
 	if (page.isSafe || confirm(page.say("leave"))) {

@@ -21,7 +21,7 @@ export class Reached {
 		places.forEach((is, place) => is && been.add(place));
 	}
 
-	// The most used program: {path, been}, or undefined if there was none. been is JSON.
+	// The program that reached the most places: {path, been}, or undefined if there was none. been is JSON.
 	get most() {
 		const [first] = [...this.#paths].sort(([, a], [, b]) => b.size - a.size);
 		return first && { path: first[0], been: JSON.stringify([...first[1]]) };
