@@ -8,7 +8,7 @@ import { equal, test, truth, runTests, POOR, DESKTOP, PHONE } from "./harness.mj
 
 const [, , module, chromiumPath, folder] = process.argv;
 
-// ---- what a test may ask of a page
+// ---- helpers for a page
 
 class Viewer {
 	constructor(page) {
@@ -21,7 +21,7 @@ class Viewer {
 		await this.settle();
 	}
 
-	// Two frames: what was asked for has been drawn.
+	// Waits two frames, so that all changes are drawn.
 	settle() {
 		return this.page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done, 0)))));
 	}
@@ -45,7 +45,7 @@ class Viewer {
 		return this.page.textContent(selector);
 	}
 
-	// The run with its events as the viewer counts them: that the nodes start is one, event 0.
+	// Returns the run, with events numbered as in the viewer: the start of all nodes is event 0.
 	async run() {
 		const run = await this.page.evaluate(() => JSON.parse(document.getElementById("run").textContent));
 		const starts = run.events.filter((event) => event.k === "start").length - 1, at = (e) => Math.max(0, e - starts);
@@ -76,7 +76,7 @@ class Viewer {
 	}
 }
 
-// ---- what one sees first
+// ---- the first view
 
 test("a failed run opens where it broke, and says why", async (v) => {
 	await v.open("failed");
@@ -366,7 +366,7 @@ test("the events may be spaced by time", async (v) => {
 	equal(await v.cursor(), (await v.run()).failure.event, "the cursor");
 });
 
-// ---- what is told
+// ---- texts
 
 test("the nodes are shown as they were", async (v) => {
 	await v.open("failed");
@@ -391,7 +391,7 @@ test("the source opens at the line that spoke, or the function that acted", asyn
 	await v.open("failed", `#e=${vote}`);
 	truth((await v.text(".said")).includes("cast MsgVote"), "raft's words are missing");
 	equal(await v.page.locator(".said .note").count(), 1, "notes");
-	const link = v.page.locator(".said .source-link").last(); // that of the note
+	const link = v.page.locator(".said .source-link").last(); // the note's link
 	await link.click();
 	await v.settle();
 	truth(await v.page.locator(".drawer").isVisible(), "no source");

@@ -1,16 +1,16 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Puts a page together: python3 -B lab/timeline/bundle.py OUT.html [FOLDER]
+"""Builds a page: python3 -B lab/timeline/bundle.py OUT.html [FOLDER]
 
-One page with all of its style and code in it: its policy allows only that code and that
-style, by their digests. Without a FOLDER it is the viewer, which asks for nothing. OUT.html is cut
-in two where the run goes: OUT.html.head and OUT.html.tail, which page.c writes around a run.
-A FOLDER has another page, which may use the viewer's modules beside its own, and those of lab/pages/parts and
-lab/pages/stage; its policy is in OUT.html.policy, for who serves it to add whom the page may ask.
+The page contains all its style and code. Its content security policy allows only these, by their digests. Without
+FOLDER, the page is the viewer, which makes no requests. It is split where the run is inserted, into OUT.html.head and
+OUT.html.tail. page.c writes these around a run.
 
-The code are modules with named imports and exports, or with neither. Here they become one script,
-each behind those it imports; so that this is right, a name at the top of a module belongs
-to that module alone, which is checked."""
+FOLDER holds another page, which may also use the modules of the viewer, lab/pages/parts and lab/pages/stage. Its policy
+goes to OUT.html.policy, so that the server can add the addresses that the page may contact.
+
+The modules use only named imports and exports. They are joined into one script, each after the modules that it imports.
+So each top-level name must be unique among all modules, which this program checks."""
 
 import base64
 import hashlib
@@ -29,9 +29,9 @@ from lab.grader.steps import TABLE  # noqa: E402
 VIEWER = os.path.join(HERE, "viewer")
 STAGE = os.path.join(ROOT, "lab", "pages", "stage")  # the cluster that pages draw
 PARTS = os.path.join(ROOT, "lab", "pages", "parts")  # elements, words, colours and shapes of all pages
-STYLES = ("theme.css", "layout.css", "parts.css")  # of the viewer; another page has the first and its own
+STYLES = ("theme.css", "layout.css", "parts.css")  # the viewer's styles; other pages use the first and their own
 MAIN = "main.js"
-WORDS = "event_words"  # what C programs include is a module here
+WORDS = "event_words"  # an include file of C programs, converted to a module here
 
 IMPORT = re.compile(r'^import\s*(?:\{([^}]*)\}\s*from\s*)?"\.[./\w-]*/([\w-]+\.js)";\n', re.M)
 EXPORT = re.compile(r"^export (?=(?:async )?(?:function|class|const|let)\b)", re.M)
@@ -41,11 +41,11 @@ SPDX = re.compile(r"^\s*(?://|/\*) SPDX-License-Identifier: Apache-2.0(?: \*/)?\
 
 
 class Broken(Exception):
-    """Why there is no page."""
+    """The page can't be built."""
 
 
 def read(name, folder=None):
-    """The text of a page's file, or else of one that pages share, without its licence line."""
+    """Returns a file of the page, or else the shared file of that name, without its licence line."""
     if name == f"{WORDS}.js":
         return words()
     paths = [os.path.join(place, name) for place in (folder or VIEWER, STAGE, VIEWER, PARTS)]
@@ -54,12 +54,12 @@ def read(name, folder=None):
 
 
 def words():
-    """Sentences that C programs say, too, as a module."""
+    """Returns the sentences that the viewer shares with C programs, as a module."""
     return "export const EVENT_WORDS = {\n" + SENTENCE.sub(r"\t\1: [\2],", read(f"{WORDS}.inc")) + "};\n"
 
 
 def exports(text):
-    """The names that a module offers."""
+    """Returns the names that a module exports."""
     return set(re.findall(r"^export (?:async )?(?:function|class|const|let)\s+(\w+)", text, re.M))
 
 
@@ -98,7 +98,7 @@ def script(folder=None):
 
 
 def digest(text):
-    """As a content security policy names it."""
+    """Returns the text's digest in the format of a content security policy."""
     return "'sha256-" + base64.b64encode(hashlib.sha256(text.encode()).digest()).decode() + "'"
 
 
@@ -125,7 +125,7 @@ def page():
 
 
 def is_handout():
-    """Of the course of the ten blanks; another one names itself."""
+    """Reports whether this is a handout of the ten blanks. Handouts of other courses name their course."""
     path = os.path.join(ROOT, "lab", "HANDOUT")
     if not os.path.exists(path):
         return False
@@ -134,7 +134,7 @@ def is_handout():
 
 
 def blanks():
-    """Whether this is a student's copy, and which steps nobody has filled in yet, as JSON. Another course has none."""
+    """Returns JSON: whether this is a handout, and which steps are still empty. Other courses have no such steps."""
     if not os.path.exists(TABLE):
         return json.dumps({"student": False, "empty": []})
     source = Source(read_source(os.path.join(ROOT, "raft", "raft.c")))
@@ -143,7 +143,7 @@ def blanks():
 
 
 def live_page(folder):
-    """The page of such a folder, and its policy."""
+    """Returns the page in a FOLDER, and its policy."""
     styles = sorted(n for n in os.listdir(folder) if n.endswith(".css"))
     style, code = "\n".join(read(name, folder) for name in (STYLES[0], *styles)), script(folder)
     policy = (f"default-src 'none'; script-src {digest(code)}; style-src {digest(style)}; "

@@ -7,7 +7,7 @@ export const DESKTOP = { width: 1440, height: 900 }, PHONE = { width: 390, heigh
 
 const tests = [];
 
-// options: viewport, colorScheme, locale, touch, reducedMotion of the browser; alone: beside no other test.
+// options: the browser's viewport, colorScheme, locale, touch and reducedMotion; alone: no other test runs in parallel.
 export function test(name, body, options = {}) {
 	tests.push({ name, body, options });
 }
@@ -22,7 +22,7 @@ export function truth(value, what) {
 		throw new Error(what);
 }
 
-// Texts with less contrast than WCAG AA wants, against the ground that is behind them.
+// Finds texts whose contrast with their background is below WCAG AA.
 export const POOR = () => {
 	const parse = (colour) => colour.match(/[\d.]+/g).map(Number);
 	const light = ([r, g, b]) => [r, g, b].map((x) => x / 255).map((x) => (x <= 0.03928 ? x / 12.92 : ((x + 0.055) / 1.055) ** 2.4))
@@ -57,7 +57,7 @@ async function perform(browser, driver, { name, body, options }) {
 		reducedMotion: options.reducedMotion ?? "no-preference",
 	});
 	const page = await context.newPage();
-	page.setDefaultTimeout(120000); // beside other work a page may take long to open
+	page.setDefaultTimeout(120000); // a busy machine may take long to open a page
 	page.on("console", (message) => wrong.push(`the console says: ${message.text()}`));
 	page.on("pageerror", (error) => wrong.push(`an error: ${error.message}`));
 	page.on("request", (request) => {
@@ -74,7 +74,7 @@ async function perform(browser, driver, { name, body, options }) {
 	await context.close();
 }
 
-// Two at a time; what measures time, alone. driver(page): what each test's body gets.
+// Runs two tests at a time, but tests that measure time alone. driver(page) makes the argument of each test's body.
 export async function runTests(module, chromiumPath, driver) {
 	const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath: chromiumPath, args: FLAGS });
 	const only = process.env.TESTS ? new RegExp(process.env.TESTS) : /./;

@@ -1,11 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of the timeline: how the page is put together, and what it does in a browser. The
-last line is "N passed, M failed".
+"""Tests how the timeline's page is built, and how it behaves in a browser. The last line is "N passed, M failed".
 
-The browser is Debian's Chromium, driven by Playwright (package.json), which npm puts into
-build/browser. Where one of them can't be had, that is said, and what needs them is skipped. The gate
-does without a browser."""
+The browser is Debian's Chromium, driven by Playwright (package.json), which npm installs into build/browser. If either
+is not available, the tests that need it are skipped with a message. The gate uses no browser."""
 
 import json
 import os
@@ -29,10 +27,10 @@ from lab.grader import testing  # noqa: E402
 from lab.sim.test import wrong_raft  # noqa: E402
 
 CHROMIUM = "/usr/bin/chromium"
-SECONDS = 3000  # they take a minute or two, and many times that beside other work
+SECONDS = 3000  # the tests take a minute or two, and much longer on a busy machine
 
 
-# ---- Runs for the browser: what build/sim makes of schedules --------------------------------------------------------
+# ---- Runs for the browser, which build/sim makes from schedules ----
 
 QUIET = "set voters {voters}\nrun 12\nput 1 c1 a=5\nget 2 c2 a\nrun 6\n"
 TROUBLE = QUIET + "crash 2\ncut 1->3\nput 1 c1 b=6\nrun 8\nrestart 2\nheal 1->3\ncompact 1\nrun 12\n"
@@ -91,7 +89,7 @@ EMPTY = {"format": 1, "title": {"en": "", "zh": ""}, "command": "", "tick": 1000
 
 
 def hostile(run):
-    """The run with texts that try to be more than texts."""
+    """Returns the run with texts that try to inject markup."""
     run = json.loads(json.dumps(run))
     run.update(title={"en": BAD, "zh": BAD}, about={"en": BAD, "zh": BAD}, source={"path": BAD, "text": f"{BAD}\n{'x' * 5000}"},
                command=f"build/sim --replay '{BAD}' \"$(true)\"")
@@ -186,7 +184,7 @@ def playwright():
 
 
 def in_browser(script, module, folder, again):
-    """Runs a script of tests (harness.mjs) on the pages in a folder, and prints what it says. again: the command that runs
+    """Runs a test script (harness.mjs) on the pages in a folder, and prints its output. again: the command that runs
     one test by its name in TESTS. Returns (passed, failed)."""
     passed = failed = 0
     with subprocess.Popen(["node", script, module, CHROMIUM, folder], text=True, errors="replace", stdin=subprocess.DEVNULL,
@@ -201,7 +199,7 @@ def in_browser(script, module, folder, again):
                 pattern = re.sub(r"[^\w ,:;-]", ".", name)
                 testing.tell(name, [why], f"TESTS='^{pattern}$' {again}")
             elif line.strip():
-                more = failed and not line.startswith("ok ")  # of what was told last
+                more = failed and not line.startswith("ok ")  # the line continues the last failure
                 print(f"{'     ' if more else ''}{line}", end="", flush=True)
         process.wait()
         guard.cancel()

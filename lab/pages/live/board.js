@@ -63,7 +63,7 @@ export class Board {
 		return this.rows.get(id);
 	}
 
-	// How many entries there is room for.
+	// Returns how many entries fit.
 	room(unit) {
 		return Math.max(4, Math.floor((this.logs.clientWidth - (this.narrow ? 3.9 : 0.8) * unit) / (ENTRY_WIDTH * unit)));
 	}

@@ -7,7 +7,7 @@ const MOST_ENTRIES = 2000;
 
 export class Entries {
 	constructor() {
-		this.lines = new Map(); // by term and index: logs that agree there have the same entry
+		this.lines = new Map(); // by term and index, which identify an entry in all logs
 	}
 
 	take(line) {
@@ -21,18 +21,18 @@ export class Entries {
 	}
 }
 
-// Of bytes that are no text only the number is known.
+// For binary data, only the number of bytes is known.
 function part(kind, text) {
 	return typeof text === "number" ? { kind: "word", text: say("bytes", text) } : { kind, text };
 }
 
-// One or two: { kind, text }; what is not in the entry itself is a word.
+// Returns one or two { kind, text }. Text that does not come from the entry has the kind "word".
 function partsOf({ does, key, value }) {
 	if (does === "put")
 		return [part("name", key), part("value", value)];
 	if (does === "delete")
 		return [part("name", key), { kind: "word", text: say("deleted") }];
-	if (does === "delete-from") // a range, which mostly is all that begins so
+	if (does === "delete-from") // a range, usually all keys with this prefix
 		return [part("name", typeof key === "string" ? `${key}…` : key), { kind: "word", text: say("deleted") }];
 	return [{ kind: "word", text: say(`does-${does}`) }];
 }

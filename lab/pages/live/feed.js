@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Receives the lines from the member that served this page, or from another member if that one stops answering.
 
-const SILENT = 2500; // milliseconds: it hangs
-const PAUSE = 400; // before somebody is asked again
+const SILENT = 2500; // milliseconds of silence after which a member counts as hung
+const PAUSE = 400; // milliseconds before the next attempt
 
 export class Feed {
 	// on: { begin(), line(object), end(), refused(why) }
 	constructor(on) {
 		this.on = on;
 		this.others = []; // URLs of members
-		this.at = ""; // who is asked: "" is who has sent the page
+		this.at = ""; // the member that is asked; "" is the one that served the page
 		this.token = "";
 	}
 
@@ -26,13 +26,13 @@ export class Feed {
 		}
 	}
 
-	// All take turns.
+	// Tries the members in turn.
 	another() {
 		const all = ["", ...this.others.filter((url) => url !== location.origin)];
 		return all[(all.indexOf(this.at) + 1) % all.length];
 	}
 
-	// Reads until there is no more. Returns: why it was refused, or nothing.
+	// Reads until the stream ends. Returns the reason if the request was refused.
 	async listen() {
 		const stop = new AbortController();
 		let silence = setTimeout(() => stop.abort(), SILENT);
@@ -56,7 +56,7 @@ export class Feed {
 				this.read(lines);
 			}
 		} catch {
-			return ""; // gone, or never there
+			return ""; // the member is unreachable
 		} finally {
 			clearTimeout(silence);
 			stop.abort();
@@ -75,7 +75,7 @@ export class Feed {
 		}
 	}
 
-	// Returns: why not, or nothing.
+	// Returns the reason if signing in fails.
 	async signIn(name, password) {
 		const answer = await fetch(`${this.at}/v3/auth/authenticate`, { method: "POST", body: JSON.stringify({ name, password }) })
 			.catch((error) => ({ ok: false, json: () => ({ message: error.message }) }));

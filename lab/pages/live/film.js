@@ -10,17 +10,17 @@ const ROLE_OF = { StateFollower: "F", StatePreCandidate: "P", StateCandidate: "C
 const INFERRED = { MsgPreVote: "P", MsgVote: "C", MsgApp: "L", MsgHeartbeat: "L" };
 const SLOW = new Set(["MsgPreVote", "MsgPreVoteResp", "MsgVote", "MsgVoteResp", "MsgTimeoutNow", "MsgSnap"]);
 
-const DELAY = 350; // so that the lines of all members are there when their turn comes
+const DELAY = 350; // gives the lines of all members time to arrive before they are shown
 const FLIGHT = 650;
 const CATCH_UP = 3; // times as fast
 const MOST_LATE = 9000;
-const ONE_CLOCK = 150; // clocks that differ by less are taken for one
-const SETTLED = 5000; // after that time it is known how far they are apart
-const DRIFT = 0.02; // a line: so slowly a clock may move away from ours
-const KEPT = 150000; // of the past
+const ONE_CLOCK = 150; // clocks that differ by less count as equal
+const SETTLED = 5000; // after this time, the difference between the clocks is known
+const DRIFT = 0.02; // per line: how fast a member's clock may drift from ours
+const KEPT = 150000; // milliseconds of the past that are kept
 const MOST_WAITING = 2000;
-const SILENCE = 1600; // who is there says something twice a second
-const PATIENCE = 300; // with a message that was heard before it was sent, by clocks that differ
+const SILENCE = 1600; // a running member reports twice a second
+const PATIENCE = 300; // how long to wait if a message seems to arrive before it was sent
 
 export const isSlow = (type) => SLOW.has(type);
 
@@ -30,13 +30,13 @@ export const placeAt = (items, x) => lastAtMost(items, x, "x");
 class Member {
 	constructor(id) {
 		Object.assign(this, { id, name: "", urls: [], view: "live", learner: false, listed: false, gone: false });
-		this.clock = Infinity; // from its time to ours
-		this.read = 0; // the time of the last line that was taken
-		this.heard = 0; // when that came
+		this.clock = Infinity; // the offset from the member's time to ours
+		this.read = 0; // the time of the last accepted line
+		this.heard = 0; // when that line arrived
 		this.queue = []; // events that have no moment yet
 		this.last = { x: -Infinity, natural: -Infinity };
 		this.states = []; // { x, role, term, ... }
-		this.bands = []; // of them, those with another role or term
+		this.bands = []; // the states that change the role or term
 	}
 
 	at(x) {
@@ -45,18 +45,18 @@ class Member {
 }
 
 export class Film {
-	// told({ x, member, before, state }) is called whenever a member is another than before, and
-	// told({ x, member, snapshot }) when it gets one.
+	// Calls told({ x, member, before, state }) when a member's state changes, and told({ x, member, snapshot }) when it
+	// receives a snapshot.
 	constructor(told) {
 		this.told = told;
 		this.members = new Map();
 		this.settings = { self: "", heartbeat: 100, election: 1000 };
 		this.entries = new Entries();
-		this.messages = []; // { x, end, from, to, type, line }; end: when it was heard
-		this.open = new Map(); // those that nobody has heard yet
+		this.messages = []; // { x, end, from, to, type, line }; end: when it was received
+		this.open = new Map(); // messages that are not received yet
 		this.slow = []; // { x, end }: where time is stretched
 		this.begins = Infinity;
-		this.clock = Infinity; // the least of the members'
+		this.clock = Infinity; // the smallest of the members' clock offsets
 		this.settled = false;
 		this.missed = 0;
 	}
@@ -67,13 +67,13 @@ export class Film {
 		return this.members.get(id);
 	}
 
-	// Those of the cluster, by name.
+	// Returns the cluster's members, sorted by name.
 	list() {
 		return [...this.members.values()].filter((m) => m.listed)
 			.sort((a, b) => (a.name || a.id).localeCompare(b.name || b.id, "en", { numeric: true }));
 	}
 
-	// Somebody begins to tell; what has been comes first.
+	// A new stream begins. It sends past events first.
 	connected(now) {
 		this.begins = now + PATIENCE;
 	}
@@ -105,21 +105,21 @@ export class Film {
 	takeEvent(line, now) {
 		const m = this.member(line.id), at = line.at / 1000;
 		if (line.at <= m.read)
-			return; // another member has told it before
+			return; // another member has already reported it
 		m.read = line.at;
 		m.heard = now;
 		m.gone = false;
 		m.clock = Math.min(m.clock + DRIFT, now - at);
 		const before = this.clock;
 		this.clock = Math.min(...[...this.members.values()].map((other) => (other.gone ? Infinity : other.clock)));
-		if (before - this.clock > 5) // these are lines of the past, and how late others come is not known yet
+		if (before - this.clock > 5) // these lines are old, and the delay of new lines is not known yet
 			this.begins = now + PATIENCE;
 		m.queue.push({ line, at });
-		if (m.queue.length > MOST_WAITING) // nobody looks at the page, so it draws no frames
+		if (m.queue.length > MOST_WAITING) // the page is hidden, so it draws no frames
 			this.advance(now);
 	}
 
-	// It can't be reached, or says nothing any more.
+	// Marks a member that is unreachable or silent.
 	lose(member, now) {
 		if (member.gone)
 			return;
@@ -128,8 +128,8 @@ export class Film {
 		member.queue.push({ line: { gone: true }, at: heard });
 	}
 
-	// Gives all events that have come their moments: of each member in order, and no message is heard before
-	// it was sent.
+	// Assigns a moment to each waiting event. Each member's events stay in order, and no message is received before it
+	// is sent.
 	advance(now) {
 		if (now < this.begins)
 			return;
@@ -161,7 +161,7 @@ export class Film {
 		return event.at + (this.settled && Number.isFinite(ahead) && ahead > ONE_CLOCK ? ahead : 0);
 	}
 
-	// When it is shown, if nothing holds it up.
+	// Returns the moment at which an event is shown if nothing delays it.
 	natural(member, event) {
 		return this.time(member, event) + (Number.isFinite(this.clock) ? this.clock : 0) + DELAY;
 	}
@@ -198,7 +198,8 @@ export class Film {
 			this.putState(member, line, x);
 	}
 
-	// The message that has been heard now: the last like it. Those before it were lost, or not written down.
+	// Finds the sent message that was just received: the last one that matches. Earlier matches were lost or not
+	// recorded.
 	takeSent(line, time) {
 		const like = this.open.get(this.key(line)) ?? [];
 		const place = like.findLastIndex((m) => m.time <= time + 5);
@@ -212,7 +213,7 @@ export class Film {
 			this.open.set(key, []);
 		this.open.get(key).push(message);
 		const to = this.member(line.to);
-		if (to.view === "none" && !to.gone) { // it does not tell what it hears
+		if (to.view === "none" && !to.gone) { // this member does not report the messages that it receives
 			message.end = x + (isSlow(line.sent) ? FLIGHT : 0);
 			to.last = { x: message.end, natural: x };
 		}
@@ -224,7 +225,7 @@ export class Film {
 		const from = this.member(line.from), slow = isSlow(line.heard);
 		if (sent)
 			sent.end = x;
-		else // by one that has no page, or that had too much to tell
+		else // the sender has no page, or had too many events to report
 			this.messages.push({ x: slow ? x - FLIGHT : x, end: x, from: line.from, to: member.id, type: line.heard, line });
 		if (slow)
 			this.stretch(sent ? sent.x : x - FLIGHT, x);
@@ -275,7 +276,7 @@ export class Film {
 			this.told({ x: state.x, member, before, state });
 	}
 
-	// How many messages there were in the second before x that members have only counted.
+	// Returns the number of messages in the second before x that members only counted.
 	countMore(x) {
 		let more = 0;
 		for (const { states } of this.members.values())

@@ -90,7 +90,7 @@ learnWords({
 	"sign-in-failed": ["Sign-in failed: {0}", "登录失败：{0}"],
 });
 
-// A text in which members stand out: their names are elements.
+// Returns a text in which the members' names are highlighted elements.
 export function sayWith(key, ...values) {
 	const marks = values.map((value, i) => (value instanceof Node || Array.isArray(value) ? `\u0001${i}\u0001` : value));
 	return say(key, ...marks).split("\u0001").map((part, i) => (i % 2 ? values[Number(part)] : part)).flat();
@@ -104,7 +104,7 @@ export function named(member) {
 	return el("b", { class: "name" }, nameOf(member));
 }
 
-// "a, b and c" without the last word, which no two languages have alike.
+// Lists the members' names without a final "and", which differs between languages.
 export function namedAll(members) {
 	return members.flatMap((m, i) => (i ? [", ", named(m)] : [named(m)]));
 }

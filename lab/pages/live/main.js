@@ -14,7 +14,7 @@ import { storyLine, survey, tell } from "./tell.js";
 
 const STORY = 40; // lines that are kept
 const WORDS_EVERY = 120; // milliseconds; the picture moves with each frame
-const BACK = 1000; // what an arrow key goes
+const BACK = 1000; // milliseconds that an arrow key moves
 
 class Page {
 	constructor() {
@@ -37,11 +37,11 @@ class Page {
 				return askForUser(this.feed, why);
 			},
 		});
-		this.held = 0; // the moment at which the picture stands; 0: it moves
+		this.held = 0; // the moment at which the picture is paused; 0 while it runs
 		this.worded = 0;
 	}
 
-	// The member that the page asked has stopped answering. It is gone, and so is the news that came through it.
+	// The member that the page asked has stopped answering, so the events that it forwarded stop too.
 	ended(url) {
 		const asked = this.film.list().find((m) => (url ? m.urls.includes(url) : m.id === this.first));
 		this.lost = true;
@@ -132,14 +132,14 @@ class Page {
 		return { tone: "bad", title: sayWith("lost"), text: [...sayWith("lost-why"), ...links] };
 	}
 
-	// Only what is new is said, so that it is read out once.
+	// Updates the text only if it has changed, so that screen readers read it once.
 	say(element, parts) {
 		const text = parts.map((p) => p.textContent ?? p).join("");
 		if (element.textContent !== text)
 			element.replaceChildren(...parts);
 	}
 
-	// mayTry: the cluster stands the loss of its leader.
+	// mayTry: the cluster can survive the loss of its leader.
 	putStory(moment, mayTry) {
 		const told = this.story.filter((line) => line.x <= moment).reverse(), key = `${told.length} ${told[0]?.x} ${languageName()} ${mayTry}`;
 		const item = ({ tone, parts, x }) => el("li", { "data-tone": tone },

@@ -8,7 +8,7 @@ const LOOK_BACK = 12000;
 // The state of the blanks when the page was built: { student, empty: ["Election Step1", ...] }.
 export const blanks = JSON.parse(document.getElementById("blanks").textContent);
 
-// Since when nobody has led.
+// Measures the current period without a leader.
 function leaderless(film, x) {
 	const ends = film.list().flatMap((m) => m.bands.map((band, i) => (band.role === "L" ? m.bands[i + 1]?.x ?? x : -Infinity)));
 	const begins = Math.min(...film.list().map((m) => m.states[0]?.x ?? x));
@@ -25,7 +25,7 @@ function seen(film, x) {
 
 function whyNoLeader(film, now, x) {
 	const { sent, heard } = seen(film, x);
-	const who = (messages) => named(film.list().find((m) => messages.some(({ from }) => from === m.id))); // the same for a while
+	const who = (messages) => named(film.list().find((m) => messages.some(({ from }) => from === m.id))); // names the same member for a while
 	const asked = sent("MsgPreVote", "MsgVote"), won = heard("MsgVoteResp").filter((m) => !m.line.reject);
 	if (!asked.length)
 		return ["missing-clock", [], ["Election Step1", "Election Step2"]];
@@ -50,7 +50,7 @@ function whyNoCommit(film, now, x) {
 	return ["missing-follow", who, ["Replication Step3"]];
 }
 
-// Since when the leader has had an entry that is not committed.
+// Measures the period in which the leader has had an uncommitted entry.
 function stuck({ member }, x) {
 	const { commit, last } = member.at(x);
 	if (last <= commit)

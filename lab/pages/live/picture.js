@@ -9,11 +9,11 @@ import { say } from "../parts/words.js";
 import { isSlow, placeAt } from "./film.js";
 import { nameOf } from "./live_words.js";
 
-const GIVEN_UP = 1500; // milliseconds after which a message that nobody has heard is lost
-const LONGEST = 4000; // that one flies
+const GIVEN_UP = 1500; // milliseconds after which an unreceived message counts as lost
+const LONGEST = 4000; // the longest flight of a message
 const IN_KEY = ["beat", "app", "prop", "read", "prevote", "vote", "snap"];
 
-// The elements that say what the markers mean.
+// Returns the legend of the markers.
 export function markerKey(colours) {
 	const item = (word, message, style) => el("span", {}, markerSign(colours, message, 22, 6.5, style), say(word));
 	return [...GROUPS.flatMap(({ id }, group) => (IN_KEY.includes(id) ? [item(`kind-${id}`, { group })] : [])),
@@ -25,7 +25,7 @@ export class Picture {
 		this.canvas = canvas;
 	}
 
-	// Takes the size that the page has given, and the middles of the rows beside.
+	// Adapts to the size that the page gives it, and to the centres of the rows beside it.
 	fit(rows, unit) {
 		const box = this.canvas.getBoundingClientRect();
 		Object.assign(this, { width: box.width, height: box.height, unit });
@@ -34,8 +34,8 @@ export class Picture {
 			return { y: top - box.top + high / 2, high };
 		});
 		const high = Math.min(...this.rows.map((row) => row.high));
-		this.size = Math.max(0.8, Math.min(3.3, high / 54)); // of the lab's timeline
-		this.scale = this.width / Math.max(4500, Math.min(14000, this.width * 9)); // pixels a millisecond
+		this.size = Math.max(0.8, Math.min(3.3, high / 54)); // relative to the lab's timeline
+		this.scale = this.width / Math.max(4500, Math.min(14000, this.width * 9)); // pixels per millisecond
 		this.edge = this.width - 10 * this.size;
 	}
 
@@ -90,7 +90,7 @@ export class Picture {
 		}
 	}
 
-	// Names a band by the longest text that there is room for.
+	// Labels a band with the longest text that fits.
 	write({ role, term }, from, to, y) {
 		const { pen } = this, font = this.font(roleColours(this.colours, role).ink, 0.78);
 		const texts = [`${say(`role-${role}`)} · ${say("term")} ${term}`, `${say("term")} ${term}`, `${term}`];
@@ -116,7 +116,7 @@ export class Picture {
 
 	// --- messages -------------------------------------------------------------------------------
 
-	// Everyday ones lie behind the members, those of an election before them.
+	// Routine messages are drawn behind the members' bands, and election messages in front of them.
 	drawMessages(film, slow) {
 		const { messages } = film, first = this.now - this.edge / this.scale - LONGEST;
 		this.drawn = new Map();
@@ -132,7 +132,7 @@ export class Picture {
 		const { x, type } = message, slow = isSlow(type), heard = message.end <= now + LONGEST;
 		const gone = !heard && film.members.get(message.to).at(Math.min(now, x + 600))?.role === "-";
 		if (!heard && !slow && !gone)
-			return; // one of many, whose other end was not written down
+			return; // one of many messages, whose other end was not recorded
 		if (!slow && this.isNear(message))
 			return;
 		const end = heard ? message.end : x + (slow ? 500 : 1);
@@ -144,7 +144,7 @@ export class Picture {
 		this.drawLine(message, line, slow, gone && share === 1, !heard && !gone && now - x > GIVEN_UP);
 	}
 
-	// Of everyday messages that stand too near to each other, one is enough.
+	// If routine messages are too close together, only one is drawn.
 	isNear({ from, to, type, x }) {
 		const key = `${from} ${to} ${type}`, near = Math.abs(x - (this.drawn.get(key) ?? -Infinity)) * this.scale < Math.max(7, 3.2 * this.size);
 		if (!near)

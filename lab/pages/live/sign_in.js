@@ -4,7 +4,7 @@
 import { el } from "../parts/dom.js";
 import { say } from "../parts/words.js";
 
-// Resolves when somebody has signed in, who may still be refused.
+// Resolves when a user has signed in. The member may still refuse that user.
 export function askForUser(feed, why) {
 	return new Promise((done) => {
 		const user = el("input", { name: "user", value: "root", autocomplete: "username", required: true });

@@ -4,7 +4,7 @@ import { roleNews } from "../parts/kinds.js";
 import { sayWith, named, namedAll } from "./live_words.js";
 import { blanks, whatIsMissing } from "./missing.js";
 
-// How the cluster stands at a moment of the film.
+// Returns the cluster's state at a moment of the film.
 export function survey(film, x) {
 	const all = film.list().map((member) => ({ member, state: member.at(x) }));
 	const there = all.filter(({ state }) => state && state.role !== "-"), gone = all.filter(({ state }) => state?.role === "-");
@@ -67,7 +67,7 @@ export function tell(film, x) {
 	return { tone: "bad", title: sayWith("nobody"), text: led ? sayWith("nobody-lost", named(led)) : sayWith("nobody-yet") };
 }
 
-// A line of the story, if a change is worth one: { tone, parts }.
+// Returns a line of the story, { tone, parts }, if the change is important enough.
 export function storyLine(film, { member, before, state, snapshot }) {
 	const who = named(member), line = (tone, key, ...more) => ({ tone, parts: sayWith(key, who, ...more) });
 	if (snapshot)

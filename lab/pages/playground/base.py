@@ -35,10 +35,10 @@ SOURCES = ("raft/*.c", "raft/confchange/*.c", "raft/extra/*.c", "raft/quorum/*.c
            "lab/labkit/mask.c", "lab/labkit/seen.c", "lab/labkit/text.c", "lab/pages/playground/*.c",
            "lab/runs/missions/*.c")
 HEADERS = ("raft/**/*.h", "lab/**/*.h", "lab/**/*.inc")
-CALLED = "lab/pages/playground/exports.c"  # by the page: what it exports is lost when it is joined to others
-# exports.c has what escape.c has elsewhere.
+CALLED = "lab/pages/playground/exports.c"  # called by the page; grouping would lose its exports
+# exports.c replaces escape.c here.
 OTHERS = re.compile(r"_(test|testing|main|fuzz|bench)\.c$|/(escape|exports)\.c$")
-# Names that belong to a file alone, at the beginning of a line.
+# Matches the names that are private to a file, at the beginning of a line.
 NAMES = re.compile(r"^static\b[^;={(]*?\b(\w+)(?:\[[^=;]*)?\s*[=;(]|^(?:struct|enum|union) (\w+) \{|^\} (\w+)"
                    r"|^#define (\w+)", re.M)
 
@@ -49,7 +49,7 @@ def read(path: str) -> str:
 
 
 def found(patterns: Sequence[str]) -> list[str]:
-    """The files that the patterns name, from the top of the tree."""
+    """Returns the files that match the patterns, relative to the top of the tree."""
     return sorted(path for pattern in patterns for path in glob.glob(pattern, root_dir=TOP, recursive=True))
 
 
@@ -63,7 +63,7 @@ def in_raft(path: str) -> bool:
 
 
 def groups(texts: dict[str, str]) -> list[list[str]]:
-    """Files that can be compiled as one text. There are some for each processor."""
+    """Groups the files that can be compiled as one text. Each processor gets several groups."""
     most = len(texts) // (2 * len(os.sched_getaffinity(0))) + 1
     made: list[tuple[list[str], set[str]]] = []
     for path, text in texts.items():
@@ -80,7 +80,7 @@ def groups(texts: dict[str, str]) -> list[list[str]]:
 
 
 def written(out: str, command: Sequence[str], text: str | None = None) -> str:
-    """Has a command write the file, which is never seen half written. Returns: "", or its words if it can't."""
+    """Runs a command that writes the file, and replaces it atomically. Returns "", or the command's error output."""
     aside = f"{out}.{os.getpid()}"
     status, log = run([*command, "-o", aside], TOP, text=text)
     if status == 0:
@@ -89,7 +89,7 @@ def written(out: str, command: Sequence[str], text: str | None = None) -> str:
 
 
 def compile_group(files: list[str], made_of: str) -> list[str]:
-    """The objects of these files. BuildError has the compiler's words."""
+    """Returns the objects of these files. Raises BuildError with the compiler's messages."""
     source = "".join(f'#include "{path}"\n' for path in files)
     key = hashlib.sha256("".join([made_of, *map(read, files)]).encode()).hexdigest()[:24]
     out = os.path.join(FOLDER, key + ".o")
@@ -101,11 +101,11 @@ def compile_group(files: list[str], made_of: str) -> list[str]:
         return [out]
     if len(files) == 1:
         raise BuildError("play-fails", Compiled(False, log).errors)
-    return [part for path in files for part in compile_group([path], made_of)]  # they may be right, each for itself
+    return [part for path in files for part in compile_group([path], made_of)]  # each file may compile on its own
 
 
 def make() -> None:
-    """Brings PARTS up to date. BuildError says why that cannot be done."""
+    """Brings PARTS up to date. Raises BuildError on failure."""
     others = students()
     texts = {path: read(path) for path in found(SOURCES) if not OTHERS.search(path) and path not in others}
     made_of = "\0".join([*COMPILE, *map(read, found(HEADERS))])

@@ -20,16 +20,16 @@ from lab.timeline import bundle
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 PAGE = os.path.join(HERE, "page")
-PREVIEW = os.path.join(TOP, "Documentation", "img", "playground.png")  # film/film.py takes it
+PREVIEW = os.path.join(TOP, "Documentation", "img", "playground.png")  # made by film/film.py
 
 
 def in_script(value: object) -> str:
-    """JSON that does not leave its <script>."""
+    """Returns JSON that is escaped so that it can't end its <script>."""
     return json.dumps(value, ensure_ascii=False).replace("<", "\\u003c")
 
 
 def beside(path: str) -> str:
-    """The file of the picture that goes with a page."""
+    """Returns the path of a page's preview picture."""
     return os.path.splitext(path)[0] + ".png"
 
 
@@ -57,7 +57,7 @@ def page_of(module: bytes, preview_tags: str = "") -> str:
 
 
 def write(path: str, text: str) -> None:
-    """Writes a file that is never seen half written."""
+    """Writes a file atomically."""
     os.makedirs(os.path.dirname(path), exist_ok=True)
     with open(path + ".new", "w", encoding="utf-8", newline="", errors="replace") as file:
         file.write(text)
@@ -65,9 +65,9 @@ def write(path: str, text: str) -> None:
 
 
 def make_page(path: str, watched: bool, only_raft_c: bool = False, address: str = "") -> None:
-    """Compiles what has changed, and writes the page. BuildError or SourceError say why that can't be done.
-    only_raft_c: nothing else has changed since the last time, which saves make its look around. address: where it will
-    stand, if that is known."""
+    """Compiles the changed files and writes the page. Raises BuildError or SourceError on failure. only_raft_c: no
+    other file has changed since the last call, which skips the search for changes. address: the page's future address,
+    if known."""
     if not only_raft_c:
         make_base()
     page = page_of(own_module(), preview(path, address))
@@ -82,11 +82,11 @@ def make_page(path: str, watched: bool, only_raft_c: bool = False, address: str 
 
 
 def tell(path: str, error: str) -> None:
-    """Has the open page show why there is no newer one."""
+    """Makes the open page show the error that prevented a new build."""
     write(path + ".js", f"raftSaved('', {in_script(error)});\n")
 
 
 def leave(path: str) -> None:
-    """Nobody watches any more."""
+    """Cleans up when --watch ends."""
     if os.path.exists(path + ".js"):
         os.remove(path + ".js")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""raft.c as a WebAssembly module, together with the simulator's world and the playground (exports.c)."""
+"""Compiles raft.c, the simulator's world and the playground (exports.c) into a WebAssembly module."""
 
 import base64
 import os
@@ -19,18 +19,19 @@ from lab.pages.playground.base import PARTS, TARGET
 from lab.sim.with_reference import both, functions
 
 RAFT_C = os.path.join("raft", "raft.c")
-# Not optimised: somebody waits for it, and a cluster needs little. It counts its steps, and knows its lines.
+# Not optimised: the user waits for the compiler, and a cluster needs little speed. The code counts its steps and has a
+# line table.
 COMPILE = (*TARGET, "-std=c11", "-O0", "-D_GNU_SOURCE", "-I.", *ERRORS, *base.CHECKS,
            "-fsanitize-coverage=trace-pc,no-prune", "-gline-tables-only", "-gdwarf-4",
            "-mllvm", "-use-unknown-locations=Enable", "-c")
-# The stack comes first in memory: what overflows it traps, and damages nothing.
+# The stack comes first in memory, so an overflow traps instead of damaging data.
 LINK = (*TARGET, "-mexec-model=reactor", "-Wl,--export-table,--export=__stack_pointer,--stack-first,"
         "-z,stack-size=1048576,--max-memory=536870912")
 SMALLEST = "#include <stdio.h>\nint main(void) { return puts(\"\"); }\n"
 
 
 def check_tools() -> None:
-    """BuildError names the packages that WebAssembly wants, if one is missing."""
+    """Raises BuildError, with the packages to install, if a tool for WebAssembly is missing."""
     tools = [tool for tool in ("clang", "wasm-ld") if not shutil.which(tool)]
     if not tools and run([*TARGET, "-x", "c", "-", "-o", "/dev/null"], TOP, text=SMALLEST)[0] != 0:
         tools = ["wasi-libc"]
@@ -40,7 +41,7 @@ def check_tools() -> None:
 
 
 def make_base() -> None:
-    """Brings up to date what does not depend on raft.c. BuildError says why that cannot be done."""
+    """Updates the parts that don't depend on raft.c. Raises BuildError on failure."""
     try:
         base.make()
     except BuildError:
@@ -49,13 +50,13 @@ def make_base() -> None:
 
 
 def packed(data: bytes) -> str:
-    """A module, or what else a page has packed, as page/engine.js unpacks it."""
+    """Packs a module or other data in the format that page/engine.js unpacks."""
     squeeze = zlib.compressobj(9, zlib.DEFLATED, -15)
     return base64.b64encode(squeeze.compress(data) + squeeze.flush()).decode()
 
 
 def included(text: str, file: str = RAFT_C) -> str:
-    """The text of that file with the headers that a blank may take for granted."""
+    """Returns the file's text with includes for the headers that a blank may rely on."""
     names = dict.fromkeys(rules.ALWAYS + tuple(rules.headers(text)))
     return "".join(f"#include <{name}.h>\n" for name in names) + f'#line 1 "{file}"\n{text}'
 
@@ -66,11 +67,11 @@ class Written:
 
     file: str  # "raft/raft.c"
     text: str
-    two_texts: str = ""  # the same with the reference's text, too, in each blank (lab/sim/with_reference.py)
+    two_texts: str = ""  # the text with the reference added to each blank (lab/sim/with_reference.py)
 
 
 def own_module() -> bytes:
-    """The module of what stands in the tree."""
+    """Compiles the module from the files in the tree."""
     if courses.of_tree() == courses.FIRST:
         path = os.path.join(TOP, RAFT_C)
         return compile_module(read_source(path), both(path))
@@ -80,16 +81,16 @@ def own_module() -> bytes:
 
 
 def compile_module(text: str, two_texts: str = "") -> bytes:
-    """The module of this raft.c. BuildError has the compiler's words if it can't be compiled. two_texts as in Written:
-    with them the page can tell which step is at fault."""
+    """Compiles this raft.c into a module. Raises BuildError with the compiler's messages. With two_texts (see Written),
+    the page can identify the step at fault."""
     return compile_files([Written(RAFT_C, text, two_texts)], Source(text).blanks.values())
 
 
 def compile_files(files: list[Written], steps: Iterable[Any]) -> bytes:
-    """The same of several files, in which these blanks, or functions, are the steps."""
+    """Like compile_module(), for several files. steps are their blanks or functions."""
     with tempfile.TemporaryDirectory(prefix="raftlab-play.") as scratch:
         out = os.path.join(scratch, "raft.wasm")
-        # If two texts can't be compiled, the compiler shall speak of the one.
+        # If two_texts does not compile, report the errors of the student's text alone.
         two = [file.two_texts for file in files]
         objects = compile_texts(two, scratch)[0] if all(two) else []
         if not objects:
@@ -105,7 +106,7 @@ def compile_files(files: list[Written], steps: Iterable[Any]) -> bytes:
 
 
 def compile_texts(texts: list[str], scratch: str) -> tuple[list[str], str]:
-    """The objects of all texts; if one can't be compiled, none, and the compiler's words."""
+    """Returns the objects of all texts, or no objects and the compiler's messages if one text fails."""
     objects = []
     for number, text in enumerate(texts):
         objects.append(os.path.join(scratch, f"{number}.o"))

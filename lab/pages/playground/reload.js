@@ -27,7 +27,7 @@
 		};
 		script.src = `${beside}?${Date.now()}`;
 		script.onload = next(OFTEN);
-		script.onerror = next(SELDOM); // nobody watches just now
+		script.onerror = next(SELDOM); // --watch is not running just now
 		document.head.append(script);
 	}
 	ask();

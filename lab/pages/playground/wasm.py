@@ -13,14 +13,14 @@ from collections.abc import Iterable, Iterator, Sequence, Set
 
 LINES = "raft.lines"  # the section that the page reads (engine.js)
 CODE, CUSTOM, EXPORTS = 10, 0, 7
-STEP, STEP_AT = "steps", "steps_at"  # what exports.c calls the functions that steps call
+STEP, STEP_AT = "steps", "steps_at"  # the functions of exports.c that each step calls
 UNKNOWN = -1  # in place of a line: code that the compiler has added
 MOST_PLACES = 8192  # numbers below it take two bytes; exports.c has room for as many
 HEADER = b"\0asm\1\0\0\0"
 
 
 class Reader:
-    """Numbers and names, one behind the other."""
+    """Reads numbers and names in sequence."""
 
     def __init__(self, data: bytes, at: int = 0) -> None:
         self.data = data
@@ -31,7 +31,7 @@ class Reader:
         return int.from_bytes(self.data[self.at - size:self.at], "little", signed=signed)
 
     def leb(self, signed: bool = False) -> int:
-        """A number of as many bytes as it needs, seven bits in each."""
+        """Reads a LEB128 number: seven bits in each byte."""
         value = shift = 0
         while True:
             byte = self.fixed(1)
@@ -41,7 +41,7 @@ class Reader:
                 return value - (1 << shift) if signed and byte & 64 else value
 
     def text(self) -> str:
-        """Up to a zero."""
+        """Reads a string that ends with a zero byte."""
         end = self.data.index(0, self.at)
         text = self.data[self.at:end].decode()
         self.at = end + 1
@@ -49,7 +49,7 @@ class Reader:
 
 
 def leb(value: int, size: int = 1) -> bytes:
-    """A number as Reader.leb() reads it, in so many bytes at least."""
+    """Encodes a number for Reader.leb(), in at least size bytes."""
     out = bytearray()
     while value >= 128 or len(out) + 1 < size:
         out.append(value & 127 | 128)
@@ -58,7 +58,7 @@ def leb(value: int, size: int = 1) -> bytes:
 
 
 def sections(module: bytes) -> Iterator[tuple[int, str, int, int, int]]:
-    """(id, name, where it begins, where its content begins, where it ends) of each; only custom sections have names."""
+    """Yields (id, name, start, start of content, end) for each section. Only custom sections have names."""
     reader = Reader(module, len(HEADER))
     while reader.at < len(module):
         begin, kind, size = reader.at, reader.fixed(1), reader.leb()
@@ -73,7 +73,7 @@ def sections(module: bytes) -> Iterator[tuple[int, str, int, int, int]]:
 
 
 def exports(module: bytes, at: int, end: int) -> dict[str, int]:
-    """The numbers of the functions that a module exports, by name; its list of them begins at at."""
+    """Returns the numbers of the exported functions, by name. The list of exports begins at offset at."""
     reader, found = Reader(module[:end], at), {}
     for _ in range(reader.leb()):
         length = reader.leb()
@@ -86,8 +86,8 @@ def exports(module: bytes, at: int, end: int) -> dict[str, int]:
 
 
 def table(debug: bytes, files: Sequence[str]) -> list[tuple[int, int, int]]:
-    """(address, line, file) wherever one of them changes, ascending. file: its place in files; line 0: of none; line
-    UNKNOWN: within one of them."""
+    """Returns (address, line, file) for each change of line or file, by ascending address. file is an index into files.
+    Line 0 means code outside these files; UNKNOWN means code inside them that has no line."""
     reader, found = Reader(debug), {}
     while reader.at < len(debug):
         end = reader.fixed(4) + reader.at
@@ -102,11 +102,11 @@ def table(debug: bytes, files: Sequence[str]) -> list[tuple[int, int, int]]:
 
 
 def unit(reader: Reader, end: int) -> Iterator[tuple[int, str, int]]:
-    """(address, file, line) of one compilation, as its line program says them; at the end of a function, no file."""
+    """Yields (address, file, line) from one unit's line program. The end of a function has no file."""
     if reader.fixed(2) != 4:
         return
     program = reader.fixed(4) + reader.at
-    reader.at += 3  # lengths of instructions, which are 1, and what is a statement
+    reader.at += 3  # skip the instruction lengths, which are 1, and default_is_stmt
     line_base, line_range, opcode_base = reader.fixed(1, signed=True), reader.fixed(1), reader.fixed(1)
     lengths = [reader.fixed(1) for _ in range(opcode_base - 1)]
     folders, files = [""], [""]
@@ -123,7 +123,7 @@ def unit(reader: Reader, end: int) -> Iterator[tuple[int, str, int]]:
             address += (opcode - opcode_base) // line_range
             line += line_base + (opcode - opcode_base) % line_range
             yield address, files[file], line
-        elif opcode == 0:  # an extended one
+        elif opcode == 0:  # an extended opcode
             size = reader.leb()
             behind, opcode = reader.at + size, reader.fixed(1)
             if opcode == 1:  # the end of a sequence
@@ -151,8 +151,8 @@ def unit(reader: Reader, end: int) -> Iterator[tuple[int, str, int]]:
 
 def places(code: bytes, step: bytes, rows: Sequence[tuple[int, int, int]],
            ends: Set[tuple[int, int]]) -> dict[int, list[int]]:
-    """{where it is called: [file, line, ...]} of each step in a file of students: the lines from there to the next
-    step. ends: as braces() says; what comes to its end in such a line does not run what follows there."""
+    """Returns {address of the call: [file, line, ...]} for each step in students' files: the lines up to the next step.
+    ends comes from braces(): a step that ends in such a line does not run the rest of that line."""
     found, starts = {}, [at for at, *_ in rows]
     steps = [one.start() for one in re.finditer(re.escape(step), code)]
     for at, following in itertools.pairwise([*steps, len(code)]):
@@ -166,25 +166,25 @@ def places(code: bytes, step: bytes, rows: Sequence[tuple[int, int, int]],
 
 
 def call(function: int) -> bytes:
-    """A call as the linker leaves it: with room for any number."""
+    """Encodes a call as the linker does, with room for any function number."""
     return b"\x10" + leb(function, 5)
 
 
 def call_with(place: int, function: int) -> bytes:
-    """The call of another function with a number, in as many bytes."""
+    """Encodes a call with one number as its argument, in as many bytes as call()."""
     return b"\x41" + leb(place, 2) + b"\x10" + leb(function, 2)
 
 
 def braces(texts: Iterable[str]) -> set[tuple[int, int]]:
-    """(line, file) of the lines that begin with one."""
+    """Returns (line, file) for each line that begins with a brace."""
     return {(line, file) for file, text in enumerate(texts)
             for line, one in enumerate(text.split("\n"), 1) if one.lstrip().startswith("}")}
 
 
 def with_places(code: bytes, functions: dict[str, int], rows: Sequence[tuple[int, int, int]],
                 ends: Set[tuple[int, int]]) -> tuple[bytes, list[list[int]]]:
-    """The code, in which the steps of students tell STEP_AT their number, and the lines of each. A call takes as many
-    bytes as a small number and a call that is written shorter: nothing moves."""
+    """Rewrites students' steps to pass their number to STEP_AT. Returns the code, and the lines of each step. A small
+    number and a short call take as many bytes as the old call, so no code moves."""
     if STEP_AT not in functions:
         return code, []
     step = call(functions[STEP])
@@ -195,8 +195,8 @@ def with_places(code: bytes, functions: dict[str, int], rows: Sequence[tuple[int
 
 
 def with_lines(module: bytes, texts: dict[str, str], more: dict[str, object]) -> bytes:
-    """The module with a section that says which byte of it belongs to which line of the files, and `more`, in place
-    of what the compiler has left for debuggers."""
+    """Returns the module with its debug sections replaced by one section, which holds `more` and maps the module's
+    bytes to lines of the files."""
     files = list(texts)
     parts = {name or kind: (begin, content, end) for kind, name, begin, content, end in sections(module)}
     _, code, behind = parts[CODE]

@@ -36,7 +36,7 @@ Change = tuple[int, list[str], list[str]]
 
 
 def changes(source: str, wrong: str) -> Iterator[Change]:
-    """Where they differ: the line in source, the lines there, and those in wrong."""
+    """Yields each difference: its line number in source, the lines of source, and the lines of wrong."""
     was, becomes = source.splitlines(), wrong.splitlines()
     for what, begin, end, other, other_end in difflib.SequenceMatcher(None, was, becomes, False).get_opcodes():
         if what != "equal":
@@ -44,8 +44,8 @@ def changes(source: str, wrong: str) -> Iterator[Change]:
 
 
 def same_lines(source: str, wrong: str) -> str:
-    """wrong, whose lines behind a change are numbered as in source: else all modules would differ everywhere, for
-    they know where in raft.c something is said."""
+    """Returns wrong, with the lines after each change numbered as in source. Modules contain the line numbers of
+    raft.c's log calls, so they would otherwise differ everywhere."""
     lines = source.splitlines()
     for line, old, new in reversed(list(changes(source, wrong))):
         lines[line - 1:line - 1 + len(old)] = new + [f"#line {line + len(old)}"] * (len(old) != len(new))
@@ -53,8 +53,7 @@ def same_lines(source: str, wrong: str) -> str:
 
 
 def compiled(text: str) -> bytes:
-    """The module of this raft.c. Nobody writes at it, so it has no checks, and need not tell where it crashes: it is
-    small instead."""
+    """Compiles this raft.c into a small module. Nobody edits it, so it needs no checks and no line table."""
     with tempfile.TemporaryDirectory(prefix="raftlab-bug.") as scratch:
         raft, module = os.path.join(scratch, "raft.o"), Path(scratch, "raft.wasm")
         for command in ([*TARGET, "-std=c11", "-Os", "-D_GNU_SOURCE", "-I.", "-c", "-o", raft, "-x", "c", "-"],
@@ -66,13 +65,13 @@ def compiled(text: str) -> bytes:
 
 
 def function_at(source: str, line: int) -> str:
-    """In which function of the source a line stands."""
+    """Returns the function of the source that contains a line."""
     before = "".join(source.splitlines(keepends=True)[:line])
     return str(re.findall(r"^\w[\w *]*?\b(\w+)\(", before, re.M)[-1])
 
 
 def as_read(found: Iterator[Change], source: str) -> Iterator[Change]:
-    """Changes; those with but a line or two between them are one."""
+    """Merges changes that are only a line or two apart."""
     lines, before = source.splitlines(), None
     for line, was, becomes in found:
         if before and line - (before[0] + len(before[1])) <= 2:
@@ -97,7 +96,7 @@ def solution(mission: Mission, source: str, wrong: str) -> dict[str, Any]:
 
 
 def digest(texts: list[str]) -> str:
-    """Of all that the modules are made of, and of who makes them."""
+    """Returns a digest of the modules' inputs, including the scripts that build them."""
     found = hashlib.sha256("\0".join(texts).encode())
     for path in (*PARTS, "lab/pages/playground/module.py", "lab/runs/missions/bugs.py"):
         found.update((ROOT / path).read_bytes())
@@ -105,11 +104,10 @@ def digest(texts: list[str]) -> str:
 
 
 def make_bugs(path: Path) -> None:
-    """Writes all of them for the page, unless they are there and nothing has changed. BuildError says why that cannot
-    be done.
+    """Writes all bugs for the page, unless they are up to date. Raises BuildError on failure.
 
     Requires: make_base()."""
-    source = Reference.load().solved()  # whatever blanks of the tree's own raft.c are empty
+    source = Reference.load().solved()  # even if the tree's own raft.c has empty blanks
     missions = [read_mission(name) for name in BUGS]
     wrong = [Mistake(mission.mistake, source).text for mission in missions]
     solutions = [json.dumps(solution(*bug), ensure_ascii=False) for bug in zip(missions, [source] * len(wrong), wrong)]

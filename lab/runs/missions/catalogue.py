@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The missions for the page: the texts of NAME.sim (README.md says in which form), in their order."""
+"""Reads the missions' texts for the page from the files NAME.sim. README.md describes the format."""
 
 import os
 import re
@@ -10,14 +10,14 @@ from lab.runs.gallery.scenario import joined
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 
-# As a player meets them: each needs only what those before it have shown.
+# In playing order: each mission needs only what the earlier ones have taught.
 ORDER = ("new-leader", "first-write", "chosen-leader", "standstill", "split-vote", "two-leaders", "lost-write",
          "unheard", "longer-log", "far-behind", "new-member", "old-news", "figure-8")
 BUGS = tuple(f"bug-{number}" for number in range(1, 9))
 
 BEGINS = "10.000 stop\n"  # MISSION_BEGINS in missions.h
 HEAD = re.compile(r"# (\w+)(?: (en|zh))?: (.*)")
-ONE = ("title", "task", "done")  # what a mission has once; of the others there may be several
+ONE = ("title", "task", "done")  # keys that occur once in a mission; other keys may repeat
 
 Text = dict[str, str]  # by language
 
@@ -33,18 +33,18 @@ class Mission:
     name: str
     texts: dict[str, list[Text]] = field(default_factory=dict)  # by their keys: title, hint, ...
     code: list[str] = field(default_factory=list)
-    mistake: str = ""  # of lab/quality/; "": none
-    begin: str = ""    # the run, as far as it is given
+    mistake: str = ""  # a mistake of lab/quality/, or ""
+    begin: str = ""    # the given start of the run
 
     def one(self, key: str) -> Text:
         return self.texts[key][0]
 
 
 def read_mission(name: str) -> Mission:
-    """The mission of that name. BadMission if a text is missing in one language."""
+    """Reads the mission with that name. Raises BadMission if a text is missing in one language."""
     path = os.path.join(HERE, name + ".sim")
     mission = Mission(name)
-    text, lang = {}, ""  # what a line that goes on belongs to
+    text, lang = {}, ""  # the text and language that a continuation line belongs to
     with open(path, encoding="utf-8") as file:
         for line in file.read().splitlines():
             head = HEAD.fullmatch(line)
@@ -70,7 +70,7 @@ def read_mission(name: str) -> Mission:
 
 
 def check(path: str, mission: Mission) -> None:
-    """BadMission if something is missing."""
+    """Raises BadMission if a text is missing."""
     for key in (*ONE, "hint", "read"):
         if key not in mission.texts or (key in ONE and len(mission.texts[key]) > 1):
             raise BadMission(f"{path}: no {key}, or several")
@@ -81,7 +81,7 @@ def check(path: str, mission: Mission) -> None:
 
 
 def line_of(code: str, source: str) -> int:
-    """Where a function of raft.c, or a step of the lab, begins in source; 0: nowhere."""
+    """Returns the line of source where a function of raft.c or a step of the lab begins, or 0."""
     step = re.search(rf"^[ \t]*/\* RaftLab {re.escape(code)}:", source, re.M)
     function = re.search(rf"^\w[\w *]*\b{re.escape(code)}\([^;]*?\)\s*\{{", source, re.M)
     found = step or function
@@ -89,7 +89,7 @@ def line_of(code: str, source: str) -> int:
 
 
 def to_read(mission: Mission, source: str) -> list[dict[str, Any]]:
-    """Where else it stands: in the paper, and in the raft.c of that text, with its line there."""
+    """Returns further reading: places in the paper, and places in source with their line numbers."""
     found: list[dict[str, Any]] = [*mission.texts["read"]]
     for code in mission.code:
         line = line_of(code, source)
@@ -106,5 +106,5 @@ def question(mission: Mission) -> dict[str, Any]:
 
 
 def answer(mission: Mission, source: str) -> dict[str, Any]:
-    """And behind it."""
+    """The texts that the page shows after the mission is solved."""
     return {"done": mission.one("done"), "read": to_read(mission, source)}

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The missions: the stages of each, and how the cluster shows that a stage is reached.
+ * The stages of each mission, and the conditions that detect when a stage is reached.
  */
 #include "lab/runs/missions/missions_internal.h"
 #include "raft/ids.h"
@@ -46,7 +46,7 @@ static bool three_leads(struct mission *m)
 
 /* ---- Split votes -------------------------------------------------------------------------- */
 
-/* most_votes gives how many votes a candidate of the term can still get. */
+/* most_votes returns how many votes a candidate of the term can still get. */
 static unsigned most_votes(const struct mission *m, raft_id candidate, raft_term term)
 {
 	unsigned votes = 0;
@@ -61,7 +61,7 @@ static unsigned most_votes(const struct mission *m, raft_id candidate, raft_term
 	return votes;
 }
 
-/* split tells whether several stand for the newest term, and none of them can be elected. */
+/* split reports whether the newest term has several candidates, and none of them can win. */
 static bool split(const struct mission *m, raft_term *term)
 {
 	unsigned candidates = 0;
@@ -81,8 +81,7 @@ static bool split(const struct mission *m, raft_term *term)
 	return candidates > 1;
 }
 
-/* The votes are to be seen before it is said: a tick is more than a question and its answer take.
- */
+/* Waits a tick, so that the player sees the votes first: a request and its answer take less. */
 static bool nobody_can_win(struct mission *m)
 {
 	raft_term term;
@@ -100,7 +99,7 @@ static bool nobody_can_win(struct mission *m)
 
 /* ---- Two leaders ----------------------------------------------------------------------------- */
 
-/* The new one has committed something: it is no leader of a moment. */
+/* The new leader must have committed an entry, so a short-lived leader does not count. */
 static bool two_leaders(struct mission *m)
 {
 	raft_id lead = mission_leader(m);
@@ -126,7 +125,7 @@ static bool longer_log_refused(struct mission *m)
 
 /* ---- An ordinary write --------------------------------------------------------------- */
 
-/* It stands in the leader's log, and is not committed yet. */
+/* The write is in the leader's log, but is not committed yet. */
 static bool write_taken(struct mission *m)
 {
 	raft_id lead = mission_leader(m);
@@ -153,10 +152,10 @@ static bool no_majority(struct mission *m)
 	return !majority_up(m);
 }
 
-/* Longer than any write takes while there is a majority, even if it has to elect a leader first. */
+/* Longer than any write takes with a majority, even if a leader must be elected first. */
 #define LONG_WAIT (3 * m->sim->options.election_tick * SIM_TICK)
 
-/* A write that was asked for since then is refused, or waits. */
+/* A write that was requested since then is refused, or is still waiting. */
 static bool write_waits(struct mission *m)
 {
 	for (size_t i = m->sim->ops_len;
@@ -172,7 +171,7 @@ static bool write_waits(struct mission *m)
 
 /* ---- A write is lost -------------------------------------------------------------------- */
 
-/* It had been written down, and now nobody has it any more. */
+/* The write was in a log, and now no node has it. */
 static bool write_vanished(struct mission *m)
 {
 	raft_id id = mission_event(m)->node;
@@ -213,10 +212,9 @@ static bool caught_up_by_snapshot(struct mission *m)
 
 /* ---- Figure 8 -------------------------------------------------------------------------------- */
 
-/* m->entry is the entry that the paper draws as a 2, m->term the term of its rival, drawn as a 3.
- */
+/* m->entry is the entry that the paper draws as 2. m->term is its rival's term, drawn as 3. */
 
-/* spoilt: that index is committed, so nothing can happen to it any more. Begin again. */
+/* spoilt: the index is committed, so its entry can't be replaced. The player must start again. */
 static bool spoilt(struct mission *m)
 {
 	if (!mission_committed(m, m->entry.index) && mission_holders(m, m->entry) > 0)
@@ -233,7 +231,7 @@ static bool leads_term(const struct mission *m, raft_term term)
 	return false;
 }
 
-/* (a) Some have the entry, but no majority, and who wrote it does not lead any more. */
+/* (a) Only a minority has the entry, and the node that wrote it is no longer leader. */
 static bool minority_has_entry(struct mission *m)
 {
 	for (raft_id id = 1; id <= m->sim->nodes; id++) {
@@ -249,7 +247,7 @@ static bool minority_has_entry(struct mission *m)
 	return false;
 }
 
-/* (b) Another leader had an entry of its own at that index, which nobody else has. */
+/* (b) Another leader wrote its own entry at that index, and no other node has that entry. */
 static bool rival_has_another(struct mission *m)
 {
 	if (spoilt(m))
@@ -294,7 +292,7 @@ static bool client_answered(struct mission *m)
 	return false;
 }
 
-/* Its write is done, but the node that it asked has not lived to say so. */
+/* The client's write took effect, but its node stopped before it could answer. */
 static bool client_never_hears(struct mission *m)
 {
 	for (size_t i = 0; i < m->sim->ops_len; i++) {
@@ -308,8 +306,8 @@ static bool client_never_hears(struct mission *m)
 	return false;
 }
 
-/* overwritten tells whether a put was over before the read began, and all writes of what was read
- * were over before that put. */
+/* overwritten reports whether the put ended before the read began, and all writes of the returned
+ * value ended before that put. */
 static bool overwritten(const struct sim *sim, const struct sim_op *get, const struct sim_op *put)
 {
 	if (put->kind != SIM_OP_PUT || put->key != get->key || put->value == get->value ||
@@ -343,7 +341,7 @@ static bool old_value_read(struct mission *m)
 
 /* ---- Members ------------------------------------------------------------------------------ */
 
-/* A new node is a learner, and has all that the leader has. */
+/* A new node is a learner, and has caught up with the leader. */
 static bool learner_caught_up(struct mission *m)
 {
 	raft_id lead = mission_leader(m);
@@ -364,7 +362,7 @@ static bool learner_votes(struct mission *m)
 	return raft_ids_has(&mission_view(m, m->node)->conf->voters, m->node);
 }
 
-/* All that vote are up, and as many as there were at first. */
+/* All voters are up, and there are as many as at the start. */
 static bool dead_one_removed(struct mission *m)
 {
 	raft_id lead = mission_leader(m);
@@ -388,7 +386,7 @@ static bool rule_broken(struct mission *m)
 
 /* ---- The missions ----------------------------------------------------------------------- */
 
-/* Each has a file NAME.sim here, with its texts and how it begins (README.md). */
+/* Each mission has a file NAME.sim here, with its texts and its start (README.md). */
 static const struct mission_kind kinds[] = {
 	{.name = "new-leader",
 		.stage = {leader_stopped, other_elected, old_one_follows},
@@ -419,7 +417,7 @@ static const struct mission_kind kinds[] = {
 	{.name = "figure-8",
 		.stage = {minority_has_entry, rival_has_another, majority_has_entry,
 			entry_replaced}},
-	/* Catch the bug: another raft.c each time (bugs.py). */
+	/* Catch the bug: each of these missions has a different raft.c (bugs.py). */
 	{.name = "bug-1", .stage = {rule_broken}},
 	{.name = "bug-2", .stage = {rule_broken}},
 	{.name = "bug-3", .stage = {rule_broken}},

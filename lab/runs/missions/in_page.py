@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The missions as the playground's page has them."""
+"""Prepares the missions for the playground's page."""
 
 import functools
 import importlib
@@ -11,10 +11,10 @@ from lab.grader.steps import TOP
 from lab.runs.missions.catalogue import ORDER, answer, question, read_mission
 
 BANK = Path(TOP, "lab/quality")
-READY_MADE = Path(TOP, "lab/runs/missions/bugs.json")  # a handout has it, and not the bank
+READY_MADE = Path(TOP, "lab/runs/missions/bugs.json")  # a handout has this file instead of the bank
 MADE = Path(TOP, "build/wasm/bugs.json")
-SLOW = ("first-write", "figure-8")  # time halts at each of its stages
-PACKED = ("module", "answer")  # of a bug: what nobody is to read by chance
+SLOW = ("first-write", "figure-8")  # time stops at each stage of these missions
+PACKED = ("module", "answer")  # packed, so that nobody reads a bug's solution by accident
 
 
 @functools.cache
@@ -30,7 +30,7 @@ def bugs() -> dict[str, Any]:
 
 
 def for_page(source: str) -> tuple[list[dict[str, Any]], dict[str, Any]]:
-    """The missions of a page whose raft.c is source; and the modules of the bugs among them, with their solutions."""
+    """Returns the missions of a page whose raft.c is source, and the bugs' modules with their solutions."""
     missions = [question(mission) | answer(mission, source) | ({"slow": 1} if mission.name in SLOW else {})
                 for mission in map(read_mission, ORDER)]
     missions += [{key: bug[key] for key in bug if key not in PACKED} for bug in bugs()["bugs"]]

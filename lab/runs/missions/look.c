@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The questions that stages ask about the cluster.
+ * Queries about the cluster, for the conditions of stages.
  */
 #include "lab/runs/missions/missions_internal.h"
 #include "raft/ids.h"
@@ -32,7 +32,7 @@ raft_id mission_stale_leader(const struct mission *m)
 	return stale;
 }
 
-/* members is the configuration of who has applied most. */
+/* members returns the configuration of the node that has applied the most entries. */
 static const struct raft_conf_state *members(const struct mission *m)
 {
 	raft_id best = 1;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How far a player has come in a mission.
+ * Tracks a player's progress in a mission.
  */
 #include "lab/runs/missions/missions_internal.h"
 
@@ -27,7 +27,7 @@ void mission_free(struct mission *m)
 
 /* ---- Moves ------------------------------------------------------------------------------ */
 
-/* is_one_of tells whether a line begins with one of the words. */
+/* is_one_of reports whether a line begins with one of the words. */
 static bool is_one_of(const char *line, const char *words)
 {
 	size_t len = strcspn(line, " ");
@@ -38,7 +38,7 @@ static bool is_one_of(const char *line, const char *words)
 	return false;
 }
 
-/* begun: from now on the player plays. */
+/* begun reports whether the player's part of the run has begun. */
 static bool begun(const struct mission *m)
 {
 	return m->sim->now >= MISSION_BEGINS;
@@ -55,7 +55,7 @@ void mission_moved(struct mission *m, const char *line)
 
 	if (!m || !begun(m) || m->kind->stage[m->reached] == NULL || is_one_of(line, "put get"))
 		return;
-	/* A partition is drawn in one go. */
+	/* All cuts of one partition count as one move. */
 	m->moves += !draws || m->drawn_at != m->sim->now;
 	if (draws)
 		m->drawn_at = m->sim->now;

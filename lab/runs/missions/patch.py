@@ -18,7 +18,7 @@ class Base:
         self.places = {data[at:at + SAME]: at for at in range(len(data) - SAME, -1, -1)}
 
     def _same(self, start: int, new: bytes, at: int) -> int:
-        """How many bytes are equal from these places on."""
+        """Returns how many bytes are equal, starting at these offsets."""
         size, most = 0, min(len(self.data) - start, len(new) - at)
         while size < most and self.data[start + size:start + size + SAME] == new[at + size:at + size + SAME]:
             size += SAME
@@ -30,7 +30,7 @@ class Base:
         """The patch that turns the base into new."""
         steps, start, size, fresh, at = [], 0, 0, bytearray(), 0
         while at < len(new):
-            follows = start + size + len(fresh)  # mostly it goes on as in the base
+            follows = start + size + len(fresh)  # the next match usually continues here in the base
             here = new[at:at + SAME]
             found = follows if self.data[follows:follows + SAME] == here else self.places.get(here, -1)
             if found < 0:
@@ -44,7 +44,7 @@ class Base:
 
 
 def apply_patch(base: bytes, patch: bytes) -> bytes:
-    """The same as page/bugs.js does."""
+    """Applies a patch, as page/bugs.js does."""
     new, at = bytearray(), 0
     while at < len(patch):
         size, start, fresh = STEP.unpack_from(patch, at)

@@ -101,7 +101,7 @@ export class App {
 				iconButton("fit", say("fit"), () => this.fit(), { id: "fit" })));
 	}
 
-	// ---- what is looked at
+	// ---- the current view
 
 	useAxis(mode) {
 		this.axis = new Axis(this.run, mode);
@@ -111,7 +111,7 @@ export class App {
 		this.overview?.layOut();
 	}
 
-	// Shows what the address names, else where the run has to be opened; a small run whole.
+	// Shows the place that the address names, or else the run's own starting place. A small run is shown whole.
 	begin() {
 		const { run, view } = this, asked = readHash();
 		view.fit();
@@ -279,7 +279,7 @@ export class App {
 		this.changed();
 	}
 
-	// Only which part is in view has changed.
+	// Called when only the visible range has changed.
 	moved() {
 		this.frameAsked ??= requestAnimationFrame(() => this.show());
 	}

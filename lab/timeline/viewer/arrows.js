@@ -33,7 +33,7 @@ const lossOf = (c, fate, [x1, y1, x2, y2], r) => lossPath(c, fate, x2, y2, r + L
 const dashOf = (m) => (m.copy ? [6, 4] : m.fate === ON_WAY ? [1.5, 4] : []);
 const pointsOf = ([x1, y1, x2, y2]) => [[x1, y1], [x2, y2]];
 
-// Draws many: all lines of one colour at once, then the markers.
+// Draws many messages: all lines of one colour at once, then the markers.
 export function drawArrows(pen, app, seen) {
 	const { run, colours } = app, alike = new Map(), marks = seen.length < MOST_MARKED, ends = [];
 	for (const i of seen) {
@@ -77,7 +77,7 @@ export function drawLosses(pen, app, seen) {
 	}, { stroke: app.colours.bad, width: 2 });
 }
 
-// One message along a line, with its end. The sizes are those of its line, its marker, and the sign of its loss.
+// Draws one message along a line, with its end. The sizes are for its line, its marker, and its loss sign.
 export function drawArrow(pen, m, line, { width, marker, loss, lossWidth }) {
 	pen.line(pointsOf(line), { stroke: pen.colours.kinds[m.group], width, dash: dashOf(m) });
 	if (m.fate === ARRIVED)
@@ -86,7 +86,7 @@ export function drawArrow(pen, m, line, { width, marker, loss, lossWidth }) {
 		pen.path((c) => lossOf(c, m.fate, line, loss), { stroke: pen.colours.bad, width: lossWidth });
 }
 
-// A message that is looked at: above all others, and with its marker at any zoom.
+// Draws a selected message above all others, with its marker at any zoom.
 export function drawOneArrow(pen, app, i) {
 	const line = arrowOf(app, i);
 	if (!line)

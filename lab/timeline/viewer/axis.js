@@ -12,11 +12,11 @@ export class Axis {
 	// goesOn: the run has not ended, so a message on its way reaches as far as it is due.
 	constructor(run, mode, goesOn = false) {
 		Object.assign(this, { run, mode, goesOn, at: [], filled: 0.5, begin: [], finish: [], bends: new Map() });
-		this.blocks = []; // the span of each BLOCK messages, which finds those in view without a look at all
+		this.blocks = []; // the span of each BLOCK messages, to find the visible ones without a full scan
 		this.grow([]);
 	}
 
-	// Places what is new in the run. changed: the numbers of messages whose fate has changed.
+	// Places the run's new events and messages. changed: the numbers of messages whose fate has changed.
 	grow(changed) {
 		const { run, at } = this, byTime = this.mode === "time";
 		for (let e = at.length; e < run.count; e++) {
@@ -45,7 +45,7 @@ export class Axis {
 		block.finish = Math.max(block.finish, this.finish[i]);
 	}
 
-	// How far a message has come, from 0 to 1. A message that is delayed on its way flies on more slowly from there.
+	// Returns a message's progress, from 0 to 1. A message that is delayed on its way continues more slowly.
 	share(i, position) {
 		const begin = this.begin[i], finish = this.finish[i], bend = this.bends.get(i) ?? { at: begin, share: 0 };
 		if (position < bend.at && bend.at > begin)
@@ -65,13 +65,13 @@ export class Axis {
 		});
 	}
 
-	// The event that stands nearest.
+	// Returns the nearest event.
 	nearest(position) {
 		const i = Math.max(0, lastAtMost(this.at, position));
 		return i + 1 < this.run.count && this.at[i + 1] - position < position - this.at[i] ? i + 1 : i;
 	}
 
-	// The position of event e; the end of the run if e lies behind the last event.
+	// Returns the position of event e, or the end of the run if e is after the last event.
 	of(e) {
 		return e < this.run.count ? this.at[e] : this.end;
 	}

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The lanes: each node's role as a band, with its term as text; what is shaded behind them.
+// The lanes: each node's role as a band, with its term as text, and the shading behind the bands.
 import { HALF } from "../../pages/parts/kinds.js";
 import { lastAtMost } from "../../pages/parts/sorted.js";
 import { drawBand, roleColours } from "../../pages/parts/shapes.js";
@@ -7,7 +7,7 @@ import { say } from "../../pages/parts/words.js";
 
 const RANK = { "-": 0, F: 1, P: 2, C: 3, L: 4 };
 
-// Which lanes are cut off from the largest group of nodes that can talk both ways.
+// Finds the lanes that are cut off from the largest group of nodes that can talk both ways.
 function groupsOf(run, links) {
 	const n = run.ids.length, cut = new Set(links.map(([a, b]) => a * 16 + b));
 	const group = new Array(n).fill(-1);
@@ -107,7 +107,7 @@ export function drawBands(pen, app, x) {
 		eachBand(app, i, x, (band, from, to) => {
 			if (app.hidden.has(`role:${band.role}`))
 				return;
-			// Of those that share a pixel, the highest in rank is seen.
+			// If several bands share a pixel, the one with the highest rank is drawn.
 			if (to - from < 1) {
 				if (Math.floor(from) === column && RANK[band.role] <= RANK[best])
 					return;
@@ -119,7 +119,7 @@ export function drawBands(pen, app, x) {
 	});
 }
 
-// Drawn behind all that stands in the bands, so that nothing strikes them out.
+// The terms are drawn after everything else in the bands, so that nothing crosses them out.
 export function drawTerms(pen, app, x) {
 	const { run, lanes, cursor } = app, at = x(cursor);
 	run.ids.forEach((_, i) => eachBand(app, i, x, (band, from, to) => {

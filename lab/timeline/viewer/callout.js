@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The failure, explained where it broke: a box in the diagram, beside the line.
+// A box in the diagram that explains the failure, beside the line that marks it.
 import { el } from "../../pages/parts/dom.js";
 import { say, inLanguage } from "../../pages/parts/words.js";
 import { brokeText } from "./describe.js";
@@ -25,7 +25,7 @@ export class Callout {
 		if (element.hidden)
 			return;
 		const y = lanes.y[run.failure.places[0] ?? 0], height = element.offsetHeight;
-		// Behind the end of the run, if that is near: there it hides nothing.
+		// If the end of the run is near, the box goes after it, where it hides nothing.
 		const left = end + WIDTH_OF_BOX + 14 < view.width ? end + 8 : x + 22;
 		element.style.left = `${lanes.gutter + left}px`;
 		const top = Math.min(Math.max(32, y - 20), Math.max(32, lanes.height - height - 8));

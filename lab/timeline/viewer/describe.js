@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Events and messages in words. lab/timeline/tell.c tells events by the same sentences.
+// Describes events and messages in words. lab/timeline/tell.c uses the same sentences.
 import { inLanguage, languageName, learnWords, say } from "../../pages/parts/words.js";
 import { EVENT_WORDS } from "./event_words.js";
 import { ARRIVED, DOWN, FATES } from "../../pages/parts/kinds.js";
@@ -19,13 +19,13 @@ export function brokeText(run) {
 	return languageName() === "zh" && last?.event === run.failure.event ? last.text : run.failure.detail;
 }
 
-// "Election Safety: at most ..." is the name of a promise, and the rest.
+// Splits "Election Safety: at most ..." into the name of a promise and the rest.
 export function promiseOf(failure) {
 	const text = inLanguage(failure.text), [, name, rest] = /^([^:：]{1,40})[:：]\s*(.+)$/s.exec(text) ?? [null, failure.property, text];
 	return { name, rest };
 }
 
-// The papers' names of messages are etcd's to the words, and a pre-vote says what a vote says.
+// The paper's message types use the texts of etcd's types, and a pre-vote uses the text of a vote.
 const LIKE = { RequestVote: "MsgVote", AppendEntries: "MsgApp", InstallSnapshot: "MsgSnap", MsgPreVote: "MsgVote" };
 
 // The content of a message, without its kind: its term, its entries, its commit index, and so on.
@@ -47,7 +47,7 @@ function deliverText(run, m, node, kind) {
 	return phrase(name, node, run.ids[m.from], m.type) + (content ? phrase("says", content) : "");
 }
 
-// With the tick that is one too many the clock is set back, and another timeout is drawn: what it had come to counts.
+// The tick that reaches the timeout resets the clock and picks a new timeout, so the text uses the values before that.
 function tickText(node, old, view) {
 	if (old.role === "L" || !view.et)
 		return phrase("tick", node);
@@ -105,7 +105,7 @@ export function changeTexts(run, e) {
 	].filter(Boolean);
 }
 
-// The story of a run that nobody tells: who has led. {en, zh}, as the run has it.
+// Returns a story for a run that has none: the sequence of leaders, as {en, zh} like the run's own lines.
 export function leadersStory(run) {
 	const first = run.bands.flatMap((bands, place) => bands.filter((band) => band.role === "L").map(({ from, term }) => ({ from, term, id: run.ids[place] })))
 		.sort((a, b) => a.from - b.from).slice(0, MOST_LEADERS);
@@ -113,7 +113,7 @@ export function leadersStory(run) {
 	return { en: told(({ id, term }) => `node ${id} leads term ${term}`), zh: told(({ id, term }) => `节点 ${id} 是任期 ${term} 的领导者`) };
 }
 
-// Short, for lists.
+// A short description of the event, for lists.
 export function shortText(run, e) {
 	return [eventText(run, e), ...changeTexts(run, e).slice(0, 2)].join(phrase("then"));
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The space-time diagram: draws what is in view, and nothing else.
+// The space-time diagram. It draws only the visible part of the run.
 import { Lanes, AXIS_HEIGHT } from "./lanes.js";
 import { drawGround, drawBands, drawTerms } from "./bands.js";
 import { drawArrows, drawLosses, drawOneArrow, messageHidden } from "./arrows.js";
@@ -18,7 +18,7 @@ function niceStep(least) {
 	return [1, 2, 5, 10].find((k) => k * power >= least) * power;
 }
 
-// A time in ticks, with as many digits as are needed to tell it from one a step away.
+// Formats a time in ticks, with enough digits to distinguish times that are one step apart.
 export function timeText(run, time, step = 0.01) {
 	const digits = Math.min(3, Math.max(0, Math.ceil(-Math.log10(step))));
 	return (time / run.tick).toFixed(digits);
@@ -36,7 +36,7 @@ export class Diagram {
 		Object.assign(this, { app, canvas, frame });
 	}
 
-	// The frame's size, or what is hidden, has changed.
+	// Called when the frame's size or the set of hidden items has changed.
 	layOut(whole = this.app.view.whole) {
 		const { app, frame } = this, width = frame.clientWidth, height = frame.clientHeight;
 		app.lanes = new Lanes(app, width, height);
@@ -44,7 +44,7 @@ export class Diagram {
 		this.canvas.style.height = `${app.lanes.height}px`;
 	}
 
-	// If the lanes don't fit, scrolls to that of a node.
+	// Scrolls to a node's lane, if the lanes don't all fit.
 	revealLane(place) {
 		const { lanes } = this.app, { frame } = this, y = lanes.y[place];
 		if (y - lanes.lane < frame.scrollTop)
@@ -86,7 +86,7 @@ export class Diagram {
 			pen.box(x, AXIS_HEIGHT, 1, lanes.bottom - AXIS_HEIGHT, { fill: colours.grid });
 			const time = axis.mode === "time" ? k * step * run.tick : run.times[axis.nearest(k * step)] ?? 0;
 			const text = timeText(run, time, axis.mode === "time" ? step : 0.1);
-			if (text !== last && marked.every((at) => Math.abs(x - at) > 78)) // where "it broke here" stands
+			if (text !== last && marked.every((at) => Math.abs(x - at) > 78)) // leave room for the mark labels
 				pen.text(text, x, 17, { fill: colours.soft, align: "center", baseline: "alphabetic" });
 			last = text;
 		}
@@ -105,7 +105,7 @@ export class Diagram {
 			drawArrows(pen, app, app.seen);
 	}
 
-	// The messages of the event at the cursor, and the one pointed at.
+	// Draws the messages of the event at the cursor, and the message under the mouse.
 	drawLooked(pen) {
 		const { app } = this, { run, cursor } = app;
 		const looked = new Set(run.sentBy.get(cursor) ?? []), m = run.events[cursor]?.m;
@@ -125,7 +125,7 @@ export class Diagram {
 		pen.box(x(run.failure.event) - 1, AXIS_HEIGHT, 2, lanes.bottom, { fill: colours.bad });
 	}
 
-	// Where the path was left; its words stand beside those of the failure, if there is room.
+	// Marks the first difference from the reference. Its label goes beside the failure's label, if there is room.
 	drawLeft(pen, x) {
 		const { run, lanes, colours, view } = this.app;
 		if (!run.left)

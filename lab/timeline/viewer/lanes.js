@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How the diagram's height is shared out: time on top, then the network, clients, and a
-// lane for each node.
+// Divides the diagram's height: time on top, then the network, clients, and a lane for each node.
 import { lastAtMost } from "../../pages/parts/sorted.js";
 
 export const AXIS_HEIGHT = 26;
@@ -32,19 +31,19 @@ export class Lanes {
 		this.bottom = this.height;
 	}
 
-	// Which node's lane y is in; -1: none.
+	// Returns the node whose lane contains y, or -1.
 	at(y) {
 		return this.y.findIndex((centre) => Math.abs(y - centre) <= this.lane / 2);
 	}
 }
 
-// Rows for the clients' operations, so that no two that overlap stand in the same one.
+// Assigns the clients' operations to rows, so that overlapping operations are in different rows.
 export class Clients {
 	constructor(run, axis) {
 		const ends = [], most = run.ids.length > 5 ? 2 : 3;
 		this.begin = Float64Array.from(run.ops, (op) => axis.of(op.call));
 		this.finish = Float64Array.from(run.ops, (op, i) => (op.ret < 0 ? this.begin[i] : axis.of(op.ret)));
-		this.squeezed = new Set(); // those for which there is no row left
+		this.squeezed = new Set(); // the operations for which no row is left
 		this.row = run.ops.map((_, i) => {
 			let row = ends.findIndex((end) => end < this.begin[i] - 0.2);
 			if (row < 0)
@@ -57,7 +56,7 @@ export class Clients {
 			return row;
 		});
 		this.rows = ends.length;
-		// Where the next one in the same row begins.
+		// The start of the next operation in each row.
 		const next = new Array(this.rows).fill(Infinity);
 		this.next = new Float64Array(run.ops.length);
 		for (let i = run.ops.length - 1; i >= 0; i--) {

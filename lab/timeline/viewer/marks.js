@@ -8,7 +8,7 @@ const UNDER = HALF.L + 8;
 
 const write = (pen, text, x, y, fill) => pen.text(text, x, y, { fill, baseline: "alphabetic" });
 
-// Calls see(item, x, room until the next one in its lane) for those in view.
+// Calls see(item, x, room until the next item in its lane) for each visible item.
 function eachMark(app, items, x, see) {
 	const low = app.axis.nearest(app.view.left) - 1, high = app.axis.nearest(app.view.right) + 1;
 	const first = Math.max(0, lastAtMost(items, low, "event")), after = app.run.ids.map(() => Infinity);
@@ -53,7 +53,7 @@ function drawCommits(pen, app, x) {
 	});
 }
 
-// A text that was cut to what fits.
+// Shortens a text to fit the room.
 function fitText(pen, text, room) {
 	const short = text.length > 120 ? `${text.slice(0, 120)}…` : text;
 	if (pen.widthOf(short) <= room)

@@ -6,7 +6,7 @@ import { confText } from "./describe.js";
 import { TERM_COLOURS } from "../../pages/parts/kinds.js";
 
 const CELL = 40; // pixels, as in parts.css
-const BESIDE = 76; // what stands in front of the cells, and padding
+const BESIDE = 76; // pixels for the labels in front of the cells, and padding
 const FACTS = ["term", "vote", "lead", "commit", "applied"];
 
 function member(view, id) {
@@ -56,7 +56,7 @@ export class Nodes {
 			sample("committed applied", say("key-applied")), sample("unstable", say("key-unstable")), sample("compacted", say("key-compacted")));
 	}
 
-	// Which indexes have room: the last ones.
+	// Returns the indexes that fit, which are the last ones.
 	window(views) {
 		const last = Math.max(1, ...views.map((v) => v.last)), first = Math.min(...views.map((v) => Math.min(v.first, v.last + 1)));
 		const facts = [...this.head.children].slice(0, -1).reduce((sum, column) => sum + column.offsetWidth, 0);

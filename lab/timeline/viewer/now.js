@@ -60,7 +60,7 @@ export class Now {
 		}))];
 	}
 
-	// Quiet ticks are left out, but for the one at the cursor.
+	// Quiet ticks are left out, except the one at the cursor.
 	updateList() {
 		const { app } = this, { run, cursor } = app;
 		const walk = (way) => {

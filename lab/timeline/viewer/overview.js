@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The slider: the whole run in a strip, with who led, where it broke, and what is in view.
-// The strip lies under an ordinary range input, which moves the cursor. Seen whole, the run
-// above begins and ends where the strip does.
+// The slider: a strip of the whole run, which shows the leaders, the failure and the visible range. The strip lies
+// under an ordinary range input, which moves the cursor. When the diagram shows the whole run, it lines up with the
+// strip.
 import { el } from "../../pages/parts/dom.js";
 import { Pen } from "../../pages/parts/pen.js";
 import { eventText } from "./describe.js";
@@ -28,7 +28,7 @@ export class Overview {
 		return BEFORE + position / this.app.axis.end * (this.width - 2 * BEFORE);
 	}
 
-	// The strip without what moves; made when the run, its axis or the colours change.
+	// Draws the fixed parts of the strip. They are redrawn when the run, its axis or the colours change.
 	picture() {
 		const { run, axis, colours } = this.app, picture = el("canvas"), pen = new Pen(picture, this.width, STRIP_HEIGHT, colours);
 		const x = (e) => this.x(axis.of(e)), lane = (STRIP_HEIGHT - 8) / Math.max(1, run.ids.length);

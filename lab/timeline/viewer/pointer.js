@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mouse and fingers on the diagram: drag to pan, wheel or two fingers to zoom, a tap goes to
-// what is there. On a touch screen the page still scrolls up and down, and by the wheel
-// wherever something is out of sight: there it zooms with Ctrl, which is what a touchpad
-// sends for two fingers.
+// Mouse and fingers on the diagram: drag to pan, use the wheel or two fingers to zoom, and tap to go to an event. On a
+// touch screen, the page still scrolls up and down. The wheel also scrolls if content is out of sight. Then it zooms
+// only with Ctrl, which a touchpad sends for a pinch.
 import { arrowOf } from "./arrows.js";
 import { pointIn } from "../../pages/parts/dom.js";
 import { HALF } from "../../pages/parts/kinds.js";
 import { lastAtMost } from "../../pages/parts/sorted.js";
 
-// The event of that node that stands nearest to x; -1: it has none.
+// Returns the node's event that is nearest to x, or -1 if it has none.
 function nearestOf(app, place, x) {
 	const events = app.eventsOf(place), { view, axis } = app;
 	const k = lastAtMost(events, axis.nearest(view.position(x)));
@@ -25,7 +24,7 @@ function distance(x, y, [x1, y1, x2, y2]) {
 	return Math.hypot(x - x1 - along * dx, y - y1 - along * dy);
 }
 
-// {event, message?, op?} at (x, y) of the canvas, or null. near: how far beside it one may point.
+// Returns {event, message?, op?} at (x, y) of the canvas, or null. near: the greatest distance that counts as a hit.
 function pick(app, x, y, near) {
 	const { run, lanes, view, axis, clients } = app, at = x - lanes.gutter;
 	if (at < 0 || !run.count)
@@ -58,7 +57,7 @@ function pick(app, x, y, near) {
 	return place >= 0 && off <= 3 * near ? { event } : null;
 }
 
-const TAP = 6; // pixels that a tap may wander
+const TAP = 6; // pixels that a finger may move during a tap
 
 export function watchPointer(app, canvas) {
 	const down = new Map();

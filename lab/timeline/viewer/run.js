@@ -84,7 +84,7 @@ export class Run {
 		this.cuts = []; // during which events which links were cut: { from, to, links: [[a, b], ...] }
 		this.cutNow = new Map();
 		this.important = []; // events that Shift stops at
-		this.trouble = [];   // and those where something goes wrong
+		this.trouble = [];   // events where something goes wrong
 		this.quiet = [];
 	}
 
@@ -107,7 +107,7 @@ export class Run {
 		this.findCuts(from);
 	}
 
-	// An event by its place in the list, as it is numbered here.
+	// Converts an event's index in the list to its number in the viewer.
 	at(e) {
 		return Math.min(Math.max(0, number(e) - this.starts), Math.max(0, this.count - 1));
 	}
@@ -123,8 +123,8 @@ export class Run {
 		return place;
 	}
 
-	// All nodes start at once, though each has a "start" of its own: that is event 0, and what
-	// happens then is counted from 1.
+	// All nodes start at once, though each has its own "start". Together these are event 0, and later events count from
+	// 1.
 	readEvents(all) {
 		if (!this.count) {
 			const others = all.findIndex((event) => event?.k !== "start");
@@ -184,11 +184,11 @@ export class Run {
 		this.messages[i] = {
 			from, to, type, fate, sent, arrived, sentEvent, end, group: groupOf(type), answer: isAnswer(type),
 			copy: Boolean(m.c), term: number(m.m), x: m.x && typeof m.x === "object" ? m.x : {},
-			due: number(m.due, this.messages[i]?.due), // one that is on its way
+			due: number(m.due, this.messages[i]?.due), // for a message that is still on its way
 		};
 	}
 
-	// A vote that was given, and not written down by who gave it: how two can be elected in a term.
+	// Finds votes that a node granted but did not persist. These can lead to two leaders in one term.
 	findForgottenVotes(first) {
 		for (const { type, x, copy, term, from, to, sentEvent } of this.messages.slice(first)) {
 			const view = this.after[sentEvent], vote = this.ids[to];
@@ -283,8 +283,8 @@ export class Run {
 		return found;
 	}
 
-	// The cells of a node's log from index low to high after event e: Map of index to
-	// [term, label]. Walks back until each index has met the last change that reached it.
+	// Returns the cells of a node's log from index low to high after event e, as a Map of index to [term, label].
+	// Searches backwards for the last change of each index.
 	cellsAt(place, e, low, high) {
 		const { logs, logEvents } = this.before[place], found = new Map(), view = this.viewAt(place, e);
 		let open = Math.min(high, view.last);

@@ -26,7 +26,7 @@ function failureCard(app) {
 			el("dt", {}, say("happened")), el("dd", { class: "happened" }, brokeText(run))));
 }
 
-// Where the run parts from that of the reference, and in which steps the mistake is.
+// Shows the first difference from the reference, and the steps that contain the mistake.
 function leftCard(app) {
 	const { run } = app, { left } = run;
 	if (!left)
@@ -58,8 +58,7 @@ export class Story {
 					copyButton(() => run.command, app.toast, { id: "copy-command" })))));
 	}
 
-	// The line of the story that is told at the cursor, or was told last before it. When
-	// another one becomes that, it is scrolled into view.
+	// Marks the story's last line at or before the cursor. When that line changes, it is scrolled into view.
 	update() {
 		const now = this.lines.findLastIndex((line) => line.event <= this.app.cursor);
 		this.items.forEach((item, i) => {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which part of the axis is in view: left is the position at the left edge, scale how many
-// pixels a position is wide.
+// The visible part of the axis. left is the position at the left edge, and scale is the pixels per position.
 
 const MOST_SCALE = { event: 220, time: 4000 };
 export const BEFORE = 24; // pixels free before the run
@@ -10,7 +9,7 @@ export class View {
 		this.left = 0;
 		this.scale = 1;
 		this.width = 800;
-		this.behind = 24; // pixels free behind the run
+		this.behind = 24; // pixels free after the run
 	}
 
 	setAxis(axis) {
@@ -70,7 +69,7 @@ export class View {
 		this.clamp();
 	}
 
-	// Zooms so that what is at x stays there.
+	// Zooms around x, which stays in place.
 	zoomAt(x, factor) {
 		const fixed = this.position(x);
 		this.scale = Math.min(this.most, Math.max(this.least, this.scale * factor));
@@ -78,7 +77,7 @@ export class View {
 		this.clamp();
 	}
 
-	// Moves as little as is needed to see that position with some room around it.
+	// Scrolls just enough to show that position with some room around it.
 	reveal(position) {
 		const room = Math.min(this.width * 0.15, 140), x = this.x(position);
 		if (x < 0 || x > this.width)

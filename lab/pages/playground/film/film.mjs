@@ -12,7 +12,7 @@ const { chromium } = await import(pathToFileURL(module));
 const WIDTH = 820, HEIGHT = 500;
 const CLUSTER = "set voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n";
 const PREVIEW = "8.000 put 3 a=1\n9.000 put 3 a=2\n10.000 crash 4\n11.000 put 3 a=3\n12.000 put 3 a=4\n12.150 stop\n";
-const FILM = "4.500 stop\n"; // nobody wants to see all of the waiting
+const FILM = "4.500 stop\n"; // skips most of the wait for the first election
 const BEGIN = 60000, FRAME = 100; // milliseconds
 const LOOK = `
 	.in-lecture { display: none !important; }
@@ -37,7 +37,7 @@ if (kind === "preview") {
 await page.addInitScript(() => localStorage.setItem("raftlab-playground-hints", '["stop","write","start","knife","heal","past","message","missions"]'));
 await page.clock.install({ time: 0 });
 await open(FILM);
-await page.clock.pauseAt(BEGIN); // from now on time passes only when it is told to
+await page.clock.pauseAt(BEGIN); // from now on, only the script advances time
 await page.evaluate((css) => {
 	const sheet = new CSSStyleSheet(); // the page's policy allows no other style
 	sheet.replaceSync(css);
@@ -52,7 +52,7 @@ await page.evaluate((css) => {
 	document.body.append(hand);
 }, LOOK);
 
-await page.keyboard.press(" "); // a run that was opened stands still
+await page.keyboard.press(" "); // a run opens paused
 
 let count = 0, hand = { x: WIDTH - 70, y: HEIGHT + 30 };
 
@@ -63,7 +63,7 @@ async function picture(milliseconds = FRAME) {
 	console.log(`${name} ${milliseconds}`);
 }
 
-// Films until the sentence is like that, and a while longer.
+// Films until the headline matches the pattern, and a while longer.
 async function until(pattern, longer = 0) {
 	for (let after = -1; after < longer; ) {
 		await page.clock.runFor(FRAME);
@@ -73,7 +73,7 @@ async function until(pattern, longer = 0) {
 	}
 }
 
-// A power of two.
+// Sets the speed to a power of two.
 function setSpeed(power) {
 	return page.evaluate((value) => {
 		const speed = document.getElementById("speed");

@@ -23,7 +23,7 @@ HOW = ("-lossy", "-q", "60", "-m", "6")
 
 
 def film(colours: str) -> str:
-    """Makes the one in these colours. Returns: its path."""
+    """Makes the film in this colour scheme, and returns its path."""
     out = os.path.join(TOP, "Documentation", "img", f"playground-{colours}.webp")
     with tempfile.TemporaryDirectory() as folder:
         shot = subprocess.run(["node", os.path.join(HERE, "film.mjs"), playwright(), CHROMIUM, PAGE, folder, colours],
@@ -35,7 +35,7 @@ def film(colours: str) -> str:
 
 
 def preview() -> str:
-    """Takes the picture for links. Returns: its path."""
+    """Takes the preview picture for links, and returns its path."""
     subprocess.run(["node", os.path.join(HERE, "film.mjs"), playwright(), CHROMIUM, PAGE, PREVIEW, "preview"],
                    check=True)
     return PREVIEW

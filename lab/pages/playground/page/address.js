@@ -13,7 +13,7 @@ function put(parts) {
 	try {
 		history.replaceState(null, "", `#${parts.join("&")}`);
 	} catch {
-		// a page within another one may have no address of its own
+		// an embedded page may have no address of its own
 	}
 }
 

@@ -3,28 +3,29 @@
 
 function isFramed() {
 	try {
-		// Of a page that nobody has served it is "null", to which nothing can be sent.
+		// A page that is opened from disk has the origin "null", which can't receive messages.
 		return parent !== window && location.origin !== "null" && parent.location.origin === location.origin;
-	} catch { // a page of somebody else
+	} catch { // the parent has another origin
 		return false;
 	}
 }
 
 export class Beside {
-	// answered() is called when lines are marked there: they are not if raft.c has other ones by now.
+	// answered() is called when the editor has marked the lines. It marks none if raft.c has changed since.
 	constructor(answered) {
 		this.isThere = isFramed();
 		addEventListener("message", ({ source, data }) => source === parent && data?.marked && answered());
 		addEventListener("pagehide", () => this.mark(""));
 	}
 
-	// text: the raft.c that runs here; ran: [[line, times], ...]; wrong: lines with a mistake; show: the line to be seen, or 0.
+	// text: the raft.c that runs here; ran: [[line, times], ...]; wrong: lines with a mistake; show: the line to scroll
+	// to, or 0.
 	mark(text, { ran = [], wrong = [], show = 0 } = {}) {
 		if (this.isThere)
 			parent.postMessage({ mark: { text, ran, wrong, show } }, location.origin);
 	}
 
-	// Goes to that line, with the keyboard.
+	// Moves the editor and the keyboard focus to that line.
 	go(line) {
 		parent.postMessage({ go: line }, location.origin);
 	}

@@ -6,13 +6,13 @@ import { brokeText, promiseOf } from "../../../timeline/viewer/describe.js";
 import { storyLine } from "./diary.js";
 import { lineOfStep } from "../../stage/missing.js";
 
-// "Replication Step4 (raft/raft.c:1110)", as build/sim says it.
+// Formats a step as build/sim does: "Replication Step4 (raft/raft.c:1110)".
 function withPlace(step) {
 	const place = lineOfStep(step);
 	return !place ? step : inLanguage([`${step} (${place})`, `${step}（${place}）`]);
 }
 
-// steps: names of those at fault; go(moment): shows it.
+// steps: the names of the steps at fault. go(moment) shows a moment.
 export function brokenCard({ run }, steps, go) {
 	const { failure } = run, { name, rest } = promiseOf(failure), lines = run.story[languageName()];
 	return el("section", { class: "card bad", id: "broken", tabindex: "-1", "aria-labelledby": "broken-name" },
@@ -24,7 +24,7 @@ export function brokenCard({ run }, steps, go) {
 		lines.length > 0 && [el("h3", {}, say("story")), el("ol", { class: "diary" }, ...lines.map(({ event, text }) => el("li", {}, storyLine(run.times[event], text, go))))]);
 }
 
-// The student's code crashed, or did not come back.
+// The student's code crashed, or did not return.
 export function faultCard(fault) {
 	const words = fault.words ? inLanguage(fault.words) : fault.message;
 	return el("section", { class: "card bad", id: "fault", tabindex: "-1" }, el("p", { class: "kicker" }, say("fault")),

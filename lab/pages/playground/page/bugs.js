@@ -4,13 +4,13 @@ import { unpacked } from "../../stage/engine.js";
 
 const packed = JSON.parse(document.getElementById("bugs").textContent);
 
-// Whether there are any: a handout may have been made without.
+// A handout may have been made without bugs.
 export const hasBugs = packed.bugs.length > 0;
 
 export const isBug = (name) => packed.bugs.some((bug) => bug.name === name);
 const bugOf = (name) => packed.bugs.find((bug) => bug.name === name);
 
-// Makes a module of the one that all have in common (lab/runs/missions/patch.py).
+// Builds a module from the common base and a patch (lab/runs/missions/patch.py).
 function patched(base, patch) {
 	const numbers = new DataView(patch.buffer), parts = [];
 	for (let at = 0; at < patch.length;) {

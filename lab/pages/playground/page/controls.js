@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Time and the whole cluster: the buttons around the stage.
+// The buttons around the stage, which control time and the whole cluster.
 import { el, icon, iconButton } from "../../parts/dom.js";
 import { textButton } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";
@@ -12,7 +12,7 @@ export class Controls {
 	constructor(game) {
 		this.game = game;
 		this.play = iconButton("pause", say("pause"), () => game.play(), { id: "play" });
-		// While nothing but nodes, logs and words is there, two small buttons are for who has no keys.
+		// Lecture mode shows only nodes, logs and text. Two small buttons serve users without a keyboard.
 		this.playInLecture = iconButton("pause", say("pause"), () => game.play(), { id: "lecture-play" });
 		this.inLecture = el("div", { class: "in-lecture" }, this.playInLecture, iconButton("close", say("lecture-end"), () => game.setLecture(false), { id: "lecture-end" }));
 		this.slider = el("input", { type: "range", id: "moment", min: 0, max: 1000, step: 1, "aria-label": say("slider"), oninput: () => game.look(Number(this.slider.value)) });

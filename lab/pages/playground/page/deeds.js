@@ -2,10 +2,10 @@
 // The actions on a node, a link or a message. Each has a label, a key, and the lines that go to the engine.
 import { say } from "../../parts/words.js";
 
-const READ = "a"; // what clients write and read
-const LATER = 2; // ticks that a message is held up
+const READ = "a"; // the key that clients write and read
+const LATER = 2; // ticks by which a message is delayed
 
-// lines: what is done; why: if it can't be done now.
+// lines: the commands for the engine; why: the reason if the action is not possible now.
 const deed = (key, word, lines, why = "") => ({ key, word, lines, why });
 
 function nextValue({ run }) {
@@ -19,7 +19,7 @@ function linesBetween(scene, node, word, others) {
 		.map(([a, b]) => `${word} ${a.id}->${b.id}`);
 }
 
-// Cuts a node off from all others, or joins it again.
+// Cuts a node off from all others, or reconnects it.
 function cutOff(scene, node) {
 	const others = scene.nodes.filter((other) => other !== node && other.isSeen), cut = linesBetween(scene, node, "cut", others);
 	return cut.length ? deed("i", "do-isolate", cut) : deed("i", "do-join", linesBetween(scene, node, "heal", others));
@@ -41,7 +41,7 @@ export function nodeDeeds(scene, place) {
 	];
 }
 
-// One may join with a vote at once, or learn first.
+// A node can join as a voter at once, or as a learner first.
 function membership({ id, isMember, votes }, leader) {
 	const change = (key, word, sign) => deed(key, word, [`change ${leader?.id} ${sign}${id}`], leader ? "" : say("why-no-leader"));
 	if (!isMember)
@@ -63,7 +63,7 @@ export function messageDeeds(number) {
 		deed("a", "do-again", [`again ${number}`]), deed("n", "do-now", [`now ${number}`])];
 }
 
-// Of the whole cluster.
+// Returns the lines that heal the whole cluster.
 export function healLines(scene) {
 	return [...scene.cut].map((link) => link.split(" ").map((place) => scene.nodes[place].id)).map(([a, b]) => `heal ${a}->${b}`);
 }

@@ -4,27 +4,27 @@
 import { healLines } from "./deeds.js";
 import { Scene } from "../../stage/scene.js";
 
-const SLICE = 50; // thousandths of a tick, after each of which a script looks again: so it is the same on any machine
-const PATIENCE = 1000; // in which an election begins that was asked for
+const SLICE = 50; // thousandths of a tick between a script's checks; fixed, so that all machines show the same run
+const PATIENCE = 1000; // the time within which a requested election begins
 const FIGURE_8 = ["set voters 5", "set election-tick 20", "set entries-per-message 1", "live", "0.000 campaign 1", ""].join("\n");
 
 const links = (word, a, others) => others.flatMap((b) => [`${word} ${a}->${b}`, `${word} ${b}->${a}`]);
 
-// A script yields the lines that are done now; or a key of words, and time halts so that it can be explained; or
-// nothing, if it waits. look(): the scene as it is by then.
+// A script yields lines to execute now, or the key of an explanation, which stops time, or nothing, to wait. look()
+// returns the current scene.
 
 function* splitVote(look) {
 	const begin = look(), { leader, voters } = begin, gone = leader ?? (voters.length % 2 ? voters.at(-1) : null);
 	yield [...healLines(begin), ...voters.filter((node) => !node.isUp && node !== gone).map(({ id }) => `restart ${id}`), ...(gone?.isUp ? [`crash ${gone.id}`] : [])];
 	const [one, other, ...others] = voters.filter((node) => node !== gone);
 	yield [one, other].filter(Boolean).map(({ id }) => `campaign ${id}`);
-	for (let k = 0; k < 4; k++) // whoever asks first whether it may, has its answers at once
+	for (let k = 0; k < 4; k++) // answer the pre-votes at once
 		yield look().flying().filter(({ m }) => m.type.startsWith("MsgPreVote")).map(({ number }) => `now ${number}`);
-	const first = new Map(others.map(({ place }, i) => [place, [one, other][i % 2].place])); // of whom each of the others hears first
+	const first = new Map(others.map(({ place }, i) => [place, [one, other][i % 2].place])); // the candidate that each other node hears first
 	yield look().flying().filter(({ m }) => m.type === "MsgVote" && first.get(m.to) === m.from).map(({ number }) => `now ${number}`);
 }
 
-// The leader is left with less than half.
+// Leaves the leader in a minority.
 function* partition(look) {
 	const scene = look(), nodes = scene.nodes.filter((node) => node.isSeen), few = Math.max(1, Math.floor((scene.voters.length - 1) / 2));
 	const ids = [...nodes.filter((node) => node === scene.leader), ...nodes.filter((node) => node !== scene.leader)].map(({ id }) => id);
@@ -38,7 +38,7 @@ function* figure8(look) {
 		while (!is())
 			yield null;
 	}
-	function* elect(id) { // the next term may be taken: then once more
+	function* elect(id) { // tries again if the next term is already taken
 		while (!leads(id)) {
 			const since = look().moment;
 			yield [`campaign ${id}`];
@@ -92,16 +92,16 @@ export class Demos {
 		this.script = demo.script(() => new Scene(game.recording, game.moment));
 		game.playing = true;
 		this.turn();
-		cluster.done.splice(length + 1); // one goes back behind all of it
+		cluster.done.splice(length + 1); // one undo reverts the whole demonstration
 	}
 
-	// Somebody does something else.
+	// Stops the demonstration when the player does something else.
 	stop() {
 		if (!this.acts)
 			Object.assign(this, { script: null, said: "" });
 	}
 
-	// Lets the cluster live until that moment, or until there is something to explain. Returns: the moment.
+	// Runs the cluster until that moment, or until there is something to explain. Returns the moment reached.
 	advance(moment) {
 		const { game } = this, { cluster } = game;
 		while (this.script && !cluster.broken) {
@@ -118,7 +118,7 @@ export class Demos {
 		return moment;
 	}
 
-	// Does what can be done without waiting.
+	// Runs the script until it has to wait.
 	turn() {
 		const { game } = this;
 		this.said = "";

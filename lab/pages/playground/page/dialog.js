@@ -10,7 +10,7 @@ export class Dialog {
 		this.element = el("dialog", { class: "dialog", id, "aria-labelledby": `${id}-title`, onclose: () => game.hold(id, false) });
 	}
 
-	// Opens it with this content, or gives an open one another.
+	// Opens the dialog with this content, or replaces the content if it is open.
 	show(title, ...content) {
 		const { element } = this, header = el("header", {}, el("h2", { id: `${element.id}-title` }, say(title)), closeButton(() => element.close()));
 		this.game.hold(element.id, true);

@@ -8,7 +8,7 @@ import { listed } from "../../stage/tell.js";
 
 const SHOWN = 60;
 
-// The line that an event is worth, or null: [tone, key, ...values].
+// Returns an event's line as [tone, key, ...values], or null if the event is not important.
 function lineOf(run, e) {
 	const event = run.events[e], id = run.ids[run.place[e]], old = run.previous[e], view = run.after[e];
 	switch (event.k) {
@@ -34,7 +34,7 @@ export function storyLine(moment, text, go) {
 }
 
 export class Diary {
-	// go(moment): shows it.
+	// go(moment) shows a moment.
 	constructor(go) {
 		this.go = go;
 		this.list = el("ol", { class: "diary", id: "diary" });
@@ -47,7 +47,7 @@ export class Diary {
 		this.key = "";
 	}
 
-	// The run has grown.
+	// Adds the lines for the run's new events.
 	grow({ run, entries }) {
 		for (; this.read < run.count; this.read++) {
 			const e = this.read, line = lineOf(run, e), answers = (run.answeredBy.get(e) ?? []).map((i) => answerOf(run, run.ops[i]));
@@ -63,7 +63,7 @@ export class Diary {
 		}
 	}
 
-	// Links that are cut or mended at one moment are one line.
+	// Links that are cut or restored at the same moment share one line.
 	addLink(run, e) {
 		const { k, p, n } = run.events[e], key = k === "cut" ? "said-cut" : "said-mended", before = this.lines.at(-1), link = [p, n].sort().join("–");
 		if (before?.links && before.moment === run.times[e] && before.line[1] === key)
@@ -76,7 +76,7 @@ export class Diary {
 		return links ? say(key, listed([...links])) : say(key, ...values);
 	}
 
-	// The last line at a moment, for who can't see: text, or "".
+	// Returns the text of the last line at a moment, or "", for screen readers.
 	latest(moment) {
 		const k = lastAtMost(this.lines, moment, "moment");
 		return k < 0 ? "" : this.textOf(this.lines[k]);

@@ -22,7 +22,7 @@ export class FlyingList extends Dialog {
 
 	showLines(number) {
 		this.element.close();
-		dispatchEvent(new CustomEvent("lines:message", { detail: number })); // lines.js hears it
+		dispatchEvent(new CustomEvent("lines:message", { detail: number })); // lines.js listens for this
 	}
 
 	take(deed) {

@@ -29,7 +29,7 @@ import { tell } from "../../stage/tell.js";
 import { openTimeline } from "./timeline.js";
 import { Tour } from "./tour.js";
 
-const MOST_PRINTED = 8000; // letters of what raft.c prints
+const MOST_PRINTED = 8000; // characters of raft.c's output
 
 export class Game extends Player {
 	constructor(root, rafts) {
@@ -94,7 +94,7 @@ export class Game extends Player {
 		this.frames.wake();
 	}
 
-	// Only nodes, logs and what is said: for a projector, or within another page.
+	// Lecture mode shows only nodes, logs and text, for a projector or an embedded page.
 	setLecture(is) {
 		this.isLecture = is;
 		this.root.classList.toggle("lecture", is);
@@ -128,7 +128,7 @@ export class Game extends Player {
 			this.printedPart.hidden = true;
 		}
 		this.known = recording;
-		this.shown = ""; // of the one before
+		this.shown = ""; // forget the previous cluster's view
 		const name = missionName(this.cluster.engine.text());
 		if (name !== this.missions.current?.name || !name)
 			this.missions.enter(name);
@@ -158,7 +158,7 @@ export class Game extends Player {
 		this.pause();
 		const steps = this.rafts.blame();
 		this.card.replaceChildren(brokenCard(this.recording, steps, (moment) => this.look(moment)));
-		dispatchEvent(new CustomEvent("lines:broken", { detail: steps })); // lines.js hears it
+		dispatchEvent(new CustomEvent("lines:broken", { detail: steps })); // lines.js listens for this
 	}
 
 	showFault(fault) {
@@ -172,7 +172,7 @@ export class Game extends Player {
 		this.stage.celebrated = performance.now();
 	}
 
-	// Does lines at the moment that is looked at. Returns: whether anything came of it.
+	// Executes lines at the moment in view. Returns whether they had an effect.
 	act(lines) {
 		if (!lines.length)
 			return false;
@@ -192,7 +192,7 @@ export class Game extends Player {
 		return !why;
 	}
 
-	// Plays a run, with the raft.c that belongs to it. Returns: whether its text is right.
+	// Plays a run with the raft.c that belongs to it. Returns whether the run's text is valid.
 	async begin(text, playing = true) {
 		this.demos.stop();
 		const { name } = this.rafts;
@@ -226,7 +226,7 @@ export class Game extends Player {
 		return this.begin(this.guide.text());
 	}
 
-	// A mission goes on with another raft.c, from its beginning.
+	// With another raft.c, a mission restarts from its beginning.
 	chooseRaft() {
 		const { current } = this.missions;
 		return current && !current.bug ? this.beginMission(current) : this.leaveMission();

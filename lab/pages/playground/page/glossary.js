@@ -12,13 +12,13 @@ const MESSAGE = /^(Msg\w+?)(?: (\d+)→(\d+))?$/;
 const RESTS = 180; // milliseconds that the mouse rests on a word
 const FROM_EDGE = 8; // pixels
 
-// All spellings in the language that is spoken, as one expression.
+// One regular expression for each language, which matches all spellings.
 const patterns = [0, 1].map((language) => {
 	const words = GLOSSARY.flatMap(([names]) => names[language].split("|")).sort((a, b) => b.length - a.length).map((word) => (/^\w/.test(word) ? `\\b${word}\\b` : word));
 	return new RegExp(`Msg[A-Z]\\w+(?: \\d+→\\d+)?|${words.join("|")}`, "g");
 });
 
-// Returns: { name, why }, or undefined if there is nothing to be said about it.
+// Returns { name, why }, or undefined if the word has no explanation.
 function meaningOf(word) {
 	const [, type, from, to] = MESSAGE.exec(word) ?? [];
 	if (type)
@@ -27,18 +27,18 @@ function meaningOf(word) {
 	return found && { name: inLanguage(found[0]).split("|")[0], why: inLanguage(found[1]) };
 }
 
-// All of them, for the help: [{ name, why }, ...].
+// Returns all meanings, for the help: [{ name, why }, ...].
 export function allMeanings() {
 	return GLOSSARY.map(([names]) => meaningOf(inLanguage(names).split("|")[0]));
 }
 
-// A message's text, and what it says: for a place where nothing can be pointed at.
+// Returns a message's text with its explanation, for places where you can't point at a word.
 export function withMeaning(text) {
 	const [word] = text.match(inLanguage(patterns)) ?? [], meaning = word && meaningOf(word);
 	return meaning ? `${text}. ${meaning.why}` : text;
 }
 
-// A text that has such words, cut into pieces; null: it has none.
+// Splits a text at its glossary words. Returns null if it has none.
 function marked(text, known) {
 	const pieces = [];
 	let from = 0;
@@ -54,7 +54,8 @@ function marked(text, known) {
 }
 
 export class Glossary {
-	// root: what is looked through, now and later; reading(is): somebody reads, so that time had better stand still.
+	// root: the element to search, now and after changes. reading(is) reports that the user is reading, so time should
+	// stop.
 	constructor(root, reading) {
 		learnWords({
 			"word-message": ["Node {1} says to node {2}: “{0}”", "节点 {1} 对节点 {2} 说：“{0}”"], "word-message-kind": ["A message that says: “{0}”", "一条消息：“{0}”"],
@@ -87,19 +88,19 @@ export class Glossary {
 			if (pieces)
 				text.replaceWith(...pieces);
 		}
-		this.observer.takeRecords(); // of what was done here
+		this.observer.takeRecords(); // ignore our own changes
 		if (this.word && !this.word.isConnected)
 			this.close();
 	}
 
-	// The mouse is there, or on no word.
+	// The mouse is over this word, or over no word.
 	point(word) {
 		clearTimeout(this.later);
 		if (word !== this.word)
 			this.later = setTimeout(() => (word ? this.show(word) : this.close()), RESTS);
 	}
 
-	// A tap, which is no tap on what the word stands in.
+	// Handles a tap on a word, and keeps it from the element around the word.
 	touch(event) {
 		event.preventDefault();
 		this.show(event.target.closest(".word"));
@@ -118,7 +119,7 @@ export class Glossary {
 		const { tip } = this, { name, why } = meaningOf(word.textContent) ?? {};
 		tip.replaceChildren(el("b", {}, name), ` ${why}`);
 		tip.hidden = false;
-		(word.closest("dialog") ?? this.root).append(tip); // what a dialog covers can't be read
+		(word.closest("dialog") ?? this.root).append(tip); // otherwise a dialog would cover the tip
 		const at = word.getBoundingClientRect(), { offsetWidth: width, offsetHeight: height } = tip, below = at.bottom + FROM_EDGE + height < innerHeight;
 		tip.style.left = `${Math.max(FROM_EDGE, Math.min(innerWidth - width - FROM_EDGE, at.left))}px`;
 		tip.style.top = `${below ? at.bottom + 6 : at.top - height - 6}px`;

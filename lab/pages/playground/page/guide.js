@@ -10,7 +10,7 @@ import { allMeanings } from "./glossary.js";
 
 const SIZES = [3, 5, 7];
 const OPTIONS = ["pre-vote", "check-quorum"];
-const FIRST_SEED = 132; // with it the first election goes as one explains it
+const FIRST_SEED = 132; // this seed gives a textbook first election
 const SHOWN_KINDS = ["vote", "app", "beat", "prevote", "snap", "prop", "read", "transfer"];
 const SIGN = 24;
 
@@ -77,7 +77,7 @@ export class Guide extends Dialog {
 		this.show("new", form);
 	}
 
-	// A run that has not begun yet.
+	// Returns the text of a new run.
 	text(seed = FIRST_SEED) {
 		return [`set voters ${this.size}`, "set spares 2", "set election-tick 6", "set heartbeat-tick 2", ...[...this.options].map((option) => `set ${option} 1`), `set seed ${seed}`, "live", ""].join("\n");
 	}

@@ -9,13 +9,13 @@ import { withMeaning } from "./glossary.js";
 import { Menu } from "./menu.js";
 import { watchPointing } from "./pointing.js";
 
-const TIP = 290, TIP_HEIGHT = 64; // pixels that it may take, with what is beside it
+const TIP = 290, TIP_HEIGHT = 64; // the most pixels that the tip needs, with its margin
 
 export class Hands {
 	constructor(game, stage) {
 		Object.assign(this, { game, stage });
 		this.tip = el("div", { class: "tip", hidden: true, "aria-hidden": "true" });
-		this.above = el("div", { class: "above" }, this.tip); // over all of the page: a menu may be larger than the stage
+		this.above = el("div", { class: "above" }, this.tip); // page-wide: a menu may exceed the stage
 		this.menu = new Menu(this.above, () => {
 			stage.chosen = null;
 			game.hold("menu", false);
@@ -59,11 +59,11 @@ export class Hands {
 	}
 
 	chooseMessage(number, x, y) {
-		dispatchEvent(new CustomEvent("lines:message", { detail: number })); // lines.js hears it
+		dispatchEvent(new CustomEvent("lines:message", { detail: number })); // lines.js listens for this
 		this.open({ message: number }, { title: say("message"), note: messageText(this.game.recording.run, this.game.recording.run.messages[number]), deeds: this.allowed(messageDeeds(number)), x, y, beside: 20 });
 	}
 
-	// Some missions do without some hands.
+	// Some missions don't allow all actions.
 	allowed(deeds) {
 		const hands = this.game.missionState?.hands;
 		return hands ? deeds.map((deed) => (deed.why || deed.lines.every((line) => hands.includes(line.split(" ")[0])) ? deed : { ...deed, why: say("why-mission") })) : deeds;

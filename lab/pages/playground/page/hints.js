@@ -4,9 +4,9 @@ import { el, icon, keepNames, keptNames, setText } from "../../parts/dom.js";
 import { say } from "../../parts/words.js";
 
 const KEPT = "raftlab-playground-hints";
-const SETTLED = 2.5; // ticks with a leader, before anything is said
+const SETTLED = 2.5; // ticks with a leader before the first hint
 
-// when: whether it can be tried now; node: with which one; did: what a line that is done begins with.
+// when: whether the player can try it now; node: the node to try it on; did: the start of a line that follows the hint.
 const HINTS = [
 	{ name: "stop", when: ({ leader }) => leader, node: ({ leader }) => leader.place, did: /^crash/ },
 	{ name: "write", when: ({ leader }) => leader, did: /^put/ },
@@ -26,7 +26,7 @@ export class Hints {
 		this.done = keptNames(KEPT);
 	}
 
-	// A line was done, or a hint put away.
+	// Records that a line was executed, or that a hint was dismissed.
 	did(line, away = false) {
 		for (const hint of HINTS)
 			if (away ? hint.name === line : hint.did.test(line))
@@ -34,11 +34,11 @@ export class Hints {
 		keepNames(KEPT, this.done);
 	}
 
-	// Returns the node that is meant, or undefined. quiet: something else is to be read now.
+	// Returns the node that the hint refers to, or undefined. quiet: the player has something else to read now.
 	update(scene, quiet) {
 		const since = scene.leader ? scene.ticksSince(scene.since(scene.leader)) : 0;
 		const next = HINTS.find((hint) => !this.done.has(hint.name) && hint.when(scene));
-		const isTense = scene.leader ? next !== this.now && since < SETTLED : scene.canElect; // there is enough to look at
+		const isTense = scene.leader ? next !== this.now && since < SETTLED : scene.canElect; // a hint would distract now
 		if (quiet || !next || isTense) {
 			this.element.hidden = true;
 			return undefined;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The keyboard: time and the whole cluster from everywhere, a node and its links when it is in focus.
+// The keyboard. Keys for time and the cluster work everywhere; keys for a node and its links need the focus on it.
 import { el } from "../../parts/dom.js";
 import { toggleTheme } from "../../parts/theme.js";
 import { hasModifier } from "../../parts/widgets.js";
@@ -17,7 +17,7 @@ function everywhere(game) {
 	};
 }
 
-// The link of a node that is in focus: a button of its own, since a link has none.
+// A button that holds the focus for a link of the focused node, because links have no buttons.
 class LinkFocus {
 	constructor(game) {
 		this.game = game;
@@ -54,7 +54,7 @@ class LinkFocus {
 	}
 }
 
-// Returns: whether the key was for what is in focus on the stage.
+// Returns whether the focused item on the stage handled the key.
 function onStage(game, focus, event) {
 	const { stage, scene } = game, { order } = stage.ring, target = event.target;
 	if (target === focus.button) {
@@ -91,10 +91,10 @@ function onStage(game, focus, event) {
 	return true;
 }
 
-const WRITING = "textarea, [contenteditable], input:not([type=range])"; // there a space is a space
+const WRITING = "textarea, [contenteditable], input:not([type=range])"; // in these elements, Space types a space
 const isSpace = (event) => event.key === " " && !hasModifier(event) && !event.target.closest?.(`dialog[open], ${WRITING}`);
 
-// Space stops and starts time wherever the focus is; a button is pressed by Enter. In a dialog time stands anyway.
+// Space stops and starts time wherever the focus is, and Enter presses buttons. In a dialog, time is stopped anyway.
 function watchSpace(game) {
 	addEventListener("keydown", (event) => {
 		if (!isSpace(event))
@@ -104,7 +104,7 @@ function watchSpace(game) {
 		if (!event.repeat)
 			game.play();
 	}, true);
-	addEventListener("keyup", (event) => isSpace(event) && event.preventDefault(), true); // some browsers press buttons then
+	addEventListener("keyup", (event) => isSpace(event) && event.preventDefault(), true); // some browsers press buttons on keyup
 }
 
 export function watchKeyboard(game) {

@@ -12,7 +12,7 @@ import { closeButton } from "../../parts/widgets.js";
 import { learnWords, say } from "../../parts/words.js";
 import { Beside } from "./beside.js";
 
-const PASSING = 160; // milliseconds: who drags along the timeline passes by many moments
+const PASSING = 160; // milliseconds to wait, because a drag along the timeline passes many moments
 const WITHOUT_CODE = /^\s*[{}\s]*(\/\*.*\*\/\s*)?$/;
 
 learnWords({
@@ -28,7 +28,7 @@ learnWords({
 	"lines-times": ["line {0}, {1} times", "第 {0} 行，{1} 次"],
 });
 
-// The functions of a text, in order: { name, line }, where each begins.
+// Returns the functions of a text in order, as { name, line } with their first lines.
 function functionsOf(text) {
 	return text.split("\n").map((line, i) => ({ name: /^\w[^;=]*?\b(\w+)\(/.exec(line)?.[1], line: i + 1 })).filter(({ name }) => name);
 }
@@ -55,7 +55,7 @@ export class Lines {
 		this.later = setTimeout(answer, PASSING);
 	}
 
-	// ---- what is asked
+	// ---- requests
 
 	get run() {
 		return this.game.recording.run;
@@ -77,7 +77,8 @@ export class Lines {
 		this.show({ event: hasArrived ? m.end : m.sentEvent, why: () => say(hasArrived ? "lines-arrived" : "lines-sent") });
 	}
 
-	// Where these steps were last at work, or else where they stand; if there are none, what broke the promise.
+	// Shows where these steps last ran, or else where they are in the file. Without steps, shows what broke the
+	// promise.
 	ofSteps(names) {
 		const { run } = this, steps = this.engine.steps.filter(({ name }) => names.includes(name));
 		const isIn = ({ file, line }) => steps.some((step) => step.file === file && step.first <= line && line <= step.last);
@@ -96,7 +97,7 @@ export class Lines {
 			this.show({ wrong: [line], why: () => say("lines-crash", `${file}:${line}`) });
 	}
 
-	// ---- which lines that are
+	// ---- finding the lines
 
 	get engine() {
 		return this.game.cluster.engine;
@@ -111,9 +112,9 @@ export class Lines {
 		}
 	}
 
-	// event: whose lines; wrong: lines with a mistake; why(): what is said before that.
+	// event: the event whose lines are shown; wrong: lines with a mistake; why(): the text above the lines.
 	show({ event, wrong = [], why = () => "" }) {
-		if (this.game.rafts.name !== "raft") { // another one is at work, which is not to be read here
+		if (this.game.rafts.name !== "raft") { // another raft.c is running, and its source is not shown here
 			this.close();
 			return;
 		}
@@ -136,7 +137,7 @@ export class Lines {
 
 	// ---- the panel
 
-	// marked: whether the editor shows them.
+	// marked: whether the editor shows the lines.
 	draw({ marked = this.marked } = {}) {
 		this.marked = marked;
 		if (!this.shown)
@@ -159,7 +160,7 @@ export class Lines {
 		}
 		const all = [...found].map(([{ name }, lines]) => ({ name, lines, steps: [...new Set(lines.map(({ line }) => this.stepAt(line)).filter(Boolean))] }));
 		const rank = ({ lines, steps }) => 2 * lines.some(({ line }) => this.shown.wrong.includes(line)) + (steps.length > 0);
-		return all.sort((a, b) => rank(b) - rank(a)); // one's own come first
+		return all.sort((a, b) => rank(b) - rank(a)); // mistakes first, then steps of the lab
 	}
 
 	drawName({ name, lines, steps }) {

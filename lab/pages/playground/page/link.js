@@ -2,13 +2,13 @@
 // A run as a link and as a file.
 import { unpacked } from "../../stage/engine.js";
 
-// The run's text as it stands behind #r= in the address.
+// Packs the run's text for #r= in the address.
 export async function packText(text) {
 	const bytes = new Uint8Array(await new Response(new Blob([text]).stream().pipeThrough(new CompressionStream("deflate-raw"))).arrayBuffer());
 	return btoa(String.fromCharCode(...bytes)).replace(/\+/g, "-").replace(/\//g, "_").replace(/=+$/, "");
 }
 
-// Throws if it is none.
+// Throws if packed is not a packed text.
 export async function unpackText(packed) {
 	return new TextDecoder("utf-8", { fatal: true }).decode(await unpacked(packed.replace(/-/g, "+").replace(/_/g, "/")));
 }
@@ -26,7 +26,7 @@ export async function linkTo(text) {
 	return `${location.href.split("#")[0]}#r=${await packText(text)}`;
 }
 
-// This page with a run in it, which whoever opens the file will see: it needs no address.
+// Returns a copy of this page with a run in it. The file shows the run without any address.
 export async function pageWith(text) {
 	const page = document.documentElement.cloneNode(true);
 	for (const made of page.querySelectorAll(".page, #reload, #compiler"))

@@ -5,19 +5,19 @@ import { say } from "../../parts/words.js";
 import { readText } from "../../stage/recording.js";
 
 const MOST_EVENTS = 150000; // some 100 MB, half an hour at the highest speed
-const IN_USE = 300000; // milliseconds after which nobody seems to be there
+const IN_USE = 300000; // milliseconds without input after which the page counts as unattended
 
 export class LongRun {
 	constructor(game) {
 		Object.assign(this, { game, used: -Infinity, begins: false });
 	}
 
-	// Somebody is there.
+	// Records that the page is in use.
 	use() {
 		this.used = performance.now();
 	}
 
-	// Called while time goes on.
+	// Called while time runs.
 	watch() {
 		const { count } = this.game.recording.run;
 		if (count > MOST_EVENTS && !this.begins && (count > 1.5 * MOST_EVENTS || performance.now() - this.used > IN_USE))

@@ -17,9 +17,9 @@ import { Rafts } from "./rafts.js";
 import { asksForTour } from "./tour.js";
 
 const MOST_NODES = 7;
-const PAINTED = 100; // milliseconds, if nobody looks
+const PAINTED = 100; // milliseconds to wait if the page is hidden and draws no frame
 
-// The text of the run that an address names; "": of none. Throws if it can't be read.
+// Returns the text of the run that an address names, or "". Throws if the run can't be read.
 async function textOf(game, { run, mission, nodes }) {
 	if (run)
 		return unpackText(run);
@@ -33,7 +33,7 @@ async function textOf(game, { run, mission, nodes }) {
 	return game.guide.text();
 }
 
-// Plays what the address names. otherwise: the text of the run that begins if it names none.
+// Plays the run that the address names, or else the run whose text is `otherwise`.
 async function follow(game, address, otherwise = "") {
 	game.setLecture(address.isLecture);
 	if (asksForTour(location.hash) && await game.tour.open())

@@ -7,7 +7,7 @@ import { say } from "../../parts/words.js";
 const MARGIN = 8;
 
 export class Menu {
-	// inside: the element that it lies in. closed(): is called when it closes.
+	// inside: the element that contains the menu. closed() is called when the menu closes.
 	constructor(inside, closed) {
 		this.inside = inside;
 		this.closed = closed;
@@ -21,7 +21,7 @@ export class Menu {
 		return !this.element.hidden;
 	}
 
-	// choose(deed) is called with what was chosen.
+	// choose(deed) is called with the chosen action.
 	open({ title, note = "", deeds, x, y, beside = 0 }, choose) {
 		this.back = document.activeElement;
 		this.choose = choose;
@@ -35,7 +35,7 @@ export class Menu {
 		this.element.querySelector("button:not([aria-disabled])")?.focus({ preventScroll: true });
 	}
 
-	// Beside the point, and wholly inside.
+	// Places the menu beside the point, fully inside its container.
 	place(x, y, beside) {
 		const { element, inside } = this, { offsetWidth: width, offsetHeight: height } = element, { clientWidth, clientHeight } = inside;
 		const left = x + beside + width + MARGIN < clientWidth ? x + beside : x - beside - width > MARGIN ? x - beside - width : (clientWidth - width) / 2;

@@ -11,7 +11,7 @@ const catalogue = JSON.parse(document.getElementById("missions")?.textContent ||
 export const missionOf = (name) => catalogue.find((mission) => mission.name === name);
 
 export class Missions {
-	// on: { begin(mission), leave(), answer(mission) } ; answer gives { done, read } of one whose texts are packed.
+	// on: { begin(mission), leave(), answer(mission) }. answer returns { done, read } for a mission with packed texts.
 	constructor(on) {
 		this.on = on;
 		this.element = el("section", { class: "missions", id: "missions-panel", "aria-label": say("missions") });
@@ -24,7 +24,7 @@ export class Missions {
 		return catalogue[0];
 	}
 
-	// Of the run that has begun, by the name that its text has.
+	// Enters the mission that the new run's text names.
 	enter(name) {
 		this.current = catalogue.find((mission) => mission.name === name) ?? null;
 		this.hints = 0;
@@ -33,7 +33,7 @@ export class Missions {
 		this.build();
 	}
 
-	// Returns: whether a stage has just been reached.
+	// Returns whether a stage has just been reached.
 	async news(state) {
 		const before = this.state;
 		this.state = state;
@@ -45,7 +45,7 @@ export class Missions {
 			this.answer = await this.on.answer(this.current);
 		}
 		this.build();
-		if (state.done && !before?.done) // on a phone one may look at something else
+		if (state.done && !before?.done) // on a phone, the mission may be out of view
 			(this.element.querySelector(".changed") ?? this.element.querySelector(".well-done"))?.scrollIntoView({ block: "nearest" });
 	}
 

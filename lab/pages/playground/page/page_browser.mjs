@@ -14,7 +14,7 @@ class Player {
 		this.page = page;
 	}
 
-	// Opens a page; time stands still there, unless it lives. Its first leader is there, if it is elected.
+	// Opens a page, paused unless `lives` is set. With `elected`, waits for the first leader.
 	async open(name, { lives = false, elected = true, speed = 3, hash = "" } = {}) {
 		await this.page.goto("about:blank");
 		await this.page.addInitScript(() => location.protocol === "file:" && localStorage.setItem("raftlab-playground-tour", "1")); // it was offered
@@ -34,7 +34,7 @@ class Player {
 		}, value);
 	}
 
-	// Three frames, and the words that come a little later than the picture.
+	// Waits three frames, and for the texts, which appear a little after the picture.
 	settle() {
 		return this.page.evaluate(async () => {
 			for (const until = performance.now() + 300; performance.now() < until;)
@@ -53,7 +53,7 @@ class Player {
 		await this.settle();
 	}
 
-	// Waits until the sentence above the stage is like that.
+	// Waits until the headline matches the pattern.
 	says(pattern) {
 		return this.page.waitForFunction(([source]) => new RegExp(source).test(document.querySelector("#headline").textContent), [pattern.source]);
 	}
@@ -89,7 +89,7 @@ class Player {
 		return Number((await this.page.locator('[aria-label*="leader"], [aria-label*="领导者"]').first().getAttribute("aria-label")).match(/\d/)[0]);
 	}
 
-	// A finger that goes along these points; held: it rests on the first one until it is a knife.
+	// Moves a finger along these points. held: the finger first rests until it can cut.
 	async stroke(points, held) {
 		const session = await this.page.context().newCDPSession(this.page), touch = (type, at) => session.send("Input.dispatchTouchEvent", { type, touchPoints: at ? [at] : [] });
 		await touch("touchStart", points[0]);
@@ -106,7 +106,7 @@ class Player {
 	}
 }
 
-// ---- what one sees first
+// ---- the first view
 
 test("a leader is elected before one's eyes, and it is said in words", async (p) => {
 	await p.open("right", { lives: true, elected: false, speed: 0 });
@@ -123,7 +123,7 @@ test("a leader is elected before one's eyes, and it is said in words", async (p)
 	truth(await p.leader() !== leader, "who is stopped leads");
 });
 
-// ---- hands
+// ---- actions
 
 test("a node by mouse: its actions", async (p) => {
 	await p.open("right");
@@ -210,7 +210,7 @@ test("a message in flight: by mouse, and in a list by keys", async (p) => {
 	await p.open("right");
 	await p.press("W");
 	const leader = await p.leader(), other = leader % 5 + 1;
-	await p.press("ArrowRight"); // one event on: what was written is on its way
+	await p.press("ArrowRight"); // after one more event, the write is on its way
 	let found = false;
 	for (let share = 0.1; share < 0.95 && !found; share += 0.03)
 		for (const aside of [-7, 7]) {
@@ -281,7 +281,7 @@ test("with little motion time goes from event to event", async (p) => {
 	await p.says(/leads term 2/);
 }, { reducedMotion: "reduce" });
 
-// ---- which lines did that
+// ---- the lines that ran
 
 test("a moment has its lines, and so has a message", async (p) => {
 	await p.open("right");
@@ -303,7 +303,7 @@ test("a moment has its lines, and so has a message", async (p) => {
 
 test("a broken promise stops time, and tells how it came to that", async (p) => {
 	await p.open("wrong", { elected: false });
-	await p.press("1", "e", "2", "e"); // the first that leads is another one
+	await p.press("1", "e", "2", "e"); // another node becomes the first leader
 	await p.click("#play");
 	await p.page.waitForSelector("#broken");
 	await p.says(/A promise is broken/);
@@ -328,7 +328,7 @@ test("an endless loop is named, and the page lives on", async (p) => {
 	truth((await p.done()).includes("crash 1"), "nothing can be done any more");
 });
 
-// ---- handing on
+// ---- sharing
 
 test("a run is a link and a file", async (p) => {
 	await p.open("right");
@@ -384,7 +384,7 @@ for (const [colorScheme, locale, viewport] of [["light", "en-US", PHONE], ["dark
 		await check("at first");
 		await p.click('[data-place="0"]');
 		await check("the menu");
-		await p.page.mouse.move(0, 0); // on a word of a dialog it would open an explanation, which takes the next Escape
+		await p.page.mouse.move(0, 0); // a word under the mouse would open a tip, which consumes the next Escape
 		await p.press("Escape", "?");
 		await check("the help");
 		await p.press("Escape", "m");
@@ -544,7 +544,7 @@ test("a page at rest draws no frames", async (p) => {
 		};
 	});
 	const rests = async (when) => {
-		await p.page.waitForTimeout(600); // what was still to be said has been said
+		await p.page.waitForTimeout(600); // lets pending texts appear
 		const before = await p.page.evaluate(() => window.asked);
 		await p.page.waitForTimeout(1000);
 		equal(await p.page.evaluate(() => window.asked) - before, 0, `frames, ${when}`);
@@ -618,7 +618,7 @@ test("a mission ticks off its stages, and ends with what one has understood", as
 test("a bug is caught, and the page shows where it was", async (p) => {
 	await p.open("right");
 	await p.click('[data-mission="bug-1"]');
-	await p.page.waitForSelector("#leave"); // before that the other raft.c is at work
+	await p.page.waitForSelector("#leave"); // until then, the other raft.c is running
 	await p.says(/Node 1 leads/);
 	await p.click("#play");
 	await p.press("2", "e", "3", "e");

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""The playground in a browser: each thing that one can do there, by mouse, finger and key (page_browser.mjs), and
-what it does for who has never heard of Raft (tour_browser.mjs).
+"""Tests the playground in a browser: each action by mouse, finger and key (page_browser.mjs), and the help for
+beginners (tour_browser.mjs).
 
-What it needs beside a browser is what `./raftLab_test.sh play` needs."""
+The tests need a browser, and the same tools as `./raftLab_test.sh play`."""
 
 import os
 import re
@@ -31,7 +31,7 @@ LOOPS = r"\1	for (volatile int i = 0;; i++)\n		;\n\2"
 
 
 def faulty(right: str) -> bytes:
-    """The module of a raft.c with a mistake in Replication Step4, that can tell so."""
+    """Returns a module that has a mistake in Replication Step4, and can identify that step."""
     blank = Source(right).blanks["r4"]
     text = right[:blank.start] + COUNTS_NOBODY + right[blank.start + len(blank.text):]
     with tempfile.NamedTemporaryFile("w", suffix=".c", encoding="utf-8") as file:

@@ -142,7 +142,7 @@ learnWords({
 	"replay-native": ["Replay the file outside the browser", "在浏览器外重放该文件"],
 	"bad-link": ["This address can’t be read", "无法读取此地址"],
 
-	// Why a thing can't be done, by what the engine says.
+	// The reasons why an action is not possible, keyed by the engine's message.
 	"the node is down": ["the node is stopped", "该节点已停止"],
 	"the node is paused": ["the node is paused", "该节点已暂停"],
 	"the receiver is paused": ["the receiver is paused", "接收者已暂停"],

@@ -3,7 +3,7 @@
 // as usual. To cut, the finger must first rest for a moment.
 import { pointIn } from "../../parts/dom.js";
 
-const TAP = 9; // pixels that a tap may wander
+const TAP = 9; // pixels that a finger may move during a tap
 const HELD = 350; // milliseconds
 const near = (event) => (event.pointerType === "mouse" ? 7 : 18);
 
@@ -11,7 +11,7 @@ const near = (event) => (event.pointerType === "mouse" ? 7 : 18);
 export function watchPointing(stage, on) {
 	const { element } = stage;
 	let down = null, found = null, ownClick = false, isKnife = false, later = 0;
-	const outside = (event) => event.target.closest?.("[data-above]"); // what lies on the stage is none of it
+	const outside = (event) => event.target.closest?.("[data-above]"); // elements above the stage are not part of it
 	const draw = () => {
 		isKnife = true;
 		stage.knife = [down];
@@ -31,7 +31,7 @@ export function watchPointing(stage, on) {
 			later = setTimeout(() => {
 				draw();
 				navigator.vibrate?.(15);
-				on.press(true); // it is seen
+				on.press(true); // gives visible feedback
 			}, HELD);
 	});
 	element.addEventListener("pointermove", (event) => {
@@ -63,7 +63,7 @@ export function watchPointing(stage, on) {
 			return;
 		if (knife?.length > 1)
 			on.cut(knife);
-		else if (found && !("place" in found)) // a node's button has a click of its own
+		else if (found && !("place" in found)) // a node's button handles its own click
 			on.choose(found, x, y);
 		else
 			ownClick = false;
@@ -73,7 +73,7 @@ export function watchPointing(stage, on) {
 	element.addEventListener("pointerleave", () => on.look(null));
 	element.addEventListener("touchmove", (event) => isKnife && down && event.cancelable && event.preventDefault(), { passive: false }); // else the page would scroll
 	element.addEventListener("contextmenu", (event) => down && event.preventDefault());
-	// The click that ends a stroke, or that hits a message in front of a node, is not one on the node.
+	// A click that ends a stroke, or that hits a message in front of a node, must not reach the node.
 	element.addEventListener("click", (event) => {
 		if (ownClick && event.detail && event.target.closest(".node"))
 			event.stopPropagation();

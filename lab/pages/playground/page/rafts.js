@@ -17,15 +17,15 @@ export class Rafts {
 	constructor() {
 		this.engines = new Map();
 		this.name = "";
-		this.chosen = OWN; // with which one plays, but for the bugs
+		this.chosen = OWN; // the raft.c for all runs except the bugs
 	}
 
-	// name: of a bug, or "raft".
+	// name: a bug's name, or "raft".
 	async use(name) {
 		const wanted = name === OWN ? this.chosen : name;
 		if (!this.engines.has(wanted)) {
 			const engine = await Engine.load(await moduleOf(wanted));
-			engine.begin(""); // one can ask it for its run from now on
+			engine.begin(""); // from now on, the engine can be asked for its run
 			this.engines.set(wanted, engine);
 		}
 		this.name = wanted;
@@ -33,18 +33,18 @@ export class Rafts {
 		this.engine = this.engines.get(wanted);
 	}
 
-	// Uses the raft.c with which a run is to be played: its text names the bug, if it is one's.
+	// Switches to the raft.c that a run needs. The text of a bug's run names the bug.
 	useFor(text) {
 		const mission = missionName(text), isTour = /^# tour$/m.test(text);
 		return this.use(isBug(mission) ? mission : isTour && blanks.empty.length && hasBugs ? FINISHED : OWN);
 	}
 
-	// The tour wants a raft.c with all steps filled in.
+	// The tour needs a raft.c with all steps filled in.
 	get canTour() {
 		return !blanks.empty.length || hasBugs;
 	}
 
-	// The steps at fault after a broken rule, if the module can tell; else those that are still empty.
+	// Returns the steps at fault for a broken promise, if the module can identify them, or else the empty steps.
 	blame() {
 		if (this.name !== OWN)
 			return [];
@@ -57,7 +57,7 @@ export class Rafts {
 		return mission.bug ? bugAnswer(mission.name) : null;
 	}
 
-	// A student may want to see how it goes with all steps right. on(): another one was chosen.
+	// Lets a student switch to a raft.c with all steps correct. on() is called after a switch.
 	chooser(on) {
 		const own = "raft/raft.c", { length } = blanks.empty;
 		if (!blanks.student || !hasBugs)

@@ -8,7 +8,7 @@ import { Dialog } from "./dialog.js";
 import { linkReaches, linkTo, packText, pageWith } from "./link.js";
 
 const FILE = "run.sim", PAGE_FILE = "raft-run.html";
-const REMEMBERED = 500; // milliseconds after the last deed
+const REMEMBERED = 500; // milliseconds after the last action
 
 export class ShareDialog extends Dialog {
 	constructor(game) {
@@ -42,7 +42,7 @@ export class ShareDialog extends Dialog {
 		document.documentElement.dataset.address = "behind";
 		const own = this.later = setTimeout(async () => {
 			const packed = await packText(this.game.cluster.engine.text());
-			if (own !== this.later) // another deed came while the run was packed
+			if (own !== this.later) // the player acted again while the run was being packed
 				return;
 			writeAddress(`r=${packed}`);
 			delete document.documentElement.dataset.address;

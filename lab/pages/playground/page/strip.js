@@ -7,10 +7,10 @@ import { Diagram } from "../../../timeline/viewer/diagram.js";
 import { View } from "../../../timeline/viewer/view.js";
 
 const TICK = 46; // pixels
-const ROOMY = 46; // pixels of a lane that has room for votes and commits
+const ROOMY = 46; // pixels that a lane needs to show votes and commits
 const CUT_ROW = 18, ASKED_ROW = 17;
 const BEGIN = -0.3; // where the axis begins, so that there is room for its first number
-const AHEAD = 26; // pixels free behind now
+const AHEAD = 26; // free pixels to the right of the present
 
 class Picture extends Diagram {
 	// A line that moves with time, not from event to event.
@@ -23,7 +23,7 @@ class Picture extends Diagram {
 
 // Offers the viewer's modules the interface of an app, for a run that grows.
 export class Strip {
-	// go(moment): shows it.
+	// go(moment) shows a moment.
 	constructor(go) {
 		this.canvas = el("canvas", { "aria-hidden": "true" });
 		this.element = el("div", { class: "strip", id: "strip" }, this.canvas);
@@ -57,7 +57,7 @@ export class Strip {
 		this.layout = this.drawn = "";
 	}
 
-	// The lanes of those that are on the stage.
+	// Lays out the lanes of the nodes on the stage.
 	layOut(places, width, height) {
 		const { run } = this, cuts = run.cuts.length ? CUT_ROW : 0, { rows } = this.clients, key = [places, width, height, cuts, rows].join();
 		if (this.layout === key)
@@ -88,7 +88,7 @@ export class Strip {
 			this.clients = new Clients(run, axis);
 		}
 		this.layOut(places, width, height);
-		// Now stands at the right; a moment that lies further back comes into view.
+		// The present is at the right edge. The view scrolls back if an earlier moment is chosen.
 		const room = (view.width - AHEAD) / view.scale, at = scene.moment / run.tick;
 		if (at >= axis.end - 0.001)
 			view.left = Math.max(BEGIN, axis.end - room);

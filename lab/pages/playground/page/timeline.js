@@ -7,7 +7,7 @@ import { optionsOf } from "../../stage/recording.js";
 
 const MOST_KEPT = 60000; // milliseconds that a page has to open
 
-// text: the run's; event: at which the timeline opens.
+// text: the run's text; event: the event at which the timeline opens.
 export async function openTimeline({ raw, run }, text, event) {
 	const [head, tail] = new TextDecoder().decode(await unpacked(document.getElementById("timeline").textContent)).split("\0");
 	const whole = {

@@ -7,10 +7,10 @@ import { say } from "../../parts/words.js";
 import { ALONE, STEPS, TourPlan } from "./tour_plan.js";
 import "./tour_words.js";
 
-const KEPT_TOUR = "raftlab-playground-tour"; // that it was offered
-const FOR_OTHERS = "dialog[open], .menu, input, select, textarea, [data-place], .link-focus, .word"; // keys there are not ours
+const KEPT_TOUR = "raftlab-playground-tour"; // records that the tour was offered
+const FOR_OTHERS = "dialog[open], .menu, input, select, textarea, [data-place], .link-focus, .word"; // have their own keys
 
-// Whether an address asks for it: #tour, or #mission=tour.
+// Reports whether an address asks for the tour: #tour, or #mission=tour.
 export function asksForTour(hash) {
 	return /[#&](mission=)?tour(=|&|$)/.test(hash);
 }
@@ -42,7 +42,7 @@ export class Tour {
 		keep(KEPT_TOUR, "1");
 	}
 
-	// Opens it, from its beginning. Returns: whether there is a raft.c that comes so far.
+	// Opens the tour at its beginning. Returns whether there is a raft.c that can run it.
 	async open() {
 		if (!this.game.rafts.canTour) {
 			this.game.toast.tell(say("tour-stuck"));
@@ -71,7 +71,7 @@ export class Tour {
 		this.build();
 	}
 
-	// The next step, if this raft.c comes so far: it may crash before.
+	// Finds the next step, if this raft.c reaches it without a crash.
 	find() {
 		try {
 			return this.plan.find();
@@ -88,7 +88,7 @@ export class Tour {
 		return this.at > 0 && this.show(this.at - 1);
 	}
 
-	// The cluster goes on from here, by itself.
+	// Leaves the tour. The cluster keeps running from here.
 	leave() {
 		this.game.playing = true;
 		this.close();
@@ -101,7 +101,7 @@ export class Tour {
 		this.build();
 	}
 
-	// Each moment: whether somebody does something else now.
+	// Checks at each moment whether the player has done something else.
 	update() {
 		const { game } = this;
 		if (this.isOpen && game.done.length)
@@ -110,7 +110,7 @@ export class Tour {
 			this.close();
 	}
 
-	// ---- what one sees
+	// ---- drawing
 
 	build() {
 		const { element, game, isOpen } = this, had = element.contains(document.activeElement), shown = isOpen || this.isOffered;

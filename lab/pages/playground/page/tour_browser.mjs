@@ -19,7 +19,7 @@ class Newcomer {
 		await this.page.waitForSelector(".page:not([inert])");
 	}
 
-	// Waits until the tour says that.
+	// Waits until the tour's text matches the pattern.
 	reads(pattern) {
 		return this.page.waitForFunction((source) => new RegExp(source).test(document.querySelector("#tour h2")?.textContent), pattern.source);
 	}
@@ -28,7 +28,7 @@ class Newcomer {
 		return this.page.inputValue("#moment");
 	}
 
-	// Whether all of an element is to be seen, without scrolling anything.
+	// Reports whether the whole element is visible without scrolling.
 	isWhole(selector) {
 		return this.page.evaluate((wanted) => {
 			const e = document.querySelector(wanted), { left, right, top, bottom } = e.getBoundingClientRect();

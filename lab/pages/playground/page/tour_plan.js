@@ -4,13 +4,13 @@
 import { Recording, stoppedAt } from "../../stage/recording.js";
 import { Scene } from "../../stage/scene.js";
 
-const MOST = 30; // ticks in which it has to come about
+const MOST = 30; // ticks within which a step must end
 
-// The runs say whose they are: a student's raft.c may not come so far (rafts.js).
+// The runs are marked as the tour's, because a student's raft.c may not be able to run them (rafts.js).
 export const ALONE = "# tour\nset voters 1\nset election-tick 6\nset seed 1\nlive\n0.000 campaign 1\n1.000 put 1 a=1\n2.000 put 1 b=2\n4.000 stop\n";
 const SEVERAL = "# tour\nset voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n0.000 stop\n";
 
-// All who are up know the leader, and have and know all that it has; nothing of it is on its way.
+// All running nodes know the leader and have caught up with it, and no message about that is still on its way.
 function isCalm(scene) {
 	const { leader, voters } = scene;
 	return Boolean(leader) && voters.every(({ isUp, view }) => !isUp || (view.lead === leader.id && view.applied === leader.view.last)) &&
@@ -22,9 +22,10 @@ const isStanding = ({ candidates }) => candidates.length > 0;
 const leads = ({ leader }) => Boolean(leader);
 const standing = (scene) => [scene.candidates[0].id, scene.electorate(scene.candidates[0]).needed, scene.voters.length, scene.candidates[0].view.term];
 
-// name: of its texts (tour_words.js). run: another one begins. deed: what is done first. lasts: so many ticks at least. until: what
-// has come about at its end; before: what comes about right behind it, with the next step. Without all of these nothing moves.
-// values: what its texts name, as things stand when it begins.
+// name: the key of the step's texts (tour_words.js). run: a new run to begin. deed: the first action. lasts: the least
+// number of ticks. until: the condition that ends the step. before: a condition that becomes true just after its end,
+// in the next step. Without any of these, time does not move. values: the values for its texts, taken when the step
+// begins.
 export const STEPS = [
 	{ name: "alone", run: ALONE },
 	{ name: "gone", deed: () => "crash 1", lasts: 1.5 },
@@ -49,8 +50,8 @@ export class TourPlan {
 		Object.assign(this, { engine, steps: [], text: "", recording: null, at: 0 });
 	}
 
-	// Finds the next step: { name, text: the run up to its beginning, ends: the moment at which it is over, values }. Meanwhile
-	// the engine may have done other things. Returns: undefined if this raft.c does not come so far.
+	// Finds the next step: { name, text: the run up to its beginning, ends: the moment of its end, values }. The engine
+	// may have done other work since the last call. Returns undefined if this raft.c does not get that far.
 	find() {
 		const { name, run, deed, lasts = 0, until, before, values } = STEPS[this.steps.length], last = this.recording && new Scene(this.recording, this.at), isOver = until ?? before;
 		if (run || deed)
@@ -64,7 +65,7 @@ export class TourPlan {
 		return this.steps.at(-1);
 	}
 
-	// Plays a run, and looks what will become of it if nobody meddles.
+	// Plays a run, and looks ahead to see how it continues without input.
 	play(run, deed) {
 		const { engine } = this;
 		engine.begin(run);

@@ -13,7 +13,7 @@ const load = (name) => import(pathToFileURL(join(folder, "lab", name)));
 const [{ Engine, Refusal }, { Recording }, { Scene }, { tell }, { learnWords }] =
 	await Promise.all(["pages/stage/engine.js", "pages/stage/recording.js", "pages/stage/scene.js", "pages/stage/tell.js", "pages/parts/words.js"].map(load));
 
-// A headline is judged by its key and by what is put in, so these stand in place of the words.
+// A headline is checked by its key and its values, so these replace the words.
 const keys = readFileSync(join(folder, "lab/pages/stage/stage_words.js"), "utf8").match(/"tell-[\w-]+"(?=: \[)/g).map((key) => JSON.parse(key));
 learnWords(Object.fromEntries(keys.map((key) => [key, [0, 1].map(() => `${key}|{0}|{1}|{2}|{3}`)])));
 learnWords({ comma: [" ", " "], and: [" ", " "], "change-+": ["+{0}", ""], "change-~": ["~{0}", ""], "change--": ["-{0}", ""] });
@@ -21,12 +21,12 @@ learnWords({ comma: [" ", " "], and: [" ", " "], "change-+": ["+{0}", ""], "chan
 const TICK = 1000, STEP = 250, END = 120 * TICK;
 const numbers = (text) => text.split(" ").map(Number);
 
-// ---- what is so, as the record has it
+// ---- the facts, from the record
 
 class World {
 	constructor(recording, moment, next) {
 		const { run } = recording;
-		Object.assign(this, { run, recording, moment, next }); // next: when somebody meddles again
+		Object.assign(this, { run, recording, moment, next }); // next: the moment of the player's next action
 		this.event = run.times.findLastIndex((t) => t <= moment);
 		this.nodes = run.ids.map((id, place) => ({ id, place, ...run.viewAt(place, this.event) }));
 		this.voters = this.nodes.filter(({ id }) => this.members.includes(id));
@@ -52,7 +52,7 @@ class World {
 		return node.first > index || this.log(node).get(index)?.[0] === term;
 	}
 
-	// The entry with that label which the node got last: [index, [term, label]].
+	// Returns the node's latest entry with that label: [index, [term, label]].
 	entry(node, label) {
 		return [...this.log(node)].sort(([a], [b]) => b - a).find(([, cell]) => cell[1] === label);
 	}
@@ -100,15 +100,15 @@ const wins = (w, wanted) => w.later((view, before, id) => view.role === "L" && b
 const isAway = (w, id) => !isUp(w.node(id)) || w.isPaused(w.node(id)) || w.isCut(Number(id), newest(w).id) || w.isCut(newest(w).id, Number(id));
 const isUp = ({ role }) => role !== "-";
 
-// Whether more than half of the voters that a node knows have told it something since then, by the end of an event, which may
-// change the voters; its own word counts.
+// Whether a node has received a certain message from a majority of its voters, between `since` and the end of an event
+// that may change the voters. The node itself counts.
 function isTold({ run }, { place }, since, until, what) {
 	const heard = run.messages.filter((m) => m.to === place && m.fate === 0 && !m.x.reject && m.end > since && m.end <= until && what(m));
 	const ids = [...new Set([place, ...heard.map((m) => m.from)])].map((from) => run.ids[from]);
 	return [until - 1, until].map((e) => run.viewAt(place, e)).some(({ conf: { v } }) => 2 * ids.filter((id) => v.includes(id)).length > v.length);
 }
 
-// A leader has the votes of more than half of those that it knew as voters.
+// A leader has the votes of a majority of the voters that it knew.
 function wasElected(w, leader, needed, all) {
 	const { from } = w.run.bands[leader.place].findLast((band) => band.from <= w.event), { v } = w.run.previous[from].conf;
 	return all === v.length && needed === Math.floor(all / 2) + 1 && isTold(w, leader, 0, from, (m) => m.type === "MsgVoteResp" && m.term === leader.term);
@@ -135,9 +135,9 @@ function gotCommitted(w, leader) {
 	return [w.run.previous[event], w.run.after[event]].some(({ conf: { v } }) => 2 * v.filter((id) => w.has(w.node(id), commit, term)).length > v.length);
 }
 
-// By the key of a sentence: whether it is true. The first value of a "why" may be about the headline's node: title.
+// For each sentence's key, a check that it is true. The first value of a "why" may be about the headline's node: title.
 const TRUE = {
-	"tell-dark": (w) => !w.nodes.some((node) => isUp(node) && node.conf.v.length), // a spare one knows of no members yet
+	"tell-dark": (w) => !w.nodes.some((node) => isUp(node) && node.conf.v.length), // a spare node knows no members yet
 	"tell-dark-why": (w) => w.nodes.some((node) => !isUp(node)),
 	"tell-begin": (w) => !w.run.bands.flat().some((band) => band.role === "L" && band.from <= w.event),
 	"tell-nobody": (w) => !w.nodes.some(({ role }) => role === "L"),
@@ -201,7 +201,7 @@ function framesHold(w, scene, kept) {
 	return true;
 }
 
-// ---- people
+// ---- the players
 
 function random(seed) {
 	let state = seed;
@@ -241,7 +241,7 @@ async function play(seed, wasm) {
 	return { recording, meddled };
 }
 
-// ---- the judge
+// ---- checking
 
 const wasm = readFileSync(module), seen = new Set();
 let told = 0, wrong = 0;

@@ -29,11 +29,11 @@ RAFT = read_source(os.path.join(TOP, module.RAFT_C))
 SEEDS = 12 if testing.GATE else 1000
 RUNS = 8 if testing.GATE else 300
 FIVE = "set voters 5\nset election-tick 5\n"
-SECONDS = 600  # for what waits; a machine may be busy
+SECONDS = 600  # a generous timeout, because the machine may be busy
 
 
 def absent() -> str:
-    """Why there is no WebAssembly here; "" if there is."""
+    """Returns the reason why WebAssembly is not available, or ""."""
     if not shutil.which("node"):
         return "node is not installed"
     try:
@@ -83,7 +83,7 @@ class InWebAssembly(unittest.TestCase):
         module.make_base()
         cls.folder = tempfile.mkdtemp(prefix="raftlab-module.")
         cls.addClassCleanup(shutil.rmtree, cls.folder)
-        cls.engine = os.path.join(cls.folder, "engine.mjs")  # by this name node takes it for a module
+        cls.engine = os.path.join(cls.folder, "engine.mjs")  # with this extension, node loads it as a module
         shutil.copyfile(os.path.join(TOP, "lab/pages/stage/engine.js"), cls.engine)
 
     def path(self, name):
@@ -103,7 +103,7 @@ class InWebAssembly(unittest.TestCase):
             self.fail(asked.stderr)
 
     def test_a_seed_comes_to_the_same(self):
-        """Event by event: what differs would be the order in which compilers compute, or the size of a number."""
+        """Compares event by event. A difference would come from evaluation order, or from the size of a type."""
         make(f"{BUILD}/seeds")
         raft, program = self.path("seeds.o"), self.path("seeds.wasm")
         run([*module.COMPILE, "-o", raft, module.RAFT_C])
@@ -144,7 +144,7 @@ class InWebAssembly(unittest.TestCase):
             self.assertEqual({event}, {one["event"] for one in lines if one["line"] in range(first, first + 4)})
 
     def fault(self, step, text):
-        """The fault to which a blank leads; the engine goes on before it, as if the page had seen it all."""
+        """Returns the fault that a blank's text causes. The engine must continue from just before the fault."""
         _, _, before, fault, after, _, refused = self.ask(
             with_step(step, text), ["begin", FIVE], ["advance", 200], ["news"], ["advance", 60000], ["news"],
             ["intervene", "crash 1"], ["intervene", "crash 1"])
@@ -204,11 +204,11 @@ class InWebAssembly(unittest.TestCase):
         return json.loads(last)
 
     def test_headlines_are_true(self):
-        """Of clusters with which people meddle at random: headlines.mjs."""
+        """Checks the headlines of clusters with random interventions (headlines.mjs)."""
         self.assertGreater(self.judged("headlines.mjs", str(RUNS))["told"], 400 * RUNS)
 
     def test_the_tour_is_true(self):
-        """Each sentence of it, from its step's beginning to its end: tour.mjs."""
+        """Checks each sentence of the tour during its whole step (tour.mjs)."""
         self.assertGreater(self.judged("tour.mjs")["steps"], 10)
 
     def test_what_is_printed_comes_with_the_news(self):
@@ -248,7 +248,7 @@ class Play(unittest.TestCase):
             return file.read()
 
     def test_it_says_which_packages_it_wants(self):
-        tools = os.path.join(self.folder, "tools")  # all that it needs but clang
+        tools = os.path.join(self.folder, "tools")  # all necessary tools except clang
         os.makedirs(tools)
         for name in ("sh", "dirname", "env", "tr", "sort", "cc", "make", "git"):
             if shutil.which(name):
@@ -292,7 +292,7 @@ class Play(unittest.TestCase):
         self.assertFalse(os.path.exists(self.page + ".js"))
 
     def version(self, said):
-        """Of the page, as the script beside it says; None if it says why there is none."""
+        """Returns the page's version from the script beside it, or None if the script reports an error."""
         found = re.fullmatch(r"raftSaved\(\"(\w+)\", ''\);\n", said)
         return found and found[1]
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs a program in WebAssembly: node seeds.mjs PROGRAM.wasm ARGUMENT... With the exceptions that exports.c wants.
+// Runs a WebAssembly program, with the exceptions that exports.c needs: node seeds.mjs PROGRAM.wasm ARGUMENT...
 import { readFile } from "node:fs/promises";
 import { WASI } from "node:wasi";
 

@@ -32,7 +32,7 @@ class Moment {
 		return [...this.run.cellsAt(place, this.event, 0, Infinity)].sort(([a], [b]) => a - b).map(([, [, label]]) => label).filter(Boolean).join(" ");
 	}
 
-	// Messages of such types that were sent in this step; arrived: by now.
+	// Returns the messages of these types that were sent in this step. arrived: only those that have arrived.
 	sent(types, { arrived = false } = {}) {
 		return this.run.messages.filter((m) => types.includes(m.type) && m.sent >= this.begin && m.sent <= this.at && (!arrived || (m.fate === 0 && m.arrived <= this.at)));
 	}
@@ -52,7 +52,7 @@ const isAt = (moment, ...roles) => (id) => roles.includes(moment.node(id).role);
 const nobodyAsks = (m) => !m.sent(["MsgVote", "MsgPreVote"]).length;
 const needs = (m, needed, all) => Number(all) === m.voters.length && Number(needed) === Math.floor(all / 2) + 1;
 
-// By the name of a step: what its texts say, at a moment of it; and at its end, what they have told of.
+// For each step, checks that its texts are true at a moment, and that the described events have happened by its end.
 const TRUE = {
 	alone: (m) => m.up.length === 1 && m.voters.length === 1 && m.writes(m.up[0]) === "a=1 b=2",
 	gone: (m) => m.voters.length === 1 && !m.up.length,
@@ -71,7 +71,7 @@ const TRUE = {
 	yours: (m) => m.up.length === 5 && m.leaders.length === 1,
 };
 const TOLD = {
-	clocks: (m) => m.voters.some((node) => node.e + 1 >= node.et), // and nothing but that makes one ask: see "asks"
+	clocks: (m) => m.voters.some((node) => node.e + 1 >= node.et), // only a timeout starts a vote: see "asks"
 	beats: (m) => m.voters.every(({ role, place }) => role === "L" || m.sent(["MsgHeartbeat"], { arrived: true }).some(({ to }) => to === place)),
 	copies: (m) => m.hasMore(m.holders()) && m.holders().every(({ role, place }) => role === "L" || m.run.messages.some(({ from, type, sent }) => from === place && type === "MsgAppResp" && sent > m.begin - 1000)),
 	committed: (m) => m.run.ops.some(({ kind, ret }) => kind === "put" && ret >= 0 && ret <= m.event) && m.up.every((node) => node.commit === m.leaders[0].commit),

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Each mission is reached by its solution, which stands here as NAME.sim, and never by a cluster
- * that is left alone.
+ * Each mission is completed by its solution, NAME.sim in this folder, and never by a cluster that
+ * is left alone.
  */
 #include "lab/pages/playground/playground.h"
 #include "raft/test/raft_testing.h"
@@ -11,7 +11,7 @@
 
 #define MISSIONS "lab/runs/missions/"
 
-/* add_file puts a file's text behind b's. */
+/* add_file appends a file's text to b. */
 static void add_file(struct strbuf *b, const char *folder, const char *name)
 {
 	char path[128], line[256];
@@ -26,8 +26,8 @@ static void add_file(struct strbuf *b, const char *folder, const char *name)
 	fclose(f);
 }
 
-/* play_mission plays it from its beginning, then what is in solution, if not NULL, and moments.
- * Returns: what the news say of it. */
+/* play_mission plays a mission's start, then solution (if not NULL), then moments.
+ * Returns: the mission's part of the news. */
 static const char *play_mission(
 	const char *name, unsigned seed, const char *solution, const char *moments)
 {
@@ -64,7 +64,7 @@ static void expect_news(const char *name, const char *news, const char *wanted)
 		FAIL("%s: %s is not in %s", name, wanted, news);
 }
 
-/* Clients write and read, and nobody meddles. */
+/* Clients write and read, without any faults. */
 static const char quiet[] = "11.000 put 1 c=7\n15.000 get 2 c\n20.000 put 3 d=8\n40.000 stop\n";
 
 static void leave_alone(const char *name)
@@ -107,7 +107,7 @@ TEST(mission_first_write_has_a_solution)
 	expect_stages("first-write", news);
 }
 
-/* One stage comes after the other, and none without a write. */
+/* The stages are reached in order, and none is reached without a write. */
 TEST(mission_first_write_follows_the_write)
 {
 	static const struct {
@@ -148,7 +148,7 @@ TEST(missions_do_not_count_clients)
 	expect_news("standstill", play_mission("standstill", 1, NULL, quiet), "\"moves\":0,");
 }
 
-/* best says the truth: with one node less stopped, whichever it is, nothing waits. */
+/* best is right: with any one node fewer stopped, no write waits. */
 TEST(mission_standstill_takes_two)
 {
 	expect_news("standstill", play_mission("standstill", 1, "standstill", ""),
@@ -177,7 +177,7 @@ TEST(missions_refuse_other_hands)
 		"\"reached\":0,\"done\":false,\"moves\":0,");
 }
 
-/* An entry that is committed can't be lost any more: figure 8 begins again with another one. */
+/* A committed entry can't be lost, so Figure 8 begins again with another entry. */
 TEST(mission_figure_8_begins_again)
 {
 	static const char committed[] = "12.000 cut 1->3\n12.000 cut 1->4\n12.000 cut 1->5\n"

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The missions' texts are whole, and each bug can be caught: its solution, played by build/sim with the mistake in
-raft.c, breaks a rule. (That it breaks none without the mistake, missions_test.c sees.) The last line is
-"N passed, M failed".
+"""Tests that the missions' texts are complete, and that each bug can be caught: its solution breaks a promise when
+build/sim plays it with the mistake in raft.c. (missions_test.c checks that it breaks none without the mistake.) The
+last line is "N passed, M failed".
 
     [BUILD=build] lab/runs/missions/test/missions_test.py [NAME...]
 """
@@ -24,7 +24,7 @@ from lab.sim.test.mistakes import Mistake  # noqa: E402
 
 HERE = ROOT / "lab/runs/missions"
 
-# How build/sim says which rule is broken.
+# The text with which build/sim reports each broken promise.
 BREAKS = {"bug-1": "Hard state:", "bug-2": "Leader Append-Only:",
           "bug-3": "An invariant of the library itself is broken.", "bug-4": "Leader Completeness:",
           "bug-5": "Hard state:", "bug-6": "Election Safety:", "bug-7": "Linearizability:",
@@ -73,7 +73,7 @@ class Solutions(unittest.TestCase):
     """The solution that the page shows when a bug is caught."""
 
     def test_changes_are_shown(self):
-        """Those in steps of the lab have their name: the page shows them to who has written these."""
+        """A change in a step of the lab names that step. The page shows it to students who have written the step."""
         source = Reference.load().solved()
         shown = {}
         for name in catalogue.BUGS:
@@ -105,7 +105,7 @@ class Patches(unittest.TestCase):
 
 
 class Bugs(unittest.TestCase):
-    """By hand's means only."""
+    """Each bug can be caught with a player's actions alone."""
 
     @classmethod
     def setUpClass(cls):
