@@ -38,7 +38,8 @@ const char *go_parse_hex(const char *s, uint64_t *out);
 /* go_parse_bool is strconv.ParseBool. Returns: NULL or "invalid syntax". */
 const char *go_parse_bool(const char *s, bool *out);
 
-/* go_strconv_error formats `bad`, the error of one of these functions for s, as strconv does. */
+/* go_strconv_error formats `bad`, the error of one of these functions for s, as strconv does. It
+ * returns NULL if `bad` is NULL. */
 const char *go_strconv_error(struct pool *p, const char *function, const char *s, const char *bad);
 
 /* go_parse_duration is time.ParseDuration; nanoseconds. Returns: NULL, or the

@@ -45,8 +45,8 @@ enum rpc_stream_event rpc_stream_receive(
  * end. Requires: rpc_stream_receive() returned RPC_STREAM_END. */
 const char *rpc_stream_error(const struct rpc_stream *s);
 
-/* rpc_stream_again reports whether the stream ended without a final status from the server. Then a
- * new stream may succeed, perhaps at another endpoint. For example, proxies close idle streams. */
+/* rpc_stream_again reports whether the stream has ended, but a new stream may succeed, perhaps at
+ * another endpoint or with a new token. For example, proxies close idle streams. */
 bool rpc_stream_again(const struct rpc_stream *s);
 
 /* rpc_stream_refused handles an error that arrived as a message. If the error is about the token,

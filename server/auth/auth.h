@@ -92,11 +92,11 @@ enum rpc_error auth_check_range(struct auth_store *s, const struct auth_info *wh
 enum rpc_error auth_check_write(struct auth_store *s, const struct auth_info *who, const void *key,
 	size_t key_len, const void *end, size_t end_len);
 
-/* auth_check_user checks that `who` is an existing user. [any] */
+/* auth_check_user checks that `who` is an existing user, if auth is on. [any] */
 enum rpc_error auth_check_user(struct auth_store *s, const struct auth_info *who);
 
-/* auth_check_admin checks that `who` has the role root. May also fail with RPC_USER_NOT_FOUND.
- * [any] */
+/* auth_check_admin checks that `who` has the role root, if auth is on. May also fail with
+ * RPC_USER_NOT_FOUND. [any] */
 enum rpc_error auth_check_admin(struct auth_store *s, const struct auth_info *who);
 
 /* --- passwords and tokens ------------------------------------------------------------ */

@@ -12,8 +12,8 @@ enum { SAID_MAX = 64 }; /* different errors at a time */
 struct said {
 	/* true: each error is logged at once, and a full table forgets the error that was seen
 	 * longest ago. false: an error is logged after it has lasted for a second, since many end
-	 * sooner. Errors beyond SAID_MAX are ignored, so that nobody can flood the log by inventing
-	 * new ones. */
+	 * sooner, and errors beyond SAID_MAX are ignored, so that nobody can flood the log by
+	 * inventing new ones. */
 	bool at_once;
 	struct said_text {
 		char *text; /* NULL: the place is free */

@@ -52,7 +52,8 @@ enum rpc_error auth_calls_request(struct etcdserver *s, const struct rpc_call *c
 
 /* A simple token ends with the index of the entry that created it or, since etcd 3.5, with the
  * index before that. auth_calls_token_offset returns the difference. auth_calls_token_comes reports
- * whether the token's entry is applied on another member, but not yet on this one. Any thread. */
+ * whether this member may soon apply the token's entry: its index is ahead of the applied index by
+ * at most ETCDSERVER_MAX_APPLY_GAP. Any thread. */
 unsigned auth_calls_token_offset(struct etcdserver *s);
 bool auth_calls_token_comes(struct etcdserver *s, const char *token);
 

@@ -112,8 +112,9 @@ struct lessor_key *lessor_keys(const struct lessor *le, int64_t id, size_t *n);
 
 /* --- time: only at the leader ---------------------------------------------------- */
 
-/* lessor_promote starts the clocks: every lease gets its full TTL plus extend_ns. If leases would
- * expire faster than they can be revoked, their expiry times are spread out. */
+/* lessor_promote starts the clocks: every lease gets its full TTL, or the remaining time of its
+ * checkpoint, plus extend_ns. If leases would expire faster than they can be revoked, their expiry
+ * times are spread out. */
 void lessor_promote(struct lessor *le, uint64_t now_ns, uint64_t extend_ns);
 
 /* lessor_demote stops the clocks: no lease expires any more. */

@@ -66,7 +66,7 @@ struct rafthttp_options {
 	void (*expelled)(void *arg);
 	/* Another member sends a snapshot: gives x a handler. See rafthttp_send_snapshot. */
 	void (*serve_snapshot)(void *arg, struct http_exchange *x);
-	/* Has this member been removed from the cluster? */
+	/* Has member id been removed from the cluster? */
 	bool (*is_removed)(void *arg, raft_id id);
 	/* tell_log describes our log for other members; the result is freed. The second function
 	 * checks whether their description is compatible. If not, no messages are exchanged. If

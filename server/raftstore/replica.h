@@ -135,7 +135,7 @@ void replica_log_state(const struct replica *r, struct raft_message *m);
 raft_index replica_log_first(const struct replica *r);
 raft_index replica_log_last(const struct replica *r);
 
-/* replica_log_has reports whether the log has this entry, or begins after it. */
+/* replica_log_has reports whether the log has this entry, or begins right after it. */
 bool replica_log_has(const struct replica *r, raft_index index, raft_term term);
 
 /* replica_log_compact forgets the entries up to index. */

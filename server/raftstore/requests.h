@@ -60,7 +60,7 @@ struct request {
 struct requests {
 	LIST_HEAD(, request) all;
 	size_t bytes;     /* of the answers of all */
-	size_t under_way; /* limits the ranges asked in parallel (questions.c) */
+	size_t under_way; /* the sum of the questions' weights (questions.c) */
 
 	struct question **slots; /* by their numbers; NULL: free */
 	size_t n, cap;

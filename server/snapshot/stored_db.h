@@ -49,7 +49,7 @@ bool stored_db_get(struct stored_db *db, enum backend_bucket bucket, const char 
 	struct backend_value *value);
 
 /* stored_db_applied returns the index of the last log entry that the database has applied. It is 0
- * if there is none, or if the database is a snapshot. */
+ * if the database records none. */
 uint64_t stored_db_applied(struct stored_db *db);
 
 #endif

@@ -128,7 +128,8 @@ enum rpc_error rpc_may_call(
 /* rpc_propose is the handler of methods whose requests go into the log unchanged. */
 RPC_HANDLER(rpc_propose);
 
-/* rpc_call_again makes an internal call with the same client, request and deadline. */
+/* rpc_call_again returns an internal call with the same client, request and deadline. It does not
+ * start that call. */
 struct rpc_call rpc_call_again(const struct rpc_call *call, void (*done)(struct rpc_call *call));
 
 /* rpc_try_first runs read for the call's request, as a linearizable read. If that succeeds, then()

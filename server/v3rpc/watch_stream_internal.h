@@ -56,7 +56,7 @@ void watch_stream_send(struct watch_stream *ws, int64_t rev, Etcdserverpb__Watch
 void watch_stream_send_progress(struct watch_stream *ws, int64_t watch_id, int64_t rev);
 
 /* watch_may_progress reports whether w may get a progress notification for rev. A client resumes
- * from there, so rev must not be before the start of the watch. */
+ * from there, so the result is false if w is not synced, or starts after rev. */
 bool watch_may_progress(const struct watch *w, int64_t rev);
 
 /* watch_stream_find finds a watch; NULL: there is none of this id. */

@@ -19,7 +19,7 @@ struct apply_thread {
 	uint64_t waiting_due_ns;      /* when the first of these reads times out */
 	struct mail_list answers;     /* for the current struct work */
 	struct mail_list compactions; /* calls that wait for a physical compaction */
-	struct mail_list disarmed;    /* calls that disarm the alarm of a full disk */
+	struct mail_list disarmed;    /* alarm calls that wait for a full disk's retry */
 	raft_index done;              /* applied before this start; raft begins after it */
 	raft_index snapshot;          /* index of the last snapshot record sent to the WAL */
 	uint64_t unmarked_bytes;      /* size of the entries applied since then */

@@ -28,8 +28,8 @@ enum rpc_error kv_apply_check_txn(struct applier *a, const Etcdserverpb__TxnRequ
  * and from each other. There are two cases:
  * - r reads a revision that may be compacted by then. Only the member that answers the client
  *   notices that.
- * - Auth is on (`users`), and r attaches a key to a lease that has other keys. Only later releases
- *   check the permissions for those keys. */
+ * - Auth is on (`users`), and r attaches a key to a lease, which may have other keys. Only later
+ *   releases check the permissions for those keys. */
 bool kv_txn_depends_on_release(const Etcdserverpb__TxnRequest *r, bool users);
 
 /* kv_txn_is_readonly reports whether both branches hold only ranges, with no nested txn.
