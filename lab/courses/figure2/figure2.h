@@ -120,7 +120,7 @@ void raft_kill(struct raft *r);
 /* raft_tick is called every 10 ms. It is your only clock. */
 void raft_tick(struct raft *r);
 
-/* raft_get_state stores the server's current term in *term. Only the tester calls it.
+/* raft_get_state stores the server's current term in *term. The tester and the service call it.
  * Returns: whether the server believes that it is the leader. */
 bool raft_get_state(struct raft *r, int *term);
 
@@ -132,8 +132,8 @@ bool raft_get_state(struct raft *r, int *term);
 bool raft_start(struct raft *r, const struct command *command, int *index, int *term);
 
 /* raft_snapshot reports that the service has made a snapshot of all entries up to and including
- * index. The log can drop those entries. Only the tests of 3D call this function, and never while
- * another of your functions is running. */
+ * index. The log can drop those entries. You need this function from part 3D on. It is never called
+ * while another of your Raft functions is running. */
 void raft_snapshot(struct raft *r, int index, const struct snapshot *snapshot);
 
 /* These functions handle a call from another server. Fill in the reply. All of its fields start as

@@ -26,6 +26,7 @@
  *	the reader of applyCh                  rsm_apply(), rsm_restore()
  *	DoOp, Snapshot, Restore                machine->do_op(), snapshot(), restore()
  *	rf.Start(), rf.Snapshot()              raft_start(), raft_snapshot() of figure2.h
+ *	rf.GetState()                          raft_get_state() of figure2.h
  *	PersistBytes()                         log_bytes()
  *	FreezeShard, InstallShard, DeleteShard group_do()
  *	InitController, ChangeConfigTo         controller_begin(), controller_change()
@@ -111,7 +112,8 @@ struct clerk *clerk_make(struct client *client, int servers);
 void clerk_free(struct clerk *clerk);
 
 /* clerk_ask starts a request of the client. The client has one request at a time, and waits until
- * you call clerk_done(). */
+ * you call clerk_done(). Retry until a server replies with something other than WRONG_LEADER. If
+ * the reply to a PUT is WRONG_VERSION, but another call for it may have succeeded, use MAYBE. */
 void clerk_ask(struct clerk *clerk, const struct request *request);
 
 /* clerk_answered is called when a server replies to call number `call` of this clerk. Calls and
@@ -173,7 +175,8 @@ void rsm_free(struct rsm *rsm);
 void rsm_submit(struct rsm *rsm, struct caller *caller, struct bytes request);
 
 /* rsm_apply is called when Raft has committed an entry, once for each index and in order. `command`
- * is the command that was passed to raft_start(), perhaps on another server. */
+ * is the command that was passed to raft_start(), perhaps on another server. Execute its request
+ * with do_op before you return. */
 void rsm_apply(struct rsm *rsm, int index, struct bytes command);
 
 /* rsm_tick is called every 10 ms. */
@@ -182,7 +185,8 @@ void rsm_tick(struct rsm *rsm);
 /* ==== Part 4C: snapshots =================================================================== */
 
 /* rsm_restore is called when a snapshot replaces all entries up to index. It is the snapshot that
- * was passed to raft_snapshot(), perhaps on another server or before a restart. */
+ * was passed to raft_snapshot(), perhaps on another server or before a restart. Pass it to the
+ * machine's restore as it is, not as a copy. */
 void rsm_restore(struct rsm *rsm, int index, struct bytes snapshot);
 
 /* These are snapshot() and restore() of struct machine, for the store. */
@@ -194,7 +198,8 @@ void store_restore(struct store *store, struct bytes snapshot);
 /* The keys are divided into shards. There are several groups of servers, and each group is a state
  * machine that your rsm replicates. A configuration assigns each shard to a group. The latest
  * configuration is stored under a key in group 0. That group is the store of part 2: it has one
- * server, and no shards. */
+ * server, and no shards. The key is missing until a controller posts configuration 1, which gives
+ * all shards to group 1 and moves none. */
 
 #define SHARDS 12
 
@@ -313,14 +318,16 @@ struct bytes data_bytes(const struct data *data);
 void answer(struct caller *caller, struct bytes result);
 void refuse(struct caller *caller);
 
-/* command_of makes a command for raft_start(), and snapshot_of makes a snapshot for
- * raft_snapshot(). Both pointers stay valid. */
+/* command_of makes a command for raft_start(). Call it inside rsm_submit(), so that the tests know
+ * whose request it is. snapshot_of makes a snapshot for raft_snapshot(). Its index must be the last
+ * one that you have applied or restored. Both pointers stay valid until the test ends. */
 const struct command *command_of(struct bytes bytes);
 const struct snapshot *snapshot_of(int index, struct bytes bytes);
 
 /* log_bytes returns how many bytes Raft has on its disk now, not counting the snapshot. */
 int log_bytes(const struct raft *raft);
 
-/* You can also use random_between() and annotate() from figure2.h. */
+/* From figure2.h, an rsm calls raft_start(), raft_get_state() and raft_snapshot(). All your code
+ * can use random_between() and annotate(). */
 
 #endif
