@@ -210,7 +210,7 @@ def test_logs_are_read_as_they_are():
 def test_the_checker_refuses_what_is_no_history():
     for line in ("put 1 2 3", "set 1 2 3 4", "put 1 2 4 3", "put 1 -2 3 4", "get 1 2 3 4 5", "swap 1 2 3 4", "x"):
         ran = subprocess.run([check_requests.CHECKER], input=line + "\n", capture_output=True, text=True)
-        equal((2, "linearizable: line 1 is no operation: %s" % line), (ran.returncode, ran.stderr.strip()))
+        equal((2, "linearizable: line 1 is not an operation: %s" % line), (ran.returncode, ran.stderr.strip()))
 
 
 def run(text, binary=testlib.OURS):
