@@ -107,7 +107,18 @@ static int times(const struct lab_outcome *o, uint64_t n, const struct lab_seen_
 	return count;
 }
 
-/* Lists the messages that o sends and other does not. If other is NULL, it lists all. */
+static void say_times(struct lab_text *t, int count)
+{
+	if (count == 1)
+		lab_text_either(t, " once", "（一次）");
+	else if (count == 2)
+		lab_text_either(t, " twice", "（两次）");
+	else
+		lab_text_either(t, " %d times", "（%d 次）", count);
+}
+
+/* Lists the messages that o sends more or less often than other does. If other is NULL, it lists
+ * all. */
 static void say_messages(struct lab_text *t, size_t start, const struct lab_outcome *o,
 	const struct lab_outcome *other)
 {
@@ -115,8 +126,9 @@ static void say_messages(struct lab_text *t, size_t start, const struct lab_outc
 
 	for (uint64_t i = 0; i < o->nmsgs; i++) {
 		const struct lab_seen_message *m = &o->msgs[i];
+		int here = times(o, o->nmsgs, m), there = other ? times(other, other->nmsgs, m) : 0;
 
-		if (other && times(o, i, m) < times(other, other->nmsgs, m))
+		if (here == there || times(o, i, m) > 0)
 			continue;
 		if (shown == DEPARTURE_SHOWN) {
 			lab_text_add(t, ", ...");
@@ -131,6 +143,8 @@ static void say_messages(struct lab_text *t, size_t start, const struct lab_outc
 		lab_text_message(t, m);
 		if (m->to == m->from)
 			lab_text_either(t, " (to itself)", "（给自己）");
+		if (here > 1 || there > 0)
+			say_times(t, here);
 	}
 	if (shown == 0) {
 		say_comma(t, start);

@@ -163,6 +163,58 @@ TEST(labkit_shows_messages_that_are_absent)
 		"expected: node 1 sends a MsgApp to node 2\\nseen: no message", report_message);
 }
 
+static int answers[2]; /* of the reference, and of the student */
+
+static void answer_vote(struct raft *r, int count)
+{
+	while (count-- > 0)
+		raft_send(r, &(struct raft_message){.type = MSG_VOTE_RESP, .to = 2, .term = 4});
+}
+
+static void naughty_count(void)
+{
+	struct raft *r = lab_node(3, 3, 4, NULL, 0);
+
+	LAB_DO(r, "raft_send", answer_vote(r, answers[wrong()]));
+}
+
+static void expect_counts(int reference, int yours, const char *want)
+{
+	answers[0] = reference;
+	answers[1] = yours;
+	judge(naughty_count);
+	EXPECT_STR_EQ(want, strstr(report_notes, "reference: "));
+}
+
+TEST(labkit_counts_equal_messages)
+{
+	expect_counts(1, 2,
+		"reference: node 3 sends MsgVoteResp 3->2 term 4 yes once\\n"
+		"yours: node 3 sends MsgVoteResp 3->2 term 4 yes twice");
+	expect_counts(3, 1,
+		"reference: node 3 sends MsgVoteResp 3->2 term 4 yes 3 times\\n"
+		"yours: node 3 sends MsgVoteResp 3->2 term 4 yes once");
+	expect_counts(0, 2,
+		"reference: node 3 sends nothing\\n"
+		"yours: node 3 sends MsgVoteResp 3->2 term 4 yes twice");
+}
+
+static void naughty_count_in_chinese(void)
+{
+	setenv("RAFTLAB_LANG", "zh", 1);
+	answers[0] = 1;
+	answers[1] = 2;
+	naughty_count();
+}
+
+TEST(labkit_counts_equal_messages_in_chinese)
+{
+	expect_notes("departs: raft_send() 被调用，在节点 3\\n"
+		     "reference: 节点 3 发送 MsgVoteResp 3->2 任期 4 赞成（一次）\\n"
+		     "yours: 节点 3 发送 MsgVoteResp 3->2 任期 4 赞成（两次）",
+		naughty_count_in_chinese);
+}
+
 static void send_beats(struct raft *r, raft_id first, raft_id second, raft_index first_commit)
 {
 	raft_send(r,
