@@ -4,8 +4,10 @@
 1. Each step alone: the student's text is used in this step, and the reference in all others. The step's own tests
    run, then the short tests of all steps together. A failure proves that the step is wrong.
 2. All other steps together: all tests run, with the reference in the steps blamed so far. A test that fails is
-   repeated with each step alone. If it always passes then, some steps fail only together. The smallest set of
-   such steps is found by leaving out one step after the other, and the whole set is blamed.
+   repeated with each half of the steps, until single steps remain. Only those steps then run all failed tests: one
+   mistake often fails a hundred tests, and a course may have sixty steps. If no step fails alone, some steps fail
+   only together. The smallest set of such steps is found by leaving out one step after the other, and the whole set
+   is blamed.
 
 This repeats until no test fails. The search needs only run(ids, patterns, jobs), which returns the results of tests
 with the student's text in the blanks `ids`."""
@@ -35,8 +37,8 @@ class Blame:
 def find_blame(ids, short, run, cpus=2, trusted=(), alone=True):
     """The Blame of the steps `ids`, in this order. short: patterns of tests of several steps, which each step must pass
     alone. trusted: steps that equal the reference word for word. They need no run alone, and no further run after
-    another step is blamed. alone: False if there are many steps without their own tests. Each step then runs alone only
-    with the tests that fail with all steps together."""
+    another step is blamed. alone: False if there are many steps without their own tests. The search then begins
+    with all steps together."""
     with ThreadPoolExecutor(cpus) as pool:
         search = _Search(ids, short, run, pool, cpus, trusted)
         if alone:
@@ -94,22 +96,35 @@ class _Search:
         """Blames the steps that fail these tests alone, or else the smallest set that fails them. Returns False if the
         tests no longer fail."""
         ids = [id_ for id_ in ids if id_ not in self.trusted]
-        runs = list(self.pool.map(lambda id_: self.sort_out(self.run([id_], _exactly(names), 1)), ids))
-        guilty = {id_: failed for id_, failed in zip(ids, runs) if failed}
-        if guilty:
-            self.blame.failures.update(guilty)
-            return True
-        again = self.sort_out(self.run(ids, _exactly(names), self.cpus))
+        guilty = {}
+        for name in names:
+            if not any(r.name == name for failed in guilty.values() for r in failed):
+                found = self.failing_alone([id_ for id_ in ids if id_ not in guilty], name)
+                runs = self.pool.map(lambda id_: self.failed([id_], names), found)
+                guilty |= {id_: failed for id_, failed in zip(found, runs) if failed}
+        self.blame.failures.update(guilty)
+        return bool(guilty) or self.as_group(ids, names)
+
+    def failing_alone(self, ids, name):
+        """The steps that fail this test alone. A run that passes clears all its steps, so the search halves them."""
+        if not ids or not self.failed(ids, [name]):
+            return []
+        half = len(ids) // 2
+        return self.failing_alone(ids[:half], name) + self.failing_alone(ids[half:], name) if half else ids
+
+    def as_group(self, ids, names):
+        """Blames the smallest set of these steps that fails one of the tests. Returns False if no test fails."""
+        again = self.failed(ids, names, self.cpus)
         if not again:
             return False
         for id_ in reversed(list(ids)):
             fewer = [i for i in ids if i != id_]
-            red = self.sort_out(self.run(fewer, _exactly(names), self.cpus)) if fewer else []
+            red = fewer and (self.failed(fewer, [again[0].name]) or self.failed(fewer, names, self.cpus))
             if red:
                 ids, again = fewer, red
-        self.blame.groups.append((tuple(ids), again))
+        self.blame.groups.append((tuple(ids), self.failed(ids, names, self.cpus) or again))
         return True
 
-
-def _exactly(names):
-    return ["=" + name for name in names]
+    def failed(self, ids, names, jobs=1):
+        """The failures of these tests with the student's text in these steps."""
+        return self.sort_out(self.run(ids, ["=" + name for name in names], jobs))

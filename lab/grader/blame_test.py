@@ -113,6 +113,38 @@ class Blame(unittest.TestCase):
         self.assertEqual(set(), blame.blamed)
 
 
+class ManySteps(unittest.TestCase):
+    """A page runs one test after the other, so the number of tests is the time that a student waits."""
+
+    IDS = [f"f{i}" for i in range(60)]
+    TESTS = [f"t{i}" for i in range(100)]
+
+    def blame(self, fails):
+        """(the Blame, how many tests ran)"""
+        ran = []
+
+        def run(students, patterns, _jobs):
+            names = [pattern[1:] for pattern in patterns] or self.TESTS
+            ran.extend(names)
+            return [Result(name, "crash" if fails(set(students), name) else "pass") for name in names]
+        return find_blame(self.IDS, [], run, 1, alone=False), len(ran)
+
+    def test_one_step_fails_all_tests(self):
+        blame, ran = self.blame(lambda students, _: "f41" in students)
+        self.assertEqual({"f41": self.TESTS}, {id_: [r.name for r in failed] for id_, failed in blame.failures.items()})
+        self.assertLess(ran, 4 * len(self.TESTS))
+
+    def test_one_step_hides_another(self):
+        blame, ran = self.blame(lambda students, name: "f41" in students or "f7" in students and name == "t99")
+        self.assertEqual({"f41": 100, "f7": 1}, {id_: len(failed) for id_, failed in blame.failures.items()})
+        self.assertLess(ran, 5 * len(self.TESTS))
+
+    def test_two_steps_fail_all_tests_together(self):
+        blame, ran = self.blame(lambda students, _: {"f7", "f41"} <= students)
+        self.assertEqual([(("f7", "f41"), 100)], [(ids, len(failed)) for ids, failed in blame.groups])
+        self.assertLess(ran, 10 * len(self.TESTS))
+
+
 class Report(unittest.TestCase):
     def test_lines(self):
         line = ("e5_a\tcrash\t0.1\traft/raft.c:7\traft/raft.c:7 lab/x_test.c:3\tSegmentation fault\t"

@@ -46,6 +46,10 @@ def part_of(test: str) -> str:
     return next((part for part in PARTS if test.lower().endswith(part)), "")
 
 
+def of_cluster(test: str) -> bool:
+    return part_of(test) in OF_CLUSTERS
+
+
 class FunctionsCase(Case):
     """The judging of one submission."""
 
@@ -65,6 +69,7 @@ class FunctionsCase(Case):
         self.helpers = True  # whether what the student has added compiles
         self.objects: dict[str, tuple[Compiled, str]] = {}
         self.numbers = itertools.count()
+        self.named_with: set[frozenset[str]] = set()  # the student's functions in each run of run_named()
 
     @staticmethod
     def read(text: str, given: Functions) -> tuple[str, Functions]:
@@ -209,19 +214,28 @@ class FunctionsCase(Case):
         tests = ["=" + name for name in self.program.tests() if part_of(name) in self.parts]
 
         def run(ids: list[str], patterns: list[str], jobs: int) -> list[Result]:
-            return self.program.run(ids, patterns or tests, jobs)
+            if not patterns and self.named_with == {frozenset(ids)}:
+                return sorted(self.result.named, key=lambda result: of_cluster(result.name))
+            return self.run_clusters_last(ids, patterns or tests, jobs)
         trusted = [id_ for id_ in self.compiled if self.source.blanks[id_].same_as(self.reference.texts[id_])]
         blame = find_blame(self.compiled, [], run, self.cpus, trusted, alone=False)
         if blame.reference:
             self.result.outside_failure = self.failure(blame.reference[0])
-        for results in blame.failures.values():  # a cluster's outcome explains less than an event
-            results.sort(key=lambda result: part_of(result.name) in OF_CLUSTERS)
         for id_ in self.compiled:
             blame.tests[id_] = len(tests)
             self.judge_step(id_, blame)
         # The tests of a part can show that a function of an earlier part is wrong, but not that it is right.
         self.result.table = [f for f in self.result.table if f.part in self.parts or self.some or
                              self.result.steps[f.id].status != PASSED]
+
+    def run_clusters_last(self, ids: list[str], patterns: list[str], jobs: int) -> list[Result]:
+        """Runs tests. A test of a whole cluster takes longer than the others, and its outcome explains less."""
+        results: list[Result] = []
+        for late in (False, True):
+            some = [pattern for pattern in patterns if of_cluster(pattern) == late]
+            if some and not any(result.result == "timeout" for result in results):
+                results += self.program.run(ids, some, jobs)
+        return results
 
     def run_named(self) -> None:
         """Runs each named test with all of the student's functions, or with the requested ones. A missing function
@@ -236,6 +250,7 @@ class FunctionsCase(Case):
             hangs = any(result.result == "timeout" for result in self.result.named)
             done = [] if hangs else self.program.run(ids, tests, self.cpus)
             self.result.named += done
+            self.named_with.add(frozenset(ids))
             self.result.untried[part] = len(tests) - len(done)
 
     def prepare(self) -> None:

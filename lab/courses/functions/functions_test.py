@@ -11,6 +11,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+from unittest import mock
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
 
@@ -20,6 +21,7 @@ from lab.grader.cfile import CFile  # noqa: E402
 from lab.courses.functions.source import Functions, bundle, read_texts, unbundle  # noqa: E402
 from lab.courses.functions.case import PARTS, part_of  # noqa: E402
 from lab.courses.functions.report import FunctionsReport  # noqa: E402
+from lab.grader.program import Program  # noqa: E402
 from lab.grader.teacher.summary import Summary  # noqa: E402
 from lab.grader.verdict import COMPILE_ERROR, EMPTY, FAILED, PASSED  # noqa: E402
 
@@ -232,6 +234,17 @@ class Verdicts(unittest.TestCase):
         self.assertEqual(29, verdict.untried["2ab"])
         said = "\n".join(FunctionsReport(verdict, Functions(text), "en", io.StringIO()).lines())
         self.assertIn("\n29 tests of 2AB wait until the endless loop is fixed", said)
+
+    def test_a_null_pointer_costs_few_runs_of_the_tests(self):
+        """A page runs one test after the other, so the number of tests is the time that a student waits."""
+        texts = {id_: "\t(void)0;\n" + text for id_, text in REFERENCE.texts.items()}  # none equals the reference
+        texts["raft_become_follower"] += "\n\tstruct raft *volatile none = NULL;\n\tnone->term = term;"
+        with mock.patch.object(Program, "run", autospec=True, side_effect=Program.run) as run:
+            verdict = self.judge(REFERENCE.source.graft(texts))
+        self.assertEqual(["raft_become_follower"], [step.id for step in verdict.blamed])
+        failure = verdict.steps["raft_become_follower"].failures[0]
+        self.assertEqual(("crash", "raft/raft.c"), (failure.result, failure.place.partition(":")[0]))
+        self.assertLess(sum(len(call.args[2]) for call in run.call_args_list), 3.5 * len(verdict.named))
 
     def test_of_a_part_only_its_own_functions_are_right(self):
         text = REFERENCE.source.graft({
