@@ -10,7 +10,7 @@ import { Instance, Left } from "./instance.js";
 const DECODER = new TextDecoder();
 const TIMELINE = 4; // the file that a recorded run writes
 const NO_FOLDERS = { fd_close: () => 0, path_create_directory: () => 0, path_unlink_file: () => 0 }; // but the tester asks
-const SEGV = 256, FPE = 257; // ends.h
+const SEGV = 256, FPE = 257; // watch.h
 
 // Collects output, and keeps only its end if there is too much.
 class Output {
@@ -97,9 +97,9 @@ class Run extends Instance {
 	}
 }
 
-// The state of the parts while tests run.
-class Parts {
-	#part = ""; #wrong = "";
+// Reports the result of a part as soon as it is known. A part that lacks a function has not failed, so it gets no report.
+export class Part {
+	#name = ""; #isKnown = false;
 
 	constructor(tell) {
 		this.tell = tell;
@@ -108,16 +108,17 @@ class Parts {
 	// text: lines of `--table`.
 	hear(text) {
 		// A test's name ends with the name of its part, except in part 2.
-		for (const [, part = "2", result, message] of text.matchAll(/^Test\w+?(\d[A-D])?\t(\w+)\t\d+\t[^\t]*\t(.*)$/gm)) {
-			if (this.#part && part !== this.#part && !this.#wrong)
-				this.tell(this.#part.toLowerCase(), "");
-			if (part !== this.#part)
-				[this.#part, this.#wrong] = [part, ""];
-			if (result !== "passed" && !this.#wrong) {
-				this.#wrong = message;
-				this.tell(part.toLowerCase(), message);
-			}
+		for (const [, name = "2", result, message] of text.matchAll(/^Test\w+?(\d[A-D])?\t(\w+)\t\d+\t[^\t]*\t(.*)$/gm)) {
+			this.#name = name.toLowerCase();
+			if (!this.#isKnown && result !== "passed" && result !== "missing")
+				this.tell(this.#name, message);
+			this.#isKnown ||= result !== "passed";
 		}
+	}
+
+	end() {
+		if (this.#name && !this.#isKnown)
+			this.tell(this.#name, "");
 	}
 }
 
@@ -129,11 +130,11 @@ export class Tester {
 		this.#source = source;
 	}
 
-	// If the tester prints a line for each test, tell(part, wrong) is called when a part fails or passes.
+	// With `--table` and one part, tell(part, wrong) is called when that part fails or passes.
 	run(argv, environment, tell = () => {}) {
-		const said = new Output(), parts = new Parts(tell), main = new Instance(this.#module, environment, (_file, bytes) => {
+		const said = new Output(), part = new Part(tell), main = new Instance(this.#module, environment, (_file, bytes) => {
 			said.add(bytes);
-			parts.hear(DECODER.decode(bytes));
+			part.hear(DECODER.decode(bytes));
 		}, { play: (...play) => this.#play(main, ...play) }, NO_FOLDERS);
 		this.#timeline = "";
 		let status;
@@ -145,6 +146,7 @@ export class Tester {
 				throw error;
 			({ status } = error);
 		}
+		part.end();
 		return { status, said: DECODER.decode(said.bytes()), timeline: this.#timeline };
 	}
 

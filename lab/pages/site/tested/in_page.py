@@ -144,12 +144,16 @@ def tests_of(part: Part, titles: dict[str, str]) -> list[dict[str, Any]]:
 
 
 def of_part(part: Part, found: v.StepVerdict, lang: str) -> dict[str, Any]:
-    """A part's result for the page. It describes one test in detail: the first that failed, or else the first."""
+    """A part's result for the page. It describes one test in detail: the first that failed, or else the first.
+
+    `make PART` stops at the first test that lacks a function. So such a part is not written yet, even if a later test
+    fails because of a mistake in an earlier part."""
     rows = [row for row in Here.rows if part.has(row.test)]
-    told = next((row for row in rows if row.result not in ("passed", "missing")), None) or \
-        next((row for row in rows if row.rule), rows[0] if found.status == v.PASSED else None)
-    says = "" if told else found.reason if found.status == v.EMPTY else \
-        "\n".join(step_lines(part, found, lang, columns=WIDE))
+    bad = next((row for row in rows if row.result != "passed"), None)
+    if bad and bad.result == "missing":
+        return {"id": part.id, "status": v.EMPTY, "says": [("", bad.message)], "story": None}
+    told = bad or next((row for row in rows if row.rule), rows[0] if found.status == v.PASSED else None)
+    says = "" if told else "\n".join(step_lines(part, found, lang, columns=WIDE))
     return {"id": part.id, "status": found.status, "says": [("", says)] if says else [],
             "story": story(told, lang) if told else None}
 

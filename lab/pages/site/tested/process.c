@@ -8,7 +8,7 @@
  */
 #include "lab/tester/process.h"
 #include "lab/timeline/page.h"
-#include "lab/pages/site/tested/ends.h"
+#include "lab/pages/site/tested/watch.h"
 #include "lab/pages/site/host.h"
 #include "raft/memory.h"
 
@@ -17,7 +17,7 @@
 #include <string.h>
 
 /* host_play runs export_play() in another instance. That instance writes the verdict, and a
- * timeline if the run is recorded. Returns: its status (ends.h). */
+ * timeline if the run is recorded. Returns: its status (watch.h). */
 IMPORT("play")
 extern int host_play(const struct play *play, struct verdict *verdict, size_t verdict_size,
 	char *output, size_t output_size, bool recorded);
@@ -85,6 +85,7 @@ EXPORT("tester") int export_tester(char *arguments)
 		if (next)
 			*next++ = '\0';
 		argv[argc++] = arguments;
+		output_is_unread |= strcmp(arguments, "--table") == 0;
 	}
 	argv[argc] = NULL;
 	status = main(argc, argv);

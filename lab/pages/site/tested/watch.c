@@ -6,7 +6,7 @@
  */
 #include "lab/tester/running.h"
 #include "lab/tester/verdict.h"
-#include "lab/pages/site/tested/ends.h"
+#include "lab/pages/site/tested/watch.h"
 #include "lab/pages/site/host.h"
 
 #include <stdio.h>
@@ -16,7 +16,9 @@
 
 /* A server's functions take a few hundred steps. */
 #define MOST_STEPS 20000000
-#define STEPS_OF_A_LINE 2000 /* the cost of printing a line */
+/* The cost of printing: of a write to the page, and of a call whose text is dropped. */
+#define STEPS_OF_A_WRITE 200
+#define STEPS_OF_A_DROP 20
 
 static unsigned long steps;
 
@@ -42,8 +44,56 @@ void __sanitizer_cov_trace_pc(void)
 
 EXPORT("has_printed") void export_has_printed(void)
 {
-	pass_steps(STEPS_OF_A_LINE);
+	pass_steps(STEPS_OF_A_WRITE);
 }
+
+/* ---- Output that nobody reads ---- */
+
+/* A check has hundreds of runs, and the page shows the output of only a few. Code that prints at
+ * each tick would spend minutes on the others, so these functions replace those of libc. They
+ * return 0 if they drop the text. */
+
+bool output_is_unread;
+
+static bool is_dropped(const FILE *out)
+{
+	if (!output_is_unread || !running.function || (out != stdout && out != stderr))
+		return false;
+	pass_steps(STEPS_OF_A_DROP);
+	return true;
+}
+
+int fprintf(FILE *out, const char *format, ...)
+{
+	va_list args;
+	int length;
+
+	va_start(args, format);
+	length = is_dropped(out) ? 0 : vfprintf(out, format, args);
+	va_end(args);
+	return length;
+}
+
+int printf(const char *format, ...)
+{
+	va_list args;
+	int length;
+
+	va_start(args, format);
+	length = is_dropped(stdout) ? 0 : vprintf(format, args);
+	va_end(args);
+	return length;
+}
+
+/* The compiler turns a printf() of a plain line into puts(). */
+int puts(const char *line)
+{
+	if (is_dropped(stdout))
+		return 0;
+	return fputs(line, stdout) == EOF ? EOF : putchar('\n');
+}
+
+/* ---- The end of a run ---- */
 
 /* The page ensures that the code can reach the outside only through these functions. */
 void verdict_watch(unsigned files)

@@ -1,12 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How an instance of the tester's module ended: with the status of its exit(), or with one of these
- * values, which represent signals. tester.js has the same values. */
-#ifndef LAB_PAGES_SITE_FIGURE2_ENDS_H
-#define LAB_PAGES_SITE_FIGURE2_ENDS_H
+/* The interface of watch.c, which watches a run of the tester in a web page. */
+#ifndef LAB_PAGES_SITE_TESTED_WATCH_H
+#define LAB_PAGES_SITE_TESTED_WATCH_H
 
+#include <stdbool.h>
+
+/* An instance of the tester's module ends with the status of its exit(), or with one of these
+ * values, which represent signals. tester.js has the same values. */
 enum { ENDS_SEGV = 256, ENDS_FPE, ENDS_ABORT };
 
 /* ends_signal returns Linux's name of the signal, or NULL if status is not a signal. */
 const char *ends_signal(int status);
+
+/* Whether the tester will not show what the student's code prints. */
+extern bool output_is_unread;
 
 #endif

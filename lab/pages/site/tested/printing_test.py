@@ -1,0 +1,66 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+# make test-all
+"""Code that prints very much gets a verdict from a tester in the page. The tester runs in node here. The last line is
+"N passed, M failed"."""
+
+import json
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+sys.path[0] = str(pathlib.Path(__file__).resolve().parents[4])
+
+from lab.grader import tester, testing  # noqa: E402 (the path comes first)
+from lab.pages.site import courses  # noqa: E402
+
+OBJECTS = list(courses.objects("figure2")["tests"].values())
+# As in page/compiler.js.
+FLAGS = ["--target=wasm32-wasi", "-O1", "-mexec-model=reactor", "-Wl,--export=__stack_pointer,--stack-first",
+         "-mmutable-globals", "-Wl,-z,stack-size=1048576", "-Xclang", "-fsanitize-coverage-type=3", "-Xclang",
+         "-fsanitize-coverage-trace-pc", *(f"-Wl,--wrap={name}" for name in "malloc free calloc realloc abort".split())]
+RUN = """import { readFileSync } from "node:fs";
+import { Tester } from "./tester.js";
+const tester = new Tester(readFileSync("test.wasm"), new Uint8Array());
+const said = (...more) => tester.run(["TestInitialElection3A", "--seed", "1", ...more], { RAFTLAB_LANG: "en" }).said;
+console.log(JSON.stringify([said("--table"), said()]));"""
+
+
+@unittest.skipIf(subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).strip(),
+                 "./build.sh --deps site")
+class Printing(unittest.TestCase):
+    def run_with(self, code):
+        """(the result, the report) of the solution with this code at the beginning of raft_make()."""
+        solution = (tester.TOP / "lab/courses/figure2/figure2.c").read_text(encoding="utf-8")
+        at = solution.index("{", solution.index("struct raft *raft_make(")) + 1
+        tester.built("make", "-s", *OBJECTS)
+        with tempfile.TemporaryDirectory() as scratch:
+            folder = pathlib.Path(shutil.copytree(tester.TOP / "lab/pages/site/page", scratch, dirs_exist_ok=True))
+            (folder / "package.json").write_text('{"type": "module"}', encoding="utf-8")
+            (folder / "a.c").write_text(f"#include <stdio.h>\n{solution[:at]}{code}{solution[at:]}", encoding="utf-8")
+            tester.built("clang", *FLAGS, "-Ilab/courses/figure2", "-o", folder / "test.wasm", folder / "a.c", *OBJECTS)
+            row, report = json.loads(subprocess.check_output(["node", "--input-type=module", "-e", RUN], cwd=folder))
+        return row.split("\t")[1], report
+
+    def test_many_lines_are_no_mistake(self):
+        result, report = self.run_with('for (int i = 1; i <= 20000; i++) printf("line %d\\n", i);')
+        self.assertEqual("passed", result)
+        self.assertIn("    line 20000\n", report)
+
+    def test_endless_lines_are_an_endless_loop(self):
+        for call in ('printf("again %d\\n", 1)', 'puts("again 1")', 'fprintf(stderr, "again %d\\n", 1)'):
+            result, report = self.run_with(f"for (;;) {call};")
+            self.assertEqual("hangs", result)
+            self.assertIn("    again 1\n", report)
+
+    def test_only_a_report_formats_the_output(self):
+        result, report = self.run_with('if (printf("%d\\n", me) > 0) abort();')
+        self.assertEqual("passed", result)
+        self.assertIn("FAILED", report)
+
+
+if __name__ == "__main__":
+    sys.exit(testing.main(sys.modules[__name__]))
