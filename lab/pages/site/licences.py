@@ -14,7 +14,35 @@ NAMED = {
     "wasi-libc, with the libraries in it": "/usr/share/doc/wasi-libc/copyright",
     "Mozilla Public License 2.0, of Pyodide": "/usr/share/common-licenses/MPL-2.0",
     "Python Software Foundation License, of CPython": os.path.join(os.path.dirname(os.__file__), "LICENSE.txt"),
+    "Software that is part of CPython, such as libmpdec": "/usr/share/doc/libpython3*-minimal/copyright",
+    "bzip2, in Pyodide": "/usr/share/doc/libbz2-1.0/copyright",
+    "Expat, in Pyodide": "/usr/share/doc/libexpat1/copyright",
+    "libffi, in Pyodide": "/usr/share/doc/libffi8/copyright",
+    "liblzma, in Pyodide": "/usr/share/doc/liblzma5/copyright",
+    "zlib, in Pyodide": "/usr/share/doc/zlib1g/copyright",
+    "Zstandard, in Pyodide": "/usr/share/doc/libzstd1/copyright",
 }
+# Code that is compiled into the packages, and whose text no Debian package of the site has.
+MIT = """MIT License, of Emscripten and HACL* in Pyodide, and of nanotar in @yowasp/clang
+
+Copyright (c) 2010-2014 Emscripten authors
+Copyright Joyent, Inc. and other Node contributors
+Copyright (c) 2016-2022 INRIA, CMU and Microsoft Corporation
+Copyright (c) 2022-2023 HACL* Contributors
+Copyright (c) Pooya Parsa
+
+Permission is hereby granted, free of charge, to any person obtaining a copy of this software and associated
+documentation files (the "Software"), to deal in the Software without restriction, including without limitation the
+rights to use, copy, modify, merge, publish, distribute, sublicense, and/or sell copies of the Software, and to permit
+persons to whom the Software is furnished to do so, subject to the following conditions:
+
+The above copyright notice and this permission notice shall be included in all copies or substantial portions of the
+Software.
+
+THE SOFTWARE IS PROVIDED "AS IS", WITHOUT WARRANTY OF ANY KIND, EXPRESS OR IMPLIED, INCLUDING BUT NOT LIMITED TO THE
+WARRANTIES OF MERCHANTABILITY, FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE AUTHORS OR
+COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR
+OTHERWISE, ARISING FROM, OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN THE SOFTWARE."""
 ISC = """Copyright {author}
 
 Permission to use, copy, modify, and/or distribute this software for any purpose with or without fee is hereby granted,
@@ -50,4 +78,4 @@ def licences(packages: str) -> bytes:
             parts += of_package(folder, names)
     for name, pattern in NAMED.items():
         parts.append(f"{name}\n\n{read(max(glob.glob(pattern), default=pattern))}")
-    return ("\n\n" + "-" * 80 + "\n\n").join(parts).encode()
+    return ("\n\n" + "-" * 80 + "\n\n").join([*parts, MIT]).encode()

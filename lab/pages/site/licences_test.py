@@ -1,0 +1,33 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""The site's LICENSES.txt has the texts that packages only name. The last line is "N passed, M failed"."""
+
+import json
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+sys.path[0] = str(pathlib.Path(__file__).resolve().parents[3])
+
+from lab.grader import testing  # noqa: E402 (the path comes first)
+from lab.pages.site.licences import licences  # noqa: E402
+
+
+@unittest.skipIf(subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).strip(),
+                 "./build.sh --deps site")
+class Licences(unittest.TestCase):
+    def test_each_text_is_there(self):
+        with tempfile.TemporaryDirectory() as packages:
+            package = {"name": "bare", "version": "1.0", "license": "ISC", "author": "Ada"}
+            pathlib.Path(packages, "package.json").write_text(json.dumps(package), encoding="utf-8")
+            text = " ".join(licences(packages).decode().split())
+        for words in ("Copyright Ada Permission to use", "TERMS AND CONDITIONS FOR USE", "LLVM Exceptions",
+                      "Covered Software", "PYTHON SOFTWARE FOUNDATION LICENSE", "Emscripten authors", "Mark Adler",
+                      "Julian R Seward", "Thai Open Source", "Stefan Krah"):
+            self.assertTrue(words in text, words)
+
+
+if __name__ == "__main__":
+    sys.exit(testing.main(sys.modules[__name__]))
