@@ -119,6 +119,7 @@ class PageProgram:
         self.path, self.lang = path, lang
         self.names = host.tests(path).to_py()
         self.places: list[tuple[int, str]] | None = None
+        self.failed: list[str] = []  # the steps whose failure the page knows
 
     def tests(self) -> list[str]:
         """The names of all tests."""
@@ -151,8 +152,10 @@ class PageProgram:
             if results[-1].result == "timeout":
                 break
         wrong = next((result.message for result in results if not result.passed), "")
-        if len(students) == 1 and (wrong or patterns != [students[0] + "_*"]):  # after its own tests come others
+        # More tests follow a single pattern. A step that has failed stays failed, whatever it passes later.
+        if len(students) == 1 and students[0] not in self.failed and (wrong or len(patterns) > 1):
             host.tell(students[0], wrong)
+            self.failed += students if wrong else []
         return results
 
     def result(self, found: dict[str, Any]) -> Result:
