@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """`make cluster`: runs three members on this machine, and summarizes their logs: votes, leaders, starts and stops. You
-can type commands that kill members and start them again. Ctrl-C, or closing the terminal, stops all members.
+can type commands that pause, kill and restart members. Ctrl-C, or closing the terminal, stops all members.
 
 Members write their logs to files, which this program reads. So a stalled terminal blocks no member, and you can read
 the full logs."""
@@ -34,16 +34,17 @@ GRACE_SECONDS = 10
 # An election takes a second or two. Without a leader after this time, something is wrong.
 PATIENCE_SECONDS = 8
 HELP = """\
-  kill [NAME]      kill -9 a member (default: the leader)
+  pause [NAME]     freeze a member (default: the leader); the others wait for their election timeout
+  continue [NAME]  let it run again
+  kill [NAME]      kill -9 it; the others notice that, and elect a leader at once
   stop [NAME]      shut it down cleanly
   start [NAME]     start it again (default: all that are down)
-  pause [NAME]     freeze it, until you type: continue [NAME]
   status           show the leader and each member's progress
   quit             stop all members, as Ctrl-C does"""
 
 # Raft's log lines, and the text that is shown for each.
 RAFT = [(re.compile(pattern), text) for pattern, text in (
-    (r"is starting a new election at term (\d+)", r"has no leader in term \1, and asks who would vote for it"),
+    (r"is starting a new election at term (\d+)", r"times out in term \1, and asks who would vote for it"),
     (r"became candidate at term (\d+)", r"becomes a candidate in term \1"),
     (r"cast MsgPreVote for (\w+) ", r"would vote for \1"),
     (r"cast MsgVote for (\w+) .* at term (\d+)", r"votes for \1 in term \2"),
@@ -296,6 +297,8 @@ class Cluster:
                 m.paused = word == "pause" or m.paused and word != "continue"
                 if word == "stop":
                     m.signal(signal.SIGCONT)
+                if word == "pause":
+                    self.tell(m.name, f"is paused. To let it run again, type: continue {m.name}", "warn")
                 does[word](m)
         elif word in does:
             self.terminal.say("There is no such member." if name else

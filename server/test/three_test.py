@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""What `make cluster` starts: three members that elect, lose their leader and go on, take it back,
+"""Tests `make cluster`: three members that elect, lose their leader and go on, take it back,
 and end with their terminal."""
 
 import contextlib
@@ -55,7 +55,7 @@ class Shown:
         return done.stdout if done.returncode == 0 else ""
 
     def leader(self, among):
-        """Who of these says that it leads."""
+        """The member among these that says that it leads."""
         for name in among:
             said = self.ctl(name, "endpoint", "status", "-w", "json")
             status = json.loads(said)[0]["Status"] if said else {}
@@ -86,7 +86,7 @@ def test_the_leader_is_killed_and_comes_back():
             until(lambda: "LEADS in term" in shown.text()[before:], "it does not say so")
             said = shown.text()[before:]
             assert f"is refused by {old}, whose process must have ended" in said, said
-            assert "asks at once who would vote for it" in said and "has no leader in term" not in said, said
+            assert "asks at once who would vote for it" in said and "times out in term" not in said, said
             until(lambda: shown.ctl(others[0], "put", "k", "2"), "two cannot write")
             shown.type("start")
             until(lambda: shown.ctl(old, "get", "k", "--print-value-only") == "2\n", "it does not catch up")
@@ -98,6 +98,23 @@ def test_the_leader_is_killed_and_comes_back():
         for name in "abc":
             with open(f"{folder}/data/{name}.log", encoding="utf-8") as log:
                 assert not SANITIZER.search(log.read()), name
+
+
+def test_a_pause_leads_to_an_election_timeout():
+    """With a and b paused, c times out whatever its role is, because a leader without a majority steps down."""
+    with tempfile.TemporaryDirectory(prefix="raftlab-") as folder:
+        shown = Shown(folder)
+        try:
+            until(lambda: all(shown.ctl(name, "put", "k", "1") for name in "abc"), "nothing can be written")
+            shown.type("pause a\npause b")
+            until(lambda: "b | is paused" in shown.text(), "the pause is not reported")
+            until(lambda: "c | times out in term" in shown.text().partition("b | is paused")[2], "c does not time out")
+            assert "at once who" not in shown.text().partition("a | is paused")[2], shown.text()
+            shown.type("continue")
+            until(lambda: all(shown.ctl(name, "put", "k", "2") for name in "ab"), "they do not continue")
+        finally:
+            os.close(shown.keyboard)
+            shown.proc.wait(PATIENCE)
 
 
 if __name__ == "__main__":
