@@ -47,6 +47,13 @@ export class Pen {
 		c.globalAlpha = 1;
 	}
 
+	// Makes the area that trace(c) outlines transparent, so that the page's background shows.
+	erase(trace) {
+		this.c.globalCompositeOperation = "destination-out";
+		this.path(trace, { fill: "#000" });
+		this.c.globalCompositeOperation = "source-over";
+	}
+
 	line(points, style) {
 		this.path((c) => linePath(c, points), style);
 	}

@@ -6,7 +6,6 @@ import { drawMarker, lossPath } from "../parts/shapes.js";
 const ASIDE = 7; // pixels: messages in both directions pass beside each other
 const AT_HOME = 0.16; // fraction of the way in which a label would hide the sender
 const MOST_WORDS = 14; // with more messages in flight, none gets a label
-const WORD_HEIGHT = 17; // pixels
 
 // Where a message is: { x, y, line }, or null if one of its ends is not on the stage.
 function placeOf(ring, { from, to }, share) {
@@ -14,15 +13,15 @@ function placeOf(ring, { from, to }, share) {
 	return line && { x: line.x1 + (line.x2 - line.x1) * share, y: line.y1 + (line.y2 - line.y1) * share, line };
 }
 
-const covers = (a, b) => a.left < b.left + b.width && b.left < a.left + a.width && a.top < b.top + (b.height ?? WORD_HEIGHT) && b.top < a.top + WORD_HEIGHT;
+const covers = (a, b) => a.left < b.left + b.width && b.left < a.left + a.width && a.top < b.top + b.height && b.top < a.top + a.height;
 
 // Draws a label beside the link, on the message's side if there is room, else on the other side. A label never covers
-// another label, and avoids nodes if it can.
-export function drawWord(pen, { ring, colours, width: room, words }, text, { x, y, line }, r, colour) {
-	const font = { fill: colour, size: 12, weight: 650 }, width = pen.widthOf(text, font) + 10, flat = Math.abs(line.ux) > 0.8;
-	const left = line.uy > 0.2 || (Math.abs(line.uy) <= 0.2 && line.ux < 0), inRoom = (at) => Math.max(2, Math.min(room - width - 2, at));
-	const sides = flat ? [y + r + 3, y - r - 20].map((top) => ({ left: inRoom(x - width / 2), top, width })) :
-		[x - r - 5 - width, x + r + 5].map((at) => ({ left: inRoom(at), top: y - 8.5, width }));
+// another text or an important message, and avoids nodes if it can.
+export function drawWord(pen, { ring, colours, width: room, words }, { text, at: { x, y, line }, r, colour }) {
+	const font = { fill: colour, size: Math.max(12, Math.round(ring.r * 0.26)), weight: 650 }, width = pen.widthOf(text, font) + 10, height = font.size + 5;
+	const flat = Math.abs(line.ux) > 0.8, left = line.uy > 0.2 || (Math.abs(line.uy) <= 0.2 && line.ux < 0), inRoom = (at) => Math.max(2, Math.min(room - width - 2, at));
+	const sides = flat ? [y + r + 3, y - r - 3 - height].map((top) => ({ left: inRoom(x - width / 2), top, width, height })) :
+		[x - r - 5 - width, x + r + 5].map((at) => ({ left: inRoom(at), top: y - height / 2, width, height }));
 	if (flat ? line.ux < 0 : !left)
 		sides.reverse();
 	const free = sides.filter((side) => !words.some((other) => covers(side, other)));
@@ -30,8 +29,8 @@ export function drawWord(pen, { ring, colours, width: room, words }, text, { x, 
 	if (!box)
 		return;
 	words.push(box);
-	pen.box(box.left, box.top, width, WORD_HEIGHT, { fill: colours.panel, alpha: 0.88, corner: 5 });
-	pen.text(text, box.left + 5, box.top + 9, font);
+	pen.box(box.left, box.top, width, height, { fill: colours.panel, alpha: 0.92, corner: 5 });
+	pen.text(text, box.left + 5, box.top + height / 2 + 0.5, font);
 }
 
 function drawOne(pen, stage, { number, m, share }, loud, word) {
@@ -45,8 +44,10 @@ function drawOne(pen, stage, { number, m, share }, loud, word) {
 		pen.circle(at.x, at.y, r + 8, { stroke: colours.accent, width: 3 });
 	drawMarker(pen, m, at.x, at.y, r);
 	stage.hits.push({ number, x: at.x, y: at.y });
+	if (loud)
+		stage.words.push({ left: at.x - r, top: at.y - r, width: 2 * r, height: 2 * r });
 	if (word && share > AT_HOME)
-		drawWord(pen, stage, word, at, r, colour);
+		stage.labels.push({ text: word, at, r, colour });
 }
 
 export function drawFlying(pen, stage, flying) {

@@ -3,10 +3,11 @@
 import { circlePath } from "../parts/pen.js";
 import { roleColours } from "../parts/shapes.js";
 import { say } from "../parts/words.js";
-import { ballotSize } from "./ring.js";
+import { ballotSize, captionDrop, captionSize } from "./ring.js";
 
 const LATE = 0.28; // with less of its timeout left, a node will soon ask for votes
 const ROOMY_NODE = 30; // pixels: the radius of a node that has room for whole words
+const HALO_GAP = 0.65; // radians on each side
 const CROWN_CORNERS = [[-1, 1], [-1.12, 0.12], [-0.5, 0.5], [0, -0.12], [0.5, 0.5], [1.12, 0.12], [1, 1], [-1, 1]];
 
 const centred = (fill, size, weight) => ({ fill, size, weight, align: "center" });
@@ -18,14 +19,20 @@ function drawClock(pen, left, { x, y }, r) {
 		{ stroke: late ? colours["kind-vote"] : colours.faint, width, round: true });
 }
 
-// Draws the pulse that a leader shows whenever it sends. age is from 0 to 1.
-function drawBeat(pen, { still }, age, { x, y }, r) {
-	if (age < 1 && !still)
-		pen.circle(x, y, r + 4 + 20 * age, { stroke: pen.colours["role-L"], width: 2.5, alpha: 0.55 * (1 - age) });
+// Draws a ring around a node. The ring is open at the bottom, where the node's word is.
+export function drawHalo(pen, { x, y }, radius, style) {
+	pen.path((c) => c.arc(x, y, radius, Math.PI / 2 + HALO_GAP, Math.PI / 2 - HALO_GAP), { ...style, round: true });
 }
 
-function drawCrown(pen, { x, y }, r) {
+// Draws the pulse that a leader shows whenever it sends. age is from 0 to 1.
+function drawBeat(pen, { still }, age, spot, r) {
+	if (age < 1 && !still)
+		drawHalo(pen, spot, r + 4 + 20 * age, { stroke: pen.colours["role-L"], width: 2.5, alpha: 0.55 * (1 - age) });
+}
+
+function drawCrown(pen, { words }, { x, y }, r) {
 	const w = r * 0.52, h = r * 0.46, top = y - r - h - 3, gold = pen.colours["role-C"];
+	words.push({ left: x - w, top, width: 2 * w, height: h });
 	pen.line(CROWN_CORNERS.map(([dx, dy]) => [x + dx * w, top + dy * h]), { fill: gold, stroke: gold, width: 2, round: true });
 }
 
@@ -55,27 +62,31 @@ function drawNumbers(pen, { colours, isSmall }, { name, view, isAsleep, isPaused
 		pen.text(term, x, y + r * 0.42, centred(ink, Math.max(9.5, Math.round(r * 0.29)), 600));
 }
 
-// Draws the word below the node on a solid background, so that no line crosses it.
-function drawCaption(pen, { text, tone }, { x, y }, r) {
+// Draws the word below a node. It erases what is behind it, so that no line or message crosses it.
+function drawCaption(pen, { words }, { text, tone }, spot, r) {
 	const { colours } = pen, ink = { "": colours.soft, bad: colours.bad, leads: colours.accent, asks: colours["role-P-ink"] }[tone];
-	const font = centred(ink, Math.max(11, Math.round(r * 0.32)), tone ? 700 : 500), width = pen.widthOf(text, font) + 8, at = y + r + 24;
-	pen.box(x - width / 2, at - 8, width, 16, { fill: colours.panel });
-	pen.text(text, x, at + 0.5, font);
+	const font = centred(ink, captionSize(r), tone ? 700 : 500), width = pen.widthOf(text, font) + 8, height = font.size + 5, at = spot.y + r + captionDrop(r);
+	const box = { left: spot.x - width / 2, top: at - height / 2, width, height };
+	words.push(box);
+	pen.erase((c) => c.roundRect(box.left, box.top, width, height, 5));
+	pen.text(text, spot.x, at + 0.5, font);
 }
 
 // The value that a client would read at the node.
-function drawValue(pen, { label, term }, { x, y }, r) {
+function drawValue(pen, { words }, { label, term }, { x, y }, r) {
 	const { colours } = pen, font = centred(colours["term-ink"], Math.max(10.5, Math.round(r * 0.3)), 700);
 	const width = Math.max(r, pen.widthOf(label, font) + 12), high = Math.max(16, r * 0.5), top = y + r + 3 - high / 2;
+	words.push({ left: x - width / 2, top, width, height: high });
 	pen.box(x - width / 2, top, width, high, { fill: colours.terms[term % colours.terms.length], stroke: colours.ink, width: 1.4, corner: 5 });
 	pen.text(label, x, top + high / 2 + 0.5, font);
 }
 
 // Draws a slot for each vote that a candidate needs. The slots fill as votes arrive.
-function drawBallots(pen, { colours, scene, width: room }, node, { x, y }, r) {
+function drawBallots(pen, { colours, scene, words, width: room }, node, { x, y }, r) {
 	const { yes, no } = scene.votesFor(node), { needed } = scene.electorate(node), size = ballotSize(r), step = size * 2.5, all = Math.max(needed, yes.length);
 	const width = all * step + 8, top = y - r - 20 - size * 2.3, stroke = colours[node.view.role === "P" ? "kind-prevote" : "kind-vote"];
 	const hollow = { fill: colours.panel, stroke, width: 1.5 };
+	words.push({ left: x - width / 2, top, width, height: size * 2.3 });
 	pen.box(x - width / 2, top, width, size * 2.3, { ...hollow, corner: size * 1.15 });
 	for (let i = 0; i < all; i++) {
 		const at = x - all * step / 2 + step * (i + 0.5), middle = top + size * 1.15;
@@ -94,25 +105,32 @@ export function drawNode(pen, stage, node) {
 	const { ring, colours, scene } = stage, spot = ring.spots.get(node.place), { role } = node.view, r = ring.r;
 	if (!spot)
 		return;
-	const looked = stage.pointed?.place === node.place || stage.chosen?.place === node.place, value = !stage.isSmall && scene.valueOf(node);
-	pen.circle(spot.x, spot.y, r + (looked ? 16 : 11), { fill: looked ? colours.rule : colours.panel });
+	const looked = stage.pointed?.place === node.place || stage.chosen?.place === node.place;
+	pen.erase((c) => circlePath(c, spot.x, spot.y, r + 11));
+	if (looked)
+		pen.circle(spot.x, spot.y, r + 16, { fill: colours.rule });
 	if (role === "L")
 		drawBeat(pen, stage, scene.beat(node), spot, r);
 	else if (role !== "-" && node.votes && !node.isAsleep)
 		drawClock(pen, stage.ease(`clock ${node.id}`, scene.clockLeft(node)), spot, r);
 	if (scene.isTroubled(node.place)) // a safety property is violated at this node
-		pen.circle(spot.x, spot.y, r + 17, { stroke: colours.bad, width: 4 });
+		drawHalo(pen, spot, r + 17, { stroke: colours.bad, width: 4 });
 	if (node.isAsleep)
 		drawAsleep(pen, spot, r);
 	else
 		drawBody(pen, node, spot, role === "L" ? r + 4 : r);
 	drawNumbers(pen, stage, node, spot, r);
-	if (value)
-		drawValue(pen, value, spot, r);
-	if (!stage.isSmall)
-		drawCaption(pen, scene.caption(node), spot, r);
 	if (role === "L")
-		drawCrown(pen, spot, r + 4);
+		drawCrown(pen, stage, spot, r + 4);
 	if ((role === "C" || role === "P") && !stage.isSmall)
 		drawBallots(pen, stage, node, spot, r);
+}
+
+// Draws a node's role and value. This comes after the messages, which would hide them.
+export function drawNodeWords(pen, stage, node) {
+	const { ring, scene } = stage, spot = ring.spots.get(node.place), value = spot && scene.valueOf(node);
+	if (spot)
+		drawCaption(pen, stage, scene.caption(node), spot, ring.r);
+	if (value)
+		drawValue(pen, stage, value, spot, ring.r);
 }

@@ -75,7 +75,7 @@ export class Logs {
 	// that are in view.
 	layOut(rows, last, letters, isLecture) {
 		const { scroll, element, width } = this, high = Math.floor(Math.max(LOWEST, Math.min(isLecture ? IN_LECTURE : HIGHEST, width / BROAD, (this.height - INDEXES - BELOW) / rows)));
-		const isRoomy = high >= ROOMY_ROW, wide = Math.round(isRoomy ? high * Math.max(0.9, 0.26 * letters) + 12 : 8 * letters + 20), beside = high + 4;
+		const isRoomy = high >= ROOMY_ROW, wide = Math.round(isRoomy ? high * Math.max(0.9, 0.26 * letters) + 12 : 8 * letters + 24), beside = high + 4;
 		this.letters = letters;
 		element.classList.toggle("roomy", isRoomy);
 		for (const [name, value] of [["high", `${high}px`], ["wide", `${wide}px`], ["beside", `${beside}px`], ["rows", rows]])

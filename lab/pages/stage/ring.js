@@ -8,6 +8,10 @@ const MOVING = 450; // milliseconds that nodes take to make room
 // Half the height of a vote above a candidate.
 export const ballotSize = (r) => Math.max(9, r * 0.26);
 
+// The font size of the word below a node, and the distance from the node's edge to the middle of that word.
+export const captionSize = (r) => Math.max(11, Math.round(r * 0.3));
+export const captionDrop = (r) => Math.max(24, r * 0.46 + 6);
+
 // The point [x, y] at a share of a line.
 export const pointOn = ({ x1, y1, x2, y2 }, share) => [x1 + (x2 - x1) * share, y1 + (y2 - y1) * share];
 
@@ -26,7 +30,7 @@ export class Ring {
 		Object.assign(this, { key, width, height, order: places });
 		const size = Math.min(width, height);
 		this.r = Math.max(21, Math.min(76, size * (places.length > 5 ? 0.082 : 0.1)));
-		const above = this.r + 24 + 2.3 * ballotSize(this.r), below = this.r + 36, beside = this.r + 16;
+		const above = this.r + 24 + 2.3 * ballotSize(this.r), below = this.r + captionDrop(this.r) + captionSize(this.r), beside = this.r + 16;
 		const high = Math.max(40, (height - above - below) / 2);
 		// With an odd number of nodes, no node is at the very bottom. The ring is shifted so that the nodes are
 		// centred.
@@ -65,10 +69,10 @@ export class Ring {
 		return { x1: from.x + ux * edge + x, y1: from.y + uy * edge + y, x2: to.x - ux * edge + x, y2: to.y - uy * edge + y, ux, uy };
 	}
 
-	// The areas that the nodes cover, with their labels.
+	// The areas that the nodes cover.
 	boxes() {
 		const { r } = this;
-		return this.order.map((place) => this.spots.get(place)).map(({ x, y }) => ({ left: x - r, top: y - r, width: 2 * r, height: 2 * r + 32 }));
+		return this.order.map((place) => this.spots.get(place)).map(({ x, y }) => ({ left: x - r, top: y - r, width: 2 * r, height: 2 * r }));
 	}
 
 	// All pairs [a, b], each once.

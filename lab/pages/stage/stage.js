@@ -15,13 +15,13 @@ import { el } from "../parts/dom.js";
 import { linePath, Pen } from "../parts/pen.js";
 import { drawConfetti } from "./confetti.js";
 import { drawClient } from "./draw_client.js";
-import { drawFlying, drawLost } from "./draw_messages.js";
-import { drawNode } from "./draw_node.js";
+import { drawFlying, drawLost, drawWord } from "./draw_messages.js";
+import { drawHalo, drawNode, drawNodeWords } from "./draw_node.js";
 import { pointOn, Ring } from "./ring.js";
 
 const LOST_SEEN = 0.9; // ticks
-const SMALL = 260; // pixels; a smaller stage has no room for the client
-const EASE = 110; // pixels; a smaller stage shows little more than the nodes
+const SMALL = 260; // pixels; a smaller stage shows little more than the nodes
+const EASE = 110; // milliseconds in which a jump of a value is smoothed out
 
 export class Stage {
 	// label is the stage's name for screen readers. choose(place) is called when a node's button is pressed.
@@ -34,7 +34,8 @@ export class Stage {
 		this.scars = new Map(); // "a b" -> the position of the cut, as a fraction from a to b
 		this.eased = new Map();
 		this.hits = []; // positions of messages: { number, x, y }
-		this.words = []; // areas that labels cover
+		this.words = []; // areas of texts and signs, which no label may cover
+		this.labels = []; // labels of messages, which are drawn last, into the room that is left
 		this.pointed = this.chosen = null; // { place }, { link: [a, b] } or { message }
 		this.knife = null; // points of a stroke that is being drawn
 	}
@@ -74,7 +75,7 @@ export class Stage {
 		const pen = new Pen(this.canvas, this.width, this.height, colours);
 		this.drawLinks(pen);
 		this.drawHint(pen, now);
-		this.words = [];
+		Object.assign(this, { words: [], labels: [] });
 		const flying = scene.flying(), client = !this.isSmall && scene.client();
 		for (const node of scene.nodes)
 			drawNode(pen, this, node);
@@ -82,6 +83,10 @@ export class Stage {
 			drawClient(pen, this, client);
 		drawLost(pen, this, scene.lost(LOST_SEEN));
 		drawFlying(pen, this, flying);
+		for (const node of this.isSmall ? [] : scene.nodes)
+			drawNodeWords(pen, this, node);
+		for (const label of this.labels)
+			drawWord(pen, this, label);
 		this.drawKnife(pen);
 		if (this.celebrated && (still || !drawConfetti(pen, this.width, this.height, now - this.celebrated)))
 			this.celebrated = 0;
@@ -130,7 +135,7 @@ export class Stage {
 	drawHint(pen, now) {
 		const spot = this.ring.spots.get(this.hinted), share = this.rests ? 0.4 : (now % 1600) / 1600;
 		if (spot)
-			pen.circle(spot.x, spot.y, this.ring.r + 13 + 16 * share, { stroke: this.colours.accent, width: 3, alpha: 1 - share });
+			drawHalo(pen, spot, this.ring.r + 13 + 16 * share, { stroke: this.colours.accent, width: 3, alpha: 1 - share });
 	}
 
 	// ---- buttons
