@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The messages: a line from where one is sent to where it arrives, or as far as it got.
-import { HALF, GROUPS, ARRIVED, LOST, CUT, DOWN, ON_WAY, FATES } from "../../pages/parts/kinds.js";
+import { GROUPS, ARRIVED, LOST, CUT, DOWN, ON_WAY, FATES } from "../../pages/parts/kinds.js";
 import { linePath } from "../../pages/parts/pen.js";
 import { drawMarker, lossPath, shapePath, strikePath } from "../../pages/parts/shapes.js";
+import { halfIn, isLow } from "./lanes.js";
 
-const EDGE = HALF.L + 1;
 const MOST_MARKED = 400; // with more in view, only lines are drawn
 const FEW = 160;
 
@@ -19,7 +19,7 @@ export function arrowOf(app, i) {
 	if (m.from === m.to)
 		return null;
 	const way = m.to > m.from ? 1 : -1, x1 = view.x(axis.begin[i]), x2 = view.x(axis.finish[i]);
-	const y1 = lanes.y[m.from] + way * EDGE, y2 = lanes.y[m.to] - way * (EDGE + 1), far = y2 - y1;
+	const edge = halfIn(lanes, "L") + 1, y1 = lanes.y[m.from] + way * edge, y2 = lanes.y[m.to] - way * (edge + 1), far = y2 - y1;
 	switch (m.fate) {
 	case LOST: return [x1, y1, x2, lanes.y[m.to] - way * lanes.lane * 0.45]; // between two lanes
 	case CUT: return [x1, y1, x1 + Math.min(12, view.scale * 0.4), y1 + way * Math.min(Math.abs(far) * 0.45, 30)];
@@ -48,11 +48,11 @@ export function drawArrows(pen, app, seen) {
 			ends.push({ m, x: line[2], y: line[3] });
 	}
 	for (const { m, lines } of alike.values()) {
-		const style = marks ? { dash: dashOf(m), width: 1.4, alpha: 0.85 } : { alpha: 0.55 };
+		const style = marks ? { dash: dashOf(m), width: isLow(app.lanes) ? 1 : 1.4, alpha: 0.85 } : { alpha: 0.55 };
 		pen.path((c) => lines.forEach((line) => linePath(c, pointsOf(line))), { ...style, stroke: colours.kinds[m.group] });
 	}
 	if (marks)
-		drawEnds(pen, ends, seen.length < FEW ? 5 : 3.2);
+		drawEnds(pen, ends, isLow(app.lanes) ? 2 : seen.length < FEW ? 5 : 3.2);
 }
 
 function drawEnds(pen, ends, r) {
@@ -72,7 +72,7 @@ export function drawLosses(pen, app, seen) {
 		for (const i of seen) {
 			const { fate } = app.run.messages[i], line = fate !== ARRIVED && fate !== ON_WAY && arrowOf(app, i);
 			if (line)
-				lossOf(c, fate, line, seen.length < FEW ? 4.5 : 3);
+				lossOf(c, fate, line, seen.length < FEW && !isLow(app.lanes) ? 4.5 : 3);
 		}
 	}, { stroke: app.colours.bad, width: 2 });
 }

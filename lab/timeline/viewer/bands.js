@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The lanes: each node's role as a band, with its term as text, and the shading behind the bands.
-import { HALF } from "../../pages/parts/kinds.js";
 import { lastAtMost } from "../../pages/parts/sorted.js";
 import { drawBand, roleColours } from "../../pages/parts/shapes.js";
 import { say } from "../../pages/parts/words.js";
+import { halfIn } from "./lanes.js";
 
 const RANK = { "-": 0, F: 1, P: 2, C: 3, L: 4 };
 
@@ -114,7 +114,7 @@ export function drawBands(pen, app, x) {
 				column = Math.floor(from);
 				best = band.role;
 			}
-			drawBand(pen, band.role, from, lanes.y[i], Math.max(1, to - from - (to - from > 6 ? 1 : 0)), HALF[band.role]);
+			drawBand(pen, band.role, from, lanes.y[i], Math.max(1, to - from - (to - from > 6 ? 1 : 0)), halfIn(lanes, band.role));
 		});
 	});
 }

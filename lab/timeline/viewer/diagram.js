@@ -161,7 +161,7 @@ export class Diagram {
 
 	drawGutter(pen) {
 		const { run, lanes, colours, cursor, chosen } = this.app, { narrow, gutter } = lanes;
-		const r = narrow ? 12 : 14, x = narrow ? gutter / 2 : gutter - 26;
+		const r = Math.min(narrow ? 12 : 14, Math.floor(lanes.lane / 2) - 2), x = narrow ? gutter / 2 : gutter - 26;
 		const label = (word, y, right = gutter - 10) => narrow || pen.text(say(word), right, y, { fill: colours.soft, align: "right" });
 		label("time-in-ticks", 13);
 		if (lanes.cutHeight)
@@ -171,7 +171,7 @@ export class Diagram {
 		run.ids.forEach((id, i) => {
 			const { role } = run.viewAt(i, cursor), y = lanes.y[i], { fill, edge, ink } = roleColours(colours, role);
 			pen.circle(x, y, r, { fill, stroke: edge, width: 2, dash: role === "-" ? [3, 3] : [] });
-			pen.text(String(id), x, y + 1, { fill: ink, size: r, weight: 600, align: "center" });
+			pen.text(String(id), x, y + 1, { fill: ink, size: Math.max(r, 11), weight: 600, align: "center" });
 			if (chosen === i)
 				pen.box(0, y - lanes.lane / 2 + 2, 4, lanes.lane - 4, { fill: colours.accent });
 			label("node", y + 1, x - r - 6);

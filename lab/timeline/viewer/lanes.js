@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Divides the diagram's height: time on top, then the network, clients, and a lane for each node.
+import { HALF } from "../../pages/parts/kinds.js";
 import { lastAtMost } from "../../pages/parts/sorted.js";
 
 export const AXIS_HEIGHT = 26;
 const CUT_HEIGHT = 20, CLIENT_ROW = 17, GAP = 6;
 const LANE_LEAST = 48, LANE_LEAST_MANY = 36, LANE_MOST = 128;
+
+// Half the height of a band. In a low lane it is less than usual, so that the messages between lanes stay visible.
+export const halfIn = ({ lane }, role) => Math.min(HALF[role], lane * 0.33);
+export const isLow = ({ lane }) => lane < LANE_LEAST_MANY;
 
 export class Lanes {
 	constructor(app, width, height) {
@@ -37,10 +42,11 @@ export class Lanes {
 	}
 }
 
-// Assigns the clients' operations to rows, so that overlapping operations are in different rows.
+// Assigns the clients' operations to rows, so that overlapping operations are in different rows. There
+// are at most `most` rows.
 export class Clients {
-	constructor(run, axis) {
-		const ends = [], most = run.ids.length > 5 ? 2 : 3;
+	constructor(run, axis, most = run.ids.length > 5 ? 2 : 3) {
+		const ends = [];
 		this.begin = Float64Array.from(run.ops, (op) => axis.of(op.call));
 		this.finish = Float64Array.from(run.ops, (op, i) => (op.ret < 0 ? this.begin[i] : axis.of(op.ret)));
 		this.squeezed = new Set(); // the operations for which no row is left

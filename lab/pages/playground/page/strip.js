@@ -8,7 +8,7 @@ import { View } from "../../../timeline/viewer/view.js";
 
 const TICK = 46; // pixels
 const ROOMY = 46; // pixels that a lane needs to show votes and commits
-const CUT_ROW = 18, ASKED_ROW = 17;
+const CUT_ROW = 18, ASKED_ROW = 17, LEAST_LANE = 23; // pixels; play.css leaves room for one row of clients
 const BEGIN = -0.3; // where the axis begins, so that there is room for its first number
 const AHEAD = 26; // free pixels to the right of the present
 
@@ -52,7 +52,7 @@ export class Strip {
 	}
 
 	begin({ run, axis }) {
-		Object.assign(this, { run, axis, ops: -1 });
+		Object.assign(this, { run, axis, ops: "" });
 		this.view.left = BEGIN;
 		this.layout = this.drawn = "";
 	}
@@ -83,9 +83,11 @@ export class Strip {
 		if (!width || !height)
 			return;
 		Object.assign(this, { colours, moment: scene.moment, cursor: scene.event });
-		if (this.ops !== run.ops.length + run.answeredBy.size) {
-			this.ops = run.ops.length + run.answeredBy.size;
-			this.clients = new Clients(run, axis);
+		const spare = height - AXIS_HEIGHT - CUT_ROW - 4 - places.length * LEAST_LANE, rows = Math.max(1, Math.min(2, Math.floor(spare / ASKED_ROW)));
+		const ops = [run.ops.length, run.answeredBy.size, rows].join();
+		if (this.ops !== ops) {
+			this.ops = ops;
+			this.clients = new Clients(run, axis, rows);
 		}
 		this.layOut(places, width, height);
 		// The present is at the right edge. The view scrolls back if an earlier moment is chosen.
