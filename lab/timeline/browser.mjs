@@ -66,8 +66,13 @@ class Viewer {
 		return this.page.evaluate(() => document.getElementById("diagram").toDataURL());
 	}
 
+	// Waits until the page has written its address, which it does a little after each change.
+	addressed() {
+		return this.page.waitForFunction(() => !document.documentElement.dataset.address);
+	}
+
 	async scale() {
-		await this.page.waitForTimeout(450); // the address is written a little later
+		await this.addressed();
 		return Number(new URLSearchParams((await this.page.evaluate(() => location.hash)).slice(1)).get("z"));
 	}
 
@@ -144,7 +149,7 @@ test("a run can say where its page opens", async (v) => {
 	const { open } = await v.run();
 	equal([await v.cursor(), await v.text("#axis")], [open.e, "by time"], "where it opens");
 	await v.press("x", "End");
-	await v.page.waitForTimeout(450);
+	await v.addressed();
 	await v.page.reload();
 	await v.settle();
 	truth(await v.cursor() > open.e && await v.text("#axis") === "by event", "the address does not count more");
@@ -229,13 +234,17 @@ test("plus and minus zoom, 0 shows all", async (v) => {
 });
 
 test("space plays and stops", async (v) => {
+	await v.page.clock.install({ time: 0 });
 	await v.open("failed");
-	await v.press("Home", " ");
-	await v.page.waitForTimeout(1000);
+	await v.press("Home");
+	await v.page.clock.pauseAt(3600000); // from now on, only the test advances time
+	await v.page.keyboard.press(" ");
+	await v.page.clock.runFor(1000);
 	truth(await v.cursor() > 0, "it does not play");
-	await v.press(" ");
+	await v.page.keyboard.press(" ");
+	await v.page.clock.runFor(100);
 	const stopped = await v.cursor();
-	await v.page.waitForTimeout(600);
+	await v.page.clock.runFor(2000);
 	equal(await v.cursor(), stopped, "after the stop");
 });
 
@@ -360,7 +369,7 @@ test("the events may be spaced by time", async (v) => {
 	const before = await v.pixels();
 	await v.press("x");
 	truth(await v.pixels() !== before, "nothing changes");
-	await v.page.waitForTimeout(450);
+	await v.addressed();
 	truth((await v.page.evaluate(() => location.hash)).includes("a=time"), "the address does not say so");
 	await v.press("x");
 	equal(await v.cursor(), (await v.run()).failure.event, "the cursor");
@@ -417,7 +426,7 @@ test("the address leads to a moment", async (v) => {
 	await v.open("failed", "#e=25");
 	equal(await v.cursor(), 25, "the cursor");
 	await v.press("ArrowRight");
-	await v.page.waitForTimeout(450);
+	await v.addressed();
 	await v.page.reload();
 	await v.settle();
 	equal(await v.cursor(), 26, "after the page was loaded again");
@@ -598,12 +607,23 @@ for (const name of ["nine", "one"])
 	});
 
 test("50,000 events", async (v) => {
+	await v.page.addInitScript(() => { // counts the work of drawing, which is the same on any machine
+		window.drawn = 0;
+		for (const name of ["moveTo", "rect", "fillRect", "fillText"]) {
+			const draw = CanvasRenderingContext2D.prototype[name];
+			CanvasRenderingContext2D.prototype[name] = function (...args) {
+				window.drawn++;
+				return draw.apply(this, args);
+			};
+		}
+	});
 	const begin = Date.now();
 	await v.open("big");
-	const opened = Date.now() - begin, times = [];
+	const opened = Date.now() - begin, times = [], shapes = [];
 	for (const scale of [0.02, 0.3, 1.5, 20]) {
 		await v.page.evaluate((hash) => (location.hash = hash), `#e=20000&z=${scale}&p=18000`);
 		await v.settle();
+		await v.page.evaluate(() => (window.drawn = 0));
 		times.push(await v.page.evaluate(async () => {
 			const canvas = document.getElementById("diagram"), box = canvas.getBoundingClientRect(), frames = [];
 			canvas.setPointerCapture = () => {};
@@ -619,9 +639,10 @@ test("50,000 events", async (v) => {
 			fire("pointerup", x);
 			return Math.round(frames.sort((a, b) => a - b)[30] * 10) / 10;
 		}));
+		shapes.push(Math.round(await v.page.evaluate(() => window.drawn) / 61));
 	}
-	console.log(`50,000 events: opened in ${opened} ms; median frame while panning, at four zooms: ${times.join(", ")} ms`);
-	truth(times.every((t) => t < 250), "panning is slow");
+	console.log(`50,000 events: opened in ${opened} ms; median frame while panning, at four zooms: ${times.join(", ")} ms, ${shapes.join(", ")} shapes`);
+	truth(shapes.every((count) => count > 0 && count < 20000), `a frame draws too much or nothing: ${shapes.join(", ")} shapes`);
 	await v.press("End", "ArrowLeft", "Shift+ArrowLeft", "n", "0");
 }, { alone: true });
 

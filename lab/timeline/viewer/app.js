@@ -300,7 +300,11 @@ export class App {
 			this.update();
 		}
 		clearTimeout(this.hashLater);
-		this.hashLater = setTimeout(() => writeHash(this), 400);
+		document.documentElement.dataset.address = "behind";
+		this.hashLater = setTimeout(() => {
+			writeHash(this);
+			delete document.documentElement.dataset.address;
+		}, 400);
 	}
 
 	update() {
