@@ -12,7 +12,7 @@ function nextValue({ run }) {
 	return 1 + run.ops.filter((op) => op.kind === "put").length;
 }
 
-const bothWays = (word, a, b) => [`${word} ${a}->${b}`, `${word} ${b}->${a}`];
+export const bothWays = (word, a, b) => [`${word} ${a}->${b}`, `${word} ${b}->${a}`];
 
 function linesBetween(scene, node, word, others) {
 	return others.flatMap((other) => [[node, other], [other, node]]).filter(([a, b]) => scene.isCut(a.place, b.place) === (word === "heal"))

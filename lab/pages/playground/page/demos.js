@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Demonstrations for lectures, on one key each: a split vote, a partition, Figure 8. They use the same actions as a
 // player and the current raft.c, and can be undone in the same way.
-import { healLines } from "./deeds.js";
+import { bothWays, healLines } from "./deeds.js";
 import { Scene } from "../../stage/scene.js";
 
 const SLICE = 50; // thousandths of a tick between a script's checks; fixed, so that all machines show the same run
 const PATIENCE = 1000; // the time within which a requested election begins
 const FIGURE_8 = ["set voters 5", "set election-tick 20", "set entries-per-message 1", "live", "0.000 campaign 1", ""].join("\n");
 
-const links = (word, a, others) => others.flatMap((b) => [`${word} ${a}->${b}`, `${word} ${b}->${a}`]);
+const links = (word, a, others) => others.flatMap((b) => bothWays(word, a, b));
 
 // A script yields lines to execute now, or the key of an explanation, which stops time, or nothing, to wait. look()
 // returns the current scene.

@@ -14,7 +14,6 @@ import { missionOf } from "./missions.js";
 import "./play_words.js";
 import { Lines } from "./lines.js";
 import { Rafts } from "./rafts.js";
-import { asksForTour } from "./tour.js";
 
 const MOST_NODES = 7;
 const PAINTED = 100; // milliseconds to wait if the page is hidden and draws no frame
@@ -36,7 +35,7 @@ async function textOf(game, { run, mission, nodes }) {
 // Plays the run that the address names, or else the run whose text is `otherwise`.
 async function follow(game, address, otherwise = "") {
 	game.setLecture(address.isLecture);
-	if (asksForTour(location.hash) && await game.tour.open())
+	if (address.tour !== null && await game.tour.open(Number(address.tour || 1)))
 		return;
 	const text = await textOf(game, address).catch(() => game.toast.tell(say("bad-link")));
 	if (!(text && await game.begin(text, !address.run)) && otherwise)

@@ -36,6 +36,12 @@ export class ShareDialog extends Dialog {
 			this.element.close();
 	}
 
+	// Cancels a pending remember(), because the address is about to name something else.
+	forget() {
+		this.later = clearTimeout(this.later);
+		delete document.documentElement.dataset.address;
+	}
+
 	// Records the player's actions in the address.
 	remember() {
 		clearTimeout(this.later);

@@ -1,19 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 // The tour for beginners. It replaces the headline, and leads through a run step by step. Between the steps the cluster
 // runs as usual. A player who acts on the cluster leaves the tour, and plays on from there.
-import { el, icon, iconButton, keep, kept } from "../../parts/dom.js";
+import { el, iconButton, keep, kept } from "../../parts/dom.js";
 import { hasModifier, textButton } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";
+import { readAddress, writeAddress } from "./address.js";
 import { ALONE, STEPS, TourPlan } from "./tour_plan.js";
 import "./tour_words.js";
 
 const KEPT_TOUR = "raftlab-playground-tour"; // records that the tour was offered
 const FOR_OTHERS = "dialog[open], .menu, input, select, textarea, [data-place], .link-focus, .word"; // have their own keys
 
-// Reports whether an address asks for the tour: #tour, or #mission=tour.
-export function asksForTour(hash) {
-	return /[#&](mission=)?tour(=|&|$)/.test(hash);
-}
+// The parts of the tour: { part, steps: their indexes }.
+const TOUR_PARTS = STEPS.reduce((parts, { part }, index) => {
+	if (part)
+		parts.push({ part, steps: [] });
+	parts.at(-1).steps.push(index);
+	return parts;
+}, []);
 
 export class Tour {
 	constructor(game) {
@@ -42,8 +46,8 @@ export class Tour {
 		keep(KEPT_TOUR, "1");
 	}
 
-	// Opens the tour at its beginning. Returns whether there is a raft.c that can run it.
-	async open() {
+	// Opens the tour at a step, counted from 1. Returns whether there is a raft.c that can run it.
+	async open(number = 1) {
 		if (!this.game.rafts.canTour) {
 			this.game.toast.tell(say("tour-stuck"));
 			return false;
@@ -51,13 +55,16 @@ export class Tour {
 		this.keep();
 		await this.game.rafts.useFor(ALONE);
 		this.plan = new TourPlan(this.game.rafts.engine);
-		await this.show(0);
+		const exists = number - 1 in STEPS;
+		if (!exists)
+			this.game.toast.tell(say("tour-no-step", STEPS.length));
+		await this.show(exists ? number - 1 : 0);
 		return true;
 	}
 
 	// Shows a step from its beginning.
 	async show(at) {
-		const { game } = this, step = this.plan.steps[at] ?? this.find();
+		const { game } = this, step = this.find(at);
 		if (!step) {
 			await game.begin(this.plan.steps.at(-1)?.text ?? game.guide.text());
 			this.leave();
@@ -68,13 +75,15 @@ export class Tour {
 		await game.begin(step.text);
 		game.halt = step.ends;
 		this.recording = game.recording;
+		game.share.forget();
+		writeAddress(`tour=${at + 1}`);
 		this.build();
 	}
 
-	// Finds the next step, if this raft.c reaches it without a crash.
-	find() {
+	// Finds a step, if this raft.c reaches it without a crash.
+	find(at) {
 		try {
-			return this.plan.find();
+			return this.plan.stepAt(at);
 		} catch {
 			return undefined;
 		}
@@ -98,6 +107,8 @@ export class Tour {
 		this.keep();
 		this.at = -1;
 		this.game.halt = Infinity;
+		if (readAddress().tour !== null)
+			writeAddress();
 		this.build();
 	}
 
@@ -121,6 +132,8 @@ export class Tour {
 		element.replaceChildren(...(isOpen ? this.step() : shown ? this.question() : []));
 		if (shown && (isOpen || had))
 			element.querySelector(".main").focus({ preventScroll: true });
+		const way = element.querySelector(".tour-where"), current = way?.querySelector("[aria-current]");
+		way?.scrollTo(current.offsetLeft + (current.offsetWidth - way.clientWidth) / 2, 0);
 	}
 
 	text(key, values = []) {
@@ -129,17 +142,24 @@ export class Tour {
 
 	question() {
 		return [this.text("offer"), el("div", { class: "tour-keys" },
-			textButton("tour-play", () => this.leave(), { id: "tour-play" }),
-			el("button", { type: "button", class: "text-button main", id: "tour-take", onclick: () => this.open() }, say("tour-take")))];
+			textButton("tour-play", () => this.leave(), { id: "tour-play", class: "text-button quiet" }),
+			textButton("tour-take", () => this.open(), { id: "tour-take", class: "text-button main" }))];
+	}
+
+	// All steps, by part, with a button for each.
+	way() {
+		const button = (index) => el("button", { type: "button", class: index <= this.at && "done", "aria-current": index === this.at && "step",
+			"aria-label": say("tour-step", index + 1, STEPS.length), onclick: () => this.show(index) }, el("span", {}, String(index + 1)));
+		return el("nav", { class: "tour-where", "aria-label": say("tour-steps") }, TOUR_PARTS.map(({ part, steps }) =>
+			el("div", { role: "group", "aria-label": say(`tour-part-${part}`) }, el("small", { "aria-hidden": "true" }, say(`tour-part-${part}`)), steps.map(button))));
 	}
 
 	step() {
-		const { at } = this, { name, values } = this.plan.steps[at], isLast = at + 1 === STEPS.length, where = say("tour-step", at + 1, STEPS.length);
-		return [this.text(name, values), iconButton("close", say("tour-leave"), () => this.leave(), { id: "tour-leave" }), el("div", { class: "tour-keys" },
-			el("span", { class: "tour-where", role: "img", "aria-label": where, title: where }, ...STEPS.map((_, i) => el("i", { class: i <= at ? "done" : "" }))),
+		const { at } = this, { name, values } = this.plan.steps[at], isLast = at + 1 === STEPS.length;
+		return [this.way(), iconButton("close", say("tour-leave"), () => this.leave(), { id: "tour-leave" }), this.text(name, values), el("div", { class: "tour-keys" },
 			textButton("tour-back", () => this.back(), { id: "tour-back", title: "←", disabled: at === 0 }),
-			isLast && textButton("tour-mission", () => this.game.beginMission(this.game.missions.first), { id: "tour-mission" }),
-			el("button", { type: "button", class: "text-button main", id: "tour-next", title: "→", onclick: () => this.next() }, say(isLast ? "tour-play-on" : "tour-next"), !isLast && icon("next")))];
+			isLast && textButton("tour-mission", () => this.game.beginMission(this.game.missions.first), { id: "tour-mission", class: "text-button quiet" }),
+			textButton(isLast ? "tour-play-on" : "tour-next", () => this.next(), { id: "tour-next", class: "text-button main", title: "→" }))];
 	}
 
 	keyDown(event) {

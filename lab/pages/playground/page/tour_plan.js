@@ -3,6 +3,7 @@
 // describes has happened. That moment depends only on raft.c, so the plan finds it by running ahead.
 import { Recording, stoppedAt } from "../../stage/recording.js";
 import { Scene } from "../../stage/scene.js";
+import { bothWays, healLines } from "./deeds.js";
 
 const MOST = 30; // ticks within which a step must end
 
@@ -10,10 +11,10 @@ const MOST = 30; // ticks within which a step must end
 export const ALONE = "# tour\nset voters 1\nset election-tick 6\nset seed 1\nlive\n0.000 campaign 1\n1.000 put 1 a=1\n2.000 put 1 b=2\n4.000 stop\n";
 const SEVERAL = "# tour\nset voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n0.000 stop\n";
 
-// All running nodes know the leader and have caught up with it, and no message about that is still on its way.
+// All nodes that the leader reaches know it and have caught up with it, and no message about that is still on its way.
 function isCalm(scene) {
-	const { leader, voters } = scene;
-	return Boolean(leader) && voters.every(({ isUp, view }) => !isUp || (view.lead === leader.id && view.applied === leader.view.last)) &&
+	const { leader } = scene;
+	return Boolean(leader) && scene.reached(leader).every(({ view }) => view.lead === leader.id && view.applied === leader.view.last) &&
 		scene.flying().every(({ m }) => m.from !== leader.place);
 }
 
@@ -22,25 +23,36 @@ const isStanding = ({ candidates }) => candidates.length > 0;
 const leads = ({ leader }) => Boolean(leader);
 const standing = (scene) => [scene.candidates[0].id, scene.electorate(scene.candidates[0]).needed, scene.voters.length, scene.candidates[0].view.term];
 
-// name: the key of the step's texts (tour_words.js). run: a new run to begin. deed: the first action. lasts: the least
-// number of ticks. until: the condition that ends the step. before: a condition that becomes true just after its end,
-// in the next step. Without any of these, time does not move. values: the values for its texts, taken when the step
-// begins.
+// Cuts the leader and its neighbour on the ring off from the other nodes.
+function splitLines({ leader, voters }) {
+	const few = [leader, voters[(voters.indexOf(leader) + 1) % voters.length]];
+	return few.flatMap((node) => voters.filter((other) => !few.includes(other)).flatMap((other) => bothWays("cut", node.id, other.id)));
+}
+
+// name: the key of the step's texts (tour_words.js). part: the key of a part of the tour that begins here. run: a new
+// run to begin. deed: the first action, as one line or several. lasts: the least number of ticks. until: the condition
+// that ends the step. before: a condition that becomes true just after its end, in the next step. Without any of these,
+// time does not move. values: the values for its texts, taken when the step begins.
 export const STEPS = [
-	{ name: "alone", run: ALONE },
+	{ name: "alone", part: "copies", run: ALONE },
 	{ name: "gone", deed: () => "crash 1", lasts: 1.5 },
 	{ name: "several", run: SEVERAL },
-	{ name: "clocks", before: isStanding },
+	{ name: "clocks", part: "election", before: isStanding },
 	{ name: "asks", before: leads, values: standing },
 	{ name: "leads", until: isCalm, values: ({ leader }) => [leader.id, leader.view.term] },
 	{ name: "beats", lasts: 4, until: isCalm },
-	{ name: "write", deed: ({ leader }) => `put ${leader.id} a=1`, before: ({ leader, voters }) => voters.some((node) => node !== leader && node.view.last === leader.view.last) },
+	{ name: "write", part: "write", deed: ({ leader }) => `put ${leader.id} a=1`, before: ({ leader, voters }) => voters.some((node) => node !== leader && node.view.last === leader.view.last) },
 	{ name: "copies", before: ({ leader }) => leader.view.commit === leader.view.last },
 	{ name: "committed", until: isCalm },
-	{ name: "breaks", deed: ({ leader }) => `crash ${leader.id}`, before: isStanding, values: (scene) => [broken(scene).id] },
+	{ name: "breaks", part: "crash", deed: ({ leader }) => `crash ${leader.id}`, before: isStanding, values: (scene) => [broken(scene).id] },
 	{ name: "again", before: leads, values: standing },
 	{ name: "next-leader", until: isCalm, values: ({ leader }) => [leader.id] },
 	{ name: "returns", deed: (scene) => `restart ${broken(scene).id}`, until: isCalm, values: (scene, last) => [broken(last).id, scene.leader.view.term, scene.leader.id] },
+	{ name: "split", part: "split", deed: splitLines, lasts: 1.5, values: ({ leader }) => [leader.id] },
+	{ name: "minority", deed: ({ leader }) => `put ${leader.id} a=2`, before: isStanding, values: ({ leader }) => [leader.id] },
+	{ name: "majority", until: (scene) => scene.oldLeaders.length > 0 && isCalm(scene), values: (scene) => [scene.candidates[0].id, scene.leader.id] },
+	{ name: "two", deed: ({ leader }) => `put ${leader.id} a=3`, until: isCalm, values: ({ leader, oldLeaders }) => [leader.id, oldLeaders[0].id] },
+	{ name: "heals", deed: healLines, until: isCalm, values: ({ leader, oldLeaders }) => [oldLeaders[0].id, leader.view.term] },
 	{ name: "yours" },
 ];
 
@@ -48,6 +60,14 @@ export const STEPS = [
 export class TourPlan {
 	constructor(engine) {
 		Object.assign(this, { engine, steps: [], text: "", recording: null, at: 0 });
+	}
+
+	// Returns the step at this index, after finding all earlier ones, or undefined if this raft.c does not get that far.
+	stepAt(index) {
+		while (this.steps.length <= index)
+			if (!this.find())
+				return undefined;
+		return this.steps[index];
 	}
 
 	// Finds the next step: { name, text: the run up to its beginning, ends: the moment of its end, values }. The engine
@@ -66,11 +86,11 @@ export class TourPlan {
 	}
 
 	// Plays a run, and looks ahead to see how it continues without input.
-	play(run, deed) {
+	play(run, deed = []) {
 		const { engine } = this;
 		engine.begin(run);
-		if (deed)
-			engine.intervene(deed);
+		for (const line of [deed].flat())
+			engine.intervene(line);
 		this.text = engine.text();
 		const news = engine.news();
 		this.recording = new Recording(news, this.text);

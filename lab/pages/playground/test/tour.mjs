@@ -41,6 +41,17 @@ class Moment {
 		return 2 * nodes.length > this.voters.length;
 	}
 
+	// The nodes that can exchange messages with this node, including itself.
+	side(id) {
+		const { place } = this.node(id), { links } = this.run.everyCut.findLast((cut) => cut.from <= this.event) ?? { links: [] };
+		return this.up.filter((node) => !links.some((link) => node.place !== place && link.includes(place) && link.includes(node.place)));
+	}
+
+	// Whether a client has got the answer to its write of this value.
+	isDone(value) {
+		return this.run.ops.some((op) => op.kind === "put" && String(op.value) === value && op.ret >= 0 && op.ret <= this.event);
+	}
+
 	// The nodes that have the leader's last entry.
 	holders() {
 		const { last } = this.leaders[0];
@@ -50,6 +61,7 @@ class Moment {
 
 const isAt = (moment, ...roles) => (id) => roles.includes(moment.node(id).role);
 const nobodyAsks = (m) => !m.sent(["MsgVote", "MsgPreVote"]).length;
+const isStuck = (m, id) => isAt(m, "L")(id) && m.node(id).commit < m.node(id).last && !m.isDone("2");
 const needs = (m, needed, all) => Number(all) === m.voters.length && Number(needed) === Math.floor(all / 2) + 1;
 
 // For each step, checks that its texts are true at a moment, and that the described events have happened by its end.
@@ -68,15 +80,24 @@ const TRUE = {
 	again: (m, id, needed, all, term) => isAt(m, "C")(id) && m.node(id).term === term && needs(m, needed, all) && m.up.length === 4,
 	"next-leader": (m, id) => isAt(m, "L")(id) && m.writes(m.node(id)) === "a=1" && m.hasMore(m.voters.filter((node) => m.writes(node) === "a=1")),
 	returns: (m, id, term, leader) => isAt(m, "F")(id) && isAt(m, "L")(leader) && m.node(leader).term === term,
+	split: (m, id) => isAt(m, "L")(id) && m.up.length === 5 && m.up.every((node) => m.side(node.id).length === (m.side(id).includes(node) ? 2 : 3)),
+	minority: (m, id) => m.writes(m.node(id)) === "a=1 a=2" && isStuck(m, id) && m.up.every((node) => m.side(id).includes(node) || m.writes(node) === "a=1"),
+	majority: (m, id, old) => isAt(m, "C", "L")(id) && m.side(id).length === 3 && !m.side(id).includes(m.node(old)),
+	two: (m, id, old) => m.leaders.length === 2 && isAt(m, "L")(id) && m.writes(m.node(id)) === "a=1 a=3" && isStuck(m, old),
+	heals: (m, old) => m.side(old).length === 5 && !m.isDone("2"),
 	yours: (m) => m.up.length === 5 && m.leaders.length === 1,
 };
 const TOLD = {
 	clocks: (m) => m.voters.some((node) => node.e + 1 >= node.et), // only a timeout starts a vote: see "asks"
 	beats: (m) => m.voters.every(({ role, place }) => role === "L" || m.sent(["MsgHeartbeat"], { arrived: true }).some(({ to }) => to === place)),
 	copies: (m) => m.hasMore(m.holders()) && m.holders().every(({ role, place }) => role === "L" || m.run.messages.some(({ from, type, sent }) => from === place && type === "MsgAppResp" && sent > m.begin - 1000)),
-	committed: (m) => m.run.ops.some(({ kind, ret }) => kind === "put" && ret >= 0 && ret <= m.event) && m.up.every((node) => node.commit === m.leaders[0].commit),
+	committed: (m) => m.run.ops.some(({ kind, ret }) => kind === "put" && ret >= 0 && ret <= m.event) && m.up.every((node) => node.applied === m.leaders[0].commit),
 	breaks: (m) => m.up.every(({ e }) => e > 0),
 	returns: (m, id, term, leader) => m.node(id).term === term && m.node(id).lead === leader && m.node(id).last === m.node(leader).last,
+	minority: (m, id) => m.side(id).every((node) => m.writes(node) === "a=1 a=2"),
+	majority: (m, id) => isAt(m, "L")(id),
+	two: (m) => m.isDone("3"),
+	heals: (m, old, term) => isAt(m, "F")(old) && m.node(old).term === term && m.up.every((node) => m.writes(node) === "a=1 a=3" && node.applied === node.last),
 };
 
 const engine = await Engine.load(readFileSync(module)), plan = new TourPlan(engine);
