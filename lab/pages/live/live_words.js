@@ -4,6 +4,7 @@ import { learnWords, say } from "../parts/words.js";
 import { el } from "../parts/dom.js";
 
 learnWords({
+	"live-name": ["Live", "实况"],
 	"live": ["RaftLab live", "RaftLab 实况"],
 	"told": ["Events so far", "经过"],
 	"try": ["Stop the leader, and watch the others elect a new one.", "停掉领导者，看其他成员如何选出新的领导者。"],
@@ -11,8 +12,10 @@ learnWords({
 	"picture": ["Messages between the members, as they happen. The sentence above and the list of members say the same in words.",
 		"成员之间的实时消息。上方的句子和成员列表用文字说明同样的内容。"],
 	"keys": ["space: hold the picture  ← →: back, forward  t: colours  l: 中文", "空格：暂停  ← →：后退、前进  t：颜色  l：English"],
-	"hold": ["Hold the picture (space)", "暂停 (空格)"],
-	"go-on": ["Continue live (space)", "继续实况 (空格)"],
+	"step-back": ["One second back (←)", "后退一秒 (←)"],
+	"step-on": ["One second forward (→)", "前进一秒 (→)"],
+	"pause": ["Hold the picture (space)", "暂停 (空格)"],
+	"play": ["Continue live (space)", "继续实况 (空格)"],
 	"held": ["held, {0} s ago", "已暂停，{0} 秒前"],
 	"slow-motion": ["slow motion", "慢动作"],
 	"more": ["{0} more messages a second are not drawn", "另有每秒 {0} 条消息未画出"],

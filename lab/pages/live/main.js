@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page /lab: receives the members' events, and shows them.
-import { el, iconButton, refill } from "../parts/dom.js";
-import { pageTools, watchKeys } from "../parts/widgets.js";
+import { el, refill } from "../parts/dom.js";
+import { pageHeader, pageTools, showPlaying, timeButtons, watchKeys } from "../parts/widgets.js";
 import { say, speak, switchLanguage, languageName } from "../parts/words.js";
 import { readColours, stillness, toggleTheme, watchTheme } from "../parts/theme.js";
 import { Board } from "./board.js";
@@ -58,17 +58,19 @@ class Page {
 		this.canvas = el("canvas", { role: "img", "aria-label": say("picture") });
 		this.picture = new Picture(this.canvas);
 		this.lines = el("ol", { class: "story", "aria-label": say("told"), tabindex: "0" });
-		this.holdButton = iconButton("pause", say("hold"), () => this.hold());
+		const buttons = timeButtons((way) => this.step(way * BACK), () => this.hold());
+		this.holdButton = buttons.querySelector("#play");
+		showPlaying(this.holdButton, !this.held);
 		this.heldText = el("span", { class: "held" });
 		this.key = el("div", { class: "key", "aria-hidden": "true" });
 		document.title = say("live");
 		speak();
 		document.body.replaceChildren(el("div", { class: "page" },
-			el("header", { class: "top" }, el("h1", {}, say("live")), this.heldText,
-				el("div", { class: "tools" }, this.holdButton, pageTools(() => this.changeLanguage()))),
+			pageHeader("live-name", el("div", { class: "tools" }, pageTools(() => this.changeLanguage()))),
 			this.headline,
 			el("main", {}, el("div", { class: "stage" }, this.board.lanes, this.canvas),
 				el("div", { class: "log-side" }, this.board.indexes, this.board.logs)),
+			el("div", { class: "controls" }, buttons, this.heldText),
 			el("footer", {}, this.lines, el("div", { class: "foot" }, this.key, el("p", { class: "keys" }, say("keys"))))));
 		this.recolour();
 	}
@@ -87,7 +89,7 @@ class Page {
 
 	hold(moment = this.held ? 0 : performance.now()) {
 		this.held = moment;
-		this.holdButton.replaceWith(this.holdButton = iconButton(moment ? "play" : "pause", say(moment ? "go-on" : "hold"), () => this.hold()));
+		showPlaying(this.holdButton, !moment);
 	}
 
 	step(by) {
@@ -153,7 +155,7 @@ class Page {
 		watchKeys({
 			" ": () => this.hold(), ArrowLeft: () => this.step(-BACK), ArrowRight: () => this.step(BACK), End: () => this.hold(0),
 			t: toggleTheme, l: () => this.changeLanguage(),
-		}, ({ target }) => target.closest?.("input, button, dialog"));
+		}, ({ target, key }) => target.closest?.(key === " " ? "input, button, dialog" : "input, dialog"));
 		this.feed.run();
 		const next = () => {
 			this.frame();

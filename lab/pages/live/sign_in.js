@@ -12,7 +12,7 @@ export function askForUser(feed, why) {
 		const failed = el("p", { role: "alert" }, feed.token ? say("sign-in-failed", why) : "");
 		const form = el("form", { method: "dialog" }, el("h2", {}, say("users")), el("p", {}, say("users-why")),
 			el("label", {}, say("user"), user), el("label", {}, say("password"), password), failed,
-			el("button", { type: "submit", class: "text-button" }, say("sign-in")));
+			el("button", { type: "submit", class: "text-button main" }, say("sign-in")));
 		const dialog = el("dialog", { class: "sign-in" }, form);
 		form.addEventListener("submit", async (event) => {
 			event.preventDefault();

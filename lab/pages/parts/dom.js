@@ -38,12 +38,12 @@ export function pointIn(element, { clientX, clientY }) {
 }
 
 const ICONS = {
-	first: "M5 4v16M20 5 9 12l11 7z",
-	back: "M17 4 7 12l10 8z",
-	next: "M7 4l10 8-10 8z",
-	last: "M19 4v16M4 5l11 7-11 7z",
-	play: "M6 3l14 9-14 9z",
-	pause: "M8 4v16M16 4v16",
+	first: "M5 6v12M13 6l-5 6 5 6M19 6l-5 6 5 6",
+	back: "m17 6.5-8 5.5 8 5.5zM6 6.5v11",
+	next: "m7 6.5 8 5.5-8 5.5zM18 6.5v11",
+	last: "M19 6v12M11 6l5 6-5 6M5 6l5 6-5 6",
+	play: "m8 5.5 10 6.5-10 6.5z",
+	pause: "M8.5 6v12M15.5 6v12",
 	in: "M12 5v14M5 12h14",
 	out: "M5 12h14",
 	fit: "M4 9V4h5M20 9V4h-5M4 15v5h5M20 15v5h-5",

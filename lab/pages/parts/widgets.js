@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Parts that several pages show: buttons, the toast, the keys and their list.
-import { copyText, el, iconButton } from "./dom.js";
+// Parts that several pages show: the header, buttons, the toast, the keys and their list.
+import { copyText, el, icon, iconButton, shape } from "./dom.js";
 import { themeIsDark, toggleTheme, watchTheme } from "./theme.js";
 import { inLanguage, languageName, say } from "./words.js";
 
@@ -30,6 +30,30 @@ export function pageTools(switchLanguage, openHelp) {
 		nameThemeButton(iconButton("theme", "", toggleTheme, { id: "theme" })),
 		openHelp && el("button", { type: "button", class: "icon-button", onclick: openHelp, ...help }, "?"),
 	];
+}
+
+// The header of a page: RaftLab's sign, the page's name, and then the other parts.
+export function pageHeader(word, ...parts) {
+	const nodes = [[12, 4, 3], [20, 10, 2.2], [17, 19.5, 2.2], [7, 19.5, 2.2], [4, 10, 2.2]];
+	const sign = shape("svg", { viewBox: "0 0 24 24", "aria-hidden": "true" },
+		shape("polygon", { fill: "none", "stroke-width": 1.5, points: nodes.map(([x, y]) => `${x},${y}`).join(" ") }),
+		...nodes.map(([cx, cy, r]) => shape("circle", { cx, cy, r })));
+	return el("header", { class: "top" }, el("h1", { class: "brand" }, sign, el("b", {}, "RaftLab"), " ", say(word)), ...parts);
+}
+
+// The three buttons that control time. step(way) moves back (-1) or forward (1), and toggle() stops or starts time.
+export function timeButtons(step, toggle) {
+	return el("div", { class: "time-buttons" }, iconButton("back", say("step-back"), () => step(-1), { id: "back" }),
+		iconButton("pause", say("pause"), toggle, { id: "play" }), iconButton("next", say("step-on"), () => step(1), { id: "next" }));
+}
+
+// Makes the button that stops and starts time show what a press will do.
+export function showPlaying(button, isPlaying) {
+	const name = isPlaying ? "pause" : "play", label = say(name);
+	if (button.ariaLabel === label)
+		return;
+	Object.assign(button, { ariaLabel: label, title: label });
+	button.replaceChildren(icon(name));
 }
 
 // A short message that goes away by itself.

@@ -47,7 +47,7 @@ def preview(path: str, address: str) -> str:
 def page_of(module: bytes, preview_tags: str = "") -> str:
     """The whole page."""
     styles = sorted(name for name in os.listdir(PAGE) if name.endswith(".css"))
-    style = "\n".join(bundle.read(name, PAGE) for name in (bundle.STYLES[0], "logs.css", *styles))
+    style = "\n".join(bundle.read(name, PAGE) for name in (*bundle.SHARED_STYLES, "logs.css", *styles))
     text = read_source(os.path.join(TOP, RAFT_C))
     missions, bugs = for_page(text)
     places = {"TIMELINE": packed("\0".join(bundle.page()).encode()), "MODULE": packed(module),

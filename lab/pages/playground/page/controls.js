@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // The buttons around the stage, which control time and the whole cluster.
-import { el, icon, iconButton } from "../../parts/dom.js";
-import { textButton } from "../../parts/widgets.js";
+import { el, iconButton } from "../../parts/dom.js";
+import { showPlaying, textButton, timeButtons } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";
 
 const SLOWEST = -4, QUICKEST = 3; // powers of two
 
-const wide = (id, word, key, action) => textButton(word, action, { id, title: `${say(word)} (${key})` });
+const wide = (id, word, key, action) => textButton(word, action, { id, class: "text-button quiet", title: `${say(word)} (${key})` });
 
 export class Controls {
 	constructor(game) {
 		this.game = game;
-		this.play = iconButton("pause", say("pause"), () => game.play(), { id: "play" });
+		const buttons = timeButtons((way) => game.step(way), () => game.play());
+		this.play = buttons.querySelector("#play");
 		// Lecture mode shows only nodes, logs and text. Two small buttons serve users without a keyboard.
 		this.playInLecture = iconButton("pause", say("pause"), () => game.play(), { id: "lecture-play" });
 		this.inLecture = el("div", { class: "in-lecture" }, this.playInLecture, iconButton("close", say("lecture-end"), () => game.setLecture(false), { id: "lecture-end" }));
@@ -20,7 +21,7 @@ export class Controls {
 		this.speed = el("input", { type: "range", id: "speed", min: SLOWEST, max: QUICKEST, step: 1, value: Math.log2(game.pace.speed), "aria-label": say("speed"), oninput: () => game.setSpeed(2 ** Number(this.speed.value)) });
 		this.speedText = el("span", { class: "speed-text", "aria-hidden": "true" });
 		this.element = el("div", { class: "controls", role: "toolbar", "aria-label": say("time") },
-			el("div", { class: "group" }, iconButton("back", say("step-back"), () => game.step(-1), { id: "back" }), this.play, iconButton("next", say("step-on"), () => game.step(1), { id: "next" })),
+			buttons,
 			el("div", { class: "group grows" }, this.slider, this.clock),
 			el("label", { class: "group speed" }, el("span", {}, say("speed")), this.speed, this.speedText),
 			iconButton("fit", say("demos"), (event) => game.hands.chooseDemo(event.currentTarget), { id: "demos", "aria-haspopup": "dialog" }),
@@ -33,13 +34,9 @@ export class Controls {
 	}
 
 	update(scene) {
-		const { game, slider } = this, { now } = game, playing = game.playing, label = say(playing ? "pause" : "play"), speed = game.pace.speed;
-		if (this.play.getAttribute("aria-label") !== label)
-			for (const button of [this.play, this.playInLecture]) {
-				button.replaceChildren(icon(playing ? "pause" : "play"));
-				button.setAttribute("aria-label", label);
-				button.title = label;
-			}
+		const { game, slider } = this, { now } = game, speed = game.pace.speed;
+		for (const button of [this.play, this.playInLecture])
+			showPlaying(button, game.playing);
 		slider.max = String(Math.max(1, Math.ceil(now)));
 		slider.value = String(Math.floor(scene.moment));
 		slider.style.setProperty("--share", `${100 * Math.min(1, scene.moment / Math.max(1, now))}%`);

@@ -2,7 +2,7 @@
 // The playground: the current cluster and moment, and the parts that show them.
 import { promiseOf } from "../../../timeline/viewer/describe.js";
 import { el } from "../../parts/dom.js";
-import { pageTools, textButton, Toast } from "../../parts/widgets.js";
+import { pageHeader, pageTools, textButton, Toast } from "../../parts/widgets.js";
 import { say, speak, switchLanguage } from "../../parts/words.js";
 import { readColours } from "../../parts/theme.js";
 import { writeLecture } from "./address.js";
@@ -83,7 +83,7 @@ export class Game extends Player {
 	}
 
 	header() {
-		return el("header", { class: "top" }, el("h1", {}, say("playground")), this.rafts.chooser(() => this.chooseRaft()),
+		return pageHeader("playground-name", this.rafts.chooser(() => this.chooseRaft()),
 			el("div", { class: "tools" }, textButton("new", () => this.guide.openNew(), { id: "new" }), textButton("share", () => this.share.open(), { id: "share" }),
 				pageTools(() => this.switchLanguage(), () => this.guide.openHelp())));
 	}

@@ -59,7 +59,7 @@ export class Missions {
 			el("span", { class: "number", "aria-hidden": "true" }, this.reached.has(mission.name) ? "✓" : String(i + 1)), el("span", {}, inLanguage(mission.title),
 				this.reached.has(mission.name) && el("span", { class: "unseen" }, ` (${say("mission-done")})`))));
 		const tasks = catalogue.filter((mission) => !mission.bug), bugs = catalogue.filter((mission) => mission.bug);
-		const tour = el("button", { type: "button", class: "mission", "data-mission": "tour", onclick: () => this.on.begin({ name: "tour" }) }, el("span", { class: "number" }, icon("next")), el("span", {}, say("tour")));
+		const tour = el("button", { type: "button", class: "mission", "data-mission": "tour", onclick: () => this.on.begin({ name: "tour" }) }, el("span", { class: "number" }, icon("play")), el("span", {}, say("tour")));
 		return [el("h2", {}, say("missions")), tour, el("ol", {}, ...tasks.map(item)),
 			bugs.length > 0 && el("h2", {}, say("bugs")), bugs.length > 0 && el("p", { class: "soft" }, say("bugs-why")), bugs.length > 0 && el("ol", { class: "bugs" }, ...bugs.map(item))];
 	}

@@ -425,6 +425,43 @@ for (const viewport of SMALL)
 		equal((await look()).seen.map((row) => row[1]), Array(5).fill("a=1"), "the oldest");
 	}, { viewport });
 
+// Records the boxes of the texts in each canvas's latest picture, as canvas.texts.
+function recordTexts() {
+	const context = CanvasRenderingContext2D.prototype, { clearRect, fillText } = context;
+	context.clearRect = function (...args) {
+		this.canvas.texts = [];
+		clearRect.apply(this, args);
+	};
+	context.fillText = function (text, x, y) {
+		const size = this.measureText(text), at = x + this.getTransform().e;
+		this.canvas.texts.push({ text, left: at - size.actualBoundingBoxLeft, right: at + size.actualBoundingBoxRight, top: y - size.actualBoundingBoxAscent, bottom: y + size.actualBoundingBoxDescent });
+		fillText.call(this, text, x, y);
+	};
+}
+
+test("no text on the stage covers another, and the timeline's rows keep apart", async (p) => {
+	await p.page.addInitScript(recordTexts);
+	await p.open("right", { lives: true, elected: false, hash: hashOf("8.000 put 3 a=1\n8.050 put 3 a=2\n8.100 put 1 a=3\n9.000 cut 1->2\n9.500 stop\n") });
+	const { covered, seen, rows } = await p.page.evaluate(async () => {
+		const slider = document.getElementById("moment"), covered = [], seen = new Set();
+		for (let moment = 6000; moment <= 9500; moment += 25) {
+			slider.value = String(moment);
+			slider.dispatchEvent(new Event("input", { bubbles: true }));
+			await new Promise(requestAnimationFrame);
+			const { texts } = document.querySelector("#stage canvas");
+			texts.forEach((a, i) => {
+				seen.add(a.text);
+				for (const b of texts.slice(0, i).filter((b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom))
+					covered.push(`${moment}: ${a.text} on ${b.text}`);
+			});
+		}
+		return { covered, seen: [...seen], rows: document.querySelector("#strip canvas").texts.filter(({ text }) => text === "node").map(({ top }) => top) };
+	});
+	equal(covered, [], "texts that cover others");
+	equal(["client", "vote for me?", "a=1", "got it", "leader"].filter((text) => !seen.includes(text)), [], "texts that were never drawn");
+	truth(rows.length === 5 && rows.slice(1).every((top, i) => top - rows[i] >= 22.9), `the rows are at ${rows}`);
+}, { viewport: SMALL[0] });
+
 test("a deed that is refused in the past leaves the future as it was", async (p) => {
 	await p.open("right", { lives: true, elected: false, hash: hashOf("8.000 pause 2\n12.000 crash 1\n13.000 stop\n") });
 	await p.set("#moment", 10000);
@@ -539,28 +576,26 @@ test("a page at rest draws no frames", async (p) => {
 		const ask = requestAnimationFrame;
 		window.asked = 0;
 		window.requestAnimationFrame = (draw) => {
-			window.asked++;
+			window.asked += draw.length; // the page's callback takes the time; Playwright's takes nothing
 			return ask(draw);
 		};
 	});
-	const rests = async (when) => {
-		await p.page.waitForTimeout(600); // lets pending texts appear
-		const before = await p.page.evaluate(() => window.asked);
-		await p.page.waitForTimeout(1000);
-		equal(await p.page.evaluate(() => window.asked) - before, 0, `frames, ${when}`);
+	// Waits until the browser has drawn 30 frames in a row without a request from the page.
+	const rests = async () => {
+		await p.page.evaluate(() => (window.quiet = 0));
+		await p.page.waitForFunction(() => {
+			window.quiet = window.asked === window.before ? window.quiet + 1 : 0;
+			window.before = window.asked;
+			return window.quiet >= 30;
+		});
 	};
 	await p.open("right");
-	await rests("with time stopped");
+	await rests();
 	await p.press("Space");
 	for (const node of "12345")
 		await p.press(node, "s");
 	await p.says(/All nodes are stopped/);
-	await p.page.waitForFunction(async () => {
-		const before = window.asked;
-		await new Promise((done) => setTimeout(done, 500));
-		return window.asked === before;
-	}, null, { polling: 100 });
-	await rests("with all nodes stopped");
+	await rests();
 	await p.press("1", "s");
 	await p.says(/asks for votes|Nobody can be elected/);
 });

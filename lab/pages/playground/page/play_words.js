@@ -5,6 +5,7 @@ import { learnWords } from "../../parts/words.js";
 
 learnWords({
 	"playground": ["Raft playground", "Raft 游乐场"],
+	"playground-name": ["Playground", "游乐场"],
 	"time": ["Time", "时间"],
 	"cluster": ["The cluster", "集群"],
 	"diary": ["Events so far", "经过"],

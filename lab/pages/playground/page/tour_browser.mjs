@@ -43,16 +43,19 @@ test("who comes for the first time is offered the tour, and nothing moves before
 	await q.open("right");
 	await q.reads(/five computers agree/);
 	const before = await q.clock();
-	await page.waitForTimeout(1000);
+	await page.evaluate(async () => {
+		for (let frame = 0; frame < 30; frame++)
+			await new Promise(requestAnimationFrame);
+	});
 	equal(await q.clock(), before, "the time");
 	await page.click("#tour-play");
-	await page.waitForFunction((was) => document.getElementById("moment").value > was, before);
+	await page.waitForFunction((was) => document.getElementById("moment").value > Number(was), before);
 	await page.reload();
 	await page.waitForSelector(".page:not([inert])");
 	truth(!await page.isVisible("#tour"), "it is offered again");
 }, { viewport: SMALL });
 
-for (const [viewport, locale] of [[SMALL, "en-US"], [PHONE, "zh-CN"]])
+for (const [viewport, locale] of [[SMALL, "en-US"], [PHONE, "en-US"], [PHONE, "zh-CN"]])
 	test(`the tour from its beginning to its end: ${viewport.width} by ${viewport.height}, ${locale}`, async (q) => {
 		const { page } = q, steps = [], heights = new Set();
 		await q.open("right");
@@ -76,8 +79,43 @@ for (const [viewport, locale] of [[SMALL, "en-US"], [PHONE, "zh-CN"]])
 		await done(steps.length - 1);
 		await page.keyboard.press("Escape");
 		await page.waitForSelector("#headline:not([hidden])");
-		equal(await page.locator('[aria-label*="leader"], [aria-label*="领导者"]').count(), 1, "leaders with whom one goes on");
+		await page.waitForFunction(() => document.querySelectorAll('[data-place]:is([aria-label*="leader"], [aria-label*="领导者"])').length === 1);
 	}, { viewport, locale, touch: viewport === PHONE });
+
+test("the tour's steps can be chosen and linked, and the last ones split the network", async (q) => {
+	const { page } = q, hash = () => page.evaluate(() => location.hash);
+	await q.open("right", "#tour=8");
+	await q.reads(/A client writes a=1/);
+	await page.waitForFunction(() => document.querySelectorAll('[data-place][aria-label*="leader"]').length === 1);
+	await page.click('[aria-label^="Step 18 of"]');
+	await q.reads(/Two nodes lead/);
+	equal(await hash(), "#tour=18", "the address");
+	await page.waitForFunction(() => document.querySelectorAll('[data-place][aria-label*="leader"]').length === 2);
+	await page.click('[aria-label^="Step 20 of"]');
+	await page.waitForFunction(() => document.querySelectorAll('[data-place][aria-label*="holds a=3"]').length === 5);
+	await page.evaluate(() => (location.hash = "#lecture&tour=2"));
+	await q.reads(/breaks down/);
+	await page.evaluate(() => (location.hash = "#lecture&tour=99"));
+	await q.reads(/One computer/);
+	equal(await page.textContent("#toast"), "The tour has steps 1 to 20", "the message");
+	await page.keyboard.press("Escape");
+	equal(await hash(), "#lecture", "the address after the tour");
+}, { viewport: SMALL });
+
+test("each view has one filled button", async (q) => {
+	const filled = () => q.page.evaluate(() => {
+		const accent = getComputedStyle(document.querySelector(".brand svg")).fill;
+		return [...document.querySelectorAll("button")].filter((b) => b.checkVisibility() && getComputedStyle(b).backgroundColor === accent).map((b) => b.id);
+	});
+	await q.open("right");
+	equal(await filled(), ["tour-take"], "at first");
+	await q.page.click("#tour-take");
+	await q.reads(/One computer/);
+	equal(await filled(), ["tour-next"], "in the tour");
+	await q.page.keyboard.press("Escape");
+	await q.page.keyboard.press("n");
+	equal(await filled(), ["write"], "after the tour");
+}, { viewport: SMALL });
 
 test("the tour needs no step of the student's", async (q) => {
 	const { page } = q;
