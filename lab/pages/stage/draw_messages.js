@@ -15,8 +15,8 @@ function placeOf(ring, { from, to }, share) {
 
 const covers = (a, b) => a.left < b.left + b.width && b.left < a.left + a.width && a.top < b.top + b.height && b.top < a.top + a.height;
 
-// Draws a label beside the link, on the message's side if there is room, else on the other side. A label never covers
-// another text or an important message, and avoids nodes if it can.
+// Draws a label beside the link, on the message's side if there is room, else on the other side. The label is left
+// out if it would cover a node, another text or an important message.
 export function drawWord(pen, { ring, colours, width: room, words }, { text, at: { x, y, line }, r, colour }) {
 	const font = { fill: colour, size: Math.max(12, Math.round(ring.r * 0.26)), weight: 650 }, width = pen.widthOf(text, font) + 10, height = font.size + 5;
 	const flat = Math.abs(line.ux) > 0.8, left = line.uy > 0.2 || (Math.abs(line.uy) <= 0.2 && line.ux < 0), inRoom = (at) => Math.max(2, Math.min(room - width - 2, at));
@@ -24,8 +24,7 @@ export function drawWord(pen, { ring, colours, width: room, words }, { text, at:
 		[x - r - 5 - width, x + r + 5].map((at) => ({ left: inRoom(at), top: y - height / 2, width, height }));
 	if (flat ? line.ux < 0 : !left)
 		sides.reverse();
-	const free = sides.filter((side) => !words.some((other) => covers(side, other)));
-	const box = free.find((side) => !ring.boxes().some((node) => covers(side, node))) ?? free[0];
+	const taken = [...words, ...ring.boxes()], box = sides.find((side) => !taken.some((other) => covers(side, other)));
 	if (!box)
 		return;
 	words.push(box);
