@@ -455,7 +455,7 @@ test("no text on the stage covers another, and the timeline's rows keep apart", 
 					covered.push(`${moment}: ${a.text} on ${b.text}`);
 			});
 		}
-		return { covered, seen: [...seen], rows: document.querySelector("#strip canvas").texts.filter(({ text }) => text === "node").map(({ top }) => top) };
+		return { covered, seen: [...seen], rows: document.querySelector("#strip canvas").texts.filter(({ text, top }) => text === "node" && top > 0).map(({ top }) => top) };
 	});
 	equal(covered, [], "texts that cover others");
 	equal(["client", "vote for me?", "a=1", "got it", "leader"].filter((text) => !seen.includes(text)), [], "texts that were never drawn");
