@@ -642,7 +642,7 @@ test("50,000 events", async (v) => {
 		shapes.push(Math.round(await v.page.evaluate(() => window.drawn) / 61));
 	}
 	console.log(`50,000 events: opened in ${opened} ms; median frame while panning, at four zooms: ${times.join(", ")} ms, ${shapes.join(", ")} shapes`);
-	truth(shapes.every((count) => count > 0 && count < 20000), `a frame draws too much or nothing: ${shapes.join(", ")} shapes`);
+	truth(shapes.every((count) => count > 0 && count < 5000), `a frame draws too much or nothing: ${shapes.join(", ")} shapes`);
 	await v.press("End", "ArrowLeft", "Shift+ArrowLeft", "n", "0");
 }, { alone: true });
 
