@@ -29,7 +29,8 @@ from lab.grader.steps import TABLE  # noqa: E402
 VIEWER = os.path.join(HERE, "viewer")
 STAGE = os.path.join(ROOT, "lab", "pages", "stage")  # the cluster that pages draw
 PARTS = os.path.join(ROOT, "lab", "pages", "parts")  # elements, words, colours and shapes of all pages
-STYLES = ("theme.css", "layout.css", "parts.css")  # the viewer's styles; other pages use the first and their own
+SHARED_STYLES = ("theme.css", "widgets.css")  # every page begins with these
+STYLES = (*SHARED_STYLES, "layout.css", "parts.css")  # the viewer's styles
 MAIN = "main.js"
 WORDS = "event_words"  # an include file of C programs, converted to a module here
 
@@ -145,7 +146,7 @@ def blanks():
 def live_page(folder):
     """Returns the page in a FOLDER, and its policy."""
     styles = sorted(n for n in os.listdir(folder) if n.endswith(".css"))
-    style, code = "\n".join(read(name, folder) for name in (STYLES[0], *styles)), script(folder)
+    style, code = "\n".join(read(name, folder) for name in (*SHARED_STYLES, *styles)), script(folder)
     policy = (f"default-src 'none'; script-src {digest(code)}; style-src {digest(style)}; "
               "base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
     return fill(read("page.html", folder), style, code, BLANKS=blanks()), policy
