@@ -10,6 +10,7 @@ import hashlib
 import io
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -26,13 +27,14 @@ sys.path[0] = TOP
 from lab.grader.build import BuildError  # noqa: E402
 from lab.grader.reference import NoReference  # noqa: E402
 from lab.handout import stays, teachers  # noqa: E402
-from lab.timeline.bundle import PARTS as PAGE_PARTS  # noqa: E402
+from lab.timeline import bundle  # noqa: E402
 from lab.pages.site import courses  # noqa: E402
 from lab.pages.site.courses import packed_tree, read  # noqa: E402
 from lab.pages.site.licences import licences  # noqa: E402
 
 SMALL = 600000  # bytes of a file that the service worker fetches before it begins (sw.js)
 PAGE = os.path.join(HERE, "page")
+IMPORTED = re.compile(r'(?:from|import) ?\(?"(\.\.?/[\w./]+)"')  # by a script or a style sheet
 NPM = os.path.join(TOP, "build", "site", "npm")
 PACKAGES = os.path.join(NPM, "node_modules")
 PARTS_OF_PAGES = (".py", ".js", ".inc", ".css", ".html", ".sim")
@@ -120,10 +122,28 @@ def students_tree() -> bytes:
     return packed_tree(files)
 
 
-def theme() -> bytes:
-    """The colours of all pages. The site follows the system's choice of dark or light."""
-    light, dark = read(os.path.join(PAGE_PARTS, "theme.css")).split(b':root[data-theme="dark"] {')
-    return light + b"@media (prefers-color-scheme: dark) {\n:root {" + dark + b"}\n"
+def name_in_site(path: str) -> str:
+    """The page's own files are at the top of the site. A file that it shares with other pages keeps its folder."""
+    folder, name = os.path.split(path)
+    return name if folder == PAGE else f"{os.path.basename(folder)}/{name}"
+
+
+def page_files() -> dict[str, bytes]:
+    """The files of page/, and all files that they import, by their names in the site."""
+    waiting = [os.path.join(PAGE, name) for name in sorted(os.listdir(PAGE))
+               if name not in ("sw.js", "editor_kit.js") and name.endswith((".js", ".css", ".html"))]
+    found: dict[str, bytes] = {}
+    for path in waiting:
+        name, text = name_in_site(path), read(path).decode()
+        for relative in sorted(set(IMPORTED.findall(text))):
+            other = os.path.normpath(os.path.join(os.path.dirname(path), relative))
+            if not os.path.exists(other):  # files() makes it
+                continue
+            text = text.replace(f'"{relative}"', f'"{"../" if "/" in name else "./"}{name_in_site(other)}"')
+            if other not in waiting:
+                waiting.append(other)
+        found[name] = text.encode()
+    return found
 
 
 # --- the folder -----------------------------------------------------------------------------
@@ -132,13 +152,10 @@ def theme() -> bytes:
 def files() -> Iterator[tuple[str, bytes, bool]]:
     """Yields (name, content, whether it is stored packed) for all files, except those that list the other files."""
     described = courses.as_json({name: courses.described(name) for name in courses.chosen()})
-    for name in sorted(os.listdir(PAGE)):
-        if name not in ("sw.js", "editor_kit.js") and name.endswith((".js", ".css", ".html")):
-            text = read(os.path.join(PAGE, name)).replace(b'"@COURSES@"', described)
-            yield name, text.replace(b'"../../parts/', b'"./'), False
-    for name in ("dom.js", "words.js"):
-        yield name, read(os.path.join(PAGE_PARTS, name)), False
-    yield "theme.css", theme(), False
+    for name, text in page_files().items():
+        yield name, text.replace(b'"@COURSES@"', described), False
+    yield "theme.css", read(os.path.join(bundle.PARTS, "theme.css")), False
+    yield f"viewer/{bundle.WORDS}.js", bundle.words().encode(), False
     yield "editor.js", editor(), False
     yield "LICENSES.txt", licences(PACKAGES), False
     yield "tree.zip", students_tree(), False

@@ -38,7 +38,7 @@ import raftlab_host as host  # type: ignore  # noqa: E402
 
 from lab.grader import courses, words  # noqa: E402
 from lab.grader import verdict as v  # noqa: E402
-from lab.grader.blanks import encode  # noqa: E402
+from lab.grader.blanks import Source, encode  # noqa: E402
 from lab.grader.build import Build, BuildError, Compiled  # noqa: E402
 from lab.grader.judge import Case  # noqa: E402
 from lab.grader.program import Result, _notes  # noqa: E402
@@ -48,6 +48,7 @@ from lab.pages.playground import module as playground  # noqa: E402
 from lab.pages.playground import wasm  # noqa: E402
 from lab.pages.playground.build import page_of  # noqa: E402
 from lab.pages.site import reached  # noqa: E402
+from lab.sim.with_reference import both  # noqa: E402
 
 WIDE = 1 << 20  # columns: the page breaks lines itself
 COURSE = courses.make(courses.of_tree())
@@ -274,11 +275,39 @@ def run_for_playground(argv: list[str], _cwd: str, text: str | None = None) -> t
 playground.run = run_for_playground  # type: ignore[assignment]
 
 
-def play(text: str, lang: str) -> str:
-    """The playground's page with this raft.c, as JSON."""
+def put_in_tree(text: str) -> None:
+    """The playground compiles the raft.c of the tree."""
     with open(RAFT_C, "wb") as file:
         file.write(encode(text))
+
+
+def play(text: str, lang: str) -> str:
+    """The playground's page with this raft.c, as JSON."""
+    put_in_tree(text)
     try:
         return json.dumps({"page": page_of(playground.own_module())})
     except BuildError as error:
         return json.dumps({"error": error.say(lang)})
+
+
+def prepare_stage(text: str) -> None:
+    """Does the compiler's part of stage(). The compiler's answers are kept (page/grader.js)."""
+    put_in_tree(text)
+    if PageBuild().compile_plain(text, "").ok:
+        playground.compile_texts([both(RAFT_C) or playground.included(text)], "/tmp")
+
+
+def stage(text: str, to: str) -> str:
+    """Writes the playground's module with this raft.c to a path. Returns JSON: {"empty": the names of the empty steps},
+    or else {"line": the line of the first error, or 0}."""
+    put_in_tree(text)
+    plain = PageBuild().compile_plain(text, "")
+    try:
+        if not plain.ok:
+            raise BuildError("play-fails", plain.log)
+        with open(to, "wb") as file:
+            file.write(playground.own_module())
+    except BuildError as error:
+        lines = [found["line"] for found in diagnostics(error.log) if found["severity"] == "error"]
+        return json.dumps({"line": lines[0] if lines else 0})
+    return json.dumps({"empty": [blank.name for blank in Source(text).blanks.values() if not blank.filled]})

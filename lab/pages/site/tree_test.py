@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The tree that Python has in the page: all that a course's grader imports is there. The last line is
+"""The site has all that its scripts import, and all that a course's grader imports in Python. The last line is
 "N passed, M failed"."""
 
 import io
 import pathlib
+import posixpath
 import subprocess
 import sys
 import tempfile
@@ -30,6 +31,14 @@ class Tree(unittest.TestCase):
                 done = subprocess.run([sys.executable, "-B", "-c", f"import {needs['python']}\n{page}"], cwd=folder,
                                       capture_output=True, text=True, check=False)
                 self.assertEqual((0, ""), (done.returncode, done.stderr))
+
+    def test_the_page_finds_what_it_imports(self):
+        shipped = build.page_files()
+        made = {"editor.js", "clang/clang.js", "python/pyodide.js", "viewer/event_words.js"}  # by build.files()
+        wanted = {posixpath.normpath(posixpath.join(posixpath.dirname(name), other))
+                  for name, text in shipped.items() for other in build.IMPORTED.findall(text.decode())}
+        self.assertEqual(made, wanted - set(shipped))
+        self.assertLessEqual({"stage/engine.js", "stage/logs.css", "parts/words.js"}, wanted)
 
 
 if __name__ == "__main__":

@@ -38,6 +38,7 @@ const ESCAPE = new Error("raft has panicked");
 const KINDS = ["loop", "null", "bounds"]; // as exports.c numbers them
 const ENCODER = new TextEncoder(), DECODER = new TextDecoder();
 const PRINTED = 4000; // characters of the code's output that are kept
+const WRITES = 200000; // so many outputs within one call mean an endless loop
 
 // Unpacks a text that module.py has packed.
 export async function unpacked(text) {
@@ -92,6 +93,7 @@ class Places {
 export class Engine {
 	#module; #places; #instance; #memory; #stack;
 	#printed = "";
+	#writes = 0; // in the current call
 	#told = { events: 0, messages: 0, ops: 0 };
 	#second = null; // a second instance that replays the run: { deeds, other }
 	#missed = null; // unreported news from the replay after a fault
@@ -151,6 +153,8 @@ export class Engine {
 	}
 
 	#write(vectors, count, written) {
+		if (++this.#writes > WRITES)
+			throw Object.assign(new Error("fault"), { kind: "loop" });
 		const view = new DataView(this.#memory.buffer);
 		let length = 0;
 		for (let i = 0; i < count; i++) {
@@ -190,6 +194,7 @@ export class Engine {
 	#recover(error) {
 		const kind = this.#kind(error);
 		let action = "", before = null;
+		this.#writes = 0;
 		try {
 			this.#instance.__stack_pointer.value = this.#stack;
 			action = this.#take(this.#instance.under_way());
@@ -209,6 +214,7 @@ export class Engine {
 	}
 
 	#guarded(work) {
+		this.#writes = 0;
 		try {
 			return work(this.#instance);
 		} catch (error) {

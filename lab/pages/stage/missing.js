@@ -96,7 +96,8 @@ function stuckSince(scene) {
 // "Election Step3" is e3 for raftLab_test.sh.
 const shortName = (step) => step.replace(/^(\w)\w* Step(\d+)$/, (_, kind, number) => kind.toLowerCase() + number);
 
-// A headline that replaces the usual one, or null: { tone, title, why, step }.
+// A headline that replaces the usual one, or null: { tone, title, why, step }. It also has the title's key, the node
+// that the title names, and all steps that could be the cause.
 export function whatIsMissing(scene) {
 	const { leader } = scene, since = stuckSince(scene), isStuck = since >= 0 && (!leader || scene.ticksSince(since) > COMMITS);
 	if (!blanks.student || !blanks.atWork || !(leader ? scene.reached(leader).length >= scene.needed : scene.canElect))
@@ -105,5 +106,5 @@ export function whatIsMissing(scene) {
 	if (!found)
 		return null;
 	const [key, node, ...steps] = found, empty = steps.find((step) => blanks.empty.includes(step)), step = empty ?? steps[0];
-	return { tone: "bad", title: say(key, node.id), why: say(empty ? "missing-empty" : "missing-wrong", step, whereIs(step), shortName(step)), step };
+	return { tone: "bad", title: say(key, node.id), why: say(empty ? "missing-empty" : "missing-wrong", step, whereIs(step), shortName(step)), step, key, node, steps };
 }

@@ -6,6 +6,7 @@ import { Reached, WITH_LINES } from "./reached.js";
 import { Program } from "./tests.js";
 
 const TREE = "/tree"; // where Python finds lab/ and raft/
+const STAGED = "/stage.wasm";
 const KEPT = 32; // the number of compiler results that are cached
 const DECODER = new TextDecoder();
 
@@ -164,6 +165,18 @@ export class Grader {
 		this.#made.clear();
 		this.#reached.begin();
 		return JSON.parse(this.#lab.check(text, lang, ids));
+	}
+
+	// The first half of the work of stage(). A check can run between the two.
+	prepareStage(text) {
+		this.#lab.prepare_stage(text);
+	}
+
+	// Builds the module that runs this raft.c on the stage. Returns {module, empty}, where empty has the names of the
+	// empty steps, or {line} of the compiler's first error.
+	stage(text) {
+		const found = JSON.parse(this.#lab.stage(text, STAGED));
+		return found.empty ? { ...found, module: this.#file(STAGED) } : found;
 	}
 
 	// Builds the playground's page with this raft.c. Returns {page} as HTML, or {error} with the compiler's messages.

@@ -2,6 +2,7 @@
 // The page's handle on the grader's thread (worker.js). The thread can be ended and replaced at any moment.
 export class Lab {
 	#course; #worker = null; #wanted = null; #hear; #ended = false;
+	#unstaged = null; // the text that the stage waits for
 
 	// course is the course's name. hear is called with each message from worker.js.
 	constructor(course, hear) {
@@ -22,6 +23,8 @@ export class Lab {
 		this.#worker.onerror = (event) => this.#take({ broken: event.message ?? "worker.js" });
 		if (this.#wanted)
 			this.#worker.postMessage(this.#wanted);
+		if (this.#unstaged !== null)
+			this.stage(this.#unstaged);
 	}
 
 	#take(data) {
@@ -30,6 +33,8 @@ export class Lab {
 		this.ready ||= Boolean(data.ready);
 		if (data.verdict || data.played || data.broken)
 			this.#wanted = null;
+		if (data.staged?.text === this.#unstaged)
+			this.#unstaged = null;
 		if (data.broken) // after any such error, Python may be damaged
 			this.#end();
 		this.#hear(data);
@@ -42,6 +47,12 @@ export class Lab {
 	// Reports an edited text, which may be checked soon.
 	written(text) {
 		this.#worker?.postMessage({ written: text });
+	}
+
+	// Asks for the module that runs this text on the stage (nodes.js). It is built when nothing else is to do.
+	stage(text) {
+		this.#unstaged = text;
+		this.#worker?.postMessage({ stage: text });
 	}
 
 	// The playground's page with this raft.c.

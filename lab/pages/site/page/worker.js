@@ -13,8 +13,8 @@
 //
 // The thread has the name of the course. It answers {play, lang} with {played}, and {check, lang, ids} with {verdict}.
 // Before a verdict, it sends {known: step, wrong} as soon as a step has a result. It receives {written} after each
-// edit, and compiles that text when typing pauses, so that a check is faster. At startup it sends {loaded, total}, and
-// then {ready}.
+// edit, and compiles that text when typing pauses, so that a check is faster. It answers {stage} with {staged} when it
+// is idle (nodes.js). At startup it sends {loaded, total}, and then {ready}.
 import { COURSES } from "./courses.js";
 import { Grader } from "./grader.js";
 import { unpacked } from "./packed.js";
@@ -54,31 +54,58 @@ grader.then((begun) => {
 }).catch((error) => postMessage({ broken: String(error?.message ?? error) }));
 
 const PAUSE = 400; // milliseconds without typing
+const BREATH = 10; // milliseconds between two pieces of work, in which a request can arrive
+
+// Work that waits until the thread is idle, most urgent first. A chore may return a function that continues it.
+const chores = { prepare: null, stage: null, unreached: null };
 let later = 0;
 
-// Does work in advance after a delay, unless other work has arrived by then.
-async function doLater(deed, time) {
-	const begun = await grader;
+// Does the next chore after a delay, unless a request has arrived by then.
+function doLater(time) {
+	const name = Object.keys(chores).find((one) => chores[one]);
 	clearTimeout(later);
+	if (!name)
+		return;
 	later = setTimeout(() => {
 		try {
-			deed(begun);
-		} catch { /* a real request will report the error */ }
-	}, time);
+			chores[name] = chores[name]();
+		} catch { // a real request will report the error
+			chores[name] = null;
+		}
+		doLater(BREATH);
+	}, name === "unreached" ? PATIENCE : time);
 }
 
-addEventListener("message", async ({ data: { check, play, written, lang, ids } }) => {
-	clearTimeout(later);
-	try {
-		if (written !== undefined)
-			await doLater((begun) => begun.prepare(written), PAUSE);
-		else if (play)
-			postMessage({ played: (await grader).play(play, lang) });
-		else {
-			const verdict = (await grader).check(check, lang, ids);
-			postMessage({ verdict });
-			await doLater((begun) => postMessage({ unreached: begun.unreached(check, verdict) }), PATIENCE);
+function staging(begun, text) {
+	const orFails = (deed) => () => {
+		try {
+			return deed();
+		} catch (error) {
+			return postMessage({ staged: { text, error: String(error?.message ?? error) } });
 		}
+	};
+	return orFails(() => {
+		begun.prepareStage(text);
+		return orFails(() => postMessage({ staged: { text, ...begun.stage(text) } }));
+	});
+}
+
+addEventListener("message", async ({ data: { check, play, written, stage, lang, ids } }) => {
+	try {
+		const begun = await grader, isEdit = (written ?? stage) !== undefined;
+		chores.unreached = null;
+		if (written !== undefined)
+			chores.prepare = () => begun.prepare(written);
+		else if (stage !== undefined)
+			chores.stage = course.playground.length ? staging(begun, stage) : null;
+		else if (play)
+			postMessage({ played: begun.play(play, lang) });
+		else {
+			const verdict = begun.check(check, lang, ids);
+			postMessage({ verdict, checked: check });
+			Object.assign(chores, { prepare: null, unreached: () => postMessage({ unreached: begun.unreached(check, verdict) }) });
+		}
+		doLater(isEdit ? PAUSE : BREATH);
 	} catch (error) {
 		postMessage({ broken: String(error?.message ?? error) });
 	}

@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+// Plays a film (nodes_runs.js) on the playground's stage, with a headline above it and controls below it.
+import { el, icon, refill } from "../../parts/dom.js";
+import { readColours, stillness, watchTheme } from "../../parts/theme.js";
+import { say } from "../../parts/words.js";
+import { firstRecording } from "../../stage/first.js";
+import { Headline } from "../../stage/headline.js";
+import { Logs } from "../../stage/logs.js";
+import { Player } from "../../stage/player.js";
+import { Recording, stoppedAt } from "../../stage/recording.js";
+import { Scene } from "../../stage/scene.js";
+import { Stage } from "../../stage/stage.js";
+import { abilities, story } from "./nodes_below.js";
+import { textOfRun, writeLine } from "./nodes_runs.js";
+import { cueOf, headlineOf, noteOf } from "./nodes_tell.js";
+
+const LEAST = 190; // pixels that the ring needs; a smaller stage is scaled down
+
+export class NodesPlayer extends Player {
+	#steps; #on;
+	#film = null;
+	#cheer = null; // what a step that has just passed makes possible: { id, moment, node }
+	#known = { passed: [], wrong: null, stale: null, error: "", isNew: true };
+
+	// steps are those of the course. on: { choose(id), show({ step, line }), act(run, lines), again() }
+	constructor(steps, on) {
+		super(null);
+		this.#steps = steps;
+		this.#on = on;
+		this.cluster.broken = true; // a film is all there is: this thread has no engine
+		this.element = el("div", { class: "nodes" });
+		this.sizes = new ResizeObserver(() => this.#resized());
+		new IntersectionObserver((seen) => this.hold("away", !seen.at(-1).isIntersecting)).observe(this.element);
+		watchTheme(() => this.#resized());
+		this.#load(firstRecording(textOfRun()), 0);
+		this.playing = false;
+		this.build();
+	}
+
+	// Makes all elements, in the page's language.
+	build() {
+		const button = (name, onclick, ...children) => el("button", { type: "button", class: `nodes-${name}`, onclick: () => {
+			onclick();
+			this.frames.wake();
+		} }, ...children);
+		const named = (one, word) => Object.assign(one, { ariaLabel: say(word), title: say(word) });
+		this.headline = new Headline();
+		this.headline.element.className = "nodes-headline";
+		this.link = button("link", () => this.#on.show(this.said.place), say("nodes-show"));
+		this.headline.element.append(this.link);
+		this.stage = new Stage(say("nodes-stage"), (place) => this.#switchNode(this.scene.nodes[place]));
+		this.stage.element.className = "nodes-ring";
+		this.logs = new Logs(() => this.frames.wake());
+		this.room = el("div", { class: "nodes-room" }, this.stage.element);
+		this.note = el("p", { class: "nodes-note" });
+		this.below = el("div", { class: "nodes-below" });
+		this.keys = {
+			back: named(button("key", () => this.#stepTo(-1), icon("back")), "nodes-back"),
+			play: button("key", () => this.#switchPlaying()),
+			next: named(button("key", () => this.#stepTo(1), icon("next")), "nodes-next"),
+			write: button("deed", () => this.#act(writeLine(this.scene)), icon("pen"), say("nodes-write")),
+			stop: button("deed", () => this.#switchNode(this.scene.leader), icon("power"), say("nodes-stop")),
+			again: button("deed", () => this.#on.again(), say("nodes-again")),
+		};
+		this.hands = el("div", { class: "nodes-hands" }, ...Object.values(this.keys));
+		this.headline.spoken.className = "nodes-spoken";
+		this.element.replaceChildren(el("div", { class: "nodes-parts" }, this.headline.element, this.room, this.note, this.below, this.hands), this.headline.spoken);
+		this.sizes.disconnect();
+		this.sizes.observe(this.room);
+		this.sizes.observe(this.logs.scroll);
+		this.#resized();
+		this.putWords();
+	}
+
+	#resized() {
+		const { clientWidth: width, clientHeight: height } = this.room, scale = Math.min(1, Math.min(width, height) / LEAST) || 1, colours = readColours();
+		Object.assign(this.stage.element.style, { width: `${width / scale}px`, height: `${height / scale}px`, scale });
+		this.colours = { ...colours, panel: colours.ground };
+		this.stage.resized();
+		this.logs.resized();
+		this.shown = "";
+		this.frames.wake();
+	}
+
+	// Takes news from outside the film:
+	//
+	//	passed   the ids of the steps that passed the last check
+	//	wrong    the first step that failed a check of this text, or null
+	//	stale    { line } if the editor's text does not compile, else null
+	//	error    why the nodes could not be run
+	//	isNew    whether the editor's text is the one that was handed out
+	know(news) {
+		Object.assign(this.#known, news);
+		this.frames.wake();
+	}
+
+	// ---- films
+
+	#load(recording, end) {
+		recording.maySleep = true;
+		Object.assign(this.cluster, { recording, now: end });
+		Object.assign(this, { halt: end, steps: [], shown: "", playing: true, moment: Math.min(this.moment, end) });
+		this.scene = new Scene(recording, this.moment);
+		this.frames.wake();
+	}
+
+	// Plays a film from shortly before its first interesting moment. passed is the id of a step to show off, or null.
+	begin(film, passed) {
+		const recording = new Recording(film.news, film.text), { from, still, cheer } = cueOf(film, recording.run, passed);
+		this.#film = film;
+		this.#cheer = cheer;
+		this.moment = stillness.matches ? still : from;
+		this.#load(recording, film.news.now);
+		this.stage.eased.clear();
+		this.playing = !stillness.matches && !film.empty.includes(this.#steps[0].marker);
+	}
+
+	// Plays a film that has the same past as the present one.
+	goOn(film) {
+		this.#film = { ...film, isContinued: true };
+		this.#cheer = null;
+		this.#load(new Recording(film.news, film.text), film.news.now);
+	}
+
+	celebrate() {
+		this.stage.celebrated = performance.now();
+		this.frames.wake();
+	}
+
+	// ---- what the student can do
+
+	#act(line) {
+		this.playing = false; // until the new film arrives
+		this.#on.act(stoppedAt(this.#film.text, this.moment), [line]);
+	}
+
+	#switchNode({ id, isUp, isAsleep }) {
+		if (this.#film && !isAsleep)
+			this.#act(`${isUp ? "crash" : "restart"} ${id}`);
+	}
+
+	#switchPlaying() {
+		this.steps = [];
+		if (this.moment >= this.halt)
+			this.#on.again();
+		else
+			this.playing = !this.playing;
+	}
+
+	// Goes to the previous or the next event that changes more than a timer.
+	#stepTo(way) {
+		const { times, quiet } = this.recording.run, isAhead = (time, e) => !quiet[e] && (time - this.moment) * way > 0;
+		this.playing = false;
+		this.look(way > 0 ? times.find(isAhead) ?? this.halt : times.findLast(isAhead) ?? 0);
+	}
+
+	// ---- each frame
+
+	frame(real) {
+		if (this.stage.width)
+			return super.frame(real);
+		this.putWords(); // the stage is hidden
+		return Infinity;
+	}
+
+	drawBeside() {
+		if (this.logs.element.isConnected)
+			this.logs.draw(this.scene, false);
+	}
+
+	putWords() {
+		const { scene, keys } = this, film = this.#film, known = this.#known;
+		const said = this.said = headlineOf(scene, film, { ...known, steps: this.#steps, cheer: this.#cheer });
+		this.headline.show(said);
+		if (said.isNews) // a screen reader gets the outcome of a run, and not each event
+			this.headline.speak(`${said.title}. ${said.why}`);
+		this.link.hidden = !said.place;
+		if (this.stage.hinted !== said.node)
+			this.frames.wake();
+		this.stage.hinted = said.node;
+		this.stage.nameButtons();
+		for (const button of this.stage.buttons.values())
+			button.removeAttribute("aria-haspopup");
+		this.element.classList.toggle("is-stale", Boolean(known.stale && film));
+		this.#putNote(noteOf(film, known, said));
+		this.#putBelow(said);
+		const isAwake = Boolean(film) && !film.empty.includes(this.#steps[0].marker), isOver = this.moment >= this.halt && Boolean(film?.fault ?? film?.news.failure);
+		const word = this.playing ? "nodes-pause" : "nodes-play", canAct = Boolean(scene.leader) && !isOver;
+		refill(keys.play, word, () => [icon(this.playing ? "pause" : "play")]);
+		keys.play.ariaLabel = keys.play.title = say(word);
+		this.hands.classList.toggle("is-asleep", !isAwake);
+		this.#offer(keys.stop, canAct);
+		this.#offer(keys.write, canAct && !film.empty.includes("Replication Step1"));
+		this.#offer(keys.again, isOver);
+	}
+
+	// Shows or hides a button. The focus stays among the controls.
+	#offer(button, is) {
+		if (!is && button === document.activeElement)
+			this.keys.play.focus();
+		button.hidden = !is;
+	}
+
+	#putNote(note) {
+		this.note.hidden = !note;
+		if (!note)
+			return;
+		const link = () => el("button", { type: "button", class: "nodes-link", onclick: () => this.#on.show(note.place) }, say("nodes-show"));
+		refill(this.note, JSON.stringify(note), () => [note.text, " ", note.place ? link() : ""]);
+	}
+
+	// Below the ring is the story of a failure, or the logs once they can have entries, or else what the nodes can do.
+	#putBelow({ hasStory }) {
+		const { run } = this.recording, { passed } = this.#known, fresh = this.#cheer?.id;
+		const put = (word, key, make) => refill(this.below, `${word} ${key}`, () => [el("h3", {}, say(word)), make()]);
+		if (hasStory)
+			put("story", JSON.stringify(run.story.en), () => story(run, (moment) => this.look(moment)));
+		else if (run.ops.length)
+			put("nodes-logs", "", () => this.logs.element);
+		else
+			put(passed.length ? "nodes-can" : "nodes-will", [passed, fresh], () => abilities(passed, fresh, this.#on.choose));
+	}
+}

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs the student's nodes ahead of time, and records the run as a film. The usual run is calm: an election, then some
+// writes. Many mistakes do no harm in such a run, so harder runs are tried, too. If one of them fails, it is the film.
+//
+// A film has these fields:
+//
+//	text, news   the run, for a Recording
+//	empty        the names of the empty steps
+//	fault        how raft.c crashed or hung: { words, step, line }, or null
+//	blamed       the names of the steps that broke a promise of Raft
+//	missing      the first thing that should have happened and did not: { moment, key, place, steps }, or null
+//	trial        the name of the harder run, or ""
+import { Cluster } from "../../stage/cluster.js";
+import { blanks, whatIsMissing } from "../../stage/missing.js";
+import { Scene } from "../../stage/scene.js";
+
+const TICK = 1000, SLICE = 250; // in thousandths of a tick
+const PATIENCE = 30; // ticks within which a leader should be elected
+const AFTERWARDS = 30; // ticks for which a film goes on after its last action
+const SEEDS = [1, 2, 3, 4, 5, 6]; // of each trial
+
+export const textOfRun = (seed = 132) => `set voters 5\nset election-tick 6\nset heartbeat-tick 2\nset seed ${seed}\nlive\n`;
+
+// The line that writes the next value through the leader.
+export const writeLine = ({ leader, run, event }) => `put ${leader.id} a=${1 + run.ops.filter((op) => op.call <= event).length}`;
+
+class Take {
+	fault = null; missing = null;
+
+	constructor(engine, text) {
+		this.cluster = new Cluster(engine, { begun() {}, grown() {}, fault: (fault) => (this.fault = fault) });
+		this.cluster.begin(text);
+	}
+
+	get scene() {
+		return new Scene(this.cluster.recording, this.cluster.now);
+	}
+
+	// Runs for so many ticks, or until isDone(scene). Returns: whether isDone() has ended it.
+	wait(ticks, isDone = () => false) {
+		const { cluster } = this, end = cluster.now + ticks * TICK;
+		for (let moment = cluster.now + SLICE; moment <= end && !cluster.broken; moment += SLICE) {
+			cluster.advance(moment);
+			const { scene } = this, found = !this.missing && whatIsMissing(scene);
+			if (found)
+				this.missing = { moment, key: found.key, place: found.node.place, steps: found.steps };
+			if (isDone(scene))
+				return true;
+		}
+		return false;
+	}
+
+	act(...lines) {
+		if (!this.cluster.broken)
+			this.cluster.intervene(lines, this.cluster.now);
+	}
+
+	write() {
+		const { scene } = this;
+		if (scene.leader)
+			this.act(writeLine(scene));
+	}
+
+	// Waits for a leader other than `old`. Returns: that node, or undefined.
+	elect(old) {
+		return this.wait(PATIENCE, ({ leader }) => leader && leader.id !== old?.id) ? this.scene.leader : undefined;
+	}
+
+	film(trial = "") {
+		const { cluster: { engine, recording: { raw }, now }, fault, missing } = this;
+		return {
+			text: engine.text(), empty: blanks.empty, missing, trial,
+			news: { ...raw, now, changed: [], ops: [...raw.ops.entries()] },
+			fault: fault && { words: fault.words, step: fault.step, line: fault.line },
+			blamed: raw.failure ? engine.blame() : [],
+		};
+	}
+}
+
+const links = (word, some, others) => some.flatMap((a) => others.flatMap((b) => [`${word} ${a}->${b}`, `${word} ${b}->${a}`]));
+
+// The harder runs. Their names are keys of nodes_words.js.
+const TRIALS = {
+	rivals(take) {
+		take.wait(1);
+		take.act("campaign 3", "campaign 5");
+		take.wait(4);
+	},
+	// The leader and one follower are cut off, and both sides get a write.
+	split(take) {
+		const old = take.elect();
+		if (!old)
+			return;
+		const few = [old.id, old.id % 5 + 1], many = [1, 2, 3, 4, 5].filter((id) => !few.includes(id));
+		take.wait(3);
+		take.act(...links("cut", few, many));
+		take.write();
+		take.elect(old);
+		take.wait(2);
+		take.write();
+		take.wait(3);
+		take.act(...links("heal", few, many));
+		take.wait(6);
+	},
+};
+
+function calm(take, mayWrite) {
+	if (!take.elect())
+		return;
+	for (const ticks of mayWrite ? [4, 9] : []) {
+		take.wait(ticks);
+		take.write();
+	}
+	take.wait(AFTERWARDS);
+}
+
+// The film that shows best what this raft.c can do, or what is wrong with it.
+export function firstFilm(engine, empty) {
+	Object.assign(blanks, { student: true, empty });
+	const take = new Take(engine, textOfRun());
+	calm(take, !empty.includes("Replication Step1"));
+	const film = take.film();
+	if (take.cluster.broken || !take.scene.ledLast() && !take.scene.leader)
+		return film;
+	for (const [name, play] of Object.entries(TRIALS))
+		for (const seed of SEEDS) {
+			const trial = new Take(engine, textOfRun(seed));
+			play(trial);
+			const other = trial.cluster.broken && trial.film(name), steps = other && (other.fault ? [other.fault.step] : other.blamed);
+			if (other && steps.some((step) => step && !empty.includes(step))) // an empty step is no mistake
+				return { ...other, missing: null };
+		}
+	return film;
+}
+
+// The film of a run that continues with these lines.
+export function continuedFilm(engine, empty, run, lines) {
+	Object.assign(blanks, { student: true, empty });
+	const take = new Take(engine, run);
+	take.act(...lines);
+	take.wait(PATIENCE + AFTERWARDS);
+	return take.film();
+}
