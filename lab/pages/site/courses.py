@@ -15,7 +15,7 @@ from typing import Any
 
 from lab.grader.courses import ALL, FIRST, WITH_TESTERS, make
 from lab.grader.steps import TOP, Step
-from lab.grader.words import read_on
+from lab.grader.words import read_on, say
 from lab.handout import stays, teachers
 from lab.pages.playground import base
 from lab.pages.playground.module import make_base
@@ -23,7 +23,10 @@ from lab.pages.site.markdown import to_html
 from lab.runs.missions import in_page
 
 LANGS = ("en", "zh")
-READ_ON = {"en": "**Read on:**", "zh": "**参阅：**"}
+PAPER, THESIS = "https://raft.github.io/raft.pdf", "https://github.com/ongardie/dissertation"
+PAPER_PAGES = {"2": 2, "5.1": 5, "5.2": 5, "5.3": 6, "5.4": 8, "7": 11, "8": 13}  # by section
+# The rows of the grader's explanation that page/verdict.js shows first. The other rows fold.
+LABELS = ("about", "expected", "seen", "notice", "printed", "think")
 FOLDER = "courses/"  # in the site
 IS_HANDOUT = "This tree is a part of a handout of the lab, for a page.\n"
 OBJECTS = "build/site/obj/lab/pages/site/"
@@ -49,11 +52,29 @@ def as_json(course: dict[str, Any]) -> bytes:
 # --- texts ----------------------------------------------------------------------------------
 
 
+def sections(text: str) -> dict[str, Any]:
+    """Splits a step's text at the paragraphs that begin in bold. The first of them is the task, and the others fold."""
+    intro, *led = re.split(r"^(?=\*\*)", text, flags=re.M)
+    if not led:
+        return {"intro": "", "task": to_html(intro), "folds": []}
+    folds = (fold.split("**", 2)[1:] for fold in led[1:])
+    return {"intro": to_html(intro), "task": to_html(led[0]),
+            "folds": [(name.rstrip(".。"), to_html(rest.lstrip(" "))) for name, rest in folds]}
+
+
+def address_of(source: str) -> str:
+    """The address of a source such as "Raft paper, section 5.2"."""
+    if "thesis" in source:
+        return THESIS
+    section = re.search(r"sections? (\d(?:\.\d)?)", source)
+    return f"{PAPER}#page={PAPER_PAGES.get(section[1] if section else '', 1)}"
+
+
 def step_of(step: Step, texts: dict[str, str], hints: dict[str, list[str]], **more: str) -> dict[str, Any]:
     """A step for page/side.js. By language: texts in Markdown, and hints in HTML."""
     return {"id": step.id, "marker": step.marker, "title": {lang: step.title(lang) for lang in LANGS}, "hints": hints,
-            "text": {lang: to_html(f"{text}\n\n{READ_ON[lang]} {read_on(lang, step.read_on)}")
-                     for lang, text in texts.items()}, **more}
+            "text": {lang: sections(text) for lang, text in texts.items()}, "address": address_of(step.read_on),
+            "source": {lang: read_on(lang, step.read_on) for lang in LANGS}, **more}
 
 
 def readme(course: Any, lang: str) -> str:
@@ -91,9 +112,10 @@ def headers_of(course: Any) -> list[str]:
 def texts_of_tested(course: Any) -> dict[str, Any]:
     """The texts of a course with a tester. The page has no commands, so `make 3A` becomes 3A."""
     steps = [step_of(part, {lang: parts_of(readme(course, lang))[part.marker] for lang in LANGS},
-                     {lang: [hints_of(readme(course, lang))] for lang in LANGS}, label=part.marker, group=part.id)
+                     {lang: [hints_of(readme(course, lang))] for lang in LANGS}, part=part.id)
              for part in course.table]
-    return {"steps": steps, "beside": beside(headers_of(course)),
+    parts = [{"id": step["id"], "label": step["marker"], "name": step["title"]} for step in steps]
+    return {"steps": steps, "parts": parts, "tested": True, "beside": beside(headers_of(course)),
             "begin": {lang: to_html(re.sub(r"`make (\w+)`", r"\1", begin_of(course, lang, course.files[0])))
                       for lang in LANGS}}
 
@@ -113,6 +135,7 @@ def texts_and_tree(name: str) -> tuple[bytes, bytes]:
         paths = [path for path in paths
                  if path.endswith((".py", ".tsv", ".md")) and not stays(path, teachers() + ALL[name].out)]
     texts["files"] = {os.path.basename(file): given[file].decode() for file in course.files}
+    texts["labels"] = {say(lang, f"label-{name}"): name for lang in LANGS for name in LABELS}
     tree = {path: read(path) for path in paths} | given | {"lab/HANDOUT": f"{IS_HANDOUT}Course: {name}\n".encode()}
     if name == FIRST:  # it has the playground
         make_base()

@@ -5,6 +5,7 @@
 //	node site_browser.mjs PLAYWRIGHT CHROMIUM TEXTS.json http://127.0.0.1:PORT/ [FIREFOX]
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
+import { stepDeeds } from "./steps_browser.mjs";
 
 const [, , module, executablePath, texts, address, firefox] = process.argv;
 const { chromium, default: { _bidiFirefox: ofFirefox } } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
@@ -16,10 +17,11 @@ const [FIRST, SECOND] = Object.keys(COURSES), TESTED = Object.keys(COURSES).find
 
 const textsOf = (page, course) => page.evaluate(async (name) => (await fetch(name)).json(), COURSES[course].texts);
 const key = (page, name) => page.getByRole("button", { name, exact: true }).click();
+const inMenu = (page, name) => key(page, "File").then(() => key(page, name));
 
 // The editor shows only part of raft.c, so this reads the whole text from the saved file.
 async function written(page, name = "raft.c") {
-	const [download] = await Promise.all([page.waitForEvent("download"), key(page, "Save as a file")]);
+	const [download] = await Promise.all([page.waitForEvent("download"), inMenu(page, "Save as a file")]);
 	equal(download.suggestedFilename(), name, "the file's name");
 	return readFileSync(await download.path(), "utf8");
 }
@@ -47,7 +49,7 @@ async function byKeys(page) {
 	const { keyboard } = page, solved = readFileSync(new URL("../../../raft/raft.c", import.meta.url), "utf8");
 	const { steps } = await textsOf(page, FIRST);
 	const goTo = async (name, key = "Tab") => {
-		for (let i = 0; i < 40; i++) {
+		for (let i = 0; i < 80; i++) {
 			if (await page.evaluate((wanted) => (document.activeElement.ariaLabel ?? document.activeElement.textContent).startsWith(wanted), name))
 				return;
 			await keyboard.press(key);
@@ -58,15 +60,13 @@ async function byKeys(page) {
 		const { EditorView } = await import("./editor.js"), view = EditorView.findFromDOM(document.activeElement);
 		view.dispatch(view.state.replaceSelection(words));
 	}, text);
-	for (const { id, marker } of steps) {
-		const [, text, stub] = new RegExp(`RaftLab ${marker}:[^]*?\\*/\n([^]*?)\n\\s*/\\* RaftLab ${marker} end(:?)`).exec(solved);
-		await goTo(`${id},`, id === steps[0].id ? "Tab" : "Shift+Tab");
+	for (const { id, marker, title } of steps) {
+		const [, text] = new RegExp(`RaftLab ${marker}:[^]*?\\*/\n([^]*?)\n\\s*/\\* RaftLab ${marker} end`).exec(solved);
+		await goTo(`${title.en}:`, id === steps[0].id ? "Tab" : "Shift+Tab");
 		await keyboard.press("Enter");
 		await goTo("Show in the editor");
 		await keyboard.press("Enter");
-		if (stub) // a line that only lets the empty blank compile
-			await keyboard.press("Shift+Home");
-		await write(stub ? text : `\n${text}`);
+		await write(text.trimStart()); // replaces the line that only lets an empty blank compile
 		await keyboard.press("Escape");
 		await keyboard.press("Shift+Tab");
 	}
@@ -85,25 +85,26 @@ const DEEDS = {
 		equal((await written(page)).includes(MARK), true, "after a reload");
 	},
 	"an earlier version comes back": async (page) => {
-		await key(page, "Earlier versions");
+		await inMenu(page, "Earlier versions");
 		await key(page, "Begin anew");
 		equal((await written(page)).includes(MARK), false, "after a new beginning");
 		await page.waitForTimeout(2000);
-		await key(page, "Earlier versions");
+		await inMenu(page, "Earlier versions");
 		await page.locator("dialog li button").first().click();
 		equal((await written(page)).includes(MARK), true, "the version before that");
 	},
 	"lines that have run are marked until somebody writes": async (page) => {
-		const marked = () => page.locator(".cm-ran").count(), { files } = await textsOf(page, FIRST);
-		const mark = (change) => page.evaluate((text) => {
+		const marked = () => page.locator(".cm-ran").count();
+		const mark = (source) => page.evaluate((text) => {
 			postMessage({ mark: { text, ran: [[2, 3], [4, 1]], wrong: [4], show: 2 } }, location.origin);
-		}, files["raft.c"] + change);
-		await key(page, "Earlier versions");
+		}, source);
+		await inMenu(page, "Earlier versions");
 		await key(page, "Begin anew");
-		await mark("another text");
+		const given = await written(page);
+		await mark(`${given}another text`);
 		await page.waitForTimeout(500);
 		equal(await marked(), 0, "lines of another raft.c");
-		await mark("");
+		await mark(given);
 		await page.waitForSelector(".cm-ran");
 		equal((await page.locator(".cm-times").textContent()).trim(), "3×✗ 1×", "how often they ran");
 		await page.click(".cm-line");
@@ -112,7 +113,7 @@ const DEEDS = {
 	},
 	"a file comes in, and one that is no raft.c does not": async (page) => {
 		for (const [text, notice] of [["int main;", "other.c has no blanks of this lab; nothing was changed."], ["/* RaftLab Election Step1: */", ""]]) {
-			const [chooser] = await Promise.all([page.waitForEvent("filechooser"), key(page, "Open a file ...")]);
+			const [chooser] = await Promise.all([page.waitForEvent("filechooser"), inMenu(page, "Open a file ...")]);
 			await chooser.setFiles({ name: "other.c", mimeType: "text/x-c", buffer: Buffer.from(text) });
 			await page.waitForTimeout(1000);
 			equal(await page.textContent(".notice"), notice, "the notice");
@@ -152,7 +153,7 @@ const DEEDS = {
 		for (const course of Object.keys(files)) {
 			await choose(other, course);
 			for (const [of, text] of Object.entries(files).flatMap((one) => [one, [course, files[course]]])) {
-				const [chooser] = await Promise.all([other.waitForEvent("filechooser"), key(other, "Open a file ...")]);
+				const [chooser] = await Promise.all([other.waitForEvent("filechooser"), inMenu(other, "Open a file ...")]);
 				await chooser.setFiles({ name: "other.c", mimeType: "text/x-c", buffer: Buffer.from(text) });
 				await other.getByText("nothing was changed").waitFor({ state: of === course ? "detached" : "visible" });
 			}
@@ -207,11 +208,11 @@ const DEEDS = {
 		const step = "/* RaftLab Election Step1 end */", never = "r->term = 77;";
 		const source = (await textsOf(page, FIRST)).files["raft.c"];
 		const text = source.replace(step, `r->election_elapsed++;\nif (r->id == 77777)\n${never}\n${step}`);
-		const [chooser] = await Promise.all([page.waitForEvent("filechooser"), key(page, "Open a file ...")]);
+		const [chooser] = await Promise.all([page.waitForEvent("filechooser"), inMenu(page, "Open a file ...")]);
 		await chooser.setFiles({ name: "raft.c", mimeType: "text/x-c", buffer: Buffer.from(text) });
 		await page.waitForTimeout(500);
+		await page.getByRole("button", { name: /^A tick passes:/ }).click(); // the document has only the editor's visible lines
 		await key(page, "Check");
-		await page.getByRole("button", { name: /^e1,/ }).click(); // the document has only the editor's visible lines
 		await page.waitForSelector(".cm-unreached");
 		equal((await page.locator(".cm-unreached").allTextContents()).join(), `${never}no test has run this`, "pale lines");
 	},
@@ -223,6 +224,13 @@ for (const [name, deed] of Object.entries(DEEDS)) {
 	console.log(JSON.stringify({ name, wrong }));
 }
 await context.close();
+
+const fresh = await browser.newContext({ locale: "en-US", viewport: { width: 1440, height: 900 } }), another = await open(fresh);
+for (const [name, deed] of Object.entries(stepDeeds({ equal, key, inMenu, choose, written, textsOf }))) {
+	const wrong = await deed(another).then(() => "", (error) => error.message);
+	console.log(JSON.stringify({ name, wrong }));
+}
+await fresh.close();
 
 if (firefox) {
 	const other = await ofFirefox.launch({ executablePath: firefox });

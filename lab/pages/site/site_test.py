@@ -35,7 +35,7 @@ from lab.grader.testing import tell  # noqa: E402
 from lab.grader.verdict import StepVerdict  # noqa: E402
 from lab.timeline.timeline_test import CHROMIUM, Absent, playwright  # noqa: E402
 
-DEEDS = 11  # results that site_browser.mjs prints first; one more if Firefox is installed
+DEEDS = 22  # results that site_browser.mjs prints first; one more if Firefox is installed
 FIREFOX = shutil.which("firefox-esr") or ""
 EVERY_ROUND, EVERY_FILE = 5, 14  # one in this many is tested
 # Answers that read behind the end of an array, and survive it.

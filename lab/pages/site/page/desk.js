@@ -1,27 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
-// The files that a student writes. Each has its own editor, and one is visible. For saving, checking and restoring,
-// they are joined into one text. If there are several, each begins with a line that the grader recognises.
-import { el } from "../../parts/dom.js";
+// The files that a student writes, and the headers to read. Each has its own editor, and one is visible. For saving,
+// checking and restoring, the student's files are joined into one text. If there are several, each begins with a line
+// that the grader recognises.
+import { blankIn, functionIn, indented } from "./places.js";
+import { redraw } from "./redraw.js";
 import { Writing } from "./writing.js";
+import { el } from "../../parts/dom.js";
+import { say } from "../../parts/words.js";
 
 const SECTION = /^#line 1 "raft\/(\w+\.c)"\n/m;
 
 export class Desk {
-	#rooms = new Map(); #shown; #tabs = el("nav", { class: "tabs" });
+	#course; #press; #given; #rooms = new Map(); // by name: {element, writing}; a header gets its room on first use
+	#front; #shown; // the visible file, and the student's file that was visible last
+	#places = new Map(); // by step, until the next edit
+	#tabs = el("nav", { class: "file-tabs" });
+	saved = el("span", { class: "kept" });
+	element = el("section", { class: "desk" }, el("div", { class: "desk-top" }, this.#tabs, this.saved));
 
-	// files is {name: text}. The callbacks are the same as for Writing.
-	constructor(parent, files, { changed, check }) {
-		parent.append(this.#tabs);
-		for (const [name, text] of Object.entries(files)) {
-			const element = el("div", { class: "room" });
-			parent.append(element);
-			this.#rooms.set(name, { element, writing: new Writing(element, text, { changed: () => changed(this.text), check }) });
-		}
-		this.show([...this.#rooms.keys()][0]);
+	// text is the stored work, if there is any. The callbacks are the same as for Writing.
+	constructor(course, text, { changed, press }) {
+		this.#course = course;
+		this.#press = press;
+		this.#given = joined(course.files);
+		this.names = Object.keys(course.files);
+		[this.#shown] = this.names;
+		const texts = { ...course.files, ...(typeof text === "string" ? this.#split(text) : {}) };
+		for (const name of this.names)
+			this.#open(name, indented(texts[name]), (isTyped) => {
+				this.#places.clear();
+				changed(isTyped);
+			});
+		this.show(this.#shown);
 	}
 
-	get names() {
-		return [...this.#rooms.keys()];
+	#open(name, text, changed) {
+		const element = el("div", { class: "room" });
+		this.element.append(element);
+		this.#rooms.set(name, { element, writing: new Writing(element, text, { changed, press: this.#press }) });
+	}
+
+	#of(name) {
+		return this.#rooms.get(name).writing;
 	}
 
 	get shown() {
@@ -29,34 +49,50 @@ export class Desk {
 	}
 
 	get writing() {
-		return this.#rooms.get(this.#shown).writing;
+		return this.#of(this.#shown);
+	}
+
+	textOf(name) {
+		return this.#of(name).text;
+	}
+
+	// All files as [name, text], the student's first.
+	get files() {
+		return [...this.names.map((name) => [name, this.textOf(name)]), ...Object.entries(this.#course.beside)];
 	}
 
 	show(name) {
-		this.#shown = name;
+		const isOwn = this.names.includes(name);
+		if (!this.#rooms.has(name))
+			this.#open(name, this.#course.beside[name]);
+		this.#front = name;
+		this.#shown = isOwn ? name : this.#shown;
 		for (const [other, { element }] of this.#rooms)
 			element.hidden = other !== name;
-		this.#tabs.hidden = this.#rooms.size < 2;
-		this.#tabs.replaceChildren(...this.names.map((other) => el("button", {
-			...(other === name ? { "aria-current": "true" } : {}), onclick: () => this.show(other),
-		}, other)));
+		this.speak();
+	}
+
+	speak() {
+		this.#tabs.ariaLabel = say("files");
+		this.#of(this.#front).label(say(this.#front === this.#shown ? "editor" : "header", { file: this.#front }));
+		redraw(this.#tabs, this.files.map(([name]) => el("button", {
+			"aria-current": name === this.#front && "true", "data-name": name, onclick: () => this.show(name),
+		}, name, name === this.#front && name !== this.#shown && el("small", {}, say("read-only")))));
+		this.#tabs.querySelector("[aria-current]").scrollIntoView({ block: "nearest", inline: "nearest" });
 	}
 
 	get text() {
-		const texts = [...this.#rooms].map(([name, { writing }]) => [name, writing.text]);
-		return texts.length === 1 ? texts[0][1] : joined(Object.fromEntries(texts));
+		return joined(Object.fromEntries(this.names.map((name) => [name, this.textOf(name)])));
 	}
 
 	set text(text) {
-		for (const [name, part] of Object.entries(this.#split(text)))
-			if (this.#rooms.has(name) && this.#rooms.get(name).writing.text !== part)
-				this.#rooms.get(name).writing.text = part;
+		for (const [name, part] of Object.entries(this.#split(indented(text))))
+			if (this.names.includes(name) && this.textOf(name) !== part)
+				this.#of(name).text = part;
 	}
 
-	// Replaces the text of one file.
-	put(name, text) {
-		this.show(name);
-		this.writing.text = text;
+	get isUntouched() {
+		return this.text === this.#given;
 	}
 
 	#split(text) {
@@ -65,34 +101,63 @@ export class Desk {
 			: Object.fromEntries(parts.slice(1).flatMap((name, i, all) => (i % 2 ? [] : [[name, all[i + 1]]])));
 	}
 
-	label(say) {
-		for (const [file, { writing }] of this.#rooms)
-			writing.label(say(file));
+	// The place of a step (places.js) with its file, or null. The parts of a course with a tester have no place.
+	placeOf({ id, marker, file: own }) {
+		if (!this.#places.has(id)) {
+			const file = own ?? this.names[0], place = own ? functionIn(this.textOf(file), id) : blankIn(this.textOf(file), marker);
+			this.#places.set(id, place && { ...place, file });
+		}
+		return this.#places.get(id);
 	}
 
-	// Shows the compiler's messages. They have the form that Writing takes, and name the file if there are several.
-	complain(found) {
-		for (const [name, { writing }] of this.#rooms)
-			writing.complain(found.filter(({ file }) => !file || file === name));
+	// A place as line numbers.
+	linesOf({ file, from, begin, cursor, to }) {
+		const line = (at) => this.#of(file).lineAt(at);
+		return { first: line(from), begin: line(Math.min(begin, cursor)), cursor: line(cursor), last: line(to) };
 	}
 
-	// The location of a step: {file, line}. line is 0 if it is unknown.
-	placeOf({ id, marker, file }) {
-		if (!file)
-			return { file: this.#shown, line: this.writing.lineOf(marker) };
-		const before = this.#rooms.get(file).writing.text.split(head(id));
-		return { file, line: before.length > 1 ? before[0].split("\n").length : 0 };
+	get stepAtCursor() {
+		const { cursor } = this.writing;
+		return this.#course.steps.find((step) => {
+			const place = this.placeOf(step);
+			return place?.file === this.#shown && place.from <= cursor && cursor <= place.to;
+		});
 	}
 
-	go({ file, line }, focus = true) {
-		if (file !== this.#shown)
-			this.show(file);
-		this.writing.show(line, focus);
+	// Shows the place of a step.
+	enter(step, focus) {
+		const place = this.placeOf(step);
+		this.show(place?.file ?? this.#shown);
+		this.writing.enter(place, focus);
+	}
+
+	// Shows a file, at a position or a line if one is given.
+	go({ file = this.#shown, at, line }) {
+		this.show(file);
+		if (line)
+			this.#of(file).show(line);
+		else if (at !== null)
+			this.#of(file).select({ cursor: at });
+	}
+
+	// Draws a band along each step, in the colour of its verdict. The chosen step stands out.
+	band(progress) {
+		const bandOf = (step) => {
+			const place = this.placeOf(step), isChosen = step === progress.step, kind = progress.isOld(step) ? "open" : progress.shapeOf(step);
+			const here = isChosen && place?.isEmpty && { at: place.cursor, text: say(place.code ? "write-instead" : "write-here") };
+			return place && { ...place, kind: isChosen ? `${kind} chosen` : kind, here };
+		};
+		const bands = this.#course.steps.map(bandOf).filter(Boolean);
+		for (const name of this.names)
+			this.#of(name).band(bands.filter(({ file }) => file === name));
+	}
+
+	// Shows notes below their lines. They have the form that Writing takes, and name their file.
+	note(notes, isVerdict) {
+		for (const name of this.names)
+			this.#of(name).note(notes.filter(({ file = this.names[0] }) => file === name), isVerdict);
 	}
 }
-
-// A pattern for the start of the function with that name.
-const head = (name) => new RegExp(`^[a-z][\\w *]*\\b${name}\\(`, "m");
 
 export function joined(files) {
 	const texts = Object.entries(files);

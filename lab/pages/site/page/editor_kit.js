@@ -4,7 +4,6 @@ export { basicSetup, EditorView } from "codemirror";
 export { cpp } from "@codemirror/lang-cpp";
 export { indentWithTab } from "@codemirror/commands";
 export { HighlightStyle, indentUnit, syntaxHighlighting } from "@codemirror/language";
-export { lintGutter, setDiagnostics } from "@codemirror/lint";
 export { Compartment, EditorState, RangeSet, StateEffect, StateField } from "@codemirror/state";
 export { Decoration, gutter, GutterMarker, keymap, WidgetType } from "@codemirror/view";
 export { tags } from "@lezer/highlight";

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Saves and opens a student's code as files, and lists its earlier versions.
-import { el } from "../../parts/dom.js";
+import { el, saveFile } from "../../parts/dom.js";
 import { languageName, say } from "../../parts/words.js";
 import { COURSES } from "./courses.js";
 import { joined } from "./desk.js";
@@ -9,6 +9,10 @@ import { joined } from "./desk.js";
 function has({ pattern, enough, unless }, text) {
 	const found = new Set([...text.matchAll(new RegExp(pattern, "gm"))].map((match) => match.at(-1)));
 	return found.size >= enough && !new RegExp(unless).test(text);
+}
+
+export function download({ desk }, name = desk.shown) {
+	saveFile(desk.textOf(name), name, "text/x-c");
 }
 
 export function openFile(page) {
@@ -28,10 +32,10 @@ export function openFile(page) {
 }
 
 // Lists the versions that can be restored, including the empty file.
-export async function askVersions(page, saves) {
-	const versions = await saves?.versions().catch(() => []) ?? [];
+export async function askVersions(page) {
+	const versions = await page.keeper.versions();
 	const dialog = el("dialog", { onclose: () => dialog.remove() });
-	const key = (name, text) => el("li", {}, el("button", { onclick: () => {
+	const key = (name, text) => el("li", {}, el("button", { class: "press", onclick: () => {
 		page.replace(text);
 		dialog.close();
 	} }, name));
@@ -39,7 +43,7 @@ export async function askVersions(page, saves) {
 		el("ul", {},
 			...versions.map(({ time, text, why }) => key(`${new Date(time).toLocaleString(languageName())}, ${say(why)}`, text)),
 			key(say("begin-anew"), joined(page.course.files))),
-		el("form", { method: "dialog" }, el("button", {}, "OK")));
+		el("form", { method: "dialog" }, el("button", { class: "press quiet" }, "OK")));
 	document.body.append(dialog);
 	dialog.showModal();
 }

@@ -1,165 +1,108 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows the steps: the task of each, its hints, and its test results.
+// Shows the chosen step: its verdict, its task, and folds with hints and further reading.
+import { drawFinish } from "./finish.js";
+import { linkNames } from "./names.js";
+import { redraw } from "./redraw.js";
+import { sign } from "./signs.js";
+import { drawTests, drawVerdict } from "./verdict.js";
 import { el } from "../../parts/dom.js";
 import { inLanguage, say } from "../../parts/words.js";
 
-const NARROW = matchMedia("(max-width: 50em)"); // as in site.css
+const STRIP = matchMedia("(min-width: 701px) and (max-width: 1150px)"); // as in side.css
 
-// An element with trusted HTML, which build.py has generated from the lab's texts.
-function html(name, attributes, text) {
-	const element = el(name, attributes);
+// An element with trusted HTML, which courses.py has generated from the lab's texts.
+function html(kind, text) {
+	const element = el("div", { class: `prose ${kind}` });
 	element.innerHTML = text;
-	return element;
+	return text && element;
 }
 
 export class Side {
-	#page; #chosen = null; #found = new Map(); #hints = new Map(); #verdict = null;
-	#known = new Map(); // while tests run: the first failure of each step
+	#page; #shown = ""; #hints = new Map(); // by step: the number of hints that are visible
+	#folds = new Map(); // the folds that the student has opened or closed
+	element = el("article", { class: "side", tabindex: -1 });
 
 	constructor(page) {
 		this.#page = page;
-		this.element = el("section", { class: "side" });
-	}
-
-	get #step() {
-		return this.#page.course.steps.find(({ id }) => id === this.#chosen);
-	}
-
-	choose(id) {
-		this.#chosen = id;
-		this.draw();
-		const place = this.#page.desk.placeOf(this.#step);
-		if (place.line && !NARROW.matches) // in the stacked layout, the task would scroll out of view
-			this.#page.desk.go(place, false);
-	}
-
-	forget() {
-		this.#found.clear();
-		this.#known.clear();
-		this.#verdict = null;
-		this.draw();
-	}
-
-	// Records a step's early result while tests still run.
-	know(id, wrong) {
-		this.#known.set(id, wrong);
-		this.draw();
-	}
-
-	// Shows the grader's verdict. Selects the first failed step, unless the current step has also failed.
-	show(verdict) {
-		this.#verdict = verdict;
-		this.#known.clear();
-		this.#found = new Map(verdict.steps.map((step) => [step.id, step]));
-		const bad = verdict.steps.filter(({ status }) => !["passed", "not-filled"].includes(status)).map(({ id }) => id);
-		const next = bad[0] ?? verdict.steps.find(({ status }) => status !== "passed")?.id;
-		const stays = bad.length ? bad.includes(this.#chosen) : this.#statusOf(this.#chosen) !== "not-checked";
-		if (next && !stays)
-			this.choose(next);
-		else
-			this.draw();
-	}
-
-	#statusOf(id) {
-		if (this.#known.has(id))
-			return this.#known.get(id) ? "failed" : "passed";
-		return this.#found.get(id)?.status ?? "not-checked";
-	}
-
-	#colour(status) {
-		return ["passed", "not-filled", "not-checked"].includes(status) ? status : "failed";
 	}
 
 	draw() {
-		if (!this.#chosen)
-			return;
-		const { steps } = this.#page.course, step = this.#step;
-		const key = ({ id, title, label = id }) => {
-			const status = this.#statusOf(id);
-			return el("button", {
-				class: this.#colour(status), title: `${inLanguage(title)}: ${say(status)}`,
-				"aria-label": `${label}, ${inLanguage(title)}, ${say(status)}`,
-				...(id === this.#chosen ? { "aria-current": "step" } : {}), "data-name": id, onclick: () => this.choose(id),
-			}, label);
-		};
-		const groups = [...new Set(steps.map(({ row }) => row))];
-		const focused = this.element.contains(document.activeElement) && document.activeElement.dataset.name;
-		this.element.replaceChildren(
-			el("nav", { "aria-label": say("steps") }, ...groups.map((row) => el("div", { class: "steps" }, ...(row ? [row] : []),
-				...steps.filter((one) => one.row === row).map(key)))),
-			el("h2", {}, `${step.marker}: ${inLanguage(step.title)}`), this.#drawVerdict(step), html("div", {}, inLanguage(step.text)),
-			...this.#drawHints(step), ...this.#drawEnd());
-		if (focused)
-			this.focus(focused);
+		const page = this.#page, { step } = page.progress, shown = page.view === "finish" ? page.view : step.id;
+		redraw(this.element, page.view === "finish" ? drawFinish(page) : this.#step(step));
+		linkNames(this.element, () => page.desk.files, (place) => page.show(place));
+		if (shown !== this.#shown)
+			this.element.scrollTop = 0;
+		this.#shown = shown;
 	}
 
-	// Restores the keyboard focus: to the button of that name, or else to the button that leads into the editor.
-	focus(name = "go") {
-		const key = (wanted) => this.element.querySelector(`[data-name="${wanted}"]`);
-		(key(name) ?? key("go") ?? key(this.#chosen)).focus();
+	focus() {
+		(this.element.querySelector("[data-name=go]") ?? this.element).focus();
 	}
 
-	#drawVerdict(wanted) {
-		const { id } = wanted, status = this.#statusOf(id), early = this.#known.get(id);
-		const { says: said = [], story } = this.#found.get(id) ?? {}, tests = this.#verdict?.tests?.[wanted.group] ?? [];
-		const place = this.#page.desk.placeOf(wanted), { steps } = this.#page.course;
-		const following = steps[steps.findIndex((step) => step.id === id) + 1];
-		return el("div", { class: `verdict ${this.#colour(status)}`, "aria-live": "polite" },
-			el("strong", { class: `status ${this.#colour(status)}` }, say(status)), " ",
-			...(place.line ? [el("button", { "data-name": "go", onclick: () => this.#page.desk.go(place) }, say("go"))] : []), " ",
-			...(status === "passed" && following ? [el("button", { "data-name": "next", onclick: () => this.choose(following.id) }, say("next"))] : []),
-			...(said.length || early ? [this.#drawSaid(said.length ? said : [["", early]])] : []),
-			...(story ? this.#drawStory(story) : []), ...(tests.length ? [this.#drawTests(tests)] : []));
+	// A fold stays as the student left it. isOpen applies until then.
+	#fold(name, summary, content, isOpen = false) {
+		const key = `${this.#page.progress.step.id} ${name}`;
+		const fold = el("details", { open: this.#folds.get(key) ?? isOpen },
+			el("summary", { "data-name": name, onclick: () => this.#folds.set(key, !fold.open) }, summary), content);
+		return fold;
 	}
 
-	// Draws the tester's report on a run, and the run itself.
-	#drawStory({ text, timeline }) {
-		const key = () => this.#page.showPage(timeline, say("timeline"));
-		return [el("pre", { class: "story" }, text), ...(timeline ? [el("button", { onclick: key }, say("timeline"))] : [])];
-	}
-
-	#drawTests(tests) {
-		return el("details", { class: "tests" }, el("summary", {}, say("tests")), el("ul", {}, ...tests.map((test) => {
-			const status = test.result === "passed" ? "passed" : test.result === "missing" ? "not-filled" : "failed";
-			const more = status === "failed" ? test.message : test.rule ? `${say("warned")}: ${test.rule}` : "";
-			return el("li", {}, el("strong", { class: `status ${status}` }, say(status)), ` ${test.name}${test.title ? `: ${test.title}` : ""}`,
-				...(more ? [el("div", {}, more)] : []));
-		})));
-	}
-
-	// Draws the tests' output, which is a list of [label, text].
-	#drawSaid(said) {
-		return el("dl", { class: "says" }, ...said.flatMap(([label, text]) =>
-			(label ? [el("dt", {}, label), el("dd", {}, text)] : [el("pre", {}, text)])));
-	}
-
-	#drawHints({ id, hints }) {
-		const shown = this.#hints.get(id) ?? 0, all = inLanguage(hints).length;
-		const name = (n) => (all === 1 ? say("hints") : say("hint", { n, all }));
+	#step(step) {
+		const page = this.#page, { course, progress } = page, { intro, task, folds } = inLanguage(step.text);
+		const part = course.parts.find(({ id }) => id === step.part), steps = course.steps.filter((one) => one.part === part.id);
+		const place = { part: part.label ?? inLanguage(part.name), n: steps.indexOf(step) + 1, all: steps.length };
+		const isNew = progress.shapeOf(step) === "open", isFirst = step === course.steps[0];
 		return [
-			...inLanguage(hints).slice(0, shown).map((text, i) =>
-				el("div", { class: "hint" }, el("h3", {}, name(i + 1)), html("div", {}, text))),
-			...(shown < all ? [el("button", { "data-name": "hint", onclick: () => {
-				this.#hints.set(id, shown + 1);
-				this.draw();
-			} }, name(shown + 1))] : []),
+			el("div", { class: "heading" },
+				el("p", { class: "where" }, say(course.tested ? "where-part" : step.file ? "where-function" : "where-step", place)),
+				el("h1", {}, inLanguage(step.title))),
+			drawVerdict(page, step, (...all) => this.#fold(...all)), this.#outside(), html("intro", intro), html("task", task),
+			el("div", { class: "folds" },
+				folds.map(([name, text], i) => this.#fold(`fold${i}`, name, html("", text), i === 0 && isNew && !STRIP.matches)), this.#hint(step),
+				steps.length > 1 && part.label && this.#list(part, steps), this.#tests(part, steps),
+				course.begin && this.#fold("begin", say("how-to-begin"), html("", inLanguage(course.begin)), isFirst && isNew),
+				progress.verdict?.text && this.#fold("whole", say("whole"), el("pre", { class: "whole", tabindex: 0 }, progress.verdict.text))),
+			el("p", { class: "links" }, el("a", { href: step.address, target: "_blank", rel: "noopener" }, inLanguage(step.source)),
+				page.desk.placeOf(step) && el("button", { "data-name": "go", onclick: () => page.write() }, say("go"))),
+			isFirst && el("p", { class: "key-help" }, say("editor-keys")),
 		];
 	}
 
-	// Draws the introduction to the course.
-	#drawBegin() {
-		const { begin } = this.#page.course;
-		return begin ? html("div", {}, inLanguage(begin)) : el("p", {}, say("welcome"));
+	// The grader's remarks on the code outside the steps.
+	#outside() {
+		const text = this.#page.progress.verdict?.outside.join("\n").trim();
+		return text && el("p", { class: "outside" }, text);
 	}
 
-	#drawEnd() {
-		if (!this.#verdict)
-			return [this.#drawBegin(), el("p", {}, say("keys"))];
-		const { text } = this.#verdict;
-		return [
-			...(this.#verdict.verdict === "pass" ? [el("p", {}, el("strong", {}, say("done")))] : []),
-			...this.#verdict.outside.filter(Boolean).map((text) => el("p", {}, text)),
-			...(text ? [el("details", {}, el("summary", {}, say("whole")), el("pre", { class: "whole" }, text))] : []),
-		];
+	// Each hint says more than the last, so the student asks for them one by one.
+	#hint({ id, hints }) {
+		const all = inLanguage(hints), n = this.#hints.get(id) ?? 1;
+		const more = el("button", { class: "press quiet", "data-name": "more-hints", onclick: () => {
+			this.#hints.set(id, n + 1);
+			this.draw();
+			const last = [...this.element.querySelectorAll(".hint")].at(-1);
+			last.tabIndex = -1;
+			last.focus();
+		} }, say("next-hint"));
+		const summary = all.length === 1 ? say("hints") : [say("one-hint"), el("small", {}, say("n-of", { n, all: all.length }))];
+		return all.length > 0 && this.#fold("hints", summary, [...all.slice(0, n).map((text) => html("hint", text)), n < all.length && more]);
+	}
+
+	// The functions of a part, by name.
+	#list(part, steps) {
+		const page = this.#page, { progress } = page, count = { n: progress.having("passed", steps).length, all: steps.length };
+		return this.#fold("list", [say("all-functions", { part: part.label }), el("small", {}, say("n-of", count))],
+			el("div", { class: "functions" }, steps.map((step) => el("button", {
+				"aria-current": step === progress.step && "step", "aria-label": `${step.id}: ${say(progress.statusOf(step))}`,
+				title: inLanguage(step.title), "data-name": step.id, onclick: () => page.choose(step.id),
+			}, sign(progress.shapeOf(step), { isOld: progress.isOld(step) }), `${step.id}()`))), true);
+	}
+
+	#tests(part, steps) {
+		const { progress, course } = this.#page, tests = progress.verdict?.tests?.[part.id] ?? [];
+		const count = { n: tests.filter(({ result }) => result === "passed").length, all: tests.length };
+		const isBegun = progress.having("failed", steps).length > 0 || progress.having("open", steps).length === 0;
+		return tests.length > 0 && this.#fold("tests", [say("all-tests", { part: part.label }), el("small", {}, say("n-of", count))],
+			drawTests(tests, isBegun), course.tested);
 	}
 }

@@ -1,40 +1,52 @@
 // SPDX-License-Identifier: Apache-2.0
-// The editor of raft.c.
+// The editor of one file.
 import { basicSetup, Compartment, cpp, EditorState, EditorView, HighlightStyle, indentUnit, indentWithTab, keymap,
-	lintGutter, setDiagnostics, syntaxHighlighting, tags } from "./editor.js";
+	syntaxHighlighting, tags } from "./editor.js";
 import { hearPlayground, lineMarks, markRan, markUnreached } from "./lines.js";
+import { mistakeIn, putBands, putNotes, putRemarks, stepMarks } from "./notes.js";
 
 const COLOURS = HighlightStyle.define([
-	{ tag: tags.comment, color: "var(--good)" },
-	{ tag: [tags.keyword, tags.processingInstruction, tags.controlKeyword], color: "var(--kind-snap)" },
-	{ tag: [tags.string, tags.character, tags.number, tags.bool, tags.null], color: "var(--bad)" },
-	{ tag: [tags.typeName, tags.standard(tags.typeName)], color: "var(--accent)" },
+	{ tag: tags.comment, color: "var(--comment)" },
+	{ tag: [tags.keyword, tags.processingInstruction, tags.controlKeyword], color: "var(--keyword)" },
+	{ tag: [tags.string, tags.character, tags.number, tags.bool, tags.null], color: "var(--literal)" },
+	{ tag: [tags.typeName, tags.standard(tags.typeName)], color: "var(--type)" },
 ]);
 
 export class Writing {
 	#view; #label = new Compartment();
+	#text = null; // the document as a string, until the next edit
 
-	// changed(text) is called after each edit by the user. Ctrl+Enter calls check().
-	constructor(parent, text, { changed, check }) {
-		const keys = keymap.of([{ key: "Mod-Enter", run: () => (check(), true) }, indentWithTab]);
+	// changed(isTyped) is called after each edit. Without it, the file is read-only. Ctrl+Enter calls press().
+	constructor(parent, text, { changed, press }) {
+		const keys = keymap.of([{ key: "Mod-Enter", run: () => (press(), true) }, ...(changed ? [indentWithTab] : [])]);
+		const listener = EditorView.updateListener.of(({ docChanged, transactions }) => {
+			if (!docChanged)
+				return;
+			this.#text = null;
+			changed(transactions.some((one) => one.isUserEvent("input") || one.isUserEvent("delete")));
+		});
 		this.#view = new EditorView({
 			parent,
 			state: EditorState.create({
 				doc: text,
-				extensions: [keys, lineMarks, basicSetup, cpp(), indentUnit.of("\t"), EditorState.tabSize.of(8), lintGutter(),
-					syntaxHighlighting(COLOURS), this.#label.of([]),
-					EditorView.updateListener.of((update) => update.docChanged && changed(this.text))],
+				extensions: [keys, lineMarks, stepMarks, basicSetup, cpp(), indentUnit.of("\t"), syntaxHighlighting(COLOURS),
+					EditorState.readOnly.of(!changed), this.#label.of([]), listener],
 			}),
 		});
-		hearPlayground(this);
+		if (changed)
+			hearPlayground(this);
 	}
 
 	get text() {
-		return this.#view.state.doc.toString();
+		return this.#text ??= this.#view.state.doc.toString();
 	}
 
 	set text(text) {
 		this.#view.dispatch({ changes: { from: 0, to: this.#view.state.doc.length, insert: text } });
+	}
+
+	get cursor() {
+		return this.#view.state.selection.main.head;
 	}
 
 	// Sets the editor's name for screen readers.
@@ -42,20 +54,40 @@ export class Writing {
 		this.#view.dispatch({ effects: this.#label.reconfigure(EditorView.contentAttributes.of({ "aria-label": text })) });
 	}
 
-	// Scrolls a line to the upper part of the window, and moves the cursor to it. Lines count from 1.
-	show(number, focus = true) {
-		const line = this.#view.state.doc.line(Math.max(1, Math.min(number, this.#view.state.doc.lines)));
-		const effects = EditorView.scrollIntoView(line.from, { y: "start", yMargin: 90 });
-		this.#view.dispatch({ selection: { anchor: line.to }, effects });
-		if (focus)
-			this.#view.focus();
+	// Lines count from 1.
+	lineAt(at) {
+		return this.#view.state.doc.lineAt(at).number;
 	}
 
-	// The number of the line in which a step's blank begins; 0 if its comment is lost.
-	lineOf(marker) {
-		const lines = this.text.split("\n"), at = lines.findIndex((line) => line.includes(`RaftLab ${marker}:`));
-		const end = lines.findIndex((line, i) => i >= at && line.includes("*/"));
-		return at < 0 ? 0 : Math.min(end + 2, lines.length);
+	#line(number) {
+		const { doc } = this.#view.state;
+		return doc.line(Math.max(1, Math.min(number, doc.lines)));
+	}
+
+	focus() {
+		this.#view.focus();
+	}
+
+	// Selects anchor..cursor, and scrolls it into the upper half of the editor.
+	select({ cursor, anchor = cursor }, focus = true) {
+		const yMargin = Math.min(200, 0.4 * this.#view.scrollDOM.clientHeight);
+		this.#view.dispatch({ selection: { anchor, head: cursor }, effects: EditorView.scrollIntoView(cursor, { y: "start", yMargin }) });
+		if (focus)
+			this.focus();
+	}
+
+	// Moves the cursor to the end of a line.
+	show(number, focus = true) {
+		this.select({ cursor: this.#line(number).to }, focus);
+	}
+
+	// Moves the cursor to the marked line of a step's place (places.js), or else to where the student writes on.
+	enter(place, focus) {
+		const line = mistakeIn(this.#view.state, place?.from ?? 0, place?.to ?? Infinity);
+		if (line || place)
+			this.select(line ? { cursor: line.to } : place, focus);
+		else if (focus)
+			this.focus();
 	}
 
 	// Marks the lines that have run (lines.js), if the editor still has the text that ran. Returns: whether it has.
@@ -70,13 +102,14 @@ export class Writing {
 		markUnreached(this.#view, text === this.text ? lines : []);
 	}
 
-	// Shows the compiler's messages: [{line, column, severity, message}]
-	complain(found) {
-		const { doc } = this.#view.state, known = found.filter(({ line }) => line <= doc.lines);
-		this.#view.dispatch(setDiagnostics(this.#view.state, known.map(({ line, column, severity, message }) => {
-			const { from, to } = doc.line(line), at = Math.min(from + column - 1, to);
-			const word = /^\w*/.exec(doc.sliceString(at, to))[0].length;
-			return { from: at, to: Math.min(at + Math.max(1, word), to), severity, message };
-		})));
+	// Draws the bands along the steps (notes.js).
+	band(bands) {
+		this.#view.dispatch({ effects: putBands.of(bands) });
+	}
+
+	// Shows [{line, above, text, isWrong}] below their lines (notes.js). With isVerdict, they replace the red notes, too.
+	note(notes, isVerdict) {
+		const placed = notes.map(({ line, above, text, isWrong }) => ({ at: this.#line(line).from, above, text, kind: isWrong ? "wrong" : "remark" }));
+		this.#view.dispatch({ effects: (isVerdict ? putNotes : putRemarks).of(placed) });
 	}
 }

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides when the editor's text is stored (saves.js), and knows whether that has worked.
+import { isLasting, Saves } from "./saves.js";
+
+const PAUSE = 400; // milliseconds without typing
+
+export class Keeper {
+	#saves = null; #later = 0; #unkept = null; #changed;
+	isKept = true; // whether the editor's text is stored
+	isLasting = null; // whether the browser promises to keep it; null until a text has been stored
+
+	// changed() is called when isKept or isLasting has changed.
+	constructor(changed) {
+		this.#changed = changed;
+	}
+
+	// Resolves to the stored text of a course, if there is one. elsewhere(text) is called when another tab has written.
+	async open(course, elsewhere) {
+		try {
+			this.#saves = await Saves.open(course, elsewhere);
+			return await this.#saves.now();
+		} catch {
+			this.isKept = false;
+			return undefined;
+		}
+	}
+
+	written(text) {
+		clearTimeout(this.#later);
+		this.#unkept = text;
+		this.#later = setTimeout(() => this.flush(), PAUSE);
+	}
+
+	// Stores the latest text at once. Resolves when it is stored.
+	async flush() {
+		const text = this.#unkept, { isKept: wasKept, isLasting: wasLasting } = this;
+		this.#unkept = null;
+		if (text === null || !this.#saves)
+			return;
+		this.isKept = await this.#saves.keep(text).then(() => true, () => false);
+		if (this.isKept !== wasKept)
+			this.#changed();
+		if (this.isKept && wasLasting === null) {
+			this.isLasting = false;
+			this.#changed();
+			isLasting().then((is) => { // a browser may ask the student first
+				this.isLasting = is;
+				this.#changed();
+			}, () => {});
+		}
+	}
+
+	// Stores a version. A full storage is ignored here: the current text is safe, or the student has been warned.
+	version(text, why) {
+		this.#saves?.version(text, why).catch(() => {});
+	}
+
+	async versions() {
+		return await this.#saves?.versions().catch(() => []) ?? [];
+	}
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+// Draws into the editor: a band along each step, the place to write, and notes in a row below their line.
+import { Decoration, EditorView, StateEffect, StateField, WidgetType } from "./editor.js";
+import { sign } from "./signs.js";
+import { el } from "../../parts/dom.js";
+
+const TAB = 4; // columns
+const MISTAKE = Decoration.line({ class: "cm-mistake" });
+const depthOf = (line) => /^\t*/.exec(line.text)[0].length;
+
+class Words extends WidgetType {
+	constructor(kind, text, depth = 0) {
+		super();
+		Object.assign(this, { kind, text, depth });
+	}
+
+	eq(other) {
+		return this.kind === other.kind && this.text === other.text && this.depth === other.depth;
+	}
+
+	ignoreEvent() {
+		return false; // a click puts the cursor there
+	}
+
+	toDOM() {
+		if (this.kind === "here")
+			return el("span", { class: "cm-here", "aria-hidden": "true" }, this.text);
+		return el("div", { class: `cm-note ${this.kind}`, style: `--depth: ${this.depth * TAB}ch` },
+			el("span", {}, this.kind !== "remark" && sign("failed", { isOld: this.kind === "old" }), this.text));
+	}
+}
+
+// bands is [{from, to, kind, here}]. here is {at, text}, the words at the place to write.
+export const putBands = StateEffect.define();
+
+function drawBands(doc, bands) {
+	return Decoration.set(bands.flatMap(({ from, to, kind, here }) => {
+		const first = doc.lineAt(from).number, band = Decoration.line({ class: `cm-step ${kind}` });
+		return [...Array.from({ length: doc.lineAt(to).number - first + 1 }, (_, i) => band.range(doc.line(first + i).from)),
+			...(here ? [Decoration.widget({ widget: new Words("here", here.text), side: 1 }).range(here.at)] : [])];
+	}), true);
+}
+
+const bands = StateField.define({
+	create: () => Decoration.none,
+	update(value, { changes, effects, newDoc }) {
+		const put = effects.find((one) => one.is(putBands));
+		return put ? drawBands(newDoc, put.value) : value.map(changes);
+	},
+	provide: (field) => EditorView.decorations.from(field),
+});
+
+// The value is [{at, above, text, kind}]; kind is "wrong" or "remark". A red note also marks `above` lines before its own.
+// putNotes replaces all notes, putRemarks only the remarks.
+export const putNotes = StateEffect.define(), putRemarks = StateEffect.define();
+
+// An edit removes the note of its line, and turns the other red notes grey.
+function edited(all, { changes, startState }) {
+	return all.flatMap(({ at, text, kind }) => {
+		const { from, to } = startState.doc.lineAt(at);
+		return changes.touchesRange(from, to) ? [] : [{ at: changes.mapPos(at), text, kind: kind === "wrong" ? "old" : kind }];
+	});
+}
+
+const notes = StateField.define({
+	create: () => [],
+	update(value, transaction) {
+		let all = transaction.docChanged ? edited(value, transaction) : value;
+		for (const effect of transaction.effects)
+			if (effect.is(putNotes))
+				all = effect.value;
+			else if (effect.is(putRemarks) && !all.some(({ kind }) => kind === "wrong")) // a fresh verdict knows better
+				all = [...all.filter(({ kind }) => kind !== "remark"), ...effect.value];
+		return all;
+	},
+	provide: (field) => EditorView.decorations.compute([field], (state) => Decoration.set(state.field(field).flatMap(({ at, above = 0, text, kind }) => {
+		const line = state.doc.lineAt(at), marked = kind === "wrong" ? above + 1 : 0;
+		return [Decoration.widget({ widget: new Words(kind, text, depthOf(line)), block: true, side: 2 }).range(line.to),
+			...Array.from({ length: marked }, (_, i) => MISTAKE.range(state.doc.line(line.number - i).from))];
+	}), true)),
+});
+
+// The line of the first red note between two positions, or undefined.
+export function mistakeIn(state, from, to) {
+	const note = state.field(notes).find(({ at, kind }) => kind === "wrong" && at >= from && at <= to);
+	return note && state.doc.lineAt(note.at);
+}
+
+// A long line wraps at its own indentation.
+const hanging = EditorView.decorations.of(({ viewport, state: { doc } }) => {
+	const found = [];
+	for (let n = doc.lineAt(viewport.from).number; n <= doc.lineAt(viewport.to).number; n++) {
+		const line = doc.line(n);
+		found.push(Decoration.line({ attributes: { style: `--tabs: ${depthOf(line) + 1}` } }).range(line.from));
+	}
+	return Decoration.set(found);
+});
+
+export const stepMarks = [bands, notes, hanging, EditorView.lineWrapping];

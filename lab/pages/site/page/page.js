@@ -1,0 +1,295 @@
+// SPDX-License-Identifier: Apache-2.0
+// The page: the task, the editor and the student's five nodes, side by side. It connects these parts with the grader.
+import { Bar } from "./bar.js";
+import { COURSES } from "./courses.js";
+import { Desk } from "./desk.js";
+import { Header } from "./header.js";
+import { Keeper } from "./keeper.js";
+import { Lab } from "./lab.js";
+import { Nodes } from "./nodes.js";
+import { keepAll } from "./offline.js";
+import { indented } from "./places.js";
+import { Progress } from "./progress.js";
+import { Side } from "./side.js";
+import { LANGUAGE } from "./site_words.js";
+import { notesOf, remarksOn } from "./verdict.js";
+import { el, icon, keep } from "../../parts/dom.js";
+import { inLanguage, languageName, say, speak } from "../../parts/words.js";
+
+const PANES = ["task", "code"]; // a phone shows one of them
+
+export class Page {
+	#header = new Header(this); #side = new Side(this); #bar = new Bar(this);
+	#notice = el("div", { class: "notice", role: "alert" }); #spoken = el("p", { class: "unseen", role: "status" });
+	#panes = el("nav", { class: "panes" }); #frame = el("section", { class: "frame" }); #main = el("main");
+	#marks = ""; // the verdicts that were drawn last
+	#hash = ""; // the address within the playground that is being built
+	#wasKept = true;
+	keeper = new Keeper(() => this.#drawSaved());
+
+	// name is a key of courses.js. course has the course's texts.
+	constructor(name, course) {
+		this.name = name;
+		this.course = { ...course, files: Object.fromEntries(Object.entries(course.files).map(([file, text]) => [file, indented(text)])) };
+		this.lab = new Lab(name, (news) => this.#hear(news));
+	}
+
+	async begin() {
+		const text = await this.keeper.open(this.name, (other) => this.#changedElsewhere(other));
+		this.desk = new Desk(this.course, text, { changed: (isTyped) => this.#changed(isTyped), press: () => this.#bar.press() });
+		this.progress = new Progress(this.name, this.course, this.desk);
+		this.nodes = COURSES[this.name].playground.length === 0 ? null : new Nodes({
+			lab: this.lab, course: this.course, goTo: (line) => this.show({ line }), choose: (id) => this.choose(id),
+		});
+		this.#main.append(this.#panes, this.#side.element, this.#frame, this.desk.element, this.#bar.element,
+			this.nodes ? el("aside", { class: "watch" }, this.nodes.element) : "");
+		document.body.append(this.#header.element, this.#notice, this.#main, this.#spoken);
+		addEventListener("keydown", (event) => { // the editor handles the keys that are pressed in it
+			if (event.key === "Enter" && (event.ctrlKey || event.metaKey) && !event.defaultPrevented) {
+				event.preventDefault();
+				this.#bar.press();
+			}
+		});
+		this.#look("steps", "task");
+		this.speak();
+		this.desk.enter(this.progress.step, false);
+		this.nodes?.written(this.desk.text);
+	}
+
+	// ---- Drawing
+
+	// Redraws all texts in that language.
+	speak(other = languageName()) {
+		speak(other);
+		keep(LANGUAGE, other);
+		this.#panes.replaceChildren(...PANES.map((pane) => el("button", {
+			"data-pane": pane, onclick: () => (pane === "code" ? this.#openCode() : this.#look(this.view, pane)),
+		}, say(`pane-${pane}`))));
+		this.#header.speak();
+		this.desk.speak();
+		this.nodes?.speak();
+		this.#drawSaved();
+		this.#draw();
+	}
+
+	#draw() {
+		this.#marks = this.#marksNow;
+		this.#header.draw();
+		this.#side.draw();
+		this.desk.band(this.progress);
+		this.#bar.draw();
+	}
+
+	get #marksNow() {
+		return this.course.steps.map((step) => this.progress.isOld(step)).join();
+	}
+
+	#drawSaved() {
+		const { isKept, isLasting } = this.keeper, isSaved = isKept && isLasting !== null;
+		this.desk.saved.textContent = isSaved ? say("saved") : "";
+		this.#header.saved.textContent = isSaved ? say(isLasting ? "saved" : "saved-for-now") : "";
+		if (isKept !== this.#wasKept)
+			this.tell();
+		this.#wasKept = isKept;
+	}
+
+	// "steps"; "frame", with the playground or a timeline beside the editor; or "finish", at the end of the course.
+	get view() {
+		return this.#main.dataset.view;
+	}
+
+	#look(view, pane = this.#main.dataset.pane) {
+		Object.assign(this.#main.dataset, { view, pane });
+		if (view !== "frame")
+			this.#frame.replaceChildren(); // a removed page uses no processor time
+	}
+
+	// A text with the file's name filled in.
+	say(name, values = {}) {
+		return say(name, { file: this.desk.names.join(", "), ...values });
+	}
+
+	// Shows a message. Without arguments, clears the message, or warns if the text is not stored.
+	tell(...what) {
+		this.#notice.replaceChildren(...(what.length || this.keeper.isKept ? what : [this.say("not-kept")]));
+	}
+
+	// Shows a message with a button.
+	offer(text, label, onclick) {
+		this.tell(text, " ", el("button", { class: "press plain", onclick }, label));
+	}
+
+	// ---- Moving
+
+	choose(id) {
+		this.progress.choose(id);
+		this.#look("steps");
+		this.#draw();
+		this.desk.enter(this.progress.step, false);
+	}
+
+	// Goes on to a step, which begins with reading its task.
+	advance(id) {
+		this.#look("steps", "task");
+		this.choose(id);
+	}
+
+	#openCode() {
+		this.#look(this.view, "code");
+		if (this.view === "steps")
+			this.desk.enter(this.progress.step, false); // a hidden editor could not scroll
+	}
+
+	// Puts the cursor into the chosen step.
+	write() {
+		this.#look("steps", "code");
+		this.desk.enter(this.progress.step, true);
+	}
+
+	// Shows a place in a file: {file, at} or {line}.
+	show(place) {
+		if (this.view === "finish")
+			this.choose(this.progress.step.id);
+		this.#look(this.view, "code");
+		this.desk.go(place);
+	}
+
+	finish() {
+		this.#look("finish", "task");
+		this.#draw();
+		this.#side.element.querySelector("h1").focus();
+		this.nodes?.celebrate();
+	}
+
+	// Shows a page of ours beside the editor: the playground, or a timeline.
+	showPage(html, title, hash = "") {
+		const address = URL.createObjectURL(new Blob([html], { type: "text/html" }));
+		const back = el("button", { class: "press", onclick: () => {
+			this.#look("steps");
+			this.#draw();
+			this.#side.focus();
+		} }, icon("back"), say("tasks"));
+		this.#look("frame", "task");
+		this.#frame.replaceChildren(back, el("iframe", { title, src: address + hash, onload: () => URL.revokeObjectURL(address) }));
+		if (!this.desk.element.contains(document.activeElement)) // the student may be typing in the editor
+			back.focus();
+	}
+
+	// ---- Writing
+
+	#changed(isTyped) {
+		const { text } = this.desk, step = isTyped && this.desk.stepAtCursor, hasMoved = step && step !== this.progress.step;
+		this.keeper.written(text);
+		this.lab.written(text);
+		this.nodes?.written(text);
+		if (hasMoved) // the task follows the student
+			this.progress.choose(step.id);
+		if (this.view === "finish")
+			this.#look("steps");
+		if (hasMoved || !isTyped || this.#marks !== this.#marksNow) {
+			this.#draw();
+			return;
+		}
+		this.desk.band(this.progress);
+		this.#bar.draw();
+	}
+
+	// Whether nothing would be lost if the page were left now.
+	get isSafe() {
+		return this.keeper.isKept || this.desk.isUntouched;
+	}
+
+	#changedElsewhere(text) {
+		if (text !== this.desk.text)
+			this.offer(this.say("other-tab"), say("take"), () => {
+				this.replace(text);
+				this.tell();
+			});
+	}
+
+	// Replaces the editor's text, and keeps the old text as a version.
+	replace(text) {
+		this.keeper.version(this.desk.text, "replaced");
+		this.desk.text = text;
+		this.desk.enter(this.progress.step, false);
+	}
+
+	// ---- Checking
+
+	check() {
+		if (this.lab.busy)
+			return;
+		this.keeper.version(this.desk.text, "checked");
+		this.progress.ask();
+		this.#look("steps");
+		this.lab.check(this.desk.text, languageName());
+		this.#draw();
+	}
+
+	// Opens the playground beside the editor, with the current text. hash is an address within the playground.
+	play(hash = "") {
+		if (this.lab.busy)
+			return;
+		this.#hash = hash;
+		this.lab.play(this.desk.text, languageName());
+		this.#bar.draw();
+	}
+
+	stop() {
+		this.lab.stop();
+		this.progress.drop();
+		this.#draw();
+		this.#bar.draw(say("check-stopped"));
+	}
+
+	#hear(news) {
+		const { ready, known, wrong, verdict, played, broken, unreached, staged } = news, why = verdict?.error ?? played?.error ?? broken;
+		this.nodes?.hear(news);
+		if (ready)
+			keepAll().catch(() => {}); // the next visit tries again
+		if (unreached)
+			this.desk.writing.pale(unreached);
+		if (staged?.text === this.desk.text)
+			this.#remark(staged);
+		if (known)
+			this.progress.know(known, wrong);
+		if (why) {
+			this.progress.drop();
+			this.tell(el("pre", {}, played ? why : say("page-broken", { why })));
+		}
+		else if (played) {
+			this.tell();
+			this.showPage(played.page, say("playground-title"), this.#hash);
+		}
+		else if (verdict)
+			this.#judged(verdict);
+		if (known || why)
+			this.#draw();
+		this.#bar.draw();
+	}
+
+	// The nodes' compiler has seen the text. After a check of that text, the grader's notes stay.
+	#remark(staged) {
+		if (!this.progress.verdict || !this.progress.isChecked)
+			this.desk.note(remarksOn(this, staged), false);
+	}
+
+	// Opens the first wrong step, unless the chosen one is wrong, too. A student who has written on is not moved.
+	#judged(verdict) {
+		const { progress } = this, passed = progress.take(verdict), wrong = progress.having("failed");
+		this.tell();
+		this.desk.note(progress.isChecked ? notesOf(this) : [], true);
+		if (progress.isFinished) {
+			this.finish();
+			return;
+		}
+		if (progress.isChecked && wrong.length)
+			this.advance((wrong.includes(progress.step) ? progress.step : wrong[0]).id);
+		else
+			this.#draw();
+		this.#side.element.scrollTop = 0;
+		this.#spoken.textContent = `${inLanguage(progress.step.title)}: ${say(progress.statusOf(progress.step))}`;
+		if (passed.length)
+			this.nodes?.passed(passed.includes(progress.step.id) ? progress.step.id : passed.at(-1));
+	}
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds steps and names in the text of a C file. All positions are offsets into that text.
+
+const lineStart = (text, at) => text.lastIndexOf("\n", at - 1) + 1;
+const lineEnd = (text, at) => (text.includes("\n", at) ? text.indexOf("\n", at) : text.length);
+
+// Indents the line of each empty blank, so that the cursor stands where the code belongs.
+export const indented = (text) => text.replace(/(\*\/\n)(\n(\t+)\/\* RaftLab \w+ Step\d+ end)/g, "$1$3$2");
+
+// The lines from..to belong to the step. The student writes in begin..end, where stub may stand in for the code.
+function place(text, { from, begin, end, to, stub }) {
+	const body = text.slice(begin, Math.max(begin, end)), code = body.trim(), isEmpty = !code || code === stub;
+	const last = begin + body.trimEnd().length, cursor = code ? last : lineEnd(text, Math.min(begin, Math.max(end - 1, 0)));
+	return { from, to, begin, code, isEmpty, cursor, anchor: isEmpty ? cursor - code.length : cursor };
+}
+
+// The place of a blank, or null if its comments are lost.
+export function blankIn(text, marker) {
+	const first = text.indexOf(`RaftLab ${marker}:`), last = text.indexOf(`RaftLab ${marker} end`, first);
+	if (first < 0 || last < 0)
+		return null;
+	const to = lineEnd(text, last), begin = lineEnd(text, text.indexOf("*/", first)) + 1;
+	return place(text, { from: lineStart(text, first), begin, end: lineStart(text, last), to,
+		stub: / end: (.*?) \*\//.exec(text.slice(last, to))?.[1] });
+}
+
+// A pattern for the head of a function that has a body.
+const definition = (name) => new RegExp(`^[a-z][\\w *]*\\b${name}\\([^;{]*\\{`, "m");
+
+// The place of a function, or null if it is lost.
+export function functionIn(text, name) {
+	const head = definition(name).exec(text), end = head ? text.indexOf("\n}", head.index) + 1 : 0;
+	if (!end)
+		return null;
+	const open = head.index + head[0].length, task = /^\s*\/\* Your code here[^]*?\*\//.exec(text.slice(open, end));
+	const begin = lineEnd(text, open + (task?.[0].length ?? 0)) + 1;
+	return place(text, { from: head.index, begin, end, to: end + 1, stub: /RAFT_TODO\(.*\);/.exec(text.slice(begin, end))?.[0] });
+}
+
+// Finds where a name such as "raft_hup()", "struct raft" or "raft/raft.h" is defined. files is [[name, text], ...].
+// Returns: {file, at}, or null.
+export function definitionOf(name, files) {
+	if (/\.[ch]$/.test(name)) {
+		const file = name.split("/").pop();
+		return files.some(([other]) => other === file) ? { file, at: null } : null;
+	}
+	const word = name.replace("()", ""), headers = files.filter(([file]) => file.endsWith(".h"));
+	const searches = word.includes(" ") ? [[new RegExp(`^${word} \\{`, "m"), files]] : [
+		[definition(word), files],
+		[new RegExp(`^(?:[a-z][\\w *]*\\b${word}\\(|#define ${word}\\b|typedef .* ${word};)`, "m"), files],
+		[new RegExp(`^\\t(?:X\\()?(?:[a-z][\\w ,*]*[ *])?${word}(?:\\[.*\\])?(?:[;,]| =)`, "m"), headers], // a field or constant
+	];
+	for (const [pattern, some] of searches)
+		for (const [file, text] of some) {
+			const at = text.search(pattern);
+			if (at >= 0)
+				return { file, at };
+		}
+	return null;
+}

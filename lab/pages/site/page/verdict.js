@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// Draws the verdict on a step, in the grader's words, and finds the lines that these words point to.
+import { sign } from "./signs.js";
+import { el } from "../../parts/dom.js";
+import { say } from "../../parts/words.js";
+
+// Rows of the grader's explanation are [label, text]. A row without a label is the output of a program.
+const rows = (said, labels) => said.length > 0 && el("dl", {}, said.map(([label, text]) =>
+	(label ? el("div", { class: labels[label] }, el("dt", {}, label), el("dd", {}, text)) : el("pre", {}, text))));
+
+// The card with a step's verdict, or false if there is nothing to say. fold(name, summary, ...content) makes a fold.
+export function drawVerdict(page, step, fold) {
+	const { progress, course: { labels } } = page, status = progress.statusOf(step), kind = progress.shapeOf(step);
+	const { says = [], story } = progress.foundOf(step), isOld = progress.isOld(step);
+	if (status === "not-checked" || status === "not-filled" && (isOld || step !== progress.checkedStep))
+		return false;
+	const question = says.find(([label]) => labels[label] === "think");
+	const first = says.filter((row) => row !== question && (!row[0] || labels[row[0]])), more = says.filter(([label]) => label && !labels[label]);
+	const told = story && el("pre", { class: "told", tabindex: 0 }, story.text);
+	return el("section", { class: `step-verdict ${kind}${isOld ? " old" : ""}` },
+		el("h2", {}, sign(kind, { isOld }), el("span", {}, say(status === "failed" ? "not-right" : status))),
+		isOld && el("p", { class: "since" }, say("old-verdict")), rows(first, labels),
+		question && el("p", { class: "question" }, question[1]),
+		told && (kind === "failed" ? told : fold("run", [say("one-run")], told)),
+		story?.timeline && el("button", { class: "press plain", "data-name": "timeline", onclick: () => page.showPage(story.timeline, say("run-timeline")) },
+			say("run-timeline")),
+		more.length > 0 && fold("more", [say("more-of-test")], rows(more, labels)));
+}
+
+// The list of a part's tests. If isBegun is false, tests that don't pass are open, and not red.
+export function drawTests(tests, isBegun) {
+	return el("ul", { class: "tests" }, tests.map(({ name, title, result, message, rule }) => {
+		const kind = result === "passed" ? result : result === "missing" || !isBegun ? "open" : "failed";
+		const more = kind !== "passed" ? message : rule && `${say("warned")}: ${rule}`;
+		return el("li", {}, sign(kind), el("div", {}, el("span", { class: "unseen" }, `${say(kind === "open" ? "not-begun" : kind)}: `),
+			title || name, title && el("small", {}, name), more && el("small", {}, more)));
+	}));
+}
+
+// The first place in the student's files that a text names: {file, line, text}, or undefined.
+function placeIn(text, names) {
+	return [...text.matchAll(/(\w+\.c):(\d+)(?::\d+)?:? *(?:(?:fatal )?error: )?(.*)/g)]
+		.map(([, file, line, rest]) => ({ file, line: Number(line), text: rest })).find(({ file }) => names.includes(file));
+}
+
+// The notes for the editor: [{file, line, above, text, isWrong}]. Red notes stand where the grader sees the mistake. If
+// the grader names no line, the note covers the whole step. After one missing brace, the compiler complains about lines
+// that are right, so its errors count only if the grader repeats them.
+export function notesOf({ progress, desk }) {
+	const { verdict } = progress, errors = verdict.compiler.filter(({ severity }) => severity === "error");
+	const ofStep = (step) => {
+		const { says = [], failure } = progress.foundOf(step), place = desk.placeOf(step);
+		const words = says.filter(([label]) => !label).map(([, text]) => text).join("\n");
+		const named = placeIn(failure?.place || words, desk.names), text = failure?.seen ? say("seen-here", failure) : named?.text || words;
+		const lines = place && desk.linesOf(place);
+		const isInside = named && (!place || named.file === place.file && named.line >= lines.first && named.line <= lines.last);
+		return isInside ? { ...named, text } : place && { file: place.file, line: lines.cursor, above: lines.cursor - lines.begin, text };
+	};
+	const wrong = [...progress.having("failed").map(ofStep), placeIn(verdict.outside.join("\n"), desk.names)].filter(Boolean);
+	const warnings = errors.length ? [] : verdict.compiler.map(({ file, line, message }) => ({ file, line, text: message }));
+	const notes = [...wrong.map((note) => ({ ...note, text: note.text.split("\n")[0], isWrong: true })), ...warnings];
+	return notes.filter((note, i) => notes.findIndex(({ file, line }) => file === note.file && line === note.line) === i);
+}
+
+// The grey remark on a text that does not compile yet. If the compiler names a line that was given, the remark goes to
+// the chosen step instead.
+export function remarksOn({ course, desk, progress }, { line, message }) {
+	const linesOf = (step) => desk.placeOf(step) && desk.linesOf(desk.placeOf(step)), chosen = linesOf(progress.step);
+	if (!line)
+		return [];
+	const isInside = course.steps.map(linesOf).some((lines) => lines?.first <= line && line <= lines.last);
+	return [isInside || !chosen ? { line, text: message ?? say("unfinished") }
+		: { line: chosen.cursor, text: say("unfinished-step", { line }) }];
+}

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+// A student's way through the steps, for site_browser.mjs. Each action continues in the page that the previous one left.
+import { readFileSync } from "node:fs";
+
+const solution = (path) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
+const SOLVED = solution("raft/raft.c");
+
+// The solved raft.c, with other code in one blank.
+const solvedBut = (marker, code) => SOLVED.replace(new RegExp(`(RaftLab ${marker}:[^]*?\\*/\n)[^]*?(\n\\s*/\\* RaftLab ${marker} end)`), `$1${code}$2`);
+
+const heading = (page) => page.textContent(".side h1");
+const step = (page, name) => page.locator(".way").getByRole("button", { name });
+const filled = async (page) => (await page.locator(".press.filled:visible").allInnerTexts()).map((text) => text.split("\n")[0]).join();
+const red = (page) => page.locator(".way .sign.failed:not(.old)").count();
+
+// The line of the cursor in the visible editor, with "|" at the cursor.
+const atCursor = (page) => page.evaluate(async () => {
+	const { EditorView } = await import("./editor.js"), { state } = EditorView.findFromDOM(document.querySelector(".room:not([hidden]) .cm-editor"));
+	const { head } = state.selection.main, { from, text } = state.doc.lineAt(head);
+	return `${text.slice(0, head - from)}|${text.slice(head - from)}`;
+});
+
+async function check(page) {
+	await page.click(".main-key"); // the button says "Stop" from now on
+	await page.locator(".next-bar:not(.busy)").waitFor({ state: "attached" });
+}
+
+// The arguments are functions of site_browser.mjs.
+export function stepDeeds({ equal, key, inMenu, choose, written, textsOf }) {
+	async function put(page, text, name = "raft.c") {
+		const [chooser] = await Promise.all([page.waitForEvent("filechooser"), inMenu(page, "Open a file ...")]);
+		await chooser.setFiles({ name, mimeType: "text/x-c", buffer: Buffer.from(text) });
+		while (await written(page, name) !== text)
+			await page.waitForTimeout(200);
+	}
+
+	return {
+		"names lead to their definitions, and a header can't be edited": async (page) => {
+			await page.getByRole("link", { name: "struct raft", exact: true }).click();
+			equal(await page.textContent(".file-tabs [aria-current]"), "raft_internal.hread only", "the tab");
+			await page.keyboard.type("x");
+			equal(await atCursor(page), "|struct raft {", "the line, after a key");
+			await page.getByRole("link", { name: "raft_tick_election()", exact: true }).click();
+			equal(await atCursor(page), "|void raft_tick_election(struct raft *r)", "the line");
+			equal(await page.getByRole("link", { name: "Raft paper, section 5.2" }).getAttribute("target"), "_blank", "where the paper opens");
+		},
+		"an unfinished line gets a grey remark": async (page) => {
+			equal(await filled(page), "", "the filled button beside an empty blank");
+			await key(page, "Show in the editor");
+			equal(await atCursor(page), "\t|", "the cursor");
+			await page.keyboard.insertText("r->election_elapsed++");
+			await page.waitForSelector(".cm-note.remark");
+			equal(await page.locator(".cm-note.wrong, .cm-mistake").count(), 0, "red marks");
+			await page.keyboard.type(";");
+			equal(await page.locator(".cm-note").count(), 0, "remarks after the line has changed");
+		},
+		"the button names what comes next, also after a reload": async (page) => {
+			equal(await filled(page), "Check", "before the check");
+			await check(page);
+			equal(await filled(page), "Next: The election timeout", "after the check");
+			await page.keyboard.press("Control+Enter");
+			equal(await heading(page), "The election timeout", "the step");
+			await page.waitForSelector(".kept:not(:empty)");
+			await page.reload();
+			equal(await heading(page), "The election timeout", "the step after a reload");
+			equal(await step(page, "A tick passes: passed").count(), 1, "the passed step");
+		},
+		"the last hint shows its code line by line": async (page) => {
+			await step(page, "Become a candidate").click();
+			await page.click("summary[data-name=hints]");
+			for (let n = 1; n < 3; n++) {
+				equal(await page.locator(".hint").count(), n, "hints");
+				await key(page, "Next hint");
+			}
+			equal((await page.innerText(".hint:last-child pre")).split("\n").length, 5, "lines of code");
+		},
+		"the first wrong step opens, and its verdict turns grey after an edit": async (page) => {
+			await put(page, solvedBut("Election Step2", "\t\tr->election_elapsed = 0;"));
+			await check(page);
+			equal(await heading(page), "The election timeout", "the step");
+			equal(await filled(page), "Check again", "the button");
+			equal((await page.locator(".cm-mistake").allTextContents()).join(), "\t\tr->election_elapsed = 0;", "the marked lines");
+			equal(await page.locator(".step-verdict.failed:not(.old) .expected").count(), 1, "the verdict");
+			await key(page, "Show in the editor");
+			await page.keyboard.type("r");
+			equal(await page.locator(".step-verdict.old").count(), 1, "grey verdicts");
+			equal(await red(page) + await page.locator(".cm-mistake").count(), 0, "red marks");
+			equal(await page.locator(".way .sign.passed:not(.old)").count(), 9, "other verdicts");
+		},
+		"a missing brace is marked in its step, and nowhere else": async (page) => {
+			await put(page, solvedBut("Election Step1", "\tif (r) {"));
+			await check(page);
+			equal(await heading(page), "A tick passes", "the step");
+			equal((await page.locator(".cm-mistake").allTextContents()).join(), "\tif (r) {", "the marked lines");
+			equal(await red(page), 1, "red steps");
+		},
+		"the page fits each size, and a phone has tabs": async (page) => {
+			for (const [width, height] of [[1280, 720], [1024, 600], [390, 480], [390, 844]]) {
+				await page.setViewportSize({ width, height });
+				for (const part of [".side", ".watch", ".next-bar", "[popovertarget]"]) {
+					const box = await page.locator(part).boundingBox();
+					equal(box.height > 30 && box.x + box.width <= width + 1 && box.y + box.height <= height + 1, true, `${part} at ${width}x${height}`);
+				}
+			}
+			equal(await page.isVisible(".desk"), false, "the code beside the task");
+			await key(page, "Go to the line");
+			equal(`${await page.isVisible(".side")} ${await filled(page)} ${await atCursor(page)}`, "false Check again \tif (r) {|", "the tab Code");
+			await page.setViewportSize({ width: 1440, height: 900 });
+		},
+		"ten of ten leads on to a file, to missions and to the next course": async (page) => {
+			await put(page, SOLVED);
+			await check(page);
+			equal(await heading(page), "This Raft is yours", "the heading");
+			const way = (name) => page.locator(".ways-on").getByRole("button", { name }).click();
+			const [download] = await Promise.all([page.waitForEvent("download"), way("Run it as a server")]);
+			equal(readFileSync(await download.path(), "utf8"), SOLVED, "the file");
+			await way("Try to break it");
+			await page.frameLocator(".frame iframe").locator("svg").first().waitFor();
+			equal(/#mission=\w/.test(await page.getAttribute(".frame iframe", "src")), true, "whether a mission opens");
+			await key(page, "Back to the steps");
+			await page.click(".main-key");
+			await Promise.all([page.waitForEvent("load"), way("Write more of it")]);
+			equal(new URL(page.url()).hash === "#course=blanks", false, "whether the course is the same");
+		},
+		"functions are parts by name, with one list": async (page) => {
+			if (new URL(page.url()).hash !== "#course=functions")
+				await choose(page, "functions");
+			const { steps, parts } = await textsOf(page, "functions");
+			await step(page, "2AB Log").click();
+			equal(await page.locator(".way button").count(), parts.length, "keys in the header");
+			equal(await page.locator(".functions button").count(), steps.filter(({ part }) => part === "2ab").length, "functions in the list");
+			await page.getByRole("button", { name: "raft_log_maybe_commit:" }).click();
+			equal(await page.textContent(".file-tabs [aria-current]"), "log.c", "the file");
+			equal(/^\tRAFT_TODO\(.*\);\|$/.test(await atCursor(page)), true, "whether the cursor is at the place to write");
+		},
+		"parts that one has not begun are not red": async (page) => {
+			await choose(page, "figure2");
+			await put(page, solution("lab/courses/figure2/figure2.c").replace(/^\S.*\braft_start\([^;{]*\{/m, "$&\n\t__builtin_trap();"), "figure2.c");
+			await check(page);
+			equal(`${await red(page)} ${await filled(page)}`, "0 Next: Agreeing on a log", "red parts and the button");
+			await page.click(".main-key");
+			await check(page);
+			equal(`${await red(page)} ${await filled(page)}`, "1 Check again", "after a check of 3B");
+			await key(page, "The timeline of this run");
+			await page.frameLocator(".frame iframe").locator("canvas").first().waitFor();
+			await key(page, "Back to the steps");
+		},
+		"the page speaks Chinese": async (page) => {
+			await key(page, "切换为中文");
+			equal(`${await heading(page)} ${await filled(page)}`, "对日志达成一致 再次检查", "the heading and the button");
+		},
+	};
+}
