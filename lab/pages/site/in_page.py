@@ -12,6 +12,7 @@ import os
 import re
 import sys
 from dataclasses import asdict
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
@@ -277,8 +278,7 @@ playground.run = run_for_playground  # type: ignore[assignment]
 
 def put_in_tree(text: str) -> None:
     """The playground compiles the raft.c of the tree."""
-    with open(RAFT_C, "wb") as file:
-        file.write(encode(text))
+    Path(RAFT_C).write_bytes(encode(text))
 
 
 def play(text: str, lang: str) -> str:
@@ -290,24 +290,46 @@ def play(text: str, lang: str) -> str:
         return json.dumps({"error": error.say(lang)})
 
 
-def prepare_stage(text: str) -> None:
-    """Does the compiler's part of stage(). The compiler's answers are kept (page/grader.js)."""
+# --- the student's nodes (page/nodes.js) ----------------------------------------------------
+
+# A new leader appends an entry. If this step does not number it, the leader destroys its own log at once.
+LENT = "r1"
+WITH_LINES = ("-gline-tables-only", "-gdwarf-4", "-mllvm", "-use-unknown-locations=Enable")
+
+
+@functools.lru_cache(maxsize=1)
+def for_stage(text: str) -> tuple[Source, str]:
+    """The blanks of this raft.c, and the text to compile. While the step LENT is empty, it gets the reference's code,
+    so that the election can be seen before the replication is written. No line number changes."""
+    source = Source(text)
+    lent = source.blanks.get(LENT)
+    if lent and not lent.filled:
+        text = source.text[:lent.start] + " ".join(COURSE.reference().texts[LENT].split()) + source.text[lent.start:]
     put_in_tree(text)
-    if PageBuild().compile_plain(text, "").ok:
-        playground.compile_texts([both(RAFT_C) or playground.included(text)], "/tmp")
+    return source, both(RAFT_C) or playground.included(text)
 
 
-def stage(text: str, to: str) -> str:
+def compile_for_stage(text: str, traced: bool) -> Compiled:
+    """Compiles /stage.o. The compiler's answers are kept (page/grader.js). traced: with line numbers, which are slow to
+    make, and only needed after a crash."""
+    plain = PageBuild().compile_plain(text, "")
+    if not plain.ok:
+        return plain
+    command = [word for word in playground.COMPILE if traced or word not in WITH_LINES]
+    status, log = run_for_playground([*command, "-o", "/stage.o", "-x", "c", "-"], TOP, for_stage(text)[1])
+    return Compiled(status == 0, log)
+
+
+def stage(text: str, traced: bool, to: str) -> str:
     """Writes the playground's module with this raft.c to a path. Returns JSON: {"empty": the names of the empty steps},
     or else {"line": the line of the first error, or 0}."""
-    put_in_tree(text)
-    plain = PageBuild().compile_plain(text, "")
-    try:
-        if not plain.ok:
-            raise BuildError("play-fails", plain.log)
-        with open(to, "wb") as file:
-            file.write(playground.own_module())
-    except BuildError as error:
-        lines = [found["line"] for found in diagnostics(error.log) if found["severity"] == "error"]
+    compiled = compile_for_stage(text, traced)
+    strip = [] if traced else ["-Wl,--strip-debug"]
+    if not compiled.ok or run_for_playground([*playground.LINK, *strip, "-o", to, "/stage.o"], TOP)[0]:
+        lines = [found["line"] for found in diagnostics(compiled.log) if found["severity"] == "error"]
         return json.dumps({"line": lines[0] if lines else 0})
-    return json.dumps({"empty": [blank.name for blank in Source(text).blanks.values() if not blank.filled]})
+    blanks = for_stage(text)[0].blanks.values()
+    if traced:
+        steps = [(blank.name, blank.begins, blank.ends, blank.file) for blank in blanks]
+        Path(to).write_bytes(wasm.with_lines(Path(to).read_bytes(), {RAFT_C: text}, {"steps": steps}))
+    return json.dumps({"empty": [blank.name for blank in blanks if not blank.filled]})

@@ -168,14 +168,14 @@ export class Grader {
 	}
 
 	// The first half of the work of stage(). A check can run between the two.
-	prepareStage(text) {
-		this.#lab.prepare_stage(text);
+	prepareStage(text, traced) {
+		this.#lab.compile_for_stage(text, traced).destroy();
 	}
 
 	// Builds the module that runs this raft.c on the stage. Returns {module, empty}, where empty has the names of the
-	// empty steps, or {line} of the compiler's first error.
-	stage(text) {
-		const found = JSON.parse(this.#lab.stage(text, STAGED));
+	// empty steps, or {line} of the compiler's first error. traced: the module can tell the line of a crash.
+	stage(text, traced) {
+		const found = JSON.parse(this.#lab.stage(text, traced, STAGED));
 		return found.empty ? { ...found, module: this.#file(STAGED) } : found;
 	}
 

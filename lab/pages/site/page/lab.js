@@ -50,9 +50,10 @@ export class Lab {
 	}
 
 	// Asks for the module that runs this text on the stage (nodes.js). It is built when nothing else is to do.
-	stage(text) {
+	// traced: the module can tell the line of a crash, and takes longer to build.
+	stage(text, traced = false) {
 		this.#unstaged = text;
-		this.#worker?.postMessage({ stage: text });
+		this.#worker?.postMessage({ stage: text, traced });
 	}
 
 	// The playground's page with this raft.c.

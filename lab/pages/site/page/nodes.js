@@ -14,7 +14,7 @@ const isWrong = ({ status }) => status !== "passed" && status !== "not-filled";
 export class Nodes {
 	#lab; #course; #player;
 	#text = null; // the editor's text
-	#built = null; // the last text that compiled: { text, module }
+	#built = null; // the last text that compiled: { text, module, empty, traced }
 	#worker = null; #isBusy = false;
 	#checked = null; // the last verdict: { text, steps }
 	#passed = null; // the step whose effect is played as soon as the editor's text runs
@@ -109,6 +109,11 @@ export class Nodes {
 		this.#player.know({ error: film.error });
 		if (film.error)
 			return;
+		if (film.fault && !this.#built.traced && text === this.#text) {
+			this.#lab.stage(text, true); // to find the line
+			if (!lines)
+				return;
+		}
 		const passed = text === this.#text ? this.#passed : null, shown = lines ? this.#shown : JSON.stringify(film);
 		if (lines)
 			this.#player.goOn(film);

@@ -24,6 +24,17 @@ export const textOfRun = (seed = 132) => `set voters 5\nset election-tick 6\nset
 // The line that writes the next value through the leader.
 export const writeLine = ({ leader, run, event }) => `put ${leader.id} a=${1 + run.ops.filter((op) => op.call <= event).length}`;
 
+// Narrows down what whatIsMissing() has found: { key, steps }.
+function causeOf({ key, steps }, { run, leader }) {
+	if (leader && blanks.empty.includes("Replication Step1"))
+		return { key: "nodes-no-writes", steps: ["Replication Step1"] };
+	if (key !== "missing-hup")
+		return { key, steps };
+	const hasTried = run.events.some(({ k, l }) => k === "tick" && l?.length); // raft_hup() writes to raft's log
+	return hasTried ? { key: "nodes-wants", steps: steps.slice(1) } : { key, steps: steps.slice(0, 1) };
+}
+
+// One run, which is being recorded.
 class Take {
 	fault = null; missing = null;
 
@@ -43,7 +54,7 @@ class Take {
 			cluster.advance(moment);
 			const { scene } = this, found = !this.missing && whatIsMissing(scene);
 			if (found)
-				this.missing = { moment, key: found.key, place: found.node.place, steps: found.steps };
+				this.missing = { moment, place: found.node.place, ...causeOf(found, scene) };
 			if (isDone(scene))
 				return true;
 		}
@@ -120,14 +131,14 @@ export function firstFilm(engine, empty) {
 	const take = new Take(engine, textOfRun());
 	calm(take, !empty.includes("Replication Step1"));
 	const film = take.film();
-	if (take.cluster.broken || !take.scene.ledLast() && !take.scene.leader)
+	if (take.cluster.broken || !take.scene.leader)
 		return film;
 	for (const [name, play] of Object.entries(TRIALS))
 		for (const seed of SEEDS) {
 			const trial = new Take(engine, textOfRun(seed));
 			play(trial);
-			const other = trial.cluster.broken && trial.film(name), steps = other && (other.fault ? [other.fault.step] : other.blamed);
-			if (other && steps.some((step) => step && !empty.includes(step))) // an empty step is no mistake
+			const other = trial.cluster.broken && trial.film(name);
+			if (other && (other.fault || other.blamed.some((step) => !empty.includes(step)))) // an empty step is no mistake
 				return { ...other, missing: null };
 		}
 	return film;

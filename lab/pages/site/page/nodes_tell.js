@@ -71,8 +71,7 @@ function tellMissing({ run }, film, { wrong, passed, steps }) {
 	const { key, place, steps: causes } = film.missing, isPassed = (name) => passed.includes(steps.find(({ marker }) => marker === name).id);
 	const step = causes.find((name) => name === wrong?.marker) ?? causes.find((name) => film.empty.includes(name)) ??
 		wrong?.marker ?? causes.find((name) => !isPassed(name)) ?? causes[0];
-	const wants = key === "missing-hup" && step !== "Election Step2";
-	return blaming(say(wants ? "nodes-wants" : key, run.ids[place]), step, film, { node: key === "missing-clock" ? undefined : place });
+	return blaming(say(key, run.ids[place]), step, film, { node: key === "missing-clock" ? undefined : place });
 }
 
 // { tone, title, why }, and if they apply:

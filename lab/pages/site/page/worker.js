@@ -76,7 +76,7 @@ function doLater(time) {
 	}, name === "unreached" ? PATIENCE : time);
 }
 
-function staging(begun, text) {
+function staging(begun, text, traced) {
 	const orFails = (deed) => () => {
 		try {
 			return deed();
@@ -85,19 +85,19 @@ function staging(begun, text) {
 		}
 	};
 	return orFails(() => {
-		begun.prepareStage(text);
-		return orFails(() => postMessage({ staged: { text, ...begun.stage(text) } }));
+		begun.prepareStage(text, traced);
+		return orFails(() => postMessage({ staged: { text, traced, ...begun.stage(text, traced) } }));
 	});
 }
 
-addEventListener("message", async ({ data: { check, play, written, stage, lang, ids } }) => {
+addEventListener("message", async ({ data: { check, play, written, stage, traced, lang, ids } }) => {
 	try {
 		const begun = await grader, isEdit = (written ?? stage) !== undefined;
 		chores.unreached = null;
 		if (written !== undefined)
 			chores.prepare = () => begun.prepare(written);
 		else if (stage !== undefined)
-			chores.stage = course.playground.length ? staging(begun, stage) : null;
+			chores.stage = course.playground.length ? staging(begun, stage, traced) : null;
 		else if (play)
 			postMessage({ played: begun.play(play, lang) });
 		else {
