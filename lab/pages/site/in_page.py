@@ -322,12 +322,11 @@ def compile_for_stage(text: str, traced: bool) -> Compiled:
 
 def stage(text: str, traced: bool, to: str) -> str:
     """Writes the playground's module with this raft.c to a path. Returns JSON: {"empty": the names of the empty steps},
-    or else {"line": the line of the first error, or 0}."""
+    or else the first error as diagnostics() has it, or {} if the error has no line."""
     compiled = compile_for_stage(text, traced)
     strip = [] if traced else ["-Wl,--strip-debug"]
     if not compiled.ok or run_for_playground([*playground.LINK, *strip, "-o", to, "/stage.o"], TOP)[0]:
-        lines = [found["line"] for found in diagnostics(compiled.log) if found["severity"] == "error"]
-        return json.dumps({"line": lines[0] if lines else 0})
+        return json.dumps(next((found for found in diagnostics(compiled.log) if found["severity"] == "error"), {}))
     blanks = for_stage(text)[0].blanks.values()
     if traced:
         steps = [(blank.name, blank.begins, blank.ends, blank.file) for blank in blanks]

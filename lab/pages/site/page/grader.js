@@ -173,7 +173,7 @@ export class Grader {
 	}
 
 	// Builds the module that runs this raft.c on the stage. Returns {module, empty}, where empty has the names of the
-	// empty steps, or {line} of the compiler's first error. traced: the module can tell the line of a crash.
+	// empty steps, or {line, message} of the compiler's first error. traced: the module can tell the line of a crash.
 	stage(text, traced) {
 		const found = JSON.parse(this.#lab.stage(text, traced, STAGED));
 		return found.empty ? { ...found, module: this.#file(STAGED) } : found;

@@ -117,7 +117,7 @@ export class NodesPlayer extends Player {
 
 	// Plays a film that has the same past as the present one.
 	goOn(film) {
-		this.#film = { ...film, isContinued: true };
+		this.#film = film;
 		this.#cheer = null;
 		this.#load(new Recording(film.news, film.text), film.news.now);
 	}

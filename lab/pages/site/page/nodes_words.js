@@ -9,6 +9,7 @@ learnWords({
 	"nodes-waiting": ["They will run your code as soon as the compiler is ready.", "编译器就绪后，它们就会运行你的代码。"],
 	"nodes-wants": ["Node {0} wants an election, but asks nobody for a vote", "节点 {0} 想发起选举，却没有请求投票"],
 	"nodes-no-writes": ["Node {0} leads, but can’t store a client’s write yet", "节点 {0} 是领导者，但还不能保存客户端的写入"],
+	"nodes-no-winner": ["The timers expire again and again, and no node wins", "计时器一再到时，却没有节点当选"],
 	"nodes-two": ["Two leaders in term {0}", "任期 {0} 有两个领导者"],
 	"nodes-panic": ["Raft stops with a panic", "Raft 因 panic 而停止"],
 	"nodes-empty": ["{0} is still empty.", "{0} 仍为空白。"],

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+// The student's five nodes in a browser, for nodes_test.py. It prints a line of JSON for each test: {name, wrong}.
+//
+//	node nodes_browser.mjs PLAYWRIGHT CHROMIUM TEXTS.json http://127.0.0.1:PORT/ [WORDS]
+//
+// The page has reduced motion. So the stage stands still at the moment that matters, and no test depends on time.
+import { deepEqual, equal, match } from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { pathToFileURL } from "node:url";
+
+const [, , module, executablePath, listed, address, ...words] = process.argv;
+const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
+const TEXTS = JSON.parse(readFileSync(listed, "utf8"));
+const page = await browser.newPage({ locale: "en-US", reducedMotion: "reduce", viewport: { width: 1440, height: 900 } }), errors = [];
+page.setDefaultTimeout(600000); // generous, because the machine may be busy
+page.on("pageerror", (error) => errors.push(error.message));
+
+const nodes = page.locator(".nodes"), key = (name) => nodes.getByRole("button", { name, exact: true });
+const headline = async () => `${await page.textContent(".nodes-headline h2")} | ${await page.textContent(".nodes-headline p")}`;
+const tone = () => page.getAttribute(".nodes-headline", "data-tone");
+const states = () => page.locator(".nodes-ring button").evaluateAll((all) => all.map((node) => node.ariaLabel));
+const count = async (pattern) => (await states()).filter((state) => pattern.test(state)).length;
+
+// Waits until the page has drawn so many frames.
+const frames = (wanted) => page.evaluate(async (all) => {
+	for (let i = 0; i < all; i++)
+		await new Promise(requestAnimationFrame);
+}, wanted);
+
+// Does something, and waits until the stage shows a new run of the editor's text.
+async function run(deed) {
+	await page.evaluate(() => (window.ran = null));
+	await deed();
+	await page.waitForFunction(() => window.ran === window.editor().state.doc.toString());
+	await frames(2);
+}
+
+const put = (name) => page.evaluate((insert) => {
+	const view = window.editor();
+	view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } });
+}, TEXTS[name]);
+const write = (name) => run(() => put(name));
+const check = () => run(() => page.click(".main-key"));
+
+// Follows the link in a part of the stage. Returns: the step that the cursor is in, and its line.
+async function follow(part) {
+	await page.click(`${part} .nodes-link`);
+	return page.evaluate(() => {
+		const { doc, selection: { main: { head } } } = window.editor().state;
+		return { step: [...doc.sliceString(0, head).matchAll(/RaftLab (\w+ Step\d( end)?)/g)].at(-1)[1], line: doc.lineAt(head).text.trim() };
+	});
+}
+
+// Steps through the run until a condition holds. Fails at the end of the run.
+async function stepUntil(is) {
+	for (let i = 0; i < 200 && !await is(); i++) {
+		await key("One event on").dispatchEvent("click");
+		await frames(2);
+	}
+	equal(await is(), true, `the run ends with "${await headline()}"`);
+}
+
+// The solution up to a step: the headline says what is missing, and leads to the next step.
+const upTo = (id, title, next, more = async () => {}) => async () => {
+	await write(id);
+	match(await headline(), new RegExp(`^${title}.* \\| ${next} is still empty\\.$`));
+	equal(await tone(), "none");
+	equal((await follow(".nodes-headline")).step, next);
+	await more();
+};
+
+const wrong = (name, title, step, more = async () => {}) => async () => {
+	await write(name);
+	match(await headline(), new RegExp(`^${title}.* \\| Look at ${step}\\.$`));
+	equal(await tone(), "bad");
+	const place = await follow(".nodes-headline");
+	equal(place.step, step);
+	await more(place);
+};
+
+const TESTS = {
+	"the nodes sleep at first": async () => {
+		match(await headline(), /^Your five nodes are asleep/);
+		equal(await count(/asleep/), 5);
+	},
+	"e1: the timers run": upTo("e1", "Node \\d’s timer has expired", "Election Step2", async () => equal(await count(/follower/), 5)),
+	"e2: a node wants an election": upTo("e2", "Node \\d wants an election", "Election Step3"),
+	"a text that does not compile keeps the run": async () => {
+		const before = await states();
+		await put("e2-missing-semicolon");
+		await page.waitForSelector(".nodes.is-stale");
+		match(await page.textContent(".nodes-note"), /^Line \d+ doesn’t compile yet\. You see what your nodes did before\./);
+		deepEqual(await states(), before);
+		equal((await follow(".nodes-note")).step, "Election Step2");
+	},
+	"e3: nobody becomes a candidate yet": upTo("e3", "Node \\d wants an election", "Election Step4", async () => equal(await page.locator(".is-stale").count(), 0)),
+	"e4: a candidate asks": upTo("e4", "Node \\d asks for votes, and nobody answers", "Election Step5", async () => equal(await count(/candidate/), 1)),
+	"e5: the others vote": upTo("e5", "Node \\d has the votes", "Election Step6", async () => equal(await key("Stop the leader").count(), 0)),
+	"e6: a leader is elected": upTo("e6", "Node \\d leads, but", "Replication Step1", async () => equal(await count(/leader/), 1)),
+	"e6: a passed step is played, and the leader can be stopped": async () => {
+		await check();
+		match(await headline(), /^Node \d leads\. You built that\./);
+		equal(await page.locator(".nodes-can .is-done").count(), 4);
+		await run(() => key("Stop the leader").click());
+		deepEqual([await count(/stopped/), await count(/leader/)], [1, 0]);
+		await stepUntil(async () => await count(/leader/) === 1);
+	},
+	"r1: a write enters the log": upTo("r1", "Node \\d has new entries, but does not send", "Replication Step2"),
+	"r2: the write travels": upTo("r2", "Node \\d sends entries, but nobody accepts", "Replication Step3"),
+	"r3: the write is acknowledged": upTo("r3", "More than half have an entry", "Replication Step4", async () => equal(await count(/holds/), 0)),
+	"r4: all nodes hold the write": async () => {
+		await write("r4");
+		equal(await count(/holds a=2/), 5);
+		await run(() => key("Write").click());
+		await stepUntil(async () => await count(/holds a=3/) === 5);
+	},
+	"a stage that stands draws nothing, and one that plays does": async () => {
+		await page.evaluate(() => {
+			const context = document.querySelector(".nodes-ring canvas").getContext("2d"), clear = context.clearRect.bind(context);
+			window.drawn = 0;
+			context.clearRect = (...area) => clear(...area, window.drawn++);
+		});
+		await frames(20);
+		equal(await page.evaluate(() => window.drawn), 0);
+		await page.emulateMedia({ reducedMotion: "no-preference" });
+		await key("Play the run").click();
+		await page.waitForFunction(() => window.drawn > 10);
+		await page.emulateMedia({ reducedMotion: "reduce" });
+	},
+	"wrong: timers that stand": wrong("e1-timeout-advanced", "The timers don’t run", "Election Step1"),
+	"wrong: two leaders": wrong("e3-vote-before-reset", "Two leaders in term", "Election Step3", async () => equal(await count(/leader/), 2)),
+	"wrong: a null pointer": wrong("e5-null", ".* follows a null pointer", "Election Step5", ({ line }) => match(line, /->/)),
+	"wrong: an endless loop that prints": wrong("e6-prints-for-ever", ".* does not come to an end", "Election Step6"),
+	"wrong: a write that nobody commits": wrong("r4-no-try", "More than half have an entry", "Replication Step4"),
+	"ten of ten": async () => {
+		await write("r4");
+		await check();
+		match(await headline(), /^a=1 is committed\. You built that\./);
+	},
+};
+
+await page.goto(address);
+await page.waitForSelector(".nodes-ring button[aria-label]");
+await page.evaluate(async () => {
+	const { EditorView } = await import("./editor.js"), view = EditorView.findFromDOM(document.querySelector(".cm-editor"));
+	window.editor = () => view;
+	addEventListener("nodes:run", ({ detail }) => (window.ran = detail));
+});
+for (const [name, test] of Object.entries(TESTS).filter(([one]) => !words.length || words.some((word) => one.includes(word)))) {
+	const failure = await test().then(() => "", (error) => error.message);
+	console.log(JSON.stringify({ name, wrong: [failure, ...errors.splice(0)].filter(Boolean).join("\n") }));
+	if (process.env.PICTURES)
+		await page.screenshot({ path: `${process.env.PICTURES}/${name.replace(/\W+/g, "-")}.png` });
+}
+await browser.close();
