@@ -53,6 +53,7 @@ export function stepDeeds({ equal, key, inMenu, choose, written, textsOf }) {
 			equal(await page.locator(".cm-note.wrong, .cm-mistake").count(), 0, "red marks");
 			await page.keyboard.type(";");
 			equal(await page.locator(".cm-note").count(), 0, "remarks after the line has changed");
+			equal(await atCursor(page), "\tr->election_elapsed++;|", "the line");
 		},
 		"the button names what comes next, also after a reload": async (page) => {
 			equal(await filled(page), "Check", "before the check");

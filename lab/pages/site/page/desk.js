@@ -132,7 +132,7 @@ export class Desk {
 	}
 
 	// Shows a file, at a position or a line if one is given.
-	go({ file = this.#shown, at, line }) {
+	go({ file = this.#shown, at = null, line }) {
 		this.show(file);
 		if (line)
 			this.#of(file).show(line);

@@ -70,7 +70,7 @@ export class Header {
 	}
 
 	#step(step, number) {
-		const { progress } = this.#page, title = inLanguage(step.title), isOld = progress.isOld(step);
+		const { progress } = this.#page, title = inLanguage(step.title), isOld = progress.isOld(step) && progress.shapeOf(step) !== "open";
 		const name = `${title}: ${say(isOld ? "edited-since" : progress.statusOf(step))}`;
 		return this.#key({ id: step.id, name, isCurrent: step === progress.step, step },
 			sign(progress.shapeOf(step), { isOld, number }), el("span", { class: "name" }, title));

@@ -1,21 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws into the editor: a band along each step, the place to write, and notes in a row below their line.
 import { Decoration, EditorView, StateEffect, StateField, WidgetType } from "./editor.js";
-import { sign } from "./signs.js";
 import { el } from "../../parts/dom.js";
 
-const TAB = 4; // columns
 const MISTAKE = Decoration.line({ class: "cm-mistake" });
 const depthOf = (line) => /^\t*/.exec(line.text)[0].length;
 
-class Words extends WidgetType {
-	constructor(kind, text, depth = 0) {
+class Here extends WidgetType {
+	constructor(text) {
 		super();
-		Object.assign(this, { kind, text, depth });
+		this.text = text;
 	}
 
 	eq(other) {
-		return this.kind === other.kind && this.text === other.text && this.depth === other.depth;
+		return this.text === other.text;
 	}
 
 	ignoreEvent() {
@@ -23,10 +21,7 @@ class Words extends WidgetType {
 	}
 
 	toDOM() {
-		if (this.kind === "here")
-			return el("span", { class: "cm-here", "aria-hidden": "true" }, this.text);
-		return el("div", { class: `cm-note ${this.kind}`, style: `--depth: ${this.depth * TAB}ch` },
-			el("span", {}, this.kind !== "remark" && sign("failed", { isOld: this.kind === "old" }), this.text));
+		return el("span", { class: "cm-here", "aria-hidden": "true" }, this.text);
 	}
 }
 
@@ -37,7 +32,7 @@ function drawBands(doc, bands) {
 	return Decoration.set(bands.flatMap(({ from, to, kind, here }) => {
 		const first = doc.lineAt(from).number, band = Decoration.line({ class: `cm-step ${kind}` });
 		return [...Array.from({ length: doc.lineAt(to).number - first + 1 }, (_, i) => band.range(doc.line(first + i).from)),
-			...(here ? [Decoration.widget({ widget: new Words("here", here.text), side: 1 }).range(here.at)] : [])];
+			...(here ? [Decoration.widget({ widget: new Here(here.text), side: 1 }).range(here.at)] : [])];
 	}), true);
 }
 
@@ -62,6 +57,8 @@ function edited(all, { changes, startState }) {
 	});
 }
 
+// desk.css draws a note from an attribute of its line. With a block widget, typing at the end of the line would delete
+// the line break.
 const notes = StateField.define({
 	create: () => [],
 	update(value, transaction) {
@@ -75,7 +72,7 @@ const notes = StateField.define({
 	},
 	provide: (field) => EditorView.decorations.compute([field], (state) => Decoration.set(state.field(field).flatMap(({ at, above = 0, text, kind }) => {
 		const line = state.doc.lineAt(at), marked = kind === "wrong" ? above + 1 : 0;
-		return [Decoration.widget({ widget: new Words(kind, text, depthOf(line)), block: true, side: 2 }).range(line.to),
+		return [Decoration.line({ class: `cm-note ${kind}`, attributes: { "data-note": text } }).range(line.from),
 			...Array.from({ length: marked }, (_, i) => MISTAKE.range(state.doc.line(line.number - i).from))];
 	}), true)),
 });

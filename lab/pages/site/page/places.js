@@ -10,7 +10,7 @@ export const indented = (text) => text.replace(/(\*\/\n)(\n(\t+)\/\* RaftLab \w+
 // The lines from..to belong to the step. The student writes in begin..end, where stub may stand in for the code.
 function place(text, { from, begin, end, to, stub }) {
 	const body = text.slice(begin, Math.max(begin, end)), code = body.trim(), isEmpty = !code || code === stub;
-	const last = begin + body.trimEnd().length, cursor = code ? last : lineEnd(text, Math.min(begin, Math.max(end - 1, 0)));
+	const last = begin + body.trimEnd().length, cursor = code ? last : Math.min(lineEnd(text, begin), end);
 	return { from, to, begin, code, isEmpty, cursor, anchor: isEmpty ? cursor - code.length : cursor };
 }
 
@@ -19,8 +19,8 @@ export function blankIn(text, marker) {
 	const first = text.indexOf(`RaftLab ${marker}:`), last = text.indexOf(`RaftLab ${marker} end`, first);
 	if (first < 0 || last < 0)
 		return null;
-	const to = lineEnd(text, last), begin = lineEnd(text, text.indexOf("*/", first)) + 1;
-	return place(text, { from: lineStart(text, first), begin, end: lineStart(text, last), to,
+	const to = lineEnd(text, last), after = text.indexOf("*/", first) + 2, begin = after + (text[after] === "\n");
+	return place(text, { from: lineStart(text, first), begin, end: text.lastIndexOf("/*", last), to,
 		stub: / end: (.*?) \*\//.exec(text.slice(last, to))?.[1] });
 }
 

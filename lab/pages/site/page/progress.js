@@ -90,10 +90,12 @@ export class Progress {
 
 	// A tester runs all parts on one file, so parts fail that the student has not begun. A part is begun once it has
 	// passed, or was chosen during a check.
-	statusOf({ id }) {
-		const early = this.#early.get(id), { steps, tested } = this.#course;
+	statusOf(step) {
+		const { id } = step, early = this.#early.get(id), { steps, tested } = this.#course;
 		const status = early === undefined ? this.#kept.steps[id]?.[0] ?? "not-checked" : early ? "failed" : "passed";
 		const isBegun = !tested || id === steps[0].id || this.#kept.begun.includes(id);
+		if (status === "passed" && (this.#desk.placeOf(step)?.isEmpty ?? this.#desk.isUntouched)) // the student has begun anew
+			return "not-checked";
 		return shapeOf(status) === "failed" && !isBegun ? "not-begun" : status;
 	}
 

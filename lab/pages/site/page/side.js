@@ -53,6 +53,7 @@ export class Side {
 		const place = { part: part.label ?? inLanguage(part.name), n: steps.indexOf(step) + 1, all: steps.length };
 		const isNew = progress.shapeOf(step) === "open", isFirst = step === course.steps[0];
 		return [
+			isFirst && isNew && !course.begin && el("p", { class: "welcome" }, say("lab-welcome")),
 			el("div", { class: "heading" },
 				el("p", { class: "where" }, say(course.tested ? "where-part" : step.file ? "where-function" : "where-step", place)),
 				el("h1", {}, inLanguage(step.title))),

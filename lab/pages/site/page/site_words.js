@@ -84,6 +84,8 @@ learnWords({
 	"on-file-text": ["Save {file}. A handout of this course tests it with more seeds, and with sanitizers.",
 		"保存 {file}。本课程的学生版可以用更多的种子和 sanitizer 测试它。"],
 	whole: ["Full output of the tests", "测试的全部输出"],
+	"lab-welcome": ["Raft lets five servers agree, even if two fail. You write ten small parts of it.",
+		"Raft 让五台服务器达成一致，即使其中两台失效。你来写它的十个小部分。"],
 	"editor-keys": ["Ctrl+Enter presses the button below the editor. To go from the editor back to the steps, press Esc, then Shift+Tab.", "Ctrl+Enter 相当于按下编辑器下方的按钮。用键盘从编辑器回到步骤：先按 Esc，再按 Shift+Tab。"],
 	editor: ["{file}, the file that you write", "{file}，你要编写的文件"],
 	header: ["{file}, read only", "{file}，只读"],
