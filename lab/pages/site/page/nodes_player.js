@@ -169,7 +169,7 @@ export class NodesPlayer extends Player {
 	}
 
 	putWords() {
-		const { scene, keys } = this, film = this.#film, known = this.#known;
+		const { scene } = this, film = this.#film, known = this.#known;
 		const said = this.said = headlineOf(scene, film, { ...known, steps: this.#steps, cheer: this.#cheer });
 		this.headline.show(said);
 		if (said.isNews) // a screen reader gets the outcome of a run, and not each event
@@ -184,14 +184,19 @@ export class NodesPlayer extends Player {
 		this.element.classList.toggle("is-stale", Boolean(known.stale && film));
 		this.#putNote(noteOf(film, known, said));
 		this.#putBelow(said);
-		const isAwake = Boolean(film) && !film.empty.includes(this.#steps[0].marker), isOver = this.moment >= this.halt && Boolean(film?.fault ?? film?.news.failure);
-		const word = this.playing ? "nodes-pause" : "nodes-play", canAct = Boolean(scene.leader) && !isOver;
+		this.#putControls();
+	}
+
+	#putControls() {
+		const { scene, keys } = this, film = this.#film;
+		const isAwake = Boolean(film) && !film.empty.includes(this.#steps[0].marker), isOver = this.moment >= this.halt;
+		const word = this.playing ? "nodes-pause" : "nodes-play", canAct = Boolean(scene.leader) && !(isOver && (film.fault ?? film.news.failure));
 		refill(keys.play, word, () => [icon(this.playing ? "pause" : "play")]);
 		keys.play.ariaLabel = keys.play.title = say(word);
 		this.hands.classList.toggle("is-asleep", !isAwake);
 		this.#offer(keys.stop, canAct);
 		this.#offer(keys.write, canAct && !film.empty.includes("Replication Step1"));
-		this.#offer(keys.again, isOver);
+		this.#offer(keys.again, isOver && !canAct);
 	}
 
 	// Shows or hides a button. The focus stays among the controls.

@@ -117,9 +117,9 @@ const TRIALS = {
 
 function calm(take, mayWrite) {
 	if (!take.elect()) {
-		if (take.cluster.broken)
-			return;
-		take.missing ??= { moment: PATIENCE * TICK / 2, key: "nodes-no-winner", steps: [5, 3, 4, 6].map((n) => `Election Step${n}`) };
+		if (!take.cluster.broken)
+			take.missing ??= { moment: PATIENCE * TICK / 2, key: "nodes-no-winner", steps: [5, 3, 4, 6].map((n) => `Election Step${n}`) };
+		take.wait(AFTERWARDS);
 		return;
 	}
 	for (const ticks of mayWrite ? [4, 9] : []) {
