@@ -27,7 +27,9 @@ def spans(text: str) -> str:
 def block(text: str) -> str:
     """A paragraph, a list, or indented code."""
     if all(line.startswith(("    ", "\t")) for line in text.split("\n")):
-        return f"<pre>{html.escape(textwrap.dedent(text), quote=False)}</pre>"
+        code = html.escape(textwrap.dedent(text), quote=False)
+        code = re.sub(r" +(// .*\n?)", r"<i>\1</i>", code)  # the column is narrow, so a comment gets its own row
+        return f"<pre>{code}</pre>"
     if not ITEM.match(text):
         return f"<p>{spans(text)}</p>"
     kind = "ul" if text.startswith("- ") else "ol"

@@ -15,8 +15,8 @@ from lab.pages.site.markdown import to_html  # noqa: E402
 
 class Texts(unittest.TestCase):
     def test_indented_code_keeps_its_lines(self):
-        self.assertEqual("<p>Write:</p>\n<pre>if (a &lt; *b)\n    *c = 1;</pre>",
-                         to_html("Write:\n\n    if (a < *b)\n        *c = 1;\n"))
+        self.assertEqual("<p>Write:</p>\n<pre>if (a &lt; *b)\n    *c = 1;<i>// why</i></pre>",
+                         to_html("Write:\n\n    if (a < *b)\n        *c = 1;    // why\n"))
 
     def test_emphasis(self):
         self.assertEqual("<p><em>after</em> it, <strong>not</strong> 在它<em>之后</em>设置</p>",

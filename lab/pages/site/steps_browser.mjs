@@ -73,7 +73,7 @@ export function stepDeeds({ equal, key, inMenu, choose, written, textsOf }) {
 				equal(await page.locator(".hint").count(), n, "hints");
 				await key(page, "Next hint");
 			}
-			equal((await page.innerText(".hint:last-child pre")).split("\n").length, 5, "lines of code");
+			equal((await page.innerText(".hint:last-child pre")).split("\n").filter((line) => line.endsWith(";")).length, 5, "lines of code");
 		},
 		"the first wrong step opens, and its verdict turns grey after an edit": async (page) => {
 			await put(page, solvedBut("Election Step2", "\t\tr->election_elapsed = 0;"));
