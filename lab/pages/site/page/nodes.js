@@ -26,7 +26,12 @@ export class Nodes {
 		this.#course = course;
 		this.#player = new NodesPlayer(course.steps, {
 			choose,
-			show: (place) => goTo(this.#lineOf(place)),
+			show: (place) => {
+				const step = course.steps.find(({ marker }) => marker === place.step);
+				if (step)
+					choose(step.id);
+				goTo(this.#lineOf(place));
+			},
 			act: (run, lines) => this.#ask({ run, lines }),
 			again: () => this.#ask({ isAgain: true }),
 		});

@@ -8,7 +8,7 @@
 //	empty        the names of the empty steps
 //	fault        how raft.c crashed or hung: { words, step, line }, or null
 //	blamed       the names of the steps that broke a promise of Raft
-//	missing      the first thing that should have happened and did not: { moment, key, place, steps }, or null
+//	missing      the first thing that should have happened and did not: { moment, key, steps, nodes }, or null
 //	trial        the name of the harder run, or ""
 import { Cluster } from "../../stage/cluster.js";
 import { blanks, whatIsMissing } from "../../stage/missing.js";
@@ -52,13 +52,23 @@ class Take {
 		const { cluster } = this, end = cluster.now + ticks * TICK;
 		for (let moment = cluster.now + SLICE; moment <= end && !cluster.broken; moment += SLICE) {
 			cluster.advance(moment);
-			const { scene } = this, found = !this.missing && whatIsMissing(scene);
-			if (found)
-				this.missing = { moment, place: found.node.place, ...causeOf(found, scene) };
+			const { scene } = this;
+			this.#note(scene);
 			if (isDone(scene))
 				return true;
 		}
 		return false;
+	}
+
+	// Keeps the first thing that is missing, and each node at which it shows.
+	#note(scene) {
+		const { moment } = scene, found = whatIsMissing(scene), cause = found && causeOf(found, scene);
+		if (!found)
+			return;
+		this.missing ??= { moment, ...cause, nodes: [] };
+		const { key, nodes } = this.missing, { place } = found.node;
+		if (cause.key === key && nodes.at(-1)?.place !== place)
+			nodes.push({ moment, place });
 	}
 
 	act(...lines) {
@@ -118,7 +128,7 @@ const TRIALS = {
 function calm(take, mayWrite) {
 	if (!take.elect()) {
 		if (!take.cluster.broken)
-			take.missing ??= { moment: PATIENCE * TICK / 2, key: "nodes-no-winner", steps: [5, 3, 4, 6].map((n) => `Election Step${n}`) };
+			take.missing ??= { moment: PATIENCE * TICK / 2, key: "nodes-no-winner", nodes: [], steps: [5, 3, 4, 6].map((n) => `Election Step${n}`) };
 		take.wait(AFTERWARDS);
 		return;
 	}

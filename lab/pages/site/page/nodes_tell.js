@@ -67,8 +67,9 @@ function tellFault(film, { wrong }) {
 }
 
 // Several steps can have the same effect. A check knows more than a run does, so its verdicts decide between them.
-function tellMissing({ run }, film, { wrong, passed, steps }) {
-	const { key, place, steps: causes } = film.missing, isPassed = (name) => passed.includes(steps.find(({ marker }) => marker === name).id);
+function tellMissing({ run, moment }, film, { wrong, passed, steps }) {
+	const { key, nodes, steps: causes } = film.missing, place = nodes.findLast((node) => node.moment <= moment)?.place;
+	const isPassed = (name) => passed.includes(steps.find(({ marker }) => marker === name).id);
 	const step = causes.find((name) => name === wrong?.marker) ?? causes.find((name) => film.empty.includes(name)) ??
 		wrong?.marker ?? causes.find((name) => !isPassed(name)) ?? causes[0];
 	return blaming(say(key, run.ids[place]), step, film, { node: key === "missing-clock" ? undefined : place });
