@@ -129,7 +129,7 @@ const TESTS = {
 	},
 	"wrong: timers that stand": wrong("e1-timeout-advanced", "The timers don’t run", "Election Step1"),
 	"wrong: two leaders": wrong("e3-vote-before-reset", "Two leaders in term", "Election Step3", async () => equal(await count(/leader/), 2)),
-	"wrong: a null pointer": wrong("e5-null", ".* follows a null pointer", "Election Step5", ({ line }) => match(line, /->/)),
+	"wrong: a null pointer": wrong("e5-null", ".* follows a null pointer", "Election Step5", ({ line }) => equal(line, "raft_send(r, NULL);")),
 	"wrong: an endless loop that prints": wrong("e6-prints-for-ever", ".* does not come to an end", "Election Step6"),
 	"wrong: a write that nobody commits": wrong("r4-no-try", "More than half have an entry", "Replication Step4"),
 	"ten of ten": async () => {

@@ -3,7 +3,7 @@
 import { el, shape } from "../../parts/dom.js";
 import { languageName, say } from "../../parts/words.js";
 
-const STORY = 6; // lines from the end of a story
+const STORY = 4; // lines from the end of a story
 // The key of an ability's text, and the steps that it needs.
 const ABILITIES = { time: ["e1"], notice: ["e2"], vote: ["e3", "e4", "e5"], elect: ["e6"], keep: ["r1", "r2", "r3", "r4"] };
 
