@@ -7,6 +7,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { pathToFileURL } from "node:url";
+import { allKept } from "./kept_browser.mjs";
 
 const [, , module, executablePath, folder, policy, words = ""] = process.argv;
 const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
@@ -73,10 +74,6 @@ async function open(context, address) {
 }
 
 const ready = (page) => page.waitForFunction(() => document.querySelector(".state")?.textContent === "Ready");
-const allKept = (page) => page.waitForFunction(async () => {
-	const { large } = await (await fetch("files.json")).json();
-	return (await Promise.all(Object.entries(large).map(([name, hash]) => caches.match(`${name}?${hash}`)))).every(Boolean);
-}, null, { polling: 1000 });
 
 async function write(page, text) {
 	await page.click(".cm-line");
@@ -107,7 +104,7 @@ const DEEDS = {
 	"a new version fetches only the files that changed": async (context, host) => {
 		const page = await open(context, host.address);
 		await ready(page);
-		await allKept(page);
+		await allKept(page, LONG);
 		host.publish("site.css", `${host.read("site.css")}\n/* a new version */\n`);
 		host.asked = [];
 		await page.reload();

@@ -5,6 +5,7 @@
 //	node site_browser.mjs PLAYWRIGHT CHROMIUM TEXTS.json http://127.0.0.1:PORT/ [FIREFOX]
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
+import { allKept } from "./kept_browser.mjs";
 import { stepDeeds } from "./steps_browser.mjs";
 
 const [, , module, executablePath, texts, address, firefox] = process.argv;
@@ -163,10 +164,7 @@ const DEEDS = {
 	"without a network all is there, too": async (page) => {
 		const ready = () => page.waitForFunction(() => document.querySelector(".state")?.textContent === "Ready");
 		await ready();
-		await page.waitForFunction(async () => {
-			const { large } = await (await fetch("files.json")).json();
-			return (await Promise.all(Object.entries(large).map(([name, hash]) => caches.match(`${name}?${hash}`)))).every(Boolean);
-		}, null, { polling: 1000 });
+		await allKept(page, LONG);
 		await page.context().setOffline(true);
 		for (const course of [SECOND, FIRST]) {
 			await choose(page, course);

@@ -25,8 +25,11 @@ export async function withServiceWorker(updated) {
 // Stores all files of the folder, so that every course works offline. Files that bypassed the service worker, or were
 // not needed yet, are fetched when the page is idle.
 export async function keepAll() {
-	if (!navigator.serviceWorker?.controller)
+	const workers = navigator.serviceWorker;
+	if (!workers)
 		return;
+	if (!workers.controller) // on a slow machine, the compiler can be ready first
+		await new Promise((resolve) => workers.addEventListener("controllerchange", resolve, { once: true }));
 	const { large } = await (await fetch("files.json")).json();
 	for (const [name, hash] of Object.entries(large))
 		if (!await caches.match(`${name}?${hash}`))
