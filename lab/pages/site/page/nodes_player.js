@@ -14,7 +14,7 @@ import { abilities, story } from "./nodes_below.js";
 import { textOfRun, writeLine } from "./nodes_runs.js";
 import { cueOf, headlineOf, noteOf } from "./nodes_tell.js";
 
-const LEAST = 190; // pixels that the ring needs; a smaller stage is scaled down
+const LEAST = 250; // pixels that the ring needs; a smaller stage is scaled down
 
 export class NodesPlayer extends Player {
 	#steps; #on;
