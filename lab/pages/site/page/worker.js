@@ -3,7 +3,7 @@
 //
 // A check passes through these files:
 //
-//	main.js       the student presses Check
+//	page.js       the student presses Check
 //	lab.js        posts {check: text, lang, ids} to this thread, and gives the answer to the page
 //	worker.js     hands the text to the grader
 //	grader.js     calls check() in Python, and gives it a compiler and a test runner
