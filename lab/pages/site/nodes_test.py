@@ -17,7 +17,8 @@ import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 
-from lab.grader.reference import Reference  # noqa: E402 (the path comes first)
+from lab.grader.courses import FIRST  # noqa: E402 (the path comes first)
+from lab.grader.reference import Reference  # noqa: E402
 from lab.pages.site.site_test import HERE, TOP, make_site, serve, tried  # noqa: E402
 from lab.quality.filling import read_fillings  # noqa: E402
 from lab.timeline.timeline_test import CHROMIUM, Absent, playwright  # noqa: E402
@@ -46,7 +47,7 @@ def main() -> int:
         with tempfile.TemporaryDirectory() as scratch:
             site, listed = os.environ.get("SITE") or os.path.join(scratch, "site"), pathlib.Path(scratch, "texts.json")
             if site.startswith(scratch):
-                os.environ["COURSES"] = "blanks"
+                os.environ["COURSES"] = FIRST
                 make_site(site)
             listed.write_text(json.dumps(texts()), encoding="utf-8")
             server = serve(site)

@@ -224,7 +224,7 @@ for (const [name, deed] of Object.entries(DEEDS)) {
 await context.close();
 
 const fresh = await browser.newContext({ locale: "en-US", viewport: { width: 1440, height: 900 } }), another = await open(fresh);
-for (const [name, deed] of Object.entries(stepDeeds({ equal, key, inMenu, choose, written, textsOf }))) {
+for (const [name, deed] of Object.entries(stepDeeds({ equal, key, inMenu, choose, written, textsOf, FIRST, SECOND, TESTED }))) {
 	const wrong = await deed(another).then(() => "", (error) => error.message);
 	console.log(JSON.stringify({ name, wrong }));
 }

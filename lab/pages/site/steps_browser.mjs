@@ -26,7 +26,7 @@ async function check(page) {
 }
 
 // The arguments are functions of site_browser.mjs.
-export function stepDeeds({ equal, key, inMenu, choose, written, textsOf }) {
+export function stepDeeds({ equal, key, inMenu, choose, written, textsOf, FIRST, SECOND, TESTED }) {
 	async function put(page, text, name = "raft.c") {
 		const [chooser] = await Promise.all([page.waitForEvent("filechooser"), inMenu(page, "Open a file ...")]);
 		await chooser.setFiles({ name, mimeType: "text/x-c", buffer: Buffer.from(text) });
@@ -121,22 +121,22 @@ export function stepDeeds({ equal, key, inMenu, choose, written, textsOf }) {
 			await key(page, "Back to the steps");
 			await page.click(".main-key");
 			await Promise.all([page.waitForEvent("load"), way("Write more of it")]);
-			equal(new URL(page.url()).hash === "#course=blanks", false, "whether the course is the same");
+			equal(new URL(page.url()).hash === `#course=${FIRST}`, false, "whether the course is the same");
 		},
 		"functions are parts by name, with one list": async (page) => {
-			if (new URL(page.url()).hash !== "#course=functions")
-				await choose(page, "functions");
-			const { steps, parts } = await textsOf(page, "functions");
+			if (new URL(page.url()).hash !== `#course=${SECOND}`)
+				await choose(page, SECOND);
+			const { steps, parts } = await textsOf(page, SECOND);
 			await step(page, "2AB Log").click();
 			equal(await page.locator(".way button").count(), parts.length, "keys in the header");
-			equal(await page.locator(".functions button").count(), steps.filter(({ part }) => part === "2ab").length, "functions in the list");
+			equal(await page.locator(".function-list button").count(), steps.filter(({ part }) => part === "2ab").length, "functions in the list");
 			await page.getByRole("button", { name: "raft_log_maybe_commit:" }).click();
 			equal(await page.textContent(".file-tabs [aria-current]"), "log.c", "the file");
 			equal(/^\tRAFT_TODO\(.*\);\|$/.test(await atCursor(page)), true, "whether the cursor is at the place to write");
 		},
 		"parts that one has not begun are not red": async (page) => {
-			await choose(page, "figure2");
-			await put(page, solution("lab/courses/figure2/figure2.c").replace(/^\S.*\braft_start\([^;{]*\{/m, "$&\n\t__builtin_trap();"), "figure2.c");
+			await choose(page, TESTED);
+			await put(page, solution(`lab/courses/${TESTED}/${TESTED}.c`).replace(/^\S.*\braft_start\([^;{]*\{/m, "$&\n\t__builtin_trap();"), `${TESTED}.c`);
 			await check(page);
 			equal(`${await red(page)} ${await filled(page)}`, "0 Next: Agreeing on a log", "red parts and the button");
 			await page.click(".main-key");

@@ -93,7 +93,7 @@ export class Side {
 	#list(part, steps) {
 		const page = this.#page, { progress } = page, count = { n: progress.having("passed", steps).length, all: steps.length };
 		return this.#fold("list", [say("all-functions", { part: part.label }), el("small", {}, say("n-of", count))],
-			el("div", { class: "functions" }, steps.map((step) => el("button", {
+			el("div", { class: "function-list" }, steps.map((step) => el("button", {
 				"aria-current": step === progress.step && "step", "aria-label": `${step.id}: ${say(progress.statusOf(step))}`,
 				title: inLanguage(step.title), "data-name": step.id, onclick: () => page.choose(step.id),
 			}, sign(progress.shapeOf(step), { isOld: progress.isOld(step) }), `${step.id}()`))), true);

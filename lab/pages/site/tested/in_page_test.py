@@ -20,7 +20,7 @@ from lab.grader.tested import judge_part  # noqa: E402
 from lab.grader.tester import Row  # noqa: E402
 from lab.pages.site.tested import in_page  # noqa: E402
 
-PART = courses.make("figure2").table[1]
+PART = courses.make(next(iter(courses.WITH_TESTERS))).table[1]
 PAGE = pathlib.Path(testing.TOP, "lab/pages/site/page")
 EARLY = """import { Part } from "./tester.js";
 const told = [], part = new Part((...news) => told.push(news));

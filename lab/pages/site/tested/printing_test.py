@@ -17,7 +17,8 @@ sys.path[0] = str(pathlib.Path(__file__).resolve().parents[4])
 from lab.grader import tester, testing  # noqa: E402 (the path comes first)
 from lab.pages.site import courses  # noqa: E402
 
-OBJECTS = list(courses.objects("figure2")["tests"].values())
+COURSE = next(iter(courses.WITH_TESTERS.values()))
+OBJECTS = list(courses.objects(COURSE.name)["tests"].values())
 # As in page/compiler.js.
 FLAGS = ["--target=wasm32-wasi", "-O1", "-mexec-model=reactor", "-Wl,--export=__stack_pointer,--stack-first",
          "-mmutable-globals", "-Wl,-z,stack-size=1048576", "-Xclang", "-fsanitize-coverage-type=3", "-Xclang",
@@ -34,14 +35,14 @@ console.log(JSON.stringify([said("--table"), said()]));"""
 class Printing(unittest.TestCase):
     def run_with(self, code):
         """(the result, the report) of the solution with this code at the beginning of raft_make()."""
-        solution = (tester.TOP / "lab/courses/figure2/figure2.c").read_text(encoding="utf-8")
+        solution = (tester.TOP / COURSE.folder / COURSE.files[0]).read_text(encoding="utf-8")
         at = solution.index("{", solution.index("struct raft *raft_make(")) + 1
         tester.built("make", "-s", *OBJECTS)
         with tempfile.TemporaryDirectory() as scratch:
             folder = pathlib.Path(shutil.copytree(tester.TOP / "lab/pages/site/page", scratch, dirs_exist_ok=True))
             (folder / "package.json").write_text('{"type": "module"}', encoding="utf-8")
             (folder / "a.c").write_text(f"#include <stdio.h>\n{solution[:at]}{code}{solution[at:]}", encoding="utf-8")
-            tester.built("clang", *FLAGS, "-Ilab/courses/figure2", "-o", folder / "test.wasm", folder / "a.c", *OBJECTS)
+            tester.built("clang", *FLAGS, f"-I{COURSE.folder}", "-o", folder / "test.wasm", folder / "a.c", *OBJECTS)
             row, report = json.loads(subprocess.check_output(["node", "--input-type=module", "-e", RUN], cwd=folder))
         return row.split("\t")[1], report
 
