@@ -30,38 +30,59 @@ static bool is_alive(const struct raft_multi *m, raft_id id)
 	return id == m->self || (n && n->alive);
 }
 
-static bool has_quorum(const struct raft_multi *m)
+static void add_voter(void *voters, const struct raft_progress_status *pr)
 {
-	size_t alive = 1;
+	struct raft_ids *ids = voters;
 
-	for (size_t i = 0; i < m->neighbours_len; i++)
-		alive += m->neighbours[i].alive;
-	return alive > (m->neighbours_len + 1) / 2;
+	if (!pr->is_learner && ids->len < RAFT_MAX_MEMBERS)
+		ids->id[ids->len++] = pr->id;
 }
 
-/* place_of gives a node its place among those that may lead g. Each group has another order, so
- * that the nodes share the work. */
-static uint64_t place_of(const struct raft_group *g, raft_id id)
+/* voters_of lists the members that may lead g, in the order of their ids. */
+static void voters_of(const struct raft_group *g, struct raft_ids *voters)
 {
-	const struct raft_multi *m = g->multi;
-	uint64_t lower = m->self < id;
-
-	for (size_t i = 0; i < m->neighbours_len; i++)
-		lower += m->neighbours[i].id < id;
-	return (lower + g->id) % (m->neighbours_len + 1);
+	voters->len = 0;
+	if (g->app.rn)
+		raft_rawnode_with_progress(g->app.rn, add_voter, voters);
 }
 
-/* turn_of is how many stand before this node when g needs a leader. Who has died does not. */
-static int turn_of(const struct raft_group *g, raft_id id)
+static bool has_quorum(const struct raft_group *g)
 {
-	const struct raft_multi *m = g->multi;
-	int turn = place_of(g, m->self) < place_of(g, id);
+	struct raft_ids voters;
+	uint32_t alive = 0;
 
-	for (size_t i = 0; i < m->neighbours_len; i++) {
-		const struct raft_neighbour *n = &m->neighbours[i];
-		turn += (n->alive || !n->heard) && place_of(g, n->id) < place_of(g, id);
+	voters_of(g, &voters);
+	for (uint32_t i = 0; i < voters.len; i++)
+		alive += is_alive(g->multi, voters.id[i]);
+	return alive > voters.len / 2;
+}
+
+/* line_up lists the voters in the order in which they stand when g needs a leader. Each group has
+ * another order, so that the nodes share the work. Nodes that have died are left out. */
+static void line_up(const struct raft_group *g, struct raft_ids *line)
+{
+	struct raft_ids voters;
+
+	voters_of(g, &voters);
+	line->len = 0;
+	for (uint32_t place = 0; place < voters.len; place++) {
+		raft_id id = voters.id[(place + voters.len - g->id % voters.len) % voters.len];
+		const struct raft_neighbour *n = neighbour(g->multi, id);
+		if (is_alive(g->multi, id) || (n && !n->heard))
+			line->id[line->len++] = id;
 	}
-	return turn;
+}
+
+/* turn_of returns how many voters stand before this node. */
+static int turn_of(const struct raft_group *g)
+{
+	struct raft_ids line;
+	uint32_t turn = 0;
+
+	line_up(g, &line);
+	while (turn < line.len && line.id[turn] != g->multi->self)
+		turn++;
+	return (int)turn;
 }
 
 /* ---- Who is awake ------------------------------------------------------- */
@@ -105,7 +126,7 @@ void raft_multi_add(struct raft_multi *m, struct raft_group *g)
 
 void raft_multi_start(struct raft_group *g)
 {
-	g->stand_in = FIRST_STANDS + turn_of(g, g->multi->self) * NEXT_STANDS;
+	g->stand_in = FIRST_STANDS + turn_of(g) * NEXT_STANDS;
 	raft_multi_wake(g);
 	raft_multi_touch(g);
 }
@@ -226,20 +247,26 @@ static bool group_may_rest(struct raft_group *g)
 	return c.agree;
 }
 
-/* group_rest sends the whole group to sleep. */
-static void group_rest(struct raft_group *g)
+/* send_to_rest is called for each member of a group that is led from here. */
+static void send_to_rest(void *group, const struct raft_progress_status *pr)
 {
-	struct raft_multi *m = g->multi;
+	const struct raft_group *g = group;
+	struct raft_neighbour *to = neighbour(g->multi, pr->id);
 	struct raft_basic_status st = raft_rawnode_basic_status(g->app.rn);
 	struct raft_letter letter = {.group = g->id, .rest = true};
 
 	letter.m = (struct raft_message){.type = MSG_HEARTBEAT,
-		.from = m->self,
+		.from = g->multi->self,
 		.term = st.hard_state.term,
 		.index = st.applied};
-	for (size_t i = 0; i < m->neighbours_len; i++)
-		if (m->neighbours[i].alive)
-			write_letter(&m->neighbours[i].now, letter);
+	if (to && to->alive)
+		write_letter(&to->now, letter);
+}
+
+/* group_rest sends the whole group to sleep. */
+static void group_rest(struct raft_group *g)
+{
+	raft_rawnode_with_progress(g->app.rn, send_to_rest, g);
 	group_fall_asleep(g);
 }
 
@@ -281,20 +308,17 @@ void raft_multi_receive(struct raft_group *g, struct raft_letter *letter)
  * its groups back when they have nothing else to do. Once a term is enough. */
 static bool group_hand_over(struct raft_group *g)
 {
-	struct raft_multi *m = g->multi;
 	raft_term term = raft_rawnode_basic_status(g->app.rn).hard_state.term;
+	struct raft_ids line;
 
-	if (g->offered == term)
+	line_up(g, &line);
+	if (g->offered == term || line.len == 0 || line.id[0] == g->multi->self ||
+		!is_alive(g->multi, line.id[0]))
 		return false;
-	for (size_t i = 0; i < m->neighbours_len; i++) {
-		if (!m->neighbours[i].alive || turn_of(g, m->neighbours[i].id) != 0)
-			continue;
-		raft_rawnode_transfer_leader(g->app.rn, m->neighbours[i].id);
-		g->offered = term;
-		g->idle = 0;
-		return true;
-	}
-	return false;
+	raft_rawnode_transfer_leader(g->app.rn, line.id[0]);
+	g->offered = term;
+	g->idle = 0;
+	return true;
 }
 
 /* group_stands_now tells whether it is this member's turn to stand for election. Raft's own
@@ -304,8 +328,7 @@ static bool group_stands_now(struct raft_group *g)
 {
 	if (g->stand_in == 0 || --g->stand_in > 0)
 		return false;
-	return raft_rawnode_basic_status(g->app.rn).soft_state.lead == RAFT_NONE &&
-	       has_quorum(g->multi);
+	return raft_rawnode_basic_status(g->app.rn).soft_state.lead == RAFT_NONE && has_quorum(g);
 }
 
 /* group_tick moves the clock of a group on, unless it goes to sleep. */

@@ -22,6 +22,10 @@
  * Any other message wakes a member. If a member has missed the letter, it stays awake and receives
  * no heartbeats. So it asks for votes after its election timeout. That wakes the others.
  *
+ * Groups may have different members, and may change them. Each group asks its raft_rawnode who they
+ * are. Every member on another node must be among the neighbours; letters to other nodes are
+ * dropped. Wake a group before you propose a change.
+ *
  * The application calls
  *
  *	raft_multi_tick(m)              at regular intervals
@@ -92,7 +96,7 @@ struct raft_multi_world {
 struct raft_multi {
 	const struct raft_multi_world *world;
 	raft_id self;
-	struct raft_neighbour *neighbours;
+	struct raft_neighbour *neighbours; /* the application may add more at any time */
 	size_t neighbours_len;
 	int idle_ticks; /* a group sleeps after this number of ticks without an event */
 
