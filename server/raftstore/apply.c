@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/apply.h"
 
+#include "raft/raftpb/raftpb.h"
 #include "server/base/log.h"
+#include "server/raftstore/join.h"
 #include "server/raftstore/keys.h"
 #include "server/raftstore/serve.h"
 #include "server/raftstore/split.h"
@@ -30,6 +32,9 @@ static void apply_command(struct replica *r, const Raftstore__Command *c)
 	case RAFTSTORE__COMMAND__WHAT_SPLIT:
 		split_apply(r, c->split);
 		break;
+	case RAFTSTORE__COMMAND__WHAT_JOIN:
+		join_apply(r->store, c->join);
+		break;
 	default:
 		log_fatal("a log has a command that this release does not know",
 			LOG_ID("range", r->group.id), LOG_U64("index", r->applied));
@@ -39,14 +44,38 @@ static void apply_command(struct replica *r, const Raftstore__Command *c)
 		serve_applied(r, &a);
 }
 
-void apply_entry(struct replica *r, const struct raft_entry *e)
+static void advance(struct replica *r, const struct raft_entry *e)
 {
-	struct store *s = r->store;
-
 	r->applied = e->index;
 	r->applied_term = e->term;
 	r->changed = true;
 	serve_overtaken(r, e->term);
+}
+
+void apply_change(struct replica *r, const struct raft_entry *e)
+{
+	struct raft_conf_change_v2 change;
+	struct raft_conf_state now;
+
+	if (raftpb_entry_conf_change_decode(e, &change) != RAFT_OK)
+		log_fatal("a log has a malformed change of members", LOG_ID("range", r->group.id),
+			LOG_U64("index", e->index));
+	raft_rawnode_apply_conf_change(r->group.app.rn, &change, &now);
+	raftpb_conf_change_v2_free(&change);
+	/* Raft ignores a snapshot whose entries it has, and applies them. The range is ahead then. */
+	if (e->index <= r->applied)
+		return;
+	advance(r, e);
+	r->members = members_of_raft(&now);
+	r->members_since = e->index;
+	range_snapshot_forget(r); /* a node accepts only a snapshot in which it is a member */
+}
+
+void apply_entry(struct replica *r, const struct raft_entry *e)
+{
+	struct store *s = r->store;
+
+	advance(r, e);
 	if (!e->len)
 		return; /* of a new leader */
 	const Raftstore__Command *c =

@@ -11,6 +11,9 @@
 /* apply_entry applies the next entry, and answers the request that waits for it. */
 void apply_entry(struct replica *r, const struct raft_entry *e);
 
+/* apply_change applies the next entry, which changes the members of the range (move.h). */
+void apply_change(struct replica *r, const struct raft_entry *e);
+
 /* replica_propose proposes a command, which may still get lost.
  * Returns: false if the command will certainly not reach the log. */
 bool replica_propose(struct replica *r, const Raftstore__Command *c);

@@ -7,6 +7,9 @@
 #include <sys/statvfs.h>
 
 #include "server/base/crc32c.h"
+#include "server/base/dirs.h"
+#include "server/raftstore/join.h"
+#include "server/raftstore/restore.h"
 #include "server/test/testdir.h"
 #include "server/v3rpc/service.h"
 
@@ -14,6 +17,14 @@ enum {
 	FOREVER = 1000, /* more ticks than anything takes */
 	STUNNED = 50,   /* that a node's clock stands still at most, while somebody waits for it */
 };
+
+static const char *const names[MOST_NODES] = {
+	"a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l"};
+
+static raft_id id_of(const struct cluster_node *n)
+{
+	return (raft_id)(n - n->cluster->nodes) + 1;
+}
 
 /* --- the network ---------------------------------------------------------------------- */
 
@@ -31,7 +42,7 @@ static void take_image(struct cluster_node *n)
 void cluster_part(struct cluster *c, int node)
 {
 	raft_messages_free(&c->nodes[node].arrived);
-	for (int i = 0; i < NODES; i++)
+	for (int i = 0; i < MOST_NODES; i++)
 		c->missed[i][node] = true;
 }
 
@@ -47,7 +58,7 @@ static void connect_anew(struct cluster *c, int a, int b)
 	for (int i = 0; i < 2; i++) {
 		struct store_letter *letter = xcalloc(1, sizeof *letter);
 		letter->mail.kind = STORE_NODE_MISSED;
-		letter->m.from = c->members[ends[1 - i]];
+		letter->m.from = id_of(&c->nodes[ends[1 - i]]);
 		mailbox_send(&c->nodes[ends[i]].inbox, &letter->mail);
 	}
 }
@@ -56,7 +67,7 @@ static void send_parcel(void *arg, struct raft_message *m)
 {
 	struct cluster_node *from = arg;
 	struct cluster *c = from->cluster;
-	int a = (int)from->o.self - 1, b = (int)m->to - 1;
+	int a = (int)m->from - 1, b = (int)m->to - 1;
 	bool dead = from->image; /* it had ended before this */
 
 	if (from->doomed && !dead)
@@ -67,6 +78,12 @@ static void send_parcel(void *arg, struct raft_message *m)
 		raft_message_free(m);
 		c->missed[a][b] = true;
 	}
+}
+
+/* The simulated network needs no addresses. */
+static void meet(void *node, const struct roster *roster)
+{
+	EXPECT(roster_find(roster, ((struct cluster_node *)node)->o.name) == id_of(node));
 }
 
 static void receive(void *node, struct raft_message *m)
@@ -106,22 +123,42 @@ static bool work(void *node)
 {
 	struct cluster_node *n = node;
 
-	if (n->paused)
+	if (n->paused || !n->s->self)
 		return false;
 	bool more = deliver(n);
 	store_work(n->s);
 	if (!n->image)
 		return more || n->arrived.len || is_waiting(n->s);
-	raft_cluster_crash(n->cluster->net, n->o.self);
+	raft_cluster_crash(n->cluster->net, id_of(n));
 	return true;
+}
+
+static void ask_to_join(struct cluster_node *n, const struct cluster_node *other)
+{
+	struct strbuf request = {0}, answer = {0};
+
+	if (!other->s || !other->s->self || other->paused || n->refusal)
+		return;
+	join_request(n->s, &request);
+	enum join_verdict verdict = join_consider(other->s, &request, &answer);
+	if (verdict == JOIN_ADMITTED)
+		EXPECT(!store_admit(n->s, &answer));
+	if (verdict == JOIN_REFUSED)
+		n->refusal = strbuf_take(&answer);
+	strbuf_free(&request);
+	strbuf_free(&answer);
 }
 
 static void tick(void *node)
 {
-	const struct cluster_node *n = node;
+	struct cluster_node *n = node;
 
-	if (!n->stunned && !n->paused)
+	if (n->stunned || n->paused)
+		return;
+	if (n->s->self)
 		store_tick(n->s);
+	for (int i = 0; i < n->cluster->n && !n->s->self; i++)
+		ask_to_join(n, &n->cluster->nodes[i]);
 }
 
 void cluster_tick(struct cluster *c, unsigned n)
@@ -142,10 +179,16 @@ unsigned cluster_until(struct cluster *c, bool (*holds)(const struct cluster *c)
 	return ticks;
 }
 
+/* Returns: NULL if the node is down, or is replaced. */
+static const struct store *store_at(const struct cluster *c, int node)
+{
+	return c->nodes[node].replaced ? NULL : c->nodes[node].s;
+}
+
 bool cluster_led(const struct cluster *c)
 {
-	for (int i = 0; i < NODES; i++) {
-		const struct store *s = c->nodes[i].s;
+	for (int i = 0; i < c->n; i++) {
+		const struct store *s = store_at(c, i);
 		for (size_t j = 0; s && j < s->n_replicas; j++) {
 			raft_id leader = replica_leader(s->replicas[j]);
 			if (!leader || !c->nodes[leader - 1].s)
@@ -157,9 +200,19 @@ bool cluster_led(const struct cluster *c)
 
 bool cluster_asleep(const struct cluster *c)
 {
-	for (int i = 0; i < NODES; i++)
-		if (c->nodes[i].s && c->nodes[i].s->multi.awake)
+	for (int i = 0; i < c->n; i++)
+		if (store_at(c, i) && store_at(c, i)->multi.awake)
 			return false;
+	return true;
+}
+
+bool cluster_moved(const struct cluster *c)
+{
+	for (int i = 0; i < c->n; i++) {
+		const struct store *s = store_at(c, i);
+		if (!c->nodes[i].replaced && (!s || s->roster.settled != (size_t)c->n))
+			return false;
+	}
 	return true;
 }
 
@@ -185,15 +238,20 @@ static char *content(const struct store *s)
 		strbuf_printf(&all, "\n%llx, version %llu, from \"%.*s\"",
 			(unsigned long long)range->id, (unsigned long long)range->version,
 			(int)range->start.len, (const char *)range->start.data);
+		const struct members *m = &replica_of(range)->members;
+		for (size_t j = 0; j < m->n; j++)
+			strbuf_printf(&all, " %s", names[m->voters[j] - 1]);
 	}
 	return strbuf_take(&all);
 }
 
 void cluster_expect_same(struct cluster *c)
 {
-	char *first = content(c->nodes[0].s);
+	char *first = content(c->nodes[c->n - 1].s);
 
-	for (int i = 1; i < NODES; i++) {
+	for (int i = 0; i < c->n - 1; i++) {
+		if (c->nodes[i].replaced)
+			continue;
 		char *other = content(c->nodes[i].s);
 		EXPECT_STR_EQ(first, other);
 		free(other);
@@ -210,7 +268,7 @@ static void *start(struct raft_cluster *net, raft_id id, void *cluster)
 	char *why;
 
 	c->net = net;
-	why = store_open(&n->o, &n->s);
+	why = (int)id <= c->n ? store_open(&n->o, &n->s) : NULL;
 	if (why)
 		FAIL("%s", why);
 	return n;
@@ -222,9 +280,9 @@ static void stop(void *node)
 	struct cluster_node *n = node;
 	char *back = xasprintf("rm -r %s && mv %s.killed %s", n->dir, n->dir, n->dir);
 
-	EXPECT(store_close(n->s));
+	EXPECT(!n->s || store_close(n->s));
 	n->s = NULL;
-	cluster_part(n->cluster, (int)n->o.self - 1);
+	cluster_part(n->cluster, (int)id_of(n) - 1);
 	if (n->image)
 		EXPECT_EQ(0, system(back));
 	free(back);
@@ -233,13 +291,36 @@ static void stop(void *node)
 
 void cluster_start(struct cluster *c, int node)
 {
-	raft_cluster_start(c->net, c->members[node]);
+	EXPECT(!c->nodes[node].lost);
+	raft_cluster_start(c->net, id_of(&c->nodes[node]));
 }
 
 void cluster_kill(struct cluster *c, int node)
 {
 	take_image(&c->nodes[node]);
-	raft_cluster_crash(c->net, c->members[node]);
+	raft_cluster_crash(c->net, id_of(&c->nodes[node]));
+}
+
+void cluster_lose(struct cluster *c, int node)
+{
+	if (c->nodes[node].s)
+		cluster_kill(c, node);
+	dirs_remove(c->nodes[node].dir);
+	c->nodes[node].lost = true;
+}
+
+int cluster_replace(struct cluster *c, int node)
+{
+	struct cluster_node *new = &c->nodes[c->n];
+
+	EXPECT(c->n < MOST_NODES);
+	c->nodes[node].replaced = true;
+	new->o.replaces = names[node];
+	new->o.urls = "";
+	new->o.names = &names[c->n];
+	new->o.n_names = 1;
+	cluster_start(c, c->n++);
+	return c->n - 1;
 }
 
 void cluster_doom(struct cluster *c, int node)
@@ -258,43 +339,61 @@ static void use_memory(void)
 	wal_segment_size = 1 << 20;
 }
 
+static void restore_node(const struct cluster_node *n, const struct strbuf *backup)
+{
+	FILE *f = fmemopen(backup->data, backup->len, "rb");
+	struct backup_summary summary;
+	char *why = restore(&n->o, f, &summary);
+
+	if (why)
+		FAIL("%s", why);
+	fclose(f);
+}
+
 struct cluster *cluster_make(const struct cluster_options *o)
 {
 	static const struct raft_program program = {start, stop, tick, receive, work};
 	struct cluster *c = xcalloc(1, sizeof *c);
 
 	use_memory();
-	*c = (struct cluster){.root = testdir_make(), .members = {1, 2, 3}};
-	for (int i = 0; i < NODES; i++) {
+	*c = (struct cluster){.root = testdir_make(), .n = NODES};
+	for (int i = 0; i < MOST_NODES; i++) {
 		struct cluster_node *n = &c->nodes[i];
 		mailbox_init(&n->inbox);
 		n->cluster = c;
 		n->dir = xasprintf("%s/%d", c->root, i);
 		n->o = (struct store_options){.dir = n->dir,
-			.self = (raft_id)i + 1,
-			.members = c->members,
-			.n_members = NODES,
-			.names = "a,b,c,",
+			.name = names[i],
+			.names = names,
+			.n_names = NODES,
 			.election_ticks = ELECTION_TICKS,
 			.initial_ranges = o->ranges,
 			.range_bytes = o->range_bytes ? o->range_bytes : 1 << 30,
 			.log_bytes = o->log_bytes ? o->log_bytes : 1 << 30,
+			.move_bytes = o->move_bytes ? o->move_bytes : 1 << 30,
 			.max_request = 1 << 20,
 			.max_answers = 1 << 20,
 			.inbox = &n->inbox,
 			.send = send_parcel,
+			.meet = meet,
 			.arg = n};
+		if (o->backup && i < NODES)
+			restore_node(n, o->backup);
 	}
 	raft_cluster_new(&(struct raft_cluster_options){
-		.nodes = NODES, .seed = o->seed, .program = &program, .arg = c});
+		.nodes = MOST_NODES, .seed = o->seed, .program = &program, .arg = c});
+	for (raft_id id = NODES + 1; id <= MOST_NODES; id++)
+		raft_cluster_crash(c->net, id); /* until cluster_replace */
 	return c;
 }
 
 void cluster_free(struct cluster *c)
 {
 	raft_cluster_free(c->net);
-	for (int i = 0; i < NODES; i++)
+	for (int i = 0; i < MOST_NODES; i++) {
 		free(c->nodes[i].dir);
+		free(c->nodes[i].refusal);
+	}
 	testdir_remove(c->root);
 	free(c);
 }
@@ -333,7 +432,7 @@ enum rpc_error cluster_answered(struct cluster *c, struct asked *a)
 	cluster_tick(c, 0);
 	for (int i = 0; !a->ended; i++) {
 		EXPECT(i < FOREVER);
-		for (int j = 0; i == STUNNED && j < NODES; j++)
+		for (int j = 0; i == STUNNED && j < c->n; j++)
 			c->nodes[j].stunned = c->nodes[j].paused = false;
 		cluster_tick(c, 1);
 	}
@@ -408,4 +507,39 @@ enum rpc_error cluster_get(struct cluster *c, int node, const char *key, char **
 	}
 	asked_free(a);
 	return err;
+}
+
+/* --- backups -------------------------------------------------------------------------- */
+
+struct taking {
+	struct backup backup; /* first */
+	bool paused;
+};
+
+static void on_paused(struct backup *b)
+{
+	((struct taking *)b)->paused = true;
+}
+
+enum rpc_error cluster_backup(
+	struct cluster *c, int node, void (*between)(struct cluster *c), struct strbuf *file)
+{
+	struct taking t;
+
+	backup_begin(&t.backup, on_paused);
+	while (t.backup.scan.phase != SCAN_ENDED) {
+		t.paused = false;
+		scan_continue(c->nodes[node].s, &t.backup.scan);
+		cluster_tick(c, 0);
+		for (int i = 0; !t.paused; i++) {
+			EXPECT(i < FOREVER);
+			cluster_tick(c, 1);
+		}
+		strbuf_append(file, t.backup.out.data, t.backup.out.len);
+		strbuf_clear(&t.backup.out);
+		if (between)
+			between(c);
+	}
+	backup_free(&t.backup);
+	return t.backup.scan.error;
 }

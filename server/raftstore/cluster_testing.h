@@ -13,11 +13,13 @@
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 #include "server/raftstore/store_internal.h"
 
-enum { NODES = 3, ELECTION_TICKS = 10 };
+/* A cluster has NODES nodes at a time, and up to MOST_NODES in its life. They are named a, b, ... */
+enum { NODES = 3, MOST_NODES = 12, ELECTION_TICKS = 10 };
 
 struct cluster_options {
 	size_t ranges;
-	uint64_t range_bytes, log_bytes; /* 0: more than a test writes */
+	uint64_t range_bytes, log_bytes, move_bytes; /* 0: more than a test writes */
+	const struct strbuf *backup;                 /* the nodes restore it; NULL: none */
 	uint64_t seed;
 };
 
@@ -31,15 +33,19 @@ struct cluster_node {
 	bool image;                   /* its files were copied when it ended */
 	bool stunned;                 /* its clock stands still */
 	bool paused;                  /* it does no work, and its messages wait in `arrived` */
+	bool replaced;                /* cluster_replace */
+	bool lost;                    /* cluster_lose */
+	char *refusal;                /* why it was not admitted; NULL: it was not refused */
 	char *dir;
 };
 
 struct cluster {
 	struct raft_cluster *net; /* in this network, node 0 has the id 1 */
-	struct cluster_node nodes[NODES];
-	raft_id members[NODES];
-	bool missed[NODES][NODES]; /* a message was lost; both nodes learn that with the next one */
-	uint64_t moments;          /* counts the starts and ends of requests */
+	struct cluster_node nodes[MOST_NODES];
+	int n; /* nodes so far */
+	/* A message was lost; both nodes learn that with the next one. */
+	bool missed[MOST_NODES][MOST_NODES];
+	uint64_t moments; /* counts the starts and ends of requests */
 	char *root;
 };
 
@@ -56,9 +62,18 @@ unsigned cluster_until(struct cluster *c, bool (*holds)(const struct cluster *c)
 bool cluster_led(const struct cluster *c); /* each range has a leader that all running nodes know */
 bool cluster_asleep(const struct cluster *c); /* no replica ticks */
 
+bool cluster_moved(const struct cluster *c); /* all nodes agree that no range has to move */
+
 /* cluster_kill ends a node as kill -9 does: its files stay as they are at this moment. */
 void cluster_kill(struct cluster *c, int node);
 void cluster_start(struct cluster *c, int node);
+
+/* cluster_lose ends a node for ever. */
+void cluster_lose(struct cluster *c, int node);
+
+/* cluster_replace starts an empty node in place of `node`, which may still run. The new node asks
+ * to join in each tick. Requires: the node before it has been admitted. Returns: the new node. */
+int cluster_replace(struct cluster *c, int node);
 
 /* cluster_doom kills a node the next time that it sends a message. The node keeps only the data
  * that was on its disk at that moment, so the message must not rely on more. */
@@ -96,7 +111,13 @@ enum rpc_error cluster_put(struct cluster *c, int node, const char *key, const c
 /* cluster_get gives the value of a key, which the caller frees; NULL: there is none. */
 enum rpc_error cluster_get(struct cluster *c, int node, const char *key, char **value);
 
-/* cluster_expect_same fails the test unless all nodes have the same ranges, with the same keys. */
+/* cluster_backup takes a backup through a node. It calls between(c) after each piece, unless that is
+ * NULL. Returns: the scan's error. */
+enum rpc_error cluster_backup(
+	struct cluster *c, int node, void (*between)(struct cluster *c), struct strbuf *file);
+
+/* cluster_expect_same fails the test unless all nodes have the same ranges, with the same keys.
+ * Like the conditions of cluster_until, it leaves out the nodes that are replaced. */
 void cluster_expect_same(struct cluster *c);
 
 #endif

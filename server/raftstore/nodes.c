@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/nodes.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-
 #include "server/base/log.h"
 #include "server/raftstore/parcel.h"
 #include "server/raftstore/store_internal.h"
@@ -11,76 +8,76 @@
 /* Bytes of an item that has to wait. */
 enum { LONG = 64 << 10 };
 
-void nodes_open(struct store *s)
+void nodes_follow_roster(struct store *s)
 {
-	struct nodes *ns = &s->nodes;
-
-	ns->v = xcalloc(s->o->n_members, sizeof *ns->v);
-	ns->neighbours = xcalloc(s->o->n_members, sizeof *ns->neighbours);
-	for (size_t i = 0; i < s->o->n_members; i++)
-		if (s->o->members[i] != s->o->self)
-			ns->neighbours[ns->n++].id = s->o->members[i];
+	for (raft_id id = 1; id <= s->roster.n; id++) {
+		struct node *n = &s->nodes.v[id];
+		if (id == s->self || n->neighbour)
+			continue;
+		n->neighbour = &s->nodes.neighbours[s->multi.neighbours_len++];
+		n->neighbour->id = id;
+	}
 }
 
 void nodes_close(struct nodes *ns)
 {
-	for (size_t i = 0; i < ns->n; i++) {
-		raft_entries_free(&ns->v[i].items);
-		raft_entries_free(&ns->v[i].bulk);
+	for (raft_id id = 1; id <= ROSTER_MAX; id++) {
+		raft_entries_free(&ns->v[id].items);
+		raft_entries_free(&ns->v[id].bulk);
 	}
-	free(ns->v);
-	free(ns->neighbours);
 }
 
-/* The key, in the bucket META, of the number of a node's data. */
-static const char *data_key(raft_id id, char key[32])
+static bool is_other(const struct store *s, raft_id id)
 {
-	snprintf(key, 32, "data of %llu", id);
-	return key;
+	return id <= ROSTER_MAX && s->nodes.v[id].neighbour;
 }
 
-void nodes_recall(struct store *s)
+bool nodes_is_alive(const struct store *s, raft_id id)
 {
-	char key[32];
-
-	for (size_t i = 0; i < s->nodes.n; i++)
-		s->nodes.v[i].data = backend_get_number(
-			s->b, BACKEND_META, data_key(s->nodes.neighbours[i].id, key));
+	return id == s->self || (is_other(s, id) && s->nodes.v[id].neighbour->alive);
 }
 
-/* Gives the place of a node; behind the last, if there is none. */
-static size_t find(const struct nodes *ns, raft_id id)
+raft_id nodes_any(struct store *s)
 {
-	size_t i = 0;
+	size_t n = s->multi.neighbours_len;
 
-	while (i < ns->n && ns->neighbours[i].id != id)
-		i++;
-	return i;
+	for (size_t tried = 0; tried < n; tried++) {
+		const struct raft_neighbour *next = &s->nodes.neighbours[s->nodes.turn++ % n];
+		if (next->alive)
+			return next->id;
+	}
+	return RAFT_NONE;
 }
 
-struct raft_entries *nodes_items(struct nodes *ns, raft_id id, size_t len)
+struct raft_entries *nodes_items(struct store *s, raft_id id, size_t len)
 {
-	size_t i = find(ns, id);
-
-	if (i == ns->n)
+	if (!is_other(s, id))
 		return NULL;
-	return len > LONG ? &ns->v[i].bulk : &ns->v[i].items;
+	return len > LONG ? &s->nodes.v[id].bulk : &s->nodes.v[id].items;
 }
 
 /* --- parcels -------------------------------------------------------------------------- */
 
-/* A parcel says who sends it: the node's start (term) and the number of its data (index); and the
- * number of the data by which the receiver is known (commit). Each type has a stream of its own
- * (rafthttp/frames.h): so what is long does not hold up the rest. */
+/* A parcel identifies its sender by the number of its starts (term), the id of its data (index) and
+ * the length of its roster (reject_hint). It also has the id by which the sender knows the
+ * receiver's data (commit). Each type has its own stream (rafthttp/frames.h), so long items don't
+ * delay the others. */
 static void send_items(
-	struct store *s, size_t i, enum raft_message_type type, struct raft_entries *items)
+	struct store *s, raft_id to, enum raft_message_type type, struct raft_entries *items)
 {
+	if (roster_is_removed(&s->roster, to)) {
+		raft_entries_clear(items);
+		return;
+	}
+	if (roster_has_newcomers(&s->roster) && s->nodes.v[to].knows < s->roster.n)
+		roster_add_to_parcel(s, items);
 	struct raft_message m = {.type = type,
-		.from = s->o->self,
-		.to = s->nodes.neighbours[i].id,
+		.from = s->self,
+		.to = to,
 		.term = s->run,
 		.index = s->data,
-		.commit = s->nodes.v[i].data,
+		.commit = s->roster.v[to].data,
+		.reject_hint = s->roster.n,
 		.entries = *items};
 
 	s->counts.parcels_sent++;
@@ -89,22 +86,21 @@ static void send_items(
 	s->o->send(s->o->arg, &m);
 }
 
-static void send_to(struct store *s, size_t i)
+static void send_to(struct store *s, raft_id to)
 {
-	struct node *n = &s->nodes.v[i];
+	struct node *n = &s->nodes.v[to];
 
 	if (n->items.len || n->beat)
-		send_items(s, i, MSG_PROP, &n->items);
+		send_items(s, to, MSG_PROP, &n->items);
 	n->beat = false;
 	if (n->bulk.len)
-		send_items(s, i, MSG_APP, &n->bulk);
+		send_items(s, to, MSG_APP, &n->bulk);
 }
 
 void nodes_post(struct raft_multi *m, raft_id to, struct raft_letter *letters, size_t len)
 {
 	struct store *s = container_of(m, struct store, multi);
-	size_t i = find(&s->nodes, to);
-	struct node *n = &s->nodes.v[i];
+	struct node *n = &s->nodes.v[to];
 
 	for (size_t j = 0; j < len; j++) {
 		struct raft_letter *l = &letters[j];
@@ -112,43 +108,43 @@ void nodes_post(struct raft_multi *m, raft_id to, struct raft_letter *letters, s
 			l->rest ? PARCEL_REST : PARCEL_RAFT, &l->m);
 		raft_message_free(&l->m);
 	}
-	send_to(s, i);
+	send_to(s, to);
 }
 
 void nodes_send(struct store *s)
 {
-	for (size_t i = 0; i < s->nodes.n; i++)
-		send_to(s, i);
+	for (size_t i = 0; i < s->multi.neighbours_len; i++)
+		send_to(s, s->nodes.neighbours[i].id);
 }
 
-/* --- who lives ------------------------------------------------------------------------ */
+/* --- which nodes are alive ------------------------------------------------------------ */
 
-static void set_alive(struct store *s, size_t i, bool alive)
+static void set_alive(struct store *s, raft_id id, bool alive)
 {
-	raft_id id = s->nodes.neighbours[i].id;
+	const char *name = s->roster.v[id].name;
 
-	if (s->nodes.neighbours[i].alive == alive)
+	if (nodes_is_alive(s, id) == alive)
 		return;
 	if (alive) {
-		log_info("a node is there", LOG_U64("node", id));
+		log_info("a node is there", LOG_U64("node", id), LOG_STR("name", name));
 		s->counts.nodes_alive++;
 		raft_multi_node_returned(&s->multi, id);
 	} else {
-		log_warn("a node is gone; its ranges elect other leaders", LOG_U64("node", id));
+		log_warn("a node is gone; its ranges elect other leaders", LOG_U64("node", id),
+			LOG_STR("name", name));
 		s->counts.nodes_alive--;
+		s->nodes.v[id].knows = 0; /* a crash may take the end of its roster */
 		raft_multi_node_died(&s->multi, id);
 		questions_missed(s, id, true);
 	}
 }
 
 /* Raft finds out by itself that a message was lost; reads and ranges on their way do not. */
-static void look_for_lost(struct store *s, size_t i)
+static void look_for_lost(struct store *s, raft_id id)
 {
-	raft_id id = s->nodes.neighbours[i].id;
-
-	if (!s->nodes.v[i].missed)
+	if (!s->nodes.v[id].missed)
 		return;
-	s->nodes.v[i].missed = false;
+	s->nodes.v[id].missed = false;
 	questions_missed(s, id, false);
 	for (struct replica *r = s->senders; r; r = r->next_sending)
 		range_snapshot_missed(r, id);
@@ -156,38 +152,38 @@ static void look_for_lost(struct store *s, size_t i)
 
 void nodes_tick(struct store *s)
 {
-	for (size_t i = 0; i < s->nodes.n; i++) {
-		s->nodes.v[i].beat = true;
-		if (++s->nodes.v[i].silent >= s->o->election_ticks)
-			set_alive(s, i, false);
-		look_for_lost(s, i);
+	for (size_t i = 0; i < s->multi.neighbours_len; i++) {
+		raft_id id = s->nodes.neighbours[i].id;
+		struct node *n = &s->nodes.v[id];
+		n->beat = true;
+		if (++n->silent >= s->o->election_ticks || roster_is_removed(&s->roster, id))
+			set_alive(s, id, false);
+		look_for_lost(s, id);
 	}
 }
 
 void nodes_missed(struct store *s, raft_id id)
 {
-	size_t i = find(&s->nodes, id);
-
-	if (i < s->nodes.n)
-		s->nodes.v[i].missed = true;
+	if (is_other(s, id))
+		s->nodes.v[id].missed = true;
 }
 
 void nodes_ended(struct store *s, raft_id id)
 {
-	size_t i = find(&s->nodes, id);
-
-	if (i < s->nodes.n)
-		set_alive(s, i, false);
+	if (is_other(s, id))
+		set_alive(s, id, false);
 }
 
-static void warn_of_forgetful(struct node *n, raft_id id)
+/* --- which nodes can be trusted ------------------------------------------------------- */
+
+static void warn_of_forgetful(struct store *s, raft_id id)
 {
-	if (n->forgetful)
+	if (s->nodes.v[id].forgetful)
 		return;
-	n->forgetful = true;
-	log_warn("a node has lost its data, or was reset to older data, and cannot take "
-		 "part any more",
-		LOG_U64("node", id));
+	s->nodes.v[id].forgetful = true;
+	log_warn("a node has lost its data, or was reset to older data, and cannot take part any "
+		 "more; start an empty node under a new name, with --replaces and this node's name",
+		LOG_U64("node", id), LOG_STR("name", s->roster.v[id].name));
 }
 
 /* The others know this node by other data than it has. Nobody here can say what it has promised. */
@@ -196,53 +192,47 @@ static void disown(struct store *s)
 	if (s->nodes.disowned)
 		return;
 	s->nodes.disowned = true;
-	log_error("this node has lost the data by which the others know it, and cannot "
-		  "take part any more; to start a new cluster, stop all nodes and remove "
-		  "their data",
-		LOG_STR("directory", s->o->dir));
-}
-
-/* Remembers a node's data before anything is believed that it says. */
-static bool remember(struct store *s, struct node *n, const struct raft_message *parcel)
-{
-	char key[32];
-
-	backend_put_number(s->b, BACKEND_META, data_key(parcel->from, key), parcel->index);
-	if (!backend_sync(s->b))
-		return false; /* the disk is full; the next parcel comes soon */
-	n->data = parcel->index;
-	return true;
+	log_error("this node has lost the data by which the others know it, and cannot take part "
+		  "any more. Stop it, empty its directory, and start it under a new name, with "
+		  "--replaces and its old name. Leave the other nodes as they are",
+		LOG_STR("name", s->o->name), LOG_STR("directory", s->o->dir));
 }
 
 /* Raft relies on it that nobody forgets whom it has voted for, and what it has acknowledged. So a
  * node has to have the data that it had when it was first heard. */
-static bool is_trusted(struct store *s, struct node *n, const struct raft_message *parcel)
+static bool is_trusted(struct store *s, const struct raft_message *parcel)
 {
+	const struct node *n = &s->nodes.v[parcel->from];
+	uint64_t data = s->roster.v[parcel->from].data;
+
 	if (parcel->commit && parcel->commit != s->data)
 		disown(s);
 	if (s->nodes.disowned)
 		return false;
-	bool old = parcel->term < n->run, other = n->data && n->data != parcel->index;
-	/* What was said before its last start may come late; then it has said newer things lately.
-	 */
+	bool old = parcel->term < n->run, other = data && data != parcel->index;
+	/* A parcel from before its last start may come late; then newer ones have come lately. */
 	if (other || (old && n->silent >= s->o->election_ticks))
-		warn_of_forgetful(n, parcel->from);
+		warn_of_forgetful(s, parcel->from);
 	if (other || old)
 		return false;
-	return n->data || remember(s, n, parcel);
+	return data || roster_remember(s, parcel->from, parcel->index);
 }
 
 bool nodes_heard(struct store *s, const struct raft_message *parcel)
 {
-	size_t i = find(&s->nodes, parcel->from);
-	struct node *n = &s->nodes.v[i];
+	raft_id id = parcel->from;
 
-	if (i == s->nodes.n || !is_trusted(s, n, parcel))
+	roster_take_from_parcel(s, &parcel->entries);
+	if (!is_other(s, id) || roster_is_removed(&s->roster, id) || !is_trusted(s, parcel))
 		return false;
+	struct node *n = &s->nodes.v[id];
 	n->silent = 0;
 	if (n->run != parcel->term)
-		set_alive(s, i, false); /* it was started again, and leads nothing any more */
+		set_alive(s, id, false); /* it was started again, and leads nothing any more */
 	n->run = parcel->term;
-	set_alive(s, i, true);
-	return true;
+	n->knows = parcel->reject_hint;
+	set_alive(s, id, true);
+	/* Its next parcel brings the nodes that are missing here. This one may refer to them. */
+	n->missed = n->missed || n->knows > s->roster.n;
+	return n->knows <= s->roster.n;
 }

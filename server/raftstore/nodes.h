@@ -8,12 +8,14 @@
 #define SERVER_RAFTSTORE_NODES_H
 
 #include "raft/extra/multi.h"
+#include "server/raftstore/roster.h"
 
 struct store;
 
 struct node {
-	uint64_t data;             /* the permanent id of its data; 0: no message from it yet */
-	uint64_t run;              /* its number of starts; 0: no message from it yet */
+	struct raft_neighbour *neighbour; /* NULL for this node itself */
+	uint64_t run;                     /* its number of starts; 0: no message from it yet */
+	uint64_t knows;            /* the length of its roster; 0: unknown, or an older release */
 	unsigned silent;           /* ticks since its last message */
 	bool beat;                 /* a parcel is due, even an empty one */
 	bool missed;               /* messages may have been lost since the last tick */
@@ -23,21 +25,25 @@ struct node {
 };
 
 struct nodes {
-	struct node *v; /* parallel to neighbours, in the order of their ids */
-	struct raft_neighbour *neighbours;
-	size_t n;
+	struct node v[ROSTER_MAX + 1]; /* by id */
+	struct raft_neighbour neighbours[ROSTER_MAX];
+	size_t turn;   /* for nodes_any */
 	bool disowned; /* this node has lost the data that the others know it by */
 };
 
-void nodes_open(struct store *s);
+/* nodes_follow_roster makes a neighbour of each node that is new in the roster. */
+void nodes_follow_roster(struct store *s);
 void nodes_close(struct nodes *ns);
 
-/* nodes_recall loads the ids of the other nodes' data from the database. */
-void nodes_recall(struct store *s);
+/* nodes_is_alive reports whether a node has been heard recently, or is this node. */
+bool nodes_is_alive(const struct store *s, raft_id id);
+
+/* nodes_any returns another node that is alive, and a different one each time; 0: there is none. */
+raft_id nodes_any(struct store *s);
 
 /* nodes_items returns the next parcel for a node, for an item of this length.
  * Returns: NULL if id is this node, or is unknown. */
-struct raft_entries *nodes_items(struct nodes *ns, raft_id id, size_t len);
+struct raft_entries *nodes_items(struct store *s, raft_id id, size_t len);
 
 void nodes_tick(struct store *s);
 

@@ -47,6 +47,18 @@ static const struct flag flags[] = {
 		"size at which the log restarts; a node that has missed more receives "
 		"whole ranges (67108864)",
 		1024, 1 << 30},
+	{"replaces", TEXT, OWN(replaces),
+		"join a running cluster in place of the node with this name; this node needs a "
+		"new --name and an empty --data-dir",
+		0, 0},
+	{"move-bytes", BYTES, OWN(move_bytes),
+		"bytes a second that this node copies to a new node; a range counts as at least "
+		"65536 (33554432)",
+		1024, 1ull << 40},
+	{"restore", TEXT, OWN(restore),
+		"fill the empty --data-dir from this backup file, and exit; do that for each "
+		"node of a new cluster",
+		0, 0},
 	{"max-request-bytes", BYTES, SHARED(max_request_bytes),
 		"maximum size of a request (1572864)", 1024, 4 * MIB},
 	{"heartbeat-interval", MILLISECONDS, SHARED(heartbeat_ms),
@@ -180,11 +192,10 @@ static bool read_cluster(struct options *o, bool listens)
 {
 	struct config *c = &o->config;
 	const char *error = initial_cluster_parse(&o->cluster, c->initial_cluster);
-	struct strbuf names = {0};
 
 	if (error)
 		return fail(o, error, "initial-cluster", c->initial_cluster);
-	if (o->cluster.n > 7)
+	if (o->cluster.n > NODES_MAX)
 		return fail(o, "more than 7 nodes", "initial-cluster", c->initial_cluster);
 	if (shared_url(&o->cluster))
 		return fail(o, "two nodes have the same URL", "initial-cluster",
@@ -195,11 +206,27 @@ static bool read_cluster(struct options *o, bool listens)
 		return fail(o, "--initial-cluster does not name this node", "name", c->name);
 	o->self = (size_t)(self - o->cluster.v);
 	for (size_t i = 0; i < o->cluster.n; i++)
-		strbuf_printf(&names, "%s,", o->cluster.v[i].name);
-	o->names = strbuf_take(&names);
+		o->names[i] = o->cluster.v[i].name;
+	o->urls = config_urls_join(self->urls.texts, self->urls.n, ",");
 	config_urls_copy(&c->initial_advertise_peer_urls, &self->urls);
 	if (!listens)
 		config_urls_copy(&c->listen_peer_urls, &self->urls);
+	return true;
+}
+
+static bool check_replaces(struct options *o)
+{
+	if (!o->replaces)
+		return true;
+	if (o->restore)
+		return fail(o, "a restored node begins a new cluster, and replaces no node",
+			"replaces", "");
+	if (!*o->replaces || strcmp(o->replaces, o->config.name) == 0)
+		return fail(o, "give the name of the old node here, and a new one in --name",
+			"replaces", o->replaces);
+	if (o->cluster.n < 2)
+		return fail(
+			o, "--initial-cluster must name the running nodes, too", "replaces", "");
 	return true;
 }
 
@@ -229,7 +256,10 @@ bool options_parse(struct options *o, int argc, char *const *argv)
 {
 	char *const none[] = {"raftstore", NULL};
 
-	*o = (struct options){.initial_ranges = 1, .range_bytes = 8 * MIB, .log_bytes = 64 * MIB};
+	*o = (struct options){.initial_ranges = 1,
+		.range_bytes = 8 * MIB,
+		.log_bytes = 64 * MIB,
+		.move_bytes = 32 * MIB};
 	config_parse(&o->config, 1, none, none + 1);
 	free(o->config.data_dir);
 	o->config.data_dir = NULL;
@@ -244,15 +274,17 @@ bool options_parse(struct options *o, int argc, char *const *argv)
 	}
 	if (o->config.election_ms < 5 * o->config.heartbeat_ms)
 		return fail(o, "less than five times --heartbeat-interval", "election-timeout", "");
-	return o->help ||
-	       (read_cluster(o, o->config.listen_peer_urls.n > 0) && check_certificates(o));
+	return o->help || (read_cluster(o, o->config.listen_peer_urls.n > 0) && check_replaces(o) &&
+				  check_certificates(o));
 }
 
 void options_free(struct options *o)
 {
 	initial_cluster_free(&o->cluster);
 	config_free(&o->config);
-	free(o->names);
+	free(o->urls);
+	free(o->replaces);
+	free(o->restore);
 }
 
 void options_usage(void)

@@ -5,14 +5,17 @@
 #define SERVER_RAFTSTORE_OPTIONS_H
 
 #include "server/config/initial_cluster.h"
+#include "server/raftstore/members.h"
 
 struct options {
 	/* For the code shared with bin/etcd: connections, certificates and logging. */
 	struct config config;
-	struct initial_cluster cluster; /* the nodes, sorted by name and numbered from 1 */
+	struct initial_cluster cluster; /* the nodes, sorted by name */
 	size_t self;                    /* this node's position in cluster */
-	char *names;                    /* of all nodes, in that order */
-	uint64_t initial_ranges, range_bytes, log_bytes;
+	const char *names[NODES_MAX];   /* of all nodes, in that order */
+	char *urls;                     /* this node's peer URLs, with commas between them */
+	char *replaces, *restore;       /* NULL: not given */
+	uint64_t initial_ranges, range_bytes, log_bytes, move_bytes;
 	bool help;
 	char error[512];
 };

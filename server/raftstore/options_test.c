@@ -18,7 +18,7 @@ TEST(options_know_the_cluster)
 	EXPECT(PARSE(&o, "--name", "b", CLUSTER, "-initial-ranges=100", "--client-cert-auth"));
 	EXPECT_EQ(3, o.cluster.n);
 	EXPECT_EQ(1, o.self); /* in the order of names, whatever order they are given in */
-	EXPECT_STR_EQ("a,b,c,", o.names);
+	EXPECT_STR_EQ("c", o.names[2]);
 	EXPECT_STR_EQ("http://h:2", o.config.listen_peer_urls.v[0].text);
 	EXPECT_STR_EQ("b.raftstore", o.config.data_dir);
 	EXPECT(o.initial_ranges == 100 && o.config.client_cert_auth);
@@ -55,6 +55,9 @@ TEST(options_refuse_what_makes_no_sense)
 	refuse("--initial-cluster=default", "--name=default", "URL");
 	refuse("--initial-cluster=a=http://h:1,b=http://h:1", "--name=a",
 		"two nodes have the same URL");
+	refuse("--replaces=default", "--name=default", "a new one in --name");
+	refuse("--replaces=c", "--name=default", "must name the running nodes");
+	refuse("--replaces=c", "--restore=file", "replaces no node");
 	refuse("--listen-client-urls=https://h:1", "--cert-file=x",
 		"https needs --cert-file and --key-file: \"https://h:1\"");
 	refuse("--initial-cluster=a=https://h:1", "--name=a", "https needs --peer-cert-file");

@@ -2,9 +2,163 @@
 #include "server/raftstore/pages.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
-#include "server/base/util.h"
+#include "server/raftstore/backup.h"
+#include "server/raftstore/join.h"
+#include "server/raftstore/report.h"
+
+#define TEXT "text/plain; charset=utf-8"
+
+enum { REQUEST_MAX = 64 << 10 };
+
+struct page {
+	struct errand errand;    /* first */
+	struct http_exchange *x; /* NULL: the client is gone */
+	bool away;               /* the errand has not returned yet */
+	struct strbuf request;
+
+	/* Makes the next part of the answer, in the store's thread, and returns the errand. */
+	void (*make)(struct page *p, struct store *s);
+	void (*report)(const struct store *s, struct strbuf *out);
+	struct backup backup;
+
+	int status;
+	const char *type;
+	struct strbuf body;
+	bool more; /* parts follow */
+};
+
+/* --- in the store's thread ------------------------------------------------------------ */
+
+static void make_report(struct page *p, struct store *s)
+{
+	p->report(s, &p->body);
+	errand_return(&p->errand);
+}
+
+static void make_verdict(struct page *p, struct store *s)
+{
+	p->status = (int)join_consider(s, &p->request, &p->body);
+	errand_return(&p->errand);
+}
+
+static void fail(struct page *p, const char *what, enum rpc_error error)
+{
+	p->status = 503;
+	p->type = TEXT;
+	p->more = false;
+	strbuf_printf(&p->body, "%s: %s\n", what, rpc_error_text(error));
+	errand_return(&p->errand);
+}
+
+static void make_backup(struct page *p, struct store *s)
+{
+	scan_continue(s, &p->backup.scan);
+}
+
+static void end_backup_piece(struct backup *b)
+{
+	struct page *p = container_of(b, struct page, backup);
+
+	if (b->scan.error != RPC_OK) {
+		fail(p, "A range cannot be read. Check that most nodes run", b->scan.error);
+		return;
+	}
+	p->body = b->out;
+	b->out = (struct strbuf){0};
+	p->more = b->scan.phase != SCAN_ENDED;
+	errand_return(&p->errand);
+}
+
+static void make(struct store_visit *v, struct store *s)
+{
+	struct page *p = (struct page *)v;
+
+	if (s)
+		p->make(p, s);
+	else
+		fail(p, "Ask another node", RPC_STOPPED);
+}
+
+/* --- answers -------------------------------------------------------------------------- */
+
+static void page_free(struct page *p)
+{
+	backup_free(&p->backup);
+	strbuf_free(&p->request);
+	strbuf_free(&p->body);
+	free(p);
+}
+
+/* Sends p->body. Ownership: p may be freed afterwards. */
+static void send_part(struct page *p)
+{
+	const struct http_field fields[] = {{"Content-Type", p->type},
+		{"Cache-Control", "no-store"}, {"X-Content-Type-Options", "nosniff"}};
+	struct http_exchange *x = p->x;
+	size_t len = p->body.len;
+
+	/* Once a backup has begun, only a broken connection can tell the client of a failure. */
+	if ((x->responded && p->status != 200) || !http_has_room(x, len)) {
+		http_abort(x);
+		return;
+	}
+	http_write(x, NULL, 0, (uint8_t *)strbuf_take(&p->body), len);
+	if (!p->more)
+		http_finish(x, NULL, 0);
+	if (!x->responded)
+		http_respond(x, p->status, fields, sizeof fields / sizeof *fields);
+}
+
+static void ask_store(struct page *p)
+{
+	p->away = true;
+	errand_send(&p->errand);
+}
+
+static void on_returned(struct net_task *t)
+{
+	struct page *p = container_of(t, struct page, errand.task);
+
+	p->away = false;
+	if (p->x)
+		send_part(p);
+	else
+		page_free(p);
+}
+
+static void on_drained(struct http_exchange *x)
+{
+	struct page *p = x->state;
+
+	if (!p->away && p->more)
+		ask_store(p);
+}
+
+static void on_closed(struct http_exchange *x)
+{
+	struct page *p = x->state;
+
+	p->x = NULL;
+	if (!p->away)
+		page_free(p);
+}
+
+static void begin(struct door *door, struct http_exchange *x, const struct http_handler *handler)
+{
+	struct page *p = xmalloc(sizeof *p);
+
+	*p = (struct page){.errand = {.visit.run = make, .task.run = on_returned, .door = door},
+		.x = x,
+		.status = 200,
+		.type = TEXT};
+	x->handler = handler;
+	x->state = p;
+}
+
+/* --- pages for clients ---------------------------------------------------------------- */
 
 static void write_count(
 	struct strbuf *out, const char *name, const char *type, const char *help, uint64_t value)
@@ -16,40 +170,122 @@ static void write_count(
 		name, end, help, name, end, type, name, end, value);
 }
 
-static void answer(struct http_exchange *x, int status, const char *type, struct strbuf *body)
+/* These two pages don't need the store's thread, which stands still while the disk is full. */
+static void send_metrics(struct page *p)
 {
-	const struct http_field field = {"Content-Type", type};
-	size_t len = body->len;
+	const struct store_counts *c = p->errand.door->counts;
 
-	http_answer(x, status, &field, 1, strbuf_take(body), len);
-}
-
-static void on_end(struct http_exchange *x)
-{
-	const struct store_counts *c = x->state;
-	struct strbuf body = {0};
-
-	if (x->target && strcmp(x->target, "/metrics") == 0) {
-#define X(name, type, help) write_count(&body, #name, type, help, c->name);
-		STORE_COUNTS(X)
+#define X(name, type, help) write_count(&p->body, #name, type, help, c->name);
+	STORE_COUNTS(X)
 #undef X
-		answer(x, 200, "text/plain; version=0.0.4", &body);
-	} else if (x->target && strcmp(x->target, "/health") == 0) {
-		bool well = c->leaderless == 0 && c->disk_refuses == 0;
-		strbuf_printf(&body, "{\"health\":\"%s\"}\n", well ? "true" : "false");
-		answer(x, well ? 200 : 503, "application/json", &body);
-	} else {
-		strbuf_puts(&body,
-			"This server has the pages /metrics and /health. Use etcdctl to read "
-			"keys.\n");
-		answer(x, 404, "text/plain", &body);
-	}
+	p->type = "text/plain; version=0.0.4";
+	send_part(p);
 }
 
-void pages_serve(const struct store_counts *counts, struct http_exchange *x)
+static void send_health(struct page *p)
 {
-	static const struct http_handler handler = {.end = on_end};
+	const struct store_counts *c = p->errand.door->counts;
+	bool well = c->leaderless == 0 && c->disk_refuses == 0 && c->keys_missing == 0;
 
-	x->handler = &handler;
-	x->state = (void *)(uintptr_t)counts;
+	strbuf_printf(&p->body, "{\"health\":\"%s\"}\n", well ? "true" : "false");
+	p->status = well ? 200 : 503;
+	p->type = "application/json";
+	send_part(p);
+}
+
+static void send_report(
+	struct page *p, void (*report)(const struct store *, struct strbuf *), const char *type)
+{
+	p->make = make_report;
+	p->report = report;
+	p->type = type;
+	ask_store(p);
+}
+
+static void send_backup(struct page *p)
+{
+	backup_begin(&p->backup, end_backup_piece);
+	p->make = make_backup;
+	p->type = "application/octet-stream";
+	ask_store(p);
+}
+
+static void send_directions(struct page *p)
+{
+	strbuf_puts(&p->body,
+		"This server has the pages /lab, /ranges, /nodes, /backup, /metrics and /health. Use "
+		"etcdctl to read keys.\n");
+	p->status = 404;
+	send_part(p);
+}
+
+/* A query after the path is ignored. */
+static bool is_at(const struct http_exchange *x, const char *path)
+{
+	return x->target && strcspn(x->target, "?") == strlen(path) &&
+	       strncmp(x->target, path, strlen(path)) == 0;
+}
+
+static void on_asked(struct http_exchange *x)
+{
+	struct page *p = x->state;
+
+	if (is_at(x, "/metrics"))
+		send_metrics(p);
+	else if (is_at(x, "/health"))
+		send_health(p);
+	else if (is_at(x, "/ranges"))
+		send_report(p, report_ranges, TEXT);
+	else if (is_at(x, "/nodes"))
+		send_report(p, report_nodes, TEXT);
+	else if (is_at(x, "/ranges.json"))
+		send_report(p, report_json, "application/json");
+	else if (is_at(x, "/backup"))
+		send_backup(p);
+	else
+		send_directions(p);
+}
+
+void pages_serve(struct door *door, struct http_exchange *x)
+{
+	static const struct http_handler handler = {
+		.end = on_asked, .drained = on_drained, .closed = on_closed};
+
+	begin(door, x, &handler);
+}
+
+/* --- the page for new nodes ----------------------------------------------------------- */
+
+static void on_join_data(struct http_exchange *x, const uint8_t *data, size_t len)
+{
+	struct page *p = x->state;
+
+	if (p->request.len + len > REQUEST_MAX) {
+		http_abort(x);
+		return;
+	}
+	strbuf_append(&p->request, data, len);
+	http_taken(x, len);
+}
+
+static void on_join_end(struct http_exchange *x)
+{
+	struct page *p = x->state;
+
+	p->make = make_verdict;
+	p->type = "application/octet-stream";
+	ask_store(p);
+}
+
+void pages_serve_join(struct door *door, struct http_exchange *x)
+{
+	static const struct http_handler handler = {
+		.data = on_join_data, .end = on_join_end, .closed = on_closed};
+	const char *type = http_field(x, "content-type");
+
+	/* A page in a browser can't send this type to another site. */
+	if (is_at(x, PAGES_JOIN) && type && strcmp(type, PAGES_JOIN_TYPE) == 0)
+		begin(door, x, &handler);
+	else
+		http_abort(x);
 }

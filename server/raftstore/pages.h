@@ -1,13 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* pages: a node's pages for browsers and dashboards: /metrics, in the text format of Prometheus,
- * and /health. */
+/* pages: everything that a node serves by plain HTTP. Clients get /ranges, /nodes, /backup,
+ * /metrics, /health and the live page /lab. Other nodes get /join. */
 #ifndef SERVER_RAFTSTORE_PAGES_H
 #define SERVER_RAFTSTORE_PAGES_H
 
 #include "server/net/http.h"
-#include "server/raftstore/store.h"
+#include "server/raftstore/door.h"
 
-/* pages_serve answers x. */
-void pages_serve(const struct store_counts *counts, struct http_exchange *x);
+/* The path and the content type of a join_request (join.h). */
+#define PAGES_JOIN "/join"
+#define PAGES_JOIN_TYPE "application/protobuf"
+
+/* pages_serve answers a request at a client URL, and pages_serve_join one at a peer URL. */
+void pages_serve(struct door *door, struct http_exchange *x);
+void pages_serve_join(struct door *door, struct http_exchange *x);
 
 #endif

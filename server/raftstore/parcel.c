@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/parcel.h"
 
+#include <string.h>
+
 #include "raft/raftpb/raftpb.h"
 
 /* Ownership: the reference to buf goes to items. */
@@ -29,6 +31,14 @@ void parcel_add(struct raft_entries *items, enum parcel_kind kind, const Protobu
 	struct raft_buf *buf = raft_buf_new(protobuf_c_message_get_packed_size(m));
 
 	protobuf_c_message_pack(m, buf->data);
+	add(items, 0, kind, buf);
+}
+
+void parcel_add_bytes(struct raft_entries *items, enum parcel_kind kind, const struct strbuf *bytes)
+{
+	struct raft_buf *buf = raft_buf_new(bytes->len);
+
+	memcpy(buf->data, bytes->data, bytes->len);
 	add(items, 0, kind, buf);
 }
 

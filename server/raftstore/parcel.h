@@ -18,13 +18,16 @@ enum parcel_kind {
 	PARCEL_REST,   /* a raft message: the leader sends the group to sleep */
 	PARCEL_PART,   /* raftstore.Part */
 	PARCEL_ANSWER, /* raftstore.Answer */
+	PARCEL_ROSTER, /* raftstore.Roster; only as the last item */
 };
 
 /* parcel_add_raft adds a raft message, or a MsgStorageAppend with the state that a replica saves.
- * The caller keeps m. parcel_add adds a protobuf message. */
+ * The caller keeps m. parcel_add adds a protobuf message, and parcel_add_bytes an encoded one. */
 void parcel_add_raft(struct raft_entries *items, uint64_t range, enum parcel_kind kind,
 	const struct raft_message *m);
 void parcel_add(struct raft_entries *items, enum parcel_kind kind, const ProtobufCMessage *m);
+void parcel_add_bytes(
+	struct raft_entries *items, enum parcel_kind kind, const struct strbuf *bytes);
 
 /* parcel_pack appends the encoding of m. Concatenated protobuf messages decode as one message. */
 void parcel_pack(struct strbuf *out, const ProtobufCMessage *m);

@@ -4,6 +4,7 @@
 
 #include "server/raftstore/keys.h"
 #include "server/raftstore/parcel.h"
+#include "server/raftstore/scan.h"
 #include "server/raftstore/serve.h"
 #include "server/raftstore/store_internal.h"
 
@@ -17,6 +18,8 @@ enum {
 	 * bytes. */
 	UNDER_WAY_MAX = 16 << 20,
 	SMALL = 16 << 10,
+	/* A request of a scan asks no more ranges when it has received so many bytes. */
+	PIECE_BYTES = 4 << 20,
 };
 
 /* --- the table ------------------------------------------------------------------------ */
@@ -104,14 +107,14 @@ void questions_free(struct store *s, struct request *q)
 		free_first(s, q);
 }
 
-/* Limits u to the keys of this range. The other keys become a new question, and u gets a new
- * number. */
-static void cut(struct store *s, struct question *u, const struct range *range)
+/* Limits u to the keys before the end of a range. The other keys become a new question, and u gets
+ * a new number. */
+static void cut(struct store *s, struct question *u, range_key end)
 {
-	if (range->end.len == 0 || (u->end.len && range_key_compare(u->end, range->end) <= 0))
+	if (end.len == 0 || (u->end.len && range_key_compare(u->end, end) <= 0))
 		return;
-	add(u->request, u, range_key_copy(range->end), u->end);
-	u->end = range_key_copy(range->end);
+	add(u->request, u, range_key_copy(end), u->end);
+	u->end = range_key_copy(end);
 	take_number(s, u);
 	give_number(s, u);
 }
@@ -147,28 +150,20 @@ static void fill_part(const struct question *u, Raftstore__Part *p, struct strbu
 	p->what = (ProtobufCBinaryData){packed->len, (uint8_t *)packed->data};
 }
 
-/* Asks the leader of the range that contains the first key. If no leader is known, the next tick
- * tries again. */
-static void ask(struct store *s, struct question *u)
+/* If no leader is known, the next tick tries again. */
+static void ask_leader(struct store *s, struct question *u, const Raftstore__Place *place)
 {
-	const struct range *range = range_map_find(&s->map, u->key);
 	Raftstore__Part p = RAFTSTORE__PART__INIT;
 	struct strbuf packed = {0};
 
-	if (!u->number) {
-		give_number(s, u);
-		u->request->open++;
-	}
-	if (!range || request_is_late(u->request))
-		return;
-	cut(s, u, range);
-	u->asked = replica_leader(replica_of(range));
+	cut(s, u, place->end);
+	u->asked = place->leader;
 	if (u->asked == RAFT_NONE)
 		return;
-	weigh(s, u, u->request->open > 1 ? SMALL + replica_of(range)->size : 0);
-	p.range = range->id;
+	weigh(s, u, u->request->open > 1 ? SMALL + place->size : 0);
+	p.range = place->range;
 	fill_part(u, &p, &packed);
-	struct raft_entries *items = nodes_items(&s->nodes, u->asked, packed.len);
+	struct raft_entries *items = nodes_items(s, u->asked, packed.len);
 	if (items)
 		parcel_add(items, PARCEL_PART, &p.base);
 	else if (!serve_part(s, u->asked, &p))
@@ -176,10 +171,48 @@ static void ask(struct store *s, struct question *u)
 	strbuf_free(&packed);
 }
 
+/* A new node serves clients before it has all ranges. It asks another node where the key is. */
+static void ask_the_way(struct store *s, struct question *u)
+{
+	Raftstore__Part p = RAFTSTORE__PART__INIT;
+
+	u->asked = nodes_any(s);
+	if (u->asked == RAFT_NONE)
+		return;
+	p.request = u->number;
+	p.kind = RAFTSTORE__PART__KIND__WHERE;
+	p.what = u->key;
+	parcel_add(nodes_items(s, u->asked, 0), PARCEL_PART, &p.base);
+}
+
+/* Asks the leader of the range that contains the first key. */
+static void ask(struct store *s, struct question *u)
+{
+	Raftstore__Place place;
+
+	if (!u->number) {
+		give_number(s, u);
+		u->request->open++;
+	}
+	if (request_is_late(u->request))
+		return;
+	if (serve_place(s, u->key, &place))
+		ask_leader(s, u, &place);
+	else
+		ask_the_way(s, u);
+}
+
+static bool has_its_piece(const struct request *q)
+{
+	return q->scan && q->bytes >= PIECE_BYTES;
+}
+
 /* The more ranges have answered, the more are asked at a time. So a request with a limit does not
  * receive much more than its limit, and other requests are slow only at the start. */
 static bool may_ask(const struct store *s, const struct request *q)
 {
+	if (has_its_piece(q))
+		return false;
 	return !q->open || (q->open <= q->ranges && s->requests.under_way < UNDER_WAY_MAX);
 }
 
@@ -246,11 +279,14 @@ static void put_together(struct store *s, struct request *q)
 	for (struct question *u; (u = q->first) && u->answered; free_first(s, q)) {
 		if (limit && q->count + u->count > limit)
 			keep(&u->response, q->count < limit ? (size_t)(limit - q->count) : 0);
-		strbuf_append(&q->response, u->response.data, u->response.len);
+		if (q->scan)
+			scan_take(q->scan, u);
+		else
+			strbuf_append(&q->response, u->response.data, u->response.len);
 		q->count += u->count;
 		q->ranges++;
 	}
-	if (q->first)
+	if (q->first && (q->open || !has_its_piece(q)))
 		ask_on(s, q);
 	else
 		requests_finish(s, q);
@@ -262,6 +298,7 @@ static void take(struct store *s, struct question *u, const Raftstore__Answer *a
 
 	u->answered = true;
 	u->count = a->count;
+	u->revision = a->revision;
 	strbuf_append(&u->response, a->response.data, a->response.len);
 	weigh(s, u, 0);
 	q->ticks = 0;
@@ -273,6 +310,17 @@ static void take(struct store *s, struct question *u, const Raftstore__Answer *a
 		requests_fail(s, q, RPC_ANSWER_TOO_LARGE);
 	else
 		put_together(s, q);
+}
+
+/* place is the answer to ask_the_way, or NULL. */
+static void ask_again(struct store *s, struct question *u, const Raftstore__Place *place)
+{
+	if (place && nodes_is_alive(s, place->leader) && !request_is_late(u->request)) {
+		ask_leader(s, u, place);
+		ask_on(s, u->request);
+	} else if (u->moves++ < MOVES) {
+		ask(s, u);
+	}
 }
 
 void questions_answered(struct store *s, raft_id from, const Raftstore__Answer *a)
@@ -289,8 +337,7 @@ void questions_answered(struct store *s, raft_id from, const Raftstore__Answer *
 		take(s, u, a);
 		break;
 	case RAFTSTORE__ANSWER__OUTCOME__AGAIN:
-		if (u->moves++ < MOVES)
-			ask(s, u);
+		ask_again(s, u, a->place);
 		break;
 	case RAFTSTORE__ANSWER__OUTCOME__NO_KEY:
 		requests_fail(s, u->request, RPC_KEY_NOT_FOUND);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* bin/raftstore: a store (store.h) with its connections: clients come by gRPC, other nodes by
  * rafthttp, and a thread of its own works for both. */
+#include <inttypes.h>
 #include <malloc.h>
 #include <openssl/crypto.h>
 #include <signal.h>
@@ -9,40 +10,41 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "server/base/json_text.h"
 #include "server/base/log.h"
 #include "server/base/notify.h"
-#include "server/etcdserver/etcdserver.h"
-#include "server/etcdserver/members/peers.h"
 #include "server/net/listen.h"
 #include "server/net/tls.h"
-#include "server/net/tls_client.h"
-#include "server/raftstore/options.h"
+#include "server/raftstore/join.h"
 #include "server/raftstore/pages.h"
-#include "server/raftstore/store.h"
+#include "server/raftstore/restore.h"
+#include "server/raftstore/stream.h"
+#include "server/raftstore/transport.h"
 #include "server/v3rpc/grpc.h"
 
 /* How long calls under way may take to end by themselves when we stop. */
 enum { GRACE_MS = 500, LARGE_BYTES = 256 << 10, ANSWERS_MAX = 1 << 30 };
 
+/* A new node asks to join at this interval, and logs every so many attempts. */
+enum { JOIN_AGAIN_NS = 100000000, JOIN_LOG_EVERY = 50 };
+
 enum { CLIENT, CLIENT_TLS, PEER, PEER_TLS, PORTS };
 
 struct program {
 	struct options o;
-	raft_id members[RAFT_MAX_MEMBERS];
 	struct store_options store_options;
 	struct store *store;
 	struct mailbox inbox; /* the store's */
 	pthread_t thread;     /* too */
+	bool running;         /* that thread has been started */
 	_Atomic bool stopping;
+	sigset_t signals; /* that stop the program */
 
 	struct rpc_front *front;
 	struct http_port ports[PORTS];
 	struct listener *listener;
-	struct dialer dialer;
-	struct work_pool resolvers;
-	struct rafthttp_options peers_options;
-	struct rafthttp *peers;
-	char *peer_urls;
+	struct door door;
+	struct transport transport;
 };
 
 /* --- the store's thread --------------------------------------------------------------- */
@@ -54,6 +56,7 @@ static void *work(void *arg)
 	uint64_t next_ns = util_mono_ns() + tick_ns;
 	struct mail *next;
 
+	store_work(p->store);
 	while (!atomic_load(&p->stopping)) {
 		for (struct mail *m = mailbox_take(&p->inbox, next_ns); m; m = next) {
 			next = m->next;
@@ -71,138 +74,18 @@ static void *work(void *arg)
 	return NULL;
 }
 
-/* --- other nodes ---------------------------------------------------------------------- */
-
-static void send_parcel(void *arg, struct raft_message *m)
-{
-	struct program *p = arg;
-	struct raft_messages ms = {0};
-
-	raft_messages_push(&ms, m);
-	rafthttp_send(p->peers, &ms);
-}
-
-/* Ownership: the payloads of m go to the store. */
-static void tell(struct program *p, enum store_mail what, struct raft_message m)
-{
-	struct store_letter *letter = xmalloc(sizeof *letter);
-
-	*letter = (struct store_letter){.mail.kind = what, .m = m};
-	mailbox_send(&p->inbox, &letter->mail);
-}
-
-static void on_received(void *arg, struct raft_message *m)
-{
-	tell(arg, STORE_PARCEL, raft_message_move(m));
-}
-
-/* The kernel of a dead process says so: nobody has to wait until it has been silent for long. */
-static void on_ended(void *arg, raft_id id)
-{
-	tell(arg, STORE_NODE_ENDED, (struct raft_message){.from = id});
-}
-
-static void on_missed(void *arg, raft_id id)
-{
-	tell(arg, STORE_NODE_MISSED, (struct raft_message){.from = id});
-}
-
-/* A parcel's payloads are its own, so any thread may free it. */
-static void on_done(void *arg, struct raft_messages *ms)
-{
-	(void)arg;
-	raft_messages_free(ms);
-}
-
-static void ignore(void *arg, raft_id id)
-{
-	(void)arg;
-	(void)id;
-}
-
-static void on_expelled(void *arg)
-{
-	(void)arg;
-}
-
-static bool is_removed(void *arg, raft_id id)
-{
-	(void)arg;
-	(void)id;
-	return false;
-}
-
-/* Ranges come in parcels. */
-static void refuse_snapshot(void *arg, struct http_exchange *x)
-{
-	struct program *p = arg;
-
-	rafthttp_answer(p->peers, x, 404, "raftstore sends no files");
-}
-
-static void begin_peers(void *arg)
-{
-	struct program *p = arg;
-
-	p->peers = rafthttp_new(&p->peers_options);
-	for (size_t i = 0; i < p->o.cluster.n; i++)
-		if (i != p->o.self)
-			rafthttp_set_peer(p->peers, i + 1, &p->o.cluster.v[i].urls);
-}
-
-static void open_peers(struct program *p)
-{
-	const struct config *c = &p->o.config;
-	uint64_t patience_ns = c->election_ms * 1000000ull;
-	bool secure = *c->peer_cert_file;
-
-	for (size_t i = 0; i < p->o.cluster.n; i++)
-		for (size_t j = 0; j < p->o.cluster.v[i].urls.n; j++)
-			secure = secure || config_url_is_secure(&p->o.cluster.v[i].urls.v[j]);
-	work_pool_init(&p->resolvers);
-	p->dialer = (struct dialer){.net = p->front->http.conns.net,
-		.resolvers = &p->resolvers,
-		.tls = secure ? peers_tls(c) : NULL,
-		.connect_ns = patience_ns,
-		.handshake_ns = patience_ns};
-	p->peer_urls = config_urls_join(
-		c->initial_advertise_peer_urls.texts, c->initial_advertise_peer_urls.n, ",");
-	p->peers_options = (struct rafthttp_options){.self = p->o.self + 1,
-		.cluster = store_cluster(p->store),
-		.peer_urls = p->peer_urls,
-		.version = ETCDSERVER_VERSION,
-		.min_version = ETCDSERVER_VERSION,
-		.connections = &p->front->http,
-		.dialer = &p->dialer,
-		.arg = p,
-		.received = on_received,
-		.done = on_done,
-		.unreachable = on_missed,
-		.renewed = on_missed,
-		.disconnected = ignore,
-		.ended = on_ended,
-		.back = ignore,
-		.garbled = ignore,
-		.expelled = on_expelled,
-		.serve_snapshot = refuse_snapshot,
-		.is_removed = is_removed};
-	net_do(p->dialer.net, begin_peers, p);
-}
-
-static void end_peers(void *arg)
-{
-	struct program *p = arg;
-
-	rafthttp_free(p->peers);
-	p->peers = NULL;
-}
-
 /* --- clients -------------------------------------------------------------------------- */
 
 #define METHOD(name, message, ...) {RPC_METHOD(name, message, ACCESS_ANYBODY, NULL), __VA_ARGS__}
 
 static const struct rpc_method methods[] = {METHOD("Range", etcdserverpb__range, .reads = true),
-	METHOD("Put", etcdserverpb__put), METHOD("DeleteRange", etcdserverpb__delete_range)};
+	METHOD("Put", etcdserverpb__put), METHOD("DeleteRange", etcdserverpb__delete_range),
+	{.name = "RangeStream",
+		.request = &etcdserverpb__range_request__descriptor,
+		.response = &etcdserverpb__range_stream_response__descriptor,
+		.access = ACCESS_ANYBODY,
+		.stream = &stream_handler,
+		.reads = true}};
 static const struct rpc_service kv = {"etcdserverpb.KV", methods, sizeof methods / sizeof *methods};
 static const struct rpc_service *const services[] = {&kv, NULL};
 
@@ -219,17 +102,17 @@ static void serve_client(struct http_exchange *x)
 	if (grpc_asked(x))
 		grpc_serve(p->front, x);
 	else
-		pages_serve(store_counts(p->store), x);
+		pages_serve(&p->door, x);
 }
 
 static void serve_peer(struct http_exchange *x)
 {
 	struct program *p = program_at(x);
 
-	if (p->peers && x->target && strncmp(x->target, "/raft", 5) == 0)
-		rafthttp_serve(p->peers, x);
+	if (p->transport.peers && x->target && strncmp(x->target, "/raft", 5) == 0)
+		rafthttp_serve(p->transport.peers, x);
 	else
-		http_abort(x);
+		pages_serve_join(&p->door, x);
 }
 
 static struct mailbox *calls;
@@ -248,7 +131,10 @@ static void refuse_call(struct front_call *c)
 
 static void end_calls(void *arg)
 {
-	((struct program *)arg)->front->take = refuse_call;
+	struct program *p = arg;
+
+	p->front->take = refuse_call;
+	p->door.shut = true;
 }
 
 /* Listens on those of the URLs that have TLS, or on the others. */
@@ -276,55 +162,89 @@ static void bind_port(struct program *p, int which, const struct config_urls *ur
 		log_fatal(error);
 }
 
-static void open_doors(void *arg)
+static void open_ports(void *arg)
 {
 	listener_start(((struct program *)arg)->listener);
 }
 
-static void close_doors(void *arg)
+static void close_ports(void *arg)
 {
 	listener_stop(((struct program *)arg)->listener);
 }
 
+/* --- a new node ----------------------------------------------------------------------- */
+
+/* Returns: whether the node at this URL has admitted this one. */
+static bool ask_to_join(struct program *p, const struct config_url *to, bool logs)
+{
+	struct strbuf request = {0}, answer = {0};
+
+	join_request(p->store, &request);
+	int verdict = transport_ask_to_join(&p->transport, to, &request, &answer);
+	char *why = verdict == JOIN_ADMITTED ? store_admit(p->store, &answer) : NULL;
+	if (why || verdict == JOIN_REFUSED)
+		log_fatal("cannot join the cluster",
+			LOG_STR("error", why ? why : strbuf_take(&answer)));
+	if (verdict != JOIN_ADMITTED && logs)
+		log_warn("waiting to join the cluster; more than half of its nodes must run",
+			LOG_STR("asked", to->text),
+			LOG_STR("answer", answer.len ? answer.data : "not yet"));
+	strbuf_free(&request);
+	strbuf_free(&answer);
+	return verdict == JOIN_ADMITTED;
+}
+
+/* Returns: false if a signal has come before the node was admitted. */
+static bool join(struct program *p)
+{
+	const struct initial_cluster *all = &p->o.cluster;
+
+	for (unsigned attempt = 1; !store_self(p->store); attempt++) {
+		bool logs = attempt % JOIN_LOG_EVERY == 5;
+		for (size_t i = 0; i < all->n; i++)
+			for (size_t j = 0; i != p->o.self && j < all->v[i].urls.n; j++)
+				if (ask_to_join(p, &all->v[i].urls.v[j], logs))
+					return true;
+		if (sigtimedwait(&p->signals, NULL, &(struct timespec){.tv_nsec = JOIN_AGAIN_NS}) >
+			0)
+			return false;
+	}
+	return true;
+}
+
 /* --- beginning and end ---------------------------------------------------------------- */
 
-static void open_store(struct program *p)
+static void set_store_options(struct program *p)
 {
 	const struct config *c = &p->o.config;
 
-	for (size_t i = 0; i < p->o.cluster.n; i++)
-		p->members[i] = i + 1;
 	p->store_options = (struct store_options){.dir = c->data_dir,
-		.self = p->o.self + 1,
-		.members = p->members,
-		.n_members = p->o.cluster.n,
+		.name = c->name,
 		.names = p->o.names,
+		.n_names = p->o.cluster.n,
+		.replaces = p->o.replaces,
+		.urls = p->o.urls,
 		.election_ticks = c->election_ms / c->heartbeat_ms,
 		.initial_ranges = p->o.initial_ranges,
 		.range_bytes = p->o.range_bytes,
 		.log_bytes = p->o.log_bytes,
+		.move_bytes = p->o.move_bytes * c->heartbeat_ms / 1000,
 		.max_request = c->max_request_bytes,
 		.max_answers = ANSWERS_MAX,
 		.inbox = &p->inbox,
-		.send = send_parcel,
-		.arg = p};
-	char *why = store_open(&p->store_options, &p->store);
-	if (why)
-		log_fatal(why);
+		.send = transport_send,
+		.meet = transport_meet,
+		.arg = &p->transport};
 }
 
 /* Signals are blocked before any thread starts, so that only main gets them. */
-static sigset_t block_signals(void)
+static void block_signals(sigset_t *set)
 {
-	sigset_t set;
-
 	signal(SIGPIPE, SIG_IGN);
-	signal(SIGXFSZ, SIG_IGN);
-	sigemptyset(&set);
-	sigaddset(&set, SIGINT);
-	sigaddset(&set, SIGTERM);
-	pthread_sigmask(SIG_BLOCK, &set, NULL);
-	return set;
+	sigemptyset(set);
+	sigaddset(set, SIGINT);
+	sigaddset(set, SIGTERM);
+	pthread_sigmask(SIG_BLOCK, set, NULL);
 }
 
 static int stop(struct program *p)
@@ -332,18 +252,17 @@ static int stop(struct program *p)
 	notify_send("STOPPING=1");
 	log_info("received signal; shutting down");
 	store_stop(p->store);
-	net_do(p->dialer.net, close_doors, p);
+	net_do(p->door.net, close_ports, p);
 	front_drain(p->front, GRACE_MS);
 	atomic_store(&p->stopping, true);
-	pthread_join(p->thread, NULL);
-	net_do(p->dialer.net, end_peers, p);
-	net_do(p->dialer.net, end_calls, p);
+	if (p->running)
+		pthread_join(p->thread, NULL);
+	transport_close(&p->transport);
+	net_do(p->door.net, end_calls, p);
 	bool ok = store_close(p->store);
 	if (!ok)
 		log_error("could not write the database; the missing writes are in the log, and "
 			  "nothing that was acknowledged is lost");
-	work_pool_stop(&p->resolvers);
-	work_pool_destroy(&p->resolvers);
 	for (int i = 0; i < PORTS; i++)
 		if (p->ports[i].tls)
 			tls_end(p->ports[i].tls);
@@ -351,16 +270,28 @@ static int stop(struct program *p)
 	listener_free(p->listener);
 	for (int i = 0; i < PORTS; i++)
 		tls_free(p->ports[i].tls);
-	tls_client_free(p->dialer.tls);
-	free(p->peer_urls);
+	transport_free(&p->transport);
 	return ok ? 0 : 1;
+}
+
+static void serve(struct program *p)
+{
+	int sig;
+
+	transport_open(&p->transport, store_self(p->store), store_cluster(p->store));
+	if (pthread_create(&p->thread, NULL, work, p) != 0)
+		log_fatal("cannot start a thread");
+	p->running = true;
+	net_do(p->door.net, open_ports, p);
+	log_info("ready to serve client requests",
+		LOG_LIST("client-urls", (const char *const *)p->o.config.listen_client_urls.texts));
+	notify_send("READY=1");
+	sigwait(&p->signals, &sig);
 }
 
 static int run(struct program *p)
 {
-	sigset_t signals = block_signals();
-	int sig;
-
+	block_signals(&p->signals);
 	mallopt(M_MMAP_THRESHOLD, LARGE_BYTES);
 	mailbox_init(&p->inbox);
 	calls = &p->inbox;
@@ -371,17 +302,40 @@ static int run(struct program *p)
 	bind_port(p, CLIENT_TLS, &p->o.config.listen_client_urls);
 	bind_port(p, PEER, &p->o.config.listen_peer_urls);
 	bind_port(p, PEER_TLS, &p->o.config.listen_peer_urls);
-	open_store(p);
+	char *why = store_open(&p->store_options, &p->store);
+	if (why)
+		log_fatal(why);
+	p->door = (struct door){p->front->http.conns.net, &p->inbox, store_counts(p->store), false};
+	stream_door = &p->door;
 	front_start(p->front, NULL);
-	open_peers(p);
-	if (pthread_create(&p->thread, NULL, work, p) != 0)
-		log_fatal("cannot start a thread");
-	net_do(p->dialer.net, open_doors, p);
-	log_info("ready to serve client requests",
-		LOG_LIST("client-urls", (const char *const *)p->o.config.listen_client_urls.texts));
-	notify_send("READY=1");
-	sigwait(&signals, &sig);
+	transport_init(&p->transport, &p->o, &p->front->http, &p->inbox);
+	if (join(p))
+		serve(p);
 	return stop(p);
+}
+
+static int run_restore(const struct program *p)
+{
+	char began[JSON_TEXT_TIME], ended[JSON_TEXT_TIME];
+	struct backup_summary got = {0};
+	FILE *f = fopen(p->o.restore, "rb");
+	char *why = f ? restore(&p->store_options, f, &got) : xasprintf("%m");
+
+	if (f)
+		fclose(f);
+	if (why) {
+		fprintf(stderr, "raftstore: cannot restore %s: %s\n", p->o.restore, why);
+		free(why);
+		return 1;
+	}
+	printf("Restored %" PRIu64 " keys in %" PRIu64 " ranges into %s.\n"
+	       "The backup was taken from %s to %s.\n%s\n"
+	       "Restore it for the other nodes, too. Then start each node without --restore.\n",
+		got.keys, got.ranges, p->o.config.data_dir, json_text_time(began, got.began_ns, 3),
+		json_text_time(ended, got.ended_ns, 3),
+		got.one_moment ? "It shows one moment."
+			       : "It shows several moments: one for each range.");
+	return 0;
 }
 
 int main(int argc, char **argv)
@@ -398,7 +352,9 @@ int main(int argc, char **argv)
 	} else if (p.o.help) {
 		options_usage();
 	} else {
-		status = run(&p);
+		signal(SIGXFSZ, SIG_IGN);
+		set_store_options(&p);
+		status = p.o.restore ? run_restore(&p) : run(&p);
 	}
 	options_free(&p.o);
 	return status;

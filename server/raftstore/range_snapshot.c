@@ -36,6 +36,7 @@ struct making {
 	struct look look; /* first */
 	struct strbuf out;
 	struct range range;
+	struct members members;
 	raft_index index;
 	raft_term term;
 };
@@ -53,6 +54,7 @@ static bool add_state(void *arg, struct backend_value key, struct backend_value 
 	part.state = raftstore__range_state__unpack(NULL, value.len, value.data);
 	if (!part.state)
 		return false;
+	m->members = members_of_range(part.state->range);
 	m->index = part.state->applied;
 	m->term = part.state->applied_term;
 	m->range.start = range_key_copy(part.state->range->start);
@@ -100,16 +102,14 @@ static void made(struct look *l, bool ok)
 {
 	struct making *m = (struct making *)l;
 	struct replica *r = replica_find(l->store, l->range);
-	const struct store_options *o = l->store->o;
 
 	assert(r->making && !r->snapshot);
 	r->making = false;
-	if (ok && replica_leads(r)) {
+	if (ok && replica_leads(r) && members_equal(&m->members, &r->members)) {
 		struct raft_snapshot_metadata md = {.index = m->index, .term = m->term};
 		struct raft_buf *buf = raft_buf_new(m->out.len);
 		memcpy(buf->data, m->out.data, m->out.len);
-		md.conf_state.voters.len = (uint32_t)o->n_members;
-		memcpy(md.conf_state.voters.id, o->members, o->n_members * sizeof *o->members);
+		members_to_raft(&m->members, &md.conf_state);
 		r->snapshot = raft_snapshot_new(&md, buf);
 		r->snapshot_ticks = 0;
 	}
@@ -136,14 +136,19 @@ static bool begin_sending(struct replica *r)
 	return true;
 }
 
+void range_snapshot_forget(struct replica *r)
+{
+	raft_snapshot_unref(r->snapshot);
+	r->snapshot = NULL;
+}
+
 void range_snapshot_make(struct replica *r)
 {
 	if (r->making || !begin_sending(r))
 		return;
 	struct making *m = xcalloc(1, sizeof *m);
 	m->look = (struct look){.range = r->group.id, .read = read_range, .done = made};
-	raft_snapshot_unref(r->snapshot);
-	r->snapshot = NULL;
+	range_snapshot_forget(r);
 	r->making = true;
 	look_begin(r->store, &m->look);
 }
@@ -204,8 +209,7 @@ void range_snapshots_tick(struct store *s)
 			continue;
 		}
 		*at = r->next_sending;
-		raft_snapshot_unref(r->snapshot);
-		r->snapshot = NULL;
+		range_snapshot_forget(r);
 		s->sending -= r->sending;
 		r->sending = 0;
 	}
@@ -227,7 +231,7 @@ static const Raftstore__RangeSnapshot *unpack(struct store *s, const struct raft
 		return NULL;
 	const Raftstore__RangeSnapshot *rs =
 		raftstore__range_snapshot__unpack(&s->arena.protobuf, len, data);
-	return rs && rs->state && rs->state->range && rs->state->applied == snap->metadata.index
+	return rs && replica_state_is_valid(rs->state) && rs->state->applied == snap->metadata.index
 		       ? rs
 		       : NULL;
 }
@@ -257,12 +261,12 @@ static void refuse(struct replica *r, const struct raft_message *m)
 {
 	struct store *s = r->store;
 	const struct raft_message word = {.type = MSG_SNAP_STATUS,
-		.from = s->o->self,
+		.from = s->self,
 		.to = m->from,
 		.term = m->term,
 		.reject = true};
 
-	parcel_add_raft(nodes_items(&s->nodes, m->from, 0), r->group.id, PARCEL_RAFT, &word);
+	parcel_add_raft(nodes_items(s, m->from, 0), r->group.id, PARCEL_RAFT, &word);
 }
 
 /* Reports whether raft will accept this snapshot, and not just answer that it has newer entries. */
@@ -297,6 +301,9 @@ static bool take_in(struct replica *r, struct raft_message *m)
 			LOG_ID("range", r->group.id), LOG_U64("node", m->from));
 		return false;
 	}
+	const struct members members = members_of_range(rs->state->range);
+	if (!members_has(&members, r->store->self))
+		return false; /* raft would ignore it */
 	if (!is_free(r, rs->state->range)) {
 		wait_for_keys(r, rs->state->range->start);
 		return false;

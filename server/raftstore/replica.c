@@ -99,11 +99,9 @@ static void apply(struct raft_app *a, const struct raft_entry *e)
 		apply_entry(r, e);
 }
 
-/* The members of a range are those of the cluster. */
 static void change(struct raft_app *a, const struct raft_entry *e)
 {
-	log_fatal("a log has a change of members, which this release does not know",
-		LOG_ID("range", self(a)->group.id), LOG_U64("index", e->index));
+	apply_change(self(a), e);
 }
 
 static void read_state(struct raft_app *a, const struct raft_read_state *rs)
@@ -162,7 +160,7 @@ void replica_start(struct replica *r)
 	const struct store *s = r->store;
 	struct raft_hard_state hs;
 	struct raft_conf_state cs;
-	const struct raft_config c = {.id = s->o->self,
+	const struct raft_config c = {.id = s->self,
 		.election_tick = (int)s->o->election_ticks,
 		.heartbeat_tick = 1,
 		.storage = &r->storage,
@@ -173,6 +171,7 @@ void replica_start(struct replica *r)
 		.check_quorum = true,
 		.pre_vote = true,
 		.disable_proposal_forwarding = true,
+		.step_down_on_removal = true,
 		.logger = &logger};
 
 	/* The commit index need not have reached the disk, but what was applied is committed. */

@@ -6,14 +6,16 @@
  * and this node has not applied the split. Such a replica knows no keys (range.id is 0), and sends
  * nothing. Usually the split arrives soon. But the old range may arrive as a snapshot instead,
  * without the keys that it has given away. Then the new replica joins its group, votes, and gets a
- * snapshot. */
+ * snapshot. A new node gets all its ranges in this way (move.h). */
 #ifndef SERVER_RAFTSTORE_REPLICA_H
 #define SERVER_RAFTSTORE_REPLICA_H
 
 #include "raft/extra/multi.h"
+#include "server/raftstore/members.h"
 #include "server/raftstore/range.h"
 #include "server/raftstore/raftstore.pb-c.h"
 
+struct backend;
 struct store;
 
 /* Logs begin after this index, in this term. So index 0 means that a replica has no data, and needs
@@ -45,6 +47,7 @@ struct replica {
 	/* Its state in the database, apart from its keys. Without such a state (id 0), start may
 	 * still be known, since it never changes. */
 	struct range range;
+	struct members members;
 	raft_index applied;
 	raft_term applied_term;
 	int64_t revision;
@@ -72,6 +75,8 @@ struct replica {
 	uint64_t arrives; /* store_want_durable's number; 0: it does not wait */
 	struct raft_message arrival;
 	struct raft_rawnode *paused; /* its node, meanwhile */
+
+	raft_index members_since; /* the last change of members that was applied in this run */
 
 	bool splitting; /* the search for the split key is running */
 	uint64_t uncut; /* the size at which no split key was found; 0: one was found */
@@ -147,15 +152,20 @@ void replica_log_compact(struct replica *r, raft_index index);
 enum { STATE_KEY = 5 + 8 };
 size_t replica_state_key(uint64_t id, uint8_t key[STATE_KEY]);
 
-/* replica_state_save writes the range's state into the database's batch. */
+/* replica_state_save writes the range's state into the database's batch. replica_state_put does
+ * that for a replica without a store. */
 void replica_state_save(struct replica *r);
+void replica_state_put(struct backend *b, struct replica *r);
+
+/* replica_state_is_valid checks a state that was read from a disk or from the network. */
+bool replica_state_is_valid(const Raftstore__RangeState *st);
 
 /* replica_state_set sets r's state to st. Its keys must not overlap those of other ranges. */
 void replica_state_set(struct replica *r, const Raftstore__RangeState *st);
 
 /* replica_state_begin creates a range with the id, version and keys of `range`, and an empty log.
  * It saves both. Returns: the range's replica. */
-struct replica *replica_state_begin(
-	struct store *s, const struct range *range, int64_t revision, uint64_t size);
+struct replica *replica_state_begin(struct store *s, const struct range *range,
+	const struct members *members, int64_t revision, uint64_t size);
 
 #endif

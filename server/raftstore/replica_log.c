@@ -18,12 +18,15 @@ static struct raft_storage *memory(const struct replica *r)
 	return raft_memory_storage_base(r->entries);
 }
 
+/* Raft continues after the last applied entry, so it needs the members as of that entry. */
 static enum raft_error initial_state(
 	struct raft_storage *s, struct raft_hard_state *hs, struct raft_conf_state *cs)
 {
 	struct raft_storage *m = memory(replica_at(s));
+	enum raft_error err = m->ops->initial_state(m, hs, cs);
 
-	return m->ops->initial_state(m, hs, cs);
+	members_to_raft(&replica_at(s)->members, cs);
+	return err;
 }
 
 static enum raft_error entries(struct raft_storage *s, raft_index lo, raft_index hi,
@@ -70,17 +73,6 @@ static enum raft_error snapshot(struct raft_storage *s, struct raft_snapshot **s
 
 /* --- what has been saved -------------------------------------------------------------- */
 
-/* The beginning of a log: the members are always the same, but for who knows no range yet. */
-static struct raft_snapshot *beginning(const struct replica *r, raft_index index, raft_term t)
-{
-	const struct store_options *o = r->store->o;
-	struct raft_snapshot_metadata md = {.index = index, .term = t};
-
-	md.conf_state.voters.len = (uint32_t)o->n_members;
-	memcpy(md.conf_state.voters.id, o->members, o->n_members * sizeof *o->members);
-	return raft_snapshot_new(&md, NULL);
-}
-
 void replica_log_begin(struct replica *r, raft_index index, raft_term t)
 {
 	static const struct raft_storage_ops ops = {
@@ -94,7 +86,8 @@ void replica_log_begin(struct replica *r, raft_index index, raft_term t)
 	r->storage.ops = &ops;
 	r->entries = raft_memory_storage_new();
 	if (index) {
-		struct raft_snapshot *snap = beginning(r, index, t);
+		const struct raft_snapshot_metadata md = {.index = index, .term = t};
+		struct raft_snapshot *snap = raft_snapshot_new(&md, NULL);
 		raft_memory_storage_apply_snapshot(r->entries, snap);
 		raft_snapshot_unref(snap);
 	}

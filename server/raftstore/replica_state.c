@@ -13,26 +13,31 @@ size_t replica_state_key(uint64_t id, uint8_t key[STATE_KEY])
 	return STATE_KEY;
 }
 
-void replica_state_save(struct replica *r)
+void replica_state_put(struct backend *b, struct replica *r)
 {
 	Raftstore__RangeState st = RAFTSTORE__RANGE_STATE__INIT;
 	Raftstore__Range range = RAFTSTORE__RANGE__INIT;
 	uint8_t key[STATE_KEY];
 
-	assert(r->range.id == r->group.id);
 	range.id = r->range.id;
 	range.version = r->range.version;
 	range.start = r->range.start;
 	range.end = r->range.end;
-	range.n_members = r->store->o->n_members;
-	range.members = (uint64_t *)(uintptr_t)r->store->o->members;
+	range.n_members = r->members.n;
+	range.members = r->members.voters;
+	range.learner = r->members.learner;
 	st.range = &range;
 	st.applied = r->applied;
 	st.applied_term = r->applied_term;
 	st.revision = r->revision;
 	st.size = r->size;
-	backend_put_message(
-		r->store->b, BACKEND_META, key, replica_state_key(r->group.id, key), &st.base);
+	backend_put_message(b, BACKEND_META, key, replica_state_key(range.id, key), &st.base);
+}
+
+void replica_state_save(struct replica *r)
+{
+	assert(r->range.id == r->group.id);
+	replica_state_put(r->store->b, r);
 	r->changed = false;
 }
 
@@ -50,26 +55,33 @@ static void set_range(struct replica *r, const struct range *range)
 	r->store->counts.ranges = map->n;
 }
 
+bool replica_state_is_valid(const Raftstore__RangeState *st)
+{
+	return st && st->range && st->range->n_members > 0 && st->range->n_members <= VOTERS_MAX;
+}
+
 void replica_state_set(struct replica *r, const Raftstore__RangeState *st)
 {
 	const Raftstore__Range *range = st->range;
 
-	assert(range && range->id == r->group.id);
+	assert(replica_state_is_valid(st) && range->id == r->group.id);
 	set_range(r, &(struct range){range->id, range->version, range->start, range->end});
+	r->members = members_of_range(range);
 	r->applied = st->applied;
 	r->applied_term = st->applied_term;
 	r->revision = st->revision;
 	r->size = st->size;
 }
 
-struct replica *replica_state_begin(
-	struct store *s, const struct range *range, int64_t revision, uint64_t size)
+struct replica *replica_state_begin(struct store *s, const struct range *range,
+	const struct members *members, int64_t revision, uint64_t size)
 {
 	struct replica *r = replica_get(s, range->id);
 
 	/* Until now, its keys belonged to another range, or to none. */
 	assert(!r->range.id && !r->arrives);
 	set_range(r, range);
+	r->members = *members;
 	r->applied = FIRST_INDEX;
 	r->applied_term = FIRST_TERM;
 	r->revision = revision;

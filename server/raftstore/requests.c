@@ -63,7 +63,7 @@ void requests_finish(struct store *s, struct request *q)
 	struct rpc_call *call = q->call;
 
 	header.cluster_id = s->cluster;
-	header.member_id = s->o->self;
+	header.member_id = s->self;
 	header.revision = q->revision;
 	header.raft_term = q->term;
 	append_end(q, &header);
@@ -119,7 +119,7 @@ static range_key end_of(range_key key, range_key range_end)
 	return (range_key){next.len, (uint8_t *)strbuf_take(&next)};
 }
 
-void requests_begin(struct store *s, struct rpc_call *call)
+void requests_begin(struct store *s, struct rpc_call *call, struct scan *scan)
 {
 	const ProtobufCMessage *m = protobuf_c_message_unpack(
 		call->method->request, NULL, call->request_len, call->request);
@@ -130,7 +130,7 @@ void requests_begin(struct store *s, struct rpc_call *call)
 		return;
 	}
 	struct request *q = xmalloc(sizeof *q);
-	*q = (struct request){.call = call, .message = m};
+	*q = (struct request){.call = call, .message = m, .scan = scan};
 	LIST_INSERT_HEAD(&s->requests.all, q, link);
 	enum rpc_error err = call->request_len > s->o->max_request ? RPC_REQUEST_TOO_LARGE
 								   : check(q, &key, &range_end);

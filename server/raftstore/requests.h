@@ -20,6 +20,7 @@
 #include "server/raftstore/range.h"
 #include "server/raftstore/raftstore.pb-c.h"
 
+struct scan;
 struct store;
 
 struct question {
@@ -35,14 +36,15 @@ struct question {
 
 	bool answered;
 	struct strbuf response;
-	int64_t count;
+	int64_t count, revision;
 };
 
 struct request {
 	LIST_ENTRY(request) link;
 	struct rpc_call *call;
 	const ProtobufCMessage *message;
-	unsigned ticks; /* since the last answer */
+	struct scan *scan; /* takes the answers of the ranges; NULL: they form the response */
+	unsigned ticks;    /* since the last answer */
 
 	/* In key order. The last question may cover the remaining keys, and is then not asked
 	 * yet. */
@@ -69,8 +71,9 @@ struct requests {
 	uint64_t last; /* number of questions so far */
 };
 
-/* requests_begin starts a client's request. call->method gives its kind. */
-void requests_begin(struct store *s, struct rpc_call *call);
+/* requests_begin starts a client's request. call->method gives its kind. With a scan, the request
+ * ends after some megabytes, even if keys are left (scan.h). */
+void requests_begin(struct store *s, struct rpc_call *call, struct scan *scan);
 
 /* requests_finish answers a request with its response, and requests_fail with an error. Both free
  * the request. */

@@ -46,7 +46,7 @@ static struct part *part_new(raft_id from, uint64_t request, ProtobufCBinaryData
 
 static void answer(struct store *s, raft_id to, Raftstore__Answer *a)
 {
-	struct raft_entries *items = nodes_items(&s->nodes, to, a->response.len);
+	struct raft_entries *items = nodes_items(s, to, a->response.len);
 
 	if (items)
 		parcel_add(items, PARCEL_ANSWER, &a->base);
@@ -67,6 +67,37 @@ static void answer_without(
 void serve_refuse(struct store *s, raft_id to, uint64_t request)
 {
 	answer_without(s, to, request, RAFTSTORE__ANSWER__OUTCOME__AGAIN);
+}
+
+bool serve_place(const struct store *s, range_key key, Raftstore__Place *place)
+{
+	const struct range *range = range_map_find(&s->map, key);
+
+	if (!range)
+		return false;
+	const struct replica *r = replica_of(range);
+	*place = (Raftstore__Place)RAFTSTORE__PLACE__INIT;
+	place->range = range->id;
+	place->end = range->end;
+	place->size = r->size;
+	place->leader = replica_leader(r);
+	/* A range that has left this node sends no news any more. */
+	return !roster_is_replaced(&s->roster, s->self) ||
+	       (members_has(&r->members, s->self) && place->leader != RAFT_NONE);
+}
+
+static bool tell_place(struct store *s, raft_id to, const Raftstore__Part *p)
+{
+	Raftstore__Answer a = RAFTSTORE__ANSWER__INIT;
+	Raftstore__Place place;
+
+	if (!serve_place(s, p->what, &place))
+		return false;
+	a.request = p->request;
+	a.outcome = RAFTSTORE__ANSWER__OUTCOME__AGAIN;
+	a.place = &place;
+	answer(s, to, &a);
+	return true;
 }
 
 static void send_first_away(struct store *s, struct parts *list)
@@ -100,6 +131,8 @@ bool serve_part(struct store *s, raft_id from, const Raftstore__Part *p)
 	struct replica *r = replica_find(s, p->range);
 	struct part *part;
 
+	if (p->kind == RAFTSTORE__PART__KIND__WHERE)
+		return tell_place(s, from, p);
 	if (!r || !replica_leads(r))
 		return false;
 	bool slept = !r->group.awake;
@@ -188,7 +221,7 @@ void serve_lose_track(struct replica *r)
 {
 	while (r->proposals.first) {
 		struct part *p = take(&r->proposals);
-		if (p->from == r->store->o->self)
+		if (p->from == r->store->self)
 			answer_without(
 				r->store, p->from, p->request, RAFTSTORE__ANSWER__OUTCOME__UNKNOWN);
 		free(p);

@@ -13,6 +13,10 @@
 bool serve_part(struct store *s, raft_id from, const Raftstore__Part *p);
 void serve_refuse(struct store *s, raft_id to, uint64_t request);
 
+/* serve_place finds the range of a key, and its leader. *place points into that range.
+ * Returns: false if this node does not have the range. */
+bool serve_place(const struct store *s, range_key key, Raftstore__Place *place);
+
 /* serve_ask asks the group for one read index for all reads that have arrived since the last call.
  * serve_confirmed handles the answer: the reads that waited for it must see all entries up to
  * index. serve_ready answers the reads whose index is applied. */

@@ -45,7 +45,7 @@ static bool find_middle(struct look *l)
 /* Ids are never given twice: in them are the node and the run in which it has given them. */
 static uint64_t new_id(struct store *s)
 {
-	return s->o->self << 56 | (s->run & 0xffffff) << 32 | ++s->ids;
+	return s->self << 56 | (s->run & 0xffffff) << 32 | ++s->ids;
 }
 
 static void propose(struct replica *r, const struct middle *m)
@@ -55,8 +55,8 @@ static void propose(struct replica *r, const struct middle *m)
 	Raftstore__Command c = RAFTSTORE__COMMAND__INIT;
 
 	split.version = r->range.version;
-	split.n_members = s->o->n_members;
-	split.members = (uint64_t *)(uintptr_t)s->o->members;
+	split.n_members = r->members.n;
+	split.members = r->members.voters;
 	split.key = m->key;
 	split.size = m->size;
 	split.new_id = new_id(s);
@@ -102,7 +102,7 @@ void split_apply(struct replica *r, const Raftstore__Split *split)
 	range_key end = r->range.end;
 
 	if (split->version != r->range.version ||
-		!store_has_members(s, split->members, split->n_members) ||
+		!members_are(&r->members, split->members, split->n_members) ||
 		!range_has(&r->range, split->key) ||
 		range_key_compare(split->key, r->range.start) == 0)
 		return;
@@ -112,7 +112,7 @@ void split_apply(struct replica *r, const Raftstore__Split *split)
 	uint64_t stays = split->size < r->size ? split->size : r->size / 2;
 	/* The right part may have been heard of before, and have voted: that stays. */
 	const struct range right = {split->new_id, r->range.version, split->key, end};
-	replica_arrive(replica_state_begin(s, &right, r->revision, r->size - stays));
+	replica_arrive(replica_state_begin(s, &right, &r->members, r->revision, r->size - stays));
 	r->size = stays;
 	free(end.data);
 	s->counts.splits++;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* split: cuts a large range in two. The leader finds the middle key, and puts the split into the
  * range's log, so all replicas split at the same point. No key is moved. The left part continues
- * under the same id. The right part becomes a new group, which elects its own leader.
+ * under the same id. The right part becomes a new group, with the same members, which elects
+ * its own leader.
  *
  * The new range's data must be durable before its replica sends any message. Otherwise the replica
  * could restart without keys that it has acknowledged. */

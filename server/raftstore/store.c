@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "server/base/log.h"
+#include "server/raftstore/move.h"
 #include "server/raftstore/parcel.h"
 #include "server/raftstore/serve.h"
 #include "server/raftstore/split.h"
@@ -69,7 +70,7 @@ static void take_parcel(struct store *s, struct raft_message *parcel)
 			take_part(s, parcel->from, item);
 		else if (parcel_kind(item) == PARCEL_ANSWER)
 			take_answer(s, parcel->from, item);
-		else
+		else if (parcel_kind(item) != PARCEL_ROSTER)
 			take_raft(s, parcel->from, item);
 	}
 	raft_message_free(parcel);
@@ -142,6 +143,7 @@ static void let_arrive(struct store *s)
 void store_take(struct store *s, struct mail *m)
 {
 	struct store_letter *letter;
+	struct store_visit *visit;
 
 	switch ((enum store_mail)m->kind) {
 	case STORE_PARCEL:
@@ -160,7 +162,11 @@ void store_take(struct store *s, struct mail *m)
 		free(letter);
 		break;
 	case STORE_CALL:
-		requests_begin(s, container_of(m, struct rpc_call, mail));
+		requests_begin(s, container_of(m, struct rpc_call, mail), NULL);
+		break;
+	case STORE_VISIT:
+		visit = container_of(m, struct store_visit, mail);
+		visit->run(visit, s);
 		break;
 	case STORE_LOOK:
 		look_end(container_of(m, struct look, mail));
@@ -177,9 +183,8 @@ void store_take(struct store *s, struct mail *m)
  * has caught up: mostly by the split that has made the new one. */
 static void look_at_strangers(struct store *s)
 {
-	bool gap = range_map_has_gap(&s->map);
-
-	for (size_t i = 0; gap && i < s->n_replicas; i++) {
+	s->counts.keys_missing = range_map_has_gap(&s->map);
+	for (size_t i = 0; s->counts.keys_missing && i < s->n_replicas; i++) {
 		struct replica *r = s->replicas[i];
 		bool known = r->range.start.len;
 		if (!r->strange || (known && range_map_find(&s->map, r->range.start)))
@@ -195,7 +200,7 @@ void store_count(struct store *s)
 
 	for (size_t i = 0; i < s->n_replicas; i++) {
 		raft_id leader = replica_leader(s->replicas[i]);
-		leaders += leader == s->o->self;
+		leaders += leader == s->self;
 		leaderless += leader == RAFT_NONE;
 	}
 	s->counts.leaders = leaders;
@@ -209,6 +214,7 @@ static void look_after_ranges(struct store *s)
 	for (struct raft_group *g = s->multi.awake; g; g = g->next_awake)
 		split_consider(replica_in(g));
 	range_snapshots_tick(s);
+	moves_tick(s);
 }
 
 /* Nobody waits for the database, so it has to say itself that it falls behind. */
@@ -252,6 +258,9 @@ void store_sync(struct raft_multi *m)
 
 void store_work(struct store *s)
 {
+	if (s->roster.changed)
+		s->o->meet(s->o->arg, &s->roster);
+	s->roster.changed = false;
 	raft_multi_work(&s->multi);
 	nodes_send(s);
 	checkpoint_consider(s);

@@ -24,18 +24,22 @@
 #include "raft/raft.h"
 #include "server/base/mailbox.h"
 
+struct roster;
 struct store;
 
 struct store_options {
 	const char *dir;
-	raft_id self;
-	const raft_id *members; /* of the cluster, with self, ascending */
-	size_t n_members;
-	const char *names;       /* of the members; identifies this cluster */
+	const char *name;         /* of this node */
+	const char *const *names; /* of all nodes, sorted; they identify a new cluster */
+	size_t n_names;
+	/* For a node that joins a running cluster: the name of the node whose place it takes, and
+	 * its own peer URLs. Otherwise NULL. */
+	const char *replaces, *urls;
 	unsigned election_ticks; /* of silence, after which a node counts as dead */
 	size_t initial_ranges;   /* of a new cluster */
 	uint64_t range_bytes;    /* a range with more than this is split */
 	uint64_t log_bytes;      /* the log restarts after this many bytes */
+	uint64_t move_bytes;     /* of ranges that begin to move to a new node, in each tick */
 	uint64_t max_request;    /* bytes of a request */
 	uint64_t max_answers;    /* bytes of all responses under construction */
 
@@ -44,6 +48,8 @@ struct store_options {
 	struct mailbox *inbox;
 	/* Sends a parcel to m->to. Ownership: m is empty afterwards. */
 	void (*send)(void *arg, struct raft_message *m);
+	/* Tells which nodes there are: in the first round, and after each change. */
+	void (*meet)(void *arg, const struct roster *roster);
 	void *arg;
 };
 
@@ -52,6 +58,8 @@ struct store_options {
 	X(ranges, "gauge", "Ranges of which this node has a replica.")                             \
 	X(leaders, "gauge", "Ranges that this node leads.")                                        \
 	X(leaderless, "gauge", "Ranges of which this node knows no leader.")                       \
+	X(ranges_moving, "gauge", "Ranges that still have to move to a new node.")                 \
+	X(keys_missing, "gauge", "1 while this node lacks some ranges.")                           \
 	X(awake, "gauge", "Replicas that do not sleep.")                                           \
 	X(nodes_alive, "gauge", "Other nodes that have sent a message recently.")                  \
 	X(disk_refuses, "gauge", "1 while writes to the disk fail.")                               \
@@ -75,6 +83,7 @@ enum store_mail {
 	STORE_NODE_ENDED,  /* the same: the process of node m.from has ended */
 	STORE_NODE_MISSED, /* the same: messages between it and this node may be lost */
 	STORE_CALL,        /* a struct rpc_call: a client's Range, Put or DeleteRange */
+	STORE_VISIT,       /* a struct store_visit */
 	STORE_LOOK,        /* private to the store */
 	STORE_DURABLE,
 };
@@ -84,10 +93,25 @@ struct store_letter {
 	struct raft_message m;
 };
 
-/* store_open opens the data in o->dir, or starts a new cluster there.
+/* A visit lets another thread run a function in the store's thread. s is NULL if the store is
+ * closing. */
+struct store_visit {
+	struct mail mail;
+	void (*run)(struct store_visit *v, struct store *s);
+};
+
+/* store_open opens the data in o->dir, or starts a new cluster there. A new node that replaces
+ * another must then be admitted, before it does anything else (join.h).
  * Ownership:  o and everything it points to must outlive *s. Free *s with store_close.
  * Returns:    NULL, or an error message, which the caller frees. */
 char *store_open(const struct store_options *o, struct store **s);
+
+/* store_self returns this node's id; 0: it has not been admitted yet. */
+raft_id store_self(const struct store *s);
+
+/* store_admit finishes store_open with the answer of a node that has admitted this one.
+ * Returns: NULL, or an error message, which the caller frees. */
+char *store_admit(struct store *s, const struct strbuf *answer);
 
 /* store_cluster returns the cluster's id, by which its nodes recognise each other. */
 uint64_t store_cluster(const struct store *s);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Clients write, delete and read while nodes crash at the worst moment, pause, are cut off, lose
- * messages, split ranges and compact their logs. Many clients use the same keys at the same time,
- * and reads span several ranges. The simulator's judge checks that the history of each key is
+ * messages, split ranges, compact their logs, and are lost and replaced. Many clients use the same
+ * keys at the same time, and reads span several ranges. The simulator's judge checks that the history of each key is
  * linearizable. */
 #include <stdio.h>
 #include <stdlib.h>
@@ -35,6 +35,17 @@ static unsigned draw(struct cluster *c, unsigned below)
 	return raft_cluster_draw(c->net, below);
 }
 
+/* Draws one of the nodes that are not lost. */
+static int draw_node(struct cluster *c)
+{
+	int node;
+
+	do
+		node = draw(c, c->n);
+	while (c->nodes[node].lost);
+	return node;
+}
+
 /* --- clients -------------------------------------------------------------------------- */
 
 /* A value that contains its number, and is long enough to make ranges split. */
@@ -65,7 +76,7 @@ static void ask(struct cluster *c, struct history *h, int node, struct operation
 /* Half of the reads go over many keys, and so over several ranges. */
 static void ask_by_chance(struct cluster *c, struct history *h)
 {
-	int node = draw(c, NODES), what = draw(c, 20);
+	int node = draw_node(c), what = draw(c, 20);
 	struct operation q = {.kind = what < 10 ? READ : what < 19 ? WRITE : DELETE};
 
 	q.first = q.last = draw(c, KEYS);
@@ -150,13 +161,12 @@ static void judge(const struct history *h)
 
 /* --- trouble -------------------------------------------------------------------------- */
 
-static int count_up(const struct cluster *c)
+static bool all_run(const struct cluster *c)
 {
-	int n = 0;
-
-	for (int i = 0; i < NODES; i++)
-		n += c->nodes[i].s && !c->nodes[i].doomed;
-	return n;
+	for (int i = 0; i < c->n; i++)
+		if (!c->nodes[i].lost && (!c->nodes[i].s || c->nodes[i].doomed))
+			return false;
+	return true;
 }
 
 /* Resumes a paused node. Its connections may have been closed meanwhile. */
@@ -169,9 +179,9 @@ static void resume(struct cluster *c, int node)
 
 static void start_all(struct cluster *c)
 {
-	for (int i = 0; i < NODES; i++) {
+	for (int i = 0; i < c->n; i++) {
 		resume(c, i);
-		if (!c->nodes[i].s)
+		if (!c->nodes[i].s && !c->nodes[i].lost)
 			cluster_start(c, i);
 	}
 }
@@ -182,25 +192,25 @@ static void isolate(struct cluster *c, int node)
 	unsigned how = draw(c, 3);
 
 	if (how != 0)
-		raft_cluster_cut(c->net, c->members[node], RAFT_NONE, true);
+		raft_cluster_cut(c->net, (raft_id)node + 1, RAFT_NONE, true);
 	if (how != 1)
-		raft_cluster_cut(c->net, RAFT_NONE, c->members[node], true);
+		raft_cluster_cut(c->net, RAFT_NONE, (raft_id)node + 1, true);
 }
 
 /* Injects a fault, or ends one. */
 static void trouble(struct cluster *c)
 {
-	int a = draw(c, NODES), b = draw(c, NODES);
+	int a = draw_node(c), b = draw_node(c);
 	unsigned late = draw(c, 3);
 
 	switch (draw(c, 12)) {
 	case 0:
 	case 1:
-		if (count_up(c) == NODES)
+		if (all_run(c))
 			cluster_doom(c, a);
 		break;
 	case 2:
-		raft_cluster_cut(c->net, c->members[a], c->members[b], true);
+		raft_cluster_cut(c->net, (raft_id)a + 1, (raft_id)b + 1, true);
 		break;
 	case 3:
 		isolate(c, a);
@@ -226,16 +236,38 @@ static void trouble(struct cluster *c)
 	}
 }
 
+/* Replaces a node, which is usually lost, but may run on. While ranges move, the cluster can't lose
+ * one of the other nodes. It can lose the new node. */
+static void replace(struct cluster *c)
+{
+	int node = c->n - 1;
+	const struct store *newest = c->nodes[node].s;
+
+	if (c->n == MOST_NODES || !newest || !newest->self)
+		return;
+	if (cluster_moved(c)) {
+		for (int i = 0; i < c->n; i++)
+			if (c->nodes[i].replaced)
+				cluster_lose(c, i);
+		node = draw_node(c);
+	} else if (draw(c, 3)) {
+		return;
+	}
+	if (draw(c, 3))
+		cluster_lose(c, node);
+	cluster_replace(c, node);
+}
+
 /* Kills a node just after it has split a range, installed a snapshot or restarted its log. Any
  * state that is only in memory is lost then. */
-static void strike_at_turning_points(struct cluster *c, uint64_t seen[NODES])
+static void strike_at_turning_points(struct cluster *c, uint64_t seen[MOST_NODES])
 {
-	for (int i = 0; i < NODES; i++) {
+	for (int i = 0; i < c->n; i++) {
 		const struct store *s = c->nodes[i].s;
 		uint64_t now =
 			s ? s->counts.splits + s->counts.snapshots_installed + s->counts.checkpoints
 			  : 0;
-		if (now > seen[i] && count_up(c) == NODES && draw(c, 10) == 0) {
+		if (now > seen[i] && all_run(c) && draw(c, 10) == 0) {
 			cluster_kill(c, i);
 			now = 0;
 		}
@@ -250,25 +282,35 @@ static void end_trouble(struct cluster *c, struct history *h)
 
 	raft_cluster_cut(c->net, RAFT_NONE, RAFT_NONE, false);
 	raft_cluster_disturb(c->net, 0, 0, 0);
-	for (int i = 0; i < NODES; i++)
+	for (int i = 0; i < c->n; i++)
 		c->nodes[i].doomed = false;
 	start_all(c);
-	uint64_t began = c->nodes[0].s->ticks;
-	for (int i = 0; i < NODES; i++)
-		ask(c, h, i, (struct operation){.kind = READ, .last = KEYS - 1});
+	const struct store *newest = c->nodes[c->n - 1].s;
+	uint64_t began = newest->ticks;
+	for (int i = 0; i < c->n; i++)
+		if (!c->nodes[i].replaced)
+			ask(c, h, i, (struct operation){.kind = READ, .last = KEYS - 1});
 	for (size_t i = first; i < h->n; i++)
 		EXPECT_EQ(RPC_OK, cluster_answered(c, h->operations[i].asked));
-	EXPECT(c->nodes[0].s->ticks - began <= 5 * ELECTION_TICKS);
+	EXPECT(newest->ticks - began <= 5 * ELECTION_TICKS);
+	cluster_until(c, cluster_moved);
+	for (int i = 0; i < c->n; i++)
+		if (c->nodes[i].replaced)
+			cluster_lose(c, i);
 	cluster_until(c, cluster_led);
 	cluster_until(c, cluster_asleep);
 }
 
-static void live(unsigned seed)
+/* Returns: the number of nodes that were replaced. */
+static int live(unsigned seed)
 {
-	struct cluster *c = cluster_make(&(struct cluster_options){
-		.ranges = 3, .range_bytes = 1000, .log_bytes = 2000, .seed = seed});
+	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 3,
+		.range_bytes = 1000,
+		.log_bytes = 2000,
+		.move_bytes = 100000,
+		.seed = seed});
 	struct history h = {0};
-	uint64_t seen[NODES] = {0};
+	uint64_t seen[MOST_NODES] = {0};
 
 	raft_cluster_disturb(c->net, 0, 0, 1);
 	for (int step = 0; step < STEPS; step++) {
@@ -276,17 +318,21 @@ static void live(unsigned seed)
 			ask_by_chance(c, &h);
 		if (draw(c, 4) == 0)
 			trouble(c);
+		if (seed % 4 != 0 && draw(c, 20) == 0)
+			replace(c);
 		cluster_tick(c, draw(c, 4));
 		strike_at_turning_points(c, seen);
 	}
 	end_trouble(c, &h);
 	cluster_expect_same(c);
-	ask(c, &h, 0, (struct operation){.kind = READ, .last = KEYS - 1});
+	ask(c, &h, c->n - 1, (struct operation){.kind = READ, .last = KEYS - 1});
 	for (size_t i = 0; i < h.n; i++)
 		end_operation(c, &h, &h.operations[i]);
 	judge(&h);
 	free(h.ops);
+	int replaced = c->n - NODES;
 	cluster_free(c);
+	return replaced;
 }
 
 /* SEED=1 SEEDS=100 build/server_test --timeout 600 store_keeps_its_promises */
@@ -298,6 +344,6 @@ TEST_TIMEOUT(store_keeps_its_promises, 60)
 	log_threshold = LOG_ERROR;
 	for (unsigned i = 0; i < n; i++) {
 		printf("SEED=%u\n", first + i);
-		live(first + i);
+		printf("%d nodes were replaced\n", live(first + i));
 	}
 }

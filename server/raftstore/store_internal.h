@@ -9,12 +9,14 @@
 #include "server/raftstore/nodes.h"
 #include "server/raftstore/replica.h"
 #include "server/raftstore/requests.h"
+#include "server/raftstore/roster.h"
 #include "server/raftstore/shared_log.h"
 #include "server/raftstore/store.h"
 
 struct store {
 	const struct store_options *o;
 	struct store_counts counts;
+	raft_id self;
 	uint64_t data; /* a unique id, given to this directory when it was created */
 	uint64_t run;  /* how often this node has been started */
 	uint64_t ids;  /* given to new ranges in this run */
@@ -24,6 +26,7 @@ struct store {
 
 	struct backend *b;
 	struct shared_log log;
+	char *log_dir;
 	struct arena arena; /* for short-lived unpacked messages */
 
 	struct replica **replicas; /* by id, ascending */
@@ -32,7 +35,9 @@ struct store {
 	struct raft_multi multi;  /* runs them */
 	struct replica *arriving; /* replicas that wait for the database to be durable */
 
+	struct roster roster;
 	struct nodes nodes;
+	int64_t move_credit; /* ranges may begin to move while this is above 0 (move.c) */
 	struct requests requests;
 
 	struct work_pool pool;   /* for struct look */
@@ -47,11 +52,21 @@ struct store {
 	uint64_t checkpoint; /* the log can restart when `durable` reaches this; 0: not due */
 };
 
-/* store_has_members tells whether these are the nodes of the cluster. */
-static inline bool store_has_members(const struct store *s, const uint64_t *members, size_t n)
-{
-	return n == s->o->n_members && memcmp(members, s->o->members, n * sizeof *members) == 0;
-}
+/* A directory has format 1 until a node of its cluster is replaced. Format 2 adds the roster, and
+ * changes of members. */
+enum { FORMAT_FIXED_NODES = 1, FORMAT = 2 };
+
+/* Keys of the bucket META, beside those of ranges and nodes. */
+#define KEY_FORMAT "format"
+#define KEY_RUN "run"
+#define KEY_DATA "data"
+#define KEY_ORIGIN "initial ranges" /* see store_cluster_of */
+#define KEY_ROSTER "roster"
+#define KEY_RESTORING "restoring"
+
+/* store_cluster_of returns the id of a cluster that was begun by the nodes of o. origin is the
+ * number of its first ranges, or stands for the backup that it was restored from. */
+uint64_t store_cluster_of(const struct store_options *o, uint32_t origin);
 
 /* store_count counts the ranges that have leaders, and those that are awake. */
 void store_count(struct store *s);
@@ -86,6 +101,9 @@ void look_end(struct look *l);
 /* range_snapshot_make starts a snapshot of r, for members that need entries that r has
  * compacted. */
 void range_snapshot_make(struct replica *r);
+
+/* range_snapshot_forget drops r's snapshot. Raft gets a new one when it asks again. */
+void range_snapshot_forget(struct replica *r);
 
 /* range_snapshot_receive replaces r's data with the snapshot in m, and informs raft. A useless or
  * damaged snapshot changes nothing. Ownership: m is empty afterwards. */

@@ -21,17 +21,43 @@
 #include "server/raftstore/store_internal.h"
 
 enum {
-	FORMAT = 1,
 	/* Ticks in which nothing happens, after which a range sleeps. To wake it costs nothing, and
 	 * each tick that it is awake has heartbeats. */
 	IDLE_TICKS = 3,
 };
 
-/* Keys of the bucket META, beside those of ranges. */
-#define KEY_FORMAT "format"
-#define KEY_RUN "run"
-#define KEY_DATA "data"
-#define KEY_INITIAL "initial ranges"
+/* --- who this node is ----------------------------------------------------------------- */
+
+uint64_t store_cluster_of(const struct store_options *o, uint32_t origin)
+{
+	uint32_t crc = 0;
+
+	for (size_t i = 0; i < o->n_names; i++)
+		crc = crc32c(crc32c(crc, o->names[i], strlen(o->names[i])), ",", 1);
+	return (uint64_t)crc << 32 | origin;
+}
+
+/* Finds this node in the roster, and compares the roster with the flags. */
+static char *find_self(struct store *s)
+{
+	const struct store_options *o = s->o;
+
+	for (size_t i = 0; i < o->n_names; i++)
+		if (!roster_find(&s->roster, o->names[i]))
+			return xasprintf(
+				"the data in %s belongs to another node or cluster: it knows "
+				"no node \"%s\". Start this node with its earlier "
+				"--initial-cluster, or give another --data-dir",
+				o->dir, o->names[i]);
+	raft_id self = roster_find(&s->roster, o->name), old = s->roster.v[self].replaces;
+	if (o->replaces && (!old || old != roster_find(&s->roster, o->replaces)))
+		return xasprintf("%s has the data of another node. A node with --replaces needs an "
+				 "empty --data-dir",
+			o->dir);
+	s->multi.self = s->self = self;
+	nodes_follow_roster(s);
+	return NULL;
+}
 
 /* --- a new cluster -------------------------------------------------------------------- */
 
@@ -48,35 +74,67 @@ static range_key cut(size_t i, size_t n, char text[24])
 
 static void make_range(struct store *s, size_t i)
 {
+	const struct members members = members_first(s->o->n_names);
 	size_t n = s->o->initial_ranges;
 	char start[24], end[24];
 	const struct range range = {
 		.id = i + 1, .version = 1, .start = cut(i, n, start), .end = cut(i + 1, n, end)};
 
-	replica_state_begin(s, &range, 0, 0);
+	replica_state_begin(s, &range, &members, 0, 0);
 }
 
-/* The number by which its nodes know a cluster: of other names, or other ranges, is another one. */
-static void set_cluster(struct store *s, size_t initial_ranges)
+static char *create_log(struct store *s)
 {
-	s->cluster = (uint64_t)crc32c(0, s->o->names, strlen(s->o->names)) << 32 | initial_ranges;
+	dirs_remove(s->log_dir);
+	return shared_log_create(&s->log, s->log_dir, &(struct wal_metadata){s->self, s->cluster});
 }
 
 /* First the log, then, all at once, the database: until that is there, there is no cluster. */
-static char *begin_cluster(struct store *s, const char *log_dir)
+static char *begin_cluster(struct store *s)
 {
-	set_cluster(s, s->o->initial_ranges);
-	dirs_remove(log_dir);
-	char *why =
-		shared_log_create(&s->log, log_dir, &(struct wal_metadata){s->o->self, s->cluster});
+	s->cluster = store_cluster_of(s->o, (uint32_t)s->o->initial_ranges);
+	roster_begin(s);
+	char *why = find_self(s);
+	if (!why)
+		why = create_log(s);
 	if (why)
 		return why;
 	for (size_t i = 0; i < s->o->initial_ranges; i++)
 		make_range(s, i);
 	shared_log_flush(&s->log);
-	backend_put_number(s->b, BACKEND_META, KEY_FORMAT, FORMAT);
-	backend_put_number(s->b, BACKEND_META, KEY_INITIAL, s->o->initial_ranges);
+	backend_put_number(s->b, BACKEND_META, KEY_FORMAT, FORMAT_FIXED_NODES);
+	backend_put_number(s->b, BACKEND_META, KEY_ORIGIN, s->o->initial_ranges);
 	return NULL;
+}
+
+/* --- a new node ----------------------------------------------------------------------- */
+
+/* The id of its data is saved before the node asks to join. So it is recognised if it asks again
+ * after a crash. */
+static char *await_admission(struct store *s)
+{
+	if (!s->o->replaces)
+		return xasprintf("%s belongs to a node that was about to replace another: give "
+				 "--replaces again, or remove the directory",
+			s->o->dir);
+	backend_put_number(s->b, BACKEND_META, KEY_FORMAT, FORMAT);
+	return NULL;
+}
+
+/* Again the log comes first: with the roster in its database, this node belongs to the cluster. */
+char *store_admit(struct store *s, const struct strbuf *answer)
+{
+	assert(!s->self);
+	if (!roster_read(s, answer->data, answer->len))
+		return xstrdup("the cluster has sent a malformed answer");
+	char *why = find_self(s);
+	if (!why)
+		why = create_log(s);
+	if (why)
+		return why;
+	roster_save(s);
+	s->counts.keys_missing = 1;
+	return backend_sync(s->b) ? NULL : xstrdup("cannot write the database");
 }
 
 /* --- one that was there --------------------------------------------------------------- */
@@ -86,18 +144,6 @@ struct reading {
 	char *why;
 };
 
-static char *check_state(const struct store *s, const Raftstore__RangeState *st)
-{
-	if (!st || !st->range)
-		return xstrdup("the database has a malformed state of a range");
-	if (!store_has_members(s, st->range->members, st->range->n_members))
-		return xasprintf(
-			"the data in %s belongs to a cluster with other nodes: name those nodes "
-			"in --initial-cluster, or give another --data-dir",
-			s->o->dir);
-	return NULL;
-}
-
 static bool read_state(void *arg, struct backend_value key, struct backend_value value)
 {
 	struct reading *rd = arg;
@@ -105,9 +151,10 @@ static bool read_state(void *arg, struct backend_value key, struct backend_value
 	if (key.len != STATE_KEY || memcmp(key.data, "range", 5) != 0)
 		return true;
 	Raftstore__RangeState *st = raftstore__range_state__unpack(NULL, value.len, value.data);
-	rd->why = check_state(rd->s, st);
-	if (!rd->why)
+	if (replica_state_is_valid(st))
 		replica_state_set(replica_get(rd->s, st->range->id), st);
+	else
+		rd->why = xstrdup("the database has a malformed state of a range");
 	raftstore__range_state__free_unpacked(st, NULL);
 	return !rd->why;
 }
@@ -129,22 +176,44 @@ static void settle(struct replica *r)
 		replica_log_restart(r, r->applied, r->applied_term);
 }
 
-static char *continue_cluster(struct store *s, const char *log_dir)
+/* Requires: the roster has been read. */
+static char *continue_cluster(struct store *s)
 {
-	struct reading rd = {.s = s};
+	struct reading rd = {.s = s, .why = find_self(s)};
 
-	set_cluster(s, backend_get_number(s->b, BACKEND_META, KEY_INITIAL));
-	if (!backend_for_each(s->b, BACKEND_META, read_state, &rd))
+	if (!rd.why && !backend_for_each(s->b, BACKEND_META, read_state, &rd))
 		return xstrdup("cannot read the database");
 	if (!rd.why)
-		rd.why = shared_log_open(&s->log, log_dir,
-			&(struct wal_metadata){s->o->self, s->cluster}, take_saved, s);
+		rd.why = shared_log_open(&s->log, s->log_dir,
+			&(struct wal_metadata){s->self, s->cluster}, take_saved, s);
 	if (rd.why)
 		return rd.why;
 	for (size_t i = 0; i < s->n_replicas; i++)
 		settle(s->replicas[i]);
 	shared_log_flush(&s->log);
 	return NULL;
+}
+
+/* In format 1, the nodes are those that the flags name. */
+static char *continue_first_nodes(struct store *s)
+{
+	uint64_t origin = backend_get_number(s->b, BACKEND_META, KEY_ORIGIN);
+
+	s->cluster = store_cluster_of(s->o, (uint32_t)origin);
+	roster_begin(s);
+	return continue_cluster(s);
+}
+
+static char *continue_with_roster(struct store *s)
+{
+	void *roster;
+	size_t len;
+
+	if (!backend_get(s->b, BACKEND_META, KEY_ROSTER, strlen(KEY_ROSTER), &roster, &len))
+		return await_admission(s);
+	bool ok = roster_read(s, roster, len);
+	free(roster);
+	return ok ? continue_cluster(s) : xstrdup("the database has a malformed list of nodes");
 }
 
 /* --- the end -------------------------------------------------------------------------- */
@@ -160,6 +229,9 @@ static void take_last(struct store *s, uint64_t until_ns)
 			look_end(container_of(m, struct look, mail));
 		} else if (m->kind == STORE_CALL) {
 			rpc_call_fail(container_of(m, struct rpc_call, mail), RPC_STOPPED);
+		} else if (m->kind == STORE_VISIT) {
+			struct store_visit *visit = container_of(m, struct store_visit, mail);
+			visit->run(visit, NULL);
 		} else if (m->kind == STORE_PARCEL || m->kind == STORE_NODE_ENDED ||
 			   m->kind == STORE_NODE_MISSED) {
 			struct store_letter *letter = container_of(m, struct store_letter, mail);
@@ -185,7 +257,9 @@ static bool store_free(struct store *s)
 	free(s->map.v);
 	raft_multi_free(&s->multi);
 	nodes_close(&s->nodes);
+	roster_free(&s->roster);
 	shared_log_close(&s->log);
+	free(s->log_dir);
 	arena_free(&s->arena);
 	free(s);
 	return ok;
@@ -195,16 +269,16 @@ static bool store_free(struct store *s)
 
 /* A beginning makes the database first. So a log without one is all that is left of a node, and not
  * to be replaced. */
-static char *open_database(struct store *s, const char *log_dir)
+static char *open_database(struct store *s)
 {
 	char *path = xasprintf("%s/db", s->o->dir), *error = dirs_make(s->o->dir), *why = NULL;
 
 	if (error)
 		why = xasprintf("cannot make %s: %m", error);
-	else if (!dirs_exists(path) && dirs_exists(log_dir))
+	else if (!dirs_exists(path) && dirs_exists(s->log_dir))
 		why = xasprintf("%s is gone, and %s alone is not enough: put it back, or give "
 				"another --data-dir",
-			path, log_dir);
+			path, s->log_dir);
 	else
 		backend_open(path, 0, &s->b, &why);
 	free(error);
@@ -220,7 +294,7 @@ static bool see_any(void *arg, struct backend_value key, struct backend_value va
 	return false;
 }
 
-static char *begin_or_continue(struct store *s, const char *log_dir)
+static char *begin_or_continue(struct store *s)
 {
 	uint64_t format = backend_get_number(s->b, BACKEND_META, KEY_FORMAT);
 	bool used = false;
@@ -229,12 +303,17 @@ static char *begin_or_continue(struct store *s, const char *log_dir)
 		return xasprintf("%s was written by a later release (format %llu)", s->o->dir,
 			(unsigned long long)format);
 	if (format)
-		return continue_cluster(s, log_dir);
+		return format == FORMAT ? continue_with_roster(s) : continue_first_nodes(s);
+	if (backend_get_number(s->b, BACKEND_META, KEY_RESTORING))
+		return xasprintf("a restore into %s has not finished: remove the directory, and "
+				 "restore again",
+			s->o->dir);
 	if (!backend_for_each(s->b, BACKEND_META, see_any, &used))
 		return xstrdup("cannot read the database");
-	return used ? xasprintf("%s/db is another program's database: give another --data-dir",
-			      s->o->dir)
-		    : begin_cluster(s, log_dir);
+	if (used)
+		return xasprintf(
+			"%s/db is another program's database: give another --data-dir", s->o->dir);
+	return s->o->replaces ? await_admission(s) : begin_cluster(s);
 }
 
 /* Says in the database which data this is, and which start. */
@@ -252,16 +331,11 @@ static char *sign(struct store *s)
 
 static char *open_all(struct store *s)
 {
-	char *log_dir = xasprintf("%s/log", s->o->dir), *why = open_database(s, log_dir);
+	char *why = open_database(s);
 
 	if (!why)
-		why = begin_or_continue(s, log_dir);
-	if (!why)
-		why = sign(s);
-	if (!why)
-		nodes_recall(s);
-	free(log_dir);
-	return why;
+		why = begin_or_continue(s);
+	return why ? why : sign(s);
 }
 
 static const struct raft_multi_world world = {
@@ -281,12 +355,9 @@ char *store_open(const struct store_options *o, struct store **out)
 	s->log.refusing = &s->counts.disk_refuses;
 	arena_init(&s->arena);
 	work_pool_init(&s->pool);
-	nodes_open(s);
-	s->multi = (struct raft_multi){.world = &world,
-		.self = o->self,
-		.neighbours = s->nodes.neighbours,
-		.neighbours_len = s->nodes.n,
-		.idle_ticks = IDLE_TICKS};
+	s->log_dir = xasprintf("%s/log", o->dir);
+	s->multi = (struct raft_multi){
+		.world = &world, .neighbours = s->nodes.neighbours, .idle_ticks = IDLE_TICKS};
 	char *why = open_all(s);
 	if (why) {
 		store_free(s);
@@ -296,8 +367,14 @@ char *store_open(const struct store_options *o, struct store **out)
 		if (s->replicas[i]->range.id)
 			replica_start(s->replicas[i]);
 	store_count(s);
+	s->counts.keys_missing = range_map_has_gap(&s->map);
 	*out = s;
 	return NULL;
+}
+
+raft_id store_self(const struct store *s)
+{
+	return s->self;
 }
 
 uint64_t store_cluster(const struct store *s)
@@ -323,6 +400,7 @@ bool store_close(struct store *s)
 		take_last(s, util_mono_ns() + SECOND_NS / 100);
 	}
 	/* the log first: the database must not know more */
-	shared_log_flush(&s->log);
+	if (s->log.wal)
+		shared_log_flush(&s->log);
 	return store_free(s);
 }

@@ -381,7 +381,7 @@ static void propose_cut(struct cluster *c, const char *key, uint64_t new_id)
 	Raftstore__Command command = RAFTSTORE__COMMAND__INIT;
 
 	split.version = 1;
-	split.members = (uint64_t *)(uintptr_t)c->members;
+	split.members = (uint64_t[]){1, 2, 3};
 	split.n_members = NODES;
 	split.key = bytes(key, strlen(key));
 	split.new_id = new_id;
@@ -464,8 +464,8 @@ TEST(store_begins_its_log_anew_while_a_range_arrives)
 
 static void cut_off(struct cluster *c, int node, bool cut)
 {
-	raft_cluster_cut(c->net, c->members[node], RAFT_NONE, cut);
-	raft_cluster_cut(c->net, RAFT_NONE, c->members[node], cut);
+	raft_cluster_cut(c->net, (raft_id)node + 1, RAFT_NONE, cut);
+	raft_cluster_cut(c->net, RAFT_NONE, (raft_id)node + 1, cut);
 }
 
 /* A node that was cut off while ranges were split, and is again just when it gets them, has all keys
@@ -534,12 +534,12 @@ TEST(store_ignores_what_comes_late)
 	cluster_start(c, 2);
 	cluster_until(c, cluster_led);
 	known = &c->nodes[0].s->nodes;
-	EXPECT_EQ(2, known->v[1].run);
+	EXPECT_EQ(2, known->v[3].run);
 	struct raft_message late = {
 		.type = MSG_PROP, .from = 3, .to = 1, .term = 1, .index = c->nodes[2].s->data};
 	raft_messages_push(&c->nodes[0].arrived, &late);
 	cluster_tick(c, 0);
-	EXPECT(known->v[1].run == 2 && known->neighbours[1].alive && !known->v[1].forgetful);
+	EXPECT(known->v[3].run == 2 && known->v[3].neighbour->alive && !known->v[3].forgetful);
 	cluster_free(c);
 }
 

@@ -206,6 +206,10 @@ static void keep_user(struct rpc_stream *st)
 
 enum rpc_error rpc_stream_admit(struct rpc_stream *st)
 {
+	if (!st->server) { /* bin/raftstore has no users, and no single leader */
+		st->require_leader = false;
+		return RPC_OK;
+	}
 	bool snapshot = st->method->request == &etcdserverpb__snapshot_request__descriptor;
 	enum rpc_error err =
 		!snapshot && is_learner(st->server)

@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "server/raftstore/move.h"
+
+#include "server/base/log.h"
+#include "server/raftstore/store_internal.h"
+
+enum {
+	/* A node copies at most so many ranges at a time. */
+	COPYING_MAX = 64,
+	/* For the pace, a range counts as at least so many bytes. */
+	SMALL = 64 << 10,
+	/* A member has caught up when it lacks at most so many entries. */
+	NEAR = 1000,
+};
+
+/* --- what a range has, and what it should have ---------------------------------------- */
+
+/* Returns: a voter that is replaced, if possible a dead one; 0: there is none. */
+static raft_id old_voter(const struct replica *r)
+{
+	const struct store *s = r->store;
+	raft_id old = RAFT_NONE;
+
+	for (size_t i = 0; i < r->members.n; i++) {
+		raft_id id = r->members.voters[i];
+		if (roster_is_replaced(&s->roster, id) && (!old || !nodes_is_alive(s, id)))
+			old = id;
+	}
+	return old;
+}
+
+/* Returns: a running node that should have the range, and does not; 0: there is none. */
+static raft_id new_node(const struct replica *r)
+{
+	const struct store *s = r->store;
+
+	for (raft_id id = 1; id <= s->roster.n; id++)
+		if (!roster_is_replaced(&s->roster, id) && !members_has(&r->members, id) &&
+			nodes_is_alive(s, id))
+			return id;
+	return RAFT_NONE;
+}
+
+/* After a crash, a range may have a member that is not in the roster any more. The other nodes
+ * soon send it again. */
+static bool knows_members(const struct replica *r)
+{
+	size_t n = r->store->roster.n;
+
+	return r->members.voters[r->members.n - 1] <= n && r->members.learner <= n;
+}
+
+static bool has_moved(const struct replica *r)
+{
+	return knows_members(r) && !r->members.learner && !old_voter(r) &&
+	       r->members.n == r->store->roster.size;
+}
+
+struct survey {
+	const struct replica *r;
+	raft_id node;
+	bool keeps_up;
+};
+
+static void survey_member(void *arg, const struct raft_progress_status *pr)
+{
+	struct survey *survey = arg;
+	const struct replica *r = survey->r;
+
+	if (pr->id == survey->node)
+		survey->keeps_up = pr->state == RAFT_PROGRESS_REPLICATE &&
+				   pr->match >= r->members_since && pr->match + NEAR >= r->applied;
+}
+
+/* Reports whether a member runs, has acknowledged the last step, and lacks little of the log. */
+static bool keeps_up(const struct replica *r, raft_id node)
+{
+	struct survey survey = {.r = r, .node = node};
+
+	raft_rawnode_with_progress(r->group.app.rn, survey_member, &survey);
+	return survey.keeps_up && nodes_is_alive(r->store, node);
+}
+
+/* Reports whether the other voters would have a running majority. */
+static bool can_spare(const struct replica *r, raft_id voter)
+{
+	size_t alive = 0;
+
+	for (size_t i = 0; i < r->members.n; i++)
+		alive += r->members.voters[i] != voter &&
+			 nodes_is_alive(r->store, r->members.voters[i]);
+	return alive > (r->members.n - 1) / 2;
+}
+
+/* --- the steps ------------------------------------------------------------------------ */
+
+/* Raft accepts one change at a time. Until that one is applied, it ignores repetitions. */
+static void propose(struct replica *r, enum raft_conf_change_type type, raft_id node)
+{
+	const struct raft_conf_change change = {.type = type, .node_id = node};
+
+	raft_multi_wake(&r->group);
+	raft_rawnode_propose_conf_change(r->group.app.rn, &change);
+	raft_multi_touch(&r->group);
+}
+
+static void hand_over(struct replica *r)
+{
+	for (size_t i = 0; i < r->members.n; i++) {
+		raft_id heir = r->members.voters[i];
+		if (roster_is_replaced(&r->store->roster, heir) || !keeps_up(r, heir))
+			continue;
+		raft_multi_wake(&r->group);
+		raft_rawnode_transfer_leader(r->group.app.rn, heir);
+		raft_multi_touch(&r->group);
+		return;
+	}
+}
+
+/* A leader does not remove itself, because the range would be without a leader for a while. */
+static void remove_voter(struct replica *r, raft_id old)
+{
+	if (old == r->store->self)
+		hand_over(r);
+	else if (can_spare(r, old))
+		propose(r, RAFT_CONF_CHANGE_REMOVE_NODE, old);
+}
+
+static void add_learner(struct replica *r, size_t *copying)
+{
+	struct store *s = r->store;
+
+	if (s->move_credit <= 0 || *copying >= COPYING_MAX || !new_node(r))
+		return;
+	s->move_credit -= (int64_t)(r->size > SMALL ? r->size : SMALL);
+	++*copying;
+	propose(r, RAFT_CONF_CHANGE_ADD_LEARNER_NODE, new_node(r));
+}
+
+/* Takes the next step of the picture in move.h. */
+static void move_on(struct replica *r, size_t *copying)
+{
+	const struct store *s = r->store;
+	raft_id learner = r->members.learner, old = old_voter(r);
+
+	if (roster_is_replaced(&s->roster, learner))
+		propose(r, RAFT_CONF_CHANGE_REMOVE_NODE, learner); /* it was lost halfway */
+	else if (r->members.n > s->roster.size)
+		remove_voter(r, old);
+	else if (!learner)
+		add_learner(r, copying);
+	else if (!keeps_up(r, learner))
+		return;
+	else if (r->members.n == s->roster.size && !keeps_up(r, old))
+		remove_voter(r, old);
+	else
+		propose(r, RAFT_CONF_CHANGE_ADD_NODE, learner);
+}
+
+/* --- all ranges ----------------------------------------------------------------------- */
+
+/* Credit that was not used is not saved up, so the pace holds for any stretch of time. */
+static void renew_credit(struct store *s)
+{
+	s->move_credit = (s->move_credit < 0 ? s->move_credit : 0) + (int64_t)s->o->move_bytes;
+}
+
+static size_t count_copying(const struct store *s)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < s->map.n; i++) {
+		const struct replica *r = replica_of(s->map.v[i]);
+		n += r->members.learner && replica_leads(r);
+	}
+	return n;
+}
+
+void moves_tick(struct store *s)
+{
+	size_t left = 0;
+
+	if (s->roster.settled == s->roster.n) {
+		s->counts.ranges_moving = 0;
+		return;
+	}
+	size_t copying = count_copying(s);
+	renew_credit(s);
+	for (size_t i = 0; i < s->map.n; i++) {
+		struct replica *r = replica_of(s->map.v[i]);
+		if (has_moved(r))
+			continue;
+		left++;
+		if (replica_leads(r) && knows_members(r))
+			move_on(r, &copying);
+	}
+	/* A new node does not know how many ranges it lacks. They count as one. */
+	left += range_map_has_gap(&s->map);
+	s->counts.ranges_moving = left;
+	if (left == 0) {
+		roster_settle(s);
+		log_info("all ranges have moved; each has all its members again");
+	}
+}

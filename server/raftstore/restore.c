@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "server/raftstore/restore.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "server/base/dirs.h"
+#include "server/raftstore/store_internal.h"
+
+/* The database is written after so many bytes, which limits the memory. */
+enum { BATCH_BYTES = 16 << 20 };
+
+/* Tells the origin of a restored cluster from any number of initial ranges. */
+#define RESTORED 0x80000000u
+
+struct restoring {
+	const struct store_options *o;
+	struct backend *b;
+	uint64_t ranges; /* so far */
+	uint64_t unwritten;
+};
+
+static char *write_database(struct restoring *r)
+{
+	char why[BACKEND_ERROR_SIZE] = "";
+
+	r->unwritten = 0;
+	if (backend_sync(r->b))
+		return NULL;
+	backend_failing(r->b, why, sizeof why);
+	return xasprintf("cannot write the database in %s: %s", r->o->dir, why);
+}
+
+/* Returns: the bytes that the pair adds to its range (keys.h). */
+static uint64_t put_pair(struct backend *b, Mvccpb__KeyValue pair)
+{
+	range_key key = pair.key;
+
+	pair.key = (range_key){0};
+	backend_put_message(b, BACKEND_KEY, key.data, key.len, &pair.base);
+	return key.len + mvccpb__key_value__get_packed_size(&pair);
+}
+
+/* The ranges get new ids, because the new cluster's splits could give the old ones again. */
+static char *put_range(void *arg, const Raftstore__BackupRecord *record)
+{
+	struct restoring *r = arg;
+	struct replica new = {.range = {++r->ranges, 1, record->start, record->end},
+		.members = members_first(r->o->n_names),
+		.applied = FIRST_INDEX,
+		.applied_term = FIRST_TERM,
+		.revision = record->revision};
+
+	for (size_t i = 0; i < record->n_pairs; i++)
+		new.size += put_pair(r->b, *record->pairs[i]);
+	replica_state_put(r->b, &new);
+	r->unwritten += new.size;
+	return r->unwritten < BATCH_BYTES ? NULL : write_database(r);
+}
+
+/* The log is empty. A store begins each range's part of it from the database. */
+static char *create_log(const struct store_options *o, uint32_t origin)
+{
+	struct wal_metadata who = {.node_id = 1, .cluster_id = store_cluster_of(o, origin)};
+	char *dir = xasprintf("%s/log", o->dir);
+	struct shared_log log = {0};
+
+	for (size_t i = 0; i < o->n_names; i++)
+		who.node_id += strcmp(o->names[i], o->name) < 0;
+	char *why = shared_log_create(&log, dir, &who);
+	shared_log_close(&log);
+	free(dir);
+	return why;
+}
+
+/* The format is written last. Until then, a store refuses the directory. */
+static char *fill(struct restoring *r, FILE *backup, struct backup_summary *summary)
+{
+	backend_put_number(r->b, BACKEND_META, KEY_RESTORING, 1);
+	char *why = write_database(r);
+	if (!why)
+		why = backup_read(backup, put_range, r, summary);
+	if (!why)
+		why = create_log(r->o, summary->crc | RESTORED);
+	if (why)
+		return why;
+	backend_put_number(r->b, BACKEND_META, KEY_ORIGIN, summary->crc | RESTORED);
+	backend_put_number(r->b, BACKEND_META, KEY_FORMAT, FORMAT_FIXED_NODES);
+	return write_database(r);
+}
+
+char *restore(const struct store_options *o, FILE *backup, struct backup_summary *summary)
+{
+	struct restoring r = {.o = o};
+
+	if (!dirs_is_free(o->dir))
+		return xasprintf(
+			"%s is not empty. Give another --data-dir; or leave --restore out, "
+			"to start the node that is there",
+			o->dir);
+	char *path = xasprintf("%s/db", o->dir), *unmade = dirs_make(o->dir), *why = NULL;
+	if (unmade) {
+		why = xasprintf("cannot make %s: %m", unmade);
+	} else if (backend_open(path, 0, &r.b, &why)) {
+		why = fill(&r, backup, summary);
+		backend_close(r.b);
+		if (why)
+			dirs_clear(o->dir);
+	}
+	free(unmade);
+	free(path);
+	return why;
+}

@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* scan: reads any number of keys, a few megabytes at a time. Backups and KV.RangeStream are scans.
+ * The reader asks for each piece when it is ready, so a scan has no limit of size or time.
+ *
+ * Each range is read at one moment, but the ranges share no clock. So at the end, the scan asks all
+ * ranges for their revisions again. If none has changed, there was one moment, between the two
+ * passes, at which all keys had the values that were read. */
+#ifndef SERVER_RAFTSTORE_SCAN_H
+#define SERVER_RAFTSTORE_SCAN_H
+
+#include "server/api/etcdserverpb/rpc.pb-c.h"
+#include "server/raftstore/requests.h"
+
+/* Revisions only grow, and ranges only split. So two passes saw the same if their tallies agree. */
+struct scan_tally {
+	uint64_t ranges, revisions;
+};
+
+struct scan {
+	struct rpc_call call; /* first; asks for the current piece */
+
+	/* Set by the reader. The two functions run in the store's thread. take gets the answer of
+	 * each range, in key order. paused ends each scan_continue. */
+	const Etcdserverpb__RangeRequest *asked;
+	void (*take)(struct scan *scan, const struct question *range);
+	void (*paused)(struct scan *scan);
+
+	/* The outcome, for paused() and afterwards. */
+	enum { SCAN_READING, SCAN_CHECKING, SCAN_ENDED } phase;
+	enum rpc_error error;
+	int64_t count;    /* of keys so far, including those beyond asked->limit */
+	int64_t revision; /* the highest one of the ranges */
+	bool one_moment;
+
+	struct scan_tally read, checked;
+	range_key next; /* the first key of the next piece; empty: this is the first piece */
+	bool more;
+	struct strbuf request;
+};
+
+/* scan_continue reads the next piece. s is NULL if the store is closing.
+ * Requires: the scan has not ended, and is paused or new. */
+void scan_continue(struct store *s, struct scan *scan);
+
+/* scan_take is called by the request with the answer of each range. */
+void scan_take(struct scan *scan, const struct question *range);
+
+/* Requires: the scan is paused, or has not begun. */
+void scan_free(struct scan *scan);
+
+#endif

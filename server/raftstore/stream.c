@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "server/raftstore/stream.h"
+
+#include <stdlib.h>
+
+#include "server/raftstore/scan.h"
+
+enum { MESSAGE_BYTES = 1 << 20, SEVERAL_MOMENTS = -1 };
+
+struct door *stream_door;
+
+struct stream {
+	struct errand errand; /* first */
+	struct scan scan;
+	Etcdserverpb__RangeRequest *asked;
+	Etcdserverpb__ResponseHeader header;
+	struct rpc_stream *st;
+	bool away;  /* the errand has not returned yet */
+	bool ended; /* the call is over */
+};
+
+static void reply(struct rpc_stream *st, Etcdserverpb__RangeResponse *part)
+{
+	Etcdserverpb__RangeStreamResponse r = ETCDSERVERPB__RANGE_STREAM_RESPONSE__INIT;
+
+	r.range_response = part;
+	rpc_stream_reply(st, &r.base);
+}
+
+/* --- in the store's thread ------------------------------------------------------------ */
+
+static void send_range(struct scan *scan, const struct question *range)
+{
+	struct stream *stream = container_of(scan, struct stream, scan);
+	Etcdserverpb__RangeResponse *all = etcdserverpb__range_response__unpack(
+		NULL, range->response.len, (const uint8_t *)range->response.data);
+	Etcdserverpb__RangeResponse part = ETCDSERVERPB__RANGE_RESPONSE__INIT;
+
+	for (size_t i = 0; all && i < all->n_kvs;) {
+		part.kvs = &all->kvs[i];
+		part.n_kvs = 0;
+		for (size_t bytes = 0; i < all->n_kvs && bytes < MESSAGE_BYTES; part.n_kvs++)
+			bytes += mvccpb__key_value__get_packed_size(all->kvs[i++]);
+		reply(stream->st, &part);
+	}
+	etcdserverpb__range_response__free_unpacked(all, NULL);
+}
+
+static void read_piece(struct store_visit *v, struct store *s)
+{
+	struct stream *stream = (struct stream *)v;
+
+	if (s) {
+		stream->header.cluster_id = store_cluster(s);
+		stream->header.member_id = store_self(s);
+	}
+	scan_continue(s, &stream->scan);
+}
+
+static void end_piece(struct scan *scan)
+{
+	errand_return(&container_of(scan, struct stream, scan)->errand);
+}
+
+/* --- in net's thread ------------------------------------------------------------------ */
+
+static void stream_free(struct stream *stream)
+{
+	scan_free(&stream->scan);
+	etcdserverpb__range_request__free_unpacked(stream->asked, NULL);
+	rpc_stream_unref(stream->st);
+	free(stream);
+}
+
+static void finish(struct stream *stream)
+{
+	const struct scan *scan = &stream->scan;
+	Etcdserverpb__RangeResponse last = ETCDSERVERPB__RANGE_RESPONSE__INIT;
+
+	if (scan->error != RPC_OK) {
+		rpc_stream_fail(stream->st, scan->error);
+		return;
+	}
+	stream->header.revision = scan->one_moment ? scan->revision : SEVERAL_MOMENTS;
+	last.header = &stream->header;
+	last.count = scan->count;
+	last.more = stream->asked->limit > 0 && scan->count > stream->asked->limit &&
+		    !stream->asked->count_only;
+	reply(stream->st, &last);
+	rpc_stream_finish(stream->st, RPC_CODE_OK, NULL);
+}
+
+/* Reads the next piece when the client has taken the last one. */
+static void on_drained(struct rpc_stream *st)
+{
+	struct stream *stream = st->state;
+
+	if (!stream || stream->away || stream->scan.phase == SCAN_ENDED || rpc_stream_queued(st))
+		return;
+	stream->away = true;
+	errand_send(&stream->errand);
+}
+
+static void on_returned(struct net_task *t)
+{
+	struct stream *stream = container_of(t, struct stream, errand.task);
+
+	stream->away = false;
+	if (stream->ended)
+		stream_free(stream);
+	else if (stream->scan.phase == SCAN_ENDED)
+		finish(stream);
+	else
+		on_drained(stream->st);
+}
+
+static void on_message(struct rpc_stream *st, const uint8_t *data, size_t len)
+{
+	Etcdserverpb__RangeRequest *asked = etcdserverpb__range_request__unpack(NULL, len, data);
+
+	if (!asked) {
+		rpc_stream_fail(st, RPC_MALFORMED);
+		return;
+	}
+	struct stream *stream = xmalloc(sizeof *stream);
+	*stream = (struct stream){
+		.errand = {.visit.run = read_piece, .task.run = on_returned, .door = stream_door},
+		.scan = {.asked = asked, .take = send_range, .paused = end_piece},
+		.asked = asked,
+		.header = ETCDSERVERPB__RESPONSE_HEADER__INIT,
+		.st = st};
+	rpc_stream_ref(st);
+	st->state = stream;
+	on_drained(st);
+}
+
+static void on_ended(struct rpc_stream *st)
+{
+	struct stream *stream = st->state;
+
+	if (stream && stream->away)
+		stream->ended = true;
+	else if (stream)
+		stream_free(stream);
+}
+
+const struct rpc_stream_handler stream_handler = {
+	.message = on_message, .drained = on_drained, .ended = on_ended};

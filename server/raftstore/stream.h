@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* stream: KV.RangeStream, which sends the answer to a RangeRequest in messages of about 1 MiB. The
+ * last message has the header and the count. The header's revision is -1 if the ranges were read at
+ * several moments (scan.h). */
+#ifndef SERVER_RAFTSTORE_STREAM_H
+#define SERVER_RAFTSTORE_STREAM_H
+
+#include "server/raftstore/door.h"
+#include "server/v3rpc/stream.h"
+
+/* All streams use this door. Set it before a client can connect. */
+extern struct door *stream_door;
+
+extern const struct rpc_stream_handler stream_handler;
+
+#endif

@@ -1,0 +1,284 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "server/raftstore/transport.h"
+
+#include <semaphore.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "server/base/log.h"
+#include "server/etcdserver/etcdserver.h"
+#include "server/etcdserver/members/peers.h"
+#include "server/net/tls_client.h"
+#include "server/raftstore/pages.h"
+#include "server/raftstore/store.h"
+
+enum { ROSTER_BYTES_MAX = 16 << 20 };
+
+/* --- parcels -------------------------------------------------------------------------- */
+
+void transport_send(void *t, struct raft_message *m)
+{
+	struct raft_messages ms = {0};
+
+	raft_messages_push(&ms, m);
+	rafthttp_send(((struct transport *)t)->peers, &ms);
+}
+
+/* Ownership: the payloads of m go to the store. */
+static void tell(struct transport *t, enum store_mail what, struct raft_message m)
+{
+	struct store_letter *letter = xmalloc(sizeof *letter);
+
+	*letter = (struct store_letter){.mail.kind = what, .m = m};
+	mailbox_send(t->inbox, &letter->mail);
+}
+
+static void on_received(void *t, struct raft_message *m)
+{
+	tell(t, STORE_PARCEL, raft_message_move(m));
+}
+
+/* The kernel reports a dead process at once, so the store need not wait for its silence. */
+static void on_ended(void *t, raft_id id)
+{
+	tell(t, STORE_NODE_ENDED, (struct raft_message){.from = id});
+}
+
+static void on_missed(void *t, raft_id id)
+{
+	tell(t, STORE_NODE_MISSED, (struct raft_message){.from = id});
+}
+
+/* A parcel's payloads are its own, so any thread may free it. */
+static void on_done(void *t, struct raft_messages *ms)
+{
+	(void)t;
+	raft_messages_free(ms);
+}
+
+static void ignore(void *t, raft_id id)
+{
+	(void)t;
+	(void)id;
+}
+
+/* Ranges come in parcels. */
+static void refuse_snapshot(void *t, struct http_exchange *x)
+{
+	rafthttp_answer(((struct transport *)t)->peers, x, 404, "raftstore sends no files");
+}
+
+/* --- nodes that come and go ----------------------------------------------------------- */
+
+static void on_expelled(void *arg)
+{
+	struct transport *t = arg;
+
+	if (t->expelled)
+		return;
+	t->expelled = true;
+	log_warn("this node has been replaced, and all ranges have left it. It stops; you can "
+		 "remove its directory",
+		LOG_STR("directory", t->o->config.data_dir));
+	kill(getpid(), SIGTERM);
+}
+
+static bool is_removed(void *t, raft_id id)
+{
+	return id <= ROSTER_MAX && ((struct transport *)t)->removed[id];
+}
+
+/* The flags count more than the roster, so that a node can get new URLs.
+ * Ownership: the caller frees *urls. It is empty if they are unknown; that node will then connect
+ *            first, and tell them. */
+static void find_urls(const struct transport *t, raft_id id, struct config_urls *urls)
+{
+	const struct roster_node *n = &t->roster->v[id];
+	const struct initial_member *named = initial_cluster_find(&t->o->cluster, n->name);
+
+	*urls = (struct config_urls){0};
+	if (named)
+		config_urls_copy(urls, &named->urls);
+	else if (!*n->urls || config_urls_parse(urls, n->urls))
+		config_urls_free(urls);
+}
+
+/* A new node often gets the address of the node that it replaces. */
+static bool has_lost_address(const struct transport *t, raft_id id, const struct config_urls *urls)
+{
+	bool lost = false;
+
+	while (!lost && (id = t->roster->v[id].successor)) {
+		struct config_urls theirs;
+		find_urls(t, id, &theirs);
+		for (size_t i = 0; i < urls->n; i++)
+			lost = lost || config_urls_has(&theirs, urls->texts[i]);
+		config_urls_free(&theirs);
+	}
+	return lost;
+}
+
+static void set_peers(void *arg)
+{
+	struct transport *t = arg;
+
+	for (raft_id id = 1; id <= t->roster->n; id++) {
+		struct config_urls urls;
+		find_urls(t, id, &urls);
+		t->removed[id] = roster_is_removed(t->roster, id);
+		if (t->removed[id] || has_lost_address(t, id, &urls))
+			rafthttp_remove_peer(t->peers, id);
+		else if (urls.n && id != t->options.self)
+			rafthttp_set_peer(t->peers, id, &urls);
+		config_urls_free(&urls);
+	}
+	if (t->removed[t->options.self])
+		on_expelled(t);
+}
+
+void transport_meet(void *arg, const struct roster *roster)
+{
+	struct transport *t = arg;
+
+	t->roster = roster;
+	net_do(t->dialer.net, set_peers, t);
+	t->roster = NULL;
+}
+
+/* --- asking to join ------------------------------------------------------------------- */
+
+struct asking {
+	struct rafthttp_question question; /* first */
+	struct transport *t;
+	const struct config_url *to;
+	const struct strbuf *request;
+	struct strbuf *answer;
+	struct http_client *client;
+	sem_t done;
+};
+
+static void on_answered(struct rafthttp_question *q)
+{
+	struct asking *a = (struct asking *)q;
+
+	if (q->status)
+		strbuf_append(a->answer, q->answer.data, q->answer.len);
+	else
+		strbuf_puts(a->answer, q->request->error);
+	sem_post(&a->done);
+}
+
+static void begin_asking(void *arg)
+{
+	static const struct http_field type = {"Content-Type", PAGES_JOIN_TYPE};
+	struct asking *a = arg;
+	struct transport *t = a->t;
+
+	a->client = http_client_new(t->connections, &t->dialer, a->to, NET_SECOND_NS);
+	struct http_request *r = http_request_new(
+		a->client, "POST", PAGES_JOIN, &type, 1, &rafthttp_question_handler, &a->question);
+	a->question.request = r;
+	r->send_ns = r->answer_ns = r->read_ns = t->dialer.connect_ns;
+	http_write(&r->x, NULL, 0, xmemdup(a->request->data, a->request->len), a->request->len);
+	http_finish(&r->x, NULL, 0);
+}
+
+static void end_asking(void *a)
+{
+	http_client_free(((struct asking *)a)->client);
+}
+
+int transport_ask_to_join(struct transport *t, const struct config_url *to,
+	const struct strbuf *request, struct strbuf *answer)
+{
+	struct asking a = {.question = {.max = ROSTER_BYTES_MAX, .answered = on_answered},
+		.t = t,
+		.to = to,
+		.request = request,
+		.answer = answer};
+
+	sem_init(&a.done, 0, 0);
+	net_do(t->dialer.net, begin_asking, &a);
+	while (sem_wait(&a.done) != 0)
+		;
+	net_do(t->dialer.net, end_asking, &a);
+	sem_destroy(&a.done);
+	return a.question.status;
+}
+
+/* --- beginning and end ---------------------------------------------------------------- */
+
+void transport_init(struct transport *t, const struct options *o, struct http_server *connections,
+	struct mailbox *inbox)
+{
+	uint64_t patience_ns = o->config.election_ms * 1000000ull;
+	bool secure = *o->config.peer_cert_file;
+
+	for (size_t i = 0; i < o->cluster.n; i++)
+		for (size_t j = 0; j < o->cluster.v[i].urls.n; j++)
+			secure = secure || config_url_is_secure(&o->cluster.v[i].urls.v[j]);
+	*t = (struct transport){.o = o, .inbox = inbox, .connections = connections};
+	work_pool_init(&t->resolvers);
+	t->dialer = (struct dialer){.net = connections->conns.net,
+		.resolvers = &t->resolvers,
+		.tls = secure ? peers_tls(&o->config) : NULL,
+		.connect_ns = patience_ns,
+		.handshake_ns = patience_ns};
+}
+
+static void begin_peers(void *arg)
+{
+	struct transport *t = arg;
+
+	t->peers = rafthttp_new(&t->options);
+}
+
+void transport_open(struct transport *t, raft_id self, uint64_t cluster)
+{
+	t->options = (struct rafthttp_options){.self = self,
+		.cluster = cluster,
+		.peer_urls = t->o->urls,
+		.version = ETCDSERVER_VERSION,
+		.min_version = ETCDSERVER_VERSION,
+		.other_cluster =
+			"the nodes began with different names in --initial-cluster, a different "
+			"--initial-ranges, or different backups. A node that is to join a running "
+			"cluster needs --replaces and an empty directory",
+		.connections = t->connections,
+		.dialer = &t->dialer,
+		.arg = t,
+		.received = on_received,
+		.done = on_done,
+		.unreachable = on_missed,
+		.renewed = on_missed,
+		.disconnected = ignore,
+		.ended = on_ended,
+		.back = ignore,
+		.garbled = ignore,
+		.expelled = on_expelled,
+		.serve_snapshot = refuse_snapshot,
+		.is_removed = is_removed};
+	net_do(t->dialer.net, begin_peers, t);
+}
+
+static void end_peers(void *arg)
+{
+	struct transport *t = arg;
+
+	if (t->peers)
+		rafthttp_free(t->peers);
+	t->peers = NULL;
+}
+
+void transport_close(struct transport *t)
+{
+	net_do(t->dialer.net, end_peers, t);
+	work_pool_stop(&t->resolvers);
+	work_pool_destroy(&t->resolvers);
+}
+
+void transport_free(struct transport *t)
+{
+	tls_client_free(t->dialer.tls);
+}

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* transport: the connections to the other nodes. They carry the store's parcels by rafthttp. */
+#ifndef SERVER_RAFTSTORE_TRANSPORT_H
+#define SERVER_RAFTSTORE_TRANSPORT_H
+
+#include "server/base/work_pool.h"
+#include "server/rafthttp/rafthttp.h"
+#include "server/raftstore/options.h"
+#include "server/raftstore/roster.h"
+
+struct transport {
+	const struct options *o;
+	struct mailbox *inbox; /* the store's */
+	struct http_server *connections;
+	struct work_pool resolvers;
+	struct dialer dialer;
+	struct rafthttp_options options;
+
+	/* Only net's thread changes these. */
+	struct rafthttp *peers;      /* NULL: it is not open */
+	const struct roster *roster; /* during transport_meet */
+	bool removed[ROSTER_MAX + 1];
+	bool expelled;
+};
+
+/* transport_init prepares t for transport_ask_to_join, and transport_open for parcels. */
+void transport_init(struct transport *t, const struct options *o, struct http_server *connections,
+	struct mailbox *inbox);
+void transport_open(struct transport *t, raft_id self, uint64_t cluster);
+
+/* transport_close ends the exchange of parcels. Call transport_free after the connections have been
+ * closed. */
+void transport_close(struct transport *t);
+void transport_free(struct transport *t);
+
+/* transport_ask_to_join sends a join_request to one URL, and waits for the answer.
+ * Returns: a join_verdict; or 0, and *answer says why there is none. */
+int transport_ask_to_join(struct transport *t, const struct config_url *to,
+	const struct strbuf *request, struct strbuf *answer);
+
+/* These are store_options.send and store_options.meet. */
+void transport_send(void *t, struct raft_message *m);
+void transport_meet(void *t, const struct roster *roster);
+
+#endif
