@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checkpoints: the shared log begins anew with the state of all ranges, and what stood before is
- * removed. In memory, a replica's log begins anew at the same time. */
+/* A checkpoint writes the state of all ranges into the shared log, and removes the log before it. Each replica's log in memory is compacted at the same time. */
 #include "server/raftstore/store_internal.h"
 
-/* A member that is a little behind is to catch up by the log, not by a whole range. */
+/* A member that is only a little behind should catch up from the log, without a snapshot. */
 static void keep_for_member(void *arg, const struct raft_progress_status *pr)
 {
 	raft_index *least = arg;
@@ -28,7 +27,7 @@ static void write_all(struct store *s)
 	shared_log_begin_checkpoint(&s->log);
 	for (size_t i = 0; i < s->n_replicas; i++) {
 		struct replica *r = s->replicas[i];
-		/* The log of one that has just come whole does not know of that yet. */
+		/* A replica that waits with a snapshot still has its old log. */
 		if (r->durable && !r->arrives)
 			compact(r);
 		replica_log_state(r, &m);
@@ -40,7 +39,7 @@ static void write_all(struct store *s)
 	s->counts.checkpoints++;
 }
 
-/* First the database has to have, for good, what the log will not say any more. */
+/* The entries may leave the log only after their effects are durable in the database. */
 static void begin(struct store *s)
 {
 	for (size_t i = 0; i < s->n_replicas; i++)

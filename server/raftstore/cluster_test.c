@@ -400,7 +400,7 @@ void cluster_free(struct cluster *c)
 
 /* --- clients -------------------------------------------------------------------------- */
 
-/* Who has ended says nothing any more. */
+/* A node that was killed can't answer. */
 static void on_done(struct rpc_call *call)
 {
 	struct asked *a = (struct asked *)call;

@@ -26,7 +26,7 @@ static bool has_all(const struct range *r, range_key key, range_key end)
 	       (r->end.len == 0 || (end.len && range_key_compare(end, r->end) <= 0));
 }
 
-/* --- what is found -------------------------------------------------------------------- */
+/* --- finding keys --------------------------------------------------------------------- */
 
 struct found {
 	struct store *s;
@@ -122,7 +122,7 @@ void keys_get(const struct replica *r, ProtobufCBinaryData request, Raftstore__A
 	respond(s, a, &response.base);
 }
 
-/* Gives what stands at a key; NULL: nothing. *size: its bytes. */
+/* Returns the pair of a key, or NULL. *size is set to its bytes. */
 static Mvccpb__KeyValue *get(struct store *s, range_key key, uint64_t *size)
 {
 	struct backend_read read = {.b = s->b};

@@ -18,7 +18,7 @@ static void read_view(struct work_pool_job *job)
 	tell_store(l, ok);
 }
 
-/* In whatever thread: hands it on. */
+/* Runs in any thread, and passes the view to the pool. */
 static void on_view(struct backend_view *view)
 {
 	struct look *l = container_of(view, struct look, view);

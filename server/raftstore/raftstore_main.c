@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* bin/raftstore: a store (store.h) with its connections: clients come by gRPC, other nodes by
- * rafthttp, and a thread of its own works for both. */
+/* bin/raftstore: a store (store.h) in its own thread, with its connections. Clients come by gRPC or plain HTTP (pages.h), and other nodes by transport.h. */
 #include <inttypes.h>
 #include <malloc.h>
 #include <openssl/crypto.h>
@@ -65,8 +64,7 @@ static void *work(void *arg)
 		uint64_t now = util_mono_ns();
 		if (now >= next_ns) {
 			store_tick(p->store);
-			/* who was held up does not tick faster afterwards: others would seem dead
-			 */
+			/* Missed ticks are not made up for, or the other nodes would seem dead. */
 			next_ns = now > next_ns + tick_ns ? now + tick_ns : next_ns + tick_ns;
 		}
 		store_work(p->store);

@@ -9,11 +9,13 @@ import shutil
 import signal
 import subprocess
 import sys
+import tarfile
 import tempfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../test"))
 import h2  # noqa: E402 (the path comes first)
-from testlib import BIN, PATIENCE, equal, free_port, main, until  # noqa: E402 (the path comes first)
+from apiserver_test import messages, fields, one, pair  # noqa: E402 (the path comes first)
+from testlib import BIN, PATIENCE, ROOT, equal, free_port, main, until  # noqa: E402 (the path comes first)
 
 PROGRAM = os.path.join(BIN, "raftstore")
 OURS = os.path.join(BIN, "etcdctl")
@@ -24,22 +26,37 @@ NAMES = "abc"
 class Cluster:
     """A context manager. Nobody is taken for dead, unless a test wants that: machines may be slow."""
 
-    def __init__(self, *flags):
+    def __init__(self, *flags, names=NAMES, prepare=lambda cluster: None):
         self.dir = tempfile.mkdtemp(prefix="raftlab-")
-        self.ports = {n: free_port() for n in NAMES}
-        self.urls = ",".join("%s=http://127.0.0.1:%d" % (n, free_port()) for n in NAMES)
+        self.ports = {n: free_port() for n in names}
+        self.urls = ",".join("%s=http://127.0.0.1:%d" % (n, free_port()) for n in names)
         self.flags = ["--election-timeout=50000", *flags]
         self.processes = {}
-        for name in NAMES:
+        prepare(self)
+        for name in names:
             self.start(name)
 
     def command(self, name):
         return [PROGRAM, "--name", name, "--data-dir", "%s/%s" % (self.dir, name), "--initial-cluster", self.urls,
                 "--listen-client-urls", "http://127.0.0.1:%d" % self.ports[name], *self.flags]
 
-    def start(self, name):
+    def start(self, name, *flags):
         with open("%s/%s.log" % (self.dir, name), "ab") as log:
-            self.processes[name] = subprocess.Popen(self.command(name), stdout=log, stderr=log)
+            self.processes[name] = subprocess.Popen([*self.command(name), *flags], stdout=log, stderr=log)
+
+    def replace(self, old, new):
+        """The new node gets the addresses of the old one, unless that still runs."""
+        url = dict(node.split("=") for node in self.urls.split(","))[old]
+        runs = old in self.processes
+        self.ports[new] = free_port() if runs else self.ports[old]
+        new_url = "http://127.0.0.1:%d" % free_port() if runs else url
+        self.urls = self.urls.replace(old + "=" + url, new + "=" + new_url)
+        self.start(new, "--replaces", old)
+
+    def run(self, name, *flags):
+        """For a node that ends by itself. Returns: the exit status, and what was said."""
+        done = subprocess.run([*self.command(name), *flags], capture_output=True, text=True, timeout=PATIENCE)
+        return done.returncode, done.stdout + done.stderr
 
     def log(self, name):
         with open("%s/%s.log" % (self.dir, name), encoding="utf-8") as f:
@@ -66,7 +83,7 @@ class Cluster:
         return self
 
     def __exit__(self, *exc):
-        logs = {name: self.log(name) for name in NAMES}
+        logs = {name: self.log(name) for name in self.ports}
         for name in list(self.processes):
             self.end(name, signal.SIGKILL)
         if exc[0]:
@@ -199,6 +216,136 @@ def test_another_clusters_data():
         c.start("a")
         assert c.processes.pop("a").wait(PATIENCE) != 0
         assert "belongs to another node or cluster" in c.log("a"), c.log("a")[-500:]
+
+
+def table(cluster, name, path):
+    return [line.split() for line in page(cluster, name, path).splitlines()[1:]]
+
+
+def has_moved(cluster, names):
+    """Each of these nodes sees them, and no others, as the members of all ranges."""
+    return all({row[2] for row in table(cluster, name, "/ranges")} == {",".join(names)} and
+               "raftstore_ranges_moving 0\n" in page(cluster, name, "/metrics") for name in names)
+
+
+def values(cluster, name):
+    """Returns: None if the node does not answer."""
+    status, said = cluster.ctl(name, "get", "", "--prefix", "--print-value-only")
+    return None if status else said.split()
+
+
+def test_ranges_are_listed():
+    with Cluster("--initial-ranges=2", "--range-bytes=1024") as c:
+        c.must("a", "put", "a", "x" * 1200)
+        c.must("a", "put", 'b "<\n', "x" * 1100)
+        want = [["MEMBERS", "BYTES", "STATE", "START        END"],
+                ["a,b,c", "0", "asleep", '-            "1"'],
+                ["a,b,c", "1210", "asleep", r'"1"          "b \"<\n"'],
+                ["a,b,c", "1114", "asleep", r'"b \"<\n"    -']]
+        until(lambda: [line.split(None, 5)[2:] for line in page(c, "b", "/ranges").splitlines()] == want)
+        until(lambda: [row[:3] for row in table(c, "b", "/nodes")] == [[name, "up", "3"] for name in NAMES])
+        equal(["", "MQ==", "YiAiPAo="], [r["start"] for r in json.loads(page(c, "b", "/ranges.json"))["ranges"]])
+
+
+def unpack_format_1(cluster):
+    """The first release wrote key00 to key39 with --initial-ranges=2 --range-bytes=1024, and was killed."""
+    with tarfile.open(os.path.join(ROOT, "server/test/records/raftstore-format-1.tar.xz")) as tar:
+        tar.extraction_filter = getattr(tarfile, "data_filter", None)
+        tar.extractall(cluster.dir)
+
+
+def test_data_of_format_1_opens_and_a_lost_node_is_replaced():
+    written = ["value%02d" % i * 20 for i in range(40)]
+    with Cluster("--election-timeout=1000", prepare=unpack_format_1) as c:
+        until(lambda: values(c, "c") == written)
+        c.end("c", signal.SIGKILL)
+        first_nodes = c.urls
+        c.replace("c", "d")
+        until(lambda: has_moved(c, "abd"))
+        equal([["a", "-"], ["b", "-"], ["c", "-"], ["d", "c"]], [[r[0], r[4]] for r in table(c, "d", "/nodes")])
+        for name in "abd":
+            c.end(name, signal.SIGKILL)
+        c.start("d")
+        c.start("b", "--initial-cluster", first_nodes)
+        until(lambda: values(c, "d") == written)
+        c.start("a")
+        until(lambda: values(c, "a") == written)
+
+
+def test_a_running_node_is_replaced_and_stops():
+    with Cluster("--election-timeout=1000", "--initial-ranges=10") as c:
+        until(lambda: c.ctl("a", "put", "k", "v")[0] == 0)
+        first_nodes = c.urls
+        c.replace("a", "d")
+        equal(0, c.processes.pop("a").wait(PATIENCE))
+        assert "this node has been replaced" in c.log("a"), c.log("a")[-500:]
+        until(lambda: has_moved(c, "bcd") and values(c, "d") == ["v"])
+        status, said = c.run("a", "--initial-cluster", first_nodes)
+        assert status == 0 and "this node has been replaced" in said, said
+
+
+def test_mistakes_in_replacing():
+    with Cluster("--election-timeout=1000") as c:
+        until(lambda: c.ctl("a", "put", "k", "v")[0] == 0)
+        c.end("c")
+        c.ports["d"], c.urls = c.ports["c"], c.urls.replace("c=", "d=")
+        for flags, want in ((["--replaces=x"], 'no node \\"x\\". Check --replaces'),
+                            ([], "give --replaces again"),
+                            (["--replaces=c", "--initial-cluster", c.urls.replace("b=", "x=")], "Check --initial"),
+                            (["--replaces=c", "--data-dir", c.dir + "/c"], "needs an empty --data-dir")):
+            status, said = c.run("d", *flags)
+            assert status and want in said, (flags, status, said)
+        equal(3, len(table(c, "a", "/nodes")))
+        c.start("d", "--replaces=c")
+        until(lambda: values(c, "d") == ["v"])
+
+
+def restoring(file):
+    def restore(cluster):
+        for name in cluster.ports:
+            status, said = cluster.run(name, "--restore", file)
+            assert status == 0 and "Restored 3 keys in 10 ranges" in said and "one moment" in said, said
+    return restore
+
+
+def test_a_backup_is_restored_into_another_cluster():
+    with Cluster("--initial-ranges=10") as old:
+        for key in ("1", "42", "z"):
+            old.must("a", "put", key, "of" + key)
+        file = old.dir + "/backup"
+        subprocess.run(["curl", "-fsS", "-o", file, "http://127.0.0.1:%d/backup" % old.ports["b"]], check=True)
+        with Cluster(names="xy", prepare=restoring(file)) as new:
+            new.must("x", "put", "5", "new")
+            equal(["of1", "of42", "new", "ofz"], values(new, "y"))
+            for flags, want in (([file], "is not empty"), ([file + "s"], "No such file"),
+                                ([new.dir + "/x.log", "--data-dir", new.dir + "/z"], "not a backup")):
+                status, said = new.run("x", "--restore", *flags)
+                assert status == 1 and want in said, said
+
+
+def test_a_backup_of_format_1_is_restored():
+    with Cluster(names="x", prepare=restoring(os.path.join(ROOT, "server/raftstore/backup_fuzz.corpus/format-1"))) as c:
+        equal(["of1", "of42", "ofz"], values(c, "x"))
+
+
+def test_a_range_streams():
+    with Cluster("--initial-ranges=4") as c:
+        keys = ["%d%d" % (i % 4, i) for i in range(10, 50)]
+        for key in keys:
+            c.must("a", "put", key, "x" * 120000)
+        with h2.Connection(c.ports["a"]) as client:
+            for limit in (0, 13):
+                number = client.open("/etcdserverpb.KV/RangeStream",
+                                     h2.message(h2.field(1, "\0") + h2.field(2, "\0") + h2.field(3, limit)))
+                client.streams[number].data = bytearray()
+                stream = client.wait(number)
+                equal(("0", ""), stream.result)
+                parts = [fields(one(part, 1)) for part in messages(stream)]
+                equal(sorted(keys)[:limit or None], [pair(kv)[0] for part in parts for kv in part.get(2, [])])
+                equal(9, max(len(part.get(2, [])) for part in parts))  # about 1 MiB
+                equal((40, bool(limit)), (one(parts[-1], 4), bool(one(parts[-1], 3))))
+                equal(10, one(fields(one(parts[-1], 1)), 3))  # one moment: the highest revision
+            equal("12", client.call("/etcdserverpb.KV/RangeStream", h2.field(1, "k") + h2.field(4, 1)).result[0])
 
 
 main(globals())

@@ -11,14 +11,14 @@
 #include "server/raftstore/store_internal.h"
 
 enum {
-	/* Bytes of entries in a message, and messages on their way, to one member. */
+	/* For one member: the bytes of entries in a message, and the unanswered messages. */
 	MESSAGE_BYTES = 1 << 20,
 	INFLIGHT = 64,
-	/* Bytes of proposals that no majority has: a leader without one takes no more. */
+	/* A leader refuses proposals while so many bytes are not committed. */
 	UNCOMMITTED_BYTES = 16 << 20,
 };
 
-/* --- the table of all ----------------------------------------------------------------- */
+/* --- the table of replicas ------------------------------------------------------------ */
 
 /* How many replicas have a lower id. */
 static size_t count_below(const struct store *s, uint64_t id)
@@ -60,14 +60,14 @@ struct replica *replica_get(struct store *s, uint64_t id)
 	return r;
 }
 
-/* --- its world, as raft/extra/app.h has it -------------------------------------------------- */
+/* --- the callbacks of raft/extra/app.h ------------------------------------------------ */
 
 static struct replica *self(struct raft_app *a)
 {
 	return replica_in((struct raft_group *)a);
 }
 
-/* The keys are there already (range_snapshot.c). */
+/* The keys are in the database already (range_snapshot.c). */
 static void install(struct raft_app *a, struct raft_snapshot *snap)
 {
 	struct replica *r = self(a);
@@ -94,7 +94,7 @@ static void apply(struct raft_app *a, const struct raft_entry *e)
 {
 	struct replica *r = self(a);
 
-	/* What a snapshot has brought is not done twice. */
+	/* A snapshot may have brought the effect of this entry already. */
 	if (e->index > r->applied)
 		apply_entry(r, e);
 }
@@ -122,9 +122,9 @@ static const struct raft_app_world world = {
 	.read = read_state,
 };
 
-/* --- its node ------------------------------------------------------------------------- */
+/* --- starting and stopping ------------------------------------------------------------ */
 
-/* Raft's own words about ten thousand groups would fill the log. */
+/* Raft's log lines about ten thousand groups would fill the log, so only errors are kept. */
 static void warn(struct raft_logger *logger, enum raft_log_level level, const char *msg)
 {
 	(void)logger;
@@ -174,7 +174,7 @@ void replica_start(struct replica *r)
 		.step_down_on_removal = true,
 		.logger = &logger};
 
-	/* The commit index need not have reached the disk, but what was applied is committed. */
+	/* The commit index may not have reached the disk, but applied entries are committed. */
 	r->storage.ops->initial_state(&r->storage, &hs, &cs);
 	if (hs.commit < r->applied)
 		hs.commit = r->applied;
@@ -197,7 +197,7 @@ raft_id replica_leader(const struct replica *r)
 			       : RAFT_NONE;
 }
 
-/* --- what all groups have in common ------------------------------------------------------- */
+/* --- the callbacks of raft/extra/multi.h ---------------------------------------------- */
 
 void replica_before(struct raft_group *g)
 {

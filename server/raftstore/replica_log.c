@@ -6,7 +6,7 @@
 
 #include "server/raftstore/store_internal.h"
 
-/* --- what raft asks ------------------------------------------------------------------- */
+/* --- the storage that raft reads ------------------------------------------------------ */
 
 static struct replica *replica_at(struct raft_storage *s)
 {
@@ -58,7 +58,7 @@ static enum raft_error first_index(struct raft_storage *s, raft_index *i)
 	return m->ops->first_index(m, i);
 }
 
-/* A member lacks what the log has no more. Making a snapshot takes a while; raft asks again. */
+/* A member needs entries that have been compacted. Making a snapshot takes a while, and raft asks again. */
 static enum raft_error snapshot(struct raft_storage *s, struct raft_snapshot **snap)
 {
 	struct replica *r = replica_at(s);
@@ -71,7 +71,7 @@ static enum raft_error snapshot(struct raft_storage *s, struct raft_snapshot **s
 	return RAFT_OK;
 }
 
-/* --- what has been saved -------------------------------------------------------------- */
+/* --- saving --------------------------------------------------------------------------- */
 
 void replica_log_begin(struct replica *r, raft_index index, raft_term t)
 {
@@ -94,7 +94,7 @@ void replica_log_begin(struct replica *r, raft_index index, raft_term t)
 	raft_memory_storage_set_hard_state(r->entries, hs);
 }
 
-/* Says in the shared log that a replica's part of it goes on behind this entry. */
+/* A record for the shared log: the replica's log continues after this entry. */
 static struct raft_message base(raft_index index, raft_term t)
 {
 	const struct raft_snapshot_metadata md = {.index = index, .term = t};
@@ -112,8 +112,7 @@ void replica_log_restart(struct replica *r, raft_index index, raft_term t)
 	raft_message_free(&m);
 }
 
-/* What comes in one parcel shares a buffer, which lives as long as any of it. An entry that stays
- * in the log for long is not to keep the messages of a thousand groups. */
+/* The items of a parcel share one buffer. An entry may stay in the log for a long time, and must not keep the messages of a thousand groups in memory. */
 static struct raft_buf *own_payload(const struct raft_entry *e)
 {
 	struct raft_buf *buf = e->buf;
@@ -165,7 +164,7 @@ void replica_log_state(const struct replica *r, struct raft_message *m)
 		log->ops->entries(log, first, last + 1, RAFT_NO_LIMIT, &m->entries);
 }
 
-/* --- where it stands ------------------------------------------------------------------ */
+/* --- indexes -------------------------------------------------------------------------- */
 
 raft_index replica_log_first(const struct replica *r)
 {

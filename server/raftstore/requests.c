@@ -11,7 +11,7 @@
 #include "server/v3rpc/kv_check.h"
 #include "server/v3rpc/service.h"
 
-/* Election timeouts that a client waits for a bit more of its answer; etcd's, about. */
+/* A request fails after so many election timeouts without an answer from any range. That is about etcd's limit. */
 enum { PATIENCE = 7 };
 
 /* --- the end of a request ------------------------------------------------------------- */
@@ -34,8 +34,7 @@ void requests_fail(struct store *s, struct request *q, enum rpc_error error)
 	rpc_call_fail(call, error);
 }
 
-/* Behind the pairs of all ranges: messages of protobuf that follow each other are one, in which the
- * last number counts. */
+/* Appends the header and the counts. Concatenated protobuf messages decode as one message. */
 static void append_end(struct request *q, Etcdserverpb__ResponseHeader *header)
 {
 	if (REQUEST_IS_GET(q)) {
@@ -78,7 +77,7 @@ void requests_finish(struct store *s, struct request *q)
 
 static enum rpc_error check_range(const Etcdserverpb__RangeRequest *r)
 {
-	/* another target than the key sorts also without an order */
+	/* any other target sorts even without an order */
 	bool plain = r->sort_target == ETCDSERVERPB__RANGE_REQUEST__SORT_TARGET__KEY &&
 		     r->sort_order != ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__DESCEND;
 
@@ -107,7 +106,7 @@ static enum rpc_error check(const struct request *q, range_key *key, range_key *
 	return kv_check_delete_range(r);
 }
 
-/* Where the keys end. In etcd, "\0" is where all keys begin that there may be. */
+/* Returns the first key after the requested ones; empty: there is no end. */
 static range_key end_of(range_key key, range_key range_end)
 {
 	struct strbuf next = {0};

@@ -14,8 +14,7 @@
 #include "server/raftstore/parcel.h"
 
 enum {
-	/* A parcel is sent to the WAL when it has so many bytes. What comes on top of that is as
-	 * much again at most, or a single entry; the WAL's own limit is 10 MiB. */
+	/* A parcel goes to the WAL when it has so many bytes. Its last item adds at most as much again, or one entry. The WAL's own limit is 10 MiB. */
 	PARCEL_BYTES = 4 << 20,
 	RETRY_MS = 1000,
 	SAY_EVERY = 60, /* tries */
@@ -34,7 +33,7 @@ char *shared_log_create(struct shared_log *l, const char *dir, const struct wal_
 	return wal_create(dir, who, &l->wal, &fault) == WAL_OK ? NULL : xstrdup(fault.text);
 }
 
-/* Tells what one parcel says. Returns: false if it makes no sense. */
+/* Calls saved() for each item of a parcel. Returns: false if it is malformed. */
 static bool tell(const struct raft_entry *e, shared_log_saved *saved, void *arg)
 {
 	struct raft_message parcel, m;
@@ -91,7 +90,7 @@ char *shared_log_open(struct shared_log *l, const char *dir, const struct wal_me
 
 /* --- writing -------------------------------------------------------------------------- */
 
-/* Gives the WAL what has been added, as one entry. */
+/* Appends the added items to the WAL, as one entry. */
 static void seal(struct shared_log *l)
 {
 	const struct raft_message parcel = {.type = MSG_STORAGE_APPEND, .entries = l->items};
@@ -147,7 +146,7 @@ void shared_log_add(
 	l->must_sync = l->must_sync || must_sync;
 }
 
-/* Whether the program is to end. While a store is being opened, nobody takes signals yet. */
+/* Reports whether the program must end. While the store is being opened, no thread takes signals yet. */
 static bool must_stop(const struct shared_log *l)
 {
 	sigset_t pending;
@@ -157,7 +156,7 @@ static bool must_stop(const struct shared_log *l)
 	       sigismember(&pending, SIGINT);
 }
 
-/* Says why the log cannot be written, and waits a little before the next try. */
+/* Logs why the write has failed, and waits before the next try. */
 static void wait_for_disk(struct shared_log *l, const struct wal_fault *fault)
 {
 	if (l->refusals++ % SAY_EVERY == 0)
@@ -212,7 +211,7 @@ void shared_log_end_checkpoint(struct shared_log *l)
 
 	l->checkpoint = 0;
 	if (!snap.index)
-		return; /* nothing stands before it */
+		return; /* the log before it is empty */
 	l->must_sync = true;
 	shared_log_flush(l);
 	if (wal_append(l->wal, &hs, NULL, 0, &fault) != WAL_OK)

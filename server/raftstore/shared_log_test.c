@@ -13,7 +13,7 @@
 
 enum { RANGES = 20 };
 
-/* What is known of each range: its last entry, and where its log begins. */
+/* For each range: its last entry, and the beginning of its log. */
 struct known {
 	raft_index first, last;
 	raft_term term;

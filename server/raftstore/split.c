@@ -12,8 +12,8 @@
 struct middle {
 	struct look look; /* first */
 	range_key start, end;
-	uint64_t half; /* bytes that are to stay */
-	uint64_t size; /* that stand before key */
+	uint64_t total; /* bytes of the range when the search began; half of them are to stay */
+	uint64_t size;  /* of the keys before key */
 	range_key key;
 };
 
@@ -25,7 +25,7 @@ static bool count(void *arg, struct backend_value key, struct backend_value valu
 	if (!range_before_end(k, m->end))
 		return false;
 	/* the first key stays in any case: no part may be empty */
-	if (m->size >= m->half && range_key_compare(k, m->start) > 0) {
+	if (m->size >= m->total / 2 && range_key_compare(k, m->start) > 0) {
 		m->key = range_key_copy(k);
 		return false;
 	}
@@ -42,7 +42,7 @@ static bool find_middle(struct look *l)
 	return !l->view.lost;
 }
 
-/* Ids are never given twice: in them are the node and the run in which it has given them. */
+/* An id is unique, because it contains the node and the number of its start. */
 static uint64_t new_id(struct store *s)
 {
 	return s->self << 56 | (s->run & 0xffffff) << 32 | ++s->ids;
@@ -71,7 +71,7 @@ static void found(struct look *l, bool ok)
 	struct replica *r = replica_find(l->store, l->range);
 
 	r->splitting = false;
-	r->uncut = ok && !m->key.len ? r->size : 0; /* a single key, however large, stays whole */
+	r->uncut = ok && !m->key.len ? m->total : 0; /* a single key, however large, stays whole */
 	if (ok && m->key.len && replica_leads(r))
 		propose(r, m);
 	free(m->start.data);
@@ -89,7 +89,7 @@ void split_consider(struct replica *r)
 	*m = (struct middle){.look = {.range = r->group.id, .read = find_middle, .done = found},
 		.start = range_key_copy(r->range.start),
 		.end = range_key_copy(r->range.end),
-		.half = r->size / 2};
+		.total = r->size};
 	r->splitting = true;
 	look_begin(r->store, &m->look);
 }
@@ -110,7 +110,7 @@ void split_apply(struct replica *r, const Raftstore__Split *split)
 	r->range.version++;
 	/* Keys may have changed since they were counted. */
 	uint64_t stays = split->size < r->size ? split->size : r->size / 2;
-	/* The right part may have been heard of before, and have voted: that stays. */
+	/* The right part may have voted already. It keeps that vote. */
 	const struct range right = {split->new_id, r->range.version, split->key, end};
 	replica_arrive(replica_state_begin(s, &right, &r->members, r->revision, r->size - stays));
 	r->size = stays;

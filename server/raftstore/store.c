@@ -14,8 +14,7 @@
 
 /* --- parcels of other nodes ----------------------------------------------------------- */
 
-/* The replica that a message is for. One that nobody here has heard of is mostly the right part of
- * a range whose split has not been applied here yet. */
+/* Returns the replica that a message is for. The range may be unknown here: this node has not applied its split yet, or is a new node. */
 static struct replica *addressee(struct store *s, uint64_t id)
 {
 	struct replica *r = replica_get(s, id);
@@ -76,7 +75,7 @@ static void take_parcel(struct store *s, struct raft_message *parcel)
 	raft_message_free(parcel);
 }
 
-/* --- what is durable ------------------------------------------------------------------ */
+/* --- waiting for the database --------------------------------------------------------- */
 
 static void on_durable(void *arg)
 {
@@ -138,7 +137,7 @@ static void let_arrive(struct store *s)
 	}
 }
 
-/* --- what comes in -------------------------------------------------------------------- */
+/* --- mails and ticks ------------------------------------------------------------------ */
 
 void store_take(struct store *s, struct mail *m)
 {
@@ -178,9 +177,7 @@ void store_take(struct store *s, struct mail *m)
 	}
 }
 
-/* A range that is new to this node takes part without keys as soon as these are missing here, and
- * gets a snapshot. As long as another range has them, that one is behind, and gives them away when it
- * has caught up: mostly by the split that has made the new one. */
+/* Starts the replicas of unknown ranges if this node lacks their keys. Each of them then gets a snapshot. If another range here still has the keys, that range is behind, and the replica waits for it. Usually the split in its log then creates the new range. */
 static void look_at_strangers(struct store *s)
 {
 	s->counts.keys_missing = range_map_has_gap(&s->map);
@@ -208,7 +205,7 @@ void store_count(struct store *s)
 	s->counts.awake = s->multi.awake_len;
 }
 
-/* What a leader does beside raft. */
+/* The work of a leader that is not part of raft. */
 static void look_after_ranges(struct store *s)
 {
 	for (struct raft_group *g = s->multi.awake; g; g = g->next_awake)
@@ -217,7 +214,7 @@ static void look_after_ranges(struct store *s)
 	moves_tick(s);
 }
 
-/* Nobody waits for the database, so it has to say itself that it falls behind. */
+/* No request waits for the database, so only this check reports its failures. */
 static void look_at_database(struct store *s)
 {
 	char why[1024];
@@ -265,7 +262,7 @@ void store_work(struct store *s)
 	nodes_send(s);
 	checkpoint_consider(s);
 	ask_for_durable(s);
-	/* only now: the database must not know more than the log */
+	/* Only now, because the database must not be ahead of the log. */
 	if (backend_commit_due(s->b, util_mono_ns()) == 0)
 		backend_commit(s->b);
 }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How a store begins, and ends. In its directory are
+/* Opens and closes a store. Its directory holds:
  *
- *   db, db-lock   the database: keys, and where each range stands        (mvcc/backend.h)
- *   log/          what raft must not forget, of all ranges since the last checkpoint
+ *   db, db-lock   the database: the keys, and the state of each range    (mvcc/backend.h)
+ *   log/          raft's state and entries of all ranges, since the last checkpoint
  *
- * The database may lack what was applied last: it is applied again, from the log. */
+ * The database may lack the last entries that were applied. They are applied again, from the log. */
 #include <assert.h>
 #include <errno.h>
 #include <stdatomic.h>
@@ -21,12 +21,11 @@
 #include "server/raftstore/store_internal.h"
 
 enum {
-	/* Ticks in which nothing happens, after which a range sleeps. To wake it costs nothing, and
-	 * each tick that it is awake has heartbeats. */
+	/* A range sleeps after so many idle ticks. Waking it is cheap, and each tick while it is awake costs heartbeats. */
 	IDLE_TICKS = 3,
 };
 
-/* --- who this node is ----------------------------------------------------------------- */
+/* --- the identity of this node -------------------------------------------------------- */
 
 uint64_t store_cluster_of(const struct store_options *o, uint32_t origin)
 {
@@ -41,7 +40,12 @@ uint64_t store_cluster_of(const struct store_options *o, uint32_t origin)
 static char *find_self(struct store *s)
 {
 	const struct store_options *o = s->o;
+	raft_id self = roster_find(&s->roster, o->name), old = s->roster.v[self].replaces;
 
+	if (o->replaces && (!old || old != roster_find(&s->roster, o->replaces)))
+		return xasprintf("%s has the data of another node. A node with --replaces needs an "
+				 "empty --data-dir",
+			o->dir);
 	for (size_t i = 0; i < o->n_names; i++)
 		if (!roster_find(&s->roster, o->names[i]))
 			return xasprintf(
@@ -49,11 +53,6 @@ static char *find_self(struct store *s)
 				"no node \"%s\". Start this node with its earlier "
 				"--initial-cluster, or give another --data-dir",
 				o->dir, o->names[i]);
-	raft_id self = roster_find(&s->roster, o->name), old = s->roster.v[self].replaces;
-	if (o->replaces && (!old || old != roster_find(&s->roster, o->replaces)))
-		return xasprintf("%s has the data of another node. A node with --replaces needs an "
-				 "empty --data-dir",
-			o->dir);
 	s->multi.self = s->self = self;
 	nodes_follow_roster(s);
 	return NULL;
@@ -61,8 +60,7 @@ static char *find_self(struct store *s)
 
 /* --- a new cluster -------------------------------------------------------------------- */
 
-/* The first ranges are cut at numbers, so that who has a thousand of them can say in which a key
- * is: "042..." is in the 43rd. */
+/* The first ranges are cut at numbers, so a key shows its range. Of a thousand ranges, the 43rd has the key "042...". */
 static range_key cut(size_t i, size_t n, char text[24])
 {
 	int digits = snprintf(text, 24, "%zu", n - 1);
@@ -89,7 +87,7 @@ static char *create_log(struct store *s)
 	return shared_log_create(&s->log, s->log_dir, &(struct wal_metadata){s->self, s->cluster});
 }
 
-/* First the log, then, all at once, the database: until that is there, there is no cluster. */
+/* The log is written first, then the database in one batch. The cluster exists only after that. */
 static char *begin_cluster(struct store *s)
 {
 	s->cluster = store_cluster_of(s->o, (uint32_t)s->o->initial_ranges);
@@ -137,7 +135,7 @@ char *store_admit(struct store *s, const struct strbuf *answer)
 	return backend_sync(s->b) ? NULL : xstrdup("cannot write the database");
 }
 
-/* --- one that was there --------------------------------------------------------------- */
+/* --- an existing cluster -------------------------------------------------------------- */
 
 struct reading {
 	struct store *s;
@@ -165,9 +163,7 @@ static void take_saved(void *arg, uint64_t range, struct raft_message *m)
 	raft_message_free(m);
 }
 
-/* Two things may stand in the database and not in the log: a snapshot that had come, but that raft
- * had not taken in; and, the other way round, a range that was to begin with a split. Of that only
- * a vote counts: it has said nothing else yet. */
+/* Makes the log of a range agree with the database. The database may have a snapshot that raft had not accepted yet. Or the log may have a range from a split that the database lacks. Such a range has sent nothing but votes, so only its vote is kept. */
 static void settle(struct replica *r)
 {
 	if (!r->range.id)
@@ -216,9 +212,9 @@ static char *continue_with_roster(struct store *s)
 	return ok ? continue_cluster(s) : xstrdup("the database has a malformed list of nodes");
 }
 
-/* --- the end -------------------------------------------------------------------------- */
+/* --- closing -------------------------------------------------------------------------- */
 
-/* Deals with what has come in, but begins nothing new. */
+/* Ends the mails that have arrived, and begins no new work. */
 static void take_last(struct store *s, uint64_t until_ns)
 {
 	struct mail *next;
@@ -241,12 +237,12 @@ static void take_last(struct store *s, uint64_t until_ns)
 	}
 }
 
-/* Frees what there is of it. */
+/* Also frees a store that is only partly open. */
 static bool store_free(struct store *s)
 {
 	bool ok = !s->b || backend_close(s->b);
 
-	take_last(s, 0); /* from now on, nothing comes any more */
+	take_last(s, 0); /* no more mails can arrive */
 	work_pool_stop(&s->pool);
 	work_pool_destroy(&s->pool);
 	for (size_t i = 0; i < s->n_replicas; i++) {
@@ -265,10 +261,9 @@ static bool store_free(struct store *s)
 	return ok;
 }
 
-/* --- both ----------------------------------------------------------------------------- */
+/* --- opening -------------------------------------------------------------------------- */
 
-/* A beginning makes the database first. So a log without one is all that is left of a node, and not
- * to be replaced. */
+/* A new node creates its database first. So a log without a database is the rest of a damaged node, and must not be overwritten. */
 static char *open_database(struct store *s)
 {
 	char *path = xasprintf("%s/db", s->o->dir), *error = dirs_make(s->o->dir), *why = NULL;
@@ -316,7 +311,7 @@ static char *begin_or_continue(struct store *s)
 	return s->o->replaces ? await_admission(s) : begin_cluster(s);
 }
 
-/* Says in the database which data this is, and which start. */
+/* Saves the id of this directory, and the number of this start. */
 static char *sign(struct store *s)
 {
 	s->run = backend_get_number(s->b, BACKEND_META, KEY_RUN) + 1;
@@ -396,10 +391,10 @@ bool store_close(struct store *s)
 {
 	requests_end(s);
 	while (s->looks) {
-		backend_commit(s->b); /* some wait for that */
+		backend_commit(s->b); /* some looks wait for a commit */
 		take_last(s, util_mono_ns() + SECOND_NS / 100);
 	}
-	/* the log first: the database must not know more */
+	/* The log comes first, because the database must not be ahead of it. */
 	if (s->log.wal)
 		shared_log_flush(&s->log);
 	return store_free(s);

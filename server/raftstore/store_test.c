@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What many groups on a node cost, and what they promise. The numbers are the tests: syncs for a
- * write, messages in a second in which nothing happens, ticks until a dead leader is replaced. */
+/* The costs and the promises of many groups on a node. The tests count the syncs for a write, the messages in an idle second, and the ticks until a dead leader is replaced. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -394,7 +393,7 @@ static void propose_cut(struct cluster *c, const char *key, uint64_t new_id)
 	}
 }
 
-/* What was proposed for a range as it was is looked at again when its turn has come. */
+/* A range may change after a command was proposed, so applying checks the command again. */
 TEST(store_looks_at_ranges_when_commands_are_applied)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
@@ -523,7 +522,7 @@ TEST(store_does_not_believe_who_has_lost_its_data)
 	cluster_free(c);
 }
 
-/* What a node has said before it was started again may come late: it is the same node still. */
+/* A parcel from before a node's restart may arrive late. That does not mean that the node has lost data. */
 TEST(store_ignores_what_comes_late)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
