@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "server/base/crc32c.h"
+#include "server/base/log.h"
 #include "server/raftstore/keys.h"
 #include "server/raftstore/parcel.h"
 
@@ -64,6 +65,9 @@ static void end_piece(struct scan *scan)
 
 	if (scan->phase == SCAN_ENDED && scan->error == RPC_OK)
 		write_summary(b);
+	if (scan->error != RPC_OK)
+		log_warn("a backup has failed, because a range cannot be read",
+			LOG_STR("error", rpc_error_text(scan->error)));
 	b->paused(b);
 }
 

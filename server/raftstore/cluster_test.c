@@ -158,7 +158,8 @@ static void tick(void *node)
 	if (n->s->self)
 		store_tick(n->s);
 	for (int i = 0; i < n->cluster->n && !n->s->self; i++)
-		ask_to_join(n, &n->cluster->nodes[i]);
+		if (!n->cluster->nodes[i].replaced) /* its flags name only the nodes that stay */
+			ask_to_join(n, &n->cluster->nodes[i]);
 }
 
 void cluster_tick(struct cluster *c, unsigned n)

@@ -67,53 +67,101 @@ static char *objection(const struct store *s, const Raftstore__JoinRequest *r)
 	return NULL;
 }
 
-static void propose(struct replica *first, const Raftstore__JoinRequest *r)
+/* Returns: why a node must wait, which the caller frees; or NULL. A mistake in --replaces must not
+ * remove a healthy node while another one is down. */
+static char *reason_to_wait(const struct store *s, const Raftstore__JoinRequest *r)
 {
-	const struct roster *roster = &first->store->roster;
-	Raftstore__Command c = RAFTSTORE__COMMAND__INIT;
-	Raftstore__Join join = RAFTSTORE__JOIN__INIT;
-	Raftstore__Node node = *r->node;
-
-	node.replaces = roster_find(roster, r->replaces);
-	join.id = roster->n + 1;
-	join.node = &node;
-	c.what_case = RAFTSTORE__COMMAND__WHAT_JOIN;
-	c.join = &join;
-	raft_multi_wake(&first->group);
-	replica_propose(first, &c);
+	if (!nodes_is_alive(s, roster_find(&s->roster, r->replaces)))
+		return NULL;
+	for (raft_id id = 1; id <= s->roster.n; id++)
+		if (!roster_is_replaced(&s->roster, id) && !nodes_is_alive(s, id))
+			return xasprintf(
+				"\"%s\" runs, but \"%s\" is down. Check --replaces; or start "
+				"or replace that node first",
+				r->replaces, s->roster.v[id].name);
+	return NULL;
 }
 
-/* Only the leader refuses, and only after it has applied an entry of its own term. The roster of
- * another node may lack the node that is to be replaced. */
-static bool decides(const struct replica *first)
+void join_propose(struct store *s, ProtobufCBinaryData join)
 {
-	return first && replica_leads(first) &&
-	       first->applied_term ==
-		       raft_rawnode_basic_status(first->group.app.rn).hard_state.term;
+	struct replica *first = replica_find(s, FIRST_RANGE);
+	Raftstore__Command c = RAFTSTORE__COMMAND__INIT;
+
+	c.what_case = RAFTSTORE__COMMAND__WHAT_JOIN;
+	c.join = raftstore__join__unpack(NULL, join.len, join.data);
+	if (first && replica_leads(first) && c.join && c.join->node &&
+		c.join->id == s->roster.n + 1 && c.join->node->replaces &&
+		roster_may_follow(&s->roster, c.join->node)) {
+		raft_multi_wake(&first->group);
+		replica_propose(first, &c);
+	}
+	raftstore__join__free_unpacked(c.join, NULL);
+}
+
+static void tell_leader(struct store *s, raft_id leader, const Raftstore__JoinRequest *r)
+{
+	Raftstore__Part part = RAFTSTORE__PART__INIT;
+	Raftstore__Join join = RAFTSTORE__JOIN__INIT;
+	Raftstore__Node node = *r->node;
+	struct strbuf packed = {0};
+
+	node.replaces = roster_find(&s->roster, r->replaces);
+	join.id = s->roster.n + 1;
+	join.node = &node;
+	parcel_pack(&packed, &join.base);
+	part.kind = RAFTSTORE__PART__KIND__JOIN;
+	part.what = (ProtobufCBinaryData){packed.len, (uint8_t *)packed.data};
+	if (leader == s->self)
+		join_propose(s, part.what);
+	else
+		parcel_add(nodes_items(s, leader, 0), PARCEL_PART, &part.base);
+	strbuf_free(&packed);
+}
+
+/* A node decides only if it has applied an entry of the current leader. Otherwise its roster may
+ * lack the node that is to be replaced. Returns: that leader, or 0. */
+static raft_id current_leader(const struct store *s)
+{
+	const struct replica *first = replica_find(s, FIRST_RANGE);
+	raft_id leader = first ? replica_leader(first) : RAFT_NONE;
+
+	if (!nodes_is_alive(s, leader) ||
+		first->applied_term !=
+			raft_rawnode_basic_status(first->group.app.rn).hard_state.term)
+		return RAFT_NONE;
+	return leader;
+}
+
+/* Ownership: frees text. */
+static enum join_verdict say(struct strbuf *answer, enum join_verdict verdict, char *text)
+{
+	strbuf_puts(answer, text);
+	free(text);
+	return verdict;
 }
 
 static enum join_verdict consider(
 	struct store *s, const Raftstore__JoinRequest *r, struct strbuf *answer)
 {
-	struct replica *first = replica_find(s, FIRST_RANGE);
-	raft_id id = roster_find(&s->roster, r->node->name);
+	raft_id id = roster_find(&s->roster, r->node->name), leader = current_leader(s);
+	char *why;
 
+	/* Its roster would vouch for its own new data. */
 	if (s->nodes.disowned)
-		return JOIN_NOT_YET; /* it would vouch for its own new data */
+		return say(answer, JOIN_NOT_YET, xstrdup("that node has lost its data"));
 	if (id && s->roster.v[id].replaces && s->roster.v[id].data == r->node->data) {
 		roster_write(s, answer);
 		return JOIN_ADMITTED;
 	}
-	if (!decides(first))
-		return JOIN_NOT_YET;
-	char *why = objection(s, r);
-	if (!why) {
-		propose(first, r);
-		return JOIN_NOT_YET;
-	}
-	strbuf_puts(answer, why);
-	free(why);
-	return JOIN_REFUSED;
+	if (!leader)
+		return say(answer, JOIN_NOT_YET,
+			xstrdup("there is no leader; more than half of the nodes must run"));
+	if ((why = objection(s, r)))
+		return say(answer, JOIN_REFUSED, why);
+	if ((why = reason_to_wait(s, r)))
+		return say(answer, JOIN_NOT_YET, why);
+	tell_leader(s, leader, r);
+	return say(answer, JOIN_NOT_YET, xstrdup("the nodes have not agreed yet"));
 }
 
 enum join_verdict join_consider(

@@ -128,41 +128,47 @@ static void remove_voter(struct replica *r, raft_id old)
 
 static void add_learner(struct replica *r, size_t *copying)
 {
-	struct store *s = r->store;
+	raft_id id = new_node(r);
+	struct node *to = &r->store->nodes.v[id];
 
-	if (s->move_credit <= 0 || *copying >= COPYING_MAX || !new_node(r))
+	if (!id || to->move_credit <= 0 || *copying >= COPYING_MAX)
 		return;
-	s->move_credit -= (int64_t)(r->size > SMALL ? r->size : SMALL);
+	to->move_credit -= (int64_t)(r->size > SMALL ? r->size : SMALL);
 	++*copying;
-	propose(r, RAFT_CONF_CHANGE_ADD_LEARNER_NODE, new_node(r));
+	propose(r, RAFT_CONF_CHANGE_ADD_LEARNER_NODE, id);
 }
 
 /* Takes the next step of the picture in move.h. */
 static void move_on(struct replica *r, size_t *copying)
 {
-	const struct store *s = r->store;
+	const struct roster *roster = &r->store->roster;
 	raft_id learner = r->members.learner, old = old_voter(r);
 
-	if (roster_is_replaced(&s->roster, learner))
-		propose(r, RAFT_CONF_CHANGE_REMOVE_NODE, learner); /* it was lost halfway */
-	else if (r->members.n > s->roster.size)
-		remove_voter(r, old);
-	else if (!learner)
+	if (!learner && r->members.n <= roster->size) /* a b c */
 		add_learner(r, copying);
-	else if (!keeps_up(r, learner))
-		return;
-	else if (r->members.n == s->roster.size && !keeps_up(r, old))
+	else if (!learner) /* a b c d */
 		remove_voter(r, old);
-	else
+	else if (roster_is_replaced(roster, learner)) /* d was lost halfway */
+		propose(r, RAFT_CONF_CHANGE_REMOVE_NODE, learner);
+	else if (!keeps_up(r, learner)) /* d is still getting its copy */
+		return;
+	else if (r->members.n == roster->size && !keeps_up(r, old)) /* a b c (d); c is silent */
+		remove_voter(r, old);
+	else /* a b (d); or a b c (d), and c keeps up */
 		propose(r, RAFT_CONF_CHANGE_ADD_NODE, learner);
 }
 
 /* --- all ranges ----------------------------------------------------------------------- */
 
-/* Credit that was not used is not saved up, so the pace holds for any stretch of time. */
+/* Each node that may lead gets an equal share of a new node's pace. Credit that was not used is not
+ * saved up, so the pace holds for any stretch of time. */
 static void renew_credit(struct store *s)
 {
-	s->move_credit = (s->move_credit < 0 ? s->move_credit : 0) + (int64_t)s->o->move_bytes;
+	for (raft_id id = 1; id <= s->roster.n; id++) {
+		struct node *n = &s->nodes.v[id];
+		n->move_credit = (n->move_credit < 0 ? n->move_credit : 0) +
+				 (int64_t)(n->move_bytes / s->roster.size);
+	}
 }
 
 static size_t count_copying(const struct store *s)
@@ -199,6 +205,6 @@ void moves_tick(struct store *s)
 	s->counts.ranges_moving = left;
 	if (left == 0) {
 		roster_settle(s);
-		log_info("all ranges have moved; each has all its members again");
+		log_info("all ranges have moved");
 	}
 }

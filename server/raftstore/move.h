@@ -8,7 +8,7 @@
  *	                    a b c
  *	                      │  add d as a learner; raft sends it a snapshot
  *	                  a b c (d)
- *	    c is dead     │       │     c is alive
+ *	    c is silent   │       │     c keeps up
  *	    remove c      │       │     promote d
  *	             a b (d)     a b c d
  *	    promote d     │       │     remove c
@@ -16,7 +16,11 @@
  *
  * A learner does not vote, so a majority never waits for the copy. The order of the last two steps
  * matters. If c is dead, "a b c d" needs all of a, b and d, and could never be repaired if d were
- * lost, too. If c is alive, "a b" would give up a voter too early. */
+ * lost, too. If c is alive, "a b" would give up a voter too early.
+ *
+ * On d, the leader's first message creates an empty replica, and look_at_strangers (store.c) starts
+ * it. It rejects the leader's entries, and so gets a snapshot. range_snapshot_receive writes that to
+ * the database, and replica_arrive passes it to raft when it is durable. */
 #ifndef SERVER_RAFTSTORE_MOVE_H
 #define SERVER_RAFTSTORE_MOVE_H
 

@@ -43,6 +43,11 @@ static bool newest_is_admitted(const struct cluster *c)
 	return c->nodes[c->n - 1].s->self;
 }
 
+static bool a_knows_four_nodes(const struct cluster *c)
+{
+	return c->nodes[A].s->roster.n == 4;
+}
+
 static bool newest_has_a_range(const struct cluster *c)
 {
 	return c->nodes[c->n - 1].s->map.n > 0;
@@ -84,13 +89,15 @@ TEST(move_restores_the_redundancy)
 	cluster_free(c);
 }
 
-/* Node b is away all the time, so the ranges need c until they have d. */
+/* Node b dies at the start, so the ranges need c until they have d. */
 TEST(move_keeps_a_running_node_until_the_new_one_votes)
 {
 	struct cluster *c = filled(0);
 
 	cluster_kill(c, B);
 	cluster_replace(c, C);
+	cluster_tick(c, 2);
+	EXPECT(a_knows_four_nodes(c)); /* before b is missed */
 	char *steps = steps_of_first_range(c);
 	EXPECT_STR_EQ("a,b,c a,b,c,(d) a,b,c,d a,b,d ", steps);
 	free(steps);
@@ -109,7 +116,7 @@ TEST(move_keeps_a_running_node_until_the_new_one_votes)
 TEST(move_keeps_its_pace)
 {
 	enum { TICKS_FOR_ONE = 20, LEADERS = 2 };
-	struct cluster *c = filled(SMALL / TICKS_FOR_ONE);
+	struct cluster *c = filled(NODES * SMALL / TICKS_FOR_ONE);
 
 	cluster_lose(c, C);
 	cluster_replace(c, C);
@@ -124,7 +131,7 @@ TEST(move_keeps_its_pace)
 
 TEST(move_lets_the_new_node_serve_ranges_that_it_lacks)
 {
-	struct cluster *c = filled(1);
+	struct cluster *c = filled(NODES);
 
 	cluster_lose(c, C);
 	cluster_replace(c, C);
@@ -145,7 +152,7 @@ TEST(move_lets_the_new_node_serve_ranges_that_it_lacks)
 TEST_TIMEOUT(move_survives_the_loss_of_the_new_node, 60)
 {
 	for (unsigned ticks = 0; ticks < 14; ticks++) {
-		struct cluster *c = filled(SMALL);
+		struct cluster *c = filled(NODES * SMALL);
 		cluster_lose(c, C);
 		cluster_replace(c, C);
 		cluster_until(c, newest_is_admitted);
@@ -159,7 +166,7 @@ TEST_TIMEOUT(move_survives_the_loss_of_the_new_node, 60)
 
 TEST(move_continues_after_all_nodes_have_crashed)
 {
-	struct cluster *c = filled(SMALL / 4);
+	struct cluster *c = filled(SMALL);
 
 	cluster_lose(c, C);
 	cluster_replace(c, C);
@@ -214,11 +221,6 @@ TEST(join_admits_one_of_two_nodes_for_the_same_place)
 	cluster_free(c);
 }
 
-static bool a_knows_four_nodes(const struct cluster *c)
-{
-	return c->nodes[A].s->roster.n == 4;
-}
-
 TEST(join_recognises_a_node_that_crashed_before_the_answer)
 {
 	struct cluster *c = filled(0);
@@ -261,5 +263,18 @@ TEST(join_waits_for_a_majority)
 	EXPECT(!newest_is_admitted(c) && !newest_is_refused(c));
 	cluster_start(c, B);
 	finish(c);
+	cluster_free(c);
+}
+
+/* The operator has mixed up the names: c is lost, not b. */
+TEST(join_keeps_a_running_node_while_another_is_down)
+{
+	struct cluster *c = filled(0);
+
+	cluster_lose(c, C);
+	cluster_tick(c, ELECTION_TICKS);
+	cluster_replace(c, B);
+	cluster_tick(c, 5 * ELECTION_TICKS);
+	EXPECT(c->nodes[A].s->roster.n == 3 && c->nodes[B].s->roster.n == 3);
 	cluster_free(c);
 }

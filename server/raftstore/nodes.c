@@ -58,10 +58,7 @@ struct raft_entries *nodes_items(struct store *s, raft_id id, size_t len)
 
 /* --- parcels -------------------------------------------------------------------------- */
 
-/* A parcel identifies its sender by the number of its starts (term), the id of its data (index) and
- * the length of its roster (reject_hint). It also has the id by which the sender knows the
- * receiver's data (commit). Each type has its own stream (rafthttp/frames.h), so long items don't
- * delay the others. */
+/* A parcel describes its sender: the number of its starts (term), the id of its data (index), the length of its roster (reject_hint), and the pace at which it takes new ranges (log_term). It also has the id by which the sender knows the receiver's data (commit). Each type has its own stream (rafthttp/frames.h), so long items don't delay the others. */
 static void send_items(
 	struct store *s, raft_id to, enum raft_message_type type, struct raft_entries *items)
 {
@@ -77,6 +74,7 @@ static void send_items(
 		.term = s->run,
 		.index = s->data,
 		.commit = s->roster.v[to].data,
+		.log_term = s->o->move_bytes,
 		.reject_hint = s->roster.n,
 		.entries = *items};
 
@@ -231,6 +229,7 @@ bool nodes_heard(struct store *s, const struct raft_message *parcel)
 		set_alive(s, id, false); /* it was started again, and leads nothing any more */
 	n->run = parcel->term;
 	n->knows = parcel->reject_hint;
+	n->move_bytes = parcel->log_term;
 	set_alive(s, id, true);
 	/* Its next parcel brings the nodes that are missing here. This one may refer to them. */
 	n->missed = n->missed || n->knows > s->roster.n;

@@ -15,11 +15,13 @@ struct store;
 struct node {
 	struct raft_neighbour *neighbour; /* NULL for this node itself */
 	uint64_t run;                     /* its number of starts; 0: no message from it yet */
-	uint64_t knows;            /* the length of its roster; 0: unknown, or an older release */
-	unsigned silent;           /* ticks since its last message */
-	bool beat;                 /* a parcel is due, even an empty one */
-	bool missed;               /* messages may have been lost since the last tick */
-	bool forgetful;            /* it has lost its data, and that was logged */
+	uint64_t knows;      /* the length of its roster; 0: unknown, or an older release */
+	uint64_t move_bytes; /* its store_options.move_bytes */
+	int64_t move_credit; /* ranges may begin to move to it while this is above 0 (move.c) */
+	unsigned silent;     /* ticks since its last message */
+	bool beat;           /* a parcel is due, even an empty one */
+	bool missed;         /* messages may have been lost since the last tick */
+	bool forgetful;      /* it has lost its data, and that was logged */
 	struct raft_entries items; /* of the next parcel */
 	struct raft_entries bulk;  /* long items, which must not delay the others */
 };

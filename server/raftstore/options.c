@@ -52,8 +52,8 @@ static const struct flag flags[] = {
 		"new --name and an empty --data-dir",
 		0, 0},
 	{"move-bytes", BYTES, OWN(move_bytes),
-		"bytes a second that this node copies to a new node; a range counts as at least "
-		"65536 (33554432)",
+		"with --replaces: bytes a second at which the ranges move to this node; a range "
+		"counts as at least 65536 (67108864)",
 		1024, 1ull << 40},
 	{"restore", TEXT, OWN(restore),
 		"fill the empty --data-dir from this backup file, and exit; do that for each "
@@ -259,7 +259,7 @@ bool options_parse(struct options *o, int argc, char *const *argv)
 	*o = (struct options){.initial_ranges = 1,
 		.range_bytes = 8 * MIB,
 		.log_bytes = 64 * MIB,
-		.move_bytes = 32 * MIB};
+		.move_bytes = 64 * MIB};
 	config_parse(&o->config, 1, none, none + 1);
 	free(o->config.data_dir);
 	o->config.data_dir = NULL;

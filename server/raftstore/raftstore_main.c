@@ -183,10 +183,15 @@ static bool ask_to_join(struct program *p, const struct config_url *to, bool log
 	if (why || verdict == JOIN_REFUSED)
 		log_fatal("cannot join the cluster",
 			LOG_STR("error", why ? why : strbuf_take(&answer)));
-	if (verdict != JOIN_ADMITTED && logs)
-		log_warn("waiting to join the cluster; more than half of its nodes must run",
+	if (logs && verdict == JOIN_NOT_YET)
+		log_warn("waiting to join the cluster", LOG_STR("asked", to->text),
+			LOG_STR("reason", answer.len ? answer.data : ""));
+	else if (logs && verdict != JOIN_ADMITTED)
+		log_warn(
+			"waiting to join the cluster, but a node does not answer. Check that it runs "
+			"a release with --replaces, and check its peer URL and the certificates",
 			LOG_STR("asked", to->text),
-			LOG_STR("answer", answer.len ? answer.data : "not yet"));
+			LOG_STR("error", answer.len ? answer.data : ""));
 	strbuf_free(&request);
 	strbuf_free(&answer);
 	return verdict == JOIN_ADMITTED;
@@ -326,11 +331,11 @@ static int run_restore(const struct program *p)
 		free(why);
 		return 1;
 	}
-	printf("Restored %" PRIu64 " keys in %" PRIu64 " ranges into %s.\n"
+	printf("Restored %" PRIu64 " keys in %" PRIu64 " ranges into %s, for the node \"%s\".\n"
 	       "The backup was taken from %s to %s.\n%s\n"
-	       "Restore it for the other nodes, too. Then start each node without --restore.\n",
-		got.keys, got.ranges, p->o.config.data_dir, json_text_time(began, got.began_ns, 3),
-		json_text_time(ended, got.ended_ns, 3),
+	       "Restore it for all nodes before you start one. Then start each without --restore.\n",
+		got.keys, got.ranges, p->o.config.data_dir, p->o.config.name,
+		json_text_time(began, got.began_ns, 3), json_text_time(ended, got.ended_ns, 3),
 		got.one_moment ? "It shows one moment."
 			       : "It shows several moments: one for each range.");
 	return 0;

@@ -276,11 +276,11 @@ def test_a_running_node_is_replaced_and_stops():
     with Cluster("--election-timeout=1000", "--initial-ranges=10") as c:
         until(lambda: c.ctl("a", "put", "k", "v")[0] == 0)
         first_nodes = c.urls
-        c.replace("a", "d")
-        equal(0, c.processes.pop("a").wait(PATIENCE))
-        assert "this node has been replaced" in c.log("a"), c.log("a")[-500:]
-        until(lambda: has_moved(c, "bcd") and values(c, "d") == ["v"])
-        status, said = c.run("a", "--initial-cluster", first_nodes)
+        c.replace("c", "d")  # it leads the first range, and d does not ask it
+        equal(0, c.processes.pop("c").wait(PATIENCE))
+        assert "this node has been replaced" in c.log("c"), c.log("c")[-500:]
+        until(lambda: has_moved(c, "abd") and values(c, "d") == ["v"])
+        status, said = c.run("c", "--initial-cluster", first_nodes)
         assert status == 0 and "this node has been replaced" in said, said
 
 
@@ -292,7 +292,7 @@ def test_mistakes_in_replacing():
         for flags, want in ((["--replaces=x"], 'no node \\"x\\". Check --replaces'),
                             ([], "give --replaces again"),
                             (["--replaces=c", "--initial-cluster", c.urls.replace("b=", "x=")], "Check --initial"),
-                            (["--replaces=c", "--data-dir", c.dir + "/c"], "needs an empty --data-dir")):
+                            (["--replaces=c", "--data-dir", c.dir + "/c"], "has the data of an existing node")):
             status, said = c.run("d", *flags)
             assert status and want in said, (flags, status, said)
         equal(3, len(table(c, "a", "/nodes")))
@@ -342,7 +342,7 @@ def test_a_range_streams():
                 equal(("0", ""), stream.result)
                 parts = [fields(one(part, 1)) for part in messages(stream)]
                 equal(sorted(keys)[:limit or None], [pair(kv)[0] for part in parts for kv in part.get(2, [])])
-                equal(9, max(len(part.get(2, [])) for part in parts))  # about 1 MiB
+                equal(8, max(len(part.get(2, [])) for part in parts))  # up to 1 MiB
                 equal((40, bool(limit)), (one(parts[-1], 4), bool(one(parts[-1], 3))))
                 equal(10, one(fields(one(parts[-1], 1)), 3))  # one moment: the highest revision
             equal("12", client.call("/etcdserverpb.KV/RangeStream", h2.field(1, "k") + h2.field(4, 1)).result[0])

@@ -74,9 +74,9 @@ void report_nodes(const struct store *s, struct strbuf *out)
 			has[r->members.voters[j] <= ROSTER_MAX ? r->members.voters[j] : 0]++;
 		leads[leader <= ROSTER_MAX ? leader : 0]++;
 	}
-	strbuf_puts(out, "NODE     STATE  RANGES  LEADS  REPLACES\n");
+	strbuf_puts(out, "NODE     STATE    RANGES  LEADS  REPLACES\n");
 	for (raft_id id = 1; id <= s->roster.n; id++)
-		strbuf_printf(out, "%-8s %-5s %7zu %6zu  %s\n", name_of(s, id), state_of(s, id),
+		strbuf_printf(out, "%-8s %-7s %7zu %6zu  %s\n", name_of(s, id), state_of(s, id),
 			has[id], leads[id], name_of(s, s->roster.v[id].replaces));
 }
 

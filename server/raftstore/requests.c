@@ -118,9 +118,16 @@ static range_key end_of(range_key key, range_key range_end)
 	return (range_key){next.len, (uint8_t *)strbuf_take(&next)};
 }
 
+/* As in etcd, a negative limit means no limit. */
+static void drop_negative_limit(Etcdserverpb__RangeRequest *r)
+{
+	if (r->limit < 0)
+		r->limit = 0;
+}
+
 void requests_begin(struct store *s, struct rpc_call *call, struct scan *scan)
 {
-	const ProtobufCMessage *m = protobuf_c_message_unpack(
+	ProtobufCMessage *m = protobuf_c_message_unpack(
 		call->method->request, NULL, call->request_len, call->request);
 	range_key key = {0}, range_end = {0};
 
@@ -128,6 +135,8 @@ void requests_begin(struct store *s, struct rpc_call *call, struct scan *scan)
 		rpc_call_fail(call, RPC_MALFORMED);
 		return;
 	}
+	if (m->descriptor == &etcdserverpb__range_request__descriptor)
+		drop_negative_limit((Etcdserverpb__RangeRequest *)m);
 	struct request *q = xmalloc(sizeof *q);
 	*q = (struct request){.call = call, .message = m, .scan = scan};
 	LIST_INSERT_HEAD(&s->requests.all, q, link);

@@ -94,10 +94,7 @@ char *restore(const struct store_options *o, FILE *backup, struct backup_summary
 	struct restoring r = {.o = o};
 
 	if (!dirs_is_free(o->dir))
-		return xasprintf(
-			"%s is not empty. Give another --data-dir; or leave --restore out, "
-			"to start the node that is there",
-			o->dir);
+		return xasprintf("%s is not empty. Restore into an empty --data-dir", o->dir);
 	char *path = xasprintf("%s/db", o->dir), *unmade = dirs_make(o->dir), *why = NULL;
 	if (unmade) {
 		why = xasprintf("cannot make %s: %m", unmade);

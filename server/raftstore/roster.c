@@ -46,7 +46,7 @@ bool roster_remember(struct store *s, raft_id id, uint64_t data)
 	return true;
 }
 
-static bool may_follow(const struct roster *r, const Raftstore__Node *node)
+bool roster_may_follow(const struct roster *r, const Raftstore__Node *node)
 {
 	if (!node->replaces)
 		return !roster_has_newcomers(r) && r->size < NODES_MAX;
@@ -60,7 +60,7 @@ static void add(struct store *s, const Raftstore__Node *node)
 	char key[32];
 	uint64_t data = backend_get_number(s->b, BACKEND_META, data_key(id, key));
 
-	assert(may_follow(r, node));
+	assert(roster_may_follow(r, node));
 	r->v[++r->n] = (struct roster_node){.name = xstrdup(node->name),
 		.urls = xstrdup(node->urls),
 		.replaces = node->replaces,
@@ -135,7 +135,7 @@ bool roster_read(struct store *s, const void *data, size_t len)
 	bool ok = theirs && theirs->n_nodes > 0 && theirs->settled <= theirs->n_nodes &&
 		  (r->n == 0 || theirs->cluster == s->cluster);
 
-	while (ok && r->n < theirs->n_nodes && (ok = may_follow(r, theirs->nodes[r->n])))
+	while (ok && r->n < theirs->n_nodes && (ok = roster_may_follow(r, theirs->nodes[r->n])))
 		add(s, theirs->nodes[r->n]);
 	if (ok && theirs->settled > r->settled) {
 		r->settled = theirs->settled;

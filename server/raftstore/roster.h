@@ -8,7 +8,10 @@
  *
  * The list only grows, and the log of the first range decides how (join.h). So of two rosters, the
  * longer one is the newer one, and any node may pass its roster on. That matters for a node that
- * was away: it must know the new nodes before it can catch up from them. */
+ * was away: it must know the new nodes before it can catch up from them.
+ *
+ * Each node sees in its own ranges when a replaced node can be removed. From then on it refuses the
+ * connections of that node, which makes it stop (transport.c). */
 #ifndef SERVER_RAFTSTORE_ROSTER_H
 #define SERVER_RAFTSTORE_ROSTER_H
 
@@ -60,6 +63,9 @@ raft_id roster_find(const struct roster *r, const char *name);
 /* roster_begin lists the nodes that begin a cluster. */
 void roster_begin(struct store *s);
 void roster_free(struct roster *r);
+
+/* roster_may_follow reports whether a node can be the next one in the roster. */
+bool roster_may_follow(const struct roster *r, const Raftstore__Node *node);
 
 /* roster_append adds a node, and roster_settle notes that all ranges have moved. Both save the
  * roster. */

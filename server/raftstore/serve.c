@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "server/raftstore/apply.h"
+#include "server/raftstore/join.h"
 #include "server/raftstore/keys.h"
 #include "server/raftstore/parcel.h"
 #include "server/raftstore/store_internal.h"
@@ -133,6 +134,10 @@ bool serve_part(struct store *s, raft_id from, const Raftstore__Part *p)
 
 	if (p->kind == RAFTSTORE__PART__KIND__WHERE)
 		return tell_place(s, from, p);
+	if (p->kind == RAFTSTORE__PART__KIND__JOIN) {
+		join_propose(s, p->what);
+		return true;
+	}
 	if (!r || !replica_leads(r))
 		return false;
 	bool slept = !r->group.awake;

@@ -80,9 +80,9 @@ char *shared_log_open(struct shared_log *l, const char *dir, const struct wal_me
 	char *why =
 		c.metadata.node_id == who->node_id && c.metadata.cluster_id == who->cluster_id
 			? tell_all(l, dir, &c, saved, arg)
-			: xasprintf("the data in %s belongs to another node or cluster: check "
-				    "--name and the names in --initial-cluster, or give another "
-				    "--data-dir",
+			: xasprintf("the data in %s belongs to another node or cluster: give the "
+				    "--name and the --initial-cluster with which it last ran, "
+				    "or another --data-dir",
 				  dir);
 	wal_contents_free(&c);
 	return why;

@@ -39,7 +39,7 @@ struct store_options {
 	size_t initial_ranges;   /* of a new cluster */
 	uint64_t range_bytes;    /* a range with more than this is split */
 	uint64_t log_bytes;      /* the log restarts after this many bytes */
-	uint64_t move_bytes;     /* of ranges that begin to move to a new node, in each tick */
+	uint64_t move_bytes;     /* of ranges that may begin to move to this node in a tick */
 	uint64_t max_request;    /* bytes of a request */
 	uint64_t max_answers;    /* bytes of all responses under construction */
 

@@ -307,7 +307,7 @@ static int live(unsigned seed)
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 3,
 		.range_bytes = 1000,
 		.log_bytes = 2000,
-		.move_bytes = 100000,
+		.move_bytes = 300000,
 		.seed = seed});
 	struct history h = {0};
 	uint64_t seen[MOST_NODES] = {0};

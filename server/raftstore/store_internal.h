@@ -37,7 +37,6 @@ struct store {
 
 	struct roster roster;
 	struct nodes nodes;
-	int64_t move_credit; /* ranges may begin to move while this is above 0 (move.c) */
 	struct requests requests;
 
 	struct work_pool pool;   /* for struct look */

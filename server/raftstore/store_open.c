@@ -43,8 +43,8 @@ static char *find_self(struct store *s)
 	raft_id self = roster_find(&s->roster, o->name), old = s->roster.v[self].replaces;
 
 	if (o->replaces && (!old || old != roster_find(&s->roster, o->replaces)))
-		return xasprintf("%s has the data of another node. A node with --replaces needs an "
-				 "empty --data-dir",
+		return xasprintf("%s has the data of an existing node. To start that node, leave "
+				 "--replaces out. For a new node, give another --data-dir",
 			o->dir);
 	for (size_t i = 0; i < o->n_names; i++)
 		if (!roster_find(&s->roster, o->names[i]))

@@ -127,6 +127,8 @@ TEST(store_reads_and_deletes_across_ranges)
 	}
 	all.key = all.range_end = bytes("", 1);
 	expect_range(c, all, 30, 30, false);
+	all.limit = -1;
+	expect_range(c, all, 30, 30, false);
 	all.limit = 7;
 	expect_range(c, all, 30, 7, true);
 	all.count_only = true;

@@ -39,8 +39,11 @@ static void send_range(struct scan *scan, const struct question *range)
 	for (size_t i = 0; all && i < all->n_kvs;) {
 		part.kvs = &all->kvs[i];
 		part.n_kvs = 0;
-		for (size_t bytes = 0; i < all->n_kvs && bytes < MESSAGE_BYTES; part.n_kvs++)
-			bytes += mvccpb__key_value__get_packed_size(all->kvs[i++]);
+		for (size_t bytes = 0; i < all->n_kvs; i++, part.n_kvs++) {
+			bytes += mvccpb__key_value__get_packed_size(all->kvs[i]);
+			if (bytes > MESSAGE_BYTES && part.n_kvs > 0)
+				break;
+		}
 		reply(stream->st, &part);
 	}
 	etcdserverpb__range_response__free_unpacked(all, NULL);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* stream: KV.RangeStream, which sends the answer to a RangeRequest in messages of about 1 MiB. The
- * last message has the header and the count. The header's revision is -1 if the ranges were read at
+/* stream: KV.RangeStream, which sends the answer to a RangeRequest in messages of up to 1 MiB, or of
+ * one larger pair. The last message has the header and the count. The header's revision is -1 if the ranges were read at
  * several moments (scan.h). */
 #ifndef SERVER_RAFTSTORE_STREAM_H
 #define SERVER_RAFTSTORE_STREAM_H

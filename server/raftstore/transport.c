@@ -242,9 +242,9 @@ void transport_open(struct transport *t, raft_id self, uint64_t cluster)
 		.version = ETCDSERVER_VERSION,
 		.min_version = ETCDSERVER_VERSION,
 		.other_cluster =
-			"the nodes began with different names in --initial-cluster, a different "
-			"--initial-ranges, or different backups. A node that is to join a running "
-			"cluster needs --replaces and an empty directory",
+			"the nodes began with different names in --initial-cluster or a different "
+			"--initial-ranges, or were not all restored from the same backup. A node that "
+			"is to join a running cluster needs --replaces and an empty directory",
 		.connections = t->connections,
 		.dialer = &t->dialer,
 		.arg = t,
