@@ -137,13 +137,13 @@ static void ask_to_join(struct cluster_node *n, const struct cluster_node *other
 {
 	struct strbuf request = {0}, answer = {0};
 
-	if (!other->s || !other->s->self || other->paused || n->refusal)
+	if (!other->s || !other->s->self || other->paused)
 		return;
 	join_request(n->s, &request);
 	enum join_verdict verdict = join_consider(other->s, &request, &answer);
 	if (verdict == JOIN_ADMITTED)
 		EXPECT(!store_admit(n->s, &answer));
-	if (verdict == JOIN_REFUSED)
+	if (verdict == JOIN_REFUSED && !n->refusal)
 		n->refusal = strbuf_take(&answer);
 	strbuf_free(&request);
 	strbuf_free(&answer);
@@ -374,6 +374,7 @@ struct cluster *cluster_make(const struct cluster_options *o)
 			.move_bytes = o->move_bytes ? o->move_bytes : 1 << 30,
 			.max_request = 1 << 20,
 			.max_answers = 1 << 20,
+			.seed = o->seed + 1,
 			.inbox = &n->inbox,
 			.send = send_parcel,
 			.meet = meet,

@@ -35,7 +35,7 @@ struct cluster_node {
 	bool paused;                  /* it does no work, and its messages wait in `arrived` */
 	bool replaced;                /* cluster_replace */
 	bool lost;                    /* cluster_lose */
-	char *refusal;                /* why it was not admitted; NULL: it was not refused */
+	char *refusal;                /* the first one that it got when it asked to join, or NULL */
 	char *dir;
 };
 

@@ -164,6 +164,25 @@ TEST_TIMEOUT(move_survives_the_loss_of_the_new_node, 60)
 	}
 }
 
+/* Node d hears nothing for a while, but the others hear it, so they let their ranges sleep. It may
+ * have missed that it was promoted, and a learner does not campaign. */
+TEST_TIMEOUT(move_ends_although_the_new_node_misses_a_step, 60)
+{
+	for (unsigned ticks = 0; ticks < 20; ticks++) {
+		struct cluster *c = filled(0);
+		cluster_lose(c, C);
+		cluster_replace(c, C);
+		cluster_until(c, newest_has_a_range);
+		raft_cluster_disturb(c->net, 0, 1, 1);
+		cluster_tick(c, ticks);
+		raft_cluster_cut(c->net, RAFT_NONE, D + 1, true);
+		cluster_tick(c, 2 * ELECTION_TICKS);
+		raft_cluster_cut(c->net, RAFT_NONE, RAFT_NONE, false);
+		finish(c);
+		cluster_free(c);
+	}
+}
+
 TEST(move_continues_after_all_nodes_have_crashed)
 {
 	struct cluster *c = filled(SMALL);

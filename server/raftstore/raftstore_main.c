@@ -172,45 +172,61 @@ static void close_ports(void *arg)
 
 /* --- a new node ----------------------------------------------------------------------- */
 
-/* Returns: whether the node at this URL has admitted this one. */
-static bool ask_to_join(struct program *p, const struct config_url *to, bool logs)
+/* One attempt to join, in which all other nodes are asked. */
+struct attempt {
+	bool logs;
+	bool undecided; /* a node has answered JOIN_NOT_YET */
+	char *refusal;  /* the reason for a JOIN_REFUSED */
+};
+
+static void ask_to_join(struct program *p, const struct config_url *to, struct attempt *attempt)
 {
 	struct strbuf request = {0}, answer = {0};
 
 	join_request(p->store, &request);
 	int verdict = transport_ask_to_join(&p->transport, to, &request, &answer);
+	const char *text = answer.len ? answer.data : "";
 	char *why = verdict == JOIN_ADMITTED ? store_admit(p->store, &answer) : NULL;
-	if (why || verdict == JOIN_REFUSED)
-		log_fatal("cannot join the cluster",
-			LOG_STR("error", why ? why : strbuf_take(&answer)));
-	if (logs && verdict == JOIN_NOT_YET)
+	if (why)
+		log_fatal(why);
+	attempt->undecided = attempt->undecided || verdict == JOIN_NOT_YET;
+	if (verdict == JOIN_REFUSED && !attempt->refusal)
+		attempt->refusal = xstrdup(text);
+	if (attempt->logs && (verdict == JOIN_NOT_YET || verdict == JOIN_REFUSED))
 		log_warn("waiting to join the cluster", LOG_STR("asked", to->text),
-			LOG_STR("reason", answer.len ? answer.data : ""));
-	else if (logs && verdict != JOIN_ADMITTED)
-		log_warn(
-			"waiting to join the cluster, but a node does not answer. Check that it runs "
-			"a release with --replaces, and check its peer URL and the certificates",
-			LOG_STR("asked", to->text),
-			LOG_STR("error", answer.len ? answer.data : ""));
+			LOG_STR("reason", text));
+	else if (attempt->logs && verdict != JOIN_ADMITTED)
+		log_warn("waiting to join the cluster, but a node does not answer. Check that it "
+			 "runs a release with --replaces, and check its peer URL and the certificates",
+			LOG_STR("asked", to->text), LOG_STR("error", text));
 	strbuf_free(&request);
 	strbuf_free(&answer);
-	return verdict == JOIN_ADMITTED;
+}
+
+/* A node that is behind may refuse by mistake. So a refusal counts only if no node disagrees. */
+static void attempt_to_join(struct program *p, bool logs)
+{
+	const struct initial_cluster *all = &p->o.cluster;
+	struct attempt attempt = {.logs = logs};
+
+	for (size_t i = 0; i < all->n; i++)
+		for (size_t j = 0; j < all->v[i].urls.n; j++)
+			if (i != p->o.self && !store_self(p->store))
+				ask_to_join(p, &all->v[i].urls.v[j], &attempt);
+	if (attempt.refusal && !attempt.undecided && !store_self(p->store))
+		log_fatal("cannot join the cluster", LOG_STR("error", attempt.refusal));
+	free(attempt.refusal);
 }
 
 /* Returns: false if a signal has come before the node was admitted. */
 static bool join(struct program *p)
 {
-	const struct initial_cluster *all = &p->o.cluster;
+	const struct timespec pause = {.tv_nsec = JOIN_AGAIN_NS};
 
-	for (unsigned attempt = 1; !store_self(p->store); attempt++) {
-		bool logs = attempt % JOIN_LOG_EVERY == 5;
-		for (size_t i = 0; i < all->n; i++)
-			for (size_t j = 0; i != p->o.self && j < all->v[i].urls.n; j++)
-				if (ask_to_join(p, &all->v[i].urls.v[j], logs))
-					return true;
-		if (sigtimedwait(&p->signals, NULL, &(struct timespec){.tv_nsec = JOIN_AGAIN_NS}) >
-			0)
+	for (unsigned i = 1; !store_self(p->store); i++) {
+		if (i > 1 && sigtimedwait(&p->signals, NULL, &pause) > 0)
 			return false;
+		attempt_to_join(p, i % JOIN_LOG_EVERY == 5);
 	}
 	return true;
 }

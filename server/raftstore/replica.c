@@ -172,6 +172,7 @@ void replica_start(struct replica *r)
 		.pre_vote = true,
 		.disable_proposal_forwarding = true,
 		.step_down_on_removal = true,
+		.seed = s->o->seed ? s->o->seed + r->group.id : 0,
 		.logger = &logger};
 
 	/* The commit index may not have reached the disk, but applied entries are committed. */

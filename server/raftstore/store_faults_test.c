@@ -10,6 +10,7 @@
 #include "lab/judge/linearizable.h"
 #include "server/base/log.h"
 #include "server/raftstore/cluster_testing.h"
+#include "server/raftstore/report.h"
 
 enum { KEYS = 30, STEPS = 200, AT_ONCE = 24, JUDGE_STEPS = 2000000 };
 
@@ -275,6 +276,19 @@ static void strike_at_turning_points(struct cluster *c, uint64_t seen[MOST_NODES
 	}
 }
 
+static void print_ranges(const struct cluster *c)
+{
+	for (int i = 0; i < c->n; i++) {
+		struct strbuf text = {0};
+		if (!c->nodes[i].s)
+			continue;
+		report_nodes(c->nodes[i].s, &text);
+		report_ranges(c->nodes[i].s, &text);
+		printf("Node %s sees:\n%s", c->nodes[i].o.name, text.data);
+		strbuf_free(&text);
+	}
+}
+
 /* Soon after the faults end, each node must serve all keys. */
 static void end_trouble(struct cluster *c, struct history *h)
 {
@@ -290,8 +304,12 @@ static void end_trouble(struct cluster *c, struct history *h)
 	for (int i = 0; i < c->n; i++)
 		if (!c->nodes[i].replaced)
 			ask(c, h, i, (struct operation){.kind = READ, .last = KEYS - 1});
-	for (size_t i = first; i < h->n; i++)
-		EXPECT_EQ(RPC_OK, cluster_answered(c, h->operations[i].asked));
+	for (size_t i = first; i < h->n; i++) {
+		enum rpc_error err = cluster_answered(c, h->operations[i].asked);
+		if (err != RPC_OK)
+			print_ranges(c);
+		EXPECT_EQ(RPC_OK, err);
+	}
 	EXPECT(newest->ticks - began <= 5 * ELECTION_TICKS);
 	cluster_until(c, cluster_moved);
 	for (int i = 0; i < c->n; i++)
