@@ -11,6 +11,8 @@ enum {
 	 * saved. */
 	FIRST_STANDS = 2,
 	NEXT_STANDS = 3,
+	/* A learner that is awake wakes the voters after so many ticks, beyond idle_ticks. */
+	LEARNER_WAITS = 10,
 };
 
 /* ---- Who is there ------------------------------------------------------- */
@@ -349,12 +351,50 @@ static void group_tick(struct raft_group *g)
 	raft_multi_touch(g);
 }
 
+struct search {
+	raft_id self;
+	bool is_learner;
+};
+
+static void find_self(void *arg, const struct raft_progress_status *pr)
+{
+	struct search *s = arg;
+
+	if (pr->id == s->self)
+		s->is_learner = pr->is_learner;
+}
+
+/* group_call_voters is for a learner that may have missed the letter to rest, and even its own
+ * promotion. It sends a pre-vote for the current term, which changes nothing but wakes a voter. */
+static void group_call_voters(struct raft_group *g)
+{
+	struct search search = {.self = g->multi->self};
+	struct raft_ids voters;
+
+	if (++g->waited < g->multi->idle_ticks + LEARNER_WAITS)
+		return;
+	g->waited = 0;
+	raft_rawnode_with_progress(g->app.rn, find_self, &search);
+	if (!search.is_learner)
+		return;
+	voters_of(g, &voters);
+	for (uint32_t i = 0; i < voters.len; i++) {
+		struct raft_message call = {.type = MSG_PRE_VOTE,
+			.from = g->multi->self,
+			.to = voters.id[i],
+			.term = raft_rawnode_basic_status(g->app.rn).hard_state.term};
+		raft_multi_send(&g->app, &call);
+	}
+}
+
 void raft_multi_tick(struct raft_multi *m)
 {
 	for (struct raft_group *g = m->awake, *next; g; g = next) {
 		next = g->next_awake;
-		if (g->app.rn)
-			group_tick(g);
+		if (!g->app.rn)
+			continue;
+		group_call_voters(g);
+		group_tick(g);
 	}
 }
 

@@ -20,7 +20,8 @@
  *	  | its node dies                                 | forgets its leader; another is elected
  *
  * Any other message wakes a member. If a member has missed the letter, it stays awake and receives
- * no heartbeats. So it asks for votes after its election timeout. That wakes the others.
+ * no heartbeats. So it asks for votes after its election timeout. That wakes the others. A
+ * learner can't campaign, so it sends a request that only wakes them.
  *
  * Groups may have different members, and may change them. Each group asks its raft_rawnode who they
  * are. Every member on another node must be among the neighbours; letters to other nodes are
@@ -76,6 +77,7 @@ struct raft_group {
 	struct raft_group *prev_awake, *next_awake;
 	bool awake;
 	int idle;          /* ticks without an event */
+	int waited;        /* ticks since it last checked whether it must wake the others */
 	int stand_in;      /* ticks until it campaigns; 0: when raft decides */
 	raft_term offered; /* the term in which it last tried to hand over to another node */
 };

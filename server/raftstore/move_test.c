@@ -164,23 +164,30 @@ TEST_TIMEOUT(move_survives_the_loss_of_the_new_node, 60)
 	}
 }
 
-/* Node d hears nothing for a while, but the others hear it, so they let their ranges sleep. It may
- * have missed that it was promoted, and a learner does not campaign. */
-TEST_TIMEOUT(move_ends_although_the_new_node_misses_a_step, 60)
+static bool c_is_removed_at_a(const struct cluster *c)
 {
-	for (unsigned ticks = 0; ticks < 20; ticks++) {
-		struct cluster *c = filled(0);
-		cluster_lose(c, C);
-		cluster_replace(c, C);
-		cluster_until(c, newest_has_a_range);
-		raft_cluster_disturb(c->net, 0, 1, 1);
-		cluster_tick(c, ticks);
-		raft_cluster_cut(c->net, RAFT_NONE, D + 1, true);
-		cluster_tick(c, 2 * ELECTION_TICKS);
-		raft_cluster_cut(c->net, RAFT_NONE, RAFT_NONE, false);
-		finish(c);
-		cluster_free(c);
-	}
+	return c->nodes[A].s->replicas[0]->members.n == 2;
+}
+
+/* Node d has the entry that promotes it, but misses that it is committed. The others let the range
+ * sleep, and a learner does not campaign. */
+TEST(move_ends_although_the_new_node_misses_its_promotion)
+{
+	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
+
+	cluster_lose(c, C);
+	cluster_replace(c, C);
+	cluster_until(c, c_is_removed_at_a);
+	EXPECT(replica_leads(c->nodes[A].s->replicas[0]));
+	c->nodes[B].paused = true;
+	cluster_tick(c, 1);
+	raft_cluster_cut(c->net, RAFT_NONE, D + 1, true);
+	c->nodes[B].paused = false;
+	cluster_tick(c, 4 * ELECTION_TICKS);
+	EXPECT_EQ(4, c->nodes[D].s->replicas[0]->members.learner);
+	raft_cluster_cut(c->net, RAFT_NONE, RAFT_NONE, false);
+	cluster_until(c, cluster_moved);
+	cluster_free(c);
 }
 
 TEST(move_continues_after_all_nodes_have_crashed)

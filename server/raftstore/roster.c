@@ -132,17 +132,17 @@ bool roster_read(struct store *s, const void *data, size_t len)
 {
 	Raftstore__Roster *theirs = raftstore__roster__unpack(NULL, len, data);
 	struct roster *r = &s->roster;
+	bool first = r->n == 0;
 	bool ok = theirs && theirs->n_nodes > 0 && theirs->settled <= theirs->n_nodes &&
-		  (r->n == 0 || theirs->cluster == s->cluster);
+		  (first || theirs->cluster == s->cluster);
 
 	while (ok && r->n < theirs->n_nodes && (ok = roster_may_follow(r, theirs->nodes[r->n])))
 		add(s, theirs->nodes[r->n]);
-	if (ok && theirs->settled > r->settled) {
+	/* Later a node trusts only its own ranges: they may still need a node that others have removed. */
+	if (ok && first) {
 		r->settled = theirs->settled;
-		r->changed = true;
-	}
-	if (ok)
 		s->cluster = theirs->cluster;
+	}
 	raftstore__roster__free_unpacked(theirs, NULL);
 	return ok;
 }
@@ -169,12 +169,12 @@ void roster_add_to_parcel(const struct store *s, struct raft_entries *items)
 void roster_take_from_parcel(struct store *s, const struct raft_entries *items)
 {
 	const struct raft_entry *last = items->len ? &items->v[items->len - 1] : NULL;
-	size_t known = s->roster.n, settled = s->roster.settled;
+	size_t known = s->roster.n;
 
 	if (!last || parcel_kind(last) != PARCEL_ROSTER)
 		return;
 	if (!roster_read(s, last->data, last->len))
 		log_warn("received a malformed list of nodes");
-	if (s->roster.n > known || s->roster.settled > settled)
+	if (s->roster.n > known)
 		welcome(s, known);
 }
