@@ -196,8 +196,9 @@ static void ask_to_join(struct program *p, const struct config_url *to, struct a
 		log_warn("waiting to join the cluster", LOG_STR("asked", to->text),
 			LOG_STR("reason", text));
 	else if (attempt->logs && verdict != JOIN_ADMITTED)
-		log_warn("waiting to join the cluster, but a node does not answer. Check that it "
-			 "runs a release with --replaces, and check its peer URL and the certificates",
+		log_warn(
+			"waiting to join the cluster, but a node does not answer. Check that it "
+			"runs a release with --replaces, and check its peer URL and the certificates",
 			LOG_STR("asked", to->text), LOG_STR("error", text));
 	strbuf_free(&request);
 	strbuf_free(&answer);

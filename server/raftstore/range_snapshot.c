@@ -291,6 +291,28 @@ static void put_in_place(struct replica *r, const Raftstore__RangeSnapshot *rs)
 	s->counts.snapshots_installed++;
 }
 
+/* Reports whether the snapshot would skip a split that is in r's log (split.h). */
+static bool skips_split(const struct replica *r, const Raftstore__RangeState *st)
+{
+	return st->split_index > r->applied && replica_log_has(r, st->split_index, st->split_term);
+}
+
+/* The snapshot proves that the split is committed. Raft learns that as if from the leader. */
+static void commit_split(
+	struct replica *r, const struct raft_message *m, const Raftstore__RangeState *st)
+{
+	struct raft_letter letter = {0};
+
+	letter.m = (struct raft_message){.type = MSG_APP,
+		.from = m->from,
+		.to = m->to,
+		.term = m->term,
+		.index = st->split_index,
+		.log_term = st->split_term,
+		.commit = st->split_index};
+	raft_multi_receive(&r->group, &letter);
+}
+
 /* Returns: false if the snapshot is not accepted. */
 static bool take_in(struct replica *r, struct raft_message *m)
 {
@@ -304,6 +326,10 @@ static bool take_in(struct replica *r, struct raft_message *m)
 	const struct members members = members_of_range(rs->state->range);
 	if (!members_has(&members, r->store->self))
 		return false; /* raft would ignore it */
+	if (skips_split(r, rs->state)) {
+		commit_split(r, m, rs->state);
+		return false;
+	}
 	if (!is_free(r, rs->state->range)) {
 		wait_for_keys(r, rs->state->range->start);
 		return false;

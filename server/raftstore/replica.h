@@ -52,6 +52,8 @@ struct replica {
 	raft_term applied_term;
 	int64_t revision;
 	uint64_t size;
+	raft_index split_index; /* the entry by which it was last split (split.h) */
+	raft_term split_term;
 	bool changed; /* since this state was last written to the database */
 
 	/* Its log as raft reads it (replica_log.c). */

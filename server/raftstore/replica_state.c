@@ -31,6 +31,8 @@ void replica_state_put(struct backend *b, struct replica *r)
 	st.applied_term = r->applied_term;
 	st.revision = r->revision;
 	st.size = r->size;
+	st.split_index = r->split_index;
+	st.split_term = r->split_term;
 	backend_put_message(b, BACKEND_META, key, replica_state_key(range.id, key), &st.base);
 }
 
@@ -71,6 +73,8 @@ void replica_state_set(struct replica *r, const Raftstore__RangeState *st)
 	r->applied_term = st->applied_term;
 	r->revision = st->revision;
 	r->size = st->size;
+	r->split_index = st->split_index;
+	r->split_term = st->split_term;
 }
 
 struct replica *replica_state_begin(struct store *s, const struct range *range,

@@ -12,8 +12,9 @@
 struct middle {
 	struct look look; /* first */
 	range_key start, end;
-	uint64_t total; /* bytes of the range when the search began; half of them are to stay */
-	uint64_t size;  /* of the keys before key */
+	uint64_t version; /* of the range when the search began */
+	uint64_t total;   /* bytes of the range when the search began; half of them are to stay */
+	uint64_t size;    /* of the keys before key */
 	range_key key;
 };
 
@@ -54,7 +55,7 @@ static void propose(struct replica *r, const struct middle *m)
 	Raftstore__Split split = RAFTSTORE__SPLIT__INIT;
 	Raftstore__Command c = RAFTSTORE__COMMAND__INIT;
 
-	split.version = r->range.version;
+	split.version = m->version;
 	split.n_members = r->members.n;
 	split.members = r->members.voters;
 	split.key = m->key;
@@ -80,15 +81,28 @@ static void found(struct look *l, bool ok)
 	free(m);
 }
 
+/* A range can commit an entry only when a majority has its keys. */
+static bool has_safe_neighbour(const struct replica *r)
+{
+	const struct range *right = range_map_find(&r->store->map, r->range.end);
+
+	return r->range.end.len == 0 || (right && replica_of(right)->applied > FIRST_INDEX);
+}
+
 void split_consider(struct replica *r)
 {
 	if (r->size <= r->store->o->range_bytes || r->size == r->uncut || r->splitting ||
 		!replica_leads(r))
 		return;
+	if (!has_safe_neighbour(r)) {
+		raft_multi_wake(&r->group); /* so the next tick looks again */
+		return;
+	}
 	struct middle *m = xcalloc(1, sizeof *m);
 	*m = (struct middle){.look = {.range = r->group.id, .read = find_middle, .done = found},
 		.start = range_key_copy(r->range.start),
 		.end = range_key_copy(r->range.end),
+		.version = r->range.version,
 		.total = r->size};
 	r->splitting = true;
 	look_begin(r->store, &m->look);
@@ -108,6 +122,8 @@ void split_apply(struct replica *r, const Raftstore__Split *split)
 		return;
 	r->range.end = range_key_copy(split->key);
 	r->range.version++;
+	r->split_index = r->applied;
+	r->split_term = r->applied_term;
 	/* Keys may have changed since they were counted. */
 	uint64_t stays = split->size < r->size ? split->size : r->size / 2;
 	/* The right part may have voted already. It keeps that vote. */

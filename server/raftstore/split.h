@@ -5,7 +5,16 @@
  * its own leader.
  *
  * The new range's data must be durable before its replica sends any message. Otherwise the replica
- * could restart without keys that it has acknowledged. */
+ * could restart without keys that it has acknowledged.
+ *
+ * A committed split is in the logs of a majority, but perhaps only the leader has applied it. If the
+ * others skipped it by a snapshot of the left part, one node would hold the only copy of the right
+ * part. Two rules prevent that:
+ *
+ * 1. A snapshot names the last split. A replica that has this entry applies it before it accepts
+ *    the snapshot (range_snapshot.c).
+ * 2. A range is not split again until a majority has its right neighbour. So earlier splits may be
+ *    skipped. */
 #ifndef SERVER_RAFTSTORE_SPLIT_H
 #define SERVER_RAFTSTORE_SPLIT_H
 

@@ -42,7 +42,7 @@ struct store_options {
 	uint64_t move_bytes;     /* of ranges that may begin to move to this node in a tick */
 	uint64_t max_request;    /* bytes of a request */
 	uint64_t max_answers;    /* bytes of all responses under construction */
-	uint64_t seed; /* of raft's timeouts, for tests; 0: a random one */
+	uint64_t seed;           /* of raft's timeouts, for tests; 0: a random one */
 
 	/* Other threads send their mails to this mailbox. The store's thread passes them to
 	 * store_take(). */

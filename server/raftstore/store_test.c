@@ -389,8 +389,8 @@ static void propose_cut(struct cluster *c, const char *key, uint64_t new_id)
 	command.what_case = RAFTSTORE__COMMAND__WHAT_SPLIT;
 	command.split = &split;
 	for (int i = 0; i < NODES; i++) {
-		struct replica *r = replica_find(c->nodes[i].s, 1);
-		if (replica_leads(r))
+		struct replica *r = c->nodes[i].s ? replica_find(c->nodes[i].s, 1) : NULL;
+		if (r && replica_leads(r))
 			EXPECT(replica_propose(r, &command));
 	}
 }
@@ -500,6 +500,39 @@ TEST(store_gives_a_node_its_ranges_soon_after_trouble)
 }
 
 /* --- lost data ------------------------------------------------------------------------ */
+
+/* Only the leader has applied a split. Node a has it in its log, and b gets the left part as a
+ * snapshot. Then the leader is lost, and b sends a snapshot to a. */
+TEST(store_skips_no_split_that_it_has_acknowledged)
+{
+	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1, .log_bytes = 2000});
+
+	cluster_until(c, cluster_led);
+	int old = leader(c), a = (old + 1) % NODES, b = (old + 2) % NODES;
+	cluster_kill(c, b);
+	for (; c->nodes[old].s->counts.checkpoints < 3; cluster_tick(c, 1))
+		EXPECT_EQ(RPC_OK, cluster_put(c, old, "right", "acknowledged"));
+	c->nodes[a].paused = true;
+	propose_cut(c, "m", 100);
+	cluster_tick(c, 0);
+	raft_cluster_cut(c->net, (raft_id)old + 1, (raft_id)a + 1, true);
+	c->nodes[a].paused = false;
+	cluster_tick(c, 0);
+	EXPECT(c->nodes[old].s->map.n == 2 && c->nodes[a].s->map.n == 1);
+	cluster_kill(c, a);
+	cluster_start(c, b);
+	for (int i = 0; !c->nodes[b].s->counts.snapshots_installed; i++) {
+		EXPECT(i < ELECTION_TICKS);
+		cluster_tick(c, 1);
+	}
+	while (c->nodes[b].s->counts.checkpoints < 2)
+		EXPECT_EQ(RPC_OK, cluster_put(c, old, "left", "v"));
+	EXPECT_EQ(1, c->nodes[b].s->map.n);
+	cluster_lose(c, old);
+	cluster_start(c, a);
+	expect_value(c, b, "right", "acknowledged");
+	cluster_free(c);
+}
 
 /* Node 2 is one of two that have acknowledged a change, and forgets it. With the one that has never
  * heard of the change it would be a majority. */
