@@ -72,13 +72,14 @@ PROTO_H := $(PROTO_C:.c=.h) $(GEN)/raft/raftpb/raft.pb-c.h
 # for the test that compares (server/api/raftpb_compare_fuzz.c).
 RAFTPB_O := $(B)/obj/gen/raft/raftpb/raft.pb-c.o
 
-# The page /lab as part of the server (lab/lab.mk).
-LIVE_PAGE_O := obj/server/gateway/lab_page_html.o
+# The pages /lab of bin/etcd and of bin/raftstore (lab/lab.mk).
+LIVE_PAGE_O   := obj/server/gateway/lab_page_html.o
+RANGES_PAGE_O := obj/server/raftstore/ranges_page.o
 
 # Text that grows, and its memory, are the same in all rooms; and the server decides as the simulator's nodes do.
 TEXT_O      := $(call objects,raft/strbuf.c raft/memory.c)
 EXTRA_O     := $(call objects,raft/extra/early_election.c)
-LIBSERVER_O := $(call objects,$(call plain,$(SERVER_C))) $(TEXT_O) $(EXTRA_O) $(PROTO_O) $(B)/$(LIVE_PAGE_O)
+LIBSERVER_O := $(call objects,$(call plain,$(SERVER_C))) $(TEXT_O) $(EXTRA_O) $(PROTO_O) $(B)/$(LIVE_PAGE_O) $(B)/$(RANGES_PAGE_O)
 LIBCLIENT_O := $(call objects,$(call plain,$(CLIENT_C)) raft/strbuf_quote.c) $(PROTO_O)
 
 FUZZ_C := $(call is,fuzz,$(RAFT_C) $(RTEST_C) $(SERVER_C) $(CLIENT_C) $(LAB_C))
@@ -313,7 +314,7 @@ F            := $(BUILD)/fuzz
 
 fuzz_raft   := $(patsubst %.c,$(F)/obj/%.o,$(filter-out %/runner.c,$(call plain,$(RAFT_C) $(RTEST_C))))
 fuzz_server := $(patsubst %.c,$(F)/obj/%.o,$(call plain,$(SERVER_C))) $(PROTO_C:$(GEN)/%.c=$(F)/obj/gen/%.o) \
-	$(RAFTPB_O:$(B)/%=$(F)/%) $(F)/$(LIVE_PAGE_O)
+	$(RAFTPB_O:$(B)/%=$(F)/%) $(F)/$(LIVE_PAGE_O) $(F)/$(RANGES_PAGE_O)
 fuzz_sim    := $(patsubst %.c,$(F)/obj/%.o,$(call plain,$(SIM_C)) $(patsubst %,lab/labkit/%.c,language seen text))
 fuzz_client := $(patsubst %.c,$(F)/obj/%.o,$(call plain,$(CLIENT_C))) $(PROTO_C:$(GEN)/%.c=$(F)/obj/gen/%.o)
 

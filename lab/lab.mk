@@ -38,6 +38,17 @@ $(LIVE): lab/timeline/bundle.py $(wildcard lab/pages/live/* lab/pages/parts/*) r
 	@mkdir -p $(@D)
 	$(call say,AS,$@)$(CC) -DHTML='"$(LIVE)"' -DPOLICY='"$(LIVE).policy"' -c -o $@ $<
 
+# The page /lab of bin/raftstore.
+RANGES_PAGE := $(BUILD)/ranges.html
+
+$(RANGES_PAGE): lab/timeline/bundle.py $(wildcard lab/pages/ranges/* lab/pages/parts/*)
+	@mkdir -p $(@D)
+	$(call say,BUNDLE,$@)python3 -B $< $@ lab/pages/ranges
+
+%/$(RANGES_PAGE_O): server/raftstore/ranges_page.S $(RANGES_PAGE)
+	@mkdir -p $(@D)
+	$(call say,AS,$@)$(CC) -DHTML='"$(RANGES_PAGE)"' -DPOLICY='"$(RANGES_PAGE).policy"' -c -o $@ $<
+
 ## Teach
 ## timeline-page: build/timeline-page writes the page that shows a run: <run.json >run.html
 .PHONY: timeline-page

@@ -13,6 +13,9 @@
 
 enum { REQUEST_MAX = 64 << 10 };
 
+/* ranges_page.S */
+extern const char ranges_page_html[], ranges_page_policy[];
+
 struct page {
 	struct errand errand;    /* first */
 	struct http_exchange *x; /* NULL: the client is gone */
@@ -210,6 +213,17 @@ static void send_backup(struct page *p)
 	ask_store(p);
 }
 
+/* The page is one answer. It may run only its own code, and ask only this node. */
+static void send_lab(struct http_exchange *x)
+{
+	const struct http_field fields[] = {{"Content-Type", "text/html; charset=utf-8"},
+		{"Content-Security-Policy", ranges_page_policy}, {"Cache-Control", "no-cache"},
+		{"X-Content-Type-Options", "nosniff"}, {"Referrer-Policy", "no-referrer"}};
+
+	http_answer(x, 200, fields, sizeof fields / sizeof *fields, xstrdup(ranges_page_html),
+		strlen(ranges_page_html));
+}
+
 static void send_directions(struct page *p)
 {
 	strbuf_puts(&p->body,
@@ -242,6 +256,8 @@ static void on_asked(struct http_exchange *x)
 		send_report(p, report_json, "application/json");
 	else if (is_at(x, "/backup"))
 		send_backup(p);
+	else if (is_at(x, "/lab"))
+		send_lab(x);
 	else
 		send_directions(p);
 }
