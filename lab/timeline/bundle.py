@@ -149,7 +149,8 @@ def live_page(folder):
     style, code = "\n".join(read(name, folder) for name in (*SHARED_STYLES, *styles)), script(folder)
     policy = (f"default-src 'none'; script-src {digest(code)}; style-src {digest(style)}; "
               "base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
-    return fill(read("page.html", folder), style, code, BLANKS=blanks()), policy
+    html = read("page.html", folder)
+    return fill(html, style, code, **({"BLANKS": blanks()} if "@BLANKS@" in html else {})), policy
 
 
 def main():

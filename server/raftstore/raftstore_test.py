@@ -348,4 +348,5 @@ def test_a_range_streams():
             equal("12", client.call("/etcdserverpb.KV/RangeStream", h2.field(1, "k") + h2.field(4, 1)).result[0])
 
 
-main(globals())
+if __name__ == "__main__":
+    main(globals())
