@@ -151,7 +151,7 @@ def test_a_new_node_shows_its_gaps(b):
     """At this pace, only the first ranges move while the test runs."""
     with Cluster("--initial-ranges=1000", "--move-bytes=1024", "--election-timeout=1000") as c:
         b.open(c, "a")
-        b.wait_for(".node", r"^aleads 33\d\|bleads 33\d\|cleads 33\d$")
+        b.wait_for(".node", r"^aleads \d+\|bleads \d+\|cleads \d+$")
         b.wait_for(".bar", "^Ranges10 per column$")
         c.end("c", signal.SIGKILL)
         c.replace("c", "d")

@@ -236,11 +236,11 @@ def values(cluster, name):
 
 def test_ranges_are_listed():
     with Cluster("--initial-ranges=2", "--range-bytes=1024") as c:
-        c.must("a", "put", "a", "x" * 1200)
+        c.must("a", "put", "a", "x" * 200)
         c.must("a", "put", 'b "<\n', "x" * 1100)
         want = [["MEMBERS", "BYTES", "STATE", "START        END"],
                 ["a,b,c", "0", "asleep", '-            "1"'],
-                ["a,b,c", "1210", "asleep", r'"1"          "b \"<\n"'],
+                ["a,b,c", "210", "asleep", r'"1"          "b \"<\n"'],
                 ["a,b,c", "1114", "asleep", r'"b \"<\n"    -']]
         until(lambda: [line.split(None, 5)[2:] for line in page(c, "b", "/ranges").splitlines()] == want)
         until(lambda: [row[:3] for row in table(c, "b", "/nodes")] == [[name, "up", "3"] for name in NAMES])

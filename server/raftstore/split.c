@@ -12,26 +12,27 @@
 struct middle {
 	struct look look; /* first */
 	range_key start, end;
-	uint64_t version; /* of the range when the search began */
-	uint64_t total;   /* bytes of the range when the search began; half of them are to stay */
-	uint64_t size;    /* of the keys before key */
-	range_key key;
+	uint64_t version;  /* of the range when the search began */
+	uint64_t total;    /* bytes of the range when the search began; half of them are to stay */
+	uint64_t seen;     /* bytes so far */
+	struct strbuf key; /* the best one so far; empty: none */
+	uint64_t size;     /* of the keys before it */
 };
 
+/* No part may be empty. So the first key stays, and the last key goes, however large they are. */
 static bool count(void *arg, struct backend_value key, struct backend_value value)
 {
 	struct middle *m = arg;
-	const range_key k = {key.len, (uint8_t *)(uintptr_t)key.data};
 
-	if (!range_before_end(k, m->end))
+	if (!range_before_end((range_key){key.len, (uint8_t *)(uintptr_t)key.data}, m->end))
 		return false;
-	/* the first key stays in any case: no part may be empty */
-	if (m->size >= m->total / 2 && range_key_compare(k, m->start) > 0) {
-		m->key = range_key_copy(k);
-		return false;
+	if (m->seen > 0) {
+		strbuf_clear(&m->key);
+		strbuf_append(&m->key, key.data, key.len);
+		m->size = m->seen;
 	}
-	m->size += key.len + value.len;
-	return true;
+	m->seen += key.len + value.len;
+	return m->size < m->total / 2;
 }
 
 static bool find_middle(struct look *l)
@@ -58,7 +59,7 @@ static void propose(struct replica *r, const struct middle *m)
 	split.version = m->version;
 	split.n_members = r->members.n;
 	split.members = r->members.voters;
-	split.key = m->key;
+	split.key = (range_key){m->key.len, (uint8_t *)m->key.data};
 	split.size = m->size;
 	split.new_id = new_id(s);
 	c.what_case = RAFTSTORE__COMMAND__WHAT_SPLIT;
@@ -77,7 +78,7 @@ static void found(struct look *l, bool ok)
 		propose(r, m);
 	free(m->start.data);
 	free(m->end.data);
-	free(m->key.data);
+	strbuf_free(&m->key);
 	free(m);
 }
 

@@ -59,5 +59,5 @@ learnWords({
 
 	"try-write": ["Write keys. Nodes with --range-bytes 4096 split their ranges soon.", "写入键。节点带 --range-bytes 4096 启动时，分片很快就会分裂。"],
 	"try-kill": ["Kill a node that does not serve this page.", "杀掉一个节点（不要选提供此页面的节点）。"],
-	"try-replace": ["Replace it. Nodes with --move-bytes 65536 move their ranges slowly.", "替换它。节点带 --move-bytes 65536 启动时，分片会慢慢迁移。"],
+	"try-replace": ["Replace it. With --move-bytes 262144, the new node gets its ranges slowly.", "替换它。新节点带 --move-bytes 262144 启动时，分片会慢慢迁移。"],
 });
