@@ -382,7 +382,8 @@ void participant_step(struct participant *participant, const struct txn_request 
  * GET, PUT: If the key is locked, reply WRONG_GROUP, so that the shard clerk retries. A GET may
  *           pass the lock of a GET. The tests also use GETs to look at your participant.
  * FREEZE, INSTALL, DELETE: A move does not wait for locks. The shard's locks and decisions move
- *           with it, in the data. A repeated or LATE request must not change them. */
+ *           with it, in the data. DELETE removes the locks, so later snapshots don't have them. A
+ *           repeated or LATE request must not change locks or decisions. */
 void participant_do(
 	struct participant *participant, const struct request *request, struct reply *reply);
 

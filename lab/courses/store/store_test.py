@@ -82,6 +82,8 @@ class Program(Case):
         for name, test, words, function in (
                 ("newer-version-is-taken", "TestStoreDo",
                  'replies to PUT k="too new" (version 2) with OK, but should reply WRONG_VERSION', "store_do"),
+                ("frozen-shards-can-be-read", "TestGroupDo5A",
+                 "shard 11 is frozen, so it takes no PUT and no GET: group_do() of group 1 replies to GET", "group_do"),
                 ("done-before-it-is-posted", "TestInitQuery5A",
                  'the configuration is NO_KEY, but should be "1 111111111111"', "controller_answered"),
                 ("never-answers", "TestBasic4B", "its caller still waits for answer()", "rsm_apply"),

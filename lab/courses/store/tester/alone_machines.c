@@ -263,15 +263,11 @@ static void serves(int g, int shard)
 	}
 }
 
-static void takes_no_put(int g, int shard)
+/* refuses asks for a shard that is frozen, or that the group does not have. */
+static void refuses(int g, int shard)
 {
 	expect(g, put_of(key_in(shard, KEYS_EACH), "lost", 0), wrong_group);
-}
-
-static void lacks(int g, int shard)
-{
 	expect(g, get_of(key_in(shard, 0)), wrong_group);
-	takes_no_put(g, shard);
 }
 
 static void move_whole(int shard, int num, int from, int to)
@@ -280,7 +276,7 @@ static void move_whole(int shard, int num, int from, int to)
 
 	expect(to, move(INSTALL, shard, num, data), ok);
 	expect(from, move(DELETE, shard, num, NULL), ok);
-	lacks(from, shard);
+	refuses(from, shard);
 	serves(to, shard);
 }
 
@@ -293,7 +289,7 @@ static void new_groups(void)
 		scene("the groups are new, and shard %d has not moved",
 			"各组刚刚创建，分片 %d 还没有迁移", shard);
 		serves(1, shard);
-		lacks(2, shard);
+		refuses(2, shard);
 	}
 	expect(1, put_of(key_in(0, 0), "too old", 0), (struct reply){.error = WRONG_VERSION});
 	scene("shard 0 has moved from group 1 to group 2 with num 2",
@@ -308,35 +304,37 @@ static const struct data *move_with_repeats(void)
 	const struct data *data;
 	struct reply again;
 
-	scene("group 1 has frozen shard %d", "组 1 冻结了分片 %d", MOVED);
+	scene("group 1 freezes shard %d, and no other", "组 1 只冻结分片 %d", MOVED);
 	expect(1, move(FREEZE, MOVED, 3, NULL), ok);
-	takes_no_put(1, MOVED);
 	serves(1, 1);
+	scene("shard %d is frozen, so it takes no PUT and no GET",
+		"分片 %d 已冻结，因此既不接受 PUT，也不接受 GET", MOVED);
+	refuses(1, MOVED);
 	scene("FREEZE has arrived twice, and group 2 has installed the data of the second reply",
 		"FREEZE 到达了两次，组 2 安装了第二个应答中的数据");
 	data = expect(1, move(FREEZE, MOVED, 3, NULL), ok).data;
-	takes_no_put(1, MOVED);
+	refuses(1, MOVED);
 	expect(2, move(INSTALL, MOVED, 3, data), ok);
 	serves(2, MOVED);
 	scene("group 2 has installed shard %d, and had only shard 0 before",
 		"组 2 安装了分片 %d，此前它只有分片 0", MOVED);
 	serves(2, 0);
-	lacks(2, 1);
+	refuses(2, 1);
 	scene("INSTALL has arrived again, after new PUTs", "新的 PUT 之后，INSTALL 再次到达");
 	tell(2, move(INSTALL, MOVED, 3, data));
 	serves(2, MOVED);
 	scene("group 1 has deleted shard %d, and no other", "组 1 只删除了分片 %d", MOVED);
 	expect(1, move(DELETE, MOVED, 3, NULL), ok);
-	lacks(1, MOVED);
+	refuses(1, MOVED);
 	for (int shard = 1; shard < MOVED; shard++)
 		serves(1, shard);
 	scene("another controller has repeated the whole move", "另一个控制器重复了整个迁移");
 	again = tell(1, move(FREEZE, MOVED, 3, NULL));
-	takes_no_put(1, MOVED);
+	refuses(1, MOVED);
 	if (again.error == OK)
 		tell(2, move(INSTALL, MOVED, 3, again.data));
 	tell(1, move(DELETE, MOVED, 3, NULL));
-	lacks(1, MOVED);
+	refuses(1, MOVED);
 	serves(2, MOVED);
 	return data;
 }
@@ -353,13 +351,13 @@ static void late_requests(const struct data *old)
 	expect(2, move(INSTALL, MOVED, 3, old), late);
 	expect(1, move(DELETE, MOVED, 3, NULL), late);
 	serves(1, MOVED);
-	lacks(2, MOVED);
+	refuses(2, MOVED);
 	scene("requests with lower nums arrive while the shard is frozen with num 6",
 		"分片以 num 6 冻结期间，num 更小的请求到达");
 	expect(1, move(FREEZE, MOVED, 6, NULL), ok);
 	expect(1, move(INSTALL, MOVED, 5, old), late);
 	expect(1, move(DELETE, MOVED, 3, NULL), late);
-	takes_no_put(1, MOVED);
+	refuses(1, MOVED);
 	data = expect(1, move(FREEZE, MOVED, 6, NULL), ok).data;
 	expect(3, move(INSTALL, MOVED, 6, data), ok);
 	serves(3, MOVED);

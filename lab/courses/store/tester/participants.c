@@ -29,6 +29,10 @@ const struct rule PARTICIPANT_4[] = {
 	{"Participant 4", {"A prepared PUT takes place at its FINISH with commit, and only then.",
 				  "已准备的 PUT 在且仅在表示提交的 FINISH 到达时生效。"}}};
 
+const struct rule PARTICIPANT_5[] = {
+	{"Participant 5", {"A DELETE removes the shard's locks, together with its keys.",
+				  "DELETE 在删除分片的键的同时，也删除它的锁。"}}};
+
 /* ---- Steps on their way ---- */
 
 /* The `data` of a GET that carries a step. */
@@ -239,10 +243,11 @@ static void judge_plain(int g, struct model *values, const struct request *reque
 		return;
 	snprintf(what, sizeof(what), "%s%s%s %s", after, *after ? ", " : "",
 		request->op == GET ? "GET" : "PUT", request->key);
-	/* A frozen shard may answer a GET, as long as the answer is right. */
-	if (group_of(request->key) != g && request->op == PUT)
-		violates(SHARD_1, "%s: group %d answers, but does not serve the shard",
-			"%s：组 %d 作出了应答，但它并不服务该分片", what, g);
+	if (group_of(request->key) != g)
+		violates(SHARD_1,
+			"%s: group %d replies %s, but the shard is frozen or in another group, so the reply should be WRONG_GROUP",
+			"%s：组 %d 的应答为 %s，但该分片已冻结或在其他组中，应答应为 WRONG_GROUP",
+			what, g, reply_text(request, reply));
 	if (holder)
 		violates(PARTICIPANT_1,
 			"%s: group %d replies %s, but transaction %d has locked the key, so the reply should be WRONG_GROUP",

@@ -10,7 +10,7 @@
 #include "replica.h"
 
 extern const struct rule TRANSACTION_1[], PARTICIPANT_1[], PARTICIPANT_2[], PARTICIPANT_3[],
-	PARTICIPANT_4[];
+	PARTICIPANT_4[], PARTICIPANT_5[];
 
 /* tell adds a line to the timeline of each group, because a transaction concerns all of them. */
 #define tell(...)                                                                                  \

@@ -3,6 +3,7 @@
  * Part 6: transactions across shards. The tests only make things happen. participants.c and
  * transactions.c check each request and each reply.
  */
+#include "alone.h"
 #include "groups.h"
 #include "participants.h"
 #include "service.h"
@@ -255,6 +256,61 @@ static void restarts(void)
 	decide(1, false);
 }
 
+#define LOCKS 4
+
+static struct visit last_delete;
+
+static void lock_keys(struct participant *p, int shard)
+{
+	struct txn_request step = {.step = TXN_PREPARE, .id = 1 + shard};
+
+	strcpy(step.home, key_in(shard, 0));
+	for (int i = 0; i < LOCKS; i++) {
+		step.access = put_of(key_in(shard, i), "prepared", 0);
+		AT_SERVER("participant_step", participant_step(p, &step, &(struct txn_reply){0}));
+	}
+}
+
+/* snapshot_after_delete deletes shard 0 of a new participant, after it has locked keys there or
+ * not. Then it may lock keys of shard 1. Returns: the size of the snapshot. */
+static int snapshot_after_delete(bool locks_before, bool locks_after)
+{
+	struct participant *p;
+	struct request freeze = {.op = FREEZE, .num = 2}, delete = {.op = DELETE, .num = 2};
+	int size;
+
+	AT_SERVER("participant_make", p = participant_make(true));
+	if (locks_before)
+		lock_keys(p, 0);
+	AT_SERVER("participant_do", participant_do(p, &freeze, &(struct reply){0}));
+	AT_SERVER("participant_do", last_delete = visit_now();
+		participant_do(p, &delete, &(struct reply){0}));
+	if (locks_after)
+		lock_keys(p, 1);
+	AT_SERVER("participant_snapshot", size = participant_snapshot(p).size);
+	AT_SERVER("participant_free", participant_free(p));
+	return size;
+}
+
+/* If INSTALL replaces a shard's locks, no reply shows the locks that a DELETE has kept. Only the
+ * snapshots grow. A participant may keep free slots, so the test fills them with new locks. */
+static void delete_with_locks(void)
+{
+	int empty, clean, used;
+
+	scene("a shard with %d locks is frozen and deleted", "带有 %d 个锁的分片被冻结并删除",
+		LOCKS);
+	empty = snapshot_after_delete(false, false);
+	clean = snapshot_after_delete(false, true);
+	used = snapshot_after_delete(true, true);
+	debug_in(last_delete);
+	if (used - clean > (clean - empty) / 2)
+		unmet(PARTICIPANT_5,
+			"the locks remain. A later snapshot has %d bytes, but only %d if the shard had no locks",
+			"这些锁仍然存在。之后的快照有 %d 字节；如果该分片没有锁，则只有 %d 字节",
+			used, clean);
+}
+
 static void moves(void)
 {
 	begin();
@@ -272,10 +328,13 @@ static void moves(void)
 	decide(1, false);
 	decide(2, true);
 	finish(4, 'b', true);
-	/* A frozen shard takes no steps. */
+	/* A frozen shard takes no step, no GET and no PUT. */
 	ask_once(1,
 		(struct request){.op = FREEZE, .shard = shard('a'), .num = config_now().num + 1});
 	ask_once(1, step_wrap(&(struct txn_request){TXN_DECIDE, 5, "a", access_of('a'), true}));
+	ask_once(1, access_of('a'));
+	ask_once(1, access_of('U'));
+	delete_with_locks();
 }
 
 /* ---- The coordinator ---- */
