@@ -74,6 +74,8 @@ class Verdict:
     @property
     def verdict(self):
         """pass, or a word of GRAVITY."""
+        if self.unjudged:  # it may have no steps, if its course is unknown
+            return "not-judged"
         statuses = {s.status for s in self.steps.values()}
         for status, word in GRAVITY:
             if status in statuses:

@@ -128,6 +128,11 @@ class Json(unittest.TestCase):
     def lines(self, verdicts, lang="en"):
         return [json.loads(line) for line in report("json", verdicts, lang).splitlines()]
 
+    def test_a_file_of_no_course_does_not_pass(self):
+        """In a class with several courses, such a file has no steps."""
+        found = self.lines([v.nothing_judged("li", [], "this folder is empty", "-")])
+        self.assertEqual("not-judged", found[0]["verdict"])
+
     def test_one_object_on_a_line_with_the_keys_in_order(self):
         found = self.lines([make(ODD) for make in ALL])
         self.assertEqual(len(found), len(ALL))
@@ -290,9 +295,9 @@ class Text(unittest.TestCase):
     def test_who_has_handed_in_something_else_is_stuck_nowhere(self):
         text = report("text", [pdf("a"), pdf("b"), pdf("c"), failing("d")])
         self.assertIn("The class: 1 file, median 20", text)
-        self.assertIn("3 without a raft.c", text)
+        self.assertIn("3 without a file", text)
         self.assertIn("Most students get stuck at election-2, The election timeout: 1 of 1.", text)
-        self.assertIn("2 without a raft.c", report("text", [pdf(), pdf()]).splitlines()[-1])
+        self.assertIn("2 without a file", report("text", [pdf(), pdf()]).splitlines()[-1])
 
     def test_no_files(self):
         self.assertEqual(report("text", []).count("\n"), 1)

@@ -104,7 +104,7 @@ file could not be read, or if an option is wrong.""", """\
     "files": ("{count} files", "{count} 个文件"),
     "class": ("The class: {files}, median {points} of {most} points, median {seconds} s per file",
               "全班：{files}，得分中位数 {points}/{most}，每个文件用时中位数 {seconds} 秒"),
-    "class-without": ("Not counted: {count} without a raft.c that could be judged.", "未计入：{count} 份没有可以评判的 raft.c。"),
+    "class-without": ("Not counted: {count} without a file that could be judged.", "未计入：{count} 份没有可以评判的文件。"),
     "class-head": ("step\tpassed\tfailed\tempty\tother\tstuck\tcommonest failing test",
                    "步骤\t通过\t未通过\t未填写\t其他\t卡住\t最常未通过的测试"),
     "class-stuck": ("Most students get stuck at {step}, {title}: {count} of {files}.",
