@@ -82,6 +82,15 @@ class Compiled:
         return kept
 
 
+def write_whole(path: str | os.PathLike[str], data: bytes) -> None:
+    """Writes a file atomically: other processes see its old content or the new one."""
+    os.makedirs(os.path.dirname(path), exist_ok=True)
+    aside = f"{path}.{os.getpid()}"
+    with open(aside, "wb") as file:
+        file.write(data)
+    os.replace(aside, path)
+
+
 def run(argv, cwd, text=None, env=None):
     """Runs a compiler, or make, apart and with limits. Returns: (exit status, what it printed)."""
     data = None if text is None else blanks.encode(text)

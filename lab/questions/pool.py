@@ -5,9 +5,9 @@ import functools
 import gzip
 import importlib
 import json
-import os
 from pathlib import Path
 
+from lab.grader.build import write_whole
 from lab.questions.question import Question
 
 HERE = Path(__file__).parent
@@ -24,9 +24,7 @@ def packed() -> Path:
     path: Path = versions.folder() / f"pool-{versions.digest(sources)}.json.gz"
     if not path.exists():
         questions = compute.make([(kind, seed) for kind in compute.KINDS for seed in SEEDS])
-        aside = path.with_suffix(f".{os.getpid()}")
-        aside.write_bytes(gzip.compress(json.dumps([one.to_json() for one in questions]).encode(), mtime=0))
-        aside.replace(path)
+        write_whole(path, gzip.compress(json.dumps([one.to_json() for one in questions]).encode(), mtime=0))
     return path
 
 

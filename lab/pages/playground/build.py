@@ -13,9 +13,9 @@ import shutil
 from urllib.parse import urljoin
 
 from lab.grader.blanks import read_source
-from lab.grader.reference import Reference
+from lab.grader.build import write_whole
 from lab.grader.steps import TOP
-from lab.runs.missions.in_page import BANK, for_page
+from lab.runs.missions.in_page import for_page
 from lab.pages.playground.module import RAFT_C, make_base, own_module, packed
 from lab.questions import pool
 from lab.timeline import bundle
@@ -23,7 +23,6 @@ from lab.timeline import bundle
 HERE = os.path.dirname(os.path.abspath(__file__))
 PAGE = os.path.join(HERE, "page")
 PREVIEW = os.path.join(TOP, "Documentation", "img", "playground.png")  # made by film/film.py
-LAST_QUESTIONS = os.path.join(TOP, "build", "wasm", "questions.txt")
 
 
 def in_script(value: object) -> str:
@@ -47,19 +46,13 @@ def preview(path: str, address: str) -> str:
     return "\n".join(f'<meta property="og:{name}" content="{html.escape(value)}">' for name, value in tags.items())
 
 
-def packed_questions(source: str) -> str:
-    """The questions for a page whose raft.c is source, or "" if there are none. They are packed, so that nobody reads
-    an answer by accident.
-
-    The teacher's tree computes them with its own raft.c. While that differs from the reference, the page gets the
-    questions of an earlier page."""
-    is_handout = pool.READY_MADE.exists()
-    if not is_handout and (not BANK.exists() or source.split() != Reference.load().solved().split()):
-        return read_source(LAST_QUESTIONS) if os.path.exists(LAST_QUESTIONS) else ""
-    text = packed(json.dumps([question.to_json() for question in pool.pool()], ensure_ascii=False).encode())
-    if not is_handout:
-        write(LAST_QUESTIONS, text)
-    return text
+def packed_questions() -> str:
+    """The questions, or "" if there are none. They are packed, so that nobody reads an answer by accident."""
+    try:
+        questions = [question.to_json() for question in pool.pool()]
+    except ValueError:  # a teacher may break raft/ on purpose, to watch the result
+        return ""
+    return packed(json.dumps(questions, ensure_ascii=False).encode()) if questions else ""
 
 
 def page_of(module: bytes, preview_tags: str = "") -> str:
@@ -71,17 +64,8 @@ def page_of(module: bytes, preview_tags: str = "") -> str:
     places = {"TIMELINE": packed("\0".join(bundle.page()).encode()), "MODULE": packed(module),
               "SOURCE": in_script({"path": RAFT_C, "text": text}), "BLANKS": bundle.blanks(),
               "PREVIEW": preview_tags, "MISSIONS": in_script(missions), "BUGS": in_script(bugs),
-              "QUESTIONS": packed_questions(text) if bugs["base"] else ""}  # the finished module plays them
+              "QUESTIONS": packed_questions() if bugs["base"] else ""}  # the finished module plays them
     return bundle.fill(bundle.read("page.html", PAGE), style, bundle.script(PAGE), **places)
-
-
-def write(path: str, text: str) -> None:
-    """Writes a file atomically."""
-    os.makedirs(os.path.dirname(path), exist_ok=True)
-    aside = f"{path}.{os.getpid()}"
-    with open(aside, "w", encoding="utf-8", newline="", errors="replace") as file:
-        file.write(text)
-    os.replace(aside, path)
 
 
 def make_page(path: str, watched: bool, only_raft_c: bool = False, address: str = "") -> None:
@@ -90,20 +74,19 @@ def make_page(path: str, watched: bool, only_raft_c: bool = False, address: str 
     if known."""
     if not only_raft_c:
         make_base()
-    page = page_of(own_module(), preview(path, address))
-    if watched:
-        version = hashlib.sha256(page.encode("utf-8", "replace")).hexdigest()[:16]
-        with open(os.path.join(HERE, "reload.js"), encoding="utf-8") as file:
-            page += f"<script id=\"reload\">{file.read().replace('@VERSION@', version)}</script>\n"
-        write(path, page)
-        write(path + ".js", f"raftSaved({in_script(version)}, '');\n")
-    else:
-        write(path, page)
+    page = page_of(own_module(), preview(path, address)).encode(errors="replace")
+    if not watched:
+        write_whole(path, page)
+        return
+    version = hashlib.sha256(page).hexdigest()[:16]
+    reload = bundle.read("reload.js", HERE).replace("@VERSION@", version)
+    write_whole(path, page + f'<script id="reload">{reload}</script>\n'.encode())
+    write_whole(path + ".js", f"raftSaved({in_script(version)}, '');\n".encode())
 
 
 def tell(path: str, error: str) -> None:
     """Makes the open page show the error that prevented a new build."""
-    write(path + ".js", f"raftSaved('', {in_script(error)});\n")
+    write_whole(path + ".js", f"raftSaved('', {in_script(error)});\n".encode(errors="replace"))
 
 
 def leave(path: str) -> None:

@@ -24,7 +24,7 @@ TOP = os.path.dirname(os.path.dirname(os.path.dirname(HERE)))
 sys.path[0] = TOP
 
 # pylint: disable=wrong-import-position
-from lab.grader.build import BuildError  # noqa: E402
+from lab.grader.build import BuildError, write_whole  # noqa: E402
 from lab.grader.reference import NoReference  # noqa: E402
 from lab.handout import stays, teachers  # noqa: E402
 from lab.questions import pool  # noqa: E402
@@ -179,18 +179,11 @@ def as_js(name: str) -> str:
     return name.removesuffix(".mjs") + ".js"
 
 
-def put(folder: str, name: str, data: bytes) -> None:
-    path = Path(folder, name)
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_bytes(data)
-
-
 def packed_once(data: bytes) -> bytes:
     """Compresses data at gzip's best level. That is slow for the compiler, so the result is cached."""
     path = os.path.join(TOP, "build", "site", "packed", hashlib.sha256(data).hexdigest()[:24])
     if not os.path.exists(path):
-        put(TOP, path + ".new", gzip.compress(data, 9, mtime=0))
-        os.replace(path + ".new", path)
+        write_whole(path, gzip.compress(data, 9, mtime=0))
     return read(path)
 
 
@@ -205,7 +198,7 @@ def fill(folder: str) -> None:
         later = name.startswith((courses.FOLDER, "tested/")) and not name.startswith(first)
         hashes = large if len(data) > SMALL or later else small
         hashes[name] = hashlib.sha256(data).hexdigest()
-        put(folder, name, data)
+        write_whole(Path(folder, name), data)
     for name, data, packed in files():
         if packed:
             data = packed_once(data)
@@ -213,7 +206,7 @@ def fill(folder: str) -> None:
         add(name + ".packed" * packed, data)
     add("files.json", json.dumps({"packed": sizes, "large": large}).encode())
     hashes = json.dumps({"small": small, "large": large}).encode()
-    put(folder, "sw.js", read(os.path.join(PAGE, "sw.js")).replace(b'"@FILES@"', hashes))
+    write_whole(Path(folder, "sw.js"), read(os.path.join(PAGE, "sw.js")).replace(b'"@FILES@"', hashes))
 
 
 def is_ours(folder: str) -> bool:

@@ -2,7 +2,8 @@
 """The programs that answer questions: raft.c, the paper's figure 2 as code, and the wrong versions of both.
 
 Each version is compiled once into build/questions/, and runs as one process that obeys the commands of probe_main.c.
-The paper's version is the solution of the course that has a quality/witness_main.c."""
+raft.c has the reference in its blanks, whatever the tree has there. The paper's version is the solution of the
+course that has a quality/witness_main.c."""
 
 import functools
 import hashlib
@@ -16,12 +17,14 @@ from pathlib import Path
 from typing import Any
 
 from lab.grader.blanks import Source
+from lab.grader.reference import NoReference, Reference
 from lab.grader.steps import FOLDER, TOP
 from lab.quality.entries import Entry, read_folder
 from lab.quality.mutation import Mutation, read_mutations
 
 RAFT, PAPER = "raft", "paper"  # the right versions
 ROOT, HERE = Path(TOP), Path(__file__).parent
+RAFT_C = ROOT / "raft/raft.c"
 WITNESS = min(ROOT.glob("lab/courses/*/quality/witness_main.c"), default=ROOT / "lab/courses/*/quality/witness_main.c")
 COURSE = WITNESS.parents[1]
 CLUSTER = ("action", "clients", "escape", "kv", "links", "node", "options", "sim")
@@ -32,9 +35,16 @@ SOURCES = [*sorted(path for folder in ("", "confchange", "quorum", "raftpb", "tr
 FLAGS = ["-std=c11", "-O0", "-w", "-pipe", "-D_GNU_SOURCE", f"-I{ROOT}"]
 
 
+def _text(path: Path) -> str:
+    try:
+        return Reference.load().solved() if path == RAFT_C else path.read_text(encoding="utf-8")
+    except NoReference as why:
+        raise ValueError(f"the questions need the reference: {why}") from None
+
+
 def digest(paths: Iterable[Path]) -> str:
     """A short name for the contents of these files."""
-    return hashlib.sha256(b"\0".join(path.read_bytes() for path in sorted(paths))).hexdigest()[:16]
+    return hashlib.sha256("\0".join(map(_text, sorted(paths))).encode()).hexdigest()[:16]
 
 
 @functools.cache
@@ -74,16 +84,16 @@ def _compile(out: Path, *arguments: str | Path, text: str = "") -> Path:
 
 
 def _objects(without: Path | None = None) -> list[Path]:
-    return [_compile(folder() / f"{path.parent.name}-{path.stem}.o", "-c", path) for path in SOURCES if path != without]
+    return [_compile(folder() / f"{path.parent.name}-{path.stem}.o", "-iquote", path.parent, "-c", "-xc", "-",
+                     text=_text(path)) for path in SOURCES if path != without]
 
 
 def _wrong_source(entry: Entry) -> tuple[Path, str]:
     """The file that a wrong version changes, and its new text."""
     if not entry.about and entry.path.parent.name == "answers":
-        path = ROOT / "raft/raft.c"
-        return path, Source(path.read_text(encoding="utf-8")).graft({entry.path.stem: entry.text})
+        return RAFT_C, Source(_text(RAFT_C)).graft({entry.path.stem: entry.text})
     mutation = Mutation(entry, ROOT)
-    return ROOT / mutation.file, mutation.apply((ROOT / mutation.file).read_text(encoding="utf-8"))
+    return ROOT / mutation.file, mutation.apply(_text(ROOT / mutation.file))
 
 
 def program(version: str) -> Path:

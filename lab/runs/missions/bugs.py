@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.grader.blanks import Source
-from lab.grader.build import BuildError, Compiled, run
+from lab.grader.build import BuildError, Compiled, run, write_whole
 from lab.grader.reference import Reference
 from lab.runs.missions.catalogue import BUGS, Mission, answer, question, read_mission
 from lab.runs.missions.patch import Base
@@ -120,7 +120,4 @@ def make_bugs(path: Path) -> None:
     base = Base(finished)
     bugs = [{**question(mission), "bug": 1, "module": packed(base.patch_to(module)), "answer": packed(said.encode())}
             for mission, module, said in zip(missions, modules, solutions)]
-    aside = path.with_suffix(".new")
-    aside.write_text(json.dumps({"madeOf": made_of, "base": packed(finished), "bugs": bugs}, ensure_ascii=False),
-                     encoding="utf-8")
-    aside.replace(path)
+    write_whole(path, json.dumps({"madeOf": made_of, "base": packed(finished), "bugs": bugs}).encode())

@@ -270,6 +270,13 @@ class Play(unittest.TestCase):
             self.assertIn("apt-get install clang libclang-rt-dev-wasm32 lld wasi-libc", ran.stdout)
         shutil.copytree(os.path.join(TOP, "build/wasm"), os.path.join(self.folder, "build/wasm"), dirs_exist_ok=True)
 
+    def test_a_wrong_blank_leaves_the_questions_as_they_are(self):
+        self.save(RAFT.replace("r->election_elapsed++;", "r->election_elapsed += 2;"))
+        ran = subprocess.run([sys.executable, "-Bc", "from lab.questions import pool; print(pool.packed())"],
+                             cwd=self.folder, capture_output=True, text=True, check=False)
+        self.save(RAFT)
+        self.assertTrue(ran.stdout.strip().endswith(os.path.relpath(pool.packed(), TOP)), ran.stdout + ran.stderr)
+
     def test_it_shows_what_the_compiler_says(self):
         self.save(RAFT.replace("r->election_elapsed++;", "r->elapsed++;"))
         ran = self.play()
