@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Grades a hunt for --grade: the repair, the event and the promise. lab/grader/teacher/hunts.py finds the files."""
+"""Grades a hunt for --grade: the repair, the event and the promise."""
 
 import re
 import unicodedata
@@ -18,6 +18,7 @@ ANSWER, RUN = "answer.txt", "run.sim"
 FIELD = re.compile(r"^[ \t]*(hunt|event|promise|sentence)[ \t]*[:：]", re.M | re.I)
 # A promise in lab/cluster/sim.h: its word, and its titles in English and Chinese.
 PROMISE = re.compile(r'X\(SIM_\w+, "([\w-]+)",[\s\\]+"([^:"]+):[^\u4e00-\u9fff]*"([^："]+)：')
+MARK = re.compile(r"^(?:# *)?hunt: *\S+/[0-9a-f]+\s*$", re.M)  # a hunt's line, even a damaged one
 LONGEST = 2000  # characters of an answer
 MANY_FUNCTIONS = 4  # a file was replaced if so many of its functions, and most of them, have changed
 
@@ -29,10 +30,13 @@ def read_answers(text: str) -> dict[str, str]:
             if value.strip()}
 
 
-def judge_event(answer: str, run: runs.Run, lang: str) -> v.StepVerdict:
+def judge_event(answer: str, run: runs.Run, is_repaired: bool, lang: str) -> v.StepVerdict:
+    """The simulator prints the last event, which is often the right one. So that answer alone shows nothing."""
     numbers = re.findall(r"\d+", answer)
     if len(numbers) != 1:
         return v.StepVerdict("event", v.FAILED, reason=say(lang, "no-number", answer=answer[:40]))
+    if int(numbers[0]) == run.length and not is_repaired:
+        return v.StepVerdict("event", v.FAILED, reason=say(lang, "last-event", answer=run.length))
     if int(numbers[0]) not in run.events:
         return v.StepVerdict("event", v.FAILED, reason=say(lang, "event", answer=numbers[0][:40]))
     return v.StepVerdict("event", v.PASSED)
@@ -84,6 +88,16 @@ class Hunts:
     def course(self) -> "Hunts":
         return self
 
+    def recognises(self, text: str) -> bool:
+        return bool(MARK.search(text))
+
+    def worked(self, _text: str) -> bool:
+        return True
+
+    def gather(self, text: str, others: Callable[[str], str]) -> dict[str, str]:
+        """The text is the answer, or the run if the answer has lost its line."""
+        return {ANSWER: text} | {name: found for name in self.files if (found := others(name))}
+
     def prepare(self, _lang: str, _waiting: Callable[[], None]) -> None:
         try:
             repair.right_work()
@@ -100,8 +114,12 @@ class Hunts:
         answers = read_answers(files.get(ANSWER, ""))
         steps = v.all_alike(self.table, v.EMPTY)
         steps["repair"], changed = judge_repair(hunt, files, lang)
-        for name, judge in (("event", judge_event), ("promise", judge_promise)):
-            if name in answers:
-                steps[name] = judge(answers[name], hunt.run, lang)
+        if "event" in answers:
+            steps["event"] = judge_event(answers["event"], hunt.run, steps["repair"].status == v.PASSED, lang)
+        if "promise" in answers:
+            steps["promise"] = judge_promise(answers["promise"], hunt.run, lang)
         return Noted(file, self.table, steps, course=self.name,
                      notes={"made-for": hunt.student, "changed": changed, "sentence": answers.get("sentence", "")})
+
+
+HUNTS = Hunts()

@@ -17,11 +17,11 @@ from pathlib import Path
 
 sys.path[0] = os.path.abspath(__file__).rsplit("/", 3)[0]
 
-from lab.grader import ctokens, testing  # noqa: E402 (the path comes first)
+from lab.grader import ctokens, testing, verdict as v  # noqa: E402 (the path comes first)
 from lab.grader.teacher.formats import FORMATS  # noqa: E402
 from lab.grader.teacher.submissions import Collector  # noqa: E402
 from lab.hunts import disguise, make, rewrite, runs  # noqa: E402
-from lab.hunts.grade import Hunts  # noqa: E402
+from lab.hunts.grade import Hunts, judge_event  # noqa: E402
 from lab.hunts.hunt import Hunt, recognised  # noqa: E402
 
 RUN = next(run for run in runs.read_runs() if run.mistake == "vote-not-remembered")
@@ -94,6 +94,12 @@ class Answers(unittest.TestCase):
                                 ("event: 1 2 3\npromise: election-safety hard-state", 0), ("", 0)):
             self.assertEqual(judged(answers).points, points, answers)
 
+    def test_the_last_event_counts_only_with_a_repair(self):
+        for run in runs.read_runs():
+            guess, answer = (judge_event(str(run.length), run, is_repaired, "en") for is_repaired in (False, True))
+            self.assertIn("only together with a repair", guess.reason)
+            self.assertEqual((guess.status, answer.status == v.PASSED), (v.FAILED, run.length in run.events))
+
     def test_the_empty_form_is_not_filled(self):
         form = (runs.TOP / "lab/hunts/folder/answer.txt").read_text(encoding="utf-8")
         self.assertEqual({step.status for step in judged(form, **ADA.sources()).steps.values()}, {"not-filled"})
@@ -161,6 +167,18 @@ class HandedIn(unittest.TestCase):
             self.put(f"canvas/{prefix}answer-1.txt", hunt.line)
             self.put(f"canvas/{prefix}raft.c", hunt.student)
         self.assertEqual(self.found("canvas"), ["Ada", "李伟"])
+        (self.top / "canvas/li_12_502_raft.c").rename(self.top / "canvas/li_12_502_raft-2.c")
+        self.assertEqual(self.found("canvas"), ["Ada", "李伟"])
+
+    def test_the_original_raft_c_makes_no_course_of_a_hunt(self):
+        self.put("class/Ada/raft/raft.c", RIGHT["raft/raft.c"])
+        self.assertEqual([one.course.name for one in Collector("en").collect([str(self.top / "class")])], ["hunt"] * 2)
+
+    def test_the_run_names_a_hunt_whose_answer_has_lost_its_line(self):
+        self.put("class/Ada/answer.txt", "event: 2")
+        self.put("class/Ada/run.sim", make.numbered(ADA))
+        one, = Collector("en").collect([str(self.top / "class/Ada")])
+        self.assertEqual(one.files, {"answer.txt": "event: 2", "run.sim": make.numbered(ADA), "raft/raft.c": "Ada"})
 
 
 if __name__ == "__main__":

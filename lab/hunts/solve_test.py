@@ -132,7 +132,7 @@ class Example(Scratch):
         self.edit(self.top / "in/no-reads", "raft/raft.c", "case MSG_READ_INDEX:\n\t\tstep_leader_read_index(r, m);",
                   "case MSG_READ_INDEX:")
         said = run(["./raftLab_test.sh", "--grade", "--json", self.top / "in"], timeout=3000)
-        rows = {Path(row["file"]).name: row for row in map(json.loads, re.findall(r"^\{.*", said, re.M))}
+        rows = {Path(row["file"]).parent.name: row for row in map(json.loads, re.findall(r"^\{.*", said, re.M))}
         for name, (_, verdict, words) in tries.items():
             with self.subTest(name):
                 self.assertEqual((rows[name]["verdict"], rows[name]["points"]),

@@ -24,6 +24,8 @@ WORDS = {
     "joint": ("joint membership changes", "联合成员变更"),
     "no-number": ("`{answer}` is not one number", "`{answer}` 不是一个数"),
     "event": ("event {answer} is not the first event that goes wrong", "第 {answer} 个事件不是第一个出错的事件"),
+    "last-event": ("the simulator prints event {answer}, so this answer is judged only together with a repair",
+                   "第 {answer} 个事件是模拟器打印出来的，所以这个答案只有在修复通过后才评判"),
     "promise": ("`{answer}` is not the promise that the run breaks", "`{answer}` 不是这次运行打破的承诺"),
 }
 

@@ -3,6 +3,7 @@
 one Submission, even with an empty folder: nobody is missing in the gradebook."""
 
 import functools
+import importlib
 import itertools
 import os
 import re
@@ -14,7 +15,7 @@ from typing import Any, NamedTuple
 from lab.grader import courses
 from lab.grader.blanks import BIGGEST, decode
 from lab.grader.kinds import ARCHIVES, kind_of
-from lab.grader.teacher import hunts
+from lab.grader.steps import TOP
 from lab.grader.teacher.archives import CannotOpen, Member, opened
 from lab.grader.words import join, say
 
@@ -23,7 +24,8 @@ MOST = 3000  # files that are looked at for one student
 # Files that systems and tools add, and that nobody hands in on purpose.
 JUNK = re.compile(r"(?:^|/)(?:__MACOSX|\.git|\.svn|\.vscode|\.idea|build|\.DS_Store|Thumbs\.db|desktop\.ini|"
                   r"\._[^/]*|~\$[^/]*)(?:/|$)", re.I)
-SOURCE = re.compile(r".*\.(?:c|h|txt|text|cpp|cc|zip|tar|tgz|txz|tbz2?|gz|xz|bz2)|[^.]*", re.I | re.S)
+SOURCE = re.compile(r".*\.(?:c|h|txt|text|cpp|cc|sim|zip|tar|tgz|txz|tbz2?|gz|xz|bz2)|[^.]*", re.I | re.S)
+COPY = re.compile(r" ?\(\d+\)|-\d+|(?<=\.c)\.txt")  # as browsers, Canvas and editors rename a file
 # The prefixes that Moodle, Canvas and Blackboard give a student's files if a whole class is in one folder.
 STUDENT = re.compile(r"(.+?_assignsubmission_[a-z]+)_?|(.+?_(?:late_)?\d{2,})_\d{2,}_|(.+?_attempt_\d{4}[-\d]+)_?",
                      re.I | re.S)
@@ -64,7 +66,7 @@ def alike(name: str, wanted: str) -> int:
     raft.c", "raft.c.txt"."""
     if name.lower() == wanted:
         return SAME
-    stem = re.escape(wanted.removesuffix(".c"))
+    stem = re.escape(os.path.splitext(wanted)[0])
     found = re.fullmatch(rf"(?:.*[^a-z])?{stem}(?:[^a-z].*)?\.(?:c|txt|cpp|text)", name, re.I | re.S)
     return ALIKE if found else ANY
 
@@ -75,6 +77,8 @@ class Collector:
     def __init__(self, lang: str, course: str = "") -> None:
         self.lang = lang
         self.courses = courses.known(course)
+        if not course and os.path.isdir(os.path.join(TOP, "lab", "hunts")):  # only the teacher's tree has them
+            self.courses = [*self.courses, importlib.import_module("lab.hunts.grade").HUNTS]
         self.wanted = [one.files[0] for one in self.courses]
 
     def collect(self, paths: Iterable[str]) -> list[Submission]:
@@ -107,12 +111,10 @@ class Collector:
             folders, files = entries(path)
             return self.of_place(path, {name: functools.partial(self.walk, path, name) for name in folders},
                                  [self.member(path, name) for name in files])
-        hunt = self.hunt_around(path)
-        if hunt:
-            return hunt
         one = self.look(self.own(path))
-        if one.course:
-            return [self.submission(one, self.around(path))]
+        for first in [one, *self.firsts(path)] if one.kind == "other" else [one]:
+            if first.course:
+                return [self.submission(first, self.around(first.member.path))]
         return self.of_archive(one.member, True) if one.kind in ARCHIVES else [self.wrong(one)]
 
     def of_archive(self, packed: Member, may_be_class: bool = False, deep: int = 1) -> list[Submission]:
@@ -158,9 +160,6 @@ class Collector:
     def student(self, where: str, members: list[Member], deep: int = 2) -> list[Submission]:
         """Finds the student's file under any name, and the files that belong to it. deep: how many archives may be
         nested."""
-        hunted = self.hunts_in(members)
-        if hunted:
-            return hunted
         ranked = sorted((self.rank(one.name), one.name.count("/"), one.name, i) for i, one in enumerate(members))
         looked: list[Looked] = []
         for likely, some in itertools.groupby(ranked, key=lambda key: SAME if key[0] == ALIKE else key[0]):
@@ -177,17 +176,17 @@ class Collector:
 
     def meant(self, right: list[Looked], members: list[Member]) -> list[Submission]:
         """Selects the files that the student wants graded. A file that another one builds on is not graded by itself.
-        An unchanged copy is graded only if there is nothing else. Different versions are all graded, because nobody
-        knows which one is meant."""
+        An unchanged copy is graded only if there is nothing else. Different versions at the same depth are all
+        graded, because nobody knows which one is meant."""
         below = {one.course.below for one in right}
         own = [one for one in right if one.course.name not in below]
         own = [one for one in own if one.course.worked(one.text)] or own[:1]
         home = os.path.dirname(own[0].member.name)
         versions: dict[str, Looked] = {}
         for one in own:
-            if os.path.dirname(one.member.name) == home:
+            if one.member.name.count("/") == own[0].member.name.count("/"):
                 versions.setdefault(one.text, one)
-        if len(versions) > 1 and own[0].rank == ANY:
+        if own[0].rank == ANY and sum(os.path.dirname(one.member.name) == home for one in versions.values()) > 1:
             # Files with different names side by side belong to a class, and so do the other files there.
             return [self.alone(one) for one in members if os.path.dirname(one.name) == home]
         found = [self.submission(one, members) for one in versions.values()]
@@ -207,31 +206,11 @@ class Collector:
         reason = "folder-without" if names else "empty-folder"
         return [Submission(where, reason=(reason, {"files": names}), unreadable=True)]
 
-    # --- hunts --------------------------------------------------------------------------------
-
-    def hunts_in(self, members: list[Member]) -> list[Submission]:
-        """A hunt has a raft.c too, so hunts are looked for before the files of courses."""
-        def read(member: Member) -> str:
-            try:
-                return decode(member.read(BIGGEST))
-            except CannotRead:
-                return ""
-        return [Submission(folder, hunts.course(), files) for folder, files in hunts.find(members, read).items()]
-
-    def hunt_around(self, path: str) -> list[Submission]:
-        """The hunt whose answer.txt or raft/raft.c a teacher has named."""
-        folder, name = os.path.split(path)
-        if (os.path.basename(folder), name) == ("raft", "raft.c"):
-            folder, name = os.path.dirname(folder), "answer.txt"
-        if not hunts.MARKED.fullmatch(name) or not self.hunts_in([self.member(folder, name)]):
-            return []
-        return self.hunts_in(self.walk(folder, ""))
-
     # --- one file -----------------------------------------------------------------------------
 
     def rank(self, name: str) -> int:
         base = os.path.basename(name)
-        if any("/" in wanted and name.lower().endswith(wanted) for wanted in self.wanted):
+        if any("/" in course.files[-1] and name.lower().endswith(course.files[0]) for course in self.courses):
             return WHOLE
         found = min(alike(base, os.path.basename(wanted)) for wanted in self.wanted)
         return found if found < ANY or SOURCE.fullmatch(base) else NEVER
@@ -246,19 +225,25 @@ class Collector:
         course = None if kind else courses.recognise(text, self.courses)
         return Looked(member, self.rank(member.name), kind, text, course)
 
+    def firsts(self, path: str) -> list[Looked]:
+        """The files that come first in the courses that have this file as a further one."""
+        return [self.look(self.own(path.removesuffix(name) + course.files[0])) for course in self.courses
+                for name in course.files[1:] if f"/{path}".endswith(f"/{name}")]
+
     def submission(self, one: Looked, members: Iterable[Member]) -> Submission:
         """The submission of a file, with those of the members beside it that belong to it."""
         home = os.path.dirname(one.member.name)
 
         def other(name: str) -> str:
             """The text of the course's file with this name. In a tree, it may be in a subfolder."""
-            for wanted in (os.path.basename(name), os.path.relpath(name, "raft") if "/" in name else name):
+            for wanted in (from_first(one.course, name), os.path.basename(name)):
                 place = os.path.join(home, os.path.dirname(wanted)).rstrip("/")
                 near = [(alike(os.path.basename(member.name), os.path.basename(wanted)), member.name, member)
                         for member in members if os.path.dirname(member.name) == place]
                 for likely, _, member in sorted(near, key=lambda found: found[:2]):
                     found = self.look(member) if likely < ANY else None
-                    if found and (found.course or likely == SAME and found.kind == "other"):
+                    is_copy = COPY.sub("", os.path.basename(member.name)).lower() == os.path.basename(wanted)
+                    if found and (found.course or is_copy and found.kind == "other"):
                         return found.text or decode(member.read(BIGGEST))
             return ""
         return Submission(one.member.path, one.course, one.course.gather(one.text, other))
@@ -290,8 +275,7 @@ class Collector:
         """The files beside a file that a teacher has named, including those in the subfolders that courses use. In the
         folder of a class, only the same student's files."""
         folder = os.path.dirname(path)
-        inner = {os.path.dirname(os.path.relpath(file, "raft")) for course in self.courses for file in course.files
-                 if file.startswith("raft/")}
+        inner = {os.path.dirname(from_first(course, file)) for course in self.courses for file in course.files}
         paths = [os.path.join(folder, under, name) for under in {"", *inner}
                  for name in entries(os.path.join(folder, under))[1]]
         return [self.own(one) if owner(path) else self.member(folder, os.path.relpath(one, folder or "."))
@@ -305,6 +289,11 @@ class Collector:
             if len(found) < MOST:
                 found += self.walk(folder, os.path.join(name, inner), deep - 1)
         return found
+
+
+def from_first(course: Any, name: str) -> str:
+    """The path of a course's file, seen from the folder of its first file."""
+    return os.path.relpath(name, os.path.dirname(course.files[0]) or ".")
 
 
 def owner(path: str) -> str:
