@@ -79,6 +79,14 @@ class Questions(unittest.TestCase):
                 won = sum(sorted(one.options, key=key)[place].is_right for one in sample())
                 self.assertLess(won / len(sample()), 0.42, (name, place))
 
+    def test_no_rank_of_a_value_wins_within_a_kind(self):
+        """In these kinds, most mistakes err in the same direction. Chance alone wins about 32 of 100."""
+        for kind in ("commit-partition", "joint-commit", "joint-election", "read-new-leader"):
+            ranked = [sorted(one.options, key=lambda option: numbers(option.text["en"]) or [parts.NEVER])
+                      for one in make([(kind, seed) for seed in range(40)])]
+            for place in (0, 1, -2, -1):
+                self.assertLessEqual(sum(options[place].is_right for options in ranked), 20, (kind, place))
+
     def test_votes_follow_from_the_text(self):
         """Section 5.4.1, applied to the printed question."""
         for one in (one for one in sample() if one.kind == "vote-logs"):

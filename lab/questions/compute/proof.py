@@ -27,7 +27,7 @@ with (HERE / "mistakes.tsv").open(encoding="utf-8") as _file:
     MISTAKES = {name: say(en, zh) for names, en, zh in csv.reader(_file, delimiter="\t", quoting=csv.QUOTE_NONE)
                 for name in names.split()}
 VARIATIONS = 3
-CHOICE = 5  # so many usable scenes are searched for one that fits the seed's wish
+CHOICE = 8  # so many usable scenes are searched for one that fits the seed's wish
 ATTEMPTS = 2000
 WISHES = (0, 0, 0, 0.4, 0.6, 1, 1, 1)  # the middle is rare here, because a wish that fails ends there
 

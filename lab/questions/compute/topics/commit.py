@@ -75,7 +75,7 @@ def partition(scene: Scene) -> list[Part]:
 
 TITLE = say("Commit", "提交")
 MAJORITY = ["half-commits", "leader-not-counted", "commits-with-one-follower", "quorum-commit-by-all",
-            "quorum-commit-by-one"]
+            "quorum-commit-by-one", "r4-one-too-few", "r4-one-too-many"]
 RULE = say("A leader commits the highest entry of its own term that more than half of the nodes are known to have, "
            "itself included. This commits all earlier entries, too (figure 2, section 5.4.2).",
            "领导者提交的是已知被过半数节点（含它自己）拥有的、本任期的最高条目。之前的所有条目随之提交（图 2，5.4.2 节）。")

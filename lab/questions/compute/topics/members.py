@@ -4,6 +4,8 @@
 In the paper a node uses a configuration when it appends it, and in etcd when it applies it. Here all nodes have applied
 the joint configuration, so both rules agree."""
 
+from collections.abc import Sequence
+
 from lab.questions.compute import parts
 from lab.questions.compute.parts import Part
 from lab.questions.compute.proof import Kind
@@ -13,9 +15,11 @@ from lab.questions.compute.topics.commit import counted
 from lab.questions.compute.words import say
 
 
-def _joint(scene: Scene) -> int:
-    """Enters a joint configuration, which may remove the leader. Returns: the leader."""
-    voters, added = scene.one(((3, 2), (3, 2), (4, 2), (4, 1), (5, 2)))
+def _joint(scene: Scene, sizes: Sequence[tuple[int, int]] = ((3, 2), (3, 2), (4, 2), (4, 1), (5, 2))) -> int:
+    """Enters a joint configuration, which may remove the leader. sizes: of C_old, and how many nodes join.
+
+    Returns: the leader."""
+    voters, added = scene.one(sizes)
     scene.begin(voters, added)
     leader = scene.calm()
     changes = [f"+{one}" for one in scene.ids[voters:]] + [f"-{one}" for one in scene.some(scene.ids[:voters], 1, 2)]
@@ -39,7 +43,7 @@ def joint_replies(scene: Scene) -> list[Part]:
 
 
 def joint_election(scene: Scene) -> list[Part]:
-    node = scene.one(scene.others(_joint(scene)))
+    node = scene.one(scene.others(_joint(scene, ((3, 2), (4, 1), (5, 1), (5, 2)))))
     replies = ballots(scene, node, scene.others(node))
     scene.tell(node, "vote")
     scene.receive(*replies)
@@ -57,11 +61,12 @@ RULE = say("In a joint configuration, an election and a commit each need more th
            "half of C_new. A node counts only where it is a member (section 6).",
            "在联合配置中，选举和提交都既需要 C_old 的过半数，也需要 C_new 的过半数。节点只在它所属的配置中计数（第 6 节）。")
 KINDS = [
-    Kind("joint-commit", joint_commit, JOINT, RULE, in_figure=False),
+    Kind("joint-commit", joint_commit, [*JOINT, "r4-one-too-few"], RULE, in_figure=False),
     Kind("joint-replies", joint_replies, JOINT, RULE, in_figure=False),
     Kind("joint-election", joint_election, ["joint-votes-by-either", "term-late-vote-counted", "quorum-votes-half",
-                                            "quorum-counts-responses", "quorum-votes-all"], RULE, in_figure=False),
-    Kind("learner-commit", learners, ["learner-counts-for-commit", *COUNTING],
+                                            "quorum-counts-responses", "quorum-votes-all",
+                                            "quorum-votes-one-too-many"], RULE, in_figure=False),
+    Kind("learner-commit", learners, ["learner-counts-for-commit", *COUNTING, "r4-one-too-few"],
          say("A leader commits an entry of its term when more than half of the voters have it. Non-voting members "
              "receive entries, but do not count (section 6).",
              "过半数的有投票权的节点拥有本任期的条目时，领导者就提交它。没有投票权的成员接收条目，但不计入（第 6 节）。"),

@@ -72,7 +72,7 @@ def confirm(scene: Scene) -> list[Part]:
 
 
 def new_leader(scene: Scene) -> list[Part]:
-    """A new leader reaches more and more followers, with or without its first entry."""
+    """A new leader reaches some followers, with or without its first entry."""
     scene.begin(scene.one((5, 7)))
     leader = scene.elect(scene.others(scene.calm()))
     scene.do(f"beat {leader}", *scene.flow(scene.ids, [HEARTBEAT]))
@@ -85,19 +85,26 @@ def new_leader(scene: Scene) -> list[Part]:
     scene.event(say(f"A client asks node {leader} to read a.", f"客户端请求节点 {leader} 读取 a。"), [f"get {leader} c3 a"],
                 lambda old, new: story.read(old, new, leader, ()))
 
+    heard: list[int] = []
+
     def exchange(reached: list[int], entries: bool) -> None:
+        heard.extend(reached)
+        confirmed = set(heard)
         en, zh = nodes(reached)
         scene.event(say(f"Node {leader} exchanges entries and heartbeats with {en}, until nothing is left to send.",
                         f"节点 {leader} 与{zh} 交换条目和心跳，直到没有消息要发。") if entries else
                     say(f"Node {leader} exchanges heartbeats with {en}, but no entry arrives.",
                         f"节点 {leader} 与{zh} 交换心跳，但没有条目送达。"),
                     [f"beat {leader}", *scene.flow([leader, *reached], EVERYTHING if entries else HEARTBEATS)],
-                    lambda old, new: story.read(old, new, leader, reached))
+                    lambda old, new: story.read(old, new, leader, confirmed))
 
     followers = scene.some(scene.others(leader), len(scene.ids) - 1)
-    stages = [(size, entries) for size in range(1, len(scene.ids)) for entries in (False, True)]
-    for size, entries in sorted({*scene.some(stages, 4, 4), stages[-1]}):
-        exchange(followers[:size], entries)
+    # In the early steps, entries reach no majority, and heartbeats reach any number of followers.
+    half, early = len(scene.ids) // 2, scene.one((1, 2, 3, 3))
+    for entries in scene.some([False, False, True], early, early):
+        exchange(followers[:scene.dice.randint(1, half - 1 if entries else len(followers))], entries)
+    for size in sorted(scene.some(range(half, len(scene.ids)), 4 - early, 4 - early)):
+        exchange(followers[:size], True)
     return [parts.answers(leader, 1)]
 
 
@@ -140,7 +147,8 @@ RULE = say("A leader answers a read after more than half of the nodes, itself in
            "read arrived (section 8).", "读请求到达之后，过半数的节点（含领导者自己）确认了它的领导地位，领导者才回答（第 8 节）。")
 KINDS = [
     Kind("read-confirm", confirm, ["read-confirmed-by-old-answer", *CONFIRMING], RULE, in_figure=False),
-    Kind("read-new-leader", new_leader, ["read-before-commit-in-term", *CONFIRMING, *COUNTING],
+    Kind("read-new-leader", new_leader, ["read-before-commit-in-term", *CONFIRMING, *COUNTING,
+                                         "quorum-votes-one-too-many"],
          say("A new leader first commits an entry of its own term, so that it knows all committed entries. A majority "
              "must also confirm that it still leads (section 8).",
              "新领导者先提交一个本任期的条目，从而知道所有已提交的条目。还要有过半数的节点确认它仍是领导者（第 8 节）。"),
