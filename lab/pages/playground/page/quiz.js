@@ -18,8 +18,9 @@ import "./quiz_words.js";
 
 const OPTION_KEYS = "ABCD";
 // The ways to lay out a question on a projector: [the text's percentage of the width, the scale of its words]. A long
-// question takes room from the stage. Its words shrink only if that is not enough.
-const PROJECTIONS = [[56, 1], [62, 1], [68, 1], [72, 1], [72, 0.92], [72, 0.84], [72, 0.76], [72, 0.68]];
+// question takes room from the stage, and then its options share lines. Its words shrink only if that is not enough.
+const WIDEST_TEXT = 72;
+const PROJECTIONS = [[56, 1], [62, 1], [68, 1], ...[1, 0.92, 0.84, 0.76, 0.68].map((scale) => [WIDEST_TEXT, scale])];
 const MOST_PASSED = 6; // questions that are passed over in a row, because they are too long for the projector
 
 export class Quiz {
@@ -215,6 +216,7 @@ export class Quiz {
 		for (const [width, scale] of this.game.isLecture ? PROJECTIONS : []) {
 			element.style.setProperty("--words", `${width}%`);
 			element.style.setProperty("--scale", scale);
+			element.classList.toggle("tight", width === WIDEST_TEXT);
 			this.isShrunk = scale < 1;
 			if (words.scrollHeight <= words.clientHeight)
 				return;

@@ -118,6 +118,16 @@ test("on a projector, one key leads on, and each question fits in large words", 
 	equal(await page.evaluate(UNREADABLE, 1 / 45), [], "unreadable in the longest question, which only a link opens");
 }, { viewport: PROJECTOR, reducedMotion: "reduce" });
 
+test("on a projector of 4 to 3, the longest logs are not cut off", async (q) => {
+	const entries = ({ logs }) => Math.max(0, ...logs.map(({ terms }) => terms.length));
+	await q.open("right", "#lecture&ask");
+	for (const { name } of POOL.toSorted((a, b) => entries(b) - entries(a)).slice(0, 8)) {
+		await q.page.evaluate((wanted) => (location.hash = `lecture&ask=${wanted}`), name);
+		await q.page.waitForSelector(`[data-question="${name}"]`);
+		equal(await q.page.evaluate(UNREADABLE, 1 / 60), [], `unreadable in ${name}`);
+	}
+}, { viewport: { width: 1024, height: 768 }, reducedMotion: "reduce" });
+
 test("on a phone, a finger answers, and nothing is wider than the screen", async (q) => {
 	const { page } = q, isWide = () => page.locator("#quiz").evaluate((e) => e.scrollWidth > e.clientWidth);
 	await q.open("right", "#ask");
