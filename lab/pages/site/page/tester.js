@@ -99,26 +99,25 @@ class Run extends Instance {
 
 // Reports the result of a part as soon as it is known. A part that lacks a function has not failed, so it gets no report.
 export class Part {
-	#name = ""; #isKnown = false;
+	#hasTests = false; #isKnown = false;
 
-	constructor(tell) {
-		this.tell = tell;
+	constructor(marker, tell) {
+		this.tell = (wrong) => tell(marker.toLowerCase(), wrong);
 	}
 
 	// text: lines of `--table`.
 	hear(text) {
-		// A test's name ends with the name of its part, except in part 2.
-		for (const [, name = "2", result, message] of text.matchAll(/^Test\w+?(\d[A-D])?\t(\w+)\t\d+\t[^\t]*\t(.*)$/gm)) {
-			this.#name = name.toLowerCase();
+		for (const [, result, message] of text.matchAll(/^Test\w+\t(\w+)\t\d+\t[^\t]*\t(.*)$/gm)) {
+			this.#hasTests = true;
 			if (!this.#isKnown && result !== "passed" && result !== "missing")
-				this.tell(this.#name, message);
+				this.tell(message);
 			this.#isKnown ||= result !== "passed";
 		}
 	}
 
 	end() {
-		if (this.#name && !this.#isKnown)
-			this.tell(this.#name, "");
+		if (this.#hasTests && !this.#isKnown)
+			this.tell("");
 	}
 }
 
@@ -132,7 +131,7 @@ export class Tester {
 
 	// With `--table` and one part, tell(part, wrong) is called when that part fails or passes.
 	run(argv, environment, tell = () => {}) {
-		const said = new Output(), part = new Part(tell), main = new Instance(this.#module, environment, (_file, bytes) => {
+		const said = new Output(), part = new Part(argv.at(-1), tell), main = new Instance(this.#module, environment, (_file, bytes) => {
 			said.add(bytes);
 			part.hear(DECODER.decode(bytes));
 		}, { play: (...play) => this.#play(main, ...play) }, NO_FOLDERS);

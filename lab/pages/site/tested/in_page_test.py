@@ -23,7 +23,7 @@ from lab.pages.site.tested import in_page  # noqa: E402
 PART = courses.make(next(iter(courses.WITH_TESTERS))).table[1]
 PAGE = pathlib.Path(testing.TOP, "lab/pages/site/page")
 EARLY = """import { Part } from "./tester.js";
-const told = [], part = new Part((...news) => told.push(news));
+const told = [], part = new Part(process.argv[2], (...news) => told.push(news));
 part.hear(process.argv[1]);
 part.end();
 console.log(JSON.stringify(told));"""
@@ -51,12 +51,13 @@ class Verdict(unittest.TestCase):
 
 @unittest.skipUnless(shutil.which("node"), "there is no node")
 class WhileTestsRun(unittest.TestCase):
-    def told(self, *results):
+    def told(self, *results, part="3B"):
         table = "".join(f"{row.test}\t{row.result}\t1\t\t{row.message}\n" for row in rows(*results))
         with tempfile.TemporaryDirectory() as folder:
             shutil.copytree(PAGE, folder, dirs_exist_ok=True)
             pathlib.Path(folder, "package.json").write_text('{"type": "module"}', encoding="utf-8")
-            return json.loads(subprocess.check_output(["node", "--input-type=module", "-e", EARLY, table], cwd=folder))
+            node = ["node", "--input-type=module", "-e", EARLY, table, part]
+            return json.loads(subprocess.check_output(node, cwd=folder))
 
     def test_a_part_that_lacks_a_function_gets_no_report(self):
         self.assertEqual([], self.told("passed", "missing", "failed"))
@@ -64,6 +65,9 @@ class WhileTestsRun(unittest.TestCase):
     def test_other_parts_get_one_report(self):
         self.assertEqual([["3b", "it failed"]], self.told("passed", "failed", "hangs"))
         self.assertEqual([["3b", ""]], self.told("passed", "passed"))
+
+    def test_the_report_is_about_the_part_that_runs(self):
+        self.assertEqual([["6", "it failed"]], self.told("failed", part="6"))
 
 
 if __name__ == "__main__":
