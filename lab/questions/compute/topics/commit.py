@@ -65,7 +65,7 @@ def write(scene: Scene, leader: int) -> None:
 
 def partition(scene: Scene) -> list[Part]:
     """Each write reaches other followers."""
-    scene.begin(scene.one((4, 5, 5, 6, 7)))
+    scene.begin(scene.one((4, 5, 6, 6, 7)))
     leader = scene.calm()
     scene.tell_calm(leader)
     for _ in range(scene.one((3, 4))):
