@@ -43,8 +43,9 @@ def _text(path: Path) -> str:
 
 
 def digest(paths: Iterable[Path]) -> str:
-    """A short name for the contents of these files."""
-    return hashlib.sha256("\0".join(map(_text, sorted(paths))).encode()).hexdigest()[:16]
+    """A short name for the contents of these files. The space in raft.c does not count: it changes around a blank."""
+    texts = [" ".join(_text(path).split()) if path == RAFT_C else _text(path) for path in sorted(paths)]
+    return hashlib.sha256("\0".join(texts).encode()).hexdigest()[:16]
 
 
 @functools.cache

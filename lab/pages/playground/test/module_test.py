@@ -271,7 +271,7 @@ class Play(unittest.TestCase):
         shutil.copytree(os.path.join(TOP, "build/wasm"), os.path.join(self.folder, "build/wasm"), dirs_exist_ok=True)
 
     def test_a_wrong_blank_leaves_the_questions_as_they_are(self):
-        self.save(RAFT.replace("r->election_elapsed++;", "r->election_elapsed += 2;"))
+        self.save(with_step("e1", "r->election_elapsed += 2;"))
         ran = subprocess.run([sys.executable, "-Bc", "from lab.questions import pool; print(pool.packed())"],
                              cwd=self.folder, capture_output=True, text=True, check=False)
         self.save(RAFT)
