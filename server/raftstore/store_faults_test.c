@@ -293,24 +293,25 @@ static void print_ranges(const struct cluster *c)
 static void end_trouble(struct cluster *c, struct history *h)
 {
 	const size_t first = h->n;
+	unsigned ticks = 0;
 
 	raft_cluster_cut(c->net, RAFT_NONE, RAFT_NONE, false);
 	raft_cluster_disturb(c->net, 0, 0, 0);
 	for (int i = 0; i < c->n; i++)
 		c->nodes[i].doomed = false;
 	start_all(c);
-	const struct store *newest = c->nodes[c->n - 1].s;
-	uint64_t began = newest->ticks;
 	for (int i = 0; i < c->n; i++)
 		if (!c->nodes[i].replaced)
 			ask(c, h, i, (struct operation){.kind = READ, .last = KEYS - 1});
 	for (size_t i = first; i < h->n; i++) {
-		enum rpc_error err = cluster_answered(c, h->operations[i].asked);
-		if (err != RPC_OK)
+		const struct asked *read = h->operations[i].asked;
+		while (!read->ended && ticks++ < 5 * ELECTION_TICKS)
+			cluster_tick(c, 1);
+		if (!read->ended || read->call.error != RPC_OK) {
 			print_ranges(c);
-		EXPECT_EQ(RPC_OK, err);
+			FAIL("node %s does not serve all keys in time", read->node->o.name);
+		}
 	}
-	EXPECT(newest->ticks - began <= 5 * ELECTION_TICKS);
 	cluster_until(c, cluster_moved);
 	for (int i = 0; i < c->n; i++)
 		if (c->nodes[i].replaced)
