@@ -12,7 +12,7 @@
 #include "server/raftstore/cluster_testing.h"
 #include "server/raftstore/report.h"
 
-enum { KEYS = 30, STEPS = 200, AT_ONCE = 24, JUDGE_STEPS = 2000000 };
+enum { KEYS = 30, STEPS = 200, AT_ONCE = 24, JUDGE_STEPS = 2000000, RECOVERY_TICKS = 95 };
 
 /* A client's request. It writes, reads or deletes the keys [first, last]. */
 struct operation {
@@ -25,7 +25,7 @@ struct operation {
 
 /* Values are numbers; 0 means that the key does not exist. */
 struct history {
-	struct operation operations[STEPS * AT_ONCE + NODES + 1];
+	struct operation operations[STEPS * AT_ONCE + RECOVERY_TICKS + NODES + 1];
 	size_t n;
 	struct lin_op *ops;
 	size_t n_ops, cap;
@@ -289,11 +289,29 @@ static void print_ranges(const struct cluster *c)
 	}
 }
 
-/* Soon after the faults end, each node must serve all keys. */
+/* Reads all keys through a node, again and again. Returns: the ticks until a read succeeded. */
+static unsigned read_all(struct cluster *c, struct history *h, int node, unsigned most)
+{
+	const struct asked *read = NULL;
+
+	for (unsigned ticks = 0; ticks <= most; ticks++) {
+		if (!read || read->ended) {
+			ask(c, h, node, (struct operation){.kind = READ, .last = KEYS - 1});
+			read = h->operations[h->n - 1].asked;
+		}
+		cluster_tick(c, ticks > 0);
+		if (read->ended && read->call.error == RPC_OK)
+			return ticks;
+	}
+	print_ranges(c);
+	FAIL("node %s does not serve all keys in time", c->nodes[node].o.name);
+}
+
+/* Soon after the faults end, each node must serve all keys. A node that has missed several splits
+ * may need an election for each. */
 static void end_trouble(struct cluster *c, struct history *h)
 {
-	const size_t first = h->n;
-	unsigned ticks = 0;
+	unsigned ticks_left = RECOVERY_TICKS;
 
 	raft_cluster_cut(c->net, RAFT_NONE, RAFT_NONE, false);
 	raft_cluster_disturb(c->net, 0, 0, 0);
@@ -302,16 +320,7 @@ static void end_trouble(struct cluster *c, struct history *h)
 	start_all(c);
 	for (int i = 0; i < c->n; i++)
 		if (!c->nodes[i].replaced)
-			ask(c, h, i, (struct operation){.kind = READ, .last = KEYS - 1});
-	for (size_t i = first; i < h->n; i++) {
-		const struct asked *read = h->operations[i].asked;
-		while (!read->ended && ticks++ < 5 * ELECTION_TICKS)
-			cluster_tick(c, 1);
-		if (!read->ended || read->call.error != RPC_OK) {
-			print_ranges(c);
-			FAIL("node %s does not serve all keys in time", read->node->o.name);
-		}
-	}
+			ticks_left -= read_all(c, h, i, ticks_left);
 	cluster_until(c, cluster_moved);
 	for (int i = 0; i < c->n; i++)
 		if (c->nodes[i].replaced)
@@ -354,7 +363,8 @@ static int live(unsigned seed)
 	return replaced;
 }
 
-/* SEED=1 SEEDS=100 build/server_test --timeout 600 store_keeps_its_promises */
+/* The seed decides the faults. The threads of the databases can still vary a life a little.
+ * SEED=1 SEEDS=100 build/server_test --timeout 600 store_keeps_its_promises */
 TEST_TIMEOUT(store_keeps_its_promises, 60)
 {
 	const char *seed = getenv("SEED"), *seeds = getenv("SEEDS");
