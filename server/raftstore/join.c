@@ -123,13 +123,11 @@ static void tell_leader(struct store *s, raft_id leader, const Raftstore__JoinRe
 static raft_id current_leader(const struct store *s)
 {
 	const struct replica *first = replica_find(s, FIRST_RANGE);
-	raft_id leader = first ? replica_leader(first) : RAFT_NONE;
 
-	if (!nodes_is_alive(s, leader) ||
-		first->applied_term !=
-			raft_rawnode_basic_status(first->group.app.rn).hard_state.term)
+	if (!first || !nodes_is_alive(s, replica_leader(first)))
 		return RAFT_NONE;
-	return leader;
+	raft_term term = raft_rawnode_basic_status(first->group.app.rn).hard_state.term;
+	return first->applied_term == term ? replica_leader(first) : RAFT_NONE;
 }
 
 /* Ownership: frees text. */

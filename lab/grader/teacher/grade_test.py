@@ -427,7 +427,7 @@ class EndToEnd(unittest.TestCase):
         self.assertEqual([suite.get("name") for suite in suites], files)
         text = run("--grade", group, "--lang", "en").stdout.decode("utf-8")
         self.assertTrue(all(file in text for file in files), text)
-        self.assertIn("2 without a raft.c", text)
+        self.assertIn("2 without a file", text)
 
     def test_names_from_where_the_teacher_is(self):
         done = run("--grade", "--json", "right.c", "./one wrong.c", cwd=self.folder)
