@@ -799,6 +799,11 @@ static void enough_closed(struct http_exchange *x)
 	enough(CLOSED, x);
 }
 
+static void do_nothing(void *arg)
+{
+	(void)arg;
+}
+
 /* Nothing is read that was freed: AddressSanitizer would tell. */
 TEST(http_client_is_ended_wherever_it_calls)
 {
@@ -815,6 +820,7 @@ TEST(http_client_is_ended_wherever_it_calls)
 		frees = i % 2;
 		printf("call %d, frees %d\n", last, frees);
 		call(&c);
+		net_do(all.conns.net, do_nothing, NULL); /* enough_closed has returned then */
 		EXPECT_STR_EQ(last == CLOSED ? NULL : "canceled", c.error);
 		forget_call(&c);
 	}
