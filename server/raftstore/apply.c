@@ -62,7 +62,8 @@ void apply_change(struct replica *r, const struct raft_entry *e)
 			LOG_U64("index", e->index));
 	raft_rawnode_apply_conf_change(r->group.app.rn, &change, &now);
 	raftpb_conf_change_v2_free(&change);
-	/* Raft ignores a snapshot whose entries it has, and applies them. The range is ahead then. */
+	/* Raft ignores a snapshot whose entries it has, and applies them. The range is ahead
+	 * then. */
 	if (e->index <= r->applied)
 		return;
 	advance(r, e);

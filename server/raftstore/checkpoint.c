@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A checkpoint writes the state of all ranges into the shared log, and removes the log before it. Each replica's log in memory is compacted at the same time. */
+/* A checkpoint writes the state of all ranges into the shared log, and removes the log before it.
+ * Each replica's log in memory is compacted at the same time. */
 #include "server/raftstore/store_internal.h"
 
 /* A member that is only a little behind should catch up from the log, without a snapshot. */

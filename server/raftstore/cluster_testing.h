@@ -13,7 +13,8 @@
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 #include "server/raftstore/store_internal.h"
 
-/* A cluster has NODES nodes at a time, and up to MOST_NODES in its life. They are named a, b, ... */
+/* A cluster has NODES nodes at a time, and up to MOST_NODES in its life. They are named a, b,
+ * ... */
 enum { NODES = 3, MOST_NODES = 12, ELECTION_TICKS = 10 };
 
 struct cluster_options {

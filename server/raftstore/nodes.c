@@ -58,7 +58,10 @@ struct raft_entries *nodes_items(struct store *s, raft_id id, size_t len)
 
 /* --- parcels -------------------------------------------------------------------------- */
 
-/* A parcel describes its sender: the number of its starts (term), the id of its data (index), the length of its roster (reject_hint), and the pace at which it takes new ranges (log_term). It also has the id by which the sender knows the receiver's data (commit). Each type has its own stream (rafthttp/frames.h), so long items don't delay the others. */
+/* A parcel describes its sender: the number of its starts (term), the id of its data (index), the
+ * length of its roster (reject_hint), and the pace at which it takes new ranges (log_term). It also
+ * has the id by which the sender knows the receiver's data (commit). Each type has its own stream
+ * (rafthttp/frames.h), so long items don't delay the others. */
 static void send_items(
 	struct store *s, raft_id to, enum raft_message_type type, struct raft_entries *items)
 {

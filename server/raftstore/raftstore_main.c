@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* bin/raftstore: a store (store.h) in its own thread, with its connections. Clients come by gRPC or plain HTTP (pages.h), and other nodes by transport.h. */
+/* bin/raftstore: a store (store.h) in its own thread, with its connections. Clients come by gRPC or
+ * plain HTTP (pages.h), and other nodes by transport.h. */
 #include <inttypes.h>
 #include <malloc.h>
 #include <openssl/crypto.h>

@@ -58,7 +58,8 @@ static enum raft_error first_index(struct raft_storage *s, raft_index *i)
 	return m->ops->first_index(m, i);
 }
 
-/* A member needs entries that have been compacted. Making a snapshot takes a while, and raft asks again. */
+/* A member needs entries that have been compacted. Making a snapshot takes a while, and raft asks
+ * again. */
 static enum raft_error snapshot(struct raft_storage *s, struct raft_snapshot **snap)
 {
 	struct replica *r = replica_at(s);
@@ -112,7 +113,8 @@ void replica_log_restart(struct replica *r, raft_index index, raft_term t)
 	raft_message_free(&m);
 }
 
-/* The items of a parcel share one buffer. An entry may stay in the log for a long time, and must not keep the messages of a thousand groups in memory. */
+/* The items of a parcel share one buffer. An entry may stay in the log for a long time, and must
+ * not keep the messages of a thousand groups in memory. */
 static struct raft_buf *own_payload(const struct raft_entry *e)
 {
 	struct raft_buf *buf = e->buf;

@@ -11,7 +11,8 @@
 #include "server/v3rpc/kv_check.h"
 #include "server/v3rpc/service.h"
 
-/* A request fails after so many election timeouts without an answer from any range. That is about etcd's limit. */
+/* A request fails after so many election timeouts without an answer from any range. That is about
+ * etcd's limit. */
 enum { PATIENCE = 7 };
 
 /* --- the end of a request ------------------------------------------------------------- */

@@ -138,7 +138,8 @@ bool roster_read(struct store *s, const void *data, size_t len)
 
 	while (ok && r->n < theirs->n_nodes && (ok = roster_may_follow(r, theirs->nodes[r->n])))
 		add(s, theirs->nodes[r->n]);
-	/* Later a node trusts only its own ranges: they may still need a node that others have removed. */
+	/* Later a node trusts only its own ranges: they may still need a node that others have
+	 * removed. */
 	if (ok && first) {
 		r->settled = theirs->settled;
 		s->cluster = theirs->cluster;

@@ -14,7 +14,8 @@
 #include "server/raftstore/parcel.h"
 
 enum {
-	/* A parcel goes to the WAL when it has so many bytes. Its last item adds at most as much again, or one entry. The WAL's own limit is 10 MiB. */
+	/* A parcel goes to the WAL when it has so many bytes. Its last item adds at most as much
+	 * again, or one entry. The WAL's own limit is 10 MiB. */
 	PARCEL_BYTES = 4 << 20,
 	RETRY_MS = 1000,
 	SAY_EVERY = 60, /* tries */
@@ -146,7 +147,8 @@ void shared_log_add(
 	l->must_sync = l->must_sync || must_sync;
 }
 
-/* Reports whether the program must end. While the store is being opened, no thread takes signals yet. */
+/* Reports whether the program must end. While the store is being opened, no thread takes signals
+ * yet. */
 static bool must_stop(const struct shared_log *l)
 {
 	sigset_t pending;

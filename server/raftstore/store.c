@@ -14,7 +14,8 @@
 
 /* --- parcels of other nodes ----------------------------------------------------------- */
 
-/* Returns the replica that a message is for. The range may be unknown here: this node has not applied its split yet, or is a new node. */
+/* Returns the replica that a message is for. The range may be unknown here: this node has not
+ * applied its split yet, or is a new node. */
 static struct replica *addressee(struct store *s, uint64_t id)
 {
 	struct replica *r = replica_get(s, id);
@@ -177,7 +178,9 @@ void store_take(struct store *s, struct mail *m)
 	}
 }
 
-/* Starts the replicas of unknown ranges if this node lacks their keys. Each of them then gets a snapshot. If another range here still has the keys, that range is behind, and the replica waits for it. Usually the split in its log then creates the new range. */
+/* Starts the replicas of unknown ranges if this node lacks their keys. Each of them then gets a
+ * snapshot. If another range here still has the keys, that range is behind, and the replica waits
+ * for it. Usually the split in its log then creates the new range. */
 static void look_at_strangers(struct store *s)
 {
 	s->counts.keys_missing = range_map_has_gap(&s->map);

@@ -70,7 +70,8 @@ uint64_t store_cluster_of(const struct store_options *o, uint32_t origin);
 /* store_count counts the ranges that have leaders, and those that are awake. */
 void store_count(struct store *s);
 
-/* store_sync makes the log durable, for all groups that have saved something (raft/extra/multi.h). */
+/* store_sync makes the log durable, for all groups that have saved something
+ * (raft/extra/multi.h). */
 void store_sync(struct raft_multi *m);
 
 /* store_want_durable asks to make all writes to the database so far durable.

@@ -21,7 +21,8 @@
 #include "server/raftstore/store_internal.h"
 
 enum {
-	/* A range sleeps after so many idle ticks. Waking it is cheap, and each tick while it is awake costs heartbeats. */
+	/* A range sleeps after so many idle ticks. Waking it is cheap, and each tick while it is
+	 * awake costs heartbeats. */
 	IDLE_TICKS = 3,
 };
 
@@ -60,7 +61,8 @@ static char *find_self(struct store *s)
 
 /* --- a new cluster -------------------------------------------------------------------- */
 
-/* The first ranges are cut at numbers, so a key shows its range. Of a thousand ranges, the 43rd has the key "042...". */
+/* The first ranges are cut at numbers, so a key shows its range. Of a thousand ranges, the 43rd has
+ * the key "042...". */
 static range_key cut(size_t i, size_t n, char text[24])
 {
 	int digits = snprintf(text, 24, "%zu", n - 1);
@@ -163,7 +165,9 @@ static void take_saved(void *arg, uint64_t range, struct raft_message *m)
 	raft_message_free(m);
 }
 
-/* Makes the log of a range agree with the database. The database may have a snapshot that raft had not accepted yet. Or the log may have a range from a split that the database lacks. Such a range has sent nothing but votes, so only its vote is kept. */
+/* Makes the log of a range agree with the database. The database may have a snapshot that raft had
+ * not accepted yet. Or the log may have a range from a split that the database lacks. Such a range
+ * has sent nothing but votes, so only its vote is kept. */
 static void settle(struct replica *r)
 {
 	if (!r->range.id)
@@ -263,7 +267,8 @@ static bool store_free(struct store *s)
 
 /* --- opening -------------------------------------------------------------------------- */
 
-/* A new node creates its database first. So a log without a database is the rest of a damaged node, and must not be overwritten. */
+/* A new node creates its database first. So a log without a database is the rest of a damaged node,
+ * and must not be overwritten. */
 static char *open_database(struct store *s)
 {
 	char *path = xasprintf("%s/db", s->o->dir), *error = dirs_make(s->o->dir), *why = NULL;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The costs and the promises of many groups on a node. The tests count the syncs for a write, the messages in an idle second, and the ticks until a dead leader is replaced. */
+/* The costs and the promises of many groups on a node. The tests count the syncs for a write, the
+ * messages in an idle second, and the ticks until a dead leader is replaced. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -557,7 +558,8 @@ TEST(store_does_not_believe_who_has_lost_its_data)
 	cluster_free(c);
 }
 
-/* A parcel from before a node's restart may arrive late. That does not mean that the node has lost data. */
+/* A parcel from before a node's restart may arrive late. That does not mean that the node has lost
+ * data. */
 TEST(store_ignores_what_comes_late)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
