@@ -17,13 +17,25 @@ struct door {
 
 struct errand {
 	/* Its run() works in the store's thread, and calls errand_return then or later. */
-	struct store_visit visit; /* first */
-	struct net_task task;     /* its run() continues in net's thread */
+	struct store_visit visit;           /* first */
+	void (*returned)(struct errand *e); /* continues in net's thread */
 	struct door *door;
+	bool away; /* it has been sent, and has not returned yet */
+	struct net_task task;
 };
+
+static inline void errand_arrive(struct net_task *t)
+{
+	struct errand *e = container_of(t, struct errand, task);
+
+	e->away = false;
+	e->returned(e);
+}
 
 static inline void errand_send(struct errand *e)
 {
+	e->away = true;
+	e->task.run = errand_arrive;
 	e->visit.mail.kind = STORE_VISIT;
 	if (e->door->shut)
 		e->visit.run(&e->visit, NULL);

@@ -19,7 +19,6 @@ extern const char ranges_page_html[], ranges_page_policy[];
 struct page {
 	struct errand errand;    /* first */
 	struct http_exchange *x; /* NULL: the client is gone */
-	bool away;               /* the errand has not returned yet */
 	struct strbuf request;
 
 	/* Makes the next part of the answer, in the store's thread, and returns the errand. */
@@ -115,17 +114,10 @@ static void send_part(struct page *p)
 		http_respond(x, p->status, fields, sizeof fields / sizeof *fields);
 }
 
-static void ask_store(struct page *p)
+static void on_returned(struct errand *e)
 {
-	p->away = true;
-	errand_send(&p->errand);
-}
+	struct page *p = (struct page *)e;
 
-static void on_returned(struct net_task *t)
-{
-	struct page *p = container_of(t, struct page, errand.task);
-
-	p->away = false;
 	if (p->x)
 		send_part(p);
 	else
@@ -136,8 +128,8 @@ static void on_drained(struct http_exchange *x)
 {
 	struct page *p = x->state;
 
-	if (!p->away && p->more)
-		ask_store(p);
+	if (!p->errand.away && p->more)
+		errand_send(&p->errand);
 }
 
 static void on_closed(struct http_exchange *x)
@@ -145,7 +137,7 @@ static void on_closed(struct http_exchange *x)
 	struct page *p = x->state;
 
 	p->x = NULL;
-	if (!p->away)
+	if (!p->errand.away)
 		page_free(p);
 }
 
@@ -153,7 +145,7 @@ static void begin(struct door *door, struct http_exchange *x, const struct http_
 {
 	struct page *p = xmalloc(sizeof *p);
 
-	*p = (struct page){.errand = {.visit.run = make, .task.run = on_returned, .door = door},
+	*p = (struct page){.errand = {.visit.run = make, .returned = on_returned, .door = door},
 		.x = x,
 		.status = 200,
 		.type = TEXT};
@@ -202,7 +194,7 @@ static void send_report(
 	p->make = make_report;
 	p->report = report;
 	p->type = type;
-	ask_store(p);
+	errand_send(&p->errand);
 }
 
 static void send_backup(struct page *p)
@@ -210,7 +202,7 @@ static void send_backup(struct page *p)
 	backup_begin(&p->backup, end_backup_piece);
 	p->make = make_backup;
 	p->type = "application/octet-stream";
-	ask_store(p);
+	errand_send(&p->errand);
 }
 
 /* The page is one answer. It may run only its own code, and ask only this node. */
@@ -290,7 +282,7 @@ static void on_join_end(struct http_exchange *x)
 
 	p->make = make_verdict;
 	p->type = "application/octet-stream";
-	ask_store(p);
+	errand_send(&p->errand);
 }
 
 void pages_serve_join(struct door *door, struct http_exchange *x)

@@ -15,7 +15,6 @@ struct stream {
 	Etcdserverpb__RangeRequest *asked;
 	Etcdserverpb__ResponseHeader header;
 	struct rpc_stream *st;
-	bool away;  /* the errand has not returned yet */
 	bool ended; /* the call is over */
 };
 
@@ -98,17 +97,16 @@ static void on_drained(struct rpc_stream *st)
 {
 	struct stream *stream = st->state;
 
-	if (!stream || stream->away || stream->scan.phase == SCAN_ENDED || rpc_stream_queued(st))
+	if (!stream || stream->errand.away || stream->scan.phase == SCAN_ENDED ||
+		rpc_stream_queued(st))
 		return;
-	stream->away = true;
 	errand_send(&stream->errand);
 }
 
-static void on_returned(struct net_task *t)
+static void on_returned(struct errand *e)
 {
-	struct stream *stream = container_of(t, struct stream, errand.task);
+	struct stream *stream = (struct stream *)e;
 
-	stream->away = false;
 	if (stream->ended)
 		stream_free(stream);
 	else if (stream->scan.phase == SCAN_ENDED)
@@ -127,7 +125,7 @@ static void on_message(struct rpc_stream *st, const uint8_t *data, size_t len)
 	}
 	struct stream *stream = xmalloc(sizeof *stream);
 	*stream = (struct stream){
-		.errand = {.visit.run = read_piece, .task.run = on_returned, .door = stream_door},
+		.errand = {.visit.run = read_piece, .returned = on_returned, .door = stream_door},
 		.scan = {.asked = asked, .take = send_range, .paused = end_piece},
 		.asked = asked,
 		.header = ETCDSERVERPB__RESPONSE_HEADER__INIT,
@@ -141,7 +139,7 @@ static void on_ended(struct rpc_stream *st)
 {
 	struct stream *stream = st->state;
 
-	if (stream && stream->away)
+	if (stream && stream->errand.away)
 		stream->ended = true;
 	else if (stream)
 		stream_free(stream);
