@@ -141,16 +141,16 @@ def test_many_keys_while_serving():
                 equal(str(n), x.range("key", range_end=b64("kez"), count_only=True)[1]["count"])
 
 
-def jobs(server):
-    """How many threads are at a snapshot, a hash, a defragmentation."""
+def jobs(server, state=None):
+    """How many threads are at a snapshot, a hash, a defragmentation; with the state "S", how many of them sleep."""
     names = []
     for task in os.listdir("/proc/%d/task" % server.proc.pid):
         try:
-            with open("/proc/%d/task/%s/comm" % (server.proc.pid, task)) as f:
-                names.append(f.read().strip())
+            with open("/proc/%d/task/%s/stat" % (server.proc.pid, task)) as f:
+                names.append(f.read().split()[1:3])
         except OSError:
             pass
-    return names.count("job")
+    return sum(one[:1] == ["(job)"] and state in (None, one[1]) for one in names)
 
 
 def test_client_that_goes_away():
@@ -184,7 +184,7 @@ def test_stop_while_sending():
         fill(s, MUCH, size=1000)
         with Connection(s.port) as c:
             c.open(MAINTENANCE + "Snapshot", message(b""))
-            until(lambda: jobs(s) == 1, "a job that doesn't begin")
+            until(lambda: "sending database snapshot" in s.log_text() and jobs(s, "S") == 1, "a job that doesn't wait")
             equal(0, s.stop()[0])
 
 

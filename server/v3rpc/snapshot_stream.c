@@ -23,6 +23,8 @@ enum {
 	BLOB_BYTES = 32 * 1024, /* etcd's snapshotSendBufferSize */
 	/* How much may wait for the network. */
 	QUEUED_MAX = 1 << 20,
+	/* A stopping server waits for its jobs before it ends the streams, and wakes none. */
+	STOP_POLL_NS = 100 * 1000 * 1000,
 };
 
 /* Two have a hand in it: the stream until it has ended, and the job. */
@@ -105,8 +107,13 @@ static bool between(void *arg)
 		return false;
 	}
 	pthread_mutex_lock(&sn->lock);
-	while (!sn->ended && rpc_stream_queued(sn->st) > QUEUED_MAX)
-		pthread_cond_wait(&sn->cond, &sn->lock);
+	while (!has_ended(sn) && rpc_stream_queued(sn->st) > QUEUED_MAX) {
+		uint64_t until_ns = util_mono_ns() + STOP_POLL_NS;
+		const struct timespec until = {
+			(time_t)(until_ns / 1000000000), (long)(until_ns % 1000000000)};
+
+		pthread_cond_clockwait(&sn->cond, &sn->lock, CLOCK_MONOTONIC, &until);
+	}
 	pthread_mutex_unlock(&sn->lock);
 	return !has_ended(sn);
 }
