@@ -97,6 +97,7 @@ static int subprocess_start(pid_t *pid, const char *const *argv, char *const *en
 	sigset_t none;
 	int error;
 
+	signal(SIGCHLD, SIG_DFL); /* with an inherited SIG_IGN, waitpid() gets no status */
 	posix_spawn_file_actions_init(&files);
 	posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
 	posix_spawnattr_init(&attr);

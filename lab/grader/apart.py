@@ -6,9 +6,10 @@ import contextlib
 import os
 import signal
 import subprocess
+import tempfile
 import time
-from collections.abc import Callable, Sequence
-from typing import Any
+from collections.abc import Callable, Iterator, Sequence
+from typing import IO, Any
 
 FOR_EVER = 300  # wall-clock seconds without processor time, after which a command counts as hung
 LOOK = 0.5  # seconds between two checks of the time that a command has used
@@ -51,22 +52,34 @@ class Clock:
         return spent > seconds or time.monotonic() - self.at_work > self.patience
 
 
+@contextlib.contextmanager
+def _input(data: bytes | None) -> Iterator[IO[bytes] | int]:
+    """A command's standard input. It is a file without a name, not a pipe: after a timeout, communicate() of Python
+    3.10 to 3.12 never writes the rest of its input."""
+    if data is None:
+        yield subprocess.DEVNULL
+        return
+    with tempfile.TemporaryFile() as file:
+        file.write(data)
+        file.seek(0)
+        yield file
+
+
 def run(argv: Sequence[str | os.PathLike[str]], cwd: str | os.PathLike[str], data: bytes | None = None,
         seconds: float = float("inf"), enough: Callable[[bytes], bool] = lambda output: b"\0" in output,
         patience: float = FOR_EVER, **options: Any) -> tuple[int, str]:
     """Runs a command. seconds: the limit of processor time, including its children. enough(output) is called regularly,
     and returns whether to stop the command. patience: see FOR_EVER. options: for Popen. Returns: the exit status
     (-SIGKILL if the command was stopped) and the output."""
-    with subprocess.Popen(argv, cwd=cwd, start_new_session=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                          stdin=subprocess.DEVNULL if data is None else subprocess.PIPE, **options) as process:
+    with _input(data) as stdin, subprocess.Popen(argv, cwd=cwd, start_new_session=True, stdout=subprocess.PIPE,
+                                                 stderr=subprocess.STDOUT, stdin=stdin, **options) as process:
         clock = Clock(process.pid, patience)
         try:
             while True:
                 try:
-                    output, _ = process.communicate(data, timeout=LOOK)
+                    output, _ = process.communicate(timeout=LOOK)
                     return process.returncode, output.decode("utf-8", "replace")
                 except subprocess.TimeoutExpired as late:
-                    data = None  # communicate() remembers the input
                     if enough(late.output or b"") or clock.is_over(seconds):
                         break
         finally:

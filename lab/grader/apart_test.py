@@ -24,6 +24,10 @@ class Apart(unittest.TestCase):
         done = apart.run(["sh", "-c", "echo fail; sleep 1000"], testing.TOP, enough=lambda output: b"fail" in output)
         self.assertEqual((-signal.SIGKILL, "fail\n"), done)
 
+    def test_a_command_that_reads_late_gets_all_of_its_input(self):
+        done = apart.run(["sh", "-c", f"sleep {2 * apart.LOOK}; wc -c"], testing.TOP, b"x" * 1000000)
+        self.assertEqual((0, "1000000\n"), done)
+
     def test_nothing_is_left_behind(self):
         with tempfile.TemporaryDirectory(prefix="raftlab-apart.") as scratch:
             env = os.environ | {"TMPDIR": scratch}

@@ -33,6 +33,7 @@ pid_t apart_fork(int output)
 {
 	pid_t parent = getpid(), pid;
 
+	signal(SIGCHLD, SIG_DFL); /* with an inherited SIG_IGN, wait() gets no status */
 	fflush(NULL);
 	pid = fork();
 	if (pid < 0)

@@ -3,6 +3,8 @@
 
 #include "lab/process/apart.h"
 
+#include <err.h>
+#include <errno.h>
 #include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
@@ -68,6 +70,8 @@ struct process *process_wait(struct process *processes, int n)
 		int status;
 		pid_t pid = wait(&status);
 
+		if (pid < 0 && errno != EINTR)
+			err(2, "wait");
 		for (int i = 0; i < n; i++)
 			if (processes[i].pid == pid) {
 				end(&processes[i], status);

@@ -184,8 +184,8 @@ void runner_trace_print(FILE *out, struct runner_slot *slot, char *places, size_
 	 *	0x0000000000001234: raft_step at /where/raft/raft.c:812 (discriminator 2)
 	 *	 (inlined by) raft_tick_election at ... */
 	while (trace_line(text, sizeof(text))) {
-		const char *inlined = " (inlined by) ", *func = text, *file;
-		char *at = strstr(text, " at "), *colon, *end;
+		const char *inlined = " (inlined by) ", *file;
+		char *func = text, *at = strstr(text, " at "), *colon, *end;
 		int line;
 
 		if (!at || below)
@@ -211,7 +211,8 @@ void runner_trace_print(FILE *out, struct runner_slot *slot, char *places, size_
 			used += (size_t)snprintf(
 				places + used, size - used, "%s%s:%d", used ? " " : "", file, line);
 		if (slot->line == 0) {
-			snprintf(slot->file, sizeof(slot->file), "%s", file);
+			snprintf(slot->file, sizeof(slot->file), "%.*s",
+				(int)sizeof(slot->file) - 1, file);
 			slot->line = line;
 		}
 	}

@@ -8,6 +8,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -131,6 +132,7 @@ static bool run_forked(const char *path, const struct datadriven_options *o)
 
 	if (place == MAP_FAILED)
 		return complain(path, "no shared memory", o->out);
+	signal(SIGCHLD, SIG_DFL); /* with an inherited SIG_IGN, waitpid() gets no status */
 	fflush(NULL);
 	pid_t pid = fork();
 	if (pid == 0) {
