@@ -47,6 +47,10 @@ It has no solutions, so you cannot make a handout from it.
 """
 
 
+def progress(step: str) -> None:
+    print(f"handout: {step} ...", file=sys.stderr, flush=True)
+
+
 def read_course(name: str, labs: str) -> Description:
     """The course of that name; without a name the first one, or the one that has labs if some are wanted."""
     if labs or not name:
@@ -117,7 +121,9 @@ def add_bugs(out: str) -> str:
     """Adds the playground's bugs, which are built from lab/quality/. Returns: a message if that fails."""
     try:
         check_tools()
+        progress("compiling the playground to WebAssembly")
         make_base()
+        progress("compiling the playground's bugs")
         in_page.bugs()
     except BuildError as error:
         return "\nIts playground has no `catch the bug`. " + say("en", error.key, **error.names)
@@ -126,10 +132,12 @@ def add_bugs(out: str) -> str:
 
 
 def add_questions(out: str) -> str:
-    """Adds the questions for practice, if the handout can ask them. Returns: a message if that fails."""
+    """Updates the questions for practice, if the handout can ask them. Returns: a message if that fails."""
     place = Path(out, os.path.relpath(pool.READY_MADE, TOP))
     try:
-        if place.with_name("pool.py").exists():
+        if place.with_name("pool.py").exists() and not pool.is_current():
+            progress("computing the questions for practice, because they have changed")
+            place.unlink(missing_ok=True)
             shutil.copyfile(pool.packed(), place)
     except ValueError as error:
         return f"\nIt has no questions for practice: {error}"
@@ -171,13 +179,15 @@ def make_handout(out: str, course_name: str = "", labs: str = "", texts: str = "
     with tempfile.TemporaryDirectory(prefix=".raftlab.", dir=parent) as aside:
         tree = os.path.join(aside, "tree")
         os.mkdir(tree)
+        progress(f"copying the files of the course {course.name}")
         fill(tree, version, names, course, {"labs": labs, "texts": texts})
         without = add_bugs(tree) if course.first else ""
         without += add_questions(tree)
+        progress("making the repository and the archive")
         commit(tree, course)
         shutil.rmtree(out, ignore_errors=True)
         os.rename(tree, out)
-    with tarfile.open(out + ".tar.gz", "w:gz") as tar:
+    with tarfile.open(out + ".tar.gz", "w:gz", compresslevel=6, format=tarfile.GNU_FORMAT) as tar:
         tar.add(out, os.path.basename(out))
     files = says("ls-files", folder=out).count("\n")
     return f"{out} and {out}.tar.gz: {files} files, version {version}{without}"

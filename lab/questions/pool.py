@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Questions for practice. The teacher's tree computes them once, and a handout has them packed."""
+"""Questions for practice. Computing them means compiling some eighty versions of Raft, so they are committed, packed.
+
+    python3 -B -m lab.questions.pool      packs them again, after a change in compute/"""
 
 import functools
 import gzip
+import hashlib
 import importlib
 import json
 from pathlib import Path
@@ -11,20 +14,38 @@ from lab.grader.build import write_whole
 from lab.questions.question import Question
 
 HERE = Path(__file__).parent
-READY_MADE = HERE / "pool.json.gz"  # a handout has this file instead of compute/
+READY_MADE = HERE / "pool.json.gz"  # a handout has this file, but not compute/
+MADE_OF = "compute/pool.digest"  # the digest of the scripts and texts that READY_MADE was computed from
 SEEDS = range(1, 6)  # of each kind
 
 
-def packed() -> Path:
-    """The file with the questions. The teacher's tree makes it if necessary, or raises ValueError."""
+def digest() -> str:
+    sources = [*HERE.glob("compute/**/*.py"), *HERE.glob("compute/*.tsv"), HERE / "question.py"]
+    texts = [path.read_bytes() for path in sorted(sources) if not path.name.endswith("_test.py")]
+    return hashlib.sha256(b"\0".join([repr(SEEDS).encode(), *texts])).hexdigest()[:16]
+
+
+def is_current() -> bool:
+    """Whether READY_MADE fits this tree. compute_test.py compares the questions themselves."""
     if not (HERE / "compute/__init__.py").exists():
+        return True
+    return READY_MADE.exists() and (HERE / MADE_OF).read_text(encoding="ascii").strip() == digest()
+
+
+def write(path: Path) -> None:
+    """Computes the questions, or raises ValueError."""
+    compute = importlib.import_module("lab.questions.compute")
+    questions = compute.make([(kind, seed) for kind in compute.KINDS for seed in SEEDS])
+    write_whole(path, gzip.compress(json.dumps([one.to_json() for one in questions]).encode(), mtime=0))
+
+
+def packed() -> Path:
+    """The file with the questions. If a teacher has changed them, this makes the file, or raises ValueError."""
+    if is_current():
         return READY_MADE
-    compute, versions = (importlib.import_module("lab.questions.compute" + name) for name in ("", ".versions"))
-    sources = [*HERE.glob("compute/**/*.py"), *HERE.glob("compute/*.tsv"), HERE / "pool.py", HERE / "question.py"]
-    path: Path = versions.folder() / f"pool-{versions.digest(sources)}.json.gz"
+    path: Path = importlib.import_module("lab.questions.compute.versions").folder() / f"pool-{digest()}.json.gz"
     if not path.exists():
-        questions = compute.make([(kind, seed) for kind in compute.KINDS for seed in SEEDS])
-        write_whole(path, gzip.compress(json.dumps([one.to_json() for one in questions]).encode(), mtime=0))
+        write(path)
     return path
 
 
@@ -33,3 +54,8 @@ def pool() -> list[Question]:
     """Some questions of each kind; none in a handout that was made without them."""
     path = packed()
     return [Question.from_json(one) for one in json.loads(gzip.decompress(path.read_bytes()))] if path.exists() else []
+
+
+if __name__ == "__main__":
+    write(READY_MADE)
+    (HERE / MADE_OF).write_text(digest() + "\n", encoding="ascii")

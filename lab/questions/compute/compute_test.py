@@ -159,7 +159,8 @@ class Proof(unittest.TestCase):
 class Pool(unittest.TestCase):
     def test_a_handout_reads_the_packed_questions(self):
         questions, packed = pool.pool(), pool.packed()
-        self.assertEqual(questions, [one for one in sample() if one.seed in pool.SEEDS])
+        self.assertEqual(questions, [one for one in sample() if one.seed in pool.SEEDS],
+                         "pack them again: python3 -B -m lab.questions.pool")
         with tempfile.TemporaryDirectory() as folder, mock.patch.object(pool, "HERE", pathlib.Path(folder)):
             for path, expected in ((packed, questions), (pathlib.Path(folder, "none"), [])):
                 with mock.patch.object(pool, "READY_MADE", path):

@@ -5,6 +5,7 @@ The modules differ only in raft.c. So the page gets the whole module without a m
 others (patch.py). Each solution is packed, too, so that nobody reads it by accident."""
 
 import difflib
+import functools
 import hashlib
 import json
 import os
@@ -35,28 +36,35 @@ __attribute__((export_name("kept"))) bool kept(struct raft_log *l, struct entry_
 Change = tuple[int, list[str], list[str]]
 
 
-def changes(source: str, wrong: str) -> Iterator[Change]:
-    """Yields each difference: its line number in source, the lines of source, and the lines of wrong."""
+@functools.cache
+def changes(source: str, wrong: str) -> list[Change]:
+    """Each difference: its line number in source, the lines of source, and the lines of wrong."""
     was, becomes = source.splitlines(), wrong.splitlines()
-    for what, begin, end, other, other_end in difflib.SequenceMatcher(None, was, becomes, False).get_opcodes():
-        if what != "equal":
-            yield begin + 1, was[begin:end], becomes[other:other_end]
+    found = difflib.SequenceMatcher(None, was, becomes, False).get_opcodes()
+    return [(begin + 1, was[begin:end], becomes[other:other_end])
+            for what, begin, end, other, other_end in found if what != "equal"]
+
+
+@functools.cache
+def parsed(source: str) -> Source:
+    return Source(source)
 
 
 def same_lines(source: str, wrong: str) -> str:
     """Returns wrong, with the lines after each change numbered as in source. Modules contain the line numbers of
     raft.c's log calls, so they would otherwise differ everywhere."""
     lines = source.splitlines()
-    for line, old, new in reversed(list(changes(source, wrong))):
+    for line, old, new in reversed(changes(source, wrong)):
         lines[line - 1:line - 1 + len(old)] = new + [f"#line {line + len(old)}"] * (len(old) != len(new))
     return "\n".join(lines) + "\n"
 
 
 def compiled(text: str) -> bytes:
-    """Compiles this raft.c into a small module. Nobody edits it, so it needs no checks and no line table."""
+    """Compiles this raft.c into a module. Nobody edits it, so it needs no checks and no line table. Optimising
+    it would double the time that a handout waits for the bugs."""
     with tempfile.TemporaryDirectory(prefix="raftlab-bug.") as scratch:
         raft, module = os.path.join(scratch, "raft.o"), Path(scratch, "raft.wasm")
-        for command in ([*TARGET, "-std=c11", "-Os", "-D_GNU_SOURCE", "-I.", "-c", "-o", raft, "-x", "c", "-"],
+        for command in ([*TARGET, "-std=c11", "-O0", "-D_GNU_SOURCE", "-I.", "-c", "-o", raft, "-x", "c", "-"],
                         [*LINK, "-Wl,--strip-all", "-o", str(module), raft, *PARTS]):
             status, log = run(command, ROOT, text=included(text + KEPT))
             if status != 0:
@@ -70,7 +78,7 @@ def function_at(source: str, line: int) -> str:
     return str(re.findall(r"^\w[\w *]*?\b(\w+)\(", before, re.M)[-1])
 
 
-def as_read(found: Iterator[Change], source: str) -> Iterator[Change]:
+def as_read(found: list[Change], source: str) -> Iterator[Change]:
     """Merges changes that are only a line or two apart."""
     lines, before = source.splitlines(), None
     for line, was, becomes in found:
@@ -88,7 +96,7 @@ def as_read(found: Iterator[Change], source: str) -> Iterator[Change]:
 def solution(mission: Mission, source: str, wrong: str) -> dict[str, Any]:
     """The solution that the page shows when the bug is caught. It has no line numbers, because the student's raft.c has
     others. It names the step that contains the lines, because the student has to write that step (page/missions.js)."""
-    blanks = Source(source).blanks.values()
+    blanks = parsed(source).blanks.values()
     return answer(mission, "") | {
         "changed": [{"function": function_at(source, line), "was": was, "is": becomes,
                      "step": next((blank.name for blank in blanks if blank.begins <= line <= blank.ends), "")}
