@@ -13,6 +13,7 @@ from lab.quality.entries import BadEntry, read_entries, write_field  # noqa: E40
 from lab.quality.answers import read_answers, rounds  # noqa: E402
 from lab.quality.filling import read_fillings  # noqa: E402
 from lab.quality.mutation import BadPatch, Mutation, read_mutations  # noqa: E402
+from lab.quality.mutations.suites import suite_of_one  # noqa: E402
 from lab.grader import courses, testing  # noqa: E402
 from lab.grader.steps import FOLDER, read_steps  # noqa: E402
 
@@ -190,6 +191,8 @@ class InThisTree(unittest.TestCase):
             try:
                 mutation = Mutation(entry, ROOT)
                 mutation.apply((ROOT / mutation.file).read_text(encoding="utf-8"))
+                if mutation.noticed_by and not suite_of_one(mutation.file, mutation.noticed_by):
+                    wrong.append(f"{entry.place}: its test is gone: make check-mutations ARGS='-u {entry.name}'")
             except (BadPatch, OSError) as error:
                 wrong.append(f"{entry.place}: {entry.name}: {error}")
         self.assertFalse(wrong, "\n".join(wrong))

@@ -16,8 +16,8 @@ A mutation names the test that notices it; -u writes this name. This test runs f
 A suite stops at its first failure, and then no further suite runs. With -a, every suite runs, which shows the use of
 each.
 
-With GATE=1 in the environment, only the named test runs, as the gate (make test) would run it, and 95 % of the
-mutations must be noticed. --every 10 selects each tenth mutation, the same ones every time."""
+With GATE=1 in the environment, only the named test runs, as `make test` would run it.
+--every 10 selects each tenth mutation, the same ones every time."""
 import argparse
 import collections
 import difflib
@@ -40,8 +40,6 @@ from lab.quality.entries import BadEntry, Entry  # noqa: E402
 from lab.quality.mutation import HEADERS, BadPatch, Mutation, read_mutations  # noqa: E402
 from lab.quality.mutations.suites import ROOT, suite_of_one, suites_of  # noqa: E402
 from lab.quality.mutations.tree import STOP, BadTree, Stopped, Tree  # noqa: E402
-
-GATE_PERCENT = 95
 
 
 @dataclass
@@ -200,22 +198,19 @@ class Run:
             rest = f", of which no other suite kills {alone}" if self.options.all else ""
             print(f"{suite:8} kills {len(by):3}{rest}")
 
-    def tell_parts(self) -> bool:
-        """How many are noticed. Returns: whether that will do for the gate."""
-        enough = True
+    def tell_parts(self) -> None:
+        """How many are noticed."""
         for part in ("raft", "server", "client", "all"):
             of = [r for r in self.results if part in (r.mutation.part, "all")]
             noticed = sum(bool(r.killers) for r in of)
             if of:
                 print(f"{part:8} {noticed} of {len(of)} noticed, {100 * noticed / len(of):.1f} %")
-                enough = 100 * noticed >= GATE_PERCENT * len(of)
-        return enough
 
     def summary(self) -> int:
         """Returns: the exit status."""
         print()
         self.tell_suites()
-        enough = self.tell_parts()
+        self.tell_parts()
         for name, why in self.broken:
             print(f"ERROR     {name}: {why}")
         survivors = [r for r in self.results if r.survived]
@@ -225,7 +220,7 @@ class Run:
         if len(self.results) < self.wanted:
             print(f"{self.wanted - len(self.results)} were not tried")
         errors = sum(r.error is not None for r in self.results) + len(self.broken) + self.wanted - len(self.results)
-        failed = errors + (0 if self.gate and enough else len(survivors))
+        failed = errors + len(survivors)
         passed = sum(bool(r.killers) for r in self.results)
         print(f"{passed} passed, {failed} failed")
         return 1 if failed or not passed else 0

@@ -83,7 +83,7 @@ def suites_for(file: str) -> list[Suite]:
     scripts = "raft/test/testdata"
     return [unit_suite("unit", "raft_test", "raft", lambda path: not path.startswith(RUNNERS), MEMORY),
             Suite("scripts", ("build/datadriven",), ("build/datadriven",), (scripts,), FAILED_SCRIPT, memory=MEMORY),
-            unit_suite("sim", "sim_test", "lab/sim", lambda path: path == "lab/cluster/cluster_test.c", MEMORY)]
+            unit_suite("sim", "sim_test", "lab/cluster", lambda path: path == "lab/cluster/cluster_test.c", MEMORY)]
 
 
 def suite_of_one(file: str, noticed_by: tuple[str, str]) -> Suite | None:

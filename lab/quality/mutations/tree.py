@@ -15,8 +15,8 @@ from lab.quality.mutations.suites import ROOT, Suite, suite_of_one, suites_for
 
 WALL_SECONDS = 3600  # of a suite that waits for ever
 
-# Only what has changed is compiled, and gRPC's libraries are loaded at the start, not linked in.
-MAKE = ("make", "-s", "BUILD=build", "SAN=", "OPT=-O0 -g0", "grpc_inside=-lgrpc -lgpr")
+# Only what has changed is compiled, although the flags differ. gRPC's libraries are loaded at the start, not linked in.
+MAKE = ("make", "-s", "--assume-old=build/flags", "BUILD=build", "SAN=", "OPT=-O0 -g0", "grpc_inside=-lgrpc -lgpr")
 
 
 class BadTree(Exception):
