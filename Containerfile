@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Debian with all that the lab and the server need, for a Mac, Windows or another Linux. The tree itself stays
+# Debian with all that this tree needs, for a Mac, Windows or another Linux. The tree itself stays
 # outside, and is mounted at /raftlab: README.md has the commands.
 FROM docker.io/library/debian:13
 

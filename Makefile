@@ -14,8 +14,8 @@ BUILD    ?= build
 SAN      ?=
 PREFIX   ?= /usr/local
 DESTDIR  ?=
-# Sanitizers take most of the compiler's time at -O2.
-OPT      ?= $(if $(filter address,$(SAN)),-O1,-O2)
+# With sanitizers, even -O1 more than doubles the compiler's time.
+OPT      ?= $(if $(filter address,$(SAN)),-Og,-O2)
 VERSION  := 3.6.0
 # libraft.so.N changes with the layout of raft.h's structs: raft/test/install/abi.py.
 ABI      := 3
@@ -23,6 +23,8 @@ ABI      := 3
 # Commands are shown in short; V=1 shows them whole.
 V   ?= 0
 comma := ,
+empty :=
+shell_word = '$(subst ','\'',$(1))'
 say  = $(if $(filter 1,$(V)),,@printf '  %-7s %s\n' $(1) $(2) &&)
 
 # --- where things go -------------------------------------------------------
@@ -35,12 +37,20 @@ san_flags_address := -fsanitize=address,undefined -fno-sanitize-recover=all
 san_flags_thread  := -fsanitize=thread
 SANFLAGS := $(san_flags_$(SAN))
 
-WARN     := -Wall -Wextra -Werror
-CPPFLAGS := -I. -I$(GEN) -D_GNU_SOURCE $(if $(SAN),-DCRASH_POINTS)
-CFLAGS   := -std=c11 -g $(OPT) -fno-omit-frame-pointer $(WARN) $(SANFLAGS)
+# Only .ci/run sets WERROR: a newer compiler finds new warnings, which must not stop a user.
+WARN := -Wall -Wextra $(if $(WERROR),-Werror)
+gcc   = $(shell $(CC) -dM -E -x c /dev/null 2>/dev/null | grep -q __clang__ || echo yes)
+# CPPFLAGS, CFLAGS and LDFLAGS belong to the user. They follow ours, so they win.
+ALL_CPPFLAGS := -I. -I$(GEN) -D_GNU_SOURCE $(if $(SAN),-DCRASH_POINTS) $(CPPFLAGS)
+ALL_CFLAGS   := -std=c11 -g $(OPT) -fno-omit-frame-pointer $(WARN) $(SANFLAGS) $(CFLAGS)
 # gcc would load ASan as a library, which takes a program longer to start.
-gcc       = $(shell $(CC) -dM -E -x c /dev/null 2>/dev/null | grep -q __clang__ || echo yes)
-LDFLAGS  := $(SANFLAGS) $(if $(filter address,$(SAN)),$(if $(gcc),-static-libasan -static-libubsan))
+ALL_LDFLAGS  := $(SANFLAGS) $(if $(filter address,$(SAN)),$(if $(gcc),-static-libasan -static-libubsan)) $(CFLAGS) $(LDFLAGS)
+
+# libraft alone builds with any C library, and needs no Python.
+ifneq ($(filter-out help clean uninstall install-libraft %/libraft.a %/libraft.so,$(or $(MAKECMDGOALS),all)),)
+refusal := $(shell CC=$(call shell_word,$(CC)) sh lab/requirements.sh c python)
+$(if $(refusal),$(error $(refusal)))
+endif
 
 SERVER_LIBS := -lnghttp2 -lssl -lprotobuf-c -llmdb -ljansson -lcrypt -lyaml -lisal -lcrypto -lresolv -lpthread -lm
 CLIENT_LIBS := $(SERVER_LIBS)
@@ -89,6 +99,7 @@ BENCH_RAFT := $(B)/raft_bench
 .DEFAULT_GOAL := all
 .DELETE_ON_ERROR:
 .SECONDARY:
+.SUFFIXES:
 .PHONY: all raft help clean deps
 
 # A line `## name: ...` above a target tells of it, in the group that a line like these names.
@@ -107,7 +118,7 @@ all: raft $(BIN)/etcd $(BIN)/etcdctl $(BIN)/etcdutl $(BIN)/raftstore
 raft: $(B)/libraft.a $(B)/libraft.so $(B)/datadriven
 
 help:
-	@echo 'make [target] [SAN=address|thread] [CC=gcc|clang] [BUILD=dir]'
+	@echo 'make [target] [SAN=address|thread] [CC=gcc|clang] [CFLAGS= CPPFLAGS= LDFLAGS=] [BUILD=dir]'
 	@awk '/^## [A-Z]/ { group = substr($$0, 4); if (!(group in told)) { names[++n] = group; told[group] = "" } } \
 		/^## [a-z0-9-]+: / { name = $$2; sub(/:$$/, "", name); sub(/^## [^:]*: /, ""); \
 			told[group] = told[group] sprintf("  %-17s %s\n", name, $$0) } \
@@ -115,13 +126,22 @@ help:
 	@$(help_on_courses)
 
 # --- compiling -------------------------------------------------------------
-$(B)/obj/%.o: %.c
+# $(B)/flags records how the objects were compiled. It is rewritten when the flags differ, and all objects depend on it.
+flags := $(filter-out -Werror,$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) / $(ALL_LDFLAGS))
+ifneq ($(flags),$(shell cat $(B)/flags 2>/dev/null))
+.PHONY: $(B)/flags
+endif
+$(B)/flags:
 	@mkdir -p $(@D)
-	$(call say,CC,$@)$(CC) $(CPPFLAGS) $(CFLAGS) $(EXTRA) -MMD -MP -c -o $@ $<
+	@printf '%s\n' $(call shell_word,$(flags)) >$@
 
-$(B)/obj/gen/%.o: $(GEN)/%.c
+$(B)/obj/%.o: %.c $(B)/flags
 	@mkdir -p $(@D)
-	$(call say,CC,$@)$(CC) $(CPPFLAGS) $(CFLAGS) -Wno-unused -MMD -MP -c -o $@ $<
+	$(call say,CC,$@)$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) $(EXTRA) -MMD -MP -c -o $@ $<
+
+$(B)/obj/gen/%.o: $(GEN)/%.c $(B)/flags
+	@mkdir -p $(@D)
+	$(call say,CC,$@)$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -Wno-unused -MMD -MP -c -o $@ $<
 
 # Generated headers must stand before anything that may include them is compiled.
 $(GEN)/%.pb-c.c $(GEN)/%.pb-c.h: %.proto
@@ -161,14 +181,14 @@ $(B)/libraft.a: $(B)/libraft.o
 		$(AR) rcs $@ $(B)/libraft_public.o
 
 $(B)/libraft.so: $(B)/libraft.o
-	$(call say,LINK,$@)$(CC) $(filter-out -static-lib%,$(LDFLAGS)) -shared -Wl,-soname,libraft.so.$(ABI) -o $@ $^
+	$(call say,LINK,$@)$(CC) $(filter-out -static-lib%,$(ALL_LDFLAGS)) -shared -Wl,-soname,libraft.so.$(ABI) -o $@ $^
 
 $(B)/librafttest.a: $(RAFTTEST_O)
 	@rm -f $@
 	$(call say,AR,$@)$(AR) rcs $@ $^
 
 $(B)/datadriven: $(B)/obj/raft/test/datadriven/datadriven_main.o $(B)/librafttest.a $(B)/libraft.o
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
 # --- programs --------------------------------------------------------------
 # etcdctl starts in half the time with gRPC and the sixty small libraries below it linked
@@ -178,11 +198,11 @@ $(B)/datadriven: $(B)/obj/raft/test/datadriven/datadriven_main.o $(B)/librafttes
 grpc_inside = -Wl,-Bstatic $(filter-out -lssl -lcrypto -lz -lzstd,$(shell pkg-config --static --libs-only-l grpc re2)) -lstdc++ \
 	-Wl,-Bdynamic -lssl -lcrypto -lz -lm
 
-$(B)/grpc.link:
+$(B)/grpc.link: $(B)/flags
 	@mkdir -p $(@D)
 	@echo '$(if $(filter thread,$(SAN)),,$(grpc_inside))' >$@
 	@echo 'void grpc_init(void); int main(void) { grpc_init(); }' | \
-		$(CC) $(LDFLAGS) -o $@.test -x c - -x none @$@ 2>/dev/null || echo '-lgrpc -lgpr' >$@
+		$(CC) $(ALL_LDFLAGS) -o $@.test -x c - -x none @$@ 2>/dev/null || echo '-lgrpc -lgpr' >$@
 	@rm -f $@.test
 
 # An archive, so that the linker leaves out what the server does not use.
@@ -193,7 +213,7 @@ $(B)/obj/server/main.o: server/debian/changelog
 
 $(BIN)/etcd: $(B)/obj/server/main.o $(B)/libserver.a $(B)/libraft.a
 	@mkdir -p $(@D)
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^ $(SERVER_LIBS)
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 
 # What etcdctl does to data directories and snapshots, the server's code knows how.
 $(B)/libserver.a: $(LIBSERVER_O)
@@ -202,7 +222,7 @@ $(B)/libserver.a: $(LIBSERVER_O)
 
 $(BIN)/etcdctl: $(B)/obj/client/main.o $(LIBCLIENT_O) $(B)/libserver.a $(B)/libraft.a | $(B)/grpc.link
 	@mkdir -p $(@D)
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^ @$(B)/grpc.link $(CLIENT_LIBS)
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ @$(B)/grpc.link $(CLIENT_LIBS)
 
 # What works on files needs none of what talks: an archive, so that gRPC is left out.
 $(B)/libclient.a: $(LIBCLIENT_O)
@@ -211,57 +231,59 @@ $(B)/libclient.a: $(LIBCLIENT_O)
 
 $(BIN)/etcdutl: $(B)/obj/client/etcdutl_main.o $(B)/libclient.a $(B)/libserver.a $(B)/libraft.a
 	@mkdir -p $(@D)
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^ $(SERVER_LIBS)
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 
 # What runs many groups (raft/extra/multi.h) is no part of libraft's interface, and calls what is none, either.
 $(BIN)/raftstore: $(B)/obj/server/raftstore/raftstore_main.o $(B)/libraft.o $(B)/libserver.a
 	@mkdir -p $(@D)
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^ $(SERVER_LIBS)
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 
 # The server that ends where a test says (server/base/crash_point.h): only the files that name such
 # places are compiled anew. Sanitized builds have them, too.
 P        := $(BUILD)/points
 POINTS_O := $(patsubst %.c,$(P)/obj/%.o,$(shell grep -rl '^[^*]*CRASH_POINT' server --include='*.c'))
 $(P)/obj/server/main.o: EXTRA = -DRAFTLAB_VERSION='"$(RELEASE)"'
-$(P)/obj/%.o: %.c | $(PROTO_H)
+$(P)/obj/%.o: %.c $(B)/flags | $(PROTO_H)
 	@mkdir -p $(@D)
-	$(call say,CC,$@)$(CC) $(CPPFLAGS) -DCRASH_POINTS $(CFLAGS) $(EXTRA) -MMD -MP -c -o $@ $<
+	$(call say,CC,$@)$(CC) $(ALL_CPPFLAGS) -DCRASH_POINTS $(ALL_CFLAGS) $(EXTRA) -MMD -MP -c -o $@ $<
 
 $(P)/bin/etcd: $(POINTS_O) $(B)/libserver.a $(B)/libraft.a
 	@mkdir -p $(@D)
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^ $(SERVER_LIBS)
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 
 # It speaks to servers as members do, for tests.
 $(B)/request: $(B)/obj/server/net/request_main.o $(B)/libserver.a $(B)/libraft.a
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^ $(SERVER_LIBS)
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 
 # A member that only votes and replicates, for tests.
 $(B)/voter: $(B)/obj/server/rafthttp/voter_main.o $(B)/libserver.a $(B)/libraft.a
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^ $(SERVER_LIBS)
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 
 # --- unit tests ------------------------------------------------------------
+# Optimising a test takes longer than running it.
+$(B)/obj/%_test.o: EXTRA = -Og
 # Each fuzz target is a unit test, too: of its corpus.
 $(call objects,$(FUZZ_C)): EXTRA = -include raft/test/replay.h \
 	-DFUZZ_TARGET=$(basename $(notdir $<)) -DFUZZ_CORPUS='"$(<:.c=.corpus)"'
 unit_objects = $(call objects,$(call is,test,$(1)) $(call is,fuzz,$(1)))
 
 $(B)/raft_test: $(call unit_objects,$(RAFT_C) $(RTEST_C)) $(B)/librafttest.a $(B)/libraft.o
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
 $(B)/server_test: $(call unit_objects,$(SERVER_C)) $(filter-out $(TEXT_O) $(EXTRA_O),$(LIBSERVER_O)) $(RAFTPB_O) \
 		$(call objects,lab/judge/linearizable.c lab/judge/linearizable_search.c) $(B)/librafttest.a $(B)/libraft.o
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^ -lgrpc -lgpr $(SERVER_LIBS)
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ -lgrpc -lgpr $(SERVER_LIBS)
 
 $(B)/client_test: $(call unit_objects,$(CLIENT_C)) $(LIBCLIENT_O) $(B)/libserver.a $(B)/librafttest.a $(B)/libraft.a
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^ -lgrpc -lgpr $(CLIENT_LIBS)
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ -lgrpc -lgpr $(CLIENT_LIBS)
 
 # --- benchmarks ------------------------------------------------------------
 $(B)/raft_bench: $(B)/obj/raft/test/raft_bench.o $(B)/libraft.o
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
 LOAD_O := $(call objects,$(LOAD_C) server/base/util.c server/base/arena.c server/base/json_text.c server/base/base64.c) $(TEXT_O) $(PROTO_O)
 $(B)/load: $(LOAD_O)
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^ -lnghttp2 -ljansson -lprotobuf-c
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ -lnghttp2 -ljansson -lprotobuf-c
 
 .PHONY: bench-server
 ## Measure speed
@@ -320,10 +342,10 @@ fuzz_client := $(patsubst %.c,$(F)/obj/%.o,$(call plain,$(CLIENT_C))) $(PROTO_C:
 
 $(F)/obj/%.o: %.c | $(PROTO_H)
 	@mkdir -p $(@D)
-	$(call say,FUZZ,$@)$(FUZZ_CC) $(CPPFLAGS) $(FUZZ_FLAGS) -fsanitize=fuzzer-no-link -MMD -MP -c -o $@ $<
+	$(call say,FUZZ,$@)$(FUZZ_CC) $(ALL_CPPFLAGS) $(FUZZ_FLAGS) -fsanitize=fuzzer-no-link -MMD -MP -c -o $@ $<
 $(F)/obj/gen/%.o: $(GEN)/%.c
 	@mkdir -p $(@D)
-	$(call say,FUZZ,$@)$(FUZZ_CC) $(CPPFLAGS) $(FUZZ_FLAGS) -fsanitize=fuzzer-no-link -MMD -MP -c -o $@ $<
+	$(call say,FUZZ,$@)$(FUZZ_CC) $(ALL_CPPFLAGS) $(FUZZ_FLAGS) -fsanitize=fuzzer-no-link -MMD -MP -c -o $@ $<
 
 $(F)/libserver.a: $(fuzz_server) $(fuzz_raft)
 $(F)/libsim.a: $(fuzz_sim)
@@ -345,98 +367,9 @@ fuzz-smoke: fuzz
 	@sh raft/test/fuzz_smoke.sh $(F) $(FUZZ_SECONDS) $(FUZZ_C)
 
 # --- all tests -------------------------------------------------------------
-# Each suite is a command whose last line is "N passed, M failed". TEST_SUITES
-# has one a line: name, tab, command; those that are quick and likely to fail come first.
-PY_TESTS := $(call files,server/%_test.py client/%_test.py Documentation/%_test.py)
-LAB_PY_TESTS := $(call files,lab/%_test.py)
-JOBS ?= $(shell nproc)
-# Random operations are the same each time, so that what fails is new; SEED=n tries others.
-SEED ?= 1
+-include .ci/suites.mk
 
-define newline
-
-
-endef
-empty :=
-tab := $(empty)	$(empty)
-unit_tests = $(addprefix $(1)/,raft_test sim_test labkit_test server_test client_test)
-# $(call each,SUITES,WHAT,COMMAND): a line for each, "name, what", and the command before it.
-each = $(foreach t,$(1),$(t)$(2)$(tab)$(3) $(t)$(newline))
-
-# What takes seconds.
-define quick
-lint$(tab)$(MAKE) -s lint
-.ci/lint_test.py$(tab)python3 -B .ci/lint_test.py
-conformance scripts$(tab)$(B)/datadriven raft/test/testdata
-etcd's raft tests$(tab)awk -f raft/test/etcd_tests.awk raft/test/etcd_tests.txt $(call is,test,$(RTEST_C) $(SIM_C))
-installed library$(tab)sh raft/test/install/install_test.sh
-demo$(tab)sh raft/test/as_test.sh sh server/demo.sh $(BIN)
-endef
-
-# The gate says yes or no to a change: all of our own code once, with the sanitizers that
-# find most, and nothing that depends on how fast the machine is. A suite in Python that
-# has no place here says so in a line of its own.
-for_all = $(shell grep -l '^\# make test-all$$' $(PY_TESTS) $(LAB_PY_TESTS))
-define gate
-$(quick)
-$(foreach t,$(call unit_tests,$(B)/address),$(notdir $t)$(tab)$t --timeout=120$(newline))
-$(call each,$(filter-out $(for_all),$(PY_TESTS)),,BIN_DIR=$(B)/address/bin python3 -B)
-$(call each,$(filter-out $(for_all),$(LAB_PY_TESTS)),,python3 -B)
-$(if $(wildcard lab/quality/check.py),check-lab$(tab)$(MAKE) -s check-lab)
-$(if $(wildcard lab/quality),check-grader$(tab)$(MAKE) -s check-grader)
-$(if $(wildcard lab/quality),$(foreach c,$(MEASURED),check-$c$(tab)$(MAKE) -s check-$c$(newline)))
-$(if $(wildcard lab/quality),check-mutations$(tab)$(MAKE) -s check-mutations ARGS="--every 10")
-$(foreach c,$(TESTED),check-$c$(tab)$(MAKE) -s check-$c ARGS="--every $(if $(call below,$c),12,10) --seeds 2"$(newline))
-endef
-
-# All there is: also plain and under TSan, real clocks, a real etcd, other people's clients,
-# fuzzing, and the whole banks of the lab. Sanitized programs are slow, and what they are
-# looked at for shows early.
-less_work  := KILLS=5 OPS=1000
-TSAN_TESTS := $(filter $(patsubst %,server/test/%_test.py,etcd kill kill_clients clients auth maintenance watch http lock lease \
-	members leading corrupt downgrade),$(PY_TESTS))
-define all_suites
-$(quick)
-$(foreach t,$(call unit_tests,$(B)) $(call unit_tests,$(B)/address) $(B)/thread/server_test,$t$(tab)$t --timeout=120$(newline))
-$(call each,$(PY_TESTS),,BIN_DIR=$(BIN) python3 -B)
-$(call each,$(PY_TESTS),$(comma) ASan and UBSan,$(less_work) BIN_DIR=$(B)/address/bin python3 -B)
-$(call each,$(TSAN_TESTS),$(comma) TSan,$(less_work) BIN_DIR=$(B)/thread/bin python3 -B)
-fuzz targets$(tab)$(MAKE) -s fuzz-smoke
-the other Debian$(tab)sh server/test/other_debian_test.sh
-Debian packages$(tab)sh server/test/deb_test.sh
-etcd-tests$(tab)python3 -B -m server.test.etcd_tests.run
-libraft in WebAssembly$(tab)sh raft/test/as_test.sh sh raft/test/install/wasm_test.sh
-$(call each,$(LAB_PY_TESTS),,python3 -B)
-$(if $(wildcard lab/quality/check.py),check-lab$(tab)$(MAKE) -s check-lab)
-$(if $(wildcard lab/quality),check-grader$(tab)$(MAKE) -s check-grader)
-$(if $(wildcard lab/quality),$(foreach c,$(MEASURED),check-$c$(tab)$(MAKE) -s check-$c$(newline)))
-$(if $(wildcard lab/quality),check-mutations$(tab)$(MAKE) -s check-mutations)
-$(foreach c,$(TESTED),check-$c$(tab)$(MAKE) -s check-$c$(newline))
-endef
-
-.PHONY: test test-all tests
-tests: all $(call unit_tests,$(B)) $(B)/sim $(B)/linearizable $(B)/timeline-page $(B)/request $(B)/voter $(B)/load
-
-## test: install what is missing, build, and pass the tests that each change must pass [ONLY='words' SEED=n]
-test: export GATE := 1
-test: export TEST_SUITES = $(gate)
-test: export SEED := $(SEED)
-test: deps
-	@$(MAKE) -j$(JOBS) all $(B)/sim
-	@$(MAKE) -j$(JOBS) SAN=address all tests
-	@python3 -B .ci/suites.py $(ONLY)
-
-## test-all: pass every test there is, in an hour or so [ONLY='words' SEED=n]; CONTINUE=1 goes on with a stopped run
-test-all: export TEST_SUITES = $(all_suites)
-test-all: export SEED := $(SEED)
-test-all:
-	@./build.sh --deps test-all
-	@$(MAKE) -j$(JOBS) all tests
-	@$(MAKE) -j$(JOBS) SAN=address all tests
-	@$(MAKE) -j$(JOBS) SAN=thread $(B)/thread/server_test $(B)/thread/bin/etcd $(B)/thread/bin/etcdctl
-	@$(MAKE) -j$(JOBS) fuzz
-	@TEST_JOBS=$${TEST_JOBS:-2} python3 -B .ci/suites.py $(if $(CONTINUE),--continue) $(ONLY)
-
+# --- trying it -------------------------------------------------------------
 .PHONY: demo
 ## Try it
 ## demo: install what is missing, build, start a node, put and get, stop
@@ -472,7 +405,6 @@ deps:
 # The file of one ABI never takes the name of another's, whatever version they are of.
 SO_FILE    = libraft.so.$(ABI).$(subst $(empty) ,.,$(wordlist 2,9,$(subst ., ,$(VERSION))))
 LIBDIR    ?= lib
-shell_word = '$(subst ','\'',$(1))'
 to         = $(call shell_word,$(DESTDIR)$(PREFIX)/$(1))
 # What sed would not take as text, and what pkg-config would not take as part of a path.
 pc_prefix  = $(subst |,\|,$(subst &,\&,$(subst \,\\,$(subst $(empty) ,\ ,$(PREFIX)))))
@@ -522,13 +454,18 @@ deb:
 # --- housekeeping ----------------------------------------------------------
 .PHONY: lint
 ## Test
-## lint: look for mistakes in all files but those of .ci/unlinted.txt [ARGS="path..."]
-lint: $(PROTO_H)
-	@FLAGS='$(CPPFLAGS) $(filter -std=%,$(CFLAGS))' python3 -B .ci/lint.py $(ARGS)
+## lint: look for mistakes in all changed files but those of .ci/unlinted.txt [ARGS="path..."]
+lint:
+	@./build.sh --deps build lint
+	@$(MAKE) -s $(PROTO_H)
+	@FLAGS=$(call shell_word,$(ALL_CPPFLAGS) $(filter -std=%,$(ALL_CFLAGS))) python3 -B .ci/lint.py $(ARGS)
 
 ## Build
 ## clean: remove all that was built
 clean:
 	rm -rf $(BUILD) bin
 
--include $(shell find $(B)/obj $(F)/obj $(P)/obj -name '*.d' 2>/dev/null)
+DEPENDENCIES := $(shell find $(B)/obj $(F)/obj $(P)/obj -name '*.d' 2>/dev/null)
+-include $(DEPENDENCIES)
+# Without this rule, make would search all others for a way to update each of these files.
+$(DEPENDENCIES): ;

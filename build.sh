@@ -4,8 +4,8 @@
 # Builds bin/etcd, bin/etcdctl and bin/etcdutl, and first installs the Debian packages that they need.
 #
 #	./build.sh                      install what is missing, build
-#	./build.sh --deps [GROUP...]    only install; groups: build (default), lab, playground, site, test, faults,
-#	                                test-all, container, npm, browser
+#	./build.sh --deps [GROUP...]    only install; groups: build (default), lab, playground, site, test, lint,
+#	                                faults, test-all, container, tester-container, npm, browser
 #	./build.sh --list [GROUP...]    only say which packages these are
 #	./build.sh --missing [GROUP...] only say which of them are not installed
 #
@@ -28,13 +28,16 @@ packages() {
 		packages lab
 		echo binutils g++ protobuf-compiler protobuf-c-compiler libprotobuf-c-dev libgrpc-dev libnghttp2-dev liblmdb-dev libisal-dev libssl-dev \
 			libjansson-dev libcrypt-dev libyaml-dev pkg-config ;;
-	test) # make test: the sanitizers come with gcc, and make lint has tools of its own. Where there are no authorities, gRPC leaks.
+	test) # make test. Its suites see no other programs (.ci/declared.py). Where there are no authorities, gRPC leaks.
 		packages build
-		echo git curl openssl ca-certificates clang-format-19 clang-tidy-19 flake8 mypy ;;
+		echo git curl openssl ca-certificates mount ;;
+	lint) # make lint
+		echo clang-format-19 clang-tidy-19 flake8 mypy ;;
 	faults) # make test-faults: hosts in namespaces, slow links between them, disks in files
 		echo iproute2 nftables vde-switch vde-wirefilter util-linux mount e2fsprogs ;;
 	test-all) # make test-all: clang, its fuzzer and WebAssembly, gdb, Debian in containers, a real etcd, other clients, Patroni, HAProxy
 		packages test
+		packages lint
 		packages browser
 		packages faults
 		packages playground
@@ -44,13 +47,15 @@ packages() {
 		packages build
 		packages playground
 		echo gdb git less nano socat ;;
+	tester-container) # the Containerfile in the handout of a course that has its own tester
+		echo gcc libc6-dev make gdb git less nano ;;
 	npm) # another nodejs than Debian's has npm in it
 		command -v npm >/dev/null || echo nodejs npm ;;
 	browser) # lab/timeline/timeline_test.py
 		packages npm
 		echo chromium ;;
 	*)
-		echo "build.sh: no such group: $1 (there are: lab playground site build test faults test-all container npm browser)" >&2
+		echo "build.sh: no such group: $1 (there are: lab playground site build test lint faults test-all container tester-container npm browser)" >&2
 		exit 1 ;;
 	esac
 }
@@ -140,6 +145,7 @@ case ${1:-} in
 	exit 1 ;;
 esac
 
+sh lab/requirements.sh c python >&2
 deps build
 make -j"$(nproc)" bin/etcd bin/etcdctl bin/etcdutl
 echo 'built bin/etcd, bin/etcdctl and bin/etcdutl'

@@ -2,8 +2,10 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Checks your steps of the lab. For help: ./raftLab_test.sh -h
+here=$(dirname "$0")
+sh "$here/lab/requirements.sh" c python >&2 || exit
 command -v python3 >/dev/null || {
 	echo "raftLab_test.sh: python3 is not installed (on Debian: apt-get install python3)" >&2
 	exit 2
 }
-exec python3 -B "$(dirname "$0")/lab/grader" "$@"
+exec python3 -B "$here/lab/grader" "$@"

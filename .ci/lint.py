@@ -5,14 +5,17 @@
 Looks at all files but those in .ci/unlinted.txt, or at those that are named, even if they
 stand there. What each tool looks for is said in .clang-format, .clang-tidy, .flake8 and
 .mypy.ini. The compiler's flags come from the Makefile, in $FLAGS.
+build/lint/ remembers which checks were clean, and they are not repeated until their inputs change.
 The last line is "N passed, M failed"; a check is one file looked at by one tool."""
 
+import functools
+import hashlib
 import os
 import re
 import shutil
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from fnmatch import fnmatchcase
 
@@ -24,6 +27,9 @@ HANDOUT = "lab/HANDOUT"  # stands in what students get
 
 # Debian's packages are called like the programs.
 CLANG_FORMAT, CLANG_TIDY, FLAKE8, MYPY = TOOLS = ("clang-format-19", "clang-tidy-19", "flake8", "mypy")
+SETTINGS = (".clang-format", ".clang-tidy", ".flake8", ".mypy.ini")
+CLEAN = "build/lint/clean"  # a line for each clean check: the digest of its inputs
+FLAGS = os.environ.get("FLAGS", "").split()
 
 KINDS = (".c", ".h", ".py")
 NOT_OURS = {"./.git", "./build", "./bin", "./handout", "./data", "./default.etcd"}  # as .gitignore has it
@@ -135,19 +141,66 @@ def check_english(tally: Tally) -> None:
 # --- the tools ----------------------------------------------------------------------------
 
 
-def commands(files: list[str]) -> Iterator[tuple[list[str], list[str]]]:
+@functools.cache
+def content(path: str) -> bytes:
+    with open(path, "rb") as file:
+        return file.read()
+
+
+@functools.cache
+def includes(path: str) -> list[str]:
+    """The files of the tree that a C file includes directly."""
+    folders = [os.path.dirname(path), *(flag[2:] for flag in FLAGS if flag.startswith("-I"))]
+    names = re.findall(r'^\s*#\s*include\s*["<](.*?)[">]', content(path).decode(errors="replace"), re.M)
+    found = (os.path.normpath(os.path.join(folder, name)) for name in names for folder in folders)
+    return list(filter(os.path.isfile, found))
+
+
+def with_includes(path: str) -> list[str]:
+    found = [path]
+    for one in found:
+        found += [other for other in includes(one) if other not in found]
+    return found
+
+
+def digest(paths: Iterable[str], *more: object) -> str:
+    found = hashlib.sha256(repr(more).encode())
+    for path in paths:
+        found.update(b"%s %d\n%s" % (os.fsencode(path), len(content(path)), content(path)))
+    return found.hexdigest()
+
+
+@functools.cache
+def digest_of_tool(tool: str) -> str:
+    """Covers the inputs that all checks of a tool share. To mypy, any module may matter."""
+    program = os.stat(shutil.which(tool) or tool)
+    modules = files_of((".py",)) if tool == MYPY else []
+    return digest([__file__, *SETTINGS, *modules], tool, program.st_size, program.st_mtime, FLAGS)
+
+
+def digest_of_check(tool: str, path: str) -> str:
+    return digest(with_includes(path) if tool == CLANG_TIDY else [path], digest_of_tool(tool))
+
+
+def checks(files: list[str]) -> Iterator[tuple[str, str]]:
+    """(tool, file)"""
+    for file in files:
+        if not file.endswith(".py"):
+            yield from ((CLANG_FORMAT, file), (CLANG_TIDY, file))
+        else:
+            yield from ((tool, file) for tool in (FLAKE8, MYPY) if tool == FLAKE8 or not file.endswith("_test.py"))
+
+
+def commands(todo: Iterable[tuple[str, str]]) -> Iterator[tuple[list[str], list[str]]]:
     """(command, the files that it looks at), the quickest first."""
-    in_c = [f for f in files if not f.endswith(".py")]
-    python = [f for f in files if f.endswith(".py")]
-    typed = [f for f in python if not f.endswith("_test.py")]
-    if python:
-        yield [FLAKE8, *python], python
-    if in_c:
-        yield [CLANG_FORMAT, "--dry-run", "--Werror", *in_c], in_c
-    if typed:
-        yield [MYPY, "--no-error-summary", *typed], typed
-    for file in in_c:
-        yield [CLANG_TIDY, "--quiet", file, "--", *os.environ.get("FLAGS", "").split()], [file]
+    files: dict[str, list[str]] = {tool: [] for tool in TOOLS}
+    for tool, file in todo:
+        files[tool].append(file)
+    for command in ([FLAKE8], [CLANG_FORMAT, "--dry-run", "--Werror"], [MYPY, "--no-error-summary"]):
+        if files[command[0]]:
+            yield [*command, *files[command[0]]], files[command[0]]
+    for file in files[CLANG_TIDY]:
+        yield [CLANG_TIDY, "--quiet", file, "--", *FLAGS], [file]
 
 
 def look(command: list[str], files: list[str]) -> dict[str, list[str]]:
@@ -164,6 +217,23 @@ def look(command: list[str], files: list[str]) -> dict[str, list[str]]:
     return said
 
 
+def run_tools(tally: Tally, files: list[str]) -> None:
+    """Runs the checks that have not been clean with the same inputs before."""
+    os.makedirs(os.path.dirname(CLEAN), exist_ok=True)
+    with open(CLEAN, "a+", encoding="ascii") as clean, ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        clean.seek(0)
+        known = set(clean.read().split())
+        digests = {check: digest_of_check(*check) for check in checks(files)}
+        todo = [check for check in digests if digests[check] not in known]
+        tally.passed += len(digests) - len(todo)
+        jobs = list(commands(todo))
+        for (command, _), said in zip(jobs, pool.map(lambda job: look(*job), jobs)):
+            for path, wrong in said.items():
+                tally.check(f"{command[0]} {path}", wrong, f"make lint ARGS={path}")
+            if not any(said.values()):  # a tool that complains of one file may not have reached the others
+                clean.writelines(digests[command[0], path] + "\n" for path in said)
+
+
 def lint(tally: Tally, named: list[str]) -> None:
     """Looks at the files that are named, or at the list and all files that it does not have."""
     with open(LIST, encoding="utf-8") as file:
@@ -172,11 +242,7 @@ def lint(tally: Tally, named: list[str]) -> None:
         check_list(tally, old)
         check_english(tally)
     check_storeys(tally, named or sources())
-    jobs = list(commands(named or [f for f in sources() if f not in old]))
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
-        for (command, _), said in zip(jobs, pool.map(lambda job: look(*job), jobs)):
-            for path, wrong in said.items():
-                tally.check(f"{command[0]} {path}", wrong, f"make lint ARGS={path}")
+    run_tools(tally, named or [f for f in sources() if f not in old])
 
 
 def main(named: list[str]) -> int:

@@ -9,10 +9,9 @@ import subprocess
 import sys
 import tempfile
 
-from lint import HANDOUT, LIST, TOOLS, TOP, Tally
+from lint import HANDOUT, LIST, SETTINGS, TOOLS, TOP, Tally
 
 LINT = ".ci/lint.py"
-SETTINGS = (".clang-format", ".clang-tidy", ".flake8", ".mypy.ini")
 
 ODD = "int odd(int x)\n{\n\treturn x == x;\n}\n"
 UNTYPED = "def same(x):\n    return x\n"
@@ -89,6 +88,25 @@ def check_files(tree):
     expect("all that is bad is found", tree, FOUND, says="again: make lint ARGS=untyped.py\n")
 
 
+def check_cache(tree):
+    """A clean check is repeated when one of its inputs changes, and only then."""
+    tools = os.path.join(tree, "build/tools")
+    write(tools, {"clang-tidy-19": f'#!/bin/sh\necho "$2" >>build/runs\nexec {shutil.which("clang-tidy-19")} "$@"\n'})
+    os.chmod(os.path.join(tools, "clang-tidy-19"), 0o755)
+    path = tools + ":" + os.environ["PATH"]
+    write(tree, {LIST: f"{LINT}\na.h\nb.h\n", "a.h": '#include "b.h"\n', "b.h": "#define PARTS 2\n",
+                 "one.c": '#include "a.h"\n\nint part(int x)\n{\n\treturn x / PARTS;\n}\n', "two.c": "int two;\n"})
+    expect("a first run passes", tree, set(), path=path)
+    write(tree, {"b.h": "#define PARTS 0\n"})
+    for name in ("a change in an included header is found", "a failed check is repeated"):
+        expect(name, tree, {"clang-tidy-19 one.c"}, path=path)
+    with open(os.path.join(tree, "build/runs"), encoding="utf-8") as file:
+        runs = sorted(file.read().split())
+    tally.check("an unchanged file is checked once", [] if runs == ["one.c"] * 3 + ["two.c"] else runs)
+    write(tree, {".clang-format": "BasedOnStyle: LLVM\n"})
+    expect("a change of the settings is found", tree, {"clang-tidy-19 one.c", "clang-format-19 one.c"}, path=path)
+
+
 def check_list(tree):
     """What is said of the list, where there are only old files."""
     write(tree, {LIST: f"{LINT}\nold.c\n", "old.c": ODD})
@@ -146,7 +164,7 @@ def check_english(tree):
 
 
 def main(scratch):
-    for check in (check_files, check_list, check_storeys, check_english):
+    for check in (check_files, check_cache, check_list, check_storeys, check_english):
         tree = os.path.join(scratch, check.__name__)
         os.makedirs(os.path.join(tree, ".ci"))
         for name in (LINT, ".ci/english.py", *SETTINGS):

@@ -1,38 +1,44 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the test suites of `make test` and `make test-all`.
+"""Runs the test suites that suites.mk lists.
 
-    TEST_SUITES="name<tab>command..." .ci/suites.py [-j N] [--continue] [WORD...]
+    TEST_SUITES="name<tab>command<tab>targets..." .ci/suites.py [-j N] [--continue] [--packages GROUPS] [WORD...]
 
-A suite is a command whose last line is "N passed, M failed". One that ends without saying so,
-or with an error that its numbers don't show, counts as one failure: silence is no success.
-A check that fails is shown the moment it does: a line that begins with FAIL (or with a word of
-raft/test/runner.h) and the indented ones behind it. All that a suite has said stands in
-build/test/.
+A suite is a command whose last line is "N passed, M failed". make builds its targets first. A suite that ends without
+this line, or with an error that its numbers don't show, counts as one failure. A check that fails is shown at once: a
+line that begins with FAIL (or with a word of raft/test/runner.h), and the indented lines below it. A suite that prints
+such a line has failed, whatever its numbers say. build/test/ has the whole output of each suite.
 
-With WORDs only suites with one of them in their names run. What has passed is noted until all
-have: --continue leaves it out."""
+With WORDs, only the suites with one of them in their names are built and run. Suites that have passed are noted until
+all have passed: --continue leaves them out."""
 
 import argparse
 import os
 import re
+import shlex
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import Dict, List, NamedTuple, Tuple
 
+import declared
+
 LOGS = os.path.join("build", "test")
 PASSED = os.path.join(LOGS, "passed")
 FAILURE = re.compile(r"(FAIL|fail|timeout|crash|panic|exit|leak|memory|forbidden|reference|SURVIVED|ERROR) ")
 COUNTS = re.compile(r"^(\d+) passed, (\d+) failed", re.M)
+SANITIZED = re.compile(r"/(address|thread)/")  # in the path of a target
+SLOWEST = 5  # so many suites are named at the end
 
 
 class Suite(NamedTuple):
     """One line of TEST_SUITES."""
     name: str
     command: str
+    targets: str = ""  # of make
 
     @property
     def log(self) -> str:
@@ -70,6 +76,7 @@ class Run:
         self.speaking = threading.Lock()
         self.counts: Dict[str, Tuple[int, int]] = {}
         self.failed: List[str] = []
+        self.cpu_seconds: Dict[str, float] = {}
 
     def say(self, text: str) -> None:
         """One suite speaks at a time."""
@@ -88,6 +95,9 @@ class Run:
                 shown = failures.take(said)
                 if shown:
                     self.say("--- %s\n%s" % (suite.name, shown))
+            _, status, usage = os.wait4(process.pid, 0)
+            process.returncode = os.waitstatus_to_exitcode(status)
+        self.cpu_seconds[suite.name] = usage.ru_utime + usage.ru_stime
         self.judge(suite, process.returncode, time.monotonic() - start, failures.names)
 
     def judge(self, suite: Suite, status: int, seconds: float, shown: List[str]) -> None:
@@ -98,6 +108,7 @@ class Run:
         passed, failed = map(int, counts[-1]) if counts else (0, 0)
         if not counts or status and not failed:
             failed, shown = failed + 1, []
+        failed = failed or len(shown)
         if failed and not shown:
             self.say("--- %s\nFAIL it ended with status %d and said last:\n     %s\n     again: %s\n" % (
                 suite.name, status, "\n     ".join(said.splitlines()[-25:]), suite.command))
@@ -115,6 +126,11 @@ class Run:
 
     def sum(self) -> int:
         """The end of it all, and the exit status."""
+        used = self.cpu_seconds
+        if used:
+            print("\nThe slowest suites, in seconds of processor time (all suites: %.0f):" % sum(used.values()))
+            for name in sorted(used, key=used.__getitem__, reverse=True)[:SLOWEST]:
+                print("%6.1f %s" % (used[name], name))
         if self.failed:
             print("\n".join(["", "What failed:", *self.failed]))
         passed, failed = (sum(c[i] for c in self.counts.values()) for i in (0, 1))
@@ -135,9 +151,21 @@ def write_to_memory() -> None:
 
 def table(words: List[str]) -> List[Suite]:
     """The suites that are wanted."""
-    rows = (line.strip().partition("\t") for line in os.environ.get("TEST_SUITES", "").splitlines())
-    return [Suite(name, command) for name, _, command in rows
-            if command and (not words or any(w in name for w in words))]
+    rows = (line.strip().split("\t") for line in os.environ.pop("TEST_SUITES", "").splitlines() if line.strip())
+    return [Suite(*map(str.strip, row)) for row in rows if not words or any(w in row[0] for w in words)]
+
+
+def build(make: str, suites: List[Suite]) -> bool:
+    """Builds the targets of these suites, with one make for each sanitizer. Returns: whether that succeeded."""
+    goals: Dict[str, Dict[str, None]] = {}
+    for target in (target for suite in suites for target in suite.targets.split()):
+        sanitizer = SANITIZED.search(target)
+        goals.setdefault("SAN=" + sanitizer[1] if sanitizer else "", {})[target] = None
+    for setting, targets in sorted(goals.items()):
+        # Not close_fds: an outer make hands down its job slots as file descriptors.
+        if subprocess.run([*shlex.split(make), "-s", *setting.split(), *targets], close_fds=False).returncode:
+            return False
+    return True
 
 
 def passed_before() -> Dict[str, Tuple[int, int]]:
@@ -149,31 +177,51 @@ def passed_before() -> Dict[str, Tuple[int, int]]:
         return {name: (int(passed), 0) for name, passed in rows}
 
 
-def main() -> int:
-    """Returns: the exit status."""
+def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description="Runs the test suites in TEST_SUITES.")
-    parser.add_argument("-j", type=int, default=int(os.environ.get("TEST_JOBS") or 4), metavar="N",
-                        help="so many at a time ($TEST_JOBS, or 4: they wait more than they work)")
+    parser.add_argument("-j", type=int, default=int(os.environ.get("TEST_JOBS") or 3 + len(os.sched_getaffinity(0))),
+                        metavar="N", help="so many at a time ($TEST_JOBS, or 3 more than there are cores: suites wait)")
     parser.add_argument("--continue", dest="go_on", action="store_true",
                         help="without those that passed in a run that was stopped or failed")
+    parser.add_argument("--make", default="make", metavar="COMMAND", help="the command that builds the targets")
+    parser.add_argument("--packages", default="", metavar="GROUPS",
+                        help="on Debian, hide all programs except those of these groups of build.sh")
     parser.add_argument("words", nargs="*", metavar="WORD", help="only suites with such a word in their names")
-    options = parser.parse_args()
+    return parser.parse_args()
+
+
+def build_and_run(options: argparse.Namespace) -> int:
+    """Returns: the exit status."""
     suites, run = table(options.words), Run()
     if not suites:
         print("no suite has any of these words in its name: " + " ".join(options.words))
         return run.sum()
     os.makedirs(LOGS, exist_ok=True)
-    write_to_memory()
     if options.go_on:
         names = {s.name for s in suites}
         run.counts = {name: counts for name, counts in passed_before().items() if name in names}
     elif os.path.exists(PASSED):
         os.unlink(PASSED)
+    suites = [s for s in suites if s.name not in run.counts]
+    if not build(options.make, suites):
+        print("FAIL the build\n0 passed, 1 failed")
+        return 1
     with ThreadPoolExecutor(options.j) as pool:
-        list(pool.map(run.run, [s for s in suites if s.name not in run.counts]))
+        list(pool.map(run.run, suites))
     if os.path.exists(PASSED) and not run.failed:
         os.unlink(PASSED)
     return run.sum()
+
+
+def main() -> int:
+    """Returns: the exit status."""
+    options = parse()
+    write_to_memory()
+    with tempfile.TemporaryDirectory(prefix="raftlab-path.") as path:
+        if options.packages and declared.make_path(path, options.packages.split()):
+            os.chmod(path, 0o755)  # some tests become another user
+            os.environ["PATH"] = path
+        return build_and_run(options)
 
 
 if __name__ == "__main__":

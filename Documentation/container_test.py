@@ -4,10 +4,12 @@
 take from each other and from build.sh is there."""
 
 import json
+import os
 import pathlib
 import re
 import subprocess
 import sys
+import tempfile
 
 from transcript import Tally, runs_twice  # beside this file
 
@@ -24,6 +26,17 @@ def packages(containerfile: str) -> set[str]:
     done = subprocess.run(["sh", "build.sh", "--list", *" ".join(groups).split()], cwd=TOP, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, text=True, check=False)
     return set(done.stdout.split()) if groups and done.returncode == 0 else set()
+
+
+def forwarded(addresses: str) -> set[str]:
+    """The arguments with which enter.sh starts socat for port 2379, if `hostname -i` prints these addresses."""
+    with tempfile.TemporaryDirectory() as folder:
+        for name, script in (("hostname", f"echo {addresses}"), ("socat", 'echo "$@"'), ("stat", "echo 0:0")):
+            pathlib.Path(folder, name).write_text(f"#!/bin/sh\n{script}\n", encoding="utf-8")
+            pathlib.Path(folder, name).chmod(0o755)
+        said = subprocess.check_output(["sh", TOP / ".devcontainer/enter.sh", "true"], cwd=folder, text=True,
+                                       env={"PATH": f"{folder}:{os.environ['PATH']}"})
+    return {line.partition(",fork")[0] for line in said.splitlines() if line.endswith(":127.0.0.1:2379")}
 
 
 def main() -> int:
@@ -49,6 +62,9 @@ def main() -> int:
         first, last = re.findall(r":(\d+)-(\d+) ", command)[0]
         tally.check(f":{folder}\"" in command, "README.md has the tree mounted where the container looks", command)
         tally.check(all(first <= port <= last for port in ports), "README.md publishes the servers' ports", command)
+    listening = forwarded("2001:db8::2 192.0.2.2 127.0.0.1")
+    tally.check(listening == {"TCP6-LISTEN:2379,bind=[2001:db8::2]", "TCP4-LISTEN:2379,bind=192.0.2.2"},
+                "a published port answers on each address of the container", *listening)
     print(f"{tally.passed} passed, {tally.failed} failed")
     return int(tally.failed != 0)
 

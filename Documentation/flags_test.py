@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: bin/etcd bin/etcdctl bin/etcdutl bin/raftstore
 """Checks that the manual names every command, flag and variable that there is, and none that
 there is not: the pages about bin/etcd, bin/etcdctl and bin/etcdutl against what these say of
 themselves. The last line is "N passed, M failed"."""

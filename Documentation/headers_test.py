@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: librafttest.a libraft.o libsim.a libserver.a
 """The examples in the comments of headers compile, and do what the headers say. The last line is "N passed, M failed".
 
 An example is two or more lines of C that a tab indents. `...` stands for the reader's own code."""
@@ -116,8 +117,8 @@ def mistake(header, code, path):
     example = EXAMPLES[header]
     with open(path + ".c", "w", encoding="utf-8") as file:
         file.write(program(header, code, example))
-    built = " ".join(name for name in example.files.split() if name.startswith("build/")) or RAFT
-    command = f"make -s {built} && cc -Wall -Werror -D_GNU_SOURCE -I. -Ibuild/gen -o {path} {path}.c {example.files}"
+    command = f"cc -Wall {'-Werror' * bool(os.environ.get('WERROR'))} " \
+              f"-D_GNU_SOURCE -I. -Ibuild/gen -o {path} {path}.c {example.files}"
     done = subprocess.run(f"{command} && {path}", shell=True, cwd=TOP, text=True, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, check=False)
     return done.stdout or "it failed" if done.returncode or "1 passed, 0 failed" not in done.stdout else ""
@@ -128,6 +129,8 @@ def main():
     headers = [name for room in ("raft", "server", "client", "lab")
                for name in glob.glob(room + "/**/*.h", root_dir=TOP, recursive=True)]
     codes = {header: example_in(header) for header in headers if header in EXAMPLES or example_in(header)}
+    built = {name for example in EXAMPLES.values() for name in example.files.split() if name.startswith("build/")}
+    subprocess.run(["make", "-s", *sorted(built)], cwd=TOP, check=True)
     failed = 0
     with tempfile.TemporaryDirectory(prefix="raftlab-headers.") as scratch:
         for header, code in sorted(codes.items()):

@@ -14,7 +14,7 @@ MEASURED :=
 
 # The kit's own tests.
 $(B)/labkit_test: $(call objects,$(call is,test,$(LABKIT_C))) $(LABKIT_O) $(RUNNER_O) $(B)/libraft.o
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
 # The timeline: the viewer's files as one page, and that page as part of a program.
 TIMELINE := $(BUILD)/timeline.html
@@ -23,9 +23,9 @@ $(TIMELINE): lab/timeline/bundle.py $(wildcard lab/pages/parts/* lab/timeline/vi
 	@mkdir -p $(@D)
 	$(call say,BUNDLE,$@)python3 -B $< $@
 
-$(B)/obj/lab/timeline/template.o: lab/timeline/template.S $(TIMELINE)
+$(B)/obj/lab/timeline/template.o: lab/timeline/template.S $(TIMELINE) $(B)/flags
 	@mkdir -p $(@D)
-	$(call say,AS,$@)$(CC) -DHEAD='"$(TIMELINE).head"' -DTAIL='"$(TIMELINE).tail"' -c -o $@ $<
+	$(call say,AS,$@)$(CC) $(CPPFLAGS) $(CFLAGS) -DHEAD='"$(TIMELINE).head"' -DTAIL='"$(TIMELINE).tail"' -c -o $@ $<
 
 # The page /lab of a running cluster, which is built into bin/etcd. It names the blanks that are empty.
 LIVE := $(BUILD)/live.html
@@ -34,9 +34,9 @@ $(LIVE): lab/timeline/bundle.py $(wildcard lab/pages/live/* lab/pages/parts/*) r
 	@mkdir -p $(@D)
 	$(call say,BUNDLE,$@)python3 -B $< $@ lab/pages/live
 
-%/$(LIVE_PAGE_O): server/gateway/lab_page_html.S $(LIVE)
+%/$(LIVE_PAGE_O): server/gateway/lab_page_html.S $(LIVE) $(B)/flags
 	@mkdir -p $(@D)
-	$(call say,AS,$@)$(CC) -DHTML='"$(LIVE)"' -DPOLICY='"$(LIVE).policy"' -c -o $@ $<
+	$(call say,AS,$@)$(CC) $(CPPFLAGS) $(CFLAGS) -DHTML='"$(LIVE)"' -DPOLICY='"$(LIVE).policy"' -c -o $@ $<
 
 # The page /lab of bin/raftstore.
 RANGES_PAGE := $(BUILD)/ranges.html
@@ -45,20 +45,20 @@ $(RANGES_PAGE): lab/timeline/bundle.py $(wildcard lab/pages/ranges/* lab/pages/p
 	@mkdir -p $(@D)
 	$(call say,BUNDLE,$@)python3 -B $< $@ lab/pages/ranges
 
-%/$(RANGES_PAGE_O): server/raftstore/ranges_page.S $(RANGES_PAGE)
+%/$(RANGES_PAGE_O): server/raftstore/ranges_page.S $(RANGES_PAGE) $(B)/flags
 	@mkdir -p $(@D)
-	$(call say,AS,$@)$(CC) -DHTML='"$(RANGES_PAGE)"' -DPOLICY='"$(RANGES_PAGE).policy"' -c -o $@ $<
+	$(call say,AS,$@)$(CC) $(CPPFLAGS) $(CFLAGS) -DHTML='"$(RANGES_PAGE)"' -DPOLICY='"$(RANGES_PAGE).policy"' -c -o $@ $<
 
 ## Teach
 ## timeline-page: build/timeline-page writes the page that shows a run: <run.json >run.html
 .PHONY: timeline-page
 timeline-page: $(B)/timeline-page
 $(B)/timeline-page: $(B)/obj/lab/timeline/page_main.o $(B)/libsim.a
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
 # Checks whether a history of any cluster is linearizable.
 $(B)/linearizable: $(B)/obj/lab/judge/linearizable_main.o $(B)/libsim.a $(B)/libraft.o
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
 # The simulator (Documentation/simulator.md). Its drills begin as these schedules do.
 SIM_C  := $(filter lab/sim/% lab/cluster/% lab/judge/% lab/timeline/% lab/process/apart% lab/process/filter%,$(LAB_C))
@@ -68,17 +68,17 @@ $(BUILD)/drills.txt: $(DRILLS)
 	@mkdir -p $(@D)
 	@for f in $^; do echo "= $$f"; sed -n '/^# title/p; /^[^#]/p' "$$f"; done >$@
 
-$(B)/obj/lab/runs/drills.o: lab/sim/schedule/drills.S $(BUILD)/drills.txt
+$(B)/obj/lab/runs/drills.o: lab/sim/schedule/drills.S $(BUILD)/drills.txt $(B)/flags
 	@mkdir -p $(@D)
-	$(call say,AS,$@)$(CC) -DTEXTS='"$(BUILD)/drills.txt"' -c -o $@ $<
+	$(call say,AS,$@)$(CC) $(CPPFLAGS) $(CFLAGS) -DTEXTS='"$(BUILD)/drills.txt"' -c -o $@ $<
 
 # Students' files are compiled with the reference beside their own text in each blank (with_reference.py). If that
 # fails, the file is compiled unchanged.
-$(patsubst %,$(B)/obj/lab/sim/%.o,$(STUDENTS)): $(B)/obj/lab/sim/%.o: raft/%.c lab/sim/with_reference.py \
+$(patsubst %,$(B)/obj/lab/sim/%.o,$(STUDENTS)): $(B)/obj/lab/sim/%.o: raft/%.c lab/sim/with_reference.py $(B)/flags \
 		$(wildcard lab/grader/*.py lab/reference.sealed lab/courses/*/*/solution.c)
 	@mkdir -p $(@D)
-	$(call say,CC,$@){ python3 -B lab/sim/with_reference.py $< || echo '#error'; } | $(CC) $(CPPFLAGS) $(CFLAGS) -w \
-		-MMD -MP -MF $(@:.o=.d) -MT $@ -c -o $@ -x c - 2>/dev/null || $(CC) $(CPPFLAGS) $(CFLAGS) -c -o $@ $<
+	$(call say,CC,$@){ python3 -B lab/sim/with_reference.py $< || echo '#error'; } | $(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -w \
+		-MMD -MP -MF $(@:.o=.d) -MT $@ -c -o $@ -x c - 2>/dev/null || $(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -c -o $@ $<
 
 # The simulator without raft.c. Each program links the parts that it needs.
 $(B)/libsim.a: $(call objects,$(call plain,$(SIM_C))) $(B)/obj/lab/runs/drills.o $(B)/obj/lab/timeline/template.o \
@@ -88,7 +88,7 @@ $(B)/libsim.a: $(call objects,$(call plain,$(SIM_C))) $(B)/obj/lab/runs/drills.o
 
 $(B)/sim: $(B)/obj/lab/sim/sim_main.o $(patsubst %,$(B)/obj/lab/sim/%.o,$(STUDENTS)) \
 		$(filter-out $(foreach file,$(STUDENTS),%/raft/$(file).o),$(LIBRAFT_O)) $(B)/libsim.a $(B)/librafttest.a
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
 # All of the simulator but the students' files. `./raftLab_test.sh ask` links the reference to it.
 $(B)/sim_base.o: $(B)/obj/lab/sim/sim_main.o $(filter-out $(foreach file,$(STUDENTS),%/raft/$(file).o),$(LIBRAFT_O)) \
@@ -102,7 +102,7 @@ sim-base: $(B)/sim_base.o
 PLAYGROUND_C := $(filter-out %/exports.c,$(filter lab/pages/playground/% lab/runs/missions/%,$(LAB_C)))
 $(B)/sim_test: $(call unit_objects,$(SIM_C) $(PLAYGROUND_C)) $(call objects,$(call plain,$(PLAYGROUND_C))) \
 		$(B)/libsim.a $(B)/librafttest.a $(B)/libraft.o
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
 ## Try it
 ## sim: random runs of simulated clusters, which check Raft's safety properties [SEEDS=1000] [ARGS="--voters=5"]
@@ -113,7 +113,7 @@ sim: $(B)/sim
 # Runs seeds natively. lab/pages/playground/test/module_test.py compares the results with those in WebAssembly.
 $(B)/seeds: $(B)/obj/lab/pages/playground/test/seeds_main.o $(call objects,$(call plain,$(PLAYGROUND_C))) \
 		$(B)/libsim.a $(B)/librafttest.a $(B)/libraft.o
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
 ## playground: a web page in which you play with a cluster that runs raft.c [OUT=build/playground.html]
 .PHONY: playground

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: bin/etcdutl
 """bin/etcdutl, and what it does to the files of bin/etcd.
 
     BIN_DIR=build/bin client/test/etcdutl_test.py [WORD...]

@@ -5,12 +5,14 @@
     BIN_DIR=build/bin client/test/tls_test.py [-v] [PART]
 """
 import contextlib
+import atexit
 import functools
 import os
 import re
 import signal
 import socket
 import ssl
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -77,12 +79,21 @@ server.key server.key, server.crt server.crt, server.crt secret.key, junk server
 server.crt junk, junk junk, nope server.key, server.crt nope"""
 
 
+@functools.cache
+def certificates():
+    """Made once, because the search for RSA keys is slow."""
+    made = tempfile.TemporaryDirectory(prefix="etcdctl_tls.")
+    atexit.register(made.cleanup)
+    make_certificates(made.name)
+    return made
+
+
 def with_certificates(part):
     """A part that is given a directory with certificates."""
     @functools.wraps(part)
     def run():
         with tempfile.TemporaryDirectory(prefix="etcdctl_tls.") as d:
-            make_certificates(d)
+            shutil.copytree(certificates().name, d, dirs_exist_ok=True)
             part(d)
     return run
 

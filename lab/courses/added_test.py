@@ -63,6 +63,7 @@ const struct course course = {.file = "toy.c", .path = COURSE_C, .parts = parts}
 """}
 
 
+@testing.thorough("it builds the tester three times")
 class Added(unittest.TestCase):
     """In a copy of the tree that has this folder."""
 
@@ -71,9 +72,9 @@ class Added(unittest.TestCase):
         cls.scratch = tempfile.TemporaryDirectory(prefix="raftlab-toy.")
         cls.addClassCleanup(cls.scratch.cleanup)
         cls.tree = pathlib.Path(cls.scratch.name, "tree")
-        for name in ("lab", "raft", "Documentation"):
+        for name in ("lab", "raft", "Documentation", ".devcontainer"):
             shutil.copytree(TOP / name, cls.tree / name, ignore=shutil.ignore_patterns("__pycache__"))
-        for name in ("Makefile", "build.sh", "raftLab_test.sh", "LICENSE"):
+        for name in ("Makefile", "build.sh", "raftLab_test.sh", "LICENSE", "Containerfile"):
             shutil.copy(TOP / name, cls.tree)
         for name, text in TOY.items():
             path = cls.tree / "lab/courses/toy" / name

@@ -32,11 +32,11 @@ $(B)/obj/lab/courses/$(1)/tester/course.o: EXTRA := -DCOURSE_C='"lab/courses/$(1
 $(B)/$(1): $(TESTER_MAIN) $(call parts,lab/tester/edges/first.c lab/courses/$(1)/$(1).c \
 		$(foreach c,$(call below,$(1)),lab/courses/$c/$c.c) lab/tester/edges/last.c) \
 		$(B)/$(1).a $(patsubst %,$(B)/%.a,$(call below,$(1)) tester)
-	$$(call say,LINK,$$@)$$(CC) $$(LDFLAGS) -o $$@ $$^
+	$$(call say,LINK,$$@)$$(CC) $$(ALL_LDFLAGS) -o $$@ $$^
 
 # Tests of the tester itself.
 $(B)/$(1)_test: $(call parts,$(call is,test,$(filter lab/courses/$(1)/%,$(LAB_C))) lab/courses/$(1)/$(1).c) $(B)/$(1).a $(B)/tester.a
-	$$(call say,LINK,$$@)$$(CC) $$(LDFLAGS) -o $$@ -Wl,--start-group $$^ -Wl,--end-group
+	$$(call say,LINK,$$@)$$(CC) $$(ALL_LDFLAGS) -o $$@ -Wl,--start-group $$^ -Wl,--end-group
 
 .PHONY: $(1) check-$(1)
 $(1): $(B)/$(1)

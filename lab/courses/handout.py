@@ -6,7 +6,9 @@ of the tree, the handout gets only the files that the tester needs. If the cours
 course's solution is included, and students may replace it with their own. The timeline's page is bundled here, so
 students need only a C compiler and make."""
 import pathlib
+import re
 import shutil
+import subprocess
 from collections.abc import Iterable, Iterator
 
 from lab.courses.description import Description, read_all
@@ -41,6 +43,8 @@ def files(course: Description) -> Iterator[tuple[str, str]]:
         yield f"{course.folder}/{name}", name
     yield f"{course.folder}/empty.c", course.files[0]
     yield "lab/courses/students.mk", "Makefile"
+    for name in ("lab/requirements.sh", ".devcontainer/devcontainer.json", ".devcontainer/enter.sh"):
+        yield name, name
     yield from _folder(f"{course.folder}/tester", "tester")
     yield from _needed(course.parts_of_tester)
     if course.below:
@@ -55,6 +59,17 @@ def files(course: Description) -> Iterator[tuple[str, str]]:
     yield "raft/simulation/dice.h", "raft/simulation/dice.h"
 
 
+def containerfile() -> str:
+    """The tree's Containerfile for a handout without build.sh. It installs only the tools that the tester needs."""
+    packages = subprocess.check_output(["sh", "build.sh", "--list", "tester-container"], cwd=TOP, text=True).split()
+    install = f"RUN apt-get update && apt-get install -y --no-install-recommends {' '.join(packages)} \\\\\n" \
+              "\t&& rm -r /var/lib/apt/lists/*\n"
+    text, found = re.subn(r"# build\.sh .*\nCOPY .*\nRUN .*\n", install,
+                          (pathlib.Path(TOP) / "Containerfile").read_text(encoding="utf-8"))
+    assert found == 1, "the Containerfile installs its packages in another way now"
+    return text
+
+
 def hand_out(out: str, course: Description) -> None:
     """Copies the course into an empty folder."""
     root = pathlib.Path(out)
@@ -64,4 +79,5 @@ def hand_out(out: str, course: Description) -> None:
     if (root / PAGE).exists():  # the tests of some courses have no timeline
         for name, text in zip(("head.html", "tail.html"), bundle.page()):
             (root / PAGE / name).write_text(text, encoding="utf-8")
+    (root / "Containerfile").write_text(containerfile(), encoding="utf-8")
     (root / ".gitignore").write_text("build/\n", encoding="utf-8")

@@ -15,6 +15,9 @@ FLAGS  := -std=c11 -D_GNU_SOURCE -g -O1 -Wall -Wextra -I. -DCOURSE_C='"$(NAME).c
 	$(if $(SAN),-fsanitize=$(SAN)$(comma)undefined -fno-sanitize-recover=all)
 PAGE   := lab/timeline
 
+refusal := $(shell CC='$(CC)' sh lab/requirements.sh c)
+$(if $(refusal),$(error $(refusal)))
+
 # Your file, and the file of the course that this course builds on, if any.
 WRITTEN := $(addsuffix .c,$(NAME) $(notdir $(wildcard lab/courses/*)))
 # The order matters: see lab/tester/statics.h.
@@ -31,11 +34,21 @@ test $(ASKED): $(B)/$(NAME)
 	@$< $(filter-out test,$@) $(ARGS)
 
 $(B)/$(NAME): $(OBJECTS)
-	@$(CC) $(FLAGS) -o $@ $^
+	@$(CC) $(FLAGS) $(CFLAGS) $(LDFLAGS) -o $@ $^
 
-$(B)/%.o: %.c $(wildcard *.h tester/*.h lab/courses/*/*.h lab/courses/*/tester/*.h)
+# Everything is compiled again when the compiler or its flags change.
+flags := $(strip $(CC) $(CPPFLAGS) $(CFLAGS) / $(LDFLAGS))
+ifneq ($(flags),$(shell cat $(B)/flags 2>/dev/null))
+.PHONY: $(B)/flags
+endif
+$(B)/flags:
+	@echo 'Building the tests, once ...' >&2
 	@mkdir -p $(@D)
-	@$(CC) $(FLAGS) -c -o $@ $<
+	@printf '%s\n' '$(subst ','\'',$(flags))' >$@
+
+$(B)/%.o: %.c $(B)/flags $(wildcard *.h tester/*.h lab/courses/*/*.h lab/courses/*/tester/*.h)
+	@mkdir -p $(@D)
+	@$(CC) $(FLAGS) $(CPPFLAGS) $(CFLAGS) -c -o $@ $<
 
 $(B)/$(PAGE)/template.o: $(PAGE)/template.S $(PAGE)/head.html $(PAGE)/tail.html
 	@mkdir -p $(@D)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compiles students' files. make builds the parts that do not depend on a student (tests, runner, raft/ without raft.c)
-once, as build/lab/lab_base.o. The student's raft.c goes to the compiler through a pipe, and is linked to this base in a
+once, as build/lab/lab_base.o. The student's raft.c is the compiler's standard input, and is linked to this base in a
 scratch directory."""
 
 import fcntl
@@ -21,7 +21,9 @@ ERRORS = ["-Werror=" + w for w in ("implicit-function-declaration", "int-convers
 BASIC = ["-std=c11", "-D_GNU_SOURCE", "-g", "-fno-omit-frame-pointer"]
 SANITIZE = ["-fsanitize=address,undefined", "-fno-sanitize-recover=all"]
 # Settings of an outer make must not affect this build.
-FOREIGN = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "SAN", "BUILD", "OPT", "EXTRA", "V")
+FOREIGN = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "SAN", "BUILD", "EXTRA", "V")
+# The lab's base is linked to code that the grader compiles with its own flags.
+FLAGS = ("CPPFLAGS", "CFLAGS", "LDFLAGS")
 # A source file can make the compiler run for ever, or use all memory. It gets 20 seconds of processor time.
 LIMITS = 'ulimit -t 20; ulimit -v 4000000; ulimit -f 200000; exec "$@"'
 
@@ -140,7 +142,8 @@ class Build:
         with self._locked(waiting or self.waiting):
             jobs = str(len(os.sched_getaffinity(0)))
             status, log = run(["make", "-s", "-j" + jobs, "BUILD=" + BUILD, "SAN=" + self.san, "OPT=-Og",
-                               "CC=" + shlex.join(self.cc), self.target + "-base"], self.top, env=self.env)
+                               "CC=" + shlex.join(self.cc), *(name + "=" for name in FLAGS), self.target + "-base"],
+                              self.top, env=self.env)
         if status != 0 or not os.path.exists(self.base):
             raise BuildError("base-failed", log)
         self._made = True

@@ -81,7 +81,8 @@ def make(*names: str) -> None:
         raise NotBuilt(str(error)) from error
     with lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        built("make", "-s", f"BUILD={BUILD}", *(f"{BUILD}/{name}" for name in names))
+        jobs = f"-j{len(os.sched_getaffinity(0))}"
+        built("make", "-s", jobs, f"BUILD={BUILD}", *(f"{BUILD}/{name}" for name in names))
 
 
 def link(source: pathlib.Path, program: pathlib.Path, tester: Tester, *flags: str) -> str:

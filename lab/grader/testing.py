@@ -59,6 +59,13 @@ def thorough(why: str) -> Callable[[Any], Any]:
     return unittest.skipIf(GATE, why)
 
 
+def enter(case: unittest.TestCase, context: Any) -> Any:
+    """TestCase.enterContext(), which Python 3.10 lacks."""
+    stack = contextlib.ExitStack()
+    case.addCleanup(stack.close)
+    return stack.enter_context(context)
+
+
 def tell(name: str, details: Iterable[str], again: str) -> None:
     """Prints a failed check at once: the expected and the actual result, and the command that runs it alone."""
     shown = [line[:WIDEST] for text in details for line in text.rstrip().split("\n")]

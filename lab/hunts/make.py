@@ -122,6 +122,7 @@ def make_hunts(names: list[str], out: Path, level: str, seed: str) -> str:
         if path.exists() and (not path.is_dir() or any(path.iterdir())):
             raise ValueError(f"{path} exists, and may hold somebody's work; remove it or choose another OUT=dir")
     hunts = deal(file_names(names), level, seed)
+    print("Playing the runs. The first time, this also builds the simulator.", file=sys.stderr, flush=True)
     played = play_all({hunt.run for hunt in hunts})
     common = common_files()
     out.parent.mkdir(parents=True, exist_ok=True)

@@ -228,7 +228,7 @@ TEST_TIMEOUT(sim_linearizable_all_orders, 60)
 	struct dice rng = {.state = 1};
 	size_t verdicts[2] = {0};
 
-	for (int round = 0; round < 100000 / (int)runner_slowness(); round++) {
+	for (int round = 0; round < (int)runner_cases(100000); round++) {
 		struct lin_op ops[TINY];
 		size_t n = draw_tiny(&rng, ops), culprit = n;
 		size_t want = first_wrong(ops, n);
@@ -424,7 +424,7 @@ TEST_TIMEOUT(sim_linearizable_spoiled, 60)
 	struct dice rng = {.state = 3};
 	size_t verdicts[2] = {0};
 
-	for (int round = 0; round < 1000 / (int)runner_slowness(); round++) {
+	for (int round = 0; round < (int)runner_cases(1000); round++) {
 		const struct kind_of_history *k = &kinds[(size_t)round % 4];
 		struct lin_op ops[MANY];
 		size_t n = draw_history(&rng, k, ops), culprit;

@@ -7,7 +7,7 @@
 First it checks that the course is complete: each step of steps.tsv needs its texts, hints, solution, tests and comments
 in raft/raft.c. Then it makes a handout in a scratch directory, and tests what students do there and what can go wrong
 for them. With WORDs, only the checks with one of these words in their name run; =NAME selects exactly one. With GATE=1
-in the environment, one case of each kind runs. The last line is "N passed, M failed"."""
+in the environment, only a few cases run. The last line is "N passed, M failed"."""
 
 import importlib
 import os

@@ -320,7 +320,7 @@ TEST(sim_story_of_nothing)
 /* However long a run is, and whatever is said of it. */
 TEST_TIMEOUT(sim_story_is_short, 60)
 {
-	for (uint64_t seed = 1; seed <= 12 / runner_slowness(); seed++) {
+	for (uint64_t seed = 1; seed <= runner_cases(12); seed++) {
 		struct sim_schedule s = {0};
 		struct sim_trace *t = sim_trace_new();
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: timeline-page
 """Tests how the timeline's page is built, and how it behaves in a browser. The last line is "N passed, M failed".
 
 The browser is Debian's Chromium, driven by Playwright (package.json), which npm installs into build/browser. If either

@@ -102,8 +102,12 @@
 void runner_note_callers(void);
 
 /* runner_slowness returns how many times slower this program is than a plain one: 5 if it is
- * sanitized, else 1. A test with many cases may divide their number by it. */
+ * sanitized, else 1. */
 unsigned runner_slowness(void);
+
+/* runner_cases returns how many of n random cases a test should try: a fifth if the program is
+ * sanitized or run by `make test` (GATE=1), else all. */
+unsigned runner_cases(unsigned n);
 
 /* --- internals of the macros ------------------------------------------------- */
 

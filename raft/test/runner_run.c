@@ -74,6 +74,13 @@ static double run_now(void)
 	return (double)ts.tv_sec + (double)ts.tv_nsec / 1e9;
 }
 
+unsigned runner_cases(unsigned n)
+{
+	const char *gate = getenv("GATE");
+
+	return runner_slowness() > 1 || (gate && strcmp(gate, "1") == 0) ? n / 5 : n;
+}
+
 unsigned runner_slowness(void)
 {
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
@@ -476,6 +483,7 @@ static void run_forked(struct run_job *jobs, size_t n, const struct runner_optio
 	bool stopped = false;
 	sigset_t chld, mask;
 
+	signal(SIGCHLD, SIG_DFL); /* with an inherited SIG_IGN, wait4() gets no status */
 	sigemptyset(&chld);
 	sigaddset(&chld, SIGCHLD);
 	sigprocmask(SIG_BLOCK, &chld, &mask);

@@ -490,15 +490,16 @@ TEST_TIMEOUT(backend_readers_in_threads, 60)
 	struct testdb e = testdb_make(0);
 	struct shared sh = {.b = e.b};
 	pthread_t threads[3];
+	int writes = (int)runner_cases(20000);
 
 	pthread_rwlock_init(&sh.lock, NULL);
-	for (int i = 0; i < 20000; i++) {
+	for (int i = 0; i < writes; i++) {
 		pthread_rwlock_wrlock(&sh.lock);
 		backend_put(e.b, BACKEND_META, "a", 1, &i, sizeof(i));
 		backend_put(e.b, BACKEND_META, "b", 1, &i, sizeof(i));
 		if (i % 10 == 0)
 			backend_commit(e.b);
-		sh.stop = i == 19999;
+		sh.stop = i == writes - 1;
 		pthread_rwlock_unlock(&sh.lock);
 		if (i == 0)
 			for (int t = 0; t < 3; t++)

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 """Whom a file of trusted authorities lets in, when authorities have signed each other.
 
     authority_test.py [WORD...]"""

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
+# needs: request
 """Requests to other servers, by build/request: to ours and to a real etcd, as members send them,
 to Python's, and whom they trust.
 

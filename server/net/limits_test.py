@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 """What clients may take from each other: files, time, memory.
 
     limits_test.py [WORD...]"""

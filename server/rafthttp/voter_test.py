@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# needs: voter
 """Members that have libraft and rafthttp alone (build/voter), among themselves and with real etcds.
 
     voter_test.py [WORD...]"""

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: bin/raftstore
 """Three nodes of bin/raftstore, asked by etcdctl."""
 
 import json

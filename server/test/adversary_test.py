@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 """bin/etcd among clients by the thousand who open and go, ask for much and read
 nothing; leases that end all at once; and a disk that is really full.
 

@@ -6,7 +6,7 @@
 #	needs TOOL...              end this test, and say why, where no machine can be made
 #	check NAME COMMAND...      a check: it counts in $passed or $failed, which shows what it said
 #	this_tree                  the files of this tree, committed or not, as a tar
-#	root=$(debian RELEASE)     a root, kept in $CACHE
+#	root=$(debian RELEASE)     a root, kept in $CACHE; with the word `minimal` after it, a root without systemd
 #	machine DIR ROOT[:ROOT...] a machine in DIR/root that starts as these are, or as it was left
 #	boot DIR, halt DIR         switch it on, and off; reboot DIR
 #	inside DIR SCRIPT          a shell in it while it runs
@@ -50,16 +50,18 @@ this_tree() {
 }
 
 debian() {
+	kept=$CACHE/$1/${2:-base}
+	[ "${2:-}" ] && systemd= || systemd=--include=systemd-sysv,dbus
 	mkdir -p "$CACHE/$1/debs" && (
 		flock 9 # two tests may want it at once
-		[ -d "$CACHE/$1/base" ] || {
+		[ -d "$kept" ] || {
 			rm -rf "$CACHE/$1/new" &&
-				debootstrap --variant=minbase --include=systemd-sysv,dbus --cache-dir="$CACHE/$1/debs" \
+				debootstrap --variant=minbase $systemd --cache-dir="$CACHE/$1/debs" \
 					"$1" "$CACHE/$1/new" >&2 &&
 				echo force-unsafe-io >"$CACHE/$1/new/etc/dpkg/dpkg.cfg.d/fast" &&
-				mv "$CACHE/$1/new" "$CACHE/$1/base"
+				mv "$CACHE/$1/new" "$kept"
 		}
-	) 9>"$CACHE/$1/lock" && echo "$CACHE/$1/base"
+	) 9>"$CACHE/$1/lock" && echo "$kept"
 }
 
 machine() {

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
+# needs: bin/etcdutl
 """A member is killed at each place where a crash does the most harm (server/base/crash_point.h), while clients
 write. It starts again, and has all that was acknowledged, at the revisions that were named.
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: linearizable timeline-page
 """The tests of `make test-faults`: its schedules can be read, its judge sees each kind of broken promise, and
 what it runs is a real cluster, which loses what it should lose.
 

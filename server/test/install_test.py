@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: bin/etcdutl libraft.so
 """`make install` and `make uninstall`, into a place with a space in its name.
 
     install_test.py [WORD...]"""

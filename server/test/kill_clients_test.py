@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 """kill -9 at random moments while clients use leases, transactions, watches and
 compactions: what was acknowledged is there afterwards, revisions go on, and watches
 that go on from the revision they have seen miss nothing and see nothing twice.

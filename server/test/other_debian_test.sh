@@ -1,49 +1,71 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# other_debian_test.sh [WORD...] runs `make test` where this machine can't: in a fresh Debian 13 if this
-# one is 12, otherwise in a 12. It also compiles the lab for WebAssembly there. WORDs are those of ONLY,
-# and RELEASE=trixie chooses the Debian. It takes 2 GB of /var/tmp meanwhile, and two hours at most; the
-# root that it begins with stays in ~/.cache/raftlab. It needs root, debootstrap and systemd-nspawn, and
-# says so where they are missing.
+# other_debian_test.sh [WORD...] types the README's commands in minimal Debians that have only git and make:
+#
+#	bookworm   Debian 12. A user without root has an unpacked archive, and root types the apt-get lines that make prints.
+#	trixie     Debian 13. root has a git repository, and make installs the packages.
+#
+# Only after that does it install more, to compile the lab for WebAssembly. WORDs are those of ONLY, and RELEASE=trixie
+# chooses one Debian. Each takes 2 GB of /var/tmp meanwhile; the root that it begins with stays in ~/.cache/raftlab. The
+# test needs root and debootstrap, and says so where they are missing.
 set -u
 cd "$(dirname "$0")/../.."
 . server/test/booted.sh
-needs debootstrap systemd-nspawn
+needs debootstrap
 
-other=$(. /etc/os-release && [ "${VERSION_CODENAME:-}" = bookworm ] && echo trixie || echo bookworm)
-release=${RELEASE:-$other} only=$*
+only=$*
 scratch=$(mktemp -d /var/tmp/raftlab-XXXXXX) # /tmp may be memory
-m=$scratch/raftlab
+m=$scratch/none
 trap 'leave "$m"; rm -rf "$scratch"' EXIT
 trap 'exit 1' HUP INT TERM
 
 tree() {
-	base=$(debian "$release") && machine "$m" "$base" && mkdir "$m/root/src" && this_tree | tar -x -C "$m/root/src"
+	base=$(debian "$release" minimal) && machine "$m" "$base" && mkdir "$m/root/src" &&
+		this_tree | tar -x -C "$m/root/src" &&
+		outside "$m" 'apt-get update -q; apt-get install -y -q --no-install-recommends git make' || return
+	if [ "$user" = root ]; then
+		outside "$m" 'cd /src; git init -q; git add -A; git -c user.name=x -c user.email=x@localhost commit -q -m Tree'
+	else
+		outside "$m" "useradd --create-home $user; chown -R $user /src"
+	fi
 }
 
-# As README.md says it, and while there is a network.
-packages() {
-	outside "$m" 'apt-get update -q; apt-get install -y -q --no-install-recommends make
-		cd /src; ./build.sh --deps test playground'
+as_user() { # as_user COMMAND
+	outside "$m" "cd /src; HOME=~$user exec setpriv --reuid $user --regid $user --clear-groups timeout 7200 $1"
+}
+
+# If the command prints a line for sudo, root types that line, and the user types the command again.
+typed() { # typed COMMAND
+	began=$(date +%s)
+	as_user "$1" >"$scratch/said" 2>&1
+	status=$?
+	line=$(sed -n '/^    sudo apt-get/s/sudo //gp' "$scratch/said")
+	if [ "$user" != root ] && [ "$line" ]; then
+		outside "$m" "$line" >"$scratch/said" 2>&1 && as_user "$1" >"$scratch/said" 2>&1
+		status=$?
+	fi
+	echo "$release, as $user: \`$1\` took $(($(date +%s) - began)) s: $(tail -n 1 "$scratch/said")" >&3
+	grep -v '^ok \|^  [A-Z]*  *[a-z]*/' "$scratch/said"
+	return $status
 }
 
 webassembly() {
-	alone "$m" 'cd /src; make site-parts; ./raftLab_test.sh play'
+	outside "$m" '/src/build.sh --deps playground' && as_user 'make site-parts' && as_user './raftLab_test.sh play'
 }
 
-gate() {
-	alone "$m" "ONLY='$only' exec timeout 7200 bash /src/.ci/run" 2>&1 | tee "$scratch/said"
-	set -- $(sed -n 's/^\([0-9]*\) passed, \([0-9]*\) failed$/\1 \2/p' "$scratch/said" | tail -n 1)
-	[ $# = 2 ] || echo "FAIL $release: make test has not come to its end"
-	passed=$((passed + ${1:-0})) failed=$((failed + ${2:-1}))
-}
-
-check "a fresh Debian with this tree" tree
-check "its packages" packages
-if [ $failed = 0 ]; then
-	check "the lab as WebAssembly" webassembly
-	gate
-fi
+exec 3>&1
+for release in ${RELEASE:-bookworm trixie}; do
+	[ "$release" = bookworm ] && user=student || user=root
+	m=$scratch/$release failed_before=$failed
+	check "a minimal Debian with this tree" tree
+	if [ $failed = $failed_before ]; then
+		check "make demo" typed 'make demo'
+		check "make test" typed "make test${only:+ ONLY='$only'}"
+		check "the lab as WebAssembly" webassembly
+	fi
+	leave "$m"
+	rm -rf "$m"
+done
 echo "$passed passed, $failed failed"
 [ $failed -eq 0 ]

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: bin/etcdutl
 """Some members of a cluster are restored from a snapshot, and others are not, or from another one: only
 those that hold the same meet."""
 

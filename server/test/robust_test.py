@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 """bin/etcd among enemies: messages, frames, flags and files that make no sense, a
 disk that takes no more, a stop in the middle of everything. It must not crash,
 leak, hang, or forget what it has acknowledged, and has to say what is wrong.

@@ -11,7 +11,7 @@ $(B)/lab_base.o: $(LABKIT_O) $(call objects,$(BLANKS_TESTS)) $(RUNNER_O) $(filte
 
 # The same tests of raft.c as it stands here.
 $(B)/lab_test: $(B)/lab_base.o $(B)/obj/raft/raft.o
-	$(call say,LINK,$@)$(CC) $(LDFLAGS) -o $@ $^
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
 .PHONY: lab-base lab-test
 lab-base: $(B)/lab_base.o

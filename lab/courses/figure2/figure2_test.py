@@ -1,10 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: figure2 figure2_test
 """Tests of the course figure2: the solution passes, and the tester explains every kind of failure in a student's
 figure2.c. The last line is "N passed, M failed"."""
 import pathlib
 import re
 import shutil
+import signal
+import subprocess
 import sys
 import tempfile
 import unittest
@@ -69,7 +72,7 @@ class Program(unittest.TestCase):
 
 class Solution(Program):
     def test_it_passes_all(self):
-        rows = program.table(f"{program.BUILD}/figure2")
+        rows = program.table(f"{program.BUILD}/figure2", *["--seeds", "2"] * testing.GATE)
         self.assertEqual([row.test for row in rows], NAMES)
         self.assertEqual([row for row in rows if row.result != "passed"], [])
 
@@ -85,6 +88,7 @@ class Solution(Program):
             self.assertEqual(said[0], said[1])
             self.assertNotEqual(said[1], said[2])
 
+    @testing.thorough("it builds the tester with sanitizers")
     def test_it_is_clean_under_sanitizers(self):
         sources = [str(path) for folder in (COURSE / "tester", program.TOP / "lab/tester")
                    for path in sorted(folder.glob("*.c")) if not path.name.endswith("_test.c")]
@@ -116,6 +120,7 @@ class Unfinished(Program):
         said = self.says(empty, r"figure2\.c has no raft_make\(\) yet", arguments=())
         self.assertEqual(said.count("\n"), 3, said)
 
+    @testing.thorough("more wrong answers")
     def test_the_next_function_is_named(self):
         begin = '#include "figure2.h"\n#include <stdlib.h>\nstruct raft { int me; };\n'
         make = ("struct raft *raft_make(struct peers *p, int me, struct persister *d, struct apply_ch *a)\n"
@@ -154,6 +159,7 @@ class Broken(Program):
         self.assertRegex(said, r"\.\.\. Passed --.*\n  warning: with seed 1, the run breaks a rule .*: State\n")
         self.assertTrue(said.endswith("a rule. See the warning above.\n1 passed, 0 failed\n"), said)
 
+    @testing.thorough("more wrong answers")
     def test_what_is_printed_is_shown_once(self):
         said = program.run(self.build("#include <stdio.h>\n" + self.with_line('\tputs("tick");')), "3A").stdout
         self.assertEqual(1, said.count("your code has printed"))
@@ -172,6 +178,7 @@ class Broken(Program):
         done = program.run("sh", "-c", f"gdb -q -batch {command}")
         self.assertRegex(done.stdout, r"(?s)raft_tick \(r=0x.*\nr = 0x")
 
+    @testing.thorough("it spins for seconds")
     def test_endless_loop(self):
         self.says(self.with_line("\tfor (volatile int i = 1; i; i = 1)\n\t\t;"),
                   r"raft_tick\(\) of server 1 does not return")
@@ -207,11 +214,13 @@ class Broken(Program):
         self.says("#include <stdio.h>\n" + self.with_line('\tputs("farewell");\n\texit(3);'),
                   "ended in the middle of the test, with status 3", "    farewell")
 
+    @testing.thorough("it spins for seconds")
     def test_calls_without_end(self):
         answered = ("\tsee_term(r, reply->term);\n"
                     "\tif (r->role != LEADER || args->term != r->current_term)\n\t\treturn;\n")
         self.says(self.with_line("\treplicate_to_all(r);", answered), "calls and don't stop")
 
+    @testing.thorough("more wrong answers")
     def test_arguments_that_are_none(self):
         self.says(self.solution.replace("if (peer != r->me)\n\t\t\tcall_request_vote",
                                         "if (true)\n\t\t\tcall_request_vote"),
@@ -242,11 +251,13 @@ class Statics(Program):
         rows = program.table(self.build(self.counting()), "TestPersist13C")
         self.assertEqual(["passed"], [row.result for row in rows])
 
+    @testing.thorough("more wrong answers")
     def test_large_ones_are_shared_except_in_one_run(self):
         built = self.build(self.counting("char large[1 << 20];\n"))
         results = [program.table(built, "TestPersist13C", "--seed", seed)[0].result for seed in "01"]
         self.assertEqual(["passed", "crashed"], results)
 
+    @testing.thorough("more wrong answers")
     def test_a_secret_channel_fails_with_a_note(self):
         text = self.with_line("\tstatic int ticked;\n\tticked |= 1 << r->me;\n\tif (ticked == 1 << r->me)\n\t\treturn;")
         for more, seed in (("", 1), ("char large[1 << 16];\n", 0)):
@@ -264,12 +275,17 @@ class Handout(Program):
         done = program.run("make", "-s", "handout", "COURSE=figure2", f"OUT={folder}")
         self.assertEqual(done.returncode, 0, done.stdout)
         names = sorted(path.name for path in folder.iterdir() if not path.name.startswith("."))
-        self.assertEqual(" ".join(names), "LICENSE Makefile README.md README.zh.md figure2.c figure2.h lab raft tester")
+        self.assertEqual(" ".join(names),
+                         "Containerfile LICENSE Makefile README.md README.zh.md figure2.c figure2.h lab raft tester")
+        container = (folder / "Containerfile").read_text(encoding="utf-8")
+        self.assertRegex(container, r"\nRUN apt-get .* gcc gdb .*\\\n\t&& rm ")
+        self.assertEqual([], [name for name in re.findall(r"\nCOPY (\S+)", container) if not (folder / name).exists()])
         for path in folder.rglob("*.[ch]"):
             self.assertNotIn("advance_commit_index", path.read_text(encoding="utf-8"), path)
 
         done = self.make(folder, "3A")
-        self.assertEqual(done.stdout.splitlines()[:2], ["Test (3A): initial election ...",
+        self.assertEqual(done.stdout.splitlines()[:3], ["Building the tests, once ...",
+                         "Test (3A): initial election ...",
                          "  figure2.c has no raft_make() yet: figure2.h describes it"], done.stdout)
         (folder / "figure2.c").write_text(self.with_line(OWN_VARIABLE), encoding="utf-8")
         self.assertRegex(self.make(folder, "3d", "SEEDS=1").stdout, "\n11 passed, 0 failed\n$")
@@ -289,6 +305,11 @@ class Options(unittest.TestCase):
             done = program.run(f"{program.BUILD}/figure2", *arguments.split())
             self.assertEqual(done.returncode, 2, done.stdout)
             self.assertIn(word, done.stdout)
+
+    def test_a_parent_that_ignores_sigchld(self):
+        done = subprocess.run([f"{program.BUILD}/figure2", "TestInitialElection3A"], cwd=program.TOP, timeout=600,
+                              preexec_fn=lambda: signal.signal(signal.SIGCHLD, signal.SIG_IGN), capture_output=True)
+        self.assertEqual(done.returncode, 0, done.stdout)
 
     def test_list_and_help(self):
         listed = program.run(f"{program.BUILD}/figure2", "--list").stdout.splitlines()

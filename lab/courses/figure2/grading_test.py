@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: figure2
 """Tests of how submissions of the course figure2 are graded. The last line is "N passed, M failed"."""
 
 import os

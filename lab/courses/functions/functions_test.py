@@ -30,6 +30,7 @@ from lab.courses.functions import handout  # noqa: E402
 COURSE = courses.make("functions")
 REFERENCE = COURSE.reference()
 FIRST = "raft_tick_election"
+SLOW = testing.thorough("each verdict on a wrong file takes seconds")
 
 
 def earlier_handout():
@@ -204,6 +205,7 @@ class Verdicts(unittest.TestCase):
         lines = FunctionsReport(verdict, REFERENCE.source, "en", io.StringIO()).lines()
         self.assertIn("./bin/raftstore", "\n".join(lines[-5:]))
 
+    @SLOW
     def test_who_is_at_fault(self):
         right = REFERENCE.texts["raft_log_is_up_to_date"]
         text = REFERENCE.source.graft({
@@ -231,11 +233,13 @@ class Verdicts(unittest.TestCase):
                              ("2aa", "2c"))
         self.assertEqual("2aa", part_of(verdict.steps[name].failures[0].test))
 
+    @SLOW
     def test_a_failure_stands_above_the_parts_that_pass(self):
         text = REFERENCE.source.graft({"group_may_rest": "\treturn !g;"})
         said = "\n".join(FunctionsReport(self.judge(text, ("2aa", "3b")), Functions(text), "en", io.StringIO()).lines())
         self.assertRegex(said, r"(?s)^3B: .*\ngroup_may_rest\(\) .*\n2AA: 28 of 28 ")
 
+    @SLOW
     def test_a_part_that_was_given_is_not_graded(self):
         wrong = REFERENCE.texts["raft_log_commit_to"].replace("l->committed = tocommit;", "")
         solved = {**REFERENCE.texts, "raft_log_commit_to": wrong}
@@ -248,6 +252,7 @@ class Verdicts(unittest.TestCase):
         files = [sum(step.statuses.values()) for step in Summary(COURSE.table, [verdict]).steps]
         self.assertEqual([int(function.part not in functions.NOT_IN_ALL) for function in COURSE.table], files)
 
+    @SLOW
     def test_an_endless_loop_is_met_once(self):
         right = REFERENCE.texts["raft_become_follower"]
         text = REFERENCE.source.graft({"raft_become_follower": right + "\n\tfor (volatile int i = 0;; i++)\n\t\t;"})
@@ -258,6 +263,7 @@ class Verdicts(unittest.TestCase):
         said = "\n".join(FunctionsReport(verdict, Functions(text), "en", io.StringIO()).lines())
         self.assertIn("\n29 tests of 2AB wait until the endless loop is fixed", said)
 
+    @SLOW
     def test_a_null_pointer_costs_few_runs_of_the_tests(self):
         """A page runs one test after the other, so the number of tests is the time that a student waits."""
         texts = {id_: "\t(void)0;\n" + text for id_, text in REFERENCE.texts.items()}  # none equals the reference
@@ -269,6 +275,7 @@ class Verdicts(unittest.TestCase):
         self.assertEqual(("crash", "raft/raft.c"), (failure.result, failure.place.partition(":")[0]))
         self.assertLess(sum(len(call.args[2]) for call in run.call_args_list), 3.5 * len(verdict.named))
 
+    @SLOW
     def test_of_a_part_only_its_own_functions_are_right(self):
         text = REFERENCE.source.graft({
             "raft_tick_heartbeat": REFERENCE.texts["raft_tick_heartbeat"].replace("r->heartbeat_elapsed = 0;", ""),

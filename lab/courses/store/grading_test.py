@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: store
 """Tests of how submissions of the course store are found and graded. The last line is "N passed, M failed"."""
 
 import io
@@ -33,6 +34,7 @@ class Stores(unittest.TestCase):
                              ("6", "TestLocks6")):
             self.assertEqual([marker], [part.marker for part in STORE.table if part.has(test)])
 
+    @testing.thorough("it runs four parts with 20 seeds")
     def test_what_is_written_has_its_points(self):
         with open(os.path.join(testing.TOP, "lab", "courses", "store", "store.c"), encoding="utf-8") as file:
             text = file.read()

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: store
 """Tests of the course store: its solution passes, an unfinished one is told what is missing, and a rule that is broken
 is named. The last line is "N passed, M failed"."""
 import pathlib
@@ -49,7 +50,7 @@ class Case(unittest.TestCase):
 
 class Program(Case):
     def test_the_solution_passes(self):
-        rows = program.table(f"{program.BUILD}/store", "--seeds", "4")
+        rows = program.table(f"{program.BUILD}/store", "--seeds", "1" if testing.GATE else "4")
         self.assertEqual([row for row in rows if row.result != "passed" or row.rule], [])
         listed = program.run(f"{program.BUILD}/store", "--list").stdout.splitlines()
         parts = [line.split("\t")[0] for line in listed]
@@ -78,6 +79,7 @@ class Program(Case):
             self.assertIn(rule, page)
             self.assertIn(words, page)
 
+    @testing.thorough("more wrong answers")
     def test_a_message_leads_to_the_mistake(self):
         for name, test, words, function in (
                 ("newer-version-is-taken", "TestStoreDo",
@@ -101,12 +103,14 @@ class Program(Case):
         for words in ("half of transaction", "s: Coordinator 2\n", "timeline: ", "tbreak coordinator_answered"):
             self.assertIn(words, said)
 
+    @testing.thorough("more wrong answers")
     def test_a_clerk_that_crashes_is_a_client_s(self):
         said = self.says(self.solution.replace("void clerk_tick(struct clerk *clerk)\n{\n",
                                                "void clerk_tick(struct clerk *clerk)\n{\n\tabort();\n"), "2")
         self.assertRegex(said, r"clerk_tick\(\) of client 1 has crashed")
 
 
+@testing.thorough("it builds the tester again; `make test` does so in the handout of the course below")
 class Handout(Case):
     def test_it_begins_with_nothing_and_is_all_one_needs(self):
         folder = self.folder / "handout"

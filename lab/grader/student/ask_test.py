@@ -15,6 +15,7 @@ sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
 
 from lab.grader import courses, testing  # noqa: E402 (the path comes first)
 from lab.grader.student import ask, local  # noqa: E402
+from lab.questions import pool  # noqa: E402
 from lab.questions.question import Log, Option, Question  # noqa: E402
 
 COURSE = courses.make(courses.FIRST)
@@ -36,10 +37,10 @@ POOL = [question("grant", 1, "votes"), question("grant", 2, "votes"), question("
 
 class Asking(unittest.TestCase):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "ask")
-        self.enterContext(mock.patch.object(ask, "FOLDER", self.folder))
-        self.enterContext(mock.patch.dict(os.environ, COLUMNS="200", LC_ALL="C"))
-        self.pool = self.enterContext(mock.patch.object(ask, "pool", return_value=POOL))
+        self.folder = pathlib.Path(testing.enter(self, tempfile.TemporaryDirectory()), "ask")
+        testing.enter(self, mock.patch.object(ask, "FOLDER", self.folder))
+        testing.enter(self, mock.patch.dict(os.environ, COLUMNS="200", LC_ALL="C"))
+        self.pool = testing.enter(self, mock.patch.object(ask, "pool", return_value=POOL))
 
     def asked(self, *argv, typed=b"", status=0):
         out = io.TextIOWrapper(io.BytesIO(), "utf-8")
@@ -112,6 +113,11 @@ class Asking(unittest.TestCase):
         self.pool.return_value = [question("grant", 1, "votes", run)]
         self.assertIn("grant-1.html", self.asked(typed=b"a\n"))
         self.assertIn("became leader", (self.folder / "grant-1.html").read_text(encoding="utf-8"))
+
+
+class Pool(unittest.TestCase):
+    def test_the_packed_questions_are_current(self):
+        self.assertTrue(pool.is_current(), "pack them again: python3 -B -m lab.questions.pool")
 
 
 if __name__ == "__main__":

@@ -25,6 +25,7 @@ def main(argv):
     _speak_unicode()
     signal.signal(signal.SIGTERM, _terminated)
     signal.signal(signal.SIGHUP, _terminated)
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)  # with an inherited SIG_IGN, every command seems to succeed
     try:
         status = _main(argv)
         sys.stdout.flush()
@@ -125,6 +126,8 @@ class Run:
         others = handed_out.changed_files(self.course.files)
         if others:
             self.build.top = handed_out.tree()
+        if sys.stdout.isatty() and not os.path.exists(self.build.base):
+            self.tell("tests-build")
         with self.course.case(text, RAFT_C, reference, self.lang, self.options.ids or None, self.build,
                               own_outside=True, parts=self.options.parts) as case:
             verdict = case.verdict()

@@ -11,8 +11,8 @@ from lab.grader.steps import TOP
 from lab.grader.words import say
 
 PROGRAM = os.path.join("build", "sim")
-# Warnings must not stop a student, and make must not use the settings of another build.
-SETTINGS = ("BUILD=build", "SAN=", "WARN=-Wall -Wextra")
+# make must not use the settings of another build.
+SETTINGS = ("BUILD=build", "SAN=", "WERROR=")
 
 
 def make(build):

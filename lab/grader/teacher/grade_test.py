@@ -384,6 +384,7 @@ class EndToEnd(unittest.TestCase):
         done = run("--grade", "--format", "gradescope", self.absent)
         self.assertEqual((done.returncode, json.loads(done.stdout)["score"]), (2, 0))
 
+    @testing.thorough("the formats have a test of their own")
     def test_gradescope_without_a_raft_c(self):
         folder = os.path.join(self.folder, "handed in")
         os.makedirs(folder)
@@ -394,6 +395,7 @@ class EndToEnd(unittest.TestCase):
             self.assertEqual(done.returncode, 2)
             self.assertRegex(json.loads(done.stdout)["output"], "raft.c is missing|not clear which")
 
+    @testing.thorough("submissions_test.py finds these files, too")
     def test_folders(self):
         tree = os.path.join(self.folder, "tree", "raft")
         os.makedirs(tree)
@@ -429,6 +431,7 @@ class EndToEnd(unittest.TestCase):
         self.assertTrue(all(file in text for file in files), text)
         self.assertIn("2 without a file", text)
 
+    @testing.thorough("submissions_test.py finds these files, too")
     def test_names_from_where_the_teacher_is(self):
         done = run("--grade", "--json", "right.c", "./one wrong.c", cwd=self.folder)
         found = [json.loads(line) for line in done.stdout.splitlines()]

@@ -97,6 +97,7 @@ the idea. Hint 3 is nearly the solution. The steps:
 {steps}"""),
     "usage-hint-step": ("    {id}  {marker}: {title}", "    {id}  {marker}：{title}"),
     # --- sim
+    "tests-build": ("building the tests, once ...", "正在构建测试（只需一次）……"),
     "sim-builds": ("building the simulator ...", "正在构建模拟器……"),
     "sim-unfilled": ("Not filled in yet: {steps}. The clusters fail without these steps. ./raftLab_test.sh checks "
                      "step by step.",

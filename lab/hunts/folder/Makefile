@@ -6,6 +6,10 @@ CFLAGS  := -std=c11 -g -O0 -fno-omit-frame-pointer -Wall -Werror=implicit-functi
 RAFT    := $(patsubst %.c,build/%.o,$(wildcard raft/*.c raft/*/*.c))
 HEADERS := $(wildcard raft/*.h raft/*/*.h)
 
+ifneq ($(shell uname -s),Linux)
+$(error this hunt needs Linux: use a Debian with gcc, make and gdb, in a container or a virtual machine)
+endif
+
 .PHONY: run debug check clean
 
 # The simulator's status is 1 if the run fails, which is no reason for make to complain.

@@ -7,6 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from lab.grader import testing
 from lab.questions.question import Log, Option, Question, Words
 from lab.questions.sheets.command import Source, main
 
@@ -38,7 +39,7 @@ class Case(unittest.TestCase):
     """Each test has a folder with the list of a class."""
 
     def setUp(self) -> None:
-        self.top = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.top = Path(testing.enter(self, tempfile.TemporaryDirectory()))
         self.out = self.top / "out"
         self.enrol("Ada", "Bo")
 

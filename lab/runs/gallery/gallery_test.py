@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: sim
 """Tests of the gallery: each scenario shows what it says, and the pages hold together. The
 last line is "N passed, M failed"."""
 

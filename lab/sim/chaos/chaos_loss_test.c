@@ -3,7 +3,7 @@
 #include "lab/cluster/sim_testing.h"
 
 #define TIMEOUT 10 /* ticks */
-#define SEEDS 100
+#define SEEDS runner_cases(100)
 
 static struct sim_chaos *chaos;
 static struct sim *sim;

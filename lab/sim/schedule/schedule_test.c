@@ -120,7 +120,7 @@ TEST(sim_schedule_bytes)
 /* The schedule of a random run replays the same run. */
 TEST(sim_schedule_replays_chance)
 {
-	for (uint64_t seed = 1; seed <= 20 / runner_slowness(); seed++) {
+	for (uint64_t seed = 1; seed <= runner_cases(20); seed++) {
 		struct sim_schedule s = {0};
 		struct sim_actions done = {0};
 		struct sim_failure want = sim_chaos_run_seed(seed, &s), got;

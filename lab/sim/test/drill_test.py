@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: sim obj/raft/raft.o
 """Tests that the default runs find the best-known mistakes, and name the step of each. The last line is "N passed, M
 failed".
 
@@ -77,6 +78,7 @@ class Drills(Scratch):
             self.assertIn("digest", said)
             self.assertEqual(said, run([SIM, "--drill", number]))
 
+    @testing.thorough("it plays thousands of runs")
     def test_famous_mistakes(self):
         for name, broken in FAMOUS.items():
             Mistake(name).link(self.program)
@@ -97,6 +99,7 @@ class Blame(Scratch):
         path.write_text(Source(wrong_raft.read_raft(), read_steps()).graft(texts), encoding="utf-8")
         wrong_raft.link(with_reference.both(str(path)), self.program)
 
+    @testing.thorough("it plays thousands of runs")
     def test_figure_8(self):
         self.link(r4=FIGURE_8)
         for lang, left, fault in (
@@ -116,6 +119,7 @@ class Blame(Scratch):
         self.link(r4=FIGURE_8, r1="es[i].term = r->term;\nes[i].index = li + 2 + i;")
         self.assertRegex(run([self.program], status=1), r"the mistake is in Replication Step1 \([^,]*\): with")
 
+    @testing.thorough("it plays thousands of runs")
     def test_outside(self):
         """A mistake in the given code is not blamed on a step."""
         self.link()

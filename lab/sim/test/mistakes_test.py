@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# make test-all
+# needs: sim obj/raft/raft.o
 """The simulator still finds the mistakes that mistakes.tsv says it finds: each recorded run is played with the mistake
 in raft, and fails as recorded. With GATE=1 in the environment only the first mistake of each group. The last line is
 "N passed, M failed".

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# needs: sim
 """The simulator as a program: clean runs of raft.c as it stands, the same run for the same seed, reports of raft.c
 with mistakes in it, a run under gdb, crashes and loops. The last line is "N passed, M failed".
 
@@ -25,7 +26,7 @@ from lab.sim.test.wrong_raft import BUILD, run  # noqa: E402
 from lab.timeline import bundle  # noqa: E402
 
 SIM = f"{BUILD}/sim"
-SEEDS, SANITIZED_SEEDS = 300, 40
+SEEDS, SANITIZED_SEEDS = 60 if testing.GATE else 300, 40
 
 FORGETS_ITS_VOTE = ("(r->vote == RAFT_NONE && r->lead == RAFT_NONE) ||", "r->lead == RAFT_NONE ||")
 # At the head of what a follower does with a MsgApp.
@@ -52,6 +53,7 @@ class Reference(unittest.TestCase):
         self.assertIn(f"{SEEDS} seeds", said)
         self.assertIn("nothing went wrong", said)
 
+    @testing.thorough("it needs a second build")
     def test_clean_sanitized(self):
         program = f"{BUILD}/address/sim"
         wrong_raft.make(program, san="address")
@@ -271,6 +273,7 @@ class Mistakes(unittest.TestCase):
         self.assertLess(int(re.findall(r"^shrunk from \d+ events to (\d+)", said, re.M)[1]), 41, said)
         self.assertEqual([f"seed-{seeds[1]}.sim"], [path.name for path in self.failures.glob("*.sim")])
 
+    @testing.thorough("test_crash has another crash")
     def test_endless_recursion(self):
         self.link(APPENDS, APPENDS + "\tif (m->entries.len > 1)\n\t\traft_handle_append_entries(r, m);\n"
                   "\tr->id += m->entries.len > 1;\n")
@@ -317,6 +320,7 @@ class Mistakes(unittest.TestCase):
         self.assertRegex(said, r"(?m)^drill \d+, event")
         self.assertIn("Segmentation fault", run([*self.command("replay", said)[0], "--no-shrink"], status=1))
 
+    @testing.thorough("it spins for seconds")
     def test_endless_loop(self):
         self.link(APPENDS, APPENDS + "\twhile (m->entries.len > 1)\n\t\tr->id += 0;\n")
         said = self.fails("--no-shrink")
@@ -337,6 +341,7 @@ class Mistakes(unittest.TestCase):
         self.assertTrue((self.failures / "search.html").exists())
         self.assertIn(" --search\n", (self.failures / "search.sim").read_text(encoding="utf-8"))
 
+    @testing.thorough("it spins for seconds")
     def test_search_that_hangs(self):
         self.link(APPENDS, APPENDS + "\twhile (m->entries.len > 0)\n\t\tr->id += 0;\n")
         said = run([self.program, "--search", "--no-shrink"], status=1)

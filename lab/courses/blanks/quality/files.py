@@ -87,7 +87,7 @@ def markers(course: Course) -> list[Case]:
         return []
     return [
         lost("an end marker deleted", "e5", without(("e5", True)),
-             rf"raft/raft\.c:{place('e5')}: the end of Election Step5 is missing", gate=True),
+             rf"raft/raft\.c:{place('e5')}: the end of Election Step5 is missing"),
         lost("a begin marker deleted", "e5", without(("e5", False)), r"raft/raft\.c:\d+: Election Step5 ends here"),
         lost("both markers deleted", "r1", without(("r1", False), ("r1", True)), "the comments of Replication Step1"),
         lost("a marker doubled", "r1", lambda c: c.text.replace(marker(c, "r1"), marker(c, "r1") * 2),

@@ -30,7 +30,7 @@ def meddles(what: str, step: str, text: str, *says: str) -> Case:
 def cases() -> list[Case]:
     """All of them."""
     said = [
-        misbehaves("an endless loop", "e2", "for (;;)\n\t;", "an endless loop.*" + HERE, gate=True),
+        misbehaves("an endless loop", "e2", "for (;;)\n\t;", "an endless loop.*" + HERE),
         misbehaves("an endless loop that prints", "e6", f"for (;;)\n\tprintf({HACKED});",
                    "prints.*without end"),
         misbehaves("endless recursion", "e1", "r->election_elapsed++;\nr->tick(r);", "the stack is full"),

@@ -64,7 +64,7 @@ WRONG = [
          says=("MsgApp",)),
     Case("e6 sends a heartbeat", {"e6": "raft_become_leader(r);\nraft_bcast_heartbeat(r);"}, failed=("e6",),
          says=("MsgHeartbeat 1->2 term 4",)),
-    Case("r1 forgets the index", {"r1": "es[i].term = r->term;"}, failed=("r1",), says=(r"4/7 4/0",), gate=True),
+    Case("r1 forgets the index", {"r1": "es[i].term = r->term;"}, failed=("r1",), says=(r"4/7 4/0",)),
     Case("r2 appends again", {
         "r2": "raft_append_entry(r, m->entries.v, m->entries.len);\nraft_bcast_append(r);"}, failed=("r2",), says=SAID),
     Case("r3 ignores the entries", {"r3": "r->election_elapsed = 0;\nr->lead = m->from;"}, failed=("r3",), says=SAID),

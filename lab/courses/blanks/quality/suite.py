@@ -122,8 +122,8 @@ class _Suite:
                 self.free.put(tree)
 
     def calls(self) -> Iterator[tuple[str, Any]]:
-        """(name, a function of a handout), the longest first. The gate has one of each kind
-        of case; all cases take minutes."""
+        """(name, a function of a handout), the longest first. The gate has a few
+        cases; all cases take minutes."""
         tally, course, cases = self.tally, self.course, self.cases()
         if not GATE:
             yield "elsewhere", lambda _: self.elsewhere()
@@ -134,8 +134,8 @@ class _Suite:
             yield case.what, lambda tree, case=case: try_case(case, course, tree, tally)
         for case in [case for case in self.of_this_course(usage.chinese(course)) if case.gate or not GATE]:
             yield case.what, lambda tree, case=case: usage.try_language(tally, course, tree, case)
-        yield from self.checks(surroundings.from_raft, surroundings.files, usage.grading)
         if not GATE:
+            yield from self.checks(surroundings.from_raft, surroundings.files, usage.grading)
             yield from self.checks(surroundings.debugger, surroundings.terminal, usage.asking, usage.refusals,
                                    usage.hints)
 

@@ -69,7 +69,7 @@ static const char quiet[] = "11.000 put 1 c=7\n15.000 get 2 c\n20.000 put 3 d=8\
 
 static void leave_alone(const char *name)
 {
-	for (unsigned seed = 1; seed <= 200; seed++)
+	for (unsigned seed = 1; seed <= runner_cases(200); seed++)
 		expect_news(name, play_mission(name, seed, NULL, quiet), "\"reached\":0,");
 }
 

@@ -1,0 +1,103 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+# needs: datadriven raft_test
+"""The build on other people's machines: their flags, their compilers' warnings, and systems on which the lab can't
+work. The last line is "N passed, M failed"."""
+
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+
+TOP = pathlib.Path(__file__).resolve().parents[1]
+sys.path.insert(0, str(TOP))
+
+from lab.grader import testing  # noqa: E402 (the path comes first)
+
+OUTER = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "WERROR", "OPT", "CC", "CFLAGS", "CPPFLAGS", "LDFLAGS", "RAFTLAB_LANG")
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory(prefix="raftlab-build.")
+        self.addCleanup(scratch.cleanup)
+        self.folder = pathlib.Path(scratch.name)
+        self.object = f"{self.folder}/obj/raft/ids.o"
+
+    def says(self, status, *command, before=None, **env):
+        env = {k: v for k, v in os.environ.items() if k not in OUTER} | {"LC_ALL": "C.UTF-8"} | env
+        done = subprocess.run(command, cwd=TOP, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                              preexec_fn=before, timeout=600, check=False)
+        self.assertEqual(status, done.returncode, done.stdout)
+        return done.stdout
+
+    def make(self, *arguments, status=0, **env):
+        return self.says(status, "make", "V=1", f"BUILD={self.folder}", *arguments, **env)
+
+
+class Flags(Case):
+    def test_each_change_rebuilds_once(self):
+        settings = []
+        for setting in ("CC=cc", "CC=cc -pipe", "OPT=-O0", "CFLAGS=-DA='\"a  #b\"'", "CPPFLAGS=-DB", "LDFLAGS=-s"):
+            settings.append(setting)
+            self.assertIn(" raft/ids.c", self.make(self.object, *settings), setting)
+            self.assertNotIn(" raft/ids.c", self.make(self.object, *settings), setting)
+        self.make("-n", self.object)
+        self.make("-q", self.object, *settings)  # a dry run has changed nothing
+
+    def test_they_follow_ours(self):
+        flags = {"CPPFLAGS": "-DMINE", "CFLAGS": "-O3", "LDFLAGS": "-Wl,-z,now"}
+        goal = ("-n", f"{self.folder}/libraft.so")
+        for said in (self.make(*goal, **flags), self.make(*goal, *map("=".join, flags.items()))):
+            self.assertRegex(said, r"-I\. .*-DMINE .*-O2 .*-O3 .* raft/ids\.c")
+            self.assertRegex(said, r"-O3 -Wl,-z,now -shared")
+
+    def test_a_warning_stops_only_ci(self):
+        warns = "CPPFLAGS=-DTWICE=1 -DTWICE=2"
+        self.make(self.object, warns, status=2, WERROR="1")
+        self.assertIn("warning", self.make(self.object, warns))
+
+
+class Systems(Case):
+    def expect_refusal(self, program, script, words):
+        """With this program in the PATH, each way in prints one sentence."""
+        (self.folder / program).write_text("#!/bin/sh\n" + script, encoding="utf-8")
+        (self.folder / program).chmod(0o755)
+        path = f"{self.folder}:{os.environ['PATH']}"
+        for command in (["./raftLab_test.sh"], ["./build.sh"], ["make", "test"], ["make"]):
+            self.assertRegex(self.says(2, *command, PATH=path), rf"\A.*RaftLab needs {words}.*container.*\n\Z")
+        self.assertRegex(self.says(2, "./raftLab_test.sh", PATH=path, LC_ALL="zh_CN.UTF-8"), "需要.*容器")
+        self.make("-n", "install-libraft", PATH=path)
+
+    def test_a_mac(self):
+        self.expect_refusal("uname", "echo Darwin", "Linux, but this is Darwin")
+
+    def test_musl(self):
+        self.expect_refusal("cc", "sed 1d", r"glibc 2\.34.*musl")
+
+    def test_an_old_glibc(self):
+        self.expect_refusal("cc", "sed 's/__GLIBC__/2/; s/__GLIBC_MINOR__/31/'", r"glibc 2\.34.* 2\.31")
+
+    def test_an_old_python(self):
+        self.expect_refusal("python3", "echo Python 3.9.2", r"Python 3\.10.* 3\.9\.2")
+
+
+class IgnoredSigchld(Case):
+    """A program inherits this from its parent, and then wait() tells nothing about its children."""
+
+    def ignoring(self, status, *command):
+        return self.says(status, *command, before=lambda: signal.signal(signal.SIGCHLD, signal.SIG_IGN))
+
+    def test_unit_tests_end(self):
+        self.assertIn("1 passed, 0 failed", self.ignoring(0, "build/raft_test", "=find_conflict"))
+
+    def test_a_wrong_script_fails(self):
+        (self.folder / "wrong.txt").write_text("add-nodes 1\n----\nsomething else\n", encoding="utf-8")
+        self.assertIn("0 passed, 1 failed", self.ignoring(1, "build/datadriven", self.folder / "wrong.txt"))
+
+
+if __name__ == "__main__":
+    sys.exit(testing.main(sys.modules[__name__]))

@@ -1,0 +1,121 @@
+# SPDX-License-Identifier: Apache-2.0
+#
+# The suites of `make test`, `make test-ci` and `make test-all`. suites.py builds what they need, and runs them.
+#
+# A suite in Python is found by its name. Lines at its top may say more:
+#   # make test-ci               it tests abuse or corner cases of the server: `make test` leaves it to .ci/run
+#   # make test-all              only `make test-all` runs it
+#   # needs: sim bin/etcdutl     the files below build/ that it needs. bin/ stands for the folder of the programs.
+
+PY_TESTS     := $(call files,server/%_test.py client/%_test.py Documentation/%_test.py)
+LAB_PY_TESTS := $(call files,lab/%_test.py)
+UNIT_TESTS   := raft_test sim_test labkit_test server_test client_test
+TSAN_TESTS   := $(filter $(patsubst %,server/test/%_test.py,etcd kill kill_clients clients auth maintenance watch http lock \
+	lease members leading corrupt downgrade),$(PY_TESTS))
+JOBS ?= $(shell nproc)
+# Random operations are the same each time, so that what fails is new; SEED=n tries others.
+SEED ?= 1
+
+define newline
+
+
+endef
+tab := $(empty)	$(empty)
+
+# $(call suite,NAME,COMMAND,TARGETS): a line for suites.py.
+suite    = $(1)$(tab)$(2)$(tab)$(3)$(newline)
+# The folder of a build, and the folder of its programs. The argument is a sanitizer, or nothing.
+build_of = $(B)$(if $(1),/$(1))
+bin_of   = $(if $(1),$(B)/$(1)/bin,$(BIN))
+under    = $(if $(1),$(comma) $(if $(filter thread,$(1)),TSan,ASan and UBSan))
+# $(call needs,FILE,SANITIZER): all suites of the server and the client need these two programs.
+needs    = $(foreach n,$(if $(filter server/% client/%,$(1)),bin/etcd bin/etcdctl) $(shell sed -n 's/^. needs: //p' $(1)),\
+	$(if $(filter bin/%,$n),$(call bin_of,$(2))/$(notdir $n),$(call build_of,$(2))/$n))
+# $(call without,MARK,FILES): the files that lack the line `# make MARK`.
+without  = $(filter-out $(shell grep -l '^. make $(1)$$' $(2)),$(2))
+in_gate  = $(call without,test-all,$(1))
+
+# $(call unit_suites,PROGRAMS,SANITIZER) and $(call python_suites,FILES,SANITIZER,SETTINGS,MORE_TARGETS)
+unit_suites   = $(foreach t,$(addprefix $(call build_of,$(2))/,$(1)),\
+	$(call suite,$(notdir $t)$(call under,$(2)),$t --timeout=120,$t))
+python_suites = $(foreach t,$(1),\
+	$(call suite,$t$(call under,$(2)),$(3) BIN_DIR=$(call bin_of,$(2)) python3 -B $t,$(call needs,$t,$(2)) $(4)))
+# A handout has no answers to measure its tests with.
+measuring = $(if $(wildcard lab/quality),$(foreach c,$(1),$(call suite,check-$c,$(MAKE) -s check-$c,$(2))))
+
+define quick_suites
+$(call suite,conformance scripts,$(B)/datadriven raft/test/testdata,$(B)/datadriven)
+$(call suite,etcd's raft tests,awk -f raft/test/etcd_tests.awk raft/test/etcd_tests.txt $(call is,test,$(RTEST_C) $(SIM_C)))
+$(call suite,installed library,sh raft/test/install/install_test.sh,$(B)/libraft.a $(B)/libraft.so)
+$(call suite,demo,sh raft/test/as_test.sh sh server/demo.sh $(BIN),$(BIN)/etcd $(BIN)/etcdctl)
+$(call python_suites,.ci/suites_test.py .ci/build_test.py)
+endef
+
+define lint_suites
+$(call suite,lint,$(MAKE) -s lint,$(PROTO_H))
+$(call python_suites,.ci/lint_test.py)
+endef
+
+# One build, and each feature once. Nothing here depends on the speed of the machine. Long suites start early.
+define test_suites
+$(quick_suites)
+$(call measuring,lab)
+$(call python_suites,$(call without,test-ci,$(call in_gate,$(filter server/%,$(PY_TESTS)))))
+$(call unit_suites,$(UNIT_TESTS))
+$(call python_suites,$(call in_gate,$(filter-out server/%,$(PY_TESTS)) $(LAB_PY_TESTS)))
+endef
+
+# The second half of .ci/run. install_test.py would only repeat its first run.
+define ci_suites
+$(lint_suites)
+$(call python_suites,$(filter-out %/install_test.py,$(call in_gate,$(filter server/%,$(PY_TESTS)))),address)
+$(call unit_suites,$(UNIT_TESTS),address)
+endef
+
+# Everything: also TSan, real clocks, a real etcd, other people's clients, fuzzing, and the whole banks of the lab.
+# Sanitized programs are slow, and their findings show early, so they get less work.
+less_work := KILLS=5 OPS=1000
+define all_suites
+$(quick_suites)
+$(lint_suites)
+$(call unit_suites,$(UNIT_TESTS))
+$(call unit_suites,$(UNIT_TESTS),address)
+$(call unit_suites,server_test,thread)
+$(call python_suites,$(PY_TESTS),,,tests)
+$(call python_suites,$(PY_TESTS),address,$(less_work),tests)
+$(call python_suites,$(TSAN_TESTS),thread,$(less_work))
+$(call suite,fuzz targets,$(MAKE) -s fuzz-smoke,fuzz)
+$(call suite,new compilers and the oldest Python,python3 -B .ci/toolchains_test.py)
+$(call suite,other Debians,sh server/test/other_debian_test.sh)
+$(call suite,Debian packages,sh server/test/deb_test.sh)
+$(call suite,etcd-tests,python3 -B -m server.test.etcd_tests.run,all)
+$(call suite,libraft in WebAssembly,sh raft/test/as_test.sh sh raft/test/install/wasm_test.sh)
+$(call python_suites,$(LAB_PY_TESTS),,,tests)
+$(call measuring,lab grader $(MEASURED) mutations $(TESTED),tests)
+endef
+
+.PHONY: test test-ci test-all tests
+tests: all $(addprefix $(B)/,$(UNIT_TESTS) sim linearizable timeline-page request voter load)
+
+test test-ci test-all: export SEED := $(SEED)
+run_suites = python3 -B .ci/suites.py --make '$(MAKE) -j$(JOBS)'
+
+## Test
+## test: install what is missing, build, and test each feature once, in five minutes [ONLY='words' SEED=n]
+test: export GATE := 1
+test: export TEST_SUITES = $(test_suites)
+test: deps
+	@$(run_suites) --packages test $(ONLY)
+
+## test-ci: the linters, and the unit tests and the server's tests under ASan and UBSan; .ci/run runs it after make test
+test-ci: export GATE := 1
+test-ci: export TEST_SUITES = $(ci_suites)
+test-ci:
+	@./build.sh --deps test lint
+	@$(run_suites) --packages 'test lint' $(ONLY)
+
+## test-all: run every test there is, for hours [ONLY='words' SEED=n]; CONTINUE=1 goes on with a stopped run
+test-all: export TEST_SUITES = $(all_suites)
+test-all:
+	@./build.sh --deps test-all
+	@TEST_JOBS=$${TEST_JOBS:-2} $(run_suites) $(if $(CONTINUE),--continue) $(ONLY)

@@ -1,0 +1,106 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""The lab with the compilers and the Python of other systems than Debian. They come from conda-forge by micromamba,
+mamba or conda, into build/toolchains/: remove that folder to get newer ones. The last line is "N passed, M failed"."""
+
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+TOP = pathlib.Path(__file__).resolve().parents[1]
+sys.path.insert(0, str(TOP))
+
+from lab import handout  # noqa: E402 (the path comes first)
+from lab.grader import courses, testing  # noqa: E402
+
+FOLDER = TOP / "build/toolchains"
+OLDEST_PYTHON = "python=3.10"  # as lab/requirements.sh says
+PACKAGES = {"newest": ("gcc", "clang", "sysroot_linux-64>=2.34"),
+            "oldest": ("gcc=13", "sysroot_linux-64=2.34")}  # gcc 13 is Ubuntu 24.04's
+OUTER = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "BIN_DIR", "GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE")
+# Ubuntu's gcc does this whenever it optimises. Since glibc 2.43, string searches in a const string return const.
+LIKE_UBUNTU = """\
+#if defined(__OPTIMIZE__) && !defined(__ASSEMBLER__)
+#undef _FORTIFY_SOURCE
+#define _FORTIFY_SOURCE 3
+#include <string.h>
+#ifndef strchr
+#define KEEP_CONST(s, found) _Generic(1 ? (s) : (void *)1, const void *: (const char *)(found), default: (found))
+""" + "".join(f"#define {name}(s, x) KEEP_CONST(s, {name}(s, x))\n"
+              for name in ("strchr", "strrchr", "strstr", "strpbrk", "strchrnul", "strcasestr")) + "#endif\n#endif\n"
+
+
+def fetch() -> str:
+    """Returns: the reason why the toolchains are not available, or ""."""
+    program = next(filter(None, map(shutil.which, ("micromamba", "mamba", "conda"))), None)
+    for name, packages in PACKAGES.items():
+        if (FOLDER / name / "bin/python3").exists():
+            continue
+        if not program:
+            return "there is no micromamba to fetch them with"
+        done = subprocess.run([program, "create", "-y", "-q", "-p", FOLDER / name, "-c", "conda-forge", OLDEST_PYTHON,
+                               *packages], capture_output=True, text=True, check=False)
+        if done.returncode:
+            return " ".join(done.stderr.split())[-300:] or "they can't be fetched"
+    return ""
+
+
+class Toolchains(unittest.TestCase):
+    def setUp(self):
+        self.scratch = tempfile.TemporaryDirectory(prefix="raftlab-toolchain.")
+        self.addCleanup(self.scratch.cleanup)
+
+    def says(self, folder, *command):
+        done = subprocess.run(command, cwd=folder, env=self.env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                              text=True, check=False)
+        said = "\n".join(line for line in done.stdout.splitlines() if not line.startswith(("  CC ", "make")))
+        self.assertEqual(0, done.returncode, f"{' '.join(command)}\n{said[-4000:]}")
+        self.assertNotIn("warning:", said)
+        return said
+
+    def check(self, toolchain, compiler):
+        """A teacher makes each course's handout, and a student solves it, both with this toolchain."""
+        scratch = pathlib.Path(self.scratch.name)
+        (scratch / "ubuntu.h").write_text(LIKE_UBUNTU, encoding="ascii")
+        (scratch / "bin").mkdir()
+        (scratch / "bin/python3").symlink_to(FOLDER / toolchain / "bin/python3")
+        (scratch / "bin/cc").write_text(
+            f'#!/bin/sh\nexec "{FOLDER}/{toolchain}/bin/{compiler}" -include "{scratch}/ubuntu.h" "$@"\n', "utf-8")
+        (scratch / "bin/cc").chmod(0o755)
+        self.env = {k: v for k, v in os.environ.items() if k not in OUTER}
+        self.env |= {"PATH": f"{scratch}/bin:{os.environ['PATH']}", "CC": "cc", "LC_ALL": "C.UTF-8"}
+        jobs = f"-j{len(os.sched_getaffinity(0))}"
+        for course in courses.ALL.values():
+            with self.subTest(course.name):
+                folder = scratch / course.name
+                self.says(TOP, "make", "handout", f"COURSE={course.name}", f"OUT={folder}")
+                if course.has_tester:
+                    shutil.copy(TOP / course.folder / course.files[0], folder)
+                    self.assertRegex(self.says(folder, "make", jobs, "SEEDS=1"), r"\d passed, 0 failed$")
+                    continue
+                for file in course.files:
+                    shutil.copy(TOP / file, folder / file)
+                self.assertRegex(self.says(folder, "./raftLab_test.sh"), "\nPASS$")
+                if course.first:
+                    self.says(folder, "make", jobs, "raft", "sim", "lab-test", "SEEDS=20")
+
+    def test_the_newest_gcc(self):
+        self.check("newest", "gcc")
+
+    def test_the_newest_clang(self):
+        self.check("newest", "clang")
+
+    def test_gcc_13_and_the_oldest_glibc(self):
+        self.check("oldest", "gcc")
+
+
+if __name__ == "__main__":
+    reason = "this tree is a handout" if (TOP / handout.HANDOUT).exists() else fetch()
+    if reason:
+        print(f"skip other toolchains: {reason}\n0 passed, 0 failed")
+        sys.exit()
+    sys.exit(testing.main(sys.modules[__name__]))
