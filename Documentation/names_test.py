@@ -17,7 +17,7 @@ import sys
 from transcript import Tally, runs_twice  # beside this file
 
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-SOURCES = ("raft", "server", "client", "lab", "Documentation")
+SOURCES = ("raft", "server", "client", "lab", "Documentation", ".ci")
 
 # Between backquotes, but made up, or there only when something was built or run.
 NOT_HERE = re.compile(
@@ -67,7 +67,7 @@ def words(paths):
 
 def targets(files):
     found = set()
-    for path in ("Makefile", ".ci/suites.mk", *(path for path in files if path.endswith(".mk"))):
+    for path in ("Makefile", *(path for path in files if path.endswith(".mk"))):
         for line in re.findall(r"^([a-z][\w -]*):(?!=)", read(path), re.M):
             found.update(line.split())
     return found

@@ -107,6 +107,7 @@ TEST_TIMEOUT(disk_more_than_the_address_space, 60)
 		}
 		client_close(c);
 	}
+	ask("Hash", "{}"); /* its view waits until all writes are committed */
 	EXPECT(backend_size(server->backend) > PUTS * 100000);
 	teardown();
 }

@@ -46,7 +46,8 @@ typed() { # typed COMMAND
 		status=$?
 	fi
 	echo "$release, as $user: \`$1\` took $(($(date +%s) - began)) s: $(tail -n 1 "$scratch/said")" >&3
-	grep -v '^ok \|^  [A-Z]*  *[a-z]*/' "$scratch/said"
+	# check shows only the last lines, and the logs go with the machine.
+	[ $status = 0 ] || grep -v '^ok \|^  [A-Z]*  *[a-z]*/' "$scratch/said" | tail -n 200 | sed 's/^/     /' >&3
 	return $status
 }
 

@@ -166,7 +166,7 @@ static struct sim_schedule shrinks(
 
 	for (; play_watched(&s, &broken).property == 0; seed += 100) {
 		s.actions.len = 0;
-		random_run(&s, seed, runner_cases(4000));
+		random_run(&s, seed, 4000 / runner_slowness());
 	}
 	before = s.actions.len;
 	plays = sim_shrink(&s, SIM_LOG_MATCHING, 60, play_watched, &broken);
