@@ -113,7 +113,8 @@ bool etcdserver_removes_itself(struct etcdserver *s);
  * thread. */
 void etcdserver_expelled(struct etcdserver *s);
 
-/* etcdserver_next_id returns an id that no other call, lease or member has. Any thread. */
+/* etcdserver_next_id returns an id that no other call, lease or member has. Each id is greater
+ * than the one before. Any thread. */
 uint64_t etcdserver_next_id(struct etcdserver *s);
 
 /* etcdserver_propose proposes the call's request, as field number `field` of an

@@ -7,12 +7,15 @@
 
 enum { READ_RETRY_NS = 500000000 }; /* etcd's readIndexRetryTime */
 
+/* Each attempt has a new context. The leader's heartbeats carry the context, and a late answer to
+ * the heartbeat of an earlier attempt would confirm all reads that the leader has queued since. */
 static void send_read_index(struct raft_thread *t, uint64_t now)
 {
 	unsigned char ctx[8];
 
+	t->reads.last_id = etcdserver_next_id(t->server);
 	for (int i = 0; i < 8; i++)
-		ctx[i] = (unsigned char)(t->reads.id >> (56 - 8 * i));
+		ctx[i] = (unsigned char)(t->reads.last_id >> (56 - 8 * i));
 	raft_rawnode_read_index(t->node, ctx, sizeof ctx);
 	t->reads.retry_ns = now + READ_RETRY_NS;
 }
@@ -47,8 +50,8 @@ void reads_advance(struct raft_thread *t, uint64_t now)
 	if (!r->next.first)
 		return;
 	r->confirming = mail_list_empty(&r->next);
-	r->id = etcdserver_next_id(t->server);
 	send_read_index(t, now);
+	r->first_id = r->last_id;
 }
 
 void reads_confirmed(struct raft_thread *t, const struct raft_read_state *rs)
@@ -58,8 +61,9 @@ void reads_confirmed(struct raft_thread *t, const struct raft_read_state *rs)
 
 	for (uint32_t i = 0; i < rs->request_ctx.len; i++)
 		id = id << 8 | ctx[i];
-	if (id != t->reads.id || !t->reads.confirming.first)
-		return; /* the answer to a repetition */
+	/* Any attempt will do, since all began after the calls had arrived. */
+	if (id < t->reads.first_id || id > t->reads.last_id || !t->reads.confirming.first)
+		return;
 	struct read_batch *b = xcalloc(1, sizeof *b);
 	b->mail.kind = MAIL_READ_AT;
 	b->index = rs->index;

@@ -12,7 +12,8 @@ struct raft_thread;
 struct reads {
 	struct mail_list next;       /* calls that will share the next ReadIndex */
 	struct mail_list confirming; /* calls of the ReadIndex in progress */
-	uint64_t id, retry_ns;       /* of that ReadIndex */
+	uint64_t first_id, last_id;  /* the contexts of its first and its latest attempt */
+	uint64_t retry_ns;           /* when the next attempt is due */
 	raft_term committed_term;    /* of the last entry handed to the apply thread */
 };
 
