@@ -145,6 +145,10 @@ enum rpc_code {
 	/* ours: etcd exits, or returns the file system's error */                                 \
 	X(BACKEND_FAILED, UNKNOWN, "backend: cannot commit; see the server's log")                 \
 	X(DEFRAGMENT_FAILED, UNKNOWN, "backend: cannot defragment; see the server's log")          \
+	/* ours: etcd lets its database grow instead */                                            \
+	X(SNAPSHOT_TOO_SLOW, ABORTED,                                                              \
+		"etcdserver: the snapshot was read too slowly, and would have filled the "         \
+		"database; take another one over a faster link")                                   \
 	/* ours: etcd grows its stack instead */                                                   \
 	X(NESTED_TOO_DEEPLY, INVALID_ARGUMENT, "etcdserver: request is nested too deeply")         \
 	/* of bin/raftstore: what it does not have */                                              \

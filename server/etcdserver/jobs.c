@@ -4,9 +4,15 @@
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/statvfs.h>
 
+#include "server/etcdserver/apply/quota.h"
 #include "server/etcdserver/internal.h"
+#include "server/base/log.h"
 #include "server/base/util.h"
+
+/* A database that is full can still be backed up, because it accepts only a few writes. */
+enum { MIN_PINNED_BYTES = 1 << 20 };
 
 struct job {
 	struct jobs *jobs;
@@ -117,6 +123,30 @@ bool etcdserver_view_take(struct etcdserver *s, struct etcdserver_view *v, char 
 	return await_view(s, v, error);
 }
 
+/* The bytes that the data can grow by, until it reaches the quota or fills the disk. */
+static uint64_t room_for_data(struct etcdserver *s, uint64_t in_use)
+{
+	uint64_t most = quota_limit(s->cfg);
+	struct statvfs disk;
+
+	if (statvfs(s->cfg->data_dir, &disk) == 0) {
+		uint64_t fits = backend_size(s->backend) + (uint64_t)disk.f_bavail * disk.f_frsize;
+		most = fits < most ? fits : most;
+	}
+	return most > in_use ? most - in_use : 0;
+}
+
+bool etcdserver_view_take_to_send(struct etcdserver *s, struct etcdserver_view *v, char error[256])
+{
+	uint64_t in_use = backend_size_in_use(s->backend), half = room_for_data(s, in_use) / 2;
+
+	begin_view(v);
+	v->view.max_pinned_bytes = half > MIN_PINNED_BYTES ? half : MIN_PINNED_BYTES;
+	v->view.max_file_bytes = in_use + v->view.max_pinned_bytes;
+	mailbox_send(&s->apply.inbox, &v->mail);
+	return await_view(s, v, error);
+}
+
 bool etcdserver_view_take_alone(struct etcdserver *s, struct etcdserver_view *v, char error[256])
 {
 	begin_view(v);
@@ -129,4 +159,8 @@ bool etcdserver_view_take_alone(struct etcdserver *s, struct etcdserver_view *v,
 void etcdserver_view_release(struct etcdserver_view *v)
 {
 	backend_view_release(&v->view);
+	if (v->view.lost && v->view.evicted)
+		log_warn("gave up a snapshot whose receiver was too slow: writes would have filled "
+			 "the database meanwhile",
+			LOG_STR("hint", "use a faster link, or raise --quota-backend-bytes"));
 }

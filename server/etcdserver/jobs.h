@@ -45,6 +45,11 @@ struct etcdserver_view {
 bool etcdserver_view_take(struct etcdserver *s, struct etcdserver_view *v, char error[256]);
 void etcdserver_view_release(struct etcdserver_view *v);
 
+/* etcdserver_view_take_to_send does the same for a job whose pace a client or a follower sets. A
+ * view makes the file grow, so this one is evicted before it costs more than half of the room that
+ * is left below the quota and on the disk. */
+bool etcdserver_view_take_to_send(struct etcdserver *s, struct etcdserver_view *v, char error[256]);
+
 /* etcdserver_view_take_alone does the same before the server's threads have started. */
 bool etcdserver_view_take_alone(struct etcdserver *s, struct etcdserver_view *v, char error[256]);
 

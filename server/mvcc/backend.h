@@ -198,8 +198,14 @@ struct backend_view {
 	bool ok;
 	/* The last access found that the view is gone. Take a new one. */
 	bool lost;
+	/* Set these two if a client sets the pace. The view is evicted, and so lost, when it keeps
+	 * more than max_pinned_bytes of freed pages from reuse, and the file is larger than
+	 * max_file_bytes. A max_pinned_bytes of 0 means no limit. */
+	uint64_t max_pinned_bytes, max_file_bytes;
+	bool evicted; /* why it was lost; valid if `lost` */
 
 	/* Private to the backend. */
+	uint64_t pinned_bytes;
 	struct backend *b;
 	struct MDB_txn *txn; /* NULL when it is lost */
 	struct backend_view *next, *next_open;

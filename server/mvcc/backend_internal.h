@@ -195,6 +195,10 @@ struct backend_view *backend_views_waiting(struct backend *b);
  * With the lock held. */
 void backend_views_end(struct backend *b, MDB_env *env);
 
+/* backend_views_charge adds the pages that the last commit has freed to the open views, and evicts
+ * the views that exceed their limits. With the lock held. */
+void backend_views_charge(struct backend *b);
+
 /* backend_file_size is backend_size for a caller that holds the lock. */
 uint64_t backend_file_size(struct backend *b);
 

@@ -175,6 +175,8 @@ static void commit_flushing(struct backend *b)
 	assert(b->flushing == batch); /* nobody else takes it away */
 	set_error(b, rc);
 	b->attempts++;
+	if (rc == 0)
+		backend_views_charge(b);
 	views = take_views(b, rc == 0);
 	backend_views_serve(b, views, rc == 0);
 	if (rc == 0) {

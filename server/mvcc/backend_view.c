@@ -52,7 +52,8 @@ void backend_view_take(struct backend *b, struct backend_view *v)
 
 	v->b = b;
 	v->next = NULL;
-	v->lost = v->looking = false;
+	v->lost = v->evicted = v->looking = false;
+	v->pinned_bytes = 0;
 	pthread_mutex_lock(&b->lock);
 	if (b->current->n) {
 		v->next = b->views;
@@ -102,6 +103,46 @@ void backend_views_end(struct backend *b, MDB_env *env)
 			let_go(v);
 }
 
+/* LMDB's database 0 lists the freed pages by transaction. Each list begins with its length. */
+static uint64_t freed_by_last_commit(struct backend *b)
+{
+	size_t id = 0, pages = 0;
+	MDB_cursor *cursor;
+	MDB_val key, value;
+	MDB_stat stat;
+	MDB_txn *txn;
+
+	if (mdb_txn_begin(b->env, NULL, MDB_RDONLY, &txn))
+		return 0;
+	if (mdb_cursor_open(txn, 0, &cursor) == 0) {
+		if (mdb_cursor_get(cursor, &key, &value, MDB_LAST) == 0)
+			memcpy(&id, key.mv_data, sizeof id);
+		if (id && id == mdb_txn_id(txn))
+			memcpy(&pages, value.mv_data, sizeof pages);
+		mdb_cursor_close(cursor);
+	}
+	mdb_txn_abort(txn);
+	mdb_env_stat(b->env, &stat);
+	return (uint64_t)pages * stat.ms_psize;
+}
+
+void backend_views_charge(struct backend *b)
+{
+	uint64_t freed = b->views_open ? freed_by_last_commit(b) : 0;
+
+	for (struct backend_view *v = b->views_open; v; v = v->next_open) {
+		if (!v->max_pinned_bytes || !v->txn || mdb_txn_env(v->txn) != b->env)
+			continue;
+		v->pinned_bytes += freed;
+		if (v->pinned_bytes <= v->max_pinned_bytes ||
+			backend_file_size(b) <= v->max_file_bytes)
+			continue;
+		v->evicted = true;
+		if (!v->looking)
+			let_go(v);
+	}
+}
+
 /* Before and after v->txn is used. Returns: false if there is none any more. */
 static bool look(struct backend_view *v)
 {
@@ -117,7 +158,7 @@ static void look_away(struct backend_view *v)
 {
 	pthread_mutex_lock(&v->b->lock);
 	v->looking = false;
-	if (mdb_txn_env(v->txn) == v->b->leaving)
+	if (v->evicted || mdb_txn_env(v->txn) == v->b->leaving)
 		let_go(v);
 	pthread_mutex_unlock(&v->b->lock);
 }

@@ -108,6 +108,34 @@ TEST(backend_view_sees_its_moment)
 	testdb_free(&e);
 }
 
+/* The same keys are written again and again, so the data does not grow. */
+TEST(backend_view_is_evicted_before_it_fills_the_file)
+{
+	enum { ROOM = 1 << 20, VALUE = 50000 };
+	struct testdb e = testdb_make(0);
+
+	for (int stall = 0; stall < 20; stall++) { /* evicted views must not add up */
+		struct waiting w;
+
+		put_n(e.b, 0, VALUE);
+		take(e.b, &w);
+		wait_ready(e.b, &w);
+		w.view.max_pinned_bytes = ROOM;
+		w.view.max_file_bytes = backend_size_in_use(e.b) + ROOM;
+		for (int i = 0; i < 2 * ROOM / VALUE; i++) {
+			put_n(e.b, 0, VALUE);
+			EXPECT(backend_sync(e.b));
+			if (i == ROOM / VALUE / 4)
+				EXPECT_EQ(1, pairs_of(&w));
+		}
+		EXPECT(!backend_view_for_each(&w.view, BACKEND_KEY, count, NULL, &w));
+		EXPECT(w.view.lost && w.view.evicted);
+		backend_view_release(&w.view);
+	}
+	EXPECT(backend_size(e.b) < ROOM * 3 / 2);
+	testdb_free(&e);
+}
+
 static bool count_and_grow(void *arg)
 {
 	struct waiting *w = arg;

@@ -179,6 +179,20 @@ def test_client_that_goes_away():
         equal(0, s.stop()[0])
 
 
+def test_client_that_stands_still_costs_no_writes():
+    """One key is written again and again, and its history compacted: only the client's view makes the file grow."""
+    with Server(args=["--quota-backend-bytes=%d" % (24 << 20)]) as s, Connection(s.port) as c:
+        fill(s, 3000, size=1000)
+        stream = c.open(MAINTENANCE + "Snapshot", message(b""))
+        until(lambda: "sending database snapshot" in s.log_text(), "a job that doesn't begin")
+        for _ in range(60):
+            status, body = s.put("hot", "v" * 500000)
+            equal(200, status, body)
+            equal(200, s.post("/v3/kv/compaction", dict(revision=body["header"]["revision"], physical=True))[0])
+        code, text = c.wait(stream).result
+        assert code == "10" and "read too slowly" in text, (code, text)
+
+
 def test_stop_while_sending():
     with Server() as s:
         fill(s, MUCH, size=1000)

@@ -159,7 +159,7 @@ static void run(void *arg)
 	struct etcdserver_view v;
 	char error[256];
 
-	if (!etcdserver_view_take(sn->s, &v, error)) {
+	if (!etcdserver_view_take_to_send(sn->s, &v, error)) {
 		rpc_stream_finish(sn->st, RPC_CODE_UNKNOWN, error);
 	} else {
 		sn->blob = xmalloc(BLOB_BYTES);
@@ -173,6 +173,8 @@ static void run(void *arg)
 		etcdserver_view_release(&v);
 		if (ok)
 			send_hash(sn);
+		else if (v.view.lost && v.view.evicted)
+			rpc_stream_fail(sn->st, RPC_SNAPSHOT_TOO_SLOW);
 		else if (v.view.lost)
 			rpc_stream_finish(sn->st, RPC_CODE_UNAVAILABLE,
 				"the database had to be reopened; take another snapshot");

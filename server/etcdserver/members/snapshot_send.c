@@ -248,7 +248,7 @@ static void run(void *arg)
 	bool ok = false;
 
 	server_metrics_snapshot_begin(SNAPSHOT_SENT, o->to);
-	if (etcdserver_view_take(o->peers->server, &v, error)) {
+	if (etcdserver_view_take_to_send(o->peers->server, &v, error)) {
 		ok = send_view(o, &v.view);
 		etcdserver_view_release(&v);
 	}
