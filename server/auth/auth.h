@@ -155,6 +155,10 @@ enum rpc_error auth_check_user_name(const char *name);
 enum rpc_error auth_check_role_name(const char *name);
 enum rpc_error auth_check_permission(const Authpb__Permission *perm); /* NULL: none is given */
 
+/* auth_grant_is_void reports whether granting perm would lower a permission of the role, but leave
+ * the higher one beside it (see auth_role_grant_permission). Any thread. */
+bool auth_grant_is_void(struct auth_store *s, const char *role, const Authpb__Permission *perm);
+
 /* Each of these applies the request of the same name, or changes nothing and returns the error.
  * Source: etcd auth/store.go. */
 enum rpc_error auth_enable(struct auth_store *s);

@@ -104,6 +104,23 @@ enum rpc_error auth_role_grant_permission(
 	return RPC_OK;
 }
 
+bool auth_grant_is_void(struct auth_store *s, const char *role, const Authpb__Permission *perm)
+{
+	bool stays = false;
+	size_t with_key = 0;
+
+	pthread_rwlock_rdlock(&s->lock);
+	const struct auth_role *r = auth_role(s, role);
+	for (size_t i = 0; r && i < r->n_perms; i++) {
+		const Authpb__Permission *p = r->perms[i];
+
+		if (same(p->key, perm->key) && with_key++ > 0 && same(p->range_end, perm->range_end))
+			stays = stays || p->permtype != perm->permtype;
+	}
+	pthread_rwlock_unlock(&s->lock);
+	return stays && perm->permtype != AUTHPB__PERMISSION__TYPE__READWRITE;
+}
+
 enum rpc_error auth_role_revoke_permission(
 	struct auth_store *s, const char *name, ProtobufCBinaryData key, ProtobufCBinaryData end)
 {

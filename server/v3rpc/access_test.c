@@ -36,6 +36,29 @@ TEST(access_of_every_method)
 	EXPECT_EQ(ACCESS_ROOT, (struct rpc_method){.name = "New"}.access);
 }
 
+/* A grant replaces only the first permission that begins at its key. */
+TEST(access_after_a_permission_is_lowered)
+{
+	setup(NULL);
+	make_users();
+	login("root");
+	ASK("{}", "RoleGrantPermission",
+		"{`name`:`some`,`perm`:{`permType`:`READWRITE`,`key`:'r',`range_end`:'s'}}");
+	login("u");
+	ASK("{}", "Put", "{`key`:'r1'}");
+	for (int i = 0; i < 2; i++) {
+		login("root");
+		ASK("{}", "RoleGrantPermission",
+			i ? "{`name`:`some`,`perm`:{`permType`:`WRITE`,`key`:'r',`range_end`:'s'}}"
+			  : "{`name`:`some`,`perm`:{`permType`:`READ`,`key`:'r',`range_end`:'s'}}");
+		login("u");
+		ASK(i ? "{}" : DENIED, "Put", "{`key`:'r1'}");
+		ASK(i ? DENIED : "{}", "Range", "{`key`:'r2'}");
+		ASK("{}", "Range", "{`key`:'r'}");
+	}
+	teardown();
+}
+
 /* --- calls ---------------------------------------------------------------------------- */
 
 /* What a client is told that sends nothing but the name of the method. */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The Auth service: users, their roles, and what these allow. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "raft/raftpb/pb_wire.h"
@@ -90,12 +91,60 @@ static RPC_HANDLER(role_add)
 	return err == RPC_OK ? rpc_propose(s, call, request, arena) : err;
 }
 
+/* All members must apply a grant as etcd does, which may leave a higher permission for the same
+ * range in place. So that permission is revoked first, by an entry of its own. */
+struct regrant {
+	struct rpc_call revoke; /* first */
+	struct etcdserver *server;
+	struct rpc_call *grant; /* the client's */
+};
+
+static void grant_after_revoke(struct rpc_call *revoke)
+{
+	struct regrant *g = (struct regrant *)revoke;
+
+	if (revoke->error == RPC_OK || revoke->error == RPC_PERMISSION_NOT_GRANTED)
+		etcdserver_propose(g->server, g->grant, RAFT_REQUEST_AUTH_ROLE_GRANT_PERMISSION);
+	else
+		rpc_call_fail(g->grant, revoke->error);
+	free(revoke->response);
+	free(revoke->rewritten);
+	free(g);
+}
+
+static enum rpc_error propose_grant(struct etcdserver *s, struct rpc_call *call, void *arg)
+{
+	Etcdserverpb__AuthRoleGrantPermissionRequest *r =
+		etcdserverpb__auth_role_grant_permission_request__unpack(
+			NULL, call->request_len, call->request);
+
+	(void)arg;
+	if (auth_grant_is_void(etcdserver_auth(s), r->name, r->perm)) {
+		Etcdserverpb__AuthRoleRevokePermissionRequest revoke =
+			ETCDSERVERPB__AUTH_ROLE_REVOKE_PERMISSION_REQUEST__INIT;
+		struct regrant *g = xmalloc(sizeof *g);
+
+		revoke.role = r->name;
+		revoke.key = r->perm->key;
+		revoke.range_end = r->perm->range_end;
+		*g = (struct regrant){rpc_call_again(call, grant_after_revoke), s, call};
+		rpc_call_rewrite(&g->revoke, &revoke.base);
+		etcdserver_propose(s, &g->revoke, RAFT_REQUEST_AUTH_ROLE_REVOKE_PERMISSION);
+	} else {
+		etcdserver_propose(s, call, RAFT_REQUEST_AUTH_ROLE_GRANT_PERMISSION);
+	}
+	etcdserverpb__auth_role_grant_permission_request__free_unpacked(r, NULL);
+	return RPC_OK;
+}
+
 static RPC_HANDLER(role_grant_permission)
 {
 	const Etcdserverpb__AuthRoleGrantPermissionRequest *r = request;
 	enum rpc_error err = auth_check_permission(r->perm);
 
-	return err == RPC_OK ? rpc_propose(s, call, request, arena) : err;
+	if (err == RPC_OK) /* first catch up with the role's earlier grants */
+		rpc_try_first(s, call, etcdserver_read_nothing, propose_grant, NULL);
+	return err;
 }
 
 /* --- the table ----------------------------------------------------------------------- */
