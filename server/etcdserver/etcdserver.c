@@ -97,7 +97,10 @@ void etcdserver_expelled(struct etcdserver *s)
 		LOG_ID("local-member-id", s->member_id),
 		LOG_ID("cluster-id", s->members.cluster_id));
 	log_warn("the data-dir used by this member must be removed.",
-		LOG_STR("data-dir", s->cfg->data_dir));
+		LOG_STR("data-dir", s->cfg->data_dir),
+		LOG_STR("hint",
+			"first make sure that the cluster still has its data. If not, `etcdctl "
+			"snapshot save FILE --data-dir=DIR` saves this copy"));
 	sem_post(&s->recovered); /* there is nothing to wait for */
 	kill(getpid(), ETCDSERVER_EXPELLED);
 }
@@ -329,10 +332,10 @@ void etcdserver_propose_conf_change(
 
 void etcdserver_read(struct etcdserver *s, struct rpc_call *call, rpc_read *read, bool linearizable)
 {
+	call->read = read;
 	if (!admit(s, call))
 		return;
 	auth_prefetch(s->auth, call->token);
-	call->read = read;
 	call->mail.kind = linearizable ? MAIL_READ : MAIL_READ_NOW;
 	if (linearizable)
 		etcdserver_tell_raft(s, &call->mail);

@@ -123,6 +123,7 @@ bool concurrency_entered(struct concurrency *c, const Etcdserverpb__TxnResponse 
 	bool first = oldest->n_kvs == 0 || oldest->kvs[0]->create_revision == c->rev;
 	/* a key from an earlier call stays, even if this call fails */
 	c->entered = r->succeeded || !first;
+	c->inherited = !r->succeeded;
 	return first;
 }
 
@@ -224,7 +225,12 @@ static void found_older(struct local_client *lc, const void *response)
 	const Etcdserverpb__TxnResponse *r = response;
 	struct concurrency *c = concurrency_of(lc);
 
-	if (!r->succeeded) {
+	if (!r->succeeded &&
+		c->inherited) { /* the earlier call has given up, and deleted its key */
+		c->entered = false;
+		strbuf_clear(&c->key);
+		enter(lc);
+	} else if (!r->succeeded) {
 		local_client_fail(lc, c->expired);
 	} else if (r->responses[0]->response_range->n_kvs == 0) {
 		c->won(c, r->header);

@@ -14,6 +14,7 @@ struct concurrency {
 	ProtobufCBinaryData value;           /* the request's */
 	int64_t rev;                         /* at which the key was made */
 	bool entered;                        /* the key exists for this call */
+	bool inherited;                      /* an earlier call has made it */
 	Etcdserverpb__ResponseHeader header; /* of the future answer, ... */
 	enum rpc_error error;                /* ... or the error to send instead */
 	enum rpc_error expired;              /* the error if the key is deleted */

@@ -165,7 +165,7 @@ static const struct local_client_kind leader = CONCURRENCY(CALL, leader_begin);
 		.stream = &kind.stream, __VA_ARGS__}
 
 static const struct rpc_method methods[] = {
-	METHOD("Campaign", campaign, ACCESS_KEYS, "campaign"),
+	METHOD("Campaign", campaign, ACCESS_KEYS, "campaign", .waits = true),
 	METHOD("Proclaim", proclaim, ACCESS_KEYS, "proclaim"),
 	METHOD("Leader", leader, ACCESS_KEYS, "leader", .reads = true),
 	{RPC_METHOD("Observe", v3electionpb__leader, ACCESS_KEYS, "/v3/election/observe"),

@@ -128,7 +128,10 @@ static void on_late(struct net_timer *t)
 {
 	struct grpc_call *g = container_of(t, struct grpc_call, late);
 
-	fail(g, g->started ? rpc_late(g->method) : RPC_EXPIRED);
+	if (!g->started)
+		fail(g, RPC_EXPIRED);
+	else /* without a method, the call still waits for its token */
+		fail(g, g->c.call.method ? rpc_call_late(&g->c.call) : rpc_late(g->method));
 }
 
 void grpc_call_begin(struct rpc_front *f, struct http_exchange *x, const struct rpc_method *m,

@@ -76,7 +76,8 @@ TEST(late_answers_of_all_methods)
 			FAIL("%s is in none of the lists", m->name);
 		if (rpc_repeatable(m) != reading)
 			FAIL("%s: what does it do?", m->name);
-		EXPECT_EQ(reading ? RPC_EXPIRED : RPC_TIMEOUT, rpc_late(m));
+		bool waits = strcmp(m->name, "Lock") == 0 || strcmp(m->name, "Campaign") == 0;
+		EXPECT_EQ(reading || waits ? RPC_EXPIRED : RPC_TIMEOUT, rpc_late(m));
 	}
 }
 
@@ -144,6 +145,24 @@ TEST(late_changes_are_not_made)
 	EXPECT_STR_EQ(before, after);
 	free(before);
 	free(after);
+	teardown();
+}
+
+TEST(late_txn_that_only_reads)
+{
+	struct test_call txn;
+	size_t len;
+
+	setup(NULL);
+	uint8_t *request =
+		encode(method("Txn"), "{`success`:[{`requestRange`:{`key`:'k'}}]}", &len);
+	stop();
+	EXPECT(!etcdserver_open(&config, &server));
+	begin_within(&txn, 1000000, "Txn", request, len);
+	usleep(2000);
+	etcdserver_start(server);
+	EXPECT_EQ(RPC_EXPIRED, end(&txn));
+	free(request);
 	teardown();
 }
 

@@ -32,17 +32,22 @@ static bool is_bounded(const struct local_client *lc)
 	return !lc->kind->stream.one_answer;
 }
 
+static void clean_up(struct local_client *lc)
+{
+	if (lc->busy || lc->cleaning || lc->replied || !lc->request)
+		return;
+	lc->cleaning = true;
+	lc->kind->abandoned(lc);
+}
+
 /* Goes on, or comes to an end, when nothing is under way any more. */
 static void settle(struct local_client *lc)
 {
-	if (!lc->ended || lc->busy || is_watching(lc) || lc->unwatch_posted)
+	if (!lc->ended || lc->busy)
 		return;
-	if (!lc->cleaning && !lc->replied && lc->request) {
-		lc->cleaning = true;
-		lc->kind->abandoned(lc);
-		if (lc->busy)
-			return;
-	}
+	clean_up(lc);
+	if (lc->busy || is_watching(lc) || lc->unwatch_posted)
+		return;
 	lc->kind->release(lc);
 	protobuf_c_message_free_unpacked(lc->request, NULL);
 	arena_free(&lc->arena);
@@ -81,6 +86,7 @@ static void run_end(struct watch_hub *hub, struct watch_task *task)
 
 	(void)hub;
 	lc->ended = true;
+	clean_up(lc); /* at once, so that it precedes the client's next call in the log */
 	cancel_watchers(lc);
 }
 
@@ -345,5 +351,7 @@ void local_client_fail(struct local_client *lc, enum rpc_error error)
 	if (until_ns && until_ns <= util_mono_ns())
 		return; /* the front says so */
 	lc->replied = true;
-	rpc_stream_finish(lc->stream, RPC_CODE_UNKNOWN, rpc_error_text(error));
+	rpc_stream_finish(lc->stream,
+		error == RPC_EXPIRED ? RPC_CODE_DEADLINE_EXCEEDED : RPC_CODE_UNKNOWN,
+		rpc_error_text(error));
 }

@@ -65,7 +65,8 @@ static const struct local_client_kind unlock = CONCURRENCY(CALL, unlock_begin);
 /* --- the table ---------------------------------------------------------------------------- */
 
 static const struct rpc_method methods[] = {
-	{RPC_METHOD("Lock", v3lockpb__lock, ACCESS_KEYS, "/v3/lock/lock"), .stream = &lock.stream},
+	{RPC_METHOD("Lock", v3lockpb__lock, ACCESS_KEYS, "/v3/lock/lock"), .stream = &lock.stream,
+		.waits = true},
 	{RPC_METHOD("Unlock", v3lockpb__unlock, ACCESS_KEYS, "/v3/lock/unlock"),
 		.stream = &unlock.stream},
 };

@@ -57,7 +57,12 @@ bool rpc_repeatable(const struct rpc_method *m)
 
 enum rpc_error rpc_late(const struct rpc_method *m)
 {
-	return rpc_repeatable(m) ? RPC_EXPIRED : RPC_TIMEOUT;
+	return rpc_repeatable(m) || m->waits ? RPC_EXPIRED : RPC_TIMEOUT;
+}
+
+enum rpc_error rpc_call_late(const struct rpc_call *call)
+{
+	return call->read ? RPC_EXPIRED : rpc_late(call->method);
 }
 
 /* A call has ended: counts it, and lets the front know. */
@@ -69,7 +74,7 @@ static void count_done(struct rpc_call *call)
 	/* once, and by whoever has taken it from where it waited */
 	assert(done && !call->wait_due.at);
 	if (timed_out && call->until_ns && call->until_ns <= util_mono_ns())
-		call->error = rpc_late(call->method);
+		call->error = rpc_call_late(call);
 	call->counted = NULL;
 	rpc_metrics_answered(call);
 	done(call);

@@ -59,6 +59,7 @@ struct rpc_method {
 	const struct rpc_stream_handler *stream;
 	bool client_streams;
 	bool reads; /* it changes nothing, so clients may call it twice */
+	bool waits; /* for a lock or an election. A late call is undone, so clients may try again. */
 };
 
 /* RPC_METHOD begins the row of a method whose messages are named after it:
@@ -101,9 +102,10 @@ bool rpc_repeatable(const struct rpc_method *m);
 
 /* rpc_late returns the error for a call of m whose deadline passes after the server has started it.
  * By then the call may have taken effect, or be in the log. A client whose clock is behind ours
- * retries any call after RPC_EXPIRED (rpctypes.h). So only repeatable calls get that error, and the
- * others get RPC_TIMEOUT. */
+ * retries any call after RPC_EXPIRED (rpctypes.h). So only calls that are repeatable or wait get
+ * that error, and the others get RPC_TIMEOUT. rpc_call_late also knows that a txn only reads. */
 enum rpc_error rpc_late(const struct rpc_method *m);
+enum rpc_error rpc_call_late(const struct rpc_call *call);
 
 /* rpc_call_start starts a call. call->done() may run before it returns.
  *
