@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/random.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -277,6 +278,17 @@ static const char *read_wal(struct etcdserver *s, const struct data_paths *p)
 	if (c.hard_state.term < applied_term(s, &c))
 		c.hard_state = (struct raft_hard_state){
 			.term = applied_term(s, &c), .commit = c.hard_state.commit};
+	const char *unfit = s->cfg->force_new_cluster
+				    ? force_new_cluster_refusal(&s->members, s->member_id, &c)
+				    : NULL;
+	if (unfit) {
+		wal_contents_free(&c);
+		return FAIL(
+			"--force-new-cluster: this member %s, so it can't lead a new one. Keep its "
+			"data directory, and make a new cluster from it: `etcdctl snapshot save "
+			"FILE --data-dir=%s`, then `etcdctl snapshot restore FILE --data-dir=NEW`",
+			unfit, s->cfg->data_dir);
+	}
 	if (s->cfg->force_new_cluster && !force_new_cluster(&s->members, s->member_id, s->wal.wal,
 						 &c, c.base.index, &fault)) {
 		wal_contents_free(&c);
@@ -384,6 +396,17 @@ static void connect_parts(struct etcdserver *s)
 	s->raft.apply = s->wal.apply = &s->apply.inbox;
 }
 
+/* etcd begins with the time of day. After the clock is set back, it can repeat the ids of an earlier
+ * run, whose entries and answers may still be on their way. 47 bits leave room to count up. */
+static uint64_t first_id_suffix(void)
+{
+	uint64_t bits;
+
+	if (TEMP_FAILURE_RETRY(getrandom(&bits, sizeof bits, 0)) != sizeof bits)
+		bits = util_real_ns();
+	return bits & ((1ull << 47) - 1);
+}
+
 const char *etcdserver_open(const struct config *cfg, struct etcdserver **out)
 {
 	struct etcdserver *s = xcalloc(1, sizeof *s);
@@ -419,7 +442,7 @@ const char *etcdserver_open(const struct config *cfg, struct etcdserver **out)
 	if (cfg->lab_page)
 		s->trace = s->peers.trace = trace_new(s->member_id);
 	s->id_prefix = s->member_id << 48;
-	s->id_suffix = (util_real_ns() / 1000000 & 0xffffffffffull) << 8;
+	s->id_suffix = first_id_suffix();
 	*out = s;
 	return NULL;
 }

@@ -72,6 +72,26 @@ static void drop_uncommitted(struct membership *members, uint64_t self, struct w
 	c->entries = kept;
 }
 
+const char *force_new_cluster_refusal(
+	struct membership *members, uint64_t self, const struct wal_contents *c)
+{
+	bool removed = membership_was_removed(members, self);
+	bool learner = membership_is_learner(members, self);
+	struct raft_conf_change cc;
+
+	for (uint32_t i = 0; i < c->entries.len && c->entries.v[i].index <= c->hard_state.commit;
+		i++)
+		if (c->entries.v[i].type == RAFT_ENTRY_CONF_CHANGE &&
+			raftpb_conf_change_decode(c->entries.v[i].data, c->entries.v[i].len, &cc) ==
+				RAFT_OK &&
+			cc.node_id == self) {
+			removed = removed || cc.type == RAFT_CONF_CHANGE_REMOVE_NODE;
+			if (cc.type != RAFT_CONF_CHANGE_UPDATE_NODE)
+				learner = cc.type == RAFT_CONF_CHANGE_ADD_LEARNER_NODE;
+		}
+	return removed ? "was removed from its cluster" : learner ? "is a learner" : NULL;
+}
+
 bool force_new_cluster(struct membership *members, uint64_t self, struct wal *wal,
 	struct wal_contents *c, raft_index snapshot, struct wal_fault *fault)
 {

@@ -7,6 +7,11 @@
 #include "server/membership/membership.h"
 #include "server/wal/wal.h"
 
+/* force_new_cluster_refusal tells why this member can't be the only voter of a new cluster, as the
+ * end of a sentence that begins with "this member". Returns: NULL if it can. */
+const char *force_new_cluster_refusal(
+	struct membership *members, uint64_t self, const struct wal_contents *c);
+
 /* force_new_cluster makes this member the only one. c holds the log after the index `snapshot`. The
  * function drops from c the entries that were certainly never committed. Then it appends committed
  * changes that remove all other members, and writes them to the WAL too.

@@ -87,6 +87,20 @@ void log_past_cut(struct log_past *p, raft_index at)
 
 /* --- comparing ------------------------------------------------------------------------------- */
 
+raft_index log_past_last(const struct log_past *p)
+{
+	assert(p->n > 0);
+	return p->first + p->n - 1;
+}
+
+bool log_past_differs(const struct log_past *p, const struct raft_entry *e)
+{
+	if (e->index <= p->first || e->index > log_past_last(p))
+		return false;
+	const uint32_t *sum = &p->sums[e->index - p->first];
+	return sum[0] - sum[-1] != digest(e);
+}
+
 char *log_past_tell(struct log_past *p)
 {
 	struct strbuf text = {0};

@@ -41,6 +41,13 @@ void log_past_add(struct log_past *p, const struct raft_entry *ents, size_t n);
 /* log_past_cut forgets the entries before `at`. */
 void log_past_cut(struct log_past *p, raft_index at);
 
+/* log_past_last returns the index of the last entry that was added. Raft thread. */
+raft_index log_past_last(const struct log_past *p);
+
+/* log_past_differs reports whether e is known to differ from the committed entry at its index. Raft
+ * thread. */
+bool log_past_differs(const struct log_past *p, const struct raft_entry *e);
+
 /* log_past_tell returns a text for other members: "ORIGIN INDEX:SUM INDEX:SUM ...", in hexadecimal.
  * Most sums are of recent entries. Any thread. Ownership: the caller frees the text. */
 char *log_past_tell(struct log_past *p);

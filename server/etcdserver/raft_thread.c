@@ -29,7 +29,10 @@ static void send_out(struct etcdserver *s, struct raft_message *m)
 {
 	if (m->type == MSG_PRE_VOTE_RESP && m->reject)
 		leaderless_refused(&s->raft);
-	peers_send(&s->peers, m);
+	if (divergence_sends(&s->raft.divergence, m))
+		peers_send(&s->peers, m);
+	else
+		raft_message_free(m);
 }
 
 static void deliver(struct etcdserver *s, struct raft_messages *responses)
@@ -138,7 +141,7 @@ static bool needs_sync(struct raft_thread *t, const struct raft_message *m)
 static void send_snapshot(struct etcdserver *s, const struct raft_message *m)
 {
 	trace_message(s->trace, m, true);
-	if (snapshot_send(&s->peers, m->to, m->term))
+	if (divergence_sends(&s->raft.divergence, m) && snapshot_send(&s->peers, m->to, m->term))
 		s->raft.log.snapshots_sent++;
 	else
 		raft_rawnode_report_snapshot(s->raft.node, m->to, true);
@@ -222,7 +225,8 @@ static void hear(struct etcdserver *s, struct peers_letter *l)
 	case PEERS_MESSAGE:
 		trace_message(s->trace, &l->m, false);
 		/* nobody else speaks for our storage */
-		if (raft_is_local_msg_target(l->m.from) || leading_hold(&t->leading, &l->m))
+		if (raft_is_local_msg_target(l->m.from) || !divergence_accepts(t, &l->m) ||
+			leading_hold(&t->leading, &l->m))
 			break;
 		leaderless_hears(t, &l->m);
 		leading_hears(&t->leading, &l->m);
@@ -339,5 +343,6 @@ void *etcdserver_raft_main(void *arg)
 	leading_look(t);
 	leading_stop(&t->leading);
 	free(t->leaderless.lost);
+	divergence_free(&t->divergence);
 	return NULL;
 }

@@ -8,6 +8,7 @@
 
 #include "raft/raft.h"
 #include "server/etcdserver/deadlines.h"
+#include "server/etcdserver/divergence.h"
 #include "server/etcdserver/leaderless.h"
 #include "server/etcdserver/leading.h"
 #include "server/etcdserver/log_tail.h"
@@ -34,6 +35,7 @@ struct raft_thread {
 	struct leading leading;
 	struct leaderless leaderless;
 	struct deadlines deadlines;
+	struct divergence divergence;
 	struct raft_warnings warnings;
 
 	raft_index first_commit; /* to be applied before a lone voter campaigns */

@@ -100,6 +100,14 @@ def lose(s, value):
         s.put("a", value)
 
 
+def test_update_drops_blanks_around_urls():
+    with Server() as s:
+        member = s.post("/v3/cluster/member/add", {"peerURLs": ["http://127.0.0.1:7"], "isLearner": True})[1]["member"]
+        members = s.post("/v3/cluster/member/update", {"ID": member["ID"], "peerURLs": [" http://127.0.0.1:8 "]})[1]
+        equal([(["http://127.0.0.1:8"], True)],
+              [(m["peerURLs"], m.get("isLearner")) for m in members["members"] if m["ID"] == member["ID"]])
+
+
 def test_second_member_and_force_new_cluster():
     """A second member is taken; until it comes, nothing can be written."""
     for binary in SIDES:

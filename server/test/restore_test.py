@@ -179,6 +179,26 @@ def test_an_empty_one_comes_to_two_restored():
     two_restored(BY_LOG, *TOKEN, lost=True)
 
 
+def test_no_new_cluster_is_forced_from_a_removed_member_or_a_learner():
+    """Their directories may have the last copy of the data. The advice is followed."""
+    with Cluster(("ours",) * 2) as c:
+        a, removed = c.members
+        a.put("k", "1")
+        learner = c.add("ours", a, learner=True)
+        until(lambda: learner.get("k", serializable=True))
+        learner.stop()
+        c.make_lead(removed)
+        c.remove(removed, by=removed)
+        removed.proc.wait(testlib.PATIENCE)
+        for m, why in ((removed, "was removed from its cluster"), (learner, "is a learner")):
+            m.flags = ["--force-new-cluster"]
+            m.start()
+            equal(1, m.proc.wait(testlib.PATIENCE))
+            assert why in m.log().splitlines()[-1] and "Keep its data directory" in m.log(), m.log()[-1000:]
+            subprocess.run([BIN + "/etcdctl", "snapshot", "save", m.dir + ".db", "--data-dir=" + m.dir], check=True,
+                           capture_output=True)
+
+
 def test_an_old_one_comes_back_to_two_that_were_set_back():
     """From images of their disks. They take the terms again that they have forgotten."""
     with same_flags() as c:
@@ -205,6 +225,40 @@ def test_an_old_one_comes_back_to_two_that_were_set_back():
         watched(old).start(others=c.members)
         kept_out(old, (a, b), BY_LOG)
         equal("new", b.get("k"))
+
+
+def test_an_old_one_comes_back_before_the_two_write():
+    """Nothing contradicts its writes yet, so it connects. Only raft's messages show that it is ahead."""
+    with same_flags() as c:
+        start(c)
+        a, b, old = c.members
+        c.settle()
+        for m in (a, b):
+            m.stop()
+            shutil.copytree(m.dir, m.dir + ".image")
+        start(c, (a, b))
+        for n in range(60):  # the two will fill some of these places with their elections
+            a.call("lease/grant", ID=n + 1, TTL=1000)
+        old.put("k", "lost")
+        term = int(old.status()["raftTerm"])
+        watched(old)
+        for m in (a, b):
+            m.kill()
+            shutil.rmtree(m.dir)
+            os.rename(m.dir + ".image", m.dir)
+        start(c, (a, b))
+        while int(c.leader().status()["raftTerm"]) < term:  # or the old one would depose the leader
+            c.make_lead(a if c.leader() is b else b)
+        old.start(others=c.members)
+        kept_out(old, (), BY_LOG)
+        assert "exchanges no more messages" in old.log()
+        for n in range(80):
+            b.put("k", str(n))
+        c.make_lead(a if c.leader([a, b]) is b else b, among=[a, b])  # this leader has more entries than the old one
+        a.put("k", "new")
+        kept_out(old, (), BY_LOG)
+        c.all_run()
+        assert "sending database snapshot" not in a.log() + b.log()
 
 
 @thorough("it needs etcd's own etcdutl")

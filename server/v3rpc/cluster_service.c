@@ -94,14 +94,13 @@ static RPC_HANDLER(cluster_member_update)
 	struct config_urls parsed = {0};
 	bool good = parse_urls(&parsed, r->peerurls, r->n_peerurls);
 
+	/* etcd 3.6.11 and earlier take the learner's flag from this entry, too. */
+	if (good)
+		propose(s, call, RAFT_CONF_CHANGE_UPDATE_NODE, r->id,
+			membership_member_json(r->id, parsed.texts, "",
+				membership_is_learner(etcdserver_membership(s), r->id)));
 	config_urls_free(&parsed);
-	if (!good)
-		return RPC_MEMBER_BAD_URLS;
-	char **urls = arena_calloc(arena, r->n_peerurls + 1, sizeof *urls);
-	memcpy(urls, r->peerurls, r->n_peerurls * sizeof *urls);
-	propose(s, call, RAFT_CONF_CHANGE_UPDATE_NODE, r->id,
-		membership_member_json(r->id, urls, "", false));
-	return RPC_OK;
+	return good ? RPC_OK : RPC_MEMBER_BAD_URLS;
 }
 
 static RPC_READ(read_members)

@@ -265,7 +265,7 @@ static const char other_cluster[] =
 	"member remove, member add), and start it with an empty data directory "
 	"and --initial-cluster-state=existing";
 
-static const char other_log[] =
+const char peers_other_log_hint[] =
 	"one of the two was set back to an older state, or restored from "
 	"another snapshot, and has continued from there. Find out which members "
 	"are right: `etcdctl snapshot save FILE --data-dir=DIR` saves the data "
@@ -293,7 +293,7 @@ void peers_open(struct peers *p, struct http_server *connections)
 		.version = ETCDSERVER_VERSION,
 		.min_version = MIN_CLUSTER_VERSION,
 		.other_cluster = other_cluster,
-		.other_log = other_log,
+		.other_log = peers_other_log_hint,
 		.connections = connections,
 		.dialer = &p->dialer,
 		.arg = p,

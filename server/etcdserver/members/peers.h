@@ -126,4 +126,7 @@ bool snapshot_send(struct peers *p, raft_id to, raft_term term);
 void snapshot_receive(void *peers, struct http_exchange *x);
 void snapshot_receive_stop(struct peers *p);
 
+/* The advice in the log when the logs of two members conflict. */
+extern const char peers_other_log_hint[];
+
 #endif

@@ -26,7 +26,7 @@
 
 enum {
 	LENGTH_BYTES = 8,
-	MESSAGE_MAX = 512 << 20, /* etcd's limit */
+	MESSAGE_MAX = 64 << 20, /* etcd's limit */
 };
 
 enum piece_kind { PIECE_DATA, PIECE_END, PIECE_LOST };

@@ -267,10 +267,10 @@ class Cluster:
         leader = self.leader()
         return [m for m in self.members if m is not leader]
 
-    def make_lead(self, wanted: Member) -> None:
-        """Hands the lead to a member."""
+    def make_lead(self, wanted: Member, among: Optional[List[Member]] = None) -> None:
+        """Hands the lead to a member. among: as for leader()."""
         while True:
-            leader = self.leader()
+            leader = self.leader(among)
             if leader is wanted:
                 return
             with contextlib.suppress(Refused):
