@@ -20,7 +20,8 @@ from lab.grader import courses, testing  # noqa: E402
 FOLDER = TOP / "build/toolchains"
 OLDEST_PYTHON = "python=3.10"  # as lab/requirements.sh says
 PACKAGES = {"newest": ("gcc", "clang", "sysroot_linux-64>=2.34"),
-            "oldest": ("gcc=13", "sysroot_linux-64=2.34")}  # gcc 13 is Ubuntu 24.04's
+            "ubuntu-24.04": ("gcc=13", "sysroot_linux-64=2.39"),
+            "oldest": ("gcc=11", "sysroot_linux-64=2.34")}
 OUTER = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "BIN_DIR", "GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE")
 # Ubuntu's gcc does this whenever it optimises. Since glibc 2.43, string searches in a const string return const.
 LIKE_UBUNTU = """\
@@ -59,13 +60,13 @@ class Toolchains(unittest.TestCase):
                               text=True, check=False)
         said = "\n".join(line for line in done.stdout.splitlines() if not line.startswith(("  CC ", "make")))
         self.assertEqual(0, done.returncode, f"{' '.join(command)}\n{said[-4000:]}")
-        self.assertNotIn("warning:", said)
+        self.assertEqual([], [line for line in said.splitlines() if "warning:" in line], " ".join(command))
         return said
 
-    def check(self, toolchain, compiler):
+    def check(self, toolchain, compiler, header=LIKE_UBUNTU):
         """A teacher makes each course's handout, and a student solves it, both with this toolchain."""
         scratch = pathlib.Path(self.scratch.name)
-        (scratch / "ubuntu.h").write_text(LIKE_UBUNTU, encoding="ascii")
+        (scratch / "ubuntu.h").write_text(header, encoding="ascii")
         (scratch / "bin").mkdir()
         (scratch / "bin/python3").symlink_to(FOLDER / toolchain / "bin/python3")
         (scratch / "bin/cc").write_text(
@@ -94,8 +95,11 @@ class Toolchains(unittest.TestCase):
     def test_the_newest_clang(self):
         self.check("newest", "clang")
 
-    def test_gcc_13_and_the_oldest_glibc(self):
-        self.check("oldest", "gcc")
+    def test_gcc_13(self):
+        self.check("ubuntu-24.04", "gcc")
+
+    def test_the_oldest_glibc(self):
+        self.check("oldest", "gcc", header="")
 
 
 if __name__ == "__main__":
