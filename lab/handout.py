@@ -13,6 +13,7 @@ A page may have a part for teachers only, which links to files that are not hand
 lines "<!-- teachers -->" and "<!-- all -->", and is removed from the handout."""
 
 import argparse
+import filecmp
 import fnmatch
 import importlib
 import os
@@ -21,6 +22,7 @@ import shutil
 import sys
 import tarfile
 import tempfile
+import zlib
 from pathlib import Path
 
 sys.path[0] = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
@@ -41,6 +43,9 @@ HANDOUT = "lab/HANDOUT"
 TEACHER = "lab/teacher.txt"
 NOT_TRACKED = (".git", "build", "bin", "handout", "debian")  # at the top of an unpacked release
 FOR_TEACHERS = re.compile(rb"^<!-- teachers -->\n.*?^<!-- all -->\n", re.S | re.M)
+AUTHOR = "raftlab@localhost"
+NEW_SETTING = re.compile(r"core\.(?:repositoryformatversion|filemode|bare|logallrefupdates|symlinks|ignorecase|"
+                         r"precomposeunicode)|extensions\.(?:objectformat|refstorage)")  # as `git init` writes them
 IS_HANDOUT = """\
 This tree is the handout of the lab, made from version {}.
 It has no solutions, so you cannot make a handout from it.
@@ -92,12 +97,65 @@ def stays(name: str, patterns: list[str]) -> bool:
 # --- the tree -----------------------------------------------------------------------------
 
 
-def is_untouched(out: str) -> bool:
-    """Whether a directory is a handout in which nobody has done anything."""
+def changes_in(out: str) -> str:
+    """The first sign that a directory is more than a new handout, in words; "" if there is none."""
+    def lines(*args: str) -> list[str]:
+        return says(*args, folder=out).splitlines()
+
     if not Path(out, HANDOUT).is_file() or not Path(out, ".git").is_dir():
-        return False
-    status = git("status", "--porcelain", folder=out)
-    return says("rev-list", "--all", "--count", folder=out) == "1\n" and (status.returncode, status.stdout) == (0, b"")
+        return "it is no handout"
+    # The settings come first, because some of them make `git status` run programs.
+    if not all(map(NEW_SETTING.fullmatch, lines("config", "--local", "--name-only", "--list"))) or \
+            any(hook.suffix != ".sample" and not is_template(hook) for hook in Path(out, ".git/hooks").glob("*")):
+        return "its repository has a remote, a hook or another setting"
+    if lines("log", "--all", "--reflog", "--format=%ce") != [AUTHOR] or len(lines("for-each-ref")) != 1:
+        return "its repository has other commits, branches or tags"
+    status = git("status", "--porcelain", "--ignored", "--untracked-files=normal", folder=out)
+    names = [line[3:] for line in os.fsdecode(status.stdout).splitlines()]
+    names += [line[2:] for line in lines("ls-files", "-v") if line[0] != "H"]  # git was told not to check these
+    if names:
+        return "it has new or changed files: " + ", ".join(names[:3]) + ", ..." * bool(names[3:])
+    return "git cannot read it" if status.returncode else ""
+
+
+def is_template(hook: Path) -> bool:
+    """Whether `git init` puts this hook into each of the user's repositories."""
+    folder = says("config", "--path", "init.templateDir").strip()
+    template = Path(folder, "hooks", hook.name)
+    return bool(folder) and template.is_file() and filecmp.cmp(template, hook, shallow=False)
+
+
+def changes_in_archive(archive: str) -> str:
+    """As changes_in(), for the archive of a directory."""
+    with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch:
+        try:
+            with tarfile.open(archive) as tar:
+                for member in tar:
+                    path = Path(scratch, member.name)
+                    if not path.resolve().is_relative_to(os.path.realpath(scratch)):
+                        return "it is no handout"
+                    path.parent.mkdir(parents=True, exist_ok=True)
+                    if member.issym():
+                        path.symlink_to(member.linkname)
+                    elif member.isdir():
+                        path.mkdir(exist_ok=True)
+                    elif content := tar.extractfile(member):
+                        path.write_bytes(content.read())
+                        path.chmod(member.mode & 0o777 | 0o600)
+        except (tarfile.TarError, zlib.error, EOFError, KeyError, OSError):
+            return "it is no handout"
+        tops = os.listdir(scratch)
+        return changes_in(os.path.join(scratch, tops[0])) if len(tops) == 1 else "it is no handout"
+
+
+def check_unused(out: str) -> None:
+    """Raises a ValueError if a new handout would replace anything but an unchanged handout."""
+    for path, changes in ((out, changes_in), (out + ".tar.gz", changes_in_archive)):
+        if os.path.islink(path):
+            raise ValueError(f"{path} is a link; remove it or choose another OUT=dir")
+        is_free = not os.path.exists(path) or path == out and os.path.isdir(out) and not os.listdir(out)
+        if not is_free and (reason := changes(path)):
+            raise ValueError(f"{path} is in use ({reason}); move it or choose another OUT=dir")
 
 
 def fill(out: str, version: str, names: list[str], course: Description, options: dict[str, str]) -> None:
@@ -150,7 +208,7 @@ def commit(out: str, course: Description) -> None:
         "README.md says how to begin."
     for args in (("-c", "init.defaultBranch=main", "init", "-q", "."),
                  ("-c", "core.autocrlf=false", "add", "-A", "-f", "."),
-                 ("-c", "user.name=RaftLab", "-c", "user.email=raftlab@localhost", "-c", "commit.gpgSign=false",
+                 ("-c", "user.name=RaftLab", "-c", f"user.email={AUTHOR}", "-c", "commit.gpgSign=false",
                   "-c", "core.hooksPath=/dev/null", "commit", "-q", "-m", "Start the lab", "-m", start)):
         done = git(*args, folder=out)
         if done.returncode:
@@ -163,8 +221,7 @@ def make_handout(out: str, course_name: str = "", labs: str = "", texts: str = "
     if os.path.exists(os.path.join(TOP, HANDOUT)):
         raise ValueError("this tree is a handout itself: it has no solutions. "
                          "Make handouts from the tree that has the solutions.")
-    if os.path.isdir(out) and os.listdir(out) and not is_untouched(out):
-        raise ValueError(f"{out} is in use (it is not an unchanged handout); remove it or choose another OUT=dir")
+    check_unused(out)
     course = read_course(course_name, labs)
     if texts and not course.has_labs:
         raise ValueError(f"TEXTS={texts} goes with COURSE={read_course('', 'any').name} or LABS: other courses have no "
@@ -185,10 +242,12 @@ def make_handout(out: str, course_name: str = "", labs: str = "", texts: str = "
         without += add_questions(tree)
         progress("making the repository and the archive")
         commit(tree, course)
+        archive = os.path.join(aside, os.path.basename(out) + ".tar.gz")
+        with tarfile.open(archive, "w:gz", compresslevel=6, format=tarfile.GNU_FORMAT) as tar:
+            tar.add(tree, os.path.basename(out))
         shutil.rmtree(out, ignore_errors=True)
         os.rename(tree, out)
-    with tarfile.open(out + ".tar.gz", "w:gz", compresslevel=6, format=tarfile.GNU_FORMAT) as tar:
-        tar.add(out, os.path.basename(out))
+        os.rename(archive, out + ".tar.gz")
     files = says("ls-files", folder=out).count("\n")
     return f"{out} and {out}.tar.gz: {files} files, version {version}{without}"
 

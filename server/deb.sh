@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# deb.sh DIR builds Debian packages in a copy of this tree, and puts them into DIR.
+# deb.sh DIR builds Debian packages in a copy of this tree, and puts them into DIR. It replaces and deletes only
+# packages that it wrote there: DIR/.raftlab-deb lists their checksums.
 set -eu
 # The same check as dpkg-buildpackage makes: build-essential counts, too.
 dpkg-checkbuilddeps server/debian/control || {
@@ -25,7 +26,25 @@ else
 fi
 cp -a server/debian "$copy/raftlab/debian"
 (cd "$copy/raftlab" && dpkg-buildpackage -b -us -uc --jobs="${JOBS:-$(nproc)}")
-rm -f "$1"/*.deb
-cp "$copy"/*.deb "$1"
+ledger=$1/.raftlab-deb
+is_listed() {
+	[ -f "$1" ] && [ ! -L "$1" ] && grep -qsxF "$(sha256sum <"$1" | cut -c -64)  ${1##*/}" "$ledger"
+}
+for new in "$copy"/*.deb; do
+	old=$1/${new##*/}
+	if { [ ! -e "$old" ] && [ ! -L "$old" ]; } || is_listed "$old"; then continue; fi
+	# In a folder without a list, an earlier build has the same package and version.
+	if [ ! -e "$ledger" ] && [ ! -L "$old" ] &&
+		[ "$(dpkg-deb -W "$old" 2>/dev/null)" = "$(dpkg-deb -W "$new")" ]; then continue; fi
+	echo "deb: $old was changed, or is not from \`make deb\`; move it, and try again" >&2
+	exit 1
+done
+for old in "$1"/*.deb; do
+	if is_listed "$old" || [ -e "$copy/${old##*/}" ]; then rm "$old"; fi
+done
+(cd "$copy" && sha256sum -- *.deb) >>"$ledger"
 echo "built:"
-ls "$1"/*.deb
+for new in "$copy"/*.deb; do
+	cp "$new" "$1"
+	echo "$1/${new##*/}"
+done

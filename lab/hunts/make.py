@@ -119,7 +119,7 @@ def make_hunts(names: list[str], out: Path, level: str, seed: str) -> str:
     out = out.resolve()
     key = out.with_name(out.name + "-key.csv")  # beside the folders, so that nobody hands it out with them
     for path in (out, key):
-        if path.exists() and (not path.is_dir() or any(path.iterdir())):
+        if os.path.lexists(path) and (path == key or not path.is_dir() or any(path.iterdir())):
             raise ValueError(f"{path} exists, and may hold somebody's work; remove it or choose another OUT=dir")
     hunts = deal(file_names(names), level, seed)
     print("Playing the runs. The first time, this also builds the simulator.", file=sys.stderr, flush=True)

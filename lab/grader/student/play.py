@@ -17,7 +17,7 @@ from lab.grader.options import UsageError
 from lab.grader.steps import TOP
 from lab.grader.student.saves import SavedFile
 from lab.grader.words import say
-from lab.pages.playground.build import leave, make_page, tell
+from lab.pages.playground.build import in_the_way, leave, make_page, tell
 
 PAGE = os.path.join("build", "playground.html")
 
@@ -79,6 +79,8 @@ def main(argv: list[str], lang: str, course: Any) -> int:
     if strange:
         raise UsageError(say(lang, "no-option", option=strange[0]))
     out = os.path.abspath(names[0]) if names else os.path.join(TOP, PAGE)
+    if taken := in_the_way(out, watched, address):
+        raise UsageError(say(lang, "play-in-the-way", file=taken))
     if sys.stdout.isatty():
         print(say(lang, "play-builds"), flush=True)
     written = build(out, watched, lang, address=address)

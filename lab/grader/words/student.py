@@ -125,6 +125,8 @@ messages. The page is one FILE (default: build/playground.html), and needs no se
     --at 地址   页面将要发布到的地址 (https://...)。分享链接时会显示预览图，图片写在页面旁边"""),
     "play-address": ("--at needs the address at which you will publish the page: https://...",
                      "--at 需要页面将要发布到的地址：https://..."),
+    "play-in-the-way": ("{file} exists, and is not from the playground. Move it, or give the page another name",
+                        "{file} 已存在，而且不是游乐场生成的。请把它移走，或给页面另取一个名字"),
     "play-fails": ("The playground could not be built:", "游乐场无法构建："),
     "sim-fails": ("The simulator could not be built:", "模拟器无法构建："),
     # --- the command line

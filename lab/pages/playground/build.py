@@ -10,6 +10,7 @@ import html
 import json
 import os
 import shutil
+from pathlib import Path
 from urllib.parse import urljoin
 
 from lab.grader.blanks import read_source
@@ -33,6 +34,23 @@ def in_script(value: object) -> str:
 def beside(path: str) -> str:
     """Returns the path of a page's preview picture."""
     return os.path.splitext(path)[0] + ".png"
+
+
+def in_the_way(path: str, watched: bool, address: str) -> str:
+    """The path of a file that make_page() would replace, but did not write; "" if there is none."""
+    signs = {path: b"<title>Raft playground</title>"}
+    if watched:
+        signs[path + ".js"] = b"raftSaved("
+    if address and os.path.exists(PREVIEW):
+        signs[beside(path)] = Path(PREVIEW).read_bytes()
+    for name, sign in signs.items():
+        if os.path.islink(name) or os.path.exists(name) and not os.path.isfile(name):
+            return name
+        if os.path.exists(name) and os.path.getsize(name):
+            with open(name, "rb") as file:
+                if sign not in file.read(len(sign) + 1024):
+                    return name
+    return ""
 
 
 def preview(path: str, address: str) -> str:

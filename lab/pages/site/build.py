@@ -15,7 +15,6 @@ import shutil
 import subprocess
 import sys
 import tarfile
-import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -24,6 +23,7 @@ TOP = os.path.dirname(os.path.dirname(os.path.dirname(HERE)))
 sys.path[0] = TOP
 
 # pylint: disable=wrong-import-position
+from lab.grader import out_folder  # noqa: E402
 from lab.grader.build import BuildError, write_whole  # noqa: E402
 from lab.grader.reference import NoReference  # noqa: E402
 from lab.handout import stays, teachers  # noqa: E402
@@ -187,8 +187,9 @@ def packed_once(data: bytes) -> bytes:
     return read(path)
 
 
-def fill(folder: str) -> None:
-    """Writes all files of the site."""
+def whole_site() -> dict[str, bytes]:
+    """All files of the site, by their names. sw.js is the last, because it makes browsers fetch the others."""
+    site: dict[str, bytes] = {}
     sizes: dict[str, int] = {}
     small: dict[str, str] = {}
     large: dict[str, str] = {}  # or of a course that is not the first
@@ -198,7 +199,7 @@ def fill(folder: str) -> None:
         later = name.startswith((courses.FOLDER, "tested/")) and not name.startswith(first)
         hashes = large if len(data) > SMALL or later else small
         hashes[name] = hashlib.sha256(data).hexdigest()
-        write_whole(Path(folder, name), data)
+        site[name] = data
     for name, data, packed in files():
         if packed:
             data = packed_once(data)
@@ -206,28 +207,25 @@ def fill(folder: str) -> None:
         add(name + ".packed" * packed, data)
     add("files.json", json.dumps({"packed": sizes, "large": large}).encode())
     hashes = json.dumps({"small": small, "large": large}).encode()
-    write_whole(Path(folder, "sw.js"), read(os.path.join(PAGE, "sw.js")).replace(b'"@FILES@"', hashes))
+    return site | {"sw.js": read(os.path.join(PAGE, "sw.js")).replace(b'"@FILES@"', hashes)}
 
 
-def is_ours(folder: str) -> bool:
-    """Whether a folder may be replaced: it is empty, or a site made before."""
-    return not os.path.exists(folder) or not os.listdir(folder) or os.path.exists(os.path.join(folder, "LICENSES.txt"))
+def listed_in_worker(folder: Path) -> dict[str, str]:
+    """{name: digest} of the files of the site in a folder, as its sw.js lists them."""
+    worker = (folder / "sw.js").read_bytes() if (folder / "sw.js").is_file() else b""
+    found = re.search(rb'= (\{"small": \{.*\}\});', worker)
+    if not found:
+        return {}
+    hashes = json.loads(found[1])
+    return {**hashes["small"], **hashes["large"], "sw.js": out_folder.digest(worker)}
 
 
 def make(folder: str) -> str:
     """Builds the site, and returns a line that describes it. Raises ValueError with the reason if it can't."""
-    if not is_ours(folder):
-        raise ValueError(f"{folder} is in use; remove it or choose another OUT=dir")
     fetch_packages()
-    parent = os.path.dirname(os.path.abspath(folder))
-    os.makedirs(parent, exist_ok=True)
-    with tempfile.TemporaryDirectory(prefix=".site.", dir=parent) as aside:
-        new = os.path.join(aside, "site")
-        fill(new)
-        size = sum(os.path.getsize(os.path.join(here, name)) for here, _, names in os.walk(new) for name in names)
-        if os.path.exists(folder):
-            os.rename(folder, os.path.join(aside, "old"))
-        os.rename(new, folder)
+    site = whole_site()
+    out_folder.write(Path(folder), "site", site, earlier=listed_in_worker)
+    size = sum(map(len, site.values()))
     return f"{folder}: {size / 1e6:.0f} MB of static files; to try it: python3 -m http.server -d {folder} -b 127.0.0.1"
 
 

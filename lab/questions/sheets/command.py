@@ -7,9 +7,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
+from lab.grader import out_folder
 from lab.questions.names import file_names, read_names
 from lab.questions.question import Question, Words
-from lab.questions.sheets import draw, folder, online, paper
+from lab.questions.sheets import draw, online, paper
 
 DEFAULTS = {"CLASS": "", "N": "8", "SEED": "1", "OUT": "build/questions", "FORMAT": "paper", "TOPICS": "",
             "RAFTLAB_LANG": "en"}
@@ -44,7 +45,8 @@ def main(args: list[str], source: Source) -> int:
     try:
         settings = parse(args, source)
         files, report = (on_paper if settings.format == "paper" else for_import)(settings, source)
-        folder.write(settings.out, files)
+        # A file for import replaces no sheets.
+        out_folder.write(settings.out, "questions", files, "sheets/" if settings.format == "paper" else min(files))
     except (ValueError, OSError) as error:
         print(f"questions: {error}", file=sys.stderr)
         return 2

@@ -8,14 +8,16 @@ shows them all. A scenario that does not show what it says ends this with a mess
 import html
 import os
 import sys
+from pathlib import Path
 
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+sys.path[:0] = [os.path.dirname(os.path.abspath(__file__)), os.path.abspath(__file__).rsplit("/", 4)[0]]
 
 # pylint: disable=wrong-import-position
 import checks
 import picture
 import play
 import preview
+from lab.grader import out_folder
 from scenario import HERE, ORDER, BadScenario, Scenario
 
 THEME = os.path.join(HERE, "../../pages/parts/theme.css")
@@ -26,9 +28,13 @@ def read(path):
         return file.read()
 
 
-def write(path, text):
-    with open(path, "w", encoding="utf-8", newline="") as file:
-        file.write(text)
+def recognised(folder):
+    """{name: digest} of the files in a folder that look like the gallery's."""
+    signs = {"index.html": b"<title>RaftLab gallery</title>"}
+    for name in ORDER:
+        signs |= {name + ".html": f'gallery/{name}.sim"'.encode(), name + ".svg": b'<rect class="ground"'}
+    found = {name: (folder / name).read_bytes() for name in signs if (folder / name).is_file()}
+    return {name: out_folder.digest(data) for name, data in found.items() if signs[name] in data}
 
 
 def both(tag, texts, attributes=""):
@@ -45,20 +51,19 @@ def card(scenario, run):
 
 
 def write_gallery(program, folder):
-    os.makedirs(folder, exist_ok=True)
-    cards = []
+    cards, files = [], {}
     for name in ORDER:
         scenario = Scenario(name)
         page, run = play.play(program, scenario)
         wrong = checks.failures(scenario, run)
         if wrong:
             raise play.NoPage("\n".join(wrong))
-        write(os.path.join(folder, name + ".html"), play.page(page, run, scenario))
-        write(os.path.join(folder, name + ".svg"), picture.svg(scenario, run))
+        files[name + ".html"] = play.page(page, run, scenario).encode()
+        files[name + ".svg"] = picture.svg(scenario, run).encode()
         cards.append(card(scenario, run))
     index = read(os.path.join(HERE, "index.html"))
     index = index.replace("@THEME@", read(THEME)).replace("@CARDS@", "\n".join(cards))
-    write(os.path.join(folder, "index.html"), index)
+    out_folder.write(Path(folder), "gallery", files | {"index.html": index.encode()}, earlier=recognised)
     return len(cards)
 
 
@@ -67,7 +72,7 @@ def main():
         sys.exit(__doc__)
     try:
         count = write_gallery(os.path.abspath(sys.argv[1]), sys.argv[2])
-    except (BadScenario, play.NoPage, OSError) as why:
+    except (BadScenario, play.NoPage, OSError, ValueError) as why:
         sys.exit(f"gallery.py: {why}")
     print(f"{count} runs: open {os.path.join(sys.argv[2], 'index.html')}")
 

@@ -4,14 +4,17 @@
 """Tests of the gallery: each scenario shows what it says, and the pages hold together. The
 last line is "N passed, M failed"."""
 
+import contextlib
 import glob
 import html.parser
 import json
 import os
+import pathlib
 import re
 import subprocess
 import sys
 import tempfile
+from unittest import mock
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(HERE)))
@@ -131,6 +134,17 @@ def check_checks(tally, sim):
     tally.check(checks.failures(scenario, run), "an action that cannot happen is noticed")
 
 
+def check_folder(tally, sim, folder):
+    """Only the gallery's files are replaced, even in a folder that has no ledger."""
+    index = pathlib.Path(folder, "index.html")
+    tally.check(len(gallery.recognised(index.parent)) == 2 * len(ORDER) + 1, "the gallery recognises its files")
+    os.remove(index.with_name(".raftlab-gallery"))
+    index.write_text("mine")
+    with mock.patch.object(gallery, "ORDER", ORDER[:1]), contextlib.suppress(ValueError):
+        gallery.write_gallery(sim, folder)
+    tally.check(index.read_text() == "mine", "another index.html stays")
+
+
 def main():
     sim, tally = program(), Tally()
     check_files(tally)
@@ -144,6 +158,8 @@ def main():
             check_pictures(tally, folder)
             check_index(tally, folder)
             check_checks(tally, sim)
+            if not testing.GATE:
+                check_folder(tally, sim, folder)
     print(f"{tally.passed} passed, {tally.failed} failed")
     return tally.failed != 0
 

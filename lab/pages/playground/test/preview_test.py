@@ -3,6 +3,7 @@
 """Tests the preview of a link to the playground (build.py). The last line is "N passed, M failed"."""
 
 import os
+import shutil
 import sys
 import tempfile
 import unittest
@@ -11,7 +12,7 @@ TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.di
 sys.path[0] = TOP
 
 from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.pages.playground.build import PREVIEW, preview  # noqa: E402
+from lab.pages.playground.build import PAGE, PREVIEW, in_the_way, preview  # noqa: E402
 
 
 class Preview(unittest.TestCase):
@@ -30,6 +31,18 @@ class Preview(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             self.assertEqual("", preview(os.path.join(folder, "five.html"), ""))
             self.assertEqual([], os.listdir(folder))
+
+    def test_only_files_of_the_playground_are_replaced(self):
+        with tempfile.TemporaryDirectory() as folder:
+            page, address = os.path.join(folder, "five.html"), "https://example.org/"
+            shutil.copy(os.path.join(PAGE, "page.html"), page)
+            preview(page, address)
+            self.assertEqual("", in_the_way(page, True, address))
+            for name in ("five.png", "five.html.js", "five.html"):
+                with open(os.path.join(folder, name), "w", encoding="utf-8") as file:
+                    file.write("mine")
+                self.assertEqual(file.name, in_the_way(page, True, address))
+                self.assertEqual(name == "five.html", bool(in_the_way(page, False, "")))
 
 
 if __name__ == "__main__":

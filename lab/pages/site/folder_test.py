@@ -1,0 +1,59 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Tests that `make site` changes only its own files in OUT. The last line is "N passed, M failed"."""
+
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from unittest import mock
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[3]))
+
+from lab.grader import testing  # noqa: E402 (the path comes first)
+from lab.pages.site import build  # noqa: E402
+
+THEIRS = {".git/HEAD": b"ref", "CNAME": b"example.org", "slides/week1.pdf": b"%PDF", "courses/notes.txt": b"notes"}
+
+
+class Folder(unittest.TestCase):
+    def setUp(self):
+        self.out = Path(testing.enter(self, tempfile.TemporaryDirectory()))
+        testing.enter(self, mock.patch.object(build, "fetch_packages"))
+        self.put(THEIRS)
+
+    def put(self, files):
+        for name, data in files.items():
+            (self.out / name).parent.mkdir(exist_ok=True)
+            (self.out / name).write_bytes(data)
+
+    def make(self, content, *names):
+        with mock.patch.object(build, "files", return_value=[(name, content, False) for name in names]):
+            build.make(str(self.out))
+
+    def files(self):
+        return {str(path.relative_to(self.out)): path.read_bytes() for path in self.out.rglob("*")
+                if path.is_file() and path.name not in ("sw.js", "files.json", ".raftlab-site")}
+
+    def test_only_unchanged_files_of_the_site_are_replaced_and_deleted(self):
+        for has_ledger in (True, False):
+            self.make(b"old", "index.html", "courses/dropped.zip", "changed.css")
+            self.put({"changed.css": b"mine"})
+            if not has_ledger:  # as an earlier release has left it
+                (self.out / ".raftlab-site").unlink()
+            self.make(b"new", "index.html")
+            self.assertEqual(THEIRS | {"index.html": b"new", "changed.css": b"mine"}, self.files())
+            (self.out / "changed.css").unlink()
+
+    def test_a_file_in_the_way_stops_everything(self):
+        for name in ("index.html", "sw.js", "LICENSES.txt", "python"):
+            self.put({name: b"mine"})
+            before = self.files()
+            with self.assertRaisesRegex(ValueError, name + ".*choose another OUT"):
+                self.make(b"new", "LICENSES.txt", "index.html", "python/lib/a.js")
+            self.assertEqual((before, b"mine"), (self.files(), (self.out / name).read_bytes()))
+            (self.out / name).unlink()
+
+
+if __name__ == "__main__":
+    sys.exit(testing.main(sys.modules[__name__]))

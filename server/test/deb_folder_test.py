@@ -1,0 +1,60 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+# make test-all
+"""Tests that deb.sh changes only its own packages in its folder. A script that packs one empty package stands in for
+dpkg-buildpackage. The last line is "N passed, M failed"."""
+
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+
+from lab.grader import testing  # noqa: E402 (the path comes first)
+
+BUILD = """#!/bin/sh
+umask 022
+mkdir -p package/DEBIAN
+printf 'Package: ours\\nVersion: %s\\nArchitecture: all\\nMaintainer: a\\nDescription: %s\\n' "$VERSION" "$PWD" \\
+    >package/DEBIAN/control
+dpkg-deb -b package "../ours_$VERSION.deb"
+"""
+
+
+class Folder(unittest.TestCase):
+    def setUp(self):
+        self.top = Path(testing.enter(self, tempfile.TemporaryDirectory()))
+        self.out = self.top / "build"
+        self.out.mkdir()
+        (self.top / "server/debian").mkdir(parents=True)
+        for name, text in (("dpkg-buildpackage", BUILD), ("dpkg-checkbuilddeps", "#!/bin/sh\n")):
+            (self.top / name).write_text(text)
+            (self.top / name).chmod(0o755)
+
+    def make(self, version):
+        """(exit status, the packages in the folder)"""
+        env = os.environ | {"PATH": f"{self.top}:{os.environ['PATH']}", "VERSION": version}
+        done = subprocess.run(["sh", f"{testing.TOP}/server/deb.sh", "build"], cwd=self.top, env=env,
+                              capture_output=True, check=False)
+        return done.returncode, sorted(path.name for path in self.out.glob("*.deb"))
+
+    def test_other_packages_stay(self):
+        (self.out / "theirs.deb").write_text("theirs")
+        self.assertEqual((0, ["ours_1.deb", "theirs.deb"]), self.make("1"))
+        (self.out / ".raftlab-deb").unlink()  # as an earlier release has left it
+        self.assertEqual((0, ["ours_1.deb", "theirs.deb"]), self.make("1"))
+        self.assertEqual((0, ["ours_2.deb", "theirs.deb"]), self.make("2"))
+
+    def test_a_file_in_the_way_stops_everything(self):
+        (self.out / "ours_2.deb").write_text("theirs")
+        self.assertEqual((1, ["ours_2.deb"]), self.make("2"))
+        self.make("1")
+        self.assertEqual((1, ["ours_1.deb", "ours_2.deb"]), self.make("2"))
+        self.assertEqual("theirs", (self.out / "ours_2.deb").read_text())
+
+
+if __name__ == "__main__":
+    sys.exit(testing.main(sys.modules[__name__]))
