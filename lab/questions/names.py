@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The names of a class, read from a plain list or from a table that Moodle, Canvas or a spreadsheet exported."""
+"""The names of a class, read from a plain list or from a table that Moodle, Canvas or a spreadsheet exported.
+Each line that is not empty gives a name, is the header, or is reported as left out."""
 
 import codecs
 import csv
 import io
 import os
 import re
+import sys
 import unicodedata
 from pathlib import Path
+from typing import NamedTuple
 
 # Titles of columns, in lower case and without spaces or punctuation. Earlier titles are preferred.
 FIRST = ["firstname", "givenname", "first", "vorname", "名", "名字", "prénom", "nombre"]
@@ -16,8 +19,27 @@ LAST += ["apellidos", "apellido"]
 WHOLE = ["fullname", "studentname", "vollständigername", "姓名", "学生姓名", "全名", "name", "names", "namen", "nom"]
 WHOLE += ["student", "students", "studentin", "studierender", "studierende", "teilnehmerin", "teilnehmer", "学生"]
 
+# These columns stand in for a name that is missing. GitHub Classroom's roster has the first two.
+IDS = ["identifier", "githubusername", "username", "anmeldename", "用户名", "emailaddress", "email", "emailadresse"]
+IDS += ["sisloginid", "studentid", "sid", "idnumber", "matrikelnummer", "学号"]
+ROLES = ["role", "roles", "courserole", "rolename", "enrollmenttype", "usertype", "type", "rolle", "rollen", "角色", "身份"]
+
+STAFF = r"(?:instructor|teacher|lecturer|professor|teaching ?assistant|tutor|dozent|trainer|lehrer)(?:s|/?in)?|教师|老师|助教"
+STAFF_ROLE = re.compile(rf"{STAFF}|\bta(?:enrollment)?\b|grader|reader|designer|observer|manager|builder|admin|staff|"
+                        r"faculty|guest|管理员", re.I)
+STUDENT_ROLE = re.compile(r"student(?! ?(?:assistant|view))|learner|teilnehmer|studierend|学生", re.I)
 # Canvas and spreadsheets add these rows to a table.
 NO_STUDENTS = ["pointspossible", "studenttest", "teststudent", "total", "summe", "合计", "总计"]
+STAFF_NAME = re.compile(rf"^(?:任课)?(?:{STAFF}|tas?) ?[:：]|[(（](?:{STAFF}|ta)[)）]$|^prof(?:\.|essor )", re.I)
+# Lines that people write between the names: comments, titles, sums, and the staff.
+REMARK = re.compile(
+    r"^(?:#|//)|[:：]$|^(?:course|section|kurs|total|average|count|page|date|exported|generated|printed)"
+    r"(?:[:：]| (?:\d|on |at |by |from ))|^section \w$|\b(?:class ?list|(?:class|course|student) roster|students|"
+    r"participants|\w*semester|(?:teilnehmer|klassen|namens|kurs)liste|(?:fall|autumn|winter|spring|summer) 20\d\d)"
+    rf"\b|名单|名册|学期|课程|^(?:合计|总计|共 ?\d)|(?:[,;]| -) ?(?:{STAFF})$", re.I)
+# Signs of a title, unless the other lines have them, too.
+TITLES = (r"\d\d", r"^[A-Z]{2,4}[ -]?\d{3,4}\b",
+          r"(?i)\b(?:systeme?s?|lab|class|course|raft|quiz|exam|list|roster)\b|系统")
 
 HAN = "[\u3400-\u9fff\U00020000-\U0003ffff]"
 TITLE_ROWS = 10  # so many rows may precede the header
@@ -25,14 +47,28 @@ LONGEST_NAME = 200  # in characters
 SAVE_AS = 'save it as "CSV UTF-8", or write one name per line'
 
 
+class Row(NamedTuple):
+    """A row of a table, or a line of a plain list."""
+
+    line: int
+    cells: list[str]
+    name: str = ""  # of its student; "" if it is left out
+
+
 def read_names(path: str | os.PathLike[str]) -> list[str]:
-    """The names in the file, in its order. They may repeat. A ValueError has a message for the teacher."""
+    """The names in the file, in its order. They may repeat. Lines that are left out are printed to stderr. A
+    ValueError has a message for the teacher."""
     try:
-        names = names_in(decode(Path(path).read_bytes()))
+        rows = rows_in(decode(Path(path).read_bytes()))
     except OSError as error:
         raise ValueError(f"{path}: {error.strerror}") from error
     except (ValueError, csv.Error) as error:
         raise ValueError(f"{path}: {error}") from error
+    names = [row.name for row in rows if row.name]
+    for row in rows:
+        if not row.name:
+            content = ", ".join(filter(None, row.cells))[:100]
+            print(f"{path}:{row.line}: left out, because it names no student: {content}", file=sys.stderr)
     if not names:
         raise ValueError(f"{path}: the file has no names; write one name per line")
     if max(map(len, names)) > LONGEST_NAME:
@@ -85,33 +121,84 @@ def is_plausible(text: str, encoding: str) -> bool:
         return common >= 0.6 * len(foreign) > 2 * inside_words
     if encoding == "cp1252":
         return not re.search(r"[^\0-\x7f]{4}|[a-z][ŠŸŽš†‡ˆ¹³¿]", text)
+    if encoding in ("utf-16-le", "utf-16-be") and len(text) > 20 and not re.search("[\r\n]", text):
+        return False  # a text of single bytes, with a zero among them
     return not re.search(r"[\0-\x08]", text)
 
 
-def names_in(text: str) -> list[str]:
-    """The names below the header of a table. In a text without a header, each line is a name."""
+def rows_in(text: str) -> list[Row]:
+    """All rows but the header. In a text without a header, each line is a name."""
     text = re.sub(r"\r\n?", "\n", text)
-    text = re.sub(r'\A"?sep=."?\n', "", text)  # a hint for Excel
-    tables = [rows_of(text, delimiter) for delimiter in "\t;,"]
-    headed = [(rows, at) for rows in tables for at, row in enumerate(rows[: TITLE_ROWS + 1]) if name_columns(row)]
+    text = re.sub(r'\A"?sep=."?(?=\n)', "", text)  # a hint for Excel
+    tables = {delimiter: rows_of(text, delimiter) for delimiter in "\t;,"}
+    headed = [(delimiter, at, row.cells) for delimiter, rows in tables.items()
+              for at, row in enumerate(rows[: TITLE_ROWS + 1]) if name_columns(row.cells)]
     if headed:
-        rows, at = max(headed, key=lambda found: len(found[0][found[1]]))
-        if len(rows[at]) > 1:
-            return names_below(rows[at], rows[at + 1 :])
-    lines = [line for line in text.split("\n") if tidy(line).strip(",; ")]
-    start = next((at + 1 for at, line in enumerate(lines[: TITLE_ROWS + 1]) if name_columns([line])), 0)
-    for rows in tables:
-        if rows and 2 * sum(len([cell for cell in row if cell]) > 2 for row in rows) > len(rows):
+        delimiter, at, header = max(headed, key=lambda found: likeness(found[2]))
+        if len(header) > 1:
+            check_quotes(text, delimiter)
+            return tables[delimiter][:at] + named_below(header, tables[delimiter][at + 1 :])
+    for rows in tables.values():
+        if rows and 2 * sum(len([cell for cell in row.cells if cell]) > 2 for row in rows) > len(rows):
             raise ValueError('no column has a known title; call one "Name", or two "First name" and "Last name"')
-    if 2 * sum(";" in line for line in lines) > len(lines):
-        lines = [line.replace(";", " ") for line in lines]
-    return [name_on(line) for line in lines[start:]]
+    lines = [Row(number, [line]) for number, line in enumerate(text.split("\n"), 1) if tidy(line).strip(",; ")]
+    separator = ";" if 2 * sum(";" in line.cells[0] for line in lines) > len(lines) else " "
+    lines = [Row(number, [tidy(line.replace("\t", ", "))], name_on(line.replace(separator, " ")))
+             for number, (line,), _ in lines]
+    start = next((at for at, line in enumerate(lines[: TITLE_ROWS + 1]) if name_columns(line.cells)), None)
+    if start is not None:
+        return [line._replace(name="") for line in lines[:start]] + without_remarks(lines[start + 1 :])
+    lines = without_remarks(lines)
+    check_title([line for line in lines if line.name])
+    return lines
 
 
-def rows_of(text: str, delimiter: str) -> list[list[str]]:
+def rows_of(text: str, delimiter: str) -> list[Row]:
     """The rows that are not empty."""
     reader = csv.reader(io.StringIO(text), delimiter=delimiter, skipinitialspace=True)
-    return [row for row in ([tidy(cell) for cell in row] for row in reader) if any(row)]
+    return [row for row in (Row(reader.line_num, [tidy(cell) for cell in cells]) for cells in reader) if any(row.cells)]
+
+
+def likeness(cells: list[str]) -> tuple[int, bool, int]:
+    """How much a row looks like a header. A title or a student's role may be a column's title, too."""
+    known = sum(bare(cell) in (*FIRST, *LAST, *WHOLE, *IDS, *ROLES) for cell in cells)
+    return known, sum(map(bool, cells)) > 1, len(cells)
+
+
+def check_quotes(text: str, delimiter: str) -> None:
+    """A quotation mark that is not closed makes one cell of the rows that follow."""
+    lines = io.StringIO(text).readlines()
+    reader, first = csv.reader(lines, delimiter=delimiter, skipinitialspace=True), 0
+    for _ in reader:
+        if reader.line_num > first + 1:
+            row = lines[first : reader.line_num]
+            try:
+                list(csv.reader(row, delimiter=delimiter, skipinitialspace=True, strict=True))
+            except csv.Error:
+                raise ValueError(f"line {first + 1} has a quotation mark that is not closed; remove it") from None
+        first = reader.line_num
+
+
+def check_title(lines: list[Row]) -> None:
+    """Refuses a plain list whose first line differs from the others, as a title does."""
+    is_apart = len(lines) > 2 and lines[1].line > lines[0].line + 1 and lines[-1].line - lines[1].line == len(lines) - 2
+    marked = [[line for line in lines if re.search(sign, line.name)] for sign in TITLES]
+    if is_apart or any(some == lines[: len(some)] and 0 < 2 * len(some) <= len(lines) for some in marked):
+        raise ValueError(f'line {lines[0].line}, "{lines[0].name[:40]}", may be a title; write a line "Name" above the '
+                         "first student")
+
+
+def without_remarks(rows: list[Row]) -> list[Row]:
+    """Removes the name from each row that names no student. A row that has further cells is no remark."""
+    def is_remark(row: Row) -> bool:
+        cells = [cell for cell in row.cells if cell]
+        return bare(row.name) in ("", *NO_STUDENTS, *WHOLE) or bool(
+            STAFF_NAME.search(row.name) or len(cells) == 1 and REMARK.search(cells[0].strip(',; "')))
+
+    for row in rows:
+        if re.fullmatch(f"{STAFF}|tas|staff", bare("".join(row.cells))):
+            raise ValueError(f'line {row.line}, "{row.name}", may begin a list of the staff; remove that list')
+    return [row._replace(name="") if is_remark(row) else row for row in rows]
 
 
 def name_columns(header: list[str]) -> list[int]:
@@ -125,24 +212,31 @@ def name_columns(header: list[str]) -> list[int]:
     return (whole or last or first)[:1]
 
 
-def names_below(header: list[str], rows: list[list[str]]) -> list[str]:
-    columns = name_columns(header)
-    names = []
+def named_below(header: list[str], rows: list[Row]) -> list[Row]:
+    """The rows of a table with the names of their students."""
+    columns, titles = name_columns(header), [bare(title) for title in header]
+    if titles.count(titles[columns[0]]) > 1:
+        raise ValueError(f'two columns have the title "{header[columns[0]]}"; put all students into one of them, and '
+                         "remove the other")
+    ids, roles = ([titles.index(title) for title in known if title in titles] for known in (IDS, ROLES))
+    named = []
     for row in rows:
-        cells = row + [""] * len(header)
-        parts = [cells[column] for column in columns if cells[column]]
+        cells = row.cells + [""] * len(header)
+        parts = [cells[at] for at in columns if cells[at]] or [cells[at] for at in ids if cells[at]][:1]
         is_chinese = all(re.fullmatch(f"{HAN}+", part) for part in parts)
+        role = " ".join(cells[at] for at in roles)
+        is_staff = STAFF_ROLE.search(role) and not STUDENT_ROLE.search(role)
+        is_header = all(cells[at] == header[at] for at in columns)
         name = "".join(reversed(parts)) if is_chinese else " ".join(parts)
-        if name and row != header and bare(name) not in NO_STUDENTS:
-            names.append(name)
-    return names
+        named.append(row if is_staff or is_header else row._replace(name=name))
+    return without_remarks(named)
 
 
 def name_on(line: str) -> str:
     """The name on a line of a plain list. A comma is part of it, as in "Lovelace, Ada"."""
     line = tidy(line).strip(", ")
     if re.fullmatch(r'"([^"]|"")*"(, ?"([^"]|"")*")*', line):
-        return " ".join(rows_of(line, ",")[0]) if line.strip('", ') else line
+        return " ".join(rows_of(line, ",")[0].cells) if line.strip('", ') else line
     return line
 
 

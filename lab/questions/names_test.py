@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Class lists as teachers have them. The last line is "N passed, M failed"."""
 
+import contextlib
+import io
+import re
 import sys
 import tempfile
 import unittest
@@ -12,11 +15,16 @@ from lab.grader import testing
 from lab.questions.names import file_names, read_names
 
 
-def read(content, encoding="utf-8"):
-    with tempfile.TemporaryDirectory() as folder:
+def read_all(content, encoding="utf-8"):
+    """(the names, the numbers of the lines that are reported as left out)"""
+    with tempfile.TemporaryDirectory() as folder, contextlib.redirect_stderr(io.StringIO()) as printed:
         path = Path(folder, "class.csv")
         path.write_bytes(content if isinstance(content, bytes) else content.encode(encoding))
-        return read_names(path)
+        return read_names(path), [int(line) for line in re.findall(r"csv:(\d+): left out", printed.getvalue())]
+
+
+def read(content, encoding="utf-8"):
+    return read_all(content, encoding)[0]
 
 
 class Reading(unittest.TestCase):
@@ -58,6 +66,27 @@ class Reading(unittest.TestCase):
     def test_a_name_has_one_spelling(self):
         self.assertEqual(read("Zoe\u0308\u00a0 Li\x1b\n"), ["Zoë Li"])
 
+    def test_an_id_stands_in_for_a_missing_name(self):
+        roster = 'identifier,github_username,github_id,name\nAnn Lee,ann,11,Annie\nBo Chen,bo,12,""\nCy Diaz,,,\n'
+        self.assertEqual(read_all(roster), (["Annie", "Bo Chen", "Cy Diaz"], []))
+        self.assertEqual(read_all("Nr,Name,Email\n1,,a@x.org\n2,,\n3,Bo,\n"), (["a@x.org", "Bo"], [3]))
+
+    def test_the_staff_is_left_out(self):
+        for title, student, staff in (("Role", "Student", "TA"), ("Roles", "Student, Tutor", "Non-editing teacher"),
+                                      ("Type", "StudentEnrollment", "TaEnrollment"), ("Rolle", "", "Trainer/in"),
+                                      ("Course Role", "Auditor", "Instructor"), ("角色", "学生", "助教")):
+            self.assertEqual(read_all(f";Name;{title}\n1;Ta;{student}\n2;Tom;{staff}\n"), (["Ta"], [3]), title)
+
+    def test_titles_and_remarks_are_left_out(self):
+        names = ["Minh Ta", "Lehrer, Tom", "Summer Page", "Student 1", "Jo Calliste"]
+        for line in ("CS 101, Fall 2027", "Class list", "Instructor: Ann Lee", "Ann Lee (TA)", "Ann Lee\tTeacher",
+                     "Prof. Lee", "# late", "-----", "Section A", "Total: 5", "Test Student", "分布式系统 学生名单"):
+            self.assertEqual(read_all("\n".join([line, *names, line])), (names, [1, 7]), line)
+        table = "Students,,\nInstructor:,Ann Lee,\nName,ID,Group\nSection A,,\nBo,1,A\nName,ID,Group\nCy,,\nTotal,2,\n"
+        self.assertEqual(read_all(table), (["Bo", "Cy"], [1, 2, 4, 6, 8]))
+        self.assertEqual(read_all("Ann\nName\nCS 101\nBo\n"), (["CS 101", "Bo"], [1]))
+        self.assertEqual(read_all("Ann 2027001\nBo 2027002\n"), (["Ann 2027001", "Bo 2027002"], []))
+
     def test_bad_files(self):
         for content, message in (
             (b"", "no names"),
@@ -67,6 +96,13 @@ class Reading(unittest.TestCase):
             ("Иванов Пётр\n".encode("cp1251"), "encoding"),
             ("Paweł Wałęsa\n".encode("cp1250"), "encoding"),
             (b"Etunimi,Sukunimi,Tunnus\nAino,Aalto,7\n", "no column has a known title"),
+            (b"CS 101\nAnn 2027001\nBo 2027002\n", "line 1.*may be a title"),
+            (b"Distributed Systems\nAnn\nBo\n", "may be a title"),
+            (b"Mondays\n\nAnn\nBo\n", "may be a title"),
+            (b"Ann\nBo\nInstructors:\nTom\n", "line 3.*staff"),
+            (b'Name,ID\n"Ann,1\nBo,2\n', "line 2 has a quotation mark"),
+            (b"Nr,Name,Nr,Name\n1,Ann,2,Bo\n", "two columns"),
+            (b"Name,ID\nAda Lovelace\0,1\nBo Chen,2\nCy Diaz,34\n", "encoding"),
             (b"a" * 300, "too long"),
         ):
             with self.subTest(content), self.assertRaisesRegex(ValueError, f"class.csv: .*{message}"):
