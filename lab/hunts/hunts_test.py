@@ -19,7 +19,9 @@ sys.path[0] = os.path.abspath(__file__).rsplit("/", 3)[0]
 
 from lab.grader import ctokens, testing, verdict as v  # noqa: E402 (the path comes first)
 from lab.grader.teacher.formats import FORMATS  # noqa: E402
+from lab.grader.teacher.students_test import Exports  # noqa: E402
 from lab.grader.teacher.submissions import Collector  # noqa: E402
+from lab.grader.teacher.submissions_test import Folder  # noqa: E402
 from lab.hunts import disguise, make, rewrite, runs  # noqa: E402
 from lab.hunts.grade import Hunts, judge_event  # noqa: E402
 from lab.hunts.hunt import Hunt, recognised  # noqa: E402
@@ -128,6 +130,16 @@ class Answers(unittest.TestCase):
         self.assertEqual(json.loads(said["json"])["sentence"], sentence)
         self.assertEqual(next(csv.DictReader(io.StringIO(said["csv"])))["sentence"], "'" + sentence)
         self.assertEqual(xml.fromstring(said["junit"]).find(".//*[@name='sentence']").get("value"), sentence)
+
+
+class Layouts(Exports, Folder):
+    work = {"answer.txt": ADA.line, "raft/raft.c": "int a;", "raft/tracker/progress.c": "int b;"}
+
+    def test_a_repair_under_an_unknown_name_is_named(self):
+        self.found(**{"li/answer.txt": ADA.line.encode(), "li/fixed.c": b"int a;"})
+        collector = Collector("en")
+        collector.collect([self.folder + "/li"])
+        self.assertEqual([self.folder + "/li/fixed.c"], collector.left_out)
 
 
 class HandedIn(unittest.TestCase):

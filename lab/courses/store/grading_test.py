@@ -13,6 +13,7 @@ from unittest import mock
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
 
 from lab.grader import courses, tester, testing, verdict as v  # noqa: E402 (the path comes first)
+from lab.grader.teacher.students_test import Exports  # noqa: E402
 from lab.grader.teacher.submissions_test import GO, MINE, Folder  # noqa: E402
 from lab.grader.tested import judge_in_time  # noqa: E402
 from lab.grader.tester import Row  # noqa: E402
@@ -64,7 +65,19 @@ class Stores(unittest.TestCase):
         return [Row("Test" + part, "passed", 1, "", "")]
 
 
-class Submissions(Folder):
+class Submissions(Exports, Folder):
+    work = {"store.c": '#include "store.h"', "figure2.c": '#include "figure2.h"'}
+
+    def test_a_file_of_another_name_is_never_taken(self):
+        store, below = (text.encode() for text in self.work.values())
+        for names in (["store.c", "ann_store.c", "ann_figure2.c"], ["bo_store.c", "ann_figure2.c"],
+                      ["bo_store.c", "ann_store.c", "figure2.c"], ["store-2.c", "store-1.c", "figure2-1.c"],
+                      ["store.c", "ann/figure2.c"], ["li_run_store.c", "li_figure2.c"]):
+            self.found(**{"li/" + name: (store if "store" in name else below) + f"//{name}".encode() for name in names})
+            for named in ("li", "li/" + names[0]):
+                found, = (one for one in self.collect(named) if one.name.endswith("/" + names[0]))
+                self.assertEqual(["store.c"], list(found.files), names)
+
     def test_a_file_that_it_stands_on(self):
         below, done, empty = (course_file(name) for name in ("figure2/figure2.c", "store/store.c", "store/empty.c"))
         self.assertEqual(["li/store.c"], self.found(**{"li/store.c": empty, "li/figure2.c": below}))

@@ -20,6 +20,9 @@ from lab.grader.kinds import begins_as
 
 MOST = 256 << 20  # bytes of an archive, and of its content if it is compressed as a whole
 MEMBERS = 100_000
+# An archive on the disk may hold a class of whole handouts, so its limits grow with its size.
+EXPANSION = 10
+BYTES_PER_MEMBER = 500
 MEMORY = 2 << 30  # while it is open
 BROKEN = (zipfile.BadZipFile, tarfile.TarError, zlib.error, lzma.LZMAError, EOFError, OSError, ValueError,
           NotImplementedError, RecursionError, IndexError, KeyError)
@@ -27,11 +30,12 @@ Files = list[tuple[str, Callable[[int], bytes]]]  # names, and functions that re
 
 
 class Member(NamedTuple):
-    """A file of a folder or of an archive."""
+    """A file or a folder in a folder or an archive."""
 
-    name: str  # with the folders that it is in
+    name: str  # with the folders that it is in; that of a folder ends in /
     path: str  # the same for people, from where they are
     read: Callable[[int], bytes]  # read(n) returns its first n bytes
+    is_on_disk: bool = False  # at its path
 
 
 class CannotOpen(Exception):
@@ -44,14 +48,15 @@ def opened(packed: Member) -> Iterator[list[Member]]:
     before = resource.getrlimit(resource.RLIMIT_AS)
     resource.setrlimit(resource.RLIMIT_AS, (MEMORY if before[1] < 0 else min(MEMORY, before[1]), before[1]))
     try:
-        data = packed.read(MOST + 1)
-        if len(data) > MOST:
-            raise CannotOpen("archive-big")
-        look = _in_zip if begins_as(data[:1 << 10]) in ("zip", "office") else _in_tar
-        # A single file that is compressed has the name of the archive.
-        alone = os.path.splitext(os.path.basename(packed.name))[0]
-        yield [Member(name or alone, f"{packed.path}/{name}".rstrip("/"), read)
-               for name, read in look(io.BytesIO(data))]
+        with open(packed.path, "rb") if packed.is_on_disk else io.BytesIO(packed.read(MOST + 1)) as file:
+            size = file.seek(0, os.SEEK_END)
+            if size > MOST and not packed.is_on_disk:
+                raise CannotOpen("archive-big")
+            look = _in_zip if begins_as(packed.read(1 << 10)) in ("zip", "office") else _in_tar
+            # A single file that is compressed has the name of the archive.
+            alone = os.path.splitext(os.path.basename(packed.name))[0]
+            file.seek(0)
+            yield [Member(name or alone, f"{packed.path}/{name}".rstrip("/"), read) for name, read in look(file, size)]
     except RuntimeError as error:  # zipfile raises this if a password is needed
         raise CannotOpen("archive-password" if "password" in str(error) else "archive-broken") from None
     except MemoryError:
@@ -62,19 +67,23 @@ def opened(packed: Member) -> Iterator[list[Member]]:
         resource.setrlimit(resource.RLIMIT_AS, before)
 
 
-def _in_zip(file: IO[bytes]) -> Files:
+def _in_zip(file: IO[bytes], size: int) -> Files:
     archive = zipfile.ZipFile(file)  # pylint: disable=consider-using-with
     members = archive.infolist()
-    if len(members) > MEMBERS:
+    if len(members) > max(MEMBERS, size // BYTES_PER_MEMBER):
         raise CannotOpen("archive-big")
 
     def read(member: zipfile.ZipInfo, most: int) -> bytes:
-        with archive.open(member) as one:
-            return one.read(most)
-    return [(member.filename, functools.partial(read, member)) for member in members if not member.is_dir()]
+        try:
+            with archive.open(member) as one:
+                return one.read(most)
+        except BROKEN:  # the other files may be whole
+            raise CannotOpen("archive-broken") from None
+    # Some programs of Windows separate folders by backslashes.
+    return [(member.filename.replace("\\", "/"), functools.partial(read, member)) for member in members]
 
 
-def _in_tar(file: IO[bytes]) -> Files:
+def _in_tar(file: IO[bytes], size: int) -> Files:
     """The files in a tar file, or a single compressed file."""
     try:
         archive = tarfile.open(fileobj=file, mode="r:*")  # pylint: disable=consider-using-with
@@ -82,15 +91,15 @@ def _in_tar(file: IO[bytes]) -> Files:
         return [("", functools.partial(_unpacked, file))]
     members: list[tarfile.TarInfo] = []
     for member in archive:
-        if archive.offset > MOST or len(members) > MEMBERS:
+        if archive.offset > max(MOST, EXPANSION * size) or len(members) > max(MEMBERS, size // BYTES_PER_MEMBER):
             raise CannotOpen("archive-big")
-        if member.isreg():
+        if member.isreg() or member.isdir() or member.islnk():
             members.append(member)
 
     def read(member: tarfile.TarInfo, most: int) -> bytes:
         one = archive.extractfile(member)
         return one.read(most) if one else b""
-    return [(member.name, functools.partial(read, member)) for member in members]
+    return [(member.name + "/" * member.isdir(), functools.partial(read, member)) for member in members]
 
 
 def _unpacked(file: IO[bytes], most: int) -> bytes:

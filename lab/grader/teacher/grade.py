@@ -2,6 +2,7 @@
 """`./raftLab_test.sh --grade FILE...`: the verdicts on many files, for teachers."""
 
 import os
+import re
 import shutil
 import sys
 import tempfile
@@ -15,6 +16,7 @@ from lab.grader.options import UsageError
 from lab.grader.prepared import LabError, filters_system_calls, prepare
 from lab.grader.teacher.formats import FORMATS
 from lab.grader.teacher.options import parse
+from lab.grader.teacher.overwrite import may_replace
 from lab.grader.teacher.submissions import Collector, Submission, left_out
 from lab.grader.words import say
 
@@ -115,14 +117,33 @@ class Grading:
 
 def tell_choice(arguments, submissions, lang):
     """Reports which files of folders and archives are graded, and which students the arguments leave out."""
+    below = {}
+    for one in submissions:
+        for slash in re.finditer("/(?=.)", one.name):
+            below.setdefault(one.name[:slash.start()], []).append(one.name)
     for argument in arguments:
-        inside = [os.path.relpath(one.name, argument) for one in submissions if one.name != argument
-                  and one.name.startswith(argument.rstrip("/") + "/")]
+        inside = [os.path.relpath(name, argument) for name in below.get(argument.rstrip("/"), [])]
         if inside:
             complain(say(lang, "took", folder=file_name(argument), files=file_name(", ".join(inside))))
     for folder, students in left_out([argument for argument in arguments if not os.path.isdir(argument)]):
         if students:
             complain(say(lang, "left-out", folder=file_name(folder or "."), students=file_name(", ".join(students))))
+
+
+def report_paths(options, files):
+    """The files that the reports go to. In a folder, each has a unique name: li/raft.c -> li-raft.c.json"""
+    if not options.folder:
+        return [options.output] if options.output else []
+    taken = {}
+    for file in files:
+        parts = [part for part in file.split("/") if part not in ("", ".", "..")]
+        name = unique = "-".join(parts)[-200:]
+        count = 1
+        while unique in taken:
+            count += 1
+            unique = f"{name}-{count}"
+        taken[unique] = os.path.join(options.folder, unique + ".json")
+    return list(taken.values())
 
 
 class Output:
@@ -133,7 +154,7 @@ class Output:
         self.table = table
         self.lang = lang
         self.files = files
-        self.taken = set()
+        self.paths = iter(report_paths(options, files))
         self.path = None
         self.report = None
         if not options.folder:
@@ -152,21 +173,10 @@ class Output:
 
     def add(self, outcome):
         if self.options.folder:
-            self._open(os.path.join(self.options.folder, self._name(outcome.file)))
+            self._open(next(self.paths))
         self.report.add(outcome.verdict or v.nothing_judged(outcome.file, self.table, outcome.why, "-"))
         if self.options.folder:
             self._close()
-
-    def _name(self, file):
-        """A unique name in the folder for each file: students/li/raft.c -> students-li-raft.c.json"""
-        parts = [part for part in file.split("/") if part not in ("", ".", "..")]
-        name = unique = "-".join(parts)[-200:]
-        count = 1
-        while unique in self.taken:
-            count += 1
-            unique = f"{name}-{count}"
-        self.taken.add(unique)
-        return unique + ".json"
 
     def end(self):
         if not self.options.folder:
@@ -175,7 +185,9 @@ class Output:
 
 def grade(options, lang):
     """Exit status."""
-    submissions = Collector(lang, options.course).collect(options.files)
+    collector = Collector(lang, options.course)
+    is_one_student = options.format == "gradescope" and not options.folder and len(options.files) == 1
+    submissions = collector.collect(options.files, is_one_student)
     tell_choice(options.files, submissions, lang)
     if options.format == "gradescope" and len(submissions) > 1 and not options.folder:
         if len(options.files) > 1:
@@ -187,6 +199,9 @@ def grade(options, lang):
         if options.output and os.path.exists(one.name) and os.path.exists(options.output) \
                 and os.path.samefile(one.name, options.output):
             raise UsageError(say(lang, "output-is-input", path=file_name(options.output)))
+    for path in report_paths(options, [one.name for one in submissions]):
+        if not may_replace(path):
+            raise UsageError(say(lang, "output-in-use", path=file_name(path)))
     if options.folder:
         os.makedirs(options.folder, exist_ok=True)
     wanted = {one.course.name: one.course for one in submissions if one.course} or \
@@ -204,6 +219,9 @@ def grade(options, lang):
                 complain(outcome.why)
                 status = 2
         output.end()
+    if collector.left_out:
+        complain(say(lang, "files-left-out"))
+        print(*(f"    {file_name(path)}" for path in collector.left_out), sep="\n", file=sys.stderr)
     return status
 
 

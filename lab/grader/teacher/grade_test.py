@@ -26,6 +26,8 @@ from lab.grader.options import UsageError  # noqa: E402
 from lab.grader.reference import Reference  # noqa: E402
 from lab.grader.steps import TOP, read_steps  # noqa: E402
 from lab.grader.teacher import grade  # noqa: E402
+from lab.grader.teacher.formats import FORMATS  # noqa: E402
+from lab.grader.teacher.overwrite import may_replace  # noqa: E402
 from lab.grader.teacher.submissions import Collector  # noqa: E402
 from lab.grader.teacher.options import Options, parse  # noqa: E402
 
@@ -419,7 +421,9 @@ class EndToEnd(unittest.TestCase):
                 shutil.copy(self.file("empty.c" if who == "li" else "nothing.c"), os.path.join(group, who, name))
         files = [os.path.join(group, name) for name in ("li/raft.c.txt", "wang", "zhou/notes.pdf")]
         verdicts = ["not-filled", "not-judged", "not-judged"]
-        done = run("--grade", "--json", group)
+        shutil.copy(self.file("right.c"), os.path.join(group, "li", "raft.c.bak"))
+        done = run("--grade", "--json", "--lang", "en", group)
+        self.assertRegex(done.stderr.decode(), r"were left out.*\n +.*/li/raft.c.bak\n")
         found = [json.loads(line) for line in done.stdout.splitlines()]
         self.assertEqual([(x["file"], x["verdict"]) for x in found], list(zip(files, verdicts)))
         self.assertIn("this folder is empty", found[1]["message"])
@@ -441,6 +445,22 @@ class EndToEnd(unittest.TestCase):
         done = run("--grade", self.files[0], "--output", self.files[0])
         self.assertEqual(done.returncode, 2)
         self.assertEqual(os.path.getsize(self.files[0]), len(encode(self.cases[0].data)))
+
+    def test_replaces_only_a_report(self):
+        path = os.path.join(self.folder, "grades")
+        for name, kind in FORMATS.items():
+            for lang in ("en", "zh"):
+                with open(path, "w", encoding="utf-8") as out:
+                    report = kind(out, TABLE, lang, ["li"])
+                    report.begin()
+                    report.add(v.Verdict("li", TABLE, v.all_alike(TABLE, v.PASSED)))
+                    report.end()
+                self.assertTrue(may_replace(path), name)
+        for text in ("name,points\nLi,7\n", "file,verdict,blame,points,bonus,seconds,message,course\n", '{"score": 7}'):
+            with open(path, "w", encoding="utf-8") as out:
+                out.write(text)
+            with self.assertRaisesRegex(UsageError, "no report"):
+                grade.grade(parse([os.fsdecode(self.files[0]), "--format=csv", "--output", path], "en"), "en")
 
     @testing.thorough("endless loops")
     def test_ctrl_c_leaves_nothing(self):

@@ -1,42 +1,33 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The files, folders and archives that `--grade FILE...` names, of a student or of a class. Each student has at least
-one Submission, even with an empty folder: nobody is missing in the gradebook."""
+"""The submissions in the files, folders and archives that `--grade FILE...` names. files.py reads them, students.py
+divides them among students, and this file chooses the files of each student. These rules always hold:
 
+1. Each student has at least one Submission, even with an empty folder.
+2. Each file of a course is part of a Submission, or is listed in Collector.left_out.
+3. A Submission has only files of one student."""
+
+import contextlib
 import functools
-import importlib
-import itertools
 import os
 import re
-import stat
-from collections.abc import Callable, Iterable, Mapping
+from collections import Counter
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from lab.grader import courses
-from lab.grader.blanks import BIGGEST, decode
-from lab.grader.kinds import ARCHIVES, kind_of
-from lab.grader.steps import TOP
-from lab.grader.teacher.archives import CannotOpen, Member, opened
+from lab.grader.blanks import BIGGEST
+from lab.grader.course import InRaft
+from lab.grader.kinds import ARCHIVES
+from lab.grader.teacher.file_names import FOLDERS, HUNTS, Name, parse, without_prefixes
+from lab.grader.teacher.files import File, Folder, Reader, find_owners, listing
+from lab.grader.teacher.students import divide, is_of_class, is_worked, merged, student_of
 from lab.grader.words import join, say
 
-DEEP = 8  # folders in folders
-MOST = 3000  # files that are looked at for one student
-# Files that systems and tools add, and that nobody hands in on purpose.
-JUNK = re.compile(r"(?:^|/)(?:__MACOSX|\.git|\.svn|\.vscode|\.idea|build|\.DS_Store|Thumbs\.db|desktop\.ini|"
-                  r"\._[^/]*|~\$[^/]*)(?:/|$)", re.I)
-SOURCE = re.compile(r".*\.(?:c|h|txt|text|cpp|cc|sim|zip|tar|tgz|txz|tbz2?|gz|xz|bz2)|[^.]*", re.I | re.S)
-COPY = re.compile(r" ?\(\d+\)|-\d+|(?<=\.c)\.txt")  # as browsers, Canvas and editors rename a file
-# The prefixes that Moodle, Canvas and Blackboard give a student's files if a whole class is in one folder.
-STUDENT = re.compile(r"(.+?_assignsubmission_[a-z]+)_?|(.+?_(?:late_)?\d{2,})_\d{2,}_|(.+?_attempt_\d{4}[-\d]+)_?",
-                     re.I | re.S)
-# Names of folders in a student's tree. Sibling folders with other names belong to different students.
-OF_A_TREE = set("""raft lab server client documentation src source include inc doc docs lib test tests tester bin out
-    .github""".split())
-WHOLE, SAME, ALIKE, ANY, NEVER = range(5)  # how likely a file is to be the one that is meant, by its name
-
-
-class CannotRead(Exception):
-    """A file that cannot be read, and why (for people)."""
+SOURCE = re.compile(r".*\.(?:c|txt|text|cpp|cc|sim)|[^.]*", re.I | re.S)
+NOTES = ("onlinetext.html", ".txt")  # Moodle and Blackboard add these to a student's files
+UNOPENED = (*ARCHIVES, "sealed", "archive-big", "archive-broken", "archive-password", "unreadable")
+WHOLE, SAME, ALIKE, ANY, UNLIKELY = range(5)  # how likely a file is to be the one that is meant, by its name
 
 
 @dataclass
@@ -51,24 +42,28 @@ class Submission:
     why: str = ""  # the reason as a message
 
 
-class Looked(NamedTuple):
-    """A file that was looked at."""
+class Placed(NamedTuple):
+    """A file in the folder of a student."""
 
-    member: Member
-    rank: int
-    kind: str  # "" of one that belongs to a course
-    text: str = ""
-    course: Any = None
+    file: File
+    place: tuple[str, ...] = ()  # the folders that it is in
+    archive: str = ""  # the path of the outermost archive among them
+
+    @property
+    def name(self) -> Name:
+        return parse(self.file.name)
 
 
-def alike(name: str, wanted: str) -> int:
-    """Whether a file has this name, or a variant that browsers, systems and people make: "raft (1).c", "Copy of
-    raft.c", "raft.c.txt"."""
-    if name.lower() == wanted:
-        return SAME
-    stem = re.escape(os.path.splitext(wanted)[0])
-    found = re.fullmatch(rf"(?:.*[^a-z])?{stem}(?:[^a-z].*)?\.(?:c|txt|cpp|text)", name, re.I | re.S)
-    return ALIKE if found else ANY
+class Version(NamedTuple):
+    """A file that could be graded, with the files that belong to it."""
+
+    first: Placed
+    texts: dict[str, str]
+    used: set[File]
+
+    def is_worked(self) -> bool:
+        course = self.first.file.course
+        return is_worked(course, course.as_text(self.texts) if isinstance(course, InRaft) else self.first.file.text)
 
 
 class Collector:
@@ -76,17 +71,24 @@ class Collector:
 
     def __init__(self, lang: str, course: str = "") -> None:
         self.lang = lang
-        self.courses = courses.known(course)
-        if not course and os.path.isdir(os.path.join(TOP, "lab", "hunts")):  # only the teacher's tree has them
-            self.courses = [*self.courses, importlib.import_module("lab.hunts.grade").HUNTS]
-        self.wanted = [one.files[0] for one in self.courses]
+        self.courses = courses.known(course) if course else [*courses.known(course), *HUNTS]
+        self.reader = Reader(lang, self.courses)
+        self.left_out: list[str] = []  # paths of the files that may be somebody's work, and are in no Submission
+        self.siblings = functools.cache(siblings)
 
-    def collect(self, paths: Iterable[str]) -> list[Submission]:
-        """The submissions in the paths that a teacher has named."""
+    def collect(self, paths: Iterable[str], is_one_student: bool = False) -> list[Submission]:
+        """The submissions in the paths that a teacher has named. is_one_student: no path is a class."""
+        self.left_out = []
         found: list[Submission] = []
-        for student, some in itertools.groupby(paths, key=lambda path: (os.path.dirname(path), owner(path) or path)):
-            named = list(some)
-            found += self.of(named[0]) if len(named) == 1 else self.student(student[1], list(map(self.own, named)))
+        for entry in self.named(list(paths)):
+            if isinstance(entry, File):
+                found.append(self.of_file(entry))
+                continue
+            for part in [entry] if is_one_student else divide(entry):
+                if isinstance(part, File):
+                    self.left_out.append(part.path)
+                else:
+                    found += self.of_student(part)
         known = list(dict.fromkeys(one.course for one in found if one.course))
         asked = self.courses if len(self.courses) == 1 else known or [courses.make(courses.of_tree())]
         for one in found:
@@ -103,192 +105,178 @@ class Collector:
         what = say(self.lang, key, kib=BIGGEST >> 10, file=" / ".join(course.files[0] for course in asked), **names)
         return say(self.lang, "hand-in", what=what, files=" / ".join(files)) if key.startswith("kind-") else what
 
-    # --- what a path stands for ---------------------------------------------------------------
+    # --- the command line ---------------------------------------------------------------------
 
-    def of(self, path: str) -> list[Submission]:
-        """The submissions of a file, a folder or an archive."""
-        if os.path.isdir(path):
-            folders, files = entries(path)
-            return self.of_place(path, {name: functools.partial(self.walk, path, name) for name in folders},
-                                 [self.member(path, name) for name in files])
-        one = self.look(self.own(path))
-        for first in [one, *self.firsts(path)] if one.kind == "other" else [one]:
-            if first.course:
-                return [self.submission(first, self.around(first.member.path))]
-        return self.of_archive(one.member, True) if one.kind in ARCHIVES else [self.wrong(one)]
+    def named(self, paths: list[str]) -> list[File | Folder]:
+        """Reads the paths. Those whose names have the same student become one folder."""
+        entries = [self.reader.read(path) for path in paths]
+        homes: dict[str, list[File | Folder]] = {}
+        for entry in entries:
+            homes.setdefault(home_of(entry), []).append(entry)
+        for some in homes.values():
+            find_owners(some)
+        owners = Counter(home for home, _ in {(home_of(entry), entry.owner) for entry in entries if entry.owner})
+        groups: dict[tuple[str, str | int], list[File | Folder]] = {}
+        for number, entry in enumerate(entries):
+            if owners[home_of(entry)] > 1 and isinstance(entry, File) and is_of_class(entry):
+                self.left_out.append(entry.path)
+                continue
+            has_name = entry.owner or isinstance(entry, File) and parse(entry.name).role
+            groups.setdefault((home_of(entry), has_name and student_of(entry) or number), []).append(entry)
+        return [merged(os.path.join(home, str(student)), some, owners[home] > 1)
+                if len(some) > 1 or isinstance(some[0], Folder) and some[0].owner else some[0]
+                for (home, student), some in groups.items()]
 
-    def of_archive(self, packed: Member, may_be_class: bool = False, deep: int = 1) -> list[Submission]:
-        """The submissions of an archive. If it holds one student's files, the report uses the archive's name for
-        them."""
-        try:
-            with opened(packed) as members:
-                members = sorted((one for one in members if not JUNK.search(one.name)), key=lambda one: one.name)
-                folders = {name: list(some) for name, some in itertools.groupby(
-                    members, key=lambda one: one.name.partition("/")[0] if "/" in one.name else "")}
-                files = [one for one in members if "/" not in one.name]
-                folders.pop("", None)
-                if may_be_class and self.is_class(list(folders), files):
-                    return self.of_place(packed.path, {name: functools.partial(folders.pop, name) for name in folders},
-                                         files)
-                found = [one for one in self.student(packed.path, members, deep) if one.course]
-        except CannotOpen as error:
-            return [Submission(packed.path, reason=(f"kind-{error}", {}))]
-        if len(found) == 1:
-            found[0].name = packed.path
-        return found or [Submission(packed.path, reason=("kind-archive-without", {}))]
+    def of_file(self, file: File) -> Submission:
+        """The submission of a file that a teacher has named. It may be a further file of its course."""
+        firsts = [self.reader.read(file.path.removesuffix(name) + course.files[0]) for course in self.courses
+                  for name in course.files[1:] if file.kind == "other" and f"/{file.path}".endswith(f"/{name}")]
+        first = next((one for one in [file, *firsts] if isinstance(one, File) and one.course), None)
+        if not first:
+            return wrong(file)
+        return Submission(first.path, first.course, version(Placed(first), list(self.around(first)), False).texts)
 
-    def of_place(self, where: str, folders: Mapping[str, Callable[[], list[Member]]],
-                 files: list[Member]) -> list[Submission]:
-        """The submissions of a folder or an archive, given its own files and functions that read its subfolders."""
-        if not self.is_class(list(folders), files):
-            return self.student(where, files + [member for read in folders.values() for member in read()])
-        found = {name: self.student(os.path.join(where, name), read()) for name, read in folders.items()}
-        for name, some in itertools.groupby(files, key=lambda one: owner(one.name) or one.name):
-            found[name] = self.student(where, [one._replace(name=STUDENT.sub("", one.name, 1)) for one in some])
-        return [one for _, some in sorted(found.items()) for one in some]
-
-    def is_class(self, folders: list[str], files: list[Member]) -> bool:
-        """Whether a place contains the work of several students, with a folder or a file for each."""
-        names = [name.lower() for name in folders] + [one.name.lower() for one in files]
-        if "raft" in folders or any(os.path.basename(wanted) in names for wanted in self.wanted) or \
-                2 * sum(name.lower() in OF_A_TREE for name in folders) > len(folders):
-            return False
-        return len(folders) > 1 or any(map(owner, names))
+    def around(self, first: File) -> Iterator[Placed]:
+        """The files of a course beside a file, or in the course's subfolders. In a class, only the same student's."""
+        yield Placed(first)
+        roles = roles_of(first.course)
+        for under in sorted({os.path.dirname(from_first(first.course, name)) for name in first.course.files}):
+            students = self.siblings(os.path.join(os.path.dirname(first.path), under)).get(first.owner, {})
+            is_class = len(students) > 2 or len(students) == 2 and "" not in students
+            for student in [parse(first.name).student] if is_class else students:
+                for path, name in students.get(student, []):
+                    is_wanted = path != first.path and len(roles) > 1 and parse(name).role in roles
+                    if is_wanted and isinstance(file := self.reader.read(path), File):
+                        file.name, file.owner = name, first.owner
+                        yield Placed(file, tuple(filter(None, under.split("/"))))
 
     # --- one student --------------------------------------------------------------------------
 
-    def student(self, where: str, members: list[Member], deep: int = 2) -> list[Submission]:
-        """Finds the student's file under any name, and the files that belong to it. deep: how many archives may be
-        nested."""
-        ranked = sorted((self.rank(one.name), one.name.count("/"), one.name, i) for i, one in enumerate(members))
-        looked: list[Looked] = []
-        for likely, some in itertools.groupby(ranked, key=lambda key: SAME if key[0] == ALIKE else key[0]):
-            right = [one for one in looked if one.course]
-            if right and likely >= ANY or any(one.course.worked(one.text) for one in right) or likely == NEVER:
-                break
-            looked += [self.look(members[i]) for *_, i in some]
-        if any(one.course for one in looked):
-            return self.meant([one for one in looked if one.course], members)
-        packed = [one for one in looked if one.kind in ARCHIVES]
-        if packed and deep:
-            return [found for one in packed for found in self.of_archive(one.member, deep=deep - 1)]
-        return self.nothing(where, members, looked)
+    def of_student(self, folder: Folder) -> list[Submission]:
+        """The submissions of a student. If an archive has only one, the report uses the archive's name."""
+        files = list(placed(folder))
+        versions = self.meant(files, folder.is_student)
+        archives = Counter(one.first.archive for one in versions)
+        found = [Submission(first.archive if first.archive and archives[first.archive] == 1 else first.file.path,
+                            first.file.course, texts) for first, texts, _ in versions] or [self.nothing(folder, files)]
+        used = {file for one in versions for file in one.used}
+        graded = {one.course for one in found if one.course}
+        self.left_out += [one.file.path for one in files if one.file not in used and may_be_work(one.file, graded)
+                          and (graded or one.file.path != found[0].name)]
+        return found
 
-    def meant(self, right: list[Looked], members: list[Member]) -> list[Submission]:
+    def meant(self, files: list[Placed], is_student: bool) -> list[Version]:
         """Selects the files that the student wants graded. A file that another one builds on is not graded by itself.
         An unchanged copy is graded only if there is nothing else. Different versions at the same depth are all
         graded, because nobody knows which one is meant."""
-        below = {one.course.below for one in right}
-        own = [one for one in right if one.course.name not in below]
-        own = [one for one in own if one.course.worked(one.text)] or own[:1]
-        home = os.path.dirname(own[0].member.name)
-        versions: dict[str, Looked] = {}
-        for one in own:
-            if one.member.name.count("/") == own[0].member.name.count("/"):
-                versions.setdefault(one.text, one)
-        if own[0].rank == ANY and sum(os.path.dirname(one.member.name) == home for one in versions.values()) > 1:
-            # Files with different names side by side belong to a class, and so do the other files there.
-            return [self.alone(one) for one in members if os.path.dirname(one.name) == home]
-        found = [self.submission(one, members) for one in versions.values()]
-        return [one for i, one in enumerate(found) if one.files not in [other.files for other in found[:i]]]
+        own = sorted((one for one in files if one.file.course), key=lambda one: (
+            one.file.course not in HUNTS, self.rank(one), len(one.place), len(one.file.path), one.file.path))
+        if not own:
+            return []
+        worst = max(ALIKE, min(map(self.rank, own)))
+        own = [one for one in own if self.rank(one) <= worst]
+        below = {one.file.course.below for one in own}
+        versions = [version(one, files, is_student) for one in own if one.file.course.name not in below]
+        if len(versions) > 1:
+            versions = [one for one in versions if one.is_worked()] or versions[:1]
+        if self.rank(versions[0].first) == WHOLE:
+            versions = [one for one in versions if self.rank(one.first) == WHOLE]
+        found: dict[tuple[tuple[str, str], ...], Version] = {}
+        used: set[File] = set()
+        for one in versions:
+            if len(one.first.place) == len(versions[0].first.place) and one.first.file not in used:
+                used |= found.setdefault(tuple(one.texts.items()), one).used
+        return list(found.values())
 
-    def nothing(self, where: str, members: list[Member], looked: list[Looked]) -> list[Submission]:
-        """The submissions for a student who has handed in no file of a course."""
-        named = [one for one in looked if one.rank in (WHOLE, SAME)]
-        sources = [one for one in looked if one.member.name.endswith(".c")]
-        if not named and len(sources) > 1:  # of a class, then
-            home = os.path.dirname(sources[0].member.name)
-            return [self.alone(one) for one in members if os.path.dirname(one.name) == home]
-        chosen = [one.member for one in named or sources] or (members if len(members) == 1 else [])
-        if chosen:
-            return [self.alone(chosen[0])]
-        names = ", ".join([one.name for one in members][:3]) + (", ..." if members[3:] else "")
-        reason = "folder-without" if names else "empty-folder"
-        return [Submission(where, reason=(reason, {"files": names}), unreadable=True)]
-
-    # --- one file -----------------------------------------------------------------------------
-
-    def rank(self, name: str) -> int:
-        base = os.path.basename(name)
-        if any("/" in course.files[-1] and name.lower().endswith(course.files[0]) for course in self.courses):
+    def rank(self, one: Placed) -> int:
+        name = one.file.name.lower()
+        path = "/".join([*one.place, name]).lower()
+        firsts = [os.path.basename(course.files[0]) for course in self.courses]
+        if any("/" in course.files[-1] and f"/{path}".endswith(f"/{course.files[0]}") for course in self.courses):
             return WHOLE
-        found = min(alike(base, os.path.basename(wanted)) for wanted in self.wanted)
-        return found if found < ANY or SOURCE.fullmatch(base) else NEVER
+        if not SOURCE.fullmatch(name):
+            return UNLIKELY
+        return SAME if name in firsts else ALIKE if one.name.role in firsts else ANY
 
-    def look(self, member: Member) -> Looked:
-        try:
-            data = member.read(BIGGEST + 1)
-        except CannotRead as error:
-            return Looked(member, self.rank(member.name), "unreadable", str(error))
-        kind = kind_of(data, lambda text: courses.recognise(text, self.courses) is not None)
-        text = "" if kind else decode(data)
-        course = None if kind else courses.recognise(text, self.courses)
-        return Looked(member, self.rank(member.name), kind, text, course)
+    def nothing(self, folder: Folder, files: list[Placed]) -> Submission:
+        """The submission of a student who has handed in no file of a course."""
+        archives = [one.archive for one in files if one.archive] or [one.path for one in folder.folders
+                                                                     if one.is_archive]
+        loose = sorted((one for one in files if not one.archive), key=lambda one: (self.rank(one), len(one.place)))
+        loose = [one for one in loose if one.file.name not in NOTES] or loose
+        chosen = [one for one in loose if self.rank(one) <= SAME or one.file.name.endswith(".c")] or \
+            [one for one in loose if one.file.kind in UNOPENED]
+        if not chosen and (folder.is_archive or archives):
+            return Submission(folder.path if folder.is_archive else archives[0], reason=("kind-archive-without", {}))
+        if chosen or len(loose) == 1:
+            return wrong((chosen or loose)[0].file)
+        names = ", ".join([one.file.name for one in loose][:3]) + (", ..." if loose[3:] else "")
+        reason = "folder-without" if names else "empty-folder"
+        return Submission(folder.path, reason=(reason, {"files": names}), unreadable=True)
 
-    def firsts(self, path: str) -> list[Looked]:
-        """The files that come first in the courses that have this file as a further one."""
-        return [self.look(self.own(path.removesuffix(name) + course.files[0])) for course in self.courses
-                for name in course.files[1:] if f"/{path}".endswith(f"/{name}")]
 
-    def submission(self, one: Looked, members: Iterable[Member]) -> Submission:
-        """The submission of a file, with those of the members beside it that belong to it."""
-        home = os.path.dirname(one.member.name)
+def placed(folder: Folder, place: tuple[str, ...] = (), archive: str = "") -> Iterator[Placed]:
+    """All files in a folder."""
+    archive = archive or (folder.path if folder.is_archive else "")
+    yield from (Placed(file, place, archive) for file in folder.files)
+    for inner in folder.folders:
+        yield from placed(inner, (*place, inner.name or inner.owner), archive)
 
-        def other(name: str) -> str:
-            """The text of the course's file with this name. In a tree, it may be in a subfolder."""
-            for wanted in (from_first(one.course, name), os.path.basename(name)):
-                place = os.path.join(home, os.path.dirname(wanted)).rstrip("/")
-                near = [(alike(os.path.basename(member.name), os.path.basename(wanted)), member.name, member)
-                        for member in members if os.path.dirname(member.name) == place]
-                for likely, _, member in sorted(near, key=lambda found: found[:2]):
-                    found = self.look(member) if likely < ANY else None
-                    is_copy = COPY.sub("", os.path.basename(member.name)).lower() == os.path.basename(wanted)
-                    if found and (found.course or is_copy and found.kind == "other"):
-                        return found.text or decode(member.read(BIGGEST))
-            return ""
-        return Submission(one.member.path, one.course, one.course.gather(one.text, other))
 
-    def alone(self, member: Member) -> Submission:
-        """The submission of a file of any kind, without the files beside it."""
-        one = self.look(member)
-        return self.submission(one, []) if one.course else self.wrong(one)
+def version(first: Placed, files: list[Placed], is_student: bool) -> Version:
+    """Finds the files that belong to a course's file. is_student: all files are certain to be one student's."""
+    course, used = first.file.course, {first.file}
+    roles = roles_of(course)
+    near = [one for one in files if one.name.role in roles and is_below(one.place, first.place)
+            and SOURCE.fullmatch(one.file.name)] if len(roles) > 1 else []
+    rivals = [one for one in near if one.name.role == first.name.role and one.file.course]
+    student = student_of(first.file)
+    # One name among plain ones is no class: store.c and my_figure2.c.
+    is_alone = {student_of(one.file) for one in rivals} <= {student} and \
+        (is_student or len({student, *(student_of(one.file) for one in near)} - {""}) <= 1)
+    other_copies = {one.name.copy for one in rivals} - {"", first.name.copy}
 
-    @staticmethod
-    def wrong(one: Looked) -> Submission:
-        """The submission for a file that belongs to no course."""
-        unreadable = one.kind == "unreadable"
-        reason = "cannot-read-it" if unreadable else f"kind-{one.kind}"
-        return Submission(one.member.path, reason=(reason, {"why": one.text}), unreadable=unreadable)
+    def belongs(one: Placed) -> bool:
+        is_readable = one.file.course or one.file.kind == "other" and os.path.splitext(one.name.role)[1] in \
+            one.file.name.lower() and (student_of(one.file) in ("", student) or course in HUNTS)
+        return bool(is_readable) and (is_alone or student_of(one.file) == student) and one.name.copy not in other_copies
 
-    # --- folders ------------------------------------------------------------------------------
+    def other(name: str) -> str:
+        """The text of the course's file with this name."""
+        place = (*first.place, *from_first(course, name).split("/")[:-1])
+        best = min((one for one in near if one.name.role == os.path.basename(name) and belongs(one)), default=None,
+                   key=lambda one: (one is not first, one.place != place, len(one.place), one.name.copy !=
+                                    first.name.copy, student_of(one.file) != student, len(one.file.name)))
+        used.update([best.file] if best else [])
+        return best.file.text if best else ""
+    return Version(first, course.gather(first.file.text, other), used)
 
-    def member(self, folder: str, name: str) -> Member:
-        path = os.path.join(folder, name)
-        return Member(name, path, lambda most: read_submission(path, self.lang, most))
 
-    def own(self, path: str) -> Member:
-        """A file that a teacher has named, as its student calls it."""
-        folder, name = os.path.split(path)
-        return self.member(folder, name)._replace(name=STUDENT.sub("", name, 1), path=path)
+def is_below(place: tuple[str, ...], home: tuple[str, ...]) -> bool:
+    """Whether a place is the home of a course's first file, or a subfolder that can't be another student's."""
+    return place[:len(home)] == home and all(part in (*FOLDERS, "src") or parse(part).role and not any(parse(part)[1:])
+                                             for part in place[len(home):])
 
-    def around(self, path: str) -> list[Member]:
-        """The files beside a file that a teacher has named, including those in the subfolders that courses use. In the
-        folder of a class, only the same student's files."""
-        folder = os.path.dirname(path)
-        inner = {os.path.dirname(from_first(course, file)) for course in self.courses for file in course.files}
-        paths = [os.path.join(folder, under, name) for under in {"", *inner}
-                 for name in entries(os.path.join(folder, under))[1]]
-        return [self.own(one) if owner(path) else self.member(folder, os.path.relpath(one, folder or "."))
-                for one in paths if owner(one) == owner(path)]
 
-    def walk(self, folder: str, name: str, deep: int = DEEP) -> list[Member]:
-        """All files in a folder of a folder."""
-        folders, files = entries(os.path.join(folder, name))
-        found = [self.member(folder, os.path.join(name, file)) for file in files]
-        for inner in folders if deep else ():
-            if len(found) < MOST:
-                found += self.walk(folder, os.path.join(name, inner), deep - 1)
-        return found
+def may_be_work(file: File, graded: Iterable[Any]) -> bool:
+    """Whether the teacher must know that a file is not graded. The C files of a hunt have no sign of their course."""
+    is_wanted = any(parse(file.name).role in roles_of(course) or course in HUNTS and file.name.endswith(".c")
+                    for course in graded)
+    return bool(file.course or file.kind in UNOPENED or is_wanted and SOURCE.fullmatch(file.name))
+
+
+def wrong(file: File) -> Submission:
+    """The submission for a file that belongs to no course."""
+    unreadable = file.kind == "unreadable"
+    reason = "cannot-read-it" if unreadable else f"kind-{file.kind}"
+    return Submission(file.path, reason=(reason, {"why": file.text}),
+                      unreadable=unreadable or file.kind == "archive-big")
+
+
+def roles_of(course: Any) -> list[str]:
+    """The names of the files that a student may hand in for a course."""
+    below = courses.ALL[course.below].files if course.below else ()
+    return [os.path.basename(name) for name in (*course.files, *below)]
 
 
 def from_first(course: Any, name: str) -> str:
@@ -296,25 +284,20 @@ def from_first(course: Any, name: str) -> str:
     return os.path.relpath(name, os.path.dirname(course.files[0]) or ".")
 
 
-def owner(path: str) -> str:
-    """The student that a course system has put before a file's name; "" if there is none."""
-    found = STUDENT.match(os.path.basename(path))
-    return next(filter(None, found.groups())) if found else ""
+def home_of(entry: File | Folder) -> str:
+    return os.path.dirname(entry.path.rstrip("/"))
 
 
-def entries(folder: str) -> tuple[list[str], list[str]]:
-    """(names of the folders, names of the files) in a folder, without JUNK. A link counts as its target if the target
-    is in the same folder. Otherwise it counts as a file that can't be read."""
-    folders: list[str] = []
-    files: list[str] = []
-    try:
-        found = sorted(os.scandir(folder or "."), key=lambda entry: entry.name)
-    except OSError:
-        return [], []
-    for entry in found:
-        if not JUNK.search(entry.name):
-            (folders if entry.is_dir(follow_symlinks=False) else files).append(entry.name)
-    return folders, files
+def siblings(folder: str) -> dict[str, dict[str, list[tuple[str, str]]]]:
+    """The files of a folder that are named like a course's: {owner: {student in the name: [(path, name)]}}"""
+    found: dict[str, dict[str, list[tuple[str, str]]]] = {}
+    with contextlib.suppress(OSError):
+        names = listing(folder)[1]
+        for whole, (owner, name) in zip(names, without_prefixes(names)):
+            if parse(name).role and SOURCE.fullmatch(name):
+                students = found.setdefault(owner, {})
+                students.setdefault(parse(name).student, []).append((os.path.join(folder, whole), name))
+    return found
 
 
 def left_out(files: Iterable[str]) -> list[tuple[str, list[str]]]:
@@ -325,31 +308,8 @@ def left_out(files: Iterable[str]) -> list[tuple[str, list[str]]]:
         if os.path.basename(student) == "raft":
             student = os.path.dirname(student)
         found.setdefault((os.path.dirname(student), name), set()).add(os.path.basename(student))
-    return [(folder, sorted(set(entries(folder)[0]) - students))
-            for (folder, _), students in found.items() if len(students) > 1]
-
-
-def read_submission(path: str, lang: str, most: int = BIGGEST + 1) -> bytes:
-    """The first bytes of a file. A pipe or a device may never end, so only ordinary files are read. CannotRead says why
-    not."""
-    if os.path.islink(path) and not _stays(path):
-        raise CannotRead(say(lang, "link", to=os.readlink(path)))
-    try:
-        fd = os.open(path, os.O_RDONLY | os.O_NONBLOCK | os.O_CLOEXEC)
-    except (OSError, ValueError) as error:
-        raise CannotRead(getattr(error, "strerror", "") or str(error)) from error
-    try:
-        if not stat.S_ISREG(os.fstat(fd).st_mode):
-            raise CannotRead(say(lang, "no-ordinary-file"))
-        with os.fdopen(fd, "rb", closefd=False) as file:
-            return file.read(most)
-    except OSError as error:
-        raise CannotRead(error.strerror) from error
-    finally:
-        os.close(fd)
-
-
-def _stays(path: str) -> bool:
-    """Whether a link points into its own folder. Otherwise it may point to another student's work."""
-    folder = os.path.realpath(os.path.dirname(path) or ".")
-    return os.path.commonpath([folder, os.path.realpath(path)]) == folder
+    missing = []
+    for (folder, _), students in found.items():
+        with contextlib.suppress(OSError):
+            missing += [(folder, sorted(set(listing(folder)[0]) - students))] if len(students) > 1 else []
+    return missing

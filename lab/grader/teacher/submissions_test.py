@@ -19,7 +19,7 @@ sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
 
 from lab.grader import courses, kinds, testing, words  # noqa: E402 (the path comes first)
 from lab.grader.blanks import BIGGEST, Source, decode  # noqa: E402
-from lab.grader.teacher import archives, submissions  # noqa: E402
+from lab.grader.teacher import archives, files, submissions  # noqa: E402
 from lab.grader.testing import TABLE, TEXT  # noqa: E402
 
 MINE = TEXT.encode()
@@ -122,8 +122,8 @@ class Reading(Folder):
     """An unreadable file gets a reason."""
 
     def refused(self, path):
-        with self.assertRaises(submissions.CannotRead) as caught:
-            submissions.read_submission(path, "en")
+        with self.assertRaises(files.CannotRead) as caught:
+            files.read_submission(path, "en")
         return str(caught.exception)
 
     def test_links_lead_nowhere_else(self):
@@ -132,7 +132,7 @@ class Reading(Folder):
         for to, name in (("mine.c", "raft.c"), ("../wang/raft.c", "stolen.c"), ("/dev/zero", "zero.c"),
                          ("gone", "gone.c")):
             os.symlink(to, os.path.join(self.folder, "li", name))
-        self.assertEqual(MINE, submissions.read_submission(os.path.join(self.folder, "li", "raft.c"), "en"))
+        self.assertEqual(MINE, files.read_submission(os.path.join(self.folder, "li", "raft.c"), "en"))
         self.assertIn("link to ../wang/raft.c", self.refused(os.path.join(self.folder, "li", "stolen.c")))
         self.assertIn("link to /dev/zero", self.refused(os.path.join(self.folder, "li", "zero.c")))
         self.assertIn("No such file", self.refused(os.path.join(self.folder, "li", "gone.c")))

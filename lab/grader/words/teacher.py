@@ -58,6 +58,8 @@ file could not be read, or if an option is wrong.""", """\
                              "--format gradescope：results.json 只描述一份提交。请只给一个 FILE，"
                              "或用 --output 目录让每份提交各有一个 .json（目录须已存在，或以 / 结尾）"),
     "output-is-input": ("--output {path}: that would overwrite a submission", "--output {path}：会覆盖学生提交的文件"),
+    "output-in-use": ("--output: {path} exists, and is no report of --grade. Move it, or choose another name",
+                      "--output：{path} 已存在，而且不是 --grade 生成的报告。请把它移走，或换一个名字"),
     # --- files
     "cannot-write": ("{path} cannot be written: {why}", "无法写入 {path}：{why}"),
     "cannot-read": ("{file} cannot be read: {why}", "无法读取 {file}：{why}"),
@@ -68,6 +70,8 @@ file could not be read, or if an option is wrong.""", """\
     "left-out": ("not graded, because the command does not name them: {students} in {folder} (--grade FOLDER/* "
                  "grades everybody)",
                  "命令行里没有列出，所以没有评分：{folder} 中的 {students}（--grade 目录/* 会给每个人评分）"),
+    "files-left-out": ("these files were left out. To grade one of them, unpack it if necessary, and name it after "
+                       "--grade:", "下列文件没有评分。要评其中某个文件，请先解压（如有必要），再把它写在 --grade 之后："),
     "empty-folder": ("this folder is empty; {file} is missing", "这个文件夹是空的，缺少 {file}"),
     "folder-without": ("{file} is missing in this folder, which contains {files}", "这个文件夹里没有 {file}，只有 {files}"),
     "link": ("this is a link to {to}, which was not handed in", "这是指向 {to} 的链接，它指向的内容并没有交上来"),
@@ -78,7 +82,7 @@ file could not be read, or if an option is wrong.""", """\
     "hand-in": ("{what}. Please hand in {files}.", "{what}。请提交 {files}。"),
     "files-on-own": ("{files} (and {own}, if you have written your own)", "{files}（如果自己写了 {own}，也一并提交）"),
     "cannot-read-it": ("{why}", "{why}"),
-    "kind-archive-big": ("this archive is too big to search", "这个压缩包太大，无法查看"),
+    "kind-archive-big": ("this archive is too big to search, unless it is unpacked first", "这个压缩包太大，须先解压才能查看"),
     "kind-archive-broken": ("this archive is damaged and cannot be opened", "这个压缩包已损坏，无法打开"),
     "kind-archive-password": ("this archive has a password", "这个压缩包有密码"),
     "kind-archive-without": ("this archive does not contain {file}", "这个压缩包里没有 {file}"),
