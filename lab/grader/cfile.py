@@ -23,6 +23,7 @@ class Item:
     words: list[str]  # its tokens; for a function, only those before the body
     name: str = ""
     body: int = 0
+    is_disabled: bool = False  # by #if 0
 
     @property
     def head(self) -> tuple[int, int]:
@@ -39,15 +40,23 @@ class CFile:
         self.items = _Reader(text, by_margin=False).items
         if self.items and self.items[-1].end < 0:
             self.items = [item for item in _Reader(text, by_margin=True).items if item.end >= 0]
+        disabled: list[bool] = []  # for each #if that is open
+        for item in self.items:
+            directive = item.words[1] if item.words[0] == "#" and item.words[1:] else ""
+            if directive in ("else", "elif", "endif"):
+                del disabled[-1:]
+            if directive in ("if", "ifdef", "ifndef", "else", "elif"):
+                disabled.append(item.words[2:] == ["0"])
+            item.is_disabled = any(disabled)
 
     def line_of(self, offset: int) -> int:
         return bisect_right(self._lines, offset)
 
     def functions(self) -> dict[str, Item]:
-        """The functions by name. If several have the same name, the first one counts."""
+        """The functions by name, without disabled ones. If several have the same name, the first one counts."""
         found: dict[str, Item] = {}
         for item in self.items:
-            if item.name:
+            if item.name and not item.is_disabled:
                 found.setdefault(item.name, item)
         return found
 

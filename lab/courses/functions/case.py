@@ -4,10 +4,11 @@ the student's and the reference, and a bit chooses between them. The student's v
 reference starts by checking which version should run.
 
 Other code that the student has added, such as helpers, is copied to the same place. Given functions are taken from the
-reference."""
+reference. A student may move or copy given code, so the two files can differ in their order."""
 
 import itertools
 import re
+from bisect import bisect_left
 from typing import Any
 
 from lab.grader import rules, words
@@ -67,6 +68,7 @@ class FunctionsCase(Case):
             self.result.table = [function for function in table if function.part not in late]
         self.result.course = "functions"
         self.helpers = True  # whether what the student has added compiles
+        self.keep_rules: list[str] = []  # the functions that are written, and break no rule
         self.objects: dict[str, tuple[Compiled, str]] = {}
         self.numbers = itertools.count()
         self.named_with: set[frozenset[str]] = set()  # the student's functions in each run of run_named()
@@ -85,7 +87,8 @@ class FunctionsCase(Case):
             self.breaks(id_, rules.check(blank, used))
             if not blank.filled:
                 self.judged(id_, EMPTY)
-        return self.unjudged()
+        self.keep_rules = self.unjudged()
+        return list(self.keep_rules)
 
     def look_outside(self) -> None:
         if self.source.given:
@@ -111,43 +114,80 @@ class FunctionsCase(Case):
         return self.objects[text]
 
     def mixed(self, name: str, ids: list[str]) -> str:
-        """A file with both versions of its functions."""
-        given, mine = self.reference.source.parsed[name], self.source.parsed.get(name)
-        theirs = mine.functions() if mine else {}
-        added = self.added(name) if mine and self.helpers else {}
+        """A file with both versions of its functions. The reference's code keeps its order, and so does the student's.
+        Each piece of the student's follows all given code that precedes it in the student's file."""
+        given = self.reference.source.parsed[name]
+        yours = self._yours(name, ids) if name in self.source.parsed else {}
+        theirs = self.source.parsed[name].functions() if name in self.source.parsed else {}
         out, at = [BEGIN], 0
-        for item in given.items:
+        for number, item in enumerate(given.items):
             if not item.name:
                 continue
-            out += [GIVEN_LINE, given.text[at:item.start], "\n", *added.get(item.name, [])]
+            out += [GIVEN_LINE, given.text[at:item.start], "\n", *yours.get(number, [])]
             at = item.end
-            line = mine.line_of(theirs[item.name].start) if mine and item.name in theirs else 1
+            line = self.source.parsed[name].line_of(theirs[item.name].start) if item.name in theirs else 1
             if item.name in self.reference.source.blanks:
-                out += self._both(name, item, line, item.name in ids)
+                out += self._choice(name, item, line, item.name in ids)
             else:
                 out += [GIVEN_FUNCTION.format(line, name), given.text[item.start:item.end], "\n"]
-        out += [GIVEN_LINE, given.text[at:], "\n", *added.get("", [])]
+        out += [GIVEN_LINE, given.text[at:], "\n", *yours.get(len(given.items), [])]
         if name == FILES[0]:
             out.append(TABLE % "".join(f'"{function.id}",' for function in self.reference.source.table))
         return "".join(out)
 
-    def _both(self, name: str, item: Item, line: int, with_yours: bool) -> list[str]:
-        """The student's function, if it can be compiled, and the reference's, which calls it."""
+    def _yours(self, name: str, ids: list[str]) -> dict[int, list[str]]:
+        """The student's functions and added code: {number of the reference's function that they precede: texts}"""
+        given, mine = self.reference.source.parsed[name], self.source.parsed[name]
+        numbers = {item.name or " ".join(item.words): number for number, item in enumerate(given.items)}
+        places = [number for number, item in enumerate(given.items) if item.name] + [len(given.items)]
+        functions = mine.functions()
+        found: dict[int, list[str]] = {number: [] for number in places}
+        waiting: list[str] = []
+        needed = 0  # so many items of the reference must precede the student's next piece
+        for item in mine.items:
+            number = None if item.is_disabled else numbers.get(item.name or " ".join(item.words))
+            if number is None:
+                if self.helpers and item.words[:2] != ["#", "pragma"]:
+                    waiting += [f'#line {mine.line_of(item.start)} "{name}"\n', mine.text[item.start:item.end], "\n"]
+                continue
+            if item.name:
+                place = places[bisect_left(places, max(needed, number))]
+                found[place] += waiting
+                waiting = []
+                if item.name in ids and functions[item.name] is item:
+                    head, whole = self._renamed(name, item)
+                    found[number] += [head, ";\n"] if place != number else []
+                    # The function may call itself.
+                    found[place] += [GIVEN_LINE, given.text[slice(*given.items[number].head)], ";\n", whole]
+            needed = max(needed, number + 1)
+        found[len(given.items)] += waiting
+        return found
+
+    def _renamed(self, name: str, item: Item) -> tuple[str, str]:
+        """The head of a student's function under its second name, and the whole function. Macros that the student
+        has defined in a function apply to the student's later functions, but not to the reference."""
+        file = self.source.parsed[name]
+        head = re.sub(rf"\b{item.name}\b", item.name + YOURS, file.text[item.start:item.body], count=1)
+        head = f'#line {file.line_of(item.start)} "{name}"\n' + "static " * ("static" not in item.words) + head
+        blanks = sorted((blank for blank in self.source.blanks.values()
+                         if blank.file == name and blank.start < item.end and "#" in blank.text),
+                        key=lambda blank: blank.start)
+        macros = dict.fromkeys(macro for blank in blanks for macro in rules.macros(blank.text))
+        earlier = [rules.definitions(blank) for blank in blanks
+                   if blank.id != item.name and blank.id in self.keep_rules]
+        return head, "".join([*(f'#pragma push_macro("{macro}")\n' for macro in macros), *earlier, head,
+                              file.text[item.body:item.end], "\n\n",
+                              *(f'#pragma pop_macro("{macro}")\n' for macro in macros)])
+
+    def _choice(self, name: str, item: Item, line: int, with_yours: bool) -> list[str]:
+        """The reference's function, which first checks whether the student's should run."""
         text = self.reference.source.parsed[name].text
         head, body = text[item.start:item.body], text[item.body + 1:item.end]
         names = parameters(item.words)
         bit = [function.id for function in self.reference.source.table].index(item.name)
-        yours, instead = [], self._missing(name, item.name, line)
-        if with_yours:
-            file, mine = self.source.parsed[name], self.source.items[item.name]
-            blank = self.source.blanks[item.name]
-            macros = rules.macros(blank.text)
-            first = re.sub(rf"\b{item.name}\b", item.name + YOURS, file.text[mine.start:mine.body], count=1)
-            yours = [*(f'#pragma push_macro("{macro}")\n' for macro in macros), f'#line {line} "{name}"\n',
-                     "" if "static" in mine.words else "static ", first, file.text[mine.body:mine.end], "\n\n",
-                     *(f'#pragma pop_macro("{macro}")\n' for macro in macros)]
-            instead = f"return {item.name}{YOURS}({', '.join(names)});"
-        return [*yours, GIVEN_LINE, head, "{", self._event(item, names),
+        instead = f"return {item.name}{YOURS}({', '.join(names)});" if with_yours else \
+            self._missing(name, item.name, line)
+        return [GIVEN_LINE, head, "{", self._event(item, names),
                 f"if (lab_students_blanks >> {bit} & 1) {instead}\n", GIVEN_LINE, body, "\n"]
 
     def _missing(self, name: str, function: str, line: int) -> str:
@@ -167,22 +207,6 @@ class FunctionsCase(Case):
         message = names[1] if item.name == "step_message" else "0"
         return ("int lab_call_ __attribute__((cleanup(lab_call_end))) = "
                 f'lab_call_begin({node.format(names[0])}, "{item.name}", {message});\n')
-
-    def added(self, name: str) -> dict[str, list[str]]:
-        """The code that the student has added between the given functions: {the next function: texts}"""
-        given, mine = self.reference.source.parsed[name], self.source.parsed[name]
-        functions = given.functions()
-        known = {" ".join(item.words) for item in given.items if not item.name}
-        found: dict[str, list[str]] = {}
-        waiting: list[str] = []
-        for item in mine.items:
-            if item.name in functions:
-                found.setdefault(item.name, []).extend(waiting)
-                waiting = []
-            elif item.name or " ".join(item.words) not in known and item.words[:2] != ["#", "pragma"]:
-                waiting += [f'#line {mine.line_of(item.start)} "{name}"\n', mine.text[item.start:item.end], "\n"]
-        found.setdefault("", []).extend(waiting)
-        return found
 
     def compile_plain(self, scratch: str) -> Compiled:
         done = [self.build.compile_plain(self.source.parsed[name].text, scratch, name) for name in self.source.files]

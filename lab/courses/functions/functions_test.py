@@ -22,6 +22,8 @@ from lab.courses.functions.source import Functions, bundle, read_texts, unbundle
 from lab.courses.functions.case import PARTS, part_of  # noqa: E402
 from lab.courses.functions.report import FunctionsReport  # noqa: E402
 from lab.grader.program import Program  # noqa: E402
+from lab.grader.teacher.students_test import Exports  # noqa: E402
+from lab.grader.teacher.submissions_test import Folder  # noqa: E402
 from lab.grader.teacher.summary import Summary  # noqa: E402
 from lab.grader.verdict import COMPILE_ERROR, EMPTY, FAILED, PASSED  # noqa: E402
 
@@ -189,6 +191,13 @@ class Course(unittest.TestCase):
             self.assertEqual(name, courses.choose([argument]).name, argument)
 
 
+class Layouts(Exports, Folder):
+    """Each file has only three functions."""
+
+    work = {file: "".join([f"void {f.id}(void)\n{{\n\tf();\n}}\n" for f in COURSE.table if f.file == file][:3]) +
+            functions.UNUSED for file in COURSE.files[:4]}
+
+
 class Verdicts(unittest.TestCase):
     """One run with several mistakes, and one with the solution."""
 
@@ -204,6 +213,39 @@ class Verdicts(unittest.TestCase):
         self.assertEqual([], [r.name for r in verdict.named if not r.passed])
         lines = FunctionsReport(verdict, REFERENCE.source, "en", io.StringIO()).lines()
         self.assertIn("./bin/raftstore", "\n".join(lines[-5:]))
+
+    def test_given_code_may_be_copied_and_moved(self):
+        """The compiler accepts each of these files, so the grader must accept it, too."""
+        file = REFERENCE.source.parsed["raft/raft.c"]
+        named = file.functions()
+
+        def text(item):
+            return file.text[item.start:item.end] + "\n"
+
+        def using(name):
+            return text(named[FIRST]).replace("{", f"{{\n\t(void){name};", 1)
+        first = text(named[FIRST])
+        prototype = next(text(item) for item in file.items if not item.name and "request_votes" in item.words)
+        static = next(item for name, item in named.items() if name in REFERENCE.texts and "static" in item.words
+                      and not any(name in other.words for other in file.items if not other.name))
+        changes = {
+            "a prototype": [(first, prototype + using("request_votes"))],
+            "a function": [(first, ""), ("\0", "static int helper;\n" + using(f"helper, (void){static.name}"))],
+            "recursion": [(text(static), text(static).replace("{", f"{{\n\t(void){static.name};", 1))],
+            "#if 0": [(first, f"#if 0\n{using('nothing')}#endif\n{first}")],
+            "a macro": [(text(named["raft_new"]), text(named["raft_new"]).replace("{", "{\n#define MINE 1\n", 1)),
+                        (first, using("MINE"))]}
+        for title, pairs in list(changes.items())[:1 if testing.GATE else None]:
+            changed = file.text + "\0"
+            for old, new in pairs:
+                changed = changed.replace(old, new, 1)
+            files = unbundle(REFERENCE.source.text) | {"raft/raft.c": changed.replace("\0", "")}
+            case = COURSE.case(bundle(files), "x", REFERENCE, "en", None, courses.build(COURSE), False, ())
+            with self.subTest(title), case:
+                for source in (files["raft/raft.c"], case.mixed("raft/raft.c", case.read_blanks())):
+                    done = subprocess.run(["cc", "-fsyntax-only", "-D_GNU_SOURCE", "-I" + testing.TOP, "-xc", "-"],
+                                          input=source, capture_output=True, text=True, check=False)
+                    self.assertEqual((0, ""), (done.returncode, done.stderr))
 
     @SLOW
     def test_who_is_at_fault(self):
