@@ -64,7 +64,7 @@ enum raft_error raft_config_validate(struct raft_config *c)
 	if (c->max_uncommitted_entries_size == 0)
 		c->max_uncommitted_entries_size = RAFT_NO_LIMIT;
 	if (c->max_committed_size_per_ready == 0)
-		c->max_committed_size_per_ready = c->max_size_per_msg;
+		c->max_committed_size_per_ready = RAFT_MAX(c->max_size_per_msg, 1);
 	if (c->max_inflight_msgs <= 0)
 		return RAFT_ERR_CONFIG_INFLIGHT_MSGS;
 	if (c->max_inflight_bytes == 0)
@@ -75,7 +75,7 @@ enum raft_error raft_config_validate(struct raft_config *c)
 		c->logger = &raft_default_logger;
 	if (c->read_only_option == RAFT_READ_ONLY_LEASE_BASED && !c->check_quorum)
 		return RAFT_ERR_CONFIG_LEASE_BASED;
-	return RAFT_OK;
+	return raft_restart_check_applied(c);
 }
 
 static void switch_to_config(
@@ -98,6 +98,7 @@ static void raft_restore_config(struct raft *r, const struct raft_conf_state *cs
 	switch_to_config(r, &result, &restored);
 	if (!raft_conf_state_equivalent(cs, &restored))
 		raft_panicf(r->logger, "ConfStates not equivalent after sorting");
+	raft_restart_replay_members(r);
 }
 
 /* raft_of_config makes a raft that is set up as c says, with the log that storage has. It
@@ -118,6 +119,7 @@ static struct raft *raft_of_config(const struct raft_config *c)
 		.step_down_on_removal = c->step_down_on_removal,
 		.logger = c->logger,
 		.rand_state = c->seed,
+		.applied_at_start = c->applied,
 	};
 	if (c->seed == 0 && getentropy(&r->rand_state, sizeof(r->rand_state)) != 0)
 		raft_panicf(c->logger, "the operating system gives no random numbers");
@@ -126,6 +128,8 @@ static struct raft *raft_of_config(const struct raft_config *c)
 	 * ever once the one behind has drawn a few more numbers. */
 	r->rand_state ^= c->id * 0xd1342543de82ef95;
 	raft_log_init(&r->raft_log, c->storage, c->logger, c->max_committed_size_per_ready);
+	/* Applied entries are committed, also if a crash has lost the commit index. */
+	r->raft_log.committed = RAFT_MAX(r->raft_log.committed, c->applied);
 	tracker_init(&r->trk, c->max_inflight_msgs, c->max_inflight_bytes);
 	read_only_init(&r->read_only, c->read_only_option);
 	return r;
@@ -163,6 +167,7 @@ void raft_free(struct raft *r)
 	raft_log_free(&r->raft_log);
 	tracker_free(&r->trk);
 	read_only_free(&r->read_only);
+	raft_read_requests_free(&r->read_requests);
 	raft_messages_free(&r->msgs);
 	raft_messages_free(&r->msgs_after_append);
 	raft_messages_free(&r->pending_read_index_messages);
@@ -231,7 +236,10 @@ void raft_send(struct raft *r, struct raft_message *m)
 	if (m->to == r->id)
 		raft_panicf(r->logger, "message should not be self-addressed when sending %s",
 			raft_message_type_name(m->type));
-	raft_messages_push(&r->msgs, m);
+	if (m->type == MSG_SNAP && !raft_snapshot_prepare(r, m))
+		raft_message_free(m);
+	else
+		raft_messages_push(&r->msgs, m);
 }
 
 /* raft_send_append sends the follower what it lacks, and the commit index, even
@@ -306,7 +314,7 @@ bool raft_maybe_send_snapshot(struct raft *r, raft_id to, struct progress *pr)
 	if (err)
 		raft_panicf(r->logger, "%s", raft_strerror(err));
 	if (raft_snapshot_empty(snapshot))
-		raft_panicf(r->logger, "need non-empty snapshot");
+		raft_panicf(r->logger, "need non-empty snapshot: the log was compacted without one");
 
 	struct raft_snapshot_metadata *md = &snapshot->metadata;
 	debugf(r,
@@ -345,7 +353,7 @@ void raft_bcast_append(struct raft *r)
 }
 
 /* raft_bcast_heartbeat sends a heartbeat to every other member; it carries the
- * context of the newest read that waits, and so confirms all of them. */
+ * id of the newest read that waits, and so confirms all of them. */
 void raft_bcast_heartbeat(struct raft *r)
 {
 	size_t len;
@@ -1013,13 +1021,8 @@ static void release_pending_read_index_messages(struct raft *r);
 /* step_leader_read_index begins a linearizable read (thesis section 6.4). */
 static void step_leader_read_index(struct raft *r, struct raft_message *m)
 {
-	/* Nobody else can have been elected. */
-	if (tracker_is_singleton(&r->trk)) {
-		respond_to_read_index_req(r, m, r->raft_log.committed);
-		return;
-	}
-	/* A new leader does not know the commit index before it has committed an
-	 * entry of its own term. */
+	/* A new leader, even the only voter, does not know the commit index before it
+	 * has committed an entry of its own term. */
 	if (!raft_committed_entry_in_current_term(r)) {
 		raft_messages_push(&r->pending_read_index_messages, m);
 		return;
@@ -1155,7 +1158,7 @@ static void send_what_is_next(
 /* confirm_reads counts who answers a heartbeat for the reads that wait. */
 static void confirm_reads(struct raft *r, const struct raft_message *m)
 {
-	if (r->read_only.option != RAFT_READ_ONLY_SAFE || m->context.len == 0)
+	if (m->context.len == 0)
 		return;
 	const void *ctx = raft_context_data(&m->context);
 	const struct tracker_votes *acks =
@@ -1717,12 +1720,17 @@ static void switch_to_config(
 void raft_load_state(struct raft *r, struct raft_hard_state state)
 {
 	raft_index last = raft_log_last_index(&r->raft_log);
-	if (state.commit < r->raft_log.committed || state.commit > last)
-		raft_panicf(r->logger, "%llx state.commit %llu is out of range [%llu, %llu]", r->id,
-			state.commit, r->raft_log.committed, last);
-	r->raft_log.committed = state.commit;
+	if (state.commit > last)
+		raft_panicf(r->logger,
+			"%llx state.commit %llu is out of range [%llu, %llu]: the storage has lost "
+			"entries, or the hard state was saved before them",
+			r->id, state.commit, r->raft_log.committed, last);
+	/* The commit index is not synced, so a snapshot or the application may be ahead of it. */
+	r->raft_log.committed = RAFT_MAX(r->raft_log.committed, state.commit);
 	r->term = state.term;
 	r->vote = state.vote;
+	if (last > 1) /* a leader's lease may rely on a promise from before the restart */
+		raft_lease_promise(r);
 }
 
 bool raft_past_election_timeout(const struct raft *r)
@@ -1768,6 +1776,8 @@ bool raft_committed_entry_in_current_term(struct raft *r)
 
 static void push_read_state(struct raft *r, raft_index index, const struct raft_entry *e)
 {
+	if (!raft_read_request_finish(r, e))
+		return;
 	r->read_states = raft_grow(r->read_states, &r->read_states_cap, r->read_states_len + 1,
 		sizeof(*r->read_states));
 	struct raft_read_state *rs = &r->read_states[r->read_states_len++];
@@ -1812,22 +1822,21 @@ static void release_pending_read_index_messages(struct raft *r)
  * heartbeats or by the lease. */
 static void send_msg_read_index_response(struct raft *r, struct raft_message *m)
 {
-	switch (r->read_only.option) {
-	case RAFT_READ_ONLY_SAFE: {
-		/* The entry outlives m in the queue, or in the read that has the
-		 * same context. */
-		struct raft_entry e = m->entries.v[0];
-		raft_buf_ref(e.buf);
-		read_only_add_request(&r->read_only, r->raft_log.committed, m);
-		read_only_recv_ack(&r->read_only, r->id, e.data, e.len);
-		raft_bcast_heartbeat_with_ctx(r, e.data, e.len);
-		raft_buf_unref(e.buf);
-		break;
-	}
-	case RAFT_READ_ONLY_LEASE_BASED:
+	/* If we are the only voter, nobody else can have been elected. */
+	if (tracker_is_singleton(&r->trk) && raft_ids_has(&r->trk.config.voters.v[0], r->id)) {
 		respond_to_read_index_req(r, m, r->raft_log.committed);
-		break;
+		return;
 	}
+	if (r->read_only.option == RAFT_READ_ONLY_LEASE_BASED && raft_lease_holds(r)) {
+		respond_to_read_index_req(r, m, r->raft_log.committed);
+		return;
+	}
+
+	size_t len;
+	read_only_add_request(&r->read_only, r->raft_log.committed, m);
+	const void *id = read_only_last_pending_request_ctx(&r->read_only, &len);
+	read_only_recv_ack(&r->read_only, r->id, id, len);
+	raft_bcast_heartbeat_with_ctx(r, id, len);
 }
 
 /* ---- How much is uncommitted -------------------------------------------- */

@@ -28,12 +28,14 @@
  *		while (raft_rawnode_has_ready(rn)) {
  *			const struct raft_ready *rd = raft_rawnode_ready(rn);
  *
- *			save(ms, rd);  // hard_state, entries, snapshot: on disk if must_sync
+ *			save(ms, rd);  // snapshot, entries, hard_state: see struct raft_ready
  *			send(rd);      // messages, after that
  *			apply(rd);     // snapshot, committed_entries
  *			raft_rawnode_advance(rn);
  *		}
  *	}
+ *
+ * Documentation/libraft.md has a checklist for your program, and a complete example.
  *
  * Rules for the whole library:
  *
@@ -130,7 +132,11 @@ typedef unsigned long long raft_index; /* a position in the log; the first is 1 
 	X(RAFT_ERR_CONFIG_INFLIGHT_MSGS, "max inflight messages must be greater than 0")            \
 	X(RAFT_ERR_CONFIG_INFLIGHT_BYTES, "max inflight bytes must be >= max message size")         \
 	X(RAFT_ERR_CONFIG_LEASE_BASED,                                                              \
-		"CheckQuorum must be enabled when ReadOnlyOption is ReadOnlyLeaseBased")
+		"CheckQuorum must be enabled when ReadOnlyOption is ReadOnlyLeaseBased")             \
+	X(RAFT_ERR_CONFIG_APPLIED_AFTER_LOG,                                                        \
+		"applied is after the last entry: save entries and snapshots before you apply them") \
+	X(RAFT_ERR_CONFIG_APPLIED_BEFORE_LOG,                                                       \
+		"applied is before the first entry: restore the state from the snapshot first")
 
 enum raft_error {
 #define X(name, text) name,
@@ -454,7 +460,8 @@ struct raft_storage {
 };
 
 struct raft_storage_ops {
-	/* initial_state returns the last saved hard state and configuration. */
+	/* initial_state returns the last saved hard state, and the configuration after the
+	 * last entry that the application has applied (raft_config.applied). */
 	enum raft_error (*initial_state)(struct raft_storage *s, struct raft_hard_state *hs,
 		struct raft_conf_state *cs);
 
@@ -477,7 +484,9 @@ struct raft_storage_ops {
 	/* first_index returns the index of the first entry that is not compacted. */
 	enum raft_error (*first_index)(struct raft_storage *s, raft_index *index);
 
-	/* snapshot returns the newest snapshot.
+	/* snapshot returns the newest snapshot. It must include all compacted entries, and
+	 * have the configuration at its index. If a follower was added after that index, it
+	 * gets a copy in which it is a learner.
 	 *
 	 * Ownership: the caller gets one reference.
 	 * Returns:   RAFT_ERR_SNAPSHOT_TEMPORARILY_UNAVAILABLE if raft should ask
@@ -506,7 +515,8 @@ RAFT_API enum raft_error raft_memory_storage_append(
 	struct raft_memory_storage *ms, const struct raft_entry *ents, size_t len);
 
 /* raft_memory_storage_compact discards the entries before compact_index.
- * Requires: compact_index <= the applied index.
+ * Requires: compact_index <= the index of the snapshot. Otherwise a follower that needs
+ *           the entries can't catch up.
  * Returns:  RAFT_ERR_COMPACTED if this was done before. Panics if compact_index is
  *           after the last entry. */
 RAFT_API enum raft_error raft_memory_storage_compact(
@@ -523,7 +533,9 @@ RAFT_API enum raft_error raft_memory_storage_create_snapshot(struct raft_memory_
 	raft_index i, const struct raft_conf_state *cs, struct raft_buf *data,
 	struct raft_snapshot **snap);
 
-/* raft_memory_storage_apply_snapshot replaces the snapshot and all entries by snap.
+/* raft_memory_storage_apply_snapshot replaces the snapshot and all entries by snap. An empty
+ * storage also accepts a snapshot at index 0, which only sets the configuration for
+ * initial_state.
  *
  * Ownership: takes its own reference.
  * Returns:   RAFT_ERR_SNAP_OUT_OF_DATE if there is a newer snapshot. */
@@ -569,8 +581,17 @@ RAFT_API extern struct raft_logger raft_default_logger;
 enum raft_read_only_option {
 	/* the leader asks a quorum before each batch of reads: always safe */
 	RAFT_READ_ONLY_SAFE,
-	/* the leader relies on its lease: safe as long as the clocks of all nodes run
-	 * at nearly the same speed. Needs check_quorum. */
+	/* The leader answers at once while it has a lease, and asks a quorum otherwise. A lease
+	 * lasts (election_tick - 2) * 4 / 5 ticks from a heartbeat that a quorum has answered.
+	 * Followers neither vote nor campaign in this time, also after a restart.
+	 *
+	 * A read can be stale unless all of this is true:
+	 * - All nodes use this library, with this option and the same election_tick.
+	 * - No node ticks more than a fifth faster than another one.
+	 * - A node gets all ticks that are due before it gets a read or a message. This includes
+	 *   the time in which its process or machine was paused.
+	 *
+	 * Needs check_quorum. */
 	RAFT_READ_ONLY_LEASE_BASED,
 };
 
@@ -587,7 +608,12 @@ struct raft_config {
 	struct raft_storage *storage; /* borrowed; must outlive the node */
 
 	/* The last index that the application has applied. Set it at a restart. Then
-	 * Ready does not contain the entries up to this index again. */
+	 * Ready does not contain the entries up to this index again. It must be between the
+	 * storage's snapshot and its last entry; the saved commit index may be lower.
+	 *
+	 * A MemoryStorage knows the members only as of its snapshot. Raft replays the later
+	 * membership changes up to this index, and logs a warning. It can't know which of
+	 * them you have refused, so make a snapshot after you refuse one. */
 	raft_index applied;
 
 	/* If true, two kinds of messages say what to save and apply, instead of the
@@ -600,7 +626,10 @@ struct raft_config {
 	 * When the work is done, deliver the responses that the message contains. For
 	 * MsgStorageAppend, this means that the data is on disk. Keep the order of the
 	 * messages to each target, and never drop one. Don't call
-	 * raft_rawnode_advance(). */
+	 * raft_rawnode_advance().
+	 *
+	 * Send a MsgVote only after all MsgStorageAppends up to its Ready are done. Otherwise a
+	 * candidate that crashes can be elected twice in one term. */
 	bool async_storage_writes;
 
 	uint64_t max_size_per_msg;             /* bytes of entries in a MsgApp; 0: one entry */
@@ -621,7 +650,8 @@ struct raft_config {
 	struct raft_logger *logger; /* borrowed; NULL: raft_default_logger */
 
 	/* Seed of the node's random numbers. With the same seeds, a run can be repeated.
-	 * Nodes with different ids can have the same seed. 0: a random seed. */
+	 * Nodes with different ids can have the same seed. 0: a random seed. Only a tag in
+	 * the messages of reads is random with any seed; it does not change the run. */
 	uint64_t seed;
 };
 
@@ -670,8 +700,9 @@ struct raft_ready {
 	const struct raft_read_state *read_states;
 	size_t read_states_len;
 
-	/* Save these before you send messages. With async_storage_writes, the
-	 * MsgStorageAppend in messages has the same contents. */
+	/* Save these and hard_state before you send messages or apply entries. Save them in
+	 * one atomic write, or in this order: snapshot, entries, hard_state. With
+	 * async_storage_writes, the MsgStorageAppend in messages has the same contents. */
 	const struct raft_entry *entries;
 	size_t entries_len;
 	struct raft_snapshot *snapshot; /* NULL if there is none */
@@ -685,7 +716,8 @@ struct raft_ready {
 	struct raft_message *messages;
 	size_t messages_len;
 
-	/* Sync hard_state and entries to the disk before you send messages. */
+	/* Sync hard_state and entries to the disk before you send messages or apply entries.
+	 * Always sync a snapshot, also if this is false. */
 	bool must_sync;
 };
 
@@ -718,7 +750,8 @@ RAFT_API void raft_rawnode_tick(struct raft_rawnode *rn);
  * groups that are idle. Normally, call raft_rawnode_tick(). */
 RAFT_API void raft_rawnode_tick_quiesced(struct raft_rawnode *rn);
 
-/* raft_rawnode_campaign starts an election now, without waiting for the timeout. */
+/* raft_rawnode_campaign starts an election now, without waiting for the timeout. It does
+ * nothing while a leader's lease may hold (RAFT_READ_ONLY_LEASE_BASED). */
 RAFT_API enum raft_error raft_rawnode_campaign(struct raft_rawnode *rn);
 
 /* raft_rawnode_propose proposes an entry with the len bytes at data, which it copies.
@@ -776,8 +809,11 @@ RAFT_API void raft_rawnode_transfer_leader(struct raft_rawnode *rn, raft_id tran
 RAFT_API enum raft_error raft_rawnode_forget_leader(struct raft_rawnode *rn);
 
 /* raft_rawnode_read_index requests a linearizable read. A later Ready has a
- * raft_read_state with the len bytes at rctx, which are copied. They must be different
- * for all requests that wait. */
+ * raft_read_state with the len bytes at rctx, which are copied. The request or its answer can
+ * get lost, so repeat it after a timeout.
+ *
+ * You may use a context again. This cancels the earlier request: no later Ready has its
+ * answer. So give different contexts to the requests of a node that wait at the same time. */
 RAFT_API void raft_rawnode_read_index(struct raft_rawnode *rn, const void *rctx, size_t len);
 
 /* ---- Status ------------------------------------------------------------- */

@@ -363,6 +363,7 @@ struct read_index_status {
 	struct raft_message req; /* the MsgReadIndex; its one entry is the context */
 	raft_index index;        /* the commit index when the request arrived */
 	struct tracker_votes acks;
+	struct raft_context id; /* the context of the heartbeats that confirm it; always inline */
 };
 
 /* Reads that wait until a quorum has confirmed that this node is still the leader. The
@@ -371,28 +372,86 @@ struct read_only {
 	enum raft_read_only_option option;
 	struct read_index_status *queue;
 	uint32_t len, cap;
+	struct raft_context last_id; /* the greatest id so far */
 };
 
 void read_only_init(struct read_only *ro, enum raft_read_only_option option);
 void read_only_free(struct read_only *ro);
 /* read_only_reset forgets all waiting reads. */
 void read_only_reset(struct read_only *ro);
-/* read_only_add_request adds a read to the queue. index is the commit index. If a read with
- * the same context is waiting, the new one is dropped.
+/* read_only_add_request adds a read to the queue. index is the commit index. A duplicate of a
+ * request that waits is dropped.
  * Ownership: takes over the contents of m. */
 void read_only_add_request(struct read_only *ro, raft_index index, struct raft_message *m);
 /* read_only_recv_ack notes that id has answered the heartbeat with this context.
- * Returns: all nodes that have answered it; NULL if no read has this context. */
+ * Returns: all nodes that have answered it; NULL if the context is no read's id. */
 const struct tracker_votes *read_only_recv_ack(
 	struct read_only *ro, raft_id id, const void *ctx, size_t len);
-/* read_only_advance moves the reads up to the one with this context from the queue to *rss.
+/* read_only_advance moves the reads up to the one with the id ctx from the queue to *rss.
  * Returns: their number. Free them by read_index_statuses_free(). */
 size_t read_only_advance(
 	struct read_only *ro, const void *ctx, size_t len, struct read_index_status **rss);
 void read_index_statuses_free(struct read_index_status *rss, size_t n);
-/* read_only_last_pending_request_ctx: the context of the newest read; NULL if
- * none waits. */
+/* read_only_last_pending_request_ctx: the id of the newest read; NULL if none waits. */
 const void *read_only_last_pending_request_ctx(const struct read_only *ro, size_t *len);
+
+/* ---- The application's reads (read_requests.c) --------------------------- */
+
+struct read_request {
+	uint64_t number;
+	struct raft_context ctx;
+};
+
+/* Invariant: the numbers increase, and no two contexts are equal. */
+struct read_requests {
+	struct read_request *v;
+	uint32_t len, cap;
+	uint64_t count;       /* of all requests so far */
+	uint64_t incarnation; /* differs from start to start; 0: not chosen yet */
+};
+
+/* raft_read_request_add tags e, the entry of a new MsgReadIndex. It cancels an earlier read with
+ * the same context. */
+void raft_read_request_add(struct raft *r, struct raft_entry *e);
+/* raft_read_request_finish notes that the request with the entry e has an answer.
+ * Returns: false if the application does not wait for this answer. */
+bool raft_read_request_finish(struct raft *r, const struct raft_entry *e);
+void raft_read_requests_free(struct read_requests *q);
+
+/* ---- Leases (lease.c) --------------------------------------------------- */
+
+/* The times are values of raft.ticks. */
+struct raft_lease {
+	uint64_t elected;        /* this node became the leader in this tick, or later */
+	raft_term revoked_term;  /* a transfer has ended the lease for the rest of this term */
+	uint64_t promised_until; /* this node does not vote or campaign before this tick */
+};
+
+/* raft_lease_holds tells the leader whether no other node can have been elected.
+ * Requires: the leader has committed an entry of its term. */
+bool raft_lease_holds(const struct raft *r);
+/* raft_lease_promise begins an election timeout in which raft_lease_forbids_election(). */
+void raft_lease_promise(struct raft *r);
+bool raft_lease_forbids_election(const struct raft *r);
+/* RawNode calls these three for each tick, for the messages of each Ready, and for each message
+ * that it receives. raft_lease_before_step returns false if the message must be dropped. */
+void raft_lease_tick(struct raft *r);
+void raft_lease_before_send(struct raft *r, struct raft_messages *msgs);
+bool raft_lease_before_step(struct raft *r, struct raft_message *m);
+
+/* ---- Restarts (restart.c) ----------------------------------------------- */
+
+/* raft_restart_check_applied returns an error if c->applied is not in the storage's log. */
+enum raft_error raft_restart_check_applied(const struct raft_config *c);
+/* raft_restart_replay_members applies the membership changes up to r->applied_at_start that the
+ * storage's configuration lacks. Only its first call does something. */
+void raft_restart_replay_members(struct raft *r);
+
+/* ---- Snapshots (snapshot.c) --------------------------------------------- */
+
+/* raft_snapshot_prepare makes the snapshot of a MsgSnap acceptable to its receiver.
+ * Returns: false if the message must be dropped; the leader tries again later. */
+bool raft_snapshot_prepare(struct raft *r, struct raft_message *m);
 
 /* ---- raft (raft.c) ------------------------------------------------------ */
 
@@ -479,6 +538,11 @@ struct raft {
 
 	/* Reads that arrived before this leader had committed an entry of its own term. */
 	struct raft_messages pending_read_index_messages;
+
+	struct read_requests read_requests;
+	struct raft_lease lease;
+	uint64_t ticks;              /* of the RawNode, since its start */
+	raft_index applied_at_start; /* raft_config.applied, until the members are restored */
 };
 
 /* raft_new makes a raft with the state in c->storage. Requires: c is valid. */
@@ -623,6 +687,9 @@ struct raft_memory_storage {
 		int initial_state, first_index, last_index, entries, term, snapshot;
 	} call_stats;
 };
+
+/* raft_memory_storage_of returns s as a MemoryStorage, or NULL if it is another storage. */
+const struct raft_memory_storage *raft_memory_storage_of(const struct raft_storage *s);
 
 /* ---- Earlier names ------------------------------------------------------- */
 

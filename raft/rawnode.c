@@ -45,16 +45,24 @@ void raft_rawnode_free(struct raft_rawnode *rn)
 
 void raft_rawnode_tick(struct raft_rawnode *rn)
 {
+	rn->raft->ticks++;
+	raft_lease_tick(rn->raft);
 	rn->raft->tick(rn->raft);
 }
 
 void raft_rawnode_tick_quiesced(struct raft_rawnode *rn)
 {
+	rn->raft->ticks++;
+	raft_lease_tick(rn->raft);
 	rn->raft->election_elapsed++;
 }
 
 enum raft_error raft_rawnode_campaign(struct raft_rawnode *rn)
 {
+	if (raft_lease_forbids_election(rn->raft)) {
+		RAFT_SAYF(rn->raft, RAFT_LOG_WARN, "cannot campaign while a leader's lease may hold");
+		return RAFT_OK;
+	}
 	return raft_step(rn->raft, &(struct raft_message){.type = MSG_HUP});
 }
 
@@ -132,7 +140,7 @@ enum raft_error raft_rawnode_step(struct raft_rawnode *rn, struct raft_message *
 		else
 			err = check_message(m);
 	}
-	if (err) {
+	if (err || !raft_lease_before_step(rn->raft, m)) {
 		raft_message_free(m);
 		return err;
 	}
@@ -171,6 +179,7 @@ void raft_rawnode_read_index(struct raft_rawnode *rn, const void *rctx, size_t l
 	if (len > 0)
 		memcpy(buf->data, rctx, len);
 	struct raft_entry e = {.buf = buf, .data = buf->data, .len = buf->len};
+	raft_read_request_add(rn->raft, &e);
 	raft_entries_push(&m.entries, &e);
 	raft_buf_unref(buf);
 	raft_step(rn->raft, &m);
@@ -394,6 +403,7 @@ const struct raft_ready *raft_rawnode_ready(struct raft_rawnode *rn)
 	fill_states(rn);
 	fill_read_states(rn);
 
+	raft_lease_before_send(r, &r->msgs);
 	/* The queue changes places with the array of the last Ready, now empty. */
 	struct raft_messages spare = rn->ready_messages;
 	rn->ready_messages = r->msgs;

@@ -3,9 +3,10 @@
  * Linearizable reads that wait for a quorum to confirm the leader (thesis
  * section 6.4). The original: read_only.go.
  *
- * A read is known by its context, the payload of the one entry of its
- * MsgReadIndex. The original finds it in a map; here the queue is searched from
- * its head, where the read that was just acknowledged nearly always is.
+ * Heartbeats carry the id of a read, and their responses return it. No id is used twice, so a
+ * late response cannot confirm a newer read. (In the original, the id is always the context that
+ * the application has chosen.) The queue is searched from its head, where the read that was just
+ * acknowledged nearly always is.
  */
 #include "raft/raft_internal.h"
 
@@ -49,24 +50,59 @@ static struct read_index_status *read_only_find(
 	const struct read_only *ro, const void *ctx, size_t len)
 {
 	for (uint32_t i = 0; i < ro->len; i++) {
-		const struct raft_entry *e = &ro->queue[i].req.entries.v[0];
-		if (e->len == len && (len == 0 || memcmp(e->data, ctx, len) == 0))
+		if (raft_context_equal(&ro->queue[i].id, ctx, len))
 			return &ro->queue[i];
 	}
 	return NULL;
 }
 
-void read_only_add_request(struct read_only *ro, raft_index index, struct raft_message *m)
+/* read_only_has tells whether m is a duplicate of a request that waits. */
+static bool read_only_has(const struct read_only *ro, const struct raft_message *m)
 {
 	const struct raft_entry *e = &m->entries.v[0];
-	if (read_only_find(ro, e->data, e->len)) {
+	for (uint32_t i = 0; i < ro->len; i++) {
+		const struct raft_message *req = &ro->queue[i].req;
+		const struct raft_entry *other = &req->entries.v[0];
+		if (req->from == m->from && other->index == e->index && other->term == e->term &&
+			other->len == e->len &&
+			(e->len == 0 || memcmp(other->data, e->data, e->len) == 0))
+			return true;
+	}
+	return false;
+}
+
+/* read_only_next_id returns an id that is greater than all before it; ids are big-endian
+ * numbers, and a longer one is greater. If the context in e is such an id, heartbeats carry
+ * the same bytes as the original's. */
+static struct raft_context read_only_next_id(struct read_only *ro, const struct raft_entry *e)
+{
+	struct raft_context *id = &ro->last_id;
+	bool greater = e->len > id->len ||
+		       (e->len > 0 && e->len == id->len && memcmp(e->data, id->u.bytes, e->len) > 0);
+	if (greater && e->len <= sizeof(uint64_t)) {
+		raft_context_set(id, e->data, e->len);
+		return *id;
+	}
+	uint32_t digit = id->len;
+	while (digit > 0 && ++id->u.bytes[digit - 1] == 0)
+		digit--;
+	if (digit == 0) /* all ids of this length are used */
+		id->u.bytes[id->len++] = 0;
+	return *id;
+}
+
+void read_only_add_request(struct read_only *ro, raft_index index, struct raft_message *m)
+{
+	if (read_only_has(ro, m)) {
 		raft_message_free(m);
 		return;
 	}
+	struct raft_context id = read_only_next_id(ro, &m->entries.v[0]);
 	ro->queue = raft_grow(ro->queue, &ro->cap, ro->len + 1, sizeof(*ro->queue));
 	ro->queue[ro->len++] = (struct read_index_status){
 		.req = raft_message_move(m),
 		.index = index,
+		.id = id,
 	};
 }
 
@@ -101,7 +137,7 @@ const void *read_only_last_pending_request_ctx(const struct read_only *ro, size_
 	*len = 0;
 	if (ro->len == 0)
 		return NULL;
-	const struct raft_entry *e = &ro->queue[ro->len - 1].req.entries.v[0];
-	*len = e->len;
-	return e->data;
+	const struct raft_context *id = &ro->queue[ro->len - 1].id;
+	*len = id->len;
+	return raft_context_data(id);
 }

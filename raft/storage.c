@@ -99,6 +99,11 @@ static const struct raft_storage_ops memory_storage_ops = {
 	.snapshot = memory_storage_snapshot,
 };
 
+const struct raft_memory_storage *raft_memory_storage_of(const struct raft_storage *s)
+{
+	return s->ops == &memory_storage_ops ? (const struct raft_memory_storage *)s : NULL;
+}
+
 /* ---- What the application tells ----------------------------------------- */
 
 struct raft_memory_storage *raft_memory_storage_new(void)
@@ -197,7 +202,11 @@ enum raft_error raft_memory_storage_create_snapshot(struct raft_memory_storage *
 enum raft_error raft_memory_storage_apply_snapshot(
 	struct raft_memory_storage *ms, struct raft_snapshot *snap)
 {
-	if (ms->snapshot->metadata.index >= snap->metadata.index)
+	raft_index have = ms->snapshot->metadata.index;
+	if (have > 0 && have >= snap->metadata.index)
+		return RAFT_ERR_SNAP_OUT_OF_DATE;
+	/* A snapshot at index 0 has only the members. It must not delete a log. */
+	if (snap->metadata.index == 0 && ms_last_index(ms) > 0)
 		return RAFT_ERR_SNAP_OUT_OF_DATE;
 
 	raft_snapshot_ref(snap);

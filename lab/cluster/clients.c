@@ -92,6 +92,7 @@ void sim_clients_get(struct sim *sim, struct sim_node *n, const struct sim_actio
 			.called_at = sim->now});
 
 	if (sim_node_serves_reads(n)) {
+		n->rn->raft->read_requests.incarnation = n->life; /* else it would be random */
 		raft_rawnode_read_index(n->rn, &op, sizeof(op));
 	} else {
 		sim->ops[op].refused = true;

@@ -10,8 +10,8 @@
 
 #define FOUND "lab/cluster/etcd_gaps/"
 
-/* The port does what the original does; and an application that knows of it can do without. */
-static void expect_found(const char *path)
+/* Without precautions, a run breaks the promise `broken`. With them, it breaks none. */
+static void expect_found(const char *path, enum sim_property broken)
 {
 	struct sim_schedule s;
 	char error[200];
@@ -23,7 +23,8 @@ static void expect_found(const char *path)
 		FAIL("%s", error);
 	fclose(in);
 	EXPECT_EQ(0, s.options.careful);
-	EXPECT_EQ(s.expect, sim_schedule_play(&s, NULL, NULL).property);
+	EXPECT_EQ(broken, s.expect);
+	EXPECT_EQ(broken, sim_schedule_play(&s, NULL, NULL).property);
 	s.options.careful = 1;
 	EXPECT_EQ(SIM_NO_PROPERTY, sim_schedule_play(&s, NULL, NULL).property);
 	sim_schedule_free(&s);
@@ -31,15 +32,15 @@ static void expect_found(const char *path)
 
 TEST(sim_found_vote_before_own_is_saved)
 {
-	expect_found(FOUND "vote-before-own-is-saved.sim");
+	expect_found(FOUND "vote-before-own-is-saved.sim", SIM_ELECTION_SAFETY);
 }
 
 TEST(sim_found_removed_leader_reads_alone)
 {
-	expect_found(FOUND "removed-leader-reads-alone.sim");
+	expect_found(FOUND "removed-leader-reads-alone.sim", SIM_NO_PROPERTY);
 }
 
 TEST(sim_found_lone_voter_reads_too_early)
 {
-	expect_found(FOUND "lone-voter-reads-too-early.sim");
+	expect_found(FOUND "lone-voter-reads-too-early.sim", SIM_NO_PROPERTY);
 }

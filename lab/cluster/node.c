@@ -184,6 +184,7 @@ static void apply(struct sim *sim, struct sim_node *n, const struct raft_entry *
 
 /* ---- Reads ------------------------------------------------------------------------------ */
 
+/* Our raft needs no such precaution, but a student's copy of raft.c may have etcd's gaps. */
 bool sim_node_serves_reads(const struct sim_node *n)
 {
 	struct raft *r = n->rn->raft;

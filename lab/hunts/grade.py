@@ -65,7 +65,8 @@ def judge_repair(hunt: Hunt, files: dict[str, str], lang: str) -> tuple[v.StepVe
     try:
         for name, functions in changed.items():
             own = functions_of(given[name]).keys()
-            count = len(own & set(functions))
+            # A hunt from an earlier release lacks some of today's functions.
+            count = len(own & set(functions) & functions_of(files[name]).keys())
             if count >= MANY_FUNCTIONS and 2 * count > len(own):
                 raise repair.Refused(v.NOT_JUDGED, say(lang, "replaced", file=name, count=count, all=len(own)))
         wrong = runs.mistake_of(hunt.run.mistake).file

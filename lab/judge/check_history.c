@@ -4,9 +4,9 @@
  *
  * Reads by the leader's lease promise less. A deposed leader that has not noticed may answer with
  * the state at the election of the next leader. That state has all earlier commits, but none of its
- * successors'. How long it trusts its lease depends on clocks and on message delays. etcd's raft
- * does not track these (a late answer to an old heartbeat extends the lease), so the judge sets no
- * time limit either: such a read may be as old as the election of the next leader.
+ * successors'. How long it trusts its lease depends on its clock, and the clocks of a run may
+ * stop. So the judge sets no time limit: such a read may be as old as the election of the next
+ * leader.
  */
 #include "lab/judge/check_internal.h"
 #include "lab/judge/linearizable.h"

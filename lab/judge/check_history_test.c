@@ -103,8 +103,8 @@ TEST(sim_check_unanswered_reads)
 
 /* ---- Leases -------------------------------------------------------------------------- */
 
-/* read_at_deposed: node 1 is cut off, and leads by its lease. Node 2 was elected after a=7 was
- * written, and has written a=8. Then a is read at node 1. */
+/* read_at_deposed: node 1 is cut off and its clock has stopped, so it trusts its lease. Node 2 was
+ * elected after a=7 was written, and has written a=8. Then a is read at node 1. */
 static struct sim *read_at_deposed(void)
 {
 	struct sim_options o = sim_options_default();
@@ -112,10 +112,11 @@ static struct sim *read_at_deposed(void)
 
 	o.check_quorum = o.lease_reads = 1;
 	sim = new_test_sim(o);
-	play(sim, PLAY_ELECTED "put 1 c1 a=6\n" DONE "put 1 c1 a=7\n" DONE "transfer 1 2\n"
-			       "cut 2->1\n"
+	play(sim, PLAY_ELECTED "put 1 c1 a=6\n" DONE "put 1 c1 a=7\n" DONE "cut 2->1\n"
 			       "cut 3->1\n"
-			       "deliver 1->2 MsgTimeoutNow\n"
+			       "tick 2 x10\n"
+			       "tick 3 x10\n"
+			       "campaign 2\n"
 			       "deliver 2->3 MsgVote\n"
 			       "deliver 3->2 MsgVoteResp\n");
 	EXPECT_EQ(RAFT_STATE_LEADER, sim_raft(sim, 2)->state);

@@ -142,6 +142,8 @@ static void members_read(struct members_life *life, raft_id at)
 	struct raft_rawnode *rn = life->net.rn[at];
 	int read = ++life->reads;
 
+	if (rn->raft->read_requests.incarnation == 0) /* else it would be random */
+		rn->raft->read_requests.incarnation = (uint64_t)read;
 	LAB_DO(rn->raft, "raft_rawnode_read_index",
 		raft_rawnode_read_index(rn, &read, sizeof(read)));
 }

@@ -43,7 +43,8 @@ TEST(load_state_out_of_range)
 	struct raft *r = new_test_raft(1, 10, 1, s);
 	raft_load_state(r, (struct raft_hard_state){.term = 1, .commit = 2});
 	EXPECT_PANIC(raft_load_state(r, (struct raft_hard_state){.term = 1, .commit = 3}));
-	EXPECT_PANIC(raft_load_state(r, (struct raft_hard_state){.term = 1, .commit = 1}));
+	raft_load_state(r, (struct raft_hard_state){.term = 1, .commit = 1});
+	EXPECT_EQ(2, r->raft_log.committed);
 }
 
 /* What the application says it has applied, it does not get again. */

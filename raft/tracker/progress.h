@@ -49,6 +49,11 @@ struct progress {
 	bool is_learner;
 
 	struct inflights inflights;
+
+	/* Values of raft.ticks. The follower has answered a heartbeat from lease_tick (lease.c).
+	 * It gets no snapshot that it already has before snapshot_retry_tick (snapshot.c). */
+	uint64_t lease_tick;
+	uint64_t snapshot_retry_tick;
 };
 
 /* progress_reset_state enters state with nothing pending or in flight. */

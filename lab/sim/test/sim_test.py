@@ -265,9 +265,9 @@ class Mistakes(unittest.TestCase):
     @testing.thorough("a search that is long")
     def test_another_seed(self):
         """A run that stays long gives way to one of another seed."""
-        self.link("\tcase RAFT_READ_ONLY_LEASE_BASED:\n\t\trespond_to_read_index_req(r, m, r->raft_log.committed);",
-                  "\tcase RAFT_READ_ONLY_LEASE_BASED:\n\t\trespond_to_read_index_req(r, m, r->raft_log.applied);")
-        said = run([self.program, "--first", 1275, "--jobs", 1], status=1)
+        self.link("raft_lease_holds(r)) {\n\t\trespond_to_read_index_req(r, m, r->raft_log.committed);",
+                  "raft_lease_holds(r)) {\n\t\trespond_to_read_index_req(r, m, r->raft_log.applied);")
+        said = run([self.program, "--first", 3159, "--jobs", 1], status=1)
         seeds = re.findall(r"^seed (\d+), event", said, re.M)
         self.assertEqual(2, len(seeds), said)
         self.assertLess(int(re.findall(r"^shrunk from \d+ events to (\d+)", said, re.M)[1]), 41, said)

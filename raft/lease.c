@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The leader's lease, for RAFT_READ_ONLY_LEASE_BASED (thesis section 6.4.1). The original has no
+ * such code: its leader answers reads until check_quorum deposes it, which is too late.
+ *
+ * After a message from its leader, a follower promises not to vote or campaign for an election
+ * timeout. The leader does not know when the message arrived, so it counts from the tick in which
+ * it sent the message. Each heartbeat carries this tick at the end of its context, and the response
+ * returns it. The lease holds while a quorum has promised.
+ *
+ * All functions do nothing for a node without a lease.
+ */
+#include "raft/raft_internal.h"
+
+/* duration returns the ticks of a lease. Two ticks are lost because the nodes don't tick at the
+ * same instant, and a fifth of the rest is for clock drift. Returns: 0 if there are no leases. */
+static uint64_t duration(const struct raft *r)
+{
+	if (r->read_only.option != RAFT_READ_ONLY_LEASE_BASED)
+		return 0;
+	return (uint64_t)(r->election_timeout - 2) * 4 / 5;
+}
+
+/* ---- The leader ---------------------------------------------------------- */
+
+/* has_promised does not count a log that ends at index 1: after a restart, raft_load_state() takes
+ * such a node for a new one, which has promised nothing. */
+static bool has_promised(const void *raft, raft_id id, bool *granted)
+{
+	const struct raft *r = raft;
+	const struct progress *pr = tracker_get(&r->trk, id);
+
+	*granted = id == r->id || (pr->match > 1 && r->ticks - pr->lease_tick < duration(r));
+	return true;
+}
+
+bool raft_lease_holds(const struct raft *r)
+{
+	struct quorum_votes promises = {has_promised, r};
+
+	if (r->lease.revoked_term == r->term || r->raft_log.committed <= 1)
+		return false;
+	/* The quorum that has acknowledged the leader's first entry promised after the election. */
+	return r->ticks - r->lease.elected < duration(r) ||
+	       quorum_joint_vote_result(&r->trk.config.voters, promises) == QUORUM_VOTE_WON;
+}
+
+void raft_lease_tick(struct raft *r)
+{
+	if (r->state != RAFT_STATE_LEADER)
+		r->lease.elected = r->ticks;
+}
+
+static void append_tick(struct raft_context *c, uint64_t tick)
+{
+	unsigned char bytes[RAFT_CONTEXT_INLINE + sizeof(tick)];
+	size_t len = c->len;
+
+	memcpy(bytes, c->u.bytes, len); /* the id of a read is always inline */
+	memcpy(bytes + len, &tick, sizeof(tick));
+	raft_context_set(c, bytes, len + sizeof(tick));
+}
+
+static void remove_tick(struct raft_context *c, uint64_t *tick)
+{
+	struct raft_context whole = *c;
+	const unsigned char *bytes = raft_context_data(&whole);
+	size_t len = whole.len - sizeof(*tick);
+
+	memcpy(tick, bytes + len, sizeof(*tick));
+	raft_context_set(c, bytes, len);
+	raft_context_free(&whole);
+}
+
+void raft_lease_before_send(struct raft *r, struct raft_messages *msgs)
+{
+	if (duration(r) == 0)
+		return;
+	for (uint32_t i = 0; i < msgs->len; i++) {
+		struct raft_message *m = &msgs->v[i];
+
+		if (m->type == MSG_HEARTBEAT)
+			append_tick(&m->context, r->ticks);
+		/* Votes for a transferee ignore all promises, and it may campaign at any time. */
+		if (m->type == MSG_TIMEOUT_NOW)
+			r->lease.revoked_term = m->term;
+	}
+}
+
+static void renew(struct raft *r, struct raft_message *m)
+{
+	struct progress *pr = tracker_get(&r->trk, m->from);
+	uint64_t tick;
+
+	if (!pr || m->term != r->term || m->context.len < sizeof(tick))
+		return;
+	remove_tick(&m->context, &tick);
+	if (tick <= r->ticks)
+		pr->lease_tick = RAFT_MAX(pr->lease_tick, tick);
+}
+
+/* ---- The followers ------------------------------------------------------- */
+
+void raft_lease_promise(struct raft *r)
+{
+	if (duration(r) > 0)
+		r->lease.promised_until = r->ticks + (uint64_t)r->election_timeout;
+}
+
+bool raft_lease_forbids_election(const struct raft *r)
+{
+	return r->ticks < r->lease.promised_until && !tracker_is_singleton(&r->trk);
+}
+
+bool raft_lease_before_step(struct raft *r, struct raft_message *m)
+{
+	if (duration(r) == 0)
+		return true;
+	switch (m->type) {
+	case MSG_HEARTBEAT_RESP:
+		renew(r, m);
+		return true;
+	case MSG_APP:
+	case MSG_HEARTBEAT:
+	case MSG_SNAP:
+		if (m->term >= r->term)
+			raft_lease_promise(r);
+		return true;
+	case MSG_VOTE:
+	case MSG_PRE_VOTE:
+		/* raft_step() keeps the promise only while the node knows its leader. A restart
+		 * or a higher term makes the node forget the leader. */
+		return raft_has_leader(r) || !raft_lease_forbids_election(r) ||
+		       raft_context_equal(&m->context, CAMPAIGN_TRANSFER_CONTEXT,
+			       strlen(CAMPAIGN_TRANSFER_CONTEXT));
+	default:
+		return true;
+	}
+}

@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A restart with raft_config.applied. The application does not get the entries up to that index
+ * again, so raft must recover by itself what they have changed. The original leaves this to the
+ * application.
+ */
+#include "raft/raft_internal.h"
+#include "raft/raftpb/raftpb.h"
+
+enum { PAGE_BYTES = 1 << 20 };
+
+enum raft_error raft_restart_check_applied(const struct raft_config *c)
+{
+	raft_index first, last;
+
+	if (c->applied == 0 || c->storage->ops->first_index(c->storage, &first) != RAFT_OK ||
+		c->storage->ops->last_index(c->storage, &last) != RAFT_OK)
+		return RAFT_OK; /* raft_new() reports an error of the storage */
+	if (c->applied > last)
+		return RAFT_ERR_CONFIG_APPLIED_AFTER_LOG;
+	return c->applied + 1 < first ? RAFT_ERR_CONFIG_APPLIED_BEFORE_LOG : RAFT_OK;
+}
+
+/* replay_change skips a change that is not possible: the application must have refused it. */
+static void replay_change(struct raft *r, const struct raft_conf_change_v2 *cc)
+{
+	struct confchange_changer changer = {&r->trk, raft_log_last_index(&r->raft_log)};
+	struct confchange_result result;
+	struct confchange_error err;
+	struct raft_conf_state cs;
+	bool auto_leave, possible;
+
+	if (raft_conf_change_v2_leave_joint(cc))
+		possible = confchange_leave_joint(&changer, &result, &err);
+	else if (raft_conf_change_v2_enter_joint(cc, &auto_leave))
+		possible = confchange_enter_joint(
+			&changer, auto_leave, cc->changes, cc->changes_len, &result, &err);
+	else
+		possible = confchange_simple(&changer, cc->changes, cc->changes_len, &result, &err);
+	if (!possible)
+		return;
+	progress_map_discard(&result.progress, &r->trk.progress);
+	raft_apply_conf_change(r, cc, &cs);
+}
+
+struct replay {
+	struct raft *r;
+	unsigned changes;
+};
+
+static bool replay_page(void *arg, const struct raft_entry *ents, size_t n)
+{
+	struct replay *replay = arg;
+
+	for (size_t i = 0; i < n; i++) {
+		struct raft_conf_change_v2 cc;
+
+		if (ents[i].type == RAFT_ENTRY_NORMAL ||
+			raftpb_entry_conf_change_decode(&ents[i], &cc) != RAFT_OK)
+			continue;
+		replay_change(replay->r, &cc);
+		raftpb_conf_change_v2_free(&cc);
+		replay->changes++;
+	}
+	return true;
+}
+
+/* members_index returns the index at which the storage's configuration was valid. */
+static raft_index members_index(const struct raft *r, raft_index applied)
+{
+	const struct raft_memory_storage *ms = raft_memory_storage_of(r->raft_log.storage);
+
+	if (r->trk.progress.len == 0)
+		return 0;
+	return ms && !raft_snapshot_empty(ms->snapshot) ? ms->snapshot->metadata.index : applied;
+}
+
+void raft_restart_replay_members(struct raft *r)
+{
+	struct replay replay = {.r = r};
+	raft_index applied = r->applied_at_start, known;
+
+	r->applied_at_start = 0;
+	if (applied == 0 || (known = members_index(r, applied)) >= applied)
+		return;
+	if (known + 1 < raft_log_first_index(&r->raft_log)) {
+		RAFT_SAYF(r, RAFT_LOG_ERROR,
+			"may not know all members: the storage has neither a snapshot with the "
+			"members nor the log entries from index %llu on",
+			known + 1);
+		/* Without members, the next changes would make a wrong quorum. */
+		if (known == 0)
+			return;
+		known = raft_log_first_index(&r->raft_log) - 1;
+	}
+	raft_log_scan(&r->raft_log, known + 1, applied + 1, PAGE_BYTES, replay_page, &replay);
+	if (replay.changes > 0)
+		RAFT_SAYF(r, RAFT_LOG_WARN,
+			"replayed %u membership changes up to the applied index %llu, which is wrong "
+			"if your program refused one: make a snapshot after each change",
+			replay.changes, applied);
+}
