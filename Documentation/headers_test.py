@@ -40,8 +40,9 @@ EXAMPLES = {
         static void apply(const struct raft_ready *rd) { applied += rd->committed_entries_len; }
         """, after="raft_rawnode_basic_status(rn).soft_state.lead == 1 && applied == 2"),
     "raft/extra/app.h": Example(
-        '#include "raft/simulation/replica.h"',
-        """struct raft_machine machine = {.size = 1};
+        '#include "raft/simulation/replica.h"\n'
+        "static void apply(void *state, const struct raft_entry *e) { (void)state, (void)e; }",
+        """struct raft_machine machine = {.size = 1, .apply = apply};
         struct raft_cluster_options o = {.nodes = 1, .machine = &machine};
         struct raft_replica *replicas = raft_replicas_new(&o);
         struct raft_app *a = raft_replica_program.start(raft_cluster_new(&o), 1, replicas);

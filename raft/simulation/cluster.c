@@ -5,6 +5,7 @@
 #include "raft/simulation/network.h"
 #include "raft/simulation/replica.h"
 
+#include <limits.h>
 #include <stdlib.h>
 
 struct raft_cluster {
@@ -13,23 +14,43 @@ struct raft_cluster {
 	struct raft_replica *replicas; /* the program's, if that is ours */
 	void **node;                   /* [id]; NULL: it is down */
 	unsigned lost, least, most;    /* raft_cluster_disturb */
+	unsigned *cuts;                /* how often each link was cut: cuts_of() */
 	struct dice dice;
 	struct raft_clock clock; /* it counts ticks */
 	struct raft_network net;
 };
+
+static void check_id(const struct raft_cluster *c, raft_id id, const char *function)
+{
+	if (id < 1 || id > c->net.nodes)
+		raft_panicf(NULL, "%s: there is no node %llu; the ids are 1 to %u", function, id,
+			c->net.nodes);
+}
+
+static void check_has_machine(const struct raft_cluster *c, const char *function)
+{
+	if (!c->replicas)
+		raft_panicf(NULL, "%s: the cluster has a program, and no machine", function);
+}
 
 /* ---- The network ------------------------------------------------------------------ */
 
 struct letter {
 	struct raft_cluster *cluster;
 	struct raft_message m;
+	unsigned cuts; /* of its link, when it was sent */
 };
+
+static unsigned *cuts_of(const struct raft_cluster *c, raft_id from, raft_id to)
+{
+	return &c->cuts[from * (c->net.nodes + 1) + to];
+}
 
 static void arrive(void *letter, bool lost)
 {
 	struct letter *l = letter;
 
-	if (lost)
+	if (lost || l->cuts != *cuts_of(l->cluster, l->m.from, l->m.to))
 		raft_message_free(&l->m);
 	else
 		l->cluster->program->receive(l->cluster->node[l->m.to], &l->m);
@@ -47,7 +68,8 @@ bool raft_cluster_send(struct raft_cluster *c, struct raft_message *m)
 		return false;
 	}
 	l = raft_malloc(sizeof(*l));
-	*l = (struct letter){c, raft_message_move(m)};
+	*l = (struct letter){.cluster = c, .cuts = *cuts_of(c, m->from, m->to)};
+	l->m = raft_message_move(m);
 	if (c->most > c->least)
 		delay += dice_below(&c->dice, c->most - c->least + 1);
 	raft_network_send(&c->net, (unsigned)l->m.to, delay, arrive, l);
@@ -56,14 +78,23 @@ bool raft_cluster_send(struct raft_cluster *c, struct raft_message *m)
 
 void raft_cluster_cut(struct raft_cluster *c, raft_id from, raft_id to, bool cut)
 {
+	if (from != RAFT_NONE)
+		check_id(c, from, __func__);
+	if (to != RAFT_NONE)
+		check_id(c, to, __func__);
 	for (raft_id a = 1; a <= c->net.nodes; a++)
 		for (raft_id b = 1; b <= c->net.nodes; b++)
-			if ((from == a || from == RAFT_NONE) && (to == b || to == RAFT_NONE))
+			if ((from == a || from == RAFT_NONE) && (to == b || to == RAFT_NONE)) {
 				c->net.cut[a][b] = cut;
+				*cuts_of(c, a, b) += cut;
+			}
 }
 
 void raft_cluster_disturb(struct raft_cluster *c, unsigned lost, unsigned least, unsigned most)
 {
+	if (lost > 1000 || least > most || most == UINT_MAX)
+		raft_panicf(NULL, "%s: lost must be at most 1000, and least <= most < UINT_MAX",
+			__func__);
 	c->lost = lost;
 	c->least = least;
 	c->most = most;
@@ -71,6 +102,8 @@ void raft_cluster_disturb(struct raft_cluster *c, unsigned lost, unsigned least,
 
 uint32_t raft_cluster_draw(struct raft_cluster *c, uint32_t n)
 {
+	if (n == 0)
+		raft_panicf(NULL, "%s: no number is below 0", __func__);
 	return dice_below(&c->dice, n);
 }
 
@@ -104,6 +137,7 @@ void raft_cluster_tick(struct raft_cluster *c, unsigned ticks)
 
 void raft_cluster_start(struct raft_cluster *c, raft_id id)
 {
+	check_id(c, id, __func__);
 	if (c->node[id])
 		return;
 	c->node[id] = c->program->start(c, id, c->arg);
@@ -112,26 +146,47 @@ void raft_cluster_start(struct raft_cluster *c, raft_id id)
 
 void raft_cluster_crash(struct raft_cluster *c, raft_id id)
 {
-	void *node = c->node[id];
+	void *node;
 
+	check_id(c, id, __func__);
+	node = c->node[id];
 	c->node[id] = NULL;
 	raft_network_stop(&c->net, (unsigned)id);
 	if (node)
 		c->program->stop(node);
 }
 
+static void check_options(const struct raft_cluster_options *o)
+{
+	const struct raft_machine *m = o->machine;
+	const struct raft_program *p = o->program;
+	unsigned voters = o->voters ? o->voters : o->nodes;
+
+	if (o->nodes == 0 || !m == !p)
+		raft_panicf(NULL, "a cluster needs nodes, and a machine or a program for them");
+	if (p && !(p->start && p->stop && p->tick && p->receive && p->work))
+		raft_panicf(NULL, "a cluster's program needs all of its five functions");
+	if (m && (!m->apply || !m->save != !m->restore))
+		raft_panicf(NULL,
+			"a cluster's machine needs apply, and both or none of save and restore");
+	if (m && (voters > o->nodes || voters > RAFT_MAX_MEMBERS))
+		raft_panicf(NULL, "a cluster of %u nodes cannot have %u voters; the limit is %u",
+			o->nodes, voters, RAFT_MIN(o->nodes, RAFT_MAX_MEMBERS));
+}
+
 struct raft_cluster *raft_cluster_new(const struct raft_cluster_options *o)
 {
-	struct raft_cluster *c = raft_calloc(1, sizeof(*c));
+	struct raft_cluster *c;
 
-	if (o->nodes == 0 || !o->machine == !o->program)
-		raft_panicf(NULL, "a cluster needs nodes, and a machine or a program for them");
+	check_options(o);
+	c = raft_malloc(sizeof(*c));
 	*c = (struct raft_cluster){.program = o->program, .arg = o->arg, .dice.state = o->seed};
 	if (!c->program) {
 		c->program = &raft_replica_program;
 		c->arg = c->replicas = raft_replicas_new(o);
 	}
 	c->node = raft_calloc(o->nodes + 1, sizeof(*c->node));
+	c->cuts = raft_calloc(((size_t)o->nodes + 1) * (o->nodes + 1), sizeof(*c->cuts));
 	raft_network_init(&c->net, &c->clock, o->nodes);
 	for (raft_id id = 1; id <= o->nodes; id++)
 		raft_cluster_start(c, id);
@@ -145,22 +200,29 @@ void raft_cluster_free(struct raft_cluster *c)
 	if (c->replicas)
 		raft_replicas_free(c->replicas, c->net.nodes);
 	raft_network_free(&c->net);
+	free(c->cuts);
 	free(c->node);
 	free(c);
 }
 
 struct raft_rawnode *raft_cluster_rawnode(struct raft_cluster *c, raft_id id)
 {
+	check_has_machine(c, __func__);
+	check_id(c, id, __func__);
 	return c->replicas[id].app.rn;
 }
 
 void *raft_cluster_state(struct raft_cluster *c, raft_id id)
 {
+	check_has_machine(c, __func__);
+	check_id(c, id, __func__);
 	return c->replicas[id].state;
 }
 
 void raft_cluster_compact(struct raft_cluster *c, raft_id id)
 {
+	check_has_machine(c, __func__);
+	check_id(c, id, __func__);
 	if (c->node[id])
 		raft_replica_compact(c->node[id]);
 }
@@ -187,8 +249,10 @@ static raft_id leads(struct raft_cluster *c)
 
 raft_id raft_cluster_leader(struct raft_cluster *c)
 {
-	raft_id leader = leads(c);
+	raft_id leader;
 
+	check_has_machine(c, __func__);
+	leader = leads(c);
 	for (int ticks = 0; !leader && ticks < PATIENCE; ticks++) {
 		raft_cluster_tick(c, 1);
 		leader = leads(c);

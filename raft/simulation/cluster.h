@@ -25,8 +25,14 @@
  * the work in the next raft_cluster_tick(). After each tick, messages arrive, nodes write to their
  * disks, and they apply entries, until nothing is left to do without more time.
  *
+ * At each step, the cluster checks Election Safety, Log Matching and State Machine Safety (figure 3
+ * of the paper). A violation stops the program with a message. So does a wrong argument, such as an
+ * id that no node has. The nodes do only what raft.h asks for: their log is a MemoryStorage, and
+ * they make a snapshot only in raft_cluster_compact().
+ *
  * If your program has more than a state machine, such as its own files or many groups on a node,
- * describe a node by a struct raft_program.
+ * describe a node by a struct raft_program. The cluster can't see the logs of such nodes, so it
+ * does not check them.
  *
  * This header is for tests. It may change with any release of the library.
  */
@@ -87,7 +93,7 @@ struct raft_cluster_options {
 	                  * are */
 	/* The configuration of the nodes. The cluster sets id, storage, applied and seed. NULL: an
 	 * election timeout of 10 ticks, pre_vote and check_quorum, and no log lines.
-	 * Requires: max_size_per_msg is not 0, async_storage_writes is false. */
+	 * Requires: async_storage_writes is false. */
 	const struct raft_config *config;
 
 	/* Instead of these three: */
@@ -114,7 +120,8 @@ RAFT_API void raft_cluster_crash(struct raft_cluster *c, raft_id id);
 RAFT_API void raft_cluster_start(struct raft_cluster *c, raft_id id);
 
 /* raft_cluster_cut with cut = true cuts the link from one node to another: all messages on it are
- * lost. cut = false repairs it. RAFT_NONE means all nodes. */
+ * lost, also those that are already on their way. cut = false repairs it. RAFT_NONE means all
+ * nodes. */
 RAFT_API void raft_cluster_cut(struct raft_cluster *c, raft_id from, raft_id to, bool cut);
 
 /* raft_cluster_disturb makes the network unreliable. Of a thousand messages, it loses the number

@@ -22,8 +22,8 @@ static enum raft_error initial_state(
 	const struct raft_snapshot *snap = disk_of(s)->seen->snapshot;
 	enum raft_error err = seen(s)->ops->initial_state(seen(s), hs, cs);
 
-	/* What is in a snapshot is committed, also if the commit index that said so was never
-	 * synced, as it need not be. */
+	/* The lab also runs students' copies of raft.c, which may not raise the commit index to the
+	 * snapshot by themselves. */
 	hs->commit = RAFT_MAX(hs->commit, snap->metadata.index);
 	return err;
 }

@@ -9,7 +9,7 @@
 #include "raft/raft_internal.h"
 
 struct raft_disk {
-	struct raft_storage storage;      /* how raft reads the disk; must be first */
+	struct raft_storage storage;      /* seen, with renew; must be first */
 	struct raft_memory_storage *seen; /* the data that can be read */
 	struct raft_memory_storage *safe; /* the data that survives a crash */
 	bool unsynced;                    /* the next two are not in safe yet */
@@ -17,8 +17,8 @@ struct raft_disk {
 	struct raft_entries unsynced_ents;
 
 	/* renew makes a snapshot of the state that the node has applied (raft_disk_snapshot). As in
-	 * etcd, raft gets a new snapshot whenever it asks for one. An older one might not contain
-	 * the follower that needs it, if the follower has joined since. */
+	 * etcd, a raft that reads storage gets a new snapshot whenever it asks for one. NULL: raft
+	 * reads seen, a plain MemoryStorage, as the nodes of cluster.h do. */
 	void (*renew)(struct raft_disk *d);
 	bool changing; /* the members are changing: the state does not fit to a configuration now */
 };

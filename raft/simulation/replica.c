@@ -28,18 +28,10 @@ static void restore_state(struct raft_replica *r, const struct raft_snapshot *sn
 	r->members = snap->metadata.conf_state;
 }
 
-static void renew_snapshot(struct raft_disk *d)
-{
-	struct raft_replica *r =
-		(struct raft_replica *)((char *)d - offsetof(struct raft_replica, disk));
-
-	if (r->applied > d->seen->snapshot->metadata.index)
-		raft_disk_snapshot(d, r->applied, &r->members, save_state(r));
-}
-
 void raft_replica_compact(struct raft_replica *r)
 {
-	renew_snapshot(&r->disk);
+	if (r->applied > r->disk.seen->snapshot->metadata.index)
+		raft_disk_snapshot(&r->disk, r->applied, &r->members, save_state(r));
 	raft_disk_compact(&r->disk, r->applied);
 }
 
@@ -59,7 +51,16 @@ static void install(struct raft_app *a, struct raft_snapshot *snap)
 static void save(struct raft_app *a, struct raft_hard_state hs, const struct raft_entry *ents,
 	size_t len, bool sync)
 {
-	raft_disk_save(&replica_of(a)->disk, hs, ents, len, sync);
+	struct raft_replica *r = replica_of(a);
+	struct raft_storage *log = raft_memory_storage_base(r->disk.seen);
+
+	raft_disk_save(&r->disk, hs, ents, len, sync);
+	for (size_t i = 0; i < len; i++) {
+		raft_term prev_term;
+
+		if (log->ops->term(log, ents[i].index - 1, &prev_term) == RAFT_OK)
+			raft_safety_check_saved(r->safety, r->config.id, &ents[i], prev_term);
+	}
 }
 
 static void send(struct raft_app *a, struct raft_message *m)
@@ -97,23 +98,23 @@ static void read(struct raft_app *a, const struct raft_read_state *rs)
 	r->reads = raft_grow(r->reads, &r->reads_cap, r->reads_len + 1, sizeof(*r->reads));
 	r->reads[r->reads_len].index = rs->index;
 	raft_context_copy(&r->reads[r->reads_len++].request_ctx, &rs->request_ctx);
-	answer_reads(r);
 }
 
 static void apply(struct raft_app *a, const struct raft_entry *e)
 {
 	struct raft_replica *r = replica_of(a);
 
+	raft_safety_check_applied(r->safety, r->config.id, e);
 	if (e->len > 0)
 		r->machine->apply(r->state, e);
 	r->applied = e->index;
-	answer_reads(r);
 }
 
 static void change(struct raft_app *a, const struct raft_entry *e)
 {
 	struct raft_replica *r = replica_of(a);
 
+	raft_safety_check_applied(r->safety, r->config.id, e);
 	raft_disk_change_members(&r->disk, a->rn, e, &r->members);
 	r->applied = e->index;
 }
@@ -132,16 +133,14 @@ static void *start(struct raft_cluster *c, raft_id id, void *replicas)
 	r->state = raft_calloc(1, r->machine->size);
 	if (!raft_snapshot_empty(r->disk.seen->snapshot))
 		restore_state(r, r->disk.seen->snapshot);
-	config.id = id;
-	config.storage = &r->disk.storage;
+	config.storage = raft_memory_storage_base(r->disk.seen);
 	config.applied = r->applied;
 	config.seed = raft_cluster_draw(c, UINT32_MAX) + 1ULL;
-	if (config.max_size_per_msg == 0 || config.async_storage_writes)
-		raft_panicf(config.logger,
-			"the cluster's config needs max_size_per_msg, and no async_storage_writes");
+	if (config.async_storage_writes)
+		raft_panicf(NULL, "the cluster's config must not have async_storage_writes");
 	err = raft_rawnode_new(&config, &r->app.rn);
 	if (err != RAFT_OK)
-		raft_panicf(config.logger, "the cluster's config: %s", raft_strerror(err));
+		raft_panicf(NULL, "the cluster's config: %s", raft_strerror(err));
 	return r;
 }
 
@@ -169,16 +168,21 @@ static void tick(void *node)
 
 static void receive(void *node, struct raft_message *m)
 {
-	raft_rawnode_step(((struct raft_replica *)node)->app.rn, m); /* it may refuse */
+	struct raft_replica *r = node;
+
+	raft_rawnode_step(r->app.rn, m); /* it may refuse */
+	raft_safety_check_role(r->safety, r->app.rn);
 }
 
 static bool work(void *node)
 {
-	struct raft_app *a = node;
+	struct raft_replica *r = node;
 
-	if (!raft_rawnode_has_ready(a->rn))
+	if (!raft_rawnode_has_ready(r->app.rn))
 		return false;
-	raft_app_handle_ready(a);
+	raft_safety_check_role(r->safety, r->app.rn);
+	raft_app_handle_ready(&r->app);
+	answer_reads(r);
 	return true;
 }
 
@@ -199,6 +203,7 @@ struct raft_replica *raft_replicas_new(const struct raft_cluster_options *o)
 		.logger = &quiet,
 	};
 	struct raft_replica *replicas = raft_calloc(o->nodes + 1, sizeof(*replicas));
+	struct raft_safety *safety = raft_safety_new();
 	struct raft_conf_state first = {0};
 
 	quiet.log = raft_default_logger.log;
@@ -209,7 +214,9 @@ struct raft_replica *raft_replicas_new(const struct raft_cluster_options *o)
 
 		r->machine = o->machine;
 		r->config = o->config ? *o->config : usual;
-		raft_disk_init(&r->disk, renew_snapshot);
+		r->config.id = id;
+		r->safety = safety;
+		raft_disk_init(&r->disk, NULL);
 		r->state = raft_calloc(1, r->machine->size);
 		if (id <= first.voters.len)
 			raft_disk_found(&r->disk, &first, save_state(r));
@@ -220,6 +227,7 @@ struct raft_replica *raft_replicas_new(const struct raft_cluster_options *o)
 
 void raft_replicas_free(struct raft_replica *replicas, unsigned nodes)
 {
+	raft_safety_free(replicas[1].safety);
 	for (raft_id id = 1; id <= nodes; id++) {
 		raft_disk_free(&replicas[id].disk);
 		free(replicas[id].reads);

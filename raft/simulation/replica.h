@@ -6,11 +6,13 @@
 #include "raft/extra/app.h"
 #include "raft/simulation/cluster.h"
 #include "raft/simulation/disk.h"
+#include "raft/simulation/safety.h"
 
 struct raft_replica {
 	struct raft_app app;   /* must be first; rn is NULL if the node is down */
 	struct raft_disk disk; /* this and the fields up to config survive a crash */
 	struct raft_cluster *cluster;
+	struct raft_safety *safety; /* the same for all replicas */
 	const struct raft_machine *machine;
 	struct raft_config config;
 	void *state;

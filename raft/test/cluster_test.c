@@ -103,7 +103,7 @@ TEST(cluster_leader_that_is_cut_off_commits_nothing)
 	raft_cluster_free(c);
 }
 
-/* What a run in bad weather comes to: who leads when, and the sums. */
+/* A hash of a run with faults: the terms of its nodes, and the sums. */
 static uint64_t digest(uint64_t seed)
 {
 	struct raft_cluster *c = sums(5, seed);
@@ -160,17 +160,131 @@ TEST(cluster_reads_see_what_was_written)
 	raft_cluster_free(c);
 }
 
+/* The index of a read may come with any kind of entry, or with a snapshot. */
+TEST(cluster_answers_a_read_however_its_index_arrives)
+{
+	struct raft_conf_change cc = {.type = RAFT_CONF_CHANGE_ADD_LEARNER_NODE, .node_id = 9};
+
+	for (int by_snapshot = 0; by_snapshot <= 1; by_snapshot++) {
+		struct raft_cluster *c = sums(3, 1);
+		raft_id leader = raft_cluster_leader(c), follower = leader % 3 + 1;
+
+		raft_cluster_cut(c, leader, follower, true);
+		raft_rawnode_propose_conf_change(raft_cluster_rawnode(c, leader), &cc);
+		raft_cluster_tick(c, 2);
+		if (by_snapshot)
+			raft_cluster_compact(c, leader);
+		raft_cluster_cut(c, leader, follower, false);
+		raft_rawnode_read_index(raft_cluster_rawnode(c, follower), "read", 4);
+		raft_cluster_tick(c, 5);
+		EXPECT_EQ(1, ((struct sum *)raft_cluster_state(c, follower))->reads);
+		raft_cluster_free(c);
+	}
+}
+
+TEST(cluster_cut_loses_messages_on_their_way)
+{
+	struct raft_cluster *c = sums(3, 1);
+	raft_id leader = raft_cluster_leader(c), follower = leader % 3 + 1;
+	const struct sum *s = raft_cluster_state(c, follower);
+
+	raft_cluster_disturb(c, 0, 1, 1);
+	for (int cut = 0; cut <= 1; cut++) {
+		raft_rawnode_read_index(raft_cluster_rawnode(c, follower), "read", 4);
+		raft_cluster_tick(c, 0);
+		raft_cluster_cut(c, follower, leader, cut);
+		raft_cluster_cut(c, follower, leader, false);
+		raft_cluster_tick(c, 20);
+		EXPECT_EQ(1, s->reads);
+	}
+	raft_cluster_free(c);
+}
+
+#define EXPECT_STOP(text, statement)                                                               \
+	do {                                                                                       \
+		EXPECT_PANIC(statement);                                                           \
+		EXPECT(strstr(runner_panic_message(), text));                                      \
+	} while (0)
+
 TEST(cluster_says_what_it_needs)
 {
-	struct raft_config config = {.election_tick = 10, .heartbeat_tick = 1};
+	struct raft_config config = {.async_storage_writes = true};
+	struct raft_machine empty = {.size = 1};
 	struct raft_cluster_options o = {.nodes = 1, .machine = &sum, .config = &config};
 
-	config.max_inflight_msgs = 1;
-	EXPECT_PANIC(raft_cluster_new(&o));
-	EXPECT(strstr(runner_panic_message(), "needs max_size_per_msg"));
+	EXPECT_STOP("async_storage_writes", raft_cluster_new(&o));
 	o = (struct raft_cluster_options){.nodes = 1};
-	EXPECT_PANIC(raft_cluster_new(&o));
-	EXPECT(strstr(runner_panic_message(), "a machine or a program"));
+	EXPECT_STOP("a machine or a program", raft_cluster_new(&o));
+	o.machine = &empty;
+	EXPECT_STOP("needs apply", raft_cluster_new(&o));
+	o = (struct raft_cluster_options){.nodes = 3, .voters = 4, .machine = &sum};
+	EXPECT_STOP("cannot have 4 voters", raft_cluster_new(&o));
+	EXPECT_STOP("cannot have 65 voters", sums(RAFT_MAX_MEMBERS + 1, 1));
+}
+
+TEST(cluster_names_a_wrong_argument)
+{
+	struct raft_cluster *c = sums(3, 1);
+
+	for (raft_id id = 0; id <= 4; id += 4) {
+		EXPECT_STOP("the ids are 1 to 3", raft_cluster_crash(c, id));
+		EXPECT_STOP("the ids are 1 to 3", raft_cluster_start(c, id));
+		EXPECT_STOP("the ids are 1 to 3", raft_cluster_rawnode(c, id));
+		EXPECT_STOP("the ids are 1 to 3", raft_cluster_state(c, id));
+		EXPECT_STOP("the ids are 1 to 3", raft_cluster_compact(c, id));
+	}
+	EXPECT_STOP("no node 4", raft_cluster_cut(c, 4, 1, true));
+	EXPECT_STOP("no node 4", raft_cluster_cut(c, 1, 4, true));
+	EXPECT_STOP("least <= most", raft_cluster_disturb(c, 0, 2, 1));
+	EXPECT_STOP("below 0", raft_cluster_draw(c, 0));
+	raft_cluster_free(c);
+}
+
+/* --- safety: a test steps messages that no node has sent ---------------------------------- */
+
+/* forged_append gives a follower another entry than the one that the leader has just committed. */
+static void forged_append(struct raft_cluster *c, raft_term later)
+{
+	raft_id leader = raft_cluster_leader(c), follower = leader % 3 + 1;
+	struct raft_hard_state hs =
+		raft_rawnode_basic_status(raft_cluster_rawnode(c, leader)).hard_state;
+	struct raft_entry e = {.term = hs.term + later, .index = hs.commit + 1};
+	struct raft_message m = {.type = MSG_APP,
+		.from = leader,
+		.to = follower,
+		.term = e.term,
+		.log_term = hs.term,
+		.index = hs.commit,
+		.commit = e.index};
+
+	raft_cluster_cut(c, leader, follower, true);
+	put(c, 1);
+	raft_cluster_tick(c, 0);
+	raft_entries_push(&m.entries, &e);
+	raft_rawnode_step(raft_cluster_rawnode(c, follower), &m);
+	raft_cluster_tick(c, 0);
+}
+
+static void forged_votes(struct raft_cluster *c)
+{
+	raft_cluster_cut(c, RAFT_NONE, RAFT_NONE, true);
+	for (raft_id id = 1; id <= 2; id++) {
+		struct raft_message m = {.type = MSG_PRE_VOTE_RESP, .from = 3, .to = id, .term = 2};
+
+		raft_rawnode_campaign(raft_cluster_rawnode(c, id));
+		raft_cluster_tick(c, 0);
+		raft_rawnode_step(raft_cluster_rawnode(c, id), &m);
+		m = (struct raft_message){.type = MSG_VOTE_RESP, .from = 3, .to = id, .term = 2};
+		raft_rawnode_step(raft_cluster_rawnode(c, id), &m);
+		raft_cluster_tick(c, 0);
+	}
+}
+
+TEST(cluster_checks_safety)
+{
+	EXPECT_STOP("Election Safety is violated: nodes 1 and 2", forged_votes(sums(3, 1)));
+	EXPECT_STOP("Log Matching is violated", forged_append(sums(3, 1), 0));
+	EXPECT_STOP("State Machine Safety is violated", forged_append(sums(3, 1), 1));
 }
 
 /* --- a machine that has memory, and snapshots ---------------------------------------------- */
@@ -316,6 +430,8 @@ TEST(cluster_runs_programs)
 		&(struct raft_cluster_options){.nodes = 2, .program = &program, .arg = &alive});
 
 	EXPECT_EQ(2, alive);
+	EXPECT_STOP("no machine", raft_cluster_leader(c));
+	EXPECT_STOP("no machine", raft_cluster_state(c, 1));
 	raft_cluster_tick(c, 3);
 	raft_cluster_crash(c, 2);
 	EXPECT_EQ(1, alive);
