@@ -418,15 +418,21 @@ PROGRAMS      ?= etcd etcdctl $(if $(filter client/etcdutl_main.c,$(FILES)),etcd
 program_files  = $(if $(shell ./build.sh --missing),,$(PROGRAMS:%=$(BIN)/%))
 with_programs  = sh server/install.sh $(BIN) $(call shell_word,$(DESTDIR)) $(call shell_word,$(PREFIX)) $(PROGRAMS)
 
+# Fails, and says why, if libraft would replace or hide Canonical's. `make install` then installs only the programs.
+no_other_libraft = CC=$(call shell_word,$(CC)) FORCE=$(FORCE) sh raft/other_libraft.sh check $(call shell_word,$(DESTDIR)) \
+	$(call shell_word,$(PREFIX)) $(LIBDIR) libraft.so.$(ABI)
+
 .PHONY: install install-libraft uninstall deb
 ## Install
 ## install: etcd, etcdctl, etcdutl with manual pages, completion and unit, and libraft [DESTDIR= PREFIX=/usr/local]
-install: install-libraft
+install: $(B)/libraft.a $(B)/libraft.so
+	@if $(no_other_libraft) 2>/dev/null; then $(MAKE) install-libraft; else ! $(no_other_libraft); fi
 	@$(if $(program_files),$(MAKE) $(program_files))
 	@$(with_programs)
 
 ## install-libraft: only the library, with headers and pkg-config file
 install-libraft: $(B)/libraft.a $(B)/libraft.so
+	@$(no_other_libraft)
 	install -d $(call to,$(LIBDIR)/pkgconfig) $(call to,include/raft/raftpb) $(call to,include/raft/simulation)
 	install -m 644 $(B)/libraft.a $(call to,$(LIBDIR)/)
 	install -m 755 $(B)/libraft.so $(call to,$(LIBDIR)/$(SO_FILE))
@@ -442,8 +448,9 @@ install-libraft: $(B)/libraft.a $(B)/libraft.so
 ## uninstall: remove what install with the same DESTDIR and PREFIX has laid down
 uninstall:
 	@REMOVE=1 $(with_programs)
-	rm -f $(foreach f,libraft.a $(SO_FILE) libraft.so.$(ABI) libraft.so pkgconfig/raft.pc,$(call to,$(LIBDIR)/$f)) \
-		$(foreach f,raft.h raftpb/raftpb.h simulation/cluster.h,$(call to,include/raft/$f))
+	@sh raft/other_libraft.sh spare \
+		$(foreach f,libraft.a libraft.so libraft.so.$(ABI) $(SO_FILE) pkgconfig/raft.pc,$(call to,$(LIBDIR)/$f))
+	rm -f $(foreach f,raft.h raftpb/raftpb.h simulation/cluster.h,$(call to,include/raft/$f))
 	-rmdir $(call to,include/raft/raftpb) $(call to,include/raft/simulation) $(call to,include/raft)
 	-@$(refresh_libraries)
 

@@ -79,11 +79,31 @@ next_stands_beside() {
 		! cmp "$lib/libraft.so.$abi" "$lib/libraft.so.$((abi + 1))"
 }
 
-# The example, as its page says.
+# The first example, as its page says. Documentation/libraft_test.py runs the second one.
 example() {
 	mkdir "$scratch/home" &&
-		sed -n 's/^    //p' Documentation/libraft.md | HOME="$scratch/home" sh -e >"$scratch/said" &&
+		sed -n '/^## A server/q; s/^    //p' Documentation/libraft.md | HOME="$scratch/home" sh -e >"$scratch/said" &&
 		tail -n 1 "$scratch/said" | grep -qx "all agree"
+}
+
+# Each file of Canonical's library survives an installation in its place, and the uninstallation.
+other_is_not_replaced() {
+	for file in libraft.a libraft.so "libraft.so.$abi" pkgconfig/raft.pc; do
+		rm -rf "$scratch/other" && mkdir -p "$scratch/other/lib/pkgconfig" &&
+			echo raft_init >"$scratch/other/lib/$file" &&
+			! make_install PREFIX="$scratch/other" FORCE=1 2>"$scratch/said" &&
+			grep -q "would replace .*/$file" "$scratch/said" && [ ! -e "$scratch/other/include" ] || return
+	done
+	"${MAKE:-make}" -s uninstall PREFIX="$scratch/other" && grep -q raft_init "$scratch/other/lib/$file"
+}
+
+# The check only reads, so it may look at /usr/local.
+other_is_not_hidden() {
+	mkdir "$scratch/system" && echo 'Name: raft' >"$scratch/system/raft.pc" || return
+	set -- env PKG_CONFIG_PATH="$scratch/system" sh raft/other_libraft.sh check ''
+	! "$@" /usr/local no-lib "libraft.so.$abi" 2>"$scratch/said" && grep -q "would hide" "$scratch/said" &&
+		FORCE=1 "$@" /usr/local no-lib "libraft.so.$abi" &&
+		"$@" "$prefix" lib "libraft.so.$abi" 2>"$scratch/said" && grep -q "^Note: " "$scratch/said"
 }
 
 check "make install-libraft into a stage" stage
@@ -104,6 +124,8 @@ check "the library needs libc alone" needs_libc_alone
 check "the program uses all that the headers declare" uses_all
 check "programs that are built go on working" python3 -B raft/test/install/abi.py check "$abi"
 check "the example of Documentation/libraft.md" example
+check "another libraft is not replaced" other_is_not_replaced
+check "another libraft is not hidden" other_is_not_hidden
 check "a library with another ABI stands beside it" next_stands_beside
 
 echo "$passed passed, $failed failed"
