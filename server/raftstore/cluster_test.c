@@ -226,12 +226,35 @@ static bool collect(void *arg, struct backend_value key, struct backend_value va
 	return true;
 }
 
+static bool add_size(void *arg, struct backend_value key, struct backend_value value)
+{
+	struct replica *sum = arg;
+
+	if (!range_has(&sum->range, (range_key){key.len, (uint8_t *)(uintptr_t)key.data}))
+		return false;
+	sum->size += key.len + value.len;
+	return true;
+}
+
+void cluster_expect_sizes(const struct store *s)
+{
+	for (size_t i = 0; i < s->map.n; i++) {
+		struct replica sum = {.range = *s->map.v[i]};
+		const struct backend_value start = {sum.range.start.data, sum.range.start.len};
+		struct backend_read r = {.b = s->b};
+		backend_read_from(&r, BACKEND_KEY, start, add_size, &sum);
+		backend_read_end(&r);
+		EXPECT_EQ(sum.size, replica_of(s->map.v[i])->size);
+	}
+}
+
 /* All keys of a node, and where its ranges are cut. */
 static char *content(const struct store *s)
 {
 	struct backend_read r = {.b = s->b};
 	struct strbuf all = {0};
 
+	cluster_expect_sizes(s);
 	backend_read_from(&r, BACKEND_KEY, (struct backend_value){0}, collect, &all);
 	backend_read_end(&r);
 	for (size_t i = 0; i < s->map.n; i++) {

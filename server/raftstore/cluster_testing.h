@@ -117,7 +117,10 @@ enum rpc_error cluster_get(struct cluster *c, int node, const char *key, char **
 enum rpc_error cluster_backup(
 	struct cluster *c, int node, void (*between)(struct cluster *c), struct strbuf *file);
 
-/* cluster_expect_same fails the test unless all nodes have the same ranges, with the same keys.
+/* cluster_expect_sizes fails the test unless each range of a node has the size of its keys. */
+void cluster_expect_sizes(const struct store *s);
+
+/* cluster_expect_same fails the test unless all nodes have the same ranges, keys and sizes.
  * Like the conditions of cluster_until, it leaves out the nodes that are replaced. */
 void cluster_expect_same(struct cluster *c);
 

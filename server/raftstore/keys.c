@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/keys.h"
 
+#include <assert.h>
 #include <string.h>
 
 #include "server/base/log.h"
@@ -159,6 +160,7 @@ void keys_put(struct replica *r, ProtobufCBinaryData request, Raftstore__Answer 
 	now.create_revision = before ? before->create_revision : now.mod_revision;
 	now.version = before ? before->version + 1 : 1;
 	now.value = q->ignore_value ? before->value : q->value;
+	assert(r->size >= size);
 	r->size -= size;
 	size_t len = mvccpb__key_value__get_packed_size(&now);
 	mvccpb__key_value__pack(
@@ -184,12 +186,21 @@ void keys_delete_range(struct replica *r, ProtobufCBinaryData request, Raftstore
 	for (size_t i = 0; i < f.n; i++)
 		backend_delete(s->b, BACKEND_KEY, f.kvs[i]->key.data, f.kvs[i]->key.len);
 	r->revision += f.n > 0;
+	assert(r->size >= f.bytes);
 	r->size -= f.bytes;
 	response.prev_kvs = f.kvs;
 	response.n_prev_kvs = q->prev_kv ? f.n : 0;
 	a->count = f.count;
 	stamp(r, a);
 	respond(s, a, &response.base);
+}
+
+uint64_t keys_size(struct store *s, range_key start, range_key end)
+{
+	struct found f = {.s = s, .count_only = true};
+
+	find_all(&f, start, end);
+	return f.bytes;
 }
 
 void keys_clear(struct store *s, range_key start, range_key end)

@@ -29,6 +29,9 @@ static inline range_key keys_range_end(range_key end)
 	return end.len ? end : (range_key){1, (uint8_t *)(uintptr_t)""};
 }
 
+/* keys_size counts the bytes of all keys from start up to end, with their stored values. */
+uint64_t keys_size(struct store *s, range_key start, range_key end);
+
 /* keys_clear deletes all keys from start up to end. */
 void keys_clear(struct store *s, range_key start, range_key end);
 

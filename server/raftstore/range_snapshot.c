@@ -287,6 +287,7 @@ static void put_in_place(struct replica *r, const Raftstore__RangeSnapshot *rs)
 		backend_put(s->b, BACKEND_KEY, rs->pairs[i]->key.data, rs->pairs[i]->key.len,
 			rs->pairs[i]->value.data, rs->pairs[i]->value.len);
 	replica_state_set(r, rs->state);
+	r->size = keys_size(s, r->range.start, r->range.end); /* the sender's may be an estimate */
 	replica_state_save(r);
 	s->counts.snapshots_installed++;
 }

@@ -51,7 +51,7 @@ struct replica {
 	raft_index applied;
 	raft_term applied_term;
 	int64_t revision;
-	uint64_t size;
+	uint64_t size;          /* always equals keys_size() of its range */
 	raft_index split_index; /* the entry by which it was last split (split.h) */
 	raft_term split_term;
 	bool changed; /* since this state was last written to the database */

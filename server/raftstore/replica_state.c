@@ -31,6 +31,7 @@ void replica_state_put(struct backend *b, struct replica *r)
 	st.applied_term = r->applied_term;
 	st.revision = r->revision;
 	st.size = r->size;
+	st.size_is_exact = true;
 	st.split_index = r->split_index;
 	st.split_term = r->split_term;
 	backend_put_message(b, BACKEND_META, key, replica_state_key(range.id, key), &st.base);

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/split.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "server/base/log.h"
 #include "server/raftstore/apply.h"
+#include "server/raftstore/keys.h"
 #include "server/raftstore/store_internal.h"
 
 /* --- looking for the middle ----------------------------------------------------------- */
@@ -125,8 +127,9 @@ void split_apply(struct replica *r, const Raftstore__Split *split)
 	r->range.version++;
 	r->split_index = r->applied;
 	r->split_term = r->applied_term;
-	/* Keys may have changed since they were counted. */
-	uint64_t stays = split->size < r->size ? split->size : r->size / 2;
+	/* Keys may have changed since the leader counted them. */
+	uint64_t stays = keys_size(s, r->range.start, r->range.end);
+	assert(stays <= r->size);
 	/* The right part may have voted already. It keeps that vote. */
 	const struct range right = {split->new_id, r->range.version, split->key, end};
 	replica_arrive(replica_state_begin(s, &right, &r->members, r->revision, r->size - stays));

@@ -349,6 +349,9 @@ static int live(unsigned seed)
 		if (seed % 4 != 0 && draw(c, 20) == 0)
 			replace(c);
 		cluster_tick(c, draw(c, 4));
+		for (int i = 0; i < c->n; i++)
+			if (c->nodes[i].s)
+				cluster_expect_sizes(c->nodes[i].s);
 		strike_at_turning_points(c, seen);
 	}
 	end_trouble(c, &h);

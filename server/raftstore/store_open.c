@@ -17,6 +17,7 @@
 #include "server/base/crc32c.h"
 #include "server/base/dirs.h"
 #include "server/base/log.h"
+#include "server/raftstore/keys.h"
 #include "server/raftstore/serve.h"
 #include "server/raftstore/store_internal.h"
 
@@ -151,12 +152,24 @@ static bool read_state(void *arg, struct backend_value key, struct backend_value
 	if (key.len != STATE_KEY || memcmp(key.data, "range", 5) != 0)
 		return true;
 	Raftstore__RangeState *st = raftstore__range_state__unpack(NULL, value.len, value.data);
-	if (replica_state_is_valid(st))
-		replica_state_set(replica_get(rd->s, st->range->id), st);
-	else
+	if (replica_state_is_valid(st)) {
+		struct replica *r = replica_get(rd->s, st->range->id);
+		replica_state_set(r, st);
+		r->changed = !st->size_is_exact; /* for correct_size */
+	} else {
 		rd->why = xstrdup("the database has a malformed state of a range");
+	}
 	raftstore__range_state__free_unpacked(st, NULL);
 	return !rd->why;
+}
+
+/* An older release may have left any number as the size. */
+static void correct_size(struct replica *r)
+{
+	if (!r->changed)
+		return;
+	r->size = keys_size(r->store, r->range.start, r->range.end);
+	replica_state_save(r);
 }
 
 static void take_saved(void *arg, uint64_t range, struct raft_message *m)
@@ -188,8 +201,10 @@ static char *continue_cluster(struct store *s)
 			&(struct wal_metadata){s->self, s->cluster}, take_saved, s);
 	if (rd.why)
 		return rd.why;
-	for (size_t i = 0; i < s->n_replicas; i++)
+	for (size_t i = 0; i < s->n_replicas; i++) {
+		correct_size(s->replicas[i]);
 		settle(s->replicas[i]);
+	}
 	shared_log_flush(&s->log);
 	return NULL;
 }

@@ -415,6 +415,71 @@ TEST(store_looks_at_ranges_when_commands_are_applied)
 	cluster_free(c);
 }
 
+/* The proposal has 0 as the size of the left part, as if its keys were written afterwards. */
+TEST(store_counts_sizes_when_a_split_is_applied)
+{
+	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
+
+	EXPECT_EQ(RPC_OK, cluster_put(c, 0, "a", "left"));
+	EXPECT_EQ(RPC_OK, cluster_put(c, 0, "x", "on the right"));
+	propose_cut(c, "m", 100);
+	cluster_until(c, cluster_asleep);
+	cluster_expect_same(c);
+	expect_end(c, cluster_ask_delete(c, 0, "a", "z"), RPC_OK);
+	cluster_until(c, cluster_asleep);
+	EXPECT_EQ(0, replica_find(c->nodes[1].s, 1)->size);
+	EXPECT_EQ(0, replica_find(c->nodes[1].s, 100)->size);
+	cluster_free(c);
+}
+
+/* Saves the state of a range as older releases do, with an estimated size. */
+static void save_estimate(struct store *s, uint64_t range, uint64_t size)
+{
+	uint8_t key[STATE_KEY];
+	void *bytes;
+	size_t len;
+
+	EXPECT(backend_get(s->b, BACKEND_META, key, replica_state_key(range, key), &bytes, &len));
+	Raftstore__RangeState *st = raftstore__range_state__unpack(NULL, len, bytes);
+	st->size = size;
+	st->size_is_exact = false;
+	backend_put_message(s->b, BACKEND_META, key, sizeof key, &st->base);
+	EXPECT(backend_sync(s->b));
+	raftstore__range_state__free_unpacked(st, NULL);
+	free(bytes);
+}
+
+TEST(store_corrects_the_sizes_of_older_releases)
+{
+	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 3});
+
+	EXPECT_EQ(RPC_OK, cluster_put(c, 0, "1", "too small"));
+	EXPECT_EQ(RPC_OK, cluster_put(c, 0, "2", "too large"));
+	cluster_until(c, cluster_asleep);
+	save_estimate(c->nodes[0].s, 1, 18446744073709539556ULL);
+	save_estimate(c->nodes[0].s, 2, 1);
+	save_estimate(c->nodes[0].s, 3, 12060);
+	cluster_kill(c, 0);
+	cluster_start(c, 0);
+	cluster_expect_sizes(c->nodes[0].s);
+	cluster_free(c);
+}
+
+TEST(store_corrects_the_size_in_a_snapshot)
+{
+	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
+
+	EXPECT_EQ(RPC_OK, cluster_put(c, 0, "key", "value"));
+	cluster_until(c, cluster_asleep);
+	for (int i = 0; i < NODES; i++)
+		c->nodes[i].s->replicas[0]->size += 1000;
+	cluster_lose(c, 2);
+	int added = cluster_replace(c, 2);
+	cluster_until(c, cluster_moved);
+	cluster_expect_sizes(c->nodes[added].s);
+	cluster_free(c);
+}
+
 /* The first range answers that it has not all of these keys any more. */
 TEST(store_reads_what_is_split_meanwhile)
 {
