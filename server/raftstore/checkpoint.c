@@ -3,22 +3,30 @@
  * Each replica's log in memory is compacted at the same time. */
 #include "server/raftstore/store_internal.h"
 
-/* A member that is only a little behind should catch up from the log, without a snapshot. */
+struct compaction {
+	raft_index index, least;
+};
+
+/* A member that is only a little behind should catch up from the log, without a snapshot. But an
+ * entry is kept for one checkpoint at most. Otherwise a slow member would make the log grow without
+ * limit, and each checkpoint would write all of it again. */
 static void keep_for_member(void *arg, const struct raft_progress_status *pr)
 {
-	raft_index *least = arg;
+	struct compaction *c = arg;
 
-	if (pr->recent_active && pr->state == RAFT_PROGRESS_REPLICATE && pr->match < *least)
-		*least = pr->match;
+	if (pr->recent_active && pr->state == RAFT_PROGRESS_REPLICATE && pr->match < c->index &&
+		pr->match >= c->least)
+		c->index = pr->match;
 }
 
 static void compact(struct replica *r)
 {
-	raft_index index = r->durable;
+	struct compaction c = {.index = r->durable, .least = r->durable_before};
 
 	if (replica_leads(r))
-		raft_rawnode_with_progress(r->group.app.rn, keep_for_member, &index);
-	replica_log_compact(r, index);
+		raft_rawnode_with_progress(r->group.app.rn, keep_for_member, &c);
+	replica_log_compact(r, c.index);
+	r->durable_before = r->durable;
 }
 
 static void write_all(struct store *s)

@@ -70,6 +70,8 @@ static void send_parcel(void *arg, struct raft_message *m)
 	int a = (int)m->from - 1, b = (int)m->to - 1;
 	bool dead = from->image; /* it had ended before this */
 
+	if (c->intercept)
+		c->intercept(m);
 	if (from->doomed && !dead)
 		take_image(from);
 	if (!dead && raft_cluster_send(c->net, m)) {
@@ -325,6 +327,11 @@ void cluster_kill(struct cluster *c, int node)
 	raft_cluster_crash(c->net, id_of(&c->nodes[node]));
 }
 
+void cluster_cut_power(struct cluster *c, int node)
+{
+	take_image(&c->nodes[node]);
+}
+
 void cluster_lose(struct cluster *c, int node)
 {
 	if (c->nodes[node].s)
@@ -380,7 +387,7 @@ struct cluster *cluster_make(const struct cluster_options *o)
 	struct cluster *c = xcalloc(1, sizeof *c);
 
 	use_memory();
-	*c = (struct cluster){.root = testdir_make(), .n = NODES};
+	*c = (struct cluster){.root = testdir_make(), .n = o->nodes ? o->nodes : NODES};
 	for (int i = 0; i < MOST_NODES; i++) {
 		struct cluster_node *n = &c->nodes[i];
 		mailbox_init(&n->inbox);
@@ -389,7 +396,7 @@ struct cluster *cluster_make(const struct cluster_options *o)
 		n->o = (struct store_options){.dir = n->dir,
 			.name = names[i],
 			.names = names,
-			.n_names = NODES,
+			.n_names = (size_t)c->n,
 			.election_ticks = ELECTION_TICKS,
 			.initial_ranges = o->ranges,
 			.range_bytes = o->range_bytes ? o->range_bytes : 1 << 30,
@@ -402,12 +409,12 @@ struct cluster *cluster_make(const struct cluster_options *o)
 			.send = send_parcel,
 			.meet = meet,
 			.arg = n};
-		if (o->backup && i < NODES)
+		if (o->backup && i < c->n)
 			restore_node(n, o->backup);
 	}
 	raft_cluster_new(&(struct raft_cluster_options){
 		.nodes = MOST_NODES, .seed = o->seed, .program = &program, .arg = c});
-	for (raft_id id = NODES + 1; id <= MOST_NODES; id++)
+	for (raft_id id = (raft_id)c->n + 1; id <= MOST_NODES; id++)
 		raft_cluster_crash(c->net, id); /* until cluster_replace */
 	return c;
 }

@@ -18,6 +18,7 @@
 enum { NODES = 3, MOST_NODES = 12, ELECTION_TICKS = 10 };
 
 struct cluster_options {
+	int nodes; /* 0: NODES */
 	size_t ranges;
 	uint64_t range_bytes, log_bytes, move_bytes; /* 0: more than a test writes */
 	const struct strbuf *backup;                 /* the nodes restore it; NULL: none */
@@ -46,6 +47,8 @@ struct cluster {
 	int n; /* nodes so far */
 	/* A message was lost; both nodes learn that with the next one. */
 	bool missed[MOST_NODES][MOST_NODES];
+	/* Sees each parcel before it is sent, and may change it. NULL: nothing does. */
+	void (*intercept)(struct raft_message *parcel);
 	uint64_t moments; /* counts the starts and ends of requests */
 	char *root;
 };
@@ -68,6 +71,10 @@ bool cluster_moved(const struct cluster *c); /* all nodes agree that no range ha
 /* cluster_kill ends a node as kill -9 does: its files stay as they are at this moment. */
 void cluster_kill(struct cluster *c, int node);
 void cluster_start(struct cluster *c, int node);
+
+/* cluster_cut_power copies a node's files in the middle of a round. The node ends after that round,
+ * and keeps only the copy. */
+void cluster_cut_power(struct cluster *c, int node);
 
 /* cluster_lose ends a node for ever. */
 void cluster_lose(struct cluster *c, int node);

@@ -105,6 +105,7 @@ static void tell_leader(struct store *s, raft_id leader, const Raftstore__JoinRe
 	Raftstore__Node node = *r->node;
 	struct strbuf packed = {0};
 
+	node.base.n_unknown_fields = 0; /* they would stay in the log */
 	node.replaces = roster_find(&s->roster, r->replaces);
 	join.id = s->roster.n + 1;
 	join.node = &node;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,7 +13,7 @@ enum {
 	/* How often a question may be retried without waiting for a tick. That is enough to find a
 	 * range that has just moved. More retries would go in circles. */
 	MOVES = 3,
-	SLOT_BITS = 24,
+	FIRST_SLOTS = 64,
 	/* Limits the total size of the ranges that are asked in addition to each request's first
 	 * range, so that no leader or connection is overloaded. A range counts as at least SMALL
 	 * bytes. */
@@ -24,42 +25,57 @@ enum {
 
 /* --- the table ------------------------------------------------------------------------ */
 
-static size_t slot_of(uint64_t number)
+static struct question **slot_of(const struct requests *all, uint64_t number)
 {
-	return number & ((1 << SLOT_BITS) - 1);
+	return &all->slots[number & (all->cap - 1)];
 }
 
-/* The number includes s->run, because an answer may arrive for a question from before this
- * start. */
+/* Numbers with different slots also have different slots in a table of twice the size. */
+static void grow_table(struct requests *all)
+{
+	struct question **old = all->slots;
+	size_t old_cap = all->cap;
+
+	all->cap = old_cap ? 2 * old_cap : FIRST_SLOTS;
+	all->slots = xcalloc(all->cap, sizeof(*all->slots));
+	for (size_t i = 0; i < old_cap; i++)
+		if (old[i])
+			*slot_of(all, old[i]->number) = old[i];
+	free(old);
+}
+
+/* An answer may arrive at any later time, even after a restart. So numbers only grow, and include
+ * s->run. Numbers whose slots are in use are skipped. */
 static void give_number(struct store *s, struct question *u)
 {
 	struct requests *all = &s->requests;
-	size_t slot = all->n;
 
-	if (all->n_free) {
-		slot = all->free[--all->n_free];
-	} else {
-		all->slots = xgrow(all->slots, all->n, &all->cap, sizeof(*all->slots));
-		all->n++;
-	}
-	all->slots[slot] = u;
-	u->number = s->run << 48 | (++all->last << SLOT_BITS & 0xffffff000000) | slot;
+	if (2 * ++all->n > all->cap)
+		grow_table(all);
+	do
+		u->number = (s->run << 48) + ++all->last;
+	while (*slot_of(all, u->number));
+	*slot_of(all, u->number) = u;
 }
 
 static void take_number(struct store *s, struct question *u)
 {
-	struct requests *all = &s->requests;
-
-	all->slots[slot_of(u->number)] = NULL;
-	all->free = xgrow(all->free, all->n_free, &all->free_cap, sizeof(*all->free));
-	all->free[all->n_free++] = slot_of(u->number);
+	assert(*slot_of(&s->requests, u->number) == u);
+	*slot_of(&s->requests, u->number) = NULL;
+	s->requests.n--;
 	u->number = 0;
+}
+
+/* Answers to the old number are ignored from now on. */
+static void renumber(struct store *s, struct question *u)
+{
+	take_number(s, u);
+	give_number(s, u);
 }
 
 static struct question *find(const struct requests *all, uint64_t number)
 {
-	size_t slot = slot_of(number);
-	struct question *u = slot < all->n ? all->slots[slot] : NULL;
+	struct question *u = all->cap ? *slot_of(all, number) : NULL;
 
 	return u && u->number == number ? u : NULL;
 }
@@ -115,8 +131,7 @@ static void cut(struct store *s, struct question *u, range_key end)
 		return;
 	add(u->request, u, range_key_copy(end), u->end);
 	u->end = range_key_copy(end);
-	take_number(s, u);
-	give_number(s, u);
+	renumber(s, u);
 }
 
 /* --- asking --------------------------------------------------------------------------- */
@@ -315,6 +330,7 @@ static void take(struct store *s, struct question *u, const Raftstore__Answer *a
 /* place is the answer to ask_the_way, or NULL. */
 static void ask_again(struct store *s, struct question *u, const Raftstore__Place *place)
 {
+	renumber(s, u);
 	if (place && nodes_is_alive(s, place->leader) && !request_is_late(u->request)) {
 		ask_leader(s, u, place);
 		ask_on(s, u->request);
@@ -347,10 +363,11 @@ void questions_answered(struct store *s, raft_id from, const Raftstore__Answer *
 	}
 }
 
-/* Reads are retried, which is always safe. */
+/* Reads are retried, and keep their numbers. Either answer is right, because both were read after
+ * the request began. */
 void questions_missed(struct store *s, raft_id node, bool died)
 {
-	for (size_t i = 0; i < s->requests.n; i++) {
+	for (size_t i = 0; i < s->requests.cap; i++) {
 		struct question *u = s->requests.slots[i];
 		if (!u || u->asked != node)
 			continue;

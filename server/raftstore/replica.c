@@ -106,11 +106,7 @@ static void change(struct raft_app *a, const struct raft_entry *e)
 
 static void read_state(struct raft_app *a, const struct raft_read_state *rs)
 {
-	uint64_t question;
-
-	assert(rs->request_ctx.len == sizeof question);
-	memcpy(&question, raft_context_data(&rs->request_ctx), sizeof question);
-	serve_confirmed(self(a), question, rs->index);
+	serve_confirmed(self(a), rs);
 }
 
 static const struct raft_app_world world = {

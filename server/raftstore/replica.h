@@ -59,7 +59,8 @@ struct replica {
 	/* Its log as raft reads it (replica_log.c). */
 	struct raft_storage storage;
 	struct raft_memory_storage *entries;
-	raft_index durable; /* applied by it, and durable in the database */
+	raft_index durable;        /* applied by it, and durable in the database */
+	raft_index durable_before; /* the same at the last checkpoint */
 
 	/* A snapshot that is being made for other nodes, or sent to them (range_snapshot.c). */
 	bool making;

@@ -126,10 +126,24 @@ static void drop_negative_limit(Etcdserverpb__RangeRequest *r)
 		r->limit = 0;
 }
 
+ProtobufCMessage *requests_unpack(
+	const ProtobufCMessageDescriptor *type, const uint8_t *data, size_t len)
+{
+	ProtobufCMessage *m = protobuf_c_message_unpack(type, NULL, len, data);
+
+	if (!m)
+		return NULL;
+	while (m->n_unknown_fields)
+		free(m->unknown_fields[--m->n_unknown_fields].data);
+	free(m->unknown_fields);
+	m->unknown_fields = NULL;
+	return m;
+}
+
 void requests_begin(struct store *s, struct rpc_call *call, struct scan *scan)
 {
-	ProtobufCMessage *m = protobuf_c_message_unpack(
-		call->method->request, NULL, call->request_len, call->request);
+	ProtobufCMessage *m =
+		requests_unpack(call->method->request, call->request, call->request_len);
 	range_key key = {0}, range_end = {0};
 
 	if (!m) {
@@ -184,5 +198,4 @@ void requests_end(struct store *s)
 		requests_fail(s, LIST_FIRST(&s->requests.all), RPC_STOPPED);
 	assert(!s->requests.bytes && !s->requests.under_way); /* all was given back */
 	free(s->requests.slots);
-	free(s->requests.free);
 }

@@ -26,8 +26,8 @@ struct store;
 struct question {
 	struct request *request;
 	struct question *next;
-	/* Identifies the question in its answer: its slot, and the count of earlier questions. Its
-	 * keys stay the same as long as this number does. 0: not asked yet. */
+	/* Identifies the question in its answer. Its keys stay the same as long as this number
+	 * does, and each attempt of a write has its own. 0: not asked yet. */
 	uint64_t number;
 	range_key key, end;
 	raft_id asked; /* the node that owes an answer; 0: none */
@@ -64,12 +64,16 @@ struct requests {
 	size_t bytes;     /* of the answers of all */
 	size_t under_way; /* the sum of the questions' weights (questions.c) */
 
-	struct question **slots; /* by their numbers; NULL: free */
-	size_t n, cap;
-	size_t *free; /* indexes of the free slots below n */
-	size_t n_free, free_cap;
-	uint64_t last; /* number of questions so far */
+	struct question **slots; /* by the low bits of their numbers; NULL: free */
+	size_t n, cap;           /* 2 * n <= cap, which is a power of two */
+	uint64_t last;           /* the newest number, without the run */
 };
+
+/* requests_unpack decodes a client's request, without the fields that its type does not have. They
+ * would be copied for each range.
+ * Returns: NULL if it is malformed. Ownership: free it with protobuf_c_message_free_unpacked. */
+ProtobufCMessage *requests_unpack(
+	const ProtobufCMessageDescriptor *type, const uint8_t *data, size_t len);
 
 /* requests_begin starts a client's request. call->method gives its kind. With a scan, the request
  * ends after some megabytes, even if keys are left (scan.h). */

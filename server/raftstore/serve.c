@@ -159,22 +159,49 @@ bool serve_part(struct store *s, raft_id from, const Raftstore__Part *p)
 
 /* --- reads ---------------------------------------------------------------------------- */
 
+/* The context of a ReadIndex request. Followers echo it, and a late echo of an equal context would
+ * confirm a newer read. So no context is used twice in a group, by any node or after a restart. */
+struct read_context {
+	uint64_t node_and_run, question;
+};
+
+static struct read_context context_of(const struct replica *r)
+{
+	return (struct read_context){r->store->self << 56 | r->store->run, r->question};
+}
+
 void serve_ask(struct replica *r)
 {
-	if (!r->reads.last || r->reads.last->question)
+	/* A follower would forward the request. serve_ready refuses its reads instead. */
+	if (!r->reads.last || r->reads.last->question || !replica_leads(r))
 		return;
 	r->question++;
 	for (struct part *p = r->reads.first; p; p = p->next)
 		if (!p->question)
 			p->question = r->question;
-	raft_rawnode_read_index(r->group.app.rn, &r->question, sizeof r->question);
+	const struct read_context context = context_of(r);
+	raft_rawnode_read_index(r->group.app.rn, &context, sizeof context);
 }
 
-void serve_confirmed(struct replica *r, uint64_t question, raft_index index)
+void serve_confirmed(struct replica *r, const struct raft_read_state *rs)
 {
-	for (struct part *p = r->reads.first; p && p->question <= question; p = p->next)
-		if (!p->index)
-			p->index = index;
+	struct read_context got;
+
+	/* Raft gets no ReadIndex messages from other nodes (store.c). */
+	assert(rs->request_ctx.len == sizeof got);
+	memcpy(&got, raft_context_data(&rs->request_ctx), sizeof got);
+	assert(got.node_and_run == context_of(r).node_and_run && got.question <= r->question);
+	for (struct part *p = r->reads.first; p && p->question <= got.question; p = p->next)
+		if (p->question && !p->index)
+			p->index = rs->index;
+}
+
+/* A leader knows the commit index only after it has committed an entry of its term. A lone voter
+ * may get a read index earlier, and a power cut may have set its commit index back. */
+static bool can_read(const struct replica *r, const struct part *p)
+{
+	return p->index && p->index <= r->applied &&
+	       r->applied_term == raft_rawnode_basic_status(r->group.app.rn).hard_state.term;
 }
 
 static void read_now(struct replica *r, const struct part *p)
@@ -191,7 +218,7 @@ void serve_ready(struct replica *r)
 {
 	while (r->reads.first && !replica_leads(r))
 		send_first_away(r->store, &r->reads);
-	while (r->reads.first && r->reads.first->index && r->reads.first->index <= r->applied) {
+	while (r->reads.first && can_read(r, r->reads.first)) {
 		struct part *p = take(&r->reads);
 		read_now(r, p);
 		free(p);

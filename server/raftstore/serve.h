@@ -19,9 +19,9 @@ bool serve_place(const struct store *s, range_key key, Raftstore__Place *place);
 
 /* serve_ask asks the group for one read index for all reads that have arrived since the last call.
  * serve_confirmed handles the answer: the reads that waited for it must see all entries up to
- * index. serve_ready answers the reads whose index is applied. */
+ * rs->index. serve_ready answers the reads whose index is applied. */
 void serve_ask(struct replica *r);
-void serve_confirmed(struct replica *r, uint64_t question, raft_index index);
+void serve_confirmed(struct replica *r, const struct raft_read_state *rs);
 void serve_ready(struct replica *r);
 
 /* serve_waits_for reports whether a request on this node waits for the command, and serve_applied

@@ -25,6 +25,13 @@ static struct replica *addressee(struct store *s, uint64_t id)
 	return r;
 }
 
+/* Only leaders read. An older release may still forward a read, with a context that it has used
+ * before. */
+static bool is_forwarded_read(enum raft_message_type type)
+{
+	return type == MSG_READ_INDEX || type == MSG_READ_INDEX_RESP;
+}
+
 static void take_raft(struct store *s, raft_id from, const struct raft_entry *item)
 {
 	struct raft_letter letter = {.rest = parcel_kind(item) == PARCEL_REST};
@@ -34,7 +41,8 @@ static void take_raft(struct store *s, raft_id from, const struct raft_entry *it
 	struct replica *r = addressee(s, parcel_range(item));
 	if (letter.m.from == from && letter.m.type == MSG_SNAP_STATUS)
 		range_snapshot_missed(r, from);
-	if (letter.m.from != from || raft_is_local_msg(letter.m.type))
+	if (letter.m.from != from || raft_is_local_msg(letter.m.type) ||
+		is_forwarded_read(letter.m.type))
 		raft_message_free(&letter.m);
 	else if (letter.m.type == MSG_SNAP)
 		range_snapshot_receive(r, &letter.m);

@@ -8,6 +8,7 @@
 #include "server/base/dirs.h"
 #include "server/raftstore/apply.h"
 #include "server/raftstore/cluster_testing.h"
+#include "server/raftstore/parcel.h"
 
 enum { MANY = 100 };
 
@@ -182,6 +183,38 @@ TEST(store_refuses_what_does_not_fit_into_its_memory)
 	cluster_free(c);
 }
 
+static size_t bytes_sent;
+
+static void count_bytes(struct raft_message *parcel)
+{
+	for (uint32_t i = 0; i < parcel->entries.len; i++)
+		bytes_sent += parcel->entries.v[i].len;
+}
+
+TEST(store_drops_unknown_fields)
+{
+	/* The encoded length of the field, and its bytes. */
+	static uint8_t padding[3 + (1 << 16)] = {0x80, 0x80, 0x04};
+	ProtobufCMessageUnknownField field = {
+		99, PROTOBUF_C_WIRE_TYPE_LENGTH_PREFIXED, sizeof padding, padding};
+	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 10});
+	Etcdserverpb__RangeRequest get = ETCDSERVERPB__RANGE_REQUEST__INIT;
+	Etcdserverpb__DeleteRangeRequest del = ETCDSERVERPB__DELETE_RANGE_REQUEST__INIT;
+	Etcdserverpb__PutRequest put = ETCDSERVERPB__PUT_REQUEST__INIT;
+	ProtobufCMessage *requests[] = {&put.base, &get.base, &del.base};
+	const char *methods[] = {"Put", "Range", "DeleteRange"};
+
+	put.key = get.key = get.range_end = del.key = del.range_end = bytes("", 1);
+	c->intercept = count_bytes;
+	for (int i = 0; i < 3; i++) {
+		requests[i]->n_unknown_fields = 1;
+		requests[i]->unknown_fields = &field;
+		expect_end(c, cluster_ask(c, 0, methods[i], requests[i]), RPC_OK);
+		EXPECT(bytes_sent < sizeof padding);
+	}
+	cluster_free(c);
+}
+
 /* --- what it costs -------------------------------------------------------------------- */
 
 static uint64_t syncs(const struct cluster *c)
@@ -341,6 +374,165 @@ TEST(store_takes_each_answer_for_its_own_question)
 	cluster_tick(c, 0);
 	raft_cluster_cut(c->net, 3, 2, false);
 	expect_found(c, a, 9, 9, false);
+	cluster_free(c);
+}
+
+/* --- late answers --------------------------------------------------------------------- */
+
+static struct strbuf contexts; /* of reads, quoted */
+
+/* Expects that the contexts in the heartbeats to one follower differ. */
+static void check_contexts(struct raft_message *parcel)
+{
+	for (uint32_t i = 0; i < parcel->entries.len; i++) {
+		struct raft_message m;
+		if (parcel_kind(&parcel->entries.v[i]) != PARCEL_RAFT)
+			continue;
+		EXPECT(parcel_raft(&parcel->entries.v[i], &m));
+		EXPECT(m.type != MSG_READ_INDEX && m.type != MSG_READ_INDEX_RESP);
+		if (m.type == MSG_HEARTBEAT && m.context.len && m.to == m.from % NODES + 1) {
+			struct strbuf text = {0};
+			strbuf_quote(&text, raft_context_data(&m.context), m.context.len);
+			EXPECT(!contexts.len || !strstr(contexts.data, text.data));
+			strbuf_puts(&contexts, text.data);
+			strbuf_free(&text);
+		}
+		raft_message_free(&m);
+	}
+}
+
+/* The first leader is restarted, and another node leads meanwhile. */
+TEST(store_uses_no_read_context_twice)
+{
+	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
+
+	cluster_until(c, cluster_led);
+	int first = leader(c);
+	c->intercept = check_contexts;
+	expect_value(c, 0, "key", NULL);
+	cluster_kill(c, first);
+	cluster_until(c, cluster_led);
+	expect_value(c, 0, "key", NULL);
+	cluster_start(c, first);
+	cluster_until(c, cluster_asleep);
+	EXPECT_EQ(first, leader(c));
+	size_t before = contexts.len;
+	expect_value(c, 0, "key", NULL);
+	EXPECT(contexts.len > before);
+	strbuf_free(&contexts);
+	cluster_free(c);
+}
+
+/* Gives a node a parcel with one raft message for the first range. */
+static void take_from_peer(struct store *s, const struct store *from, struct raft_message m)
+{
+	struct store_letter *letter = xcalloc(1, sizeof *letter);
+
+	m.from = from->self;
+	m.to = s->self;
+	letter->mail.kind = STORE_PARCEL;
+	letter->m = (struct raft_message){.from = from->self,
+		.term = from->run,
+		.index = from->data,
+		.commit = s->data,
+		.reject_hint = from->roster.n};
+	parcel_add_raft(&letter->m.entries, 1, PARCEL_RAFT, &m);
+	store_take(s, &letter->mail);
+}
+
+TEST(store_forwards_no_read_index)
+{
+	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
+	struct raft_entry context = {.data = (const void *)"12345678", .len = 8};
+	const struct raft_entries one = {.v = &context, .len = 1};
+
+	cluster_until(c, cluster_led);
+	int old = leader(c);
+	struct store *s = c->nodes[old].s, *other = c->nodes[(old + 1) % NODES].s;
+	c->intercept = check_contexts;
+	/* Older releases send these two. */
+	take_from_peer(s, other, (struct raft_message){.type = MSG_READ_INDEX, .entries = one});
+	take_from_peer(
+		other, s, (struct raft_message){.type = MSG_READ_INDEX_RESP, .entries = one});
+	cluster_tick(c, 0);
+	EXPECT_EQ(0, contexts.len);
+	/* A leader accepts a read, and is deposed in the same round. */
+	struct asked *get = cluster_ask_get(c, old, "key", "");
+	store_take(s, mailbox_take(&c->nodes[old].inbox, 0));
+	take_from_peer(s, other, (struct raft_message){.type = MSG_HEARTBEAT, .term = 100});
+	expect_end(c, get, RPC_OK);
+	strbuf_free(&contexts);
+	cluster_free(c);
+}
+
+/* The first answer is repeated after 2^24 questions, and after the question was asked again. */
+TEST(store_uses_no_number_for_two_writes)
+{
+	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
+	Raftstore__Answer late = RAFTSTORE__ANSWER__INIT;
+
+	cluster_until(c, cluster_led);
+	int old = leader(c), node = (old + 1) % NODES;
+	struct store *s = c->nodes[node].s;
+	struct asked *put = cluster_ask_put(c, node, "key", "first");
+	store_take(s, mailbox_take(&c->nodes[node].inbox, 0));
+	late.request = LIST_FIRST(&s->requests.all)->first->number;
+	expect_end(c, put, RPC_OK);
+	s->requests.last += (1 << 24) - 1;
+	c->nodes[old].paused = true;
+	put = cluster_ask_put(c, node, "key", "second");
+	cluster_tick(c, 0);
+	questions_answered(s, (raft_id)old + 1, &late);
+	EXPECT(!put->ended);
+	late.request = LIST_FIRST(&s->requests.all)->first->number;
+	late.outcome = RAFTSTORE__ANSWER__OUTCOME__AGAIN;
+	questions_answered(s, (raft_id)old + 1, &late);
+	EXPECT(LIST_FIRST(&s->requests.all)->first->number != late.request);
+	c->nodes[old].paused = false;
+	expect_end(c, put, RPC_OK);
+	cluster_free(c);
+}
+
+/* --- a lone voter --------------------------------------------------------------------- */
+
+static struct asked *first_read;
+
+static void cut_power_when_answered(struct rpc_call *call)
+{
+	struct asked *a = (struct asked *)call;
+
+	a->ended = 1;
+	cluster_cut_power(a->node->cluster, 0);
+}
+
+/* A read of several ranges reaches each of them between two rounds, as this one does. */
+static void read_when_elected(struct raft_multi *m)
+{
+	struct store *s = container_of(m, struct store, multi);
+	struct cluster_node *n = s->o->arg;
+
+	store_sync(m);
+	if (first_read || !replica_leads(s->replicas[0]))
+		return;
+	first_read = cluster_ask_get(n->cluster, 0, "key", "");
+	store_take(s, mailbox_take(&n->inbox, 0));
+}
+
+/* The disk has the entry of the put, but not the commit index that includes it. */
+TEST(store_lone_voter_reads_its_last_write_after_a_power_cut)
+{
+	struct cluster *c = cluster_make(&(struct cluster_options){.nodes = 1, .ranges = 1});
+
+	cluster_until(c, cluster_led);
+	struct asked *put = cluster_ask_put(c, 0, "key", "acknowledged");
+	put->call.done = cut_power_when_answered;
+	expect_end(c, put, RPC_OK);
+	cluster_start(c, 0);
+	struct raft_multi_world world = *c->nodes[0].s->multi.world;
+	world.sync = read_when_elected;
+	c->nodes[0].s->multi.world = &world;
+	cluster_until(c, cluster_led);
+	expect_found(c, first_read, 1, 1, false);
 	cluster_free(c);
 }
 
@@ -526,6 +718,39 @@ TEST(store_begins_its_log_anew_while_a_range_arrives)
 	checkpoint_consider(s);
 	EXPECT_EQ(1, s->counts.checkpoints);
 	r->arrives = 0;
+	cluster_free(c);
+}
+
+/* Node a answers heartbeats, but the leader gets none of its acknowledgements. */
+static void drop_acknowledgements(struct raft_message *parcel)
+{
+	for (uint32_t i = 0; parcel->from == 1 && i < parcel->entries.len; i++) {
+		struct raft_entry *item = &parcel->entries.v[i];
+		struct raft_message m;
+		if (parcel_kind(item) != PARCEL_RAFT || !parcel_raft(item, &m))
+			continue;
+		if (m.type == MSG_APP_RESP)
+			item->len = 0;
+		raft_message_free(&m);
+	}
+}
+
+TEST(store_keeps_no_long_log_for_a_slow_member)
+{
+	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1, .log_bytes = 1000});
+
+	cluster_until(c, cluster_asleep);
+	int node = leader(c);
+	const struct store *s = c->nodes[node].s;
+	raft_index acknowledged = replica_log_last(s->replicas[0]);
+	EXPECT(node != 0);
+	c->intercept = drop_acknowledgements;
+	while (s->counts.checkpoints < 3)
+		EXPECT_EQ(RPC_OK, cluster_put(c, node, "key", "value"));
+	EXPECT(replica_log_first(s->replicas[0]) > acknowledged + 1);
+	c->intercept = NULL;
+	cluster_until(c, cluster_asleep);
+	cluster_expect_same(c);
 	cluster_free(c);
 }
 

@@ -117,7 +117,8 @@ static void on_returned(struct errand *e)
 
 static void on_message(struct rpc_stream *st, const uint8_t *data, size_t len)
 {
-	Etcdserverpb__RangeRequest *asked = etcdserverpb__range_request__unpack(NULL, len, data);
+	Etcdserverpb__RangeRequest *asked = (Etcdserverpb__RangeRequest *)requests_unpack(
+		&etcdserverpb__range_request__descriptor, data, len);
 
 	if (!asked) {
 		rpc_stream_fail(st, RPC_MALFORMED);
