@@ -156,6 +156,9 @@ enum rpc_code {
 	X(NO_HISTORY, UNIMPLEMENTED, "raftstore: there is no history; ask without revisions")      \
 	X(NO_LEASES, UNIMPLEMENTED, "raftstore: there are no leases")                              \
 	X(NOT_SORTED, UNIMPLEMENTED, "raftstore: keys come in their own order only")               \
+	X(DATA_MISMATCH, UNAVAILABLE,                                                              \
+		"raftstore: this node's data does not match the other nodes'; ask another node, "  \
+		"and read this node's log")                                                        \
 	X(ANSWER_TOO_LARGE, RESOURCE_EXHAUSTED,                                                    \
 		"raftstore: the answers are too large; ask for fewer keys at a time, with a limit")
 

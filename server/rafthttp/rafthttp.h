@@ -62,8 +62,8 @@ struct rafthttp_options {
 	void (*back)(void *arg, raft_id id);
 	/* Invalid data has arrived. from is the claimed sender, or 0. */
 	void (*garbled)(void *arg, raft_id from);
-	/* Other members report that this member has been removed from the cluster. */
-	void (*expelled)(void *arg);
+	/* A member reports that this member has been removed from the cluster. */
+	void (*expelled)(void *arg, raft_id by);
 	/* Another member sends a snapshot: gives x a handler. See rafthttp_send_snapshot. */
 	void (*serve_snapshot)(void *arg, struct http_exchange *x);
 	/* Has member id been removed from the cluster? */

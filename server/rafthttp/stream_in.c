@@ -54,7 +54,7 @@ static void on_head(struct http_exchange *x)
 		trouble_refused(s->peer, (struct http_request *)x, TROUBLE_LOG);
 		http_abort(x);
 	} else if (status == 410) {
-		s->peer->t->o->expelled(s->peer->t->o->arg);
+		s->peer->t->o->expelled(s->peer->t->o->arg, s->peer->id);
 	} else {
 		trouble_refused(s->peer, (struct http_request *)x, "");
 	}

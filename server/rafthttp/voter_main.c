@@ -90,8 +90,9 @@ static void ignore(void *arg, raft_id id)
 	(void)id;
 }
 
-static void on_expelled(void *arg)
+static void on_expelled(void *arg, raft_id by)
 {
+	(void)by;
 	post(arg, (struct letter){0}, EXPELLED);
 }
 

@@ -146,15 +146,17 @@ static enum join_verdict consider(
 	char *why;
 
 	/* Its roster would vouch for its own new data. */
-	if (s->nodes.disowned)
-		return say(answer, JOIN_NOT_YET, xstrdup("that node has lost its data"));
+	if (identity_is_shut_out(s))
+		return say(answer, JOIN_NOT_YET,
+			xstrdup("that node lacks its data. " IDENTITY_BACKUP_ADVICE));
 	if (id && s->roster.v[id].replaces && s->roster.v[id].data == r->node->data) {
 		roster_write(s, answer);
 		return JOIN_ADMITTED;
 	}
 	if (!leader)
 		return say(answer, JOIN_NOT_YET,
-			xstrdup("there is no leader; more than half of the nodes must run"));
+			xstrdup("there is no leader; more than half of the nodes must "
+				"run. " IDENTITY_BACKUP_ADVICE));
 	if ((why = objection(s, r)))
 		return say(answer, JOIN_REFUSED, why);
 	if ((why = reason_to_wait(s, r)))

@@ -60,8 +60,9 @@ struct raft_entries *nodes_items(struct store *s, raft_id id, size_t len)
 
 /* A parcel describes its sender: the number of its starts (term), the id of its data (index), the
  * length of its roster (reject_hint), and the pace at which it takes new ranges (log_term). It also
- * has the id by which the sender knows the receiver's data (commit). Each type has its own stream
- * (rafthttp/frames.h), so long items don't delay the others. */
+ * has what the sender knows of the receiver: the id of its data (commit) and the number of its
+ * starts (vote). The context has the ids of all nodes' data (identity.h). Each type has its own
+ * stream (rafthttp/frames.h), so long items don't delay the others. */
 static void send_items(
 	struct store *s, raft_id to, enum raft_message_type type, struct raft_entries *items)
 {
@@ -77,10 +78,12 @@ static void send_items(
 		.term = s->run,
 		.index = s->data,
 		.commit = s->roster.v[to].data,
+		.vote = s->nodes.v[to].run,
 		.log_term = s->o->move_bytes,
 		.reject_hint = s->roster.n,
 		.entries = *items};
 
+	identity_write(s, &m.context);
 	s->counts.parcels_sent++;
 	s->counts.messages_sent += items->len;
 	*items = (struct raft_entries){0};
@@ -122,7 +125,7 @@ void nodes_send(struct store *s)
 
 static void set_alive(struct store *s, raft_id id, bool alive)
 {
-	const char *name = s->roster.v[id].name;
+	const char *name = s->roster.v[id].label;
 
 	if (nodes_is_alive(s, id) == alive)
 		return;
@@ -151,6 +154,28 @@ static void look_for_lost(struct store *s, raft_id id)
 		range_snapshot_missed(r, id);
 }
 
+/* While ranges move, some have the old nodes as voters, and some have the new nodes. */
+static bool has_majority(const struct store *s)
+{
+	const struct roster *r = &s->roster;
+	size_t old_alive = 0, new_alive = 0;
+
+	for (raft_id id = 1; id <= r->n; id++) {
+		old_alive += nodes_is_alive(s, id) && id <= r->settled && !roster_is_removed(r, id);
+		new_alive += nodes_is_alive(s, id) && !roster_is_replaced(r, id);
+	}
+	return old_alive > r->size / 2 && new_alive > r->size / 2;
+}
+
+static void check_majority(struct store *s)
+{
+	s->nodes.minority_ticks = has_majority(s) ? 0 : s->nodes.minority_ticks + 1;
+	s->counts.no_majority = s->nodes.minority_ticks >= s->o->election_ticks;
+	if (s->nodes.minority_ticks == s->o->election_ticks && !identity_is_shut_out(s))
+		log_warn("this node has no majority. Start the nodes that /nodes shows as down, "
+			 "each with its own directory. " IDENTITY_BACKUP_ADVICE);
+}
+
 void nodes_tick(struct store *s)
 {
 	for (size_t i = 0; i < s->multi.neighbours_len; i++) {
@@ -161,6 +186,7 @@ void nodes_tick(struct store *s)
 			set_alive(s, id, false);
 		look_for_lost(s, id);
 	}
+	check_majority(s);
 }
 
 void nodes_missed(struct store *s, raft_id id)
@@ -171,60 +197,22 @@ void nodes_missed(struct store *s, raft_id id)
 
 void nodes_ended(struct store *s, raft_id id)
 {
-	if (is_other(s, id))
-		set_alive(s, id, false);
-}
-
-/* --- which nodes can be trusted ------------------------------------------------------- */
-
-static void warn_of_forgetful(struct store *s, raft_id id)
-{
-	if (s->nodes.v[id].forgetful)
+	if (!is_other(s, id))
 		return;
-	s->nodes.v[id].forgetful = true;
-	log_warn("a node has lost its data, or was reset to older data, and cannot take part any "
-		 "more; start an empty node under a new name, with --replaces and this node's name",
-		LOG_U64("node", id), LOG_STR("name", s->roster.v[id].name));
+	set_alive(s, id, false);
+	identity_node_ended(s, id);
 }
 
-/* The others know this node by other data than it has. Nobody here can say what it has promised. */
-static void disown(struct store *s)
-{
-	if (s->nodes.disowned)
-		return;
-	s->nodes.disowned = true;
-	log_error("this node has lost the data by which the others know it, and cannot take part "
-		  "any more. Stop it, empty its directory, and start it under a new name, with "
-		  "--replaces and its old name. Leave the other nodes as they are",
-		LOG_STR("name", s->o->name), LOG_STR("directory", s->o->dir));
-}
-
-/* Raft relies on it that nobody forgets whom it has voted for, and what it has acknowledged. So a
- * node has to have the data that it had when it was first heard. */
-static bool is_trusted(struct store *s, const struct raft_message *parcel)
-{
-	const struct node *n = &s->nodes.v[parcel->from];
-	uint64_t data = s->roster.v[parcel->from].data;
-
-	if (parcel->commit && parcel->commit != s->data)
-		disown(s);
-	if (s->nodes.disowned)
-		return false;
-	bool old = parcel->term < n->run, other = data && data != parcel->index;
-	/* A parcel from before its last start may come late; then newer ones have come lately. */
-	if (other || (old && n->silent >= s->o->election_ticks))
-		warn_of_forgetful(s, parcel->from);
-	if (other || old)
-		return false;
-	return data || roster_remember(s, parcel->from, parcel->index);
-}
+/* --- what other nodes say about themselves -------------------------------------------- */
 
 bool nodes_heard(struct store *s, const struct raft_message *parcel)
 {
 	raft_id id = parcel->from;
 
+	if (!identity_check(s, parcel))
+		return false;
 	roster_take_from_parcel(s, &parcel->entries);
-	if (!is_other(s, id) || roster_is_removed(&s->roster, id) || !is_trusted(s, parcel))
+	if (!is_other(s, id) || !identity_learn(s, parcel))
 		return false;
 	struct node *n = &s->nodes.v[id];
 	n->silent = 0;
@@ -236,5 +224,6 @@ bool nodes_heard(struct store *s, const struct raft_message *parcel)
 	set_alive(s, id, true);
 	/* Its next parcel brings the nodes that are missing here. This one may refer to them. */
 	n->missed = n->missed || n->knows > s->roster.n;
-	return n->knows <= s->roster.n;
+	/* Its items count only if it has accepted this node, too. */
+	return n->knows <= s->roster.n && parcel->commit;
 }

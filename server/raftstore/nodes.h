@@ -21,7 +21,6 @@ struct node {
 	unsigned silent;     /* ticks since its last message */
 	bool beat;           /* a parcel is due, even an empty one */
 	bool missed;         /* messages may have been lost since the last tick */
-	bool forgetful;      /* it has lost its data, and that was logged */
 	struct raft_entries items; /* of the next parcel */
 	struct raft_entries bulk;  /* long items, which must not delay the others */
 };
@@ -29,8 +28,8 @@ struct node {
 struct nodes {
 	struct node v[ROSTER_MAX + 1]; /* by id */
 	struct raft_neighbour neighbours[ROSTER_MAX];
-	size_t turn;   /* for nodes_any */
-	bool disowned; /* this node has lost the data that the others know it by */
+	size_t turn;             /* for nodes_any */
+	uint64_t minority_ticks; /* since a majority was last alive */
 };
 
 /* nodes_follow_roster makes a neighbour of each node that is new in the roster. */

@@ -180,7 +180,8 @@ static void send_metrics(struct page *p)
 static void send_health(struct page *p)
 {
 	const struct store_counts *c = p->errand.door->counts;
-	bool well = c->leaderless == 0 && c->disk_refuses == 0 && c->keys_missing == 0;
+	bool well = c->leaderless == 0 && c->disk_refuses == 0 && c->keys_missing == 0 &&
+		    c->no_majority == 0;
 
 	strbuf_printf(&p->body, "{\"health\":\"%s\"}\n", well ? "true" : "false");
 	p->status = well ? 200 : 503;

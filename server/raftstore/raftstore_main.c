@@ -109,7 +109,7 @@ static void serve_peer(struct http_exchange *x)
 	struct program *p = program_at(x);
 
 	if (p->transport.peers && x->target && strncmp(x->target, "/raft", 5) == 0)
-		rafthttp_serve(p->transport.peers, x);
+		transport_serve(&p->transport, x);
 	else
 		pages_serve_join(&p->door, x);
 }

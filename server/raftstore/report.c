@@ -8,7 +8,7 @@
 
 static const char *name_of(const struct store *s, raft_id id)
 {
-	return id == RAFT_NONE ? "-" : id <= s->roster.n ? s->roster.v[id].name : "?";
+	return id == RAFT_NONE ? "-" : id <= s->roster.n ? s->roster.v[id].label : "?";
 }
 
 static const char *state_of(const struct store *s, raft_id id)
@@ -88,7 +88,7 @@ static void write_json_node(const struct store *s, raft_id id, struct strbuf *ou
 
 	strbuf_printf(out, "{\"id\":%llu,\"state\":\"%s\",\"replaces\":%llu,\"name\":", id,
 		state_of(s, id), n->replaces);
-	json_text_html(out, n->name, strlen(n->name));
+	json_text_html(out, n->label, strlen(n->label));
 	strbuf_putc(out, '}');
 }
 

@@ -159,6 +159,8 @@ void requests_begin(struct store *s, struct rpc_call *call, struct scan *scan)
 								   : check(q, &key, &range_end);
 	if (err == RPC_OK && (key.len > KEYS_MAX_LEN || range_end.len > KEYS_MAX_LEN))
 		err = RPC_KEY_TOO_LONG;
+	if (err == RPC_OK && identity_refuses_clients(s))
+		err = RPC_DATA_MISMATCH;
 	if (err != RPC_OK) {
 		requests_fail(s, q, err);
 		return;
@@ -183,6 +185,8 @@ void requests_tick(struct store *s)
 		next = LIST_NEXT(q, link);
 		if (request_is_late(q))
 			requests_fail(s, q, rpc_late(q->call->method));
+		else if (identity_refuses_clients(s))
+			requests_fail(s, q, RPC_DATA_MISMATCH);
 		else if (++q->ticks > PATIENCE * s->o->election_ticks)
 			requests_fail(s, q,
 				REQUEST_IS_GET(q) || questions_begun(q) ? RPC_TIMEOUT

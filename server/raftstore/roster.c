@@ -10,6 +10,17 @@
 #include "server/raftstore/parcel.h"
 #include "server/raftstore/store_internal.h"
 
+char *roster_label(const char *name)
+{
+	struct strbuf quoted = {0};
+
+	strbuf_quote(&quoted, name, strlen(name));
+	if (!*name || quoted.len != strlen(name) + 2 || strchr(name, ' '))
+		return strbuf_take(&quoted);
+	strbuf_free(&quoted);
+	return xstrdup(name);
+}
+
 raft_id roster_find(const struct roster *r, const char *name)
 {
 	for (raft_id id = 1; id <= r->n; id++)
@@ -22,6 +33,7 @@ void roster_free(struct roster *r)
 {
 	for (raft_id id = 1; id <= r->n; id++) {
 		free(r->v[id].name);
+		free(r->v[id].label);
 		free(r->v[id].urls);
 	}
 }
@@ -35,15 +47,13 @@ static const char *data_key(raft_id id, char key[32])
 	return key;
 }
 
-bool roster_remember(struct store *s, raft_id id, uint64_t data)
+void roster_remember(struct store *s, raft_id id, uint64_t data)
 {
 	char key[32];
 
 	backend_put_number(s->b, BACKEND_META, data_key(id, key), data);
-	if (!backend_sync(s->b))
-		return false; /* the disk is full; the next parcel comes soon */
-	s->roster.v[id].data = data;
-	return true;
+	if (backend_sync(s->b)) /* or the disk is full, and the next parcel tries again */
+		s->roster.v[id].data = data;
 }
 
 bool roster_may_follow(const struct roster *r, const Raftstore__Node *node)
@@ -62,6 +72,7 @@ static void add(struct store *s, const Raftstore__Node *node)
 
 	assert(roster_may_follow(r, node));
 	r->v[++r->n] = (struct roster_node){.name = xstrdup(node->name),
+		.label = roster_label(node->name),
 		.urls = xstrdup(node->urls),
 		.replaces = node->replaces,
 		.data = data ? data : node->data};
@@ -89,8 +100,8 @@ static void welcome(struct store *s, size_t known)
 
 	for (raft_id id = known + 1; id <= r->n; id++)
 		log_info("a new node replaces another; the ranges begin to move",
-			LOG_STR("name", r->v[id].name),
-			LOG_STR("replaces", r->v[r->v[id].replaces].name));
+			LOG_STR("name", r->v[id].label),
+			LOG_STR("replaces", r->v[r->v[id].replaces].label));
 	nodes_follow_roster(s);
 	roster_save(s);
 }

@@ -26,6 +26,7 @@ enum { ROSTER_MAX = 255 };
 
 struct roster_node {
 	char *name;
+	char *label;       /* the name for output: roster_label */
 	char *urls;        /* the peer URLs with which it joined; "": it began the cluster */
 	raft_id replaces;  /* 0: it began the cluster */
 	raft_id successor; /* the node that replaces it; 0: none */
@@ -57,6 +58,10 @@ static inline bool roster_is_removed(const struct roster *r, raft_id id)
 	return roster_is_replaced(r, id) && r->v[id].successor <= r->settled;
 }
 
+/* roster_label returns a name that is safe to print. A name with a space, a quote or an unprintable
+ * character is quoted and escaped. Ownership: the caller frees it. */
+char *roster_label(const char *name);
+
 /* roster_find returns the id of the node with this name, or 0. */
 raft_id roster_find(const struct roster *r, const char *name);
 
@@ -72,8 +77,8 @@ bool roster_may_follow(const struct roster *r, const Raftstore__Node *node);
 void roster_append(struct store *s, const Raftstore__Node *node);
 void roster_settle(struct store *s);
 
-/* roster_remember durably saves the id of a node's data. Returns: false if the disk refuses. */
-bool roster_remember(struct store *s, raft_id id, uint64_t data);
+/* roster_remember durably saves the id of a node's data, unless the disk refuses. */
+void roster_remember(struct store *s, raft_id id, uint64_t data);
 
 /* roster_write encodes the roster and the cluster's id. roster_read adds the news in such an
  * encoding to the roster. Returns: false if it is malformed, or belongs to another cluster. */

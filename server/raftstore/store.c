@@ -169,6 +169,10 @@ void store_take(struct store *s, struct mail *m)
 		nodes_missed(s, letter->m.from);
 		free(letter);
 		break;
+	case STORE_FOREIGN:
+		identity_note_mismatch(s);
+		free(container_of(m, struct store_letter, mail));
+		break;
 	case STORE_CALL:
 		requests_begin(s, container_of(m, struct rpc_call, mail), NULL);
 		break;

@@ -63,6 +63,7 @@ struct store_options {
 	X(keys_missing, "gauge", "1 while this node lacks some ranges.")                           \
 	X(awake, "gauge", "Replicas that do not sleep.")                                           \
 	X(nodes_alive, "gauge", "Other nodes that have sent a message recently.")                  \
+	X(no_majority, "gauge", "1 if half of the nodes or more have been down for a while.")      \
 	X(disk_refuses, "gauge", "1 while writes to the disk fail.")                               \
 	X(log_syncs, "counter", "Times that the log was made durable.")                            \
 	X(parcels_sent, "counter", "Parcels sent to other nodes.")                                 \
@@ -83,6 +84,7 @@ enum store_mail {
 	STORE_PARCEL,      /* a struct store_letter, malloc'd: another node's parcel */
 	STORE_NODE_ENDED,  /* the same: the process of node m.from has ended */
 	STORE_NODE_MISSED, /* the same: messages between it and this node may be lost */
+	STORE_FOREIGN,     /* the same: a node with another cluster id has tried to connect */
 	STORE_CALL,        /* a struct rpc_call: a client's Range, Put or DeleteRange */
 	STORE_VISIT,       /* a struct store_visit */
 	STORE_LOOK,        /* private to the store */
@@ -114,7 +116,8 @@ raft_id store_self(const struct store *s);
  * Returns: NULL, or an error message, which the caller frees. */
 char *store_admit(struct store *s, const struct strbuf *answer);
 
-/* store_cluster returns the cluster's id, by which its nodes recognise each other. */
+/* store_cluster returns the cluster's id. It follows from the flags, so identity.h has to tell two
+ * clusters with the same flags apart. */
 uint64_t store_cluster(const struct store *s);
 
 const struct store_counts *store_counts(const struct store *s);

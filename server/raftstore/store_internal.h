@@ -6,6 +6,7 @@
 #include "server/base/arena.h"
 #include "server/base/work_pool.h"
 #include "server/mvcc/backend.h"
+#include "server/raftstore/identity.h"
 #include "server/raftstore/nodes.h"
 #include "server/raftstore/replica.h"
 #include "server/raftstore/requests.h"
@@ -37,6 +38,7 @@ struct store {
 
 	struct roster roster;
 	struct nodes nodes;
+	struct identity identity;
 	struct requests requests;
 
 	struct work_pool pool;   /* for struct look */

@@ -248,7 +248,7 @@ static void take_last(struct store *s, uint64_t until_ns)
 			struct store_visit *visit = container_of(m, struct store_visit, mail);
 			visit->run(visit, NULL);
 		} else if (m->kind == STORE_PARCEL || m->kind == STORE_NODE_ENDED ||
-			   m->kind == STORE_NODE_MISSED) {
+			   m->kind == STORE_NODE_MISSED || m->kind == STORE_FOREIGN) {
 			struct store_letter *letter = container_of(m, struct store_letter, mail);
 			raft_message_free(&letter->m);
 			free(letter);

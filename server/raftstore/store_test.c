@@ -840,11 +840,12 @@ TEST(store_does_not_believe_who_has_lost_its_data)
 	dirs_remove(c->nodes[2].dir);
 	cluster_start(c, 1);
 	cluster_start(c, 2);
-	EXPECT_EQ(RPC_TIMEOUT, cluster_get(c, 1, "key", &value));
-	EXPECT_EQ(RPC_TIMEOUT, cluster_get(c, 2, "key", &value));
+	EXPECT_EQ(RPC_DATA_MISMATCH, cluster_get(c, 1, "key", &value));
+	EXPECT_EQ(RPC_DATA_MISMATCH, cluster_get(c, 2, "key", &value));
 	cluster_start(c, 0);
+	cluster_tick(c, 2);
 	expect_value(c, 1, "key", "acknowledged");
-	EXPECT(c->nodes[2].s->nodes.disowned);
+	EXPECT(identity_is_shut_out(c->nodes[2].s));
 	cluster_free(c);
 }
 
@@ -865,7 +866,8 @@ TEST(store_ignores_what_comes_late)
 		.type = MSG_PROP, .from = 3, .to = 1, .term = 1, .index = c->nodes[2].s->data};
 	raft_messages_push(&c->nodes[0].arrived, &late);
 	cluster_tick(c, 0);
-	EXPECT(known->v[3].run == 2 && known->v[3].neighbour->alive && !known->v[3].forgetful);
+	EXPECT(known->v[3].run == 2 && known->v[3].neighbour->alive);
+	EXPECT(!c->nodes[0].s->identity.logged[3]);
 	cluster_free(c);
 }
 

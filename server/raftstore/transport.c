@@ -34,8 +34,21 @@ static void tell(struct transport *t, enum store_mail what, struct raft_message 
 	mailbox_send(t->inbox, &letter->mail);
 }
 
-static void on_received(void *t, struct raft_message *m)
+void transport_serve(struct transport *t, struct http_exchange *x)
 {
+	const char *cluster = http_field(x, "x-etcd-cluster-id");
+
+	if (cluster && strtoull(cluster, NULL, 16) != t->options.cluster)
+		tell(t, STORE_FOREIGN, (struct raft_message){0});
+	rafthttp_serve(t->peers, x);
+}
+
+static void on_received(void *arg, struct raft_message *m)
+{
+	struct transport *t = arg;
+
+	if (m->from <= ROSTER_MAX)
+		t->reports_removal[m->from] = false;
 	tell(t, STORE_PARCEL, raft_message_move(m));
 }
 
@@ -71,17 +84,37 @@ static void refuse_snapshot(void *t, struct http_exchange *x)
 
 /* --- nodes that come and go ----------------------------------------------------------- */
 
-static void on_expelled(void *arg)
+static void stop_as_replaced(struct transport *t)
 {
-	struct transport *t = arg;
-
 	if (t->expelled)
 		return;
 	t->expelled = true;
-	log_warn("this node has been replaced, and all ranges have left it. It stops; you can "
-		 "remove its directory",
+	log_warn(t->replaced ? "this node has been replaced, and all ranges have left it. It stops; "
+			       "you can remove its directory"
+			     : "this node has been replaced, as a majority of the nodes reports. It "
+			       "stops, and keeps its directory",
 		LOG_STR("directory", t->o->config.data_dir));
 	kill(getpid(), SIGTERM);
+}
+
+/* The report of one node is not enough, because that node may have the directory of an earlier
+ * cluster. */
+static void on_expelled(void *arg, raft_id by)
+{
+	struct transport *t = arg;
+	size_t reports = 0;
+
+	if (by > ROSTER_MAX || t->reports_removal[by])
+		return;
+	t->reports_removal[by] = true;
+	for (raft_id id = 1; id <= ROSTER_MAX; id++)
+		reports += t->reports_removal[id];
+	if (reports > t->size / 2)
+		stop_as_replaced(t);
+	else if (!t->replaced)
+		log_warn("one node reports that this node was replaced. This node goes on until a "
+			 "majority agrees. If you have not replaced it, check that node's --data-dir",
+			LOG_U64("node", by));
 }
 
 static bool is_removed(void *t, raft_id id)
@@ -133,8 +166,10 @@ static void set_peers(void *arg)
 			rafthttp_set_peer(t->peers, id, &urls);
 		config_urls_free(&urls);
 	}
+	t->size = t->roster->size;
+	t->replaced = roster_is_replaced(t->roster, t->options.self);
 	if (t->removed[t->options.self])
-		on_expelled(t);
+		stop_as_replaced(t);
 }
 
 void transport_meet(void *arg, const struct roster *roster)
@@ -244,7 +279,7 @@ void transport_open(struct transport *t, raft_id self, uint64_t cluster)
 		.other_cluster =
 			"the nodes began with different names in --initial-cluster or a different "
 			"--initial-ranges, or were not all restored from the same backup. A node that "
-			"is to join a running cluster needs --replaces and an empty directory",
+			"is to join a running cluster needs --replaces and a new directory",
 		.connections = t->connections,
 		.dialer = &t->dialer,
 		.arg = t,

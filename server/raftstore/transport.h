@@ -20,6 +20,9 @@ struct transport {
 	struct rafthttp *peers;      /* NULL: it is not open */
 	const struct roster *roster; /* during transport_meet */
 	bool removed[ROSTER_MAX + 1];
+	bool reports_removal[ROSTER_MAX + 1]; /* that node has refused this node as removed */
+	size_t size;                          /* of the cluster */
+	bool replaced;                        /* this node is, by its own roster */
 	bool expelled;
 };
 
@@ -27,6 +30,10 @@ struct transport {
 void transport_init(struct transport *t, const struct options *o, struct http_server *connections,
 	struct mailbox *inbox);
 void transport_open(struct transport *t, raft_id self, uint64_t cluster);
+
+/* transport_serve answers a request of another node. Requires: t is open, and the path begins with
+ * /raft. */
+void transport_serve(struct transport *t, struct http_exchange *x);
 
 /* transport_close ends the exchange of parcels. Call transport_free after the connections have been
  * closed. */

@@ -92,10 +92,11 @@ void peers_report_snapshot(struct peers *p, raft_id to, bool failed)
 
 /* Others may know it before this member has applied it, and answered the client that has asked for
  * it. They say it again at the next attempt to connect. */
-static void on_expelled(void *arg)
+static void on_expelled(void *arg, raft_id by)
 {
 	struct etcdserver *s = ((struct peers *)arg)->server;
 
+	(void)by;
 	if (!etcdserver_removes_itself(s))
 		etcdserver_expelled(s);
 }

@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "server/raftstore/identity.h"
+
+#include <endian.h>
+#include <string.h>
+
+#include "server/base/log.h"
+#include "server/raftstore/store_internal.h"
+
+/* --- the ids -------------------------------------------------------------------------- */
+
+/* Returns: the id by which this node knows a node's data; 0: unknown. */
+static uint64_t ours(const struct store *s, raft_id id)
+{
+	return id == s->self ? s->data : s->roster.v[id].data;
+}
+
+/* Returns: the same for the sender. Older releases send only its id and the receiver's. */
+static uint64_t theirs(const struct store *s, const struct raft_message *parcel, raft_id id)
+{
+	const uint8_t *ids = raft_context_data(&parcel->context);
+	uint64_t data = 0;
+
+	if (id == parcel->from)
+		return parcel->index;
+	if (id == s->self)
+		return parcel->commit;
+	if (id * sizeof data <= parcel->context.len)
+		memcpy(&data, ids + (id - 1) * sizeof data, sizeof data);
+	return le64toh(data);
+}
+
+void identity_write(const struct store *s, struct raft_context *context)
+{
+	uint64_t ids[ROSTER_MAX];
+
+	for (raft_id id = 1; id <= s->roster.n; id++)
+		ids[id - 1] = htole64(ours(s, id));
+	context->len = (uint32_t)(s->roster.n * sizeof *ids);
+	if (context->len > RAFT_CONTEXT_INLINE)
+		context->u.buf = raft_buf_new(context->len);
+	memcpy(context->len > RAFT_CONTEXT_INLINE ? context->u.buf->data : context->u.bytes, ids,
+		context->len);
+}
+
+static bool differs(const struct store *s, const struct raft_message *parcel, raft_id id)
+{
+	uint64_t data = theirs(s, parcel, id);
+
+	return data && ours(s, id) && data != ours(s, id);
+}
+
+static bool any_differs(const struct store *s, const struct raft_message *parcel)
+{
+	for (raft_id id = 1; id <= s->roster.n; id++)
+		if (differs(s, parcel, id))
+			return true;
+	return false;
+}
+
+bool identity_learn(struct store *s, const struct raft_message *parcel)
+{
+	if (any_differs(s, parcel))
+		return ours(s, parcel->from) == parcel->index;
+	for (raft_id id = 1; id <= s->roster.n; id++)
+		if (!ours(s, id) && theirs(s, parcel, id))
+			roster_remember(s, id, theirs(s, parcel, id));
+	return ours(s, parcel->from) != 0;
+}
+
+/* --- mismatches ----------------------------------------------------------------------- */
+
+/* One node can't know which directory is the right one. So no message advises to remove one. */
+#define REPLACE_ADVICE                                                                             \
+	"Start it with the directory that it last had in this cluster. If that is gone, start a "  \
+	"new node with a new --name, and with --replaces and the old name. "
+
+static const char other_data[] = "a node has lost its data, or has older or other data, and is "
+				 "ignored. " REPLACE_ADVICE IDENTITY_BACKUP_ADVICE;
+static const char other_cluster[] =
+	"a node has the data of another cluster with the same names, and is ignored. Find the node "
+	"that most of the others ignore. " REPLACE_ADVICE IDENTITY_BACKUP_ADVICE;
+static const char disputed[] =
+	"this node is empty, but another node knows it by other data. This node serves no clients. "
+	"If you are starting a new cluster, the other node still runs in an earlier cluster: "
+	"stop that node, and give it a new --data-dir. Otherwise this node lacks its "
+	"data. " REPLACE_ADVICE IDENTITY_BACKUP_ADVICE;
+static const char lost[] = "another node knows this node by other or newer data. This node serves "
+			   "no clients. " REPLACE_ADVICE IDENTITY_BACKUP_ADVICE;
+
+static void warn(const struct store *s, raft_id id, enum log_level level, const char *text)
+{
+	log_at(level, text, LOG_U64("node", id),
+		LOG_STR("name", id <= s->roster.n ? s->roster.v[id].label : "?"));
+}
+
+void identity_note_mismatch(struct store *s)
+{
+	s->identity.mismatch_until = s->ticks + s->o->election_ticks;
+}
+
+static void ignore(struct store *s, raft_id id, const char *why)
+{
+	identity_note_mismatch(s);
+	if (!s->identity.logged[id])
+		warn(s, id, LOG_WARN, why);
+	s->identity.logged[id] = true;
+}
+
+static void set_disputes(struct store *s, raft_id id, bool disputes)
+{
+	struct identity *me = &s->identity;
+
+	if (me->disputes[id] == disputes)
+		return;
+	me->disputes[id] = disputes;
+	me->n_disputes = disputes ? me->n_disputes + 1 : me->n_disputes - 1;
+	if (disputes)
+		warn(s, id, LOG_ERROR, disputed);
+}
+
+void identity_node_ended(struct store *s, raft_id id)
+{
+	set_disputes(s, id, false);
+	s->identity.logged[id] = false;
+}
+
+bool identity_is_shut_out(const struct store *s)
+{
+	return s->identity.lost || s->identity.n_disputes;
+}
+
+bool identity_refuses_clients(const struct store *s)
+{
+	return identity_is_shut_out(s) ||
+	       (s->counts.no_majority && s->ticks < s->identity.mismatch_until);
+}
+
+/* --- senders -------------------------------------------------------------------------- */
+
+/* Reports whether no range of this node has ever had an entry. */
+static bool is_empty(const struct store *s)
+{
+	for (size_t i = 0; i < s->n_replicas; i++)
+		if (replica_log_last(s->replicas[i]) > FIRST_INDEX)
+			return false;
+	return true;
+}
+
+static bool check_known(struct store *s, const struct raft_message *parcel)
+{
+	const struct node *n = &s->nodes.v[parcel->from];
+
+	if (differs(s, parcel, parcel->from)) {
+		ignore(s, parcel->from, differs(s, parcel, s->self) ? other_cluster : other_data);
+		return false;
+	}
+	if (parcel->term < n->run) {
+		/* A parcel from before its last start may be late. Then newer ones are recent. */
+		if (n->silent >= s->o->election_ticks)
+			ignore(s, parcel->from, other_data);
+		return false;
+	}
+	if (!s->identity.lost && (differs(s, parcel, s->self) || parcel->vote > s->run)) {
+		s->identity.lost = true;
+		warn(s, parcel->from, LOG_ERROR, lost);
+	}
+	return true;
+}
+
+/* Reports whether the sender has worked with other data of this node, and has run ever since. Older
+ * releases don't say that, so they may have. */
+static bool saw_other_data(const struct store *s, const struct raft_message *parcel)
+{
+	return differs(s, parcel, s->self) && (parcel->vote || !parcel->context.len);
+}
+
+static bool check_unknown(struct store *s, const struct raft_message *parcel)
+{
+	bool listed = parcel->from <= s->roster.n;
+
+	set_disputes(s, parcel->from, listed && saw_other_data(s, parcel) && is_empty(s));
+	if (s->identity.disputes[parcel->from])
+		return false;
+	if (any_differs(s, parcel)) {
+		ignore(s, parcel->from, other_cluster);
+		return false;
+	}
+	/* A node that has joined later knows the ids of all nodes that have taken part. */
+	return listed || parcel->commit || is_empty(s);
+}
+
+bool identity_check(struct store *s, const struct raft_message *parcel)
+{
+	raft_id id = parcel->from;
+
+	if (!id || id > ROSTER_MAX || id == s->self || !parcel->index ||
+		roster_is_removed(&s->roster, id))
+		return false;
+	bool fits = ours(s, id) ? check_known(s, parcel) : check_unknown(s, parcel);
+	return fits && !identity_is_shut_out(s);
+}
