@@ -200,6 +200,22 @@ static bool write_rest(struct conn *c)
 	return true;
 }
 
+static void set_resets(struct conn *c, bool resets)
+{
+	const struct linger linger = {.l_onoff = resets};
+
+	if (c->resets != resets)
+		setsockopt(c->fd, SOL_SOCKET, SO_LINGER, &linger, sizeof linger);
+	c->resets = resets;
+}
+
+void conn_set_incomplete(struct conn *c, bool incomplete)
+{
+	c->incomplete = incomplete;
+	if (incomplete)
+		set_resets(c, true);
+}
+
 /* All is said. The client may still be sending, and what it sends to a closed socket would
  * have the network forget what it has not read yet. */
 static void say_goodbye(struct conn *c)
@@ -207,6 +223,11 @@ static void say_goodbye(struct conn *c)
 	assert(c->finishing && !c->rest.len);
 	if (c->finished)
 		return;
+	if (c->incomplete) {
+		conn_close(c);
+		return;
+	}
+	set_resets(c, false);
 	c->finished = true;
 	if (c->tls)
 		SSL_shutdown(c->tls);

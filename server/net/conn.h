@@ -74,6 +74,8 @@ struct conn {
 	bool more;                /* more output follows in the next turn */
 	uint64_t sent;            /* bytes that the kernel has accepted so far */
 	bool finishing, finished; /* no new output; all output has been sent */
+	bool incomplete;          /* conn_set_incomplete */
+	bool resets;              /* closing the socket sends RST, not FIN */
 	struct strbuf rest;       /* produced, from rest_at on not sent yet */
 	size_t rest_at;
 	int undelivered;       /* bytes that the kernel had for the client at the last look */
@@ -105,6 +107,11 @@ void conn_expire(struct conn *c, uint64_t due_ns);
 /* conn_delivers reports whether output waits for room in the kernel, but the client has read some
  * of it within the last within_ns. */
 bool conn_delivers(struct conn *c, uint64_t within_ns);
+
+/* conn_set_incomplete is for output whose end only the end of the connection marks. Set it before
+ * the first byte, and clear it with the last. If the connection or the process ends before all of
+ * the output is sent, the client gets RST instead of FIN. */
+void conn_set_incomplete(struct conn *c, bool incomplete);
 
 /* conn_finish closes the connection after all output has been sent and the client has had time to
  * read it. */

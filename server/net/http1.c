@@ -137,6 +137,8 @@ static void put_head(struct http1 *h, struct strbuf *out)
 	/* what is left of the request would pass for the next one */
 	if (h->body.state != HTTP1_END || (!h->x.finished && !h->chunked))
 		h->keep_alive = false;
+	/* HTTP/1.0 has no chunks, so FIN would make a part of the body pass for all of it. */
+	conn_set_incomplete(h->conn, !h->x.finished && !h->chunked && !h->no_body);
 	/* either version names what it does not do anyway */
 	if (h->keep_alive == (h->x.version == 10))
 		strbuf_puts(out,
@@ -182,6 +184,7 @@ static void end_exchange(struct http1 *h)
 
 	assert(h->busy && h->x.responded && h->x.finished && !h->x.unsent);
 	h->busy = false;
+	conn_set_incomplete(c, false);
 	http_exchange_end(&h->x);
 	strbuf_free(&h->head);
 	if (!h->keep_alive) {

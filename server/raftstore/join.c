@@ -134,7 +134,10 @@ static raft_id current_leader(const struct store *s)
 /* Ownership: frees text. */
 static enum join_verdict say(struct strbuf *answer, enum join_verdict verdict, char *text)
 {
-	strbuf_puts(answer, text);
+	char *safe = roster_printable(text);
+
+	strbuf_puts(answer, safe);
+	free(safe);
 	free(text);
 	return verdict;
 }

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/options.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
+#include <limits.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "server/base/util.h"
 
@@ -77,6 +80,11 @@ static const struct flag flags[] = {
 	{"peer-trusted-ca-file", TEXT, SHARED(peer_trusted_ca_file),
 		"authority of nodes' certificates", 0, 0},
 	{"peer-client-cert-auth", SWITCH, SHARED(peer_client_cert_auth), "nodes need a certificate",
+		0, 0},
+	{"host-whitelist", TEXT, OWN(host_whitelist),
+		"more host names, with commas between them, by which http URLs serve /backup, "
+		"/ranges, /nodes, /lab and new nodes; * allows all (IP addresses, localhost, this "
+		"machine's name and the names in the other flags)",
 		0, 0},
 	{"help", SWITCH, OWN(help), "print this help", 0, 0},
 };
@@ -285,6 +293,58 @@ void options_free(struct options *o)
 	free(o->urls);
 	free(o->replaces);
 	free(o->restore);
+	free(o->host_whitelist);
+}
+
+bool options_need_certificate(const struct options *o, bool peers)
+{
+	const struct config *c = &o->config;
+
+	return peers ? c->peer_client_cert_auth || *c->peer_trusted_ca_file
+		     : c->client_cert_auth || *c->trusted_ca_file;
+}
+
+static bool urls_have_host(const struct config_urls *urls, const char *host)
+{
+	for (size_t i = 0; i < urls->n; i++)
+		if (strcasecmp(urls->v[i].host, host) == 0)
+			return true;
+	return false;
+}
+
+static bool list_has(const char *list, const char *word)
+{
+	for (size_t len; list && *list; list += len + strspn(list + len, ", ")) {
+		len = strcspn(list, ", ");
+		if (len == strlen(word) && strncasecmp(list, word, len) == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool is_own_host(const struct options *o, const char *host)
+{
+	char machine[HOST_NAME_MAX + 1] = "";
+	struct in6_addr address;
+
+	gethostname(machine, sizeof machine - 1);
+	return !*host || inet_pton(AF_INET, host, &address) == 1 ||
+	       inet_pton(AF_INET6, host, &address) == 1 || strcasecmp(host, "localhost") == 0 ||
+	       strcasecmp(host, machine) == 0 || list_has(o->host_whitelist, host) ||
+	       urls_have_host(&o->config.listen_client_urls, host) ||
+	       urls_have_host(&o->config.listen_peer_urls, host) ||
+	       urls_have_host(&o->config.initial_advertise_peer_urls, host);
+}
+
+bool options_allow_host(const struct options *o, const char *header)
+{
+	if (!header || list_has(o->host_whitelist, "*"))
+		return true;
+	bool bracket = *header == '[';
+	char *host = xmemdup(header + bracket, strcspn(header + bracket, bracket ? "]%" : ":"));
+	bool allowed = is_own_host(o, host);
+	free(host);
+	return allowed;
 }
 
 void options_usage(void)

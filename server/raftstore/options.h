@@ -15,6 +15,7 @@ struct options {
 	const char *names[NODES_MAX];   /* of all nodes, in that order */
 	char *urls;                     /* this node's peer URLs, with commas between them */
 	char *replaces, *restore;       /* NULL: not given */
+	char *host_whitelist;           /* too */
 	uint64_t initial_ranges, range_bytes, log_bytes, move_bytes;
 	bool help;
 	char error[512];
@@ -25,6 +26,14 @@ struct options {
  * Returns:   false on an error; o->error describes it, and what to do. */
 bool options_parse(struct options *o, int argc, char *const *argv);
 void options_free(struct options *o);
+
+/* options_need_certificate reports whether the flags ask other nodes, or clients, for certificates.
+ * As in etcd, naming an authority does that, too. */
+bool options_need_certificate(const struct options *o, bool peers);
+
+/* options_allow_host reports whether the Host header of a request names this node. A web page can
+ * point its own domain at this node (DNS rebinding), but can't change that header. */
+bool options_allow_host(const struct options *o, const char *header);
 
 /* options_usage prints the help text. */
 void options_usage(void);

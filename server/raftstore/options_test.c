@@ -62,3 +62,23 @@ TEST(options_refuse_what_makes_no_sense)
 		"https needs --cert-file and --key-file: \"https://h:1\"");
 	refuse("--initial-cluster=a=https://h:1", "--name=a", "https needs --peer-cert-file");
 }
+
+TEST(options_allow_only_names_of_this_node_as_hosts)
+{
+	static const char *const own[] = {NULL, "", "10.1.2.3:80", "[::1]:2379", "LocalHost", "H:1",
+		"clients.example:9", "proxy", "two.example"};
+	static const char *const other[] = {"one.example", "two.example.org", "127.0.0.1.example:1",
+		"localhost.example", "[two", "*"};
+	struct options o;
+
+	EXPECT(PARSE(&o, "--name=a", CLUSTER, "--listen-client-urls=http://clients.example:1",
+		"--host-whitelist=proxy, two.example"));
+	for (size_t i = 0; i < sizeof own / sizeof *own; i++)
+		EXPECT(options_allow_host(&o, own[i]));
+	for (size_t i = 0; i < sizeof other / sizeof *other; i++)
+		EXPECT(!options_allow_host(&o, other[i]));
+	options_free(&o);
+	EXPECT(PARSE(&o, "--host-whitelist=*"));
+	EXPECT(options_allow_host(&o, "any.example"));
+	options_free(&o);
+}

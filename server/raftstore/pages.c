@@ -255,12 +255,41 @@ static void on_asked(struct http_exchange *x)
 		send_directions(p);
 }
 
-void pages_serve(struct door *door, struct http_exchange *x)
+/* Answers with a text. Returns: false. */
+static bool refuse(struct http_exchange *x, int status, const char *text)
+{
+	static const struct http_field type = {"Content-Type", TEXT};
+
+	http_answer(x, status, &type, 1, xstrdup(text), strlen(text));
+	return false;
+}
+
+/* Returns: false if the request has been refused with this status. With TLS, the client has checked
+ * the name. */
+static bool check_host(const struct options *o, struct http_exchange *x, int status)
+{
+	return x->port->tls || options_allow_host(o, x->authority) ||
+	       refuse(x, status,
+		       "The node does not know the name in the Host header. Use its IP address or "
+		       "https, or add the name to its --host-whitelist.\n");
+}
+
+static bool check_client(const struct options *o, struct http_exchange *x)
+{
+	if (is_at(x, "/backup") && !x->port->tls && options_need_certificate(o, false))
+		return refuse(x, 403,
+			"/backup needs a client certificate, and this URL is http. Use an https URL "
+			"of the node's --listen-client-urls.\n");
+	return is_at(x, "/metrics") || is_at(x, "/health") || check_host(o, x, 421);
+}
+
+void pages_serve(struct door *door, const struct options *o, struct http_exchange *x)
 {
 	static const struct http_handler handler = {
 		.end = on_asked, .drained = on_drained, .closed = on_closed};
 
-	begin(door, x, &handler);
+	if (check_client(o, x))
+		begin(door, x, &handler);
 }
 
 /* --- the page for new nodes ----------------------------------------------------------- */
@@ -286,15 +315,19 @@ static void on_join_end(struct http_exchange *x)
 	errand_send(&p->errand);
 }
 
-void pages_serve_join(struct door *door, struct http_exchange *x)
+void pages_serve_join(struct door *door, const struct options *o, struct http_exchange *x)
 {
 	static const struct http_handler handler = {
 		.data = on_join_data, .end = on_join_end, .closed = on_closed};
 	const char *type = http_field(x, "content-type");
 
 	/* A page in a browser can't send this type to another site. */
-	if (is_at(x, PAGES_JOIN) && type && strcmp(type, PAGES_JOIN_TYPE) == 0)
-		begin(door, x, &handler);
-	else
+	if (!is_at(x, PAGES_JOIN) || !type || strcmp(type, PAGES_JOIN_TYPE) != 0)
 		http_abort(x);
+	else if (!x->port->tls && options_need_certificate(o, true))
+		refuse(x, JOIN_REFUSED,
+			"a new node needs a certificate, and this peer URL is http. Give all nodes "
+			"https URLs in --initial-cluster");
+	else if (check_host(o, x, JOIN_REFUSED))
+		begin(door, x, &handler);
 }

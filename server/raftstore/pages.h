@@ -6,13 +6,14 @@
 
 #include "server/net/http.h"
 #include "server/raftstore/door.h"
+#include "server/raftstore/options.h"
 
 /* The path and the content type of a join_request (join.h). */
 #define PAGES_JOIN "/join"
 #define PAGES_JOIN_TYPE "application/protobuf"
 
 /* pages_serve answers a request at a client URL, and pages_serve_join one at a peer URL. */
-void pages_serve(struct door *door, struct http_exchange *x);
-void pages_serve_join(struct door *door, struct http_exchange *x);
+void pages_serve(struct door *door, const struct options *o, struct http_exchange *x);
+void pages_serve_join(struct door *door, const struct options *o, struct http_exchange *x);
 
 #endif

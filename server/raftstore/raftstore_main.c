@@ -101,7 +101,7 @@ static void serve_client(struct http_exchange *x)
 	if (grpc_asked(x))
 		grpc_serve(p->front, x);
 	else
-		pages_serve(&p->door, x);
+		pages_serve(&p->door, &p->o, x);
 }
 
 static void serve_peer(struct http_exchange *x)
@@ -111,7 +111,7 @@ static void serve_peer(struct http_exchange *x)
 	if (p->transport.peers && x->target && strncmp(x->target, "/raft", 5) == 0)
 		transport_serve(&p->transport, x);
 	else
-		pages_serve_join(&p->door, x);
+		pages_serve_join(&p->door, &p->o, x);
 }
 
 static struct mailbox *calls;
@@ -136,6 +136,26 @@ static void end_calls(void *arg)
 	p->door.shut = true;
 }
 
+/* Warns if the flags for certificates don't protect a URL. The first words are those of bin/etcd. */
+static void warn_of_plain_url(const struct options *o, const struct config_url *url, bool peer)
+{
+	const struct log_field where = LOG_STR(peer ? "peer-url" : "client-url", url->text);
+
+	if (peer ? *o->config.peer_cert_file : *o->config.cert_file)
+		log_warn("scheme is HTTP while key and cert files are present; ignoring key and "
+			 "cert files",
+			where);
+	if (!options_need_certificate(o, peer))
+		return;
+	log_warn(peer ? "scheme is HTTP while --peer-client-cert-auth is enabled; ignoring client "
+			"cert auth for this URL. Anybody can send messages to it, and it refuses new "
+			"nodes. Use https"
+		      : "scheme is HTTP while --client-cert-auth is enabled; ignoring client cert "
+			"auth for this URL. Anybody can read and write keys by it, and it refuses "
+			"/backup. Use https",
+		where);
+}
+
 /* Listens on those of the URLs that have TLS, or on the others. */
 static void bind_port(struct program *p, int which, const struct config_urls *urls)
 {
@@ -145,8 +165,13 @@ static void bind_port(struct program *p, int which, const struct config_urls *ur
 	char error[512];
 	bool used = false;
 
-	for (size_t i = 0; i < urls->n; i++)
-		used = used || config_url_is_secure(&urls->v[i]) == tls;
+	for (size_t i = 0; i < urls->n; i++) {
+		if (config_url_is_secure(&urls->v[i]) != tls)
+			continue;
+		used = true;
+		if (!tls)
+			warn_of_plain_url(&p->o, &urls->v[i], peer);
+	}
 	if (!used)
 		return;
 	*port = (struct http_port){
@@ -335,6 +360,15 @@ static int run(struct program *p)
 	return stop(p);
 }
 
+/* Prints a line. It may contain names, so its control characters are escaped. */
+static void print_line(FILE *f, const char *start, const char *text)
+{
+	char *safe = roster_printable(text);
+
+	fprintf(f, "%s%s\n", start, safe);
+	free(safe);
+}
+
 static int run_restore(const struct program *p)
 {
 	char began[JSON_TEXT_TIME], ended[JSON_TEXT_TIME];
@@ -345,14 +379,18 @@ static int run_restore(const struct program *p)
 	if (f)
 		fclose(f);
 	if (why) {
-		fprintf(stderr, "raftstore: cannot restore %s: %s\n", p->o.restore, why);
+		char *text = xasprintf("%s: %s", p->o.restore, why);
+		print_line(stderr, "raftstore: cannot restore ", text);
+		free(text);
 		free(why);
 		return 1;
 	}
-	printf("Restored %" PRIu64 " keys in %" PRIu64 " ranges into %s, for the node \"%s\".\n"
-	       "The backup was taken from %s to %s.\n%s\n"
+	char *what = xasprintf("%" PRIu64 " keys in %" PRIu64 " ranges into %s, for the node \"%s\".",
+		got.keys, got.ranges, p->o.config.data_dir, p->o.config.name);
+	print_line(stdout, "Restored ", what);
+	free(what);
+	printf("The backup was taken from %s to %s.\n%s\n"
 	       "Restore it for all nodes before you start one. Then start each without --restore.\n",
-		got.keys, got.ranges, p->o.config.data_dir, p->o.config.name,
 		json_text_time(began, got.began_ns, 3), json_text_time(ended, got.ended_ns, 3),
 		got.one_moment ? "It shows one moment."
 			       : "It shows several moments: one for each range.");
@@ -368,7 +406,7 @@ int main(int argc, char **argv)
 	 * under them. */
 	OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
 	if (!options_parse(&p.o, argc, argv)) {
-		fprintf(stderr, "raftstore: %s\n", p.o.error);
+		print_line(stderr, "raftstore: ", p.o.error);
 		status = 2;
 	} else if (p.o.help) {
 		options_usage();

@@ -3,11 +3,13 @@
 # needs: bin/raftstore
 """Three nodes of bin/raftstore, asked by etcdctl."""
 
+import http.client
 import json
 import os
 import resource
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import tarfile
@@ -68,11 +70,12 @@ class Cluster:
         process.send_signal(how)
         return process.wait(PATIENCE)
 
-    def ctl(self, name, *args, program=OURS):
+    def ctl(self, name, *args, program=OURS, stdin=None):
         """Returns: the exit status, and what was said."""
         env = dict(os.environ, ETCDCTL_API="3")
         where = ["--endpoints=127.0.0.1:%d" % self.ports[name], "--dial-timeout=100s", "--command-timeout=100s"]
-        done = subprocess.run([program, *where, *args], env=env, capture_output=True, text=True, timeout=PATIENCE)
+        done = subprocess.run([program, *where, *args], env=env, input=stdin, capture_output=True, text=True,
+                              timeout=PATIENCE)
         return done.returncode, done.stdout + done.stderr
 
     def must(self, name, *args, **options):
@@ -175,7 +178,46 @@ def test_a_node_without_its_data_is_not_believed():
         c.end("c", signal.SIGKILL)
         shutil.rmtree(c.dir + "/c")
         c.start("c")
-        until(lambda: "has lost its data" in c.log("a"))
+        until(lambda: "has lost its data" in c.log("a") and "--replaces" in c.log("c"))
+        until(lambda: "data does not match" in put_error(c, "c"))
+
+
+def put_error(cluster, name):
+    with h2.Connection(cluster.ports[name]) as client:
+        return client.call("/etcdserverpb.KV/Put", h2.field(1, "k")).result[1]
+
+
+def test_a_lost_majority_names_the_backup():
+    """Node b is wiped, and its flags name a new node d. So it has another cluster id."""
+    with Cluster("--election-timeout=1000") as c:
+        until(lambda: c.ctl("a", "put", "k", "v")[0] == 0)
+        c.end("b", signal.SIGKILL)
+        c.end("c", signal.SIGKILL)
+        shutil.rmtree(c.dir + "/b")
+        c.replace("c", "d")
+        c.start("b")
+        until(lambda: "restore a backup" in c.log("a") and "restore a backup" in c.log("d"))
+        until(lambda: "data does not match" in put_error(c, "b") if page(c, "b", "/health") else False)
+        until(lambda: '"false"' in page(c, "a", "/health"))
+
+
+def test_one_node_of_an_earlier_cluster_cannot_remove_a_node():
+    with Cluster("--election-timeout=1000") as c:
+        first_nodes = c.urls
+        until(lambda: c.ctl("b", "put", "k", "earlier")[0] == 0)
+        c.end("a", signal.SIGKILL)
+        c.replace("a", "d")
+        until(lambda: has_moved(c, "bcd"))
+        for name in "bcd":
+            c.end(name)
+        c.urls = first_nodes
+        for name in "ab":
+            shutil.rmtree(c.dir + "/" + name)
+        for name in "cab":
+            c.start(name)
+        until(lambda: "one node reports that this node was replaced" in c.log("a"))
+        until(lambda: c.ctl("a", "put", "k", "now")[0] == 0 and values(c, "b") == ["now"])
+        equal(list("abc"), [row[0] for row in table(c, "b", "/nodes")])
 
 
 def test_a_full_disk():
@@ -327,6 +369,98 @@ def test_a_backup_is_restored_into_another_cluster():
 def test_a_backup_of_format_1_is_restored():
     with Cluster(names="x", prepare=restoring(os.path.join(ROOT, "server/raftstore/backup_fuzz.corpus/format-1"))) as c:
         equal(["of1", "of42", "ofz"], values(c, "x"))
+
+
+def status_of(cluster, name, path, host):
+    connection = http.client.HTTPConnection("127.0.0.1", cluster.ports[name], timeout=PATIENCE)
+    try:
+        connection.request("GET", path, headers={"Host": host})
+        return connection.getresponse().status
+    finally:
+        connection.close()
+
+
+def test_pages_with_keys_check_the_host():
+    with Cluster("--host-whitelist=proxy.example", names="a") as c:
+        c.must("a", "put", "k", "v")
+        for path, other in (("/backup", 421), ("/ranges", 421), ("/ranges.json?x", 421), ("/metrics", 200)):
+            equal([200, other], [status_of(c, "a", path, host) for host in ("proxy.example:80", "other.example")], path)
+
+
+def test_http_urls_with_flags_for_certificates():
+    for flags in (["--client-cert-auth", "--peer-client-cert-auth"],
+                  ["--trusted-ca-file=ca", "--peer-trusted-ca-file=ca"]):
+        with Cluster(*flags, names="a") as c:
+            c.must("a", "put", "k", "v")
+            until(lambda: "HTTP while --client-cert-auth" in c.log("a") and "while --peer-client-cert" in c.log("a"))
+            equal(403, status_of(c, "a", "/backup", "localhost"))
+            c.flags, c.ports["d"] = [], free_port()
+            c.urls += ",d=http://127.0.0.1:%d" % free_port()
+            c.start("d", "--replaces=a")
+            equal(1, c.processes.pop("d").wait(PATIENCE))
+            assert "a new node needs a certificate" in c.log("d"), c.log("d")
+            equal(["a"], [row[0] for row in table(c, "a", "/nodes")])
+
+
+def test_control_characters_in_names_are_escaped():
+    name, shown = "é\x1b[2J\n\x7f\x9b", r"é\x1b[2J\n\x7f\u009b"
+    with Cluster(names=[name]) as c:
+        c.must(name, "put", "k", "v")
+        equal([shown, shown], table(c, name, "/ranges")[0][1:3])
+        equal(shown, table(c, name, "/nodes")[0][0])
+        equal(shown, json.loads(page(c, name, "/ranges.json"))["nodes"][0]["name"])
+        backup = os.path.join(ROOT, "server/raftstore/backup_fuzz.corpus/format-1")
+        for flags in (["--restore", backup], ["--restore", backup, "--data-dir", c.dir + "/x"], ["--replaces", name]):
+            said = c.run(name, *flags)[1]
+            assert shown in said and name not in said, said
+
+
+def stalled_backup(cluster, version):
+    """Returns: a socket on which a backup has begun. Its buffer is small, and it reads nothing."""
+    reader = socket.socket()
+    reader.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 16)
+    reader.settimeout(PATIENCE)
+    reader.connect(("127.0.0.1", cluster.ports["a"]))
+    reader.sendall(b"GET /backup HTTP/%s\r\nHost: localhost\r\n\r\n" % version)
+    assert reader.recv(1, socket.MSG_PEEK)
+    return reader
+
+
+def ends_with_reset(reader):
+    with reader:
+        try:
+            while reader.recv(1 << 20):
+                pass
+        except ConnectionResetError:
+            return True
+    return False
+
+
+def fill_beyond_socket_buffers(cluster):
+    with open("/proc/sys/net/ipv4/tcp_wmem", encoding="ascii") as f:
+        megabytes = min(int(f.read().split()[2]) >> 20, 80) + 10  # a backup reads up to 8 MiB ahead
+    for i in range(megabytes):
+        cluster.must("a", "put", "%02d" % i, stdin="x" * (1 << 20))
+
+
+def test_stalled_readers_stop_no_writes_and_notice_the_end():
+    """HTTP/1.0 has no chunks, so only RST tells its clients, such as nginx, that a backup is incomplete."""
+    with Cluster("--initial-ranges=100", names="a") as c:
+        fill_beyond_socket_buffers(c)
+        assert not ends_with_reset(stalled_backup(c, b"1.0"))
+        for how, status in ((signal.SIGTERM, 0), (signal.SIGKILL, -signal.SIGKILL)):
+            with stalled_backup(c, b"1.1"), h2.Connection(c.ports["a"]) as client:
+                reader = stalled_backup(c, b"1.0")
+                everything = h2.message(h2.field(1, "\0") + h2.field(2, "\0"))
+                for method in ("RangeStream", "Range"):
+                    stream = client.streams[client.open("/etcdserverpb.KV/" + method, everything)]
+                    while not stream.heads:
+                        client.step()
+                c.must("a", "put", "k", "v")
+                equal(status, c.end("a", how))
+                assert ends_with_reset(reader)
+            c.start("a")
+            c.must("a", "get", "k")
 
 
 def test_a_range_streams():

@@ -10,15 +10,18 @@
 #include "server/raftstore/parcel.h"
 #include "server/raftstore/store_internal.h"
 
-char *roster_label(const char *name)
+char *roster_printable(const char *text)
 {
-	struct strbuf quoted = {0};
+	struct strbuf quoted = {0}, out = {0};
 
-	strbuf_quote(&quoted, name, strlen(name));
-	if (!*name || quoted.len != strlen(name) + 2 || strchr(name, ' '))
-		return strbuf_take(&quoted);
+	strbuf_quote(&quoted, text, strlen(text));
+	/* Without the quotes around it, quotes and backslashes need no escape. */
+	for (size_t i = 1; i + 1 < quoted.len; i++) {
+		i += quoted.data[i] == '\\' && strchr("\"\\", quoted.data[i + 1]);
+		strbuf_putc(&out, quoted.data[i]);
+	}
 	strbuf_free(&quoted);
-	return xstrdup(name);
+	return strbuf_take(&out);
 }
 
 raft_id roster_find(const struct roster *r, const char *name)
@@ -72,7 +75,7 @@ static void add(struct store *s, const Raftstore__Node *node)
 
 	assert(roster_may_follow(r, node));
 	r->v[++r->n] = (struct roster_node){.name = xstrdup(node->name),
-		.label = roster_label(node->name),
+		.label = roster_printable(node->name),
 		.urls = xstrdup(node->urls),
 		.replaces = node->replaces,
 		.data = data ? data : node->data};

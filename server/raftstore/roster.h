@@ -26,7 +26,7 @@ enum { ROSTER_MAX = 255 };
 
 struct roster_node {
 	char *name;
-	char *label;       /* the name for output: roster_label */
+	char *label;       /* the name for output: roster_printable */
 	char *urls;        /* the peer URLs with which it joined; "": it began the cluster */
 	raft_id replaces;  /* 0: it began the cluster */
 	raft_id successor; /* the node that replaces it; 0: none */
@@ -58,9 +58,9 @@ static inline bool roster_is_removed(const struct roster *r, raft_id id)
 	return roster_is_replaced(r, id) && r->v[id].successor <= r->settled;
 }
 
-/* roster_label returns a name that is safe to print. A name with a space, a quote or an unprintable
- * character is quoted and escaped. Ownership: the caller frees it. */
-char *roster_label(const char *name);
+/* roster_printable copies a name, or a text with names. Characters that are not printable are
+ * escaped, as in a quoted key. Ownership: the caller frees the copy. */
+char *roster_printable(const char *text);
 
 /* roster_find returns the id of the node with this name, or 0. */
 raft_id roster_find(const struct roster *r, const char *name);

@@ -84,7 +84,7 @@ enum store_mail {
 	STORE_PARCEL,      /* a struct store_letter, malloc'd: another node's parcel */
 	STORE_NODE_ENDED,  /* the same: the process of node m.from has ended */
 	STORE_NODE_MISSED, /* the same: messages between it and this node may be lost */
-	STORE_FOREIGN,     /* the same: a node with another cluster id has tried to connect */
+	STORE_FOREIGN,     /* the same: a node does not count this one as part of its cluster */
 	STORE_CALL,        /* a struct rpc_call: a client's Range, Put or DeleteRange */
 	STORE_VISIT,       /* a struct store_visit */
 	STORE_LOOK,        /* private to the store */

@@ -104,6 +104,7 @@ static void on_expelled(void *arg, raft_id by)
 	struct transport *t = arg;
 	size_t reports = 0;
 
+	tell(t, STORE_FOREIGN, (struct raft_message){0});
 	if (by > ROSTER_MAX || t->reports_removal[by])
 		return;
 	t->reports_removal[by] = true;
