@@ -73,7 +73,7 @@ bool identity_learn(struct store *s, const struct raft_message *parcel)
 /* One node can't know which directory is the right one. So no message advises to remove one. */
 #define REPLACE_ADVICE                                                                             \
 	"Start it with the directory that it last had in this cluster. If that is gone, start a "  \
-	"new node with a new --name, and with --replaces and the old name. "
+	"new node with a new --name and --data-dir, and with --replaces and the old name. "
 
 static const char other_data[] = "a node has lost its data, or has older or other data, and is "
 				 "ignored. " REPLACE_ADVICE IDENTITY_BACKUP_ADVICE;

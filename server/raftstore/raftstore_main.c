@@ -147,12 +147,13 @@ static void warn_of_plain_url(const struct options *o, const struct config_url *
 			where);
 	if (!options_need_certificate(o, peer))
 		return;
-	log_warn(peer ? "scheme is HTTP while --peer-client-cert-auth is enabled; ignoring client "
-			"cert auth for this URL. Anybody can send messages to it, and it refuses new "
-			"nodes. Use https"
-		      : "scheme is HTTP while --client-cert-auth is enabled; ignoring client cert "
-			"auth for this URL. Anybody can read and write keys by it, and it refuses "
-			"/backup. Use https",
+	log_warn(
+		peer ? "scheme is HTTP while --peer-client-cert-auth is enabled; ignoring client "
+		       "cert auth for this URL. Anybody can send messages to it, and it refuses new "
+		       "nodes. Use https"
+		     : "scheme is HTTP while --client-cert-auth is enabled; ignoring client cert "
+		       "auth for this URL. Anybody can read and write keys by it, and it refuses "
+		       "/backup. Use https",
 		where);
 }
 
@@ -385,8 +386,9 @@ static int run_restore(const struct program *p)
 		free(why);
 		return 1;
 	}
-	char *what = xasprintf("%" PRIu64 " keys in %" PRIu64 " ranges into %s, for the node \"%s\".",
-		got.keys, got.ranges, p->o.config.data_dir, p->o.config.name);
+	char *what =
+		xasprintf("%" PRIu64 " keys in %" PRIu64 " ranges into %s, for the node \"%s\".",
+			got.keys, got.ranges, p->o.config.data_dir, p->o.config.name);
 	print_line(stdout, "Restored ", what);
 	free(what);
 	printf("The backup was taken from %s to %s.\n%s\n"

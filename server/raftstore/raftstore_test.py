@@ -160,7 +160,7 @@ def test_a_clients_time_is_up():
 
 
 def test_a_node_is_killed():
-    """What is written meanwhile is there when it is back."""
+    """The node has all writes when it is back."""
     with Cluster("--initial-ranges=10", "--election-timeout=1000") as c:
         until(lambda: all(c.ctl("a", "put", str(i), "before")[0] == 0 for i in range(10)))
         c.end("b", signal.SIGKILL)
@@ -221,7 +221,7 @@ def test_one_node_of_an_earlier_cluster_cannot_remove_a_node():
 
 
 def test_a_full_disk():
-    """Files may not grow, as if there were no room. Whoever looks is told; what waits is done when there is."""
+    """Files may not grow, as if there were no room. The node reports that, and the put ends later."""
     with Cluster() as c:
         c.must("a", "put", "k", "v")
         free = resource.getrlimit(resource.RLIMIT_FSIZE)

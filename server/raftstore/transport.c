@@ -89,10 +89,11 @@ static void stop_as_replaced(struct transport *t)
 	if (t->expelled)
 		return;
 	t->expelled = true;
-	log_warn(t->replaced ? "this node has been replaced, and all ranges have left it. It stops; "
-			       "you can remove its directory"
-			     : "this node has been replaced, as a majority of the nodes reports. It "
-			       "stops, and keeps its directory",
+	log_warn(t->replaced
+			 ? "this node has been replaced, and all ranges have left it. It stops; "
+			   "you can remove its directory"
+			 : "this node has been replaced, as a majority of the nodes reports. It "
+			   "stops, and keeps its directory",
 		LOG_STR("directory", t->o->config.data_dir));
 	kill(getpid(), SIGTERM);
 }
@@ -113,8 +114,9 @@ static void on_expelled(void *arg, raft_id by)
 	if (reports > t->size / 2)
 		stop_as_replaced(t);
 	else if (!t->replaced)
-		log_warn("one node reports that this node was replaced. This node goes on until a "
-			 "majority agrees. If you have not replaced it, check that node's --data-dir",
+		log_warn(
+			"one node reports that this node was replaced. This node goes on until a "
+			"majority agrees. If you have not replaced it, check that node's --data-dir",
 			LOG_U64("node", by));
 }
 
