@@ -65,6 +65,7 @@ static void meet_leftover(struct cluster *earlier, bool c_was_heard)
 	for (int node = A; node <= B; node++) {
 		expect_get(c, node, RPC_OK, "now");
 		EXPECT_EQ(NODES, c->nodes[node].s->roster.n);
+		EXPECT(c->nodes[node].s->identity.logged[C + 1] || earlier->nodes[node].replaced);
 	}
 	exchange(c, C, earlier->nodes[C].dir);
 	cluster_start(c, C);
@@ -198,5 +199,23 @@ TEST(identity_lets_known_nodes_disagree_on_a_third)
 	cluster_until(c, cluster_moved);
 	expect_get(c, B, RPC_OK, "value");
 	expect_get(c, D, RPC_OK, "value");
+	cluster_free(c);
+}
+
+static void hide_the_id_of_c(struct raft_message *parcel)
+{
+	if (parcel->to == C + 1)
+		parcel->commit = 0;
+}
+
+/* A leftover directory may accept an empty node, which then begins a cluster with others. */
+TEST(identity_takes_no_entries_from_a_node_that_has_not_accepted_this_one)
+{
+	struct cluster *c = one_range();
+
+	c->intercept = hide_the_id_of_c;
+	EXPECT_EQ(RPC_OK, cluster_put(c, A, "key", "value"));
+	cluster_tick(c, 2);
+	EXPECT_EQ(FIRST_INDEX, replica_log_last(c->nodes[C].s->replicas[0]));
 	cluster_free(c);
 }
