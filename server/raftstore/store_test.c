@@ -845,7 +845,7 @@ TEST(store_does_not_believe_who_has_lost_its_data)
 	cluster_start(c, 0);
 	cluster_tick(c, 2);
 	expect_value(c, 1, "key", "acknowledged");
-	EXPECT(identity_is_shut_out(c->nodes[2].s));
+	EXPECT_EQ(RPC_DATA_MISMATCH, cluster_get(c, 2, "key", &value));
 	cluster_free(c);
 }
 

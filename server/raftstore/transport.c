@@ -106,8 +106,8 @@ static void on_expelled(void *arg, raft_id by)
 	size_t reports = 0;
 
 	tell(t, STORE_FOREIGN, (struct raft_message){0});
-	if (by > ROSTER_MAX || t->reports_removal[by])
-		return;
+	if (by > ROSTER_MAX || t->reports_removal[by] || !t->size)
+		return; /* the report is repeated, so it can wait for the first transport_meet */
 	t->reports_removal[by] = true;
 	for (raft_id id = 1; id <= ROSTER_MAX; id++)
 		reports += t->reports_removal[id];

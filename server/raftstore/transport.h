@@ -21,7 +21,7 @@ struct transport {
 	const struct roster *roster; /* during transport_meet */
 	bool removed[ROSTER_MAX + 1];
 	bool reports_removal[ROSTER_MAX + 1]; /* that node has refused this node as removed */
-	size_t size;                          /* of the cluster */
+	size_t size;                          /* of the cluster; 0: not known yet */
 	bool replaced;                        /* this node is, by its own roster */
 	bool expelled;
 };
