@@ -19,7 +19,7 @@ static void expect_no_start(const char *why)
 }
 
 /* The database may lack what the WAL has, but not the other way round. */
-TEST(restart_without_the_last_entry)
+static void lose_the_last_entry(bool alone)
 {
 	struct backend *b;
 	struct kvstore *kv;
@@ -28,6 +28,8 @@ TEST(restart_without_the_last_entry)
 
 	setup(NULL);
 	ASK("{}", "Put", "{`key`:'a'}");
+	if (!alone)
+		ask("MemberAdd", "{`peerURLs`:[`http://127.0.0.1:1`],`isLearner`:true}");
 	stop();
 	char *path = db_path();
 	EXPECT(backend_open(path, 0, &b, &error) && kvstore_open(b, &kv, &error));
@@ -41,6 +43,17 @@ TEST(restart_without_the_last_entry)
 	config_free(&config);
 	arena_free(&arena);
 	testdir_remove(dir);
+}
+
+TEST(restart_without_the_last_entry)
+{
+	lose_the_last_entry(true);
+}
+
+/* A member that is not alone reads its log from the last snapshot on. */
+TEST(restart_in_a_cluster_without_the_last_entry)
+{
+	lose_the_last_entry(false);
 }
 
 TEST(restart_where_a_restore_has_not_ended)

@@ -848,6 +848,10 @@ TEST(kvstore_revision_when_compacting_is_cut_short)
 	kvstore_set_compact_batch(e.s, 2);
 	kvstore_compact_slice(e.s);
 	EXPECT(kvstore_compacting(e.s));
+	/* Earlier releases compacted the deletion at that revision, too. */
+	unsigned char tombstone[REVISION_MARKED_BYTES];
+	backend_delete(e.b, BACKEND_KEY, tombstone,
+		revision_encode((struct revision){.main = 3}, true, tombstone));
 	env_reopen(&e);
 	EXPECT(kvstore_compacting(e.s));
 	EXPECT_EQ(3, kvstore_rev(e.s));

@@ -18,7 +18,7 @@ from dataclasses import dataclass, replace
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 
 # Only a hang or an endless loop reaches these limits, however busy the machine is.
-TEST_SECONDS = 600  # of a unit test that waits for ever
+TEST_SECONDS = 120  # of a unit test that waits for ever, as in make test
 CPU_SECONDS = 10    # of processor time of a process of unit tests; the slowest takes a tenth of one
 E2E_CPU_SECONDS = 600
 MEMORY = 1 << 30    # of a process of raft's tests: a loop that allocates ends here
