@@ -75,6 +75,7 @@ endef
 # Everything: also TSan, real clocks, a real etcd, other people's clients, fuzzing, and the whole banks of the lab.
 # Sanitized programs are slow, and their findings show early, so they get less work.
 less_work := KILLS=5 OPS=1000
+sanitized := $(addprefix $(B)/address/,bin/etcd bin/etcdctl bin/etcdutl bin/raftstore linearizable timeline-page request voter)
 define all_suites
 $(quick_suites)
 $(lint_suites)
@@ -82,7 +83,7 @@ $(call unit_suites,$(UNIT_TESTS))
 $(call unit_suites,$(UNIT_TESTS),address)
 $(call unit_suites,server_test,thread)
 $(call python_suites,$(PY_TESTS),,,tests)
-$(call python_suites,$(PY_TESTS),address,$(less_work),tests)
+$(call python_suites,$(PY_TESTS),address,$(less_work),tests $(sanitized))
 $(call python_suites,$(TSAN_TESTS),thread,$(less_work))
 $(call suite,fuzz targets,$(MAKE) -s fuzz-smoke,fuzz)
 $(call suite,new compilers and the oldest Python,python3 -B .ci/toolchains_test.py)

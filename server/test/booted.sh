@@ -11,7 +11,6 @@
 #	boot DIR, halt DIR         switch it on, and off; reboot DIR
 #	inside DIR SCRIPT          a shell in it while it runs
 #	outside DIR SCRIPT         a shell in its files, with the network of this machine
-#	alone DIR SCRIPT           a shell in its files, with processes and a loopback of its own
 #	leave DIR                  halt it, and keep what was changed in DIR/upper
 
 CACHE=${CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/raftlab}
@@ -125,10 +124,6 @@ outside() {
 	cp /etc/resolv.conf "$1/root/etc/resolv.conf" &&
 		unshare -m sh -euc 'mount -t proc proc "$0/proc"; mount --rbind /dev "$0/dev"; exec chroot "$0" "$@"' \
 			"$1/root" $clean sh -euc "cd /; $2"
-}
-
-alone() {
-	(container "$1" --pipe --as-pid2 $clean sh -euc "cd /; $2")
 }
 
 leave() {
