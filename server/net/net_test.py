@@ -258,7 +258,7 @@ def test_late_changes():
         unsure = ("14", "etcdserver: request timed out", 2)
         equal(unsure, late("/etcdserverpb.Auth/UserAdd", field(1, "u") + field(2, "p")))
         equal("0", c.call("/v3lockpb.Lock/Lock", field(1, "l")).result[0])
-        equal(unsure, late("/v3lockpb.Lock/Lock", field(1, "l")))
+        equal("4", late("/v3lockpb.Lock/Lock", field(1, "l"))[0])  # a wait is undone
         for _ in range(20):
             equal(("4", "context deadline exceeded", 1), late(PUT, field(1, "k"), "0n"))
         equal("0", s.range("k")[1].get("count", "0"))

@@ -381,7 +381,7 @@ TEST(store_takes_each_answer_for_its_own_question)
 
 static struct strbuf contexts; /* of reads, quoted */
 
-/* Expects that the contexts in the heartbeats to one follower differ. */
+/* Expects that the contexts in a term's heartbeats to one follower differ. */
 static void check_contexts(struct raft_message *parcel)
 {
 	for (uint32_t i = 0; i < parcel->entries.len; i++) {
@@ -392,6 +392,7 @@ static void check_contexts(struct raft_message *parcel)
 		EXPECT(m.type != MSG_READ_INDEX && m.type != MSG_READ_INDEX_RESP);
 		if (m.type == MSG_HEARTBEAT && m.context.len && m.to == m.from % NODES + 1) {
 			struct strbuf text = {0};
+			strbuf_printf(&text, " %llu:", m.term);
 			strbuf_quote(&text, raft_context_data(&m.context), m.context.len);
 			EXPECT(!contexts.len || !strstr(contexts.data, text.data));
 			strbuf_puts(&contexts, text.data);
@@ -409,7 +410,8 @@ TEST(store_uses_no_read_context_twice)
 	cluster_until(c, cluster_led);
 	int first = leader(c);
 	c->intercept = check_contexts;
-	expect_value(c, 0, "key", NULL);
+	for (int i = 0; i < NODES; i++)
+		expect_value(c, i, "key", NULL);
 	cluster_kill(c, first);
 	cluster_until(c, cluster_led);
 	expect_value(c, 0, "key", NULL);
