@@ -48,7 +48,7 @@ def build(tree, blank):
     made = subprocess.run(["make", "-j2", "BUILD=" + out, program], cwd=tree, env=env, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, check=False)
     equal(0, made.returncode, made.stdout.decode())
-    assert b"warning" not in made.stdout, made.stdout.decode()
+    assert b"warning:" not in made.stdout, made.stdout.decode()
     binary = "%s/etcd-%s" % (tree, blank or "all")
     shutil.copy(os.path.join(tree, program), binary)
     return binary
@@ -62,7 +62,7 @@ def copy_tree(to):
     there = os.path.join(to, os.path.relpath(out, ROOT))
     os.makedirs(there)
     for name in os.listdir(out) if os.path.isdir(out) else ():
-        if name in ("gen", "obj") or name.endswith((".a", ".o")):
+        if name in ("gen", "obj", "flags") or name.endswith((".a", ".o")):
             subprocess.run(["cp", "-a", os.path.join(out, name), there], check=True)
 
 
@@ -91,7 +91,7 @@ def check_blank(binary, hints):
         equal(0, s.ctl("endpoint", "status")[0])
         for t in threads:
             t.join()
-        write = NO_LEADER if "Election Step1" in hints else TIMEOUT
+        write = NO_LEADER if "Election" in hints[0] else TIMEOUT
         equal(sorted([TIMEOUT] * 10 + [write] * 20), sorted(answers))
         took = time.time() - start
         assert SECONDS - 0.5 < took < SECONDS + 60, took
@@ -122,8 +122,8 @@ def test_of(tree, blank, hints):
 
 
 def main():
-    election, replication = "Election Step1", "Replication Step1"
-    cases = {"": [election, "there is no leader"], "e6": [election], "r1": [replication], "r4": [replication]}
+    cases = {"": ["Election Step1", "there is no leader"], "e6": ["Election Step6"], "r1": ["Replication Step1"],
+             "r4": ["Replication Step4"]}
     if testlib.SANITIZED or os.path.exists(ROOT + "/lab/HANDOUT"):
         cases = {}
     with tempfile.TemporaryDirectory(prefix="raftlab-") as tree:

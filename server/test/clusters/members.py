@@ -145,9 +145,9 @@ class Member:
             raise Refused(answer.get("error") or answer.get("message"))
         return answer
 
-    def call(self, path: str, **body: Any) -> Any:
+    def call(self, path: str, may_be_done: bool = True, **body: Any) -> Any:
         """The same, asked again as long as it can't be answered since there's no leader. What was lost may
-        have been done: then it need not be done again."""
+        have been done: then it need not be done again, unless the request is expected to be refused."""
         end = time.monotonic() + PATIENCE
         repeated = False
         while True:
@@ -155,7 +155,7 @@ class Member:
                 return self.ask(path, **body)
             except (OSError, http.client.HTTPException, Refused) as e:
                 if isinstance(e, Refused) and not PASSING.search(str(e)):
-                    if repeated and DONE.search(str(e)):
+                    if repeated and may_be_done and DONE.search(str(e)):
                         return {}
                     raise
                 repeated = repeated or not isinstance(e, ConnectionRefusedError)
@@ -166,7 +166,7 @@ class Member:
     def refuses(self, path: str, **body: Any) -> str:
         """Returns: the error that it answers, and goes on answering."""
         try:
-            said = self.call(path, **body)
+            said = self.call(path, may_be_done=False, **body)
         except Refused as e:
             return str(e)
         raise AssertionError("%r takes %s %s: %s" % (self, path, body, said))
