@@ -141,6 +141,7 @@ static bool trace_line(char *line, size_t size)
 	for (;;) {
 		char *nl = memchr(trace.buf, '\n', trace.len);
 		size_t used = nl ? (size_t)(nl - trace.buf) + 1 : 0;
+		char part[sizeof(trace.buf)];
 		ssize_t n;
 
 		if (nl) {
@@ -151,11 +152,13 @@ static bool trace_line(char *line, size_t size)
 		}
 		if (trace.len == sizeof(trace.buf))
 			trace.len = 0; /* a line that is too long to be one */
-		n = read(trace.out, trace.buf + trace.len, sizeof(trace.buf) - trace.len);
+		/* Not straight into buf: with _FORTIFY_SOURCE=3, gcc 13 warns of that. */
+		n = read(trace.out, part, sizeof(trace.buf) - trace.len);
 		if (n <= 0) {
 			runner_trace_stop();
 			return false;
 		}
+		memcpy(trace.buf + trace.len, part, (size_t)n);
 		trace.len += (size_t)n;
 	}
 }
