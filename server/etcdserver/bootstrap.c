@@ -225,7 +225,9 @@ static void begin_log(struct etcdserver *s, struct wal_contents *c)
 	struct raft_snapshot_metadata md = {.index = c->base.index, .term = c->base.term};
 
 	membership_conf_state(&s->members, &md.conf_state);
-	if (md.index) {
+	/* A database that was taken over from etcd has the members even if it has applied nothing.
+	 * Their entries then change nothing, so raft must get them here. */
+	if (md.index || (!s->apply.done && membership_size(&s->members))) {
 		struct raft_snapshot *snap = raft_snapshot_new(&md, NULL);
 		raft_memory_storage_apply_snapshot(s->raft.log.storage, snap);
 		raft_snapshot_unref(snap);

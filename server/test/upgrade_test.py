@@ -54,6 +54,22 @@ def upgrade_in_place(old):
             m.put("new", m.name)
 
 
+def upgrade_unapplied(old):
+    """The members are killed before their databases record an applied entry. Raft must still learn who votes."""
+    with Cluster((old, old, old), flags=["--backend-batch-interval=10m"]) as c:
+        c.members[0].put("old", "x")
+        for m in c.members:
+            equal("x", m.get("old"))
+        for m in c.members:
+            m.kill()
+        for m in c.members:
+            m.start(kind="ours")
+        for m in c.members:
+            equal("x", m.get("old"))
+            m.put("new", m.name)
+        c.same()
+
+
 def restore(kind):
     """Three of ours begin with what one member had; each is told the same, and its own name."""
     with Cluster((kind, kind, kind)) as c:
@@ -104,6 +120,7 @@ def tests():
         if kind != "ours":
             found["test_members_of_%s_are_replaced" % kind] = lambda kind=kind: upgrade(kind)
             found["test_members_of_%s_are_upgraded_in_place" % kind] = lambda kind=kind: upgrade_in_place(kind)
+            found["test_members_of_%s_are_upgraded_unapplied" % kind] = lambda kind=kind: upgrade_unapplied(kind)
         found["test_three_are_restored_from_one_of_%s" % kind] = lambda kind=kind: restore(kind)
     return found
 
