@@ -63,14 +63,15 @@ class Toolchains(unittest.TestCase):
         self.assertEqual([], [line for line in said.splitlines() if "warning:" in line], " ".join(command))
         return said
 
-    def check(self, toolchain, compiler, header=LIKE_UBUNTU):
+    def check(self, toolchain, compiler, header=LIKE_UBUNTU, flags=""):
         """A teacher makes each course's handout, and a student solves it, both with this toolchain."""
         scratch = pathlib.Path(self.scratch.name)
         (scratch / "ubuntu.h").write_text(header, encoding="ascii")
         (scratch / "bin").mkdir()
         (scratch / "bin/python3").symlink_to(FOLDER / toolchain / "bin/python3")
         (scratch / "bin/cc").write_text(
-            f'#!/bin/sh\nexec "{FOLDER}/{toolchain}/bin/{compiler}" -include "{scratch}/ubuntu.h" "$@"\n', "utf-8")
+            f'#!/bin/sh\nexec "{FOLDER}/{toolchain}/bin/{compiler}" -include "{scratch}/ubuntu.h" {flags} "$@"\n',
+            "utf-8")
         (scratch / "bin/cc").chmod(0o755)
         self.env = {k: v for k, v in os.environ.items() if k not in OUTER}
         self.env |= {"PATH": f"{scratch}/bin:{os.environ['PATH']}", "CC": "cc", "LC_ALL": "C.UTF-8"}
@@ -96,7 +97,9 @@ class Toolchains(unittest.TestCase):
         self.check("newest", "clang")
 
     def test_gcc_13(self):
-        self.check("ubuntu-24.04", "gcc")
+        """Its glibc may be newer than this machine's, so the programs run with the toolchain's own."""
+        [loader] = FOLDER.glob("ubuntu-24.04/*/sysroot/lib64/ld-linux*")
+        self.check("ubuntu-24.04", "gcc", flags=f'"-Wl,--dynamic-linker={loader},-rpath,{loader.parent}"')
 
     def test_the_oldest_glibc(self):
         self.check("oldest", "gcc", header="")
