@@ -23,6 +23,7 @@ PACKAGES = {"newest": ("gcc", "clang", "sysroot_linux-64>=2.34"),
             "ubuntu-24.04": ("gcc=13", "sysroot_linux-64=2.39"),
             "oldest": ("gcc=11", "sysroot_linux-64=2.34")}
 OUTER = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "BIN_DIR", "GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE")
+SERIAL_LINK = "using serial compilation"  # gcc 11 warns so about how it links under make -j, not about the code
 # Ubuntu's gcc does this whenever it optimises. Since glibc 2.43, string searches in a const string return const.
 LIKE_UBUNTU = """\
 #if defined(__OPTIMIZE__) && !defined(__ASSEMBLER__)
@@ -60,7 +61,8 @@ class Toolchains(unittest.TestCase):
                               text=True, check=False)
         said = "\n".join(line for line in done.stdout.splitlines() if not line.startswith(("  CC ", "make")))
         self.assertEqual(0, done.returncode, f"{' '.join(command)}\n{said[-4000:]}")
-        self.assertEqual([], [line for line in said.splitlines() if "warning:" in line], " ".join(command))
+        warnings = [line for line in said.splitlines() if "warning:" in line and SERIAL_LINK not in line]
+        self.assertEqual([], warnings, " ".join(command))
         return said
 
     def check(self, toolchain, compiler, header=LIKE_UBUNTU, flags=""):

@@ -16,6 +16,7 @@ scratch=$(mktemp -d)
 m=$scratch/raftlab # the machine
 finish() {
 	leave "$m"
+	leave "$scratch/ready"
 	leave "$builder"
 	rm -rf "$scratch"
 }
@@ -29,7 +30,11 @@ trap 'exit 1' HUP INT TERM
 build() { # build DIR
 	rm -rf "$builder/root/src" && mkdir "$builder/root/src" && tar -x -C "$builder/root/src" &&
 		outside "$builder" 'apt-get update -q; apt-get install -y -q --no-install-recommends make; cd /src
-			make deb || { make deb 2>&1 | sed -n "s/^    //p" >/tmp/needed; sh -ex /tmp/needed; make deb; }' &&
+			make deb || {
+				make deb 2>&1 | sed -n "s/^    //p; s/^deb: .* sudo apt-get/apt-get -y/p" >/tmp/needed
+				sh -ex /tmp/needed
+				make deb
+			}' &&
 		mkdir -p "$1" && rm -f "$1"/*.deb && cp "$builder"/root/src/build/deb/*.deb "$1" && rm -f "$1"/*dbgsym*
 }
 
