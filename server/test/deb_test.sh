@@ -66,6 +66,7 @@ prepare() {
 		cp -r "$scratch/new" "$CACHE/$release/old" "$scratch/ready/root/debs" &&
 		cp -r server "$scratch/ready/root/src" && echo '127.0.0.1 localhost' >"$scratch/ready/root/etc/hosts" &&
 		outside "$scratch/ready" 'apt-get update -q
+			apt-get install -y -q --no-install-recommends --download-only /debs/old/*.deb
 			apt-get install -y -q --no-install-recommends --download-only /debs/new/*.deb etcd-server etcd-client' &&
 		leave "$scratch/ready"
 }

@@ -203,7 +203,7 @@ def text(encoded: str) -> str:
     return testlib.base64.b64decode(encoded).decode()
 
 
-def span(key: str) -> Dict[str, str]:
+def span(key: str) -> Dict[str, Any]:
     """The fields that name a key, or all that begin with a/."""
     return {"key": b64(key), "range_end": b64(key[:-1] + "0")} if key.endswith("/") else {"key": b64(key)}
 
