@@ -7,7 +7,7 @@ from lab.grader import words
 
 COMMANDS = {"hint": "hint", "--hint": "hint", "watch": "watch", "--watch": "watch", "grade": "grade",
             "--grade": "grade", "gdb": "gdb", "sanitize": "sanitize", "sim": "sim", "play": "play", "ask": "ask"}
-OF_THEIR_OWN = ("hint", "grade", "sim", "play", "ask")  # commands that read their arguments themselves
+OF_THEIR_OWN = ("hint", "grade", "sim", "play", "ask", "gdb-server")  # commands that read their arguments themselves
 
 
 class UsageError(Exception):
@@ -39,6 +39,8 @@ def parse(argv, table, environ=None):
             options.help = True
         elif arg in COMMANDS and options.command == "test" and not names:
             options.command = COMMANDS[arg]
+        elif arg == "server" and options.command == "gdb" and not names:
+            options.command = "gdb-server"
         elif arg.startswith("-"):
             raise UsageError(words.say(options.lang, "no-option", option=arg))
         else:

@@ -80,6 +80,9 @@ def _main(argv):
     if options.command == "ask":
         from lab.grader.student import ask  # pylint: disable=import-outside-toplevel  (a check needs no questions)
         return ask.main(options.rest, options.lang, course)
+    if options.command == "gdb-server":
+        from lab.grader.student import gdb_server  # pylint: disable=import-outside-toplevel
+        return gdb_server.main(options.rest, options.lang, course)
     return Run(options, course).run()
 
 
