@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* bin/etcd. Starts the parts from the inside out, waits for a signal, and stops
  * them from the outside in. */
-#include <errno.h>
 #include <malloc.h>
 #include <openssl/crypto.h>
 #include <signal.h>
@@ -24,6 +23,7 @@
 #include "server/net/tls.h"
 #include "server/base/log.h"
 #include "server/base/notify.h"
+#include "server/base/signals.h"
 #include "server/v3rpc/peer_service.h"
 #include "server/v3rpc/rpc_metrics.h"
 #include "server/base/util.h"
@@ -294,7 +294,7 @@ static int await_recovery(struct etcdserver *s, const sigset_t *signals)
 	static const struct timespec no_time = {0};
 
 	for (unsigned looks = 1; !etcdserver_recover(s, RECOVERY_LOOK_MS); looks++) {
-		int sig = sigtimedwait(signals, NULL, &no_time);
+		int sig = signals_wait(signals, &no_time);
 		if (sig > 0)
 			return sig;
 		if (looks == LAB_LOOKS && etcdserver_config(s)->lab_page)
@@ -315,10 +315,10 @@ static int await_signal(struct hall *h, const sigset_t *signals)
 	struct watchdog *w = &h->watchdog;
 
 	for (;;) {
-		int sig = sigtimedwait(signals, NULL, pause_ns ? &pause : NULL);
+		int sig = signals_wait(signals, pause_ns ? &pause : NULL);
 		if (sig > 0)
 			return sig;
-		if (errno != EAGAIN || atomic_exchange(&w->under_way, true))
+		if (atomic_exchange(&w->under_way, true))
 			continue;
 		w->task.run = watchdog_ask;
 		w->call = (struct rpc_call){

@@ -13,6 +13,7 @@
 #include "server/base/json_text.h"
 #include "server/base/log.h"
 #include "server/base/notify.h"
+#include "server/base/signals.h"
 #include "server/net/listen.h"
 #include "server/net/tls.h"
 #include "server/raftstore/join.h"
@@ -252,7 +253,7 @@ static bool join(struct program *p)
 	const struct timespec pause = {.tv_nsec = JOIN_AGAIN_NS};
 
 	for (unsigned i = 1; !store_self(p->store); i++) {
-		if (i > 1 && sigtimedwait(&p->signals, NULL, &pause) > 0)
+		if (i > 1 && signals_wait(&p->signals, &pause))
 			return false;
 		attempt_to_join(p, i % JOIN_LOG_EVERY == 5);
 	}
@@ -323,8 +324,6 @@ static int stop(struct program *p)
 
 static void serve(struct program *p)
 {
-	int sig;
-
 	transport_open(&p->transport, store_self(p->store), store_cluster(p->store));
 	if (pthread_create(&p->thread, NULL, work, p) != 0)
 		log_fatal("cannot start a thread");
@@ -333,7 +332,7 @@ static void serve(struct program *p)
 	log_info("ready to serve client requests",
 		LOG_LIST("client-urls", (const char *const *)p->o.config.listen_client_urls.texts));
 	notify_send("READY=1");
-	sigwait(&p->signals, &sig);
+	signals_wait(&p->signals, NULL);
 }
 
 static int run(struct program *p)
