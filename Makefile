@@ -32,6 +32,10 @@ say  = $(if $(filter 1,$(V)),,@printf '  %-7s %s\n' $(1) $(2) &&)
 B   := $(BUILD)$(if $(SAN),/$(SAN))
 GEN := $(BUILD)/gen
 BIN := $(if $(filter build,$(B)),bin,$(B)/bin)
+# bin/etcd is made for gdb, unless you give OPT or SAN. The etcd to install and to measure is in OPTIMISED.
+users_opt := $(if $(filter file,$(origin OPT)),,$(OPT))
+FOR_GDB   := $(if $(users_opt)$(SAN),,yes)
+OPTIMISED := $(if $(FOR_GDB),$(B)/optimised,$(BIN))
 
 san_flags_address := -fsanitize=address,undefined -fno-sanitize-recover=all
 san_flags_thread  := -fsanitize=thread
@@ -42,7 +46,8 @@ WARN := -Wall -Wextra $(if $(WERROR),-Werror)
 gcc   = $(shell $(CC) -dM -E -x c /dev/null 2>/dev/null | grep -q __clang__ || echo yes)
 # CPPFLAGS, CFLAGS and LDFLAGS belong to the user. They follow ours, so they win.
 ALL_CPPFLAGS := -I. -I$(GEN) -D_GNU_SOURCE $(if $(SAN),-DCRASH_POINTS) $(CPPFLAGS)
-ALL_CFLAGS   := -std=c11 -g $(OPT) -fno-omit-frame-pointer $(WARN) $(SANFLAGS) $(CFLAGS)
+cflags        = -std=c11 -g $(1) -fno-omit-frame-pointer $(WARN) $(SANFLAGS) $(CFLAGS)
+ALL_CFLAGS   := $(call cflags,$(OPT))
 # gcc would load ASan as a library, which takes a program longer to start.
 ALL_LDFLAGS  := $(SANFLAGS) $(if $(filter address,$(SAN)),$(if $(gcc),-static-libasan -static-libubsan)) $(CFLAGS) $(LDFLAGS)
 
@@ -127,7 +132,8 @@ help:
 
 # --- compiling -------------------------------------------------------------
 # $(B)/flags records how the objects were compiled. It is rewritten when the flags differ, and all objects depend on it.
-flags := $(filter-out -Werror,$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) / $(ALL_LDFLAGS))
+# A user's OPT=-O2 differs from ours: it applies to DEBUG_C, too.
+flags := $(filter-out -Werror,$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) / $(ALL_LDFLAGS) $(filter -O2,$(users_opt)))
 ifneq ($(flags),$(shell cat $(B)/flags 2>/dev/null))
 .PHONY: $(B)/flags
 endif
@@ -190,6 +196,20 @@ $(B)/librafttest.a: $(RAFTTEST_O)
 $(B)/datadriven: $(B)/obj/raft/test/datadriven/datadriven_main.o $(B)/librafttest.a $(B)/libraft.o
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
+# --- raft for gdb ----------------------------------------------------------
+# bin/etcd has the files that students write without optimisation: with -Og, gdb still skips lines and
+# loses variables. The rest of raft is linked without LTO, so that `step` finds each function.
+HANDOUT := $(wildcard lab/HANDOUT)
+DEBUG_C := $(sort raft/raft.c $(if $(HANDOUT),$(filter $(RAFT_C),$(shell sed -n 's/^file //p' lab/courses/*/course.txt))))
+DEBUG_O := $(DEBUG_C:%.c=$(B)/obj/debug/%.o)
+
+$(DEBUG_O): $(B)/obj/debug/%.o: %.c $(B)/flags
+	@mkdir -p $(@D)
+	$(call say,CC,$@)$(CC) $(ALL_CPPFLAGS) $(call cflags,-O0) -MMD -MP -c -o $@ $<
+
+$(B)/libraft_debug.o: $(DEBUG_O) $(filter-out $(call objects,$(DEBUG_C)),$(LIBRAFT_O))
+	$(call say,LINK,$@)$(CC) -nostdlib -r $(if $(RAFT_LTO),-fno-lto) -o $@ $^$(if $(RAFT_LTO), && $(OBJCOPY) -R '.gnu.*lto_*' $@)
+
 # --- programs --------------------------------------------------------------
 # etcdctl starts in half the time with gRPC and the sixty small libraries below it linked
 # in. Not every system has them all as archives: a test link says whether this
@@ -211,7 +231,13 @@ RELEASE = $(shell sed -n '1s/.*(\(.*\)).*/\1/p' server/debian/changelog)
 $(B)/obj/server/main.o: EXTRA = -DRAFTLAB_VERSION='"$(RELEASE)"'
 $(B)/obj/server/main.o: server/debian/changelog
 
-$(BIN)/etcd: $(B)/obj/server/main.o $(B)/libserver.a $(B)/libraft.a
+ifdef FOR_GDB
+$(BIN)/etcd: $(B)/obj/server/main.o $(B)/libraft_debug.o $(B)/libserver.a | $(OPTIMISED)/etcd
+	@mkdir -p $(@D)
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
+endif
+
+$(OPTIMISED)/etcd: $(B)/obj/server/main.o $(B)/libserver.a $(B)/libraft.a
 	@mkdir -p $(@D)
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 
@@ -234,7 +260,7 @@ $(BIN)/etcdutl: $(B)/obj/client/etcdutl_main.o $(B)/libclient.a $(B)/libserver.a
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 
 # What runs many groups (raft/extra/multi.h) is no part of libraft's interface, and calls what is none, either.
-$(BIN)/raftstore: $(B)/obj/server/raftstore/raftstore_main.o $(B)/libraft.o $(B)/libserver.a
+$(BIN)/raftstore: $(B)/obj/server/raftstore/raftstore_main.o $(B)/libraft$(and $(HANDOUT),$(FOR_GDB),_debug).o $(B)/libserver.a
 	@mkdir -p $(@D)
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 
@@ -288,20 +314,20 @@ $(B)/load: $(LOAD_O)
 .PHONY: bench-server
 ## Measure speed
 ## bench-server: bin/etcd beside a real etcd, as a table and as JSON [BENCH="NAME..." ROUNDS=n]
-bench-server: $(BIN)/etcd $(B)/load
-	@python3 -B server/test/bench/bench_server.py --etcd $(BIN)/etcd --load $(B)/load \
+bench-server: $(OPTIMISED)/etcd $(B)/load
+	@python3 -B server/test/bench/bench_server.py --etcd $(OPTIMISED)/etcd --load $(B)/load \
 		--json $(B)/server_bench.json $(if $(ROUNDS),--rounds $(ROUNDS)) $(BENCH)
 
 .PHONY: bench-cluster
 ## bench-cluster: three members beside three of a real etcd [BENCH="NAME..." ROUNDS=n]
-bench-cluster: $(BIN)/etcd $(B)/load
-	@python3 -B server/test/bench/bench_cluster.py --etcd $(BIN)/etcd --load $(B)/load \
+bench-cluster: $(OPTIMISED)/etcd $(B)/load
+	@python3 -B server/test/bench/bench_cluster.py --etcd $(OPTIMISED)/etcd --load $(B)/load \
 		--json $(B)/cluster_bench.json $(if $(ROUNDS),--rounds $(ROUNDS)) $(BENCH)
 
 .PHONY: bench-kubernetes
 ## bench-kubernetes: bin/etcd beside a real etcd: lists, watchers, leases, compaction [BENCH= ROUNDS= REAL=/usr/bin/etcd]
-bench-kubernetes: $(BIN)/etcd $(B)/load
-	@python3 -B server/test/bench/bench_kubernetes.py --etcd $(BIN)/etcd --load $(B)/load \
+bench-kubernetes: $(OPTIMISED)/etcd $(B)/load
+	@python3 -B server/test/bench/bench_kubernetes.py --etcd $(OPTIMISED)/etcd --load $(B)/load \
 		--json $(B)/kubernetes_bench.json $(if $(ROUNDS),--rounds $(ROUNDS)) \
 		$(if $(REAL),--real $(call shell_word,$(REAL))) $(BENCH)
 
@@ -416,7 +442,7 @@ refresh_libraries = $(if $(DESTDIR),,[ "$$(id -u)" != 0 ] || PATH="$$PATH:/usr/s
 # installed that stand there.
 PROGRAMS      ?= etcd etcdctl $(if $(filter client/etcdutl_main.c,$(FILES)),etcdutl)
 program_files  = $(if $(shell ./build.sh --missing),,$(PROGRAMS:%=$(BIN)/%))
-with_programs  = sh server/install.sh $(BIN) $(call shell_word,$(DESTDIR)) $(call shell_word,$(PREFIX)) $(PROGRAMS)
+with_programs  = OPTIMISED=$(OPTIMISED) sh server/install.sh $(BIN) $(call shell_word,$(DESTDIR)) $(call shell_word,$(PREFIX)) $(PROGRAMS)
 
 # Fails, and says why, if libraft would replace or hide Canonical's. `make install` then installs only the programs.
 no_other_libraft = CC=$(call shell_word,$(CC)) FORCE=$(FORCE) sh raft/other_libraft.sh check $(call shell_word,$(DESTDIR)) \

@@ -41,7 +41,8 @@ class Case(unittest.TestCase):
 class Flags(Case):
     def test_each_change_rebuilds_once(self):
         settings = []
-        for setting in ("CC=cc", "CC=cc -pipe", "OPT=-O0", "CFLAGS=-DA='\"a  #b\"'", "CPPFLAGS=-DB", "LDFLAGS=-s"):
+        for setting in ("CC=cc", "CC=cc -pipe", "OPT=-O2", "OPT=-O0", "CFLAGS=-DA='\"a  #b\"'",
+                        "CPPFLAGS=-DB", "LDFLAGS=-s"):
             settings.append(setting)
             self.assertIn(" raft/ids.c", self.make(self.object, *settings), setting)
             self.assertNotIn(" raft/ids.c", self.make(self.object, *settings), setting)
@@ -54,6 +55,20 @@ class Flags(Case):
         for said in (self.make(*goal, **flags), self.make(*goal, *map("=".join, flags.items()))):
             self.assertRegex(said, r"-I\. .*-DMINE .*-O2 .*-O3 .* raft/ids\.c")
             self.assertRegex(said, r"-O3 -Wl,-z,now -shared")
+
+    def test_only_bin_etcd_is_made_for_gdb(self):
+        def plan(goal, *settings):
+            return self.make("-n", f"{self.folder}/{goal}", *settings)
+
+        def unoptimised(said):
+            lines = [line.split() for line in said.splitlines() if " -c " in line and " -O" in line]
+            return [line[-1] for line in lines if [word for word in line if word.startswith("-O")][-1] == "-O0"]
+
+        self.assertIn("raft/raft.c", unoptimised(plan("bin/etcd")))
+        for goal in ("optimised/etcd", "libraft.a", "libraft.so"):
+            self.assertEqual([], unoptimised(plan(goal)), goal)
+        for setting in ("OPT=-O2", "CFLAGS=-O2"):
+            self.assertEqual([], unoptimised(plan("bin/etcd", setting)), setting)
 
     def test_a_warning_stops_only_ci(self):
         warns = "CPPFLAGS=-DTWICE=1 -DTWICE=2"

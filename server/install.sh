@@ -3,7 +3,7 @@
 #
 # install.sh BIN DESTDIR PREFIX [PROGRAM...] installs the programs that exist in BIN,
 # with manual pages, completion and a unit for systemd, and lists the missing ones.
-# With REMOVE=1 it removes them.
+# With OPTIMISED=DIR it prefers the programs in DIR. With REMOVE=1 it removes them.
 set -eu
 bin=$1 stage=$2 prefix=$3 share=$2$3/share left_out= data=/var/lib/raftlab-etcd
 units=$2$3/lib/systemd/system
@@ -24,7 +24,9 @@ completion() { # completion PROGRAM SHELL FILE
 }
 
 add() {
-	put 755 "$destination/bin/$1" <"$bin/$1"
+	from=${OPTIMISED:-$bin}
+	[ -x "$from/$1" ] || from=$bin
+	put 755 "$destination/bin/$1" <"$from/$1"
 	sh server/manual.sh "$bin" "$1" >"$scratch"
 	put 644 "$share/man/man1/$1.1" <"$scratch"
 	if [ "$1" = etcd ]; then

@@ -38,6 +38,11 @@ def text(*path):
         return file.read()
 
 
+def content(path):
+    with open(path, "rb") as file:
+        return file.read()
+
+
 def test_install_and_uninstall():
     with tempfile.TemporaryDirectory(prefix="raftlab ") as stage:
         where = ["DESTDIR=" + stage, "PREFIX=/my place", "PROGRAMS=" + " ".join(PROGRAMS)]
@@ -48,6 +53,8 @@ def test_install_and_uninstall():
         equal([], [f for f in PAGES + COMPLETIONS + [UNIT, BESIDE, "lib/libraft.a"] if f not in there])
         for program in PROGRAMS:
             run(top + "/bin/" + program, "--help")
+        # gcc records its options in the debug information
+        assert b" -O0 " not in content(top + "/bin/etcd") + content(top + "/lib/libraft.a"), "not all is optimised"
         # what is packed up from a stage knows nothing of it
         equal([], [f for f in there if "share" in f or "system" in f if stage in text(top, f)])
         assert '\nExecStart="/my place/bin/etcd" $DAEMON_ARGS\nRestart' in text(top, UNIT)

@@ -1,0 +1,135 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+# make test-all
+# needs: bin/raftstore
+"""The servers in a plain gdb: Ctrl-C, and the lines of the blanks.
+
+    debugger_test.py [WORD...]"""
+
+import contextlib
+import os
+import pty
+import re
+import select
+import signal
+import subprocess
+import tempfile
+import time
+
+import testlib
+from ports import free_port
+from testlib import BIN, OURS, PATIENCE, ROOT, equal, unsanitized
+
+GDB = ["gdb", "-q", "-nx", "-iex", "set debuginfod enabled off", "-iex", "set pagination off", "-iex", "set width 0",
+       "-iex", "set confirm off", "-iex", "set style enabled off"]
+
+
+def new_url():
+    return f"http://127.0.0.1:{free_port()}"
+
+
+def member(folder, name, client, peers):
+    return ["--name", name, "--data-dir", f"{folder}/{name}", "--listen-client-urls", client,
+            "--listen-peer-urls", peers[name], "--initial-cluster", ",".join(f"{n}={url}" for n, url in peers.items())]
+
+
+def etcd(folder, name, client, peers):
+    return [OURS, *member(folder, name, client, peers), "--advertise-client-urls", client,
+            "--initial-advertise-peer-urls", peers[name]]
+
+
+def raftstore(*args):
+    return [BIN + "/raftstore", *member(*args)]
+
+
+@contextlib.contextmanager
+def terminal(*argv):
+    """Runs gdb. Yields a function that types keys, and returns the output up to a pattern."""
+    pid, fd = pty.fork()
+    if not pid:
+        os.chdir(ROOT)
+        signal.signal(signal.SIGINT, signal.SIG_DFL)
+        os.execvp("gdb", [*GDB, *argv])
+
+    def type_keys(keys, pattern):
+        os.write(fd, keys.encode())
+        output, end = "", time.monotonic() + PATIENCE
+        while not re.search(pattern, output):
+            assert "[Inferior 1" not in output, output  # the program has ended
+            assert select.select([fd], [], [], max(0, end - time.monotonic()))[0], output
+            output += os.read(fd, 65536).decode(errors="replace")
+        return output
+
+    try:
+        yield type_keys
+    finally:
+        os.kill(pid, signal.SIGKILL)  # the kernel then ends the program, too
+        os.waitpid(pid, 0)
+        os.close(fd)
+
+
+def ctl(url, *args):
+    return subprocess.run([BIN + "/etcdctl", "--endpoints", url, *args], capture_output=True, text=True, check=False)
+
+
+def check_ctrl_c(program):
+    url = new_url()
+    with tempfile.TemporaryDirectory(prefix="raftlab-") as folder, \
+            terminal("--args", *program(folder, "a", url, {"a": new_url()})) as type_keys:
+        type_keys("run\n", "ready to serve client requests")
+        for _ in range(2):
+            testlib.until(lambda: ctl(url, "put", "k", "v").stdout == "OK\n")
+            output = type_keys("\x03", r"\(gdb\) ")
+            assert "received signal SIGINT" in output, output
+            type_keys("continue\n", "Continuing")
+        testlib.until(lambda: ctl(url, "put", "k", "v").stdout == "OK\n")
+        type_keys("\x03", r"\(gdb\) ")
+        output = type_keys("signal SIGINT\n", r"\[Inferior 1 .*\]")
+        assert "shutting down" in output and "exited normally" in output, output
+
+
+@unsanitized
+def test_ctrl_c_stops_etcd_at_the_prompt():
+    check_ctrl_c(etcd)
+
+
+@unsanitized
+def test_ctrl_c_stops_raftstore_at_the_prompt():
+    check_ctrl_c(raftstore)
+
+
+@unsanitized
+def test_each_line_of_each_blank():
+    """Member a runs in gdb. It wins the election, takes a put, and then votes for b and follows it."""
+    peers, url_a, url_b = {"a": new_url(), "b": new_url()}, new_url(), new_url()
+    with tempfile.TemporaryDirectory(prefix="raftlab-") as folder, open(folder + "/out", "w+", encoding="utf-8") as out:
+        b = subprocess.Popen([*etcd(folder, "b", url_b, peers), "--election-timeout=50000",
+                              "--initial-election-tick-advance=false"], stderr=subprocess.DEVNULL)
+        gdb = subprocess.Popen([*GDB, "-batch", "-x", "server/test/debugger_steps.py", "--args",
+                                *etcd(folder, "a", url_a, peers), "--log-level=error"],
+                               cwd=ROOT, stdin=subprocess.DEVNULL, stdout=out, stderr=out)
+
+        def drive():
+            for url, name in ((url_a, "b"), (url_b, "a")):
+                ctl(url, "--command-timeout=2s", "put", "k", "v")
+                found = re.search(rf"^(\w+), started, {name},", ctl(url, "member", "list").stdout, re.M)
+                if found:
+                    ctl(url, "move-leader", found[1])
+                if gdb.poll() is not None:
+                    return True
+            return False
+
+        try:
+            testlib.until(drive, "gdb does not reach every line")
+        finally:
+            for process in (gdb, b):
+                process.kill()
+                process.wait()
+        out.seek(0)
+        output = out.read()
+    equal([], re.findall(r"^wrong: .*", output, re.M))
+    assert re.search(r"^checked \d\d+ lines", output, re.M), output
+
+
+if __name__ == "__main__":
+    testlib.main(globals())
