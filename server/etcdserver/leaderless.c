@@ -26,15 +26,48 @@ void leaderless_proposed(struct leaderless *l, uint64_t id)
 		memmove(found, found + 1, (size_t)(l->lost + l->n_lost-- - found - 1) * sizeof id);
 }
 
-static void note_lost(struct raft_thread *t)
+static void note_lost(struct raft_thread *t, raft_id leader, raft_term term)
 {
 	struct leaderless *l = &t->leaderless;
 
+	l->leader = leader;
+	l->lost_in = term;
 	free(l->lost);
 	l->n_lost = wait_ids(t->wait, &l->lost);
 	qsort(l->lost, l->n_lost, sizeof *l->lost, id_order);
 	for (const struct mail *m = t->proposals.waiting.first; m; m = m->next)
 		leaderless_proposed(l, container_of(m, const struct proposal, mail)->id);
+}
+
+/* No proposal goes to a silent leader (leading_takes_proposals), so the list of lost calls stays
+ * complete. */
+static void check_leader(struct raft_thread *t, const struct raft_basic_status *st)
+{
+	struct leaderless *l = &t->leaderless;
+	raft_id lead = st->soft_state.lead;
+
+	if (l->leads && lead != st->id)
+		note_lost(t, st->id, l->leads);
+	l->leads = lead == st->id && !st->lead_transferee ? st->hard_state.term : 0;
+
+	if (leading_is_silent(t, st)) {
+		if (l->leader == lead)
+			return;
+		note_lost(t, lead, st->hard_state.term);
+		if (l->n_lost)
+			log_info("writes are waiting for a silent leader",
+				LOG_ID("leader-member-id", lead), LOG_U64("writes", l->n_lost));
+	} else if (lead) {
+		if (lead == l->leader && st->hard_state.term == l->lost_in)
+			l->n_lost = 0; /* the leader was not lost, so neither are its proposals */
+		l->leader = RAFT_NONE;
+	}
+}
+
+/* A vote request has a context only in a leadership transfer. */
+static bool is_transfer(const struct raft_message *m)
+{
+	return m->type == MSG_TIMEOUT_NOW || (m->type == MSG_VOTE && m->context.len);
 }
 
 void leaderless_applied(struct raft_thread *t, const struct raft_entries *ents)
@@ -76,13 +109,9 @@ static void begin(struct raft_thread *t, raft_id lost)
 
 static void forget(struct raft_thread *t, const struct raft_basic_status *st)
 {
-	struct leaderless *l = &t->leaderless;
-
-	l->leader = st->soft_state.lead;
-	l->lost_in = st->hard_state.term;
 	raft_rawnode_forget_leader(t->node);
-	note_lost(t);
-	begin(t, l->leader);
+	note_lost(t, st->soft_state.lead, st->hard_state.term);
+	begin(t, st->soft_state.lead);
 }
 
 void leaderless_ended(struct raft_thread *t, raft_id id)
@@ -101,6 +130,9 @@ void leaderless_hears(struct raft_thread *t, const struct raft_message *m)
 {
 	struct raft_basic_status st = raft_rawnode_basic_status(t->node);
 
+	/* The leader was only slow. It passes the proposals on to the transferee. */
+	if (is_transfer(m) && leading_is_silent(t, &st))
+		t->leaderless.n_lost = 0;
 	if (!is_on(t) || !early_election_leader_asks(&st, m))
 		return;
 	forget(t, &st);
@@ -127,9 +159,5 @@ void leaderless_look(struct raft_thread *t, uint64_t now_ns)
 		begin(t, RAFT_NONE);
 	if (early_election_asks(&l->election, &st, now_ns))
 		raft_rawnode_campaign(t->node);
-	if (!l->leader || !st.soft_state.lead)
-		return;
-	if (st.soft_state.lead == l->leader && st.hard_state.term == l->lost_in)
-		l->n_lost = 0; /* the leader was not lost, so neither are its proposals */
-	l->leader = RAFT_NONE;
+	check_leader(t, &st);
 }

@@ -31,13 +31,19 @@ void leading_hears(struct leading *l, const struct raft_message *m)
 		l->silent_ticks = 0;
 }
 
+bool leading_is_silent(const struct raft_thread *t, const struct raft_basic_status *st)
+{
+	raft_id lead = st->soft_state.lead;
+
+	return lead && lead != st->id && t->leading.silent_ticks >= SILENT_TICKS;
+}
+
 bool leading_takes_proposals(const struct raft_thread *t)
 {
 	struct raft_basic_status st = raft_rawnode_basic_status(t->node);
 	raft_id lead = st.soft_state.lead;
 
-	return lead && !(lead == st.id && st.lead_transferee) &&
-	       (lead == st.id || t->leading.silent_ticks < SILENT_TICKS) &&
+	return lead && !(lead == st.id && st.lead_transferee) && !leading_is_silent(t, &st) &&
 	       !membership_was_removed(etcdserver_membership(t->server), lead);
 }
 

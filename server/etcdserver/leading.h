@@ -26,6 +26,9 @@ void leading_look(struct raft_thread *t);
 /* Call leading_hears before m is passed to raft. */
 void leading_hears(struct leading *l, const struct raft_message *m);
 
+/* leading_is_silent reports whether this member follows a leader whose heartbeats are missing. */
+bool leading_is_silent(const struct raft_thread *t, const struct raft_basic_status *st);
+
 /* leading_takes_proposals reports whether a proposal can be made now. Raft must know a leader that
  * is still a member and is not transferring leadership, or the proposal would be dropped. The
  * leader must also not be silent. A paused leader would carry out the proposal when it resumes,

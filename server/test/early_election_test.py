@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The leader's process ends, and another member leads at once. Elections take most of a minute here if a timeout has
-to pass: none does while these tests wait, so they look at what happened, and not at the clock."""
+"""The leader's process ends, and another member leads at once; writes to a lost leader are answered. Elections take
+most of a minute here if a timeout has to pass: none does while these tests wait, so they look at what happened, and
+not at the clock."""
 
 import contextlib
 import os
+import pathlib
 import signal
 from concurrent.futures import ThreadPoolExecutor
 
@@ -14,6 +16,7 @@ from testlib import Server, b64, equal, until
 
 NOTICED = "a member has closed its connections, and refuses new ones"
 VOTES = "the leader refuses connections: voting for another one"
+LEADER_FAILED = "etcdserver: request timed out, possibly due to previous leader failure"
 
 
 @contextlib.contextmanager
@@ -49,6 +52,23 @@ def pass_raft_thread(s):
         equal("etcdserver: not leader", answer["error"])
 
 
+def pause(s):
+    s.proc.send_signal(signal.SIGSTOP)
+    os.waitid(os.P_PID, s.proc.pid, os.WSTOPPED | os.WNOWAIT)  # until none of its threads runs
+
+
+def is_silent_for(s):
+    return "writes are waiting for a silent leader" in s.log_text()
+
+
+def is_in_wal(s, value):
+    for path in pathlib.Path(s.dir).glob("data/member/wal/*.wal"):
+        with open(path, "rb") as wal:
+            if value.encode() in wal.read(1 << 20):
+                return True
+    return False
+
+
 def test_another_member_leads_at_once():
     for names in "bc", "bcde":
         with cluster(names=names) as (first, *others):
@@ -72,8 +92,7 @@ def test_who_wrote_to_the_lost_leader_is_answered():
     write arrives: then the member holds it back, and the next leader gets it."""
     with cluster() as (first, b, c), ThreadPoolExecutor() as pool:
         old = own_id(first)
-        first.proc.send_signal(signal.SIGSTOP)
-        os.waitid(os.P_PID, first.proc.pid, os.WSTOPPED | os.WNOWAIT)  # until none of its threads runs
+        pause(first)
         write = pool.submit(b.put, "lost", "x")
         until(lambda: "\netcd_server_proposals_pending 1\n" in b.http("GET", "/metrics")[2], "the put does not come")
         pass_raft_thread(b)
@@ -84,8 +103,41 @@ def test_who_wrote_to_the_lost_leader_is_answered():
         if "kvs" in ok(c.range("lost")):
             equal(200, code)
         else:
-            equal((503, "etcdserver: request timed out, possibly due to previous leader failure"),
-                  (code, answer.get("error")))
+            equal((503, LEADER_FAILED), (code, answer.get("error")))
+
+
+def test_writes_to_a_hung_leader_fail_when_the_next_one_leads():
+    """The leader takes two writes that it can't commit, and hangs. Three members that lack these writes elect
+    another leader. Only these three get a short election timeout, so no deadline of the writes is near."""
+    with cluster(names="bcde") as (first, b, *rest), ThreadPoolExecutor() as pool:
+        for s in rest:
+            s.kill()
+        writes = [pool.submit(s.put, "lost", "written to " + s.url) for s in (b, first)]
+        until(lambda: all(is_in_wal(first, "written to " + s.url) for s in (b, first)), "the leader lacks a write")
+        pause(first)
+        until(lambda: is_silent_for(b) or writes[0].done(), "the follower does not notice")
+        for s in rest:
+            s.more += ["--heartbeat-interval=50", "--election-timeout=500"]
+            s.start(wait=False)
+        writes[0].result()
+        first.proc.send_signal(signal.SIGCONT)
+        for s, write in zip((b, first), writes):
+            code, answer = write.result()
+            equal((503, 14, LEADER_FAILED), (code, answer.get("code"), answer.get("error")))
+            assert "a request timed out" not in s.log_text()  # no deadline has passed
+
+
+def test_a_leader_that_was_only_slow_loses_no_write():
+    with cluster(names="bcd") as (first, b, c, d), ThreadPoolExecutor() as pool:
+        c.kill()
+        d.kill()
+        write = pool.submit(b.put, "kept", "a slow write")
+        until(lambda: is_in_wal(first, "a slow write"), "the leader lacks the write")
+        pause(first)
+        until(lambda: is_silent_for(b), "the follower does not notice")
+        first.proc.send_signal(signal.SIGCONT)
+        c.start()
+        ok(write.result())
 
 
 def test_who_is_stopped_hands_the_lead_over():
