@@ -20,6 +20,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Callable
 
 NAMES = "abc"
@@ -33,6 +34,7 @@ OURS = ["--lab-page", "--max-cluster-version=3.4"]
 GRACE_SECONDS = 10
 # An election takes a second or two. Without a leader after this time, something is wrong.
 PATIENCE_SECONDS = 8
+STATUS_ROW = "{:<6}  {:<9}  {:>4}  {:>9}  {:>7}"
 HELP = """\
   pause [NAME]     freeze a member (default: the leader); the others wait for their election timeout
   continue [NAME]  let it run again
@@ -269,12 +271,30 @@ class Cluster:
                     self.explained = True
                     self.tell_missing(f"{m.name} found its Raft in an impossible state.")
 
+    def status_row(self, m: Member) -> tuple[str, ...]:
+        """The member's role, term, commit index and applied index, as far as they are known."""
+        if not m.runs() or m.paused:
+            return ("paused" if m.runs() else "down", "-", "-", "-")
+        # etcdctl refuses --endpoints if ETCDCTL_ENDPOINTS is set, too.
+        env = {name: value for name, value in os.environ.items() if not name.startswith("ETCDCTL_")}
+        done = subprocess.run([f"{self.bin}/etcdctl", "--endpoints", m.client, "--command-timeout=2s",
+                               "endpoint", "status", "-w", "json"],
+                              stdin=subprocess.DEVNULL, capture_output=True, env=env, check=False)
+        try:
+            status = json.loads(done.stdout)[0]["Status"]
+        except (ValueError, LookupError, TypeError):
+            return ("no answer" if m.runs() else "down", "-", "-", "-")
+        leader = status.get("leader")
+        role = "no leader" if not leader else "leader" if leader == status["header"]["member_id"] else "follower"
+        return (role, *(str(status.get(key, 0)) for key in ("raftTerm", "raftIndex", "raftAppliedIndex")))
+
     def status(self) -> None:
+        with ThreadPoolExecutor() as pool:
+            rows = list(pool.map(self.status_row, self.members))
+        self.terminal.say("\n" + STATUS_ROW.format("member", "role", "term", "committed", "applied"))
+        for m, row in zip(self.members, rows):
+            self.terminal.say(self.terminal.paint(STATUS_ROW.format(m.name, *row), m.name))
         self.terminal.say()
-        endpoints = ",".join(m.client for m in self.members if m.runs() and not m.paused)
-        if endpoints and not self.terminal.closed:
-            subprocess.run([f"{self.bin}/etcdctl", "--endpoints", endpoints, "--command-timeout=2s",
-                            "endpoint", "status", "-w", "table"], stdin=subprocess.DEVNULL, check=False)
 
     def obey(self, line: str) -> None:
         """Runs a typed command."""
@@ -294,7 +314,7 @@ class Cluster:
             self.status()
         elif word in does and chosen:
             for m in chosen:
-                m.paused = word == "pause" or m.paused and word != "continue"
+                m.paused = word == "pause" or m.paused and word not in ("continue", "stop")
                 if word == "stop":
                     m.signal(signal.SIGCONT)
                 if word == "pause":
@@ -375,8 +395,8 @@ def introduce(cluster: Cluster, folder: pathlib.Path) -> None:
     say("In another terminal:\n")
     if cluster.members[0].client != "http://127.0.0.1:2379":
         say(f"  export ETCDCTL_ENDPOINTS={cluster.members[0].client}")
-    say(f"  {cluster.bin}/etcdctl endpoint status --cluster -w table")
-    say(f"  {cluster.bin}/etcdctl put greeting hello\n")
+    say(f"  {cluster.bin}/etcdctl put greeting hello")
+    say(f"  {cluster.bin}/etcdctl get greeting\n")
     say(f"In this terminal, you can type:\n\n{HELP}\n")
 
 

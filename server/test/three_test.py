@@ -36,7 +36,8 @@ class Shown:
         with open(self.out, "wb") as out:
             self.proc = subprocess.Popen(
                 [sys.executable, "-B", ROOT + "/server/cluster.py", BIN, "--data", folder + "/data", "--port",
-                 str(self.port)], stdin=terminal, stdout=out, stderr=out, start_new_session=True)
+                 str(self.port)], stdin=terminal, stdout=out, stderr=out, start_new_session=True,
+                env={**os.environ, "ETCDCTL_ENDPOINTS": f"127.0.0.1:{self.port}"})
         os.close(terminal)
 
     def text(self):
@@ -45,6 +46,16 @@ class Shown:
 
     def type(self, line):
         os.write(self.keyboard, line.encode() + b"\n")
+
+    def status(self):
+        """Types `status`. Returns: {name: [role, term, committed, applied]}."""
+        before = len(self.text())
+        self.type("status")
+        table = re.compile(r"^member +role +term +committed +applied\n(a .*)\n(b .*)\n(c .*)\n", re.M)
+        until(lambda: table.search(self.text(), before), "no table is shown")
+        lines = table.search(self.text(), before).groups()
+        assert all(len(line) <= 60 for line in lines), lines
+        return {line[0]: re.split("  +", line)[1:] for line in lines}
 
     def pids(self):
         return [int(pid) for pid in re.findall(r"starts, process (\d+)", self.text())]
@@ -71,6 +82,14 @@ def is_there(pid):
     return False
 
 
+def is_settled(table):
+    """Whether one member leads, and all have applied the same entries."""
+    numbers = {tuple(row[1:]) for row in table.values()}
+    _, committed, applied = min(numbers)
+    return (sorted(row[0] for row in table.values()) == ["follower", "follower", "leader"] and len(numbers) == 1
+            and committed == applied != "0")
+
+
 def test_the_leader_is_killed_and_comes_back():
     with tempfile.TemporaryDirectory(prefix="raftlab-") as folder:
         shown = Shown(folder)
@@ -87,10 +106,12 @@ def test_the_leader_is_killed_and_comes_back():
             said = shown.text()[before:]
             assert f"is refused by {old}, whose process must have ended" in said, said
             assert "asks at once who would vote for it" in said and "times out in term" not in said, said
+            equal(["down", "-", "-", "-"], shown.status()[old])
             until(lambda: shown.ctl(others[0], "put", "k", "2"), "two cannot write")
             shown.type("start")
             until(lambda: shown.ctl(old, "get", "k", "--print-value-only") == "2\n", "it does not catch up")
             equal(4, len(shown.pids()))
+            until(lambda: is_settled(shown.status()), "status does not show one leader and equal progress")
         finally:
             os.close(shown.keyboard)  # and with it the terminal
             shown.proc.wait(PATIENCE)
@@ -110,6 +131,8 @@ def test_a_pause_leads_to_an_election_timeout():
             until(lambda: "b | is paused" in shown.text(), "the pause is not reported")
             until(lambda: "c | times out in term" in shown.text().partition("b | is paused")[2], "c does not time out")
             assert "at once who" not in shown.text().partition("a | is paused")[2], shown.text()
+            until(lambda: shown.status()["c"][0] == "no leader", "status shows a leader for c")
+            equal([["paused", "-", "-", "-"]] * 2, [shown.status()[name] for name in "ab"])
             shown.type("continue")
             until(lambda: all(shown.ctl(name, "put", "k", "2") for name in "ab"), "they do not continue")
         finally:
