@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-# needs: sim obj/raft/raft.o
+# needs: sim
 """Does what simulator.md and playground.md show: runs the commands of build/sim, and compares what they
 print with what stands there ("..." is anything), also those of a raft.c with the mistake that the page
 makes. The Chinese pages have the same blocks. The last line is "N passed, M failed".
@@ -38,8 +38,24 @@ def folder(top, program):
     return top
 
 
+def edited_tree(top):
+    """A copy of the tree as a reader has it: build/sim was built, and then raft.c got the mistake."""
+    for name in ("raft", "lab", "server", "client", ".ci"):
+        shutil.copytree(ROOT / name, top / name, symlinks=True)
+    for name in ("Makefile", "build.sh", "raftLab_test.sh"):
+        shutil.copy2(ROOT / name, top / name)
+    build = ROOT / wrong_raft.BUILD
+    for name in ("raft", "lab"):
+        shutil.copytree(build / "obj" / name, top / "build" / "obj" / name)
+    for pattern in ("sim", "flags", "drills.txt", "libsim.a", "librafttest.a", "timeline.html*"):
+        for path in build.glob(pattern):
+            shutil.copy2(path, top / "build")
+    (top / "raft/raft.c").write_text(wrong_raft.replaced(wrong_raft.read_raft(), RIGHT, WRONG), encoding="utf-8")
+    return top
+
+
 def run(command, where):
-    env = {k: v for k, v in os.environ.items() if k not in ("LC_ALL", "LC_MESSAGES", "LANGUAGE")}
+    env = {k: v for k, v in os.environ.items() if k not in (*wrong_raft.FOREIGN, "LANGUAGE")}
     done = subprocess.run(["sh", "-c", command], cwd=where, env=dict(env, LANG="C.UTF-8"), stdin=subprocess.DEVNULL, text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=SECONDS, check=False)
     return [line.rstrip() for line in done.stdout.splitlines()]
@@ -70,10 +86,8 @@ def main():
     wrong_raft.make(f"{wrong_raft.BUILD}/sim")
     with tempfile.TemporaryDirectory(prefix="raftlab-simulator.") as scratch:
         top = pathlib.Path(scratch)
-        mistaken = top / "sim"
-        wrong_raft.link(wrong_raft.replaced(wrong_raft.read_raft(), RIGHT, WRONG), mistaken)
         right = folder(top / "right", ROOT / wrong_raft.BUILD / "sim")
-        wrong = folder(top / "wrong", mistaken)
+        wrong = edited_tree(top / "wrong")
         for line, name, note, text in page:
             if name:
                 (right / name).write_text("".join(t + "\n" for t in text), encoding="utf-8")
