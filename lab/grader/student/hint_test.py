@@ -5,6 +5,7 @@
 import contextlib
 import io
 import os
+import pathlib
 import re
 import sys
 import unicodedata
@@ -14,6 +15,7 @@ TOP = os.path.abspath(__file__).rsplit("/", 4)[0]
 sys.path.insert(0, TOP)
 
 from lab.grader import testing  # noqa: E402 (the path comes first)
+from lab.grader.blanks import Source, read_source  # noqa: E402
 from lab.grader.options import UsageError  # noqa: E402
 from lab.grader.student import hint  # noqa: E402
 from lab.grader.steps import read_steps  # noqa: E402
@@ -71,18 +73,79 @@ class Texts(unittest.TestCase):
                 for level, text in hint.read_hints(step, lang).items():
                     self.assertNotIn(solution, squeezed(text), f"{step.id} {lang} {level}")
 
-    def test_names_of_code_exist(self):
-        words = set()
-        for folder, _, names in os.walk(os.path.join(TOP, "raft")):
-            for name in names:
-                if name.endswith((".c", ".h")):
-                    with open(os.path.join(folder, name), encoding="utf-8") as file:
-                        words.update(re.findall(r"\w+", file.read()))
+
+def texts(step, lang):
+    """{name: text} of a step's hints and of its section of the guide."""
+    found = {f"{step.id} {lang} hint {level}": text for level, text in hint.read_hints(step, lang).items()}
+    found[f"{step.id} {lang} guide"] = pathlib.Path(step.folder, f"guide.{lang}.md").read_text(encoding="utf-8")
+    return found
+
+
+def quotes(text):
+    """The code between backticks, without the names of files."""
+    return [q for q in re.findall(r"`([^`]+)`", text) if not re.fullmatch(r"[\w/]+\.[ch]", q)]
+
+
+def functions_named(text):
+    return [m[1] for q in quotes(text) if (m := re.fullmatch(r"(\w+)\(.*\)", q))]
+
+
+def tokens(code):
+    """The code without comments, with one space around each token."""
+    return " " + " ".join(re.findall(r"\w+|\S", re.sub(r"//[^\n]*|/\*.*?\*/", "", code, flags=re.S))) + " "
+
+
+def contains(code, fragment):
+    """Whether the tokens of the fragment are in the code. ____ stands for an expression, ... ends a prefix."""
+    pattern = re.escape(tokens(fragment)).replace("____", "[^;{}]+").replace(re.escape(" . . . "), r"\w+ ")
+    return re.search(pattern, code) is not None
+
+
+@unittest.skipUnless(os.path.exists(os.path.join(STEPS[0].folder, "solution.c")), "a student's tree")
+class Quotes(unittest.TestCase):
+    """Hints and guides describe raft/ as it is."""
+
+    @classmethod
+    def setUpClass(cls):
+        files = [path.read_text(encoding="utf-8") for path in pathlib.Path(TOP, "raft").rglob("*.[ch]")
+                 if "test" not in path.relative_to(TOP).as_posix()]
+        cls.library = tokens("\n".join(files))
+        cls.functions = {m[1]: tokens(m[0]) for text in files
+                         for m in re.finditer(r"^\w[^\n;(]*?(\w+)\([^;{]*\n\{\n.*?^\}", text, re.M | re.S)}
+        cls.blanks = Source(read_source(os.path.join(TOP, "raft", "raft.c"))).blanks
+        cls.texts = [(step, name, text) for step in STEPS for lang in ("en", "zh")
+                     for name, text in texts(step, lang).items()]
+
+    def test_quoted_functions_and_names_exist(self):
+        for _, name, text in self.texts:
+            for function in functions_named(text):
+                self.assertTrue(function in self.functions, f"{name}: raft/ defines no {function}()")
+            for quote in quotes(text):
+                if "(" not in quote:
+                    self.assertTrue(contains(self.library, re.sub(r"\[\d\]", "[i]", quote)),
+                                    f"{name}: `{quote}` is not in raft/")
+
+    def test_a_name_is_in_the_function_that_its_sentence_names(self):
+        """Or it is in the function of the blank, which every sentence may refer to."""
+        for step, name, text in self.texts:
+            for sentence in re.split(r"[.?]\s|[。？]|\n\n|\n- ", text):
+                named = functions_named(sentence)
+                code = "".join(self.functions.get(f, "") for f in [*named, self.blanks[step.id].function])
+                for quote in quotes(sentence) if named else []:
+                    self.assertTrue("(" in quote or contains(code, quote), f"{name}: `{quote}` is not in {named}")
+
+    def test_code_with_gaps_is_in_the_function_that_its_hint_names(self):
+        """If the hint names no function, the code is the solution."""
+        for step, name, text in self.texts:
+            fragment = "\n".join(re.findall(r"^    .*", text, re.M))
+            for function in functions_named(text) or [self.blanks[step.id].function] if fragment else []:
+                self.assertTrue(contains(self.functions[function], fragment),
+                                f"{name}: {function}() has no code of this form:\n{fragment}")
+
+    def test_both_languages_quote_the_same_code(self):
         for step in STEPS:
-            for lang in ("en", "zh"):
-                for text in hint.read_hints(step, lang).values():
-                    for name in re.findall(r"`(\w+_\w+)(?:\(.*?\))?`", text):
-                        self.assertIn(name, words | {"raft_bcast_"}, f"{step.id} {lang}")
+            for (name, english), chinese in zip(texts(step, "en").items(), texts(step, "zh").values()):
+                self.assertEqual(set(quotes(english)), set(quotes(chinese)), name)
 
 
 class Command(unittest.TestCase):
