@@ -41,23 +41,41 @@ add() {
 	fi
 }
 
-# Stops the service of this installation before its program is removed.
-stop() {
-	unit=$units/raftlab-etcd.service
-	if [ -z "$stage" ] && [ "$(systemctl show -P FragmentPath raftlab-etcd 2>/dev/null)" = "$unit" ]; then
-		systemctl disable --now raftlab-etcd
-		[ ! -e "$data" ] || echo "The data of the server stays in $data. To delete it: rm -rf /var/lib/private/${data##*/} $data"
+unit_in_use() {
+	systemctl show -P FragmentPath raftlab-etcd 2>/dev/null || true
+}
+
+remove_unit() {
+	rm -f "$units/raftlab-etcd.service" "$beside"
+	rmdir "${beside%/*}" 2>/dev/null || true
+}
+
+# Stops the service of this installation, and removes it. If the Debian package has a unit of the same name, that unit
+# takes over: it is enabled and started if ours was.
+remove_service() {
+	if [ "$stage" ] || [ "$(unit_in_use)" != "$units/raftlab-etcd.service" ]; then
+		remove_unit
+		return
+	fi
+	enabled=$(systemctl is-enabled raftlab-etcd) || true
+	active=$(systemctl is-active raftlab-etcd) || true
+	systemctl disable --now raftlab-etcd
+	remove_unit
+	systemctl daemon-reload
+	other=$(unit_in_use)
+	if [ "$other" ]; then
+		echo "The service raftlab-etcd is now that of $other."
+		[ "$enabled" != enabled ] || systemctl enable raftlab-etcd
+		case $active in active | activating) systemctl start --no-block raftlab-etcd ;; esac
+	elif [ -e "$data" ]; then
+		echo "The data of the server stays in $data. To delete it: rm -rf /var/lib/private/${data##*/} $data"
 	fi
 }
 
 remove() {
-	[ "$1" != etcd ] || stop
+	[ "$1" != etcd ] || remove_service
 	rm -f "$destination/bin/$1" "$share/man/man1/$1.1" "$share/bash-completion/completions/$1" \
 		"$share/zsh/site-functions/_$1" "$share/fish/vendor_completions.d/$1.fish"
-	[ "$1" != etcd ] || {
-		rm -f "$units/raftlab-etcd.service" "$beside"
-		rmdir "${beside%/*}" 2>/dev/null || true
-	}
 }
 
 scratch=$(mktemp)

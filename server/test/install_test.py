@@ -62,18 +62,42 @@ def test_install_and_uninstall():
         equal([], files(stage))
 
 
-def test_uninstall_ends_the_service_of_this_place():
-    """systemctl is a script that writes down how it was called."""
+SYSTEMCTL = """#!/bin/sh
+case $1 in
+show) if [ -e "$OURS" ]; then echo "$OURS"; else echo "$OTHER"; fi ;;
+is-enabled) echo "$ENABLED"; [ "$ENABLED" = enabled ] ;;
+is-active) echo "$ACTIVE"; [ "$ACTIVE" = active ] ;;
+*) echo "$1" >>"$CALLS" ;;
+esac
+"""
+PACKAGED = "/lib/systemd/system/raftlab-etcd.service"
+
+
+def uninstall(ours=True, other="", enabled="enabled", active="active"):
+    """Returns: the commands with which it changes the service. systemctl is a script that records them."""
     with tempfile.TemporaryDirectory(prefix="raftlab ") as top:
-        calls, place = top + "/calls", top + "/place"
-        with open(top + "/systemctl", "w", encoding="utf-8") as file:
-            file.write(f'#!/bin/sh\necho "$*" >>"{calls}"\n[ "$1" != show ] || echo "$UNIT"\n')
+        calls, unit = top + "/calls", f"{top}/place/{UNIT}"
+        os.makedirs(os.path.dirname(unit))
+        for path, data in [(top + "/systemctl", SYSTEMCTL), (calls, "")] + [(unit, "")] * ours:
+            with open(path, "w", encoding="utf-8") as file:
+                file.write(data)
         os.chmod(top + "/systemctl", 0o755)
-        for unit, ended in ((place + "/lib/systemd/system/raftlab-etcd.service", True), ("/lib/etcd.service", False)):
-            run("env", "REMOVE=1", "UNIT=" + unit, f"PATH={top}:{os.environ['PATH']}",
-                "sh", "server/install.sh", "bin", "", place, "etcd")
-            equal(ended, "disable --now raftlab-etcd" in text(calls))
-            os.remove(calls)
+        run("env", "REMOVE=1", "OURS=" + unit, "OTHER=" + other, "ENABLED=" + enabled, "ACTIVE=" + active,
+            "CALLS=" + calls, f"PATH={top}:{os.environ['PATH']}",
+            "sh", "server/install.sh", "bin", "", top + "/place", "etcd")
+        equal([], files(top + "/place"))
+        return text(calls).split()
+
+
+def test_uninstall_ends_the_service_of_this_place():
+    equal(["disable", "daemon-reload"], uninstall())
+    equal([], uninstall(ours=False, other=PACKAGED))
+
+
+def test_uninstall_hands_the_service_to_the_package():
+    equal(["disable", "daemon-reload", "enable", "start"], uninstall(other=PACKAGED))
+    equal(["disable", "daemon-reload", "enable"], uninstall(other=PACKAGED, active="inactive"))
+    equal(["disable", "daemon-reload"], uninstall(other=PACKAGED, enabled="disabled", active="inactive"))
 
 
 def test_manual_pages_have_each_flag():
