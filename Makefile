@@ -23,6 +23,7 @@ ABI      := 3
 # Commands are shown in short; V=1 shows them whole.
 V   ?= 0
 comma := ,
+hash  := \#
 empty :=
 shell_word = '$(subst ','\'',$(1))'
 say  = $(if $(filter 1,$(V)),,@printf '  %-7s %s\n' $(1) $(2) &&)
@@ -68,6 +69,7 @@ programs = $(filter %/main.c %_main.c,$(1))
 plain    = $(filter-out %_test.c %_fuzz.c %_bench.c %_main.c %/main.c,$(1))
 objects  = $(patsubst %.c,$(B)/obj/%.o,$(1))
 
+HANDOUT  := $(wildcard lab/HANDOUT)
 RAFT_C   := $(filter-out raft/test/%,$(call files,raft/%.c))
 RTEST_C  := $(call files,raft/test/%.c)
 SERVER_C := $(filter-out server/test/bench/%,$(call files,server/%.c))
@@ -108,6 +110,7 @@ BENCH_RAFT := $(B)/raft_bench
 .PHONY: all raft help clean deps
 
 # A line `## name: ...` above a target tells of it, in the group that a line like these names.
+# With `### name: ...`, the target needs the teacher's files, and a handout does not list it.
 ## Try it
 ## Build
 ## Test
@@ -124,11 +127,18 @@ raft: $(B)/libraft.a $(B)/libraft.so $(B)/datadriven
 
 help:
 	@echo 'make [target] [SAN=address|thread] [CC=gcc|clang] [CFLAGS= CPPFLAGS= LDFLAGS=] [BUILD=dir]'
+	@printf '\nThe lab\n'
+	@$(if $(HANDOUT),,printf '  %-25s %s\n' './raftLab_test.sh start' 'make a folder of your own, without the solutions')
+	@printf '  %-25s %s\n' ./raftLab_test.sh 'check your work; -h lists its other commands'
 	@awk '/^## [A-Z]/ { group = substr($$0, 4); if (!(group in told)) { names[++n] = group; told[group] = "" } } \
-		/^## [a-z0-9-]+: / { name = $$2; sub(/:$$/, "", name); sub(/^## [^:]*: /, ""); \
-			told[group] = told[group] sprintf("  %-17s %s\n", name, $$0) } \
+		/^##$(if $(HANDOUT),,$(hash)?) [a-z0-9-]+: / { line = sprintf("  %-17s", substr($$2, 1, length($$2) - 1)); \
+			for (i = 3; i <= NF; i++) { \
+				word = $$i; if (word ~ /^\[/ && length($$0) - index($$0, word) < 80) while (word !~ /\]/ && i < NF) word = word " " $$(++i); \
+				if (length(line " " word) > 100) { told[group] = told[group] line "\n"; line = sprintf("%19s", "") } \
+				line = line " " word } \
+			told[group] = told[group] line "\n" } \
 		END { for (i = 1; i <= n; i++) if (told[names[i]]) printf "\n%s\n%s", names[i], told[names[i]] }' $(MAKEFILE_LIST)
-	@$(help_on_courses)
+	@$(if $(HANDOUT),,$(help_on_courses))
 
 # --- compiling -------------------------------------------------------------
 # $(B)/flags records how the objects were compiled. It is rewritten when the flags differ, and all objects depend on it.
@@ -199,7 +209,6 @@ $(B)/datadriven: $(B)/obj/raft/test/datadriven/datadriven_main.o $(B)/librafttes
 # --- raft for gdb ----------------------------------------------------------
 # bin/etcd has the files that students write without optimisation: with -Og, gdb still skips lines and
 # loses variables. The rest of raft is linked without LTO, so that `step` finds each function.
-HANDOUT := $(wildcard lab/HANDOUT)
 DEBUG_C := $(sort raft/raft.c $(if $(HANDOUT),$(filter $(RAFT_C),$(shell sed -n 's/^file //p' lab/courses/*/course.txt))))
 DEBUG_O := $(DEBUG_C:%.c=$(B)/obj/debug/%.o)
 
@@ -230,6 +239,12 @@ $(B)/grpc.link: $(B)/flags
 RELEASE = $(shell sed -n '1s/.*(\(.*\)).*/\1/p' server/debian/changelog)
 $(B)/obj/server/main.o: EXTRA = -DRAFTLAB_VERSION='"$(RELEASE)"'
 $(B)/obj/server/main.o: server/debian/changelog
+
+# gdb loads PROGRAM-gdb.py, or says how to allow that. The programs themselves contain no path of a script.
+$(BIN)/etcd $(BIN)/raftstore: | $(BIN)/etcd-gdb.py $(BIN)/raftstore-gdb.py
+$(BIN)/%-gdb.py:
+	@mkdir -p $(@D)
+	@ln -sfr raft/raft-gdb.py $@
 
 ifdef FOR_GDB
 $(BIN)/etcd: $(B)/obj/server/main.o $(B)/libraft_debug.o $(B)/libserver.a | $(OPTIMISED)/etcd
@@ -480,7 +495,7 @@ uninstall:
 	-rmdir $(call to,include/raft/raftpb) $(call to,include/raft/simulation) $(call to,include/raft)
 	-@$(refresh_libraries)
 
-## deb: Debian packages of all of it: build/deb/*.deb
+### deb: Debian packages of all of it: build/deb/*.deb
 deb:
 	@sh server/deb.sh $(BUILD)/deb
 

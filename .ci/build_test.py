@@ -6,6 +6,7 @@ work. The last line is "N passed, M failed"."""
 
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import sys
@@ -74,6 +75,24 @@ class Flags(Case):
         warns = "CPPFLAGS=-DTWICE=1 -DTWICE=2"
         self.make(self.object, warns, status=2, WERROR="1")
         self.assertIn("warning", self.make(self.object, warns))
+
+
+class Help(Case):
+    def test_it_fits_and_names_the_lab(self):
+        said = self.make("-s", "help")
+        self.assertEqual([], [line for line in said.splitlines() if len(line) > 100])
+        self.assertIn("\n  ./raftLab_test.sh  ", said)
+        for word in ("./raftLab_test.sh start", "\n  handout "):
+            self.assertEqual(not (TOP / "lab/HANDOUT").exists(), word in said, word)
+
+    def test_a_handout_lists_only_what_works_there(self):
+        said = self.make("-s", "help", "HANDOUT=lab/HANDOUT")
+        listed = set(re.findall(r"^  (\S+)", said, re.M))
+        self.assertLessEqual({"./raftLab_test.sh", "demo", "cluster", "sim", "clean"}, listed)
+        makefiles = "".join(path.read_text(encoding="utf-8") for path in TOP.glob("lab/**/*.mk"))
+        refused = {"handout", "deb", "test-all", *re.findall(r'"([\w-]+): this is a handout', makefiles)}
+        self.assertEqual(set(), refused & listed)
+        self.assertNotRegex(said, r"COURSE=|\.sh start")
 
 
 class Systems(Case):

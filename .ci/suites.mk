@@ -115,7 +115,7 @@ test-ci:
 	@./build.sh --deps test lint
 	@$(run_suites) --packages 'test lint' $(ONLY)
 
-## test-all: run every test there is, for hours [ONLY='words' SEED=n]; CONTINUE=1 goes on with a stopped run
+### test-all: run every test there is, for hours [ONLY='words' SEED=n]; CONTINUE=1 goes on with a stopped run
 test-all: export TEST_SUITES = $(all_suites)
 test-all:
 	@./build.sh --deps test-all

@@ -128,7 +128,7 @@ gallery: $(B)/sim
 .PHONY: lab-guide lab-guide-check handout check-lab check-grader check-mutations
 
 ## Teach
-## lab-guide: build Documentation/lab-guide.*md and the table of courses.*md from their parts in lab/courses/
+### lab-guide: build Documentation/lab-guide.*md and the table of courses.*md from their parts in lab/courses/
 GUIDES := $(wildcard lab/courses/guide.py lab/courses/*/guide.py)
 lab-guide lab-guide-check:
 	@$(if $(GUIDES),,echo "lab-guide: this is a handout; only the teacher has the guide's parts")
@@ -138,18 +138,18 @@ lab-guide lab-guide-check:
 help_on_courses = echo; echo 'Courses [COURSE=name]'; \
 	awk -F/ 'sub(/^title /, "") { split(FILENAME, path); printf "  %-17s %s\n", path[3], $$0 }' lab/courses/*/course.txt
 
-## handout: the folder for students, without the solutions [COURSE=name LABS="safety ready snapshots" TEXTS=short OUT=dir]
+### handout: the folder for students, without the solutions [COURSE=name LABS="safety ready snapshots" TEXTS=short OUT=dir]
 handout:
 	@python3 -B lab/handout.py $(if $(COURSE),--course "$(COURSE)") $(if $(LABS),--labs "$(LABS)") $(if $(TEXTS),--texts "$(TEXTS)") $(if $(OUT),"$(OUT)")
 
-## hunts: a folder with a bug for each student, and a key: CLASS=names.txt [SEED=n LEVEL=1|2|3|all OUT=handout/hunts]
+### hunts: a folder with a bug for each student, and a key: CLASS=names.txt [SEED=n LEVEL=1|2|3|all OUT=handout/hunts]
 .PHONY: hunts
 hunts:
 	@[ -d lab/hunts ] || echo "hunts: this is a handout; only the teacher can make hunts"
 	@[ ! -d lab/hunts ] || python3 -B -m lab.hunts.make --names=$(call shell_word,$(CLASS)) \
 		--seed=$(call shell_word,$(SEED)) --level=$(call shell_word,$(LEVEL)) --out=$(call shell_word,$(OUT))
 
-## questions: a sheet of questions for each student, and a key [CLASS=names.txt N=8 SEED=1 OUT=dir TOPICS="votes commit" FORMAT=moodle|canvas RAFTLAB_LANG=zh]
+### questions: a sheet of questions for each student, and a key [CLASS=names.txt N=8 SEED=1 OUT=dir TOPICS="votes commit" FORMAT=moodle|canvas RAFTLAB_LANG=zh]
 .PHONY: questions
 questions:
 	@[ -d lab/questions/sheets ] || echo "questions: this is a handout; to practise, run ./raftLab_test.sh ask"
@@ -157,17 +157,17 @@ questions:
 		$(foreach name,CLASS N SEED OUT TOPICS FORMAT RAFTLAB_LANG,$(call shell_word,$(name)=$(value $(name))))
 
 ## Measure the course and its tests
-## check-lab: test the lab itself: blanks, texts, tests, handout [ARGS="words of names"]
+### check-lab: test the lab itself: blanks, texts, tests, handout [ARGS="words of names"]
 check-lab:
 	@[ -f lab/quality/check.py ] || echo "check-lab: this is a handout; only the teacher can check the lab"
 	@[ ! -f lab/quality/check.py ] || python3 -B lab/quality/check.py $(ARGS)
 
-## check-grader: measure the grader with the answers of the first course [ARGS="e5 pairs -v"]
+### check-grader: measure the grader with the answers of the first course [ARGS="e5 pairs -v"]
 check-grader:
 	@[ -d lab/quality ] || echo "check-grader: this is a handout; only the teacher has the answers that measure the grader"
 	@[ ! -d lab/quality ] || python3 -B -m lab.quality.grader.check $(ARGS)
 
-## check-mutations: check that our tests find each mistake in lab/quality/mutations/; with GATE=1, those of make test [ARGS="'vote-*' -a -v"]
+### check-mutations: check that our tests find each mistake in lab/quality/mutations/; with GATE=1, those of make test [ARGS="'vote-*' -a -v"]
 check-mutations:
 	@[ -d lab/quality ] || echo "check-mutations: this is a handout; only the teacher has the mutations"
 	@[ ! -d lab/quality ] || python3 -B lab/quality/mutations/check.py $(ARGS)
@@ -176,7 +176,7 @@ include lab/courses/courses.mk
 
 -include lab/pages/site/site.mk
 ## Teach
-## site: the lab as a static web site, where students write and test in a browser [OUT=build/site/out]
+### site: the lab as a static web site, where students write and test in a browser [OUT=build/site/out]
 .PHONY: site site-parts
 site-parts: $(SITE_PARTS)
 ifneq ($(filter site,$(MAKECMDGOALS)),)

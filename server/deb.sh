@@ -22,7 +22,8 @@ if [ -e .git ] && git ls-files >"$copy/files" 2>/dev/null; then
 	git ls-files -z -co --exclude-standard | xargs -0 sh -c 'for f; do [ ! -e "$f" ] || printf "%s\0" "$f"; done' - |
 		tar -c --null -T - | tar -x -C "$copy/raftlab"
 else
-	tar -c --exclude=./.git --exclude=./build --exclude=./bin --exclude=./handout . | tar -x -C "$copy/raftlab"
+	tar -c --exclude=./.git --exclude=./build --exclude=./bin --exclude=./handout --exclude='./my-*' . |
+		tar -x -C "$copy/raftlab"
 fi
 cp -a server/debian "$copy/raftlab/debian"
 (cd "$copy/raftlab" && dpkg-buildpackage -b -us -uc --jobs="${JOBS:-$(nproc)}")

@@ -17,6 +17,7 @@ from lab.grader import testing  # noqa: E402 (the path comes first)
 
 BUILD = """#!/bin/sh
 umask 022
+[ ! -e my-lab ] || exit 1
 mkdir -p package/DEBIAN
 printf 'Package: ours\\nVersion: %s\\nArchitecture: all\\nMaintainer: a\\nDescription: %s\\n' "$VERSION" "$PWD" \\
     >package/DEBIAN/control
@@ -47,6 +48,10 @@ class Folder(unittest.TestCase):
         (self.out / ".raftlab-deb").unlink()  # as an earlier release has left it
         self.assertEqual((0, ["ours_1.deb", "theirs.deb"]), self.make("1"))
         self.assertEqual((0, ["ours_2.deb", "theirs.deb"]), self.make("2"))
+
+    def test_a_learners_folder_is_left_out(self):
+        (self.top / "my-lab").mkdir()
+        self.assertEqual((0, ["ours_1.deb"]), self.make("1"))
 
     def test_a_file_in_the_way_stops_everything(self):
         (self.out / "ours_2.deb").write_text("theirs")

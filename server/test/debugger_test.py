@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 # needs: bin/raftstore
-"""The servers in a plain gdb: Ctrl-C, and the lines of the blanks.
+"""The servers in a plain gdb: Ctrl-C, Raft's commands, and the lines of the blanks.
 
     debugger_test.py [WORD...]"""
 
@@ -96,6 +96,19 @@ def test_ctrl_c_stops_etcd_at_the_prompt():
 @unsanitized
 def test_ctrl_c_stops_raftstore_at_the_prompt():
     check_ctrl_c(raftstore)
+
+
+@unsanitized
+def test_gdb_says_how_to_load_the_commands_of_raft():
+    def start(program, *options):
+        return subprocess.run([*GDB, "-batch", *options, "-ex", "help raft-node", program], text=True, check=False,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+
+    for program in (OURS, BIN + "/raftstore"):
+        output = start(program, "-iex", "set auto-load safe-path /nowhere")
+        assert "Undefined command" in output, output
+        output = start(program, "-iex", re.search(r"add-auto-load-safe-path .*", output)[0])
+        assert "raft-node" in output and "Undefined command" not in output, output
 
 
 @unsanitized

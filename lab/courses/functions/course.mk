@@ -23,14 +23,14 @@ MEASURED += functions
 functions-base: $(B)/functions_base.o
 
 ## Measure the course and its tests
-## check-functions: measure the course `functions` by lab/courses/functions/answers/ [ARGS="raft_new"]
+### check-functions: measure the course `functions` by lab/courses/functions/answers/ [ARGS="raft_new"]
 check-functions:
 	@[ -d lab/quality ] || echo "check-functions: this is a handout; the course is measured where the answers are"
 	@[ ! -d lab/quality ] || python3 -B lab/quality/tested.py functions $(ARGS)
 
 # The parts of the course `functions`, by TinyKV's names.
 .PHONY: project2aa project2ab project2ac project2b project2c project3a project3b
-## Teach
+## Try it
 ## project2aa: the tests of that part of the course `functions`; also project2ab, project2ac, project2b, project2c, project3a, project3b
 project2aa project2ab project2ac project2b project2c project3a project3b:
 	@./raftLab_test.sh $(@:project%=%)
