@@ -65,7 +65,8 @@ def files_of(kinds: tuple[str, ...]) -> list[str]:
     """All files of the tree with these ends of names."""
     found = []
     for folder, folders, names in os.walk("."):
-        folders[:] = [f for f in folders if os.path.join(folder, f) not in NOT_OURS]
+        folders[:] = [f for f in folders if os.path.join(folder, f) not in NOT_OURS and
+                      not os.path.exists(os.path.join(folder, f, HANDOUT))]
         found += [os.path.normpath(os.path.join(folder, n)) for n in names if n.endswith(kinds)]
     return sorted(found)
 

@@ -180,7 +180,7 @@ def main():
     identifiers, make = words(files), targets(files)
     tally = Tally()
     os.chdir(TOP)
-    for path in sys.argv[1:] or ["README.md"] + sorted(glob.glob("Documentation/*.md")):
+    for path in sys.argv[1:] or sorted(glob.glob("README*.md") + glob.glob("Documentation/*.md")):
         page = Page(path, files, identifiers, make)
         page.run()
         if not page.checked:

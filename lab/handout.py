@@ -23,6 +23,7 @@ import sys
 import tarfile
 import tempfile
 import zlib
+from collections.abc import Callable
 from pathlib import Path
 
 sys.path[0] = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
@@ -32,18 +33,17 @@ from lab.courses.description import TOP, Description  # noqa: E402
 from lab.grader import courses  # noqa: E402
 from lab.grader.blanks import SourceError  # noqa: E402
 from lab.grader.build import BuildError  # noqa: E402
-from lab.grader.git import git, says  # noqa: E402
+from lab.grader.git import AUTHOR, Repository, git, says  # noqa: E402
+from lab.grader.handed_out import HANDOUT  # noqa: E402
 from lab.grader.reference import NoReference  # noqa: E402
 from lab.grader.words import say  # noqa: E402
 from lab.questions import pool  # noqa: E402
 from lab.runs.missions import in_page  # noqa: E402
 from lab.pages.playground.module import check_tools, make_base  # noqa: E402
 
-HANDOUT = "lab/HANDOUT"
 TEACHER = "lab/teacher.txt"
 NOT_TRACKED = (".git", "build", "bin", "handout", "debian")  # at the top of an unpacked release
 FOR_TEACHERS = re.compile(rb"^<!-- teachers -->\n.*?^<!-- all -->\n", re.S | re.M)
-AUTHOR = "raftlab@localhost"
 NEW_SETTING = re.compile(r"core\.(?:repositoryformatversion|filemode|bare|logallrefupdates|symlinks|ignorecase|"
                          r"precomposeunicode)|extensions\.(?:objectformat|refstorage)")  # as `git init` writes them
 IS_HANDOUT = """\
@@ -52,7 +52,10 @@ It has no solutions, so you cannot make a handout from it.
 """
 
 
-def progress(step: str) -> None:
+Progress = Callable[[str], None]
+
+
+def print_progress(step: str) -> None:
     print(f"handout: {step} ...", file=sys.stderr, flush=True)
 
 
@@ -76,7 +79,8 @@ def tracked() -> tuple[list[str], str]:
         return names, says("describe", "--always", "--dirty").strip()
     names = []
     for folder, folders, files in os.walk(TOP):
-        folders[:] = [f for f in folders if f != "__pycache__" and not (folder == TOP and f in NOT_TRACKED)]
+        folders[:] = [f for f in folders if f != "__pycache__" and not (folder == TOP and f in NOT_TRACKED) and
+                      not f.startswith(".raftlab.") and not Path(folder, f, HANDOUT).exists()]
         names += [os.path.relpath(os.path.join(folder, f), TOP) for f in files]
     return sorted(names), "unknown"
 
@@ -175,7 +179,7 @@ def fill(out: str, version: str, names: list[str], course: Description, options:
     Path(out, HANDOUT).write_text(said, encoding="utf-8")
 
 
-def add_bugs(out: str) -> str:
+def add_bugs(out: str, progress: Progress) -> str:
     """Adds the playground's bugs, which are built from lab/quality/. Returns: a message if that fails."""
     try:
         check_tools()
@@ -189,7 +193,7 @@ def add_bugs(out: str) -> str:
     return ""
 
 
-def add_questions(out: str) -> str:
+def add_questions(out: str, progress: Progress) -> str:
     """Updates the questions for practice, if the handout can ask them. Returns: a message if that fails."""
     place = Path(out, os.path.relpath(pool.READY_MADE, TOP))
     try:
@@ -206,13 +210,28 @@ def commit(out: str, course: Description) -> None:
     """Makes a repository of the tree."""
     start = "Fill in the blanks of raft/raft.c; Documentation/lab-guide.md says how." if course.first else \
         "README.md says how to begin."
-    for args in (("-c", "init.defaultBranch=main", "init", "-q", "."),
-                 ("-c", "core.autocrlf=false", "add", "-A", "-f", "."),
-                 ("-c", "user.name=RaftLab", "-c", f"user.email={AUTHOR}", "-c", "commit.gpgSign=false",
-                  "-c", "core.hooksPath=/dev/null", "commit", "-q", "-m", "Start the lab", "-m", start)):
-        done = git(*args, folder=out)
-        if done.returncode:
-            raise ValueError(f"the git repository could not be made: {os.fsdecode(done.stdout + done.stderr).strip()}")
+    repository = Repository(Path(out))
+    repository.run("init", "-q")
+    repository.run("add", "-A", "-f")
+    repository.run("commit", "-q", "-m", "Start the lab", "-m", start)
+
+
+def options_of(folder: Path, course: Description) -> dict[str, str]:
+    """The options with which an existing handout was made."""
+    return dict(importlib.import_module(course.run).options_of(folder)) if course.has_labs else {}
+
+
+def lay_out(tree: str, out: str, course: Description, options: dict[str, str],
+            progress: Progress = lambda _: None) -> str:
+    """Writes the files for the handout `out` into the new folder `tree`. Returns: its version, and what it lacks."""
+    patterns = teachers() + course.out + [other.folder for other in courses.ALL.values() if other is not course]
+    names, version = tracked()
+    inside = os.path.relpath(os.path.abspath(out), TOP)
+    names = [n for n in names if not stays(n, patterns) and not n.startswith(inside + "/")]
+    os.mkdir(tree)
+    progress(f"copying the files of the course {course.name}")
+    fill(tree, version, names, course, options)
+    return version + (add_bugs(tree, progress) if course.first else "") + add_questions(tree, progress)
 
 
 def make_handout(out: str, course_name: str = "", labs: str = "", texts: str = "") -> str:
@@ -226,21 +245,13 @@ def make_handout(out: str, course_name: str = "", labs: str = "", texts: str = "
     if texts and not course.has_labs:
         raise ValueError(f"TEXTS={texts} goes with COURSE={read_course('', 'any').name} or LABS: other courses have no "
                          "texts in functions")
-    patterns = teachers() + course.out + [other.folder for other in courses.ALL.values() if other is not course]
-    names, version = tracked()
-    inside = os.path.relpath(os.path.abspath(out), TOP)
-    names = [n for n in names if not stays(n, patterns) and not n.startswith(inside + "/")]
     parent = os.path.dirname(os.path.abspath(out))
     os.makedirs(parent, exist_ok=True)
     # Use a temporary folder, so that a failure leaves no incomplete handout.
     with tempfile.TemporaryDirectory(prefix=".raftlab.", dir=parent) as aside:
         tree = os.path.join(aside, "tree")
-        os.mkdir(tree)
-        progress(f"copying the files of the course {course.name}")
-        fill(tree, version, names, course, {"labs": labs, "texts": texts})
-        without = add_bugs(tree) if course.first else ""
-        without += add_questions(tree)
-        progress("making the repository and the archive")
+        version = lay_out(tree, out, course, {"labs": labs, "texts": texts}, print_progress)
+        print_progress("making the repository and the archive")
         commit(tree, course)
         archive = os.path.join(aside, os.path.basename(out) + ".tar.gz")
         with tarfile.open(archive, "w:gz", compresslevel=6, format=tarfile.GNU_FORMAT) as tar:
@@ -249,7 +260,7 @@ def make_handout(out: str, course_name: str = "", labs: str = "", texts: str = "
         os.rename(tree, out)
         os.rename(archive, out + ".tar.gz")
     files = says("ls-files", folder=out).count("\n")
-    return f"{out} and {out}.tar.gz: {files} files, version {version}{without}"
+    return f"{out} and {out}.tar.gz: {files} files, version {version}"
 
 
 def main(argv: list[str]) -> int:

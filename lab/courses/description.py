@@ -12,6 +12,8 @@ you add a course by adding its folder. A line is a keyword and its value; `#` be
     out server                      not handed out: adds a pattern to those of lab/teacher.txt
     put lab/x/README.md README.md   copies a file of the tree to a second place in the handout
     run lab.x.handout               a module whose hand_out(DIR) finishes the handout, in place of course.py
+    begin make 3A                   the first command that a student types
+    next OTHER                      the course to suggest after this one
     first                           the default course
 
 The parts of a course with a tester are in its parts.tsv, in the form of the first course's steps.tsv."""
@@ -22,7 +24,8 @@ from dataclasses import dataclass, field
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 FORM = "a line is `title TEXT`, `title.zh TEXT`, `row TEXT`, `row.zh TEXT`, `file NAME...`, `calls PATTERN...`, " \
-    "`on COURSE`, `with FILE...`, `out PATTERN`, `put FILE AS`, `run MODULE` or `first`"
+    "`on COURSE`, `with FILE...`, `out PATTERN`, `put FILE AS`, `run MODULE`, `begin COMMAND`, " \
+    "`next COURSE` or `first`"
 
 
 @dataclass
@@ -40,6 +43,8 @@ class Description:
     out: list[str] = field(default_factory=list)
     put: list[tuple[str, str]] = field(default_factory=list)
     run: str = ""
+    begin: str = "./raftLab_test.sh"
+    next: str = ""
     first: bool = False
 
     @property
@@ -66,7 +71,9 @@ class Description:
             self.put.append((rest[0], rest[1]))
         elif word == "out" and len(rest) == 1:
             self.out += rest
-        elif word in ("on", "run") and len(rest) == 1:
+        elif word == "begin" and rest:
+            self.begin = " ".join(rest)
+        elif word in ("on", "run", "next") and len(rest) == 1:
             setattr(self, {"on": "below"}.get(word, word), rest[0])
         elif word == "first" and not rest:
             self.first = True

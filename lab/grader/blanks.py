@@ -172,7 +172,7 @@ class Source:
         self._lines = [0] + [m.end() for m in re.finditer("\n", self.text)]
         self._inside = []  # (line, start) of comments that swallow a marker
         self._conflicts = [(self.line_of(m.start()), self.line_of(m.end())) for m in CONFLICT.finditer(self.text)]
-        self._code = []  # the tokens of the whole file, without comments and white space
+        self.code = []  # the tokens of the whole file, without comments and white space
         self._find_blanks(self._find_markers())
         self._find_functions()
         if pristine:
@@ -206,7 +206,7 @@ class Source:
         for token in ctokens.tokens(self.text, start):
             if token.kind not in ("comment", "unclosed"):
                 if token.kind not in ("space", "newline"):
-                    self._code.append(token)
+                    self.code.append(token)
                 continue
             # A backslash continues a // comment in the next line. A marker in that line still counts.
             begins = self.text.find("\n", token.start, token.end) if token.text.startswith("//") else token.start + 2
@@ -284,7 +284,7 @@ class Source:
         """Finds the function of each blank. Braces in blanks are ignored, because they may not match."""
         spans = [(b.start, b.start + len(b.text)) for b in self.blanks.values()]
         depth, name, candidate, first, functions, before = 0, "", "", 0, [], ""
-        for t in self._code:
+        for t in self.code:
             if any(a <= t.start < z for a, z in spans):
                 continue
             if depth == 0 and t.text == "(" and before.isidentifier() and not candidate:
@@ -343,11 +343,11 @@ class Source:
 
     def _between(self):
         """The code before, between and after the blanks."""
-        starts = [t.start for t in self._code]
+        starts = [t.start for t in self.code]
         cuts = [(bisect_left(starts, b.start), bisect_left(starts, b.start + len(b.text)))
                 for b in self.blanks.values()]
         ends, begins = [0] + [z for _, z in cuts], [a for a, _ in cuts] + [len(starts)]
-        return [[t.text for t in self._code[a:z]] for a, z in zip(ends, begins)]
+        return [[t.text for t in self.code[a:z]] for a, z in zip(ends, begins)]
 
     def outside(self):
         """The lines outside the blanks, as [(number, text)]."""

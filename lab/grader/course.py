@@ -24,6 +24,14 @@ class Sign:
         return len(set(re.findall(self.pattern, text, re.M))) >= self.enough and not re.search(self.unless, text)
 
 
+@dataclass
+class Carried:
+    """A student's work, carried into the files of a newer handout."""
+
+    files: dict[str, str]  # texts by path
+    left: list[str]  # the places of changes to the given code, which were not carried
+
+
 class Course:
     """The files that students hand in, and the steps that give points."""
 
@@ -51,6 +59,7 @@ class InRaft(Course):
     source: Any  # reads a submission, as blanks.Source does
     case: Any  # judges it, as judge.Case does
     report: Any  # writes the student's report, as student.report.Report does
+    edit: Any  # a module with carry() and reset(), as lab/courses/blanks/edit.py
 
     def reference(self, own: bool = False) -> Reference:
         """own: this tree's own files are judged."""

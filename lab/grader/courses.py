@@ -7,29 +7,24 @@ folder check the other courses, each of which has a course.py (see the course.py
 import functools
 import importlib
 import os
-import re
 from collections.abc import Callable, Iterable, Sequence
+from pathlib import Path
 from typing import Any
 
 from lab.courses import description
+from lab.grader import handed_out
 from lab.grader.build import Build
 from lab.grader.steps import FIRST, TOP
 from lab.grader.tested import Tested
 
-HANDOUT = os.path.join(TOP, "lab", "HANDOUT")
 ALL = description.read_all()
 # The courses that have their own testers.
 WITH_TESTERS = {name: course for name, course in ALL.items() if course.has_tester}
 
 
-def of_tree() -> str:
-    """The name of the course of this handout. In the teacher's tree, the name of the first course."""
-    try:
-        with open(HANDOUT, encoding="utf-8") as file:
-            found = re.search(r"^Course: (\w+)$", file.read(), re.M)
-    except OSError:
-        found = None
-    return found[1] if found else FIRST
+def of_tree(top: str | Path = TOP) -> str:
+    """The name of the course of a handout. In the teacher's tree, the name of the first course."""
+    return handed_out.field("Course", top) or FIRST
 
 
 def make(name: str) -> Any:

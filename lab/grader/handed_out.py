@@ -4,17 +4,40 @@ student's own check ignores them, too."""
 
 import io
 import os
+import re
 import shutil
 import tarfile
 from collections.abc import Sequence
+from pathlib import Path
 
 from lab.grader.git import git, says
 from lab.grader.reference import RAFT_C
 from lab.grader.steps import TOP
+from lab.grader.words import say
 
 TREE = os.path.join("build", "handed-out")
 HANDOUT = "lab/HANDOUT"  # written by the teacher; students don't change it
 MATTERS = ("raft", "lab", "Makefile")  # the sources of the tests
+
+
+def is_handout() -> bool:
+    return os.path.exists(os.path.join(TOP, HANDOUT))
+
+
+def field(name: str, top: str | Path = TOP) -> str:
+    """The value of a line such as "Course: store" in a handout's HANDOUT; "" if there is none."""
+    try:
+        found = re.search(rf"^{name}: (.*?)\r?$", os.fsdecode(Path(top, HANDOUT).read_bytes()), re.M)
+    except OSError:
+        return ""
+    return found[1] if found else ""
+
+
+def source() -> str:
+    """The tree in which `./raftLab_test.sh start` made this folder; "" if there is none, or if it has moved."""
+    path = os.path.realpath(os.path.join(TOP, field("Source")))
+    is_tree = os.path.exists(os.path.join(path, "lab/teacher.txt")) and not os.path.exists(os.path.join(path, HANDOUT))
+    return path if field("Source") and is_tree else ""
 
 
 def _commit() -> str:
@@ -47,3 +70,10 @@ def tree() -> str:
     except (OSError, tarfile.TarError):
         shutil.rmtree(aside, ignore_errors=True)
     return there if os.path.isdir(there) else TOP
+
+
+def copy_to(folder: Path, lang: str) -> None:
+    """Writes all files, as they were handed out, into a new folder. Raises ValueError if git does not have them."""
+    if not _commit() or tree() == TOP:
+        raise ValueError(say(lang, "update-no-original"))
+    shutil.copytree(tree(), folder, symlinks=True, ignore=lambda at, _: ("build", "bin") if at == tree() else ())

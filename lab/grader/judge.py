@@ -95,9 +95,21 @@ class Case:
         """Reports changes outside the blanks. They are not graded, so the check ignored them."""
         given, problems = self.reference.source, self.source.problems
         self.result.outside += [self.at(p.line, p.say(self.lang)) for p in problems if not p.id]
-        if problems:
+        if self.keeps_outside and self.reference.handout and outside.is_other_version(self.source, given):
+            self.result.other_version = True
+            self.result.outside.append(self.say("other-version"))
+        if problems or self.result.other_version:
             return
         lines = outside.changed_lines(self.source, given)
+        beside = outside.beside_blanks(self.source, given) if lines else []
+        slips = [(blank, first, last) for blank, first, last in beside
+                 if blank.id in self.result.steps and self.result.steps[blank.id].status != PASSED]
+        for blank, first, last in slips:
+            key = "move-" + ("up" if first >= blank.ends else "down") + ("-lines" if last > first else "")
+            self.result.outside.append(self.at(first, self.say(key, first=first, last=last, name=blank.name)))
+        lines = [line for line in lines if not any(first <= line <= last for _, first, last in slips)]
+        if slips and not lines:
+            return
         if lines:
             self.result.outside.append(self.say("outside", places=outside.places(lines)))
         if self.keeps_outside and not outside.same_code(self.source, given):

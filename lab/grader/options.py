@@ -6,8 +6,10 @@ from dataclasses import dataclass, field
 from lab.grader import words
 
 COMMANDS = {"hint": "hint", "--hint": "hint", "watch": "watch", "--watch": "watch", "grade": "grade",
-            "--grade": "grade", "gdb": "gdb", "sanitize": "sanitize", "sim": "sim", "play": "play", "ask": "ask"}
-OF_THEIR_OWN = ("hint", "grade", "sim", "play", "ask", "gdb-server")  # commands that read their arguments themselves
+            "--grade": "grade", "gdb": "gdb", "sanitize": "sanitize", "sim": "sim", "play": "play", "ask": "ask",
+            "start": "start", "update": "update", "reset": "reset"}
+# Commands that read their arguments themselves:
+OF_THEIR_OWN = ("hint", "grade", "sim", "play", "ask", "gdb-server", "start", "update")
 
 
 class UsageError(Exception):
@@ -16,7 +18,7 @@ class UsageError(Exception):
 
 @dataclass
 class Options:
-    command: str = "test"  # test, sanitize, gdb, hint, watch, grade, sim, play, ask
+    command: str = "test"  # test, gdb-server, or a value of COMMANDS
     lang: str = "en"
     help: bool = False
     ids: list = field(default_factory=list)  # steps asked for, in the order of the table; none: all
@@ -49,6 +51,8 @@ def parse(argv, table, environ=None):
     options.parts = tuple(dict.fromkeys(s.part for s in table if s.part in map(str.lower, names)))
     if options.command == "gdb" and len(options.ids) != 1 and not options.help:
         raise UsageError(words.say(options.lang, "gdb-which"))
+    if options.command == "reset" and not options.ids and not options.help:
+        raise UsageError(words.say(options.lang, "reset-which", step=table[0].id))
     return options
 
 

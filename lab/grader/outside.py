@@ -3,9 +3,14 @@
 easy to make by accident and hard to find."""
 
 import difflib
+from collections import Counter
+
+from lab.grader.blanks import Blank, Source
 
 SHOWN = 3  # places
 LONGEST = 400  # lines that are compared one by one
+MANY = 12  # given lines that a file of another version lacks
+NEAR = 12  # lines beside a blank that may belong into it
 
 
 def changed_lines(source, pristine):
@@ -48,3 +53,40 @@ def same_code(source, pristine):
 def places(lines):
     shown = " ".join(f"raft/raft.c:{line}" for line in lines[:SHOWN])
     return shown + (" ..." if len(lines) > SHOWN else "")
+
+
+def is_other_version(source: Source, pristine: Source) -> bool:
+    """Whether the file comes from another version of the lab: many given lines are missing. A student adds lines."""
+    missing = Counter(text for _, text in _given_lines(pristine)) - Counter(text for _, text in _given_lines(source))
+    return sum(missing.values()) >= MANY and not same_code(source, pristine)
+
+
+def beside_blanks(source: Source, pristine: Source) -> list[tuple[Blank, int, int]]:
+    """[(blank, first line, last line)] of the code that was added just below or just above a blank."""
+    mine, theirs = _code_lines(source), _code_lines(pristine)
+    found = []
+    for blank in source.blanks.values():
+        given = pristine.blanks[blank.id]
+        below = _added([line for line in mine if line[0] >= blank.ends], [t for n, t in theirs if n >= given.ends])
+        above = _added([line for line in mine[::-1] if line[0] <= blank.begins],
+                       [t for n, t in theirs[::-1] if n <= given.begins])
+        found += [(blank, min(lines), max(lines)) for lines in (above, below) if lines]
+    return found
+
+
+def _code_lines(source: Source) -> list[tuple[int, str]]:
+    """[(number, code without white space)] of the lines outside the blanks that have code."""
+    lines = {}
+    spans = [(blank.start, blank.start + len(blank.text)) for blank in source.blanks.values()]
+    for token in source.code:
+        if not any(start <= token.start < end for start, end in spans):
+            number = source.line_of(token.start)
+            lines[number] = lines.get(number, "") + token.text
+    return list(lines.items())
+
+
+def _added(mine: list[tuple[int, str]], theirs: list[str]) -> list[int]:
+    """The numbers of the first few lines of mine, if the given lines follow them."""
+    texts = [text for _, text in mine]
+    count = next((n for n in range(NEAR + 1) if texts[n:n + 2] == theirs[:2]), 0)
+    return [number for number, _ in mine[:count]]

@@ -65,6 +65,7 @@ class Verdict:
     outside: list = field(default_factory=list)  # what was changed outside the blanks, in lines for people
     outside_failure: object = None  # a Failure that stays with the reference in all blanks
     outside_counts: bool = True  # False: that is about code which is not graded
+    other_version: bool = False  # the tree's own file comes from another version of the lab
     seconds: float = 0.0
     unjudged: str = ""  # why no step was judged: what was handed in instead, and what to do about it
     course: str = FIRST

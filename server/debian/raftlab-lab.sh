@@ -1,13 +1,25 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 set -eu
-case ${1:--} in
+case ${1:-} in
 -*)
-	echo "usage: raftlab-lab FOLDER
-Lays the lab into a new folder, which is then yours: begin with its README.md."
-	[ "${1:-}" = --help ] || [ "${1:-}" = -h ]
+	echo "usage: raftlab-lab [FOLDER]
+Makes your own folder for the lab (default: my-blanks). If the folder has a lab already, carries your work into this one."
+	[ "$1" = --help ] || [ "$1" = -h ]
 	exit ;;
 esac
-mkdir -- "$1"
-tar -xzf /usr/share/raftlab/raftlab-lab.tar.gz --strip-components=1 -C "$1" --no-same-owner
-echo "The lab is in $1. Begin with README.md and Documentation/lab-guide.md."
+folder=${1:-my-blanks}
+unpack() {
+	tar -xzf "${RAFTLAB_LAB:-/usr/share/raftlab/raftlab-lab.tar.gz}" --strip-components=1 -C "$1" --no-same-owner
+}
+if [ -f "$folder/lab/HANDOUT" ]; then
+	new=$(mktemp -d)
+	trap 'rm -rf "$new"' EXIT
+	unpack "$new"
+	"$new/raftLab_test.sh" start "$(realpath -- "$folder")"
+else
+	mkdir -- "$folder"
+	unpack "$folder"
+	quoted=$(python3 -c 'import shlex, sys; print(shlex.quote(sys.argv[1]))' "$folder")
+	printf 'Your folder is ready. Type:\n\n    cd %s\n    ./raftLab_test.sh\n' "$quoted"
+fi

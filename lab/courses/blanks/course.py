@@ -3,6 +3,7 @@
 
 import os
 
+from lab.courses.blanks import edit
 from lab.courses.blanks.scenes import SCENES
 from lab.grader import blanks
 from lab.grader.course import InRaft, Sign
@@ -16,7 +17,7 @@ class Course(InRaft):
     """The ten blanks of raft/raft.c."""
 
     base = "lab"
-    source, case, report = blanks.Source, Case, Report
+    source, case, report, edit = blanks.Source, Case, Report, edit
     table = read_steps()
     scenes = SCENES
     sign = Sign(blanks.sign_of(table))

@@ -4,6 +4,7 @@
 import os
 from collections.abc import Callable
 
+from lab.courses.functions import edit
 from lab.courses.functions.case import FunctionsCase
 from lab.courses.functions.report import FunctionsReport
 from lab.courses.functions.source import SECTION, SIGNS, Functions, bundle, read_table, unbundle, which, without_markers
@@ -19,7 +20,7 @@ class Course(InRaft):
     """Whole functions of raft/."""
 
     base = "functions"
-    source, case, report = Functions, FunctionsCase, FunctionsReport
+    source, case, report, edit = Functions, FunctionsCase, FunctionsReport, edit
     table = read_table()
     sign = Sign(rf"^[a-z][\w *]*\b({'|'.join(function.id for function in table)})\(", ENOUGH, blanks.ANY_MARKER)
 

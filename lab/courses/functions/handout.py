@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Finishes a handout of this course for lab/handout.py: of all functions, or of some labs (labs.tsv)."""
 
+import re
 from pathlib import Path
 from typing import NamedTuple
 
 from lab.courses.description import Description
+from lab.courses.functions.edit import written_in
 from lab.courses.functions.source import COURSE, read_texts
 from lab.grader import courses
 from lab.grader.steps import read_rows
@@ -48,6 +50,19 @@ def hand_out(out: str, _course: Description | None = None, labs: str = "", texts
         files |= {f"{FOLDER}/texts.{lang}.md": _with_short(lang, short).encode() for lang in ("en", "zh")}
     for name, data in files.items():
         Path(out, name).write_bytes(data)
+
+
+def options_of(folder: Path) -> dict[str, str]:
+    """The arguments of hand_out() with which a handout was made."""
+    written = written_in(folder)
+    labs = [lab for lab in read_labs() if written.issuperset(lab.functions)]
+    if written != {name for lab in labs for name in lab.functions}:
+        labs = []
+    hints = Path(folder, FOLDER, "texts.en.md").read_text(encoding="utf-8")
+    short = {name for name in written if re.search(rf"^# {name}\n(?:(?!# ).*\n)*## 4\n", hints, re.M)}
+    default = {name for lab in labs if lab.texts == "short" for name in lab.functions}
+    texts = "" if short == default else "short" if short else "long"
+    return {"labs": " ".join(lab.name for lab in labs), "texts": texts}
 
 
 def _with_short(lang: str, names: set[str]) -> str:

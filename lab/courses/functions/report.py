@@ -28,10 +28,10 @@ class FunctionsReport(Report):
     def outside(self) -> list[str]:
         return [*self.tests(last=True), "", *super().outside()]
 
-    def next(self, warned: bool = False) -> list[str]:
-        lines: list[str] = super().next(warned)
+    def next(self) -> list[str]:
+        lines: list[str] = super().next()
         if self.verdict.verdict == "pass" and any(function.part == "3b" for function in self.verdict.table):
-            lines += ["    " + onward.server(warned, "raftstore"),
+            lines += ["    " + onward.server("raftstore"),
                       *("        " + line for line in wrap(self.say("see-raftstore"), self.columns - 8)), ""]
         return lines
 

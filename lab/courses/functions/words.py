@@ -26,7 +26,7 @@ WORDS = {
     "progress-functions": ("{passed} of {all} functions are right", "{all} 个函数中写对了 {passed} 个"),
     "usage-functions": ("""\
 usage: ./raftLab_test.sh [2aa | 2ab | 2ac | 2b | 2c | 3a | 3b | FUNCTION...]
-       ./raftLab_test.sh sanitize | gdb | hint | --watch | sim | play | ask | --grade ...
+       ./raftLab_test.sh sanitize | gdb | hint | --watch | sim | play | ask | reset | update | start | --grade ...
 
 Tests the functions that you write in raft/raft.c, raft/log.c, raft/rawnode.c, raft/extra/app.c and raft/extra/multi.c:
 
@@ -43,6 +43,8 @@ Tests the functions that you write in raft/raft.c, raft/log.c, raft/rawnode.c, r
     sim        simulates whole clusters, with crashes, lost messages and split networks
     play       opens a page where you can experiment with a cluster that runs your code
     ask        asks a question about Raft, and shows the run that proves the answer
+    reset      reset raft_new: gives a function its description and its empty body back
+    update     carries your work into a newer RaftLab; start begins another course (see start -h)
     --grade    for teachers: grades files, folders and archives
     --lang L   en or zh; the default is taken from LANG
 
@@ -50,7 +52,7 @@ If you have not written a function yet, the tests that need it fail in its own p
 Tests of earlier parts use the reference instead. To test only some functions, name them. The comment in
 each function describes its task. The last line is PASS (exit status 0) or FAIL (1). Wrong arguments give 2.""", """\
 用法：./raftLab_test.sh [2aa | 2ab | 2ac | 2b | 2c | 3a | 3b | 函数...]
-      ./raftLab_test.sh sanitize | gdb | hint | --watch | sim | play | ask | --grade ...
+      ./raftLab_test.sh sanitize | gdb | hint | --watch | sim | play | ask | reset | update | start | --grade ...
 
 测试你在 raft/raft.c、raft/log.c、raft/rawnode.c、raft/extra/app.c 和 raft/extra/multi.c 里写的函数：
 
@@ -67,6 +69,8 @@ each function describes its task. The last line is PASS (exit status 0) or FAIL 
     sim        模拟整个集群：崩溃、丢消息、网络分裂
     play       一个页面，你的代码在里面运行一个集群，可以亲手摆弄
     ask        提出一个关于 Raft 的问题，再展示证明答案的那次运行
+    reset      reset raft_new：恢复这个函数的说明和空的函数体
+    update     把你写的代码搬进较新的 RaftLab；start 开始另一门课程（见 start -h）
     --grade    供教师使用：给文件、文件夹和压缩包评分
     --lang L   en 或 zh；不写则由环境变量（LANG）决定
 

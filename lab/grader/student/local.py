@@ -12,7 +12,7 @@ from lab.grader.build import BuildError
 from lab.grader.layout import file_name
 from lab.grader.reference import RAFT_C, NoReference
 from lab.grader.steps import TOP
-from lab.grader.student import debugger, hint, onward, sim, watch
+from lab.grader.student import debugger, hint, onward, reset, sim, watch
 from lab.grader.teacher import grade
 from lab.grader.verdict import PASSED
 
@@ -80,6 +80,11 @@ def _main(argv):
     if options.command == "ask":
         from lab.grader.student import ask  # pylint: disable=import-outside-toplevel  (a check needs no questions)
         return ask.main(options.rest, options.lang, course)
+    if options.command in ("start", "update"):
+        from lab.grader.student import start  # pylint: disable=import-outside-toplevel  (a check makes no handout)
+        return start.main(options.command, options.rest, options.lang)
+    if options.command == "reset":
+        return reset.main(options.ids, options.lang, course)
     if options.command == "gdb-server":
         from lab.grader.student import gdb_server  # pylint: disable=import-outside-toplevel
         return gdb_server.main(options.rest, options.lang, course)
@@ -146,6 +151,8 @@ class Run:
                                     self.options.command == "sanitize")
         moved = [problem for problem in case.source.problems if problem.rule != "merge-conflict"]
         remarks = [words.say(self.lang, "markers-stay")] if moved else []
+        if damaged := [problem.id for problem in moved if problem.id and problem.rule.startswith("marker")]:
+            remarks.append(words.say(self.lang, "mend-or-reset", ids=" ".join(damaged)))
         if others:
             remarks.append(words.say(self.lang, "outside-files", files=file_name(" ".join(others[:SHOWN])) +
                                      (" ..." if others[SHOWN:] else "")))

@@ -4,6 +4,7 @@
 import os
 import shlex
 
+from lab.grader import courses, handed_out
 from lab.grader.layout import GLUE, wrap
 from lab.grader.steps import TOP
 from lab.grader.words import say
@@ -27,22 +28,32 @@ def ask(what: str) -> str:
     return f"{path('raftLab_test.sh')} ask {what}".strip().replace(" ", GLUE)
 
 
-def server(warned: bool, program: str = "etcd") -> str:
-    """The command that builds and starts a server. warned: the code has warnings, so ./build.sh would refuse it."""
+def server(program: str = "etcd") -> str:
+    """The command that builds and starts a server."""
     folder = path("").rstrip("/")
     go = "" if folder == "." else f"cd {folder} && "
-    build = "./build.sh --deps && make WARN=-Wall" if warned else "./build.sh"
-    return f"{go}{build} && ./bin/{program}"
+    return f"{go}./build.sh && ./bin/{program}"
 
 
-def finished(lang: str, columns: int, warned: bool = False, in_gdb: str = SHOWN_IN_GDB) -> list[str]:
-    """Congratulations for a student who has done all steps, and three things to try. in_gdb: the step to watch in
-    gdb."""
+def finished(lang: str, columns: int, in_gdb: str = SHOWN_IN_GDB) -> list[str]:
+    """Congratulations for a student who has done all steps, and what comes next. in_gdb: the step to watch in gdb."""
     put = (path("bin/etcdctl") + " put hello raft").replace(" ", GLUE)
     lab = path("raftLab_test.sh")
-    see = ((server(warned), say(lang, "see-server", put=put)), (f"{lab} sim", say(lang, "see-sim")),
-           (f"{lab} gdb {in_gdb}", say(lang, "see-gdb")))
-    lines = wrap(say(lang, "well-done"), columns) + [""]
-    for command, what in see:
+    see = [(server(), say(lang, "see-server", put=put)), (f"{lab} gdb server", say(lang, "see-gdb-server")),
+           (f"{lab} gdb {in_gdb}", say(lang, "see-gdb")), (f"{lab} sim", say(lang, "see-sim"))]
+    if course := courses.ALL[courses.of_tree()].next:
+        where = "" if handed_out.source() else say(lang, "see-course-elsewhere")
+        see.append((f"{'./raftLab_test.sh' if where else lab} start {course}", say(lang, "see-course") + where))
+    return _commands(say(lang, "well-done"), see, columns)
+
+
+def solutions(lang: str, columns: int) -> list[str]:
+    """For a pass in the tree that has the solutions."""
+    return _commands(say(lang, "solutions"), [(f"{path('raftLab_test.sh')} start", say(lang, "see-start"))], columns)
+
+
+def _commands(text: str, commands: list[tuple[str, str]], columns: int) -> list[str]:
+    lines = wrap(text, columns) + [""]
+    for command, what in commands:
         lines += ["    " + command, *("        " + line for line in wrap(what, columns - 8))]
     return lines + [""]

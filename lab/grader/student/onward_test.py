@@ -8,6 +8,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+from unittest import mock
 
 TOP = os.path.abspath(__file__).rsplit("/", 4)[0]
 sys.path.insert(0, TOP)
@@ -27,15 +28,16 @@ def found(command):
 class Commands(unittest.TestCase):
     def setUp(self):
         self.addCleanup(os.chdir, os.getcwd())
+        testing.enter(self, mock.patch("lab.grader.handed_out.source", return_value=TOP))
 
-    def commands(self, folder, warned=False, lang="en", columns=100):
+    def commands(self, folder, lang="en", columns=100):
         os.chdir(folder)
-        lines = onward.finished(lang, columns, warned)
+        lines = onward.finished(lang, columns)
         return [line.strip() for line in lines if line.startswith("    ") and line[4] != " "]
 
     def test_from_the_top(self):
-        self.assertEqual(["./build.sh && ./bin/etcd", "./raftLab_test.sh sim", "./raftLab_test.sh gdb e6"],
-                         self.commands(TOP))
+        self.assertEqual(["./build.sh && ./bin/etcd", "./raftLab_test.sh gdb server", "./raftLab_test.sh gdb e6",
+                          "./raftLab_test.sh sim", "./raftLab_test.sh start figure2"], self.commands(TOP))
         self.assertIn(onward.SHOWN_IN_GDB, [step.id for step in read_steps()])
 
     def test_as_they_are_typed(self):
@@ -47,8 +49,9 @@ class Commands(unittest.TestCase):
                                           text=True)
                     self.assertEqual(0, said.returncode, f"{folder}: {command}")
 
-    def test_with_warnings(self):
-        self.assertIn("WARN=-Wall", self.commands(TOP, warned=True)[0])
+    def test_the_next_course_without_a_clone(self):
+        with mock.patch("lab.grader.handed_out.source", return_value=""):
+            self.assertIn("in a clone of RaftLab", " ".join(onward.finished("en", 1000)))
 
     def test_lines_of_a_narrow_terminal(self):
         for lang in ("en", "zh"):

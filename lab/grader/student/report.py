@@ -2,6 +2,7 @@
 """The report for the student: the verdict on each step, the explanation of failures, the progress, and what to do
 next."""
 
+from lab.grader import handed_out
 from lab.grader import verdict as v
 from lab.grader.explain import outside_lines, printed_text, short_lines, step_lines
 from lab.grader.failure import own_words
@@ -60,7 +61,7 @@ class Report:
             out += [self.say("warnings")] + ["    " + visible(line) for line in warnings] + [""]
         passed = self.verdict.verdict == "pass"
         last = self.paint("green", "PASS") if passed else self.paint("red", "FAIL")
-        return out + [self.bar(), *self.next(bool(warnings)), last]
+        return out + [self.bar(), *self.next(), last]
 
     # --- steps --------------------------------------------------------------------------
 
@@ -129,9 +130,8 @@ class Report:
         blamed = self.verdict.blamed
         return next((s for s in self.verdict.table if s.id == blamed[0].id), None) if blamed else None
 
-    def next(self, warned=False):
-        """Names the next step to fix or to fill in. After the last step, suggests things to try. warned: the file has
-        compiler warnings."""
+    def next(self):
+        """Names the next step to fix or to fill in. After the last step, suggests things to try."""
         step = self.first_to_mend()
         if step:
             left = sum(s.status != v.PASSED for s in self.verdict.steps.values())
@@ -139,8 +139,12 @@ class Report:
             return last + self.go_on(step, self.verdict.steps[step.id].status == v.EMPTY)
         if self.verdict.verdict != "pass":
             return []
+        if not handed_out.is_handout():
+            return ["", *onward.solutions(self.lang, self.columns)]
+        if self.is_whole() and (self.verdict.other_version or self.verdict.outside_failure):
+            return ["", *wrap(self.say("not-yet-done"), self.columns)]
         if self.is_whole():
-            return ["", *onward.finished(self.lang, self.columns, warned, self.SHOWN_IN_GDB)]
+            return ["", *onward.finished(self.lang, self.columns, self.SHOWN_IN_GDB)]
         empty = next((s for s in self.source.table if not self.is_filled(s)), None)
         return self.go_on(empty, True) if empty else [self.say(self.ALL, lab=onward.path("raftLab_test.sh"))]
 

@@ -6,6 +6,7 @@ import io
 import os
 import sys
 import unittest
+from unittest import mock
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
 
@@ -18,6 +19,9 @@ PRISTINE = blanks.Source(TEXT, TABLE)
 
 
 class Lines(unittest.TestCase):
+    def setUp(self):
+        self.is_handout = testing.enter(self, mock.patch("lab.grader.handed_out.is_handout", return_value=True))
+
     def verdict(self, **statuses):
         steps = {s.id: v.StepVerdict(s.id, statuses.get(s.id, v.PASSED)) for s in TABLE}
         for step in steps.values():
@@ -33,9 +37,14 @@ class Lines(unittest.TestCase):
     def test_pass(self):
         for lang, said in (("en", "Well done!"), ("zh", "恭喜")):
             text = self.text(self.verdict(), lang)
-            self.assertRegex(text, rf"\n\[###\]  .*\n\n{said}(?s:.*)bin/etcd\n(?s:.*) sim\n(?s:.*) gdb e6\n")
+            self.assertRegex(text, rf"\n\[###\]  .*\n\n{said}(?s:.*)bin/etcd\n(?s:.*) gdb e6\n(?s:.*) start figure2\n")
             self.assertTrue(text.endswith("\nPASS"))
             self.assertNotIn("\x1b", text)
+
+    def test_pass_with_the_solutions(self):
+        self.is_handout.return_value = False
+        self.assertRegex(self.text(self.verdict()),
+                         r"\n\nThese are the solutions(?s:.*)raftLab_test.sh start\n(?s:.*)PASS$")
 
     def test_nearly_done(self):
         self.assertIn("One step is left", self.text(self.verdict(r1=v.EMPTY)))

@@ -14,6 +14,7 @@ import tempfile
 import threading
 import time
 import unittest
+from unittest import mock
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
 
@@ -158,6 +159,7 @@ class Runs(Scratch):
         return one.saved()
 
     def test_all_done(self):
+        testing.enter(self, mock.patch("lab.grader.handed_out.is_handout", return_value=True))
         for lang, said in (("en", "Well done!"), ("zh", "恭喜")):
             self.assertTrue(self.watch(RIGHT, lang=lang).judge(None))
             self.assertIn("[##########]", self.out.getvalue())

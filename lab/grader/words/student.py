@@ -27,7 +27,7 @@ WORDS = {
                         "填空以外的改动编译不过，所以检查以上各步时没有带上这些改动："),
     "outside-fails": ("This test also fails with the reference in all blanks, so the mistake is outside the blanks.",
                       "所有填空都换成参考实现后，这个测试仍然失败，所以问题在填空以外。"),
-    "warnings": ("The compiler warns, and ./build.sh does not accept warnings:", "编译器有警告，而 ./build.sh 不接受警告："),
+    "warnings": ("The compiler warns. A warning often points to a mistake:", "编译器有警告。警告往往意味着错误："),
     "progress": ("{passed} of {all} steps passed", "{all} 步中通过了 {passed} 步"),
     "next": ("Next: {id}, {name}{where}", "下一步：{id}，{name}{where}"),
     "next-where": (", {place}, {function}()", "，{place}，{function}()"),
@@ -41,6 +41,31 @@ WORDS = {
                    "运行在你的 Raft 上的服务器；另开一个终端：{put}"),
     "see-sim": ("whole clusters, with crashes, lost messages and split networks", "模拟整个集群：崩溃、丢消息、网络分区"),
     "see-gdb": ("a candidate wins its election, line by line in gdb", "在 gdb 里逐行看一个候选人赢得选举"),
+    "see-gdb-server": ("the server in gdb, with a breakpoint in your code", "在 gdb 里运行服务器，断点就设在你的代码里"),
+    "see-course": ("the next course, in a new folder: you write a whole Raft from the paper",
+                   "下一门课程，在一个新目录里：照着论文写出整个 Raft"),
+    "see-course-elsewhere": (". Type this command in a clone of RaftLab, or ask your teacher for the folder.",
+                             "。请在 RaftLab 的克隆目录里输入这条命令，或向老师索取这门课程的目录。"),
+    "solutions": ("These are the solutions: this tree has no empty blanks. To do the lab yourself, type:",
+                  "这些是参考答案：这个目录里没有留空的填空。要自己做实验，请输入："),
+    "see-start": ("makes a folder of your own, without the solutions", "生成一个属于你的目录，里面没有答案"),
+    "not-yet-done": ("Your steps pass, but the server is built from the whole file. First mend the code outside the "
+                     "blanks (see above).",
+                     "你的每一步都通过了，但服务器是用整个文件构建的。请先改正填空以外的代码（见上文）。"),
+    "other-version": ("Outside the blanks, raft/raft.c differs from the lab's in many places. It probably comes from "
+                      "another version. To put your blanks into the current file, type: ./raftLab_test.sh update",
+                      "在填空以外，raft/raft.c 与实验给出的有许多不同，它多半来自另一个版本。要把你的填空搬进现在的文件，"
+                      "请输入：./raftLab_test.sh update"),
+    "move-up": ("move line {first} up into the blank: it is below the end of {name}, where no code is graded",
+                "请把第 {first} 行上移到填空里：它在 {name} 的结束注释之后，那里的代码不参加评分"),
+    "move-up-lines": ("move lines {first} to {last} up into the blank: they are below the end of {name}, where no code "
+                      "is graded",
+                      "请把第 {first} 到 {last} 行上移到填空里：它们在 {name} 的结束注释之后，那里的代码不参加评分"),
+    "move-down": ("move line {first} down into the blank: it is above the beginning of {name}, where no code is graded",
+                  "请把第 {first} 行下移到填空里：它在 {name} 的开始注释之前，那里的代码不参加评分"),
+    "move-down-lines": ("move lines {first} to {last} down into the blank: they are above the beginning of {name}, "
+                        "where no code is graded",
+                        "请把第 {first} 到 {last} 行下移到填空里：它们在 {name} 的开始注释之前，那里的代码不参加评分"),
     # --- mistakes that the grader finds by reading a blank
     "printed-note": ('The output of a blank appears only here. RAFT_NOTE(r, "vote for %llu", m->from) works like '
                      "printf, and its text also appears in the timeline of {lab} sim, at the right node and time. "
@@ -129,6 +154,69 @@ messages. The page is one FILE (default: build/playground.html), and needs no se
                         "{file} 已存在，而且不是游乐场生成的。请把它移走，或给页面另取一个名字"),
     "play-fails": ("The playground could not be built:", "游乐场无法构建："),
     "sim-fails": ("The simulator could not be built:", "模拟器无法构建："),
+    # --- start, update and reset
+    "start-making": ("Making {folder}, your folder for the course {course} ...", "正在生成 {folder}，你学习课程 {course} 的目录……"),
+    "start-next": ("Your folder is ready. Type:", "你的目录已就绪。请输入："),
+    "start-no-course": ('there is no course "{name}" here; the courses are {courses}. To make a folder of this name, '
+                        "write ./{name} (see start -h)",
+                        "这里没有课程“{name}”；课程有 {courses}。如果这是目录名，请写成 ./{name}（见 start -h）"),
+    "start-in-use": ("{folder} exists, and is no folder of the lab. Choose another name: ./raftLab_test.sh start DIR",
+                     "{folder} 已存在，而且不是实验目录。请另取一个名字：./raftLab_test.sh start 目录"),
+    "start-other-course": ("{folder} is a folder of another course, {course}. Choose another folder.",
+                           "{folder} 是另一门课程 {course} 的目录。请换一个目录。"),
+    "start-in-handout": ("this is your own folder already: begin with README.md. To start another course, type this "
+                         "command in a clone of RaftLab, or ask your teacher for the folder.",
+                         "这里已经是你自己的目录：请从 README.zh.md 开始。要开始另一门课程，请在 RaftLab 的克隆目录里输入这条命令，"
+                         "或向老师索取它的目录。"),
+    "update-which": ("update: which folder? For example: ./raftLab_test.sh update ~/my-raft",
+                     "update：哪个目录？例如：./raftLab_test.sh update ~/my-raft"),
+    "update-no-lab": ("{folder} is no folder of the lab: it has no lab/HANDOUT. ./raftLab_test.sh start makes one.",
+                      "{folder} 不是实验目录：里面没有 lab/HANDOUT。./raftLab_test.sh start 可以生成一个。"),
+    "update-no-original": ("git does not have the original files of this folder. Update it from a clone of RaftLab, or "
+                           "from a new handout: NEW/raftLab_test.sh update FOLDER",
+                           "git 里没有这个目录的原始文件。请从 RaftLab 的克隆目录或新的学生版更新它：新目录/raftLab_test.sh update 目录"),
+    "update-unfinished": ("a merge or a rebase is in progress in your folder. Finish it first (see git status).",
+                          "你的目录里有一次 merge 或 rebase 还没有完成。请先完成它（见 git status）。"),
+    "update-same": ("{folder} is up to date; nothing has changed.", "{folder} 已是最新，没有任何改动。"),
+    "update-pull": ("To get a newer RaftLab, type `git pull` in {source}, and update again.",
+                    "要获得更新版本的 RaftLab，请先在 {source} 里输入 git pull，然后再更新一次。"),
+    "update-from-handout": ("To get a newer lab, type this in a new handout or in a clone of RaftLab: "
+                            "./raftLab_test.sh update {folder}",
+                            "要换用较新的实验，请在新的学生版或 RaftLab 的克隆目录里输入：./raftLab_test.sh update {folder}"),
+    "update-done": ("{folder} now has the current lab, with your work in it. Commit {commit} has the folder as it was.",
+                    "{folder} 已换成现在的实验，你写的代码都在里面。更新前的样子保存在提交 {commit} 里。"),
+    "update-left": ("These changes to the given code were not carried over (`git show {commit}:FILE` shows them):",
+                    "以下对给定代码的改动没有搬过来（git show {commit}:文件 可以看到）："),
+    "reset-which": ("reset: which step? For example: ./raftLab_test.sh reset {step}",
+                    "reset：哪一步？例如：./raftLab_test.sh reset {step}"),
+    "reset-done": ("{steps}: empty again, as it was handed out.", "{steps}：已恢复成最初的空白状态。"),
+    "reset-copy": ("Your file as it was: {file}", "原来的文件保存在：{file}"),
+    "reset-no-function": ("{file}: {function}() is missing, or its end is. `git checkout -p {file}` takes back single "
+                          "changes.",
+                          "{file}：找不到 {function}() 或它的结尾。git checkout -p {file} 可以逐处撤销改动。"),
+    "mend-or-reset": ("Mend the comments, or get them back with an empty blank: ./raftLab_test.sh reset {ids}",
+                      "请改正这些注释，或者连同空白的填空一起恢复：./raftLab_test.sh reset {ids}"),
+    "usage-start": ("""\
+usage: ./raftLab_test.sh start [COURSE] [DIR]
+       ./raftLab_test.sh update [DIR...]
+
+start makes a folder of your own, without the solutions. DIR is my-COURSE in the clone, unless
+you name another. The first course is the default:
+
+{courses}
+
+update, and start on an existing folder, carry your work into this version of RaftLab. Your
+folder is committed to its git repository first. Without DIR, update takes the folder in which
+the script is; in the clone, it takes all folders my-*.""", """\
+用法：./raftLab_test.sh start [课程] [目录]
+      ./raftLab_test.sh update [目录...]
+
+start 生成一个属于你的目录，里面没有答案。不写目录，就是克隆目录里的 my-课程；不写课程，就是第一门：
+
+{courses}
+
+update（或对已有目录再次 start）把你写的代码搬进现在这个版本的 RaftLab。更新前，目录会先提交到它
+自己的 git 仓库。不写目录时，更新脚本所在的目录；在克隆目录里则更新所有 my-* 目录。"""),
     # --- the command line
     "no-option": ("there is no option {option} (see -h)", "没有选项 {option}（见 -h）"),
     "no-language": ("--lang {value}: it must be en or zh", "--lang {value}：只能是 en 或 zh"),
@@ -139,7 +227,8 @@ messages. The page is one FILE (default: build/playground.html), and needs no se
     "usage": ("""\
 usage: ./raftLab_test.sh [{names} | STEP...]
        ./raftLab_test.sh sanitize [{names} | STEP...]
-       ./raftLab_test.sh gdb STEP
+       ./raftLab_test.sh start [COURSE] [DIR] | update | reset STEP
+       ./raftLab_test.sh gdb STEP | gdb server
        ./raftLab_test.sh hint STEP [1 | 2 | 3]
        ./raftLab_test.sh --watch [STEP...]
        ./raftLab_test.sh sim [OPTION...]
@@ -153,10 +242,13 @@ Tests the {count} steps of the lab in raft/raft.c, or only some of them:
 {parts}
     ./raftLab_test.sh {step}           one step
 
+    start      make a folder of your own, without the solutions (see start -h)
+    update     carry your work into a newer RaftLab
+    reset      give a step its comments and its empty blank back
     sanitize   test with AddressSanitizer and UBSan: slower, but it finds memory errors
                that the usual tests miss
     gdb        run the step's first failing test in gdb, and stop in the blank. If no
-               test fails, run the step's first test.
+               test fails, run the step's first test. `gdb server` runs the server instead.
     hint       show a hint for a step; 2 is more detailed than 1, 3 is nearly the solution
     --watch    test again whenever you save raft/raft.c
     sim        simulate whole clusters, with crashes, lost messages and split networks.
@@ -174,7 +266,8 @@ The last line is PASS (exit status 0) or FAIL (1). With wrong arguments, the sta
 Set CC to choose the compiler. Set NO_COLOR to turn colours off.""", """\
 用法：./raftLab_test.sh [{names} | 步骤...]
       ./raftLab_test.sh sanitize [{names} | 步骤...]
-      ./raftLab_test.sh gdb 步骤
+      ./raftLab_test.sh start [课程] [目录] | update | reset 步骤
+      ./raftLab_test.sh gdb 步骤 | gdb server
       ./raftLab_test.sh hint 步骤 [1 | 2 | 3]
       ./raftLab_test.sh --watch [步骤...]
       ./raftLab_test.sh sim [选项...]
@@ -188,8 +281,12 @@ Set CC to choose the compiler. Set NO_COLOR to turn colours off.""", """\
 {parts}
     ./raftLab_test.sh {step}           其中一步
 
+    start      生成一个属于你的目录，里面没有答案（见 start -h）
+    update     把你写的代码搬进较新的 RaftLab
+    reset      恢复某一步的标记注释和空白的填空
     sanitize   用 AddressSanitizer 和 UBSan 编译：较慢，但能发现平时看不出的内存错误
-    gdb        在 gdb 里运行某一步第一个失败的测试，停在填空处；没有失败的，就运行第一个测试
+    gdb        在 gdb 里运行某一步第一个失败的测试，停在填空处；没有失败的，就运行第一个测试；
+               gdb server 则运行服务器
     hint       某一步的提示；2 比 1 详细，3 已经很接近答案
     --watch    每次保存 raft/raft.c 就重新测试
     sim        模拟整个集群：崩溃、丢消息、网络分区；出了错会讲成故事、画成时间线（见 sim --help）

@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Edits a student's five files for `./raftLab_test.sh update` and `reset`."""
+
+from collections.abc import Collection
+from pathlib import Path
+
+from lab.courses.functions.source import FILES, TODO, UNUSED, Functions, bundle, unbundle
+from lab.grader import ctokens
+from lab.grader.blanks import SourceError, read_source
+from lab.grader.cfile import CFile, Item
+from lab.grader.course import Carried
+from lab.grader.reference import SEALED, unseal
+from lab.grader.steps import read_rows
+from lab.grader.words import say
+
+TABLE = "lab/courses/functions/functions.tsv"
+
+
+def written_in(folder: Path) -> set[str]:
+    """The names of the functions that the students of this handout write."""
+    return {fields[0] for _, fields in read_rows(folder / TABLE)}
+
+
+def carry(old: Path, new: Path, lang: str) -> Carried:
+    """The files of the new handout, with the functions and helpers that the student wrote in the old one."""
+    places = (*FILES, *(name.replace("/extra", "") for name in FILES))  # earlier handouts have no raft/extra/
+    texts = {name: read_source(old / name) for name in places if (old / name).exists()}
+    mine, given = unbundle(bundle(texts)), unbundle(unseal(read_source(old / SEALED)))
+    names, carried = written_in(old) & written_in(new), Carried({}, [])
+    is_same_lab = (old / SEALED).read_bytes() == (new / SEALED).read_bytes() and written_in(old) == written_in(new)
+    for name in given:
+        if name not in mine:
+            raise SourceError(say(lang, "file-missing", name=name))
+        file, before, empty = CFile(mine[name]), CFile(given[name]), CFile(read_source(new / name))
+        missing = [function for function in before.functions() if function not in file.functions()]
+        changed = [function for function, item in file.functions().items()
+                   if function not in names and function in before.functions() and _is_begun(file, item) and
+                   _code(file, item) != _code(before, before.functions()[function])]
+        if is_same_lab and not missing and not changed:
+            carried.files[name] = texts[name]
+        else:
+            carried.files[name] = _merge(file, before, empty, names)
+            carried.left += [f"{name}: {function}()" for function in changed + missing]
+    return carried
+
+
+def _merge(mine: CFile, given: CFile, empty: CFile, names: Collection[str]) -> str:
+    """The text of `empty` with the student's functions. Each item that the student added stays before the item that
+    followed it."""
+    known = {_key(item) for file in (given, empty, CFile(UNUSED)) for item in file.items}
+    places = {_key(item): at for at, item in enumerate(empty.items)}
+    before, bodies, added, end = [""] * len(empty.items), {}, "", 0
+    for item in mine.items:
+        if _key(item) not in known or item.is_disabled:
+            added += mine.text[end:item.end]
+        elif _key(item) in places:
+            before[places[_key(item)]] += added
+            added = ""
+            if item.name in names and _is_begun(mine, item):
+                bodies[item.name] = mine.text[item.start:item.end]
+        end = item.end
+    out, end = [], 0
+    for item, helpers in zip(empty.items, before):
+        out += [helpers, empty.text[end:item.start], bodies.get(item.name) or empty.text[item.start:item.end]]
+        end = item.end
+    return "".join([*out, added, empty.text[end:]])
+
+
+def _key(item: Item) -> str:
+    """Identifies an item in two versions of a file. A type or a macro may differ behind its name."""
+    is_named = item.words[1:2] == ["define"] or "{" in item.words[:3]
+    return item.name or " ".join(item.words[:3] if is_named else item.words)
+
+
+def _code(file: CFile, item: Item) -> list[str]:
+    code: list[str] = ctokens.code(file.text[item.start:item.end])
+    return code
+
+
+def _is_begun(file: CFile, item: Item) -> bool:
+    """Whether a function has more statements than the RAFT_TODO that was handed out."""
+    code = ctokens.code(file.text[item.body:item.end])
+    return code.count(";") > code.count(TODO)
+
+
+def reset(text: str, empty_text: str, ids: Collection[str], lang: str) -> str:
+    """The submission with these functions as they are in empty_text."""
+    files, empty = unbundle(text), Functions(empty_text)
+    for id_ in ids:
+        name, stub = empty.file_of(id_), empty.items[id_]
+        item = CFile(files[name]).functions().get(id_)
+        if not item:
+            raise SourceError(say(lang, "reset-no-function", file=name, function=id_))
+        files[name] = files[name][:item.start] + empty.parsed[name].text[stub.start:stub.end] + files[name][item.end:]
+    return bundle(files)
