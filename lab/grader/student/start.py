@@ -32,6 +32,9 @@ SHOWN = 8  # changes that were not carried over
 
 def main(command: str, args: Sequence[str], lang: str) -> int:
     """command: "start" or "update". Returns the exit status."""
+    if source := handed_out.source():
+        here = [TOP] if command == "update" and not args else []
+        os.execvp("sh", ["sh", os.path.join(source, SCRIPT), "--lang", lang, command, *args, *here])
     if any(arg in ("-h", "--help") for arg in args):
         rows = (f"    {name:10} {course.title.get(lang, name)}" for name, course in courses.ALL.items())
         print(say(lang, "usage-start", courses="\n".join(rows)))
@@ -39,9 +42,6 @@ def main(command: str, args: Sequence[str], lang: str) -> int:
     for arg in args:
         if arg.startswith("-") or not arg:
             raise UsageError(say(lang, "no-option", option=arg or '""'))
-    if source := handed_out.source():
-        here = [TOP] if command == "update" and not args else []
-        os.execvp("sh", ["sh", os.path.join(source, SCRIPT), "--lang", lang, command, *args, *here])
     try:
         if command == "start":
             _start(args, lang)
@@ -60,7 +60,8 @@ def _tell(lang: str, key: str, **names: str) -> None:
 
 def _shown(folder: Path) -> str:
     """A folder as you type it in the current directory."""
-    return shlex.quote(min(os.path.relpath(folder), os.path.abspath(folder), key=len))
+    near, whole = os.path.relpath(folder), os.path.abspath(folder)
+    return shlex.quote(near if near.strip("./") and len(near) < len(whole) else whole)
 
 
 def _start(args: Sequence[str], lang: str) -> None:
