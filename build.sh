@@ -35,13 +35,13 @@ packages() {
 		echo clang-format-19 clang-tidy-19 flake8 mypy ;;
 	faults) # make test-faults: hosts in namespaces, slow links between them, disks in files
 		echo iproute2 nftables vde-switch vde-wirefilter util-linux mount e2fsprogs ;;
-	test-all) # make test-all: clang, its fuzzer and WebAssembly, gdb, Debian in containers, a real etcd, other clients, Patroni, HAProxy
+	test-all) # make test-all: clang, its fuzzer and WebAssembly, clangd, gdb, Debian in containers, a real etcd, other clients, Patroni, HAProxy
 		packages test
 		packages lint
 		packages browser
 		packages faults
 		packages playground
-		echo libclang-rt-dev gdb debootstrap systemd-container etcd-server etcd-client python3-etcd3 patroni postgresql haproxy
+		echo libclang-rt-dev clangd gdb debootstrap systemd-container etcd-server etcd-client python3-etcd3 patroni postgresql haproxy
 		echo firefox-esr webkit2gtk-driver xvfb xauth nginx ;; # lab/pages/site/engines_test.py
 	container) # Containerfile: the lab, the server, the playground, gdb, and a way in for browsers
 		packages build

@@ -72,9 +72,9 @@ class Added(unittest.TestCase):
         cls.scratch = tempfile.TemporaryDirectory(prefix="raftlab-toy.")
         cls.addClassCleanup(cls.scratch.cleanup)
         cls.tree = pathlib.Path(cls.scratch.name, "tree")
-        for name in ("lab", "raft", "Documentation", ".devcontainer"):
+        for name in ("lab", "raft", "Documentation", ".devcontainer", ".vscode"):
             shutil.copytree(TOP / name, cls.tree / name, ignore=shutil.ignore_patterns("__pycache__"))
-        for name in ("Makefile", "build.sh", "raftLab_test.sh", "LICENSE", "Containerfile"):
+        for name in ("Makefile", "build.sh", "raftLab_test.sh", "LICENSE", "Containerfile", "compile_flags.txt"):
             shutil.copy(TOP / name, cls.tree)
         for name, text in TOY.items():
             path = cls.tree / "lab/courses/toy" / name

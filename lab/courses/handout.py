@@ -5,6 +5,7 @@ The course's folder becomes the handout's root. An almost empty file for student
 of the tree, the handout gets only the files that the tester needs. If the course builds on another course, that
 course's solution is included, and students may replace it with their own. The timeline's page is bundled here, so
 students need only a C compiler and make."""
+import json
 import pathlib
 import re
 import shutil
@@ -19,6 +20,12 @@ PAGE = "lab/timeline"
 BASE = "lab/tester"  # the code that all testers share
 # Files of the course below that are left out, because this course has its own.
 NOT_BELOW = ("course.c", "tests_*.c")
+# VS Code asks these before it starts a test in gdb: (name, question, default answer).
+QUESTIONS = (
+    ("test", "The name of the test / 测试的名字", ""),
+    ("seed", "The seed / 种子", "1"),
+    ("call", "Stop before this call: the number after --debug in a failure, or 0 / "
+             "在这次调用之前停下：失败报告中 --debug 后面的数，或者 0", "0"))
 
 
 def _folder(folder: str, to: str, without: tuple[str, ...] = ()) -> Iterator[tuple[str, str]]:
@@ -43,7 +50,8 @@ def files(course: Description) -> Iterator[tuple[str, str]]:
         yield f"{course.folder}/{name}", name
     yield f"{course.folder}/empty.c", course.files[0]
     yield "lab/courses/students.mk", "Makefile"
-    for name in ("lab/requirements.sh", ".devcontainer/devcontainer.json", ".devcontainer/enter.sh"):
+    for name in ("lab/requirements.sh", ".devcontainer/devcontainer.json", ".devcontainer/enter.sh",
+                 ".vscode/extensions.json", ".vscode/settings.json"):
         yield name, name
     yield from _folder(f"{course.folder}/tester", "tester")
     yield from _needed(course.parts_of_tester)
@@ -70,6 +78,30 @@ def containerfile() -> str:
     return text
 
 
+def editor_files(course: Description) -> Iterator[tuple[str, str]]:
+    """(name, text) of the editors' files that differ from the tree's, because `make` runs the tests here."""
+    flags = (pathlib.Path(TOP) / "compile_flags.txt").read_text(encoding="utf-8").replace("-Ibuild/gen\n", "")
+    yield "compile_flags.txt", flags + f'-DCOURSE_C="{course.files[0]}"\n'
+
+    tasks = json.loads((pathlib.Path(TOP) / ".vscode/tasks.json").read_text(encoding="utf-8"))
+    check = tasks["tasks"][0]
+    of_compiler = check["problemMatcher"][:1]
+    program = f"build/debug/{course.name}"
+    build = {"label": "Build for gdb", "type": "process", "command": "make",
+             "args": ["B=build/debug", "CFLAGS=-O0", program], "problemMatcher": of_compiler}
+    check |= {"command": "make", "args": [], "problemMatcher": of_compiler}
+    yield ".vscode/tasks.json", json.dumps({"version": tasks["version"], "tasks": [check, build]}, indent="\t") + "\n"
+
+    launch = {"name": "A test", "type": "cppdbg", "request": "launch", "MIMode": "gdb", "preLaunchTask": build["label"],
+              "program": "${workspaceFolder}/" + program, "cwd": "${workspaceFolder}",
+              "args": ["${input:test}", "--seed", "${input:seed}", "--debug", "${input:call}"],
+              "setupCommands": [{"text": "-break-insert -f debug_moment"}]}
+    inputs = [{"id": name, "type": "promptString", "description": text, "default": default}
+              for name, text, default in QUESTIONS]
+    yield ".vscode/launch.json", json.dumps({"version": "0.2.0", "configurations": [launch], "inputs": inputs},
+                                            indent="\t", ensure_ascii=False) + "\n"
+
+
 def hand_out(out: str, course: Description) -> None:
     """Copies the course into an empty folder."""
     root = pathlib.Path(out)
@@ -79,5 +111,7 @@ def hand_out(out: str, course: Description) -> None:
     if (root / PAGE).exists():  # the tests of some courses have no timeline
         for name, text in zip(("head.html", "tail.html"), bundle.page()):
             (root / PAGE / name).write_text(text, encoding="utf-8")
+    for name, text in editor_files(course):
+        (root / name).write_text(text, encoding="utf-8")
     (root / "Containerfile").write_text(containerfile(), encoding="utf-8")
     (root / ".gitignore").write_text("build/\n", encoding="utf-8")

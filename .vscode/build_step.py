@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: Apache-2.0
+"""build_step.py STEP: does what `./raftLab_test.sh gdb STEP` does before it starts gdb, for launch.json.
+
+It writes the test program to build/editor/test, and gdb's commands to build/editor/test.gdb. These choose the step's
+first failing test, and stop it in the student's code and at the failed expectation."""
+
+import os
+import shutil
+import sys
+from pathlib import Path
+
+sys.path[0] = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+
+# pylint: disable=wrong-import-position
+from lab.grader import courses, options, words  # noqa: E402
+from lab.grader.blanks import SourceError  # noqa: E402
+from lab.grader.build import BuildError  # noqa: E402
+from lab.grader.reference import RAFT_C, NoReference  # noqa: E402
+from lab.grader.steps import TOP  # noqa: E402
+from lab.grader.student import debugger  # noqa: E402
+
+OUT = Path(TOP, "build", "editor")
+# lab-gdb.py stops silently, and an editor needs to know the reason for a stop. So its commands are replaced.
+COMMANDS = """\
+set breakpoint pending on
+source {top}/raft/raft-gdb.py
+source {top}/lab/labkit/lab-gdb.py
+commands $bpnum
+lab-failure
+end
+break {place} if lab_students_blanks & {bit}
+set args --no-fork ={test}
+"""
+
+
+def build_step(name: str, lang: str) -> str:
+    """Returns: why there is no program, or "" if there is one."""
+    argv = ["gdb", *name.split()]
+    course = courses.choose(argv)
+    ids = options.parse(argv, course.table).ids
+    if len(ids) != 1:
+        return words.say(lang, "gdb-which")
+    step, reference = ids[0], course.reference(own=True)
+    build = courses.build(course, "", lambda: print(words.say(lang, "waiting")))
+    with course.case(course.read(), RAFT_C, reference, lang, ids, build, own_outside=True) as case:
+        case.verdict_for_debugging(step)
+        result = case.result.steps[step]
+        if case.program is None or result.diagnostics:
+            return "\n".join(line for line in (result.reason, result.diagnostics, "FAIL") if line)
+        test, fails = debugger.choose_test(case, step)
+        blank = case.source.blanks[step]
+        place = f"{blank.file}:{blank.first if blank.first <= blank.last else blank.ends}"
+        env = {k: v for k, v in case.program.env.items() if os.environ.get(k) != v} | {"RAFTLAB_STUDENT": step}
+        OUT.mkdir(parents=True, exist_ok=True)
+        (OUT / "test").unlink(missing_ok=True)  # it may still be running
+        shutil.copy(case.program.path, OUT / "test")
+    bit = 1 << [row.id for row in reference.source.table].index(step)
+    (OUT / "test.gdb").write_text(COMMANDS.format(top=TOP, place=place, bit=bit, test=test) +
+                                  "".join(f"set environment {k}={v}\n" for k, v in env.items()), encoding="utf-8")
+    print(words.say(lang, "gdb-fails" if fails else "gdb-passes", name=blank.name, test=test, place=place))
+    return ""
+
+
+def main(argv: list[str]) -> str:
+    """Returns: the error message, or ""."""
+    lang = words.choose_language()
+    try:
+        return build_step(" ".join(argv), lang)
+    except BuildError as error:
+        return str(error.say(lang, "    "))
+    except (options.UsageError, SourceError, NoReference, OSError) as error:
+        return str(error)
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]) or 0)
