@@ -1,9 +1,7 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-# make test-all
 """compile_flags.txt and .vscode/ in the handout of each course. The tests do what VS Code and its C/C++ extension do:
 they run a task, apply its problem matchers, and drive gdb through its machine interface (MI).
-The last line is "N passed, M failed"."""
+Each course has an editor_test.py that chooses its tests from here."""
 
 import json
 import os
@@ -15,15 +13,15 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
+from typing import Any
 
-TOP = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(TOP))
+from lab.grader.build import FLAGS, FOREIGN
+from lab.grader.testing import TOP as TREE
+from server.test.ports import free_port
 
-from lab.courses.blanks.quality.tree import FOREIGN  # noqa: E402 (the path comes first)
-from lab.grader import testing  # noqa: E402
-from server.test.ports import free_port  # noqa: E402
-
-ENV = {k: v for k, v in os.environ.items() if k not in FOREIGN} | {"RAFTLAB_LANG": "en", "LC_ALL": "C.UTF-8"}
+TOP = Path(TREE)
+ENV = {k: v for k, v in os.environ.items() if k not in (*FOREIGN, *FLAGS, "OPT")}
+ENV |= {"RAFTLAB_LANG": "en", "LC_ALL": "C.UTF-8"}
 SECONDS = 600  # only ends what hangs
 VOTE = "\t\t.to = m->from,\n\t\t.term = m->term,\n\t\t.type = raft_vote_resp_msg_type(m->type),\n\t};"
 
@@ -31,7 +29,7 @@ VOTE = "\t\t.to = m->from,\n\t\t.term = m->term,\n\t\t.type = raft_vote_resp_msg
 class Gdb:
     """gdb with a program, as a configuration of launch.json starts it."""
 
-    def __init__(self, case, launch, env):
+    def __init__(self, case: unittest.TestCase, launch: Any, env: dict[str, str]) -> None:
         self.process = subprocess.Popen(["gdb", "-q", "-nx", "--interpreter=mi"], stdin=subprocess.PIPE,
                                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, bufsize=0, env=ENV | env)
         case.addCleanup(self.process.communicate)
@@ -43,9 +41,10 @@ class Gdb:
         if launch.get("args"):
             self.ask("-exec-arguments " + shlex.join(launch["args"]))
 
-    def ask(self, command, until=r"\^done"):
+    def ask(self, command: str, until: str = r"\^done") -> str:
         """The output, up to a line that matches."""
         text = command if command.startswith("-") else "-interpreter-exec console " + json.dumps(command)
+        assert self.process.stdin and self.process.stdout
         self.process.stdin.write(text.encode() + b"\n")
         output = line = ""
         while not re.match(until, line):
@@ -55,29 +54,31 @@ class Gdb:
             assert line and not line.startswith("^error"), output
         return output
 
-    def go(self, command):
+    def go(self, command: str) -> str:
         return self.ask(command, r"\*stopped")
 
 
-class Handout:
+class Handout(unittest.TestCase):
     course = ""
-    files = ()  # that the student writes
+    files: tuple[str, ...] = ()  # that the student writes
+    statement = ""  # of the solution's first file
+    top: Path
 
     @classmethod
-    def setUpClass(cls):
+    def setUpClass(cls) -> None:
         scratch = tempfile.TemporaryDirectory(prefix="raftlab editor.")
         cls.addClassCleanup(scratch.cleanup)
         cls.top = Path(scratch.name, "lab")
         subprocess.run([sys.executable, "-B", TOP / "lab/handout.py", "--course", cls.course, cls.top], env=ENV,
                        check=True, capture_output=True)
 
-    def setUp(self):
+    def setUp(self) -> None:
         subprocess.run(["git", "checkout", "-q", "."], cwd=self.top, env=ENV, check=True)
 
-    def solution(self, name):
+    def solution(self, name: str) -> str:
         return (TOP / name).read_text(encoding="utf-8")
 
-    def solve(self, old="", new=""):
+    def solve(self, old: str = "", new: str = "") -> int:
         """Writes the solution, with a change in its first file. Returns: the line of the change."""
         for name in self.files:
             (self.top / name).write_text(self.solution(name), encoding="utf-8")
@@ -85,7 +86,7 @@ class Handout:
         (self.top / self.files[0]).write_text(text.replace(old, new, 1), encoding="utf-8")
         return text.count("\n", 0, text.index(old)) + 1
 
-    def entry(self, file, key, name, answers):
+    def entry(self, file: str, key: str, name: str, answers: dict[str, str]) -> Any:
         """An entry of a file in .vscode/, with its variables replaced."""
         settings = json.loads((self.top / ".vscode" / file).read_text(encoding="utf-8"))
         values = {"input:" + each["id"]: answers.get(each["id"], each.get("default"))
@@ -93,7 +94,7 @@ class Handout:
         found, = (each for each in settings[key] if name in (each.get("label"), each.get("name")))
         return json.loads(re.sub(r"\$\{(.*?)\}", lambda match: values[match[1]], json.dumps(found)))
 
-    def task(self, label, env=None, **answers):
+    def task(self, label: str, env: Any = None, /, **answers: str) -> tuple[int, str, list[tuple[str, int, str]]]:
         """(exit status, output, the problems as (file, line, message))"""
         task = self.entry("tasks.json", "tasks", label, answers)
         done = subprocess.run([task["command"], *task["args"]], cwd=self.top, env=ENV | (env or {}), text=True,
@@ -104,20 +105,20 @@ class Handout:
                     if (found := re.search(pattern["regexp"], line, re.ASCII))]
         return done.returncode, done.stdout, problems
 
-    def launch(self, name, env=None, **answers):
+    def launch(self, name: str, env: Any = None, /, **answers: str) -> Gdb:
         launch = self.entry("launch.json", "configurations", name, answers)
         status, output, _ = self.task(launch["preLaunchTask"], **answers)
         self.assertEqual(0, status, output)
         return Gdb(self, launch, env or {})
 
-    def test_clangd_finds_the_headers(self):
+    def test_clangd_finds_the_headers(self) -> None:
         headers = [str(path) for path in (self.top / self.files[0]).parent.glob("*.h")]
         for name in (*self.files, *headers[:2]):
             done = subprocess.run(["clangd", "--check=" + name, "--check-lines=1-1"], cwd=self.top, text=True,
                                   capture_output=True, check=False)
             self.assertEqual(0, done.returncode, done.stderr)
 
-    def test_a_compile_error_has_its_line(self):
+    def test_a_compile_error_has_its_line(self) -> None:
         line = self.solve(self.statement, "misspelt++; " + self.statement)
         _, output, problems = self.task("Check")
         self.assertIn((self.files[0], line), [found[:2] for found in problems if "misspelt" in found[2]], output)
@@ -126,8 +127,9 @@ class Handout:
 class WithGrader(Handout):
     statement = "r->vote = r->id;"
     step = ""  # that has VOTE
+    candidate = ""  # the step that has the statement
 
-    def test_a_failed_step_has_its_line(self):
+    def test_a_failed_step_has_its_line(self) -> None:
         line = self.solve(VOTE, VOTE.replace("m->from", "m->to"))
         for lang in ("en", "zh"):
             _, output, problems = self.task("Check", {"RAFTLAB_LANG": lang})
@@ -135,7 +137,7 @@ class WithGrader(Handout):
             self.assertIn(line - problems[0][1], range(40))
             self.assertIn(self.step, problems[0][2])
 
-    def test_a_step_stops_in_the_code_and_at_the_failure(self):
+    def test_a_step_stops_in_the_code_and_at_the_failure(self) -> None:
         line = self.solve(VOTE, VOTE.replace("m->from", "m->to"))
         gdb = self.launch("A step's test", step=self.step)
         self.assertRegex(gdb.go("-exec-run"), r'\*stopped,reason="breakpoint-hit".*file="raft/raft.c"')
@@ -147,7 +149,7 @@ class WithGrader(Handout):
         self.assertRegex(output, r'\*stopped,reason="breakpoint-hit".*func="runner_failed"')
         self.assertIn("expected: ", output + gdb.ask("-stack-info-depth"))
 
-    def test_a_step_that_cannot_run_is_explained(self):
+    def test_a_step_that_cannot_run_is_explained(self) -> None:
         self.solve(self.statement, "misspelt++;")
         for step, words in (("", "which step"), ("e99", "e99"), (self.candidate, "misspelt")):
             status, output, _ = self.task("Build a step's test", step=step)
@@ -155,7 +157,7 @@ class WithGrader(Handout):
             self.assertIn(words, output)
             self.assertNotIn("Traceback", output)
 
-    def test_the_server_stops_in_each_file(self):
+    def test_the_server_stops_in_each_file(self) -> None:
         self.solve()
         client, peer = (f"http://127.0.0.1:{free_port()}" for _ in range(2))
         gdb = self.launch("The server", {"ETCD_LISTEN_CLIENT_URLS": client, "ETCD_ADVERTISE_CLIENT_URLS": client,
@@ -169,10 +171,12 @@ class WithGrader(Handout):
 
 
 class WithTester(Handout):
-    def solution(self, name):
+    test = ""  # that reaches the statement
+
+    def solution(self, name: str) -> str:
         return (TOP / "lab/courses" / self.course / name).read_text(encoding="utf-8")
 
-    def test_a_test_stops_at_the_call_and_in_the_code(self):
+    def test_a_test_stops_at_the_call_and_in_the_code(self) -> None:
         line = self.solve(self.statement, self.statement)
         gdb = self.launch("A test", test=self.test, call="1")
         self.assertIn('func="debug_moment"', gdb.go("-exec-run"))
@@ -180,26 +184,3 @@ class WithTester(Handout):
         self.assertIn(f'file="{self.files[0]}",fullname="{self.top}/{self.files[0]}",line="{line}"',
                       gdb.go("-exec-continue"))
         self.assertNotIn("optimized out", gdb.ask("-stack-list-variables --all-values"))
-
-
-class Blanks(WithGrader, unittest.TestCase):
-    course, files, step, candidate = "blanks", ("raft/raft.c",), "e5", "e3"
-
-
-class Functions(WithGrader, unittest.TestCase):
-    course, step, candidate = "functions", "step_vote", "raft_become_candidate"
-    files = ("raft/raft.c", "raft/log.c", "raft/rawnode.c", "raft/extra/app.c", "raft/extra/multi.c")
-
-
-class Figure2(WithTester, unittest.TestCase):
-    course, files, test = "figure2", ("figure2.c",), "TestInitialElection3A"
-    statement = "reply->term = r->current_term;"
-
-
-class Store(WithTester, unittest.TestCase):
-    course, files, test = "store", ("store.c",), "TestBasic4A"
-    statement = "rsm->applied = index;"
-
-
-if __name__ == "__main__":
-    sys.exit(testing.main(sys.modules[__name__]))
