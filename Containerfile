@@ -8,8 +8,9 @@ FROM docker.io/library/debian:13
 COPY build.sh /tmp/
 RUN sh /tmp/build.sh --deps container && rm -r /tmp/build.sh /var/lib/apt/lists/*
 
-# Engines do not let gdb switch this off, and it would complain at each start.
-RUN echo 'set disable-randomization off' >>/etc/gdb/gdbinit && useradd --create-home --shell /bin/bash student
+# Engines do not let gdb switch randomization off, and it would complain at each start. bin/etcd-gdb.py may be loaded.
+RUN printf '%s\n' 'set disable-randomization off' 'add-auto-load-safe-path /raftlab:/workspaces' >>/etc/gdb/gdbinit \
+	&& useradd --create-home --shell /bin/bash student
 
 ENV LANG=C.UTF-8
 COPY .devcontainer/enter.sh /usr/local/lib/raftlab/

@@ -126,8 +126,8 @@ class Added(unittest.TestCase):
         self.assertEqual("Counting", texts["steps"][0]["title"]["en"])
 
 
-# Pages of prose may name courses, and so may the list of files that no linter looks at.
-MAY_NAME = re.compile(r".*\.md|NOTICE|\.ci/unlinted\.txt")
+# Pages of prose may name courses. So may the list of unlinted files, and the test that updates released handouts.
+MAY_NAME = re.compile(r".*\.md|NOTICE|\.ci/unlinted\.txt|lab/grader/student/start_test\.py")
 
 
 def naming(name):
@@ -146,7 +146,7 @@ class Named(unittest.TestCase):
             self.assertNotRegex(text, naming("toy"))
 
     def test_no_file_outside_names_a_course(self):
-        """But a course may name the course that it builds on."""
+        """But a course may name the course that it builds on, and the next one."""
         found = []
         for file in handout.tracked()[0]:
             if MAY_NAME.fullmatch(file) or not (TOP / file).is_file():
@@ -154,7 +154,7 @@ class Named(unittest.TestCase):
             text = (TOP / file).read_text(encoding="utf-8", errors="replace")
             home = next((one for one in courses.ALL.values() if file.startswith(one.folder + "/")), None)
             for name in courses.ALL:
-                if name in text and not (home and name in (home.name, home.below)):
+                if name in text and not (home and name in (home.name, home.below, home.next)):
                     found += [f"{file}:{number}: {line.strip()}" for number, line in enumerate(text.split("\n"), 1)
                               if name in line and naming(name).search(line)]
         if found:

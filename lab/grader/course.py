@@ -59,7 +59,7 @@ class InRaft(Course):
     source: Any  # reads a submission, as blanks.Source does
     case: Any  # judges it, as judge.Case does
     report: Any  # writes the student's report, as student.report.Report does
-    edit: Any  # a module with carry() and reset(), as lab/courses/blanks/edit.py
+    edit: Any  # the course's edit.py, with carry() and reset() for `update` and `reset`
 
     def reference(self, own: bool = False) -> Reference:
         """own: this tree's own files are judged."""

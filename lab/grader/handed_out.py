@@ -25,7 +25,7 @@ def is_handout() -> bool:
 
 
 def field(name: str, top: str | Path = TOP) -> str:
-    """The value of a line such as "Course: store" in a handout's HANDOUT; "" if there is none."""
+    """The value of a line such as "Course: NAME" in a handout's HANDOUT; "" if there is none."""
     try:
         found = re.search(rf"^{name}: (.*?)\r?$", os.fsdecode(Path(top, HANDOUT).read_bytes()), re.M)
     except OSError:

@@ -13,7 +13,7 @@ from unittest import mock
 TOP = os.path.abspath(__file__).rsplit("/", 4)[0]
 sys.path.insert(0, TOP)
 
-from lab.grader import layout, testing  # noqa: E402 (the path comes first)
+from lab.grader import courses, layout, testing  # noqa: E402 (the path comes first)
 from lab.grader.steps import read_steps  # noqa: E402
 from lab.grader.student import onward  # noqa: E402
 
@@ -37,7 +37,8 @@ class Commands(unittest.TestCase):
 
     def test_from_the_top(self):
         self.assertEqual(["./build.sh && ./bin/etcd", "./raftLab_test.sh gdb server", "./raftLab_test.sh gdb e6",
-                          "./raftLab_test.sh sim", "./raftLab_test.sh start figure2"], self.commands(TOP))
+                          "./raftLab_test.sh sim", f"./raftLab_test.sh start {courses.ALL[courses.FIRST].next}"],
+                         self.commands(TOP))
         self.assertIn(onward.SHOWN_IN_GDB, [step.id for step in read_steps()])
 
     def test_as_they_are_typed(self):
