@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Types the commands of gdb.md, line by line, and compares what gdb prints with what the page
-shows. "..." in the page stands for anything."""
+shows. "..." in the page stands for anything. gdb.zh.md must have the same blocks."""
 
 import os
 import re
@@ -11,7 +11,7 @@ import subprocess
 import sys
 import tempfile
 
-from transcript import matches, runs_twice  # beside this file
+from transcript import blocks, matches, runs_twice  # beside this file
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path.insert(0, os.path.join(ROOT, "server", "test"))
@@ -25,6 +25,32 @@ QUIET = ["set pagination off", "set confirm off", "set width 0", "set debuginfod
 # The mistake of the first example: in Election Step5, the vote goes to the wrong node.
 BLANK = re.compile(r"RaftLab Election Step5:.*?RaftLab Election Step5 end", re.S)
 RIGHT, WRONG = ".to = m->from", ".to = m->to"
+# Sessions that the page only describes: (the shell's command, its steps, the mistake).
+MORE = [
+    # The client waits longer than the 7 s of the server's request timeout. Bad input changes nothing.
+    ("./raftLab_test.sh gdb server r2", [
+        ["", ["...", "[Replication Step2]"]],
+        ["put k", ["usage: put KEY VALUE..."]],
+        ["put k 'a b'", ["...", "[Replication Step2]"]],
+        ["get k", ["The last request has no answer yet..."]],
+        ["shell sleep 8", []],
+        ["continue", ["...", "OK"]],
+        ["get k", ["k", "a b"]],
+        ["get other", ["There is no such key."]],
+        ["kill", ["..."]],
+        ["get k", ["The node is not running..."]]], ""),
+    # gdb cannot record a write to an invalid address.
+    ("./raftLab_test.sh gdb e5", [
+        ["", ["..."]],
+        ["continue", ["...", "gdb cannot record the next instruction..."]],
+        ["continue", ["...", "...SIGSEGV...", "..."]]], ".to = *(volatile raft_id *)8 = 1"),
+    # The loop is too long to record.
+    ("./raftLab_test.sh gdb e5", [
+        ["", ["..."]],
+        ["continue", ["...", "...too long to record...", "...", "seen: no message", "..."]],
+        ["continue", ["...", "...exited with code 01]"]]],
+     ".to = ({ for (int i = 0; i < 50000; i++) {} m->to; })"),
+]
 
 
 def sessions():
@@ -43,20 +69,26 @@ def sessions():
     return found
 
 
-def tree(top):
-    """A copy of the tree in which raft.c has the mistake, and in which bin/ has the programs to test."""
+def tree(top, start, wrong):
+    """The tree in which a session starts. For a step, raft.c has the mistake. bin/ has the programs to test."""
     for name in ("raft", "lab"):
         shutil.copytree(os.path.join(ROOT, name), os.path.join(top, name))
     for name in ("Makefile", "raftLab_test.sh", "server", "client", "Documentation"):
         os.symlink(os.path.join(ROOT, name), os.path.join(top, name))
     os.symlink(BIN, os.path.join(top, "bin"))
+    if " e5" not in start:
+        # The programs count as up to date: this test builds nothing into BIN.
+        os.remove(os.path.join(top, "Makefile"))
+        with open(os.path.join(top, "Makefile"), "w", encoding="utf-8") as file:
+            file.write("bin/etcd:\n")
+        return
     path = os.path.join(top, "raft", "raft.c")
     with open(path, encoding="utf-8") as file:
         text = file.read()
     blank = BLANK.search(text)[0]
     assert blank.count(RIGHT) == 1, "the example's mistake can't be made"
     with open(path, "w", encoding="utf-8") as file:
-        file.write(text.replace(blank, blank.replace(RIGHT, WRONG)))
+        file.write(text.replace(blank, blank.replace(RIGHT, wrong)))
 
 
 def printed(top, start, steps):
@@ -68,7 +100,12 @@ def printed(top, start, steps):
     url = "http://127.0.0.1:%d"
     env = dict(os.environ, ETCDCTL_ENDPOINTS="127.0.0.1:%d" % client, ETCDCTL_API="3", ASAN_OPTIONS="detect_leaks=0",
                ETCD_LISTEN_CLIENT_URLS=url % client, ETCD_ADVERTISE_CLIENT_URLS=url % client,
-               ETCD_LISTEN_PEER_URLS=url % peer, LANG="C.UTF-8")
+               ETCD_LISTEN_PEER_URLS=url % peer, LANG="C.UTF-8", LC_ALL="C.UTF-8", TMPDIR=top,
+               XDG_CONFIG_HOME=os.path.join(top, "config"))
+    # The first stop of a session comes before anything is typed.
+    os.makedirs(os.path.join(top, "config", "gdb"))
+    with open(os.path.join(top, "config", "gdb", "gdbinit"), "w", encoding="utf-8") as file:
+        file.write("set width 0\n")
     done = subprocess.run(["sh", "-c", start], cwd=top, env=env, input="\n".join([*typed, "quit", ""]),
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=SECONDS, text=True,
                           errors="replace", check=False)
@@ -99,11 +136,18 @@ def main():
     if not shutil.which("gdb"):
         print("gdb is not installed\n0 passed, 1 failed")
         return 1
-    passed = failed = 0
-    for start, steps in sessions():
+    failed = int([block.text for block in blocks("gdb.md")] != [block.text for block in blocks("gdb.zh.md")])
+    passed = 1 - failed
+    if failed:
+        print("FAIL gdb.md and gdb.zh.md have different blocks\n" + AGAIN)
+    for start, steps, wrong in [(*session, WRONG) for session in sessions()] + MORE:
         with tempfile.TemporaryDirectory(prefix="raftlab-gdb.") as top:
-            tree(top)
+            tree(top, start, wrong)
             good, bad = check(top, start, steps)
+            left = [name for name in os.listdir(top) if name.startswith("raftlab.")]
+            if left:
+                bad += 1
+                print("FAIL %s leaves %s behind\n%s" % (start, left, AGAIN))
         passed, failed = passed + good, failed + bad
     print("%d passed, %d failed" % (passed, failed))
     return failed != 0

@@ -10,7 +10,7 @@
     $raft_holds(ENTRY, "text")   for conditions: does the payload contain the text?
 
 EXPR is a struct raft or struct raft_rawnode, or a pointer to one. Without it, the
-nearest `r` or `rn` on the stack is taken, of the selected thread first. Values of
+nearest `r` or `rn` on the stack is taken, or else gdb's variable $rn. Values of
 raft's types print as the library's own log lines do: `print *m`, `print e`.
 """
 
@@ -203,6 +203,8 @@ def find_raft(arg):
     if gdb.selected_thread() is None:
         raise gdb.GdbError("no program is running")
     found = raft_in_frames(gdb.selected_frame())
+    if found is None and gdb.convenience_variable("rn") is not None:
+        found = as_raft(gdb.convenience_variable("rn"))
     if found is None:
         raise gdb.GdbError("there is no r or rn on this stack: stop in a function of raft/ "
                            "(break raft_step), or name the node")

@@ -6,10 +6,10 @@ import os
 import re
 
 from lab.courses.description import TOP, read_all
-from lab.grader.words import asking, judging, student, teacher
+from lab.grader.words import asking, debugging, judging, student, teacher
 
 # A course may have messages of its own.
-AREAS = [asking, judging, student, teacher] + [
+AREAS = [asking, debugging, judging, student, teacher] + [
     importlib.import_module(course.folder.replace("/", ".") + ".words")
     for course in read_all().values() if os.path.exists(os.path.join(TOP, course.folder, "words.py"))]
 WORDS = {key: texts for area in AREAS for key, texts in area.WORDS.items()}

@@ -1,0 +1,125 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs inside gdb, for debugger.py. Records a failing test from the stop in the blank on, so that `reverse-continue`
+works. Breakpoint 1 is the blank's, and 2 is the failed expectation's. $RAFTLAB_GDB has the messages, as JSON.
+
+gdb records by single steps, some ten thousand a second. So a long recording is dropped, and the next stop in the blank
+begins a new one."""
+
+import json
+import os
+import re
+
+import gdb
+
+WORDS = json.loads(os.environ["RAFTLAB_GDB"])["words"]
+MAX_INSTRUCTIONS = 120_000  # recorded between two stops
+# gdb has no event for the length of a recording. It is checked in these functions, which long tests call often.
+CHECKED_IN = ("lab_event_begin", "malloc")
+# The runner calls these after a test. gdb cannot record them.
+ENDS_IN = ("clock_gettime", "exit")
+
+
+def is_replaying() -> bool:
+    return "Replay mode" in gdb.execute("info record", to_string=True)
+
+
+def recorded() -> int:
+    """The number of instructions that were recorded since the recording began."""
+    found = re.search(r"Highest recorded instruction number is (\d+)", gdb.execute("info record", to_string=True))
+    return int(found[1]) if found else 0
+
+
+def check_registers() -> None:
+    """Raises gdb.error if gdb cannot write the vector registers, as a replay must."""
+    if "x86-64" in gdb.selected_frame().architecture().name():
+        for _ in range(2):
+            gdb.parse_and_eval("$xmm15.v2_int64[0] ^= 1")
+
+
+class Recorder(gdb.Command):
+    """lab-record start | failed | drop | stop: the lab's breakpoints control the recording with this command."""
+
+    def __init__(self) -> None:
+        super().__init__("lab-record", gdb.COMMAND_OBSCURE)
+        self.possible = True
+        self.length, self.replaying = 0, False  # at the last stop
+        self.hooks = [LengthCheck(function, self) for function in CHECKED_IN]
+        for function in ENDS_IN:
+            self.hooks.append(gdb.Breakpoint(function, internal=True))
+            self.hooks[-1].commands = "silent\nlab-record stop\ncontinue"
+        self.enable_hooks(False)
+
+    def enable_hooks(self, enabled: bool) -> None:
+        """The hooks are off while nothing is recorded, because they slow the test down."""
+        for hook in self.hooks:
+            hook.enabled = enabled
+
+    def invoke(self, argument: str, _from_tty: bool) -> None:
+        recording = gdb.current_recording() is not None
+        if argument == "start" and self.possible and not recording:
+            self.start()
+        elif argument == "failed" and recording:
+            print(WORDS["go-back"])
+        elif argument in ("drop", "stop") and recording:
+            self.stop()
+            if argument == "drop":
+                print(WORDS["too-long"])
+
+    def start(self) -> None:
+        try:
+            check_registers()
+            gdb.execute("record full", to_string=True)
+        except gdb.error:
+            self.possible = False
+            print(WORDS["impossible"])
+            return
+        print(WORDS["begins"])
+        self.length, self.replaying = 0, False
+        self.enable_hooks(True)
+
+    def stop(self) -> None:
+        gdb.execute("record stop", to_string=True)
+        self.enable_hooks(False)
+
+    def on_stop(self, event: gdb.StopEvent) -> None:
+        # gdb.execute() would run the pending commands of a breakpoint, and a `continue` must not run in here.
+        if gdb.current_recording() is None or any(
+                "continue" in (hit.commands or "") for hit in getattr(event, "breakpoints", ())):
+            return
+        replayed = self.replaying and self.length == recorded()
+        self.length, self.replaying = recorded(), is_replaying()
+        # gdb gives no reason for two stops: at an end of the recording, and at an instruction that it cannot record.
+        if self.replaying or not self.length or "It stopped" in gdb.execute("info program", to_string=True):
+            return
+        if not replayed:
+            self.stop()
+            self.possible = False
+            print(WORDS["interrupted"])
+        elif gdb.newest_frame().name() == "runner_failed":
+            gdb.execute("lab-failure")
+
+
+class LengthCheck(gdb.Breakpoint):
+    """Drops a recording that takes too long, and lets the test continue at full speed."""
+
+    def __init__(self, function: str, recorder: Recorder) -> None:
+        super().__init__(function, internal=True)
+        self.recorder = recorder
+        self.commands = "silent\nlab-record drop\ncontinue"
+
+    def stop(self) -> bool:
+        return recorded() - self.recorder.length > MAX_INSTRUCTIONS
+
+
+def main() -> None:
+    gdb.execute("set record full stop-at-limit off")  # forget the oldest instructions without a question
+    gdb.execute("set can-use-hw-watchpoints 0")  # a replay does not trigger the processor's watchpoints
+    blank, failure = gdb.breakpoints()[:2]
+    blank.commands = "lab-record start"
+    failure.commands += "lab-record failed"
+    recorder = Recorder()
+    gdb.events.stop.connect(recorder.on_stop)
+    gdb.events.exited.connect(lambda _event: recorder.enable_hooks(False))
+
+
+main()
