@@ -49,7 +49,7 @@ EXAMPLES = {
         raft_rawnode_campaign(a->rn);""", "raft_rawnode_basic_status(a->rn).soft_state.lead == 1"),
     "raft/simulation/cluster.h": Example("#include <assert.h>"),
     "raft/simulation/network.h": Example(
-        '#include "raft/simulation/dice.h"\nstatic void arrive(void *letter, bool lost) { *(int *)letter += !lost; }',
+        '#include "raft/simulation/rng.h"\nstatic void arrive(void *letter, bool lost) { *(int *)letter += !lost; }',
         """struct raft_clock clock = {0};
         struct raft_network network, *net = &network;
         struct dice dice = {1};

@@ -12,7 +12,7 @@
 
 #include "client/interrupt.h"
 #include "client/session.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 
 #define SECOND INT64_C(1000000000)

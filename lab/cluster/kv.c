@@ -3,7 +3,7 @@
  * The replicated state machine: a key-value store with a few keys, and clients whose
  * writes are numbered.
  */
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 #include "lab/cluster/sim_internal.h"
 
 #include <string.h>

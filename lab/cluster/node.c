@@ -2,7 +2,7 @@
 /*
  * A node: a RawNode, and the application that saves, sends and applies its Readys.
  */
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 #include "lab/cluster/sim_internal.h"
 
 #include <stdlib.h>

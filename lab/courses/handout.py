@@ -64,7 +64,7 @@ def files(course: Description) -> Iterator[tuple[str, str]]:
     yield from _folder(BASE, BASE)
     yield from _folder(f"{BASE}/edges", f"{BASE}/edges")
     yield from _needed((pathlib.Path(TOP) / BASE / "needs.txt").read_text(encoding="utf-8").split())
-    yield "raft/simulation/dice.h", "raft/simulation/dice.h"
+    yield "raft/simulation/rng.h", "raft/simulation/rng.h"
 
 
 def containerfile() -> str:

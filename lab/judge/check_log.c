@@ -8,7 +8,7 @@
  * had this index and term.
  */
 #include "lab/judge/check_internal.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 
 #include <string.h>
 

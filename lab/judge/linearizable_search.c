@@ -34,7 +34,7 @@
 #include "lab/judge/linearizable_search.h"
 
 #include "raft/memory.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 
 #include <stdlib.h>
 #include <string.h>

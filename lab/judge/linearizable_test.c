@@ -3,7 +3,7 @@
 #include "lab/judge/linearizable.h"
 
 #include "raft/test/runner.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -194,30 +194,30 @@ static void show(const struct lin_op *ops, size_t n)
 
 /* A small history of nothing but chance. Few times and values, so that all is there:
  * values written twice, what happens at the same time, puts of 0. */
-static size_t draw_tiny(struct dice *rng, struct lin_op *ops)
+static size_t draw_tiny(struct rng *rng, struct lin_op *ops)
 {
-	size_t n = 1 + dice_below(rng, TINY);
-	uint32_t times = 4 + dice_below(rng, 20), values = 2 + dice_below(rng, 4);
-	bool unique = dice_chance(rng, 500);
-	uint32_t swaps = dice_chance(rng, 500) ? 600 : 0;
+	size_t n = 1 + rng_below(rng, TINY);
+	uint32_t times = 4 + rng_below(rng, 20), values = 2 + rng_below(rng, 4);
+	bool unique = rng_chance(rng, 500);
+	uint32_t swaps = rng_chance(rng, 500) ? 600 : 0;
 
 	for (size_t i = 0; i < n; i++) {
-		bool put = dice_chance(rng, 500);
-		uint64_t call = dice_below(rng, times);
+		bool put = rng_chance(rng, 500);
+		uint64_t call = rng_below(rng, times);
 
 		ops[i] = (struct lin_op){
 			.kind = put ? LIN_PUT : LIN_GET,
 			.key = 1,
-			.value = put && unique ? i + 1 : dice_below(rng, values),
+			.value = put && unique ? i + 1 : rng_below(rng, values),
 			.call = call,
-			.ret = dice_chance(rng, 250) ? LIN_PENDING
-							: call + dice_below(rng, times),
+			.ret = rng_chance(rng, 250) ? LIN_PENDING
+							: call + rng_below(rng, times),
 		};
 		if (!put && unique)
-			ops[i].value = dice_below(rng, (uint32_t)n + 1);
-		if (put && dice_chance(rng, swaps)) {
+			ops[i].value = rng_below(rng, (uint32_t)n + 1);
+		if (put && rng_chance(rng, swaps)) {
 			ops[i].kind = LIN_SWAP;
-			ops[i].seen = dice_below(rng, unique ? (uint32_t)n + 1 : values);
+			ops[i].seen = rng_below(rng, unique ? (uint32_t)n + 1 : values);
 		}
 	}
 	return n;
@@ -225,7 +225,7 @@ static size_t draw_tiny(struct dice *rng, struct lin_op *ops)
 
 TEST_TIMEOUT(sim_linearizable_all_orders, 60)
 {
-	struct dice rng = {.state = 1};
+	struct rng rng = {.state = 1};
 	size_t verdicts[2] = {0};
 
 	for (int round = 0; round < (int)runner_cases(100000); round++) {
@@ -270,31 +270,31 @@ static int by_moment(const void *x, const void *y)
 /* draw_history lets clients use a register for each key: an operation happens at one moment
  * between its call and its return. So it is linearizable. A client gives up what was
  * lost, and goes on. */
-static size_t draw_history(struct dice *rng, const struct kind_of_history *k, struct lin_op *ops)
+static size_t draw_history(struct rng *rng, const struct kind_of_history *k, struct lin_op *ops)
 {
 	struct moment moments[MANY];
 	uint64_t ready[32] = {0}, now[32] = {0};
 	size_t happens = 0;
 
 	for (size_t i = 0; i < k->ops; i++) {
-		uint32_t client = dice_below(rng, k->clients);
-		uint64_t call = ready[client] + 1 + dice_below(rng, 30);
-		uint64_t at = call + dice_below(rng, 20);
-		uint64_t ret = at + 1 + dice_below(rng, 20);
-		bool lost = dice_chance(rng, k->lost);
+		uint32_t client = rng_below(rng, k->clients);
+		uint64_t call = ready[client] + 1 + rng_below(rng, 30);
+		uint64_t at = call + rng_below(rng, 20);
+		uint64_t ret = at + 1 + rng_below(rng, 20);
+		bool lost = rng_chance(rng, k->lost);
 
 		ops[i] = (struct lin_op){
-			.kind = dice_chance(rng, 500) ? LIN_PUT : LIN_GET,
+			.kind = rng_chance(rng, 500) ? LIN_PUT : LIN_GET,
 			.client = client,
-			.key = 1 + dice_below(rng, k->keys),
-			.value = k->values ? 1 + dice_below(rng, k->values) : i + 1,
+			.key = 1 + rng_below(rng, k->keys),
+			.value = k->values ? 1 + rng_below(rng, k->values) : i + 1,
 			.call = call,
 			.ret = lost ? LIN_PENDING : ret,
 		};
 		ready[client] = ret;
 		if (lost && ops[i].kind == LIN_PUT)
-			at = call + dice_below(rng, 1000);
-		if (!lost || dice_chance(rng, k->happened))
+			at = call + rng_below(rng, 1000);
+		if (!lost || rng_chance(rng, k->happened))
 			moments[happens++] = (struct moment){at, i};
 	}
 	qsort(moments, happens, sizeof(*moments), by_moment);
@@ -305,7 +305,7 @@ static size_t draw_history(struct dice *rng, const struct kind_of_history *k, st
 			op->value = now[op->key];
 			continue;
 		}
-		if (dice_chance(rng, k->swaps)) {
+		if (rng_chance(rng, k->swaps)) {
 			op->kind = LIN_SWAP;
 			op->seen = now[op->key];
 		}
@@ -325,7 +325,7 @@ static const struct kind_of_history kinds[] = {
 
 TEST_TIMEOUT(sim_linearizable_register, 60)
 {
-	struct dice rng = {.state = 2};
+	struct rng rng = {.state = 2};
 
 	for (int round = 0; round < 500; round++) {
 		struct lin_op ops[MANY];
@@ -400,19 +400,19 @@ static bool by_zones(const struct lin_op *ops, size_t n, unsigned key)
 }
 
 /* spoil changes what a few GETs saw to what others saw or wrote not long before or after. */
-static void spoil(struct dice *rng, struct lin_op *ops, size_t n)
+static void spoil(struct rng *rng, struct lin_op *ops, size_t n)
 {
-	for (uint32_t times = 1 + dice_below(rng, 2); times > 0; times--) {
-		struct lin_op *op = &ops[dice_below(rng, (uint32_t)n)];
-		const struct lin_op *other = &ops[dice_below(rng, (uint32_t)n)];
+	for (uint32_t times = 1 + rng_below(rng, 2); times > 0; times--) {
+		struct lin_op *op = &ops[rng_below(rng, (uint32_t)n)];
+		const struct lin_op *other = &ops[rng_below(rng, (uint32_t)n)];
 
 		for (int tries = 0; tries < 1000; tries++) {
 			if (op->kind == LIN_GET && op->ret != LIN_PENDING &&
 				other->key == op->key && other->call < op->ret + 40 &&
 				op->call < other->call + 80)
 				break;
-			op = &ops[dice_below(rng, (uint32_t)n)];
-			other = &ops[dice_below(rng, (uint32_t)n)];
+			op = &ops[rng_below(rng, (uint32_t)n)];
+			other = &ops[rng_below(rng, (uint32_t)n)];
 		}
 		if (op->kind == LIN_GET)
 			op->value = other->value;
@@ -421,7 +421,7 @@ static void spoil(struct dice *rng, struct lin_op *ops, size_t n)
 
 TEST_TIMEOUT(sim_linearizable_spoiled, 60)
 {
-	struct dice rng = {.state = 3};
+	struct rng rng = {.state = 3};
 	size_t verdicts[2] = {0};
 
 	for (int round = 0; round < (int)runner_cases(1000); round++) {

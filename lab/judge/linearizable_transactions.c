@@ -10,7 +10,7 @@
 #include "lab/judge/linearizable.h"
 
 #include "raft/memory.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 
 #include <stdlib.h>
 

@@ -61,22 +61,22 @@ static void members_arrives(struct lab_net *net, struct raft_message *m)
 {
 	struct members_life *life = (struct members_life *)net;
 	raft_id sender = m->from - net->o.before, to = m->to;
-	bool snap = m->type == MSG_SNAP, lost = lab_chance(&net->dice, life->lose);
+	bool snap = m->type == MSG_SNAP, lost = lab_chance(&net->rng, life->lose);
 
 	if (to - net->o.before == life->deaf)
 		lost = lost || snap || m->type == MSG_APP || m->type == MSG_HEARTBEAT;
-	if (lab_chance(&net->dice, 150)) {
+	if (lab_chance(&net->rng, 150)) {
 		lab_net_post(net, m, false);
 		return;
 	}
-	if (lab_chance(&net->dice, 50))
+	if (lab_chance(&net->rng, 50))
 		lab_net_post(net, m, true);
 	if (!lost)
 		lab_net_deliver(net, m);
 	if (snap)
 		LAB_DO(lab_net_raft(net, sender), "raft_rawnode_report_snapshot",
 			raft_rawnode_report_snapshot(net->rn[sender], to, lost));
-	else if (lost && lab_chance(&net->dice, 300))
+	else if (lost && lab_chance(&net->rng, 300))
 		LAB_DO(lab_net_raft(net, sender), "raft_rawnode_report_unreachable",
 			raft_rawnode_report_unreachable(net->rn[sender], to));
 }
@@ -87,11 +87,11 @@ static void members_arrives(struct lab_net *net, struct raft_message *m)
 static void members_propose(struct lab_net *net, raft_id at)
 {
 	struct raft_message m = {.type = MSG_PROP, .from = net->o.before + at};
-	int n = lab_chance(&net->dice, 10) ? 300 : 1 + lab_draw(&net->dice, 3);
+	int n = lab_chance(&net->rng, 10) ? 300 : 1 + lab_draw(&net->rng, 3);
 
 	for (int i = 0; i < n; i++)
 		lab_push_letter(&m.entries, (char)('a' + i % 26));
-	if (lab_chance(&net->dice, 50)) {
+	if (lab_chance(&net->rng, 50)) {
 		struct raft_buf *buf = raft_buf_new(MEMBERS_LARGE);
 		struct raft_entry e = {.len = MEMBERS_LARGE, .data = buf->data, .buf = buf};
 
@@ -111,14 +111,13 @@ static void members_change(struct lab_net *net, raft_id at)
 		RAFT_CONF_CHANGE_REMOVE_NODE};
 	struct raft *r = lab_net_raft(net, at);
 	struct raft_conf_change_single changes[3] = {{0}};
-	int n = 1 + lab_draw(&net->dice, 3), form = lab_draw(&net->dice, 4);
+	int n = 1 + lab_draw(&net->rng, 3), form = lab_draw(&net->rng, 4);
 	struct raft_conf_change_v2 cc = {.changes = changes, .changes_len = (size_t)n};
 	struct raft_message m;
 
 	for (int i = 0; i < n; i++)
-		changes[i] =
-			(struct raft_conf_change_single){.type = types[lab_draw(&net->dice, 4)],
-				.node_id = net->o.before + lab_net_any(net)};
+		changes[i] = (struct raft_conf_change_single){.type = types[lab_draw(&net->rng, 4)],
+			.node_id = net->o.before + lab_net_any(net)};
 	if (r->state != RAFT_STATE_LEADER ||
 		!raft_change_leaves_voters(r->trk.config.voters.v[0], &cc))
 		return;
@@ -153,8 +152,7 @@ static void members_read(struct members_life *life, raft_id at)
 static raft_id members_leader(struct lab_net *net)
 {
 	for (raft_id id = 1; id <= MEMBERS_NODES; id++)
-		if (lab_net_raft(net, id)->state == RAFT_STATE_LEADER &&
-			lab_chance(&net->dice, 800))
+		if (lab_net_raft(net, id)->state == RAFT_STATE_LEADER && lab_chance(&net->rng, 800))
 			return id;
 	return lab_net_any(net);
 }
@@ -164,7 +162,7 @@ static void members_tick(struct lab_net *net)
 {
 	net->ticks++;
 	for (raft_id id = 1; id <= MEMBERS_NODES; id++)
-		if (!lab_chance(&net->dice, 50))
+		if (!lab_chance(&net->rng, 50))
 			lab_tick(lab_net_raft(net, id));
 }
 
@@ -173,26 +171,26 @@ static void members_round(struct members_life *life)
 	struct lab_net *net = &life->net;
 	raft_id any = lab_net_any(net);
 
-	if (lab_chance(&net->dice, 400))
+	if (lab_chance(&net->rng, 400))
 		members_tick(net);
-	if (lab_chance(&net->dice, 150))
-		members_propose(net, lab_chance(&net->dice, 800) ? members_leader(net) : any);
-	if (lab_chance(&net->dice, life->change))
+	if (lab_chance(&net->rng, 150))
+		members_propose(net, lab_chance(&net->rng, 800) ? members_leader(net) : any);
+	if (lab_chance(&net->rng, life->change))
 		members_change(net, members_leader(net));
-	if (lab_chance(&net->dice, 30))
+	if (lab_chance(&net->rng, 30))
 		members_read(life, any);
-	if (lab_chance(&net->dice, 10))
+	if (lab_chance(&net->rng, 10))
 		lab_step(lab_net_raft(net, members_leader(net)),
 			(struct raft_message){
 				.type = MSG_TRANSFER_LEADER, .from = net->o.before + any});
-	if (lab_chance(&net->dice, 15))
+	if (lab_chance(&net->rng, 15))
 		lab_step(lab_net_raft(net, any), (struct raft_message){.type = MSG_HUP});
-	if (lab_chance(&net->dice, 10))
+	if (lab_chance(&net->rng, 10))
 		members_restart(net, any);
 	for (raft_id id = 1; id <= MEMBERS_NODES; id++)
-		if (!lab_chance(&net->dice, life->busy))
+		if (!lab_chance(&net->rng, life->busy))
 			lab_net_work(net, id);
-	if (lab_chance(&net->dice, 40))
+	if (lab_chance(&net->rng, 40))
 		lab_compact(net->ms[any], net->applied_index[any], &net->members[any]);
 	lab_net_carry(net, members_arrives);
 }
@@ -207,22 +205,22 @@ static void members_begin(struct members_life *life, uint64_t seed)
 
 	lab_net_init(net, o);
 	life->reads = 0;
-	life->lose = lab_chance(&net->dice, 500) ? lab_draw(&net->dice, 150) : 0;
-	life->change = 30 + lab_draw(&net->dice, 70);
-	life->busy = lab_chance(&net->dice, 500) ? lab_draw(&net->dice, 600) : 0;
-	net->config.pre_vote = lab_chance(&net->dice, 500);
-	net->config.check_quorum = lab_chance(&net->dice, 500);
-	net->config.step_down_on_removal = lab_chance(&net->dice, 300);
-	net->config.heartbeat_tick = 1 + lab_draw(&net->dice, 4);
-	net->config.max_size_per_msg = lab_chance(&net->dice, 300) ? 0 : RAFT_NO_LIMIT;
-	net->config.max_inflight_msgs = lab_chance(&net->dice, 300) ? 2 : 256;
-	net->config.max_uncommitted_entries_size = lab_chance(&net->dice, 300) ? 4 : 0;
-	if (lab_chance(&net->dice, 400)) {
+	life->lose = lab_chance(&net->rng, 500) ? lab_draw(&net->rng, 150) : 0;
+	life->change = 30 + lab_draw(&net->rng, 70);
+	life->busy = lab_chance(&net->rng, 500) ? lab_draw(&net->rng, 600) : 0;
+	net->config.pre_vote = lab_chance(&net->rng, 500);
+	net->config.check_quorum = lab_chance(&net->rng, 500);
+	net->config.step_down_on_removal = lab_chance(&net->rng, 300);
+	net->config.heartbeat_tick = 1 + lab_draw(&net->rng, 4);
+	net->config.max_size_per_msg = lab_chance(&net->rng, 300) ? 0 : RAFT_NO_LIMIT;
+	net->config.max_inflight_msgs = lab_chance(&net->rng, 300) ? 2 : 256;
+	net->config.max_uncommitted_entries_size = lab_chance(&net->rng, 300) ? 4 : 0;
+	if (lab_chance(&net->rng, 400)) {
 		net->o.before = 1ULL << 63;
 		begin = MEMBERS_FAR;
 	}
-	life->deaf = lab_chance(&net->dice, 400) ? lab_net_any(net) : RAFT_NONE;
-	members_found(net, 1 + (raft_id)lab_draw(&net->dice, 4), begin);
+	life->deaf = lab_chance(&net->rng, 400) ? lab_net_any(net) : RAFT_NONE;
+	members_found(net, 1 + (raft_id)lab_draw(&net->rng, 4), begin);
 }
 
 void lab_members_lives(const char *file, int line, uint64_t first, uint64_t last)

@@ -19,7 +19,7 @@ enum {
 };
 
 struct moment {
-	struct dice dice;
+	struct rng rng;
 	enum lab_moments_kind kind;
 	int nodes;
 	struct raft *r;
@@ -28,7 +28,7 @@ struct moment {
 
 static uint64_t draw(struct moment *now, uint64_t below)
 {
-	return dice_rest(&now->dice, below);
+	return rng_mod(&now->rng, below);
 }
 
 static raft_id another(struct moment *now)
@@ -396,7 +396,7 @@ void lab_moments(
 	lab_think(SAY("What does this node know at this point, and which messages must it send?",
 		"此刻这个节点知道什么？它必须发送哪些消息？"));
 	for (uint64_t seed = first; seed <= last; seed++) {
-		struct moment now = {.dice = {seed}, .kind = kind};
+		struct moment now = {.rng = {seed}, .kind = kind};
 
 		stand_somewhere(&now);
 		lab_about(SAY(

@@ -22,7 +22,7 @@ struct raft *lab_net_raft(struct lab_net *net, raft_id id)
 
 void lab_net_init(struct lab_net *net, struct lab_net_options o)
 {
-	*net = (struct lab_net){.o = o, .n = o.n, .config = lab_config, .dice = {o.seed}};
+	*net = (struct lab_net){.o = o, .n = o.n, .config = lab_config, .rng = {o.seed}};
 	net->config.pre_vote = o.pre_vote;
 	net->config.check_quorum = o.check_quorum;
 	raft_network_init(&net->network, &net->rounds, (unsigned)o.n);

@@ -18,7 +18,7 @@
 #define LAB_NET_H
 
 #include "raft/raft_internal.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 #include "raft/simulation/network.h"
 
 #define LAB_NODES 7
@@ -55,7 +55,7 @@ struct lab_net {
 
 	/* For random runs. */
 	struct raft_config config; /* of each node that starts */
-	struct dice dice;
+	struct rng rng;
 	struct raft_conf_state members[LAB_NODES + 1]; /* as of applied_index */
 
 	/* For the net itself. */
@@ -132,12 +132,12 @@ void lab_net_init(struct lab_net *net, struct lab_net_options o);
 void lab_net_end(struct lab_net *net);
 
 /* lab_draw returns a number in [0, n). lab_chance returns true in of_1000 out of 1000 calls. */
-static inline int lab_draw(struct dice *d, int n)
+static inline int lab_draw(struct rng *d, int n)
 {
-	return (int)dice_rest(d, (uint64_t)n);
+	return (int)rng_mod(d, (uint64_t)n);
 }
 
-static inline bool lab_chance(struct dice *d, int of_1000)
+static inline bool lab_chance(struct rng *d, int of_1000)
 {
 	return lab_draw(d, 1000) < of_1000;
 }
@@ -145,7 +145,7 @@ static inline bool lab_chance(struct dice *d, int of_1000)
 /* lab_net_any draws one of the nodes. */
 static inline raft_id lab_net_any(struct lab_net *net)
 {
-	return 1 + dice_rest(&net->dice, (uint64_t)net->n);
+	return 1 + rng_mod(&net->rng, (uint64_t)net->n);
 }
 
 /* lab_net_work saves, sends and applies one Ready of a node. Returns: false if it had none. */

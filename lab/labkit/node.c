@@ -2,7 +2,7 @@
 #include "lab/labkit/node.h"
 
 #include "lab/labkit/frame.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 #include "lab/labkit/words.h"
 
 #include <stdio.h>

@@ -23,7 +23,7 @@ struct life {
 
 struct lab_schedule lab_schedule(uint64_t seed)
 {
-	struct dice d = {seed * 0xd1342543de82ef95 + 1};
+	struct rng d = {seed * 0xd1342543de82ef95 + 1};
 	struct lab_schedule s = {.seed = seed, .rounds = 240};
 
 	s.n = lab_chance(&d, 100) ? 1 + lab_draw(&d, 2) : 3 + lab_draw(&d, 3);
@@ -44,7 +44,7 @@ struct lab_schedule lab_schedule(uint64_t seed)
 static void life_cut(struct lab_net *net)
 {
 	raft_id a = lab_net_any(net), b = lab_net_any(net);
-	int what = lab_draw(&net->dice, 6);
+	int what = lab_draw(&net->rng, 6);
 
 	if (what < 2) {
 		for (int x = 1; x <= net->n; x++) {
@@ -77,10 +77,10 @@ static void life_arrives(struct lab_net *net, struct raft_message *m)
 	struct life *life = (struct life *)net;
 	bool *waits = &life->late[m->from <= LAB_NODES ? m->from : 0][m->to];
 
-	*waits = lab_chance(&net->dice, SCHEDULE_LATE) || *waits;
+	*waits = lab_chance(&net->rng, SCHEDULE_LATE) || *waits;
 	if (*waits)
 		lab_net_post(net, m, false);
-	else if (!lab_chance(&net->dice, life->s->lose))
+	else if (!lab_chance(&net->rng, life->s->lose))
 		lab_net_deliver(net, m);
 }
 
@@ -88,22 +88,22 @@ static void life_round(struct life *life, int round, int spread)
 {
 	struct lab_net *net = &life->net;
 	const struct lab_schedule *s = life->s;
-	bool tick = lab_chance(&net->dice, SCHEDULE_TICK);
+	bool tick = lab_chance(&net->rng, SCHEDULE_TICK);
 	char letter = (char)('a' + round % 26);
 
-	if (lab_chance(&net->dice, s->cut))
+	if (lab_chance(&net->rng, s->cut))
 		life_cut(net);
-	if (lab_chance(&net->dice, s->restart))
+	if (lab_chance(&net->rng, s->restart))
 		lab_net_restart(net, lab_net_any(net));
 	net->ticks += tick;
 	for (int id = 1; id <= net->n; id++)
-		if (tick != lab_chance(&net->dice, spread) && !net->cut[id])
+		if (tick != lab_chance(&net->rng, spread) && !net->cut[id])
 			lab_tick(lab_net_raft(net, (raft_id)id));
-	if (lab_chance(&net->dice, s->propose))
+	if (lab_chance(&net->rng, s->propose))
 		lab_net_offer(net, life_leader(net), letter);
-	if (lab_chance(&net->dice, s->forward))
+	if (lab_chance(&net->rng, s->forward))
 		lab_net_offer(net, lab_net_any(net), letter);
-	if (lab_chance(&net->dice, s->transfer)) {
+	if (lab_chance(&net->rng, s->transfer)) {
 		/* Draw it first: compilers evaluate arguments in different orders. */
 		raft_id to = lab_net_any(net);
 
@@ -141,7 +141,7 @@ struct lab_schedule_tally lab_schedule_live(
 				  .quiet = true});
 	for (int id = 1; id <= net->n; id++)
 		lab_net_restart(net, (raft_id)id);
-	spread = lab_chance(&net->dice, 500) ? SCHEDULE_SPREAD : 0;
+	spread = lab_chance(&net->rng, 500) ? SCHEDULE_SPREAD : 0;
 	for (int round = 0; round < s->rounds; round++) {
 		life_round(&life, round, spread);
 		if (lab_departure_of_behaviour())

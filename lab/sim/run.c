@@ -89,18 +89,18 @@ static void step(struct run *run, struct sim *sim, const struct sim_action *a)
 
 static uint64_t digest_of(const struct sim *sim)
 {
-	struct dice rng = {sim->steps};
+	struct rng rng = {sim->steps};
 
 	for (raft_id id = 1; id <= sim->nodes; id++) {
 		const struct sim_node *n = &sim->node[id];
 		const struct raft *r = sim_raft(sim, id);
 
-		rng.state ^= dice_next(&rng) + n->kv.digest;
-		rng.state ^= dice_next(&rng) + n->applied;
-		rng.state ^= dice_next(&rng) + (r ? r->term : 0);
+		rng.state ^= rng_next(&rng) + n->kv.digest;
+		rng.state ^= rng_next(&rng) + n->applied;
+		rng.state ^= rng_next(&rng) + (r ? r->term : 0);
 	}
-	rng.state ^= dice_next(&rng) + sim->packets;
-	return dice_next(&rng);
+	rng.state ^= rng_next(&rng) + sim->packets;
+	return rng_next(&rng);
 }
 
 static bool nobody_committed(const struct sim *sim)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/tester/clock.h"
 
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 
 struct raft_clock test_clock;
 
@@ -22,17 +22,17 @@ void pass_time(long time)
 
 /* ---- Random numbers ---- */
 
-static struct dice dice[CHANCES];
+static struct rng rng[CHANCES];
 
 void chance_begin(unsigned long seed)
 {
 	for (int i = 0; i < CHANCES; i++)
-		dice[i].state = dice_next(&(struct dice){seed * CHANCES + (uint64_t)i});
+		rng[i].state = rng_next(&(struct rng){seed * CHANCES + (uint64_t)i});
 }
 
 long chance_below(enum chance sequence, long n)
 {
-	return (long)dice_rest(&dice[sequence], (uint64_t)n);
+	return (long)rng_mod(&rng[sequence], (uint64_t)n);
 }
 
 bool chance_permille(enum chance sequence, int permille)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "raft/simulation/cluster.h"
 
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 #include "raft/simulation/network.h"
 #include "raft/simulation/replica.h"
 
@@ -15,7 +15,7 @@ struct raft_cluster {
 	void **node;                   /* [id]; NULL: it is down */
 	unsigned lost, least, most;    /* raft_cluster_disturb */
 	unsigned *cuts;                /* how often each link was cut: cuts_of() */
-	struct dice dice;
+	struct rng rng;
 	struct raft_clock clock; /* it counts ticks */
 	struct raft_network net;
 };
@@ -63,7 +63,7 @@ bool raft_cluster_send(struct raft_cluster *c, struct raft_message *m)
 	unsigned delay = c->least;
 
 	if (raft_network_route(&c->net, m->from, m->to) != RAFT_ROUTE_OPEN ||
-		(c->lost > 0 && dice_chance(&c->dice, c->lost))) {
+		(c->lost > 0 && rng_chance(&c->rng, c->lost))) {
 		raft_message_free(m);
 		return false;
 	}
@@ -71,7 +71,7 @@ bool raft_cluster_send(struct raft_cluster *c, struct raft_message *m)
 	*l = (struct letter){.cluster = c, .cuts = *cuts_of(c, m->from, m->to)};
 	l->m = raft_message_move(m);
 	if (c->most > c->least)
-		delay += dice_below(&c->dice, c->most - c->least + 1);
+		delay += rng_below(&c->rng, c->most - c->least + 1);
 	raft_network_send(&c->net, (unsigned)l->m.to, delay, arrive, l);
 	return true;
 }
@@ -104,7 +104,7 @@ uint32_t raft_cluster_draw(struct raft_cluster *c, uint32_t n)
 {
 	if (n == 0)
 		raft_panicf(NULL, "%s: no number is below 0", __func__);
-	return dice_below(&c->dice, n);
+	return rng_below(&c->rng, n);
 }
 
 /* ---- Time --------------------------------------------------------------------------- */
@@ -180,7 +180,7 @@ struct raft_cluster *raft_cluster_new(const struct raft_cluster_options *o)
 
 	check_options(o);
 	c = raft_malloc(sizeof(*c));
-	*c = (struct raft_cluster){.program = o->program, .arg = o->arg, .dice.state = o->seed};
+	*c = (struct raft_cluster){.program = o->program, .arg = o->arg, .rng.state = o->seed};
 	if (!c->program) {
 		c->program = &raft_replica_program;
 		c->arg = c->replicas = raft_replicas_new(o);

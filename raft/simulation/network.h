@@ -7,8 +7,8 @@
  * cluster.h as well as nodes that run another Raft. You decide how long a letter takes, and whether
  * chance loses it:
  *
- *	if (raft_network_route(net, from, to) == RAFT_ROUTE_OPEN && !dice_chance(&dice, 100))
- *		raft_network_send(net, to, 1 + dice_below(&dice, 5), arrive, letter);
+ *	if (raft_network_route(net, from, to) == RAFT_ROUTE_OPEN && !rng_chance(&dice, 100))
+ *		raft_network_send(net, to, 1 + rng_below(&dice, 5), arrive, letter);
  *	raft_clock_run(net->clock, net->clock->now + 5);
  *
  * A life of a node lasts from a start to the next stop or start. A letter or a reminder is for one

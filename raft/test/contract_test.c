@@ -4,7 +4,7 @@
  * on plain MemoryStorages. Its state survives a power cut, and its commit index does not.
  */
 #include "raft/raftpb/raftpb.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 #include "raft/test/raft_testing.h"
 
 enum { NODES = 5 };
@@ -559,27 +559,27 @@ static raft_index newest_applied(void)
 }
 
 /* random_delivery loses, duplicates and reorders messages. */
-static void random_delivery(struct dice *rng, raft_id from, raft_id to)
+static void random_delivery(struct rng *rng, raft_id from, raft_id to)
 {
 	uint32_t len = queue[from][to].len;
 
 	for (uint32_t n = delayed[from][to] ? 0 : len; n > 0; n--, len = queue[from][to].len) {
-		uint32_t at = dice_chance(rng, 800) ? 0 : dice_below(rng, len);
+		uint32_t at = rng_chance(rng, 800) ? 0 : rng_below(rng, len);
 
-		if (!dice_chance(rng, 50))
+		if (!rng_chance(rng, 50))
 			deliver_copy(from, to, at);
-		if (!dice_chance(rng, 50))
+		if (!rng_chance(rng, 50))
 			drop(from, to, at);
 	}
 }
 
-static void random_action(struct dice *rng, raft_id id, raft_index *needed)
+static void random_action(struct rng *rng, raft_id id, raft_index *needed)
 {
-	raft_id other = 1 + dice_below(rng, NODES);
-	uint32_t x = dice_below(rng, 1000);
+	raft_id other = 1 + rng_below(rng, NODES);
+	uint32_t x = rng_below(rng, 1000);
 	/* Nodes 1 and 2 stay voters. */
-	struct raft_conf_change cc = {.node_id = 3 + dice_below(rng, 3),
-		.type = (enum raft_conf_change_type)dice_below(rng, 4)};
+	struct raft_conf_change cc = {.node_id = 3 + rng_below(rng, 3),
+		.type = (enum raft_conf_change_type)rng_below(rng, 4)};
 
 	if (x < 60) {
 		raft_rawnode_propose(node[id].rn, &x, sizeof(x));
@@ -610,7 +610,7 @@ TEST(reads_are_never_stale_in_random_runs)
 	int answers = 0;
 
 	for (unsigned seed = 1; seed <= runner_cases(200); seed++) {
-		struct dice rng = {seed};
+		struct rng rng = {seed};
 		raft_index needed[NODES + 1] = {0};
 
 		TEST_CASE("seed %u", seed);

@@ -8,7 +8,7 @@
 #include "lab/labkit/labkit.h"
 #include "lab/sim/chaos/chaos.h"
 #include "lab/cluster/escape.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 #include "lab/cluster/sim_internal.h"
 #include "raft/extra/app.h"
 
@@ -19,7 +19,7 @@
 enum { POWER_CUTS = 4 }; /* per thousand moments */
 
 static struct {
-	struct dice dice;
+	struct rng rng;
 	bool may_fail;
 	raft_id fallen; /* the node whose power has failed */
 } power;
@@ -27,7 +27,7 @@ static struct {
 /* The power may fail before any action of an application. It then does nothing more. */
 static void moment(const struct sim_node *n)
 {
-	if (!power.may_fail || !dice_chance(&power.dice, POWER_CUTS))
+	if (!power.may_fail || !rng_chance(&power.rng, POWER_CUTS))
 		return;
 	power.fallen = n->id;
 	sim_escape();
@@ -155,7 +155,7 @@ static int live(const struct sim_options *o, const struct sim_weather *w)
 	struct sim_action a;
 	int reads;
 
-	power.dice.state = o->seed;
+	power.rng.state = o->seed;
 	while (sim_chaos_next(chaos, &a)) {
 		power.may_fail = w->crash_every > 0 && a.kind != SIM_CALM;
 		sim_do(sim, &a);

@@ -8,7 +8,7 @@
 #define LAB_COURSES_FUNCTIONS_GROUPS_H
 
 #include "lab/labkit/words.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 #include "raft/simulation/network.h"
 #include "lab/cluster/sim_internal.h"
 #include "raft/extra/multi.h"
@@ -59,7 +59,7 @@ struct groups {
 	bool strict;   /* a promise that is not on the disk fails the test (groups_promises.c) */
 	bool listen;   /* record the calls */
 	unsigned cuts; /* power failures per thousand moments */
-	struct dice dice;
+	struct rng rng;
 	raft_id fallen; /* the node whose power has failed */
 };
 

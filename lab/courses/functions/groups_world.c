@@ -22,7 +22,7 @@ static void moment(struct groups_node *n)
 {
 	struct groups *all = n->all;
 
-	if (!all->cuts || !dice_chance(&all->dice, all->cuts))
+	if (!all->cuts || !rng_chance(&all->rng, all->cuts))
 		return;
 	all->fallen = n->multi.self;
 	sim_escape();

@@ -513,19 +513,19 @@ static bool some_letters(struct groups *all, raft_id from, raft_id to, const str
 	(void)from;
 	(void)to;
 	(void)l;
-	return dice_chance(&all->dice, 50);
+	return rng_chance(&all->rng, 50);
 }
 
 /* trouble: clients ask, nodes crash, letters are lost. */
 static void trouble(struct groups *all, unsigned ticks)
 {
 	for (unsigned t = 0; t < ticks; t++) {
-		raft_id node = 1 + dice_below(&all->dice, GROUPS_NODES);
-		unsigned i = dice_below(&all->dice, all->len);
+		raft_id node = 1 + rng_below(&all->rng, GROUPS_NODES);
+		unsigned i = rng_below(&all->rng, all->len);
 
-		if (dice_chance(&all->dice, 20) && all->net.host[node].up)
+		if (rng_chance(&all->rng, 20) && all->net.host[node].up)
 			groups_crash(all, node);
-		else if (!all->net.host[node].up && dice_chance(&all->dice, 200))
+		else if (!all->net.host[node].up && rng_chance(&all->rng, 200))
 			groups_restart(all, node);
 		if (all->net.host[node].up && t % 2)
 			groups_put(all, i, node);
@@ -575,7 +575,7 @@ LAB_TEST(TestPowerFailsAnywhere3B)
 	for (unsigned seed = 1; seed <= 8; seed++) {
 		struct groups *all = groups_new(GROUPS_NODES, 10, 1);
 
-		all->dice.state = seed;
+		all->rng.state = seed;
 		all->cuts = 1;
 		all->lost = some_letters;
 		trouble(all, 200);

@@ -34,7 +34,7 @@ struct life {
 
 static uint64_t draw(struct life *life, uint64_t below)
 {
-	return dice_rest(&life->yours.dice, below);
+	return rng_mod(&life->yours.rng, below);
 }
 
 /* --- the contents of a Ready ---------------------------------------------------------------- */
@@ -218,15 +218,15 @@ static void round_of(struct life *life, raft_id id)
 
 static void begin(struct life *life, uint64_t seed)
 {
-	struct dice dice = {seed};
-	int nodes = 1 + lab_draw(&dice, NODES);
-	bool async = lab_draw(&dice, 3) == 0, check_quorum = lab_draw(&dice, 2) != 0;
-	bool by_snapshot = lab_draw(&dice, 3) == 0;
+	struct rng rng = {seed};
+	int nodes = 1 + lab_draw(&rng, NODES);
+	bool async = lab_draw(&rng, 3) == 0, check_quorum = lab_draw(&rng, 2) != 0;
+	bool by_snapshot = lab_draw(&rng, 3) == 0;
 	struct lab_net_options o = {
 		.n = nodes, .check_quorum = check_quorum, .seed = seed, .quiet = true};
 
 	BOTH(life, lab_net_init(net, o); net->config.async_storage_writes = async);
-	life->yours.dice = dice;
+	life->yours.rng = rng;
 	memset(life->works, 0, sizeof(life->works));
 	for (int id = 1; id <= nodes; id++)
 		BOTH(life, {

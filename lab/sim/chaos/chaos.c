@@ -31,7 +31,7 @@ bool chaos_due(struct sim_chaos *c, uint64_t until, struct due *d)
 
 raft_id chaos_node(struct sim_chaos *c)
 {
-	return 1 + dice_below(&c->rng, c->sim->nodes);
+	return 1 + rng_below(&c->rng, c->sim->nodes);
 }
 
 raft_id chaos_up(struct sim_chaos *c)
@@ -56,7 +56,7 @@ void chaos_bounce(struct sim_chaos *c, raft_id id, uint64_t at)
 {
 	chaos_at(c, at, SIM_ACTION(SIM_CRASH, .node = id));
 	chaos_at(c, at, SIM_ACTION(SIM_RESTART, .node = id));
-	if (dice_chance(&c->rng, 500))
+	if (rng_chance(&c->rng, 500))
 		chaos_at(c, at, SIM_ACTION(SIM_CAMPAIGN, .node = id));
 }
 
@@ -74,11 +74,11 @@ static void plan_packet(struct sim_chaos *c, uint64_t at, enum sim_action_kind k
 static uint64_t delay(struct sim_chaos *c, raft_id from, raft_id to)
 {
 	const struct sim_weather *w = &c->weather;
-	uint64_t d = w->min_delay + dice_below(&c->rng, w->max_delay - w->min_delay + 1);
+	uint64_t d = w->min_delay + rng_below(&c->rng, w->max_delay - w->min_delay + 1);
 
 	if (from == c->slow_from && to == c->slow_to)
 		d *= 5;
-	return dice_chance(&c->rng, w->slow) ? d * 10 : d;
+	return rng_chance(&c->rng, w->slow) ? d * 10 : d;
 }
 
 /* break_promise may crash a node that has just sent a vote, an acknowledgement or entries. The node
@@ -87,7 +87,7 @@ static void break_promise(struct sim_chaos *c, const struct raft_message *m)
 {
 	bool promise = m->type == MSG_VOTE_RESP || m->type == MSG_APP_RESP || m->type == MSG_APP;
 
-	if (promise && !m->reject && dice_chance(&c->rng, c->weather.promise_crash))
+	if (promise && !m->reject && rng_chance(&c->rng, c->weather.promise_crash))
 		chaos_bounce(c, m->from, c->sim->now);
 }
 
@@ -107,11 +107,11 @@ static void sent(void *arg, raft_id from, raft_id to, const struct sim_packet *p
 	if (p->m.type == MSG_PRE_VOTE_RESP && p->m.reject)
 		early_election_refused(&c->early[from], now);
 	break_promise(c, &p->m);
-	if (muted || dice_chance(&c->rng, w->lose)) {
+	if (muted || rng_chance(&c->rng, w->lose)) {
 		plan_packet(c, arrives, SIM_DROP, from, to, p->id);
 		return;
 	}
-	if (dice_chance(&c->rng, w->duplicate)) {
+	if (rng_chance(&c->rng, w->duplicate)) {
 		plan_packet(c, arrives, SIM_COPY, from, to, p->id);
 		arrives += delay(c, from, to);
 	}
@@ -126,7 +126,7 @@ void chaos_report(struct sim_chaos *c, const struct sim_action *a)
 	if (a->type == MSG_SNAP)
 		chaos_at(c, at,
 			SIM_ACTION(SIM_REPORT, .node = a->peer, .peer = a->node, .ok = arrived));
-	else if (!arrived && dice_chance(&c->rng, 200))
+	else if (!arrived && rng_chance(&c->rng, 200))
 		chaos_at(c, at, SIM_ACTION(SIM_UNREACHABLE, .node = a->peer, .peer = a->node));
 }
 
@@ -149,13 +149,13 @@ static void plan_work(struct sim_chaos *c, raft_id id)
 		uint64_t at = RAFT_MAX(c->disk_busy[id], c->sim->now);
 
 		if (c->appends[id] < WRITES_APART)
-			at += dice_below(&c->rng, c->weather.max_disk_delay + 1);
+			at += rng_below(&c->rng, c->weather.max_disk_delay + 1);
 		c->disk_busy[id] = at;
 		plan_node(c, DUE_APPEND, id, at);
 	}
 	for (; c->applies[id] < n->apply_work.len; c->applies[id]++)
 		plan_node(c, DUE_APPLY, id,
-			c->sim->now + dice_below(&c->rng, c->weather.max_disk_delay + 1));
+			c->sim->now + rng_below(&c->rng, c->weather.max_disk_delay + 1));
 }
 
 void chaos_plan_work(struct sim_chaos *c)
@@ -236,7 +236,7 @@ bool sim_chaos_next(struct sim_chaos *c, struct sim_action *a)
 	c->over = true;
 	*a = sim_chaos_calm(&c->sim->options);
 	a->at = c->end;
-	a->ok = c->weather.change_every == 0 && dice_chance(&c->rng, 400);
+	a->ok = c->weather.change_every == 0 && rng_chance(&c->rng, 400);
 	return true;
 }
 
@@ -250,13 +250,13 @@ struct sim_chaos *sim_chaos_new(struct sim *sim, const struct sim_weather *w, ui
 	c->weather = *w;
 	c->rng.state = seed;
 	c->end = sim->now + (uint64_t)w->ticks * SIM_TICK;
-	if (sim->nodes > 1 && dice_chance(&c->rng, 300)) {
+	if (sim->nodes > 1 && rng_chance(&c->rng, 300)) {
 		c->slow_from = (unsigned)chaos_node(c);
 		c->slow_to = (unsigned)chaos_node(c);
 	}
 	for (raft_id id = 1; id <= sim->nodes; id++) {
-		c->period[id] = SIM_TICK - w->skew + dice_below(&c->rng, 2 * w->skew + 1);
-		plan_node(c, DUE_TICK, id, sim->now + dice_below(&c->rng, SIM_TICK));
+		c->period[id] = SIM_TICK - w->skew + rng_below(&c->rng, 2 * w->skew + 1);
+		plan_node(c, DUE_TICK, id, sim->now + rng_below(&c->rng, SIM_TICK));
 	}
 	chaos_plan_trouble(c);
 	for (raft_id id = 1; id <= sim->nodes; id++)

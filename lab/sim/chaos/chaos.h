@@ -8,7 +8,7 @@
 #define LAB_SIM_CHAOS_CHAOS_H
 
 #include "lab/sim/schedule/schedule.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 
 /* The faults and the load of a run. A calm follows them. Chances are in thousandths. A field named
  * _every is an average in ticks, and 0 means never. */

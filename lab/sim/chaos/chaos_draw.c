@@ -6,9 +6,9 @@
  */
 #include "lab/sim/chaos/chaos.h"
 
-static unsigned pick(struct dice *r, const unsigned *v, uint32_t n)
+static unsigned pick(struct rng *r, const unsigned *v, uint32_t n)
 {
-	return v[dice_below(r, n)];
+	return v[rng_below(r, n)];
 }
 
 #define PICK(r, ...)                                                                               \
@@ -17,7 +17,7 @@ static unsigned pick(struct dice *r, const unsigned *v, uint32_t n)
 
 struct sim_options sim_options_draw(uint64_t seed)
 {
-	struct dice rng = {splitmix_spread(seed + 1)}, *r = &rng;
+	struct rng rng = {splitmix_spread(seed + 1)}, *r = &rng;
 	struct sim_options o = {0};
 
 	o.voters = PICK(r, 3, 3, 3, 3, 3, 5, 5, 5, 1, 2, 4, 7);
@@ -41,18 +41,18 @@ struct sim_options sim_options_draw(uint64_t seed)
 
 /* often chooses how often something happens. In half of the runs it never does. In the others it
  * happens on average once in low to 8 * low ticks. */
-static unsigned often(struct dice *r, unsigned low)
+static unsigned often(struct rng *r, unsigned low)
 {
 	return PICK(r, 0, 0, 0, 1, 2, 8) * low;
 }
 
 struct sim_weather sim_weather_draw(const struct sim_options *o, uint64_t seed)
 {
-	struct dice rng = {splitmix_spread(seed + 2)}, *r = &rng;
+	struct rng rng = {splitmix_spread(seed + 2)}, *r = &rng;
 	unsigned timeout = o->election_tick;
 	struct sim_weather w = {0};
 
-	w.ticks = 150 + dice_below(r, 250);
+	w.ticks = 150 + rng_below(r, 250);
 	w.min_delay = PICK(r, 10, 100, 300);
 	w.max_delay = w.min_delay + PICK(r, 0, 200, 800, 3000);
 	w.lose = PICK(r, 0, 0, 10, 50, 200);
@@ -66,7 +66,7 @@ struct sim_weather sim_weather_draw(const struct sim_options *o, uint64_t seed)
 	w.topple_every = often(r, 2 * timeout);
 	w.rival_every = often(r, 2 * timeout);
 	w.mute_every = often(r, 4 * timeout);
-	w.change_every = o->spares > 0 || dice_chance(r, 200) ? often(r, timeout) : 0;
+	w.change_every = o->spares > 0 || rng_chance(r, 200) ? often(r, timeout) : 0;
 	w.transfer_every = often(r, 3 * timeout);
 	w.compact_every = often(r, 4);
 	w.put_every = PICK(r, 500, 2000, 5000);

@@ -11,7 +11,7 @@ static uint64_t a_while(struct sim_chaos *c)
 {
 	uint64_t timeout = (uint64_t)c->sim->options.election_tick * SIM_TICK;
 
-	return timeout / 4 + dice_below(&c->rng, (uint32_t)(timeout * 4));
+	return timeout / 4 + rng_below(&c->rng, (uint32_t)(timeout * 4));
 }
 
 /* ---- Links ------------------------------------------------------------------------ */
@@ -22,9 +22,9 @@ static void cut(struct sim_chaos *c, raft_id from, raft_id to, uint64_t at, uint
 {
 	if (from == to)
 		return;
-	if (dice_chance(&c->rng, c->weather.hold)) {
+	if (rng_chance(&c->rng, c->weather.hold)) {
 		c->held[from][to] =
-			(struct held){.from = at, .until = until + dice_below(&c->rng, SIM_TICK)};
+			(struct held){.from = at, .until = until + rng_below(&c->rng, SIM_TICK)};
 		return;
 	}
 	chaos_at(c, at, SIM_ACTION(SIM_CUT, .peer = from, .node = to));
@@ -35,10 +35,10 @@ static void cut(struct sim_chaos *c, raft_id from, raft_id to, uint64_t at, uint
 static void isolate(struct sim_chaos *c, raft_id id, unsigned reach)
 {
 	uint64_t until = c->sim->now + a_while(c);
-	unsigned how = dice_below(&c->rng, 4);
+	unsigned how = rng_below(&c->rng, 4);
 
 	for (raft_id other = 1; other <= c->sim->nodes; other++) {
-		if (dice_chance(&c->rng, reach))
+		if (rng_chance(&c->rng, reach))
 			continue;
 		if (how != 1)
 			cut(c, id, other, c->sim->now, until);
@@ -51,7 +51,7 @@ static void isolate(struct sim_chaos *c, raft_id id, unsigned reach)
 static void split(struct sim_chaos *c, uint64_t delay)
 {
 	uint64_t at = c->sim->now + delay, until = at + a_while(c);
-	uint32_t side = (uint32_t)dice_next(&c->rng);
+	uint32_t side = (uint32_t)rng_next(&c->rng);
 
 	for (raft_id from = 1; from <= c->sim->nodes; from++)
 		for (raft_id to = 1; to <= c->sim->nodes; to++)
@@ -69,18 +69,18 @@ static void hang(struct sim_chaos *c, raft_id id, uint64_t until)
 
 static void crash(struct sim_chaos *c, raft_id id)
 {
-	uint64_t at = c->sim->now + dice_below(&c->rng, 2 * SIM_TICK);
+	uint64_t at = c->sim->now + rng_below(&c->rng, 2 * SIM_TICK);
 
-	if (dice_chance(&c->rng, 500))
+	if (rng_chance(&c->rng, 500))
 		hang(c, id, at + 1);
 	chaos_at(c, at, SIM_ACTION(SIM_CRASH, .node = id));
-	chaos_at(c, at + (dice_chance(&c->rng, 400) ? 1 : a_while(c)),
+	chaos_at(c, at + (rng_chance(&c->rng, 400) ? 1 : a_while(c)),
 		SIM_ACTION(SIM_RESTART, .node = id));
 }
 
 static void crash_some(struct sim_chaos *c)
 {
-	bool all = dice_chance(&c->rng, 100);
+	bool all = rng_chance(&c->rng, 100);
 
 	if (!all) {
 		crash(c, chaos_node(c));
@@ -93,17 +93,17 @@ static void crash_some(struct sim_chaos *c)
 static void campaign(struct sim_chaos *c, raft_id id)
 {
 	if (id)
-		chaos_at(c, c->sim->now + dice_below(&c->rng, SIM_TICK / 4),
+		chaos_at(c, c->sim->now + rng_below(&c->rng, SIM_TICK / 4),
 			SIM_ACTION(SIM_CAMPAIGN, .node = id));
 }
 
 static void put(struct sim_chaos *c, raft_id id)
 {
-	unsigned writes = dice_chance(&c->rng, 150) ? 2 + dice_below(&c->rng, 3) : 1;
+	unsigned writes = rng_chance(&c->rng, 150) ? 2 + rng_below(&c->rng, 3) : 1;
 
 	chaos_at(c, c->sim->now,
-		SIM_ACTION(SIM_PUT, .node = id, .client = 1 + dice_below(&c->rng, SIM_CLIENTS),
-			.key = 1 + dice_below(&c->rng, SIM_KEYS), .value = c->value + 1,
+		SIM_ACTION(SIM_PUT, .node = id, .client = 1 + rng_below(&c->rng, SIM_CLIENTS),
+			.key = 1 + rng_below(&c->rng, SIM_KEYS), .value = c->value + 1,
 			.times = writes));
 	c->value += writes;
 }
@@ -117,9 +117,9 @@ static void topple(struct sim_chaos *c)
 		campaign(c, chaos_up(c));
 		return;
 	}
-	if (dice_chance(&c->rng, 600))
+	if (rng_chance(&c->rng, 600))
 		put(c, lead);
-	switch (dice_below(&c->rng, 5)) {
+	switch (rng_below(&c->rng, 5)) {
 	case 0:
 		crash(c, lead);
 		break;
@@ -144,17 +144,17 @@ static void topple(struct sim_chaos *c)
  * forgotten its vote before the next candidate asks. */
 static void rivals(struct sim_chaos *c)
 {
-	unsigned n = 2 + dice_below(&c->rng, 2);
-	bool crashes = dice_chance(&c->rng, 400);
+	unsigned n = 2 + rng_below(&c->rng, 2);
+	bool crashes = rng_chance(&c->rng, 400);
 
 	while (n-- > 0)
 		campaign(c, chaos_up(c));
 	for (raft_id id = 1; id <= c->sim->nodes && crashes; id++) {
-		uint64_t at = c->sim->now + dice_below(&c->rng, 2 * SIM_TICK);
+		uint64_t at = c->sim->now + rng_below(&c->rng, 2 * SIM_TICK);
 
-		if (!dice_chance(&c->rng, 400))
+		if (!rng_chance(&c->rng, 400))
 			continue;
-		if (dice_chance(&c->rng, 500))
+		if (rng_chance(&c->rng, 500))
 			hang(c, id, at + 1);
 		chaos_bounce(c, id, at);
 	}
@@ -165,7 +165,7 @@ static void mute(struct sim_chaos *c)
 	static const enum raft_message_type types[] = {MSG_APP, MSG_APP_RESP, MSG_VOTE_RESP,
 		MSG_HEARTBEAT, MSG_HEARTBEAT_RESP, MSG_SNAP, MSG_VOTE, MSG_PRE_VOTE_RESP};
 
-	c->mute = types[dice_below(&c->rng, sizeof(types) / sizeof(*types))];
+	c->mute = types[rng_below(&c->rng, sizeof(types) / sizeof(*types))];
 	c->mute_until = c->sim->now + a_while(c);
 }
 
@@ -187,8 +187,8 @@ static void exchange(struct sim_chaos *c, struct sim_action *a)
 	for (unsigned n = a->changes_len, i = 0; n > 0 && i < voters->len; n--, i++)
 		a->changes[a->changes_len++] = (struct raft_conf_change_single){
 			.type = RAFT_CONF_CHANGE_REMOVE_NODE, .node_id = voters->id[i]};
-	if (dice_chance(&c->rng, 500))
-		split(c, dice_below(&c->rng, 3 * SIM_TICK));
+	if (rng_chance(&c->rng, 500))
+		split(c, rng_below(&c->rng, 3 * SIM_TICK));
 }
 
 static void change(struct sim_chaos *c)
@@ -198,16 +198,16 @@ static void change(struct sim_chaos *c)
 		RAFT_CONF_CHANGE_REMOVE_NODE};
 	struct sim_action a = {.kind = SIM_CHANGE, .node = sim_leader(c->sim)};
 
-	if (!a.node || dice_chance(&c->rng, 100))
+	if (!a.node || rng_chance(&c->rng, 100))
 		a.node = chaos_node(c);
-	a.transition = (enum raft_conf_change_transition)dice_below(&c->rng, 3);
-	if (dice_chance(&c->rng, 400)) {
+	a.transition = (enum raft_conf_change_transition)rng_below(&c->rng, 3);
+	if (rng_chance(&c->rng, 400)) {
 		exchange(c, &a);
 	} else {
-		a.changes_len = 1 + (dice_chance(&c->rng, 500) ? dice_below(&c->rng, 3) : 0);
+		a.changes_len = 1 + (rng_chance(&c->rng, 500) ? rng_below(&c->rng, 3) : 0);
 		for (unsigned i = 0; i < a.changes_len; i++)
 			a.changes[i] = (struct raft_conf_change_single){
-				.type = types[dice_below(&c->rng, sizeof(types) / sizeof(*types))],
+				.type = types[rng_below(&c->rng, sizeof(types) / sizeof(*types))],
 				.node_id = chaos_node(c)};
 	}
 	if (a.changes_len == 0)
@@ -233,7 +233,7 @@ static void transfer(struct sim_chaos *c)
 static raft_id asked(struct sim_chaos *c)
 {
 	raft_id any = chaos_node(c);
-	bool leads = dice_chance(&c->rng, 800);
+	bool leads = rng_chance(&c->rng, 800);
 
 	for (unsigned i = 0; i < c->sim->nodes && leads; i++) {
 		raft_id id = (any + i) % c->sim->nodes + 1;
@@ -248,9 +248,8 @@ static raft_id asked(struct sim_chaos *c)
 static void get(struct sim_chaos *c)
 {
 	chaos_at(c, c->sim->now,
-		SIM_ACTION(SIM_GET, .node = asked(c),
-			.client = 1 + dice_below(&c->rng, SIM_CLIENTS),
-			.key = 1 + dice_below(&c->rng, SIM_KEYS)));
+		SIM_ACTION(SIM_GET, .node = asked(c), .client = 1 + rng_below(&c->rng, SIM_CLIENTS),
+			.key = 1 + rng_below(&c->rng, SIM_KEYS)));
 }
 
 /* ---- All kinds ---------------------------------------------------------------------------- */
@@ -258,7 +257,7 @@ static void get(struct sim_chaos *c)
 static void cut_off(struct sim_chaos *c)
 {
 	/* Drawn first, not as an argument: compilers evaluate arguments in different orders. */
-	unsigned reach = dice_chance(&c->rng, 500) ? 500 : 0;
+	unsigned reach = rng_chance(&c->rng, 500) ? 500 : 0;
 
 	isolate(c, chaos_node(c), reach);
 }
@@ -305,7 +304,7 @@ static void plan(struct sim_chaos *c, size_t kind)
 
 	if (every > 0)
 		chaos_plan(c, &(struct due){.at = c->sim->now + 1 +
-						  dice_below(&c->rng, (uint32_t)(2 * every)),
+						  rng_below(&c->rng, (uint32_t)(2 * every)),
 				      .kind = DUE_TROUBLE,
 				      .trouble = kind});
 }

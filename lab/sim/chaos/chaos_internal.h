@@ -40,7 +40,7 @@ struct held {
 struct sim_chaos {
 	struct sim *sim;
 	struct sim_weather weather;
-	struct dice rng;
+	struct rng rng;
 	struct agenda agenda; /* of struct due */
 	uint64_t end;         /* when the calm begins */
 	bool over;

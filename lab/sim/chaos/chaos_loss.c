@@ -50,8 +50,8 @@ static void cut(struct sim_chaos *c, raft_id a, raft_id b)
 {
 	if (!c->sim->link[b][a].cut)
 		return;
-	c->refuses[a][b] = c->refuses[b][a] = dice_chance(&c->rng, c->weather.refuse);
-	c->closed[a][b] = c->closed[b][a] = dice_chance(&c->rng, c->weather.close);
+	c->refuses[a][b] = c->refuses[b][a] = rng_chance(&c->rng, c->weather.refuse);
+	c->closed[a][b] = c->closed[b][a] = rng_chance(&c->rng, c->weather.close);
 	part(c, a, b);
 	part(c, b, a);
 }

@@ -64,9 +64,9 @@ static bool other_message(struct drill *d, const struct sim *sim, struct sim_act
 {
 	static const enum sim_action_kind kinds[] = {
 		SIM_DELIVER, SIM_DELIVER, SIM_DELIVER, SIM_COPY, SIM_DROP};
-	enum sim_action_kind kind = kinds[dice_below(&d->rng, 5)];
-	unsigned links = sim->nodes * sim->nodes, first = dice_below(&d->rng, links);
-	bool newest = dice_chance(&d->rng, 300);
+	enum sim_action_kind kind = kinds[rng_below(&d->rng, 5)];
+	unsigned links = sim->nodes * sim->nodes, first = rng_below(&d->rng, links);
+	bool newest = rng_chance(&d->rng, 300);
 
 	for (unsigned i = first; i < first + links; i++) {
 		raft_id from = 1 + i % links / sim->nodes, to = 1 + i % links % sim->nodes;
@@ -84,18 +84,18 @@ static struct sim_action other_action(struct drill *d, const struct sim *sim)
 {
 	static const enum sim_action_kind kinds[] = {SIM_CRASH, SIM_CRASH, SIM_CAMPAIGN,
 		SIM_CAMPAIGN, SIM_BEAT, SIM_COMPACT, SIM_PUT, SIM_GET};
-	struct sim_action a = {.node = 1 + dice_below(&d->rng, sim->nodes)};
-	unsigned kind = dice_below(&d->rng, 16);
+	struct sim_action a = {.node = 1 + rng_below(&d->rng, sim->nodes)};
+	unsigned kind = rng_below(&d->rng, 16);
 
 	if (kind >= 8 && other_message(d, sim, &a))
 		return a;
 	a.kind = kinds[kind % 8];
-	if (sim->options.async && dice_chance(&d->rng, 500))
-		a.kind = dice_chance(&d->rng, 700) ? SIM_APPEND : SIM_APPLY;
+	if (sim->options.async && rng_chance(&d->rng, 500))
+		a.kind = rng_chance(&d->rng, 700) ? SIM_APPEND : SIM_APPLY;
 	if (a.kind == SIM_CRASH)
 		d->down = a.node;
 	if (a.kind == SIM_PUT || a.kind == SIM_GET) {
-		a.client = 1 + dice_below(&d->rng, SIM_CLIENTS);
+		a.client = 1 + rng_below(&d->rng, SIM_CLIENTS);
 		a.key = 1;
 	}
 	if (a.kind == SIM_PUT)
@@ -105,15 +105,15 @@ static struct sim_action other_action(struct drill *d, const struct sim *sim)
 
 bool drill_next(struct drill *d, const struct sim *sim, struct sim_action *a)
 {
-	if (d->down && dice_chance(&d->rng, 800)) {
+	if (d->down && rng_chance(&d->rng, 800)) {
 		*a = SIM_ACTION(SIM_RESTART, .node = d->down);
 		d->down = RAFT_NONE;
-	} else if (dice_chance(&d->rng, d->other)) {
+	} else if (rng_chance(&d->rng, d->other)) {
 		*a = other_action(d, sim);
 	} else if (d->at < d->schedule->actions.len) {
 		*a = d->schedule->actions.v[d->at++];
-		if (a->kind == SIM_DELIVER && dice_chance(&d->rng, d->other))
-			a->kind = dice_chance(&d->rng, 500) ? SIM_COPY : SIM_DROP;
+		if (a->kind == SIM_DELIVER && rng_chance(&d->rng, d->other))
+			a->kind = rng_chance(&d->rng, 500) ? SIM_COPY : SIM_DROP;
 	} else if (d->more > 0) {
 		d->more--;
 		*a = other_action(d, sim);
@@ -133,9 +133,9 @@ struct drill drill_begin(uint64_t number)
 	struct drill d = {.schedule = &beginning_of(number)->schedule, .rng = {number}};
 
 	if (number > beginnings_len) {
-		d.other = others[dice_below(&d.rng, 3)];
-		d.more = dice_below(&d.rng, 40);
-		d.calm = dice_chance(&d.rng, 250);
+		d.other = others[rng_below(&d.rng, 3)];
+		d.more = rng_below(&d.rng, 40);
+		d.calm = rng_chance(&d.rng, 250);
 	}
 	return d;
 }

@@ -10,7 +10,7 @@
 #define LAB_SIM_SCHEDULE_DRILL_H
 
 #include "lab/sim/schedule/schedule.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 
 /* Drills for each seed. Together they take less time than the seed's run. With the default of 1000
  * seeds, they find the best-known mistakes. */
@@ -19,7 +19,7 @@
 struct drill {
 	const struct sim_schedule *schedule; /* how it begins; its options are the cluster's */
 	size_t at;                           /* the next of its actions */
-	struct dice rng;
+	struct rng rng;
 	unsigned other;   /* chance of a different action, in thousandths */
 	unsigned more;    /* actions after the end of the schedule */
 	raft_id down;     /* has crashed, and will restart */

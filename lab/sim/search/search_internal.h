@@ -12,7 +12,7 @@
 #define LAB_SIM_SEARCH_SEARCH_INTERNAL_H
 
 #include "lab/sim/search/search.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 
 /* ---- Moves (search_world.c) ------------------------------------------------------- */
 

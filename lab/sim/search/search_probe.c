@@ -54,12 +54,12 @@ static void see(
 }
 
 /* rare samples a few places, and chooses the least tried. */
-static struct place *rare(struct field *f, struct dice *rng)
+static struct place *rare(struct field *f, struct rng *rng)
 {
 	struct place *best = NULL;
 
 	for (int i = 0; i < 4; i++) {
-		struct place *p = &f->places[dice_below(rng, (uint32_t)f->places_len)];
+		struct place *p = &f->places[rng_below(rng, (uint32_t)f->places_len)];
 
 		if (!best || p->tried < best->tried)
 			best = p;
@@ -80,33 +80,33 @@ struct probe {
 	unsigned group;              /* bit set of nodes that hear each other */
 };
 
-static unsigned one_of(struct dice *rng, unsigned a, unsigned b, unsigned c)
+static unsigned one_of(struct rng *rng, unsigned a, unsigned b, unsigned c)
 {
-	return (unsigned[]){a, b, c}[dice_below(rng, 3)];
+	return (unsigned[]){a, b, c}[rng_below(rng, 3)];
 }
 
-static void draw_weather(struct probe *p, struct dice *rng, unsigned nodes)
+static void draw_weather(struct probe *p, struct rng *rng, unsigned nodes)
 {
-	p->star = 1 + dice_below(rng, nodes);
+	p->star = 1 + rng_below(rng, nodes);
 	p->group = 1u << p->star;
 	for (raft_id id = 1; id <= nodes; id++)
-		if (dice_chance(rng, 500))
+		if (rng_chance(rng, 500))
 			p->group |= 1u << id;
 }
 
-static void draw(struct probe *p, struct dice *rng, const struct sim_bounds *b, unsigned nodes)
+static void draw(struct probe *p, struct rng *rng, const struct sim_bounds *b, unsigned nodes)
 {
 	*p = (struct probe){.limits = {
 				    .terms = b->terms,
-				    .puts = dice_below(rng, b->puts + 1),
+				    .puts = rng_below(rng, b->puts + 1),
 				    .gets = one_of(rng, 0, 0, 3),
-				    .crashes = dice_below(rng, b->crashes + 1),
+				    .crashes = rng_below(rng, b->crashes + 1),
 				    .copies = one_of(rng, 0, 0, 2),
 				    .transfers = one_of(rng, 0, 0, 1),
 				    .changes = one_of(rng, 0, 0, 3),
-				    .on_link = 1 + dice_below(rng, b->on_link),
-				    .beats = dice_chance(rng, 500),
-				    .compact = dice_chance(rng, 250),
+				    .on_link = 1 + rng_below(rng, b->on_link),
+				    .beats = rng_chance(rng, 500),
+				    .compact = rng_chance(rng, 250),
 			    }};
 	for (int kind = 0; kind < MOVE_KINDS; kind++)
 		p->weight[kind] = one_of(rng, 2, 8, 24);
@@ -137,8 +137,8 @@ static unsigned weigh(const struct probe *p, struct search_move m)
 }
 
 /* choose draws a move by its weight. Returns: false if none has any. */
-static bool choose(const struct probe *p, struct dice *rng, const struct search_world *w,
-	struct search_move *m)
+static bool choose(
+	const struct probe *p, struct rng *rng, const struct search_world *w, struct search_move *m)
 {
 	struct search_move moves[SEARCH_MOVES];
 	unsigned weight[SEARCH_MOVES], sum = 0, n = search_world_moves(w, moves), at;
@@ -147,7 +147,7 @@ static bool choose(const struct probe *p, struct dice *rng, const struct search_
 		sum += weight[i] = weigh(p, moves[i]);
 	if (sum == 0)
 		return false;
-	at = dice_below(rng, sum);
+	at = rng_below(rng, sum);
 	for (n = 0; at >= weight[n]; n++)
 		at -= weight[n];
 	*m = moves[n];
@@ -160,7 +160,7 @@ static bool choose(const struct probe *p, struct dice *rng, const struct search_
 
 struct search_probes {
 	struct search *search;
-	struct dice rng;
+	struct rng rng;
 	struct field fields[FIELDS]; /* [0] as asked for */
 	unsigned fields_len;
 	size_t far;              /* longer ways are not kept: little could follow */
@@ -230,9 +230,9 @@ void search_probes_see(struct search_probes *p, const struct search_world *w,
 /* draw_field: half of the probes are of clusters like those that are searched breadth first. */
 static struct field *draw_field(struct search_probes *p)
 {
-	if (p->fields_len > 1 && dice_chance(&p->rng, 400))
+	if (p->fields_len > 1 && rng_chance(&p->rng, 400))
 		return &p->fields[1];
-	return &p->fields[dice_below(&p->rng, p->fields_len)];
+	return &p->fields[rng_below(&p->rng, p->fields_len)];
 }
 
 /* ---- Probes --------------------------------------------------------------------------------- */
@@ -246,7 +246,7 @@ static size_t begin(
 {
 	struct place *from = NULL;
 
-	if (f->places_len > 0 && dice_chance(&ps->rng, 800)) {
+	if (f->places_len > 0 && rng_chance(&ps->rng, 800)) {
 		from = rare(f, &ps->rng);
 		p->limits.on_link = from->on_link;
 	}
@@ -262,7 +262,7 @@ static size_t begin(
 static bool choose_or_wait(struct search_probes *ps, struct probe *p, const struct search_world *w,
 	struct search_move *m)
 {
-	if (!dice_chance(&ps->rng, p->change) && choose(p, &ps->rng, w, m))
+	if (!rng_chance(&ps->rng, p->change) && choose(p, &ps->rng, w, m))
 		return true;
 	draw_weather(p, &ps->rng, w->sim->nodes);
 	return choose(p, &ps->rng, w, m);
@@ -284,7 +284,7 @@ static void probe(struct search_probes *ps, struct field *f)
 		if (len <= ps->far)
 			see(f, &w, ps->way, len);
 	}
-	if (!w.sim->failure.property && dice_chance(&ps->rng, 20))
+	if (!w.sim->failure.property && rng_chance(&ps->rng, 20))
 		search_world_do(&w, (struct search_move){.kind = MOVE_CALM});
 	search_world_finish(&w);
 	search_world_end(&w);

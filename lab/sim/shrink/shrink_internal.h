@@ -14,7 +14,7 @@
 
 #include "lab/cluster/trace.h"
 #include "lab/sim/shrink/shrink.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 
 /* The change that a trial makes to an action. */
 enum shrink_edit { SHRINK_KEEP, SHRINK_DELETE, SHRINK_REPLACE };
@@ -63,7 +63,7 @@ struct shrink {
 	size_t fast_len;        /* the run's length when it last shrank fast */
 
 	unsigned attempt; /* from 0; each attempt uses a different order */
-	struct dice rng;
+	struct rng rng;
 };
 
 /* ---- shrink.c ------------------------------------------------------------------- */

@@ -3,7 +3,7 @@
  * Shrinking, of runs of the right raft: so what "breaks" in them is made up.
  */
 #include "lab/sim/shrink/shrink.h"
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 #include "raft/test/runner.h"
 
 #include <string.h>
@@ -12,7 +12,7 @@
 
 struct driver {
 	struct sim *sim;
-	struct dice rng;
+	struct rng rng;
 	struct sim_actions *actions;
 };
 
@@ -27,7 +27,7 @@ static bool drive(struct driver *d, struct sim_action a)
 
 static raft_id any_node(struct driver *d)
 {
-	return 1 + dice_below(&d->rng, d->sim->nodes);
+	return 1 + rng_below(&d->rng, d->sim->nodes);
 }
 
 /* drive_packet does something to a message, most often one of the oldest on its link. */
@@ -39,33 +39,33 @@ static void drive_packet(struct driver *d, enum sim_action_kind kind)
 
 	if (link->len == 0)
 		return;
-	uint32_t i = dice_chance(&d->rng, 700) ? 0 : dice_below(&d->rng, link->len);
+	uint32_t i = rng_chance(&d->rng, 700) ? 0 : rng_below(&d->rng, link->len);
 	if (sim_packet_action(d->sim, from, to, link->v[i].id, kind, &a))
 		drive(d, a);
 }
 
 static void drive_one(struct driver *d)
 {
-	uint32_t dice = dice_below(&d->rng, 1000);
+	uint32_t rng = rng_below(&d->rng, 1000);
 	raft_id id = any_node(d);
 
-	if (dice < 200)
+	if (rng < 200)
 		drive(d, (struct sim_action){.kind = SIM_TICK_CLOCK, .node = id, .times = 1});
-	else if (dice < 850)
+	else if (rng < 850)
 		drive_packet(d, SIM_DELIVER);
-	else if (dice < 870)
+	else if (rng < 870)
 		drive_packet(d, SIM_COPY);
-	else if (dice < 890)
+	else if (rng < 890)
 		drive_packet(d, SIM_DROP);
-	else if (dice < 900)
+	else if (rng < 900)
 		drive(d, (struct sim_action){.kind = SIM_CRASH, .node = id});
-	else if (dice < 920)
+	else if (rng < 920)
 		drive(d, (struct sim_action){.kind = SIM_RESTART, .node = id});
-	else if (dice < 925)
+	else if (rng < 925)
 		drive(d, (struct sim_action){.kind = SIM_CUT, .node = id, .peer = any_node(d)});
-	else if (dice < 940)
+	else if (rng < 940)
 		drive(d, (struct sim_action){.kind = SIM_HEAL, .node = id, .peer = any_node(d)});
-	else if (dice < 960 && d->sim->options.async)
+	else if (rng < 960 && d->sim->options.async)
 		for (int thread = SIM_APPEND; thread <= SIM_APPLY; thread++)
 			drive(d, (struct sim_action){
 					 .kind = (enum sim_action_kind)thread, .node = id});
@@ -73,8 +73,8 @@ static void drive_one(struct driver *d)
 		drive(d, (struct sim_action){
 				 .kind = SIM_PUT,
 				 .node = id,
-				 .client = 1 + dice_below(&d->rng, SIM_CLIENTS),
-				 .key = 1 + dice_below(&d->rng, SIM_KEYS),
+				 .client = 1 + rng_below(&d->rng, SIM_CLIENTS),
+				 .key = 1 + rng_below(&d->rng, SIM_KEYS),
 				 .value = d->sim->steps + 1,
 			 });
 }

@@ -228,7 +228,7 @@ static size_t first_of(struct shrink *s, size_t count, size_t n)
 		return 0;
 	if (s->attempt == 1)
 		return count - n;
-	return dice_below(&s->rng, (uint32_t)(count - n + 1));
+	return rng_below(&s->rng, (uint32_t)(count - n + 1));
 }
 
 /* choose takes n neighbours of the edits that were not tried yet into the next trial. Returns:

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "raft/simulation/dice.h"
+#include "raft/simulation/rng.h"
 #include "server/base/arena.h"
 #include "server/test/bench/load.h"
 #include "server/api/etcdserverpb/rpc.pb-c.h"

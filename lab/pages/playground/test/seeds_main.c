@@ -36,16 +36,16 @@ static uint64_t by_chance(uint64_t seed)
 
 #define DEEDS 40
 
-static void meddle(struct playground *pg, struct dice *rng, unsigned nodes)
+static void meddle(struct playground *pg, struct rng *rng, unsigned nodes)
 {
 	static const char *const deeds[] = {"crash %u", "restart %u", "pause %u", "resume %u",
 		"campaign %u", "put %u a=%u", "get %u a", "cut %u->%u", "heal %u->%u", "compact %u",
 		"transfer %u %u", "change %u -%u", "change %u +%u", "lose %u", "again %u", "now %u",
 		"delay %u 2.5"};
-	uint32_t deed = dice_below(rng, sizeof(deeds) / sizeof(*deeds));
+	uint32_t deed = rng_below(rng, sizeof(deeds) / sizeof(*deeds));
 	bool message = deeds[deed][0] == 'l' || deeds[deed][0] == 'n' || deed == 14 || deed == 16;
-	uint32_t first = message ? dice_below(rng, 2000) : 1 + dice_below(rng, nodes);
-	uint32_t second = 1 + dice_below(rng, nodes);
+	uint32_t first = message ? rng_below(rng, 2000) : 1 + rng_below(rng, nodes);
+	uint32_t second = 1 + rng_below(rng, nodes);
 	char line[64];
 
 #pragma GCC diagnostic push
@@ -72,7 +72,7 @@ static uint64_t news(struct playground *pg, uint64_t h)
 static uint64_t by_hand(uint64_t seed)
 {
 	struct sim_schedule s = {.options = sim_options_draw(seed)};
-	struct dice rng = {seed};
+	struct rng rng = {seed};
 	struct playground *pg = playground_new();
 	char *text;
 	size_t len;
