@@ -8,7 +8,7 @@
 #ifndef LAB_TESTER_CLOCK_H
 #define LAB_TESTER_CLOCK_H
 
-#include "raft/simulation/agenda.h"
+#include "raft/simulation/event_queue.h"
 
 /* Times are microseconds since the test began. */
 #define MS 1000L

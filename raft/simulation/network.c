@@ -6,11 +6,11 @@
 #include <assert.h>
 #include <stdlib.h>
 
-struct raft_parcel {
+struct raft_packet {
 	struct raft_network *net;
-	unsigned to, life;
-	void (*arrive)(void *letter, bool lost); /* of a letter */
-	void (*happen)(void *what);              /* of a reminder */
+	unsigned to, incarnation;
+	void (*arrive)(void *payload, bool lost); /* of a letter */
+	void (*callback)(void *what);             /* of a reminder */
 	void *content;
 };
 
@@ -32,10 +32,10 @@ void raft_network_free(struct raft_network *net)
 	for (unsigned id = 1; id <= net->nodes; id++)
 		raft_network_stop(net, id);
 	raft_clock_run(net->clock, UINT64_MAX);
-	free(net->clock->agenda.v);
+	free(net->clock->events.v);
 	for (unsigned id = 0; id <= net->nodes; id++) {
-		raft_network_let_in(net, id);
-		free(net->host[id].door);
+		raft_network_flush_rx(net, id);
+		free(net->host[id].rx_queue);
 		free(net->cut[id]);
 	}
 	free(net->host);
@@ -47,7 +47,7 @@ void raft_network_free(struct raft_network *net)
 
 void raft_network_start(struct raft_network *net, unsigned id)
 {
-	net->host[id].life++;
+	net->host[id].incarnation++;
 	net->host[id].up = true;
 }
 
@@ -56,9 +56,9 @@ void raft_network_stop(struct raft_network *net, unsigned id)
 	net->host[id].up = false;
 }
 
-bool raft_network_lives(const struct raft_network *net, unsigned id, unsigned life)
+bool raft_network_is_current(const struct raft_network *net, unsigned id, unsigned incarnation)
 {
-	return net->host[id].up && net->host[id].life == life;
+	return net->host[id].up && net->host[id].incarnation == incarnation;
 }
 
 /* ---- Letters and reminders ---------------------------------------------- */
@@ -72,63 +72,64 @@ enum raft_route raft_network_route(const struct raft_network *net, uint64_t from
 	return net->unplugged[to] ? RAFT_ROUTE_UNPLUGGED : RAFT_ROUTE_OPEN;
 }
 
-static void hand_over(struct raft_parcel *parcel)
+static void hand_over(struct raft_packet *packet)
 {
-	struct raft_parcel p = *parcel;
-	bool lives = raft_network_lives(p.net, p.to, p.life);
+	struct raft_packet p = *packet;
+	bool lives = raft_network_is_current(p.net, p.to, p.incarnation);
 
-	free(parcel);
+	free(packet);
 	if (p.arrive)
 		p.arrive(p.content, !lives);
 	else if (lives)
-		p.happen(p.content);
+		p.callback(p.content);
 }
 
 static void knock(void *what)
 {
-	struct raft_parcel *p = what;
+	struct raft_packet *p = what;
 	struct raft_host *h = &p->net->host[p->to];
 
-	if (h->closed && p->arrive) {
-		h->door = raft_grow(
-			h->door, &h->door_cap, h->door_len + 1, sizeof(struct raft_parcel *));
-		h->door[h->door_len++] = p;
+	if (h->rx_paused && p->arrive) {
+		h->rx_queue = raft_grow(h->rx_queue, &h->rx_queue_cap, h->rx_queue_len + 1,
+			sizeof(struct raft_packet *));
+		h->rx_queue[h->rx_queue_len++] = p;
 	} else {
 		hand_over(p);
 	}
 }
 
-static void post(struct raft_parcel p, uint64_t delay)
+static void post(struct raft_packet p, uint64_t delay)
 {
-	struct raft_parcel *parcel = raft_malloc(sizeof(*parcel));
+	struct raft_packet *packet = raft_malloc(sizeof(*packet));
 
 	assert(p.to >= 1 && p.to <= p.net->nodes);
-	p.life = p.net->host[p.to].life;
-	*parcel = p;
-	raft_clock_plan(p.net->clock, delay, knock, parcel);
+	p.incarnation = p.net->host[p.to].incarnation;
+	*packet = p;
+	raft_clock_plan(p.net->clock, delay, knock, packet);
 }
 
 void raft_network_send(struct raft_network *net, unsigned to, uint64_t delay,
-	void (*arrive)(void *letter, bool lost), void *letter)
+	void (*arrive)(void *payload, bool lost), void *payload)
 {
-	post((struct raft_parcel){.net = net, .to = to, .arrive = arrive, .content = letter},
+	post((struct raft_packet){.net = net, .to = to, .arrive = arrive, .content = payload},
 		delay);
 }
 
 void raft_network_remind(struct raft_network *net, unsigned id, uint64_t after,
-	void (*happen)(void *what), void *what)
+	void (*callback)(void *what), void *what)
 {
-	post((struct raft_parcel){.net = net, .to = id, .happen = happen, .content = what}, after);
+	post((struct raft_packet){.net = net, .to = id, .callback = callback, .content = what},
+		after);
 }
 
-bool raft_network_let_in(struct raft_network *net, unsigned id)
+bool raft_network_flush_rx(struct raft_network *net, unsigned id)
 {
 	struct raft_host *h = &net->host[id];
-	bool any = h->door_len > 0;
+	bool any = h->rx_queue_len > 0;
 
-	for (uint32_t i = 0; i < h->door_len; i++)
-		hand_over(h->door[i]);
-	h->door_len = 0;
+	for (uint32_t i = 0; i < h->rx_queue_len; i++)
+		hand_over(h->rx_queue[i]);
+	h->rx_queue_len = 0;
 	return any;
 }
 
@@ -136,6 +137,6 @@ void raft_network_resend(struct raft_network *net, unsigned id, uint64_t delay)
 {
 	struct raft_host *h = &net->host[id];
 
-	assert(h->door_len > 0);
-	raft_clock_plan(net->clock, delay, knock, h->door[--h->door_len]);
+	assert(h->rx_queue_len > 0);
+	raft_clock_plan(net->clock, delay, knock, h->rx_queue[--h->rx_queue_len]);
 }

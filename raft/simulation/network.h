@@ -17,18 +17,18 @@
 #ifndef RAFT_SIMULATION_NETWORK_H
 #define RAFT_SIMULATION_NETWORK_H
 
-#include "raft/simulation/agenda.h"
+#include "raft/simulation/event_queue.h"
 
 /* A letter with its address. */
-struct raft_parcel;
+struct raft_packet;
 
 /* The machine of one node. */
 struct raft_host {
-	unsigned life; /* the number of its starts */
+	unsigned incarnation; /* the number of its starts */
 	bool up;
-	bool closed;               /* you set it: letters that arrive wait at the door */
-	struct raft_parcel **door; /* these letters, the oldest first */
-	uint32_t door_len, door_cap;
+	bool rx_paused;                /* you set it: letters that arrive wait at the door */
+	struct raft_packet **rx_queue; /* these letters, the oldest first */
+	uint32_t rx_queue_len, rx_queue_cap;
 };
 
 struct raft_network {
@@ -53,12 +53,12 @@ void raft_network_free(struct raft_network *net);
 void raft_network_start(struct raft_network *net, unsigned id);
 void raft_network_stop(struct raft_network *net, unsigned id);
 
-/* raft_network_lives tells whether a node is up, and still in this life. */
-bool raft_network_lives(const struct raft_network *net, unsigned id, unsigned life);
+/* raft_network_is_current tells whether a node is up, and still in this life. */
+bool raft_network_is_current(const struct raft_network *net, unsigned id, unsigned incarnation);
 
 /* raft_network_remind calls happen(what) after some time, unless the node's life ends before. */
 void raft_network_remind(struct raft_network *net, unsigned id, uint64_t after,
-	void (*happen)(void *what), void *what);
+	void (*callback)(void *what), void *what);
 
 /* ---- Letters ------------------------------------------------------------ */
 
@@ -78,11 +78,11 @@ enum raft_route raft_network_route(const struct raft_network *net, uint64_t from
  * is true if the receiver is not up in the life for which the letter was sent.
  * Ownership: the letter stays yours, so arrive() frees it. */
 void raft_network_send(struct raft_network *net, unsigned to, uint64_t delay,
-	void (*arrive)(void *letter, bool lost), void *letter);
+	void (*arrive)(void *payload, bool lost), void *payload);
 
-/* raft_network_let_in hands over the letters that wait at a node's door, also if it is closed.
+/* raft_network_flush_rx hands over the letters that wait at a node's door, also if it is closed.
  * Returns: false if there was none. */
-bool raft_network_let_in(struct raft_network *net, unsigned id);
+bool raft_network_flush_rx(struct raft_network *net, unsigned id);
 
 /* raft_network_resend takes the newest letter from a node's door, and lets it arrive again after
  * the delay. Requires: a letter waits there. */

@@ -78,16 +78,16 @@ TEST(simulation_routes_name_the_first_obstacle)
 TEST(simulation_closed_door_holds_letters_but_no_reminders)
 {
 	begin();
-	net.host[1].closed = true;
+	net.host[1].rx_paused = true;
 	raft_network_send(&net, 1, 1, arrive, "a");
 	raft_network_send(&net, 1, 1, arrive, "b");
 	raft_network_send(&net, 1, 1, arrive, "c");
 	raft_network_remind(&net, 1, 2, happen, "timer");
 	raft_clock_run(&clock_of_net, 3);
 	raft_network_resend(&net, 1, 4);
-	EXPECT(raft_network_let_in(&net, 1));
-	EXPECT(!raft_network_let_in(&net, 1));
-	net.host[1].closed = false;
+	EXPECT(raft_network_flush_rx(&net, 1));
+	EXPECT(!raft_network_flush_rx(&net, 1));
+	net.host[1].rx_paused = false;
 	raft_clock_run(&clock_of_net, 9);
 	EXPECT_STR_EQ("timer@2 a@3 b@3 c@7 ", heard);
 	raft_network_free(&net);

@@ -109,7 +109,7 @@ void groups_settle(struct groups *all)
 
 			raft_clock_run(&all->clock, 0);
 			if (!all->net.host[id].up ||
-				(!raft_network_let_in(&all->net, id) && !n->multi.busy))
+				(!raft_network_flush_rx(&all->net, id) && !n->multi.busy))
 				continue;
 			more = true;
 			work(n);
@@ -322,7 +322,7 @@ struct groups *groups_new(unsigned nodes, unsigned len, unsigned apart)
 	}
 	for (raft_id id = 1; id <= nodes; id++) {
 		all->node[id].all = all;
-		all->net.host[id].closed = true;
+		all->net.host[id].rx_paused = true;
 		take_part(&all->node[id], id);
 	}
 	return all;

@@ -13,14 +13,14 @@ void chaos_plan(struct sim_chaos *c, const struct due *d)
 	struct due *one = raft_malloc(sizeof(*one));
 
 	*one = *d;
-	agenda_add(&c->agenda, d->at, one);
+	raft_event_queue_push(&c->events, d->at, one);
 }
 
 bool chaos_due(struct sim_chaos *c, uint64_t until, struct due *d)
 {
-	struct agenda_item item;
+	struct raft_event item;
 
-	if (!agenda_take(&c->agenda, until, &item))
+	if (!raft_event_queue_pop(&c->events, until, &item))
 		return false;
 	*d = *(struct due *)item.what;
 	free(item.what);
@@ -275,7 +275,7 @@ void sim_chaos_free(struct sim_chaos *c)
 	c->sim->on_send = NULL;
 	while (chaos_due(c, UINT64_MAX, &(struct due){0}))
 		;
-	free(c->agenda.v);
+	free(c->events.v);
 	free(c);
 }
 

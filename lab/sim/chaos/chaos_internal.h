@@ -6,7 +6,7 @@
 #define LAB_SIM_CHAOS_CHAOS_INTERNAL_H
 
 #include "lab/sim/chaos/chaos.h"
-#include "raft/simulation/agenda.h"
+#include "raft/simulation/event_queue.h"
 #include "raft/extra/early_election.h"
 
 /* ---- The agenda ---------------------------------------------------------------------- */
@@ -41,8 +41,8 @@ struct sim_chaos {
 	struct sim *sim;
 	struct sim_weather weather;
 	struct rng rng;
-	struct agenda agenda; /* of struct due */
-	uint64_t end;         /* when the calm begins */
+	struct raft_event_queue events; /* of struct due */
+	uint64_t end;                   /* when the calm begins */
 	bool over;
 	uint64_t period[SIM_MAX_NODES + 1];    /* of each node's clock */
 	uint64_t disk_busy[SIM_MAX_NODES + 1]; /* until when */

@@ -239,7 +239,7 @@ bool sim_life_step(struct sim_life *l, uint64_t until)
 
 uint64_t sim_life_arrival(const struct sim_life *l, const struct sim_trace_message *m)
 {
-	const struct agenda *g = &l->chaos->agenda;
+	const struct raft_event_queue *g = &l->chaos->events;
 	const struct wish *w = find_wish(l, m->packet);
 
 	for (uint32_t i = 0; i < g->len; i++) {

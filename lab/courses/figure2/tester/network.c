@@ -70,7 +70,7 @@ static bool is_lost(struct call *call, int message, struct server *from, struct 
 
 void network_deliver(struct server *s)
 {
-	while (s->host->door_len > 0)
+	while (s->host->rx_queue_len > 0)
 		raft_network_resend(&s->cluster->net, s->id, network_delay(s->cluster));
 }
 
@@ -150,7 +150,7 @@ static void call_arrives(void *what, bool lost)
 	struct cluster *c = call->from->cluster;
 	long delay;
 
-	if (lost || !raft_network_lives(&c->net, call->from->id, call->from_life)) {
+	if (lost || !raft_network_is_current(&c->net, call->from->id, call->from_life)) {
 		record_loss(call, call->message, "down");
 		free(call);
 		return;
@@ -215,7 +215,7 @@ static struct call *new_call(struct peers *peers, int peer, enum call_kind kind,
 	call->kind = kind;
 	call->from = from;
 	call->to = &from->cluster->server[peer];
-	call->from_life = from->host->life;
+	call->from_life = from->host->incarnation;
 	call->message = call->answer = -1;
 	return call;
 }

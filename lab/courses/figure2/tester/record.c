@@ -93,7 +93,7 @@ static const char *kind_of(const struct server *s)
 
 	if (strcmp(running.function, "raft_make") == 0 ||
 		strcmp(running.function, "store_make") == 0)
-		return s->host->life == 1 ? "start" : "restart";
+		return s->host->incarnation == 1 ? "start" : "restart";
 	for (size_t i = 0; i < sizeof(known) / sizeof(*known); i++)
 		if (strcmp(running.function, known[i].function) == 0)
 			return known[i].kind;

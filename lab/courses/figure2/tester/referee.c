@@ -100,7 +100,7 @@ static void judge_grant(struct server *s, struct conduct *k, bool up_to_date)
 			"Server %d is in term %d, but votes for server %d in term %d.",
 			"服务器 %d 处于任期 %d，却投票给服务器 %d（任期 %d）。", s->id, k->term,
 			args->candidate_id, args->term);
-	else if (twice && k->voted_life != s->host->life)
+	else if (twice && k->voted_life != s->host->incarnation)
 		breaks(STATE,
 			"Server %d votes for server %d in term %d, but it voted for server %d "
 			"before its restart.",
@@ -138,7 +138,7 @@ static void judge_vote(struct server *s, struct conduct *k)
 		judge_grant(s, k, up_to_date);
 		k->voted_in = args->term;
 		k->voted_for = args->candidate_id;
-		k->voted_life = s->host->life;
+		k->voted_life = s->host->incarnation;
 		k->patient_since = clock_now();
 	} else if (args->term >= k->term && free && knows_log && up_to_date && !may_be_loyal(k) &&
 		   k->heard_in != args->term) {
@@ -431,7 +431,7 @@ static void judge_candidate(
 			last_term);
 	k->voted_in = args->term;
 	k->voted_for = s->id;
-	k->voted_life = s->host->life;
+	k->voted_life = s->host->incarnation;
 }
 
 static void judge_victory(struct server *s, int term)

@@ -351,14 +351,14 @@ static void leads_again(void)
 	 * that leader are delayed: the follower's acknowledgements, and the refusals of servers in
 	 * a newer term. */
 	first = part_from_three();
-	cluster->net.host[first].closed = true;
+	cluster->net.host[first].rx_paused = true;
 	pass_time(200 * MS);
 	change_sides(first);
 	agree(any_command(), 3);
 	cluster_connect(first);
 	cluster_connect(after(first, 1));
 	pass_time(200 * MS);
-	cluster->net.host[first].closed = false;
+	cluster->net.host[first].rx_paused = false;
 	agree(any_command(), 5);
 
 	/* Later the same server leads again. Its new entry reaches only one other follower. */
@@ -435,10 +435,10 @@ static void late_call(void)
 
 	agree(any_command(), 3);
 	leader = check_one_leader();
-	cluster->net.host[after(leader, 1)].closed = true;
+	cluster->net.host[after(leader, 1)].rx_paused = true;
 	start(leader, any_command(), &index, &term);
 	pass_time(20 * MS);
-	cluster->net.host[after(leader, 1)].closed = false;
+	cluster->net.host[after(leader, 1)].rx_paused = false;
 	agree(any_command(), 3);
 	cluster_disconnect(after(leader, 2));
 	agree(any_command(), 2);

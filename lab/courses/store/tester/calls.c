@@ -31,7 +31,7 @@ static struct caller *caller_new(struct server *to, struct bytes request)
 	struct caller *caller = raft_calloc(1, sizeof(*caller));
 
 	caller->server = to;
-	caller->life = to->host->life;
+	caller->life = to->host->incarnation;
 	caller->request = keep(request);
 	caller->since = clock_now();
 	return caller;

@@ -46,7 +46,7 @@ _Noreturn void caller_is_owed(const struct caller *caller)
 static bool is_forgotten(const struct caller *caller)
 {
 	return caller->end == WAITS && caller->server->raft &&
-	       caller->life == caller->server->host->life &&
+	       caller->life == caller->server->host->incarnation &&
 	       clock_now() - caller->submitted.at > 10 * SECOND;
 }
 

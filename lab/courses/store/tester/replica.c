@@ -108,7 +108,7 @@ struct bytes replica_do(struct replica *r, struct bytes request, struct caller *
 	if (!from)
 		return result;
 	from->done++;
-	if (from->server == r->server && from->life == r->server->host->life) {
+	if (from->server == r->server && from->life == r->server->host->incarnation) {
 		from->done_here = true;
 		from->executed = visit_now();
 	}

@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "raft/simulation/agenda.h"
+#include "raft/simulation/event_queue.h"
 
 #include "raft/memory.h"
 
 #include <stdlib.h>
 
-static bool is_before(const struct agenda_item *a, const struct agenda_item *b)
+static bool is_before(const struct raft_event *a, const struct raft_event *b)
 {
 	return a->at != b->at ? a->at < b->at : a->turn < b->turn;
 }
 
-void agenda_add(struct agenda *g, uint64_t at, void *what)
+void raft_event_queue_push(struct raft_event_queue *g, uint64_t at, void *what)
 {
-	struct agenda_item item = {at, g->turns++, what};
+	struct raft_event item = {at, g->turns++, what};
 	uint32_t i = g->len++;
 
 	g->v = raft_grow(g->v, &g->cap, g->len, sizeof(*g->v));
@@ -21,9 +21,9 @@ void agenda_add(struct agenda *g, uint64_t at, void *what)
 	g->v[i] = item;
 }
 
-bool agenda_take(struct agenda *g, uint64_t until, struct agenda_item *item)
+bool raft_event_queue_pop(struct raft_event_queue *g, uint64_t until, struct raft_event *item)
 {
-	struct agenda_item last;
+	struct raft_event last;
 	uint32_t i = 0;
 
 	if (g->len == 0 || g->v[0].at > until)
@@ -42,30 +42,30 @@ bool agenda_take(struct agenda *g, uint64_t until, struct agenda_item *item)
 }
 
 struct planned_call {
-	void (*happen)(void *what);
+	void (*callback)(void *what);
 	void *what;
 };
 
-void raft_clock_plan(struct raft_clock *c, uint64_t after, void (*happen)(void *what), void *what)
+void raft_clock_plan(struct raft_clock *c, uint64_t after, void (*callback)(void *what), void *what)
 {
 	struct planned_call *call = raft_malloc(sizeof(*call));
 
-	*call = (struct planned_call){happen, what};
-	agenda_add(&c->agenda, c->now + after, call);
+	*call = (struct planned_call){callback, what};
+	raft_event_queue_push(&c->events, c->now + after, call);
 }
 
 bool raft_clock_run(struct raft_clock *c, uint64_t until)
 {
-	struct agenda_item next;
+	struct raft_event next;
 	bool any = false;
 
-	for (; agenda_take(&c->agenda, until, &next); any = true) {
+	for (; raft_event_queue_pop(&c->events, until, &next); any = true) {
 		struct planned_call call = *(struct planned_call *)next.what;
 
 		free(next.what);
 		if (next.at > c->now)
 			c->now = next.at;
-		call.happen(call.what);
+		call.callback(call.what);
 	}
 	c->now = until;
 	return any;
