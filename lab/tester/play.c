@@ -17,8 +17,8 @@ _Noreturn void play_here(const struct test *test, unsigned long seed)
 	chance_begin(seed);
 	srand((unsigned)seed);
 	statics_begin(seed);
-	if (course.world)
-		course.world->begin(test->setting);
+	if (course.ops)
+		course.ops->begin(test->setting);
 	test->run();
 	if (clock_now() > MOST_TIME && !course.has_no_time_limit)
 		fail("the test took %ld seconds of logical time, more than %ld",
@@ -58,8 +58,8 @@ void play_show(void)
 	FILE *out = timeline_file;
 
 	timeline_file = NULL; /* if writing crashes, don't try again */
-	if (out && course.world)
-		verdict->has_timeline = course.world->show(&timeline, out);
+	if (out && course.ops)
+		verdict->has_timeline = course.ops->show(&timeline, out);
 }
 
 struct play play_recorded(const struct test *test, unsigned long seed, const char *path,

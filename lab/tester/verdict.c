@@ -20,8 +20,8 @@ _Noreturn void verdict_end(enum ending ending)
 	verdict->ending = ending;
 	verdict->end = moment_now();
 	verdict->has_statics = statics_have_changed();
-	if (course.world)
-		course.world->measure(verdict);
+	if (course.ops)
+		course.ops->measure(verdict);
 	play_show();
 	fflush(stdout); /* the student's output */
 	_exit(0);

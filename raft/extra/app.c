@@ -8,16 +8,16 @@ static void raft_app_save(struct raft_app *a, const struct raft_ready *rd)
 {
 	/* The entries follow the snapshot, so it comes first. */
 	if (!raft_snapshot_empty(rd->snapshot))
-		a->world->install(a, rd->snapshot);
+		a->ops->install(a, rd->snapshot);
 	if (!raft_hard_state_empty(rd->hard_state) || rd->entries_len > 0)
-		a->world->save(a, rd->hard_state, rd->entries, rd->entries_len, rd->must_sync);
+		a->ops->save(a, rd->hard_state, rd->entries, rd->entries_len, rd->must_sync);
 }
 
 /* raft_app_send sends all messages. */
 static void raft_app_send(struct raft_app *a, const struct raft_ready *rd)
 {
 	for (size_t i = 0; i < rd->messages_len; i++)
-		a->world->send(a, &rd->messages[i]);
+		a->ops->send(a, &rd->messages[i]);
 }
 
 /* raft_app_apply applies what is committed, in the order of the log. */
@@ -26,9 +26,9 @@ static void raft_app_apply(struct raft_app *a, const struct raft_ready *rd)
 	for (size_t i = 0; i < rd->committed_entries_len; i++) {
 		const struct raft_entry *e = &rd->committed_entries[i];
 		if (e->type == RAFT_ENTRY_NORMAL)
-			a->world->apply(a, e);
+			a->ops->apply(a, e);
 		else
-			a->world->change(a, e);
+			a->ops->change(a, e);
 	}
 }
 
@@ -41,6 +41,6 @@ void raft_app_handle_ready(struct raft_app *a)
 	raft_app_send(a, rd);
 	raft_app_apply(a, rd);
 	for (size_t i = 0; i < rd->read_states_len; i++)
-		a->world->read(a, &rd->read_states[i]);
+		a->ops->read(a, &rd->read_states[i]);
 	raft_rawnode_advance(a->rn);
 }

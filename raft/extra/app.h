@@ -6,7 +6,7 @@
  *	while (raft_rawnode_has_ready(a->rn))
  *		raft_app_handle_ready(a);
  *
- * The functions of raft_app_world save, send and apply. The simulator has such functions, for
+ * The functions of raft_app_ops save, send and apply. The simulator has such functions, for
  * example, with disks that lose unsynced data and links that lose messages
  * (Documentation/simulator.md).
  */
@@ -17,7 +17,7 @@
 
 struct raft_app;
 
-struct raft_app_world {
+struct raft_app_ops {
 	/* install replaces all data by the snapshot, on the disk and in the store. */
 	void (*install)(struct raft_app *a, struct raft_snapshot *snap);
 	/* save writes to the disk. Without sync, a crash may undo it. */
@@ -35,7 +35,7 @@ struct raft_app_world {
 
 struct raft_app {
 	struct raft_rawnode *rn;
-	const struct raft_app_world *world;
+	const struct raft_app_ops *ops;
 };
 
 /* raft_app_handle_ready does everything that the next Ready says. */

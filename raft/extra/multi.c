@@ -144,18 +144,18 @@ void raft_multi_touch(struct raft_group *g)
 
 /* ---- Letters ------------------------------------------------------------ */
 
-static void write_letter(struct raft_letters *to, struct raft_letter letter)
+static void push_envelope(struct raft_envelopes *to, struct raft_envelope envelope)
 {
 	to->v = raft_grow(to->v, &to->cap, to->len + 1, sizeof *to->v);
-	to->v[to->len++] = letter;
+	to->v[to->len++] = envelope;
 }
 
 /* post gives a node all that has been written to it. */
-static void post(struct raft_multi *m, raft_id to, struct raft_letters *letters)
+static void post(struct raft_multi *m, raft_id to, struct raft_envelopes *envelopes)
 {
-	if (letters->len > 0)
-		m->world->post(m, to, letters->v, letters->len);
-	letters->len = 0;
+	if (envelopes->len > 0)
+		m->ops->post(m, to, envelopes->v, envelopes->len);
+	envelopes->len = 0;
 }
 
 /* raft_multi_send may not let a promise out before it is on the disk: that somebody has this vote,
@@ -169,8 +169,8 @@ void raft_multi_send(struct raft_app *a, struct raft_message *msg)
 		       msg->type == MSG_PRE_VOTE_RESP;
 
 	if (to)
-		write_letter(promise ? &to->saved : &to->now,
-			(struct raft_letter){.group = g->id, .m = raft_message_move(msg)});
+		push_envelope(promise ? &to->saved : &to->now,
+			(struct raft_envelope){.group = g->id, .m = raft_message_move(msg)});
 }
 
 /* ---- Rounds ------------------------------------------------------------- */
@@ -179,16 +179,16 @@ void raft_multi_send(struct raft_app *a, struct raft_message *msg)
  * on this one being on the disk, and has to wait for the next round. */
 static void group_handle_ready(struct raft_group *g)
 {
-	const struct raft_multi_world *world = g->multi->world;
+	const struct raft_multi_ops *ops = g->multi->ops;
 
 	if (!g->app.rn)
 		return;
-	if (world->before)
-		world->before(g);
+	if (ops->before)
+		ops->before(g);
 	if (raft_rawnode_has_ready(g->app.rn))
 		raft_app_handle_ready(&g->app);
-	if (world->after)
-		world->after(g);
+	if (ops->after)
+		ops->after(g);
 	if (raft_rawnode_has_ready(g->app.rn))
 		raft_multi_touch(g);
 }
@@ -207,7 +207,7 @@ static void multi_round(struct raft_multi *m)
 	}
 	for (size_t i = 0; i < m->neighbours_len; i++)
 		post(m, m->neighbours[i].id, &m->neighbours[i].now);
-	m->world->sync(m);
+	m->ops->sync(m);
 	for (size_t i = 0; i < m->neighbours_len; i++)
 		post(m, m->neighbours[i].id, &m->neighbours[i].saved);
 }
@@ -243,7 +243,7 @@ static bool group_may_rest(struct raft_group *g)
 	struct raft_basic_status st = raft_rawnode_basic_status(g->app.rn);
 	struct census c = {.g = g, .last = st.applied, .agree = true};
 
-	if (st.hard_state.commit != st.applied || g->multi->world->owes(g))
+	if (st.hard_state.commit != st.applied || g->multi->ops->owes(g))
 		return false;
 	raft_rawnode_with_progress(g->app.rn, count_member, &c);
 	return c.agree;
@@ -255,14 +255,14 @@ static void send_to_rest(void *group, const struct raft_progress_status *pr)
 	const struct raft_group *g = group;
 	struct raft_neighbour *to = neighbour(g->multi, pr->id);
 	struct raft_basic_status st = raft_rawnode_basic_status(g->app.rn);
-	struct raft_letter letter = {.group = g->id, .rest = true};
+	struct raft_envelope envelope = {.group = g->id, .rest = true};
 
-	letter.m = (struct raft_message){.type = MSG_HEARTBEAT,
+	envelope.m = (struct raft_message){.type = MSG_HEARTBEAT,
 		.from = g->multi->self,
 		.term = st.hard_state.term,
 		.index = st.applied};
 	if (to && to->alive)
-		write_letter(&to->now, letter);
+		push_envelope(&to->now, envelope);
 }
 
 /* group_rest sends the whole group to sleep. */
@@ -283,9 +283,9 @@ static void group_told_to_rest(struct raft_group *g, const struct raft_message *
 }
 
 /* raft_multi_receive wakes a member that sleeps: whoever writes wants something. */
-void raft_multi_receive(struct raft_group *g, struct raft_letter *letter)
+void raft_multi_receive(struct raft_group *g, struct raft_envelope *envelope)
 {
-	struct raft_message *msg = &letter->m;
+	struct raft_message *msg = &envelope->m;
 	bool echo = msg->type == MSG_HEARTBEAT_RESP;
 
 	/* A leader that sleeps still hears echoes of its last heartbeats. */
@@ -293,7 +293,7 @@ void raft_multi_receive(struct raft_group *g, struct raft_letter *letter)
 		raft_message_free(msg);
 		return;
 	}
-	if (letter->rest) {
+	if (envelope->rest) {
 		group_told_to_rest(g, msg);
 		return;
 	}
@@ -425,7 +425,7 @@ void raft_multi_node_returned(struct raft_multi *m, raft_id node)
 void raft_multi_free(struct raft_multi *m)
 {
 	for (size_t i = 0; i < m->neighbours_len; i++) {
-		struct raft_letters *all[] = {&m->neighbours[i].now, &m->neighbours[i].saved};
+		struct raft_envelopes *all[] = {&m->neighbours[i].now, &m->neighbours[i].saved};
 		for (int j = 0; j < 2; j++) {
 			for (uint32_t k = 0; k < all[j]->len; k++)
 				raft_message_free(&all[j]->v[k].m);

@@ -42,7 +42,7 @@
 struct raft_multi;
 
 /* A message from a group's member on this node to its member on another node. */
-struct raft_letter {
+struct raft_envelope {
 	uint64_t group;
 	/* true: the leader says that the group can sleep. m has the leader's term and the index of
 	 * its last entry. false: m is a message for raft. */
@@ -50,17 +50,17 @@ struct raft_letter {
 	struct raft_message m;
 };
 
-struct raft_letters {
-	struct raft_letter *v;
+struct raft_envelopes {
+	struct raft_envelope *v;
 	uint32_t len, cap;
 };
 
 /* Another node, and the letters that wait to be sent to it. */
 struct raft_neighbour {
 	raft_id id;
-	bool alive, heard;         /* it is alive now; it has been heard at least once */
-	struct raft_letters now;   /* can be sent before the sync */
-	struct raft_letters saved; /* must wait for the sync */
+	bool alive, heard;           /* it is alive now; it has been heard at least once */
+	struct raft_envelopes now;   /* can be sent before the sync */
+	struct raft_envelopes saved; /* must wait for the sync */
 };
 
 /* A group's member on this node. */
@@ -82,11 +82,11 @@ struct raft_group {
 	raft_term offered; /* the term in which it last tried to hand over to another node */
 };
 
-struct raft_multi_world {
-	/* sync makes everything durable that the groups have saved (raft_app_world.save). */
+struct raft_multi_ops {
+	/* sync makes everything durable that the groups have saved (raft_app_ops.save). */
 	void (*sync)(struct raft_multi *m);
 	/* post sends the letters to a node, in one message. It takes over their contents. */
-	void (*post)(struct raft_multi *m, raft_id to, struct raft_letter *letters, size_t len);
+	void (*post)(struct raft_multi *m, raft_id to, struct raft_envelope *envelopes, size_t len);
 	/* before and after are called around a group's Ready. They may be NULL. */
 	void (*before)(struct raft_group *g);
 	void (*after)(struct raft_group *g);
@@ -96,7 +96,7 @@ struct raft_multi_world {
 };
 
 struct raft_multi {
-	const struct raft_multi_world *world;
+	const struct raft_multi_ops *ops;
 	raft_id self;
 	struct raft_neighbour *neighbours; /* the application may add more at any time */
 	size_t neighbours_len;
@@ -120,12 +120,12 @@ void raft_multi_touch(struct raft_group *g);
 /* raft_multi_work works in rounds until no group has anything left to do. */
 void raft_multi_work(struct raft_multi *m);
 
-/* raft_multi_send is raft_app_world.send for groups. It adds the message to the letters for its
+/* raft_multi_send is raft_app_ops.send for groups. It adds the message to the letters for its
  * node. */
 void raft_multi_send(struct raft_app *a, struct raft_message *m);
 
 /* raft_multi_receive handles a letter, and takes over its contents. */
-void raft_multi_receive(struct raft_group *g, struct raft_letter *letter);
+void raft_multi_receive(struct raft_group *g, struct raft_envelope *envelope);
 
 /* raft_multi_tick advances the clocks of all groups that are awake by one tick. */
 void raft_multi_tick(struct raft_multi *m);

@@ -101,13 +101,13 @@ static void send_to(struct store *s, raft_id to)
 		send_items(s, to, MSG_APP, &n->bulk);
 }
 
-void nodes_post(struct raft_multi *m, raft_id to, struct raft_letter *letters, size_t len)
+void nodes_post(struct raft_multi *m, raft_id to, struct raft_envelope *letters, size_t len)
 {
 	struct store *s = container_of(m, struct store, multi);
 	struct node *n = &s->nodes.v[to];
 
 	for (size_t j = 0; j < len; j++) {
-		struct raft_letter *l = &letters[j];
+		struct raft_envelope *l = &letters[j];
 		parcel_add_raft(l->m.type == MSG_SNAP ? &n->bulk : &n->items, l->group,
 			l->rest ? PARCEL_REST : PARCEL_RAFT, &l->m);
 		raft_message_free(&l->m);

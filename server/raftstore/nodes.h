@@ -56,7 +56,7 @@ void nodes_ended(struct store *s, raft_id id);
 void nodes_missed(struct store *s, raft_id id);
 
 /* nodes_post puts letters into parcels, and sends them; nodes_send sends all that is left. */
-void nodes_post(struct raft_multi *m, raft_id to, struct raft_letter *letters, size_t len);
+void nodes_post(struct raft_multi *m, raft_id to, struct raft_envelope *letters, size_t len);
 void nodes_send(struct store *s);
 
 /* nodes_heard records a sign of life from the parcel's sender.

@@ -302,7 +302,7 @@ static bool skips_split(const struct replica *r, const Raftstore__RangeState *st
 static void commit_split(
 	struct replica *r, const struct raft_message *m, const Raftstore__RangeState *st)
 {
-	struct raft_letter letter = {0};
+	struct raft_envelope letter = {0};
 
 	letter.m = (struct raft_message){.type = MSG_APP,
 		.from = m->from,
@@ -346,7 +346,7 @@ void range_snapshot_receive(struct replica *r, struct raft_message *m)
 	bool takes_part = r->group.app.rn && !raft_snapshot_empty(m->snapshot);
 
 	if (takes_part && !is_news(r, m)) {
-		struct raft_letter letter = {.m = raft_message_move(m)};
+		struct raft_envelope letter = {.m = raft_message_move(m)};
 		raft_multi_receive(&r->group, &letter);
 	} else if (!takes_part || !take_in(r, m)) {
 		refuse(r, m);

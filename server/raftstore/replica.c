@@ -109,7 +109,7 @@ static void read_state(struct raft_app *a, const struct raft_read_state *rs)
 	serve_confirmed(self(a), rs);
 }
 
-static const struct raft_app_world world = {
+static const struct raft_app_ops world = {
 	.install = install,
 	.save = save,
 	.send = raft_multi_send,
@@ -181,7 +181,7 @@ void replica_start(struct replica *r)
 	}
 	raft_memory_storage_set_hard_state(r->entries, hs);
 	replica_stop(r);
-	r->group.app.world = &world;
+	r->group.app.ops = &world;
 	enum raft_error err = raft_rawnode_new(&c, &r->group.app.rn);
 	assert(err == RAFT_OK);
 	(void)err;

@@ -34,7 +34,7 @@ static bool is_forwarded_read(enum raft_message_type type)
 
 static void take_raft(struct store *s, raft_id from, const struct raft_entry *item)
 {
-	struct raft_letter letter = {.rest = parcel_kind(item) == PARCEL_REST};
+	struct raft_envelope letter = {.rest = parcel_kind(item) == PARCEL_REST};
 
 	if (!parcel_raft(item, &letter.m))
 		return;
@@ -121,7 +121,7 @@ void replica_arrive(struct replica *r)
 
 static void arrive(struct replica *r)
 {
-	struct raft_letter letter = {.m = raft_message_move(&r->arrival)};
+	struct raft_envelope letter = {.m = raft_message_move(&r->arrival)};
 
 	r->arrives = 0;
 	if (letter.m.type != MSG_SNAP) {

@@ -353,7 +353,7 @@ static char *open_all(struct store *s)
 	return why ? why : sign(s);
 }
 
-static const struct raft_multi_world world = {
+static const struct raft_multi_ops world = {
 	.sync = store_sync,
 	.post = nodes_post,
 	.before = replica_before,
@@ -372,7 +372,7 @@ char *store_open(const struct store_options *o, struct store **out)
 	work_pool_init(&s->pool);
 	s->log_dir = xasprintf("%s/log", o->dir);
 	s->multi = (struct raft_multi){
-		.world = &world, .neighbours = s->nodes.neighbours, .idle_ticks = IDLE_TICKS};
+		.ops = &world, .neighbours = s->nodes.neighbours, .idle_ticks = IDLE_TICKS};
 	char *why = open_all(s);
 	if (why) {
 		store_free(s);

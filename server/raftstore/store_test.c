@@ -530,9 +530,9 @@ TEST(store_lone_voter_reads_its_last_write_after_a_power_cut)
 	put->call.done = cut_power_when_answered;
 	expect_end(c, put, RPC_OK);
 	cluster_start(c, 0);
-	struct raft_multi_world world = *c->nodes[0].s->multi.world;
+	struct raft_multi_ops world = *c->nodes[0].s->multi.ops;
 	world.sync = read_when_elected;
-	c->nodes[0].s->multi.world = &world;
+	c->nodes[0].s->multi.ops = &world;
 	cluster_until(c, cluster_led);
 	expect_found(c, first_read, 1, 1, false);
 	cluster_free(c);

@@ -102,7 +102,7 @@ static void answer_read(struct raft_app *a, const struct raft_read_state *rs)
 
 static void handle_ready(struct sim *sim, struct sim_node *n)
 {
-	static const struct raft_app_world world = {
+	static const struct raft_app_ops world = {
 		.install = install,
 		.save = save,
 		.send = send,
@@ -110,7 +110,7 @@ static void handle_ready(struct sim *sim, struct sim_node *n)
 		.change = change,
 		.read = answer_read,
 	};
-	struct place p = {.app = {.rn = n->rn, .world = &world}, .sim = sim, .n = n};
+	struct place p = {.app = {.rn = n->rn, .ops = &world}, .sim = sim, .n = n};
 
 	raft_app_handle_ready(&p.app);
 	moment(n);

@@ -31,7 +31,7 @@ static void take_part(struct groups_node *n, raft_id id)
 {
 	struct raft_neighbour *next = n->neighbours;
 
-	n->multi = (struct raft_multi){.world = &groups_node_world,
+	n->multi = (struct raft_multi){.ops = &groups_node_world,
 		.self = id,
 		.neighbours = n->neighbours,
 		.neighbours_len = n->all->nodes - 1,
@@ -46,7 +46,7 @@ static void take_part(struct groups_node *n, raft_id id)
 
 		mb->reads = 0;
 		mb->group =
-			(struct raft_group){.app = {.rn = mb->n->rn, .world = &groups_member_world},
+			(struct raft_group){.app = {.rn = mb->n->rn, .ops = &groups_member_world},
 				.id = mb->group.id};
 		raft_multi_add(&n->multi, &mb->group);
 		raft_multi_start(&mb->group);

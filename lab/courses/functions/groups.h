@@ -55,7 +55,7 @@ struct groups {
 	uint64_t value; /* the last value that a client has written */
 
 	/* Returns whether a letter is lost. If it is NULL, no letters are lost. */
-	bool (*lost)(struct groups *all, raft_id from, raft_id to, const struct raft_letter *l);
+	bool (*lost)(struct groups *all, raft_id from, raft_id to, const struct raft_envelope *l);
 	bool strict;   /* a promise that is not on the disk fails the test (groups_promises.c) */
 	bool listen;   /* record the calls */
 	unsigned cuts; /* power failures per thousand moments */
@@ -104,8 +104,8 @@ void groups_judge(struct groups *all);
 _Noreturn void groups_fail(const char *expected, const char *seen);
 
 /* The callbacks of a member and of a node (groups_world.c). */
-extern const struct raft_app_world groups_member_world;
-extern const struct raft_multi_world groups_node_world;
+extern const struct raft_app_ops groups_member_world;
+extern const struct raft_multi_ops groups_node_world;
 
 /* groups_look shows the state of raft to the judge, before the next Ready is taken. */
 void groups_look(struct groups_member *mb);
@@ -117,7 +117,7 @@ struct groups_member *groups_find(struct groups_node *n, uint64_t id);
 /* groups_check_letter fails the test if an outgoing letter promises something that a crash would
  * undo now. groups_check_apply fails it if a crash would undo a write that a client sees as
  * done. */
-void groups_check_letter(struct groups_node *n, const struct raft_letter *l);
+void groups_check_letter(struct groups_node *n, const struct raft_envelope *l);
 void groups_check_apply(struct groups_member *mb, const struct raft_entry *e);
 
 #endif

@@ -105,7 +105,7 @@ static void answer_read(struct raft_app *a, const struct raft_read_state *rs)
 	sim_clients_read(mb->sim, mb->n, rs);
 }
 
-const struct raft_app_world groups_member_world = {
+const struct raft_app_ops groups_member_world = {
 	.install = install,
 	.save = save,
 	.send = send,
@@ -149,7 +149,7 @@ static void sync_disk(struct raft_multi *m)
 
 struct addressed_letter {
 	struct groups_node *receiver;
-	struct raft_letter letter;
+	struct raft_envelope letter;
 };
 
 static void arrive(void *letter, bool lost)
@@ -167,7 +167,7 @@ static void arrive(void *letter, bool lost)
 	free(l);
 }
 
-static void post(struct raft_multi *m, raft_id to, struct raft_letter *letters, size_t len)
+static void post(struct raft_multi *m, raft_id to, struct raft_envelope *letters, size_t len)
 {
 	struct groups_node *n = node_of(m);
 	struct addressed_letter *l;
@@ -215,5 +215,5 @@ static bool owes(struct raft_group *g)
 	return mb->owes || mb->reads > 0 || mb->n->open_len > 0;
 }
 
-const struct raft_multi_world groups_node_world = {
+const struct raft_multi_ops groups_node_world = {
 	.sync = sync_disk, .post = post, .before = before, .after = after, .owes = owes};

@@ -196,11 +196,11 @@ LAB_TEST(TestLateEchoWakesNobody3B)
 		SAY("Does the leader have to act on this response?",
 			"这个响应里有需要领导者去处理的事吗？"));
 	struct groups_member *leader;
-	struct raft_letter late;
+	struct raft_envelope late;
 
 	fall_asleep(all);
 	leader = group_of(all, 1);
-	late = (struct raft_letter){.group = leader->group.id,
+	late = (struct raft_envelope){.group = leader->group.id,
 		.m = {.type = MSG_HEARTBEAT_RESP,
 			.from = 2,
 			.to = 1,
@@ -229,7 +229,8 @@ LAB_TEST(TestGroupThatOwesAnAnswerStaysAwake3B)
 	fall_asleep(all);
 }
 
-static bool entries_to_3(struct groups *all, raft_id from, raft_id to, const struct raft_letter *l)
+static bool entries_to_3(
+	struct groups *all, raft_id from, raft_id to, const struct raft_envelope *l)
 {
 	(void)all;
 	(void)from;
@@ -266,7 +267,7 @@ LAB_TEST(TestLeaderStaysAwakeForWhoLacksEntries3B)
 
 /* --- the letter to rest ----------------------------------------------------------------------- */
 
-static bool rest_to_3(struct groups *all, raft_id from, raft_id to, const struct raft_letter *l)
+static bool rest_to_3(struct groups *all, raft_id from, raft_id to, const struct raft_envelope *l)
 {
 	(void)all;
 	(void)from;
@@ -308,7 +309,7 @@ LAB_TEST(TestWhoMissedTheWordToRestWakesTheOthers3B)
 static bool rest_is_believed(struct groups *all, raft_id from, raft_term term, raft_index index)
 {
 	struct groups_member *mb = group_of(all, 2);
-	struct raft_letter letter = {.group = mb->group.id,
+	struct raft_envelope letter = {.group = mb->group.id,
 		.rest = true,
 		.m = {.type = MSG_HEARTBEAT, .from = from, .term = term, .index = index}};
 
@@ -508,7 +509,8 @@ LAB_TEST(TestGroupWithoutANodeTakesNoPart3B)
 
 /* --- all faults together ---------------------------------------------------------------------- */
 
-static bool some_letters(struct groups *all, raft_id from, raft_id to, const struct raft_letter *l)
+static bool some_letters(
+	struct groups *all, raft_id from, raft_id to, const struct raft_envelope *l)
 {
 	(void)from;
 	(void)to;
