@@ -65,7 +65,7 @@ struct watchdog {
 };
 
 struct hall {
-	struct rpc_front *front;
+	struct rpc_frontend *front;
 	struct listener *listeners[LISTENERS]; /* by enum web_port */
 	bool secluded; /* net's thread's: other members are turned away at once */
 	struct entrance entrances[ENTRANCES];
@@ -82,7 +82,7 @@ static void serve(struct http_exchange *x)
 	else if (e->grpc && grpc_asked(x))
 		grpc_serve(e->port.arg, x);
 	else if (e->pages == WEB_PEER && x->target && strncmp(x->target, "/raft", 5) == 0)
-		etcdserver_serve_peer(((struct rpc_front *)e->port.arg)->server, x);
+		etcdserver_serve_peer(((struct rpc_frontend *)e->port.arg)->server, x);
 	else if (e->pages == WEB_PEER && peer_service_serve(e->port.arg, x))
 		return;
 	else if (e->web)
@@ -213,7 +213,7 @@ static bool bind_ports(struct hall *h, const struct config *c, char *error, size
 	const struct entrance peer = {.web = true, .pages = WEB_PEER};
 	const struct entrance metrics = {.web = true, .pages = WEB_METRICS};
 
-	h->front = front_new(c, rpc_services);
+	h->front = frontend_new(c, rpc_services);
 	for (int i = 0; i < LISTENERS; i++) {
 		h->listeners[i] = listener_new(h->front->http.conns.net);
 		if (c->socket_reuse_port)
@@ -260,7 +260,7 @@ static void leave(struct hall *h)
 	for (int i = 0; i < ENTRANCES; i++)
 		if (h->entrances[i].port.tls)
 			tls_end(h->entrances[i].port.tls);
-	front_stop(h->front);
+	frontend_stop(h->front);
 	for (int i = 0; i < LISTENERS; i++)
 		listener_free(h->listeners[i]);
 	for (int i = 0; i < ENTRANCES; i++)
@@ -341,7 +341,7 @@ static int stop(struct hall *h, struct etcdserver *s, int sig)
 			LOG_STR("signal", sig == SIGINT ? "interrupt" : "terminated"));
 	net_do(h->front->http.conns.net, close_doors, h->listeners[WEB_CLIENT]);
 	net_do(h->front->http.conns.net, close_doors, h->listeners[WEB_METRICS]);
-	front_drain(h->front, GRACE_MS);
+	frontend_drain(h->front, GRACE_MS);
 	etcdserver_resign(s);
 	etcdserver_stop(s);
 	net_do(h->front->http.conns.net, close_doors, h->listeners[WEB_PEER]);
@@ -371,7 +371,7 @@ static int run(const struct config *c)
 	const char *why = etcdserver_open(c, &s);
 	if (why)
 		log_fatal(why);
-	front_start(h.front, s);
+	frontend_start(h.front, s);
 	etcdserver_connect(s, &h.front->http);
 	open_to_peers(&h, s);
 	etcdserver_start(s);

@@ -36,7 +36,7 @@ char *password_hash_pack(const char *hash)
 
 char *password_hash_unpack(const char *packed, size_t len)
 {
-	char *hash = xcalloc(1, base64_room(len) + 1), *plain = xmemdup(packed, len);
+	char *hash = xcalloc(1, base64_decoded_max(len) + 1), *plain = xmemdup(packed, len);
 	size_t n;
 
 	if (base64_decode(packed, len, (uint8_t *)hash, &n) && n) {

@@ -141,7 +141,7 @@ void base64url_encode(struct strbuf *t, const uint8_t *s, size_t len)
 
 bool base64url_decode(struct strbuf *t, const char *s, size_t len)
 {
-	uint8_t *to = (uint8_t *)strbuf_reserve(t, base64_room(len + 3));
+	uint8_t *to = (uint8_t *)strbuf_reserve(t, base64_decoded_max(len + 3));
 	char *usual = xmalloc(len + 3);
 	size_t n = 0;
 

@@ -10,14 +10,14 @@
 
 #include "server/base/util.h"
 
-/* base64_room is how many bytes len characters may become. */
-static inline size_t base64_room(size_t len)
+/* base64_decoded_max is how many bytes len characters may become. */
+static inline size_t base64_decoded_max(size_t len)
 {
 	return len / 4 * 3 + 3;
 }
 
 /* base64_decode decodes len characters.
- * Requires: to has base64_room(len) bytes.
+ * Requires: to has base64_decoded_max(len) bytes.
  * Returns:  true and the decoded length in *n; or false, and in *n the offset of the error as Go
  *           reports it. */
 bool base64_decode(const char *s, size_t len, uint8_t *to, size_t *n);

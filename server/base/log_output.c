@@ -26,7 +26,7 @@ enum {
 };
 
 /* How long the end of the process waits for an output that takes nothing, and for all of them. */
-static const uint64_t stands_still_ns = 1000000000, patience_ns = 5000000000;
+static const uint64_t stands_still_ns = 1000000000, timeout_ns = 5000000000;
 
 struct log_output {
 	int fd;
@@ -241,7 +241,7 @@ void log_output_flush(void)
 
 	for (size_t i = 0; i < OUTPUTS_MAX; i++)
 		moved[i] = begin;
-	for (; waiting && now - begin < patience_ns; now = util_mono_ns()) {
+	for (; waiting && now - begin < timeout_ns; now = util_mono_ns()) {
 		waiting = false;
 		/* stderr is the last: it gets what others cannot deliver. */
 		for (size_t i = outputs_len; i-- > 0;) {

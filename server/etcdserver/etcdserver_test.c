@@ -9,7 +9,7 @@
 #include "raft/raftpb/pb_wire.h"
 #include "server/test/testdisk.h"
 #include "server/test/testmember.h"
-#include "server/wal/wal_survey.h"
+#include "server/wal/wal_scan.h"
 
 static void setup(void)
 {
@@ -106,7 +106,7 @@ static void wait_for_mark(void)
 TEST(etcdserver_snapshot_records)
 {
 	struct wal_fault fault;
-	struct wal_survey log;
+	struct wal_scan log;
 
 	setup();
 	config.snapshot_count = 100;
@@ -117,10 +117,10 @@ TEST(etcdserver_snapshot_records)
 	}
 	stop();
 	char *wal = xasprintf("%s/data/member/wal", dir);
-	EXPECT_EQ(WAL_OK, wal_survey_read(wal, 0, false, &log, &fault));
+	EXPECT_EQ(WAL_OK, wal_scan_read(wal, 0, false, &log, &fault));
 	EXPECT(log.n_snapshots > 3);
 	EXPECT(log.snapshots[log.n_snapshots - 1].index > 2000);
-	wal_survey_free(&log);
+	wal_scan_free(&log);
 	free(wal);
 	start();
 	EXPECT(server->apply.snapshot > 2000);

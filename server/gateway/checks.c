@@ -124,7 +124,7 @@ void web_page_checks(struct web_request *rq)
 		if (!chosen(rq, c)) {
 			rq->check++;
 		} else if (c->run) {
-			note(rq, c->run(rq->c.front->server));
+			note(rq, c->run(rq->c.frontend->server));
 		} else {
 			web_try_read(rq, c->linearizable, after_read);
 			return;

@@ -53,7 +53,7 @@ void web_page_vars(struct web_request *rq)
 	strbuf_puts(&t, "{\n");
 	write_cmdline(&t);
 	strbuf_printf(&t, "\"file_descriptor_limit\": %" PRIu64 ",\n", (uint64_t)files.rlim_cur);
-	write_raft_status(&t, rq->c.front->server);
+	write_raft_status(&t, rq->c.frontend->server);
 	strbuf_puts(&t, "\n}\n");
 	web_respond(rq, 200, "application/json; charset=utf-8", t.data, t.len);
 }

@@ -16,7 +16,7 @@
 static bool parse_timeout(const char *s, int64_t *ns)
 {
 	size_t len = strlen(s), sign = *s == '-' || *s == '+';
-	int64_t factor = len ? front_timeout_unit(s[len - 1]) : 0;
+	int64_t factor = len ? frontend_timeout_unit(s[len - 1]) : 0;
 
 	if (!factor || len < sign + 2 || strspn(s + sign, "0123456789") != len - sign - 1)
 		return false;
@@ -60,7 +60,7 @@ bool web_expired(struct web_request *rq)
 static void answer(struct web_request *rq)
 {
 	struct rpc_call *call = &rq->c.call;
-	struct arena *arena = &rq->c.front->arena;
+	struct arena *arena = &rq->c.frontend->arena;
 	struct strbuf t = {0};
 
 	if (web_expired(rq))
@@ -69,7 +69,7 @@ static void answer(struct web_request *rq)
 		web_respond_refusal(rq, call->error);
 		return;
 	}
-	if (!http_has_room(rq->x, call->response_len)) {
+	if (!http_can_queue(rq->x, call->response_len)) {
 		web_respond_refusal(rq, RPC_TOO_MANY_REQUESTS);
 		return;
 	}
@@ -130,7 +130,7 @@ void web_read_metadata(const struct web_request *rq, char **token, bool *require
 /* Makes the request of the JSON text. Returns: false: x has its answer. */
 static bool read_message(struct web_request *rq)
 {
-	struct rpc_front *f = rq->c.front;
+	struct rpc_frontend *f = rq->c.frontend;
 	struct rpc_call *call = &rq->c.call;
 	ProtobufCMessage *msg;
 	char error[512];
@@ -164,7 +164,7 @@ static void start_call(struct web_request *rq)
 	call->token = token;
 	call->until_ns = rq->deadline_ns;
 	web_wait(rq, answer);
-	front_call_start(&rq->c, rq->method, rq->x);
+	frontend_call_start(&rq->c, rq->method, rq->x);
 }
 
 /* --- which method ---------------------------------------------------------------------------- */

@@ -12,8 +12,8 @@ void web_try_read(struct web_request *rq, bool linearizable, void (*then)(struct
 {
 	rq->c.call = (struct rpc_call){0};
 	web_wait(rq, then);
-	front_call_begin(&rq->c);
-	etcdserver_read(rq->c.front->server, &rq->c.call, etcdserver_read_nothing, linearizable);
+	frontend_call_begin(&rq->c);
+	etcdserver_read(rq->c.frontend->server, &rq->c.call, etcdserver_read_nothing, linearizable);
 }
 
 /* reason NULL: healthy. */
@@ -55,7 +55,7 @@ static const char *alarmed(const struct web_request *rq)
 		{"CORRUPT", "ALARM CORRUPT"}};
 	const char *reason = NULL;
 	struct alarm *list;
-	size_t n = etcdserver_alarms(rq->c.front->server, &list);
+	size_t n = etcdserver_alarms(rq->c.frontend->server, &list);
 
 	for (size_t i = 0; i < n && !reason; i++) {
 		size_t kind = list[i].kind < sizeof kinds / sizeof *kinds ? list[i].kind : 0;
@@ -76,7 +76,7 @@ static void answer(struct web_request *rq)
 
 void web_page_health(struct web_request *rq)
 {
-	struct etcdserver *s = rq->c.front->server;
+	struct etcdserver *s = rq->c.frontend->server;
 	bool local = web_asks(rq, "serializable", "true");
 	const char *reason = alarmed(rq);
 

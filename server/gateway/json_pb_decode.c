@@ -239,7 +239,7 @@ static bool get_bytes(struct decoder *d, const struct json_value *v, ProtobufCBi
 	const char *s = v->text + 1;
 	if (memchr(s, '\\', len))
 		s = json_value_text(v, d->arena, &len);
-	uint8_t *data = arena_alloc(d->arena, base64_room(len + 3));
+	uint8_t *data = arena_alloc(d->arena, base64_decoded_max(len + 3));
 	bool plain = base64_decode(s, len, data, &n);
 	size_t wrong = n;
 

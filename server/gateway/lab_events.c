@@ -125,7 +125,7 @@ static void ask(struct source *s)
 {
 	static const struct http_handler handler = {
 		.head = on_head, .data = on_source_data, .closed = on_source_closed};
-	struct http_request *r = etcdserver_ask(s->watcher->rq->c.front->server, s->id,
+	struct http_request *r = etcdserver_ask(s->watcher->rq->c.frontend->server, s->id,
 		"/lab/events", s->watcher->token, &handler, s);
 
 	s->request = r;
@@ -196,14 +196,14 @@ static void put_member(struct strbuf *t, const Etcdserverpb__Member *m, const ch
 /* One without a page is there as long as raft's messages come from it. */
 static const char *view_of(const struct watcher *w, const struct source *s)
 {
-	if (s->view == NO_PAGE && etcdserver_active(w->rq->c.front->server, s->id))
+	if (s->view == NO_PAGE && etcdserver_active(w->rq->c.frontend->server, s->id))
 		return "none";
 	return s->view == LIVE ? "live" : s->view == ASKED ? "asked" : "away";
 }
 
 static char *describe_members(struct watcher *w)
 {
-	struct etcdserver *server = w->rq->c.front->server;
+	struct etcdserver *server = w->rq->c.frontend->server;
 	const struct config *c = web_config(w->rq);
 	Etcdserverpb__MemberListResponse list = ETCDSERVERPB__MEMBER_LIST_RESPONSE__INIT;
 	uint64_t self = etcdserver_member_id(server);
@@ -256,7 +256,7 @@ static bool may_read_entries(const struct web_request *rq)
 
 static void put_own_lines(struct watcher *w)
 {
-	const struct trace *trace = etcdserver_trace(w->rq->c.front->server);
+	const struct trace *trace = etcdserver_trace(w->rq->c.frontend->server);
 	char line[TRACE_LINE_MAX];
 	struct strbuf t = {0};
 	uint64_t old = 0; /* entries that nobody looks for any more */
@@ -278,7 +278,7 @@ static void put_own_lines(struct watcher *w)
  * token of who watches there: anybody may reach the port for members. */
 static enum rpc_error may_watch(struct web_request *rq, const char *token)
 {
-	struct etcdserver *s = rq->c.front->server;
+	struct etcdserver *s = rq->c.frontend->server;
 
 	if (!auth_enabled(etcdserver_auth(s)))
 		return RPC_OK;
@@ -290,7 +290,8 @@ static void turn(struct net_timer *timer)
 	struct watcher *w = container_of(timer, struct watcher, timer);
 	uint64_t now = net_now(w->net);
 
-	if (etcdserver_stopping(w->rq->c.front->server) || may_watch(w->rq, w->token) != RPC_OK) {
+	if (etcdserver_stopping(w->rq->c.frontend->server) ||
+		may_watch(w->rq, w->token) != RPC_OK) {
 		drop_sources(w, true);
 		http_finish(w->rq->x, NULL, 0);
 		return;
@@ -338,10 +339,10 @@ void web_lab_events(struct web_request *rq)
 	}
 	struct watcher *w = xcalloc(1, sizeof *w);
 	w->rq = rq;
-	w->net = rq->c.front->http.conns.net;
+	w->net = rq->c.frontend->http.conns.net;
 	w->all = rq->port == WEB_CLIENT;
 	w->token = token;
-	w->at = trace_begin(etcdserver_trace(rq->c.front->server));
+	w->at = trace_begin(etcdserver_trace(rq->c.frontend->server));
 	w->timer.run = turn;
 	rq->x->handler = &handler;
 	rq->x->state = w;

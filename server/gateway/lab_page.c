@@ -44,7 +44,7 @@ void web_page_lab(struct web_request *rq)
 
 	strbuf_append(&policy, lab_page_policy, (size_t)(lab_page_policy_end - lab_page_policy));
 	strbuf_puts(&policy, "; connect-src 'self'");
-	add_members(&policy, rq->c.front->server);
+	add_members(&policy, rq->c.frontend->server);
 	const struct http_field fields[] = {{"content-type", "text/html; charset=utf-8"},
 		{"content-security-policy", policy.data}, {"x-content-type-options", "nosniff"},
 		{"referrer-policy", "no-referrer"}, {"cache-control", "no-cache"}};

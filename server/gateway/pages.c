@@ -14,8 +14,8 @@ void web_page_version(struct web_request *rq)
 {
 	char body[128], cluster[16], storage[16];
 
-	etcdserver_cluster_version(rq->c.front->server, cluster);
-	membership_version(etcdserver_membership(rq->c.front->server), storage);
+	etcdserver_cluster_version(rq->c.frontend->server, cluster);
+	membership_version(etcdserver_membership(rq->c.frontend->server), storage);
 	int len = snprintf(body, sizeof body,
 		"{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\",\"storage\":\"%s\"}",
 		ETCDSERVER_VERSION, cluster, *storage ? storage : "unknown");
@@ -24,7 +24,7 @@ void web_page_version(struct web_request *rq)
 
 void web_page_members(struct web_request *rq)
 {
-	struct etcdserver *s = rq->c.front->server;
+	struct etcdserver *s = rq->c.frontend->server;
 	char *list = membership_json(etcdserver_membership(s)), cluster[17];
 
 	snprintf(cluster, sizeof cluster, "%llx", (unsigned long long)etcdserver_cluster_id(s));
@@ -36,7 +36,7 @@ void web_page_metrics(struct web_request *rq)
 {
 	struct strbuf text = {0};
 
-	metrics_write(&text, rq->c.front->server);
+	metrics_write(&text, rq->c.frontend->server);
 	web_respond(rq, 200, "text/plain; version=0.0.4; charset=utf-8", text.data, text.len);
 }
 
@@ -85,7 +85,7 @@ static void respond_bad(struct web_request *rq, const char *what, const char *wh
  * Returns: false if the body is not an object with a string there, or none. */
 static bool read_level(struct web_request *rq, char level[64])
 {
-	struct arena *arena = &rq->c.front->arena;
+	struct arena *arena = &rq->c.frontend->arena;
 	const char *body = rq->body.data ? rq->body.data : "";
 	struct json_scan scan;
 	size_t len;

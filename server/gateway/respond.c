@@ -112,6 +112,6 @@ void web_respond_too_large(struct web_request *rq, size_t len)
 {
 	char text[96];
 
-	snprintf(text, sizeof text, FRONT_TOO_LARGE_TEXT, len, rq->c.front->max_message);
+	snprintf(text, sizeof text, FRONTEND_TOO_LARGE_TEXT, len, rq->c.frontend->max_message);
 	web_respond_error(rq, RPC_CODE_RESOURCE_EXHAUSTED, text);
 }

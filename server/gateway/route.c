@@ -89,7 +89,7 @@ static bool name_would_be_ignored(const struct web_request *rq)
 
 	if (!rq->x->conn->tls || !c->client_cert_auth || !c->enable_grpc_gateway ||
 		strncmp(rq->path, "/v3/", 4) != 0 ||
-		!auth_enabled(etcdserver_auth(rq->c.front->server)))
+		!auth_enabled(etcdserver_auth(rq->c.frontend->server)))
 		return false;
 	char *user = tls_user(rq->x->conn->tls);
 	bool named = user && *user;

@@ -12,14 +12,14 @@
 
 void web_drop_body(struct web_request *rq)
 {
-	front_unbuffer(rq->c.front, rq->body.len);
+	frontend_unbuffer(rq->c.frontend, rq->body.len);
 	strbuf_free(&rq->body);
 }
 
 size_t web_body_max(const struct web_request *rq)
 {
 	/* base64 makes 4 bytes of 3, and clients may escape or indent */
-	return 2 * rq->c.front->max_message + 65536;
+	return 2 * rq->c.frontend->max_message + 65536;
 }
 
 static void route(struct web_request *rq)
@@ -41,7 +41,7 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 	if (rq->too_large || rq->refused)
 		return;
 	rq->too_large = rq->body_len > web_body_max(rq);
-	rq->refused = !rq->too_large && !front_buffer(rq->c.front, len);
+	rq->refused = !rq->too_large && !frontend_buffer(rq->c.frontend, len);
 	if (rq->too_large || rq->refused)
 		web_drop_body(rq);
 	else
@@ -141,13 +141,13 @@ static bool upgrade(struct http_exchange *x)
 	return upgraded;
 }
 
-void web_serve(struct rpc_front *f, enum web_port port, struct http_exchange *x)
+void web_serve(struct rpc_frontend *f, enum web_port port, struct http_exchange *x)
 {
 	static const struct http_handler handler = {
 		.data = on_data, .end = on_end, .closed = on_closed};
 	struct web_request *rq = xcalloc(1, sizeof *rq);
 
-	rq->c.front = f;
+	rq->c.frontend = f;
 	rq->x = x;
 	rq->port = port;
 	rq->path = xstrdup(without_host(x->target ? x->target : ""));

@@ -8,11 +8,11 @@
 #ifndef SERVER_GATEWAY_WEB_H
 #define SERVER_GATEWAY_WEB_H
 
-#include "server/v3rpc/front.h"
+#include "server/v3rpc/frontend.h"
 
 enum web_port { WEB_CLIENT, WEB_PEER, WEB_METRICS };
 
 /* web_serve answers a request that has arrived at such a port. */
-void web_serve(struct rpc_front *f, enum web_port port, struct http_exchange *x);
+void web_serve(struct rpc_frontend *f, enum web_port port, struct http_exchange *x);
 
 #endif

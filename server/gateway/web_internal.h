@@ -17,7 +17,7 @@
 
 /* One request. */
 struct web_request {
-	struct front_call c;     /* first */
+	struct frontend_call c;  /* first */
 	struct http_exchange *x; /* NULL: the client has gone */
 	enum web_port port;
 	char *path, *query; /* query: "" if there is none */
@@ -45,7 +45,7 @@ static inline const char *web_header(const struct web_request *rq, const char *n
 
 static inline const struct config *web_config(const struct web_request *rq)
 {
-	return rq->c.front->config;
+	return rq->c.frontend->config;
 }
 
 /* web_wait arranges for then(rq) to be called when the call that you start next has ended, if the

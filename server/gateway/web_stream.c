@@ -16,10 +16,10 @@
 #include "server/gateway/json_pb.h"
 #include "server/base/json_scan.h"
 #include "server/gateway/web_internal.h"
-#include "server/v3rpc/front_stream.h"
+#include "server/v3rpc/frontend_stream.h"
 
 struct web_stream {
-	struct front_stream s; /* first; zero until it is open */
+	struct frontend_stream s; /* first; zero until it is open */
 	struct web_request *rq;
 	size_t at;      /* where that begins in the body: what was before it is read */
 	size_t untaken; /* bytes that have come; the client may not send as many again yet */
@@ -43,10 +43,10 @@ static void put_error(struct strbuf *t, enum rpc_code code, const char *text)
 	strbuf_printf(t, ",\"http_status\":\"%s\"}}", http_reason(status));
 }
 
-static void write_answer(struct front_stream *s, uint8_t *data, size_t len)
+static void write_answer(struct frontend_stream *s, uint8_t *data, size_t len)
 {
 	struct web_request *rq = ((struct web_stream *)s)->rq;
-	struct arena *arena = &s->front->arena;
+	struct arena *arena = &s->frontend->arena;
 	bool one = s->st.method->stream->one_answer;
 	struct strbuf t = {0};
 	ProtobufCMessage *msg =
@@ -71,7 +71,7 @@ static void write_answer(struct front_stream *s, uint8_t *data, size_t len)
 	}
 }
 
-static void write_end(struct front_stream *s, enum rpc_code code, const char *text)
+static void write_end(struct frontend_stream *s, enum rpc_code code, const char *text)
 {
 	struct web_stream *w = (struct web_stream *)s;
 	struct web_request *rq = w->rq;
@@ -101,7 +101,7 @@ static void write_end(struct front_stream *s, enum rpc_code code, const char *te
 
 static void stop_reading(struct web_stream *w)
 {
-	net_timer_clear(w->rq->c.front->http.conns.net, &w->late);
+	net_timer_clear(w->rq->c.frontend->http.conns.net, &w->late);
 	w->deaf = true;
 	w->at = 0;
 	web_drop_body(w->rq);
@@ -116,7 +116,7 @@ static void forget_read(struct web_stream *w)
 	if (w->at == body->len) {
 		web_drop_body(w->rq);
 	} else if (w->at > body->len / 2) {
-		front_unbuffer(w->rq->c.front, w->at);
+		frontend_unbuffer(w->rq->c.frontend, w->at);
 		body->len -= w->at;
 		memmove(body->data, body->data + w->at, body->len);
 	} else {
@@ -128,7 +128,7 @@ static void forget_read(struct web_stream *w)
 static int fail_size(struct web_stream *w, size_t len, enum rpc_code *code, char error[512])
 {
 	*code = RPC_CODE_RESOURCE_EXHAUSTED;
-	snprintf(error, 512, FRONT_TOO_LARGE_TEXT, len, w->rq->c.front->max_message);
+	snprintf(error, 512, FRONTEND_TOO_LARGE_TEXT, len, w->rq->c.frontend->max_message);
 	return -1;
 }
 
@@ -139,7 +139,7 @@ static int next_message(
 	struct web_stream *w, uint8_t **data, size_t *len, enum rpc_code *code, char error[512])
 {
 	struct web_request *rq = w->rq;
-	struct rpc_front *f = rq->c.front;
+	struct rpc_frontend *f = rq->c.frontend;
 	const char *text = rq->body.data ? rq->body.data + w->at : "";
 	size_t have = rq->body.len - w->at;
 	ProtobufCMessage *msg;
@@ -183,11 +183,11 @@ static void stop_at_bad(struct web_stream *w, enum rpc_code code, const char *er
 	}
 	assert(!w->bad);
 	w->bad = xstrdup(error);
-	front_stream_half_close(&w->s);
+	frontend_stream_half_close(&w->s);
 }
 
 /* Gives the service what the client has sent. */
-static void feed(struct front_stream *s)
+static void feed(struct frontend_stream *s)
 {
 	struct web_stream *w = (struct web_stream *)s;
 	enum rpc_code code;
@@ -196,22 +196,22 @@ static void feed(struct front_stream *s)
 	size_t len;
 	int n = 1;
 
-	while (n > 0 && !w->deaf && front_stream_wants(s)) {
+	while (n > 0 && !w->deaf && frontend_stream_wants(s)) {
 		n = next_message(w, &data, &len, &code, error);
 		if (n > 0) {
-			front_stream_message(s, data, len);
+			frontend_stream_message(s, data, len);
 			free(data);
 			continue;
 		}
 		if (n < 0)
 			stop_at_bad(w, code, error);
 		else if (w->ended)
-			front_stream_half_close(s);
+			frontend_stream_half_close(s);
 		if (n < 0 || w->ended)
 			stop_reading(w);
 	}
 	forget_read(w);
-	if (s->x && w->untaken && (w->deaf || front_stream_wants(s))) {
+	if (s->x && w->untaken && (w->deaf || frontend_stream_wants(s))) {
 		http_taken(s->x, w->untaken);
 		w->untaken = 0;
 	}
@@ -221,24 +221,24 @@ static void feed(struct front_stream *s)
 
 static void open_stream(struct web_stream *w, const uint8_t *first, size_t len)
 {
-	static const struct front_stream_form form = {write_answer, write_end, feed};
+	static const struct frontend_stream_form form = {write_answer, write_end, feed};
 	struct web_request *rq = w->rq;
 	char *token;
 
 	assert(!w->open && !rq->x->responded == !rq->x->upgraded);
 	w->open = true;
-	net_timer_clear(rq->c.front->http.conns.net, &w->late);
+	net_timer_clear(rq->c.frontend->http.conns.net, &w->late);
 	web_read_metadata(rq, &token, &w->s.st.require_leader);
 	w->s.st.token = token;
 	w->s.st.until_ns = rq->deadline_ns;
-	front_stream_open(&w->s, rq->c.front, rq->method, &form, rq->x);
+	frontend_stream_open(&w->s, rq->c.frontend, rq->method, &form, rq->x);
 	if (rq->deadline_ns)
-		front_stream_expire(&w->s, RPC_EXPIRED);
-	if (front_stream_wants(&w->s) && (first || !rq->method->client_streams))
-		front_stream_message(&w->s, first ? first : (const uint8_t *)"", len);
+		frontend_stream_expire(&w->s, RPC_EXPIRED);
+	if (frontend_stream_wants(&w->s) && (first || !rq->method->client_streams))
+		frontend_stream_message(&w->s, first ? first : (const uint8_t *)"", len);
 	if (rq->method->client_streams)
 		return;
-	front_stream_half_close(&w->s);
+	frontend_stream_half_close(&w->s);
 	stop_reading(w);
 }
 
@@ -274,7 +274,7 @@ static void on_late(struct net_timer *t)
 	if (web_expired(w->rq))
 		stop_reading(w);
 	else
-		net_timer_set(w->rq->c.front->http.conns.net, t, w->rq->deadline_ns);
+		net_timer_set(w->rq->c.frontend->http.conns.net, t, w->rq->deadline_ns);
 }
 
 /* --- the exchange ---------------------------------------------------------------------------- */
@@ -297,7 +297,7 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 	w->untaken += len;
 	/* where the client cannot be slowed down, it may have sent more than it reads answers to */
 	bool much = rq->body.len - w->at > web_body_max(rq);
-	if (!w->deaf && !much && front_buffer(rq->c.front, len)) {
+	if (!w->deaf && !much && frontend_buffer(rq->c.frontend, len)) {
 		strbuf_append(&rq->body, data, len);
 	} else if (!w->deaf && w->open) {
 		rpc_stream_fail(&w->s.st, RPC_TOO_MANY_REQUESTS);
@@ -326,19 +326,19 @@ static void on_drained(struct http_exchange *x)
 	struct web_stream *w = x->state;
 
 	if (w->open)
-		front_stream_drained(&w->s);
+		frontend_stream_drained(&w->s);
 }
 
 static void on_closed(struct http_exchange *x)
 {
 	struct web_stream *w = x->state;
 
-	net_timer_clear(w->rq->c.front->http.conns.net, &w->late);
+	net_timer_clear(w->rq->c.frontend->http.conns.net, &w->late);
 	web_request_free(w->rq);
 	free(w->bad);
 	w->bad = NULL;
 	if (w->open)
-		front_stream_closed(&w->s);
+		frontend_stream_closed(&w->s);
 	else
 		free(w);
 }
@@ -358,5 +358,5 @@ void web_stream_begin(struct web_request *rq)
 	rq->x->handler = &handler;
 	rq->x->state = w;
 	if (rq->deadline_ns)
-		net_timer_set(rq->c.front->http.conns.net, &w->late, rq->deadline_ns);
+		net_timer_set(rq->c.frontend->http.conns.net, &w->late, rq->deadline_ns);
 }

@@ -152,8 +152,8 @@ void http_respond(struct http_exchange *x, int status, const struct http_field *
 void http_write(
 	struct http_exchange *x, const void *head, size_t head_len, uint8_t *data, size_t len);
 
-/* http_has_room: may an answer of len bytes wait for this client to read it? */
-bool http_has_room(const struct http_exchange *x, size_t len);
+/* http_can_queue: may an answer of len bytes wait for this client to read it? */
+bool http_can_queue(const struct http_exchange *x, size_t len);
 
 /* http_finish ends the body. Only HTTP/2 sends trailers. They must stay valid until `closed`. */
 void http_finish(struct http_exchange *x, const struct http_field *trailers, size_t n);

@@ -74,7 +74,7 @@ static void uncount(struct http_exchange *x, size_t len)
 	x->port->server->unread -= len;
 }
 
-bool http_has_room(const struct http_exchange *x, size_t len)
+bool http_can_queue(const struct http_exchange *x, size_t len)
 {
 	size_t client = x->conn->unread, all = x->port->server->unread;
 

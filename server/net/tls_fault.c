@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "server/base/log.h"
-#include "server/base/said.h"
+#include "server/base/log_dedup.h"
 #include "server/base/util.h"
 #include "server/net/tls.h"
 #include "server/net/tls_client.h"
@@ -107,9 +107,9 @@ static char *host_of(const char *from)
 /* A member with a wrong certificate tries ten times a second. */
 static bool is_news(const char *what, const char *from, const char *error)
 {
-	static struct said told = {.at_once = true};
+	static struct log_dedup told = {.at_once = true};
 	char *host = host_of(from), *all = xasprintf("%s %s %s", what, host, error);
-	bool news = said_now(&told, all, util_mono_ns());
+	bool news = log_dedup_admit(&told, all, util_mono_ns());
 
 	free(all);
 	free(host);

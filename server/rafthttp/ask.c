@@ -6,7 +6,7 @@
 
 static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 {
-	struct rafthttp_question *q = x->state;
+	struct rafthttp_request *q = x->state;
 
 	q->too_long = q->too_long || q->answer.len + len > q->max;
 	if (!q->too_long)
@@ -16,7 +16,7 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 
 static void on_closed(struct http_exchange *x)
 {
-	struct rafthttp_question *q = x->state;
+	struct rafthttp_request *q = x->state;
 	struct strbuf answer = q->answer;
 
 	if (q->too_long)
@@ -28,9 +28,9 @@ static void on_closed(struct http_exchange *x)
 	strbuf_free(&answer);
 }
 
-const struct http_handler rafthttp_question_handler = {.data = on_data, .closed = on_closed};
+const struct http_handler rafthttp_request_handler = {.data = on_data, .closed = on_closed};
 
-bool rafthttp_ask(struct rafthttp *t, raft_id id, struct rafthttp_question *q)
+bool rafthttp_ask(struct rafthttp *t, raft_id id, struct rafthttp_request *q)
 {
 	q->peer = peer_find(t, id);
 	q->answer = (struct strbuf){0};
@@ -38,10 +38,10 @@ bool rafthttp_ask(struct rafthttp *t, raft_id id, struct rafthttp_question *q)
 	if (!q->peer)
 		return false;
 	struct http_request *r = peer_request(q->peer, q->posts ? "POST" : "GET", q->path,
-		q->posts ? "application/protobuf" : NULL, q->token, &rafthttp_question_handler, q);
+		q->posts ? "application/protobuf" : NULL, q->token, &rafthttp_request_handler, q);
 	q->request = r;
 	r->send_ns = r->read_ns = SILENCE_NS;
-	r->answer_ns = q->patience_ns;
+	r->answer_ns = q->timeout_ns;
 	if (q->len)
 		http_write(&r->x, NULL, 0, xmemdup(q->body, q->len), q->len);
 	http_finish(&r->x, NULL, 0);

@@ -99,17 +99,17 @@ struct http_request *rafthttp_send_snapshot(
 	struct rafthttp *t, raft_id to, const struct http_handler *handler, void *state);
 
 /* A request whose answer is read whole. Embed it in the caller's struct. */
-struct rafthttp_question {
+struct rafthttp_request {
 	const char *path;
 	const char *token; /* the token of the requesting user, or NULL */
 	bool posts;        /* POST a protobuf message; otherwise GET */
 	const uint8_t *body;
 	size_t len;
-	size_t max;           /* bytes that the answer may have */
-	uint64_t patience_ns; /* how long to wait for the answer to begin; 0: for ever */
+	size_t max;          /* bytes that the answer may have */
+	uint64_t timeout_ns; /* how long to wait for the answer to begin; 0: for ever */
 	/* Called once, also after http_abort(&q->request->x). It may free q, but must not begin a
 	 * new request. */
-	void (*answered)(struct rafthttp_question *q);
+	void (*answered)(struct rafthttp_request *q);
 
 	/* For answered(). */
 	int status; /* 0: no complete answer; see request->error */
@@ -123,11 +123,11 @@ struct rafthttp_question {
 
 /* rafthttp_ask asks a member, and copies the body. `answered` is not called before this returns.
  * Returns: false if there is no such member. */
-bool rafthttp_ask(struct rafthttp *t, raft_id id, struct rafthttp_question *q);
+bool rafthttp_ask(struct rafthttp *t, raft_id id, struct rafthttp_request *q);
 
 /* The handler for a question to a server that is not a member yet. Set the request's state to the
  * question, and the question's `request`. */
-extern const struct http_handler rafthttp_question_handler;
+extern const struct http_handler rafthttp_request_handler;
 
 /* rafthttp_get begins a GET of a member's page, with the user's token or NULL.
  * Returns: NULL if there is no such member. */

@@ -6,10 +6,10 @@
 #include <string.h>
 
 #include "server/base/log.h"
-#include "server/base/said.h"
+#include "server/base/log_dedup.h"
 
 /* There is one log, and so there is one list of what it has been told. */
-static struct said troubles, refusals;
+static struct log_dedup troubles, refusals;
 
 /* What to do about a member of another cluster, whose id means nothing to people. */
 static struct log_field hint_of(const struct rafthttp *t, const char *error)
@@ -39,7 +39,7 @@ static const char *hint_at(const char *url, const char *error)
 static bool is_news(const struct peer *p, const char *error)
 {
 	char *text = xasprintf("%llx %s", p->id, error);
-	bool news = said_now(&troubles, text, net_now(p->t->o->dialer->net));
+	bool news = log_dedup_admit(&troubles, text, net_now(p->t->o->dialer->net));
 
 	free(text);
 	return news;
@@ -103,7 +103,7 @@ void trouble_over(const struct peer *p)
 	char beginning[24];
 
 	snprintf(beginning, sizeof beginning, "%llx ", p->id);
-	said_forget(&troubles, beginning);
+	log_dedup_forget(&troubles, beginning);
 }
 
 /* --- turned away ---------------------------------------------------------------------------- */
@@ -128,7 +128,7 @@ void trouble_turned_away(const struct rafthttp *t, const struct http_exchange *x
 	for (size_t i = 0; i < sizeof lines / sizeof *lines; i++)
 		if (strcmp(lines[i].why, why) == 0)
 			line = lines[i].line;
-	if (said_now(&refusals, text, net_now(t->o->dialer->net)))
+	if (log_dedup_admit(&refusals, text, net_now(t->o->dialer->net)))
 		log_warn(line, LOG_ID("local-member-id", t->o->self),
 			LOG_STR("local-member-cluster-id", t->cluster),
 			LOG_STR("local-member-server-version", t->o->version),

@@ -103,7 +103,7 @@ static void send_part(struct page *p)
 	size_t len = p->body.len;
 
 	/* Once a backup has begun, only a broken connection can tell the client of a failure. */
-	if ((x->responded && p->status != 200) || !http_has_room(x, len)) {
+	if ((x->responded && p->status != 200) || !http_can_queue(x, len)) {
 		http_abort(x);
 		return;
 	}

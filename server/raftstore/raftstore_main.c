@@ -41,7 +41,7 @@ struct program {
 	_Atomic bool stopping;
 	sigset_t signals; /* that stop the program */
 
-	struct rpc_front *front;
+	struct rpc_frontend *frontend;
 	struct http_port ports[PORTS];
 	struct listener *listener;
 	struct door door;
@@ -100,7 +100,7 @@ static void serve_client(struct http_exchange *x)
 	struct program *p = program_at(x);
 
 	if (grpc_asked(x))
-		grpc_serve(p->front, x);
+		grpc_serve(p->frontend, x);
 	else
 		pages_serve(&p->door, &p->o, x);
 }
@@ -117,14 +117,14 @@ static void serve_peer(struct http_exchange *x)
 
 static struct mailbox *calls;
 
-static void take_call(struct front_call *c)
+static void take_call(struct frontend_call *c)
 {
 	c->call.mail.kind = STORE_CALL;
 	mailbox_send(calls, &c->call.mail);
 }
 
 /* Calls that come from now on find no store. */
-static void refuse_call(struct front_call *c)
+static void refuse_call(struct frontend_call *c)
 {
 	rpc_call_fail(&c->call, RPC_STOPPED);
 }
@@ -133,7 +133,7 @@ static void end_calls(void *arg)
 {
 	struct program *p = arg;
 
-	p->front->take = refuse_call;
+	p->frontend->take = refuse_call;
 	p->door.shut = true;
 }
 
@@ -177,7 +177,7 @@ static void bind_port(struct program *p, int which, const struct config_urls *ur
 	if (!used)
 		return;
 	*port = (struct http_port){
-		.server = &p->front->http, .serve = peer ? serve_peer : serve_client, .arg = p};
+		.server = &p->frontend->http, .serve = peer ? serve_peer : serve_client, .arg = p};
 	if (!listener_bind(p->listener, urls, tls, port, error, sizeof error))
 		log_fatal(error);
 	if (!tls)
@@ -301,7 +301,7 @@ static int stop(struct program *p)
 	log_info("received signal; shutting down");
 	store_stop(p->store);
 	net_do(p->door.net, close_ports, p);
-	front_drain(p->front, GRACE_MS);
+	frontend_drain(p->frontend, GRACE_MS);
 	atomic_store(&p->stopping, true);
 	if (p->running)
 		pthread_join(p->thread, NULL);
@@ -314,7 +314,7 @@ static int stop(struct program *p)
 	for (int i = 0; i < PORTS; i++)
 		if (p->ports[i].tls)
 			tls_end(p->ports[i].tls);
-	front_stop(p->front);
+	frontend_stop(p->frontend);
 	listener_free(p->listener);
 	for (int i = 0; i < PORTS; i++)
 		tls_free(p->ports[i].tls);
@@ -341,9 +341,9 @@ static int run(struct program *p)
 	mallopt(M_MMAP_THRESHOLD, LARGE_BYTES);
 	mailbox_init(&p->inbox);
 	calls = &p->inbox;
-	p->front = front_new(&p->o.config, services);
-	p->front->take = take_call;
-	p->listener = listener_new(p->front->http.conns.net);
+	p->frontend = frontend_new(&p->o.config, services);
+	p->frontend->take = take_call;
+	p->listener = listener_new(p->frontend->http.conns.net);
 	bind_port(p, CLIENT, &p->o.config.listen_client_urls);
 	bind_port(p, CLIENT_TLS, &p->o.config.listen_client_urls);
 	bind_port(p, PEER, &p->o.config.listen_peer_urls);
@@ -351,10 +351,11 @@ static int run(struct program *p)
 	char *why = store_open(&p->store_options, &p->store);
 	if (why)
 		log_fatal(why);
-	p->door = (struct door){p->front->http.conns.net, &p->inbox, store_counts(p->store), false};
+	p->door = (struct door){
+		p->frontend->http.conns.net, &p->inbox, store_counts(p->store), false};
 	stream_door = &p->door;
-	front_start(p->front, NULL);
-	transport_init(&p->transport, &p->o, &p->front->http, &p->inbox);
+	frontend_start(p->frontend, NULL);
+	transport_init(&p->transport, &p->o, &p->frontend->http, &p->inbox);
 	if (join(p))
 		serve(p);
 	return stop(p);

@@ -187,7 +187,7 @@ void transport_meet(void *arg, const struct roster *roster)
 /* --- asking to join ------------------------------------------------------------------- */
 
 struct asking {
-	struct rafthttp_question question; /* first */
+	struct rafthttp_request question; /* first */
 	struct transport *t;
 	const struct config_url *to;
 	const struct strbuf *request;
@@ -196,7 +196,7 @@ struct asking {
 	sem_t done;
 };
 
-static void on_answered(struct rafthttp_question *q)
+static void on_answered(struct rafthttp_request *q)
 {
 	struct asking *a = (struct asking *)q;
 
@@ -215,7 +215,7 @@ static void begin_asking(void *arg)
 
 	a->client = http_client_new(t->connections, &t->dialer, a->to, NET_SECOND_NS);
 	struct http_request *r = http_request_new(
-		a->client, "POST", PAGES_JOIN, &type, 1, &rafthttp_question_handler, &a->question);
+		a->client, "POST", PAGES_JOIN, &type, 1, &rafthttp_request_handler, &a->question);
 	a->question.request = r;
 	r->send_ns = r->answer_ns = r->read_ns = t->dialer.connect_ns;
 	http_write(&r->x, NULL, 0, xmemdup(a->request->data, a->request->len), a->request->len);
@@ -250,7 +250,7 @@ int transport_ask_to_join(struct transport *t, const struct config_url *to,
 void transport_init(struct transport *t, const struct options *o, struct http_server *connections,
 	struct mailbox *inbox)
 {
-	uint64_t patience_ns = o->config.election_ms * 1000000ull;
+	uint64_t timeout_ns = o->config.election_ms * 1000000ull;
 	bool secure = *o->config.peer_cert_file;
 
 	for (size_t i = 0; i < o->cluster.n; i++)
@@ -261,8 +261,8 @@ void transport_init(struct transport *t, const struct options *o, struct http_se
 	t->dialer = (struct dialer){.net = connections->conns.net,
 		.resolvers = &t->resolvers,
 		.tls = secure ? peers_tls(&o->config) : NULL,
-		.connect_ns = patience_ns,
-		.handshake_ns = patience_ns};
+		.connect_ns = timeout_ns,
+		.handshake_ns = timeout_ns};
 }
 
 static void begin_peers(void *arg)

@@ -13,7 +13,7 @@
 #include "server/snapshot/packed.h"
 #include "server/base/dirs.h"
 #include "server/base/data_paths.h"
-#include "server/wal/wal_survey.h"
+#include "server/wal/wal_scan.h"
 #include "server/base/util.h"
 
 char *offline_os_error(const char *what, const char *path)
@@ -139,7 +139,7 @@ void offline_source_close(struct offline_source *s)
 
 char *offline_source_unapplied(struct offline_source *s, const char *wal_dir)
 {
-	struct wal_survey log;
+	struct wal_scan log;
 	struct wal_fault fault;
 	char *text = NULL;
 	size_t requests = 0;
@@ -147,7 +147,7 @@ char *offline_source_unapplied(struct offline_source *s, const char *wal_dir)
 	if (!s->data_dir)
 		return NULL;
 	struct data_paths p = data_paths_of(s->data_dir, wal_dir);
-	enum wal_error err = wal_survey_read(p.wal, stored_db_applied(s->db), false, &log, &fault);
+	enum wal_error err = wal_scan_read(p.wal, stored_db_applied(s->db), false, &log, &fault);
 	for (uint32_t i = 0; i < log.entries.len; i++)
 		requests += log.entries.v[i].len > 0;
 	if (err != WAL_OK)
@@ -160,7 +160,7 @@ char *offline_source_unapplied(struct offline_source *s, const char *wal_dir)
 			"the WAL holds %zu later entries that the database does not have yet, "
 			"and they are missing here: to include them, start a server in %s first",
 			requests, s->data_dir);
-	wal_survey_free(&log);
+	wal_scan_free(&log);
 	data_paths_free(&p);
 	return text;
 }

@@ -61,7 +61,7 @@ static char *read_source(const struct takeover_places *p, struct takeover_source
 		return error;
 	}
 	uint64_t applied = stored_db_applied(s->db);
-	if (wal_survey_read(p->old.wal, applied, true, &s->log, &fault) != WAL_OK)
+	if (wal_scan_read(p->old.wal, applied, true, &s->log, &fault) != WAL_OK)
 		return explain_wal(p, &fault);
 	if (applied <= s->log.last_index)
 		return NULL;
@@ -142,7 +142,7 @@ static char *take_over(const struct config *cfg, const struct takeover_places *p
 		why = read_source(p, &s);
 	if (!why)
 		why = make_and_switch(cfg, p, &s);
-	wal_survey_free(&s.log);
+	wal_scan_free(&s.log);
 	stored_db_close(s.db);
 	if (lock >= 0)
 		close(lock);

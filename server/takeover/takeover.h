@@ -6,7 +6,7 @@
  *     member/snap/db    bbolt ───────────► LMDB            all pairs, leases, users, ...
  *     member/snap, member/wal ───────────► its members     (etcd_snap.h)
  *     member/wal        the entries after
- *                       the database ────► a new WAL       (wal_survey.h, etcd_request.h)
+ *                       the database ────► a new WAL       (wal_scan.h, etcd_request.h)
  *
  * The new member has the same ids, term, vote and position in the log. At startup it applies the
  * entries that the database lacks, as etcd would. So a member of a larger cluster continues in that

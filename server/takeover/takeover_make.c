@@ -74,7 +74,7 @@ static char *check_members(struct making *m)
 
 static char *make_members(struct making *m)
 {
-	const struct wal_survey *log = &m->source->log;
+	const struct wal_scan *log = &m->source->log;
 	raft_index applied = stored_db_applied(m->source->db);
 	struct etcd_snap snap;
 
@@ -193,7 +193,7 @@ static char *translate(struct making *m)
 /* The log goes on behind what the database has. */
 static enum wal_error write_log(struct making *m, struct wal *w, struct wal_fault *fault)
 {
-	const struct wal_survey *log = &m->source->log;
+	const struct wal_scan *log = &m->source->log;
 	struct wal_snapshot at = {stored_db_applied(m->source->db), log->applied_term};
 	struct raft_hard_state hs = log->hard_state;
 	enum wal_error err = WAL_OK;

@@ -6,11 +6,11 @@
 #include "server/config/config.h"
 #include "server/snapshot/stored_db.h"
 #include "server/takeover/takeover_switch.h"
-#include "server/wal/wal_survey.h"
+#include "server/wal/wal_scan.h"
 
 struct takeover_source {
 	struct stored_db *db;
-	struct wal_survey log; /* read for stored_db_applied(db) */
+	struct wal_scan log; /* read for stored_db_applied(db) */
 };
 
 /* takeover_make builds the member's files at places->made, and makes them durable.

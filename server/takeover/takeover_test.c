@@ -14,7 +14,7 @@
 #include "server/base/dirs.h"
 #include "server/snapshot/offline.h"
 #include "server/test/testclient.h"
-#include "server/wal/wal_survey.h"
+#include "server/wal/wal_scan.h"
 
 /* --- dying ------------------------------------------------------------------------- */
 
@@ -288,15 +288,15 @@ static void add_member(uint64_t id, enum raft_conf_change_type type)
 	free(json);
 }
 
-static void survey(struct wal_survey *log, raft_index applied)
+static void survey(struct wal_scan *log, raft_index applied)
 {
 	struct wal_fault fault;
 
-	EXPECT_EQ(WAL_OK, wal_survey_read(wal_dir(), applied, false, log, &fault));
+	EXPECT_EQ(WAL_OK, wal_scan_read(wal_dir(), applied, false, log, &fault));
 }
 
 /* Others may have its entries, and have had its vote. */
-static void expect_same_log(const struct wal_survey *was, const struct wal_survey *is)
+static void expect_same_log(const struct wal_scan *was, const struct wal_scan *is)
 {
 	raft_index applied = is->last_index - is->entries.len;
 
@@ -313,7 +313,7 @@ static void expect_same_log(const struct wal_survey *was, const struct wal_surve
 
 TEST(takeover_of_one_of_several)
 {
-	struct wal_survey was, is;
+	struct wal_scan was, is;
 
 	setup_etcd();
 	add_member(5, RAFT_CONF_CHANGE_ADD_NODE);
@@ -321,8 +321,8 @@ TEST(takeover_of_one_of_several)
 	EXPECT_STR_EQ(NULL, takeover_run(&config));
 	survey(&is, was.last_index - ENTRIES_BEHIND - 1);
 	expect_same_log(&was, &is);
-	wal_survey_free(&was);
-	wal_survey_free(&is);
+	wal_scan_free(&was);
+	wal_scan_free(&is);
 	teardown_etcd();
 }
 

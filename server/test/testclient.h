@@ -210,11 +210,11 @@ static inline void client_unref(struct rpc_stream *st)
 
 static inline struct client *client_open(const char *service, const char *name)
 {
-	static const struct rpc_stream_front front = {
+	static const struct rpc_stream_front frontend = {
 		client_send, client_queued, client_finish, client_ref, client_unref};
 	struct client *c = xcalloc(1, sizeof *c);
 
-	c->st = (struct rpc_stream){.front = &front,
+	c->st = (struct rpc_stream){.frontend = &frontend,
 		.method = rpc_method_named(service, name),
 		.server = server,
 		.token = *token ? token : NULL};

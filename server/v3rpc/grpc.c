@@ -113,7 +113,7 @@ static bool read_timeout(const char *text, uint64_t *ns)
 {
 	size_t digits = strspn(text, "0123456789");
 
-	uint64_t unit = digits ? (uint64_t)front_timeout_unit(text[digits]) : 0;
+	uint64_t unit = digits ? (uint64_t)frontend_timeout_unit(text[digits]) : 0;
 
 	if (!unit || digits > 8 || text[digits + 1])
 		return false;
@@ -124,7 +124,7 @@ static bool read_timeout(const char *text, uint64_t *ns)
 
 /* Reads what the client says beside its request. Of a field that is there several times, the
  * first one counts. Returns: false: something makes no sense, and x has its answer. */
-static bool read_fields(const struct rpc_front *f, struct http_exchange *x, struct grpc_asker *a)
+static bool read_fields(const struct rpc_frontend *f, struct http_exchange *x, struct grpc_asker *a)
 {
 	const char *name, *value, *token = NULL, *authorization = NULL;
 	bool gateway = false;
@@ -165,7 +165,7 @@ static bool read_fields(const struct rpc_front *f, struct http_exchange *x, stru
 
 /* Finds the method at /service/name. Returns: NULL if there is none: x has been told so, in
  * grpc-go's words. */
-static const struct rpc_method *find_method(const struct rpc_front *f, struct http_exchange *x)
+static const struct rpc_method *find_method(const struct rpc_frontend *f, struct http_exchange *x)
 {
 	const char *path = x->target ? x->target : "", *name = *path == '/' ? path + 1 : path;
 	const char *slash = strrchr(name, '/');
@@ -192,7 +192,7 @@ static const struct rpc_method *find_method(const struct rpc_front *f, struct ht
 	return NULL;
 }
 
-void grpc_serve(struct rpc_front *f, struct http_exchange *x)
+void grpc_serve(struct rpc_frontend *f, struct http_exchange *x)
 {
 	struct grpc_asker asker = {0};
 

@@ -5,12 +5,12 @@
 #ifndef SERVER_V3RPC_GRPC_H
 #define SERVER_V3RPC_GRPC_H
 
-#include "server/v3rpc/front.h"
+#include "server/v3rpc/frontend.h"
 
 /* grpc_asked tells whether a request is for gRPC. */
 bool grpc_asked(const struct http_exchange *x);
 
 /* grpc_serve answers it. */
-void grpc_serve(struct rpc_front *f, struct http_exchange *x);
+void grpc_serve(struct rpc_frontend *f, struct http_exchange *x);
 
 #endif

@@ -6,7 +6,7 @@
 #include "server/v3rpc/grpc_internal.h"
 
 struct grpc_call {
-	struct front_call c;     /* first */
+	struct frontend_call c;  /* first */
 	struct http_exchange *x; /* NULL: the client has all, or has gone */
 	const struct rpc_method *method;
 	struct grpc_asker asker;
@@ -20,7 +20,7 @@ static void release(struct grpc_call *g)
 {
 	if (g->x || (g->started && !g->answered))
 		return;
-	grpc_inflow_free(g->c.front, &g->in);
+	grpc_inflow_free(g->c.frontend, &g->in);
 	free(g->asker.token);
 	free(g->asker.cert_user);
 	free(g->c.call.rewritten);
@@ -51,7 +51,7 @@ static void on_answer(struct net_task *t)
 	} else if (call->response_len > UINT32_MAX) {
 		free(call->response);
 		finish(g, RPC_CODE_RESOURCE_EXHAUSTED, "grpc: message too large");
-	} else if (g->x && !http_has_room(g->x, call->response_len)) {
+	} else if (g->x && !http_can_queue(g->x, call->response_len)) {
 		free(call->response);
 		fail(g, RPC_TOO_MANY_REQUESTS);
 	} else if (g->x && !g->x->finished) {
@@ -80,7 +80,7 @@ static void start(struct grpc_call *g, const uint8_t *request, size_t len)
 	call->require_leader = g->asker.require_leader;
 	call->token = g->asker.token;
 	call->cert_user = g->asker.cert_user;
-	front_call_start(&g->c, g->method, g->x);
+	frontend_call_start(&g->c, g->method, g->x);
 }
 
 /* --- the exchange ---------------------------------------------------------------------------- */
@@ -95,12 +95,12 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 	http_taken(x, len);
 	if (g->started || x->finished) /* there is one message */
 		return;
-	if (!grpc_inflow_add(g->c.front, &g->in, data, len)) {
+	if (!grpc_inflow_add(g->c.frontend, &g->in, data, len)) {
 		fail(g, RPC_TOO_MANY_REQUESTS);
 		return;
 	}
 	int rc = grpc_inflow_next(
-		g->c.front, &g->in, g->asker.compression, &request, &request_len, &fault);
+		g->c.frontend, &g->in, g->asker.compression, &request, &request_len, &fault);
 	if (rc < 0)
 		finish(g, fault.code, fault.text);
 	else if (rc > 0)
@@ -134,14 +134,14 @@ static void on_late(struct net_timer *t)
 		fail(g, g->c.call.method ? rpc_call_late(&g->c.call) : rpc_late(g->method));
 }
 
-void grpc_call_begin(struct rpc_front *f, struct http_exchange *x, const struct rpc_method *m,
+void grpc_call_begin(struct rpc_frontend *f, struct http_exchange *x, const struct rpc_method *m,
 	const struct grpc_asker *a)
 {
 	static const struct http_handler handler = {
 		.data = on_data, .end = on_end, .closed = on_closed};
 	struct grpc_call *g = xcalloc(1, sizeof *g);
 
-	g->c.front = f;
+	g->c.frontend = f;
 	g->c.answered.run = on_answer;
 	g->x = x;
 	g->method = m;

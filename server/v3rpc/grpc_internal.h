@@ -8,7 +8,7 @@
 #ifndef SERVER_V3RPC_GRPC_INTERNAL_H
 #define SERVER_V3RPC_GRPC_INTERNAL_H
 
-#include "server/v3rpc/front.h"
+#include "server/v3rpc/frontend.h"
 
 enum { GRPC_HEAD = 5 }; /* before each message: is it compressed, and how long is it */
 
@@ -47,7 +47,7 @@ void grpc_write(struct http_exchange *x, uint8_t *data, size_t len);
 struct grpc_inflow {
 	struct strbuf raw; /* the received bytes */
 	size_t at;         /* how many of them have been read */
-	size_t counted;    /* how many of them front_buffer() has counted */
+	size_t counted;    /* how many of them frontend_buffer() has counted */
 	uint8_t *plain;    /* the last message, if it was compressed */
 };
 
@@ -61,21 +61,22 @@ bool grpc_compression(const char *encoding, int *compression);
 
 /* grpc_inflow_add takes in a piece of a request's body.
  * Returns: false if there is no room for more. */
-bool grpc_inflow_add(struct rpc_front *f, struct grpc_inflow *in, const uint8_t *data, size_t len);
+bool grpc_inflow_add(
+	struct rpc_frontend *f, struct grpc_inflow *in, const uint8_t *data, size_t len);
 
 /* grpc_inflow_next gets the next message, which is valid until the next call.
  * Returns: 1; 0 if it is incomplete; -1, with *fault, if it is refused. */
-int grpc_inflow_next(struct rpc_front *f, struct grpc_inflow *in, int compression,
+int grpc_inflow_next(struct rpc_frontend *f, struct grpc_inflow *in, int compression,
 	const uint8_t **data, size_t *len, struct grpc_fault *fault);
 
-void grpc_inflow_free(struct rpc_front *f, struct grpc_inflow *in);
+void grpc_inflow_free(struct rpc_frontend *f, struct grpc_inflow *in);
 
 /* --- grpc_call.c, grpc_stream.c ------------------------------------------------------------ */
 
 /* These take over the contents of a. */
-void grpc_call_begin(struct rpc_front *f, struct http_exchange *x, const struct rpc_method *m,
+void grpc_call_begin(struct rpc_frontend *f, struct http_exchange *x, const struct rpc_method *m,
 	const struct grpc_asker *a);
-void grpc_stream_begin(struct rpc_front *f, struct http_exchange *x, const struct rpc_method *m,
+void grpc_stream_begin(struct rpc_frontend *f, struct http_exchange *x, const struct rpc_method *m,
 	const struct grpc_asker *a);
 
 #endif

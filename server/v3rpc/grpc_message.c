@@ -30,7 +30,7 @@ bool grpc_compression(const char *encoding, int *compression)
 }
 
 /* Makes room by forgetting what has been read. */
-static void forget_read(struct rpc_front *f, struct grpc_inflow *in)
+static void forget_read(struct rpc_frontend *f, struct grpc_inflow *in)
 {
 	if (in->at < in->raw.len / 2 || !in->at)
 		return;
@@ -39,17 +39,18 @@ static void forget_read(struct rpc_front *f, struct grpc_inflow *in)
 	in->at = 0;
 	if (in->raw.len)
 		return;
-	front_unbuffer(f, in->counted);
+	frontend_unbuffer(f, in->counted);
 	in->counted = 0;
 	if (in->raw.cap > KEPT)
 		strbuf_free(&in->raw);
 }
 
-bool grpc_inflow_add(struct rpc_front *f, struct grpc_inflow *in, const uint8_t *data, size_t len)
+bool grpc_inflow_add(
+	struct rpc_frontend *f, struct grpc_inflow *in, const uint8_t *data, size_t len)
 {
 	forget_read(f, in);
 	/* what comes whole at once is gone again before anybody could count it */
-	if (in->raw.len && !front_buffer(f, len))
+	if (in->raw.len && !frontend_buffer(f, len))
 		return false;
 	in->counted += in->raw.len ? len : 0;
 	strbuf_append(&in->raw, data, len);
@@ -66,7 +67,7 @@ static int fail(struct grpc_fault *fault, enum rpc_code code, const char *text)
 static int fail_size(struct grpc_fault *fault, size_t len, size_t max)
 {
 	fault->code = RPC_CODE_RESOURCE_EXHAUSTED;
-	snprintf(fault->text, sizeof fault->text, FRONT_TOO_LARGE_TEXT, len, max);
+	snprintf(fault->text, sizeof fault->text, FRONTEND_TOO_LARGE_TEXT, len, max);
 	return -1;
 }
 
@@ -96,7 +97,7 @@ static int inflate(struct grpc_inflow *in, int compression, const uint8_t *data,
 	return 1;
 }
 
-int grpc_inflow_next(struct rpc_front *f, struct grpc_inflow *in, int compression,
+int grpc_inflow_next(struct rpc_frontend *f, struct grpc_inflow *in, int compression,
 	const uint8_t **data, size_t *len, struct grpc_fault *fault)
 {
 	const uint8_t *p = (const uint8_t *)in->raw.data + in->at;
@@ -128,9 +129,9 @@ int grpc_inflow_next(struct rpc_front *f, struct grpc_inflow *in, int compressio
 	return rc;
 }
 
-void grpc_inflow_free(struct rpc_front *f, struct grpc_inflow *in)
+void grpc_inflow_free(struct rpc_frontend *f, struct grpc_inflow *in)
 {
-	front_unbuffer(f, in->counted);
+	frontend_unbuffer(f, in->counted);
 	in->counted = 0;
 	strbuf_free(&in->raw);
 	free(in->plain);

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include <stdlib.h>
 
-#include "server/v3rpc/front_stream.h"
+#include "server/v3rpc/frontend_stream.h"
 #include "server/v3rpc/grpc_internal.h"
 
 struct grpc_stream {
-	struct front_stream s; /* first */
+	struct frontend_stream s; /* first */
 	struct grpc_inflow in;
 	struct grpc_status status;
 	size_t untaken; /* bytes that have come; the client may not send as many again yet */
@@ -15,14 +15,14 @@ struct grpc_stream {
 
 /* --- answers ------------------------------------------------------------------------------ */
 
-static void write_answer(struct front_stream *s, uint8_t *data, size_t len)
+static void write_answer(struct frontend_stream *s, uint8_t *data, size_t len)
 {
 	grpc_write(s->x, data, len);
 	if (!s->x->responded)
 		grpc_respond(s->x);
 }
 
-static void write_end(struct front_stream *s, enum rpc_code code, const char *text)
+static void write_end(struct frontend_stream *s, enum rpc_code code, const char *text)
 {
 	grpc_finish(s->x, s->st.method, &((struct grpc_stream *)s)->status, code, text);
 }
@@ -32,13 +32,13 @@ static void write_end(struct front_stream *s, enum rpc_code code, const char *te
 static void end(struct grpc_stream *g)
 {
 	if (g->s.st.method->client_streams)
-		front_stream_half_close(&g->s);
+		frontend_stream_half_close(&g->s);
 	else if (!g->s.half_closed) /* grpc-go's: the one message is missing */
 		rpc_stream_finish(&g->s.st, RPC_CODE_UNKNOWN, "EOF");
 }
 
 /* Gives the service what has come, as long as it wants it. */
-static void feed(struct front_stream *s)
+static void feed(struct frontend_stream *s)
 {
 	struct grpc_stream *g = (struct grpc_stream *)s;
 	struct grpc_fault fault;
@@ -46,20 +46,20 @@ static void feed(struct front_stream *s)
 	size_t len;
 	int rc = 1;
 
-	while (front_stream_wants(s) && rc > 0) {
-		rc = grpc_inflow_next(s->front, &g->in, g->compression, &data, &len, &fault);
+	while (frontend_stream_wants(s) && rc > 0) {
+		rc = grpc_inflow_next(s->frontend, &g->in, g->compression, &data, &len, &fault);
 		if (rc < 0)
 			rpc_stream_finish(&s->st, fault.code, fault.text);
 		if (rc <= 0)
 			break;
-		front_stream_message(s, data, len);
+		frontend_stream_message(s, data, len);
 		/* where there is but one message, nobody waits for the client to say so */
 		if (!s->st.method->client_streams)
-			front_stream_half_close(s);
+			frontend_stream_half_close(s);
 	}
 	if (rc == 0 && g->ended)
 		end(g);
-	if (s->x && g->untaken && (s->half_closed || front_stream_wants(s))) {
+	if (s->x && g->untaken && (s->half_closed || frontend_stream_wants(s))) {
 		http_taken(s->x, g->untaken);
 		g->untaken = 0;
 	}
@@ -72,7 +72,7 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 	g->untaken += len;
 	if (g->s.half_closed || x->finished)
 		http_taken(x, len);
-	else if (grpc_inflow_add(g->s.front, &g->in, data, len))
+	else if (grpc_inflow_add(g->s.frontend, &g->in, data, len))
 		feed(&g->s);
 	else
 		rpc_stream_fail(&g->s.st, RPC_TOO_MANY_REQUESTS);
@@ -90,22 +90,22 @@ static void on_end(struct http_exchange *x)
 
 static void on_drained(struct http_exchange *x)
 {
-	front_stream_drained(x->state);
+	frontend_stream_drained(x->state);
 }
 
 static void on_closed(struct http_exchange *x)
 {
 	struct grpc_stream *g = x->state;
 
-	grpc_inflow_free(g->s.front, &g->in);
+	grpc_inflow_free(g->s.frontend, &g->in);
 	free(g->status.text);
-	front_stream_closed(&g->s);
+	frontend_stream_closed(&g->s);
 }
 
-void grpc_stream_begin(struct rpc_front *f, struct http_exchange *x, const struct rpc_method *m,
+void grpc_stream_begin(struct rpc_frontend *f, struct http_exchange *x, const struct rpc_method *m,
 	const struct grpc_asker *a)
 {
-	static const struct front_stream_form form = {write_answer, write_end, feed};
+	static const struct frontend_stream_form form = {write_answer, write_end, feed};
 	static const struct http_handler handler = {.data = on_data,
 		.end = on_end,
 		.drained = on_drained,
@@ -120,7 +120,7 @@ void grpc_stream_begin(struct rpc_front *f, struct http_exchange *x, const struc
 	g->s.st.until_ns = a->deadline_ns;
 	x->handler = &handler;
 	x->state = g;
-	front_stream_open(&g->s, f, m, &form, x);
+	frontend_stream_open(&g->s, f, m, &form, x);
 	if (a->deadline_ns)
-		front_stream_expire(&g->s, rpc_late(m));
+		frontend_stream_expire(&g->s, rpc_late(m));
 }

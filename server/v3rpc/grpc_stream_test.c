@@ -15,7 +15,7 @@
 #include "raft/test/runner.h"
 #include "server/etcdserver/internal.h"
 #include "server/test/testdir.h"
-#include "server/v3rpc/front.h"
+#include "server/v3rpc/frontend.h"
 #include "server/v3rpc/grpc.h"
 
 /* libgrpc is not instrumented: TSan does not see how it synchronizes inside. */
@@ -129,7 +129,7 @@ static const struct rpc_service *const services[] = {&service, NULL};
 static char *dir;
 static struct config config;
 static struct etcdserver *server;
-static struct rpc_front *front;
+static struct rpc_frontend *frontend;
 static struct http_port port;
 static grpc_channel *channel;
 static grpc_completion_queue *cq;
@@ -137,7 +137,7 @@ static grpc_completion_queue *cq;
 static void serve(struct http_exchange *x)
 {
 	EXPECT(grpc_asked(x));
-	grpc_serve(front, x);
+	grpc_serve(frontend, x);
 }
 
 static void accept_client(void *arg)
@@ -163,11 +163,11 @@ static void setup(void)
 	while (!etcdserver_leader(server))
 		nanosleep(&(struct timespec){.tv_nsec = 1000000}, NULL);
 	grpc_init();
-	front = front_new(&config, services);
-	port = (struct http_port){.server = &front->http, .serve = serve};
-	front_start(front, server);
+	frontend = frontend_new(&config, services);
+	port = (struct http_port){.server = &frontend->http, .serve = serve};
+	frontend_start(frontend, server);
 	EXPECT_EQ(0, socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, fds));
-	net_do(front->http.conns.net, accept_client, &fds[0]);
+	net_do(frontend->http.conns.net, accept_client, &fds[0]);
 	creds = grpc_insecure_credentials_create();
 	channel = grpc_channel_create_from_fd("test", fds[1], creds, NULL);
 	grpc_channel_credentials_release(creds);
@@ -176,9 +176,9 @@ static void setup(void)
 
 static void teardown(void)
 {
-	front_drain(front, 0);
+	frontend_drain(frontend, 0);
 	etcdserver_stop(server);
-	front_stop(front);
+	frontend_stop(frontend);
 	EXPECT(etcdserver_close(server));
 	grpc_channel_destroy(channel);
 	grpc_completion_queue_shutdown(cq);
@@ -483,9 +483,9 @@ TEST(stream_and_the_end_of_the_server)
 			EXPECT(put(&calls[i], "", 0));
 	}
 	wait_for(&opened, 20);
-	front_drain(front, 0);
+	frontend_drain(frontend, 0);
 	etcdserver_stop(server);
-	front_stop(front);
+	frontend_stop(frontend);
 	EXPECT_EQ(20, ended);
 	for (int i = 0; i < 20; i++)
 		end(calls[i], 14, NULL);

@@ -109,7 +109,7 @@ static Etcdserverpb__LeaseTimeToLiveResponse *read_answer(
 }
 
 /* Passes the leader's answer on, with the header of this member. 404: there is no such lease. */
-static void reply(struct question *q, const struct rafthttp_question *theirs)
+static void reply(struct question *q, const struct rafthttp_request *theirs)
 {
 	Etcdserverpb__LeaseTimeToLiveResponse unknown =
 		ETCDSERVERPB__LEASE_TIME_TO_LIVE_RESPONSE__INIT;

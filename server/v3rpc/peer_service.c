@@ -17,9 +17,9 @@
 enum { REQUEST_MAX = 1 << 16 };
 
 struct asked {
-	struct front_call call;  /* first */
-	struct http_exchange *x; /* NULL: who asked has gone */
-	char cluster[17];        /* the id of ours, as etcd writes it */
+	struct frontend_call call; /* first */
+	struct http_exchange *x;   /* NULL: who asked has gone */
+	char cluster[17];          /* the id of ours, as etcd writes it */
 	struct strbuf body;
 	enum asked_for { RENEW, TIME, PROMOTE, HASH, DOWNGRADE } what;
 	uint64_t id; /* to be promoted */
@@ -56,7 +56,7 @@ static void free_asked(struct asked *a)
 
 static void respond_members(struct asked *a)
 {
-	char *list = membership_json(etcdserver_membership(a->call.front->server));
+	char *list = membership_json(etcdserver_membership(a->call.frontend->server));
 
 	respond(a, 200, "application/json", list, strlen(list));
 }
@@ -103,7 +103,7 @@ static void respond_hash(struct asked *a)
  * the cluster to speak the newer version still, otherwise its own (etcd's allowedVersionRange). */
 static void respond_downgrade(struct asked *a)
 {
-	struct membership *m = etcdserver_membership(a->call.front->server);
+	struct membership *m = etcdserver_membership(a->call.frontend->server);
 	char target[16], now[16];
 
 	membership_downgrade(m, target);
@@ -188,7 +188,7 @@ static void begin(struct asked *a)
 {
 	a->begun = true;
 	a->call.answered.run = on_answer;
-	front_call_begin(&a->call);
+	frontend_call_begin(&a->call);
 }
 
 static void ask_hash(struct asked *a)
@@ -203,17 +203,18 @@ static void ask_hash(struct asked *a)
 		return;
 	}
 	begin(a);
-	enum rpc_error err = maintenance_begin_hash_kv(a->call.front->server, &a->call.call, rev);
+	enum rpc_error err =
+		maintenance_begin_hash_kv(a->call.frontend->server, &a->call.call, rev);
 	if (err != RPC_OK)
 		rpc_call_fail(&a->call.call, err);
 }
 
 /* Anybody who reaches this port may ask, so the same rights are needed as at the port for
  * clients. */
-static void promote_if_allowed(struct front_call *call)
+static void promote_if_allowed(struct frontend_call *call)
 {
 	struct asked *a = (struct asked *)call;
-	struct etcdserver *s = call->front->server;
+	struct etcdserver *s = call->frontend->server;
 	const struct rpc_method *m = rpc_method_named("etcdserverpb.Cluster", "MemberPromote");
 	enum rpc_error refused = rpc_may_call(s, m, a->token, NULL);
 
@@ -226,7 +227,7 @@ static void promote_if_allowed(struct front_call *call)
 static void on_end(struct http_exchange *x)
 {
 	struct asked *a = x->state;
-	struct etcdserver *s = a->call.front->server;
+	struct etcdserver *s = a->call.frontend->server;
 	struct rpc_call *c = &a->call.call;
 
 	if (x->finished)
@@ -249,7 +250,7 @@ static void on_end(struct http_exchange *x)
 	begin(a);
 	if (a->what == PROMOTE) {
 		c->token = a->token;
-		front_call_await_token(&a->call, promote_if_allowed);
+		frontend_call_await_token(&a->call, promote_if_allowed);
 		return;
 	}
 	if (a->what == DOWNGRADE) {
@@ -292,7 +293,7 @@ static void read_id(struct asked *a, const char *text)
 	free(why);
 }
 
-bool peer_service_serve(struct rpc_front *f, struct http_exchange *x)
+bool peer_service_serve(struct rpc_frontend *f, struct http_exchange *x)
 {
 	static const struct http_handler handler = {
 		.data = on_data, .end = on_end, .closed = on_closed};
@@ -313,7 +314,7 @@ bool peer_service_serve(struct rpc_front *f, struct http_exchange *x)
 		if (++i == sizeof pages / sizeof *pages)
 			return false;
 	struct asked *a = xcalloc(1, sizeof *a);
-	a->call.front = f;
+	a->call.frontend = f;
 	a->x = x;
 	snprintf(a->cluster, sizeof a->cluster, "%" PRIx64, etcdserver_cluster_id(f->server));
 	a->what = (enum asked_for)i;

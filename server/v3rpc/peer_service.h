@@ -12,9 +12,9 @@
 #ifndef SERVER_V3RPC_PEER_SERVICE_H
 #define SERVER_V3RPC_PEER_SERVICE_H
 
-#include "server/v3rpc/front.h"
+#include "server/v3rpc/frontend.h"
 
 /* peer_service_serve gives x a handler. Returns: false if its path is none of these. */
-bool peer_service_serve(struct rpc_front *f, struct http_exchange *x);
+bool peer_service_serve(struct rpc_frontend *f, struct http_exchange *x);
 
 #endif

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "server/test/testdir.h"
-#include "server/wal/wal_survey.h"
+#include "server/wal/wal_scan.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -51,14 +51,14 @@ static void open_twice(const char *dir)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	char *dir = testdir_make(), *path = wal_segment_path(dir, 0, 0);
-	struct wal_survey survey;
+	struct wal_scan survey;
 	struct wal_fault fault;
 
 	wal_segment_size = 4096;
 	decode_record(data, size);
 	testdir_write(path, data, size);
-	wal_survey_read(dir, 0, false, &survey, &fault);
-	wal_survey_free(&survey);
+	wal_scan_read(dir, 0, false, &survey, &fault);
+	wal_scan_free(&survey);
 	open_twice(dir);
 	free(path);
 	testdir_remove(dir);

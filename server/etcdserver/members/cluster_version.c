@@ -114,7 +114,7 @@ static void on_timer(struct net_timer *timer)
 	v->missing = false;
 	v->question = (struct question){.peers = p,
 		.path = "/version",
-		.patience_ns = ANSWER_NS,
+		.timeout_ns = ANSWER_NS,
 		.answered = answered,
 		.done = all_answered};
 	question_ask(&v->question);

@@ -74,7 +74,7 @@ static void ask_others(struct peers *p, int64_t rev, struct corrupt_answers *ans
 	struct asking a = {{.peers = p,
 				   .path = "/members/hashkv",
 				   .body = body,
-				   .patience_ns = etcdserver_timeout_ns(p->server),
+				   .timeout_ns = etcdserver_timeout_ns(p->server),
 				   .answered = answered,
 				   .done = all_answered},
 		.answers = answers};

@@ -39,7 +39,7 @@ static bool is_final(int status)
 	return status == 200 || status == 401 || status == 403 || status == 404 || status == 412;
 }
 
-static void on_answer(struct rafthttp_question *q)
+static void on_answer(struct rafthttp_request *q)
 {
 	struct forward *f = container_of(q, struct forward, question);
 	struct peers *p = f->peers;

@@ -18,7 +18,7 @@ struct peers;
 struct forward {
 	/* Set by the caller and valid until done(): path, token, body and len. The request must be
 	 * safe to send twice. */
-	struct rafthttp_question question;
+	struct rafthttp_request question;
 	uint64_t until_ns; /* when the caller stops waiting; 0: use the server's timeout */
 	/* Called once, in net's thread, or at once if the server has been stopped. */
 	void (*done)(struct forward *f);

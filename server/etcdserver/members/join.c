@@ -34,7 +34,7 @@ struct asked_members {
 enum { ANSWER_MAX = 16 << 20 };
 
 struct asked {
-	struct rafthttp_question question;
+	struct rafthttp_request question;
 	struct asking *asking;
 	const struct config_url *to;
 	struct http_client *client;
@@ -106,7 +106,7 @@ static bool read_members(const struct strbuf *body, struct asked_members *m)
 	return ok;
 }
 
-static void answered(struct rafthttp_question *q)
+static void answered(struct rafthttp_request *q)
 {
 	const struct asked *asked = container_of(q, struct asked, question);
 	const struct http_request *r = q->request;
@@ -141,7 +141,7 @@ static void begin(void *arg)
 		q->asking = a;
 		q->client = http_client_new(&a->connections, &a->dialer, q->to, NET_SECOND_NS);
 		struct http_request *r = http_request_new(q->client, "GET", "/members", NULL, 0,
-			&rafthttp_question_handler, &q->question);
+			&rafthttp_request_handler, &q->question);
 		q->question.request = r;
 		r->send_ns = r->answer_ns = r->read_ns = a->timeout_ns;
 		http_finish(&r->x, NULL, 0);

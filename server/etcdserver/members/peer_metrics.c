@@ -132,7 +132,7 @@ static void probe_all(struct net_timer *timer)
 	if (q->waiting)
 		return;
 	*q = (struct question){
-		.peers = p, .path = "/raft/probing", .patience_ns = PROBE_NS, .answered = answered};
+		.peers = p, .path = "/raft/probing", .timeout_ns = PROBE_NS, .answered = answered};
 	question_ask(q);
 }
 

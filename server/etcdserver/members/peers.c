@@ -277,7 +277,7 @@ const char peers_other_log_hint[] =
 
 void peers_open(struct peers *p, struct http_server *connections)
 {
-	uint64_t patience_ns = NET_SECOND_NS + p->cfg->election_ms * 1000000ull;
+	uint64_t timeout_ns = NET_SECOND_NS + p->cfg->election_ms * 1000000ull;
 
 	work_pool_init(&p->resolvers);
 	p->urls = config_urls_join(p->cfg->initial_advertise_peer_urls.texts,
@@ -286,8 +286,8 @@ void peers_open(struct peers *p, struct http_server *connections)
 		.resolvers = &p->resolvers,
 		/* what is wrong is told now */
 		.tls = *p->cfg->peer_cert_file ? peers_tls(p->cfg) : NULL,
-		.connect_ns = patience_ns,
-		.handshake_ns = patience_ns};
+		.connect_ns = timeout_ns,
+		.handshake_ns = timeout_ns};
 	p->options = (struct rafthttp_options){.self = etcdserver_member_id(p->server),
 		.cluster = p->members->cluster_id,
 		.peer_urls = p->urls,

@@ -11,7 +11,7 @@ enum { ANSWER_MAX = 4096 };
 
 /* The request to one member. */
 struct part {
-	struct rafthttp_question asked;
+	struct rafthttp_request asked;
 	struct question *question;
 	raft_id member;
 };
@@ -22,7 +22,7 @@ static void end_one(struct question *q)
 		q->done(q);
 }
 
-static void on_answer(struct rafthttp_question *asked)
+static void on_answer(struct rafthttp_request *asked)
 {
 	struct part *part = container_of(asked, struct part, asked);
 	struct question *q = part->question;
@@ -41,7 +41,7 @@ static void ask(void *arg, const Etcdserverpb__Member *m)
 				      .body = (const uint8_t *)q->body,
 				      .len = q->body ? strlen(q->body) : 0,
 				      .max = ANSWER_MAX,
-				      .patience_ns = q->patience_ns,
+				      .timeout_ns = q->timeout_ns,
 				      .answered = on_answer},
 		q, m->id};
 	q->waiting++;

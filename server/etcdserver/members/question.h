@@ -11,7 +11,7 @@ struct peers;
 struct question {
 	struct peers *peers;
 	const char *path, *body; /* of a GET; body may be NULL */
-	uint64_t patience_ns;    /* how long each member may take to answer */
+	uint64_t timeout_ns;     /* how long each member may take to answer */
 	/* Called once for each member. status is 0 if the member has not answered. */
 	void (*answered)(
 		struct question *q, raft_id member, int status, const struct strbuf *answer);

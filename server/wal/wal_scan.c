@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "server/wal/wal_survey.h"
+#include "server/wal/wal_scan.h"
 
 #include <stdlib.h>
 
@@ -8,14 +8,14 @@
 struct reader {
 	struct wal_decoder d;
 	raft_index applied;
-	struct wal_survey *s;
+	struct wal_scan *s;
 };
 
 /* The entries behind `applied` must be there one by one; those before may begin anywhere. */
 static enum wal_error take_entry(
 	struct reader *r, const struct wal_record *rec, struct wal_fault *fault)
 {
-	struct wal_survey *s = r->s;
+	struct wal_scan *s = r->s;
 	struct raft_entry e;
 
 	if (!wal_decode_entry(rec, r->applied, &e))
@@ -40,7 +40,7 @@ static enum wal_error take_entry(
 static enum wal_error take_snapshot(
 	struct reader *r, const struct wal_record *rec, struct wal_fault *fault)
 {
-	struct wal_survey *s = r->s;
+	struct wal_scan *s = r->s;
 	struct wal_snapshot snap;
 
 	if (!wal_decode_snapshot(rec, &snap))
@@ -80,12 +80,12 @@ static enum wal_error take(void *arg, const struct wal_record *rec, struct wal_f
 	return wal_decoder_corrupt(&r->d, fault, "a record before this offset makes no sense");
 }
 
-enum wal_error wal_survey_read(const char *dir, raft_index applied, bool lock, struct wal_survey *s,
-	struct wal_fault *fault)
+enum wal_error wal_scan_read(
+	const char *dir, raft_index applied, bool lock, struct wal_scan *s, struct wal_fault *fault)
 {
 	struct reader r = {.applied = applied, .s = s};
 
-	*s = (struct wal_survey){0};
+	*s = (struct wal_scan){0};
 	enum wal_error err = wal_segments_find(dir, UINT64_MAX, lock, &s->segments, fault);
 	if (!err)
 		err = wal_decoder_read(&r.d, &s->segments, take, &r, fault);
@@ -95,11 +95,11 @@ enum wal_error wal_survey_read(const char *dir, raft_index applied, bool lock, s
 	return err;
 }
 
-void wal_survey_free(struct wal_survey *s)
+void wal_scan_free(struct wal_scan *s)
 {
 	raft_entries_free(&s->changes);
 	raft_entries_free(&s->entries);
 	wal_segments_drop(&s->segments, s->segments.n);
 	free(s->snapshots);
-	*s = (struct wal_survey){0};
+	*s = (struct wal_scan){0};
 }

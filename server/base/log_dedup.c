@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "server/base/said.h"
+#include "server/base/log_dedup.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -12,12 +12,12 @@
 #define GONE_NS (15 * SECOND_NS)
 
 /* Returns: the slot of a text, or else the least recently used slot. */
-static struct said_text *place_of(struct said *s, const char *text)
+static struct log_dedup_entry *place_of(struct log_dedup *s, const char *text)
 {
-	struct said_text *oldest = s->v;
+	struct log_dedup_entry *oldest = s->v;
 
-	for (size_t i = 0; i < SAID_MAX; i++) {
-		struct said_text *t = &s->v[i];
+	for (size_t i = 0; i < LOG_DEDUP_MAX; i++) {
+		struct log_dedup_entry *t = &s->v[i];
 		if (t->text && strcmp(t->text, text) == 0)
 			return t;
 		if (t->last_ns < oldest->last_ns)
@@ -26,9 +26,9 @@ static struct said_text *place_of(struct said *s, const char *text)
 	return oldest;
 }
 
-bool said_now(struct said *s, const char *text, uint64_t now_ns)
+bool log_dedup_admit(struct log_dedup *s, const char *text, uint64_t now_ns)
 {
-	struct said_text *t = place_of(s, text);
+	struct log_dedup_entry *t = place_of(s, text);
 	bool same = t->text && strcmp(t->text, text) == 0;
 	bool gone = !t->text || now_ns - t->last_ns > GONE_NS;
 
@@ -38,7 +38,7 @@ bool said_now(struct said *s, const char *text, uint64_t now_ns)
 	if (!same || gone) {
 		char *copy = xstrdup(text); /* which may be t->text */
 		free(t->text);
-		*t = (struct said_text){.text = copy, .first_ns = now_ns};
+		*t = (struct log_dedup_entry){.text = copy, .first_ns = now_ns};
 	}
 	t->last_ns = now_ns;
 	if (t->told || (!s->at_once && now_ns - t->first_ns < SECOND_NS))
@@ -47,13 +47,13 @@ bool said_now(struct said *s, const char *text, uint64_t now_ns)
 	return true;
 }
 
-void said_forget(struct said *s, const char *beginning)
+void log_dedup_forget(struct log_dedup *s, const char *beginning)
 {
-	for (size_t i = 0; i < SAID_MAX; i++) {
-		struct said_text *t = &s->v[i];
+	for (size_t i = 0; i < LOG_DEDUP_MAX; i++) {
+		struct log_dedup_entry *t = &s->v[i];
 		if (!t->text || strncmp(t->text, beginning, strlen(beginning)) != 0)
 			continue;
 		free(t->text);
-		*t = (struct said_text){0};
+		*t = (struct log_dedup_entry){0};
 	}
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "server/v3rpc/front_stream.h"
+#include "server/v3rpc/frontend_stream.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -18,8 +18,8 @@ enum {
 	LEADERLESS_MAX = 3,
 };
 
-struct front_answer {
-	struct front_answer *next;
+struct frontend_answer {
+	struct frontend_answer *next;
 	uint8_t *data;
 	size_t len;
 };
@@ -27,21 +27,21 @@ struct front_answer {
 /* --- what services call, in any thread -------------------------------------------------- */
 
 /* Has net's thread look what there is to send, unless it will anyway. The lock is held. */
-static void post(struct front_stream *s)
+static void post(struct frontend_stream *s)
 {
 	if (s->posted || s->over)
 		return;
 	s->posted = true;
 	s->refs++;
-	net_post(s->front->http.conns.net, &s->task);
+	net_post(s->frontend->http.conns.net, &s->task);
 }
 
 static void stream_send(struct rpc_stream *st, uint8_t *data, size_t len)
 {
-	struct front_stream *s = (struct front_stream *)st;
-	struct front_answer *a = xmalloc(sizeof *a);
+	struct frontend_stream *s = (struct frontend_stream *)st;
+	struct frontend_answer *a = xmalloc(sizeof *a);
 
-	*a = (struct front_answer){.data = data, .len = len};
+	*a = (struct frontend_answer){.data = data, .len = len};
 	pthread_mutex_lock(&s->lock);
 	bool late = s->over || s->finishing;
 	if (!late) {
@@ -59,7 +59,7 @@ static void stream_send(struct rpc_stream *st, uint8_t *data, size_t len)
 
 static size_t stream_queued(struct rpc_stream *st)
 {
-	struct front_stream *s = (struct front_stream *)st;
+	struct frontend_stream *s = (struct frontend_stream *)st;
 
 	pthread_mutex_lock(&s->lock);
 	size_t n = s->queued;
@@ -69,7 +69,7 @@ static size_t stream_queued(struct rpc_stream *st)
 
 static void stream_finish(struct rpc_stream *st, enum rpc_code code, const char *text)
 {
-	struct front_stream *s = (struct front_stream *)st;
+	struct frontend_stream *s = (struct frontend_stream *)st;
 
 	pthread_mutex_lock(&s->lock);
 	if (!s->over && !s->finishing) {
@@ -83,14 +83,14 @@ static void stream_finish(struct rpc_stream *st, enum rpc_code code, const char 
 
 static void stream_ref(struct rpc_stream *st)
 {
-	unsigned before = ((struct front_stream *)st)->refs++;
+	unsigned before = ((struct frontend_stream *)st)->refs++;
 
 	assert(before); /* who has none cannot take one */
 }
 
-static void drop_answers(struct front_stream *s)
+static void drop_answers(struct frontend_stream *s)
 {
-	for (struct front_answer *a; (a = s->first);) {
+	for (struct frontend_answer *a; (a = s->first);) {
 		s->first = a->next;
 		free(a->data);
 		free(a);
@@ -100,7 +100,7 @@ static void drop_answers(struct front_stream *s)
 
 static void stream_unref(struct rpc_stream *st)
 {
-	struct front_stream *s = (struct front_stream *)st;
+	struct frontend_stream *s = (struct frontend_stream *)st;
 
 	unsigned before = s->refs--;
 	assert(before);
@@ -123,9 +123,9 @@ static const struct rpc_stream_front functions = {
 
 /* Takes about a batch of what waits. The client has taken all that was written before.
  * *finish: there is nothing behind it. */
-static struct front_answer *take_batch(struct front_stream *s, bool *finish)
+static struct frontend_answer *take_batch(struct frontend_stream *s, bool *finish)
 {
-	struct front_answer *first, *last = NULL;
+	struct frontend_answer *first, *last = NULL;
 
 	pthread_mutex_lock(&s->lock);
 	assert(s->queued >= s->written && (!s->finished || !s->first));
@@ -147,10 +147,10 @@ static struct front_answer *take_batch(struct front_stream *s, bool *finish)
 }
 
 /* Returns: whether something was sent. */
-static bool send_batch(struct front_stream *s)
+static bool send_batch(struct frontend_stream *s)
 {
 	bool finish;
-	struct front_answer *a = take_batch(s, &finish), *next;
+	struct frontend_answer *a = take_batch(s, &finish), *next;
 	bool any = a || finish;
 
 	for (; a; a = next) {
@@ -166,7 +166,7 @@ static bool send_batch(struct front_stream *s)
 
 static void run(struct net_task *t)
 {
-	struct front_stream *s = container_of(t, struct front_stream, task);
+	struct frontend_stream *s = container_of(t, struct frontend_stream, task);
 
 	pthread_mutex_lock(&s->lock);
 	s->posted = false;
@@ -178,7 +178,7 @@ static void run(struct net_task *t)
 	stream_unref(&s->st);
 }
 
-void front_stream_drained(struct front_stream *s)
+void frontend_stream_drained(struct frontend_stream *s)
 {
 	if (send_batch(s) || s->finished)
 		return;
@@ -189,7 +189,7 @@ void front_stream_drained(struct front_stream *s)
 
 /* --- receiving ------------------------------------------------------------------------------- */
 
-bool front_stream_wants(struct front_stream *s)
+bool frontend_stream_wants(struct frontend_stream *s)
 {
 	pthread_mutex_lock(&s->lock);
 	bool yes = s->opened && !s->half_closed && !s->over && !s->finishing &&
@@ -198,7 +198,7 @@ bool front_stream_wants(struct front_stream *s)
 	return yes;
 }
 
-void front_stream_message(struct front_stream *s, const uint8_t *data, size_t len)
+void frontend_stream_message(struct frontend_stream *s, const uint8_t *data, size_t len)
 {
 	assert(s->opened && !s->half_closed);
 	if (!message_depth_check(s->st.method->request, data, len, MESSAGE_DEPTH_MAX)) {
@@ -209,7 +209,7 @@ void front_stream_message(struct front_stream *s, const uint8_t *data, size_t le
 	s->st.method->stream->message(&s->st, data, len);
 }
 
-void front_stream_half_close(struct front_stream *s)
+void frontend_stream_half_close(struct frontend_stream *s)
 {
 	if (!s->opened || s->half_closed)
 		return;
@@ -222,23 +222,24 @@ void front_stream_half_close(struct front_stream *s)
 
 static void on_deadline(struct net_timer *t)
 {
-	struct front_stream *s = container_of(t, struct front_stream, deadline);
+	struct frontend_stream *s = container_of(t, struct frontend_stream, deadline);
 
 	rpc_stream_fail(&s->st, s->late);
 }
 
-void front_stream_expire(struct front_stream *s, enum rpc_error late)
+void frontend_stream_expire(struct frontend_stream *s, enum rpc_error late)
 {
 	s->late = late;
-	net_timer_set(s->front->http.conns.net, &s->deadline, s->st.until_ns);
+	net_timer_set(s->frontend->http.conns.net, &s->deadline, s->st.until_ns);
 }
 
-void front_stream_open(struct front_stream *s, struct rpc_front *f, const struct rpc_method *m,
-	const struct front_stream_form *form, struct http_exchange *x)
+void frontend_stream_open(struct frontend_stream *s, struct rpc_frontend *f,
+	const struct rpc_method *m, const struct frontend_stream_form *form,
+	struct http_exchange *x)
 {
-	s->st.front = &functions;
+	s->st.frontend = &functions;
 	s->st.server = f->server;
-	s->front = f;
+	s->frontend = f;
 	s->form = form;
 	s->st.method = m;
 	s->x = x;
@@ -263,13 +264,13 @@ void front_stream_open(struct front_stream *s, struct rpc_front *f, const struct
 		m->stream->open(&s->st);
 }
 
-void front_stream_closed(struct front_stream *s)
+void frontend_stream_closed(struct frontend_stream *s)
 {
-	assert(front_is_here(s->front) && s->x); /* it is closed once */
+	assert(frontend_is_here(s->frontend) && s->x); /* it is closed once */
 	assert(*s->link.le_prev == s);
 	s->x = NULL;
 	LIST_REMOVE(s, link);
-	net_timer_clear(s->front->http.conns.net, &s->deadline);
+	net_timer_clear(s->frontend->http.conns.net, &s->deadline);
 	pthread_mutex_lock(&s->lock);
 	s->over = true;
 	drop_answers(s);
@@ -284,19 +285,19 @@ void front_stream_closed(struct front_stream *s)
 	stream_unref(&s->st);
 }
 
-void front_streams_stop(struct rpc_front *f)
+void frontend_streams_stop(struct rpc_frontend *f)
 {
-	for (struct front_stream *s = LIST_FIRST(&f->streams); s; s = LIST_NEXT(s, link))
+	for (struct frontend_stream *s = LIST_FIRST(&f->streams); s; s = LIST_NEXT(s, link))
 		stream_finish(&s->st, RPC_CODE_UNAVAILABLE, "transport is closing");
 }
 
-void front_streams_check_leader(struct net_timer *t)
+void frontend_streams_check_leader(struct net_timer *t)
 {
-	struct rpc_front *f = container_of(t, struct rpc_front, leader_check);
+	struct rpc_frontend *f = container_of(t, struct rpc_frontend, leader_check);
 	bool any = false;
 
 	f->leaderless = etcdserver_leader(f->server) ? 0 : f->leaderless + 1;
-	for (struct front_stream *s = LIST_FIRST(&f->streams); s; s = LIST_NEXT(s, link)) {
+	for (struct frontend_stream *s = LIST_FIRST(&f->streams); s; s = LIST_NEXT(s, link)) {
 		any = any || s->st.require_leader;
 		if (s->st.require_leader && f->leaderless >= LEADERLESS_MAX)
 			rpc_stream_fail(&s->st, RPC_NO_LEADER);

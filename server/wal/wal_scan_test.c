@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "server/wal/wal_survey.h"
+#include "server/wal/wal_scan.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -41,12 +41,12 @@ static void remove_wal(void)
 	free(dir);
 }
 
-TEST(wal_survey)
+TEST(wal_scan)
 {
-	struct wal_survey s;
+	struct wal_scan s;
 
 	make_wal();
-	EXPECT_EQ(WAL_OK, wal_survey_read(dir, 3, true, &s, &fault));
+	EXPECT_EQ(WAL_OK, wal_scan_read(dir, 3, true, &s, &fault));
 	EXPECT_EQ(7, s.metadata.node_id);
 	EXPECT_EQ(4, s.hard_state.commit);
 	EXPECT_EQ(5, s.last_index);
@@ -56,17 +56,17 @@ TEST(wal_survey)
 	EXPECT_EQ(2, s.n_snapshots); /* with the one at the beginning */
 	EXPECT_EQ(2, s.snapshots[1].index);
 
-	struct wal_survey second;
-	EXPECT_EQ(WAL_ERR_LOCKED, wal_survey_read(dir, 3, true, &second, &fault));
-	wal_survey_free(&second);
-	wal_survey_free(&s);
+	struct wal_scan second;
+	EXPECT_EQ(WAL_ERR_LOCKED, wal_scan_read(dir, 3, true, &second, &fault));
+	wal_scan_free(&second);
+	wal_scan_free(&s);
 	remove_wal();
 }
 
 /* A write that was cut short ends the log, and stays there. */
 TEST(wal_survey_of_a_torn_end)
 {
-	struct wal_survey s;
+	struct wal_scan s;
 	size_t len, again, end;
 
 	make_wal();
@@ -74,10 +74,10 @@ TEST(wal_survey_of_a_torn_end)
 	for (end = len; end && !bytes[end - 1]; end--)
 		;
 	testdir_write(path, bytes, end - 20);
-	EXPECT_EQ(WAL_OK, wal_survey_read(dir, 3, true, &s, &fault));
+	EXPECT_EQ(WAL_OK, wal_scan_read(dir, 3, true, &s, &fault));
 	EXPECT(s.torn != NULL);
 	EXPECT_EQ(5, s.last_index);
-	wal_survey_free(&s);
+	wal_scan_free(&s);
 	free(bytes);
 	free(testdir_read(path, &again));
 	EXPECT_EQ(end - 20, again);

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* wal_survey: reads the whole WAL of a stopped member, from this server or from etcd. It changes
+/* wal_scan: reads the whole WAL of a stopped member, from this server or from etcd. It changes
  * nothing, and does not repair a torn end. */
-#ifndef SERVER_WAL_WAL_SURVEY_H
-#define SERVER_WAL_WAL_SURVEY_H
+#ifndef SERVER_WAL_WAL_SCAN_H
+#define SERVER_WAL_WAL_SCAN_H
 
 #include "server/wal/wal_internal.h"
 
-struct wal_survey {
+struct wal_scan {
 	struct wal_metadata metadata;
 	struct raft_hard_state hard_state; /* the last one */
 	struct wal_snapshot *snapshots;    /* all snapshot records, oldest first */
@@ -21,12 +21,12 @@ struct wal_survey {
 	struct wal_segments segments; /* open, and locked if that was asked for */
 };
 
-/* wal_survey_read reads the WAL at dir, for a database that has applied all entries up to
- * `applied`. With `lock`, no other process may use the files until wal_survey_free.
- * Ownership: call wal_survey_free(s), even after an error.
+/* wal_scan_read reads the WAL at dir, for a database that has applied all entries up to
+ * `applied`. With `lock`, no other process may use the files until wal_scan_free.
+ * Ownership: call wal_scan_free(s), even after an error.
  * Returns:   WAL_OK; WAL_ERR_NOT_FOUND if there is no WAL; WAL_ERR_LOCKED; WAL_ERR_CORRUPT. */
-enum wal_error wal_survey_read(const char *dir, raft_index applied, bool lock, struct wal_survey *s,
+enum wal_error wal_scan_read(const char *dir, raft_index applied, bool lock, struct wal_scan *s,
 	struct wal_fault *fault);
-void wal_survey_free(struct wal_survey *s);
+void wal_scan_free(struct wal_scan *s);
 
 #endif

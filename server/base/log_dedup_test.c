@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "server/base/log_dedup.h"
+
+#include <stdio.h>
+
+#include "raft/test/runner.h"
+
+#define MS 1000000ull
+#define SECOND (1000 * MS)
+
+TEST(said_once_while_it_lasts)
+{
+	struct log_dedup s = {0};
+	uint64_t now = 5 * SECOND;
+	int told = 0;
+
+	EXPECT(!log_dedup_admit(&s, "refused", now)); /* it may be over at once */
+	for (int i = 0; i < 3000; i++, now += 100 * MS) {
+		told += log_dedup_admit(&s, "refused", now);
+		told += log_dedup_admit(&s, "refused too", now); /* the other of two addresses */
+	}
+	EXPECT_EQ(2, told);
+	/* something else, and then the first again while that has not gone */
+	EXPECT(!log_dedup_admit(&s, "mismatch", now));
+	EXPECT(log_dedup_admit(&s, "mismatch", now + SECOND));
+	EXPECT(!log_dedup_admit(&s, "refused", now + SECOND));
+	/* it had gone */
+	now += 100 * SECOND;
+	EXPECT(!log_dedup_admit(&s, "refused", now));
+	EXPECT(log_dedup_admit(&s, "refused", now + SECOND));
+	/* it was well; something else was not */
+	log_dedup_forget(&s, "mis");
+	EXPECT(!log_dedup_admit(&s, "refused", now + SECOND));
+	log_dedup_forget(&s, "ref");
+	EXPECT(!log_dedup_admit(&s, "refused", now + SECOND));
+	EXPECT(log_dedup_admit(&s, "refused", now + 2 * SECOND));
+	log_dedup_forget(&s, "");
+}
+
+/* Strangers may ask under as many names as they like. */
+TEST(said_never_fills_the_log)
+{
+	struct log_dedup s = {0};
+	uint64_t now = 5 * SECOND;
+	int told = 0;
+	char text[32];
+
+	for (int i = 0; i < 100000; i++, now += MS) {
+		snprintf(text, sizeof text, "%d", i % 1000);
+		told += log_dedup_admit(&s, text, now);
+	}
+	EXPECT(told > 0 && told <= 2 * LOG_DEDUP_MAX);
+	log_dedup_forget(&s, "");
+}
+
+TEST(said_at_once_has_room_for_the_newest)
+{
+	struct log_dedup s = {.at_once = true};
+	char text[32];
+
+	for (uint64_t i = 0; i <= LOG_DEDUP_MAX; i++) {
+		snprintf(text, sizeof text, "%d", (int)i);
+		EXPECT(log_dedup_admit(&s, text, SECOND + i));
+		EXPECT(!log_dedup_admit(&s, text, SECOND + i));
+	}
+	EXPECT(!log_dedup_admit(&s, "1", 2 * SECOND));
+	EXPECT(log_dedup_admit(&s, "0", 2 * SECOND)); /* the oldest had to go */
+	EXPECT(log_dedup_admit(&s, text, 20 * SECOND));
+	log_dedup_forget(&s, "");
+}
