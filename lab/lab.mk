@@ -61,7 +61,7 @@ $(B)/linearizable: $(B)/obj/lab/judge/linearizable_main.o $(B)/libsim.a $(B)/lib
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
 # The simulator (Documentation/simulator.md). Its drills begin as these schedules do.
-SIM_C  := $(filter lab/sim/% lab/cluster/% lab/judge/% lab/timeline/% lab/process/apart% lab/process/filter%,$(LAB_C))
+SIM_C  := $(filter lab/sim/% lab/cluster/% lab/judge/% lab/timeline/% lab/process/subprocess% lab/process/filter%,$(LAB_C))
 DRILLS := $(wildcard lab/runs/gallery/*.sim) $(wildcard lab/runs/drills/*.sim)
 
 $(BUILD)/drills.txt: $(DRILLS)

@@ -13,7 +13,7 @@ from lab.hunts.runs import BUILT, TOP
 from lab.sim.test.wrong_raft import sources
 
 FOLDERS = ("lab/sim", "lab/cluster", "lab/judge", "lab/timeline", "raft/test/datadriven")
-SINGLE = ("lab/sim/sim_main.c", "lab/sim/schedule/drills.S", "lab/timeline/template.S", "lab/process/apart.c",
+SINGLE = ("lab/sim/sim_main.c", "lab/sim/schedule/drills.S", "lab/timeline/template.S", "lab/process/subprocess.c",
           "lab/process/filter.c", "raft/test/runner_trace.c",
           *(f"lab/labkit/{name}.c" for name in ("language", "mask", "text", "seen", "record", "departure")))
 MADE = ("drills.txt", "timeline.html.head", "timeline.html.tail")  # by lab.mk

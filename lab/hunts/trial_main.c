@@ -87,7 +87,7 @@ static void print_broken(const struct trial *t)
 
 int main(int argc, char **argv)
 {
-	struct trial t = {.run = run_new(), .tally = apart_share(sizeof(*t.tally))};
+	struct trial t = {.run = run_new(), .tally = subprocess_share(sizeof(*t.tally))};
 
 	if (argc < 2)
 		return 2;
@@ -96,8 +96,8 @@ int main(int argc, char **argv)
 	t.schedules = argv + 2;
 	t.schedules_len = (uint64_t)argc - 2;
 	t.all = t.schedules_len + t.seeds + DRILLS * t.seeds;
-	if (guard_enter(t.run, GUARD_SECONDS, APART_NOWHERE)) {
-		apart_confine(MEMORY, 0, 3, NULL);
+	if (guard_enter(t.run, GUARD_SECONDS, SUBPROCESS_NOWHERE)) {
+		subprocess_confine(MEMORY, 0, 3, NULL);
 		play_all(&t);
 		guard_exit();
 	}

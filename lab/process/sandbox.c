@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/process/sandbox.h"
 
-#include "lab/process/apart.h"
+#include "lab/process/subprocess.h"
 #include "lab/labkit/words.h"
 #include "raft/test/runner_kit.h"
 
@@ -33,7 +33,7 @@ double lab_sandbox_used(void)
 void lab_sandbox(void)
 {
 	in_sandbox = true;
-	if (!apart_confine(SANDBOX_MEMORY, SANDBOX_OUTPUT, 3, &sandbox_timer))
+	if (!subprocess_confine(SANDBOX_MEMORY, SANDBOX_OUTPUT, 3, &sandbox_timer))
 		runner_warn(WORDS("system calls cannot be filtered here (no seccomp); the tests "
 				  "run with resource limits only",
 			"这里无法过滤系统调用（没有 seccomp）；测试只受资源限制约束"));

@@ -40,7 +40,7 @@ static void name_steps(struct blame *b)
 
 struct blame *blame_find(const struct run *run)
 {
-	struct blame *b = apart_share(sizeof(*b));
+	struct blame *b = subprocess_share(sizeof(*b));
 	struct trial t = {.record = run_new(), .of = run};
 
 	b->left = (struct sim_trace_left){.event = SIZE_MAX,
@@ -52,7 +52,7 @@ struct blame *blame_find(const struct run *run)
 		b->faulty = faulty_steps_find(fails, &t);
 	name_steps(b);
 	for (int zh = 0; zh < 2 && b->faulty.steps; zh++)
-		if (guard_enter(t.record, 10 * GUARD_SECONDS, APART_NOWHERE)) {
+		if (guard_enter(t.record, 10 * GUARD_SECONDS, SUBPROCESS_NOWHERE)) {
 			blame_find_departure(b, run, zh);
 			guard_exit();
 		}

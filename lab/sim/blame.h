@@ -19,7 +19,7 @@ struct blame {
 };
 
 /* blame_find replays the failed run several times, in other processes.
- * Ownership: the caller frees the result with apart_unshare(). */
+ * Ownership: the caller frees the result with subprocess_unshare(). */
 struct blame *blame_find(const struct run *run);
 
 /* blame_print prints the first difference and the faulty steps. */

@@ -10,7 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define SLOWNESS (apart_sanitized() ? 5 : 1)
+#define SLOWNESS (subprocess_sanitized() ? 5 : 1)
 
 /* The limits of guard_narrow(), and the memory that a run may take. */
 #define MEMORY_NARROW (1ull << 26)
@@ -107,7 +107,7 @@ static void on_crash(int sig, siginfo_t *info, void *context)
 {
 	(void)info;
 	if (escape) {
-		apart_catch(on_crash); /* that of the next trial, too */
+		subprocess_catch(on_crash); /* that of the next trial, too */
 		siglongjmp(*escape, sig);
 	}
 	note_place(context);
@@ -116,12 +116,12 @@ static void on_crash(int sig, siginfo_t *info, void *context)
 
 void guard_catch(double seconds)
 {
-	apart_catch(on_crash);
+	subprocess_catch(on_crash);
 	/* A jump out of printf() must not leave it locked. */
 	__fsetlocking(stdout, FSETLOCKING_BYCALLER);
 	__fsetlocking(stderr, FSETLOCKING_BYCALLER);
 	looks_outside = (unsigned)(LOOKS * (1 + SECONDS_OUTSIDE / seconds));
-	apart_every(ITIMER_PROF, seconds * SLOWNESS / LOOKS, on_processor_time);
+	subprocess_every(ITIMER_PROF, seconds * SLOWNESS / LOOKS, on_processor_time);
 }
 
 int guard_try(void (*fn)(void *arg), void *arg)
@@ -139,22 +139,22 @@ int guard_try(void (*fn)(void *arg), void *arg)
 
 void guard_narrow(void)
 {
-	if (apart_sanitized())
+	if (subprocess_sanitized())
 		return;
 	memory = MEMORY_NARROW;
-	apart_limit(RLIMIT_STACK, STACK_NARROW, false);
+	subprocess_limit(RLIMIT_STACK, STACK_NARROW, false);
 }
 
 /* limit_memory: an endless list must not take the machine down. */
 static void limit_memory(void)
 {
 	unsigned long pages;
-	FILE *f = apart_sanitized() ? NULL : fopen("/proc/self/statm", "r");
+	FILE *f = subprocess_sanitized() ? NULL : fopen("/proc/self/statm", "r");
 
 	if (!f)
 		return;
 	if (fscanf(f, "%lu", &pages) == 1)
-		apart_limit(RLIMIT_AS, pages * (rlim_t)sysconf(_SC_PAGESIZE) + memory, false);
+		subprocess_limit(RLIMIT_AS, pages * (rlim_t)sysconf(_SC_PAGESIZE) + memory, false);
 	fclose(f);
 }
 
@@ -164,7 +164,7 @@ static void limit_memory(void)
 void guard_end_output(void)
 {
 	fflush(NULL);
-	apart_limit(RLIMIT_FSIZE, RLIM_INFINITY, false);
+	subprocess_limit(RLIMIT_FSIZE, RLIM_INFINITY, false);
 }
 
 static void begin(struct run *run, double seconds, int output)
@@ -174,14 +174,14 @@ static void begin(struct run *run, double seconds, int output)
 	if (output >= 0) {
 		setvbuf(stdout, NULL, _IOLBF, 0); /* so that a crash loses no output */
 		signal(SIGXFSZ, SIG_IGN);
-		apart_limit(RLIMIT_FSIZE, OUTPUT, false);
+		subprocess_limit(RLIMIT_FSIZE, OUTPUT, false);
 	}
-	apart_limit(RLIMIT_CORE, 0, true);
+	subprocess_limit(RLIMIT_CORE, 0, true);
 	signal(SIGINT, SIG_DFL);
-	if (!apart_sanitized())
-		apart_catch(on_crash);
-	apart_every(ITIMER_PROF, seconds * SLOWNESS / LOOKS, on_processor_time);
-	apart_every(ITIMER_REAL, 1, on_wall_time);
+	if (!subprocess_sanitized())
+		subprocess_catch(on_crash);
+	subprocess_every(ITIMER_PROF, seconds * SLOWNESS / LOOKS, on_processor_time);
+	subprocess_every(ITIMER_REAL, 1, on_wall_time);
 }
 
 pid_t guard_fork(struct run *run, double seconds, int output)
@@ -189,7 +189,7 @@ pid_t guard_fork(struct run *run, double seconds, int output)
 	pid_t pid;
 
 	run->over = run->hung = run->fatal = false;
-	pid = apart_fork(output);
+	pid = subprocess_fork(output);
 	if (pid == 0)
 		begin(run, seconds, output);
 	return pid;
@@ -198,7 +198,7 @@ pid_t guard_fork(struct run *run, double seconds, int output)
 _Noreturn void guard_exit(void)
 {
 	watched->over = true;
-	apart_exit();
+	subprocess_exit();
 }
 
 /* ---- In ours --------------------------------------------------------------------------- */
@@ -248,13 +248,13 @@ bool guard_enter(struct run *run, double seconds, int output)
 	pid_t pid = guard_fork(run, seconds, output);
 
 	if (pid > 0)
-		guard_verdict(run, apart_wait(pid));
+		guard_verdict(run, subprocess_wait(pid));
 	return pid == 0;
 }
 
 enum sim_property guard_schedule(struct run *run, struct sim_schedule s, double seconds)
 {
-	if (guard_enter(run, seconds, APART_NOWHERE)) {
+	if (guard_enter(run, seconds, SUBPROCESS_NOWHERE)) {
 		run_play_schedule(run, s, RUN_ACTIONS);
 		guard_exit();
 	}

@@ -5,7 +5,7 @@
 #ifndef LAB_SIM_GUARD_H
 #define LAB_SIM_GUARD_H
 
-#include "lab/process/apart.h"
+#include "lab/process/subprocess.h"
 #include "lab/sim/run.h"
 
 /* The processor time that an action may take: in a run that the user waits for, and in a trial. */
@@ -16,10 +16,10 @@
 
 /* guard_enter starts a child process, and returns true in the child. The child records its actions
  * in run, and ends with guard_exit(). Each action may use `seconds` of processor time. For output,
- * see apart_fork(). In the parent, guard_enter waits for the child, records the verdict, and
+ * see subprocess_fork(). In the parent, guard_enter waits for the child, records the verdict, and
  * returns false.
  *
- *	if (guard_enter(run, GUARD_SECONDS, APART_NOWHERE)) {
+ *	if (guard_enter(run, GUARD_SECONDS, SUBPROCESS_NOWHERE)) {
  *		run_play_seed(run, &options, seed, RUN_ACTIONS);
  *		guard_exit();
  *	} */

@@ -220,7 +220,7 @@ int mode_many(const struct args *a)
 {
 	struct many m = {
 		.args = a,
-		.board = apart_share(sizeof(*m.board)),
+		.board = subprocess_share(sizeof(*m.board)),
 		.workers = raft_calloc(a->jobs, sizeof(*m.workers)),
 		.found = raft_calloc(a->keep_going + 1, sizeof(*m.found)),
 		.terminal = isatty(STDOUT_FILENO),

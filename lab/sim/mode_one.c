@@ -50,7 +50,7 @@ static void read_file(const char *file, struct run *run)
 /* read_schedule reads in another process, because some lines are understood only by playing. */
 static struct sim_schedule read_schedule(const char *file, struct run *run)
 {
-	if (guard_enter(run, 10 * GUARD_SECONDS, APART_AS_HERE)) {
+	if (guard_enter(run, 10 * GUARD_SECONDS, SUBPROCESS_AS_HERE)) {
 		read_file(file, run);
 		guard_exit();
 	}
@@ -100,7 +100,8 @@ static void pass_on(int output)
  * none. */
 static int show_clean(const struct args *a, const struct run *run, const struct sim_schedule *s)
 {
-	struct show show = {a, run, .file = a->file, .page = a->trace, .output = APART_NOWHERE};
+	struct show show = {
+		a, run, .file = a->file, .page = a->trace, .output = SUBPROCESS_NOWHERE};
 	bool whole = a->stop_at == UINT64_MAX;
 
 	printf(WORDS("nothing went wrong in %zu events (digest %016llx)\n",
@@ -222,7 +223,7 @@ int mode_one(const struct args *a)
 	struct sim_schedule s = a->file ? read_schedule(a->file, run) : (struct sim_schedule){0};
 	struct sim_options o = args_cluster(a, a->seed);
 	/* For a debugger the run is played once more, and its output is seen then. */
-	int output = a->debug ? APART_NOWHERE : memfd_create("sim", MFD_CLOEXEC), status = 1;
+	int output = a->debug ? SUBPROCESS_NOWHERE : memfd_create("sim", MFD_CLOEXEC), status = 1;
 
 	if (guard_enter(run, GUARD_SECONDS, output)) {
 		if (a->mode == ARGS_SEED)

@@ -22,7 +22,7 @@ static void progress(void *arg, const struct sim_found *f)
 
 int mode_search(const struct args *a)
 {
-	struct sim_found *f = apart_share(sizeof(*f));
+	struct sim_found *f = subprocess_share(sizeof(*f));
 	struct sim_options o = args_given(a);
 	struct sim_bounds b = a->bounds;
 	bool terminal = isatty(STDOUT_FILENO);
@@ -32,7 +32,8 @@ int mode_search(const struct args *a)
 	b.progress = progress;
 	b.progress_arg = f;
 	run_begin(run, &o);
-	if (guard_enter(run, 2 * GUARD_SECONDS, terminal ? APART_AS_HERE : APART_NOWHERE)) {
+	if (guard_enter(
+		    run, 2 * GUARD_SECONDS, terminal ? SUBPROCESS_AS_HERE : SUBPROCESS_NOWHERE)) {
 		*f = sim_search(run, &b);
 		guard_exit();
 	}

@@ -178,7 +178,7 @@ static void report_files(const struct args *a, const struct run *run, const char
 	if (s.file != a->file)
 		print_commands(a, run, s.file);
 	close(s.output);
-	apart_unshare(blame, sizeof(*blame));
+	subprocess_unshare(blame, sizeof(*blame));
 	strbuf_free(&schedule);
 	strbuf_free(&page);
 }
@@ -200,7 +200,7 @@ static void report_files(const struct args *a, const struct run *run, const char
 static bool play_until_failure(const struct args *a, struct run *run, uint64_t first)
 {
 	run->failure.property = SIM_NO_PROPERTY;
-	if (guard_enter(run, GUARD_SECONDS, APART_NOWHERE)) {
+	if (guard_enter(run, GUARD_SECONDS, SUBPROCESS_NOWHERE)) {
 		for (uint64_t i = 0; i < OTHER_SEEDS && !run->failure.property; i++) {
 			struct sim_options o = args_cluster(a, first + i);
 

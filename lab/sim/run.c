@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/sim/run.h"
-#include "lab/process/apart.h"
+#include "lab/process/subprocess.h"
 #include "lab/sim/chaos/chaos.h"
 #include "lab/sim/schedule/drill.h"
 
@@ -12,12 +12,12 @@ volatile struct run_pulse run_pulse;
 
 struct run *run_new(void)
 {
-	return apart_share(sizeof(struct run));
+	return subprocess_share(sizeof(struct run));
 }
 
 void run_free(struct run *run)
 {
-	apart_unshare(run, sizeof(*run));
+	subprocess_unshare(run, sizeof(*run));
 }
 
 void run_begin(struct run *run, const struct sim_options *o)

@@ -14,7 +14,7 @@ struct show {
 	const char *file;                  /* the schedule that replays it, or NULL */
 	const char *page;                  /* the path for its timeline, or NULL */
 	const struct sim_trace_left *left; /* its first difference from the reference, or NULL */
-	int output;                        /* for the code's output: see apart_fork() */
+	int output;                        /* for the code's output: see subprocess_fork() */
 };
 
 /* show_run plays the run again, in another process. It prints the story of a run that failed, or

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/tester/process.h"
 
-#include "lab/process/apart.h"
+#include "lab/process/subprocess.h"
 
 #include <err.h>
 #include <errno.h>
@@ -33,17 +33,17 @@ struct process process_begin(const struct test *test, unsigned long seed)
 	struct process p = {
 		.play = {.test = test,
 			.seed = seed,
-			.verdict = apart_share(sizeof(struct verdict))},
+			.verdict = subprocess_share(sizeof(struct verdict))},
 		.output = memfd_create("output", MFD_CLOEXEC),
 	};
 
-	p.pid = apart_start(live, &p.play, p.output);
+	p.pid = subprocess_start(live, &p.play, p.output);
 	return p;
 }
 
 void play_free(struct play *play)
 {
-	apart_unshare(play->verdict, sizeof(*play->verdict));
+	subprocess_unshare(play->verdict, sizeof(*play->verdict));
 	free(play->output);
 }
 

@@ -3,7 +3,7 @@
 #include "lab/tester/running.h"
 #include "lab/tester/verdict.h"
 
-#include "lab/process/apart.h"
+#include "lab/process/subprocess.h"
 #include "lab/process/filter.h"
 
 #include <string.h>
@@ -52,11 +52,11 @@ static void look_at_time(int sig, siginfo_t *info, void *context)
 
 void verdict_watch(unsigned files)
 {
-	apart_every(ITIMER_PROF, 1, look_at_time);
-	apart_every(ITIMER_REAL, 1, look_at_time);
-	if (apart_sanitized()) /* the sanitizer's report is more useful */
+	subprocess_every(ITIMER_PROF, 1, look_at_time);
+	subprocess_every(ITIMER_REAL, 1, look_at_time);
+	if (subprocess_sanitized()) /* the sanitizer's report is more useful */
 		return;
-	apart_catch(stopped);
+	subprocess_catch(stopped);
 	signal(SIGXFSZ, SIG_IGN);
-	apart_confine(MEMORY, OUTPUT, files, NULL);
+	subprocess_confine(MEMORY, OUTPUT, files, NULL);
 }

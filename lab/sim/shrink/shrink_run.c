@@ -47,7 +47,7 @@ static bool attempt(struct trial t, const struct run *run, double seconds)
 	bool ok;
 
 	run_set(small, run_schedule(run));
-	if (guard_enter(small, 10 * GUARD_SECONDS, APART_NOWHERE)) {
+	if (guard_enter(small, 10 * GUARD_SECONDS, SUBPROCESS_NOWHERE)) {
 		struct sim_schedule s = run_schedule(small);
 
 		if (property == SIM_CRASHED)
@@ -123,7 +123,7 @@ void shrink_split_calm(struct run *run)
 		return;
 	copy = run_new();
 	run_set(copy, run_schedule(run));
-	if (guard_enter(copy, GUARD_SECONDS, APART_NOWHERE)) {
+	if (guard_enter(copy, GUARD_SECONDS, SUBPROCESS_NOWHERE)) {
 		split(copy);
 		guard_exit();
 	}

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "lab/process/apart.h"
+#include "lab/process/subprocess.h"
 #include "lab/process/filter.h"
 
 #include <err.h>
@@ -14,7 +14,7 @@
 #define STACK ((rlim_t)8 << 20)
 #define HANDLER_STACK (1 << 18)
 
-void *apart_share(size_t size)
+void *subprocess_share(size_t size)
 {
 	void *p = mmap(NULL, size, PROT_READ | PROT_WRITE,
 		MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
@@ -24,12 +24,12 @@ void *apart_share(size_t size)
 	return p;
 }
 
-void apart_unshare(void *memory, size_t size)
+void subprocess_unshare(void *memory, size_t size)
 {
 	munmap(memory, size);
 }
 
-pid_t apart_fork(int output)
+pid_t subprocess_fork(int output)
 {
 	pid_t parent = getpid(), pid;
 
@@ -43,7 +43,7 @@ pid_t apart_fork(int output)
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (getppid() != parent)
 		_exit(1);
-	if (output == APART_NOWHERE)
+	if (output == SUBPROCESS_NOWHERE)
 		output = open("/dev/null", O_WRONLY | O_CLOEXEC);
 	if (output >= 0) {
 		dup2(output, STDOUT_FILENO);
@@ -52,23 +52,23 @@ pid_t apart_fork(int output)
 	return 0;
 }
 
-_Noreturn void apart_exit(void)
+_Noreturn void subprocess_exit(void)
 {
 	fflush(NULL);
 	_exit(0);
 }
 
-pid_t apart_start(void (*fn)(void *arg), void *arg, int output)
+pid_t subprocess_start(void (*fn)(void *arg), void *arg, int output)
 {
-	pid_t pid = apart_fork(output);
+	pid_t pid = subprocess_fork(output);
 
 	if (pid > 0)
 		return pid;
 	fn(arg);
-	apart_exit();
+	subprocess_exit();
 }
 
-int apart_wait(pid_t pid)
+int subprocess_wait(pid_t pid)
 {
 	int status;
 
@@ -83,12 +83,12 @@ int apart_wait(pid_t pid)
 extern void __asan_init(void) __attribute__((weak));
 extern void __tsan_init(void) __attribute__((weak));
 
-bool apart_sanitized(void)
+bool subprocess_sanitized(void)
 {
 	return __asan_init || __tsan_init;
 }
 
-static void handle(int sig, apart_handler *handler, int flags)
+static void handle(int sig, subprocess_handler *handler, int flags)
 {
 	struct sigaction sa = {
 		.sa_sigaction = handler, .sa_flags = SA_SIGINFO | SA_ONSTACK | flags};
@@ -97,7 +97,7 @@ static void handle(int sig, apart_handler *handler, int flags)
 	sigaction(sig, &sa, NULL);
 }
 
-void apart_catch(apart_handler *crashed)
+void subprocess_catch(subprocess_handler *crashed)
 {
 	static const int signals[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGTRAP, SIGSYS};
 	static char stack[HANDLER_STACK];
@@ -107,7 +107,7 @@ void apart_catch(apart_handler *crashed)
 		handle(signals[i], crashed, SA_NODEFER | (int)SA_RESETHAND);
 }
 
-void apart_every(int clock, double seconds, apart_handler *look)
+void subprocess_every(int clock, double seconds, subprocess_handler *look)
 {
 	struct timeval t = {
 		(time_t)seconds, (suseconds_t)((seconds - (double)(time_t)seconds) * 1e6)};
@@ -116,7 +116,7 @@ void apart_every(int clock, double seconds, apart_handler *look)
 	setitimer(clock, &(struct itimerval){.it_interval = t, .it_value = t}, NULL);
 }
 
-void apart_limit(int resource, rlim_t most, bool for_good)
+void subprocess_limit(int resource, rlim_t most, bool for_good)
 {
 	struct rlimit limit;
 
@@ -128,15 +128,15 @@ void apart_limit(int resource, rlim_t most, bool for_good)
 	setrlimit(resource, &limit);
 }
 
-bool apart_confine(rlim_t memory, rlim_t output, unsigned files, const struct itimerval *timer)
+bool subprocess_confine(rlim_t memory, rlim_t output, unsigned files, const struct itimerval *timer)
 {
-	if (apart_sanitized())
+	if (subprocess_sanitized())
 		return true;
-	apart_limit(RLIMIT_AS, memory, true);
-	apart_limit(RLIMIT_STACK, STACK, true);
-	apart_limit(RLIMIT_FSIZE, output, true);
-	apart_limit(RLIMIT_CORE, 0, true);
-	apart_limit(RLIMIT_NOFILE, files, true); /* the files that are already open */
-	apart_limit(RLIMIT_NPROC, 0, true);      /* this limit does not apply to root */
+	subprocess_limit(RLIMIT_AS, memory, true);
+	subprocess_limit(RLIMIT_STACK, STACK, true);
+	subprocess_limit(RLIMIT_FSIZE, output, true);
+	subprocess_limit(RLIMIT_CORE, 0, true);
+	subprocess_limit(RLIMIT_NOFILE, files, true); /* the files that are already open */
+	subprocess_limit(RLIMIT_NPROC, 0, true);      /* this limit does not apply to root */
 	return lab_filter_calls(files, timer);
 }
