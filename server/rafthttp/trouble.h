@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* trouble: log lines about members that are unreachable or refused. They use etcd's wording,
- * because people search for it. Repeats are left out (said.h). Call all functions in net's
+ * because people search for it. Repeats are left out (log_dedup.h). Call all functions in net's
  * thread. */
 #ifndef SERVER_RAFTHTTP_TROUBLE_H
 #define SERVER_RAFTHTTP_TROUBLE_H

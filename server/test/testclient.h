@@ -214,7 +214,7 @@ static inline struct client *client_open(const char *service, const char *name)
 		client_send, client_queued, client_finish, client_ref, client_unref};
 	struct client *c = xcalloc(1, sizeof *c);
 
-	c->st = (struct rpc_stream){.frontend = &frontend,
+	c->st = (struct rpc_stream){.front = &frontend,
 		.method = rpc_method_named(service, name),
 		.server = server,
 		.token = *token ? token : NULL};

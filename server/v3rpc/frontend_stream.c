@@ -237,7 +237,7 @@ void frontend_stream_open(struct frontend_stream *s, struct rpc_frontend *f,
 	const struct rpc_method *m, const struct frontend_stream_form *form,
 	struct http_exchange *x)
 {
-	s->st.frontend = &functions;
+	s->st.front = &functions;
 	s->st.server = f->server;
 	s->frontend = f;
 	s->form = form;
