@@ -55,7 +55,7 @@ struct course {
 	const char *path;          /* the file's path at compile time */
 	const struct part *parts;  /* a part without a name ends the list */
 	const char *first_rule[2]; /* the words that introduce the first broken rule */
-	const struct world *world; /* NULL: its tests need none */
+	const struct world *ops; /* NULL: its tests need none */
 	bool has_no_time_limit;    /* its tests limit each wait, not the whole run */
 };
 
