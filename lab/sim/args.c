@@ -287,7 +287,7 @@ static void check(const struct args *a)
 
 	if ((a->mode == ARGS_REPLAY || a->mode == ARGS_DRILL) && a->cluster_len > 0)
 		refuse(WORDS("a schedule or a drill sets its own cluster options",
-			"时间表和演练自带集群选项"));
+			"调度脚本和演练自带集群选项"));
 	if (a->needs & 1u << ONE_RUN && !one)
 		refuse(WORDS(
 			"--events, --debug, --trace, --stop-at and --export-datadriven need one "

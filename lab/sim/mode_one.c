@@ -113,7 +113,7 @@ static int show_clean(const struct args *a, const struct run *run, const struct 
 			s->actions.len - run->len, s->actions.len);
 	if (whole && s->expect)
 		printf(WORDS("The schedule comes from a run that broke this promise: %s\n",
-			       "这份时间表出自一次失败的运行，那次运行打破了这条承诺：%s\n"),
+			       "这份调度脚本出自一次失败的运行，那次运行打破了这条承诺：%s\n"),
 			sim_property_text(s->expect, lab_chinese()));
 	return (whole && !a->trace && !a->events) || show_run(&show) ? 0 : 2;
 }

@@ -255,7 +255,7 @@ NAMED(TestVoteRequest2AB, vote_request,
 	"有日志的候选人请求投票，并说明自己的日志止于哪一项。")
 NAMED(TestVoter2AB, voter,
 	"A node is asked for its vote by nodes whose logs are older, equal or newer.",
-	"请求投票的节点，日志有的更旧，有的相同，有的更新。")
+	"请求投票的节点，日志有的较旧，有的相同，有的较新。")
 NAMED(TestLeaderOnlyCommitsLogFromCurrentTerm2AB, leader_only_commits_log_from_current_term,
 	"A majority has entries of terms 1 and 2; the leader is in term 3 (figure 8 of the paper).",
 	"过半数的节点有任期 1 和 2 的日志条目；领导者处在任期 3（论文图 8）。")

@@ -128,7 +128,7 @@ the idea. Hint 3 is nearly the solution. The steps:
                      "step by step.",
                      "还没有填写：{steps}。缺少这些步骤，集群会失败。./raftLab_test.sh 可以逐步检查。"),
     # --- play
-    "play-builds": ("building the playground ...", "正在构建游乐场……"),
+    "play-builds": ("building the playground ...", "正在构建演练场……"),
     "play-ready": ("Your raft.c runs a cluster in this page; open it in a browser: {file}",
                    "你的 raft.c 在这个页面里运行一个集群；请用浏览器打开：{file}"),
     "play-again": ("The page has your new raft.c.", "页面已换上你新的 raft.c。"),
@@ -151,8 +151,8 @@ messages. The page is one FILE (default: build/playground.html), and needs no se
     "play-address": ("--at needs the address at which you will publish the page: https://...",
                      "--at 需要页面将要发布到的地址：https://..."),
     "play-in-the-way": ("{file} exists, and is not from the playground. Move it, or give the page another name",
-                        "{file} 已存在，而且不是游乐场生成的。请把它移走，或给页面另取一个名字"),
-    "play-fails": ("The playground could not be built:", "游乐场无法构建："),
+                        "{file} 已存在，而且不是演练场生成的。请把它移走，或给页面另取一个名字"),
+    "play-fails": ("The playground could not be built:", "演练场无法构建："),
     "sim-fails": ("The simulator could not be built:", "模拟器无法构建："),
     # --- start, update and reset
     "start-making": ("Making {folder}, your folder for the course {course} ...", "正在生成 {folder}，你学习课程 {course} 的目录……"),
@@ -179,7 +179,7 @@ messages. The page is one FILE (default: build/playground.html), and needs no se
                           "你的目录里有一次 merge 或 rebase 还没有完成。请先完成它（见 git status）。"),
     "update-same": ("{folder} is up to date; nothing has changed.", "{folder} 已是最新，没有任何改动。"),
     "update-pull": ("To get a newer RaftLab, type `git pull` in {source}, and update again.",
-                    "要获得更新版本的 RaftLab，请先在 {source} 里输入 git pull，然后再更新一次。"),
+                    "要获得较新版本的 RaftLab，请先在 {source} 里输入 git pull，然后再更新一次。"),
     "update-from-handout": ("To get a newer lab, type this in a new handout or in a clone of RaftLab: "
                             "./raftLab_test.sh update {folder}",
                             "要换用较新的实验，请在新的学生版或 RaftLab 的克隆目录里输入：./raftLab_test.sh update {folder}"),

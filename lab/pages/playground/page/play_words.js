@@ -4,8 +4,8 @@
 import { learnWords } from "../../parts/words.js";
 
 learnWords({
-	"playground": ["Raft playground", "Raft 游乐场"],
-	"playground-name": ["Playground", "游乐场"],
+	"playground": ["Raft playground", "Raft 演练场"],
+	"playground-name": ["Playground", "演练场"],
 	"time": ["Time", "时间"],
 	"cluster": ["The cluster", "集群"],
 	"diary": ["Events so far", "经过"],
@@ -119,9 +119,9 @@ learnWords({
 	"missions": ["Missions", "任务"],
 	"mission": ["Mission", "任务"],
 	"mission-done": ["done", "已完成"],
-	"bugs": ["Catch the bug", "抓虫"],
+	"bugs": ["Catch the bug", "找 Bug"],
 	"bugs-why": ["Each of these runs a raft.c with one mistake. Play until a promise breaks.", "每一关的 raft.c 里都有一处错误。玩到某个承诺被打破为止。"],
-	"bug": ["Catch the bug", "抓虫"],
+	"bug": ["Catch the bug", "找 Bug"],
 	"tip": ["A hint?", "要提示吗？"],
 	"more-tips": ["Another hint", "再来一条提示"],
 	"moves": ["moves: {0}", "步数：{0}"],

@@ -30,7 +30,7 @@ learnWords({
 	"ask-story": ["In this run", "在这次运行中"],
 	"ask-colours": ["Dark or light colours (t)", "深色或浅色 (t)"],
 	"ask-lecture": ["For a projector (L)", "用于投影 (L)"],
-	"ask-leave": ["Back to the playground (Esc)", "回到游乐场 (Esc)"],
+	"ask-leave": ["Back to the playground (Esc)", "回到演练场 (Esc)"],
 	"ask-unknown": ["This page has no question “{0}”. Here is another one.", "这个页面没有题目“{0}”。这是另一道题。"],
 	"ask-none": ["This page was made without questions", "这个页面不含题目"],
 });
