@@ -79,7 +79,7 @@ class Node:
     def __init__(self) -> None:
         self.blanks = [Blank(place["name"], f"{place['file']}:{place['first']}")
                        for place in SETTINGS["places"] if is_linked(place)]
-        self.server: Any = None  # the struct etcdserver *, while the program runs
+        self.server: Any = None  # the struct etcdserver *, while the raft thread runs
         self.ready = False
         self.request: Request | None = None
         self.ticks = 0  # since the last stop
@@ -95,8 +95,6 @@ class Node:
         self.server.fetch_lazy()
         gdb.parse_and_eval(f"((struct etcdserver *){int(self.server)})->request_timeout_ns = {REQUEST_TIMEOUT_NS}")
         gdb.set_convenience_variable("rn", self.server["raft"]["node"])  # for the commands of raft-gdb.py
-        self.ready, self.request = False, None
-        self.arm(True)
         return False
 
     def is_idle(self) -> bool:
@@ -134,19 +132,20 @@ class Node:
         self.news = ""
 
     def on_exit(self, _event: gdb.ExitedEvent) -> None:
-        self.server = None
+        self.server, self.ready, self.request = None, False, None
+        self.arm(True)  # for the next `run`
         gdb.set_convenience_variable("rn", None)
 
     def send(self, key: str, value: str | None) -> None:
         """Lets the node finish its start, sends a request, and continues."""
-        if self.server is None:
+        if gdb.selected_thread() is None:
             raise gdb.GdbError(say("not-running"))
         if self.request:
             raise gdb.GdbError(say("busy"))
         if not self.ready:
             self.arm(False)
             gdb.execute("continue")
-        if self.server is None or not self.ready:
+        if not self.ready:
             raise gdb.GdbError(say("not-sent"))
         try:
             self.request = Request(key, value)
