@@ -47,7 +47,8 @@ MORE = [
     # The loop is too long to record.
     ("./raftLab_test.sh gdb e5", [
         ["", ["..."]],
-        ["continue", ["...", "...too long to record...", "...", "seen: no message", "..."]],
+        ["continue", ["...", "...too long to record...", "...", "seen: no message", "...",
+                      "...is not recorded..."]],
         ["continue", ["...", "...exited with code 01]"]]],
      ".to = ({ for (int i = 0; i < 50000; i++) {} m->to; })"),
 ]

@@ -58,8 +58,8 @@ class Recorder(gdb.Command):
         recording = gdb.current_recording() is not None
         if argument == "start" and self.possible and not recording:
             self.start()
-        elif argument == "failed" and recording:
-            print(WORDS["go-back"])
+        elif argument == "failed":
+            print(WORDS["go-back" if recording else "not-recorded"])
         elif argument in ("drop", "stop") and recording:
             self.stop()
             if argument == "drop":

@@ -108,7 +108,7 @@ class Node:
         self.ticks += 1
         if not self.ready and self.is_idle():
             self.ready = True
-            unreached = [blank.name for blank in self.blanks if blank.armed]
+            unreached = [blank.name for blank in self.blanks if blank.armed and blank.is_valid() and blank.enabled]
             self.news = (say("unreached", names=listed(unreached)) + "\n" if unreached else "") + say("ready")
         elif self.request and self.request.is_answered():
             self.news, self.request = self.request.answer(), None

@@ -5,6 +5,8 @@ WORDS = {
     # --- student/record-gdb.py
     "gdb-record-go-back": ("reverse-continue runs the test backwards, to your code.",
                            "输入 reverse-continue，测试会倒着运行，回到你的代码。"),
+    "gdb-record-not-recorded": ("The way to this check is not recorded. To step forward from your code, type run.",
+                                "到这项检查的过程没有被录制。要从你的代码开始向前单步执行，请输入 run。"),
     "gdb-record-too-long": ("This part of the test is too long to record, so you cannot step backwards through it.\n"
                             "The next stop in your code starts a new recording.",
                             "测试的这一段太长，无法录制，所以不能在其中倒着执行。\n下一次停在你的代码里时，会重新开始录制。"),
