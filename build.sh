@@ -51,7 +51,7 @@ packages() {
 		echo gcc libc6-dev make gdb git less nano ;;
 	npm) # another nodejs than Debian's has npm in it
 		command -v npm >/dev/null || echo nodejs npm ;;
-	browser) # lab/timeline/timeline_test.py
+	browser) # lab/pages/viewer/timeline_test.py
 		packages npm
 		echo chromium ;;
 	*)

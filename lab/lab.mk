@@ -19,7 +19,7 @@ $(B)/labkit_test: $(call objects,$(call is,test,$(LABKIT_C))) $(LABKIT_O) $(RUNN
 # The timeline: the viewer's files as one page, and that page as part of a program.
 TIMELINE := $(BUILD)/timeline.html
 
-$(TIMELINE): lab/timeline/bundle.py $(wildcard lab/pages/parts/* lab/timeline/viewer/*)
+$(TIMELINE): lab/pages/bundle.py $(wildcard lab/pages/parts/* lab/pages/viewer/*) lab/timeline/event_words.inc
 	@mkdir -p $(@D)
 	$(call say,BUNDLE,$@)python3 -B $< $@
 
@@ -30,7 +30,7 @@ $(B)/obj/lab/timeline/template.o: lab/timeline/template.S $(TIMELINE) $(B)/flags
 # The page /lab of a running cluster, which is built into bin/etcd. It names the blanks that are empty.
 LIVE := $(BUILD)/live.html
 
-$(LIVE): lab/timeline/bundle.py $(wildcard lab/pages/live/* lab/pages/parts/*) raft/raft.c
+$(LIVE): lab/pages/bundle.py $(wildcard lab/pages/live/* lab/pages/parts/*) raft/raft.c
 	@mkdir -p $(@D)
 	$(call say,BUNDLE,$@)python3 -B $< $@ lab/pages/live
 
@@ -41,7 +41,7 @@ $(LIVE): lab/timeline/bundle.py $(wildcard lab/pages/live/* lab/pages/parts/*) r
 # The page /lab of bin/raftstore.
 RANGES_PAGE := $(BUILD)/ranges.html
 
-$(RANGES_PAGE): lab/timeline/bundle.py $(wildcard lab/pages/ranges/* lab/pages/parts/*)
+$(RANGES_PAGE): lab/pages/bundle.py $(wildcard lab/pages/ranges/* lab/pages/parts/*)
 	@mkdir -p $(@D)
 	$(call say,BUNDLE,$@)python3 -B $< $@ lab/pages/ranges
 

@@ -14,7 +14,7 @@ from collections.abc import Iterable, Iterator
 
 from lab.courses.description import Description, read_all
 from lab.grader.steps import TOP
-from lab.timeline import bundle
+from lab.pages import bundle
 
 PAGE = "lab/timeline"
 BASE = "lab/tester"  # the code that all testers share

@@ -9,8 +9,8 @@
  * Between the two calls, write the JSON that format.md describes. It must not contain "<", which
  * could end its <script>. In strings, write \u003c.
  *
- * bundle.py builds the page from viewer/, and the page is linked into the program: see TIMELINE_O
- * in lab/lab.mk.
+ * lab/pages/bundle.py builds the page, and the page is linked into the program: see TIMELINE in
+ * lab/lab.mk.
  */
 #ifndef LAB_TIMELINE_PAGE_H
 #define LAB_TIMELINE_PAGE_H

@@ -9,7 +9,7 @@
 static const struct {
 	const char *name, *en, *zh;
 } words[] = {
-#include "lab/timeline/viewer/event_words.inc"
+#include "lab/timeline/event_words.inc"
 };
 
 /* sentence finds one by its name. Returns: NULL if there is none. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Describes the events of a trace, in the same words as the viewer (viewer/event_words.inc).
+ * Describes the events of a trace, in the same words as the viewer (event_words.inc).
  */
 #ifndef LAB_TIMELINE_TELL_H
 #define LAB_TIMELINE_TELL_H

@@ -15,8 +15,8 @@ import urllib.request
 from raftstore_test import Cluster, page
 from testlib import PATIENCE, ROOT, equal, main, until
 
-sys.path[:0] = [ROOT + "/lab/timeline", ROOT]
-from timeline_test import CHROMIUM, Absent, playwright  # noqa: E402 (the path comes first)
+sys.path.insert(0, ROOT)
+from lab.pages.browser.chromium import CHROMIUM, Absent, playwright  # noqa: E402 (the path comes first)
 
 # For each node's row: is the middle of each column painted near the top, which only a leader reaches?
 LEADS = """[...document.querySelectorAll(".node")].map((lane) => {

@@ -11,8 +11,8 @@ import testlib
 from testlib import ROOT
 from three_members_test import Member
 
-sys.path[:0] = [ROOT + "/lab/timeline", ROOT]
-from timeline_test import CHROMIUM, Absent, playwright  # noqa: E402 (the path comes first)
+sys.path.insert(0, ROOT)
+from lab.pages.browser.chromium import CHROMIUM, Absent, playwright  # noqa: E402 (the path comes first)
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 

@@ -19,7 +19,7 @@ from lab.grader.steps import TOP
 from lab.runs.missions.in_page import for_page
 from lab.pages.playground.module import RAFT_C, make_base, own_module, packed
 from lab.questions import pool
-from lab.timeline import bundle
+from lab.pages import bundle
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 PAGE = os.path.join(HERE, "page")

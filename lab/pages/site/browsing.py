@@ -19,7 +19,7 @@ from typing import Any
 
 from lab.grader.steps import TOP
 from lab.grader.testing import tell
-from lab.timeline.timeline_test import Absent
+from lab.pages.browser.chromium import Absent
 
 
 class Quiet(http.server.SimpleHTTPRequestHandler):

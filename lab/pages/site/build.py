@@ -28,7 +28,7 @@ from lab.grader.build import BuildError, write_whole  # noqa: E402
 from lab.grader.reference import NoReference  # noqa: E402
 from lab.handout import stays, teachers  # noqa: E402
 from lab.questions import pool  # noqa: E402
-from lab.timeline import bundle  # noqa: E402
+from lab.pages import bundle  # noqa: E402
 from lab.pages.site import courses  # noqa: E402
 from lab.pages.site.courses import packed_tree, read  # noqa: E402
 from lab.pages.site.licences import licences  # noqa: E402
@@ -42,8 +42,8 @@ PARTS_OF_PAGES = (".py", ".js", ".inc", ".css", ".html", ".sim")
 # The files of the tree that Python needs in the page; in_page.py and the grader read them.
 FOLDERS = {"lab/grader": (".py",), "lab/courses/": ("description.py", "course.txt", "parts.tsv"),
            "lab/pages/site": (".py", ".h"),
-           "lab/pages/playground": PARTS_OF_PAGES, "lab/pages/stage": PARTS_OF_PAGES, "lab/timeline": PARTS_OF_PAGES,
-           "lab/pages/parts": PARTS_OF_PAGES,
+           "lab/pages/playground": PARTS_OF_PAGES, "lab/pages/stage": PARTS_OF_PAGES, "lab/pages/parts": PARTS_OF_PAGES,
+           "lab/pages/viewer": PARTS_OF_PAGES, "lab/pages": ("bundle.py",), "lab/timeline": (".inc",),
            "lab/runs/missions": (".py", ".sim"), "lab/runs/gallery": ("scenario.py",),
            "lab/sim": (".py",), "lab/labkit": (".h",), "raft": (".h",)}
 # The compiler's headers and libraries that C needs for WebAssembly.

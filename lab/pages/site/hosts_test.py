@@ -16,7 +16,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 
 from lab.grader.steps import TOP  # noqa: E402 (the path comes first)
 from lab.pages.site.browsing import main, results_of, site_in  # noqa: E402
-from lab.timeline.timeline_test import CHROMIUM, playwright  # noqa: E402
+from lab.pages.browser.chromium import CHROMIUM, playwright  # noqa: E402
 
 
 def policy() -> str:

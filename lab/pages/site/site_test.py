@@ -29,7 +29,7 @@ from lab.grader.prepared import Lab  # noqa: E402
 from lab.grader.testing import tell  # noqa: E402
 from lab.grader.verdict import StepVerdict  # noqa: E402
 from lab.pages.site.browsing import as_file, holds, main, results_of, served, site_in  # noqa: E402
-from lab.timeline.timeline_test import CHROMIUM, playwright  # noqa: E402
+from lab.pages.browser.chromium import CHROMIUM, playwright  # noqa: E402
 
 EVERY_ROUND, EVERY_FILE = 5, 14  # one in this many is tested
 # Answers that read behind the end of an array, and survive it.

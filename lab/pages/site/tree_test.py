@@ -31,7 +31,7 @@ class Tree(unittest.TestCase):
                 for packed in (common, courses.texts_and_tree(course)[1]):
                     zipfile.ZipFile(io.BytesIO(packed)).extractall(folder)
                 pathlib.Path(folder, "raftlab_host.py").write_text("GIVEN = None\n", encoding="utf-8")  # page/grader.js
-                page = "from lab.timeline import bundle; bundle.page()" if needs["playground"] else ""
+                page = "from lab.pages import bundle; bundle.page()" if needs["playground"] else ""
                 done = subprocess.run([sys.executable, "-B", "-c", f"import {needs['python']}\n{page}"], cwd=folder,
                                       capture_output=True, text=True, check=False)
                 self.assertEqual((0, ""), (done.returncode, done.stderr))

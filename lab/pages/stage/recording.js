@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The history of a run so far: the cluster's events and the user's actions.
-import { Axis } from "../../timeline/viewer/axis.js";
-import { Run } from "../../timeline/viewer/run.js";
+import { Axis } from "../viewer/axis.js";
+import { Run } from "../viewer/run.js";
 import { Entries } from "./entries.js";
 
 const LINE = /^\s*(\d+)(?:\.(\d{1,3}))?\s+(\S.*?)\s*$/;

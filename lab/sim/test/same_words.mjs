@@ -9,7 +9,7 @@ const [, , folder, ...pages] = process.argv;
 globalThis.document = { documentElement: {} };
 globalThis.navigator ??= { language: "en" };
 const load = (name) => import(pathToFileURL(join(folder, name)));
-const [{ Run }, { switchLanguage }, { eventText, changeTexts }] = await Promise.all(["run.js", "../../pages/parts/words.js", "describe.js"].map(load));
+const [{ Run }, { switchLanguage }, { eventText, changeTexts }] = await Promise.all(["run.js", "../parts/words.js", "describe.js"].map(load));
 // Only the story looks at refusals, and at the log of a node that votes: the viewer shows messages and logs beside its words.
 const OWN = /^(refuses|its own last entry|在任期 \d+ 拒绝|自己的最后日志条目)/;
 

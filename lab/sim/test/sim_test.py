@@ -23,7 +23,7 @@ from lab.grader.blanks import Source  # noqa: E402
 from lab.grader.steps import read_steps  # noqa: E402
 from lab.sim.test import wrong_raft  # noqa: E402
 from lab.sim.test.wrong_raft import BUILD, run  # noqa: E402
-from lab.timeline import bundle  # noqa: E402
+from lab.pages import bundle  # noqa: E402
 
 SIM = f"{BUILD}/sim"
 SEEDS, SANITIZED_SEEDS = 60 if testing.GATE else 300, 40
@@ -251,7 +251,7 @@ class Mistakes(unittest.TestCase):
         """The story and the timeline describe an event in the same words."""
         self.link(*FORGETS_ITS_VOTE)
         run([self.program, "--seeds", 300, "--keep-going", 5], status=1)
-        viewer = shutil.copytree(bundle.VIEWER, self.dir / "timeline/viewer")
+        viewer = shutil.copytree(bundle.VIEWER, self.dir / "pages/viewer")
         shutil.copytree(bundle.PARTS, self.dir / "pages/parts")
         (viewer / "event_words.js").write_text(bundle.words(), encoding="utf-8")
         (self.dir / "package.json").write_text('{"type": "module"}', encoding="utf-8")

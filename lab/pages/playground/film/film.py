@@ -16,7 +16,7 @@ TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(HERE))))
 sys.path[0] = TOP
 
 from lab.pages.playground.build import PREVIEW  # noqa: E402 (the path comes first)
-from lab.timeline.timeline_test import CHROMIUM, playwright  # noqa: E402
+from lab.pages.browser.chromium import CHROMIUM, playwright  # noqa: E402
 
 PAGE = os.path.join(TOP, "build", "playground.html")
 HOW = ("-lossy", "-q", "60", "-m", "6")

@@ -2,7 +2,7 @@
 // Shows a broken promise of Raft: its name, what happened, the step with the mistake, and the events that led there.
 import { el } from "../../parts/dom.js";
 import { inLanguage, languageName, say } from "../../parts/words.js";
-import { brokeText, promiseOf } from "../../../timeline/viewer/describe.js";
+import { brokeText, promiseOf } from "../../viewer/describe.js";
 import { storyLine } from "./diary.js";
 import { lineOfStep } from "../../stage/missing.js";
 

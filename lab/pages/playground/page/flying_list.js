@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the messages on their way, for players who can't see them or click on them.
 import { el } from "../../parts/dom.js";
-import { messageText } from "../../../timeline/viewer/describe.js";
+import { messageText } from "../../viewer/describe.js";
 import { textButton } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";
 import { messageDeeds } from "./deeds.js";

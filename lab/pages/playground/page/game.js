@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The playground: the current cluster and moment, and the parts that show them.
-import { promiseOf } from "../../../timeline/viewer/describe.js";
+import { promiseOf } from "../../viewer/describe.js";
 import { el } from "../../parts/dom.js";
 import { pageHeader, pageTools, textButton, Toast } from "../../parts/widgets.js";
 import { say, speak, switchLanguage } from "../../parts/words.js";

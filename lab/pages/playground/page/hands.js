@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The player's input on the stage: choosing a node, a link or a message and an action for it, or cutting through links.
-import { messageText } from "../../../timeline/viewer/describe.js";
+import { messageText } from "../../viewer/describe.js";
 import { el } from "../../parts/dom.js";
 import { say } from "../../parts/words.js";
 import { addLines, healLines, knifeLines, linkDeeds, messageDeeds, nodeDeeds, writeLines } from "./deeds.js";

@@ -4,7 +4,7 @@
 //
 // Other modules trigger this with events on window: lines:moment, lines:message (its number), lines:broken (the steps
 // at fault), lines:fault.
-import { eventText } from "../../../timeline/viewer/describe.js";
+import { eventText } from "../../viewer/describe.js";
 import { el } from "../../parts/dom.js";
 import { ARRIVED } from "../../parts/kinds.js";
 import { lastAtMost } from "../../parts/sorted.js";

@@ -5,7 +5,7 @@ import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
-import { equal, test, truth, runTests, POOR, PHONE } from "../../../timeline/harness.mjs";
+import { equal, test, truth, runTests, POOR, PHONE } from "../../browser/harness.mjs";
 
 const [, , module, chromiumPath, folder] = process.argv;
 

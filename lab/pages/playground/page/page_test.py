@@ -19,7 +19,8 @@ from lab.grader.blanks import Source, read_source  # noqa: E402 (the path comes 
 from lab.grader.build import BuildError  # noqa: E402
 from lab.pages.playground.build import page_of  # noqa: E402
 from lab.pages.playground.module import RAFT_C, compile_module, make_base  # noqa: E402
-from lab.timeline.timeline_test import Absent, in_browser, playwright  # noqa: E402
+from lab.pages.browser.chromium import Absent, playwright  # noqa: E402
+from lab.pages.viewer.timeline_test import in_browser  # noqa: E402
 from lab.sim.with_reference import both  # noqa: E402
 
 AGAIN = "python3 lab/pages/playground/page/page_test.py"

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { inflateRawSync } from "node:zlib";
-import { equal, test, truth, runTests, POOR, PHONE } from "../../../timeline/harness.mjs";
+import { equal, test, truth, runTests, POOR, PHONE } from "../../browser/harness.mjs";
 
 const [, , module, chromiumPath, folder] = process.argv;
 const [, packed] = /id="questions">([^<]*)/.exec(readFileSync(join(folder, "right.html"), "utf8"));

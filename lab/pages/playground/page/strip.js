@@ -2,9 +2,9 @@
 // The timeline below the stage. It is the picture of the lab's timeline, for a run that is still growing. Drag along it
 // to go back in time.
 import { el, pointIn } from "../../parts/dom.js";
-import { AXIS_HEIGHT, Clients } from "../../../timeline/viewer/lanes.js";
-import { Diagram } from "../../../timeline/viewer/diagram.js";
-import { View } from "../../../timeline/viewer/view.js";
+import { AXIS_HEIGHT, Clients } from "../../viewer/lanes.js";
+import { Diagram } from "../../viewer/diagram.js";
+import { View } from "../../viewer/view.js";
 
 const TICK = 46; // pixels
 const ROOMY = 46; // pixels that a lane needs to show votes and commits

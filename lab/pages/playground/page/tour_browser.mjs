@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { deflateRawSync } from "node:zlib";
-import { equal, test, truth, runTests, POOR, PHONE } from "../../../timeline/harness.mjs";
+import { equal, test, truth, runTests, POOR, PHONE } from "../../browser/harness.mjs";
 
 const [, , module, chromiumPath, folder] = process.argv;
 const SMALL = { width: 1280, height: 720 }, MISSIONS = fileURLToPath(new URL("../../../runs/missions/", import.meta.url));

@@ -192,7 +192,7 @@ class InWebAssembly(unittest.TestCase):
 
     def judged(self, script, *args):
         """Runs a script that checks the page's texts against clusters. Returns its last line, if nothing is wrong."""
-        for name in ("lab/pages/playground/page", "lab/pages/parts", "lab/pages/stage", "lab/timeline/viewer"):
+        for name in ("lab/pages/playground/page", "lab/pages/parts", "lab/pages/stage", "lab/pages/viewer"):
             shutil.copytree(os.path.join(TOP, name), self.path(os.path.join("page", name)), dirs_exist_ok=True)
         with open(self.path("page/package.json"), "w", encoding="utf-8") as file:
             json.dump({"type": "module"}, file)

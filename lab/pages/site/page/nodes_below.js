@@ -2,7 +2,7 @@
 // Two lists that can stand below the student's nodes: what the nodes can do, and how a run has failed.
 import { el, shape } from "../../parts/dom.js";
 import { say } from "../../parts/words.js";
-import { brokeText } from "../../../timeline/viewer/describe.js";
+import { brokeText } from "../../viewer/describe.js";
 
 const STORY = 4; // events that are told before a failure
 // The key of an ability's text, and the steps that it needs.

@@ -2,7 +2,7 @@
 // Decides where a film of the student's nodes begins, and what the page says about it.
 import { inLanguage, say } from "../../parts/words.js";
 import { tell } from "../../stage/tell.js";
-import { promiseOf } from "../../../timeline/viewer/describe.js";
+import { promiseOf } from "../../viewer/describe.js";
 import "./nodes_words.js";
 
 const BEFORE = 1500; // thousandths of a tick that are played before the interesting moment

@@ -21,7 +21,7 @@ from lab.grader.blanks import encode
 from lab.grader.explain import step_lines
 from lab.grader.tested import Part
 from lab.pages.playground import wasm
-from lab.timeline import bundle
+from lab.pages import bundle
 
 SOURCE = pathlib.Path(COURSE.files[0])
 # The tester's flags. Some mistakes are errors in Clang, but must be warnings as with the terminal's compiler.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The position of events and messages on the long axis. In mode "time" an event stands at its time, in ticks. In mode
 // "event" events follow each other, so that none hides another; ticks that change nothing take little room.
-import { ON_WAY } from "../../pages/parts/kinds.js";
-import { lastAtMost } from "../../pages/parts/sorted.js";
+import { ON_WAY } from "../parts/kinds.js";
+import { lastAtMost } from "../parts/sorted.js";
 
 const QUIET = 0.3;
 const BLOCK = 64;

@@ -2,11 +2,11 @@
 // The slider: a strip of the whole run, which shows the leaders, the failure and the visible range. The strip lies
 // under an ordinary range input, which moves the cursor. When the diagram shows the whole run, it lines up with the
 // strip.
-import { el } from "../../pages/parts/dom.js";
-import { Pen } from "../../pages/parts/pen.js";
+import { el } from "../parts/dom.js";
+import { Pen } from "../parts/pen.js";
 import { eventText } from "./describe.js";
 import { BEFORE } from "./view.js";
-import { say } from "../../pages/parts/words.js";
+import { say } from "../parts/words.js";
 
 const STEPS = 10000;
 const STRIP_HEIGHT = 34;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes events and messages in words. lab/timeline/tell.c uses the same sentences.
-import { inLanguage, languageName, learnWords, say } from "../../pages/parts/words.js";
+import { inLanguage, languageName, learnWords, say } from "../parts/words.js";
 import { EVENT_WORDS } from "./event_words.js";
-import { ARRIVED, DOWN, FATES } from "../../pages/parts/kinds.js";
+import { ARRIVED, DOWN, FATES } from "../parts/kinds.js";
 
 const MOST_LEADERS = 300;
 

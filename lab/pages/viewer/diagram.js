@@ -4,10 +4,10 @@ import { Lanes, AXIS_HEIGHT } from "./lanes.js";
 import { drawGround, drawBands, drawTerms } from "./bands.js";
 import { drawArrows, drawLosses, drawOneArrow, messageHidden } from "./arrows.js";
 import { drawMarks, drawClients } from "./marks.js";
-import { HALF } from "../../pages/parts/kinds.js";
-import { Pen } from "../../pages/parts/pen.js";
-import { roleColours } from "../../pages/parts/shapes.js";
-import { say } from "../../pages/parts/words.js";
+import { HALF } from "../parts/kinds.js";
+import { Pen } from "../parts/pen.js";
+import { roleColours } from "../parts/shapes.js";
+import { say } from "../parts/words.js";
 
 // With more messages than that in view, they are counted instead (density.js).
 const MOST_ARROWS = 1000;

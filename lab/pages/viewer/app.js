@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The viewer: the run, the current view of it, and the parts that show it. All changes go through here, and the parts
 // are redrawn once before the next frame.
-import { el, icon, iconButton } from "../../pages/parts/dom.js";
-import { say, speak, inLanguage, languageName, switchLanguage } from "../../pages/parts/words.js";
-import { readColours, watchTheme, watchPrinting, stillness } from "../../pages/parts/theme.js";
+import { el, icon, iconButton } from "../parts/dom.js";
+import { say, speak, inLanguage, languageName, switchLanguage } from "../parts/words.js";
+import { readColours, watchTheme, watchPrinting, stillness } from "../parts/theme.js";
 import { Axis } from "./axis.js";
 import { View } from "./view.js";
 import { Clients } from "./lanes.js";
@@ -19,7 +19,7 @@ import { Help } from "./help.js";
 import { Callout } from "./callout.js";
 import { watchPointer } from "./pointer.js";
 import { listenToKeys } from "./keys.js";
-import { pageTools, Toast } from "../../pages/parts/widgets.js";
+import { pageTools, Toast } from "../parts/widgets.js";
 import { readHash, writeHash } from "./hash.js";
 import { eventText, changeTexts, messageText, brokeText, leadersStory } from "./describe.js";
 

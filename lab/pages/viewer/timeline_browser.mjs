@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests the timeline in a real browser: node browser.mjs PLAYWRIGHT CHROMIUM FOLDER
+// Tests the timeline in a real browser: node timeline_browser.mjs PLAYWRIGHT CHROMIUM FOLDER
 // timeline_test.py starts it; harness.mjs describes its output.
 import { pathToFileURL } from "node:url";
 import { join } from "node:path";
 
-import { equal, test, truth, runTests, POOR, DESKTOP, PHONE } from "./harness.mjs";
+import { equal, test, truth, runTests, POOR, DESKTOP, PHONE } from "../browser/harness.mjs";
 
 const [, , module, chromiumPath, folder] = process.argv;
 

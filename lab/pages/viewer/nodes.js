@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The state of each node at the cursor, with the logs one below the other, index by index, as in the paper's figures.
-import { el } from "../../pages/parts/dom.js";
-import { say } from "../../pages/parts/words.js";
+import { el } from "../parts/dom.js";
+import { say } from "../parts/words.js";
 import { confText } from "./describe.js";
-import { TERM_COLOURS } from "../../pages/parts/kinds.js";
+import { TERM_COLOURS } from "../parts/kinds.js";
 
 const CELL = 40; // pixels, as in parts.css
 const BESIDE = 76; // pixels for the labels in front of the cells, and padding

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the run in the page and shows it, or explains why it can't.
-import { el } from "../../pages/parts/dom.js";
-import { say } from "../../pages/parts/words.js";
+import { el } from "../parts/dom.js";
+import { say } from "../parts/words.js";
 import { Run, BadRun } from "./run.js";
 import { App } from "./app.js";
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // A drawer with the compiled source. It opens at the line that logged, or at the function that handled the event.
-import { el } from "../../pages/parts/dom.js";
-import { closeButton, copyButton } from "../../pages/parts/widgets.js";
-import { say } from "../../pages/parts/words.js";
+import { el } from "../parts/dom.js";
+import { closeButton, copyButton } from "../parts/widgets.js";
+import { say } from "../parts/words.js";
 
 const BY_MESSAGE = {
 	MsgApp: ["raft_handle_append_entries"], MsgAppResp: ["step_leader_app_resp"],

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Divides the diagram's height: time on top, then the network, clients, and a lane for each node.
-import { HALF } from "../../pages/parts/kinds.js";
-import { lastAtMost } from "../../pages/parts/sorted.js";
+import { HALF } from "../parts/kinds.js";
+import { lastAtMost } from "../parts/sorted.js";
 
 export const AXIS_HEIGHT = 26;
 const CUT_HEIGHT = 20, CLIENT_ROW = 17, GAP = 6;

@@ -2,7 +2,7 @@
 // When you zoom out, messages are counted instead of drawn. Bars above a lane count the messages that reach the node,
 // by kind. Bars below it count the lost ones. The counts are computed once, for bins of several widths, each twice as
 // wide as the one before.
-import { GROUPS, HALF, ARRIVED } from "../../pages/parts/kinds.js";
+import { GROUPS, HALF, ARRIVED } from "../parts/kinds.js";
 
 const BINS = 16384;
 const LOST_KIND = GROUPS.length;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws the marks at a node (ticks of its clock, votes, commits, notes), and the requests of clients.
-import { HALF, LOST } from "../../pages/parts/kinds.js";
-import { lastAtMost } from "../../pages/parts/sorted.js";
-import { drawFlag, lossPath } from "../../pages/parts/shapes.js";
+import { HALF, LOST } from "../parts/kinds.js";
+import { lastAtMost } from "../parts/sorted.js";
+import { drawFlag, lossPath } from "../parts/shapes.js";
 
 const UNDER = HALF.L + 8;
 

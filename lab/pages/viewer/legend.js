@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The legend. A click on an item hides or shows the things of that kind.
-import { el } from "../../pages/parts/dom.js";
-import { say } from "../../pages/parts/words.js";
+import { el } from "../parts/dom.js";
+import { say } from "../parts/words.js";
 import { drawArrow } from "./arrows.js";
-import { Pen } from "../../pages/parts/pen.js";
-import { drawBand, drawFlag, shapePath } from "../../pages/parts/shapes.js";
-import { GROUPS, ROLES, FATES, MARKS, HALF, ARRIVED, DOWN, COPY } from "../../pages/parts/kinds.js";
+import { Pen } from "../parts/pen.js";
+import { drawBand, drawFlag, shapePath } from "../parts/shapes.js";
+import { GROUPS, ROLES, FATES, MARKS, HALF, ARRIVED, DOWN, COPY } from "../parts/kinds.js";
 
 const WIDTH = 30, HEIGHT = 22;
 

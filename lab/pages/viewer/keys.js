@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The keyboard.
-import { toggleTheme } from "../../pages/parts/theme.js";
-import { watchKeys } from "../../pages/parts/widgets.js";
+import { toggleTheme } from "../parts/theme.js";
+import { watchKeys } from "../parts/widgets.js";
 
 // Some parts scroll by arrow keys and have text to select; buttons take space and Enter.
 function takesKey({ target, key }) {

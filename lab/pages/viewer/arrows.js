@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The messages: a line from where one is sent to where it arrives, or as far as it got.
-import { GROUPS, ARRIVED, LOST, CUT, DOWN, ON_WAY, FATES } from "../../pages/parts/kinds.js";
-import { linePath } from "../../pages/parts/pen.js";
-import { drawMarker, lossPath, shapePath, strikePath } from "../../pages/parts/shapes.js";
+import { GROUPS, ARRIVED, LOST, CUT, DOWN, ON_WAY, FATES } from "../parts/kinds.js";
+import { linePath } from "../parts/pen.js";
+import { drawMarker, lossPath, shapePath, strikePath } from "../parts/shapes.js";
 import { halfIn, isLow } from "./lanes.js";
 
 const MOST_MARKED = 400; // with more in view, only lines are drawn

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Builds a page: python3 -B lab/timeline/bundle.py OUT.html [FOLDER]
+"""Builds a page: python3 -B lab/pages/bundle.py OUT.html [FOLDER]
 
 The page contains all its style and code. Its content security policy allows only these, by their digests. Without
 FOLDER, the page is the viewer, which makes no requests. It is split where the run is inserted, into OUT.html.head and
-OUT.html.tail. page.c writes these around a run.
+OUT.html.tail. lab/timeline/page.c writes these around a run.
 
 FOLDER holds another page, which may also use the modules of the viewer, lab/pages/parts and lab/pages/stage. Its policy
 goes to OUT.html.policy, so that the server can add the addresses that the page may contact.
@@ -27,6 +27,7 @@ from lab.grader.blanks import Source, read_source  # noqa: E402 (the path comes 
 from lab.grader.steps import TABLE  # noqa: E402
 
 VIEWER = os.path.join(HERE, "viewer")
+TIMELINE = os.path.join(ROOT, "lab", "timeline")
 STAGE = os.path.join(ROOT, "lab", "pages", "stage")  # the cluster that pages draw
 PARTS = os.path.join(ROOT, "lab", "pages", "parts")  # elements, words, colours and shapes of all pages
 SHARED_STYLES = ("theme.css", "widgets.css")  # every page begins with these
@@ -56,7 +57,7 @@ def read(name, folder=None):
 
 def words():
     """Returns the sentences that the viewer shares with C programs, as a module."""
-    return "export const EVENT_WORDS = {\n" + SENTENCE.sub(r"\t\1: [\2],", read(f"{WORDS}.inc")) + "};\n"
+    return "export const EVENT_WORDS = {\n" + SENTENCE.sub(r"\t\1: [\2],", read(f"{WORDS}.inc", TIMELINE)) + "};\n"
 
 
 def exports(text):

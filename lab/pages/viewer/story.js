@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The part that you read first: which property broke and how that happened, or the points to notice.
-import { el, icon } from "../../pages/parts/dom.js";
-import { copyButton } from "../../pages/parts/widgets.js";
-import { say, inLanguage, languageName } from "../../pages/parts/words.js";
+import { el, icon } from "../parts/dom.js";
+import { copyButton } from "../parts/widgets.js";
+import { say, inLanguage, languageName } from "../parts/words.js";
 import { brokeText, promiseOf } from "./describe.js";
 import { timeText } from "./diagram.js";
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The run (format.md), checked and indexed. If the run continues, append() extends it.
-import { groupOf, isAnswer, ARRIVED, LOST, CUT, DOWN, ON_WAY } from "../../pages/parts/kinds.js";
-import { lastAtMost } from "../../pages/parts/sorted.js";
+import { groupOf, isAnswer, ARRIVED, LOST, CUT, DOWN, ON_WAY } from "../parts/kinds.js";
+import { lastAtMost } from "../parts/sorted.js";
 
 export class BadRun extends Error {}
 

@@ -3,7 +3,7 @@
 # needs: timeline-page
 """Tests how the timeline's page is built, and how it behaves in a browser. The last line is "N passed, M failed".
 
-The browser is Debian's Chromium, driven by Playwright (package.json), which npm installs into build/browser. If either
+The browser is Debian's Chromium, driven by Playwright (../browser), which npm installs into build/browser. If either
 is not available, the tests that need it are skipped with a message. The gate uses no browser."""
 
 import json
@@ -19,15 +19,15 @@ import threading
 import unittest
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-TOP = os.path.dirname(os.path.dirname(HERE))
+TOP = os.path.dirname(os.path.dirname(os.path.dirname(HERE)))
 BUILD = os.environ.get("BUILD", "build")
-sys.path[:1] = [HERE, TOP]
+sys.path[0] = TOP
 
-import bundle  # noqa: E402 (the path comes first)
-from lab.grader import testing  # noqa: E402
+from lab.grader import testing  # noqa: E402 (the path comes first)
+from lab.pages import bundle  # noqa: E402
+from lab.pages.browser.chromium import CHROMIUM, Absent, playwright  # noqa: E402
 from lab.sim.test import wrong_raft  # noqa: E402
 
-CHROMIUM = "/usr/bin/chromium"
 SECONDS = 3000  # the tests take a minute or two, and much longer on a busy machine
 
 
@@ -133,7 +133,7 @@ class Page(unittest.TestCase):
     def test_events_are_told_in_both_languages(self):
         """A sentence and its translation have the same placeholders."""
         told = re.findall(r'^\t"([^"]+)": \["([^"]+)", "([^"]+)"\],$', bundle.words(), re.M)
-        self.assertEqual(bundle.read("event_words.inc").count('\n{"'), len(told))
+        self.assertEqual(bundle.read("event_words.inc", bundle.TIMELINE).count('\n{"'), len(told))
         for name, en, zh in told:
             self.assertEqual(set(re.findall(r"\{\d\}", en)), set(re.findall(r"\{\d\}", zh)), name)
 
@@ -150,38 +150,6 @@ class Page(unittest.TestCase):
         run = json.dumps({"title": BAD, "about": "节点\u0000\n"}, ensure_ascii=False)
         written = subprocess.run([os.path.join(TOP, BUILD, "timeline-page")], input=run.encode(), stdout=subprocess.PIPE, check=True)
         self.assertEqual(written.stdout.decode(), page_of(run))
-
-
-class Absent(Exception):
-    """This machine lacks something that a test in a browser needs."""
-
-
-def playwright():
-    """The path of Playwright's module, which npm fetches if it is not there yet."""
-    for program in ("node", "npm", CHROMIUM):
-        if not shutil.which(program):
-            raise Absent(f"there is no {program} (./build.sh --deps browser)")
-    folder = os.path.join(TOP, BUILD, "browser")
-    os.makedirs(folder, exist_ok=True)
-    installed = os.path.join(folder, "node_modules", ".package-lock.json")
-    with open(os.path.join(HERE, "package.json"), encoding="utf-8") as file:
-        (name, version), = json.load(file)["dependencies"].items()
-    try:
-        with open(installed, encoding="utf-8") as file:
-            there = json.load(file)["packages"][f"node_modules/{name}"]["version"] == version
-    except (OSError, KeyError, ValueError):
-        there = False
-    if not there:
-        for part in ("package.json", "package-lock.json"):
-            shutil.copy(os.path.join(HERE, part), folder)
-        try:
-            done = subprocess.run(["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund"], cwd=folder, stdin=subprocess.DEVNULL,
-                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=120, check=False)
-        except subprocess.TimeoutExpired:
-            raise Absent("npm ci does not come to an end") from None
-        if done.returncode:
-            raise Absent(f"npm ci: {done.stdout.decode(errors='replace').strip().splitlines()[-1:]}")
-    return os.path.join(folder, "node_modules", name, "index.mjs")
 
 
 def in_browser(script, module, folder, again):
@@ -211,7 +179,7 @@ def in_browser(script, module, folder, again):
 
 
 def viewer_in_browser(module):
-    """Runs browser.mjs on its runs."""
+    """Runs timeline_browser.mjs on its runs."""
     with tempfile.TemporaryDirectory() as folder:
         texts = {name: json.dumps(run) for name, run in runs(Player(folder)).items()}
         texts |= {"nothing": "null", "cut-off": texts["good"][:5000], "other": '{"format": 2}',
@@ -219,7 +187,7 @@ def viewer_in_browser(module):
         for name, text in texts.items():
             with open(os.path.join(folder, f"{name}.html"), "w", encoding="utf-8") as file:
                 file.write(page_of(text))
-        return in_browser(os.path.join(HERE, "browser.mjs"), module, folder, "python3 lab/timeline/timeline_test.py")
+        return in_browser(os.path.join(HERE, "timeline_browser.mjs"), module, folder, "python3 lab/pages/viewer/timeline_test.py")
 
 
 def main():

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The help: keys, and how to read the picture.
-import { el } from "../../pages/parts/dom.js";
-import { closeButton, keyList } from "../../pages/parts/widgets.js";
-import { inLanguage, say } from "../../pages/parts/words.js";
+import { el } from "../parts/dom.js";
+import { closeButton, keyList } from "../parts/widgets.js";
+import { inLanguage, say } from "../parts/words.js";
 
 const KEYS = [
 	["← →", "previous, next event; if you chose a node, only its events", "上一个、下一个事件；若选定了节点，则只在该节点的事件间移动"],

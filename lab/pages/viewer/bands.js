@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The lanes: each node's role as a band, with its term as text, and the shading behind the bands.
-import { lastAtMost } from "../../pages/parts/sorted.js";
-import { drawBand, roleColours } from "../../pages/parts/shapes.js";
-import { say } from "../../pages/parts/words.js";
+import { lastAtMost } from "../parts/sorted.js";
+import { drawBand, roleColours } from "../parts/shapes.js";
+import { say } from "../parts/words.js";
 import { halfIn } from "./lanes.js";
 
 const RANK = { "-": 0, F: 1, P: 2, C: 3, L: 4 };

@@ -3,9 +3,9 @@
 // touch screen, the page still scrolls up and down. The wheel also scrolls if content is out of sight. Then it zooms
 // only with Ctrl, which a touchpad sends for a pinch.
 import { arrowOf } from "./arrows.js";
-import { pointIn } from "../../pages/parts/dom.js";
-import { HALF } from "../../pages/parts/kinds.js";
-import { lastAtMost } from "../../pages/parts/sorted.js";
+import { pointIn } from "../parts/dom.js";
+import { HALF } from "../parts/kinds.js";
+import { lastAtMost } from "../parts/sorted.js";
 
 // Returns the node's event that is nearest to x, or -1 if it has none.
 function nearestOf(app, place, x) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes the event at the cursor, with raft's log lines, and lists the events around it.
-import { el } from "../../pages/parts/dom.js";
-import { say } from "../../pages/parts/words.js";
+import { el } from "../parts/dom.js";
+import { say } from "../parts/words.js";
 import { eventText, changeTexts, messageText, shortText, brokeText } from "./describe.js";
 import { timeText } from "./diagram.js";
-import { GROUPS } from "../../pages/parts/kinds.js";
+import { GROUPS } from "../parts/kinds.js";
 
 const AROUND = 7;
 

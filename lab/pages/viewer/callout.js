@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A box in the diagram that explains the failure, beside the line that marks it.
-import { el } from "../../pages/parts/dom.js";
-import { say, inLanguage } from "../../pages/parts/words.js";
+import { el } from "../parts/dom.js";
+import { say, inLanguage } from "../parts/words.js";
 import { brokeText } from "./describe.js";
 
 const WIDTH_OF_BOX = 262; // as in parts.css
