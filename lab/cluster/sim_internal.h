@@ -5,7 +5,7 @@
 #ifndef LAB_CLUSTER_SIM_INTERNAL_H
 #define LAB_CLUSTER_SIM_INTERNAL_H
 
-#include "lab/judge/check.h"
+#include "lab/cluster/check.h"
 #include "lab/cluster/trace.h"
 
 /* ---- The state machine (kv.c) --------------------------------------------------- */

@@ -11,7 +11,7 @@
 #ifndef LAB_JUDGE_CHECK_INTERNAL_H
 #define LAB_JUDGE_CHECK_INTERNAL_H
 
-#include "lab/judge/check.h"
+#include "lab/cluster/check.h"
 
 /* ---- Of the whole cluster, for all time --------------------------------------- */
 

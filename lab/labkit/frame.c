@@ -6,7 +6,7 @@
 #include "lab/labkit/event.h"
 #include "lab/labkit/mask.h"
 #include "lab/process/filter.h"
-#include "lab/process/sandbox.h"
+#include "lab/labkit/sandbox.h"
 #include "lab/labkit/words.h"
 #include "raft/test/runner_kit.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "lab/process/sandbox.h"
+#include "lab/labkit/sandbox.h"
 
 #include "lab/process/subprocess.h"
 #include "lab/labkit/words.h"

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
+ * The hooks by which the cluster calls its judge. A program links one implementation of them:
+ * lab/judge/, or the empty functions of lab/questions/compute/unjudged.c.
+ *
  * The judge checks Raft's promises (paper figure 3) after every step of every node.
  *
  * For the whole cluster and the whole run, it remembers the leader of each term, the committed
@@ -7,8 +10,8 @@
  * digest of that entry and all earlier ones. So a check needs one comparison for each new entry,
  * however long the logs are.
  */
-#ifndef LAB_JUDGE_CHECK_H
-#define LAB_JUDGE_CHECK_H
+#ifndef LAB_CLUSTER_CHECK_H
+#define LAB_CLUSTER_CHECK_H
 
 #include "lab/cluster/sim.h"
 
