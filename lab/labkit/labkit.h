@@ -33,8 +33,8 @@
  *     net.h        nodes, and messages between them, in logical time
  *     schedule.h   random runs of a net
  *     members.h    random runs of a cluster whose members change
- *     lives.h      tests that consist of several random runs
- *     moments.h    random states and events of one node
+ *     random_runs.h      tests that consist of several random runs
+ *     random_states.h    random states and events of one node
  *     departure.h  the comparison with the record
  *     mask.h       the choice of the text that runs in each blank
  *     sandbox.h    the limits on a test's process

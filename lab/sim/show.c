@@ -3,8 +3,8 @@
 #include "lab/labkit/language.h"
 #include "lab/sim/guard.h"
 #include "lab/timeline/page.h"
-#include "lab/timeline/story.h"
-#include "lab/timeline/tell.h"
+#include "lab/timeline/explanation.h"
+#include "lab/timeline/describe.h"
 
 #include <errno.h>
 #include <stdlib.h>

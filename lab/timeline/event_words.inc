@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The sentences that describe a run. Each has a name, an English text and a Chinese text. {0}, {1},
- * ... are its arguments. lab/timeline/tell.c includes this file in an array, and bundle.py turns it
+ * ... are its arguments. lab/timeline/describe.c includes this file in an array, and bundle.py turns it
  * into a module for the viewer (describe.js).
  */
 /* Events, by their words in format.md: {0} is the node, {1} the other one or the client, {2} the action. */

@@ -5,7 +5,7 @@
 #include "lab/timeline/trace_json.h"
 #include "lab/cluster/sim_internal.h"
 #include "lab/timeline/json.h"
-#include "lab/timeline/story.h"
+#include "lab/timeline/explanation.h"
 
 /* ---- Views ------------------------------------------------------------------------ */
 

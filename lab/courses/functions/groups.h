@@ -103,7 +103,7 @@ void groups_judge(struct groups *all);
 /* groups_fail fails the test, and reports the place in the student's functions and in the test. */
 _Noreturn void groups_fail(const char *expected, const char *seen);
 
-/* The callbacks of a member and of a node (groups_world.c). */
+/* The callbacks of a member and of a node (groups_ops.c). */
 extern const struct raft_app_ops groups_member_world;
 extern const struct raft_multi_ops groups_node_world;
 

@@ -4,9 +4,9 @@
  * faults. The reference runs first, and then the student's functions must do the same, event by
  * event.
  */
-#include "lab/labkit/lives.h"
+#include "lab/labkit/random_runs.h"
 #include "lab/labkit/members.h"
-#include "lab/labkit/moments.h"
+#include "lab/labkit/random_states.h"
 
 LAB_TEST(TestLeaderIsLeftAlone2AA)
 {

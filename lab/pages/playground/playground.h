@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A cluster to play with. It runs by itself (lab/sim/schedule/life.h), and the user intervenes and
+ * A cluster to play with. It runs by itself (lab/sim/schedule/live.h), and the user intervenes and
  * asks for the new events. The page contains it as WebAssembly (exports.c).
  */
 #ifndef LAB_PAGES_PLAYGROUND_PLAYGROUND_H

@@ -44,7 +44,7 @@ struct mission {
 	struct mission_entry written[SIM_MAX_NODES + 1];
 };
 
-/* ---- Looking (look.c) ------------------------------------------------------------- */
+/* ---- Looking (queries.c) ------------------------------------------------------------- */
 
 static inline const struct sim_view *mission_view(const struct mission *m, raft_id id)
 {

@@ -4,7 +4,7 @@
  */
 #include "lab/sim/schedule/schedule.h"
 #include "lab/sim/chaos/chaos.h"
-#include "lab/sim/schedule/life.h"
+#include "lab/sim/schedule/live.h"
 
 #include <stdarg.h>
 #include <stdlib.h>

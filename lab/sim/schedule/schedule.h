@@ -9,7 +9,7 @@
  *	0.000 campaign 1
  *	...
  *
- * After a line `live` the cluster runs by itself (life.h), and the lines are interventions:
+ * After a line `live` the cluster runs by itself (live.h), and the lines are interventions:
  *
  *	live
  *	12.350 crash 3
@@ -18,7 +18,7 @@
 #ifndef LAB_SIM_SCHEDULE_SCHEDULE_H
 #define LAB_SIM_SCHEDULE_SCHEDULE_H
 
-#include "lab/sim/schedule/life.h"
+#include "lab/sim/schedule/live.h"
 
 struct sim_schedule {
 	struct sim_options options;

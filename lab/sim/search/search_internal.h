@@ -3,7 +3,7 @@
  * The files of the search:
  *
  *	search.c            the order of the search's parts
- *	search_world.c      moves: the actions of a search, and a cluster that remembers its budgets
+ *	search_state.c      moves: the actions of a search, and a cluster that remembers its budgets
  *	search_hash.c       hashes that recognise states
  *	search_breadth.c    all states, nearest first
  *	search_probe.c      random runs, from the beginning or from rarely seen states
@@ -14,7 +14,7 @@
 #include "lab/sim/search/search.h"
 #include "raft/simulation/rng.h"
 
-/* ---- Moves (search_world.c) ------------------------------------------------------- */
+/* ---- Moves (search_state.c) ------------------------------------------------------- */
 
 enum search_move_kind {
 	MOVE_CAMPAIGN,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tests the six steps of the election together: lost elections, repeated elections, leadership
  * transfers, and the number of messages. */
-#include "lab/labkit/lives.h"
+#include "lab/labkit/random_runs.h"
 #include "lab/labkit/labkit.h"
 
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* All ten steps together: elected leaders replicate. */
-#include "lab/labkit/lives.h"
+#include "lab/labkit/random_runs.h"
 #include "lab/labkit/labkit.h"
 
 #include <string.h>

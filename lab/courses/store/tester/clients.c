@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "clients.h"
 
-#include "alone.h"
+#include "unit.h"
 #include "history.h"
-#include "owed.h"
+#include "pending_reply.h"
 #include "rules.h"
 #include "raft/memory.h"
 #include "model.h"

@@ -19,7 +19,7 @@ struct client {
 	bool reaches[MOST_SERVERS + 1];
 	int servers;       /* the number that its clerk was given */
 	int turn;          /* its clerk's server 1 is server 1 + turn */
-	struct talk *talk; /* not NULL: it talks only to the test (alone.h) */
+	struct talk *talk; /* not NULL: it talks only to the test (unit.h) */
 	struct visit last; /* the last call of its code, not counting ticks */
 
 	/* A client of shards has a helper client for each group, group 0 included. */

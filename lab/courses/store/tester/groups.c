@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "groups.h"
 
-#include "alone.h"
-#include "owed.h"
+#include "unit.h"
+#include "pending_reply.h"
 #include "replica.h"
 #include "rules.h"
 #include "raft/memory.h"

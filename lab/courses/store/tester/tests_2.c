@@ -2,7 +2,7 @@
 /*
  * Part 2: a store on one server, its clerk, and a lock.
  */
-#include "alone.h"
+#include "unit.h"
 #include "lab/tester/process.h"
 #include "history.h"
 #include "rules.h"

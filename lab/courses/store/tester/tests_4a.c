@@ -2,8 +2,8 @@
 /*
  * Part 4A: a replicated state machine. The machine is a counter, and the tests call it directly.
  */
-#include "alone.h"
-#include "owed.h"
+#include "unit.h"
+#include "pending_reply.h"
 #include "rules.h"
 #include "service.h"
 

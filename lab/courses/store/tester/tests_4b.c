@@ -2,7 +2,7 @@
 /*
  * Parts 4B and 4C: the store on Raft, without and with snapshots.
  */
-#include "alone.h"
+#include "unit.h"
 #include "history.h"
 #include "rules.h"
 #include "load.h"

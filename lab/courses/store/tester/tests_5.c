@@ -2,7 +2,7 @@
 /*
  * Part 5: shards that move between groups while clients go on.
  */
-#include "alone.h"
+#include "unit.h"
 #include "groups.h"
 #include "history.h"
 #include "rules.h"

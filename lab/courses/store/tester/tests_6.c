@@ -3,7 +3,7 @@
  * Part 6: transactions across shards. The tests only make things happen. participants.c and
  * transactions.c check each request and each reply.
  */
-#include "alone.h"
+#include "unit.h"
 #include "groups.h"
 #include "participants.h"
 #include "service.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "alone.h"
+#include "unit.h"
 
 #include "model.h"
 #include "rules.h"

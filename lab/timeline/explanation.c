@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "lab/timeline/story.h"
-#include "lab/timeline/tell.h"
+#include "lab/timeline/explanation.h"
+#include "lab/timeline/describe.h"
 
 #include <ctype.h>
 #include <limits.h>

@@ -3,8 +3,8 @@
  * The story of a failure, in at most SIM_STORY_LINES lines. It has a line for each event that can
  * have led to the failure. It is meant for a shrunk run.
  */
-#ifndef LAB_TIMELINE_STORY_H
-#define LAB_TIMELINE_STORY_H
+#ifndef LAB_TIMELINE_EXPLANATION_H
+#define LAB_TIMELINE_EXPLANATION_H
 
 #include "lab/cluster/trace.h"
 

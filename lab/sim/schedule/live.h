@@ -6,8 +6,8 @@
  * Only interventions can share their time with another event, and they come after that event. So
  * the interventions and their times describe the whole run.
  */
-#ifndef LAB_SIM_SCHEDULE_LIFE_H
-#define LAB_SIM_SCHEDULE_LIFE_H
+#ifndef LAB_SIM_SCHEDULE_LIVE_H
+#define LAB_SIM_SCHEDULE_LIVE_H
 
 #include "lab/cluster/trace.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Random runs of clusters, for the tests of both parts of the lab. */
-#ifndef LAB_LIVES_H
-#define LAB_LIVES_H
+#ifndef LAB_RANDOM_RUNS_H
+#define LAB_RANDOM_RUNS_H
 
 #include "lab/labkit/labkit.h"
 

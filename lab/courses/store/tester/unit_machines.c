@@ -2,7 +2,7 @@
 /*
  * The store and the group alone, with their snapshots.
  */
-#include "alone.h"
+#include "unit.h"
 #include "model.h"
 #include "rules.h"
 

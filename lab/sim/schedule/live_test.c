@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "lab/sim/schedule/life.h"
+#include "lab/sim/schedule/live.h"
 #include "lab/cluster/sim_testing.h"
 
 #include <string.h>

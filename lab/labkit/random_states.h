@@ -5,8 +5,8 @@
  * situations that occur in one of thousands of whole runs (schedule.h, members.h), such as a late
  * vote request when the leader of that term is already known.
  */
-#ifndef LAB_MOMENTS_H
-#define LAB_MOMENTS_H
+#ifndef LAB_RANDOM_STATES_H
+#define LAB_RANDOM_STATES_H
 
 #include <stdint.h>
 

@@ -3,8 +3,8 @@
  * Finds the function that owes an answer. A test notices a missing answer only much later, while
  * some other function runs. These functions end the test, and lead to the right one.
  */
-#ifndef STORE_OWED_H
-#define STORE_OWED_H
+#ifndef STORE_PENDING_REPLY_H
+#define STORE_PENDING_REPLY_H
 
 #include "clients.h"
 

@@ -6,7 +6,7 @@
 #include "lab/judge/check_internal.h"
 #include "lab/judge/check_testing.h"
 #include "lab/sim/chaos/chaos.h"
-#include "lab/timeline/story.h"
+#include "lab/timeline/explanation.h"
 
 #include <string.h>
 

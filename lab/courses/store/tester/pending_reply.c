@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "owed.h"
+#include "pending_reply.h"
 
 #include "replica.h"
 #include "rules.h"

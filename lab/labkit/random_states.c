@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "lab/labkit/moments.h"
+#include "lab/labkit/random_states.h"
 
 #include "lab/labkit/departure.h"
 #include "lab/labkit/event.h"

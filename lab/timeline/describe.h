@@ -2,8 +2,8 @@
 /*
  * Describes the events of a trace, in the same words as the viewer (event_words.inc).
  */
-#ifndef LAB_TIMELINE_TELL_H
-#define LAB_TIMELINE_TELL_H
+#ifndef LAB_TIMELINE_DESCRIBE_H
+#define LAB_TIMELINE_DESCRIBE_H
 
 #include "lab/cluster/trace.h"
 #include "raft/strbuf.h"

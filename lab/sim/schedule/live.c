@@ -2,7 +2,7 @@
 /*
  * A cluster that runs by itself, and the user's interventions.
  */
-#include "lab/sim/schedule/life.h"
+#include "lab/sim/schedule/live.h"
 #include "lab/sim/chaos/chaos_internal.h"
 
 #include <stdlib.h>

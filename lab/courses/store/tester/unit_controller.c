@@ -3,7 +3,7 @@
  * Controllers alone. The test plays group 0, and passes the other requests straight to group_do().
  * So it can stop a controller after any request, and let another one run.
  */
-#include "alone.h"
+#include "unit.h"
 #include "groups.h"
 #include "model.h"
 #include "rules.h"

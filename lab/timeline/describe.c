@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "lab/timeline/tell.h"
+#include "lab/timeline/describe.h"
 
 #include <assert.h>
 #include <string.h>

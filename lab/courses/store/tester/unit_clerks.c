@@ -2,7 +2,7 @@
 /*
  * The clerk and the clerk for shards alone. The test plays the servers or the groups.
  */
-#include "alone.h"
+#include "unit.h"
 #include "model.h"
 #include "rules.h"
 

@@ -2,7 +2,7 @@
 /*
  * The lock alone. The test plays the clerk and the store.
  */
-#include "alone.h"
+#include "unit.h"
 #include "model.h"
 #include "rules.h"
 

@@ -6,8 +6,8 @@
  * For a clerk, a lock or a controller, the test plays the other side of a talk: the given functions
  * only note what the student's code sends, and the test decides on each reply.
  */
-#ifndef STORE_ALONE_H
-#define STORE_ALONE_H
+#ifndef STORE_UNIT_H
+#define STORE_UNIT_H
 
 #include "clients.h"
 
@@ -36,7 +36,7 @@ struct request put_of(const char *key, const char *value, int version);
 /* key_in returns key number n of a shard, from 0. The next call overwrites it. */
 const char *key_in(int shard, int n);
 
-/* group_new and group_ask call group_make() and group_do() (alone_machines.c). */
+/* group_new and group_ask call group_make() and group_do() (unit_machines.c). */
 struct group *group_new(bool is_first);
 struct reply group_ask(struct group *group, struct request request);
 
