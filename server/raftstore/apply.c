@@ -49,7 +49,7 @@ static void advance(struct replica *r, const struct raft_entry *e)
 	r->applied = e->index;
 	r->applied_term = e->term;
 	r->changed = true;
-	serve_overtaken(r, e->term);
+	serve_refuse_stale(r, e->term);
 }
 
 void apply_change(struct replica *r, const struct raft_entry *e)

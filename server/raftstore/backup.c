@@ -9,7 +9,7 @@
 #include "server/base/crc32c.h"
 #include "server/base/log.h"
 #include "server/raftstore/keys.h"
-#include "server/raftstore/parcel.h"
+#include "server/raftstore/msg_batch.h"
 
 #define KIND "raftstore backup "
 #define FIRST_LINE KIND "1\n"
@@ -26,14 +26,14 @@ static void write_record(struct backup *b, Raftstore__BackupRecord *record, stru
 		htole32((uint32_t)(raftstore__backup_record__get_packed_size(record) + pairs.len));
 
 	strbuf_append(&b->out, &number, sizeof number);
-	parcel_pack(&b->out, &record->base);
+	pb_append(&b->out, &record->base);
 	strbuf_append(&b->out, pairs.data, pairs.len);
 	b->crc = crc32c(b->crc, b->out.data + start, b->out.len - start);
 	number = htole32(b->crc);
 	strbuf_append(&b->out, &number, sizeof number);
 }
 
-static void write_range(struct scan *scan, const struct question *range)
+static void write_range(struct scan *scan, const struct subrequest *range)
 {
 	Raftstore__BackupRecord record = RAFTSTORE__BACKUP_RECORD__INIT;
 
@@ -52,7 +52,7 @@ static void write_summary(struct backup *b)
 
 	summary.ranges = b->scan.read.ranges;
 	summary.keys = (uint64_t)b->scan.count;
-	summary.one_moment = b->scan.one_moment;
+	summary.point_in_time = b->scan.point_in_time;
 	summary.began_ns = b->began_ns;
 	summary.ended_ns = util_real_ns();
 	record.summary = &summary;
@@ -184,7 +184,7 @@ static char *read_summary(struct reader *rd, const Raftstore__BackupSummary *s)
 		return damaged(rd, "more bytes follow its end");
 	rd->summary->began_ns = s->began_ns;
 	rd->summary->ended_ns = s->ended_ns;
-	rd->summary->one_moment = s->one_moment;
+	rd->summary->point_in_time = s->point_in_time;
 	return NULL;
 }
 
@@ -192,9 +192,9 @@ static char *read_records(struct reader *rd, backup_range_fn *take, void *arg)
 {
 	for (;;) {
 		const Raftstore__BackupRecord *r = NULL;
-		char *why = read_record(rd, &r);
-		if (why)
-			return why;
+		char *error = read_record(rd, &r);
+		if (error)
+			return error;
 		if (r->summary)
 			return read_summary(rd, r->summary);
 		if (!follows(rd, r))
@@ -203,8 +203,8 @@ static char *read_records(struct reader *rd, backup_range_fn *take, void *arg)
 		rd->summary->keys += r->n_pairs;
 		free(rd->end.data);
 		rd->end = range_key_copy(r->end);
-		if ((why = take(arg, r)))
-			return why;
+		if ((error = take(arg, r)))
+			return error;
 	}
 }
 
@@ -214,11 +214,11 @@ char *backup_read(FILE *f, backup_range_fn *take, void *arg, struct backup_summa
 
 	*summary = (struct backup_summary){0};
 	arena_init(&rd.arena);
-	char *why = read_first_line(&rd);
-	if (!why)
-		why = read_records(&rd, take, arg);
+	char *error = read_first_line(&rd);
+	if (!error)
+		error = read_records(&rd, take, arg);
 	arena_free(&rd.arena);
 	strbuf_free(&rd.bytes);
 	free(rd.end.data);
-	return why;
+	return error;
 }

@@ -35,7 +35,7 @@ void backup_free(struct backup *b);
 struct backup_summary {
 	uint64_t ranges, keys;
 	uint64_t began_ns, ended_ns; /* of util_real_ns() */
-	bool one_moment;
+	bool point_in_time;
 	uint32_t crc; /* of all records */
 };
 

@@ -34,10 +34,10 @@ static char *ignore_range(void *arg, const Raftstore__BackupRecord *range)
 static char *check(const struct strbuf *file, size_t len, struct backup_summary *summary)
 {
 	FILE *f = fmemopen(file->data, len, "rb");
-	char *why = backup_read(f, ignore_range, NULL, summary);
+	char *error = backup_read(f, ignore_range, NULL, summary);
 
 	fclose(f);
-	return why;
+	return error;
 }
 
 static struct backup_summary take(struct cluster *c, void (*between)(struct cluster *c))
@@ -75,7 +75,7 @@ static char *describe(struct cluster *c)
 	return strbuf_take(&all);
 }
 
-TEST(backup_is_restored_into_a_cluster_that_lives_on)
+TEST(backup_is_restored_into_a_working_cluster)
 {
 	struct strbuf file = {0};
 	struct cluster_options o = {.ranges = 3, .range_bytes = 2000};
@@ -117,24 +117,24 @@ static void delete_nothing(struct cluster *c)
 	asked_free(a);
 }
 
-TEST(backup_tells_one_moment_from_several)
+TEST(backup_reports_whether_it_is_point_in_time)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 10});
 
-	EXPECT(take(c, NULL).one_moment);
+	EXPECT(take(c, NULL).point_in_time);
 	fill(c, 0, 10, 10);
-	EXPECT(take(c, delete_nothing).one_moment);
-	EXPECT(!take(c, change_a_key).one_moment);
+	EXPECT(take(c, delete_nothing).point_in_time);
+	EXPECT(!take(c, change_a_key).point_in_time);
 	cluster_free(c);
 	c = cluster_make(&(struct cluster_options){.ranges = 1});
-	EXPECT(take(c, change_a_key).one_moment);
+	EXPECT(take(c, change_a_key).point_in_time);
 	cluster_free(c);
 }
 
 static int pieces;
 
 /* The reader takes longer than any request may, and a leader dies meanwhile. */
-static void dawdle(struct cluster *c)
+static void stall(struct cluster *c)
 {
 	if (pieces++ == 0)
 		cluster_kill(c, 2);
@@ -146,9 +146,9 @@ TEST_TIMEOUT(backup_is_read_in_pieces_without_a_time_limit, 60)
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 100});
 
 	fill(c, 0, 40, 500000);
-	c->nodes[1].o.max_answers = 15000000; /* less than all keys */
-	struct backup_summary summary = take(c, dawdle);
-	EXPECT(summary.ranges == 100 && summary.keys == 40 && summary.one_moment && pieces >= 3);
+	c->nodes[1].o.max_answer_bytes = 15000000; /* less than all keys */
+	struct backup_summary summary = take(c, stall);
+	EXPECT(summary.ranges == 100 && summary.keys == 40 && summary.point_in_time && pieces >= 3);
 	cluster_free(c);
 }
 
@@ -161,17 +161,17 @@ TEST(backup_without_a_majority_has_no_end)
 	cluster_kill(c, 0);
 	cluster_kill(c, 2);
 	EXPECT_EQ(RPC_TIMEOUT, cluster_backup(c, 1, NULL, &file));
-	char *why = check(&file, file.len, &summary);
-	EXPECT(why && strstr(why, "ends too early"));
-	free(why);
+	char *error = check(&file, file.len, &summary);
+	EXPECT(error && strstr(error, "ends too early"));
+	free(error);
 	strbuf_free(&file);
 	cluster_free(c);
 }
 
-static void expect_refused(char *why)
+static void expect_refused(char *error)
 {
-	EXPECT(why);
-	free(why);
+	EXPECT(error);
+	free(error);
 }
 
 TEST(backup_is_refused_after_any_damage)

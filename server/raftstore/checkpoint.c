@@ -37,7 +37,7 @@ static void write_all(struct store *s)
 	for (size_t i = 0; i < s->n_replicas; i++) {
 		struct replica *r = s->replicas[i];
 		/* A replica that waits with a snapshot still has its old log. */
-		if (r->durable && !r->arrives)
+		if (r->durable && !r->resume_at)
 			compact(r);
 		replica_log_state(r, &m);
 		shared_log_add(&s->log, r->group.id, &m, true);

@@ -14,8 +14,9 @@
 #include "server/v3rpc/service.h"
 
 enum {
-	FOREVER = 1000, /* more ticks than anything takes */
-	STUNNED = 50,   /* that a node's clock stands still at most, while somebody waits for it */
+	TIMEOUT_TICKS = 1000, /* more ticks than anything takes */
+	FROZEN_MAX_TICKS =
+		50, /* that a node's clock stands still at most, while somebody waits for it */
 };
 
 static const char *const names[MOST_NODES] = {
@@ -39,7 +40,7 @@ static void take_image(struct cluster_node *n)
 	n->image = true;
 }
 
-void cluster_part(struct cluster *c, int node)
+void cluster_disconnect(struct cluster *c, int node)
 {
 	raft_messages_free(&c->nodes[node].arrived);
 	for (int i = 0; i < MOST_NODES; i++)
@@ -48,7 +49,7 @@ void cluster_part(struct cluster *c, int node)
 
 /* A connection loses nothing as long as it stands: that there is a new one says that something may
  * be lost. */
-static void connect_anew(struct cluster *c, int a, int b)
+static void reconnect(struct cluster *c, int a, int b)
 {
 	const int ends[] = {a, b};
 
@@ -56,14 +57,14 @@ static void connect_anew(struct cluster *c, int a, int b)
 		return;
 	c->missed[a][b] = false;
 	for (int i = 0; i < 2; i++) {
-		struct store_letter *letter = xcalloc(1, sizeof *letter);
-		letter->mail.kind = STORE_NODE_MISSED;
-		letter->m.from = id_of(&c->nodes[ends[1 - i]]);
-		mailbox_send(&c->nodes[ends[i]].inbox, &letter->mail);
+		struct store_msg *msg = xcalloc(1, sizeof *msg);
+		msg->mail.kind = STORE_NODE_MISSED;
+		msg->m.from = id_of(&c->nodes[ends[1 - i]]);
+		mailbox_send(&c->nodes[ends[i]].inbox, &msg->mail);
 	}
 }
 
-static void send_parcel(void *arg, struct raft_message *m)
+static void send_batch(void *arg, struct raft_message *m)
 {
 	struct cluster_node *from = arg;
 	struct cluster *c = from->cluster;
@@ -72,10 +73,10 @@ static void send_parcel(void *arg, struct raft_message *m)
 
 	if (c->intercept)
 		c->intercept(m);
-	if (from->doomed && !dead)
+	if (from->crash_on_send && !dead)
 		take_image(from);
 	if (!dead && raft_cluster_send(c->net, m)) {
-		connect_anew(c, a, b);
+		reconnect(c, a, b);
 	} else {
 		raft_message_free(m);
 		c->missed[a][b] = true;
@@ -83,9 +84,9 @@ static void send_parcel(void *arg, struct raft_message *m)
 }
 
 /* The simulated network needs no addresses. */
-static void meet(void *node, const struct roster *roster)
+static void update_peers(void *node, const struct node_table *table)
 {
-	EXPECT(roster_find(roster, ((struct cluster_node *)node)->o.name) == id_of(node));
+	EXPECT(node_table_find(table, ((struct cluster_node *)node)->o.name) == id_of(node));
 }
 
 static void receive(void *node, struct raft_message *m)
@@ -101,10 +102,10 @@ static bool deliver(struct cluster_node *n)
 
 	n->arrived = (struct raft_messages){0};
 	for (uint32_t i = 0; i < ms.len; i++) {
-		struct store_letter *letter = xcalloc(1, sizeof *letter);
-		letter->m = raft_message_move(&ms.v[i]);
-		letter->mail.kind = STORE_PARCEL;
-		mailbox_send(&n->inbox, &letter->mail);
+		struct store_msg *msg = xcalloc(1, sizeof *msg);
+		msg->m = raft_message_move(&ms.v[i]);
+		msg->mail.kind = STORE_BATCH;
+		mailbox_send(&n->inbox, &msg->mail);
 	}
 	raft_messages_free(&ms);
 	struct mail *first = mailbox_take(&n->inbox, 0);
@@ -118,7 +119,7 @@ static bool deliver(struct cluster_node *n)
 /* Whether the node's other threads still do something for it. */
 static bool is_waiting(const struct store *s)
 {
-	return s->looks || s->arriving || s->durable_asked != s->durable || s->checkpoint;
+	return s->read_jobs || s->waiting || s->durable_asked != s->durable || s->checkpoint;
 }
 
 static bool work(void *node)
@@ -155,7 +156,7 @@ static void tick(void *node)
 {
 	struct cluster_node *n = node;
 
-	if (n->stunned || n->paused)
+	if (n->clock_frozen || n->paused)
 		return;
 	if (n->s->self)
 		store_tick(n->s);
@@ -176,7 +177,7 @@ unsigned cluster_until(struct cluster *c, bool (*holds)(const struct cluster *c)
 	unsigned ticks = 0;
 
 	for (; !holds(c); ticks++) {
-		EXPECT(ticks < FOREVER);
+		EXPECT(ticks < TIMEOUT_TICKS);
 		cluster_tick(c, 1);
 	}
 	return ticks;
@@ -213,7 +214,7 @@ bool cluster_moved(const struct cluster *c)
 {
 	for (int i = 0; i < c->n; i++) {
 		const struct store *s = store_at(c, i);
-		if (!c->nodes[i].replaced && (!s || s->roster.settled != (size_t)c->n))
+		if (!c->nodes[i].replaced && (!s || s->table.settled != (size_t)c->n))
 			return false;
 	}
 	return true;
@@ -291,12 +292,12 @@ static void *start(struct raft_cluster *net, raft_id id, void *cluster)
 {
 	struct cluster *c = cluster;
 	struct cluster_node *n = &c->nodes[id - 1];
-	char *why;
+	char *error;
 
 	c->net = net;
-	why = (int)id <= c->n ? store_open(&n->o, &n->s) : NULL;
-	if (why)
-		FAIL("%s", why);
+	error = (int)id <= c->n ? store_open(&n->o, &n->s) : NULL;
+	if (error)
+		FAIL("%s", error);
 	return n;
 }
 
@@ -308,11 +309,11 @@ static void stop(void *node)
 
 	EXPECT(!n->s || store_close(n->s));
 	n->s = NULL;
-	cluster_part(n->cluster, (int)id_of(n) - 1);
+	cluster_disconnect(n->cluster, (int)id_of(n) - 1);
 	if (n->image)
 		EXPECT_EQ(0, system(back));
 	free(back);
-	n->image = n->doomed = false;
+	n->image = n->crash_on_send = false;
 }
 
 void cluster_start(struct cluster *c, int node)
@@ -354,9 +355,9 @@ int cluster_replace(struct cluster *c, int node)
 	return c->n - 1;
 }
 
-void cluster_doom(struct cluster *c, int node)
+void cluster_crash_on_send(struct cluster *c, int node)
 {
-	c->nodes[node].doomed = true;
+	c->nodes[node].crash_on_send = true;
 }
 
 /* Disks are slow to sync, and here nobody's power fails. */
@@ -374,10 +375,10 @@ static void restore_node(const struct cluster_node *n, const struct strbuf *back
 {
 	FILE *f = fmemopen(backup->data, backup->len, "rb");
 	struct backup_summary summary;
-	char *why = restore(&n->o, f, &summary);
+	char *error = restore(&n->o, f, &summary);
 
-	if (why)
-		FAIL("%s", why);
+	if (error)
+		FAIL("%s", error);
 	fclose(f);
 }
 
@@ -402,12 +403,12 @@ struct cluster *cluster_make(const struct cluster_options *o)
 			.range_bytes = o->range_bytes ? o->range_bytes : 1 << 30,
 			.log_bytes = o->log_bytes ? o->log_bytes : 1 << 30,
 			.move_bytes = o->move_bytes ? o->move_bytes : 1 << 30,
-			.max_request = 1 << 20,
-			.max_answers = 1 << 20,
+			.max_request_bytes = 1 << 20,
+			.max_answer_bytes = 1 << 20,
 			.seed = o->seed + 1,
 			.inbox = &n->inbox,
-			.send = send_parcel,
-			.meet = meet,
+			.send = send_batch,
+			.update_peers = update_peers,
 			.arg = n};
 		if (o->backup && i < c->n)
 			restore_node(n, o->backup);
@@ -437,7 +438,7 @@ static void on_done(struct rpc_call *call)
 {
 	struct asked *a = (struct asked *)call;
 
-	a->ended = ++a->node->cluster->moments;
+	a->ended = ++a->node->cluster->clock;
 	if (a->node->image)
 		call->error = RPC_STOPPED;
 }
@@ -448,7 +449,7 @@ struct asked *cluster_ask(
 	struct asked *a = xcalloc(1, sizeof *a);
 
 	a->node = &c->nodes[node];
-	a->began = ++c->moments;
+	a->began = ++c->clock;
 	a->call.request_len = protobuf_c_message_get_packed_size(request);
 	a->call.request = a->bytes = xmalloc(a->call.request_len);
 	protobuf_c_message_pack(request, a->bytes);
@@ -463,9 +464,9 @@ enum rpc_error cluster_answered(struct cluster *c, struct asked *a)
 {
 	cluster_tick(c, 0);
 	for (int i = 0; !a->ended; i++) {
-		EXPECT(i < FOREVER);
-		for (int j = 0; i == STUNNED && j < c->n; j++)
-			c->nodes[j].stunned = c->nodes[j].paused = false;
+		EXPECT(i < TIMEOUT_TICKS);
+		for (int j = 0; i == FROZEN_MAX_TICKS && j < c->n; j++)
+			c->nodes[j].clock_frozen = c->nodes[j].paused = false;
 		cluster_tick(c, 1);
 	}
 	return a->call.error;
@@ -564,7 +565,7 @@ enum rpc_error cluster_backup(
 		scan_continue(c->nodes[node].s, &t.backup.scan);
 		cluster_tick(c, 0);
 		for (int i = 0; !t.paused; i++) {
-			EXPECT(i < FOREVER);
+			EXPECT(i < TIMEOUT_TICKS);
 			cluster_tick(c, 1);
 		}
 		strbuf_append(file, t.backup.out.data, t.backup.out.len);

@@ -31,9 +31,9 @@ struct cluster_node {
 	struct store *s; /* NULL: it is down */
 	struct mailbox inbox;
 	struct raft_messages arrived; /* received, but not yet given to the store */
-	bool doomed;                  /* cluster_doom */
+	bool crash_on_send;           /* cluster_crash_on_send */
 	bool image;                   /* its files were copied when it ended */
-	bool stunned;                 /* its clock stands still */
+	bool clock_frozen;            /* its clock stands still */
 	bool paused;                  /* it does no work, and its messages wait in `arrived` */
 	bool replaced;                /* cluster_replace */
 	bool lost;                    /* cluster_lose */
@@ -48,8 +48,8 @@ struct cluster {
 	/* A message was lost; both nodes learn that with the next one. */
 	bool missed[MOST_NODES][MOST_NODES];
 	/* Sees each parcel before it is sent, and may change it. NULL: nothing does. */
-	void (*intercept)(struct raft_message *parcel);
-	uint64_t moments; /* counts the starts and ends of requests */
+	void (*intercept)(struct raft_message *batch);
+	uint64_t clock; /* counts the starts and ends of requests */
 	char *root;
 };
 
@@ -83,12 +83,12 @@ void cluster_lose(struct cluster *c, int node);
  * to join in each tick. Requires: the node before it has been admitted. Returns: the new node. */
 int cluster_replace(struct cluster *c, int node);
 
-/* cluster_doom kills a node the next time that it sends a message. The node keeps only the data
+/* cluster_crash_on_send kills a node the next time that it sends a message. The node keeps only the data
  * that was on its disk at that moment, so the message must not rely on more. */
-void cluster_doom(struct cluster *c, int node);
+void cluster_crash_on_send(struct cluster *c, int node);
 
-/* cluster_part closes the other nodes' connections to a node. Its waiting messages are lost. */
-void cluster_part(struct cluster *c, int node);
+/* cluster_disconnect closes the other nodes' connections to a node. Its waiting messages are lost. */
+void cluster_disconnect(struct cluster *c, int node);
 
 /* A client's request. */
 struct asked {

@@ -12,60 +12,60 @@
 /* Returns: the id by which this node knows a node's data; 0: unknown. */
 static uint64_t ours(const struct store *s, raft_id id)
 {
-	return id == s->self ? s->data : s->roster.v[id].data;
+	return id == s->self ? s->data_id : s->table.v[id].data_id;
 }
 
 /* Returns: the same for the sender. Older releases send only its id and the receiver's. */
-static uint64_t theirs(const struct store *s, const struct raft_message *parcel, raft_id id)
+static uint64_t theirs(const struct store *s, const struct raft_message *batch, raft_id id)
 {
-	const uint8_t *ids = raft_context_data(&parcel->context);
+	const uint8_t *ids = raft_context_data(&batch->context);
 	uint64_t data = 0;
 
-	if (id == parcel->from)
-		return parcel->index;
+	if (id == batch->from)
+		return batch->index;
 	if (id == s->self)
-		return parcel->commit;
-	if (id * sizeof data <= parcel->context.len)
+		return batch->commit;
+	if (id * sizeof data <= batch->context.len)
 		memcpy(&data, ids + (id - 1) * sizeof data, sizeof data);
 	return le64toh(data);
 }
 
 void identity_write(const struct store *s, struct raft_context *context)
 {
-	uint64_t ids[ROSTER_MAX];
+	uint64_t ids[NODE_ID_MAX];
 
-	for (raft_id id = 1; id <= s->roster.n; id++)
+	for (raft_id id = 1; id <= s->table.n; id++)
 		ids[id - 1] = htole64(ours(s, id));
-	context->len = (uint32_t)(s->roster.n * sizeof *ids);
+	context->len = (uint32_t)(s->table.n * sizeof *ids);
 	if (context->len > RAFT_CONTEXT_INLINE)
 		context->u.buf = raft_buf_new(context->len);
 	memcpy(context->len > RAFT_CONTEXT_INLINE ? context->u.buf->data : context->u.bytes, ids,
 		context->len);
 }
 
-static bool differs(const struct store *s, const struct raft_message *parcel, raft_id id)
+static bool differs(const struct store *s, const struct raft_message *batch, raft_id id)
 {
-	uint64_t data = theirs(s, parcel, id);
+	uint64_t data = theirs(s, batch, id);
 
 	return data && ours(s, id) && data != ours(s, id);
 }
 
-static bool any_differs(const struct store *s, const struct raft_message *parcel)
+static bool any_differs(const struct store *s, const struct raft_message *batch)
 {
-	for (raft_id id = 1; id <= s->roster.n; id++)
-		if (differs(s, parcel, id))
+	for (raft_id id = 1; id <= s->table.n; id++)
+		if (differs(s, batch, id))
 			return true;
 	return false;
 }
 
-bool identity_learn(struct store *s, const struct raft_message *parcel)
+bool identity_learn(struct store *s, const struct raft_message *batch)
 {
-	if (any_differs(s, parcel))
-		return ours(s, parcel->from) == parcel->index;
-	for (raft_id id = 1; id <= s->roster.n; id++)
-		if (!ours(s, id) && theirs(s, parcel, id))
-			roster_remember(s, id, theirs(s, parcel, id));
-	return ours(s, parcel->from) != 0;
+	if (any_differs(s, batch))
+		return ours(s, batch->from) == batch->index;
+	for (raft_id id = 1; id <= s->table.n; id++)
+		if (!ours(s, id) && theirs(s, batch, id))
+			node_table_save_data_id(s, id, theirs(s, batch, id));
+	return ours(s, batch->from) != 0;
 }
 
 /* --- mismatches ----------------------------------------------------------------------- */
@@ -91,7 +91,7 @@ static const char lost[] = "another node knows this node by other or newer data.
 static void warn(const struct store *s, raft_id id, enum log_level level, const char *text)
 {
 	log_at(level, text, LOG_U64("node", id),
-		LOG_STR("name", id <= s->roster.n ? s->roster.v[id].label : "?"));
+		LOG_STR("name", id <= s->table.n ? s->table.v[id].label : "?"));
 }
 
 void identity_note_mismatch(struct store *s)
@@ -99,11 +99,11 @@ void identity_note_mismatch(struct store *s)
 	s->identity.mismatch_until = s->ticks + s->o->election_ticks;
 }
 
-static void ignore(struct store *s, raft_id id, const char *why)
+static void ignore(struct store *s, raft_id id, const char *reason)
 {
 	identity_note_mismatch(s);
 	if (!s->identity.logged[id])
-		warn(s, id, LOG_WARN, why);
+		warn(s, id, LOG_WARN, reason);
 	s->identity.logged[id] = true;
 }
 
@@ -147,56 +147,56 @@ static bool is_empty(const struct store *s)
 	return true;
 }
 
-static bool check_known(struct store *s, const struct raft_message *parcel)
+static bool check_known(struct store *s, const struct raft_message *batch)
 {
-	const struct node *n = &s->nodes.v[parcel->from];
+	const struct node *n = &s->nodes.v[batch->from];
 
-	if (differs(s, parcel, parcel->from)) {
-		ignore(s, parcel->from, differs(s, parcel, s->self) ? other_cluster : other_data);
+	if (differs(s, batch, batch->from)) {
+		ignore(s, batch->from, differs(s, batch, s->self) ? other_cluster : other_data);
 		return false;
 	}
-	if (parcel->term < n->run) {
+	if (batch->term < n->incarnation) {
 		/* A parcel from before its last start may be late. Then newer ones are recent. */
-		if (n->silent >= s->o->election_ticks)
-			ignore(s, parcel->from, other_data);
+		if (n->silent_ticks >= s->o->election_ticks)
+			ignore(s, batch->from, other_data);
 		return false;
 	}
-	if (!s->identity.lost && (differs(s, parcel, s->self) || parcel->vote > s->run)) {
+	if (!s->identity.lost && (differs(s, batch, s->self) || batch->vote > s->incarnation)) {
 		s->identity.lost = true;
-		warn(s, parcel->from, LOG_ERROR, lost);
+		warn(s, batch->from, LOG_ERROR, lost);
 	}
 	return true;
 }
 
 /* Reports whether the sender has worked with other data of this node, and has run ever since. Older
  * releases don't say that, so they may have. */
-static bool saw_other_data(const struct store *s, const struct raft_message *parcel)
+static bool saw_other_data(const struct store *s, const struct raft_message *batch)
 {
-	return differs(s, parcel, s->self) && (parcel->vote || !parcel->context.len);
+	return differs(s, batch, s->self) && (batch->vote || !batch->context.len);
 }
 
-static bool check_unknown(struct store *s, const struct raft_message *parcel)
+static bool check_unknown(struct store *s, const struct raft_message *batch)
 {
-	bool listed = parcel->from <= s->roster.n;
+	bool listed = batch->from <= s->table.n;
 
-	set_disputes(s, parcel->from, listed && saw_other_data(s, parcel) && is_empty(s));
-	if (s->identity.disputes[parcel->from])
+	set_disputes(s, batch->from, listed && saw_other_data(s, batch) && is_empty(s));
+	if (s->identity.disputes[batch->from])
 		return false;
-	if (any_differs(s, parcel)) {
-		ignore(s, parcel->from, other_cluster);
+	if (any_differs(s, batch)) {
+		ignore(s, batch->from, other_cluster);
 		return false;
 	}
 	/* A node that has joined later knows the ids of all nodes that have taken part. */
-	return listed || parcel->commit || is_empty(s);
+	return listed || batch->commit || is_empty(s);
 }
 
-bool identity_check(struct store *s, const struct raft_message *parcel)
+bool identity_check(struct store *s, const struct raft_message *batch)
 {
-	raft_id id = parcel->from;
+	raft_id id = batch->from;
 
-	if (!id || id > ROSTER_MAX || id == s->self || !parcel->index ||
-		roster_is_removed(&s->roster, id))
+	if (!id || id > NODE_ID_MAX || id == s->self || !batch->index ||
+		node_table_is_removed(&s->table, id))
 		return false;
-	bool fits = ours(s, id) ? check_known(s, parcel) : check_unknown(s, parcel);
+	bool fits = ours(s, id) ? check_known(s, batch) : check_unknown(s, batch);
 	return fits && !identity_is_shut_out(s);
 }

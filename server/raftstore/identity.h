@@ -21,7 +21,7 @@
 #ifndef SERVER_RAFTSTORE_IDENTITY_H
 #define SERVER_RAFTSTORE_IDENTITY_H
 
-#include "server/raftstore/roster.h"
+#include "server/raftstore/node_table.h"
 
 #define IDENTITY_BACKUP_ADVICE                                                                     \
 	"If half of the nodes or more have lost their data, keep the remaining directories, and "  \
@@ -30,8 +30,8 @@
 struct identity {
 	bool lost; /* a known node has known this node by other data, or by newer data */
 	/* These two are by id. */
-	bool disputes[ROSTER_MAX + 1]; /* it is unknown, and shuts this empty node out */
-	bool logged[ROSTER_MAX + 1];   /* the log has said why it is ignored */
+	bool disputes[NODE_ID_MAX + 1]; /* it is unknown, and shuts this empty node out */
+	bool logged[NODE_ID_MAX + 1];   /* the log has said why it is ignored */
 	size_t n_disputes;
 	uint64_t mismatch_until; /* the tick until which the last mismatch counts as recent */
 };
@@ -41,11 +41,11 @@ void identity_write(const struct store *s, struct raft_context *context);
 
 /* identity_check checks the sender of a parcel, which need not be in the roster yet.
  * Returns: false if the parcel must be ignored. */
-bool identity_check(struct store *s, const struct raft_message *parcel);
+bool identity_check(struct store *s, const struct raft_message *batch);
 
 /* identity_learn saves the new ids in a checked parcel.
  * Returns: false if the disk has refused the sender's id. */
-bool identity_learn(struct store *s, const struct raft_message *parcel);
+bool identity_learn(struct store *s, const struct raft_message *batch);
 
 /* identity_node_ended notes that a node's process has ended. It no longer shuts this node out. */
 void identity_node_ended(struct store *s, raft_id id);

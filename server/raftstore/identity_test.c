@@ -64,7 +64,7 @@ static void meet_leftover(struct cluster *earlier, bool c_was_heard)
 	expect_get(c, C, RPC_DATA_MISMATCH, NULL);
 	for (int node = A; node <= B; node++) {
 		expect_get(c, node, RPC_OK, "now");
-		EXPECT_EQ(NODES, c->nodes[node].s->roster.n);
+		EXPECT_EQ(NODES, c->nodes[node].s->table.n);
 		EXPECT(c->nodes[node].s->identity.logged[C + 1] || earlier->nodes[node].replaced);
 	}
 	exchange(c, C, earlier->nodes[C].dir);
@@ -91,10 +91,10 @@ TEST(identity_keeps_out_a_directory_that_never_met_this_node)
 
 static bool c_knows_d(const struct cluster *c)
 {
-	return c->nodes[C].s->roster.n == 4;
+	return c->nodes[C].s->table.n == 4;
 }
 
-TEST(identity_takes_no_roster_from_an_earlier_cluster)
+TEST(identity_takes_no_node_table_from_an_earlier_cluster)
 {
 	struct cluster *earlier = one_range();
 
@@ -164,7 +164,7 @@ TEST(identity_knows_a_node_through_another)
 	cluster_free(c);
 }
 
-TEST(identity_tells_a_node_that_its_directory_is_an_older_copy)
+TEST(identity_shuts_out_an_older_copy_of_a_directory)
 {
 	struct cluster *c = one_range();
 	char *older = xasprintf("%s/older", c->root);
@@ -194,7 +194,7 @@ TEST(identity_lets_known_nodes_disagree_on_a_third)
 
 	EXPECT_EQ(RPC_OK, cluster_put(c, A, "key", "value"));
 	cluster_lose(c, C);
-	roster_remember(c->nodes[B].s, C + 1, c->nodes[B].s->roster.v[C + 1].data + 1);
+	node_table_save_data_id(c->nodes[B].s, C + 1, c->nodes[B].s->table.v[C + 1].data_id + 1);
 	cluster_replace(c, C);
 	cluster_until(c, cluster_moved);
 	expect_get(c, B, RPC_OK, "value");
@@ -202,10 +202,10 @@ TEST(identity_lets_known_nodes_disagree_on_a_third)
 	cluster_free(c);
 }
 
-static void hide_the_id_of_c(struct raft_message *parcel)
+static void hide_the_id_of_c(struct raft_message *batch)
 {
-	if (parcel->to == C + 1)
-		parcel->commit = 0;
+	if (batch->to == C + 1)
+		batch->commit = 0;
 }
 
 /* A leftover directory may accept an empty node, which then begins a cluster with others. */

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "server/raftstore/apply.h"
-#include "server/raftstore/parcel.h"
+#include "server/raftstore/msg_batch.h"
 #include "server/raftstore/store_internal.h"
 
 /* A split leaves the id to the left part, so this range always has the first keys. */
@@ -18,50 +18,50 @@ void join_request(const struct store *s, struct strbuf *request)
 
 	node.name = (char *)(uintptr_t)s->o->name;
 	node.urls = (char *)(uintptr_t)s->o->urls;
-	node.data = s->data;
+	node.data = s->data_id;
 	r.node = &node;
 	r.replaces = (char *)(uintptr_t)s->o->replaces;
 	r.names = (char **)(uintptr_t)s->o->names;
 	r.n_names = s->o->n_names;
-	parcel_pack(request, &r.base);
+	pb_append(request, &r.base);
 }
 
 /* Returns: the name of a running node that cannot follow changes of members, or NULL. */
 static const char *outdated_node(const struct store *s)
 {
-	for (raft_id id = 1; id <= s->roster.n; id++)
-		if (id != s->self && nodes_is_alive(s, id) && !s->nodes.v[id].knows)
-			return s->roster.v[id].name;
+	for (raft_id id = 1; id <= s->table.n; id++)
+		if (id != s->self && nodes_is_alive(s, id) && !s->nodes.v[id].table_len)
+			return s->table.v[id].name;
 	return NULL;
 }
 
 /* Returns: why a node can't join, which the caller frees; or NULL. */
-static char *objection(const struct store *s, const Raftstore__JoinRequest *r)
+static char *reason_to_refuse(const struct store *s, const Raftstore__JoinRequest *r)
 {
-	const struct roster *roster = &s->roster;
+	const struct node_table *table = &s->table;
 	const char *name = r->node->name;
-	raft_id old = roster_find(roster, r->replaces);
+	raft_id old = node_table_find(table, r->replaces);
 
-	if (roster_find(roster, name))
+	if (node_table_find(table, name))
 		return xasprintf(
 			"the name \"%s\" has been used with other data. Choose a new --name, "
 			"and let --replaces name the node whose data is lost",
 			name);
-	if (roster_is_replaced(roster, old))
+	if (node_table_is_replaced(table, old))
 		return xasprintf("\"%s\" has been replaced already, by \"%s\"", r->replaces,
-			roster->v[roster->v[old].successor].name);
-	if (roster->n == ROSTER_MAX)
+			table->v[table->v[old].successor].name);
+	if (table->n == NODE_ID_MAX)
 		return xasprintf(
 			"the cluster has had %d nodes, which is the limit. Restore a backup "
 			"into a new cluster",
-			ROSTER_MAX);
+			NODE_ID_MAX);
 	if (outdated_node(s))
 		return xasprintf(
 			"\"%s\" runs an older release. Upgrade it first", outdated_node(s));
 	if (!old)
 		return xasprintf("the cluster has no node \"%s\". Check --replaces", r->replaces);
 	for (size_t i = 0; i < r->n_names; i++)
-		if (strcmp(r->names[i], name) != 0 && !roster_find(roster, r->names[i]))
+		if (strcmp(r->names[i], name) != 0 && !node_table_find(table, r->names[i]))
 			return xasprintf("the cluster has no node \"%s\". Check --initial-cluster",
 				r->names[i]);
 	return NULL;
@@ -71,14 +71,14 @@ static char *objection(const struct store *s, const Raftstore__JoinRequest *r)
  * remove a healthy node while another one is down. */
 static char *reason_to_wait(const struct store *s, const Raftstore__JoinRequest *r)
 {
-	if (!nodes_is_alive(s, roster_find(&s->roster, r->replaces)))
+	if (!nodes_is_alive(s, node_table_find(&s->table, r->replaces)))
 		return NULL;
-	for (raft_id id = 1; id <= s->roster.n; id++)
-		if (!roster_is_replaced(&s->roster, id) && !nodes_is_alive(s, id))
+	for (raft_id id = 1; id <= s->table.n; id++)
+		if (!node_table_is_replaced(&s->table, id) && !nodes_is_alive(s, id))
 			return xasprintf(
 				"\"%s\" runs, but \"%s\" is down. Check --replaces; or start "
 				"or replace that node first",
-				r->replaces, s->roster.v[id].name);
+				r->replaces, s->table.v[id].name);
 	return NULL;
 }
 
@@ -90,32 +90,32 @@ void join_propose(struct store *s, ProtobufCBinaryData join)
 	c.what_case = RAFTSTORE__COMMAND__WHAT_JOIN;
 	c.join = raftstore__join__unpack(NULL, join.len, join.data);
 	if (first && replica_leads(first) && c.join && c.join->node &&
-		c.join->id == s->roster.n + 1 && c.join->node->replaces &&
-		roster_may_follow(&s->roster, c.join->node)) {
+		c.join->id == s->table.n + 1 && c.join->node->replaces &&
+		node_table_can_append(&s->table, c.join->node)) {
 		raft_multi_wake(&first->group);
 		replica_propose(first, &c);
 	}
 	raftstore__join__free_unpacked(c.join, NULL);
 }
 
-static void tell_leader(struct store *s, raft_id leader, const Raftstore__JoinRequest *r)
+static void forward_to_leader(struct store *s, raft_id leader, const Raftstore__JoinRequest *r)
 {
-	Raftstore__Part part = RAFTSTORE__PART__INIT;
+	Raftstore__Subrequest part = RAFTSTORE__SUBREQUEST__INIT;
 	Raftstore__Join join = RAFTSTORE__JOIN__INIT;
 	Raftstore__Node node = *r->node;
 	struct strbuf packed = {0};
 
 	node.base.n_unknown_fields = 0; /* they would stay in the log */
-	node.replaces = roster_find(&s->roster, r->replaces);
-	join.id = s->roster.n + 1;
+	node.replaces = node_table_find(&s->table, r->replaces);
+	join.id = s->table.n + 1;
 	join.node = &node;
-	parcel_pack(&packed, &join.base);
-	part.kind = RAFTSTORE__PART__KIND__JOIN;
+	pb_append(&packed, &join.base);
+	part.kind = RAFTSTORE__SUBREQUEST__KIND__JOIN;
 	part.what = (ProtobufCBinaryData){packed.len, (uint8_t *)packed.data};
 	if (leader == s->self)
 		join_propose(s, part.what);
 	else
-		parcel_add(nodes_items(s, leader, 0), PARCEL_PART, &part.base);
+		msg_batch_add(nodes_items(s, leader, 0), ITEM_SUBREQUEST, &part.base);
 	strbuf_free(&packed);
 }
 
@@ -132,9 +132,9 @@ static raft_id current_leader(const struct store *s)
 }
 
 /* Ownership: frees text. */
-static enum join_verdict say(struct strbuf *answer, enum join_verdict verdict, char *text)
+static enum join_verdict reply_text(struct strbuf *answer, enum join_verdict verdict, char *text)
 {
-	char *safe = roster_printable(text);
+	char *safe = escape_unprintable(text);
 
 	strbuf_puts(answer, safe);
 	free(safe);
@@ -145,27 +145,27 @@ static enum join_verdict say(struct strbuf *answer, enum join_verdict verdict, c
 static enum join_verdict consider(
 	struct store *s, const Raftstore__JoinRequest *r, struct strbuf *answer)
 {
-	raft_id id = roster_find(&s->roster, r->node->name), leader = current_leader(s);
-	char *why;
+	raft_id id = node_table_find(&s->table, r->node->name), leader = current_leader(s);
+	char *reason;
 
 	/* Its roster would vouch for its own new data. */
 	if (identity_is_shut_out(s))
-		return say(answer, JOIN_NOT_YET,
+		return reply_text(answer, JOIN_NOT_YET,
 			xstrdup("that node lacks its data. " IDENTITY_BACKUP_ADVICE));
-	if (id && s->roster.v[id].replaces && s->roster.v[id].data == r->node->data) {
-		roster_write(s, answer);
+	if (id && s->table.v[id].replaces && s->table.v[id].data_id == r->node->data) {
+		node_table_write(s, answer);
 		return JOIN_ADMITTED;
 	}
 	if (!leader)
-		return say(answer, JOIN_NOT_YET,
+		return reply_text(answer, JOIN_NOT_YET,
 			xstrdup("there is no leader; more than half of the nodes must "
 				"run. " IDENTITY_BACKUP_ADVICE));
-	if ((why = objection(s, r)))
-		return say(answer, JOIN_REFUSED, why);
-	if ((why = reason_to_wait(s, r)))
-		return say(answer, JOIN_NOT_YET, why);
-	tell_leader(s, leader, r);
-	return say(answer, JOIN_NOT_YET, xstrdup("the nodes have not agreed yet"));
+	if ((reason = reason_to_refuse(s, r)))
+		return reply_text(answer, JOIN_REFUSED, reason);
+	if ((reason = reason_to_wait(s, r)))
+		return reply_text(answer, JOIN_NOT_YET, reason);
+	forward_to_leader(s, leader, r);
+	return reply_text(answer, JOIN_NOT_YET, xstrdup("the nodes have not agreed yet"));
 }
 
 enum join_verdict join_consider(
@@ -188,7 +188,7 @@ enum join_verdict join_consider(
  * tell. It can't be shorter, because no parcel is accepted from a node that knows more nodes. */
 void join_apply(struct store *s, const Raftstore__Join *join)
 {
-	assert(join->id <= s->roster.n + 1);
-	if (join->id == s->roster.n + 1)
-		roster_append(s, join->node);
+	assert(join->id <= s->table.n + 1);
+	if (join->id == s->table.n + 1)
+		node_table_append(s, join->node);
 }

@@ -8,9 +8,9 @@ enum {
 	/* A node copies at most so many ranges at a time. */
 	COPYING_MAX = 64,
 	/* For the pace, a range counts as at least so many bytes. */
-	SMALL = 64 << 10,
+	MIN_COST_BYTES = 64 << 10,
 	/* A member has caught up when it lacks at most so many entries. */
-	NEAR = 1000,
+	LAG_MAX_ENTRIES = 1000,
 };
 
 /* --- what a range has, and what it should have ---------------------------------------- */
@@ -23,7 +23,7 @@ static raft_id old_voter(const struct replica *r)
 
 	for (size_t i = 0; i < r->members.n; i++) {
 		raft_id id = r->members.voters[i];
-		if (roster_is_replaced(&s->roster, id) && (!old || !nodes_is_alive(s, id)))
+		if (node_table_is_replaced(&s->table, id) && (!old || !nodes_is_alive(s, id)))
 			old = id;
 	}
 	return old;
@@ -34,8 +34,8 @@ static raft_id new_node(const struct replica *r)
 {
 	const struct store *s = r->store;
 
-	for (raft_id id = 1; id <= s->roster.n; id++)
-		if (!roster_is_replaced(&s->roster, id) && !members_has(&r->members, id) &&
+	for (raft_id id = 1; id <= s->table.n; id++)
+		if (!node_table_is_replaced(&s->table, id) && !members_has(&r->members, id) &&
 			nodes_is_alive(s, id))
 			return id;
 	return RAFT_NONE;
@@ -45,7 +45,7 @@ static raft_id new_node(const struct replica *r)
  * soon send it again. */
 static bool knows_members(const struct replica *r)
 {
-	size_t n = r->store->roster.n;
+	size_t n = r->store->table.n;
 
 	return r->members.voters[r->members.n - 1] <= n && r->members.learner <= n;
 }
@@ -53,32 +53,33 @@ static bool knows_members(const struct replica *r)
 static bool has_moved(const struct replica *r)
 {
 	return knows_members(r) && !r->members.learner && !old_voter(r) &&
-	       r->members.n == r->store->roster.size;
+	       r->members.n == r->store->table.size;
 }
 
-struct survey {
+struct progress_check {
 	const struct replica *r;
 	raft_id node;
 	bool keeps_up;
 };
 
-static void survey_member(void *arg, const struct raft_progress_status *pr)
+static void check_member(void *arg, const struct raft_progress_status *pr)
 {
-	struct survey *survey = arg;
-	const struct replica *r = survey->r;
+	struct progress_check *check = arg;
+	const struct replica *r = check->r;
 
-	if (pr->id == survey->node)
-		survey->keeps_up = pr->state == RAFT_PROGRESS_REPLICATE &&
-				   pr->match >= r->members_since && pr->match + NEAR >= r->applied;
+	if (pr->id == check->node)
+		check->keeps_up = pr->state == RAFT_PROGRESS_REPLICATE &&
+				  pr->match >= r->members_since &&
+				  pr->match + LAG_MAX_ENTRIES >= r->applied;
 }
 
 /* Reports whether a member runs, has acknowledged the last step, and lacks little of the log. */
 static bool keeps_up(const struct replica *r, raft_id node)
 {
-	struct survey survey = {.r = r, .node = node};
+	struct progress_check check = {.r = r, .node = node};
 
-	raft_rawnode_with_progress(r->group.app.rn, survey_member, &survey);
-	return survey.keeps_up && nodes_is_alive(r->store, node);
+	raft_rawnode_with_progress(r->group.app.rn, check_member, &check);
+	return check.keeps_up && nodes_is_alive(r->store, node);
 }
 
 /* Reports whether the other voters would have a running majority. */
@@ -104,14 +105,15 @@ static void propose(struct replica *r, enum raft_conf_change_type type, raft_id 
 	raft_multi_touch(&r->group);
 }
 
-static void hand_over(struct replica *r)
+static void transfer_leadership(struct replica *r)
 {
 	for (size_t i = 0; i < r->members.n; i++) {
-		raft_id heir = r->members.voters[i];
-		if (roster_is_replaced(&r->store->roster, heir) || !keeps_up(r, heir))
+		raft_id transferee = r->members.voters[i];
+		if (node_table_is_replaced(&r->store->table, transferee) ||
+			!keeps_up(r, transferee))
 			continue;
 		raft_multi_wake(&r->group);
-		raft_rawnode_transfer_leader(r->group.app.rn, heir);
+		raft_rawnode_transfer_leader(r->group.app.rn, transferee);
 		raft_multi_touch(&r->group);
 		return;
 	}
@@ -121,7 +123,7 @@ static void hand_over(struct replica *r)
 static void remove_voter(struct replica *r, raft_id old)
 {
 	if (old == r->store->self)
-		hand_over(r);
+		transfer_leadership(r);
 	else if (can_spare(r, old))
 		propose(r, RAFT_CONF_CHANGE_REMOVE_NODE, old);
 }
@@ -133,26 +135,26 @@ static void add_learner(struct replica *r, size_t *copying)
 
 	if (!id || to->move_credit <= 0 || *copying >= COPYING_MAX)
 		return;
-	to->move_credit -= (int64_t)(r->size > SMALL ? r->size : SMALL);
+	to->move_credit -= (int64_t)(r->size > MIN_COST_BYTES ? r->size : MIN_COST_BYTES);
 	++*copying;
 	propose(r, RAFT_CONF_CHANGE_ADD_LEARNER_NODE, id);
 }
 
 /* Takes the next step of the picture in move.h. */
-static void move_on(struct replica *r, size_t *copying)
+static void next_step(struct replica *r, size_t *copying)
 {
-	const struct roster *roster = &r->store->roster;
+	const struct node_table *table = &r->store->table;
 	raft_id learner = r->members.learner, old = old_voter(r);
 
-	if (!learner && r->members.n <= roster->size) /* a b c */
+	if (!learner && r->members.n <= table->size) /* a b c */
 		add_learner(r, copying);
 	else if (!learner) /* a b c d */
 		remove_voter(r, old);
-	else if (roster_is_replaced(roster, learner)) /* d was lost halfway */
+	else if (node_table_is_replaced(table, learner)) /* d was lost halfway */
 		propose(r, RAFT_CONF_CHANGE_REMOVE_NODE, learner);
 	else if (!keeps_up(r, learner)) /* d is still getting its copy */
 		return;
-	else if (r->members.n == roster->size && !keeps_up(r, old)) /* a b c (d); c is silent */
+	else if (r->members.n == table->size && !keeps_up(r, old)) /* a b c (d); c is silent */
 		remove_voter(r, old);
 	else /* a b (d); or a b c (d), and c keeps up */
 		propose(r, RAFT_CONF_CHANGE_ADD_NODE, learner);
@@ -164,10 +166,10 @@ static void move_on(struct replica *r, size_t *copying)
  * saved up, so the pace holds for any stretch of time. */
 static void renew_credit(struct store *s)
 {
-	for (raft_id id = 1; id <= s->roster.n; id++) {
+	for (raft_id id = 1; id <= s->table.n; id++) {
 		struct node *n = &s->nodes.v[id];
 		n->move_credit = (n->move_credit < 0 ? n->move_credit : 0) +
-				 (int64_t)(n->move_bytes / s->roster.size);
+				 (int64_t)(n->move_bytes / s->table.size);
 	}
 }
 
@@ -186,7 +188,7 @@ void moves_tick(struct store *s)
 {
 	size_t left = 0;
 
-	if (s->roster.settled == s->roster.n) {
+	if (s->table.settled == s->table.n) {
 		s->counts.ranges_moving = 0;
 		return;
 	}
@@ -198,13 +200,13 @@ void moves_tick(struct store *s)
 			continue;
 		left++;
 		if (replica_leads(r) && knows_members(r))
-			move_on(r, &copying);
+			next_step(r, &copying);
 	}
 	/* A new node does not know how many ranges it lacks. They count as one. */
 	left += range_map_has_gap(&s->map);
 	s->counts.ranges_moving = left;
 	if (left == 0) {
-		roster_settle(s);
+		node_table_settle(s);
 		log_info("all ranges have moved");
 	}
 }

@@ -18,9 +18,9 @@
  * matters. If c is dead, "a b c d" needs all of a, b and d, and could never be repaired if d were
  * lost, too. If c is alive, "a b" would give up a voter too early.
  *
- * On d, the leader's first message creates an empty replica, and look_at_strangers (store.c) starts
+ * On d, the leader's first message creates an empty replica, and start_uninitialized (store.c) starts
  * it. It rejects the leader's entries, and so gets a snapshot. range_snapshot_receive writes that to
- * the database, and replica_arrive passes it to raft when it is durable. */
+ * the database, and replica_resume_when_durable passes it to raft when it is durable. */
 #ifndef SERVER_RAFTSTORE_MOVE_H
 #define SERVER_RAFTSTORE_MOVE_H
 

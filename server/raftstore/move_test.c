@@ -45,7 +45,7 @@ static bool newest_is_admitted(const struct cluster *c)
 
 static bool a_knows_four_nodes(const struct cluster *c)
 {
-	return c->nodes[A].s->roster.n == 4;
+	return c->nodes[A].s->table.n == 4;
 }
 
 static bool newest_has_a_range(const struct cluster *c)
@@ -106,7 +106,7 @@ TEST(move_keeps_a_running_node_until_the_new_one_votes)
 	/* Node b has never heard of d, and now has only d to talk to. */
 	cluster_kill(c, A);
 	cluster_start(c, B);
-	EXPECT_EQ(3, c->nodes[B].s->roster.n);
+	EXPECT_EQ(3, c->nodes[B].s->table.n);
 	expect_keys(c, B);
 	cluster_start(c, A);
 	finish(c);
@@ -243,7 +243,7 @@ TEST(join_admits_one_of_two_nodes_for_the_same_place)
 	cluster_until(c, newest_is_refused);
 	cluster_tick(c, 20);
 	EXPECT_STR_EQ("\"c\" has been replaced already, by \"d\"", c->nodes[E].refusal);
-	EXPECT(c->nodes[D].s->self == 4 && c->nodes[A].s->roster.n == 4);
+	EXPECT(c->nodes[D].s->self == 4 && c->nodes[A].s->table.n == 4);
 	cluster_free(c);
 }
 
@@ -301,6 +301,6 @@ TEST(join_keeps_a_running_node_while_another_is_down)
 	cluster_tick(c, ELECTION_TICKS);
 	cluster_replace(c, B);
 	cluster_tick(c, 5 * ELECTION_TICKS);
-	EXPECT(c->nodes[A].s->roster.n == 3 && c->nodes[B].s->roster.n == 3);
+	EXPECT(c->nodes[A].s->table.n == 3 && c->nodes[B].s->table.n == 3);
 	cluster_free(c);
 }

@@ -2,15 +2,15 @@
 #include "server/raftstore/nodes.h"
 
 #include "server/base/log.h"
-#include "server/raftstore/parcel.h"
+#include "server/raftstore/msg_batch.h"
 #include "server/raftstore/store_internal.h"
 
 /* Bytes of an item that has to wait. */
-enum { LONG = 64 << 10 };
+enum { BULK_BYTES = 64 << 10 };
 
-void nodes_follow_roster(struct store *s)
+void nodes_add_neighbours(struct store *s)
 {
-	for (raft_id id = 1; id <= s->roster.n; id++) {
+	for (raft_id id = 1; id <= s->table.n; id++) {
 		struct node *n = &s->nodes.v[id];
 		if (id == s->self || n->neighbour)
 			continue;
@@ -21,7 +21,7 @@ void nodes_follow_roster(struct store *s)
 
 void nodes_close(struct nodes *ns)
 {
-	for (raft_id id = 1; id <= ROSTER_MAX; id++) {
+	for (raft_id id = 1; id <= NODE_ID_MAX; id++) {
 		raft_entries_free(&ns->v[id].items);
 		raft_entries_free(&ns->v[id].bulk);
 	}
@@ -29,7 +29,7 @@ void nodes_close(struct nodes *ns)
 
 static bool is_other(const struct store *s, raft_id id)
 {
-	return id <= ROSTER_MAX && s->nodes.v[id].neighbour;
+	return id <= NODE_ID_MAX && s->nodes.v[id].neighbour;
 }
 
 bool nodes_is_alive(const struct store *s, raft_id id)
@@ -42,7 +42,8 @@ raft_id nodes_any(struct store *s)
 	size_t n = s->multi.neighbours_len;
 
 	for (size_t tried = 0; tried < n; tried++) {
-		const struct raft_neighbour *next = &s->nodes.neighbours[s->nodes.turn++ % n];
+		const struct raft_neighbour *next =
+			&s->nodes.neighbours[s->nodes.round_robin++ % n];
 		if (next->alive)
 			return next->id;
 	}
@@ -53,7 +54,7 @@ struct raft_entries *nodes_items(struct store *s, raft_id id, size_t len)
 {
 	if (!is_other(s, id))
 		return NULL;
-	return len > LONG ? &s->nodes.v[id].bulk : &s->nodes.v[id].items;
+	return len > BULK_BYTES ? &s->nodes.v[id].bulk : &s->nodes.v[id].items;
 }
 
 /* --- parcels -------------------------------------------------------------------------- */
@@ -66,21 +67,21 @@ struct raft_entries *nodes_items(struct store *s, raft_id id, size_t len)
 static void send_items(
 	struct store *s, raft_id to, enum raft_message_type type, struct raft_entries *items)
 {
-	if (roster_is_removed(&s->roster, to)) {
+	if (node_table_is_removed(&s->table, to)) {
 		raft_entries_clear(items);
 		return;
 	}
-	if (roster_has_newcomers(&s->roster) && s->nodes.v[to].knows < s->roster.n)
-		roster_add_to_parcel(s, items);
+	if (node_table_has_newcomers(&s->table) && s->nodes.v[to].table_len < s->table.n)
+		node_table_add_to_batch(s, items);
 	struct raft_message m = {.type = type,
 		.from = s->self,
 		.to = to,
-		.term = s->run,
-		.index = s->data,
-		.commit = s->roster.v[to].data,
-		.vote = s->nodes.v[to].run,
+		.term = s->incarnation,
+		.index = s->data_id,
+		.commit = s->table.v[to].data_id,
+		.vote = s->nodes.v[to].incarnation,
 		.log_term = s->o->move_bytes,
-		.reject_hint = s->roster.n,
+		.reject_hint = s->table.n,
 		.entries = *items};
 
 	identity_write(s, &m.context);
@@ -94,23 +95,23 @@ static void send_to(struct store *s, raft_id to)
 {
 	struct node *n = &s->nodes.v[to];
 
-	if (n->items.len || n->beat)
+	if (n->items.len || n->heartbeat_due)
 		send_items(s, to, MSG_PROP, &n->items);
-	n->beat = false;
+	n->heartbeat_due = false;
 	if (n->bulk.len)
 		send_items(s, to, MSG_APP, &n->bulk);
 }
 
-void nodes_post(struct raft_multi *m, raft_id to, struct raft_envelope *letters, size_t len)
+void nodes_post(struct raft_multi *m, raft_id to, struct raft_envelope *envelopes, size_t len)
 {
 	struct store *s = container_of(m, struct store, multi);
 	struct node *n = &s->nodes.v[to];
 
 	for (size_t j = 0; j < len; j++) {
-		struct raft_envelope *l = &letters[j];
-		parcel_add_raft(l->m.type == MSG_SNAP ? &n->bulk : &n->items, l->group,
-			l->rest ? PARCEL_REST : PARCEL_RAFT, &l->m);
-		raft_message_free(&l->m);
+		struct raft_envelope *e = &envelopes[j];
+		msg_batch_add_raft(e->m.type == MSG_SNAP ? &n->bulk : &n->items, e->group,
+			e->rest ? ITEM_SLEEP : ITEM_RAFT, &e->m);
+		raft_message_free(&e->m);
 	}
 	send_to(s, to);
 }
@@ -125,7 +126,7 @@ void nodes_send(struct store *s)
 
 static void set_alive(struct store *s, raft_id id, bool alive)
 {
-	const char *name = s->roster.v[id].label;
+	const char *name = s->table.v[id].label;
 
 	if (nodes_is_alive(s, id) == alive)
 		return;
@@ -137,19 +138,19 @@ static void set_alive(struct store *s, raft_id id, bool alive)
 		log_warn("a node is gone; its ranges elect other leaders", LOG_U64("node", id),
 			LOG_STR("name", name));
 		s->counts.nodes_alive--;
-		s->nodes.v[id].knows = 0; /* a crash may take the end of its roster */
+		s->nodes.v[id].table_len = 0; /* a crash may take the end of its roster */
 		raft_multi_node_died(&s->multi, id);
-		questions_missed(s, id, true);
+		subrequests_missed(s, id, true);
 	}
 }
 
 /* Raft finds out by itself that a message was lost; reads and ranges on their way do not. */
-static void look_for_lost(struct store *s, raft_id id)
+static void retry_lost(struct store *s, raft_id id)
 {
 	if (!s->nodes.v[id].missed)
 		return;
 	s->nodes.v[id].missed = false;
-	questions_missed(s, id, false);
+	subrequests_missed(s, id, false);
 	for (struct replica *r = s->senders; r; r = r->next_sending)
 		range_snapshot_missed(r, id);
 }
@@ -157,12 +158,13 @@ static void look_for_lost(struct store *s, raft_id id)
 /* While ranges move, some have the old nodes as voters, and some have the new nodes. */
 static bool has_majority(const struct store *s)
 {
-	const struct roster *r = &s->roster;
+	const struct node_table *r = &s->table;
 	size_t old_alive = 0, new_alive = 0;
 
 	for (raft_id id = 1; id <= r->n; id++) {
-		old_alive += nodes_is_alive(s, id) && id <= r->settled && !roster_is_removed(r, id);
-		new_alive += nodes_is_alive(s, id) && !roster_is_replaced(r, id);
+		old_alive +=
+			nodes_is_alive(s, id) && id <= r->settled && !node_table_is_removed(r, id);
+		new_alive += nodes_is_alive(s, id) && !node_table_is_replaced(r, id);
 	}
 	return old_alive > r->size / 2 && new_alive > r->size / 2;
 }
@@ -181,10 +183,11 @@ void nodes_tick(struct store *s)
 	for (size_t i = 0; i < s->multi.neighbours_len; i++) {
 		raft_id id = s->nodes.neighbours[i].id;
 		struct node *n = &s->nodes.v[id];
-		n->beat = true;
-		if (++n->silent >= s->o->election_ticks || roster_is_removed(&s->roster, id))
+		n->heartbeat_due = true;
+		if (++n->silent_ticks >= s->o->election_ticks ||
+			node_table_is_removed(&s->table, id))
 			set_alive(s, id, false);
-		look_for_lost(s, id);
+		retry_lost(s, id);
 	}
 	check_majority(s);
 }
@@ -205,25 +208,25 @@ void nodes_ended(struct store *s, raft_id id)
 
 /* --- what other nodes say about themselves -------------------------------------------- */
 
-bool nodes_heard(struct store *s, const struct raft_message *parcel)
+bool nodes_accept_batch(struct store *s, const struct raft_message *batch)
 {
-	raft_id id = parcel->from;
+	raft_id id = batch->from;
 
-	if (!identity_check(s, parcel))
+	if (!identity_check(s, batch))
 		return false;
-	roster_take_from_parcel(s, &parcel->entries);
-	if (!is_other(s, id) || !identity_learn(s, parcel))
+	node_table_merge_from_batch(s, &batch->entries);
+	if (!is_other(s, id) || !identity_learn(s, batch))
 		return false;
 	struct node *n = &s->nodes.v[id];
-	n->silent = 0;
-	if (n->run != parcel->term)
+	n->silent_ticks = 0;
+	if (n->incarnation != batch->term)
 		set_alive(s, id, false); /* it was started again, and leads nothing any more */
-	n->run = parcel->term;
-	n->knows = parcel->reject_hint;
-	n->move_bytes = parcel->log_term;
+	n->incarnation = batch->term;
+	n->table_len = batch->reject_hint;
+	n->move_bytes = batch->log_term;
 	set_alive(s, id, true);
 	/* Its next parcel brings the nodes that are missing here. This one may refer to them. */
-	n->missed = n->missed || n->knows > s->roster.n;
+	n->missed = n->missed || n->table_len > s->table.n;
 	/* Its items count only if it has accepted this node, too. */
-	return n->knows <= s->roster.n && parcel->commit;
+	return n->table_len <= s->table.n && batch->commit;
 }

@@ -8,32 +8,32 @@
 #define SERVER_RAFTSTORE_NODES_H
 
 #include "raft/extra/multi.h"
-#include "server/raftstore/roster.h"
+#include "server/raftstore/node_table.h"
 
 struct store;
 
 struct node {
 	struct raft_neighbour *neighbour; /* NULL for this node itself */
-	uint64_t run;                     /* its number of starts; 0: no message from it yet */
-	uint64_t knows;      /* the length of its roster; 0: unknown, or an older release */
-	uint64_t move_bytes; /* its store_options.move_bytes */
-	int64_t move_credit; /* ranges may begin to move to it while this is above 0 (move.c) */
-	unsigned silent;     /* ticks since its last message */
-	bool beat;           /* a parcel is due, even an empty one */
-	bool missed;         /* messages may have been lost since the last tick */
+	uint64_t incarnation;             /* its number of starts; 0: no message from it yet */
+	uint64_t table_len;    /* the length of its roster; 0: unknown, or an older release */
+	uint64_t move_bytes;   /* its store_options.move_bytes */
+	int64_t move_credit;   /* ranges may begin to move to it while this is above 0 (move.c) */
+	unsigned silent_ticks; /* ticks since its last message */
+	bool heartbeat_due;    /* a parcel is due, even an empty one */
+	bool missed;           /* messages may have been lost since the last tick */
 	struct raft_entries items; /* of the next parcel */
 	struct raft_entries bulk;  /* long items, which must not delay the others */
 };
 
 struct nodes {
-	struct node v[ROSTER_MAX + 1]; /* by id */
-	struct raft_neighbour neighbours[ROSTER_MAX];
-	size_t turn;             /* for nodes_any */
+	struct node v[NODE_ID_MAX + 1]; /* by id */
+	struct raft_neighbour neighbours[NODE_ID_MAX];
+	size_t round_robin;      /* for nodes_any */
 	uint64_t minority_ticks; /* since a majority was last alive */
 };
 
-/* nodes_follow_roster makes a neighbour of each node that is new in the roster. */
-void nodes_follow_roster(struct store *s);
+/* nodes_add_neighbours makes a neighbour of each node that is new in the roster. */
+void nodes_add_neighbours(struct store *s);
 void nodes_close(struct nodes *ns);
 
 /* nodes_is_alive reports whether a node has been heard recently, or is this node. */
@@ -56,11 +56,11 @@ void nodes_ended(struct store *s, raft_id id);
 void nodes_missed(struct store *s, raft_id id);
 
 /* nodes_post puts letters into parcels, and sends them; nodes_send sends all that is left. */
-void nodes_post(struct raft_multi *m, raft_id to, struct raft_envelope *letters, size_t len);
+void nodes_post(struct raft_multi *m, raft_id to, struct raft_envelope *envelopes, size_t len);
 void nodes_send(struct store *s);
 
-/* nodes_heard records a sign of life from the parcel's sender.
+/* nodes_accept_batch records a sign of life from the parcel's sender.
  * Returns: false if the parcel must be ignored. */
-bool nodes_heard(struct store *s, const struct raft_message *parcel);
+bool nodes_accept_batch(struct store *s, const struct raft_message *batch);
 
 #endif

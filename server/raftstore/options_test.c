@@ -31,12 +31,12 @@ TEST(options_know_the_cluster)
 	options_free(&o);
 }
 
-static void refuse(const char *a, const char *b, const char *said)
+static void refuse(const char *a, const char *b, const char *want)
 {
 	struct options o;
 
 	EXPECT(!PARSE(&o, (char *)(uintptr_t)a, (char *)(uintptr_t)b));
-	if (!strstr(o.error, said))
+	if (!strstr(o.error, want))
 		FAIL("%s %s: %s", a, b, o.error);
 	options_free(&o);
 }

@@ -74,8 +74,8 @@ def in_browser(test):
     def run():
         try:
             module = playwright()
-        except Absent as why:
-            print("skip: the page in a browser: %s" % why)
+        except Absent as reason:
+            print("skip: the page in a browser: %s" % reason)
             return
         with browser(module) as b:
             test(b)

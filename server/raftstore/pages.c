@@ -17,7 +17,7 @@ enum { REQUEST_MAX = 64 << 10 };
 extern const char ranges_page_html[], ranges_page_policy[];
 
 struct page {
-	struct errand errand;    /* first */
+	struct store_job job;    /* first */
 	struct http_exchange *x; /* NULL: the client is gone */
 	struct strbuf request;
 
@@ -37,13 +37,13 @@ struct page {
 static void make_report(struct page *p, struct store *s)
 {
 	p->report(s, &p->body);
-	errand_return(&p->errand);
+	store_job_complete(&p->job);
 }
 
 static void make_verdict(struct page *p, struct store *s)
 {
 	p->status = (int)join_consider(s, &p->request, &p->body);
-	errand_return(&p->errand);
+	store_job_complete(&p->job);
 }
 
 static void fail(struct page *p, const char *what, enum rpc_error error)
@@ -52,7 +52,7 @@ static void fail(struct page *p, const char *what, enum rpc_error error)
 	p->type = TEXT;
 	p->more = false;
 	strbuf_printf(&p->body, "%s: %s\n", what, rpc_error_text(error));
-	errand_return(&p->errand);
+	store_job_complete(&p->job);
 }
 
 static void make_backup(struct page *p, struct store *s)
@@ -71,12 +71,12 @@ static void end_backup_piece(struct backup *b)
 	p->body = b->out;
 	b->out = (struct strbuf){0};
 	p->more = b->scan.phase != SCAN_ENDED;
-	errand_return(&p->errand);
+	store_job_complete(&p->job);
 }
 
-static void make(struct store_visit *v, struct store *s)
+static void make(struct store_task *task, struct store *s)
 {
-	struct page *p = (struct page *)v;
+	struct page *p = (struct page *)task;
 
 	if (s)
 		p->make(p, s);
@@ -114,9 +114,9 @@ static void send_part(struct page *p)
 		http_respond(x, p->status, fields, sizeof fields / sizeof *fields);
 }
 
-static void on_returned(struct errand *e)
+static void on_job_done(struct store_job *job)
 {
-	struct page *p = (struct page *)e;
+	struct page *p = (struct page *)job;
 
 	if (p->x)
 		send_part(p);
@@ -128,8 +128,8 @@ static void on_drained(struct http_exchange *x)
 {
 	struct page *p = x->state;
 
-	if (!p->errand.away && p->more)
-		errand_send(&p->errand);
+	if (!p->job.in_flight && p->more)
+		store_job_submit(&p->job);
 }
 
 static void on_closed(struct http_exchange *x)
@@ -137,15 +137,16 @@ static void on_closed(struct http_exchange *x)
 	struct page *p = x->state;
 
 	p->x = NULL;
-	if (!p->errand.away)
+	if (!p->job.in_flight)
 		page_free(p);
 }
 
-static void begin(struct door *door, struct http_exchange *x, const struct http_handler *handler)
+static void begin(
+	struct store_handle *handle, struct http_exchange *x, const struct http_handler *handler)
 {
 	struct page *p = xmalloc(sizeof *p);
 
-	*p = (struct page){.errand = {.visit.run = make, .returned = on_returned, .door = door},
+	*p = (struct page){.job = {.task.run = make, .done = on_job_done, .handle = handle},
 		.x = x,
 		.status = 200,
 		.type = TEXT};
@@ -168,7 +169,7 @@ static void write_count(
 /* These two pages don't need the store's thread, which stands still while the disk is full. */
 static void send_metrics(struct page *p)
 {
-	const struct store_counts *c = p->errand.door->counts;
+	const struct store_counts *c = p->job.handle->counts;
 
 #define X(name, type, help) write_count(&p->body, #name, type, help, c->name);
 	STORE_COUNTS(X)
@@ -179,12 +180,12 @@ static void send_metrics(struct page *p)
 
 static void send_health(struct page *p)
 {
-	const struct store_counts *c = p->errand.door->counts;
-	bool well = c->leaderless == 0 && c->disk_refuses == 0 && c->keys_missing == 0 &&
-		    c->no_majority == 0;
+	const struct store_counts *c = p->job.handle->counts;
+	bool healthy = c->leaderless == 0 && c->disk_refuses == 0 && c->keys_missing == 0 &&
+		       c->no_majority == 0;
 
-	strbuf_printf(&p->body, "{\"health\":\"%s\"}\n", well ? "true" : "false");
-	p->status = well ? 200 : 503;
+	strbuf_printf(&p->body, "{\"health\":\"%s\"}\n", healthy ? "true" : "false");
+	p->status = healthy ? 200 : 503;
 	p->type = "application/json";
 	send_part(p);
 }
@@ -195,7 +196,7 @@ static void send_report(
 	p->make = make_report;
 	p->report = report;
 	p->type = type;
-	errand_send(&p->errand);
+	store_job_submit(&p->job);
 }
 
 static void send_backup(struct page *p)
@@ -203,7 +204,7 @@ static void send_backup(struct page *p)
 	backup_begin(&p->backup, end_backup_piece);
 	p->make = make_backup;
 	p->type = "application/octet-stream";
-	errand_send(&p->errand);
+	store_job_submit(&p->job);
 }
 
 /* The page is one answer. It may run only its own code, and ask only this node. */
@@ -217,7 +218,7 @@ static void send_lab(struct http_exchange *x)
 		strlen(ranges_page_html));
 }
 
-static void send_directions(struct page *p)
+static void send_not_found(struct page *p)
 {
 	strbuf_puts(&p->body,
 		"This server has the pages /lab, /ranges, /nodes, /backup, /metrics and /health. Use "
@@ -233,7 +234,7 @@ static bool is_at(const struct http_exchange *x, const char *path)
 	       strncmp(x->target, path, strlen(path)) == 0;
 }
 
-static void on_asked(struct http_exchange *x)
+static void on_request(struct http_exchange *x)
 {
 	struct page *p = x->state;
 
@@ -252,7 +253,7 @@ static void on_asked(struct http_exchange *x)
 	else if (is_at(x, "/lab"))
 		send_lab(x);
 	else
-		send_directions(p);
+		send_not_found(p);
 }
 
 /* Answers with a text. Returns: false. */
@@ -283,13 +284,13 @@ static bool check_client(const struct options *o, struct http_exchange *x)
 	return is_at(x, "/metrics") || is_at(x, "/health") || check_host(o, x, 421);
 }
 
-void pages_serve(struct door *door, const struct options *o, struct http_exchange *x)
+void pages_serve(struct store_handle *handle, const struct options *o, struct http_exchange *x)
 {
 	static const struct http_handler handler = {
-		.end = on_asked, .drained = on_drained, .closed = on_closed};
+		.end = on_request, .drained = on_drained, .closed = on_closed};
 
 	if (check_client(o, x))
-		begin(door, x, &handler);
+		begin(handle, x, &handler);
 }
 
 /* --- the page for new nodes ----------------------------------------------------------- */
@@ -312,10 +313,10 @@ static void on_join_end(struct http_exchange *x)
 
 	p->make = make_verdict;
 	p->type = "application/octet-stream";
-	errand_send(&p->errand);
+	store_job_submit(&p->job);
 }
 
-void pages_serve_join(struct door *door, const struct options *o, struct http_exchange *x)
+void pages_serve_join(struct store_handle *handle, const struct options *o, struct http_exchange *x)
 {
 	static const struct http_handler handler = {
 		.data = on_join_data, .end = on_join_end, .closed = on_closed};
@@ -329,5 +330,5 @@ void pages_serve_join(struct door *door, const struct options *o, struct http_ex
 			"a new node needs a certificate, and this peer URL is http. Give all nodes "
 			"https URLs in --initial-cluster");
 	else if (check_host(o, x, JOIN_REFUSED))
-		begin(door, x, &handler);
+		begin(handle, x, &handler);
 }

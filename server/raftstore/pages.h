@@ -5,7 +5,7 @@
 #define SERVER_RAFTSTORE_PAGES_H
 
 #include "server/net/http.h"
-#include "server/raftstore/door.h"
+#include "server/raftstore/store_handle.h"
 #include "server/raftstore/options.h"
 
 /* The path and the content type of a join_request (join.h). */
@@ -13,7 +13,8 @@
 #define PAGES_JOIN_TYPE "application/protobuf"
 
 /* pages_serve answers a request at a client URL, and pages_serve_join one at a peer URL. */
-void pages_serve(struct door *door, const struct options *o, struct http_exchange *x);
-void pages_serve_join(struct door *door, const struct options *o, struct http_exchange *x);
+void pages_serve(struct store_handle *handle, const struct options *o, struct http_exchange *x);
+void pages_serve_join(
+	struct store_handle *handle, const struct options *o, struct http_exchange *x);
 
 #endif

@@ -44,7 +44,7 @@ struct program {
 	struct rpc_frontend *frontend;
 	struct http_port ports[PORTS];
 	struct listener *listener;
-	struct door door;
+	struct store_handle handle;
 	struct transport transport;
 };
 
@@ -102,7 +102,7 @@ static void serve_client(struct http_exchange *x)
 	if (grpc_asked(x))
 		grpc_serve(p->frontend, x);
 	else
-		pages_serve(&p->door, &p->o, x);
+		pages_serve(&p->handle, &p->o, x);
 }
 
 static void serve_peer(struct http_exchange *x)
@@ -112,7 +112,7 @@ static void serve_peer(struct http_exchange *x)
 	if (p->transport.peers && x->target && strncmp(x->target, "/raft", 5) == 0)
 		transport_serve(&p->transport, x);
 	else
-		pages_serve_join(&p->door, &p->o, x);
+		pages_serve_join(&p->handle, &p->o, x);
 }
 
 static struct mailbox *calls;
@@ -134,7 +134,7 @@ static void end_calls(void *arg)
 	struct program *p = arg;
 
 	p->frontend->take = refuse_call;
-	p->door.shut = true;
+	p->handle.closed = true;
 }
 
 /* Warns if the flags for certificates don't protect a URL. The first words are those of bin/etcd. */
@@ -214,9 +214,9 @@ static void ask_to_join(struct program *p, const struct config_url *to, struct a
 	join_request(p->store, &request);
 	int verdict = transport_ask_to_join(&p->transport, to, &request, &answer);
 	const char *text = answer.len ? answer.data : "";
-	char *why = verdict == JOIN_ADMITTED ? store_admit(p->store, &answer) : NULL;
-	if (why)
-		log_fatal(why);
+	char *error = verdict == JOIN_ADMITTED ? store_admit(p->store, &answer) : NULL;
+	if (error)
+		log_fatal(error);
 	attempt->undecided = attempt->undecided || verdict == JOIN_NOT_YET;
 	if (verdict == JOIN_REFUSED && !attempt->refusal)
 		attempt->refusal = xstrdup(text);
@@ -277,11 +277,11 @@ static void set_store_options(struct program *p)
 		.range_bytes = p->o.range_bytes,
 		.log_bytes = p->o.log_bytes,
 		.move_bytes = p->o.move_bytes * c->heartbeat_ms / 1000,
-		.max_request = c->max_request_bytes,
-		.max_answers = ANSWERS_MAX,
+		.max_request_bytes = c->max_request_bytes,
+		.max_answer_bytes = ANSWERS_MAX,
 		.inbox = &p->inbox,
 		.send = transport_send,
-		.meet = transport_meet,
+		.update_peers = transport_update_peers,
 		.arg = &p->transport};
 }
 
@@ -300,13 +300,13 @@ static int stop(struct program *p)
 	notify_send("STOPPING=1");
 	log_info("received signal; shutting down");
 	store_stop(p->store);
-	net_do(p->door.net, close_ports, p);
+	net_do(p->handle.net, close_ports, p);
 	frontend_drain(p->frontend, GRACE_MS);
 	atomic_store(&p->stopping, true);
 	if (p->running)
 		pthread_join(p->thread, NULL);
 	transport_close(&p->transport);
-	net_do(p->door.net, end_calls, p);
+	net_do(p->handle.net, end_calls, p);
 	bool ok = store_close(p->store);
 	if (!ok)
 		log_error("could not write the database; the missing writes are in the log, and "
@@ -328,7 +328,7 @@ static void serve(struct program *p)
 	if (pthread_create(&p->thread, NULL, work, p) != 0)
 		log_fatal("cannot start a thread");
 	p->running = true;
-	net_do(p->door.net, open_ports, p);
+	net_do(p->handle.net, open_ports, p);
 	log_info("ready to serve client requests",
 		LOG_LIST("client-urls", (const char *const *)p->o.config.listen_client_urls.texts));
 	notify_send("READY=1");
@@ -348,12 +348,12 @@ static int run(struct program *p)
 	bind_port(p, CLIENT_TLS, &p->o.config.listen_client_urls);
 	bind_port(p, PEER, &p->o.config.listen_peer_urls);
 	bind_port(p, PEER_TLS, &p->o.config.listen_peer_urls);
-	char *why = store_open(&p->store_options, &p->store);
-	if (why)
-		log_fatal(why);
-	p->door = (struct door){
+	char *error = store_open(&p->store_options, &p->store);
+	if (error)
+		log_fatal(error);
+	p->handle = (struct store_handle){
 		p->frontend->http.conns.net, &p->inbox, store_counts(p->store), false};
-	stream_door = &p->door;
+	stream_store = &p->handle;
 	frontend_start(p->frontend, NULL);
 	transport_init(&p->transport, &p->o, &p->frontend->http, &p->inbox);
 	if (join(p))
@@ -364,7 +364,7 @@ static int run(struct program *p)
 /* Prints a line. It may contain names, so its control characters are escaped. */
 static void print_line(FILE *f, const char *start, const char *text)
 {
-	char *safe = roster_printable(text);
+	char *safe = escape_unprintable(text);
 
 	fprintf(f, "%s%s\n", start, safe);
 	free(safe);
@@ -375,15 +375,15 @@ static int run_restore(const struct program *p)
 	char began[JSON_TEXT_TIME], ended[JSON_TEXT_TIME];
 	struct backup_summary got = {0};
 	FILE *f = fopen(p->o.restore, "rb");
-	char *why = f ? restore(&p->store_options, f, &got) : xasprintf("%m");
+	char *error = f ? restore(&p->store_options, f, &got) : xasprintf("%m");
 
 	if (f)
 		fclose(f);
-	if (why) {
-		char *text = xasprintf("%s: %s", p->o.restore, why);
+	if (error) {
+		char *text = xasprintf("%s: %s", p->o.restore, error);
 		print_line(stderr, "raftstore: cannot restore ", text);
 		free(text);
-		free(why);
+		free(error);
 		return 1;
 	}
 	char *what =
@@ -394,8 +394,8 @@ static int run_restore(const struct program *p)
 	printf("The backup was taken from %s to %s.\n%s\n"
 	       "Restore it for all nodes before you start one. Then start each without --restore.\n",
 		json_text_time(began, got.began_ns, 3), json_text_time(ended, got.ended_ns, 3),
-		got.one_moment ? "It shows one moment."
-			       : "It shows several moments: one for each range.");
+		got.point_in_time ? "It shows one moment."
+				  : "It shows several moments: one for each range.");
 	return 0;
 }
 

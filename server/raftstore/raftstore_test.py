@@ -57,7 +57,7 @@ class Cluster:
         self.start(new, "--replaces", old)
 
     def run(self, name, *flags):
-        """For a node that ends by itself. Returns: the exit status, and what was said."""
+        """For a node that ends by itself. Returns: the exit status, and the output."""
         done = subprocess.run([*self.command(name), *flags], capture_output=True, text=True, timeout=PATIENCE)
         return done.returncode, done.stdout + done.stderr
 
@@ -71,7 +71,7 @@ class Cluster:
         return process.wait(PATIENCE)
 
     def ctl(self, name, *args, program=OURS, stdin=None):
-        """Returns: the exit status, and what was said."""
+        """Returns: the exit status, and the output."""
         env = dict(os.environ, ETCDCTL_API="3")
         where = ["--endpoints=127.0.0.1:%d" % self.ports[name], "--dial-timeout=100s", "--command-timeout=100s"]
         done = subprocess.run([program, *where, *args], env=env, input=stdin, capture_output=True, text=True,
@@ -79,9 +79,9 @@ class Cluster:
         return done.returncode, done.stdout + done.stderr
 
     def must(self, name, *args, **options):
-        status, said = self.ctl(name, *args, **options)
-        equal(0, status, said)
-        return said
+        status, output = self.ctl(name, *args, **options)
+        equal(0, status, output)
+        return output
 
     def __enter__(self):
         return self
@@ -133,7 +133,7 @@ def test_real_etcdctl():
 def test_what_there_is_not():
     with Cluster() as c:
         c.must("a", "put", "k", "v")
-        for args, said in ((("get", "k", "--rev=1"), "there is no history"),
+        for args, want in ((("get", "k", "--rev=1"), "there is no history"),
                            (("get", "", "--prefix", "--order=DESCEND"), "in their own order only"),
                            (("get", "", "--prefix", "--sort-by=VALUE"), "in their own order only"),
                            (("put", "k", "v", "--lease=123"), "there are no leases"),
@@ -142,7 +142,7 @@ def test_what_there_is_not():
                            (("lease", "grant", "10"), "unknown service etcdserverpb.Lease"),
                            (("compaction", "1"), "unknown method Compact")):
             status, answer = c.ctl("b", *args)
-            assert status and said in answer, (args, status, answer)
+            assert status and want in answer, (args, status, answer)
         assert "raftstore_ranges 1\n" in page(c, "a", "/metrics")
         equal('{"health":"true"}\n', page(c, "a", "/health"))
 
@@ -273,8 +273,8 @@ def has_moved(cluster, names):
 
 def values(cluster, name):
     """Returns: None if the node does not answer."""
-    status, said = cluster.ctl(name, "get", "", "--prefix", "--print-value-only")
-    return None if status else said.split()
+    status, output = cluster.ctl(name, "get", "", "--prefix", "--print-value-only")
+    return None if status else output.split()
 
 
 def test_ranges_are_listed():
@@ -323,8 +323,8 @@ def test_a_running_node_is_replaced_and_stops():
         equal(0, c.processes.pop("c").wait(PATIENCE))
         assert "this node has been replaced" in c.log("c"), c.log("c")[-500:]
         until(lambda: has_moved(c, "abd") and values(c, "d") == ["v"])
-        status, said = c.run("c", "--initial-cluster", first_nodes)
-        assert status == 0 and "this node has been replaced" in said, said
+        status, output = c.run("c", "--initial-cluster", first_nodes)
+        assert status == 0 and "this node has been replaced" in output, output
 
 
 def test_mistakes_in_replacing():
@@ -336,8 +336,8 @@ def test_mistakes_in_replacing():
                             ([], "give --replaces again"),
                             (["--replaces=c", "--initial-cluster", c.urls.replace("b=", "x=")], "Check --initial"),
                             (["--replaces=c", "--data-dir", c.dir + "/c"], "has the data of an existing node")):
-            status, said = c.run("d", *flags)
-            assert status and want in said, (flags, status, said)
+            status, output = c.run("d", *flags)
+            assert status and want in output, (flags, status, output)
         equal(3, len(table(c, "a", "/nodes")))
         c.start("d", "--replaces=c")
         until(lambda: values(c, "d") == ["v"])
@@ -346,8 +346,8 @@ def test_mistakes_in_replacing():
 def restoring(file):
     def restore(cluster):
         for name in cluster.ports:
-            status, said = cluster.run(name, "--restore", file)
-            assert status == 0 and "Restored 3 keys in 10 ranges" in said and "one moment" in said, said
+            status, output = cluster.run(name, "--restore", file)
+            assert status == 0 and "Restored 3 keys in 10 ranges" in output and "one moment" in output, output
     return restore
 
 
@@ -362,8 +362,8 @@ def test_a_backup_is_restored_into_another_cluster():
             equal(["of1", "of42", "new", "ofz"], values(new, "y"))
             for flags, want in (([file], "is not empty"), ([file + "s"], "No such file"),
                                 ([new.dir + "/x.log", "--data-dir", new.dir + "/z"], "not a backup")):
-                status, said = new.run("x", "--restore", *flags)
-                assert status == 1 and want in said, said
+                status, output = new.run("x", "--restore", *flags)
+                assert status == 1 and want in output, output
 
 
 def test_a_backup_of_format_1_is_restored():
@@ -411,8 +411,8 @@ def test_control_characters_in_names_are_escaped():
         equal(shown, json.loads(page(c, name, "/ranges.json"))["nodes"][0]["name"])
         backup = os.path.join(ROOT, "server/raftstore/backup_fuzz.corpus/format-1")
         for flags in (["--restore", backup], ["--restore", backup, "--data-dir", c.dir + "/x"], ["--replaces", name]):
-            said = c.run(name, *flags)[1]
-            assert shown in said and name not in said, said
+            output = c.run(name, *flags)[1]
+            assert shown in output and name not in output, output
 
 
 def stalled_backup(cluster, version):

@@ -13,27 +13,27 @@
 #include "server/base/crc32c.h"
 #include "server/base/log.h"
 #include "server/raftstore/keys.h"
-#include "server/raftstore/parcel.h"
+#include "server/raftstore/msg_batch.h"
 #include "server/raftstore/serve.h"
 #include "server/raftstore/store_internal.h"
 
 enum {
-	CHECKSUM = 4,
+	CHECKSUM_BYTES = 4,
 	/* A finished snapshot is kept for this many ticks, for raft to ask for it. */
-	ASKED_FOR = 3,
+	RETAIN_TICKS = 3,
 	/* Ticks that a snapshot may take to arrive. Then it, or a newer one, is sent again. Usually
 	 * a failure is reported earlier, but older releases do not report it. */
-	PATIENCE = 100,
+	SEND_TIMEOUT_TICKS = 100,
 	/* Limits the bytes of all snapshots in transit, since they are in memory. A range counts as
 	 * at least SMALL bytes, and one snapshot is always allowed. */
-	SENDING_MAX = 32 << 20,
-	SMALL = 128 << 10,
+	SENDING_MAX_BYTES = 32 << 20,
+	OVERHEAD_BYTES = 128 << 10,
 };
 
 /* --- making a snapshot ---------------------------------------------------------------- */
 
-struct making {
-	struct look look; /* first */
+struct snapshot_job {
+	struct read_job job; /* first */
 	struct strbuf out;
 	struct range range;
 	struct members members;
@@ -44,11 +44,11 @@ struct making {
 /* The state of the range, as it was written together with its keys. */
 static bool add_state(void *arg, struct backend_value key, struct backend_value value)
 {
-	struct making *m = arg;
+	struct snapshot_job *m = arg;
 	Raftstore__RangeSnapshot part = RAFTSTORE__RANGE_SNAPSHOT__INIT;
 	uint8_t want[STATE_KEY];
 
-	if (key.len != replica_state_key(m->look.range, want) ||
+	if (key.len != replica_state_key(m->job.range, want) ||
 		memcmp(key.data, want, key.len) != 0)
 		return false;
 	part.state = raftstore__range_state__unpack(NULL, value.len, value.data);
@@ -59,7 +59,7 @@ static bool add_state(void *arg, struct backend_value key, struct backend_value 
 	m->term = part.state->applied_term;
 	m->range.start = range_key_copy(part.state->range->start);
 	m->range.end = range_key_copy(part.state->range->end);
-	parcel_pack(&m->out, &part.base);
+	pb_append(&m->out, &part.base);
 	raftstore__range_state__free_unpacked(part.state, NULL);
 	return false;
 }
@@ -67,7 +67,7 @@ static bool add_state(void *arg, struct backend_value key, struct backend_value 
 /* Concatenated protobuf messages decode as one message. */
 static bool add_pair(void *arg, struct backend_value key, struct backend_value value)
 {
-	struct making *m = arg;
+	struct snapshot_job *m = arg;
 	Raftstore__Pair pair = RAFTSTORE__PAIR__INIT, *pairs = &pair;
 	Raftstore__RangeSnapshot part = RAFTSTORE__RANGE_SNAPSHOT__INIT;
 
@@ -77,34 +77,34 @@ static bool add_pair(void *arg, struct backend_value key, struct backend_value v
 		return false;
 	part.n_pairs = 1;
 	part.pairs = &pairs;
-	parcel_pack(&m->out, &part.base);
+	pb_append(&m->out, &part.base);
 	return true;
 }
 
-static bool read_range(struct look *l)
+static bool read_range(struct read_job *job)
 {
-	struct making *m = (struct making *)l;
+	struct snapshot_job *m = (struct snapshot_job *)job;
 	uint8_t key[STATE_KEY];
-	size_t len = replica_state_key(l->range, key);
+	size_t len = replica_state_key(job->range, key);
 
 	backend_view_from(
-		&l->view, BACKEND_META, (struct backend_value){key, len}, add_state, NULL, m);
-	if (l->view.lost || !m->index)
+		&job->view, BACKEND_META, (struct backend_value){key, len}, add_state, NULL, m);
+	if (job->view.lost || !m->index)
 		return false;
-	backend_view_from(&l->view, BACKEND_KEY,
+	backend_view_from(&job->view, BACKEND_KEY,
 		(struct backend_value){m->range.start.data, m->range.start.len}, add_pair, NULL, m);
 	uint32_t crc = crc32c(0, m->out.data, m->out.len);
-	strbuf_append(&m->out, &crc, CHECKSUM);
-	return !l->view.lost;
+	strbuf_append(&m->out, &crc, CHECKSUM_BYTES);
+	return !job->view.lost;
 }
 
-static void made(struct look *l, bool ok)
+static void on_generated(struct read_job *job, bool ok)
 {
-	struct making *m = (struct making *)l;
-	struct replica *r = replica_find(l->store, l->range);
+	struct snapshot_job *m = (struct snapshot_job *)job;
+	struct replica *r = replica_find(job->store, job->range);
 
-	assert(r->making && !r->snapshot);
-	r->making = false;
+	assert(r->generating && !r->snapshot);
+	r->generating = false;
 	if (ok && replica_leads(r) && members_equal(&m->members, &r->members)) {
 		struct raft_snapshot_metadata md = {.index = m->index, .term = m->term};
 		struct raft_buf *buf = raft_buf_new(m->out.len);
@@ -123,11 +123,11 @@ static void made(struct look *l, bool ok)
 static bool begin_sending(struct replica *r)
 {
 	struct store *s = r->store;
-	uint64_t size = SMALL + r->size;
+	uint64_t size = OVERHEAD_BYTES + r->size;
 
 	if (r->sending)
 		return true; /* an older snapshot is counted already */
-	if (s->sending && s->sending + size > SENDING_MAX)
+	if (s->sending && s->sending + size > SENDING_MAX_BYTES)
 		return false;
 	r->sending = size;
 	s->sending += size;
@@ -142,29 +142,29 @@ void range_snapshot_forget(struct replica *r)
 	r->snapshot = NULL;
 }
 
-void range_snapshot_make(struct replica *r)
+void range_snapshot_generate(struct replica *r)
 {
-	if (r->making || !begin_sending(r))
+	if (r->generating || !begin_sending(r))
 		return;
-	struct making *m = xcalloc(1, sizeof *m);
-	m->look = (struct look){.range = r->group.id, .read = read_range, .done = made};
+	struct snapshot_job *m = xcalloc(1, sizeof *m);
+	m->job = (struct read_job){.range = r->group.id, .read = read_range, .done = on_generated};
 	range_snapshot_forget(r);
-	r->making = true;
-	look_begin(r->store, &m->look);
+	r->generating = true;
+	read_job_begin(r->store, &m->job);
 }
 
 /* --- snapshots in transit ------------------------------------------------------------- */
 
-struct waiting {
+struct progress_check {
 	struct replica *r;
 	raft_id missed; /* this member's snapshot is lost; 0: no loss is known */
 	bool late;      /* time is up for all members */
 	size_t n;
 };
 
-static void look_at_member(void *arg, const struct raft_progress_status *pr)
+static void check_member(void *arg, const struct raft_progress_status *pr)
 {
-	struct waiting *w = arg;
+	struct progress_check *w = arg;
 	/* Raft notices an arrival itself, unless the log was restarted meanwhile. */
 	bool arrived = pr->match >= pr->pending_snapshot;
 
@@ -177,28 +177,28 @@ static void look_at_member(void *arg, const struct raft_progress_status *pr)
 }
 
 /* Returns: whether a member still waits for r's snapshot. */
-static bool look_at_members(struct replica *r, raft_id missed, bool late)
+static bool check_members(struct replica *r, raft_id missed, bool late)
 {
-	struct waiting w = {.r = r, .missed = missed, .late = late};
+	struct progress_check w = {.r = r, .missed = missed, .late = late};
 
 	if (replica_leads(r))
-		raft_rawnode_with_progress(r->group.app.rn, look_at_member, &w);
+		raft_rawnode_with_progress(r->group.app.rn, check_member, &w);
 	return w.n;
 }
 
 void range_snapshot_missed(struct replica *r, raft_id node)
 {
-	look_at_members(r, node, false);
+	check_members(r, node, false);
 }
 
 /* Whether there is still a use for r's snapshot. */
 static bool is_wanted(struct replica *r)
 {
-	if (r->making)
+	if (r->generating)
 		return true;
 	r->snapshot_ticks++;
-	return look_at_members(r, RAFT_NONE, r->snapshot_ticks >= PATIENCE) ||
-	       (r->snapshot && replica_leads(r) && r->snapshot_ticks < ASKED_FOR);
+	return check_members(r, RAFT_NONE, r->snapshot_ticks >= SEND_TIMEOUT_TICKS) ||
+	       (r->snapshot && replica_leads(r) && r->snapshot_ticks < RETAIN_TICKS);
 }
 
 void range_snapshots_tick(struct store *s)
@@ -223,10 +223,10 @@ static const Raftstore__RangeSnapshot *unpack(struct store *s, const struct raft
 	const uint8_t *data = snap->data;
 	uint32_t crc;
 
-	if (snap->len < CHECKSUM)
+	if (snap->len < CHECKSUM_BYTES)
 		return NULL;
-	size_t len = snap->len - CHECKSUM;
-	memcpy(&crc, data + len, CHECKSUM);
+	size_t len = snap->len - CHECKSUM_BYTES;
+	memcpy(&crc, data + len, CHECKSUM_BYTES);
 	if (crc32c(0, data, len) != crc)
 		return NULL;
 	const Raftstore__RangeSnapshot *rs =
@@ -252,7 +252,7 @@ static void wait_for_keys(struct replica *r, range_key start)
 	assert(!r->range.id); /* a range that is known here only becomes smaller */
 	free(r->range.start.data);
 	r->range.start = range_key_copy(start);
-	r->strange = true;
+	r->start_deferred = true;
 	replica_stop(r);
 }
 
@@ -260,28 +260,28 @@ static void wait_for_keys(struct replica *r, range_key start)
 static void refuse(struct replica *r, const struct raft_message *m)
 {
 	struct store *s = r->store;
-	const struct raft_message word = {.type = MSG_SNAP_STATUS,
+	const struct raft_message status = {.type = MSG_SNAP_STATUS,
 		.from = s->self,
 		.to = m->from,
 		.term = m->term,
 		.reject = true};
 
-	parcel_add_raft(nodes_items(s, m->from, 0), r->group.id, PARCEL_RAFT, &word);
+	msg_batch_add_raft(nodes_items(s, m->from, 0), r->group.id, ITEM_RAFT, &status);
 }
 
 /* Reports whether raft will accept this snapshot, and not just answer that it has newer entries. */
-static bool is_news(const struct replica *r, const struct raft_message *m)
+static bool is_newer(const struct replica *r, const struct raft_message *m)
 {
 	struct raft_hard_state hs = raft_rawnode_basic_status(r->group.app.rn).hard_state;
 
 	return m->term >= hs.term && m->snapshot->metadata.index > hs.commit;
 }
 
-static void put_in_place(struct replica *r, const Raftstore__RangeSnapshot *rs)
+static void write_to_database(struct replica *r, const Raftstore__RangeSnapshot *rs)
 {
 	struct store *s = r->store;
 
-	serve_lose_track(r);
+	serve_abandon_proposals(r);
 	keys_clear(s, rs->state->range->start, rs->state->range->end);
 	for (size_t i = 0; i < rs->n_pairs; i++)
 		backend_put(s->b, BACKEND_KEY, rs->pairs[i]->key.data, rs->pairs[i]->key.len,
@@ -302,20 +302,20 @@ static bool skips_split(const struct replica *r, const Raftstore__RangeState *st
 static void commit_split(
 	struct replica *r, const struct raft_message *m, const Raftstore__RangeState *st)
 {
-	struct raft_envelope letter = {0};
+	struct raft_envelope envelope = {0};
 
-	letter.m = (struct raft_message){.type = MSG_APP,
+	envelope.m = (struct raft_message){.type = MSG_APP,
 		.from = m->from,
 		.to = m->to,
 		.term = m->term,
 		.index = st->split_index,
 		.log_term = st->split_term,
 		.commit = st->split_index};
-	raft_multi_receive(&r->group, &letter);
+	raft_multi_receive(&r->group, &envelope);
 }
 
 /* Returns: false if the snapshot is not accepted. */
-static bool take_in(struct replica *r, struct raft_message *m)
+static bool accept_snapshot(struct replica *r, struct raft_message *m)
 {
 	const Raftstore__RangeSnapshot *rs = unpack(r->store, m->snapshot);
 
@@ -335,9 +335,9 @@ static bool take_in(struct replica *r, struct raft_message *m)
 		wait_for_keys(r, rs->state->range->start);
 		return false;
 	}
-	put_in_place(r, rs);
-	r->arrival = raft_message_move(m);
-	replica_arrive(r);
+	write_to_database(r, rs);
+	r->pending_snapshot = raft_message_move(m);
+	replica_resume_when_durable(r);
 	return true;
 }
 
@@ -345,10 +345,10 @@ void range_snapshot_receive(struct replica *r, struct raft_message *m)
 {
 	bool takes_part = r->group.app.rn && !raft_snapshot_empty(m->snapshot);
 
-	if (takes_part && !is_news(r, m)) {
-		struct raft_envelope letter = {.m = raft_message_move(m)};
-		raft_multi_receive(&r->group, &letter);
-	} else if (!takes_part || !take_in(r, m)) {
+	if (takes_part && !is_newer(r, m)) {
+		struct raft_envelope envelope = {.m = raft_message_move(m)};
+		raft_multi_receive(&r->group, &envelope);
+	} else if (!takes_part || !accept_snapshot(r, m)) {
 		refuse(r, m);
 	}
 	raft_message_free(m);

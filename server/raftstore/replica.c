@@ -109,7 +109,7 @@ static void read_state(struct raft_app *a, const struct raft_read_state *rs)
 	serve_confirmed(self(a), rs);
 }
 
-static const struct raft_app_ops world = {
+static const struct raft_app_ops app_ops = {
 	.install = install,
 	.save = save,
 	.send = raft_multi_send,
@@ -144,7 +144,7 @@ void replica_free(struct replica *r)
 	replica_stop(r);
 	raft_memory_storage_free(r->entries);
 	raft_snapshot_unref(r->snapshot);
-	raft_message_free(&r->arrival);
+	raft_message_free(&r->pending_snapshot);
 	free(r->range.start.data);
 	free(r->range.end.data);
 	free(r);
@@ -181,7 +181,7 @@ void replica_start(struct replica *r)
 	}
 	raft_memory_storage_set_hard_state(r->entries, hs);
 	replica_stop(r);
-	r->group.app.ops = &world;
+	r->group.app.ops = &app_ops;
 	enum raft_error err = raft_rawnode_new(&c, &r->group.app.rn);
 	assert(err == RAFT_OK);
 	(void)err;
@@ -198,7 +198,7 @@ raft_id replica_leader(const struct replica *r)
 
 void replica_before(struct raft_group *g)
 {
-	serve_ask(replica_in(g));
+	serve_request_read_index(replica_in(g));
 }
 
 void replica_after(struct raft_group *g)
@@ -210,7 +210,7 @@ void replica_after(struct raft_group *g)
 	serve_ready(r);
 }
 
-bool replica_owes(struct raft_group *g)
+bool replica_has_pending(struct raft_group *g)
 {
 	const struct replica *r = replica_in(g);
 

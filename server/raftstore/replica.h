@@ -23,21 +23,21 @@ struct store;
 enum { FIRST_INDEX = 5, FIRST_TERM = 5 };
 
 /* A request whose answer this replica owes. */
-struct part {
-	struct part *next;
+struct pending {
+	struct pending *next;
 	raft_id from;     /* the node that asked */
 	uint64_t request; /* that node's number for the request */
 	raft_term term;   /* in which it was proposed */
 	/* For a read: the number of the ReadIndex request that it waits for, and the index that
 	 * must be applied first. index is 0 until that request is answered. */
-	uint64_t question;
+	uint64_t read_seq;
 	raft_index index;
 	size_t len;
 	uint8_t get[]; /* its RangeRequest */
 };
 
-struct parts {
-	struct part *first, *last; /* NULL: none */
+struct pending_queue {
+	struct pending *first, *last; /* NULL: none */
 };
 
 struct replica {
@@ -63,27 +63,27 @@ struct replica {
 	raft_index durable_before; /* the same at the last checkpoint */
 
 	/* A snapshot that is being made for other nodes, or sent to them (range_snapshot.c). */
-	bool making;
+	bool generating;
 	struct raft_snapshot *snapshot; /* once it is made */
 	unsigned snapshot_ticks;        /* since then */
 	uint64_t sending;               /* the snapshot's size; 0: none is being sent */
 	struct replica *next_sending;
 
-	struct parts reads, proposals; /* oldest first */
-	uint64_t question;
+	struct pending_queue reads, proposals; /* oldest first */
+	uint64_t read_seq;
 
 	/* The replica waits for the database to be durable before it starts, or before it continues
 	 * from a snapshot. */
-	struct replica *next_arriving;
-	uint64_t arrives; /* store_want_durable's number; 0: it does not wait */
-	struct raft_message arrival;
+	struct replica *next_waiting;
+	uint64_t resume_at; /* store_want_durable's number; 0: it does not wait */
+	struct raft_message pending_snapshot;
 	struct raft_rawnode *paused; /* its node, meanwhile */
 
 	raft_index members_since; /* the last change of members that was applied in this run */
 
-	bool splitting; /* the search for the split key is running */
-	uint64_t uncut; /* the size at which no split key was found; 0: one was found */
-	bool strange;   /* known only from messages; it sends nothing */
+	bool splitting;             /* the search for the split key is running */
+	uint64_t unsplittable_size; /* the size at which no split key was found; 0: one was found */
+	bool start_deferred;        /* known only from messages; it sends nothing */
 };
 
 /* replica_find returns the replica of the range with this id, or NULL. replica_get creates an empty
@@ -106,9 +106,9 @@ void replica_start(struct replica *r);
 /* replica_stop stops the replica. It keeps the state that it has promised to keep. */
 void replica_stop(struct replica *r);
 
-/* replica_arrive starts the replica as soon as its current data in the database is durable. If
+/* replica_resume_when_durable starts the replica as soon as its current data in the database is durable. If
  * `arrival` holds a message, the replica handles that first. */
-void replica_arrive(struct replica *r);
+void replica_resume_when_durable(struct replica *r);
 
 /* replica_free frees the replica, and answers no waiting request. */
 void replica_free(struct replica *r);
@@ -123,7 +123,7 @@ static inline bool replica_leads(const struct replica *r)
 /* The callbacks that all groups share (raft/extra/multi.h), except the one for sending. */
 void replica_before(struct raft_group *g);
 void replica_after(struct raft_group *g);
-bool replica_owes(struct raft_group *g);
+bool replica_has_pending(struct raft_group *g);
 
 /* --- replica_log.c -------------------------------------------------------------------- */
 

@@ -65,7 +65,7 @@ static enum raft_error snapshot(struct raft_storage *s, struct raft_snapshot **s
 	struct replica *r = replica_at(s);
 
 	if (!r->snapshot || r->snapshot->metadata.index < replica_log_first(r) - 1) {
-		range_snapshot_make(r);
+		range_snapshot_generate(r);
 		return RAFT_ERR_SNAPSHOT_TEMPORARILY_UNAVAILABLE;
 	}
 	*snap = raft_snapshot_ref(r->snapshot);

@@ -53,7 +53,7 @@ static void set_range(struct replica *r, const struct range *range)
 	free(r->range.end.data);
 	r->range = (struct range){range->id, range->version, range_key_copy(range->start),
 		range_key_copy(range->end)};
-	r->strange = false;
+	r->start_deferred = false;
 	range_map_add(map, &r->range);
 	r->store->counts.ranges = map->n;
 }
@@ -84,7 +84,7 @@ struct replica *replica_state_begin(struct store *s, const struct range *range,
 	struct replica *r = replica_get(s, range->id);
 
 	/* Until now, its keys belonged to another range, or to none. */
-	assert(!r->range.id && !r->arrives);
+	assert(!r->range.id && !r->resume_at);
 	set_range(r, range);
 	r->members = *members;
 	r->applied = FIRST_INDEX;

@@ -8,12 +8,12 @@
 
 static const char *name_of(const struct store *s, raft_id id)
 {
-	return id == RAFT_NONE ? "-" : id <= s->roster.n ? s->roster.v[id].label : "?";
+	return id == RAFT_NONE ? "-" : id <= s->table.n ? s->table.v[id].label : "?";
 }
 
 static const char *state_of(const struct store *s, raft_id id)
 {
-	if (roster_is_removed(&s->roster, id))
+	if (node_table_is_removed(&s->table, id))
 		return "removed";
 	return nodes_is_alive(s, id) ? "up" : "down";
 }
@@ -65,26 +65,26 @@ void report_ranges(const struct store *s, struct strbuf *out)
 
 void report_nodes(const struct store *s, struct strbuf *out)
 {
-	size_t has[ROSTER_MAX + 1] = {0}, leads[ROSTER_MAX + 1] = {0};
+	size_t has[NODE_ID_MAX + 1] = {0}, leads[NODE_ID_MAX + 1] = {0};
 
 	for (size_t i = 0; i < s->map.n; i++) {
 		const struct replica *r = replica_of(s->map.v[i]);
 		raft_id leader = replica_leader(r);
 		for (size_t j = 0; j < r->members.n; j++)
-			has[r->members.voters[j] <= ROSTER_MAX ? r->members.voters[j] : 0]++;
-		leads[leader <= ROSTER_MAX ? leader : 0]++;
+			has[r->members.voters[j] <= NODE_ID_MAX ? r->members.voters[j] : 0]++;
+		leads[leader <= NODE_ID_MAX ? leader : 0]++;
 	}
 	strbuf_puts(out, "NODE     STATE    RANGES  LEADS  REPLACES\n");
-	for (raft_id id = 1; id <= s->roster.n; id++)
+	for (raft_id id = 1; id <= s->table.n; id++)
 		strbuf_printf(out, "%-8s %-7s %7zu %6zu  %s\n", name_of(s, id), state_of(s, id),
-			has[id], leads[id], name_of(s, s->roster.v[id].replaces));
+			has[id], leads[id], name_of(s, s->table.v[id].replaces));
 }
 
 /* --- JSON ----------------------------------------------------------------------------- */
 
 static void write_json_node(const struct store *s, raft_id id, struct strbuf *out)
 {
-	const struct roster_node *n = &s->roster.v[id];
+	const struct node_info *n = &s->table.v[id];
 
 	strbuf_printf(out, "{\"id\":%llu,\"state\":\"%s\",\"replaces\":%llu,\"name\":", id,
 		state_of(s, id), n->replaces);
@@ -109,7 +109,7 @@ void report_json(const struct store *s, struct strbuf *out)
 {
 	strbuf_printf(out, "{\"self\":%llu,\"range_bytes\":%" PRIu64 ",\"nodes\":[", s->self,
 		s->o->range_bytes);
-	for (raft_id id = 1; id <= s->roster.n; id++) {
+	for (raft_id id = 1; id <= s->table.n; id++) {
 		strbuf_puts(out, id > 1 ? "," : "");
 		write_json_node(s, id, out);
 	}

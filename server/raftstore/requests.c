@@ -6,21 +6,21 @@
 #include <string.h>
 
 #include "server/raftstore/keys.h"
-#include "server/raftstore/parcel.h"
+#include "server/raftstore/msg_batch.h"
 #include "server/raftstore/store_internal.h"
 #include "server/v3rpc/kv_check.h"
 #include "server/v3rpc/service.h"
 
 /* A request fails after so many election timeouts without an answer from any range. That is about
  * etcd's limit. */
-enum { PATIENCE = 7 };
+enum { TIMEOUT_ELECTIONS = 7 };
 
 /* --- the end of a request ------------------------------------------------------------- */
 
 static void request_free(struct store *s, struct request *q)
 {
 	LIST_REMOVE(q, link);
-	questions_free(s, q);
+	subrequests_free(s, q);
 	s->requests.bytes -= q->bytes;
 	protobuf_c_message_free_unpacked((ProtobufCMessage *)(uintptr_t)q->message, NULL);
 	strbuf_free(&q->response);
@@ -44,16 +44,16 @@ static void append_end(struct request *q, Etcdserverpb__ResponseHeader *header)
 		r.header = header;
 		r.count = q->count;
 		r.more = asked->limit && q->count > asked->limit && !asked->count_only;
-		parcel_pack(&q->response, &r.base);
+		pb_append(&q->response, &r.base);
 	} else if (REQUEST_IS_PUT(q)) {
 		Etcdserverpb__PutResponse r = ETCDSERVERPB__PUT_RESPONSE__INIT;
 		r.header = header;
-		parcel_pack(&q->response, &r.base);
+		pb_append(&q->response, &r.base);
 	} else {
 		Etcdserverpb__DeleteRangeResponse r = ETCDSERVERPB__DELETE_RANGE_RESPONSE__INIT;
 		r.header = header;
 		r.deleted = q->count;
-		parcel_pack(&q->response, &r.base);
+		pb_append(&q->response, &r.base);
 	}
 }
 
@@ -155,8 +155,9 @@ void requests_begin(struct store *s, struct rpc_call *call, struct scan *scan)
 	struct request *q = xmalloc(sizeof *q);
 	*q = (struct request){.call = call, .message = m, .scan = scan};
 	LIST_INSERT_HEAD(&s->requests.all, q, link);
-	enum rpc_error err = call->request_len > s->o->max_request ? RPC_REQUEST_TOO_LARGE
-								   : check(q, &key, &range_end);
+	enum rpc_error err = call->request_len > s->o->max_request_bytes
+				     ? RPC_REQUEST_TOO_LARGE
+				     : check(q, &key, &range_end);
 	if (err == RPC_OK && (key.len > KEYS_MAX_LEN || range_end.len > KEYS_MAX_LEN))
 		err = RPC_KEY_TOO_LONG;
 	if (err == RPC_OK && identity_refuses_clients(s))
@@ -170,7 +171,7 @@ void requests_begin(struct store *s, struct rpc_call *call, struct scan *scan)
 		free(end.data);
 		requests_finish(s, q); /* no keys */
 	} else {
-		questions_begin(s, q, range_key_copy(key), end);
+		subrequests_begin(s, q, range_key_copy(key), end);
 	}
 }
 
@@ -187,12 +188,12 @@ void requests_tick(struct store *s)
 			requests_fail(s, q, rpc_late(q->call->method));
 		else if (identity_refuses_clients(s))
 			requests_fail(s, q, RPC_DATA_MISMATCH);
-		else if (++q->ticks > PATIENCE * s->o->election_ticks)
+		else if (++q->ticks > TIMEOUT_ELECTIONS * s->o->election_ticks)
 			requests_fail(s, q,
-				REQUEST_IS_GET(q) || questions_begun(q) ? RPC_TIMEOUT
-									: RPC_EXPIRED);
+				REQUEST_IS_GET(q) || subrequests_begun(q) ? RPC_TIMEOUT
+									  : RPC_EXPIRED);
 		else
-			questions_tick(s, q);
+			subrequests_tick(s, q);
 	}
 }
 
@@ -200,6 +201,6 @@ void requests_end(struct store *s)
 {
 	while (!LIST_EMPTY(&s->requests.all))
 		requests_fail(s, LIST_FIRST(&s->requests.all), RPC_STOPPED);
-	assert(!s->requests.bytes && !s->requests.under_way); /* all was given back */
+	assert(!s->requests.bytes && !s->requests.in_flight_bytes); /* all was given back */
 	free(s->requests.slots);
 }

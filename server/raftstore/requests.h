@@ -23,16 +23,16 @@
 struct scan;
 struct store;
 
-struct question {
+struct subrequest {
 	struct request *request;
-	struct question *next;
+	struct subrequest *next;
 	/* Identifies the question in its answer. Its keys stay the same as long as this number
 	 * does, and each attempt of a write has its own. 0: not asked yet. */
 	uint64_t number;
 	range_key key, end;
-	raft_id asked; /* the node that owes an answer; 0: none */
-	unsigned moves;
-	size_t weight; /* in requests.under_way */
+	raft_id sent_to; /* the node that owes an answer; 0: none */
+	unsigned retries;
+	size_t weight; /* in requests.in_flight_bytes */
 
 	bool answered;
 	struct strbuf response;
@@ -48,7 +48,7 @@ struct request {
 
 	/* In key order. The last question may cover the remaining keys, and is then not asked
 	 * yet. */
-	struct question *first, *last;
+	struct subrequest *first, *last;
 	size_t open; /* number of questions that were asked */
 
 	/* The joined answers for the keys before those questions. */
@@ -61,12 +61,12 @@ struct request {
 
 struct requests {
 	LIST_HEAD(, request) all;
-	size_t bytes;     /* of the answers of all */
-	size_t under_way; /* the sum of the questions' weights (questions.c) */
+	size_t bytes;           /* of the answers of all */
+	size_t in_flight_bytes; /* the sum of the questions' weights (subrequests.c) */
 
-	struct question **slots; /* by the low bits of their numbers; NULL: free */
-	size_t n, cap;           /* 2 * n <= cap, which is a power of two */
-	uint64_t last;           /* the newest number, without the run */
+	struct subrequest **slots; /* by the low bits of their numbers; NULL: free */
+	size_t n, cap;             /* 2 * n <= cap, which is a power of two */
+	uint64_t last;             /* the newest number, without the run */
 };
 
 /* requests_unpack decodes a client's request, without the fields that its type does not have. They
@@ -104,25 +104,25 @@ static inline bool request_is(const struct request *q, const ProtobufCMessageDes
 #define REQUEST_IS_GET(q) request_is(q, &etcdserverpb__range_request__descriptor)
 #define REQUEST_IS_PUT(q) request_is(q, &etcdserverpb__put_request__descriptor)
 
-/* --- questions.c ---------------------------------------------------------------------- */
+/* --- subrequests.c ---------------------------------------------------------------------- */
 
-/* questions_begin asks for these keys. It takes ownership of key and end. */
-void questions_begin(struct store *s, struct request *q, range_key key, range_key end);
+/* subrequests_begin asks for these keys. It takes ownership of key and end. */
+void subrequests_begin(struct store *s, struct request *q, range_key key, range_key end);
 
-/* questions_tick repeats the questions to which no node owes an answer. */
-void questions_tick(struct store *s, struct request *q);
+/* subrequests_tick repeats the questions to which no node owes an answer. */
+void subrequests_tick(struct store *s, struct request *q);
 
-/* questions_begun reports whether a part of a write was applied, or still may be. */
-bool questions_begun(const struct request *q);
+/* subrequests_begun reports whether a part of a write was applied, or still may be. */
+bool subrequests_begun(const struct request *q);
 
-/* questions_answered handles the answer of the node `from` to a question. */
-void questions_answered(struct store *s, raft_id from, const Raftstore__Answer *a);
+/* subrequests_answered handles the answer of the node `from` to a question. */
+void subrequests_answered(struct store *s, raft_id from, const Raftstore__Answer *a);
 
-/* Call questions_missed if answers of a node may be lost. If the node has died, all its outstanding
+/* Call subrequests_missed if answers of a node may be lost. If the node has died, all its outstanding
  * answers are lost. */
-void questions_missed(struct store *s, raft_id node, bool died);
+void subrequests_missed(struct store *s, raft_id node, bool died);
 
-/* questions_free frees the questions of a request. Later answers to them are ignored. */
-void questions_free(struct store *s, struct request *q);
+/* subrequests_free frees the questions of a request. Later answers to them are ignored. */
+void subrequests_free(struct store *s, struct request *q);
 
 #endif

@@ -22,13 +22,13 @@ struct restoring {
 
 static char *write_database(struct restoring *r)
 {
-	char why[BACKEND_ERROR_SIZE] = "";
+	char error[BACKEND_ERROR_SIZE] = "";
 
 	r->unwritten = 0;
 	if (backend_sync(r->b))
 		return NULL;
-	backend_failing(r->b, why, sizeof why);
-	return xasprintf("cannot write the database in %s: %s", r->o->dir, why);
+	backend_failing(r->b, error, sizeof error);
+	return xasprintf("cannot write the database in %s: %s", r->o->dir, error);
 }
 
 /* Returns: the bytes that the pair adds to its range (keys.h). */
@@ -67,23 +67,23 @@ static char *create_log(const struct store_options *o, uint32_t origin)
 
 	for (size_t i = 0; i < o->n_names; i++)
 		who.node_id += strcmp(o->names[i], o->name) < 0;
-	char *why = shared_log_create(&log, dir, &who);
+	char *error = shared_log_create(&log, dir, &who);
 	shared_log_close(&log);
 	free(dir);
-	return why;
+	return error;
 }
 
 /* The format is written last. Until then, a store refuses the directory. */
 static char *fill(struct restoring *r, FILE *backup, struct backup_summary *summary)
 {
 	backend_put_number(r->b, BACKEND_META, KEY_RESTORING, 1);
-	char *why = write_database(r);
-	if (!why)
-		why = backup_read(backup, put_range, r, summary);
-	if (!why)
-		why = create_log(r->o, summary->crc | RESTORED);
-	if (why)
-		return why;
+	char *error = write_database(r);
+	if (!error)
+		error = backup_read(backup, put_range, r, summary);
+	if (!error)
+		error = create_log(r->o, summary->crc | RESTORED);
+	if (error)
+		return error;
 	backend_put_number(r->b, BACKEND_META, KEY_ORIGIN, summary->crc | RESTORED);
 	backend_put_number(r->b, BACKEND_META, KEY_FORMAT, FORMAT_FIXED_NODES);
 	return write_database(r);
@@ -95,16 +95,16 @@ char *restore(const struct store_options *o, FILE *backup, struct backup_summary
 
 	if (!dirs_is_free(o->dir))
 		return xasprintf("%s is not empty. Restore into an empty --data-dir", o->dir);
-	char *path = xasprintf("%s/db", o->dir), *unmade = dirs_make(o->dir), *why = NULL;
+	char *path = xasprintf("%s/db", o->dir), *unmade = dirs_make(o->dir), *error = NULL;
 	if (unmade) {
-		why = xasprintf("cannot make %s: %m", unmade);
-	} else if (backend_open(path, 0, &r.b, &why)) {
-		why = fill(&r, backup, summary);
+		error = xasprintf("cannot make %s: %m", unmade);
+	} else if (backend_open(path, 0, &r.b, &error)) {
+		error = fill(&r, backup, summary);
 		backend_close(r.b);
-		if (why)
+		if (error)
 			dirs_clear(o->dir);
 	}
 	free(unmade);
 	free(path);
-	return why;
+	return error;
 }

@@ -4,10 +4,10 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "server/raftstore/parcel.h"
+#include "server/raftstore/msg_batch.h"
 #include "server/v3rpc/service.h"
 
-void scan_take(struct scan *scan, const struct question *range)
+void scan_take(struct scan *scan, const struct subrequest *range)
 {
 	struct scan_tally *tally = scan->phase == SCAN_READING ? &scan->read : &scan->checked;
 
@@ -30,16 +30,16 @@ static void end_piece(struct rpc_call *call)
 	free(call->response);
 	if (scan->phase == SCAN_CHECKING) {
 		/* If the check has failed, the keys are still good. */
-		scan->one_moment = call->error == RPC_OK &&
-				   scan->checked.ranges == scan->read.ranges &&
-				   scan->checked.revisions == scan->read.revisions;
+		scan->point_in_time = call->error == RPC_OK &&
+				      scan->checked.ranges == scan->read.ranges &&
+				      scan->checked.revisions == scan->read.revisions;
 		scan->phase = SCAN_ENDED;
 	} else if (call->error != RPC_OK) {
 		scan->error = call->error;
 		scan->phase = SCAN_ENDED;
 	} else if (!scan->more) {
-		scan->one_moment = scan->read.ranges <= 1;
-		scan->phase = scan->one_moment ? SCAN_ENDED : SCAN_CHECKING;
+		scan->point_in_time = scan->read.ranges <= 1;
+		scan->phase = scan->point_in_time ? SCAN_ENDED : SCAN_CHECKING;
 	}
 	scan->paused(scan);
 }
@@ -57,7 +57,7 @@ void scan_continue(struct store *s, struct scan *scan)
 	r.count_only = r.count_only || enough || scan->phase == SCAN_CHECKING;
 	r.limit = r.limit > 0 && !enough ? r.limit - scan->count : 0;
 	strbuf_clear(&scan->request);
-	parcel_pack(&scan->request, &r.base);
+	pb_append(&scan->request, &r.base);
 	scan->call = (struct rpc_call){.request = (const uint8_t *)scan->request.data,
 		.request_len = scan->request.len,
 		.method = &get,

@@ -22,7 +22,7 @@ struct scan {
 	/* Set by the reader. The two functions run in the store's thread. take gets the answer of
 	 * each range, in key order. paused ends each scan_continue. */
 	const Etcdserverpb__RangeRequest *asked;
-	void (*take)(struct scan *scan, const struct question *range);
+	void (*take)(struct scan *scan, const struct subrequest *range);
 	void (*paused)(struct scan *scan);
 
 	/* The outcome, for paused() and afterwards. */
@@ -30,7 +30,7 @@ struct scan {
 	enum rpc_error error;
 	int64_t count;    /* of keys so far, including those beyond asked->limit */
 	int64_t revision; /* the highest one of the ranges */
-	bool one_moment;
+	bool point_in_time;
 
 	struct scan_tally read, checked;
 	range_key next; /* the first key of the next piece; empty: this is the first piece */
@@ -43,7 +43,7 @@ struct scan {
 void scan_continue(struct store *s, struct scan *scan);
 
 /* scan_take is called by the request with the answer of each range. */
-void scan_take(struct scan *scan, const struct question *range);
+void scan_take(struct scan *scan, const struct subrequest *range);
 
 /* Requires: the scan is paused, or has not begun. */
 void scan_free(struct scan *scan);

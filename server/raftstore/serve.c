@@ -8,12 +8,12 @@
 #include "server/raftstore/apply.h"
 #include "server/raftstore/join.h"
 #include "server/raftstore/keys.h"
-#include "server/raftstore/parcel.h"
+#include "server/raftstore/msg_batch.h"
 #include "server/raftstore/store_internal.h"
 
 /* --- those who wait ------------------------------------------------------------------- */
 
-static void add(struct parts *list, struct part *p)
+static void add(struct pending_queue *list, struct pending *p)
 {
 	p->next = NULL;
 	if (list->last)
@@ -23,9 +23,9 @@ static void add(struct parts *list, struct part *p)
 	list->last = p;
 }
 
-static struct part *take(struct parts *list)
+static struct pending *take(struct pending_queue *list)
 {
-	struct part *p = list->first;
+	struct pending *p = list->first;
 
 	list->first = p->next;
 	if (!p->next)
@@ -33,9 +33,9 @@ static struct part *take(struct parts *list)
 	return p;
 }
 
-static struct part *part_new(raft_id from, uint64_t request, ProtobufCBinaryData get)
+static struct pending *pending_new(raft_id from, uint64_t request, ProtobufCBinaryData get)
 {
-	struct part *p = xcalloc(1, sizeof *p + get.len);
+	struct pending *p = xcalloc(1, sizeof *p + get.len);
 
 	p->from = from;
 	p->request = request;
@@ -50,9 +50,9 @@ static void answer(struct store *s, raft_id to, Raftstore__Answer *a)
 	struct raft_entries *items = nodes_items(s, to, a->response.len);
 
 	if (items)
-		parcel_add(items, PARCEL_ANSWER, &a->base);
+		msg_batch_add(items, ITEM_ANSWER, &a->base);
 	else
-		questions_answered(s, to, a);
+		subrequests_answered(s, to, a);
 }
 
 static void answer_without(
@@ -83,11 +83,11 @@ bool serve_place(const struct store *s, range_key key, Raftstore__Place *place)
 	place->size = r->size;
 	place->leader = replica_leader(r);
 	/* A range that has left this node sends no news any more. */
-	return !roster_is_replaced(&s->roster, s->self) ||
+	return !node_table_is_replaced(&s->table, s->self) ||
 	       (members_has(&r->members, s->self) && place->leader != RAFT_NONE);
 }
 
-static bool tell_place(struct store *s, raft_id to, const Raftstore__Part *p)
+static bool answer_place(struct store *s, raft_id to, const Raftstore__Subrequest *p)
 {
 	Raftstore__Answer a = RAFTSTORE__ANSWER__INIT;
 	Raftstore__Place place;
@@ -101,9 +101,9 @@ static bool tell_place(struct store *s, raft_id to, const Raftstore__Part *p)
 	return true;
 }
 
-static void send_first_away(struct store *s, struct parts *list)
+static void refuse_first(struct store *s, struct pending_queue *list)
 {
-	struct part *p = take(list);
+	struct pending *p = take(list);
 
 	serve_refuse(s, p->from, p->request);
 	free(p);
@@ -111,13 +111,13 @@ static void send_first_away(struct store *s, struct parts *list)
 
 /* --- requests ------------------------------------------------------------------------- */
 
-static bool propose(struct replica *r, raft_id from, const Raftstore__Part *p)
+static bool propose(struct replica *r, raft_id from, const Raftstore__Subrequest *p)
 {
 	Raftstore__Command c = RAFTSTORE__COMMAND__INIT;
 
 	c.node = from;
 	c.request = p->request;
-	if (p->kind == RAFTSTORE__PART__KIND__PUT) {
+	if (p->kind == RAFTSTORE__SUBREQUEST__KIND__PUT) {
 		c.what_case = RAFTSTORE__COMMAND__WHAT_PUT;
 		c.put = p->what;
 	} else {
@@ -127,14 +127,14 @@ static bool propose(struct replica *r, raft_id from, const Raftstore__Part *p)
 	return replica_propose(r, &c);
 }
 
-bool serve_part(struct store *s, raft_id from, const Raftstore__Part *p)
+bool serve_subrequest(struct store *s, raft_id from, const Raftstore__Subrequest *p)
 {
 	struct replica *r = replica_find(s, p->range);
-	struct part *part;
+	struct pending *pending;
 
-	if (p->kind == RAFTSTORE__PART__KIND__WHERE)
-		return tell_place(s, from, p);
-	if (p->kind == RAFTSTORE__PART__KIND__JOIN) {
+	if (p->kind == RAFTSTORE__SUBREQUEST__KIND__WHERE)
+		return answer_place(s, from, p);
+	if (p->kind == RAFTSTORE__SUBREQUEST__KIND__JOIN) {
 		join_propose(s, p->what);
 		return true;
 	}
@@ -142,18 +142,18 @@ bool serve_part(struct store *s, raft_id from, const Raftstore__Part *p)
 		return false;
 	bool slept = !r->group.awake;
 	raft_multi_wake(&r->group);
-	if (p->kind == RAFTSTORE__PART__KIND__GET) {
+	if (p->kind == RAFTSTORE__SUBREQUEST__KIND__GET) {
 		if (slept) /* again, as soon as it has answered: nothing has changed */
 			r->group.idle = r->group.multi->idle_ticks;
-		add(&r->reads, part_new(from, p->request, p->what));
+		add(&r->reads, pending_new(from, p->request, p->what));
 		raft_multi_touch(&r->group);
 		return true;
 	}
 	if (!propose(r, from, p))
 		return false;
-	part = part_new(from, p->request, (ProtobufCBinaryData){0});
-	part->term = raft_rawnode_basic_status(r->group.app.rn).hard_state.term;
-	add(&r->proposals, part);
+	pending = pending_new(from, p->request, (ProtobufCBinaryData){0});
+	pending->term = raft_rawnode_basic_status(r->group.app.rn).hard_state.term;
+	add(&r->proposals, pending);
 	return true;
 }
 
@@ -162,23 +162,23 @@ bool serve_part(struct store *s, raft_id from, const Raftstore__Part *p)
 /* The context of a ReadIndex request. Followers echo it, and a late echo of an equal context would
  * confirm a newer read. So no context is used twice in a group, by any node or after a restart. */
 struct read_context {
-	uint64_t node_and_run, question;
+	uint64_t node_and_incarnation, read_seq;
 };
 
 static struct read_context context_of(const struct replica *r)
 {
-	return (struct read_context){r->store->self << 56 | r->store->run, r->question};
+	return (struct read_context){r->store->self << 56 | r->store->incarnation, r->read_seq};
 }
 
-void serve_ask(struct replica *r)
+void serve_request_read_index(struct replica *r)
 {
 	/* A follower would forward the request. serve_ready refuses its reads instead. */
-	if (!r->reads.last || r->reads.last->question || !replica_leads(r))
+	if (!r->reads.last || r->reads.last->read_seq || !replica_leads(r))
 		return;
-	r->question++;
-	for (struct part *p = r->reads.first; p; p = p->next)
-		if (!p->question)
-			p->question = r->question;
+	r->read_seq++;
+	for (struct pending *p = r->reads.first; p; p = p->next)
+		if (!p->read_seq)
+			p->read_seq = r->read_seq;
 	const struct read_context context = context_of(r);
 	raft_rawnode_read_index(r->group.app.rn, &context, sizeof context);
 }
@@ -190,21 +190,22 @@ void serve_confirmed(struct replica *r, const struct raft_read_state *rs)
 	/* Raft gets no ReadIndex messages from other nodes (store.c). */
 	assert(rs->request_ctx.len == sizeof got);
 	memcpy(&got, raft_context_data(&rs->request_ctx), sizeof got);
-	assert(got.node_and_run == context_of(r).node_and_run && got.question <= r->question);
-	for (struct part *p = r->reads.first; p && p->question <= got.question; p = p->next)
-		if (p->question && !p->index)
+	assert(got.node_and_incarnation == context_of(r).node_and_incarnation &&
+		got.read_seq <= r->read_seq);
+	for (struct pending *p = r->reads.first; p && p->read_seq <= got.read_seq; p = p->next)
+		if (p->read_seq && !p->index)
 			p->index = rs->index;
 }
 
 /* A leader knows the commit index only after it has committed an entry of its term. A lone voter
  * may get a read index earlier, and a power cut may have set its commit index back. */
-static bool can_read(const struct replica *r, const struct part *p)
+static bool can_read(const struct replica *r, const struct pending *p)
 {
 	return p->index && p->index <= r->applied &&
 	       r->applied_term == raft_rawnode_basic_status(r->group.app.rn).hard_state.term;
 }
 
-static void read_now(struct replica *r, const struct part *p)
+static void read_now(struct replica *r, const struct pending *p)
 {
 	Raftstore__Answer a = RAFTSTORE__ANSWER__INIT;
 
@@ -217,9 +218,9 @@ static void read_now(struct replica *r, const struct part *p)
 void serve_ready(struct replica *r)
 {
 	while (r->reads.first && !replica_leads(r))
-		send_first_away(r->store, &r->reads);
+		refuse_first(r->store, &r->reads);
 	while (r->reads.first && can_read(r, r->reads.first)) {
-		struct part *p = take(&r->reads);
+		struct pending *p = take(&r->reads);
 		read_now(r, p);
 		free(p);
 	}
@@ -229,30 +230,30 @@ void serve_ready(struct replica *r)
 
 bool serve_waits_for(const struct replica *r, const Raftstore__Command *c)
 {
-	const struct part *p = r->proposals.first;
+	const struct pending *p = r->proposals.first;
 
 	return p && p->from == c->node && p->request == c->request;
 }
 
 void serve_applied(struct replica *r, Raftstore__Answer *a)
 {
-	struct part *p = take(&r->proposals);
+	struct pending *p = take(&r->proposals);
 
 	assert(p->request == a->request);
 	answer(r->store, p->from, a);
 	free(p);
 }
 
-void serve_overtaken(struct replica *r, raft_term term)
+void serve_refuse_stale(struct replica *r, raft_term term)
 {
 	while (r->proposals.first && r->proposals.first->term < term)
-		send_first_away(r->store, &r->proposals);
+		refuse_first(r->store, &r->proposals);
 }
 
-void serve_lose_track(struct replica *r)
+void serve_abandon_proposals(struct replica *r)
 {
 	while (r->proposals.first) {
-		struct part *p = take(&r->proposals);
+		struct pending *p = take(&r->proposals);
 		if (p->from == r->store->self)
 			answer_without(
 				r->store, p->from, p->request, RAFTSTORE__ANSWER__OUTCOME__UNKNOWN);

@@ -11,15 +11,15 @@
 #include "raft/raftpb/raftpb.h"
 #include "server/base/log.h"
 #include "server/base/util.h"
-#include "server/raftstore/parcel.h"
+#include "server/raftstore/msg_batch.h"
 
 enum {
 	/* A parcel goes to the WAL when it has so many bytes. Its last item adds at most as much
 	 * again, or one entry. The WAL's own limit is 10 MiB. */
-	PARCEL_BYTES = 4 << 20,
+	BATCH_BYTES = 4 << 20,
 	RETRY_MS = 1000,
-	SAY_EVERY = 60, /* tries */
-	LOOK_MS = 50,
+	LOG_EVERY_TRIES = 60, /* tries */
+	STOP_POLL_MS = 50,
 };
 
 /* The WAL wants terms, of which a shared log has none. */
@@ -35,23 +35,23 @@ char *shared_log_create(struct shared_log *l, const char *dir, const struct wal_
 }
 
 /* Calls saved() for each item of a parcel. Returns: false if it is malformed. */
-static bool tell(const struct raft_entry *e, shared_log_saved *saved, void *arg)
+static bool replay_batch(const struct raft_entry *e, shared_log_saved *saved, void *arg)
 {
-	struct raft_message parcel, m;
-	bool ok = parcel_raft(e, &parcel);
+	struct raft_message batch, m;
+	bool ok = item_decode_raft(e, &batch);
 
 	if (!ok)
 		return false;
-	for (uint32_t i = 0; ok && i < parcel.entries.len; i++) {
-		ok = parcel_raft(&parcel.entries.v[i], &m);
+	for (uint32_t i = 0; ok && i < batch.entries.len; i++) {
+		ok = item_decode_raft(&batch.entries.v[i], &m);
 		if (ok)
-			saved(arg, parcel_range(&parcel.entries.v[i]), &m);
+			saved(arg, item_range(&batch.entries.v[i]), &m);
 	}
-	raft_message_free(&parcel);
+	raft_message_free(&batch);
 	return ok;
 }
 
-static char *tell_all(struct shared_log *l, const char *dir, const struct wal_contents *c,
+static char *replay(struct shared_log *l, const char *dir, const struct wal_contents *c,
 	shared_log_saved *saved, void *arg)
 {
 	if (c->repair)
@@ -59,7 +59,7 @@ static char *tell_all(struct shared_log *l, const char *dir, const struct wal_co
 	l->last = c->last_index;
 	for (uint32_t i = 0; i < c->entries.len; i++) {
 		l->written += c->entries.v[i].len;
-		if (!tell(&c->entries.v[i], saved, arg))
+		if (!replay_batch(&c->entries.v[i], saved, arg))
 			return xasprintf("the log at %s holds data that is not from ranges at %llu",
 				dir, c->entries.v[i].index);
 	}
@@ -78,15 +78,15 @@ char *shared_log_open(struct shared_log *l, const char *dir, const struct wal_me
 		err = wal_open(dir, checkpoint, &l->wal, &c, &fault);
 	if (err)
 		return xstrdup(fault.text);
-	char *why =
+	char *error =
 		c.metadata.node_id == who->node_id && c.metadata.cluster_id == who->cluster_id
-			? tell_all(l, dir, &c, saved, arg)
+			? replay(l, dir, &c, saved, arg)
 			: xasprintf("the data in %s belongs to another node or cluster: give the "
 				    "--name and the --initial-cluster with which it last ran, "
 				    "or another --data-dir",
 				  dir);
 	wal_contents_free(&c);
-	return why;
+	return error;
 }
 
 /* --- writing -------------------------------------------------------------------------- */
@@ -94,13 +94,13 @@ char *shared_log_open(struct shared_log *l, const char *dir, const struct wal_me
 /* Appends the added items to the WAL, as one entry. */
 static void seal(struct shared_log *l)
 {
-	const struct raft_message parcel = {.type = MSG_STORAGE_APPEND, .entries = l->items};
+	const struct raft_message batch = {.type = MSG_STORAGE_APPEND, .entries = l->items};
 	struct wal_fault fault;
 
 	if (!l->items.len)
 		return;
-	struct raft_buf *buf = raft_buf_new(raftpb_message_size(&parcel));
-	raftpb_message_encode(&parcel, buf->data);
+	struct raft_buf *buf = raft_buf_new(raftpb_message_size(&batch));
+	raftpb_message_encode(&batch, buf->data);
 	const struct raft_entry e = {
 		.term = TERM, .index = ++l->last, .data = buf->data, .len = buf->len, .buf = buf};
 	if (wal_append(l->wal, NULL, &e, 1, &fault) != WAL_OK)
@@ -117,7 +117,7 @@ static uint32_t count_fitting(const struct raft_entry *ents, uint32_t len)
 	uint64_t bytes = 0;
 	uint32_t n = 0;
 
-	while (n < len && (n == 0 || bytes + raft_entry_size(&ents[n]) <= PARCEL_BYTES))
+	while (n < len && (n == 0 || bytes + raft_entry_size(&ents[n]) <= BATCH_BYTES))
 		bytes += raft_entry_size(&ents[n++]);
 	return n;
 }
@@ -138,9 +138,9 @@ void shared_log_add(
 			part.vote = m->vote;
 			part.commit = m->commit;
 		}
-		parcel_add_raft(&l->items, range, PARCEL_RAFT, &part);
+		msg_batch_add_raft(&l->items, range, ITEM_RAFT, &part);
 		l->bytes += l->items.v[l->items.len - 1].len;
-		if (l->bytes >= PARCEL_BYTES)
+		if (l->bytes >= BATCH_BYTES)
 			seal(l);
 		part.snapshot = NULL;
 	} while (from < m->entries.len);
@@ -161,16 +161,16 @@ static bool must_stop(const struct shared_log *l)
 /* Logs why the write has failed, and waits before the next try. */
 static void wait_for_disk(struct shared_log *l, const struct wal_fault *fault)
 {
-	if (l->refusals++ % SAY_EVERY == 0)
+	if (l->refusals++ % LOG_EVERY_TRIES == 0)
 		log_error("cannot write the log; trying again each second, and sending nothing "
 			  "until it works: free some space, or check the disk",
 			LOG_STR("error", fault->text));
 	atomic_store(l->refusing, 1);
-	for (int ms = 0; ms < RETRY_MS; ms += LOOK_MS) {
+	for (int ms = 0; ms < RETRY_MS; ms += STOP_POLL_MS) {
 		if (must_stop(l))
 			log_fatal("stopped while the log could not be written; nothing that was "
 				  "acknowledged is lost");
-		nanosleep(&(struct timespec){.tv_nsec = LOOK_MS * 1000000l}, NULL);
+		nanosleep(&(struct timespec){.tv_nsec = STOP_POLL_MS * 1000000l}, NULL);
 	}
 }
 

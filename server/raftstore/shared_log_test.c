@@ -45,9 +45,9 @@ static void open_again(struct shared_log *l, const char *dir, struct known *know
 	shared_log_close(l);
 	*l = (struct shared_log){.stopping = &stopping, .refusing = &refusing};
 	memset(known, 0, RANGES * sizeof *known);
-	char *why = shared_log_open(l, dir, &me, note, known);
-	if (why)
-		FAIL("%s", why);
+	char *error = shared_log_open(l, dir, &me, note, known);
+	if (error)
+		FAIL("%s", error);
 }
 
 /* Saves an entry for a range. */
@@ -61,7 +61,7 @@ static void save(struct shared_log *l, uint64_t range, raft_index index, struct 
 	shared_log_add(l, range, &m, true);
 }
 
-TEST(shared_log_tells_what_was_saved)
+TEST(shared_log_replays_what_was_saved)
 {
 	char *root = testdir_make(), *dir = xasprintf("%s/log", root);
 	struct shared_log l = {.stopping = &stopping, .refusing = &refusing};
@@ -78,10 +78,10 @@ TEST(shared_log_tells_what_was_saved)
 	open_again(&l, dir, known);
 	for (int i = 0; i < RANGES; i++)
 		EXPECT(known[i].last == 5 && known[i].term == 3 && known[i].bytes == 50);
-	char *why = shared_log_open(
+	char *error = shared_log_open(
 		&(struct shared_log){0}, dir, &(struct wal_metadata){2, 7}, note, known);
-	EXPECT(why);
-	free(why);
+	EXPECT(error);
+	free(error);
 	shared_log_close(&l);
 	raft_buf_unref(small);
 	free(dir);

@@ -11,48 +11,48 @@
 
 /* --- looking for the middle ----------------------------------------------------------- */
 
-struct middle {
-	struct look look; /* first */
+struct split_check {
+	struct read_job job; /* first */
 	range_key start, end;
 	uint64_t version;  /* of the range when the search began */
 	uint64_t total;    /* bytes of the range when the search began; half of them are to stay */
-	uint64_t seen;     /* bytes so far */
+	uint64_t scanned;  /* bytes so far */
 	struct strbuf key; /* the best one so far; empty: none */
 	uint64_t size;     /* of the keys before it */
 };
 
 /* No part may be empty. So the first key stays, and the last key goes, however large they are. */
-static bool count(void *arg, struct backend_value key, struct backend_value value)
+static bool scan_pair(void *arg, struct backend_value key, struct backend_value value)
 {
-	struct middle *m = arg;
+	struct split_check *m = arg;
 
 	if (!range_before_end((range_key){key.len, (uint8_t *)(uintptr_t)key.data}, m->end))
 		return false;
-	if (m->seen > 0) {
+	if (m->scanned > 0) {
 		strbuf_clear(&m->key);
 		strbuf_append(&m->key, key.data, key.len);
-		m->size = m->seen;
+		m->size = m->scanned;
 	}
-	m->seen += key.len + value.len;
+	m->scanned += key.len + value.len;
 	return m->size < m->total / 2;
 }
 
-static bool find_middle(struct look *l)
+static bool find_split_key(struct read_job *job)
 {
-	struct middle *m = (struct middle *)l;
+	struct split_check *m = (struct split_check *)job;
 
-	backend_view_from(&l->view, BACKEND_KEY,
-		(struct backend_value){m->start.data, m->start.len}, count, NULL, m);
-	return !l->view.lost;
+	backend_view_from(&job->view, BACKEND_KEY,
+		(struct backend_value){m->start.data, m->start.len}, scan_pair, NULL, m);
+	return !job->view.lost;
 }
 
 /* An id is unique, because it contains the node and the number of its start. */
 static uint64_t new_id(struct store *s)
 {
-	return s->self << 56 | (s->run & 0xffffff) << 32 | ++s->ids;
+	return s->self << 56 | (s->incarnation & 0xffffff) << 32 | ++s->ranges_created;
 }
 
-static void propose(struct replica *r, const struct middle *m)
+static void propose(struct replica *r, const struct split_check *m)
 {
 	struct store *s = r->store;
 	Raftstore__Split split = RAFTSTORE__SPLIT__INIT;
@@ -69,13 +69,14 @@ static void propose(struct replica *r, const struct middle *m)
 	replica_propose(r, &c);
 }
 
-static void found(struct look *l, bool ok)
+static void on_checked(struct read_job *job, bool ok)
 {
-	struct middle *m = (struct middle *)l;
-	struct replica *r = replica_find(l->store, l->range);
+	struct split_check *m = (struct split_check *)job;
+	struct replica *r = replica_find(job->store, job->range);
 
 	r->splitting = false;
-	r->uncut = ok && !m->key.len ? m->total : 0; /* a single key, however large, stays whole */
+	r->unsplittable_size =
+		ok && !m->key.len ? m->total : 0; /* a single key, however large, stays whole */
 	if (ok && m->key.len && replica_leads(r))
 		propose(r, m);
 	free(m->start.data);
@@ -94,21 +95,22 @@ static bool has_safe_neighbour(const struct replica *r)
 
 void split_consider(struct replica *r)
 {
-	if (r->size <= r->store->o->range_bytes || r->size == r->uncut || r->splitting ||
-		!replica_leads(r))
+	if (r->size <= r->store->o->range_bytes || r->size == r->unsplittable_size ||
+		r->splitting || !replica_leads(r))
 		return;
 	if (!has_safe_neighbour(r)) {
 		raft_multi_wake(&r->group); /* so the next tick looks again */
 		return;
 	}
-	struct middle *m = xcalloc(1, sizeof *m);
-	*m = (struct middle){.look = {.range = r->group.id, .read = find_middle, .done = found},
+	struct split_check *m = xcalloc(1, sizeof *m);
+	*m = (struct split_check){
+		.job = {.range = r->group.id, .read = find_split_key, .done = on_checked},
 		.start = range_key_copy(r->range.start),
 		.end = range_key_copy(r->range.end),
 		.version = r->range.version,
 		.total = r->size};
 	r->splitting = true;
-	look_begin(r->store, &m->look);
+	read_job_begin(r->store, &m->job);
 }
 
 /* --- cutting -------------------------------------------------------------------------- */
@@ -132,7 +134,8 @@ void split_apply(struct replica *r, const Raftstore__Split *split)
 	assert(stays <= r->size);
 	/* The right part may have voted already. It keeps that vote. */
 	const struct range right = {split->new_id, r->range.version, split->key, end};
-	replica_arrive(replica_state_begin(s, &right, &r->members, r->revision, r->size - stays));
+	replica_resume_when_durable(
+		replica_state_begin(s, &right, &r->members, r->revision, r->size - stays));
 	r->size = stays;
 	free(end.data);
 	s->counts.splits++;

@@ -7,7 +7,7 @@
 
 #include "server/base/log.h"
 #include "server/raftstore/move.h"
-#include "server/raftstore/parcel.h"
+#include "server/raftstore/msg_batch.h"
 #include "server/raftstore/serve.h"
 #include "server/raftstore/split.h"
 #include "server/raftstore/store_internal.h"
@@ -16,12 +16,12 @@
 
 /* Returns the replica that a message is for. The range may be unknown here: this node has not
  * applied its split yet, or is a new node. */
-static struct replica *addressee(struct store *s, uint64_t id)
+static struct replica *replica_for_message(struct store *s, uint64_t id)
 {
 	struct replica *r = replica_get(s, id);
 
-	if (!r->range.id && !r->group.app.rn && !r->strange)
-		r->strange = true;
+	if (!r->range.id && !r->group.app.rn && !r->start_deferred)
+		r->start_deferred = true;
 	return r;
 }
 
@@ -34,29 +34,29 @@ static bool is_forwarded_read(enum raft_message_type type)
 
 static void take_raft(struct store *s, raft_id from, const struct raft_entry *item)
 {
-	struct raft_envelope letter = {.rest = parcel_kind(item) == PARCEL_REST};
+	struct raft_envelope envelope = {.rest = item_kind(item) == ITEM_SLEEP};
 
-	if (!parcel_raft(item, &letter.m))
+	if (!item_decode_raft(item, &envelope.m))
 		return;
-	struct replica *r = addressee(s, parcel_range(item));
-	if (letter.m.from == from && letter.m.type == MSG_SNAP_STATUS)
+	struct replica *r = replica_for_message(s, item_range(item));
+	if (envelope.m.from == from && envelope.m.type == MSG_SNAP_STATUS)
 		range_snapshot_missed(r, from);
-	if (letter.m.from != from || raft_is_local_msg(letter.m.type) ||
-		is_forwarded_read(letter.m.type))
-		raft_message_free(&letter.m);
-	else if (letter.m.type == MSG_SNAP)
-		range_snapshot_receive(r, &letter.m);
+	if (envelope.m.from != from || raft_is_local_msg(envelope.m.type) ||
+		is_forwarded_read(envelope.m.type))
+		raft_message_free(&envelope.m);
+	else if (envelope.m.type == MSG_SNAP)
+		range_snapshot_receive(r, &envelope.m);
 	else
-		raft_multi_receive(&r->group, &letter);
+		raft_multi_receive(&r->group, &envelope);
 }
 
-static void take_part(struct store *s, raft_id from, const struct raft_entry *item)
+static void take_subrequest(struct store *s, raft_id from, const struct raft_entry *item)
 {
-	Raftstore__Part *p = raftstore__part__unpack(NULL, item->len, item->data);
+	Raftstore__Subrequest *p = raftstore__subrequest__unpack(NULL, item->len, item->data);
 
-	if (p && !serve_part(s, from, p))
+	if (p && !serve_subrequest(s, from, p))
 		serve_refuse(s, from, p->request);
-	raftstore__part__free_unpacked(p, NULL);
+	raftstore__subrequest__free_unpacked(p, NULL);
 }
 
 static void take_answer(struct store *s, raft_id from, const struct raft_entry *item)
@@ -64,24 +64,24 @@ static void take_answer(struct store *s, raft_id from, const struct raft_entry *
 	Raftstore__Answer *a = raftstore__answer__unpack(NULL, item->len, item->data);
 
 	if (a)
-		questions_answered(s, from, a);
+		subrequests_answered(s, from, a);
 	raftstore__answer__free_unpacked(a, NULL);
 }
 
-static void take_parcel(struct store *s, struct raft_message *parcel)
+static void take_batch(struct store *s, struct raft_message *batch)
 {
-	bool heard = nodes_heard(s, parcel);
+	bool heard = nodes_accept_batch(s, batch);
 
-	for (uint32_t i = 0; heard && i < parcel->entries.len; i++) {
-		const struct raft_entry *item = &parcel->entries.v[i];
-		if (parcel_kind(item) == PARCEL_PART)
-			take_part(s, parcel->from, item);
-		else if (parcel_kind(item) == PARCEL_ANSWER)
-			take_answer(s, parcel->from, item);
-		else if (parcel_kind(item) != PARCEL_ROSTER)
-			take_raft(s, parcel->from, item);
+	for (uint32_t i = 0; heard && i < batch->entries.len; i++) {
+		const struct raft_entry *item = &batch->entries.v[i];
+		if (item_kind(item) == ITEM_SUBREQUEST)
+			take_subrequest(s, batch->from, item);
+		else if (item_kind(item) == ITEM_ANSWER)
+			take_answer(s, batch->from, item);
+		else if (item_kind(item) != ITEM_NODE_TABLE)
+			take_raft(s, batch->from, item);
 	}
-	raft_message_free(parcel);
+	raft_message_free(batch);
 }
 
 /* --- waiting for the database --------------------------------------------------------- */
@@ -107,42 +107,42 @@ static void ask_for_durable(struct store *s)
 		s->durable_asked = s->durable_wanted;
 }
 
-void replica_arrive(struct replica *r)
+void replica_resume_when_durable(struct replica *r)
 {
 	struct store *s = r->store;
 
-	assert(!r->arrives);
-	r->arrives = store_want_durable(s);
+	assert(!r->resume_at);
+	r->resume_at = store_want_durable(s);
 	r->paused = r->group.app.rn;
 	r->group.app.rn = NULL;
-	r->next_arriving = s->arriving;
-	s->arriving = r;
+	r->next_waiting = s->waiting;
+	s->waiting = r;
 }
 
-static void arrive(struct replica *r)
+static void resume(struct replica *r)
 {
-	struct raft_envelope letter = {.m = raft_message_move(&r->arrival)};
+	struct raft_envelope envelope = {.m = raft_message_move(&r->pending_snapshot)};
 
-	r->arrives = 0;
-	if (letter.m.type != MSG_SNAP) {
+	r->resume_at = 0;
+	if (envelope.m.type != MSG_SNAP) {
 		replica_start(r);
 		return;
 	}
 	r->group.app.rn = r->paused;
 	r->paused = NULL;
-	raft_multi_receive(&r->group, &letter);
+	raft_multi_receive(&r->group, &envelope);
 }
 
-static void let_arrive(struct store *s)
+static void resume_durable(struct store *s)
 {
-	for (struct replica **at = &s->arriving; *at;) {
+	for (struct replica **at = &s->waiting; *at;) {
 		struct replica *r = *at;
-		if (r->arrives > s->durable) {
-			at = &r->next_arriving;
+		if (r->resume_at > s->durable) {
+			at = &r->next_waiting;
 			continue;
 		}
-		*at = r->next_arriving;
-		arrive(r);
+		*at = r->next_waiting;
+		resume(r);
 	}
 }
 
@@ -150,42 +150,42 @@ static void let_arrive(struct store *s)
 
 void store_take(struct store *s, struct mail *m)
 {
-	struct store_letter *letter;
-	struct store_visit *visit;
+	struct store_msg *msg;
+	struct store_task *task;
 
 	switch ((enum store_mail)m->kind) {
-	case STORE_PARCEL:
-		letter = container_of(m, struct store_letter, mail);
-		take_parcel(s, &letter->m);
-		free(letter);
+	case STORE_BATCH:
+		msg = container_of(m, struct store_msg, mail);
+		take_batch(s, &msg->m);
+		free(msg);
 		break;
 	case STORE_NODE_ENDED:
-		letter = container_of(m, struct store_letter, mail);
-		nodes_ended(s, letter->m.from);
-		free(letter);
+		msg = container_of(m, struct store_msg, mail);
+		nodes_ended(s, msg->m.from);
+		free(msg);
 		break;
 	case STORE_NODE_MISSED:
-		letter = container_of(m, struct store_letter, mail);
-		nodes_missed(s, letter->m.from);
-		free(letter);
+		msg = container_of(m, struct store_msg, mail);
+		nodes_missed(s, msg->m.from);
+		free(msg);
 		break;
 	case STORE_FOREIGN:
 		identity_note_mismatch(s);
-		free(container_of(m, struct store_letter, mail));
+		free(container_of(m, struct store_msg, mail));
 		break;
 	case STORE_CALL:
 		requests_begin(s, container_of(m, struct rpc_call, mail), NULL);
 		break;
-	case STORE_VISIT:
-		visit = container_of(m, struct store_visit, mail);
-		visit->run(visit, s);
+	case STORE_TASK:
+		task = container_of(m, struct store_task, mail);
+		task->run(task, s);
 		break;
-	case STORE_LOOK:
-		look_end(container_of(m, struct look, mail));
+	case STORE_READ_DONE:
+		read_job_end(container_of(m, struct read_job, mail));
 		break;
 	case STORE_DURABLE:
 		s->durable = s->durable_asked;
-		let_arrive(s);
+		resume_durable(s);
 		break;
 	}
 }
@@ -193,15 +193,15 @@ void store_take(struct store *s, struct mail *m)
 /* Starts the replicas of unknown ranges if this node lacks their keys. Each of them then gets a
  * snapshot. If another range here still has the keys, that range is behind, and the replica waits
  * for it. Usually the split in its log then creates the new range. */
-static void look_at_strangers(struct store *s)
+static void start_uninitialized(struct store *s)
 {
 	s->counts.keys_missing = range_map_has_gap(&s->map);
 	for (size_t i = 0; s->counts.keys_missing && i < s->n_replicas; i++) {
 		struct replica *r = s->replicas[i];
 		bool known = r->range.start.len;
-		if (!r->strange || (known && range_map_find(&s->map, r->range.start)))
+		if (!r->start_deferred || (known && range_map_find(&s->map, r->range.start)))
 			continue;
-		r->strange = false;
+		r->start_deferred = false;
 		replica_start(r);
 	}
 }
@@ -221,7 +221,7 @@ void store_count(struct store *s)
 }
 
 /* The work of a leader that is not part of raft. */
-static void look_after_ranges(struct store *s)
+static void tick_leaders(struct store *s)
 {
 	for (struct raft_group *g = s->multi.awake; g; g = g->next_awake)
 		split_consider(replica_in(g));
@@ -230,10 +230,10 @@ static void look_after_ranges(struct store *s)
 }
 
 /* No request waits for the database, so only this check reports its failures. */
-static void look_at_database(struct store *s)
+static void check_database(struct store *s)
 {
-	char why[1024];
-	bool refuses = backend_failing(s->b, why, sizeof why);
+	char error[1024];
+	bool refuses = backend_failing(s->b, error, sizeof error);
 
 	if (refuses == (s->counts.disk_refuses != 0))
 		return;
@@ -241,7 +241,7 @@ static void look_at_database(struct store *s)
 	if (refuses)
 		log_error("cannot write the database; trying again. The missing writes are in the "
 			  "log and in memory",
-			LOG_STR("error", why));
+			LOG_STR("error", error));
 	else
 		log_info("the database can be written again");
 }
@@ -249,11 +249,11 @@ static void look_at_database(struct store *s)
 void store_tick(struct store *s)
 {
 	s->ticks++;
-	look_at_database(s);
+	check_database(s);
 	nodes_tick(s);
-	look_after_ranges(s);
+	tick_leaders(s);
 	raft_multi_tick(&s->multi);
-	look_at_strangers(s);
+	start_uninitialized(s);
 	requests_tick(s);
 	store_count(s);
 }
@@ -270,9 +270,9 @@ void store_sync(struct raft_multi *m)
 
 void store_work(struct store *s)
 {
-	if (s->roster.changed)
-		s->o->meet(s->o->arg, &s->roster);
-	s->roster.changed = false;
+	if (s->table.changed)
+		s->o->update_peers(s->o->arg, &s->table);
+	s->table.changed = false;
 	raft_multi_work(&s->multi);
 	nodes_send(s);
 	checkpoint_consider(s);

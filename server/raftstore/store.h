@@ -24,7 +24,7 @@
 #include "raft/raft.h"
 #include "server/base/mailbox.h"
 
-struct roster;
+struct node_table;
 struct store;
 
 struct store_options {
@@ -35,14 +35,14 @@ struct store_options {
 	/* For a node that joins a running cluster: the name of the node whose place it takes, and
 	 * its own peer URLs. Otherwise NULL. */
 	const char *replaces, *urls;
-	unsigned election_ticks; /* of silence, after which a node counts as dead */
-	size_t initial_ranges;   /* of a new cluster */
-	uint64_t range_bytes;    /* a range with more than this is split */
-	uint64_t log_bytes;      /* the log restarts after this many bytes */
-	uint64_t move_bytes;     /* of ranges that may begin to move to this node in a tick */
-	uint64_t max_request;    /* bytes of a request */
-	uint64_t max_answers;    /* bytes of all responses under construction */
-	uint64_t seed;           /* of raft's timeouts, for tests; 0: a random one */
+	unsigned election_ticks;    /* of silence, after which a node counts as dead */
+	size_t initial_ranges;      /* of a new cluster */
+	uint64_t range_bytes;       /* a range with more than this is split */
+	uint64_t log_bytes;         /* the log restarts after this many bytes */
+	uint64_t move_bytes;        /* of ranges that may begin to move to this node in a tick */
+	uint64_t max_request_bytes; /* bytes of a request */
+	uint64_t max_answer_bytes;  /* bytes of all responses under construction */
+	uint64_t seed;              /* of raft's timeouts, for tests; 0: a random one */
 
 	/* Other threads send their mails to this mailbox. The store's thread passes them to
 	 * store_take(). */
@@ -50,7 +50,7 @@ struct store_options {
 	/* Sends a parcel to m->to. Ownership: m is empty afterwards. */
 	void (*send)(void *arg, struct raft_message *m);
 	/* Tells which nodes there are: in the first round, and after each change. */
-	void (*meet)(void *arg, const struct roster *roster);
+	void (*update_peers)(void *arg, const struct node_table *table);
 	void *arg;
 };
 
@@ -81,26 +81,26 @@ struct store_counts {
 
 /* The values of mail.kind that store_take() accepts. */
 enum store_mail {
-	STORE_PARCEL,      /* a struct store_letter, malloc'd: another node's parcel */
+	STORE_BATCH,       /* a struct store_msg, malloc'd: another node's parcel */
 	STORE_NODE_ENDED,  /* the same: the process of node m.from has ended */
 	STORE_NODE_MISSED, /* the same: messages between it and this node may be lost */
 	STORE_FOREIGN,     /* the same: a node does not count this one as part of its cluster */
 	STORE_CALL,        /* a struct rpc_call: a client's Range, Put or DeleteRange */
-	STORE_VISIT,       /* a struct store_visit */
-	STORE_LOOK,        /* private to the store */
+	STORE_TASK,        /* a struct store_task */
+	STORE_READ_DONE,   /* private to the store */
 	STORE_DURABLE,
 };
 
-struct store_letter {
+struct store_msg {
 	struct mail mail;
 	struct raft_message m;
 };
 
 /* A visit lets another thread run a function in the store's thread. s is NULL if the store is
  * closing. */
-struct store_visit {
+struct store_task {
 	struct mail mail;
-	void (*run)(struct store_visit *v, struct store *s);
+	void (*run)(struct store_task *task, struct store *s);
 };
 
 /* store_open opens the data in o->dir, or starts a new cluster there. A new node that replaces

@@ -75,7 +75,7 @@ static void ask(struct cluster *c, struct history *h, int node, struct operation
 }
 
 /* Half of the reads go over many keys, and so over several ranges. */
-static void ask_by_chance(struct cluster *c, struct history *h)
+static void ask_at_random(struct cluster *c, struct history *h)
 {
 	int node = draw_node(c), what = draw(c, 20);
 	struct operation q = {.kind = what < 10 ? READ : what < 19 ? WRITE : DELETE};
@@ -165,7 +165,7 @@ static void judge(const struct history *h)
 static bool all_run(const struct cluster *c)
 {
 	for (int i = 0; i < c->n; i++)
-		if (!c->nodes[i].lost && (!c->nodes[i].s || c->nodes[i].doomed))
+		if (!c->nodes[i].lost && (!c->nodes[i].s || c->nodes[i].crash_on_send))
 			return false;
 	return true;
 }
@@ -174,8 +174,8 @@ static bool all_run(const struct cluster *c)
 static void resume(struct cluster *c, int node)
 {
 	if (c->nodes[node].paused && draw(c, 2))
-		cluster_part(c, node);
-	c->nodes[node].paused = c->nodes[node].stunned = false;
+		cluster_disconnect(c, node);
+	c->nodes[node].paused = c->nodes[node].clock_frozen = false;
 }
 
 static void start_all(struct cluster *c)
@@ -199,7 +199,7 @@ static void isolate(struct cluster *c, int node)
 }
 
 /* Injects a fault, or ends one. */
-static void trouble(struct cluster *c)
+static void inject_fault(struct cluster *c)
 {
 	int a = draw_node(c), b = draw_node(c);
 	unsigned late = draw(c, 3);
@@ -208,14 +208,14 @@ static void trouble(struct cluster *c)
 	case 0:
 	case 1:
 		if (all_run(c))
-			cluster_doom(c, a);
+			cluster_crash_on_send(c, a);
 		break;
 	case 2:
 		raft_cluster_cut(c->net, (raft_id)a + 1, (raft_id)b + 1, true);
 		break;
 	case 3:
 		isolate(c, a);
-		c->nodes[a].stunned = draw(c, 2); /* it believes that it still leads */
+		c->nodes[a].clock_frozen = draw(c, 2); /* it believes that it still leads */
 		break;
 	case 4:
 	case 5:
@@ -261,18 +261,18 @@ static void replace(struct cluster *c)
 
 /* Kills a node just after it has split a range, installed a snapshot or restarted its log. Any
  * state that is only in memory is lost then. */
-static void strike_at_turning_points(struct cluster *c, uint64_t seen[MOST_NODES])
+static void kill_after_transitions(struct cluster *c, uint64_t transitions[MOST_NODES])
 {
 	for (int i = 0; i < c->n; i++) {
 		const struct store *s = c->nodes[i].s;
 		uint64_t now =
 			s ? s->counts.splits + s->counts.snapshots_installed + s->counts.checkpoints
 			  : 0;
-		if (now > seen[i] && all_run(c) && draw(c, 10) == 0) {
+		if (now > transitions[i] && all_run(c) && draw(c, 10) == 0) {
 			cluster_kill(c, i);
 			now = 0;
 		}
-		seen[i] = now;
+		transitions[i] = now;
 	}
 }
 
@@ -309,14 +309,14 @@ static unsigned read_all(struct cluster *c, struct history *h, int node, unsigne
 
 /* Soon after the faults end, each node must serve all keys. A node that has missed several splits
  * may need an election for each. */
-static void end_trouble(struct cluster *c, struct history *h)
+static void heal(struct cluster *c, struct history *h)
 {
 	unsigned ticks_left = RECOVERY_TICKS;
 
 	raft_cluster_cut(c->net, RAFT_NONE, RAFT_NONE, false);
 	raft_cluster_disturb(c->net, 0, 0, 0);
 	for (int i = 0; i < c->n; i++)
-		c->nodes[i].doomed = false;
+		c->nodes[i].crash_on_send = false;
 	start_all(c);
 	for (int i = 0; i < c->n; i++)
 		if (!c->nodes[i].replaced)
@@ -330,7 +330,7 @@ static void end_trouble(struct cluster *c, struct history *h)
 }
 
 /* Returns: the number of nodes that were replaced. */
-static int live(unsigned seed)
+static int run_seed(unsigned seed)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 3,
 		.range_bytes = 1000,
@@ -338,23 +338,23 @@ static int live(unsigned seed)
 		.move_bytes = 300000,
 		.seed = seed});
 	struct history h = {0};
-	uint64_t seen[MOST_NODES] = {0};
+	uint64_t transitions[MOST_NODES] = {0};
 
 	raft_cluster_disturb(c->net, 0, 0, 1);
 	for (int step = 0; step < STEPS; step++) {
 		for (int i = draw(c, AT_ONCE); i >= 0; i--)
-			ask_by_chance(c, &h);
+			ask_at_random(c, &h);
 		if (draw(c, 4) == 0)
-			trouble(c);
+			inject_fault(c);
 		if (seed % 4 != 0 && draw(c, 20) == 0)
 			replace(c);
 		cluster_tick(c, draw(c, 4));
 		for (int i = 0; i < c->n; i++)
 			if (c->nodes[i].s)
 				cluster_expect_sizes(c->nodes[i].s);
-		strike_at_turning_points(c, seen);
+		kill_after_transitions(c, transitions);
 	}
-	end_trouble(c, &h);
+	heal(c, &h);
 	cluster_expect_same(c);
 	ask(c, &h, c->n - 1, (struct operation){.kind = READ, .last = KEYS - 1});
 	for (size_t i = 0; i < h.n; i++)
@@ -376,6 +376,6 @@ TEST_TIMEOUT(store_keeps_its_promises, 60)
 	log_threshold = LOG_ERROR;
 	for (unsigned i = 0; i < n; i++) {
 		printf("SEED=%u\n", first + i);
-		printf("%d nodes were replaced\n", live(first + i));
+		printf("%d nodes were replaced\n", run_seed(first + i));
 	}
 }

@@ -10,7 +10,7 @@
 #include "server/raftstore/nodes.h"
 #include "server/raftstore/replica.h"
 #include "server/raftstore/requests.h"
-#include "server/raftstore/roster.h"
+#include "server/raftstore/node_table.h"
 #include "server/raftstore/shared_log.h"
 #include "server/raftstore/store.h"
 
@@ -18,9 +18,9 @@ struct store {
 	const struct store_options *o;
 	struct store_counts counts;
 	raft_id self;
-	uint64_t data; /* a unique id, given to this directory when it was created */
-	uint64_t run;  /* how often this node has been started */
-	uint64_t ids;  /* given to new ranges in this run */
+	uint64_t data_id;        /* a unique id, given to this directory when it was created */
+	uint64_t incarnation;    /* how often this node has been started */
+	uint64_t ranges_created; /* given to new ranges in this run */
 	uint64_t cluster;
 	uint64_t ticks;
 	_Atomic bool stopping;
@@ -32,17 +32,17 @@ struct store {
 
 	struct replica **replicas; /* by id, ascending */
 	size_t n_replicas, replicas_cap;
-	struct range_map map;     /* of those whose keys are known */
-	struct raft_multi multi;  /* runs them */
-	struct replica *arriving; /* replicas that wait for the database to be durable */
+	struct range_map map;    /* of those whose keys are known */
+	struct raft_multi multi; /* runs them */
+	struct replica *waiting; /* replicas that wait for the database to be durable */
 
-	struct roster roster;
+	struct node_table table;
 	struct nodes nodes;
 	struct identity identity;
 	struct requests requests;
 
 	struct work_pool pool;   /* for struct look */
-	size_t looks;            /* under way */
+	size_t read_jobs;        /* under way */
 	struct replica *senders; /* replicas that are sending a snapshot */
 	uint64_t sending;        /* total size of those snapshots, in bytes */
 
@@ -59,10 +59,10 @@ enum { FORMAT_FIXED_NODES = 1, FORMAT = 2 };
 
 /* Keys of the bucket META, beside those of ranges and nodes. */
 #define KEY_FORMAT "format"
-#define KEY_RUN "run"
-#define KEY_DATA "data"
+#define KEY_INCARNATION "run"
+#define KEY_DATA_ID "data"
 #define KEY_ORIGIN "initial ranges" /* see store_cluster_of */
-#define KEY_ROSTER "roster"
+#define KEY_NODE_TABLE "roster"
 #define KEY_RESTORING "restoring"
 
 /* store_cluster_of returns the id of a cluster that was begun by the nodes of o. origin is the
@@ -81,28 +81,28 @@ void store_sync(struct raft_multi *m);
 uint64_t store_want_durable(struct store *s);
 
 /* A look reads a part of the database at one moment, in parallel with the store's work. */
-struct look {
+struct read_job {
 	struct backend_view view; /* first */
-	struct work_pool_job job;
+	struct work_pool_job work;
 	struct mail mail;
 	struct store *store;
 	uint64_t range;
 	/* Runs in another thread, and may touch only the look. Returns: false if the view was not
 	 * available. */
-	bool (*read)(struct look *l);
+	bool (*read)(struct read_job *job);
 	/* Runs in the store's thread. Ownership: this function owns l. */
-	void (*done)(struct look *l, bool ok);
+	void (*done)(struct read_job *job, bool ok);
 	bool ok;
 };
 
-void look_begin(struct store *s, struct look *l);
-void look_end(struct look *l);
+void read_job_begin(struct store *s, struct read_job *job);
+void read_job_end(struct read_job *job);
 
 /* --- range_snapshot.c: sends a whole range to another node --------------------------- */
 
-/* range_snapshot_make starts a snapshot of r, for members that need entries that r has
+/* range_snapshot_generate starts a snapshot of r, for members that need entries that r has
  * compacted. */
-void range_snapshot_make(struct replica *r);
+void range_snapshot_generate(struct replica *r);
 
 /* range_snapshot_forget drops r's snapshot. Raft gets a new one when it asks again. */
 void range_snapshot_forget(struct replica *r);

@@ -42,21 +42,21 @@ uint64_t store_cluster_of(const struct store_options *o, uint32_t origin)
 static char *find_self(struct store *s)
 {
 	const struct store_options *o = s->o;
-	raft_id self = roster_find(&s->roster, o->name), old = s->roster.v[self].replaces;
+	raft_id self = node_table_find(&s->table, o->name), old = s->table.v[self].replaces;
 
-	if (o->replaces && (!old || old != roster_find(&s->roster, o->replaces)))
+	if (o->replaces && (!old || old != node_table_find(&s->table, o->replaces)))
 		return xasprintf("%s has the data of an existing node. To start that node, leave "
 				 "--replaces out. For a new node, give another --data-dir",
 			o->dir);
 	for (size_t i = 0; i < o->n_names; i++)
-		if (!roster_find(&s->roster, o->names[i]))
+		if (!node_table_find(&s->table, o->names[i]))
 			return xasprintf(
 				"the data in %s belongs to another node or cluster: it knows "
 				"no node \"%s\". Start this node with its earlier "
 				"--initial-cluster, or give another --data-dir",
 				o->dir, o->names[i]);
 	s->multi.self = s->self = self;
-	nodes_follow_roster(s);
+	nodes_add_neighbours(s);
 	return NULL;
 }
 
@@ -94,12 +94,12 @@ static char *create_log(struct store *s)
 static char *begin_cluster(struct store *s)
 {
 	s->cluster = store_cluster_of(s->o, (uint32_t)s->o->initial_ranges);
-	roster_begin(s);
-	char *why = find_self(s);
-	if (!why)
-		why = create_log(s);
-	if (why)
-		return why;
+	node_table_begin(s);
+	char *error = find_self(s);
+	if (!error)
+		error = create_log(s);
+	if (error)
+		return error;
 	for (size_t i = 0; i < s->o->initial_ranges; i++)
 		make_range(s, i);
 	shared_log_flush(&s->log);
@@ -126,14 +126,14 @@ static char *await_admission(struct store *s)
 char *store_admit(struct store *s, const struct strbuf *answer)
 {
 	assert(!s->self);
-	if (!roster_read(s, answer->data, answer->len))
+	if (!node_table_read(s, answer->data, answer->len))
 		return xstrdup("the cluster has sent a malformed answer");
-	char *why = find_self(s);
-	if (!why)
-		why = create_log(s);
-	if (why)
-		return why;
-	roster_save(s);
+	char *error = find_self(s);
+	if (!error)
+		error = create_log(s);
+	if (error)
+		return error;
+	node_table_save(s);
 	s->counts.keys_missing = 1;
 	return backend_sync(s->b) ? NULL : xstrdup("cannot write the database");
 }
@@ -142,7 +142,7 @@ char *store_admit(struct store *s, const struct strbuf *answer)
 
 struct reading {
 	struct store *s;
-	char *why;
+	char *error;
 };
 
 static bool read_state(void *arg, struct backend_value key, struct backend_value value)
@@ -157,10 +157,10 @@ static bool read_state(void *arg, struct backend_value key, struct backend_value
 		replica_state_set(r, st);
 		r->changed = !st->size_is_exact; /* for correct_size */
 	} else {
-		rd->why = xstrdup("the database has a malformed state of a range");
+		rd->error = xstrdup("the database has a malformed state of a range");
 	}
 	raftstore__range_state__free_unpacked(st, NULL);
-	return !rd->why;
+	return !rd->error;
 }
 
 /* An older release may have left any number as the size. */
@@ -172,7 +172,7 @@ static void correct_size(struct replica *r)
 	replica_state_save(r);
 }
 
-static void take_saved(void *arg, uint64_t range, struct raft_message *m)
+static void replay_saved(void *arg, uint64_t range, struct raft_message *m)
 {
 	replica_log_saved(replica_get(arg, range), m);
 	raft_message_free(m);
@@ -181,7 +181,7 @@ static void take_saved(void *arg, uint64_t range, struct raft_message *m)
 /* Makes the log of a range agree with the database. The database may have a snapshot that raft had
  * not accepted yet. Or the log may have a range from a split that the database lacks. Such a range
  * has sent nothing but votes, so only its vote is kept. */
-static void settle(struct replica *r)
+static void reconcile_log(struct replica *r)
 {
 	if (!r->range.id)
 		replica_log_begin(r, 0, 0);
@@ -192,18 +192,18 @@ static void settle(struct replica *r)
 /* Requires: the roster has been read. */
 static char *continue_cluster(struct store *s)
 {
-	struct reading rd = {.s = s, .why = find_self(s)};
+	struct reading rd = {.s = s, .error = find_self(s)};
 
-	if (!rd.why && !backend_for_each(s->b, BACKEND_META, read_state, &rd))
+	if (!rd.error && !backend_for_each(s->b, BACKEND_META, read_state, &rd))
 		return xstrdup("cannot read the database");
-	if (!rd.why)
-		rd.why = shared_log_open(&s->log, s->log_dir,
-			&(struct wal_metadata){s->self, s->cluster}, take_saved, s);
-	if (rd.why)
-		return rd.why;
+	if (!rd.error)
+		rd.error = shared_log_open(&s->log, s->log_dir,
+			&(struct wal_metadata){s->self, s->cluster}, replay_saved, s);
+	if (rd.error)
+		return rd.error;
 	for (size_t i = 0; i < s->n_replicas; i++) {
 		correct_size(s->replicas[i]);
-		settle(s->replicas[i]);
+		reconcile_log(s->replicas[i]);
 	}
 	shared_log_flush(&s->log);
 	return NULL;
@@ -215,43 +215,43 @@ static char *continue_first_nodes(struct store *s)
 	uint64_t origin = backend_get_number(s->b, BACKEND_META, KEY_ORIGIN);
 
 	s->cluster = store_cluster_of(s->o, (uint32_t)origin);
-	roster_begin(s);
+	node_table_begin(s);
 	return continue_cluster(s);
 }
 
-static char *continue_with_roster(struct store *s)
+static char *continue_with_node_table(struct store *s)
 {
-	void *roster;
+	void *table;
 	size_t len;
 
-	if (!backend_get(s->b, BACKEND_META, KEY_ROSTER, strlen(KEY_ROSTER), &roster, &len))
+	if (!backend_get(s->b, BACKEND_META, KEY_NODE_TABLE, strlen(KEY_NODE_TABLE), &table, &len))
 		return await_admission(s);
-	bool ok = roster_read(s, roster, len);
-	free(roster);
+	bool ok = node_table_read(s, table, len);
+	free(table);
 	return ok ? continue_cluster(s) : xstrdup("the database has a malformed list of nodes");
 }
 
 /* --- closing -------------------------------------------------------------------------- */
 
 /* Ends the mails that have arrived, and begins no new work. */
-static void take_last(struct store *s, uint64_t until_ns)
+static void drain_inbox(struct store *s, uint64_t until_ns)
 {
 	struct mail *next;
 
 	for (struct mail *m = mailbox_take(s->o->inbox, until_ns); m; m = next) {
 		next = m->next;
-		if (m->kind == STORE_LOOK) {
-			look_end(container_of(m, struct look, mail));
+		if (m->kind == STORE_READ_DONE) {
+			read_job_end(container_of(m, struct read_job, mail));
 		} else if (m->kind == STORE_CALL) {
 			rpc_call_fail(container_of(m, struct rpc_call, mail), RPC_STOPPED);
-		} else if (m->kind == STORE_VISIT) {
-			struct store_visit *visit = container_of(m, struct store_visit, mail);
-			visit->run(visit, NULL);
-		} else if (m->kind == STORE_PARCEL || m->kind == STORE_NODE_ENDED ||
+		} else if (m->kind == STORE_TASK) {
+			struct store_task *task = container_of(m, struct store_task, mail);
+			task->run(task, NULL);
+		} else if (m->kind == STORE_BATCH || m->kind == STORE_NODE_ENDED ||
 			   m->kind == STORE_NODE_MISSED || m->kind == STORE_FOREIGN) {
-			struct store_letter *letter = container_of(m, struct store_letter, mail);
-			raft_message_free(&letter->m);
-			free(letter);
+			struct store_msg *msg = container_of(m, struct store_msg, mail);
+			raft_message_free(&msg->m);
+			free(msg);
 		}
 	}
 }
@@ -261,7 +261,7 @@ static bool store_free(struct store *s)
 {
 	bool ok = !s->b || backend_close(s->b);
 
-	take_last(s, 0); /* no more mails can arrive */
+	drain_inbox(s, 0); /* no more mails can arrive */
 	work_pool_stop(&s->pool);
 	work_pool_destroy(&s->pool);
 	for (size_t i = 0; i < s->n_replicas; i++) {
@@ -272,7 +272,7 @@ static bool store_free(struct store *s)
 	free(s->map.v);
 	raft_multi_free(&s->multi);
 	nodes_close(&s->nodes);
-	roster_free(&s->roster);
+	node_table_free(&s->table);
 	shared_log_close(&s->log);
 	free(s->log_dir);
 	arena_free(&s->arena);
@@ -286,22 +286,22 @@ static bool store_free(struct store *s)
  * and must not be overwritten. */
 static char *open_database(struct store *s)
 {
-	char *path = xasprintf("%s/db", s->o->dir), *error = dirs_make(s->o->dir), *why = NULL;
+	char *path = xasprintf("%s/db", s->o->dir), *unmade = dirs_make(s->o->dir), *error = NULL;
 
-	if (error)
-		why = xasprintf("cannot make %s: %m", error);
+	if (unmade)
+		error = xasprintf("cannot make %s: %m", unmade);
 	else if (!dirs_exists(path) && dirs_exists(s->log_dir))
-		why = xasprintf("%s is gone, and %s alone is not enough: put it back, or give "
-				"another --data-dir",
+		error = xasprintf("%s is gone, and %s alone is not enough: put it back, or give "
+				  "another --data-dir",
 			path, s->log_dir);
 	else
-		backend_open(path, 0, &s->b, &why);
-	free(error);
+		backend_open(path, 0, &s->b, &error);
+	free(unmade);
 	free(path);
-	return why;
+	return error;
 }
 
-static bool see_any(void *arg, struct backend_value key, struct backend_value value)
+static bool note_any(void *arg, struct backend_value key, struct backend_value value)
 {
 	(void)key;
 	(void)value;
@@ -318,12 +318,12 @@ static char *begin_or_continue(struct store *s)
 		return xasprintf("%s was written by a later release (format %llu)", s->o->dir,
 			(unsigned long long)format);
 	if (format)
-		return format == FORMAT ? continue_with_roster(s) : continue_first_nodes(s);
+		return format == FORMAT ? continue_with_node_table(s) : continue_first_nodes(s);
 	if (backend_get_number(s->b, BACKEND_META, KEY_RESTORING))
 		return xasprintf("a restore into %s has not finished: remove the directory, and "
 				 "restore again",
 			s->o->dir);
-	if (!backend_for_each(s->b, BACKEND_META, see_any, &used))
+	if (!backend_for_each(s->b, BACKEND_META, note_any, &used))
 		return xstrdup("cannot read the database");
 	if (used)
 		return xasprintf(
@@ -332,33 +332,34 @@ static char *begin_or_continue(struct store *s)
 }
 
 /* Saves the id of this directory, and the number of this start. */
-static char *sign(struct store *s)
+static char *begin_incarnation(struct store *s)
 {
-	s->run = backend_get_number(s->b, BACKEND_META, KEY_RUN) + 1;
-	s->data = backend_get_number(s->b, BACKEND_META, KEY_DATA);
-	while (!s->data)
-		if (TEMP_FAILURE_RETRY(getrandom(&s->data, sizeof s->data, 0)) != sizeof s->data)
+	s->incarnation = backend_get_number(s->b, BACKEND_META, KEY_INCARNATION) + 1;
+	s->data_id = backend_get_number(s->b, BACKEND_META, KEY_DATA_ID);
+	while (!s->data_id)
+		if (TEMP_FAILURE_RETRY(getrandom(&s->data_id, sizeof s->data_id, 0)) !=
+			sizeof s->data_id)
 			return xasprintf("cannot get a random number: %m");
-	backend_put_number(s->b, BACKEND_META, KEY_RUN, s->run);
-	backend_put_number(s->b, BACKEND_META, KEY_DATA, s->data);
+	backend_put_number(s->b, BACKEND_META, KEY_INCARNATION, s->incarnation);
+	backend_put_number(s->b, BACKEND_META, KEY_DATA_ID, s->data_id);
 	return backend_sync(s->b) ? NULL : xstrdup("cannot write the database");
 }
 
 static char *open_all(struct store *s)
 {
-	char *why = open_database(s);
+	char *error = open_database(s);
 
-	if (!why)
-		why = begin_or_continue(s);
-	return why ? why : sign(s);
+	if (!error)
+		error = begin_or_continue(s);
+	return error ? error : begin_incarnation(s);
 }
 
-static const struct raft_multi_ops world = {
+static const struct raft_multi_ops multi_ops = {
 	.sync = store_sync,
 	.post = nodes_post,
 	.before = replica_before,
 	.after = replica_after,
-	.owes = replica_owes,
+	.owes = replica_has_pending,
 };
 
 char *store_open(const struct store_options *o, struct store **out)
@@ -372,11 +373,11 @@ char *store_open(const struct store_options *o, struct store **out)
 	work_pool_init(&s->pool);
 	s->log_dir = xasprintf("%s/log", o->dir);
 	s->multi = (struct raft_multi){
-		.ops = &world, .neighbours = s->nodes.neighbours, .idle_ticks = IDLE_TICKS};
-	char *why = open_all(s);
-	if (why) {
+		.ops = &multi_ops, .neighbours = s->nodes.neighbours, .idle_ticks = IDLE_TICKS};
+	char *error = open_all(s);
+	if (error) {
 		store_free(s);
-		return why;
+		return error;
 	}
 	for (size_t i = 0; i < s->n_replicas; i++)
 		if (s->replicas[i]->range.id)
@@ -410,9 +411,9 @@ void store_stop(struct store *s)
 bool store_close(struct store *s)
 {
 	requests_end(s);
-	while (s->looks) {
+	while (s->read_jobs) {
 		backend_commit(s->b); /* some looks wait for a commit */
-		take_last(s, util_mono_ns() + SECOND_NS / 100);
+		drain_inbox(s, util_mono_ns() + SECOND_NS / 100);
 	}
 	/* The log comes first, because the database must not be ahead of it. */
 	if (s->log.wal)

@@ -8,7 +8,7 @@
 #include "server/base/dirs.h"
 #include "server/raftstore/apply.h"
 #include "server/raftstore/cluster_testing.h"
-#include "server/raftstore/parcel.h"
+#include "server/raftstore/msg_batch.h"
 
 enum { MANY = 100 };
 
@@ -73,7 +73,7 @@ TEST(store_begins_no_write_after_its_time)
 }
 
 /* A write that has waited in vain may be made again if nobody has begun it. */
-TEST(store_tells_which_writes_were_not_begun)
+TEST(store_reports_which_writes_were_not_begun)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
 
@@ -185,10 +185,10 @@ TEST(store_refuses_what_does_not_fit_into_its_memory)
 
 static size_t bytes_sent;
 
-static void count_bytes(struct raft_message *parcel)
+static void count_bytes(struct raft_message *batch)
 {
-	for (uint32_t i = 0; i < parcel->entries.len; i++)
-		bytes_sent += parcel->entries.v[i].len;
+	for (uint32_t i = 0; i < batch->entries.len; i++)
+		bytes_sent += batch->entries.v[i].len;
 }
 
 TEST(store_drops_unknown_fields)
@@ -266,10 +266,10 @@ TEST(store_costs_nothing_at_rest)
 
 	cluster_until(c, cluster_led);
 	cluster_until(c, cluster_asleep);
-	uint64_t parcels = s->counts.parcels_sent, messages = s->counts.messages_sent,
+	uint64_t batches = s->counts.parcels_sent, messages = s->counts.messages_sent,
 		 before = syncs(c);
 	cluster_tick(c, 50);
-	EXPECT_EQ(50 * (NODES - 1), s->counts.parcels_sent - parcels);
+	EXPECT_EQ(50 * (NODES - 1), s->counts.parcels_sent - batches);
 	EXPECT_EQ(0, s->counts.messages_sent - messages);
 	EXPECT_EQ(0, syncs(c) - before);
 	cluster_free(c);
@@ -297,7 +297,7 @@ TEST(store_replaces_dead_leaders)
 }
 
 /* Node 2, next to lead after node 1, is started while that is away: it has never heard it. */
-TEST(store_gives_ranges_back_to_whom_it_had_not_heard)
+TEST(store_gives_ranges_back_to_a_node_that_it_has_never_heard)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = MANY});
 
@@ -341,7 +341,7 @@ TEST(store_does_not_repeat_what_may_have_happened)
 	EXPECT_EQ(RPC_OK, cluster_put(c, a, "key", "second"));
 	while (c->nodes[a].s->counts.checkpoints < 3 || c->nodes[b].s->counts.checkpoints < 3)
 		EXPECT_EQ(RPC_OK, cluster_put(c, a, "other", "x"));
-	cluster_part(c, old);
+	cluster_disconnect(c, old);
 	c->nodes[old].paused = false;
 	/* etcd's clients do not repeat a write after this code */
 	EXPECT_EQ(RPC_CODE_UNAVAILABLE, rpc_error_code(cluster_answered(c, first)));
@@ -353,7 +353,7 @@ TEST(store_does_not_repeat_what_may_have_happened)
 
 /* A node is asked, stands still until it is taken for dead, and is asked again before it has
  * answered. */
-TEST(store_takes_each_answer_for_its_own_question)
+TEST(store_takes_each_answer_for_its_own_subrequest)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 10});
 	Etcdserverpb__RangeRequest r = ETCDSERVERPB__RANGE_REQUEST__INIT;
@@ -382,13 +382,13 @@ TEST(store_takes_each_answer_for_its_own_question)
 static struct strbuf contexts; /* of reads, quoted */
 
 /* Expects that the contexts in a term's heartbeats to one follower differ. */
-static void check_contexts(struct raft_message *parcel)
+static void check_contexts(struct raft_message *batch)
 {
-	for (uint32_t i = 0; i < parcel->entries.len; i++) {
+	for (uint32_t i = 0; i < batch->entries.len; i++) {
 		struct raft_message m;
-		if (parcel_kind(&parcel->entries.v[i]) != PARCEL_RAFT)
+		if (item_kind(&batch->entries.v[i]) != ITEM_RAFT)
 			continue;
-		EXPECT(parcel_raft(&parcel->entries.v[i], &m));
+		EXPECT(item_decode_raft(&batch->entries.v[i], &m));
 		EXPECT(m.type != MSG_READ_INDEX && m.type != MSG_READ_INDEX_RESP);
 		if (m.type == MSG_HEARTBEAT && m.context.len && m.to == m.from % NODES + 1) {
 			struct strbuf text = {0};
@@ -428,18 +428,18 @@ TEST(store_uses_no_read_context_twice)
 /* Gives a node a parcel with one raft message for the first range. */
 static void take_from_peer(struct store *s, const struct store *from, struct raft_message m)
 {
-	struct store_letter *letter = xcalloc(1, sizeof *letter);
+	struct store_msg *msg = xcalloc(1, sizeof *msg);
 
 	m.from = from->self;
 	m.to = s->self;
-	letter->mail.kind = STORE_PARCEL;
-	letter->m = (struct raft_message){.from = from->self,
-		.term = from->run,
-		.index = from->data,
-		.commit = s->data,
-		.reject_hint = from->roster.n};
-	parcel_add_raft(&letter->m.entries, 1, PARCEL_RAFT, &m);
-	store_take(s, &letter->mail);
+	msg->mail.kind = STORE_BATCH;
+	msg->m = (struct raft_message){.from = from->self,
+		.term = from->incarnation,
+		.index = from->data_id,
+		.commit = s->data_id,
+		.reject_hint = from->table.n};
+	msg_batch_add_raft(&msg->m.entries, 1, ITEM_RAFT, &m);
+	store_take(s, &msg->mail);
 }
 
 TEST(store_forwards_no_read_index)
@@ -484,11 +484,11 @@ TEST(store_uses_no_number_for_two_writes)
 	c->nodes[old].paused = true;
 	put = cluster_ask_put(c, node, "key", "second");
 	cluster_tick(c, 0);
-	questions_answered(s, (raft_id)old + 1, &late);
+	subrequests_answered(s, (raft_id)old + 1, &late);
 	EXPECT(!put->ended);
 	late.request = LIST_FIRST(&s->requests.all)->first->number;
 	late.outcome = RAFTSTORE__ANSWER__OUTCOME__AGAIN;
-	questions_answered(s, (raft_id)old + 1, &late);
+	subrequests_answered(s, (raft_id)old + 1, &late);
 	EXPECT(LIST_FIRST(&s->requests.all)->first->number != late.request);
 	c->nodes[old].paused = false;
 	expect_end(c, put, RPC_OK);
@@ -530,9 +530,9 @@ TEST(store_lone_voter_reads_its_last_write_after_a_power_cut)
 	put->call.done = cut_power_when_answered;
 	expect_end(c, put, RPC_OK);
 	cluster_start(c, 0);
-	struct raft_multi_ops world = *c->nodes[0].s->multi.ops;
-	world.sync = read_when_elected;
-	c->nodes[0].s->multi.ops = &world;
+	struct raft_multi_ops multi_ops = *c->nodes[0].s->multi.ops;
+	multi_ops.sync = read_when_elected;
+	c->nodes[0].s->multi.ops = &multi_ops;
 	cluster_until(c, cluster_led);
 	expect_found(c, first_read, 1, 1, false);
 	cluster_free(c);
@@ -591,7 +591,7 @@ static void propose_cut(struct cluster *c, const char *key, uint64_t new_id)
 }
 
 /* A range may change after a command was proposed, so applying checks the command again. */
-TEST(store_looks_at_ranges_when_commands_are_applied)
+TEST(store_checks_ranges_when_commands_are_applied)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
 
@@ -688,7 +688,7 @@ TEST(store_reads_what_is_split_meanwhile)
 }
 
 /* A node that was cut off while ranges were written to, split, and their logs forgotten. */
-TEST(store_sends_ranges_to_who_was_away)
+TEST(store_sends_snapshots_to_a_node_that_was_down)
 {
 	struct cluster *c = cluster_make(
 		&(struct cluster_options){.ranges = 2, .range_bytes = 8192, .log_bytes = 20000});
@@ -707,7 +707,7 @@ TEST(store_sends_ranges_to_who_was_away)
 
 /* A range comes whole twice, one right behind the other, and the log begins anew before raft has taken
  * the first in. */
-TEST(store_begins_its_log_anew_while_a_range_arrives)
+TEST(store_makes_a_checkpoint_while_a_snapshot_waits)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
 	struct store *s = c->nodes[0].s;
@@ -715,21 +715,21 @@ TEST(store_begins_its_log_anew_while_a_range_arrives)
 
 	cluster_until(c, cluster_asleep);
 	r->durable = replica_log_last(r) + 7;
-	r->arrives = s->durable + 1;
+	r->resume_at = s->durable + 1;
 	s->checkpoint = s->durable = 1;
 	checkpoint_consider(s);
 	EXPECT_EQ(1, s->counts.checkpoints);
-	r->arrives = 0;
+	r->resume_at = 0;
 	cluster_free(c);
 }
 
 /* Node a answers heartbeats, but the leader gets none of its acknowledgements. */
-static void drop_acknowledgements(struct raft_message *parcel)
+static void drop_acknowledgements(struct raft_message *batch)
 {
-	for (uint32_t i = 0; parcel->from == 1 && i < parcel->entries.len; i++) {
-		struct raft_entry *item = &parcel->entries.v[i];
+	for (uint32_t i = 0; batch->from == 1 && i < batch->entries.len; i++) {
+		struct raft_entry *item = &batch->entries.v[i];
 		struct raft_message m;
-		if (parcel_kind(item) != PARCEL_RAFT || !parcel_raft(item, &m))
+		if (item_kind(item) != ITEM_RAFT || !item_decode_raft(item, &m))
 			continue;
 		if (m.type == MSG_APP_RESP)
 			item->len = 0;
@@ -786,7 +786,7 @@ static void get_ranges_in_two_parts(unsigned ticks)
 	cluster_free(c);
 }
 
-TEST(store_gives_a_node_its_ranges_soon_after_trouble)
+TEST(store_gives_a_node_its_ranges_soon_after_a_partition)
 {
 	for (unsigned ticks = 0; ticks < 12; ticks++)
 		get_ranges_in_two_parts(ticks);
@@ -829,7 +829,7 @@ TEST(store_skips_no_split_that_it_has_acknowledged)
 
 /* Node 2 is one of two that have acknowledged a change, and forgets it. With the one that has never
  * heard of the change it would be a majority. */
-TEST(store_does_not_believe_who_has_lost_its_data)
+TEST(store_ignores_a_node_that_has_lost_its_data)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
 	char *value;
@@ -863,17 +863,17 @@ TEST(store_ignores_what_comes_late)
 	cluster_start(c, 2);
 	cluster_until(c, cluster_led);
 	known = &c->nodes[0].s->nodes;
-	EXPECT_EQ(2, known->v[3].run);
+	EXPECT_EQ(2, known->v[3].incarnation);
 	struct raft_message late = {
-		.type = MSG_PROP, .from = 3, .to = 1, .term = 1, .index = c->nodes[2].s->data};
+		.type = MSG_PROP, .from = 3, .to = 1, .term = 1, .index = c->nodes[2].s->data_id};
 	raft_messages_push(&c->nodes[0].arrived, &late);
 	cluster_tick(c, 0);
-	EXPECT(known->v[3].run == 2 && known->v[3].neighbour->alive);
+	EXPECT(known->v[3].incarnation == 2 && known->v[3].neighbour->alive);
 	EXPECT(!c->nodes[0].s->identity.logged[3]);
 	cluster_free(c);
 }
 
-TEST(store_leaves_other_programs_databases_alone)
+TEST(store_refuses_another_programs_database)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
 	char *path = xasprintf("%s/db", c->nodes[2].dir), *error;

@@ -5,12 +5,12 @@
 
 #include "server/raftstore/scan.h"
 
-enum { MESSAGE_BYTES = 1 << 20, SEVERAL_MOMENTS = -1 };
+enum { MESSAGE_BYTES = 1 << 20, NO_COMMON_REVISION = -1 };
 
-struct door *stream_door;
+struct store_handle *stream_store;
 
 struct stream {
-	struct errand errand; /* first */
+	struct store_job job; /* first */
 	struct scan scan;
 	Etcdserverpb__RangeRequest *asked;
 	Etcdserverpb__ResponseHeader header;
@@ -28,7 +28,7 @@ static void reply(struct rpc_stream *st, Etcdserverpb__RangeResponse *part)
 
 /* --- in the store's thread ------------------------------------------------------------ */
 
-static void send_range(struct scan *scan, const struct question *range)
+static void send_range(struct scan *scan, const struct subrequest *range)
 {
 	struct stream *stream = container_of(scan, struct stream, scan);
 	Etcdserverpb__RangeResponse *all = etcdserverpb__range_response__unpack(
@@ -48,9 +48,9 @@ static void send_range(struct scan *scan, const struct question *range)
 	etcdserverpb__range_response__free_unpacked(all, NULL);
 }
 
-static void read_piece(struct store_visit *v, struct store *s)
+static void read_piece(struct store_task *task, struct store *s)
 {
-	struct stream *stream = (struct stream *)v;
+	struct stream *stream = (struct stream *)task;
 
 	if (s) {
 		stream->header.cluster_id = store_cluster(s);
@@ -61,7 +61,7 @@ static void read_piece(struct store_visit *v, struct store *s)
 
 static void end_piece(struct scan *scan)
 {
-	errand_return(&container_of(scan, struct stream, scan)->errand);
+	store_job_complete(&container_of(scan, struct stream, scan)->job);
 }
 
 /* --- in net's thread ------------------------------------------------------------------ */
@@ -83,7 +83,7 @@ static void finish(struct stream *stream)
 		rpc_stream_fail(stream->st, scan->error);
 		return;
 	}
-	stream->header.revision = scan->one_moment ? scan->revision : SEVERAL_MOMENTS;
+	stream->header.revision = scan->point_in_time ? scan->revision : NO_COMMON_REVISION;
 	last.header = &stream->header;
 	last.count = scan->count;
 	last.more = stream->asked->limit > 0 && scan->count > stream->asked->limit &&
@@ -97,15 +97,15 @@ static void on_drained(struct rpc_stream *st)
 {
 	struct stream *stream = st->state;
 
-	if (!stream || stream->errand.away || stream->scan.phase == SCAN_ENDED ||
+	if (!stream || stream->job.in_flight || stream->scan.phase == SCAN_ENDED ||
 		rpc_stream_queued(st))
 		return;
-	errand_send(&stream->errand);
+	store_job_submit(&stream->job);
 }
 
-static void on_returned(struct errand *e)
+static void on_job_done(struct store_job *job)
 {
-	struct stream *stream = (struct stream *)e;
+	struct stream *stream = (struct stream *)job;
 
 	if (stream->ended)
 		stream_free(stream);
@@ -126,7 +126,7 @@ static void on_message(struct rpc_stream *st, const uint8_t *data, size_t len)
 	}
 	struct stream *stream = xmalloc(sizeof *stream);
 	*stream = (struct stream){
-		.errand = {.visit.run = read_piece, .returned = on_returned, .door = stream_door},
+		.job = {.task.run = read_piece, .done = on_job_done, .handle = stream_store},
 		.scan = {.asked = asked, .take = send_range, .paused = end_piece},
 		.asked = asked,
 		.header = ETCDSERVERPB__RESPONSE_HEADER__INIT,
@@ -140,7 +140,7 @@ static void on_ended(struct rpc_stream *st)
 {
 	struct stream *stream = st->state;
 
-	if (stream && stream->errand.away)
+	if (stream && stream->job.in_flight)
 		stream->ended = true;
 	else if (stream)
 		stream_free(stream);

@@ -5,11 +5,11 @@
 #ifndef SERVER_RAFTSTORE_STREAM_H
 #define SERVER_RAFTSTORE_STREAM_H
 
-#include "server/raftstore/door.h"
+#include "server/raftstore/store_handle.h"
 #include "server/v3rpc/stream.h"
 
 /* All streams use this door. Set it before a client can connect. */
-extern struct door *stream_door;
+extern struct store_handle *stream_store;
 
 extern const struct rpc_stream_handler stream_handler;
 

@@ -13,7 +13,7 @@
 #include "server/raftstore/pages.h"
 #include "server/raftstore/store.h"
 
-enum { ROSTER_BYTES_MAX = 16 << 20 };
+enum { ANSWER_MAX_BYTES = 16 << 20 };
 
 /* --- parcels -------------------------------------------------------------------------- */
 
@@ -26,12 +26,12 @@ void transport_send(void *t, struct raft_message *m)
 }
 
 /* Ownership: the payloads of m go to the store. */
-static void tell(struct transport *t, enum store_mail what, struct raft_message m)
+static void notify_store(struct transport *t, enum store_mail what, struct raft_message m)
 {
-	struct store_letter *letter = xmalloc(sizeof *letter);
+	struct store_msg *msg = xmalloc(sizeof *msg);
 
-	*letter = (struct store_letter){.mail.kind = what, .m = m};
-	mailbox_send(t->inbox, &letter->mail);
+	*msg = (struct store_msg){.mail.kind = what, .m = m};
+	mailbox_send(t->inbox, &msg->mail);
 }
 
 void transport_serve(struct transport *t, struct http_exchange *x)
@@ -39,7 +39,7 @@ void transport_serve(struct transport *t, struct http_exchange *x)
 	const char *cluster = http_field(x, "x-etcd-cluster-id");
 
 	if (cluster && strtoull(cluster, NULL, 16) != t->options.cluster)
-		tell(t, STORE_FOREIGN, (struct raft_message){0});
+		notify_store(t, STORE_FOREIGN, (struct raft_message){0});
 	rafthttp_serve(t->peers, x);
 }
 
@@ -47,20 +47,20 @@ static void on_received(void *arg, struct raft_message *m)
 {
 	struct transport *t = arg;
 
-	if (m->from <= ROSTER_MAX)
+	if (m->from <= NODE_ID_MAX)
 		t->reports_removal[m->from] = false;
-	tell(t, STORE_PARCEL, raft_message_move(m));
+	notify_store(t, STORE_BATCH, raft_message_move(m));
 }
 
 /* The kernel reports a dead process at once, so the store need not wait for its silence. */
 static void on_ended(void *t, raft_id id)
 {
-	tell(t, STORE_NODE_ENDED, (struct raft_message){.from = id});
+	notify_store(t, STORE_NODE_ENDED, (struct raft_message){.from = id});
 }
 
 static void on_missed(void *t, raft_id id)
 {
-	tell(t, STORE_NODE_MISSED, (struct raft_message){.from = id});
+	notify_store(t, STORE_NODE_MISSED, (struct raft_message){.from = id});
 }
 
 /* A parcel's payloads are its own, so any thread may free it. */
@@ -105,11 +105,11 @@ static void on_expelled(void *arg, raft_id by)
 	struct transport *t = arg;
 	size_t reports = 0;
 
-	tell(t, STORE_FOREIGN, (struct raft_message){0});
-	if (by > ROSTER_MAX || t->reports_removal[by] || !t->size)
-		return; /* the report is repeated, so it can wait for the first transport_meet */
+	notify_store(t, STORE_FOREIGN, (struct raft_message){0});
+	if (by > NODE_ID_MAX || t->reports_removal[by] || !t->size)
+		return; /* the report is repeated, so it can wait for the first transport_update_peers */
 	t->reports_removal[by] = true;
-	for (raft_id id = 1; id <= ROSTER_MAX; id++)
+	for (raft_id id = 1; id <= NODE_ID_MAX; id++)
 		reports += t->reports_removal[id];
 	if (reports > t->size / 2)
 		stop_as_replaced(t);
@@ -122,7 +122,7 @@ static void on_expelled(void *arg, raft_id by)
 
 static bool is_removed(void *t, raft_id id)
 {
-	return id <= ROSTER_MAX && ((struct transport *)t)->removed[id];
+	return id <= NODE_ID_MAX && ((struct transport *)t)->removed[id];
 }
 
 /* The flags count more than the roster, so that a node can get new URLs.
@@ -130,7 +130,7 @@ static bool is_removed(void *t, raft_id id)
  *            first, and tell them. */
 static void find_urls(const struct transport *t, raft_id id, struct config_urls *urls)
 {
-	const struct roster_node *n = &t->roster->v[id];
+	const struct node_info *n = &t->table->v[id];
 	const struct initial_member *named = initial_cluster_find(&t->o->cluster, n->name);
 
 	*urls = (struct config_urls){0};
@@ -145,7 +145,7 @@ static bool has_lost_address(const struct transport *t, raft_id id, const struct
 {
 	bool lost = false;
 
-	while (!lost && (id = t->roster->v[id].successor)) {
+	while (!lost && (id = t->table->v[id].successor)) {
 		struct config_urls theirs;
 		find_urls(t, id, &theirs);
 		for (size_t i = 0; i < urls->n; i++)
@@ -159,35 +159,35 @@ static void set_peers(void *arg)
 {
 	struct transport *t = arg;
 
-	for (raft_id id = 1; id <= t->roster->n; id++) {
+	for (raft_id id = 1; id <= t->table->n; id++) {
 		struct config_urls urls;
 		find_urls(t, id, &urls);
-		t->removed[id] = roster_is_removed(t->roster, id);
+		t->removed[id] = node_table_is_removed(t->table, id);
 		if (t->removed[id] || has_lost_address(t, id, &urls))
 			rafthttp_remove_peer(t->peers, id);
 		else if (urls.n && id != t->options.self)
 			rafthttp_set_peer(t->peers, id, &urls);
 		config_urls_free(&urls);
 	}
-	t->size = t->roster->size;
-	t->replaced = roster_is_replaced(t->roster, t->options.self);
+	t->size = t->table->size;
+	t->replaced = node_table_is_replaced(t->table, t->options.self);
 	if (t->removed[t->options.self])
 		stop_as_replaced(t);
 }
 
-void transport_meet(void *arg, const struct roster *roster)
+void transport_update_peers(void *arg, const struct node_table *table)
 {
 	struct transport *t = arg;
 
-	t->roster = roster;
+	t->table = table;
 	net_do(t->dialer.net, set_peers, t);
-	t->roster = NULL;
+	t->table = NULL;
 }
 
 /* --- asking to join ------------------------------------------------------------------- */
 
-struct asking {
-	struct rafthttp_request question; /* first */
+struct join_call {
+	struct rafthttp_request http; /* first */
 	struct transport *t;
 	const struct config_url *to;
 	const struct strbuf *request;
@@ -198,7 +198,7 @@ struct asking {
 
 static void on_answered(struct rafthttp_request *q)
 {
-	struct asking *a = (struct asking *)q;
+	struct join_call *a = (struct join_call *)q;
 
 	if (q->status)
 		strbuf_append(a->answer, q->answer.data, q->answer.len);
@@ -207,42 +207,42 @@ static void on_answered(struct rafthttp_request *q)
 	sem_post(&a->done);
 }
 
-static void begin_asking(void *arg)
+static void begin_join_call(void *arg)
 {
 	static const struct http_field type = {"Content-Type", PAGES_JOIN_TYPE};
-	struct asking *a = arg;
+	struct join_call *a = arg;
 	struct transport *t = a->t;
 
 	a->client = http_client_new(t->connections, &t->dialer, a->to, NET_SECOND_NS);
 	struct http_request *r = http_request_new(
-		a->client, "POST", PAGES_JOIN, &type, 1, &rafthttp_request_handler, &a->question);
-	a->question.request = r;
+		a->client, "POST", PAGES_JOIN, &type, 1, &rafthttp_request_handler, &a->http);
+	a->http.request = r;
 	r->send_ns = r->answer_ns = r->read_ns = t->dialer.connect_ns;
 	http_write(&r->x, NULL, 0, xmemdup(a->request->data, a->request->len), a->request->len);
 	http_finish(&r->x, NULL, 0);
 }
 
-static void end_asking(void *a)
+static void end_join_call(void *a)
 {
-	http_client_free(((struct asking *)a)->client);
+	http_client_free(((struct join_call *)a)->client);
 }
 
 int transport_ask_to_join(struct transport *t, const struct config_url *to,
 	const struct strbuf *request, struct strbuf *answer)
 {
-	struct asking a = {.question = {.max = ROSTER_BYTES_MAX, .answered = on_answered},
+	struct join_call a = {.http = {.max = ANSWER_MAX_BYTES, .answered = on_answered},
 		.t = t,
 		.to = to,
 		.request = request,
 		.answer = answer};
 
 	sem_init(&a.done, 0, 0);
-	net_do(t->dialer.net, begin_asking, &a);
+	net_do(t->dialer.net, begin_join_call, &a);
 	while (sem_wait(&a.done) != 0)
 		;
-	net_do(t->dialer.net, end_asking, &a);
+	net_do(t->dialer.net, end_join_call, &a);
 	sem_destroy(&a.done);
-	return a.question.status;
+	return a.http.status;
 }
 
 /* --- beginning and end ---------------------------------------------------------------- */

@@ -6,7 +6,7 @@
 #include "server/base/work_pool.h"
 #include "server/rafthttp/rafthttp.h"
 #include "server/raftstore/options.h"
-#include "server/raftstore/roster.h"
+#include "server/raftstore/node_table.h"
 
 struct transport {
 	const struct options *o;
@@ -17,12 +17,12 @@ struct transport {
 	struct rafthttp_options options;
 
 	/* Only net's thread changes these. */
-	struct rafthttp *peers;      /* NULL: it is not open */
-	const struct roster *roster; /* during transport_meet */
-	bool removed[ROSTER_MAX + 1];
-	bool reports_removal[ROSTER_MAX + 1]; /* that node has refused this node as removed */
-	size_t size;                          /* of the cluster; 0: not known yet */
-	bool replaced;                        /* this node is, by its own roster */
+	struct rafthttp *peers;         /* NULL: it is not open */
+	const struct node_table *table; /* during transport_update_peers */
+	bool removed[NODE_ID_MAX + 1];
+	bool reports_removal[NODE_ID_MAX + 1]; /* that node has refused this node as removed */
+	size_t size;                           /* of the cluster; 0: not known yet */
+	bool replaced;                         /* this node is, by its own roster */
 	bool expelled;
 };
 
@@ -47,6 +47,6 @@ int transport_ask_to_join(struct transport *t, const struct config_url *to,
 
 /* These are store_options.send and store_options.meet. */
 void transport_send(void *t, struct raft_message *m);
-void transport_meet(void *t, const struct roster *roster);
+void transport_update_peers(void *t, const struct node_table *table);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "server/raftstore/roster.h"
+#include "server/raftstore/node_table.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "server/base/log.h"
-#include "server/raftstore/parcel.h"
+#include "server/raftstore/msg_batch.h"
 #include "server/raftstore/store_internal.h"
 
-char *roster_printable(const char *text)
+char *escape_unprintable(const char *text)
 {
 	struct strbuf quoted = {0}, out = {0};
 
@@ -24,7 +24,7 @@ char *roster_printable(const char *text)
 	return strbuf_take(&out);
 }
 
-raft_id roster_find(const struct roster *r, const char *name)
+raft_id node_table_find(const struct node_table *r, const char *name)
 {
 	for (raft_id id = 1; id <= r->n; id++)
 		if (strcmp(r->v[id].name, name) == 0)
@@ -32,7 +32,7 @@ raft_id roster_find(const struct roster *r, const char *name)
 	return RAFT_NONE;
 }
 
-void roster_free(struct roster *r)
+void node_table_free(struct node_table *r)
 {
 	for (raft_id id = 1; id <= r->n; id++) {
 		free(r->v[id].name);
@@ -50,35 +50,35 @@ static const char *data_key(raft_id id, char key[32])
 	return key;
 }
 
-void roster_remember(struct store *s, raft_id id, uint64_t data)
+void node_table_save_data_id(struct store *s, raft_id id, uint64_t data)
 {
 	char key[32];
 
 	backend_put_number(s->b, BACKEND_META, data_key(id, key), data);
 	if (backend_sync(s->b)) /* or the disk is full, and the next parcel tries again */
-		s->roster.v[id].data = data;
+		s->table.v[id].data_id = data;
 }
 
-bool roster_may_follow(const struct roster *r, const Raftstore__Node *node)
+bool node_table_can_append(const struct node_table *r, const Raftstore__Node *node)
 {
 	if (!node->replaces)
-		return !roster_has_newcomers(r) && r->size < NODES_MAX;
-	return r->n < ROSTER_MAX && node->replaces <= r->n && !r->v[node->replaces].successor;
+		return !node_table_has_newcomers(r) && r->size < NODES_MAX;
+	return r->n < NODE_ID_MAX && node->replaces <= r->n && !r->v[node->replaces].successor;
 }
 
 static void add(struct store *s, const Raftstore__Node *node)
 {
-	struct roster *r = &s->roster;
+	struct node_table *r = &s->table;
 	raft_id id = r->n + 1;
 	char key[32];
 	uint64_t data = backend_get_number(s->b, BACKEND_META, data_key(id, key));
 
-	assert(roster_may_follow(r, node));
-	r->v[++r->n] = (struct roster_node){.name = xstrdup(node->name),
-		.label = roster_printable(node->name),
+	assert(node_table_can_append(r, node));
+	r->v[++r->n] = (struct node_info){.name = xstrdup(node->name),
+		.label = escape_unprintable(node->name),
 		.urls = xstrdup(node->urls),
 		.replaces = node->replaces,
-		.data = data ? data : node->data};
+		.data_id = data ? data : node->data};
 	if (node->replaces)
 		r->v[node->replaces].successor = id;
 	else
@@ -86,7 +86,7 @@ static void add(struct store *s, const Raftstore__Node *node)
 	r->changed = true;
 }
 
-void roster_begin(struct store *s)
+void node_table_begin(struct store *s)
 {
 	Raftstore__Node node = RAFTSTORE__NODE__INIT;
 
@@ -97,60 +97,60 @@ void roster_begin(struct store *s)
 }
 
 /* Acts on the nodes that have been added after the first `known`. */
-static void welcome(struct store *s, size_t known)
+static void on_nodes_added(struct store *s, size_t known)
 {
-	const struct roster *r = &s->roster;
+	const struct node_table *r = &s->table;
 
 	for (raft_id id = known + 1; id <= r->n; id++)
 		log_info("a new node replaces another; the ranges begin to move",
 			LOG_STR("name", r->v[id].label),
 			LOG_STR("replaces", r->v[r->v[id].replaces].label));
-	nodes_follow_roster(s);
-	roster_save(s);
+	nodes_add_neighbours(s);
+	node_table_save(s);
 }
 
-void roster_append(struct store *s, const Raftstore__Node *node)
+void node_table_append(struct store *s, const Raftstore__Node *node)
 {
 	add(s, node);
-	welcome(s, s->roster.n - 1);
+	on_nodes_added(s, s->table.n - 1);
 }
 
-void roster_settle(struct store *s)
+void node_table_settle(struct store *s)
 {
-	s->roster.settled = s->roster.n;
-	s->roster.changed = true;
-	roster_save(s);
+	s->table.settled = s->table.n;
+	s->table.changed = true;
+	node_table_save(s);
 }
 
 /* --- as bytes ------------------------------------------------------------------------- */
 
-void roster_write(const struct store *s, struct strbuf *out)
+void node_table_write(const struct store *s, struct strbuf *out)
 {
-	Raftstore__Roster part = RAFTSTORE__ROSTER__INIT;
+	Raftstore__NodeTable part = RAFTSTORE__NODE_TABLE__INIT;
 	Raftstore__Node node = RAFTSTORE__NODE__INIT, *nodes = &node;
 
-	part.settled = s->roster.settled;
+	part.settled = s->table.settled;
 	part.cluster = s->cluster;
 	part.n_nodes = 1;
 	part.nodes = &nodes;
-	for (raft_id id = 1; id <= s->roster.n; id++) {
-		node.name = s->roster.v[id].name;
-		node.urls = s->roster.v[id].urls;
-		node.replaces = s->roster.v[id].replaces;
-		node.data = id == s->self && s->data ? s->data : s->roster.v[id].data;
-		parcel_pack(out, &part.base);
+	for (raft_id id = 1; id <= s->table.n; id++) {
+		node.name = s->table.v[id].name;
+		node.urls = s->table.v[id].urls;
+		node.replaces = s->table.v[id].replaces;
+		node.data = id == s->self && s->data_id ? s->data_id : s->table.v[id].data_id;
+		pb_append(out, &part.base);
 	}
 }
 
-bool roster_read(struct store *s, const void *data, size_t len)
+bool node_table_read(struct store *s, const void *data, size_t len)
 {
-	Raftstore__Roster *theirs = raftstore__roster__unpack(NULL, len, data);
-	struct roster *r = &s->roster;
+	Raftstore__NodeTable *theirs = raftstore__node_table__unpack(NULL, len, data);
+	struct node_table *r = &s->table;
 	bool first = r->n == 0;
 	bool ok = theirs && theirs->n_nodes > 0 && theirs->settled <= theirs->n_nodes &&
 		  (first || theirs->cluster == s->cluster);
 
-	while (ok && r->n < theirs->n_nodes && (ok = roster_may_follow(r, theirs->nodes[r->n])))
+	while (ok && r->n < theirs->n_nodes && (ok = node_table_can_append(r, theirs->nodes[r->n])))
 		add(s, theirs->nodes[r->n]);
 	/* Later a node trusts only its own ranges: they may still need a node that others have
 	 * removed. */
@@ -158,38 +158,39 @@ bool roster_read(struct store *s, const void *data, size_t len)
 		r->settled = theirs->settled;
 		s->cluster = theirs->cluster;
 	}
-	raftstore__roster__free_unpacked(theirs, NULL);
+	raftstore__node_table__free_unpacked(theirs, NULL);
 	return ok;
 }
 
-void roster_save(struct store *s)
+void node_table_save(struct store *s)
 {
 	struct strbuf bytes = {0};
 
-	roster_write(s, &bytes);
-	backend_put(s->b, BACKEND_META, KEY_ROSTER, strlen(KEY_ROSTER), bytes.data, bytes.len);
+	node_table_write(s, &bytes);
+	backend_put(
+		s->b, BACKEND_META, KEY_NODE_TABLE, strlen(KEY_NODE_TABLE), bytes.data, bytes.len);
 	backend_put_number(s->b, BACKEND_META, KEY_FORMAT, FORMAT);
 	strbuf_free(&bytes);
 }
 
-void roster_add_to_parcel(const struct store *s, struct raft_entries *items)
+void node_table_add_to_batch(const struct store *s, struct raft_entries *items)
 {
 	struct strbuf bytes = {0};
 
-	roster_write(s, &bytes);
-	parcel_add_bytes(items, PARCEL_ROSTER, &bytes);
+	node_table_write(s, &bytes);
+	msg_batch_add_bytes(items, ITEM_NODE_TABLE, &bytes);
 	strbuf_free(&bytes);
 }
 
-void roster_take_from_parcel(struct store *s, const struct raft_entries *items)
+void node_table_merge_from_batch(struct store *s, const struct raft_entries *items)
 {
 	const struct raft_entry *last = items->len ? &items->v[items->len - 1] : NULL;
-	size_t known = s->roster.n;
+	size_t known = s->table.n;
 
-	if (!last || parcel_kind(last) != PARCEL_ROSTER)
+	if (!last || item_kind(last) != ITEM_NODE_TABLE)
 		return;
-	if (!roster_read(s, last->data, last->len))
+	if (!node_table_read(s, last->data, last->len))
 		log_warn("received a malformed list of nodes");
-	if (s->roster.n > known)
-		welcome(s, known);
+	if (s->table.n > known)
+		on_nodes_added(s, known);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "server/raftstore/parcel.h"
+#include "server/raftstore/msg_batch.h"
 
 #include <string.h>
 
@@ -7,7 +7,7 @@
 
 /* Ownership: the reference to buf goes to items. */
 static void add(
-	struct raft_entries *items, uint64_t range, enum parcel_kind kind, struct raft_buf *buf)
+	struct raft_entries *items, uint64_t range, enum item_kind kind, struct raft_buf *buf)
 {
 	raft_entries_push(items, &(struct raft_entry){.index = range,
 					 .term = (raft_term)kind,
@@ -17,7 +17,7 @@ static void add(
 	raft_buf_unref(buf);
 }
 
-void parcel_add_raft(struct raft_entries *items, uint64_t range, enum parcel_kind kind,
+void msg_batch_add_raft(struct raft_entries *items, uint64_t range, enum item_kind kind,
 	const struct raft_message *m)
 {
 	struct raft_buf *buf = raft_buf_new(raftpb_message_size(m));
@@ -26,7 +26,7 @@ void parcel_add_raft(struct raft_entries *items, uint64_t range, enum parcel_kin
 	add(items, range, kind, buf);
 }
 
-void parcel_add(struct raft_entries *items, enum parcel_kind kind, const ProtobufCMessage *m)
+void msg_batch_add(struct raft_entries *items, enum item_kind kind, const ProtobufCMessage *m)
 {
 	struct raft_buf *buf = raft_buf_new(protobuf_c_message_get_packed_size(m));
 
@@ -34,7 +34,8 @@ void parcel_add(struct raft_entries *items, enum parcel_kind kind, const Protobu
 	add(items, 0, kind, buf);
 }
 
-void parcel_add_bytes(struct raft_entries *items, enum parcel_kind kind, const struct strbuf *bytes)
+void msg_batch_add_bytes(
+	struct raft_entries *items, enum item_kind kind, const struct strbuf *bytes)
 {
 	struct raft_buf *buf = raft_buf_new(bytes->len);
 
@@ -42,14 +43,14 @@ void parcel_add_bytes(struct raft_entries *items, enum parcel_kind kind, const s
 	add(items, 0, kind, buf);
 }
 
-void parcel_pack(struct strbuf *out, const ProtobufCMessage *m)
+void pb_append(struct strbuf *out, const ProtobufCMessage *m)
 {
 	size_t len = protobuf_c_message_get_packed_size(m);
 
 	out->len += protobuf_c_message_pack(m, (uint8_t *)strbuf_reserve(out, len));
 }
 
-bool parcel_raft(const struct raft_entry *item, struct raft_message *m)
+bool item_decode_raft(const struct raft_entry *item, struct raft_message *m)
 {
 	if (!item->buf)
 		return false;

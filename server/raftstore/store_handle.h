@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* door: the way from net's thread to the store's thread, and back. A page or a stream sends an
+ * errand through it, and does not touch the errand until it has returned. So neither thread needs a
+ * lock. */
+#ifndef SERVER_RAFTSTORE_STORE_HANDLE_H
+#define SERVER_RAFTSTORE_STORE_HANDLE_H
+
+#include "server/net/net.h"
+#include "server/raftstore/store.h"
+
+struct store_handle {
+	struct net *net;
+	struct mailbox *inbox;
+	const struct store_counts *counts;
+	bool closed; /* the store's thread has ended */
+};
+
+struct store_job {
+	/* Its run() works in the store's thread, and calls store_job_complete then or later. */
+	struct store_task task;              /* first */
+	void (*done)(struct store_job *job); /* continues in net's thread */
+	struct store_handle *handle;
+	bool in_flight; /* it has been sent, and has not returned yet */
+	struct net_task completion;
+};
+
+static inline void store_job_on_completion(struct net_task *t)
+{
+	struct store_job *job = container_of(t, struct store_job, completion);
+
+	job->in_flight = false;
+	job->done(job);
+}
+
+static inline void store_job_submit(struct store_job *job)
+{
+	job->in_flight = true;
+	job->completion.run = store_job_on_completion;
+	job->task.mail.kind = STORE_TASK;
+	if (job->handle->closed)
+		job->task.run(&job->task, NULL);
+	else
+		mailbox_send(job->handle->inbox, &job->task.mail);
+}
+
+static inline void store_job_complete(struct store_job *job)
+{
+	net_post(job->handle->net, &job->completion);
+}
+
+#endif
