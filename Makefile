@@ -94,7 +94,7 @@ LIVE_PAGE_O   := obj/server/gateway/lab_page_html.o
 RANGES_PAGE_O := obj/server/raftstore/ranges_page.o
 
 # Text that grows, and its memory, are the same in all rooms; and the server decides as the simulator's nodes do.
-TEXT_O      := $(call objects,raft/strbuf.c raft/memory.c)
+TEXT_O      := $(call objects,raft/strbuf.c raft/memory.c raft/json.c)
 EXTRA_O     := $(call objects,raft/extra/early_election.c)
 LIBSERVER_O := $(call objects,$(call plain,$(SERVER_C))) $(TEXT_O) $(EXTRA_O) $(PROTO_O) $(B)/$(LIVE_PAGE_O) $(B)/$(RANGES_PAGE_O)
 LIBCLIENT_O := $(call objects,$(call plain,$(CLIENT_C)) raft/strbuf_quote.c) $(PROTO_O)

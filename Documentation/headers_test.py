@@ -67,15 +67,15 @@ EXAMPLES = {
         """struct sim_options o = sim_options_default();
         struct sim *sim = sim_new(&o);
         struct sim_action action = {.kind = SIM_CAMPAIGN, .node = 1}, cut = {.kind = SIM_CUT, .node = 2, .peer = 1};
-        struct json j = {.out = tmpfile()};
-        sim_trace_begin(sim_trace_new(), sim);""", "m && ftell(j.out) > 0", "lab/runs/missions/*.c " + SIM),
+        struct json j = json_to_file(tmpfile());
+        sim_trace_begin(sim_trace_new(), sim);""", "m && ftell(j.sink) > 0", "lab/runs/missions/*.c " + SIM),
     "lab/sim/guard.h": Example(
         before="struct run *run = run_new(); struct sim_options options = sim_options_default(); uint64_t seed = 1;",
         after="run->len > 0 && !run->fatal", files=SIM),
     "lab/tester/tester.h": Example(
         'static int toy_next(int n) { return n + 1; }',
         files="lab/tester/*.c $(cat lab/tester/needs.txt)", is_program=True),
-    "lab/timeline/json.h": Example(files=SIM),
+    "raft/json.h": Example(files=SIM),
     "lab/timeline/page.h": Example(
         '#include "lab/timeline/trace_json.h"',
         """struct sim_options o = sim_options_default();

@@ -8,7 +8,7 @@ you add a course by adding its folder. A line is a keyword and its value; `#` be
     file NAME.c                     the files that students write and hand in, the main file first
     calls raft_*                    functions of that file; the course has a tester of its own that calls them
     on OTHER                        the file builds on that of another course
-    with lab/timeline/json.c        a C file of the tree that the tester needs
+    with raft/json.c                a C file of the tree that the tester needs
     out server                      not handed out: adds a pattern to those of lab/teacher.txt
     put lab/x/README.md README.md   copies a file of the tree to a second place in the handout
     run lab.x.handout               a module whose hand_out(DIR) finishes the handout, in place of course.py

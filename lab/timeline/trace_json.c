@@ -4,7 +4,7 @@
  */
 #include "lab/timeline/trace_json.h"
 #include "lab/cluster/sim_internal.h"
-#include "lab/timeline/json.h"
+#include "raft/json.h"
 #include "lab/timeline/explanation.h"
 
 /* ---- Views ------------------------------------------------------------------------ */
@@ -236,7 +236,7 @@ void sim_trace_json_failure(struct json *j, const struct sim_trace *t)
 
 	json_key(j, "failure");
 	if (!f->property) {
-		json_null(j);
+		json_write_null(j);
 		return;
 	}
 	/* During a calm, only the trace knows which node has panicked. */
@@ -351,7 +351,7 @@ static void cluster(struct json *j, const struct sim_trace *t)
 
 void sim_trace_json(FILE *out, const struct sim_trace *t, const struct sim_trace_page *page)
 {
-	struct json j = {out, false};
+	struct json j = json_to_file(out);
 
 	json_begin(&j, '{');
 	json_number_at(&j, "format", 1);

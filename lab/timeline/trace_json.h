@@ -5,7 +5,7 @@
 #ifndef LAB_TIMELINE_TRACE_JSON_H
 #define LAB_TIMELINE_TRACE_JSON_H
 
-#include "lab/timeline/json.h"
+#include "raft/json.h"
 #include "lab/cluster/trace.h"
 
 /* The first event at which the run differs from the run with the reference, and why. */

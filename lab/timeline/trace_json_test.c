@@ -2,7 +2,7 @@
 /*
  * A run as the timeline's JSON.
  */
-#include "lab/timeline/json.h"
+#include "raft/json.h"
 #include "lab/timeline/trace_json.h"
 #include "lab/cluster/sim_testing.h"
 
@@ -25,10 +25,10 @@ static const char *json_string(const char *s, size_t len)
 {
 	char *text;
 	size_t text_len;
-	struct json j = {.out = open_memstream(&text, &text_len)};
+	struct json j = json_to_file(open_memstream(&text, &text_len));
 
 	json_bytes(&j, s, len);
-	fclose(j.out);
+	fclose(j.sink);
 	raft_testing_defer(free, text);
 	return text;
 }

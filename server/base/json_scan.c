@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "server/base/json_text.h"
+#include "raft/json.h"
 #include "server/base/bytes.h"
 
 /* --- what is wrong ----------------------------------------------------------------------- */
@@ -394,7 +394,7 @@ char *json_value_text(const struct json_value *v, struct arena *arena, size_t *l
 	while (p < end) {
 		size_t n = plain_run(p, (size_t)(end - p));
 		if (!n && *p != '\\')
-			n = json_text_utf8(p, (size_t)(end - p));
+			n = json_utf8_len(p, (size_t)(end - p));
 		memcpy(to, p, n);
 		to += n;
 		p += n;

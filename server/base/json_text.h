@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* json_text: writes JSON into a growing string, without a tree. Bytes that are not UTF-8 become
+/* json_text: appends single JSON values to a strbuf (raft/json.h). Bytes that are not UTF-8 become
  * U+FFFD, as in Go: whatever a client sent, the output is valid JSON. */
 #ifndef SERVER_BASE_JSON_TEXT_H
 #define SERVER_BASE_JSON_TEXT_H
@@ -19,9 +19,5 @@ void json_text_base64(struct strbuf *t, const uint8_t *s, size_t len);
  * 1 to 9 digits behind the point: 2026-01-31T12:00:00.000Z. Returns: text. */
 enum { JSON_TEXT_TIME = 40 };
 const char *json_text_time(char text[JSON_TEXT_TIME], uint64_t ns, int digits);
-
-/* json_text_utf8 returns the length of the UTF-8 sequence at s, which has len > 0 bytes, or 0 if it
- * is invalid. Overlong forms, surrogates and values beyond U+10FFFF are invalid. */
-size_t json_text_utf8(const char *s, size_t len);
 
 #endif

@@ -5,6 +5,7 @@
 
 #include "raft/raftpb/pb_wire.h"
 #include "server/api/raft_request.h"
+#include "raft/json.h"
 #include "server/base/json_text.h"
 
 enum { TEXT_MAX_BYTES = 60 };
@@ -16,7 +17,7 @@ static size_t character(const char *s, size_t len)
 {
 	bool control = ((unsigned char)*s < ' ' && !strchr("\t\n\r", *s)) || *s == '\x7f';
 
-	return *s && !control ? json_text_utf8(s, len) : 0;
+	return *s && !control ? json_utf8_len(s, len) : 0;
 }
 
 static void put_text(struct strbuf *t, const char *name, const struct pb_field *f)

@@ -30,7 +30,7 @@ KEY = os.path.join(FOLDER, "base.key")
 # Only the parts of the simulator that need no operating system: not its programs, nor code that starts processes.
 SOURCES = ("raft/*.c", "raft/confchange/*.c", "raft/extra/*.c", "raft/quorum/*.c", "raft/raftpb/*.c",
            "raft/simulation/*.c", "raft/tracker/*.c", "lab/cluster/*.c", "lab/judge/*.c", "lab/sim/chaos/chaos*.c",
-           "lab/sim/schedule/live.c", "lab/sim/schedule/schedule.c", "lab/timeline/json.c", "lab/timeline/explanation.c",
+           "lab/sim/schedule/live.c", "lab/sim/schedule/schedule.c", "lab/timeline/explanation.c",
            "lab/timeline/describe.c", "lab/timeline/trace_json.c", "lab/sim/faulty_steps.c", "lab/labkit/language.c",
            "lab/labkit/mask.c", "lab/labkit/seen.c", "lab/labkit/text.c", "lab/pages/playground/*.c",
            "lab/runs/missions/*.c")

@@ -387,7 +387,7 @@ static void ops(struct playground *pg, struct json *j, size_t first_event)
 
 void playground_news(struct playground *pg, FILE *out)
 {
-	struct json j = {.out = out};
+	struct json j = json_to_file(out);
 	size_t first_event = pg->told.events;
 
 	json_begin(&j, '{');

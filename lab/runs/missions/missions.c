@@ -82,7 +82,7 @@ void mission_json(struct json *j, const struct mission *m)
 	unsigned stages = 0;
 
 	if (!m) {
-		json_null(j);
+		json_write_null(j);
 		return;
 	}
 	while (m->kind->stage[stages])

@@ -21,7 +21,7 @@
 #ifndef LAB_RUNS_MISSIONS_MISSIONS_H
 #define LAB_RUNS_MISSIONS_MISSIONS_H
 
-#include "lab/timeline/json.h"
+#include "raft/json.h"
 #include "lab/cluster/trace.h"
 
 /* A mission begins with a cluster that has a leader, and perhaps earlier events. Actions before

@@ -102,8 +102,8 @@ static const char *kind_of(const struct server *s)
 
 static void open_stream(struct stream *stream)
 {
-	stream->json.out = open_memstream(&stream->text, &stream->len);
-	if (!stream->json.out)
+	stream->json = json_to_file(open_memstream(&stream->text, &stream->len));
+	if (!stream->json.sink)
 		abort();
 }
 

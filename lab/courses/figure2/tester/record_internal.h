@@ -6,7 +6,7 @@
 #ifndef FIGURE2_RECORD_INTERNAL_H
 #define FIGURE2_RECORD_INTERNAL_H
 
-#include "lab/timeline/json.h"
+#include "raft/json.h"
 #include "network.h"
 #include "raft/memory.h"
 #include "record.h"

@@ -119,8 +119,8 @@ void timeline_story(struct record *record, int language, const char *text)
 static void stream_at(struct json *j, const char *name, const struct stream *stream)
 {
 	json_begin_at(j, name, '[');
-	fflush(stream->json.out);
-	fwrite(stream->text, 1, stream->len, j->out);
+	fflush(stream->json.sink);
+	j->write(j->sink, stream->text, stream->len);
 	json_end(j, ']');
 }
 
@@ -225,7 +225,7 @@ static void source(struct json *j, const struct timeline *page)
 bool timeline_run(const struct timeline *page, const struct cluster *c, int broken_in, FILE *out)
 {
 	const struct record *record = c->record;
-	struct json j = {.out = out};
+	struct json j = json_to_file(out);
 	char seed[24];
 
 	if (record->messages.len > MOST_MESSAGES)
