@@ -60,7 +60,7 @@ enum rpc_error auth_calls_request(struct etcdserver *s, const struct rpc_call *c
 	const Etcdserverpb__InternalRaftRequest *r)
 {
 	Etcdserverpb__RequestHeader header = ETCDSERVERPB__REQUEST_HEADER__INIT;
-	Etcdserverpb__InternalRaftRequest asked = *r;
+	Etcdserverpb__InternalRaftRequest with_header = *r;
 	/* the leases are the apply thread's */
 	struct applier a = {.server = s, .auth = etcdserver_auth(s)};
 	struct auth_identity who;
@@ -73,8 +73,8 @@ enum rpc_error auth_calls_request(struct etcdserver *s, const struct rpc_call *c
 	if (who.info.user)
 		header.username = who.name;
 	header.auth_revision = who.info.revision;
-	asked.header = &header;
-	return auth_apply_check(&a, &asked);
+	with_header.header = &header;
+	return auth_apply_check(&a, &with_header);
 }
 
 /* --- the queue of the workers -------------------------------------------------------- */
@@ -174,7 +174,7 @@ static bool job_alive(struct job *j)
  * have the log give out the token; if users or roles have changed since the password
  * was looked at, compare it once more. */
 
-static void token_given(struct rpc_call *step)
+static void on_token_issued(struct rpc_call *step)
 {
 	struct job *j = container_of(step, struct job, step);
 	struct rpc_call *call = j->call;
@@ -196,7 +196,7 @@ static void token_given(struct rpc_call *step)
 	call->done(call);
 }
 
-enum rpc_error auth_calls_give_token(
+enum rpc_error auth_calls_issue_token(
 	struct etcdserver *s, struct rpc_call *step, const char *user, uint64_t at)
 {
 	Etcdserverpb__InternalAuthenticateRequest r =
@@ -230,8 +230,8 @@ static void compare_password(struct work_pool_job *work)
 	if (err == RPC_OK) {
 		free(j->step.rewritten);
 		/* by nobody: who asks for a token has none, or one that has ended */
-		j->step = (struct rpc_call){.until_ns = j->call->until_ns, .done = token_given};
-		err = auth_calls_give_token(j->server, &j->step, j->name, j->checked_revision);
+		j->step = (struct rpc_call){.until_ns = j->call->until_ns, .done = on_token_issued};
+		err = auth_calls_issue_token(j->server, &j->step, j->name, j->checked_revision);
 	}
 	if (err != RPC_OK)
 		job_fail(j, err);
@@ -258,10 +258,10 @@ void auth_calls_authenticate(
 
 unsigned auth_calls_token_offset(struct etcdserver *s)
 {
-	return cluster_version_knows(s, 3005);
+	return cluster_version_at_least(s, 3005);
 }
 
-bool auth_calls_token_comes(struct etcdserver *s, const char *token)
+bool auth_calls_token_pending(struct etcdserver *s, const char *token)
 {
 	const char *dot = token ? strrchr(token, '.') : NULL;
 	struct etcdserver_status st;
@@ -276,7 +276,7 @@ bool auth_calls_token_comes(struct etcdserver *s, const char *token)
 
 /* --- a new password ---------------------------------------------------------------------- */
 
-enum { HASHES_SINCE = 3005 }; /* versions of the cluster whose log has them */
+enum { HASHED_PASSWORD_VERSION = 3005 }; /* versions of the cluster whose log has them */
 
 /* Puts the hash where all members look for it; a lone one where it always was. */
 static void rewrite(struct job *j, char *hash)
@@ -284,12 +284,12 @@ static void rewrite(struct job *j, char *hash)
 	Etcdserverpb__AuthUserAddRequest add = ETCDSERVERPB__AUTH_USER_ADD_REQUEST__INIT;
 	Etcdserverpb__AuthUserChangePasswordRequest change =
 		ETCDSERVERPB__AUTH_USER_CHANGE_PASSWORD_REQUEST__INIT;
-	bool hashes = cluster_version_knows(j->server, HASHES_SINCE);
-	bool alone = hashes && membership_size(etcdserver_membership(j->server)) == 1;
+	bool hashes = cluster_version_at_least(j->server, HASHED_PASSWORD_VERSION);
+	bool single = hashes && membership_size(etcdserver_membership(j->server)) == 1;
 	char *packed = password_hash_pack(hash);
 
 	add.name = change.name = j->name;
-	if (alone || !hashes)
+	if (single || !hashes)
 		add.password = change.password = hashes ? hash : j->password;
 	else
 		add.hashedpassword = change.hashedpassword = packed;

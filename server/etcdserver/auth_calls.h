@@ -51,17 +51,17 @@ enum rpc_error auth_calls_request(struct etcdserver *s, const struct rpc_call *c
 	const Etcdserverpb__InternalRaftRequest *r);
 
 /* A simple token ends with the index of the entry that created it or, since etcd 3.5, with the
- * index before that. auth_calls_token_offset returns the difference. auth_calls_token_comes reports
+ * index before that. auth_calls_token_offset returns the difference. auth_calls_token_pending reports
  * whether this member may soon apply the token's entry: its index is ahead of the applied index by
  * at most ETCDSERVER_MAX_APPLY_GAP. Any thread. */
 unsigned auth_calls_token_offset(struct etcdserver *s);
-bool auth_calls_token_comes(struct etcdserver *s, const char *token);
+bool auth_calls_token_pending(struct etcdserver *s, const char *token);
 
-/* auth_calls_give_token issues a token through the log, for a user who is authenticated already.
+/* auth_calls_issue_token issues a token through the log, for a user who is authenticated already.
  * `at` is the auth revision of that authentication. step->done() gets an AuthenticateResponse, and
  * frees step->rewritten. Any thread.
  * Returns: RPC_OK, or why no token can be issued; then step is not answered. */
-enum rpc_error auth_calls_give_token(
+enum rpc_error auth_calls_issue_token(
 	struct etcdserver *s, struct rpc_call *step, const char *user, uint64_t at);
 
 /* auth_calls_authenticate checks a password and answers with a token. It copies the fields of r. */

@@ -28,7 +28,7 @@
 #include "server/etcdserver/internal.h"
 #include "server/etcdserver/apply/quota.h"
 #include "server/etcdserver/members/join.h"
-#include "server/etcdserver/members/received.h"
+#include "server/etcdserver/members/received_db.h"
 #include "server/base/log.h"
 #include "server/snapshot/restore_cluster.h"
 #include "server/takeover/data_dir.h"
@@ -40,7 +40,7 @@ static char error[3072];
 #define FAIL(...) (snprintf(error, sizeof error, __VA_ARGS__), error)
 
 /* The same with a reason that is to be freed. */
-#define FAIL_FOR(why, ...) (FAIL(__VA_ARGS__), free(why), error)
+#define FAIL_FOR(reason, ...) (FAIL(__VA_ARGS__), free(reason), error)
 
 /* --- the directory --------------------------------------------------------------- */
 
@@ -64,26 +64,26 @@ static const char *prepare_dirs(struct etcdserver *s, const struct data_paths *p
 		return FAIL("restoring a snapshot into %s did not finish: run `etcdctl snapshot "
 			    "restore` again",
 			s->cfg->data_dir);
-	char *above_wal = dirs_parent(p->wal), *why = data_dir_make(s->cfg->data_dir);
-	if (!why)
-		why = lock_dir(s);
-	if (!why)
-		why = takeover_run(s->cfg);
-	if (!why)
-		why = data_dir_check(s->cfg->data_dir, p);
-	if (!why)
-		why = data_dir_make(p->snap);
-	if (!why) /* the WAL creates its directory itself, but not those above */
-		why = data_dir_make(above_wal);
+	char *above_wal = dirs_parent(p->wal), *reason = data_dir_make(s->cfg->data_dir);
+	if (!reason)
+		reason = lock_dir(s);
+	if (!reason)
+		reason = takeover_run(s->cfg);
+	if (!reason)
+		reason = data_dir_check(s->cfg->data_dir, p);
+	if (!reason)
+		reason = data_dir_make(p->snap);
+	if (!reason) /* the WAL creates its directory itself, but not those above */
+		reason = data_dir_make(above_wal);
 	free(above_wal);
-	return why ? FAIL_FOR(why, "%s", why) : NULL;
+	return reason ? FAIL_FOR(reason, "%s", reason) : NULL;
 }
 
 /* --- the database ---------------------------------------------------------------- */
 
 /* The database has had one format so far. A release that changes it writes a
  * number there, and its own data and those before it can be told apart. */
-static bool has_our_format(struct backend *b, char **why)
+static bool has_our_format(struct backend *b, char **reason)
 {
 	static const char key[] = "format";
 	size_t len;
@@ -91,9 +91,10 @@ static bool has_our_format(struct backend *b, char **why)
 
 	if (!backend_get(b, BACKEND_META, key, strlen(key), &number, &len))
 		return true;
-	*why = xasprintf("it was written by a newer release, whose format this one does not know: "
-			 "start that release again, and take a snapshot there if you want to go "
-			 "back");
+	*reason =
+		xasprintf("it was written by a newer release, whose format this one does not know: "
+			  "start that release again, and take a snapshot there if you want to go "
+			  "back");
 	free(number);
 	return false;
 }
@@ -101,17 +102,17 @@ static bool has_our_format(struct backend *b, char **why)
 static const char *open_store(struct etcdserver *s, const struct data_paths *p)
 {
 	int64_t min_ttl = lessor_min_ttl(s->cfg->heartbeat_ms, s->cfg->election_ms);
-	char *why = NULL;
+	char *reason = NULL;
 
-	if (!backend_open(p->db, 0, &s->backend, &why) || !has_our_format(s->backend, &why) ||
-		!lessor_open(s->backend, min_ttl, &s->lessor, &why) ||
-		!kvstore_open_leased(s->backend, lessor_key_put, s->lessor, &s->kv, &why))
-		return FAIL_FOR(why, "cannot open the database %s: %s", p->db, why);
+	if (!backend_open(p->db, 0, &s->backend, &reason) || !has_our_format(s->backend, &reason) ||
+		!lessor_open(s->backend, min_ttl, &s->lessor, &reason) ||
+		!kvstore_open_leased(s->backend, lessor_key_put, s->lessor, &s->kv, &reason))
+		return FAIL_FOR(reason, "cannot open the database %s: %s", p->db, reason);
 	s->watch = watch_hub_start(s->kv);
 	const struct auth_options auth = {
 		s->cfg->auth_token, s->cfg->bcrypt_cost, s->cfg->auth_token_ttl};
-	if (!auth_open(s->backend, &auth, &s->auth, &why))
-		return FAIL_FOR(why, "cannot set up authentication: %s", why);
+	if (!auth_open(s->backend, &auth, &s->auth, &reason))
+		return FAIL_FOR(reason, "cannot set up authentication: %s", reason);
 	s->members.max_learners = s->cfg->max_learners;
 	membership_load(&s->members, s->backend);
 	alarms_load(&s->alarms, s->backend);
@@ -124,14 +125,14 @@ static const char *open_store(struct etcdserver *s, const struct data_paths *p)
 	s->apply.leases = (struct lease_rounds){.server = s, .lessor = s->lessor};
 	s->revision = kvstore_rev(s->kv);
 	s->apply.done = kvstore_consistent_index(s->kv, NULL);
-	s->raft.log.past.origin = kvstore_origin(s->kv);
+	s->raft.log.fingerprint.origin = kvstore_origin(s->kv);
 	return NULL;
 }
 
 /* --- the log --------------------------------------------------------------------- */
 
 /* Advice for when the WAL is of no use. Others have all of it; a lone member has its database. */
-static const char *way_out(struct etcdserver *s)
+static const char *recovery_hint(struct etcdserver *s)
 {
 	static char text[512];
 
@@ -154,7 +155,7 @@ static char *first_members(struct etcdserver *s, struct restore_cluster *c, bool
 	const struct config_urls *own = &s->cfg->initial_advertise_peer_urls;
 	bool by_dns = *s->cfg->discovery_srv;
 	/* DNS is asked once: its next answer may be another one. */
-	char *why = by_dns && !s->discovered ? discovery_ask(s->cfg, &s->discovered) : NULL;
+	char *reason = by_dns && !s->discovered ? discovery_lookup(s->cfg, &s->discovered) : NULL;
 	char *urls = check && !by_dns ? config_urls_join(own->texts, own->n, ",") : NULL;
 	struct offline_restore r = {.name = s->cfg->name,
 		.initial_cluster = by_dns ? s->discovered : s->cfg->initial_cluster,
@@ -162,17 +163,17 @@ static char *first_members(struct etcdserver *s, struct restore_cluster *c, bool
 		.peer_urls = urls};
 
 	*c = (struct restore_cluster){0};
-	if (!why)
-		why = restore_cluster_parse(&r, c);
+	if (!reason)
+		reason = restore_cluster_parse(&r, c);
 	free(urls);
-	return why;
+	return reason;
 }
 
 /* Before its first election a cluster writes nothing: the database has what it begins with. */
-static void note_origin(struct etcdserver *s)
+static void save_origin(struct etcdserver *s)
 {
-	s->raft.log.past.origin = kvstore_rev(s->kv);
-	kvstore_put_origin(s->backend, s->raft.log.past.origin);
+	s->raft.log.fingerprint.origin = kvstore_rev(s->kv);
+	kvstore_put_origin(s->backend, s->raft.log.fingerprint.origin);
 }
 
 static const char *create_wal(struct etcdserver *s, const struct data_paths *p)
@@ -182,19 +183,19 @@ static const char *create_wal(struct etcdserver *s, const struct data_paths *p)
 	if (s->apply.done)
 		return FAIL("the database %s has applied entries up to %llu, but there is no WAL "
 			    "at %s: put the WAL back (--wal-dir says where it is), or %s",
-			p->db, s->apply.done, p->wal, way_out(s));
+			p->db, s->apply.done, p->wal, recovery_hint(s));
 	struct restore_cluster first;
-	char *why = first_members(s, &first, true);
+	char *reason = first_members(s, &first, true);
 	s->joins = strcmp(s->cfg->initial_cluster_state, "existing") == 0;
-	if (!why)
-		why = s->joins ? join_existing(s->cfg, &first) : join_check_new(s->cfg, &first);
+	if (!reason)
+		reason = s->joins ? join_existing(s->cfg, &first) : join_check_new(s->cfg, &first);
 	s->member_id = first.self;
 	s->members.cluster_id = first.id;
 	restore_cluster_free(&first);
-	if (why)
-		return FAIL_FOR(why, "%s", why);
+	if (reason)
+		return FAIL_FOR(reason, "%s", reason);
 	if (!s->joins)
-		note_origin(s);
+		save_origin(s);
 	struct wal_metadata md = {s->member_id, s->members.cluster_id};
 	if (wal_create(p->wal, &md, &s->wal.wal, &fault) != WAL_OK)
 		return FAIL("cannot create the WAL: %s", fault.text);
@@ -215,9 +216,9 @@ static raft_term applied_term(const struct etcdserver *s, const struct wal_conte
  * members that are a little behind, who would need a snapshot if it began there. */
 static raft_index log_begin(struct etcdserver *s, struct wal_snapshot newest)
 {
-	bool alone = s->cfg->force_new_cluster || membership_size(&s->members) <= 1;
+	bool single = s->cfg->force_new_cluster || membership_size(&s->members) <= 1;
 
-	return alone ? s->apply.done : newest.index;
+	return single ? s->apply.done : newest.index;
 }
 
 static void begin_log(struct etcdserver *s, struct wal_contents *c)
@@ -239,12 +240,12 @@ static void begin_log(struct etcdserver *s, struct wal_contents *c)
 			s->raft.log.storage, s->apply.done, &md.conf_state, NULL, NULL);
 	raft_index committed = c->hard_state.commit - md.index;
 	log_tail_begin(&s->raft.log, md.index);
-	log_past_add(&s->raft.log.past, c->entries.v,
+	log_fingerprint_add(&s->raft.log.fingerprint, c->entries.v,
 		committed < c->entries.len ? committed : c->entries.len);
 	s->applied = s->apply.done;
 	s->apply.last_term = applied_term(s, c);
 	if (s->apply.last_term == 1) /* of the entries that members make to begin with */
-		note_origin(s);
+		save_origin(s);
 }
 
 static const char *read_wal(struct etcdserver *s, const struct data_paths *p)
@@ -255,11 +256,11 @@ static const char *read_wal(struct etcdserver *s, const struct data_paths *p)
 
 	/* The newest snapshot record that the database covers. */
 	if (wal_newest_snapshot(p->wal, s->apply.done, &at, &fault) != WAL_OK)
-		return FAIL("cannot read the WAL: %s; %s", fault.text, way_out(s));
+		return FAIL("cannot read the WAL: %s; %s", fault.text, recovery_hint(s));
 	if (wal_open_applied(p->wal, at, log_begin(s, at), &s->wal.wal, &c, &fault) != WAL_OK)
 		return fault.code == WAL_ERR_LOCKED
 			       ? FAIL("cannot open the WAL: %s", fault.text)
-			       : FAIL("cannot open the WAL: %s; %s", fault.text, way_out(s));
+			       : FAIL("cannot open the WAL: %s; %s", fault.text, recovery_hint(s));
 	if (c.repair)
 		log_warn("repaired the WAL", LOG_STR("repair", c.repair));
 	s->member_id = c.metadata.node_id;
@@ -274,22 +275,22 @@ static const char *read_wal(struct etcdserver *s, const struct data_paths *p)
 		return FAIL("entries up to %llu were committed, and the database has applied %llu, "
 			    "but the WAL at %s ends with %llu: it has lost entries that were "
 			    "acknowledged; put the right WAL back, or %s",
-			committed, s->apply.done, p->wal, last, way_out(s));
+			committed, s->apply.done, p->wal, last, recovery_hint(s));
 	}
 	/* A leader's snapshot may be there without the term that came with it. */
 	if (c.hard_state.term < applied_term(s, &c))
 		c.hard_state = (struct raft_hard_state){
 			.term = applied_term(s, &c), .commit = c.hard_state.commit};
-	const char *unfit = s->cfg->force_new_cluster
-				    ? force_new_cluster_refusal(&s->members, s->member_id, &c)
-				    : NULL;
-	if (unfit) {
+	const char *refusal = s->cfg->force_new_cluster
+				      ? force_new_cluster_refusal(&s->members, s->member_id, &c)
+				      : NULL;
+	if (refusal) {
 		wal_contents_free(&c);
 		return FAIL(
 			"--force-new-cluster: this member %s, so it can't lead a new one. Keep its "
 			"data directory, and make a new cluster from it: `etcdctl snapshot save "
 			"FILE --data-dir=%s`, then `etcdctl snapshot restore FILE --data-dir=NEW`",
-			unfit, s->cfg->data_dir);
+			refusal, s->cfg->data_dir);
 	}
 	if (s->cfg->force_new_cluster && !force_new_cluster(&s->members, s->member_id, s->wal.wal,
 						 &c, c.base.index, &fault)) {
@@ -299,7 +300,7 @@ static const char *read_wal(struct etcdserver *s, const struct data_paths *p)
 	begin_log(s, &c);
 	s->apply.snapshot = at.index;
 	s->raft.first_commit = c.hard_state.commit;
-	s->raft.handed_out = c.hard_state;
+	s->raft.sent_hard_state = c.hard_state;
 	s->term = c.hard_state.term;
 	s->committed = c.hard_state.commit;
 	log_info("restarting local member", LOG_ID("cluster-id", s->members.cluster_id),
@@ -345,9 +346,9 @@ static const char *start_raft(struct etcdserver *s)
 	CRASH_POINT(start_before_first_entry);
 	struct restore_cluster first;
 	/* It was right when the log was made, and names may lead elsewhere by now. */
-	char *why = first_members(s, &first, false);
+	char *reason = first_members(s, &first, false);
 	if (s->joins || first.self != s->member_id || first.id != s->members.cluster_id) {
-		free(why);
+		free(reason);
 		restore_cluster_free(&first);
 		return NULL;
 	}
@@ -358,7 +359,7 @@ static const char *start_raft(struct etcdserver *s)
 	err = raft_rawnode_bootstrap(t->node, peers, first.n);
 	t->first_commit = first.n;
 	free(peers);
-	free(why);
+	free(reason);
 	restore_cluster_free(&first);
 	return err == RAFT_OK ? NULL : FAIL("cannot start raft: %s", raft_strerror(err));
 }
@@ -371,7 +372,7 @@ static const char *open_all(struct etcdserver *s, const struct data_paths *p)
 
 	s->peers.received_dir = xstrdup(p->snap);
 	if (!err) {
-		received_finish(p);
+		received_db_finish(p);
 		err = open_store(s, p);
 	}
 	if (!err)
@@ -388,10 +389,10 @@ static void connect_parts(struct etcdserver *s)
 	s->raft.log.cfg = s->wal.cfg = s->peers.cfg = s->cfg;
 	s->raft.log.members = s->peers.members = &s->members;
 	s->raft.log.storage = raft_memory_storage_new();
-	log_past_init(&s->raft.log.past);
-	log_past_begin(&s->raft.log.past, 0);
+	log_fingerprint_init(&s->raft.log.fingerprint);
+	log_fingerprint_reset(&s->raft.log.fingerprint, 0);
 	s->raft.peers = &s->peers;
-	s->peers.past = &s->raft.log.past;
+	s->peers.fingerprint = &s->raft.log.fingerprint;
 	s->raft.wait = &s->wait;
 	s->raft.hashing = &s->auth_calls.hashing;
 	s->wal.raft = s->peers.raft = &s->raft.inbox;

@@ -5,18 +5,18 @@
 
 #include "server/base/util.h"
 
-void rpc_calls_fail(struct mail_list *calls, enum rpc_error error)
+void rpc_calls_fail(struct msg_queue *calls, enum rpc_error error)
 {
-	for (struct mail *m; (m = mail_list_take(calls));)
+	for (struct mail *m; (m = msg_queue_pop(calls));)
 		rpc_call_fail(container_of(m, struct rpc_call, mail), error);
 }
 
-unsigned rpc_calls_expire(struct mail_list *calls, uint64_t now_ns, uint64_t *next_ns)
+unsigned rpc_calls_expire(struct msg_queue *calls, uint64_t now_ns, uint64_t *next_ns)
 {
-	struct mail_list all = mail_list_empty(calls);
+	struct msg_queue all = msg_queue_take_all(calls);
 	unsigned n = 0;
 
-	for (struct mail *m; (m = mail_list_take(&all));) {
+	for (struct mail *m; (m = msg_queue_pop(&all));) {
 		struct rpc_call *call = container_of(m, struct rpc_call, mail);
 		if (call->deadline_ns <= now_ns) {
 			rpc_call_fail(call, RPC_TIMEOUT);
@@ -25,7 +25,7 @@ unsigned rpc_calls_expire(struct mail_list *calls, uint64_t now_ns, uint64_t *ne
 		}
 		if (call->deadline_ns < *next_ns)
 			*next_ns = call->deadline_ns;
-		mail_list_add(calls, m);
+		msg_queue_push(calls, m);
 	}
 	return n;
 }

@@ -15,7 +15,7 @@
 
 #include "server/base/arena.h"
 #include "server/base/due_heap.h"
-#include "server/etcdserver/mail_list.h"
+#include "server/etcdserver/msg_queue.h"
 #include "server/api/rpctypes.h"
 
 struct applier;
@@ -59,7 +59,7 @@ struct rpc_call {
 	rpc_read *read;
 	/* If not RPC_OK, the call ends with this error when its entry is applied. */
 	enum rpc_error answer_with;
-	uint64_t asked_ns;    /* when the server accepted the call */
+	uint64_t accepted_ns; /* when the server accepted the call */
 	uint64_t deadline_ns; /* when the server gives up: at until_ns, or earlier */
 	uint64_t id;
 	struct rpc_call *wait_hash_next; /* private to wait.c */
@@ -74,11 +74,11 @@ static inline void rpc_call_fail(struct rpc_call *call, enum rpc_error error)
 }
 
 /* rpc_calls_fail ends all calls of a list with an error. */
-void rpc_calls_fail(struct mail_list *calls, enum rpc_error error);
+void rpc_calls_fail(struct msg_queue *calls, enum rpc_error error);
 
 /* rpc_calls_expire removes the calls whose deadline has passed, and answers them with RPC_TIMEOUT.
  * It lowers *next_ns to the earliest remaining deadline. Returns: the number of expired calls. */
-unsigned rpc_calls_expire(struct mail_list *calls, uint64_t now_ns, uint64_t *next_ns);
+unsigned rpc_calls_expire(struct msg_queue *calls, uint64_t now_ns, uint64_t *next_ns);
 
 /* rpc_call_reply ends a call with this answer. */
 void rpc_call_reply(struct rpc_call *call, const ProtobufCMessage *resp);

@@ -13,10 +13,10 @@
 #define HOUR_NS (3600 * SECOND_NS)
 #define REVISION_INTERVAL_NS (300 * SECOND_NS)
 
-enum { NOTES_PER_PERIOD = 10, RETRY_MIN_NS = 1000000 };
+enum { SAMPLES_PER_PERIOD = 10, RETRY_MIN_NS = 1000000 };
 
 /* Notes the revision of now; the first one is that of a period ago, later on. */
-static void note(struct compactor *c, int64_t revision)
+static void record_revision(struct compactor *c, int64_t revision)
 {
 	if (c->n == c->keep) {
 		memmove(c->revs, c->revs + 1, (c->n - 1) * sizeof *c->revs);
@@ -30,13 +30,13 @@ static void init_periodic(struct compactor *c, uint64_t now_ns, int64_t revision
 {
 	uint64_t interval = c->period_ns < HOUR_NS ? c->period_ns : HOUR_NS;
 
-	c->retry_ns = interval / NOTES_PER_PERIOD;
+	c->retry_ns = interval / SAMPLES_PER_PERIOD;
 	if (c->retry_ns < RETRY_MIN_NS)
 		c->retry_ns = RETRY_MIN_NS;
 	c->keep = (size_t)(c->period_ns / c->retry_ns) + 1;
 	c->wait_ns = c->period_ns; /* the first time */
 	c->next_ns = now_ns + c->retry_ns;
-	note(c, revision);
+	record_revision(c, revision);
 }
 
 void compactor_init(struct compactor *c, enum compactor_mode mode, int64_t retention,
@@ -69,11 +69,11 @@ static int64_t tick_periodic(struct compactor *c, uint64_t now_ns, int64_t revis
 	int64_t at = 0;
 
 	c->next_ns = now_ns + c->retry_ns;
-	if (leads && !c->asked && now_ns - c->last_success_ns >= c->wait_ns) {
+	if (leads && !c->compacting_rev && now_ns - c->last_success_ns >= c->wait_ns) {
 		c->wait_ns = c->period_ns < HOUR_NS ? c->period_ns : HOUR_NS;
 		at = c->revs[0];
 	}
-	note(c, revision);
+	record_revision(c, revision);
 	return at;
 }
 
@@ -82,7 +82,7 @@ static int64_t tick_revision(struct compactor *c, uint64_t now_ns, int64_t revis
 	int64_t at = revision - c->retention;
 
 	c->next_ns = now_ns + REVISION_INTERVAL_NS;
-	return leads && !c->asked && at > 0 && at != c->prev ? at : 0;
+	return leads && !c->compacting_rev && at > 0 && at != c->prev ? at : 0;
 }
 
 int64_t compactor_tick(struct compactor *c, uint64_t now_ns, int64_t revision, bool leads)
@@ -92,17 +92,17 @@ int64_t compactor_tick(struct compactor *c, uint64_t now_ns, int64_t revision, b
 	int64_t at = c->mode == COMPACTOR_PERIODIC ? tick_periodic(c, now_ns, revision, leads)
 						   : tick_revision(c, now_ns, revision, leads);
 	if (at)
-		c->asked = at;
+		c->compacting_rev = at;
 	return at;
 }
 
 void compactor_done(struct compactor *c, uint64_t now_ns, bool ok)
 {
 	if (ok) {
-		c->prev = c->asked;
+		c->prev = c->compacting_rev;
 		c->last_success_ns = now_ns;
 	}
-	c->asked = 0;
+	c->compacting_rev = 0;
 }
 
 /* --- at work -------------------------------------------------------------------------------- */
@@ -133,12 +133,14 @@ static void finish(struct auto_compact *ac, uint64_t now_ns)
 	bool ok = ac->call.error == RPC_OK || ac->call.error == RPC_COMPACTED;
 
 	if (ok)
-		log_info("completed auto compaction", LOG_I64("revision", ac->compactor.asked));
+		log_info("completed auto compaction",
+			LOG_I64("revision", ac->compactor.compacting_rev));
 	else
-		log_warn("failed auto compaction", LOG_I64("revision", ac->compactor.asked),
+		log_warn("failed auto compaction",
+			LOG_I64("revision", ac->compactor.compacting_rev),
 			LOG_STR("error", rpc_error_text(ac->call.error)));
 	compactor_done(&ac->compactor, now_ns, ok);
-	ac->under_way = false;
+	ac->in_progress = false;
 }
 
 void auto_compact_tick(struct auto_compact *ac, uint64_t now_ns)
@@ -146,7 +148,7 @@ void auto_compact_tick(struct auto_compact *ac, uint64_t now_ns)
 	const struct config *cfg = etcdserver_config(ac->server);
 	Etcdserverpb__CompactionRequest r = ETCDSERVERPB__COMPACTION_REQUEST__INIT;
 
-	if (ac->under_way && atomic_load(&ac->ended))
+	if (ac->in_progress && atomic_load(&ac->ended))
 		finish(ac, now_ns);
 	r.revision = compactor_tick(
 		&ac->compactor, now_ns, kvstore_rev(ac->kv), etcdserver_leads(ac->server));
@@ -157,7 +159,7 @@ void auto_compact_tick(struct auto_compact *ac, uint64_t now_ns)
 		LOG_STR("retention", cfg->auto_compaction_retention));
 	ac->call = (struct rpc_call){.request = ac->request, .done = on_done};
 	ac->call.request_len = etcdserverpb__compaction_request__pack(&r, ac->request);
-	ac->under_way = true;
+	ac->in_progress = true;
 	atomic_store(&ac->ended, false);
 	etcdserver_propose(ac->server, &ac->call, RAFT_REQUEST_COMPACTION);
 }

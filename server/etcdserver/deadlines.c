@@ -6,15 +6,16 @@
 #include "server/metrics/metrics.h"
 
 /* Was a new leader elected soon after the call arrived? Then the old leader may have lost it. */
-static bool has_met_election(const struct raft_thread *t, const struct rpc_call *call)
+static bool overlaps_election(const struct raft_thread *t, const struct rpc_call *call)
 {
 	uint64_t elections_ns = 2 * etcdserver_config(t->server)->election_ms * 1000000ull;
 	uint64_t elected_ns = t->deadlines.elected_ns;
 
-	return call->asked_ns < elected_ns && call->asked_ns + elections_ns > elected_ns;
+	return call->accepted_ns < elected_ns && call->accepted_ns + elections_ns > elected_ns;
 }
 
-void deadlines_over(struct raft_thread *t, struct rpc_call *call, uint64_t now, bool untouched)
+void deadlines_answer_expired(
+	struct raft_thread *t, struct rpc_call *call, uint64_t now, bool untouched)
 {
 	raft_warnings_timeout(t, now);
 	metrics_inc(METRICS_PROPOSALS_FAILED);
@@ -22,7 +23,7 @@ void deadlines_over(struct raft_thread *t, struct rpc_call *call, uint64_t now, 
 		rpc_call_fail(call, RPC_EXPIRED);
 	else
 		rpc_call_fail(
-			call, has_met_election(t, call) ? RPC_TIMEOUT_LEADER_FAILED : RPC_TIMEOUT);
+			call, overlaps_election(t, call) ? RPC_TIMEOUT_LEADER_FAILED : RPC_TIMEOUT);
 }
 
 uint64_t deadlines_next_ns(const struct raft_thread *t)
@@ -36,7 +37,7 @@ uint64_t deadlines_next_ns(const struct raft_thread *t)
 }
 
 /* Answers every expired call, even if earlier calls have later deadlines. */
-void deadlines_look(struct raft_thread *t, uint64_t now)
+void deadlines_expire(struct raft_thread *t, uint64_t now)
 {
 	uint64_t *due_ns = &t->deadlines.due_ns;
 	struct rpc_call *call;
@@ -48,12 +49,12 @@ void deadlines_look(struct raft_thread *t, uint64_t now)
 	}
 	/* Raft has accepted the proposals of these calls, so they may still be applied. */
 	while (now >= wait_next_ns(t->wait) && (call = wait_take_expired(t->wait, now)))
-		deadlines_over(t, call, now, false);
+		deadlines_answer_expired(t, call, now, false);
 	while (now >= wait_next_ns(t->hashing) && (call = wait_take_expired(t->hashing, now)))
 		rpc_call_fail(call, RPC_TIMEOUT);
 }
 
-void deadlines_refuse(struct raft_thread *t)
+void deadlines_fail_all(struct raft_thread *t)
 {
 	struct rpc_call *call;
 

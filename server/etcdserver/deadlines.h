@@ -23,17 +23,18 @@ static inline void deadlines_add(struct deadlines *d, uint64_t deadline_ns)
 		d->due_ns = deadline_ns;
 }
 
-/* deadlines_next_ns returns when to call deadlines_look next. */
+/* deadlines_next_ns returns when to call deadlines_expire next. */
 uint64_t deadlines_next_ns(const struct raft_thread *t);
-void deadlines_look(struct raft_thread *t, uint64_t now_ns);
+void deadlines_expire(struct raft_thread *t, uint64_t now_ns);
 
-/* deadlines_over answers a call whose proposal has expired. `untouched` means that raft never
+/* deadlines_answer_expired answers a call whose proposal has expired. `untouched` means that raft never
  * received the proposal. If there is also no leader, the answer is RPC_EXPIRED, as in etcd, and a
  * client that still waits can safely retry. After any other answer, the request may have been
  * applied, or may be applied later. */
-void deadlines_over(struct raft_thread *t, struct rpc_call *call, uint64_t now_ns, bool untouched);
+void deadlines_answer_expired(
+	struct raft_thread *t, struct rpc_call *call, uint64_t now_ns, bool untouched);
 
-/* deadlines_refuse answers all calls in progress with RPC_STOPPED. */
-void deadlines_refuse(struct raft_thread *t);
+/* deadlines_fail_all answers all calls in progress with RPC_STOPPED. */
+void deadlines_fail_all(struct raft_thread *t);
 
 #endif

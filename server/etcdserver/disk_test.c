@@ -28,7 +28,7 @@ static int fail_to_put(int round)
 	size_t len;
 	const uint8_t *put = encode(method("Put"), request, &len);
 
-	while (!server->published || !cluster_version_knows(server, 3000))
+	while (!server->published || !cluster_version_at_least(server, 3000))
 		usleep(1000);
 	ASK("{}", "Put", "{`key`:'last'}");
 	testdisk_break(wal);

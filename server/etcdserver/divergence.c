@@ -110,14 +110,15 @@ static bool has_other_term(struct log_tail *log, raft_index index, raft_term ter
 /* Compares a MsgApp with the entries that this member has applied. */
 static bool contradicts_applied(struct log_tail *log, const struct raft_message *m)
 {
-	raft_index applied = log_past_last(&log->past);
+	raft_index applied = log_fingerprint_last(&log->fingerprint);
 
 	if (m->index <= applied && has_other_term(log, m->index, m->log_term))
 		return true;
 	for (uint32_t i = 0; i < m->entries.len && m->entries.v[i].index <= applied; i++) {
 		const struct raft_entry *e = &m->entries.v[i];
 
-		if (has_other_term(log, e->index, e->term) || log_past_differs(&log->past, e))
+		if (has_other_term(log, e->index, e->term) ||
+			log_fingerprint_differs(&log->fingerprint, e))
 			return true;
 	}
 	return false;

@@ -89,14 +89,14 @@ TEST(divergence_of_an_entry_that_was_applied)
 	struct raft_buf *own = entry_payload(RAFT_REQUEST_PUT, NULL, 0, 1, &(struct auth_info){0});
 	struct raft_buf *other =
 		entry_payload(RAFT_REQUEST_PUT, NULL, 0, 2, &(struct auth_info){0});
-	struct raft_entry e = {.index = log_past_last(&server->raft.log.past) + 1,
+	struct raft_entry e = {.index = log_fingerprint_last(&server->raft.log.fingerprint) + 1,
 		.term = TERM,
 		.buf = own,
 		.data = own->data,
 		.len = own->len};
 
 	raft_memory_storage_append(server->raft.log.storage, &e, 1);
-	log_past_add(&server->raft.log.past, &e, 1);
+	log_fingerprint_add(&server->raft.log.fingerprint, &e, 1);
 	EXPECT(accepts_put(TERM, &e));
 	e.data = other->data;
 	EXPECT(accepts_put(TERM - 1, &e)); /* of a deposed leader */

@@ -46,15 +46,15 @@ void etcdserver_disconnect(struct etcdserver *s)
 
 struct resignation {
 	struct peers *peers;
-	raft_id heir;
+	raft_id transferee;
 };
 
 /* In net's thread, which knows how long others have been there. */
-static void choose_heir(void *arg)
+static void choose_transferee(void *arg)
 {
 	struct resignation *r = arg;
 
-	r->heir = peers_longest_active(r->peers);
+	r->transferee = peers_longest_active(r->peers);
 }
 
 void etcdserver_resign(struct etcdserver *s)
@@ -64,13 +64,13 @@ void etcdserver_resign(struct etcdserver *s)
 
 	if (!etcdserver_leads(s) || membership_voters(&s->members) < 2)
 		return;
-	net_do(s->peers.dialer.net, choose_heir, &r);
-	if (!r.heir) {
+	net_do(s->peers.dialer.net, choose_transferee, &r);
+	if (!r.transferee) {
 		log_warn("no other member that could lead is connected");
 		return;
 	}
 	rpc_waited_init(&w);
-	etcdserver_move_leader(s, &w.call, r.heir);
+	etcdserver_move_leader(s, &w.call, r.transferee);
 	if (rpc_waited_end(&w) != RPC_OK)
 		log_warn("leadership transfer failed",
 			LOG_STR("error", rpc_error_text(w.call.error)));
@@ -109,8 +109,8 @@ void etcdserver_stop(struct etcdserver *s)
 {
 	if (atomic_exchange(&s->stopped, true))
 		return; /* the mail may still be on its way */
-	s->wake.kind = MAIL_WAKE;
-	s->wake_apply.kind = MAIL_WAKE;
+	s->wake.kind = THREAD_MSG_WAKE;
+	s->wake_apply.kind = THREAD_MSG_WAKE;
 	mailbox_send(&s->raft.inbox, &s->wake);
 	mailbox_send(&s->apply.inbox, &s->wake_apply);
 }
@@ -118,7 +118,7 @@ void etcdserver_stop(struct etcdserver *s)
 /* The last thing a thread does is what came before this. */
 static void stop_thread(pthread_t thread, struct mailbox *inbox, struct mail *stop)
 {
-	stop->kind = MAIL_STOP;
+	stop->kind = THREAD_MSG_STOP;
 	mailbox_send(inbox, stop);
 	pthread_join(thread, NULL);
 }
@@ -127,18 +127,18 @@ static void stop_thread(pthread_t thread, struct mailbox *inbox, struct mail *st
  * is not missed. */
 static void free_leftovers(struct etcdserver *s)
 {
-	struct mail_list raft = {mailbox_take(&s->raft.inbox, 0), NULL},
+	struct msg_queue raft = {mailbox_take(&s->raft.inbox, 0), NULL},
 			 wal = {mailbox_take(&s->wal.inbox, 0), NULL};
 
-	for (struct mail *mail; (mail = mail_list_take(&raft));) {
-		if (mail->kind == MAIL_SAVED || mail->kind == MAIL_NOT_SAVED ||
-			mail->kind == MAIL_APPLIED)
-			work_free(container_of(mail, struct work, mail));
-		else if (mail->kind == MAIL_PEER || mail->kind == MAIL_SENT)
-			peers_letter_free(mail);
+	for (struct mail *mail; (mail = msg_queue_pop(&raft));) {
+		if (mail->kind == THREAD_MSG_SAVED || mail->kind == THREAD_MSG_NOT_SAVED ||
+			mail->kind == THREAD_MSG_APPLIED)
+			storage_msg_free(container_of(mail, struct storage_msg, mail));
+		else if (mail->kind == THREAD_MSG_PEER || mail->kind == THREAD_MSG_SENT)
+			peer_event_free(mail);
 	}
-	for (struct mail *mail; (mail = mail_list_take(&wal));)
-		if (mail->kind == MAIL_SNAPSHOT)
+	for (struct mail *mail; (mail = msg_queue_pop(&wal));)
+		if (mail->kind == THREAD_MSG_SNAPSHOT)
 			free(container_of(mail, struct snapshot_mark, mail));
 }
 
@@ -150,7 +150,7 @@ bool etcdserver_release(struct etcdserver *s)
 	if (s->raft.node)
 		raft_rawnode_free(s->raft.node);
 	raft_memory_storage_free(s->raft.log.storage);
-	log_past_destroy(&s->raft.log.past);
+	log_fingerprint_destroy(&s->raft.log.fingerprint);
 	trace_free(s->trace);
 	if (s->watch)
 		watch_hub_stop(s->watch);
@@ -191,13 +191,13 @@ bool etcdserver_release(struct etcdserver *s)
 
 bool etcdserver_close(struct etcdserver *s)
 {
-	struct notice last;
+	struct barrier last;
 
 	work_pool_stop(&s->auth_calls.workers); /* it proposes */
 	jobs_wait(&s->jobs);                    /* they need the apply thread */
 	stop_thread(s->raft.thread, &s->raft.inbox, &s->stop_raft);
 	/* the WAL thread may wait for the apply thread, to take up a leader's snapshot */
-	mails_notify(&s->wal.inbox, &last, MAIL_LAST);
+	barrier_send(&s->wal.inbox, &last, THREAD_MSG_LAST);
 	/* the apply thread may still have a snapshot to be recorded */
 	stop_thread(s->apply.thread, &s->apply.inbox, &s->stop_apply);
 	work_pool_stop(&s->readers); /* it had them read */
@@ -224,7 +224,7 @@ void etcdserver_uncork(struct etcdserver *s)
 	raft_waits = apply_waits = false;
 }
 
-static void hand_over(struct mailbox *to, struct mail *m, bool *waits)
+static void send_corked(struct mailbox *to, struct mail *m, bool *waits)
 {
 	*waits = corked;
 	if (corked)
@@ -233,9 +233,9 @@ static void hand_over(struct mailbox *to, struct mail *m, bool *waits)
 		mailbox_send(to, m);
 }
 
-void etcdserver_tell_raft(struct etcdserver *s, struct mail *m)
+void etcdserver_send_to_raft(struct etcdserver *s, struct mail *m)
 {
-	hand_over(&s->raft.inbox, m, &raft_waits);
+	send_corked(&s->raft.inbox, m, &raft_waits);
 }
 
 uint64_t etcdserver_deadline_ns(struct etcdserver *s, uint64_t now_ns, uint64_t until_ns)
@@ -248,29 +248,29 @@ uint64_t etcdserver_deadline_ns(struct etcdserver *s, uint64_t now_ns, uint64_t 
 /* Starts the clock of a call, unless it can be answered right away. */
 static bool admit(struct etcdserver *s, struct rpc_call *call)
 {
-	call->asked_ns = util_mono_ns();
-	call->deadline_ns = etcdserver_deadline_ns(s, call->asked_ns, call->until_ns);
+	call->accepted_ns = util_mono_ns();
+	call->deadline_ns = etcdserver_deadline_ns(s, call->accepted_ns, call->until_ns);
 	bool stopped = atomic_load_explicit(&s->stopped, memory_order_relaxed);
-	if (!stopped && call->asked_ns < call->deadline_ns)
+	if (!stopped && call->accepted_ns < call->deadline_ns)
 		return true;
 	rpc_call_fail(call, stopped ? RPC_STOPPED : RPC_TIMEOUT);
 	return false;
 }
 
-static void tell_proposal(struct etcdserver *s, struct proposal p)
+static void queue_proposal(struct etcdserver *s, struct proposal p)
 {
 	struct proposal *copy = xmemdup(&p, sizeof p);
 
-	copy->mail.kind = MAIL_PROPOSAL;
-	etcdserver_tell_raft(s, &copy->mail);
+	copy->mail.kind = THREAD_MSG_PROPOSAL;
+	etcdserver_send_to_raft(s, &copy->mail);
 }
 
 /* Hands data over, or refuses the call if it is more than `most` bytes, or than the WAL
  * takes. From then on the call may be answered at any moment. */
 static void send_proposal(struct etcdserver *s, struct rpc_call *call, struct raft_buf *data,
-	size_t most, bool conf_change)
+	size_t max_bytes, bool conf_change)
 {
-	if (data->len > most || data->len > WAL_MAX_ENTRY_DATA) {
+	if (data->len > max_bytes || data->len > WAL_MAX_ENTRY_DATA) {
 		raft_buf_unref(data); /* nobody else has seen it */
 		rpc_call_fail(call, RPC_REQUEST_TOO_LARGE);
 		return;
@@ -280,7 +280,7 @@ static void send_proposal(struct etcdserver *s, struct rpc_call *call, struct ra
 		.conf_change = conf_change,
 		.data = data};
 	wait_register(&s->wait, call);
-	tell_proposal(s, p);
+	queue_proposal(s, p);
 }
 
 void etcdserver_propose(struct etcdserver *s, struct rpc_call *call, unsigned field)
@@ -311,7 +311,7 @@ void etcdserver_propose_in_term(
 {
 	struct auth_info root = auth_root(s->auth);
 
-	tell_proposal(s,
+	queue_proposal(s,
 		(struct proposal){.deadline_ns = util_mono_ns() + s->request_timeout_ns,
 			.only_in = term,
 			.data = entry_payload(field, request, len, etcdserver_next_id(s), &root)});
@@ -336,11 +336,11 @@ void etcdserver_read(struct etcdserver *s, struct rpc_call *call, rpc_read *read
 	if (!admit(s, call))
 		return;
 	auth_prefetch(s->auth, call->token);
-	call->mail.kind = linearizable ? MAIL_READ : MAIL_READ_NOW;
+	call->mail.kind = linearizable ? THREAD_MSG_READ : THREAD_MSG_READ_NOW;
 	if (linearizable)
-		etcdserver_tell_raft(s, &call->mail);
+		etcdserver_send_to_raft(s, &call->mail);
 	else
-		hand_over(&s->apply.inbox, &call->mail, &apply_waits);
+		send_corked(&s->apply.inbox, &call->mail, &apply_waits);
 }
 
 enum rpc_error etcdserver_read_nothing(struct applier *a, const struct rpc_call *call,
@@ -353,23 +353,24 @@ enum rpc_error etcdserver_read_nothing(struct applier *a, const struct rpc_call 
 	return RPC_OK;
 }
 
-static void ask_raft(struct etcdserver *s, struct rpc_call *call, uint64_t id, enum mail_kind kind)
+static void send_call_to_raft(
+	struct etcdserver *s, struct rpc_call *call, uint64_t id, enum thread_msg_kind kind)
 {
 	if (!admit(s, call))
 		return;
 	call->id = id;
 	call->mail.kind = (int)kind;
-	etcdserver_tell_raft(s, &call->mail);
+	etcdserver_send_to_raft(s, &call->mail);
 }
 
 void etcdserver_move_leader(struct etcdserver *s, struct rpc_call *call, uint64_t to)
 {
-	ask_raft(s, call, to, MAIL_TRANSFER);
+	send_call_to_raft(s, call, to, THREAD_MSG_TRANSFER);
 }
 
 void etcdserver_promote(struct etcdserver *s, struct rpc_call *call, uint64_t id)
 {
-	ask_raft(s, call, id, MAIL_PROMOTE);
+	send_call_to_raft(s, call, id, THREAD_MSG_PROMOTE);
 }
 
 /* --- what is known ----------------------------------------------------------------- */
@@ -433,7 +434,7 @@ size_t etcdserver_alarms(struct etcdserver *s, struct alarm **list)
 	return n;
 }
 
-struct http_request *etcdserver_ask(struct etcdserver *s, uint64_t id, const char *path,
+struct http_request *etcdserver_get_from_member(struct etcdserver *s, uint64_t id, const char *path,
 	const char *token, const struct http_handler *handler, void *state)
 {
 	return s->peers.t ? rafthttp_get(s->peers.t, id, path, token, handler, state) : NULL;

@@ -132,9 +132,9 @@ void etcdserver_propose_in_term(
 void etcdserver_propose_conf_change(
 	struct etcdserver *s, struct rpc_call *call, struct raft_conf_change *cc);
 
-/* etcdserver_tell_raft sends a mail to the raft thread. If the calling thread is corked, the raft
+/* etcdserver_send_to_raft sends a mail to the raft thread. If the calling thread is corked, the raft
  * thread is woken later. */
-void etcdserver_tell_raft(struct etcdserver *s, struct mail *m);
+void etcdserver_send_to_raft(struct etcdserver *s, struct mail *m);
 
 /* etcdserver_read answers the call with the result of read. A linearizable read first waits until
  * raft has confirmed that the store holds all writes acknowledged so far. */
@@ -211,9 +211,9 @@ struct membership *etcdserver_membership(struct etcdserver *s);
 uint64_t etcdserver_active(void *s, uint64_t id);
 /* etcdserver_trace returns this member's trace of raft (trace.h); NULL without --lab-page. */
 const struct trace *etcdserver_trace(struct etcdserver *s);
-/* etcdserver_ask starts a request for a page at another member's peer URL, like rafthttp_get. In
+/* etcdserver_get_from_member starts a request for a page at another member's peer URL, like rafthttp_get. In
  * net's thread. Returns: NULL if there is no such member, or the server is stopping. */
-struct http_request *etcdserver_ask(struct etcdserver *s, uint64_t id, const char *path,
+struct http_request *etcdserver_get_from_member(struct etcdserver *s, uint64_t id, const char *path,
 	const char *token, const struct http_handler *handler, void *state);
 /* etcdserver_members fills in the members, in arena. */
 void etcdserver_members(

@@ -220,11 +220,11 @@ TEST(etcdserver_directories_survive_power_loss)
 	setup();
 	data = xasprintf("--data-dir=%s/a/b", dir);
 	wal = xasprintf("--wal-dir=%s/w/x/wal", dir);
-	for (int apart = 0; apart < 2; apart++) {
-		char *argv[] = {"etcd", data, apart ? wal : NULL, NULL};
+	for (int own_wal_dir = 0; own_wal_dir < 2; own_wal_dir++) {
+		char *argv[] = {"etcd", data, own_wal_dir ? wal : NULL, NULL};
 
 		config_free(&config);
-		EXPECT(config_parse(&config, apart ? 3 : 2, argv, NULL));
+		EXPECT(config_parse(&config, own_wal_dir ? 3 : 2, argv, NULL));
 		start();
 		put_many(0, 1);
 		for (size_t i = 0; i < sizeof below / sizeof *below; i++) {
@@ -393,7 +393,7 @@ TEST_TIMEOUT(etcdserver_database_full, 30)
 
 /* No room is left for the database, while the WAL has some set aside: that is told at once,
  * not when the memory is full, too. Who has made room disarms the alarm, and goes on. */
-TEST_TIMEOUT(etcdserver_no_room_for_the_database, 30)
+TEST_TIMEOUT(etcdserver_no_space_for_the_database, 30)
 {
 	enum { VALUE = 1 << 17 };
 	unsigned char *request = xcalloc(1, VALUE + 32), *end_of_request;

@@ -55,15 +55,15 @@ static bool adds_voter(uint64_t self, const struct raft_entry *e)
  * voter, only what is known to be committed. */
 static void drop_uncommitted(struct membership *members, uint64_t self, struct wal_contents *c)
 {
-	bool alone = membership_voters(members) <= 1;
+	bool single = membership_voters(members) <= 1;
 	struct raft_entries kept = {0};
 
 	for (uint32_t i = 0; i < c->entries.len; i++) {
 		const struct raft_entry *e = &c->entries.v[i];
-		if (e->index > c->hard_state.commit && !alone)
+		if (e->index > c->hard_state.commit && !single)
 			break;
 		raft_entries_push(&kept, e);
-		alone = alone && !adds_voter(self, e);
+		single = single && !adds_voter(self, e);
 	}
 	if (kept.len < c->entries.len)
 		log_warn("discarding entries that were never committed",

@@ -65,7 +65,7 @@ struct etcdserver {
 	sem_t recovered;       /* ends etcdserver_recover */
 	uint64_t progress_ns;  /* main thread only: when it last saw an entry applied */
 	atomic_bool open;      /* to clients */
-	atomic_bool said_ready;
+	atomic_bool logged_ready;
 };
 
 /* etcdserver_release closes everything that is open, and frees s. Requires: no thread of s runs. */

@@ -102,7 +102,7 @@ void etcdserver_view_pin(struct etcdserver *s, struct etcdserver_view *v)
 
 static void begin_view(struct etcdserver_view *v)
 {
-	*v = (struct etcdserver_view){.view.ready = view_ready, .mail.kind = MAIL_VIEW};
+	*v = (struct etcdserver_view){.view.ready = view_ready, .mail.kind = THREAD_MSG_VIEW};
 	sem_init(&v->ready, 0, 0);
 }
 
@@ -124,21 +124,21 @@ bool etcdserver_view_take(struct etcdserver *s, struct etcdserver_view *v, char 
 }
 
 /* The bytes that the data can grow by, until it reaches the quota or fills the disk. */
-static uint64_t room_for_data(struct etcdserver *s, uint64_t in_use)
+static uint64_t free_bytes(struct etcdserver *s, uint64_t in_use)
 {
-	uint64_t most = quota_limit(s->cfg);
+	uint64_t max_bytes = quota_limit(s->cfg);
 	struct statvfs disk;
 
 	if (statvfs(s->cfg->data_dir, &disk) == 0) {
 		uint64_t fits = backend_size(s->backend) + (uint64_t)disk.f_bavail * disk.f_frsize;
-		most = fits < most ? fits : most;
+		max_bytes = fits < max_bytes ? fits : max_bytes;
 	}
-	return most > in_use ? most - in_use : 0;
+	return max_bytes > in_use ? max_bytes - in_use : 0;
 }
 
 bool etcdserver_view_take_to_send(struct etcdserver *s, struct etcdserver_view *v, char error[256])
 {
-	uint64_t in_use = backend_size_in_use(s->backend), half = room_for_data(s, in_use) / 2;
+	uint64_t in_use = backend_size_in_use(s->backend), half = free_bytes(s, in_use) / 2;
 
 	begin_view(v);
 	v->view.max_pinned_bytes = half > MIN_PINNED_BYTES ? half : MIN_PINNED_BYTES;
@@ -147,7 +147,8 @@ bool etcdserver_view_take_to_send(struct etcdserver *s, struct etcdserver_view *
 	return await_view(s, v, error);
 }
 
-bool etcdserver_view_take_alone(struct etcdserver *s, struct etcdserver_view *v, char error[256])
+bool etcdserver_view_take_at_startup(
+	struct etcdserver *s, struct etcdserver_view *v, char error[256])
 {
 	begin_view(v);
 	etcdserver_view_pin(s, v);

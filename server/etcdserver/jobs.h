@@ -50,8 +50,9 @@ void etcdserver_view_release(struct etcdserver_view *v);
  * is left below the quota and on the disk. */
 bool etcdserver_view_take_to_send(struct etcdserver *s, struct etcdserver_view *v, char error[256]);
 
-/* etcdserver_view_take_alone does the same before the server's threads have started. */
-bool etcdserver_view_take_alone(struct etcdserver *s, struct etcdserver_view *v, char error[256]);
+/* etcdserver_view_take_at_startup does the same before the server's threads have started. */
+bool etcdserver_view_take_at_startup(
+	struct etcdserver *s, struct etcdserver_view *v, char error[256]);
 
 /* etcdserver_view_pin is the apply thread's part of etcdserver_view_take. */
 void etcdserver_view_pin(struct etcdserver *s, struct etcdserver_view *v);

@@ -39,7 +39,7 @@ static void note_lost(struct raft_thread *t, raft_id leader, raft_term term)
 		leaderless_proposed(l, container_of(m, const struct proposal, mail)->id);
 }
 
-/* No proposal goes to a silent leader (leading_takes_proposals), so the list of lost calls stays
+/* No proposal goes to a silent leader (leadership_accepts_proposals), so the list of lost calls stays
  * complete. */
 static void check_leader(struct raft_thread *t, const struct raft_basic_status *st)
 {
@@ -50,7 +50,7 @@ static void check_leader(struct raft_thread *t, const struct raft_basic_status *
 		note_lost(t, st->id, l->leads);
 	l->leads = lead == st->id && !st->lead_transferee ? st->hard_state.term : 0;
 
-	if (leading_is_silent(t, st)) {
+	if (leadership_is_silent(t, st)) {
 		if (l->leader == lead)
 			return;
 		note_lost(t, lead, st->hard_state.term);
@@ -126,12 +126,12 @@ void leaderless_ended(struct raft_thread *t, raft_id id)
 	forget(t, &st);
 }
 
-void leaderless_hears(struct raft_thread *t, const struct raft_message *m)
+void leaderless_observe(struct raft_thread *t, const struct raft_message *m)
 {
 	struct raft_basic_status st = raft_rawnode_basic_status(t->node);
 
 	/* The leader was only slow. It passes the proposals on to the transferee. */
-	if (is_transfer(m) && leading_is_silent(t, &st))
+	if (is_transfer(m) && leadership_is_silent(t, &st))
 		t->leaderless.n_lost = 0;
 	if (!is_on(t) || !early_election_leader_asks(&st, m))
 		return;
@@ -150,7 +150,7 @@ void leaderless_refused(struct raft_thread *t)
 	early_election_refused(&t->leaderless.election, util_mono_ns());
 }
 
-void leaderless_look(struct raft_thread *t, uint64_t now_ns)
+void leaderless_check(struct raft_thread *t, uint64_t now_ns)
 {
 	struct leaderless *l = &t->leaderless;
 	struct raft_basic_status st = raft_rawnode_basic_status(t->node);

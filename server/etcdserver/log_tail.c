@@ -9,7 +9,7 @@
 
 /* A member that has just got a snapshot goes on from the log behind it; etcd's
  * releaseDelayAfterSnapshot. */
-#define KEEP_NS (30 * SECOND_NS)
+#define RELEASE_DELAY_NS (30 * SECOND_NS)
 
 enum {
 	/* The log in memory is cut when this much of it is applied. */
@@ -33,12 +33,12 @@ size_t log_tail_payload(const struct raft_entries *ents)
 void log_tail_begin(struct log_tail *t, raft_index at)
 {
 	t->compacted = at;
-	log_past_begin(&t->past, at);
+	log_fingerprint_reset(&t->fingerprint, at);
 }
 
 /* A member that needs what is compacted gets a snapshot. raft asks the storage for one, and is told
  * where it is; what is in it is read when it is sent. */
-static void note_snapshot(struct log_tail *t, raft_index index)
+static void create_snapshot(struct log_tail *t, raft_index index)
 {
 	struct raft_conf_state cs;
 
@@ -71,12 +71,12 @@ static raft_index before_tail(struct log_tail *t, raft_index last)
 }
 
 /* Makes the log in memory begin behind `last`. */
-static void cut_log(struct log_tail *t, raft_index last)
+static void compact_log(struct log_tail *t, raft_index last)
 {
-	note_snapshot(t, last);
+	create_snapshot(t, last);
 	if (last > t->compacted && raft_memory_storage_compact(t->storage, last) == RAFT_OK) {
 		t->compacted = last;
-		log_past_cut(&t->past, last);
+		log_fingerprint_compact(&t->fingerprint, last);
 	}
 }
 
@@ -85,25 +85,25 @@ static void cut_log(struct log_tail *t, raft_index last)
  * others, a tail is kept for those that are behind. */
 void log_tail_applied(struct log_tail *t, const struct raft_entries *applied)
 {
-	bool alone = membership_size(t->members) <= 1;
+	bool single = membership_size(t->members) <= 1;
 	/* with a small --snapshot-count it is cut sooner */
 	uint64_t least =
 		t->cfg->snapshot_count < COMPACT_ENTRIES ? t->cfg->snapshot_count : COMPACT_ENTRIES;
 	raft_index last = applied->len ? applied->v[applied->len - 1].index : 0;
 
-	log_past_add(&t->past, applied->v, applied->len);
+	log_fingerprint_add(&t->fingerprint, applied->v, applied->len);
 	t->bytes_since_compact += log_tail_payload(applied);
 	if (t->outdated > t->compacted && t->outdated <= last)
-		cut_log(t, t->outdated);
+		compact_log(t, t->outdated);
 	if (t->bytes_since_compact < KEEP_LOG_BYTES &&
 		(t->snapshots_sent || util_mono_ns() < t->keep_until_ns))
 		return;
-	if (last < t->compacted + least + (alone ? 0 : t->cfg->snapshot_catchup_entries) &&
+	if (last < t->compacted + least + (single ? 0 : t->cfg->snapshot_catchup_entries) &&
 		t->bytes_since_compact < COMPACT_BYTES)
 		return;
-	if (!alone)
+	if (!single)
 		last = before_tail(t, last);
-	cut_log(t, last);
+	compact_log(t, last);
 	t->bytes_since_compact = 0;
 }
 
@@ -111,5 +111,5 @@ void log_tail_snapshot_ended(struct log_tail *t)
 {
 	assert(t->snapshots_sent > 0);
 	t->snapshots_sent--;
-	t->keep_until_ns = util_mono_ns() + KEEP_NS;
+	t->keep_until_ns = util_mono_ns() + RELEASE_DELAY_NS;
 }

@@ -11,10 +11,10 @@ enum {
 	/* With so much on its way to the WAL, no more is proposed. */
 	MAX_UNSAVED_BYTES = 16 << 20,
 	/* Proposals that go together fit into one message to each member: max_size_per_msg. */
-	MAX_TOGETHER_BYTES = 1 << 20,
+	MAX_BATCH_BYTES = 1 << 20,
 };
 
-static struct proposal *first_of(const struct mail_list *list)
+static struct proposal *first_of(const struct msg_queue *list)
 {
 	return list->first ? container_of(list->first, struct proposal, mail) : NULL;
 }
@@ -25,7 +25,7 @@ static struct proposal *take_first(struct raft_thread *t, uint64_t now_ns)
 
 	/* Its caller was told that it is late: it must not be done after all. */
 	assert(p->deadline_ns > now_ns);
-	mail_list_take(&t->proposals.waiting);
+	msg_queue_pop(&t->proposals.waiting);
 	return p;
 }
 
@@ -64,23 +64,23 @@ static bool is_outdated(const struct raft_thread *t, const struct proposal *p)
 
 /* Requests of several clients at the same time are one proposal to raft: so it is one message to
  * each of the other members, too, which each of them answers once. */
-static void propose_together(struct raft_thread *t, uint64_t now_ns)
+static void propose_batch(struct raft_thread *t, uint64_t now_ns)
 {
 	struct raft_message m = {.type = MSG_PROP, .from = raft_rawnode_basic_status(t->node).id};
-	struct mail_list together = {0};
+	struct msg_queue batch = {0};
 	size_t bytes = 0;
 
 	for (struct proposal *p; (p = first_of(&t->proposals.waiting)) && !p->conf_change;) {
 		struct raft_entry e = {.buf = p->data, .data = p->data->data, .len = p->data->len};
 		bytes += e.len;
-		if (m.entries.len && bytes > MAX_TOGETHER_BYTES)
+		if (m.entries.len && bytes > MAX_BATCH_BYTES)
 			break;
-		mail_list_add(&together, &take_first(t, now_ns)->mail);
+		msg_queue_push(&batch, &take_first(t, now_ns)->mail);
 		if (!is_outdated(t, p))
 			raft_entries_push(&m.entries, &e);
 	}
 	enum raft_error err = m.entries.len ? raft_rawnode_step(t->node, &m) : RAFT_OK;
-	for (struct mail *mail; (mail = mail_list_take(&together));)
+	for (struct mail *mail; (mail = msg_queue_pop(&batch));)
 		end(t, container_of(mail, struct proposal, mail), err);
 }
 
@@ -92,29 +92,29 @@ void proposals_advance(struct raft_thread *t, uint64_t now_ns)
 	struct proposals *ps = &t->proposals;
 
 	while (ps->waiting.first && ps->unsaved_bytes < MAX_UNSAVED_BYTES &&
-		leading_takes_proposals(t)) {
+		leadership_accepts_proposals(t)) {
 		if (first_of(&ps->waiting)->conf_change)
 			propose_conf_change(t, take_first(t, now_ns));
 		else
-			propose_together(t, now_ns);
+			propose_batch(t, now_ns);
 	}
 }
 
 void proposals_expire(struct raft_thread *t, uint64_t now_ns, uint64_t *next_ns)
 {
-	struct mail_list all = mail_list_empty(&t->proposals.waiting);
+	struct msg_queue all = msg_queue_take_all(&t->proposals.waiting);
 	struct rpc_call *call;
 
-	for (struct mail *mail; (mail = mail_list_take(&all));) {
+	for (struct mail *mail; (mail = msg_queue_pop(&all));) {
 		struct proposal *p = container_of(mail, struct proposal, mail);
 		if (p->deadline_ns <= now_ns) {
 			if (p->id && (call = wait_take(t->wait, p->id)))
-				deadlines_over(t, call, now_ns, true);
+				deadlines_answer_expired(t, call, now_ns, true);
 			drop(p);
 			continue;
 		}
 		if (p->deadline_ns < *next_ns)
 			*next_ns = p->deadline_ns;
-		mail_list_add(&t->proposals.waiting, mail);
+		msg_queue_push(&t->proposals.waiting, mail);
 	}
 }

@@ -5,7 +5,7 @@
 #define SERVER_ETCDSERVER_PROPOSALS_H
 
 #include "raft/raft.h"
-#include "server/etcdserver/mail_list.h"
+#include "server/etcdserver/msg_queue.h"
 
 struct raft_thread;
 
@@ -19,7 +19,7 @@ struct proposal {
 };
 
 struct proposals {
-	struct mail_list waiting; /* for a leader, or for a disk that hangs */
+	struct msg_queue waiting; /* for a leader, or for a disk that hangs */
 	size_t unsaved_bytes;     /* of the entries that the WAL thread has */
 };
 

@@ -13,19 +13,19 @@
 /* Whether m reports the same entry as saved again, in the same term. With several saves under way
  * each reports the last entry, and raft logs a line for every repetition. A report of an earlier
  * term does not count, since raft has ignored it. */
-static bool says_nothing_new(struct raft_thread *t, const struct raft_message *m)
+static bool is_duplicate_append_resp(struct raft_thread *t, const struct raft_message *m)
 {
 	if (m->type != MSG_STORAGE_APPEND_RESP || m->snapshot || m->index == 0)
 		return false;
-	if (m->index == t->stable && m->log_term == t->stable_term && m->term == t->stable_said_in)
+	if (m->index == t->stable && m->log_term == t->stable_term && m->term == t->stable_msg_term)
 		return true;
-	t->stable_said_in = m->term;
+	t->stable_msg_term = m->term;
 	t->stable = m->index;
 	t->stable_term = m->log_term;
 	return false;
 }
 
-static void send_out(struct etcdserver *s, struct raft_message *m)
+static void send_to_peer(struct etcdserver *s, struct raft_message *m)
 {
 	if (m->type == MSG_PRE_VOTE_RESP && m->reject)
 		leaderless_refused(&s->raft);
@@ -41,8 +41,8 @@ static void deliver(struct etcdserver *s, struct raft_messages *responses)
 		struct raft_message m = raft_message_move(&responses->v[i]);
 		CRASH_POINT_IF(m.to != s->member_id, raft_before_follower_send);
 		if (m.to != s->member_id)
-			send_out(s, &m);
-		else if (says_nothing_new(&s->raft, &m))
+			send_to_peer(s, &m);
+		else if (is_duplicate_append_resp(&s->raft, &m))
 			raft_message_free(&m);
 		else
 			raft_rawnode_step(s->raft.node, &m);
@@ -58,7 +58,7 @@ static void note_saved(struct raft_thread *t, const struct raft_message *m)
 	t->proposals.unsaved_bytes -= bytes;
 }
 
-static void saved(struct etcdserver *s, struct work *w)
+static void saved(struct etcdserver *s, struct storage_msg *w)
 {
 	struct raft_hard_state hs = {w->m.term, w->m.vote, w->m.commit};
 	struct log_tail *log = &s->raft.log;
@@ -73,7 +73,7 @@ static void saved(struct etcdserver *s, struct work *w)
 	}
 	raft_memory_storage_append(log->storage, w->m.entries.v, w->m.entries.len);
 	deliver(s, &w->m.responses);
-	work_free(w);
+	storage_msg_free(w);
 }
 
 /* The membership has taken the change, and may have taken later ones by now: raft goes by those
@@ -88,10 +88,10 @@ static void apply_conf_change(struct etcdserver *s, const struct raft_entry *e)
 	raftpb_conf_change_v2_free(&cc);
 	/* By now a member that is removed has been sent the commit of that. It needs it to answer a
 	 * client that has asked it to remove itself. */
-	peers_follow(&s->peers);
+	peers_update(&s->peers);
 }
 
-static void applied(struct etcdserver *s, struct work *w)
+static void applied(struct etcdserver *s, struct storage_msg *w)
 {
 	for (uint32_t i = 0; i < w->m.entries.len; i++)
 		if (w->m.entries.v[i].type != RAFT_ENTRY_NORMAL)
@@ -99,11 +99,11 @@ static void applied(struct etcdserver *s, struct work *w)
 	deliver(s, &w->m.responses);
 	leaderless_applied(&s->raft, &w->m.entries);
 	log_tail_applied(&s->raft.log, &w->m.entries);
-	for (struct mail *mail; (mail = mail_list_take(&w->answers));) {
+	for (struct mail *mail; (mail = msg_queue_pop(&w->answers));) {
 		struct rpc_call *call = container_of(mail, struct rpc_call, mail);
 		call->done(call);
 	}
-	work_free(w);
+	storage_msg_free(w);
 }
 
 /* --- ready -------------------------------------------------------------------------- */
@@ -130,11 +130,11 @@ static void leader_changed(struct etcdserver *s, raft_id leader)
  * again as soon as there is a leader. */
 static bool needs_sync(struct raft_thread *t, const struct raft_message *m)
 {
-	struct raft_hard_state hs = {m->term, m->vote, m->commit}, before = t->handed_out;
+	struct raft_hard_state hs = {m->term, m->vote, m->commit}, before = t->sent_hard_state;
 
 	if (raft_hard_state_empty(hs))
 		return m->entries.len > 0;
-	t->handed_out = hs;
+	t->sent_hard_state = hs;
 	return raft_must_sync(hs, before, m->entries.len);
 }
 
@@ -147,20 +147,20 @@ static void send_snapshot(struct etcdserver *s, const struct raft_message *m)
 		raft_rawnode_report_snapshot(s->raft.node, m->to, true);
 }
 
-static void hand_out(struct etcdserver *s, struct raft_message *m)
+static void route_message(struct etcdserver *s, struct raft_message *m)
 {
 	if (m->type == MSG_SNAP) {
 		send_snapshot(s, m);
 		return;
 	}
 	if (m->to != RAFT_LOCAL_APPEND_THREAD && m->to != RAFT_LOCAL_APPLY_THREAD) {
-		send_out(s, m);
+		send_to_peer(s, m);
 		return;
 	}
-	struct work *w = xcalloc(1, sizeof *w);
-	w->mail.kind = m->to == RAFT_LOCAL_APPEND_THREAD ? MAIL_SAVE : MAIL_APPLY;
+	struct storage_msg *w = xcalloc(1, sizeof *w);
+	w->mail.kind = m->to == RAFT_LOCAL_APPEND_THREAD ? THREAD_MSG_SAVE : THREAD_MSG_APPLY;
 	w->m = raft_message_move(m);
-	if (w->mail.kind == MAIL_APPLY) {
+	if (w->mail.kind == THREAD_MSG_APPLY) {
 		mailbox_send(&s->apply.inbox, &w->mail);
 		return;
 	}
@@ -191,7 +191,7 @@ static void process_ready(struct etcdserver *s)
 				rd->committed_entries[rd->committed_entries_len - 1].term;
 		/* Commits go ahead of the reads that wait for them. */
 		for (size_t i = 0; i < rd->messages_len; i++)
-			hand_out(s, &rd->messages[i]);
+			route_message(s, &rd->messages[i]);
 		for (size_t i = 0; i < rd->read_states_len; i++)
 			reads_confirmed(&s->raft, &rd->read_states[i]);
 	}
@@ -213,39 +213,40 @@ static void tick(struct etcdserver *s, uint64_t now)
 	if (t->next_tick_ns < now)
 		t->next_tick_ns = now + t->tick_ns;
 	raft_rawnode_tick(t->node);
-	t->leading.silent_ticks++;
+	t->leadership.silent_ticks++;
 	raft_warnings_tick(t, now);
 }
 
-static void hear(struct etcdserver *s, struct peers_letter *l)
+static void handle_peer_event(struct etcdserver *s, struct peer_event *event)
 {
 	struct raft_thread *t = &s->raft;
 
-	switch (l->what) {
+	switch (event->what) {
 	case PEERS_MESSAGE:
-		trace_message(s->trace, &l->m, false);
+		trace_message(s->trace, &event->m, false);
 		/* nobody else speaks for our storage */
-		if (raft_is_local_msg_target(l->m.from) || !divergence_accepts(t, &l->m) ||
-			leading_hold(&t->leading, &l->m))
+		if (raft_is_local_msg_target(event->m.from) || !divergence_accepts(t, &event->m) ||
+			leadership_hold(&t->leadership, &event->m))
 			break;
-		leaderless_hears(t, &l->m);
-		leading_hears(&t->leading, &l->m);
-		raft_rawnode_step(t->node, &l->m);
+		leaderless_observe(t, &event->m);
+		leadership_observe(&t->leadership, &event->m);
+		raft_rawnode_step(t->node, &event->m);
 		break;
 	case PEERS_UNREACHABLE:
-		raft_rawnode_report_unreachable(t->node, l->id);
+		raft_rawnode_report_unreachable(t->node, event->id);
 		break;
 	case PEERS_ENDED:
-		leaderless_ended(t, l->id);
+		leaderless_ended(t, event->id);
 		break;
 	case PEERS_BACK:
-		leaderless_back(t, l->id);
+		leaderless_back(t, event->id);
 		break;
 	default:
 		log_tail_snapshot_ended(&t->log);
-		raft_rawnode_report_snapshot(t->node, l->id, l->what == PEERS_LACKS_SNAPSHOT);
+		raft_rawnode_report_snapshot(
+			t->node, event->id, event->what == PEERS_LACKS_SNAPSHOT);
 	}
-	peers_letter_free(&l->mail);
+	peer_event_free(&event->mail);
 }
 
 static void receive(struct etcdserver *s, struct mail *mail)
@@ -253,44 +254,44 @@ static void receive(struct etcdserver *s, struct mail *mail)
 	struct raft_thread *t = &s->raft;
 
 	switch (mail->kind) {
-	case MAIL_PROPOSAL:
+	case THREAD_MSG_PROPOSAL:
 		deadlines_add(
 			&t->deadlines, container_of(mail, struct proposal, mail)->deadline_ns);
 		leaderless_proposed(&t->leaderless, container_of(mail, struct proposal, mail)->id);
-		mail_list_add(&t->proposals.waiting, mail);
+		msg_queue_push(&t->proposals.waiting, mail);
 		break;
-	case MAIL_READ:
+	case THREAD_MSG_READ:
 		deadlines_add(
 			&t->deadlines, container_of(mail, struct rpc_call, mail)->deadline_ns);
-		mail_list_add(&t->reads.next, mail);
+		msg_queue_push(&t->reads.next, mail);
 		break;
-	case MAIL_SAVED:
-		saved(s, container_of(mail, struct work, mail));
+	case THREAD_MSG_SAVED:
+		saved(s, container_of(mail, struct storage_msg, mail));
 		break;
-	case MAIL_NOT_SAVED:
-		note_saved(t, &container_of(mail, struct work, mail)->m);
-		work_free(container_of(mail, struct work, mail));
+	case THREAD_MSG_NOT_SAVED:
+		note_saved(t, &container_of(mail, struct storage_msg, mail)->m);
+		storage_msg_free(container_of(mail, struct storage_msg, mail));
 		break;
-	case MAIL_PEER:
-		hear(s, container_of(mail, struct peers_letter, mail));
+	case THREAD_MSG_PEER:
+		handle_peer_event(s, container_of(mail, struct peer_event, mail));
 		break;
-	case MAIL_TRANSFER:
-		leading_transfer(t, container_of(mail, struct rpc_call, mail));
+	case THREAD_MSG_TRANSFER:
+		leadership_transfer(t, container_of(mail, struct rpc_call, mail));
 		break;
-	case MAIL_PROMOTE:
-		leading_promote(t, container_of(mail, struct rpc_call, mail));
+	case THREAD_MSG_PROMOTE:
+		leadership_promote(t, container_of(mail, struct rpc_call, mail));
 		break;
-	case MAIL_SENT:
-		peers_letter_free(mail);
+	case THREAD_MSG_SENT:
+		peer_event_free(mail);
 		break;
-	case MAIL_SILENCE:
-		peers_silence(&s->peers);
-		sem_post(&container_of(mail, struct notice, mail)->read);
+	case THREAD_MSG_STOP_SENDING:
+		peers_stop_sending(&s->peers);
+		sem_post(&container_of(mail, struct barrier, mail)->read);
 		break;
-	case MAIL_APPLIED:
-		applied(s, container_of(mail, struct work, mail));
+	case THREAD_MSG_APPLIED:
+		applied(s, container_of(mail, struct storage_msg, mail));
 		break;
-	case MAIL_WAKE:
+	case THREAD_MSG_WAKE:
 		break;
 	default:
 		t->stopping = true;
@@ -319,17 +320,17 @@ void *etcdserver_raft_main(void *arg)
 	t->warnings.leaderless_ns = now + 3 * SECOND_NS;
 	process_ready(s);
 	while (!t->stopping) {
-		struct mail_list all = {mailbox_take(&t->inbox, next_wake(t)), NULL};
-		for (struct mail *mail; (mail = mail_list_take(&all));)
+		struct msg_queue all = {mailbox_take(&t->inbox, next_wake(t)), NULL};
+		for (struct mail *mail; (mail = msg_queue_pop(&all));)
 			receive(s, mail);
 		now = util_mono_ns();
 		if (s->stopped)
-			deadlines_refuse(t);
+			deadlines_fail_all(t);
 		tick(s, now);
-		leaderless_look(t, now);
-		deadlines_look(t, now);
+		leaderless_check(t, now);
+		deadlines_expire(t, now);
 		startup_campaign(s);
-		leading_look(t);
+		leadership_advance(t);
 		proposals_advance(t, now);
 		reads_advance(t, now);
 		process_ready(s);
@@ -339,9 +340,9 @@ void *etcdserver_raft_main(void *arg)
 		startup_publish(s, now);
 		process_ready(s);
 	}
-	deadlines_refuse(t);
-	leading_look(t);
-	leading_stop(&t->leading);
+	deadlines_fail_all(t);
+	leadership_advance(t);
+	leadership_stop(&t->leadership);
 	free(t->leaderless.lost);
 	divergence_free(&t->divergence);
 	return NULL;

@@ -10,9 +10,9 @@
 #include "server/etcdserver/deadlines.h"
 #include "server/etcdserver/divergence.h"
 #include "server/etcdserver/leaderless.h"
-#include "server/etcdserver/leading.h"
+#include "server/etcdserver/leadership.h"
 #include "server/etcdserver/log_tail.h"
-#include "server/etcdserver/mails.h"
+#include "server/etcdserver/thread_msg.h"
 #include "server/etcdserver/proposals.h"
 #include "server/etcdserver/raft_warnings.h"
 #include "server/etcdserver/reads.h"
@@ -32,7 +32,7 @@ struct raft_thread {
 	struct log_tail log;
 	struct proposals proposals;
 	struct reads reads;
-	struct leading leading;
+	struct leadership leadership;
 	struct leaderless leaderless;
 	struct deadlines deadlines;
 	struct divergence divergence;
@@ -41,9 +41,9 @@ struct raft_thread {
 	raft_index first_commit; /* to be applied before a lone voter campaigns */
 	bool fast_forwarded;     /* a lone voter has campaigned, or there are other voters */
 	uint64_t next_publish_ns;
-	struct raft_hard_state handed_out; /* the last one sent to the WAL thread */
-	raft_index stable;                 /* the last entry reported to raft as saved */
-	raft_term stable_term, stable_said_in;
+	struct raft_hard_state sent_hard_state; /* the last one sent to the WAL thread */
+	raft_index stable;                      /* the last entry reported to raft as saved */
+	raft_term stable_term, stable_msg_term;
 	bool stopping;
 };
 

@@ -27,7 +27,7 @@ void raft_warnings_leader(struct raft_thread *t, raft_id before, raft_id leader)
 	t->logger.log(&t->logger, RAFT_LOG_INFO, text);
 }
 
-static void look_for_leader(struct raft_thread *t, uint64_t now)
+static void check_leader(struct raft_thread *t, uint64_t now)
 {
 	struct raft_warnings *w = &t->warnings;
 
@@ -50,17 +50,17 @@ static void look_for_leader(struct raft_thread *t, uint64_t now)
 
 /* The database always lags behind the WAL. If it can't be written, the operator must learn that
  * before the pending writes fill the memory. */
-static void look_at_database(struct raft_thread *t, uint64_t now)
+static void check_database(struct raft_thread *t, uint64_t now)
 {
 	struct raft_warnings *w = &t->warnings;
-	char why[1024];
-	bool failing = backend_failing(etcdserver_backend(t->server), why, sizeof why);
+	char reason[1024];
+	bool failing = backend_failing(etcdserver_backend(t->server), reason, sizeof reason);
 
 	if (failing && now >= w->database_ns) {
 		w->database_ns = now + 10 * SECOND_NS;
 		log_error("cannot write the database; trying again. The missing writes are in the "
 			  "WAL and in memory",
-			LOG_STR("error", why),
+			LOG_STR("error", reason),
 			LOG_STR("alarm", etcdserver_disk_full(t->server) ? "NOSPACE" : "none"));
 	} else if (!failing && w->database_ns) {
 		w->database_ns = 0;
@@ -70,8 +70,8 @@ static void look_at_database(struct raft_thread *t, uint64_t now)
 
 void raft_warnings_tick(struct raft_thread *t, uint64_t now)
 {
-	look_for_leader(t, now);
-	look_at_database(t, now);
+	check_leader(t, now);
+	check_database(t, now);
 }
 
 void raft_warnings_timeout(struct raft_thread *t, uint64_t now)
@@ -105,7 +105,7 @@ static const enum log_level levels[] = {
  * has. */
 #define LOST "Was the raft log corrupted, truncated, or lost?"
 
-static _Noreturn void end_without_entries(const struct etcdserver *s, const char *said)
+static _Noreturn void end_without_entries(const struct etcdserver *s, const char *raft_error)
 {
 	char *hint = xasprintf(
 		"if you have copied the directory to make a new member, start that one with an "
@@ -119,7 +119,7 @@ static _Noreturn void end_without_entries(const struct etcdserver *s, const char
 		"directory was set back to an older state, or a copy of it is in use, or its disk "
 		"has lost writes",
 		LOG_ID("local-member-id", s->member_id), LOG_STR("data-dir", s->cfg->data_dir),
-		LOG_STR("error", said), LOG_STR("hint", hint));
+		LOG_STR("error", raft_error), LOG_STR("hint", hint));
 }
 
 static void put_line(struct raft_logger *logger, enum raft_log_level level, const char *msg)

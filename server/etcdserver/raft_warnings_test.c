@@ -11,7 +11,7 @@ enum { OTHER = 7, LATER_TERM = 99 };
  * call. */
 static const char *last_word_on(struct raft_message m)
 {
-	static char said[8192];
+	static char output[8192];
 	char *file = xasprintf("%s/said", dir);
 	pid_t child = fork();
 	int status;
@@ -29,12 +29,12 @@ static const char *last_word_on(struct raft_message m)
 	EXPECT(child > 0 && child == waitpid(child, &status, 0));
 	EXPECT(WIFEXITED(status) && WEXITSTATUS(status) == 1);
 	int fd = open(file, O_RDONLY);
-	ssize_t n = read(fd, said, sizeof said - 1);
+	ssize_t n = read(fd, output, sizeof output - 1);
 	EXPECT(n > 0);
-	said[n] = 0;
+	output[n] = 0;
 	close(fd);
 	free(file);
-	return said;
+	return output;
 }
 
 TEST(raft_lines_say_that_a_log_was_lost)
@@ -42,11 +42,11 @@ TEST(raft_lines_say_that_a_log_was_lost)
 	setup(NULL);
 	ASK("{}", "Put", "{`key`:'a'}");
 	stop();
-	const char *said =
+	const char *output =
 		last_word_on((struct raft_message){.type = MSG_HEARTBEAT, .commit = 1000});
-	EXPECT(strstr(said, "lacks entries that were acknowledged in its name"));
-	EXPECT(strstr(said, "tocommit(1000)") && strstr(said, "member remove"));
-	EXPECT(!strstr(said, "invariant"));
+	EXPECT(strstr(output, "lacks entries that were acknowledged in its name"));
+	EXPECT(strstr(output, "tocommit(1000)") && strstr(output, "member remove"));
+	EXPECT(!strstr(output, "invariant"));
 	start();
 	teardown();
 }

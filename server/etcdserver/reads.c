@@ -49,7 +49,7 @@ void reads_advance(struct raft_thread *t, uint64_t now)
 	}
 	if (!r->next.first)
 		return;
-	r->confirming = mail_list_empty(&r->next);
+	r->confirming = msg_queue_take_all(&r->next);
 	send_read_index(t, now);
 	r->first_id = r->last_id;
 }
@@ -65,9 +65,9 @@ void reads_confirmed(struct raft_thread *t, const struct raft_read_state *rs)
 	if (id < t->reads.first_id || id > t->reads.last_id || !t->reads.confirming.first)
 		return;
 	struct read_batch *b = xcalloc(1, sizeof *b);
-	b->mail.kind = MAIL_READ_AT;
+	b->mail.kind = THREAD_MSG_READ_AT;
 	b->index = rs->index;
-	b->calls = mail_list_empty(&t->reads.confirming);
+	b->calls = msg_queue_take_all(&t->reads.confirming);
 	mailbox_send(t->apply, &b->mail);
 }
 

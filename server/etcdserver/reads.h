@@ -5,13 +5,13 @@
 
 #include "raft/raft.h"
 #include "server/api/rpctypes.h"
-#include "server/etcdserver/mail_list.h"
+#include "server/etcdserver/msg_queue.h"
 
 struct raft_thread;
 
 struct reads {
-	struct mail_list next;       /* calls that will share the next ReadIndex */
-	struct mail_list confirming; /* calls of the ReadIndex in progress */
+	struct msg_queue next;       /* calls that will share the next ReadIndex */
+	struct msg_queue confirming; /* calls of the ReadIndex in progress */
 	uint64_t first_id, last_id;  /* the contexts of its first and its latest attempt */
 	uint64_t retry_ns;           /* when the next attempt is due */
 	raft_term committed_term;    /* of the last entry handed to the apply thread */
@@ -21,7 +21,7 @@ struct reads {
 struct read_batch {
 	struct mail mail;
 	raft_index index;
-	struct mail_list calls;
+	struct msg_queue calls;
 	struct read_batch *next; /* in the apply thread's list of waiting batches */
 };
 

@@ -44,12 +44,12 @@ TEST(reads_never_repeat_a_context)
 	struct rpc_call first = {0}, second = {0};
 
 	follow();
-	mail_list_add(&server->raft.reads.next, &first.mail);
+	msg_queue_push(&server->raft.reads.next, &first.mail);
 	struct raft_read_state one = attempt(0), retry = attempt(SECOND_NS);
 	EXPECT(memcmp(one.request_ctx.u.bytes, retry.request_ctx.u.bytes, 8) != 0);
 	EXPECT(confirms(&one)); /* a round trip may take longer than the pause before a retry */
 
-	mail_list_add(&server->raft.reads.next, &second.mail);
+	msg_queue_push(&server->raft.reads.next, &second.mail);
 	struct raft_read_state next = attempt(SECOND_NS);
 	EXPECT(!confirms(&retry));
 	EXPECT(confirms(&next));

@@ -10,16 +10,16 @@ static char *db_path(void)
 	return xasprintf("%s/member/snap/db", config.data_dir);
 }
 
-static void expect_no_start(const char *why)
+static void expect_no_start(const char *reason)
 {
 	const char *error = etcdserver_open(&config, &server);
 
-	if (!error || !strstr(error, why))
+	if (!error || !strstr(error, reason))
 		FAIL("%s", error ? error : "it starts");
 }
 
 /* The database may lack what the WAL has, but not the other way round. */
-static void lose_the_last_entry(bool alone)
+static void lose_the_last_entry(bool single)
 {
 	struct backend *b;
 	struct kvstore *kv;
@@ -28,7 +28,7 @@ static void lose_the_last_entry(bool alone)
 
 	setup(NULL);
 	ASK("{}", "Put", "{`key`:'a'}");
-	if (!alone)
+	if (!single)
 		ask("MemberAdd", "{`peerURLs`:[`http://127.0.0.1:1`],`isLearner`:true}");
 	stop();
 	char *path = db_path();

@@ -181,7 +181,7 @@ void server_metrics_promotion(enum rpc_error err)
 
 static const struct {
 	const char *label;
-	enum metrics_family under_way, succeeded, failed, time;
+	enum metrics_family in_progress, succeeded, failed, time;
 } ways[] = {
 	[SNAPSHOT_SENT] = {"To", METRICS_SNAPSHOTS_SENDING, METRICS_SNAPSHOTS_SENT,
 		METRICS_SNAPSHOT_SEND_FAILURES, METRICS_SNAPSHOT_SEND_TIME},
@@ -189,20 +189,20 @@ static const struct {
 		METRICS_SNAPSHOT_RECEIVE_FAILURES, METRICS_SNAPSHOT_RECEIVE_TIME},
 };
 
-static struct metrics_series *with(enum metrics_family f, enum server_metrics_way way, raft_id id)
+static struct metrics_series *with(enum metrics_family f, enum snapshot_direction way, raft_id id)
 {
 	return metrics_series(f, "%s=\"%llx\"", ways[way].label, id);
 }
 
-void server_metrics_snapshot_begin(enum server_metrics_way way, raft_id other)
+void server_metrics_snapshot_begin(enum snapshot_direction way, raft_id other)
 {
-	metrics_series_add(with(ways[way].under_way, way, other), 1);
+	metrics_series_add(with(ways[way].in_progress, way, other), 1);
 }
 
 void server_metrics_snapshot_end(
-	enum server_metrics_way way, raft_id other, bool ok, uint64_t begin_ns)
+	enum snapshot_direction way, raft_id other, bool ok, uint64_t begin_ns)
 {
-	metrics_series_add(with(ways[way].under_way, way, other), -1);
+	metrics_series_add(with(ways[way].in_progress, way, other), -1);
 	metrics_series_add(with(ok ? ways[way].succeeded : ways[way].failed, way, other), 1);
 	if (ok)
 		metrics_series_observe(with(ways[way].time, way, other),

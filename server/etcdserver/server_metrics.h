@@ -6,7 +6,7 @@
 #include "raft/raft.h"
 #include "server/api/etcdserverpb/raft_internal.pb-c.h"
 #include "server/api/rpctypes.h"
-#include "server/etcdserver/members/question.h"
+#include "server/etcdserver/members/broadcast.h"
 
 struct peers;
 
@@ -21,17 +21,17 @@ void server_metrics_range(enum rpc_error err, uint64_t begin_ns);
 void server_metrics_promotion(enum rpc_error err);
 
 /* These record the start and the end of a snapshot transfer between members. Any thread. */
-enum server_metrics_way { SNAPSHOT_SENT, SNAPSHOT_RECEIVED };
-void server_metrics_snapshot_begin(enum server_metrics_way way, raft_id other);
+enum snapshot_direction { SNAPSHOT_SENT, SNAPSHOT_RECEIVED };
+void server_metrics_snapshot_begin(enum snapshot_direction way, raft_id other);
 void server_metrics_snapshot_end(
-	enum server_metrics_way way, raft_id other, bool ok, uint64_t begin_ns);
+	enum snapshot_direction way, raft_id other, bool ok, uint64_t begin_ns);
 
 /* --- messages between members: peer_metrics.c ------------------------------------------------ */
 
 struct peer_metrics {
 	struct peer_metrics_one *others;
 	struct net_timer probe;
-	struct question question; /* measures the round trip to each member */
+	struct broadcast broadcast; /* measures the round trip to each member */
 };
 
 /* These run in net's thread. While messages arrive from other members, their round-trip times are

@@ -11,7 +11,7 @@
 #include "server/etcdserver/internal.h"
 
 /* For so long nothing may be applied before a lone member is no longer waited for. */
-#define LONE_PATIENCE_NS (2 * NET_SECOND_NS)
+#define SOLE_VOTER_TIMEOUT_NS (2 * NET_SECOND_NS)
 
 /* --- the raft thread's ---------------------------------------------------------------------- */
 
@@ -26,10 +26,10 @@ void startup_campaign(struct etcdserver *s)
 	t->fast_forwarded = true;
 	if (membership_voters(&s->members) != 1)
 		return;
-	int most = 2 * (int)(s->cfg->election_ms / s->cfg->heartbeat_ms);
+	int max_ticks = 2 * (int)(s->cfg->election_ms / s->cfg->heartbeat_ms);
 	log_info("started as single-node; fast-forwarding election ticks",
-		LOG_ID("local-member-id", s->member_id), LOG_I64("forward-ticks", most));
-	for (int i = 0; i < most; i++) {
+		LOG_ID("local-member-id", s->member_id), LOG_I64("forward-ticks", max_ticks));
+	for (int i = 0; i < max_ticks; i++) {
 		st = raft_rawnode_basic_status(t->node);
 		if (st.soft_state.raft_state != RAFT_STATE_FOLLOWER)
 			return;
@@ -60,9 +60,9 @@ void startup_publish(struct etcdserver *s, uint64_t now)
 
 /* --- the apply thread's --------------------------------------------------------------------- */
 
-static void say_ready(struct etcdserver *s)
+static void log_ready(struct etcdserver *s)
 {
-	if (s->published && s->open && !atomic_exchange(&s->said_ready, true))
+	if (s->published && s->open && !atomic_exchange(&s->logged_ready, true))
 		log_info("ready to serve client requests");
 }
 
@@ -74,7 +74,7 @@ void startup_published(struct etcdserver *s, uint64_t id, const char *attributes
 		LOG_ID("local-member-id", s->member_id), LOG_STR("attributes", attributes),
 		LOG_ID("cluster-id", s->members.cluster_id));
 	sem_post(&s->recovered);
-	say_ready(s);
+	log_ready(s);
 }
 
 /* --- main's --------------------------------------------------------------------------------- */
@@ -108,7 +108,7 @@ static void defragment(struct etcdserver *s)
 
 /* Others may have what this member lacks; one that is alone has all there is. It elects itself at
  * once, unless it cannot: its disk hangs, or this is a copy of the lab with empty blanks. */
-static bool is_alone(struct etcdserver *s)
+static bool is_sole_voter(struct etcdserver *s)
 {
 	return membership_voters(&s->members) == 1 && membership_has(&s->members, s->member_id) &&
 	       !membership_is_learner(&s->members, s->member_id);
@@ -131,7 +131,7 @@ bool etcdserver_recover(struct etcdserver *s, unsigned ms)
 
 	if (s->applied != before)
 		s->progress_ns = now;
-	if (!ready && !(is_alone(s) && now >= s->progress_ns + LONE_PATIENCE_NS))
+	if (!ready && !(is_sole_voter(s) && now >= s->progress_ns + SOLE_VOTER_TIMEOUT_NS))
 		return false;
 	defragment(s);
 	return true;
@@ -140,5 +140,5 @@ bool etcdserver_recover(struct etcdserver *s, unsigned ms)
 void etcdserver_opened(struct etcdserver *s)
 {
 	atomic_store(&s->open, true);
-	say_ready(s);
+	log_ready(s);
 }

@@ -39,15 +39,15 @@ struct trace {
 	_Atomic uint64_t written; /* lines */
 
 	/* The raft thread's. */
-	struct raft_basic_status said;
-	raft_index said_last;
-	uint64_t said_ns, window_ns;
+	struct raft_basic_status last_status;
+	raft_index last_index;
+	uint64_t last_status_ns, window_ns;
 	unsigned routine; /* in this window */
 	uint64_t more;    /* messages that were not written down since the last state */
 	uint64_t last_us, set_back_us;
 	struct trace *entries;
-	raft_index told; /* up to this entry, of this term */
-	raft_term told_term;
+	raft_index described; /* up to this entry, of this term */
+	raft_term described_term;
 	struct strbuf text;
 };
 
@@ -148,13 +148,13 @@ struct line {
 
 __attribute__((format(printf, 2, 3))) static void add(struct line *l, const char *format, ...)
 {
-	size_t room = sizeof l->text - 16 - l->len; /* the end finds room in any case */
+	size_t cap = sizeof l->text - 16 - l->len; /* the end finds room in any case */
 	va_list ap;
 
 	va_start(ap, format);
-	int n = vsnprintf(l->text + l->len, room, format, ap);
+	int n = vsnprintf(l->text + l->len, cap, format, ap);
 	va_end(ap);
-	if (n > 0 && (size_t)n < room)
+	if (n > 0 && (size_t)n < cap)
 		l->len += (size_t)n;
 }
 
@@ -270,7 +270,7 @@ static void add_log(struct line *l, struct raft_storage *log, raft_index last)
 
 /* --- entries -------------------------------------------------------------------------------- */
 
-static void tell_entry(struct trace *t, const struct raft_entry *e)
+static void write_entry(struct trace *t, const struct raft_entry *e)
 {
 	strbuf_clear(&t->text);
 	strbuf_printf(&t->text, "{\"id\":\"%llx\",\"entry\":%llu,\"term\":%llu,", t->self, e->index,
@@ -283,39 +283,39 @@ static void tell_entry(struct trace *t, const struct raft_entry *e)
 }
 
 /* Whether the log still has the last entry that was told. */
-static bool goes_on(
+static bool has_described_entry(
 	const struct trace *t, struct raft_storage *log, raft_index first, raft_index last)
 {
 	raft_term term;
 
-	return t->told + 1 >= first && t->told <= last &&
-	       log->ops->term(log, t->told, &term) == RAFT_OK && term == t->told_term;
+	return t->described + 1 >= first && t->described <= last &&
+	       log->ops->term(log, t->described, &term) == RAFT_OK && term == t->described_term;
 }
 
 /* Tells the last entries, as far as they are new. */
-static void tell_entries(struct trace *t, struct raft_storage *log, raft_index last)
+static void write_entries(struct trace *t, struct raft_storage *log, raft_index last)
 {
 	struct raft_entries entries = {0};
 	raft_index from = 1;
 
 	log->ops->first_index(log, &from);
-	if (goes_on(t, log, from, last))
-		from = t->told + 1;
+	if (has_described_entry(t, log, from, last))
+		from = t->described + 1;
 	if (from + ENTRIES_MAX <= last)
 		from = last - ENTRIES_MAX + 1;
 	if (from <= last)
 		log->ops->entries(log, from, last + 1, UINT64_MAX, &entries);
 	for (uint32_t i = 0; i < entries.len; i++)
-		tell_entry(t, &entries.v[i]);
+		write_entry(t, &entries.v[i]);
 	raft_entries_free(&entries);
-	t->told = last;
-	log->ops->term(log, last, &t->told_term);
+	t->described = last;
+	log->ops->term(log, last, &t->described_term);
 }
 
 /* --- what a node is ------------------------------------------------------------------------- */
 
 /* Whether a viewer must see this state, though neither log nor commit index has grown. */
-static bool is_other(const struct raft_basic_status *a, const struct raft_basic_status *b)
+static bool status_differs(const struct raft_basic_status *a, const struct raft_basic_status *b)
 {
 	return a->hard_state.term != b->hard_state.term ||
 	       a->hard_state.vote != b->hard_state.vote ||
@@ -335,11 +335,12 @@ void trace_write_state(struct trace *t, const struct raft_rawnode *node, struct 
 		t->routine = 0;
 	}
 	log->ops->last_index(log, &last);
-	bool moved = st.hard_state.commit != t->said.hard_state.commit ||
-		     st.applied != t->said.applied || last != t->said_last;
-	if (!is_other(&st, &t->said) && now - t->said_ns < (moved ? WINDOW_NS / 2 : ALIVE_NS))
+	bool moved = st.hard_state.commit != t->last_status.hard_state.commit ||
+		     st.applied != t->last_status.applied || last != t->last_index;
+	if (!status_differs(&st, &t->last_status) &&
+		now - t->last_status_ns < (moved ? WINDOW_NS / 2 : ALIVE_NS))
 		return;
-	tell_entries(t, log, last);
+	write_entries(t, log, last);
 	begin(t, &l);
 	add(&l,
 		",\"state\":\"%s\",\"term\":%llu,\"vote\":\"%llx\",\"lead\":\"%llx\",\"commit\":%llu,"
@@ -354,8 +355,8 @@ void trace_write_state(struct trace *t, const struct raft_rawnode *node, struct 
 		add(&l, "]");
 	}
 	end(t, &l);
-	t->said = st;
-	t->said_last = last;
-	t->said_ns = now;
+	t->last_status = st;
+	t->last_index = last;
+	t->last_status_ns = now;
 	t->more = 0;
 }

@@ -43,7 +43,7 @@ static void expect_value(const char *text, const char *value, size_t len)
 	expect_request(whole, RAFT_REQUEST_PUT, "k", value, len);
 }
 
-TEST(trace_entry_tells_keys_and_values)
+TEST(trace_entry_describes_keys_and_values)
 {
 	expect_value("\"hello, raft\"", "hello, raft", 11);
 	expect_value("\"\"", "", 0);
@@ -71,7 +71,7 @@ TEST(trace_entry_shortens_long_values)
 }
 
 /* Names, passwords and tokens are in requests of which a word is told, and no more. */
-TEST(trace_entry_tells_no_more_than_a_word_of_others)
+TEST(trace_entry_describes_no_more_than_a_word_of_others)
 {
 	static const unsigned fields[] = {
 #define X(name, field, number) number,

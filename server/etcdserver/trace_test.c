@@ -27,7 +27,7 @@ static json_t *next(const struct trace *t, uint64_t *at, uint64_t *missed)
 }
 
 /* Of any type, with an entry and a context that nobody is to read. */
-static void tell(struct trace *t, enum raft_message_type type)
+static void record(struct trace *t, enum raft_message_type type)
 {
 	struct raft_message m = {
 		.type = type, .to = 2, .from = 1, .term = 3, .log_term = 2, .index = 7};
@@ -44,7 +44,7 @@ static void tell(struct trace *t, enum raft_message_type type)
 	raft_buf_unref(buf);
 }
 
-TEST(trace_tells_messages_without_what_is_in_them)
+TEST(trace_describes_messages_without_what_is_in_them)
 {
 	struct trace *t = trace_new(1);
 	uint64_t at = 0, missed = 0;
@@ -52,7 +52,7 @@ TEST(trace_tells_messages_without_what_is_in_them)
 	int told = 0;
 
 	for (int type = MSG_HUP; type <= MSG_FORGET_LEADER; type++)
-		tell(t, type);
+		record(t, type);
 	for (json_int_t before = 0, now; (line = next(t, &at, &missed)); before = now, told++) {
 		now = json_integer_value(json_object_get(line, "at"));
 		EXPECT(now > before);
@@ -74,7 +74,7 @@ TEST(trace_leaves_out_everyday_messages_only)
 	json_t *line;
 
 	for (int i = 0; i < 1000; i++)
-		tell(t, i % 10 ? MSG_APP : MSG_VOTE);
+		record(t, i % 10 ? MSG_APP : MSG_VOTE);
 	for (; (line = next(t, &at, &missed)); all++) {
 		votes += strcmp("MsgVote", json_string_value(json_object_get(line, "sent"))) == 0;
 		json_decref(line);
@@ -88,13 +88,13 @@ TEST(trace_leaves_out_everyday_messages_only)
 static void *write_votes(void *arg)
 {
 	for (int i = 0; i < 100000; i++)
-		tell(arg, MSG_VOTE);
+		record(arg, MSG_VOTE);
 	return NULL;
 }
 
 /* A reader beside a writer that is faster gets whole lines in their order, and knows how many it
  * has not got. */
-TEST(trace_slow_reader_is_told_what_it_misses)
+TEST(trace_slow_reader_counts_missed_lines)
 {
 	struct trace *t = trace_new(1);
 	uint64_t at = trace_begin(t), missed = 0, got = 0;
@@ -139,7 +139,7 @@ static struct raft_rawnode *new_node(struct raft_memory_storage *ms)
 }
 
 /* The last entries are told by their terms. */
-TEST(trace_tells_where_terms_begin)
+TEST(trace_describes_where_terms_begin)
 {
 	struct raft_memory_storage *ms = raft_memory_storage_new();
 	struct raft_rawnode *node = new_node(ms);
@@ -187,7 +187,7 @@ static void expect_entries(const char *told, struct trace *t, struct raft_rawnod
 }
 
 /* Also those that take the place of others. */
-TEST(trace_tells_each_entry_once)
+TEST(trace_describes_each_entry_once)
 {
 	struct raft_memory_storage *ms = raft_memory_storage_new();
 	struct raft_rawnode *node = new_node(ms);

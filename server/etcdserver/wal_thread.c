@@ -12,9 +12,9 @@
 
 enum {
 	RETRY_SECONDS = 1,
-	RETRY_LOOKS = 20,
+	RETRY_STOP_CHECKS = 20,
 	/* So many entries in a batch are those of a few clients, who would only wait. */
-	FEW = 4,
+	GATHER_MIN_ENTRIES = 4,
 	GATHER_NS = 700000,
 };
 
@@ -53,8 +53,9 @@ static bool try_again(const struct wal_thread *w, const struct wal_fault *fault)
 		return false;
 	log_error("cannot write the WAL; trying again", LOG_STR("error", fault->text),
 		LOG_I64("retry-seconds", RETRY_SECONDS));
-	for (int i = 0; i < RETRY_LOOKS && !etcdserver_stopping(w->server); i++)
-		nanosleep(&(struct timespec){.tv_nsec = RETRY_SECONDS * 1000000000l / RETRY_LOOKS},
+	for (int i = 0; i < RETRY_STOP_CHECKS && !etcdserver_stopping(w->server); i++)
+		nanosleep(&(struct timespec){.tv_nsec = RETRY_SECONDS * 1000000000l /
+							RETRY_STOP_CHECKS},
 			NULL);
 	return true;
 }
@@ -82,7 +83,7 @@ static void save_snapshot(struct wal_thread *w, struct snapshot_mark *mark)
 	struct wal_fault fault;
 	size_t removed = 0;
 
-	if (mark->at.index < w->taken_up) { /* it is of a state that is no more */
+	if (mark->at.index < w->installed) { /* it is of a state that is no more */
 		free(mark);
 		return;
 	}
@@ -107,9 +108,9 @@ static void save_snapshot(struct wal_thread *w, struct snapshot_mark *mark)
 /* The log goes on behind a snapshot of the leader, and what it builds begins with that. First the
  * record, then the database: a start finds out from the one whether the other is missing.
  * Returns: false if the server stops before that. */
-static bool take_up(struct wal_thread *w, const struct raft_snapshot *snapshot)
+static bool install_snapshot(struct wal_thread *w, const struct raft_snapshot *snapshot)
 {
-	struct install i = {.at = {snapshot->metadata.index, snapshot->metadata.term}};
+	struct install_msg i = {.at = {snapshot->metadata.index, snapshot->metadata.term}};
 	struct wal_fault fault;
 
 	CRASH_POINT(raft_before_save_snap);
@@ -117,8 +118,8 @@ static bool take_up(struct wal_thread *w, const struct raft_snapshot *snapshot)
 		if (!try_again(w, &fault))
 			return false;
 	CRASH_POINT(raft_after_save_snap);
-	mails_notify(w->apply, &i.notice, MAIL_INSTALL);
-	w->taken_up = i.at.index;
+	barrier_send(w->apply, &i.barrier, THREAD_MSG_INSTALL);
+	w->installed = i.at.index;
 	return true;
 }
 
@@ -127,7 +128,7 @@ static bool save(struct wal_thread *w, const struct raft_message *m)
 {
 	/* the log must have no gap: what comes after something that was given up is, too */
 	if (!w->gave_up && m->snapshot)
-		w->gave_up = !take_up(w, m->snapshot);
+		w->gave_up = !install_snapshot(w, m->snapshot);
 	return !w->gave_up && append(w, m);
 }
 
@@ -137,7 +138,7 @@ static void gather(const struct wal_thread *w)
 {
 	uint64_t until = w->taken_ns + GATHER_NS, now = util_mono_ns();
 
-	if (w->saves > FEW && now < until)
+	if (w->saves > GATHER_MIN_ENTRIES && now < until)
 		nanosleep(&(struct timespec){.tv_nsec = (long)(until - now)}, NULL);
 }
 
@@ -159,24 +160,25 @@ void *wal_thread_main(void *arg)
 
 	pthread_setname_np(pthread_self(), "wal");
 	while (!stop) {
-		struct mail_list all = {take_batch(w), NULL}, saved = {0};
+		struct msg_queue all = {take_batch(w), NULL}, saved = {0};
 		bool sync = false;
-		for (struct mail *mail; (mail = mail_list_take(&all));) {
-			if (mail->kind == MAIL_STOP) {
+		for (struct mail *mail; (mail = msg_queue_pop(&all));) {
+			if (mail->kind == THREAD_MSG_STOP) {
 				stop = true;
-			} else if (mail->kind == MAIL_LAST) {
-				sem_post(&container_of(mail, struct notice, mail)->read);
-			} else if (mail->kind == MAIL_SNAPSHOT) {
+			} else if (mail->kind == THREAD_MSG_LAST) {
+				sem_post(&container_of(mail, struct barrier, mail)->read);
+			} else if (mail->kind == THREAD_MSG_SNAPSHOT) {
 				save_snapshot(w, container_of(mail, struct snapshot_mark, mail));
 			} else {
-				struct work *work = container_of(mail, struct work, mail);
+				struct storage_msg *work =
+					container_of(mail, struct storage_msg, mail);
 				bool ok = save(w, &work->m);
 				w->saves += work->m.entries.len;
 				/* with what was refused, a vote may be missing that others take for
 				 * saved */
 				sync = sync || work->sync || w->refused;
-				mail->kind = ok ? MAIL_SAVED : MAIL_NOT_SAVED;
-				mail_list_add(&saved, mail);
+				mail->kind = ok ? THREAD_MSG_SAVED : THREAD_MSG_NOT_SAVED;
+				msg_queue_push(&saved, mail);
 			}
 		}
 		CRASH_POINT(raft_before_save);
@@ -184,7 +186,7 @@ void *wal_thread_main(void *arg)
 			w->gave_up = true;
 		CRASH_POINT(raft_after_save);
 		for (struct mail *mail = saved.first; w->gave_up && mail; mail = mail->next)
-			mail->kind = MAIL_NOT_SAVED;
+			mail->kind = THREAD_MSG_NOT_SAVED;
 		mailbox_send_list(w->raft, saved.first);
 	}
 	return NULL;

@@ -7,7 +7,7 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
-#include "server/etcdserver/mails.h"
+#include "server/etcdserver/thread_msg.h"
 
 struct config;
 struct etcdserver;
@@ -20,12 +20,12 @@ struct wal_thread {
 	pthread_t thread;
 	struct mailbox inbox;
 	struct wal *wal;
-	atomic_bool failing; /* nothing can be acknowledged at present */
-	bool refused;        /* entries were out of order, and that was logged */
-	bool gave_up;        /* the server stops, and nothing is saved any more */
-	raft_index taken_up; /* index of the last snapshot from a leader */
-	unsigned saves;      /* number of saves in the last batch */
-	uint64_t taken_ns;   /* when that batch was taken from the mailbox */
+	atomic_bool failing;  /* nothing can be acknowledged at present */
+	bool refused;         /* entries were out of order, and that was logged */
+	bool gave_up;         /* the server stops, and nothing is saved any more */
+	raft_index installed; /* index of the last snapshot from a leader */
+	unsigned saves;       /* number of saves in the last batch */
+	uint64_t taken_ns;    /* when that batch was taken from the mailbox */
 };
 
 /* The thread's main function; the argument is its struct wal_thread. */

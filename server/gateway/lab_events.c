@@ -125,8 +125,8 @@ static void ask(struct source *s)
 {
 	static const struct http_handler handler = {
 		.head = on_head, .data = on_source_data, .closed = on_source_closed};
-	struct http_request *r = etcdserver_ask(s->watcher->rq->c.frontend->server, s->id,
-		"/lab/events", s->watcher->token, &handler, s);
+	struct http_request *r = etcdserver_get_from_member(s->watcher->rq->c.frontend->server,
+		s->id, "/lab/events", s->watcher->token, &handler, s);
 
 	s->request = r;
 	if (!r)

@@ -98,7 +98,7 @@ void kvstore_read_unlock(struct kvstore *s);
 int64_t kvstore_rev(const struct kvstore *s);
 int64_t kvstore_compact_rev(const struct kvstore *s);
 
-/* The revision that the cluster began with (etcdserver/log_past.h); 0: unknown. */
+/* The revision that the cluster began with (etcdserver/log_fingerprint.h); 0: unknown. */
 int64_t kvstore_origin(struct kvstore *s);
 void kvstore_put_origin(struct backend *b, int64_t rev);
 

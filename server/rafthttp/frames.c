@@ -9,7 +9,7 @@
 enum {
 	NUMBER = 8,
 	/* Bytes of an entry beside its payload, about. */
-	ENTRY_ROOM = 40,
+	ENTRY_OVERHEAD_BYTES = 40,
 	/* How a frame of a msgapp stream begins. */
 	ALIVE = 0,
 	ENTRIES = 1,
@@ -17,7 +17,7 @@ enum {
 };
 
 /* etcd's limit for a message, and more than one of ours ever has. */
-#define LENGTH_MAX (512ull << 20)
+#define MESSAGE_MAX_BYTES (512ull << 20)
 
 /* --- writing ------------------------------------------------------------------------------- */
 
@@ -37,11 +37,11 @@ static void put_message(struct strbuf *out, const struct raft_message *m)
 
 static void put_entries(struct strbuf *out, const struct raft_message *m)
 {
-	size_t room = 2 * NUMBER;
+	size_t bytes = 2 * NUMBER;
 
 	for (uint32_t i = 0; i < m->entries.len; i++)
-		room += ENTRY_ROOM + m->entries.v[i].len;
-	strbuf_reserve(out, room);
+		bytes += ENTRY_OVERHEAD_BYTES + m->entries.v[i].len;
+	strbuf_reserve(out, bytes);
 	put_number(out, m->entries.len);
 	for (uint32_t i = 0; i < m->entries.len; i++) {
 		size_t len = raftpb_entry_size(&m->entries.v[i]);
@@ -51,11 +51,11 @@ static void put_entries(struct strbuf *out, const struct raft_message *m)
 	put_number(out, m->commit);
 }
 
-static struct frames_place place_after(const struct raft_message *m)
+static struct frames_position position_after(const struct raft_message *m)
 {
 	uint32_t n = m->entries.len;
 
-	return (struct frames_place){m->term, n ? m->entries.v[n - 1].index : m->index};
+	return (struct frames_position){m->term, n ? m->entries.v[n - 1].index : m->index};
 }
 
 void frames_write(struct frames_writer *w, const struct raft_message *m, struct strbuf *out)
@@ -64,22 +64,23 @@ void frames_write(struct frames_writer *w, const struct raft_message *m, struct 
 		put_message(out, m);
 		return;
 	}
-	if (w->place.index == m->index && w->place.term == m->log_term && m->log_term == m->term) {
+	if (w->position.index == m->index && w->position.term == m->log_term &&
+		m->log_term == m->term) {
 		strbuf_putc(out, ENTRIES);
 		put_entries(out, m);
 	} else {
 		strbuf_putc(out, WHOLE);
 		put_message(out, m);
 	}
-	w->place = place_after(m);
+	w->position = position_after(m);
 }
 
 void frames_write_alive(const struct frames_writer *w, struct strbuf *out)
 {
-	const struct raft_message nobodys = {.type = MSG_HEARTBEAT};
+	const struct raft_message link_heartbeat = {.type = MSG_HEARTBEAT};
 
 	if (w->kind == FRAMES_MESSAGE)
-		put_message(out, &nobodys);
+		put_message(out, &link_heartbeat);
 	else
 		strbuf_putc(out, ALIVE);
 }
@@ -114,7 +115,7 @@ static bool read_whole(struct frames_reader *r, const char *data, struct raft_me
 		raft_message_free(m);
 		return false;
 	}
-	r->place = place_after(m);
+	r->position = position_after(m);
 	return true;
 }
 
@@ -127,7 +128,7 @@ static uint64_t length_of_entries(const struct frames_reader *r, const char *dat
 	for (uint64_t i = 0; i < r->entries_left; i++) {
 		size_t left = have - whole;
 		uint64_t len = left < NUMBER ? 0 : number_at(data + whole);
-		if (len > LENGTH_MAX)
+		if (len > MESSAGE_MAX_BYTES)
 			return whole ? whole : NUMBER; /* read_entries() refuses it */
 		if (left < NUMBER + len)
 			return whole ? whole : NUMBER + len;
@@ -151,7 +152,7 @@ static bool read_entries(struct frames_reader *r, const char *data)
 			raft_entries_push(&r->m.entries, &e);
 		raft_buf_unref(e.buf);
 		r->entries_left--;
-		r->place.index++;
+		r->position.index++;
 	}
 	raft_buf_unref(block);
 	r->part = r->entries_left ? FRAMES_ENTRIES : FRAMES_COMMIT;
@@ -163,9 +164,9 @@ static void begin_entries(struct frames_reader *r, uint64_t count)
 	r->m = (struct raft_message){.type = MSG_APP,
 		.from = r->from,
 		.to = r->to,
-		.term = r->place.term,
-		.log_term = r->place.term,
-		.index = r->place.index};
+		.term = r->position.term,
+		.log_term = r->position.term,
+		.index = r->position.index};
 	r->entries_left = count;
 	r->part = count ? FRAMES_ENTRIES : FRAMES_COMMIT;
 }
@@ -197,7 +198,7 @@ static bool read_part(struct frames_reader *r, const char *data, struct raft_mes
 	case FRAMES_LENGTH:
 		r->len = number_at(data);
 		r->part = FRAMES_WHOLE;
-		return r->len <= LENGTH_MAX;
+		return r->len <= MESSAGE_MAX_BYTES;
 	case FRAMES_WHOLE:
 		r->part = r->kind == FRAMES_MSGAPP ? FRAMES_TYPE : FRAMES_LENGTH;
 		if (!read_whole(r, data, m))

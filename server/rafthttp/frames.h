@@ -16,14 +16,14 @@
 enum frames_kind { FRAMES_MESSAGE, FRAMES_MSGAPP };
 
 /* Remembered at both ends of a msgapp stream: where its last message ended. */
-struct frames_place {
+struct frames_position {
 	raft_term term;
 	raft_index index;
 };
 
 struct frames_writer {
 	enum frames_kind kind;
-	struct frames_place place;
+	struct frames_position position;
 };
 
 /* frames_write appends m to out. m stays the caller's. */
@@ -37,7 +37,7 @@ struct frames_reader {
 	enum frames_kind kind;
 	raft_id from, to;
 
-	struct frames_place place;
+	struct frames_position position;
 	struct strbuf in; /* the bytes of the next part received so far */
 	enum {
 		FRAMES_TYPE,

@@ -10,7 +10,7 @@
 enum { STREAMS = 2 }; /* one of each enum frames_kind */
 
 /* etcd's ConnReadTimeout: a member that sends not even a keep-alive for so long counts as gone. */
-#define SILENCE_NS (5 * NET_SECOND_NS)
+#define READ_TIMEOUT_NS (5 * NET_SECOND_NS)
 
 /* A stream from the member to us. */
 struct stream_in {
@@ -18,7 +18,7 @@ struct stream_in {
 	struct http_request *request; /* NULL: there is none */
 	struct frames_reader frames;
 	struct net_timer retry;
-	uint64_t asked_ns, pause_ns; /* when it was requested, and the pause before a retry */
+	uint64_t requested_ns, pause_ns; /* when it was requested, and the pause before a retry */
 	bool open;
 };
 
@@ -38,14 +38,14 @@ struct peer {
 	size_t chosen; /* the one that is asked next */
 	struct stream_in in[STREAMS];
 	struct stream_out out[STREAMS];
-	bool *refused;      /* for each URL: it has refused a connection ... */
-	uint64_t parted_ns; /* ... since this time, when our last stream ended */
-	bool closed;        /* the member closed a stream; it did not just break */
-	bool ended;         /* its process seems to have ended */
-	unsigned posts;     /* messages in flight in separate requests */
-	uint64_t active_ns; /* since when both streams are open, or 0 */
-	bool leaving;       /* no new request is started */
-	bool contradicts;   /* its log conflicts with ours */
+	bool *refused;            /* for each URL: it has refused a connection ... */
+	uint64_t disconnected_ns; /* ... since this time, when our last stream ended */
+	bool closed;              /* the member closed a stream; it did not just break */
+	bool ended;               /* its process seems to have ended */
+	unsigned posts;           /* messages in flight in separate requests */
+	uint64_t active_ns;       /* since when both streams are open, or 0 */
+	bool leaving;             /* no new request is started */
+	bool log_mismatch;        /* its log conflicts with ours */
 };
 
 struct rafthttp {
@@ -60,11 +60,11 @@ struct peer *peer_find(const struct rafthttp *t, raft_id id);
 /* peer_try_next: the URL at which r was sent does not work. */
 void peer_try_next(struct peer *p, const struct http_request *r);
 
-/* ended.c detects that the member's process has ended. Call peer_met when a stream opens, and
- * peer_parted when one ends, in either direction. Call peer_refused when the connection for r,
+/* peer_exit.c detects that the member's process has ended. Call peer_stream_opened when a stream opens, and
+ * peer_stream_ended when one ends, in either direction. Call peer_refused when the connection for r,
  * begun at the given time, was refused. */
-void peer_met(struct peer *p);
-void peer_parted(struct peer *p);
+void peer_stream_opened(struct peer *p);
+void peer_stream_ended(struct peer *p);
 void peer_refused(struct peer *p, const struct http_request *r, uint64_t begun_ns);
 
 /* peer_request begins a request to a member at the URL that last worked, with the fields that
@@ -74,16 +74,16 @@ struct http_request *peer_request(const struct peer *p, const char *method, cons
 	const char *type, const char *token, const struct http_handler *handler, void *state);
 
 /* Members describe their logs in this field of each request, and of each answer that opens a
- * stream. peer_log returns our description, to be freed. peer_fits reports whether a member's
+ * stream. peer_fingerprint returns our description, to be freed. peer_fingerprint_matches reports whether a member's
  * description, which may be missing, is compatible with ours. */
-#define PEER_LOG "X-Raft-Writes"
-char *peer_log(const struct rafthttp *t);
-bool peer_fits(const struct rafthttp *t, const struct http_exchange *x);
+#define PEER_FINGERPRINT_FIELD "X-Raft-Writes"
+char *peer_fingerprint(const struct rafthttp *t);
+bool peer_fingerprint_matches(const struct rafthttp *t, const struct http_exchange *x);
 
-/* stream_in_begin requests the stream, and requests it again whenever it ends. stream_in_hurry
+/* stream_in_begin requests the stream, and requests it again whenever it ends. stream_in_retry_now
  * skips the pause before that. */
 void stream_in_begin(struct stream_in *s);
-void stream_in_hurry(struct stream_in *s);
+void stream_in_retry_now(struct stream_in *s);
 void stream_in_end(struct stream_in *s);
 
 /* stream_out_open serves the stream that a member has requested in x. It ends an earlier one. */

@@ -15,9 +15,9 @@ enum {
 
 /* How often a stream says that it is alive, when that is all: three times in the time after which
  * the other side gives it up. */
-#define ALIVE_NS (SILENCE_NS / 3)
+#define KEEP_ALIVE_NS (READ_TIMEOUT_NS / 3)
 /* etcd's servers close a connection that rests for five seconds. */
-#define REST_NS (4 * NET_SECOND_NS)
+#define IDLE_TIMEOUT_NS (4 * NET_SECOND_NS)
 
 /* --- a member ------------------------------------------------------------------------------- */
 
@@ -36,30 +36,30 @@ void peer_try_next(struct peer *p, const struct http_request *r)
 		p->chosen = (p->chosen + 1) % p->urls.n;
 }
 
-char *peer_log(const struct rafthttp *t)
+char *peer_fingerprint(const struct rafthttp *t)
 {
-	return t->o->tell_log ? t->o->tell_log(t->o->arg) : xstrdup("");
+	return t->o->fingerprint ? t->o->fingerprint(t->o->arg) : xstrdup("");
 }
 
-bool peer_fits(const struct rafthttp *t, const struct http_exchange *x)
+bool peer_fingerprint_matches(const struct rafthttp *t, const struct http_exchange *x)
 {
-	const char *theirs = t->o->fits_log ? http_field(x, "x-raft-writes") : NULL;
+	const char *theirs = t->o->fingerprint_matches ? http_field(x, "x-raft-writes") : NULL;
 
-	return !theirs || t->o->fits_log(t->o->arg, theirs);
+	return !theirs || t->o->fingerprint_matches(t->o->arg, theirs);
 }
 
 struct http_request *peer_request(const struct peer *p, const char *method, const char *path,
 	const char *type, const char *token, const struct http_handler *handler, void *state)
 {
 	const struct rafthttp *t = p->t;
-	char to[17], *log = peer_log(t);
+	char to[17], *log = peer_fingerprint(t);
 
 	snprintf(to, sizeof to, "%llx", p->id);
 	const struct http_field fields[] = {{"X-Etcd-Cluster-ID", t->cluster},
 		{"X-Server-From", t->self}, {"X-Server-Version", t->o->version},
 		{"X-Min-Cluster-Version", t->o->min_version}, {"X-PeerURLs", t->o->peer_urls},
-		{type ? "Content-Type" : "X-Raft-To", type ? type : to}, {PEER_LOG, log},
-		{"Authorization", token}};
+		{type ? "Content-Type" : "X-Raft-To", type ? type : to},
+		{PEER_FINGERPRINT_FIELD, log}, {"Authorization", token}};
 	size_t n = sizeof fields / sizeof *fields - !token;
 	struct http_request *r =
 		http_request_new(p->clients[p->chosen], method, path, fields, n, handler, state);
@@ -75,7 +75,7 @@ static void begin_streams(struct peer *p)
 }
 
 /* Ends what we have asked for; what the member has asked for may stay. */
-static void leave(struct peer *p)
+static void close_clients(struct peer *p)
 {
 	p->leaving = true;
 	for (int i = 0; i < STREAMS; i++)
@@ -98,7 +98,8 @@ static struct peer *new_peer(struct rafthttp *t, raft_id id)
 		p->in[i].frames.kind = p->out[i].frames.kind = (enum frames_kind)i;
 	}
 	if (!t->peers) /* who is alone rests */
-		net_timer_set(t->o->dialer->net, &t->alive, net_now(t->o->dialer->net) + ALIVE_NS);
+		net_timer_set(
+			t->o->dialer->net, &t->alive, net_now(t->o->dialer->net) + KEEP_ALIVE_NS);
 	p->next = t->peers;
 	t->peers = p;
 	return p;
@@ -111,7 +112,7 @@ void rafthttp_set_peer(struct rafthttp *t, raft_id id, const struct config_urls 
 	if (p && config_urls_same(&p->urls, urls))
 		return;
 	if (p)
-		leave(p);
+		close_clients(p);
 	else
 		p = new_peer(t, id);
 	p->clients = xcalloc(urls->n, sizeof *p->clients);
@@ -119,8 +120,8 @@ void rafthttp_set_peer(struct rafthttp *t, raft_id id, const struct config_urls 
 	config_urls_copy(&p->urls, urls);
 	p->refused = xcalloc(urls->n, sizeof *p->refused);
 	for (size_t i = 0; i < urls->n; i++)
-		p->clients[i] =
-			http_client_new(t->o->connections, t->o->dialer, &urls->v[i], REST_NS);
+		p->clients[i] = http_client_new(
+			t->o->connections, t->o->dialer, &urls->v[i], IDLE_TIMEOUT_NS);
 	begin_streams(p);
 }
 
@@ -133,7 +134,7 @@ void rafthttp_remove_peer(struct rafthttp *t, raft_id id)
 	while (*at != p)
 		at = &(*at)->next;
 	*at = p->next;
-	leave(p);
+	close_clients(p);
 	for (int i = 0; i < STREAMS; i++)
 		stream_out_end(&p->out[i]);
 	free(p);
@@ -171,7 +172,7 @@ static bool post(struct peer *p, const struct raft_message *m)
 	p->posts++;
 	struct http_request *r =
 		peer_request(p, "POST", "/raft", "application/protobuf", NULL, &handler, p);
-	r->send_ns = r->answer_ns = r->read_ns = SILENCE_NS;
+	r->send_ns = r->answer_ns = r->read_ns = READ_TIMEOUT_NS;
 	uint8_t *body = xmalloc(len);
 	raftpb_message_encode(m, body);
 	http_write(&r->x, NULL, 0, body, len);
@@ -201,14 +202,14 @@ static bool send_to(struct peer *p, const struct raft_message *m)
 {
 	struct stream_out *s = &p->out[FRAMES_MESSAGE];
 
-	if (m->type == MSG_SNAP || p->contradicts)
+	if (m->type == MSG_SNAP || p->log_mismatch)
 		return false;
 	if (m->type == MSG_APP && p->out[FRAMES_MSGAPP].x)
 		s = &p->out[FRAMES_MSGAPP];
 	return s->x ? stream_out_write(s, m) : post(p, m);
 }
 
-struct parcel {
+struct batch {
 	struct net_task task;
 	struct rafthttp *t;
 	struct raft_messages messages;
@@ -216,31 +217,31 @@ struct parcel {
 
 static void deliver(struct net_task *task)
 {
-	struct parcel *parcel = mail_of(task, struct parcel, task);
-	struct rafthttp *t = parcel->t;
+	struct batch *batch = mail_of(task, struct batch, task);
+	struct rafthttp *t = batch->t;
 
-	for (uint32_t i = 0; i < parcel->messages.len; i++) {
-		const struct raft_message *m = &parcel->messages.v[i];
+	for (uint32_t i = 0; i < batch->messages.len; i++) {
+		const struct raft_message *m = &batch->messages.v[i];
 		struct peer *p = peer_find(t, m->to);
 		if (p && !send_to(p, m))
 			t->o->unreachable(t->o->arg, p->id);
 	}
-	t->o->done(t->o->arg, &parcel->messages);
-	free(parcel);
+	t->o->done(t->o->arg, &batch->messages);
+	free(batch);
 }
 
 void rafthttp_send(struct rafthttp *t, struct raft_messages *ms)
 {
-	struct parcel *parcel = xmalloc(sizeof *parcel);
+	struct batch *batch = xmalloc(sizeof *batch);
 
-	*parcel = (struct parcel){.task.run = deliver, .t = t, .messages = *ms};
+	*batch = (struct batch){.task.run = deliver, .t = t, .messages = *ms};
 	*ms = (struct raft_messages){0};
-	net_post(t->o->dialer->net, &parcel->task);
+	net_post(t->o->dialer->net, &batch->task);
 }
 
 /* --- beginning and end ---------------------------------------------------------------------- */
 
-static void say_alive(struct net_timer *timer)
+static void send_keep_alives(struct net_timer *timer)
 {
 	struct rafthttp *t = mail_of(timer, struct rafthttp, alive);
 
@@ -248,7 +249,7 @@ static void say_alive(struct net_timer *timer)
 		for (int i = 0; i < STREAMS; i++)
 			stream_out_write_alive(&p->out[i]);
 	if (t->peers)
-		net_timer_set(t->o->dialer->net, timer, net_now(t->o->dialer->net) + ALIVE_NS);
+		net_timer_set(t->o->dialer->net, timer, net_now(t->o->dialer->net) + KEEP_ALIVE_NS);
 }
 
 struct rafthttp *rafthttp_new(const struct rafthttp_options *o)
@@ -258,7 +259,7 @@ struct rafthttp *rafthttp_new(const struct rafthttp_options *o)
 	t->o = o;
 	snprintf(t->self, sizeof t->self, "%llx", o->self);
 	snprintf(t->cluster, sizeof t->cluster, "%llx", (unsigned long long)o->cluster);
-	t->alive.run = say_alive;
+	t->alive.run = send_keep_alives;
 	return t;
 }
 

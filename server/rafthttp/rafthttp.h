@@ -68,11 +68,11 @@ struct rafthttp_options {
 	void (*serve_snapshot)(void *arg, struct http_exchange *x);
 	/* Has member id been removed from the cluster? */
 	bool (*is_removed)(void *arg, raft_id id);
-	/* tell_log describes our log for other members; the result is freed. The second function
+	/* fingerprint describes our log for other members; the result is freed. The second function
 	 * checks whether their description is compatible. If not, no messages are exchanged. If
 	 * both are NULL, there is no check. */
-	char *(*tell_log)(void *arg);
-	bool (*fits_log)(void *arg, const char *theirs);
+	char *(*fingerprint)(void *arg);
+	bool (*fingerprint_matches)(void *arg, const char *theirs);
 };
 
 /* rafthttp_new makes a transport without peers. Ownership: o and its data must outlive it. */
@@ -115,15 +115,15 @@ struct rafthttp_request {
 	int status; /* 0: no complete answer; see request->error */
 	struct strbuf answer;
 
-	/* ask.c's */
+	/* request.c's */
 	struct http_request *request;
 	struct peer *peer;
 	bool too_long;
 };
 
-/* rafthttp_ask asks a member, and copies the body. `answered` is not called before this returns.
+/* rafthttp_request_send asks a member, and copies the body. `answered` is not called before this returns.
  * Returns: false if there is no such member. */
-bool rafthttp_ask(struct rafthttp *t, raft_id id, struct rafthttp_request *q);
+bool rafthttp_request_send(struct rafthttp *t, raft_id id, struct rafthttp_request *q);
 
 /* The handler for a question to a server that is not a member yet. Set the request's state to the
  * question, and the question's `request`. */
@@ -135,7 +135,7 @@ struct http_request *rafthttp_get(struct rafthttp *t, raft_id id, const char *pa
 	const char *token, const struct http_handler *handler, void *state);
 
 /* rafthttp_answer answers a request that carried a snapshot. why is one line, or "" with 204. */
-void rafthttp_answer(struct rafthttp *t, struct http_exchange *x, int status, const char *why);
+void rafthttp_answer(struct rafthttp *t, struct http_exchange *x, int status, const char *reason);
 
 /* rafthttp_serve answers a request. Requires: its path begins with /raft. */
 void rafthttp_serve(struct rafthttp *t, struct http_exchange *x);

@@ -7,10 +7,10 @@
 #include "raft/raftpb/raftpb.h"
 #include "server/base/json_text.h"
 #include "server/rafthttp/peer.h"
-#include "server/rafthttp/trouble.h"
+#include "server/rafthttp/peer_log.h"
 
 enum {
-	POSTED_MAX = 512 << 20, /* etcd's limit for a message that comes by itself */
+	POSTED_MAX_BYTES = 512 << 20, /* etcd's limit for a message that comes by itself */
 	/* Members that may be known: those of the cluster, and as many that it has by now. */
 	KNOWN_MAX = 2 * RAFT_MAX_MEMBERS,
 };
@@ -42,9 +42,9 @@ static void answer(
 	http_answer(x, status, fields, n, line, line ? strlen(line) : 0);
 }
 
-void rafthttp_answer(struct rafthttp *t, struct http_exchange *x, int status, const char *why)
+void rafthttp_answer(struct rafthttp *t, struct http_exchange *x, int status, const char *reason)
 {
-	answer(t, x, status, "text/plain; charset=utf-8", why);
+	answer(t, x, status, "text/plain; charset=utf-8", reason);
 }
 
 /* --- who may ask ---------------------------------------------------------------------------- */
@@ -68,10 +68,10 @@ static raft_id read_id(const char *text)
 }
 
 /* Another member has no part in what it asks for, which both logs say. */
-static bool turn_away(struct rafthttp *t, struct http_exchange *x, int status, const char *why)
+static bool reject(struct rafthttp *t, struct http_exchange *x, int status, const char *reason)
 {
-	trouble_turned_away(t, x, why);
-	rafthttp_answer(t, x, status, why);
+	peer_log_rejected(t, x, reason);
+	rafthttp_answer(t, x, status, reason);
 	return false;
 }
 
@@ -81,11 +81,11 @@ static bool check_log(struct rafthttp *t, struct http_exchange *x)
 	raft_id from = read_id(http_field(x, "x-server-from"));
 	struct peer *p = peer_find(t, from);
 
-	if (peer_fits(t, x) || t->o->is_removed(t->o->arg, from))
+	if (peer_fingerprint_matches(t, x) || t->o->is_removed(t->o->arg, from))
 		return true;
 	if (p)
-		p->contradicts = true;
-	return turn_away(t, x, 412, TROUBLE_LOG);
+		p->log_mismatch = true;
+	return reject(t, x, 412, ERR_LOG_MISMATCH);
 }
 
 static bool check_cluster(struct rafthttp *t, struct http_exchange *x)
@@ -94,9 +94,9 @@ static bool check_cluster(struct rafthttp *t, struct http_exchange *x)
 
 	if (release_of(http_field(x, "x-server-version")) < release_of(t->o->min_version) ||
 		release_of(http_field(x, "x-min-cluster-version")) > release_of(t->o->version))
-		return turn_away(t, x, 412, "incompatible version");
+		return reject(t, x, 412, "incompatible version");
 	if (!cluster || strcmp(cluster, t->cluster) != 0)
-		return turn_away(t, x, 412, "cluster ID mismatch");
+		return reject(t, x, 412, "cluster ID mismatch");
 	return check_log(t, x);
 }
 
@@ -104,7 +104,7 @@ static bool check_cluster(struct rafthttp *t, struct http_exchange *x)
 
 /* A member that has just joined, or is far behind, does not know all members, and hears of them
  * only from one of those: such a member says itself where it is. */
-static struct peer *find_or_meet(struct rafthttp *t, struct http_exchange *x, raft_id id)
+static struct peer *find_or_add_remote(struct rafthttp *t, struct http_exchange *x, raft_id id)
 {
 	const char *list = http_field(x, "x-peerurls");
 	struct config_urls urls;
@@ -136,21 +136,21 @@ static void serve_stream(struct rafthttp *t, struct http_exchange *x, const char
 	}
 	raft_id from = read_id(path + strlen(kinds[kind]));
 	bool removed = from && t->o->is_removed(t->o->arg, from);
-	struct peer *p = from && !removed ? find_or_meet(t, x, from) : NULL;
+	struct peer *p = from && !removed ? find_or_add_remote(t, x, from) : NULL;
 	if (!from) {
 		rafthttp_answer(t, x, 404, "invalid from");
 	} else if (removed) {
-		turn_away(t, x, 410, "removed member");
+		reject(t, x, 410, "removed member");
 	} else if (!p) {
-		turn_away(t, x, 404, "error sender not found");
+		reject(t, x, 404, "error sender not found");
 	} else if (!to || strcmp(to, t->self) != 0) {
-		turn_away(t, x, 412, "to field mismatch");
+		reject(t, x, 412, "to field mismatch");
 	} else {
-		char *log = peer_log(t);
+		char *log = peer_fingerprint(t);
 		struct http_field fields[3];
 		size_t n = own_fields(t, fields);
-		fields[n++] = (struct http_field){PEER_LOG, log};
-		p->contradicts = false;
+		fields[n++] = (struct http_field){PEER_FINGERPRINT_FIELD, log};
+		p->log_mismatch = false;
 		stream_out_open(&p->out[kind], x);
 		http_respond(x, 200, fields, n);
 		free(log);
@@ -172,7 +172,7 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 	http_taken(x, len);
 	if (x->finished)
 		return;
-	if (p->body.len + len > POSTED_MAX)
+	if (p->body.len + len > POSTED_MAX_BYTES)
 		rafthttp_answer(p->t, x, 400, "error reading raft message");
 	else
 		strbuf_append(&p->body, data, len);

@@ -6,14 +6,14 @@
 
 #include "server/base/log.h"
 #include "server/rafthttp/peer.h"
-#include "server/rafthttp/trouble.h"
+#include "server/rafthttp/peer_log.h"
 
 /* How soon a stream is asked for again; etcd's limiter lets one through each 100 ms. One that has
  * stood for longer is asked for at once, and some more times soon: if nobody listens any more, the
  * process has ended, or is about to; and if that was the network's doing, it may be over soon. Each
  * time we wait for a fourth longer, and so no more than that longer than we had to. */
-#define RETRY_NS (NET_SECOND_NS / 10)
-#define SOON_NS (NET_SECOND_NS / 1000)
+#define MAX_RETRY_NS (NET_SECOND_NS / 10)
+#define MIN_RETRY_NS (NET_SECOND_NS / 1000)
 
 static const char *const names[STREAMS] = {"message", "msgapp"};
 
@@ -28,7 +28,7 @@ static void note_activity(struct peer *p, const char *error)
 		return;
 	p->active_ns = both ? net_now(p->t->o->dialer->net) : 0;
 	if (both) {
-		trouble_over(p);
+		peer_log_reachable(p);
 		log_info("peer became active", self, peer);
 	} else if (p->leaving) {
 		log_info("peer became inactive", self, peer);
@@ -44,23 +44,23 @@ static void on_head(struct http_exchange *x)
 	struct stream_in *s = x->state;
 	int status = ((struct http_request *)x)->status;
 
-	s->open = status == 200 && peer_fits(s->peer->t, x);
+	s->open = status == 200 && peer_fingerprint_matches(s->peer->t, x);
 	if (s->open) {
-		s->peer->contradicts = false;
-		peer_met(s->peer);
+		s->peer->log_mismatch = false;
+		peer_stream_opened(s->peer);
 		note_activity(s->peer, NULL);
 	} else if (status == 200) {
-		s->peer->contradicts = true;
-		trouble_refused(s->peer, (struct http_request *)x, TROUBLE_LOG);
+		s->peer->log_mismatch = true;
+		peer_log_refused(s->peer, (struct http_request *)x, ERR_LOG_MISMATCH);
 		http_abort(x);
 	} else if (status == 410) {
 		s->peer->t->o->expelled(s->peer->t->o->arg, s->peer->id);
 	} else {
-		trouble_refused(s->peer, (struct http_request *)x, "");
+		peer_log_refused(s->peer, (struct http_request *)x, "");
 	}
 }
 
-static void got(void *arg, struct raft_message *m)
+static void on_message(void *arg, struct raft_message *m)
 {
 	const struct rafthttp_options *o = arg;
 
@@ -71,7 +71,7 @@ static void got(void *arg, struct raft_message *m)
 }
 
 /* Why there is no stream: a line that comes at once. */
-static void hear_why(
+static void read_refusal(
 	const struct stream_in *s, const struct http_request *r, const uint8_t *data, size_t len)
 {
 	char line[160];
@@ -81,7 +81,7 @@ static void hear_why(
 		n++;
 	snprintf(line, sizeof line, "%.*s", n, (const char *)data);
 	if (n && r->status != 410)
-		trouble_refused(s->peer, r, line);
+		peer_log_refused(s->peer, r, line);
 }
 
 static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
@@ -90,8 +90,9 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 
 	http_taken(x, len);
 	if (!s->open)
-		hear_why(s, (struct http_request *)x, data, len);
-	else if (!frames_read(&s->frames, data, len, got, (void *)(uintptr_t)s->peer->t->o)) {
+		read_refusal(s, (struct http_request *)x, data, len);
+	else if (!frames_read(
+			 &s->frames, data, len, on_message, (void *)(uintptr_t)s->peer->t->o)) {
 		log_warn("received invalid data from a peer; reopening the stream",
 			LOG_ID("peer-id", s->peer->id), LOG_STR("stream", names[s->frames.kind]));
 		s->peer->t->o->garbled(s->peer->t->o->arg, s->peer->id);
@@ -99,16 +100,16 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 	}
 }
 
-static void try_later(struct stream_in *s, bool stood)
+static void try_later(struct stream_in *s, bool was_open)
 {
 	struct net *n = s->peer->t->o->dialer->net;
 
-	if (stood && net_now(n) - s->asked_ns > RETRY_NS)
+	if (was_open && net_now(n) - s->requested_ns > MAX_RETRY_NS)
 		s->pause_ns = 0;
 	net_timer_set(n, &s->retry, net_now(n) + s->pause_ns);
-	s->pause_ns = s->pause_ns ? s->pause_ns / 4 * 5 : SOON_NS;
-	if (s->pause_ns > RETRY_NS)
-		s->pause_ns = RETRY_NS;
+	s->pause_ns = s->pause_ns ? s->pause_ns / 4 * 5 : MIN_RETRY_NS;
+	if (s->pause_ns > MAX_RETRY_NS)
+		s->pause_ns = MAX_RETRY_NS;
 }
 
 static void on_closed(struct http_exchange *x)
@@ -120,21 +121,21 @@ static void on_closed(struct http_exchange *x)
 	assert(s->request == r); /* a member has one stream of a kind */
 	frames_reader_free(&s->frames);
 	if (!r->status && !p->leaving)
-		trouble_unanswered(p, r);
-	bool stood = s->open;
-	if (!stood)
+		peer_log_unanswered(p, r);
+	bool was_open = s->open;
+	if (!was_open)
 		peer_try_next(p, r);
 	s->request = NULL;
 	s->open = false;
 	note_activity(p, r->error ? r->error : "the stream has ended");
 	if (p->leaving)
 		return;
-	try_later(s, stood);
-	p->closed = p->closed || (stood && r->closed);
-	if (stood)
-		peer_parted(p);
+	try_later(s, was_open);
+	p->closed = p->closed || (was_open && r->closed);
+	if (was_open)
+		peer_stream_ended(p);
 	else if (r->refused)
-		peer_refused(p, r, s->asked_ns);
+		peer_refused(p, r, s->requested_ns);
 }
 
 static void on_retry(struct net_timer *t)
@@ -153,18 +154,18 @@ void stream_in_begin(struct stream_in *s)
 	s->frames = (struct frames_reader){
 		.kind = kind, .from = s->peer->id, .to = s->peer->t->o->self};
 	s->retry.run = on_retry;
-	s->asked_ns = net_now(s->peer->t->o->dialer->net);
+	s->requested_ns = net_now(s->peer->t->o->dialer->net);
 	snprintf(path, sizeof path, "/raft/stream/%s/%s", names[kind], s->peer->t->self);
 	s->request = peer_request(s->peer, "GET", path, NULL, NULL, &handler, s);
-	s->request->answer_ns = s->request->read_ns = SILENCE_NS;
+	s->request->answer_ns = s->request->read_ns = READ_TIMEOUT_NS;
 	http_finish(&s->request->x, NULL, 0);
 }
 
-void stream_in_hurry(struct stream_in *s)
+void stream_in_retry_now(struct stream_in *s)
 {
 	struct net *n = s->peer->t->o->dialer->net;
 
-	s->pause_ns = SOON_NS;
+	s->pause_ns = MIN_RETRY_NS;
 	if (!s->request)
 		net_timer_set(n, &s->retry, net_now(n));
 }

@@ -4,14 +4,14 @@
 
 /* So much may wait for a member that is slow. raft holds back by itself
  * (max_inflight_msgs); this is for one that takes nothing at all. */
-enum { WAITING_MAX = 64 << 20 };
+enum { UNSENT_MAX_BYTES = 64 << 20 };
 
 static void on_closed(struct http_exchange *x)
 {
 	struct stream_out *s = x->state;
 
 	s->x = NULL;
-	peer_parted(s->peer);
+	peer_stream_ended(s->peer);
 }
 
 static const struct http_handler handler = {.closed = on_closed, .lasts = true};
@@ -25,7 +25,7 @@ void stream_out_open(struct stream_out *s, struct http_exchange *x)
 	s->x = x;
 	x->handler = &handler;
 	x->state = s;
-	peer_met(s->peer);
+	peer_stream_opened(s->peer);
 }
 
 static void write_out(struct stream_out *s, struct strbuf *frame)
@@ -39,7 +39,7 @@ bool stream_out_write(struct stream_out *s, const struct raft_message *m)
 {
 	struct strbuf frame = {0};
 
-	if (s->x->unsent > WAITING_MAX)
+	if (s->x->unsent > UNSENT_MAX_BYTES)
 		return false;
 	frames_write(&s->frames, m, &frame);
 	write_out(s, &frame);

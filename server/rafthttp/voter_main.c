@@ -24,9 +24,9 @@
 
 enum { TICK_MS = 100, ELECTION_TICKS = 10 };
 
-enum letter_kind { RECEIVED, SENT, UNREACHABLE, PROPOSED, EXPELLED };
+enum event_kind { RECEIVED, SENT, UNREACHABLE, PROPOSED, EXPELLED };
 
-struct letter {
+struct event {
 	struct mail mail;
 	struct raft_message m;     /* RECEIVED */
 	struct raft_messages sent; /* SENT */
@@ -50,20 +50,20 @@ struct voter {
 	struct raft_peer *peers;        /* in the order of ids */
 	struct raft_memory_storage *storage;
 	struct raft_rawnode *node;
-	struct raft_basic_status told;
+	struct raft_basic_status printed;
 };
 
-static _Noreturn void die(const char *why)
+static _Noreturn void die(const char *reason)
 {
-	fprintf(stderr, "voter: %s\n", why);
+	fprintf(stderr, "voter: %s\n", reason);
 	exit(2);
 }
 
 /* --- letters to the main thread ------------------------------------------------------------- */
 
-static void post(struct voter *v, struct letter l, enum letter_kind kind)
+static void post(struct voter *v, struct event ev, enum event_kind kind)
 {
-	struct letter *copy = xmemdup(&l, sizeof l);
+	struct event *copy = xmemdup(&ev, sizeof ev);
 
 	copy->mail.kind = (int)kind;
 	mailbox_send(&v->inbox, &copy->mail);
@@ -71,17 +71,17 @@ static void post(struct voter *v, struct letter l, enum letter_kind kind)
 
 static void on_received(void *arg, struct raft_message *m)
 {
-	post(arg, (struct letter){.m = raft_message_move(m)}, RECEIVED);
+	post(arg, (struct event){.m = raft_message_move(m)}, RECEIVED);
 }
 
 static void on_done(void *arg, struct raft_messages *ms)
 {
-	post(arg, (struct letter){.sent = *ms}, SENT);
+	post(arg, (struct event){.sent = *ms}, SENT);
 }
 
 static void on_unreachable(void *arg, raft_id id)
 {
-	post(arg, (struct letter){.id = id}, UNREACHABLE);
+	post(arg, (struct event){.id = id}, UNREACHABLE);
 }
 
 static void ignore(void *arg, raft_id id)
@@ -93,7 +93,7 @@ static void ignore(void *arg, raft_id id)
 static void on_expelled(void *arg, raft_id by)
 {
 	(void)by;
-	post(arg, (struct letter){0}, EXPELLED);
+	post(arg, (struct event){0}, EXPELLED);
 }
 
 static bool is_removed(void *arg, raft_id id)
@@ -109,7 +109,7 @@ static void *read_lines(void *arg)
 	size_t size = 0;
 
 	while (getline(&line, &size, stdin) > 0) {
-		post(arg, (struct letter){.line = line}, PROPOSED);
+		post(arg, (struct event){.line = line}, PROPOSED);
 		line = NULL;
 	}
 	free(line);
@@ -146,40 +146,40 @@ static void handle_ready(struct voter *v)
 	}
 }
 
-static void tell(struct voter *v)
+static void print_status(struct voter *v)
 {
 	struct raft_basic_status now = raft_rawnode_basic_status(v->node);
 
-	if (now.hard_state.term == v->told.hard_state.term &&
-		now.hard_state.commit == v->told.hard_state.commit &&
-		now.soft_state.lead == v->told.soft_state.lead)
+	if (now.hard_state.term == v->printed.hard_state.term &&
+		now.hard_state.commit == v->printed.hard_state.commit &&
+		now.soft_state.lead == v->printed.soft_state.lead)
 		return;
-	v->told = now;
+	v->printed = now;
 	printf("%llx %llu %llx %llu\n", v->options.self, now.hard_state.term, now.soft_state.lead,
 		now.hard_state.commit);
 	fflush(stdout);
 }
 
-static void receive(struct voter *v, struct letter *l)
+static void receive(struct voter *v, struct event *ev)
 {
-	switch ((enum letter_kind)l->mail.kind) {
+	switch ((enum event_kind)ev->mail.kind) {
 	case RECEIVED:
-		raft_rawnode_step(v->node, &l->m);
+		raft_rawnode_step(v->node, &ev->m);
 		break;
 	case SENT:
-		raft_messages_free(&l->sent);
+		raft_messages_free(&ev->sent);
 		break;
 	case UNREACHABLE:
-		raft_rawnode_report_unreachable(v->node, l->id);
+		raft_rawnode_report_unreachable(v->node, ev->id);
 		break;
 	case PROPOSED:
-		raft_rawnode_propose(v->node, l->line, strcspn(l->line, "\n"));
-		free(l->line);
+		raft_rawnode_propose(v->node, ev->line, strcspn(ev->line, "\n"));
+		free(ev->line);
 		break;
 	case EXPELLED:
 		die("removed from the cluster");
 	}
-	free(l);
+	free(ev);
 }
 
 static _Noreturn void run(struct voter *v)
@@ -190,14 +190,14 @@ static _Noreturn void run(struct voter *v)
 		struct mail *next;
 		for (struct mail *m = mailbox_take(&v->inbox, tick_ns); m; m = next) {
 			next = m->next;
-			receive(v, mail_of(m, struct letter, mail));
+			receive(v, mail_of(m, struct event, mail));
 		}
 		if (util_mono_ns() >= tick_ns) {
 			tick_ns += TICK_MS * 1000000ull;
 			raft_rawnode_tick(v->node);
 		}
 		handle_ready(v);
-		tell(v);
+		print_status(v);
 	}
 }
 

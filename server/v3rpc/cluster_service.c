@@ -144,7 +144,7 @@ static void promote_here(struct promotion *p);
 
 static bool says(const struct forward *f, const char *text)
 {
-	const struct strbuf *answer = &f->question.answer;
+	const struct strbuf *answer = &f->req.answer;
 
 	return answer->len && memmem(answer->data, answer->len, text, strlen(text));
 }
@@ -152,7 +152,7 @@ static bool says(const struct forward *f, const char *text)
 /* The leader's words are etcd's; see peer_service.c. */
 static enum rpc_error refusal_of(const struct forward *f)
 {
-	switch (f->question.status) {
+	switch (f->req.status) {
 	case 401:
 		return says(f, rpc_error_text(RPC_USER_EMPTY)) ? RPC_USER_EMPTY
 							       : RPC_INVALID_AUTH_TOKEN;
@@ -176,7 +176,7 @@ static void leader_has_promoted(struct forward *f)
 		promotion_over(p, f->error);
 	} else if (f->here) {
 		promote_here(p);
-	} else if (f->question.status != 200) {
+	} else if (f->req.status != 200) {
 		promotion_over(p, refusal_of(f));
 	} else {
 		/* the answer to both has the same fields */
@@ -189,7 +189,7 @@ static void ask_leader(struct promotion *p)
 {
 	snprintf(p->path, sizeof p->path, "/members/promote/%llu", (unsigned long long)p->id);
 	p->forward = (struct forward){
-		.question = {.path = p->path, .token = p->token ? p->token : p->asker->token},
+		.req = {.path = p->path, .token = p->token ? p->token : p->asker->token},
 		.until_ns = p->asker->until_ns,
 		.done = leader_has_promoted};
 	forward_to_leader(p->server, &p->forward);
@@ -220,7 +220,7 @@ static void make_token(struct promotion *p)
 	struct auth_store *auth = etcdserver_auth(p->server);
 
 	p->here = (struct rpc_call){.until_ns = p->asker->until_ns, .done = token_made};
-	enum rpc_error err = auth_calls_give_token(
+	enum rpc_error err = auth_calls_issue_token(
 		p->server, &p->here, p->asker->cert_user, auth_revision(auth));
 	if (err != RPC_OK)
 		promotion_over(p, err);

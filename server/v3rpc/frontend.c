@@ -47,7 +47,7 @@ static void look_for_token(struct net_timer *later)
 	struct net *net = c->frontend->http.conns.net;
 
 	if (net_now(net) < c->latest_ns &&
-		auth_calls_token_comes(c->frontend->server, c->call.token))
+		auth_calls_token_pending(c->frontend->server, c->call.token))
 		net_timer_set(net, later, net_now(net) + TOKEN_LOOK_NS);
 	else
 		c->known(c);

@@ -25,10 +25,10 @@ static void renewed(struct forward *f)
 	r->error = f->error;
 	r->here = f->here;
 	r->ttl = 0;
-	if (f->error == RPC_OK && !f->here && f->question.status == 200) {
+	if (f->error == RPC_OK && !f->here && f->req.status == 200) {
 		Etcdserverpb__LeaseKeepAliveResponse *resp =
 			etcdserverpb__lease_keep_alive_response__unpack(
-				NULL, f->question.answer.len, (uint8_t *)f->question.answer.data);
+				NULL, f->req.answer.len, (uint8_t *)f->req.answer.data);
 		r->ttl = resp ? resp->ttl : 0;
 		r->error = resp ? RPC_OK : RPC_MALFORMED_MESSAGE;
 		etcdserverpb__lease_keep_alive_response__free_unpacked(resp, NULL);
@@ -42,7 +42,7 @@ void lease_forward_renew(struct etcdserver *s, struct lease_renewal *r, int64_t 
 
 	req.id = id;
 	r->forward = (struct forward){
-		.question = {.path = "/leases",
+		.req = {.path = "/leases",
 			.body = r->request,
 			.len = etcdserverpb__lease_keep_alive_request__pack(&req, r->request)},
 		.done = renewed};
@@ -138,7 +138,7 @@ static void leader_answered(struct forward *f)
 	else if (f->here)
 		read_here(q);
 	else
-		reply(q, &f->question);
+		reply(q, &f->req);
 }
 
 static void ask_leader(struct question *q)
@@ -148,10 +148,10 @@ static void ask_leader(struct question *q)
 	outer.message.data = (uint8_t *)(uintptr_t)q->asker->request;
 	outer.message.len = q->asker->request_len;
 	free(q->body);
-	q->forward = (struct forward){.question.path = "/leases/internal",
+	q->forward = (struct forward){.req.path = "/leases/internal",
 		.until_ns = q->asker->until_ns,
 		.done = leader_answered};
-	q->forward.question.body = q->body = rpc_pack(&outer.base, &q->forward.question.len);
+	q->forward.req.body = q->body = rpc_pack(&outer.base, &q->forward.req.len);
 	forward_to_leader(q->server, &q->forward);
 }
 

@@ -51,7 +51,7 @@ static enum rpc_error propose(struct etcdserver *s, struct rpc_call *call, void 
 	if (target)
 		set.ver = target;
 	set.enabled = target != NULL;
-	if (!cluster_version_knows(s, CLUSTER_VERSION_DOWNGRADES))
+	if (!cluster_version_at_least(s, CLUSTER_VERSION_DOWNGRADES))
 		return RPC_BAD_DOWNGRADE_VERSION; /* nor could it read that in the log */
 	rpc_call_rewrite(call, &set.base);
 	etcdserver_propose(s, call, RAFT_REQUEST_DOWNGRADE_INFO_SET);

@@ -47,7 +47,7 @@ static const char *name_of(uint32_t kind)
 
 /* Whether it is the NOSPACE that stands in no log, but is shown while this member's disk is full.
  */
-static bool is_of_the_disk(const struct applier *a, struct alarm alarm)
+static bool is_disk_full_alarm(const struct applier *a, struct alarm alarm)
 {
 	return alarm.member == a->member_id && alarm.kind == ETCDSERVERPB__ALARM_TYPE__NOSPACE &&
 	       etcdserver_disk_full(a->server);
@@ -58,7 +58,7 @@ enum rpc_error alarm_apply(
 {
 	struct alarm alarm = {r->memberid, (uint32_t)r->alarm}, *list = NULL;
 	size_t n = 0;
-	bool told = false;
+	bool in_reply = false;
 
 	switch (r->action) {
 	case ETCDSERVERPB__ALARM_REQUEST__ALARM_ACTION__GET:
@@ -68,11 +68,12 @@ enum rpc_error alarm_apply(
 		if (alarms_raise(a->alarms, a->backend, alarm))
 			log_warn("alarm raised", LOG_STR("alarm", name_of(alarm.kind)),
 				LOG_ID("from", alarm.member));
-		told = true;
+		in_reply = true;
 		break;
 	case ETCDSERVERPB__ALARM_REQUEST__ALARM_ACTION__DEACTIVATE:
-		told = alarms_clear(a->alarms, a->backend, alarm) || is_of_the_disk(a, alarm);
-		if (told)
+		in_reply =
+			alarms_clear(a->alarms, a->backend, alarm) || is_disk_full_alarm(a, alarm);
+		if (in_reply)
 			log_info("alarm disarmed", LOG_STR("alarm", name_of(alarm.kind)),
 				LOG_ID("from", alarm.member));
 		break;
@@ -80,7 +81,7 @@ enum rpc_error alarm_apply(
 		break;
 	}
 	if (reply)
-		reply_with(a, list ? list : &alarm, list ? n : told, reply);
+		reply_with(a, list ? list : &alarm, list ? n : in_reply, reply);
 	free(list);
 	return RPC_OK;
 }

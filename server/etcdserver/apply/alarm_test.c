@@ -10,12 +10,12 @@ enum { NONE, NOSPACE, CORRUPT };
 
 TEST(alarm_raise_and_clear)
 {
-	char *dir = testdir_make(), *path = xasprintf("%s/db", dir), *why;
+	char *dir = testdir_make(), *path = xasprintf("%s/db", dir), *reason;
 	struct backend *b;
 	struct alarms a;
 	struct alarm *list;
 
-	EXPECT(backend_open(path, 0, &b, &why));
+	EXPECT(backend_open(path, 0, &b, &reason));
 	alarms_init(&a);
 	alarms_load(&a, b);
 	EXPECT(alarms_raise(&a, b, (struct alarm){5, CORRUPT}));
@@ -38,7 +38,7 @@ TEST(alarm_raise_and_clear)
 	alarms_free(&a);
 	EXPECT(backend_close(b));
 
-	EXPECT(backend_open(path, 0, &b, &why));
+	EXPECT(backend_open(path, 0, &b, &reason));
 	alarms_init(&a);
 	alarms_load(&a, b);
 	EXPECT(a.nospace && !a.corrupt);

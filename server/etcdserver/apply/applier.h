@@ -24,7 +24,7 @@ struct membership;
 struct applier_reply {
 	uint8_t *data;
 	size_t len;
-	struct applier_rest *rest; /* not NULL: there is no answer yet */
+	struct deferred_read *deferred; /* not NULL: there is no answer yet */
 };
 
 struct applier {
@@ -39,17 +39,17 @@ struct applier {
 	struct arena *arena; /* for answers under construction; reset by the caller */
 	/* For the header of each answer, besides the revision. */
 	uint64_t cluster_id, member_id, term;
-	bool may_leave_rest; /* the caller can handle a reply->rest */
-	bool outdates;       /* set by applying: older members can't read earlier entries */
+	bool may_defer; /* the caller can handle a reply->rest */
+	bool outdates;  /* set by applying: older members can't read earlier entries */
 };
 
 /* The rest of a long read, after its keys are found. Any thread can do this work while the store
  * continues to change. */
-struct applier_rest {
+struct deferred_read {
 	struct applier a; /* a copy of the original applier, with this arena */
 	struct arena arena;
 	/* Builds the answer and frees the rest. */
-	void (*run)(struct applier_rest *rest, struct applier_reply *reply);
+	void (*run)(struct deferred_read *deferred, struct applier_reply *reply);
 };
 
 /* applier_pack completes the header of resp and encodes resp. The caller fills in the header's

@@ -12,7 +12,7 @@
 #include "server/etcdserver/internal.h"
 #include "server/etcdserver/apply/member_apply.h"
 #include "server/etcdserver/apply/quota.h"
-#include "server/etcdserver/members/received.h"
+#include "server/etcdserver/members/received_db.h"
 #include "server/api/etcdserverpb/etcdserver.pb-c.h"
 #include "server/api/request_text.h"
 #include "server/base/log.h"
@@ -54,39 +54,39 @@ static void answer(struct rpc_call *call, enum rpc_error error, const struct app
 
 /* Keeps a call, whose request is applied, until more has been done for it. */
 static void answer_later(
-	struct mail_list *list, struct rpc_call *call, const struct applier_reply *reply)
+	struct msg_queue *list, struct rpc_call *call, const struct applier_reply *reply)
 {
 	call->response = reply->data;
 	call->response_len = reply->len;
-	mail_list_add(list, &call->mail);
+	msg_queue_push(list, &call->mail);
 }
 
 /* --- reading --------------------------------------------------------------------- */
 
-struct rest_job {
+struct deferred_job {
 	struct work_pool_job job;
 	struct rpc_call *call;
-	struct applier_rest *rest;
+	struct deferred_read *deferred;
 };
 
-static void run_rest(struct work_pool_job *job)
+static void run_deferred(struct work_pool_job *job)
 {
-	struct rest_job *j = container_of(job, struct rest_job, job);
+	struct deferred_job *j = container_of(job, struct deferred_job, job);
 	struct applier_reply reply = {0};
 
-	j->rest->run(j->rest, &reply);
+	j->deferred->run(j->deferred, &reply);
 	answer(j->call, RPC_OK, &reply);
 	free(j);
 }
 
 /* Somebody else does the rest, so that writes need not wait for it. */
-static void pass_on(struct etcdserver *s, struct rpc_call *call, struct applier_rest *rest)
+static void defer_read(struct etcdserver *s, struct rpc_call *call, struct deferred_read *deferred)
 {
-	struct rest_job *j = xmalloc(sizeof *j);
+	struct deferred_job *j = xmalloc(sizeof *j);
 
-	*j = (struct rest_job){{.run = run_rest}, call, rest};
+	*j = (struct deferred_job){{.run = run_deferred}, call, deferred};
 	if (!work_pool_submit(&s->readers, &j->job))
-		run_rest(&j->job);
+		run_deferred(&j->job);
 }
 
 static void run_read(struct etcdserver *s, struct rpc_call *call)
@@ -95,12 +95,12 @@ static void run_read(struct etcdserver *s, struct rpc_call *call)
 	struct apply_thread *t = &s->apply;
 	struct applier_reply reply = {0};
 
-	a.may_leave_rest = true;
+	a.may_defer = true;
 	enum rpc_error err = call->read(&a, call, &t->requests, &reply);
 	arena_reset(&t->requests);
 	arena_reset(&t->replies);
-	if (reply.rest)
-		pass_on(s, call, reply.rest);
+	if (reply.deferred)
+		defer_read(s, call, reply.deferred);
 	else
 		answer(call, err, &reply);
 }
@@ -141,7 +141,7 @@ static void run_waiting(struct etcdserver *s)
 			continue;
 		}
 		*p = b->next;
-		for (struct mail *mail; (mail = mail_list_take(&b->calls));)
+		for (struct mail *mail; (mail = msg_queue_pop(&b->calls));)
 			run_read(s, container_of(mail, struct rpc_call, mail));
 		free(b);
 	}
@@ -296,9 +296,9 @@ static void apply_entries(struct etcdserver *s, struct raft_entries *ents)
 /* --- housekeeping ---------------------------------------------------------------- */
 
 /* Gives calls the answers that they have waited with. */
-static void answer_all(struct etcdserver *s, struct mail_list *calls)
+static void answer_all(struct etcdserver *s, struct msg_queue *calls)
 {
-	for (struct mail *mail; (mail = mail_list_take(calls));) {
+	for (struct mail *mail; (mail = msg_queue_pop(calls));) {
 		struct rpc_call *call = container_of(mail, struct rpc_call, mail);
 		struct applier_reply reply = {.data = call->response, .len = call->response_len};
 		bool stopped = s->stopped;
@@ -310,7 +310,7 @@ static void answer_all(struct etcdserver *s, struct mail_list *calls)
 
 struct compactions {
 	struct etcdserver *server;
-	struct mail_list calls;
+	struct msg_queue calls;
 };
 
 /* A job. To take a view waits until LMDB has committed all earlier writes, which is what we want.
@@ -337,7 +337,8 @@ static void finish_compactions(struct etcdserver *s)
 
 	if (!t->compactions.first || (kvstore_compacting(s->kv) && !s->stopped))
 		return;
-	struct compactions c = {s, mail_list_empty(&t->compactions)}, *copy = xmemdup(&c, sizeof c);
+	struct compactions c = {s, msg_queue_take_all(&t->compactions)},
+			   *copy = xmemdup(&c, sizeof c);
 	if (etcdserver_start_job(s, save_compactions, copy))
 		return;
 	free(copy);
@@ -363,7 +364,7 @@ static void save_mark(void *arg)
 	struct etcdserver *s = arg;
 	struct snapshot_mark *mark = xcalloc(1, sizeof *mark);
 
-	mark->mail.kind = MAIL_SNAPSHOT;
+	mark->mail.kind = THREAD_MSG_SNAPSHOT;
 	mark->at = s->apply.marking;
 	s->apply.marking_waits = false;
 	mailbox_send(&s->wal.inbox, &mark->mail);
@@ -392,7 +393,7 @@ static void mark_snapshot(struct etcdserver *s)
 
 /* The database is behind the WAL. If it is far behind, we wait for it; if it cannot be
  * written at all, no more is taken that would have to wait in memory. */
-static void keep_up(struct etcdserver *s)
+static void apply_backpressure(struct etcdserver *s)
 {
 	bool full = !backend_make_room(s->backend);
 
@@ -409,7 +410,7 @@ static void drop_received(struct etcdserver *s)
 
 	if (received && received <= s->applied &&
 		atomic_compare_exchange_strong(&p->received, &received, 0))
-		received_drop(p->received_dir, received);
+		received_db_drop(p->received_dir, received);
 }
 
 static uint64_t next_wake(struct etcdserver *s)
@@ -429,45 +430,46 @@ static uint64_t next_wake(struct etcdserver *s)
 
 /* The raft thread is woken only if members changed, if there is no leader (a lone voter may wait to
  * campaign), or if more is committed, which raft may have held back until now. */
-static void report_applied(struct etcdserver *s, struct work *w)
+static void report_applied(struct etcdserver *s, struct storage_msg *w)
 {
 	const struct raft_entries *ents = &w->m.entries;
-	bool plain = !w->answers.first;
+	bool only_normal = !w->answers.first;
 
 	for (uint32_t i = 0; i < ents->len; i++)
-		plain = plain && ents->v[i].type == RAFT_ENTRY_NORMAL;
-	w->mail.kind = MAIL_APPLIED;
+		only_normal = only_normal && ents->v[i].type == RAFT_ENTRY_NORMAL;
+	w->mail.kind = THREAD_MSG_APPLIED;
 	mailbox_send_lazily(&s->raft.inbox, &w->mail);
 	/* w is the raft thread's now. Leader and commit index are read after sending: a change
 	 * between the two would be missed otherwise. */
-	if (!plain || !s->leader || s->committed > s->applied)
+	if (!only_normal || !s->leader || s->committed > s->applied)
 		mailbox_wake(&s->raft.inbox);
 }
 
 static void receive(struct etcdserver *s, struct mail *mail)
 {
 	switch (mail->kind) {
-	case MAIL_APPLY:
+	case THREAD_MSG_APPLY:
 		kvstore_lock(s->kv);
-		apply_entries(s, &container_of(mail, struct work, mail)->m.entries);
+		apply_entries(s, &container_of(mail, struct storage_msg, mail)->m.entries);
 		kvstore_unlock(s->kv);
-		container_of(mail, struct work, mail)->answers = mail_list_empty(&s->apply.answers);
-		report_applied(s, container_of(mail, struct work, mail));
+		container_of(mail, struct storage_msg, mail)->answers =
+			msg_queue_take_all(&s->apply.answers);
+		report_applied(s, container_of(mail, struct storage_msg, mail));
 		break;
-	case MAIL_READ_AT:
+	case THREAD_MSG_READ_AT:
 		add_waiting(&s->apply, container_of(mail, struct read_batch, mail));
 		break;
-	case MAIL_VIEW:
+	case THREAD_MSG_VIEW:
 		etcdserver_view_pin(s, container_of(mail, struct etcdserver_view, mail));
 		break;
-	case MAIL_INSTALL:
-		etcdserver_install(s, container_of(mail, struct install, notice.mail)->at);
-		sem_post(&container_of(mail, struct notice, mail)->read);
+	case THREAD_MSG_INSTALL:
+		etcdserver_install(s, container_of(mail, struct install_msg, barrier.mail)->at);
+		sem_post(&container_of(mail, struct barrier, mail)->read);
 		break;
-	case MAIL_READ_NOW:
+	case THREAD_MSG_READ_NOW:
 		run_read(s, container_of(mail, struct rpc_call, mail));
 		break;
-	case MAIL_WAKE:
+	case THREAD_MSG_WAKE:
 		break;
 	default:
 		s->apply.stopping = true;
@@ -481,14 +483,14 @@ void *etcdserver_apply_main(void *arg)
 
 	pthread_setname_np(pthread_self(), "apply");
 	while (!t->stopping) {
-		struct mail_list all = {mailbox_take(&t->inbox, next_wake(s)), NULL};
-		for (struct mail *mail; (mail = mail_list_take(&all));) {
+		struct msg_queue all = {mailbox_take(&t->inbox, next_wake(s)), NULL};
+		for (struct mail *mail; (mail = msg_queue_pop(&all));) {
 			receive(s, mail);
 			run_waiting(s);
 		}
 		expire_waiting(s, util_mono_ns());
 		finish_disarming(s);
-		keep_up(s);
+		apply_backpressure(s);
 		kvstore_lock(s->kv);
 		kvstore_tick(s->kv, util_mono_ns());
 		mark_snapshot(s);

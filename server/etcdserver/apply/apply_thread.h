@@ -9,7 +9,7 @@
 #include "server/base/arena.h"
 #include "server/etcdserver/apply/lease_apply.h"
 #include "server/etcdserver/compactor.h"
-#include "server/etcdserver/mails.h"
+#include "server/etcdserver/thread_msg.h"
 
 struct apply_thread {
 	pthread_t thread;
@@ -17,9 +17,9 @@ struct apply_thread {
 	struct arena requests, replies;
 	struct read_batch *waiting;   /* reads whose index is not applied yet */
 	uint64_t waiting_due_ns;      /* when the first of these reads times out */
-	struct mail_list answers;     /* for the current struct work */
-	struct mail_list compactions; /* calls that wait for a physical compaction */
-	struct mail_list disarmed;    /* alarm calls that wait for a full disk's retry */
+	struct msg_queue answers;     /* for the current struct storage_msg */
+	struct msg_queue compactions; /* calls that wait for a physical compaction */
+	struct msg_queue disarmed;    /* alarm calls that wait for a full disk's retry */
 	raft_index done;              /* applied before this start; raft begins after it */
 	raft_index snapshot;          /* index of the last snapshot record sent to the WAL */
 	uint64_t unmarked_bytes;      /* size of the entries applied since then */

@@ -6,7 +6,7 @@
 #include "server/base/crash_point.h"
 #include "server/base/log.h"
 #include "server/etcdserver/internal.h"
-#include "server/etcdserver/members/received.h"
+#include "server/etcdserver/members/received_db.h"
 #include "server/metrics/metrics.h"
 
 static bool reload(struct etcdserver *s, const char *path, char **error)
@@ -22,7 +22,7 @@ static bool reload(struct etcdserver *s, const char *path, char **error)
 
 void etcdserver_install(struct etcdserver *s, struct wal_snapshot at)
 {
-	char *path = received_path(s->peers.received_dir, at.index), *error = NULL;
+	char *path = received_db_path(s->peers.received_dir, at.index), *error = NULL;
 
 	metrics_gauge_set(METRICS_SNAPSHOT_APPLYING, 1);
 	kvstore_lock(s->kv);
@@ -37,7 +37,7 @@ void etcdserver_install(struct etcdserver *s, struct wal_snapshot at)
 	atomic_store(&s->applied, at.index);
 	kvstore_unlock(s->kv);
 	metrics_gauge_set(METRICS_SNAPSHOT_APPLYING, 0);
-	peers_follow(&s->peers);
+	peers_update(&s->peers);
 	log_info("applied snapshot", LOG_U64("incoming-leader-snapshot-index", at.index),
 		LOG_U64("incoming-leader-snapshot-term", at.term),
 		LOG_I64("revision", kvstore_rev(s->kv)));

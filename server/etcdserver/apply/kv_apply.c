@@ -12,7 +12,7 @@
 #include "server/base/util.h"
 
 /* So many pairs are left for another thread: each may have a megabyte, and be on the disk. */
-enum { MANY_PAIRS = 64 };
+enum { DEFER_MIN_PAIRS = 64 };
 
 enum rpc_error kv_apply_error(enum mvcc_error err)
 {
@@ -151,36 +151,37 @@ enum rpc_error kv_apply_op_range(struct applier *a, struct kvstore_read *tr,
 	return err;
 }
 
-struct range_rest {
-	struct applier_rest rest; /* first */
+struct deferred_range {
+	struct deferred_read deferred; /* first */
 	uint64_t begin_ns;
 	struct kvstore_read read;
 	struct kvstore_range_result found;
 	Etcdserverpb__RangeRequest request; /* without its keys */
 };
 
-static void finish_range(struct applier_rest *rest, struct applier_reply *reply)
+static void finish_range(struct deferred_read *deferred, struct applier_reply *reply)
 {
-	struct range_rest *l = (struct range_rest *)rest;
-	Etcdserverpb__RangeResponse *resp = load_range(&rest->a, &l->read, &l->request, &l->found);
+	struct deferred_range *l = (struct deferred_range *)deferred;
+	Etcdserverpb__RangeResponse *resp =
+		load_range(&deferred->a, &l->read, &l->request, &l->found);
 
-	applier_pack(&rest->a, resp->header, &resp->base, reply);
+	applier_pack(&deferred->a, resp->header, &resp->base, reply);
 	kvstore_read_end(&l->read);
 	server_metrics_range(RPC_OK, l->begin_ns);
-	arena_free(&rest->arena);
+	arena_free(&deferred->arena);
 	free(l);
 }
 
-static struct applier_rest *leave_range(const struct applier *a, uint64_t begin_ns,
+static struct deferred_read *defer_range(const struct applier *a, uint64_t begin_ns,
 	const struct kvstore_read *read, const Etcdserverpb__RangeRequest *r,
 	const struct kvstore_range_result *found)
 {
-	struct range_rest *l = xmalloc(sizeof *l);
+	struct deferred_range *l = xmalloc(sizeof *l);
 
-	*l = (struct range_rest){{*a, .run = finish_range}, begin_ns, *read, *found, *r};
-	arena_init(&l->rest.arena);
-	l->rest.a.arena = &l->rest.arena;
-	return &l->rest;
+	*l = (struct deferred_range){{*a, .run = finish_range}, begin_ns, *read, *found, *r};
+	arena_init(&l->deferred.arena);
+	l->deferred.a.arena = &l->deferred.arena;
+	return &l->deferred;
 }
 
 enum rpc_error kv_apply_range(
@@ -192,8 +193,8 @@ enum rpc_error kv_apply_range(
 
 	kvstore_read_begin(a->kv, &tr);
 	enum rpc_error err = find_range(&tr, r, &res);
-	if (err == RPC_OK && reply && a->may_leave_rest && res.n >= MANY_PAIRS) {
-		reply->rest = leave_range(a, begin_ns, &tr, r, &res);
+	if (err == RPC_OK && reply && a->may_defer && res.n >= DEFER_MIN_PAIRS) {
+		reply->deferred = defer_range(a, begin_ns, &tr, r, &res);
 		return RPC_OK;
 	}
 	if (err == RPC_OK) {

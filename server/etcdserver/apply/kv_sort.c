@@ -178,13 +178,13 @@ static void shuffle(struct sorter *s, size_t lo, size_t hi)
 /* --- partitions ------------------------------------------------------------------ */
 
 /* Puts the pivot where it belongs: what is less before it, the rest behind it.
- * Returns: where; *was_so if nothing else had to move. */
-static size_t partition(struct sorter *s, size_t lo, size_t hi, size_t pivot, bool *was_so)
+ * Returns: where; *was_partitioned if nothing else had to move. */
+static size_t partition(struct sorter *s, size_t lo, size_t hi, size_t pivot, bool *was_partitioned)
 {
 	size_t i = lo + 1, j = hi - 1;
 
 	swap(s, lo, pivot);
-	for (*was_so = true;; *was_so = false) {
+	for (*was_partitioned = true;; *was_partitioned = false) {
 		while (i <= j && less(s, i, lo))
 			i++;
 		while (i <= j && !less(s, j, lo))

@@ -111,16 +111,16 @@ void member_apply_attributes(struct applier *a, const Etcdserverpb__ClusterMembe
 
 enum rpc_error member_apply_check_downgrade(struct applier *a, const char *target)
 {
-	char under_way[16], now[16];
+	char in_progress[16], now[16];
 	unsigned wanted = cluster_version_number(target);
 
 	membership_version(a->members, now);
-	membership_downgrade(a->members, under_way);
-	if (*under_way && strcmp(under_way, target) == 0)
+	membership_downgrade(a->members, in_progress);
+	if (*in_progress && strcmp(in_progress, target) == 0)
 		return RPC_DOWNGRADE_IN_PROCESS;
 	if (wanted + 1 != cluster_version_number(now) || wanted < CLUSTER_VERSION_DOWNGRADES)
 		return RPC_BAD_DOWNGRADE_VERSION;
-	return *under_way ? RPC_DOWNGRADE_IN_PROCESS : RPC_OK;
+	return *in_progress ? RPC_DOWNGRADE_IN_PROCESS : RPC_OK;
 }
 
 void member_apply_reply_downgrade(
@@ -140,10 +140,10 @@ void member_apply_reply_downgrade(
  * one at once; where there are others, the leader says it. */
 static const char *version_after(struct membership *m, const char *target, const char *before)
 {
-	char under_way[16];
+	char in_progress[16];
 
-	membership_downgrade(m, under_way);
-	if (membership_size(m) > 1 || (!*target && !*under_way))
+	membership_downgrade(m, in_progress);
+	if (membership_size(m) > 1 || (!*target && !*in_progress))
 		return before;
 	return *target ? target : ETCDSERVER_CLUSTER_VERSION;
 }

@@ -13,7 +13,7 @@ enum { KV_OVERHEAD = 256 }; /* etcd's estimate of what is kept beside key and va
 
 /* An empty database takes so much more here than in etcd, with the pages that LMDB keeps for
  * those who still read them: a quota of few pages has to have room for as much data. */
-#define MORE_THAN_ETCD (40u << 10)
+#define EXTRA_OVERHEAD_BYTES (40u << 10)
 
 uint64_t quota_cost_put(const Etcdserverpb__PutRequest *r)
 {
@@ -55,7 +55,7 @@ uint64_t quota_limit(const struct config *cfg)
 static bool fits(struct etcdserver *s, uint64_t cost)
 {
 	uint64_t quota = quota_limit(etcdserver_config(s));
-	uint64_t more = quota < MORE_THAN_ETCD ? quota : MORE_THAN_ETCD;
+	uint64_t more = quota < EXTRA_OVERHEAD_BYTES ? quota : EXTRA_OVERHEAD_BYTES;
 
 	return cost == 0 || quota == UINT64_MAX ||
 	       backend_size(etcdserver_backend(s)) + cost < quota + more;

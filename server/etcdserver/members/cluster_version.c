@@ -10,8 +10,8 @@
 #include "server/etcdserver/etcdserver.h"
 #include "server/etcdserver/members/peers.h"
 
-#define ROUND_NS (4 * NET_SECOND_NS) /* etcd's monitorVersionInterval */
-#define ANSWER_NS (NET_SECOND_NS)
+#define MONITOR_INTERVAL_NS (4 * NET_SECOND_NS) /* etcd's monitorVersionInterval */
+#define ANSWER_TIMEOUT_NS (NET_SECOND_NS)
 
 enum { OLDEST = 3000 };
 
@@ -22,7 +22,7 @@ unsigned cluster_version_number(const char *text)
 	return sscanf(text, "%3u.%3u", &major, &minor) == 2 ? major * 1000 + minor : 0;
 }
 
-bool cluster_version_knows(struct etcdserver *s, unsigned number)
+bool cluster_version_at_least(struct etcdserver *s, unsigned number)
 {
 	char now[16];
 
@@ -69,15 +69,15 @@ static unsigned version_in(struct etcdserver *s, raft_id member, const struct st
 	unsigned number = text ? cluster_version_number(text) : 0;
 
 	if (text)
-		old_release_seen(s, member, text);
+		old_release_record(s, member, text);
 	json_decref(object);
 	return number;
 }
 
-static void answered(struct question *q, raft_id member, int status, const struct strbuf *answer)
+static void answered(struct broadcast *b, raft_id member, int status, const struct strbuf *answer)
 {
-	struct cluster_version *v = &q->peers->version;
-	struct etcdserver *s = q->peers->server;
+	struct cluster_version *v = &b->peers->version;
+	struct etcdserver *s = b->peers->server;
 	unsigned number = status == 200 ? version_in(s, member, answer) : 0;
 
 	if (!number && etcdserver_leads(s))
@@ -90,9 +90,9 @@ static void answered(struct question *q, raft_id member, int status, const struc
 
 /* A member that does not answer may be old: nothing is raised without it; and a cluster that has no
  * version yet begins with the oldest. */
-static void all_answered(struct question *q)
+static void all_answered(struct broadcast *b)
 {
-	struct cluster_version *v = &q->peers->version;
+	struct cluster_version *v = &b->peers->version;
 
 	if (!v->missing)
 		atomic_store(&v->lowest, v->found);
@@ -106,25 +106,25 @@ static void on_timer(struct net_timer *timer)
 	struct peers *p = container_of(timer, struct peers, version.timer);
 	struct cluster_version *v = &p->version;
 
-	net_timer_set(p->dialer.net, timer, net_now(p->dialer.net) + ROUND_NS);
+	net_timer_set(p->dialer.net, timer, net_now(p->dialer.net) + MONITOR_INTERVAL_NS);
 	if (!etcdserver_leader(p->server) || membership_size(p->members) == 1 ||
-		v->question.waiting)
+		v->broadcast.waiting)
 		return;
 	v->found = cluster_version_number(ETCDSERVER_VERSION);
 	v->missing = false;
-	v->question = (struct question){.peers = p,
+	v->broadcast = (struct broadcast){.peers = p,
 		.path = "/version",
-		.timeout_ns = ANSWER_NS,
+		.timeout_ns = ANSWER_TIMEOUT_NS,
 		.answered = answered,
 		.done = all_answered};
-	question_ask(&v->question);
+	broadcast_send(&v->broadcast);
 }
 
-static void on_ask(struct net_task *task)
+static void on_poll(struct net_task *task)
 {
-	struct peers *p = container_of(task, struct peers, version.ask);
+	struct peers *p = container_of(task, struct peers, version.poll_task);
 
-	atomic_store(&p->version.asked, false);
+	atomic_store(&p->version.poll_queued, false);
 	if (p->t)
 		on_timer(&p->version.timer);
 }
@@ -133,13 +133,13 @@ void cluster_version_led(struct peers *p)
 {
 	p->version.next_ns = 0;
 	atomic_store(&p->version.lowest, 0);
-	if (p->dialer.net && !atomic_exchange(&p->version.asked, true))
-		net_post(p->dialer.net, &p->version.ask);
+	if (p->dialer.net && !atomic_exchange(&p->version.poll_queued, true))
+		net_post(p->dialer.net, &p->version.poll_task);
 }
 
 void cluster_version_begin(struct peers *p)
 {
-	p->version.ask.run = on_ask;
+	p->version.poll_task.run = on_poll;
 	p->version.timer.run = on_timer;
 	on_timer(&p->version.timer);
 }

@@ -9,7 +9,7 @@
 
 #include <stdatomic.h>
 
-#include "server/etcdserver/members/question.h"
+#include "server/etcdserver/members/broadcast.h"
 
 struct etcdserver;
 struct peers;
@@ -17,13 +17,13 @@ struct raft_rawnode;
 
 struct cluster_version {
 	struct net_timer timer;
-	struct net_task ask;
-	struct question question; /* to all members */
-	atomic_bool asked;        /* the question is in progress */
-	atomic_uint lowest;       /* of the members, as cluster_version_number; 0: not known yet */
-	unsigned found;           /* net's thread only: the lowest answer so far */
-	bool missing;             /* a member has not answered */
-	uint64_t next_ns;         /* raft thread only: when to check for a new version */
+	struct net_task poll_task;
+	struct broadcast broadcast; /* to all members */
+	atomic_bool poll_queued;    /* the question is in progress */
+	atomic_uint lowest; /* of the members, as cluster_version_number; 0: not known yet */
+	unsigned found;     /* net's thread only: the lowest answer so far */
+	bool missing;       /* a member has not answered */
+	uint64_t next_ns;   /* raft thread only: when to check for a new version */
 };
 
 /* Begin and end asking, in net's thread. */
@@ -42,7 +42,7 @@ unsigned cluster_version_number(const char *text);
 /* The first cluster version that supports downgrades. */
 enum { CLUSTER_VERSION_DOWNGRADES = 3005 };
 
-/* cluster_version_knows reports whether the cluster supports this version. Any thread. */
-bool cluster_version_knows(struct etcdserver *s, unsigned number);
+/* cluster_version_at_least reports whether the cluster supports this version. Any thread. */
+bool cluster_version_at_least(struct etcdserver *s, unsigned number);
 
 #endif

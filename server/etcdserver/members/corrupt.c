@@ -16,8 +16,8 @@
 
 /* --- GET /members/hashkv, of all other members at once --------------------------------------- */
 
-struct asking {
-	struct question question;
+struct hash_request {
+	struct broadcast broadcast;
 	struct corrupt_answers *answers;
 	sem_t done;
 };
@@ -50,9 +50,9 @@ static enum rpc_error read_error(const struct strbuf *body)
 								    : RPC_UNKNOWN_METHOD;
 }
 
-static void answered(struct question *q, raft_id member, int status, const struct strbuf *body)
+static void answered(struct broadcast *b, raft_id member, int status, const struct strbuf *body)
 {
-	struct corrupt_answers *all = container_of(q, struct asking, question)->answers;
+	struct corrupt_answers *all = container_of(b, struct hash_request, broadcast)->answers;
 	struct corrupt_answer one = {.member = member, .error = RPC_TIMEOUT};
 
 	if (status)
@@ -61,27 +61,27 @@ static void answered(struct question *q, raft_id member, int status, const struc
 	all->v[all->n++] = one;
 }
 
-static void all_answered(struct question *q)
+static void all_answered(struct broadcast *b)
 {
-	sem_post(&container_of(q, struct asking, question)->done);
+	sem_post(&container_of(b, struct hash_request, broadcast)->done);
 }
 
 /* Asks all other members for the hash of revision rev, and waits for them. Ownership: the caller
  * frees answers->v. */
-static void ask_others(struct peers *p, int64_t rev, struct corrupt_answers *answers)
+static void get_peer_hashes(struct peers *p, int64_t rev, struct corrupt_answers *answers)
 {
 	char *body = xasprintf("{\"revision\":%" PRId64 "}", rev);
-	struct asking a = {{.peers = p,
-				   .path = "/members/hashkv",
-				   .body = body,
-				   .timeout_ns = etcdserver_timeout_ns(p->server),
-				   .answered = answered,
-				   .done = all_answered},
+	struct hash_request a = {{.peers = p,
+					 .path = "/members/hashkv",
+					 .body = body,
+					 .timeout_ns = etcdserver_timeout_ns(p->server),
+					 .answered = answered,
+					 .done = all_answered},
 		.answers = answers};
 
 	*answers = (struct corrupt_answers){0};
 	sem_init(&a.done, 0, 0);
-	net_do(p->dialer.net, question_ask, &a.question);
+	net_do(p->dialer.net, broadcast_send, &a.broadcast);
 	while (sem_wait(&a.done) != 0)
 		;
 	sem_destroy(&a.done);
@@ -128,13 +128,13 @@ bool corrupt_check_first(struct etcdserver *s)
 		return true;
 	log_info("starting initial corruption check", LOG_ID("local-member-id", st.member_id),
 		LOG_U64("timeout-ms", etcdserver_timeout_ns(s) / 1000000));
-	enum rpc_error err = hash_kv_alone(s, &own);
+	enum rpc_error err = hash_kv_at_startup(s, &own);
 	if (err != RPC_OK) {
 		log_error("checkInitialHashKV failed", LOG_STR("error", rpc_error_text(err)));
 		return false;
 	}
-	ask_others(etcdserver_peers(s), own.rev, &others);
-	bool good = corrupt_judge_first(st.member_id, &own, &others);
+	get_peer_hashes(etcdserver_peers(s), own.rev, &others);
+	bool good = corrupt_compare_first(st.member_id, &own, &others);
 	free(others.v);
 	if (good)
 		log_info("initial corruption checking passed; no corruption",
@@ -156,12 +156,12 @@ static void compare_behind(struct peers *p, int64_t rev)
 	struct corrupt_answers others;
 	struct hash_kv own;
 
-	ask_others(p, 0, &others);
+	get_peer_hashes(p, 0, &others);
 	for (size_t i = 0; i < others.n; i++) {
 		const struct corrupt_answer *a = &others.v[i];
 		if (a->error == RPC_OK && a->h.store_rev > 0 && a->h.store_rev < rev &&
 			hash_kv_at(p->server, a->h.store_rev, &own) == RPC_OK &&
-			corrupt_judge_behind(&own, a))
+			corrupt_compare_behind(&own, a))
 			raise_alarm(p->server, a->member);
 	}
 	free(others.v);
@@ -185,13 +185,13 @@ static enum rpc_error compare_now(struct peers *p, struct corrupt_answers *other
 
 	if (err != RPC_OK)
 		return err;
-	ask_others(p, before.rev, others);
+	get_peer_hashes(p, before.rev, others);
 	err = catch_up(s);
 	if (err == RPC_OK)
 		err = hash_kv_at(s, 0, &after);
 	if (err != RPC_OK)
 		return err;
-	if (corrupt_judge_leader(etcdserver_member_id(s), &before, &after, others, &who))
+	if (corrupt_compare_leader(etcdserver_member_id(s), &before, &after, others, &who))
 		raise_alarm(s, who);
 	else if (any_behind(others))
 		compare_behind(p, before.rev);
@@ -208,7 +208,7 @@ static void check_now(void *arg)
 	if (err != RPC_OK && !etcdserver_stopping(p->server))
 		log_warn("failed to check hash KV", LOG_STR("error", rpc_error_text(err)));
 	free(others.v);
-	atomic_store(&p->corrupt.under_way, false);
+	atomic_store(&p->corrupt.in_progress, false);
 }
 
 /* --- compactions ----------------------------------------------------------------------------- */
@@ -219,27 +219,27 @@ static bool compare_compaction(struct peers *p, const struct hash_kv *own)
 	struct corrupt_answers others;
 	size_t n;
 
-	ask_others(p, own->rev, &others);
+	get_peer_hashes(p, own->rev, &others);
 	uint64_t *who = xcalloc(others.n + 1, sizeof *who);
-	enum corrupt_verdict said =
-		corrupt_judge_compaction(etcdserver_member_id(p->server), own, &others, who, &n);
-	if (said == CORRUPT_NOBODY && others.n) {
+	enum corrupt_verdict verdict =
+		corrupt_compare_compaction(etcdserver_member_id(p->server), own, &others, who, &n);
+	if (verdict == CORRUPT_NOBODY && others.n) {
 		p->corrupt.checked = own->rev;
 		log_info("successfully checked hash on whole cluster",
 			LOG_U64("number-of-peers-checked", others.n), LOG_I64("revision", own->rev),
 			LOG_I64("compactRevision", own->compact_rev));
-	} else if (said == CORRUPT_UNKNOWN) {
+	} else if (verdict == CORRUPT_UNKNOWN) {
 		log_warn("skipped revision in compaction hash check; was not able to check all "
 			 "peers",
 			LOG_I64("revision", own->rev));
-	} else if (said == CORRUPT_ALL) {
+	} else if (verdict == CORRUPT_ALL) {
 		raise_alarm(p->server, 0);
 	}
-	for (size_t i = 0; said == CORRUPT_SOME && i < n; i++)
+	for (size_t i = 0; verdict == CORRUPT_SOME && i < n; i++)
 		raise_alarm(p->server, who[i]);
 	free(who);
 	free(others.v);
-	return said != CORRUPT_UNKNOWN;
+	return verdict != CORRUPT_UNKNOWN;
 }
 
 static void check_compactions(void *arg)
@@ -252,28 +252,28 @@ static void check_compactions(void *arg)
 		if (compare_compaction(p, &list[i++]))
 			break;
 	log_info("finished compaction hash check", LOG_U64("number-of-hashes-checked", i));
-	atomic_store(&p->corrupt.under_way, false);
+	atomic_store(&p->corrupt.in_progress, false);
 }
 
 /* --- when ------------------------------------------------------------------------------------ */
 
-static void again(struct peers *p, struct net_timer *t, int64_t interval_ns)
+static void schedule(struct peers *p, struct net_timer *t, int64_t interval_ns)
 {
 	net_timer_set(p->dialer.net, t, net_now(p->dialer.net) + (uint64_t)interval_ns);
 }
 
 static void check(struct peers *p, void (*run)(void *arg))
 {
-	if (etcdserver_leads(p->server) && !atomic_exchange(&p->corrupt.under_way, true) &&
+	if (etcdserver_leads(p->server) && !atomic_exchange(&p->corrupt.in_progress, true) &&
 		!etcdserver_start_job(p->server, run, p))
-		atomic_store(&p->corrupt.under_way, false);
+		atomic_store(&p->corrupt.in_progress, false);
 }
 
-static void on_now_and_then(struct net_timer *t)
+static void on_periodic(struct net_timer *t)
 {
-	struct peers *p = container_of(t, struct peers, corrupt.now_and_then);
+	struct peers *p = container_of(t, struct peers, corrupt.periodic);
 
-	again(p, t, p->cfg->corrupt_check_ns);
+	schedule(p, t, p->cfg->corrupt_check_ns);
 	check(p, check_now);
 }
 
@@ -281,7 +281,7 @@ static void on_compactions(struct net_timer *t)
 {
 	struct peers *p = container_of(t, struct peers, corrupt.compactions);
 
-	again(p, t, p->cfg->compact_hash_check_ns);
+	schedule(p, t, p->cfg->compact_hash_check_ns);
 	check(p, check_compactions);
 }
 
@@ -289,19 +289,19 @@ void corrupt_begin(struct peers *p)
 {
 	struct corrupt *c = &p->corrupt;
 
-	c->now_and_then.run = on_now_and_then;
+	c->periodic.run = on_periodic;
 	c->compactions.run = on_compactions;
 	if (p->cfg->corrupt_check_ns > 0) {
 		log_info("enabled corruption checking",
 			LOG_I64("interval-ms", p->cfg->corrupt_check_ns / 1000000));
-		again(p, &c->now_and_then, p->cfg->corrupt_check_ns);
+		schedule(p, &c->periodic, p->cfg->corrupt_check_ns);
 	}
 	if (p->cfg->compact_hash_check)
-		again(p, &c->compactions, p->cfg->compact_hash_check_ns);
+		schedule(p, &c->compactions, p->cfg->compact_hash_check_ns);
 }
 
 void corrupt_end(struct peers *p)
 {
-	net_timer_clear(p->dialer.net, &p->corrupt.now_and_then);
+	net_timer_clear(p->dialer.net, &p->corrupt.periodic);
 	net_timer_clear(p->dialer.net, &p->corrupt.compactions);
 }

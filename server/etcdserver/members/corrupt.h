@@ -10,22 +10,22 @@
  * - After compactions, the leader compares the hashes that they computed. The majority decides
  *   which member is wrong (--feature-gates=CompactHashCheck=true, --compact-hash-check-time).
  *
- * corrupt_judge.h has the rules. */
+ * corrupt_compare.h has the rules. */
 #ifndef SERVER_ETCDSERVER_CORRUPT_H
 #define SERVER_ETCDSERVER_CORRUPT_H
 
 #include <stdatomic.h>
 
-#include "server/etcdserver/members/corrupt_judge.h"
+#include "server/etcdserver/members/corrupt_compare.h"
 #include "server/net/net.h"
 
 struct etcdserver;
 struct peers;
 
 struct corrupt {
-	struct net_timer now_and_then, compactions;
-	atomic_bool under_way; /* the leader is running a check */
-	int64_t checked;       /* owned by that check: the last compaction that all agree on */
+	struct net_timer periodic, compactions;
+	atomic_bool in_progress; /* the leader is running a check */
+	int64_t checked;         /* owned by that check: the last compaction that all agree on */
 };
 
 /* corrupt_check_first is the check at startup. Call it after etcdserver_connect and before

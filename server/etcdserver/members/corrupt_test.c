@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Whose data is wrong: the cases of etcd's corrupt_test.go, and what is kept of compactions. */
-#include "server/etcdserver/members/corrupt_judge.h"
+#include "server/etcdserver/members/corrupt_compare.h"
 
 #include "raft/test/runner.h"
 
@@ -16,12 +16,12 @@ TEST(corrupt_first)
 {
 	const struct hash_kv own = {.hash = 7, .rev = 5, .compact_rev = 3};
 
-	EXPECT(corrupt_judge_first(SELF, &own, &(struct corrupt_answers){0}));
-	EXPECT(corrupt_judge_first(SELF, &own, ANSWERS(SAYS(2, 7, 3), SILENT(3))));
-	EXPECT(corrupt_judge_first(SELF, &own, ANSWERS(SAYS(2, 8, 4)))); /* not comparable */
-	EXPECT(corrupt_judge_first(
+	EXPECT(corrupt_compare_first(SELF, &own, &(struct corrupt_answers){0}));
+	EXPECT(corrupt_compare_first(SELF, &own, ANSWERS(SAYS(2, 7, 3), SILENT(3))));
+	EXPECT(corrupt_compare_first(SELF, &own, ANSWERS(SAYS(2, 8, 4)))); /* not comparable */
+	EXPECT(corrupt_compare_first(
 		SELF, &own, ANSWERS({2, RPC_COMPACTED, {0}}, {3, RPC_FUTURE_REV, {0}})));
-	EXPECT(!corrupt_judge_first(SELF, &own, ANSWERS(SAYS(2, 7, 3), SAYS(3, 8, 3))));
+	EXPECT(!corrupt_compare_first(SELF, &own, ANSWERS(SAYS(2, 7, 3), SAYS(3, 8, 3))));
 }
 
 TEST(corrupt_leader)
@@ -30,26 +30,26 @@ TEST(corrupt_leader)
 	struct hash_kv after = before;
 	uint64_t who;
 
-	EXPECT(!corrupt_judge_leader(
+	EXPECT(!corrupt_compare_leader(
 		SELF, &before, &after, ANSWERS(SAYS(2, 7, 3), SILENT(3)), &who));
 	/* a follower has compacted less, or had more already when it was asked */
-	EXPECT(!corrupt_judge_leader(SELF, &before, &after, ANSWERS(SAYS(2, 9, 1)), &who));
+	EXPECT(!corrupt_compare_leader(SELF, &before, &after, ANSWERS(SAYS(2, 9, 1)), &who));
 	after = (struct hash_kv){.hash = 9, .rev = 8, .compact_rev = 6, .store_rev = 8};
-	EXPECT(!corrupt_judge_leader(
+	EXPECT(!corrupt_compare_leader(
 		SELF, &before, &after, ANSWERS({2, RPC_OK, {9, 5, 6, 8}}), &who));
 	/* what cannot be */
-	EXPECT(corrupt_judge_leader(
+	EXPECT(corrupt_compare_leader(
 		SELF, &before, &after, ANSWERS(SAYS(2, 7, 3), SAYS(3, 8, 3)), &who));
 	EXPECT_EQ(3, who);
-	EXPECT(corrupt_judge_leader(
+	EXPECT(corrupt_compare_leader(
 		SELF, &before, &after, ANSWERS({2, RPC_OK, {7, 5, 3, 9}}, SAYS(3, 8, 3)), &who));
 	EXPECT_EQ(2, who);
-	EXPECT(corrupt_judge_leader(SELF, &before, &after, ANSWERS(SAYS(4, 7, 7)), &who));
+	EXPECT(corrupt_compare_leader(SELF, &before, &after, ANSWERS(SAYS(4, 7, 7)), &who));
 	EXPECT_EQ(4, who);
 	/* its own has changed by itself */
 	after = before;
 	after.hash = 8;
-	EXPECT(corrupt_judge_leader(SELF, &before, &after, ANSWERS(SAYS(2, 8, 3)), &who));
+	EXPECT(corrupt_compare_leader(SELF, &before, &after, ANSWERS(SAYS(2, 8, 3)), &who));
 	EXPECT_EQ(SELF, who);
 }
 
@@ -57,9 +57,10 @@ TEST(corrupt_behind)
 {
 	const struct hash_kv own = {.hash = 7, .rev = 5, .compact_rev = 3, .store_rev = 9};
 
-	EXPECT(!corrupt_judge_behind(&own, &(struct corrupt_answer)SAYS(2, 7, 3))); /* it is slow */
-	EXPECT(!corrupt_judge_behind(&own, &(struct corrupt_answer)SAYS(2, 8, 1)));
-	EXPECT(corrupt_judge_behind(&own, &(struct corrupt_answer)SAYS(2, 8, 3)));
+	EXPECT(!corrupt_compare_behind(
+		&own, &(struct corrupt_answer)SAYS(2, 7, 3))); /* it is slow */
+	EXPECT(!corrupt_compare_behind(&own, &(struct corrupt_answer)SAYS(2, 8, 1)));
+	EXPECT(corrupt_compare_behind(&own, &(struct corrupt_answer)SAYS(2, 8, 3)));
 }
 
 TEST(corrupt_compaction)
@@ -68,7 +69,7 @@ TEST(corrupt_compaction)
 	uint64_t who[8];
 	size_t n;
 
-#define JUDGE(...) corrupt_judge_compaction(SELF, &own, ANSWERS(__VA_ARGS__), who, &n)
+#define JUDGE(...) corrupt_compare_compaction(SELF, &own, ANSWERS(__VA_ARGS__), who, &n)
 	EXPECT_EQ(CORRUPT_NOBODY, JUDGE(SAYS(2, 7, 3), SAYS(3, 7, 3)));
 	EXPECT_EQ(CORRUPT_UNKNOWN, JUDGE(SAYS(2, 7, 3), SILENT(3)));
 	EXPECT_EQ(CORRUPT_UNKNOWN, JUDGE(SAYS(2, 7, 3), SAYS(3, 9, 4)));

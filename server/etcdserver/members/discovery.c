@@ -171,7 +171,7 @@ static char *ask_both(const struct config *c, const struct address *own, char **
 	return error;
 }
 
-char *discovery_ask(const struct config *c, char **cluster)
+char *discovery_lookup(const struct config *c, char **cluster)
 {
 	struct address *own = xcalloc(c->initial_advertise_peer_urls.n, sizeof *own);
 	char *error = resolve_own(&c->initial_advertise_peer_urls, own);

@@ -6,9 +6,9 @@
 
 #include "server/config/config.h"
 
-/* discovery_ask lists the members in the form of --initial-cluster. This member is the record whose
+/* discovery_lookup lists the members in the form of --initial-cluster. This member is the record whose
  * address it advertises. The others have numbers as names until they publish their own.
  * Returns: NULL and *cluster, or an error message. The caller frees both. */
-char *discovery_ask(const struct config *c, char **cluster);
+char *discovery_lookup(const struct config *c, char **cluster);
 
 #endif

@@ -5,24 +5,24 @@
 #include "server/etcdserver/members/peers.h"
 
 enum {
-	ASKED_MAX = 64, /* at once */
+	IN_FLIGHT_MAX = 64, /* at once */
 	/* A lease may have many keys, and they come in one answer. */
-	ANSWER_MAX = 512 << 20,
+	ANSWER_MAX_BYTES = 512 << 20,
 };
 
 /* How often it is looked who leads, and those are asked again who have not answered. */
-#define LOOK_NS (NET_SECOND_NS / 20)
+#define POLL_INTERVAL_NS (NET_SECOND_NS / 20)
 
 /* When the task has run, its mail is free for a list. */
-static void wait_for_turn(struct peers *p, struct forward *f)
+static void enqueue(struct peers *p, struct forward *f)
 {
-	mail_list_add(&p->forwards.waiting, &f->task.mail);
+	msg_queue_push(&p->forwards.waiting, &f->task.mail);
 }
 
 /* Returns: NULL if there is none. */
-static struct forward *take_next(struct mail_list *waiting)
+static struct forward *take_next(struct msg_queue *waiting)
 {
-	struct mail *m = mail_list_take(waiting);
+	struct mail *m = msg_queue_pop(waiting);
 
 	return m ? container_of(m, struct forward, task.mail) : NULL;
 }
@@ -41,13 +41,13 @@ static bool is_final(int status)
 
 static void on_answer(struct rafthttp_request *q)
 {
-	struct forward *f = container_of(q, struct forward, question);
+	struct forward *f = container_of(q, struct forward, req);
 	struct peers *p = f->peers;
 
 	LIST_REMOVE(f, link);
-	p->forwards.n_asked--;
+	p->forwards.n_in_flight--;
 	if (!is_final(q->status)) {
-		wait_for_turn(p, f);
+		enqueue(p, f);
 		return;
 	}
 	end(f, RPC_OK);
@@ -56,53 +56,53 @@ static void on_answer(struct rafthttp_request *q)
 		net_timer_set(p->dialer.net, &p->forwards.timer, net_now(p->dialer.net));
 }
 
-static bool ask(struct peers *p, struct forward *f, raft_id leader)
+static bool send_one(struct peers *p, struct forward *f, raft_id leader)
 {
 	struct forwards *all = &p->forwards;
 
-	if (!rafthttp_ask(p->t, leader, &f->question))
+	if (!rafthttp_request_send(p->t, leader, &f->req))
 		return false;
 	f->leader = leader;
-	LIST_INSERT_HEAD(&all->asked, f, link);
-	all->n_asked++;
+	LIST_INSERT_HEAD(&all->in_flight, f, link);
+	all->n_in_flight++;
 	return true;
 }
 
-static void ask_more(struct peers *p)
+static void send_waiting(struct peers *p)
 {
 	struct forwards *all = &p->forwards;
 	raft_id leader = etcdserver_leader(p->server);
 
-	while (all->waiting.first && all->n_asked < ASKED_MAX && leader &&
+	while (all->waiting.first && all->n_in_flight < IN_FLIGHT_MAX && leader &&
 		leader != p->options.self) {
 		struct forward *f = take_next(&all->waiting);
-		if (ask(p, f, leader))
+		if (send_one(p, f, leader))
 			continue;
-		wait_for_turn(p, f); /* the member is not known here yet */
+		enqueue(p, f); /* the member is not known here yet */
 		return;
 	}
 }
 
 /* A member that leads no more is not waited for. */
-static void take_back(struct peers *p, raft_id leader, uint64_t now, bool all)
+static void abort_stale(struct peers *p, raft_id leader, uint64_t now, bool all)
 {
 	struct forward *next;
 
-	for (struct forward *f = LIST_FIRST(&p->forwards.asked); f; f = next) {
+	for (struct forward *f = LIST_FIRST(&p->forwards.in_flight); f; f = next) {
 		next = LIST_NEXT(f, link);
 		if (all || f->leader != leader || f->deadline_ns <= now)
-			http_abort(&f->question.request->x);
+			http_abort(&f->req.request->x);
 	}
 }
 
-static void look(struct net_timer *timer)
+static void poll_forwards(struct net_timer *timer)
 {
 	struct peers *p = container_of(timer, struct peers, forwards.timer);
 	raft_id leader = etcdserver_leader(p->server);
 	uint64_t now = net_now(p->dialer.net);
 
-	take_back(p, leader, now, false);
-	struct mail_list all = mail_list_empty(&p->forwards.waiting);
+	abort_stale(p, leader, now, false);
+	struct msg_queue all = msg_queue_take_all(&p->forwards.waiting);
 	for (struct forward *f; (f = take_next(&all));) {
 		f->here = leader == p->options.self;
 		if (etcdserver_stopping(p->server))
@@ -112,11 +112,11 @@ static void look(struct net_timer *timer)
 		else if (f->deadline_ns <= now)
 			end(f, leader ? RPC_TIMEOUT : RPC_NO_LEADER);
 		else
-			wait_for_turn(p, f);
+			enqueue(p, f);
 	}
-	ask_more(p);
-	if (p->forwards.waiting.first || p->forwards.n_asked)
-		net_timer_set(p->dialer.net, timer, now + LOOK_NS);
+	send_waiting(p);
+	if (p->forwards.waiting.first || p->forwards.n_in_flight)
+		net_timer_set(p->dialer.net, timer, now + POLL_INTERVAL_NS);
 }
 
 static void begin(struct net_task *task)
@@ -128,8 +128,8 @@ static void begin(struct net_task *task)
 		end(f, RPC_STOPPED);
 		return;
 	}
-	wait_for_turn(p, f);
-	p->forwards.timer.run = look;
+	enqueue(p, f);
+	p->forwards.timer.run = poll_forwards;
 	net_timer_set(p->dialer.net, &p->forwards.timer, net_now(p->dialer.net));
 }
 
@@ -143,9 +143,9 @@ void forward_to_leader(struct etcdserver *s, struct forward *f)
 	}
 	f->peers = p;
 	f->here = false;
-	f->question.posts = true;
-	f->question.max = ANSWER_MAX;
-	f->question.answered = on_answer;
+	f->req.posts = true;
+	f->req.max = ANSWER_MAX_BYTES;
+	f->req.answered = on_answer;
 	f->task.run = begin;
 	f->deadline_ns = etcdserver_deadline_ns(s, util_mono_ns(), f->until_ns);
 	net_post(p->dialer.net, &f->task);
@@ -153,7 +153,7 @@ void forward_to_leader(struct etcdserver *s, struct forward *f)
 
 void forward_stop(struct peers *p)
 {
-	take_back(p, 0, 0, true);
+	abort_stale(p, 0, 0, true);
 	for (struct forward *f; (f = take_next(&p->forwards.waiting));)
 		end(f, RPC_STOPPED);
 	net_timer_clear(p->dialer.net, &p->forwards.timer);

@@ -9,7 +9,7 @@
 
 #include "raft/raft.h"
 #include "server/api/rpctypes.h"
-#include "server/etcdserver/mail_list.h"
+#include "server/etcdserver/msg_queue.h"
 #include "server/rafthttp/rafthttp.h"
 
 struct etcdserver;
@@ -18,7 +18,7 @@ struct peers;
 struct forward {
 	/* Set by the caller and valid until done(): path, token, body and len. The request must be
 	 * safe to send twice. */
-	struct rafthttp_request question;
+	struct rafthttp_request req;
 	uint64_t until_ns; /* when the caller stops waiting; 0: use the server's timeout */
 	/* Called once, in net's thread, or at once if the server has been stopped. */
 	void (*done)(struct forward *f);
@@ -42,9 +42,9 @@ void forward_to_leader(struct etcdserver *s, struct forward *f);
 
 /* The forwarded requests in progress; part of struct peers. */
 struct forwards {
-	struct mail_list waiting; /* for their turn, or for a leader */
-	LIST_HEAD(, forward) asked;
-	unsigned n_asked;
+	struct msg_queue waiting; /* for their turn, or for a leader */
+	LIST_HEAD(, forward) in_flight;
+	unsigned n_in_flight;
 	struct net_timer timer;
 };
 

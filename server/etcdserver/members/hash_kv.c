@@ -56,7 +56,7 @@ size_t hashes_list(struct hashes *h, struct hash_kv list[HASHES_KEPT])
 	return n;
 }
 
-static bool goes_on(void *s)
+static bool is_running(void *s)
 {
 	return !etcdserver_stopping(s);
 }
@@ -75,7 +75,7 @@ static void hash_and_keep(struct etcdserver *s, const struct compaction *c)
 	if (!etcdserver_view_take(s, &v, error))
 		return;
 	if (kvstore_hash_compaction(
-		    etcdserver_kv(s), &v.view, h.rev, h.compact_rev, goes_on, s, &h.hash)) {
+		    etcdserver_kv(s), &v.view, h.rev, h.compact_rev, is_running, s, &h.hash)) {
 		log_info("storing new hash", LOG_U64("hash", h.hash), LOG_I64("revision", h.rev),
 			LOG_I64("compact-revision", h.compact_rev));
 		hashes_add(&etcdserver_peers(s)->hashes, h);
@@ -142,7 +142,7 @@ static enum rpc_error hash_view(
 		}
 		uint64_t begin_ns = util_mono_ns();
 		err = kvstore_hash_rev(
-			etcdserver_kv(s), &v.view, rev, goes_on, s, &found, &stopped);
+			etcdserver_kv(s), &v.view, rev, is_running, s, &found, &stopped);
 		metrics_observe_since(METRICS_HASH_REV, begin_ns);
 		etcdserver_view_release(&v);
 		/* "Now" may have been compacted away in the meantime. */
@@ -159,7 +159,7 @@ enum rpc_error hash_kv_at(struct etcdserver *s, int64_t rev, struct hash_kv *h)
 	return rev && find_kept(s, rev, h) ? RPC_OK : hash_view(s, etcdserver_view_take, rev, h);
 }
 
-enum rpc_error hash_kv_alone(struct etcdserver *s, struct hash_kv *h)
+enum rpc_error hash_kv_at_startup(struct etcdserver *s, struct hash_kv *h)
 {
-	return hash_view(s, etcdserver_view_take_alone, 0, h);
+	return hash_view(s, etcdserver_view_take_at_startup, 0, h);
 }

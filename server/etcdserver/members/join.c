@@ -14,16 +14,16 @@
 #include "server/net/tls_client.h"
 
 /* A member of the cluster, as others know it. */
-struct asked_member {
+struct remote_member {
 	uint64_t id;
 	char *name; /* "" until it has started */
 	struct config_urls peer_urls;
 	bool started; /* others know how clients reach it */
 };
 
-struct asked_members {
+struct remote_members {
 	uint64_t cluster;
-	struct asked_member *v;
+	struct remote_member *v;
 	size_t n;
 };
 
@@ -31,25 +31,25 @@ struct asked_members {
 
 /* Nobody is served yet: asking has a net of its own, and waits. */
 
-enum { ANSWER_MAX = 16 << 20 };
+enum { ANSWER_MAX_BYTES = 16 << 20 };
 
-struct asked {
-	struct rafthttp_request question;
-	struct asking *asking;
+struct subrequest {
+	struct rafthttp_request req;
+	struct fetch *fetch;
 	const struct config_url *to;
 	struct http_client *client;
 };
 
-struct asking {
+struct fetch {
 	struct http_server connections;
 	struct work_pool resolvers;
 	struct dialer dialer;
 	struct tls_client *tls;
 	uint64_t timeout_ns;
-	struct asked *v;
+	struct subrequest *v;
 	size_t n, left; /* without an end */
-	struct asked_members *members;
-	bool found, tells;
+	struct remote_members *members;
+	bool found, logs_errors;
 	sem_t done; /* there is an answer, or there will be none */
 };
 
@@ -61,7 +61,7 @@ static const char *text_of(const struct json_value *v, struct arena *arena)
 }
 
 static bool read_member(
-	const struct json_value *object, struct asked_member *m, struct arena *arena)
+	const struct json_value *object, struct remote_member *m, struct arena *arena)
 {
 	const struct json_value *urls = json_value_get(object, "peerURLs"),
 				*client_urls = json_value_get(object, "clientURLs");
@@ -77,17 +77,17 @@ static bool read_member(
 	return ok;
 }
 
-static void asked_members_free(struct asked_members *m)
+static void remote_members_free(struct remote_members *m)
 {
 	for (size_t i = 0; i < m->n; i++) {
 		free(m->v[i].name);
 		config_urls_free(&m->v[i].peer_urls);
 	}
 	free(m->v);
-	*m = (struct asked_members){0};
+	*m = (struct remote_members){0};
 }
 
-static bool read_members(const struct strbuf *body, struct asked_members *m)
+static bool read_members(const struct strbuf *body, struct remote_members *m)
 {
 	struct json_scan scan;
 	struct arena arena;
@@ -102,15 +102,15 @@ static bool read_members(const struct strbuf *body, struct asked_members *m)
 		ok = read_member(v, &m->v[m->n++], &arena);
 	arena_free(&arena);
 	if (!ok)
-		asked_members_free(m);
+		remote_members_free(m);
 	return ok;
 }
 
 static void answered(struct rafthttp_request *q)
 {
-	const struct asked *asked = container_of(q, struct asked, question);
+	const struct subrequest *subrequest = container_of(q, struct subrequest, req);
 	const struct http_request *r = q->request;
-	struct asking *a = asked->asking;
+	struct fetch *a = subrequest->fetch;
 	const char *cluster = q->status == 200 ? http_field(&r->x, "x-etcd-cluster-id") : NULL;
 
 	assert(a->left > 0);
@@ -123,8 +123,8 @@ static void answered(struct rafthttp_request *q)
 		sem_post(&a->done);
 		return;
 	}
-	if (a->tells)
-		log_warn("failed to get cluster response", LOG_STR("address", asked->to->text),
+	if (a->logs_errors)
+		log_warn("failed to get cluster response", LOG_STR("address", subrequest->to->text),
 			LOG_STR("error", r->error           ? r->error
 					 : q->status != 200 ? "it does not answer as a member does"
 							    : "it knows of no members"));
@@ -134,15 +134,15 @@ static void answered(struct rafthttp_request *q)
 
 static void begin(void *arg)
 {
-	struct asking *a = arg;
+	struct fetch *a = arg;
 
 	for (size_t i = 0; i < a->n; i++) {
-		struct asked *q = &a->v[i];
-		q->asking = a;
+		struct subrequest *q = &a->v[i];
+		q->fetch = a;
 		q->client = http_client_new(&a->connections, &a->dialer, q->to, NET_SECOND_NS);
-		struct http_request *r = http_request_new(q->client, "GET", "/members", NULL, 0,
-			&rafthttp_request_handler, &q->question);
-		q->question.request = r;
+		struct http_request *r = http_request_new(
+			q->client, "GET", "/members", NULL, 0, &rafthttp_request_handler, &q->req);
+		q->req.request = r;
 		r->send_ns = r->answer_ns = r->read_ns = a->timeout_ns;
 		http_finish(&r->x, NULL, 0);
 	}
@@ -150,14 +150,14 @@ static void begin(void *arg)
 
 static void end(void *arg)
 {
-	struct asking *a = arg;
+	struct fetch *a = arg;
 
 	a->found = true; /* who answers now is too late */
 	for (size_t i = 0; i < a->n; i++)
 		http_client_free(a->v[i].client);
 }
 
-static void run(struct asking *a)
+static void run(struct fetch *a)
 {
 	sem_init(&a->done, 0, 0);
 	work_pool_init(&a->resolvers);
@@ -183,22 +183,22 @@ static void run(struct asking *a)
 
 /* Asks all that --initial-cluster names but this one, and takes the first answer that makes sense.
  * tells: the log has who gives none, and why.
- * Ownership: asked_members_free(m), in any case.
+ * Ownership: remote_members_free(m), in any case.
  * Returns:   false if nobody has given one within timeout_ns, or a little more. */
-static bool ask_others(const struct config *cfg, const struct restore_cluster *c,
-	uint64_t timeout_ns, bool tells, struct asked_members *m)
+static bool fetch_members(const struct config *cfg, const struct restore_cluster *c,
+	uint64_t timeout_ns, bool logs_errors, struct remote_members *m)
 {
-	struct asking a = {.timeout_ns = timeout_ns, .members = m, .tells = tells};
+	struct fetch a = {.timeout_ns = timeout_ns, .members = m, .logs_errors = logs_errors};
 
-	*m = (struct asked_members){0};
+	*m = (struct remote_members){0};
 	for (size_t i = 0; i < c->n; i++) {
 		const struct config_urls *urls = &c->v[i].initial->urls;
 		if (c->v[i].id == c->self)
 			continue;
 		a.v = xreallocarray(a.v, a.n + urls->n, sizeof *a.v);
 		for (size_t u = 0; u < urls->n; u++) {
-			a.v[a.n++] = (struct asked){
-				{.max = ANSWER_MAX, .answered = answered}, .to = &urls->v[u]};
+			a.v[a.n++] = (struct subrequest){
+				{.max = ANSWER_MAX_BYTES, .answered = answered}, .to = &urls->v[u]};
 			if (config_url_is_secure(&urls->v[u]) && !a.tls)
 				a.tls = peers_tls(cfg);
 		}
@@ -216,7 +216,7 @@ static bool ask_others(const struct config *cfg, const struct restore_cluster *c
 /* Finds each member of the cluster among those of --initial-cluster: found[i] is the one that is
  * members->v[i]. Names are looked up only for those that no text leads to. Returns: NULL, or what
  * is wrong. */
-static char *find_all(const struct restore_cluster *c, const struct asked_members *members,
+static char *find_all(const struct restore_cluster *c, const struct remote_members *members,
 	const struct restore_member **found)
 {
 	uint64_t deadline_ns = urls_match_deadline();
@@ -231,14 +231,14 @@ static char *find_all(const struct restore_cluster *c, const struct asked_member
 				taken[j] = true;
 			}
 	for (size_t i = 0; !error && i < members->n; i++) {
-		const struct asked_member *m = &members->v[i];
-		char *why = NULL, *urls;
+		const struct remote_member *m = &members->v[i];
+		char *reason = NULL, *urls;
 		for (size_t j = 0; !found[i] && j < c->n; j++) {
 			if (taken[j])
 				continue;
-			free(why);
-			why = urls_match(&m->peer_urls, &c->v[j].initial->urls, deadline_ns);
-			if (!why) {
+			free(reason);
+			reason = urls_match(&m->peer_urls, &c->v[j].initial->urls, deadline_ns);
+			if (!reason) {
 				found[i] = &c->v[j];
 				taken[j] = true;
 			}
@@ -247,18 +247,18 @@ static char *find_all(const struct restore_cluster *c, const struct asked_member
 			urls = config_urls_join(m->peer_urls.texts, m->peer_urls.n, " ");
 			error = xasprintf("PeerURLs: no match found for existing member (%" PRIx64
 					  ", [%s]) in --initial-cluster, last resolver error (%s)",
-				m->id, urls, why);
+				m->id, urls, reason);
 			free(urls);
 		}
-		free(why);
+		free(reason);
 	}
 	free(taken);
 	return error;
 }
 
 /* etcd's ValidateClusterAndAssignIDs. *self: the member that starts here. */
-static char *match(const struct restore_cluster *c, const struct asked_members *members,
-	const struct asked_member **self)
+static char *match(const struct restore_cluster *c, const struct remote_members *members,
+	const struct remote_member **self)
 {
 	if (members->n != c->n)
 		return xasprintf(
@@ -275,20 +275,20 @@ static char *match(const struct restore_cluster *c, const struct asked_members *
 }
 
 /* Ownership: why is freed. */
-static char *explain(const struct asked_members *members, char *why)
+static char *explain(const struct remote_members *members, char *reason)
 {
 	struct strbuf text = {0};
 
 	strbuf_printf(&text, "error validating peerURLs {ClusterID:%" PRIx64 " Members:[",
 		members->cluster);
 	for (size_t i = 0; i < members->n; i++) {
-		const struct asked_member *m = &members->v[i];
+		const struct remote_member *m = &members->v[i];
 		char *urls = config_urls_join(m->peer_urls.texts, m->peer_urls.n, " ");
 		strbuf_printf(&text, "%s%s(%" PRIx64 ")=[%s]", i ? " " : "", m->name, m->id, urls);
 		free(urls);
 	}
-	strbuf_printf(&text, "]}: %s", why);
-	free(why);
+	strbuf_printf(&text, "]}: %s", reason);
+	free(reason);
 	return strbuf_take(&text);
 }
 
@@ -306,36 +306,36 @@ char *join_existing(const struct config *cfg, struct restore_cluster *c)
 {
 	/* etcd's 10 seconds, and more where the network is slow */
 	uint64_t timeout_ns = 10 * SECOND_NS + cfg->election_ms * 1000000ull;
-	const struct asked_member *self = NULL;
-	struct asked_members members;
+	const struct remote_member *self = NULL;
+	struct remote_members members;
 
-	if (!ask_others(cfg, c, timeout_ns, true, &members))
+	if (!fetch_members(cfg, c, timeout_ns, true, &members))
 		return xstrdup("cannot fetch cluster info from peer urls: could not retrieve "
 			       "cluster information from the given URLs");
-	char *why = match(c, &members, &self);
-	if (why) {
-		why = explain(&members, why);
+	char *reason = match(c, &members, &self);
+	if (reason) {
+		reason = explain(&members, reason);
 	} else if (self->started) {
-		why = bootstrapped(self->id);
+		reason = bootstrapped(self->id);
 	} else {
 		c->id = members.cluster;
 		c->self = self->id;
 	}
-	asked_members_free(&members);
-	return why;
+	remote_members_free(&members);
+	return reason;
 }
 
 char *join_check_new(const struct config *cfg, const struct restore_cluster *c)
 {
-	struct asked_members members;
-	char *why = NULL;
+	struct remote_members members;
+	char *reason = NULL;
 
 	/* etcd's time, too: others that start just now take the question, but cannot answer. */
-	if (c->n > 1 && ask_others(cfg, c, SECOND_NS, false, &members)) {
+	if (c->n > 1 && fetch_members(cfg, c, SECOND_NS, false, &members)) {
 		for (size_t i = 0; i < members.n; i++)
 			if (members.v[i].id == c->self && members.v[i].started)
-				why = bootstrapped(c->self);
-		asked_members_free(&members);
+				reason = bootstrapped(c->self);
+		remote_members_free(&members);
 	}
-	return why;
+	return reason;
 }

@@ -28,7 +28,7 @@ unsigned old_release_successor(unsigned release)
 	return 0;
 }
 
-void old_release_seen(struct etcdserver *s, uint64_t member, const char *release)
+void old_release_record(struct etcdserver *s, uint64_t member, const char *release)
 {
 	struct old_release *o = &etcdserver_peers(s)->old_release;
 	unsigned number = old_release_number(release);
@@ -54,7 +54,7 @@ void old_release_warn(struct etcdserver *s, bool switched_on)
 	uint64_t member = atomic_load(&o->member);
 	char release[16], successor[16];
 
-	if (!member || (atomic_exchange(&o->told, member) == member && !switched_on))
+	if (!member || (atomic_exchange(&o->warned, member) == member && !switched_on))
 		return;
 	write_release(release, o->release);
 	write_release(successor, old_release_successor(o->release));

@@ -21,7 +21,7 @@ struct etcdserver;
 struct old_release {
 	_Atomic uint64_t member; /* the member that is too old; 0: none is known */
 	atomic_uint release;     /* its release, such as 3004023 */
-	_Atomic uint64_t told;   /* the member named in the last warning */
+	_Atomic uint64_t warned; /* the member named in the last warning */
 };
 
 /* old_release_number converts "3.4.23" to 3004023. Returns: 0 if text is not a release. */
@@ -31,8 +31,8 @@ unsigned old_release_number(const char *text);
  * requests as this server, or 0 if `release` does so already. */
 unsigned old_release_successor(unsigned release);
 
-/* old_release_seen records the release that a member reports. Any thread. */
-void old_release_seen(struct etcdserver *s, uint64_t member, const char *release);
+/* old_release_record records the release that a member reports. Any thread. */
+void old_release_record(struct etcdserver *s, uint64_t member, const char *release);
 
 /* old_release_warn logs once that a member is too old; as a warning if auth is on. If auth was just
  * enabled (switched_on), it logs the message again. Any thread. */

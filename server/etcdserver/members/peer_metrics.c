@@ -112,12 +112,12 @@ static void note_round_trip(struct peers *p, raft_id id, uint64_t ns)
 	p->round_trip_ns = longest;
 }
 
-static void answered(struct question *q, raft_id id, int status, const struct strbuf *answer)
+static void answered(struct broadcast *b, raft_id id, int status, const struct strbuf *answer)
 {
-	uint64_t took_ns = util_mono_ns() - q->begin_ns;
+	uint64_t took_ns = util_mono_ns() - b->begin_ns;
 
 	(void)answer;
-	note_round_trip(q->peers, id, status == 200 ? took_ns : 0);
+	note_round_trip(b->peers, id, status == 200 ? took_ns : 0);
 	if (status == 200)
 		metrics_series_observe(metrics_series(METRICS_PEER_ROUND_TRIP, "To=\"%llx\"", id),
 			(double)took_ns / 1e9);
@@ -127,13 +127,13 @@ static void answered(struct question *q, raft_id id, int status, const struct st
 static void probe_all(struct net_timer *timer)
 {
 	struct peers *p = container_of(timer, struct peers, metrics.probe);
-	struct question *q = &p->metrics.question;
+	struct broadcast *b = &p->metrics.broadcast;
 
-	if (q->waiting)
+	if (b->waiting)
 		return;
-	*q = (struct question){
+	*b = (struct broadcast){
 		.peers = p, .path = "/raft/probing", .timeout_ns = PROBE_NS, .answered = answered};
-	question_ask(q);
+	broadcast_send(b);
 }
 
 void peer_metrics_end(struct peers *p)

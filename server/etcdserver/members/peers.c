@@ -6,9 +6,9 @@
 
 #include "server/base/log.h"
 #include "server/etcdserver/etcdserver.h"
-#include "server/etcdserver/log_past.h"
-#include "server/etcdserver/mails.h"
-#include "server/etcdserver/members/copied.h"
+#include "server/etcdserver/log_fingerprint.h"
+#include "server/etcdserver/thread_msg.h"
+#include "server/etcdserver/members/copied_dir.h"
 #include "server/etcdserver/trace.h"
 #include "server/net/tls_client.h"
 
@@ -17,30 +17,30 @@
 
 /* So long a member stays when it applies its own removal; as etcd. Others have to learn that this
  * is committed, and tell it to leave at once when they have. */
-#define FAREWELL_NS NET_SECOND_NS
+#define REMOVAL_DELAY_NS NET_SECOND_NS
 
 /* --- letters -------------------------------------------------------------------------------- */
 
-static struct mail *letter_of(struct peers_letter l, enum mail_kind kind)
+static struct mail *new_event(struct peer_event l, enum thread_msg_kind kind)
 {
-	struct peers_letter *letter = xmemdup(&l, sizeof l);
+	struct peer_event *event = xmemdup(&l, sizeof l);
 
-	letter->mail.kind = (int)kind;
-	return &letter->mail;
+	event->mail.kind = (int)kind;
+	return &event->mail;
 }
 
-void peers_letter_free(struct mail *letter)
+void peer_event_free(struct mail *event)
 {
-	struct peers_letter *l = container_of(letter, struct peers_letter, mail);
+	struct peer_event *l = container_of(event, struct peer_event, mail);
 
 	raft_message_free(&l->m);
 	raft_messages_free(&l->sent);
 	free(l);
 }
 
-static void post(struct peers *p, struct peers_letter l)
+static void post(struct peers *p, struct peer_event l)
 {
-	etcdserver_tell_raft(p->server, letter_of(l, MAIL_PEER));
+	etcdserver_send_to_raft(p->server, new_event(l, THREAD_MSG_PEER));
 }
 
 /* Messages are sent back, since the raft thread frees payloads; it need not hurry. */
@@ -50,12 +50,12 @@ static void on_done(void *arg, struct raft_messages *ms)
 
 	for (uint32_t i = 0; i < ms->len; i++)
 		peer_metrics_done(p, &ms->v[i]);
-	mailbox_send_lazily(p->raft, letter_of((struct peers_letter){.sent = *ms}, MAIL_SENT));
+	mailbox_send_lazily(p->raft, new_event((struct peer_event){.sent = *ms}, THREAD_MSG_SENT));
 }
 
 void peers_receive(struct peers *p, struct raft_message *m)
 {
-	post(p, (struct peers_letter){.m = raft_message_move(m)});
+	post(p, (struct peer_event){.m = raft_message_move(m)});
 }
 
 static void on_received(void *arg, struct raft_message *m)
@@ -71,22 +71,22 @@ static void on_received(void *arg, struct raft_message *m)
 static void on_unreachable(void *arg, raft_id id)
 {
 	peer_metrics_lost(arg, id);
-	post(arg, (struct peers_letter){.what = PEERS_UNREACHABLE, .id = id});
+	post(arg, (struct peer_event){.what = PEERS_UNREACHABLE, .id = id});
 }
 
 static void on_ended(void *arg, raft_id id)
 {
-	post(arg, (struct peers_letter){.what = PEERS_ENDED, .id = id});
+	post(arg, (struct peer_event){.what = PEERS_ENDED, .id = id});
 }
 
 static void on_back(void *arg, raft_id id)
 {
-	post(arg, (struct peers_letter){.what = PEERS_BACK, .id = id});
+	post(arg, (struct peer_event){.what = PEERS_BACK, .id = id});
 }
 
 void peers_report_snapshot(struct peers *p, raft_id to, bool failed)
 {
-	post(p, (struct peers_letter){
+	post(p, (struct peer_event){
 			.what = failed ? PEERS_LACKS_SNAPSHOT : PEERS_HAS_SNAPSHOT, .id = to});
 }
 
@@ -106,20 +106,20 @@ static bool is_removed(void *arg, raft_id id)
 	return membership_was_removed(((struct peers *)arg)->members, id);
 }
 
-static char *tell_log(void *arg)
+static char *fingerprint(void *arg)
 {
-	return log_past_tell(((struct peers *)arg)->past);
+	return log_fingerprint_encode(((struct peers *)arg)->fingerprint);
 }
 
-static bool fits_log(void *arg, const char *theirs)
+static bool fingerprint_matches(void *arg, const char *theirs)
 {
-	return log_past_fits(((struct peers *)arg)->past, theirs);
+	return log_fingerprint_matches(((struct peers *)arg)->fingerprint, theirs);
 }
 
 /* --- who they are --------------------------------------------------------------------------- */
 
 /* The system's certificates take a while to read: only who needs them waits for that. */
-static void talk_to(struct peers *p, raft_id id, const struct config_urls *urls)
+static void connect_peer(struct peers *p, raft_id id, const struct config_urls *urls)
 {
 	for (size_t i = 0; i < urls->n; i++)
 		if (config_url_is_secure(&urls->v[i]) && !p->dialer.tls)
@@ -137,7 +137,7 @@ static void set_peer(void *arg, const Etcdserverpb__Member *m)
 		log_warn("cannot talk to a member", LOG_ID("peer-id", m->id),
 			LOG_STR("peer-urls", list), LOG_STR("error", error));
 	else
-		talk_to(arg, m->id, &urls);
+		connect_peer(arg, m->id, &urls);
 	config_urls_free(&urls);
 	free(list);
 }
@@ -152,35 +152,36 @@ static void drop_removed(struct peers *p)
 	free(ids);
 }
 
-static void on_farewell(struct net_timer *t)
+static void on_removal_timer(struct net_timer *t)
 {
-	etcdserver_expelled(container_of(t, struct peers, farewell)->server);
+	etcdserver_expelled(container_of(t, struct peers, removal_timer)->server);
 }
 
-static void follow(struct net_task *task)
+static void update(struct net_task *task)
 {
-	struct peers *p = container_of(task, struct peers, follow);
+	struct peers *p = container_of(task, struct peers, update);
 
-	atomic_store(&p->following, false);
+	atomic_store(&p->update_queued, false);
 	if (!p->t)
 		return;
-	copied_refuse(p);
+	copied_dir_refuse(p);
 	drop_removed(p);
-	if (!p->farewell.run && membership_was_removed(p->members, p->options.self)) {
-		p->farewell.run = on_farewell;
-		net_timer_set(p->dialer.net, &p->farewell, net_now(p->dialer.net) + FAREWELL_NS);
+	if (!p->removal_timer.run && membership_was_removed(p->members, p->options.self)) {
+		p->removal_timer.run = on_removal_timer;
+		net_timer_set(p->dialer.net, &p->removal_timer,
+			net_now(p->dialer.net) + REMOVAL_DELAY_NS);
 	}
 	peers_each(p, set_peer, p);
 }
 
-void peers_follow(struct peers *p)
+void peers_update(struct peers *p)
 {
 	if (p->dialer.net && !etcdserver_stopping(p->server) &&
-		!atomic_exchange(&p->following, true))
-		net_post(p->dialer.net, &p->follow);
+		!atomic_exchange(&p->update_queued, true))
+		net_post(p->dialer.net, &p->update);
 }
 
-void peers_each(struct peers *p, void (*visit)(void *arg, const Etcdserverpb__Member *m), void *arg)
+void peers_each(struct peers *p, void (*fn)(void *arg, const Etcdserverpb__Member *m), void *arg)
 {
 	Etcdserverpb__MemberListResponse list = ETCDSERVERPB__MEMBER_LIST_RESPONSE__INIT;
 	uint64_t self = etcdserver_member_id(p->server);
@@ -190,7 +191,7 @@ void peers_each(struct peers *p, void (*visit)(void *arg, const Etcdserverpb__Me
 	membership_list(p->members, &arena, &list);
 	for (size_t i = 0; i < list.n_members; i++)
 		if (list.members[i]->id != self)
-			visit(arg, list.members[i]);
+			fn(arg, list.members[i]);
 	arena_free(&arena);
 }
 
@@ -225,8 +226,8 @@ static void begin(void *arg)
 	struct peers *p = arg;
 
 	p->t = rafthttp_new(&p->options);
-	p->follow.run = follow;
-	follow(&p->follow);
+	p->update.run = update;
+	update(&p->update);
 	cluster_version_begin(p);
 	corrupt_begin(p);
 }
@@ -308,8 +309,8 @@ void peers_open(struct peers *p, struct http_server *connections)
 		.expelled = on_expelled,
 		.serve_snapshot = snapshot_receive,
 		.is_removed = is_removed,
-		.tell_log = tell_log,
-		.fits_log = fits_log};
+		.fingerprint = fingerprint,
+		.fingerprint_matches = fingerprint_matches};
 	net_do(p->dialer.net, begin, p);
 }
 
@@ -319,7 +320,7 @@ static void end(void *arg)
 
 	snapshot_receive_stop(p);
 	forward_stop(p);
-	net_timer_clear(p->dialer.net, &p->farewell);
+	net_timer_clear(p->dialer.net, &p->removal_timer);
 	cluster_version_end(p);
 	corrupt_end(p);
 	rafthttp_free(p->t);
@@ -329,12 +330,12 @@ static void end(void *arg)
 
 void peers_close(struct peers *p)
 {
-	struct notice silence;
+	struct barrier silence;
 
 	if (!p->t)
 		return;
 	/* Messages that the raft thread has sent before are in net's thread before `end` is. */
-	mails_notify(p->raft, &silence, MAIL_SILENCE);
+	barrier_send(p->raft, &silence, THREAD_MSG_STOP_SENDING);
 	net_do(p->dialer.net, end, p);
 	work_pool_stop(&p->resolvers);
 	work_pool_destroy(&p->resolvers);
@@ -354,7 +355,7 @@ static struct raft_message *last_to(const struct raft_messages *box, raft_id to)
 
 /* A MsgApp without entries tells what is committed, if the logs meet at its index; a MsgAppResp, up
  * to where they do. */
-static bool says_as_much(const struct raft_message *next, const struct raft_message *m)
+static bool supersedes(const struct raft_message *next, const struct raft_message *m)
 {
 	if (next->type != m->type || next->term != m->term)
 		return false;
@@ -368,7 +369,7 @@ void outbox_add(struct raft_messages *box, struct raft_message *m)
 {
 	struct raft_message *last = last_to(box, m->to);
 
-	if (!last || !says_as_much(m, last)) {
+	if (!last || !supersedes(m, last)) {
 		raft_messages_push(box, m);
 		return;
 	}
@@ -396,7 +397,7 @@ void peers_flush(struct peers *p)
 	rafthttp_send(p->t, &p->outbox);
 }
 
-void peers_silence(struct peers *p)
+void peers_stop_sending(struct peers *p)
 {
 	peers_flush(p);
 	p->silent = true;

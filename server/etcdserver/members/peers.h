@@ -25,7 +25,7 @@ struct peers {
 	struct etcdserver *server;
 	const struct config *cfg;
 	struct membership *members;
-	struct log_past *past;
+	struct log_fingerprint *fingerprint;
 	struct trace *trace;
 	struct mailbox *raft; /* the raft thread's */
 
@@ -34,13 +34,13 @@ struct peers {
 	struct dialer dialer; /* dialer.net is NULL until the first peers_open */
 	struct work_pool resolvers;
 	char *urls; /* of this member */
-	struct net_task follow;
-	atomic_bool following;            /* the task `follow` is queued */
-	struct net_timer farewell;        /* this member has been removed, and stops soon */
+	struct net_task update;
+	atomic_bool update_queued;        /* the task `follow` is queued */
+	struct net_timer removal_timer;   /* this member has been removed, and stops soon */
 	struct raft_messages outbox;      /* raft thread only: sent at the end of its turn */
 	bool silent;                      /* raft thread only: nothing is sent any more */
 	LIST_HEAD(, receiving) receiving; /* net's thread only: incoming snapshots */
-	char *received_dir;               /* where they are stored (received.h) */
+	char *received_dir;               /* where they are stored (received_db.h) */
 	_Atomic raft_index received;      /* index of the last one received; 0: none */
 	struct forwards forwards;
 	struct peer_metrics metrics;
@@ -54,9 +54,9 @@ struct peers {
 
 struct peers *etcdserver_peers(struct etcdserver *s);
 
-/* A mail from net's thread. MAIL_PEER carries a message or news from another member. MAIL_SENT
+/* A mail from net's thread. THREAD_MSG_PEER carries a message or news from another member. THREAD_MSG_SENT
  * returns messages that were sent, so that they can be freed. */
-struct peers_letter {
+struct peer_event {
 	struct mail mail;
 	enum {
 		PEERS_MESSAGE,
@@ -71,9 +71,9 @@ struct peers_letter {
 	struct raft_messages sent;
 };
 
-/* peers_letter_free frees a letter and its messages. Call it in the raft thread, or after that
+/* peer_event_free frees a letter and its messages. Call it in the raft thread, or after that
  * thread has ended. */
-void peers_letter_free(struct mail *letter);
+void peer_event_free(struct mail *event);
 
 /* peers_tls returns the TLS settings for connections to other members. An error in the TLS files
  * ends the process. Ownership: free the result with tls_client_free. */
@@ -96,8 +96,8 @@ void peers_flush(struct peers *p);
  * it tolerates. Ownership: m is empty afterwards. */
 void outbox_add(struct raft_messages *box, struct raft_message *m);
 
-/* peers_silence sends the queued messages, and nothing after them. Raft thread. */
-void peers_silence(struct peers *p);
+/* peers_stop_sending sends the queued messages, and nothing after them. Raft thread. */
+void peers_stop_sending(struct peers *p);
 
 /* peers_receive passes a message to the raft thread as if it had just arrived.
  * Ownership: m is empty afterwards. Any thread. */
@@ -107,15 +107,14 @@ void peers_receive(struct peers *p, struct raft_message *m);
 void peers_report_snapshot(struct peers *p, raft_id to, bool failed);
 
 /* peers_each calls visit for each other member, in order of their ids. Any thread. */
-void peers_each(
-	struct peers *p, void (*visit)(void *arg, const Etcdserverpb__Member *m), void *arg);
+void peers_each(struct peers *p, void (*fn)(void *arg, const Etcdserverpb__Member *m), void *arg);
 
 /* peers_longest_active returns the voter from which messages have been arriving for the longest
  * time, or 0 if there is none. In net's thread. */
 raft_id peers_longest_active(struct peers *p);
 
-/* peers_follow schedules an update of the peers from the membership. Any thread. */
-void peers_follow(struct peers *p);
+/* peers_update schedules an update of the peers from the membership. Any thread. */
+void peers_update(struct peers *p);
 
 /* snapshot_send starts to send a snapshot to a member. peers_report_snapshot reports the result.
  * Returns: false if sending cannot start now. */

@@ -26,7 +26,7 @@ static struct raft_message accepted(raft_id to, raft_index index)
 	return (struct raft_message){.type = MSG_APP_RESP, .to = to, .term = 2, .index = index};
 }
 
-TEST(outbox_tells_each_member_once_what_is_committed)
+TEST(outbox_sends_each_member_once_what_is_committed)
 {
 	struct raft_messages box = {0};
 
@@ -85,7 +85,7 @@ TEST(outbox_accepts_entries_once_and_repeats_no_refusal)
 	raft_messages_free(&box);
 }
 
-TEST(outbox_leaves_other_messages_alone)
+TEST(outbox_keeps_other_messages)
 {
 	struct raft_messages box = {0};
 

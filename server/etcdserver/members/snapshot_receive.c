@@ -17,16 +17,16 @@
 #include "server/base/crash_point.h"
 #include "server/base/log.h"
 #include "server/etcdserver/jobs.h"
-#include "server/etcdserver/log_past.h"
+#include "server/etcdserver/log_fingerprint.h"
 #include "server/etcdserver/members/peers.h"
-#include "server/etcdserver/members/received.h"
+#include "server/etcdserver/members/received_db.h"
 #include "server/mvcc/kvstore.h"
 #include "server/snapshot/import_db.h"
 #include "server/takeover/etcd_snap.h"
 
 enum {
 	LENGTH_BYTES = 8,
-	MESSAGE_MAX = 64 << 20, /* etcd's limit */
+	MESSAGE_MAX_BYTES = 64 << 20, /* etcd's limit */
 };
 
 enum piece_kind { PIECE_DATA, PIECE_END, PIECE_LOST };
@@ -111,12 +111,12 @@ static void answer(void *arg)
 
 /* --- the job -------------------------------------------------------------------------------- */
 
-static void fail(struct receiving *r, char *why)
+static void fail(struct receiving *r, char *reason)
 {
 	if (r->error)
-		free(why);
+		free(reason);
 	else
-		r->error = why;
+		r->error = reason;
 }
 
 /* Takes what belongs to the message. Returns: how many bytes. */
@@ -128,7 +128,7 @@ static size_t take_head(struct receiving *r, const uint8_t *data, size_t len)
 	for (size_t i = 0; i < LENGTH_BYTES && i < r->head.len; i++)
 		message = message << 8 | (uint8_t)r->head.data[i];
 	size_t need = r->head.len < LENGTH_BYTES ? LENGTH_BYTES : LENGTH_BYTES + message;
-	if (message > MESSAGE_MAX)
+	if (message > MESSAGE_MAX_BYTES)
 		fail(r, xstrdup("the message before the snapshot is too long"));
 	size_t n = need > before ? need - before : 0;
 	n = n < len ? n : len;
@@ -191,7 +191,7 @@ static char *fill(const struct receiving *r, struct stored_db *from)
 	error = import_db_run(&import);
 	put_members(import.to, sent);
 	import_db_put_index(import.to, sent->metadata.index, sent->metadata.term);
-	kvstore_put_origin(import.to, r->peers->past->origin);
+	kvstore_put_origin(import.to, r->peers->fingerprint->origin);
 	if (!backend_close(import.to) && !error)
 		error = xasprintf("cannot write %s", r->db);
 	return error;
@@ -210,7 +210,7 @@ static void make_database(struct receiving *r)
 		error = fill(r, from);
 	stored_db_close(from);
 	CRASH_POINT(received_before_keep);
-	if (!error && !received_keep(r->peers->received_dir, r->db, at->index))
+	if (!error && !received_db_keep(r->peers->received_dir, r->db, at->index))
 		error = xasprintf("cannot rename %s: %s", r->db, strerror(errno));
 	CRASH_POINT(received_after_keep);
 	if (error)
@@ -222,8 +222,8 @@ static void make_database(struct receiving *r)
 static void receive_all(struct receiving *r, bool *lost)
 {
 	for (bool ended = false; !ended;) {
-		struct mail_list all = {mailbox_take(&r->inbox, UINT64_MAX), NULL};
-		for (struct mail *m; (m = mail_list_take(&all));) {
+		struct msg_queue all = {mailbox_take(&r->inbox, UINT64_MAX), NULL};
+		for (struct mail *m; (m = msg_queue_pop(&all));) {
 			struct piece *p = container_of(m, struct piece, mail);
 			if (m->kind == PIECE_DATA)
 				take_data(r, p->data, p->len);

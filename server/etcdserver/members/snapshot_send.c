@@ -19,14 +19,14 @@
 enum {
 	BLOCK_BYTES = 256 << 10,
 	/* How much may wait for the network. */
-	QUEUED_MAX = 1 << 20,
+	QUEUED_MAX_BYTES = 1 << 20,
 	/* How often we look whether the member is there, while it takes it in. */
-	LOOK_SECONDS = 5,
+	PEER_CHECK_SECONDS = 5,
 };
 
 /* How long the member may take to accept a block, and to answer after the last one. */
-#define SEND_NS (60 * NET_SECOND_NS)
-#define ANSWER_NS (3600 * NET_SECOND_NS)
+#define SEND_TIMEOUT_NS (60 * NET_SECOND_NS)
+#define ANSWER_TIMEOUT_NS (3600 * NET_SECOND_NS)
 
 struct sending {
 	struct peers *peers;
@@ -85,8 +85,8 @@ static void begin_request(void *arg)
 	o->request = t ? rafthttp_send_snapshot(t, o->to, &handler, o) : NULL;
 	o->over = !o->request;
 	if (o->request) {
-		o->request->send_ns = SEND_NS;
-		o->request->answer_ns = ANSWER_NS;
+		o->request->send_ns = SEND_TIMEOUT_NS;
+		o->request->answer_ns = ANSWER_TIMEOUT_NS;
 	}
 }
 
@@ -116,7 +116,7 @@ static void abort_request(void *arg)
 }
 
 /* A member that has all of it may take long with it; but one that is gone never answers. */
-static void look_after(void *arg)
+static void check_peer(void *arg)
 {
 	struct sending *o = arg;
 
@@ -149,7 +149,7 @@ static bool between(void *arg)
 	struct sending *o = arg;
 
 	pthread_mutex_lock(&o->lock);
-	while (!o->over && o->written - o->taken > QUEUED_MAX)
+	while (!o->over && o->written - o->taken > QUEUED_MAX_BYTES)
 		pthread_cond_wait(&o->changed, &o->lock);
 	pthread_mutex_unlock(&o->lock);
 	return !is_over(o);
@@ -199,12 +199,12 @@ static void await_answer(struct sending *o)
 	pthread_mutex_lock(&o->lock);
 	while (!o->over) {
 		clock_gettime(CLOCK_MONOTONIC, &until);
-		until.tv_sec += LOOK_SECONDS;
+		until.tv_sec += PEER_CHECK_SECONDS;
 		if (pthread_cond_clockwait(&o->changed, &o->lock, CLOCK_MONOTONIC, &until) !=
 			ETIMEDOUT)
 			continue;
 		pthread_mutex_unlock(&o->lock);
-		net_do(o->peers->dialer.net, look_after, o);
+		net_do(o->peers->dialer.net, check_peer, o);
 		pthread_mutex_lock(&o->lock);
 	}
 	pthread_mutex_unlock(&o->lock);

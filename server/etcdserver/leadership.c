@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "server/etcdserver/leading.h"
+#include "server/etcdserver/leadership.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -25,29 +25,29 @@ static bool leads(const struct raft_thread *t)
 	return raft_rawnode_basic_status(t->node).soft_state.raft_state == RAFT_STATE_LEADER;
 }
 
-void leading_hears(struct leading *l, const struct raft_message *m)
+void leadership_observe(struct leadership *l, const struct raft_message *m)
 {
 	if (m->type == MSG_APP || m->type == MSG_HEARTBEAT || m->type == MSG_SNAP)
 		l->silent_ticks = 0;
 }
 
-bool leading_is_silent(const struct raft_thread *t, const struct raft_basic_status *st)
+bool leadership_is_silent(const struct raft_thread *t, const struct raft_basic_status *st)
 {
 	raft_id lead = st->soft_state.lead;
 
-	return lead && lead != st->id && t->leading.silent_ticks >= SILENT_TICKS;
+	return lead && lead != st->id && t->leadership.silent_ticks >= SILENT_TICKS;
 }
 
-bool leading_takes_proposals(const struct raft_thread *t)
+bool leadership_accepts_proposals(const struct raft_thread *t)
 {
 	struct raft_basic_status st = raft_rawnode_basic_status(t->node);
 	raft_id lead = st.soft_state.lead;
 
-	return lead && !(lead == st.id && st.lead_transferee) && !leading_is_silent(t, &st) &&
+	return lead && !(lead == st.id && st.lead_transferee) && !leadership_is_silent(t, &st) &&
 	       !membership_was_removed(etcdserver_membership(t->server), lead);
 }
 
-void leading_transfer(struct raft_thread *t, struct rpc_call *call)
+void leadership_transfer(struct raft_thread *t, struct rpc_call *call)
 {
 	if (!leads(t)) {
 		rpc_call_fail(call, RPC_NOT_LEADER);
@@ -61,10 +61,10 @@ void leading_transfer(struct raft_thread *t, struct rpc_call *call)
 		LOG_ID("current-leader-member-id", etcdserver_member_id(t->server)),
 		LOG_ID("transferee-member-id", call->id));
 	raft_rawnode_transfer_leader(t->node, call->id);
-	mail_list_add(&t->leading.transfers, &call->mail);
+	msg_queue_push(&t->leadership.transfers, &call->mail);
 }
 
-static bool is_under_way(const struct raft_thread *t, const struct rpc_call *call)
+static bool is_in_progress(const struct raft_thread *t, const struct rpc_call *call)
 {
 	/* raft gives up after an election timeout. */
 	bool given_up = leads(t) && raft_rawnode_basic_status(t->node).lead_transferee != call->id;
@@ -89,41 +89,41 @@ static void end_transfer(struct raft_thread *t, struct rpc_call *call)
 	rpc_call_reply(call, &done.base);
 }
 
-void leading_look(struct raft_thread *t)
+void leadership_advance(struct raft_thread *t)
 {
-	struct leading *l = &t->leading;
-	struct mail_list all = mail_list_empty(&l->transfers);
+	struct leadership *l = &t->leadership;
+	struct msg_queue all = msg_queue_take_all(&l->transfers);
 
-	for (struct mail *mail; (mail = mail_list_take(&all));) {
+	for (struct mail *mail; (mail = msg_queue_pop(&all));) {
 		struct rpc_call *call = container_of(mail, struct rpc_call, mail);
-		if (is_under_way(t, call))
-			mail_list_add(&l->transfers, mail);
+		if (is_in_progress(t, call))
+			msg_queue_push(&l->transfers, mail);
 		else
 			end_transfer(t, call);
 	}
-	while (l->held.first && leading_takes_proposals(t)) {
-		struct mail *mail = mail_list_take(&l->held);
+	while (l->held.first && leadership_accepts_proposals(t)) {
+		struct mail *mail = msg_queue_pop(&l->held);
 		l->n_held--;
-		raft_rawnode_step(t->node, &container_of(mail, struct peers_letter, mail)->m);
-		peers_letter_free(mail);
+		raft_rawnode_step(t->node, &container_of(mail, struct peer_event, mail)->m);
+		peer_event_free(mail);
 	}
 }
 
-bool leading_hold(struct leading *l, struct raft_message *m)
+bool leadership_hold(struct leadership *l, struct raft_message *m)
 {
 	if (m->type != MSG_PROP || !l->transfers.first || l->n_held == HELD_MAX)
 		return false;
-	struct peers_letter *letter = xcalloc(1, sizeof *letter);
-	letter->m = raft_message_move(m);
-	mail_list_add(&l->held, &letter->mail);
+	struct peer_event *event = xcalloc(1, sizeof *event);
+	event->m = raft_message_move(m);
+	msg_queue_push(&l->held, &event->mail);
 	l->n_held++;
 	return true;
 }
 
-void leading_stop(struct leading *l)
+void leadership_stop(struct leadership *l)
 {
-	for (struct mail *mail; (mail = mail_list_take(&l->held));)
-		peers_letter_free(mail);
+	for (struct mail *mail; (mail = msg_queue_pop(&l->held));)
+		peer_event_free(mail);
 }
 
 /* --- learners ------------------------------------------------------------------------------- */
@@ -188,7 +188,7 @@ static void promote_if_safe(struct net_task *task)
 		refuse(p.call, error);
 }
 
-void leading_promote(struct raft_thread *t, struct rpc_call *call)
+void leadership_promote(struct raft_thread *t, struct rpc_call *call)
 {
 	if (!leads(t)) {
 		rpc_call_fail(call, etcdserver_leader(t->server) ? RPC_NOT_LEADER : RPC_NO_LEADER);

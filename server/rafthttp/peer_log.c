@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "server/rafthttp/trouble.h"
+#include "server/rafthttp/peer_log.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,13 +9,13 @@
 #include "server/base/log_dedup.h"
 
 /* There is one log, and so there is one list of what it has been told. */
-static struct log_dedup troubles, refusals;
+static struct log_dedup failures, refusals;
 
 /* What to do about a member of another cluster, whose id means nothing to people. */
 static struct log_field hint_of(const struct rafthttp *t, const char *error)
 {
 	const char *hint = strcmp(error, "cluster ID mismatch") == 0 ? t->o->other_cluster
-			   : strcmp(error, TROUBLE_LOG) == 0         ? t->o->other_log
+			   : strcmp(error, ERR_LOG_MISMATCH) == 0    ? t->o->other_log
 								     : NULL;
 
 	return hint ? LOG_STR("hint", hint) : (struct log_field){0};
@@ -36,44 +36,45 @@ static const char *hint_at(const char *url, const char *error)
 }
 
 /* Whether the log is to have this of the member. */
-static bool is_news(const struct peer *p, const char *error)
+static bool should_log(const struct peer *p, const char *error)
 {
 	char *text = xasprintf("%llx %s", p->id, error);
-	bool news = log_dedup_admit(&troubles, text, net_now(p->t->o->dialer->net));
+	bool admitted = log_dedup_admit(&failures, text, net_now(p->t->o->dialer->net));
 
 	free(text);
-	return news;
+	return admitted;
 }
 
-static void tell(const struct peer *p, const struct http_request *r, const char *error)
+static void log_failure(const struct peer *p, const struct http_request *r, const char *error)
 {
 	const char *url = p->urls.texts[p->chosen],
 		   *cluster = http_field(&r->x, "x-etcd-cluster-id"),
 		   *version = http_field(&r->x, "x-server-version");
 	const struct log_field self = LOG_ID("local-member-id", p->t->o->self),
 			       peer = LOG_ID("remote-peer-id", p->id),
-			       at = LOG_STR("remote-peer-url", url), why = LOG_STR("error", error);
+			       at = LOG_STR("remote-peer-url", url),
+			       reason = LOG_STR("error", error);
 
-	if (!is_news(p, error))
+	if (!should_log(p, error))
 		return;
 	if (strcmp(error, "cluster ID mismatch") == 0)
 		log_warn("request sent was ignored by remote peer due to cluster ID mismatch", self,
 			peer, at, LOG_STR("local-member-cluster-id", p->t->cluster),
-			LOG_STR("remote-peer-cluster-id", cluster), why, hint_of(p->t, error));
+			LOG_STR("remote-peer-cluster-id", cluster), reason, hint_of(p->t, error));
 	else if (strcmp(error, "incompatible version") == 0)
 		log_warn("request sent was ignored by remote peer due to server version "
 			 "incompatibility",
 			self, peer, at, LOG_STR("local-member-server-version", p->t->o->version),
-			LOG_STR("remote-peer-server-version", version), why);
-	else if (strcmp(error, TROUBLE_LOG) == 0)
+			LOG_STR("remote-peer-server-version", version), reason);
+	else if (strcmp(error, ERR_LOG_MISMATCH) == 0)
 		log_error("this member and another one have different entries in their logs, and "
 			  "do not connect",
-			self, peer, at, why, hint_of(p->t, error));
+			self, peer, at, reason, hint_of(p->t, error));
 	else
-		log_warn("prober detected unhealthy status", self, peer, at, why);
+		log_warn("prober detected unhealthy status", self, peer, at, reason);
 }
 
-void trouble_refused(const struct peer *p, const struct http_request *r, const char *body)
+void peer_log_refused(const struct peer *p, const struct http_request *r, const char *body)
 {
 	char *error = NULL;
 
@@ -84,49 +85,49 @@ void trouble_refused(const struct peer *p, const struct http_request *r, const c
 				? xstrdup(body)
 				: xasprintf("unhandled http status %d: %s", r->status, body);
 	if (error)
-		tell(p, r, error);
+		log_failure(p, r, error);
 	free(error);
 }
 
-void trouble_unanswered(const struct peer *p, const struct http_request *r)
+void peer_log_unanswered(const struct peer *p, const struct http_request *r)
 {
 	const char *error = r->error ? r->error : "no answer",
 		   *hint = hint_at(p->urls.texts[p->chosen], error);
 	char *text = hint ? xasprintf("%s (%s)", error, hint) : xstrdup(error);
 
-	tell(p, r, text);
+	log_failure(p, r, text);
 	free(text);
 }
 
-void trouble_over(const struct peer *p)
+void peer_log_reachable(const struct peer *p)
 {
 	char beginning[24];
 
 	snprintf(beginning, sizeof beginning, "%llx ", p->id);
-	log_dedup_forget(&troubles, beginning);
+	log_dedup_forget(&failures, beginning);
 }
 
 /* --- turned away ---------------------------------------------------------------------------- */
 
 /* etcd's lines for its answers. */
 static const struct {
-	const char *why, *line;
+	const char *reason, *line;
 } lines[] = {
 	{"cluster ID mismatch", "request cluster ID mismatch"},
 	{"incompatible version", "failed version compatibility check"},
 	{"removed member", "rejected stream from remote peer because it was removed"},
 	{"error sender not found", "failed to find remote peer in cluster"},
 	{"to field mismatch", "ignored streaming request; ID mismatch"},
-	{TROUBLE_LOG, "refused a member that has different entries in its log"},
+	{ERR_LOG_MISMATCH, "refused a member that has different entries in its log"},
 };
 
-void trouble_turned_away(const struct rafthttp *t, const struct http_exchange *x, const char *why)
+void peer_log_rejected(const struct rafthttp *t, const struct http_exchange *x, const char *reason)
 {
-	const char *from = http_field(x, "x-server-from"), *line = why;
-	char *text = xasprintf("%.16s %s", from ? from : "", why);
+	const char *from = http_field(x, "x-server-from"), *line = reason;
+	char *text = xasprintf("%.16s %s", from ? from : "", reason);
 
 	for (size_t i = 0; i < sizeof lines / sizeof *lines; i++)
-		if (strcmp(lines[i].why, why) == 0)
+		if (strcmp(lines[i].reason, reason) == 0)
 			line = lines[i].line;
 	if (log_dedup_admit(&refusals, text, net_now(t->o->dialer->net)))
 		log_warn(line, LOG_ID("local-member-id", t->o->self),
@@ -136,6 +137,6 @@ void trouble_turned_away(const struct rafthttp *t, const struct http_exchange *x
 			LOG_STR("remote-peer-urls", http_field(x, "x-peerurls")),
 			LOG_STR("remote-peer-server-version", http_field(x, "x-server-version")),
 			LOG_STR("remote-peer-cluster-id", http_field(x, "x-etcd-cluster-id")),
-			LOG_STR("error", why), hint_of(t, why));
+			LOG_STR("error", reason), hint_of(t, reason));
 	free(text);
 }

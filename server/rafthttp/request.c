@@ -30,7 +30,7 @@ static void on_closed(struct http_exchange *x)
 
 const struct http_handler rafthttp_request_handler = {.data = on_data, .closed = on_closed};
 
-bool rafthttp_ask(struct rafthttp *t, raft_id id, struct rafthttp_request *q)
+bool rafthttp_request_send(struct rafthttp *t, raft_id id, struct rafthttp_request *q)
 {
 	q->peer = peer_find(t, id);
 	q->answer = (struct strbuf){0};
@@ -40,7 +40,7 @@ bool rafthttp_ask(struct rafthttp *t, raft_id id, struct rafthttp_request *q)
 	struct http_request *r = peer_request(q->peer, q->posts ? "POST" : "GET", q->path,
 		q->posts ? "application/protobuf" : NULL, q->token, &rafthttp_request_handler, q);
 	q->request = r;
-	r->send_ns = r->read_ns = SILENCE_NS;
+	r->send_ns = r->read_ns = READ_TIMEOUT_NS;
 	r->answer_ns = q->timeout_ns;
 	if (q->len)
 		http_write(&r->x, NULL, 0, xmemdup(q->body, q->len), q->len);

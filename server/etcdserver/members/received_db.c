@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "server/etcdserver/members/received.h"
+#include "server/etcdserver/members/received_db.h"
 
 #include <dirent.h>
 #include <pthread.h>
@@ -17,7 +17,7 @@
 
 #define NAME "received-%016llx.db"
 
-char *received_path(const char *dir, raft_index index)
+char *received_db_path(const char *dir, raft_index index)
 {
 	return xasprintf("%s/" NAME, dir, index);
 }
@@ -31,10 +31,10 @@ static bool move(const char *from, const char *to)
 	return true;
 }
 
-bool received_keep(const char *dir, const char *path, raft_index index)
+bool received_db_keep(const char *dir, const char *path, raft_index index)
 {
 	static pthread_mutex_t one_at_a_time = PTHREAD_MUTEX_INITIALIZER;
-	char *to = received_path(dir, index);
+	char *to = received_db_path(dir, index);
 	bool ok = true;
 
 	pthread_mutex_lock(&one_at_a_time);
@@ -57,7 +57,7 @@ static raft_index index_of(const char *name)
 											    : 0;
 }
 
-void received_drop(const char *dir, raft_index applied)
+void received_db_drop(const char *dir, raft_index applied)
 {
 	DIR *d = opendir(dir);
 	struct dirent *e;
@@ -66,7 +66,7 @@ void received_drop(const char *dir, raft_index applied)
 		raft_index index = index_of(e->d_name);
 		if (!index || index > applied)
 			continue;
-		char *path = received_path(dir, index);
+		char *path = received_db_path(dir, index);
 		backend_remove(path);
 		free(path);
 	}
@@ -103,7 +103,7 @@ static void finish_one(const struct data_paths *p, const char *name)
 	free(path);
 }
 
-void received_finish(const struct data_paths *p)
+void received_db_finish(const struct data_paths *p)
 {
 	struct dirent **names;
 	int n = scandir(p->snap, &names, NULL, alphasort); /* the newest last */

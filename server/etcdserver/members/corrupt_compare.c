@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "server/etcdserver/members/corrupt_judge.h"
+#include "server/etcdserver/members/corrupt_compare.h"
 
 #include "server/base/log.h"
 
@@ -7,17 +7,17 @@
 
 static void log_missing(const struct hash_kv *own, const struct corrupt_answer *a)
 {
-	const char *why = a->error == RPC_FUTURE_REV ? "cannot fetch hash from slow remote peer"
-			  : a->error == RPC_COMPACTED
-				  ? "cannot fetch hash from remote peer; local member is behind"
-				  : "cannot fetch hash from remote peer";
+	const char *reason = a->error == RPC_FUTURE_REV ? "cannot fetch hash from slow remote peer"
+			     : a->error == RPC_COMPACTED
+				     ? "cannot fetch hash from remote peer; local member is behind"
+				     : "cannot fetch hash from remote peer";
 
-	log_warn(why, LOG_ID("remote-peer-id", a->member),
+	log_warn(reason, LOG_ID("remote-peer-id", a->member),
 		LOG_I64("local-member-revision", own->rev),
 		LOG_I64("local-member-compact-revision", own->compact_rev));
 }
 
-bool corrupt_judge_first(
+bool corrupt_compare_first(
 	uint64_t self, const struct hash_kv *own, const struct corrupt_answers *others)
 {
 	bool good = true;
@@ -47,7 +47,7 @@ bool corrupt_judge_first(
 /* --- now and then ----------------------------------------------------------------------------- */
 
 /* Says what is wrong with the answer of a follower; NULL: its data may be as the leader's. */
-static const char *what_is_wrong(
+static const char *find_mismatch(
 	const struct hash_kv *before, const struct hash_kv *after, const struct corrupt_answer *a)
 {
 	if (a->h.store_rev > after->store_rev)
@@ -59,8 +59,8 @@ static const char *what_is_wrong(
 	return NULL;
 }
 
-bool corrupt_judge_leader(uint64_t self, const struct hash_kv *before, const struct hash_kv *after,
-	const struct corrupt_answers *others, uint64_t *who)
+bool corrupt_compare_leader(uint64_t self, const struct hash_kv *before,
+	const struct hash_kv *after, const struct corrupt_answers *others, uint64_t *who)
 {
 	bool found = before->hash != after->hash && before->rev == after->rev &&
 		     before->compact_rev == after->compact_rev;
@@ -71,10 +71,10 @@ bool corrupt_judge_leader(uint64_t self, const struct hash_kv *before, const str
 			LOG_U64("hash-1", before->hash), LOG_U64("hash-2", after->hash));
 	for (size_t i = 0; i < others->n; i++) {
 		const struct corrupt_answer *a = &others->v[i];
-		const char *why = a->error == RPC_OK ? what_is_wrong(before, after, a) : NULL;
-		if (!why)
+		const char *reason = a->error == RPC_OK ? find_mismatch(before, after, a) : NULL;
+		if (!reason)
 			continue;
-		log_warn(why, LOG_ID("follower-peer-id", a->member),
+		log_warn(reason, LOG_ID("follower-peer-id", a->member),
 			LOG_I64("leader-revision", after->store_rev),
 			LOG_I64("follower-revision", a->h.store_rev),
 			LOG_I64("leader-compact-revision", after->compact_rev),
@@ -87,7 +87,7 @@ bool corrupt_judge_leader(uint64_t self, const struct hash_kv *before, const str
 	return found;
 }
 
-bool corrupt_judge_behind(const struct hash_kv *own, const struct corrupt_answer *a)
+bool corrupt_compare_behind(const struct hash_kv *own, const struct corrupt_answer *a)
 {
 	if (a->h.compact_rev != own->compact_rev || a->h.hash == own->hash)
 		return false;
@@ -125,24 +125,25 @@ static void log_difference(const struct hash_kv *own, uint64_t member, uint32_t 
 		LOG_U64("peer-hash", hash), LOG_BOOL("quorum-exist", majority));
 }
 
-enum corrupt_verdict corrupt_judge_compaction(uint64_t self, const struct hash_kv *own,
+enum corrupt_verdict corrupt_compare_compaction(uint64_t self, const struct hash_kv *own,
 	const struct corrupt_answers *others, uint64_t *who, size_t *n)
 {
-	size_t quorum = (others->n + 1) / 2 + 1, seen = 0, same = votes_for(own->hash, own, others);
+	size_t quorum = (others->n + 1) / 2 + 1, comparable = 0,
+	       same = votes_for(own->hash, own, others);
 	uint32_t right = own->hash;
 	bool majority = same >= quorum;
 
 	*n = 0;
 	for (size_t i = 0; i < others->n; i++) {
 		const struct corrupt_answer *a = &others->v[i];
-		seen += counts(own, a);
+		comparable += counts(own, a);
 		if (!majority && counts(own, a) && votes_for(a->h.hash, own, others) >= quorum) {
 			majority = true;
 			right = a->h.hash;
 		}
 	}
-	if (same == seen + 1)
-		return seen == others->n ? CORRUPT_NOBODY : CORRUPT_UNKNOWN;
+	if (same == comparable + 1)
+		return comparable == others->n ? CORRUPT_NOBODY : CORRUPT_UNKNOWN;
 	if (own->hash != right) {
 		who[(*n)++] = self;
 		log_difference(own, self, own->hash, majority);

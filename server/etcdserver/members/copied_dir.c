@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "server/etcdserver/members/copied.h"
+#include "server/etcdserver/members/copied_dir.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -46,7 +46,7 @@ static void refuse(
 			"member remove, member add)"));
 }
 
-void copied_refuse(const struct peers *p)
+void copied_dir_refuse(const struct peers *p)
 {
 	Etcdserverpb__MemberListResponse all = ETCDSERVERPB__MEMBER_LIST_RESPONSE__INIT;
 	const Etcdserverpb__Member *own = NULL;

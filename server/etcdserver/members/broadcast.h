@@ -1,30 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* question: a request that this member sends to all other members at once. The caller embeds the
  * struct in its own state. In net's thread. */
-#ifndef SERVER_ETCDSERVER_QUESTION_H
-#define SERVER_ETCDSERVER_QUESTION_H
+#ifndef SERVER_ETCDSERVER_BROADCAST_H
+#define SERVER_ETCDSERVER_BROADCAST_H
 
 #include "server/rafthttp/rafthttp.h"
 
 struct peers;
 
-struct question {
+struct broadcast {
 	struct peers *peers;
 	const char *path, *body; /* of a GET; body may be NULL */
 	uint64_t timeout_ns;     /* how long each member may take to answer */
 	/* Called once for each member. status is 0 if the member has not answered. */
 	void (*answered)(
-		struct question *q, raft_id member, int status, const struct strbuf *answer);
+		struct broadcast *b, raft_id member, int status, const struct strbuf *answer);
 	/* Called after the last call of answered(). May be NULL. */
-	void (*done)(struct question *q);
+	void (*done)(struct broadcast *b);
 
-	/* Private to question.c. */
+	/* Private to broadcast.c. */
 	uint64_t begin_ns;
 	unsigned waiting; /* number of missing answers; 0: no question is in progress */
 };
 
-/* question_ask sends the request.
+/* broadcast_send sends the request.
  * Requires: the argument is a struct question, with its first part filled in and the rest zero. */
-void question_ask(void *question);
+void broadcast_send(void *broadcast);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "server/etcdserver/log_past.h"
+#include "server/etcdserver/log_fingerprint.h"
 
 #include <assert.h>
 #include <endian.h>
@@ -12,13 +12,13 @@
 #include "server/base/crc32c.h"
 #include "server/base/util.h"
 
-void log_past_init(struct log_past *p)
+void log_fingerprint_init(struct log_fingerprint *p)
 {
-	*p = (struct log_past){0};
+	*p = (struct log_fingerprint){0};
 	pthread_mutex_init(&p->lock, NULL);
 }
 
-void log_past_destroy(struct log_past *p)
+void log_fingerprint_destroy(struct log_fingerprint *p)
 {
 	pthread_mutex_destroy(&p->lock);
 	free(p->sums);
@@ -26,13 +26,13 @@ void log_past_destroy(struct log_past *p)
 
 /* --- the sums -------------------------------------------------------------------------------- */
 
-static void push(struct log_past *p, uint32_t sum)
+static void push(struct log_fingerprint *p, uint32_t sum)
 {
 	p->sums = xgrow(p->sums, p->n, &p->cap, sizeof *p->sums);
 	p->sums[p->n++] = sum;
 }
 
-void log_past_begin(struct log_past *p, raft_index at)
+void log_fingerprint_reset(struct log_fingerprint *p, raft_index at)
 {
 	pthread_mutex_lock(&p->lock);
 	p->first = at;
@@ -60,7 +60,7 @@ static uint32_t digest(const struct raft_entry *e)
 	return writes_keys(e) ? crc32c(crc32c(0, place, sizeof place), e->data, e->len) : 0;
 }
 
-void log_past_add(struct log_past *p, const struct raft_entry *ents, size_t n)
+void log_fingerprint_add(struct log_fingerprint *p, const struct raft_entry *ents, size_t n)
 {
 	pthread_mutex_lock(&p->lock);
 	assert(p->n > 0);
@@ -73,13 +73,13 @@ void log_past_add(struct log_past *p, const struct raft_entry *ents, size_t n)
 	pthread_mutex_unlock(&p->lock);
 }
 
-void log_past_cut(struct log_past *p, raft_index at)
+void log_fingerprint_compact(struct log_fingerprint *p, raft_index at)
 {
 	pthread_mutex_lock(&p->lock);
 	if (at > p->first && at < p->first + p->n) {
-		size_t gone = at - p->first;
-		p->n -= gone;
-		memmove(p->sums, p->sums + gone, p->n * sizeof *p->sums);
+		size_t dropped = at - p->first;
+		p->n -= dropped;
+		memmove(p->sums, p->sums + dropped, p->n * sizeof *p->sums);
 		p->first = at;
 	}
 	pthread_mutex_unlock(&p->lock);
@@ -87,21 +87,21 @@ void log_past_cut(struct log_past *p, raft_index at)
 
 /* --- comparing ------------------------------------------------------------------------------- */
 
-raft_index log_past_last(const struct log_past *p)
+raft_index log_fingerprint_last(const struct log_fingerprint *p)
 {
 	assert(p->n > 0);
 	return p->first + p->n - 1;
 }
 
-bool log_past_differs(const struct log_past *p, const struct raft_entry *e)
+bool log_fingerprint_differs(const struct log_fingerprint *p, const struct raft_entry *e)
 {
-	if (e->index <= p->first || e->index > log_past_last(p))
+	if (e->index <= p->first || e->index > log_fingerprint_last(p))
 		return false;
 	const uint32_t *sum = &p->sums[e->index - p->first];
 	return sum[0] - sum[-1] != digest(e);
 }
 
-char *log_past_tell(struct log_past *p)
+char *log_fingerprint_encode(struct log_fingerprint *p)
 {
 	struct strbuf text = {0};
 
@@ -114,12 +114,12 @@ char *log_past_tell(struct log_past *p)
 	return strbuf_take(&text);
 }
 
-bool log_past_fits(struct log_past *p, const char *theirs)
+bool log_fingerprint_matches(struct log_fingerprint *p, const char *theirs)
 {
 	char *end;
 	int64_t origin = (int64_t)strtoull(theirs, &end, 16);
 	bool fits = !origin || !p->origin || origin == p->origin, any = false;
-	uint32_t apart = 0;
+	uint32_t offset = 0;
 
 	pthread_mutex_lock(&p->lock);
 	while (fits && *end == ' ') {
@@ -130,8 +130,8 @@ bool log_past_fits(struct log_past *p, const char *theirs)
 		if (at < p->first || at >= p->first + p->n)
 			continue;
 		sum -= p->sums[at - p->first];
-		fits = !any || sum == apart;
-		apart = sum;
+		fits = !any || sum == offset;
+		offset = sum;
 		any = true;
 	}
 	pthread_mutex_unlock(&p->lock);

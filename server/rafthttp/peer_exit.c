@@ -9,15 +9,15 @@
 #include "server/rafthttp/peer.h"
 
 /* Who parts again so soon is not asked again at once. */
-#define SHORT_NS (NET_SECOND_NS / 10)
+#define MIN_RECONNECT_NS (NET_SECOND_NS / 10)
 
-#define PATIENCE_NS (NET_SECOND_NS / 10)
+#define EXIT_TIMEOUT_NS (NET_SECOND_NS / 10)
 
 static struct early_link link_with(const struct peer *p)
 {
 	struct early_link l = {.refused = true,
 		.closed = p->closed,
-		.parted = net_now(p->t->o->dialer->net) - p->parted_ns};
+		.parted = net_now(p->t->o->dialer->net) - p->disconnected_ns};
 
 	for (int i = 0; i < STREAMS; i++) {
 		l.hears = l.hears || p->in[i].open;
@@ -28,7 +28,7 @@ static struct early_link link_with(const struct peer *p)
 	return l;
 }
 
-void peer_met(struct peer *p)
+void peer_stream_opened(struct peer *p)
 {
 	p->closed = false;
 	if (p->t->o->renewed)
@@ -39,26 +39,26 @@ void peer_met(struct peer *p)
 	p->t->o->back(p->t->o->arg, p->id);
 }
 
-void peer_parted(struct peer *p)
+void peer_stream_ended(struct peer *p)
 {
-	uint64_t now = net_now(p->t->o->dialer->net), before = p->parted_ns;
+	uint64_t now = net_now(p->t->o->dialer->net), before = p->disconnected_ns;
 	struct early_link l = link_with(p);
 
 	if (p->leaving || l.hears || l.is_heard)
 		return;
-	p->parted_ns = now;
+	p->disconnected_ns = now;
 	memset(p->refused, 0, p->urls.n * sizeof *p->refused);
-	for (int i = 0; i < STREAMS && now - before > SHORT_NS; i++)
-		stream_in_hurry(&p->in[i]);
+	for (int i = 0; i < STREAMS && now - before > MIN_RECONNECT_NS; i++)
+		stream_in_retry_now(&p->in[i]);
 }
 
 void peer_refused(struct peer *p, const struct http_request *r, uint64_t begun_ns)
 {
 	for (size_t i = 0; i < p->urls.n; i++)
-		if (p->clients[i] == r->client && begun_ns >= p->parted_ns)
+		if (p->clients[i] == r->client && begun_ns >= p->disconnected_ns)
 			p->refused[i] = true;
 	struct early_link l = link_with(p);
-	if (!p->parted_ns || !early_link_is_dead(&l, PATIENCE_NS))
+	if (!p->disconnected_ns || !early_link_is_dead(&l, EXIT_TIMEOUT_NS))
 		return;
 	if (!p->ended)
 		log_info("a member has closed its connections, and refuses new ones: its process "
