@@ -20,8 +20,8 @@
 enum {
 	BENCHMARK_STACK = 256 * 1024,
 	BENCHMARK_BAR = 40,                    /* columns */
-	BENCHMARK_LOOK_NS = 100 * 1000 * 1000, /* between two looks at how it goes */
-	BENCHMARK_LOOKS = 5,                   /* after an interruption, until calls are cut off */
+	BENCHMARK_POLL_NS = 100 * 1000 * 1000, /* between two looks at how it goes */
+	BENCHMARK_GRACE_POLLS = 5,             /* after an interruption, until calls are cut off */
 };
 
 struct benchmark {
@@ -189,10 +189,10 @@ static void benchmark_bar(struct benchmark *l, int64_t time)
 /* benchmark_interrupt lets puts that are under way end, so that none comes after their keys are
  * deleted; looks counts how often they have been looked at. */
 static void benchmark_interrupt(
-	struct benchmark *l, struct benchmark_client *clients, size_t n, int looks)
+	struct benchmark *l, struct benchmark_client *clients, size_t n, int polls)
 {
 	l->stopped = true;
-	for (size_t i = 0; looks == BENCHMARK_LOOKS && i < n; i++)
+	for (size_t i = 0; polls == BENCHMARK_GRACE_POLLS && i < n; i++)
 		if (clients[i].rpc)
 			rpc_interrupt(clients[i].rpc);
 }
@@ -202,7 +202,7 @@ static void benchmark_wait(struct benchmark *l, struct benchmark_client *clients
 {
 	bool show = isatty(fileno(l->ctl->out));
 	struct timespec next;
-	int looks = 0;
+	int polls = 0;
 
 	clock_gettime(CLOCK_REALTIME, &next);
 	pthread_mutex_lock(&l->lock);
@@ -210,8 +210,8 @@ static void benchmark_wait(struct benchmark *l, struct benchmark_client *clients
 		if (show)
 			benchmark_bar(l, now_ns() - l->start);
 		if (interrupt_noted())
-			benchmark_interrupt(l, clients, n, looks++);
-		next.tv_nsec += BENCHMARK_LOOK_NS;
+			benchmark_interrupt(l, clients, n, polls++);
+		next.tv_nsec += BENCHMARK_POLL_NS;
 		next.tv_sec += next.tv_nsec / SECOND;
 		next.tv_nsec %= SECOND;
 		while (l->running &&
@@ -264,7 +264,7 @@ int benchmark_run(
 
 	pthread_mutex_init(&l.lock, NULL);
 	pthread_cond_init(&l.ended, NULL);
-	rpc.alone = true;
+	rpc.own_connection = true;
 	pthread_mutex_lock(&l.lock); /* nobody begins before all can */
 	for (; n < config->clients && !error; n++) {
 		pool_init(&clients[n].pool);

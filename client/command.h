@@ -43,7 +43,7 @@ struct command {
 	const struct rpc_method *method; /* for session_run() */
 	const char *misuse;              /* error for a wrong number of arguments */
 	bool bare_usage;                 /* the usage line does not end in [flags] */
-	bool patient;                    /* has no time limit: ignores --command-timeout */
+	bool no_timeout;                 /* has no time limit: ignores --command-timeout */
 	/* Roots only: prints the help text of ctl->command. with_help: list --help among the flags.
 	 * cobra lists it for the command that runs, but not for one that it shows as a fallback. */
 	void (*help)(struct ctl *ctl, bool with_help);

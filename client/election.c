@@ -237,7 +237,7 @@ static const char *election_write(struct election *e, const char *value)
 	Etcdserverpb__PutRequest put = ETCDSERVERPB__PUT_REQUEST__INIT;
 	Etcdserverpb__RangeRequest get = ETCDSERVERPB__RANGE_REQUEST__INIT;
 	Etcdserverpb__RequestOp op = ETCDSERVERPB__REQUEST_OP__INIT, *ops[] = {&op};
-	Etcdserverpb__RequestOp look = ETCDSERVERPB__REQUEST_OP__INIT, *looks[] = {&look};
+	Etcdserverpb__RequestOp get_op = ETCDSERVERPB__REQUEST_OP__INIT, *get_ops[] = {&get_op};
 	Etcdserverpb__TxnRequest txn = ETCDSERVERPB__TXN_REQUEST__INIT;
 	const Etcdserverpb__TxnResponse *r;
 	Etcdserverpb__Compare compare, *compares[] = {&compare};
@@ -251,13 +251,13 @@ static const char *election_write(struct election *e, const char *value)
 	op.request_case = ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_PUT;
 	op.request_put = &put;
 	get.key = put.key;
-	look.request_case = ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_RANGE;
-	look.request_range = &get;
+	get_op.request_case = ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_RANGE;
+	get_op.request_range = &get;
 	txn.n_compare = txn.n_success = txn.n_failure = 1;
 	txn.compare = compares;
 	txn.success = ops;
-	txn.failure = looks;
-	error = rpc_call_patiently(e->rpc, &rpc_txn, &txn.base, &reply);
+	txn.failure = get_ops;
+	error = rpc_call_until_answered(e->rpc, &rpc_txn, &txn.base, &reply);
 	if (error)
 		return error;
 	r = (const void *)reply;
@@ -266,32 +266,32 @@ static const char *election_write(struct election *e, const char *value)
 	return e->created ? NULL : "malformed reply to a transaction";
 }
 
-/* election_patience is how long to try to give the lease back, in nanoseconds. It goes by
+/* election_revoke_timeout_ns is how long to try to give the lease back, in nanoseconds. It goes by
  * itself when its time is over; and who has sent a signal waits no longer than for a
  * connection. */
-static int64_t election_patience(struct election *e)
+static int64_t election_revoke_timeout_ns(struct election *e)
 {
-	int64_t ttl = e->ttl * INT64_C(1000000000), dial = rpc_dial_timeout(e->rpc), patience;
+	int64_t ttl = e->ttl * INT64_C(1000000000), dial = rpc_dial_timeout(e->rpc), timeout_ns;
 
 	pthread_mutex_lock(&e->lock);
-	patience = e->lost ? 0 : e->signalled && dial > 0 && dial < ttl ? dial : ttl;
+	timeout_ns = e->lost ? 0 : e->signalled && dial > 0 && dial < ttl ? dial : ttl;
 	pthread_mutex_unlock(&e->lock);
-	return patience;
+	return timeout_ns;
 }
 
 const char *election_leave(struct election *e)
 {
 	Etcdserverpb__LeaseRevokeRequest request = ETCDSERVERPB__LEASE_REVOKE_REQUEST__INIT;
-	int64_t patience = e->lease ? election_patience(e) : 0;
+	int64_t timeout_ns = e->lease ? election_revoke_timeout_ns(e) : 0;
 	ProtobufCMessage *reply;
 	const char *error;
 
 	request.id = e->lease;
 	e->lease = 0;
-	if (patience == 0)
+	if (timeout_ns == 0)
 		return NULL;
 	rpc_resume(e->rpc); /* the signal is why we leave */
-	error = rpc_call(e->rpc, &rpc_lease_revoke, &request.base, patience, &reply);
+	error = rpc_call(e->rpc, &rpc_lease_revoke, &request.base, timeout_ns, &reply);
 	return error && strcmp(error, "etcdserver: requested lease not found") == 0 ? NULL : error;
 }
 
@@ -302,7 +302,7 @@ const char *election_get(struct election *e, const Etcdserverpb__RangeResponse *
 	const char *error;
 
 	request.key = pool_bytes(e->key);
-	error = rpc_call_patiently(e->rpc, &rpc_range, &request.base, &reply);
+	error = rpc_call_until_answered(e->rpc, &rpc_range, &request.base, &reply);
 	*r = (const void *)reply;
 	return error;
 }
@@ -324,7 +324,7 @@ static const char *election_ahead(
 	request.sort_order = ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__DESCEND;
 	request.sort_target = ETCDSERVERPB__RANGE_REQUEST__SORT_TARGET__CREATE;
 	request.max_create_revision = e->created - 1;
-	error = rpc_call_patiently(e->rpc, &rpc_range, &request.base, &reply);
+	error = rpc_call_until_answered(e->rpc, &rpc_range, &request.base, &reply);
 	*r = (const void *)reply;
 	return error;
 }

@@ -109,10 +109,10 @@ struct flag *flagset_find(const struct flagset *fs, const char *name)
 }
 
 /* flagset_find_shorthand returns the flag of that letter, NULL if there is none. */
-static struct flag *flagset_find_shorthand(const struct flagset *fs, char letter)
+static struct flag *flagset_find_shorthand(const struct flagset *fs, char shorthand)
 {
-	for (size_t i = 0; letter && i < fs->n_flags; i++)
-		if (fs->flags[i].def->shorthand == letter)
+	for (size_t i = 0; shorthand && i < fs->n_flags; i++)
+		if (fs->flags[i].def->shorthand == shorthand)
 			return &fs->flags[i];
 	return NULL;
 }
@@ -192,8 +192,8 @@ static const char *flagset_long(struct flagset *fs, const char *word, struct fla
 	return flag_assign(fs, f, *rest->at++);
 }
 
-/* flag_letter returns the letter as %q prints it: in single quotes. */
-static const char *flag_letter(struct pool *p, char c)
+/* flag_quote_char returns the letter as %q prints it: in single quotes. */
+static const char *flag_quote_char(struct pool *p, char c)
 {
 	const char *quoted = go_quoted(p, (const char[]){c, '\0'});
 
@@ -214,7 +214,7 @@ static const char *flagset_short(struct flagset *fs, const char *word, struct fl
 			return flag_help_asked;
 		if (!f)
 			return pool_printf(fs->pool, "unknown shorthand flag: %s in -%s",
-				flag_letter(fs->pool, *s), s);
+				flag_quote_char(fs->pool, *s), s);
 		if (s[1] == '=' && s[2])
 			return flag_assign(fs, f, s + 2);
 		if (f->def->kind == FLAG_BOOL) {
@@ -225,7 +225,7 @@ static const char *flagset_short(struct flagset *fs, const char *word, struct fl
 			return flag_assign(fs, f, s + 1);
 		if (rest->n == 0)
 			return pool_printf(fs->pool, "flag needs an argument: %s in -%s",
-				flag_letter(fs->pool, *s), s);
+				flag_quote_char(fs->pool, *s), s);
 		rest->n--;
 		return flag_assign(fs, f, *rest->at++);
 	}

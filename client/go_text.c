@@ -85,11 +85,11 @@ static int64_t go_digits(const char **s, int n, int base)
 /* go_unescape reads what follows a backslash inside "...". */
 static bool go_unescape(struct strbuf *t, const char **s)
 {
-	static const char letters[] = "a\ab\bf\fn\nr\rt\tv\v\"\"\\\\";
+	static const char escapes[] = "a\ab\bf\fn\nr\rt\tv\v\"\"\\\\";
 	char c = *(*s)++;
 	int64_t v;
 
-	for (const char *l = letters; *l; l += 2) {
+	for (const char *l = escapes; *l; l += 2) {
 		if (c == l[0]) {
 			strbuf_putc(t, l[1]);
 			return true;

@@ -103,9 +103,9 @@ static void help_add_flag(
 	struct help_list *l, const struct flag_def *d, const char *kind, const char *usage)
 {
 	struct pool *p = l->ctl->pool;
-	const char *letter = d->shorthand ? pool_printf(p, "-%c, ", d->shorthand) : "    ";
+	const char *shorthand = d->shorthand ? pool_printf(p, "-%c, ", d->shorthand) : "    ";
 
-	help_add(l, d->name, pool_printf(p, "  %s--%s%s", letter, d->name, kind), usage);
+	help_add(l, d->name, pool_printf(p, "  %s--%s%s", shorthand, d->name, kind), usage);
 }
 
 /* --- etcdctl's -------------------------------------------------------------------- */

@@ -6,7 +6,7 @@
 static int64_t keepalive_pace_tick(const struct keepalive_pace *k, int64_t time)
 {
 	return k->start +
-	       (time - k->start + KEEPALIVE_PAUSE - 1) / KEEPALIVE_PAUSE * KEEPALIVE_PAUSE;
+	       (time - k->start + KEEPALIVE_PAUSE_NS - 1) / KEEPALIVE_PAUSE_NS * KEEPALIVE_PAUSE_NS;
 }
 
 void keepalive_pace_stream(struct keepalive_pace *k, int64_t now)
@@ -16,15 +16,15 @@ void keepalive_pace_stream(struct keepalive_pace *k, int64_t now)
 
 void keepalive_pace_asked(struct keepalive_pace *k, int64_t now)
 {
-	k->next = now + KEEPALIVE_PAUSE;
+	k->next = now + KEEPALIVE_PAUSE_NS;
 }
 
 void keepalive_pace_answered(struct keepalive_pace *k, int64_t now, int64_t ttl)
 {
-	int64_t room = (INT64_MAX - now) / KEEPALIVE_SECOND / 2;
+	int64_t ttl_max = (INT64_MAX - now) / KEEPALIVE_SECOND / 2;
 
-	if (ttl > room) /* for ever, then */
-		ttl = room;
+	if (ttl > ttl_max) /* for ever, then */
+		ttl = ttl_max;
 	k->next = keepalive_pace_tick(k, now + ttl * KEEPALIVE_SECOND / 3);
 	k->deadline = now + ttl * KEEPALIVE_SECOND;
 }

@@ -7,7 +7,7 @@
 #include <stdint.h>
 
 #define KEEPALIVE_SECOND INT64_C(1000000000)
-#define KEEPALIVE_PAUSE (KEEPALIVE_SECOND / 2) /* before asking again */
+#define KEEPALIVE_PAUSE_NS (KEEPALIVE_SECOND / 2) /* before asking again */
 
 /* All times are nanoseconds of one clock. */
 struct keepalive_pace {

@@ -86,8 +86,8 @@ static int probe_connect_host(struct pool *p, const char *address)
 	return fd;
 }
 
-/* probe_lead asks a proxy for a tunnel to the server. Returns: NULL, or the proxy's refusal. */
-static const char *probe_lead(
+/* probe_tunnel asks a proxy for a tunnel to the server. Returns: NULL, or the proxy's refusal. */
+static const char *probe_tunnel(
 	int fd, struct pool *p, const struct http_proxy *proxy, const char *server)
 {
 	const char *request = pool_printf(p, "CONNECT %s HTTP/1.1\r\nHost: %s\r\n%s%s\r\n", server,
@@ -117,7 +117,7 @@ const char *probe_open(struct probe *b, struct pool *p, const char *address,
 						  : probe_connect_host(p, address);
 	if (b->fd < 0)
 		return "it cannot be reached";
-	return proxy ? probe_lead(b->fd, p, proxy, server) : NULL;
+	return proxy ? probe_tunnel(b->fd, p, proxy, server) : NULL;
 }
 
 void probe_close(struct probe *b)

@@ -156,10 +156,10 @@ static struct rpc_result rpc_send(struct rpc *r, struct rpc_endpoint *e, const s
 	grpc_metadata_array_init(&a.trailing);
 	rpc_metadata_fill(r, false, &a.metadata);
 	rpc_start(call, sent, &a);
-	rpc_enlist(r, &running, call);
+	rpc_register_call(r, &running, call);
 	while (tag != call) /* the library ends the call when its time is up */
 		rpc_wait(r, gpr_inf_future(GPR_CLOCK_MONOTONIC), &tag);
-	rpc_dismiss(r, &running);
+	rpc_unregister_call(r, &running);
 	result = rpc_result(r, m, &a);
 	rpc_answer_free(&a);
 	grpc_byte_buffer_destroy(sent);
@@ -208,18 +208,18 @@ static void rpc_pause(
 	size_t quorum = r->n / 2 + 1;
 
 	if (attempt && attempt % quorum == 0)
-		rpc_sleep(r, rpc_backoff(m->patient ? attempt / quorum : 1), deadline);
+		rpc_sleep(r, rpc_backoff(m->retry_forever ? attempt / quorum : 1), deadline);
 }
 
 /* rpc_unconnected is what becomes of an attempt for which there is no connection. */
 static struct rpc_result rpc_unconnected(struct rpc *r)
 {
-	const char *why = rpc_is_interrupted(r) ? NULL : rpc_why(r);
+	const char *reason = rpc_is_interrupted(r) ? NULL : rpc_connect_error(r);
 
 	return (struct rpc_result){
 		.code = rpc_is_interrupted(r) ? GRPC_STATUS_CANCELLED
 					      : GRPC_STATUS_DEADLINE_EXCEEDED,
-		.description = why ? why : RPC_DEADLINE_EXCEEDED,
+		.description = reason ? reason : RPC_DEADLINE_EXCEEDED,
 	};
 }
 
@@ -252,7 +252,7 @@ bool rpc_stale_login(const struct rpc *r, const char *error)
 /* rpc_again tells whether a call that has failed is worth another attempt. */
 static bool rpc_again(const struct rpc_method *m, const struct rpc_result *result)
 {
-	if (m->patient)
+	if (m->retry_forever)
 		return !rpc_status_final(result->code, result->description, false);
 	return result->elsewhere || (m->repeatable && rpc_status_retry(result->code));
 }
@@ -262,7 +262,7 @@ static const char *rpc_attempts(struct rpc *r, const struct rpc_method *m,
 {
 	struct rpc_result result = {0};
 
-	for (unsigned attempt = 0; attempt < RPC_MAX_ATTEMPTS || m->patient; attempt++) {
+	for (unsigned attempt = 0; attempt < RPC_MAX_ATTEMPTS || m->retry_forever; attempt++) {
 		const char *bad;
 
 		rpc_pause(r, m, attempt, deadline);
@@ -277,7 +277,7 @@ static const char *rpc_attempts(struct rpc *r, const struct rpc_method *m,
 			return RPC_DEADLINE_EXCEEDED;
 		if (rpc_stale_login(r, result.description)) {
 			bad = rpc_login(r);
-			if (bad && !(m->patient && r->login_later))
+			if (bad && !(m->retry_forever && r->login_later))
 				return bad;
 		} else if (!rpc_again(m, &result)) {
 			break;
@@ -308,13 +308,13 @@ const char *rpc_call(struct rpc *r, const struct rpc_method *m, const ProtobufCM
 	return error;
 }
 
-const char *rpc_call_patiently(struct rpc *r, const struct rpc_method *m,
+const char *rpc_call_until_answered(struct rpc *r, const struct rpc_method *m,
 	const ProtobufCMessage *request, ProtobufCMessage **reply)
 {
-	struct rpc_method patient = *m;
+	struct rpc_method retried = *m;
 
-	patient.patient = true;
-	return rpc_call(r, &patient, request, RPC_FOREVER, reply);
+	retried.retry_forever = true;
+	return rpc_call(r, &retried, request, RPC_FOREVER, reply);
 }
 
 /* --- who asks ----------------------------------------------------------------------- */

@@ -44,7 +44,7 @@ struct rpc_config {
 	int64_t max_request; /* bytes of a message; 0: 2 MiB */
 	int64_t max_reply;   /* 0: no limit */
 	struct rpc_tls tls;
-	bool alone; /* share no connection with others of the same endpoint */
+	bool own_connection; /* share no connection with others of the same endpoint */
 	/* For rpc_login() and for renewing tokens. NULL: no user. */
 	const char *user;
 	const char *password;
@@ -54,8 +54,8 @@ struct rpc_config {
 struct rpc_method {
 	const char *name; /* "/etcdserverpb.KV/Range" */
 	const ProtobufCMessageDescriptor *request, *reply;
-	bool repeatable; /* changes nothing: may be sent again */
-	bool patient;    /* see rpc_call_patiently() */
+	bool repeatable;    /* changes nothing: may be sent again */
+	bool retry_forever; /* see rpc_call_until_answered() */
 };
 
 extern const struct rpc_method rpc_range, rpc_put, rpc_delete_range, rpc_txn, rpc_compact;
@@ -120,10 +120,10 @@ const char *rpc_connect(struct pool *p, const struct rpc_config *config, struct 
 const char *rpc_call(struct rpc *r, const struct rpc_method *m, const ProtobufCMessage *request,
 	int64_t timeout, ProtobufCMessage **reply);
 
-/* rpc_call_patiently retries a call until a server answers or refuses it, even if m is not
+/* rpc_call_until_answered retries a call until a server answers or refuses it, even if m is not
  * repeatable. Use it for calls that are safe to repeat and must survive restarts of servers and
  * proxies. */
-const char *rpc_call_patiently(struct rpc *r, const struct rpc_method *m,
+const char *rpc_call_until_answered(struct rpc *r, const struct rpc_method *m,
 	const ProtobufCMessage *request, ProtobufCMessage **reply);
 
 /* rpc_interrupt makes r's current and future calls fail with RPC_INTERRUPTED. Any thread may call

@@ -58,10 +58,10 @@ static grpc_channel_credentials *rpc_credentials(struct pool *p, const struct rp
 enum {
 	RPC_RECONNECT_MS = 250, /* between attempts to connect to one endpoint */
 	RPC_RECONNECT_MAX_MS = 1000,
-	RPC_MIN_KEEPALIVE_MS = 10000, /* more often, and servers hang up */
-	RPC_LOOK_MS = 50,             /* how often waiting looks for an interruption */
-	RPC_MAX_REQUEST = 2 << 20,    /* bytes, unless told otherwise, as in etcd's client */
-	RPC_LATE_MS = 1000,           /* to wait for a connection before asking why there is none */
+	RPC_MIN_KEEPALIVE_MS = 10000,    /* more often, and servers hang up */
+	RPC_POLL_MS = 50,                /* how often waiting looks for an interruption */
+	RPC_MAX_REQUEST_BYTES = 2 << 20, /* bytes, unless told otherwise, as in etcd's client */
+	RPC_LATE_MS = 1000, /* to wait for a connection before asking why there is none */
 	RPC_BACKOFF_MS = 25,
 	RPC_BACKOFF_MAX_MS = 1000,
 };
@@ -121,7 +121,7 @@ static grpc_channel *rpc_channel(struct pool *p, const struct rpc_endpoint *e,
 		rpc_arg(GRPC_ARG_ENABLE_RETRIES, 0),
 		rpc_arg(GRPC_ARG_SERVICE_CONFIG_DISABLE_RESOLUTION, 1),
 		rpc_arg(GRPC_ARG_ENABLE_HTTP_PROXY, 0), /* which has other rules than Go's */
-		rpc_arg(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, c->alone),
+		rpc_arg(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, c->own_connection),
 		{0},
 		{0},
 		{0},
@@ -172,7 +172,7 @@ static struct rpc_endpoint rpc_endpoint(struct pool *p, const char *name, const 
 const char *rpc_open(struct pool *p, const struct rpc_config *config, struct rpc **out)
 {
 	struct rpc *r = pool_alloc(p, sizeof(*r));
-	const char *why = "no endpoint", *target;
+	const char *error = "no endpoint", *target;
 	struct rpc_endpoint *e;
 	grpc_channel_credentials *creds;
 
@@ -183,8 +183,8 @@ const char *rpc_open(struct pool *p, const struct rpc_config *config, struct rpc
 		.dial_timeout = config->dial_timeout,
 		.tls = config->tls,
 		.secure = rpc_is_secure(config),
-		.max_request =
-			config->max_request > 0 ? (size_t)config->max_request : RPC_MAX_REQUEST,
+		.max_request = config->max_request > 0 ? (size_t)config->max_request
+						       : RPC_MAX_REQUEST_BYTES,
 		.user = config->user,
 		.password = config->password};
 	r->endpoints = pool_alloc(p, config->n_endpoints * sizeof(*r->endpoints));
@@ -195,7 +195,7 @@ const char *rpc_open(struct pool *p, const struct rpc_config *config, struct rpc
 		const char *bad = endpoint_target(p, name, &target);
 
 		if (bad) {
-			why = pool_printf(p, "endpoint \"%s\": %s", name, bad);
+			error = pool_printf(p, "endpoint \"%s\": %s", name, bad);
 			continue;
 		}
 		strbuf_printf(names, "%s%s", r->n ? "," : "", name);
@@ -205,7 +205,7 @@ const char *rpc_open(struct pool *p, const struct rpc_config *config, struct rpc
 	}
 	grpc_channel_credentials_release(creds);
 	if (r->n == 0)
-		return why;
+		return error;
 	r->names = names->data;
 	r->queue = grpc_completion_queue_create_for_next(NULL);
 	pthread_mutex_init(&r->lock, NULL);
@@ -274,7 +274,7 @@ bool rpc_is_interrupted(struct rpc *r)
 	return yes;
 }
 
-void rpc_enlist(struct rpc *r, struct rpc_running *running, grpc_call *call)
+void rpc_register_call(struct rpc *r, struct rpc_running *running, grpc_call *call)
 {
 	pthread_mutex_lock(&r->lock);
 	*running = (struct rpc_running){call, r->running};
@@ -284,14 +284,14 @@ void rpc_enlist(struct rpc *r, struct rpc_running *running, grpc_call *call)
 	pthread_mutex_unlock(&r->lock);
 }
 
-void rpc_dismiss(struct rpc *r, struct rpc_running *running)
+void rpc_unregister_call(struct rpc *r, struct rpc_running *running)
 {
 	struct rpc_running **c = &r->running;
 
 	pthread_mutex_lock(&r->lock);
 	while (*c && *c != running)
 		c = &(*c)->next;
-	assert(*c); /* rpc_enlist has put it there, and it is dismissed once */
+	assert(*c); /* rpc_register_call has put it there, and it is dismissed once */
 	*c = running->next;
 	pthread_mutex_unlock(&r->lock);
 }
@@ -374,7 +374,7 @@ struct rpc_endpoint *rpc_pick(struct rpc *r, gpr_timespec deadline)
 
 	while (!rpc_is_interrupted(r)) {
 		struct rpc_endpoint *e = rpc_ready(r, deadline);
-		gpr_timespec look = rpc_deadline(RPC_LOOK_MS * INT64_C(1000000));
+		gpr_timespec next_poll = rpc_deadline(RPC_POLL_MS * INT64_C(1000000));
 		void *tag;
 
 		if (e)
@@ -382,7 +382,7 @@ struct rpc_endpoint *rpc_pick(struct rpc *r, gpr_timespec deadline)
 		rpc_explain(r, now_ns() - start > RPC_LATE_MS * INT64_C(1000000));
 		if (gpr_time_cmp(gpr_now(GPR_CLOCK_MONOTONIC), deadline) >= 0)
 			return NULL;
-		rpc_wait(r, gpr_time_min(look, deadline), &tag);
+		rpc_wait(r, gpr_time_min(next_poll, deadline), &tag);
 	}
 	return NULL;
 }
@@ -401,5 +401,5 @@ void rpc_sleep(struct rpc *r, int64_t time, gpr_timespec deadline)
 	deadline = gpr_time_min(deadline, rpc_deadline(time));
 	while (!rpc_is_interrupted(r) && gpr_time_cmp(gpr_now(GPR_CLOCK_MONOTONIC), deadline) < 0)
 		gpr_sleep_until(
-			gpr_time_min(deadline, rpc_deadline(RPC_LOOK_MS * INT64_C(1000000))));
+			gpr_time_min(deadline, rpc_deadline(RPC_POLL_MS * INT64_C(1000000))));
 }

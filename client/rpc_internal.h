@@ -88,16 +88,16 @@ struct rpc_endpoint *rpc_pick(struct rpc *r, gpr_timespec deadline);
 void rpc_log_failure(
 	struct rpc *r, const char *what, const char *target, unsigned attempt, const char *error);
 
-/* rpc_why returns why endpoints are not connected, in the wording of etcd's client; NULL if the
+/* rpc_connect_error returns why endpoints are not connected, in the wording of etcd's client; NULL if the
  * reason is unknown. */
-const char *rpc_why(struct rpc *r);
+const char *rpc_connect_error(struct rpc *r);
 
 /* rpc_explain tells the user, once per endpoint, why a reachable server can't be used. It does
  * nothing while a connection may still succeed soon, unless late is set. */
 void rpc_explain(struct rpc *r, bool late);
 
-/* rpc_why_text converts the library's connection error to the wording of rpc_why. */
-const char *rpc_why_text(struct pool *p, const char *text);
+/* rpc_connect_error_text converts the library's connection error to the wording of rpc_connect_error. */
+const char *rpc_connect_error_text(struct pool *p, const char *text);
 
 /* rpc_elsewhere records that e has answered with this error. Returns: true if e is a learner and
  * another endpoint may serve the call. */
@@ -107,10 +107,10 @@ bool rpc_elsewhere(struct rpc *r, struct rpc_endpoint *e, const char *error);
  * new token, or without one, may help. */
 bool rpc_stale_login(const struct rpc *r, const char *error);
 
-/* rpc_enlist notes that a call runs, and cancels it if r is interrupted;
- * rpc_dismiss takes it off the list. */
-void rpc_enlist(struct rpc *r, struct rpc_running *running, grpc_call *call);
-void rpc_dismiss(struct rpc *r, struct rpc_running *running);
+/* rpc_register_call notes that a call runs, and cancels it if r is interrupted;
+ * rpc_unregister_call takes it off the list. */
+void rpc_register_call(struct rpc *r, struct rpc_running *running, grpc_call *call);
+void rpc_unregister_call(struct rpc *r, struct rpc_running *running);
 
 /* rpc_payload packs a message. Ownership: the caller destroys it. */
 grpc_byte_buffer *rpc_payload(const ProtobufCMessage *m);

@@ -115,7 +115,7 @@ const char *rpc_stream_open(
 	grpc_metadata_array_init(&s->trailing);
 	rpc_metadata_fill(r, true, &s->metadata);
 	rpc_stream_start(s);
-	rpc_enlist(r, &s->running, s->call);
+	rpc_register_call(r, &s->running, s->call);
 	*out = s;
 	return NULL;
 }
@@ -263,7 +263,7 @@ void rpc_stream_close(struct rpc_stream *s)
 
 	if (!s)
 		return;
-	rpc_dismiss(s->rpc, &s->running);
+	rpc_unregister_call(s->rpc, &s->running);
 	if (!s->over) { /* it was as good as it had to be */
 		grpc_call_cancel(s->call, NULL);
 		s->rpc->brief = 0;

@@ -184,7 +184,7 @@ struct rpc_config session_config(struct ctl *ctl, const char *const *endpoints, 
 
 int64_t session_timeout(const struct ctl *ctl)
 {
-	return ctl->command->patient ? RPC_FOREVER : flag_int(&ctl->flags, "command-timeout");
+	return ctl->command->no_timeout ? RPC_FOREVER : flag_int(&ctl->flags, "command-timeout");
 }
 
 int session_connect(struct ctl *ctl, struct rpc **out)

@@ -24,18 +24,18 @@ static void session_add_endpoint(struct ctl *ctl, const char *scheme, const stru
 /* session_ask_dns returns NULL, or why there are no such records. */
 static const char *session_ask_dns(struct ctl *ctl, const char *scheme, const char *service)
 {
-	const char *suffix = flag_string(&ctl->flags, "discovery-srv-name"), *why = NULL;
+	const char *suffix = flag_string(&ctl->flags, "discovery-srv-name"), *reason = NULL;
 	struct srv_records found;
 
 	service = pool_printf(ctl->pool, "%s%s%s", service, *suffix ? "-" : "", suffix);
 	char *error = srv_lookup(service, flag_string(&ctl->flags, "discovery-srv"), &found);
 	if (error)
-		why = pool_printf(ctl->pool, "%s", error);
+		reason = pool_printf(ctl->pool, "%s", error);
 	free(error);
 	for (size_t i = 0; i < found.n; i++)
 		session_add_endpoint(ctl, scheme, &found.v[i]);
 	srv_free(&found);
-	return why;
+	return reason;
 }
 
 int session_discover(struct ctl *ctl)

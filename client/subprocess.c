@@ -54,14 +54,14 @@ static char **subprocess_environ(struct ctl *ctl, const char *const *extra, size
 /* subprocess_cannot words why a program did not even start. */
 static const char *subprocess_cannot(struct ctl *ctl, const char *program, int error)
 {
-	const char *why = error == ENOENT   ? "no such file or directory"
-			  : error == EACCES ? "permission denied"
-					    : strerror(error);
+	const char *reason = error == ENOENT   ? "no such file or directory"
+			     : error == EACCES ? "permission denied"
+					       : strerror(error);
 
 	if (!strchr(program, '/'))
 		return pool_printf(ctl->pool, "exec: %s: executable file not found in $PATH",
 			go_quoted(ctl->pool, program));
-	return pool_printf(ctl->pool, "fork/exec %s: %s", program, why);
+	return pool_printf(ctl->pool, "fork/exec %s: %s", program, reason);
 }
 
 /* subprocess_signal names a signal as Go does. */

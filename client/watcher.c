@@ -163,14 +163,14 @@ static struct watch *watcher_find(struct watcher *w, const Etcdserverpb__WatchRe
  * progress says, behind what it has not missed. One from a later revision stays there. */
 static void watcher_advance(struct watch *watch, const Etcdserverpb__WatchResponse *r)
 {
-	int64_t seen = 0;
+	int64_t revision = 0;
 
 	if (r->n_events && r->events[r->n_events - 1]->kv)
-		seen = r->events[r->n_events - 1]->kv->mod_revision;
+		revision = r->events[r->n_events - 1]->kv->mod_revision;
 	else if (r->header && (!r->created || watch->from_now))
-		seen = r->header->revision;
-	if (seen >= watch->spec.rev)
-		watch->spec.rev = seen + 1;
+		revision = r->header->revision;
+	if (revision >= watch->spec.rev)
+		watch->spec.rev = revision + 1;
 	watch->from_now = false;
 }
 

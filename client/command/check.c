@@ -12,7 +12,7 @@
 #include "client/session.h"
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 
-#define CHECK_TIMEOUT (INT64_C(30) * 1000000000) /* of what is done afterwards */
+#define CHECK_TIMEOUT_NS (INT64_C(30) * 1000000000) /* of what is done afterwards */
 
 enum { CHECK_SECONDS = 60 };
 
@@ -54,7 +54,7 @@ static int check_empty(struct ctl *ctl, struct rpc *rpc, const char *prefix)
 	request.key = pool_bytes(prefix);
 	request.range_end = kv_request_prefix_end(ctl->pool, request.key);
 	request.limit = 1;
-	error = rpc_call(rpc, &rpc_range, &request.base, 2 * CHECK_TIMEOUT, &reply);
+	error = rpc_call(rpc, &rpc_range, &request.base, 2 * CHECK_TIMEOUT_NS, &reply);
 	if (error)
 		return ctl_fail(ctl, CTL_ERROR, "%s", error);
 	if (((Etcdserverpb__RangeResponse *)reply)->n_kvs)
@@ -73,7 +73,7 @@ static const char *check_compact(struct ctl *ctl, struct rpc *rpc, int64_t revis
 	fprintf(ctl->out, "Compacting with revision %" PRId64 "\n", revision);
 	request.revision = revision;
 	request.physical = true;
-	error = rpc_call(rpc, &rpc_compact, &request.base, CHECK_TIMEOUT, &reply);
+	error = rpc_call(rpc, &rpc_compact, &request.base, CHECK_TIMEOUT_NS, &reply);
 	if (!error)
 		fprintf(ctl->out, "Compacted with revision %" PRId64 "\n", revision);
 	return error;
@@ -87,7 +87,7 @@ static const char *check_defrag(struct ctl *ctl, const char *endpoint)
 
 	fprintf(ctl->out, "Defragmenting %s\n", go_quoted(ctl->pool, endpoint));
 	error = session_ask(
-		ctl, &endpoint, 1, &rpc_defragment, &request.base, CHECK_TIMEOUT, &reply);
+		ctl, &endpoint, 1, &rpc_defragment, &request.base, CHECK_TIMEOUT_NS, &reply);
 	if (!error)
 		fprintf(ctl->out, "Defragmented %s\n", go_quoted(ctl->pool, endpoint));
 	return error;
@@ -133,7 +133,7 @@ static int check_load(struct ctl *ctl, struct rpc *rpc, const struct benchmark_c
 static int check_clean(struct ctl *ctl, struct rpc *rpc, const char *prefix)
 {
 	int64_t revision;
-	const char *error = check_delete(ctl, rpc, prefix, CHECK_TIMEOUT, &revision);
+	const char *error = check_delete(ctl, rpc, prefix, CHECK_TIMEOUT_NS, &revision);
 
 	if (!error && flag_bool(&ctl->flags, "auto-compact"))
 		error = check_compact(ctl, rpc, revision);

@@ -8,7 +8,7 @@
 
 #define ELECT_EXPIRED "elect: session expired"
 
-enum { ELECT_TTL = 60 }; /* seconds */
+enum { ELECT_TTL_SECONDS = 60 }; /* seconds */
 
 /* --- standing for election -------------------------------------------------------- */
 
@@ -36,7 +36,7 @@ struct elect_observer {
 	struct rpc *rpc;
 	ProtobufCBinaryData prefix;
 	struct pool pool; /* of one leader's time */
-	Etcdserverpb__RangeResponse seen;
+	Etcdserverpb__RangeResponse response;
 	Mvccpb__KeyValue *kvs[1];
 	int code; /* why it could not be shown */
 };
@@ -45,13 +45,13 @@ struct elect_observer {
 static void elect_show(struct elect_observer *o, Etcdserverpb__ResponseHeader *header,
 	Mvccpb__KeyValue *kv, int64_t count)
 {
-	etcdserverpb__range_response__init(&o->seen);
-	o->seen.header = header;
+	etcdserverpb__range_response__init(&o->response);
+	o->response.header = header;
 	o->kvs[0] = kv;
-	o->seen.kvs = o->kvs;
-	o->seen.n_kvs = 1;
-	o->seen.count = count;
-	o->code = printer_reply(o->ctl, &o->seen.base);
+	o->response.kvs = o->kvs;
+	o->response.n_kvs = 1;
+	o->response.count = count;
+	o->code = printer_reply(o->ctl, &o->response.base);
 	fflush(o->ctl->out);
 }
 
@@ -65,7 +65,7 @@ static const Etcdserverpb__RangeResponse *elect_leader(struct elect_observer *o)
 	request.limit = 1;
 	request.sort_order = ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__ASCEND;
 	request.sort_target = ETCDSERVERPB__RANGE_REQUEST__SORT_TARGET__CREATE;
-	if (rpc_call_patiently(o->rpc, &rpc_range, &request.base, &reply))
+	if (rpc_call_until_answered(o->rpc, &rpc_range, &request.base, &reply))
 		return NULL;
 	return (const void *)reply;
 }
@@ -125,8 +125,8 @@ static bool elect_follow(
 	return deleted;
 }
 
-/* elect_reign observes one leader. Returns: whether to go on with the next. */
-static bool elect_reign(struct elect_observer *o)
+/* elect_observe_leader observes one leader. Returns: whether to go on with the next. */
+static bool elect_observe_leader(struct elect_observer *o)
 {
 	const Etcdserverpb__RangeResponse *r = elect_leader(o);
 	Etcdserverpb__ResponseHeader *header;
@@ -155,7 +155,7 @@ static const char *elect_observe(struct ctl *ctl, struct election *e)
 	do {
 		pool_init(&o.pool);
 		rpc_use_pool(o.rpc, &o.pool);
-		more = elect_reign(&o);
+		more = elect_observe_leader(&o);
 		rpc_use_pool(o.rpc, ctl->pool);
 		pool_free(&o.pool);
 	} while (more);
@@ -183,7 +183,7 @@ static int elect_run(struct ctl *ctl)
 	if (!code && ctl->flags.n_args == 2 && listen)
 		code = ctl_fail(ctl, CTL_BAD_ARGS, "proposal given but -l is set");
 	if (!code)
-		code = election_open(ctl, ELECT_TTL, &e);
+		code = election_open(ctl, ELECT_TTL_SECONDS, &e);
 	if (code)
 		return code;
 	error = listen ? elect_observe(ctl, e) : elect_campaign(ctl, e);

@@ -146,13 +146,13 @@ const struct command command_lease = {
 			.summary = "Get lease information",
 			.flags = FLAGS(
 				{"keys", 0, FLAG_BOOL, "false", "Get keys attached to this lease"}),
-			.run = lease_time_to_live_run, .patient = true),
+			.run = lease_time_to_live_run, .no_timeout = true),
 		COMMAND(.name = "list", .summary = "List all active leases", .run = lease_list_run,
-			.patient = true),
+			.no_timeout = true),
 		COMMAND(.name = "keep-alive", .arguments = "[options] <leaseID>",
 			.summary = "Keeps leases alive (renew)",
 			.flags = FLAGS({"once", 0, FLAG_BOOL, "false",
 				"Resets the keep-alive time to its original value and exits "
 				"immediately"}),
-			.run = lease_keep_alive_run, .patient = true)),
+			.run = lease_keep_alive_run, .no_timeout = true)),
 };

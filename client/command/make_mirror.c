@@ -110,7 +110,7 @@ static const char *mirror_batch(
 	request.range_end = end;
 	request.limit = m->batch;
 	request.revision = m->revision;
-	error = rpc_call_patiently(m->from, &rpc_range, &request.base, &reply);
+	error = rpc_call_until_answered(m->from, &rpc_range, &request.base, &reply);
 	r = (const void *)reply;
 	key->len = 0;
 	if (error)
@@ -168,8 +168,8 @@ static const char *mirror_copy(struct mirror *m)
 	return error;
 }
 
-/* mirror_look asks for a revision, and whether there are keys. */
-static const char *mirror_look(
+/* mirror_probe asks for a revision, and whether there are keys. */
+static const char *mirror_probe(
 	struct rpc *rpc, Etcdserverpb__RangeRequest *request, int64_t *revision, bool *any)
 {
 	const Etcdserverpb__RangeResponse *r;
@@ -178,7 +178,7 @@ static const char *mirror_look(
 
 	request->limit = 1;
 	request->keys_only = true;
-	error = rpc_call_patiently(rpc, &rpc_range, &request->base, &reply);
+	error = rpc_call_until_answered(rpc, &rpc_range, &request->base, &reply);
 	r = (const void *)reply;
 	*revision = !error && r->header ? r->header->revision : 0;
 	*any = !error && r->n_kvs;
@@ -195,10 +195,10 @@ static const char *mirror_base(struct mirror *m)
 	int64_t last;
 
 	here.key = pool_bytes("foo"); /* any */
-	error = mirror_look(m->from, &here, &m->revision, &any);
+	error = mirror_probe(m->from, &here, &m->revision, &any);
 	mirror_range(m->to_prefix, m->ctl->pool, &there);
 	/* who may only write there cannot look for what is old */
-	if (!error && mirror_look(m->to, &there, &last, &old))
+	if (!error && mirror_probe(m->to, &there, &last, &old))
 		old = false;
 	if (!error)
 		error = mirror_copy(m);

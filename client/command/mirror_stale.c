@@ -56,7 +56,7 @@ static const char *stale_txn(
 		op->request_delete_range->key = list[i]->key;
 		txn.success[i] = op;
 	}
-	error = rpc_call_patiently(m->to, &rpc_txn, &txn.base, &reply);
+	error = rpc_call_until_answered(m->to, &rpc_txn, &txn.base, &reply);
 	*deleted = !error && ((const Etcdserverpb__TxnResponse *)reply)->succeeded;
 	return error;
 }
@@ -124,7 +124,8 @@ const char *mirror_stale_find(struct mirror *m, int64_t last)
 	request.max_mod_revision = last;
 	mirror_range(m->to_prefix, &m->pool, &request);
 	do {
-		const char *error = rpc_call_patiently(m->to, &rpc_range, &request.base, &reply);
+		const char *error =
+			rpc_call_until_answered(m->to, &rpc_range, &request.base, &reply);
 
 		if (error)
 			return error;
@@ -181,7 +182,7 @@ static const char *stale_read(struct mirror *m, struct mirror_stale *s)
 	const char *error;
 
 	request.key = s->key;
-	error = rpc_call_patiently(m->to, &rpc_range, &request.base, &reply);
+	error = rpc_call_until_answered(m->to, &rpc_range, &request.base, &reply);
 	r = (const void *)reply;
 	if (error)
 		return error;

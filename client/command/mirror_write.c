@@ -109,7 +109,7 @@ static const char *mirror_send(struct mirror *m, Etcdserverpb__RequestOp **ops, 
 		method = puts ? &rpc_put : &rpc_delete_range;
 		request = puts ? &ops[0]->request_put->base : &ops[0]->request_delete_range->base;
 	}
-	error = rpc_call_patiently(m->to, method, request, &reply);
+	error = rpc_call_until_answered(m->to, method, request, &reply);
 	if (error)
 		return error;
 	/* (what deletes may have found nothing, and then names another's revision) */

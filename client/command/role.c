@@ -96,7 +96,7 @@ static int role_revoke_permission_run(struct ctl *ctl)
 
 #define ROLE_COMMAND(name_, summary_, method_)                                                     \
 	COMMAND(.name = name_, .arguments = "<role name>", .summary = summary_,                    \
-		.run = session_run, .method = method_, .patient = true,                            \
+		.run = session_run, .method = method_, .no_timeout = true,                         \
 		.misuse = "role " name_ " command requires role name as its argument")
 
 #define ROLE_RANGE_FLAGS(verb_)                                                                    \
@@ -113,13 +113,13 @@ const struct command command_role = {
 		ROLE_COMMAND("delete", "Deletes a role", &rpc_role_delete),
 		ROLE_COMMAND("get", "Gets detailed information of a role", &rpc_role_get),
 		COMMAND(.name = "list", .summary = "Lists all roles", .run = session_run,
-			.method = &rpc_role_list, .patient = true,
+			.method = &rpc_role_list, .no_timeout = true,
 			.misuse = "role list command requires no arguments"),
 		COMMAND(.name = "grant-permission",
 			.arguments = "[options] <role name> <permission type> <key> [endkey]",
 			.summary = "Grants a key to a role", .flags = ROLE_RANGE_FLAGS("grant"),
-			.run = role_grant_permission_run, .patient = true),
+			.run = role_grant_permission_run, .no_timeout = true),
 		COMMAND(.name = "revoke-permission", .arguments = "<role name> <key> [endkey]",
 			.summary = "Revokes a key from a role", .flags = ROLE_RANGE_FLAGS("revoke"),
-			.run = role_revoke_permission_run, .patient = true)),
+			.run = role_revoke_permission_run, .no_timeout = true)),
 };

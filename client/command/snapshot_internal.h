@@ -26,7 +26,7 @@ struct snapshot_progress {
 };
 
 void snapshot_progress_start(struct snapshot_progress *p, struct ctl *ctl, const char *what);
-void snapshot_progress_tell(struct snapshot_progress *p, uint64_t done, uint64_t total);
+void snapshot_progress_update(struct snapshot_progress *p, uint64_t done, uint64_t total);
 /* snapshot_progress_end removes the line, before something else is printed. */
 void snapshot_progress_end(struct snapshot_progress *p);
 

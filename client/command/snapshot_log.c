@@ -63,7 +63,7 @@ void snapshot_progress_start(struct snapshot_progress *p, struct ctl *ctl, const
 	p->next_ns = now_ns() + PROGRESS_NS;
 }
 
-void snapshot_progress_tell(struct snapshot_progress *p, uint64_t done, uint64_t total)
+void snapshot_progress_update(struct snapshot_progress *p, uint64_t done, uint64_t total)
 {
 	struct pool pool;
 	int64_t now;

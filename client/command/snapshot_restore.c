@@ -33,7 +33,7 @@ static const struct flag_def restore_flags[] = {
 
 static void restore_progress(void *arg, uint64_t done, uint64_t total)
 {
-	snapshot_progress_tell(arg, done, total);
+	snapshot_progress_update(arg, done, total);
 }
 
 static void restore_log(struct ctl *ctl, const struct offline_restore *r, const char *msg)

@@ -86,7 +86,8 @@ static const char *save_receive(struct save *s, struct rpc_stream *stream)
 			error = save_write(s, r->blob.data, r->blob.len);
 			if (*r->version && !*s->version)
 				s->version = pool_printf(s->ctl->pool, "%s", r->version);
-			snapshot_progress_tell(&s->progress, s->size, s->size + r->remaining_bytes);
+			snapshot_progress_update(
+				&s->progress, s->size, s->size + r->remaining_bytes);
 		}
 		pool_free(&pool);
 		if (event == RPC_STREAM_END)
@@ -195,7 +196,7 @@ static const char *save_connected(struct save *s)
 
 static void save_progress(void *arg, uint64_t done, uint64_t total)
 {
-	snapshot_progress_tell(arg, done, total);
+	snapshot_progress_update(arg, done, total);
 }
 
 static const char *save_offline(struct save *s)
@@ -248,8 +249,8 @@ static int save_online(struct save *s)
 	return error ? ctl_fail(ctl, CTL_INTERRUPTED, "%s", error) : CTL_OK;
 }
 
-/* save_told says that all went well, where it does not stand amid the data. */
-static void save_told(struct save *s)
+/* save_report says that all went well, where it does not stand amid the data. */
+static void save_report(struct save *s)
 {
 	FILE *out = save_target_is_output(&s->target) ? s->ctl->err : s->ctl->out;
 
@@ -271,7 +272,7 @@ static int save_run(struct ctl *ctl)
 	else if ((error = save_offline(&s)))
 		code = ctl_fail(ctl, CTL_ERROR, "%s", error);
 	if (!code)
-		save_told(&s);
+		save_report(&s);
 	save_target_close(&s.target);
 	return code;
 }

@@ -33,9 +33,9 @@ static int txn_read(struct ctl *ctl, const char **line)
 	return CTL_OK;
 }
 
-/* txn_room returns the list with room for one more than n elements: it is
+/* txn_reserve returns the list with room for one more than n elements: it is
  * copied to twice its size whenever n is a power of two. */
-static void *txn_room(struct pool *p, void *list, size_t n, size_t size)
+static void *txn_reserve(struct pool *p, void *list, size_t n, size_t size)
 {
 	if (n & (n - 1))
 		return list;
@@ -53,7 +53,7 @@ static int txn_compares(struct ctl *ctl, Etcdserverpb__TxnRequest *txn)
 		code = txn_read(ctl, &line);
 		if (code || *line == '\0')
 			return code;
-		txn->compare = txn_room(ctl->pool, txn->compare, n, sizeof(*txn->compare));
+		txn->compare = txn_reserve(ctl->pool, txn->compare, n, sizeof(*txn->compare));
 		code = txn_line_compare(ctl, line, &txn->compare[n]);
 		if (code)
 			return code;
@@ -70,7 +70,7 @@ static int txn_requests(struct ctl *ctl, Etcdserverpb__RequestOp ***ops, size_t 
 		code = txn_read(ctl, &line);
 		if (code || *line == '\0')
 			return code;
-		*ops = txn_room(ctl->pool, *ops, *n, sizeof(**ops));
+		*ops = txn_reserve(ctl->pool, *ops, *n, sizeof(**ops));
 		code = txn_line_request(ctl, line, &(*ops)[*n]);
 		if (code)
 			return code;
@@ -114,5 +114,5 @@ const struct command command_txn = {
 	.flags = FLAGS(
 		{"interactive", 'i', FLAG_BOOL, "false", "Input transaction in interactive mode"}),
 	.run = txn_run,
-	.patient = true,
+	.no_timeout = true,
 };

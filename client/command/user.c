@@ -101,7 +101,7 @@ static const struct command user_add = {
 		{"no-password", 0, FLAG_BOOL, "false",
 			"Create a user without password (CN based auth only)"}),
 	.run = user_add_run,
-	.patient = true,
+	.no_timeout = true,
 };
 
 /* --- passwd ----------------------------------------------------------------------- */
@@ -126,7 +126,7 @@ static const struct command user_passwd = {
 	.flags = FLAGS({"interactive", 0, FLAG_BOOL, "true",
 		"If true, read password from stdin instead of interactive terminal"}),
 	.run = user_passwd_run,
-	.patient = true,
+	.no_timeout = true,
 };
 
 /* --- get -------------------------------------------------------------------------- */
@@ -186,7 +186,7 @@ static const struct command user_get = {
 	.flags = FLAGS(
 		{"detail", 0, FLAG_BOOL, "false", "Show permissions of roles granted to the user"}),
 	.run = user_get_run,
-	.patient = true,
+	.no_timeout = true,
 };
 
 /* --- the others ------------------------------------------------------------------- */
@@ -197,19 +197,19 @@ const struct command command_user = {
 	.summary = "User related commands",
 	.children = COMMANDS(&user_add, &user_get, &user_passwd,
 		COMMAND(.name = "delete", .arguments = "<user name>", .summary = "Deletes a user",
-			.run = session_run, .method = &rpc_user_delete, .patient = true,
+			.run = session_run, .method = &rpc_user_delete, .no_timeout = true,
 			.misuse = "user delete command requires user name as its argument"),
 		COMMAND(.name = "list", .summary = "Lists all users", .run = session_run,
-			.method = &rpc_user_list, .patient = true,
+			.method = &rpc_user_list, .no_timeout = true,
 			.misuse = "user list command requires no arguments"),
 		COMMAND(.name = "grant-role", .arguments = "<user name> <role name>",
 			.summary = "Grants a role to a user", .run = session_run,
-			.method = &rpc_user_grant_role, .patient = true,
+			.method = &rpc_user_grant_role, .no_timeout = true,
 			.misuse = "user grant command requires user name and role name as its "
 				  "argument"),
 		COMMAND(.name = "revoke-role", .arguments = "<user name> <role name>",
 			.summary = "Revokes a role from a user", .run = session_run,
-			.method = &rpc_user_revoke_role, .patient = true,
+			.method = &rpc_user_revoke_role, .no_timeout = true,
 			.misuse = "user revoke-role requires user name and role name as its "
 				  "argument")),
 };

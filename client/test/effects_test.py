@@ -222,7 +222,7 @@ def test_watch_while_the_server_starts_again() -> None:
         equal(["PUT", "k", "2"], watch.lines(3))
 
 
-def test_watch_that_tells_how_far_it_is() -> None:
+def test_watch_reports_progress() -> None:
     """And goes on behind that, where the server starts again."""
     with Server(args=["--experimental-watch-progress-notify-interval=100ms"]) as s, \
             Running(s, "watch", "k", "--rev=2", "--progress-notify") as watch:

@@ -69,11 +69,11 @@ class _Connection:
         self.ended: Set[int] = set() # by the proxy
         files = client.makefile("rb"), server.makefile("rb")
         self.server.send(files[0].read(len(h2.PREFACE)))
-        for file, back, to, seen in ((files[0], self.client, self.server, self.asked),
+        for file, back, to, on_frame in ((files[0], self.client, self.server, self.asked),
                                      (files[1], self.server, self.client, self.answered)):
-            threading.Thread(target=self.carry, args=(file, back, to, seen), daemon=True).start()
+            threading.Thread(target=self.carry, args=(file, back, to, on_frame), daemon=True).start()
 
-    def carry(self, file: BinaryIO, back: _Side, to: _Side, seen: Callable[[int, int, int], None]) -> None:
+    def carry(self, file: BinaryIO, back: _Side, to: _Side, on_frame: Callable[[int, int, int], None]) -> None:
         with contextlib.suppress(OSError, ValueError):
             while len(head := file.read(9)) == 9:
                 payload = file.read(int.from_bytes(head[:3], "big"))
@@ -83,7 +83,7 @@ class _Connection:
                 # (fields of headers are numbered by all that came before)
                 elif kind in (h2.HEADERS, h2.CONTINUATION) or stream not in self.ended:
                     to.send(head + payload)
-                seen(kind, flags, stream)
+                on_frame(kind, flags, stream)
         self.close()
 
     def close(self) -> None:

@@ -58,18 +58,18 @@ def words():
         b.streams(1)
         b.ctl("put", "a", "first")
         watch.says(3) # so it knows from where to go on
-        seen = b"PUT\na\nfirst\n"
+        expected = b"PUT\na\nfirst\n"
         for name, word in WORDS.items():
             b.streams(1)
             b.proxy.end(word)
             b.ctl("put", "a", name)
-            seen += b"PUT\na\n%s\n" % name.encode()
-            watch.says(seen.count(b"\n"))
+            expected += b"PUT\na\n%s\n" % name.encode()
+            watch.says(expected.count(b"\n"))
             if watch.proc.poll() is not None:
                 break
         watch.proc.terminate()
         got = watch.result()
-        beside.check("events after each word", got[1] == seen and beside.sound(got), repr(got))
+        beside.check("events after each word", got[1] == expected and beside.sound(got), repr(got))
 
 
 def outages():
@@ -137,14 +137,14 @@ def leases():
     """A lease is kept alive over one stream after the other."""
     with Behind() as b:
         lease = b.ctl("lease", "grant", "600").split()[1]
-        keeper = start(b.proxy, "lease", "keep-alive", lease)
+        keepalive = start(b.proxy, "lease", "keep-alive", lease)
         for times in range(1, 4):
             b.streams(1)
-            keeper.says(times)
+            keepalive.says(times)
             b.proxy.end(reset(CANCEL))
-        keeper.says(4)
-        keeper.proc.terminate()
-        got = keeper.result()
+        keepalive.says(4)
+        keepalive.proc.terminate()
+        got = keepalive.result()
         beside.check("kept alive", got[1].count(b"keepalived with TTL(600)\n") >= 4, repr(got))
 
 
@@ -183,7 +183,7 @@ def snapshots():
         beside.check("given up", got[0] == 5 and b"status: 503" in got[2] and os.listdir(d) == ["saved"], repr(got))
 
 
-def calm():
+def backoff():
     """Where no stream can be had, it asks less and less often, and says so once."""
     with Behind() as b:
         b.proxy.refusal = page(503)
@@ -219,4 +219,4 @@ def last_words():
 
 
 if __name__ == "__main__":
-    beside.main((words, outages, turns, leases, mirrors, snapshots, calm, last_words), pair=False)
+    beside.main((words, outages, turns, leases, mirrors, snapshots, backoff, last_words), pair=False)

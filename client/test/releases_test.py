@@ -151,7 +151,7 @@ def test_socket_of_a_file():
         s.stop()
 
 
-def test_why_nobody_is_reached():
+def test_connect_errors():
     """It says so if it had the time to find out."""
     with socket.socket() as refuses: # bound, but deaf
         refuses.bind(("127.0.0.1", 0))

@@ -54,10 +54,10 @@ class Place:
         p = self.run(path)
         equal((0, b"Snapshot saved at %s\n" % path.encode()), (p.returncode, p.stdout), p.stderr)
 
-    def fails(self, path: str, why: str, args: tuple[str, ...] = (), **more: object) -> None:
+    def fails(self, path: str, reason: str, args: tuple[str, ...] = (), **more: object) -> None:
         p = self.run(path, *args, **more)
         last = p.stderr.decode().strip().split("\n")[-1]
-        assert p.returncode not in (0, None) and why in last, (p.returncode, last)
+        assert p.returncode not in (0, None) and reason in last, (p.returncode, last)
 
     def make(self, name: str, data: bytes = OLD) -> str:
         with open(self.path(name), "wb") as f:

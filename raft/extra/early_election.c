@@ -6,9 +6,9 @@
  * one asks. */
 #define ASKS 5
 
-bool early_link_is_dead(const struct early_link *l, uint64_t patience)
+bool early_link_is_dead(const struct early_link *l, uint64_t reset_timeout)
 {
-	return !l->hears && !l->is_heard && l->refused && (l->closed || l->parted >= patience);
+	return !l->hears && !l->is_heard && l->refused && (l->closed || l->parted >= reset_timeout);
 }
 
 void early_election_end(struct early_election *e)

@@ -47,7 +47,7 @@ struct early_link {
 
 /* early_link_is_dead tells whether the other process seems to have ended. If its connections were
  * reset and not closed, the answer is false until they have been missing for the time patience. */
-bool early_link_is_dead(const struct early_link *l, uint64_t patience);
+bool early_link_is_dead(const struct early_link *l, uint64_t reset_timeout);
 
 #define EARLY_ELECTION_NEVER UINT64_MAX
 

@@ -35,7 +35,7 @@ static void check_has_machine(const struct raft_cluster *c, const char *function
 
 /* ---- The network ------------------------------------------------------------------ */
 
-struct letter {
+struct packet {
 	struct raft_cluster *cluster;
 	struct raft_message m;
 	unsigned cuts; /* of its link, when it was sent */
@@ -46,20 +46,20 @@ static unsigned *cuts_of(const struct raft_cluster *c, raft_id from, raft_id to)
 	return &c->cuts[from * (c->net.nodes + 1) + to];
 }
 
-static void arrive(void *letter, bool lost)
+static void arrive(void *payload, bool lost)
 {
-	struct letter *l = letter;
+	struct packet *p = payload;
 
-	if (lost || l->cuts != *cuts_of(l->cluster, l->m.from, l->m.to))
-		raft_message_free(&l->m);
+	if (lost || p->cuts != *cuts_of(p->cluster, p->m.from, p->m.to))
+		raft_message_free(&p->m);
 	else
-		l->cluster->program->receive(l->cluster->node[l->m.to], &l->m);
-	free(l);
+		p->cluster->program->receive(p->cluster->node[p->m.to], &p->m);
+	free(p);
 }
 
 bool raft_cluster_send(struct raft_cluster *c, struct raft_message *m)
 {
-	struct letter *l;
+	struct packet *p;
 	unsigned delay = c->least;
 
 	if (raft_network_route(&c->net, m->from, m->to) != RAFT_ROUTE_OPEN ||
@@ -67,12 +67,12 @@ bool raft_cluster_send(struct raft_cluster *c, struct raft_message *m)
 		raft_message_free(m);
 		return false;
 	}
-	l = raft_malloc(sizeof(*l));
-	*l = (struct letter){.cluster = c, .cuts = *cuts_of(c, m->from, m->to)};
-	l->m = raft_message_move(m);
+	p = raft_malloc(sizeof(*p));
+	*p = (struct packet){.cluster = c, .cuts = *cuts_of(c, m->from, m->to)};
+	p->m = raft_message_move(m);
 	if (c->most > c->least)
 		delay += rng_below(&c->rng, c->most - c->least + 1);
-	raft_network_send(&c->net, (unsigned)l->m.to, delay, arrive, l);
+	raft_network_send(&c->net, (unsigned)p->m.to, delay, arrive, p);
 	return true;
 }
 
@@ -109,7 +109,7 @@ uint32_t raft_cluster_draw(struct raft_cluster *c, uint32_t n)
 
 /* ---- Time --------------------------------------------------------------------------- */
 
-enum { PATIENCE = 1000 }; /* ticks, for a leader */
+enum { LEADER_TIMEOUT_TICKS = 1000 }; /* ticks, for a leader */
 
 /* settle lets all happen that needs no time. */
 static void settle(struct raft_cluster *c)
@@ -228,7 +228,7 @@ void raft_cluster_compact(struct raft_cluster *c, raft_id id)
 }
 
 /* leads gives the node that leads in the highest term. */
-static raft_id leads(struct raft_cluster *c)
+static raft_id current_leader(struct raft_cluster *c)
 {
 	raft_id leader = RAFT_NONE;
 	raft_term term = 0;
@@ -252,10 +252,10 @@ raft_id raft_cluster_leader(struct raft_cluster *c)
 	raft_id leader;
 
 	check_has_machine(c, __func__);
-	leader = leads(c);
-	for (int ticks = 0; !leader && ticks < PATIENCE; ticks++) {
+	leader = current_leader(c);
+	for (int ticks = 0; !leader && ticks < LEADER_TIMEOUT_TICKS; ticks++) {
 		raft_cluster_tick(c, 1);
-		leader = leads(c);
+		leader = current_leader(c);
 	}
 	return leader;
 }

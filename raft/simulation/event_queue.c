@@ -7,37 +7,37 @@
 
 static bool is_before(const struct raft_event *a, const struct raft_event *b)
 {
-	return a->at != b->at ? a->at < b->at : a->turn < b->turn;
+	return a->at != b->at ? a->at < b->at : a->seq < b->seq;
 }
 
-void raft_event_queue_push(struct raft_event_queue *g, uint64_t at, void *what)
+void raft_event_queue_push(struct raft_event_queue *q, uint64_t at, void *what)
 {
-	struct raft_event item = {at, g->turns++, what};
-	uint32_t i = g->len++;
+	struct raft_event item = {at, q->next_seq++, what};
+	uint32_t i = q->len++;
 
-	g->v = raft_grow(g->v, &g->cap, g->len, sizeof(*g->v));
-	for (; i > 0 && is_before(&item, &g->v[(i - 1) / 2]); i = (i - 1) / 2)
-		g->v[i] = g->v[(i - 1) / 2];
-	g->v[i] = item;
+	q->v = raft_grow(q->v, &q->cap, q->len, sizeof(*q->v));
+	for (; i > 0 && is_before(&item, &q->v[(i - 1) / 2]); i = (i - 1) / 2)
+		q->v[i] = q->v[(i - 1) / 2];
+	q->v[i] = item;
 }
 
-bool raft_event_queue_pop(struct raft_event_queue *g, uint64_t until, struct raft_event *item)
+bool raft_event_queue_pop(struct raft_event_queue *q, uint64_t until, struct raft_event *item)
 {
 	struct raft_event last;
 	uint32_t i = 0;
 
-	if (g->len == 0 || g->v[0].at > until)
+	if (q->len == 0 || q->v[0].at > until)
 		return false;
-	*item = g->v[0];
-	last = g->v[--g->len];
-	for (uint32_t child; (child = 2 * i + 1) < g->len; i = child) {
-		if (child + 1 < g->len && is_before(&g->v[child + 1], &g->v[child]))
+	*item = q->v[0];
+	last = q->v[--q->len];
+	for (uint32_t child; (child = 2 * i + 1) < q->len; i = child) {
+		if (child + 1 < q->len && is_before(&q->v[child + 1], &q->v[child]))
 			child++;
-		if (!is_before(&g->v[child], &last))
+		if (!is_before(&q->v[child], &last))
 			break;
-		g->v[i] = g->v[child];
+		q->v[i] = q->v[child];
 	}
-	g->v[i] = last;
+	q->v[i] = last;
 	return true;
 }
 

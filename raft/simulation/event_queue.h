@@ -9,22 +9,22 @@
 
 struct raft_event {
 	uint64_t at;
-	uint64_t turn; /* the order of items for the same time */
-	void *what;    /* belongs to the caller */
+	uint64_t seq; /* the order of items for the same time */
+	void *what;   /* belongs to the caller */
 };
 
 /* A binary heap. All zeros is an empty one. Free v when you don't need it any more. */
 struct raft_event_queue {
 	struct raft_event *v;
 	uint32_t len, cap;
-	uint64_t turns;
+	uint64_t next_seq;
 };
 
-void raft_event_queue_push(struct raft_event_queue *g, uint64_t at, void *what);
+void raft_event_queue_push(struct raft_event_queue *q, uint64_t at, void *what);
 
 /* raft_event_queue_pop removes the earliest item, if its time is at most until. Returns: false if there is
  * no such item. */
-bool raft_event_queue_pop(struct raft_event_queue *g, uint64_t until, struct raft_event *item);
+bool raft_event_queue_pop(struct raft_event_queue *q, uint64_t until, struct raft_event *item);
 
 /* All zeros is a clock at time 0. Its time jumps from one event to the next, in any unit. */
 struct raft_clock {

@@ -10,7 +10,7 @@ struct raft_packet {
 	struct raft_network *net;
 	unsigned to, incarnation;
 	void (*arrive)(void *payload, bool lost); /* of a letter */
-	void (*callback)(void *what);             /* of a reminder */
+	void (*callback)(void *arg);              /* of a reminder */
 	void *content;
 };
 
@@ -72,21 +72,21 @@ enum raft_route raft_network_route(const struct raft_network *net, uint64_t from
 	return net->unplugged[to] ? RAFT_ROUTE_UNPLUGGED : RAFT_ROUTE_OPEN;
 }
 
-static void hand_over(struct raft_packet *packet)
+static void deliver(struct raft_packet *packet)
 {
 	struct raft_packet p = *packet;
-	bool lives = raft_network_is_current(p.net, p.to, p.incarnation);
+	bool is_current = raft_network_is_current(p.net, p.to, p.incarnation);
 
 	free(packet);
 	if (p.arrive)
-		p.arrive(p.content, !lives);
-	else if (lives)
+		p.arrive(p.content, !is_current);
+	else if (is_current)
 		p.callback(p.content);
 }
 
-static void knock(void *what)
+static void on_arrival(void *arg)
 {
-	struct raft_packet *p = what;
+	struct raft_packet *p = arg;
 	struct raft_host *h = &p->net->host[p->to];
 
 	if (h->rx_paused && p->arrive) {
@@ -94,31 +94,31 @@ static void knock(void *what)
 			sizeof(struct raft_packet *));
 		h->rx_queue[h->rx_queue_len++] = p;
 	} else {
-		hand_over(p);
+		deliver(p);
 	}
 }
 
-static void post(struct raft_packet p, uint64_t delay)
+static void schedule(struct raft_packet p, uint64_t delay)
 {
 	struct raft_packet *packet = raft_malloc(sizeof(*packet));
 
 	assert(p.to >= 1 && p.to <= p.net->nodes);
 	p.incarnation = p.net->host[p.to].incarnation;
 	*packet = p;
-	raft_clock_plan(p.net->clock, delay, knock, packet);
+	raft_clock_plan(p.net->clock, delay, on_arrival, packet);
 }
 
 void raft_network_send(struct raft_network *net, unsigned to, uint64_t delay,
 	void (*arrive)(void *payload, bool lost), void *payload)
 {
-	post((struct raft_packet){.net = net, .to = to, .arrive = arrive, .content = payload},
+	schedule((struct raft_packet){.net = net, .to = to, .arrive = arrive, .content = payload},
 		delay);
 }
 
 void raft_network_remind(struct raft_network *net, unsigned id, uint64_t after,
-	void (*callback)(void *what), void *what)
+	void (*callback)(void *arg), void *arg)
 {
-	post((struct raft_packet){.net = net, .to = id, .callback = callback, .content = what},
+	schedule((struct raft_packet){.net = net, .to = id, .callback = callback, .content = arg},
 		after);
 }
 
@@ -128,7 +128,7 @@ bool raft_network_flush_rx(struct raft_network *net, unsigned id)
 	bool any = h->rx_queue_len > 0;
 
 	for (uint32_t i = 0; i < h->rx_queue_len; i++)
-		hand_over(h->rx_queue[i]);
+		deliver(h->rx_queue[i]);
 	h->rx_queue_len = 0;
 	return any;
 }
@@ -138,5 +138,5 @@ void raft_network_resend(struct raft_network *net, unsigned id, uint64_t delay)
 	struct raft_host *h = &net->host[id];
 
 	assert(h->rx_queue_len > 0);
-	raft_clock_plan(net->clock, delay, knock, h->rx_queue[--h->rx_queue_len]);
+	raft_clock_plan(net->clock, delay, on_arrival, h->rx_queue[--h->rx_queue_len]);
 }

@@ -58,7 +58,7 @@ bool raft_network_is_current(const struct raft_network *net, unsigned id, unsign
 
 /* raft_network_remind calls happen(what) after some time, unless the node's life ends before. */
 void raft_network_remind(struct raft_network *net, unsigned id, uint64_t after,
-	void (*callback)(void *what), void *what);
+	void (*callback)(void *arg), void *arg);
 
 /* ---- Letters ------------------------------------------------------------ */
 

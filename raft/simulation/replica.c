@@ -123,13 +123,13 @@ static void change(struct raft_app *a, const struct raft_entry *e)
 
 static void *start(struct raft_cluster *c, raft_id id, void *replicas)
 {
-	static const struct raft_app_ops world = {install, save, send, apply, change, read};
+	static const struct raft_app_ops ops = {install, save, send, apply, change, read};
 	struct raft_replica *r = (struct raft_replica *)replicas + id;
 	struct raft_config config = r->config;
 	enum raft_error err;
 
 	r->cluster = c;
-	r->app.ops = &world;
+	r->app.ops = &ops;
 	r->state = raft_calloc(1, r->machine->size);
 	if (!raft_snapshot_empty(r->disk.seen->snapshot))
 		restore_state(r, r->disk.seen->snapshot);

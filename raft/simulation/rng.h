@@ -25,28 +25,28 @@ struct rng {
 	uint64_t state;
 };
 
-static inline uint64_t rng_next(struct rng *d)
+static inline uint64_t rng_next(struct rng *rng)
 {
-	return splitmix_next(&d->state);
+	return splitmix_next(&rng->state);
 }
 
 /* rng_below returns a number in [0, n). Requires: 0 < n < 2^32. */
-static inline uint32_t rng_below(struct rng *d, uint32_t n)
+static inline uint32_t rng_below(struct rng *rng, uint32_t n)
 {
-	return (uint32_t)(((rng_next(d) >> 32) * n) >> 32);
+	return (uint32_t)(((rng_next(rng) >> 32) * n) >> 32);
 }
 
 /* rng_chance returns true in per_mille of a thousand cases. */
-static inline bool rng_chance(struct rng *d, unsigned per_mille)
+static inline bool rng_chance(struct rng *rng, unsigned per_mille)
 {
-	return rng_below(d, 1000) < per_mille;
+	return rng_below(rng, 1000) < per_mille;
 }
 
 /* rng_mod also returns a number in [0, n), as the rest of a division. The same seed gives other
  * numbers than with rng_below, and the tests of the courses are tuned to these. Requires: n > 0. */
-static inline uint64_t rng_mod(struct rng *d, uint64_t n)
+static inline uint64_t rng_mod(struct rng *rng, uint64_t n)
 {
-	return rng_next(d) % n;
+	return rng_next(rng) % n;
 }
 
 #endif

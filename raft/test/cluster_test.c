@@ -372,45 +372,45 @@ TEST(cluster_keeps_its_last_voter)
 /* --- programs of one's own --------------------------------------------------------------------- */
 
 /* Each counts what it is told, and tells the next one once per tick. */
-struct teller {
+struct sender {
 	struct raft_cluster *c;
 	raft_id id;
 	int heard, *alive;
 	bool due;
 };
 
-static void *teller_start(struct raft_cluster *c, raft_id id, void *arg)
+static void *sender_start(struct raft_cluster *c, raft_id id, void *arg)
 {
-	struct teller *t = malloc(sizeof(*t));
+	struct sender *t = malloc(sizeof(*t));
 
-	*t = (struct teller){.c = c, .id = id, .alive = arg};
+	*t = (struct sender){.c = c, .id = id, .alive = arg};
 	++*t->alive;
 	return t;
 }
 
-static void teller_stop(void *node)
+static void sender_stop(void *node)
 {
-	--*((struct teller *)node)->alive;
+	--*((struct sender *)node)->alive;
 	free(node);
 }
 
-static void teller_tick(void *node)
+static void sender_tick(void *node)
 {
-	((struct teller *)node)->due = true;
+	((struct sender *)node)->due = true;
 }
 
-static void teller_receive(void *node, struct raft_message *m)
+static void sender_receive(void *node, struct raft_message *m)
 {
-	struct teller *t = node;
+	struct sender *t = node;
 
 	EXPECT_EQ(t->id, m->to);
 	t->heard++;
 	raft_message_free(m);
 }
 
-static bool teller_work(void *node)
+static bool sender_work(void *node)
 {
-	struct teller *t = node;
+	struct sender *t = node;
 	struct raft_message m = {.type = MSG_HEARTBEAT, .from = t->id, .to = t->id % 2 + 1};
 
 	if (!t->due)
@@ -424,7 +424,7 @@ static bool teller_work(void *node)
 TEST(cluster_runs_programs)
 {
 	static const struct raft_program program = {
-		teller_start, teller_stop, teller_tick, teller_receive, teller_work};
+		sender_start, sender_stop, sender_tick, sender_receive, sender_work};
 	int alive = 0;
 	struct raft_cluster *c = raft_cluster_new(
 		&(struct raft_cluster_options){.nodes = 2, .program = &program, .arg = &alive});

@@ -9,15 +9,15 @@ static struct raft_clock clock_of_net;
 static struct raft_network net;
 static char heard[128]; /* each letter with its time; "!" marks a lost one */
 
-static void arrive(void *letter, bool lost)
+static void arrive(void *payload, bool lost)
 {
 	size_t len = strlen(heard);
 
 	snprintf(heard + len, sizeof(heard) - len, "%s%s@%u ", lost ? "!" : "",
-		(const char *)letter, (unsigned)clock_of_net.now);
+		(const char *)payload, (unsigned)clock_of_net.now);
 }
 
-static void happen(void *what)
+static void on_timer(void *what)
 {
 	arrive(what, false);
 }
@@ -31,7 +31,7 @@ static void begin(void)
 		raft_network_start(&net, id);
 }
 
-TEST(simulation_letters_arrive_by_time_and_then_in_order)
+TEST(simulation_packets_arrive_by_time_and_then_in_order)
 {
 	begin();
 	raft_network_send(&net, 1, 5, arrive, "a");
@@ -44,16 +44,16 @@ TEST(simulation_letters_arrive_by_time_and_then_in_order)
 	EXPECT_STR_EQ("b@2 c@2 !a@5 ", heard);
 }
 
-TEST(simulation_next_life_gets_nothing_of_the_last)
+TEST(simulation_next_incarnation_gets_nothing_of_the_last)
 {
 	begin();
 	raft_network_send(&net, 1, 1, arrive, "old");
-	raft_network_remind(&net, 1, 1, happen, "old timer");
+	raft_network_remind(&net, 1, 1, on_timer, "old timer");
 	raft_network_stop(&net, 1);
 	raft_network_send(&net, 1, 1, arrive, "down");
 	raft_network_start(&net, 1);
 	raft_network_send(&net, 1, 1, arrive, "new");
-	raft_network_remind(&net, 1, 1, happen, "timer");
+	raft_network_remind(&net, 1, 1, on_timer, "timer");
 	raft_clock_run(&clock_of_net, 1);
 	EXPECT_STR_EQ("!old@1 !down@1 new@1 timer@1 ", heard);
 	raft_network_free(&net);
@@ -75,14 +75,14 @@ TEST(simulation_routes_name_the_first_obstacle)
 	raft_network_free(&net);
 }
 
-TEST(simulation_closed_door_holds_letters_but_no_reminders)
+TEST(simulation_paused_host_queues_packets_but_no_timers)
 {
 	begin();
 	net.host[1].rx_paused = true;
 	raft_network_send(&net, 1, 1, arrive, "a");
 	raft_network_send(&net, 1, 1, arrive, "b");
 	raft_network_send(&net, 1, 1, arrive, "c");
-	raft_network_remind(&net, 1, 2, happen, "timer");
+	raft_network_remind(&net, 1, 2, on_timer, "timer");
 	raft_clock_run(&clock_of_net, 3);
 	raft_network_resend(&net, 1, 4);
 	EXPECT(raft_network_flush_rx(&net, 1));

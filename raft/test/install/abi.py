@@ -83,7 +83,7 @@ def constants() -> list[str]:
 
 def promises() -> dict[str, str]:
     """What there is: from a name, as `raft_config.id`, to all that is promised of it."""
-    said: dict[str, str] = {}
+    declared: dict[str, str] = {}
     asked: list[tuple[str, str, str]] = []  # a name, what is said of it, what is to be measured
 
     def ask(name: str, text: str, expression: str) -> None:
@@ -102,17 +102,17 @@ def promises() -> dict[str, str]:
                 name = part.split("=")[0].strip()
                 ask(name, f"of enum {enum.group(1)}:", name)
         elif line.startswith("typedef"):
-            said[re.findall(r"\w+", line)[-1] if "(*" not in line else re.findall(r"\(\*(\w+)", line)[0]] = line
+            declared[re.findall(r"\w+", line)[-1] if "(*" not in line else re.findall(r"\(\*(\w+)", line)[0]] = line
         elif function:
             types = re.sub(r"(?: |(?<=\*))\w+(?=[,)])", "", f"({function.group(3).strip()})")
-            said[function.group(2)] = f"{function.group(1).strip()} {types}"
+            declared[function.group(2)] = f"{function.group(1).strip()} {types}"
         elif re.match(r"extern (.*) (\w+) ?;", line):
-            said[re.findall(r"\w+", line)[-1]] = line
+            declared[re.findall(r"\w+", line)[-1]] = line
     for name in constants():
         ask(name, "constant:", name)
     for (name, text, _), value in zip(asked, measure([e for _, _, e in asked]), strict=True):
-        said[name] = f"{text} {value}"
-    return said
+        declared[name] = f"{text} {value}"
+    return declared
 
 
 def read(path: str) -> dict[str, str]:

@@ -72,7 +72,7 @@ static struct raft_entry entry_of(raft_index index, const char *text)
 	return e;
 }
 
-static char *first_letter(const void *data, size_t len)
+static char *first_char(const void *data, size_t len)
 {
 	char *text = (char *)calloc(2, 1);
 
@@ -83,7 +83,7 @@ static char *first_letter(const void *data, size_t len)
 
 static void entries(void)
 {
-	const raft_entry_formatter format = first_letter;
+	const raft_entry_formatter format = first_char;
 	struct raft_entry e = entry_of(7, "seven"), again;
 	struct raft_entries ents;
 	struct raft_buf *block = raft_buf_new(raftpb_entry_size(&e));
@@ -456,7 +456,7 @@ static void count_member(void *arg, const struct raft_progress_status *pr)
 	++*(int *)arg;
 }
 
-static void look(struct raft_rawnode *leader)
+static void check_status(struct raft_rawnode *leader)
 {
 	struct raft_basic_status basic = raft_rawnode_basic_status(leader);
 	struct raft_soft_state soft = basic.soft_state;
@@ -516,7 +516,7 @@ static void cluster(void)
 	raft_rawnode_read_index(leader, "read", 4);
 	settle();
 	EXPECT(nodes[1].applied == 1 && nodes[3].applied == 1 && nodes[1].reads == 1 && lines > 0);
-	look(leader);
+	check_status(leader);
 	fall_behind(leader);
 
 	ZERO(cc);

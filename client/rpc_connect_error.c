@@ -7,11 +7,11 @@
 #include <string.h>
 
 #include "client/rpc_internal.h"
-#include "client/tls_why.h"
+#include "client/tls_diagnose.h"
 
-enum { RPC_WHY_MS = 20 }; /* a channel that is still connecting has no reason yet */
+enum { RPC_PROBE_TIMEOUT_MS = 20 }; /* a channel that is still connecting has no reason yet */
 
-#define RPC_EXPLAIN INT64_C(1000000000) /* ns between probes of a failing server */
+#define RPC_EXPLAIN_INTERVAL_NS INT64_C(1000000000) /* ns between probes of a failing server */
 
 /* rpc_lower is text with a small first letter, unless it is an abbreviation. */
 static const char *rpc_lower(struct pool *p, const char *text)
@@ -33,9 +33,9 @@ static const char *rpc_last(const char *text, const char *separator)
 	return last;
 }
 
-/* rpc_why_address returns the address that could not be connected to, and the reason; NULL: there
+/* rpc_failed_address returns the address that could not be connected to, and the reason; NULL: there
  * was no address. */
-static const char *rpc_why_address(struct pool *p, const char *text, const char **reason)
+static const char *rpc_failed_address(struct pool *p, const char *text, const char **reason)
 {
 	static const char mark[] = "last error: ";
 	const char *address = strstr(text, mark);
@@ -49,9 +49,9 @@ static const char *rpc_why_address(struct pool *p, const char *text, const char 
 	return pool_strndup(p, address + 2, (size_t)(*reason - address - 4));
 }
 
-const char *rpc_why_text(struct pool *p, const char *text)
+const char *rpc_connect_error_text(struct pool *p, const char *text)
 {
-	const char *reason, *address = rpc_why_address(p, text, &reason), *network = "tcp";
+	const char *reason, *address = rpc_failed_address(p, text, &reason), *network = "tcp";
 
 	if (!address)
 		return pool_printf(p, "transport: Error while dialing: dial tcp: lookup: %s",
@@ -71,13 +71,13 @@ const char *rpc_why_text(struct pool *p, const char *text)
 		address, rpc_lower(p, rpc_last(reason, ": ")));
 }
 
-/* rpc_ask makes a call that ends at once where there is no connection. */
-static const char *rpc_ask(struct rpc *r, grpc_channel *channel)
+/* rpc_probe_channel makes a call that ends at once where there is no connection. */
+static const char *rpc_probe_channel(struct rpc *r, grpc_channel *channel)
 {
 	grpc_completion_queue *queue = grpc_completion_queue_create_for_pluck(NULL);
 	grpc_call *call = grpc_channel_create_call(channel, NULL, GRPC_PROPAGATE_DEFAULTS, queue,
 		grpc_slice_from_static_string("/grpc.health.v1.Health/Check"), NULL,
-		rpc_deadline(RPC_WHY_MS * INT64_C(1000000)), NULL);
+		rpc_deadline(RPC_PROBE_TIMEOUT_MS * INT64_C(1000000)), NULL);
 	grpc_slice details = grpc_empty_slice();
 	grpc_status_code code = GRPC_STATUS_OK;
 	grpc_op ops[2] = {0};
@@ -104,21 +104,21 @@ static const char *rpc_ask(struct rpc *r, grpc_channel *channel)
 	return text;
 }
 
-const char *rpc_why(struct rpc *r)
+const char *rpc_connect_error(struct rpc *r)
 {
 	for (size_t i = 0; i < r->n; i++) {
-		const char *text = rpc_ask(r, r->endpoints[i].channel);
+		const char *text = rpc_probe_channel(r, r->endpoints[i].channel);
 
 		if (text)
 			return pool_printf(r->pool,
 				"latest balancer error: connection error: desc = \"%s\"",
-				rpc_why_text(r->pool, text));
+				rpc_connect_error_text(r->pool, text));
 	}
 	return NULL;
 }
 
-/* rpc_tell writes a line that no other connection of this program has written. */
-static void rpc_tell(struct rpc *r, const char *line)
+/* rpc_warn_once writes a line that no other connection of this program has written. */
+static void rpc_warn_once(struct rpc *r, const char *line)
 {
 	static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 	static struct strbuf told;
@@ -134,9 +134,9 @@ static void rpc_tell(struct rpc *r, const char *line)
 /* rpc_explain_one probes a server, unless the error already shows that it is unreachable. */
 static void rpc_explain_one(struct rpc *r, struct rpc_endpoint *e)
 {
-	const char *text = rpc_ask(r, e->channel), *reason;
-	const char *address = text ? rpc_why_address(r->pool, text, &reason) : NULL;
-	const struct tls_why why = {
+	const char *text = rpc_probe_channel(r, e->channel), *reason;
+	const char *address = text ? rpc_failed_address(r->pool, text, &reason) : NULL;
+	const struct tls_attempt attempt = {
 		.endpoint = e->name,
 		.address = address ? address : e->target,
 		.server = e->server,
@@ -147,11 +147,11 @@ static void rpc_explain_one(struct rpc *r, struct rpc_endpoint *e)
 
 	if (text && !e->proxy && (!address || strstr(reason, "Failed to connect")))
 		return;
-	reason = tls_why(r->pool, &why);
+	reason = tls_diagnose(r->pool, &attempt);
 	e->explained = reason != NULL;
 	if (reason)
-		rpc_tell(r, pool_printf(r->pool, "Warning: cannot connect to %s: %s\n", e->name,
-				    reason));
+		rpc_warn_once(r, pool_printf(r->pool, "Warning: cannot connect to %s: %s\n",
+					 e->name, reason));
 }
 
 void rpc_explain(struct rpc *r, bool late)
@@ -171,5 +171,5 @@ void rpc_explain(struct rpc *r, bool late)
 	if (!next)
 		return;
 	rpc_explain_one(r, next);
-	next->explain = now_ns() + RPC_EXPLAIN;
+	next->explain = now_ns() + RPC_EXPLAIN_INTERVAL_NS;
 }

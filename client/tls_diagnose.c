@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "client/tls_why.h"
+#include "client/tls_diagnose.h"
 
 #include <openssl/x509v3.h>
 #include <string.h>
@@ -11,7 +11,7 @@
 
 /* --- certificates in words ------------------------------------------------------------ */
 
-static const char *tls_why_text(struct pool *p, BIO *text)
+static const char *bio_take_text(struct pool *p, BIO *text)
 {
 	char *data;
 	long len = BIO_get_mem_data(text, &data);
@@ -21,24 +21,24 @@ static const char *tls_why_text(struct pool *p, BIO *text)
 	return copy;
 }
 
-static const char *tls_why_time(struct pool *p, const ASN1_TIME *time)
+static const char *cert_time_text(struct pool *p, const ASN1_TIME *time)
 {
 	BIO *text = BIO_new(BIO_s_mem());
 
 	ASN1_TIME_print(text, time);
-	return tls_why_text(p, text);
+	return bio_take_text(p, text);
 }
 
-static const char *tls_why_issuer(struct pool *p, const X509 *cert)
+static const char *cert_issuer(struct pool *p, const X509 *cert)
 {
 	BIO *text = BIO_new(BIO_s_mem());
 
 	X509_NAME_print_ex(text, X509_get_issuer_name(cert), 0, XN_FLAG_ONELINE);
-	return tls_why_text(p, text);
+	return bio_take_text(p, text);
 }
 
-/* tls_why_names lists the names in the server's certificate. */
-static const char *tls_why_names(struct pool *p, const SSL *ssl)
+/* cert_names lists the names in the server's certificate. */
+static const char *cert_names(struct pool *p, const SSL *ssl)
 {
 	struct strbuf *t = pool_text(p);
 	struct tls_names names;
@@ -52,33 +52,33 @@ static const char *tls_why_names(struct pool *p, const SSL *ssl)
 	return t->len ? t->data : "nobody";
 }
 
-/* tls_why_dates reports a certificate that has expired or is not valid yet. `whose` names its owner
+/* diagnose_dates reports a certificate that has expired or is not valid yet. `whose` names its owner
  * in the text. */
-static const char *tls_why_dates(struct pool *p, const X509 *cert, const char *whose)
+static const char *diagnose_dates(struct pool *p, const X509 *cert, const char *whose)
 {
 	if (X509_cmp_current_time(X509_get0_notAfter(cert)) < 0)
 		return pool_printf(p, "%s certificate expired on %s. Replace it.", whose,
-			tls_why_time(p, X509_get0_notAfter(cert)));
+			cert_time_text(p, X509_get0_notAfter(cert)));
 	if (X509_cmp_current_time(X509_get0_notBefore(cert)) > 0)
 		return pool_printf(p,
 			"%s certificate is not valid before %s. Check the clock of this machine.",
-			whose, tls_why_time(p, X509_get0_notBefore(cert)));
+			whose, cert_time_text(p, X509_get0_notBefore(cert)));
 	return NULL;
 }
 
 /* --- whose certificate is refused -------------------------------------------------------- */
 
-/* tls_why_server returns the problem with the server's certificate, or NULL. */
-static const char *tls_why_server(
-	struct pool *p, const struct tls_why *why, SSL *ssl, const char *host)
+/* diagnose_server_cert returns the problem with the server's certificate, or NULL. */
+static const char *diagnose_server_cert(
+	struct pool *p, const struct tls_attempt *attempt, SSL *ssl, const char *host)
 {
 	const X509 *cert = SSL_get0_peer_certificate(ssl);
 	long error = SSL_get_verify_result(ssl);
 	const char *dates;
 
-	if (!cert || error == X509_V_OK || why->tls->skip_verify)
+	if (!cert || error == X509_V_OK || attempt->tls->skip_verify)
 		return NULL;
-	dates = tls_why_dates(p, cert, "the server's");
+	dates = diagnose_dates(p, cert, "the server's");
 	if (dates &&
 		(error == X509_V_ERR_CERT_HAS_EXPIRED || error == X509_V_ERR_CERT_NOT_YET_VALID))
 		return dates;
@@ -88,7 +88,7 @@ static const char *tls_why_server(
 		return pool_printf(p,
 			"the server's certificate is for %s, not for %s. Use a name that it has, or give the server another "
 			"certificate.",
-			tls_why_names(p, ssl), host);
+			cert_names(p, ssl), host);
 	case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
 	case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
 	case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
@@ -97,40 +97,40 @@ static const char *tls_why_server(
 		return pool_printf(p,
 			"the server's certificate is signed by an unknown authority (%s). Give that authority's certificate with "
 			"%scacert.",
-			tls_why_issuer(p, cert), why->tls->flags);
+			cert_issuer(p, cert), attempt->tls->flags);
 	default:
 		return pool_printf(p, "the server's certificate is refused: %s.",
 			X509_verify_cert_error_string(error));
 	}
 }
 
-/* tls_why_client: the server has ended the connection after it has asked for a certificate. */
-static const char *tls_why_client(
-	struct pool *p, const struct tls_why *why, const struct probe *b, const X509 *own)
+/* diagnose_client_cert: the server has ended the connection after it has asked for a certificate. */
+static const char *diagnose_client_cert(
+	struct pool *p, const struct tls_attempt *attempt, const struct probe *b, const X509 *own)
 {
-	const char *dates, *flags = why->tls->flags;
+	const char *dates, *flags = attempt->tls->flags;
 
 	if (!own)
 		return pool_printf(p,
 			"the server needs a certificate from you. Give it with %scert and %skey.",
 			flags, flags);
-	dates = tls_why_dates(p, own, "your");
+	dates = diagnose_dates(p, own, "your");
 	if (dates)
 		return dates;
 	return pool_printf(p,
 		"the server refuses your certificate%s%s. Its authority (%s) must be in the server's --trusted-ca-file.",
 		b->alert ? ": " : "", b->alert ? SSL_alert_desc_string_long(b->alert) : "",
-		tls_why_issuer(p, own));
+		cert_issuer(p, own));
 }
 
-/* tls_why_refused: both sides speak TLS, and have not agreed. */
-static const char *tls_why_refused(
-	struct pool *p, const struct tls_why *why, const struct probe *b, const char *host)
+/* diagnose_handshake: both sides speak TLS, and have not agreed. */
+static const char *diagnose_handshake(
+	struct pool *p, const struct tls_attempt *attempt, const struct probe *b, const char *host)
 {
-	const char *reason = tls_why_server(p, why, b->ssl, host);
+	const char *reason = diagnose_server_cert(p, attempt, b->ssl, host);
 
 	if (!reason && b->asked && b->closed)
-		reason = tls_why_client(p, why, b, SSL_get_certificate(b->ssl));
+		reason = diagnose_client_cert(p, attempt, b, SSL_get_certificate(b->ssl));
 	if (!reason && b->alert)
 		reason = pool_printf(p, "the server refuses the TLS handshake: %s.",
 			SSL_alert_desc_string_long(b->alert));
@@ -139,18 +139,18 @@ static const char *tls_why_refused(
 
 /* --- the attempt --------------------------------------------------------------------------- */
 
-/* tls_why_ctx makes a context with the user's authorities and certificate, if TLS was tried. */
-static SSL_CTX *tls_why_ctx(struct pool *p, const struct tls_why *why)
+/* attempt_context makes a context with the user's authorities and certificate, if TLS was tried. */
+static SSL_CTX *attempt_context(struct pool *p, const struct tls_attempt *attempt)
 {
 	SSL_CTX *ctx = tls_context(TLS_client_method(), "", "");
-	const struct rpc_tls *tls = why->tls;
+	const struct rpc_tls *tls = attempt->tls;
 	const struct tls_files own = {
 		.cert.text = (char *)(uintptr_t)tls->cert, .key.text = (char *)(uintptr_t)tls->key};
 	const char *root;
 
 	/* gRPC's library tries only the first chain to an authority */
 	SSL_CTX_set_cert_verify_callback(ctx, NULL, NULL);
-	if (!why->secure)
+	if (!attempt->secure)
 		return ctx;
 	root = tls->root ? tls->root : system_roots(p);
 	if (root)
@@ -162,45 +162,47 @@ static SSL_CTX *tls_why_ctx(struct pool *p, const struct tls_why *why)
 	return ctx;
 }
 
-static bool tls_why_is_plain(struct pool *p, const struct tls_why *why)
+static bool server_is_plaintext(struct pool *p, const struct tls_attempt *attempt)
 {
 	struct probe b;
-	bool plain = !probe_open(&b, p, why->address, why->proxy, why->server) && probe_plain(&b);
+	bool plain = !probe_open(&b, p, attempt->address, attempt->proxy, attempt->server) &&
+		     probe_plain(&b);
 
 	probe_close(&b);
 	return plain;
 }
 
-/* tls_why_scheme: only one side speaks TLS. The first endpoint may have decided that for all. */
-static const char *tls_why_scheme(struct pool *p, const struct tls_why *why)
+/* diagnose_scheme: only one side speaks TLS. The first endpoint may have decided that for all. */
+static const char *diagnose_scheme(struct pool *p, const struct tls_attempt *attempt)
 {
-	bool local = strncmp(why->address, "unix:", 5) == 0;
-	const char *scheme = local ? (why->secure ? "unix://" : "unixs://")
-				   : (why->secure ? "http://" : "https://");
-	bool has = strncmp(why->endpoint, scheme, strlen(scheme)) == 0;
+	bool local = strncmp(attempt->address, "unix:", 5) == 0;
+	const char *scheme = local ? (attempt->secure ? "unix://" : "unixs://")
+				   : (attempt->secure ? "http://" : "https://");
+	bool has = strncmp(attempt->endpoint, scheme, strlen(scheme)) == 0;
 
 	return pool_printf(p, "the server %s TLS. Begin %s with %s.",
-		why->secure ? "does not speak" : "wants",
+		attempt->secure ? "does not speak" : "wants",
 		has ? "the first endpoint, too," : "the endpoint", scheme);
 }
 
-const char *tls_why(struct pool *p, const struct tls_why *why)
+const char *tls_diagnose(struct pool *p, const struct tls_attempt *attempt)
 {
-	const char *port, *host = endpoint_host(p, why->server, &port), *reason = NULL;
-	SSL_CTX *ctx = tls_why_ctx(p, why);
+	const char *port, *host = endpoint_host(p, attempt->server, &port), *reason = NULL;
+	SSL_CTX *ctx = attempt_context(p, attempt);
 	struct probe b;
-	const char *error = probe_open(&b, p, why->address, why->proxy, why->server);
+	const char *error = probe_open(&b, p, attempt->address, attempt->proxy, attempt->server);
 
-	if (why->tls->server_name)
-		host = why->tls->server_name;
-	if (error && why->proxy)
+	if (attempt->tls->server_name)
+		host = attempt->tls->server_name;
+	if (error && attempt->proxy)
 		reason = pool_printf(p,
 			"the proxy %s (HTTPS_PROXY) refused or failed: %s. If the server needs no proxy, name it in NO_PROXY.",
-			why->proxy->address, error);
+			attempt->proxy->address, error);
 	else if (!error && probe_tls(&b, ctx, host))
-		reason = why->secure ? tls_why_refused(p, why, &b, host) : tls_why_scheme(p, why);
-	else if (!error && why->secure && tls_why_is_plain(p, why))
-		reason = tls_why_scheme(p, why);
+		reason = attempt->secure ? diagnose_handshake(p, attempt, &b, host)
+					 : diagnose_scheme(p, attempt);
+	else if (!error && attempt->secure && server_is_plaintext(p, attempt))
+		reason = diagnose_scheme(p, attempt);
 	probe_close(&b);
 	SSL_CTX_free(ctx);
 	return reason;

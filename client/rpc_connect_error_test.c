@@ -2,7 +2,7 @@
 #include "client/rpc_internal.h"
 #include "raft/test/runner.h"
 
-TEST(why_there_is_no_connection)
+TEST(connect_errors_have_the_wording_of_etcd)
 {
 	static const char *const texts[][2] = {
 		{"failed to connect to all addresses; last error: UNKNOWN: ipv4:127.0.0.1:1: "
@@ -27,6 +27,6 @@ TEST(why_there_is_no_connection)
 
 	pool_init(&p);
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
-		EXPECT_STR_EQ(texts[i][1], rpc_why_text(&p, texts[i][0]));
+		EXPECT_STR_EQ(texts[i][1], rpc_connect_error_text(&p, texts[i][0]));
 	pool_free(&p);
 }
