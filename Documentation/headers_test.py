@@ -49,11 +49,11 @@ EXAMPLES = {
         raft_rawnode_campaign(a->rn);""", "raft_rawnode_basic_status(a->rn).soft_state.lead == 1"),
     "raft/simulation/cluster.h": Example("#include <assert.h>"),
     "raft/simulation/network.h": Example(
-        '#include "raft/simulation/rng.h"\nstatic void arrive(void *letter, bool lost) { *(int *)letter += !lost; }',
+        '#include "raft/simulation/rng.h"\nstatic void arrive(void *payload, bool lost) { *(int *)payload += !lost; }',
         """struct raft_clock clock = {0};
         struct raft_network network, *net = &network;
-        struct dice dice = {1};
-        int from = 1, to = 2, arrived = 0, *letter = &arrived;
+        struct rng rng = {1};
+        int from = 1, to = 2, arrived = 0, *payload = &arrived;
         raft_network_init(net, &clock, 2);
         raft_network_start(net, to);""", "arrived == 1"),
     "raft/test/raft_testing.h": Example(),

@@ -48,7 +48,7 @@ void sim_node_init(struct sim *sim, struct sim_node *n, const struct raft_conf_s
 	n->sim = sim;
 	raft_disk_init(&n->disk, renew_snapshot);
 	if (first)
-		raft_disk_found(&n->disk, first, sim_kv_save(&n->kv));
+		raft_disk_bootstrap(&n->disk, first, sim_kv_save(&n->kv));
 }
 
 /* The approximate size of a client's entry, for the size limit of a message. */
@@ -82,7 +82,7 @@ static struct raft_config config(const struct sim *sim, struct sim_node *n)
 
 void sim_node_start(struct sim *sim, struct sim_node *n)
 {
-	const struct raft_snapshot *snap = n->disk.seen->snapshot;
+	const struct raft_snapshot *snap = n->disk.cached->snapshot;
 	struct raft_config c;
 
 	n->life++;
@@ -122,7 +122,7 @@ void sim_node_sync(struct sim_node *n)
 void sim_node_snapshot(struct sim_node *n)
 {
 	sim_node_sync(n);
-	if (n->applied > n->disk.seen->snapshot->metadata.index)
+	if (n->applied > n->disk.cached->snapshot->metadata.index)
 		raft_disk_snapshot(&n->disk, n->applied, &n->conf_state, sim_kv_save(&n->kv));
 }
 

@@ -204,7 +204,7 @@ bool sim_can(const struct sim *sim, const struct sim_action *a)
 	case SIM_APPLY:
 		return n->apply_work.len > 0;
 	case SIM_COMPACT:
-		return n->rn && n->applied > n->disk.seen->ents.v[0].index + sim->options.log_tail;
+		return n->rn && n->applied > n->disk.cached->ents.v[0].index + sim->options.log_tail;
 	default:
 		return n->rn;
 	}

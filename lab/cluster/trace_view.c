@@ -44,7 +44,7 @@ static const struct raft_conf_state *keep_conf(
 /* look_at_disk reads the state with which a node that is down will restart. */
 static void look_at_disk(const struct sim_node *n, struct sim_view *v, struct raft_conf_state *cs)
 {
-	const struct raft_memory_storage *disk = n->disk.seen;
+	const struct raft_memory_storage *disk = n->disk.cached;
 	const struct raft_snapshot_metadata *md = &disk->snapshot->metadata;
 
 	*cs = md->conf_state;
@@ -66,7 +66,7 @@ static void look_at_disk(const struct sim_node *n, struct sim_view *v, struct ra
  * longer has will be overwritten. */
 static raft_index stable_of(const struct sim_node *n, raft_index last)
 {
-	const struct raft_entries *disk = &n->disk.seen->ents;
+	const struct raft_entries *disk = &n->disk.cached->ents;
 	const struct unstable *u = &n->rn->raft->raft_log.unstable;
 	raft_index stable = RAFT_MIN(last, u->offset - 1);
 

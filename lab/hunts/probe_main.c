@@ -72,7 +72,7 @@ int main(void)
 	sim_trace_begin(t, sim);
 	for (size_t i = 0; i < s.actions.len && sim_do(sim, &s.actions.v[i]); i++) {
 		raft_id id = t->events[t->events_len - 1].node;
-		const struct raft_hard_state *saved = &sim->node[id].disk.safe->hard_state;
+		const struct raft_hard_state *saved = &sim->node[id].disk.durable->hard_state;
 
 		print_shown(t, t->events_len - 1);
 		printf("\t%llu %llu\t", saved->term, saved->vote);

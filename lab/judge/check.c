@@ -12,7 +12,7 @@ struct sim_check *sim_check_new(struct sim *sim)
 	struct sim_check *c = raft_calloc(1, sizeof(*c));
 
 	for (raft_id id = 1; id <= sim->nodes; id++) {
-		c->node[id].safe_hs = sim->node[id].disk.safe->hard_state;
+		c->node[id].safe_hs = sim->node[id].disk.durable->hard_state;
 		check_log_begin(c, &sim->node[id]);
 	}
 	return c;

@@ -98,7 +98,7 @@ void check_log_copy(struct check_log *to, const struct check_log *from)
 
 void check_log_begin(struct sim_check *c, struct sim_node *n)
 {
-	const struct raft_entry *first = &n->disk.safe->ents.v[0];
+	const struct raft_entry *first = &n->disk.durable->ents.v[0];
 	const struct check_link *known = check_link(c, first->index, first->term);
 	struct check_link link = {
 		.term = first->term, .digest = check_digest(0, first), .node = (uint8_t)n->id};
@@ -204,7 +204,7 @@ static void judge_gone(
 const struct raft_entry *sim_check_entry(const struct sim_node *n, raft_index i)
 {
 	const struct unstable *u = n->rn ? &n->rn->raft->raft_log.unstable : NULL;
-	const struct raft_entries *disk = &n->disk.seen->ents;
+	const struct raft_entries *disk = &n->disk.cached->ents;
 
 	if (u && i >= u->offset)
 		return i - u->offset < u->entries.len ? &u->entries.v[i - u->offset] : NULL;
@@ -280,7 +280,7 @@ void check_log_look(struct sim *sim, struct sim_node *n, bool leads)
 	i = RAFT_MIN(i, check_log_last(&cn->log) + 1);
 	i = RAFT_MAX(i, cn->log.base + 1);
 	if (i < offset)
-		i = RAFT_MIN(offset, RAFT_MAX(i, n->disk.seen->ents.v[0].index + 1));
+		i = RAFT_MIN(offset, RAFT_MAX(i, n->disk.cached->ents.v[0].index + 1));
 	while (i <= last && look_at_entry(sim, n, i, leads))
 		i++;
 	if (sim->failure.property)

@@ -239,7 +239,7 @@ TEST(sim_check_wrong_number)
 TEST(sim_check_stable_entry_is_another)
 {
 	struct sim *sim = elected_async();
-	struct raft_memory_storage *seen = sim->node[1].disk.seen;
+	struct raft_memory_storage *seen = sim->node[1].disk.cached;
 
 	play(sim, "put 1 c1 a=5\n");
 	raft_memory_storage_append(seen, &(struct raft_entry){.term = 1, .index = 3}, 1);
@@ -326,7 +326,7 @@ TEST(sim_check_disk_forgets)
 	struct sim *sim = elected_sim();
 
 	play(sim, "crash 2\n");
-	sim->node[2].disk.seen->hard_state.vote = 3;
+	sim->node[2].disk.cached->hard_state.vote = 3;
 	try_action(sim, "restart 2");
 	EXPECT_FAILURE(sim,
 		"node 2 restarts with term 2 and vote 3, but term 2 and vote 1 were on its disk",
@@ -334,7 +334,7 @@ TEST(sim_check_disk_forgets)
 
 	sim = elected_sim();
 	play(sim, "crash 2\n");
-	raft_entries_truncate(&sim->node[2].disk.seen->ents, 1);
+	raft_entries_truncate(&sim->node[2].disk.cached->ents, 1);
 	try_action(sim, "restart 2");
 	EXPECT_FAILURE(sim,
 		"node 2 restarts with a log that ends at index 1, but the log on its disk ended "

@@ -12,7 +12,7 @@ long clock_now(void)
 
 void clock_plan(long after, void (*happen)(void *what), void *what)
 {
-	raft_clock_plan(&test_clock, (uint64_t)after, happen, what);
+	raft_clock_schedule(&test_clock, (uint64_t)after, happen, what);
 }
 
 void pass_time(long time)

@@ -8,7 +8,8 @@
 
 bool early_link_is_dead(const struct early_link *l, uint64_t reset_timeout)
 {
-	return !l->hears && !l->is_heard && l->refused && (l->closed || l->parted >= reset_timeout);
+	return !l->has_inbound && !l->has_outbound && l->refused &&
+	       (l->closed || l->down_time >= reset_timeout);
 }
 
 void early_election_end(struct early_election *e)

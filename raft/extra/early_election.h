@@ -34,15 +34,15 @@
 
 /* The state of a member's connections with another member. */
 struct early_link {
-	bool hears;    /* there is a connection on which the other member writes */
-	bool is_heard; /* there is a connection on which the other member reads */
+	bool has_inbound;  /* there is a connection on which the other member writes */
+	bool has_outbound; /* there is a connection on which the other member reads */
 	/* After both had ended, new connections were refused at all addresses of the member. */
 	bool refused;
 	/* The other side has closed a connection, as a kernel does when a process ends. A
 	 * connection that was reset does not count: anything between the two members can do that.
 	 */
 	bool closed;
-	uint64_t parted; /* the time since the last connection ended */
+	uint64_t down_time; /* the time since the last connection ended */
 };
 
 /* early_link_is_dead tells whether the other process seems to have ended. If its connections were

@@ -11,16 +11,16 @@ static struct raft_disk *disk_of(struct raft_storage *s)
 	return (struct raft_disk *)s; /* its first member */
 }
 
-static struct raft_storage *seen(struct raft_storage *s)
+static struct raft_storage *cached(struct raft_storage *s)
 {
-	return raft_memory_storage_base(disk_of(s)->seen);
+	return raft_memory_storage_base(disk_of(s)->cached);
 }
 
 static enum raft_error initial_state(
 	struct raft_storage *s, struct raft_hard_state *hs, struct raft_conf_state *cs)
 {
-	const struct raft_snapshot *snap = disk_of(s)->seen->snapshot;
-	enum raft_error err = seen(s)->ops->initial_state(seen(s), hs, cs);
+	const struct raft_snapshot *snap = disk_of(s)->cached->snapshot;
+	enum raft_error err = cached(s)->ops->initial_state(cached(s), hs, cs);
 
 	/* The lab also runs students' copies of raft.c, which may not raise the commit index to the
 	 * snapshot by themselves. */
@@ -31,22 +31,22 @@ static enum raft_error initial_state(
 static enum raft_error entries(struct raft_storage *s, raft_index lo, raft_index hi,
 	uint64_t max_size, struct raft_entries *ents)
 {
-	return seen(s)->ops->entries(seen(s), lo, hi, max_size, ents);
+	return cached(s)->ops->entries(cached(s), lo, hi, max_size, ents);
 }
 
 static enum raft_error term(struct raft_storage *s, raft_index i, raft_term *t)
 {
-	return seen(s)->ops->term(seen(s), i, t);
+	return cached(s)->ops->term(cached(s), i, t);
 }
 
 static enum raft_error last_index(struct raft_storage *s, raft_index *index)
 {
-	return seen(s)->ops->last_index(seen(s), index);
+	return cached(s)->ops->last_index(cached(s), index);
 }
 
 static enum raft_error first_index(struct raft_storage *s, raft_index *index)
 {
-	return seen(s)->ops->first_index(seen(s), index);
+	return cached(s)->ops->first_index(cached(s), index);
 }
 
 static enum raft_error snapshot(struct raft_storage *s, struct raft_snapshot **snap)
@@ -54,7 +54,7 @@ static enum raft_error snapshot(struct raft_storage *s, struct raft_snapshot **s
 	if (disk_of(s)->changing)
 		return RAFT_ERR_SNAPSHOT_TEMPORARILY_UNAVAILABLE;
 	disk_of(s)->renew(disk_of(s));
-	return seen(s)->ops->snapshot(seen(s), snap);
+	return cached(s)->ops->snapshot(cached(s), snap);
 }
 
 /* ---- What the node writes --------------------------------------------------------- */
@@ -72,16 +72,16 @@ void raft_disk_init(struct raft_disk *d, void (*renew)(struct raft_disk *d))
 
 	*d = (struct raft_disk){
 		.storage.ops = &ops,
-		.seen = raft_memory_storage_new(),
-		.safe = raft_memory_storage_new(),
+		.cached = raft_memory_storage_new(),
+		.durable = raft_memory_storage_new(),
 		.renew = renew,
 	};
 }
 
 void raft_disk_free(struct raft_disk *d)
 {
-	raft_memory_storage_free(d->seen);
-	raft_memory_storage_free(d->safe);
+	raft_memory_storage_free(d->cached);
+	raft_memory_storage_free(d->durable);
 	raft_entries_free(&d->unsynced_ents);
 }
 
@@ -103,19 +103,19 @@ static void forget_unsynced(struct raft_disk *d)
 /* Later entries replace earlier ones, so they are written in order. */
 void raft_disk_sync(struct raft_disk *d)
 {
-	write(d->safe, d->unsynced_hs, NULL, 0);
+	write(d->durable, d->unsynced_hs, NULL, 0);
 	for (uint32_t i = 0; i < d->unsynced_ents.len; i++)
-		raft_memory_storage_append(d->safe, &d->unsynced_ents.v[i], 1);
+		raft_memory_storage_append(d->durable, &d->unsynced_ents.v[i], 1);
 	forget_unsynced(d);
 }
 
 void raft_disk_save(struct raft_disk *d, struct raft_hard_state hs, const struct raft_entry *ents,
 	size_t len, bool sync)
 {
-	write(d->seen, hs, ents, len);
+	write(d->cached, hs, ents, len);
 	if (sync) {
 		raft_disk_sync(d);
-		write(d->safe, hs, ents, len);
+		write(d->durable, hs, ents, len);
 		return;
 	}
 	if (!raft_hard_state_empty(hs))
@@ -127,11 +127,11 @@ void raft_disk_save(struct raft_disk *d, struct raft_hard_state hs, const struct
 bool raft_disk_install(struct raft_disk *d, struct raft_snapshot *snap)
 {
 	raft_disk_sync(d);
-	return raft_memory_storage_apply_snapshot(d->seen, snap) == RAFT_OK &&
-	       raft_memory_storage_apply_snapshot(d->safe, snap) == RAFT_OK;
+	return raft_memory_storage_apply_snapshot(d->cached, snap) == RAFT_OK &&
+	       raft_memory_storage_apply_snapshot(d->durable, snap) == RAFT_OK;
 }
 
-void raft_disk_found(
+void raft_disk_bootstrap(
 	struct raft_disk *d, const struct raft_conf_state *members, struct raft_buf *state)
 {
 	struct raft_snapshot_metadata first = {.index = 1, .term = 1, .conf_state = *members};
@@ -146,15 +146,15 @@ void raft_disk_snapshot(struct raft_disk *d, raft_index index, const struct raft
 	struct raft_buf *data)
 {
 	raft_disk_sync(d);
-	raft_memory_storage_create_snapshot(d->seen, index, cs, raft_buf_ref(data), NULL);
-	raft_memory_storage_create_snapshot(d->safe, index, cs, data, NULL);
+	raft_memory_storage_create_snapshot(d->cached, index, cs, raft_buf_ref(data), NULL);
+	raft_memory_storage_create_snapshot(d->durable, index, cs, data, NULL);
 }
 
 void raft_disk_compact(struct raft_disk *d, raft_index index)
 {
 	raft_disk_sync(d);
-	raft_memory_storage_compact(d->seen, index);
-	raft_memory_storage_compact(d->safe, index);
+	raft_memory_storage_compact(d->cached, index);
+	raft_memory_storage_compact(d->durable, index);
 }
 
 bool raft_change_leaves_voters(struct raft_ids voters, const struct raft_conf_change_v2 *cc)
@@ -192,12 +192,12 @@ void raft_disk_crash(struct raft_disk *d)
 
 	if (!d->unsynced)
 		return;
-	raft_memory_storage_free(d->seen);
-	ms = d->seen = raft_memory_storage_new();
+	raft_memory_storage_free(d->cached);
+	ms = d->cached = raft_memory_storage_new();
 	raft_snapshot_unref(ms->snapshot);
-	ms->snapshot = raft_snapshot_ref(d->safe->snapshot);
-	ms->hard_state = d->safe->hard_state;
+	ms->snapshot = raft_snapshot_ref(d->durable->snapshot);
+	ms->hard_state = d->durable->hard_state;
 	raft_entries_clear(&ms->ents);
-	raft_entries_append(&ms->ents, d->safe->ents.v, d->safe->ents.len);
+	raft_entries_append(&ms->ents, d->durable->ents.v, d->durable->ents.len);
 	forget_unsynced(d);
 }

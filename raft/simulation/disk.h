@@ -9,10 +9,10 @@
 #include "raft/raft_internal.h"
 
 struct raft_disk {
-	struct raft_storage storage;      /* seen, with renew; must be first */
-	struct raft_memory_storage *seen; /* the data that can be read */
-	struct raft_memory_storage *safe; /* the data that survives a crash */
-	bool unsynced;                    /* the next two are not in safe yet */
+	struct raft_storage storage;         /* seen, with renew; must be first */
+	struct raft_memory_storage *cached;  /* the data that can be read */
+	struct raft_memory_storage *durable; /* the data that survives a crash */
+	bool unsynced;                       /* the next two are not in safe yet */
 	struct raft_hard_state unsynced_hs;
 	struct raft_entries unsynced_ents;
 
@@ -27,9 +27,9 @@ struct raft_disk {
 void raft_disk_init(struct raft_disk *d, void (*renew)(struct raft_disk *d));
 void raft_disk_free(struct raft_disk *d);
 
-/* raft_disk_found turns an empty disk into the disk of a first member: it has a snapshot of state
+/* raft_disk_bootstrap turns an empty disk into the disk of a first member: it has a snapshot of state
  * at entry 1 of term 1. The function takes over the reference to state. */
-void raft_disk_found(
+void raft_disk_bootstrap(
 	struct raft_disk *d, const struct raft_conf_state *members, struct raft_buf *state);
 
 /* raft_disk_save writes. With sync, this and everything before is safe when it returns. */

@@ -10,9 +10,9 @@ static bool is_before(const struct raft_event *a, const struct raft_event *b)
 	return a->at != b->at ? a->at < b->at : a->seq < b->seq;
 }
 
-void raft_event_queue_push(struct raft_event_queue *q, uint64_t at, void *what)
+void raft_event_queue_push(struct raft_event_queue *q, uint64_t at, void *arg)
 {
-	struct raft_event item = {at, q->next_seq++, what};
+	struct raft_event item = {at, q->next_seq++, arg};
 	uint32_t i = q->len++;
 
 	q->v = raft_grow(q->v, &q->cap, q->len, sizeof(*q->v));
@@ -41,16 +41,17 @@ bool raft_event_queue_pop(struct raft_event_queue *q, uint64_t until, struct raf
 	return true;
 }
 
-struct planned_call {
-	void (*callback)(void *what);
-	void *what;
+struct scheduled_call {
+	void (*callback)(void *arg);
+	void *arg;
 };
 
-void raft_clock_plan(struct raft_clock *c, uint64_t after, void (*callback)(void *what), void *what)
+void raft_clock_schedule(
+	struct raft_clock *c, uint64_t after, void (*callback)(void *arg), void *arg)
 {
-	struct planned_call *call = raft_malloc(sizeof(*call));
+	struct scheduled_call *call = raft_malloc(sizeof(*call));
 
-	*call = (struct planned_call){callback, what};
+	*call = (struct scheduled_call){callback, arg};
 	raft_event_queue_push(&c->events, c->now + after, call);
 }
 
@@ -60,12 +61,12 @@ bool raft_clock_run(struct raft_clock *c, uint64_t until)
 	bool any = false;
 
 	for (; raft_event_queue_pop(&c->events, until, &next); any = true) {
-		struct planned_call call = *(struct planned_call *)next.what;
+		struct scheduled_call call = *(struct scheduled_call *)next.arg;
 
-		free(next.what);
+		free(next.arg);
 		if (next.at > c->now)
 			c->now = next.at;
-		call.callback(call.what);
+		call.callback(call.arg);
 	}
 	c->now = until;
 	return any;

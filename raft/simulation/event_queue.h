@@ -10,7 +10,7 @@
 struct raft_event {
 	uint64_t at;
 	uint64_t seq; /* the order of items for the same time */
-	void *what;   /* belongs to the caller */
+	void *arg;    /* belongs to the caller */
 };
 
 /* A binary heap. All zeros is an empty one. Free v when you don't need it any more. */
@@ -20,7 +20,7 @@ struct raft_event_queue {
 	uint64_t next_seq;
 };
 
-void raft_event_queue_push(struct raft_event_queue *q, uint64_t at, void *what);
+void raft_event_queue_push(struct raft_event_queue *q, uint64_t at, void *arg);
 
 /* raft_event_queue_pop removes the earliest item, if its time is at most until. Returns: false if there is
  * no such item. */
@@ -32,9 +32,9 @@ struct raft_clock {
 	struct raft_event_queue events;
 };
 
-/* raft_clock_plan calls happen(what) after some time. */
-void raft_clock_plan(
-	struct raft_clock *c, uint64_t after, void (*callback)(void *what), void *what);
+/* raft_clock_schedule calls happen(what) after some time. */
+void raft_clock_schedule(
+	struct raft_clock *c, uint64_t after, void (*callback)(void *arg), void *arg);
 
 /* raft_clock_run lets the time pass up to until, and makes all calls that are due by then. These
  * may plan more. Returns: false if no call was due. */

@@ -105,7 +105,7 @@ static void schedule(struct raft_packet p, uint64_t delay)
 	assert(p.to >= 1 && p.to <= p.net->nodes);
 	p.incarnation = p.net->host[p.to].incarnation;
 	*packet = p;
-	raft_clock_plan(p.net->clock, delay, on_arrival, packet);
+	raft_clock_schedule(p.net->clock, delay, on_arrival, packet);
 }
 
 void raft_network_send(struct raft_network *net, unsigned to, uint64_t delay,
@@ -115,7 +115,7 @@ void raft_network_send(struct raft_network *net, unsigned to, uint64_t delay,
 		delay);
 }
 
-void raft_network_remind(struct raft_network *net, unsigned id, uint64_t after,
+void raft_network_set_timer(struct raft_network *net, unsigned id, uint64_t after,
 	void (*callback)(void *arg), void *arg)
 {
 	schedule((struct raft_packet){.net = net, .to = id, .callback = callback, .content = arg},
@@ -138,5 +138,5 @@ void raft_network_resend(struct raft_network *net, unsigned id, uint64_t delay)
 	struct raft_host *h = &net->host[id];
 
 	assert(h->rx_queue_len > 0);
-	raft_clock_plan(net->clock, delay, on_arrival, h->rx_queue[--h->rx_queue_len]);
+	raft_clock_schedule(net->clock, delay, on_arrival, h->rx_queue[--h->rx_queue_len]);
 }

@@ -7,8 +7,8 @@
  * cluster.h as well as nodes that run another Raft. You decide how long a letter takes, and whether
  * chance loses it:
  *
- *	if (raft_network_route(net, from, to) == RAFT_ROUTE_OPEN && !rng_chance(&dice, 100))
- *		raft_network_send(net, to, 1 + rng_below(&dice, 5), arrive, letter);
+ *	if (raft_network_route(net, from, to) == RAFT_ROUTE_OPEN && !rng_chance(&rng, 100))
+ *		raft_network_send(net, to, 1 + rng_below(&rng, 5), arrive, payload);
  *	raft_clock_run(net->clock, net->clock->now + 5);
  *
  * A life of a node lasts from a start to the next stop or start. A letter or a reminder is for one
@@ -56,8 +56,8 @@ void raft_network_stop(struct raft_network *net, unsigned id);
 /* raft_network_is_current tells whether a node is up, and still in this life. */
 bool raft_network_is_current(const struct raft_network *net, unsigned id, unsigned incarnation);
 
-/* raft_network_remind calls happen(what) after some time, unless the node's life ends before. */
-void raft_network_remind(struct raft_network *net, unsigned id, uint64_t after,
+/* raft_network_set_timer calls happen(what) after some time, unless the node's life ends before. */
+void raft_network_set_timer(struct raft_network *net, unsigned id, uint64_t after,
 	void (*callback)(void *arg), void *arg);
 
 /* ---- Letters ------------------------------------------------------------ */

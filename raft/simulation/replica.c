@@ -30,7 +30,7 @@ static void restore_state(struct raft_replica *r, const struct raft_snapshot *sn
 
 void raft_replica_compact(struct raft_replica *r)
 {
-	if (r->applied > r->disk.seen->snapshot->metadata.index)
+	if (r->applied > r->disk.cached->snapshot->metadata.index)
 		raft_disk_snapshot(&r->disk, r->applied, &r->members, save_state(r));
 	raft_disk_compact(&r->disk, r->applied);
 }
@@ -52,7 +52,7 @@ static void save(struct raft_app *a, struct raft_hard_state hs, const struct raf
 	size_t len, bool sync)
 {
 	struct raft_replica *r = replica_of(a);
-	struct raft_storage *log = raft_memory_storage_base(r->disk.seen);
+	struct raft_storage *log = raft_memory_storage_base(r->disk.cached);
 
 	raft_disk_save(&r->disk, hs, ents, len, sync);
 	for (size_t i = 0; i < len; i++) {
@@ -131,9 +131,9 @@ static void *start(struct raft_cluster *c, raft_id id, void *replicas)
 	r->cluster = c;
 	r->app.ops = &ops;
 	r->state = raft_calloc(1, r->machine->size);
-	if (!raft_snapshot_empty(r->disk.seen->snapshot))
-		restore_state(r, r->disk.seen->snapshot);
-	config.storage = raft_memory_storage_base(r->disk.seen);
+	if (!raft_snapshot_empty(r->disk.cached->snapshot))
+		restore_state(r, r->disk.cached->snapshot);
+	config.storage = raft_memory_storage_base(r->disk.cached);
 	config.applied = r->applied;
 	config.seed = raft_cluster_draw(c, UINT32_MAX) + 1ULL;
 	if (config.async_storage_writes)
@@ -219,7 +219,7 @@ struct raft_replica *raft_replicas_new(const struct raft_cluster_options *o)
 		raft_disk_init(&r->disk, NULL);
 		r->state = raft_calloc(1, r->machine->size);
 		if (id <= first.voters.len)
-			raft_disk_found(&r->disk, &first, save_state(r));
+			raft_disk_bootstrap(&r->disk, &first, save_state(r));
 		free(r->state);
 	}
 	return replicas;

@@ -45,17 +45,19 @@ static void expect_asks(struct early_election *e, raft_term term, const uint64_t
 TEST(early_link_is_dead_when_all_connections_were_closed)
 {
 	for (int i = 0; i < 16; i++) {
-		struct early_link l = {
-			.hears = i & 1, .is_heard = i & 2, .refused = i & 4, .closed = i & 8};
+		struct early_link l = {.has_inbound = i & 1,
+			.has_outbound = i & 2,
+			.refused = i & 4,
+			.closed = i & 8};
 		EXPECT_EQ(i == 12, early_link_is_dead(&l, 100));
 	}
 }
 
 TEST(early_link_that_was_broken_off_is_tried_again_for_a_while)
 {
-	EXPECT(!early_link_is_dead(&(struct early_link){.refused = true, .parted = 99}, 100));
-	EXPECT(early_link_is_dead(&(struct early_link){.refused = true, .parted = 100}, 100));
-	EXPECT(!early_link_is_dead(&(struct early_link){.parted = 100}, 100));
+	EXPECT(!early_link_is_dead(&(struct early_link){.refused = true, .down_time = 99}, 100));
+	EXPECT(early_link_is_dead(&(struct early_link){.refused = true, .down_time = 100}, 100));
+	EXPECT(!early_link_is_dead(&(struct early_link){.down_time = 100}, 100));
 }
 
 TEST(early_election_lets_members_ask_in_turn)

@@ -17,11 +17,11 @@ static struct early_link link_with(const struct peer *p)
 {
 	struct early_link l = {.refused = true,
 		.closed = p->closed,
-		.parted = net_now(p->t->o->dialer->net) - p->disconnected_ns};
+		.down_time = net_now(p->t->o->dialer->net) - p->disconnected_ns};
 
 	for (int i = 0; i < STREAMS; i++) {
-		l.hears = l.hears || p->in[i].open;
-		l.is_heard = l.is_heard || p->out[i].x;
+		l.has_inbound = l.has_inbound || p->in[i].open;
+		l.has_outbound = l.has_outbound || p->out[i].x;
 	}
 	for (size_t i = 0; i < p->urls.n; i++)
 		l.refused = l.refused && p->refused[i];
@@ -44,7 +44,7 @@ void peer_stream_ended(struct peer *p)
 	uint64_t now = net_now(p->t->o->dialer->net), before = p->disconnected_ns;
 	struct early_link l = link_with(p);
 
-	if (p->leaving || l.hears || l.is_heard)
+	if (p->leaving || l.has_inbound || l.has_outbound)
 		return;
 	p->disconnected_ns = now;
 	memset(p->refused, 0, p->urls.n * sizeof *p->refused);

@@ -87,7 +87,7 @@ static void show_lost_entry(
 /* has_vote tells whether the disk would keep the node from giving another vote in that term. */
 static bool has_vote(const struct raft_disk *d, const struct raft_message *given)
 {
-	struct raft_hard_state hs = d->safe->hard_state;
+	struct raft_hard_state hs = d->durable->hard_state;
 
 	return hs.term > given->term || (hs.term == given->term && hs.vote == given->to);
 }

@@ -22,8 +22,8 @@ bool chaos_due(struct sim_chaos *c, uint64_t until, struct due *d)
 
 	if (!raft_event_queue_pop(&c->events, until, &item))
 		return false;
-	*d = *(struct due *)item.what;
-	free(item.what);
+	*d = *(struct due *)item.arg;
+	free(item.arg);
 	return true;
 }
 

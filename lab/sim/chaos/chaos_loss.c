@@ -25,11 +25,11 @@ static struct early_link try_again(const struct sim_chaos *c, raft_id id, raft_i
 	bool there = reaches(c, id, peer), back = reaches(c, peer, id), up = c->sim->node[peer].rn;
 	bool stands = there && back && up;
 
-	return (struct early_link){.hears = stands,
-		.is_heard = stands,
+	return (struct early_link){.has_inbound = stands,
+		.has_outbound = stands,
 		.refused = there == back && (there || c->refuses[id][peer]),
 		.closed = there && back ? !up : c->closed[id][peer],
-		.parted = c->sim->now - c->parted[id][peer]};
+		.down_time = c->sim->now - c->parted[id][peer]};
 }
 
 /* look_soon lets a node notice soon that its connections to peer have ended. */
@@ -109,7 +109,7 @@ bool chaos_parted(struct sim_chaos *c, raft_id id, raft_id peer, struct sim_acti
 	const struct raft *r = sim_raft(c->sim, id);
 	struct early_link link = try_again(c, id, peer);
 
-	if (!r || r->lead != peer || link.hears || !link.refused)
+	if (!r || r->lead != peer || link.has_inbound || !link.refused)
 		return false;
 	/* A connection ends only after its messages have arrived. */
 	if (c->sim->link[peer][id].len > 0 || !early_link_is_dead(&link, PATIENCE)) {

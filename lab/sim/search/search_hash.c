@@ -86,8 +86,8 @@ static uint64_t add_disk(uint64_t h, const struct sim_node *n)
 {
 	const struct raft_disk *d = &n->disk;
 
-	h = add_log(add_hard_state(h, n, d->seen->hard_state), d->seen);
-	return d->unsynced ? add_log(add_hard_state(h, n, d->safe->hard_state), d->safe) : h;
+	h = add_log(add_hard_state(h, n, d->cached->hard_state), d->cached);
+	return d->unsynced ? add_log(add_hard_state(h, n, d->durable->hard_state), d->durable) : h;
 }
 
 /* add_reigns adds the terms in which the judge has seen the node lead. */
@@ -146,8 +146,8 @@ static uint64_t edge(const struct sim *sim, const struct sim_node *from, raft_id
 
 	for (uint32_t i = 0; i < link->len; i++)
 		h = add_message(h, &link->v[i].m);
-	h = add(h, (uint64_t)(from->disk.seen->hard_state.vote == to) << 1 |
-			   (from->disk.safe->hard_state.vote == to));
+	h = add(h, (uint64_t)(from->disk.cached->hard_state.vote == to) << 1 |
+			   (from->disk.durable->hard_state.vote == to));
 	if (!r)
 		return h;
 	h = add(h, (uint64_t)(r->vote == to) << 2 | (uint64_t)(r->lead == to) << 1 |
@@ -218,13 +218,13 @@ uint64_t search_outline_of_logs(const struct search_world *w)
 	uint64_t sum = 0, terms = 0;
 
 	for (raft_id id = 1; id <= sim->nodes; id++) {
-		const struct raft_entries *log = &sim->node[id].disk.seen->ents;
+		const struct raft_entries *log = &sim->node[id].disk.cached->ents;
 
 		for (uint32_t i = 0; i < log->len; i++)
 			terms |= 1ULL << (log->v[i].term & 63);
 	}
 	for (raft_id id = 1; id <= sim->nodes; id++) {
-		const struct raft_entries *log = &sim->node[id].disk.seen->ents;
+		const struct raft_entries *log = &sim->node[id].disk.cached->ents;
 		const struct raft *r = sim_raft(sim, id);
 		uint64_t h = log->v[0].index;
 
@@ -253,7 +253,7 @@ uint64_t search_outline_of_votes(const struct search_world *w)
 			sum += splitmix_spread(
 				add(rank(terms, r->term) << 8 | (uint64_t)r->state << 4,
 					whose(n, r->vote) << 4 | whose(n, r->lead) << 2 |
-						whose(n, n->disk.safe->hard_state.vote)));
+						whose(n, n->disk.durable->hard_state.vote)));
 	}
 	return splitmix_spread(sum + w->crashes);
 }

@@ -122,7 +122,7 @@ static unsigned node_moves(
 	MAY(MOVE_REBOOT, w->crashes < l->crashes);
 	MAY(MOVE_APPEND, n->append_work.len > 0);
 	MAY(MOVE_APPLY, n->apply_work.len > 0);
-	MAY(MOVE_COMPACT, l->compact && n->applied > n->disk.seen->ents.v[0].index);
+	MAY(MOVE_COMPACT, l->compact && n->applied > n->disk.cached->ents.v[0].index);
 #undef MAY
 	if (r->state == RAFT_STATE_LEADER)
 		for (raft_id id = 1; id <= w->sim->nodes; id++)

@@ -192,7 +192,7 @@ static void tick(void *server)
 {
 	struct server *s = server;
 
-	raft_network_remind(&s->cluster->net, s->id, TICK, tick, s);
+	raft_network_set_timer(&s->cluster->net, s->id, TICK, tick, s);
 	server_enter(s, "raft_tick");
 	raft_tick(s->raft);
 	server_leave(s);
@@ -211,7 +211,7 @@ static void start_raft(struct server *s)
 		fail("raft_make() returns NULL", "raft_make() 返回了 NULL");
 	server_leave(s);
 	if (!s->cluster->is.by_hand)
-		raft_network_remind(&s->cluster->net, s->id, TICK - clock_now() % TICK, tick, s);
+		raft_network_set_timer(&s->cluster->net, s->id, TICK - clock_now() % TICK, tick, s);
 }
 
 static void start(struct server *s)
