@@ -31,7 +31,8 @@ packages() {
 	test) # make test. Its suites see no other programs (.ci/declared.py). Where there are no authorities, gRPC leaks.
 		packages build
 		echo git curl openssl ca-certificates mount ;;
-	lint) # make lint
+	lint) # make lint. At its first run, npm fetches ESLint.
+		packages npm
 		echo clang-format-19 clang-tidy-19 flake8 mypy ;;
 	faults) # make test-faults: hosts in namespaces, slow links between them, disks in files
 		echo iproute2 nftables vde-switch vde-wirefilter util-linux mount e2fsprogs ;;
@@ -73,11 +74,11 @@ missing() {
 
 # Runs apt-get, and waits up to 10 minutes for its locks: a fresh Debian upgrades itself at first.
 # (DPkg::Lock::Timeout waits for one lock of three.)
-apt() { # apt COMMAND [PACKAGE...]; its output is in $said
+apt() { # apt COMMAND [PACKAGE...]; its output is in $output
 	tries=120
-	until said=$($sudo env DEBIAN_FRONTEND=noninteractive LC_ALL=C \
+	until output=$($sudo env DEBIAN_FRONTEND=noninteractive LC_ALL=C \
 		apt-get -y -q -o APT::Install-Recommends=no "$@" 2>&1); do
-		case $said in *'Could not get lock'*) ;; *) return 1 ;; esac
+		case $output in *'Could not get lock'*) ;; *) return 1 ;; esac
 		[ $tries != 120 ] || echo "waiting: another program installs packages"
 		tries=$((tries - 1))
 		[ $tries != 0 ] || return 1
@@ -108,7 +109,7 @@ deps() {
 	echo "installing: $absent"
 	# The package lists of a fresh system may be absent or old: only then fetch them.
 	apt install $absent || { apt update && apt install $absent; } || {
-		echo "$said" >&2
+		echo "$output" >&2
 		exit 1
 	}
 	# Debian's etcd is wanted for comparison, not as a service on port 2379; HAProxy only while a test runs.

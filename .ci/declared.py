@@ -79,6 +79,8 @@ def make_path(folder: str, groups: list[str]) -> bool:
         for word in os.environ.get(variable, "").split():
             if "/" not in word and (path := shutil.which(word)):
                 found[word] = os.path.abspath(path)
+    if "lint" in groups:  # build.sh accepts any Node.js, so it lists no package once there is one
+        found |= {name: os.path.abspath(path) for name in ("node", "npm") if (path := shutil.which(name))}
     for name, path in found.items():
         os.symlink(path, os.path.join(folder, name))
     return True

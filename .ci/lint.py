@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Looks for mistakes in C and Python files: make lint [ARGS="path..."]
+"""Looks for mistakes in C, Python and JavaScript files: make lint [ARGS="path..."]
 
 Looks at all files but those in .ci/unlinted.txt, or at those that are named, even if they
-stand there. What each tool looks for is said in .clang-format, .clang-tidy, .flake8 and
-.mypy.ini. The compiler's flags come from the Makefile, in $FLAGS.
+stand there. What each tool looks for is said in .clang-format, .clang-tidy, .flake8,
+.mypy.ini and .ci/eslint/config.mjs. The compiler's flags come from the Makefile, in $FLAGS.
 build/lint/ remembers which checks were clean, and they are not repeated until their inputs change.
 The last line is "N passed, M failed"; a check is one file looked at by one tool."""
 
@@ -27,11 +27,14 @@ HANDOUT = "lab/HANDOUT"  # stands in what students get
 
 # Debian's packages are called like the programs.
 CLANG_FORMAT, CLANG_TIDY, FLAKE8, MYPY = TOOLS = ("clang-format-19", "clang-tidy-19", "flake8", "mypy")
-SETTINGS = (".clang-format", ".clang-tidy", ".flake8", ".mypy.ini")
+ESLINT = ".ci/eslint/run.py"
+SETTINGS = (".clang-format", ".clang-tidy", ".flake8", ".mypy.ini", ".ci/eslint/config.mjs",
+            ".ci/eslint/package-lock.json")
 CLEAN = "build/lint/clean"  # a line for each clean check: the digest of its inputs
 FLAGS = os.environ.get("FLAGS", "").split()
 
-KINDS = (".c", ".h", ".py")
+JAVASCRIPT = (".js", ".mjs", ".cjs")
+KINDS = (".c", ".h", ".py", *JAVASCRIPT)
 NOT_OURS = {"./.git", "./build", "./bin", "./handout", "./data", "./default.etcd"}  # as .gitignore has it
 # No tool can judge these: texts of blanks, which are no whole C files.
 NO_SOURCES = ("lab/mistakes/*.c", "lab/alternatives/*.c", "lab/courses/*/*/solution.c")
@@ -72,7 +75,7 @@ def files_of(kinds: tuple[str, ...]) -> list[str]:
 
 
 def sources() -> list[str]:
-    """All C and Python files of the tree that a tool can judge."""
+    """All source files of the tree that a tool can judge."""
     return [f for f in files_of(KINDS) if not any(fnmatchcase(f, pattern) for pattern in NO_SOURCES)]
 
 
@@ -164,6 +167,12 @@ def with_includes(path: str) -> list[str]:
     return found
 
 
+def with_imports(path: str) -> list[str]:
+    """A JavaScript file, and the files that it imports directly. ESLint reads their exports."""
+    names = re.findall(r"""^(?:import|})[^"';]*["'](\.[^"']*)["']""", content(path).decode(errors="replace"), re.M)
+    return [path, *filter(os.path.isfile, (os.path.join(os.path.dirname(path), name) for name in names))]
+
+
 def digest(paths: Iterable[str], *more: object) -> str:
     found = hashlib.sha256(repr(more).encode())
     for path in paths:
@@ -180,13 +189,16 @@ def digest_of_tool(tool: str) -> str:
 
 
 def digest_of_check(tool: str, path: str) -> str:
-    return digest(with_includes(path) if tool == CLANG_TIDY else [path], digest_of_tool(tool))
+    inputs = with_includes(path) if tool == CLANG_TIDY else with_imports(path) if tool == ESLINT else [path]
+    return digest(inputs, digest_of_tool(tool))
 
 
 def checks(files: list[str]) -> Iterator[tuple[str, str]]:
     """(tool, file)"""
     for file in files:
-        if not file.endswith(".py"):
+        if file.endswith(JAVASCRIPT):
+            yield ESLINT, file
+        elif not file.endswith(".py"):
             yield from ((CLANG_FORMAT, file), (CLANG_TIDY, file))
         else:
             yield from ((tool, file) for tool in (FLAKE8, MYPY) if tool == FLAKE8 or not file.endswith("_test.py"))
@@ -194,10 +206,10 @@ def checks(files: list[str]) -> Iterator[tuple[str, str]]:
 
 def commands(todo: Iterable[tuple[str, str]]) -> Iterator[tuple[list[str], list[str]]]:
     """(command, the files that it looks at), the quickest first."""
-    files: dict[str, list[str]] = {tool: [] for tool in TOOLS}
+    files: dict[str, list[str]] = {tool: [] for tool in (*TOOLS, ESLINT)}
     for tool, file in todo:
         files[tool].append(file)
-    for command in ([FLAKE8], [CLANG_FORMAT, "--dry-run", "--Werror"], [MYPY, "--no-error-summary"]):
+    for command in ([FLAKE8], [CLANG_FORMAT, "--dry-run", "--Werror"], [ESLINT], [MYPY, "--no-error-summary"]):
         if files[command[0]]:
             yield [*command, *files[command[0]]], files[command[0]]
     for file in files[CLANG_TIDY]:
@@ -253,7 +265,7 @@ def main(named: list[str]) -> int:
     missing = [tool for tool in TOOLS if not shutil.which(tool)]
     tally = Tally()
     if strange:
-        tally.check("C and Python files are named", [f"there is no such file: {f}" for f in strange])
+        tally.check("source files are named", [f"there is no such file: {f}" for f in strange])
     elif missing:
         tally.check("the tools are installed", [f"they are not: apt-get install {' '.join(missing)}"])
     else:

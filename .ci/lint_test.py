@@ -9,7 +9,7 @@ import subprocess
 import sys
 import tempfile
 
-from lint import HANDOUT, LIST, SETTINGS, TOOLS, TOP, Tally
+from lint import ESLINT, HANDOUT, LIST, SETTINGS, TOOLS, TOP, Tally
 
 LINT = ".ci/lint.py"
 
@@ -81,7 +81,7 @@ def check_files(tree):
     write(tree, GOOD)
     expect("good files pass, and old ones", tree, set())
     expect("an old file is looked at when it is named", tree, {"clang-tidy-19 old.c"}, "old.c")
-    expect("a file that is not there is told", tree, {"C and Python files are named"}, "none.c")
+    expect("a file that is not there is told", tree, {"source files are named"}, "none.c")
     expect("a tool that is missing is told", tree, {"the tools are installed"}, path=tree,
            says="apt-get install " + " ".join(TOOLS))
     write(tree, BAD)
@@ -105,6 +105,18 @@ def check_cache(tree):
     tally.check("an unchanged file is checked once", [] if runs == ["one.c"] * 3 + ["two.c"] else runs)
     write(tree, {".clang-format": "BasedOnStyle: LLVM\n"})
     expect("a change of the settings is found", tree, {"clang-tidy-19 one.c", "clang-format-19 one.c"}, path=path)
+
+
+def check_javascript(tree):
+    """What ESLint finds. Each module is checked on its own, even if a bundle joins it with others."""
+    write(tree, {LIST: LINT, "a.js": "export class A {\n\t#x = null;\n\tx() { return this.#x?.y ?? 1; }\n}\n",
+                 "b.js": 'import { A } from "./a.js";\ndocument.title = new A().x();\n'})
+    expect("good JavaScript passes", tree, set())
+    bad = {"undefined.js": "new A();\n", "global.js": "document.title = name;\n", "unused.js": "const x = 1;\n",
+           "syntax.js": "const;\n", "no_file.js": 'import "./none.js";\n'}
+    write(tree, {**bad, "a.js": "export class Renamed {}\n"})
+    expect("mistakes in JavaScript are found, also an import of a renamed export", tree,
+           {f"{ESLINT} {name}" for name in (*bad, "b.js")}, says="b.js:1: ./a.js does not export A.")
 
 
 def check_list(tree):
@@ -154,20 +166,24 @@ def check_english(tree):
     expect("questions, code and Chinese pages may begin with Who or What", tree, set())
     write(tree, {"odd.md": "It ends.\nWho is no member has changed nothing.\n"})
     expect("a sentence that begins with Who is found", tree, {"English odd.md"}, says="Who is no member")
-    write(tree, {"odd.md": "", "lab/good.js": '// Who leads, and\n// since when?\nsay("What is wrong?");\n',
-                 "old.js": "// What is old stays.\n"})
+    write(tree, {"odd.md": "", "old.js": "// What is old stays.\n",
+                 "lab/good.js": '// Who leads, and\n// since when?\nconsole.log("What is wrong?");\n'})
     expect("questions in the lab, and other old files, are left alone", tree, set())
     write(tree, {"lab/comment.js": "// It ends. What is\n// sent arrives.\n", "odd.zh.md": "半数以上\n",
-                 "lab/message.js": 'say("One that waits is lost");\n'})
+                 "lab/message.js": 'console.log("One that waits is lost");\n'})
     expect("comments and messages of the lab are checked, and Chinese majorities", tree,
            {"English lab/comment.js", "English lab/message.js", "English odd.zh.md"}, says="What is sent arrives.")
 
 
 def main(scratch):
-    for check in (check_files, check_cache, check_list, check_storeys, check_english):
+    eslint = os.path.join(TOP, "build/lint/eslint")  # all trees share one installation
+    os.makedirs(eslint, exist_ok=True)
+    for check in (check_files, check_cache, check_javascript, check_list, check_storeys, check_english):
         tree = os.path.join(scratch, check.__name__)
-        os.makedirs(os.path.join(tree, ".ci"))
-        for name in (LINT, ".ci/english.py", *SETTINGS):
+        for folder in (".ci/eslint", "build/lint"):
+            os.makedirs(os.path.join(tree, folder))
+        os.symlink(eslint, os.path.join(tree, "build/lint/eslint"))
+        for name in (LINT, ESLINT, ".ci/english.py", ".ci/vocabulary.py", ".ci/eslint/package.json", *SETTINGS):
             shutil.copy(os.path.join(TOP, name), os.path.join(tree, name))
         check(tree)
 

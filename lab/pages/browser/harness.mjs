@@ -3,7 +3,8 @@
 // TESTS is set in the environment, only tests whose names match it run.
 import { pathToFileURL } from "node:url";
 
-export const DESKTOP = { width: 1440, height: 900 }, PHONE = { width: 390, height: 844 };
+const DESKTOP = { width: 1440, height: 900 };
+export const PHONE = { width: 390, height: 844 };
 
 const tests = [];
 

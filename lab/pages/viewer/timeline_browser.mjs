@@ -4,7 +4,7 @@
 import { pathToFileURL } from "node:url";
 import { join } from "node:path";
 
-import { equal, test, truth, runTests, POOR, DESKTOP, PHONE } from "../browser/harness.mjs";
+import { equal, test, truth, runTests, POOR, PHONE } from "../browser/harness.mjs";
 
 const [, , module, chromiumPath, folder] = process.argv;
 

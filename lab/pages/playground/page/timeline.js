@@ -15,6 +15,6 @@ export async function openTimeline({ raw, run }, text, event) {
 		options: optionsOf(text), command: "build/sim --replay run.sim", source: JSON.parse(document.getElementById("source").textContent),
 	};
 	const page = new Blob([head, JSON.stringify(whole).replace(/</g, "\\u003c"), tail], { type: "text/html" }), url = URL.createObjectURL(page);
-	open(url);
+	window.open(url);
 	setTimeout(() => URL.revokeObjectURL(url), MOST_KEPT);
 }

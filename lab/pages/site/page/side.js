@@ -27,7 +27,7 @@ function openBeside(event) {
 	const { availLeft = 0, availTop = 0, availWidth, availHeight } = screen, width = Math.round(0.42 * availWidth);
 	if (!link || availWidth < WIDE_SCREEN || hasModifier(event) || event.shiftKey)
 		return;
-	const beside = open("", "_blank", `popup,left=${availLeft + availWidth - width},top=${availTop},width=${width},height=${availHeight}`);
+	const beside = window.open("", "_blank", `popup,left=${availLeft + availWidth - width},top=${availTop},width=${width},height=${availHeight}`);
 	if (!beside)
 		return;
 	event.preventDefault();

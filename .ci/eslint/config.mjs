@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// ESLint's recommended rules, and one of ours. run.py copies this file next to the installed packages.
+import { existsSync, readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import js from "@eslint/js";
+
+// The globals are listed one by one. A browser also has `name`, `event`, `top` and hundreds more, and with those
+// no-undef would miss a variable that nobody declared. Add a global here when you first use it.
+const globals = (names) => Object.fromEntries(names.trim().split(/\s+/).map((name) => [name, "readonly"]));
+const BROWSER = globals(`
+	AbortController AbortSignal Blob BroadcastChannel CSSStyleSheet CanvasRenderingContext2D CompressionStream CustomEvent
+	DecompressionStream Event FormData IntersectionObserver MutationObserver Node NodeFilter PointerEvent ResizeObserver
+	Response TextDecoder TextEncoder TransformStream URL URLSearchParams WebAssembly Worker WritableStream
+	addEventListener atob btoa caches cancelAnimationFrame clearInterval clearTimeout confirm console crypto
+	devicePixelRatio dispatchEvent document fetch getComputedStyle history indexedDB innerHeight innerWidth localStorage
+	location matchMedia navigator parent performance postMessage requestAnimationFrame screen scrollTo scrollY
+	setInterval setTimeout window`);
+const NODE = globals("Buffer process");
+
+// The build writes these modules: lab/pages/bundle.py and lab/pages/site/build.py.
+const GENERATED = ["event_words.js", "editor.js", "clang.js", "pyodide.js"];
+
+// A browser finds a wrong import only when it loads the module.
+const importsExist = {
+	create(context) {
+		const { parser, ecmaVersion } = context.languageOptions;
+		const exportsOf = (path) => parser.parse(readFileSync(path, "utf8"), { ecmaVersion, sourceType: "module" }).body
+			.filter(({ type }) => type === "ExportNamedDeclaration")
+			.flatMap(({ declaration, specifiers }) => (declaration ? declaration.declarations ?? [declaration] : specifiers))
+			.map(({ id, exported }) => (id ?? exported).name);
+		return {
+			"ImportDeclaration[source.value=/^[.]/]"({ source, specifiers }) {
+				const path = join(dirname(context.filename), source.value);
+				if (!existsSync(path)) {
+					if (!GENERATED.includes(basename(path)))
+						context.report({ node: source, message: `There is no file ${source.value}.` });
+					return;
+				}
+				let names;
+				try {
+					names = exportsOf(path);
+				} catch (error) {
+					context.report({ node: source, message: `${source.value} does not parse: ${error.message}.` });
+					return;
+				}
+				for (const node of specifiers.filter(({ imported }) => imported && !names.includes(imported.name)))
+					context.report({ node, message: `${source.value} does not export ${node.imported.name}.` });
+			},
+		};
+	},
+};
+
+export default [
+	js.configs.recommended,
+	{
+		languageOptions: { ecmaVersion: 2023, sourceType: "module", globals: BROWSER },
+		linterOptions: { reportUnusedDisableDirectives: "error" },
+		plugins: { raftlab: { rules: { "imports-exist": importsExist } } },
+		rules: { "raftlab/imports-exist": "error" },
+	},
+	// Node runs the .mjs files. They keep the browser's globals, because tests send functions to the page.
+	{ files: ["**/*.mjs"], languageOptions: { globals: NODE } },
+	{ files: ["**/*.cjs"], languageOptions: { sourceType: "commonjs", globals: NODE } },
+	{ files: ["**/sw.js"], languageOptions: { globals: globals("clients registration skipWaiting") } },
+];
