@@ -34,9 +34,9 @@ def forwarded(addresses: str) -> set[str]:
         for name, script in (("hostname", f"echo {addresses}"), ("socat", 'echo "$@"'), ("stat", "echo 0:0")):
             pathlib.Path(folder, name).write_text(f"#!/bin/sh\n{script}\n", encoding="utf-8")
             pathlib.Path(folder, name).chmod(0o755)
-        said = subprocess.check_output(["sh", TOP / ".devcontainer/enter.sh", "true"], cwd=folder, text=True,
+        output = subprocess.check_output(["sh", TOP / ".devcontainer/enter.sh", "true"], cwd=folder, text=True,
                                        env={"PATH": f"{folder}:{os.environ['PATH']}"})
-    return {line.partition(",fork")[0] for line in said.splitlines() if line.endswith(":127.0.0.1:2379")}
+    return {line.partition(",fork")[0] for line in output.splitlines() if line.endswith(":127.0.0.1:2379")}
 
 
 def main() -> int:

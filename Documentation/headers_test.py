@@ -127,8 +127,8 @@ def mistake(header, code, path):
 
 def main():
     """The exit status."""
-    headers = [name for room in ("raft", "server", "client", "lab")
-               for name in glob.glob(room + "/**/*.h", root_dir=TOP, recursive=True)]
+    headers = [name for folder in ("raft", "server", "client", "lab")
+               for name in glob.glob(folder + "/**/*.h", root_dir=TOP, recursive=True)]
     codes = {header: example_in(header) for header in headers if header in EXAMPLES or example_in(header)}
     built = {name for example in EXAMPLES.values() for name in example.files.split() if name.startswith("build/")}
     subprocess.run(["make", "-s", *sorted(built)], cwd=TOP, check=True)

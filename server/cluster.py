@@ -33,7 +33,7 @@ OURS = ["--lab-page", "--max-cluster-version=3.4"]
 # The time that a member gets to shut down.
 GRACE_SECONDS = 10
 # An election takes a second or two. Without a leader after this time, something is wrong.
-PATIENCE_SECONDS = 8
+EXPLAIN_AFTER_SECONDS = 8
 STATUS_ROW = "{:<6}  {:<9}  {:>4}  {:>9}  {:>7}"
 HELP = """\
   pause [NAME]     freeze a member (default: the leader); the others wait for their election timeout
@@ -87,7 +87,7 @@ class Terminal:
         begin, end = f"\x1b[{COLOURS[colour]}m", "\x1b[0m"
         return begin + text.replace(end, end + begin) + end
 
-    def say(self, text: str = "") -> None:
+    def write_line(self, text: str = "") -> None:
         if self.closed:
             return
         try:
@@ -163,9 +163,9 @@ class Cluster:
 
         return ID.sub(name, text)
 
-    def tell(self, name: str, text: str, colour: str = "") -> None:
+    def report(self, name: str, text: str, colour: str = "") -> None:
         text = self.terminal.paint(text, colour) if colour else text
-        self.terminal.say(f"{self.terminal.paint(name + ' |', name)} {text}")
+        self.terminal.write_line(f"{self.terminal.paint(name + ' |', name)} {text}")
 
     def show_logs(self) -> None:
         """The new lines of all logs, in the order in which they were written."""
@@ -200,55 +200,56 @@ class Cluster:
                 if text.startswith("LEADS"):
                     colour = "bold"
                     self.leader = max(self.leader, (int(found[1]), m.name))
-                self.tell(m.name, self.named(found.expand(text)), colour)
+                self.report(m.name, self.named(found.expand(text)), colour)
                 return
         if message.startswith("serving client traffic"):
-            self.tell(m.name, f"serves clients on {m.client}")
+            self.report(m.name, f"serves clients on {m.client}")
             self.name_page(m)
         elif message.startswith("published local member"):
             m.published = True
         elif message == "peer became active":
-            self.tell(m.name, f"is connected with {peer}", "dim")
+            self.report(m.name, f"is connected with {peer}", "dim")
         elif message.startswith("peer became inactive") and m.runs() and not self.ending:
-            self.tell(m.name, f"has lost its connection to {peer}")
+            self.report(m.name, f"has lost its connection to {peer}")
         elif message.startswith(AT_ONCE[0][0]):
-            self.tell(m.name, f"is refused by {self.named(line['leader-member-id'])}, whose process must have ended")
+            self.report(m.name, f"is refused by {self.named(line['leader-member-id'])}, whose process must have ended")
         elif "database snapshot" in message or message == "applied snapshot":
-            self.tell(m.name, message)
+            self.report(m.name, message)
         elif "update-to" in line:  # a real etcd that is too old for users
-            self.tell(m.name, f"{self.named(message)} ({peer}: {line['peer-release']}, to {line['update-to']})", "warn")
+            self.report(m.name,
+                        f"{self.named(message)} ({peer}: {line['peer-release']}, to {line['update-to']})", "warn")
         elif line.get("level") in ("error", "fatal", "panic") or message.startswith("there is no leader"):
             reason = f": {line['error']}" if line.get("error") else ""
-            self.tell(m.name, self.named(message + reason), "warn")
+            self.report(m.name, self.named(message + reason), "warn")
 
     def name_page(self, m: Member) -> None:
         """Prints the address of /lab once, as soon as a member serves it."""
         if not self.page and self.is_ours(m):
             self.page = f"{m.client}/lab"
-            self.terminal.say(f"\n{self.terminal.paint('Watch them in a browser:', 'bold')} {self.page}\n")
+            self.terminal.write_line(f"\n{self.terminal.paint('Watch them in a browser:', 'bold')} {self.page}\n")
 
     def explain(self) -> None:
         """Prints a hint, once, if no member can commit its name to the log. That is each member's first write."""
         up = [m for m in self.members if m.runs() and not m.paused]
         if any(m.published for m in up) or len(up) < 2:
             self.useless_since = time.monotonic()
-        if self.explained or time.monotonic() - self.useless_since < PATIENCE_SECONDS:
+        if self.explained or time.monotonic() - self.useless_since < EXPLAIN_AFTER_SECONDS:
             return
         self.explained = True
         term, name = self.leader
         if name:
-            self.tell_missing(f"{name} leads in term {term}, but its followers stay behind: nothing is committed.")
+            self.report_missing(f"{name} leads in term {term}, but its followers stay behind: nothing is committed.")
         else:
-            self.tell_missing("There is still no leader, so the cluster can store nothing.")
+            self.report_missing("There is still no leader, so the cluster can store nothing.")
 
-    def tell_missing(self, what: str) -> None:
-        self.terminal.say("\n" + what)
+    def report_missing(self, what: str) -> None:
+        self.terminal.write_line("\n" + what)
         missing = empty_blanks()
         if missing:
-            self.terminal.say("Blanks of raft/raft.c that are still empty: " + ", ".join(missing) + ".")
+            self.terminal.write_line("Blanks of raft/raft.c that are still empty: " + ", ".join(missing) + ".")
         if self.page:
-            self.terminal.say(f"{self.page} shows where it stops.")
-        self.terminal.say("./raftLab_test.sh shows which steps are wrong.\n")
+            self.terminal.write_line(f"{self.page} shows where it stops.")
+        self.terminal.write_line("./raftLab_test.sh shows which steps are wrong.\n")
 
     # --- commands --------------------------------------------------------------------------
 
@@ -258,18 +259,18 @@ class Cluster:
     def start(self, m: Member) -> None:
         cluster = ",".join(f"{each.name}={each.peer}" for each in self.members)
         m.start(cluster, [*OURS, *self.more] if self.is_ours(m) else self.more)
-        self.tell(m.name, f"starts, process {m.process.pid if m.process else 0}")
+        self.report(m.name, f"starts, process {m.process.pid if m.process else 0}")
 
-    def look_for_ended(self) -> None:
+    def report_exits(self) -> None:
         for m in self.members:
             if m.process and not m.runs():
                 status = m.process.returncode
                 how = signal.Signals(-status).name if status < 0 else f"status {status}"
                 m.process, m.published = None, False
-                self.tell(m.name, f"has ended ({how}). To start it again, type: start {m.name}", "warn")
+                self.report(m.name, f"has ended ({how}). To start it again, type: start {m.name}", "warn")
                 if status == -signal.SIGABRT and not self.explained:
                     self.explained = True
-                    self.tell_missing(f"{m.name} found its Raft in an impossible state.")
+                    self.report_missing(f"{m.name} found its Raft in an impossible state.")
 
     def status_row(self, m: Member) -> tuple[str, ...]:
         """The member's role, term, commit index and applied index, as far as they are known."""
@@ -291,10 +292,10 @@ class Cluster:
     def status(self) -> None:
         with ThreadPoolExecutor() as pool:
             rows = list(pool.map(self.status_row, self.members))
-        self.terminal.say("\n" + STATUS_ROW.format("member", "role", "term", "committed", "applied"))
+        self.terminal.write_line("\n" + STATUS_ROW.format("member", "role", "term", "committed", "applied"))
         for m, row in zip(self.members, rows):
-            self.terminal.say(self.terminal.paint(STATUS_ROW.format(m.name, *row), m.name))
-        self.terminal.say()
+            self.terminal.write_line(self.terminal.paint(STATUS_ROW.format(m.name, *row), m.name))
+        self.terminal.write_line()
 
     def obey(self, line: str) -> None:
         """Runs a typed command."""
@@ -318,13 +319,13 @@ class Cluster:
                 if word == "stop":
                     m.signal(signal.SIGCONT)
                 if word == "pause":
-                    self.tell(m.name, f"is paused. To let it run again, type: continue {m.name}", "warn")
+                    self.report(m.name, f"is paused. To let it run again, type: continue {m.name}", "warn")
                 does[word](m)
         elif word in does:
-            self.terminal.say("There is no such member." if name else
+            self.terminal.write_line("There is no such member." if name else
                               "All are up." if word in ("start", "continue") else "No member leads now.")
         elif word:
-            self.terminal.say(HELP)
+            self.terminal.write_line(HELP)
 
     def end(self) -> None:
         """Stops all members. Further signals are ignored meanwhile."""
@@ -390,14 +391,14 @@ def arguments() -> argparse.Namespace:
 
 
 def introduce(cluster: Cluster, folder: pathlib.Path) -> None:
-    say = cluster.terminal.say
-    say(f"Three members, with their data and full logs in {folder}")
-    say("In another terminal:\n")
+    write_line = cluster.terminal.write_line
+    write_line(f"Three members, with their data and full logs in {folder}")
+    write_line("In another terminal:\n")
     if cluster.members[0].client != "http://127.0.0.1:2379":
-        say(f"  export ETCDCTL_ENDPOINTS={cluster.members[0].client}")
-    say(f"  {cluster.bin}/etcdctl put greeting hello")
-    say(f"  {cluster.bin}/etcdctl get greeting\n")
-    say(f"In this terminal, you can type:\n\n{HELP}\n")
+        write_line(f"  export ETCDCTL_ENDPOINTS={cluster.members[0].client}")
+    write_line(f"  {cluster.bin}/etcdctl put greeting hello")
+    write_line(f"  {cluster.bin}/etcdctl get greeting\n")
+    write_line(f"In this terminal, you can type:\n\n{HELP}\n")
 
 
 def run(cluster: Cluster) -> None:
@@ -407,7 +408,7 @@ def run(cluster: Cluster) -> None:
     while not cluster.terminal.is_gone():
         ready = select.select(keyboard, [], [], 0.05)[0]
         cluster.show_logs()
-        cluster.look_for_ended()
+        cluster.report_exits()
         cluster.explain()
         if ready:
             try:
@@ -448,7 +449,7 @@ def main() -> None:
     finally:
         if cluster:
             cluster.end()
-            cluster.terminal.say("\nall members have ended")
+            cluster.terminal.write_line("\nall members have ended")
         if not options.data:
             shutil.rmtree(folder, ignore_errors=True)
 

@@ -48,7 +48,7 @@ TEST(request_text_is_that_of_etcd)
 		"{`request_range`:{`key`:'k1'}}],`failure`:[{`request_range`:{`key`:'k2'}}]}");
 }
 
-TEST(request_text_tells_no_secrets)
+TEST(request_text_omits_secrets)
 {
 	check("name:\"u\" ", &etcdserverpb__authenticate_request__descriptor,
 		"{`name`:`u`,`password`:`secret`}");

@@ -88,8 +88,8 @@ static char *take_keys(struct jwt_options *o, const struct key_texts *texts)
 
 	if (!texts->priv.len && !has_pub)
 		err = xstrdup("auth: missing key data");
-	else if ((texts->priv.len && (!priv || !jwt_method_takes(m, priv))) ||
-		 (has_pub && (!pub || !jwt_method_takes(m, pub))))
+	else if ((texts->priv.len && (!priv || !jwt_method_accepts(m, priv))) ||
+		 (has_pub && (!pub || !jwt_method_accepts(m, pub))))
 		err = xasprintf("Key is not a valid %s key%s%s", m->key_name,
 			m->curve ? " of the curve " : "", m->curve ? m->curve : "");
 	else if (priv && pub && EVP_PKEY_eq(priv, pub) != 1)

@@ -30,7 +30,7 @@ const struct jwt_method *jwt_method_find(const char *name)
 	return NULL;
 }
 
-bool jwt_method_takes(const struct jwt_method *m, const EVP_PKEY *key)
+bool jwt_method_accepts(const struct jwt_method *m, const EVP_PKEY *key)
 {
 	int type = EVP_PKEY_get_base_id(key);
 	char curve[64];

@@ -21,8 +21,8 @@ struct jwt_method {
 /* jwt_method_find returns NULL if there is none of this name. */
 const struct jwt_method *jwt_method_find(const char *name);
 
-/* jwt_method_takes reports whether a key suits this method. */
-bool jwt_method_takes(const struct jwt_method *m, const EVP_PKEY *key);
+/* jwt_method_accepts reports whether a key suits this method. */
+bool jwt_method_accepts(const struct jwt_method *m, const EVP_PKEY *key);
 
 /* jwt_method_sign signs text[0..len). A token holds these bytes in base64.
  * Requires: *signature is empty.

@@ -170,7 +170,7 @@ static bool take(
 }
 
 /* The end of a token, its signature, is as good as random. */
-static struct verified *place_of(struct jwt_tokens *t, const char *token, size_t len)
+static struct verified *cache_slot_of(struct jwt_tokens *t, const char *token, size_t len)
 {
 	uint32_t h = 2166136261u;
 
@@ -190,7 +190,7 @@ bool jwt_tokens_verify(struct jwt_tokens *t, const char *token, int64_t now_s, c
 	size_t name_size, uint64_t *revision)
 {
 	size_t len = strlen(token);
-	struct verified *v = place_of(t, token, len), found = {0};
+	struct verified *v = cache_slot_of(t, token, len), found = {0};
 	bool known, ok = false;
 
 	pthread_mutex_lock(&t->lock);

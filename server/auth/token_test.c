@@ -17,7 +17,7 @@
 
 /* --- simple ------------------------------------------------------------------------ */
 
-TEST(simple_token_letters_are_random)
+TEST(simple_tokens_are_random)
 {
 	char a[SIMPLE_TOKEN_LETTERS + 1], b[SIMPLE_TOKEN_LETTERS + 1];
 

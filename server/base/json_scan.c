@@ -13,11 +13,11 @@
 /* A byte as Go quotes it: the character of that number, printable or escaped. */
 static void quote(unsigned char c, char text[12])
 {
-	static const char named[] = "\a\b\f\n\r\t\v\\'", letters[] = "abfnrtv\\'";
+	static const char named[] = "\a\b\f\n\r\t\v\\'", codes[] = "abfnrtv\\'";
 	const char *name = c ? strchr(named, c) : NULL;
 
 	if (name)
-		snprintf(text, 12, "'\\%c'", letters[name - named]);
+		snprintf(text, 12, "'\\%c'", codes[name - named]);
 	else if (c < 0x20 || c == 0x7f)
 		snprintf(text, 12, "'\\x%02x'", c);
 	else if (c < 0x7f)
@@ -36,7 +36,7 @@ static enum json_scan_result fail(struct json_scan *s, char c)
 		[JSON_SCAN_FIRST_KEY] = "looking for beginning of object key string",
 		[JSON_SCAN_KEY] = "looking for beginning of object key string",
 		[JSON_SCAN_COLON] = "after object key",
-		[JSON_SCAN_BEHIND] = "after top-level value",
+		[JSON_SCAN_AFTER_VALUE] = "after top-level value",
 		[JSON_SCAN_STRING] = "in string literal",
 		[JSON_SCAN_ESCAPE] = "in string escape code",
 		[JSON_SCAN_HEX] = "in \\u hexadecimal character escape",
@@ -52,7 +52,7 @@ static enum json_scan_result fail(struct json_scan *s, char c)
 		snprintf(expected, sizeof expected, "in literal %s (expecting '%c')", s->word,
 			s->word[s->n]);
 		place = expected;
-	} else if (s->next == JSON_SCAN_BEHIND && s->depth) {
+	} else if (s->next == JSON_SCAN_AFTER_VALUE && s->depth) {
 		place = s->inside[s->depth - 1] == '{' ? "after object key:value pair"
 						       : "after array element";
 	} else if (s->next <= JSON_SCAN_FIRST && (c == '{' || c == '[')) {
@@ -116,7 +116,7 @@ static bool leave(struct json_scan *s, char c)
 	if (!s->depth || c != (s->inside[s->depth - 1] == '{' ? '}' : ']'))
 		return false;
 	s->depth--;
-	s->next = JSON_SCAN_BEHIND;
+	s->next = JSON_SCAN_AFTER_VALUE;
 	return true;
 }
 
@@ -133,7 +133,7 @@ static bool in_string(struct json_scan *s, char c)
 		return is_one_of(c, "bfnrtu\\/\"");
 	}
 	if (c == '"')
-		s->next = s->is_key ? JSON_SCAN_COLON : JSON_SCAN_BEHIND;
+		s->next = s->is_key ? JSON_SCAN_COLON : JSON_SCAN_AFTER_VALUE;
 	else if (c == '\\')
 		s->next = JSON_SCAN_ESCAPE;
 	return (unsigned char)c >= ' ';
@@ -163,7 +163,7 @@ static bool in_number(struct json_scan *s, char c)
 }
 
 /* Whether the number that may end before c goes on with it. */
-static bool goes_on(const struct json_scan *s, char c)
+static bool number_continues(const struct json_scan *s, char c)
 {
 	return (isdigit((unsigned char)c) && s->next != JSON_SCAN_ZERO) ||
 	       (is_one_of(c, "eE") && s->next != JSON_SCAN_EXPONENT) ||
@@ -181,7 +181,7 @@ static bool take(struct json_scan *s, char c)
 		if (c != s->word[s->n])
 			return false;
 		if (!s->word[++s->n])
-			s->next = JSON_SCAN_BEHIND;
+			s->next = JSON_SCAN_AFTER_VALUE;
 		return true;
 	}
 	if (is_one_of(c, " \t\r\n"))
@@ -196,7 +196,7 @@ static bool take(struct json_scan *s, char c)
 	case JSON_SCAN_COLON:
 		s->next = JSON_SCAN_VALUE;
 		return c == ':';
-	case JSON_SCAN_BEHIND:
+	case JSON_SCAN_AFTER_VALUE:
 		if (!s->depth || c != ',')
 			return leave(s, c);
 		s->next = s->inside[s->depth - 1] == '{' ? JSON_SCAN_KEY : JSON_SCAN_VALUE;
@@ -217,9 +217,9 @@ enum json_scan_result json_scan(struct json_scan *s, const char *text, size_t le
 	for (;; s->at++) {
 		if (s->next == JSON_SCAN_STRING)
 			s->at += plain_run(text + s->at, len - s->at);
-		if (s->at < len && s->next >= JSON_SCAN_ZERO && !goes_on(s, text[s->at]))
-			s->next = JSON_SCAN_BEHIND;
-		if (s->next == JSON_SCAN_BEHIND && !s->depth)
+		if (s->at < len && s->next >= JSON_SCAN_ZERO && !number_continues(s, text[s->at]))
+			s->next = JSON_SCAN_AFTER_VALUE;
+		if (s->next == JSON_SCAN_AFTER_VALUE && !s->depth)
 			return JSON_SCAN_OK;
 		if (s->at == len)
 			return s->next == JSON_SCAN_VALUE && !s->depth ? JSON_SCAN_EMPTY
@@ -269,7 +269,7 @@ bool json_scan_whole(struct json_scan *s, const char *text, size_t len)
 
 /* From the first quote of a string to behind its last: the one without an odd number of
  * backslashes in front. */
-static const char *behind_string(const char *p)
+static const char *skip_string(const char *p)
 {
 	size_t slashes;
 
@@ -287,7 +287,7 @@ static const char *read_key(const char **at, struct arena *arena)
 	struct json_value v = {.text = *at};
 	size_t len;
 
-	*at = behind_string(*at);
+	*at = skip_string(*at);
 	v.len = (size_t)(*at - v.text);
 	const char *key = json_value_text(&v, arena, &len);
 	return strlen(key) == len ? key : "";
@@ -300,7 +300,7 @@ static struct json_value *read_value(const char **at, const char *end, struct ar
 
 	v->text = p;
 	if (*p == '"') {
-		p = behind_string(p);
+		p = skip_string(p);
 	} else if (*p == '{' || *p == '[') {
 		bool object = *p++ == '{';
 		for (;; last = &(*last)->next, v->n++) {
@@ -362,12 +362,12 @@ static char *put_character(char *to, unsigned c)
 /* Writes what the escape at *at stands for, and goes behind it. */
 static char *unescape(char *to, const char **at)
 {
-	static const char letters[] = "bfnrt", bytes[] = "\b\f\n\r\t";
-	const char *p = *at, *letter = strchr(letters, p[1]);
+	static const char codes[] = "bfnrt", bytes[] = "\b\f\n\r\t";
+	const char *p = *at, *code = strchr(codes, p[1]);
 
 	*at += 2;
 	if (p[1] != 'u') {
-		*to++ = letter ? bytes[letter - letters] : p[1];
+		*to++ = code ? bytes[code - codes] : p[1];
 		return to;
 	}
 	unsigned c = unit(p + 2), low = 0;

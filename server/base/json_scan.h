@@ -24,7 +24,7 @@ struct json_scan {
 		JSON_SCAN_FIRST_KEY,
 		JSON_SCAN_KEY,
 		JSON_SCAN_COLON,
-		JSON_SCAN_BEHIND, /* a comma, or an end */
+		JSON_SCAN_AFTER_VALUE, /* a comma, or an end */
 		JSON_SCAN_WORD,
 		JSON_SCAN_STRING,
 		JSON_SCAN_ESCAPE,

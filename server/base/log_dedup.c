@@ -12,7 +12,7 @@
 #define GONE_NS (15 * SECOND_NS)
 
 /* Returns: the slot of a text, or else the least recently used slot. */
-static struct log_dedup_entry *place_of(struct log_dedup *s, const char *text)
+static struct log_dedup_entry *slot_of(struct log_dedup *s, const char *text)
 {
 	struct log_dedup_entry *oldest = s->v;
 
@@ -28,7 +28,7 @@ static struct log_dedup_entry *place_of(struct log_dedup *s, const char *text)
 
 bool log_dedup_admit(struct log_dedup *s, const char *text, uint64_t now_ns)
 {
-	struct log_dedup_entry *t = place_of(s, text);
+	struct log_dedup_entry *t = slot_of(s, text);
 	bool same = t->text && strcmp(t->text, text) == 0;
 	bool gone = !t->text || now_ns - t->last_ns > GONE_NS;
 
@@ -41,9 +41,9 @@ bool log_dedup_admit(struct log_dedup *s, const char *text, uint64_t now_ns)
 		*t = (struct log_dedup_entry){.text = copy, .first_ns = now_ns};
 	}
 	t->last_ns = now_ns;
-	if (t->told || (!s->at_once && now_ns - t->first_ns < SECOND_NS))
+	if (t->logged || (!s->at_once && now_ns - t->first_ns < SECOND_NS))
 		return false;
-	t->told = true;
+	t->logged = true;
 	return true;
 }
 

@@ -18,7 +18,7 @@ struct log_dedup {
 	struct log_dedup_entry {
 		char *text; /* NULL: the place is free */
 		uint64_t first_ns, last_ns;
-		bool told;
+		bool logged;
 	} v[LOG_DEDUP_MAX];
 };
 

@@ -8,18 +8,18 @@
 #define MS 1000000ull
 #define SECOND (1000 * MS)
 
-TEST(said_once_while_it_lasts)
+TEST(log_dedup_admits_a_lasting_error_once)
 {
 	struct log_dedup s = {0};
 	uint64_t now = 5 * SECOND;
-	int told = 0;
+	int logged = 0;
 
 	EXPECT(!log_dedup_admit(&s, "refused", now)); /* it may be over at once */
 	for (int i = 0; i < 3000; i++, now += 100 * MS) {
-		told += log_dedup_admit(&s, "refused", now);
-		told += log_dedup_admit(&s, "refused too", now); /* the other of two addresses */
+		logged += log_dedup_admit(&s, "refused", now);
+		logged += log_dedup_admit(&s, "refused too", now); /* the other of two addresses */
 	}
-	EXPECT_EQ(2, told);
+	EXPECT_EQ(2, logged);
 	/* something else, and then the first again while that has not gone */
 	EXPECT(!log_dedup_admit(&s, "mismatch", now));
 	EXPECT(log_dedup_admit(&s, "mismatch", now + SECOND));
@@ -38,22 +38,22 @@ TEST(said_once_while_it_lasts)
 }
 
 /* Strangers may ask under as many names as they like. */
-TEST(said_never_fills_the_log)
+TEST(log_dedup_never_floods_the_log)
 {
 	struct log_dedup s = {0};
 	uint64_t now = 5 * SECOND;
-	int told = 0;
+	int logged = 0;
 	char text[32];
 
 	for (int i = 0; i < 100000; i++, now += MS) {
 		snprintf(text, sizeof text, "%d", i % 1000);
-		told += log_dedup_admit(&s, text, now);
+		logged += log_dedup_admit(&s, text, now);
 	}
-	EXPECT(told > 0 && told <= 2 * LOG_DEDUP_MAX);
+	EXPECT(logged > 0 && logged <= 2 * LOG_DEDUP_MAX);
 	log_dedup_forget(&s, "");
 }
 
-TEST(said_at_once_has_room_for_the_newest)
+TEST(log_dedup_at_once_evicts_the_oldest)
 {
 	struct log_dedup s = {.at_once = true};
 	char text[32];

@@ -19,7 +19,7 @@ static int listen_at(const char *path)
 	return fd;
 }
 
-static const char *heard(int fd)
+static const char *received(int fd)
 {
 	static char text[16384];
 	ssize_t n = recv(fd, text, sizeof text - 1, 0);
@@ -37,23 +37,23 @@ TEST(log_journal_gets_lines_with_priorities)
 	log_journal_path = path;
 	EXPECT(!log_setup(LOG_DEBUG, "systemd/journal"));
 	log_warn("a\nb", LOG_STR("k", "v"));
-	line = heard(journal);
+	line = received(journal);
 	EXPECT(strstr(line, "MESSAGE={\"level\":\"warn\",\"ts\":\"") == line);
 	EXPECT(strstr(line, ",\"msg\":\"a\\nb\",\"k\":\"v\"}\nPRIORITY=4\nSYSLOG_IDENTIFIER="));
 	EXPECT(strstr(line, "\nPACKAGE=base\n"));
 	log_debug("d");
-	EXPECT(strstr(heard(journal), "\nPRIORITY=7\n"));
+	EXPECT(strstr(received(journal), "\nPRIORITY=7\n"));
 	log_info("i");
-	EXPECT(strstr(heard(journal), "\nPRIORITY=6\n"));
+	EXPECT(strstr(received(journal), "\nPRIORITY=6\n"));
 	log_error("e");
-	EXPECT(strstr(heard(journal), "\nPRIORITY=3\n"));
+	EXPECT(strstr(received(journal), "\nPRIORITY=3\n"));
 	log_at(LOG_FATAL, "f");
-	EXPECT(strstr(heard(journal), "\nPRIORITY=2\n"));
+	EXPECT(strstr(received(journal), "\nPRIORITY=2\n"));
 	/* one that was restarted */
 	close(journal);
 	journal = listen_at(path);
 	log_info("again");
-	EXPECT(strstr(heard(journal), "again"));
+	EXPECT(strstr(received(journal), "again"));
 	close(journal);
 	log_setup(LOG_INFO, "default");
 	free(path);
@@ -70,7 +70,7 @@ TEST(log_journal_beside_a_file)
 	log_journal_path = path;
 	EXPECT(!log_setup(LOG_INFO, outputs));
 	log_info("both");
-	EXPECT(strstr(heard(journal), "\"msg\":\"both\"}\n"));
+	EXPECT(strstr(received(journal), "\"msg\":\"both\"}\n"));
 	log_flush();
 	text = testdir_read(file, NULL);
 	EXPECT(strstr(text, "\"msg\":\"both\"}\n"));
@@ -109,9 +109,9 @@ TEST(log_journal_gets_lines_that_were_cut_off)
 	log_journal_path = path;
 	EXPECT(!log_setup(LOG_INFO, "systemd/journal"));
 	log_info("short", LOG_STR("long", text), LOG_STR("k", "v"));
-	EXPECT(strstr(heard(journal), ",\"msg\":\"short\",\"k\":\"v\"}\nPRIORITY="));
+	EXPECT(strstr(received(journal), ",\"msg\":\"short\",\"k\":\"v\"}\nPRIORITY="));
 	log_info(text, LOG_STR("k", "v"));
-	EXPECT(strstr(heard(journal), "xxx\",\"k\":\"v\"}\nPRIORITY="));
+	EXPECT(strstr(received(journal), "xxx\",\"k\":\"v\"}\nPRIORITY="));
 	close(journal);
 	log_setup(LOG_INFO, "default");
 	free(path);

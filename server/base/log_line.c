@@ -10,7 +10,7 @@
 #include "server/base/json_text.h"
 
 /* What a line may have before its end, "}\n". */
-enum { ROOM = LOG_LINE_MAX - 2 };
+enum { CONTENT_MAX_BYTES = LOG_LINE_MAX - 2 };
 
 static const char *const level_names[] = {"debug", "info", "warn", "error", "panic", "fatal"};
 
@@ -140,14 +140,14 @@ void log_line_make(struct strbuf *t, char caller[LOG_CALLER_MAX], enum log_level
 	for (size_t len = strlen(msg);; len /= 2) {
 		t->len = head;
 		json_text_string(t, msg, len);
-		if (t->len - start <= ROOM)
+		if (t->len - start <= CONTENT_MAX_BYTES)
 			break;
 	}
 	/* ... and a field goes in whole or not at all: what is cut off is still JSON. */
 	for (; fields->key; fields++) {
 		size_t before = t->len;
 		put_field(t, fields);
-		if (t->len - start > ROOM)
+		if (t->len - start > CONTENT_MAX_BYTES)
 			t->len = before;
 	}
 	strbuf_puts(t, "}\n");

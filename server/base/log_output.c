@@ -26,7 +26,7 @@ enum {
 };
 
 /* How long the end of the process waits for an output that takes nothing, and for all of them. */
-static const uint64_t stands_still_ns = 1000000000, timeout_ns = 5000000000;
+static const uint64_t stall_timeout_ns = 1000000000, timeout_ns = 5000000000;
 
 struct log_output {
 	int fd;
@@ -123,7 +123,7 @@ const char *log_output_open(const char *name, struct log_output **o)
 
 /* --- writing ------------------------------------------------------------------------------ */
 
-static void wait_for_room(int fd)
+static void wait_until_writable(int fd)
 {
 	struct pollfd p = {.fd = fd, .events = POLLOUT};
 	const struct timespec pause = {.tv_nsec = RETRY_MS * 1000000};
@@ -145,7 +145,7 @@ static void write_whole(struct log_output *o, const char *text, size_t len)
 			o->failing = false;
 		} else if (n == 0 || errno != EINTR) {
 			o->failing = n == 0 || errno != EAGAIN;
-			wait_for_room(o->fd);
+			wait_until_writable(o->fd);
 		}
 	}
 }
@@ -250,7 +250,7 @@ void log_output_flush(void)
 				taken[i] = o->taken;
 				moved[i] = now;
 			}
-			if (o->busy && !o->failing && now - moved[i] < stands_still_ns)
+			if (o->busy && !o->failing && now - moved[i] < stall_timeout_ns)
 				waiting = true;
 		}
 		if (waiting)

@@ -58,7 +58,7 @@ static void put(struct log_queue *q, enum log_level level, uint64_t n)
 	strbuf_free(&text);
 }
 
-TEST(log_queue_drops_what_has_no_room_and_says_so_there)
+TEST(log_queue_drops_lines_when_full_and_reports_the_gap)
 {
 	struct log_queue q = {0};
 	struct log_piece p;
@@ -80,7 +80,7 @@ TEST(log_queue_drops_what_has_no_room_and_says_so_there)
 	log_queue_free(&q);
 }
 
-TEST(log_queue_has_room_for_last_words)
+TEST(log_queue_reserves_space_for_fatal_lines)
 {
 	struct log_queue q = {0};
 	struct log_piece p;
@@ -133,7 +133,7 @@ TEST(log_output_that_nobody_reads_holds_up_nobody)
 }
 
 /* A limit on the file's size fails as a full disk does: in the middle of a line. */
-TEST(log_output_goes_on_when_a_full_disk_has_room_again)
+TEST(log_output_resumes_after_a_full_disk)
 {
 	char *dir = testdir_make(), *file = xasprintf("%s/log", dir), *text = NULL;
 	struct rlimit limit;

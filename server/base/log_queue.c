@@ -6,7 +6,7 @@
 #include <string.h>
 
 /* Once lines were dropped, more are until so much is free: one line tells of many. */
-enum { FREE_AGAIN = 256 << 10 };
+enum { RESUME_FREE_BYTES = 256 << 10 };
 
 /* Before each line in the ring; its caller and its text follow. */
 struct head {
@@ -42,10 +42,10 @@ static bool append(
 	struct log_queue *q, enum log_level level, const char *caller, const char *text, size_t len)
 {
 	struct head h = {(uint16_t)len, (uint8_t)strlen(caller), (uint8_t)level};
-	size_t room = LOG_QUEUE_BYTES - (level < LOG_PANIC ? LOG_QUEUE_LAST_WORDS : 0);
+	size_t cap = LOG_QUEUE_BYTES - (level < LOG_PANIC ? LOG_QUEUE_RESERVED_BYTES : 0);
 
 	assert(len <= LOG_LINE_MAX && h.caller_len < LOG_CALLER_MAX);
-	if (q->used + sizeof h + h.caller_len + len > room)
+	if (q->used + sizeof h + h.caller_len + len > cap)
 		return false;
 	if (!q->bytes)
 		q->bytes =
@@ -58,14 +58,14 @@ static bool append(
 
 /* Says in the place of the lines that are missing that they are. Returns: false if it is too early.
  */
-static bool tell_dropped(struct log_queue *q)
+static bool report_dropped(struct log_queue *q)
 {
 	struct strbuf text = {0};
 	char caller[LOG_CALLER_MAX];
 
 	if (!q->dropped)
 		return true;
-	if (q->used + LOG_QUEUE_LAST_WORDS + FREE_AGAIN > LOG_QUEUE_BYTES)
+	if (q->used + LOG_QUEUE_RESERVED_BYTES + RESUME_FREE_BYTES > LOG_QUEUE_BYTES)
 		return false;
 	log_line_make(&text, caller, LOG_WARN, __FILE__, __LINE__,
 		"dropped log lines because the output was too slow",
@@ -79,10 +79,10 @@ static bool tell_dropped(struct log_queue *q)
 void log_queue_put(
 	struct log_queue *q, enum log_level level, const char *caller, const char *text, size_t len)
 {
-	bool told = tell_dropped(q);
+	bool reported = report_dropped(q);
 
 	/* Last words are not held back by those that were dropped before them. */
-	if ((!told && level < LOG_PANIC) || !append(q, level, caller, text, len))
+	if ((!reported && level < LOG_PANIC) || !append(q, level, caller, text, len))
 		q->dropped++;
 }
 
@@ -91,7 +91,7 @@ bool log_queue_take(struct log_queue *q, struct log_piece *p, size_t most)
 	struct head h;
 
 	if (q->used == 0)
-		tell_dropped(q);
+		report_dropped(q);
 	p->len = 0;
 	while (q->used > 0) {
 		peek(q, 0, &h, sizeof h);

@@ -12,7 +12,7 @@
 
 enum {
 	LOG_QUEUE_BYTES = 4 << 20,
-	LOG_QUEUE_LAST_WORDS = 64 << 10, /* of these, reserved for LOG_PANIC and above */
+	LOG_QUEUE_RESERVED_BYTES = 64 << 10, /* of these, reserved for LOG_PANIC and above */
 };
 
 /* A zeroed queue is empty. */

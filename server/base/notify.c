@@ -16,7 +16,7 @@
 enum { SEND_TIMEOUT_S = 5 };
 
 /* Returns 0, also if nobody has asked; or an errno. */
-static int tell(const char *state, int flags)
+static int send_state(const char *state, int flags)
 {
 	const char *path = getenv("NOTIFY_SOCKET");
 	struct timeval timeout = {.tv_sec = SEND_TIMEOUT_S};
@@ -44,7 +44,7 @@ static int tell(const char *state, int flags)
 
 void notify_send(const char *state)
 {
-	int error = tell(state, 0);
+	int error = send_state(state, 0);
 
 	if (error)
 		log_error("failed to notify systemd", LOG_STR("state", state),
@@ -54,7 +54,7 @@ void notify_send(const char *state)
 
 void notify_alive(void)
 {
-	tell("WATCHDOG=1", MSG_DONTWAIT);
+	send_state("WATCHDOG=1", MSG_DONTWAIT);
 }
 
 uint64_t notify_watchdog_ns(void)

@@ -24,7 +24,7 @@ static int listen_at(const char *name)
 	return fd;
 }
 
-static const char *heard(int fd)
+static const char *received(int fd)
 {
 	static char text[256];
 	ssize_t n = recv(fd, text, sizeof text - 1, MSG_DONTWAIT);
@@ -42,9 +42,9 @@ TEST(notify_by_a_path_and_by_an_abstract_name)
 		int fd = listen_at(names[i]);
 		notify_send("READY=1");
 		notify_alive();
-		EXPECT_STR_EQ("READY=1", heard(fd));
-		EXPECT_STR_EQ("WATCHDOG=1", heard(fd));
-		EXPECT_STR_EQ("", heard(fd));
+		EXPECT_STR_EQ("READY=1", received(fd));
+		EXPECT_STR_EQ("WATCHDOG=1", received(fd));
+		EXPECT_STR_EQ("", received(fd));
 		close(fd);
 		free(names[i]);
 	}

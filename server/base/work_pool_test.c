@@ -7,7 +7,7 @@
 
 static int nice_there;
 
-static void look(struct work_pool_job *job)
+static void probe(struct work_pool_job *job)
 {
 	(void)job;
 	nice_there = getpriority(PRIO_PROCESS, 0); /* of this thread */
@@ -16,7 +16,7 @@ static void look(struct work_pool_job *job)
 /* A client waits for what they do. */
 TEST(work_pool_is_as_urgent_as_others)
 {
-	struct work_pool_job job = {.run = look};
+	struct work_pool_job job = {.run = probe};
 	struct work_pool p;
 
 	nice_there = 100;

@@ -31,13 +31,13 @@ uint64_t urls_match_deadline(void)
 
 /* --- names ---------------------------------------------------------------------------------- */
 
-static bool is_resolved(const struct config_url *u)
+static bool needs_resolving(const struct config_url *u)
 {
 	return !config_url_is_local(u) && strcmp(u->host, "localhost") != 0;
 }
 
 /* Signals wait for main() while it starts. Who ends us now need not wait for a name. */
-static void heed_signals(void)
+static void deliver_pending_signals(void)
 {
 	static const int ends[] = {SIGINT, SIGTERM};
 	sigset_t pending;
@@ -53,11 +53,11 @@ static void heed_signals(void)
 }
 
 /* Returns: NULL, or what is wrong, to be freed. */
-static char *look_up(struct place *p, uint64_t deadline_ns)
+static char *resolve(struct place *p, uint64_t deadline_ns)
 {
 	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
 	const struct config_url *u = p->url;
-	int told = 0;
+	int logged = 0;
 
 	for (;;) {
 		int rc = lookup_host(u->host, u->port, &hints, &p->addresses);
@@ -65,30 +65,30 @@ static char *look_up(struct place *p, uint64_t deadline_ns)
 			break;
 		p->addresses = NULL;
 		bool over = util_mono_ns() + SECOND_NS > deadline_ns;
-		if (rc != told && !over)
+		if (rc != logged && !over)
 			log_warn("failed to resolve URL Host; trying again",
 				LOG_STR("url", u->text), LOG_STR("host", u->host),
 				LOG_STR("retry-interval", "1s"),
 				LOG_STR("error", lookup_error(rc)));
-		told = rc;
+		logged = rc;
 		if (over)
 			return xasprintf("failed to resolve \"%s\" (lookup %s: %s)", u->text,
 				u->host, lookup_error(rc));
 		sleep(1);
-		heed_signals();
+		deliver_pending_signals();
 	}
-	if (told)
+	if (logged)
 		log_info("resolved URL Host", LOG_STR("url", u->text), LOG_STR("host", u->host));
 	return NULL;
 }
 
-static char *look_up_all(struct places *p, uint64_t deadline_ns)
+static char *resolve_all(struct places *p, uint64_t deadline_ns)
 {
 	char *error = NULL;
 
 	for (size_t i = 0; !error && i < p->n; i++)
-		if (is_resolved(p->v[i].url))
-			error = look_up(&p->v[i], deadline_ns);
+		if (needs_resolving(p->v[i].url))
+			error = resolve(&p->v[i], deadline_ns);
 	return error;
 }
 
@@ -130,7 +130,8 @@ static bool same_place(const struct place *a, const struct place *b)
 /* Whether looking up names can make them the same. */
 static bool may_match(const struct place *a, const struct place *b)
 {
-	return a->url->scheme == b->url->scheme && is_resolved(a->url) && is_resolved(b->url) &&
+	return a->url->scheme == b->url->scheme && needs_resolving(a->url) &&
+	       needs_resolving(b->url) &&
 	       strtoul(a->url->port, NULL, 10) == strtoul(b->url->port, NULL, 10);
 }
 
@@ -190,9 +191,9 @@ char *urls_match(const struct config_urls *a, const struct config_urls *b, uint6
 	struct places x = without_same_texts(a, b), y = without_same_texts(b, a);
 	char *error = pair(&x, &y, may_match);
 	if (!error)
-		error = look_up_all(&x, deadline_ns);
+		error = resolve_all(&x, deadline_ns);
 	if (!error)
-		error = look_up_all(&y, deadline_ns);
+		error = resolve_all(&y, deadline_ns);
 	if (!error)
 		error = pair(&x, &y, is_same);
 	free_places(&x);

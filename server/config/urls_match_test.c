@@ -10,10 +10,10 @@ static char *match(const char *a, const char *b)
 	struct config_urls x, y;
 
 	EXPECT(!config_urls_parse(&x, a) && !config_urls_parse(&y, b));
-	char *why = urls_match(&x, &y, 0);
+	char *error = urls_match(&x, &y, 0);
 	config_urls_free(&x);
 	config_urls_free(&y);
-	return why;
+	return error;
 }
 
 /* "127.1" is a name for 127.0.0.1 that every system's resolver knows. */
@@ -35,9 +35,9 @@ TEST(urls_match_by_text_and_by_address)
 
 	for (size_t i = 0; i < sizeof same / sizeof *same; i++)
 		for (int turned = 0; turned < 2; turned++) {
-			char *why = match(same[i][turned], same[i][!turned]);
-			EXPECT_STR_EQ("", why ? why : "");
-			free(why);
+			char *error = match(same[i][turned], same[i][!turned]);
+			EXPECT_STR_EQ("", error ? error : "");
+			free(error);
 		}
 }
 
@@ -61,8 +61,8 @@ TEST(urls_that_do_not_match)
 	};
 
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-		char *why = match(cases[i][0], cases[i][1]);
-		EXPECT_STR_EQ(cases[i][2], why ? why : "");
-		free(why);
+		char *error = match(cases[i][0], cases[i][1]);
+		EXPECT_STR_EQ(cases[i][2], error ? error : "");
+		free(error);
 	}
 }

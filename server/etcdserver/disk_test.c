@@ -94,7 +94,7 @@ TEST_TIMEOUT(disk_more_than_the_address_space, 60)
 		if (i % (PUTS / WATCHES))
 			continue;
 		struct client *c = client_open("etcdserverpb.Watch", "Watch");
-		client_say(c, "{`create_request`:{`key`:'a',`start_revision`:`1`}}");
+		client_write(c, "{`create_request`:{`key`:'a',`start_revision`:`1`}}");
 		for (int64_t seen = 0; seen <= i;) {
 			struct answer *a = client_take(c);
 			Etcdserverpb__WatchResponse *r =

@@ -136,7 +136,7 @@ static struct strbuf snapshot(void)
 	struct client *c = client_open("etcdserverpb.Maintenance", "Snapshot");
 	struct strbuf file = {0};
 
-	client_say(c, "{}");
+	client_write(c, "{}");
 	for (struct answer *a; (a = client_take(c)); free(a)) {
 		Etcdserverpb__SnapshotResponse *r =
 			etcdserverpb__snapshot_response__unpack(NULL, a->len, a->data);

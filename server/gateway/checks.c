@@ -44,29 +44,29 @@ static const struct check {
 enum { CHECKS = sizeof checks / sizeof *checks };
 
 /* Whether the path asks for this one: that of its page, or its own. */
-static bool named_by(const struct check *c, const char *path, bool *alone)
+static bool named_by(const struct check *c, const char *path, bool *single)
 {
 	size_t len = strlen(c->page);
 
 	if (strncmp(path, c->page, len) != 0)
 		return false;
-	*alone = path[len] == '/';
-	return !path[len] || (*alone && strcmp(path + len + 1, c->name) == 0);
+	*single = path[len] == '/';
+	return !path[len] || (*single && strcmp(path + len + 1, c->name) == 0);
 }
 
 static bool chosen(const struct web_request *rq, const struct check *c)
 {
-	bool alone;
+	bool single;
 
-	return named_by(c, rq->path, &alone) && (alone || !web_asks(rq, "exclude", c->name));
+	return named_by(c, rq->path, &single) && (single || !web_asks(rq, "exclude", c->name));
 }
 
 bool web_has_checks(const char *path)
 {
-	bool alone;
+	bool single;
 
 	for (size_t i = 0; i < CHECKS; i++)
-		if (named_by(&checks[i], path, &alone))
+		if (named_by(&checks[i], path, &single))
 			return true;
 	return false;
 }

@@ -114,12 +114,12 @@ void web_read_metadata(const struct web_request *rq, char **token, bool *require
 {
 	static const char *const fields[] = {
 		"grpc-metadata-token", "authorization", "grpc-metadata-authorization"};
-	const char *leader = web_header(rq, "grpc-metadata-hasleader"), *said = NULL;
+	const char *leader = web_header(rq, "grpc-metadata-hasleader"), *credentials = NULL;
 
-	for (size_t i = 0; !said && i < sizeof fields / sizeof *fields; i++)
-		said = web_header(rq, fields[i]);
-	*token = bearer_token(said);
-	if (!said && rq->x->upgraded) {
+	for (size_t i = 0; !credentials && i < sizeof fields / sizeof *fields; i++)
+		credentials = web_header(rq, fields[i]);
+	*token = bearer_token(credentials);
+	if (!credentials && rq->x->upgraded) {
 		char *protocol;
 		*token = web_token_of_websocket(rq->x, &protocol);
 		free(protocol);

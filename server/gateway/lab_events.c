@@ -33,7 +33,7 @@ enum {
 
 #define MS_NS (NET_SECOND_NS / 1000)
 #define TURN_NS (40 * MS_NS)
-#define LOOK_NS (400 * MS_NS) /* who there is */
+#define MEMBERS_CHECK_NS (400 * MS_NS) /* who there is */
 #define SILENCE_NS (3 * NET_SECOND_NS)
 #define ASK_AGAIN_NS (400 * MS_NS)
 #define NO_PAGE_NS (2 * NET_SECOND_NS)
@@ -48,7 +48,7 @@ struct source {
 	struct http_request *request; /* NULL: there is none */
 	enum { ASKED, AWAY, LIVE, NO_PAGE } view;
 	struct strbuf rest; /* of a line that has not come whole */
-	size_t owed;        /* bytes that wait until the watcher has read more */
+	size_t unacked;     /* bytes that wait until the watcher has read more */
 	uint64_t again_ns;
 	bool there; /* still a member */
 };
@@ -59,7 +59,7 @@ struct watcher {
 	struct net_timer timer;
 	uint64_t at, missed; /* of our own lines */
 	uint64_t entries_at;
-	uint64_t look_ns;
+	uint64_t members_check_ns;
 	bool all;
 	char *token;
 	struct source *sources;
@@ -96,7 +96,7 @@ static void on_source_data(struct http_exchange *x, const uint8_t *data, size_t 
 	const uint8_t *end = memrchr(data, '\n', len);
 	size_t whole = end ? (size_t)(end - data) + 1 : 0;
 
-	s->owed += len;
+	s->unacked += len;
 	if (s->view != LIVE)
 		return;
 	if (whole) {
@@ -115,9 +115,9 @@ static void on_source_closed(struct http_exchange *x)
 	if (s->view == LIVE || !((struct http_request *)x)->status)
 		s->view = AWAY;
 	s->again_ns = net_now(s->watcher->net) + (s->view == NO_PAGE ? NO_PAGE_NS : ASK_AGAIN_NS);
-	s->watcher->look_ns = 0; /* that is told at once */
+	s->watcher->members_check_ns = 0; /* that is told at once */
 	s->request = NULL;
-	s->owed = 0;
+	s->unacked = 0;
 	strbuf_free(&s->rest);
 }
 
@@ -171,10 +171,10 @@ static void turn_sources(struct watcher *w)
 	for (struct source *s = w->sources; s; s = s->next) {
 		if (!s->request && net_now(w->net) >= s->again_ns) {
 			ask(s);
-		} else if (s->request && s->owed && !is_slow(w)) {
-			size_t owed = s->owed;
-			s->owed = 0;
-			http_taken(&s->request->x, owed);
+		} else if (s->request && s->unacked && !is_slow(w)) {
+			size_t unacked = s->unacked;
+			s->unacked = 0;
+			http_taken(&s->request->x, unacked);
 		}
 	}
 }
@@ -230,7 +230,7 @@ static char *describe_members(struct watcher *w)
 	return strbuf_take(&t);
 }
 
-static void look(struct watcher *w)
+static void check_members(struct watcher *w)
 {
 	struct strbuf t = {0};
 	char *members = describe_members(w);
@@ -296,9 +296,9 @@ static void turn(struct net_timer *timer)
 		http_finish(w->rq->x, NULL, 0);
 		return;
 	}
-	if (w->all && now >= w->look_ns) {
-		w->look_ns = now + LOOK_NS;
-		look(w);
+	if (w->all && now >= w->members_check_ns) {
+		w->members_check_ns = now + MEMBERS_CHECK_NS;
+		check_members(w);
 	}
 	turn_sources(w);
 	if (!is_slow(w))

@@ -59,8 +59,8 @@ static bool parse_level(const char *name, enum log_level *level)
 	};
 
 	for (size_t i = 0; i < sizeof levels / sizeof *levels; i++) {
-		char letter[2] = {levels[i].name[0], 0};
-		if (strcasecmp(name, levels[i].name) == 0 || strcasecmp(name, letter) == 0 ||
+		char initial[2] = {levels[i].name[0], 0};
+		if (strcasecmp(name, levels[i].name) == 0 || strcasecmp(name, initial) == 0 ||
 			(*name && strcmp(name, levels[i].digit) == 0)) {
 			*level = levels[i].level;
 			return true;

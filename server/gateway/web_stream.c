@@ -25,9 +25,9 @@ struct web_stream {
 	size_t untaken; /* bytes that have come; the client may not send as many again yet */
 	struct net_timer late;
 	bool open;
-	bool deaf;  /* what comes is not looked at any more */
-	bool ended; /* no more will come */
-	char *bad;  /* NULL, or what is wrong with the message at which reading stopped */
+	bool discarding; /* what comes is not looked at any more */
+	bool ended;      /* no more will come */
+	char *bad;       /* NULL, or what is wrong with the message at which reading stopped */
 	struct json_scan scan; /* of the message that comes */
 };
 
@@ -102,7 +102,7 @@ static void write_end(struct frontend_stream *s, enum rpc_code code, const char 
 static void stop_reading(struct web_stream *w)
 {
 	net_timer_clear(w->rq->c.frontend->http.conns.net, &w->late);
-	w->deaf = true;
+	w->discarding = true;
 	w->at = 0;
 	web_drop_body(w->rq);
 }
@@ -196,7 +196,7 @@ static void feed(struct frontend_stream *s)
 	size_t len;
 	int n = 1;
 
-	while (n > 0 && !w->deaf && frontend_stream_wants(s)) {
+	while (n > 0 && !w->discarding && frontend_stream_wants(s)) {
 		n = next_message(w, &data, &len, &code, error);
 		if (n > 0) {
 			frontend_stream_message(s, data, len);
@@ -211,7 +211,7 @@ static void feed(struct frontend_stream *s)
 			stop_reading(w);
 	}
 	forget_read(w);
-	if (s->x && w->untaken && (w->deaf || frontend_stream_wants(s))) {
+	if (s->x && w->untaken && (w->discarding || frontend_stream_wants(s))) {
 		http_taken(s->x, w->untaken);
 		w->untaken = 0;
 	}
@@ -281,7 +281,7 @@ static void on_late(struct net_timer *t)
 
 static void read_on(struct web_stream *w)
 {
-	if (!w->open && !w->deaf)
+	if (!w->open && !w->discarding)
 		begin(w);
 	if (w->open)
 		feed(&w->s);
@@ -297,12 +297,12 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 	w->untaken += len;
 	/* where the client cannot be slowed down, it may have sent more than it reads answers to */
 	bool much = rq->body.len - w->at > web_body_max(rq);
-	if (!w->deaf && !much && frontend_buffer(rq->c.frontend, len)) {
+	if (!w->discarding && !much && frontend_buffer(rq->c.frontend, len)) {
 		strbuf_append(&rq->body, data, len);
-	} else if (!w->deaf && w->open) {
+	} else if (!w->discarding && w->open) {
 		rpc_stream_fail(&w->s.st, RPC_TOO_MANY_REQUESTS);
 		stop_reading(w);
-	} else if (!w->deaf) {
+	} else if (!w->discarding) {
 		stop_reading(w);
 		web_respond_refusal(rq, RPC_TOO_MANY_REQUESTS);
 	}

@@ -238,7 +238,7 @@ static void stop_readers(void)
 TEST(backend_first_pages_refused)
 {
 	struct backend *b = setup(0);
-	char why[1024];
+	char reason[1024];
 
 	put_all(b, 1);
 	EXPECT(backend_sync(b));
@@ -247,7 +247,7 @@ TEST(backend_first_pages_refused)
 		testdisk_refuse(path, 0, 2 * PAGE, EIO);
 		put_all(b, n);
 		EXPECT(!backend_wait(b));
-		EXPECT(backend_failing(b, why, sizeof why) && !backend_full(b));
+		EXPECT(backend_failing(b, reason, sizeof reason) && !backend_full(b));
 		EXPECT_EQ(n, read_all(b));
 		testdisk_refuse(NULL, 0, 0, 0);
 		EXPECT(backend_retry(b));
@@ -290,7 +290,7 @@ TEST(backend_refused_for_good)
 TEST(backend_says_what_is_full)
 {
 	struct backend *b = setup(0);
-	char why[1024], *error;
+	char reason[1024], *error;
 	struct stat st;
 
 	put_all(b, 1);
@@ -298,13 +298,13 @@ TEST(backend_says_what_is_full)
 	EXPECT_EQ(0, stat(path, &st));
 	for (int i = 0; i < 2; i++) {
 		testdisk_refuse(path, st.st_size + PAGE, INT64_MAX, i ? EDQUOT : ENOSPC);
-		for (int n = 2; !backend_failing(b, why, sizeof why); n++) {
+		for (int n = 2; !backend_failing(b, reason, sizeof reason); n++) {
 			put_all(b, n);
 			backend_wait(b);
 		}
 		EXPECT(backend_full(b));
-		EXPECT(strstr(why, path) && strstr(why, "the file system at /"));
-		EXPECT(strstr(why, i ? "quota" : "bytes left"));
+		EXPECT(strstr(reason, path) && strstr(reason, "the file system at /"));
+		EXPECT(strstr(reason, i ? "quota" : "bytes left"));
 		if (i)
 			EXPECT(backend_defragment(b, &error));
 		testdisk_refuse(NULL, 0, 0, 0);

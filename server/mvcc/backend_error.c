@@ -54,10 +54,11 @@ int backend_reason(MDB_env *env, int rc, size_t bytes)
 
 	if (rc != EIO || mdb_env_get_fd(env, &fd) != 0 || fstat(fd, &st) != 0)
 		return rc;
-	int room = disk_allocate(fd, st.st_size, st.st_size + (off_t)(2 * bytes) + PAGES_BYTES);
+	int alloc_error =
+		disk_allocate(fd, st.st_size, st.st_size + (off_t)(2 * bytes) + PAGES_BYTES);
 	if (TEMP_FAILURE_RETRY(ftruncate(fd, st.st_size)) != 0)
 		return errno;
-	return disk_full(room) ? room : rc;
+	return disk_full(alloc_error) ? alloc_error : rc;
 }
 
 bool backend_full(struct backend *b)
@@ -70,10 +71,10 @@ bool backend_full(struct backend *b)
 bool backend_failing(struct backend *b, char *text, size_t size)
 {
 	int rc = __atomic_load_n(&b->error, __ATOMIC_RELAXED);
-	char why[BACKEND_ERROR_SIZE];
+	char reason[BACKEND_ERROR_SIZE];
 
 	if (rc && size)
 		snprintf(text, size, "backend: cannot commit to %s: %s", b->path,
-			backend_error(b->path, rc, why));
+			backend_error(b->path, rc, reason));
 	return rc != 0;
 }

@@ -41,7 +41,7 @@ static void gather(struct merge *m, const struct batch *batch, const struct batc
 }
 
 /* Tells the next one in memory. */
-static void tell_pending(struct merge *m)
+static void emit_pending(struct merge *m)
 {
 	const struct batch_op *op = m->ops[m->at++];
 
@@ -59,7 +59,7 @@ static bool merge_stored(void *arg, struct backend_value key, struct backend_val
 		const struct batch_op *op = m->ops[m->at];
 		order = bytes_compare(key.data, key.len, op->key, op->key_len);
 		if (order >= 0)
-			tell_pending(m);
+			emit_pending(m);
 	}
 	/* 0: memory had the key, and has told what became of it */
 	if (!m->stopped && order != 0)
@@ -80,6 +80,6 @@ void backend_read_from(struct backend_read *r, enum backend_bucket bucket,
 		qsort(m.ops, m.n, sizeof *m.ops, compare_ops);
 	backend_walk(r->b, r->snapshot->txn, r->b->dbi[bucket], from, merge_stored, &m);
 	while (!m.stopped && m.at < m.n)
-		tell_pending(&m);
+		emit_pending(&m);
 	free(m.ops);
 }

@@ -85,7 +85,7 @@ int backend_replace_now(struct backend *b)
 
 bool backend_replace(struct backend *b, const char *path, char **error)
 {
-	char why[BACKEND_ERROR_SIZE];
+	char reason[BACKEND_ERROR_SIZE];
 	int rc;
 
 	pthread_mutex_lock(&b->lock);
@@ -95,6 +95,6 @@ bool backend_replace(struct backend *b, const char *path, char **error)
 	pthread_mutex_unlock(&b->lock);
 	if (rc)
 		*error = xasprintf("backend: cannot move %s to %s: %s", path, b->path,
-			backend_error(path, rc, why));
+			backend_error(path, rc, reason));
 	return rc == 0;
 }

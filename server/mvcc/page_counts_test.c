@@ -85,7 +85,7 @@ TEST(page_counts_are_those_of_the_range)
 	testdb_free(&db);
 }
 
-TEST(page_counts_know_the_next_page_alone)
+TEST(page_counts_know_only_the_next_page)
 {
 	struct page_counts pc = {0};
 

@@ -26,7 +26,7 @@ enum {
 	LINGER_MS = 1000,
 	KEEP_ALIVE_SECONDS = 30,
 	STUCK_SECONDS = 30,
-	KEPT = 4096, /* a buffer that may stay with a connection that rests */
+	IDLE_BUFFER_MAX_BYTES = 4096, /* a buffer that may stay with a connection that rests */
 };
 
 static void at_end_of_turn(struct conn *c)
@@ -65,14 +65,14 @@ enum { AGAIN = -1, LOST = -2 }; /* beside 0, the end, and a number of bytes */
  * all has only looked whether the port is open. */
 static ssize_t tls_failed(struct conn *c, int rc)
 {
-	int why = errno, error = SSL_get_error(c->tls, rc);
+	int saved_errno = errno, error = SSL_get_error(c->tls, rc);
 
 	if (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE)
 		return AGAIN;
 	if (SSL_is_server(c->tls) && !SSL_is_init_finished(c->tls) &&
 		BIO_number_read(SSL_get_rbio(c->tls)))
 		tls_log_rejected(c->tls, conn_remote(c),
-			error == SSL_ERROR_SYSCALL && why ? strerror(why) : NULL);
+			error == SSL_ERROR_SYSCALL && saved_errno ? strerror(saved_errno) : NULL);
 	return error == SSL_ERROR_ZERO_RETURN ? 0 : LOST;
 }
 
@@ -155,9 +155,9 @@ void conn_hold(struct conn *c, bool hold)
  * said why before. */
 static void lose(struct conn *c)
 {
-	bool shaken = !c->tls || SSL_is_init_finished(c->tls);
+	bool handshake_done = !c->tls || SSL_is_init_finished(c->tls);
 
-	if (!c->protocol->hears_all && shaken) {
+	if (!c->protocol->reads_after_loss && handshake_done) {
 		conn_close(c);
 		return;
 	}
@@ -195,7 +195,7 @@ static bool write_rest(struct conn *c)
 		return false;
 	c->rest_at = 0;
 	strbuf_clear(&c->rest);
-	if (c->rest.cap > KEPT)
+	if (c->rest.cap > IDLE_BUFFER_MAX_BYTES)
 		strbuf_free(&c->rest);
 	return true;
 }
@@ -218,7 +218,7 @@ void conn_set_incomplete(struct conn *c, bool incomplete)
 
 /* All is said. The client may still be sending, and what it sends to a closed socket would
  * have the network forget what it has not read yet. */
-static void say_goodbye(struct conn *c)
+static void begin_lingering_close(struct conn *c)
 {
 	assert(c->finishing && !c->rest.len);
 	if (c->finished)
@@ -255,7 +255,7 @@ static void flush(struct net_output *o)
 			return;
 		if (!out->len) {
 			if (c->finishing)
-				say_goodbye(c);
+				begin_lingering_close(c);
 			else if (c->protocol->sent)
 				c->protocol->sent(c);
 			return;
@@ -266,7 +266,7 @@ static void flush(struct net_output *o)
 	}
 }
 
-void conn_say(struct conn *c)
+void conn_want_write(struct conn *c)
 {
 	if (c->fd >= 0 && c->writable)
 		net_flush_soon(c->net, &c->output);
@@ -314,7 +314,7 @@ static void on_ready(struct net_watch *w, uint32_t events)
 	c->hung_up = c->hung_up || events & EPOLLRDHUP;
 	if (events & EPOLLOUT && !c->writable) {
 		c->writable = true;
-		conn_say(c);
+		conn_want_write(c);
 	}
 	read_on(c);
 }
@@ -325,7 +325,7 @@ static void on_turn(struct net_task *t)
 
 	if (c->fd >= 0) {
 		if (c->more)
-			conn_say(c);
+			conn_want_write(c);
 		c->more = false;
 		read_on(c);
 		return;

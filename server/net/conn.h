@@ -3,7 +3,7 @@
  *
  *        network                                        protocol
  *           │  readable ─► (TLS) ─► receive ───────────► │
- *           │                                            │  conn_say
+ *           │                                            │  conn_want_write
  *           │  ◄── (TLS) ◄── at the end of the turn ◄─── produce
  *           │  all of it sent ─────────────────────────► sent
  *           └  closed by either side ──────────────────► closed
@@ -50,7 +50,7 @@ struct conn_protocol {
 	void (*closed)(struct conn *c);
 	/* Deliver the bytes that arrived before the connection was lost. A server that refuses a
 	 * long request sends its reason and then closes. */
-	bool hears_all;
+	bool reads_after_loss;
 };
 
 struct conn {
@@ -95,8 +95,8 @@ struct conn *conn_new(struct conns *all, int fd, SSL *tls, const struct conn_pro
 /* conn_remote is the address of the other end, for the log; valid as long as c. */
 const char *conn_remote(struct conn *c);
 
-/* conn_say schedules protocol->produce() for the end of this turn. */
-void conn_say(struct conn *c);
+/* conn_want_write schedules protocol->produce() for the end of this turn. */
+void conn_want_write(struct conn *c);
 
 /* conn_hold pauses or resumes reading. */
 void conn_hold(struct conn *c, bool hold);

@@ -25,7 +25,7 @@ struct dial {
 	char *url, *host, *port;
 	bool local, secure;
 
-	struct work_pool_job look_up;
+	struct work_pool_job resolve;
 	struct net_task task; /* the host has been looked up, or all is over */
 	bool looking_up, over;
 	int failure; /* getaddrinfo's */
@@ -76,9 +76,9 @@ void dial_cancel(struct dial *d)
 	net_later(d->dialer->net, &d->task);
 }
 
-static void fail(struct dial *d, const char *why)
+static void fail(struct dial *d, const char *reason)
 {
-	char *error = xasprintf("cannot connect to %s: %s", d->url, why);
+	char *error = xasprintf("cannot connect to %s: %s", d->url, reason);
 
 	dial_cancel(d);
 	d->done(d->arg, -1, NULL, error);
@@ -99,7 +99,7 @@ static void succeed(struct dial *d)
 
 /* --- TLS ----------------------------------------------------------------------------------- */
 
-static void shake_hands(struct dial *d)
+static void continue_handshake(struct dial *d)
 {
 	ERR_clear_error();
 	int rc = SSL_do_handshake(d->tls), error = SSL_get_error(d->tls, rc);
@@ -115,7 +115,7 @@ static void begin_tls(struct dial *d)
 
 	d->tls = tls_connect(dialer->tls, d->fd, d->host);
 	net_timer_set(dialer->net, &d->timer, net_now(dialer->net) + dialer->handshake_ns);
-	shake_hands(d);
+	continue_handshake(d);
 }
 
 /* --- addresses ----------------------------------------------------------------------------- */
@@ -144,7 +144,7 @@ static unsigned count(const struct addrinfo *ai)
 }
 
 /* Tries the next address. All that are left share the time that is. */
-static void connect_next(struct dial *d, const char *why)
+static void connect_next(struct dial *d, const char *reason)
 {
 	struct net *n = d->dialer->net;
 	uint64_t now = net_now(n), left = d->due_ns > now ? d->due_ns - now : 0;
@@ -160,10 +160,10 @@ static void connect_next(struct dial *d, const char *why)
 			return;
 		}
 		note_failure(d, errno);
-		why = strerror(errno);
+		reason = strerror(errno);
 		hang_up(d);
 	}
-	fail(d, why);
+	fail(d, reason);
 }
 
 /* If nobody listens on a port of this machine, the kernel may give the socket that very port for
@@ -188,7 +188,7 @@ static void on_ready(struct net_watch *w, uint32_t events)
 	if (d->over)
 		return;
 	if (d->tls) {
-		shake_hands(d);
+		continue_handshake(d);
 		return;
 	}
 	getsockopt(d->fd, SOL_SOCKET, SO_ERROR, &error, &len);
@@ -217,9 +217,9 @@ static int find_addresses(struct dial *d, int flags)
 }
 
 /* In a thread of the pool. */
-static void look_up(struct work_pool_job *job)
+static void resolve(struct work_pool_job *job)
 {
-	struct dial *d = mail_of(job, struct dial, look_up);
+	struct dial *d = mail_of(job, struct dial, resolve);
 
 	d->failure = find_addresses(d, 0);
 	net_post(d->dialer->net, &d->task);
@@ -257,7 +257,7 @@ static void begin(struct dial *d)
 		connect_next(d, NULL);
 	} else {
 		net_timer_set(dialer->net, &d->timer, d->due_ns);
-		d->looking_up = work_pool_submit(dialer->resolvers, &d->look_up);
+		d->looking_up = work_pool_submit(dialer->resolvers, &d->resolve);
 		if (!d->looking_up)
 			fail(d, "too many names to look up");
 	}
@@ -303,7 +303,7 @@ struct dial *dial_begin(const struct dialer *dialer, const struct config_url *to
 		.port = xstrdup(to->port ? to->port : ""),
 		.local = config_url_is_local(to),
 		.secure = config_url_is_secure(to),
-		.look_up.run = look_up,
+		.resolve.run = resolve,
 		.task.run = on_looked_up,
 		.timer.run = on_timer,
 		.fd = -1};

@@ -148,7 +148,7 @@ TEST(dial_unix_socket)
 	testdir_remove(dir);
 }
 
-TEST(dial_says_why_not)
+TEST(dial_reports_the_error)
 {
 	char port[8], label[100] = "";
 
@@ -165,7 +165,7 @@ TEST(dial_says_why_not)
 }
 
 /* Where the queue of callers is full, the kernel does not answer. */
-TEST(dial_loses_patience)
+TEST(dial_times_out)
 {
 	char port[8];
 	int callers[4];

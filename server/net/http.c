@@ -34,9 +34,9 @@ bool http_count_head(struct http_server *s, size_t *counted, size_t size)
 	return s->heads <= HEADS_MAX;
 }
 
-uint64_t http_half_due(uint64_t began_ns, uint64_t body_bytes)
+uint64_t http_read_deadline(uint64_t began_ns, uint64_t body_bytes)
 {
-	return began_ns + HTTP_HALF_SECONDS * NET_SECOND_NS +
+	return began_ns + HTTP_READ_TIMEOUT_SECONDS * NET_SECOND_NS +
 	       body_bytes * (NET_SECOND_NS / HTTP_BODY_BYTES_A_SECOND);
 }
 

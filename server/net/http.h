@@ -32,7 +32,7 @@ enum {
 	HTTP2_FIELDS_MAX = 16 << 20,
 	/* Once a handshake, a head or a frame has begun to arrive, it must be complete within this
 	 * time. A body gets one more second for each so many bytes. */
-	HTTP_HALF_SECONDS = 30,
+	HTTP_READ_TIMEOUT_SECONDS = 30,
 	HTTP_BODY_BYTES_A_SECOND = 1024,
 };
 
@@ -51,8 +51,8 @@ struct http_server {
 
 	/* http_unread.c's: exchanges with something unsent, the longest wait first. */
 	TAILQ_HEAD(http_exchanges, http_exchange) waiting;
-	_Atomic size_t unread; /* bytes of answers that wait for clients to read them */
-	struct net_timer look; /* checks for clients that don't read */
+	_Atomic size_t unread;       /* bytes of answers that wait for clients to read them */
+	struct net_timer slow_check; /* checks for clients that don't read */
 };
 
 /* An address that accepts connections. */
@@ -205,9 +205,9 @@ void http_serve(struct http_exchange *x);
  * Returns: false if all such buffers together are too large. */
 bool http_count_head(struct http_server *s, size_t *counted, size_t size);
 
-/* http_half_due returns the deadline for a request to be complete, given when it began and how much
+/* http_read_deadline returns the deadline for a request to be complete, given when it began and how much
  * of its body has arrived. */
-uint64_t http_half_due(uint64_t began_ns, uint64_t body_bytes);
+uint64_t http_read_deadline(uint64_t began_ns, uint64_t body_bytes);
 
 /* http_pop moves up to size bytes of queued output to out. */
 size_t http_pop(struct http_exchange *x, uint8_t *out, size_t size);

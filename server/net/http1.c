@@ -14,25 +14,25 @@ enum {
 	/* Bytes that a client may send before the answer to its last request has gone. */
 	AHEAD_MAX = 64 * 1024,
 	/* A connection may rest so long between requests. */
-	REST_SECONDS = 300,
-	KEPT = 4096, /* a buffer that may stay with a connection that rests */
+	IDLE_SECONDS = 300,
+	IDLE_BUFFER_MAX_BYTES = 4096, /* a buffer that may stay with a connection that rests */
 };
 
 struct http1 {
 	struct http_exchange x; /* first; if busy */
 	struct conn *conn;
 	bool busy;
-	bool whole;       /* its request has come */
-	struct strbuf in; /* what has come, from `at` on not read yet */
-	size_t at, seen;  /* seen: in so many bytes behind it no head ends */
-	size_t counted;   /* bytes of it that the server knows of */
+	bool whole;          /* its request has come */
+	struct strbuf in;    /* what has come, from `at` on not read yet */
+	size_t at, searched; /* seen: in so many bytes behind it no head ends */
+	size_t counted;      /* bytes of it that the server knows of */
 	struct http1_body body;
 	uint64_t body_bytes, began_ns;
 	struct strbuf head; /* of the answer, but for how its body comes */
 	int status;
 	bool keep_alive, head_sent, chunked, no_body, drained;
-	bool invited;     /* the client waits for "100 Continue" */
-	bool half_closed; /* nothing more will come */
+	bool expects_continue; /* the client waits for "100 Continue" */
+	bool half_closed;      /* nothing more will come */
 	/* The connection is a websocket now: a message for each piece of the answer. */
 	struct strbuf control; /* frames that answer the client's */
 	bool in_message;
@@ -91,19 +91,19 @@ static void respond(struct http_exchange *x, int status, const struct http_field
 		&h->head, "HTTP/1.%d %d %s\r\n", x->version == 11, status, http_reason(status));
 	for (size_t i = 0; i < n; i++)
 		put_field(&h->head, fields[i].name, fields[i].value);
-	conn_say(x->conn);
+	conn_want_write(x->conn);
 }
 
 /* A websocket has no answer but its messages. */
 static bool upgrade(struct http_exchange *x)
 {
 	struct http1 *h = (struct http1 *)x;
-	const char *wish = http_field(x, "upgrade"), *key = http_field(x, "sec-websocket-key");
+	const char *wanted = http_field(x, "upgrade"), *key = http_field(x, "sec-websocket-key");
 	const char *version = http_field(x, "sec-websocket-version");
 	char answer[32];
 
-	if (!wish || strcasecmp(wish, "websocket") != 0 || !key || strcmp(x->method, "GET") != 0 ||
-		(version && strcmp(version, "13") != 0))
+	if (!wanted || strcasecmp(wanted, "websocket") != 0 || !key ||
+		strcmp(x->method, "GET") != 0 || (version && strcmp(version, "13") != 0))
 		return false;
 	websocket_answer_key(key, answer);
 	strbuf_printf(&h->control,
@@ -115,7 +115,7 @@ static bool upgrade(struct http_exchange *x)
 	strbuf_puts(&h->control, "\r\n");
 	x->upgraded = x->responded = h->head_sent = true;
 	h->keep_alive = false;
-	conn_say(x->conn);
+	conn_want_write(x->conn);
 	return true;
 }
 
@@ -126,7 +126,7 @@ static void put_head(struct http1 *h, struct strbuf *out)
 
 	assert(h->status && !h->head_sent);
 	h->head_sent = true;
-	h->invited = false;
+	h->expects_continue = false;
 	h->no_body = bodiless || strcmp(h->x.method, "HEAD") == 0;
 	strbuf_append(out, h->head.data, h->head.len);
 	put_date(out);
@@ -191,7 +191,7 @@ static void end_exchange(struct http1 *h)
 		conn_finish(c);
 		return;
 	}
-	conn_expire(c, net_now(c->net) + REST_SECONDS * NET_SECOND_NS);
+	conn_expire(c, net_now(c->net) + IDLE_SECONDS * NET_SECOND_NS);
 	conn_hold(c, false);
 	read_on(h);
 	if (!is_gone(c) && h->half_closed && !h->busy)
@@ -209,9 +209,9 @@ static void produce(struct conn *c, struct strbuf *out)
 			return;
 	}
 	if (!h->busy || !h->x.responded) {
-		if (h->busy && h->invited)
+		if (h->busy && h->expects_continue)
 			strbuf_puts(out, "HTTP/1.1 100 Continue\r\n\r\n");
-		h->invited = false;
+		h->expects_continue = false;
 		return;
 	}
 	if (!h->head_sent)
@@ -235,7 +235,7 @@ static void produce(struct conn *c, struct strbuf *out)
 
 static void more(struct http_exchange *x)
 {
-	conn_say(x->conn);
+	conn_want_write(x->conn);
 }
 
 static void taken(struct http_exchange *x, size_t len)
@@ -269,7 +269,7 @@ static void refuse(struct http1 *h, const struct http1_fault *fault)
 }
 
 /* The body makes no sense, or ends too early. */
-static void refuse_body(struct http1 *h, const char *why)
+static void refuse_body(struct http1 *h, const char *reason)
 {
 	int version = h->x.version;
 
@@ -279,7 +279,7 @@ static void refuse_body(struct http1 *h, const char *why)
 	}
 	http_exchange_end(&h->x);
 	http_exchange_init(&h->x, &carrier, h->conn, version);
-	refuse(h, &(struct http1_fault){400, why});
+	refuse(h, &(struct http1_fault){400, reason});
 }
 
 static void begin_exchange(struct http1 *h, char *head, size_t len)
@@ -298,15 +298,15 @@ static void begin_exchange(struct http1 *h, char *head, size_t len)
 		refuse(h, &fault);
 		return;
 	}
-	h->keep_alive = http1_stays(&h->x);
+	h->keep_alive = http1_keeps_alive(&h->x);
 	expect = h->x.version == 11 ? http_field(&h->x, "expect") : NULL;
 	if (expect && strcasecmp(expect, "100-continue") != 0) {
 		refuse(h, &(struct http1_fault){417, NULL});
 		return;
 	}
-	h->invited = expect && h->body.state != HTTP1_END;
-	if (h->invited)
-		conn_say(h->conn);
+	h->expects_continue = expect && h->body.state != HTTP1_END;
+	if (h->expects_continue)
+		conn_want_write(h->conn);
 	http_serve(&h->x);
 }
 
@@ -342,7 +342,7 @@ static void answer_control(struct http1 *h, const struct websocket_frame *f)
 	if (f->opcode == WEBSOCKET_CLOSE)
 		conn_finish(h->conn);
 	else
-		conn_say(h->conn);
+		conn_want_write(h->conn);
 }
 
 /* Gives the handler what has come of messages, each with a line's end behind it. */
@@ -384,7 +384,7 @@ static void forget_read(struct http1 *h)
 	h->in.len -= h->at;
 	memmove(h->in.data, h->in.data + h->at, h->in.len);
 	h->at = 0;
-	if (!h->in.len && h->in.cap > KEPT)
+	if (!h->in.len && h->in.cap > IDLE_BUFFER_MAX_BYTES)
 		strbuf_free(&h->in);
 	http_count_head(server_of(h->conn), &h->counted, h->in.cap);
 }
@@ -398,18 +398,18 @@ static bool read_head(struct http1 *h)
 	size_t have = h->in.len - h->at;
 	if (!have)
 		return false;
-	if (!h->seen) {
+	if (!h->searched) {
 		h->began_ns = net_now(h->conn->net);
-		conn_expire(h->conn, http_half_due(h->began_ns, 0));
+		conn_expire(h->conn, http_read_deadline(h->began_ns, 0));
 	}
 	char *text = h->in.data + h->at;
-	size_t len = http1_head_end(text, have, h->seen);
-	if (!len && have <= HTTP1_FIELDS_MAX && http1_may_begin(text, have, h->seen)) {
-		h->seen = have;
+	size_t len = http1_head_end(text, have, h->searched);
+	if (!len && have <= HTTP1_FIELDS_MAX && http1_may_begin(text, have, h->searched)) {
+		h->searched = have;
 		return false;
 	}
 	len = len ? len : have;
-	h->seen = 0;
+	h->searched = 0;
 	h->at += len;
 	begin_exchange(h, text, len);
 	return true;
@@ -436,7 +436,7 @@ static void read_on(struct http1 *h)
 		conn_hold(c, h->in.len > AHEAD_MAX);
 	} else if (h->body.state != HTTP1_END) {
 		bool lasts = h->x.handler && h->x.handler->lasts;
-		conn_expire(c, lasts ? UINT64_MAX : http_half_due(h->began_ns, h->body_bytes));
+		conn_expire(c, lasts ? UINT64_MAX : http_read_deadline(h->began_ns, h->body_bytes));
 	} else {
 		h->whole = true;
 		conn_expire(c, UINT64_MAX);
@@ -451,7 +451,8 @@ static void receive(struct conn *c, const uint8_t *data, size_t len)
 	struct http1 *h = c->state;
 
 	strbuf_append(&h->in, data, len);
-	if (http_count_head(server_of(c), &h->counted, h->in.cap) || h->in.len <= KEPT)
+	if (http_count_head(server_of(c), &h->counted, h->in.cap) ||
+		h->in.len <= IDLE_BUFFER_MAX_BYTES)
 		read_on(h);
 	else
 		conn_close(c);

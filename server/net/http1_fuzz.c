@@ -65,7 +65,7 @@ static void read_answer(char *text, size_t head, size_t len, const char *method)
 	if (http1_read_answer(&x, text, head, &fault)) {
 		if (strlen(http_field(&x, ":status")) != 3)
 			abort();
-		http1_stays(&x);
+		http1_keeps_alive(&x);
 		if (http1_answer_body_begin(&b, &x, method, &fault))
 			compare(b, text + head, len - head);
 	}
@@ -82,10 +82,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	size_t head = http1_head_end(text, size, 0);
 	bool may = true;
 
-	for (size_t seen = 0; seen < head; seen++) {
-		if (http1_head_end(text, size, seen) != head)
+	for (size_t searched = 0; searched < head; searched++) {
+		if (http1_head_end(text, size, searched) != head)
 			abort();
-		may = may && http1_may_begin(text, seen + 1, seen);
+		may = may && http1_may_begin(text, searched + 1, searched);
 	}
 	if (head) {
 		read_answer(text, head, size, "GET");

@@ -16,9 +16,9 @@ enum {
 /* --- the head ------------------------------------------------------------------------------- */
 
 /* A line ends with \n, with or without \r before it, as in Go. */
-size_t http1_head_end(const char *text, size_t len, size_t seen)
+size_t http1_head_end(const char *text, size_t len, size_t searched)
 {
-	size_t at = seen > 2 ? seen - 2 : 0;
+	size_t at = searched > 2 ? searched - 2 : 0;
 
 	for (const char *p; (p = memchr(text + at, '\n', len - at)); at = (size_t)(p - text) + 1) {
 		size_t next = (size_t)(p - text) + 1;
@@ -98,14 +98,14 @@ static bool is_request_line(const char *line, size_t len, struct http1_fault *fa
 	       fail(fault, 505, "unsupported protocol version");
 }
 
-bool http1_may_begin(const char *text, size_t len, size_t seen)
+bool http1_may_begin(const char *text, size_t len, size_t searched)
 {
-	const char *end = memchr(text + seen, '\n', len - seen);
+	const char *end = memchr(text + searched, '\n', len - searched);
 	struct http1_fault fault;
 
 	if (!is_token(text, 1))
 		return false;
-	if (!end || memchr(text, '\n', seen))
+	if (!end || memchr(text, '\n', searched))
 		return true;
 	size_t line = (size_t)(end - text); /* it does not begin with \n */
 	return is_request_line(text, line - (end[-1] == '\r'), &fault);
@@ -206,7 +206,7 @@ static bool connection_says(const struct http_exchange *x, const char *word)
 	return false;
 }
 
-bool http1_stays(const struct http_exchange *x)
+bool http1_keeps_alive(const struct http_exchange *x)
 {
 	return !connection_says(x, "close") &&
 	       (x->version == 11 || connection_says(x, "keep-alive"));

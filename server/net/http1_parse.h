@@ -9,12 +9,12 @@
 
 /* http1_head_end finds the end of a head, after its empty line, in text[0..len). The first `seen`
  * bytes have been searched before. Returns: 0 if the head is incomplete. */
-size_t http1_head_end(const char *text, size_t len, size_t seen);
+size_t http1_head_end(const char *text, size_t len, size_t searched);
 
 /* http1_may_begin reports whether an incomplete head can be the start of a request. Clients of
  * other protocols, such as TLS, may wait for an answer before they send more. `seen` is as above.
  * Requires: len > 0. */
-bool http1_may_begin(const char *text, size_t len, size_t seen);
+bool http1_may_begin(const char *text, size_t len, size_t searched);
 
 struct http1_fault {
 	int status;
@@ -29,8 +29,8 @@ bool http1_read_request(struct http_exchange *x, char *text, size_t len, struct 
  * of three digits. */
 bool http1_read_answer(struct http_exchange *x, char *text, size_t len, struct http1_fault *fault);
 
-/* http1_stays reports whether the other side keeps the connection for the next request. */
-bool http1_stays(const struct http_exchange *x);
+/* http1_keeps_alive reports whether the other side keeps the connection for the next request. */
+bool http1_keeps_alive(const struct http_exchange *x);
 
 /* The framing of a body: one piece, or chunks that each follow a line with their size. */
 struct http1_body {

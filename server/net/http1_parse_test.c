@@ -83,11 +83,11 @@ TEST(http1_answers)
 {
 	EXPECT_EQ(200, read_answer("HTTP/1.1 200 OK\r\nX-Etcd-Cluster-ID: 1f\r\n\r\n"));
 	EXPECT_STR_EQ("1f", http_field(&x, "x-etcd-cluster-id"));
-	EXPECT(http1_stays(&x));
+	EXPECT(http1_keeps_alive(&x));
 	EXPECT_EQ(412, read_answer("HTTP/1.1 412\nConnection: close\n\n"));
-	EXPECT(!http1_stays(&x));
+	EXPECT(!http1_keeps_alive(&x));
 	EXPECT_EQ(599, read_answer("HTTP/1.0 599  Two  words\r\n\r\n"));
-	EXPECT(!http1_stays(&x));
+	EXPECT(!http1_keeps_alive(&x));
 	EXPECT_EQ(0, read_answer("HTTP/1.1 099 X\r\n\r\n"));
 	EXPECT_EQ(0, read_answer("HTTP/1.1 2000\r\n\r\n"));
 	EXPECT_EQ(0, read_answer("HTTP/1.1 20\r\n\r\n"));
@@ -101,10 +101,10 @@ TEST(http1_head_that_comes_in_pieces)
 {
 	static const char text[] = "GET / HTTP/1.1\r\nHost: x\r\n\r\nrest";
 
-	for (size_t seen = 0; seen < 27; seen++)
-		EXPECT_EQ(0, http1_head_end(text, seen, seen ? seen - 1 : 0));
-	for (size_t seen = 0; seen < 27; seen++)
-		EXPECT_EQ(27, http1_head_end(text, sizeof text - 1, seen));
+	for (size_t searched = 0; searched < 27; searched++)
+		EXPECT_EQ(0, http1_head_end(text, searched, searched ? searched - 1 : 0));
+	for (size_t searched = 0; searched < 27; searched++)
+		EXPECT_EQ(27, http1_head_end(text, sizeof text - 1, searched));
 }
 
 /* Reads a body in pieces of `step` bytes. Returns: what is in it; NULL: it makes no sense. */

@@ -48,17 +48,17 @@ struct http2 {
 	struct http_server *server;
 	LIST_HEAD(, stream) streams;
 	LIST_HEAD(, stream) drained; /* their handlers will hear of it */
-	struct stream *next; /* of them all, for who looks through them; it may end meanwhile */
-	uint64_t heard_ns;   /* when anything came */
-	uint64_t asked_ns;   /* when we pinged; 0: not since we have heard of it */
-	bool greeted, draining;
+	struct stream *next;   /* of them all, for who looks through them; it may end meanwhile */
+	uint64_t received_ns;  /* when anything came */
+	uint64_t ping_sent_ns; /* when we pinged; 0: not since we have heard of it */
+	bool has_settings, draining;
 	int32_t last; /* the request after which none begins */
 	unsigned strikes;
 	uint64_t ping_ns;  /* when the client pinged last */
 	bool has_answered; /* since then */
 
 	/* Requests and frames that have begun to come, and must come whole in time. */
-	struct net_timer half;
+	struct net_timer read_timer;
 	unsigned awaited;               /* requests */
 	uint8_t frame_head[FRAME_HEAD]; /* of the next frame */
 	size_t frame_head_len;
@@ -131,7 +131,7 @@ static ssize_t read_answer(nghttp2_session *session, int32_t id, uint8_t *buf, s
 }
 
 /* Tells handlers that what they had written has been sent. */
-static void tell_drained(struct http2 *h)
+static void notify_drained(struct http2 *h)
 {
 	for (struct stream *s; (s = LIST_FIRST(&h->drained));) {
 		LIST_REMOVE(s, drained_link);
@@ -164,7 +164,7 @@ static void respond(struct http_exchange *x, int status, const struct http_field
 	 * long ones that were asked for before */
 	nghttp2_session_change_extpri_stream_priority(h->session, s->id, &in_turns, 0);
 	nghttp2_submit_response(h->session, s->id, nv, n + 1, empty ? NULL : &body);
-	conn_say(x->conn);
+	conn_want_write(x->conn);
 }
 
 static void more(struct http_exchange *x)
@@ -172,7 +172,7 @@ static void more(struct http_exchange *x)
 	struct http2 *h = x->conn->state;
 
 	nghttp2_session_resume_data(h->session, ((struct stream *)x)->id);
-	conn_say(x->conn);
+	conn_want_write(x->conn);
 }
 
 static void taken(struct http_exchange *x, size_t len)
@@ -183,13 +183,13 @@ static void taken(struct http_exchange *x, size_t len)
 	if (s->ended)
 		return;
 	nghttp2_session_consume_stream(h->session, s->id, len);
-	conn_say(x->conn);
+	conn_want_write(x->conn);
 }
 
 static void reset(struct http2 *h, int32_t id, uint32_t code)
 {
 	nghttp2_submit_rst_stream(h->session, NGHTTP2_FLAG_NONE, id, code);
-	conn_say(h->conn);
+	conn_want_write(h->conn);
 }
 
 static void reset_stream(struct http2 *h, struct stream *s, uint32_t code)
@@ -210,14 +210,14 @@ static const struct http_carrier carrier = {respond, more, taken, abort_stream, 
 
 /* Says which request is the last that is served. A client makes later ones again elsewhere, writes
  * too. Some may be in what has been read already, and none of them may begin. */
-static void go_away(struct http2 *h, uint32_t code, const char *why)
+static void go_away(struct http2 *h, uint32_t code, const char *reason)
 {
 	int32_t last = nghttp2_session_get_last_proc_stream_id(h->session);
 
 	if (last < h->last) /* it was said before: nghttp2 counts those that have not begun, too */
 		h->last = last;
-	nghttp2_submit_goaway(
-		h->session, NGHTTP2_FLAG_NONE, h->last, code, (const uint8_t *)why, strlen(why));
+	nghttp2_submit_goaway(h->session, NGHTTP2_FLAG_NONE, h->last, code, (const uint8_t *)reason,
+		strlen(reason));
 }
 
 /* --- pings ----------------------------------------------------------------------------------- */
@@ -249,17 +249,17 @@ static void expired(struct conn *c)
 	const struct http_server *s = h->server;
 	uint64_t now = net_now(s->conns.net);
 
-	if (!h->greeted || (h->asked_ns && h->heard_ns <= h->asked_ns)) {
+	if (!h->has_settings || (h->ping_sent_ns && h->received_ns <= h->ping_sent_ns)) {
 		conn_close(c);
 		return;
 	}
-	h->asked_ns = now - h->heard_ns >= s->ping_interval_ns ? now : 0;
-	if (!h->asked_ns) {
-		conn_expire(c, h->heard_ns + s->ping_interval_ns);
+	h->ping_sent_ns = now - h->received_ns >= s->ping_interval_ns ? now : 0;
+	if (!h->ping_sent_ns) {
+		conn_expire(c, h->received_ns + s->ping_interval_ns);
 		return;
 	}
 	nghttp2_submit_ping(h->session, NGHTTP2_FLAG_NONE, NULL);
-	conn_say(c);
+	conn_want_write(c);
 	conn_expire(c, now + s->ping_timeout_ns);
 }
 
@@ -356,9 +356,9 @@ static int on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *
 			go_away(h, NGHTTP2_NO_ERROR, "");
 		break;
 	case NGHTTP2_SETTINGS:
-		if (!h->greeted)
+		if (!h->has_settings)
 			conn_expire(h->conn, net_now(h->conn->net) + h->server->ping_interval_ns);
-		h->greeted = true;
+		h->has_settings = true;
 		break;
 	}
 	return 0;
@@ -417,27 +417,28 @@ static void follow_frames(struct http2 *h, const uint8_t *data, size_t len)
 	}
 }
 
-/* Looks after HTTP_HALF_SECONDS again, if something has not come whole. */
-static void watch_half(struct http2 *h)
+/* Looks after HTTP_READ_TIMEOUT_SECONDS again, if something has not come whole. */
+static void set_read_timer(struct http2 *h)
 {
-	if ((h->awaited || h->frame_left || h->frame_head_len) && !h->half.due.at)
-		net_timer_set(h->conn->net, &h->half, http_half_due(net_now(h->conn->net), 0));
+	if ((h->awaited || h->frame_left || h->frame_head_len) && !h->read_timer.due.at)
+		net_timer_set(
+			h->conn->net, &h->read_timer, http_read_deadline(net_now(h->conn->net), 0));
 }
 
 /* Ends what is too late. Without the end of a frame or of a head, no other can come. */
-static void on_half(struct net_timer *t)
+static void on_read_timeout(struct net_timer *t)
 {
-	struct http2 *h = mail_of(t, struct http2, half);
+	struct http2 *h = mail_of(t, struct http2, read_timer);
 	uint64_t now = net_now(h->conn->net);
 
-	if ((h->frame_left || h->frame_head_len) && now >= http_half_due(h->frame_ns, FRAME)) {
+	if ((h->frame_left || h->frame_head_len) && now >= http_read_deadline(h->frame_ns, FRAME)) {
 		conn_close(h->conn);
 		return;
 	}
 	h->next = LIST_FIRST(&h->streams);
 	for (struct stream *s; (s = h->next);) {
 		h->next = LIST_NEXT(s, link);
-		if (!s->awaited || now < http_half_due(s->began_ns, s->body_bytes))
+		if (!s->awaited || now < http_read_deadline(s->began_ns, s->body_bytes))
 			continue;
 		if (!s->x.method) {
 			conn_close(h->conn);
@@ -445,7 +446,7 @@ static void on_half(struct net_timer *t)
 		}
 		abort_stream(&s->x);
 	}
-	watch_half(h);
+	set_read_timer(h);
 }
 
 /* --- the connection -------------------------------------------------------------------------- */
@@ -454,15 +455,15 @@ static void receive(struct conn *c, const uint8_t *data, size_t len)
 {
 	struct http2 *h = c->state;
 
-	h->heard_ns = net_now(c->net);
+	h->received_ns = net_now(c->net);
 	follow_frames(h, data, len);
 	if (nghttp2_session_mem_recv(h->session, data, len) < 0) {
 		conn_close(c); /* it speaks something else, or means no good */
 		return;
 	}
-	watch_half(h);
+	set_read_timer(h);
 	if (nghttp2_session_want_write(h->session))
-		conn_say(c);
+		conn_want_write(c);
 	else if (!nghttp2_session_want_read(h->session))
 		conn_finish(c);
 }
@@ -473,7 +474,7 @@ static void produce(struct conn *c, struct strbuf *out)
 	const uint8_t *data;
 	ssize_t n = 0;
 
-	tell_drained(h);
+	notify_drained(h);
 	while (out->len < CONN_PIECE && (n = nghttp2_session_mem_send(h->session, &data)) > 0)
 		strbuf_append(out, data, (size_t)n);
 	if (n < 0)
@@ -489,7 +490,7 @@ static void closed(struct conn *c)
 	while (!LIST_EMPTY(&h->streams))
 		end_stream(h, LIST_FIRST(&h->streams));
 	assert(!h->awaited && LIST_EMPTY(&h->drained));
-	net_timer_clear(c->net, &h->half);
+	net_timer_clear(c->net, &h->read_timer);
 	nghttp2_session_del(h->session);
 	free(h);
 }
@@ -573,15 +574,15 @@ void http2_begin(struct conn *c)
 	h->server = server;
 	h->last = INT32_MAX;
 	h->frame_left = NGHTTP2_CLIENT_MAGIC_LEN;
-	h->half.run = on_half;
+	h->read_timer.run = on_read_timeout;
 	h->session = new_session(h);
 	c->protocol = &http2;
 	c->state = h;
 	nghttp2_submit_settings(
 		h->session, NGHTTP2_FLAG_NONE, settings, sizeof settings / sizeof *settings);
 	nghttp2_session_set_local_window_size(h->session, NGHTTP2_FLAG_NONE, 0, CONN_WINDOW);
-	conn_expire(c, http_half_due(net_now(c->net), 0));
-	conn_say(c);
+	conn_expire(c, http_read_deadline(net_now(c->net), 0));
+	conn_want_write(c);
 }
 
 void http2_drain(struct http_server *s)
@@ -593,6 +594,6 @@ void http2_drain(struct http_server *s)
 		h->draining = true;
 		nghttp2_submit_shutdown_notice(h->session);
 		nghttp2_submit_ping(h->session, NGHTTP2_FLAG_NONE, NULL);
-		conn_say(c);
+		conn_want_write(c);
 	}
 }

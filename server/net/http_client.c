@@ -46,7 +46,7 @@ static void on_dialed(void *arg, int fd, SSL *tls, const char *error)
 void http_request_connect(struct http_request *r)
 {
 	struct http_client *c = r->client;
-	struct client_conn *cc = r->repeated ? NULL : client_conn_resting(c);
+	struct client_conn *cc = r->repeated ? NULL : client_conn_take_idle(c);
 
 	assert(!r->x.over && !r->x.conn && !r->dial);
 	if (cc)
@@ -60,7 +60,7 @@ void http_request_connect(struct http_request *r)
 static void more(struct http_exchange *x)
 {
 	if (x->conn)
-		conn_say(x->conn);
+		conn_want_write(x->conn);
 }
 
 static void taken(struct http_exchange *x, size_t len)
@@ -143,13 +143,13 @@ struct http_request *http_request_new(struct http_client *c, const char *method,
 }
 
 struct http_client *http_client_new(struct http_server *all, const struct dialer *dialer,
-	const struct config_url *to, uint64_t rest_ns)
+	const struct config_url *to, uint64_t idle_ns)
 {
 	struct http_client *c = xcalloc(1, sizeof *c);
 
 	c->port.server = all;
 	c->dialer = dialer;
-	c->rest_ns = rest_ns;
+	c->idle_ns = idle_ns;
 	c->to = (struct config_url){
 		xstrdup(to->text), to->scheme, xstrdup(to->host), xstrdup(to->port)};
 	return c;
@@ -159,8 +159,8 @@ void http_client_free(struct http_client *c)
 {
 	while (!LIST_EMPTY(&c->requests))
 		http_abort(&LIST_FIRST(&c->requests)->x);
-	while (c->resting)
-		conn_close(c->resting->conn);
+	while (c->idle)
+		conn_close(c->idle->conn);
 	assert(LIST_EMPTY(&c->requests)); /* no `closed` has begun another one */
 	free(c->to.text);
 	free(c->to.host);

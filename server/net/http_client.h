@@ -27,12 +27,12 @@
 
 struct http_client;
 
-/* http_client_new makes a client for one server. Its requests reuse connections. rest_ns is how
+/* http_client_new makes a client for one server. Its requests reuse connections. idle_ns is how
  * long a connection may stay idle, and should be below the server's idle timeout.
  * Ownership: `to` is copied. `all`, which has other connections too, and the dialer must outlive
  *            the client. */
 struct http_client *http_client_new(struct http_server *all, const struct dialer *dialer,
-	const struct config_url *to, uint64_t rest_ns);
+	const struct config_url *to, uint64_t idle_ns);
 
 /* http_client_free ends all connections and requests. Their `closed` must not begin new ones.
  * Requires: net still runs. */
@@ -64,11 +64,11 @@ struct http_request {
 	struct strbuf head; /* without the fields that frame the body */
 	char method[16];
 	bool head_sent, chunked;
-	bool ended;     /* the end has been given to the connection */
-	bool sending;   /* not all of that has been sent yet */
-	bool uninvited; /* ask_first: the server has not reacted yet */
-	bool stays;     /* the connection stays open after this answer */
-	uint64_t moved_ns, heard_ns;
+	bool ended;           /* the end has been given to the connection */
+	bool sending;         /* not all of that has been sent yet */
+	bool awaits_continue; /* ask_first: the server has not reacted yet */
+	bool keep_alive;      /* the connection stays open after this answer */
+	uint64_t moved_ns, received_ns;
 	size_t given; /* bytes passed to the handler, but not taken yet */
 	/* The first bytes that were sent on a connection that had been used before. If it turns out
 	 * to be dead, a new one gets the same. */

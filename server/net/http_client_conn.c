@@ -13,15 +13,15 @@ enum {
 	/* Bytes of an answer that may come before the handler has dealt with them: as in HTTP/2. */
 	WINDOW = 256 * 1024,
 	/* Connections that rest: as many as a member of an etcd uses at once for one other. */
-	RESTING_MAX = 4,
+	IDLE_MAX = 4,
 	/* Heads of no answer yet ("100 Continue") before the answer's, as in Go. */
 	INTERIM_MAX = 5,
-	INVITATION_MS = 1000,
+	CONTINUE_TIMEOUT_MS = 1000,
 };
 
-void client_conn_fail(struct http_request *r, const char *why)
+void client_conn_fail(struct http_request *r, const char *reason)
 {
-	r->error = why;
+	r->error = reason;
 	conn_close(r->x.conn);
 }
 
@@ -33,9 +33,9 @@ static void lower(uint64_t *due, uint64_t since, uint64_t limit)
 		*due = since + limit;
 }
 
-static bool waits_for_invitation(const struct http_request *r)
+static bool waits_for_continue(const struct http_request *r)
 {
-	return r->uninvited && !r->status;
+	return r->awaits_continue && !r->status;
 }
 
 /* When something is wrong, if nothing happens until then. */
@@ -44,12 +44,12 @@ static uint64_t due(const struct client_conn *cc)
 	const struct http_request *r = cc->r;
 	uint64_t due = UINT64_MAX;
 
-	if (waits_for_invitation(r))
-		lower(&due, r->moved_ns, INVITATION_MS * 1000000ull);
+	if (waits_for_continue(r))
+		lower(&due, r->moved_ns, CONTINUE_TIMEOUT_MS * 1000000ull);
 	if (r->sending)
 		lower(&due, r->moved_ns, r->send_ns);
 	if (r->status && !cc->conn->held)
-		lower(&due, r->heard_ns, r->read_ns);
+		lower(&due, r->received_ns, r->read_ns);
 	if (!r->status && r->ended && !r->sending)
 		lower(&due, r->moved_ns, r->answer_ns);
 	return due;
@@ -68,13 +68,13 @@ static void put_head(struct http_request *r, struct strbuf *out)
 
 	r->head_sent = true;
 	r->chunked = !r->x.finished;
-	r->uninvited = r->ask_first && !empty;
+	r->awaits_continue = r->ask_first && !empty;
 	strbuf_append(out, r->head.data, r->head.len);
 	if (r->chunked)
 		strbuf_puts(out, "Transfer-Encoding: chunked\r\n");
 	else if (!empty || (strcmp(r->method, "GET") != 0 && strcmp(r->method, "HEAD") != 0))
 		strbuf_printf(out, "Content-Length: %zu\r\n", r->x.unsent);
-	if (r->uninvited)
+	if (r->awaits_continue)
 		strbuf_puts(out, "Expect: 100-continue\r\n");
 	strbuf_puts(out, "\r\n");
 	strbuf_free(&r->head);
@@ -112,7 +112,7 @@ static void produce(struct conn *c, struct strbuf *out)
 	} else {
 		if (!r->head_sent)
 			put_head(r, out);
-		if (!r->uninvited && !r->ended)
+		if (!r->awaits_continue && !r->ended)
 			put_body(r, out);
 	}
 	if (!out->len)
@@ -133,38 +133,38 @@ static void sent(struct conn *c)
 	r->sending = false;
 	r->moved_ns = net_now(c->net);
 	limit_time(cc);
-	if (!r->ended && !r->uninvited)
+	if (!r->ended && !r->awaits_continue)
 		http_request_later(r);
 }
 
 /* The server wants the body, or does not know that it was asked. */
-static void invite(struct http_request *r)
+static void release_body(struct http_request *r)
 {
-	if (!r->uninvited)
+	if (!r->awaits_continue)
 		return;
-	r->uninvited = false;
+	r->awaits_continue = false;
 	r->sending = true;
-	conn_say(r->x.conn);
+	conn_want_write(r->x.conn);
 }
 
 /* --- receiving -------------------------------------------------------------------------------- */
 
-static void rest(struct client_conn *cc)
+static void keep_idle(struct client_conn *cc)
 {
-	struct client_conn **last = &cc->client->resting;
+	struct client_conn **last = &cc->client->idle;
 	unsigned n = 0;
 
 	assert(!cc->r && !cc->next);
 	for (; *last; last = &(*last)->next)
 		n++;
-	if (n == RESTING_MAX) {
+	if (n == IDLE_MAX) {
 		conn_close(cc->conn);
 		return;
 	}
 	*last = cc;
 	cc->used = true;
 	conn_hold(cc->conn, false);
-	conn_expire(cc->conn, net_now(cc->conn->net) + cc->client->rest_ns);
+	conn_expire(cc->conn, net_now(cc->conn->net) + cc->client->idle_ns);
 }
 
 /* The answer has come whole. */
@@ -175,8 +175,8 @@ static void complete(struct client_conn *cc)
 	assert(r->status && r->x.conn == cc->conn);
 	cc->r = NULL;
 	r->x.conn = NULL;
-	if (r->stays && r->ended && !r->sending && !cc->conn->hung_up)
-		rest(cc);
+	if (r->keep_alive && r->ended && !r->sending && !cc->conn->hung_up)
+		keep_idle(cc);
 	else
 		conn_close(cc->conn);
 	http_request_end(r, NULL);
@@ -200,11 +200,11 @@ static bool read_head(struct client_conn *cc, char *text, size_t len)
 		return false;
 	}
 	if (status == 100)
-		invite(r);
+		release_body(r);
 	if (status < 200)
 		return true;
 	r->status = status;
-	r->stays = http1_stays(&r->x) && !cc->body.endless;
+	r->keep_alive = http1_keeps_alive(&r->x) && !cc->body.endless;
 	limit_time(cc);
 	if (r->x.handler->head)
 		r->x.handler->head(&r->x);
@@ -234,7 +234,7 @@ static void read_body(struct client_conn *cc, const uint8_t *data, size_t len)
 		conn_hold(cc->conn, r->given > WINDOW);
 		return;
 	}
-	r->stays = r->stays && !len; /* nothing more was asked for */
+	r->keep_alive = r->keep_alive && !len; /* nothing more was asked for */
 	complete(cc);
 }
 
@@ -246,8 +246,8 @@ static void read_heads(struct client_conn *cc)
 
 	while (!r->status) {
 		size_t have = cc->in.len - at;
-		size_t len = http1_head_end(cc->in.data + at, have, cc->head_seen);
-		cc->head_seen = len ? 0 : have;
+		size_t len = http1_head_end(cc->in.data + at, have, cc->head_searched);
+		cc->head_searched = len ? 0 : have;
 		if (!len && have > HTTP1_FIELDS_MAX) {
 			client_conn_fail(r, "the answer's head is too large");
 			return;
@@ -276,8 +276,8 @@ static void receive(struct conn *c, const uint8_t *data, size_t len)
 		conn_close(c);
 		return;
 	}
-	cc->heard = true;
-	r->heard_ns = net_now(c->net);
+	cc->received = true;
+	r->received_ns = net_now(c->net);
 	if (r->status) {
 		read_body(cc, data, len);
 		return;
@@ -298,7 +298,7 @@ static void ended(struct conn *c)
 		complete(cc);
 		return;
 	}
-	cc->why = server_closed;
+	cc->reason = server_closed;
 	conn_close(c);
 }
 
@@ -314,8 +314,8 @@ static void expired(struct conn *c)
 	}
 	if (r->sending && r->send_ns && conn_delivers(c, r->send_ns))
 		r->moved_ns = now;
-	if (due(cc) <= now && waits_for_invitation(r)) {
-		invite(r);
+	if (due(cc) <= now && waits_for_continue(r)) {
+		release_body(r);
 	} else if (due(cc) <= now) {
 		client_conn_fail(r, r->status    ? "the answer has stopped"
 				    : r->sending ? "the server takes nothing more"
@@ -333,7 +333,7 @@ static bool may_repeat(const struct client_conn *cc)
 	const struct http_request *r = cc->r;
 	bool harmless = strcmp(r->method, "GET") == 0 || strcmp(r->method, "HEAD") == 0;
 
-	if (r->error || r->repeated || !cc->used || cc->heard)
+	if (r->error || r->repeated || !cc->used || cc->received)
 		return false;
 	return !cc->asked || (r->first.len && (harmless || cc->conn->sent == cc->sent_before));
 }
@@ -341,25 +341,26 @@ static bool may_repeat(const struct client_conn *cc)
 /* TLS takes an end that it was not told of for a fault. */
 static bool is_closed(const struct client_conn *cc)
 {
-	return cc->why ? cc->why == server_closed
-		       : cc->conn->tls && ERR_GET_REASON(ERR_peek_error()) ==
-						  SSL_R_UNEXPECTED_EOF_WHILE_READING;
+	return cc->reason ? cc->reason == server_closed
+			  : cc->conn->tls && ERR_GET_REASON(ERR_peek_error()) ==
+						     SSL_R_UNEXPECTED_EOF_WHILE_READING;
 }
 
 static void closed(struct conn *c)
 {
 	struct client_conn *cc = c->state;
 	struct http_request *r = cc->r;
-	const char *why = cc->why ? cc->why : "the connection is lost";
+	const char *reason = cc->reason ? cc->reason : "the connection is lost";
 
-	for (struct client_conn **p = &cc->client->resting; *p; p = &(*p)->next)
+	for (struct client_conn **p = &cc->client->idle; *p; p = &(*p)->next)
 		if (*p == cc) {
 			assert(!r); /* it rests */
 			*p = cc->next;
 			break;
 		}
-	if (r && !cc->why && c->tls && ERR_peek_error()) /* such as that it wants a certificate */
-		why = tls_fault(c->tls);
+	if (r && !cc->reason && c->tls &&
+		ERR_peek_error()) /* such as that it wants a certificate */
+		reason = tls_fault(c->tls);
 	bool again = r && may_repeat(cc), by_server = is_closed(cc);
 	strbuf_free(&cc->in);
 	free(cc);
@@ -371,7 +372,7 @@ static void closed(struct conn *c)
 	if (again)
 		http_request_connect(r);
 	else
-		http_request_end(r, r->error ? r->error : why);
+		http_request_end(r, r->error ? r->error : reason);
 }
 
 void client_conn_carry(struct client_conn *cc, struct http_request *r)
@@ -381,12 +382,12 @@ void client_conn_carry(struct client_conn *cc, struct http_request *r)
 	assert(!cc->r && !r->x.conn && !r->x.over);
 	cc->r = r;
 	cc->next = NULL;
-	cc->heard = cc->asked = false;
+	cc->received = cc->asked = false;
 	cc->sent_before = c->sent;
-	cc->head_seen = cc->interim = 0;
+	cc->head_searched = cc->interim = 0;
 	r->x.conn = c;
 	conn_expire(c, UINT64_MAX);
-	conn_say(c);
+	conn_want_write(c);
 }
 
 struct client_conn *client_conn_new(struct http_client *c, int fd, SSL *tls)
@@ -397,7 +398,7 @@ struct client_conn *client_conn_new(struct http_client *c, int fd, SSL *tls)
 		.sent = sent,
 		.expired = expired,
 		.closed = closed,
-		.hears_all = true};
+		.reads_after_loss = true};
 	struct client_conn *cc = xcalloc(1, sizeof *cc);
 
 	cc->client = c;
@@ -416,11 +417,11 @@ static bool is_quiet(const struct conn *c)
 	return recv(c->fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT) < 0 && errno == EAGAIN;
 }
 
-struct client_conn *client_conn_resting(struct http_client *c)
+struct client_conn *client_conn_take_idle(struct http_client *c)
 {
-	for (struct client_conn *cc; (cc = c->resting);) {
+	for (struct client_conn *cc; (cc = c->idle);) {
 		if (is_quiet(cc->conn)) {
-			c->resting = cc->next;
+			c->idle = cc->next;
 			return cc;
 		}
 		conn_close(cc->conn);
@@ -433,7 +434,7 @@ void client_conn_taken(struct client_conn *cc)
 	assert(cc->r && cc->r->x.conn == cc->conn);
 	if (!cc->conn->held || cc->r->given > WINDOW)
 		return;
-	cc->r->heard_ns = net_now(cc->conn->net);
+	cc->r->received_ns = net_now(cc->conn->net);
 	conn_hold(cc->conn, false);
 	limit_time(cc);
 }

@@ -11,9 +11,9 @@ struct http_client {
 	struct http_port port; /* accepts nothing; http.c needs it to count heads */
 	const struct dialer *dialer;
 	struct config_url to;
-	uint64_t rest_ns;
+	uint64_t idle_ns;
 	LIST_HEAD(, http_request) requests;
-	struct client_conn *resting;
+	struct client_conn *idle;
 };
 
 /* A connection, with the request that it carries. */
@@ -23,14 +23,14 @@ struct client_conn {
 	struct http_request *r;   /* NULL: the connection is idle */
 	struct client_conn *next; /* the next idle connection */
 	bool used;                /* it has carried another request before */
-	bool heard;               /* part of the answer has arrived */
+	bool received;            /* part of the answer has arrived */
 	bool asked;               /* part of the request was passed to the connection */
 	uint64_t sent_before;     /* the connection's count of bytes before that */
 	struct strbuf in;         /* an incomplete head */
-	size_t head_seen;         /* bytes of it already searched for its end */
+	size_t head_searched;     /* bytes of it already searched for its end */
 	unsigned interim;
 	struct http1_body body;
-	const char *why; /* why it was closed, or NULL */
+	const char *reason; /* why it was closed, or NULL */
 };
 
 /* --- http_client.c ------------------------------------------------------------------------- */
@@ -51,13 +51,13 @@ void http_request_later(struct http_request *r);
  * Returns: NULL if there is no room for it. */
 struct client_conn *client_conn_new(struct http_client *c, int fd, SSL *tls);
 
-/* client_conn_resting returns a usable idle connection, or NULL. */
-struct client_conn *client_conn_resting(struct http_client *c);
+/* client_conn_take_idle returns a usable idle connection, or NULL. */
+struct client_conn *client_conn_take_idle(struct http_client *c);
 
 void client_conn_carry(struct client_conn *cc, struct http_request *r);
 
 /* client_conn_fail ends a request and its connection. */
-void client_conn_fail(struct http_request *r, const char *why);
+void client_conn_fail(struct http_request *r, const char *reason);
 
 /* client_conn_taken: the caller has processed the data that it received. */
 void client_conn_taken(struct client_conn *cc);

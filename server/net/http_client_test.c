@@ -23,67 +23,67 @@ static unsigned accepted; /* connections */
 
 /* --- a server that plays a part --------------------------------------------------------------- */
 
-struct part {
+struct script {
 	const char *answer; /* to each request; NULL: none */
 	enum { STAYS, ENDS, BREAKS, RESETS } then;
 	const char *second; /* the answer to another request on the same connection */
 };
 
-static struct part part;
-static struct strbuf heard; /* by the server, from all connections */
+static struct script script;
+static struct strbuf server_input; /* by the server, from all connections */
 
-struct actor {
+struct scripted_conn {
 	struct strbuf in;
 	unsigned requests;
-	bool speaks;
+	bool must_answer;
 };
 
-static void hear(struct conn *c, const uint8_t *data, size_t len)
+static void script_receive(struct conn *c, const uint8_t *data, size_t len)
 {
-	struct actor *a = c->state;
+	struct scripted_conn *a = c->state;
 
-	strbuf_append(&heard, data, len);
+	strbuf_append(&server_input, data, len);
 	strbuf_append(&a->in, data, len);
 	if (!http1_head_end(a->in.data, a->in.len, 0))
 		return;
 	strbuf_clear(&a->in);
 	a->requests++;
-	a->speaks = true;
-	if (part.then == BREAKS && !part.answer)
+	a->must_answer = true;
+	if (script.then == BREAKS && !script.answer)
 		conn_close(c);
 	else
-		conn_say(c);
+		conn_want_write(c);
 }
 
-static void speak(struct conn *c, struct strbuf *out)
+static void script_produce(struct conn *c, struct strbuf *out)
 {
-	struct actor *a = c->state;
-	const char *text = a->requests > 1 ? part.second : part.answer;
+	struct scripted_conn *a = c->state;
+	const char *text = a->requests > 1 ? script.second : script.answer;
 
-	if (!a->speaks)
+	if (!a->must_answer)
 		return;
-	a->speaks = false;
+	a->must_answer = false;
 	if (text)
 		strbuf_puts(out, text);
-	if (part.then == ENDS || (a->requests > 1 && !text))
+	if (script.then == ENDS || (a->requests > 1 && !text))
 		conn_finish(c);
 }
 
 /* What the client still sends is never read: the network tells it that the connection is gone. */
-static void has_spoken(struct conn *c)
+static void script_sent(struct conn *c)
 {
 	static const struct linger reset = {.l_onoff = 1};
 
-	if (part.then < BREAKS || !((struct actor *)c->state)->requests)
+	if (script.then < BREAKS || !((struct scripted_conn *)c->state)->requests)
 		return;
-	if (part.then == RESETS)
+	if (script.then == RESETS)
 		setsockopt(c->fd, SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
 	conn_close(c);
 }
 
-static void leave(struct conn *c)
+static void script_closed(struct conn *c)
 {
-	struct actor *a = c->state;
+	struct scripted_conn *a = c->state;
 
 	strbuf_free(&a->in);
 	free(a);
@@ -91,10 +91,13 @@ static void leave(struct conn *c)
 
 static void play(int fd)
 {
-	static const struct conn_protocol protocol = {
-		.receive = hear, .produce = speak, .sent = has_spoken, .closed = leave};
+	static const struct conn_protocol protocol = {.receive = script_receive,
+		.produce = script_produce,
+		.sent = script_sent,
+		.closed = script_closed};
 
-	EXPECT(conn_new(&all.conns, fd, NULL, &protocol, xcalloc(1, sizeof(struct actor)), NULL));
+	EXPECT(conn_new(
+		&all.conns, fd, NULL, &protocol, xcalloc(1, sizeof(struct scripted_conn)), NULL));
 }
 
 /* --- our own server --------------------------------------------------------------------------- */
@@ -130,27 +133,27 @@ static void serve(struct http_exchange *x)
 
 /* --- the stage -------------------------------------------------------------------------------- */
 
-struct door {
+struct listen_socket {
 	struct net_watch watch; /* first */
 	int fd;
-	bool plays;
+	bool scripted;
 };
 
-static void on_caller(struct net_watch *w, uint32_t events)
+static void on_accept(struct net_watch *w, uint32_t events)
 {
-	struct door *d = (struct door *)w;
+	struct listen_socket *d = (struct listen_socket *)w;
 
 	(void)events;
 	for (int fd; (fd = accept4(d->fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC)) >= 0;) {
 		accepted++;
-		if (d->plays)
+		if (d->scripted)
 			play(fd);
 		else
 			http_begin(fd, &ours);
 	}
 }
 
-static struct door door;
+static struct listen_socket listen_socket;
 static struct config_url url;
 
 static int listen_on_loopback(void)
@@ -158,26 +161,27 @@ static int listen_on_loopback(void)
 	struct sockaddr_in a = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
 	socklen_t len = sizeof a;
 
-	door.watch.ready = on_caller;
-	door.fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	EXPECT(bind(door.fd, (struct sockaddr *)&a, len) == 0 && listen(door.fd, 100) == 0);
-	getsockname(door.fd, (struct sockaddr *)&a, &len);
+	listen_socket.watch.ready = on_accept;
+	listen_socket.fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	EXPECT(bind(listen_socket.fd, (struct sockaddr *)&a, len) == 0 &&
+		listen(listen_socket.fd, 100) == 0);
+	getsockname(listen_socket.fd, (struct sockaddr *)&a, &len);
 	return ntohs(a.sin_port);
 }
 
 static void begin(void *arg)
 {
 	(void)arg;
-	EXPECT(net_watch(all.conns.net, door.fd, EPOLLIN, &door.watch));
+	EXPECT(net_watch(all.conns.net, listen_socket.fd, EPOLLIN, &listen_socket.watch));
 	client = http_client_new(&all, &dialer, &url, 60 * SECOND_NS);
 }
 
 /* plays: the server is the one that plays a part, otherwise ours. */
-static void open_stage(bool plays)
+static void open_server(bool scripted)
 {
 	int port = listen_on_loopback();
 
-	door.plays = plays;
+	listen_socket.scripted = scripted;
 	url = (struct config_url){xasprintf("http://127.0.0.1:%d", port), CONFIG_HTTP,
 		xstrdup("127.0.0.1"), xasprintf("%d", port)};
 	http_server_init(&all, net_new(NULL, NULL));
@@ -200,18 +204,18 @@ static void end(void *arg)
 	EXPECT_EQ(0, all.unread);
 }
 
-static void close_stage(void)
+static void close_server(void)
 {
 	net_do(all.conns.net, end, NULL);
 	work_pool_stop(&resolvers);
 	work_pool_destroy(&resolvers);
 	net_stop(all.conns.net);
 	net_free(all.conns.net);
-	close(door.fd);
+	close(listen_socket.fd);
 	free(url.text);
 	free(url.host);
 	free(url.port);
-	strbuf_free(&heard);
+	strbuf_free(&server_input);
 }
 
 /* --- requests --------------------------------------------------------------------------------- */
@@ -304,27 +308,27 @@ static void expect(
 
 TEST(http_client_shares_a_connection)
 {
-	open_stage(false);
+	open_server(false);
 	expect("POST", "abc", 200, "abc", NULL);
 	expect("GET", NULL, 200, "", NULL);
 	expect("PUT", "", 200, "", NULL);
 	expect("HEAD", NULL, 200, "", NULL);
 	expect("POST", "def", 200, "def", NULL);
 	EXPECT_EQ(1, accepted);
-	close_stage();
+	close_server();
 }
 
 TEST(http_client_says_what_is_asked)
 {
 	struct call c = {.method = "GET", .target = "/a?b", .fields = {{"X-Raft-To", "1f"}}};
 
-	part = (struct part){"HTTP/1.1 204 No Content\r\n\r\n", STAYS, NULL};
-	open_stage(true);
+	script = (struct script){"HTTP/1.1 204 No Content\r\n\r\n", STAYS, NULL};
+	open_server(true);
 	call(&c);
 	EXPECT_EQ(204, c.status);
 	char *want = xasprintf(
 		"GET /a?b HTTP/1.1\r\nHost: 127.0.0.1:%s\r\nX-Raft-To: 1f\r\n\r\n", url.port);
-	EXPECT_STR_EQ(want, heard.data);
+	EXPECT_STR_EQ(want, server_input.data);
 	free(want);
 	/* what would be something else for the server */
 	c = (struct call){.method = "GET", .fields = {{"X-PeerURLs", "http://a\r\nX: y"}}};
@@ -335,7 +339,7 @@ TEST(http_client_says_what_is_asked)
 	call(&c);
 	EXPECT_STR_EQ("invalid method, target or header field", c.error);
 	forget_call(&c);
-	close_stage();
+	close_server();
 }
 
 #define EOF_ERROR "the server has closed the connection"
@@ -369,13 +373,13 @@ TEST(http_client_reads_all_kinds_of_answers)
 		{"", 0, "", EOF_ERROR},
 	};
 
-	open_stage(true);
+	open_server(true);
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-		part = (struct part){cases[i].text, ENDS, NULL};
+		script = (struct script){cases[i].text, ENDS, NULL};
 		printf("case %zu\n", i);
 		expect("GET", NULL, cases[i].status, cases[i].answer, cases[i].error);
 	}
-	close_stage();
+	close_server();
 }
 
 TEST(http_client_bounds_heads)
@@ -386,13 +390,13 @@ TEST(http_client_bounds_heads)
 	memset(strbuf_reserve(&text, 2 << 20), 'a', 2 << 20);
 	text.len += 2 << 20;
 	text.data[text.len] = 0;
-	part = (struct part){text.data, STAYS, NULL};
-	open_stage(true);
+	script = (struct script){text.data, STAYS, NULL};
+	open_server(true);
 	expect("GET", NULL, 0, "", "the answer's head is too large");
-	part.answer = "HTTP/1.1 100 C\r\n\r\nHTTP/1.1 100 C\r\n\r\nHTTP/1.1 100 C\r\n\r\n"
-		      "HTTP/1.1 100 C\r\n\r\nHTTP/1.1 100 C\r\n\r\nHTTP/1.1 100 C\r\n\r\n";
+	script.answer = "HTTP/1.1 100 C\r\n\r\nHTTP/1.1 100 C\r\n\r\nHTTP/1.1 100 C\r\n\r\n"
+			"HTTP/1.1 100 C\r\n\r\nHTTP/1.1 100 C\r\n\r\nHTTP/1.1 100 C\r\n\r\n";
 	expect("GET", NULL, 0, "", "an answer that was not requested");
-	close_stage();
+	close_server();
 	strbuf_free(&text);
 }
 
@@ -401,8 +405,8 @@ TEST(http_client_bounds_heads)
 /* A server that closes a connection just when the next request comes. */
 TEST(http_client_repeats_what_is_harmless)
 {
-	open_stage(true);
-	part = (struct part){OK_AB, STAYS, NULL};
+	open_server(true);
+	script = (struct script){OK_AB, STAYS, NULL};
 	expect("GET", NULL, 200, "ab", NULL);
 	expect("GET", NULL, 200, "ab", NULL);
 	EXPECT_EQ(2, accepted);
@@ -410,43 +414,43 @@ TEST(http_client_repeats_what_is_harmless)
 	EXPECT_EQ(2, accepted);
 	expect("POST", "x", 200, "ab", NULL);
 	EXPECT_EQ(3, accepted);
-	close_stage();
+	close_server();
 }
 
 /* By this, members tell the end of a process from a firewall. */
-TEST(http_client_tells_what_is_closed_from_what_is_reset)
+TEST(http_client_distinguishes_fin_from_rst)
 {
 	static const char endless[] = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n";
 
-	open_stage(true);
+	open_server(true);
 	for (int reset = 0; reset < 2; reset++) {
 		struct call c = {.method = "GET"};
-		part = (struct part){endless, reset ? RESETS : BREAKS, NULL};
+		script = (struct script){endless, reset ? RESETS : BREAKS, NULL};
 		call(&c);
 		EXPECT_EQ(200, c.status);
 		EXPECT(c.error);
 		EXPECT_EQ(!reset, c.closed);
 		forget_call(&c);
 	}
-	close_stage();
+	close_server();
 }
 
 /* One that nobody has asked speaks, or leaves: its connection is not used again. */
 TEST(http_client_leaves_dead_connections)
 {
-	open_stage(true);
-	part = (struct part){OK_AB "rubbish", STAYS, OK_AB};
+	open_server(true);
+	script = (struct script){OK_AB "rubbish", STAYS, OK_AB};
 	expect("POST", "x", 200, "ab", NULL);
-	part = (struct part){OK_AB, ENDS, OK_AB};
+	script = (struct script){OK_AB, ENDS, OK_AB};
 	expect("POST", "x", 200, "ab", NULL);
 	expect("POST", "x", 200, "ab", NULL);
 	EXPECT_EQ(3, accepted);
-	part = (struct part){
+	script = (struct script){
 		"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n", STAYS, OK_AB};
 	expect("POST", "x", 200, "", NULL);
 	expect("POST", "x", 200, "", NULL);
 	EXPECT_EQ(5, accepted);
-	close_stage();
+	close_server();
 }
 
 static void close_and_call(void *arg)
@@ -460,12 +464,12 @@ static void close_and_call(void *arg)
 }
 
 /* One whose end has come, though nobody has looked yet, is not used for what cannot be repeated. */
-TEST(http_client_looks_before_it_speaks)
+TEST(http_client_checks_an_idle_connection_before_reuse)
 {
 	struct call c = {.method = "POST", .body = "x"};
 
-	open_stage(true);
-	part = (struct part){OK_AB, STAYS, OK_AB};
+	open_server(true);
+	script = (struct script){OK_AB, STAYS, OK_AB};
 	expect("POST", "x", 200, "ab", NULL);
 	sem_init(&c.done, 0, 0);
 	net_do(all.conns.net, close_and_call, &c);
@@ -473,7 +477,7 @@ TEST(http_client_looks_before_it_speaks)
 	EXPECT_STR_EQ(NULL, c.error);
 	EXPECT_EQ(2, accepted);
 	forget_call(&c);
-	close_stage();
+	close_server();
 }
 
 /* --- bodies in pieces ------------------------------------------------------------------------- */
@@ -506,11 +510,11 @@ TEST(http_client_streams_both_ways)
 		.data = count, .drained = write_piece, .closed = on_closed};
 	struct call c = {.method = "POST", .handler = &handler, .fields = {{"X-Begin", "1"}}};
 
-	open_stage(false);
+	open_server(false);
 	call(&c);
 	EXPECT_STR_EQ(NULL, c.error);
 	EXPECT_EQ((size_t)PIECE * PIECES, received);
-	close_stage();
+	close_server();
 }
 
 /* The server reads nothing of a request's body. */
@@ -545,12 +549,12 @@ TEST(http_client_waits_for_a_slow_server)
 		.data = count, .drained = write_piece, .closed = on_closed};
 	struct call c = {.method = "POST", .handler = &handler};
 
-	open_stage(false);
+	open_server(false);
 	ours.serve = hold_for_a_while;
 	call(&c);
 	EXPECT_STR_EQ(NULL, c.error);
 	EXPECT_EQ((size_t)PIECE * PIECES, received);
-	close_stage();
+	close_server();
 }
 
 static struct http_exchange *slow;
@@ -595,26 +599,26 @@ TEST(http_client_waits_for_a_slow_caller)
 	memset(body, 'a', len);
 	body[len] = 0;
 	c.body = body;
-	open_stage(false);
+	open_server(false);
 	call(&c);
 	EXPECT_STR_EQ(NULL, c.error);
 	EXPECT_EQ(len, received);
-	close_stage();
+	close_server();
 	free(body);
 }
 
 /* --- refusals --------------------------------------------------------------------------------- */
 
 /* An answer that comes before the request's end is heard, though the connection breaks. */
-TEST(http_client_hears_why_it_is_refused)
+TEST(http_client_reads_an_early_refusal)
 {
 	static const struct http_handler handler = {
 		.data = on_data, .drained = write_piece, .closed = on_closed};
 	struct call c = {.method = "POST", .handler = &handler};
 
-	part = (struct part){
+	script = (struct script){
 		"HTTP/1.1 403 Forbidden\r\nContent-Length: 7\r\n\r\nremoved", BREAKS, NULL};
-	open_stage(true);
+	open_server(true);
 	for (int i = 0; i < 20; i++) {
 		written = 0;
 		call(&c);
@@ -623,7 +627,7 @@ TEST(http_client_hears_why_it_is_refused)
 		EXPECT_STR_EQ("removed", c.answer.data);
 		forget_call(&c);
 	}
-	close_stage();
+	close_server();
 }
 
 static void ask_first(struct http_request *r)
@@ -641,27 +645,27 @@ TEST(http_client_asks_first)
 {
 	struct call c = {.method = "POST", .body = "abc", .prepare = ask_first};
 
-	open_stage(false);
+	open_server(false);
 	call(&c);
 	EXPECT_EQ(200, c.status);
 	EXPECT_STR_EQ("abc", c.answer.data);
 	forget_call(&c);
-	close_stage();
+	close_server();
 	/* one that does not want it, and one that does not know what it was asked */
-	part = (struct part){"HTTP/1.1 412 X\r\nContent-Length: 0\r\n\r\n", STAYS, NULL};
-	open_stage(true);
+	script = (struct script){"HTTP/1.1 412 X\r\nContent-Length: 0\r\n\r\n", STAYS, NULL};
+	open_server(true);
 	call(&c);
 	EXPECT_EQ(412, c.status);
-	EXPECT(strstr(heard.data, "\r\nExpect: 100-continue\r\n\r\n") &&
-		!strstr(heard.data, "abc"));
+	EXPECT(strstr(server_input.data, "\r\nExpect: 100-continue\r\n\r\n") &&
+		!strstr(server_input.data, "abc"));
 	forget_call(&c);
-	part = (struct part){NULL, STAYS, NULL};
+	script = (struct script){NULL, STAYS, NULL};
 	c.prepare = ask_nobody;
 	call(&c);
 	EXPECT_STR_EQ("no answer in time", c.error);
-	EXPECT(strstr(heard.data, "abc"));
+	EXPECT(strstr(server_input.data, "abc"));
 	forget_call(&c);
-	close_stage();
+	close_server();
 }
 
 /* --- time-outs, and the end ------------------------------------------------------------------- */
@@ -681,36 +685,36 @@ static void want_to_send(struct http_request *r)
 	r->send_ns = 1000000;
 }
 
-TEST(http_client_loses_patience)
+TEST(http_client_times_out)
 {
 	struct call c = {.method = "GET", .prepare = want_answer};
 
-	open_stage(true);
-	part = (struct part){NULL, STAYS, NULL};
+	open_server(true);
+	script = (struct script){NULL, STAYS, NULL};
 	call(&c);
 	EXPECT_STR_EQ("no answer in time", c.error);
 	forget_call(&c);
-	part.answer = "HTTP/1.1 200 OK\r\n\r\na";
+	script.answer = "HTTP/1.1 200 OK\r\n\r\na";
 	c.prepare = want_more;
 	call(&c);
 	EXPECT_STR_EQ("the answer has stopped", c.error);
 	EXPECT_STR_EQ("a", c.answer.data);
 	forget_call(&c);
-	close_stage();
+	close_server();
 }
 
-TEST(http_client_loses_patience_with_who_takes_nothing)
+TEST(http_client_times_out_if_the_server_does_not_read)
 {
 	static const struct http_handler handler = {
 		.data = count, .drained = write_piece, .closed = on_closed};
 	struct call c = {.method = "POST", .handler = &handler, .prepare = want_to_send};
 
-	open_stage(false);
+	open_server(false);
 	ours.serve = hold;
 	call(&c);
 	EXPECT_STR_EQ("the server takes nothing more", c.error);
 	forget_call(&c);
-	close_stage();
+	close_server();
 }
 
 static void cancel(void *arg)
@@ -730,25 +734,25 @@ TEST(http_client_cancels)
 	static const struct http_handler handler = {.data = abort_in_data, .closed = on_closed};
 	struct call c = {.method = "GET"};
 
-	open_stage(true);
-	part = (struct part){NULL, STAYS, NULL};
+	open_server(true);
+	script = (struct script){NULL, STAYS, NULL};
 	sem_init(&c.done, 0, 0);
 	net_do(all.conns.net, begin_call, &c);
 	net_do(all.conns.net, cancel, &c);
 	wait_for(&c);
 	EXPECT_STR_EQ("canceled", c.error);
 	forget_call(&c);
-	part.answer = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n1\r\nb\r\n";
+	script.answer = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n1\r\nb\r\n";
 	c = (struct call){.method = "GET", .handler = &handler};
 	call(&c);
 	EXPECT_STR_EQ("canceled", c.error);
 	forget_call(&c);
 	/* those that there are when all ends */
-	part.answer = NULL;
+	script.answer = NULL;
 	c = (struct call){.method = "GET"};
 	sem_init(&c.done, 0, 0);
 	net_do(all.conns.net, begin_call, &c);
-	close_stage();
+	close_server();
 	wait_for(&c);
 	EXPECT_STR_EQ("canceled", c.error);
 	forget_call(&c);
@@ -812,8 +816,8 @@ TEST(http_client_is_ended_wherever_it_calls)
 		.drained = enough_drained,
 		.closed = enough_closed};
 
-	open_stage(true);
-	part = (struct part){OK_AB, STAYS, OK_AB};
+	open_server(true);
+	script = (struct script){OK_AB, STAYS, OK_AB};
 	for (int i = 0; i < 2 * WHENS; i++) {
 		struct call c = {.method = "POST", .body = "x", .handler = &handler};
 		last = i / 2;
@@ -824,5 +828,5 @@ TEST(http_client_is_ended_wherever_it_calls)
 		EXPECT_STR_EQ(last == CLOSED ? NULL : "canceled", c.error);
 		forget_call(&c);
 	}
-	close_stage();
+	close_server();
 }

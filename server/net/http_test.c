@@ -89,7 +89,7 @@ static void close_all(void *arg)
 	EXPECT(!server.unread && !server.heads && !TAILQ_FIRST(&server.waiting));
 }
 
-static void open_stage(void)
+static void open_server(void)
 {
 	http_server_init(&server, net_new(NULL, NULL));
 	server.max_streams = 100;
@@ -97,7 +97,7 @@ static void open_stage(void)
 	net_start(server.conns.net);
 }
 
-static void close_stage(void)
+static void close_server(void)
 {
 	net_do(server.conns.net, close_all, NULL);
 	net_stop(server.conns.net);
@@ -140,7 +140,7 @@ static void count_closed(void *n)
  */
 TEST(http_handlers_abort_wherever_they_are_called)
 {
-	open_stage();
+	open_server();
 	for (size_t i = 0; i < sizeof requests / sizeof *requests; i++)
 		for (last_call = SERVED; last_call < CALLS; last_call++) {
 			bool http2 = i == 2;
@@ -156,7 +156,7 @@ TEST(http_handlers_abort_wherever_they_are_called)
 			close(fd);
 			EXPECT_EQ(want, n);
 		}
-	close_stage();
+	close_server();
 }
 
 /* --- what waits for its reader ---------------------------------------------------------------- */
@@ -188,7 +188,7 @@ TEST(http_unread_counts_what_waits)
 	static const struct http_handler handler = {.closed = on_closed};
 	struct conn c = {.port = &port};
 	struct http_exchange a, b;
-	uint8_t room[2 * PIECE];
+	uint8_t buf[2 * PIECE];
 
 	http_server_init(&server, net_new(NULL, NULL));
 	http_exchange_init(&a, &carrier, &c, 20);
@@ -198,18 +198,18 @@ TEST(http_unread_counts_what_waits)
 	write_bytes(&b, 10);
 	EXPECT(TAILQ_FIRST(&server.waiting) == &a &&
 		TAILQ_LAST(&server.waiting, http_exchanges) == &b && server.unread > 2 * PIECE);
-	EXPECT_EQ(PIECE, http_pop(&a, room, PIECE)); /* it gets on, and so is the last one to go */
+	EXPECT_EQ(PIECE, http_pop(&a, buf, PIECE)); /* it gets on, and so is the last one to go */
 	EXPECT(TAILQ_FIRST(&server.waiting) == &b &&
 		TAILQ_LAST(&server.waiting, http_exchanges) == &a);
-	EXPECT_EQ(PIECE, http_pop(&a, room, PIECE));
-	EXPECT_EQ(0, http_pop(&a, room, PIECE));
+	EXPECT_EQ(PIECE, http_pop(&a, buf, PIECE));
+	EXPECT_EQ(0, http_pop(&a, buf, PIECE));
 	EXPECT(TAILQ_FIRST(&server.waiting) == &b &&
 		TAILQ_LAST(&server.waiting, http_exchanges) == &b && c.unread == server.unread);
-	EXPECT_EQ(10, http_pop(&b, room, PIECE));
-	EXPECT_EQ(0, http_pop(&b, room, PIECE));
+	EXPECT_EQ(10, http_pop(&b, buf, PIECE));
+	EXPECT_EQ(0, http_pop(&b, buf, PIECE));
 	EXPECT(!TAILQ_FIRST(&server.waiting) && !server.unread && !c.unread);
 	write_bytes(&a, 2 * PIECE);
-	http_pop(&a, room, 10);
+	http_pop(&a, buf, 10);
 	http_exchange_end(&a);
 	http_exchange_end(&b);
 	EXPECT(!TAILQ_FIRST(&server.waiting) && !server.unread && !c.unread);
@@ -238,17 +238,18 @@ TEST(http_unread_takes_back_what_nobody_reads)
 		http_exchange_init(&x[i], &carrier, &c[i], 11);
 		x[i].handler = &handler;
 		write_bytes(&x[i], i < 2 ? MUCH : 10);
-		EXPECT_EQ(i > 0, server.look.due.at > 0);
+		EXPECT_EQ(i > 0, server.slow_check.due.at > 0);
 	}
-	net_timer_clear(server.conns.net, &server.look);
-	server.look.run(&server.look); /* nobody has waited for long */
+	net_timer_clear(server.conns.net, &server.slow_check);
+	server.slow_check.run(&server.slow_check); /* nobody has waited for long */
 	EXPECT_EQ(0, closed);
 	for (int i = 0; i < 3; i++)
 		x[i].progress_ns -= LONG * NET_SECOND_NS;
-	net_timer_clear(server.conns.net, &server.look);
-	server.look.run(&server.look);
+	net_timer_clear(server.conns.net, &server.slow_check);
+	server.slow_check.run(&server.slow_check);
 	EXPECT(closed == 1 && x[0].over && TAILQ_FIRST(&server.waiting) == &x[1]);
-	EXPECT(!c[0].unread && !server.look.due.at && server.unread == c[1].unread + c[2].unread);
+	EXPECT(!c[0].unread && !server.slow_check.due.at &&
+		server.unread == c[1].unread + c[2].unread);
 	http_exchange_end(&x[2]);
 	http_exchange_end(&x[1]);
 	EXPECT(!server.unread && !TAILQ_LAST(&server.waiting, http_exchanges));

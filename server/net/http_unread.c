@@ -85,16 +85,16 @@ bool http_can_queue(const struct http_exchange *x, size_t len)
 /* --- who reads slowly ------------------------------------------------------------------------ */
 
 /* Has slow readers looked for, if there is much that nobody has read. */
-static void notice_much(struct http_server *s)
+static void schedule_slow_check(struct http_server *s)
 {
-	if (s->unread > UNREAD_MUCH && !s->look.due.at)
-		net_timer_set(s->conns.net, &s->look, net_now(s->conns.net) + NET_SECOND_NS);
+	if (s->unread > UNREAD_MUCH && !s->slow_check.due.at)
+		net_timer_set(s->conns.net, &s->slow_check, net_now(s->conns.net) + NET_SECOND_NS);
 }
 
 /* Those who have read nothing for longest go first; who reads, however slowly, stays. */
-static void look_for_slow_readers(struct net_timer *t)
+static void abort_slow_readers(struct net_timer *t)
 {
-	struct http_server *s = mail_of(t, struct http_server, look);
+	struct http_server *s = mail_of(t, struct http_server, slow_check);
 	uint64_t now = net_now(s->conns.net);
 	struct http_exchange *oldest;
 	unsigned n = 0;
@@ -111,13 +111,13 @@ static void look_for_slow_readers(struct net_timer *t)
 	if (n)
 		log_warn("took answers back that were not read", LOG_U64("answers", n),
 			LOG_U64("unread-bytes", s->unread));
-	notice_much(s);
+	schedule_slow_check(s);
 }
 
 void http_unread_init(struct http_server *s)
 {
 	TAILQ_INIT(&s->waiting);
-	s->look.run = look_for_slow_readers;
+	s->slow_check.run = abort_slow_readers;
 }
 
 /* --- what happens to an exchange ------------------------------------------------------------- */
@@ -131,7 +131,7 @@ void http_unread_add(struct http_exchange *x, size_t len)
 		len += EXCHANGE_BYTES;
 	}
 	count(x, len);
-	notice_much(x->port->server);
+	schedule_slow_check(x->port->server);
 }
 
 void http_unread_sent(struct http_exchange *x, size_t len)

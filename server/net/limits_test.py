@@ -71,7 +71,7 @@ def client_hello():
     return out.read()
 
 
-CONTINUED, LETTER = frame(h2.CONTINUATION, 0, 1), frame(h2.DATA, 0, 1, b"x")
+CONTINUED, ONE_BYTE = frame(h2.CONTINUATION, 0, 1), frame(h2.DATA, 0, 1, b"x")
 # What a client begins with, and what it says each second from then on.
 HALF = {
     "nothing at all": (b"", b""),
@@ -84,7 +84,7 @@ HALF = {
     "half a head by HTTP/2": (HELLO + request(PUT)[:-5], b""),
     "a head without its end": (HELLO + frame(h2.HEADERS, 0, 1, h2.request_headers(PUT)), CONTINUED),
     "a call without a message": (HELLO + request(PUT), b""),
-    "a message by bytes": (HELLO + request(PUT) + frame(h2.DATA, 0, 1, message(b"", length=9999)), LETTER),
+    "a message by bytes": (HELLO + request(PUT) + frame(h2.DATA, 0, 1, message(b"", length=9999)), ONE_BYTE),
     "a long frame by bytes": (HELLO + request(PUT) + frame(h2.DATA, 0, 1, b"\0", length=9999), b"x"),
     "a head by bytes": (GET[:-4], b"x"),
     "a body by bytes": (b"POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nContent-Length: 9999\r\n\r\n{", b" "),

@@ -24,10 +24,10 @@ enum {
 	/* Connections that are accepted before others have their turn. */
 	ACCEPTS = 64,
 	WARN_SECONDS = 10,
-	REST_MS = 100,
+	BACKOFF_MS = 100,
 };
 
-struct door {
+struct listen_socket {
 	struct net_watch watch; /* first */
 	struct listener *listener;
 	const struct http_port *port;
@@ -38,9 +38,9 @@ struct door {
 
 struct listener {
 	struct net *net;
-	struct door **doors;
+	struct listen_socket **sockets;
 	size_t len;
-	struct net_timer rest; /* out of file descriptors until then */
+	struct net_timer backoff; /* out of file descriptors until then */
 	uint64_t warn_again_ns;
 	bool reuse_port, started;
 };
@@ -65,9 +65,9 @@ static int bind_address(const struct listener *l, const struct sockaddr *address
 	}
 	if (bind(fd, address, len) == 0 && listen(fd, BACKLOG) == 0)
 		return fd;
-	int why = errno;
+	int saved_errno = errno;
 	close(fd);
-	errno = why;
+	errno = saved_errno;
 	return -1;
 }
 
@@ -129,16 +129,17 @@ static int bind_local(const struct listener *l, const struct config_url *url)
 	return fd;
 }
 
-static void on_caller(struct net_watch *w, uint32_t events);
+static void on_readable(struct net_watch *w, uint32_t events);
 
-static struct door *add_door(struct listener *l, int fd, const struct http_port *port)
+static struct listen_socket *add_socket(struct listener *l, int fd, const struct http_port *port)
 {
-	struct door *d = xmalloc(sizeof *d);
+	struct listen_socket *d = xmalloc(sizeof *d);
 
 	assert(fd >= 0 && !l->started);
-	*d = (struct door){.watch.ready = on_caller, .listener = l, .port = port, .fd = fd};
-	l->doors = xreallocarray(l->doors, l->len + 1, sizeof *l->doors);
-	l->doors[l->len++] = d;
+	*d = (struct listen_socket){
+		.watch.ready = on_readable, .listener = l, .port = port, .fd = fd};
+	l->sockets = xreallocarray(l->sockets, l->len + 1, sizeof *l->sockets);
+	l->sockets[l->len++] = d;
 	return d;
 }
 
@@ -147,7 +148,7 @@ static bool is_covered(
 	const struct listener *l, const struct config_url *url, const struct http_port *port)
 {
 	for (size_t i = 0; i < l->len; i++) {
-		const struct door *d = l->doors[i];
+		const struct listen_socket *d = l->sockets[i];
 		if (d->port == port && d->any && strcmp(d->any, url->port) == 0 &&
 			strtoul(d->any, NULL, 10) != 0)
 			return true;
@@ -163,7 +164,7 @@ static bool bind_host(struct listener *l, const struct addrinfo *list, const str
 	for (const struct addrinfo *ai = list; ai; ai = ai->ai_next) {
 		int fd = bind_address(l, ai->ai_addr, ai->ai_addrlen);
 		if (fd >= 0)
-			add_door(l, fd, port);
+			add_socket(l, fd, port);
 		/* localhost is often two addresses, of which a machine may have only one */
 		else if (errno != EADDRNOTAVAIL || !(ai->ai_next || bound))
 			return false;
@@ -185,14 +186,14 @@ static bool bind_url(struct listener *l, const struct config_url *url, const str
 		fd = bind_local(l, url);
 		good = fd >= 0;
 		if (good)
-			add_door(l, fd, port)->path = url->host;
+			add_socket(l, fd, port)->path = url->host;
 	} else if (is_covered(l, url, port)) {
 		good = true;
 	} else if (is_any(url)) {
 		fd = bind_any(l, url);
 		good = fd >= 0;
 		if (good)
-			add_door(l, fd, port)->any = url->port;
+			add_socket(l, fd, port)->any = url->port;
 	} else {
 		rc = lookup_host(url->host, url->port, &hints, &list);
 		good = rc == 0 && bind_host(l, list, port);
@@ -227,9 +228,9 @@ bool listener_bind(struct listener *l, const struct config_urls *urls, bool secu
 
 /* Can there be one more connection, and still be files? A new descriptor has the lowest
  * number that is free. */
-static bool has_room(int door)
+static bool has_spare_fd(int listen_fd)
 {
-	int fd = fcntl(door, F_DUPFD_CLOEXEC, 0);
+	int fd = fcntl(listen_fd, F_DUPFD_CLOEXEC, 0);
 
 	if (fd >= 0)
 		close(fd);
@@ -240,7 +241,7 @@ static bool has_room(int door)
 }
 
 /* Lets new connections wait for a moment, rather than spin. */
-static void rest(struct listener *l)
+static void backoff(struct listener *l)
 {
 	uint64_t now = net_now(l->net);
 
@@ -248,44 +249,45 @@ static void rest(struct listener *l)
 		log_warn("cannot accept a connection", LOG_STR("error", strerror(errno)));
 		l->warn_again_ns = now + WARN_SECONDS * 1000000000ull;
 	}
-	net_timer_set(l->net, &l->rest, now + REST_MS * 1000000ull);
+	net_timer_set(l->net, &l->backoff, now + BACKOFF_MS * 1000000ull);
 }
 
-static void accept_callers(struct door *d)
+static void accept_clients(struct listen_socket *d)
 {
 	struct listener *l = d->listener;
 
 	for (int i = 0; i < ACCEPTS; i++) {
-		int fd = has_room(d->fd) ? accept4(d->fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC)
-					 : -1;
+		int fd = has_spare_fd(d->fd)
+				 ? accept4(d->fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC)
+				 : -1;
 		if (fd >= 0) {
 			http_begin(fd, d->port);
 		} else if (errno == EAGAIN) {
 			return;
 		} else if (errno != EINTR && errno != ECONNABORTED) {
-			rest(l);
+			backoff(l);
 			return;
 		}
 	}
 	/* Doors are edge-triggered too: who still waits has been announced already. */
-	net_timer_set(l->net, &l->rest, net_now(l->net));
+	net_timer_set(l->net, &l->backoff, net_now(l->net));
 }
 
-static void on_caller(struct net_watch *w, uint32_t events)
+static void on_readable(struct net_watch *w, uint32_t events)
 {
-	struct door *d = (struct door *)w;
+	struct listen_socket *d = (struct listen_socket *)w;
 
 	(void)events;
-	if (!d->listener->rest.due.at)
-		accept_callers(d);
+	if (!d->listener->backoff.due.at)
+		accept_clients(d);
 }
 
-static void on_rested(struct net_timer *t)
+static void on_backoff_end(struct net_timer *t)
 {
-	struct listener *l = mail_of(t, struct listener, rest);
+	struct listener *l = mail_of(t, struct listener, backoff);
 
 	for (size_t i = 0; i < l->len && !t->due.at; i++)
-		accept_callers(l->doors[i]);
+		accept_clients(l->sockets[i]);
 }
 
 /* --- beginning and end ----------------------------------------------------------------------- */
@@ -295,7 +297,7 @@ struct listener *listener_new(struct net *n)
 	struct listener *l = xcalloc(1, sizeof *l);
 
 	l->net = n;
-	l->rest.run = on_rested;
+	l->backoff.run = on_backoff_end;
 	return l;
 }
 
@@ -303,24 +305,24 @@ void listener_start(struct listener *l)
 {
 	l->started = true;
 	for (size_t i = 0; i < l->len; i++)
-		if (!net_watch(l->net, l->doors[i]->fd, EPOLLIN | EPOLLET, &l->doors[i]->watch))
+		if (!net_watch(l->net, l->sockets[i]->fd, EPOLLIN | EPOLLET, &l->sockets[i]->watch))
 			log_fatal("cannot watch a socket", LOG_STR("error", strerror(errno)));
 }
 
 void listener_stop(struct listener *l)
 {
-	net_timer_clear(l->net, &l->rest);
+	net_timer_clear(l->net, &l->backoff);
 	for (size_t i = 0; i < l->len; i++) {
-		if (l->doors[i]->path)
-			unlink(l->doors[i]->path);
-		close(l->doors[i]->fd);
+		if (l->sockets[i]->path)
+			unlink(l->sockets[i]->path);
+		close(l->sockets[i]->fd);
 	}
 }
 
 void listener_free(struct listener *l)
 {
 	for (size_t i = 0; i < l->len; i++)
-		free(l->doors[i]);
-	free(l->doors);
+		free(l->sockets[i]);
+	free(l->sockets);
 	free(l);
 }

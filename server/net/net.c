@@ -17,8 +17,8 @@
 enum { EVENTS = 256 };
 
 struct net {
-	int epoll, bell;
-	struct net_watch bell_watch;
+	int epoll, wakeup_fd;
+	struct net_watch wakeup_watch;
 	pthread_t thread;
 	void (*round)(void *arg);
 	void *arg;
@@ -48,10 +48,10 @@ static bool is_ours(const struct net *n)
 
 /* --- tasks --------------------------------------------------------------------------- */
 
-static void ring(struct net *n)
+static void wake_up(struct net *n)
 {
 	uint64_t one = 1;
-	ssize_t ignored = write(n->bell, &one, sizeof one);
+	ssize_t ignored = write(n->wakeup_fd, &one, sizeof one);
 
 	(void)ignored; /* it rings already */
 }
@@ -62,11 +62,11 @@ void net_post(struct net *n, struct net_task *t)
 	t->posted = true;
 	mailbox_send_lazily(&n->inbox, &t->mail);
 	if (atomic_load(&n->asleep) && atomic_exchange(&n->asleep, false))
-		ring(n);
+		wake_up(n);
 }
 
 /* It was to end the waiting, and has. Edge-triggered, it rings anew without being read. */
-static void on_bell(struct net_watch *w, uint32_t events)
+static void on_wakeup(struct net_watch *w, uint32_t events)
 {
 	(void)w;
 	(void)events;
@@ -199,7 +199,7 @@ static void flush(struct net *n)
 }
 
 /* Milliseconds that may pass before something is due. */
-static int patience(const struct net *n)
+static int next_timeout_ms(const struct net *n)
 {
 	const struct due *next = due_heap_first(&n->timers);
 
@@ -211,7 +211,7 @@ static int patience(const struct net *n)
 }
 
 /* Looks what connections have to say; waits for it if there is nothing else to do. */
-static void listen_to_connections(struct net *n)
+static void poll_connections(struct net *n)
 {
 	struct epoll_event events[EVENTS];
 	int timeout = 0;
@@ -220,7 +220,7 @@ static void listen_to_connections(struct net *n)
 		atomic_store(&n->asleep, true);
 		/* who posts from now on rings; who has posted before has not */
 		if (!atomic_load(&n->inbox.newest))
-			timeout = patience(n);
+			timeout = next_timeout_ms(n);
 	}
 	int count = epoll_wait(n->epoll, events, EVENTS, timeout);
 	atomic_store(&n->asleep, false);
@@ -245,7 +245,7 @@ static void *net_main(void *arg)
 	here = n;
 	pthread_setname_np(pthread_self(), "net");
 	while (!n->stopped) {
-		listen_to_connections(n);
+		poll_connections(n);
 		run_timers(n);
 		end_round(n);
 		run_tasks(mailbox_take(&n->inbox, 0));
@@ -269,10 +269,10 @@ struct net *net_new(void (*round)(void *arg), void *arg)
 	mailbox_init(&n->inbox);
 	n->now_ns = util_mono_ns();
 	n->epoll = epoll_create1(EPOLL_CLOEXEC);
-	n->bell = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	n->bell_watch.ready = on_bell;
-	if (n->epoll < 0 || n->bell < 0 ||
-		!net_watch(n, n->bell, EPOLLIN | EPOLLET, &n->bell_watch))
+	n->wakeup_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	n->wakeup_watch.ready = on_wakeup;
+	if (n->epoll < 0 || n->wakeup_fd < 0 ||
+		!net_watch(n, n->wakeup_fd, EPOLLIN | EPOLLET, &n->wakeup_watch))
 		log_fatal("cannot make an epoll instance", LOG_STR("error", strerror(errno)));
 	return n;
 }
@@ -301,7 +301,7 @@ void net_free(struct net *n)
 {
 	assert(!n->runs);
 	close(n->epoll);
-	close(n->bell);
+	close(n->wakeup_fd);
 	due_heap_free(&n->timers);
 	strbuf_free(&n->scratch);
 	free(n);

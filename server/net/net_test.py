@@ -36,7 +36,7 @@ def curl(*args):
 
 # --- HTTP/1.1 ------------------------------------------------------------------------------
 
-def talk(s, data, shut=False):
+def send_raw(s, data, shut=False):
     """Sends bytes, and gives all that comes back."""
     with socket.create_connection(("127.0.0.1", s.port), timeout=PATIENCE) as c:
         c.sendall(data)
@@ -51,11 +51,11 @@ def test_requests_behind_each_other():
         def put(n):
             body = json.dumps({"key": b64("k"), "value": b64(str(n))})
             return "POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body)
-        answers = talk(s, "".join(map(put, range(50))).encode(), shut=True)
+        answers = send_raw(s, "".join(map(put, range(50))).encode(), shut=True)
         revisions = [int(part.split('"')[0]) for part in answers.split('"revision":"')[1:]]
         equal(list(range(2, 52)), revisions)
         # empty lines between them, as some clients send, and an end that is announced
-        answer = talk(s, b"\r\nGET /version HTTP/1.1\r\nHost: x\r\n\r\n"
+        answer = send_raw(s, b"\r\nGET /version HTTP/1.1\r\nHost: x\r\n\r\n"
                          b"\r\nGET /version HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
         equal(2, answer.count(VERSION_PAGE))
 
@@ -78,15 +78,15 @@ def test_what_is_no_request():
                              (b"GET a HTTP/1.1\r\nHost: x\r\n\r\n", 400),
                              (b"GET /%zz HTTP/1.1\r\nHost: x\r\n\r\n", 400),
                              (b"GET / HTTP/1.1\r\nHost: a b\r\n\r\n", 400)):
-            equal(str(status), talk(s, text).split(" ")[1], text[:40])
+            equal(str(status), send_raw(s, text).split(" ")[1], text[:40])
         # what comes behind such a head is no reason to leave without a word
         post = b"POST /v3/kv/range HTTP/1.1\r\nHost: x\r\n"
         for text, status in ((b"Transfer-Encoding: gzip, chunked\r\n\r\n1\r\n{\r\n", 501),
                              (b"Content-Length: 3\r\nTransfer-Encoding: chunked\r\n\r\n3\r\n{  \r\n", 400),
                              (b"Transfer-Encoding: chunked\r\n\r\nxyz\r\n", 400),
                              (b"Expect: more\r\nContent-Length: 2\r\n\r\n{}", 417)):
-            equal(str(status), talk(s, post + text).split(" ")[1], text)
-        equal("400", talk(s, post + b"Content-Length: 9\r\n\r\n{", shut=True).split(" ")[1])
+            equal(str(status), send_raw(s, post + text).split(" ")[1], text)
+        equal("400", send_raw(s, post + b"Content-Length: 9\r\n\r\n{", shut=True).split(" ")[1])
         equal(200, s.put("a", "b")[0])
 
 
@@ -113,9 +113,9 @@ def test_who_stays_connected():
                               # etcd knows HTTP/2 by its first bytes, and does not change to it later
                               (b"Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\n"
                                b"HTTP2-Settings: AAMAAABk\r\n", True)):
-            answer = talk(s, b"GET /version HTTP/1.1\r\nHost: x\r\n" + fields + b"\r\n" + last)
+            answer = send_raw(s, b"GET /version HTTP/1.1\r\nHost: x\r\n" + fields + b"\r\n" + last)
             equal((1, stays), (answer.count(VERSION_PAGE), '{"health":"true","reason":""}' in answer), fields)
-        answer = talk(s, b"GET /version HTTP/1.0\r\nConnection: keep-alive\r\n\r\nGET /version HTTP/1.0\r\n\r\n")
+        answer = send_raw(s, b"GET /version HTTP/1.0\r\nConnection: keep-alive\r\n\r\nGET /version HTTP/1.0\r\n\r\n")
         equal((2, 2, 1), tuple(map(answer.count, ("HTTP/1.0 200 OK", VERSION_PAGE, "Connection: keep-alive"))))
 
 
@@ -311,7 +311,7 @@ def test_reader_who_rests():
         equal((None, None), c.streams[watch].result[:1] + (c.streams[watch].reset,))
 
 
-def test_port_of_grpc_alone():
+def test_port_of_grpc_only():
     """Where JSON has a port of its own, whoever asks the other for pages is sent away, and nobody else."""
     page = free_port()
     with Server(args=["--listen-client-http-urls", "http://127.0.0.1:%d" % page], wait=False) as s:
@@ -338,7 +338,7 @@ def test_goodbye():
 def test_what_comes_behind_the_goodbye_is_not_begun():
     """A GOAWAY names the last request that is served. Clients make later ones again elsewhere, also writes."""
     with Server(args=["--bcrypt-cost=13"]) as s, Connection(s.port) as c:
-        def hear(kind):
+        def expect_frame(kind):
             while True:
                 head = c._bytes(9)
                 payload = c._bytes(int.from_bytes(head[:3], "big"))
@@ -349,13 +349,13 @@ def test_what_comes_behind_the_goodbye_is_not_begun():
         c.open("/etcdserverpb.Auth/UserAdd", message(field(1, "u") + field(2, "p")))
         equal("0", c.call(PUT, field(1, "k")).result[0])
         s.proc.terminate()
-        ping = hear(h2.PING)
-        equal((1 << 31) - 1, int.from_bytes(hear(h2.GOAWAY)[:4], "big"))
+        ping = expect_frame(h2.PING)
+        equal((1 << 31) - 1, int.from_bytes(expect_frame(h2.GOAWAY)[:4], "big"))
         stream = c.next
         c.send(frame(h2.PING, h2.ACK, 0, ping) +  # for which the server waits
                frame(h2.HEADERS, h2.END_HEADERS, stream, h2.request_headers(PUT)) +
                frame(h2.DATA, h2.END_STREAM, stream, message(field(1, "late"))))
-        served = int.from_bytes(hear(h2.GOAWAY)[:4], "big") >= stream
+        served = int.from_bytes(expect_frame(h2.GOAWAY)[:4], "big") >= stream
         equal(0, s.proc.wait(PATIENCE))
         s.start()
         equal(str(int(served)), s.range("late")[1].get("count", "0"))
@@ -557,12 +557,12 @@ def shaken(s, *args):
 
 def client_hello():
     """How a TLS client begins."""
-    said = ssl.MemoryBIO()
+    outgoing = ssl.MemoryBIO()
     try:
-        ssl.create_default_context().wrap_bio(ssl.MemoryBIO(), said, server_hostname="reset").do_handshake()
+        ssl.create_default_context().wrap_bio(ssl.MemoryBIO(), outgoing, server_hostname="reset").do_handshake()
     except ssl.SSLWantReadError:
         pass
-    return said.read()
+    return outgoing.read()
 
 
 def test_log_says_who_is_turned_away():
@@ -575,13 +575,13 @@ def test_log_says_who_is_turned_away():
             with socket.create_connection(("127.0.0.1", s.port)) as c:
                 here = "127.0.0.1:%d" % c.getsockname()[1]
                 c.sendall(b"\x16\x03\x01\x02\x00\x01")
-            said = "rejected connection on client endpoint"
+            rejected = "rejected connection on client endpoint"
             with socket.create_connection(("127.0.0.1", s.port)) as c:
                 reset = "127.0.0.1:%d" % c.getsockname()[1]
                 c.sendall(client_hello())
                 c.recv(1)  # what it has not read when it hangs up makes this a reset
-            until(lambda: s.log_text().count(said) == 5)
-            lines = [line for line in s.log_lines() if line["msg"] == said]
+            until(lambda: s.log_text().count(rejected) == 5)
+            lines = [line for line in s.log_lines() if line["msg"] == rejected]
             equal(["tls: client didn't provide a certificate", "remote error: tls: unknown certificate authority",
                    "tls: first record does not look like a TLS handshake", "EOF", "Connection reset by peer"],
                   [line["error"] for line in lines])
@@ -591,7 +591,7 @@ def test_log_says_who_is_turned_away():
             curl("-k", s.url)
             curl("-k", "--interface", "127.0.0.2", s.url)
             until(lambda: '"remote-addr":"127.0.0.2:' in s.log_text())
-            equal(6, s.log_text().count(said))
+            equal(6, s.log_text().count(rejected))
 
 
 def test_versions_and_ciphers():

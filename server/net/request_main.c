@@ -60,9 +60,9 @@ static size_t n_fields;
 static int status;
 static sem_t done;
 
-static _Noreturn void die(const char *why)
+static _Noreturn void die(const char *reason)
 {
-	fprintf(stderr, "request: %s\n", why);
+	fprintf(stderr, "request: %s\n", reason);
 	exit(2);
 }
 

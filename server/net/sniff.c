@@ -19,7 +19,7 @@ struct sniff {
 	uint8_t head[PREFACE];
 	size_t len;
 	bool waited;
-	bool welcome;              /* the address is that of the certificate */
+	bool address_ok;           /* the address is that of the certificate */
 	struct tls_lookup *lookup; /* finds out whether it is */
 	struct strbuf early;       /* what has come meanwhile */
 };
@@ -40,7 +40,7 @@ static void choose(struct conn *c, const uint8_t *data, size_t len)
 	struct sniff *s = c->state, head;
 	size_t n = PREFACE - s->len < len ? PREFACE - s->len : len;
 
-	assert(s->welcome && s->len < PREFACE);
+	assert(s->address_ok && s->len < PREFACE);
 	memcpy(s->head + s->len, data, n);
 	s->len += n;
 	bool http2 = memcmp(s->head, "PRI", s->len) == 0;
@@ -57,7 +57,7 @@ static void choose(struct conn *c, const uint8_t *data, size_t len)
 		c->protocol->receive(c, data + n, len - n);
 }
 
-static void turn_away(struct conn *c)
+static void reject(struct conn *c)
 {
 	tls_log_misplaced(c->tls, conn_remote(c));
 	conn_close(c);
@@ -71,12 +71,12 @@ static void on_looked_up(void *arg, bool good)
 
 	s->lookup = NULL;
 	s->early = (struct strbuf){0};
-	s->welcome = good;
+	s->address_ok = good;
 	if (good) {
 		conn_hold(c, false); /* the protocol may hold it again */
 		choose(c, (uint8_t *)early.data, early.len);
 	} else {
-		turn_away(c);
+		reject(c);
 	}
 	strbuf_free(&early);
 }
@@ -87,13 +87,13 @@ static void check_address(struct conn *c, struct work_pool *lookups)
 	struct sniff *s = c->state;
 	enum tls_address address = lookups ? tls_address_check(c->tls, c->fd) : TLS_ADDRESS_GOOD;
 
-	s->welcome = address == TLS_ADDRESS_GOOD;
+	s->address_ok = address == TLS_ADDRESS_GOOD;
 	if (address == TLS_ADDRESS_NAMED)
 		s->lookup = tls_lookup_begin(lookups, c->net, c->tls, c->fd, on_looked_up, c);
 	if (s->lookup)
 		conn_hold(c, true);
-	else if (!s->welcome)
-		turn_away(c);
+	else if (!s->address_ok)
+		reject(c);
 }
 
 static void receive(struct conn *c, const uint8_t *data, size_t len)
@@ -101,7 +101,7 @@ static void receive(struct conn *c, const uint8_t *data, size_t len)
 	const struct http_port *port = c->port;
 	struct sniff *s = c->state;
 
-	if (!s->welcome && !s->lookup)
+	if (!s->address_ok && !s->lookup)
 		check_address(c, port->tls ? tls_lookups(port->tls) : NULL);
 	if (c->fd < 0)
 		return;
@@ -122,7 +122,8 @@ static void expired(struct conn *c)
 		return;
 	}
 	s->waited = true;
-	conn_expire(c, net_now(c->net) + (SILENT_SECONDS - HTTP_HALF_SECONDS) * NET_SECOND_NS);
+	conn_expire(
+		c, net_now(c->net) + (SILENT_SECONDS - HTTP_READ_TIMEOUT_SECONDS) * NET_SECOND_NS);
 }
 
 void http_begin(int fd, const struct http_port *port)
@@ -137,7 +138,7 @@ void http_begin(int fd, const struct http_port *port)
 		free(s);
 		return;
 	}
-	conn_expire(c, http_half_due(net_now(c->net), 0));
+	conn_expire(c, http_read_deadline(net_now(c->net), 0));
 	/* The log names who is turned away, and the network forgets who hangs up. */
 	if (tls)
 		conn_remote(c);

@@ -62,9 +62,9 @@ void srv_read(const unsigned char *answer, size_t len, struct srv_records *r)
 }
 
 /* Go's words where there are some. */
-static char *failure(const char *name, int why)
+static char *failure(const char *name, int code)
 {
-	bool none = why == HOST_NOT_FOUND || why == NO_DATA;
+	bool none = code == HOST_NOT_FOUND || code == NO_DATA;
 
 	return xasprintf(
 		"lookup %s: %s", name, none ? "no such host" : "no answer from the name servers");

@@ -40,7 +40,7 @@ char *tls_user(const SSL *s);
 /* tls_log_rejected logs a failed handshake with etcd's words and fields. The same reason from the
  * same host is logged once, and again if it comes back after a while. from is remote_text's; if why
  * is NULL, OpenSSL gives the reason. */
-void tls_log_rejected(const SSL *s, const char *from, const char *why);
+void tls_log_rejected(const SSL *s, const char *from, const char *reason);
 
 /* tls_log_misplaced does so for a certificate that is not for the client's address. */
 void tls_log_misplaced(const SSL *s, const char *from);

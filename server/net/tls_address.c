@@ -65,11 +65,11 @@ static bool find_backward(const struct tls_lookup *l)
 	struct hostent host, *found = NULL;
 	int family = strchr(l->from, ':') ? AF_INET6 : AF_INET;
 	struct in6_addr bytes;
-	char room[8192];
+	char buf[8192];
 	int error;
 
 	inet_pton(family, l->from, &bytes);
-	if (gethostbyaddr_r(&bytes, family == AF_INET ? 4 : 16, family, &host, room, sizeof room,
+	if (gethostbyaddr_r(&bytes, family == AF_INET ? 4 : 16, family, &host, buf, sizeof buf,
 		    &found, &error) != 0 ||
 		!found)
 		return false;
@@ -97,7 +97,7 @@ static bool find_forward(const struct tls_lookup *l, const char *name)
 }
 
 /* In a thread of the pool. */
-static void look_up(struct work_pool_job *job)
+static void resolve(struct work_pool_job *job)
 {
 	struct tls_lookup *l = container_of(job, struct tls_lookup, job);
 
@@ -128,7 +128,7 @@ struct tls_lookup *tls_lookup_begin(struct work_pool *pool, struct net *net, con
 	struct tls_lookup *l = xcalloc(1, sizeof *l);
 
 	*l = (struct tls_lookup){
-		.job.run = look_up, .task.run = on_found, .net = net, .found = found, .arg = arg};
+		.job.run = resolve, .task.run = on_found, .net = net, .found = found, .arg = arg};
 	remote_host(fd, l->from);
 	tls_names_read(s, &l->names);
 	if (work_pool_submit(pool, &l->job))

@@ -12,7 +12,7 @@ struct tls_client {
 	struct tls_client_options o;
 };
 
-static bool is_said(const char *option)
+static bool is_set(const char *option)
 {
 	return option && *option;
 }
@@ -47,15 +47,15 @@ struct tls_client *tls_client_new(const struct tls_client_options *o, char *erro
 	t->setup.allowed_cns = o->allowed_cns;
 	t->setup.allowed_hostnames = o->allowed_hostnames;
 	t->setup.make = make_context;
-	if (is_said(o->cert_file)) {
+	if (is_set(o->cert_file)) {
 		files->cert.path = o->cert_file;
 		files->key.path = o->key_file;
 	}
-	if (is_said(o->trusted_ca_file))
+	if (is_set(o->trusted_ca_file))
 		files->ca.path = o->trusted_ca_file;
-	if (is_said(o->crl_file))
+	if (is_set(o->crl_file))
 		files->revoked.path = o->crl_file;
-	if (is_said(o->cert_file) != is_said(o->key_file))
+	if (is_set(o->cert_file) != is_set(o->key_file))
 		snprintf(error, size, "a certificate and its key must both be present");
 	else if (tls_files_read(files, error, size) && tls_setup_renew(&t->setup, error, size))
 		return t;
@@ -74,7 +74,7 @@ void tls_client_free(struct tls_client *t)
 
 SSL *tls_connect(struct tls_client *t, int fd, const char *host)
 {
-	const char *name = is_said(t->o.server_name) ? t->o.server_name : host;
+	const char *name = is_set(t->o.server_name) ? t->o.server_name : host;
 	SSL *s = tls_setup_begin(&t->setup, fd);
 
 	SSL_set_connect_state(s);

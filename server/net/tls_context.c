@@ -67,9 +67,9 @@ void tls_names_read(const SSL *s, struct tls_names *n)
 {
 	const X509 *cert = SSL_get0_peer_certificate(s);
 	GENERAL_NAMES *all = cert ? X509_get_ext_d2i(cert, NID_subject_alt_name, NULL, NULL) : NULL;
-	size_t room = all ? (size_t)sk_GENERAL_NAME_num(all) + 1 : 1;
+	size_t cap = all ? (size_t)sk_GENERAL_NAME_num(all) + 1 : 1;
 
-	*n = (struct tls_names){xcalloc(room, sizeof(char *)), xcalloc(room, sizeof(char *)), 0, 0};
+	*n = (struct tls_names){xcalloc(cap, sizeof(char *)), xcalloc(cap, sizeof(char *)), 0, 0};
 	for (int i = 0; i < sk_GENERAL_NAME_num(all); i++) {
 		int kind;
 		const void *text = GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(all, i), &kind);
@@ -183,7 +183,7 @@ int tls_verify(int good, X509_STORE_CTX *store)
 
 /* --- the chain to an authority ---------------------------------------------------------------- */
 
-enum { WAYS_MAX = 10 };
+enum { CHAIN_RETRIES_MAX = 10 };
 
 /* Is the failure caused by an intermediate certificate that leads to no trusted authority? A
  * revoked certificate is always fatal. */
@@ -197,14 +197,14 @@ static bool leads_nowhere(X509_STORE_CTX *store)
 /* With cross-signing, an authority has several certificates, and only some lead to an authority
  * that we trust. OpenSSL follows the first that fits, and does not backtrack among those that the
  * other side has sent. So we retry without the certificate at which it failed. */
-static int find_way(X509_STORE_CTX *store, void *arg)
+static int verify_chain(X509_STORE_CTX *store, void *arg)
 {
 	STACK_OF(X509) *sent = X509_STORE_CTX_get0_untrusted(store);
 	STACK_OF(X509) *left = sent ? sk_X509_dup(sent) : NULL;
 	int rc = X509_verify_cert(store);
 
 	(void)arg;
-	for (int i = 0; left && rc <= 0 && i < WAYS_MAX && leads_nowhere(store); i++) {
+	for (int i = 0; left && rc <= 0 && i < CHAIN_RETRIES_MAX && leads_nowhere(store); i++) {
 		const X509 *lost = X509_STORE_CTX_get_current_cert(store);
 		int at = 0;
 		while (at < sk_X509_num(left) && X509_cmp(sk_X509_value(left, at), lost) != 0)
@@ -296,7 +296,7 @@ SSL_CTX *tls_context(const SSL_METHOD *method, const char *min_version, const ch
 	/* A trusted authority need not be a root: Vault, cert-manager and step-ca hand out the one
 	 * that has signed, and not those above it. */
 	X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ctx), X509_V_FLAG_PARTIAL_CHAIN);
-	SSL_CTX_set_cert_verify_callback(ctx, find_way, NULL);
+	SSL_CTX_set_cert_verify_callback(ctx, verify_chain, NULL);
 	return ctx;
 }
 

@@ -105,26 +105,26 @@ static char *host_of(const char *from)
 }
 
 /* A member with a wrong certificate tries ten times a second. */
-static bool is_news(const char *what, const char *from, const char *error)
+static bool should_log(const char *what, const char *from, const char *error)
 {
-	static struct log_dedup told = {.at_once = true};
+	static struct log_dedup logged = {.at_once = true};
 	char *host = host_of(from), *all = xasprintf("%s %s %s", what, host, error);
-	bool news = log_dedup_admit(&told, all, util_mono_ns());
+	bool admitted = log_dedup_admit(&logged, all, util_mono_ns());
 
 	free(all);
 	free(host);
-	return news;
+	return admitted;
 }
 
-void tls_log_rejected(const SSL *s, const char *from, const char *why)
+void tls_log_rejected(const SSL *s, const char *from, const char *reason)
 {
 	const char *name = SSL_get_servername(s, TLSEXT_NAMETYPE_host_name);
 	const char *what = tls_side_of(s) == TLS_PEERS ? "rejected connection on peer endpoint"
 						       : "rejected connection on client endpoint";
-	const char *error = why ? why : tls_fault(s);
+	const char *error = reason ? reason : tls_fault(s);
 	struct tls_names names;
 
-	if (!is_news(what, from, error))
+	if (!should_log(what, from, error))
 		return;
 	tls_names_read(s, &names);
 	const struct log_field at = LOG_STR("remote-addr", from),
@@ -139,19 +139,20 @@ void tls_log_rejected(const SSL *s, const char *from, const char *why)
 
 void tls_log_misplaced(const SSL *s, const char *from)
 {
-	char *host = host_of(from), *all, *why;
+	char *host = host_of(from), *all, *reason;
 	struct tls_names names;
 
 	tls_names_read(s, &names);
 	if (names.n_hosts) {
 		all = config_urls_join(names.hosts, names.n_hosts, "\" \"");
-		why = xasprintf("tls: \"%s\" does not match any of DNSNames [\"%s\"]", host, all);
+		reason =
+			xasprintf("tls: \"%s\" does not match any of DNSNames [\"%s\"]", host, all);
 	} else {
 		all = config_urls_join(names.addresses, names.n_addresses, ", ");
-		why = xasprintf("x509: certificate is valid for %s, not %s", all, host);
+		reason = xasprintf("x509: certificate is valid for %s, not %s", all, host);
 	}
-	tls_log_rejected(s, from, why);
-	free(why);
+	tls_log_rejected(s, from, reason);
+	free(reason);
 	free(all);
 	free(host);
 	tls_names_free(&names);

@@ -114,7 +114,7 @@ char *offline_source_open(const char *path, bool skip_hash_check, struct offline
 
 	*s = (struct offline_source){.locks = {-1, -1}};
 	char *error = find(path, s, &is_dir, &size);
-	if (!error && stored_db_look(s->path) == STORED_DB_UNKNOWN)
+	if (!error && stored_db_kind_of(s->path) == STORED_DB_UNKNOWN)
 		error = packed_refuse(s->path);
 	if (!error && !is_dir && !skip_hash_check)
 		error = check_hash(s->path, size);

@@ -71,7 +71,7 @@ static char *read_all(struct stored_db *db, struct bbolt_status *st)
 
 bool offline_is_ours(const char *file)
 {
-	return stored_db_look(file) == STORED_DB_OURS;
+	return stored_db_kind_of(file) == STORED_DB_OURS;
 }
 
 char *offline_status(const char *file, struct bbolt_status *st)

@@ -79,10 +79,10 @@ static bool copy_part(const struct save_target *t)
 static char *put_in_place(struct save_target *t)
 {
 	if (rename(t->name, t->path) != 0) {
-		int why = errno;
-		if ((why != EBUSY && why != EPERM && why != EACCES) || !copy_part(t))
+		int err = errno;
+		if ((err != EBUSY && err != EPERM && err != EACCES) || !copy_part(t))
 			return xasprintf(
-				"could not rename %s to %s (%s)", t->name, t->path, strerror(why));
+				"could not rename %s to %s (%s)", t->name, t->path, strerror(err));
 		unlink(t->name);
 	}
 	dirs_sync_name(t->path);

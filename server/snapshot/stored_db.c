@@ -52,7 +52,7 @@ static bool has_magic(const unsigned char *head, size_t len, uint32_t magic, uin
 	return false;
 }
 
-static enum stored_db_kind look(const char *path, uint32_t *version)
+static enum stored_db_kind read_kind(const char *path, uint32_t *version)
 {
 	int fd = TEMP_FAILURE_RETRY(open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK));
 	enum stored_db_kind kind = STORED_DB_UNKNOWN;
@@ -72,18 +72,18 @@ static enum stored_db_kind look(const char *path, uint32_t *version)
 	return kind;
 }
 
-enum stored_db_kind stored_db_look(const char *path)
+enum stored_db_kind stored_db_kind_of(const char *path)
 {
 	uint32_t version;
 
-	return look(path, &version);
+	return read_kind(path, &version);
 }
 
 char *stored_db_too_new(const char *path)
 {
 	uint32_t version;
 
-	if (look(path, &version) != STORED_DB_OURS || version <= LMDB_VERSION)
+	if (read_kind(path, &version) != STORED_DB_OURS || version <= LMDB_VERSION)
 		return NULL;
 	return xasprintf(
 		"the database %s was written by a newer release: its format is %u, and this "
@@ -111,7 +111,7 @@ static char *fill_up(const char *path, uint64_t size)
 
 static char *open_ours(struct stored_db *db, const char *path)
 {
-	char why[DISK_ERROR_SIZE];
+	char reason[DISK_ERROR_SIZE];
 	MDB_envinfo info;
 	MDB_stat stat;
 	int rc = mdb_env_create(&db->env);
@@ -127,7 +127,7 @@ static char *open_ours(struct stored_db *db, const char *path)
 		rc = mdb_env_stat(db->env, &stat);
 	if (rc)
 		return xasprintf("cannot read the database %s: %s", path,
-			rc > 0 ? disk_error(path, rc, why) : mdb_strerror(rc));
+			rc > 0 ? disk_error(path, rc, reason) : mdb_strerror(rc));
 	db->size = (uint64_t)(info.me_last_pgno + 1) * stat.ms_psize;
 	char *error = fill_up(path, db->size);
 	if (!error && (rc = mdb_txn_begin(db->env, NULL, MDB_RDONLY, &db->txn)))
@@ -172,13 +172,13 @@ static bool find(void *arg, struct bbolt_bytes name, const struct bbolt_bucket *
 char *stored_db_open(const char *path, struct stored_db **out)
 {
 	struct stored_db *db = xcalloc(1, sizeof *db);
-	char why[BBOLT_ERROR_SIZE], *error = stored_db_too_new(path);
+	char reason[BBOLT_ERROR_SIZE], *error = stored_db_too_new(path);
 
 	*out = NULL;
-	if (!error && stored_db_look(path) == STORED_DB_OURS)
+	if (!error && stored_db_kind_of(path) == STORED_DB_OURS)
 		error = open_ours(db, path);
-	else if (!error && !bbolt_open(path, &db->bbolt, why))
-		error = xstrdup(why);
+	else if (!error && !bbolt_open(path, &db->bbolt, reason))
+		error = xstrdup(reason);
 	if (error)
 		stored_db_close(db);
 	else

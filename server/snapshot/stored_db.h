@@ -16,8 +16,8 @@ enum stored_db_kind {
 	STORED_DB_UNKNOWN, /* or it cannot be read */
 };
 
-/* stored_db_look recognises the kind of a file by its first pages. */
-enum stored_db_kind stored_db_look(const char *path);
+/* stored_db_kind_of recognises the kind of a file by its first pages. */
+enum stored_db_kind stored_db_kind_of(const char *path);
 
 /* stored_db_too_new checks whether a database of this server has a newer format than this release
  * knows. Returns: NULL, or advice for the user, which the caller frees. */

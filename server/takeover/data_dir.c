@@ -65,7 +65,7 @@ static void see_other(struct others *o, const char *dir, const char *name)
 }
 
 /* A new member begins beside other things, if they are harmless. */
-static void tell_of_others(const char *data_dir)
+static void warn_of_other_files(const char *data_dir)
 {
 	struct others o = {0};
 	DIR *dir = opendir(data_dir);
@@ -93,7 +93,7 @@ static void tell_of_others(const char *data_dir)
 static bool is_inside(const char *data_dir)
 {
 	char *db = xasprintf("%s/db", data_dir);
-	enum stored_db_kind kind = stored_db_look(db);
+	enum stored_db_kind kind = stored_db_kind_of(db);
 
 	free(db);
 	return (has(data_dir, "snap") && has(data_dir, "wal")) || kind == STORED_DB_OURS ||
@@ -113,7 +113,7 @@ static char *check_without_member(const char *data_dir)
 			"data, only the addresses of the cluster's members: start with another "
 			"--data-dir",
 			data_dir);
-	tell_of_others(data_dir);
+	warn_of_other_files(data_dir);
 	return NULL;
 }
 
@@ -137,14 +137,14 @@ const char *data_dir_owner(const char *path)
 
 static char *cannot_read(const char *path)
 {
-	const char *why = strerror(errno);
+	const char *reason = strerror(errno);
 
-	return xasprintf("cannot read %s: %s%s", path, why, data_dir_owner(path));
+	return xasprintf("cannot read %s: %s%s", path, reason, data_dir_owner(path));
 }
 
 static char *check_database(const struct data_paths *p)
 {
-	switch (stored_db_look(p->db)) {
+	switch (stored_db_kind_of(p->db)) {
 	case STORED_DB_UNKNOWN:
 		if (access(p->db, R_OK) != 0)
 			return cannot_read(p->db);

@@ -51,13 +51,13 @@ static char *explain_wal(const struct takeover_places *p, const struct wal_fault
 static char *read_source(const struct takeover_places *p, struct takeover_source *s)
 {
 	struct wal_fault fault = {0};
-	char *why = stored_db_open(p->old.db, &s->db), *error;
+	char *reason = stored_db_open(p->old.db, &s->db), *error;
 
-	if (why) {
+	if (reason) {
 		error = xasprintf("its database %s is damaged: %s: restore it from a backup, or "
 				  "start with another --data-dir",
-			p->old.db, why);
-		free(why);
+			p->old.db, reason);
+		free(reason);
 		return error;
 	}
 	uint64_t applied = stored_db_applied(s->db);
@@ -74,7 +74,7 @@ static char *read_source(const struct takeover_places *p, struct takeover_source
 }
 
 /* Better said now than after minutes of copying. */
-static char *check_room(const struct takeover_places *p, uint64_t needed)
+static char *check_free_space(const struct takeover_places *p, uint64_t needed)
 {
 	enum { MB = 1000000 };
 	char *dir = dirs_parent(p->made.member), *error = NULL;
@@ -110,7 +110,7 @@ static char *make_and_switch(
 {
 	uint64_t begin_ns = util_mono_ns();
 	sigset_t ends, before;
-	char *error = check_room(p, stored_db_size(s->db) + wal_segment_size);
+	char *error = check_free_space(p, stored_db_size(s->db) + wal_segment_size);
 
 	if (error)
 		return error;
@@ -136,22 +136,22 @@ static char *take_over(const struct config *cfg, const struct takeover_places *p
 {
 	struct takeover_source s = {0};
 	int lock;
-	char *why = lock_database(p->old.db, &lock), *error = NULL;
+	char *reason = lock_database(p->old.db, &lock), *error = NULL;
 
-	if (!why)
-		why = read_source(p, &s);
-	if (!why)
-		why = make_and_switch(cfg, p, &s);
+	if (!reason)
+		reason = read_source(p, &s);
+	if (!reason)
+		reason = make_and_switch(cfg, p, &s);
 	wal_scan_free(&s.log);
 	stored_db_close(s.db);
 	if (lock >= 0)
 		close(lock);
-	if (why)
+	if (reason)
 		error = xasprintf(
 			"%s is the data directory of an etcd, which this server takes over "
 			"if it can; but %s. (Nothing was changed.)",
-			cfg->data_dir, why);
-	free(why);
+			cfg->data_dir, reason);
+	free(reason);
 	return error;
 }
 
@@ -163,7 +163,7 @@ char *takeover_run(const struct config *cfg)
 	if (takeover_switch_pending(&p)) {
 		log_info("continuing to take over the data of etcd");
 		error = switch_over(&p);
-	} else if (stored_db_look(p.old.db) == STORED_DB_ETCD) {
+	} else if (stored_db_kind_of(p.old.db) == STORED_DB_ETCD) {
 		error = take_over(cfg, &p);
 	}
 	takeover_places_free(&p);

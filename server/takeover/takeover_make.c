@@ -26,8 +26,8 @@ struct making {
 	struct takeover_source *source;
 	struct backend *to;
 	struct membership members;
-	bool goes_on;     /* its cluster does, with other members */
-	uint64_t told_ns; /* when the log was last told how far it is */
+	bool stays_in_cluster; /* its cluster does, with other members */
+	uint64_t logged_ns;    /* when the log was last told how far it is */
 };
 
 /* --- the members ------------------------------------------------------------------- */
@@ -63,8 +63,8 @@ static char *check_members(struct making *m)
 				 " was removed from its cluster, and its data is "
 				 "out of date: start with another --data-dir",
 			self);
-	m->goes_on = membership_size(&m->members) > 1 && !m->cfg->force_new_cluster;
-	if (!m->goes_on && membership_is_learner(&m->members, self))
+	m->stays_in_cluster = membership_size(&m->members) > 1 && !m->cfg->force_new_cluster;
+	if (!m->stays_in_cluster && membership_is_learner(&m->members, self))
 		return xstrdup(
 			"the member is a learner of a cluster, and cannot continue alone: save "
 			"a snapshot from the cluster, and restore that (`etcdctl snapshot "
@@ -100,14 +100,14 @@ static char *make_members(struct making *m)
 
 /* --- the database ------------------------------------------------------------------ */
 
-static void tell_progress(void *arg, uint64_t done, uint64_t total)
+static void log_progress(void *arg, uint64_t done, uint64_t total)
 {
 	struct making *m = arg;
 	uint64_t now = util_mono_ns();
 
-	if (now - m->told_ns < PROGRESS_NS)
+	if (now - m->logged_ns < PROGRESS_NS)
 		return;
-	m->told_ns = now;
+	m->logged_ns = now;
 	log_info("taking over the data of etcd", LOG_U64("bytes", done), LOG_U64("of", total));
 }
 
@@ -122,7 +122,8 @@ static bool put_as_it_is(void *arg, struct backend_value key, struct backend_val
 /* The version by which the others go. A lone member sets its own. */
 static char *take_cluster_version(struct making *m)
 {
-	if (!m->goes_on || stored_db_for_each(m->source->db, BACKEND_CLUSTER, put_as_it_is, m))
+	if (!m->stays_in_cluster ||
+		stored_db_for_each(m->source->db, BACKEND_CLUSTER, put_as_it_is, m))
 		return NULL;
 	return xstrdup(stored_db_damage(m->source->db));
 }
@@ -130,7 +131,7 @@ static char *take_cluster_version(struct making *m)
 static char *fill_database(struct making *m)
 {
 	const struct import_db import = {
-		.from = m->source->db, .to = m->to, .progress = tell_progress, .arg = m};
+		.from = m->source->db, .to = m->to, .progress = log_progress, .arg = m};
 	char text[256], *error = make_members(m);
 
 	if (!error)
@@ -148,11 +149,11 @@ static char *fill_database(struct making *m)
 static char *make_database(struct making *m)
 {
 	const char *path = m->places->made.db;
-	char *why = NULL, *error;
+	char *reason = NULL, *error;
 
-	if (!backend_open(path, 0, &m->to, &why)) {
-		error = xasprintf("cannot make the database %s: %s", path, why);
-		free(why);
+	if (!backend_open(path, 0, &m->to, &reason)) {
+		error = xasprintf("cannot make the database %s: %s", path, reason);
+		free(reason);
 		return error;
 	}
 	membership_init(&m->members);
@@ -172,7 +173,7 @@ static char *translate(struct making *m)
 	const struct raft_entries *ents = &m->source->log.entries;
 	size_t v2_keys = 0;
 
-	for (uint32_t i = 0; !m->goes_on && i < ents->len; i++) {
+	for (uint32_t i = 0; !m->stays_in_cluster && i < ents->len; i++) {
 		if (ents->v[i].type != RAFT_ENTRY_NORMAL)
 			continue;
 		enum etcd_request r =
@@ -232,18 +233,18 @@ static char *make_wal(struct making *m)
 static void clear(const struct takeover_places *p)
 {
 	dirs_remove(p->made.member);
-	if (p->wal_apart)
+	if (p->separate_wal)
 		dirs_remove(p->made.wal);
 }
 
 /* Whatever failed then, it is the reason. */
 static char *blame_full_disk(const struct takeover_places *p, char *error)
 {
-	enum { NOTHING_TO_SPEAK_OF = 1 << 20 };
+	enum { ALMOST_FULL_BYTES = 1 << 20 };
 	struct statvfs fs;
 
 	if (statvfs(p->made.member, &fs) != 0 ||
-		(uint64_t)fs.f_bavail * fs.f_frsize > NOTHING_TO_SPEAK_OF)
+		(uint64_t)fs.f_bavail * fs.f_frsize > ALMOST_FULL_BYTES)
 		return error;
 	free(error);
 	return xasprintf(
@@ -254,7 +255,7 @@ char *takeover_make(const struct config *cfg, const struct takeover_places *plac
 	struct takeover_source *source)
 {
 	struct making m = {
-		.cfg = cfg, .places = places, .source = source, .told_ns = util_mono_ns()};
+		.cfg = cfg, .places = places, .source = source, .logged_ns = util_mono_ns()};
 	int mark = -1;
 
 	clear(places);

@@ -45,7 +45,7 @@ struct takeover_places takeover_places_of(const char *data_dir, const char *wal_
 	struct takeover_places p = {
 		.old = data_paths_in(member, wal_dir && *wal_dir ? wal : NULL),
 		.made = data_paths_in(made, made_wal),
-		.wal_apart = !inside,
+		.separate_wal = !inside,
 	};
 	free(made_wal);
 	free(made);
@@ -99,7 +99,7 @@ static char *keep(const char *path, char **kept)
 static char *switch_wal(const struct takeover_places *p, char **kept)
 {
 	*kept = NULL;
-	if (!p->wal_apart || !dirs_exists(p->made.wal))
+	if (!p->separate_wal || !dirs_exists(p->made.wal))
 		return NULL;
 	char *error = keep(p->old.wal, kept);
 	if (!error)

@@ -20,7 +20,7 @@
 struct takeover_places {
 	struct data_paths old;  /* etcd's files */
 	struct data_paths made; /* the new files */
-	bool wal_apart;
+	bool separate_wal;
 };
 
 /* takeover_places_of computes the paths. wal_dir is NULL or empty unless the WAL has its own

@@ -184,11 +184,11 @@ static void expect_all_keys(void)
 	stop();
 }
 
-static void expect_refused(const char *why)
+static void expect_refused(const char *reason)
 {
 	const char *error = etcdserver_open(&config, &server);
 
-	if (!error || !strstr(error, why))
+	if (!error || !strstr(error, reason))
 		FAIL("%s", error ? error : "it starts");
 	char *db = path_of(config.data_dir, "member/snap/db"), *made;
 	expect_file(db, etcd.db, etcd.db_len);
@@ -288,7 +288,7 @@ static void add_member(uint64_t id, enum raft_conf_change_type type)
 	free(json);
 }
 
-static void survey(struct wal_scan *log, raft_index applied)
+static void scan_wal(struct wal_scan *log, raft_index applied)
 {
 	struct wal_fault fault;
 
@@ -317,9 +317,9 @@ TEST(takeover_of_one_of_several)
 
 	setup_etcd();
 	add_member(5, RAFT_CONF_CHANGE_ADD_NODE);
-	survey(&was, 0);
+	scan_wal(&was, 0);
 	EXPECT_STR_EQ(NULL, takeover_run(&config));
-	survey(&is, was.last_index - ENTRIES_BEHIND - 1);
+	scan_wal(&is, was.last_index - ENTRIES_BEHIND - 1);
 	expect_same_log(&was, &is);
 	wal_scan_free(&was);
 	wal_scan_free(&is);

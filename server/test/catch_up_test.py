@@ -18,16 +18,16 @@ LARGE = "x" * 700000
 
 def first_answer(m: Member) -> str:
     """What it says of the key k, from its own data, as soon as it says anything."""
-    said: List[Any] = []
+    replies: List[Any] = []
 
     def answers() -> bool:
         try:
-            said.append(m.ask("kv/range", key=b64("k"), serializable=True))
+            replies.append(m.ask("kv/range", key=b64("k"), serializable=True))
         except (OSError, http.client.HTTPException):
             return False
         return True
     until(answers, "it does not answer")
-    return text(said[0]["kvs"][0]["value"])
+    return text(replies[0]["kvs"][0]["value"])
 
 
 def test_the_first_answer_is_not_old():
@@ -49,19 +49,19 @@ def test_without_a_quorum():
     """As etcd: whoever asks waits, the pages for observers are there, and a signal ends it."""
     with Cluster(OURS) as c:
         c.settle()
-        alone, *others = c.members
-        alone.put("k", "old")
-        alone.kill()
+        lone, *others = c.members
+        lone.put("k", "old")
+        lone.kill()
         others[0].put("k", "new")
         for m in others:
             m.kill()
         observed = "http://127.0.0.1:%d" % free_port()
-        alone.flags = ["--listen-metrics-urls", observed, "--election-timeout=250"]
-        alone.start(others=c.members)
-        said: List[str] = []
-        asks = threading.Thread(target=lambda: said.append(first_answer(alone)))
+        lone.flags = ["--listen-metrics-urls", observed, "--election-timeout=250"]
+        lone.start(others=c.members)
+        answers: List[str] = []
+        asks = threading.Thread(target=lambda: answers.append(first_answer(lone)))
         asks.start()
-        until(lambda: alone.log().count("is starting a new election") >= 5, "it does not look for others")
+        until(lambda: lone.log().count("is starting a new election") >= 5, "it does not look for others")
         with urllib.request.urlopen(observed + "/metrics", timeout=testlib.PATIENCE) as page:
             assert b"\netcd_server_has_leader 0\n" in page.read()
         try:
@@ -69,13 +69,13 @@ def test_without_a_quorum():
             raise AssertionError("it is healthy")
         except urllib.error.HTTPError as e:
             equal(503, e.code)
-        alone.stop()
-        equal(0, alone.proc.returncode, alone.log()[-3000:])
-        alone.start(others=c.members)
+        lone.stop()
+        equal(0, lone.proc.returncode, lone.log()[-3000:])
+        lone.start(others=c.members)
         for m in others:
             m.start(others=c.members)
         asks.join()
-        equal(["new"], said)
+        equal(["new"], answers)
 
 
 @thorough("it compares durations")
@@ -83,15 +83,15 @@ def test_a_short_deadline_behind_long_ones():
     """A quorum is lost. Who can wait for one second only is told then, whoever else waits."""
     with Cluster(OURS) as c:
         c.settle()
-        alone, *others = c.members
+        lone, *others = c.members
         for m in others:
             m.kill()
-        until(lambda: alone.leader_id() == "0", "it still has a leader")
-        long = [threading.Thread(target=alone.http, args=("/v3/" + path, body)) for path, body in REQUESTS]
+        until(lambda: lone.leader_id() == "0", "it still has a leader")
+        long = [threading.Thread(target=lone.http, args=("/v3/" + path, body)) for path, body in REQUESTS]
         for thread in long:
             thread.start()
         for path, body in REQUESTS:
-            took = until(lambda p=path, b=body: alone.http("/v3/" + p, b, headers={"Grpc-Timeout": "1S"}))
+            took = until(lambda p=path, b=body: lone.http("/v3/" + p, b, headers={"Grpc-Timeout": "1S"}))
             assert took < 3, (path, took)
         for thread in long:
             thread.join()

@@ -63,7 +63,7 @@ class Churn(threading.Thread):
             m.ask("kv/compaction", timeout=3, revision=revision)
 
 
-def trouble(c, rng):
+def inject_fault(c, rng):
     """Something happens to one member, and is over again."""
     m, what = rng.choice(c.members), rng.choice(("killed", "ended", "hangs", "replaced"))
     print("     %s %s" % (m, what), flush=True)
@@ -78,7 +78,7 @@ def trouble(c, rng):
         m.start()
 
 
-def live_through(kinds):
+def survive(kinds):
     rng = random.Random(SEED)
     with Cluster(kinds) as c:
         c.settle()
@@ -90,7 +90,7 @@ def live_through(kinds):
             try:
                 end = time.monotonic() + SECONDS
                 while time.monotonic() < end:
-                    trouble(c, rng)
+                    inject_fault(c, rng)
                     w.go_on()
             finally:
                 for churn in churns:
@@ -106,7 +106,7 @@ def live_through(kinds):
 def tests():
     mixtures = [(kind, "ours", "ours") for kind in sorted(PROGRAMS)] + [
         (kind, kind, "ours") for kind in sorted(set(PROGRAMS) - {"ours"}) if not testlib.SANITIZED]
-    return {"test_load_and_trouble@" + ",".join(kinds): lambda kinds=kinds: live_through(kinds) for kinds in mixtures}
+    return {"test_load_and_faults@" + ",".join(kinds): lambda kinds=kinds: survive(kinds) for kinds in mixtures}
 
 
 if __name__ == "__main__":

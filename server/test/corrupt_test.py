@@ -69,10 +69,10 @@ def test_the_page():
     with Server() as s:
         ok(s.put("a", "b"))
         status, headers, body = hash_at(s, 2)
-        said = json.loads(body)
+        answer = json.loads(body)
         asked = ok(s.post("/v3/maintenance/hashkv", {"revision": "2"}))
         equal((200, "application/json"), (status, headers["Content-Type"]))
-        equal({"header": {"revision": 2}, "hash": asked["hash"], "compact_revision": -1, "hash_revision": 2}, said)
+        equal({"header": {"revision": 2}, "hash": asked["hash"], "compact_revision": -1, "hash_revision": 2}, answer)
         equal((400, "mvcc: required revision is a future revision\n"), hash_at(s, 3)[::2])
         ok(s.put("a", "c"))
         before = json.loads(hash_at(s, 3)[2])

@@ -43,15 +43,15 @@ class Mortal:
         self.acked, self.tried = {}, {}
         self.server = Server(args=FLAGS, env={**self.points.env, **SMALL})
 
-    def die(self, point, errand=None):
-        """Clients write, and somebody goes on an errand, until the member has died there."""
+    def die(self, point, task=None):
+        """Clients write, and `task` runs in a loop, until the member has died there."""
         self.points.arm(point)
         writers = [Writer(self.server, i, self.acked, self.tried) for i in range(WRITERS)]
         for w in writers:
             w.start()
         with contextlib.suppress(OSError, http.client.HTTPException):
-            while errand:
-                errand(self.server)
+            while task:
+                task(self.server)
         for w in writers:
             w.join()
         await_death(self.server, point)
@@ -128,9 +128,9 @@ WRITING = {
 @sanitized
 def test_while_clients_write():
     with mortal() as m:
-        for errand, points in WRITING.items():
+        for task, points in WRITING.items():
             for point in points:
-                m.die(point, errand)
+                m.die(point, task)
                 m.start()
 
 

@@ -56,8 +56,8 @@ def find_each_other(kinds):
         equal([(m.name, ["http://%s.%s:%d" % (m.name, DOMAIN, port_of(m.peer))]) for m in c.members],
               sorted((m["name"], m["peerURLs"]) for m in listed))
         equal((0, "OK\n"), ctl("--discovery-srv", DOMAIN, "put", "k", "v"))
-        status, said = ctl("-d", DOMAIN, "endpoint", "health")
-        equal((0, 3), (status, said.count("is healthy")))
+        status, output = ctl("-d", DOMAIN, "endpoint", "health")
+        equal((0, 3), (status, output.count("is healthy")))
         names.forget_services()
         c.members[2].kill()
         c.members[2].start()  # its log knows the others
@@ -94,10 +94,10 @@ def test_certificates_are_for_the_domain():
         names.add_service("_etcd-client-ssl-safe._tcp." + DOMAIN, "a." + DOMAIN, port)
         names.add_service("_etcd-client-safe._tcp." + DOMAIN, "a." + DOMAIN, free_port())
         with testlib.Server(args=tls, wait=False):
-            status, said = ctl("-d", DOMAIN, "--discovery-srv-name=safe", "--insecure-discovery=false", "--cacert",
+            status, output = ctl("-d", DOMAIN, "--discovery-srv-name=safe", "--insecure-discovery=false", "--cacert",
                                authority.ca, "put", "k", "v")
-        equal(0, status, said)
-        assert "ignoring discovered insecure endpoint" in said and said.startswith("OK\n"), said
+        equal(0, status, output)
+        assert "ignoring discovered insecure endpoint" in output and output.startswith("OK\n"), output
 
 
 def refusal(*args):
@@ -121,7 +121,7 @@ def test_what_does_not_fit():
         names.add_service("_etcd-server-ssl-tls._tcp." + DOMAIN, "a." + DOMAIN, port)
         here = "--initial-advertise-peer-urls=http://127.0.0.1:%d" % port
         srv = "--discovery-srv=" + DOMAIN
-        for args, why in (
+        for args, reason in (
                 ([srv], 'cannot find local etcd member \\"a\\" in SRV records'),
                 ([srv, here, "--discovery-srv-name=half"], "lookup b.found.test: no such host"),
                 ([srv, here, "--discovery-srv-name=tls"], "has scheme mismatch with expected peer http://127.0.0.1"),
@@ -129,8 +129,8 @@ def test_what_does_not_fit():
                 (["--discovery-srv=none.test"], "lookup _etcd-server._tcp.none.test: no such host"),
                 ([srv, "--initial-cluster=a=http://127.0.0.1:1"], "multiple discovery or bootstrap flags are set"),
                 (["--discovery-srv-name=x"], "--discovery-srv-name needs --discovery-srv")):
-            said = refusal(*args)
-            assert why in said, (args, said)
+            output = refusal(*args)
+            assert reason in output, (args, output)
         equal((1, "Error: dns lookup errors: lookup _etcd-client-ssl._tcp.found.test: no such host and lookup "
                "_etcd-client._tcp.found.test: no such host\n"), ctl("-d", DOMAIN, "get", "k"))
 

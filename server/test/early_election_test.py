@@ -140,7 +140,7 @@ def test_a_leader_that_was_only_slow_loses_no_write():
         ok(write.result())
 
 
-def test_who_is_stopped_hands_the_lead_over():
+def test_a_stopped_leader_transfers_leadership():
     with cluster() as (first, b, c):
         old, term = own_id(first), int(status(first)["raftTerm"])
         equal(0, first.stop()[0])

@@ -62,14 +62,14 @@ def test_a_seed_is_a_schedule():
 
 
 def test_wrong_schedules_are_refused():
-    for text, why in (("1 2", "line 1: 1 2: wanted are a second"), ("\n1 2 burn a", "line 2: 1 2 burn a"),
+    for text, reason in (("1 2", "line 1: 1 2: wanted are a second"), ("\n1 2 burn a", "line 2: 1 2 burn a"),
                       ("1 2 kill", "is followed by 1 words"), ("1 2 kill d", "d is no member"), ("x 2 kill a", ""),
                       ("1 -2 kill a", "seconds are"), ("nan 2 kill a", "seconds are"),
                       ("1 2 lose a 500", "500 is no number")):
         try:
             schedule.read(text)
         except schedule.Wrong as wrong:
-            assert why in str(wrong), wrong
+            assert reason in str(wrong), wrong
         else:
             raise AssertionError("taken: " + text)
 
@@ -229,23 +229,23 @@ def run(text, binary=testlib.OURS):
 
 @unsanitized
 @thorough("it looks at clocks")
-def test_a_cluster_lives_through_it():
-    said = run("1 2 cut leader\n4 1 power leader\n6 1 pause a\n7 1 lose b 20\n8 0.2 blackout\n")
-    if said.startswith("skip"):
-        print(said.splitlines()[0])
+def test_a_cluster_survives_the_faults():
+    output = run("1 2 cut leader\n4 1 power leader\n6 1 pause a\n7 1 lose b 20\n8 0.2 blackout\n")
+    if output.startswith("skip"):
+        print(output.splitlines()[0])
         return
-    assert said.endswith("1 passed, 0 failed\n"), said
+    assert output.endswith("1 passed, 0 failed\n"), output
 
 
 @unsanitized
 @thorough("it looks at clocks")
 def test_what_is_not_synced_is_missed():
-    said = run("3 0.2 blackout\n", testlib.OURS + " --unsafe-no-fsync")
-    if said.startswith("skip"):
-        print(said.splitlines()[0])
+    output = run("3 0.2 blackout\n", testlib.OURS + " --unsafe-no-fsync")
+    if output.startswith("skip"):
+        print(output.splitlines()[0])
         return
     # Or what is left is so little that a member refuses to go on with it.
-    assert (promises.DURABLE in said or promises.ALIVE in said) and said.endswith("0 passed, 1 failed\n"), said
+    assert (promises.DURABLE in output or promises.ALIVE in output) and output.endswith("0 passed, 1 failed\n"), output
 
 
 def terms_led():
@@ -265,11 +265,11 @@ def test_who_is_refused_votes_and_a_leader_with_a_quorum_stays():
     harmless = ("1 2 close-port leader\n4 2 refuse-between leader a\n"
                 "7 1 cut-one-way leader b\n9 1 cut-one-way b leader\n")
     for text, terms in (harmless, 1), (harmless + "11 2 refuse leader\n", 2):
-        said = run(text, patient)
-        if said.startswith("skip"):
-            print(said.splitlines()[0])
+        output = run(text, patient)
+        if output.startswith("skip"):
+            print(output.splitlines()[0])
             return
-        assert said.endswith("1 passed, 0 failed\n"), said
+        assert output.endswith("1 passed, 0 failed\n"), output
         equal(terms, terms_led())
 
 

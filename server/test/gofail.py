@@ -24,7 +24,7 @@ def etcds_name(name: str) -> str:
     return re.sub("_(.)", lambda found: found[1].upper(), name)
 
 
-class Door(BaseHTTPRequestHandler):
+class FailpointHandler(BaseHTTPRequestHandler):
     """GET / lists places, PUT /name has a server panic or sleep there, DELETE /name ends that."""
     points: CrashPoints
     set: Dict[str, str] = {}
@@ -65,7 +65,7 @@ def listen(host: str, port: int) -> ThreadingHTTPServer:
     """The one before may not have ended yet."""
     while True:
         try:
-            return ThreadingHTTPServer((host, port), Door)
+            return ThreadingHTTPServer((host, port), FailpointHandler)
         except OSError:
             time.sleep(0.01)
 
@@ -83,7 +83,7 @@ def serve(host: str, port: int) -> None:
 
 
 def end(*_: object) -> None:
-    os.unlink(Door.points.path)
+    os.unlink(FailpointHandler.points.path)
     os._exit(0)
 
 
@@ -91,11 +91,11 @@ def main() -> None:
     program, *arguments = sys.argv[1:]
     if "GOFAIL_HTTP" in os.environ:
         host, _, port = os.environ["GOFAIL_HTTP"].rpartition(":")
-        Door.points = CrashPoints(tempfile.mkstemp(prefix="raftlab-points-")[1])
-        os.environ.update(Door.points.env)
+        FailpointHandler.points = CrashPoints(tempfile.mkstemp(prefix="raftlab-points-")[1])
+        os.environ.update(FailpointHandler.points.env)
         for each in filter(None, os.environ.get("GOFAIL_FAILPOINTS", "").split(";")):
             place, _, what = each.partition("=")
-            Door.change(place, what)
+            FailpointHandler.change(place, what)
         serve(host, int(port))
     os.execv(program, [program, *arguments])
 

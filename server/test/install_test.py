@@ -94,7 +94,7 @@ def test_uninstall_ends_the_service_of_this_place():
     equal([], uninstall(ours=False, other=PACKAGED))
 
 
-def test_uninstall_hands_the_service_to_the_package():
+def test_uninstall_leaves_the_service_to_the_package():
     equal(["disable", "daemon-reload", "enable", "start"], uninstall(other=PACKAGED))
     equal(["disable", "daemon-reload", "enable"], uninstall(other=PACKAGED, active="inactive"))
     equal(["disable", "daemon-reload"], uninstall(other=PACKAGED, enabled="disabled", active="inactive"))
@@ -110,8 +110,8 @@ def test_manual_pages_have_each_flag():
 
 def test_what_is_not_built_is_left_out():
     with tempfile.TemporaryDirectory(prefix="raftlab-") as stage:
-        said = run("sh", "server/install.sh", stage, stage, "/usr", "etcd", "etcdutl")
-        assert said.endswith(": etcd etcdutl\n"), said
+        output = run("sh", "server/install.sh", stage, stage, "/usr", "etcd", "etcdutl")
+        assert output.endswith(": etcd etcdutl\n"), output
         equal([], files(stage))
 
 

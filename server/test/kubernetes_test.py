@@ -15,7 +15,7 @@ import sys
 import tempfile
 
 import testlib
-from etcd_tests.run import ALONE
+from etcd_tests.run import UNSHARE
 from testlib import OURS, ROOT, Server, equal, until
 
 FOLDER = os.path.join(ROOT, "build", "kubernetes")
@@ -24,9 +24,9 @@ CONFIG = {
     "clusters": [{"name": "c", "cluster": {"server": "https://%s:6443" % ADDRESS, "insecure-skip-tls-verify": True}}],
     "users": [{"name": "u", "user": {"token": "secret"}}],
     "contexts": [{"name": "x", "context": {"cluster": "c", "user": "u"}}], "current-context": "x"}
-ROOM = {"cpu": "64", "memory": "64Gi", "pods": "500"}
+CAPACITY = {"cpu": "64", "memory": "64Gi", "pods": "500"}
 NODE = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "node"},
-        "status": {"capacity": ROOM, "allocatable": ROOM, "conditions": [{"type": "Ready", "status": "True"}]}}
+        "status": {"capacity": CAPACITY, "allocatable": CAPACITY, "conditions": [{"type": "Ready", "status": "True"}]}}
 
 
 class Kubernetes:
@@ -117,15 +117,15 @@ def bring():
 
 
 def main():
-    if "alone" in sys.argv:
-        sys.argv.remove("alone")
+    if "unshared" in sys.argv:
+        sys.argv.remove("unshared")
         subprocess.run(["ip", "address", "add", ADDRESS + "/32", "dev", "lo"], check=True)
         testlib.main(globals())
-    reason = subprocess.run([*ALONE, "true"], capture_output=True, text=True).stderr.strip() or bring()
+    reason = subprocess.run([*UNSHARE, "true"], capture_output=True, text=True).stderr.strip() or bring()
     if reason:
         print("skip Kubernetes: %s\n0 passed, 0 failed" % reason)
     else:
-        os.execvp(ALONE[0], [*ALONE, sys.executable, "-B", *sys.argv, "alone"])
+        os.execvp(UNSHARE[0], [*UNSHARE, sys.executable, "-B", *sys.argv, "unshared"])
 
 
 if __name__ == "__main__":

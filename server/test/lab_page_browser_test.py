@@ -29,8 +29,8 @@ def wait_for(browser, sentences):
 def test_another_leads_when_the_page_has_lost_its_member():
     try:
         module = playwright()
-    except Absent as why:
-        print("skip: the page in a browser: %s" % why)
+    except Absent as reason:
+        print("skip: the page in a browser: %s" % reason)
         return
     members = [Member(name) for name in "abc"]
     try:

@@ -79,13 +79,13 @@ def test_whole_cluster_at_one_member():
             index = int(a.status()["raftIndex"])
             untold = {ids["a"], ids["b"]}
 
-            def tells(event):
+            def shows_the_entry(event):
                 if event.get("entry") == index:
                     equal(("put", "swordfish", "marlin"), (event["does"], event["key"], event["value"]))
                     untold.discard(event["id"])
                 return not untold
 
-            seen.wait_for(tells, "no entry")
+            seen.wait_for(shows_the_entry, "no entry")
             for name in "ab":
                 seen.wait_for(lambda e, name=name: e["id"] == ids[name] and e.get("applied", 0) >= index
                               if "id" in e else False, "not applied")

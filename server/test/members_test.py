@@ -156,7 +156,7 @@ def test_who_joins_gets_what_the_log_has_no_more():
         equal(1, len(hashes), hashes)
 
 
-def test_the_log_says_why_a_member_is_not_reached():
+def test_the_log_explains_an_unreachable_member():
     nowhere = "http://127.0.0.1:%d" % testlib.free_port()
     no_name = "x" * 64 + ".invalid"  # as it is too long, nobody has to be asked, who may not be there
     others = {"gone": nowhere, "unknown": "http://%s:1" % no_name}
@@ -195,11 +195,11 @@ def test_members_page():
         equal(405, s.http("POST", "/members", port=s.peer_port)[0])
 
 
-def refused(member_args, why):
+def refused(member_args, reason):
     """Such a member does not start, and says why."""
     with Member(*member_args, wait=False) as s:
         equal(1, s.proc.wait(testlib.PATIENCE), s.log_text())
-        assert why in s.log_text(), s.log_text()
+        assert reason in s.log_text(), s.log_text()
 
 
 def test_who_does_not_fit_is_refused():

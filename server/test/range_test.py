@@ -69,9 +69,9 @@ def test_all_options_together():
 
                     def ask(server, requests=requests):
                         with h2.Connection(server.port) as c:
-                            alone = list(one_by_one(c, "Range", requests))
-                        equal(alone, in_one_txn(server, requests), requests[0])
-                        return alone
+                            separately = list(one_by_one(c, "Range", requests))
+                        equal(separately, in_one_txn(server, requests), requests[0])
+                        return separately
                     both.same("%s %s %s" % (target, order, options), ask)
 
 

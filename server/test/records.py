@@ -26,8 +26,8 @@ def real_version() -> str:
     """The version of the real etcd that may be asked; "" if none may."""
     if GATE or not os.path.exists(REAL):
         return ""
-    said = subprocess.run([REAL, "--version"], stdout=subprocess.PIPE, text=True, check=False).stdout
-    found = re.search(r"etcd Version: (\S+)", said)
+    output = subprocess.run([REAL, "--version"], stdout=subprocess.PIPE, text=True, check=False).stdout
+    found = re.search(r"etcd Version: (\S+)", output)
     return found.group(1) if found else ""
 
 

@@ -72,15 +72,15 @@ def watched(m):
     return m
 
 
-def kept_out(m, others, why="cluster ID mismatch"):
+def kept_out(m, others, reason="cluster ID mismatch"):
     """The logs say so, at both ends, and nobody takes it for healthy."""
     for one in (m, *others):
-        until(lambda one=one: why in one.log() and "--initial-cluster-state=existing" in one.log(), "no word of it")
+        until(lambda one=one: reason in one.log() and "--initial-cluster-state=existing" in one.log(), "no word of it")
     try:
-        said = urllib.request.urlopen(m.metrics + "/health").read()
+        body = urllib.request.urlopen(m.metrics + "/health").read()
     except urllib.error.HTTPError as e:
-        said = e.read()
-    equal("false", json.loads(said)["health"])
+        body = e.read()
+    equal("false", json.loads(body)["health"])
     assert "ready to serve" not in m.log()
 
 
@@ -124,7 +124,7 @@ def test_all_restored():
         equal("1", m.get("k"))
 
 
-def one_restored(why, *flags):
+def one_restored(reason, *flags):
     with same_flags() as c:
         start(c)
         a, b, lost = c.members
@@ -134,7 +134,7 @@ def one_restored(why, *flags):
         c.make_lead(b)  # raft notices a lost log only as long as the same member leads
         restore(watched(lost), snapshot, *flags)
         lost.start(others=c.members)
-        kept_out(lost, (a, b), why)
+        kept_out(lost, (a, b), reason)
         a.put("k", "last")
         equal("last", b.get("k"))
 
@@ -147,7 +147,7 @@ def test_one_restored_with_a_token():
     one_restored(BY_LOG, *TOKEN)
 
 
-def two_restored(why, *flags, lost=False):
+def two_restored(reason, *flags, lost=False):
     """The third one has its old data, or none."""
     with same_flags() as c:
         start(c)
@@ -163,7 +163,7 @@ def two_restored(why, *flags, lost=False):
         if lost:
             shutil.rmtree(third.dir)
         third.start(others=c.members)
-        kept_out(third, (a, b), why)
+        kept_out(third, (a, b), reason)
         equal("1", b.get("k"))
 
 
@@ -190,11 +190,11 @@ def test_no_new_cluster_is_forced_from_a_removed_member_or_a_learner():
         c.make_lead(removed)
         c.remove(removed, by=removed)
         removed.proc.wait(testlib.PATIENCE)
-        for m, why in ((removed, "was removed from its cluster"), (learner, "is a learner")):
+        for m, reason in ((removed, "was removed from its cluster"), (learner, "is a learner")):
             m.flags = ["--force-new-cluster"]
             m.start()
             equal(1, m.proc.wait(testlib.PATIENCE))
-            assert why in m.log().splitlines()[-1] and "Keep its data directory" in m.log(), m.log()[-1000:]
+            assert reason in m.log().splitlines()[-1] and "Keep its data directory" in m.log(), m.log()[-1000:]
             subprocess.run([BIN + "/etcdctl", "snapshot", "save", m.dir + ".db", "--data-dir=" + m.dir], check=True,
                            capture_output=True)
 

@@ -24,7 +24,7 @@ class Systemd:
         self.socket.settimeout(PATIENCE)
         self.env = {"NOTIFY_SOCKET": "@" + path if abstract else path}
 
-    def heard(self):
+    def receive(self):
         return self.socket.recv(1000).decode()
 
     def __enter__(self):
@@ -37,11 +37,11 @@ class Systemd:
 
 def ready_when_it_serves_and_stopping(abstract):
     with Systemd(abstract) as systemd, Server(env=systemd.env, wait=False) as server:
-        equal("READY=1", systemd.heard())
+        equal("READY=1", systemd.receive())
         # at once, without a second try
         equal(200, server.put("k", "v")[0])
         server.proc.terminate()
-        equal("STOPPING=1", systemd.heard())
+        equal("STOPPING=1", systemd.receive())
         equal(0, server.proc.wait(PATIENCE))
 
 
@@ -55,12 +55,12 @@ def test_the_same_to_an_abstract_socket():
 
 def test_watchdog_hears_of_us_when_it_asks():
     with Systemd() as systemd, Server(env={**systemd.env, "WATCHDOG_USEC": "300000"}, wait=False) as server:
-        equal(["READY=1"] + 3 * ["WATCHDOG=1"], [systemd.heard() for _ in range(4)])
+        equal(["READY=1"] + 3 * ["WATCHDOG=1"], [systemd.receive() for _ in range(4)])
         server.proc.terminate()
-        said = systemd.heard()
-        while said == "WATCHDOG=1":
-            said = systemd.heard()
-        equal("STOPPING=1", said)
+        state = systemd.receive()
+        while state == "WATCHDOG=1":
+            state = systemd.receive()
+        equal("STOPPING=1", state)
 
 
 def test_who_cannot_start_is_not_ready():
@@ -68,7 +68,7 @@ def test_who_cannot_start_is_not_ready():
         assert server.proc.wait(PATIENCE) != 0
         systemd.socket.setblocking(False)
         try:
-            raise AssertionError(systemd.heard())
+            raise AssertionError(systemd.receive())
         except BlockingIOError:
             pass
 

@@ -230,7 +230,7 @@ static inline struct client *client_open(const char *service, const char *name)
 	return c;
 }
 
-static inline void client_say(struct client *c, const char *text)
+static inline void client_write(struct client *c, const char *text)
 {
 	size_t len;
 	uint8_t *message = encode(c->st.method, text, &len);
@@ -257,7 +257,7 @@ static inline struct answer *client_take(struct client *c)
 }
 
 /* Returns: the next answer, or why the stream has ended. */
-static inline const char *client_hear(struct client *c)
+static inline const char *client_read(struct client *c)
 {
 	struct answer *a = client_take(c);
 
@@ -269,7 +269,7 @@ static inline const char *client_hear(struct client *c)
 	return text;
 }
 
-#define HEAR(want, client) EXPECT_JSON(want, client_hear(client))
+#define EXPECT_READ(want, client) EXPECT_JSON(want, client_read(client))
 
 /* Pauses or resumes the client's reading. */
 static inline void client_set_full(struct client *c, bool full)

@@ -38,7 +38,7 @@ static struct {
 } refused;
 
 static atomic_bool interrupting;
-static _Thread_local uint32_t chance = 1;
+static _Thread_local uint32_t rng = 1;
 
 void testdisk_refuse(const char *path, off_t from, off_t to, int err)
 {
@@ -61,9 +61,9 @@ bool testdisk_interrupted(void)
 {
 	if (!interrupting)
 		return false;
-	chance = chance * 1103515245 + 12345;
+	rng = rng * 1103515245 + 12345;
 	errno = EINTR;
-	return chance >> 30 & 1;
+	return rng >> 30 & 1;
 }
 
 /* How much of [off, off + len) is written. Returns: false, and errno, if nothing is. */
@@ -222,13 +222,13 @@ __attribute__((visibility("default"))) ssize_t writev(int fd, const struct iovec
 
 __attribute__((visibility("default"))) int fallocate(int fd, int mode, off_t off, off_t len)
 {
-	size_t room = (size_t)len;
+	size_t accepted = (size_t)len;
 
-	if (!taken(fd, off, &room))
+	if (!taken(fd, off, &accepted))
 		return -1;
 	if (mode & FALLOC_FL_ZERO_RANGE)
 		renewed(fd, off, off + len);
-	if (room == (size_t)len)
+	if (accepted == (size_t)len)
 		return (int)syscall(SYS_fallocate, fd, mode, off, len);
 	errno = refused.err;
 	return -1;

@@ -68,8 +68,8 @@ class Shown:
     def leader(self, among):
         """The member among these that says that it leads."""
         for name in among:
-            said = self.ctl(name, "endpoint", "status", "-w", "json")
-            status = json.loads(said)[0]["Status"] if said else {}
+            output = self.ctl(name, "endpoint", "status", "-w", "json")
+            status = json.loads(output)[0]["Status"] if output else {}
             if status.get("leader", 0) == status.get("header", {}).get("member_id"):
                 return name
         return ""
@@ -103,9 +103,9 @@ def test_the_leader_is_killed_and_comes_back():
             others = "abc".replace(old, "")
             until(lambda: shown.leader(others), "no other leads")
             until(lambda: "LEADS in term" in shown.text()[before:], "it does not say so")
-            said = shown.text()[before:]
-            assert f"is refused by {old}, whose process must have ended" in said, said
-            assert "asks at once who would vote for it" in said and "times out in term" not in said, said
+            output = shown.text()[before:]
+            assert f"is refused by {old}, whose process must have ended" in output, output
+            assert "asks at once who would vote for it" in output and "times out in term" not in output, output
             equal(["down", "-", "-", "-"], shown.status()[old])
             until(lambda: shown.ctl(others[0], "put", "k", "2"), "two cannot write")
             shown.type("start")

@@ -26,9 +26,9 @@ def ask(port, path, fields, body=""):
     conn = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
     conn.request("POST", path, body, fields)
     answer = conn.getresponse()
-    said = answer.status, answer.read().decode().strip()
+    result = answer.status, answer.read().decode().strip()
     conn.close()
-    return said
+    return result
 
 
 def test_tokens():

@@ -68,8 +68,8 @@ static const char *told(const struct rpc_service *service, const struct rpc_meth
 		return ask_bytes(m->name, "", 0);
 	static char text[sizeof((struct client *)0)->end];
 	struct client *c = client_open(service->name, m->name);
-	client_say(c, "{}");
-	strcpy(text, client_hear(c));
+	client_write(c, "{}");
+	strcpy(text, client_read(c));
 	client_close(c);
 	return text;
 }
@@ -144,8 +144,8 @@ TEST(access_of_root)
 	ASK("{}", "MoveLeader", lead);
 	free(lead);
 	struct client *c = client_open("etcdserverpb.Maintenance", "Snapshot");
-	client_say(c, "{}");
-	EXPECT(strstr(client_hear(c), "blob"));
+	client_write(c, "{}");
+	EXPECT(strstr(client_read(c), "blob"));
 	client_close(c);
 	teardown();
 }
@@ -157,8 +157,8 @@ static void expect_refused(
 {
 	struct client *c = client_open(service, name);
 
-	client_say(c, request);
-	const char *got = client_hear(c);
+	client_write(c, request);
+	const char *got = client_read(c);
 	if (!strstr(got, want))
 		FAIL("%s %s: %s", name, request, got);
 	client_close(c);
@@ -212,26 +212,26 @@ TEST(access_that_a_watch_loses)
 	make_users();
 	login("u");
 	struct client *c = client_open("etcdserverpb.Watch", "Watch");
-	client_say(c, "{`create_request`:{`key`:'r'}}");
-	HEAR("{`created`:true}", c);
-	client_say(c, "{`create_request`:{`key`:'b'}}");
-	HEAR("{`watch_id`:`1`,`created`:true}", c);
+	client_write(c, "{`create_request`:{`key`:'r'}}");
+	EXPECT_READ("{`created`:true}", c);
+	client_write(c, "{`create_request`:{`key`:'b'}}");
+	EXPECT_READ("{`watch_id`:`1`,`created`:true}", c);
 	ask_as_root("Put", "{`key`:'r'}");
-	EXPECT(strstr(client_hear(c), "events"));
+	EXPECT(strstr(client_read(c), "events"));
 	ask_as_root("RoleRevokePermission", "{`role`:`some`,`key`:'r'}");
 	ask_as_root("Put", "{`key`:'r',`value`:'1'}");
-	HEAR("{`canceled`:true,`cancel_reason`:`rpc error: code = PermissionDenied desc = "
-	     "etcdserver: permission denied`}",
+	EXPECT_READ("{`canceled`:true,`cancel_reason`:`rpc error: code = PermissionDenied desc = "
+		    "etcdserver: permission denied`}",
 		c);
 	ask_as_root("Put", "{`key`:'r',`value`:'2'}");
 	ask_as_root("Put", "{`key`:'b'}");
-	EXPECT(strstr(client_hear(c), "\"watch_id\":\"1\",\"events\""));
+	EXPECT(strstr(client_read(c), "\"watch_id\":\"1\",\"events\""));
 	/* of the watches that are left, progress is told */
-	client_say(c, "{`progress_request`:{}}");
-	HEAR("{`watch_id`:`-1`}", c);
+	client_write(c, "{`progress_request`:{}}");
+	EXPECT_READ("{`watch_id`:`-1`}", c);
 	ask_as_root("UserDelete", "{`name`:`u`}");
 	ask_as_root("Put", "{`key`:'b'}");
-	EXPECT(strstr(client_hear(c), "permission denied"));
+	EXPECT(strstr(client_read(c), "permission denied"));
 	client_close(c);
 	teardown();
 }
@@ -243,12 +243,12 @@ TEST(access_that_a_watch_keeps)
 	make_users();
 	login("u");
 	struct client *c = client_open("etcdserverpb.Watch", "Watch");
-	client_say(c, "{`create_request`:{`key`:'r'}}");
-	HEAR("{`created`:true}", c);
+	client_write(c, "{`create_request`:{`key`:'r'}}");
+	EXPECT_READ("{`created`:true}", c);
 	ask_as_root("UserChangePassword", "{`name`:`u`,`password`:`q`}");
 	ASK("etcdserver: invalid auth token", "Range", "{`key`:'r'}");
 	ask_as_root("Put", "{`key`:'r'}");
-	EXPECT(strstr(client_hear(c), "events"));
+	EXPECT(strstr(client_read(c), "events"));
 	client_close(c);
 	teardown();
 }
@@ -258,11 +258,11 @@ TEST(access_of_a_watch_without_a_token)
 {
 	setup(NULL);
 	struct client *c = client_open("etcdserverpb.Watch", "Watch");
-	client_say(c, "{`create_request`:{`key`:'r'}}");
-	HEAR("{`created`:true}", c);
+	client_write(c, "{`create_request`:{`key`:'r'}}");
+	EXPECT_READ("{`created`:true}", c);
 	make_users();
 	ask_as_root("Put", "{`key`:'r'}");
-	EXPECT(strstr(client_hear(c), "user name is empty"));
+	EXPECT(strstr(client_read(c), "user name is empty"));
 	client_close(c);
 	teardown();
 }
@@ -275,14 +275,14 @@ TEST(access_that_an_observer_loses)
 		"{`name`:`some`,`perm`:{`permType`:`READWRITE`,`key`:'n',`range_end`:'o'}}");
 	login("u");
 	struct client *c = client_open("v3electionpb.Election", "Observe");
-	client_say(c, "{`name`:'n'}");
+	client_write(c, "{`name`:'n'}");
 	struct client *leader = client_open("v3electionpb.Election", "Campaign");
-	client_say(leader, "{`name`:'n',`value`:'1'}");
-	EXPECT(strstr(client_hear(leader), "leader"));
-	EXPECT(strstr(client_hear(c), "kv"));
+	client_write(leader, "{`name`:'n',`value`:'1'}");
+	EXPECT(strstr(client_read(leader), "leader"));
+	EXPECT(strstr(client_read(c), "kv"));
 	ask_as_root("UserRevokeRole", "{`name`:`u`,`role`:`some`}");
 	ask_as_root("DeleteRange", "{`key`:'n',`range_end`:'o'}");
-	EXPECT_STR_EQ("", client_hear(c)); /* it ends without a word, as etcd's */
+	EXPECT_STR_EQ("", client_read(c)); /* it ends without a word, as etcd's */
 	client_close(leader);
 	client_close(c);
 	teardown();
@@ -295,14 +295,14 @@ TEST(access_to_keep_a_lease_alive)
 	ask_as_root("LeaseGrant", "{`ID`:`7`,`TTL`:`1000`}");
 	login("u");
 	struct client *c = client_open("etcdserverpb.Lease", "LeaseKeepAlive");
-	client_say(c, "{`ID`:`7`}");
-	HEAR("{`ID`:`7`,`TTL`:`1000`}", c);
+	client_write(c, "{`ID`:`7`}");
+	EXPECT_READ("{`ID`:`7`,`TTL`:`1000`}", c);
 	ASK("{}", "Put", "{`key`:'b',`lease`:`7`}");
-	client_say(c, "{`ID`:`7`}");
-	HEAR("{`ID`:`7`,`TTL`:`1000`}", c);
+	client_write(c, "{`ID`:`7`}");
+	EXPECT_READ("{`ID`:`7`,`TTL`:`1000`}", c);
 	ask_as_root("RoleRevokePermission", "{`role`:`some`,`key`:'b'}");
-	client_say(c, "{`ID`:`7`}");
-	HEAR(DENIED, c);
+	client_write(c, "{`ID`:`7`}");
+	EXPECT_READ(DENIED, c);
 	client_close(c);
 	teardown();
 }
@@ -358,7 +358,7 @@ TEST(access_of_puts_in_a_txn)
 }
 
 /* Who may not write cannot stop all others from it by asking for too much. */
-TEST(access_to_the_last_room)
+TEST(access_is_checked_before_the_quota)
 {
 	setup(NULL);
 	make_users();

@@ -15,11 +15,11 @@ static bool is_scheme(struct item p)
 	return p.len == SCHEME_LEN && strncasecmp(p.at, scheme, SCHEME_LEN) == 0;
 }
 
-char *bearer_token(const char *said)
+char *bearer_token(const char *field)
 {
-	if (!said)
+	if (!field)
 		return NULL;
-	struct item all = item_trimmed(said, strlen(said));
+	struct item all = item_trimmed(field, strlen(field));
 	size_t word = strcspn(all.at, blanks);
 	/* the word alone is no scheme, and no token that anybody has */
 	if (word < all.len && is_scheme((struct item){all.at, word}))

@@ -13,7 +13,7 @@
 /* These return a malloc'd token. */
 
 /* bearer_token parses an authorization or token field. For NULL it returns NULL. */
-char *bearer_token(const char *said);
+char *bearer_token(const char *field);
 
 /* bearer_of_protocols reads a list of websocket protocols, in which the token follows "Bearer".
  * *protocol (malloc'd) is that word as the client wrote it. The answer must name it, because a

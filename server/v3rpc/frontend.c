@@ -15,7 +15,7 @@ enum {
 	/* How long clients may take to read what was said last. */
 	LINGER_MS = 200,
 	/* How often it is looked whether a token is known by now; and for how long. */
-	TOKEN_LOOK_NS = 1000000,
+	TOKEN_POLL_NS = 1000000,
 };
 #define TOKEN_WAIT_NS (5 * NET_SECOND_NS)
 
@@ -41,14 +41,14 @@ void frontend_call_begin(struct frontend_call *c)
 }
 
 /* A client with a token of another member may be here before the token is: as etcd, we wait. */
-static void look_for_token(struct net_timer *later)
+static void poll_token(struct net_timer *later)
 {
 	struct frontend_call *c = container_of(later, struct frontend_call, later);
 	struct net *net = c->frontend->http.conns.net;
 
 	if (net_now(net) < c->latest_ns &&
 		auth_calls_token_pending(c->frontend->server, c->call.token))
-		net_timer_set(net, later, net_now(net) + TOKEN_LOOK_NS);
+		net_timer_set(net, later, net_now(net) + TOKEN_POLL_NS);
 	else
 		c->known(c);
 }
@@ -56,9 +56,9 @@ static void look_for_token(struct net_timer *later)
 void frontend_call_await_token(struct frontend_call *c, void (*known)(struct frontend_call *c))
 {
 	c->known = known;
-	c->later = (struct net_timer){.run = look_for_token};
+	c->later = (struct net_timer){.run = poll_token};
 	c->latest_ns = net_now(c->frontend->http.conns.net) + TOKEN_WAIT_NS;
-	look_for_token(&c->later);
+	poll_token(&c->later);
 }
 
 static void start(struct frontend_call *c)
@@ -98,11 +98,11 @@ void frontend_unbuffer(struct rpc_frontend *f, size_t len)
 
 int64_t frontend_timeout_unit(char unit)
 {
-	static const char letters[] = "HMSmun";
+	static const char units[] = "HMSmun";
 	static const int64_t ns[] = {3600000000000, 60000000000, 1000000000, 1000000, 1000, 1};
-	const char *found = unit ? strchr(letters, unit) : NULL;
+	const char *found = unit ? strchr(units, unit) : NULL;
 
-	return found ? ns[found - letters] : 0;
+	return found ? ns[found - units] : 0;
 }
 
 /* --- beginning and end ------------------------------------------------------------------- */

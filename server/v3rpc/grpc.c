@@ -35,7 +35,7 @@ static char *encode_text(const char *text)
 	return out;
 }
 
-static void say(struct grpc_status *st, enum rpc_code code, const char *text)
+static void set_status(struct grpc_status *st, enum rpc_code code, const char *text)
 {
 	snprintf(st->code, sizeof st->code, "%d", (int)code);
 	st->fields[0] = (struct http_field){"grpc-status", st->code};
@@ -58,7 +58,7 @@ static void respond_with(struct http_exchange *x, const struct grpc_status *st)
 void grpc_finish(struct http_exchange *x, const struct rpc_method *m, struct grpc_status *st,
 	enum rpc_code code, const char *text)
 {
-	say(st, code, text);
+	set_status(st, code, text);
 	/* If all of an answer is one head, gRPC's retry policy and proxies make the call again
 	 * after UNAVAILABLE. Behind a head of its own the status is the last word. */
 	if (code == RPC_CODE_UNAVAILABLE && !rpc_repeatable(m) && !x->responded)
@@ -82,7 +82,7 @@ __attribute__((format(printf, 3, 4))) static void refuse(
 	va_start(args, format);
 	vsnprintf(text, sizeof text, format, args);
 	va_end(args);
-	say(&st, code, text);
+	set_status(&st, code, text);
 	respond_with(x, &st);
 	free(st.text);
 }

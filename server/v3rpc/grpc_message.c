@@ -9,7 +9,7 @@
 
 enum {
 	FLAG_COMPRESSED = 1,
-	KEPT = 4096, /* a buffer that may stay with a stream that rests */
+	IDLE_BUFFER_MAX_BYTES = 4096, /* a buffer that may stay with a stream that rests */
 };
 
 /* Of libisal's formats; what HTTP calls deflate is zlib's. */
@@ -41,7 +41,7 @@ static void forget_read(struct rpc_frontend *f, struct grpc_inflow *in)
 		return;
 	frontend_unbuffer(f, in->counted);
 	in->counted = 0;
-	if (in->raw.cap > KEPT)
+	if (in->raw.cap > IDLE_BUFFER_MAX_BYTES)
 		strbuf_free(&in->raw);
 }
 

@@ -53,14 +53,14 @@ static Etcdserverpb__RequestOp *del(ProtobufCBinaryData key, ProtobufCBinaryData
 }
 
 /* A transaction with room for so many operations in each branch. */
-static Etcdserverpb__RequestOp *txn(size_t room)
+static Etcdserverpb__RequestOp *txn(size_t cap)
 {
 	Etcdserverpb__RequestOp *op = op_of(ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_TXN);
 	Etcdserverpb__TxnRequest *t = arena_alloc(&arena, sizeof *t);
 
 	etcdserverpb__txn_request__init(t);
-	t->success = arena_alloc(&arena, room * sizeof *t->success + 1);
-	t->failure = arena_alloc(&arena, room * sizeof *t->failure + 1);
+	t->success = arena_alloc(&arena, cap * sizeof *t->success + 1);
+	t->failure = arena_alloc(&arena, cap * sizeof *t->failure + 1);
 	op->request_txn = t;
 	return op;
 }

@@ -74,7 +74,7 @@ RPC_READ(lease_forward_read_renewal)
 
 /* --- time to live ------------------------------------------------------------------------- */
 
-struct question {
+struct ttl_request {
 	struct etcdserver *server;
 	struct rpc_call *asker;
 	int64_t lease;
@@ -84,7 +84,7 @@ struct question {
 	uint8_t *body;
 };
 
-static void end(struct question *q, enum rpc_error error)
+static void end(struct ttl_request *q, enum rpc_error error)
 {
 	struct rpc_call *call = q->asker;
 
@@ -94,7 +94,7 @@ static void end(struct question *q, enum rpc_error error)
 	call->done(call);
 }
 
-static void read_here(struct question *q);
+static void read_here(struct ttl_request *q);
 
 /* Returns: the leader's answer, in arena; NULL if it makes no sense. */
 static Etcdserverpb__LeaseTimeToLiveResponse *read_answer(
@@ -109,7 +109,7 @@ static Etcdserverpb__LeaseTimeToLiveResponse *read_answer(
 }
 
 /* Passes the leader's answer on, with the header of this member. 404: there is no such lease. */
-static void reply(struct question *q, const struct rafthttp_request *theirs)
+static void reply(struct ttl_request *q, const struct rafthttp_request *theirs)
 {
 	Etcdserverpb__LeaseTimeToLiveResponse unknown =
 		ETCDSERVERPB__LEASE_TIME_TO_LIVE_RESPONSE__INIT;
@@ -131,7 +131,7 @@ static void reply(struct question *q, const struct rafthttp_request *theirs)
 
 static void leader_answered(struct forward *f)
 {
-	struct question *q = container_of(f, struct question, forward);
+	struct ttl_request *q = container_of(f, struct ttl_request, forward);
 
 	if (f->error != RPC_OK)
 		end(q, f->error);
@@ -141,7 +141,7 @@ static void leader_answered(struct forward *f)
 		reply(q, &f->req);
 }
 
-static void ask_leader(struct question *q)
+static void ask_leader(struct ttl_request *q)
 {
 	Leasepb__LeaseInternal outer = LEASEPB__LEASE_INTERNAL__INIT;
 
@@ -157,7 +157,7 @@ static void ask_leader(struct question *q)
 
 static void was_read(struct rpc_call *here)
 {
-	struct question *q = container_of(here, struct question, here);
+	struct ttl_request *q = container_of(here, struct ttl_request, here);
 
 	if (here->error == RPC_NOT_LEADER) {
 		ask_leader(q);
@@ -168,7 +168,7 @@ static void was_read(struct rpc_call *here)
 	end(q, here->error);
 }
 
-static void read_here(struct question *q)
+static void read_here(struct ttl_request *q)
 {
 	q->here = rpc_call_again(q->asker, was_read);
 	etcdserver_read(q->server, &q->here, q->read, lease_forward_here(q->server));
@@ -177,8 +177,8 @@ static void read_here(struct question *q)
 void lease_forward_time_to_live(
 	struct etcdserver *s, struct rpc_call *call, int64_t lease, rpc_read *read)
 {
-	struct question *q = xcalloc(1, sizeof *q);
+	struct ttl_request *q = xcalloc(1, sizeof *q);
 
-	*q = (struct question){.server = s, .asker = call, .lease = lease, .read = read};
+	*q = (struct ttl_request){.server = s, .asker = call, .lease = lease, .read = read};
 	read_here(q);
 }

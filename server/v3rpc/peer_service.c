@@ -16,12 +16,12 @@
 #define ANSWER_NS NET_SECOND_NS
 enum { REQUEST_MAX = 1 << 16 };
 
-struct asked {
+struct peer_request {
 	struct frontend_call call; /* first */
 	struct http_exchange *x;   /* NULL: who asked has gone */
 	char cluster[17];          /* the id of ours, as etcd writes it */
 	struct strbuf body;
-	enum asked_for { RENEW, TIME, PROMOTE, HASH, DOWNGRADE } what;
+	enum request_kind { RENEW, TIME, PROMOTE, HASH, DOWNGRADE } what;
 	uint64_t id; /* to be promoted */
 	char *token; /* of who wants that; NULL: not said */
 	Leasepb__LeaseInternal *inner;
@@ -29,7 +29,7 @@ struct asked {
 };
 
 /* Ownership: data is malloc'd, and goes. */
-static void respond(struct asked *a, int status, const char *type, void *data, size_t len)
+static void respond(struct peer_request *a, int status, const char *type, void *data, size_t len)
 {
 	const struct http_field fields[] = {
 		{"Content-Type", type}, {"X-Etcd-Cluster-ID", a->cluster}};
@@ -37,14 +37,14 @@ static void respond(struct asked *a, int status, const char *type, void *data, s
 	http_answer(a->x, status, fields, 2, data, len);
 }
 
-static void refuse(struct asked *a, int status, const char *why)
+static void refuse(struct peer_request *a, int status, const char *reason)
 {
-	char *line = xasprintf("%s\n", why);
+	char *line = xasprintf("%s\n", reason);
 
 	respond(a, status, "text/plain; charset=utf-8", line, strlen(line));
 }
 
-static void free_asked(struct asked *a)
+static void free_request(struct peer_request *a)
 {
 	leasepb__lease_internal__free_unpacked(a->inner, NULL);
 	strbuf_free(&a->body);
@@ -54,14 +54,14 @@ static void free_asked(struct asked *a)
 
 /* --- answers ------------------------------------------------------------------------------ */
 
-static void respond_members(struct asked *a)
+static void respond_members(struct peer_request *a)
 {
 	char *list = membership_json(etcdserver_membership(a->call.frontend->server));
 
 	respond(a, 200, "application/json", list, strlen(list));
 }
 
-static void respond_lease(struct asked *a)
+static void respond_lease(struct peer_request *a)
 {
 	Leasepb__LeaseInternal outer = LEASEPB__LEASE_INTERNAL__INIT;
 	const struct rpc_call *c = &a->call.call;
@@ -86,7 +86,7 @@ static void respond_lease(struct asked *a)
 	respond(a, 200, "application/protobuf", data, len);
 }
 
-static void respond_hash(struct asked *a)
+static void respond_hash(struct peer_request *a)
 {
 	const struct rpc_call *c = &a->call.call;
 	Etcdserverpb__HashKVResponse *r =
@@ -101,7 +101,7 @@ static void respond_hash(struct asked *a)
 
 /* The asker is a member of an older version that wants to join. If it hears of a downgrade it wants
  * the cluster to speak the newer version still, otherwise its own (etcd's allowedVersionRange). */
-static void respond_downgrade(struct asked *a)
+static void respond_downgrade(struct peer_request *a)
 {
 	struct membership *m = etcdserver_membership(a->call.frontend->server);
 	char target[16], now[16];
@@ -113,7 +113,7 @@ static void respond_downgrade(struct asked *a)
 }
 
 /* The statuses and their words are etcd's, which others know again. */
-static void respond_error(struct asked *a, enum rpc_error error)
+static void respond_error(struct peer_request *a, enum rpc_error error)
 {
 	static const struct {
 		enum rpc_error error;
@@ -147,7 +147,7 @@ static void respond_error(struct asked *a, enum rpc_error error)
 
 static void on_answer(struct net_task *task)
 {
-	struct asked *a = container_of(task, struct asked, call.answered);
+	struct peer_request *a = container_of(task, struct peer_request, call.answered);
 	struct rpc_call *c = &a->call.call;
 
 	if (!a->x)
@@ -166,14 +166,14 @@ static void on_answer(struct net_task *task)
 	free(c->rewritten);
 	a->begun = false;
 	if (!a->x)
-		free_asked(a);
+		free_request(a);
 }
 
 /* --- requests ------------------------------------------------------------------------------ */
 
 static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 {
-	struct asked *a = x->state;
+	struct peer_request *a = x->state;
 
 	http_taken(x, len);
 	if (x->finished)
@@ -184,14 +184,14 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 		strbuf_append(&a->body, data, len);
 }
 
-static void begin(struct asked *a)
+static void begin(struct peer_request *a)
 {
 	a->begun = true;
 	a->call.answered.run = on_answer;
 	frontend_call_begin(&a->call);
 }
 
-static void ask_hash(struct asked *a)
+static void ask_hash(struct peer_request *a)
 {
 	json_t *object = json_loadb(a->body.data ? a->body.data : "", a->body.len, 0, NULL);
 	int64_t rev = json_integer_value(json_object_get(object, "revision"));
@@ -213,7 +213,7 @@ static void ask_hash(struct asked *a)
  * clients. */
 static void promote_if_allowed(struct frontend_call *call)
 {
-	struct asked *a = (struct asked *)call;
+	struct peer_request *a = (struct peer_request *)call;
 	struct etcdserver *s = call->frontend->server;
 	const struct rpc_method *m = rpc_method_named("etcdserverpb.Cluster", "MemberPromote");
 	enum rpc_error refused = rpc_may_call(s, m, a->token, NULL);
@@ -226,7 +226,7 @@ static void promote_if_allowed(struct frontend_call *call)
 
 static void on_end(struct http_exchange *x)
 {
-	struct asked *a = x->state;
+	struct peer_request *a = x->state;
 	struct etcdserver *s = a->call.frontend->server;
 	struct rpc_call *c = &a->call.call;
 
@@ -265,15 +265,15 @@ static void on_end(struct http_exchange *x)
 
 static void on_closed(struct http_exchange *x)
 {
-	struct asked *a = x->state;
+	struct peer_request *a = x->state;
 
 	a->x = NULL;
 	if (!a->begun)
-		free_asked(a);
+		free_request(a);
 }
 
 /* A member that does not name its cluster is let in, as in etcd. */
-static bool same_cluster(const struct asked *a)
+static bool same_cluster(const struct peer_request *a)
 {
 	const char *cluster = http_field(a->x, "x-etcd-cluster-id");
 
@@ -281,16 +281,16 @@ static bool same_cluster(const struct asked *a)
 }
 
 /* Reads which member is to be promoted; refuses what is no decimal number. */
-static void read_id(struct asked *a, const char *text)
+static void read_id(struct peer_request *a, const char *text)
 {
 	char *end;
 
 	a->id = strtoull(text, &end, 10);
 	if (*text >= '0' && *text <= '9' && !*end)
 		return;
-	char *why = xasprintf("member %s not found in cluster", text);
-	refuse(a, 404, why);
-	free(why);
+	char *reason = xasprintf("member %s not found in cluster", text);
+	refuse(a, 404, reason);
+	free(reason);
 }
 
 bool peer_service_serve(struct rpc_frontend *f, struct http_exchange *x)
@@ -313,11 +313,11 @@ bool peer_service_serve(struct rpc_frontend *f, struct http_exchange *x)
 		!(i == PROMOTE && strncmp(path, pages[i].path, id) == 0))
 		if (++i == sizeof pages / sizeof *pages)
 			return false;
-	struct asked *a = xcalloc(1, sizeof *a);
+	struct peer_request *a = xcalloc(1, sizeof *a);
 	a->call.frontend = f;
 	a->x = x;
 	snprintf(a->cluster, sizeof a->cluster, "%" PRIx64, etcdserver_cluster_id(f->server));
-	a->what = (enum asked_for)i;
+	a->what = (enum request_kind)i;
 	if (i == PROMOTE)
 		a->token = bearer_token(http_field(x, "authorization"));
 	x->handler = &handler;

@@ -8,7 +8,7 @@
 #include "server/base/log.h"
 
 /* A slow call. Only calls of KV have their messages unpacked. */
-struct told {
+struct slow_call {
 	const struct rpc_call *call;
 	ProtobufCMessage *request, *response; /* NULL: malformed; none */
 };
@@ -19,7 +19,7 @@ static ProtobufCMessage *unpack(
 	return data || !len ? protobuf_c_message_unpack(type, NULL, len, data) : NULL;
 }
 
-static bool asks(const struct told *t, const ProtobufCMessageDescriptor *type)
+static bool asks(const struct slow_call *t, const ProtobufCMessageDescriptor *type)
 {
 	return t->call->method->request == type;
 }
@@ -30,7 +30,7 @@ struct stats {
 };
 
 /* The operations that were carried out; of a txn that failed, none. */
-static void reckon_txn(const struct told *t, struct stats *st)
+static void reckon_txn(const struct slow_call *t, struct stats *st)
 {
 	const Etcdserverpb__TxnRequest *r = (const void *)t->request;
 	const Etcdserverpb__TxnResponse *resp = (const void *)t->response;
@@ -44,7 +44,7 @@ static void reckon_txn(const struct told *t, struct stats *st)
 			resp->succeeded ? r->success[i] : r->failure[i]);
 }
 
-static struct stats reckon(const struct told *t)
+static struct stats reckon(const struct slow_call *t)
 {
 	struct stats st = {.answered_bytes = t->response ? (int64_t)t->call->response_len : 0};
 
@@ -76,7 +76,7 @@ static void name_method(const struct rpc_method *m, char *name, size_t size)
 
 void request_stats_tell(const struct rpc_call *call, uint64_t took_ns)
 {
-	struct told t = {.call = call};
+	struct slow_call t = {.call = call};
 	struct stats st = {-1, -1, -1, -1};
 	struct strbuf content = {0};
 	char when[JSON_TEXT_TIME], name[80];

@@ -11,15 +11,15 @@ TEST(watch_that_is_refused_names_no_other)
 {
 	setup(NULL);
 	struct client *c = client_open(WATCH);
-	client_say(c, "{`create_request`:{`key`:'a'}}");
-	HEAR("{`created`:true}", c); /* its id is 0 */
-	client_say(c, "{`create_request`:{`key`:'b',`range_end`:'a'}}");
-	HEAR("{`watch_id`:`-1`,`created`:true,`canceled`:true,"
-	     "`cancel_reason`:`mvcc: watcher range is empty`}",
+	client_write(c, "{`create_request`:{`key`:'a'}}");
+	EXPECT_READ("{`created`:true}", c); /* its id is 0 */
+	client_write(c, "{`create_request`:{`key`:'b',`range_end`:'a'}}");
+	EXPECT_READ("{`watch_id`:`-1`,`created`:true,`canceled`:true,"
+		    "`cancel_reason`:`mvcc: watcher range is empty`}",
 		c);
 	ASK("{}", "Put", "{`key`:'a'}");
-	HEAR("{`events`:[{`kv`:{`key`:'a',`create_revision`:`2`,`mod_revision`:`2`,"
-	     "`version`:`1`}}]}",
+	EXPECT_READ("{`events`:[{`kv`:{`key`:'a',`create_revision`:`2`,`mod_revision`:`2`,"
+		    "`version`:`1`}}]}",
 		c);
 	client_close(c);
 	teardown();
@@ -29,12 +29,12 @@ TEST(watch_from_a_revision_to_come)
 {
 	setup(NULL);
 	struct client *c = client_open(WATCH);
-	client_say(c, "{`create_request`:{`key`:'a',`start_revision`:`4`}}");
-	HEAR("{`created`:true}", c);
+	client_write(c, "{`create_request`:{`key`:'a',`start_revision`:`4`}}");
+	EXPECT_READ("{`created`:true}", c);
 	for (int i = 0; i < 3; i++)
 		ASK("{}", "Put", "{`key`:'a'}");
-	HEAR("{`events`:[{`kv`:{`key`:'a',`create_revision`:`2`,`mod_revision`:`4`,"
-	     "`version`:`3`}}]}",
+	EXPECT_READ("{`events`:[{`kv`:{`key`:'a',`create_revision`:`2`,`mod_revision`:`4`,"
+		    "`version`:`3`}}]}",
 		c);
 	client_close(c);
 	teardown();
@@ -47,9 +47,9 @@ TEST(watch_of_what_is_compacted)
 		ASK("{}", "Put", "{`key`:'a'}");
 	ASK("{}", "Compact", "{`revision`:`4`}");
 	struct client *c = client_open(WATCH);
-	client_say(c, "{`create_request`:{`key`:'a',`start_revision`:`2`}}");
-	HEAR("{`created`:true}", c);
-	HEAR("{`canceled`:true,`compact_revision`:`4`}", c);
+	client_write(c, "{`create_request`:{`key`:'a',`start_revision`:`2`}}");
+	EXPECT_READ("{`created`:true}", c);
+	EXPECT_READ("{`canceled`:true,`compact_revision`:`4`}", c);
 	client_close(c);
 	teardown();
 }
@@ -61,10 +61,10 @@ TEST(watch_asks_for_the_whole_range)
 	make_users();
 	login("u");
 	struct client *c = client_open(WATCH);
-	client_say(c, "{`create_request`:{`key`:'r'}}");
-	HEAR("{`created`:true}", c);
-	client_say(c, "{`create_request`:{`key`:'r',`range_end`:'t'}}");
-	EXPECT(strstr(client_hear(c), "permission denied"));
+	client_write(c, "{`create_request`:{`key`:'r'}}");
+	EXPECT_READ("{`created`:true}", c);
+	client_write(c, "{`create_request`:{`key`:'r',`range_end`:'t'}}");
+	EXPECT(strstr(client_read(c), "permission denied"));
 	client_close(c);
 	teardown();
 }
@@ -81,10 +81,10 @@ TEST(watch_in_fragments)
 	for (int i = 0; i < VALUES; i++)
 		EXPECT_STR_EQ("{}", ask_bytes("Put", request, VALUE + 7));
 	struct client *c = client_open(WATCH);
-	client_say(c, "{`create_request`:{`key`:'k',`start_revision`:`2`,`fragment`:true}}");
-	HEAR("{`created`:true}", c);
+	client_write(c, "{`create_request`:{`key`:'k',`start_revision`:`2`,`fragment`:true}}");
+	EXPECT_READ("{`created`:true}", c);
 	for (int i = 1; i <= PARTS; i++)
-		EXPECT_EQ(i < PARTS, strstr(client_hear(c), "\"fragment\":true") != NULL);
+		EXPECT_EQ(i < PARTS, strstr(client_read(c), "\"fragment\":true") != NULL);
 	client_close(c);
 	teardown();
 	free(request);
@@ -97,17 +97,17 @@ TEST(watch_progress_goes_on)
 
 	setup("--experimental-watch-progress-notify-interval=100ms");
 	struct client *c = client_open(WATCH);
-	client_say(c, "{`create_request`:{`key`:'a',`progress_notify`:true}}");
-	HEAR("{`created`:true}", c);
-	HEAR("{}", c);
+	client_write(c, "{`create_request`:{`key`:'a',`progress_notify`:true}}");
+	EXPECT_READ("{`created`:true}", c);
+	EXPECT_READ("{}", c);
 	/* those that come later are told at the same moments */
 	for (int id = 1; id <= 2; id++) {
 		char *progress = xasprintf("{\"watch_id\":\"%d\"}", id);
-		const char *said;
+		const char *response;
 
-		client_say(c, "{`create_request`:{`key`:'a',`progress_notify`:true}}");
-		while (strcmp(said = client_hear(c), progress) != 0)
-			told += strcmp(said, "{}") == 0;
+		client_write(c, "{`create_request`:{`key`:'a',`progress_notify`:true}}");
+		while (strcmp(response = client_read(c), progress) != 0)
+			told += strcmp(response, "{}") == 0;
 		free(progress);
 	}
 	EXPECT(told >= 1);
@@ -122,17 +122,17 @@ TEST(watch_progress_comes_behind_events)
 	ASK("{}", "Put", "{`key`:'a'}");
 	struct client *c = client_open(WATCH), *other = client_open(WATCH);
 	client_set_full(c, true);
-	client_say(c, "{`create_request`:{`key`:'a',`start_revision`:`2`}}");
-	HEAR("{`created`:true}", c);
-	client_say(c, "{`progress_request`:{}}");
+	client_write(c, "{`create_request`:{`key`:'a',`start_revision`:`2`}}");
+	EXPECT_READ("{`created`:true}", c);
+	client_write(c, "{`progress_request`:{}}");
 	/* until all of that has been done that can be */
 	for (int i = 0; i < 3; i++) {
-		client_say(other, "{`create_request`:{`key`:'b'}}");
-		client_hear(other);
+		client_write(other, "{`create_request`:{`key`:'b'}}");
+		client_read(other);
 	}
 	client_set_full(c, false);
-	EXPECT(strstr(client_hear(c), "events"));
-	HEAR("{`watch_id`:`-1`}", c);
+	EXPECT(strstr(client_read(c), "events"));
+	EXPECT_READ("{`watch_id`:`-1`}", c);
 	client_close(c);
 	client_close(other);
 	teardown();
@@ -144,10 +144,10 @@ TEST(lock_that_nobody_waits_for_any_more)
 {
 	setup(NULL);
 	struct client *holder = client_open("v3lockpb.Lock", "Lock");
-	client_say(holder, "{`name`:'l'}");
-	EXPECT(strstr(client_hear(holder), "\"key\""));
+	client_write(holder, "{`name`:'l'}");
+	EXPECT(strstr(client_read(holder), "\"key\""));
 	struct client *other = client_open("v3lockpb.Lock", "Lock");
-	client_say(other, "{`name`:'l'}");
+	client_write(other, "{`name`:'l'}");
 	while (!strstr(ask("Range", "{`key`:'l/',`range_end`:'l0',`count_only`:true}"), "\"2\""))
 		usleep(1000);
 	client_close(other);
@@ -169,7 +169,7 @@ TEST(lock_won_when_its_client_has_gone)
 		const char *const *service = services[i % 2];
 		struct client *c = client_open(service[0], service[1]);
 		testdisk_hold(1);
-		client_say(c, "{`name`:'l',`lease`:`7`}");
+		client_write(c, "{`name`:'l',`lease`:`7`}");
 		testdisk_held();
 		c->st.method->stream->ended(&c->st);
 		testdisk_go();
@@ -191,8 +191,8 @@ TEST(election_without_a_leader_key)
 	for (size_t i = 0; i < 2; i++) {
 		struct client *c = client_open("v3electionpb.Election", methods[i]);
 
-		client_say(c, "{}");
-		HEAR("`leader` field must be provided", c);
+		client_write(c, "{}");
+		EXPECT_READ("`leader` field must be provided", c);
 		client_close(c);
 	}
 	teardown();

@@ -64,7 +64,7 @@ TEST(wal_scan)
 }
 
 /* A write that was cut short ends the log, and stays there. */
-TEST(wal_survey_of_a_torn_end)
+TEST(wal_scan_of_a_torn_end)
 {
 	struct wal_scan s;
 	size_t len, again, end;
@@ -86,7 +86,7 @@ TEST(wal_survey_of_a_torn_end)
 }
 
 /* Since 3.5 etcd's snapshot records have the configuration, too. */
-TEST(wal_survey_snapshot_with_a_configuration)
+TEST(wal_scan_snapshot_with_a_configuration)
 {
 	static const unsigned char bytes[] = {8, 5, 16, 2, 26, 4, 8, 1, 40, 0};
 	struct wal_record rec = {.type = WAL_RECORD_SNAPSHOT, .data = bytes, .len = sizeof bytes};

@@ -97,12 +97,12 @@ def measure(c: Cluster) -> Metrics:
     c.until("leaderless", 0, 0)
     found = {"s until all have leaders": time.monotonic() - began}
     c.until("awake", 0, 0)
-    cpu, parcels, said = [n.cpu() for n in c.nodes], c.total("parcels_sent_total"), c.total("messages_sent_total")
+    cpu, batches, messages = [n.cpu() for n in c.nodes], c.total("parcels_sent_total"), c.total("messages_sent_total")
     time.sleep(REST)
     found["at rest: % of a core"] = 100 * max(n.cpu() - before for n, before in zip(c.nodes, cpu)) / REST
     found["at rest: MB of memory"] = max(n.memory() for n in c.nodes) / 1e6
-    found["at rest: messages/s between two nodes"] = (c.total("parcels_sent_total") - parcels) / REST / 6
-    found["at rest: words of groups/s"] = (c.total("messages_sent_total") - said) / REST
+    found["at rest: messages/s between two nodes"] = (c.total("parcels_sent_total") - batches) / REST / 6
+    found["at rest: words of groups/s"] = (c.total("messages_sent_total") - messages) / REST
     for clients, requests in (1, 500), (64, 20000):
         syncs = c.total("log_syncs_total")
         result = c.put(requests, clients)

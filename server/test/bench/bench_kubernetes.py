@@ -104,9 +104,9 @@ class Memory:
     def __init__(self, server: Server):
         self.server, self.most, self.over = server, 0, threading.Event()
         self.before = server.cpu()
-        self.thread = threading.Thread(target=self.look)
+        self.thread = threading.Thread(target=self.sample)
 
-    def look(self) -> None:
+    def sample(self) -> None:
         while not self.over.wait(0.01):
             self.most = max(self.most, self.server.rss_anon())
 

@@ -108,26 +108,26 @@ def check_watch_begins_again_where_it_was(c: Cluster) -> None:
                 w.sees("2", "3")
 
 
-def check_one_alone_says_that_nobody_leads(c: Cluster) -> None:
+def check_lone_member_reports_no_leader(c: Cluster) -> None:
     """The words of etcd, by which clients know what to do. It waits seven seconds for a leader."""
-    for alone in {m.kind: m for m in [*c.followers(), c.leader()]}.values():
-        alone.put("alone", "before")
-        watch, indifferent = Watch(alone, "alone", HAS_LEADER), Watch(alone, "alone")
-        with killed(c, *[m for m in c.members if m is not alone]):
-            until(lambda m=alone: m.ask("maintenance/status").get("leader", "0") == "0", "it still has a leader")
-            assert "etcdserver: no leader" in alone.ask("maintenance/status")["errors"]
-            equal("before", alone.get("alone", serializable=True))
-            equal("etcdserver: no leader", error(alone, "kv/range", key="eA==", headers=HAS_LEADER))
-            equal("etcdserver: no leader", error(alone, "kv/put", key="eA==", value="eA==", headers=HAS_LEADER))
-            equal(503, alone.http("/health")[0])
+    for lone in {m.kind: m for m in [*c.followers(), c.leader()]}.values():
+        lone.put("alone", "before")
+        watch, indifferent = Watch(lone, "alone", HAS_LEADER), Watch(lone, "alone")
+        with killed(c, *[m for m in c.members if m is not lone]):
+            until(lambda m=lone: m.ask("maintenance/status").get("leader", "0") == "0", "it still has a leader")
+            assert "etcdserver: no leader" in lone.ask("maintenance/status")["errors"]
+            equal("before", lone.get("alone", serializable=True))
+            equal("etcdserver: no leader", error(lone, "kv/range", key="eA==", headers=HAS_LEADER))
+            equal("etcdserver: no leader", error(lone, "kv/put", key="eA==", value="eA==", headers=HAS_LEADER))
+            equal(503, lone.http("/health")[0])
             until(lambda w=watch: w.end, "the watch goes on")
             assert "no leader" in watch.end, watch.end
             assert not indifferent.end, indifferent.end
             requests = (("kv/put", {"key": "eA==", "value": "eA=="}), ("lease/grant", {"TTL": "100"}),
                         ("kv/deleterange", {"key": "eA=="}), ("kv/range", {"key": "eA=="}))
             with concurrent.futures.ThreadPoolExecutor(4) as pool:
-                said = list(pool.map(lambda r, m=alone: error(m, r[0], **r[1]), requests))
-            equal(3 * ["context deadline exceeded"] + ["etcdserver: request timed out"], said)
+                errors = list(pool.map(lambda r, m=lone: error(m, r[0], **r[1]), requests))
+            equal(3 * ["context deadline exceeded"] + ["etcdserver: request timed out"], errors)
         c.leader()
         c.members[0].put("alone", "after")
         with indifferent:
@@ -186,12 +186,12 @@ def check_rubbish_is_counted(c: Cluster) -> None:
 
 def check_two_hang(c: Cluster) -> None:
     """Nothing is acknowledged that they have not."""
-    alone, *others = c.members
-    before = alone.revision()
+    lone, *others = c.members
+    before = lone.revision()
     for m in others:
         m.pause()
-    assert error(alone, "kv/put", key=b64("hung"), value="eA==")
-    equal(before, int(alone.call("kv/range", key="eA==", serializable=True)["header"]["revision"]))
+    assert error(lone, "kv/put", key=b64("hung"), value="eA==")
+    equal(before, int(lone.call("kv/range", key="eA==", serializable=True)["header"]["revision"]))
     for m in others:
         m.go_on()
     for m in c.members:

@@ -57,7 +57,7 @@ def check_old_revisions_at_all(c: Cluster) -> None:
             equal(m.name, reader.get("old", revision=str(revision)))
 
 
-def check_put_tells_what_was_there(c: Cluster) -> None:
+def check_put_returns_prev_kv(c: Cluster) -> None:
     for n, m in enumerate(c.members):
         c.members[n - 1].put("before", m.name)
         equal(m.name, text(m.put("before", "x", prev_kv=True)["prev_kv"]["value"]))
@@ -214,7 +214,7 @@ def check_watch_sees_a_transaction_whole(c: Cluster) -> None:
             equal(revisions[::2], revisions[1::2])
 
 
-def check_watch_tells_what_was_there(c: Cluster) -> None:
+def check_watch_returns_prev_kv(c: Cluster) -> None:
     c.members[0].put("replaced", "old")
     watches = [Watch(m, "replaced", prev_kv=True) for m in c.members]
     c.members[1].delete("replaced")

@@ -134,7 +134,7 @@ def check_defragmentation_of_each(c: Cluster) -> None:
 def check_backup_of_each_has_the_same(c: Cluster) -> None:
     c.members[0].put("saved", "x")
     c.same()
-    said = set()
+    statuses = set()
     with tempfile.TemporaryDirectory(prefix="raftlab-") as folder:
         for m in c.members:
             path = "%s/%s.db" % (folder, m.name)
@@ -142,8 +142,8 @@ def check_backup_of_each_has_the_same(c: Cluster) -> None:
                            capture_output=True)
             status = json.loads(subprocess.run([BIN + "/etcdutl", "snapshot", "status", path, "-w", "json"], check=True,
                                                capture_output=True, text=True).stdout)
-            said.add((status["revision"], status["totalKey"] > 0))
-    equal(1, len(said), said)
+            statuses.add((status["revision"], status["totalKey"] > 0))
+    equal(1, len(statuses), statuses)
 
 
 def check_etcdctl_asks_all(c: Cluster) -> None:

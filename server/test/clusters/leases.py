@@ -19,8 +19,8 @@ def renew(m: Member, lease: str) -> Optional[str]:
     answers: List[Optional[str]] = []
 
     def answered() -> bool:
-        status, said = m.http("/v3/lease/keepalive", json.dumps({"ID": lease}))
-        answer = json.loads(said.split("\n")[0])
+        status, body = m.http("/v3/lease/keepalive", json.dumps({"ID": lease}))
+        answer = json.loads(body.split("\n")[0])
         answers[:] = [answer["result"].get("TTL")] if status == 200 and "result" in answer else []
         return bool(answers)
     until(answered, "%r renews nothing" % m)

@@ -84,10 +84,10 @@ class Links:
         head = b""
         try:
             while b"\r\n\r\n" not in head:
-                said = conn.recv(1 << 16)
-                if not said:
+                data = conn.recv(1 << 16)
+                if not data:
                     raise OSError
-                head += said
+                head += data
             onward = socket.create_connection(("127.0.0.1", int(member.listens.rsplit(":", 1)[1])))
         except OSError:
             shut(conn)
@@ -100,18 +100,18 @@ class Links:
         self.run(self.pump, onward, conn, member, dialer, b"")
         self.pump(conn, onward, dialer, member, head)
 
-    def pump(self, source: socket.socket, sink: socket.socket, sender: Way, receiver: Way, said: bytes) -> None:
+    def pump(self, source: socket.socket, sink: socket.socket, sender: Way, receiver: Way, data: bytes) -> None:
         """Passes bytes on, as long as there is a way."""
         try:
-            said = said or source.recv(1 << 16)
-            while said:
+            data = data or source.recv(1 << 16)
+            while data:
                 way = name_of(sender), name_of(receiver)
                 with self.changed:
                     self.changed.wait_for(lambda: self.closed or way not in self.cut_ways)
                 if self.delay:
                     time.sleep(self.delay)
-                sink.sendall(said)
-                said = source.recv(1 << 16)
+                sink.sendall(data)
+                data = source.recv(1 << 16)
         except OSError:
             pass
         shut(source)

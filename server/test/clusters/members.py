@@ -25,8 +25,8 @@ def version_of(path: str) -> str:
     """What a real etcd says it is: "3.4"; "" if there is none."""
     if not path or not os.path.exists(path):
         return ""
-    said = subprocess.run([path, "--version"], stdout=subprocess.PIPE, text=True, check=False).stdout
-    return "".join(re.findall(r"etcd Version: (\d+\.\d+)", said))
+    output = subprocess.run([path, "--version"], stdout=subprocess.PIPE, text=True, check=False).stdout
+    return "".join(re.findall(r"etcd Version: (\d+\.\d+)", output))
 
 
 # The programs that a member may be, by what tests call them. Debian 12 has etcd 3.4; $REAL names another one
@@ -139,8 +139,8 @@ class Member:
 
     def ask(self, path: str, timeout: float = PATIENCE, headers: Optional[Headers] = None, **body: Any) -> Any:
         """One call of the API. Returns: the answer; what is wrong ends in an exception."""
-        status, said = self.http("/v3/" + path, json.dumps(body), timeout, headers)
-        answer = json.loads(said)
+        status, reply = self.http("/v3/" + path, json.dumps(body), timeout, headers)
+        answer = json.loads(reply)
         if status != 200:
             raise Refused(answer.get("error") or answer.get("message"))
         return answer
@@ -166,10 +166,10 @@ class Member:
     def refuses(self, path: str, **body: Any) -> str:
         """Returns: the error that it answers, and goes on answering."""
         try:
-            said = self.call(path, may_be_done=False, **body)
+            answer = self.call(path, may_be_done=False, **body)
         except Refused as e:
             return str(e)
-        raise AssertionError("%r takes %s %s: %s" % (self, path, body, said))
+        raise AssertionError("%r takes %s %s: %s" % (self, path, body, answer))
 
     def put(self, key: str, value: str, **more: Any) -> Any:
         return self.call("kv/put", key=b64(key), value=b64(value), **more)
@@ -239,9 +239,9 @@ class Cluster:
         logs = [m.log() for m in self.members + self.gone if testlib.SANITIZED and m.proc]
         shutil.rmtree(self.dir, ignore_errors=True)
         for log in logs:  # TSan only warns
-            said = testlib.SANITIZER.search(log)
-            if said and not any(exc):
-                raise AssertionError(log[said.start():][:6000])
+            report = testlib.SANITIZER.search(log)
+            if report and not any(exc):
+                raise AssertionError(log[report.start():][:6000])
 
     def ids(self) -> Dict[Optional[str], Member]:
         """The members by their ids."""
@@ -257,9 +257,9 @@ class Cluster:
 
         def agreed() -> bool:
             ids = self.ids()
-            said = {m.leader_id() for m in asked}
-            found[:] = [ids[i] for i in said if i in ids]
-            return len(said) == 1 and found[:1] != [] and found[0] in asked
+            leaders = {m.leader_id() for m in asked}
+            found[:] = [ids[i] for i in leaders if i in ids]
+            return len(leaders) == 1 and found[:1] != [] and found[0] in asked
         until(agreed, "they agree on no leader")
         return found[0]
 
@@ -291,12 +291,12 @@ class Cluster:
 
     def hashes(self) -> Set[Tuple[str, int]]:
         """What etcdctl endpoint hashkv --cluster says: a set of (revision, hash)."""
-        said = subprocess.run([BIN + "/etcdctl", "--endpoints", self.members[0].client, "endpoint", "hashkv",
+        ran = subprocess.run([BIN + "/etcdctl", "--endpoints", self.members[0].client, "endpoint", "hashkv",
                                "--cluster", "-w", "json"], capture_output=True, text=True, check=False)
-        self.no_hashes = said.stderr
-        if said.returncode:
+        self.no_hashes = ran.stderr
+        if ran.returncode:
             return set()
-        kv = [one["HashKV"] for one in json.loads(said.stdout)]
+        kv = [one["HashKV"] for one in json.loads(ran.stdout)]
         if len(kv) < len(self.members):  # one has no answer yet
             return set()
         return {(one["header"]["revision"], one["hash"]) for one in kv}
@@ -304,10 +304,10 @@ class Cluster:
     def same(self) -> None:
         """All have the same, to the last byte."""
         end = time.monotonic() + PATIENCE
-        while len(said := self.hashes()) != 1:
+        while len(hashes := self.hashes()) != 1:
             self.all_run()
-            if len({revision for revision, _ in said}) == 1 or time.monotonic() > end:
-                raise AssertionError("hashes differ: %s %s" % (said, self.no_hashes))
+            if len({revision for revision, _ in hashes}) == 1 or time.monotonic() > end:
+                raise AssertionError("hashes differ: %s %s" % (hashes, self.no_hashes))
 
     def outgrow_log(self) -> None:
         """Writes until the leader's log does not go back to what there is now."""

@@ -40,8 +40,8 @@ def check_removed_one_ends(c: Cluster) -> None:
     replace(c, gone)
     for _ in range(2):
         gone.proc.wait(PATIENCE)
-        said = gone.log()
-        assert "removed" in said, said[-2000:]
+        log = gone.log()
+        assert "removed" in log, log[-2000:]
         gone.start()
     gone.proc.wait(PATIENCE)
 

@@ -28,17 +28,17 @@ def faults(c: Cluster) -> Iterator[Links]:
 
 def check_follower_is_cut_off(c: Cluster) -> None:
     """It answers nothing that would have to be of now, and has all when it is back."""
-    for alone in c.followers():
-        key = "cut-off/" + alone.name  # what is given up may be written when all is mended
+    for isolated in c.followers():
+        key = "cut-off/" + isolated.name  # what is given up may be written when all is mended
         c.members[0].put(key, "before")
-        equal("before", alone.get(key))
-        with Writers(c, "off/" + alone.name), faults(c) as links:
-            links.isolate(alone, c.members)
-            next(m for m in c.members if m is not alone).put(key, "after")
-            assert error(alone, "kv/range", key=b64(key))
-            equal("before", alone.get(key, serializable=True))
+        equal("before", isolated.get(key))
+        with Writers(c, "off/" + isolated.name), faults(c) as links:
+            links.isolate(isolated, c.members)
+            next(m for m in c.members if m is not isolated).put(key, "after")
+            assert error(isolated, "kv/range", key=b64(key))
+            equal("before", isolated.get(key, serializable=True))
             links.mend()
-            equal("after", alone.get(key))
+            equal("after", isolated.get(key))
 
 
 def check_leader_is_cut_off(c: Cluster) -> None:
@@ -146,10 +146,10 @@ def check_lease_is_kept_by_the_others(c: Cluster) -> None:
 
 def check_watch_at_one_that_is_cut_off(c: Cluster) -> None:
     """It is told of everything afterwards, in order."""
-    alone = c.followers()[0]
-    others = [m for m in c.members if m is not alone]
-    with faults(c) as links, Watch(alone, "told") as w:
-        links.isolate(alone, c.members)
+    isolated = c.followers()[0]
+    others = [m for m in c.members if m is not isolated]
+    with faults(c) as links, Watch(isolated, "told") as w:
+        links.isolate(isolated, c.members)
         for n in range(10):
             others[n % 2].put("told", str(n))
         equal([], w.events)

@@ -37,16 +37,16 @@ class Watch(threading.Thread):
         """Reads until the stream ends. An event is (kind, key, value, revision)."""
         try:
             for line in self.conn.getresponse():
-                said = json.loads(line)
-                if "error" in said:
-                    self.end = json.dumps(said["error"])
+                answer = json.loads(line)
+                if "error" in answer:
+                    self.end = json.dumps(answer["error"])
                     return
-                said = said["result"]
-                for e in said.get("events", []):
+                answer = answer["result"]
+                for e in answer.get("events", []):
                     kv = e["kv"]
                     self.events.append((e.get("type", "PUT"), text(kv["key"]), text(kv.get("value", "")),
                                         int(kv["mod_revision"])))
-                self.answers.append(said)
+                self.answers.append(answer)
         except (OSError, ValueError, http.client.HTTPException, AttributeError) as e:
             self.end = self.end or repr(e)
 

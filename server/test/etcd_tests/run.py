@@ -29,7 +29,7 @@ FOLDER = os.path.abspath("build/etcd-tests")
 OURS, THEIRS = "ours", "theirs"  # whose programs: folders there, and the tests for them
 SECONDS = 180  # the slowest takes a minute
 # The network and the processes of a test end with its first process, and that with us.
-ALONE = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
+UNSHARE = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
          "sh", "-c", 'ip link set lo up; exec "$@"', "sh"]
 # What says nothing about why a test failed: what its servers log, and where Go was.
 NOISE = re.compile(r"\s*($|logger\.go|\{\"level|/|---|===|Error Trace|Test:|goroutine |created by |PASS|FAIL)|"
@@ -72,7 +72,7 @@ def run(test: str, whose: str) -> Outcome:
         # What it reads is at ../fixtures, and what it leaves where it stands must not meet the next one.
         os.makedirs(f"{scratch}/tests/e2e")
         os.symlink(f"{FOLDER}/fixtures", f"{scratch}/tests/fixtures")
-        command = [*ALONE, f"{FOLDER}/{whose}.test", f"-test.run=^{test}$", "-test.v", f"-test.timeout={SECONDS}s",
+        command = [*UNSHARE, f"{FOLDER}/{whose}.test", f"-test.run=^{test}$", "-test.v", f"-test.timeout={SECONDS}s",
                    f"-bin-dir={FOLDER}/{whose}"]
         environment = {"PATH": os.environ["PATH"], "HOME": scratch, "TMPDIR": scratch}
         with subprocess.Popen(command, cwd=f"{scratch}/tests/e2e", env=environment, stdin=subprocess.DEVNULL,
@@ -81,8 +81,8 @@ def run(test: str, whose: str) -> Outcome:
                 pass
             process.kill()
     with open(log, encoding="utf-8", errors="replace") as file:
-        said = re.search(rf"^--- (PASS|FAIL|SKIP): {test} ", file.read(), re.M)
-    return Outcome(said.group(1) if said else "FAIL", log)
+        verdict = re.search(rf"^--- (PASS|FAIL|SKIP): {test} ", file.read(), re.M)
+    return Outcome(verdict.group(1) if verdict else "FAIL", log)
 
 
 def judge(test: str) -> Outcome:
@@ -99,8 +99,8 @@ def release(program: str) -> str:
     """What an etcd says of its release, such as 3.6.14; nothing if there is none."""
     if not os.path.exists(program):
         return ""
-    said = subprocess.run([program, "--version"], capture_output=True, text=True, check=False).stdout
-    found = re.search(r"etcd Version: (\S+)", said)
+    output = subprocess.run([program, "--version"], capture_output=True, text=True, check=False).stdout
+    found = re.search(r"etcd Version: (\S+)", output)
     return found.group(1) if found else ""
 
 
@@ -124,9 +124,9 @@ def gather_programs() -> None:
                     os.symlink(f"{folder}/{program}", before)
 
 
-def why_not() -> str:
+def skip_reason() -> str:
     """Brings the tests. Returns: why they can't be run here; nothing if they can."""
-    tried = subprocess.run([*ALONE, "true"], capture_output=True, text=True, check=False)
+    tried = subprocess.run([*UNSHARE, "true"], capture_output=True, text=True, check=False)
     if tried.returncode:
         return f"no network of their own is to be had: {tried.stderr.strip()}"
     os.makedirs(FOLDER, exist_ok=True)
@@ -161,7 +161,7 @@ def main() -> int:
     options = parser.parse_args()
     for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
         signal.signal(number, stop)
-    reason = why_not()
+    reason = skip_reason()
     if reason:
         print(f"skip etcd's own tests: {reason}\n0 passed, 0 failed")
         return 0

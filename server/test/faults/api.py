@@ -31,15 +31,15 @@ class Connection:
             self.http = http.client.HTTPConnection(self.address, PORT, timeout=self.seconds)
             try:
                 self.http.connect()
-            except OSError as why:
+            except OSError as err:
                 self.close()
-                raise NotSent(str(why)) from why
+                raise NotSent(str(err)) from err
         try:
             self.http.request("POST", path, json.dumps(message))
             return self.http.getresponse()
-        except (OSError, http.client.HTTPException) as why:
+        except (OSError, http.client.HTTPException) as err:
             self.close()
-            raise NoAnswer(str(why) or type(why).__name__) from why
+            raise NoAnswer(str(err) or type(err).__name__) from err
 
     def ask(self, path: str, message: Message) -> Message:
         """Raises NotSent, NoAnswer: also if it says that it failed, for most errors leave that open."""
@@ -47,9 +47,9 @@ class Connection:
         try:
             text = response.read()
             answer = json.loads(text)
-        except (OSError, ValueError, http.client.HTTPException) as why:
+        except (OSError, ValueError, http.client.HTTPException) as err:
             self.close()
-            raise NoAnswer(str(why) or type(why).__name__) from why
+            raise NoAnswer(str(err) or type(err).__name__) from err
         if response.status != 200:
             raise NoAnswer(str(answer.get("message") or answer.get("error") or answer))
         return answer

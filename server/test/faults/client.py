@@ -9,7 +9,7 @@ from server.test.faults.api import Connection, Message, decode
 from server.test.faults.cluster import Member
 from server.test.faults.history import NOTHING, Pair
 
-PATIENCE = 2.0  # of a client, in seconds: then it asks for something else
+REQUEST_TIMEOUT_SECONDS = 2.0  # of a client, in seconds: then it asks for something else
 BEGAN = time.monotonic_ns()
 
 
@@ -23,8 +23,8 @@ class Client(threading.Thread):
     def __init__(self, name: str, member: Member, seed: int) -> None:
         super().__init__(name=name, daemon=True)
         self.member = member
-        self.dice = random.Random(f"{name} {seed}")
-        self.connection = Connection(member.host.address, PATIENCE)
+        self.rng = random.Random(f"{name} {seed}")
+        self.connection = Connection(member.host.address, REQUEST_TIMEOUT_SECONDS)
         self.ends = threading.Event()
 
     def run(self) -> None:

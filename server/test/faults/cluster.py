@@ -18,7 +18,7 @@ from server.test.faults.schedule import NAMES
 from server.test.wrong_clock import Clock
 
 # More seconds than anything takes on a busy machine: after them something hangs.
-PATIENCE = 120
+STUCK_SECONDS = 120
 # So many seconds are enough for what a member does all the time.
 PASSES = 3
 Found = TypeVar("Found")
@@ -158,22 +158,23 @@ class Cluster:
 
     def ask_one_of(self, members: list[Member], path: str, message: Message) -> Message:
         """The same, of these."""
-        said: dict[str, str] = {}
+        errors: dict[str, str] = {}
 
         def ask() -> Message | None:
             for member in members:
                 try:
                     return member.ask(path, message)
-                except (NotSent, NoAnswer) as why:
-                    said[member.name] = str(why)
+                except (NotSent, NoAnswer) as err:
+                    errors[member.name] = str(err)
             return None
-        return until(ask, lambda: f"nobody answers {path}: {said}")
+        return until(ask, lambda: f"nobody answers {path}: {errors}")
 
     def hashes(self, revision: int) -> list[int]:
         """Of all members' data, as it was then."""
         endpoints = ",".join(f"{m.host.address}:{PORT}" for m in self.members.values())
-        ran = subprocess.run([CTL, "--endpoints", endpoints, "--command-timeout", f"{PATIENCE}s", "endpoint", "hashkv",
-                              "--rev", str(revision), "-w", "json"], capture_output=True, text=True, check=False)
+        ran = subprocess.run([CTL, "--endpoints", endpoints, "--command-timeout", f"{STUCK_SECONDS}s", "endpoint",
+                              "hashkv", "--rev", str(revision), "-w", "json"], capture_output=True, text=True,
+                             check=False)
         if ran.returncode:
             raise Stuck(f"no hashes: {ran.stderr}")
         return [each["HashKV"]["hash"] for each in json.loads(ran.stdout)]
@@ -245,9 +246,9 @@ def known_flags(program: str, flags: list[str]) -> list[str]:
 
 def until(condition: Callable[[], Found | None], what: Callable[[], str]) -> Found:
     """Waits for it. Raises Stuck."""
-    end = time.monotonic() + PATIENCE
+    end = time.monotonic() + STUCK_SECONDS
     while not (found := condition()):
         if time.monotonic() > end:
-            raise Stuck(f"{what()}, after {PATIENCE} s")
+            raise Stuck(f"{what()}, after {STUCK_SECONDS} s")
         time.sleep(0.05)
     return found

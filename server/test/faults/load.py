@@ -27,9 +27,9 @@ class Writer(Client):
         self.revision = 2  # the latest that it has heard of
 
     def step(self) -> None:
-        kind = self.dice.choices(("put", "get", "swap", "stale", "old", "delete"), (40, 30, 15, 8, 5, 2))[0]
+        kind = self.rng.choices(("put", "get", "swap", "stale", "old", "delete"), (40, 30, 15, 8, 5, 2))[0]
         keys = SWAPPED if kind == "swap" else KEYS if kind in ("put", "delete") else KEYS + SWAPPED
-        op = Op(self.name, self.member.name, kind, self.dice.choice(keys), now())
+        op = Op(self.name, self.member.name, kind, self.rng.choice(keys), now())
         if kind in ("put", "swap"):
             self.last += 1
             op.value = self.last
@@ -41,11 +41,11 @@ class Writer(Client):
         except NotSent:
             self.ends.wait(0.2)
             return
-        except NoAnswer as why:
-            op.error = str(why)
+        except NoAnswer as err:
+            op.error = str(err)
             self.ends.wait(0.05)
         self.ops.append(op)
-        self.ends.wait(self.dice.uniform(0, THINKS))
+        self.ends.wait(self.rng.uniform(0, THINKS))
 
     def ask(self, op: Op, path: str, message: Message) -> Message:
         op.call = now()
@@ -71,7 +71,7 @@ class Writer(Client):
         self.get(op, serializable=True)
 
     def old(self, op: Op) -> None:
-        op.at = max(2, self.revision - self.dice.randint(0, 50))
+        op.at = max(2, self.revision - self.rng.randint(0, 50))
         self.get(op, revision=str(op.at))
 
     def swap(self, op: Op) -> None:
@@ -102,21 +102,21 @@ class Holder(Client):
     def step(self) -> None:
         asked = now()
         try:
-            granted = self.connection.ask("/v3/lease/grant", {"TTL": str(self.dice.randint(2, 4))})
+            granted = self.connection.ask("/v3/lease/grant", {"TTL": str(self.rng.randint(2, 4))})
             lease = Lease(self.name, self.member.name, granted["ID"], f"lease/{granted['ID']}")
             lease.renewed.append((asked, int(granted["TTL"])))
             self.leases.append(lease)
             lease.attached = revision(self.connection.ask("/v3/kv/put", {**put(lease.key, 1), "lease": lease.id}))
-            if self.dice.random() < 0.5:
+            if self.rng.random() < 0.5:
                 self.connection.ask("/v3/lock/lock", {"name": encode("lock"), "lease": lease.id})
                 lease.locked = now()
         except (NotSent, NoAnswer):
             self.ends.wait(0.2)
             return
-        for _ in range(self.dice.randint(0, 8)):
-            if self.ends.wait(self.dice.uniform(0.2, 0.8)) or not self.renew(lease):
+        for _ in range(self.rng.randint(0, 8)):
+            if self.ends.wait(self.rng.uniform(0.2, 0.8)) or not self.renew(lease):
                 return
-        if self.dice.random() < 0.3:
+        if self.rng.random() < 0.3:
             lease.revoked = now()
             try:
                 self.connection.ask("/v3/lease/revoke", {"ID": lease.id})
@@ -147,12 +147,12 @@ class Compactor(Client):
         self.asked = 1  # up to which revision
 
     def step(self) -> None:
-        self.ends.wait(self.dice.uniform(0.5, 5))
+        self.ends.wait(self.rng.uniform(0.5, 5))
         to = min(w.next for w in self.watchers) - 1
         if to > self.asked:
             self.asked = to
             with contextlib.suppress(NotSent, NoAnswer):
-                self.connection.ask("/v3/kv/compaction", {"revision": str(to), "physical": self.dice.random() < 0.3})
+                self.connection.ask("/v3/kv/compaction", {"revision": str(to), "physical": self.rng.random() < 0.3})
 
 
 class Load:

@@ -24,7 +24,7 @@ class Line(NamedTuple):
     """When a node has said something."""
     at: int
     node: int
-    said: str
+    message: str
 
 
 def number(name: str) -> int:
@@ -52,35 +52,35 @@ def read(folder: str, began: float) -> list[Line]:
 
     def known(found: re.Match[str]) -> str:
         return ids.get(found[0].lstrip("0"), found[0])
-    return sorted(Line(at, node, ID.sub(known, said)) for at, node, said in lines)
+    return sorted(Line(at, node, ID.sub(known, message)) for at, node, message in lines)
 
 
 def changes(lines: list[Line]) -> Iterator[Part]:
     """What nodes have become, as events."""
-    for at, node, said in lines:
+    for at, node, message in lines:
         state: Part = {}
-        if found := BECAME.search(said):
+        if found := BECAME.search(message):
             state = {"role": ROLES[found[1]], "term": int(found[2])}
-        elif found := VOTED.search(said):
+        elif found := VOTED.search(message):
             state = {"vote": int(found[1]) if found[1] in "123" else 0, "term": int(found[2])}
-        elif found := BEGAN.search(said):
+        elif found := BEGAN.search(message):
             state = {"role": "F", "term": int(found[1])}
         if state:
-            yield {"t": at, "n": node, "k": "log", "x": said, "l": [[0, said, 0]], "s": state}
+            yield {"t": at, "n": node, "k": "log", "x": message, "l": [[0, message, 0]], "s": state}
 
 
 def votes(lines: list[Line]) -> list[Part]:
     """The requests for votes and their answers, as messages. One is lost if nobody has logged that it came."""
     messages: list[Part] = []
     arrivals = []
-    for at, node, said in lines:
-        if found := ASKED.search(said):
+    for at, node, message in lines:
+        if found := ASKED.search(message):
             messages.append({"f": node, "o": found[2], "y": found[1], "m": int(found[3]), "a": at})
-        elif found := DECIDED.search(said):
+        elif found := DECIDED.search(message):
             messages.append({"f": node, "o": found[3], "y": f"{found[2]}Resp", "m": int(found[4]), "a": at,
                              "x": {"reject": found[1] == "rejected"}})
             arrivals.append((found[2], found[3], node, at))
-        elif found := HEARD.search(said):
+        elif found := HEARD.search(message):
             arrivals.append((found[1], found[2], node, at))
     messages = [{**m, "o": int(m["o"])} for m in messages if m["o"] in "123"]
     for kind, sender, node, at in arrivals:

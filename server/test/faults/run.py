@@ -22,7 +22,7 @@ from server.test import wrong_clock
 from server.test.faults import schedule, timeline
 from server.test.faults.cluster import CLOCK
 from server.test.faults.client import now
-from server.test.faults.schedule import NAMES, Trouble
+from server.test.faults.schedule import NAMES, Fault
 from server.test.faults.trial import Trial
 
 FOLDER = "build/faults"
@@ -40,15 +40,15 @@ def inside(options: argparse.Namespace) -> int:
     subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run"], check=True)
     os.makedirs("/run/netns")
     with open(f"{options.inside}/schedule", encoding="utf-8") as file:
-        troubles = schedule.read(file.read())
+        faults = schedule.read(file.read())
     began, start = time.time() - now() / 1e6, time.monotonic()
     trial = Trial(programs(options), options.inside, options.seed)
-    said = trial.run(troubles)
+    summary = trial.run(faults)
     if not trial.violations:
-        print(f"ok   {options.title}: {said}, {time.monotonic() - start:.0f} s", flush=True)
+        print(f"ok   {options.title}: {summary}, {time.monotonic() - start:.0f} s", flush=True)
         return 0
     timeline.write(f"{options.inside}/timeline.html", options.title, options.again, began, trial)
-    print(f"FAIL {options.title}: {said}")
+    print(f"FAIL {options.title}: {summary}")
     for violation in trial.violations[:5]:
         print(f"     {violation.promise}\n       {violation.what}")
     if len(trial.violations) > 5:
@@ -69,7 +69,7 @@ def programs(options: argparse.Namespace) -> dict[str, str]:
     return found
 
 
-def why_not() -> str:
+def skip_reason() -> str:
     """Returns: what is missing here; nothing if nothing is."""
     missing = [package for program, package in NEEDED.items() if not shutil.which(program)]
     if missing:
@@ -78,7 +78,7 @@ def why_not() -> str:
     return f"no right to make namespaces, mounts or loop devices: {tried.stderr.strip()}" if tried.returncode else ""
 
 
-def play(options: argparse.Namespace, seed: int, troubles: list[Trouble]) -> int:
+def play(options: argparse.Namespace, seed: int, faults: list[Fault]) -> int:
     """One run in a sandbox. Returns: its exit status."""
     title, folder = f"seed {seed}", f"{FOLDER}/seed-{seed}"
     if options.schedule:
@@ -89,7 +89,7 @@ def play(options: argparse.Namespace, seed: int, troubles: list[Trouble]) -> int
     shutil.rmtree(folder, ignore_errors=True)
     os.makedirs(folder)
     with open(f"{folder}/schedule", "w", encoding="utf-8") as file:
-        file.write(schedule.write(troubles, title))
+        file.write(schedule.write(faults, title))
     command = [*SANDBOX, sys.executable, "-B", "-m", "server.test.faults.run", "--inside", folder, "--seed", str(seed),
                "--title", title, "--again", again, "--etcd", options.etcd, "--real", options.real]
     with subprocess.Popen(command) as process:
@@ -126,7 +126,7 @@ def main() -> int:
         signal.signal(number, stop)
     if options.inside:
         return inside(options)
-    reason = why_not()
+    reason = skip_reason()
     if reason:
         print(f"skip faults on a real network: {reason}\n0 passed, 0 failed")
         return 0
@@ -135,8 +135,8 @@ def main() -> int:
         try:
             with open(options.schedule, encoding="utf-8") as file:
                 played = schedule.read(file.read())
-        except (OSError, UnicodeError, schedule.Wrong) as why:
-            print(f"test-faults: {options.schedule}: {why}", file=sys.stderr)
+        except (OSError, UnicodeError, schedule.Wrong) as err:
+            print(f"test-faults: {options.schedule}: {err}", file=sys.stderr)
             return 2
     os.makedirs(FOLDER, exist_ok=True)
     wrong_clock.build(CLOCK)

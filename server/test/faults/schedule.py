@@ -6,7 +6,7 @@ changed and played again:
      2.1  3.0  kill leader
      4.0  2.5  cut-one-way a b
 
-Each line is a trouble that ends by itself, so any line can be taken out."""
+Each line is a fault that ends by itself, so any line can be taken out."""
 
 import random
 from typing import NamedTuple
@@ -19,7 +19,7 @@ SECONDS = 20.0  # that a drawn schedule lasts
 
 
 class Kind(NamedTuple):
-    """A kind of trouble: which words follow it, how often it is drawn, and for how long."""
+    """A kind of fault: which words follow it, how often it is drawn, and for how long."""
     words: str  # m: a member; n: another one; p: a place where it can be killed; else the numbers to draw from
     weight: int
     seconds: tuple[float, float]
@@ -52,7 +52,7 @@ KINDS = {
 }
 
 
-class Trouble(NamedTuple):
+class Fault(NamedTuple):
     """One line of a schedule."""
     at: float
     lasts: float
@@ -67,56 +67,56 @@ class Wrong(Exception):
     """Why a text is no schedule."""
 
 
-def draw(seed: int) -> list[Trouble]:
+def draw(seed: int) -> list[Fault]:
     """The schedule of a seed."""
-    dice = random.Random(f"schedule {seed}")
+    rng = random.Random(f"schedule {seed}")
     kinds = list(KINDS)
     # Few kinds at a time go deeper than a little of everything.
-    kinds = dice.choices(kinds, [KINDS[k].weight for k in kinds], k=dice.randint(2, 5))
-    troubles, now = [], 0.5
+    kinds = rng.choices(kinds, [KINDS[k].weight for k in kinds], k=rng.randint(2, 5))
+    faults, now = [], 0.5
     while now < SECONDS - 1:
-        kind = dice.choice(kinds)
-        lasts = min(dice.uniform(*KINDS[kind].seconds), SECONDS - now)
-        troubles.append(Trouble(round(now, 1), round(lasts, 1), kind, tuple(draw_words(dice, KINDS[kind].words))))
+        kind = rng.choice(kinds)
+        lasts = min(rng.uniform(*KINDS[kind].seconds), SECONDS - now)
+        faults.append(Fault(round(now, 1), round(lasts, 1), kind, tuple(draw_words(rng, KINDS[kind].words))))
         # The next one comes while this one lasts, or after a rest.
-        now += lasts * dice.random() if dice.random() < 0.4 else lasts + dice.uniform(0.2, 2)
-    return troubles
+        now += lasts * rng.random() if rng.random() < 0.4 else lasts + rng.uniform(0.2, 2)
+    return faults
 
 
-def draw_words(dice: random.Random, words: str) -> list[str]:
+def draw_words(rng: random.Random, words: str) -> list[str]:
     drawn: list[str] = []
     for word in words.split():
         if word == "m":
-            drawn.append("leader" if dice.random() < 0.4 else dice.choice(NAMES))
+            drawn.append("leader" if rng.random() < 0.4 else rng.choice(NAMES))
         elif word == "n":
-            drawn.append(dice.choice([name for name in NAMES if name not in drawn]))
+            drawn.append(rng.choice([name for name in NAMES if name not in drawn]))
         elif word == "p":
-            drawn.append(dice.choice(POINTS))
+            drawn.append(rng.choice(POINTS))
         else:
             low, high = map(int, word.split("-"))
-            drawn.append(str(dice.randint(low, high)))
+            drawn.append(str(rng.randint(low, high)))
     return drawn
 
 
-def write(troubles: list[Trouble], title: str) -> str:
-    return "\n".join([f"# {title}", "# second, for how many seconds, what", *map(str, troubles), ""])
+def write(faults: list[Fault], title: str) -> str:
+    return "\n".join([f"# {title}", "# second, for how many seconds, what", *map(str, faults), ""])
 
 
-def read(text: str) -> list[Trouble]:
+def read(text: str) -> list[Fault]:
     """Raises Wrong, with the line."""
-    troubles = []
+    faults = []
     for number, line in enumerate(text.splitlines(), 1):
         words = line.partition("#")[0].split()
         if not words:
             continue
         try:
-            troubles.append(parse(words))
-        except (ValueError, IndexError) as why:
-            raise Wrong(f"line {number}: {line.strip()}: {why}") from why
-    return sorted(troubles)
+            faults.append(parse(words))
+        except (ValueError, IndexError) as err:
+            raise Wrong(f"line {number}: {line.strip()}: {err}") from err
+    return sorted(faults)
 
 
-def parse(words: list[str]) -> Trouble:
+def parse(words: list[str]) -> Fault:
     """Raises ValueError or IndexError."""
     if len(words) < 3:
         raise ValueError("wanted are a second, for how many seconds, and what")
@@ -135,4 +135,4 @@ def parse(words: list[str]) -> Trouble:
             raise ValueError(f"{word} is no place in the code; there are {', '.join(POINTS)}")
         if form not in "mnp" and not (word.isdecimal() and int(word) <= int(form.partition("-")[2])):
             raise ValueError(f"{word} is no number up to {form.partition('-')[2]}")
-    return Trouble(at, lasts, kind, tuple(rest))
+    return Fault(at, lasts, kind, tuple(rest))

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A run that failed, as a page for the browser: the simulator's timeline (lab/timeline/format.md), made of
-what the members have logged, of the troubles, and of the requests for the key that is in question."""
+what the members have logged, of the faults, and of the requests for the key that is in question."""
 
 import json
 import re
@@ -13,7 +13,7 @@ from server.test.faults.promises import Violation
 from server.test.faults.raft_log import Part, changes, number, read, votes
 from server.test.faults.schedule import NAMES
 from server.test.faults.trial import Trial
-from server.test.faults.trouble import Played
+from server.test.faults.inject import Played
 
 PAGE = "build/timeline-page"
 MOST_OPS = 60  # around the violation: more of them hide what happens
@@ -32,21 +32,21 @@ def event(at: int, name: str, kind: str, text: str, **state: Any) -> Part:
     return {"t": at, "n": number(name), "k": kind, "x": text, "l": [[0, text, 0]], "s": state}
 
 
-def troubled(played: list[Played]) -> Iterator[Part]:
-    """The troubles, as notes at the members that they befell, and the links that were cut."""
-    for trouble in played:
-        kind, *names = trouble.text.split()
+def fault_events(played: list[Played]) -> Iterator[Part]:
+    """The faults, as notes at the members that they befell, and the links that were cut."""
+    for fault in played:
+        kind, *names = fault.text.split()
         words = " ".join([kind, *(str(number(name)) if name in NAMES else name for name in names)])
         for name in [name for name in names if name in NAMES] or NAMES:
-            for at, text in (trouble.began, words), (trouble.ended, f"end of {words}"):
+            for at, text in (fault.began, words), (fault.ended, f"end of {words}"):
                 note = event(at, name, "trouble", text)
                 note["l"][0][2] = 1
-                if at == trouble.began and kind in ENDS and trouble.took_place:
+                if at == fault.began and kind in ENDS and fault.took_place:
                     note |= {"k": "crash", "s": {"role": "-"}}
                 yield note
         for sender, receiver in links(kind, names):
-            yield {**event(trouble.began, receiver, "cut", ""), "p": number(sender), "l": []}
-            yield {**event(trouble.ended, receiver, "heal", ""), "p": number(sender), "l": []}
+            yield {**event(fault.began, receiver, "cut", ""), "p": number(sender), "l": []}
+            yield {**event(fault.ended, receiver, "heal", ""), "p": number(sender), "l": []}
 
 
 def links(kind: str, names: list[str]) -> list[tuple[str, str]]:
@@ -95,7 +95,7 @@ def write(path: str, title: str, again: str, began: float, trial: Trial) -> None
     conf = {"v": nodes, "o": [], "l": [], "ln": []}
     beginning: list[Part] = [{**event(0, name, "start", "", conf=conf), "l": []} for name in NAMES]
     lines = read(trial.folder, began)
-    happened = [*changes(lines), *troubled(trial.played), *asked(shown)]
+    happened = [*changes(lines), *fault_events(trial.played), *asked(shown)]
     events = beginning + sorted(happened, key=lambda e: e["t"])
     requests = [request(op) for op in shown]
     for place, each in enumerate(events):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One run: a cluster, its clients and its troubles, and what is known of them afterwards."""
+"""One run: a cluster, its clients and its faults, and what is known of them afterwards."""
 
 import dataclasses
 import json
@@ -13,8 +13,8 @@ from server.test.faults.history import History
 from server.test.faults.judge import judge
 from server.test.faults.load import Load
 from server.test.faults.promises import ALIVE, RUNS, Violation
-from server.test.faults.schedule import Trouble
-from server.test.faults.trouble import Played, Player
+from server.test.faults.schedule import Fault
+from server.test.faults.inject import Played, Player
 from server.test.faults.watching import Watcher
 
 EVERYTHING = {"key": encode("\0"), "range_end": encode("\0")}
@@ -34,16 +34,16 @@ class Trial:
         self.alike = len(set(programs.values())) == 1
         self.seed = seed
 
-    def run(self, troubles: list[Trouble]) -> str:
+    def run(self, faults: list[Fault]) -> str:
         """Returns: how it went, in a few words."""
         load = None
         try:
             self.wait_for_writes()
             load = Load(self.cluster, self.seed)
-            self.play(troubles)
+            self.play(faults)
             self.wait_for_writes()
             load.stop_writing()
-            self.look_back(load)
+            self.collect_history(load)
         except Stuck as stuck:
             self.violations.append(Violation(ALIVE, str(stuck), now()))
         if load:
@@ -62,10 +62,10 @@ class Trial:
         return (f"{answered} requests answered, {len(self.history.ops) - answered} not; linearizable: {word}" +
                 "".join(f"; killed at {point}" for point in died_at))
 
-    def play(self, troubles: list[Trouble]) -> None:
+    def play(self, faults: list[Fault]) -> None:
         """Raises Stuck, when all have ended."""
         begins = now()
-        players = [Player(self.cluster, trouble, begins) for trouble in troubles]
+        players = [Player(self.cluster, fault, begins) for fault in faults]
         for player in players:
             player.join()
         self.played = [player.played for player in players if player.played]
@@ -75,20 +75,20 @@ class Trial:
 
     def wait_for_writes(self) -> None:
         """Until each member serves. Raises Stuck."""
-        said: dict[str, str] = {}
+        errors: dict[str, str] = {}
 
         def writes(member: Member) -> bool:
             try:
                 member.ask("/v3/kv/put", WRITE)
-                said.pop(member.name, "")
+                errors.pop(member.name, "")
                 return True
-            except (NotSent, NoAnswer) as why:
-                said[member.name] = str(why)
+            except (NotSent, NoAnswer) as err:
+                errors[member.name] = str(err)
                 return False
         for member in self.cluster.members.values():
-            until(partial(writes, member), lambda: f"these members do not write: {said}")
+            until(partial(writes, member), lambda: f"these members do not write: {errors}")
 
-    def look_back(self, load: Load) -> None:
+    def collect_history(self, load: Load) -> None:
         """Fills the history with what watches have seen, others see only now, and members have. Raises Stuck."""
         members = self.cluster.members.values()
         last = revision(self.cluster.ask_any("/v3/kv/put", WRITE))  # so there is one that is not compacted

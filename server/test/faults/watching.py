@@ -31,7 +31,7 @@ class Watcher(Client):
                     **span(self.seen.keys), "start_revision": str(self.next), "prev_kv": True,
                     "progress_notify": True}}))
                 while self.take(stream.next()) and not self.ends.is_set():
-                    if self.dice.random() < 0.1:
+                    if self.rng.random() < 0.1:
                         stream.send('{"progress_request": {}}')
         except (OSError, ValueError, EOFError):
             pass
@@ -77,14 +77,14 @@ class Lister(Client):
 
     def step(self) -> None:
         try:
-            listing = self.list(self.dice.choice(LISTED))
+            listing = self.list(self.rng.choice(LISTED))
         except (NotSent, NoAnswer):  # it may be compacted by now
             self.ends.wait(0.2)
             return
         self.listings.append(listing)
         watcher = Watcher(self.member, listing.at + 1, "reflector", listing.keys, ends=True)
         watcher.start()
-        self.ends.wait(self.dice.uniform(0, 4))
+        self.ends.wait(self.rng.uniform(0, 4))
         watcher.ends.set()
         watcher.join()
         self.watches.append(watcher.seen)

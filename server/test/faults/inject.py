@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Makes the troubles of a schedule, and ends them."""
+"""Makes the faults of a schedule, and ends them."""
 
 import contextlib
 import signal
@@ -9,7 +9,7 @@ from typing import Callable, Iterator, NamedTuple
 from server.test.faults.api import NoAnswer, NotSent
 from server.test.faults.cluster import Cluster, Member
 from server.test.faults.client import now
-from server.test.faults.schedule import Trouble
+from server.test.faults.schedule import Fault
 
 
 class Busy(Exception):
@@ -17,7 +17,7 @@ class Busy(Exception):
 
 
 class Played(NamedTuple):
-    """What a trouble has come to."""
+    """What a fault has come to."""
     began: int
     ended: int
     text: str
@@ -233,18 +233,18 @@ MAKES: dict[str, Callable[..., contextlib.AbstractContextManager[None]]] = {
 
 
 class Player(threading.Thread):
-    """Waits for the time of a trouble, and sees it through."""
+    """Waits for the time of a fault, and sees it through."""
 
-    def __init__(self, cluster: Cluster, trouble: Trouble, begins: int) -> None:
+    def __init__(self, cluster: Cluster, fault: Fault, begins: int) -> None:
         super().__init__(daemon=True)
-        self.cluster, self.trouble, self.begins = cluster, trouble, begins
+        self.cluster, self.fault, self.begins = cluster, fault, begins
         self.played: Played | None = None
         self.error: Exception | None = None
         self.start()
 
     def run(self) -> None:
         try:
-            self.wait_until(self.trouble.at)
+            self.wait_until(self.fault.at)
             self.play()
         except Exception as error:  # pylint: disable=broad-except
             self.error = error  # for who waits for it
@@ -255,20 +255,20 @@ class Player(threading.Thread):
     def play(self) -> None:
         began = now()
         members = self.members()
-        words = [members.get(word, word) for word in self.trouble.words]
+        words = [members.get(word, word) for word in self.fault.words]
         names = [w.name if isinstance(w, Member) else w for w in words]
         took_place = True
         try:
-            with MAKES[self.trouble.kind](self.cluster, *words):
-                self.wait_until(self.trouble.at + self.trouble.lasts)
+            with MAKES[self.fault.kind](self.cluster, *words):
+                self.wait_until(self.fault.at + self.fault.lasts)
         except Busy:
             took_place = False
-        self.played = Played(began, now(), " ".join([self.trouble.kind, *names]), took_place)
+        self.played = Played(began, now(), " ".join([self.fault.kind, *names]), took_place)
 
     def members(self) -> dict[str, Member]:
-        """Those that the words of the trouble mean: the leader is who leads now, if anybody does."""
-        found = {word: self.cluster.members[word] for word in self.trouble.words if word in self.cluster.members}
-        if "leader" in self.trouble.words:
+        """Those that the words of the fault mean: the leader is who leads now, if anybody does."""
+        found = {word: self.cluster.members[word] for word in self.fault.words if word in self.cluster.members}
+        if "leader" in self.fault.words:
             others = [m for m in self.cluster.members.values() if m not in found.values()]
             leader = self.cluster.leader()
             found["leader"] = leader if leader in others and leader else others[0]
