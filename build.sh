@@ -5,7 +5,7 @@
 #
 #	./build.sh                      install what is missing, build
 #	./build.sh --deps [GROUP...]    only install; groups: build (default), lab, playground, site, test, lint,
-#	                                faults, test-all, container, tester-container, npm, browser
+#	                                coverage, faults, test-all, container, tester-container, npm, browser
 #	./build.sh --list [GROUP...]    only say which packages these are
 #	./build.sh --missing [GROUP...] only say which of them are not installed
 #
@@ -34,6 +34,8 @@ packages() {
 	lint) # make lint. At its first run, npm fetches ESLint.
 		packages npm
 		echo clang-format-19 clang-tidy-19 flake8 mypy ;;
+	coverage) # make coverage
+		echo clang libclang-rt-dev llvm ;;
 	faults) # make test-faults: hosts in namespaces, slow links between them, disks in files
 		echo iproute2 nftables vde-switch vde-wirefilter util-linux mount e2fsprogs ;;
 	test-all) # make test-all: clang, its fuzzer and WebAssembly, clangd, gdb, Debian in containers, a real etcd, other clients, Patroni, HAProxy
@@ -56,7 +58,7 @@ packages() {
 		packages npm
 		echo chromium ;;
 	*)
-		echo "build.sh: no such group: $1 (there are: lab playground site build test lint faults test-all container tester-container npm browser)" >&2
+		echo "build.sh: no such group: $1 (there are: lab playground site build test lint coverage faults test-all container tester-container npm browser)" >&2
 		exit 1 ;;
 	esac
 }

@@ -120,3 +120,30 @@ test-all: export TEST_SUITES = $(all_suites)
 test-all:
 	@./build.sh --deps test-all
 	@TEST_JOBS=$${TEST_JOBS:-2} $(run_suites) $(if $(CONTINUE),--continue) $(ONLY)
+
+# clang's counters live in a mapped file (%c), so they also count in a server that a test kills. libraft.a makes
+# its hidden symbols local, and one of clang's is in a section group: so that archive must have no groups.
+COVERAGE := $(BUILD)/coverage
+COVERAGE_FLAGS := -O1 -DCRASH_POINTS -fprofile-instr-generate -fcoverage-mapping -mllvm -runtime-counter-relocation \
+	-Wno-unused-command-line-argument
+COVERED  := raft_test server_test sim_test datadriven bin/etcd bin/etcdutl bin/raftstore
+define coverage_suites
+$(call suite,conformance scripts,$(B)/datadriven raft/test/testdata)
+$(call python_suites,$(filter-out %/install_test.py,$(call in_gate,$(filter server/%,$(PY_TESTS)))))
+$(call unit_suites,raft_test sim_test server_test)
+endef
+
+.PHONY: coverage coverage-suites
+## coverage: list the branches of raft/ and server/ that the tests of .ci/run don't reach [ONLY='words']
+coverage:
+	@./build.sh --deps test coverage
+	@$(MAKE) -s -j$(JOBS) all
+	@rm -rf $(COVERAGE)/profiles
+	@LLVM_PROFILE_FILE='$(abspath $(COVERAGE))/profiles/%c%m.profraw' \
+		$(MAKE) -s -j$(JOBS) BUILD=$(COVERAGE) CC=clang CFLAGS='$(COVERAGE_FLAGS)' OBJCOPY='$(OBJCOPY) -R .group' coverage-suites
+	@python3 -B .ci/coverage.py $(COVERAGE) $(addprefix $(COVERAGE)/,$(COVERED))
+
+coverage-suites: export GATE := 1
+coverage-suites: export TEST_SUITES = $(coverage_suites)
+coverage-suites: $(addprefix $(B)/,$(COVERED))
+	@$(run_suites) $(ONLY)

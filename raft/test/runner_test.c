@@ -579,8 +579,10 @@ static void naughty_greedy(void)
 /* Who looks at what malloc returns, and waits for better times. */
 static void naughty_stubborn(void)
 {
+	char *volatile taken;
+
 	for (;;)
-		if (!malloc(1 << 20))
+		if (!(taken = malloc(1 << 20)))
 			naughty_spin();
 }
 

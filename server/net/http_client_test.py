@@ -23,7 +23,7 @@ from grpc_test import Authority, TlsServer  # noqa: E402
 from testlib import BIN, PATIENCE, REAL, VERSION_PAGE, Server, equal, thorough  # noqa: E402
 
 # Beside the programs' folder: build/address/bin has build/address/request.
-REQUEST = os.path.join(os.path.dirname(BIN), "request" if "/address" in BIN else "build/request")
+REQUEST = os.path.join(os.path.dirname(BIN), "build/request" if os.path.dirname(BIN) == testlib.ROOT else "request")
 REAL_PAGE = '{"etcdserver":"3.4.23","etcdcluster":"3.4.0"}'
 
 
