@@ -15,9 +15,9 @@
 
 /* Limits on processor time: the most seconds for either phase, the least seconds for the student,
  * and the student's limit as a multiple of the reference's time. */
-#define FRAME_CPU_MOST 2.0
-#define FRAME_CPU_LEAST 0.4
-#define FRAME_PATIENCE 8
+#define FRAME_CPU_MAX_SECONDS 2.0
+#define FRAME_CPU_MIN_SECONDS 0.4
+#define FRAME_CPU_FACTOR 8
 
 static enum lab_phase phase;
 
@@ -156,10 +156,10 @@ static void begin_phase(enum lab_phase p, unsigned long long mask)
  * machine does not look like a hang. */
 static void limit_student(double reference)
 {
-	double limit = reference * FRAME_PATIENCE;
+	double limit = reference * FRAME_CPU_FACTOR;
 
-	limit = limit < FRAME_CPU_LEAST ? FRAME_CPU_LEAST : limit;
-	lab_sandbox_time(limit > FRAME_CPU_MOST ? FRAME_CPU_MOST : limit);
+	limit = limit < FRAME_CPU_MIN_SECONDS ? FRAME_CPU_MIN_SECONDS : limit;
+	lab_sandbox_time(limit > FRAME_CPU_MAX_SECONDS ? FRAME_CPU_MAX_SECONDS : limit);
 }
 
 static void run(void (*body)(void))
@@ -178,7 +178,7 @@ static void run(void (*body)(void))
 }
 
 const struct runner_kit lab_kit = {
-	.cpu_seconds = FRAME_CPU_MOST,
+	.cpu_seconds = FRAME_CPU_MAX_SECONDS,
 	.check = check,
 	.confine = lab_sandbox,
 	.run = run,

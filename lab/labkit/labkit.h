@@ -26,18 +26,18 @@
  * events that go through it: lab_tick, lab_step, lab_propose, LAB_DO, lab_net_*. Use these in
  * tests, never r->tick(r) or raft_step().
  *
- *     frame.h      LAB_TEST, LAB_EXPECT, lab_about, lab_think
- *     words.h      SAY, and descriptions of messages, logs and nodes
- *     node.h       one node, in a state that the test sets up
- *     event.h      events at a node: lab_tick, lab_step, LAB_DO, ...
- *     net.h        nodes, and messages between them, in logical time
- *     schedule.h   random runs of a net
- *     members.h    random runs of a cluster whose members change
- *     random_runs.h      tests that consist of several random runs
- *     random_states.h    random states and events of one node
- *     departure.h  the comparison with the record
- *     mask.h       the choice of the text that runs in each blank
- *     sandbox.h    the limits on a test's process
+ *     frame.h          LAB_TEST, LAB_EXPECT, lab_about, lab_think
+ *     words.h          SAY, and descriptions of messages, logs and nodes
+ *     node.h           one node, in a state that the test sets up
+ *     event.h          events at a node: lab_tick, lab_step, LAB_DO, ...
+ *     net.h            nodes, and messages between them, in logical time
+ *     schedule.h       random runs of a net
+ *     members.h        random runs of a cluster whose members change
+ *     random_runs.h    tests that consist of several random runs
+ *     random_states.h  random states and events of one node
+ *     departure.h      the comparison with the record
+ *     mask.h           the choice of the text that runs in each blank
+ *     sandbox.h        the limits on a test's process
  *
  * Tests never free memory: each test has its own process.
  */

@@ -17,7 +17,7 @@
 #define MEMBERS_LARGE 1500         /* bytes of some entries */
 
 /* Nodes are numbered from 1 here. Their ids in raft are higher by net.o.before. */
-struct members_life {
+struct members_run {
 	struct lab_net net; /* must be first */
 	int reads;
 	int lose, change; /* how often, out of 1000, a message is lost, members change, */
@@ -59,11 +59,11 @@ static void members_found(struct lab_net *net, raft_id founders, uint64_t begin)
  * sometimes about another lost message. */
 static void members_arrives(struct lab_net *net, struct raft_message *m)
 {
-	struct members_life *life = (struct members_life *)net;
+	struct members_run *run = (struct members_run *)net;
 	raft_id sender = m->from - net->o.before, to = m->to;
-	bool snap = m->type == MSG_SNAP, lost = lab_chance(&net->rng, life->lose);
+	bool snap = m->type == MSG_SNAP, lost = lab_chance(&net->rng, run->lose);
 
-	if (to - net->o.before == life->deaf)
+	if (to - net->o.before == run->deaf)
 		lost = lost || snap || m->type == MSG_APP || m->type == MSG_HEARTBEAT;
 	if (lab_chance(&net->rng, 150)) {
 		lab_net_post(net, m, false);
@@ -136,10 +136,10 @@ static void members_change(struct lab_net *net, raft_id at)
 	lab_step(r, m);
 }
 
-static void members_read(struct members_life *life, raft_id at)
+static void members_read(struct members_run *run, raft_id at)
 {
-	struct raft_rawnode *rn = life->net.rn[at];
-	int read = ++life->reads;
+	struct raft_rawnode *rn = run->net.rn[at];
+	int read = ++run->reads;
 
 	if (rn->raft->read_requests.incarnation == 0) /* else it would be random */
 		rn->raft->read_requests.incarnation = (uint64_t)read;
@@ -147,7 +147,7 @@ static void members_read(struct members_life *life, raft_id at)
 		raft_rawnode_read_index(rn, &read, sizeof(read)));
 }
 
-/* --- a life ----------------------------------------------------------------------------- */
+/* --- a run ------------------------------------------------------------------------------ */
 
 static raft_id members_leader(struct lab_net *net)
 {
@@ -166,19 +166,19 @@ static void members_tick(struct lab_net *net)
 			lab_tick(lab_net_raft(net, id));
 }
 
-static void members_round(struct members_life *life)
+static void members_round(struct members_run *run)
 {
-	struct lab_net *net = &life->net;
+	struct lab_net *net = &run->net;
 	raft_id any = lab_net_any(net);
 
 	if (lab_chance(&net->rng, 400))
 		members_tick(net);
 	if (lab_chance(&net->rng, 150))
 		members_propose(net, lab_chance(&net->rng, 800) ? members_leader(net) : any);
-	if (lab_chance(&net->rng, life->change))
+	if (lab_chance(&net->rng, run->change))
 		members_change(net, members_leader(net));
 	if (lab_chance(&net->rng, 30))
-		members_read(life, any);
+		members_read(run, any);
 	if (lab_chance(&net->rng, 10))
 		lab_step(lab_net_raft(net, members_leader(net)),
 			(struct raft_message){
@@ -188,7 +188,7 @@ static void members_round(struct members_life *life)
 	if (lab_chance(&net->rng, 10))
 		members_restart(net, any);
 	for (raft_id id = 1; id <= MEMBERS_NODES; id++)
-		if (!lab_chance(&net->rng, life->busy))
+		if (!lab_chance(&net->rng, run->busy))
 			lab_net_work(net, id);
 	if (lab_chance(&net->rng, 40))
 		lab_compact(net->ms[any], net->applied_index[any], &net->members[any]);
@@ -196,18 +196,18 @@ static void members_round(struct members_life *life)
 }
 
 /* members_begin draws the settings of a whole run. */
-static void members_begin(struct members_life *life, uint64_t seed)
+static void members_begin(struct members_run *run, uint64_t seed)
 {
 	struct lab_net_options o = {
 		.n = MEMBERS_NODES, .seed = seed, .quiet = true, .members_change = true};
-	struct lab_net *net = &life->net;
+	struct lab_net *net = &run->net;
 	uint64_t begin = 1;
 
 	lab_net_init(net, o);
-	life->reads = 0;
-	life->lose = lab_chance(&net->rng, 500) ? lab_draw(&net->rng, 150) : 0;
-	life->change = 30 + lab_draw(&net->rng, 70);
-	life->busy = lab_chance(&net->rng, 500) ? lab_draw(&net->rng, 600) : 0;
+	run->reads = 0;
+	run->lose = lab_chance(&net->rng, 500) ? lab_draw(&net->rng, 150) : 0;
+	run->change = 30 + lab_draw(&net->rng, 70);
+	run->busy = lab_chance(&net->rng, 500) ? lab_draw(&net->rng, 600) : 0;
 	net->config.pre_vote = lab_chance(&net->rng, 500);
 	net->config.check_quorum = lab_chance(&net->rng, 500);
 	net->config.step_down_on_removal = lab_chance(&net->rng, 300);
@@ -219,13 +219,13 @@ static void members_begin(struct members_life *life, uint64_t seed)
 		net->o.before = 1ULL << 63;
 		begin = MEMBERS_FAR;
 	}
-	life->deaf = lab_chance(&net->rng, 400) ? lab_net_any(net) : RAFT_NONE;
+	run->deaf = lab_chance(&net->rng, 400) ? lab_net_any(net) : RAFT_NONE;
 	members_found(net, 1 + (raft_id)lab_draw(&net->rng, 4), begin);
 }
 
-void lab_members_lives(const char *file, int line, uint64_t first, uint64_t last)
+void lab_members_runs(const char *file, int line, uint64_t first, uint64_t last)
 {
-	static struct members_life life;
+	static struct members_run run;
 
 	lab_think(SAY(
 		"What is special here? Which nodes are voters or learners, and where does this node's log begin?",
@@ -238,12 +238,12 @@ void lab_members_lives(const char *file, int line, uint64_t first, uint64_t last
 			"成员不断变更的集群的第 %llu 次随机运行。先运行参考实现，再运行你的代码。从下面的事"
 			"件起，你的节点的行为与参考实现不同。",
 			(unsigned long long)seed));
-		members_begin(&life, seed);
+		members_begin(&run, seed);
 		for (int round = 0; round < MEMBERS_ROUNDS; round++) {
-			members_round(&life);
+			members_round(&run);
 			if (lab_departure_of_behaviour())
 				lab_no_departure(file, line, NULL);
 		}
-		lab_net_end(&life.net);
+		lab_net_end(&run.net);
 	}
 }

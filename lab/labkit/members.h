@@ -17,22 +17,22 @@
  * situations that the step's other tests do not cover. Each test has four runs: with more, code
  * that prints a lot would look like an endless loop. */
 #define LAB_MEMBERS_COME_AND_GO(id)                                                                \
-	LAB_MEMBERS_LIVES(id, 1, 4)                                                                \
-	LAB_MEMBERS_LIVES(id, 5, 8)                                                                \
-	LAB_MEMBERS_LIVES(id, 9, 12)                                                               \
-	LAB_MEMBERS_LIVES(id, 13, 16)                                                              \
-	LAB_MEMBERS_LIVES(id, 17, 20)                                                              \
-	LAB_MEMBERS_LIVES(id, 21, 24)                                                              \
-	LAB_MEMBERS_LIVES(id, 25, 28)                                                              \
-	LAB_MEMBERS_LIVES(id, 29, 32)
-#define LAB_MEMBERS_LIVES(id, first, last)                                                         \
+	LAB_MEMBERS_RUNS(id, 1, 4)                                                                 \
+	LAB_MEMBERS_RUNS(id, 5, 8)                                                                 \
+	LAB_MEMBERS_RUNS(id, 9, 12)                                                                \
+	LAB_MEMBERS_RUNS(id, 13, 16)                                                               \
+	LAB_MEMBERS_RUNS(id, 17, 20)                                                               \
+	LAB_MEMBERS_RUNS(id, 21, 24)                                                               \
+	LAB_MEMBERS_RUNS(id, 25, 28)                                                               \
+	LAB_MEMBERS_RUNS(id, 29, 32)
+#define LAB_MEMBERS_RUNS(id, first, last)                                                          \
 	LAB_TEST(id##_members_come_and_go_in_lives_##first##_to_##last)                            \
 	{                                                                                          \
-		lab_members_lives(__FILE__, __LINE__, first, last);                                \
+		lab_members_runs(__FILE__, __LINE__, first, last);                                 \
 	}
 
-/* lab_members_lives runs the seeds first..last, and fails the test at the first departure of
+/* lab_members_runs runs the seeds first..last, and fails the test at the first departure of
  * behaviour from the reference. */
-void lab_members_lives(const char *file, int line, uint64_t first, uint64_t last);
+void lab_members_runs(const char *file, int line, uint64_t first, uint64_t last);
 
 #endif

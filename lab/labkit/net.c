@@ -80,14 +80,14 @@ void lab_net_restart(struct lab_net *net, raft_id id)
 
 /* --- messages --------------------------------------------------------------------------------- */
 
-struct net_letter {
+struct net_packet {
 	struct lab_net *net;
 	struct raft_message m;
 };
 
-static void net_arrive(void *letter, bool lost)
+static void net_arrive(void *packet, bool lost)
 {
-	struct net_letter *l = letter;
+	struct net_packet *l = packet;
 
 	if (!lost)
 		l->net->arrives(l->net, &l->m);
@@ -97,9 +97,9 @@ static void net_arrive(void *letter, bool lost)
 
 void lab_net_post(struct lab_net *net, struct raft_message *m, bool copy)
 {
-	struct net_letter *l = raft_malloc(sizeof(*l));
+	struct net_packet *l = raft_malloc(sizeof(*l));
 
-	*l = (struct net_letter){net, copy ? raft_message_copy(m) : raft_message_move(m)};
+	*l = (struct net_packet){net, copy ? raft_message_copy(m) : raft_message_move(m)};
 	raft_network_send(&net->network, (unsigned)(l->m.to - net->o.before), 1, net_arrive, l);
 }
 

@@ -5,10 +5,11 @@
 
 #include "lab/labkit/labkit.h"
 
-/* cluster_lives runs the schedules of the seeds first..last, with the reference and then with the
- * student's code. Each run has ticks, late messages and leadership transfers. Unless calm, it also
- * has lost messages, partitions and restarts. Proposals are optional. */
-static inline void cluster_lives(uint64_t first, uint64_t last, bool calm, bool proposals)
+/* cluster_random_runs runs the schedules of the seeds first..last, with the reference and then with
+ * the student's code. Each run has ticks, late messages and leadership transfers. Unless
+ * fault_free, it also has lost messages, partitions and restarts. Proposals are optional. */
+static inline void cluster_random_runs(
+	uint64_t first, uint64_t last, bool fault_free, bool proposals)
 {
 	lab_think(SAY(
 		"What should this node do at this event? See the figure that the step refers to.",
@@ -18,7 +19,7 @@ static inline void cluster_lives(uint64_t first, uint64_t last, bool calm, bool 
 
 		if (!proposals)
 			s.propose = s.forward = 0;
-		if (calm)
+		if (fault_free)
 			s.lose = s.cut = s.restart = 0;
 		lab_about(SAY(
 			"Random run %llu of %d nodes (pre-vote %s, check-quorum %s). The reference ran first, then your code. Your nodes "
@@ -32,12 +33,12 @@ static inline void cluster_lives(uint64_t first, uint64_t last, bool calm, bool 
 	}
 }
 
-/* RANDOM_LIVES defines a test for a part of the lab. Give each test six runs: with more, code that
+/* RANDOM_RUNS defines a test for a part of the lab. Give each test six runs: with more, code that
  * prints a lot would look like an endless loop. */
-#define RANDOM_LIVES(part, first, last, calm, proposals)                                           \
+#define RANDOM_RUNS(part, first, last, fault_free, proposals)                                      \
 	LAB_TEST(part##_random_lives_##first##_to_##last##_follow_the_reference)                   \
 	{                                                                                          \
-		cluster_lives(first, last, calm, proposals);                                       \
+		cluster_random_runs(first, last, fault_free, proposals);                           \
 	}
 
 #endif

@@ -12,26 +12,26 @@
 #include <string.h>
 
 enum {
-	MOST_ENTRIES = 5,
-	MOST_NODES = 5,
+	MAX_ENTRIES = 5,
+	MAX_NODES = 5,
 	EVENTS = 8,
 	LONGEST = 2 * LAB_ELECTION_TICK, /* ticks that pass without a message */
 };
 
-struct moment {
+struct random_state {
 	struct rng rng;
-	enum lab_moments_kind kind;
+	enum lab_states_kind kind;
 	int nodes;
 	struct raft *r;
 	bool led; /* the node was leader before the last event */
 };
 
-static uint64_t draw(struct moment *now, uint64_t below)
+static uint64_t draw(struct random_state *now, uint64_t below)
 {
 	return rng_mod(&now->rng, below);
 }
 
-static raft_id another(struct moment *now)
+static raft_id another(struct random_state *now)
 {
 	return 2 + draw(now, (uint64_t)now->nodes - 1);
 }
@@ -48,7 +48,7 @@ static void fill_window(struct progress *pr)
 
 /* Randomizes the leader's progress of each follower. Some followers lack entries, some are being
  * probed, and some have not been active recently. */
-static void know_the_others(struct moment *now)
+static void know_the_others(struct random_state *now)
 {
 	raft_index last = raft_log_last_index(&now->r->raft_log);
 
@@ -64,7 +64,7 @@ static void know_the_others(struct moment *now)
 	}
 }
 
-static void take_role(struct moment *now)
+static void take_role(struct random_state *now)
 {
 	struct raft *r = now->r;
 
@@ -107,7 +107,7 @@ static enum raft_error no_snapshot_yet(struct raft_storage *storage, struct raft
 
 /* The application has applied the committed, stable entries, and replaces them by a snapshot.
  * Sometimes the snapshot is not available yet. */
-static void compact(struct moment *now)
+static void compact(struct random_state *now)
 {
 	static struct raft_storage_ops busy;
 	struct raft_log *l = &now->r->raft_log;
@@ -126,14 +126,14 @@ static void compact(struct moment *now)
 	}
 }
 
-static void stand_somewhere(struct moment *now)
+static void stand_somewhere(struct random_state *now)
 {
-	raft_term log[MOST_ENTRIES], term = 1;
-	size_t len = draw(now, MOST_ENTRIES + 1);
+	raft_term log[MAX_ENTRIES], term = 1;
+	size_t len = draw(now, MAX_ENTRIES + 1);
 
 	for (size_t i = 0; i < len; i++)
 		log[i] = term += draw(now, 3) / 2;
-	now->nodes = draw(now, 2) ? 3 : MOST_NODES;
+	now->nodes = draw(now, 2) ? 3 : MAX_NODES;
 	now->r = lab_node(1, now->nodes, term + draw(now, 3), log, len);
 	now->r->heartbeat_timeout = 1 + (int)draw(now, 3);
 	now->r->pre_vote = draw(now, 4) == 0;
@@ -142,7 +142,7 @@ static void stand_somewhere(struct moment *now)
 		now->r->max_msg_size = 0; /* one entry in a message */
 	LAB_AS_REFERENCE(raft_log_commit_to(&now->r->raft_log, draw(now, len + 1)); take_role(now));
 	now->led = now->r->state == RAFT_STATE_LEADER;
-	if (now->kind == LAB_MOMENTS_SNAPSHOT && draw(now, 3) == 0)
+	if (now->kind == LAB_STATES_SNAPSHOT && draw(now, 3) == 0)
 		LAB_AS_REFERENCE(compact(now));
 }
 
@@ -166,7 +166,7 @@ static raft_index last_index(struct raft *r)
 }
 
 /* Sets the term and sender of a leader's message, so that each term has one leader. */
-static void from_a_leader(struct moment *now, struct raft_message *m)
+static void from_a_leader(struct random_state *now, struct raft_message *m)
 {
 	struct raft *r = now->r;
 
@@ -180,7 +180,7 @@ static void from_a_leader(struct moment *now, struct raft_message *m)
 /* Draws the term of entry i in the sender's log. A leader has the entries that are committed here,
  * and those that it has sent before. */
 static raft_term term_there(
-	struct moment *now, const struct raft_message *m, raft_index i, raft_term before)
+	struct random_state *now, const struct raft_message *m, raft_index i, raft_term before)
 {
 	struct raft *r = now->r;
 	raft_term ours = term_of(r, i);
@@ -191,7 +191,7 @@ static raft_term term_there(
 	return before + draw(now, m->term - before + 1);
 }
 
-static void entries(struct moment *now, struct raft_message *m)
+static void entries(struct random_state *now, struct raft_message *m)
 {
 	struct raft *r = now->r;
 
@@ -229,7 +229,7 @@ static void be_member(struct raft_conf_state *cs, uint64_t as)
 		*voters = everybody;
 }
 
-static void snapshot(struct moment *now, struct raft_message *m)
+static void snapshot(struct random_state *now, struct raft_message *m)
 {
 	struct raft_snapshot_metadata meta = {
 		.index = 1 + draw(now, last_index(now->r) + 3), .term = 1};
@@ -246,7 +246,7 @@ static void snapshot(struct moment *now, struct raft_message *m)
 }
 
 /* A follower's response to entries: an acknowledgement, or a rejection with a hint. */
-static void answer_to_entries(struct moment *now, struct raft_message *m)
+static void answer_to_entries(struct random_state *now, struct raft_message *m)
 {
 	const struct progress *pr = tracker_get(&now->r->trk, m->from);
 
@@ -261,7 +261,7 @@ static void answer_to_entries(struct moment *now, struct raft_message *m)
 	}
 }
 
-static void fill(struct moment *now, struct raft_message *m)
+static void fill(struct random_state *now, struct raft_message *m)
 {
 	struct raft *r = now->r;
 
@@ -296,7 +296,7 @@ static void fill(struct moment *now, struct raft_message *m)
 	}
 }
 
-static enum raft_error message(struct moment *now)
+static enum raft_error message(struct random_state *now)
 {
 	static const enum raft_message_type types[] = {MSG_VOTE, MSG_VOTE, MSG_VOTE_RESP,
 		MSG_HEARTBEAT, MSG_PRE_VOTE, MSG_PRE_VOTE_RESP,                   /* */
@@ -317,7 +317,7 @@ static enum raft_error message(struct moment *now)
 /* --- what happens ---------------------------------------------------------------------------- */
 
 /* The node has persisted its state, so it now handles its messages to itself. */
-static void hear_itself(struct moment *now)
+static void hear_itself(struct random_state *now)
 {
 	struct raft *r = now->r;
 	struct raft_messages ms = r->msgs_after_append;
@@ -332,7 +332,7 @@ static void hear_itself(struct moment *now)
 }
 
 /* Proposes a new member. A leader allows only one change at a time. */
-static enum raft_error change_members(struct moment *now)
+static enum raft_error change_members(struct random_state *now)
 {
 	struct raft_message m = raft_conf_change_msg(&(struct raft_conf_change){
 		.type = RAFT_CONF_CHANGE_ADD_NODE, .node_id = (raft_id)now->nodes + 2});
@@ -342,7 +342,7 @@ static enum raft_error change_members(struct moment *now)
 }
 
 /* The application reports an unreachable node, or the status of a snapshot. */
-static enum raft_error report(struct moment *now)
+static enum raft_error report(struct random_state *now)
 {
 	return lab_step(now->r,
 		(struct raft_message){.type = draw(now, 2) ? MSG_UNREACHABLE : MSG_SNAP_STATUS,
@@ -350,23 +350,23 @@ static enum raft_error report(struct moment *now)
 			.reject = draw(now, 2) != 0});
 }
 
-static enum raft_error event(struct moment *now)
+static enum raft_error event(struct random_state *now)
 {
 	uint64_t what = draw(now, 12);
 	bool leads = now->r->state == RAFT_STATE_LEADER, has_won = leads && !now->led;
 
 	now->led = leads;
-	if (now->kind != LAB_MOMENTS_ELECTION && (what == 3 || has_won))
+	if (now->kind != LAB_STATES_ELECTION && (what == 3 || has_won))
 		return draw(now, 2) ? change_members(now)
 				    : lab_propose(now->r, 1 + (int)draw(now, 2));
-	if (now->kind != LAB_MOMENTS_ELECTION && what == 4)
+	if (now->kind != LAB_STATES_ELECTION && what == 4)
 		return report(now);
 	if (what < 3)
 		for (uint64_t ticks = 1 + draw(now, LONGEST); ticks > 0; ticks--)
 			lab_tick(now->r);
 	else if (what == 5)
 		hear_itself(now);
-	else if (what == 6 && now->kind == LAB_MOMENTS_SNAPSHOT)
+	else if (what == 6 && now->kind == LAB_STATES_SNAPSHOT)
 		LAB_AS_REFERENCE(compact(now));
 	else
 		return message(now);
@@ -377,10 +377,10 @@ static enum raft_error event(struct moment *now)
 static void compare(const char *file, int line, size_t place, enum raft_error err)
 {
 	static enum raft_error *reference;
-	static uint32_t room;
+	static uint32_t cap;
 
 	if (lab_phase() == LAB_REFERENCE) {
-		reference = raft_grow(reference, &room, place + 1, sizeof(*reference));
+		reference = raft_grow(reference, &cap, place + 1, sizeof(*reference));
 		reference[place] = err;
 	} else if (reference && reference[place] != err) {
 		lab_fail(file, line,
@@ -390,13 +390,13 @@ static void compare(const char *file, int line, size_t place, enum raft_error er
 	}
 }
 
-void lab_moments(
-	const char *file, int line, enum lab_moments_kind kind, uint64_t first, uint64_t last)
+void lab_random_states(
+	const char *file, int line, enum lab_states_kind kind, uint64_t first, uint64_t last)
 {
 	lab_think(SAY("What does this node know at this point, and which messages must it send?",
 		"此刻这个节点知道什么？它必须发送哪些消息？"));
 	for (uint64_t seed = first; seed <= last; seed++) {
-		struct moment now = {.rng = {seed}, .kind = kind};
+		struct random_state now = {.rng = {seed}, .kind = kind};
 
 		stand_somewhere(&now);
 		lab_about(SAY(

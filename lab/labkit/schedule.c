@@ -15,7 +15,7 @@
 #define SCHEDULE_LATE 300
 #define SCHEDULE_SPREAD 50
 
-struct life {
+struct run {
 	struct lab_net net; /* must be first */
 	const struct lab_schedule *s;
 	bool late[LAB_NODES + 1][LAB_NODES + 1]; /* [from][to]: the link waits in this round */
@@ -40,8 +40,8 @@ struct lab_schedule lab_schedule(uint64_t seed)
 
 /* --- what may happen in a round --------------------------------------------------------------- */
 
-/* life_cut cuts off a node or a link. Every third time, it repairs all links instead. */
-static void life_cut(struct lab_net *net)
+/* run_cut cuts off a node or a link. Every third time, it repairs all links instead. */
+static void run_cut(struct lab_net *net)
 {
 	raft_id a = lab_net_any(net), b = lab_net_any(net);
 	int what = lab_draw(&net->rng, 6);
@@ -60,8 +60,8 @@ static void life_cut(struct lab_net *net)
 	}
 }
 
-/* life_leader returns the first node that leads, or else a random one. It draws in both cases. */
-static raft_id life_leader(struct lab_net *net)
+/* run_leader returns the first node that leads, or else a random one. It draws in both cases. */
+static raft_id run_leader(struct lab_net *net)
 {
 	raft_id drawn = lab_net_any(net);
 
@@ -72,27 +72,27 @@ static raft_id life_leader(struct lab_net *net)
 }
 
 /* Some messages are late, and some are lost. A late one holds up the others on its link. */
-static void life_arrives(struct lab_net *net, struct raft_message *m)
+static void run_arrives(struct lab_net *net, struct raft_message *m)
 {
-	struct life *life = (struct life *)net;
-	bool *waits = &life->late[m->from <= LAB_NODES ? m->from : 0][m->to];
+	struct run *run = (struct run *)net;
+	bool *waits = &run->late[m->from <= LAB_NODES ? m->from : 0][m->to];
 
 	*waits = lab_chance(&net->rng, SCHEDULE_LATE) || *waits;
 	if (*waits)
 		lab_net_post(net, m, false);
-	else if (!lab_chance(&net->rng, life->s->lose))
+	else if (!lab_chance(&net->rng, run->s->lose))
 		lab_net_deliver(net, m);
 }
 
-static void life_round(struct life *life, int round, int spread)
+static void run_round(struct run *run, int round, int spread)
 {
-	struct lab_net *net = &life->net;
-	const struct lab_schedule *s = life->s;
+	struct lab_net *net = &run->net;
+	const struct lab_schedule *s = run->s;
 	bool tick = lab_chance(&net->rng, SCHEDULE_TICK);
 	char letter = (char)('a' + round % 26);
 
 	if (lab_chance(&net->rng, s->cut))
-		life_cut(net);
+		run_cut(net);
 	if (lab_chance(&net->rng, s->restart))
 		lab_net_restart(net, lab_net_any(net));
 	net->ticks += tick;
@@ -100,23 +100,23 @@ static void life_round(struct life *life, int round, int spread)
 		if (tick != lab_chance(&net->rng, spread) && !net->cut[id])
 			lab_tick(lab_net_raft(net, (raft_id)id));
 	if (lab_chance(&net->rng, s->propose))
-		lab_net_offer(net, life_leader(net), letter);
+		lab_net_offer(net, run_leader(net), letter);
 	if (lab_chance(&net->rng, s->forward))
 		lab_net_offer(net, lab_net_any(net), letter);
 	if (lab_chance(&net->rng, s->transfer)) {
 		/* Draw it first: compilers evaluate arguments in different orders. */
 		raft_id to = lab_net_any(net);
 
-		lab_net_ask_transfer(net, life_leader(net), to);
+		lab_net_ask_transfer(net, run_leader(net), to);
 	}
 	for (int id = 1; id <= net->n; id++)
 		lab_net_work(net, (raft_id)id);
 	lab_net_check_leaders(net);
-	memset(life->late, 0, sizeof(life->late));
-	lab_net_carry(net, life_arrives);
+	memset(run->late, 0, sizeof(run->late));
+	lab_net_carry(net, run_arrives);
 }
 
-static struct lab_schedule_tally life_tally(const struct lab_net *net)
+static struct lab_schedule_tally run_tally(const struct lab_net *net)
 {
 	struct lab_schedule_tally tally = {.committed = (int)net->last_committed};
 
@@ -129,11 +129,11 @@ struct lab_schedule_tally lab_schedule_live(
 	const char *file, int line, const struct lab_schedule *s)
 {
 	struct lab_schedule_tally tally;
-	static struct life life;
-	struct lab_net *net = &life.net;
+	static struct run run;
+	struct lab_net *net = &run.net;
 	int spread;
 
-	life.s = s;
+	run.s = s;
 	lab_net_init(net, (struct lab_net_options){.n = s->n,
 				  .pre_vote = s->pre_vote,
 				  .check_quorum = s->check_quorum,
@@ -143,12 +143,12 @@ struct lab_schedule_tally lab_schedule_live(
 		lab_net_restart(net, (raft_id)id);
 	spread = lab_chance(&net->rng, 500) ? SCHEDULE_SPREAD : 0;
 	for (int round = 0; round < s->rounds; round++) {
-		life_round(&life, round, spread);
+		run_round(&run, round, spread);
 		if (lab_departure_of_behaviour())
 			lab_no_departure(file, line, NULL);
 	}
 	lab_net_check(net);
-	tally = life_tally(net);
+	tally = run_tally(net);
 	lab_net_end(net);
 	return tally;
 }

@@ -51,12 +51,12 @@ static void text_cut(struct lab_text *t)
 
 static void text_add(struct lab_text *t, const char *fmt, va_list ap)
 {
-	size_t room = sizeof(t->s) - t->len;
-	int n = vsnprintf(t->s + t->len, room, fmt, ap);
+	size_t space = sizeof(t->s) - t->len;
+	int n = vsnprintf(t->s + t->len, space, fmt, ap);
 
 	if (n < 0) {
 		t->s[t->len] = '\0';
-	} else if ((size_t)n < room) {
+	} else if ((size_t)n < space) {
 		t->len += (size_t)n;
 	} else {
 		t->len = sizeof(t->s) - 1;

@@ -107,12 +107,12 @@ void subprocess_catch(subprocess_handler *crashed)
 		handle(signals[i], crashed, SA_NODEFER | (int)SA_RESETHAND);
 }
 
-void subprocess_every(int clock, double seconds, subprocess_handler *look)
+void subprocess_every(int clock, double seconds, subprocess_handler *handler)
 {
 	struct timeval t = {
 		(time_t)seconds, (suseconds_t)((seconds - (double)(time_t)seconds) * 1e6)};
 
-	handle(clock == ITIMER_PROF ? SIGPROF : SIGALRM, look, SA_RESTART);
+	handle(clock == ITIMER_PROF ? SIGPROF : SIGALRM, handler, SA_RESTART);
 	setitimer(clock, &(struct itimerval){.it_interval = t, .it_value = t}, NULL);
 }
 

@@ -48,7 +48,8 @@ static void see_node(const struct sim_trace *t, size_t event, struct lab_seen *s
 			seen->log_hash ^ t->cells[e->cells + i].term, t->cells[e->cells + i].label);
 }
 
-/* see_messages fills in o, if it is not NULL, in order of receivers. Returns: how many there are. */
+/* see_messages fills in o, if it is not NULL, in order of receivers. Returns: how many there
+ * are. */
 static size_t see_messages(const struct sim_trace *t, size_t event, struct lab_outcome *o)
 {
 	size_t n = 0;
@@ -101,9 +102,9 @@ static size_t compared;
 
 static void say_event(struct lab_text *text)
 {
-	struct teller w = {.zh = lab_chinese()};
+	struct describer w = {.zh = lab_chinese()};
 
-	tell_event(&w, comparing, compared);
+	describe_event(&w, comparing, compared);
 	lab_text_add(text, "%s", w.text.data);
 	strbuf_free(&w.text);
 }

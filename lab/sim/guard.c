@@ -21,7 +21,7 @@ static rlim_t memory = 1ull << 30;
 /* ---- In the other process: does it make progress? ----------------------------------------------- */
 
 /* The process hangs if this many checks in a row see no progress. */
-#define LOOKS 3
+#define STALLED_CHECKS_MAX 3
 /* A process may sleep for this many seconds. A trial has no reason to sleep. */
 #define SLEEP 30
 #define SLEEP_TRIAL 3
@@ -29,7 +29,7 @@ static rlim_t memory = 1ull << 30;
 static struct run *watched;
 
 /* The same limit between trials, where the process may compute for long. */
-static unsigned looks_outside = LOOKS;
+static unsigned stalled_checks_max_outside = STALLED_CHECKS_MAX;
 #define SECONDS_OUTSIDE 10
 
 /* The way out of guard_try(); NULL outside of it. */
@@ -69,7 +69,7 @@ static void on_processor_time(int sig, siginfo_t *info, void *context)
 	(void)sig;
 	(void)info;
 	idle = gets_on(&seen) ? 0 : idle + 1;
-	if (idle < (escape ? LOOKS : looks_outside))
+	if (idle < (escape ? STALLED_CHECKS_MAX : stalled_checks_max_outside))
 		return;
 	idle = 0;
 	if (escape)
@@ -120,8 +120,9 @@ void guard_catch(double seconds)
 	/* A jump out of printf() must not leave it locked. */
 	__fsetlocking(stdout, FSETLOCKING_BYCALLER);
 	__fsetlocking(stderr, FSETLOCKING_BYCALLER);
-	looks_outside = (unsigned)(LOOKS * (1 + SECONDS_OUTSIDE / seconds));
-	subprocess_every(ITIMER_PROF, seconds * SLOWNESS / LOOKS, on_processor_time);
+	stalled_checks_max_outside =
+		(unsigned)(STALLED_CHECKS_MAX * (1 + SECONDS_OUTSIDE / seconds));
+	subprocess_every(ITIMER_PROF, seconds * SLOWNESS / STALLED_CHECKS_MAX, on_processor_time);
 }
 
 int guard_try(void (*fn)(void *arg), void *arg)
@@ -180,7 +181,7 @@ static void begin(struct run *run, double seconds, int output)
 	signal(SIGINT, SIG_DFL);
 	if (!subprocess_sanitized())
 		subprocess_catch(on_crash);
-	subprocess_every(ITIMER_PROF, seconds * SLOWNESS / LOOKS, on_processor_time);
+	subprocess_every(ITIMER_PROF, seconds * SLOWNESS / STALLED_CHECKS_MAX, on_processor_time);
 	subprocess_every(ITIMER_REAL, 1, on_wall_time);
 }
 

@@ -124,28 +124,28 @@ static int show_clean(const struct args *a, const struct run *run, const struct 
 static const char *write_script(FILE *out, const struct sim_schedule *s)
 {
 	struct sim_export_loss loss;
-	const char *why = sim_export_datadriven(out, s, &loss);
+	const char *error = sim_export_datadriven(out, s, &loss);
 
-	if (!why && loss.first[0])
+	if (!error && loss.first[0])
 		printf(WORDS("A script cannot express all of this run: %s\n"
 			     "The closest script was written: %zu of %zu actions differ\n",
 			       "脚本无法完全表达这次运行：%s\n已写出最接近的脚本：%zu 个动作（共 %zu 个）不同\n"),
 			loss.first, loss.changed, s->actions.len);
-	return why;
+	return error;
 }
 
 static int export(const char *path, struct sim_schedule s)
 {
 	FILE *out = fopen(path, "w");
-	const char *why = out ? write_script(out, &s) : strerror(errno);
+	const char *error = out ? write_script(out, &s) : strerror(errno);
 
-	if (out && fclose(out) != 0 && !why)
-		why = strerror(errno);
-	if (!why)
+	if (out && fclose(out) != 0 && !error)
+		error = strerror(errno);
+	if (!error)
 		return 0;
 	if (out)
 		remove(path);
-	fprintf(stderr, "sim: %s: %s\n", path, why);
+	fprintf(stderr, "sim: %s: %s\n", path, error);
 	return 2;
 }
 

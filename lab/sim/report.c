@@ -111,8 +111,8 @@ static void print_advice(const struct run *run)
 /* ---- The smaller run ----------------------------------------------------------------------- */
 
 /* Shrinking may take this many seconds. It may take more if trials hang, because they are slow. */
-#define PATIENCE 8.0
-#define PATIENCE_HANG 20.0
+#define SHRINK_SECONDS 8.0
+#define SHRINK_HANG_SECONDS 20.0
 
 /* say_wait shows a progress message in a terminal, or erases it. */
 static void say_wait(bool begins)
@@ -130,7 +130,8 @@ static void shrink(struct run *run, size_t before)
 	enum shrink_end end;
 
 	say_wait(true);
-	end = shrink_run(run, run->failure.property == SIM_HANG ? PATIENCE_HANG : PATIENCE);
+	end = shrink_run(
+		run, run->failure.property == SIM_HANG ? SHRINK_HANG_SECONDS : SHRINK_SECONDS);
 	say_wait(false);
 	if (end == SHRINK_DIFFERS)
 		puts(WORDS(
@@ -191,7 +192,7 @@ static void report_files(const struct args *a, const struct run *run, const char
 
 /* The number of other runs to shrink, and the seconds for each. */
 #define OTHER_RUNS 8
-#define OTHER_PATIENCE 2.0
+#define OTHER_RUN_SECONDS 2.0
 /* The number of seeds to try for each, and the events within which a run must fail. */
 #define OTHER_SEEDS 2000
 #define OTHER_EVENTS 20000
@@ -223,7 +224,7 @@ static bool find_shorter(const struct args *a, const struct run *run, struct run
 		if (!play_until_failure(a, other, other->seed + 1))
 			break;
 		shrink_split_calm(other);
-		if (shrink_run(other, OTHER_PATIENCE) == SHRINK_DONE && other->len < len) {
+		if (shrink_run(other, OTHER_RUN_SECONDS) == SHRINK_DONE && other->len < len) {
 			len = other->len;
 			best = other->seed;
 		}

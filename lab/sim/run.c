@@ -144,7 +144,7 @@ static void end(struct run *run, struct sim *sim, bool whole)
 
 void run_play_seed(struct run *run, const struct sim_options *o, uint64_t seed, size_t limit)
 {
-	struct sim_weather w = sim_weather_draw(o, seed);
+	struct sim_fault_profile w = sim_fault_profile_draw(o, seed);
 	struct sim_chaos *c;
 	struct sim_action a;
 	struct sim *sim;

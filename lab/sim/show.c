@@ -52,31 +52,33 @@ void show_nodes(FILE *out, const struct sim *sim)
 	}
 }
 
-static void show_story(FILE *out, const struct sim_trace *t, const struct sim_trace_left *left)
+static void show_explanation(
+	FILE *out, const struct sim_trace *t, const struct sim_trace_left *left)
 {
-	struct sim_story story;
+	struct sim_explanation explanation;
 
-	sim_story_tell(t, lab_chinese(), &story);
-	for (size_t i = 0; i < story.len; i++) {
+	sim_explain(t, lab_chinese(), &explanation);
+	for (size_t i = 0; i < explanation.len; i++) {
 		/* The last line is no event: it says what went wrong. */
-		bool here = left && left->event == story.line[i].event && i + 1 < story.len;
+		bool here =
+			left && left->event == explanation.line[i].event && i + 1 < explanation.len;
 
-		fprintf(out, "  %2zu. %s%s\n", i + 1, story.line[i].text,
+		fprintf(out, "  %2zu. %s%s\n", i + 1, explanation.line[i].text,
 			here ? WORDS("  <-- first difference from the reference",
 				       "  <-- 从这里起与参考实现不同")
 			     : "");
 	}
-	sim_story_free(&story);
+	sim_explanation_free(&explanation);
 }
 
-/* show_events numbers the events as the timeline does. A story leaves some of them out. */
+/* show_events numbers the events as the timeline does. An explanation leaves some of them out. */
 static void show_events(FILE *out, const struct sim_trace *t)
 {
 	for (size_t i = t->nodes; i < t->events_len; i++) {
-		struct teller w = {.zh = lab_chinese()};
+		struct describer w = {.zh = lab_chinese()};
 
-		tell_event(&w, t, i);
-		tell_changes(&w, t, i);
+		describe_event(&w, t, i);
+		describe_changes(&w, t, i);
 		fprintf(out, "  %2zu. %s\n", i + 1 - t->nodes, w.text.data);
 		strbuf_free(&w.text);
 	}
@@ -201,7 +203,7 @@ bool show_run(const struct show *s)
 		if (screen && s->args->events)
 			show_events(screen, t);
 		else if (screen && s->run->failure.property)
-			show_story(screen, t, s->left);
+			show_explanation(screen, t, s->left);
 		else if (screen)
 			show_nodes(screen, sim);
 		if (s->page && !write_timeline(s, t))

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Shows a run to the user: its story, the state of its nodes, its timeline, and its schedule.
+ * Shows a run to the user: its explanation, the state of its nodes, its timeline, and its schedule.
  */
 #ifndef LAB_SIM_SHOW_H
 #define LAB_SIM_SHOW_H
@@ -17,8 +17,8 @@ struct show {
 	int output;                        /* for the code's output: see subprocess_fork() */
 };
 
-/* show_run plays the run again, in another process. It prints the story of a run that failed, or
- * else the state of the nodes, and writes the timeline.
+/* show_run plays the run again, in another process. It prints the explanation of a run that failed,
+ * or else the state of the nodes, and writes the timeline.
  * Returns: false, after a message, if the timeline could not be written. */
 bool show_run(const struct show *s);
 

@@ -10,9 +10,9 @@ long clock_now(void)
 	return (long)test_clock.now;
 }
 
-void clock_plan(long after, void (*happen)(void *what), void *what)
+void clock_plan(long after, void (*callback)(void *what), void *what)
 {
-	raft_clock_schedule(&test_clock, (uint64_t)after, happen, what);
+	raft_clock_schedule(&test_clock, (uint64_t)after, callback, what);
 }
 
 void pass_time(long time)

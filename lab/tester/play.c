@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 /* MIT's time limit for a test, here in logical time. */
-#define MOST_TIME (120 * SECOND)
+#define MAX_TEST_US (120 * SECOND)
 
 _Noreturn void play_here(const struct test *test, unsigned long seed)
 {
@@ -20,16 +20,16 @@ _Noreturn void play_here(const struct test *test, unsigned long seed)
 	if (course.ops)
 		course.ops->begin(test->setting);
 	test->run();
-	if (clock_now() > MOST_TIME && !course.has_no_time_limit)
+	if (clock_now() > MAX_TEST_US && !course.has_no_time_limit)
 		fail("the test took %ld seconds of logical time, more than %ld",
 			"测试用了 %ld 秒逻辑时间，超过了 %ld 秒", clock_now() / SECOND,
-			MOST_TIME / SECOND);
+			MAX_TEST_US / SECOND);
 	verdict_end(PASSED);
 }
 
 /* ---- Recorded runs ---- */
 
-#define MOST_SOURCE (1 << 20) /* bytes */
+#define MAX_SOURCE_BYTES (1 << 20) /* bytes */
 
 bool recording;
 static const char *timeline_path;
@@ -45,10 +45,10 @@ static void open_timeline(const struct play *play)
 	timeline_file = process_file(timeline_path, "w"); /* first, so that it gets descriptor 3 */
 	source = process_file(course.path, "r");
 	if (source) {
-		char *text = raft_malloc(MOST_SOURCE);
+		char *text = raft_malloc(MAX_SOURCE_BYTES);
 
 		timeline.source = text;
-		timeline.source_len = fread(text, 1, MOST_SOURCE, source);
+		timeline.source_len = fread(text, 1, MAX_SOURCE_BYTES, source);
 		fclose(source);
 	}
 }

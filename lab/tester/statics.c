@@ -12,7 +12,7 @@
 #define FEW_BYTES (4 << 10)
 
 /* The run with STATICS_SEED ends after it has compared this many bytes: about 0.1 s of work. */
-#define MOST_COMPARED (4ULL << 30)
+#define MAX_COMPARED_BYTES (4ULL << 30)
 
 /* AddressSanitizer forbids the gaps between variables, which are copied too. */
 #define UNCHECKED __attribute__((no_sanitize("address", "undefined")))
@@ -44,7 +44,8 @@ static int depth;                /* the number of the student's functions that a
 static bool have_changed;
 static unsigned long long switches_left; /* 0: no limit */
 
-/* copy_block has no loop, because a compiler could turn a loop into a call of the checked memcpy(). */
+/* copy_block has no loop, because a compiler could turn a loop into a call of the checked
+ * memcpy(). */
 UNCHECKED static inline void copy_block(volatile lane *to, const lane *from)
 {
 	to[0] = from[0];
@@ -118,7 +119,7 @@ void statics_begin(unsigned long seed)
 	if (!has_copies)
 		return;
 	if (statics_are_large())
-		switches_left = 1 + MOST_COMPARED / bytes_of_all;
+		switches_left = 1 + MAX_COMPARED_BYTES / bytes_of_all;
 	for (size_t i = 0; i < n_areas; i++) {
 		areas[i].initial = raft_calloc(areas[i].lanes, sizeof(lane));
 		for (size_t at = 0; at < areas[i].lanes; at += LANES)
@@ -128,9 +129,9 @@ void statics_begin(unsigned long seed)
 
 static void note_change(struct statics *copy, lane *at)
 {
-	if (copy->count == copy->room) {
-		copy->room = 2 * copy->room + 1;
-		copy->changes = raft_realloc(copy->changes, copy->room * sizeof(*copy->changes));
+	if (copy->count == copy->cap) {
+		copy->cap = 2 * copy->cap + 1;
+		copy->changes = raft_realloc(copy->changes, copy->cap * sizeof(*copy->changes));
 	}
 	copy->changes[copy->count].at = at;
 	copy_block(copy->changes[copy->count++].value, at);
@@ -183,14 +184,14 @@ void statics_reset(struct statics *copy)
 struct statics *statics_of_client(int id)
 {
 	static struct statics **of;
-	static size_t room;
+	static size_t cap;
 	size_t i = (size_t)id;
 
 	assert(id >= 0);
-	if (i >= room) {
+	if (i >= cap) {
 		of = raft_realloc(of, (2 * i + 1) * sizeof(*of));
-		memset(of + room, 0, (2 * i + 1 - room) * sizeof(*of));
-		room = 2 * i + 1;
+		memset(of + cap, 0, (2 * i + 1 - cap) * sizeof(*of));
+		cap = 2 * i + 1;
 	}
 	if (!of[i])
 		of[i] = depth > 0 ? in_place : raft_calloc(1, sizeof(**of));

@@ -21,7 +21,7 @@
  * zeros is a copy in which nothing has changed. */
 struct statics {
 	struct change *changes;
-	size_t count, room;
+	size_t count, cap;
 };
 
 /* Each switch to another copy reads all variables, which is too slow if they are large. Then all

@@ -41,7 +41,7 @@ struct part {
 struct timeline; /* play.h */
 
 /* The system that the tests run on, such as a cluster. */
-struct world {
+struct tester_ops {
 	void (*begin)(const struct setting *setting);
 	/* measure fills in the numbers that are printed for a passed test. */
 	void (*measure)(struct verdict *v);
@@ -51,12 +51,12 @@ struct world {
 
 /* The student's file that this program tests, and its tests. */
 struct course {
-	const char *file;          /* "toy.c" */
-	const char *path;          /* the file's path at compile time */
-	const struct part *parts;  /* a part without a name ends the list */
-	const char *first_rule[2]; /* the words that introduce the first broken rule */
-	const struct world *ops; /* NULL: its tests need none */
-	bool has_no_time_limit;    /* its tests limit each wait, not the whole run */
+	const char *file;             /* "toy.c" */
+	const char *path;             /* the file's path at compile time */
+	const struct part *parts;     /* a part without a name ends the list */
+	const char *first_rule[2];    /* the words that introduce the first broken rule */
+	const struct tester_ops *ops; /* NULL: its tests need none */
+	bool has_no_time_limit;       /* its tests limit each wait, not the whole run */
 };
 
 extern const struct course course;

@@ -65,9 +65,9 @@ static int list(void)
 	return 0;
 }
 
-static _Noreturn void refuse(const char *why, const char *what)
+static _Noreturn void refuse(const char *reason, const char *what)
 {
-	fprintf(stderr, "%s: %s: %s (see --help)\n", options.program, what, why);
+	fprintf(stderr, "%s: %s: %s (see --help)\n", options.program, what, reason);
 	exit(2);
 }
 
@@ -215,12 +215,12 @@ static void say_statics(void)
 }
 
 /* say_debug prints a gdb command that stops in the function that went wrong. */
-static void say_debug(const struct play *play, const struct moment *moment)
+static void say_debug(const struct play *play, const struct run_point *run_point)
 {
 	printf("%sgdb -q -ex 'break debug_moment' -ex run -ex 'tbreak %s' -ex continue "
 	       "--args %s %s --seed %lu --debug %lu\n",
-		WORDS("  debug:    ", "  调试：    "), moment->function, options.program,
-		play->test->name, play->seed, moment->number);
+		WORDS("  debug:    ", "  调试：    "), run_point->function, options.program,
+		play->test->name, play->seed, run_point->number);
 }
 
 static int warnings; /* the number of tests that passed but broke a rule */
@@ -248,7 +248,7 @@ static void say_failed(const struct play *play, const char *path)
 {
 	static bool told;
 	const struct verdict *v = play->verdict;
-	const struct moment *moment = v->rule ? &v->broke : &v->end;
+	const struct run_point *run_point = v->rule ? &v->broke : &v->end;
 
 	printf(WORDS("  FAILED with seed %lu, after %.3f s: %s\n",
 		       "  失败：种子 %lu，%.3f 秒时：%s\n"),
@@ -261,8 +261,8 @@ static void say_failed(const struct play *play, const char *path)
 		say_output(play->output);
 		if (v->has_timeline)
 			printf("%s%s\n", WORDS("  timeline: ", "  时间线：  "), path);
-		if (moment->function[0])
-			say_debug(play, moment);
+		if (run_point->function[0])
+			say_debug(play, run_point);
 	} else if (v->rule) {
 		printf(WORDS("  first broken rule: %s\n", "  最先违反的规则：%s\n"),
 			v->rule->place);
@@ -316,8 +316,8 @@ static struct play play_for_page(
 	return play;
 }
 
-/* look_again repeats a failed run, to get its timeline and the rule that it breaks. */
-static void look_again(struct play *play, const char *path)
+/* replay_failure repeats a failed run, to get its timeline and the rule that it breaks. */
+static void replay_failure(struct play *play, const char *path)
 {
 	const struct verdict *v = play->verdict;
 	const char *const title[2] = {v->text[0], v->text[1]};
@@ -388,7 +388,7 @@ static enum ending run_test(const struct part *part, const struct test *test)
 		if (ending == PASSED)
 			asked = ask_referee(test, path);
 		else
-			look_again(&play, path);
+			replay_failure(&play, path);
 	}
 	if (options.table)
 		say_row(asked.verdict && asked.verdict->rule ? &asked : &play);

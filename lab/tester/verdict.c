@@ -7,9 +7,9 @@
 
 struct verdict *verdict;
 
-static struct moment moment_now(void)
+static struct run_point run_point_now(void)
 {
-	struct moment m = {running.number, clock_now(), ""};
+	struct run_point m = {running.number, clock_now(), ""};
 
 	snprintf(m.function, sizeof(m.function), "%s", running.last ? running.last : "");
 	return m;
@@ -18,7 +18,7 @@ static struct moment moment_now(void)
 _Noreturn void verdict_end(enum ending ending)
 {
 	verdict->ending = ending;
-	verdict->end = moment_now();
+	verdict->end = run_point_now();
 	verdict->has_statics = statics_have_changed();
 	if (course.ops)
 		course.ops->measure(verdict);
@@ -28,13 +28,13 @@ _Noreturn void verdict_end(enum ending ending)
 }
 
 /* make_texts formats a text in both languages, from the same arguments. */
-static void make_texts(char text[2][TEXT_ROOM], const char *en, const char *zh, va_list ap)
+static void make_texts(char text[2][VERDICT_TEXT_BYTES], const char *en, const char *zh, va_list ap)
 {
 	va_list again;
 
 	va_copy(again, ap);
-	vsnprintf(text[0], TEXT_ROOM, en, ap);
-	vsnprintf(text[1], TEXT_ROOM, zh, again);
+	vsnprintf(text[0], VERDICT_TEXT_BYTES, en, ap);
+	vsnprintf(text[1], VERDICT_TEXT_BYTES, zh, again);
 	va_end(again);
 }
 
@@ -53,7 +53,7 @@ static void note_rule(const struct rule *rule, const char *en, const char *zh, v
 	if (verdict->rule)
 		return;
 	verdict->rule = rule;
-	verdict->broke = moment_now();
+	verdict->broke = run_point_now();
 	make_texts(verdict->broken, en, zh, ap);
 }
 
@@ -79,10 +79,10 @@ _Noreturn void violates(const struct rule *rule, const char *en, const char *zh,
 
 _Noreturn void verdict_missing(const char *file, const char *function)
 {
-	snprintf(verdict->text[0], TEXT_ROOM, "%s.c has no %s() yet: %s.h describes it", file,
-		function, file);
-	snprintf(verdict->text[1], TEXT_ROOM, "%s.c 中还没有 %s()：%s.h 说明了它要做什么", file,
-		function, file);
+	snprintf(verdict->text[0], VERDICT_TEXT_BYTES, "%s.c has no %s() yet: %s.h describes it",
+		file, function, file);
+	snprintf(verdict->text[1], VERDICT_TEXT_BYTES, "%s.c 中还没有 %s()：%s.h 说明了它要做什么",
+		file, function, file);
 	verdict_end(MISSING);
 }
 
@@ -98,7 +98,7 @@ _Noreturn void verdict_stopped(enum ending ending, const char *what)
 	static const char *const whose[][2] = {{"client", "客户端"}, {"server", "服务器"}};
 
 	for (int i = 0; i < 2; i++)
-		snprintf(verdict->text[i], TEXT_ROOM, text[ending][i], running.function,
+		snprintf(verdict->text[i], VERDICT_TEXT_BYTES, text[ending][i], running.function,
 			whose[running.server != NULL][i], running.id, what);
 	verdict_end(ending);
 }

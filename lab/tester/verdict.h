@@ -20,8 +20,8 @@ enum ending {
 	HANGS      /* one of the student's functions does not return */
 };
 
-/* A moment of the run: call number `number` to the student's code. */
-struct moment {
+/* A point in the run: call number `number` to the student's code. */
+struct run_point {
 	unsigned long number;
 	long at; /* microseconds since the test began */
 	char function[40];
@@ -33,17 +33,17 @@ struct rule {
 	const char *text[2]; /* the rule, in English and Chinese */
 };
 
-#define TEXT_ROOM 400
+#define VERDICT_TEXT_BYTES 400
 
 struct verdict {
 	enum ending ending;
-	char text[2][TEXT_ROOM]; /* the failure, in English and Chinese */
-	struct moment end;       /* the last moment of the run */
+	char text[2][VERDICT_TEXT_BYTES]; /* the failure, in English and Chinese */
+	struct run_point end;             /* the last point of the run */
 
 	/* The first rule that the run broke; NULL: none was found. */
 	const struct rule *rule;
-	char broken[2][TEXT_ROOM]; /* how the run broke it */
-	struct moment broke;
+	char broken[2][VERDICT_TEXT_BYTES]; /* how the run broke it */
+	struct run_point broke;
 	bool has_timeline;
 	bool has_statics; /* the student's code changed static variables: statics.h */
 

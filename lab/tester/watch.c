@@ -30,7 +30,7 @@ static void stopped(int sig, siginfo_t *info, void *context)
 		raise(sig);
 }
 
-static void look_at_time(int sig, siginfo_t *info, void *context)
+static void check_time(int sig, siginfo_t *info, void *context)
 {
 	static unsigned long number;
 	static int processor, wall;
@@ -52,8 +52,8 @@ static void look_at_time(int sig, siginfo_t *info, void *context)
 
 void verdict_watch(unsigned files)
 {
-	subprocess_every(ITIMER_PROF, 1, look_at_time);
-	subprocess_every(ITIMER_REAL, 1, look_at_time);
+	subprocess_every(ITIMER_PROF, 1, check_time);
+	subprocess_every(ITIMER_REAL, 1, check_time);
 	if (subprocess_sanitized()) /* the sanitizer's report is more useful */
 		return;
 	subprocess_catch(stopped);

@@ -24,7 +24,7 @@ static const char *sentence(const char *name, bool zh)
 #define PLACES 6
 
 __attribute__((format(printf, 3, 0))) static void fill(
-	struct teller *w, const char *name, const char *fmt, va_list args)
+	struct describer *w, const char *name, const char *fmt, va_list args)
 {
 	const char *s = sentence(name, w->zh), *value[PLACES] = {NULL};
 	char values[1024], *rest = values;
@@ -42,7 +42,7 @@ __attribute__((format(printf, 3, 0))) static void fill(
 		}
 }
 
-void tell(struct teller *w, const char *name, const char *fmt, ...)
+void describe_sentence(struct describer *w, const char *name, const char *fmt, ...)
 {
 	va_list args;
 
@@ -51,14 +51,14 @@ void tell(struct teller *w, const char *name, const char *fmt, ...)
 	va_end(args);
 }
 
-static void say(struct teller *w, const char *name)
+static void say(struct describer *w, const char *name)
 {
-	tell(w, name, "%s", "");
+	describe_sentence(w, name, "%s", "");
 }
 
 /* add adds the sentence of a change, with its importance. */
 __attribute__((format(printf, 4, 5))) static void add(
-	struct teller *w, unsigned weight, const char *name, const char *fmt, ...)
+	struct describer *w, unsigned weight, const char *name, const char *fmt, ...)
 {
 	va_list args;
 
@@ -71,8 +71,8 @@ __attribute__((format(printf, 4, 5))) static void add(
 
 /* ---- Events ---------------------------------------------------------------------------- */
 
-/* tell_contents adds the contents of a message, without its type. */
-static void tell_contents(struct teller *w, const struct sim_trace_message *m)
+/* describe_contents adds the contents of a message, without its type. */
+static void describe_contents(struct describer *w, const struct sim_trace_message *m)
 {
 	const char *type = m->type == MSG_PRE_VOTE        ? "MsgVote"
 			   : m->type == MSG_PRE_VOTE_RESP ? "MsgVoteResp"
@@ -86,35 +86,37 @@ static void tell_contents(struct teller *w, const struct sim_trace_message *m)
 		: m->entries == 1    ? "-1"
 				     : "");
 	if (m->term)
-		tell(w, "in-term", "%llu", m->term);
+		describe_sentence(w, "in-term", "%llu", m->term);
 	if (m->term && sentence(name, false))
 		say(w, "comma");
 	if (sentence(name, false))
-		tell(w, name, "%llu\t%llu\t%llu\t%llu\t%llu\t%llu", m->index, m->log_term,
-			m->commit, m->reject_hint, m->index + 1, m->last);
+		describe_sentence(w, name, "%llu\t%llu\t%llu\t%llu\t%llu\t%llu", m->index,
+			m->log_term, m->commit, m->reject_hint, m->index + 1, m->last);
 }
 
-static void tell_message(
-	struct teller *w, const struct sim_trace_event *e, const struct sim_trace_message *m)
+static void describe_message(
+	struct describer *w, const struct sim_trace_event *e, const struct sim_trace_message *m)
 {
-	struct teller says = {.zh = w->zh};
+	struct describer says = {.zh = w->zh};
 
-	tell(w, m->fate == SIM_RECEIVER_DOWN ? "down" : sim_action_word(e->action.kind),
+	describe_sentence(w,
+		m->fate == SIM_RECEIVER_DOWN ? "down" : sim_action_word(e->action.kind),
 		"%llu\t%llu\t%s", m->to, m->from, raft_message_type_name(m->type));
-	tell_contents(&says, m);
+	describe_contents(&says, m);
 	if (m->fate == SIM_ARRIVED && says.text.len > 0)
-		tell(w, "says", "%s", says.text.data);
+		describe_sentence(w, "says", "%s", says.text.data);
 	strbuf_free(&says.text);
 }
 
 /* op is NULL if the program ended before the request was recorded. */
-static void tell_question(struct teller *w, const struct sim_action *a, const struct sim_op *op)
+static void describe_request(
+	struct describer *w, const struct sim_action *a, const struct sim_op *op)
 {
 	char value[32] = "";
 
 	if (a->kind == SIM_PUT)
 		snprintf(value, sizeof(value), "=%llu", (unsigned long long)a->value);
-	tell(w, sim_action_word(a->kind), "%llu\t%u\t%c%s", a->node, a->client,
+	describe_sentence(w, sim_action_word(a->kind), "%llu\t%u\t%c%s", a->node, a->client,
 		(char)('a' + a->key - 1), value);
 	if (op && op->refused)
 		say(w, "refused");
@@ -122,19 +124,20 @@ static void tell_question(struct teller *w, const struct sim_action *a, const st
 
 /* The tick that reaches the timeout resets the clock, and draws a new timeout. The sentence shows
  * the values before that reset. */
-static void tell_tick(
-	struct teller *w, raft_id node, const struct sim_view *old, const struct sim_view *v)
+static void describe_tick(
+	struct describer *w, raft_id node, const struct sim_view *old, const struct sim_view *v)
 {
 	bool goes_on = v->elapsed > old->elapsed || old->elapsed + 1 < old->timeout;
 
 	if (old->role == 'L')
-		tell(w, "tick", "%llu", node);
+		describe_sentence(w, "tick", "%llu", node);
 	else
-		tell(w, "tick-of", "%llu\t%d\t%d", node, goes_on ? v->elapsed : old->elapsed + 1,
+		describe_sentence(w, "tick-of", "%llu\t%d\t%d", node,
+			goes_on ? v->elapsed : old->elapsed + 1,
 			goes_on ? v->timeout : old->timeout);
 }
 
-void tell_event(struct teller *w, const struct sim_trace *t, size_t event)
+void describe_event(struct describer *w, const struct sim_trace *t, size_t event)
 {
 	const struct sim_trace_event *e = &t->events[event];
 	char action[SIM_ACTION_TEXT];
@@ -142,14 +145,14 @@ void tell_event(struct teller *w, const struct sim_trace *t, size_t event)
 	if (e->start)
 		say(w, "start");
 	else if (e->message)
-		tell_message(w, e, &t->messages[e->message - 1]);
+		describe_message(w, e, &t->messages[e->message - 1]);
 	else if (e->op)
-		tell_question(w, &e->action, e->op <= t->ops_len ? &t->ops[e->op - 1] : NULL);
+		describe_request(w, &e->action, e->op <= t->ops_len ? &t->ops[e->op - 1] : NULL);
 	else if (e->action.kind == SIM_TICK_CLOCK)
-		tell_tick(w, e->node, &t->events[e->before].view, &e->view);
+		describe_tick(w, e->node, &t->events[e->before].view, &e->view);
 	else
-		tell(w, sim_action_word(e->action.kind), "%llu\t%llu\t%s", e->node, e->action.peer,
-			sim_action_format(&e->action, action));
+		describe_sentence(w, sim_action_word(e->action.kind), "%llu\t%llu\t%s", e->node,
+			e->action.peer, sim_action_format(&e->action, action));
 }
 
 /* ---- Changes ----------------------------------------------------------------------------- */
@@ -169,8 +172,8 @@ static bool is_asked(const struct sim_trace *t, const struct sim_trace_event *e)
 	return e->message && t->messages[e->message - 1].type == MSG_VOTE;
 }
 
-static void tell_role(struct teller *w, const struct sim_trace *t, const struct sim_trace_event *e,
-	const struct sim_view *old)
+static void describe_role(struct describer *w, const struct sim_trace *t,
+	const struct sim_trace_event *e, const struct sim_view *old)
 {
 	const struct sim_view *v = &e->view;
 	char name[] = "becomes-?";
@@ -182,10 +185,10 @@ static void tell_role(struct teller *w, const struct sim_trace *t, const struct 
 		add(w, 2, "term-changes", "%llu\t%llu", old->term, v->term);
 }
 
-/* tell_vote adds the answer to a candidate. It also adds the node's own last entry, if that may
+/* describe_vote adds the answer to a candidate. It also adds the node's own last entry, if that may
  * explain or contradict the answer. */
-static void tell_vote(struct teller *w, const struct sim_trace *t, size_t event, bool refuses,
-	raft_id candidate, raft_term term)
+static void describe_vote(struct describer *w, const struct sim_trace *t, size_t event,
+	bool refuses, raft_id candidate, raft_term term)
 {
 	const struct sim_trace_event *e = &t->events[event];
 	const struct sim_trace_message *m = is_asked(t, e) ? &t->messages[e->message - 1] : NULL;
@@ -196,27 +199,27 @@ static void tell_vote(struct teller *w, const struct sim_trace *t, size_t event,
 		add(w, 0, "own-log", "%llu\t%llu", e->view.last, last);
 }
 
-/* tell_votes reports a vote when the node records it, or else when the node sends it. */
-static void tell_votes(
-	struct teller *w, const struct sim_trace *t, size_t event, const struct sim_view *old)
+/* describe_votes reports a vote when the node records it, or else when the node sends it. */
+static void describe_votes(
+	struct describer *w, const struct sim_trace *t, size_t event, const struct sim_view *old)
 {
 	const struct sim_view *v = &t->events[event].view;
 	raft_id node = t->events[event].node;
 
 	if (v->vote && v->vote != node && (v->vote != old->vote || v->term != old->term))
-		tell_vote(w, t, event, false, v->vote, v->term);
+		describe_vote(w, t, event, false, v->vote, v->term);
 	for (size_t i = t->events[event].sent; i < t->messages_len; i++) {
 		const struct sim_trace_message *m = &t->messages[i];
 
 		if (m->sent_event > event)
 			break;
 		if (m->type == MSG_VOTE_RESP && !m->copy && (m->reject || v->vote != m->to))
-			tell_vote(w, t, event, m->reject, m->to, m->term);
+			describe_vote(w, t, event, m->reject, m->to, m->term);
 	}
 }
 
-static void tell_log(struct teller *w, const struct sim_trace *t, const struct sim_trace_event *e,
-	const struct sim_view *old)
+static void describe_log(struct describer *w, const struct sim_trace *t,
+	const struct sim_trace_event *e, const struct sim_view *old)
 {
 	const struct sim_cell *last = e->cells_len ? &t->cells[e->cells + e->cells_len - 1] : NULL;
 	bool changes = e->log_from <= old->last;
@@ -244,7 +247,7 @@ static const char *list(char *buf, const struct raft_ids *ids)
 	return buf;
 }
 
-static void tell_members(struct teller *w, const struct raft_conf_state *cs)
+static void describe_members(struct describer *w, const struct raft_conf_state *cs)
 {
 	char voters[21 * RAFT_MAX_MEMBERS], others[21 * RAFT_MAX_MEMBERS];
 
@@ -253,11 +256,11 @@ static void tell_members(struct teller *w, const struct raft_conf_state *cs)
 	if (cs->learners.len == 0)
 		return;
 	say(w, "comma");
-	tell(w, "conf-learners", "%s", list(others, &cs->learners));
+	describe_sentence(w, "conf-learners", "%s", list(others, &cs->learners));
 }
 
-static void tell_answers(
-	struct teller *w, const struct sim_trace *t, const struct sim_trace_event *e)
+static void describe_answers(
+	struct describer *w, const struct sim_trace *t, const struct sim_trace_event *e)
 {
 	for (size_t i = 0; i < e->ops_answered; i++) {
 		const struct sim_op *op = &t->ops[t->answers[e->answers + i].op];
@@ -271,14 +274,14 @@ static void tell_answers(
 	}
 }
 
-void tell_changes(struct teller *w, const struct sim_trace *t, size_t event)
+void describe_changes(struct describer *w, const struct sim_trace *t, size_t event)
 {
 	const struct sim_trace_event *e = &t->events[event];
 	const struct sim_view *old = &t->events[e->before].view, *v = &e->view;
 
-	tell_role(w, t, e, old);
-	tell_votes(w, t, event, old);
-	tell_log(w, t, e, old);
+	describe_role(w, t, e, old);
+	describe_votes(w, t, event, old);
+	describe_log(w, t, e, old);
 	if (v->role != '-' && v->stable != v->last &&
 		(v->stable != old->stable || v->last != old->last))
 		add(w, 0, "saved", "%llu", v->stable);
@@ -288,6 +291,6 @@ void tell_changes(struct teller *w, const struct sim_trace *t, size_t event)
 	else if (v->applied != old->applied)
 		add(w, 2, "applies", "%llu\t%llu", old->applied, v->applied);
 	if (v->conf != old->conf)
-		tell_members(w, v->conf);
-	tell_answers(w, t, e);
+		describe_members(w, v->conf);
+	describe_answers(w, t, e);
 }

@@ -10,7 +10,7 @@
 struct line {
 	size_t event;
 	unsigned times;
-	struct teller told; /* has the text, and how much it matters */
+	struct describer description; /* has the text, and how much it matters */
 };
 
 /* ---- What can have led to the failure --------------------------------------------------- */
@@ -41,7 +41,7 @@ static void find_past(const struct sim_trace *t, size_t past[SIM_MAX_NODES + 1])
 }
 
 /* The importance of an event itself, apart from its effects. If nothing more important happened,
- * the story reports the ticks. */
+ * the explanation reports the ticks. */
 #define LEAST 1
 #define LITTLE 2
 
@@ -65,15 +65,15 @@ static unsigned weight_of(const struct sim_trace *t, const struct sim_trace_even
 	}
 }
 
-static struct line tell_line(const struct sim_trace *t, size_t event, bool zh)
+static struct line describe_line(const struct sim_trace *t, size_t event, bool zh)
 {
 	struct line line = {event, 1, {.zh = zh, .weight = weight_of(t, &t->events[event])}};
 
-	tell_event(&line.told, t, event);
-	tell_changes(&line.told, t, event);
+	describe_event(&line.description, t, event);
+	describe_changes(&line.description, t, event);
 	/* The last event broke the property, even if it had no other effect. */
 	if (event + 1 == t->events_len && t->failure.property != SIM_PROGRESS)
-		line.told.weight = UINT_MAX;
+		line.description.weight = UINT_MAX;
 	return line;
 }
 
@@ -84,8 +84,8 @@ static bool is_like(const struct sim_trace *t, const struct line *a, const struc
 {
 	const struct sim_action *x = &t->events[a->event].action, *y = &t->events[b->event].action;
 
-	return a->told.weight == b->told.weight && x->kind == y->kind && x->node == y->node &&
-	       x->peer == y->peer && x->type == y->type;
+	return a->description.weight == b->description.weight && x->kind == y->kind &&
+	       x->node == y->node && x->peer == y->peer && x->type == y->type;
 }
 
 /* fold keeps only the last of repeated events, which a cluster without progress produces.
@@ -104,7 +104,7 @@ static size_t fold(const struct sim_trace *t, struct line *line, size_t len)
 			continue;
 		}
 		line[k].times++;
-		strbuf_free(&line[i].told.text);
+		strbuf_free(&line[i].description.text);
 	}
 	memmove(line, line + first, (len - first) * sizeof(*line));
 	return len - first;
@@ -114,8 +114,8 @@ static int by_weight(const void *a, const void *b)
 {
 	const struct line *x = a, *y = b;
 
-	if (x->told.weight != y->told.weight)
-		return x->told.weight < y->told.weight ? 1 : -1;
+	if (x->description.weight != y->description.weight)
+		return x->description.weight < y->description.weight ? 1 : -1;
 	return x->event < y->event ? 1 : -1;
 }
 
@@ -131,63 +131,64 @@ static size_t choose(struct line *line, size_t len, size_t max)
 	unsigned least;
 
 	qsort(line, len, sizeof(*line), by_weight);
-	least = len > 0 && line[0].told.weight > LITTLE ? LITTLE : LEAST;
-	while (kept < len && kept < max && line[kept].told.weight >= least)
+	least = len > 0 && line[0].description.weight > LITTLE ? LITTLE : LEAST;
+	while (kept < len && kept < max && line[kept].description.weight >= least)
 		kept++;
 	for (size_t i = kept; i < len; i++)
-		strbuf_free(&line[i].told.text);
+		strbuf_free(&line[i].description.text);
 	qsort(line, kept, sizeof(*line), by_event);
 	return kept;
 }
 
 /* ---- All of it -------------------------------------------------------------------------------- */
 
-static void add(struct sim_story *story, size_t event, struct teller *told)
+static void add(struct sim_explanation *explanation, size_t event, struct describer *description)
 {
-	story->line[story->len++] = (struct sim_story_line){event, strbuf_take(&told->text)};
+	explanation->line[explanation->len++] =
+		(struct sim_explanation_line){event, strbuf_take(&description->text)};
 }
 
-/* tell_failure says what went wrong, in the judge's words. */
-static void tell_failure(struct teller *w, const struct sim_trace *t)
+/* describe_failure says what went wrong, in the judge's words. */
+static void describe_failure(struct describer *w, const struct sim_trace *t)
 {
 	const char *text = sim_failure_text(&t->failure, w->zh);
 
 	if (t->failure.property == SIM_PANIC)
-		tell(w, "panics", "%llu\t%s", t->events[t->events_len - 1].node, text);
+		describe_sentence(w, "panics", "%llu\t%s", t->events[t->events_len - 1].node, text);
 	else if (*text)
 		strbuf_printf(&w->text, "%c%s", toupper((unsigned char)text[0]), text + 1);
 }
 
-void sim_story_tell(const struct sim_trace *t, bool zh, struct sim_story *story)
+void sim_explain(const struct sim_trace *t, bool zh, struct sim_explanation *explanation)
 {
 	size_t past[SIM_MAX_NODES + 1] = {0}, len = 0;
-	struct teller end = {.zh = zh};
+	struct describer end = {.zh = zh};
 	struct line *line;
 
-	story->len = 0;
+	explanation->len = 0;
 	if (t->failure.property == SIM_NO_PROPERTY || t->events_len == 0)
 		return;
 	line = raft_malloc(t->events_len * sizeof(*line));
 	find_past(t, past);
 	for (size_t i = 0; i < t->events_len; i++)
 		if (!t->events[i].start && i < past[t->events[i].node])
-			line[len++] = tell_line(t, i, zh);
+			line[len++] = describe_line(t, i, zh);
 	if (t->failure.property == SIM_PROGRESS)
 		len = fold(t, line, len);
-	len = choose(line, len, SIM_STORY_LINES - 1);
+	len = choose(line, len, SIM_EXPLANATION_LINES - 1);
 	for (size_t i = 0; i < len; i++) {
 		if (line[i].times > 1)
-			tell(&line[i].told, "times", "%u", line[i].times);
-		add(story, line[i].event, &line[i].told);
+			describe_sentence(&line[i].description, "times", "%u", line[i].times);
+		add(explanation, line[i].event, &line[i].description);
 	}
-	tell_failure(&end, t);
-	add(story, t->events_len - 1, &end);
+	describe_failure(&end, t);
+	add(explanation, t->events_len - 1, &end);
 	free(line);
 }
 
-void sim_story_free(struct sim_story *story)
+void sim_explanation_free(struct sim_explanation *explanation)
 {
-	for (size_t i = 0; i < story->len; i++)
-		free(story->line[i].text);
-	story->len = 0;
+	for (size_t i = 0; i < explanation->len; i++)
+		free(explanation->line[i].text);
+	explanation->len = 0;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Stories, word by word. Runs are led to where one tampering with a node, behind raft's back,
+ * Explanations, word by word. Runs are led to where one tampering with a node, behind raft's back,
  * makes it break a property; what is told of that is read in both languages.
  */
 #include "lab/judge/check_internal.h"
@@ -29,33 +29,33 @@ static void breaks(struct sim *sim, const char *line)
 		FAIL("breaks nothing: %s", line);
 }
 
-static void expect_story(struct sim_trace *t, bool zh, const char *want)
+static void expect_explanation(struct sim_trace *t, bool zh, const char *want)
 {
-	struct sim_story story;
+	struct sim_explanation explanation;
 	char text[8192] = "";
 
-	sim_story_tell(t, zh, &story);
-	for (size_t i = 0; i < story.len; i++)
+	sim_explain(t, zh, &explanation);
+	for (size_t i = 0; i < explanation.len; i++)
 		snprintf(text + strlen(text), sizeof(text) - strlen(text), "%s\n",
-			story.line[i].text);
-	sim_story_free(&story);
+			explanation.line[i].text);
+	sim_explanation_free(&explanation);
 	EXPECT_STR_EQ(want, text);
 }
 
-/* expect_stories ends the record of sim, and reads its story. */
-static void expect_stories(struct sim *sim, const char *en, const char *zh)
+/* expect_explanations ends the record of sim, and reads its explanation. */
+static void expect_explanations(struct sim *sim, const char *en, const char *zh)
 {
 	struct sim_trace *t = sim->trace;
 
 	sim_finish(sim);
 	sim_trace_end(t, sim);
-	expect_story(t, false, en);
-	expect_story(t, true, zh);
+	expect_explanation(t, false, en);
+	expect_explanation(t, true, zh);
 }
 
 /* ---- Elections ----------------------------------------------------------------------------- */
 
-TEST(sim_story_two_leaders)
+TEST(sim_explanation_two_leaders)
 {
 	struct sim *sim = recorded(sim_options_default());
 
@@ -70,7 +70,7 @@ TEST(sim_story_two_leaders)
 	play(sim, "deliver 3->2 MsgVote\n"
 		  "deliver 2->1 MsgVoteResp\n");
 	breaks(sim, "deliver 2->3 MsgVoteResp");
-	expect_stories(sim,
+	expect_explanations(sim,
 		"Node 1's election timeout runs out; becomes candidate in term 2\n"
 		"Node 3's election timeout runs out; becomes candidate in term 2\n"
 		"Node 2 gets MsgVote from 1: term 2, its last entry is 1 (term 1); votes for 1 in term 2\n"
@@ -89,7 +89,7 @@ TEST(sim_story_two_leaders)
 }
 
 /* Node 2 is made to take a candidate's log for a longer one than it is. */
-TEST(sim_story_committed_entry_is_missing)
+TEST(sim_explanation_committed_entry_is_missing)
 {
 	struct sim *sim = recorded(sim_options_default());
 
@@ -100,7 +100,7 @@ TEST(sim_story_committed_entry_is_missing)
 	sim->link[3][2].v[0].m.log_term = 9;
 	play(sim, "deliver 3->2 MsgVote\n");
 	breaks(sim, "deliver 2->3 MsgVoteResp #1");
-	expect_stories(sim,
+	expect_explanations(sim,
 		"Node 1's election timeout runs out; becomes candidate in term 2\n"
 		"Node 2 gets MsgVote from 1: term 2, its last entry is 1 (term 1); votes for 1 in term 2\n"
 		"Node 1 gets MsgVoteResp from 2: term 2, granted; becomes leader in term 2; log: entry 2 appended (term 2)\n"
@@ -128,7 +128,7 @@ TEST(sim_story_committed_entry_is_missing)
 
 /* ---- Logs and disks -------------------------------------------------------------------------- */
 
-TEST(sim_story_leader_deletes)
+TEST(sim_explanation_leader_deletes)
 {
 	struct sim_options o = sim_options_default();
 	struct sim *sim;
@@ -149,7 +149,7 @@ TEST(sim_story_leader_deletes)
 	u = &sim_raft(sim, 1)->raft_log.unstable;
 	raft_entries_truncate(&u->entries, u->entries.len - 1);
 	breaks(sim, "tick 1");
-	expect_stories(sim,
+	expect_explanations(sim,
 		"Node 1's election timeout runs out; becomes candidate in term 2\n"
 		"Node 1's disk finishes a write; becomes leader in term 2; log: entry 2 appended (term 2); on disk up to 1\n"
 		"Node 1's disk finishes a write; commit 1 → 2 (term 2)\n"
@@ -177,7 +177,7 @@ TEST(sim_story_leader_deletes)
 
 /* ---- Members ----------------------------------------------------------------------------------- */
 
-TEST(sim_story_members)
+TEST(sim_explanation_members)
 {
 	struct sim_options o = sim_options_default();
 	struct sim *sim;
@@ -192,7 +192,7 @@ TEST(sim_story_members)
 		  "campaign 1\n");
 	sim_raft(sim, 1)->term = 1;
 	breaks(sim, "tick 1");
-	expect_stories(sim,
+	expect_explanations(sim,
 		"Node 1's election timeout runs out; becomes leader in term 2; log: entry 2 appended (term 2); commit 1 → 2 (term 2)\n"
 		"Node 1 is asked to change the members: change 1 +2 ~3 explicit; log: entry 3 appended (term 2, +2 ~3); commit 2 → 3 (term 2); joint: voters 1 2, outgoing 1, learners 3\n"
 		"Node 1 is asked to leave the joint configuration; log: entry 4 appended (term 2, leave)\n"
@@ -211,7 +211,7 @@ TEST(sim_story_members)
 /* ---- Reads ------------------------------------------------------------------------------------- */
 
 /* The client is told another value than the one that it was. */
-TEST(sim_story_old_read)
+TEST(sim_explanation_old_read)
 {
 	struct sim_options o = sim_options_default();
 	struct sim *sim;
@@ -223,7 +223,7 @@ TEST(sim_story_old_read)
 		  "get 1 c2 a\n");
 	EXPECT_EQ(5, sim->ops[1].value);
 	sim->ops[1].value = 0;
-	expect_stories(sim,
+	expect_explanations(sim,
 		"Node 1's election timeout runs out; becomes leader in term 2; log: entry 2 appended (term 2); commit 1 → 2 (term 2)\n"
 		"Client 1 asks node 1 to write a=5; log: entry 3 appended (term 2, a=5); commit 2 → 3 (term 2); client 1 gets its answer: a=5\n"
 		"Client 2 asks node 1 for a; client 2 gets its answer: a: ∅\n"
@@ -238,14 +238,14 @@ TEST(sim_story_old_read)
 /* ---- No progress --------------------------------------------------------------------------- */
 
 /* Where nothing else happens, it is told how clocks stand. */
-TEST(sim_story_nobody_campaigns)
+TEST(sim_explanation_nobody_campaigns)
 {
 	struct sim *sim = recorded(sim_options_default());
 
 	for (raft_id id = 1; id <= 3; id++)
 		sim_raft(sim, id)->randomized_election_timeout = 1000;
 	breaks(sim, "calm 20");
-	expect_stories(sim,
+	expect_explanations(sim,
 		"Node 1's clock ticks: 20 of 1000 (20 times)\n"
 		"Node 2's clock ticks: 20 of 1000 (20 times)\n"
 		"Node 3's clock ticks: 20 of 1000 (20 times)\n"
@@ -260,7 +260,7 @@ TEST(sim_story_nobody_campaigns)
 /* ---- Panics, crashes ---------------------------------------------------------------------------- */
 
 /* Node 3's messages reach no other node, so they have not led to the failure. */
-TEST(sim_story_panic)
+TEST(sim_explanation_panic)
 {
 	struct sim *sim = recorded(sim_options_default());
 
@@ -269,7 +269,7 @@ TEST(sim_story_panic)
 	sim->link[1][2].v[1].m.commit = 9;
 	sim->trace->messages[sim->trace->of_packet[sim->link[1][2].v[1].id] - 1].commit = 9;
 	breaks(sim, "deliver 1->2 MsgHeartbeat");
-	expect_stories(sim,
+	expect_explanations(sim,
 		"Node 1's election timeout runs out; becomes candidate in term 2\n"
 		"Node 2 gets MsgVote from 1: term 2, its last entry is 1 (term 1); votes for 1 in term 2\n"
 		"Node 1 gets MsgVoteResp from 2: term 2, granted; becomes leader in term 2; log: entry 2 appended (term 2)\n"
@@ -290,7 +290,7 @@ TEST(sim_story_panic)
 }
 
 /* The question whose handling ends the program is in no list of questions. */
-TEST(sim_story_crash)
+TEST(sim_explanation_crash)
 {
 	struct sim *sim = recorded(sim_options_default());
 	const struct sim_action put = {
@@ -299,7 +299,7 @@ TEST(sim_story_crash)
 	sim_trace_event(sim->trace, &put);
 	sim_fail(sim, (struct sim_failure){.property = SIM_CRASHED, .node = 2}, "%s", "%s",
 		"\"put 2 c1 a=5\" ends in Aborted");
-	expect_stories(sim,
+	expect_explanations(sim,
 		"Client 1 asks node 2 to write a=5\n"
 		"\"put 2 c1 a=5\" ends in Aborted\n",
 
@@ -309,16 +309,16 @@ TEST(sim_story_crash)
 
 /* ---- Any run -------------------------------------------------------------------------------- */
 
-TEST(sim_story_of_nothing)
+TEST(sim_explanation_of_nothing)
 {
 	struct sim *sim = recorded(sim_options_default());
 
 	play(sim, PLAY_ELECTED);
-	expect_stories(sim, "", "");
+	expect_explanations(sim, "", "");
 }
 
 /* However long a run is, and whatever is said of it. */
-TEST_TIMEOUT(sim_story_is_short, 60)
+TEST_TIMEOUT(sim_explanation_is_short, 60)
 {
 	for (uint64_t seed = 1; seed <= runner_cases(12); seed++) {
 		struct sim_schedule s = {0};
@@ -328,21 +328,21 @@ TEST_TIMEOUT(sim_story_is_short, 60)
 		sim_schedule_play(&s, t, NULL);
 		for (int p = SIM_NO_PROPERTY; p <= SIM_HANG; p++)
 			for (int zh = 0; zh < 2; zh++) {
-				struct sim_story story;
+				struct sim_explanation explanation;
 
 				t->failure = (struct sim_failure){.property = (enum sim_property)p,
 					.node = 1,
 					.other = p % 2 ? 2 : 0,
 					.text = "it is so"};
-				sim_story_tell(t, zh, &story);
-				EXPECT(story.len <= SIM_STORY_LINES);
-				EXPECT((story.len > 0) == (p != SIM_NO_PROPERTY));
-				for (size_t i = 0; i < story.len; i++) {
-					EXPECT(strlen(story.line[i].text) > 7);
-					EXPECT(i == 0 ||
-						story.line[i - 1].event <= story.line[i].event);
+				sim_explain(t, zh, &explanation);
+				EXPECT(explanation.len <= SIM_EXPLANATION_LINES);
+				EXPECT((explanation.len > 0) == (p != SIM_NO_PROPERTY));
+				for (size_t i = 0; i < explanation.len; i++) {
+					EXPECT(strlen(explanation.line[i].text) > 7);
+					EXPECT(i == 0 || explanation.line[i - 1].event <=
+								 explanation.line[i].event);
 				}
-				sim_story_free(&story);
+				sim_explanation_free(&explanation);
 			}
 		sim_trace_free(t);
 		sim_actions_free(&s.actions);

@@ -278,9 +278,9 @@ static void left(struct json *j, const struct sim_trace_left *l)
 
 static void story_at(struct json *j, const char *language, const struct sim_trace *t, bool zh)
 {
-	struct sim_story story;
+	struct sim_explanation story;
 
-	sim_story_tell(t, zh, &story);
+	sim_explain(t, zh, &story);
 	json_begin_at(j, language, '[');
 	for (size_t i = 0; i < story.len; i++) {
 		json_begin(j, '{');
@@ -289,10 +289,10 @@ static void story_at(struct json *j, const char *language, const struct sim_trac
 		json_end(j, '}');
 	}
 	json_end(j, ']');
-	sim_story_free(&story);
+	sim_explanation_free(&story);
 }
 
-void sim_trace_json_story(struct json *j, const struct sim_trace *t)
+void sim_trace_json_explanation(struct json *j, const struct sim_trace *t)
 {
 	json_begin_at(j, "story", '{');
 	story_at(j, "en", t, false);
@@ -372,7 +372,7 @@ void sim_trace_json(FILE *out, const struct sim_trace *t, const struct sim_trace
 	sim_trace_json_failure(&j, t);
 	if (page->left)
 		left(&j, page->left);
-	sim_trace_json_story(&j, t);
+	sim_trace_json_explanation(&j, t);
 	if (page->source)
 		source(&j, page->source);
 	json_end(&j, '}');

@@ -44,6 +44,6 @@ void sim_trace_json_op(struct json *j, const struct sim_op *op, const struct sim
 
 /* Writes the keys "failure" and "story", with their values. */
 void sim_trace_json_failure(struct json *j, const struct sim_trace *t);
-void sim_trace_json_story(struct json *j, const struct sim_trace *t);
+void sim_trace_json_explanation(struct json *j, const struct sim_trace *t);
 
 #endif

@@ -52,7 +52,7 @@ struct raft {
 	int current_term;
 	int voted_for;
 	struct entry *log;
-	int log_length, log_room;
+	int log_length, log_cap;
 	int snapshot_index;
 	const struct snapshot *snapshot;
 
@@ -110,9 +110,9 @@ static bool has_entry(const struct raft *r, int index, int term)
 
 static void append_entry(struct raft *r, struct entry entry)
 {
-	if (r->log_length == r->log_room) {
-		r->log_room = 2 * r->log_room + 16;
-		r->log = realloc(r->log, (size_t)r->log_room * sizeof(*r->log));
+	if (r->log_length == r->log_cap) {
+		r->log_cap = 2 * r->log_cap + 16;
+		r->log = realloc(r->log, (size_t)r->log_cap * sizeof(*r->log));
 		if (!r->log)
 			abort();
 	}

@@ -16,7 +16,7 @@
 
 /* --- power ---------------------------------------------------------------------------------- */
 
-enum { POWER_CUTS = 4 }; /* per thousand moments */
+enum { POWER_CUTS = 4 }; /* per thousand crash points */
 
 static struct {
 	struct rng rng;
@@ -25,7 +25,7 @@ static struct {
 } power;
 
 /* The power may fail before any action of an application. It then does nothing more. */
-static void moment(const struct sim_node *n)
+static void crash_point(const struct sim_node *n)
 {
 	if (!power.may_fail || !rng_chance(&power.rng, POWER_CUTS))
 		return;
@@ -33,7 +33,7 @@ static void moment(const struct sim_node *n)
 	sim_escape();
 }
 
-/* --- the application's world ------------------------------------------------------------------ */
+/* --- the application's callbacks -------------------------------------------------------------- */
 
 struct place {
 	struct raft_app app;
@@ -46,7 +46,7 @@ static struct place *place_of(struct raft_app *a)
 {
 	struct place *p = (struct place *)((char *)a - offsetof(struct place, app));
 
-	moment(p->n);
+	crash_point(p->n);
 	return p;
 }
 
@@ -102,7 +102,7 @@ static void answer_read(struct raft_app *a, const struct raft_read_state *rs)
 
 static void handle_ready(struct sim *sim, struct sim_node *n)
 {
-	static const struct raft_app_ops world = {
+	static const struct raft_app_ops app_ops = {
 		.install = install,
 		.save = save,
 		.send = send,
@@ -110,10 +110,10 @@ static void handle_ready(struct sim *sim, struct sim_node *n)
 		.change = change,
 		.read = answer_read,
 	};
-	struct place p = {.app = {.rn = n->rn, .ops = &world}, .sim = sim, .n = n};
+	struct place p = {.app = {.rn = n->rn, .ops = &app_ops}, .sim = sim, .n = n};
 
 	raft_app_handle_ready(&p.app);
-	moment(n);
+	crash_point(n);
 }
 
 /* --- faults ----------------------------------------------------------------------------------- */
@@ -148,7 +148,7 @@ static const char *rule(enum sim_property p)
 
 /* live runs one cluster until its end or its first failure.
  * Returns: how many reads were answered. */
-static int live(const struct sim_options *o, const struct sim_weather *w)
+static int live(const struct sim_options *o, const struct sim_fault_profile *w)
 {
 	struct sim *sim = sim_new(o);
 	struct sim_chaos *chaos = sim_chaos_new(sim, w, o->seed);
@@ -171,7 +171,7 @@ static int live(const struct sim_options *o, const struct sim_weather *w)
 	return reads;
 }
 
-static void clusters(unsigned voters, const struct sim_weather *w, const char *about)
+static void clusters(unsigned voters, const struct sim_fault_profile *w, const char *about)
 {
 	struct sim_options o = sim_options_default();
 	int reads = 0;
@@ -190,17 +190,17 @@ static void clusters(unsigned voters, const struct sim_weather *w, const char *a
 		SAY("no read was answered", "没有一次读取得到回答"));
 }
 
-/* CLUSTERS is a test; the rest are fields of struct sim_weather. */
+/* CLUSTERS is a test; the rest are fields of struct sim_fault_profile. */
 #define CLUSTERS(name, voters, en, zh, ...)                                                        \
 	LAB_TEST(name)                                                                             \
 	{                                                                                          \
-		static const struct sim_weather weather = {.ticks = 150,                           \
+		static const struct sim_fault_profile profile = {.ticks = 150,                     \
 			.min_delay = 100,                                                          \
 			.max_delay = 400,                                                          \
 			.put_every = 1000,                                                         \
 			.get_every = 1500,                                                         \
 			__VA_ARGS__};                                                              \
-		clusters(voters, &weather, SAY(en, zh));                                           \
+		clusters(voters, &profile, SAY(en, zh));                                           \
 	}
 
 CLUSTERS(TestConcurrent2B, 5, "Clients write and read in a cluster of five, without faults.",

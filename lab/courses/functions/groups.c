@@ -31,7 +31,7 @@ static void take_part(struct groups_node *n, raft_id id)
 {
 	struct raft_neighbour *next = n->neighbours;
 
-	n->multi = (struct raft_multi){.ops = &groups_node_world,
+	n->multi = (struct raft_multi){.ops = &groups_node_ops,
 		.self = id,
 		.neighbours = n->neighbours,
 		.neighbours_len = n->all->nodes - 1,
@@ -45,9 +45,8 @@ static void take_part(struct groups_node *n, raft_id id)
 		struct groups_member *mb = &n->members[i];
 
 		mb->reads = 0;
-		mb->group =
-			(struct raft_group){.app = {.rn = mb->n->rn, .ops = &groups_member_world},
-				.id = mb->group.id};
+		mb->group = (struct raft_group){
+			.app = {.rn = mb->n->rn, .ops = &groups_member_ops}, .id = mb->group.id};
 		raft_multi_add(&n->multi, &mb->group);
 		raft_multi_start(&mb->group);
 	}
@@ -75,7 +74,7 @@ void groups_restart(struct groups *all, raft_id node)
 	for (raft_id id = 1; id <= all->nodes; id++)
 		if (id != node && all->net.host[id].up) {
 			raft_multi_node_died(&all->node[id].multi, node);
-			groups_look_at_all(&all->node[id]);
+			groups_check_members(&all->node[id]);
 		}
 }
 
@@ -154,7 +153,7 @@ void groups_tick(struct groups *all, unsigned ticks)
 				continue;
 			listen_to_others(n);
 			raft_multi_tick(&n->multi);
-			groups_look_at_all(n);
+			groups_check_members(n);
 			work(n);
 		}
 		groups_settle(all);
@@ -221,8 +220,8 @@ void groups_count_anew(struct groups *all)
 		struct groups_node *n = &all->node[id];
 
 		n->syncs = 0;
-		memset(n->parcels, 0, sizeof(n->parcels));
-		memset(n->letters, 0, sizeof(n->letters));
+		memset(n->batches, 0, sizeof(n->batches));
+		memset(n->envelopes, 0, sizeof(n->envelopes));
 	}
 }
 
@@ -263,7 +262,7 @@ void groups_put(struct groups *all, unsigned i, raft_id node)
 			.client = 1,
 			.key = 1,
 			.value = ++all->value});
-	groups_look(mb);
+	groups_check_member(mb);
 }
 
 void groups_get(struct groups *all, unsigned i, raft_id node)
@@ -303,7 +302,7 @@ static struct sim *new_sim(unsigned nodes, unsigned i)
 	abort();
 }
 
-struct groups *groups_new(unsigned nodes, unsigned len, unsigned apart)
+struct groups *groups_new(unsigned nodes, unsigned len, unsigned id_step)
 {
 	struct groups *all = raft_calloc(1, sizeof(*all));
 
@@ -317,8 +316,10 @@ struct groups *groups_new(unsigned nodes, unsigned len, unsigned apart)
 		struct sim *sim = new_sim(nodes, i);
 
 		for (raft_id id = 1; id <= nodes; id++)
-			all->node[id].members[i] = (struct groups_member){
-				.group = {.id = (i + 1) * apart}, .sim = sim, .n = &sim->node[id]};
+			all->node[id].members[i] =
+				(struct groups_member){.group = {.id = (i + 1) * id_step},
+					.sim = sim,
+					.n = &sim->node[id]};
 	}
 	for (raft_id id = 1; id <= nodes; id++) {
 		all->node[id].all = all;

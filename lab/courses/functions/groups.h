@@ -38,34 +38,35 @@ struct groups_node {
 	struct groups_member *members;     /* by number, from 0 */
 	unsigned silent[GROUPS_NODES + 1]; /* [node]: ticks since its last message */
 
-	bool written;                       /* there are writes that need a sync */
-	unsigned syncs;                     /* syncs that had writes to persist */
-	unsigned parcels[GROUPS_NODES + 1]; /* [to]: messages sent */
-	unsigned letters[GROUPS_NODES + 1]; /* [to]: letters in these messages */
-	unsigned rounds;                    /* rounds since it last received work */
+	bool written;                         /* there are writes that need a sync */
+	unsigned syncs;                       /* syncs that had writes to persist */
+	unsigned batches[GROUPS_NODES + 1];   /* [to]: messages sent */
+	unsigned envelopes[GROUPS_NODES + 1]; /* [to]: envelopes in these messages */
+	unsigned rounds;                      /* rounds since it last received work */
 	struct lab_text calls; /* calls of the node and its first group, if all->listen */
 };
 
 struct groups {
 	unsigned nodes, len; /* the numbers of nodes and of groups */
 	struct groups_node node[GROUPS_NODES + 1];
-	struct raft_network net; /* letters wait here until their receiver runs */
-	struct raft_clock clock; /* for `net`; it never advances, as letters take no time */
+	struct raft_network net; /* envelopes wait here until their receiver runs */
+	struct raft_clock clock; /* for `net`; it never advances, as envelopes take no time */
 	unsigned ticks;
 	uint64_t value; /* the last value that a client has written */
 
-	/* Returns whether a letter is lost. If it is NULL, no letters are lost. */
+	/* Returns whether an envelope is lost. If it is NULL, no envelopes are lost. */
 	bool (*lost)(struct groups *all, raft_id from, raft_id to, const struct raft_envelope *l);
 	bool strict;   /* a promise that is not on the disk fails the test (groups_promises.c) */
 	bool listen;   /* record the calls */
-	unsigned cuts; /* power failures per thousand moments */
+	unsigned cuts; /* power failures per thousand crash points */
 	struct rng rng;
 	raft_id fallen; /* the node whose power has failed */
 };
 
-/* groups_new makes nodes with len groups. Group number i has the id (i + 1) * apart. If apart is 3,
- * the first of three nodes leads all groups while it is alive. If it is 1, the nodes share them. */
-struct groups *groups_new(unsigned nodes, unsigned len, unsigned apart);
+/* groups_new makes nodes with len groups. Group number i has the id (i + 1) * id_step. If id_step
+ * is 3, the first of three nodes leads all groups while it is alive. If it is 1, the nodes share
+ * them. */
+struct groups *groups_new(unsigned nodes, unsigned len, unsigned id_step);
 
 /* groups_settle lets the nodes finish all their work, without advancing time. */
 void groups_settle(struct groups *all);
@@ -104,20 +105,20 @@ void groups_judge(struct groups *all);
 _Noreturn void groups_fail(const char *expected, const char *seen);
 
 /* The callbacks of a member and of a node (groups_ops.c). */
-extern const struct raft_app_ops groups_member_world;
-extern const struct raft_multi_ops groups_node_world;
+extern const struct raft_app_ops groups_member_ops;
+extern const struct raft_multi_ops groups_node_ops;
 
-/* groups_look shows the state of raft to the judge, before the next Ready is taken. */
-void groups_look(struct groups_member *mb);
-void groups_look_at_all(struct groups_node *n);
+/* groups_check_member shows the state of raft to the judge, before the next Ready is taken. */
+void groups_check_member(struct groups_member *mb);
+void groups_check_members(struct groups_node *n);
 
 /* groups_find returns the node's member of the group with that id. */
 struct groups_member *groups_find(struct groups_node *n, uint64_t id);
 
-/* groups_check_letter fails the test if an outgoing letter promises something that a crash would
- * undo now. groups_check_apply fails it if a crash would undo a write that a client sees as
+/* groups_check_envelope fails the test if an outgoing envelope promises something that a crash
+ * would undo now. groups_check_apply fails it if a crash would undo a write that a client sees as
  * done. */
-void groups_check_letter(struct groups_node *n, const struct raft_envelope *l);
+void groups_check_envelope(struct groups_node *n, const struct raft_envelope *l);
 void groups_check_apply(struct groups_member *mb, const struct raft_entry *e);
 
 #endif

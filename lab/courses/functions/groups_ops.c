@@ -17,8 +17,8 @@ static struct groups_node *node_of(struct raft_multi *m)
 	return (struct groups_node *)m;
 }
 
-/* moment may cut the power before any action of a node. The node then does nothing more. */
-static void moment(struct groups_node *n)
+/* crash_point may cut the power before any action of a node. The node then does nothing more. */
+static void crash_point(struct groups_node *n)
 {
 	struct groups *all = n->all;
 
@@ -50,7 +50,7 @@ static struct groups_member *at_work(struct raft_app *a, const char *what)
 {
 	struct raft_group *g = (struct raft_group *)a;
 
-	moment(node_of(g->multi));
+	crash_point(node_of(g->multi));
 	note_call(g, what);
 	return member_of(g);
 }
@@ -105,7 +105,7 @@ static void answer_read(struct raft_app *a, const struct raft_read_state *rs)
 	sim_clients_read(mb->sim, mb->n, rs);
 }
 
-const struct raft_app_ops groups_member_world = {
+const struct raft_app_ops groups_member_ops = {
 	.install = install,
 	.save = save,
 	.send = send,
@@ -116,16 +116,16 @@ const struct raft_app_ops groups_member_world = {
 
 /* --- callbacks of a node (raft/extra/multi.h) ------------------------------------------------- */
 
-void groups_look(struct groups_member *mb)
+void groups_check_member(struct groups_member *mb)
 {
 	if (mb->n->rn)
 		sim_check_node(mb->sim, mb->n);
 }
 
-void groups_look_at_all(struct groups_node *n)
+void groups_check_members(struct groups_node *n)
 {
 	for (unsigned i = 0; i < n->all->len; i++)
-		groups_look(&n->members[i]);
+		groups_check_member(&n->members[i]);
 }
 
 /* Each round has a sync. */
@@ -138,54 +138,54 @@ static void sync_disk(struct raft_multi *m)
 				    "几轮之后，节点就做完了所有要做的事"),
 			SAY("in tick %u node %llu never finishes",
 				"在第 %u 个 tick，节点 %llu 一直做不完", n->all->ticks, m->self));
-	moment(n);
+	crash_point(n);
 	note(n, "sync");
 	n->syncs += n->written;
 	n->written = false;
 	for (unsigned i = 0; i < n->all->len; i++)
 		sim_node_sync(n->members[i].n);
-	groups_look_at_all(n);
+	groups_check_members(n);
 }
 
-struct addressed_letter {
+struct addressed_envelope {
 	struct groups_node *receiver;
-	struct raft_envelope letter;
+	struct raft_envelope envelope;
 };
 
-static void arrive(void *letter, bool lost)
+static void arrive(void *envelope, bool lost)
 {
-	struct addressed_letter *l = letter;
+	struct addressed_envelope *l = envelope;
 
 	if (lost) {
-		raft_message_free(&l->letter.m);
+		raft_message_free(&l->envelope.m);
 	} else {
-		struct groups_member *mb = groups_find(l->receiver, l->letter.group);
+		struct groups_member *mb = groups_find(l->receiver, l->envelope.group);
 
-		raft_multi_receive(&mb->group, &l->letter);
-		groups_look(mb);
+		raft_multi_receive(&mb->group, &l->envelope);
+		groups_check_member(mb);
 	}
 	free(l);
 }
 
-static void post(struct raft_multi *m, raft_id to, struct raft_envelope *letters, size_t len)
+static void post(struct raft_multi *m, raft_id to, struct raft_envelope *envelopes, size_t len)
 {
 	struct groups_node *n = node_of(m);
-	struct addressed_letter *l;
+	struct addressed_envelope *l;
 
-	moment(n);
+	crash_point(n);
 	note(n, "post");
-	n->parcels[to]++;
-	n->letters[to] += (unsigned)len;
+	n->batches[to]++;
+	n->envelopes[to] += (unsigned)len;
 	for (size_t i = 0; i < len; i++) {
 		if (n->all->strict)
-			groups_check_letter(n, &letters[i]);
+			groups_check_envelope(n, &envelopes[i]);
 		if (raft_network_route(&n->all->net, m->self, to) != RAFT_ROUTE_OPEN ||
-			(n->all->lost && n->all->lost(n->all, m->self, to, &letters[i]))) {
-			raft_message_free(&letters[i].m);
+			(n->all->lost && n->all->lost(n->all, m->self, to, &envelopes[i]))) {
+			raft_message_free(&envelopes[i].m);
 			continue;
 		}
 		l = raft_malloc(sizeof(*l));
-		*l = (struct addressed_letter){&n->all->node[to], letters[i]};
+		*l = (struct addressed_envelope){&n->all->node[to], envelopes[i]};
 		raft_network_send(&n->all->net, to, 0, arrive, l);
 	}
 }
@@ -200,7 +200,7 @@ static void before(struct raft_group *g)
 		sim_clients_get(mb->sim, mb->n,
 			&(struct sim_action){
 				.kind = SIM_GET, .node = mb->n->id, .client = 2, .key = 1});
-	groups_look(mb);
+	groups_check_member(mb);
 }
 
 static void after(struct raft_group *g)
@@ -215,5 +215,5 @@ static bool owes(struct raft_group *g)
 	return mb->owes || mb->reads > 0 || mb->n->open_len > 0;
 }
 
-const struct raft_multi_ops groups_node_world = {
+const struct raft_multi_ops groups_node_ops = {
 	.sync = sync_disk, .post = post, .before = before, .after = after, .owes = owes};

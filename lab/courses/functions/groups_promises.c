@@ -27,7 +27,7 @@ static struct raft *start_again(struct groups_member *mb)
 	return mb->n->rn->raft;
 }
 
-/* list_of names the neighbour's list that contains the letter being sent. */
+/* list_of names the neighbour's list that contains the envelope being sent. */
 static const char *list_of(const struct groups_node *n, const struct raft_envelope *l)
 {
 	for (size_t i = 0; i < n->multi.neighbours_len; i++) {
@@ -92,7 +92,7 @@ static bool has_vote(const struct raft_disk *d, const struct raft_message *given
 	return hs.term > given->term || (hs.term == given->term && hs.vote == given->to);
 }
 
-void groups_check_letter(struct groups_node *n, const struct raft_envelope *l)
+void groups_check_envelope(struct groups_node *n, const struct raft_envelope *l)
 {
 	struct groups_member *mb = groups_find(n, l->group);
 	const struct raft_message *msg = &l->m;

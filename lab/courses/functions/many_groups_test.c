@@ -137,16 +137,16 @@ LAB_TEST(TestHeartbeatsOfAllGroupsAreOneMessage3B)
 	for (raft_id id = 2; id <= GROUPS_NODES; id++) {
 		const struct groups_node *lead = &all->node[1], *other = &all->node[id];
 
-		LAB_EXPECT(lead->parcels[id] == 1 && lead->letters[id] == MANY,
+		LAB_EXPECT(lead->batches[id] == 1 && lead->envelopes[id] == MANY,
 			SAY("node 1 sends %u heartbeats to node %llu in 1 message",
 				"节点 1 把 %u 个心跳放在 1 条消息里发给节点 %llu", MANY, id),
-			SAY("%u in %u messages", "%2$u 条消息里有 %1$u 个", lead->letters[id],
-				lead->parcels[id]));
-		LAB_EXPECT(other->parcels[1] == 1 && other->letters[1] == MANY,
+			SAY("%u in %u messages", "%2$u 条消息里有 %1$u 个", lead->envelopes[id],
+				lead->batches[id]));
+		LAB_EXPECT(other->batches[1] == 1 && other->envelopes[1] == MANY,
 			SAY("node %llu sends %u responses to node 1 in 1 message",
 				"节点 %llu 把 %u 个响应放在 1 条消息里发给节点 1", id, MANY),
-			SAY("%u in %u messages", "%2$u 条消息里有 %1$u 个", other->letters[1],
-				other->parcels[1]));
+			SAY("%u in %u messages", "%2$u 条消息里有 %1$u 个", other->envelopes[1],
+				other->batches[1]));
 	}
 }
 
@@ -154,20 +154,20 @@ LAB_TEST(TestHeartbeatsOfAllGroupsAreOneMessage3B)
 
 static void expect_silence(struct groups *all, unsigned ticks)
 {
-	unsigned parcels = 0, syncs = 0;
+	unsigned batches = 0, syncs = 0;
 
 	groups_count_anew(all);
 	groups_tick(all, ticks);
 	for (raft_id id = 1; id <= GROUPS_NODES; id++) {
 		syncs += all->node[id].syncs;
 		for (raft_id to = 1; to <= GROUPS_NODES; to++)
-			parcels += all->node[id].parcels[to];
+			batches += all->node[id].batches[to];
 	}
-	LAB_EXPECT(parcels == 0 && syncs == 0 && groups_asleep(all),
+	LAB_EXPECT(batches == 0 && syncs == 0 && groups_asleep(all),
 		SAY("in %u ticks no group sends or saves anything",
 			"%u 个 tick 里，没有任何组发送或保存任何东西", ticks),
 		SAY("%u messages and %u syncs; node 1 has %u groups awake",
-			"%u 条消息，%u 次同步；节点 1 有 %u 个组醒着", parcels, syncs,
+			"%u 条消息，%u 次同步；节点 1 有 %u 个组醒着", batches, syncs,
 			(unsigned)all->node[1].multi.awake_len));
 }
 
@@ -265,7 +265,7 @@ LAB_TEST(TestLeaderStaysAwakeForWhoLacksEntries3B)
 		SAY("it has applied entry %llu", "它只应用到 %llu", group_of(all, 3)->n->applied));
 }
 
-/* --- the letter to rest ----------------------------------------------------------------------- */
+/* --- the envelope to rest --------------------------------------------------------------------- */
 
 static bool rest_to_3(struct groups *all, raft_id from, raft_id to, const struct raft_envelope *l)
 {
@@ -305,15 +305,15 @@ LAB_TEST(TestWhoMissedTheWordToRestWakesTheOthers3B)
 			sim_raft(group_of(all, 1)->sim, 1)->term));
 }
 
-/* rest_is_believed sends node 2 a letter with `rest`. Returns: whether it falls asleep. */
+/* rest_is_believed sends node 2 an envelope with `rest`. Returns: whether it falls asleep. */
 static bool rest_is_believed(struct groups *all, raft_id from, raft_term term, raft_index index)
 {
 	struct groups_member *mb = group_of(all, 2);
-	struct raft_envelope letter = {.group = mb->group.id,
+	struct raft_envelope envelope = {.group = mb->group.id,
 		.rest = true,
 		.m = {.type = MSG_HEARTBEAT, .from = from, .term = term, .index = index}};
 
-	raft_multi_receive(&mb->group, &letter);
+	raft_multi_receive(&mb->group, &envelope);
 	return !mb->group.awake;
 }
 
@@ -509,7 +509,7 @@ LAB_TEST(TestGroupWithoutANodeTakesNoPart3B)
 
 /* --- all faults together ---------------------------------------------------------------------- */
 
-static bool some_letters(
+static bool some_envelopes(
 	struct groups *all, raft_id from, raft_id to, const struct raft_envelope *l)
 {
 	(void)from;
@@ -518,8 +518,8 @@ static bool some_letters(
 	return rng_chance(&all->rng, 50);
 }
 
-/* trouble: clients ask, nodes crash, letters are lost. */
-static void trouble(struct groups *all, unsigned ticks)
+/* run_with_faults: clients ask, nodes crash, envelopes are lost. */
+static void run_with_faults(struct groups *all, unsigned ticks)
 {
 	for (unsigned t = 0; t < ticks; t++) {
 		raft_id node = 1 + rng_below(&all->rng, GROUPS_NODES);
@@ -579,8 +579,8 @@ LAB_TEST(TestPowerFailsAnywhere3B)
 
 		all->rng.state = seed;
 		all->cuts = 1;
-		all->lost = some_letters;
-		trouble(all, 200);
+		all->lost = some_envelopes;
+		run_with_faults(all, 200);
 		recover(all);
 		writes += count_answers(all, SIM_OP_PUT);
 		reads += count_answers(all, SIM_OP_GET);

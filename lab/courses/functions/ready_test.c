@@ -12,29 +12,29 @@
 
 enum {
 	NODES = 3,
-	LIVES = 60,
+	RUNS = 60,
 	ROUNDS = 60,
 	BEGIN = 5, /* the index of the snapshot with which some clusters begin */
 };
 
-struct life {
-	struct lab_net yours; /* must be first; it has the messages and the dice of both */
+struct run {
+	struct lab_net yours; /* must be first; it has the messages and the RNG of both */
 	struct lab_net twins;
 	bool works[NODES + 1]; /* [id]: both applications are working on a Ready */
 };
 
 /* BOTH does something with the student's net, and then with the net of the twins. */
-#define BOTH(life, ...)                                                                            \
+#define BOTH(run, ...)                                                                             \
 	do {                                                                                       \
-		struct lab_net *net = &(life)->yours;                                              \
+		struct lab_net *net = &(run)->yours;                                               \
 		__VA_ARGS__;                                                                       \
-		net = &(life)->twins;                                                              \
+		net = &(run)->twins;                                                               \
 		LAB_AS_REFERENCE(__VA_ARGS__);                                                     \
 	} while (0)
 
-static uint64_t draw(struct life *life, uint64_t below)
+static uint64_t draw(struct run *run, uint64_t below)
 {
-	return rng_mod(&life->yours.rng, below);
+	return rng_mod(&run->yours.rng, below);
 }
 
 /* --- the contents of a Ready ---------------------------------------------------------------- */
@@ -104,23 +104,23 @@ static void work(struct lab_net *net, raft_id id, const struct raft_ready *rd)
 }
 
 /* Responses of storage threads take the same path as messages to other nodes. */
-static void send(struct life *life, const struct raft_ready *rd)
+static void send(struct run *run, const struct raft_ready *rd)
 {
 	for (size_t i = 0; i < rd->messages_len; i++) {
 		struct raft_message *m = &rd->messages[i];
 
 		for (uint32_t j = 0; j < m->responses.len; j++)
-			lab_net_post(&life->yours, &m->responses.v[j], true);
+			lab_net_post(&run->yours, &m->responses.v[j], true);
 		if (!raft_is_local_msg_target(m->to))
-			lab_net_post(&life->yours, m, true);
+			lab_net_post(&run->yours, m, true);
 	}
 }
 
 /* --- comparing the twins -------------------------------------------------------------------- */
 
-static void take_ready(struct life *life, raft_id id)
+static void take_ready(struct run *run, raft_id id)
 {
-	struct raft_rawnode *yours = life->yours.rn[id], *twin = life->twins.rn[id];
+	struct raft_rawnode *yours = run->yours.rn[id], *twin = run->twins.rn[id];
 	const struct raft_ready *rd, *wanted;
 	const char *is, *should;
 	bool has = raft_rawnode_has_ready(yours), must;
@@ -140,17 +140,17 @@ static void take_ready(struct life *life, raft_id id)
 	LAB_EXPECT(strcmp(is, should) == 0,
 		SAY("the Ready of node %llu has%s", "节点 %llu 的 Ready 有%s", id, should),
 		SAY("it has%s", "它有%s", is));
-	send(life, rd);
-	work(&life->yours, id, rd);
-	work(&life->twins, id, wanted);
-	life->works[id] = !yours->async_storage_writes;
+	send(run, rd);
+	work(&run->yours, id, rd);
+	work(&run->twins, id, wanted);
+	run->works[id] = !yours->async_storage_writes;
 }
 
-static void step(struct life *life, raft_id id, struct raft_message *m)
+static void step(struct run *run, raft_id id, struct raft_message *m)
 {
 	struct raft_message copy = raft_message_copy(m);
 
-	BOTH(life, {
+	BOTH(run, {
 		lab_step(lab_net_raft(net, id), raft_message_move(m));
 		m = &copy;
 	});
@@ -166,57 +166,57 @@ static void tick(struct raft_rawnode *rn)
 /* A few messages between nodes are lost. */
 static void arrives(struct lab_net *yours, struct raft_message *m)
 {
-	struct life *life = (struct life *)yours;
+	struct run *run = (struct run *)yours;
 
-	if (raft_is_local_msg_target(m->from) || m->from == m->to || draw(life, 12) != 0)
-		step(life, m->to, m);
+	if (raft_is_local_msg_target(m->from) || m->from == m->to || draw(run, 12) != 0)
+		step(run, m->to, m);
 }
 
 /* disturb gives a node input that needs no response: other nodes are in a later term, or the
  * application no longer trusts the leader. */
-static void disturb(struct life *life, raft_id id)
+static void disturb(struct run *run, raft_id id)
 {
 	struct raft_message m = {.type = MSG_FORGET_LEADER, .from = id};
 
-	if (draw(life, 2))
+	if (draw(run, 2))
 		m = (struct raft_message){.type = MSG_HEARTBEAT_RESP,
-			.from = lab_net_any(&life->yours),
+			.from = lab_net_any(&run->yours),
 			.to = id,
-			.term = life->yours.rn[id]->raft->term + 1};
-	step(life, id, &m);
+			.term = run->yours.rn[id]->raft->term + 1};
+	step(run, id, &m);
 }
 
-static void ask(struct life *life, raft_id id)
+static void ask(struct run *run, raft_id id)
 {
-	struct raft_message m = {.type = draw(life, 4) ? MSG_PROP : MSG_READ_INDEX, .from = id};
+	struct raft_message m = {.type = draw(run, 4) ? MSG_PROP : MSG_READ_INDEX, .from = id};
 
 	lab_push_letter(&m.entries, 'a');
-	step(life, id, &m);
+	step(run, id, &m);
 }
 
-static void round_of(struct life *life, raft_id id)
+static void round_of(struct run *run, raft_id id)
 {
-	if (draw(life, 3) != 0)
-		BOTH(life, tick(net->rn[id]));
-	if (draw(life, 6) == 0)
-		ask(life, id);
-	if (draw(life, 20) == 0)
-		disturb(life, id);
-	if (draw(life, 40) == 0) {
-		BOTH(life, lab_net_restart(net, id));
-		life->works[id] = false;
+	if (draw(run, 3) != 0)
+		BOTH(run, tick(net->rn[id]));
+	if (draw(run, 6) == 0)
+		ask(run, id);
+	if (draw(run, 20) == 0)
+		disturb(run, id);
+	if (draw(run, 40) == 0) {
+		BOTH(run, lab_net_restart(net, id));
+		run->works[id] = false;
 	}
-	if (!life->works[id])
-		take_ready(life, id);
-	if (life->works[id] && draw(life, 3) != 0) {
-		BOTH(life, lab_advance(net->rn[id]));
-		life->works[id] = false;
+	if (!run->works[id])
+		take_ready(run, id);
+	if (run->works[id] && draw(run, 3) != 0) {
+		BOTH(run, lab_advance(net->rn[id]));
+		run->works[id] = false;
 	}
-	if (draw(life, 20) == 0)
-		BOTH(life, lab_compact(net->ms[id], net->applied_index[id], &net->members[id]));
+	if (draw(run, 20) == 0)
+		BOTH(run, lab_compact(net->ms[id], net->applied_index[id], &net->members[id]));
 }
 
-static void begin(struct life *life, uint64_t seed)
+static void begin(struct run *run, uint64_t seed)
 {
 	struct rng rng = {seed};
 	int nodes = 1 + lab_draw(&rng, NODES);
@@ -225,11 +225,11 @@ static void begin(struct life *life, uint64_t seed)
 	struct lab_net_options o = {
 		.n = nodes, .check_quorum = check_quorum, .seed = seed, .quiet = true};
 
-	BOTH(life, lab_net_init(net, o); net->config.async_storage_writes = async);
-	life->yours.rng = rng;
-	memset(life->works, 0, sizeof(life->works));
+	BOTH(run, lab_net_init(net, o); net->config.async_storage_writes = async);
+	run->yours.rng = rng;
+	memset(run->works, 0, sizeof(run->works));
 	for (int id = 1; id <= nodes; id++)
-		BOTH(life, {
+		BOTH(run, {
 			if (by_snapshot) {
 				net->ms[id]->snapshot->metadata.index = BEGIN;
 				net->ms[id]->ents.v[0].index = net->applied_index[id] = BEGIN;
@@ -259,14 +259,14 @@ static void refuse_configuration(void)
 		SAY("it returns \"%s\"", "它返回“%s”", raft_strerror(err)));
 }
 
-static void refuse_to_advance(struct life *life)
+static void refuse_to_advance(struct run *run)
 {
 	struct raft_rawnode *rn;
 
-	begin(life, 1);
-	life->yours.config.async_storage_writes = true;
-	lab_net_restart(&life->yours, 1);
-	rn = life->yours.rn[1];
+	begin(run, 1);
+	run->yours.config.async_storage_writes = true;
+	lab_net_restart(&run->yours, 1);
+	rn = run->yours.rn[1];
 	lab_about(SAY(
 		"Storage threads report their own progress, but raft_rawnode_advance() is called.",
 		"存储线程自己会报告做完的事，却仍有人调用 raft_rawnode_advance()。"));
@@ -277,25 +277,25 @@ static void refuse_to_advance(struct life *life)
 
 LAB_TEST(TestAnyReady2AC)
 {
-	static struct life life;
+	static struct run run;
 
 	refuse_configuration();
 	lab_think(SAY("What has the application not been told yet?", "还有什么没有告诉应用？"));
-	for (uint64_t seed = 1; seed <= LIVES; seed++) {
-		begin(&life, seed);
+	for (uint64_t seed = 1; seed <= RUNS; seed++) {
+		begin(&run, seed);
 		lab_about(SAY(
 			"Random run %llu of %d nodes, whose applications save %s. Each Ready is compared with the reference's.",
 			"%2$d 个节点的第 %1$llu 次随机运行，应用%3$s保存。每个 Ready 都与参考实现的比较。",
-			(unsigned long long)seed, life.yours.n,
-			life.yours.config.async_storage_writes
+			(unsigned long long)seed, run.yours.n,
+			run.yours.config.async_storage_writes
 				? WORDS("in another thread", "在另一个线程里")
 				: WORDS("at once", "立即")));
 		for (int round = 0; round < ROUNDS; round++) {
-			life.yours.ticks = life.twins.ticks = round;
-			for (int id = 1; id <= life.yours.n; id++)
-				round_of(&life, (raft_id)id);
-			lab_net_carry(&life.yours, arrives);
+			run.yours.ticks = run.twins.ticks = round;
+			for (int id = 1; id <= run.yours.n; id++)
+				round_of(&run, (raft_id)id);
+			lab_net_carry(&run.yours, arrives);
 		}
 	}
-	refuse_to_advance(&life);
+	refuse_to_advance(&run);
 }

@@ -29,26 +29,26 @@ LAB_TEST(TestLeaderIsLeftAlone2AA)
 	}
 }
 
-/* LIVES defines a test of some random runs. */
-#define LIVES(name, first, last, calm, proposals)                                                  \
+/* RUNS defines a test of some random runs. */
+#define RUNS(name, first, last, fault_free, proposals)                                             \
 	LAB_TEST(name)                                                                             \
 	{                                                                                          \
-		cluster_lives(first, last, calm, proposals);                                       \
+		cluster_random_runs(first, last, fault_free, proposals);                           \
 	}
 
-LIVES(TestCalmElections2AA, 1, 6, true, false)
-LIVES(TestTroubledElections2AA, 7, 12, false, false)
-LIVES(TestCalmLives2AB, 13, 18, true, true)
-LIVES(TestTroubledLives2AB, 19, 24, false, true)
+RUNS(TestCalmElections2AA, 1, 6, true, false)
+RUNS(TestTroubledElections2AA, 7, 12, false, false)
+RUNS(TestCalmLives2AB, 13, 18, true, true)
+RUNS(TestTroubledLives2AB, 19, 24, false, true)
 
 LAB_TEST(TestMembersComeAndGo2C)
 {
-	lab_members_lives(__FILE__, __LINE__, 1, 4);
+	lab_members_runs(__FILE__, __LINE__, 1, 4);
 }
 
 LAB_TEST(TestMembersComeAndGo3A)
 {
-	lab_members_lives(__FILE__, __LINE__, 1, 16);
+	lab_members_runs(__FILE__, __LINE__, 1, 16);
 }
 
 /* STOPPED expects that a call ends in raft_panicf(), because only a bug can cause it. */
@@ -61,7 +61,7 @@ LAB_TEST(TestAnyMoment2AA)
 {
 	struct raft *follower = lab_node(1, 3, 1, NULL, 0), *leader = lab_node(2, 3, 1, NULL, 0);
 
-	lab_moments(__FILE__, __LINE__, LAB_MOMENTS_ELECTION, 1, 3000);
+	lab_random_states(__FILE__, __LINE__, LAB_STATES_ELECTION, 1, 3000);
 	lab_be_leader(leader);
 	lab_about(SAY("A leader is told to become a candidate.", "领导者要变成候选人。"));
 	STOPPED(leader, raft_become_candidate, leader);
@@ -78,7 +78,7 @@ LAB_TEST(TestAnyMoment2AB)
 	raft_index last;
 	raft_term term;
 
-	lab_moments(__FILE__, __LINE__, LAB_MOMENTS_LOG, 1, 3000);
+	lab_random_states(__FILE__, __LINE__, LAB_STATES_LOG, 1, 3000);
 	lab_about(SAY("A log of two entries is asked for the term of the third.",
 		"日志只有两项，却被问到第三项的任期。"));
 	LAB_EXPECT(raft_log_term(&r->raft_log, 3, &term) == RAFT_ERR_UNAVAILABLE,
@@ -103,7 +103,7 @@ LAB_TEST(TestAnyMoment2C)
 		NULL);
 	bool taken = true;
 
-	lab_moments(__FILE__, __LINE__, LAB_MOMENTS_SNAPSHOT, 1, 3000);
+	lab_random_states(__FILE__, __LINE__, LAB_STATES_SNAPSHOT, 1, 3000);
 	lab_be_leader(leader);
 	lab_about(SAY("The leader of term 1 is told to install a snapshot.",
 		"任期 1 的领导者要接受一个快照。"));

@@ -28,7 +28,7 @@ struct pair {
 
 struct store {
 	struct pair *pairs;
-	int count, room;
+	int count, cap;
 };
 
 struct store *store_make(void)
@@ -54,9 +54,9 @@ static struct pair *add(struct store *store, const char *key)
 {
 	struct pair *pair;
 
-	if (store->count == store->room) {
-		store->room = 2 * store->room + 8;
-		store->pairs = must(realloc(store->pairs, (size_t)store->room * sizeof(*pair)));
+	if (store->count == store->cap) {
+		store->cap = 2 * store->cap + 8;
+		store->pairs = must(realloc(store->pairs, (size_t)store->cap * sizeof(*pair)));
 	}
 	pair = &store->pairs[store->count++];
 	memset(pair, 0, sizeof(*pair));
@@ -103,7 +103,7 @@ void store_do(struct store *store, const struct request *request, struct reply *
 /* ==== The clerk ============================================================================ */
 
 /* The clerk waits so many ticks of 10 ms for a reply before it retries. */
-#define PATIENCE 10
+#define RETRY_TICKS 10
 
 struct clerk {
 	struct client *client;
@@ -131,7 +131,7 @@ void clerk_free(struct clerk *clerk)
 static void call(struct clerk *clerk)
 {
 	clerk->last_call = call_server(clerk->client, clerk->server, &clerk->request);
-	clerk->until_next = PATIENCE;
+	clerk->until_next = RETRY_TICKS;
 }
 
 static void call_next_server(struct clerk *clerk)
@@ -182,8 +182,8 @@ struct lock {
 	char key[KEY_ROOM];
 	char me[VALUE_ROOM];
 	int version;
-	enum { IDLE, LOOKING, WAITING, TAKING, RETURNING } doing;
-	int until_look;
+	enum { IDLE, READING, WAITING, TAKING, RETURNING } doing;
+	int until_poll;
 };
 
 struct lock *lock_make(struct client *client, int me, const char *key)
@@ -203,12 +203,12 @@ void lock_free(struct lock *lock)
 	free(lock);
 }
 
-static void look(struct lock *lock)
+static void read_holder(struct lock *lock)
 {
 	struct request request = {.op = GET};
 
 	strcpy(request.key, lock->key);
-	lock->doing = LOOKING;
+	lock->doing = READING;
 	ask_clerk(lock->client, &request);
 }
 
@@ -223,7 +223,7 @@ static void write_holder(struct lock *lock, const char *holder)
 
 void lock_acquire(struct lock *lock)
 {
-	look(lock);
+	read_holder(lock);
 }
 
 void lock_release(struct lock *lock)
@@ -246,7 +246,7 @@ static void seen(struct lock *lock, const struct reply *reply)
 		acquired(lock, reply->version); /* our PUT with MAYBE did take place */
 	} else if (reply->error == OK && reply->value[0]) {
 		lock->doing = WAITING;
-		lock->until_look = PAUSE;
+		lock->until_poll = PAUSE;
 	} else {
 		lock->version = reply->version;
 		lock->doing = TAKING;
@@ -256,12 +256,12 @@ static void seen(struct lock *lock, const struct reply *reply)
 
 void lock_answered(struct lock *lock, const struct reply *reply)
 {
-	if (lock->doing == LOOKING) {
+	if (lock->doing == READING) {
 		seen(lock, reply);
 	} else if (lock->doing == TAKING && reply->error == OK) {
 		acquired(lock, lock->version + 1);
 	} else if (lock->doing == TAKING) {
-		look(lock);
+		read_holder(lock);
 	} else {
 		/* Nobody else writes while we hold the lock, so even MAYBE means it is free. */
 		lock->doing = IDLE;
@@ -271,8 +271,8 @@ void lock_answered(struct lock *lock, const struct reply *reply)
 
 void lock_tick(struct lock *lock)
 {
-	if (lock->doing == WAITING && --lock->until_look == 0)
-		look(lock);
+	if (lock->doing == WAITING && --lock->until_poll == 0)
+		read_holder(lock);
 }
 
 /* ==== The replicated state machine ========================================================= */
@@ -295,7 +295,7 @@ struct rsm {
 	int most_log_bytes;
 	int applied;
 	struct waiting *waiting; /* sorted by index */
-	int count, room;
+	int count, cap;
 };
 
 struct rsm *rsm_make(struct raft *raft, const struct machine *machine, int most_log_bytes)
@@ -336,9 +336,9 @@ void rsm_submit(struct rsm *rsm, struct caller *caller, struct bytes request)
 		refuse(caller);
 		return;
 	}
-	if (rsm->count == rsm->room) {
-		rsm->room = 2 * rsm->room + 8;
-		rsm->waiting = must(realloc(rsm->waiting, (size_t)rsm->room * sizeof(waiting)));
+	if (rsm->count == rsm->cap) {
+		rsm->cap = 2 * rsm->cap + 8;
+		rsm->waiting = must(realloc(rsm->waiting, (size_t)rsm->cap * sizeof(waiting)));
 	}
 	rsm->waiting[rsm->count++] = waiting;
 }
@@ -412,7 +412,7 @@ void store_restore(struct store *store, struct bytes snapshot)
 	free(store->pairs);
 	store->pairs = must(malloc((size_t)snapshot.size + 1));
 	memcpy(store->pairs, snapshot.at, (size_t)snapshot.size);
-	store->count = store->room = snapshot.size / (int)sizeof(*store->pairs);
+	store->count = store->cap = snapshot.size / (int)sizeof(*store->pairs);
 }
 
 /* ==== Shards: the group ==================================================================== */

@@ -94,7 +94,7 @@ static struct playground *pg;
 static char *in, *out;
 
 /* room returns memory for a text of len bytes and its final zero. */
-EXPORT("room") char *export_room(unsigned len)
+EXPORT("room") char *export_input_buffer(unsigned len)
 {
 	free(in);
 	in = calloc(len + 1, 1);
@@ -145,7 +145,7 @@ EXPORT("before") const char *export_before(void)
 	return playground_before(pg);
 }
 
-EXPORT("news") const char *export_news(void)
+EXPORT("news") const char *export_updates(void)
 {
 	size_t len;
 	FILE *f;
@@ -153,7 +153,7 @@ EXPORT("news") const char *export_news(void)
 	free(out);
 	out = NULL;
 	f = open_memstream(&out, &len);
-	playground_news(pg, f);
+	playground_updates(pg, f);
 	fclose(f);
 	return out;
 }

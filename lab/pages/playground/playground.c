@@ -28,8 +28,8 @@ struct told {
 struct playground {
 	struct sim_going_on run;
 	struct mission *mission;
-	struct strbuf text; /* the run, without its end */
-	struct strbuf said; /* the text that was returned last */
+	struct strbuf text;     /* the run, without its end */
+	struct strbuf returned; /* the text that was returned last */
 	char error[256];
 	bool intervening;
 	struct told told;
@@ -47,7 +47,7 @@ static void happened(struct playground *pg, size_t answers)
 
 	if (t->answers_len > answers)
 		sim_finish(sim);
-	mission_look(pg->mission);
+	mission_check(pg->mission);
 	if (!sim->failure.property || pg->ended)
 		return;
 	pg->ended = true;
@@ -58,7 +58,7 @@ static bool step(struct playground *pg, uint64_t until)
 {
 	size_t answers = pg->run.trace->answers_len;
 
-	if (!sim_life_step(pg->run.life, until))
+	if (!sim_live_step(pg->run.live, until))
 		return false;
 	happened(pg, answers);
 	return true;
@@ -103,7 +103,7 @@ static const char *intervene(
 	if (!mission_allows(pg->mission, line))
 		return "this mission does without that";
 	pg->intervening = true;
-	error = sim_life_intervene(pg->run.life, pg->run.at, i);
+	error = sim_live_intervene(pg->run.live, pg->run.at, i);
 	pg->intervening = false;
 	if (error)
 		return error;
@@ -129,11 +129,11 @@ const char *playground_intervene(struct playground *pg, const char *line)
 /* text_until returns the text of the run up to that time. */
 static const char *text_until(struct playground *pg, uint64_t at)
 {
-	pg->said.len = 0;
-	strbuf_puts(&pg->said, pg->text.data);
-	put_time(&pg->said, at);
-	strbuf_puts(&pg->said, "stop\n");
-	return pg->said.data;
+	pg->returned.len = 0;
+	strbuf_puts(&pg->returned, pg->text.data);
+	put_time(&pg->returned, at);
+	strbuf_puts(&pg->returned, "stop\n");
+	return pg->returned.data;
 }
 
 const char *playground_text(struct playground *pg)
@@ -151,27 +151,27 @@ const char *playground_under_way(struct playground *pg)
 	const struct sim_trace *t = pg->run.trace;
 	char action[SIM_ACTION_TEXT];
 
-	pg->said.len = 0;
-	strbuf_puts(&pg->said, sim_action_format(&t->events[t->events_len - 1].action, action));
-	return pg->said.data;
+	pg->returned.len = 0;
+	strbuf_puts(&pg->returned, sim_action_format(&t->events[t->events_len - 1].action, action));
+	return pg->returned.data;
 }
 
 #define MAX_LINE 256
 
-/* play_moments plays the lines after `live`. An impossible line is skipped, but stays in the text,
- * because the run may come from a different raft.c. */
-static const char *play_moments(struct playground *pg, FILE *in)
+/* play_timed_lines plays the lines after `live`. An impossible line is skipped, but stays in the
+ * text, because the run may come from a different raft.c. */
+static const char *play_timed_lines(struct playground *pg, FILE *in)
 {
 	char text[MAX_LINE], *line;
 
 	while (fgets(text, sizeof(text), in)) {
-		struct sim_moment m = {.at = pg->run.at};
+		struct sim_timed_line m = {.at = pg->run.at};
 		const char *error;
 
 		line = sim_schedule_words(text);
 		if (*line == '\0')
 			continue;
-		error = sim_moment_parse(line, &m);
+		error = sim_timed_line_parse(line, &m);
 		if (error)
 			return error;
 		playground_advance(pg, m.at);
@@ -204,7 +204,7 @@ static const char *begin(struct playground *pg, FILE *in, const char *text)
 		strbuf_puts(&pg->text, "live\n");
 	pg->mission = mission_of(text, pg->run.sim);
 	happened(pg, 0);
-	return play_moments(pg, in);
+	return play_timed_lines(pg, in);
 }
 
 const char *playground_begin(struct playground *pg, const char *text)
@@ -233,7 +233,7 @@ void playground_free(struct playground *pg)
 	mission_free(pg->mission);
 	sim_going_on_free(&pg->run);
 	strbuf_free(&pg->text);
-	strbuf_free(&pg->said);
+	strbuf_free(&pg->returned);
 	free(pg->told.flying);
 	free(pg);
 }
@@ -306,7 +306,7 @@ struct faulty_steps playground_at_fault(
 	return faulty_steps_find(fails, &trial);
 }
 
-/* ---- News ------------------------------------------------------------------------- */
+/* ---- Updates ---------------------------------------------------------------------- */
 
 static void events(struct playground *pg, struct json *j)
 {
@@ -321,7 +321,7 @@ static void events(struct playground *pg, struct json *j)
 /* due returns the arrival time of a message in flight. */
 static uint64_t due(const struct playground *pg, const struct sim_trace_message *m)
 {
-	return m->fate == SIM_ON_ITS_WAY ? sim_life_arrival(pg->run.life, m) : 0;
+	return m->fate == SIM_ON_ITS_WAY ? sim_live_arrival(pg->run.live, m) : 0;
 }
 
 /* changed reports the changes of messages that were in flight. */
@@ -385,7 +385,7 @@ static void ops(struct playground *pg, struct json *j, size_t first_event)
 	pg->told.ops = pg->run.sim->ops_len;
 }
 
-void playground_news(struct playground *pg, FILE *out)
+void playground_updates(struct playground *pg, FILE *out)
 {
 	struct json j = json_to_file(out);
 	size_t first_event = pg->told.events;
@@ -398,7 +398,7 @@ void playground_news(struct playground *pg, FILE *out)
 	ops(pg, &j, first_event);
 	sim_trace_json_failure(&j, pg->run.trace);
 	if (pg->ended)
-		sim_trace_json_story(&j, pg->run.trace);
+		sim_trace_json_explanation(&j, pg->run.trace);
 	json_key(&j, "missions");
 	mission_json(&j, pg->mission);
 	json_end(&j, '}');

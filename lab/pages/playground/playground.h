@@ -55,7 +55,7 @@ void playground_again(const struct playground *pg, size_t last, void (*begins)(s
 struct faulty_steps playground_at_fault(
 	const struct playground *pg, bool (*survives)(void (*fn)(void *arg), void *arg));
 
-/* playground_news writes the changes since its last call, as JSON (lab/timeline/format.md). */
-void playground_news(struct playground *pg, FILE *out);
+/* playground_updates writes the changes since its last call, as JSON (lab/timeline/format.md). */
+void playground_updates(struct playground *pg, FILE *out);
 
 #endif

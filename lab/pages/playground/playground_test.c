@@ -24,14 +24,14 @@ static struct playground *play(const char *text)
 	return pg;
 }
 
-/* news_of gives the news as a text that lasts as long. */
-static const char *news_of(struct playground *pg)
+/* updates_of returns the updates as a text that lasts as long. */
+static const char *updates_of(struct playground *pg)
 {
 	char *text;
 	size_t len;
 	FILE *f = open_memstream(&text, &len);
 
-	playground_news(pg, f);
+	playground_updates(pg, f);
 	fclose(f);
 	raft_testing_defer(free, text);
 	return text;
@@ -65,35 +65,35 @@ TEST(playground_text_is_the_run)
 	struct playground *pg = play_a_lot(), *again = play(playground_text(pg));
 
 	EXPECT_STR_EQ(playground_text(pg), playground_text(again));
-	EXPECT_STR_EQ(news_of(pg), news_of(again));
+	EXPECT_STR_EQ(updates_of(pg), updates_of(again));
 	playground_advance(pg, 60000);
 	playground_advance(again, 60000);
-	EXPECT_STR_EQ(news_of(pg), news_of(again));
+	EXPECT_STR_EQ(updates_of(pg), updates_of(again));
 }
 
 /* build/sim --replay reads it as a schedule, and does the same actions. */
 TEST(playground_text_is_a_schedule)
 {
-	const char *text = playground_text(play_a_lot()), *news;
+	const char *text = playground_text(play_a_lot()), *updates;
 	FILE *in = fmemopen((void *)(uintptr_t)text, strlen(text), "r");
 	struct sim_schedule s;
 	char error[200], action[SIM_ACTION_TEXT];
 
 	EXPECT(sim_schedule_read(in, "run.sim", &s, error, sizeof(error)));
 	fclose(in);
-	news = news_of(play(text));
+	updates = updates_of(play(text));
 	EXPECT(s.actions.len > 500);
 	for (size_t i = 0; i < s.actions.len; i++) {
 		char wanted[SIM_ACTION_TEXT + 8];
 
 		snprintf(wanted, sizeof(wanted), "\"x\":\"%s\"",
 			sim_action_format(&s.actions.v[i], action));
-		news = strstr(news, wanted);
-		if (!news)
+		updates = strstr(updates, wanted);
+		if (!updates)
 			FAIL("action %zu, %s, is not in the news", i, wanted);
-		news++;
+		updates++;
 	}
-	EXPECT(!strstr(news, "\"x\":\""));
+	EXPECT(!strstr(updates, "\"x\":\""));
 	sim_schedule_free(&s);
 }
 
@@ -106,10 +106,10 @@ static void begins(size_t event)
 }
 
 /* The five nodes' starts have numbers, too. */
-TEST(playground_again_tells_which_event_begins)
+TEST(playground_again_reports_which_event_begins)
 {
 	struct playground *pg = play_a_lot();
-	const char *before = news_of(pg);
+	const char *before = updates_of(pg);
 
 	begun_len = 0;
 	playground_again(pg, 6, begins);
@@ -119,45 +119,45 @@ TEST(playground_again_tells_which_event_begins)
 	EXPECT_EQ(6, begun[2]);
 	EXPECT_EQ(SIZE_MAX, begun[3]);
 	EXPECT(strstr(before, "\"events\":[{"));
-	EXPECT(strstr(news_of(pg), "\"events\":[]"));
+	EXPECT(strstr(updates_of(pg), "\"events\":[]"));
 }
 
-TEST(playground_news_are_what_is_new)
+TEST(playground_updates_have_only_new_events)
 {
 	struct playground *pg = play(five);
-	const char *first = news_of(pg), *then;
+	const char *first = updates_of(pg), *then;
 
 	EXPECT(strstr(first, "\"k\":\"start\""));
 	EXPECT(strstr(first, "\"failure\":null"));
 	EXPECT_STR_EQ("{\"now\":0,\"events\":[],\"changed\":[],\"messages\":[],\"ops\":[],"
 		      "\"failure\":null,\"missions\":null}",
-		news_of(pg));
+		updates_of(pg));
 	EXPECT(!playground_intervene(pg, "campaign 1"));
-	then = news_of(pg);
+	then = updates_of(pg);
 	EXPECT(strstr(then, "\"x\":\"campaign 1\""));
 	EXPECT(strstr(then, "\"y\":\"MsgVote\""));
 	EXPECT(strstr(then, "\"due\":"));
 	playground_advance(pg, 600);
-	EXPECT(strstr(news_of(pg), "\"changed\":[[0,{\"f\":1,"));
+	EXPECT(strstr(updates_of(pg), "\"changed\":[[0,{\"f\":1,"));
 }
 
-TEST(playground_news_tell_of_answers)
+TEST(playground_updates_report_answers)
 {
 	struct playground *pg = play(five);
 	const char *asked, *answered;
 
 	playground_advance(pg, 20000);
 	EXPECT(!playground_intervene(pg, "put 1 a=5"));
-	asked = news_of(pg);
+	asked = updates_of(pg);
 	EXPECT(strstr(asked, "\"ops\":[[0,{") && !strstr(asked, "\"ret\""));
 	playground_advance(pg, 25000);
-	answered = news_of(pg);
+	answered = updates_of(pg);
 	EXPECT(strstr(answered, "\"ops\":[[0,{") && strstr(answered, "\"ret\""));
-	EXPECT(strstr(news_of(pg), "\"ops\":[]"));
+	EXPECT(strstr(updates_of(pg), "\"ops\":[]"));
 }
 
 /* It may have been another raft.c: what can't happen is passed over, and stays. */
-TEST(playground_passes_over_what_can_not_happen)
+TEST(playground_skips_impossible_interventions)
 {
 	struct playground *pg = play("live\n3.000 restart 2\n4.000 stop\n5.000 stop\n");
 

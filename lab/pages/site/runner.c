@@ -237,7 +237,7 @@ EXPORT("names") char *export_names(void)
 	return text;
 }
 
-EXPORT("room") char *export_room(unsigned len)
+EXPORT("room") char *export_input_buffer(unsigned len)
 {
 	return calloc(len + 1, 1);
 }
@@ -282,15 +282,15 @@ EXPORT("endless") void export_endless(void)
 }
 
 /* The values that the page asks for when a test has ended. */
-#define TELL(type, name, value)                                                                    \
+#define EXPORT_GETTER(type, name, value)                                                           \
 	EXPORT(#name) type export_##name(void)                                                     \
 	{                                                                                          \
 		return value;                                                                      \
 	}
-TELL(int, result, slot.result)
-TELL(bool, in_reference, slot.reference)
-TELL(const char *, message, slot.msg)
-TELL(const char *, notes, slot.notes)
-TELL(bool, callers, callers_wanted)
-TELL(const char *, file, slot.file)
-TELL(int, line, slot.line)
+EXPORT_GETTER(int, result, slot.result)
+EXPORT_GETTER(bool, in_reference, slot.reference)
+EXPORT_GETTER(const char *, message, slot.msg)
+EXPORT_GETTER(const char *, notes, slot.notes)
+EXPORT_GETTER(bool, callers, callers_wanted)
+EXPORT_GETTER(const char *, file, slot.file)
+EXPORT_GETTER(int, line, slot.line)

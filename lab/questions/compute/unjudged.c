@@ -37,10 +37,10 @@ void sim_trace_line(struct sim_trace *t, bool note, const char *file, int line, 
 
 void sim_trace_node(struct sim_trace *t, const struct sim_node *n) {}
 
-void sim_trace_sent(struct sim_trace *t, const struct sim_packet *p, enum sim_fate fate) {}
+void sim_trace_sent(struct sim_trace *t, const struct sim_packet *p, enum sim_fate delivery) {}
 
 void sim_trace_arrived(
-	struct sim_trace *t, const struct sim_packet *p, enum sim_fate fate, bool copy)
+	struct sim_trace *t, const struct sim_packet *p, enum sim_fate delivery, bool copy)
 {
 }
 

@@ -46,7 +46,8 @@ static bool begun(const struct mission *m)
 
 bool mission_allows(const struct mission *m, const char *line)
 {
-	return !m || !begun(m) || !m->kind->hands || is_one_of(line, m->kind->hands);
+	return !m || !begun(m) || !m->kind->allowed_actions ||
+	       is_one_of(line, m->kind->allowed_actions);
 }
 
 void mission_moved(struct mission *m, const char *line)
@@ -61,7 +62,7 @@ void mission_moved(struct mission *m, const char *line)
 		m->drawn_at = m->sim->now;
 }
 
-void mission_look(struct mission *m)
+void mission_check(struct mission *m)
 {
 	while (m && begun(m) && m->kind->stage[m->reached] && m->kind->stage[m->reached](m))
 		m->reached++;
@@ -69,7 +70,7 @@ void mission_look(struct mission *m)
 
 /* ---- Telling ------------------------------------------------------------------------------ */
 
-static void write_hands(struct json *j, const char *words)
+static void write_allowed_actions(struct json *j, const char *words)
 {
 	json_begin_at(j, "hands", '[');
 	for (; *words; words += strcspn(words, " "), words += strspn(words, " "))
@@ -94,7 +95,7 @@ void mission_json(struct json *j, const struct mission *m)
 	json_bool_at(j, "done", m->reached == stages);
 	json_number_at(j, "moves", m->moves);
 	json_unless_zero(j, "best", m->kind->best);
-	if (m->kind->hands)
-		write_hands(j, m->kind->hands);
+	if (m->kind->allowed_actions)
+		write_allowed_actions(j, m->kind->allowed_actions);
 	json_end(j, '}');
 }

@@ -11,7 +11,7 @@
  *
  *	// each other event
  *	sim_do(sim, &action);
- *	mission_look(m);
+ *	mission_check(m);
  *
  *	mission_json(&j, m);
  *
@@ -43,9 +43,9 @@ bool mission_allows(const struct mission *m, const char *line);
 /* mission_moved records that the player has performed it. */
 void mission_moved(struct mission *m, const char *line);
 
-/* mission_look checks the cluster. Call it after each event, also after one that broke a promise.
- * It costs no more than one look at each node. */
-void mission_look(struct mission *m);
+/* mission_check checks the cluster. Call it after each event, also after one that broke a promise.
+ * It reads each node at most once. */
+void mission_check(struct mission *m);
 
 /* mission_json writes the mission's state, as README.md describes; null if there is no mission. */
 void mission_json(struct json *j, const struct mission *m);

@@ -25,7 +25,7 @@ typedef bool (*mission_stage)(struct mission *m);
 struct mission_kind {
 	const char *name;
 	mission_stage stage[MISSION_STAGES + 1]; /* NULL behind the last */
-	const char *hands;                       /* what the player may do; NULL: everything */
+	const char *allowed_actions;             /* what the player may do; NULL: everything */
 	unsigned best; /* the fewest moves, where they count; 0: they don't */
 };
 
@@ -44,7 +44,7 @@ struct mission {
 	struct mission_entry written[SIM_MAX_NODES + 1];
 };
 
-/* ---- Looking (queries.c) ------------------------------------------------------------- */
+/* ---- Queries (queries.c) ---------------------------------------------------------- */
 
 static inline const struct sim_view *mission_view(const struct mission *m, raft_id id)
 {

@@ -73,7 +73,7 @@ static void plan_packet(struct sim_chaos *c, uint64_t at, enum sim_action_kind k
 
 static uint64_t delay(struct sim_chaos *c, raft_id from, raft_id to)
 {
-	const struct sim_weather *w = &c->weather;
+	const struct sim_fault_profile *w = &c->profile;
 	uint64_t d = w->min_delay + rng_below(&c->rng, w->max_delay - w->min_delay + 1);
 
 	if (from == c->slow_from && to == c->slow_to)
@@ -87,15 +87,15 @@ static void break_promise(struct sim_chaos *c, const struct raft_message *m)
 {
 	bool promise = m->type == MSG_VOTE_RESP || m->type == MSG_APP_RESP || m->type == MSG_APP;
 
-	if (promise && !m->reject && rng_chance(&c->rng, c->weather.promise_crash))
+	if (promise && !m->reject && rng_chance(&c->rng, c->profile.promise_crash))
 		chaos_bounce(c, m->from, c->sim->now);
 }
 
-/* sent decides the fate of a message that was just sent. */
+/* sent decides on the delivery of a message that was just sent. */
 static void sent(void *arg, raft_id from, raft_id to, const struct sim_packet *p)
 {
 	struct sim_chaos *c = arg;
-	const struct sim_weather *w = &c->weather;
+	const struct sim_fault_profile *w = &c->profile;
 	const struct held *held = &c->held[from][to];
 	uint64_t now = c->sim->now, arrives = now + delay(c, from, to);
 	bool muted = now < c->mute_until && p->m.type == c->mute;
@@ -121,7 +121,7 @@ static void sent(void *arg, raft_id from, raft_id to, const struct sim_packet *p
 void chaos_report(struct sim_chaos *c, const struct sim_action *a)
 {
 	bool arrived = a->kind == SIM_DELIVER && c->sim->node[a->node].rn;
-	uint64_t at = c->sim->now + c->weather.min_delay;
+	uint64_t at = c->sim->now + c->profile.min_delay;
 
 	if (a->type == MSG_SNAP)
 		chaos_at(c, at,
@@ -138,9 +138,9 @@ static void plan_node(struct sim_chaos *c, enum due_kind kind, raft_id id, uint6
 }
 
 /* A disk with a backlog takes time for this many writes, and batches the others with them. */
-#define WRITES_APART 8
+#define UNBATCHED_WRITES_MAX 8
 
-/* plan_work puts the work of one node's storage threads on the agenda. */
+/* plan_work puts the work of one node's storage threads into the event queue. */
 static void plan_work(struct sim_chaos *c, raft_id id)
 {
 	const struct sim_node *n = &c->sim->node[id];
@@ -148,14 +148,14 @@ static void plan_work(struct sim_chaos *c, raft_id id)
 	for (; c->appends[id] < n->append_work.len; c->appends[id]++) {
 		uint64_t at = RAFT_MAX(c->disk_busy[id], c->sim->now);
 
-		if (c->appends[id] < WRITES_APART)
-			at += rng_below(&c->rng, c->weather.max_disk_delay + 1);
+		if (c->appends[id] < UNBATCHED_WRITES_MAX)
+			at += rng_below(&c->rng, c->profile.max_disk_delay + 1);
 		c->disk_busy[id] = at;
 		plan_node(c, DUE_APPEND, id, at);
 	}
 	for (; c->applies[id] < n->apply_work.len; c->applies[id]++)
 		plan_node(c, DUE_APPLY, id,
-			c->sim->now + rng_below(&c->rng, c->weather.max_disk_delay + 1));
+			c->sim->now + rng_below(&c->rng, c->profile.max_disk_delay + 1));
 }
 
 void chaos_plan_work(struct sim_chaos *c)
@@ -200,7 +200,7 @@ bool chaos_take(struct sim_chaos *c, const struct due *d, struct sim_action *a)
 	case DUE_ASK:
 		return chaos_asks(c, id, a);
 	default:
-		chaos_make_trouble(c, d->trouble);
+		chaos_inject_fault(c, d->fault);
 		return false;
 	}
 }
@@ -236,18 +236,18 @@ bool sim_chaos_next(struct sim_chaos *c, struct sim_action *a)
 	c->over = true;
 	*a = sim_chaos_calm(&c->sim->options);
 	a->at = c->end;
-	a->ok = c->weather.change_every == 0 && rng_chance(&c->rng, 400);
+	a->ok = c->profile.change_every == 0 && rng_chance(&c->rng, 400);
 	return true;
 }
 
 /* ---- Whole runs ----------------------------------------------------------------------------- */
 
-struct sim_chaos *sim_chaos_new(struct sim *sim, const struct sim_weather *w, uint64_t seed)
+struct sim_chaos *sim_chaos_new(struct sim *sim, const struct sim_fault_profile *w, uint64_t seed)
 {
 	struct sim_chaos *c = raft_calloc(1, sizeof(*c));
 
 	c->sim = sim;
-	c->weather = *w;
+	c->profile = *w;
 	c->rng.state = seed;
 	c->end = sim->now + (uint64_t)w->ticks * SIM_TICK;
 	if (sim->nodes > 1 && rng_chance(&c->rng, 300)) {
@@ -258,7 +258,7 @@ struct sim_chaos *sim_chaos_new(struct sim *sim, const struct sim_weather *w, ui
 		c->period[id] = SIM_TICK - w->skew + rng_below(&c->rng, 2 * w->skew + 1);
 		plan_node(c, DUE_TICK, id, sim->now + rng_below(&c->rng, SIM_TICK));
 	}
-	chaos_plan_trouble(c);
+	chaos_plan_faults(c);
 	for (raft_id id = 1; id <= sim->nodes; id++)
 		c->planned[id] = c->early[id].next = EARLY_ELECTION_NEVER;
 	for (raft_id from = 1; from <= sim->nodes; from++)
@@ -282,7 +282,7 @@ void sim_chaos_free(struct sim_chaos *c)
 struct sim_failure sim_chaos_run_seed(uint64_t seed, struct sim_schedule *s)
 {
 	struct sim_options o = sim_options_draw(seed);
-	struct sim_weather w = sim_weather_draw(&o, seed);
+	struct sim_fault_profile w = sim_fault_profile_draw(&o, seed);
 	struct sim *sim = sim_new(&o);
 	struct sim_chaos *c = sim_chaos_new(sim, &w, seed);
 	struct sim_failure failure;

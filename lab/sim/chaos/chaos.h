@@ -12,7 +12,7 @@
 
 /* The faults and the load of a run. A calm follows them. Chances are in thousandths. A field named
  * _every is an average in ticks, and 0 means never. */
-struct sim_weather {
+struct sim_fault_profile {
 	unsigned ticks;                /* how long, before the calm at the end */
 	unsigned min_delay, max_delay; /* of a message, in thousandths of a tick */
 	unsigned lose, duplicate;      /* chance, of each message */
@@ -40,17 +40,18 @@ struct sim_weather {
 };
 
 /* No faults, and a message takes a part of a tick. */
-#define SIM_FAIR_WEATHER                                                                           \
-	((struct sim_weather){.min_delay = 300, .max_delay = 500, .max_disk_delay = 200})
+#define SIM_NO_FAULTS                                                                              \
+	((struct sim_fault_profile){.min_delay = 300, .max_delay = 500, .max_disk_delay = 200})
 
-/* sim_weather_draw chooses the weather for such a cluster. The same seed gives the same weather. */
-struct sim_weather sim_weather_draw(const struct sim_options *o, uint64_t seed);
+/* sim_fault_profile_draw chooses the fault profile for such a cluster. The same seed gives the same
+ * fault profile. */
+struct sim_fault_profile sim_fault_profile_draw(const struct sim_options *o, uint64_t seed);
 
 struct sim_chaos;
 
 /* sim_chaos_new creates a driver that chooses the actions of sim. A cluster has only one driver at
  * a time. Free the driver before sim. */
-struct sim_chaos *sim_chaos_new(struct sim *sim, const struct sim_weather *w, uint64_t seed);
+struct sim_chaos *sim_chaos_new(struct sim *sim, const struct sim_fault_profile *w, uint64_t seed);
 void sim_chaos_free(struct sim_chaos *c);
 
 /* sim_chaos_next chooses the next action. The caller performs it (sim_do) before the next call.
@@ -60,7 +61,7 @@ bool sim_chaos_next(struct sim_chaos *c, struct sim_action *a);
 /* sim_chaos_calm is the calm that ends a run of such a cluster. */
 struct sim_action sim_chaos_calm(const struct sim_options *o);
 
-/* sim_chaos_run_seed chooses options, weather and actions by seed, and writes the run into s.
+/* sim_chaos_run_seed chooses options, fault profile and actions by seed, and writes the run into s.
  * Returns: the failure. */
 struct sim_failure sim_chaos_run_seed(uint64_t seed, struct sim_schedule *s);
 

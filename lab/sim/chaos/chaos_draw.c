@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Chooses clusters and weather from a seed. Runs differ as much as possible: each feature is on in
- * some runs and off in others, and each kind of fault dominates some runs (swarm testing, Groce et
- * al. 2012).
+ * Chooses clusters and fault profiles from a seed. Runs differ as much as possible: each feature is
+ * on in some runs and off in others, and each kind of fault dominates some runs (swarm testing,
+ * Groce et al. 2012).
  */
 #include "lab/sim/chaos/chaos.h"
 
@@ -46,11 +46,11 @@ static unsigned often(struct rng *r, unsigned low)
 	return PICK(r, 0, 0, 0, 1, 2, 8) * low;
 }
 
-struct sim_weather sim_weather_draw(const struct sim_options *o, uint64_t seed)
+struct sim_fault_profile sim_fault_profile_draw(const struct sim_options *o, uint64_t seed)
 {
 	struct rng rng = {splitmix_spread(seed + 2)}, *r = &rng;
 	unsigned timeout = o->election_tick;
-	struct sim_weather w = {0};
+	struct sim_fault_profile w = {0};
 
 	w.ticks = 150 + rng_below(r, 250);
 	w.min_delay = PICK(r, 10, 100, 300);

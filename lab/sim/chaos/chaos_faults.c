@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Trouble of each kind. Faults hurt most if they hit leaders, elections, or several nodes at once,
+ * Faults of each kind. Faults hurt most if they hit leaders, elections, or several nodes at once,
  * so these are the most frequent.
  */
 #include "lab/sim/chaos/chaos_internal.h"
@@ -22,7 +22,7 @@ static void cut(struct sim_chaos *c, raft_id from, raft_id to, uint64_t at, uint
 {
 	if (from == to)
 		return;
-	if (rng_chance(&c->rng, c->weather.hold)) {
+	if (rng_chance(&c->rng, c->profile.hold)) {
 		c->held[from][to] =
 			(struct held){.from = at, .until = until + rng_below(&c->rng, SIM_TICK)};
 		return;
@@ -277,13 +277,13 @@ static void write_something(struct sim_chaos *c)
 	put(c, asked(c));
 }
 
-#define EVERY(field) offsetof(struct sim_weather, field)
+#define EVERY(field) offsetof(struct sim_fault_profile, field)
 
 static const struct {
-	size_t every;  /* how often: a field of the weather, ... */
+	size_t every;  /* how often: a field of the fault profile, ... */
 	uint64_t unit; /* ... in these units */
 	void (*make)(struct sim_chaos *c);
-} troubles[] = {
+} fault_kinds[] = {
 	{EVERY(cut_every), SIM_TICK, cut_off},
 	{EVERY(split_every), SIM_TICK, split_now},
 	{EVERY(crash_every), SIM_TICK, crash_some},
@@ -299,24 +299,24 @@ static const struct {
 
 static void plan(struct sim_chaos *c, size_t kind)
 {
-	uint64_t every = *(unsigned *)(void *)((char *)&c->weather + troubles[kind].every) *
-			 troubles[kind].unit;
+	uint64_t every = *(unsigned *)(void *)((char *)&c->profile + fault_kinds[kind].every) *
+			 fault_kinds[kind].unit;
 
 	if (every > 0)
 		chaos_plan(c, &(struct due){.at = c->sim->now + 1 +
 						  rng_below(&c->rng, (uint32_t)(2 * every)),
-				      .kind = DUE_TROUBLE,
-				      .trouble = kind});
+				      .kind = DUE_FAULT,
+				      .fault = kind});
 }
 
-void chaos_plan_trouble(struct sim_chaos *c)
+void chaos_plan_faults(struct sim_chaos *c)
 {
-	for (size_t kind = 0; kind < sizeof(troubles) / sizeof(*troubles); kind++)
+	for (size_t kind = 0; kind < sizeof(fault_kinds) / sizeof(*fault_kinds); kind++)
 		plan(c, kind);
 }
 
-void chaos_make_trouble(struct sim_chaos *c, size_t kind)
+void chaos_inject_fault(struct sim_chaos *c, size_t kind)
 {
-	troubles[kind].make(c);
+	fault_kinds[kind].make(c);
 	plan(c, kind);
 }

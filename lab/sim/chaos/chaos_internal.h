@@ -19,13 +19,13 @@ enum due_kind {
 	DUE_APPLY,
 	DUE_PARTED, /* a node notices that its connections to another node have ended */
 	DUE_ASK,    /* it may be a node's turn to ask for votes */
-	DUE_TROUBLE,
+	DUE_FAULT,
 };
 
 struct due {
 	uint64_t at;
 	enum due_kind kind;
-	size_t trouble;           /* DUE_TROUBLE: its kind */
+	size_t fault;             /* DUE_FAULT: its kind */
 	uint64_t packet;          /* DUE_PACKET: its id */
 	struct sim_action action; /* DUE_PACKET: kind, node and peer only */
 };
@@ -39,14 +39,14 @@ struct held {
 
 struct sim_chaos {
 	struct sim *sim;
-	struct sim_weather weather;
+	struct sim_fault_profile profile;
 	struct rng rng;
 	struct raft_event_queue events; /* of struct due */
 	uint64_t end;                   /* when the calm begins */
 	bool over;
 	uint64_t period[SIM_MAX_NODES + 1];    /* of each node's clock */
 	uint64_t disk_busy[SIM_MAX_NODES + 1]; /* until when */
-	uint32_t appends[SIM_MAX_NODES + 1];   /* on the agenda */
+	uint32_t appends[SIM_MAX_NODES + 1];   /* into the event queue */
 	uint32_t applies[SIM_MAX_NODES + 1];
 	unsigned slow_from, slow_to; /* a link that is slow for all of the run; 0 */
 	struct held held[SIM_MAX_NODES + 1][SIM_MAX_NODES + 1]; /* [from][to] */
@@ -62,18 +62,18 @@ struct sim_chaos {
 		closed[SIM_MAX_NODES + 1][SIM_MAX_NODES + 1];
 };
 
-/* chaos_plan puts d on the agenda. chaos_due removes the earliest item, unless it is later than
- * until. Returns: false if nothing is due. */
+/* chaos_plan puts d into the event queue. chaos_due removes the earliest item, unless it is later
+ * than until. Returns: false if nothing is due. */
 void chaos_plan(struct sim_chaos *c, const struct due *d);
 bool chaos_due(struct sim_chaos *c, uint64_t until, struct due *d);
-/* chaos_plan_work puts all work of the nodes' storage threads on the agenda. */
+/* chaos_plan_work puts all work of the nodes' storage threads into the event queue. */
 void chaos_plan_work(struct sim_chaos *c);
 /* chaos_take turns a due item into an action. Returns: false if it gives no action now. */
 bool chaos_take(struct sim_chaos *c, const struct due *d, struct sim_action *a);
-/* chaos_report plans to tell the sender the fate of its snapshot, or sometimes of another
+/* chaos_report plans to tell the sender the outcome of its snapshot, or sometimes of another
  * message. */
 void chaos_report(struct sim_chaos *c, const struct sim_action *a);
-/* chaos_at puts an action on the agenda. */
+/* chaos_at puts an action into the event queue. */
 void chaos_at(struct sim_chaos *c, uint64_t at, struct sim_action a);
 /* chaos_bounce crashes a node at that time, and restarts it at once. In half of the cases the node
  * then campaigns, at worst in a term that it has forgotten. */
@@ -92,14 +92,14 @@ bool chaos_parted(struct sim_chaos *c, raft_id id, raft_id peer, struct sim_acti
 /* chaos_hears is called before a delivers a message. Returns: true if another action goes first. */
 bool chaos_hears(struct sim_chaos *c, struct sim_action *a);
 bool chaos_asks(struct sim_chaos *c, raft_id id, struct sim_action *a);
-/* chaos_plan_asking puts the next turn of each node on the agenda. */
+/* chaos_plan_asking puts the next turn of each node into the event queue. */
 void chaos_plan_asking(struct sim_chaos *c);
 
-/* ---- Trouble (chaos_faults.c) ------------------------------------------------------------ */
+/* ---- Faults (chaos_faults.c) ------------------------------------------------------------- */
 
-/* chaos_plan_trouble puts the first trouble of each kind on the agenda. */
-void chaos_plan_trouble(struct sim_chaos *c);
-/* chaos_make_trouble plans the actions of this kind of trouble, and its next occurrence. */
-void chaos_make_trouble(struct sim_chaos *c, size_t kind);
+/* chaos_plan_faults puts the first fault of each kind into the event queue. */
+void chaos_plan_faults(struct sim_chaos *c);
+/* chaos_inject_fault plans the actions of this kind of fault, and its next occurrence. */
+void chaos_inject_fault(struct sim_chaos *c, size_t kind);
 
 #endif

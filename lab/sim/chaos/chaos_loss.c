@@ -17,7 +17,7 @@ static bool reaches(const struct sim_chaos *c, raft_id from, raft_id to)
 }
 
 /* A node retries a broken connection for this long before it considers the process dead. */
-#define PATIENCE SIM_TICK
+#define RECONNECT_TIME_MAX SIM_TICK
 
 /* try_again returns the result of a new connection. */
 static struct early_link try_again(const struct sim_chaos *c, raft_id id, raft_id peer)
@@ -32,10 +32,10 @@ static struct early_link try_again(const struct sim_chaos *c, raft_id id, raft_i
 		.down_time = c->sim->now - c->parted[id][peer]};
 }
 
-/* look_soon lets a node notice soon that its connections to peer have ended. */
-static void look_soon(struct sim_chaos *c, raft_id id, raft_id peer)
+/* plan_disconnect_check lets a node notice soon that its connections to peer have ended. */
+static void plan_disconnect_check(struct sim_chaos *c, raft_id id, raft_id peer)
 {
-	chaos_plan(c, &(struct due){.at = c->sim->now + 1 + 3 * c->weather.min_delay,
+	chaos_plan(c, &(struct due){.at = c->sim->now + 1 + 3 * c->profile.min_delay,
 			      .kind = DUE_PARTED,
 			      .action = {.node = id, .peer = peer}});
 }
@@ -43,15 +43,15 @@ static void look_soon(struct sim_chaos *c, raft_id id, raft_id peer)
 static void part(struct sim_chaos *c, raft_id id, raft_id peer)
 {
 	c->parted[id][peer] = c->sim->now;
-	look_soon(c, id, peer);
+	plan_disconnect_check(c, id, peer);
 }
 
 static void cut(struct sim_chaos *c, raft_id a, raft_id b)
 {
 	if (!c->sim->link[b][a].cut)
 		return;
-	c->refuses[a][b] = c->refuses[b][a] = rng_chance(&c->rng, c->weather.refuse);
-	c->closed[a][b] = c->closed[b][a] = rng_chance(&c->rng, c->weather.close);
+	c->refuses[a][b] = c->refuses[b][a] = rng_chance(&c->rng, c->profile.refuse);
+	c->closed[a][b] = c->closed[b][a] = rng_chance(&c->rng, c->profile.close);
 	part(c, a, b);
 	part(c, b, a);
 }
@@ -65,7 +65,7 @@ static void met(struct sim_chaos *c, raft_id id, raft_id peer)
 
 void chaos_connections(struct sim_chaos *c, const struct sim_action *a)
 {
-	if (!c->weather.early_election)
+	if (!c->profile.early_election)
 		return;
 	if (a->kind == SIM_CRASH)
 		c->early[a->node] = (struct early_election){.next = EARLY_ELECTION_NEVER};
@@ -88,7 +88,7 @@ void chaos_connections(struct sim_chaos *c, const struct sim_action *a)
 static void begin(struct sim_chaos *c, raft_id id, raft_id lost)
 {
 	const struct sim_options *o = &c->sim->options;
-	uint64_t turn = o->heartbeat_tick * SIM_TICK + SIM_TICK / 2 + 4 * c->weather.min_delay;
+	uint64_t turn = o->heartbeat_tick * SIM_TICK + SIM_TICK / 2 + 4 * c->profile.min_delay;
 	struct raft_status st;
 
 	c->lost[id] = lost;
@@ -112,8 +112,8 @@ bool chaos_parted(struct sim_chaos *c, raft_id id, raft_id peer, struct sim_acti
 	if (!r || r->lead != peer || link.has_inbound || !link.refused)
 		return false;
 	/* A connection ends only after its messages have arrived. */
-	if (c->sim->link[peer][id].len > 0 || !early_link_is_dead(&link, PATIENCE)) {
-		look_soon(c, id, peer);
+	if (c->sim->link[peer][id].len > 0 || !early_link_is_dead(&link, RECONNECT_TIME_MAX)) {
+		plan_disconnect_check(c, id, peer);
 		return false;
 	}
 	forget(c, id, peer, a);
@@ -125,7 +125,7 @@ bool chaos_hears(struct sim_chaos *c, struct sim_action *a)
 	const struct sim_link *link = &c->sim->link[a->peer][a->node];
 	struct raft_rawnode *rn = c->sim->node[a->node].rn;
 
-	if (!c->weather.early_election || a->kind != SIM_DELIVER || !rn)
+	if (!c->profile.early_election || a->kind != SIM_DELIVER || !rn)
 		return false;
 	struct raft_basic_status st = raft_rawnode_basic_status(rn);
 	int at = sim_find_packet(c->sim, a->peer, a->node, a->type, a->nth);
@@ -153,7 +153,7 @@ bool chaos_asks(struct sim_chaos *c, raft_id id, struct sim_action *a)
 
 void chaos_plan_asking(struct sim_chaos *c)
 {
-	for (raft_id id = 1; id <= c->sim->nodes && c->weather.early_election; id++) {
+	for (raft_id id = 1; id <= c->sim->nodes && c->profile.early_election; id++) {
 		if (c->sim->now < c->early[id].next && c->sim->node[id].rn)
 			asks(c, id); /* not yet; but an election may have changed its plan */
 		if (c->early[id].next == c->planned[id])

@@ -13,8 +13,8 @@ static void deferred_chaos(void *c)
 	sim_chaos_free(c);
 }
 
-/* begin has a cluster with the server's options live in that weather. */
-static void begin(unsigned voters, uint64_t seed, const struct sim_weather *w)
+/* begin starts a cluster with the server's options and that fault profile. */
+static void begin(unsigned voters, uint64_t seed, const struct sim_fault_profile *w)
 {
 	struct sim_options o = sim_options_default();
 
@@ -57,7 +57,7 @@ static raft_id live_settled(void)
 }
 
 /* Messages take a hundredth of a tick or a few. Nothing goes wrong by itself. */
-static const struct sim_weather fair = {.ticks = 1000,
+static const struct sim_fault_profile fair = {.ticks = 1000,
 	.min_delay = 5,
 	.max_delay = 30,
 	.max_disk_delay = 50,
@@ -115,9 +115,9 @@ static void cut_off(raft_id lead, uint64_t time)
 }
 
 /* It is reached again before anybody takes it for lost. */
-TEST(sim_a_leader_that_is_refused_for_a_moment_stays)
+TEST(sim_a_leader_that_is_refused_briefly_stays)
 {
-	struct sim_weather refusing = fair;
+	struct sim_fault_profile refusing = fair;
 
 	refusing.refuse = 1000;
 	for (uint64_t seed = 1; seed <= SEEDS; seed++) {
@@ -144,7 +144,7 @@ static bool has_quorum(void)
  * than that of the candidate, somebody leads soon. */
 TEST(sim_a_leader_that_is_back_in_an_election_costs_little_time)
 {
-	struct sim_weather closing = fair;
+	struct sim_fault_profile closing = fair;
 
 	closing.refuse = closing.close = 1000;
 	closing.put_every = 50;
@@ -169,7 +169,7 @@ TEST(sim_a_leader_that_is_back_in_an_election_costs_little_time)
 TEST(sim_votes_may_take_long)
 {
 	for (uint64_t seed = 1; seed <= SEEDS; seed++) {
-		struct sim_weather slow = fair;
+		struct sim_fault_profile slow = fair;
 		slow.min_delay = seed % 2 ? 800 : 1500;
 		slow.max_delay = slow.min_delay + 30;
 		begin(seed % 3 ? 3 : 5, seed, &slow);
@@ -189,7 +189,7 @@ TEST(sim_votes_may_take_long)
 /* A minority of nodes is refused, and asks for votes. The others still receive heartbeats. */
 TEST(sim_a_leader_with_a_quorum_stays_whoever_is_refused)
 {
-	struct sim_weather refusing = fair;
+	struct sim_fault_profile refusing = fair;
 
 	refusing.refuse = 1000;
 	for (uint64_t seed = 1; seed <= SEEDS; seed++) {
@@ -204,7 +204,7 @@ TEST(sim_a_leader_with_a_quorum_stays_whoever_is_refused)
 	}
 }
 
-/* In the same weather, with and without it: no leader is deposed that has a quorum, and there is
+/* With the same faults, with and without it: no leader is deposed that has a quorum, and there is
  * one more often. */
 TEST(sim_early_elections_make_nothing_worse)
 {
@@ -212,7 +212,7 @@ TEST(sim_early_elections_make_nothing_worse)
 
 	for (uint64_t seed = 1; seed <= SEEDS; seed++)
 		for (int early = 0; early < 2; early++) {
-			struct sim_weather w = fair;
+			struct sim_fault_profile w = fair;
 			struct sim_action a;
 			w.ticks = 40 * TIMEOUT;
 			w.crash_every = 4 * TIMEOUT;

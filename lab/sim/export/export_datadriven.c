@@ -11,20 +11,20 @@
 /* ---- Differences ---------------------------------------------------------------------- */
 
 /* differs notes where the script first differs from the run. */
-static void differs(struct export *x, const char *why)
+static void differs(struct export *x, const char *reason)
 {
 	const struct sim_action *a = &x->s->actions.v[x->at];
 	char text[SIM_ACTION_TEXT];
 
 	if (!x->loss->first[0])
 		snprintf(x->loss->first, sizeof(x->loss->first), "%s at %.3f: %s",
-			sim_action_format(a, text), (double)a->at / SIM_TICK, why);
+			sim_action_format(a, text), (double)a->at / SIM_TICK, reason);
 }
 
-void export_alter(struct export *x, const char *why)
+void export_alter(struct export *x, const char *reason)
 {
 	x->altered = true;
-	differs(x, why);
+	differs(x, reason);
 }
 
 /* ---- Messages ------------------------------------------------------------------------------ */
@@ -142,11 +142,11 @@ static void tick(struct export *x, raft_id id)
 static void change(struct export *x, const struct sim_action *a)
 {
 	static const char *const how[] = {"", " transition=implicit", " transition=explicit"};
-	static const char letters[] = "vrul"; /* by enum raft_conf_change_type */
+	static const char type_codes[] = "vrul"; /* by enum raft_conf_change_type */
 	struct strbuf b = {0};
 
 	for (unsigned i = 0; i < a->changes_len; i++)
-		strbuf_printf(&b, "%c%c%llu", i > 0 ? ' ' : '\n', letters[a->changes[i].type],
+		strbuf_printf(&b, "%c%c%llu", i > 0 ? ' ' : '\n', type_codes[a->changes[i].type],
 			a->changes[i].node_id);
 	export_run(x, "propose-conf-change %llu%s%s", a->node, how[a->transition], b.data);
 	strbuf_free(&b);
@@ -279,8 +279,8 @@ static void compare(struct export *x)
 
 /* ---- The whole ------------------------------------------------------------------------------- */
 
-/* The script shows a node's log after every LOOK_EVERY actions. */
-#define LOOK_EVERY 20
+/* The script shows a node's log after every SHOW_LOG_EVERY actions. */
+#define SHOW_LOG_EVERY 20
 
 static bool is_known(const struct export *x, const struct sim_action *a)
 {
@@ -317,8 +317,8 @@ static void one_action(struct export *x)
 	x->loss->changed += x->altered;
 	if (leaders(x) != led)
 		export_run(x, "raft-state");
-	if (a->kind != SIM_CALM && x->at / LOOK_EVERY != (x->at + n) / LOOK_EVERY)
-		export_look(x, a->node);
+	if (a->kind != SIM_CALM && x->at / SHOW_LOG_EVERY != (x->at + n) / SHOW_LOG_EVERY)
+		export_show(x, a->node);
 	x->at += n;
 }
 
@@ -342,7 +342,7 @@ static void go_through(void *arg)
 	export_begin(x);
 	while (x->at < x->s->actions.len)
 		one_action(x);
-	export_look_at_all(x);
+	export_show_all(x);
 }
 
 /* single_ticks is a run in which each tick is an action of its own. */
@@ -370,7 +370,7 @@ const char *sim_export_datadriven(
 	struct export x = {.s = &ticks, .loss = loss, .sim = sim_new(&s->options)};
 	void (*hook)(const char *) = raft_panic_hook;
 	bool whole;
-	const char *why;
+	const char *reason;
 
 	*loss = (struct sim_export_loss){0};
 	sim_export_options(&can);
@@ -382,11 +382,11 @@ const char *sim_export_datadriven(
 	raft_panic_hook = hook;
 	if (!whole)
 		x.env = NULL; /* its state is unknown */
-	why = whole ? fill_in(out, &x.script) : "raft panics in the script";
+	reason = whole ? fill_in(out, &x.script) : "raft panics in the script";
 	sim_free(x.sim);
 	export_end(&x);
 	sim_actions_free(&ticks.actions);
-	return why;
+	return reason;
 }
 
 void sim_export_options(struct sim_options *o)

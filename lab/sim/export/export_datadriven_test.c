@@ -44,16 +44,16 @@ static void expect_script(const char *name, size_t want_changed)
 	size_t len;
 	FILE *out = open_memstream(&got, &len);
 	struct sim_schedule s;
-	const char *why;
+	const char *reason;
 
 	snprintf(path, sizeof(path), "lab/sim/export/exported/%s.sim", name);
 	run = read_all(path);
 	snprintf(path, sizeof(path), "raft/test/testdata/exported/%s.txt", name);
 	want = read_all(path);
 	s = read_run(run);
-	why = sim_export_datadriven(out, &s, &loss);
+	reason = sim_export_datadriven(out, &s, &loss);
 	fclose(out);
-	EXPECT_STR_EQ("", why ? why : "");
+	EXPECT_STR_EQ("", reason ? reason : "");
 	EXPECT_EQ(want_changed, loss.changed);
 	EXPECT_EQ(want_changed == 0, loss.first[0] == '\0');
 	EXPECT_STR_EQ(want, got);
@@ -76,21 +76,21 @@ TEST(sim_export_nearest)
 }
 
 /* expect_loss: the script is not quite the run, for that reason; "": it is. */
-static void expect_loss(const char *why, const char *run)
+static void expect_loss(const char *reason, const char *run)
 {
 	struct sim_schedule s = read_run(run);
 	FILE *out = fopen("/dev/null", "w");
 	struct sim_export_loss loss;
 
 	EXPECT(!sim_export_datadriven(out, &s, &loss));
-	EXPECT_STR_EQ(why, loss.first);
+	EXPECT_STR_EQ(reason, loss.first);
 	fclose(out);
 	sim_schedule_free(&s);
 }
 
 #define SCRIPTLIKE "set election-tick 3\n"
 
-TEST(sim_export_tells_what_is_lost)
+TEST(sim_export_reports_what_is_lost)
 {
 	expect_loss("a script's nodes have election-tick 3, heartbeat-tick 1, no limit of entries "
 		    "per message, and forward proposals",

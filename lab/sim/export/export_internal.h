@@ -44,9 +44,9 @@ void export_thread(struct export *x, raft_id id, bool append);
  * x->env->messages, or -1. */
 int export_message(const struct export *x, raft_id from, raft_id to, enum raft_message_type type,
 	unsigned nth);
-/* export_look adds commands that show a node, or all of them. */
-void export_look(struct export *x, raft_id id);
-void export_look_at_all(struct export *x);
+/* export_show adds commands that show a node, or all of them. */
+void export_show(struct export *x, raft_id id);
+void export_show_all(struct export *x);
 
 static inline struct raft *export_raft(const struct export *x, raft_id id)
 {
@@ -56,6 +56,6 @@ static inline struct raft *export_raft(const struct export *x, raft_id id)
 /* ---- export_datadriven.c ------------------------------------------------------------ */
 
 /* export_alter records that the script differs from the current action, and why. */
-void export_alter(struct export *x, const char *why);
+void export_alter(struct export *x, const char *reason);
 
 #endif

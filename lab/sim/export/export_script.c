@@ -195,16 +195,16 @@ void export_thread(struct export *x, raft_id id, bool append)
 
 /* ---- Looking ------------------------------------------------------------------------------ */
 
-void export_look(struct export *x, raft_id id)
+void export_show(struct export *x, raft_id id)
 {
 	export_run(x, "raft-log %llu", id);
 	if (export_raft(x, id)->state == RAFT_STATE_LEADER)
 		export_run(x, "status %llu", id);
 }
 
-void export_look_at_all(struct export *x)
+void export_show_all(struct export *x)
 {
 	export_run(x, "raft-state");
 	for (raft_id id = 1; id <= x->env->nodes_len; id++)
-		export_look(x, id);
+		export_show(x, id);
 }

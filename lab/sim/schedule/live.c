@@ -9,18 +9,18 @@
 #include <string.h>
 
 /* A delay or copies of a message that is on its way. They take effect when it would arrive. */
-struct wish {
+struct override {
 	uint64_t packet;
 	uint64_t delay;
 	unsigned copies;
 };
 
-struct sim_life {
+struct sim_live {
 	struct sim *sim;
 	struct sim_chaos *chaos;
 	uint64_t last;   /* when something has happened last */
 	size_t messages; /* of the trace that were looked at */
-	SIM_LIST(struct wish, wishes);
+	SIM_LIST(struct override, overrides);
 	bool paused[SIM_MAX_NODES + 1];
 	SIM_LIST(struct due, waiting); /* what was due at paused nodes, in that order */
 	void (*watch)(void *arg, const struct sim_action *a);
@@ -105,7 +105,7 @@ const char *sim_intervention_parse(const char *line, struct sim_intervention *i)
 	return parse_action(line, i);
 }
 
-const char *sim_moment_parse(const char *line, struct sim_moment *m)
+const char *sim_timed_line_parse(const char *line, struct sim_timed_line *m)
 {
 	uint64_t before = m->at;
 
@@ -113,7 +113,7 @@ const char *sim_moment_parse(const char *line, struct sim_moment *m)
 		return "a time is missing, such as 14.250";
 	if (m->at < before)
 		return "its time is before that of the line before";
-	if (m->at > (uint64_t)SIM_LIFE_TICKS * SIM_TICK)
+	if (m->at > (uint64_t)SIM_LIVE_TICKS_MAX * SIM_TICK)
 		return "no run lasts so long";
 	line += strspn(line, " \t");
 	m->stop = strcmp(line, "stop") == 0;
@@ -122,35 +122,35 @@ const char *sim_moment_parse(const char *line, struct sim_moment *m)
 
 /* ---- Beginning and end ------------------------------------------------------------ */
 
-struct sim_life *sim_life_new(struct sim *sim)
+struct sim_live *sim_live_new(struct sim *sim)
 {
-	struct sim_weather calm = SIM_FAIR_WEATHER;
-	struct sim_life *l = raft_calloc(1, sizeof(*l));
+	struct sim_fault_profile fault_free = SIM_NO_FAULTS;
+	struct sim_live *l = raft_calloc(1, sizeof(*l));
 
 	l->sim = sim;
 	l->last = sim->now;
-	l->chaos = sim_chaos_new(sim, &calm, sim->options.seed);
+	l->chaos = sim_chaos_new(sim, &fault_free, sim->options.seed);
 	l->chaos->slow_from = l->chaos->slow_to = 0;
 	return l;
 }
 
-void sim_life_free(struct sim_life *l)
+void sim_live_free(struct sim_live *l)
 {
 	sim_chaos_free(l->chaos);
-	free(l->wishes);
+	free(l->overrides);
 	free(l->waiting);
 	free(l);
 }
 
-void sim_life_watch(
-	struct sim_life *l, void (*fn)(void *arg, const struct sim_action *a), void *arg)
+void sim_live_watch(
+	struct sim_live *l, void (*fn)(void *arg, const struct sim_action *a), void *arg)
 {
 	l->watch = fn;
 	l->watch_arg = arg;
 }
 
 /* report_cut_off tells the sender of a snapshot that its link is cut, or it would wait for ever. */
-static void report_cut_off(struct sim_life *l)
+static void report_cut_off(struct sim_live *l)
 {
 	const struct sim_trace *t = l->sim->trace;
 
@@ -163,7 +163,7 @@ static void report_cut_off(struct sim_life *l)
 	}
 }
 
-static void act(struct sim_life *l, struct sim_action *a, uint64_t at)
+static void act(struct sim_live *l, struct sim_action *a, uint64_t at)
 {
 	a->at = l->last = at;
 	if (l->watch)
@@ -174,28 +174,28 @@ static void act(struct sim_life *l, struct sim_action *a, uint64_t at)
 
 /* ---- By itself -------------------------------------------------------------------- */
 
-static void again(struct sim_life *l, struct due d, uint64_t later)
+static void again(struct sim_live *l, struct due d, uint64_t later)
 {
 	d.at += later;
 	chaos_plan(l->chaos, &d);
 }
 
-static struct wish *find_wish(const struct sim_life *l, uint64_t packet)
+static struct override *find_override(const struct sim_live *l, uint64_t packet)
 {
-	for (uint32_t i = 0; i < l->wishes_len; i++)
-		if (l->wishes[i].packet == packet)
-			return &l->wishes[i];
+	for (uint32_t i = 0; i < l->overrides_len; i++)
+		if (l->overrides[i].packet == packet)
+			return &l->overrides[i];
 	return NULL;
 }
 
 /* How much later the next copy of a message arrives. */
 #define COPY_DELAY (SIM_TICK / 4)
 
-/* obey grants the wish for a message that would arrive now.
+/* apply_override delays or copies a message that would arrive now.
  * Returns: false if it does not arrive now. */
-static bool obey(struct sim_life *l, struct due *d)
+static bool apply_override(struct sim_live *l, struct due *d)
 {
-	struct wish *w = d->kind == DUE_PACKET ? find_wish(l, d->packet) : NULL;
+	struct override *w = d->kind == DUE_PACKET ? find_override(l, d->packet) : NULL;
 
 	if (!w)
 		return true;
@@ -210,11 +210,11 @@ static bool obey(struct sim_life *l, struct due *d)
 		d->action.kind = SIM_COPY;
 		return true;
 	}
-	*w = l->wishes[--l->wishes_len];
+	*w = l->overrides[--l->overrides_len];
 	return true;
 }
 
-bool sim_life_step(struct sim_life *l, uint64_t until)
+bool sim_live_step(struct sim_live *l, uint64_t until)
 {
 	struct sim_action a;
 	struct due d;
@@ -229,7 +229,7 @@ bool sim_life_step(struct sim_life *l, uint64_t until)
 			continue;
 		}
 		l->sim->now = d.at;
-		if (obey(l, &d) && chaos_take(l->chaos, &d, &a) && sim_can(l->sim, &a)) {
+		if (apply_override(l, &d) && chaos_take(l->chaos, &d, &a) && sim_can(l->sim, &a)) {
 			act(l, &a, d.at);
 			return true;
 		}
@@ -237,13 +237,13 @@ bool sim_life_step(struct sim_life *l, uint64_t until)
 	return false;
 }
 
-uint64_t sim_life_arrival(const struct sim_life *l, const struct sim_trace_message *m)
+uint64_t sim_live_arrival(const struct sim_live *l, const struct sim_trace_message *m)
 {
 	const struct raft_event_queue *g = &l->chaos->events;
-	const struct wish *w = find_wish(l, m->packet);
+	const struct override *w = find_override(l, m->packet);
 
 	for (uint32_t i = 0; i < g->len; i++) {
-		const struct due *d = g->v[i].what;
+		const struct due *d = g->v[i].arg;
 
 		if (d->kind == DUE_PACKET && d->packet == m->packet)
 			return d->at + (w ? w->delay : 0);
@@ -253,12 +253,12 @@ uint64_t sim_life_arrival(const struct sim_life *l, const struct sim_trace_messa
 
 /* ---- Interventions ---------------------------------------------------------------- */
 
-bool sim_life_paused(const struct sim_life *l, raft_id id)
+bool sim_live_paused(const struct sim_live *l, raft_id id)
 {
 	return l->paused[id];
 }
 
-static void resume(struct sim_life *l, raft_id id)
+static void resume(struct sim_live *l, raft_id id)
 {
 	uint32_t kept = 0;
 
@@ -271,7 +271,7 @@ static void resume(struct sim_life *l, raft_id id)
 	l->waiting_len = kept;
 }
 
-static const char *pause_or_resume(struct sim_life *l, const struct sim_intervention *i)
+static const char *pause_or_resume(struct sim_live *l, const struct sim_intervention *i)
 {
 	raft_id id = i->action.node;
 
@@ -288,19 +288,19 @@ static const char *pause_or_resume(struct sim_life *l, const struct sim_interven
 	return NULL;
 }
 
-static void add_wish(struct sim_life *l, uint64_t packet, uint64_t delay)
+static void add_override(struct sim_live *l, uint64_t packet, uint64_t delay)
 {
-	struct wish *w = find_wish(l, packet);
+	struct override *w = find_override(l, packet);
 
 	if (!w) {
-		w = SIM_PUSH(l, wishes);
-		*w = (struct wish){.packet = packet};
+		w = SIM_PUSH(l, overrides);
+		*w = (struct override){.packet = packet};
 	}
 	w->delay += delay;
 	w->copies += delay == 0;
 }
 
-static const char *with_message(struct sim_life *l, uint64_t at, const struct sim_intervention *i)
+static const char *with_message(struct sim_live *l, uint64_t at, const struct sim_intervention *i)
 {
 	const struct sim_trace *t = l->sim->trace;
 	const struct sim_trace_message *m;
@@ -315,7 +315,7 @@ static const char *with_message(struct sim_life *l, uint64_t at, const struct si
 	if (i->kind == SIM_NOW && l->paused[m->to])
 		return "the receiver is paused";
 	if (i->kind == SIM_DELAY || i->kind == SIM_AGAIN) {
-		add_wish(l, m->packet, i->delay);
+		add_override(l, m->packet, i->delay);
 		return NULL;
 	}
 	chaos_report(l->chaos, &a);
@@ -329,7 +329,7 @@ static unsigned anybody(const struct sim *sim)
 	return (unsigned)(sim->ops_len % SIM_CLIENTS) + 1;
 }
 
-static const char *do_action(struct sim_life *l, uint64_t at, const struct sim_intervention *i)
+static const char *do_action(struct sim_live *l, uint64_t at, const struct sim_intervention *i)
 {
 	struct sim_action a = i->action;
 
@@ -349,7 +349,7 @@ static const char *do_action(struct sim_life *l, uint64_t at, const struct sim_i
 	return NULL;
 }
 
-const char *sim_life_intervene(struct sim_life *l, uint64_t at, const struct sim_intervention *i)
+const char *sim_live_intervene(struct sim_live *l, uint64_t at, const struct sim_intervention *i)
 {
 	if (l->sim->failure.property)
 		return "the run has ended: a rule is broken";

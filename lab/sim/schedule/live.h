@@ -39,43 +39,43 @@ struct sim_intervention {
 const char *sim_intervention_parse(const char *line, struct sim_intervention *i);
 
 /* The longest run, in ticks. */
-#define SIM_LIFE_TICKS 100000
+#define SIM_LIVE_TICKS_MAX 100000
 
 /* A line of a run: an intervention such as "12.350 crash 3", or only a time: "31.200 stop". */
-struct sim_moment {
+struct sim_timed_line {
 	uint64_t at;
 	bool stop;
 	struct sim_intervention what;
 };
 
-/* sim_moment_parse reads a line. Its time must not be earlier than m->at, the previous time.
+/* sim_timed_line_parse reads a line. Its time must not be earlier than m->at, the previous time.
  * Returns: NULL, or an error message. */
-const char *sim_moment_parse(const char *line, struct sim_moment *m);
+const char *sim_timed_line_parse(const char *line, struct sim_timed_line *m);
 
-struct sim_life;
+struct sim_live;
 
-/* sim_life_new lets sim run by itself from its current state. Free the result before sim.
+/* sim_live_new lets sim run by itself from its current state. Free the result before sim.
  *
  * Requires: sim is recorded (sim_trace_begin). */
-struct sim_life *sim_life_new(struct sim *sim);
-void sim_life_free(struct sim_life *l);
+struct sim_live *sim_live_new(struct sim *sim);
+void sim_live_free(struct sim_live *l);
 
-/* sim_life_watch registers fn, which is called before each action. The action has its time set. */
-void sim_life_watch(
-	struct sim_life *l, void (*fn)(void *arg, const struct sim_action *a), void *arg);
+/* sim_live_watch registers fn, which is called before each action. The action has its time set. */
+void sim_live_watch(
+	struct sim_live *l, void (*fn)(void *arg, const struct sim_action *a), void *arg);
 
-/* sim_life_step performs the next action, unless it is later than until.
+/* sim_live_step performs the next action, unless it is later than until.
  * Returns: whether an action happened. After a failure, none does. */
-bool sim_life_step(struct sim_life *l, uint64_t until);
+bool sim_live_step(struct sim_live *l, uint64_t until);
 
-/* sim_life_intervene performs i at the time at, which is not before the last event.
+/* sim_live_intervene performs i at the time at, which is not before the last event.
  * Returns: NULL, or a message that says why i is impossible now. */
-const char *sim_life_intervene(struct sim_life *l, uint64_t at, const struct sim_intervention *i);
+const char *sim_live_intervene(struct sim_live *l, uint64_t at, const struct sim_intervention *i);
 
-/* sim_life_paused tells whether the node is paused. */
-bool sim_life_paused(const struct sim_life *l, raft_id id);
+/* sim_live_paused tells whether the node is paused. */
+bool sim_live_paused(const struct sim_live *l, raft_id id);
 
-/* sim_life_arrival returns when a message will arrive without interventions, or 0 if unknown. */
-uint64_t sim_life_arrival(const struct sim_life *l, const struct sim_trace_message *m);
+/* sim_live_arrival returns when a message will arrive without interventions, or 0 if unknown. */
+uint64_t sim_live_arrival(const struct sim_live *l, const struct sim_trace_message *m);
 
 #endif

@@ -4,35 +4,35 @@
 
 #include <string.h>
 
-static void deferred_life(void *l)
+static void deferred_live(void *l)
 {
-	sim_life_free(l);
+	sim_live_free(l);
 }
 
-/* new_test_life begins the life of five nodes; it lasts until the end of the test. */
-static struct sim_life *new_test_life(struct sim **sim)
+/* new_test_live starts a live cluster of five nodes. It lasts until the end of the test. */
+static struct sim_live *new_test_live(struct sim **sim)
 {
 	struct sim_options o = sim_options_default();
-	struct sim_life *l;
+	struct sim_live *l;
 
 	o.voters = 5;
 	o.election_tick = 5;
 	o.seed = 3;
 	*sim = new_test_sim(o);
 	record_test_sim(*sim);
-	l = sim_life_new(*sim);
-	raft_testing_defer(deferred_life, l);
+	l = sim_live_new(*sim);
+	raft_testing_defer(deferred_live, l);
 	return l;
 }
 
-static void live_until(struct sim_life *l, uint64_t until)
+static void live_until(struct sim_live *l, uint64_t until)
 {
-	while (sim_life_step(l, until))
+	while (sim_live_step(l, until))
 		;
 }
 
-/* meddle does what the line says, at that moment. Returns: NULL, or why not. */
-static const char *meddle(struct sim_life *l, uint64_t at, const char *line)
+/* intervene performs the line at that time. Returns: NULL, or why not. */
+static const char *intervene(struct sim_live *l, uint64_t at, const char *line)
 {
 	struct sim_intervention i;
 	const char *error = sim_intervention_parse(line, &i);
@@ -40,36 +40,36 @@ static const char *meddle(struct sim_life *l, uint64_t at, const char *line)
 	if (error)
 		FAIL("%s: %s", line, error);
 	live_until(l, at);
-	return sim_life_intervene(l, at, &i);
+	return sim_live_intervene(l, at, &i);
 }
 
 /* flying waits for a message to be on its way. Returns: its number. */
-static size_t flying(struct sim_life *l, const struct sim *sim)
+static size_t flying(struct sim_live *l, const struct sim *sim)
 {
 	const struct sim_trace *t = sim->trace;
 
 	while (t->messages_len == 0 || t->messages[t->messages_len - 1].fate != SIM_ON_ITS_WAY)
-		if (!sim_life_step(l, UINT64_MAX))
+		if (!sim_live_step(l, UINT64_MAX))
 			FAIL("nothing happens any more");
 	return t->messages_len - 1;
 }
 
 /* ---- By itself ------------------------------------------------------------------------- */
 
-TEST(sim_life_elects_a_leader)
+TEST(sim_live_elects_a_leader)
 {
 	struct sim *sim;
-	struct sim_life *l = new_test_life(&sim);
+	struct sim_live *l = new_test_live(&sim);
 
 	live_until(l, 30 * SIM_TICK);
 	EXPECT(sim_leader(sim) != RAFT_NONE);
 	EXPECT(sim->failure.property == SIM_NO_PROPERTY);
 }
 
-TEST(sim_life_lets_no_two_things_happen_at_once)
+TEST(sim_live_events_have_distinct_times)
 {
 	struct sim *sim;
-	struct sim_life *l = new_test_life(&sim);
+	struct sim_live *l = new_test_live(&sim);
 	const struct sim_trace *t = sim->trace;
 
 	live_until(l, 60 * SIM_TICK);
@@ -78,10 +78,10 @@ TEST(sim_life_lets_no_two_things_happen_at_once)
 		EXPECT(i == sim->nodes || t->events[i].action.at > t->events[i - 1].action.at);
 }
 
-TEST(sim_life_is_the_same_however_often_one_looks)
+TEST(sim_live_does_not_depend_on_the_step_size)
 {
 	struct sim *a, *b;
-	struct sim_life *often = new_test_life(&a), *seldom = new_test_life(&b);
+	struct sim_live *often = new_test_live(&a), *seldom = new_test_live(&b);
 
 	for (uint64_t at = 0; at <= 40 * SIM_TICK; at += 7)
 		live_until(often, at);
@@ -93,26 +93,26 @@ TEST(sim_life_is_the_same_however_often_one_looks)
 
 /* ---- Interventions ----------------------------------------------------------------------- */
 
-TEST(sim_life_pauses_a_node)
+TEST(sim_live_pauses_a_node)
 {
 	struct sim *sim;
-	struct sim_life *l = new_test_life(&sim);
+	struct sim_live *l = new_test_live(&sim);
 	const struct sim_trace *t = sim->trace;
 	raft_id id;
 	size_t before;
 
 	live_until(l, 30 * SIM_TICK);
 	id = sim_leader(sim) % 5 + 1;
-	EXPECT(!meddle(
+	EXPECT(!intervene(
 		l, 30 * SIM_TICK, (char[]){'p', 'a', 'u', 's', 'e', ' ', (char)('0' + id), 0}));
-	EXPECT(sim_life_paused(l, id));
+	EXPECT(sim_live_paused(l, id));
 	before = t->events_len;
 	live_until(l, 34 * SIM_TICK);
 	for (size_t i = before; i < t->events_len; i++)
 		EXPECT(t->events[i].node != id);
 	/* The leader's heartbeats have waited, and come all at once. */
 	before = t->events_len;
-	EXPECT(!meddle(l, 34 * SIM_TICK,
+	EXPECT(!intervene(l, 34 * SIM_TICK,
 		(char[]){'r', 'e', 's', 'u', 'm', 'e', ' ', (char)('0' + id), 0}));
 	live_until(l, 34 * SIM_TICK + 10);
 	EXPECT(t->events_len >= before + 4);
@@ -120,10 +120,10 @@ TEST(sim_life_pauses_a_node)
 		EXPECT_EQ(id, t->events[i].node);
 }
 
-TEST(sim_life_loses_delays_and_repeats_messages)
+TEST(sim_live_loses_delays_and_repeats_messages)
 {
 	struct sim *sim;
-	struct sim_life *l = new_test_life(&sim);
+	struct sim_live *l = new_test_live(&sim);
 	const struct sim_trace *t = sim->trace;
 	char line[40];
 	uint64_t due;
@@ -132,17 +132,17 @@ TEST(sim_life_loses_delays_and_repeats_messages)
 	live_until(l, 30 * SIM_TICK);
 	m = flying(l, sim);
 	snprintf(line, sizeof(line), "lose %zu", m);
-	EXPECT(!meddle(l, sim->now, line));
+	EXPECT(!intervene(l, sim->now, line));
 	EXPECT_EQ(SIM_LOST, t->messages[m].fate);
-	EXPECT_STR_EQ("the message is not on its way any more", meddle(l, sim->now, line));
+	EXPECT_STR_EQ("the message is not on its way any more", intervene(l, sim->now, line));
 
 	m = flying(l, sim);
-	due = sim_life_arrival(l, &t->messages[m]);
+	due = sim_live_arrival(l, &t->messages[m]);
 	snprintf(line, sizeof(line), "delay %zu 2.5", m);
-	EXPECT(!meddle(l, sim->now, line));
-	EXPECT_EQ(due + 2500, sim_life_arrival(l, &t->messages[m]));
+	EXPECT(!intervene(l, sim->now, line));
+	EXPECT_EQ(due + 2500, sim_live_arrival(l, &t->messages[m]));
 	snprintf(line, sizeof(line), "again %zu", m);
-	EXPECT(!meddle(l, sim->now, line));
+	EXPECT(!intervene(l, sim->now, line));
 	live_until(l, due + 2499);
 	EXPECT_EQ(SIM_ON_ITS_WAY, t->messages[m].fate);
 	live_until(l, due + 4000);
@@ -154,32 +154,32 @@ TEST(sim_life_loses_delays_and_repeats_messages)
 
 	m = flying(l, sim);
 	snprintf(line, sizeof(line), "now %zu", m);
-	EXPECT(!meddle(l, sim->now, line));
+	EXPECT(!intervene(l, sim->now, line));
 	EXPECT_EQ(SIM_ARRIVED, t->messages[m].fate);
 	EXPECT_EQ(sim->now, t->messages[m].arrived);
 }
 
 /* A leader waits until it knows what has become of its snapshot. */
-TEST(sim_life_reports_lost_snapshots)
+TEST(sim_live_reports_lost_snapshots)
 {
 	struct sim *sim;
-	struct sim_life *l = new_test_life(&sim);
+	struct sim_live *l = new_test_live(&sim);
 	const struct sim_trace *t = sim->trace;
 	unsigned lost = 0;
 	char line[40];
 
-	EXPECT(!meddle(l, 0, "campaign 1"));
-	EXPECT(!meddle(l, 10 * SIM_TICK, "crash 3"));
-	EXPECT(!meddle(l, 11 * SIM_TICK, "put 1 a=1"));
-	EXPECT(!meddle(l, 14 * SIM_TICK, "compact 1"));
-	EXPECT(!meddle(l, 15 * SIM_TICK, "restart 3"));
-	while (lost < 2 && sim_life_step(l, 40 * SIM_TICK)) {
+	EXPECT(!intervene(l, 0, "campaign 1"));
+	EXPECT(!intervene(l, 10 * SIM_TICK, "crash 3"));
+	EXPECT(!intervene(l, 11 * SIM_TICK, "put 1 a=1"));
+	EXPECT(!intervene(l, 14 * SIM_TICK, "compact 1"));
+	EXPECT(!intervene(l, 15 * SIM_TICK, "restart 3"));
+	while (lost < 2 && sim_live_step(l, 40 * SIM_TICK)) {
 		const struct sim_trace_message *m = &t->messages[t->messages_len - 1];
 
 		if (m->type != MSG_SNAP || m->fate != SIM_ON_ITS_WAY)
 			continue;
 		snprintf(line, sizeof(line), "lose %zu", t->messages_len - 1);
-		EXPECT(!meddle(l, sim->now, line));
+		EXPECT(!intervene(l, sim->now, line));
 		lost++;
 	}
 	EXPECT_EQ(2, lost);
@@ -188,15 +188,15 @@ TEST(sim_life_reports_lost_snapshots)
 }
 
 /* Nobody who plays thinks of clients; each write has one of its own. */
-TEST(sim_life_has_clients_for_who_names_none)
+TEST(sim_live_numbers_unnamed_clients)
 {
 	struct sim *sim;
-	struct sim_life *l = new_test_life(&sim);
+	struct sim_live *l = new_test_live(&sim);
 
-	EXPECT(!meddle(l, 30 * SIM_TICK, "put 2 a=5"));
-	EXPECT(!meddle(l, 31 * SIM_TICK, "put 3 c=6"));
-	EXPECT(!meddle(l, 32 * SIM_TICK, "put 3 c7 c=7"));
-	EXPECT(!meddle(l, 36 * SIM_TICK, "get 4 c"));
+	EXPECT(!intervene(l, 30 * SIM_TICK, "put 2 a=5"));
+	EXPECT(!intervene(l, 31 * SIM_TICK, "put 3 c=6"));
+	EXPECT(!intervene(l, 32 * SIM_TICK, "put 3 c7 c=7"));
+	EXPECT(!intervene(l, 36 * SIM_TICK, "get 4 c"));
 	live_until(l, 40 * SIM_TICK);
 	EXPECT_EQ(1, sim->ops[0].client);
 	EXPECT_EQ(2, sim->ops[1].client);
@@ -204,7 +204,7 @@ TEST(sim_life_has_clients_for_who_names_none)
 	EXPECT_EQ(7, sim->ops[3].value);
 }
 
-TEST(sim_life_says_what_can_not_be)
+TEST(sim_live_refuses_impossible_interventions)
 {
 	static const char *const lines[][2] = {
 		{"crash 7", "there is no such node"},
@@ -215,15 +215,15 @@ TEST(sim_life_says_what_can_not_be)
 		{"calm 10", "the cluster lives by itself here"},
 	};
 	struct sim *sim;
-	struct sim_life *l = new_test_life(&sim);
+	struct sim_live *l = new_test_live(&sim);
 	size_t events = sim->trace->events_len;
 
 	for (size_t i = 0; i < sizeof(lines) / sizeof(*lines); i++)
-		EXPECT_STR_EQ(lines[i][1], meddle(l, 0, lines[i][0]));
+		EXPECT_STR_EQ(lines[i][1], intervene(l, 0, lines[i][0]));
 	EXPECT_EQ(events, sim->trace->events_len);
 }
 
-TEST(sim_moments_are_checked)
+TEST(sim_timed_lines_are_checked)
 {
 	static const char *const lines[][2] = {
 		{"crash 2", "a time is missing, such as 14.250"},
@@ -237,8 +237,8 @@ TEST(sim_moments_are_checked)
 	};
 
 	for (size_t i = 0; i < sizeof(lines) / sizeof(*lines); i++) {
-		struct sim_moment m = {.at = 5 * SIM_TICK};
+		struct sim_timed_line m = {.at = 5 * SIM_TICK};
 
-		EXPECT_STR_EQ(lines[i][1], sim_moment_parse(lines[i][0], &m));
+		EXPECT_STR_EQ(lines[i][1], sim_timed_line_parse(lines[i][0], &m));
 	}
 }

@@ -22,7 +22,7 @@ struct reader {
 	struct sim_schedule *s;
 	bool begun; /* there was an action */
 	/* Plays the schedule from the first `run` or `live` on, because these need the cluster's
-	 * state. Before that, sim is NULL. life is NULL while nothing happens by itself. */
+	 * state. Before that, sim is NULL. live is NULL while nothing happens by itself. */
 	struct sim_going_on run;
 	unsigned runs;
 	const char *file;
@@ -83,7 +83,7 @@ static bool begin(struct reader *r)
 
 void (*sim_schedule_playing)(const struct sim_schedule *s, size_t n);
 
-static void tell(const struct reader *r, size_t n)
+static void notify_playing(const struct reader *r, size_t n)
 {
 	if (sim_schedule_playing)
 		sim_schedule_playing(r->s, n);
@@ -105,7 +105,7 @@ static void play_along(struct reader *r, bool recorded)
 		sim_trace_begin(r->run.trace, r->run.sim);
 	}
 	for (size_t i = 0; i < r->s->actions.len; i++) {
-		tell(r, i + 1);
+		notify_playing(r, i + 1);
 		sim_do(r->run.sim, &r->s->actions.v[i]);
 	}
 	r->run.at = RAFT_MAX(r->run.at, r->run.sim->now);
@@ -118,7 +118,7 @@ static bool add(struct reader *r, const struct sim_action *a)
 	sim_actions_push(&r->s->actions, a);
 	r->run.at = a->at;
 	if (r->run.sim) {
-		tell(r, r->s->actions.len);
+		notify_playing(r, r->s->actions.len);
 		sim_do(r->run.sim, a);
 		r->run.at = RAFT_MAX(a->at, r->run.sim->now);
 	}
@@ -128,7 +128,7 @@ static bool add(struct reader *r, const struct sim_action *a)
 /* read_run lets the cluster live without faults: messages take a part of a tick. */
 static bool read_run(struct reader *r, char *rest)
 {
-	struct sim_weather w = SIM_FAIR_WEATHER;
+	struct sim_fault_profile w = SIM_NO_FAULTS;
 	struct sim_chaos *c;
 	struct sim_action a;
 	char more[2];
@@ -147,40 +147,40 @@ static bool read_run(struct reader *r, char *rest)
 	return ok;
 }
 
-/* ---- A cluster that lives by itself ---------------------------------------------------- */
+/* ---- A cluster that runs by itself ----------------------------------------------------- */
 
 static void note(void *arg, const struct sim_action *a)
 {
 	struct reader *r = arg;
 
 	sim_actions_push(&r->s->actions, a);
-	tell(r, r->s->actions.len);
+	notify_playing(r, r->s->actions.len);
 }
 
 static bool read_live(struct reader *r)
 {
 	play_along(r, true);
 	r->run.sim->now = r->run.at;
-	r->run.life = sim_life_new(r->run.sim);
-	sim_life_watch(r->run.life, note, r);
+	r->run.live = sim_live_new(r->run.sim);
+	sim_live_watch(r->run.live, note, r);
 	return true;
 }
 
-/* read_moment lets the cluster live until an intervention, or the end. An intervention that
+/* read_timed_line lets the cluster live until an intervention, or the end. An intervention that
  * can't happen is skipped: the run may have been made with another raft.c. */
-static bool read_moment(struct reader *r, const char *line)
+static bool read_timed_line(struct reader *r, const char *line)
 {
-	struct sim_moment m = {.at = r->run.at};
-	const char *error = sim_moment_parse(line, &m);
+	struct sim_timed_line m = {.at = r->run.at};
+	const char *error = sim_timed_line_parse(line, &m);
 
 	if (error)
 		return complain(r, "%s", error);
-	while (r->s->actions.len < MAX_ACTIONS && sim_life_step(r->run.life, m.at))
+	while (r->s->actions.len < MAX_ACTIONS && sim_live_step(r->run.live, m.at))
 		;
 	if (r->s->actions.len == MAX_ACTIONS)
 		return complain(r, "more than %d actions", MAX_ACTIONS);
 	if (!m.stop)
-		sim_life_intervene(r->run.life, m.at, &m.what);
+		sim_live_intervene(r->run.live, m.at, &m.what);
 	r->run.at = m.at;
 	return true;
 }
@@ -238,8 +238,8 @@ static bool read_line(struct reader *r, char *line)
 		return read_expect(r, rest);
 	if (!begin(r))
 		return false;
-	if (r->run.life)
-		return read_moment(r, line);
+	if (r->run.live)
+		return read_timed_line(r, line);
 	if (strcmp(line, "live") == 0)
 		return read_live(r);
 	if ((rest = word(line, "run")))
@@ -267,8 +267,8 @@ static bool next_line(struct reader *r, FILE *in, char line[MAX_LINE], bool *tex
 
 void sim_going_on_free(struct sim_going_on *run)
 {
-	if (run->life)
-		sim_life_free(run->life);
+	if (run->live)
+		sim_live_free(run->live);
 	if (run->trace)
 		sim_trace_free(run->trace);
 	if (run->sim)
@@ -283,7 +283,7 @@ static bool read_lines(struct reader *r, FILE *in, bool up_to_live)
 	bool ok = true, text;
 
 	*r->s = (struct sim_schedule){.options = sim_options_default()};
-	while (ok && !(up_to_live && r->run.life) && next_line(r, in, line, &text)) {
+	while (ok && !(up_to_live && r->run.live) && next_line(r, in, line, &text)) {
 		if (!text)
 			ok = complain(r, "this is not text");
 		else if (!strchr(line, '\n') && !feof(in))
@@ -313,11 +313,11 @@ bool sim_schedule_begin(
 {
 	struct sim_schedule s;
 	struct reader r = {.s = &s, .file = file, .error = error, .error_len = error_len};
-	bool ok = read_lines(&r, in, true) && (r.run.life || read_live(&r));
+	bool ok = read_lines(&r, in, true) && (r.run.live || read_live(&r));
 
 	sim_schedule_free(&s);
 	if (ok) {
-		sim_life_watch(r.run.life, NULL, NULL);
+		sim_live_watch(r.run.live, NULL, NULL);
 		*run = r.run;
 	} else {
 		sim_going_on_free(&r.run);

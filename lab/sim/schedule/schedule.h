@@ -40,12 +40,12 @@ extern void (*sim_schedule_playing)(const struct sim_schedule *s, size_t n);
 struct sim_going_on {
 	struct sim *sim;
 	struct sim_trace *trace;
-	struct sim_life *life;
+	struct sim_live *live;
 	uint64_t at; /* the current time */
 };
 
 /* sim_schedule_begin reads a schedule up to the line `live`, or all of it if there is no such line,
- * and lets the cluster run by itself. The caller reads the rest with sim_moment_parse().
+ * and lets the cluster run by itself. The caller reads the rest with sim_timed_line_parse().
  *
  * Ownership: the caller frees it with sim_going_on_free(). On error there is nothing to free. */
 bool sim_schedule_begin(

@@ -42,22 +42,22 @@ static void look_at(struct breadth *b, uint32_t place)
 	struct sim_found *found = &b->search->found;
 	size_t len;
 	struct search_move moves[SEARCH_MOVES], *way = way_to(b, place, &len);
-	struct search_world w;
+	struct search_state w;
 	unsigned n;
 
-	search_world_begin(&w, b->search, b->options, b->limits);
-	search_world_walk(&w, way, len);
-	n = search_world_moves(&w, moves);
-	search_world_end(&w);
+	search_state_begin(&w, b->search, b->options, b->limits);
+	search_state_walk(&w, way, len);
+	n = search_state_moves(&w, moves);
+	search_state_end(&w);
 	for (unsigned i = 0; i < n && !search_failed(b->search); i++) {
 		way[len] = moves[i];
-		search_world_begin(&w, b->search, b->options, b->limits);
-		if (search_world_walk(&w, way, len + 1) &&
+		search_state_begin(&w, b->search, b->options, b->limits);
+		if (search_state_walk(&w, way, len + 1) &&
 			search_set_add(&b->seen, search_hash(&w))) {
 			*SIM_PUSH(b, states) = (struct state){place, moves[i]};
 			search_probes_see(b->probes, &w, way, len + 1);
 		}
-		search_world_end(&w);
+		search_state_end(&w);
 	}
 	free(way);
 	found->states++;
@@ -68,12 +68,12 @@ void search_breadth(struct search *s, struct search_probes *p, const struct sim_
 	const struct search_limits *limits, double until)
 {
 	struct breadth b = {.search = s, .probes = p, .options = o, .limits = limits};
-	struct search_world w;
+	struct search_state w;
 
-	search_world_begin(&w, s, o, limits);
+	search_state_begin(&w, s, o, limits);
 	search_set_add(&b.seen, search_hash(&w));
 	*SIM_PUSH(&b, states) = (struct state){0};
-	search_world_end(&w);
+	search_state_end(&w);
 	for (uint32_t i = 0; i < b.states_len && b.states_len < s->bounds->states; i++) {
 		if (search_failed(s) || search_time_is_up(s, until))
 			break;

@@ -90,8 +90,8 @@ static uint64_t add_disk(uint64_t h, const struct sim_node *n)
 	return d->unsynced ? add_log(add_hard_state(h, n, d->durable->hard_state), d->durable) : h;
 }
 
-/* add_reigns adds the terms in which the judge has seen the node lead. */
-static uint64_t add_reigns(uint64_t h, const struct sim *sim, const struct sim_node *n)
+/* add_leader_terms adds the terms in which the judge has seen the node lead. */
+static uint64_t add_leader_terms(uint64_t h, const struct sim *sim, const struct sim_node *n)
 {
 	const struct sim_check *c = sim->check;
 	uint64_t terms = 0;
@@ -104,7 +104,7 @@ static uint64_t add_reigns(uint64_t h, const struct sim *sim, const struct sim_n
 
 static uint64_t node_hash(const struct sim *sim, const struct sim_node *n)
 {
-	uint64_t h = add_reigns(add_disk(n->rn != NULL, n), sim, n);
+	uint64_t h = add_leader_terms(add_disk(n->rn != NULL, n), sim, n);
 	const struct raft *r;
 
 	if (!n->rn)
@@ -174,7 +174,7 @@ static uint64_t add_committed(uint64_t h, const struct sim_check *c)
 
 #define ROUNDS 2
 
-uint64_t search_hash(const struct search_world *w)
+uint64_t search_hash(const struct search_state *w)
 {
 	const struct sim *sim = w->sim;
 	uint64_t colour[SIM_MAX_NODES + 1], next[SIM_MAX_NODES + 1];
@@ -212,7 +212,7 @@ static uint64_t rank(uint64_t terms, raft_term term)
 	return (uint64_t)__builtin_popcountll(terms & ((1ULL << (term & 63)) - 1));
 }
 
-uint64_t search_outline_of_logs(const struct search_world *w)
+uint64_t search_outline_of_logs(const struct search_state *w)
 {
 	const struct sim *sim = w->sim;
 	uint64_t sum = 0, terms = 0;
@@ -237,7 +237,7 @@ uint64_t search_outline_of_logs(const struct search_world *w)
 	return sum;
 }
 
-uint64_t search_outline_of_votes(const struct search_world *w)
+uint64_t search_outline_of_votes(const struct search_state *w)
 {
 	const struct sim *sim = w->sim;
 	uint64_t sum = 1, terms = 0;

@@ -52,38 +52,38 @@ struct search_limits {
 #define SEARCH_MOVES 1024
 
 /* A cluster, and its remaining budgets. */
-struct search_world {
+struct search_state {
 	struct sim *sim;
 	const struct search_limits *limits;
 	unsigned puts, gets, crashes, copies, transfers, changes; /* so far */
 	struct search *search;
 };
 
-void search_world_begin(struct search_world *w, struct search *s, const struct sim_options *o,
+void search_state_begin(struct search_state *w, struct search *s, const struct sim_options *o,
 	const struct search_limits *limits);
-void search_world_end(struct search_world *w);
-/* search_world_walk performs a sequence of moves. Returns: false after a failure. */
-bool search_world_walk(struct search_world *w, const struct search_move *way, size_t len);
-/* search_world_moves lists the possible moves. Returns: their number. */
-unsigned search_world_moves(const struct search_world *w, struct search_move *moves);
-/* search_world_do performs a move. If a link then has too many messages, the oldest are lost.
+void search_state_end(struct search_state *w);
+/* search_state_walk performs a sequence of moves. Returns: false after a failure. */
+bool search_state_walk(struct search_state *w, const struct search_move *way, size_t len);
+/* search_state_moves lists the possible moves. Returns: their number. */
+unsigned search_state_moves(const struct search_state *w, struct search_move *moves);
+/* search_state_do performs a move. If a link then has too many messages, the oldest are lost.
  * Returns: false after a failure. */
-bool search_world_do(struct search_world *w, struct search_move m);
-/* search_world_finish judges the clients' history. */
-void search_world_finish(struct search_world *w);
+bool search_state_do(struct search_state *w, struct search_move m);
+/* search_state_finish judges the clients' history. */
+void search_state_finish(struct search_state *w);
 
 /* ---- Hashes (search_hash.c) ------------------------------------------------------- */
 
 /* search_hash is equal for states that allow the same futures, even if the node ids differ. It
  * covers all state that raft or the judge use, except clocks and payloads. In a correct run, an
  * entry's index and term determine its payload. */
-uint64_t search_hash(const struct search_world *w);
+uint64_t search_hash(const struct search_state *w);
 
 /* Outlines are coarse hashes. One covers the leaders, the logs and the commit indexes, and the
  * other covers the state of elections. Only the order of terms matters, so the same situation in
  * later terms has the same outline. */
-uint64_t search_outline_of_logs(const struct search_world *w);
-uint64_t search_outline_of_votes(const struct search_world *w);
+uint64_t search_outline_of_logs(const struct search_state *w);
+uint64_t search_outline_of_votes(const struct search_state *w);
 
 /* A set of hashes. All zeros is an empty set. To free the set, free slot. */
 struct search_set {
@@ -97,7 +97,7 @@ bool search_set_add(struct search_set *set, uint64_t hash);
 /* ---- The search under way (search.c) ------------------------------------------------ */
 
 struct search {
-	struct run *run; /* has the actions of the present world */
+	struct run *run; /* has the actions of the current state */
 	const struct sim_bounds *bounds;
 	struct sim_found found;
 	double began, now, told; /* seconds */
@@ -108,7 +108,8 @@ struct search {
  * began. */
 bool search_time_is_up(struct search *s, double until);
 
-/* search_failed tells whether a run has failed. Then search_world_begin() must not be called again. */
+/* search_failed tells whether a run has failed. Then search_state_begin() must not be called
+ * again. */
 static inline bool search_failed(const struct search *s)
 {
 	return s->run->failure.property != SIM_NO_PROPERTY;
@@ -121,7 +122,7 @@ struct search_probes;
 struct search_probes *search_probes_new(struct search *s, const struct sim_options *o);
 void search_probes_free(struct search_probes *p);
 /* search_probes_see is told that these moves lead to w. If w looks new, probes may begin there. */
-void search_probes_see(struct search_probes *p, const struct search_world *w,
+void search_probes_see(struct search_probes *p, const struct search_state *w,
 	const struct search_move *way, size_t len);
 /* search_probe makes probes, up to a time or a failure. */
 void search_probe(struct search_probes *p, double until);

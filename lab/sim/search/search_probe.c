@@ -4,7 +4,7 @@
  * to a common one. Two methods help, and neither knows which failure to look for.
  *
  * Swarms (Groce et al. 2012): each probe chooses which moves may happen in it, and how often. So
- * some probes have no crashes, and others have many. Within a probe the weather changes every few
+ * some probes have no crashes, and others have many. Within a probe the weights change every few
  * moves: some nodes exchange messages, and the others are isolated.
  *
  * Rare places: states are grouped by their outlines (of the logs, and of the elections). The search
@@ -47,7 +47,7 @@ static void see_outline(struct field *f, uint64_t outline, const struct search_m
 
 /* see records w's outline and the path to it, if the outline is new. */
 static void see(
-	struct field *f, const struct search_world *w, const struct search_move *way, size_t len)
+	struct field *f, const struct search_state *w, const struct search_move *way, size_t len)
 {
 	see_outline(f, search_outline_of_logs(w), way, len, w->limits->on_link);
 	see_outline(f, search_outline_of_votes(w), way, len, w->limits->on_link);
@@ -68,14 +68,14 @@ static struct place *rare(struct field *f, struct rng *rng)
 	return best;
 }
 
-/* ---- Weather ---------------------------------------------------------------------------- */
+/* ---- Weights ---------------------------------------------------------------------------- */
 
 struct probe {
 	struct search_limits limits;
 	unsigned weight[MOVE_KINDS]; /* of a move of that kind */
 	unsigned newest;             /* of the delivery of a newest message */
 	unsigned outside;            /* of deliveries not within the group, against 16 */
-	unsigned change;             /* chance that the weather changes, in a thousand */
+	unsigned change;             /* chance that the weights change, in a thousand */
 	raft_id star;                /* campaigns more than others */
 	unsigned group;              /* bit set of nodes that hear each other */
 };
@@ -85,7 +85,7 @@ static unsigned one_of(struct rng *rng, unsigned a, unsigned b, unsigned c)
 	return (unsigned[]){a, b, c}[rng_below(rng, 3)];
 }
 
-static void draw_weather(struct probe *p, struct rng *rng, unsigned nodes)
+static void draw_weights(struct probe *p, struct rng *rng, unsigned nodes)
 {
 	p->star = 1 + rng_below(rng, nodes);
 	p->group = 1u << p->star;
@@ -114,7 +114,7 @@ static void draw(struct probe *p, struct rng *rng, const struct sim_bounds *b, u
 	p->newest = one_of(rng, 0, 8, 32);
 	p->outside = one_of(rng, 0, 1, 8);
 	p->change = one_of(rng, 50, 100, 200);
-	draw_weather(p, rng, nodes);
+	draw_weights(p, rng, nodes);
 }
 
 static unsigned weigh(const struct probe *p, struct search_move m)
@@ -138,10 +138,10 @@ static unsigned weigh(const struct probe *p, struct search_move m)
 
 /* choose draws a move by its weight. Returns: false if none has any. */
 static bool choose(
-	const struct probe *p, struct rng *rng, const struct search_world *w, struct search_move *m)
+	const struct probe *p, struct rng *rng, const struct search_state *w, struct search_move *m)
 {
 	struct search_move moves[SEARCH_MOVES];
-	unsigned weight[SEARCH_MOVES], sum = 0, n = search_world_moves(w, moves), at;
+	unsigned weight[SEARCH_MOVES], sum = 0, n = search_state_moves(w, moves), at;
 
 	for (unsigned i = 0; i < n; i++)
 		sum += weight[i] = weigh(p, moves[i]);
@@ -219,7 +219,7 @@ void search_probes_free(struct search_probes *p)
 	free(p);
 }
 
-void search_probes_see(struct search_probes *p, const struct search_world *w,
+void search_probes_see(struct search_probes *p, const struct search_state *w,
 	const struct search_move *way, size_t len)
 {
 	for (unsigned i = 0; i < p->fields_len && len <= p->far; i++)
@@ -242,7 +242,7 @@ static struct field *draw_field(struct search_probes *p)
 
 /* begin goes to where a probe starts. Returns: the length of the way. */
 static size_t begin(
-	struct search_probes *ps, struct field *f, struct probe *p, struct search_world *w)
+	struct search_probes *ps, struct field *f, struct probe *p, struct search_state *w)
 {
 	struct place *from = NULL;
 
@@ -250,28 +250,28 @@ static size_t begin(
 		from = rare(f, &ps->rng);
 		p->limits.on_link = from->on_link;
 	}
-	search_world_begin(w, ps->search, &f->options, &p->limits);
+	search_state_begin(w, ps->search, &f->options, &p->limits);
 	if (!from)
 		return 0;
 	memcpy(ps->way, from->way, from->way_len * sizeof(*ps->way));
-	search_world_walk(w, ps->way, from->way_len);
+	search_state_walk(w, ps->way, from->way_len);
 	return from->way_len;
 }
 
-/* choose_or_wait chooses a move. If the weather allows none, it changes the weather. */
-static bool choose_or_wait(struct search_probes *ps, struct probe *p, const struct search_world *w,
+/* choose_or_wait chooses a move. If the weights allow none, it draws new weights. */
+static bool choose_or_wait(struct search_probes *ps, struct probe *p, const struct search_state *w,
 	struct search_move *m)
 {
 	if (!rng_chance(&ps->rng, p->change) && choose(p, &ps->rng, w, m))
 		return true;
-	draw_weather(p, &ps->rng, w->sim->nodes);
+	draw_weights(p, &ps->rng, w->sim->nodes);
 	return choose(p, &ps->rng, w, m);
 }
 
 /* probe makes one probe. */
 static void probe(struct search_probes *ps, struct field *f)
 {
-	struct search_world w;
+	struct search_state w;
 	struct probe p;
 	size_t len, end;
 
@@ -279,15 +279,15 @@ static void probe(struct search_probes *ps, struct field *f)
 	len = begin(ps, f, &p, &w);
 	end = RAFT_MIN(ps->search->bounds->depth, len + STEPS);
 	while (len < end && choose_or_wait(ps, &p, &w, &ps->way[len])) {
-		if (!search_world_do(&w, ps->way[len++]))
+		if (!search_state_do(&w, ps->way[len++]))
 			break;
 		if (len <= ps->far)
 			see(f, &w, ps->way, len);
 	}
 	if (!w.sim->failure.property && rng_chance(&ps->rng, 20))
-		search_world_do(&w, (struct search_move){.kind = MOVE_CALM});
-	search_world_finish(&w);
-	search_world_end(&w);
+		search_state_do(&w, (struct search_move){.kind = MOVE_CALM});
+	search_state_finish(&w);
+	search_state_end(&w);
 }
 
 void search_probe(struct search_probes *p, double until)

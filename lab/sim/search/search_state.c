@@ -6,21 +6,21 @@
 #include "lab/sim/search/search_internal.h"
 
 /* note_failure tells the search if w has failed. */
-static void note_failure(const struct search_world *w)
+static void note_failure(const struct search_state *w)
 {
 	if (w->sim->failure.property)
 		w->search->run->failure = w->sim->failure;
 }
 
-void search_world_begin(struct search_world *w, struct search *s, const struct sim_options *o,
+void search_state_begin(struct search_state *w, struct search *s, const struct sim_options *o,
 	const struct search_limits *limits)
 {
 	run_begin(s->run, o);
-	*w = (struct search_world){.sim = sim_new(o), .limits = limits, .search = s};
+	*w = (struct search_state){.sim = sim_new(o), .limits = limits, .search = s};
 	note_failure(w);
 }
 
-void search_world_end(struct search_world *w)
+void search_state_end(struct search_state *w)
 {
 	sim_free(w->sim);
 	w->sim = NULL;
@@ -29,7 +29,7 @@ void search_world_end(struct search_world *w)
 /* ---- Possible moves ---------------------------------------------------------------- */
 
 static unsigned link_moves(
-	const struct search_world *w, raft_id from, raft_id to, struct search_move *moves)
+	const struct search_state *w, raft_id from, raft_id to, struct search_move *moves)
 {
 	uint32_t len = w->sim->link[from][to].len;
 	unsigned n = 0;
@@ -80,7 +80,7 @@ static bool make_change(const struct sim *sim, struct search_move m, struct sim_
 }
 
 /* member_moves are what the leader n may be asked to do about a member. */
-static unsigned member_moves(const struct search_world *w, const struct sim_node *n, raft_id id,
+static unsigned member_moves(const struct search_state *w, const struct sim_node *n, raft_id id,
 	struct search_move *moves)
 {
 	struct search_move m = {.node = (uint8_t)n->id, .peer = (uint8_t)id};
@@ -98,7 +98,7 @@ static unsigned member_moves(const struct search_world *w, const struct sim_node
 }
 
 static unsigned node_moves(
-	const struct search_world *w, const struct sim_node *n, struct search_move *moves)
+	const struct search_state *w, const struct sim_node *n, struct search_move *moves)
 {
 	const struct search_limits *l = w->limits;
 	const struct raft *r = n->rn->raft;
@@ -130,7 +130,7 @@ static unsigned node_moves(
 	return len;
 }
 
-unsigned search_world_moves(const struct search_world *w, struct search_move *moves)
+unsigned search_state_moves(const struct search_state *w, struct search_move *moves)
 {
 	const struct sim *sim = w->sim;
 	unsigned n = 0;
@@ -147,7 +147,7 @@ unsigned search_world_moves(const struct search_world *w, struct search_move *mo
 
 /* ---- Doing it ------------------------------------------------------------------------ */
 
-static void act(struct search_world *w, struct sim_action a)
+static void act(struct search_state *w, struct sim_action a)
 {
 	struct run *run = w->search->run;
 
@@ -161,7 +161,7 @@ static void act(struct search_world *w, struct sim_action a)
 }
 
 static void act_on_message(
-	struct search_world *w, enum sim_action_kind kind, raft_id from, raft_id to, unsigned place)
+	struct search_state *w, enum sim_action_kind kind, raft_id from, raft_id to, unsigned place)
 {
 	struct sim_action a;
 
@@ -170,7 +170,7 @@ static void act_on_message(
 }
 
 /* overflow: only the node of the last move has sent anything. */
-static void overflow(struct search_world *w, raft_id from)
+static void overflow(struct search_state *w, raft_id from)
 {
 	for (raft_id to = 1; to <= w->sim->nodes; to++)
 		while (w->sim->link[from][to].len > w->limits->on_link && !w->sim->failure.property)
@@ -178,7 +178,7 @@ static void overflow(struct search_world *w, raft_id from)
 }
 
 /* timeout: a follower's timeout is random, but less than twice the election timeout. */
-static void timeout(struct search_world *w, raft_id id)
+static void timeout(struct search_state *w, raft_id id)
 {
 	unsigned ticks = w->sim->options.election_tick;
 	bool leads = sim_raft(w->sim, id)->state == RAFT_STATE_LEADER;
@@ -190,7 +190,7 @@ static void timeout(struct search_world *w, raft_id id)
 #define CALM_TIMEOUTS 50
 
 /* simple performs a move that is one action of a node, without further arguments. */
-static void simple(struct search_world *w, struct search_move m)
+static void simple(struct search_state *w, struct search_move m)
 {
 	static const enum sim_action_kind kinds[MOVE_KINDS] = {
 		[MOVE_CAMPAIGN] = SIM_CAMPAIGN,
@@ -214,7 +214,7 @@ static void simple(struct search_world *w, struct search_move m)
 	act(w, a);
 }
 
-bool search_world_do(struct search_world *w, struct search_move m)
+bool search_state_do(struct search_state *w, struct search_move m)
 {
 	struct sim_action a;
 
@@ -251,15 +251,15 @@ bool search_world_do(struct search_world *w, struct search_move m)
 	return !w->sim->failure.property;
 }
 
-bool search_world_walk(struct search_world *w, const struct search_move *way, size_t len)
+bool search_state_walk(struct search_state *w, const struct search_move *way, size_t len)
 {
 	for (size_t i = 0; i < len; i++)
-		if (!search_world_do(w, way[i]))
+		if (!search_state_do(w, way[i]))
 			return false;
 	return true;
 }
 
-void search_world_finish(struct search_world *w)
+void search_state_finish(struct search_state *w)
 {
 	if (w->gets > 0)
 		sim_finish(w->sim);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The search: that it tells states apart, and nodes not; that it keeps within its bounds; and
- * that it finds nothing wrong. (What it finds where something is wrong: lab/sim/test/search_test.py.)
+ * that it finds nothing wrong. (What it finds where something is wrong:
+ * lab/sim/test/search_test.py.)
  */
 #include "lab/sim/search/search_internal.h"
 #include "lab/cluster/sim_testing.h"
@@ -12,7 +13,7 @@ static const struct sim_bounds some_bounds = {.terms = 8, .on_link = 3, .depth =
 
 static uint64_t hash_after(const char *lines)
 {
-	struct search_world w = {.sim = new_test_sim(sim_options_default())};
+	struct search_state w = {.sim = new_test_sim(sim_options_default())};
 
 	play(w.sim, lines);
 	return search_hash(&w);
@@ -20,7 +21,7 @@ static uint64_t hash_after(const char *lines)
 
 static uint64_t outline_after(const char *lines)
 {
-	struct search_world w = {.sim = new_test_sim(sim_options_default())};
+	struct search_state w = {.sim = new_test_sim(sim_options_default())};
 
 	play(w.sim, lines);
 	return search_outline_of_logs(&w);
@@ -46,7 +47,7 @@ TEST(sim_search_hash_does_not_know_the_order)
 		hash_after("campaign 2\ndrop 2->1 MsgVote\ncampaign 1\ndeliver 1->3 MsgVote\n"));
 }
 
-TEST(sim_search_hash_tells_states_apart)
+TEST(sim_search_hash_distinguishes_states)
 {
 	static const char *const states[] = {
 		"",
@@ -85,7 +86,7 @@ TEST(sim_search_hash_tells_states_apart)
 /* An outline is of what has happened, not of what is being said, nor of how late it is. */
 TEST(sim_search_outlines_are_coarse)
 {
-	struct search_world w = {.sim = new_test_sim(sim_options_default())};
+	struct search_state w = {.sim = new_test_sim(sim_options_default())};
 	uint64_t votes = search_outline_of_votes(&w);
 
 	EXPECT(outline_after("") == outline_after("campaign 2\n"));
@@ -105,9 +106,9 @@ TEST(sim_search_outlines_are_coarse)
 
 static const struct search_move campaign_1 = {.kind = MOVE_CAMPAIGN, .node = 1};
 
-static void free_world(void *w)
+static void free_state(void *w)
 {
-	search_world_end(w);
+	search_state_end(w);
 }
 
 static void deferred_run(void *run)
@@ -124,15 +125,15 @@ static struct run *new_run(struct sim_options o)
 	return run;
 }
 
-static struct search_world *new_world(struct search *s, const struct search_limits *l)
+static struct search_state *new_state(struct search *s, const struct search_limits *l)
 {
-	static struct search_world w;
+	static struct search_state w;
 	struct sim_options o = sim_options_default();
 
 	s->run = new_run(o);
 	s->bounds = &some_bounds;
-	search_world_begin(&w, s, &o, l);
-	raft_testing_defer(free_world, &w);
+	search_state_begin(&w, s, &o, l);
+	raft_testing_defer(free_state, &w);
 	return &w;
 }
 
@@ -140,10 +141,10 @@ TEST(sim_search_loses_the_oldest)
 {
 	static struct search s;
 	static const struct search_limits l = {.terms = 4, .on_link = 2};
-	struct search_world *w = new_world(&s, &l);
+	struct search_state *w = new_state(&s, &l);
 
 	for (raft_term term = 2; term <= 4; term++)
-		EXPECT(search_world_do(w, campaign_1));
+		EXPECT(search_state_do(w, campaign_1));
 	EXPECT_EQ(2, w->sim->link[1][2].len);
 	EXPECT_EQ(3, w->sim->link[1][2].v[0].m.term);
 	EXPECT_EQ(2, w->sim->link[1][3].len);
@@ -154,13 +155,13 @@ TEST(sim_search_keeps_within_its_bounds)
 {
 	static struct search s;
 	static const struct search_limits l = {.terms = 2, .on_link = 2};
-	struct search_world *w = new_world(&s, &l);
+	struct search_state *w = new_state(&s, &l);
 	struct search_move moves[SEARCH_MOVES];
 
-	EXPECT_EQ(3, search_world_moves(w, moves)); /* three may campaign */
-	EXPECT(search_world_do(w, campaign_1));
+	EXPECT_EQ(3, search_state_moves(w, moves)); /* three may campaign */
+	EXPECT(search_state_do(w, campaign_1));
 	/* Two others may still, and two messages may arrive. */
-	EXPECT_EQ(4, search_world_moves(w, moves));
+	EXPECT_EQ(4, search_state_moves(w, moves));
 }
 
 /* ---- Searches ------------------------------------------------------------------------- */
@@ -208,7 +209,7 @@ TEST_TIMEOUT(sim_search_finds_nothing_in_other_clusters, 300)
 
 /* One term more than they begin with, so one election, and no message behind another: of
  * these there are few enough to count them. */
-TEST(sim_search_looks_at_each_state_once)
+TEST(sim_search_expands_each_state_once)
 {
 	struct sim_options o = sim_options_default();
 	struct search_limits l = {.terms = 2, .on_link = 1};

@@ -16,8 +16,8 @@
 
 /* Clocks end the shrinking only if the code under test is very slow, or sleeps. A busy machine
  * reaches neither limit. In seconds: */
-#define MOST_WORKED 40
-#define MOST_WAITED 600
+#define MAX_CPU_SECONDS 40
+#define MAX_WALL_SECONDS 600
 
 /* worked returns the processor time of this process and of its trials. */
 static double worked(void)
@@ -35,10 +35,10 @@ bool shrink_out_of_time(const struct shrink *s)
 	       clock_seconds(CLOCK_MONOTONIC) >= s->end;
 }
 
-/* ---- Patience --------------------------------------------------------------------- */
+/* ---- Work budget ------------------------------------------------------------------ */
 
-/* Patience is counted in actions played, so that a run shrinks to the same result on every machine,
- * busy or not. An ordinary machine plays this many actions in a second. */
+/* The budget is counted in actions played, so that a run shrinks to the same result on every
+ * machine, busy or not. An ordinary machine plays this many actions in a second. */
 #define WORK_SECOND 1000000
 /* The start and the end of a run cost as much as this many actions. */
 #define WORK_RUN 100
@@ -65,13 +65,13 @@ static uint64_t work_of(const struct sim_schedule *trial, const struct sim_failu
 	return work + (f->property == SIM_HANG ? WORK_HANG : 0);
 }
 
-/* A run that has lost this part of its length since the last look gets more patience. */
+/* A run that has lost this part of its length since the last check gets a larger budget. */
 #define FAST_PART 8
 
-/* encourage extends the patience if the run still shrinks fast. */
-static void encourage(struct shrink *s)
+/* extend_budget allows more work if the run still shrinks fast. */
+static void extend_budget(struct shrink *s)
 {
-	uint64_t end = s->work + s->patience / 4;
+	uint64_t end = s->work + s->work_budget / 4;
 
 	if (s->attempt > 0)
 		return;
@@ -79,7 +79,7 @@ static void encourage(struct shrink *s)
 		return;
 	s->fast_len = s->len;
 	if (end > s->work_end)
-		s->work_end = RAFT_MIN(end, 2 * s->patience);
+		s->work_end = RAFT_MIN(end, 2 * s->work_budget);
 }
 
 /* ---- Trials ---------------------------------------------------------------------- */
@@ -183,7 +183,7 @@ bool shrink_try(struct shrink *s, const struct sim_options *o, struct sim_action
 		take(s, o, actions, shortest(s, o, actions), from);
 	}
 	if (works)
-		encourage(s);
+		extend_budget(s);
 	sim_actions_free(actions);
 	return works;
 }
@@ -244,7 +244,7 @@ static void fine(struct shrink *s)
 
 /* ---- Attempts --------------------------------------------------------------------------- */
 
-/* If the coarse passes use more than this part of the patience, they run only once, and all
+/* If the coarse passes use more than this part of the budget, they run only once, and all
  * attempts begin with their result. */
 #define LABOUR 16
 /* A run of this many actions is small enough. */
@@ -308,16 +308,16 @@ size_t sim_shrink(struct sim_schedule *schedule, enum sim_property property, dou
 		.property = property,
 		.play = play,
 		.play_arg = arg,
-		.patience = (uint64_t)(seconds * WORK_SECOND),
-		.worked_end = worked() + MOST_WORKED,
-		.end = clock_seconds(CLOCK_MONOTONIC) + MOST_WAITED,
+		.work_budget = (uint64_t)(seconds * WORK_SECOND),
+		.worked_end = worked() + MAX_CPU_SECONDS,
+		.end = clock_seconds(CLOCK_MONOTONIC) + MAX_WALL_SECONDS,
 	};
 
-	s.work_end = s.patience;
+	s.work_end = s.work_budget;
 	for (; s.attempt < ATTEMPTS && begin(&s, &from); s.attempt++) {
 		s.fast_len = s.len;
 		coarse(&s);
-		if (s.attempt == 0 && s.work > s.patience / LABOUR)
+		if (s.attempt == 0 && s.work > s.work_budget / LABOUR)
 			from = middle = result(&s);
 		fine(&s);
 		shrink_tidy(&s);

@@ -58,7 +58,7 @@ struct shrink {
 	size_t plays;
 
 	/* The limits: work is counted in actions, and time in seconds. */
-	uint64_t work, work_end, patience;
+	uint64_t work, work_end, work_budget;
 	double worked_end, end; /* in seconds of the processor; by the clock */
 	size_t fast_len;        /* the run's length when it last shrank fast */
 

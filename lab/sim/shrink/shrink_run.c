@@ -11,8 +11,8 @@
 struct trial {
 	struct run *run; /* its record */
 	const struct sim_schedule *schedule;
-	bool apart;     /* in its own process */
-	double seconds; /* that an action may take */
+	bool in_subprocess; /* in its own process */
+	double seconds;     /* that an action may take */
 };
 
 static void play_here(void *arg)
@@ -28,7 +28,7 @@ static struct sim_failure try(const struct sim_schedule *s, void *arg)
 	int sig;
 
 	t->schedule = s;
-	if (t->apart) {
+	if (t->in_subprocess) {
 		guard_schedule(t->run, *s, t->seconds);
 	} else if ((sig = guard_try(play_here, t)) != 0) {
 		t->run->hung = sig == GUARD_HUNG;
@@ -52,7 +52,7 @@ static bool attempt(struct trial t, const struct run *run, double seconds)
 
 		if (property == SIM_CRASHED)
 			guard_narrow();
-		if (!t.apart)
+		if (!t.in_subprocess)
 			guard_catch(t.seconds);
 		sim_shrink(&s, property, seconds, try, &t);
 		run_set(small, s);
@@ -64,7 +64,7 @@ static bool attempt(struct trial t, const struct run *run, double seconds)
 }
 
 /* Starting a process takes as long as this many runs. */
-#define APART 100
+#define RUNS_PER_FORK 100
 
 enum shrink_end shrink_run(struct run *run, double seconds)
 {
@@ -75,8 +75,8 @@ enum shrink_end shrink_run(struct run *run, double seconds)
 	enum shrink_end end = SHRINK_DONE;
 	bool ok = attempt(t, run, seconds);
 
-	t.apart = true;
-	if (ok || attempt(t, run, seconds / APART))
+	t.in_subprocess = true;
+	if (ok || attempt(t, run, seconds / RUNS_PER_FORK))
 		run_take(run, t.run);
 	else if (guard_schedule(t.run, run_schedule(run), GUARD_SECONDS) == property)
 		end = SHRINK_NOT;

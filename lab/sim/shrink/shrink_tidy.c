@@ -65,7 +65,7 @@ static bool must_follow(const struct shrink *s, size_t i, size_t j)
 }
 
 /* Among the actions that can come next, messages go first, in the order of sending. The others keep
- * their old order. So the story finishes one exchange before it begins the next. */
+ * their old order. So the explanation finishes one exchange before it begins the next. */
 static bool goes_first(const struct shrink *s, size_t i, size_t j)
 {
 	bool a = s->v[i].packet != 0, b = s->v[j].packet != 0;
@@ -107,9 +107,9 @@ static void put_in_order(struct shrink *s)
 
 /* ---- Times --------------------------------------------------------------------------- */
 
-#define STEP (SIM_TICK / 2)   /* the least time that a message takes */
-#define APART (SIM_TICK / 10) /* between any two actions */
-#define LONG (2 * SIM_TICK)   /* the width of many consecutive ticks in the diagram */
+#define STEP (SIM_TICK / 2)     /* the least time that a message takes */
+#define MIN_GAP (SIM_TICK / 10) /* between any two actions */
+#define LONG (2 * SIM_TICK)     /* the width of many consecutive ticks in the diagram */
 
 /* set_times gives each action a time. Messages that are sent together arrive at about the same
  * time. A spontaneous action waits until the effects of earlier actions are visible. */
@@ -125,11 +125,11 @@ static void set_times(struct shrink *s)
 		while (sender < i && !sends(&s->v[sender], it))
 			sender++;
 		if (sender < i)
-			now = RAFT_MAX(now + APART, s->v[sender].to.at + STEP);
+			now = RAFT_MAX(now + MIN_GAP, s->v[sender].to.at + STEP);
 		else if (i > 0)
 			now += STEP;
 		if (it->a.kind != SIM_CALM)
-			now = RAFT_MAX(now, at_node[it->a.node] + APART);
+			now = RAFT_MAX(now, at_node[it->a.node] + MIN_GAP);
 		now += RAFT_MIN(took, LONG);
 		shrink_replace(it)->at = at_node[it->a.node] = now;
 	}
@@ -138,7 +138,7 @@ static void set_times(struct shrink *s)
 
 /* ---- All ------------------------------------------------------------------------------- */
 
-/* Tidying takes a few dozen runs, and is worth it even when patience is at its end. */
+/* Tidying takes a few dozen runs, and is worth it even when the budget is used up. */
 #define EXTRA_WORK 200000
 
 void shrink_tidy(struct shrink *s)

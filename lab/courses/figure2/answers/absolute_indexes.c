@@ -21,7 +21,7 @@ struct raft {
 	bool leads, stands;
 	bool voted[10];
 	struct follower follower[10];
-	int clock, patience, me;
+	int clock, timeout_ticks, me;
 	struct peers *peers;
 	struct persister *persister;
 	struct apply_ch *service;
@@ -43,7 +43,7 @@ static void save(struct raft *r)
 static void reset_clock(struct raft *r)
 {
 	r->clock = 0;
-	r->patience = random_between(35, 70);
+	r->timeout_ticks = random_between(35, 70);
 }
 
 static bool is_newer(struct raft *r, int term)
@@ -154,7 +154,7 @@ static void call(struct raft *r, int i)
 void raft_tick(struct raft *r)
 {
 	r->clock++;
-	if (!r->leads && r->clock >= r->patience)
+	if (!r->leads && r->clock >= r->timeout_ticks)
 		campaign(r);
 	for (int i = 1; r->leads && i <= r->peers->count; i++)
 		if (i != r->me && (r->follower[i].behind || r->clock % 10 == 0))

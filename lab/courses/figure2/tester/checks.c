@@ -7,9 +7,9 @@
 
 struct cluster *cluster;
 
-/* ---- The world of a test ---- */
+/* ---- The tester_ops of a cluster ---- */
 
-static void begin_world(const struct setting *setting)
+static void begin_cluster(const struct setting *setting)
 {
 	if (setting->by_hand)
 		recording = false; /* the referee would look for servers that the test only plays */
@@ -27,7 +27,7 @@ static void measure(struct verdict *v)
 	}
 }
 
-const struct world clusters_world = {begin_world, measure, record_show};
+const struct tester_ops cluster_tester_ops = {begin_cluster, measure, record_show};
 
 int any(int n)
 {
@@ -107,14 +107,14 @@ static int leader_now(void)
 
 int check_one_leader(void)
 {
-	story("Is there one leader?", "是否有且仅有一个领导者？");
+	narrate("Is there one leader?", "是否有且仅有一个领导者？");
 	for (int tries = 0; tries < 10; tries++) {
 		int leader;
 
 		pass_time((450 + any(100)) * MS);
 		leader = leader_now();
 		if (leader) {
-			story("Yes: server %d", "有：服务器 %d", leader);
+			narrate("Yes: server %d", "有：服务器 %d", leader);
 			return leader;
 		}
 	}
@@ -128,7 +128,7 @@ void check_no_leader(void)
 	if (leader)
 		fail("server %d believes that it leads, but it cannot reach a majority",
 			"服务器 %d 认为自己是领导者，但它联系不到过半数服务器", leader);
-	story("There is no leader, as expected", "没有领导者，符合预期");
+	narrate("There is no leader, as expected", "没有领导者，符合预期");
 }
 
 int check_terms(void)
@@ -171,7 +171,7 @@ void check_not_committed(int index)
 		fail("entry %d was applied by %d servers, but no majority can have it",
 			"条目 %d 已被 %d 个服务器应用，但它不可能已复制到过半数服务器", index,
 			servers);
-	story("Entry %d is not committed, as expected", "条目 %d 未提交，符合预期", index);
+	narrate("Entry %d is not committed, as expected", "条目 %d 未提交，符合预期", index);
 }
 
 const struct command *agreed_at(int index)
@@ -265,7 +265,7 @@ static struct agreement *begin(const struct command *command, int servers, bool 
 {
 	struct agreement *a = raft_calloc(1, sizeof(*a));
 
-	story("Will %d servers agree on %ld?", "%d 个服务器能对 %ld 达成一致吗？", servers,
+	narrate("Will %d servers agree on %ld?", "%d 个服务器能对 %ld 达成一致吗？", servers,
 		command->value);
 	*a = (struct agreement){cluster, command, servers, once, .begun = clock_now(),
 		.tried = 1 + any(cluster->count)};

@@ -19,11 +19,11 @@
  * running when a test begins. A test with several clusters sets this variable to select one. */
 extern struct cluster *cluster;
 
-/* The world of the tests of parts 3A to 3D, and of the courses that build on them. */
-extern const struct world clusters_world;
+/* The callbacks for the tests of parts 3A to 3D, and of the courses that build on them. */
+extern const struct tester_ops cluster_tester_ops;
 
-/* story adds a line to the timeline about an action or a finding of the test. */
-#define story(...) record_story(cluster, __VA_ARGS__)
+/* narrate adds a line to the timeline about an action or a finding of the test. */
+#define narrate(...) record_narration(cluster, __VA_ARGS__)
 
 /* ---- Faults ---- */
 

@@ -81,10 +81,10 @@ void persister_save(struct persister *persister, const struct persistent_state *
 		fail("persister_save() was given a log of %d entries at %p",
 			"传给 persister_save() 的日志有 %d 项，地址为 %p", length,
 			(const void *)state->log);
-	if (length > persister->log_room) {
-		persister->log_room = 2 * length;
+	if (length > persister->log_cap) {
+		persister->log_cap = 2 * length;
 		free(persister->log);
-		persister->log = raft_calloc((size_t)persister->log_room, sizeof(struct entry));
+		persister->log = raft_calloc((size_t)persister->log_cap, sizeof(struct entry));
 	}
 	if (length > 0)
 		memmove(persister->log, state->log, (size_t)length * sizeof(struct entry));
@@ -228,7 +228,7 @@ struct cluster *cluster_new(const struct setting *setting)
 {
 	struct cluster *c = raft_calloc(1, sizeof(*c));
 
-	assert(setting->servers <= MOST_SERVERS);
+	assert(setting->servers <= MAX_SERVERS);
 	c->is = *setting;
 	c->count = setting->servers;
 	c->server = raft_calloc((size_t)c->count + 1, sizeof(*c->server));

@@ -16,7 +16,7 @@
 #include "lab/tester/running.h"
 #include "raft/simulation/network.h"
 
-#define MOST_SERVERS 7
+#define MAX_SERVERS 7
 
 struct command {
 	long value;
@@ -39,7 +39,7 @@ struct snapshot {
 struct persister {
 	struct persistent_state state;
 	struct entry *log; /* the array that state.log points to */
-	int log_room;
+	int log_cap;
 	bool changed; /* since record.c last checked */
 };
 
@@ -74,14 +74,14 @@ struct server {
 	struct replica *replica; /* belongs to the application */
 
 	/* Used only while the run is recorded. */
-	struct persister before; /* the disk before the current function began */
-	struct conduct *conduct; /* referee.c */
-	struct commits *commits; /* commits.c */
+	struct persister before;           /* the disk before the current function began */
+	struct server_state *server_state; /* referee.c */
+	struct commits *commits;           /* commits.c */
 };
 
 /* The configuration of a cluster. Each test has one. */
 struct setting {
-	int servers; /* MOST_SERVERS at most */
+	int servers; /* MAX_SERVERS at most */
 	bool unreliable;
 	bool saves;     /* servers must persist their state: from 3C on */
 	bool snapshots; /* services make a snapshot every SNAPSHOT_INTERVAL entries */

@@ -19,11 +19,11 @@ struct commits {
 
 	/* While it leads a term. */
 	int leads_in;
-	int terms;                       /* the number of terms that it has led */
-	int told[MOST_SERVERS + 1];      /* the last index that a follower acknowledged */
-	bool answered[MOST_SERVERS + 1]; /* the follower has answered at least once */
-	bool refused[MOST_SERVERS + 1];  /* the follower's latest answer was a refusal */
-	int first_own, last_sent;        /* entries sent: the first of its own term, and the last */
+	int terms;                      /* the number of terms that it has led */
+	int told[MAX_SERVERS + 1];      /* the last index that a follower acknowledged */
+	bool answered[MAX_SERVERS + 1]; /* the follower has answered at least once */
+	bool refused[MAX_SERVERS + 1];  /* the follower's latest answer was a refusal */
+	int first_own, last_sent;       /* entries sent: the first of its own term, and the last */
 };
 
 static int max(int a, int b)

@@ -10,4 +10,4 @@ static const struct part parts[] = {{"3A", tests_3a}, {"3A", direct_3a}, {"3B", 
 
 const struct course course = {"figure2.c", COURSE_C, parts,
 	{"the first rule of the figure that this run breaks", "此运行最先违反的规则"},
-	.ops = &clusters_world};
+	.ops = &cluster_tester_ops};

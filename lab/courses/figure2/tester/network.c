@@ -9,16 +9,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LOST 100           /* per thousand */
-#define SHORT_DELAY 27     /* ms */
-#define LATE_ANSWERS 667   /* per thousand, with long reordering */
-#define LATE_CALLS 100     /* per thousand, with long reordering */
-#define FEW_LATE_CALLS 50  /* per thousand, in other unreliable networks */
-#define LATE_AT_LEAST 200  /* ms */
-#define LATE_AT_MOST 2000L /* ms more */
+#define LOST 100             /* per thousand */
+#define SHORT_DELAY 27       /* ms */
+#define LATE_ANSWERS 667     /* per thousand, with long reordering */
+#define LATE_CALLS 100       /* per thousand, with long reordering */
+#define FEW_LATE_CALLS 50    /* per thousand, in other unreliable networks */
+#define LATE_MIN_MS 200      /* ms */
+#define LATE_SPREAD_MS 2000L /* ms more */
 
 /* A test that makes more calls than this fails. */
-#define MOST_CALLS 300000L
+#define MAX_CALLS 300000L
 
 #define HEADER 16 /* bytes */
 /* A pointer counts as 8 bytes, so that sizes are the same on all machines. */
@@ -37,8 +37,8 @@ static long late(long of_a_thousand)
 {
 	if (of_a_thousand == 0 || !chance_permille(CHANCE_NETWORK, of_a_thousand))
 		return 0;
-	return (LATE_AT_LEAST + chance_below(CHANCE_NETWORK,
-					1 + chance_below(CHANCE_NETWORK, LATE_AT_MOST))) *
+	return (LATE_MIN_MS + chance_below(CHANCE_NETWORK,
+				      1 + chance_below(CHANCE_NETWORK, LATE_SPREAD_MS))) *
 	       MS;
 }
 
@@ -150,7 +150,7 @@ static void call_arrives(void *what, bool lost)
 	struct cluster *c = call->from->cluster;
 	long delay;
 
-	if (lost || !raft_network_is_current(&c->net, call->from->id, call->from_life)) {
+	if (lost || !raft_network_is_current(&c->net, call->from->id, call->from_incarnation)) {
 		record_loss(call, call->message, "down");
 		free(call);
 		return;
@@ -168,11 +168,11 @@ static void send(struct call *call, long bytes)
 	struct cluster *c = call->from->cluster;
 
 	c->bytes += bytes;
-	if (++c->calls > MOST_CALLS)
+	if (++c->calls > MAX_CALLS)
 		fail("the servers have made %ld calls and don't stop: does each answer cause "
 		     "a new call?",
 			"服务器已发出 %ld 次调用，仍未停止：是否每个应答都引发新的调用？",
-			MOST_CALLS);
+			MAX_CALLS);
 	if (c->is.by_hand) {
 		call->older = c->held;
 		c->held = call;
@@ -215,7 +215,7 @@ static struct call *new_call(struct peers *peers, int peer, enum call_kind kind,
 	call->kind = kind;
 	call->from = from;
 	call->to = &from->cluster->server[peer];
-	call->from_life = from->host->incarnation;
+	call->from_incarnation = from->host->incarnation;
 	call->message = call->answer = -1;
 	return call;
 }

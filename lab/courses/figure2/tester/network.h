@@ -16,7 +16,7 @@
 struct call {
 	enum call_kind { REQUEST_VOTE, APPEND_ENTRIES, INSTALL_SNAPSHOT } kind;
 	struct server *from, *to;
-	unsigned from_life; /* when the sender crashes, its calls in transit are lost */
+	unsigned from_incarnation; /* when the sender crashes, its calls in transit are lost */
 	union {
 		struct {
 			int term; /* the first field of all arguments */

@@ -28,7 +28,7 @@ static struct seen *seen(const struct server *s)
 	return &s->cluster->record->seen[s->id];
 }
 
-static struct view look(struct server *s)
+static struct view view_of(struct server *s)
 {
 	const struct persistent_state *disk = &s->disk.state;
 	const struct seen *before = seen(s);
@@ -64,7 +64,7 @@ static struct event *begin(const struct server *s, const char *kind)
 	struct record *record = s->cluster->record;
 
 	record->now = (struct event){
-		.server = s, .kind = kind, .message = -1, .wish = -1, .view = seen(s)->view};
+		.server = s, .kind = kind, .message = -1, .op = -1, .view = seen(s)->view};
 	record->notes.len = 0;
 	return &record->now;
 }
@@ -113,8 +113,8 @@ void record_begin(struct cluster *c)
 		return;
 	c->record = raft_calloc(1, sizeof(*c->record));
 	open_stream(&c->record->events);
-	open_stream(&c->record->story[0]);
-	open_stream(&c->record->story[1]);
+	open_stream(&c->record->narration[0]);
+	open_stream(&c->record->narration[1]);
 	for (int id = 1; id <= c->count; id++)
 		c->record->seen[id].view = (struct view){.role = 'F', .first = 1};
 }
@@ -145,7 +145,7 @@ static bool has_happened(const struct record *record)
 	bool is_dull = strcmp(e->kind, "tick") == 0 || strcmp(e->kind, "put") == 0 ||
 		       strcmp(e->kind, "apply") == 0;
 
-	return !is_dull || e->wish >= 0 || record->notes.len > 0 || e->log_from > 0 ||
+	return !is_dull || e->op >= 0 || record->notes.len > 0 || e->log_from > 0 ||
 	       (sent > 0 && record->messages.v[sent - 1].sent_in == record_now(record)) ||
 	       memcmp(&e->view, &seen(e->server)->view, sizeof(e->view)) != 0;
 }
@@ -155,11 +155,11 @@ static void note_applied(const struct cluster *c, int before)
 {
 	const struct record *record = c->record;
 
-	for (uint32_t i = record->wishes.len; i-- > 0 && record->now.view.applied > before;)
-		if (record->wishes.v[i].applied_in < 0 && record->wishes.v[i].command)
+	for (uint32_t i = record->ops.len; i-- > 0 && record->now.view.applied > before;)
+		if (record->ops.v[i].applied_in < 0 && record->ops.v[i].command)
 			for (int index = before + 1; index <= record->now.view.applied; index++)
-				if (safety_agreed(c, index) == record->wishes.v[i].command)
-					record->wishes.v[i].applied_in = record_now(record);
+				if (safety_agreed(c, index) == record->ops.v[i].command)
+					record->ops.v[i].applied_in = record_now(record);
 }
 
 void record_leave(struct server *s)
@@ -169,9 +169,9 @@ void record_leave(struct server *s)
 	if (!recording)
 		return;
 	referee_leave(s);
-	record->now.wish = submitting;
+	record->now.op = submitting;
 	submitting = -1;
-	record->now.view = look(s);
+	record->now.view = view_of(s);
 	if (s->disk.changed)
 		record->now.log_from = disk_log_change(&s->before.state, &s->disk.state);
 	s->disk.changed = false;
@@ -197,7 +197,7 @@ void record_crash(struct server *s)
 	if (!recording)
 		return;
 	seen(s)->asked_in = seen(s)->heard_in = 0;
-	begin(s, "crash")->view = look(s);
+	begin(s, "crash")->view = view_of(s);
 	end(s->cluster->record);
 }
 
@@ -219,35 +219,35 @@ void record_command(struct server *s, const struct command *command, bool taken)
 
 	if (!recording || !taken)
 		return;
-	LIST_ADD(record->wishes, (struct wish){command, s->id, record_now(record), -1,
-					 {1, false, "x", command->value}});
-	submitting = (int)record->wishes.len - 1;
+	LIST_ADD(record->ops, (struct op){command, s->id, record_now(record), -1,
+				      {1, false, "x", command->value}});
+	submitting = (int)record->ops.len - 1;
 }
 
-int record_wish(struct cluster *c, const struct client_wish *wish)
+int record_client_op(struct cluster *c, const struct client_op *op)
 {
-	struct wish wanted = {NULL, 1, 0, -1, *wish};
+	struct op wanted = {NULL, 1, 0, -1, *op};
 
 	if (!recording)
 		return -1;
 	wanted.asked_in = record_now(c->record);
-	wanted.of.key = strdup(wish->key);
+	wanted.of.key = strdup(op->key);
 	if (!wanted.of.key)
 		abort();
-	LIST_ADD(c->record->wishes, wanted);
-	return (int)c->record->wishes.len - 1;
+	LIST_ADD(c->record->ops, wanted);
+	return (int)c->record->ops.len - 1;
 }
 
-void record_fulfilled(struct cluster *c, int number, int server, long value)
+void record_client_answer(struct cluster *c, int number, int server, long value)
 {
-	struct wish *wish;
+	struct op *op;
 
 	if (!recording)
 		return;
-	wish = &c->record->wishes.v[number];
-	wish->server = server;
-	wish->applied_in = record_now(c->record);
-	wish->of.value = value;
+	op = &c->record->ops.v[number];
+	op->server = server;
+	op->applied_in = record_now(c->record);
+	op->of.value = value;
 }
 
 /* ---- Messages ---- */
@@ -336,7 +336,7 @@ void record_arrival(const struct call *call, int message)
 	}
 }
 
-void record_loss(const struct call *call, int message, const char *why)
+void record_loss(const struct call *call, int message, const char *reason)
 {
 	struct message *m;
 
@@ -344,7 +344,7 @@ void record_loss(const struct call *call, int message, const char *why)
 		return;
 	m = &call->from->cluster->record->messages.v[message];
 	m->arrived = clock_now();
-	m->lost = why;
+	m->lost = reason;
 }
 
 /* ---- Notes ---- */
@@ -371,10 +371,11 @@ void annotate_at(int line, const char *format, ...)
 	if (running.server)
 		LIST_ADD(running.cluster->record->notes, (struct note){line, text});
 	else
-		record_story(running.cluster, "client %d: %s", "客户端 %d：%s", running.id, text);
+		record_narration(
+			running.cluster, "client %d: %s", "客户端 %d：%s", running.id, text);
 }
 
-void record_story(struct cluster *c, const char *en, const char *zh, ...)
+void record_narration(struct cluster *c, const char *en, const char *zh, ...)
 {
 	const char *const format[] = {en, zh};
 
@@ -385,7 +386,7 @@ void record_story(struct cluster *c, const char *en, const char *zh, ...)
 		va_start(ap, zh);
 		text = make_text(format[language], ap);
 		va_end(ap);
-		timeline_story(c->record, language, text);
+		timeline_narration(c->record, language, text);
 		free(text);
 	}
 }

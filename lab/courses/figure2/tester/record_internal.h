@@ -38,7 +38,7 @@ struct event {
 	const struct server *server; /* NULL: no event is in progress */
 	const char *kind;            /* as in format.md */
 	const char *function;        /* the student's function; NULL: none */
-	int message, wish;           /* -1: none */
+	int message, op;             /* -1: none */
 	int peer;                    /* 0: none */
 	struct view view;            /* after the event */
 	int log_from;                /* the first index that changed; 0: none */
@@ -55,10 +55,10 @@ struct message {
 	bool refused;
 };
 
-struct wish {
+struct op {
 	const struct command *command;    /* NULL: a request of an application's client */
 	int server, asked_in, applied_in; /* -1: not yet */
-	struct client_wish of;
+	struct client_op of;
 };
 
 /* JSON text that grows during the run. */
@@ -71,15 +71,15 @@ struct stream {
 struct record {
 	struct event now;
 	LIST(struct note) notes; /* the notes of the current event */
-	struct stream events, story[2];
+	struct stream events, narration[2];
 	int n_events;
 	LIST(struct message) messages;
-	LIST(struct wish) wishes;
+	LIST(struct op) ops;
 	struct seen { /* the last known state of a server */
 		struct view view;
 		int asked_in; /* the last term in which it asked for votes */
 		int heard_in, heard_from;
-	} seen[MOST_SERVERS + 1]; /* by id */
+	} seen[MAX_SERVERS + 1]; /* by id */
 };
 
 /* record_now returns the number of the current event, or else of the last event. */
@@ -88,8 +88,8 @@ int record_now(const struct record *record);
 /* timeline_event writes the current event. */
 void timeline_event(struct record *record);
 
-/* timeline_story writes a line of the story in one language. */
-void timeline_story(struct record *record, int language, const char *text);
+/* timeline_narration writes a line of the narration in one language. */
+void timeline_narration(struct record *record, int language, const char *text);
 
 /* timeline_run writes the whole run, unless it has too many messages. broken_in is the first event
  * that broke a rule. */

@@ -12,7 +12,7 @@
 
 /* ---- The state of a server ---- */
 
-struct conduct {
+struct server_state {
 	/* Before the current function began. */
 	bool is_up, leads;
 	int term, snapshot;
@@ -21,11 +21,11 @@ struct conduct {
 
 	/* Its latest vote, as its messages show. */
 	int voted_in, voted_for;
-	unsigned voted_life;
+	unsigned voted_incarnation;
 
 	/* Its election timer. */
-	long begun;         /* when it started, or last started an election */
-	long patient_since; /* when it had to restart the timer; 0: never */
+	long begun;          /* when it started, or last started an election */
+	long timer_reset_at; /* when it had to restart the timer; 0: never */
 
 	/* The leader that called it last. The server may store that leader as its vote. This is
 	 * harmless, because the leader has already won. */
@@ -35,8 +35,8 @@ struct conduct {
 
 	/* As leader. */
 	long leads_since;
-	int calls_in;                  /* the term of its latest calls */
-	long called[MOST_SERVERS + 1]; /* its last call to each server in that term; 0: none */
+	int calls_in;                 /* the term of its latest calls */
+	long called[MAX_SERVERS + 1]; /* its last call to each server in that term; 0: none */
 
 	bool saves;     /* it has a log on its disk, so the student has reached 3C */
 	bool overruled; /* a leader may have replaced entries, and the server has not saved yet */
@@ -58,7 +58,7 @@ static struct {
 /* must_save reports whether the server's disk must show its current state. */
 static bool must_save(const struct server *s)
 {
-	return s->cluster->is.saves || s->conduct->saves;
+	return s->cluster->is.saves || s->server_state->saves;
 }
 
 /* ---- Loyalty ---- */
@@ -70,14 +70,14 @@ static bool must_save(const struct server *s)
 static long may_be_loyal_for = SECOND;
 static bool leaders_may_be_loyal = true;
 
-static bool may_be_loyal(const struct conduct *k)
+static bool may_be_loyal(const struct server_state *k)
 {
 	if (k->leads)
 		return leaders_may_be_loyal;
 	return k->heard > 0 && clock_now() - k->heard < may_be_loyal_for;
 }
 
-static void note_disloyal(const struct conduct *k)
+static void note_disloyal(const struct server_state *k)
 {
 	long proven = 3 * (clock_now() - k->heard) + 50 * MS;
 
@@ -89,7 +89,7 @@ static void note_disloyal(const struct conduct *k)
 
 /* ---- Calls that a server receives ---- */
 
-static void judge_grant(struct server *s, struct conduct *k, bool up_to_date)
+static void judge_grant(struct server *s, struct server_state *k, bool up_to_date)
 {
 	const struct request_vote_args *args = &call->args.request_vote;
 	bool leads = k->heard_in == args->term && k->heard_from == args->candidate_id;
@@ -100,7 +100,7 @@ static void judge_grant(struct server *s, struct conduct *k, bool up_to_date)
 			"Server %d is in term %d, but votes for server %d in term %d.",
 			"服务器 %d 处于任期 %d，却投票给服务器 %d（任期 %d）。", s->id, k->term,
 			args->candidate_id, args->term);
-	else if (twice && k->voted_life != s->host->incarnation)
+	else if (twice && k->voted_incarnation != s->host->incarnation)
 		breaks(STATE,
 			"Server %d votes for server %d in term %d, but it voted for server %d "
 			"before its restart.",
@@ -123,7 +123,7 @@ static void judge_grant(struct server *s, struct conduct *k, bool up_to_date)
 			args->candidate_id, args->last_log_index, args->last_log_term);
 }
 
-static void judge_vote(struct server *s, struct conduct *k)
+static void judge_vote(struct server *s, struct server_state *k)
 {
 	const struct request_vote_args *args = &call->args.request_vote;
 	int last_term = disk_log_term(&s->before.state, disk_log_last(&s->before.state));
@@ -132,14 +132,14 @@ static void judge_vote(struct server *s, struct conduct *k)
 				  args->last_log_index >= disk_log_last(&s->before.state));
 	bool free = k->voted_in < args->term || k->voted_for == args->candidate_id;
 	/* Before the first command, all logs are empty. */
-	bool knows_log = must_save(s) || s->cluster->record->wishes.len == 0;
+	bool knows_log = must_save(s) || s->cluster->record->ops.len == 0;
 
 	if (call->reply.request_vote.vote_granted) {
 		judge_grant(s, k, up_to_date);
 		k->voted_in = args->term;
 		k->voted_for = args->candidate_id;
-		k->voted_life = s->host->incarnation;
-		k->patient_since = clock_now();
+		k->voted_incarnation = s->host->incarnation;
+		k->timer_reset_at = clock_now();
 	} else if (args->term >= k->term && free && knows_log && up_to_date && !may_be_loyal(k) &&
 		   k->heard_in != args->term) {
 		breaks(REQUEST_VOTE_2,
@@ -151,9 +151,9 @@ static void judge_vote(struct server *s, struct conduct *k)
 }
 
 /* hears_leader notes a call from the leader of the term. */
-static void hears_leader(struct server *s, struct conduct *k, int term)
+static void hears_leader(struct server *s, struct server_state *k, int term)
 {
-	k->heard = k->patient_since = clock_now();
+	k->heard = k->timer_reset_at = clock_now();
 	k->heard_from = call->from->id;
 	k->heard_in = term;
 	k->stood = k->voted_in == term && k->voted_for == s->id;
@@ -198,7 +198,7 @@ static void judge_taken(struct server *s)
 			s->id, conflict, disk_log_last(now), last_new);
 }
 
-static void judge_entries(struct server *s, struct conduct *k)
+static void judge_entries(struct server *s, struct server_state *k)
 {
 	const struct append_entries_args *args = &call->args.append_entries;
 	bool success = call->reply.append_entries.success;
@@ -236,7 +236,7 @@ static void judge_entries(struct server *s, struct conduct *k)
 			s->id, args->prev_log_index, args->prev_log_term);
 }
 
-static void judge_snapshot(struct server *s, struct conduct *k)
+static void judge_snapshot(struct server *s, struct server_state *k)
 {
 	const struct install_snapshot_args *args = &call->args.install_snapshot;
 	const struct persistent_state *now = &s->disk.state;
@@ -282,7 +282,7 @@ static void judge_snapshot(struct server *s, struct conduct *k)
 /* ---- Applied entries ---- */
 
 /* judge_followers_commit checks a follower that applies more than its leader's calls allow. */
-static void judge_followers_commit(struct server *s, struct conduct *k, int index)
+static void judge_followers_commit(struct server *s, struct server_state *k, int index)
 {
 	const struct append_entries_args *args = &call->args.append_entries;
 	int last_new = args->prev_log_index + args->n_entries;
@@ -316,7 +316,7 @@ static void judge_what_is_applied(struct server *s, int index, const struct comm
 	const struct append_entries_args *args = &call->args.append_entries;
 	int i = index - args->prev_log_index - 1;
 
-	if (args->term >= s->conduct->term && i >= 0 && i < args->n_entries &&
+	if (args->term >= s->server_state->term && i >= 0 && i < args->n_entries &&
 		args->entries[i].command != command)
 		breaks(APPEND_ENTRIES_4,
 			"Server %d applies an entry %d that differs from the entry that it has "
@@ -336,7 +336,7 @@ void referee_apply(struct server *s, int index, const struct command *command)
 			s->service.last_applied);
 	if (index > commits_known(s, NULL)) {
 		if (is_sent)
-			judge_followers_commit(s, s->conduct, index);
+			judge_followers_commit(s, s->server_state, index);
 		else if (s->raft && server_get_state(s, &term))
 			commits_apply(s, index, term, is_answer ? call : NULL);
 		else
@@ -368,29 +368,29 @@ static const struct server *leader_of(const struct cluster *c, int term)
 	return NULL;
 }
 
-/* judge_patience checks the moment at which a server starts an election. */
-static void judge_patience(struct server *s, struct conduct *k)
+/* judge_election_timer checks the time at which a server starts an election. */
+static void judge_election_timer(struct server *s, struct server_state *k)
 {
 	/* The shortest wait so far before an election by a server that had received nothing.
 	 * Election timeouts are not much longer than this. If it is very short, early elections
 	 * prove nothing. If an election starts much earlier, the timer was not restarted. */
 	static long shortest = LONG_MAX;
-	long now = clock_now(), waited = now - k->patient_since;
+	long now = clock_now(), waited = now - k->timer_reset_at;
 	const struct server *leader = leader_of(s->cluster, k->term);
-	const struct conduct *l = leader ? leader->conduct : NULL;
+	const struct server_state *l = leader ? leader->server_state : NULL;
 	long called = l && l->calls_in == k->term ? l->called[s->id] : 0;
 
-	if (k->patient_since <= k->begun) {
+	if (k->timer_reset_at <= k->begun) {
 		if (now - k->begun < shortest)
 			shortest = now - k->begun;
 	} else if (waited < TOO_SOON && shortest >= TOO_SOON) {
-		breaks(k->stood && k->heard == k->patient_since ? CANDIDATES_3 : FOLLOWERS_2,
+		breaks(k->stood && k->heard == k->timer_reset_at ? CANDIDATES_3 : FOLLOWERS_2,
 			"Server %d starts an election only %ld ms after it received a leader's "
 			"call or granted a vote.",
 			"服务器 %d 在收到领导者的调用或投出选票后仅 %ld ms 就发起选举。", s->id,
 			waited / MS);
 	} else if (l && (waited >= shortest / 2 || shortest < TOO_SOON) &&
-		   (called ? called <= k->patient_since : now - l->leads_since > TOO_SOON)) {
+		   (called ? called <= k->timer_reset_at : now - l->leads_since > TOO_SOON)) {
 		breaks(LEADERS_1,
 			"Server %d, leader of term %d, has not called server %d for %ld ms, so "
 			"that server starts an election.",
@@ -403,7 +403,7 @@ static void judge_patience(struct server *s, struct conduct *k)
 }
 
 static void judge_candidate(
-	struct server *s, struct conduct *k, const struct request_vote_args *args)
+	struct server *s, struct server_state *k, const struct request_vote_args *args)
 {
 	const struct persistent_state *log = &s->disk.state;
 	int last_term = disk_log_term(log, disk_log_last(log));
@@ -415,7 +415,7 @@ static void judge_candidate(
 			"Server %d starts an election in term %d, which is not a new term for it.",
 			"服务器 %d 在任期 %d 发起选举，但这对它来说不是新任期。", s->id,
 			args->term);
-	judge_patience(s, k);
+	judge_election_timer(s, k);
 	if (must_save(s) &&
 		(args->last_log_index != disk_log_last(log) || args->last_log_term != last_term))
 		breaks(args->last_log_index > disk_log_last(log) &&
@@ -431,7 +431,7 @@ static void judge_candidate(
 			last_term);
 	k->voted_in = args->term;
 	k->voted_for = s->id;
-	k->voted_life = s->host->incarnation;
+	k->voted_incarnation = s->host->incarnation;
 }
 
 static void judge_victory(struct server *s, int term)
@@ -502,7 +502,7 @@ static void judge_leaders_call(struct server *s, const struct call *c)
 void referee_call(const struct call *c)
 {
 	struct server *s = c->from;
-	struct conduct *k = s->conduct;
+	struct server_state *k = s->server_state;
 	int term = c->args.any.term, its_term;
 
 	if (c->kind == REQUEST_VOTE) {
@@ -532,11 +532,11 @@ void referee_arrival(const struct call *c, bool answer)
 
 void referee_enter(struct server *s)
 {
-	struct conduct *k;
+	struct server_state *k;
 
-	if (!s->conduct)
-		s->conduct = raft_calloc(1, sizeof(*s->conduct));
-	k = s->conduct;
+	if (!s->server_state)
+		s->server_state = raft_calloc(1, sizeof(*s->server_state));
+	k = s->server_state;
 	k->is_up = s->raft;
 	k->term = 0;
 	k->leads = s->raft && server_get_state(s, &k->term);
@@ -552,7 +552,7 @@ void referee_enter(struct server *s)
 		commits_answer(s, call, k->term);
 }
 
-static void judge_term(struct server *s, struct conduct *k, int term, bool leads)
+static void judge_term(struct server *s, struct server_state *k, int term, bool leads)
 {
 	static const struct rule *const refusal[] = {
 		[REQUEST_VOTE] = REQUEST_VOTE_1,
@@ -588,7 +588,7 @@ static void judge_term(struct server *s, struct conduct *k, int term, bool leads
 }
 
 /* judge_disk checks that votes and entries stay on the disk, unless a leader replaces them. */
-static void judge_disk(struct server *s, struct conduct *k)
+static void judge_disk(struct server *s, struct server_state *k)
 {
 	const struct persistent_state *disk = &s->disk.state;
 	const struct persistent_state *now = &s->disk.state;
@@ -621,7 +621,7 @@ static void judge_disk(struct server *s, struct conduct *k)
 
 void referee_leave(struct server *s)
 {
-	struct conduct *k = s->conduct;
+	struct server_state *k = s->server_state;
 	int term = 0;
 	bool leads = s->raft && server_get_state(s, &term);
 

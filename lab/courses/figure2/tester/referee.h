@@ -4,7 +4,7 @@
  *
  * It sees the servers only from outside: their messages, their disks, the entries that they apply,
  * and whether they believe that they lead. So it misses some mistakes. The referee never fails a
- * test. For a failed test, it shows where the trouble may have begun. For a passed test, it shows
+ * test. For a failed test, it shows where the fault may have begun. For a passed test, it shows
  * what may go wrong with another seed.
  */
 #ifndef FIGURE2_REFEREE_H

@@ -11,8 +11,8 @@ struct safety {
 	/* The votes that each server has received, in the latest term in which it received any. */
 	struct votes {
 		int term;
-		bool from[MOST_SERVERS + 1];
-	} votes[MOST_SERVERS + 1];
+		bool from[MAX_SERVERS + 1];
+	} votes[MAX_SERVERS + 1];
 
 	int *leader_of; /* by term */
 	int terms;
@@ -30,15 +30,15 @@ struct safety *safety_new(void)
 }
 
 /* grow makes room for element i in an array. New elements are 0. */
-static void *grow(void *array, int *room, int i, size_t size)
+static void *grow(void *array, int *cap, int i, size_t size)
 {
 	int more = 2 * i + 64;
 
-	if (i < *room)
+	if (i < *cap)
 		return array;
 	array = raft_realloc(array, (size_t)more * size);
-	memset((char *)array + (size_t)*room * size, 0, (size_t)(more - *room) * size);
-	*room = more;
+	memset((char *)array + (size_t)*cap * size, 0, (size_t)(more - *cap) * size);
+	*cap = more;
 	return array;
 }
 

@@ -18,7 +18,7 @@ static void initial_election(void)
 	/* Nothing fails, so nothing changes. */
 	pass_time(2 * ELECTION_TIMEOUT);
 	if (check_terms() != term)
-		story("The term has changed, though nothing has failed",
+		narrate("The term has changed, though nothing has failed",
 			"没有任何故障，任期却变了");
 	check_one_leader();
 }

@@ -142,7 +142,7 @@ static bool settled(int term)
 
 		server_get_state(&cluster->server[id], &now);
 		if (now != term) {
-			story("The term has changed, so the test tries again",
+			narrate("The term has changed, so the test tries again",
 				"任期变了，测试重试");
 			return false;
 		}
@@ -311,7 +311,7 @@ static void stubborn_candidate(void)
 	agree(any_command(), 3);
 	away = check_one_leader();
 	cluster_disconnect(away);
-	story("Every 20 ms, a candidate with an empty log asks for votes",
+	narrate("Every 20 ms, a candidate with an empty log asks for votes",
 		"日志为空的候选人每 20 毫秒请求一次投票");
 	for (long began = clock_now(); clock_now() < began + 5 * SECOND; pass_time(20 * MS))
 		for (int i = 1; i <= 2; i++) {
@@ -406,12 +406,12 @@ static void heartbeat(void)
 			.leader_commit = 4}};
 
 	server_get_state(call.from, &call.args.append_entries.term);
-	story("Server %d receives a heartbeat: only entry 1 is known to match the leader's log",
+	narrate("Server %d receives a heartbeat: only entry 1 is known to match the leader's log",
 		"服务器 %d 收到心跳：只能确定条目 1 与领导者的日志匹配", old);
 	network_give(&call);
 
-	story("The server receives more heartbeats, with prevLogIndex 1000, and should refuse "
-	      "them",
+	narrate("The server receives more heartbeats, with prevLogIndex 1000, and should refuse "
+		"them",
 		"该服务器又收到 prevLogIndex 为 1000 的心跳，应当拒绝");
 	call.args.append_entries.prev_log_index = 1000;
 	for (int i = 0; i < 40; i++) {
@@ -445,8 +445,8 @@ static void late_call(void)
 	index = agree(any_command(), 2);
 
 	cluster_disconnect(leader);
-	story("A call that was sent long ago reaches server %d", "很久以前发出的调用到达服务器 %d",
-		after(leader, 1));
+	narrate("A call that was sent long ago reaches server %d",
+		"很久以前发出的调用到达服务器 %d", after(leader, 1));
 	network_deliver(&cluster->server[after(leader, 1)]);
 	pass_time(2 * MS);
 	cluster_connect(after(leader, 2));

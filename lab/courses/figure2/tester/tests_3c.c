@@ -262,7 +262,7 @@ struct client {
 	int index; /* 0: no leader has accepted the command */
 	int looked;
 	const struct command **seen;
-	int n_seen, room;
+	int n_seen, cap;
 	bool ended;
 };
 
@@ -270,9 +270,9 @@ static bool churning;
 
 static void remember(struct client *c)
 {
-	if (c->n_seen == c->room) {
-		c->room = 2 * c->room + 16;
-		c->seen = realloc(c->seen, (size_t)c->room * sizeof(*c->seen));
+	if (c->n_seen == c->cap) {
+		c->cap = 2 * c->cap + 16;
+		c->seen = realloc(c->seen, (size_t)c->cap * sizeof(*c->seen));
 		if (!c->seen)
 			abort();
 	}
@@ -312,7 +312,7 @@ static void live(void *what)
 	}
 }
 
-static void trouble(void)
+static void inject_faults(void)
 {
 	if (any(1000) < 200)
 		cluster_disconnect(1 + any(5));
@@ -349,7 +349,7 @@ static void churn(void)
 	for (int i = 0; i < 3; i++)
 		live(&clients[i]);
 	for (int round = 0; round < 20; round++) {
-		trouble();
+		inject_faults();
 		pass_time(ELECTION_TIMEOUT * 7 / 10);
 	}
 

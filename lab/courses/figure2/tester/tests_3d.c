@@ -6,7 +6,7 @@
 
 #include <stddef.h>
 
-#define MOST_LOG_BYTES 2000
+#define MAX_LOG_BYTES 2000
 
 /* log_bytes returns the size of the largest log on any disk. */
 static long log_bytes(void)
@@ -60,7 +60,7 @@ static void snapshots(int rounds, void (*away)(int id), void (*back)(int id))
 		}
 		start_some(sender, commands);
 		agree(any_command(), away ? 2 : 3);
-		if (log_bytes() >= MOST_LOG_BYTES)
+		if (log_bytes() >= MAX_LOG_BYTES)
 			fail("a log takes %ld bytes, though there is a snapshot every %d entries",
 				"日志占用 %ld 字节，而每 %d 项就有一个快照", log_bytes(),
 				SNAPSHOT_INTERVAL);

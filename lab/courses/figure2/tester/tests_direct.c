@@ -13,8 +13,8 @@
 
 #define OTHER_LEADER 4
 #define LONGEST_LOG 10
-#define PATIENCE 500 /* ticks: the five seconds that an election may take */
-#define SOON 15      /* ticks: enough to apply entries, and less than any election timeout */
+#define ELECTION_TICKS_MAX 500 /* the five seconds that an election may take */
+#define SOON 15 /* ticks: enough to apply entries, and less than any election timeout */
 
 #define ONE (&cluster->server[1])
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
@@ -96,7 +96,8 @@ static void tick(void)
 /* A server may apply entries with a later tick. */
 static void expect_applied(const struct rule *rule, int index)
 {
-	for (int i = 0; i < SOON || (i < PATIENCE && ONE->service.last_applied < index); i++)
+	for (int i = 0; i < SOON || (i < ELECTION_TICKS_MAX && ONE->service.last_applied < index);
+		i++)
 		tick();
 	expect(rule, "lastApplied", index, ONE->service.last_applied);
 }
@@ -108,7 +109,7 @@ static struct call *next_call(const struct call *since, int peer, enum call_kind
 	static const char *const name[] = {
 		"call_request_vote", "call_append_entries", "call_install_snapshot"};
 
-	for (int i = 0; i < PATIENCE; i++, tick())
+	for (int i = 0; i < ELECTION_TICKS_MAX; i++, tick())
 		for (struct call *call = cluster->held; call != since; call = call->older)
 			if (call->from == ONE && call->to->id == peer && call->kind == kind)
 				return call;
@@ -276,7 +277,7 @@ static struct call *bring(int peer, int index)
 {
 	const struct call *since = NULL;
 
-	for (int i = 0; i < PATIENCE; i++) {
+	for (int i = 0; i < ELECTION_TICKS_MAX; i++) {
 		struct call *call = next_call(since, peer, APPEND_ENTRIES);
 		const struct append_entries_args *args = &call->args.append_entries;
 
@@ -328,7 +329,7 @@ static void follow(int term, const char *log, int commit)
 
 /* A candidate's requests for votes, by peer. */
 struct requests {
-	struct call *to[MOST_SERVERS + 1];
+	struct call *to[MAX_SERVERS + 1];
 };
 
 /* campaign waits until server 1 starts an election. Some servers ignore candidates while they have
@@ -339,7 +340,7 @@ static struct requests campaign(void)
 	struct requests requests;
 	int term = term_now() + 1;
 
-	for (int i = 0; i < PATIENCE && term_now() < term; i++) {
+	for (int i = 0; i < ELECTION_TICKS_MAX && term_now() < term; i++) {
 		since = cluster->held;
 		tick();
 	}
@@ -531,7 +532,7 @@ static void timer(void)
 	follow(2, "", 0);
 	campaign();
 	given("grants a vote every 100 ms", "每 100 毫秒投出一票");
-	for (int term = 4; term < 4 + PATIENCE / 10; term++) {
+	for (int term = 4; term < 4 + ELECTION_TICKS_MAX / 10; term++) {
 		request_vote(term, 2, 0, 0);
 		for (int i = 0; i < 10; i++)
 			tick();
@@ -539,7 +540,7 @@ static void timer(void)
 	}
 
 	follow(3, "", 0);
-	for (int i = 0; i < PATIENCE && term_now() == 3; i++) {
+	for (int i = 0; i < ELECTION_TICKS_MAX && term_now() == 3; i++) {
 		heartbeat(2);
 		request_vote(2, 2, 0, 0);
 		tick();
@@ -830,7 +831,7 @@ static void snapshot(void)
 	given("leads in term 5, with a snapshot up to entry 3 of term 3. Server 4 has no entries",
 		"是任期 5 的领导者，快照止于任期 3 的条目 3。服务器 4 没有任何条目");
 	call = NULL;
-	for (int i = 0; i < PATIENCE && !call; i++) {
+	for (int i = 0; i < ELECTION_TICKS_MAX && !call; i++) {
 		struct call *sent = cluster->held;
 
 		cluster->held = NULL;
@@ -867,12 +868,12 @@ static void install_snapshot(void)
 
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		int index = cases[i].index, term = cases[i].term;
-		bool is_news = index > 4 || term != 3;
+		bool must_install = index > 4 || term != 3;
 
 		follow(4, "2233", 1);
 		expect(ALL_2, "reply->term", 5, install(5, index, term).term);
 		expect_state(ALL_2, 5, false);
-		if (!is_news) { /* the follower may keep its entries instead of the snapshot */
+		if (!must_install) { /* the follower may keep its entries instead of the snapshot */
 			expect_log(INSTALL_SNAPSHOT_7, "2233");
 			continue;
 		}
@@ -901,7 +902,7 @@ static void install_snapshot(void)
 
 	follow(4, "", 0);
 	given("receives its leader's snapshot every 100 ms", "每 100 毫秒收到一次领导者的快照");
-	for (int i = 0; i < PATIENCE; i++, tick())
+	for (int i = 0; i < ELECTION_TICKS_MAX; i++, tick())
 		if (i % 10 == 0)
 			install(4, 2, 2);
 	expect_state(FOLLOWERS_2, 4, false);

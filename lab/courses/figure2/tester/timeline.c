@@ -10,7 +10,7 @@
 #include <string.h>
 
 /* A browser can't draw a run with more messages. */
-#define MOST_MESSAGES 100000
+#define MAX_MESSAGES 100000
 
 /* ---- During the run ---- */
 
@@ -85,8 +85,8 @@ void timeline_event(struct record *record)
 		json_number_at(j, "m", (uint64_t)e->message);
 	if (e->peer)
 		json_number_at(j, "p", (uint64_t)e->peer);
-	if (e->wish >= 0)
-		json_number_at(j, "o", (uint64_t)e->wish);
+	if (e->op >= 0)
+		json_number_at(j, "o", (uint64_t)e->op);
 	if (e->function)
 		json_text_at(j, "x", e->function);
 	view(j, e, &record->seen[e->server->id].view);
@@ -104,9 +104,9 @@ void timeline_event(struct record *record)
 	json_end(j, '}');
 }
 
-void timeline_story(struct record *record, int language, const char *text)
+void timeline_narration(struct record *record, int language, const char *text)
 {
-	struct json *j = &record->story[language].json;
+	struct json *j = &record->narration[language].json;
 
 	json_begin(j, '{');
 	json_number_at(j, "e", (uint64_t)record_now(record));
@@ -164,11 +164,11 @@ static void messages(struct json *j, const struct record *record)
 	json_end(j, ']');
 }
 
-static void wishes(struct json *j, const struct record *record)
+static void ops(struct json *j, const struct record *record)
 {
 	json_begin_at(j, "ops", '[');
-	for (uint32_t i = 0; i < record->wishes.len; i++) {
-		const struct wish *w = &record->wishes.v[i];
+	for (uint32_t i = 0; i < record->ops.len; i++) {
+		const struct op *w = &record->ops.v[i];
 
 		json_line(j);
 		json_begin(j, '{');
@@ -228,7 +228,7 @@ bool timeline_run(const struct timeline *page, const struct cluster *c, int brok
 	struct json j = json_to_file(out);
 	char seed[24];
 
-	if (record->messages.len > MOST_MESSAGES)
+	if (record->messages.len > MAX_MESSAGES)
 		return false;
 	timeline_page_begin(out);
 	json_begin(&j, '{');
@@ -247,10 +247,10 @@ bool timeline_run(const struct timeline *page, const struct cluster *c, int brok
 	json_number_at(&j, "end", (uint64_t)clock_now());
 	stream_at(&j, "events", &record->events);
 	messages(&j, record);
-	wishes(&j, record);
+	ops(&j, record);
 	json_begin_at(&j, "story", '{');
-	stream_at(&j, "en", &record->story[0]);
-	stream_at(&j, "zh", &record->story[1]);
+	stream_at(&j, "en", &record->narration[0]);
+	stream_at(&j, "zh", &record->narration[1]);
 	json_end(&j, '}');
 	failure(&j, record, page->play->test);
 	if (verdict->rule)

@@ -6,15 +6,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct visit visit_now(void)
+struct invocation invocation_now(void)
 {
-	return (struct visit){running.number, clock_now(), running.function};
+	return (struct invocation){running.number, clock_now(), running.function};
 }
 
-void debug_in(struct visit visit)
+void debug_in(struct invocation invocation)
 {
-	running.number = visit.number;
-	running.last = visit.function;
+	running.number = invocation.number;
+	running.last = invocation.function;
 }
 
 struct bytes keep(struct bytes bytes)
@@ -31,7 +31,7 @@ static struct caller *caller_new(struct server *to, struct bytes request)
 	struct caller *caller = raft_calloc(1, sizeof(*caller));
 
 	caller->server = to;
-	caller->life = to->host->incarnation;
+	caller->incarnation = to->host->incarnation;
 	caller->request = keep(request);
 	caller->since = clock_now();
 	return caller;

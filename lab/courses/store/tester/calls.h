@@ -9,36 +9,36 @@
 #include "lab/courses/figure2/tester/checks.h"
 
 /* A call of one of the student's functions. */
-struct visit {
+struct invocation {
 	unsigned long number;
 	long at;
 	const char *function;
 };
 
-/* visit_now returns the call that is running. debug_in makes the gdb command of the next failure
- * stop in that call. */
-struct visit visit_now(void);
-void debug_in(struct visit visit);
+/* invocation_now returns the call that is running. debug_in makes the gdb command of the next
+ * failure stop in that call. */
+struct invocation invocation_now(void);
+void debug_in(struct invocation invocation);
 
 /* A call that waits for answer() or refuse(). It is never freed, because a command in a log may
  * point to it. */
 struct caller {
-	struct server *server; /* the called server; `life` is its life at the time of the call */
-	unsigned life;
+	struct server *server; /* the called server; and its incarnation at the time of the call */
+	unsigned incarnation;
 	struct bytes request;
 	struct client *client; /* NULL: the test itself */
 	int number;            /* counts the calls of this client */
 
 	enum { ON_ITS_WAY, WAITS, ANSWERED, REFUSED, LOST } end;
 	long since;
-	struct visit submitted, executed; /* its rsm_submit() and rsm_apply() at that server */
-	int term;                         /* of the server at rsm_submit(); 0: not the leader */
+	struct invocation submitted, executed; /* its rsm_submit() and rsm_apply() at that server */
+	int term; /* of the server at rsm_submit(); 0: not the leader */
 
 	/* The execution of the request by the state machines. */
 	int done;             /* how many machines have executed it */
 	bool done_here;       /* the called server has executed it, without a restart since */
 	struct bytes outcome; /* the result, which is the same on all servers */
-	int wish;             /* the number of the client's request that this call is for */
+	int op;               /* the number of the client's request that this call is for */
 	struct caller *next;  /* the previous call of any client */
 };
 

@@ -17,7 +17,7 @@
 void client_note(struct client *client)
 {
 	if (!strstr(running.function, "_tick"))
-		client->last = visit_now();
+		client->last = invocation_now();
 }
 
 static void tick(void *what)
@@ -42,7 +42,7 @@ struct client *client_without_clerk(void)
 
 	client->id = ++last;
 	client->cluster = cluster;
-	for (int id = 1; id <= MOST_SERVERS; id++)
+	for (int id = 1; id <= MAX_SERVERS; id++)
 		client->reaches[id] = true;
 	clock_plan(TICK - clock_now() % TICK, tick, client);
 	return client;
@@ -71,7 +71,7 @@ void client_wants_lock(struct client *client, const char *key)
 
 void client_begins(struct client *client, const struct request *request)
 {
-	struct client_wish wish = {
+	struct client_op op = {
 		client->id, request->op == GET, request->key, strtol(request->value, NULL, 10)};
 
 	if (client->waits)
@@ -80,9 +80,9 @@ void client_begins(struct client *client, const struct request *request)
 	client->request = *request;
 	client->waits = true;
 	client->since = clock_now();
-	client->wishes++;
+	client->n_ops++;
 	client->earlier_calls = client->calls;
-	client->recorded = record_wish(client->cluster, &wish);
+	client->recorded = record_client_op(client->cluster, &op);
 }
 
 void client_ask(struct client *client, const struct request *request)
@@ -99,7 +99,7 @@ const struct reply *client_wait(struct client *client)
 	while (client->waits && clock_now() - client->since < LONGEST_WAIT)
 		pass_time(MS);
 	if (client->waits)
-		client_is_owed(client);
+		client_fail_if_pending(client);
 	if (client->waits)
 		violates(CLERK_3, "client %d has no reply to %s %s after one minute",
 			"客户端 %d 等待 %s %s，一分钟后仍没有应答", client->id,
@@ -158,14 +158,14 @@ int call_server(struct client *client, int server, const struct request *request
 		fail("client %d calls server %d, but the servers are numbered 1 to %d",
 			"客户端 %d 调用服务器 %d：服务器的编号为 1 到 %d", client->id, server,
 			client->servers);
-	if (client->talk)
-		return talk_sends(client, server, request);
+	if (client->mock)
+		return mock_sends(client, server, request);
 	server = (server - 1 + client->turn) % c->count + 1;
 	client->calls++;
 	if (!client->reaches[server])
 		return client->calls;
 	caller = call_new(client, client->calls, &c->server[server], request);
-	caller->wish = client->wishes;
+	caller->op = client->n_ops;
 	caller->next = latest;
 	latest = caller;
 	return client->calls;
@@ -191,7 +191,7 @@ static const struct caller *next_call(const struct client *client, const struct 
 	for (; c && c->since >= client->since; c = c->next) {
 		const struct request *request = c->request.at;
 
-		if (c->client == client && c->wish == client->wishes)
+		if (c->client == client && c->op == client->n_ops)
 			return c;
 		if (c->client->owner == client && request->op == client->request.op &&
 			strcmp(request->key, client->request.key) == 0)
@@ -270,7 +270,8 @@ void client_ends(struct client *client, const struct reply *reply)
 	client->waits = false;
 	if (!client->is_aside)
 		history_add(client);
-	record_fulfilled(client->cluster, client->recorded, client->answered ? client->answered : 1,
+	record_client_answer(client->cluster, client->recorded,
+		client->answered ? client->answered : 1,
 		client->request.op == GET ? strtol(reply->value, NULL, 10)
 					  : strtol(client->request.value, NULL, 10));
 	clock_plan(0, goes_on, client);
@@ -278,16 +279,16 @@ void client_ends(struct client *client, const struct reply *reply)
 
 void clerk_done(struct client *client, const struct reply *reply)
 {
-	if (client->talk)
-		talk_ends(client, "clerk_done", reply);
+	if (client->mock)
+		mock_ends(client, "clerk_done", reply);
 	else
 		client_ends(client, reply);
 }
 
 void ask_clerk(struct client *client, const struct request *request)
 {
-	if (client->talk)
-		talk_sends(client, 0, request);
+	if (client->mock)
+		mock_sends(client, 0, request);
 	else
 		WITHIN(running, client_ask(client, request));
 }

@@ -8,7 +8,7 @@
 
 #include "calls.h"
 
-#define MOST_GROUPS 9
+#define MAX_GROUPS 9
 #define LONGEST_WAIT (60 * SECOND) /* for the reply to one request */
 
 struct client {
@@ -16,17 +16,17 @@ struct client {
 	struct cluster *cluster; /* the servers that it calls */
 	struct clerk *clerk;
 	struct lock *lock; /* NULL: it has none */
-	bool reaches[MOST_SERVERS + 1];
-	int servers;       /* the number that its clerk was given */
-	int turn;          /* its clerk's server 1 is server 1 + turn */
-	struct talk *talk; /* not NULL: it talks only to the test (unit.h) */
-	struct visit last; /* the last call of its code, not counting ticks */
+	bool reaches[MAX_SERVERS + 1];
+	int servers;            /* the number that its clerk was given */
+	int turn;               /* its clerk's server 1 is server 1 + turn */
+	struct mock *mock;      /* not NULL: the test mocks its servers (unit.h) */
+	struct invocation last; /* the last call of its code, not counting ticks */
 
 	/* A client of shards has a helper client for each group, group 0 included. */
-	struct client *of_group[MOST_GROUPS + 1]; /* made at the first request to the group */
-	struct client *owner;                     /* of a helper: its client; else NULL */
-	bool is_aside;                            /* its replies are not in the history */
-	bool is_gone;                             /* abandoned: it gets no ticks or replies */
+	struct client *of_group[MAX_GROUPS + 1]; /* made at the first request to the group */
+	struct client *owner;                    /* of a helper: its client; else NULL */
+	bool is_aside;                           /* its replies are not in the history */
+	bool is_gone;                            /* abandoned: it gets no ticks or replies */
 	struct shard_clerk *shard_clerk;
 	struct controller *controller;
 	const struct config *must_post; /* before controller_done(); NULL: it may be too late */
@@ -36,7 +36,7 @@ struct client {
 	struct reply reply;
 	bool waits;
 	long since;
-	int wishes;          /* the number of requests so far */
+	int n_ops;           /* the number of requests so far */
 	int recorded;        /* the number of the current request in the record */
 	int calls, answered; /* the number of calls; the server that replied last */
 	int earlier_calls;   /* the number of calls before the current request */

@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct cluster *group[MOST_GROUPS + 1];
+struct cluster *group[MAX_GROUPS + 1];
 
 /* ---- Groups ---- */
 
@@ -44,11 +44,11 @@ void ask_group(struct client *client, int g, const struct request *request)
 {
 	int turn = 0;
 
-	if (client->talk) {
-		talk_sends(client, g, request);
+	if (client->mock) {
+		mock_sends(client, g, request);
 		return;
 	}
-	if (g < 0 || g > MOST_GROUPS || !group[g])
+	if (g < 0 || g > MAX_GROUPS || !group[g])
 		fail("client %d asks group %d, which does not exist",
 			"客户端 %d 询问组 %d：没有这个组", client->id, g);
 	if (client->of_group[g] && client->of_group[g]->waits) {
@@ -88,17 +88,17 @@ struct client *shard_client_new(void)
 
 void shard_done(struct client *client, const struct reply *reply)
 {
-	if (client->talk)
-		talk_ends(client, "shard_done", reply);
+	if (client->mock)
+		mock_ends(client, "shard_done", reply);
 	else
 		client_ends(client, reply);
 }
 
 void client_cut(struct client *client, bool is_cut)
 {
-	for (int id = 1; id <= MOST_SERVERS; id++)
+	for (int id = 1; id <= MAX_SERVERS; id++)
 		client->reaches[id] = !is_cut;
-	for (int g = 0; g <= MOST_GROUPS; g++)
+	for (int g = 0; g <= MAX_GROUPS; g++)
 		if (client->of_group[g])
 			memcpy(client->of_group[g]->reaches, client->reaches,
 				sizeof(client->reaches));
@@ -206,7 +206,7 @@ static int extreme(const struct config *config, int not, int sign)
 {
 	int found = 0;
 
-	for (int g = 1; g <= MOST_GROUPS; g++)
+	for (int g = 1; g <= MAX_GROUPS; g++)
 		if (g != not&&config_has(config, g) &&
 			(!found || sign * (shards_of(config, g) - shards_of(config, found)) > 0))
 			found = g;
@@ -276,8 +276,8 @@ static void judge_posted(const struct config *want)
 
 void controller_done(struct client *client)
 {
-	if (client->talk) {
-		talk_ends(client, "controller_done", NULL);
+	if (client->mock) {
+		mock_ends(client, "controller_done", NULL);
 		return;
 	}
 	if (client->must_post)
@@ -294,7 +294,7 @@ void controller_wait(struct client *client)
 	while (client->waits && clock_now() - client->since < LONGEST_CHANGE)
 		pass_time(MS);
 	if (client->waits)
-		client_is_owed(client);
+		client_fail_if_pending(client);
 	if (client->waits)
 		violates(CONTROLLER_1,
 			"client %d has not finished its change within the limit of %ld seconds",

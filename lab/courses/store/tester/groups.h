@@ -11,7 +11,7 @@
 #define SERVERS_IN_GROUP 3
 
 /* Indexed by the group's number, from 1. */
-extern struct cluster *group[MOST_GROUPS + 1];
+extern struct cluster *group[MAX_GROUPS + 1];
 
 /* groups_new starts groups 1 to n. */
 void groups_new(int n);
@@ -29,7 +29,8 @@ void client_cut(struct client *client, bool is_cut);
 /* Returns: the posted configuration. */
 struct config config_now(void);
 
-/* A configuration as text, such as "3 111222333111". The second call after this one overwrites it. */
+/* A configuration as text, such as "3 111222333111". The second call after this one overwrites
+ * it. */
 const char *config_text(const struct config *config);
 
 /* config_with and config_without return the next configuration, with or without group g. They move

@@ -7,13 +7,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define MOST_KEYS 200
+#define MAX_KEYS 200
 
 /* The judge checks the versions of each key. That is enough, because each version has one value. */
 static struct lin_op *ops;
-static int count, room, maybes;
+static int count, cap, maybes;
 
-static char keys[MOST_KEYS][KEY_ROOM];
+static char keys[MAX_KEYS][KEY_ROOM];
 static int n_keys;
 
 static unsigned key_number(const char *key)
@@ -22,8 +22,8 @@ static unsigned key_number(const char *key)
 
 	while (i < n_keys && strcmp(keys[i], key) != 0)
 		i++;
-	if (i == MOST_KEYS)
-		fail("a test has more than %d keys", "测试的键多于 %d 个", MOST_KEYS);
+	if (i == MAX_KEYS)
+		fail("a test has more than %d keys", "测试的键多于 %d 个", MAX_KEYS);
 	if (i == n_keys)
 		snprintf(keys[n_keys++], KEY_ROOM, "%s", key);
 	return (unsigned)i;
@@ -51,9 +51,9 @@ void history_add(const struct client *client)
 	} else {
 		return; /* it has changed nothing */
 	}
-	if (count == room) {
-		room = 2 * room + 64;
-		ops = realloc(ops, (size_t)room * sizeof(op));
+	if (count == cap) {
+		cap = 2 * cap + 64;
+		ops = realloc(ops, (size_t)cap * sizeof(op));
 		if (!ops)
 			abort();
 	}

@@ -14,7 +14,7 @@ static void go_on(void *what)
 	if (!load->goes_on || client->waits)
 		return;
 	if (client->request.op != GET)
-		snprintf(key, sizeof(key), "%c%d", load->letter, any(load->keys));
+		snprintf(key, sizeof(key), "%c%d", load->prefix, any(load->keys));
 	client_goes_on(client, key);
 }
 
@@ -26,7 +26,7 @@ static void think(struct client *client)
 
 void load_add(struct load *l, struct client *client)
 {
-	assert(l->clients < MOST_LOAD);
+	assert(l->clients < MAX_LOAD_CLIENTS);
 	l->client[l->clients++] = client;
 	client->then = think;
 	client->request.op = PUT; /* so it begins with a GET */

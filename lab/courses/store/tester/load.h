@@ -7,14 +7,14 @@
 
 #include "clients.h"
 
-#define MOST_LOAD 20
+#define MAX_LOAD_CLIENTS 20
 
 struct load {
-	char letter; /* a key is this letter and a random number below `keys` */
+	char prefix; /* a key is this letter and a random number below `keys` */
 	int keys;
 	int pause, pauses; /* ms between two requests: pause, plus up to `pauses` */
 
-	struct client *client[MOST_LOAD];
+	struct client *client[MAX_LOAD_CLIENTS];
 	int clients;
 	int done; /* completed requests */
 	bool goes_on;

@@ -54,15 +54,16 @@ static const struct wrapped *wrapped_in(const struct request *request)
 const char *step_text(const struct txn_request *step)
 {
 	static char text[VALUE_ROOM];
-	const char *fate = step->commit ? "commit" : "abort";
+	const char *outcome = step->commit ? "commit" : "abort";
 
 	if (step->step == TXN_PREPARE)
 		snprintf(text, sizeof(text), "PREPARE %d %s %s", step->id,
 			step->access.op == GET ? "GET" : "PUT", step->access.key);
 	else if (step->step == TXN_DECIDE)
-		snprintf(text, sizeof(text), "DECIDE %d %s", step->id, fate);
+		snprintf(text, sizeof(text), "DECIDE %d %s", step->id, outcome);
 	else
-		snprintf(text, sizeof(text), "FINISH %d %s %s", step->id, step->access.key, fate);
+		snprintf(
+			text, sizeof(text), "FINISH %d %s %s", step->id, step->access.key, outcome);
 	return text;
 }
 
@@ -95,7 +96,7 @@ struct txn_reply step_unwrap(const struct reply *reply)
 void participants_execute(struct replica *r, const struct request *request, struct reply *reply)
 {
 	const struct wrapped *wrapped = wrapped_in(request);
-	struct txn_reply said = {0};
+	struct txn_reply step_reply = {0};
 
 	if (!wrapped) {
 		WITHIN(function_of(r->server, "participant_do"),
@@ -103,19 +104,19 @@ void participants_execute(struct replica *r, const struct request *request, stru
 		return;
 	}
 	WITHIN(function_of(r->server, "participant_step"),
-		participant_step(r->participant, &wrapped->step, &said));
-	reply->error = said.status == TXN_WRONG_GROUP ? WRONG_GROUP : OK;
-	reply->data = data_of((struct bytes){&said, sizeof(said)});
+		participant_step(r->participant, &wrapped->step, &step_reply));
+	reply->error = step_reply.status == TXN_WRONG_GROUP ? WRONG_GROUP : OK;
+	reply->data = data_of((struct bytes){&step_reply, sizeof(step_reply)});
 	/* replica.c compares the values that the servers of a group return. */
-	snprintf(reply->value, sizeof(reply->value), "%s", status_text(said.status));
+	snprintf(reply->value, sizeof(reply->value), "%s", status_text(step_reply.status));
 }
 
 /* ---- Facts ---- */
 
 static struct facts {
 	int id;
-	enum fate decision;
-	enum fate shown;         /* see fate_shows() */
+	enum outcome decision;
+	enum outcome shown;      /* see facts_outcome_shown() */
 	char shown_at[KEY_ROOM]; /* "": to the client */
 	bool is_ending;          /* a DECIDE or a FINISH has been executed */
 	struct facts *next;
@@ -152,12 +153,12 @@ static struct facts *facts_of(int id)
 	return facts;
 }
 
-enum fate decision_of(int id)
+enum outcome decision_of(int id)
 {
 	return facts_of(id)->decision;
 }
 
-void fate_shows(int id, bool commit, const char *key)
+void facts_outcome_shown(int id, bool commit, const char *key)
 {
 	struct facts *facts = facts_of(id);
 	const char *here = key ? key : "", *there = facts->shown_at;
@@ -298,7 +299,7 @@ static void judge_move(struct replica *r, struct model *values, const struct req
 
 void moves_repeat(void)
 {
-	struct client *of_group[MOST_GROUPS + 1] = {0};
+	struct client *of_group[MAX_GROUPS + 1] = {0};
 
 	for (const struct move *move = all_moves; move; move = move->next) {
 		struct client **client = &of_group[move->group];
@@ -400,7 +401,7 @@ static void judge_finish(
 	if (!held)
 		return;
 	if (held->prepare.access.op == PUT)
-		fate_shows(step->id, step->commit, step->access.key);
+		facts_outcome_shown(step->id, step->commit, step->access.key);
 	if (step->commit)
 		model_do(values, &held->prepare.access);
 	*link = held->next;
@@ -424,7 +425,7 @@ static void judge_step(struct replica *r, struct model *values, const struct wra
 			status_text(reply.status), g, address_of(step));
 	if (!serves)
 		return;
-	tell("Group %d executes %s: %s", "组 %d 执行 %s：%s", g, step_text(step),
+	narrate_all("Group %d executes %s: %s", "组 %d 执行 %s：%s", g, step_text(step),
 		status_text(reply.status));
 	if (step->step == TXN_PREPARE)
 		judge_prepare(values, wrapped, &reply);

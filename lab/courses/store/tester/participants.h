@@ -12,11 +12,12 @@
 extern const struct rule TRANSACTION_1[], PARTICIPANT_1[], PARTICIPANT_2[], PARTICIPANT_3[],
 	PARTICIPANT_4[], PARTICIPANT_5[];
 
-/* tell adds a line to the timeline of each group, because a transaction concerns all of them. */
-#define tell(...)                                                                                  \
+/* narrate_all adds a line to the timeline of each group, because a transaction concerns all of
+ * them. */
+#define narrate_all(...)                                                                           \
 	do {                                                                                       \
 		for (struct cluster *c_ = clusters; recording && c_; c_ = c_->next)                \
-			record_story(c_, __VA_ARGS__);                                             \
+			record_narration(c_, __VA_ARGS__);                                         \
 	} while (0)
 
 /* ---- Steps on their way ---- */
@@ -42,14 +43,14 @@ void participants_judge(struct replica *r, struct model *values, const struct re
 
 /* ---- Facts ---- */
 
-enum fate { UNDECIDED, COMMITS, ABORTS };
+enum outcome { UNDECIDED, COMMITS, ABORTS };
 
 /* Returns: the decision that is in a group's log. */
-enum fate decision_of(int id);
+enum outcome decision_of(int id);
 
-/* fate_shows notes that a transaction's fate has become visible, at a key or (key NULL) to its
- * client. It fails the test if the opposite fate was visible before. */
-void fate_shows(int id, bool commit, const char *key);
+/* facts_outcome_shown notes that a transaction's outcome has become visible, at a key or (key NULL)
+ * to its client. It fails the test if the opposite outcome was visible before. */
+void facts_outcome_shown(int id, bool commit, const char *key);
 
 /* Returns: a key that this transaction has locked, or NULL. A lock does not count if it comes from
  * a repeated PREPARE, because no coordinator can prevent that. */

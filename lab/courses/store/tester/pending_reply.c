@@ -9,7 +9,7 @@ static double seconds(long time)
 	return (double)time / SECOND;
 }
 
-_Noreturn void caller_is_owed(const struct caller *caller)
+_Noreturn void caller_fail_pending(const struct caller *caller)
 {
 	struct server *s = caller->server;
 	double at = seconds(caller->submitted.at);
@@ -46,24 +46,24 @@ _Noreturn void caller_is_owed(const struct caller *caller)
 static bool is_forgotten(const struct caller *caller)
 {
 	return caller->end == WAITS && caller->server->raft &&
-	       caller->life == caller->server->host->incarnation &&
+	       caller->incarnation == caller->server->host->incarnation &&
 	       clock_now() - caller->submitted.at > 10 * SECOND;
 }
 
 /* Returns: whether the client has a request to a group in progress. */
 static bool has_asked(const struct client *client)
 {
-	for (int g = 0; g <= MOST_GROUPS; g++)
+	for (int g = 0; g <= MAX_GROUPS; g++)
 		if (client->of_group[g] && client->of_group[g]->waits)
 			return true;
 	return false;
 }
 
-void client_is_owed(const struct client *client)
+void client_fail_if_pending(const struct client *client)
 {
 	for (const struct caller *c = latest_call(); c && c->since >= client->since; c = c->next)
 		if ((c->client == client || c->client->owner == client) && is_forgotten(c))
-			caller_is_owed(c);
+			caller_fail_pending(c);
 	if (!client->last.function)
 		return;
 	debug_in(client->last);

@@ -108,9 +108,9 @@ struct bytes replica_do(struct replica *r, struct bytes request, struct caller *
 	if (!from)
 		return result;
 	from->done++;
-	if (from->server == r->server && from->life == r->server->host->incarnation) {
+	if (from->server == r->server && from->incarnation == r->server->host->incarnation) {
 		from->done_here = true;
-		from->executed = visit_now();
+		from->executed = invocation_now();
 	}
 	if (!from->outcome.at)
 		from->outcome = keep(result);
@@ -154,7 +154,7 @@ static struct taken {
 	struct taken *next;
 } *all_taken;
 
-static struct reply look(struct replica *r, int place)
+static struct reply read_place(struct replica *r, int place)
 {
 	struct request request = {.op = GET};
 	struct reply reply;
@@ -172,7 +172,7 @@ void replica_note_snapshot(struct replica *r, const void *bytes)
 		taken->keys++;
 	taken->replies = raft_calloc((size_t)taken->keys + 1, sizeof(*taken->replies));
 	for (int i = 0; i < taken->keys; i++)
-		taken->replies[i] = look(r, i);
+		taken->replies[i] = read_place(r, i);
 	taken->bytes = bytes;
 	taken->next = all_taken;
 	all_taken = taken;
@@ -183,7 +183,7 @@ static void judge_restored(struct replica *r, const struct taken *taken)
 	const struct request request = {.op = GET};
 
 	for (int i = 0; i < taken->keys; i++) {
-		struct reply reply = look(r, i);
+		struct reply reply = read_place(r, i);
 
 		if (!same_reply(&request, &reply, &taken->replies[i]))
 			violates(SNAPSHOT_1,

@@ -28,7 +28,7 @@ struct replica {
 	struct caller *submitting;     /* the caller of the running rsm_submit() */
 	const struct command *applied; /* the command of the running rsm_apply() */
 	int done;                      /* how often that rsm_apply() has called do_op() */
-	struct visit ticked;           /* the latest rsm_tick() */
+	struct invocation ticked;      /* the latest rsm_tick() */
 	struct reply reply;            /* the latest reply */
 };
 
@@ -39,7 +39,8 @@ void replica_free(struct replica *r);
 /* replica_do executes a request on the machine, and checks the result. `from` may be NULL. */
 struct bytes replica_do(struct replica *r, struct bytes request, struct caller *from);
 
-/* replica_peek returns the right reply of the single server to a GET, and calls no student's code. */
+/* replica_peek returns the right reply of the single server to a GET, and calls no student's
+ * code. */
 struct reply replica_peek(const struct replica *r, const struct request *get);
 
 /* replica_note_snapshot records that these bytes are a snapshot of the machine's current state. */

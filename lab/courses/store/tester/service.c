@@ -203,7 +203,7 @@ void call_arrives(void *call, bool lost)
 		caller->term = 0;
 	lent = keep(caller->request);
 	server_enter(s, "rsm_submit");
-	caller->submitted = visit_now();
+	caller->submitted = invocation_now();
 	s->replica->submitting = caller;
 	rsm_submit(s->replica->rsm, caller, lent);
 	take_back(lent);
@@ -276,7 +276,7 @@ static void take_snapshot(struct server *s, const struct snapshot *snapshot)
 
 /* ---- Start and stop ---- */
 
-static void start_alone(struct server *s)
+static void start_unreplicated(struct server *s)
 {
 	replica_new(s, STORE);
 }
@@ -320,12 +320,12 @@ static void stop(struct server *s)
 static void tick(struct server *s)
 {
 	server_enter(s, "rsm_tick");
-	s->replica->ticked = visit_now();
+	s->replica->ticked = invocation_now();
 	rsm_tick(s->replica->rsm);
 	server_leave(s);
 }
 
-const struct application store_alone = {.start = start_alone};
+const struct application unreplicated_store = {.start = start_unreplicated};
 const struct application counter_on_rsm = {start_counter, stop, tick, apply, take_snapshot};
 const struct application store_on_rsm = {start_store, stop, tick, apply, take_snapshot};
 const struct application group_on_rsm = {start_group, stop, tick, apply, take_snapshot};

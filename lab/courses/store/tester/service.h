@@ -9,7 +9,7 @@
 #include "calls.h"
 
 /* Kinds of servers: for struct test. */
-extern const struct application store_alone; /* a student's store, without Raft */
+extern const struct application unreplicated_store; /* a student's store, without Raft */
 extern const struct application counter_on_rsm;
 extern const struct application store_on_rsm;
 extern const struct application group_on_rsm;
@@ -22,7 +22,8 @@ int counted_by(int server);
 int persister_size(const struct server *s);
 int snapshot_bytes(const struct server *s);
 
-/* Returns: the part of persister_size() that the server has applied, so a snapshot can replace it. */
+/* Returns: the part of persister_size() that the server has applied, so a snapshot can replace
+ * it. */
 int applied_bytes(const struct server *s);
 
 #endif

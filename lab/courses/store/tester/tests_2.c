@@ -42,7 +42,7 @@ static void reliable_put(void)
 {
 	struct client *client = client_new(cluster);
 
-	story("A key is created, changed, and read", "创建、修改并读取一个键");
+	narrate("A key is created, changed, and read", "创建、修改并读取一个键");
 	client_get(client, "k");
 	expect(NO_KEY, client);
 	put(client, "k", "1", 1, NO_KEY);
@@ -94,7 +94,7 @@ static void run_race(int n, long time)
 
 static void concurrent_put(void)
 {
-	story("Ten clients change one key: its version counts the successful PUTs",
+	narrate("Ten clients change one key: its version counts the successful PUTs",
 		"十个客户端修改同一个键：其版本就是成功的次数");
 	run_race(10, SECOND);
 
@@ -108,7 +108,7 @@ static void concurrent_put(void)
 }
 
 #define MANY_CLIENTS 100000
-#define MOST_BYTES_EACH 200
+#define MAX_BYTES_EACH 200
 
 /* A server must keep nothing for each client, because it could never free that memory. */
 static void many_clients(void)
@@ -132,7 +132,7 @@ static void many_clients(void)
 				"PUT k，版本为 %d：应为 %s，实为 %s", i, "OK",
 				reply_text(&request, &reply));
 	}
-	if (heap_bytes() - before > (long)MANY_CLIENTS * MOST_BYTES_EACH)
+	if (heap_bytes() - before > (long)MANY_CLIENTS * MAX_BYTES_EACH)
 		fail("after %d clients with one PUT each the store has grown by %ld bytes",
 			"%d 个客户端各执行一次 PUT 之后，存储增长了 %ld 字节", MANY_CLIENTS,
 			heap_bytes() - before);
@@ -143,7 +143,7 @@ static void unreliable_net(void)
 	struct client *client = client_new(cluster);
 	int version = 0;
 
-	story("One client writes a hundred times; calls and replies are lost",
+	narrate("One client writes a hundred times; calls and replies are lost",
 		"一个客户端写一百次；调用和应答会丢失");
 	for (int i = 1; i <= 100; i++) {
 		char value[VALUE_ROOM];
@@ -196,10 +196,10 @@ void lock_acquired(struct client *client)
 	if (!client->wants_lock)
 		violates(LOCK_1, "client %d is told that it has the lock, but did not ask for it",
 			"客户端 %d 被告知得到了锁，而它并未请求", client->id);
-	if (client->talk || is_by_hand) {
+	if (client->mock || is_by_hand) {
 		client->wants_lock = false;
-		if (client->talk)
-			talk_ends(client, "lock_acquired", NULL);
+		if (client->mock)
+			mock_ends(client, "lock_acquired", NULL);
 		return;
 	}
 	if (holder)
@@ -214,12 +214,12 @@ void lock_acquired(struct client *client)
 
 void lock_released(struct client *client)
 {
-	if (client->wants_lock || (!client->talk && returning == 0))
+	if (client->wants_lock || (!client->mock && returning == 0))
 		violates(DONE_1,
 			"lock_released() is called, but client %d is not releasing the lock",
 			"调用了 lock_released()，但客户端 %d 并没有在释放锁", client->id);
-	if (client->talk) {
-		talk_ends(client, "lock_released", NULL);
+	if (client->mock) {
+		mock_ends(client, "lock_released", NULL);
 		return;
 	}
 	returning--;
@@ -251,7 +251,7 @@ static void share_lock(int n)
 {
 	struct client *client[10];
 
-	story("%d clients share a lock for at least five seconds",
+	narrate("%d clients share a lock for at least five seconds",
 		"%d 个客户端共用一把锁，至少五秒", n);
 	lock_until = clock_now() + 5 * SECOND;
 	for (int i = 0; i < n; i++) {
@@ -282,11 +282,11 @@ static void by_hand(const char *steps)
 
 		client->lock = locks[i];
 		if (*steps == 'A' || *steps == 'B') {
-			story("The client acquires lock %c", "客户端获取锁 %c", 'a' + i);
+			narrate("The client acquires lock %c", "客户端获取锁 %c", 'a' + i);
 			client->wants_lock = true;
 			CALL(client, lock_acquire, client->lock);
 		} else {
-			story("The client releases lock %c", "客户端释放锁 %c", 'a' + i);
+			narrate("The client releases lock %c", "客户端释放锁 %c", 'a' + i);
 			give_back(client);
 		}
 		settle(client);
@@ -313,33 +313,35 @@ static void ten_clients(void)
 	share_lock(10);
 }
 
-#define ALONE(...) SERVERS(1, .application = &store_alone, .without_raft = true, __VA_ARGS__)
+#define UNREPLICATED(...)                                                                          \
+	SERVERS(1, .application = &unreplicated_store, .without_raft = true, __VA_ARGS__)
 
 const struct test tests_2[] = {
-	{"TestStoreDo", {"store_do alone", "单独测试 store_do"}, ALONE(), .run = alone_store_do},
-	{"TestClerk", {"the clerk alone", "单独测试 clerk"}, ALONE(), .run = alone_clerk},
-	{"TestReliablePut", {"one client, one key", "一个客户端，一个键"}, ALONE(),
+	{"TestStoreDo", {"store_do alone", "单独测试 store_do"}, UNREPLICATED(),
+		.run = unit_store_do},
+	{"TestClerk", {"the clerk alone", "单独测试 clerk"}, UNREPLICATED(), .run = unit_clerk},
+	{"TestReliablePut", {"one client, one key", "一个客户端，一个键"}, UNREPLICATED(),
 		.run = reliable_put},
-	{"TestPutConcurrentReliable", {"many clients, one key", "多个客户端，一个键"}, ALONE(),
-		.run = concurrent_put},
+	{"TestPutConcurrentReliable", {"many clients, one key", "多个客户端，一个键"},
+		UNREPLICATED(), .run = concurrent_put},
 	{"TestMemPutManyClientsReliable", {"memory for many clients", "大量客户端的内存占用"},
-		ALONE(), .run = many_clients},
+		UNREPLICATED(), .run = many_clients},
 	{"TestUnreliableNet", {"one client, lost calls and replies", "一个客户端，调用与应答丢失"},
-		ALONE(.unreliable = true), .run = unreliable_net},
-	{"TestLock", {"the lock alone", "单独测试锁"}, ALONE(), .run = alone_lock},
-	{"TestReliableBasic", {"a lock is acquired and released", "获取并释放一把锁"}, ALONE(),
-		.run = lock_once},
-	{"TestReliableNested", {"one client, two locks", "一个客户端，两把锁"}, ALONE(),
+		UNREPLICATED(.unreliable = true), .run = unreliable_net},
+	{"TestLock", {"the lock alone", "单独测试锁"}, UNREPLICATED(), .run = unit_lock},
+	{"TestReliableBasic", {"a lock is acquired and released", "获取并释放一把锁"},
+		UNREPLICATED(), .run = lock_once},
+	{"TestReliableNested", {"one client, two locks", "一个客户端，两把锁"}, UNREPLICATED(),
 		.run = nested_locks},
-	{"TestOneClientReliable", {"a lock, one client", "锁，一个客户端"}, ALONE(),
+	{"TestOneClientReliable", {"a lock, one client", "锁，一个客户端"}, UNREPLICATED(),
 		.run = one_client},
-	{"TestManyClientsReliable", {"a lock, ten clients", "锁，十个客户端"}, ALONE(),
+	{"TestManyClientsReliable", {"a lock, ten clients", "锁，十个客户端"}, UNREPLICATED(),
 		.run = ten_clients},
 	{"TestOneClientUnreliable",
 		{"a lock, one client, lost replies", "锁，一个客户端，应答丢失"},
-		ALONE(.unreliable = true), .run = one_client},
+		UNREPLICATED(.unreliable = true), .run = one_client},
 	{"TestManyClientsUnreliable",
 		{"a lock, ten clients, lost replies", "锁，十个客户端，应答丢失"},
-		ALONE(.unreliable = true), .run = ten_clients},
+		UNREPLICATED(.unreliable = true), .run = ten_clients},
 	{0},
 };

@@ -45,7 +45,7 @@ static void all_end(struct caller *const callers[], int n, long time)
 	wait_for(callers, n, time);
 	for (int i = 0; i < n; i++)
 		if (callers[i]->end == WAITS)
-			caller_is_owed(callers[i]);
+			caller_fail_pending(callers[i]);
 }
 
 /* count_one increments the counter through the current leader. Returns: the sum. */
@@ -82,12 +82,12 @@ static void check_all(int sum)
 			violates(RSM_1, "server %d has counted to %d, but the sum should be %d",
 				"服务器 %d 计到 %d，而总数为 %d", id, counted_by(id), sum);
 	}
-	story("All servers have counted to %d", "所有服务器都计到 %d", sum);
+	narrate("All servers have counted to %d", "所有服务器都计到 %d", sum);
 }
 
 /* ---- One promise at a time ---- */
 
-static void submit_alone(void)
+static void unit_submit(void)
 {
 	int leader = check_one_leader(), request[sizeof(struct request) / sizeof(int)] = {0};
 	struct caller *caller;
@@ -128,7 +128,7 @@ static void deposed(int requests)
 	check_all(count_one());
 }
 
-static void deposed_alone(void)
+static void unit_deposed(void)
 {
 	for (int requests = 3; requests >= 0; requests--)
 		deposed(requests);
@@ -158,7 +158,7 @@ static int count_with_limit(int n)
 	return sum;
 }
 
-void alone_rsm_snapshot(void)
+void unit_rsm_snapshot(void)
 {
 	check_all(count_with_limit(60));
 	for (int i = 0; i < 5; i++)
@@ -169,7 +169,7 @@ void alone_rsm_snapshot(void)
 void counter_snapshot(void)
 {
 	check_all(count_with_limit(100));
-	story("All servers restart", "所有服务器重启");
+	narrate("All servers restart", "所有服务器重启");
 	cluster_restart_all();
 	count_one();
 	check_all(101);
@@ -194,7 +194,7 @@ static void concurrent(void)
 	struct caller *callers[50];
 	int leader = check_one_leader();
 
-	story("Fifty requests arrive at once", "五十个请求同时到来");
+	narrate("Fifty requests arrive at once", "五十个请求同时到来");
 	for (int i = 0; i < 50; i++)
 		callers[i] = add(leader, 1);
 	all_end(callers, 50, 10 * SECOND);
@@ -211,7 +211,7 @@ static void leader_failure(void)
 	int leader, sum = count_one();
 
 	leader = check_one_leader();
-	story("Server %d is cut off", "服务器 %d 被隔离", leader);
+	narrate("Server %d is cut off", "服务器 %d 被隔离", leader);
 	cluster_disconnect(leader);
 	if (count_one() != sum + 1)
 		violates(RSM_1, "the new leader's sum does not continue from the old leader's",
@@ -227,7 +227,7 @@ static void leader_partition(void)
 	int leader, sum = count_one();
 
 	leader = check_one_leader();
-	story("Server %d is cut off, and receives a hundred requests",
+	narrate("Server %d is cut off, and receives a hundred requests",
 		"服务器 %d 被隔离，一百个请求到来", leader);
 	cluster_disconnect(leader);
 	for (int i = 0; i < 100; i++)
@@ -255,7 +255,7 @@ static void restart_replay(void)
 
 	for (int i = 0; i < 100; i++)
 		sum = count_one();
-	story("All servers restart", "所有服务器重启");
+	narrate("All servers restart", "所有服务器重启");
 	cluster_restart_all();
 	if (count_one() != sum + 1)
 		violates(RSM_1, "after a restart the state machines have not replayed the log",
@@ -313,10 +313,9 @@ static void leaders_change(void)
 #define COUNTERS() SERVERS(3, .saves = true, .application = &counter_on_rsm)
 
 const struct test tests_4a[] = {
-	{"TestSubmit4A", {"one request at a time", "一次一个请求"}, COUNTERS(),
-		.run = submit_alone},
+	{"TestSubmit4A", {"one request at a time", "一次一个请求"}, COUNTERS(), .run = unit_submit},
 	{"TestDeposed4A", {"the callers of a former leader", "前任领导者的调用者"}, COUNTERS(),
-		.run = deposed_alone},
+		.run = unit_deposed},
 	{"TestBasic4A", {"ten increments reach all servers", "十次增加到达所有服务器"}, COUNTERS(),
 		.run = basic},
 	{"TestConcurrent4A", {"fifty requests at once", "五十个并发请求"}, COUNTERS(),

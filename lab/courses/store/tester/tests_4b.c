@@ -27,7 +27,7 @@ static struct load load;
 
 static void divide(void *what)
 {
-	int side[MOST_SERVERS + 1];
+	int side[MAX_SERVERS + 1];
 
 	if (!load.goes_on)
 		return;
@@ -37,7 +37,7 @@ static void divide(void *what)
 	clock_plan((1000 + any(200)) * MS, divide, what);
 }
 
-#define MOST_LOG 8000
+#define MAX_LOG_BYTES 8000
 
 static void judge_size(void)
 {
@@ -48,9 +48,9 @@ static void judge_size(void)
 			return;
 		/* A snapshot cannot replace entries that are not committed yet, and a clerk that
 		 * retries often leaves many of them. */
-		if (applied_bytes(s) > MOST_LOG)
+		if (applied_bytes(s) > MAX_LOG_BYTES)
 			pass_time(SECOND);
-		if (applied_bytes(s) > MOST_LOG)
+		if (applied_bytes(s) > MAX_LOG_BYTES)
 			violates(SNAPSHOT_2,
 				"the log of server %d has %d bytes, but a snapshot is due at %d bytes",
 				"服务器 %d 的日志占 %d 字节，而达到 %d 字节就应创建快照", id,
@@ -60,11 +60,11 @@ static void judge_size(void)
 
 static void run_trial(void)
 {
-	load = (struct load){.letter = 'k', .keys = trial.keys, .pause = 1, .pauses = 20};
+	load = (struct load){.prefix = 'k', .keys = trial.keys, .pause = 1, .pauses = 20};
 	for (int i = 0; i < trial.clients; i++)
 		load_add(&load, client_new(cluster));
 	for (int round = 1; round <= ROUNDS || load.done < 3 * trial.clients; round++) {
-		static const int together[MOST_SERVERS + 1];
+		static const int together[MAX_SERVERS + 1];
 
 		load_begin(&load);
 		if (trial.partitions)
@@ -73,13 +73,13 @@ static void run_trial(void)
 		load_end(&load);
 		cluster_divide(cluster, together);
 		if (trial.crashes) {
-			story("All servers restart", "所有服务器重启");
+			narrate("All servers restart", "所有服务器重启");
 			cluster_restart_all();
 		}
 		load_wait(&load);
 		judge_size();
 	}
-	story("%d requests were completed", "完成了 %d 个请求", load.done);
+	narrate("%d requests were completed", "完成了 %d 个请求", load.done);
 	history_judge();
 }
 
@@ -109,10 +109,10 @@ static void speed(void)
 static void one_partition(void)
 {
 	struct client *outside = client_new(cluster), *inside = client_new(cluster);
-	struct request wish = {.op = PUT, .key = "1", .value = "14", .version = 1},
-		       look = {.op = GET, .key = "1"};
+	struct request put = {.op = PUT, .key = "1", .value = "14", .version = 1},
+		       get = {.op = GET, .key = "1"};
 	struct client *reader = client_new(cluster);
-	int side[MOST_SERVERS + 1] = {0}, leader;
+	int side[MAX_SERVERS + 1] = {0}, leader;
 
 	client_put(outside, "1", "12", 0);
 	leader = check_one_leader();
@@ -122,18 +122,18 @@ static void one_partition(void)
 		inside->reaches[id] = reader->reaches[id] = side[id] == 1;
 	}
 	cluster_divide(cluster, side);
-	story("Servers %d and %d are cut off from the three others",
+	narrate("Servers %d and %d are cut off from the three others",
 		"服务器 %d 和 %d 与另外三个隔离", leader, after(leader, 1));
 	client_put(outside, "1", "13", 1);
-	client_ask(inside, &wish);
-	client_ask(reader, &look);
+	client_ask(inside, &put);
+	client_ask(reader, &get);
 	pass_time(SECOND);
 	if (!inside->waits || !reader->waits)
 		violates(RSM_2, "a client got a reply, but can reach only two of five servers",
 			"客户端得到了应答，而它只能联系到五个服务器中的两个");
 	client_put(outside, "1", "15", 2);
-	story("The partition ends", "网络恢复");
-	cluster_divide(cluster, (int[MOST_SERVERS + 1]){0});
+	narrate("The partition ends", "网络恢复");
+	cluster_divide(cluster, (int[MAX_SERVERS + 1]){0});
 	for (int id = 1; id <= cluster->count; id++)
 		inside->reaches[id] = reader->reaches[id] = true;
 	client_wait(inside);
@@ -158,7 +158,7 @@ static void snapshot_rpc(void)
 	cluster_connect(away);
 	pass_time(SECOND);
 	cluster_disconnect(after(away, 1));
-	story("Server %d has missed 50 PUTs, and is now needed for a majority",
+	narrate("Server %d has missed 50 PUTs, and is now needed for a majority",
 		"服务器 %d 错过了 50 次 PUT，现在要有它才能过半数", away);
 	client_put(client, "k0", "w", 1);
 	for (int i = 0; i < 50; i++) {
@@ -170,7 +170,7 @@ static void snapshot_rpc(void)
 	history_judge();
 }
 
-#define MOST_SNAPSHOT 500
+#define MAX_SNAPSHOT_BYTES 500
 
 static void snapshot_size(void)
 {
@@ -183,7 +183,7 @@ static void snapshot_size(void)
 	for (int id = 1; id <= cluster->count; id++) {
 		int size = snapshot_bytes(&cluster->server[id]);
 
-		if (size == 0 || size > MOST_SNAPSHOT)
+		if (size == 0 || size > MAX_SNAPSHOT_BYTES)
 			violates(SNAPSHOT_2,
 				"one key was written 400 times, and the snapshot of server %d has %d bytes",
 				"一个键写了 400 次，而服务器 %d 的快照占 %d 字节", id, size);
@@ -209,12 +209,12 @@ RUN(twenty_crash, .clients = 20, .keys = 1, .crashes = true)
 RUN(five_both, .clients = 5, .keys = 1, .crashes = true, .partitions = true)
 RUN(fifteen_both, .clients = 15, .keys = 100, .crashes = true, .partitions = true)
 
-#define ALONE() SERVERS(1, .application = &store_alone, .without_raft = true)
+#define UNREPLICATED() SERVERS(1, .application = &unreplicated_store, .without_raft = true)
 #define STORES(...) SERVERS(__VA_ARGS__, .saves = true, .application = &store_on_rsm)
 
 const struct test tests_4b[] = {
 	{"TestClerk4B", {"the clerk alone, with several servers", "单独测试 clerk，多个服务器"},
-		ALONE(), .run = alone_clerk_of_many},
+		UNREPLICATED(), .run = unit_clerk_of_many},
 	{"TestBasic4B", {"one client", "一个客户端"}, STORES(5), .run = one},
 	{"TestSpeed4B", {"a thousand PUTs", "一千次 PUT"}, STORES(3), .run = speed},
 	{"TestConcurrent4B", {"many clients", "多个客户端"}, STORES(5), .run = five},
@@ -250,10 +250,10 @@ const struct test tests_4b[] = {
 	SERVERS(3, .saves = true, .application = &counter_on_rsm, .most_log_bytes = most)
 
 const struct test tests_4c[] = {
-	{"TestStoreSnapshot4C", {"the store's snapshots alone", "单独测试存储的快照"}, ALONE(),
-		.run = alone_store_snapshot},
+	{"TestStoreSnapshot4C", {"the store's snapshots alone", "单独测试存储的快照"},
+		UNREPLICATED(), .run = unit_store_snapshot},
 	{"TestRsmSnapshot4C", {"the rsm's snapshots, with a small log", "rsm 的快照，日志上限很小"},
-		COUNTERS(300), .run = alone_rsm_snapshot},
+		COUNTERS(300), .run = unit_rsm_snapshot},
 	{"TestSnapshot4C", {"a counter restarts from a snapshot", "计数器从快照重启"},
 		COUNTERS(1000), .run = counter_snapshot},
 	{"TestSnapshotRPC4C", {"a server needs a snapshot", "服务器需要快照"}, SNAPSHOTS(3),

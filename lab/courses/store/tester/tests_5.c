@@ -63,13 +63,13 @@ static void begin(int groups)
 
 static void join(int g)
 {
-	story("Group %d joins", "组 %d 加入", g);
+	narrate("Group %d joins", "组 %d 加入", g);
 	change_to(config_with(config_now(), g));
 }
 
 static void leave(int g)
 {
-	story("Group %d leaves", "组 %d 离开", g);
+	narrate("Group %d leaves", "组 %d 离开", g);
 	change_to(config_without(config_now(), g));
 }
 
@@ -115,7 +115,7 @@ static void static_one_group(void)
 	read_keys();
 	cluster = group[1];
 	leader = check_one_leader();
-	story("The leader, server %d, stops", "领导者（服务器 %d）停止", leader);
+	narrate("The leader, server %d, stops", "领导者（服务器 %d）停止", leader);
 	server_crash(&cluster->server[leader]);
 	cluster = configurations;
 	write_keys();
@@ -144,7 +144,7 @@ static void join_basic(void)
 	read_keys();
 	write_keys();
 	read_keys();
-	story("Group 1 stops", "组 1 停止");
+	narrate("Group 1 stops", "组 1 停止");
 	group_stop(1);
 	found = reached();
 	if (found == 0 || found == KEYS)
@@ -158,7 +158,7 @@ static int all_snapshots(void)
 {
 	int bytes = 0;
 
-	for (int g = 1; g <= MOST_GROUPS && group[g]; g++)
+	for (int g = 1; g <= MAX_GROUPS && group[g]; g++)
 		bytes += snapshot_bytes(&group[g]->server[1]);
 	return bytes;
 }
@@ -224,7 +224,7 @@ static void shutdown_all(void)
 	write_keys();
 	join(2);
 	join(3);
-	story("All groups restart", "所有组重启");
+	narrate("All groups restart", "所有组重启");
 	for (int g = 1; g <= 3; g++)
 		group_stop(g);
 	for (int g = 1; g <= 3; g++)
@@ -241,7 +241,7 @@ static void progress_shutdown(void)
 	write_keys();
 	for (int g = 2; g <= 4; g++)
 		join(g);
-	story("Groups 3 and 4 stop", "组 3 和组 4 停止");
+	narrate("Groups 3 and 4 stop", "组 3 和组 4 停止");
 	group_stop(3);
 	group_stop(4);
 	now = config_now();
@@ -269,7 +269,7 @@ static void progress_join(void)
 	next = config_with(config_now(), 4);
 	while (next.group[shard_of(key(stays))] != config_now().group[shard_of(key(stays))])
 		stays++;
-	story("Group 3 is down, so the move of its shards waits",
+	narrate("Group 3 is down, so the move of its shards waits",
 		"组 3 停止，其分片的迁移因此等待");
 	group_stop(3);
 	controller = controller_new();
@@ -298,7 +298,7 @@ static struct load load;
 
 static void clients_begin(int n)
 {
-	load = (struct load){.letter = 'x', .keys = 15, .pause = 5, .pauses = 30};
+	load = (struct load){.prefix = 'x', .keys = 15, .pause = 5, .pauses = 30};
 	load_begin(&load);
 	for (int i = 0; i < n; i++)
 		load_add(&load, shard_client_new());
@@ -318,13 +318,13 @@ static void clients_end(void)
 /* toggled returns the next configuration, in which group g joins or leaves. */
 static struct config toggled(struct config config, int g)
 {
-	bool alone = true;
+	bool is_only = true;
 
-	for (int other = 1; other <= MOST_GROUPS; other++)
-		alone &= other == g || !config_has(&config, other);
+	for (int other = 1; other <= MAX_GROUPS; other++)
+		is_only &= other == g || !config_has(&config, other);
 	if (!config_has(&config, g))
 		return config_with(config, g);
-	return alone ? config_with(config, g % 3 + 1) : config_without(config, g);
+	return is_only ? config_with(config, g % 3 + 1) : config_without(config, g);
 }
 
 /* A random one of the first n groups joins or leaves. The number is drawn in a separate statement,
@@ -367,7 +367,7 @@ static void join_leave_down(void)
 
 	begin(2);
 	write_keys();
-	story("Group 2 should join, but is down", "组 2 应加入，但它已停止");
+	narrate("Group 2 should join, but is down", "组 2 应加入，但它已停止");
 	group_stop(2);
 	controller = controller_new();
 	controller_wait(controller);
@@ -390,7 +390,7 @@ static struct client *abandon(int g)
 	struct client *controller = controller_new();
 
 	controller_wait(controller);
-	story("A controller begins to change group %d, and is cut off",
+	narrate("A controller begins to change group %d, and is cut off",
 		"控制器开始变更组 %d，随后被隔离", g);
 	controller_starts(controller, toggled(config_now(), g));
 	pass_time((1 + any(cluster->is.unreliable ? 500 : 20)) * MS);
@@ -408,7 +408,7 @@ static void recover(bool returns)
 		next = controller_new();
 		controller_wait(next);
 		if (returns) {
-			story("The old controller reconnects", "旧控制器恢复");
+			narrate("The old controller reconnects", "旧控制器恢复");
 			client_cut(old, false);
 			old->since = clock_now();
 		}
@@ -464,7 +464,7 @@ static void old_one_returns_late(void)
 		write_keys();
 	}
 	last = config_now();
-	story("The old controller reconnects", "旧控制器恢复");
+	narrate("The old controller reconnects", "旧控制器恢复");
 	client_cut(old, false);
 	old->since = clock_now();
 	old->must_post = &last;
@@ -521,17 +521,17 @@ static void concurrent_controllers(void)
 
 /* ---- The lists ---- */
 
-#define SHARDED(...) SERVERS(1, .application = &store_alone, .without_raft = true, __VA_ARGS__)
+#define SHARDED(...)                                                                               \
+	SERVERS(1, .application = &unreplicated_store, .without_raft = true, __VA_ARGS__)
 
 const struct test tests_5a[] = {
-	{"TestGroupDo5A", {"group_do alone", "单独测试 group_do"}, SHARDED(),
-		.run = alone_group_do},
+	{"TestGroupDo5A", {"group_do alone", "单独测试 group_do"}, SHARDED(), .run = unit_group_do},
 	{"TestGroupSnapshot5A", {"the group's snapshots alone", "单独测试组的快照"}, SHARDED(),
-		.run = alone_group_snapshot},
+		.run = unit_group_snapshot},
 	{"TestShardClerk5A", {"the clerk for shards alone", "单独测试分片的 clerk"}, SHARDED(),
-		.run = alone_shard_clerk},
+		.run = unit_shard_clerk},
 	{"TestControllerChange5A", {"controller_change alone", "单独测试 controller_change"},
-		SHARDED(), .run = alone_controller_change},
+		SHARDED(), .run = unit_controller_change},
 	{"TestInitQuery5A", {"a configuration is stored", "保存配置"}, SHARDED(),
 		.run = init_query},
 	{"TestStaticOneShardGroup5A", {"one group, its leader stops", "一个组，其领导者停止"},
@@ -567,7 +567,7 @@ const struct test tests_5a[] = {
 
 const struct test tests_5b[] = {
 	{"TestControllerBegin5B", {"controller_begin alone", "单独测试 controller_begin"},
-		SHARDED(), .run = alone_controller_begin},
+		SHARDED(), .run = unit_controller_begin},
 	{"TestJoinLeave5B", {"a change waits for a group that is down", "变更等待已停止的组"},
 		SHARDED(), .run = join_leave_down},
 	{"TestRecoverCtrler5B", {"a new controller finishes the change", "新控制器完成变更"},
@@ -577,7 +577,7 @@ const struct test tests_5b[] = {
 
 const struct test tests_5c[] = {
 	{"TestControllers5C", {"controllers alone, step by step", "单独测试控制器，逐步执行"},
-		SHARDED(), .run = alone_controllers},
+		SHARDED(), .run = unit_controllers},
 	{"TestConcurrentReliable5C", {"four controllers at once", "四个控制器同时变更"}, SHARDED(),
 		.run = concurrent_controllers},
 	{"TestConcurrentUnreliable5C", {"the same, unreliable net", "同上，不可靠网络"},

@@ -43,8 +43,8 @@ static struct config placed(int a, int b, int c)
 
 static void move_keys(int a, int b, int c)
 {
-	tell("The keys a, b and c move to groups %d, %d and %d", "键 a、b、c 迁移到组 %d、%d、%d",
-		a, b, c);
+	narrate_all("The keys a, b and c move to groups %d, %d and %d",
+		"键 a、b、c 迁移到组 %d、%d、%d", a, b, c);
 	change_to(placed(a, b, c));
 }
 
@@ -77,42 +77,42 @@ static void restart_from_snapshots(void)
 			client_get(client, "z");
 	}
 	pass_time(200 * MS);
-	tell("All groups restart", "所有组重启");
+	narrate_all("All groups restart", "所有组重启");
 	for (int g = 1; g <= GROUPS; g++)
 		group_restart(g);
 }
 
 /* access_of makes a GET for a small letter, and a PUT for a capital one. */
-static struct request access_of(char letter)
+static struct request access_of(char code)
 {
-	struct request access = {.op = isupper(letter) ? PUT : GET, .key = {(char)tolower(letter)}};
+	struct request access = {.op = isupper(code) ? PUT : GET, .key = {(char)tolower(code)}};
 
 	if (access.op == PUT) {
-		access.version = versions[tolower(letter)];
+		access.version = versions[tolower(code)];
 		snprintf(access.value, sizeof(access.value), "%d", 1 + any(9999));
 	}
 	return access;
 }
 
 /* txn_of("Ab") writes a and reads b. */
-static struct txn txn_of(const char *letters)
+static struct txn txn_of(const char *codes)
 {
 	struct txn txn = {0};
 
-	for (; *letters; letters++)
-		txn.access[txn.count++] = access_of(*letters);
+	for (; *codes; codes++)
+		txn.access[txn.count++] = access_of(*codes);
 	return txn;
 }
 
 /* commit tries a transaction until it commits, and notes the new versions. */
-static void commit(struct user *user, const char *letters)
+static void commit(struct user *user, const char *codes)
 {
-	user_commits(user, txn_of(letters));
-	for (int i = 0; letters[i]; i++)
-		if (isupper(letters[i]))
-			versions[tolower(letters[i])]++;
+	user_commits(user, txn_of(codes));
+	for (int i = 0; codes[i]; i++)
+		if (isupper(codes[i]))
+			versions[tolower(codes[i])]++;
 		else
-			versions[(int)letters[i]] = user->reads[i].version;
+			versions[(int)codes[i]] = user->reads[i].version;
 }
 
 /* end reads all keys, which also removes the locks of dead coordinators, and judges the history. */
@@ -134,9 +134,9 @@ static void send_step(enum txn_step step, int id, struct request access, bool co
 	client_wait(plain);
 }
 
-static void prepare(int id, char letter)
+static void prepare(int id, char code)
 {
-	send_step(TXN_PREPARE, id, access_of(letter), false);
+	send_step(TXN_PREPARE, id, access_of(code), false);
 }
 
 static void decide(int id, bool commit)
@@ -258,7 +258,7 @@ static void restarts(void)
 
 #define LOCKS 4
 
-static struct visit last_delete;
+static struct invocation last_delete;
 
 static void lock_keys(struct participant *p, int shard)
 {
@@ -283,7 +283,7 @@ static int snapshot_after_delete(bool locks_before, bool locks_after)
 	if (locks_before)
 		lock_keys(p, 0);
 	AT_SERVER("participant_do", participant_do(p, &freeze, &(struct reply){0}));
-	AT_SERVER("participant_do", last_delete = visit_now();
+	AT_SERVER("participant_do", last_delete = invocation_now();
 		participant_do(p, &delete, &(struct reply){0}));
 	if (locks_after)
 		lock_keys(p, 1);
@@ -371,13 +371,13 @@ static bool holds_later_ones(struct user *user, const struct txn_request *reques
 }
 
 /* stalled starts a transaction of which only the first `passes` requests get through. */
-static struct user *stalled(const char *letters, int passes)
+static struct user *stalled(const char *codes, int passes)
 {
 	struct user *user = user_new();
 
 	user->holds = holds_later_ones;
 	user->passes = passes;
-	user_starts(user, txn_of(letters));
+	user_starts(user, txn_of(codes));
 	pass_time(400 * MS);
 	return user;
 }
@@ -413,7 +413,8 @@ static bool holds_finish_of_a(struct user *user, const struct txn_request *reque
 
 /* A coordinator dies twice, and each time it leaves a lock on b. The first time, nothing else has
  * happened, so the lock must be dropped. The second time, a is written already, so b must be
- * written, too. The group of b sees no difference. Only a decision in a log tells the cases apart. */
+ * written, too. The group of b sees no difference. Only a decision in a log tells the cases
+ * apart. */
 static void without_log(void)
 {
 	struct user *survivor;
@@ -457,9 +458,9 @@ static void dies_at_each_step(void)
 }
 
 /* Another transaction overtakes a coordinator that seems dead. Then that coordinator continues. */
-static void overtake(struct user *fast, const char *letters, int passes)
+static void overtake(struct user *fast, const char *codes, int passes)
 {
-	struct user *slow = stalled(letters, passes);
+	struct user *slow = stalled(codes, passes);
 
 	commit(fast, "ab");
 	user_starts(fast, txn_of("AB"));
@@ -532,7 +533,7 @@ static void hire(int i)
 
 static void plain_goes_on(void *what)
 {
-	if (updates < goal && plain->wishes < goal)
+	if (updates < goal && plain->n_ops < goal)
 		client_goes_on(what, (char[]){KEYS[any((int)strlen(KEYS))], 0});
 }
 
@@ -548,7 +549,7 @@ static void crash_leader(void)
 
 	for (int id = 1; id <= SERVERS_IN_GROUP; id++) {
 		if (server_get_state(&group[g]->server[id], &term)) {
-			tell("Server %d, the leader of group %d, restarts",
+			narrate_all("Server %d, the leader of group %d, restarts",
 				"服务器 %d（组 %d 的领导者）重启", id, g);
 			server_restart(&group[g]->server[id]);
 		}
@@ -574,7 +575,8 @@ static void move_a_key(void)
 }
 
 /* many_clients runs the workers, and one client without transactions, until `wanted` updates have
- * committed. Each fault waits for some progress, so that fast and slow stores meet the same number. */
+ * committed. Each fault waits for some progress, so that fast and slow stores meet the same
+ * number. */
 static void many_clients(int wanted, int faults, bool shards_move)
 {
 	goal = wanted;
@@ -629,7 +631,8 @@ static void with_everything(void)
 
 /* ---- The list ---- */
 
-#define SHARDED(...) SERVERS(1, .application = &store_alone, .without_raft = true, __VA_ARGS__)
+#define SHARDED(...)                                                                               \
+	SERVERS(1, .application = &unreplicated_store, .without_raft = true, __VA_ARGS__)
 
 const struct test tests_6[] = {
 	{"TestLocks6", {"a participant locks, votes and writes", "参与者加锁、投票、写入"},

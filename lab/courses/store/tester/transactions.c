@@ -12,7 +12,7 @@
 
 /* store.h states these limits. */
 #define LONGEST_TRANSACTION (120 * SECOND)
-#define MOST_ABORTS 30
+#define MAX_ABORTS 30
 #define TIME_TO_UNLOCK (5 * SECOND)
 
 static const struct rule TRANSACTION_2[] = {{"Transaction 2",
@@ -53,12 +53,12 @@ struct attempt {
 };
 
 /* A request of a coordinator, until its reply arrives. */
-struct letter {
+struct rpc {
 	struct txn_request request;
 	struct user *user;
 	bool is_held;
 	struct client *carrier; /* NULL: it has not left yet */
-	struct letter *next;
+	struct rpc *next;
 };
 
 static struct user *users;
@@ -107,31 +107,32 @@ static struct user *user_of(const struct client *client)
 
 /* ---- The rules for a coordinator ---- */
 
-static void judge_votes(const struct attempt *a, const char *deed)
+static void judge_votes(const struct attempt *a, const char *action)
 {
 	for (int i = 0; i < a->txn.count; i++)
 		if (!a->is_yes[i])
 			violates(COORDINATOR_1, "%s, but transaction %d has no TXN_YES for %s",
-				"%s，但事务 %d 的 %s 还没有得到 TXN_YES", deed, a->txn.id,
+				"%s，但事务 %d 的 %s 还没有得到 TXN_YES", action, a->txn.id,
 				a->txn.access[i].key);
 }
 
-/* judge_news checks a FINISH, or the result for the client. A broken rule does not end the test, so
- * that the student also sees the damage. */
-static void judge_news(struct attempt *a, const struct user *from, bool commit, const char *deed)
+/* judge_outcome checks a FINISH, or the result for the client. A broken rule does not end the test,
+ * so that the student also sees the damage. */
+static void judge_outcome(
+	struct attempt *a, const struct user *from, bool commit, const char *action)
 {
-	enum fate decision = decision_of(a->txn.id);
+	enum outcome decision = decision_of(a->txn.id);
 
 	if (commit)
-		judge_votes(a, deed);
+		judge_votes(a, action);
 	if (decision == (commit ? COMMITS : ABORTS))
 		return;
 	if (decision != UNDECIDED)
 		breaks(COORDINATOR_2, "%s, but the log has the opposite decision on transaction %d",
-			"%s，但日志中对事务 %d 的决定与此相反", deed, a->txn.id);
+			"%s，但日志中对事务 %d 的决定与此相反", action, a->txn.id);
 	else if (commit || from != a->user || a->has_proposed_commit)
 		breaks(COORDINATOR_2, "%s, but no log has a decision on transaction %d",
-			"%s，但没有任何日志记录了对事务 %d 的决定", deed, a->txn.id);
+			"%s，但没有任何日志记录了对事务 %d 的决定", action, a->txn.id);
 	else
 		a->has_given_up = true;
 }
@@ -167,7 +168,7 @@ static void judge_request(const struct user *user, const struct txn_request *req
 			"传给 txn_send() 的请求有未知的 id（%d）、未知的 step（%d），或者键没有以 0 字节结尾",
 			request->id, (int)request->step);
 	if (request->step == TXN_FINISH) {
-		judge_news(a, user, request->commit, step_text(request));
+		judge_outcome(a, user, request->commit, step_text(request));
 		return;
 	}
 	judge_home(a, request);
@@ -198,10 +199,10 @@ static void note_vote(const struct txn_request *request, const struct txn_reply 
 	}
 }
 
-/* link_to returns the link to the letter that a carrier has. *link is NULL if it has none. */
-static struct letter **link_to(struct user *user, const struct client *carrier)
+/* link_to returns the link to the RPC that a carrier has. *link is NULL if it has none. */
+static struct rpc **link_to(struct user *user, const struct client *carrier)
 {
-	struct letter **link = &user->letters;
+	struct rpc **link = &user->rpcs;
 
 	while (*link && (*link)->carrier != carrier)
 		link = &(*link)->next;
@@ -212,28 +213,27 @@ static void reply_arrives(struct client *carrier)
 {
 	struct txn_reply reply = step_unwrap(&carrier->reply);
 	struct user *user = users;
-	struct letter **link, *letter;
+	struct rpc **link, *rpc;
 
 	while (!*(link = link_to(user, carrier)))
 		user = user->next;
-	letter = *link;
-	*link = letter->next;
+	rpc = *link;
+	*link = rpc->next;
 	if (user->coordinator) {
-		note_vote(&letter->request, &reply);
-		user->last_request = letter->request;
+		note_vote(&rpc->request, &reply);
+		user->last_request = rpc->request;
 		user->last_status = reply.status;
-		CALL(user->client, coordinator_answered, user->coordinator, &letter->request,
-			&reply);
+		CALL(user->client, coordinator_answered, user->coordinator, &rpc->request, &reply);
 	}
-	free(letter);
+	free(rpc);
 }
 
-static void letter_leaves(void *what)
+static void rpc_leaves(void *what)
 {
-	struct letter *letter = what;
-	struct user *user = letter->user;
+	struct rpc *rpc = what;
+	struct user *user = rpc->user;
 	struct client **carrier = user->carriers;
-	struct request request = step_wrap(&letter->request);
+	struct request request = step_wrap(&rpc->request);
 
 	if (!user->coordinator)
 		return;
@@ -244,41 +244,42 @@ static void letter_leaves(void *what)
 		(*carrier)->is_aside = true;
 		(*carrier)->then = reply_arrives;
 	}
-	letter->carrier = *carrier;
+	rpc->carrier = *carrier;
 	client_ask(*carrier, &request);
 }
 
 void txn_send(struct client *client, const struct txn_request *request)
 {
 	struct user *user = user_of(client);
-	struct letter **link = &user->letters, *letter;
+	struct rpc **link = &user->rpcs, *rpc;
 	int count = 0;
 
 	judge_request(user, request);
 	for (; *link; link = &(*link)->next)
 		count++;
-	if (count == MOST_ON_THEIR_WAY)
+	if (count == MAX_IN_FLIGHT)
 		fail("client %d has more than %d requests on their way: txn_send() retries, so a coordinator need not",
 			"客户端 %d 有超过 %d 个请求尚未得到应答：txn_send() 会重试，协调者不必重发",
-			client->id, MOST_ON_THEIR_WAY);
-	letter = *link = raft_calloc(1, sizeof(*letter));
-	*letter = (struct letter){.request = *request, .user = user};
-	letter->is_held = user->holds && user->holds(user, request);
-	if (letter->is_held)
-		tell("The test holds back %s", "测试扣下了 %s", step_text(request));
+			client->id, MAX_IN_FLIGHT);
+	rpc = *link = raft_calloc(1, sizeof(*rpc));
+	*rpc = (struct rpc){.request = *request, .user = user};
+	rpc->is_held = user->holds && user->holds(user, request);
+	if (rpc->is_held)
+		narrate_all("The test holds back %s", "测试扣下了 %s", step_text(request));
 	else
-		clock_plan(0, letter_leaves, letter);
+		clock_plan(0, rpc_leaves, rpc);
 }
 
 void user_resume(struct user *user)
 {
-	tell("The requests of client %d continue", "客户端 %d 的请求继续发送", user->client->id);
+	narrate_all(
+		"The requests of client %d continue", "客户端 %d 的请求继续发送", user->client->id);
 	user->holds = NULL;
 	user->resumed = clock_now();
-	for (struct letter *letter = user->letters; letter; letter = letter->next) {
-		if (letter->is_held)
-			clock_plan(0, letter_leaves, letter);
-		letter->is_held = false;
+	for (struct rpc *rpc = user->rpcs; rpc; rpc = rpc->next) {
+		if (rpc->is_held)
+			clock_plan(0, rpc_leaves, rpc);
+		rpc->is_held = false;
 	}
 }
 
@@ -326,18 +327,18 @@ struct user *user_new(void)
 void user_dies(struct user *user)
 {
 	if (user->waits)
-		tell("Client %d dies with its coordinator, during transaction %d",
+		narrate_all("Client %d dies with its coordinator, during transaction %d",
 			"客户端 %d 及其协调者在事务 %d 进行中崩溃", user->client->id, user->txn.id);
 	CALL(user->client, coordinator_free, user->coordinator);
 	user->coordinator = NULL;
 	user->waits = false;
 	user->client->is_gone = true;
-	for (int i = 0; i < MOST_ON_THEIR_WAY && user->carriers[i]; i++) {
+	for (int i = 0; i < MAX_IN_FLIGHT && user->carriers[i]; i++) {
 		struct client *carrier = user->carriers[i];
 
 		client_cut(carrier, true);
 		carrier->is_gone = true;
-		for (int g = 0; g <= MOST_GROUPS; g++)
+		for (int g = 0; g <= MAX_GROUPS; g++)
 			if (carrier->of_group[g])
 				carrier->of_group[g]->is_gone = true;
 	}
@@ -361,8 +362,8 @@ void user_starts(struct user *user, struct txn txn)
 	user->txn = user->attempt->txn;
 	user->waits = true;
 	user->resumed = clock_now();
-	tell("Client %d starts transaction %d: %s", "客户端 %d 开始事务 %d：%s", user->client->id,
-		user->txn.id, txn_text(&txn));
+	narrate_all("Client %d starts transaction %d: %s", "客户端 %d 开始事务 %d：%s",
+		user->client->id, user->txn.id, txn_text(&txn));
 	CALL(user->client, coordinator_run, user->coordinator, &user->txn);
 }
 
@@ -373,7 +374,8 @@ bool user_wait(struct user *user)
 	return user->has_committed;
 }
 
-/* The pause doubles with each abort, so that transactions in conflict get out of each other's way. */
+/* The pause doubles with each abort, so that transactions in conflict get out of each other's
+ * way. */
 static long pause_of(const struct user *user)
 {
 	return (1 + any(10 << (user->aborts < 11 ? user->aborts : 11))) * MS;
@@ -397,14 +399,14 @@ static void goes_on(void *what)
 
 static void ends(struct user *user, bool commit)
 {
-	const char *deed = commit ? "txn_committed()" : "txn_aborted()";
+	const char *action = commit ? "txn_committed()" : "txn_aborted()";
 
 	if (!user->waits)
 		violates(COORDINATOR_4, "%s is called, but client %d has no transaction",
-			"调用了 %s，但客户端 %d 没有进行中的事务", deed, user->client->id);
-	tell("Transaction %d ends with %s", "事务 %d 以 %s 结束", user->txn.id, deed);
-	judge_news(user->attempt, user, commit, deed);
-	fate_shows(user->txn.id, commit, NULL);
+			"调用了 %s，但客户端 %d 没有进行中的事务", action, user->client->id);
+	narrate_all("Transaction %d ends with %s", "事务 %d 以 %s 结束", user->txn.id, action);
+	judge_outcome(user->attempt, user, commit, action);
+	facts_outcome_shown(user->txn.id, commit, NULL);
 	user->waits = false;
 	user->has_committed = user->attempt->has_committed = commit;
 	user->attempt->until = clock_now();
@@ -412,11 +414,11 @@ static void ends(struct user *user, bool commit)
 		user->aborts++;
 	else if (!user->then || user->txn.access[0].op == PUT)
 		user->aborts = 0; /* else the user has only read, and its update is still to come */
-	if (user->aborts == MOST_ABORTS)
+	if (user->aborts == MAX_ABORTS)
 		violates(TRANSACTION_3,
 			"%d tries of client %d in a row end with an abort; the last is transaction %d: %s",
 			"客户端 %2$d 连续 %1$d 次尝试都以中止结束；最后一次是事务 %3$d：%4$s",
-			MOST_ABORTS, user->client->id, user->txn.id, txn_text(&user->txn));
+			MAX_ABORTS, user->client->id, user->txn.id, txn_text(&user->txn));
 	if (user->then)
 		clock_plan(commit ? MS : pause_of(user), goes_on, user);
 }
@@ -453,7 +455,7 @@ void check_no_locks(void)
 		if (!a->user || !a->user->coordinator)
 			continue;
 		/* A PREPARE that is on its way can still lock its key. */
-		while ((a->user->letters || key_locked_by(a->txn.id)) &&
+		while ((a->user->rpcs || key_locked_by(a->txn.id)) &&
 			clock_now() < a->until + TIME_TO_UNLOCK)
 			pass_time(TICK);
 		key = key_locked_by(a->txn.id);

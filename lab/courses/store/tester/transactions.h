@@ -8,7 +8,7 @@
 
 #include "clients.h"
 
-#define MOST_ON_THEIR_WAY 100
+#define MAX_IN_FLIGHT 100
 
 struct user {
 	struct client *client;
@@ -31,8 +31,8 @@ struct user {
 	bool (*holds)(struct user *user, const struct txn_request *request);
 	int passes; /* for `holds` */
 
-	struct letter *letters;                     /* its requests that have no reply */
-	struct client *carriers[MOST_ON_THEIR_WAY]; /* their shard clerks, made when needed */
+	struct rpc *rpcs;                       /* its requests that have no reply */
+	struct client *carriers[MAX_IN_FLIGHT]; /* their shard clerks, made when needed */
 	struct user *next;
 };
 

@@ -10,15 +10,15 @@
 
 /* ---- Scenes ---- */
 
-static char scene_text[2][TEXT_ROOM];
+static char scene_text[2][VERDICT_TEXT_BYTES];
 
-static void format(char text[2][TEXT_ROOM], const char *en, const char *zh, va_list ap)
+static void format(char text[2][VERDICT_TEXT_BYTES], const char *en, const char *zh, va_list ap)
 {
 	va_list again;
 
 	va_copy(again, ap);
-	vsnprintf(text[0], TEXT_ROOM, en, ap);
-	vsnprintf(text[1], TEXT_ROOM, zh, again);
+	vsnprintf(text[0], VERDICT_TEXT_BYTES, en, ap);
+	vsnprintf(text[1], VERDICT_TEXT_BYTES, zh, again);
 	va_end(again);
 }
 
@@ -29,12 +29,12 @@ void scene(const char *en, const char *zh, ...)
 	va_start(ap, zh);
 	format(scene_text, en, zh, ap);
 	va_end(ap);
-	story("%s%.0s", "%.0s%s", scene_text[0], scene_text[1]);
+	narrate("%s%.0s", "%.0s%s", scene_text[0], scene_text[1]);
 }
 
 _Noreturn void unmet(const struct rule *rule, const char *en, const char *zh, ...)
 {
-	char text[2][TEXT_ROOM];
+	char text[2][VERDICT_TEXT_BYTES];
 	va_list ap;
 
 	va_start(ap, zh);
@@ -72,19 +72,19 @@ const char *key_in(int shard, int n)
 	return key;
 }
 
-/* ---- Talks ---- */
+/* ---- Mocks ---- */
 
-#define MOST_SENT 200000
+#define MAX_SENT 200000
 
-struct client *talk_new(void)
+struct client *mock_new(void)
 {
 	struct client *client = client_without_clerk();
 
-	client->talk = raft_calloc(1, sizeof(*client->talk));
+	client->mock = raft_calloc(1, sizeof(*client->mock));
 	return client;
 }
 
-void talk_free(struct client *client)
+void mock_free(struct client *client)
 {
 	client->is_gone = true;
 	if (client->clerk)
@@ -97,35 +97,35 @@ void talk_free(struct client *client)
 		CALL(client, controller_free, client->controller);
 }
 
-void talk_begin(struct client *client)
+void mock_begin(struct client *client)
 {
 	client->waits = true;
-	client->talk->first = client->talk->count;
+	client->mock->first = client->mock->count;
 }
 
-int talk_sends(struct client *client, int to, const struct request *request)
+int mock_sends(struct client *client, int to, const struct request *request)
 {
-	struct talk *talk = client->talk;
+	struct mock *mock = client->mock;
 
-	if (talk->count == MOST_SENT)
+	if (mock->count == MAX_SENT)
 		unmet(CLERK_3, "your code has sent %d requests, and does not stop",
-			"你的代码已发出 %d 个请求，仍未停止", MOST_SENT);
-	if (client->lock && talk->count > 0 && !talk->sent[talk->count - 1].is_over)
+			"你的代码已发出 %d 个请求，仍未停止", MAX_SENT);
+	if (client->lock && mock->count > 0 && !mock->sent[mock->count - 1].is_over)
 		unmet(LOCK_3, "the lock sends %s before its previous request has a reply",
 			"锁在上一个请求得到应答之前又发出了 %s", request_text(request));
-	for (int i = talk->count - 1; !client->clerk && i >= 0; i--)
-		if (talk->sent[i].to == to) {
-			talk->sent[i].is_over = true; /* as ask_group() cancels it */
+	for (int i = mock->count - 1; !client->clerk && i >= 0; i--)
+		if (mock->sent[i].to == to) {
+			mock->sent[i].is_over = true; /* as ask_group() cancels it */
 			break;
 		}
-	if (talk->count % 64 == 0)
-		talk->sent =
-			raft_realloc(talk->sent, (size_t)(talk->count + 64) * sizeof(*talk->sent));
-	talk->sent[talk->count] = (struct sent){.to = to, .request = *request};
-	return ++talk->count;
+	if (mock->count % 64 == 0)
+		mock->sent =
+			raft_realloc(mock->sent, (size_t)(mock->count + 64) * sizeof(*mock->sent));
+	mock->sent[mock->count] = (struct sent){.to = to, .request = *request};
+	return ++mock->count;
 }
 
-void talk_ends(struct client *client, const char *function, const struct reply *reply)
+void mock_ends(struct client *client, const char *function, const struct reply *reply)
 {
 	if (!client->waits)
 		unmet(DONE_1, "%s() is called, but the client does not wait for it",
@@ -135,15 +135,15 @@ void talk_ends(struct client *client, const char *function, const struct reply *
 		client->reply = *reply;
 }
 
-void talk_reply(struct client *client, int i, struct reply reply)
+void mock_reply(struct client *client, int i, struct reply reply)
 {
 	static struct reply lent;
-	int from = client->talk->sent[i].to;
+	int from = client->mock->sent[i].to;
 
-	if (client->talk->sent[i].is_over)
+	if (client->mock->sent[i].is_over)
 		return;
-	client->talk->sent[i].is_over = true;
-	client->talk->sent[i].error = reply.error;
+	client->mock->sent[i].is_over = true;
+	client->mock->sent[i].error = reply.error;
 	lent = reply;
 	if (client->clerk)
 		CALL(client, clerk_answered, client->clerk, i + 1, &lent);
@@ -154,45 +154,45 @@ void talk_reply(struct client *client, int i, struct reply reply)
 	lent = (struct reply){.value = STALE};
 }
 
-bool talk_step(struct client *client, other_side *other)
+bool mock_step(struct client *client, other_side *other)
 {
-	struct talk *talk = client->talk;
+	struct mock *mock = client->mock;
 	struct reply reply = {0};
-	int i = talk->next;
+	int i = mock->next;
 
-	if (i == talk->count)
+	if (i == mock->count)
 		return false;
-	talk->next++;
-	if (!talk->sent[i].is_over && other(client, &talk->sent[i], &reply))
-		talk_reply(client, i, reply);
+	mock->next++;
+	if (!mock->sent[i].is_over && other(client, &mock->sent[i], &reply))
+		mock_reply(client, i, reply);
 	return true;
 }
 
-void talk_for(struct client *client, other_side *other, long time)
+void mock_for(struct client *client, other_side *other, long time)
 {
 	for (long until = clock_now() + time; client->waits && clock_now() < until;) {
 		/* A reply often causes a new request, which has to wait for the next round. */
-		for (int n = client->talk->count - client->talk->next; n > 0 && client->waits; n--)
-			talk_step(client, other);
+		for (int n = client->mock->count - client->mock->next; n > 0 && client->waits; n--)
+			mock_step(client, other);
 		if (client->waits)
 			pass_time(TICK);
 	}
 }
 
-void talk_to_end(struct client *client, other_side *other, const struct rule *rule)
+void mock_to_end(struct client *client, other_side *other, const struct rule *rule)
 {
-	const struct talk *talk = client->talk;
+	const struct mock *mock = client->mock;
 	const struct sent *last;
 
-	talk_for(client, other, LONGEST_WAIT);
+	mock_for(client, other, LONGEST_WAIT);
 	if (!client->waits)
 		return;
 	debug_in(client->last);
-	if (talk->count == talk->first)
+	if (mock->count == mock->first)
 		unmet(rule, "after a minute your code has sent no request, and is not done",
 			"一分钟后，你的代码没有发出请求，也没有结束");
-	last = &talk->sent[talk->count - 1];
-	if (last->is_over && talk->count - talk->first < 100)
+	last = &mock->sent[mock->count - 1];
+	if (last->is_over && mock->count - mock->first < 100)
 		unmet(rule, "%s() has received %s for %s, and a minute later your code is not done",
 			"%s() 收到了 %s（请求为 %s），一分钟后你的代码仍未结束",
 			client->last.function,
@@ -201,5 +201,5 @@ void talk_to_end(struct client *client, other_side *other, const struct rule *ru
 			request_text(&last->request));
 	unmet(rule, "after a minute your code is not done. Requests sent: %d, the last one: %s",
 		"一分钟后你的代码仍未结束。已发出 %d 个请求，最后一个是 %s",
-		talk->count - talk->first, request_text(&last->request));
+		mock->count - mock->first, request_text(&last->request));
 }

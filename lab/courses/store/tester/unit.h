@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Tests that ask one function alone, without a network. They run first in their part, and demand
+ * Unit tests: each calls one function, without a network. They run first in their part, and demand
  * only what store.h promises. A test is a row of scenes, and a failure names its scene.
  *
- * For a clerk, a lock or a controller, the test plays the other side of a talk: the given functions
+ * For a clerk, a lock or a controller, the test mocks the other side: the given functions
  * only note what the student's code sends, and the test decides on each reply.
  */
 #ifndef STORE_UNIT_H
@@ -40,7 +40,7 @@ const char *key_in(int shard, int n);
 struct group *group_new(bool is_first);
 struct reply group_ask(struct group *group, struct request request);
 
-/* ---- Talks ---- */
+/* ---- Mocks ---- */
 
 struct sent {
 	int to; /* a server or a group; 0 for a lock's request */
@@ -49,57 +49,58 @@ struct sent {
 	enum error error; /* of its reply */
 };
 
-struct talk {
+struct mock {
 	struct sent *sent;
 	int count;
 	int first; /* the first request of the current task */
 	int next;  /* the first request that the test has not looked at */
 };
 
-/* The other side of a talk. It fills in the reply. Returns: false if no reply arrives. */
+/* The mocked server or group. It fills in the reply. Returns: false if no reply arrives. */
 typedef bool other_side(struct client *client, const struct sent *sent, struct reply *reply);
 
-/* talk_new makes a client that talks only to the test. talk_free frees the student's part of it. */
-struct client *talk_new(void);
-void talk_free(struct client *client);
+/* mock_new makes a client whose requests go only to the test. mock_free frees the student's part of
+ * it. */
+struct client *mock_new(void);
+void mock_free(struct client *client);
 
-/* talk_begin starts a task: the client waits until the student's code says that it is done. */
-void talk_begin(struct client *client);
+/* mock_begin starts a task: the client waits until the student's code says that it is done. */
+void mock_begin(struct client *client);
 
-/* The given functions call these for such a client. talk_sends returns the number of the call. */
-int talk_sends(struct client *client, int to, const struct request *request);
-void talk_ends(struct client *client, const char *function, const struct reply *reply);
+/* The given functions call these for such a client. mock_sends returns the number of the call. */
+int mock_sends(struct client *client, int to, const struct request *request);
+void mock_ends(struct client *client, const char *function, const struct reply *reply);
 
-/* talk_reply passes the reply to request number i, from 0, to the student's code. */
-void talk_reply(struct client *client, int i, struct reply reply);
+/* mock_reply passes the reply to request number i, from 0, to the student's code. */
+void mock_reply(struct client *client, int i, struct reply reply);
 
-/* talk_step shows the next request to the other side. Returns: false if there is none. */
-bool talk_step(struct client *client, other_side *other);
+/* mock_step shows the next request to the other side. Returns: false if there is none. */
+bool mock_step(struct client *client, other_side *other);
 
-/* talk_for lets the other side reply until the task is done, for at most this time. talk_to_end
+/* mock_for lets the other side reply until the task is done, for at most this time. mock_to_end
  * allows LONGEST_WAIT, and then fails the test with this rule. */
-void talk_for(struct client *client, other_side *other, long time);
-void talk_to_end(struct client *client, other_side *other, const struct rule *rule);
+void mock_for(struct client *client, other_side *other, long time);
+void mock_to_end(struct client *client, other_side *other, const struct rule *rule);
 
 /* ---- The tests ---- */
 
-void alone_store_do(void);
-void alone_store_snapshot(void);
-void alone_group_do(void);
-void alone_group_snapshot(void);
+void unit_store_do(void);
+void unit_store_snapshot(void);
+void unit_group_do(void);
+void unit_group_snapshot(void);
 
-void alone_clerk(void);
-void alone_clerk_of_many(void);
-void alone_shard_clerk(void);
+void unit_clerk(void);
+void unit_clerk_of_many(void);
+void unit_shard_clerk(void);
 
-void alone_lock(void);
+void unit_lock(void);
 
 /* These two run a counter on Raft (tests_4a.c). */
-void alone_rsm_snapshot(void);
+void unit_rsm_snapshot(void);
 void counter_snapshot(void);
 
-void alone_controller_change(void);
-void alone_controller_begin(void);
-void alone_controllers(void);
+void unit_controller_change(void);
+void unit_controller_begin(void);
+void unit_controllers(void);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The clerk and the clerk for shards alone. The test plays the servers or the groups.
+ * Unit tests of the clerk and of the clerk for shards. The test plays the servers or the groups.
  */
 #include "unit.h"
 #include "model.h"
@@ -22,18 +22,18 @@ static struct {
 	enum error refusal;
 	struct config config; /* in group 0; num 0: none */
 	int asked;            /* how often the client's request has been sent */
-} world;
+} fixture;
 
 static bool replies(struct client *client, const struct sent *sent, struct reply *reply)
 {
 	const struct request *got = &sent->request, *want = &client->request;
 
 	if (client->shard_clerk && sent->to == 0) {
-		if (world.config.num == 0 || strcmp(got->key, CONFIG_KEY) != 0)
+		if (fixture.config.num == 0 || strcmp(got->key, CONFIG_KEY) != 0)
 			reply->error = NO_KEY;
 		else
-			config_write(&world.config, reply->value);
-		reply->version = reply->error == OK ? world.config.num : 0;
+			config_write(&fixture.config, reply->value);
+		reply->version = reply->error == OK ? fixture.config.num : 0;
 		return true;
 	}
 	if (got->op != want->op ||
@@ -45,9 +45,10 @@ static bool replies(struct client *client, const struct sent *sent, struct reply
 		unmet(CLERK_2, "the clerk sends %s, but its client has asked for %s",
 			"clerk 发出了 %s，但客户端的请求是 %s", request_text(got),
 			request_text(want));
-	world.asked++;
-	*reply = sent->to == world.in_charge ? world.reply : (struct reply){.error = world.refusal};
-	return sent->to == world.in_charge || world.refusal != OK;
+	fixture.asked++;
+	*reply = sent->to == fixture.in_charge ? fixture.reply
+					       : (struct reply){.error = fixture.refusal};
+	return sent->to == fixture.in_charge || fixture.refusal != OK;
 }
 
 static void ask(struct client *client, struct request request)
@@ -55,9 +56,9 @@ static void ask(struct client *client, struct request request)
 	static struct request lent;
 
 	client->request = lent = request;
-	client->talk->next = client->talk->count;
-	world.asked = 0;
-	talk_begin(client);
+	client->mock->next = client->mock->count;
+	fixture.asked = 0;
+	mock_begin(client);
 	if (client->clerk)
 		CALL(client, clerk_ask, client->clerk, &lent);
 	else
@@ -79,18 +80,18 @@ static void in_vain(struct client *client, long time)
 {
 	long until = clock_now() + LONGEST_WAIT;
 
-	world.in_charge = NOBODY;
-	while (client->waits && world.asked == 0 && clock_now() < until)
-		talk_for(client, replies, TICK);
-	talk_for(client, replies, time);
+	fixture.in_charge = NOBODY;
+	while (client->waits && fixture.asked == 0 && clock_now() < until)
+		mock_for(client, replies, TICK);
+	mock_for(client, replies, time);
 	still_waits(client, CLERK_3);
 }
 
 static void finish(struct client *client, int in_charge, struct reply reply)
 {
-	world.in_charge = in_charge;
-	world.reply = reply;
-	talk_to_end(client, replies, CLERK_3);
+	fixture.in_charge = in_charge;
+	fixture.reply = reply;
+	mock_to_end(client, replies, CLERK_3);
 }
 
 static void receives(const struct client *client, struct reply want)
@@ -119,34 +120,34 @@ static void is_certain(struct client *client, const char *key, int in_charge)
 	ask(client, put_of(key, "v", 3));
 	finish(client, in_charge, wrong_version);
 	/* A clerk may have sent the PUT more than once already. */
-	if (world.asked + client->talk->count - client->talk->next == 1)
+	if (fixture.asked + client->mock->count - client->mock->next == 1)
 		receives(client, wrong_version);
 }
 
 static void rests(struct client *client)
 {
-	int count = client->talk->count;
+	int count = client->mock->count;
 
 	pass_time(5 * SECOND);
-	if (client->talk->count > count && (client->clerk || client->talk->sent[count].to != 0))
+	if (client->mock->count > count && (client->clerk || client->mock->sent[count].to != 0))
 		unmet(DONE_1, "the clerk sends %s, but its client has no request",
 			"clerk 发出了 %s，但客户端并没有请求",
-			request_text(&client->talk->sent[count].request));
+			request_text(&client->mock->sent[count].request));
 }
 
 /* reply_late replies to the open requests from `first` to `end` - 1, except those to group 0. */
 static void reply_late(struct client *client, int first, int end, struct reply reply)
 {
 	for (int i = first; i < end; i++)
-		if (client->talk->sent[i].to != 0)
-			talk_reply(client, i, reply);
+		if (client->mock->sent[i].to != 0)
+			mock_reply(client, i, reply);
 }
 
 /* ---- The clerk ---- */
 
 static struct client *with_clerk(int servers)
 {
-	struct client *client = talk_new();
+	struct client *client = mock_new();
 
 	client->servers = servers;
 	client_enter(cluster, client->id, "clerk_make");
@@ -164,18 +165,18 @@ static void retried(struct client *client, struct request request, struct reply 
 
 static void late_replies(struct client *client)
 {
-	const struct talk *talk = client->talk;
+	const struct mock *mock = client->mock;
 	int first, end;
 
 	scene("the reply to a first call arrives after the client has its reply",
 		"客户端得到应答之后，第一次调用的应答才到达");
 	retried(client, get_of("k"), found);
-	reply_late(client, talk->first, talk->count, outdated);
+	reply_late(client, mock->first, mock->count, outdated);
 	scene("the reply to an earlier request arrives during the next request",
 		"上一个请求的应答在下一个请求期间到达");
 	retried(client, get_of("k"), outdated);
-	first = talk->first;
-	end = talk->count;
+	first = mock->first;
+	end = mock->count;
 	ask(client, get_of("k"));
 	in_vain(client, 0);
 	reply_late(client, first, end, outdated);
@@ -186,17 +187,17 @@ static void late_replies(struct client *client)
 	scene("the second call of a PUT overtakes the first and succeeds, so the first gets WRONG_VERSION",
 		"PUT 的第二次调用先到并且成功，因此第一次调用得到 WRONG_VERSION");
 	ask(client, put_of("k", "v", 3));
-	for (long t = 0; t < LONGEST_WAIT && talk->count - talk->first < 2; t += TICK)
+	for (long t = 0; t < LONGEST_WAIT && mock->count - mock->first < 2; t += TICK)
 		in_vain(client, TICK);
-	reply_late(client, talk->first, talk->first + 1, wrong_version);
-	if (client->waits && talk->count - talk->first > 1)
-		talk_reply(client, talk->first + 1, ok);
+	reply_late(client, mock->first, mock->first + 1, wrong_version);
+	if (client->waits && mock->count - mock->first > 1)
+		mock_reply(client, mock->first + 1, ok);
 	finish(client, 1, wrong_version);
 	if (client->reply.error != OK)
 		receives(client, maybe);
 }
 
-void alone_clerk(void)
+void unit_clerk(void)
 {
 	struct client *client = with_clerk(1), *other = with_clerk(1);
 
@@ -234,15 +235,15 @@ void alone_clerk(void)
 	receives(client, ok);
 	scene("the client has its reply", "客户端已得到应答");
 	rests(client);
-	talk_free(client);
+	mock_free(client);
 }
 
-void alone_clerk_of_many(void)
+void unit_clerk_of_many(void)
 {
-	for (int servers = 3; servers <= MOST_SERVERS; servers += 4) {
+	for (int servers = 3; servers <= MAX_SERVERS; servers += 4) {
 		struct client *client = with_clerk(servers);
 
-		world.refusal = WRONG_LEADER;
+		fixture.refusal = WRONG_LEADER;
 		for (int leader = servers; leader >= 1; leader--) {
 			scene("server %d of %d is the leader, and the others reply WRONG_LEADER",
 				"服务器 %d（共 %d 个）是领导者，其余的应答 WRONG_LEADER", leader,
@@ -262,16 +263,16 @@ void alone_clerk_of_many(void)
 		in_vain(client, 5 * SECOND);
 		finish(client, 1, found);
 		receives(client, found);
-		talk_free(client);
+		mock_free(client);
 	}
-	world.refusal = OK;
+	fixture.refusal = OK;
 	for (int leader = 1; leader <= 3; leader++) {
 		struct client *client = with_clerk(3);
 
 		scene("server %d of 3 is the leader, and the others are silent",
 			"服务器 %d（共 3 个）是领导者，其余的没有应答", leader);
 		passes_on(client, get_of("k"), leader, found);
-		talk_free(client);
+		mock_free(client);
 	}
 }
 
@@ -279,16 +280,16 @@ void alone_clerk_of_many(void)
 
 static void give_all_to(int g)
 {
-	world.config.num++;
+	fixture.config.num++;
 	for (int shard = 0; shard < SHARDS; shard++)
-		world.config.group[shard] = g;
+		fixture.config.group[shard] = g;
 }
 
 static void silent_groups(struct client *client)
 {
 	int first, end;
 
-	world.refusal = OK;
+	fixture.refusal = OK;
 	scene("group 2 never replies to a PUT; the shard moves to group 3, which replies WRONG_VERSION",
 		"组 2 始终不应答 PUT；分片迁移到组 3，组 3 应答 WRONG_VERSION");
 	ask(client, put_of("k", "v", 3));
@@ -305,8 +306,8 @@ static void silent_groups(struct client *client)
 	in_vain(client, 0);
 	give_all_to(1);
 	finish(client, 1, outdated);
-	first = client->talk->first;
-	end = client->talk->count;
+	first = client->mock->first;
+	end = client->mock->count;
 	scene("group 3 replies to an earlier request while the clerk waits for group 1",
 		"clerk 等待组 1 时，组 3 应答了之前的请求");
 	ask(client, get_of("k"));
@@ -322,7 +323,7 @@ static void both_clerks(struct client *client)
 	struct client *inner = with_clerk(1);
 	const struct data *data = data_of((struct bytes){"data", 4});
 
-	world.refusal = OK;
+	fixture.refusal = OK;
 	scene("the clerk of a group passes on the requests of a move", "组的 clerk 转交迁移的请求");
 	passes_on(inner, (struct request){.op = INSTALL, .shard = 3, .num = 2, .data = data}, 1,
 		(struct reply){.error = LATE});
@@ -336,37 +337,37 @@ static void both_clerks(struct client *client)
 		"PUT 在组 1 生效，但应答丢失；重试得到 WRONG_GROUP，随后组 2 应答 WRONG_VERSION");
 	retried(inner, put_of("k", "v", 3), (struct reply){.error = WRONG_GROUP});
 	ask(client, put_of("k", "v", 3));
-	world.reply = inner->reply;
-	for (long t = 0; t < LONGEST_WAIT && client->waits && world.asked == 0; t += TICK)
-		talk_for(client, replies, TICK);
+	fixture.reply = inner->reply;
+	for (long t = 0; t < LONGEST_WAIT && client->waits && fixture.asked == 0; t += TICK)
+		mock_for(client, replies, TICK);
 	give_all_to(2);
-	world.refusal = WRONG_GROUP;
+	fixture.refusal = WRONG_GROUP;
 	finish(client, 2, wrong_version);
 	receives(client, maybe);
 }
 
-void alone_shard_clerk(void)
+void unit_shard_clerk(void)
 {
-	struct client *client = talk_new();
+	struct client *client = mock_new();
 
 	client_enter(cluster, client->id, "shard_clerk_make");
 	client->shard_clerk = shard_clerk_make(client);
 	running_leave();
-	world.refusal = WRONG_GROUP;
+	fixture.refusal = WRONG_GROUP;
 	scene("configuration 1 is posted a second after the request", "请求发出一秒后才发布配置 1");
-	world.in_charge = 1;
-	world.reply = found;
+	fixture.in_charge = 1;
+	fixture.reply = found;
 	ask(client, get_of("k"));
-	talk_for(client, replies, SECOND);
+	mock_for(client, replies, SECOND);
 	give_all_to(1);
 	finish(client, 1, found);
 	receives(client, found);
 
-	world.config.num++;
+	fixture.config.num++;
 	for (int shard = 0; shard < SHARDS; shard++)
-		world.config.group[shard] = 1 + (shard + 1) % 5;
+		fixture.config.group[shard] = 1 + (shard + 1) % 5;
 	for (int shard = 0; shard < SHARDS; shard++) {
-		int g = world.config.group[shard];
+		int g = fixture.config.group[shard];
 
 		scene("configuration 2 gives shard %d to group %d; other groups reply WRONG_GROUP",
 			"配置 2 把分片 %d 分给组 %d；其他组应答 WRONG_GROUP", shard, g);
@@ -387,5 +388,5 @@ void alone_shard_clerk(void)
 	both_clerks(client);
 	scene("the client has its reply", "客户端已得到应答");
 	rests(client);
-	talk_free(client);
+	mock_free(client);
 }

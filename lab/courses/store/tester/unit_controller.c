@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Controllers alone. The test plays group 0, and passes the other requests straight to group_do().
- * So it can stop a controller after any request, and let another one run.
+ * Unit tests of controllers. The test plays group 0, and passes the other requests straight to
+ * group_do(). So it can stop a controller after any request, and let another one run.
  */
 #include "unit.h"
 #include "groups.h"
@@ -11,7 +11,7 @@
 #include <string.h>
 
 #define GROUPS 3
-#define MOST_WISHES 200
+#define MAX_TARGETS 200
 #define EMPTY 5 /* a shard without keys */
 
 static struct {
@@ -21,15 +21,15 @@ static struct {
 	char keys[SHARDS][KEY_ROOM]; /* one key of each shard */
 	int version;                 /* of all these keys */
 
-	struct config wishes[MOST_WISHES]; /* the arguments of controller_change() */
-	int n_wishes;
-	bool has_rivals; /* else only the last wish can be in progress */
+	struct config targets[MAX_TARGETS]; /* the arguments of controller_change() */
+	int n_targets;
+	bool has_rivals; /* else only the last target can be in progress */
 	bool loses;      /* replies are lost, so requests are executed twice */
 	bool wants_plan; /* a change has to survive its controller */
 
 	/* The change in progress. */
 	bool is_stored, is_frozen, installed[SHARDS], deleted[SHARDS];
-} world;
+} fixture;
 
 /* ---- The other side ---- */
 
@@ -38,7 +38,7 @@ static void judge_shards(const struct config *config)
 {
 	for (int shard = 0; shard < SHARDS; shard++)
 		for (int g = 1; g <= GROUPS; g++) {
-			struct request put = put_of(world.keys[shard], "v", world.version);
+			struct request put = put_of(fixture.keys[shard], "v", fixture.version);
 			struct reply want = {.error = g == config->group[shard] ? OK : WRONG_GROUP};
 			struct reply got;
 
@@ -46,7 +46,7 @@ static void judge_shards(const struct config *config)
 				put.version = 1;
 				want.error = want.error == OK ? NO_KEY : WRONG_GROUP;
 			}
-			got = group_ask(world.groups[g], put);
+			got = group_ask(fixture.groups[g], put);
 			if (got.error != want.error)
 				unmet(SHARD_1,
 					"configuration %s is posted, but group %d replies to a PUT in shard %d with %s, not %s",
@@ -54,42 +54,42 @@ static void judge_shards(const struct config *config)
 					config_text(config), g, shard, reply_text(&put, &got),
 					reply_text(&put, &want));
 		}
-	world.version++;
+	fixture.version++;
 }
 
 static void judge_post(struct config config)
 {
-	bool is_wished = false;
+	bool is_target = false;
 
-	if (memcmp(&config, &world.posted, sizeof(config)) == 0)
+	if (memcmp(&config, &fixture.posted, sizeof(config)) == 0)
 		return;
-	for (int i = 0; i < world.n_wishes; i++)
-		is_wished |= memcmp(&config, &world.wishes[i], sizeof(config)) == 0;
-	if (!is_wished)
+	for (int i = 0; i < fixture.n_targets; i++)
+		is_target |= memcmp(&config, &fixture.targets[i], sizeof(config)) == 0;
+	if (!is_target)
 		unmet(CONTROLLER_2, "configuration %s is posted, but nobody has asked for it",
 			"发布了配置 %s，但没有人要求过它", config_text(&config));
-	if (config.num != world.posted.num + 1)
+	if (config.num != fixture.posted.num + 1)
 		unmet(CONTROLLER_2, "configuration %s is posted after configuration %s",
 			"配置 %s 发布在配置 %s 之后", config_text(&config),
-			config_text(&world.posted));
+			config_text(&fixture.posted));
 	for (int shard = 0; shard < SHARDS && config.num > 1; shard++)
-		if (config.group[shard] != world.posted.group[shard] && !world.deleted[shard])
+		if (config.group[shard] != fixture.posted.group[shard] && !fixture.deleted[shard])
 			unmet(CONTROLLER_3,
 				"configuration %s is posted, but shard %d has had no %s yet",
 				"发布了配置 %s，但分片 %d 还没有执行 %s", config_text(&config),
-				shard, world.installed[shard] ? "DELETE" : "INSTALL");
+				shard, fixture.installed[shard] ? "DELETE" : "INSTALL");
 	judge_shards(&config);
-	world.posted = config;
-	world.is_stored = world.is_frozen = false;
-	memset(world.installed, 0, sizeof(world.installed));
-	memset(world.deleted, 0, sizeof(world.deleted));
+	fixture.posted = config;
+	fixture.is_stored = fixture.is_frozen = false;
+	memset(fixture.installed, 0, sizeof(fixture.installed));
+	memset(fixture.deleted, 0, sizeof(fixture.deleted));
 }
 
 /* judge_move checks a request of the only change that is in progress. */
 static void judge_move(int g, const struct request *move)
 {
-	const struct config *next = &world.wishes[world.n_wishes - 1];
-	int from = world.posted.num ? world.posted.group[move->shard] : 1;
+	const struct config *next = &fixture.targets[fixture.n_targets - 1];
+	int from = fixture.posted.num ? fixture.posted.group[move->shard] : 1;
 	int to = next->group[move->shard];
 
 	if (from == to)
@@ -100,10 +100,10 @@ static void judge_move(int g, const struct request *move)
 			"the controller sends %s to group %d, but the shard moves from group %d to group %d with num %d",
 			"控制器把 %s 发给组 %d，但该分片应从组 %d 迁移到组 %d，num 为 %d",
 			request_text(move), g, from, to, next->num);
-	if (move->op == DELETE && !world.installed[move->shard])
+	if (move->op == DELETE && !fixture.installed[move->shard])
 		unmet(CONTROLLER_3, "the controller sends %s before the shard is installed",
 			"分片还没有安装，控制器就发出了 %s", request_text(move));
-	if (world.wants_plan && !world.is_stored)
+	if (fixture.wants_plan && !fixture.is_stored)
 		unmet(CONTROLLER_1,
 			"the controller sends %s, but has stored nothing in group 0 for the next controller to find",
 			"控制器发出了 %s，但没有在组 0 中留下任何供下一个控制器查找的内容",
@@ -113,7 +113,7 @@ static void judge_move(int g, const struct request *move)
 /* Returns: whether this is the first PUT of its key in the client's current task. */
 static bool is_first_put(const struct client *client, const struct sent *put)
 {
-	for (const struct sent *s = client->talk->sent + client->talk->first; s < put; s++)
+	for (const struct sent *s = client->mock->sent + client->mock->first; s < put; s++)
 		if (s->request.op == PUT && strcmp(s->request.key, put->request.key) == 0)
 			return false;
 	return true;
@@ -123,13 +123,13 @@ static void at_zero(const struct client *client, const struct sent *sent, struct
 {
 	const struct request *request = &sent->request;
 
-	*reply = model_do(world.zero, request);
+	*reply = model_do(fixture.zero, request);
 	if (request->op == GET)
 		return;
-	world.is_stored |= reply->error == OK;
+	fixture.is_stored |= reply->error == OK;
 	if (reply->error == OK && strcmp(request->key, CONFIG_KEY) == 0)
 		judge_post(config_read(request->value));
-	if (world.loses && reply->error != NO_KEY && is_first_put(client, sent))
+	if (fixture.loses && reply->error != NO_KEY && is_first_put(client, sent))
 		reply->error = MAYBE;
 }
 
@@ -146,14 +146,15 @@ static bool executes(struct client *client, const struct sent *sent, struct repl
 		at_zero(client, sent, reply);
 		return true;
 	}
-	if (is_move && !world.has_rivals && world.wishes[world.n_wishes - 1].num > world.posted.num)
+	if (is_move && !fixture.has_rivals &&
+		fixture.targets[fixture.n_targets - 1].num > fixture.posted.num)
 		judge_move(sent->to, request);
-	for (int i = 0; i < 1 + world.loses; i++)
-		*reply = group_ask(world.groups[sent->to], *request);
-	if (is_move && request->num == world.posted.num + 1) {
-		world.is_frozen = true;
-		world.installed[request->shard] |= request->op == INSTALL;
-		world.deleted[request->shard] |= request->op == DELETE;
+	for (int i = 0; i < 1 + fixture.loses; i++)
+		*reply = group_ask(fixture.groups[sent->to], *request);
+	if (is_move && request->num == fixture.posted.num + 1) {
+		fixture.is_frozen = true;
+		fixture.installed[request->shard] |= request->op == INSTALL;
+		fixture.deleted[request->shard] |= request->op == DELETE;
 	}
 	return true;
 }
@@ -162,23 +163,23 @@ static bool executes(struct client *client, const struct sent *sent, struct repl
 
 static void finish(struct client *client)
 {
-	talk_to_end(client, executes, CONTROLLER_1);
+	mock_to_end(client, executes, CONTROLLER_1);
 }
 
 static void step(struct client *client, int requests)
 {
-	while (requests-- > 0 && client->waits && talk_step(client, executes))
+	while (requests-- > 0 && client->waits && mock_step(client, executes))
 		continue;
 }
 
 static struct client *begins(void)
 {
-	struct client *client = talk_new();
+	struct client *client = mock_new();
 
 	client_enter(cluster, client->id, "controller_make");
 	client->controller = controller_make(client);
 	running_leave();
-	talk_begin(client);
+	mock_begin(client);
 	CALL(client, controller_begin, client->controller);
 	return client;
 }
@@ -205,58 +206,58 @@ static void starts(struct client *client, struct config next)
 {
 	static struct config lent;
 
-	world.wishes[world.n_wishes++] = lent = next;
-	talk_begin(client);
+	fixture.targets[fixture.n_targets++] = lent = next;
+	mock_begin(client);
 	CALL(client, controller_change, client->controller, &lent);
 	lent = (struct config){0};
 }
 
 static void is_posted(struct config want)
 {
-	if (memcmp(&want, &world.posted, sizeof(want)) != 0)
+	if (memcmp(&want, &fixture.posted, sizeof(want)) != 0)
 		unmet(CONTROLLER_1,
 			"controller_done() is called, and the configuration is %s, but should be %s",
 			"调用了 controller_done()，此时配置为 %s，应为 %s",
-			config_text(&world.posted), config_text(&want));
+			config_text(&fixture.posted), config_text(&want));
 }
 
 static void change(struct client *client, const char *groups)
 {
-	struct config next = config_of(world.posted.num + 1, groups);
+	struct config next = config_of(fixture.posted.num + 1, groups);
 
 	starts(client, next);
 	finish(client);
 	is_posted(next);
 }
 
-static void new_world(bool loses)
+static void new_fixture(bool loses)
 {
 	struct client *client;
 
-	memset(&world, 0, sizeof(world));
-	world.zero = model_new();
-	world.loses = loses;
+	memset(&fixture, 0, sizeof(fixture));
+	fixture.zero = model_new();
+	fixture.loses = loses;
 	for (int g = 1; g <= GROUPS; g++)
-		world.groups[g] = group_new(g == 1);
+		fixture.groups[g] = group_new(g == 1);
 	for (int shard = 0; shard < SHARDS; shard++)
-		strcpy(world.keys[shard], key_in(shard, 0));
+		strcpy(fixture.keys[shard], key_in(shard, 0));
 	scene("group 0 is empty, and a controller posts configuration 1",
 		"组 0 是空的，控制器发布配置 1");
-	world.wishes[world.n_wishes++] = config_of(1, "111111111111");
+	fixture.targets[fixture.n_targets++] = config_of(1, "111111111111");
 	client = ready();
 	change(client, "111111111111");
-	talk_free(client);
+	mock_free(client);
 }
 
 /* ---- The tests ---- */
 
-void alone_controller_change(void)
+void unit_controller_change(void)
 {
 	for (int loses = 0; loses < 2; loses++) {
 		const char *end = loses ? "MAYBE" : "OK";
 		struct client *client;
 
-		new_world(loses);
+		new_fixture(loses);
 		scene("a new controller moves three shards; its PUTs succeed, and end with %s",
 			"新的控制器迁移三个分片；它的 PUT 都生效，并以 %s 结束", end);
 		client = ready();
@@ -266,23 +267,23 @@ void alone_controller_change(void)
 		change(client, "322221222223");
 		change(client, "322221222223");
 		change(client, "111111111111");
-		talk_free(client);
+		mock_free(client);
 	}
 }
 
-#define MOST_STEPS 200
+#define MAX_STEPS 200
 
-void alone_controller_begin(void)
+void unit_controller_begin(void)
 {
 	struct config next = config_of(3, "311112111113");
 	bool is_cut = true;
 
-	for (int steps = 0; is_cut && steps < MOST_STEPS; steps++) {
+	for (int steps = 0; is_cut && steps < MAX_STEPS; steps++) {
 		struct client *old, *client;
 		bool has_begun;
 
-		new_world(any(2));
-		world.wants_plan = true;
+		new_fixture(any(2));
+		fixture.wants_plan = true;
 		scene("a controller changes to configuration 2", "控制器变更到配置 2");
 		change(ready(), "211113111111");
 		scene("a controller stops after %d requests of a change, and new ones begin",
@@ -291,12 +292,12 @@ void alone_controller_begin(void)
 		starts(old, next);
 		step(old, steps);
 		is_cut = old->waits;
-		has_begun = world.is_frozen;
+		has_begun = fixture.is_frozen;
 		step(begins(), any(10)); /* this one stops, too */
 		client = ready();
 		if (has_begun)
 			is_posted(next);
-		judge_shards(&world.posted);
+		judge_shards(&fixture.posted);
 		change(client, "123123123123");
 	}
 }
@@ -305,14 +306,14 @@ static void too_late(void)
 {
 	struct client *early, *late;
 
-	new_world(false);
-	world.has_rivals = true;
+	new_fixture(false);
+	fixture.has_rivals = true;
 	scene("two controllers make one change each", "两个控制器各进行一次变更");
 	early = ready();
 	change(ready(), "211111111112");
 	change(ready(), "311111111113");
 	for (int i = 0; i < 3; i++) {
-		struct config posted = world.posted;
+		struct config posted = fixture.posted;
 		int num = i == 1 ? 2 : 3;
 
 		scene("configuration 3 is posted, and a controller is asked for another one with num %d",
@@ -336,8 +337,8 @@ static bool overtaken(int steps)
 	struct config last;
 	bool was_cut;
 
-	new_world(any(2));
-	world.has_rivals = true;
+	new_fixture(any(2));
+	fixture.has_rivals = true;
 	scene("a controller pauses after %d requests, others make changes, and then it continues",
 		"控制器发出 %d 个请求后暂停，其他控制器进行变更，然后它继续", steps);
 	slow = ready();
@@ -346,22 +347,22 @@ static bool overtaken(int steps)
 	step(slow, steps);
 	was_cut = slow->waits;
 	starts(rival, config_of(2, "311112111111"));
-	step(rival, any(2) ? MOST_STEPS : any(10));
+	step(rival, any(2) ? MAX_STEPS : any(10));
 	change(ready(), "111111111111");
 	third = ready();
-	last = config_of(world.posted.num + 1, "333333333332");
+	last = config_of(fixture.posted.num + 1, "333333333332");
 	starts(third, last);
 	step(third, any(20));
-	step(slow, MOST_STEPS);
-	step(rival, MOST_STEPS);
+	step(slow, MAX_STEPS);
+	step(rival, MAX_STEPS);
 	if (any(2))
-		step(third, MOST_STEPS);
+		step(third, MAX_STEPS);
 	ready();
 	finish(third);
 	finish(slow);
 	finish(rival);
 	ready();
-	judge_shards(&world.posted);
+	judge_shards(&fixture.posted);
 	return was_cut;
 }
 
@@ -369,15 +370,15 @@ static void take_turns(void)
 {
 	struct client *clients[3];
 
-	new_world(any(2));
-	world.has_rivals = true;
+	new_fixture(any(2));
+	fixture.has_rivals = true;
 	scene("three controllers make changes, and take turns at random",
 		"三个控制器都在变更，随机地轮流执行");
 	for (int i = 0; i < 3; i++)
 		clients[i] = ready();
-	while (world.n_wishes < MOST_WISHES / 2 && clock_now() < LONGEST_WAIT) {
+	while (fixture.n_targets < MAX_TARGETS / 2 && clock_now() < LONGEST_WAIT) {
 		int i = any(3);
-		struct config next = world.posted;
+		struct config next = fixture.posted;
 
 		next.num++;
 		for (int n = 0; n < 2; n++) {
@@ -393,18 +394,18 @@ static void take_turns(void)
 			starts(clients[i], next);
 		pass_time(TICK);
 	}
-	for (int round = 0; round < MOST_STEPS; round++)
+	for (int round = 0; round < MAX_STEPS; round++)
 		step(clients[round % 3], 3);
 	for (int i = 0; i < 3; i++)
 		finish(clients[i]);
 	ready();
-	judge_shards(&world.posted);
+	judge_shards(&fixture.posted);
 }
 
-void alone_controllers(void)
+void unit_controllers(void)
 {
 	too_late();
 	take_turns();
-	for (int steps = 0; steps < MOST_STEPS && overtaken(steps); steps++)
+	for (int steps = 0; steps < MAX_STEPS && overtaken(steps); steps++)
 		continue;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The lock alone. The test plays the clerk and the store.
+ * Unit tests of the lock. The test plays the clerk and the store.
  */
 #include "unit.h"
 #include "model.h"
@@ -22,7 +22,7 @@ static bool executes(struct client *client, const struct sent *sent, struct repl
 static struct client *with_lock(int me, const char *key)
 {
 	static struct request lent;
-	struct client *client = talk_new();
+	struct client *client = mock_new();
 
 	client->request = lent = get_of(key);
 	client_enter(cluster, client->id, "lock_make");
@@ -34,27 +34,27 @@ static struct client *with_lock(int me, const char *key)
 
 static void wants(struct client *client)
 {
-	talk_begin(client);
+	mock_begin(client);
 	client->wants_lock = true;
 	CALL(client, lock_acquire, client->lock);
 }
 
 static void gives_back(struct client *client)
 {
-	talk_begin(client);
+	mock_begin(client);
 	client->wants_lock = false;
 	CALL(client, lock_release, client->lock);
 }
 
 static void succeeds(struct client *client)
 {
-	const struct talk *talk = client->talk;
+	const struct mock *mock = client->mock;
 
-	talk_to_end(client, executes, LOCK_2);
-	if (talk->next < talk->count && talk->sent[talk->next].request.op == PUT)
+	mock_to_end(client, executes, LOCK_2);
+	if (mock->next < mock->count && mock->sent[mock->next].request.op == PUT)
 		unmet(DONE_1, "the lock reports success, but its %s has no reply yet",
 			"锁报告成功，但它的 %s 还没有应答",
-			request_text(&talk->sent[talk->next].request));
+			request_text(&mock->sent[mock->next].request));
 }
 
 static void acquire(struct client *client)
@@ -71,7 +71,7 @@ static void release(struct client *client)
 
 static void has_to_wait(struct client *client, long time)
 {
-	talk_for(client, executes, time);
+	mock_for(client, executes, time);
 	if (!client->waits)
 		unmet(LOCK_1, "lock_acquired() is called while another client holds the lock",
 			"调用了 lock_acquired()，而锁仍在另一个客户端手中");
@@ -83,7 +83,7 @@ static bool holds_puts_back(struct client *client, const struct sent *sent, stru
 {
 	if (sent->request.op != PUT)
 		return executes(client, sent, reply);
-	held_back = (int)(sent - client->talk->sent);
+	held_back = (int)(sent - client->mock->sent);
 	return false;
 }
 
@@ -92,13 +92,13 @@ static struct sent next_put(struct client *client)
 {
 	held_back = -1;
 	for (long t = 0; t < LONGEST_WAIT && client->waits && held_back < 0; t += TICK)
-		talk_for(client, holds_puts_back, TICK);
+		mock_for(client, holds_puts_back, TICK);
 	if (!client->waits)
 		unmet(LOCK_3, "the lock reports success before a PUT has taken place",
 			"还没有 PUT 生效，锁就报告成功");
 	if (held_back < 0)
 		unmet(LOCK_2, "the lock sends no PUT within a minute", "锁在一分钟内没有发出 PUT");
-	return client->talk->sent[held_back];
+	return client->mock->sent[held_back];
 }
 
 static void take_turns(int one, int other)
@@ -121,8 +121,8 @@ static void take_turns(int one, int other)
 	release(b);
 	succeeds(a);
 	release(a);
-	talk_free(a);
-	talk_free(b);
+	mock_free(a);
+	mock_free(b);
 }
 
 /* `b` is faster than the PUT of `a`. If `b` is brief, it also releases the lock before that PUT. */
@@ -140,7 +140,7 @@ static void race(struct client *a, struct client *b, bool is_maybe, bool is_brie
 	if (is_brief)
 		release(b);
 	executes(a, &put, &reply);
-	talk_reply(a, held_back, is_maybe ? (struct reply){.error = MAYBE} : reply);
+	mock_reply(a, held_back, is_maybe ? (struct reply){.error = MAYBE} : reply);
 	if (!is_brief) {
 		has_to_wait(a, SECOND);
 		release(b);
@@ -163,7 +163,7 @@ static void maybes(struct client *a, struct client *b)
 	wants(a);
 	put = next_put(a);
 	executes(a, &put, &reply);
-	talk_reply(a, held_back, (struct reply){.error = MAYBE});
+	mock_reply(a, held_back, (struct reply){.error = MAYBE});
 	succeeds(a);
 	scene("the PUT that releases the lock ends with MAYBE, after another client has taken the lock",
 		"释放锁的 PUT 以 MAYBE 结束，此时另一个客户端已经得到锁");
@@ -171,7 +171,7 @@ static void maybes(struct client *a, struct client *b)
 	put = next_put(a);
 	executes(a, &put, &reply);
 	acquire(b);
-	talk_reply(a, held_back, (struct reply){.error = MAYBE});
+	mock_reply(a, held_back, (struct reply){.error = MAYBE});
 	succeeds(a);
 	wants(a);
 	has_to_wait(a, SECOND);
@@ -180,7 +180,7 @@ static void maybes(struct client *a, struct client *b)
 	release(a);
 }
 
-void alone_lock(void)
+void unit_lock(void)
 {
 	static const int pairs[][2] = {{1, 2}, {11, 1}, {12, 21}, {2, 258}, {100000, 100001}};
 	struct client *a = with_lock(1, "fifteen letters"), *b = with_lock(2, "fifteen letters"),

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The store and the group alone, with their snapshots.
+ * Unit tests of the store and the group, with their snapshots.
  */
 #include "unit.h"
 #include "model.h"
@@ -82,17 +82,17 @@ static void put_odd_ones(struct twins t)
 		put_and_get(t, pairs[i][0], pairs[i][1], 0);
 }
 
-static void put_many(struct twins t, char letter, int n)
+static void put_many(struct twins t, char prefix, int n)
 {
 	char key[KEY_ROOM];
 
 	for (int i = 0; i < n; i++) {
-		snprintf(key, sizeof(key), "%c%d", letter, i);
+		snprintf(key, sizeof(key), "%c%d", prefix, i);
 		ask(t, put_of(key, key, 0));
 	}
 }
 
-void alone_store_do(void)
+void unit_store_do(void)
 {
 	struct twins t = twins_new(), other;
 
@@ -142,7 +142,7 @@ static struct twins copy_store(struct twins from, struct twins to)
 	return to;
 }
 
-void alone_store_snapshot(void)
+void unit_store_snapshot(void)
 {
 	struct twins t = twins_new(), used = twins_new();
 
@@ -216,7 +216,7 @@ static void copy_group(int g)
 	groups[g] = copy;
 }
 
-static struct reply tell(int g, struct request request)
+static struct reply ask_copied_group(int g, struct request request)
 {
 	if (copying != NO_COPY)
 		copy_group(g);
@@ -225,7 +225,7 @@ static struct reply tell(int g, struct request request)
 
 static struct reply expect(int g, struct request request, struct reply want)
 {
-	struct reply got = tell(g, request);
+	struct reply got = ask_copied_group(g, request);
 
 	if (same_reply(&request, &want, &got))
 		return got;
@@ -321,7 +321,7 @@ static const struct data *move_with_repeats(void)
 	serves(2, 0);
 	refuses(2, 1);
 	scene("INSTALL has arrived again, after new PUTs", "新的 PUT 之后，INSTALL 再次到达");
-	tell(2, move(INSTALL, MOVED, 3, data));
+	ask_copied_group(2, move(INSTALL, MOVED, 3, data));
 	serves(2, MOVED);
 	scene("group 1 has deleted shard %d, and no other", "组 1 只删除了分片 %d", MOVED);
 	expect(1, move(DELETE, MOVED, 3, NULL), ok);
@@ -329,11 +329,11 @@ static const struct data *move_with_repeats(void)
 	for (int shard = 1; shard < MOVED; shard++)
 		serves(1, shard);
 	scene("another controller has repeated the whole move", "另一个控制器重复了整个迁移");
-	again = tell(1, move(FREEZE, MOVED, 3, NULL));
+	again = ask_copied_group(1, move(FREEZE, MOVED, 3, NULL));
 	refuses(1, MOVED);
 	if (again.error == OK)
-		tell(2, move(INSTALL, MOVED, 3, again.data));
-	tell(1, move(DELETE, MOVED, 3, NULL));
+		ask_copied_group(2, move(INSTALL, MOVED, 3, again.data));
+	ask_copied_group(1, move(DELETE, MOVED, 3, NULL));
 	refuses(1, MOVED);
 	serves(2, MOVED);
 	return data;
@@ -374,16 +374,16 @@ static void late_requests(const struct data *old)
 	serves(3, 0);
 }
 
-void alone_group_do(void)
+void unit_group_do(void)
 {
 	new_groups();
 	late_requests(move_with_repeats());
 }
 
-void alone_group_snapshot(void)
+void unit_group_snapshot(void)
 {
 	copying = NEW_COPY;
-	alone_group_do();
+	unit_group_do();
 	copying = OLD_COPY;
-	alone_group_do();
+	unit_group_do();
 }

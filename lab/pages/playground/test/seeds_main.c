@@ -34,16 +34,18 @@ static uint64_t by_chance(uint64_t seed)
 
 /* ---- In the playground ---------------------------------------------------------------------- */
 
-#define DEEDS 40
+#define INTERVENTIONS 40
 
 static void meddle(struct playground *pg, struct rng *rng, unsigned nodes)
 {
-	static const char *const deeds[] = {"crash %u", "restart %u", "pause %u", "resume %u",
-		"campaign %u", "put %u a=%u", "get %u a", "cut %u->%u", "heal %u->%u", "compact %u",
-		"transfer %u %u", "change %u -%u", "change %u +%u", "lose %u", "again %u", "now %u",
-		"delay %u 2.5"};
-	uint32_t deed = rng_below(rng, sizeof(deeds) / sizeof(*deeds));
-	bool message = deeds[deed][0] == 'l' || deeds[deed][0] == 'n' || deed == 14 || deed == 16;
+	static const char *const interventions[] = {"crash %u", "restart %u", "pause %u",
+		"resume %u", "campaign %u", "put %u a=%u", "get %u a", "cut %u->%u", "heal %u->%u",
+		"compact %u", "transfer %u %u", "change %u -%u", "change %u +%u", "lose %u",
+		"again %u", "now %u", "delay %u 2.5"};
+	uint32_t intervention = rng_below(rng, sizeof(interventions) / sizeof(*interventions));
+	bool message = interventions[intervention][0] == 'l' ||
+		       interventions[intervention][0] == 'n' || intervention == 14 ||
+		       intervention == 16;
 	uint32_t first = message ? rng_below(rng, 2000) : 1 + rng_below(rng, nodes);
 	uint32_t second = 1 + rng_below(rng, nodes);
 	char line[64];
@@ -51,18 +53,18 @@ static void meddle(struct playground *pg, struct rng *rng, unsigned nodes)
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wformat-nonliteral"
 #pragma GCC diagnostic ignored "-Wformat-extra-args"
-	snprintf(line, sizeof(line), deeds[deed], first, second);
+	snprintf(line, sizeof(line), interventions[intervention], first, second);
 #pragma GCC diagnostic pop
 	playground_intervene(pg, line); /* some lines are impossible */
 }
 
-static uint64_t news(struct playground *pg, uint64_t h)
+static uint64_t hash_updates(struct playground *pg, uint64_t h)
 {
 	char *text;
 	size_t len;
 	FILE *f = open_memstream(&text, &len);
 
-	playground_news(pg, f);
+	playground_updates(pg, f);
 	fclose(f);
 	h = digest(h, text);
 	free(text);
@@ -83,10 +85,10 @@ static uint64_t by_hand(uint64_t seed)
 	fclose(f);
 	if (playground_begin(pg, text))
 		abort();
-	for (unsigned i = 1; i <= DEEDS; i++) {
+	for (unsigned i = 1; i <= INTERVENTIONS; i++) {
 		playground_advance(pg, i * 2 * SIM_TICK);
 		meddle(pg, &rng, sim_options_nodes(&s.options));
-		h = news(pg, h);
+		h = hash_updates(pg, h);
 	}
 	h = digest(h, playground_text(pg));
 	playground_free(pg);

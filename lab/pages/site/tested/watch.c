@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 /* A server's functions take a few hundred steps. */
-#define MOST_STEPS 20000000
+#define MAX_STEPS 20000000
 /* The cost of printing: of a write to the page, and of a call whose text is dropped. */
 #define STEPS_OF_A_WRITE 200
 #define STEPS_OF_A_DROP 20
@@ -31,7 +31,7 @@ static void pass_steps(unsigned long n)
 		steps = 0;
 	}
 	steps += n;
-	if (steps > MOST_STEPS) {
+	if (steps > MAX_STEPS) {
 		steps = 0;
 		verdict_stopped(HANGS, "");
 	}
@@ -130,7 +130,7 @@ EXPORT("forbidden") void export_forbidden(const char *name)
 	host_end(RUNNER_FORBIDDEN, name);
 }
 
-EXPORT("room") char *export_room(unsigned len)
+EXPORT("room") char *export_input_buffer(unsigned len)
 {
 	return calloc(len + 1, 1);
 }
@@ -150,12 +150,12 @@ void runner_catch_abort(void) {}
 /* msg is "Aborted: " and the C library's message, or the name of a forbidden call. */
 _Noreturn void host_end(enum runner_result result, const char *msg)
 {
-	const char *said = strstr(msg, ": ");
+	const char *reason = strstr(msg, ": ");
 
 	if (result == RUNNER_FORBIDDEN && running.function)
 		verdict_stopped(FORBIDDEN, msg);
-	if (said)
-		fprintf(stderr, "%s\n", said + 2);
+	if (reason)
+		fprintf(stderr, "%s\n", reason + 2);
 	export_stopped(ENDS_ABORT);
 	_exit(ENDS_ABORT);
 }

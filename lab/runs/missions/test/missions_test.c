@@ -26,14 +26,14 @@ static void add_file(struct strbuf *b, const char *folder, const char *name)
 	fclose(f);
 }
 
-/* play_mission plays a mission's start, then solution (if not NULL), then moments.
- * Returns: the mission's part of the news. */
+/* play_mission plays a mission's start, then solution (if not NULL), then timed_lines.
+ * Returns: the mission's part of the updates. */
 static const char *play_mission(
-	const char *name, unsigned seed, const char *solution, const char *moments)
+	const char *name, unsigned seed, const char *solution, const char *timed_lines)
 {
-	struct strbuf text = {0}, said = {0};
+	struct strbuf text = {0}, report = {0};
 	const char *error;
-	char *news, *missions_at;
+	char *updates, *missions_at;
 	size_t len;
 	struct playground *pg;
 	FILE *f;
@@ -42,39 +42,39 @@ static const char *play_mission(
 	add_file(&text, MISSIONS, name);
 	if (solution)
 		add_file(&text, MISSIONS "test/", solution);
-	strbuf_puts(&text, moments);
+	strbuf_puts(&text, timed_lines);
 	pg = playground_new();
 	error = playground_begin(pg, text.data);
 	if (error)
 		FAIL("%s: %s", name, error);
-	f = open_memstream(&news, &len);
-	playground_news(pg, f);
+	f = open_memstream(&updates, &len);
+	playground_updates(pg, f);
 	fclose(f);
-	missions_at = strstr(news, "\"missions\":");
-	strbuf_puts(&said, missions_at ? missions_at : "nothing is said of it");
-	free(news);
+	missions_at = strstr(updates, "\"missions\":");
+	strbuf_puts(&report, missions_at ? missions_at : "nothing is said of it");
+	free(updates);
 	playground_free(pg);
 	strbuf_free(&text);
-	return raft_testing_text(&said);
+	return raft_testing_text(&report);
 }
 
-static void expect_news(const char *name, const char *news, const char *wanted)
+static void expect_updates(const char *name, const char *updates, const char *wanted)
 {
-	if (!strstr(news, wanted))
-		FAIL("%s: %s is not in %s", name, wanted, news);
+	if (!strstr(updates, wanted))
+		FAIL("%s: %s is not in %s", name, wanted, updates);
 }
 
 /* Clients write and read, without any faults. */
 static const char quiet[] = "11.000 put 1 c=7\n15.000 get 2 c\n20.000 put 3 d=8\n40.000 stop\n";
 
-static void leave_alone(const char *name)
+static void play_without_moves(const char *name)
 {
 	for (unsigned seed = 1; seed <= runner_cases(200); seed++)
-		expect_news(name, play_mission(name, seed, NULL, quiet), "\"reached\":0,");
+		expect_updates(name, play_mission(name, seed, NULL, quiet), "\"reached\":0,");
 }
 
 /* expect_stages: the texts have a line for each stage, or none if there is only one. */
-static void expect_stages(const char *name, const char *news)
+static void expect_stages(const char *name, const char *updates)
 {
 	struct strbuf text = {0}, wanted = {0};
 	unsigned stages = 0;
@@ -84,27 +84,27 @@ static void expect_stages(const char *name, const char *news)
 		stages++;
 	strbuf_printf(&wanted, "\"stages\":%u,", stages ? stages : 1);
 	strbuf_free(&text);
-	expect_news(name, news, raft_testing_text(&wanted));
+	expect_updates(name, updates, raft_testing_text(&wanted));
 }
 
 #define MISSION(id, name)                                                                          \
 	TEST(mission_##id##_has_a_solution)                                                        \
 	{                                                                                          \
-		const char *news = play_mission(name, 1, name, "");                                \
-		expect_news(name, news, "\"done\":true");                                          \
-		expect_stages(name, news);                                                         \
+		const char *updates = play_mission(name, 1, name, "");                             \
+		expect_updates(name, updates, "\"done\":true");                                    \
+		expect_stages(name, updates);                                                      \
 	}                                                                                          \
 	TEST_TIMEOUT(mission_##id##_is_not_reached_by_chance, 300)                                 \
 	{                                                                                          \
-		leave_alone(name);                                                                 \
+		play_without_moves(name);                                                          \
 	}
 
 TEST(mission_first_write_has_a_solution)
 {
-	const char *news = play_mission("first-write", 1, "first-write", "");
+	const char *updates = play_mission("first-write", 1, "first-write", "");
 
-	expect_news("first-write", news, "\"done\":true");
-	expect_stages("first-write", news);
+	expect_updates("first-write", updates, "\"done\":true");
+	expect_stages("first-write", updates);
 }
 
 /* The stages are reached in order, and none is reached without a write. */
@@ -117,7 +117,7 @@ TEST(mission_first_write_follows_the_write)
 		{"12.000 put 1 a=1\n12.510 stop\n", "\"reached\":2,"}};
 
 	for (int i = 0; i < 3; i++)
-		expect_news("first-write", play_mission("first-write", 1, NULL, stages[i].until),
+		expect_updates("first-write", play_mission("first-write", 1, NULL, stages[i].until),
 			stages[i].reached);
 }
 
@@ -131,7 +131,7 @@ MISSION(unheard, "unheard")
 MISSION(longer_log, "longer-log")
 MISSION(far_behind, "far-behind")
 MISSION(new_member, "new-member")
-MISSION(old_news, "old-news")
+MISSION(stale_read, "old-news")
 MISSION(figure_8, "figure-8")
 
 /* ---- Moves --------------------------------------------------------------------------------- */
@@ -139,40 +139,40 @@ MISSION(figure_8, "figure-8")
 /* Eight links cut at the same moment are one move, and so are eight that are healed. */
 TEST(missions_count_a_partition_once)
 {
-	expect_news(
+	expect_updates(
 		"two-leaders", play_mission("two-leaders", 1, "two-leaders", ""), "\"moves\":2}");
 }
 
 TEST(missions_do_not_count_clients)
 {
-	expect_news("standstill", play_mission("standstill", 1, NULL, quiet), "\"moves\":0,");
+	expect_updates("standstill", play_mission("standstill", 1, NULL, quiet), "\"moves\":0,");
 }
 
 /* best is right: with any one node fewer stopped, no write waits. */
 TEST(mission_standstill_takes_two)
 {
-	expect_news("standstill", play_mission("standstill", 1, "standstill", ""),
+	expect_updates("standstill", play_mission("standstill", 1, "standstill", ""),
 		"\"moves\":2,\"best\":2,");
 	for (int id = 1; id <= 4; id++) {
-		char moments[80];
+		char timed_lines[80];
 
-		snprintf(moments, sizeof(moments),
+		snprintf(timed_lines, sizeof(timed_lines),
 			"12.000 crash %d\n40.000 put %d a=1\n80.000 stop\n", id, id % 4 + 1);
-		expect_news("standstill", play_mission("standstill", 1, NULL, moments),
+		expect_updates("standstill", play_mission("standstill", 1, NULL, timed_lines),
 			"\"reached\":0,");
 	}
 }
 
 TEST(mission_chosen_leader_takes_one)
 {
-	expect_news("chosen-leader", play_mission("chosen-leader", 1, "chosen-leader", ""),
+	expect_updates("chosen-leader", play_mission("chosen-leader", 1, "chosen-leader", ""),
 		"\"moves\":1,\"best\":1,");
 }
 
 /* The player must learn when node 3 asks for votes by itself, and so can't order it to. */
-TEST(missions_refuse_other_hands)
+TEST(missions_refuse_other_actions)
 {
-	expect_news("chosen-leader",
+	expect_updates("chosen-leader",
 		play_mission("chosen-leader", 1, NULL, "12.000 campaign 3\n30.000 stop\n"),
 		"\"reached\":0,\"done\":false,\"moves\":0,");
 }
@@ -184,7 +184,7 @@ TEST(mission_figure_8_begins_again)
 					"12.100 put 1 a=2\n13.500 crash 1\n14.000 campaign 2\n"
 					"30.000 stop\n";
 
-	expect_news("figure-8", play_mission("figure-8", 1, NULL, committed), "\"reached\":0,");
+	expect_updates("figure-8", play_mission("figure-8", 1, NULL, committed), "\"reached\":0,");
 }
 
 /* ---- Catch the bug --------------------------------------------------------------------------- */
@@ -196,6 +196,6 @@ TEST_TIMEOUT(missions_find_no_bug_in_the_finished_raft, 300)
 		char name[16];
 
 		snprintf(name, sizeof(name), "bug-%d", i);
-		expect_news(name, play_mission(name, 1, name, ""), "\"reached\":0,");
+		expect_updates(name, play_mission(name, 1, name, ""), "\"reached\":0,");
 	}
 }
