@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/*
- * Fuzz target: libraft reads and writes raft's messages by hand (raft/raftpb/). Here
- * protobuf-c and raft.proto are asked about the same bytes, and must say the same. The
- * first byte says which kind of message the others are.
- */
+/* Fuzz target: libraft has its own codec for raft's messages (raft/raftpb/). This target also
+ * decodes the same bytes with protobuf-c and raft.proto, and the results must agree. The first byte
+ * selects the message type. */
 #include "raft/raftpb/raft.pb-c.h"
 #include "raft/test/raftpb_testing.h"
 
@@ -14,20 +12,20 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 static const struct kind {
 	raftpb_recode recode;
 	const ProtobufCMessageDescriptor *type;
-	bool strict; /* what protobuf-c takes, libraft takes too */
+	bool strict; /* libraft accepts all that protobuf-c accepts */
 } kinds[] = {
 	{recode_hard_state, &raftpb__hard_state__descriptor, true},
 	{recode_conf_state, &raftpb__conf_state__descriptor, true},
 	{recode_conf_change, &raftpb__conf_change__descriptor, true},
 	{recode_conf_change_v2, &raftpb__conf_change_v2__descriptor, true},
-	/* Of sub-messages that were merged, protobuf-c has lost what is asked below. */
+	/* protobuf-c merges repeated sub-messages, which hides fields that we check. */
 	{recode_snapshot, &raftpb__snapshot__descriptor, false},
-	/* Enums of more than 32 bits are refused, and so are deeper responses. */
+	/* libraft refuses enums of more than 32 bits, and deeply nested responses. */
 	{recode_entry, &raftpb__entry__descriptor, false},
 	{recode_message, &raftpb__message__descriptor, false},
 };
 
-/* ---- What raft says of a message, beyond raft.proto ------------------------ */
+/* --- libraft's rules beyond raft.proto -------------------------------------- */
 
 static void *member(ProtobufCMessage *msg, unsigned offset)
 {
@@ -36,8 +34,8 @@ static void *member(ProtobufCMessage *msg, unsigned offset)
 
 static bool message_is_good(ProtobufCMessage *msg);
 
-/* field_is_good: an enum has a value that there is, a list no more than libraft takes,
- * and the same goes for what is inside. */
+/* field_is_good checks, recursively, that enums have known values and that lists are within
+ * libraft's limits. */
 static bool field_is_good(ProtobufCMessage *msg, const ProtobufCFieldDescriptor *f)
 {
 	void *value = member(msg, f->offset);
@@ -56,8 +54,8 @@ static bool field_is_good(ProtobufCMessage *msg, const ProtobufCFieldDescriptor 
 	return true;
 }
 
-/* message_is_good tells whether libraft shall take what protobuf-c has taken, which also
- * takes fields with numbers that there cannot be: 0, and those of 30 bits or more. */
+/* message_is_good reports whether libraft must accept a message that protobuf-c has accepted.
+ * protobuf-c also accepts invalid field numbers: 0, and those of 30 bits or more. */
 static bool message_is_good(ProtobufCMessage *msg)
 {
 	for (unsigned i = 0; i < msg->n_unknown_fields; i++)
@@ -69,11 +67,11 @@ static bool message_is_good(ProtobufCMessage *msg)
 	return true;
 }
 
-/* ---- What raft writes of it ------------------------------------------------ */
+/* --- libraft's encoding ----------------------------------------------------- */
 
 static void normalize(ProtobufCMessage *msg);
 
-/* normalize_field has a field written if it is "always written", whatever was read. */
+/* normalize_field marks a field as present if libraft always writes it. */
 static void normalize_field(ProtobufCMessage *msg, const ProtobufCFieldDescriptor *f)
 {
 	void *value = member(msg, f->offset);
@@ -93,7 +91,7 @@ static void normalize_field(ProtobufCMessage *msg, const ProtobufCFieldDescripto
 	} else if (f->type != PROTOBUF_C_TYPE_BYTES) {
 		*(protobuf_c_boolean *)member(msg, f->quantifier_offset) = true;
 	} else if (msg->descriptor == &raftpb__message__descriptor) {
-		/* An empty context is none. */
+		/* libraft omits an empty context. */
 		if (((ProtobufCBinaryData *)value)->len == 0)
 			*(protobuf_c_boolean *)member(msg, f->quantifier_offset) = false;
 	}
@@ -110,7 +108,7 @@ static void normalize(ProtobufCMessage *msg)
 		normalize_field(msg, &msg->descriptor->fields[i]);
 }
 
-/* same tells whether protobuf-c writes msg as libraft has written it. */
+/* same reports whether protobuf-c encodes msg to the same bytes as libraft. */
 static bool same(ProtobufCMessage *msg, const unsigned char *ours, size_t len)
 {
 	normalize(msg);
@@ -124,15 +122,15 @@ static bool same(ProtobufCMessage *msg, const unsigned char *ours, size_t len)
 
 /* ---- The target ------------------------------------------------------------ */
 
-/* may_be_refused: protobuf-c reads a bool from a field of any form. */
+/* may_be_refused: protobuf-c reads a bool from a field of any wire type. */
 static bool may_be_refused(ProtobufCMessage *msg)
 {
 	return msg->descriptor == &raftpb__conf_state__descriptor &&
 	       ((Raftpb__ConfState *)msg)->has_auto_leave;
 }
 
-/* has_long_varint: a number of more than 64 bits loses some of them, and readers do not
- * agree which (protobuf-c's bool is true if any was set). */
+/* has_long_varint: decoders truncate a varint of more than 64 bits differently. For example,
+ * protobuf-c's bool is true if any bit was set. */
 static bool has_long_varint(const uint8_t *data, size_t size)
 {
 	size_t run = 0;

@@ -14,7 +14,7 @@
 
 enum { KEY_FILE_MAX = 1 << 16, TTL_DEFAULT_S = 300 };
 
-/* What a key file holds: a secret, or a key as PEM. All zeros: none was named. */
+/* The contents of a key file: a secret, or a key as PEM. All zeros: no file was named. */
 struct key_text {
 	char data[KEY_FILE_MAX + 1];
 	size_t len;
@@ -52,14 +52,14 @@ static EVP_PKEY *private_key(const struct jwt_method *m, const struct key_text *
 		return EVP_PKEY_new_raw_private_key(
 			EVP_PKEY_HMAC, NULL, (const unsigned char *)k->data, k->len);
 	BIO *in = BIO_new_mem_buf(k->data, (int)k->len);
-	/* The empty password is tried: there is nobody to ask for another. */
+	/* Use the empty password, because a server can't prompt for one. */
 	EVP_PKEY *key = PEM_read_bio_PrivateKey(in, NULL, NULL, "");
 
 	BIO_free(in);
 	return key;
 }
 
-/* A key, or a certificate that holds one. */
+/* Reads a public key, or the key of a certificate. */
 static EVP_PKEY *public_key(const struct key_text *k)
 {
 	BIO *in = BIO_new_mem_buf(k->data, (int)k->len);
@@ -77,7 +77,7 @@ static EVP_PKEY *public_key(const struct key_text *k)
 	return key;
 }
 
-/* A secret is no pair; a public key beside it says nothing. */
+/* HMAC has a secret and no key pair, so pub-key is ignored for it. */
 static char *take_keys(struct jwt_options *o, const struct key_texts *texts)
 {
 	const struct jwt_method *m = o->method;
@@ -132,7 +132,7 @@ static char *set_option(
 	return NULL;
 }
 
-/* Has one of the options before `at` the same name? */
+/* Is `name` among the n options that were already parsed? */
 static bool repeated(char *const *names, size_t n, const char *name)
 {
 	for (size_t i = 0; i < n; i++)

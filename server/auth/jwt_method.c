@@ -52,8 +52,8 @@ static bool begin(const struct jwt_method *m, EVP_PKEY *key, bool sign, EVP_MD_C
 	if ((sign ? EVP_DigestSignInit_ex : EVP_DigestVerifyInit_ex)(
 		    ctx, &padding, m->digest, NULL, NULL, key, NULL) != 1)
 		return false;
-	/* The RFC wants a salt as long as the digest. Some libraries make a longer one, and etcd
-	 * takes that, too. */
+	/* RFC 7518 requires a salt as long as the digest. Some libraries make a longer one, and
+	 * etcd accepts that, too. */
 	return !m->pss ||
 	       (EVP_PKEY_CTX_set_rsa_padding(padding, RSA_PKCS1_PSS_PADDING) > 0 &&
 		       EVP_PKEY_CTX_set_rsa_pss_saltlen(
@@ -86,7 +86,7 @@ static bool from_der(const EVP_PKEY *key, struct strbuf *signature)
 	return ok;
 }
 
-/* Returns: the length; *der is the caller's to free by OPENSSL_free. Or -1. */
+/* Returns: the length of *der, which the caller frees with OPENSSL_free; or -1. */
 static int to_der(const EVP_PKEY *key, const struct strbuf *signature, unsigned char **der)
 {
 	const unsigned char *from = (const unsigned char *)signature->data;

@@ -30,7 +30,7 @@ bool jwt_method_accepts(const struct jwt_method *m, const EVP_PKEY *key);
 bool jwt_method_sign(const struct jwt_method *m, EVP_PKEY *key, const char *text, size_t len,
 	struct strbuf *signature);
 
-/* jwt_method_verify tells whether a signature is right. A private key verifies, too. */
+/* jwt_method_verify reports whether a signature is valid. A private key verifies, too. */
 bool jwt_method_verify(const struct jwt_method *m, EVP_PKEY *key, const char *text, size_t len,
 	const struct strbuf *signature);
 

@@ -24,7 +24,7 @@ struct claims {
 	double from, until;
 };
 
-/* A token whose signature was found right. */
+/* A cache entry: a token whose signature is valid. */
 struct verified {
 	char *token;
 	struct claims claims;
@@ -43,7 +43,7 @@ bool jwt_tokens_can_sign(const struct jwt_tokens *t)
 	return t->options.can_sign;
 }
 
-/* Appends a part of a token, and empties the text that it was made of. */
+/* Appends `part` to the token in base64url, and clears `part`. */
 static void add_part(struct strbuf *token, struct strbuf *part)
 {
 	if (token->len)
@@ -169,7 +169,8 @@ static bool take(
 	return true;
 }
 
-/* The end of a token, its signature, is as good as random. */
+/* The cache is direct-mapped. It hashes only the token's last bytes: a signature is random
+ * enough. */
 static struct verified *cache_slot_of(struct jwt_tokens *t, const char *token, size_t len)
 {
 	uint32_t h = 2166136261u;
@@ -214,7 +215,7 @@ bool jwt_tokens_verify(struct jwt_tokens *t, const char *token, int64_t now_s, c
 	return ok;
 }
 
-/* --- the whole ------------------------------------------------------------------- */
+/* --- creating and freeing -------------------------------------------------------- */
 
 void jwt_tokens_free(struct jwt_tokens *t)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Any bytes as a signed token, as anybody may send them: as they are, or (if the first
- * is an s) as claims that are signed with the right key. */
+/* Fuzz target: any bytes as a JWT. If the first byte is 's', the rest are claims, which the target
+ * signs with the right key. */
 #include "server/auth/jwt_token.h"
 
 #include <openssl/hmac.h>

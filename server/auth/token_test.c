@@ -38,7 +38,7 @@ TEST(simple_token_time)
 	simple_tokens_add(&t, "x.1", "u", SECOND);
 	EXPECT_STR_EQ("u", simple_tokens_user(&t, "x.1", 2 * SECOND));
 	EXPECT(!simple_tokens_user(&t, "x.2", 2 * SECOND));
-	/* used, it lasts on */
+	/* each use extends its lifetime */
 	EXPECT_STR_EQ("u", simple_tokens_user(&t, "x.1", 300 * SECOND));
 	EXPECT_STR_EQ("u", simple_tokens_user(&t, "x.1", 600 * SECOND));
 	EXPECT(!simple_tokens_user(&t, "x.1", 901 * SECOND));
@@ -73,7 +73,7 @@ TEST(simple_token_invalidate_user)
 	EXPECT_STR_EQ("letters.5", token);
 	EXPECT(token_info(p, token, SECOND, name, sizeof name, &revision));
 	EXPECT_STR_EQ("u", name);
-	EXPECT_EQ(7, revision); /* it tells none */
+	EXPECT_EQ(7, revision); /* a simple token has no revision */
 	token_provider_invalidate_user(p, "u");
 	EXPECT(!token_info(p, token, SECOND, name, sizeof name, &revision));
 	EXPECT(token_info(p, other, SECOND, name, sizeof name, &revision));
@@ -177,7 +177,7 @@ static void check_tokens(const char *method, EVP_PKEY *key)
 		EXPECT_EQ(42, rev);
 		EXPECT(!jwt_tokens_verify(t, token, 1011, name, sizeof name, &rev));
 	}
-	/* any change of it */
+	/* any changed byte makes it invalid */
 	for (size_t i = 0; i + 2 < strlen(token); i += 7) {
 		char was = token[i];
 		token[i] = was == 'A' ? 'B' : 'A';
@@ -278,7 +278,7 @@ TEST(jwt_hmac)
 	testdir_remove(dir);
 }
 
-/* A token of any claims, by who knows the secret. */
+/* Signs any claims with the secret. */
 static char *sign_claims(const char *secret, const char *claims)
 {
 	static const char head[] = "{\"alg\":\"HS256\"}";
@@ -334,7 +334,7 @@ TEST(jwt_without_claims)
 	testdir_remove(dir);
 }
 
-/* The public key is no secret: nobody may sign with it as if it were one. */
+/* Algorithm confusion: the public key must not work as an HMAC secret. */
 TEST_TIMEOUT(jwt_method_confusion, 60)
 {
 	struct keys k = make_keys(EVP_RSA_gen(2048));

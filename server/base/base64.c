@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The value of each digit, and one more; 0: it is none. */
+/* The value of each base64 digit, plus one; 0: not a digit. */
 /* clang-format off */
 static const uint8_t digits_of[256] = {['A'] = 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15,
 	16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, ['a'] = 27, 28, 29, 30, 31, 32, 33, 34, 35, 36,
@@ -17,7 +17,8 @@ static int digit_of(char c)
 	return digits_of[(unsigned char)c] - 1;
 }
 
-/* Decodes whole groups of four digits, as long as there are such. Returns: how many. */
+/* The fast path: decodes groups of four digits up to the first other byte. Returns: the number of
+ * groups. */
 static size_t decode_groups(const char *s, size_t len, uint8_t *to)
 {
 	size_t n = 0;
@@ -38,8 +39,8 @@ static bool is_line_end(char c)
 	return c == '\n' || c == '\r';
 }
 
-/* Reads what completes a group of so many digits, from the '=' at s[at] on, which has to
- * be the end. Returns: len; or 0, and *wrong is where Go finds fault. */
+/* Reads the padding that starts at s[at], after a group of `digits` digits. The padding must end
+ * the text. Returns: len; or 0, and *wrong is the error offset that Go reports. */
 static size_t skip_padding(const char *s, size_t len, size_t at, int digits, size_t *wrong)
 {
 	*wrong = at++;
@@ -59,7 +60,7 @@ static size_t skip_padding(const char *s, size_t len, size_t at, int digits, siz
 	return at == len ? len : 0;
 }
 
-/* Writes the bytes that a group of so many digits makes: one less than digits. */
+/* Writes the digits - 1 bytes that a group decodes to. */
 static size_t put_group(uint32_t acc, int digits, uint8_t *to)
 {
 	size_t n = 0;

@@ -26,8 +26,8 @@ bool disk_full(int err)
 	return err == ENOSPC || err == EDQUOT || err == EFBIG;
 }
 
-/* Where the file system of path is mounted: the last directory above that is on it.
- * Returns: false if path has no directory. */
+/* Finds the mount point of path: its highest ancestor on the same device.
+ * Returns: false if neither path nor its directory exists. */
 static bool find_mount(const char *path, char mount[PATH_MAX])
 {
 	char *dir = dirs_parent(path);
@@ -82,13 +82,13 @@ static void explain_limit(char *text, size_t size)
 			(unsigned long long)most.rlim_cur);
 }
 
-/* What a database does with its file. Folders that a machine shares with others, or with its
- * guests, often cannot. */
+/* Tests whether files in dir allow a shared, writable mmap(), which LMDB needs. Network file
+ * systems and the shared folders of virtual machines often don't. */
 static bool can_map(const char *dir)
 {
 	char *file = xasprintf("%s/map-XXXXXX", dir);
 	int fd = mkstemp(file);
-	bool can = true; /* or nobody knows */
+	bool can = true; /* also if the test can't be made */
 
 	if (fd >= 0 && ftruncate(fd, PROBE_BYTES) == 0) {
 		void *p = mmap(NULL, PROBE_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
@@ -144,7 +144,7 @@ const char *disk_read(const char *path, size_t max, struct strbuf *text)
 		n = TEMP_FAILURE_RETRY(read(fd, part, left < sizeof part ? left : sizeof part));
 		strbuf_append(text, part, n > 0 ? (size_t)n : 0);
 	}
-	close(fd); /* which leaves errno alone if it succeeds */
+	close(fd); /* a successful close() keeps errno */
 	return n < 0 ? "read" : NULL;
 }
 
@@ -159,13 +159,13 @@ int disk_allocate(int fd, off_t from, off_t end)
 			from += piece;
 		else if (errno != EINTR)
 			return errno;
-		else if (piece > SMALL_PIECE) /* what a signal ends may have been undone */
+		else if (piece > SMALL_PIECE) /* an interrupted fallocate() may roll back */
 			piece /= 2;
 	}
 	return 0;
 }
 
-/* Makes new blocks of those that have no data, if it says so of them. */
+/* Reallocates an extent that is marked as unwritten, by FALLOC_FL_ZERO_RANGE. */
 static int renew(int fd, const struct fiemap_extent *e)
 {
 	const int how = FALLOC_FL_ZERO_RANGE | FALLOC_FL_KEEP_SIZE;
@@ -186,7 +186,7 @@ int disk_forget_failures(int fd)
 	while (!rc && !last) {
 		map->fm_length = FIEMAP_MAX_OFFSET - map->fm_start;
 		map->fm_extent_count = EXTENTS;
-		/* Other file systems that cannot tell have no such memory. */
+		/* Without FIEMAP, we assume that the file system has no unwritten extents. */
 		if (TEMP_FAILURE_RETRY(ioctl(fd, FS_IOC_FIEMAP, map)) != 0 ||
 			map->fm_mapped_extents == 0)
 			break;

@@ -8,9 +8,9 @@
 #include "raft/json.h"
 #include "server/base/bytes.h"
 
-/* --- what is wrong ----------------------------------------------------------------------- */
+/* --- errors ------------------------------------------------------------------------------ */
 
-/* A byte as Go quotes it: the character of that number, printable or escaped. */
+/* Quotes a byte as Go does: as the Unicode character of that number, escaped unless printable. */
 static void quote(unsigned char c, char text[12])
 {
 	static const char named[] = "\a\b\f\n\r\t\v\\'", codes[] = "abfnrtv\\'";
@@ -63,14 +63,15 @@ static enum json_scan_result fail(struct json_scan *s, char c)
 	return JSON_SCAN_ERROR;
 }
 
-/* --- one byte after the other ------------------------------------------------------------ */
+/* --- the state machine ------------------------------------------------------------------- */
 
 static bool is_one_of(char c, const char *set)
 {
 	return c && strchr(set, c);
 }
 
-/* How many bytes of a string stand for themselves, in ASCII: of a long one, nearly all. */
+/* Counts the leading ASCII bytes that need no unescaping. This is the fast path for long
+ * strings. */
 static size_t plain_run(const char *s, size_t len)
 {
 	size_t n = 0;
@@ -110,7 +111,7 @@ static bool begin_value(struct json_scan *s, char c)
 	return true;
 }
 
-/* The end of the object or array that s is in. */
+/* Closes the innermost object or array. Returns: false if c is not its closing bracket. */
 static bool leave(struct json_scan *s, char c)
 {
 	if (!s->depth || c != (s->inside[s->depth - 1] == '{' ? '}' : ']'))
@@ -162,7 +163,7 @@ static bool in_number(struct json_scan *s, char c)
 	}
 }
 
-/* Whether the number that may end before c goes on with it. */
+/* Does c continue a number that could also end here? */
 static bool number_continues(const struct json_scan *s, char c)
 {
 	return (isdigit((unsigned char)c) && s->next != JSON_SCAN_ZERO) ||
@@ -170,7 +171,7 @@ static bool number_continues(const struct json_scan *s, char c)
 	       (c == '.' && s->next <= JSON_SCAN_INTEGER);
 }
 
-/* Returns: false if c cannot stand here. */
+/* Consumes c. Returns: false on a syntax error. */
 static bool take(struct json_scan *s, char c)
 {
 	if (s->next >= JSON_SCAN_MINUS)
@@ -256,8 +257,8 @@ bool json_scan_whole(struct json_scan *s, const char *text, size_t len)
 			found = fail(s, text[s->at]);
 	if (found >= JSON_SCAN_OK)
 		return found == JSON_SCAN_OK;
-	/* Go looks at one more byte, a blank, and finds fault with that in the middle of a word or
-	 * number. */
+	/* At the end of the input, Go feeds its scanner one more blank. In the middle of a word or
+	 * number, the error then names that blank. */
 	s->at = 0;
 	found = json_scan(s, " ", 1);
 	if (found < JSON_SCAN_OK)
@@ -265,10 +266,10 @@ bool json_scan_whole(struct json_scan *s, const char *text, size_t len)
 	return found == JSON_SCAN_OK;
 }
 
-/* --- values: the text is known to be good from here on ----------------------------------- */
+/* --- values: from here on, the text is valid JSON ---------------------------------------- */
 
-/* From the first quote of a string to behind its last: the one without an odd number of
- * backslashes in front. */
+/* Skips the string that begins at p. Its closing quote is the first that follows an even number of
+ * backslashes. */
 static const char *skip_string(const char *p)
 {
 	size_t slashes;
@@ -281,7 +282,7 @@ static const char *skip_string(const char *p)
 	return p + 1;
 }
 
-/* Reads a key, and goes behind it. No name has a NUL in it: one that has is "". */
+/* Reads a key, and advances *at past it. A key with a NUL becomes "", which matches no field. */
 static const char *read_key(const char **at, struct arena *arena)
 {
 	struct json_value v = {.text = *at};
@@ -336,7 +337,7 @@ const struct json_value *json_value_get(const struct json_value *object, const c
 	return found;
 }
 
-/* The number that the four hexadecimal digits at p make. */
+/* Parses the four hexadecimal digits at p. */
 static unsigned unit(const char *p)
 {
 	unsigned n = 0;
@@ -359,7 +360,7 @@ static char *put_character(char *to, unsigned c)
 	return to;
 }
 
-/* Writes what the escape at *at stands for, and goes behind it. */
+/* Decodes the escape at *at into `to`, and advances *at past it. */
 static char *unescape(char *to, const char **at)
 {
 	static const char codes[] = "bfnrt", bytes[] = "\b\f\n\r\t";
@@ -389,7 +390,7 @@ char *json_value_text(const struct json_value *v, struct arena *arena, size_t *l
 	const char *p = v->text + string, *end = v->text + v->len - string;
 	char *text, *to;
 
-	/* A byte that is no UTF-8 becomes three. */
+	/* An invalid UTF-8 byte becomes U+FFFD, which takes three bytes. */
 	text = to = arena_alloc(arena, 3 * (size_t)(end - p) + 1);
 	while (p < end) {
 		size_t n = plain_run(p, (size_t)(end - p));

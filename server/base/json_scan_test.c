@@ -40,7 +40,7 @@ static void put(struct strbuf *t, const struct json_value *v)
 		strbuf_puts(t, text);
 }
 
-/* Expects that `json` is read as `want`: with the number of values behind each bracket. */
+/* Expects that `json` is parsed as `want`, which has the number of values after each bracket. */
 static void expect_value(const char *want, const char *json)
 {
 	struct strbuf t = {0};
@@ -114,8 +114,8 @@ TEST(json_scan_speaks_as_go)
 	EXPECT_FAULT("invalid character '1' after array element", "[01]");
 }
 
-/* Expects that the first value of text ends behind `want`, in pieces of whatever size it comes; "":
- * it has not come whole. */
+/* Expects that the first value of text ends after `want`, for every size of input pieces. "": the
+ * value is incomplete. */
 static void expect_end(enum json_scan_result result, const char *want, const char *text)
 {
 	size_t len = strlen(text);
@@ -157,7 +157,7 @@ TEST(json_scan_what_has_not_come_whole)
 	EXPECT_EQ(JSON_SCAN_OK, json_scan_first(&scan, "12", 2));
 }
 
-/* Nobody has to wait for the rest of what can be no value. */
+/* A syntax error is reported at once, without waiting for more input. */
 TEST(json_scan_what_is_none)
 {
 	static const char *const texts[][2] = {{"{", "{bad"}, {"", "}"}, {"", ",{}"}, {"{", "{]"},

@@ -32,11 +32,11 @@ bool log_dedup_admit(struct log_dedup *s, const char *text, uint64_t now_ns)
 	bool same = t->text && strcmp(t->text, text) == 0;
 	bool gone = !t->text || now_ns - t->last_ns > GONE_NS;
 
-	assert(t->last_ns <= now_ns); /* net's time does not go back */
+	assert(t->last_ns <= now_ns); /* the clock is monotonic */
 	if (!same && !gone && !s->at_once)
 		return false;
 	if (!same || gone) {
-		char *copy = xstrdup(text); /* which may be t->text */
+		char *copy = xstrdup(text); /* text may be t->text */
 		free(t->text);
 		*t = (struct log_dedup_entry){.text = copy, .first_ns = now_ns};
 	}

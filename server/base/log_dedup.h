@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* said: keeps repeated errors out of the log. A broken connection fails ten times a second. Its
- * error is logged once, and again only if it changes, or returns after it had gone. */
+/* log_dedup: keeps repeated errors out of the log. A broken connection fails ten times a second.
+ * Its error is logged once, and again only if it changes, or returns after a pause. */
 #ifndef SERVER_BASE_LOG_DEDUP_H
 #define SERVER_BASE_LOG_DEDUP_H
 
@@ -16,7 +16,7 @@ struct log_dedup {
 	 * inventing new ones. */
 	bool at_once;
 	struct log_dedup_entry {
-		char *text; /* NULL: the place is free */
+		char *text; /* NULL: the slot is free */
 		uint64_t first_ns, last_ns;
 		bool logged;
 	} v[LOG_DEDUP_MAX];

@@ -14,21 +14,21 @@ TEST(log_dedup_admits_a_lasting_error_once)
 	uint64_t now = 5 * SECOND;
 	int logged = 0;
 
-	EXPECT(!log_dedup_admit(&s, "refused", now)); /* it may be over at once */
+	EXPECT(!log_dedup_admit(&s, "refused", now)); /* the error may be transient */
 	for (int i = 0; i < 3000; i++, now += 100 * MS) {
 		logged += log_dedup_admit(&s, "refused", now);
 		logged += log_dedup_admit(&s, "refused too", now); /* the other of two addresses */
 	}
 	EXPECT_EQ(2, logged);
-	/* something else, and then the first again while that has not gone */
+	/* a different error, and then the first one again while it still lasts */
 	EXPECT(!log_dedup_admit(&s, "mismatch", now));
 	EXPECT(log_dedup_admit(&s, "mismatch", now + SECOND));
 	EXPECT(!log_dedup_admit(&s, "refused", now + SECOND));
-	/* it had gone */
+	/* the error returns after a pause */
 	now += 100 * SECOND;
 	EXPECT(!log_dedup_admit(&s, "refused", now));
 	EXPECT(log_dedup_admit(&s, "refused", now + SECOND));
-	/* it was well; something else was not */
+	/* forgetting one error does not affect another */
 	log_dedup_forget(&s, "mis");
 	EXPECT(!log_dedup_admit(&s, "refused", now + SECOND));
 	log_dedup_forget(&s, "ref");
@@ -37,7 +37,7 @@ TEST(log_dedup_admits_a_lasting_error_once)
 	log_dedup_forget(&s, "");
 }
 
-/* Strangers may ask under as many names as they like. */
+/* A remote host can cause any number of different error texts. */
 TEST(log_dedup_never_floods_the_log)
 {
 	struct log_dedup s = {0};
@@ -64,7 +64,7 @@ TEST(log_dedup_at_once_evicts_the_oldest)
 		EXPECT(!log_dedup_admit(&s, text, SECOND + i));
 	}
 	EXPECT(!log_dedup_admit(&s, "1", 2 * SECOND));
-	EXPECT(log_dedup_admit(&s, "0", 2 * SECOND)); /* the oldest had to go */
+	EXPECT(log_dedup_admit(&s, "0", 2 * SECOND)); /* the oldest was evicted */
 	EXPECT(log_dedup_admit(&s, text, 20 * SECOND));
 	log_dedup_forget(&s, "");
 }

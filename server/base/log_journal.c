@@ -10,7 +10,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-/* A journal that does not read holds up nobody for longer than this for each line. */
+/* A stalled journal blocks each send for at most this long. */
 enum { SEND_TIMEOUT_US = 100000 };
 
 const char *log_journal_path = "/run/systemd/journal/socket";

@@ -7,7 +7,7 @@
 #include "raft/test/runner.h"
 #include "server/test/testdir.h"
 
-/* A journal of our own. */
+/* A mock journal. */
 static int listen_at(const char *path)
 {
 	struct sockaddr_un a = {.sun_family = AF_UNIX};
@@ -49,7 +49,7 @@ TEST(log_journal_gets_lines_with_priorities)
 	EXPECT(strstr(received(journal), "\nPRIORITY=3\n"));
 	log_at(LOG_FATAL, "f");
 	EXPECT(strstr(received(journal), "\nPRIORITY=2\n"));
-	/* one that was restarted */
+	/* the journal restarts */
 	close(journal);
 	journal = listen_at(path);
 	log_info("again");
@@ -98,7 +98,7 @@ TEST(log_journal_must_be_there)
 	testdir_remove(dir);
 }
 
-/* What is cut off of a line that is too long leaves JSON. */
+/* A truncated line is still JSON. */
 TEST(log_journal_gets_lines_that_were_cut_off)
 {
 	char *dir = testdir_make(), *path = xasprintf("%s/socket", dir), text[10001];

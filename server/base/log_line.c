@@ -9,7 +9,7 @@
 
 #include "server/base/json_text.h"
 
-/* What a line may have before its end, "}\n". */
+/* The length of a line without its closing "}\n". */
 enum { CONTENT_MAX_BYTES = LOG_LINE_MAX - 2 };
 
 static const char *const level_names[] = {"debug", "info", "warn", "error", "panic", "fatal"};
@@ -38,7 +38,7 @@ static const char *short_file(const char *file)
 	return slash ? slash : file;
 }
 
-/* Writes v / unit, without zeros at the end of its fraction. */
+/* Writes v / unit as a decimal number, without trailing zeros. */
 static void put_decimal(struct strbuf *t, uint64_t v, uint64_t unit, const char *name)
 {
 	strbuf_printf(t, "%" PRIu64 "%s", v / unit, v % unit ? "." : "");
@@ -47,8 +47,8 @@ static void put_decimal(struct strbuf *t, uint64_t v, uint64_t unit, const char 
 	strbuf_puts(t, name);
 }
 
-/* As Go's time.Duration: below a second in the unit that leaves a whole part, else in hours,
- * minutes and seconds. */
+/* Formats as Go's time.Duration does: ns, µs or ms below a second, and otherwise hours, minutes and
+ * seconds. */
 static void put_duration(struct strbuf *t, int64_t ns)
 {
 	const uint64_t minute = 60 * SECOND_NS, hour = 60 * minute;
@@ -70,7 +70,7 @@ static void put_duration(struct strbuf *t, int64_t ns)
 	strbuf_putc(t, '"');
 }
 
-/* Two digits are enough to compare by. */
+/* Formats as go-humanize does: SI units, with one decimal below 10. */
 static void put_size(struct strbuf *t, uint64_t bytes)
 {
 	static const char *const units[] = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
@@ -143,7 +143,7 @@ void log_line_make(struct strbuf *t, char caller[LOG_CALLER_MAX], enum log_level
 		if (t->len - start <= CONTENT_MAX_BYTES)
 			break;
 	}
-	/* ... and a field goes in whole or not at all: what is cut off is still JSON. */
+	/* ... and a field is added whole or not at all, so a truncated line is still JSON. */
 	for (; fields->key; fields++) {
 		size_t before = t->len;
 		put_field(t, fields);
@@ -151,5 +151,5 @@ void log_line_make(struct strbuf *t, char caller[LOG_CALLER_MAX], enum log_level
 			t->len = before;
 	}
 	strbuf_puts(t, "}\n");
-	assert(t->len - start <= LOG_LINE_MAX); /* queues have room for a line of this length */
+	assert(t->len - start <= LOG_LINE_MAX); /* log_queue relies on this limit */
 }

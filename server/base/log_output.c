@@ -25,7 +25,7 @@ enum {
 	RETRY_MS = 500,
 };
 
-/* How long the end of the process waits for an output that takes nothing, and for all of them. */
+/* How long log_output_flush waits for an output that makes no progress, and in total. */
 static const uint64_t stall_timeout_ns = 1000000000, timeout_ns = 5000000000;
 
 struct log_output {
@@ -33,26 +33,28 @@ struct log_output {
 	bool has_thread;
 	struct log_queue queue;
 	pthread_cond_t filled;
-	/* What log_output_flush looks at, which may be a signal's handler and so cannot lock. */
+	/* Atomic, because log_output_flush reads them in signal handlers, where it cannot lock. */
 	atomic_bool busy;       /* lines are queued, or being written */
-	atomic_bool failing;    /* the last try to write was an error */
+	atomic_bool failing;    /* the last write failed */
 	_Atomic uint64_t taken; /* pieces that were written */
 };
 
-/* The first is stderr, to which the others may pass on what they cannot deliver. */
+/* outputs[0] is stderr. It also gets the lines that the journal does not accept. */
 static struct log_output outputs[OUTPUTS_MAX] = {
 	{.fd = STDERR_FILENO, .filled = PTHREAD_COND_INITIALIZER}};
 static size_t outputs_len = 1;
 struct log_output *const log_output_stderr = &outputs[0];
 
 static bool queueing;
-/* Of all queues. Who has it and logs, as an assertion that fails does, is told so, and not hung. */
+/* Protects all queues. It is an error-checking mutex: a thread that logs while it holds the lock,
+ * as after a failed assertion, gets EDEADLK instead of a deadlock. */
 static pthread_mutex_t lock = PTHREAD_ERRORCHECK_MUTEX_INITIALIZER_NP;
 
 /* --- opening ------------------------------------------------------------------------------ */
 
-/* A pipe with a name is opened for reading, too: so it opens while nobody reads it, and outlives
- * readers that come and go (fifo(7)). Who may only write to it needs a reader to be there. */
+/* A FIFO is opened O_RDWR. Then open() succeeds without a reader, and writes get no EPIPE when a
+ * reader leaves (fifo(7)). Without read permission we fall back to O_WRONLY, which needs a
+ * reader. */
 static int open_file(const char *name)
 {
 	const int flags = O_APPEND | O_CREAT | O_CLOEXEC | O_NOCTTY;
@@ -128,12 +130,12 @@ static void wait_until_writable(int fd)
 	struct pollfd p = {.fd = fd, .events = POLLOUT};
 	const struct timespec pause = {.tv_nsec = RETRY_MS * 1000000};
 
-	/* A terminal or pipe may be set not to block, by any program that has it too. */
+	/* Any process that shares a terminal or pipe with us may have set O_NONBLOCK on it. */
 	if (errno != EAGAIN || poll(&p, 1, RETRY_MS) < 0 || p.revents & ~POLLOUT)
 		nanosleep(&pause, NULL);
 }
 
-/* Tries until it is written: a disk that was full may have room again, and half a line would spoil
+/* Retries until all is written. A full disk may get space again, and a partial line would corrupt
  * the next one. */
 static void write_whole(struct log_output *o, const char *text, size_t len)
 {
@@ -150,7 +152,7 @@ static void write_whole(struct log_output *o, const char *text, size_t len)
 	}
 }
 
-/* A journal that is slow is waited for; what one does not take, or that is gone, goes to stderr. */
+/* Retries while the journal is only slow. After any other error, the line goes to stderr. */
 static void send_to_journal(const struct log_piece *p)
 {
 	bool sent;
@@ -170,12 +172,13 @@ static void *run(void *arg)
 	pthread_setname_np(pthread_self(), "log");
 	pthread_mutex_lock(&lock);
 	for (;;) {
-		/* A pipe takes so much in one piece, whoever else writes to it (pipe(7)). */
+		/* Writes of up to PIPE_BUF bytes don't interleave with those of other writers
+		 * (pipe(7)). */
 		while (!log_queue_take(&o->queue, &piece, o->fd == JOURNAL ? 0 : PIPE_BUF)) {
 			o->busy = false;
 			pthread_cond_wait(&o->filled, &lock);
 		}
-		assert(o->busy); /* who puts a line says so, or it would be lost at the end */
+		assert(o->busy); /* log_output_put sets it; log_output_flush relies on it */
 		pthread_mutex_unlock(&lock);
 		if (o->fd == JOURNAL)
 			send_to_journal(&piece);
@@ -187,7 +190,7 @@ static void *run(void *arg)
 	return NULL;
 }
 
-/* The thread gets no signals: they are for main. */
+/* The writer thread blocks all signals, so that they reach the main thread. */
 static bool start(struct log_output *o)
 {
 	sigset_t all, before;
@@ -202,7 +205,7 @@ static bool start(struct log_output *o)
 	return o->has_thread;
 }
 
-/* A log that cannot be written has nowhere to say so. */
+/* Errors are ignored: there is no other log to report them to. */
 static void write_now(struct log_output *o, enum log_level level, const char *caller,
 	const char *text, size_t len)
 {
@@ -231,7 +234,7 @@ void log_output_put(struct log_output *o, enum log_level level, const char *call
 		write_now(o, level, caller, text, len);
 }
 
-/* --- the end ------------------------------------------------------------------------------ */
+/* --- flushing at exit --------------------------------------------------------------------- */
 
 void log_output_flush(void)
 {
@@ -243,7 +246,7 @@ void log_output_flush(void)
 		moved[i] = begin;
 	for (; waiting && now - begin < timeout_ns; now = util_mono_ns()) {
 		waiting = false;
-		/* stderr is the last: it gets what others cannot deliver. */
+		/* Check stderr last, because the journal's thread may pass lines on to it. */
 		for (size_t i = outputs_len; i-- > 0;) {
 			struct log_output *o = &outputs[i];
 			if (taken[i] != o->taken) {
@@ -258,12 +261,12 @@ void log_output_flush(void)
 	}
 }
 
-/* A fault in the program: the lines that lead to it are those that tell most. */
+/* Flushes the log on a fatal signal: the last lines before a crash are the most useful. */
 static void on_fault(int sig)
 {
 	log_output_flush();
 	signal(sig, SIG_DFL);
-	raise(sig); /* when this handler has returned, where the fault was */
+	raise(sig); /* delivered after this handler returns, so the core shows the fault */
 }
 
 void log_output_queue(void)

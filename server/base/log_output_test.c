@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Outputs of the log that take lines late, or not at all. */
+/* Log outputs that are slow or stalled. */
 #include "server/base/log_output.h"
 
 #include <assert.h>
@@ -13,7 +13,7 @@
 #include "server/base/log_queue.h"
 #include "server/test/testdir.h"
 
-enum { LINES = 2500, LINE = 4000 }; /* more than a queue has room for */
+enum { LINES = 2500, LINE = 4000 }; /* more than fit in a queue */
 
 static char padding[LINE];
 
@@ -22,8 +22,8 @@ static const char *pad(void)
 	return memset(padding, 'x', LINE - 1);
 }
 
-/* Looks through lines whose field n counts up from 0, some of them dropped and told of in their
- * place. Returns: how many were dropped. */
+/* Checks lines whose field n counts up from 0. Each gap must be reported at its position.
+ * Returns: the number of dropped lines. */
 static uint64_t check_lines(const char *text, uint64_t n)
 {
 	uint64_t next = 0, dropped = 0;
@@ -65,7 +65,7 @@ TEST(log_queue_drops_lines_when_full_and_reports_the_gap)
 	struct strbuf all = {0};
 	uint64_t n = 0;
 
-	/* full, a little free again, full, and taken to the end */
+	/* fill the queue, drain a little, fill it again, and drain it completely */
 	for (int round = 0; round < 3; round++) {
 		for (int i = 0; i < LINES; i++)
 			put(&q, LOG_INFO, n++);
@@ -94,7 +94,7 @@ TEST(log_queue_reserves_space_for_fatal_lines)
 	log_queue_free(&q);
 }
 
-/* One output stands still, and the other has every line. */
+/* One output stalls, and the other still gets every line. */
 TEST(log_output_that_nobody_reads_holds_up_nobody)
 {
 	char *dir = testdir_make(), *file = xasprintf("%s/log", dir), *text;
@@ -112,7 +112,7 @@ TEST(log_output_that_nobody_reads_holds_up_nobody)
 			usleep(1000);
 	}
 	int fd = open(fifo, O_RDONLY | O_CLOEXEC);
-	/* Its end cannot be seen, as the log has the pipe open: the last line tells. */
+	/* There is no EOF, since the log keeps the FIFO open: read until the last line. */
 	do {
 		n = read(fd, strbuf_reserve(&read_late, 1 << 16), 1 << 16);
 		read_late.len += n > 0 ? (size_t)n : 0;
@@ -177,7 +177,7 @@ static void leave(void)
 	log_fatal("counted", LOG_I64("n", 1000));
 }
 
-/* However a program ends, what it has said is there. */
+/* Queued lines are flushed, however the program ends. */
 TEST(log_output_has_the_last_words)
 {
 	static const struct {

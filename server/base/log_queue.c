@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Once lines were dropped, more are until so much is free: one line tells of many. */
+/* After a drop, lines are dropped until this much is free. So one report covers many lines. */
 enum { RESUME_FREE_BYTES = 256 << 10 };
 
-/* Before each line in the ring; its caller and its text follow. */
+/* The header of each line in the ring. The line's caller and its text follow. */
 struct head {
 	uint16_t len;
 	uint8_t caller_len, level;
@@ -26,7 +26,7 @@ static void copy_in(struct log_queue *q, const void *from, size_t len)
 	q->used += len;
 }
 
-/* Copies len bytes without taking them; skip: how many come before them. */
+/* Copies len bytes from offset `skip`, without removing them. */
 static void peek(const struct log_queue *q, size_t skip, void *to, size_t len)
 {
 	size_t at = (q->begin + skip) % LOG_QUEUE_BYTES, first = LOG_QUEUE_BYTES - at;
@@ -48,16 +48,15 @@ static bool append(
 	if (q->used + sizeof h + h.caller_len + len > cap)
 		return false;
 	if (!q->bytes)
-		q->bytes =
-			xmalloc(LOG_QUEUE_BYTES); /* its pages cost nothing until they are used */
+		q->bytes = xmalloc(LOG_QUEUE_BYTES); /* untouched pages use no memory */
 	copy_in(q, &h, sizeof h);
 	copy_in(q, caller, h.caller_len);
 	copy_in(q, text, len);
 	return true;
 }
 
-/* Says in the place of the lines that are missing that they are. Returns: false if it is too early.
- */
+/* Queues a line with the number of dropped lines, at the position of the gap.
+ * Returns: false if too little space is free yet. */
 static bool report_dropped(struct log_queue *q)
 {
 	struct strbuf text = {0};
@@ -81,7 +80,7 @@ void log_queue_put(
 {
 	bool reported = report_dropped(q);
 
-	/* Last words are not held back by those that were dropped before them. */
+	/* Panic and fatal lines are queued even if the gap could not be reported yet. */
 	if ((!reported && level < LOG_PANIC) || !append(q, level, caller, text, len))
 		q->dropped++;
 }
@@ -108,7 +107,7 @@ bool log_queue_take(struct log_queue *q, struct log_piece *p, size_t most)
 		q->used -= sizeof h + h.caller_len + h.len;
 	}
 	if (q->used == 0)
-		q->begin = 0; /* an ordinary log stays in the first pages */
+		q->begin = 0; /* so a queue that drains touches only its first pages */
 	return p->len > 0;
 }
 

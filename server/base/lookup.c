@@ -11,7 +11,7 @@ int lookup_host(
 
 	if (rc == 0 || (hints->ai_flags & AI_NUMERICHOST) || strcasecmp(host, "localhost") != 0)
 		return rc;
-	/* No name, and not to listen everywhere: that is the loopback interface. */
+	/* With a NULL name and without AI_PASSIVE, getaddrinfo returns the loopback addresses. */
 	struct addrinfo loopback = *hints;
 	loopback.ai_flags &= ~AI_PASSIVE;
 	return getaddrinfo(NULL, port ? port : "0", &loopback, found);

@@ -12,10 +12,10 @@
 
 #include "server/base/log.h"
 
-/* A systemd that is busy gets this much time to take a word. */
+/* How long a send may block if systemd is busy. */
 enum { SEND_TIMEOUT_S = 5 };
 
-/* Returns 0, also if nobody has asked; or an errno. */
+/* Returns: 0, also if NOTIFY_SOCKET is not set; or an error number. */
 static int send_state(const char *state, int flags)
 {
 	const char *path = getenv("NOTIFY_SOCKET");
@@ -29,7 +29,7 @@ static int send_state(const char *state, int flags)
 	if (len >= sizeof to.sun_path || !strchr("/@", *path))
 		return EAFNOSUPPORT;
 	memcpy(to.sun_path, path, len);
-	if (*path == '@') /* a name in no directory */
+	if (*path == '@') /* the abstract namespace of unix(7) */
 		to.sun_path[0] = 0;
 	int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	if (fd < 0)
@@ -61,7 +61,7 @@ uint64_t notify_watchdog_ns(void)
 {
 	const char *usec = getenv("WATCHDOG_USEC"), *pid = getenv("WATCHDOG_PID");
 
-	/* A parent's watchdog is not for us. */
+	/* WATCHDOG_PID names another process if we only inherited these variables. */
 	if (!usec || (pid && strtoull(pid, NULL, 10) != (unsigned long long)getpid()))
 		return 0;
 	return strtoull(usec, NULL, 10) * 1000;

@@ -9,7 +9,7 @@
 #include "server/base/log.h"
 #include "server/test/testdir.h"
 
-/* A systemd of our own; a name that begins with @ is in no directory. */
+/* A mock systemd. A name that begins with @ is in the abstract namespace. */
 static int listen_at(const char *name)
 {
 	struct sockaddr_un a = {.sun_family = AF_UNIX};

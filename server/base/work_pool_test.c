@@ -13,7 +13,7 @@ static void probe(struct work_pool_job *job)
 	nice_there = getpriority(PRIO_PROCESS, 0); /* of this thread */
 }
 
-/* A client waits for what they do. */
+/* Clients wait for the pool's jobs, so its threads have normal priority. */
 TEST(work_pool_is_as_urgent_as_others)
 {
 	struct work_pool_job job = {.run = probe};

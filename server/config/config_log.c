@@ -23,7 +23,7 @@ static void log_oddities(const struct config *c)
 		log_warn("'--debug' is deprecated; use '--log-level=debug'");
 }
 
-/* An etcd's members connect to each other through these. */
+/* etcd sends peer traffic through the proxies in these variables. This server does not. */
 static void log_proxies(void)
 {
 	static const char *const names[] = {

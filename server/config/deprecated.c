@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Flags that etcd has given up, or is about to. All are understood here; but who goes back to an
- * etcd, or waits for these lines, has them. */
+/* Flags that etcd has removed or deprecated. This server accepts them all, but logs etcd's
+ * warnings: a user may go back to etcd, and scripts may wait for these lines. */
 #include <string.h>
 
 #include "server/config/config_internal.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The flags of etcd 3.4 to 3.7 that have no field in struct config: other names of those
- * that have one; what is not served yet; and what has nothing to change in this server. */
+/* The flags of etcd 3.4 to 3.7 that have no field of their own in struct config: aliases, features
+ * that are not supported, and flags that have no effect in this server. */
 #include <stddef.h>
 
 #include "server/config/config_internal.h"
 
-/* An older name. The two have the same field. */
+/* An older name of a flag. Both names set the same field. */
 #define ALSO(n, k, field, now)                                                                     \
 	{.name = n, .kind = k, .offset = offsetof(struct config, field), .same_as = now}
 #define ALSO_EXPERIMENTAL(n, k, field) ALSO("experimental-" n, k, field, n)
@@ -47,21 +47,21 @@ const struct config_flag config_flags_known[] = {
 	ALSO_EXPERIMENTAL(
 		"peer-skip-client-san-verification", FLAG_BOOL, peer_skip_client_san_verification),
 
-	/* Times that are fixed here. */
+	/* These intervals are constants in this server. */
 	IDLE("raft-read-timeout", FLAG_DURATION, "5s"),
 	IDLE("raft-write-timeout", FLAG_DURATION, "5s"),
 	IDLE("downgrade-check-time", FLAG_DURATION, "5s"),
 	IDLE_EXPERIMENTAL("downgrade-check-time", FLAG_DURATION, "5s"),
 	IDLE("discovery-fallback", FLAG_STRING, "exit"),
-	/* What etcd's database needs, and LMDB does not. */
+	/* Tuning for bbolt, which LMDB does not need. */
 	IDLE("backend-bbolt-freelist-type", FLAG_STRING, "map"),
 	IDLE_EXPERIMENTAL("backend-bbolt-freelist-type", FLAG_STRING, "array"),
 	IDLE("compaction-sleep-interval", FLAG_DURATION, "10ms"),
 	IDLE_EXPERIMENTAL("compaction-sleep-interval", FLAG_DURATION, "10ms"),
 	IDLE("experimental-txn-mode-write-with-shared-buffer", FLAG_BOOL, "true"),
 	IDLE("experimental-stop-grpc-service-on-defrag", FLAG_BOOL, "false"),
-	/* Ports in TIME_WAIT are always taken; the gateway needs no certificate to reach this
-	 * server; and there is no v2 store. */
+	/* SO_REUSEADDR is always set; the gateway needs no certificate to reach this server; and
+	 * there is no v2 store. */
 	IDLE_AT("socket-reuse-address", FLAG_BOOL, "false", PLACE_SOCKET),
 	IDLE_AT("client-cert-file", FLAG_STRING, "", PLACE_CLIENT),
 	IDLE_AT("client-key-file", FLAG_STRING, "", PLACE_CLIENT),
@@ -87,11 +87,11 @@ const struct config_flag config_flags_known[] = {
 	IDLE_EXPERIMENTAL("distributed-tracing-service-name", FLAG_STRING, "etcd"),
 	IDLE_EXPERIMENTAL("distributed-tracing-instance-id", FLAG_STRING, ""),
 	IDLE_EXPERIMENTAL("distributed-tracing-sampling-rate", FLAG_UINT, "0"),
-	/* etcd 3.4 reads an empty one still. Until 3.3, clients had to show a certificate of this
-	   CA. */
+	/* etcd 3.4 still accepts an empty value. Until 3.3, clients needed a certificate of this
+	 * CA. */
 	LATER_AT("ca-file", FLAG_STRING, "", OLD_CA(""), PLACE_CLIENT),
 	LATER_AT("peer-ca-file", FLAG_STRING, "", OLD_CA("peer-"), PLACE_PEER),
-	/* Here, that is always so. */
+	/* This server always behaves as if it were set. */
 	IDLE("next-cluster-version-compatible", FLAG_BOOL, "false"),
 	/* These matter only with other members. */
 	LATER("discovery-config", FLAG_STRING, "", DISCOVERY),

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* --feature-gates=Name=true,Name=false: etcd 3.6's switches for what 3.5 had flags of its own
- * for. */
+/* --feature-gates=Name=true,Name=false: etcd 3.6's replacement for the experimental flags of
+ * 3.5. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,9 +10,9 @@
 
 static const struct gate {
 	const char *name;
-	const char *flag;    /* the one that it takes the place of; NULL: none */
-	const char *instead; /* the server does not have it; what else to do */
-	const char *stage;   /* in etcd 3.6; NULL: it has none there */
+	const char *flag;    /* the flag that this gate replaces; NULL: none */
+	const char *instead; /* advice if the server lacks the feature; otherwise NULL */
+	const char *stage;   /* in etcd 3.6; NULL: 3.6 does not list the gate */
 } gates[] = {
 	{"InitialCorruptCheck", "experimental-initial-corrupt-check", NULL, "ALPHA"},
 	{"CompactHashCheck", "experimental-compact-hash-check-enabled", NULL, "ALPHA"},
@@ -80,7 +80,7 @@ bool config_check_gates(struct config *c, const bool *set)
 	return ok;
 }
 
-/* Whether its flag is on: one that changes nothing here is not done. */
+/* A gate is on if its flag is set, and has an effect in this server. */
 static bool is_on(const struct config *c, const struct gate *g)
 {
 	size_t i;

@@ -14,7 +14,7 @@ struct initial_member *initial_cluster_find(const struct initial_cluster *c, con
 	return NULL;
 }
 
-/* One name=URL. */
+/* Adds one name=URL. */
 static void add_pair(struct initial_cluster *c, const char *pair, size_t len)
 {
 	char *name = xmemdup(pair, len), *url = strchr(name, '=');

@@ -12,11 +12,11 @@
 #include "server/base/lookup.h"
 #include "server/base/util.h"
 
-/* A URL that has no partner with the same text, and where it leads to. */
+/* A URL whose text is not in the other list, with its addresses. */
 struct place {
 	const struct config_url *url;
-	struct addrinfo *addresses; /* NULL: not looked up, or a text alone */
-	bool taken;                 /* it has a partner */
+	struct addrinfo *addresses; /* NULL: not resolved, or compared only as text */
+	bool taken;                 /* matched with a URL of the other list */
 };
 
 struct places {
@@ -36,7 +36,8 @@ static bool needs_resolving(const struct config_url *u)
 	return !config_url_is_local(u) && strcmp(u->host, "localhost") != 0;
 }
 
-/* Signals wait for main() while it starts. Who ends us now need not wait for a name. */
+/* Signals are blocked during startup. Unblock a pending SIGINT or SIGTERM, so that it ends the
+ * process without waiting for DNS. */
 static void deliver_pending_signals(void)
 {
 	static const int ends[] = {SIGINT, SIGTERM};
@@ -52,7 +53,7 @@ static void deliver_pending_signals(void)
 		}
 }
 
-/* Returns: NULL, or what is wrong, to be freed. */
+/* Retries once a second until the deadline. Returns: NULL, or an error, which the caller frees. */
 static char *resolve(struct place *p, uint64_t deadline_ns)
 {
 	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
@@ -94,7 +95,7 @@ static char *resolve_all(struct places *p, uint64_t deadline_ns)
 
 /* --- comparing ------------------------------------------------------------------------------ */
 
-/* The first of both that have the same text leave the lists. */
+/* Returns the URLs of a whose text is not in b. Each URL of b cancels at most one of a. */
 static struct places without_same_texts(const struct config_urls *a, const struct config_urls *b)
 {
 	struct places left = {.v = xcalloc(a->n + 1, sizeof *left.v)};
@@ -117,7 +118,7 @@ static bool same_address(const struct addrinfo *a, const struct addrinfo *b)
 	return a->ai_addrlen == b->ai_addrlen && memcmp(a->ai_addr, b->ai_addr, a->ai_addrlen) == 0;
 }
 
-/* A host may have several addresses, of which each side may have been told another. */
+/* A host may have several addresses. One common address is enough. */
 static bool same_place(const struct place *a, const struct place *b)
 {
 	for (const struct addrinfo *x = a->addresses; x; x = x->ai_next)
@@ -127,7 +128,7 @@ static bool same_place(const struct place *a, const struct place *b)
 	return false;
 }
 
-/* Whether looking up names can make them the same. */
+/* Could the two URLs be equal after their hosts are resolved? */
 static bool may_match(const struct place *a, const struct place *b)
 {
 	return a->url->scheme == b->url->scheme && needs_resolving(a->url) &&
@@ -135,11 +136,12 @@ static bool may_match(const struct place *a, const struct place *b)
 	       strtoul(a->url->port, NULL, 10) == strtoul(b->url->port, NULL, 10);
 }
 
-/* Gives each of a one of b. Returns: NULL; or that one is left over, in etcd's words. */
+/* Matches each URL of a with a different URL of b. Returns: NULL, or etcd's error for the first URL
+ * without a match. */
 static char *pair(struct places *a, struct places *b,
 	bool (*match)(const struct place *, const struct place *))
 {
-	assert(a->n == b->n); /* so if one of a is left over, one of b is */
+	assert(a->n == b->n); /* so if a has an unmatched URL, b has one too */
 	for (size_t i = 0; i < b->n; i++)
 		b->v[i].taken = false;
 	for (size_t i = 0; i < a->n; i++) {

@@ -25,8 +25,7 @@ TEST(urls_match_by_text_and_by_address)
 		{"http://127.1:1", "http://127.0.0.1:1"},
 		{"https://127.0.0.1:01", "https://127.1:1"},
 		{"http://[::1]:1", "http://[0:0::1]:1"},
-		/* what has the same text is not looked up, and they need not be in the same order
-		 */
+		/* equal texts are not resolved, and the order does not matter */
 		{"http://nosuch.invalid:9,http://127.1:1",
 			"http://127.0.0.1:1,http://nosuch.invalid:9"},
 		{"http://127.0.0.1:2,http://127.1:1", "http://127.0.0.1:1,http://127.1:2"},

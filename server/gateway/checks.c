@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* /livez and /readyz, for programs that start and stop this one: should it be started anew, and
- * should it be sent requests? Each check has a path of its own, too: /readyz/non_learner.
- * ?exclude=NAME leaves one out, and ?verbose tells of those that went well. */
+/* /livez and /readyz: the liveness and readiness probes of a supervisor such as Kubernetes. Each
+ * check also has its own path, such as /readyz/non_learner. ?exclude=NAME skips a check, and
+ * ?verbose also lists the checks that passed. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,7 +9,7 @@
 #include "server/gateway/web_internal.h"
 #include "server/metrics/series.h"
 
-/* A check returns what is wrong, or NULL. Those that read something have none. */
+/* A check returns its error, or NULL. A check without a `run` function reads from the store. */
 static const char *data_corruption(struct etcdserver *s)
 {
 	struct alarm *list;
@@ -43,7 +43,7 @@ static const struct check {
 
 enum { CHECKS = sizeof checks / sizeof *checks };
 
-/* Whether the path asks for this one: that of its page, or its own. */
+/* Does the path select this check? *single: by the check's own path, not by its page. */
 static bool named_by(const struct check *c, const char *path, bool *single)
 {
 	size_t len = strlen(c->page);

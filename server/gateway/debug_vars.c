@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* /debug/vars: what Go's expvar shows of an etcd, but for the Go runtime's memory. */
+/* /debug/vars: the variables that etcd exports by Go's expvar, except the runtime's memstats. */
 #include <inttypes.h>
 #include <string.h>
 #include <sys/resource.h>

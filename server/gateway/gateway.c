@@ -10,9 +10,9 @@
 #include "server/v3rpc/bearer.h"
 #include "server/v3rpc/rpc_metrics.h"
 
-/* --- how long the client is willing to wait ------------------------------------------------ */
+/* --- the client's deadline ----------------------------------------------------------------- */
 
-/* A number and a unit. */
+/* Parses a number followed by a unit. */
 static bool parse_timeout(const char *s, int64_t *ns)
 {
 	size_t len = strlen(s), sign = *s == '-' || *s == '+';
@@ -40,13 +40,14 @@ static bool read_timeout(struct web_request *rq)
 		web_respond_error(rq, RPC_CODE_INVALID_ARGUMENT, text);
 		return false;
 	}
-	/* In less than that, not even etcd's gateway asks its server. */
+	/* A timeout of up to 10 us has already expired: etcd's gateway would not reach its server
+	 * in that time either. */
 	rq->deadline_ns = ns ? util_mono_ns() + (ns > 10000 ? (uint64_t)ns : 0) : 0;
 	return true;
 }
 
-/* The same for all methods, as in etcd's gateway: clients of JSON do not make calls again by the
- * code, as those of gRPC do (rpc_late). */
+/* The error is the same for all methods, as in etcd's gateway. Unlike gRPC clients (see rpc_late),
+ * JSON clients don't retry by the status code. */
 bool web_expired(struct web_request *rq)
 {
 	if (!rq->deadline_ns || util_mono_ns() < rq->deadline_ns)
@@ -84,7 +85,7 @@ static void answer(struct web_request *rq)
 	web_respond_message(rq, &t);
 }
 
-/* All lines of a field as one list; NULL: there is none. */
+/* Joins the values of all header lines with this name. Returns: NULL if there is none. */
 static char *all_of(const struct http_exchange *x, const char *name, const char *between)
 {
 	const char *found, *value;
@@ -109,7 +110,8 @@ char *web_token_of_websocket(const struct http_exchange *x, char **protocol)
 	return token;
 }
 
-/* Reads the token and the wish for a leader; the gateway makes metadata of some headers. */
+/* Reads the token and the hasleader flag from the headers that etcd's gateway maps to gRPC
+ * metadata. */
 void web_read_metadata(const struct web_request *rq, char **token, bool *require_leader)
 {
 	static const char *const fields[] = {
@@ -127,7 +129,7 @@ void web_read_metadata(const struct web_request *rq, char **token, bool *require
 	*require_leader = leader && strcmp(leader, "true") == 0;
 }
 
-/* Makes the request of the JSON text. Returns: false: x has its answer. */
+/* Converts the JSON body to a protobuf request. Returns: false after it has sent an error. */
 static bool read_message(struct web_request *rq)
 {
 	struct rpc_frontend *f = rq->c.frontend;
@@ -167,7 +169,7 @@ static void start_call(struct web_request *rq)
 	frontend_call_start(&rq->c, rq->method, rq->x);
 }
 
-/* --- which method ---------------------------------------------------------------------------- */
+/* --- finding the method ---------------------------------------------------------------------- */
 
 static bool at_path(const char *http_path, const char *path)
 {

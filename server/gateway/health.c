@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* /health: healthy is who has no alarm, can write, and answers a linearizable read soon; with
- * ?serializable=true it need not write, nor ask others. ?exclude=ALARM overlooks one. */
+/* /health: a member is healthy if it has no alarm, can write, and completes a linearizable read in
+ * time. With ?serializable=true, a local read is enough, and the member need not be able to write.
+ * ?exclude=ALARM ignores an alarm. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -46,7 +47,7 @@ bool web_asks(const struct web_request *rq, const char *key, const char *value)
 	return false;
 }
 
-/* Returns: what to say of the first alarm that is not excluded; NULL: there is none. */
+/* Returns: the text for the first alarm that is not excluded, or NULL. */
 static const char *alarmed(const struct web_request *rq)
 {
 	static const struct {

@@ -16,7 +16,7 @@
 #include "server/base/json_text.h"
 #include "server/gateway/json_pb.h"
 
-/* Messages inside messages; more is refused. */
+/* The limit on nested messages. */
 enum { JSON_PB_DEPTH_MAX = 700 };
 
 /* A message that is being decoded. */
@@ -24,7 +24,7 @@ struct decoder {
 	struct arena *arena;
 	char *error;
 	size_t error_size;
-	int depth; /* so many messages may still be inside this one */
+	int depth; /* levels of nesting that are still allowed */
 };
 
 /* Notes the error. Returns: false. */
@@ -37,7 +37,7 @@ __attribute__((format(printf, 2, 3))) static bool fail(struct decoder *d, const 
 	return false;
 }
 
-/* --- Go's words ---------------------------------------------------------------------- */
+/* --- Go's error texts ---------------------------------------------------------------- */
 
 static bool is_string(const struct json_value *v)
 {
@@ -111,16 +111,16 @@ static bool fail_number(struct decoder *d, const char *text, const char *go_type
 		(int)strcspn(text, " \t\r\n"), text, go_type);
 }
 
-/* Is s at the end of a number, but for white space? */
+/* Does only white space remain? */
 static bool at_end(const char *s)
 {
 	return s[strspn(s, " \t\r\n")] == 0;
 }
 
-/* Is the text another spelling of a whole number: 5.0, 1e3? */
+/* Parses a whole number that is written as a float, such as 5.0 or 1e3. */
 static bool is_whole(const char *text, uint64_t *n)
 {
-	const double exact = 9007199254740992.0; /* up to here each whole number is a double */
+	const double exact = 9007199254740992.0; /* 2^53: a double holds all integers up to it */
 	char *end;
 	double v = strtod(text, &end);
 
@@ -130,8 +130,7 @@ static bool is_whole(const char *text, uint64_t *n)
 	return true;
 }
 
-/* min is 0 if the type has no sign: then there is no -0, either. *out has the bits of the number.
- */
+/* min is 0 for an unsigned type, which also refuses -0. An unsigned result is cast to int64_t. */
 static bool get_integer(struct decoder *d, const struct json_value *v, const char *go_type,
 	int64_t min, uint64_t max, int64_t *out)
 {
@@ -214,7 +213,7 @@ static bool get_byte_array(struct decoder *d, const struct json_value *v, Protob
 	return true;
 }
 
-/* Base64 as URLs have it, with - and _, or without any padding at its end. */
+/* Decodes base64 with the URL alphabet (- and _), or without padding. */
 static bool decode_other_base64(
 	struct decoder *d, const char *s, size_t len, uint8_t *to, size_t *n)
 {
@@ -264,7 +263,7 @@ static bool get_string(struct decoder *d, const struct json_value *v, char **out
 static bool get_message(struct decoder *d, const struct json_value *v,
 	const ProtobufCMessageDescriptor *desc, ProtobufCMessage **out);
 
-/* Reads one value into p, which has room for the field's type. Returns: false if it is wrong. */
+/* Decodes one value into p, which points to the field's C type. Returns: false if it is invalid. */
 static bool get_value(
 	struct decoder *d, const struct json_value *v, const ProtobufCFieldDescriptor *f, void *p)
 {

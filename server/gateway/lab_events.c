@@ -1,18 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* /lab/events: what raft does, live, a line of JSON for each event (etcdserver/trace.h).
- *
- * At the peer port it is this member's own; at the client port that of all members, whose lines are
- * asked for at their peer URLs and passed on as they come. So whoever reaches one member sees the
- * whole cluster. In between stand lines that say who there is, and how each is known:
+/* /lab/events: a live stream of raft's events, one line of JSON each (etcdserver/trace.h). The peer
+ * port serves this member's events. The client port also fetches the events of all other members
+ * from their peer URLs, and forwards them. So one connection shows the whole cluster. Between the
+ * events, lines like this one list the members:
  *
  *   {"self":"ID","heartbeat":100,"election":1000,"members":[{"id":"ID","name":"a","learner":false,
  *    "urls":["http://127.0.0.1:2379"],"view":"live"}, ...]}
  *
- * view: "asked", its lines will come soon; "live", they do; "away", it cannot be reached; "none",
- * it has no such page, as a real etcd, and is known by what others say of it.
- *
- * A client that reads too slowly is left out, and told how many lines it has missed: {"missed":12}.
- */
+ * view is "asked" while we wait for the member's response, "live" while its events arrive, and
+ * "away" if it is unreachable. "none" means that it has no such page, as a real etcd; only the
+ * events of other members then describe it. A client that reads too slowly skips lines, and gets
+ * their number: {"missed":12}. */
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,13 +25,13 @@
 
 enum {
 	WATCHERS_MAX = 100,
-	UNREAD_MAX = 256 << 10, /* with so much unread, a watcher gets no more */
+	UNREAD_MAX = 256 << 10, /* backpressure: above this, a watcher gets no new lines */
 	LINE_MAX_BYTES = 2 * TRACE_LINE_MAX,
 };
 
 #define MS_NS (NET_SECOND_NS / 1000)
 #define TURN_NS (40 * MS_NS)
-#define MEMBERS_CHECK_NS (400 * MS_NS) /* who there is */
+#define MEMBERS_CHECK_NS (400 * MS_NS) /* how often the member list is refreshed */
 #define SILENCE_NS (3 * NET_SECOND_NS)
 #define ASK_AGAIN_NS (400 * MS_NS)
 #define NO_PAGE_NS (2 * NET_SECOND_NS)
@@ -45,10 +43,10 @@ struct source {
 	struct source *next;
 	struct watcher *watcher;
 	raft_id id;
-	struct http_request *request; /* NULL: there is none */
+	struct http_request *request; /* NULL: no request is open */
 	enum { ASKED, AWAY, LIVE, NO_PAGE } view;
-	struct strbuf rest; /* of a line that has not come whole */
-	size_t unacked;     /* bytes that wait until the watcher has read more */
+	struct strbuf rest; /* the start of an incomplete line */
+	size_t unacked;     /* bytes not yet passed to http_taken(), for backpressure */
 	uint64_t again_ns;
 	bool there; /* still a member */
 };
@@ -63,7 +61,7 @@ struct watcher {
 	bool all;
 	char *token;
 	struct source *sources;
-	char *members; /* as it was told last */
+	char *members; /* the member list that was sent last */
 };
 
 static size_t watchers; /* in net's thread */
@@ -89,7 +87,7 @@ static void on_head(struct http_exchange *x)
 	s->view = ((struct http_request *)x)->status == 200 ? LIVE : NO_PAGE;
 }
 
-/* Lines of several members must not get into each other: only whole ones are passed on. */
+/* Forwards only complete lines, so that lines of different members don't interleave. */
 static void on_source_data(struct http_exchange *x, const uint8_t *data, size_t len)
 {
 	struct source *s = x->state;
@@ -115,7 +113,7 @@ static void on_source_closed(struct http_exchange *x)
 	if (s->view == LIVE || !((struct http_request *)x)->status)
 		s->view = AWAY;
 	s->again_ns = net_now(s->watcher->net) + (s->view == NO_PAGE ? NO_PAGE_NS : ASK_AGAIN_NS);
-	s->watcher->members_check_ns = 0; /* that is told at once */
+	s->watcher->members_check_ns = 0; /* send the new view at the next turn */
 	s->request = NULL;
 	s->unacked = 0;
 	strbuf_free(&s->rest);
@@ -179,7 +177,7 @@ static void turn_sources(struct watcher *w)
 	}
 }
 
-/* --- who there is ------------------------------------------------------------------------ */
+/* --- the member list --------------------------------------------------------------------- */
 
 static void put_member(struct strbuf *t, const Etcdserverpb__Member *m, const char *view)
 {
@@ -193,7 +191,7 @@ static void put_member(struct strbuf *t, const Etcdserverpb__Member *m, const ch
 	strbuf_printf(t, "],\"view\":\"%s\"}", view);
 }
 
-/* One without a page is there as long as raft's messages come from it. */
+/* A member without the page counts as reachable while raft messages arrive from it. */
 static const char *view_of(const struct watcher *w, const struct source *s)
 {
 	if (s->view == NO_PAGE && etcdserver_active(w->rq->c.frontend->server, s->id))
@@ -245,8 +243,8 @@ static void check_members(struct watcher *w)
 
 /* --- a watcher --------------------------------------------------------------------------- */
 
-/* Who may ask at the port for clients only with a certificate, does not learn at the other one what
- * they have put. */
+/* Entries contain clients' data. If the client port requires certificates and the peer port does
+ * not, the peer port must not reveal entries. */
 static bool may_read_entries(const struct web_request *rq)
 {
 	const struct config *c = web_config(rq);
@@ -259,7 +257,7 @@ static void put_own_lines(struct watcher *w)
 	const struct trace *trace = etcdserver_trace(w->rq->c.frontend->server);
 	char line[TRACE_LINE_MAX];
 	struct strbuf t = {0};
-	uint64_t old = 0; /* entries that nobody looks for any more */
+	uint64_t old = 0; /* overwritten entries, which we don't report as missed */
 	size_t len;
 
 	while (may_read_entries(w->rq) && t.len < UNREAD_MAX &&
@@ -274,8 +272,9 @@ static void put_own_lines(struct watcher *w)
 	put(w, &t);
 }
 
-/* Users may be switched on, and a token end, while somebody watches. Another member passes on the
- * token of who watches there: anybody may reach the port for members. */
+/* Checked at every turn: auth may be enabled, or the token may expire, while a client watches. The
+ * peer port needs the check too, because anybody may connect there. So a member forwards its
+ * watcher's token. */
 static enum rpc_error may_watch(struct web_request *rq, const char *token)
 {
 	struct etcdserver *s = rq->c.frontend->server;

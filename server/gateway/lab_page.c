@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* /lab: one answer with all of the page in it, which the Makefile puts together from lab/pages/live/. It
- * may run no code but its own, and ask nobody but the members: another one when this one is gone.
- */
+/* /lab: serves the page as one file, which the Makefile builds from lab/pages/live/. Its
+ * Content-Security-Policy allows only the page's own scripts, and connections to the members. The
+ * page needs those to fail over when this member stops. */
 #include <string.h>
 
 #include "server/auth/auth.h"
@@ -11,7 +11,7 @@
 extern const char lab_page_html[], lab_page_html_end[];
 extern const char lab_page_policy[], lab_page_policy_end[];
 
-/* A policy is a list of words: a URL must not bring others into it. */
+/* Refuses a URL that could inject other words or directives into the policy. */
 static bool is_plain(const char *url)
 {
 	return (strncmp(url, "http://", 7) == 0 || strncmp(url, "https://", 8) == 0) &&
@@ -19,8 +19,8 @@ static bool is_plain(const char *url)
 				"-._:/[]")];
 }
 
-/* The members' addresses are not for everybody when users are switched on; the page then has a
- * link. */
+/* With auth enabled, the policy must not reveal the members' addresses. The page then shows a link
+ * instead of failing over. */
 static void add_members(struct strbuf *policy, struct etcdserver *s)
 {
 	Etcdserverpb__MemberListResponse list = ETCDSERVERPB__MEMBER_LIST_RESPONSE__INIT;

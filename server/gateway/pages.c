@@ -42,7 +42,7 @@ void web_page_metrics(struct web_request *rq)
 
 /* --- /config/local/log -------------------------------------------------------------------- */
 
-/* The levels of capnslog, which etcd 3.4 takes here, as ours. */
+/* Maps the levels of capnslog, which etcd 3.4 accepts here, to ours. */
 static bool parse_level(const char *name, enum log_level *level)
 {
 	static const struct {
@@ -81,8 +81,8 @@ static void respond_bad(struct web_request *rq, const char *what, const char *wh
 	web_respond(rq, 400, "application/json", t.data, t.len);
 }
 
-/* The body's member "level", in capitals or not.
- * Returns: false if the body is not an object with a string there, or none. */
+/* Reads the body's member "level", whose name is case-insensitive. A missing member gives "".
+ * Returns: false if the body is not an object, or the member is not a string. */
 static bool read_level(struct web_request *rq, char level[64])
 {
 	struct arena *arena = &rq->c.frontend->arena;

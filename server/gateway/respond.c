@@ -7,7 +7,7 @@
 #include "server/base/json_text.h"
 #include "server/gateway/web_internal.h"
 
-/* The origin that may read the answer (--cors); NULL: none that we know of. */
+/* The value of Access-Control-Allow-Origin (--cors); NULL: the origin is not allowed. */
 static const char *allowed_origin(const struct web_request *rq)
 {
 	const struct config_list *cors = &web_config(rq)->cors;
@@ -21,7 +21,7 @@ static const char *allowed_origin(const struct web_request *rq)
 
 enum { FIELDS = 8 };
 
-/* The headers that every answer has. Returns: how many. */
+/* Writes the CORS headers, which only the client port sends. Returns: their number. */
 static size_t common_fields(const struct web_request *rq, struct http_field *fields)
 {
 	const char *origin = rq->port == WEB_CLIENT ? allowed_origin(rq) : NULL;
@@ -42,7 +42,7 @@ static void reply(struct web_request *rq, int status, const struct http_field *m
 	struct http_field fields[FIELDS];
 	size_t all = common_fields(rq, fields);
 
-	/* each request has one answer; that of a websocket is its messages */
+	/* a request gets one response; a websocket's handshake has already set `responded` */
 	assert(!rq->x->finished && (!rq->x->responded || rq->x->upgraded));
 	assert(all + n <= FIELDS);
 	for (size_t i = 0; i < n; i++)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which request is whose. The order of the checks is etcd's (embed/serve.go:
+/* Routes a request to its handler. The order of the checks is etcd's (embed/serve.go:
  * accessController, then Go's ServeMux). */
 #include <ctype.h>
 #include <stdio.h>
@@ -31,7 +31,7 @@ static const struct page {
 	{"/config/local/log", "PUT", web_page_log_level, CLIENT},
 };
 
-/* The checks of /livez and /readyz have paths below it. */
+/* Each check of /livez and /readyz has its own path below the page. */
 static bool is_at(const struct page *p, const char *path)
 {
 	size_t len = strlen(p->path);
@@ -41,7 +41,7 @@ static bool is_at(const struct page *p, const char *path)
 		       path[len] == '/' && web_has_checks(path));
 }
 
-/* --- who may ask ------------------------------------------------------------------------ */
+/* --- access control --------------------------------------------------------------------- */
 
 /* The name in the Host header, without the port. */
 static void host_name(const struct web_request *rq, char *name, size_t size)
@@ -54,8 +54,8 @@ static void host_name(const struct web_request *rq, char *name, size_t size)
 	snprintf(name, size, "%.*s", (int)(end ? end - start : (long)strlen(start)), start);
 }
 
-/* Is this one of the names that --host-whitelist gives? A page in a browser can have a
- * name of its own lead here, but cannot lie in the Host header. */
+/* Checks the name against --host-whitelist. This prevents DNS rebinding: a web page can point its
+ * own name at this server, but it cannot forge the Host header. */
 static bool host_allowed(const struct web_request *rq, const char *name)
 {
 	const struct config_list *list = &web_config(rq)->host_whitelist;
@@ -81,8 +81,8 @@ static void refuse_host(struct web_request *rq, const char *name)
 	free(text);
 }
 
-/* A client that shows a certificate to the gateway may think that it says who asks, as it does over
- * gRPC; but etcd's gateway stands between. */
+/* Over gRPC, the common name of a client's certificate is its user. etcd's gateway is a proxy and
+ * loses that name, so etcd refuses such a request rather than ignore the name. */
 static bool name_would_be_ignored(const struct web_request *rq)
 {
 	const struct config *c = web_config(rq);
@@ -144,11 +144,11 @@ static void redirect(struct web_request *rq, const char *path)
 		rq, 301, "text/html; charset=utf-8", body.data, body.len, "location", path);
 }
 
-/* Sends who asks for //v3/kv/put to /v3/kv/put. Returns: false: the path is clean. */
+/* Redirects //v3/kv/put to /v3/kv/put. Returns: false if the path is already clean. */
 static bool redirect_clean(struct web_request *rq)
 {
 	if (*rq->path == '/' && !strstr(rq->path, "//") && !strstr(rq->path, "/."))
-		return false; /* as nearly all */
+		return false; /* the common case */
 	char *path = clean_path(rq->path);
 	bool other = strcmp(path, rq->path) != 0;
 	if (other)
@@ -157,7 +157,7 @@ static bool redirect_clean(struct web_request *rq)
 	return other;
 }
 
-/* --- who answers --------------------------------------------------------------------------- */
+/* --- routing ------------------------------------------------------------------------------- */
 
 static void route_page(struct web_request *rq)
 {

@@ -29,7 +29,8 @@ static void route(struct web_request *rq)
 	web_route(rq);
 }
 
-/* Past a limit the body is counted, and dropped: who has sent it shall read the answer. */
+/* Beyond a limit, the body is still read, but discarded. Otherwise the client might never read the
+ * error. */
 static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 {
 	struct web_request *rq = x->state;
@@ -46,7 +47,7 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 		web_drop_body(rq);
 	else
 		strbuf_append(&rq->body, data, len);
-	/* a websocket has no end; its first message is the request */
+	/* a websocket's body never ends, so its first message is the request */
 	if (x->upgraded && len && data[len - 1] == '\n')
 		route(rq);
 }
@@ -103,9 +104,9 @@ void web_wait(struct web_request *rq, void (*then)(struct web_request *rq))
 	rq->c.answered.run = on_answer;
 }
 
-/* --- its beginning --------------------------------------------------------------------------- */
+/* --- the start of a request ------------------------------------------------------------------ */
 
-/* The path of a request for http://host/path, as clients say it to a proxy. */
+/* Strips the scheme and host from a target in absolute form (http://host/path). */
 static const char *without_host(const char *target)
 {
 	if (strncmp(target, "http://", 7) != 0 && strncmp(target, "https://", 8) != 0)
@@ -114,7 +115,7 @@ static const char *without_host(const char *target)
 	return path ? path : "/";
 }
 
-/* Makes bytes of %XX, in place. What would be a NUL stays as it is. */
+/* Decodes %XX in place, but leaves %00 as it is. */
 static void decode(char *s)
 {
 	char *to = s;
@@ -128,7 +129,7 @@ static void decode(char *s)
 	*to = 0;
 }
 
-/* A browser wants to be answered one of the protocols that it offers, and that is "Bearer". */
+/* A browser requires the handshake to select one of its subprotocols. We select "Bearer". */
 static bool upgrade(struct http_exchange *x)
 {
 	char *protocol;
@@ -157,12 +158,12 @@ void web_serve(struct rpc_frontend *f, enum web_port port, struct http_exchange 
 	decode(rq->path);
 	x->handler = &handler;
 	x->state = rq;
-	/* an older name, which is still in use */
+	/* an older prefix that clients still use */
 	if (strncmp(rq->path, "/v3beta/", 8) == 0)
 		memmove(rq->path + 3, rq->path + 7, strlen(rq->path + 7) + 1);
 	if (port == WEB_CLIENT && strncmp(rq->path, "/v3/", 4) == 0 && upgrade(x))
 		x->method = "POST";
-	/* each of its messages counts as it comes */
+	/* a stream handles each message on arrival, without waiting for the body's end */
 	if (port == WEB_CLIENT && web_is_stream(rq->path))
 		route(rq);
 }

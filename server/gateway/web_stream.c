@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Streams through the gateway. The request's body is one JSON message behind the other, and each
- * counts as soon as it has come; the answers go out one a line:
+/* Streams through the gateway. The request's body is a sequence of JSON messages, and each is
+ * handled on arrival. The response has one message per line:
  *
  *   {"result":{...}}
  *   {"error":{"grpc_code":14,"http_code":503,"message":"...","http_status":"..."}}
  *
- * The status line waits for the first answer. The stream opens with the first message, so that one
- * that makes no sense is refused as that of a call with one answer. */
+ * The status line is sent with the first answer. The stream opens only after its first message, so
+ * a malformed first message gets the same error as in a unary call. */
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,14 +21,14 @@
 struct web_stream {
 	struct frontend_stream s; /* first; zero until it is open */
 	struct web_request *rq;
-	size_t at;      /* where that begins in the body: what was before it is read */
-	size_t untaken; /* bytes that have come; the client may not send as many again yet */
+	size_t at;      /* the offset of the next message in the body */
+	size_t untaken; /* bytes not yet passed to http_taken(), for flow control */
 	struct net_timer late;
 	bool open;
-	bool discarding; /* what comes is not looked at any more */
-	bool ended;      /* no more will come */
-	char *bad;       /* NULL, or what is wrong with the message at which reading stopped */
-	struct json_scan scan; /* of the message that comes */
+	bool discarding;       /* further input is dropped */
+	bool ended;            /* the body has ended */
+	char *bad;             /* the error in the message at which reading stopped, or NULL */
+	struct json_scan scan; /* of the next message */
 };
 
 /* --- answers -------------------------------------------------------------------------------- */
@@ -60,7 +60,7 @@ static void write_answer(struct frontend_stream *s, uint8_t *data, size_t len)
 	arena_reset(arena);
 	free(data);
 	if (one && !rq->x->responded) {
-		/* it is a stream only so that it notices when its client goes */
+		/* such a method is a stream only to notice a disconnect */
 		web_respond_message(rq, &t);
 	} else if (!one) {
 		http_write(rq->x, NULL, 0, (uint8_t *)t.data, t.len);
@@ -91,7 +91,7 @@ static void write_end(struct frontend_stream *s, enum rpc_code code, const char 
 		put_error(&t, code, text);
 		http_write(rq->x, NULL, 0, (uint8_t *)t.data, t.len);
 	}
-	/* an end without any answer has no headers of gRPC */
+	/* a response without any message has no grpc-metadata headers */
 	if (!rq->x->responded)
 		web_begin(rq, code == RPC_CODE_OK ? 200 : rpc_code_http_status(code), false);
 	http_finish(rq->x, NULL, 0);
@@ -107,7 +107,7 @@ static void stop_reading(struct web_stream *w)
 	web_drop_body(w->rq);
 }
 
-/* Forgets the messages that have been read. */
+/* Drops the parsed messages from the buffer, once they are more than half of it. */
 static void forget_read(struct web_stream *w)
 {
 	struct strbuf *body = &w->rq->body;
@@ -132,9 +132,8 @@ static int fail_size(struct web_stream *w, size_t len, enum rpc_code *code, char
 	return -1;
 }
 
-/* Takes the next message out of the body.
- * Returns: 1; 0 if it has not come whole, or the body has ended; -1 if it is wrong: error says how.
- */
+/* Takes the next message from the body.
+ * Returns: 1; 0 if there is no complete message; -1 if it is invalid, with *code and error. */
 static int next_message(
 	struct web_stream *w, uint8_t **data, size_t *len, enum rpc_code *code, char error[512])
 {
@@ -145,7 +144,7 @@ static int next_message(
 	ProtobufCMessage *msg;
 
 	enum json_scan_result found = json_scan(&w->scan, text, have);
-	if (found == JSON_SCAN_EMPTY) { /* blanks: some send them to keep a connection alive */
+	if (found == JSON_SCAN_EMPTY) { /* clients send blanks as a keep-alive */
 		w->at += have;
 		json_scan_begin(&w->scan);
 		return 0;
@@ -173,8 +172,8 @@ static int next_message(
 	return *data ? 1 : fail_size(w, *len, code, error);
 }
 
-/* The next message is wrong. Those before it are answered all the same: a watch goes on, as in
- * etcd, and any other stream says at its end what was wrong. */
+/* The next message is invalid. Earlier messages still get their answers. A watch continues, as in
+ * etcd; any other stream reports the error at its end. */
 static void stop_at_bad(struct web_stream *w, enum rpc_code code, const char *error)
 {
 	if (code != RPC_CODE_INVALID_ARGUMENT) {
@@ -186,7 +185,7 @@ static void stop_at_bad(struct web_stream *w, enum rpc_code code, const char *er
 	frontend_stream_half_close(&w->s);
 }
 
-/* Gives the service what the client has sent. */
+/* Passes complete messages to the service, while it accepts more. */
 static void feed(struct frontend_stream *s)
 {
 	struct web_stream *w = (struct web_stream *)s;
@@ -242,7 +241,7 @@ static void open_stream(struct web_stream *w, const uint8_t *first, size_t len)
 	stop_reading(w);
 }
 
-/* Opens the stream if its first message has come, or none will. */
+/* Opens the stream once its first message has arrived, or the body has ended. */
 static void begin(struct web_stream *w)
 {
 	enum rpc_code code;
@@ -254,7 +253,7 @@ static void begin(struct web_stream *w)
 	if (n == 0 && !w->ended)
 		return;
 	if (n < 0) {
-		/* the gateway lets the first message of several fail in its own way */
+		/* etcd's gateway reports a bad first message of a client stream as Unknown */
 		if (w->rq->method->client_streams && code == RPC_CODE_INVALID_ARGUMENT)
 			code = RPC_CODE_UNKNOWN;
 		stop_reading(w);
@@ -295,7 +294,7 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 	struct web_request *rq = w->rq;
 
 	w->untaken += len;
-	/* where the client cannot be slowed down, it may have sent more than it reads answers to */
+	/* HTTP/1.1 has no flow control here, so limit the input that piles up */
 	bool much = rq->body.len - w->at > web_body_max(rq);
 	if (!w->discarding && !much && frontend_buffer(rq->c.frontend, len)) {
 		strbuf_append(&rq->body, data, len);

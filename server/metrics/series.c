@@ -25,7 +25,7 @@ static const struct metrics_bounds bounds[METRICS_FAMILIES] = {
 #undef BOUNDS
 };
 
-/* Each in the order of its labels. What is in a list stays there. */
+/* Each list is sorted by labels. Series are never removed. */
 static struct metrics_series *families[METRICS_FAMILIES];
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
@@ -56,9 +56,9 @@ struct metrics_series *metrics_series(enum metrics_family f, const char *format,
 
 void metrics_series_add(struct metrics_series *s, double n)
 {
-	assert(!s->bounds->n); /* a histogram is observed */
+	assert(!s->bounds->n); /* histograms use metrics_series_observe */
 	double sum = metrics_add_double(&s->value, n);
-	assert(sum >= 0); /* nothing ends that has not begun */
+	assert(sum >= 0); /* a gauge is decremented only after an increment */
 	(void)sum;
 }
 

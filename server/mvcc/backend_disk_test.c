@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The database on a disk that refuses, forgets, or is full, and in too little address
- * space; beside those who read. */
+/* The database with concurrent readers: on a disk that fails writes, loses unsynced data or is
+ * full, and with too little address space. */
 #include <errno.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
@@ -21,7 +21,7 @@
 enum { KEYS = 300, VALUE = 1500, PAGE = 4096 };
 
 static char *root, *path;
-/* The owner's, against those who read; it prefers him. */
+/* The owner's lock against readers. It prefers the writer. */
 static pthread_rwlock_t lock = PTHREAD_RWLOCK_WRITER_NONRECURSIVE_INITIALIZER_NP;
 
 static struct backend *open_it(size_t map_size)
@@ -48,7 +48,7 @@ static void teardown(struct backend *b)
 	free(path);
 }
 
-/* Has the system refuse to map files from now on, as on some shared folders. */
+/* Makes mmap() of files fail from now on, by seccomp, as on some shared folders. */
 static void map_no_files(void)
 {
 	struct sock_filter f[] = {
@@ -65,13 +65,13 @@ static void map_no_files(void)
 	EXPECT(prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &all) == 0);
 }
 
-/* So the pages are others each time. */
+/* The length varies, so that each round uses different pages. */
 static size_t length_of(int n)
 {
 	return 500 + (size_t)(n * 271) % 1000;
 }
 
-/* Gives all keys the value n, and hands them over. */
+/* Sets all keys to the value n, and commits. */
 static void put_all(struct backend *b, int n)
 {
 	char key[16], value[VALUE] = "";
@@ -85,7 +85,7 @@ static void put_all(struct backend *b, int n)
 	pthread_rwlock_unlock(&lock);
 }
 
-/* All keys have the same value. Returns: it. */
+/* Expects that all keys have the same value, and returns it. */
 static int read_all(struct backend *b)
 {
 	struct backend_read r = {.b = b};
@@ -108,9 +108,9 @@ static int read_all(struct backend *b)
 	return first;
 }
 
-/* --- a disk that forgets ------------------------------------------------------------------ */
+/* --- failed syncs ------------------------------------------------------------------------- */
 
-/* Runs fn in a process that is killed then. */
+/* Runs fn in a child process, which exits without closing the database. */
 static void run_and_kill(void (*fn)(struct backend *b, int n), int n)
 {
 	pid_t child = fork();
@@ -124,7 +124,7 @@ static void run_and_kill(void (*fn)(struct backend *b, int n), int n)
 	EXPECT_EQ(0, status);
 }
 
-/* A sync fails, and what it was to save is forgotten. */
+/* A sync fails, and the kernel marks the unwritten pages as clean. */
 static void write_and_fail(struct backend *b, int n)
 {
 	testdisk_break(path);
@@ -148,9 +148,8 @@ static void write_one(struct backend *b, int n)
 	write_and_fail(b, 0);
 }
 
-/* LMDB uses pages again that an older state needs, when the page that points to the newer
- * one is on the disk. So that has to be written anew, after a sync that failed and after a
- * start. */
+/* LMDB reuses the pages of an older state once it assumes that the newer meta page is on disk. So
+ * the meta pages must be rewritten after a failed sync, and at startup. */
 TEST(backend_after_failed_syncs)
 {
 	struct backend *b = setup(0);
@@ -172,11 +171,11 @@ TEST(backend_after_failed_syncs)
 	teardown(open_it(0));
 }
 
-/* --- a disk that refuses --------------------------------------------------------------------- */
+/* --- failed writes --------------------------------------------------------------------------- */
 
 enum { READERS = 3 };
 
-/* Some who read so that there is always one of them who has begun and not yet ended. */
+/* Readers that overlap, so that a read is always open. */
 static struct {
 	pthread_t threads[READERS];
 	pthread_mutex_t lock;
@@ -209,7 +208,7 @@ static void *read_on(void *b)
 		EXPECT(backend_read_get(&r, BACKEND_META, "0", 1, &v));
 		pthread_rwlock_unlock(&lock);
 		more = wait_for_the_next();
-		int n = read_all(b); /* while it reads already, as watchers do */
+		int n = read_all(b); /* a nested read, as watchers make */
 		EXPECT(n >= last);
 		EXPECT(backend_size(b) > 0);
 		last = n;
@@ -234,7 +233,7 @@ static void stop_readers(void)
 		pthread_join(readers.threads[i], NULL);
 }
 
-/* LMDB goes no further when its first pages cannot be written. */
+/* After a failed write of a meta page, LMDB refuses to use the environment. */
 TEST(backend_first_pages_refused)
 {
 	struct backend *b = setup(0);
@@ -272,7 +271,7 @@ TEST(backend_refused_for_good)
 	testdisk_refuse(path, 0, 2 * PAGE, ENOSPC);
 	put_all(b, 2);
 	EXPECT(!backend_wait(b));
-	EXPECT(backend_failing(b, NULL, 0)); /* why depends on how often it has tried */
+	EXPECT(backend_failing(b, NULL, 0)); /* the error depends on the number of retries */
 	testdisk_refuse(NULL, 0, 0, 0);
 	EXPECT(!backend_retry(b));
 	EXPECT_EQ(2, read_all(b));
@@ -286,7 +285,7 @@ TEST(backend_refused_for_good)
 	teardown(b);
 }
 
-/* LMDB does not tell that a disk is full when that takes a part of what it writes. */
+/* LMDB reports a short write on a full disk as EIO, not as ENOSPC. */
 TEST(backend_says_what_is_full)
 {
 	struct backend *b = setup(0);
@@ -316,8 +315,7 @@ TEST(backend_says_what_is_full)
 
 /* --- too little address space -------------------------------------------------------------- */
 
-/* The file outgrows its address space again and again, while there is always somebody who
- * reads. */
+/* The file outgrows its map again and again, while a read is always open. */
 TEST(backend_grows_beside_readers)
 {
 	struct backend *b = setup(1 << 20);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What goes wrong with a database, and what to do about it. */
+/* Describes and classifies the errors of the database. */
 #include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
@@ -9,7 +9,7 @@
 #include "server/base/log.h"
 #include "server/mvcc/backend_internal.h"
 
-/* More than a transaction of some bytes writes in pages. */
+/* A margin for the B-tree pages that a transaction writes in addition to its data. */
 enum { PAGES_BYTES = 1 << 20 };
 
 const char *backend_error(const char *path, int rc, char text[BACKEND_ERROR_SIZE])
@@ -22,8 +22,8 @@ const char *backend_error(const char *path, int rc, char text[BACKEND_ERROR_SIZE
 	return text;
 }
 
-/* Whether the file itself is wrong. Other errors say something of the process or of the
- * system, and another start may find everything in order. */
+/* Is the file itself corrupt? Other errors come from the process or the system, and may be gone
+ * after a restart. */
 static bool is_damage(int rc)
 {
 	return rc == MDB_CORRUPTED || rc == MDB_PAGE_NOTFOUND || rc == MDB_CURSOR_FULL ||

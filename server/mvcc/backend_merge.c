@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reading many pairs in order without waiting for the disk: those in the file, and between them, or
- * in their place, what is still in memory. */
+/* Ordered reads that don't wait for a commit: merges the pairs in the file with the uncommitted
+ * batches in memory. For the same key, the batch wins. */
 #include <stdlib.h>
 
 #include "server/base/bytes.h"
 #include "server/base/util.h"
 #include "server/mvcc/backend_internal.h"
 
-/* What is in memory, sorted, each key once; and how far the reader has come in it. */
+/* The uncommitted operations, sorted and one per key. `at` is the next one to emit. */
 struct merge {
 	const struct batch_op **ops;
 	size_t n, cap, at;
@@ -24,7 +24,7 @@ static int compare_ops(const void *a, const void *b)
 	return bytes_compare(x->key, x->key_len, y->key, y->key_len);
 }
 
-/* Adds what a batch says last of each key, if no later batch says something. */
+/* Adds the batch's last operation on each key, unless the later batch overrides it. */
 static void gather(struct merge *m, const struct batch *batch, const struct batch *later,
 	enum backend_bucket bucket, struct backend_value from)
 {
@@ -40,7 +40,7 @@ static void gather(struct merge *m, const struct batch *batch, const struct batc
 	}
 }
 
-/* Tells the next one in memory. */
+/* Passes the next uncommitted pair to the callback. Skips a deletion. */
 static void emit_pending(struct merge *m)
 {
 	const struct batch_op *op = m->ops[m->at++];
@@ -61,7 +61,7 @@ static bool merge_stored(void *arg, struct backend_value key, struct backend_val
 		if (order >= 0)
 			emit_pending(m);
 	}
-	/* 0: memory had the key, and has told what became of it */
+	/* order == 0: an uncommitted operation has replaced or deleted this pair */
 	if (!m->stopped && order != 0)
 		m->stopped = !m->fn(m->arg, key, value);
 	return !m->stopped;

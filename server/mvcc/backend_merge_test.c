@@ -7,11 +7,11 @@
 
 enum { KEYS = 40, ROUNDS = 400 };
 
-/* What should be there: the number that each key was given last; 0: none. */
+/* The expected state: the last value of each key; 0: none. */
 struct model {
 	int values[KEYS];
 	int next; /* the key that is expected next, or one after it */
-	int stop; /* the key at which the reader has enough */
+	int stop; /* the key at which the reader stops */
 };
 
 static size_t key_of(int i, char key[8])
@@ -49,7 +49,7 @@ static void read_and_check(struct backend *b, struct model *m, int from, int sto
 	backend_read_end(&r);
 }
 
-/* Pairs are in the file, in the batch on its way there, in the current one, or in several. */
+/* A pair may be in the file, in the flushing batch, in the current batch, or in several. */
 TEST(backend_reads_in_order_without_waiting)
 {
 	struct testdb e = testdb_make(0);

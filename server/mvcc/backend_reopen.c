@@ -1,19 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Taking up the same file in a new environment.
+/* Reopens the same file in a new LMDB environment. There are two reasons to do so:
  *
- * LMDB can lay its file out anew in an environment that is open, but then nobody may look
- * at the old place meanwhile, and who reads would have to wait for who reads. And when a
- * write of its own pages has failed, it takes that environment for lost, though the file is
- * as good as before. So in both cases a new one is opened beside the old one, where
- * everybody who begins to read goes. It has a lock file of its own; so LMDB does not see
- * there what those read who are still in the old one, and would use their pages again:
- * nothing is written before they have left. Reads are short; a view is taken away, unless
- * somebody just looks at it. */
+ * - To grow the map. mdb_env_set_mapsize() allows no open transaction, so new readers would have
+ *   to wait for running ones.
+ * - To recover after a failed write of a meta page. LMDB then refuses to use the environment
+ *   (MDB_PANIC), although the file is intact.
+ *
+ * The new environment is opened beside the old one, and new readers use it. It has its own lock
+ * file, so its reader table lacks the readers of the old environment, and a write could reuse their
+ * pages. Therefore we write nothing until those readers have left. Reads are short. A view is
+ * long-lived, so it is revoked, unless a thread is reading it right now. */
 #include <errno.h>
 
 #include "server/mvcc/backend_internal.h"
 
-/* Has everybody go to env, and waits until they have. */
+/* Switches to env, and waits until the old environment has no readers. */
 static void move_to(struct backend *b, MDB_env *env)
 {
 	pthread_mutex_lock(&b->lock);
@@ -25,7 +26,7 @@ static void move_to(struct backend *b, MDB_env *env)
 	pthread_mutex_unlock(&b->lock);
 }
 
-/* Opens the file at b->path; *env is closed if its buckets are not those of b. */
+/* Opens the file at b->path. Fails, and closes *env, if its buckets differ from those of b. */
 static int open_env(
 	const struct backend *b, size_t map_size, size_t least, unsigned flags, MDB_env **env)
 {
@@ -61,7 +62,7 @@ int backend_grow(struct backend *b)
 	return rc;
 }
 
-/* Reading needs neither room nor a lock while nobody writes. */
+/* A read-only environment needs no disk space, and no lock file while there is no writer. */
 static void open_for_reading(struct backend *b)
 {
 	MDB_env *env;

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Another file in the place of the database: one without holes, or what a snapshot says.
- *
- * Readers are not disturbed: who has begun to read goes on in the old file, which is there as
- * long as somebody has it open. A crash leaves the old file, or the new one. */
+/* Replaces the database file with a defragmented copy or a snapshot. Running readers continue in
+ * the old file, which exists until its last descriptor is closed. The rename is atomic: a crash
+ * leaves the old file or the new one. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,8 +12,8 @@
 #include "server/base/util.h"
 #include "server/mvcc/backend_internal.h"
 
-/* From the first rename on it is done: the lock file should go with its database, but whoever
- * opens one next makes a new one if it does not. */
+/* The first rename is the commit point. The second may fail: LMDB creates a missing lock file at
+ * the next open. */
 static int rename_files(struct backend *b, const char *path)
 {
 	char *lock = xasprintf("%s-lock", path), *to = xasprintf("%s-lock", b->path);
@@ -43,9 +42,9 @@ int backend_put_in_place(struct backend *b, const char *path, MDB_env *env)
 	return 0;
 }
 
-/* Forgets what is not in the file: it belongs to the state that is no more. Who waits for it to be
- * committed, or durable, has what he wants of the new one. With the lock held.
- * Returns: the views that are there now. */
+/* Discards the uncommitted batches, which belong to the replaced state. Callers that wait for a
+ * commit or a sync are satisfied by the new file.
+ * Requires: the lock is held. Returns: the views that are now ready. */
 static struct backend_view *forget_pending(struct backend *b)
 {
 	struct backend_view *views = backend_views_waiting(b);

@@ -27,8 +27,8 @@ static int apply_op(
 		rc = mdb_del(txn, b->dbi[op->bucket], &key, NULL);
 		return rc == MDB_NOTFOUND ? 0 : rc;
 	}
-	/* Revisions come in ascending order: appending fills pages to the
-	 * brim, where inserting would leave them half empty. */
+	/* Revisions arrive in ascending order. MDB_APPEND fills pages completely, while a normal
+	 * insert splits them and leaves them half empty. */
 	if (op->bucket == BACKEND_KEY) {
 		rc = mdb_cursor_put(append, &key, &value, MDB_APPEND);
 		if (rc != MDB_KEYEXIST)
@@ -52,8 +52,8 @@ static int commit_batch(struct backend *b, const struct batch *batch)
 		mdb_txn_abort(txn);
 		return rc;
 	}
-	/* The line that makes it so: data, sync, then the page that points to
-	 * it. With the transaction goes the cursor. */
+	/* The commit point: LMDB writes the data pages, syncs, and then writes the meta page. The
+	 * commit also frees the cursor. */
 	uint64_t begin_ns = util_mono_ns();
 	CRASH_POINT(before_commit);
 	rc = mdb_txn_commit(txn);
@@ -62,9 +62,9 @@ static int commit_batch(struct backend *b, const struct batch *batch)
 	return rc;
 }
 
-/* --- making it work ------------------------------------------------------------------ */
+/* --- recovering from errors ---------------------------------------------------------- */
 
-/* Whether LMDB refuses to go on in this environment. */
+/* Has LMDB marked this environment as fatally failed (MDB_PANIC)? */
 static bool has_given_up(MDB_env *env)
 {
 	MDB_txn *txn;
@@ -75,7 +75,7 @@ static bool has_given_up(MDB_env *env)
 	return rc == MDB_PANIC;
 }
 
-/* Makes good what an earlier failure has left behind. */
+/* Repairs the effects of an earlier failure: reopens for writing, and rewrites the meta pages. */
 static int recover(struct backend *b)
 {
 	int rc = b->read_only ? backend_reopen(b) : 0;
@@ -125,14 +125,13 @@ static void set_error(struct backend *b, int rc)
 	__atomic_store_n(&b->error, rc, __ATOMIC_RELAXED);
 }
 
-/* Whether somebody waits for the database to be durable, and all is committed that he
- * has written; with the lock held. */
+/* Does a caller wait for durability, and are all its writes committed? The lock is held. */
 static bool durable_due(const struct backend *b)
 {
 	return b->on_durable && b->commits >= b->durable_after;
 }
 
-/* Waits for work, with the lock held; after a failure only for a while. */
+/* Waits for work, with the lock held. After a failure, it waits only until the next retry. */
 static void wait_for_work(struct backend *b)
 {
 	struct timespec until;
@@ -149,8 +148,8 @@ static void wait_for_work(struct backend *b)
 		;
 }
 
-/* Takes the views out that an attempt to commit decides about. If it failed, there will
- * be none of the next batch either: its turn comes only after this one. */
+/* Removes and returns the views that wait for this commit. If the commit failed, the views of the
+ * next batch fail too, because that batch can't be committed first. */
 static struct backend_view *take_views(struct backend *b, bool ok)
 {
 	struct backend_view *views = b->views_flushing;
@@ -161,8 +160,8 @@ static struct backend_view *take_views(struct backend *b, bool ok)
 	return views;
 }
 
-/* Commits the batch that was handed over. This and the next one are called with the
- * lock held, and give it back meanwhile. */
+/* Commits the batch that was handed over. This function and the next two are called with the lock
+ * held, and release it while they work. */
 static void commit_flushing(struct backend *b)
 {
 	struct batch *batch = b->flushing;
@@ -172,7 +171,7 @@ static void commit_flushing(struct backend *b)
 	pthread_mutex_unlock(&b->lock);
 	rc = write_batch(b, batch);
 	pthread_mutex_lock(&b->lock);
-	assert(b->flushing == batch); /* nobody else takes it away */
+	assert(b->flushing == batch); /* only this thread clears it */
 	set_error(b, rc);
 	b->attempts++;
 	if (rc == 0)
@@ -190,7 +189,7 @@ static void commit_flushing(struct backend *b)
 	pthread_mutex_lock(&b->lock);
 }
 
-/* Does something without the lock. */
+/* Calls fn with the lock released. */
 static int unlocked(struct backend *b, int (*fn)(struct backend *b))
 {
 	int rc;
@@ -201,7 +200,7 @@ static int unlocked(struct backend *b, int (*fn)(struct backend *b))
 	return rc;
 }
 
-/* Makes durable what is committed, and tells who waits for that. */
+/* Syncs the committed data, and calls on_durable if it is due. */
 static void save(struct backend *b)
 {
 	void (*fn)(void *arg) = durable_due(b) ? b->on_durable : NULL;
@@ -232,7 +231,7 @@ void *backend_main(void *arg)
 		}
 		if (b->flushing)
 			commit_flushing(b);
-		/* A batch that cannot be written comes first, also in the next round. */
+		/* Don't sync while a failed batch is pending: the next round retries it first. */
 		if (!(b->flushing && b->error) && (b->sync || b->error || durable_due(b)))
 			save(b);
 		if (b->defragment) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What members compare behind a compaction is what they would have compared before it. */
+/* The hash of a compaction equals the hash of that revision before the compaction. */
 #include "server/mvcc/kvstore_hash.h"
 
 #include <stdio.h>
@@ -97,7 +97,7 @@ TEST(kvstore_hash_of_compactions)
 		int64_t rev = first < 2 ? now : first + rand_r(&seed) % (now - first + 1);
 		uint32_t expected = hash_before(b, s, rev);
 		EXPECT_EQ(expected, hash_of_compaction(b, s, rev));
-		EXPECT_EQ(1084519789, hash_before(b, s, -1)); /* etcd's, of nothing */
+		EXPECT_EQ(1084519789, hash_before(b, s, -1)); /* etcd's hash of no pairs */
 	}
 	kvstore_close(s);
 	testdb_free(&db);

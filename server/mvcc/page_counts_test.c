@@ -10,7 +10,7 @@
 
 enum { KEYS = 100, WRITES = 400, READERS = 20 };
 
-/* Someone who reads all keys at a revision, in pages. */
+/* A client that reads all keys at a revision, in pages. */
 struct reader {
 	int64_t rev; /* 0: nothing has been read yet */
 	char from[16];
@@ -41,7 +41,7 @@ static int64_t count(struct kvstore_read *tr, const struct reader *r)
 	return res.count;
 }
 
-/* The next page says how many keys it begins with, as if they were counted. */
+/* Reads the next page, and compares its cached count with a real count. */
 static void read_page(struct kvstore *s, struct reader *r)
 {
 	struct kvstore_range_options page = {.rev = r->rev, .limit = 1 + rand() % 9};

@@ -8,10 +8,10 @@
 #include "server/base/util.h"
 
 enum {
-	/* The longer a run, the nearer are its neighbours; sorting one takes less than
+	/* Revisions per run. A longer run has smaller deltas. Sorting this many takes less than
 	 * half a millisecond. */
 	RUN = 4096,
-	/* In front of the distance to the revision before. */
+	/* Flags in the low bits of each delta. */
 	TOMBSTONE = 1,
 	WITH_SUB = 2,
 	FLAG_BITS = 2,
@@ -19,14 +19,14 @@ enum {
 
 struct revision_run {
 	unsigned char *data;
-	struct pb_reader left; /* what is to come */
+	struct pb_reader left; /* the encoded revisions after `first` */
 	struct revision first;
 	bool tombstone;
 };
 
 /* --- runs ----------------------------------------------------------------------- */
 
-/* While they are sorted, the mark of a deletion stands in the lowest bit of sub. */
+/* In `fresh`, the lowest bit of sub is the tombstone flag. */
 static int compare(const void *a, const void *b)
 {
 	return revision_cmp(*(const struct revision *)a, *(const struct revision *)b);
@@ -56,7 +56,7 @@ static bool run_next(struct revision_run *run)
 	return true;
 }
 
-/* Makes a run of the fresh ones. */
+/* Sorts and delta-encodes `fresh` into a new run. */
 static void end_run(struct revision_sorter *s)
 {
 	unsigned char *packed, *end;
@@ -92,9 +92,9 @@ void revision_sorter_add(struct revision_sorter *s, struct revision rev, bool to
 		end_run(s);
 }
 
-/* --- merging them ---------------------------------------------------------------- */
+/* --- merging the runs ------------------------------------------------------------ */
 
-/* Puts the run at i where it belongs in the heap; those below it are in order. */
+/* Sifts the run at i down the min-heap. Its subtrees must be heaps already. */
 static void sift(struct revision_sorter *s, size_t i)
 {
 	struct revision_run run = s->runs[i];

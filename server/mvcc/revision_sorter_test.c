@@ -28,7 +28,7 @@ static void expect_sorted(struct revision_sorter *s, int64_t n)
 
 TEST(revision_sorter)
 {
-	/* none, one, a run less one, exactly, and more; several */
+	/* empty, one revision, the sizes around one run, and several runs */
 	static const int64_t counts[] = {0, 1, 4095, 4096, 4097, 30000};
 	struct revision_sorter s = {0};
 
@@ -44,7 +44,7 @@ TEST(revision_sorter)
 		}
 		expect_sorted(&s, n);
 	}
-	/* given up in the middle */
+	/* free a sorter that is not empty */
 	revision_sorter_add(&s, (struct revision){5, 0}, false);
 	revision_sorter_free(&s);
 	expect_sorted(&s, 0);

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Watchers that are behind get the history from the database, a slice at once. */
+/* Unsynced watchers catch up by reading the history from the database, one slice at a time. */
 #include "server/mvcc/history.h"
 #include "server/mvcc/watch_internal.h"
 
 enum {
-	/* A slice of the history: a millisecond or so, and what etcd puts into one
-	 * response, however large the values are. */
+	/* Changes per slice: about a millisecond of work. etcd puts as many into one response,
+	 * however large the values are. */
 	SLICE_CHANGES = 1000,
-	/* Ours has a limit, which all watchers share: those who do not read let a
-	 * response lie around. */
+	/* We also limit the bytes, divided among all watchers, because a response stays in memory
+	 * until its client reads it. */
 	SLICE_BYTES = 16 << 20,
 	SLICE_BYTES_MIN = 1 << 20,
 };
@@ -31,7 +31,7 @@ static void end_compacted(struct watch_hub *hub, int64_t whole_from)
 	}
 }
 
-/* Those that are somewhere in the slice share it. */
+/* Marks the watchers whose next revision is in the slice. They share one read. */
 static void join(struct watch_hub *hub, int64_t from, int64_t last)
 {
 	for (struct watcher *w = TAILQ_FIRST(&hub->unsynced); w; w = TAILQ_NEXT(w, queue))
@@ -48,7 +48,7 @@ static void advance(struct watch_hub *hub, int64_t last)
 			continue;
 		w->joined = false;
 		w->min_rev = last + 1;
-		/* to the end of the queue, if it is not done */
+		/* a watcher that is still behind moves to the end of the queue */
 		watcher_set_state(w, WATCHER_SYNCED);
 		if (last < hub->told)
 			watcher_set_state(w, WATCHER_UNSYNCED);

@@ -17,16 +17,16 @@
 #include "server/net/tls.h"
 
 enum {
-	/* Pieces of one connection, before others have their turn: a client may read as fast as we
-	 * can send. */
+	/* Reads and writes of one connection per turn. Without a limit, a fast client could starve
+	 * the others. */
 	READS = 4,
 	WRITES = 8,
-	/* How long a client may take to read the end of what was said; and how long it may read
-	 * nothing before that. */
+	/* LINGER_MS: how long we wait for the client's FIN after ours. STUCK_SECONDS: how long a
+	 * closing connection may make no progress in sending. */
 	LINGER_MS = 1000,
 	KEEP_ALIVE_SECONDS = 30,
 	STUCK_SECONDS = 30,
-	IDLE_BUFFER_MAX_BYTES = 4096, /* a buffer that may stay with a connection that rests */
+	IDLE_BUFFER_MAX_BYTES = 4096, /* an idle connection frees a larger buffer */
 };
 
 static void at_end_of_turn(struct conn *c)
@@ -59,10 +59,10 @@ void conn_close(struct conn *c)
 
 /* --- the network --------------------------------------------------------------------------- */
 
-enum { AGAIN = -1, LOST = -2 }; /* beside 0, the end, and a number of bytes */
+enum { AGAIN = -1, LOST = -2 }; /* other results: 0 for EOF, or a number of bytes */
 
-/* A handshake that fails is worth a line: it is most often a certificate. Who has said nothing at
- * all has only looked whether the port is open. */
+/* Logs a failed handshake, since the cause is usually a certificate. A client that has sent no
+ * bytes was only probing the port, and is not logged. */
 static ssize_t tls_failed(struct conn *c, int rc)
 {
 	int saved_errno = errno, error = SSL_get_error(c->tls, rc);
@@ -124,11 +124,11 @@ static void read_on(struct conn *c)
 		} else if (n == 0) {
 			on_end(c);
 		} else {
-			/* less than there was room for: that is all, unless the end stands behind
-			 * it */
+			/* A short read has drained the socket, which saves the recv() that returns
+			 * EAGAIN. But after EPOLLRDHUP, the EOF is still to be read. */
 			if (!c->tls && (size_t)n < CONN_PIECE && !c->hung_up)
 				c->readable = false;
-			if (!c->finishing) /* or it is too late */
+			if (!c->finishing) /* a lingering close discards input */
 				c->protocol->receive(c, piece, (size_t)n);
 		}
 	}
@@ -151,8 +151,8 @@ void conn_hold(struct conn *c, bool hold)
 
 /* --- writing --------------------------------------------------------------------------------- */
 
-/* The other end is gone: nothing can be sent any more. A client that gives up the handshake has
- * said why before. */
+/* The connection is broken, so nothing more can be sent. Its buffered input may still matter: a
+ * client that aborts the handshake sends a TLS alert first. */
 static void lose(struct conn *c)
 {
 	bool handshake_done = !c->tls || SSL_is_init_finished(c->tls);
@@ -185,7 +185,7 @@ static size_t write_out(struct conn *c, const char *data, size_t len)
 	return done;
 }
 
-/* Sends the rest of an earlier piece. Returns: whether all of it has gone. */
+/* Sends the rest of a partial write. Returns: whether all of it was sent. */
 static bool write_rest(struct conn *c)
 {
 	if (!c->rest.len)
@@ -216,8 +216,8 @@ void conn_set_incomplete(struct conn *c, bool incomplete)
 		set_resets(c, true);
 }
 
-/* All is said. The client may still be sending, and what it sends to a closed socket would
- * have the network forget what it has not read yet. */
+/* Lingering close: close() with unread input sends RST, which can discard our response at the
+ * client. So send FIN, and read until the client's FIN or LINGER_MS. */
 static void begin_lingering_close(struct conn *c)
 {
 	assert(c->finishing && !c->rest.len);
@@ -272,8 +272,8 @@ void conn_want_write(struct conn *c)
 		net_flush_soon(c->net, &c->output);
 }
 
-/* The kernel has room for megabytes, and asks for more when much of that is gone: who reads slowly
- * gets nothing from us for minutes. */
+/* The send buffer holds megabytes, and EPOLLOUT fires only when much of it is free. For a slow
+ * reader that can take minutes, so measure progress by SIOCOUTQ. */
 bool conn_delivers(struct conn *c, uint64_t within_ns)
 {
 	int left = 0;
@@ -305,7 +305,7 @@ static void on_ready(struct net_watch *w, uint32_t events)
 
 	if (c->fd < 0)
 		return;
-	if (events & (EPOLLHUP | EPOLLERR)) { /* both ways are shut */
+	if (events & (EPOLLHUP | EPOLLERR)) { /* both directions are closed */
 		lose(c);
 		if (c->fd < 0)
 			return;
@@ -330,7 +330,7 @@ static void on_turn(struct net_task *t)
 		read_on(c);
 		return;
 	}
-	if (c->output.queued) { /* since this turn's output: the next one's knows it yet */
+	if (c->output.queued) { /* still in net's output list: free it in the next turn */
 		at_end_of_turn(c);
 		return;
 	}
@@ -367,7 +367,7 @@ static void set_options(int fd)
 	int one = 1, idle = KEEP_ALIVE_SECONDS;
 
 	setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
-	/* as etcd's: a client whose machine is gone is noticed */
+	/* TCP keep-alive, as in etcd: detects a client whose machine is down */
 	setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof one);
 	setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle, sizeof idle);
 	setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &idle, sizeof idle);
@@ -392,7 +392,7 @@ struct conn *conn_new(struct conns *all, int fd, SSL *tls, const struct conn_pro
 		.turn.run = on_turn,
 		.writable = true};
 	set_options(fd);
-	/* Edge-triggered: each change is told once, and nothing has to be switched on and off. */
+	/* Edge-triggered, so the event mask never has to be changed with epoll_ctl(). */
 	if (!net_watch(all->net, fd, EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET, &c->watch)) {
 		SSL_free(tls);
 		close(fd);

@@ -78,7 +78,7 @@ struct conn {
 	bool resets;              /* closing the socket sends RST, not FIN */
 	struct strbuf rest;       /* produced, from rest_at on not sent yet */
 	size_t rest_at;
-	int undelivered;       /* bytes that the kernel had for the client at the last look */
+	int undelivered;       /* SIOCOUTQ at the last check: bytes in the send buffer */
 	uint64_t delivered_ns; /* when that number last changed */
 
 	char remote[REMOTE_TEXT]; /* cache of conn_remote, or "" */
@@ -104,8 +104,8 @@ void conn_hold(struct conn *c, bool hold);
 /* conn_expire schedules protocol->expired() for due_ns. UINT64_MAX means never. */
 void conn_expire(struct conn *c, uint64_t due_ns);
 
-/* conn_delivers reports whether output waits for room in the kernel, but the client has read some
- * of it within the last within_ns. */
+/* conn_delivers reports whether the send buffer is full, but the client has read from it within the
+ * last within_ns. */
 bool conn_delivers(struct conn *c, uint64_t within_ns);
 
 /* conn_set_incomplete is for output whose end only the end of the connection marks. Set it before

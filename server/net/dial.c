@@ -26,17 +26,17 @@ struct dial {
 	bool local, secure;
 
 	struct work_pool_job resolve;
-	struct net_task task; /* the host has been looked up, or all is over */
+	struct net_task task; /* runs after the lookup, or to free the dial */
 	bool looking_up, over;
 	int failure; /* getaddrinfo's */
 
-	struct addrinfo *found, *next; /* next: to be tried */
-	unsigned refused, failed;      /* addresses: by their machines; in any other way */
-	struct addrinfo socket;        /* a unix socket's address, instead */
+	struct addrinfo *found, *next; /* next: the next address to try */
+	unsigned refused, failed;      /* addresses that gave ECONNREFUSED; other errors */
+	struct addrinfo socket;        /* used instead of `found` for a unix socket */
 	struct sockaddr_un path;
 
 	struct net_timer timer;
-	uint64_t due_ns; /* for an address that answers */
+	uint64_t due_ns; /* the deadline for connecting; 0: not begun */
 	int fd;          /* -1: none */
 	SSL *tls;
 };
@@ -70,7 +70,7 @@ void dial_cancel(struct dial *d)
 	hang_up(d);
 	net_timer_clear(d->dialer->net, &d->timer);
 	d->over = true;
-	if (d->looking_up) /* a thread has it */
+	if (d->looking_up) /* a pool thread uses d; on_looked_up frees it */
 		return;
 	d->task.run = release;
 	net_later(d->dialer->net, &d->task);
@@ -125,7 +125,7 @@ bool dial_was_refused(const struct dial *d)
 	return d->refused && !d->failed;
 }
 
-/* Where this machine has no IPv6, say, addresses of it do not count. */
+/* Ignores addresses that this machine can't use at all, such as IPv6 without a route. */
 static void note_failure(struct dial *d, int error)
 {
 	if (error == ECONNREFUSED)
@@ -143,7 +143,7 @@ static unsigned count(const struct addrinfo *ai)
 	return n;
 }
 
-/* Tries the next address. All that are left share the time that is. */
+/* Tries the next address. The remaining addresses share the remaining time equally. */
 static void connect_next(struct dial *d, const char *reason)
 {
 	struct net *n = d->dialer->net;
@@ -166,8 +166,8 @@ static void connect_next(struct dial *d, const char *reason)
 	fail(d, reason);
 }
 
-/* If nobody listens on a port of this machine, the kernel may give the socket that very port for
- * its own end, and connect it to itself. */
+/* TCP self-connect: if no process listens on a local port, the kernel may choose that port as the
+ * source port, and connect the socket to itself. */
 static bool is_connected_to_itself(int fd)
 {
 	struct sockaddr_storage here = {0}, there = {0};
@@ -200,7 +200,7 @@ static void on_ready(struct net_watch *w, uint32_t events)
 		connect_next(d, strerror(error));
 		return;
 	}
-	d->refused = 0; /* somebody listens */
+	d->refused = 0; /* a process listens */
 	if (d->secure)
 		begin_tls(d);
 	else
@@ -263,7 +263,8 @@ static void begin(struct dial *d)
 	}
 }
 
-/* The first time it is time to begin: nobody is told of an end before dial_begin() returns. */
+/* The first expiry starts the dial, so `done` is never called before dial_begin() returns. Later
+ * expiries are timeouts. */
 static void on_timer(struct net_timer *t)
 {
 	struct dial *d = mail_of(t, struct dial, timer);
@@ -309,7 +310,7 @@ struct dial *dial_begin(const struct dialer *dialer, const struct config_url *to
 		.fd = -1};
 	if (d->local)
 		set_path(d);
-	/* not in this turn: who tries again at once leaves others theirs */
+	/* start in the next turn, so that a caller that retries at once can't starve the loop */
 	net_timer_set(dialer->net, &d->timer, net_now(dialer->net) + 1);
 	return d;
 }

@@ -118,7 +118,7 @@ TEST(dial_addresses_and_names)
 	begin(60000);
 	int fd = listen_on_loopback(10, port);
 	EXPECT_STR_EQ(NULL, try(CONFIG_HTTP, "127.0.0.1", port));
-	/* often two addresses, of which only one answers here */
+	/* localhost often has two addresses, and only one listens here */
 	EXPECT_STR_EQ(NULL, try(CONFIG_HTTP, "localhost", port));
 	close(fd);
 	fd = listen_at((struct sockaddr *)&a, sizeof a, 10);
@@ -157,14 +157,14 @@ TEST(dial_reports_the_error)
 	EXPECT_STR_EQ(strerror(ECONNREFUSED), try(CONFIG_HTTP, "127.0.0.1", port));
 	EXPECT_STR_EQ(strerror(ECONNREFUSED), try(CONFIG_HTTP, "localhost", port));
 	EXPECT_STR_EQ("there is no TLS", try(CONFIG_HTTPS, "127.0.0.1", port));
-	/* a name that is too long to be one, so that nobody has to be asked for it */
+	/* an overlong name fails without a DNS query */
 	memset(label, 'a', sizeof label - 1);
 	EXPECT(try(CONFIG_HTTP, label, port));
 	close(fd);
 	end();
 }
 
-/* Where the queue of callers is full, the kernel does not answer. */
+/* If the accept backlog is full, the kernel drops the SYN. */
 TEST(dial_times_out)
 {
 	char port[8];
@@ -206,7 +206,7 @@ static void try_and_cancel(void *arg)
 	cancel(arg);
 }
 
-/* Before it has begun, and while the name waits for the resolver. */
+/* Cancels before the dial has begun, and while its lookup is queued. */
 TEST(dial_cancel)
 {
 	char port[8];

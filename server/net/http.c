@@ -8,9 +8,9 @@
 #include "server/net/http_unread.h"
 
 enum {
-	/* Room for the fields of most requests: it need not grow with each of them. */
+	/* The initial capacity for a request's fields. It saves most reallocations. */
 	FIELDS_USUAL = 500,
-	/* The heads of all requests together. */
+	/* The memory limit for the heads of all requests together. */
 	HEADS_MAX = 256 << 20,
 };
 
@@ -102,7 +102,7 @@ void http_receive_end(struct http_exchange *x)
 		x->handler->end(x);
 }
 
-/* --- what waits to be sent ------------------------------------------------------------------- */
+/* --- the output queue ------------------------------------------------------------------------ */
 
 size_t http_pop(struct http_exchange *x, uint8_t *out, size_t size)
 {
@@ -135,7 +135,7 @@ size_t http_pop(struct http_exchange *x, uint8_t *out, size_t size)
 
 void http_respond(struct http_exchange *x, int status, const struct http_field *fields, size_t n)
 {
-	assert(!x->over && (!x->responded || x->upgraded)); /* a websocket has had its head */
+	assert(!x->over && (!x->responded || x->upgraded)); /* a websocket's handshake sets it */
 	x->responded = true;
 	x->carrier->respond(x, status, fields, n);
 }
@@ -196,7 +196,7 @@ bool http_upgrade(struct http_exchange *x)
 
 void http_exchange_end(struct http_exchange *x)
 {
-	struct http_server *s = x->port->server; /* a handler may free a port of its own */
+	struct http_server *s = x->port->server; /* `closed` may free x->port */
 
 	assert(!x->over); /* `closed` is called once */
 	x->over = true;

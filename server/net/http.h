@@ -93,11 +93,11 @@ struct http_carrier {
 	bool (*upgrade)(struct http_exchange *x); /* NULL: there is none */
 };
 
-/* A piece that waits to be sent: a few bytes, and data behind them. */
+/* Queued output: a short prefix (head), followed by data. */
 struct http_piece {
 	struct http_piece *next;
 	uint8_t *data;
-	size_t len, at; /* of both */
+	size_t len, at; /* both count head and data together */
 	uint8_t head[8], head_len;
 };
 
@@ -176,7 +176,7 @@ void http_abort(struct http_exchange *x);
  * Requires: x is being served. Returns: whether it is a websocket now. */
 bool http_upgrade(struct http_exchange *x);
 
-/* http_reason is the phrase behind a status: "Not Found". */
+/* http_reason returns the reason phrase of a status: "Not Found". */
 const char *http_reason(int status);
 
 /* --- for carriers ------------------------------------------------------------------------ */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* HTTP/1.1: one request after the other, each with its answer. */
+/* HTTP/1.1: serves the requests of a connection one at a time, in order. */
 #include <assert.h>
 #include <ctype.h>
 #include <stdlib.h>
@@ -11,35 +11,36 @@
 #include "server/net/websocket.h"
 
 enum {
-	/* Bytes that a client may send before the answer to its last request has gone. */
+	/* Pipelined bytes that we buffer while an answer is pending. Beyond this, reading
+	 * pauses. */
 	AHEAD_MAX = 64 * 1024,
-	/* A connection may rest so long between requests. */
+	/* The idle timeout between requests. */
 	IDLE_SECONDS = 300,
-	IDLE_BUFFER_MAX_BYTES = 4096, /* a buffer that may stay with a connection that rests */
+	IDLE_BUFFER_MAX_BYTES = 4096, /* an idle connection frees a larger buffer */
 };
 
 struct http1 {
-	struct http_exchange x; /* first; if busy */
+	struct http_exchange x; /* first; valid if busy */
 	struct conn *conn;
 	bool busy;
-	bool whole;          /* its request has come */
-	struct strbuf in;    /* what has come, from `at` on not read yet */
-	size_t at, searched; /* seen: in so many bytes behind it no head ends */
-	size_t counted;      /* bytes of it that the server knows of */
+	bool whole;          /* the request is complete */
+	struct strbuf in;    /* received bytes; those from `at` on are not parsed yet */
+	size_t at, searched; /* searched: bytes after `at` that hold no end of a head */
+	size_t counted;      /* for http_count_head */
 	struct http1_body body;
 	uint64_t body_bytes, began_ns;
-	struct strbuf head; /* of the answer, but for how its body comes */
+	struct strbuf head; /* of the answer, without the framing fields */
 	int status;
 	bool keep_alive, head_sent, chunked, no_body, drained;
 	bool expects_continue; /* the client waits for "100 Continue" */
-	bool half_closed;      /* nothing more will come */
-	/* The connection is a websocket now: a message for each piece of the answer. */
-	struct strbuf control; /* frames that answer the client's */
+	bool half_closed;      /* the client has sent FIN */
+	/* For a websocket, where each piece of the answer is one message. */
+	struct strbuf control; /* the handshake, pongs and close frames to send */
 	bool in_message;
 };
 
-/* A handler that aborts its exchange closes the connection, and with that frees struct http1. So
- * who has called one, or read_on(), asks the connection first: it is there until the turn ends. */
+/* A handler that aborts its exchange closes the connection, which frees struct http1. So check this
+ * after calling a handler or read_on(). struct conn stays valid until the turn ends. */
 static bool is_gone(const struct conn *c)
 {
 	return c->fd < 0;
@@ -83,7 +84,7 @@ static void respond(struct http_exchange *x, int status, const struct http_field
 	struct http1 *h = (struct http1 *)x;
 
 	assert(h->busy);
-	if (h->head_sent) /* a websocket has had its own */
+	if (h->head_sent) /* a websocket has sent its handshake */
 		return;
 	h->status = status;
 	h->chunked = !x->finished && x->version == 11;
@@ -94,7 +95,7 @@ static void respond(struct http_exchange *x, int status, const struct http_field
 	conn_want_write(x->conn);
 }
 
-/* A websocket has no answer but its messages. */
+/* Answers the websocket handshake. After it, the output consists only of messages. */
 static bool upgrade(struct http_exchange *x)
 {
 	struct http1 *h = (struct http1 *)x;
@@ -119,7 +120,7 @@ static bool upgrade(struct http_exchange *x)
 	return true;
 }
 
-/* Says how the body comes, which is known now, and what becomes of the connection. */
+/* Writes the head. The framing of the body and the Connection field are decided only now. */
 static void put_head(struct http1 *h, struct strbuf *out)
 {
 	bool bodiless = h->status == 204 || h->status < 200;
@@ -134,12 +135,13 @@ static void put_head(struct http1 *h, struct strbuf *out)
 		strbuf_printf(out, "Content-Length: %zu\r\n", h->x.unsent);
 	if (h->chunked)
 		strbuf_puts(out, "Transfer-Encoding: chunked\r\n");
-	/* what is left of the request would pass for the next one */
+	/* close if unread body bytes would be parsed as the next request, or if only EOF can end
+	 * our body */
 	if (h->body.state != HTTP1_END || (!h->x.finished && !h->chunked))
 		h->keep_alive = false;
-	/* HTTP/1.0 has no chunks, so FIN would make a part of the body pass for all of it. */
+	/* HTTP/1.0 has no chunks, so after a FIN a truncated body would look complete. */
 	conn_set_incomplete(h->conn, !h->x.finished && !h->chunked && !h->no_body);
-	/* either version names what it does not do anyway */
+	/* send Connection only if it differs from the version's default */
 	if (h->keep_alive == (h->x.version == 10))
 		strbuf_puts(out,
 			h->keep_alive ? "Connection: keep-alive\r\n" : "Connection: close\r\n");
@@ -153,11 +155,11 @@ static void put_body(struct http1 *h, struct strbuf *out)
 		http1_put_body(&h->x, h->chunked, out);
 		return;
 	}
-	for (size_t len = out->len; h->x.first; out->len = len) /* nobody waits for it */
+	for (size_t len = out->len; h->x.first; out->len = len) /* discard the body */
 		http1_put_body(&h->x, false, out);
 }
 
-/* Each piece is a message; the line's end belongs to HTTP. */
+/* Sends each piece as one message, without the newline that separates pieces in plain HTTP. */
 static void put_messages(struct http1 *h, struct strbuf *out)
 {
 	for (struct http_piece *p; (p = h->x.first) && out->len < CONN_PIECE;) {
@@ -240,7 +242,7 @@ static void more(struct http_exchange *x)
 
 static void taken(struct http_exchange *x, size_t len)
 {
-	(void)x; /* handlers read all that a request has, up to their limits */
+	(void)x; /* no flow control: handlers enforce their own limits */
 	(void)len;
 }
 
@@ -253,8 +255,8 @@ static const struct http_carrier carrier = {respond, more, taken, abort_exchange
 
 /* --- requests -------------------------------------------------------------------------------- */
 
-/* Go's words for what is no request. What comes behind it is not read: nobody knows where the
- * next one begins. */
+/* Answers a malformed request with Go's text, and then closes: the start of the next request is
+ * unknown. */
 static void refuse(struct http1 *h, const struct http1_fault *fault)
 {
 	char *text = xasprintf("%d %s%s%s", fault->status, http_reason(fault->status),
@@ -268,7 +270,7 @@ static void refuse(struct http1 *h, const struct http1_fault *fault)
 		strlen(text));
 }
 
-/* The body makes no sense, or ends too early. */
+/* The body is malformed or truncated. */
 static void refuse_body(struct http1 *h, const char *reason)
 {
 	int version = h->x.version;
@@ -310,7 +312,7 @@ static void begin_exchange(struct http1 *h, char *head, size_t len)
 	http_serve(&h->x);
 }
 
-/* Gives the handler what has come of the body. */
+/* Passes the received part of the body to the handler. */
 static void read_body(struct http1 *h)
 {
 	const struct conn *c = h->conn;
@@ -331,7 +333,7 @@ static void read_body(struct http1 *h)
 	}
 }
 
-/* The client's end is answered with ours, its pings with pongs. */
+/* Answers a close frame with a close frame, and a ping with a pong. */
 static void answer_control(struct http1 *h, const struct websocket_frame *f)
 {
 	if (f->opcode == WEBSOCKET_PONG)
@@ -345,7 +347,7 @@ static void answer_control(struct http1 *h, const struct websocket_frame *f)
 		conn_want_write(h->conn);
 }
 
-/* Gives the handler what has come of messages, each with a line's end behind it. */
+/* Passes the received websocket data to the handler, with a newline after each message. */
 static void read_messages(struct http1 *h)
 {
 	struct conn *c = h->conn;
@@ -375,7 +377,7 @@ static struct http_server *server_of(const struct conn *c)
 	return ((const struct http_port *)c->port)->server;
 }
 
-/* Makes room for what is to come. */
+/* Drops the parsed bytes from the buffer, once they are half of it. */
 static void forget_read(struct http1 *h)
 {
 	assert(h->at <= h->in.len);
@@ -389,10 +391,10 @@ static void forget_read(struct http1 *h)
 	http_count_head(server_of(h->conn), &h->counted, h->in.cap);
 }
 
-/* Reads the next head. Returns: false if it has not come. */
+/* Reads the next head. Returns: false if it is incomplete. */
 static bool read_head(struct http1 *h)
 {
-	/* some clients send an empty line behind a request */
+	/* some clients send an empty line after a request */
 	while (h->at < h->in.len && (h->in.data[h->at] == '\r' || h->in.data[h->at] == '\n'))
 		h->at++;
 	size_t have = h->in.len - h->at;
@@ -458,7 +460,8 @@ static void receive(struct conn *c, const uint8_t *data, size_t len)
 		conn_close(c);
 }
 
-/* A client that has asked and shuts its side may still listen; but not for ever. */
+/* A client that half-closes after its request still gets the answer. For an open-ended exchange,
+ * FIN counts as a disconnect. */
 static void ended(struct conn *c)
 {
 	struct http1 *h = c->state;

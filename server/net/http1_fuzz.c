@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Any bytes as a connection of HTTP/1.1, from a client or from a server, and as one that has
- * become a websocket: whether they come at once or one by one, the same is read. */
+/* Fuzz target: any bytes as HTTP/1.1 from a client or a server, and as websocket frames. The result
+ * must be the same whether the bytes arrive at once or one by one. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,7 +9,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-/* Reads a body in steps. Returns: where it ends; SIZE_MAX if it makes no sense. */
+/* Reads a body in steps. Returns: its end; SIZE_MAX if it is malformed. */
 static size_t read_body(
 	struct http1_body b, const char *text, size_t len, size_t step, struct strbuf *body)
 {

@@ -30,7 +30,7 @@ size_t http1_head_end(const char *text, size_t len, size_t searched)
 	return 0;
 }
 
-/* RFC 9110: what names and methods are made of. */
+/* A token of RFC 9110: the syntax of field names and methods. */
 static bool is_token(const char *s, size_t len)
 {
 	for (size_t i = 0; i < len; i++)
@@ -70,7 +70,8 @@ static size_t next_line(char **text, size_t *len, char **line)
 	return n && (*line)[n - 1] == '\r' ? n - 1 : n;
 }
 
-/* A path, perhaps behind a host; "*"; or a host alone. What stands behind a % is a byte. */
+/* A request target is a path, an absolute URL, "*", or for CONNECT a host. Before the query, each %
+ * must be followed by two hexadecimal digits. */
 static bool is_target(const char *method, const char *s, size_t len)
 {
 	bool path = len && *s == '/';
@@ -107,7 +108,7 @@ bool http1_may_begin(const char *text, size_t len, size_t searched)
 		return false;
 	if (!end || memchr(text, '\n', searched))
 		return true;
-	size_t line = (size_t)(end - text); /* it does not begin with \n */
+	size_t line = (size_t)(end - text); /* > 0: text begins with a token */
 	return is_request_line(text, line - (end[-1] == '\r'), &fault);
 }
 
@@ -172,7 +173,7 @@ bool http1_read_request(struct http_exchange *x, char *text, size_t len, struct 
 	return true;
 }
 
-/* HTTP/1.1 200 OK, where the words may be missing. */
+/* "HTTP/1.1 200 OK". The reason phrase is optional. */
 bool http1_read_answer(struct http_exchange *x, char *text, size_t len, struct http1_fault *fault)
 {
 	char *line;
@@ -188,7 +189,7 @@ bool http1_read_answer(struct http_exchange *x, char *text, size_t len, struct h
 	return read_fields(x, text, len, fault);
 }
 
-/* Is this word in one of the fields "Connection"? */
+/* Does any Connection field list this word? */
 static bool connection_says(const struct http_exchange *x, const char *word)
 {
 	const char *name, *value;
@@ -233,13 +234,13 @@ bool http1_body_begin(
 				return fail(fault, 501, "unsupported transfer encoding");
 			b->chunked = true;
 		} else if (strcmp(name, "content-length") == 0) {
-			/* a proxy before us may believe another one of two lengths */
+			/* request smuggling: a proxy may use the other of two different lengths */
 			if (!read_number(value, &b->left) || (length && strcmp(length, value) != 0))
 				return fail(fault, 400, NULL);
 			length = value;
 		}
 	}
-	/* the same with a length and chunks */
+	/* the same risk exists with both Content-Length and chunks */
 	if (b->chunked && length)
 		return fail(fault, 400, NULL);
 	b->state = b->chunked ? HTTP1_CHUNK_SIZE : b->left ? HTTP1_DATA : HTTP1_END;
@@ -261,8 +262,8 @@ bool http1_answer_body_begin(struct http1_body *b, const struct http_exchange *x
 	return true;
 }
 
-/* A byte of the line that gives a chunk's size: a number, and perhaps something behind a
- * semicolon, which nobody uses. */
+/* Consumes a byte of a chunk-size line: a hexadecimal number, and an optional extension, which we
+ * ignore. */
 static bool read_size(struct http1_body *b, char c)
 {
 	int digit = hex_digit(c);
@@ -275,7 +276,7 @@ static bool read_size(struct http1_body *b, char c)
 	return digit >= 0 && b->digits++ < DIGITS_MAX;
 }
 
-/* A byte between the chunks. Returns: false if it does not belong there. */
+/* Consumes a byte of the framing between chunks. Returns: false if it is invalid. */
 static bool read_line(struct http1_body *b, char c)
 {
 	bool ended = c == '\n', cr = b->cr;

@@ -37,7 +37,7 @@ struct http1_body {
 	enum {
 		HTTP1_DATA,
 		HTTP1_CHUNK_SIZE,
-		HTTP1_CHUNK_END, /* the line's end behind a chunk */
+		HTTP1_CHUNK_END, /* the line end after a chunk */
 		HTTP1_TRAILERS,
 		HTTP1_END
 	} state;

@@ -65,7 +65,7 @@ TEST(http1_heads_that_are_none)
 	strbuf_free(&x.fields);
 }
 
-/* Returns: the status of the answer with this head; 0: it is none. */
+/* Returns: the status of the answer with this head; 0 if the head is malformed. */
 static int read_answer(const char *text)
 {
 	struct http1_fault fault = {0};
@@ -107,7 +107,7 @@ TEST(http1_head_that_comes_in_pieces)
 		EXPECT_EQ(27, http1_head_end(text, sizeof text - 1, searched));
 }
 
-/* Reads a body in pieces of `step` bytes. Returns: what is in it; NULL: it makes no sense. */
+/* Reads a body in pieces of `step` bytes. Returns: its content; NULL if it is malformed. */
 static const char *read_body(const char *fields, const char *text, size_t step)
 {
 	static char body[256];
@@ -136,14 +136,14 @@ static const char *read_body(const char *fields, const char *text, size_t step)
 
 #define CHUNKED "Transfer-Encoding: chunked\r\n"
 
-/* How much of text has to come until it is known that it is no request; 0: it may be one. */
+/* Returns: the number of bytes after which text is refused; 0 if it may be a request. */
 static size_t known_after(const char *text)
 {
 	size_t len = strlen(text);
 
 	for (size_t n = 1; n <= len; n++)
 		if (!http1_may_begin(text, n, n - 1)) {
-			EXPECT(!http1_may_begin(text, len, 0)); /* also if it comes at once */
+			EXPECT(!http1_may_begin(text, len, 0)); /* also if it arrives at once */
 			return n;
 		}
 	EXPECT(http1_may_begin(text, len, 0));
@@ -178,7 +178,7 @@ TEST(http1_bodies)
 		EXPECT(!read_body(CHUNKED, "1\rx\r\na\r\n", step));
 		EXPECT(!read_body(CHUNKED, "1234567890123456\r\n", step));
 	}
-	/* what could be read in two ways */
+	/* ambiguous framing */
 	EXPECT(!read_body("Content-Length: 3\r\nContent-Length: 4\r\n", "abc", 9));
 	EXPECT_STR_EQ("abc", read_body("Content-Length: 3\r\nContent-Length: 3\r\n", "abc", 9));
 	EXPECT(!read_body("Content-Length: 3\r\n" CHUNKED, "abc", 9));

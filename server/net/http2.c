@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* HTTP/2, on nghttp2. What a client may do is what grpc-go's server, and so etcd, lets it. */
+/* HTTP/2, on nghttp2. The limits for clients are those of grpc-go's server, and so of etcd. */
 #include <assert.h>
 #include <nghttp2/nghttp2.h>
 #include <stdio.h>
@@ -11,17 +11,17 @@
 #include "server/net/http.h"
 
 enum {
-	FRAME = 16 * 1024, /* the longest */
+	FRAME = 16 * 1024, /* the maximum frame size */
 	FRAME_HEAD = 9,
-	/* Bytes of a request's body that may come before the handler has dealt with them. */
+	/* The flow-control window of a stream: body bytes that the handler has not consumed yet. */
 	WINDOW = 256 * 1024,
-	/* Of a whole connection: each request has a window of its own, so this one is wide. */
+	/* The connection's window. It can be large, since each stream has its own. */
 	CONN_WINDOW = 16 << 20,
-	/* Twice our limit of what a request's fields may take: up to that they are read, and
-	 * refused in proper form. */
+	/* Allows twice our limit on fields, so that an oversized head gets a proper error instead
+	 * of a closed connection. */
 	CONTINUATIONS_MAX = 2 * HTTP2_FIELDS_MAX / FRAME,
-	/* Requests that clients take back, at once and in each second: a client that ends
-	 * many watches means no harm. */
+	/* The burst and rate of RST_STREAM frames (nghttp2's defence against Rapid Reset). They are
+	 * high, because a normal client may cancel many watches at once. */
 	RESETS = 10000,
 	RESETS_A_SECOND = 1000,
 	/* grpc-go's maxPingStrikes and defaultPingTimeout. */
@@ -33,10 +33,10 @@ enum {
 
 struct stream {
 	struct http_exchange x; /* first */
-	bool malformed;         /* a field of it was none */
+	bool malformed;         /* it had an invalid field */
 	int32_t id;
-	bool ended;   /* the request has come whole */
-	bool awaited; /* it has to: the connection counts it */
+	bool ended;   /* the request is complete */
+	bool awaited; /* the read timeout applies; counted in http2.awaited */
 	uint64_t began_ns, body_bytes;
 	bool drained; /* in the list below */
 	LIST_ENTRY(stream) link, drained_link;
@@ -47,22 +47,22 @@ struct http2 {
 	struct conn *conn;
 	struct http_server *server;
 	LIST_HEAD(, stream) streams;
-	LIST_HEAD(, stream) drained; /* their handlers will hear of it */
-	struct stream *next;   /* of them all, for who looks through them; it may end meanwhile */
-	uint64_t received_ns;  /* when anything came */
-	uint64_t ping_sent_ns; /* when we pinged; 0: not since we have heard of it */
+	LIST_HEAD(, stream) drained; /* streams whose `drained` callback is due */
+	struct stream *next;         /* on_read_timeout's cursor; end_stream advances it */
+	uint64_t received_ns;        /* the time of the last input */
+	uint64_t ping_sent_ns;       /* the time of our ping; 0: none is outstanding */
 	bool has_settings, draining;
-	int32_t last; /* the request after which none begins */
+	int32_t last; /* GOAWAY's last stream id: later streams are ignored */
 	unsigned strikes;
 	uint64_t ping_ns;  /* when the client pinged last */
-	bool has_answered; /* since then */
+	bool has_answered; /* we have sent HEADERS or DATA since then */
 
-	/* Requests and frames that have begun to come, and must come whole in time. */
+	/* Incomplete requests and frames must be completed before a deadline. */
 	struct net_timer read_timer;
-	unsigned awaited;               /* requests */
+	unsigned awaited;               /* incomplete requests */
 	uint8_t frame_head[FRAME_HEAD]; /* of the next frame */
 	size_t frame_head_len;
-	size_t frame_left; /* bytes of this frame, or of the preface */
+	size_t frame_left; /* bytes left of this frame, or of the preface */
 	uint64_t frame_ns; /* when it began */
 };
 
@@ -130,7 +130,7 @@ static ssize_t read_answer(nghttp2_session *session, int32_t id, uint8_t *buf, s
 	return n ? (ssize_t)n : NGHTTP2_ERR_DEFERRED;
 }
 
-/* Tells handlers that what they had written has been sent. */
+/* Calls `drained` for the streams whose output has been sent. */
 static void notify_drained(struct http2 *h)
 {
 	for (struct stream *s; (s = LIST_FIRST(&h->drained));) {
@@ -141,7 +141,7 @@ static void notify_drained(struct http2 *h)
 	}
 }
 
-/* --- what handlers do ------------------------------------------------------------------------ */
+/* --- for handlers ---------------------------------------------------------------------------- */
 
 static void respond(struct http_exchange *x, int status, const struct http_field *fields, size_t n)
 {
@@ -157,11 +157,11 @@ static void respond(struct http_exchange *x, int status, const struct http_field
 	nv[0] = nv_of((struct http_field){":status", number}, NGHTTP2_NV_FLAG_NO_COPY_NAME);
 	for (size_t i = 0; i < n; i++)
 		nv[i + 1] = nv_of(fields[i], NGHTTP2_NV_FLAG_NONE);
-	/* an answer to HEAD is only a head; what is written to it goes with the stream */
+	/* an answer to HEAD has no body; queued output is freed with the stream */
 	bool empty = (x->finished && !x->first && !x->trailers_len) ||
 		     (*x->method == 'H' && strcmp(x->method, "HEAD") == 0);
-	/* by default, one answer is sent to its end before the next: a short one would wait for all
-	 * long ones that were asked for before */
+	/* Ask for round-robin (RFC 9218's incremental). By default, nghttp2 sends answers one after
+	 * another, so a short one would wait for all earlier long ones. */
 	nghttp2_session_change_extpri_stream_priority(h->session, s->id, &in_turns, 0);
 	nghttp2_submit_response(h->session, s->id, nv, n + 1, empty ? NULL : &body);
 	conn_want_write(x->conn);
@@ -208,13 +208,13 @@ static void abort_stream(struct http_exchange *x)
 
 static const struct http_carrier carrier = {respond, more, taken, abort_stream, NULL};
 
-/* Says which request is the last that is served. A client makes later ones again elsewhere, writes
- * too. Some may be in what has been read already, and none of them may begin. */
+/* Sends GOAWAY with the last stream that we serve. The client retries later streams elsewhere, even
+ * writes. So none of them may start here, although some may be in our input already. */
 static void go_away(struct http2 *h, uint32_t code, const char *reason)
 {
 	int32_t last = nghttp2_session_get_last_proc_stream_id(h->session);
 
-	if (last < h->last) /* it was said before: nghttp2 counts those that have not begun, too */
+	if (last < h->last) /* never raise it: nghttp2 also counts ignored streams */
 		h->last = last;
 	nghttp2_submit_goaway(h->session, NGHTTP2_FLAG_NONE, h->last, code, (const uint8_t *)reason,
 		strlen(reason));
@@ -222,8 +222,8 @@ static void go_away(struct http2 *h, uint32_t code, const char *reason)
 
 /* --- pings ----------------------------------------------------------------------------------- */
 
-/* A client that pings too often costs its battery, and us. grpc-go counts: pings in a row,
- * without an answer between them, that come sooner than they may. */
+/* grpc-go's keepalive enforcement. A ping that comes too soon after the previous one is a strike,
+ * and sending HEADERS or DATA resets the count. Too many strikes end the connection. */
 static void on_ping(struct http2 *h)
 {
 	uint64_t now = net_now(h->conn->net), before = h->ping_ns;
@@ -242,7 +242,7 @@ static void on_ping(struct http2 *h)
 	conn_finish(h->conn);
 }
 
-/* A connection that keeps silent is asked whether it is still there. */
+/* Keepalive: pings an idle connection, and closes it if no input follows in time. */
 static void expired(struct conn *c)
 {
 	struct http2 *h = c->state;
@@ -263,7 +263,7 @@ static void expired(struct conn *c)
 	conn_expire(c, now + s->ping_timeout_ns);
 }
 
-/* --- what clients do ------------------------------------------------------------------------- */
+/* --- frames from the client ------------------------------------------------------------------ */
 
 static int on_begin_headers(nghttp2_session *session, const nghttp2_frame *frame, void *arg)
 {
@@ -352,7 +352,7 @@ static int on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *
 	case NGHTTP2_PING:
 		if (!ack)
 			on_ping(h);
-		else if (h->draining) /* what was on its way when it began has come */
+		else if (h->draining) /* the ack of our ping: requests in flight have arrived */
 			go_away(h, NGHTTP2_NO_ERROR, "");
 		break;
 	case NGHTTP2_SETTINGS:
@@ -364,7 +364,7 @@ static int on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *
 	return 0;
 }
 
-/* An answer that is complete before its request: the client need not send the rest. */
+/* If the answer is complete before its request, RST_STREAM(NO_ERROR) stops the upload. */
 static int on_sent(nghttp2_session *session, const nghttp2_frame *frame, void *arg)
 {
 	struct http2 *h = arg;
@@ -390,9 +390,9 @@ static int on_close(nghttp2_session *session, int32_t id, uint32_t code, void *a
 	return 0;
 }
 
-/* --- what comes slowly -------------------------------------------------------------------- */
+/* --- read timeouts ------------------------------------------------------------------------ */
 
-/* Finds out whether data[0..len) ends within a frame, which nghttp2 does not tell. */
+/* Tracks frame boundaries to detect an incomplete frame, which nghttp2 does not report. */
 static void follow_frames(struct http2 *h, const uint8_t *data, size_t len)
 {
 	for (;;) {
@@ -417,7 +417,7 @@ static void follow_frames(struct http2 *h, const uint8_t *data, size_t len)
 	}
 }
 
-/* Looks after HTTP_READ_TIMEOUT_SECONDS again, if something has not come whole. */
+/* Starts the read timer if a request or frame is incomplete. */
 static void set_read_timer(struct http2 *h)
 {
 	if ((h->awaited || h->frame_left || h->frame_head_len) && !h->read_timer.due.at)
@@ -425,7 +425,8 @@ static void set_read_timer(struct http2 *h)
 			h->conn->net, &h->read_timer, http_read_deadline(net_now(h->conn->net), 0));
 }
 
-/* Ends what is too late. Without the end of a frame or of a head, no other can come. */
+/* Aborts overdue requests. An incomplete frame or header block stalls all streams, so it closes the
+ * connection. */
 static void on_read_timeout(struct net_timer *t)
 {
 	struct http2 *h = mail_of(t, struct http2, read_timer);
@@ -458,7 +459,7 @@ static void receive(struct conn *c, const uint8_t *data, size_t len)
 	h->received_ns = net_now(c->net);
 	follow_frames(h, data, len);
 	if (nghttp2_session_mem_recv(h->session, data, len) < 0) {
-		conn_close(c); /* it speaks something else, or means no good */
+		conn_close(c); /* not HTTP/2, or a flood */
 		return;
 	}
 	set_read_timer(h);
@@ -507,8 +508,8 @@ static void *take_cleared(size_t n, size_t size, void *arg)
 	return calloc(n, size);
 }
 
-/* Each session keeps room for a whole frame, and most of its frames are short. As new pages, that
- * costs what is used of it. */
+/* Each session allocates a buffer for a full frame, but most frames are short. MADV_DONTNEED
+ * releases the buffer's pages, so only the pages that are used cost memory. */
 static void *resize_memory(void *p, size_t size, void *arg)
 {
 	size_t whole = (size + PAGE - 1) / PAGE * PAGE;
@@ -543,8 +544,9 @@ static nghttp2_session *new_session(struct http2 *h)
 	nghttp2_session_callbacks_set_on_frame_recv_callback(cb, on_frame);
 	nghttp2_session_callbacks_set_on_frame_send_callback(cb, on_sent);
 	nghttp2_session_callbacks_set_on_stream_close_callback(cb, on_close);
-	/* Clients of etcd 3.4 name the whole URL as :authority, and a unix socket by its path,
-	 * which nghttp2 refuses: on_header() and serve() look at what matters. */
+	/* Clients of etcd 3.4 send a whole URL, or a unix socket's path, as :authority, and
+	 * nghttp2's HTTP validation refuses that. on_header() and serve() make the necessary
+	 * checks. */
 	nghttp2_option_set_no_http_messaging(option, 1);
 	nghttp2_option_set_no_auto_window_update(option, 1);
 	nghttp2_option_set_no_closed_streams(option, 1);

@@ -24,7 +24,7 @@ void http_request_end(struct http_request *r, const char *error)
 	assert(*r->link.le_prev == r);
 	r->error = error;
 	LIST_REMOVE(r, link);
-	http_request_later(r); /* who has called may still look at it */
+	http_request_later(r); /* frees r later: our callers may still use it */
 	http_exchange_end(&r->x);
 	strbuf_free(&r->head);
 	strbuf_free(&r->first);
@@ -100,7 +100,7 @@ static void on_turn(struct net_task *t)
 		r->x.handler->drained(&r->x);
 }
 
-/* Returns: false if it would be another request for the server than for us. */
+/* Returns: false if an argument is invalid, so that it could inject a header or a request. */
 static bool write_head(struct http_request *r, const char *method, const char *target,
 	const struct http_field *fields, size_t n)
 {
@@ -130,7 +130,7 @@ struct http_request *http_request_new(struct http_client *c, const char *method,
 		.handler = handler,
 		.state = state,
 		.method = r->method,
-		.responded = true, /* so that http.c says when there is more to send */
+		.responded = true, /* so that http_write() calls more() */
 		.last = &r->x.first};
 	r->client = c;
 	r->turn.run = on_turn;
@@ -161,7 +161,7 @@ void http_client_free(struct http_client *c)
 		http_abort(&LIST_FIRST(&c->requests)->x);
 	while (c->idle)
 		conn_close(c->idle->conn);
-	assert(LIST_EMPTY(&c->requests)); /* no `closed` has begun another one */
+	assert(LIST_EMPTY(&c->requests)); /* no `closed` has begun a new request */
 	free(c->to.text);
 	free(c->to.host);
 	free(c->to.port);

@@ -10,11 +10,12 @@
 #include "server/net/tls_client.h"
 
 enum {
-	/* Bytes of an answer that may come before the handler has dealt with them: as in HTTP/2. */
+	/* Answer bytes that the handler has not consumed yet. Beyond this, reading pauses. HTTP/2's
+	 * window has the same size. */
 	WINDOW = 256 * 1024,
-	/* Connections that rest: as many as a member of an etcd uses at once for one other. */
+	/* Idle connections that are kept: as many as an etcd member uses at once for one peer. */
 	IDLE_MAX = 4,
-	/* Heads of no answer yet ("100 Continue") before the answer's, as in Go. */
+	/* 1xx responses that may precede the final one, as in Go. */
 	INTERIM_MAX = 5,
 	CONTINUE_TIMEOUT_MS = 1000,
 };
@@ -25,7 +26,7 @@ void client_conn_fail(struct http_request *r, const char *reason)
 	conn_close(r->x.conn);
 }
 
-/* --- time ------------------------------------------------------------------------------------- */
+/* --- timeouts --------------------------------------------------------------------------------- */
 
 static void lower(uint64_t *due, uint64_t since, uint64_t limit)
 {
@@ -38,7 +39,7 @@ static bool waits_for_continue(const struct http_request *r)
 	return r->awaits_continue && !r->status;
 }
 
-/* When something is wrong, if nothing happens until then. */
+/* Returns the earliest timeout that applies in the request's present state. */
 static uint64_t due(const struct client_conn *cc)
 {
 	const struct http_request *r = cc->r;
@@ -88,7 +89,8 @@ static void put_body(struct http_request *r, struct strbuf *out)
 		strbuf_puts(out, "0\r\n\r\n");
 }
 
-/* Keeps what a used connection is given first, as long as nothing comes after it. */
+/* On a reused connection, keeps a copy of the first output for a retry. Further output discards the
+ * copy, so such a request is not retried. */
 static void remember(struct client_conn *cc, const struct strbuf *out)
 {
 	struct strbuf *first = &cc->r->first;
@@ -137,7 +139,7 @@ static void sent(struct conn *c)
 		http_request_later(r);
 }
 
-/* The server wants the body, or does not know that it was asked. */
+/* Starts sending the body, after "100 Continue" or after waiting for it in vain. */
 static void release_body(struct http_request *r)
 {
 	if (!r->awaits_continue)
@@ -167,7 +169,7 @@ static void keep_idle(struct client_conn *cc)
 	conn_expire(cc->conn, net_now(cc->conn->net) + cc->client->idle_ns);
 }
 
-/* The answer has come whole. */
+/* The answer is complete. */
 static void complete(struct client_conn *cc)
 {
 	struct http_request *r = cc->r;
@@ -182,7 +184,7 @@ static void complete(struct client_conn *cc)
 	http_request_end(r, NULL);
 }
 
-/* Returns: false if that was the end. */
+/* Returns: false if the request has ended. */
 static bool read_head(struct client_conn *cc, char *text, size_t len)
 {
 	struct http_request *r = cc->r;
@@ -227,18 +229,18 @@ static void read_body(struct client_conn *cc, const uint8_t *data, size_t len)
 		r->given += piece;
 		if (piece)
 			http_receive(&r->x, data - piece, piece);
-		if (r->x.over) /* and perhaps the connection */
+		if (r->x.over) /* cc may have been freed */
 			return;
 	}
 	if (cc->body.state != HTTP1_END) {
 		conn_hold(cc->conn, r->given > WINDOW);
 		return;
 	}
-	r->keep_alive = r->keep_alive && !len; /* nothing more was asked for */
+	r->keep_alive = r->keep_alive && !len; /* don't reuse a connection after extra bytes */
 	complete(cc);
 }
 
-/* Reads heads up to the answer's, and what has come behind it. */
+/* Reads any 1xx heads, the final head, and the start of the body. */
 static void read_heads(struct client_conn *cc)
 {
 	struct http_request *r = cc->r;
@@ -272,7 +274,7 @@ static void receive(struct conn *c, const uint8_t *data, size_t len)
 	struct client_conn *cc = c->state;
 	struct http_request *r = cc->r;
 
-	if (!r) { /* nothing was asked for */
+	if (!r) { /* unsolicited bytes */
 		conn_close(c);
 		return;
 	}
@@ -325,9 +327,8 @@ static void expired(struct conn *c)
 	limit_time(cc);
 }
 
-/* A server may close a connection that it finds unused for too long, just when the next request
- * is on its way. That one is repeated if the server cannot have got anything of it, or if it
- * changes nothing. */
+/* The keep-alive race: a server may close an idle connection just as we reuse it. Retry once if no
+ * byte of the request was sent, or if the request is a GET or HEAD. */
 static bool may_repeat(const struct client_conn *cc)
 {
 	const struct http_request *r = cc->r;
@@ -338,7 +339,7 @@ static bool may_repeat(const struct client_conn *cc)
 	return !cc->asked || (r->first.len && (harmless || cc->conn->sent == cc->sent_before));
 }
 
-/* TLS takes an end that it was not told of for a fault. */
+/* Did the server send FIN? OpenSSL reports a FIN without close_notify as an error. */
 static bool is_closed(const struct client_conn *cc)
 {
 	return cc->reason ? cc->reason == server_closed
@@ -354,12 +355,12 @@ static void closed(struct conn *c)
 
 	for (struct client_conn **p = &cc->client->idle; *p; p = &(*p)->next)
 		if (*p == cc) {
-			assert(!r); /* it rests */
+			assert(!r); /* an idle connection */
 			*p = cc->next;
 			break;
 		}
 	if (r && !cc->reason && c->tls &&
-		ERR_peek_error()) /* such as that it wants a certificate */
+		ERR_peek_error()) /* an alert, such as "certificate required" */
 		reason = tls_fault(c->tls);
 	bool again = r && may_repeat(cc), by_server = is_closed(cc);
 	strbuf_free(&cc->in);
@@ -409,7 +410,7 @@ struct client_conn *client_conn_new(struct http_client *c, int fd, SSL *tls)
 	return NULL;
 }
 
-/* Whether nothing has come on a connection that rests, not even its end. */
+/* Does an idle connection have neither input nor EOF pending? */
 static bool is_quiet(const struct conn *c)
 {
 	char byte;

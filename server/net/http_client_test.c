@@ -13,7 +13,7 @@
 #include "server/net/http1_parse.h"
 #include "server/base/util.h"
 
-/* Both ends in one loop: our own server, and one that says what a test wants. */
+/* Both ends run in one event loop. The server is our own, or a scripted mock. */
 static struct http_server all;
 static struct work_pool resolvers;
 static struct dialer dialer;
@@ -21,7 +21,7 @@ static struct http_client *client;
 static struct http_port ours;
 static unsigned accepted; /* connections */
 
-/* --- a server that plays a part --------------------------------------------------------------- */
+/* --- a scripted server ------------------------------------------------------------------------ */
 
 struct script {
 	const char *answer; /* to each request; NULL: none */
@@ -30,7 +30,7 @@ struct script {
 };
 
 static struct script script;
-static struct strbuf server_input; /* by the server, from all connections */
+static struct strbuf server_input; /* from all connections */
 
 struct scripted_conn {
 	struct strbuf in;
@@ -69,7 +69,7 @@ static void script_produce(struct conn *c, struct strbuf *out)
 		conn_finish(c);
 }
 
-/* What the client still sends is never read: the network tells it that the connection is gone. */
+/* Closes with unread input or with SO_LINGER 0, so that the client gets RST. */
 static void script_sent(struct conn *c)
 {
 	static const struct linger reset = {.l_onoff = 1};
@@ -102,7 +102,7 @@ static void play(int fd)
 
 /* --- our own server --------------------------------------------------------------------------- */
 
-/* It sends back what it gets. */
+/* An echo server. */
 static void echo(struct http_exchange *x, const uint8_t *data, size_t len)
 {
 	http_write(x, NULL, 0, xmemdup(data, len), len);
@@ -127,11 +127,11 @@ static void serve(struct http_exchange *x)
 	const char *begin = http_field(x, "x-begin");
 
 	x->handler = &handler;
-	if (begin) /* the answer, before the request has come */
+	if (begin) /* respond before the request is complete */
 		http_respond(x, 200, &(struct http_field){"x-method", x->method}, 1);
 }
 
-/* --- the stage -------------------------------------------------------------------------------- */
+/* --- setup ------------------------------------------------------------------------------------ */
 
 struct listen_socket {
 	struct net_watch watch; /* first */
@@ -176,7 +176,7 @@ static void begin(void *arg)
 	client = http_client_new(&all, &dialer, &url, 60 * SECOND_NS);
 }
 
-/* plays: the server is the one that plays a part, otherwise ours. */
+/* scripted: use the scripted server instead of ours. */
 static void open_server(bool scripted)
 {
 	int port = listen_on_loopback();
@@ -226,7 +226,7 @@ struct call {
 	void (*prepare)(struct http_request *r);
 	const struct http_handler *handler;
 	struct http_request *r;
-	/* What has come of it. */
+	/* The result. */
 	int status;
 	struct strbuf answer;
 	char *error; /* NULL: none */
@@ -330,7 +330,7 @@ TEST(http_client_says_what_is_asked)
 		"GET /a?b HTTP/1.1\r\nHost: 127.0.0.1:%s\r\nX-Raft-To: 1f\r\n\r\n", url.port);
 	EXPECT_STR_EQ(want, server_input.data);
 	free(want);
-	/* what would be something else for the server */
+	/* arguments that would inject a header or a request */
 	c = (struct call){.method = "GET", .fields = {{"X-PeerURLs", "http://a\r\nX: y"}}};
 	call(&c);
 	EXPECT_STR_EQ("invalid method, target or header field", c.error);
@@ -402,7 +402,7 @@ TEST(http_client_bounds_heads)
 
 #define OK_AB "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nab"
 
-/* A server that closes a connection just when the next request comes. */
+/* The keep-alive race: the server closes a connection just as the next request arrives. */
 TEST(http_client_repeats_what_is_harmless)
 {
 	open_server(true);
@@ -417,7 +417,7 @@ TEST(http_client_repeats_what_is_harmless)
 	close_server();
 }
 
-/* By this, members tell the end of a process from a firewall. */
+/* Members use this to distinguish a process that has exited from a firewall. */
 TEST(http_client_distinguishes_fin_from_rst)
 {
 	static const char endless[] = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n";
@@ -435,7 +435,7 @@ TEST(http_client_distinguishes_fin_from_rst)
 	close_server();
 }
 
-/* One that nobody has asked speaks, or leaves: its connection is not used again. */
+/* A connection is not reused after unsolicited bytes, or after the server has closed it. */
 TEST(http_client_leaves_dead_connections)
 {
 	open_server(true);
@@ -463,7 +463,8 @@ static void close_and_call(void *arg)
 	begin_call(arg);
 }
 
-/* One whose end has come, though nobody has looked yet, is not used for what cannot be repeated. */
+/* A POST can't be retried, so it must not use an idle connection whose FIN epoll has not reported
+ * yet. */
 TEST(http_client_checks_an_idle_connection_before_reuse)
 {
 	struct call c = {.method = "POST", .body = "x"};
@@ -542,7 +543,7 @@ static void hold_for_a_while(struct http_exchange *x)
 	net_timer_set(all.conns.net, &timer, net_now(all.conns.net) + 20 * 1000000);
 }
 
-/* A server that does not read gets no more than the network has room for. */
+/* Backpressure: if the server does not read, the caller writes only until the buffers are full. */
 TEST(http_client_waits_for_a_slow_server)
 {
 	static const struct http_handler handler = {
@@ -609,7 +610,7 @@ TEST(http_client_waits_for_a_slow_caller)
 
 /* --- refusals --------------------------------------------------------------------------------- */
 
-/* An answer that comes before the request's end is heard, though the connection breaks. */
+/* An answer that arrives before the request's end is delivered, even if RST follows it. */
 TEST(http_client_reads_an_early_refusal)
 {
 	static const struct http_handler handler = {
@@ -651,7 +652,7 @@ TEST(http_client_asks_first)
 	EXPECT_STR_EQ("abc", c.answer.data);
 	forget_call(&c);
 	close_server();
-	/* one that does not want it, and one that does not know what it was asked */
+	/* a server that refuses the body, and one that ignores "Expect: 100-continue" */
 	script = (struct script){"HTTP/1.1 412 X\r\nContent-Length: 0\r\n\r\n", STAYS, NULL};
 	open_server(true);
 	call(&c);
@@ -747,7 +748,7 @@ TEST(http_client_cancels)
 	call(&c);
 	EXPECT_STR_EQ("canceled", c.error);
 	forget_call(&c);
-	/* those that there are when all ends */
+	/* requests that are open when the client is freed */
 	script.answer = NULL;
 	c = (struct call){.method = "GET"};
 	sem_init(&c.done, 0, 0);
@@ -758,12 +759,12 @@ TEST(http_client_cancels)
 	forget_call(&c);
 }
 
-/* --- callers that end it themselves ----------------------------------------------------------- */
+/* --- callers that abort in a callback --------------------------------------------------------- */
 
 enum when { HEAD, DATA, DRAINED, CLOSED, WHENS };
 
-static enum when last; /* the call in which the caller has had enough */
-static bool frees;     /* it ends the client, too, as for a member that is removed */
+static enum when last; /* the callback that aborts */
+static bool frees;     /* also free the client, as for a removed member */
 
 static void enough(enum when now, struct http_exchange *x)
 {
@@ -808,7 +809,7 @@ static void do_nothing(void *arg)
 	(void)arg;
 }
 
-/* Nothing is read that was freed: AddressSanitizer would tell. */
+/* No use after free: AddressSanitizer would report it. */
 TEST(http_client_is_ended_wherever_it_calls)
 {
 	static const struct http_handler handler = {.head = enough_head,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What handlers may do to their exchanges, and what is counted of answers that wait. Clients are
- * the other ends of socket pairs, and say their bytes as they are. */
+/* Handlers that abort their exchanges, and the accounting of unread answers. The clients are socket
+ * pairs that send raw bytes. */
 #include "server/net/http.h"
 
 #include <string.h>
@@ -63,7 +63,7 @@ static void serve(struct http_exchange *x)
 	call(SERVED, x);
 }
 
-/* --- the stage -------------------------------------------------------------------------------- */
+/* --- setup ------------------------------------------------------------------------------------ */
 
 static const struct http_port port = {.server = &server, .serve = serve};
 
@@ -115,7 +115,7 @@ struct bytes {
 #define PREFACE "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"
 #define FRAME(len, type, flags, stream) "\0\0" len type flags "\0\0\0" stream
 
-/* Each is followed by another request, for which it is too late where the connection ends. */
+/* Each has a second, pipelined request, which is not served if the connection has closed. */
 static const struct bytes requests[] = {
 	BYTES("POST / HTTP/1.1\r\n" BODY "POST / HTTP/1.1\r\n" BODY),
 	BYTES("GET /ws HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -136,8 +136,7 @@ static void count_closed(void *n)
 	*(unsigned *)n = closed;
 }
 
-/* Nothing is read that was freed (AddressSanitizer would tell), and each exchange is closed once.
- */
+/* No use after free (AddressSanitizer would report it), and each exchange is closed once. */
 TEST(http_handlers_abort_wherever_they_are_called)
 {
 	open_server();
@@ -151,7 +150,7 @@ TEST(http_handlers_abort_wherever_they_are_called)
 			int fd = connect_client();
 			EXPECT_EQ((long long)requests[i].len,
 				send(fd, requests[i].data, requests[i].len, 0));
-			while (n < want) /* the event itself; the runner has a time limit */
+			while (n < want) /* no deadline here: the runner has a time limit */
 				net_do(server.conns.net, count_closed, &n);
 			close(fd);
 			EXPECT_EQ(want, n);
@@ -159,7 +158,7 @@ TEST(http_handlers_abort_wherever_they_are_called)
 	close_server();
 }
 
-/* --- what waits for its reader ---------------------------------------------------------------- */
+/* --- unread answers --------------------------------------------------------------------------- */
 
 enum { PIECE = 16 * 1024 };
 
@@ -181,7 +180,7 @@ static void write_bytes(struct http_exchange *x, size_t len)
 	http_write(x, NULL, 0, xcalloc(1, len), len);
 }
 
-/* Carriers look for more when all has gone: who has taken much before then waits for nothing. */
+/* Carriers call http_pop() again on an empty queue. That must not list the exchange as waiting. */
 TEST(http_unread_counts_what_waits)
 {
 	static const struct http_carrier carrier = {.respond = respond, .more = more};
@@ -198,7 +197,7 @@ TEST(http_unread_counts_what_waits)
 	write_bytes(&b, 10);
 	EXPECT(TAILQ_FIRST(&server.waiting) == &a &&
 		TAILQ_LAST(&server.waiting, http_exchanges) == &b && server.unread > 2 * PIECE);
-	EXPECT_EQ(PIECE, http_pop(&a, buf, PIECE)); /* it gets on, and so is the last one to go */
+	EXPECT_EQ(PIECE, http_pop(&a, buf, PIECE)); /* progress moves it to the end */
 	EXPECT(TAILQ_FIRST(&server.waiting) == &b &&
 		TAILQ_LAST(&server.waiting, http_exchanges) == &a);
 	EXPECT_EQ(PIECE, http_pop(&a, buf, PIECE));
@@ -222,7 +221,7 @@ static void abort_exchange(struct http_exchange *x)
 	http_exchange_end(x);
 }
 
-/* Who has taken nothing for long goes when there is much, and only as long as there is. */
+/* Stalled answers are aborted only while the total is above the limit. */
 TEST(http_unread_takes_back_what_nobody_reads)
 {
 	static const struct http_carrier carrier = {
@@ -241,7 +240,7 @@ TEST(http_unread_takes_back_what_nobody_reads)
 		EXPECT_EQ(i > 0, server.slow_check.due.at > 0);
 	}
 	net_timer_clear(server.conns.net, &server.slow_check);
-	server.slow_check.run(&server.slow_check); /* nobody has waited for long */
+	server.slow_check.run(&server.slow_check); /* none has stalled long enough */
 	EXPECT_EQ(0, closed);
 	for (int i = 0; i < 3; i++)
 		x[i].progress_ns -= LONG * NET_SECOND_NS;

@@ -6,26 +6,26 @@
 #include "server/base/log.h"
 
 enum {
-	/* When so much waits for clients to read it, those that have read nothing for some
-	 * seconds, or as good as nothing, are sent away. */
+	/* Above this total of unread bytes, we abort answers that have advanced by less than
+	 * PROGRESS_BYTES in SLOW_SECONDS. */
 	UNREAD_MUCH = 256 << 20,
 	SLOW_SECONDS = 5,
 	PROGRESS_BYTES = 16 * 1024,
-	/* When so much waits for a client, or for all, only short answers may join it. */
+	/* Above these limits, per client and in total, only short answers are queued. */
 	CLIENT_UNREAD_MAX = 512 << 20,
 	UNREAD_MAX = 1 << 30,
 	SHORT = 1 << 20,
-	/* About what an exchange costs beside its answer. */
+	/* The approximate memory of an exchange, without its answer. */
 	EXCHANGE_BYTES = 2048,
 };
 
-/* Requests of ours wait for servers, and their callers bound them. */
+/* Our outgoing requests are not counted. Their callers limit them. */
 static bool is_ours(const struct http_exchange *x)
 {
 	return !x->port->serve;
 }
 
-/* --- the list: who has waited longest comes first -------------------------------------------- */
+/* --- the list, ordered by the time of the last progress -------------------------------------- */
 
 static bool is_listed(const struct http_exchange *x)
 {
@@ -82,16 +82,17 @@ bool http_can_queue(const struct http_exchange *x, size_t len)
 				       (!all || all + len <= UNREAD_MAX));
 }
 
-/* --- who reads slowly ------------------------------------------------------------------------ */
+/* --- slow readers ---------------------------------------------------------------------------- */
 
-/* Has slow readers looked for, if there is much that nobody has read. */
+/* Schedules a check for slow readers if the total is too high. */
 static void schedule_slow_check(struct http_server *s)
 {
 	if (s->unread > UNREAD_MUCH && !s->slow_check.due.at)
 		net_timer_set(s->conns.net, &s->slow_check, net_now(s->conns.net) + NET_SECOND_NS);
 }
 
-/* Those who have read nothing for longest go first; who reads, however slowly, stays. */
+/* Aborts the answers that have stalled longest. A client that still reads, however slowly,
+ * stays. */
 static void abort_slow_readers(struct net_timer *t)
 {
 	struct http_server *s = mail_of(t, struct http_server, slow_check);
@@ -120,7 +121,7 @@ void http_unread_init(struct http_server *s)
 	s->slow_check.run = abort_slow_readers;
 }
 
-/* --- what happens to an exchange ------------------------------------------------------------- */
+/* --- events of an exchange ------------------------------------------------------------------- */
 
 void http_unread_add(struct http_exchange *x, size_t len)
 {
@@ -136,7 +137,7 @@ void http_unread_add(struct http_exchange *x, size_t len)
 
 void http_unread_sent(struct http_exchange *x, size_t len)
 {
-	if (is_ours(x) || !is_listed(x)) { /* carriers look once more when all has gone */
+	if (is_ours(x) || !is_listed(x)) { /* carriers also call http_pop() on an empty queue */
 		assert(is_ours(x) || !len);
 		return;
 	}

@@ -21,7 +21,7 @@
 
 enum {
 	BACKLOG = 4096,
-	/* Connections that are accepted before others have their turn. */
+	/* Connections accepted per socket and turn, so that other work is not starved. */
 	ACCEPTS = 64,
 	WARN_SECONDS = 10,
 	BACKOFF_MS = 100,
@@ -32,15 +32,15 @@ struct listen_socket {
 	struct listener *listener;
 	const struct http_port *port;
 	int fd;
-	const char *path; /* of a unix socket; NULL: it is none */
-	const char *any;  /* the port, where it stands for all addresses; NULL: it does not */
+	const char *path; /* of a unix socket; otherwise NULL */
+	const char *any;  /* the port of a wildcard address; otherwise NULL */
 };
 
 struct listener {
 	struct net *net;
 	struct listen_socket **sockets;
 	size_t len;
-	struct net_timer backoff; /* out of file descriptors until then */
+	struct net_timer backoff; /* pauses accepting, as after EMFILE */
 	uint64_t warn_again_ns;
 	bool reuse_port, started;
 };
@@ -71,8 +71,7 @@ static int bind_address(const struct listener *l, const struct sockaddr *address
 	return -1;
 }
 
-/* Does it stand for all addresses of the machine? 0.0.0.0 means those of IPv6, too, and [::] those
- * of IPv4, as everywhere in Go. */
+/* Is it a wildcard address? As in Go, 0.0.0.0 and [::] both mean IPv4 and IPv6. */
 static bool is_any(const struct config_url *url)
 {
 	struct in6_addr v6;
@@ -86,7 +85,7 @@ static bool is_any(const struct config_url *url)
 	       (IN6_IS_ADDR_V4MAPPED(&v6) && v6.s6_addr32[3] == INADDR_ANY);
 }
 
-/* One socket for both. So there is no port of which another process has one half. */
+/* Binds one dual-stack socket, so that no other process can hold the port for one family only. */
 static int bind_any(const struct listener *l, const struct config_url *url)
 {
 	in_port_t port = htons((uint16_t)strtoul(url->port, NULL, 10));
@@ -99,8 +98,7 @@ static int bind_any(const struct listener *l, const struct config_url *url)
 	return fd;
 }
 
-/* A socket's file stays when its server is killed. Returns: whether one stood in the way, and
- * is gone. */
+/* Removes the stale socket file of a server that was killed. Returns: whether there was one. */
 static bool remove_dead(const struct sockaddr_un *address)
 {
 	struct stat st;
@@ -143,7 +141,7 @@ static struct listen_socket *add_socket(struct listener *l, int fd, const struct
 	return d;
 }
 
-/* One that stands for all addresses has this one already. */
+/* Does a wildcard socket already cover this URL's port? */
 static bool is_covered(
 	const struct listener *l, const struct config_url *url, const struct http_port *port)
 {
@@ -156,7 +154,7 @@ static bool is_covered(
 	return false;
 }
 
-/* A name, or one address. Returns: false: errno says why. */
+/* Binds all addresses of a host. Returns: false, with errno, on failure. */
 static bool bind_host(struct listener *l, const struct addrinfo *list, const struct http_port *port)
 {
 	bool bound = false;
@@ -165,7 +163,8 @@ static bool bind_host(struct listener *l, const struct addrinfo *list, const str
 		int fd = bind_address(l, ai->ai_addr, ai->ai_addrlen);
 		if (fd >= 0)
 			add_socket(l, fd, port);
-		/* localhost is often two addresses, of which a machine may have only one */
+		/* localhost often resolves to two addresses, of which the machine may have only
+		 * one */
 		else if (errno != EADDRNOTAVAIL || !(ai->ai_next || bound))
 			return false;
 		bound = bound || fd >= 0;
@@ -214,7 +213,7 @@ void listener_reuse_port(struct listener *l)
 bool listener_bind(struct listener *l, const struct config_urls *urls, bool secure,
 	const struct http_port *port, char *error, size_t error_size)
 {
-	/* those for all addresses first: they have the others */
+	/* bind wildcard addresses first, since they cover the others */
 	for (int any = 1; any >= 0; any--)
 		for (size_t i = 0; i < urls->n; i++)
 			if (config_url_is_secure(&urls->v[i]) == secure &&
@@ -224,10 +223,10 @@ bool listener_bind(struct listener *l, const struct config_urls *urls, bool secu
 	return true;
 }
 
-/* --- callers --------------------------------------------------------------------------------- */
+/* --- accepting ------------------------------------------------------------------------------- */
 
-/* Can there be one more connection, and still be files? A new descriptor has the lowest
- * number that is free. */
+/* Would one more connection leave enough descriptors for data files? A new descriptor gets the
+ * lowest free number, so a dup shows how many are in use. */
 static bool has_spare_fd(int listen_fd)
 {
 	int fd = fcntl(listen_fd, F_DUPFD_CLOEXEC, 0);
@@ -240,7 +239,7 @@ static bool has_spare_fd(int listen_fd)
 	return false;
 }
 
-/* Lets new connections wait for a moment, rather than spin. */
+/* Pauses accepting after an error, instead of spinning. Clients wait in the backlog. */
 static void backoff(struct listener *l)
 {
 	uint64_t now = net_now(l->net);
@@ -269,7 +268,8 @@ static void accept_clients(struct listen_socket *d)
 			return;
 		}
 	}
-	/* Doors are edge-triggered too: who still waits has been announced already. */
+	/* The socket is edge-triggered, so the rest of the backlog causes no new event. Continue by
+	 * the timer. */
 	net_timer_set(l->net, &l->backoff, net_now(l->net));
 }
 

@@ -24,11 +24,12 @@ struct net {
 	void *arg;
 
 	struct mailbox inbox; /* tasks */
-	atomic_bool asleep;   /* who posts a task rings the bell */
+	atomic_bool asleep;   /* if set, net_post must write to wakeup_fd */
 
-	bool runs; /* between net_start() and net_stop(), which change it while no thread does */
+	/* between net_start() and net_stop(); changed only while the thread is not running */
+	bool runs;
 
-	/* The thread's own. */
+	/* Only net's thread uses these. */
 	uint64_t now_ns;
 	bool stopped, again;
 	struct due_heap timers;
@@ -38,9 +39,9 @@ struct net {
 	uint8_t buffer[NET_BUFFER];
 };
 
-static _Thread_local const struct net *here; /* whose thread this is */
+static _Thread_local const struct net *here; /* the net that runs in this thread, or NULL */
 
-/* While it runs, what it has is its thread's alone. */
+/* While net runs, only its thread may touch its state. */
 static bool is_ours(const struct net *n)
 {
 	return !n->runs || here == n;
@@ -53,7 +54,7 @@ static void wake_up(struct net *n)
 	uint64_t one = 1;
 	ssize_t ignored = write(n->wakeup_fd, &one, sizeof one);
 
-	(void)ignored; /* it rings already */
+	(void)ignored; /* EAGAIN: a wakeup is already pending */
 }
 
 void net_post(struct net *n, struct net_task *t)
@@ -65,7 +66,8 @@ void net_post(struct net *n, struct net_task *t)
 		wake_up(n);
 }
 
-/* It was to end the waiting, and has. Edge-triggered, it rings anew without being read. */
+/* The event only had to end epoll_wait(). The eventfd is edge-triggered, so each write causes a new
+ * event, and it need not be read. */
 static void on_wakeup(struct net_watch *w, uint32_t events)
 {
 	(void)w;
@@ -104,7 +106,7 @@ void net_do(struct net *n, void (*run)(void *arg), void *arg)
 {
 	struct awaited e = {.task.run = run_awaited, .run = run, .arg = arg};
 
-	assert(here != n); /* it would wait for itself */
+	assert(here != n); /* that would be a deadlock */
 	sem_init(&e.done, 0, 0);
 	net_post(n, &e.task);
 	while (sem_wait(&e.done) != 0)
@@ -198,7 +200,7 @@ static void flush(struct net *n)
 	}
 }
 
-/* Milliseconds that may pass before something is due. */
+/* Returns the timeout for epoll_wait(): until the next timer, or -1 if there is none. */
 static int next_timeout_ms(const struct net *n)
 {
 	const struct due *next = due_heap_first(&n->timers);
@@ -210,15 +212,16 @@ static int next_timeout_ms(const struct net *n)
 	return ms > 3600000 ? 3600000 : (int)ms;
 }
 
-/* Looks what connections have to say; waits for it if there is nothing else to do. */
+/* Dispatches the events of epoll. It blocks only if no other work is pending. */
 static void poll_connections(struct net *n)
 {
 	struct epoll_event events[EVENTS];
 	int timeout = 0;
 
-	if (!n->again && !n->outputs) { /* what was done at the end of a turn may have some */
+	if (!n->again && !n->outputs) { /* net_later tasks may have queued output */
 		atomic_store(&n->asleep, true);
-		/* who posts from now on rings; who has posted before has not */
+		/* Avoid a lost wakeup: a later net_post sees `asleep` and wakes us, and an earlier
+		 * one is in the inbox. */
 		if (!atomic_load(&n->inbox.newest))
 			timeout = next_timeout_ms(n);
 	}
@@ -253,7 +256,7 @@ static void *net_main(void *arg)
 		struct mail *later = n->later;
 		n->later = NULL;
 		run_tasks(later);
-		end_round(n); /* some answers are followed by the next request */
+		end_round(n); /* sending an answer may start a pipelined request */
 	}
 	return NULL;
 }

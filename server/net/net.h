@@ -70,8 +70,7 @@ struct net_watch {
 	void (*ready)(struct net_watch *w, uint32_t events);
 };
 
-/* net_watch adds fd to what is watched, for these events of epoll.
- * Returns: false if the kernel has no room for it. */
+/* net_watch registers fd for these epoll events. Returns: false if epoll_ctl() fails. */
 bool net_watch(struct net *n, int fd, uint32_t events, struct net_watch *w);
 
 /* net_unwatch stops watching an fd that stays open. Events that have already arrived are still

@@ -27,7 +27,7 @@ unsigned remote_host(int fd, char host[INET6_ADDRSTRLEN])
 
 	getpeername(fd, (struct sockaddr *)&a, &len);
 	remote_name(&a, host);
-	return *host ? ntohs(a.sin6_port) : 0; /* it stands at the same place in both */
+	return *host ? ntohs(a.sin6_port) : 0; /* sin_port has the same offset */
 }
 
 void remote_text(int fd, char text[REMOTE_TEXT])

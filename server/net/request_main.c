@@ -98,7 +98,7 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 	http_taken(x, len);
 }
 
-/* A file may hold up this program's net. */
+/* This read() blocks net's thread, which is acceptable in a test program. */
 static void send_more(struct http_exchange *x)
 {
 	uint8_t *data = xmalloc(PIECE);

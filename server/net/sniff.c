@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds out who a connection is from, and which version of HTTP it speaks: HTTP/2 begins with PRI,
- * which HTTP/1.1 has no method for. (One byte is not enough: POST and PUT begin with P too.) */
+/* Checks the address of a new connection, and detects its HTTP version. HTTP/2 begins with "PRI",
+ * which is no method of HTTP/1.1. One byte is not enough, because of POST and PUT. */
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +11,7 @@
 
 enum {
 	PREFACE = 3,
-	/* How long a client may say nothing at all: grpc-go's defaultConnectionTimeout. */
+	/* How long a new connection may send nothing: grpc-go's defaultConnectionTimeout. */
 	SILENT_SECONDS = 120,
 };
 
@@ -19,9 +19,9 @@ struct sniff {
 	uint8_t head[PREFACE];
 	size_t len;
 	bool waited;
-	bool address_ok;           /* the address is that of the certificate */
-	struct tls_lookup *lookup; /* finds out whether it is */
-	struct strbuf early;       /* what has come meanwhile */
+	bool address_ok;           /* the address matches the certificate */
+	struct tls_lookup *lookup; /* the DNS lookup that decides this, or NULL */
+	struct strbuf early;       /* input that arrived during the lookup */
 };
 
 static void closed(struct conn *c)
@@ -34,7 +34,7 @@ static void closed(struct conn *c)
 	free(s);
 }
 
-/* Leaves the rest to who speaks the version. */
+/* Hands the connection to HTTP/1.1 or HTTP/2 once the version is known. */
 static void choose(struct conn *c, const uint8_t *data, size_t len)
 {
 	struct sniff *s = c->state, head;
@@ -47,7 +47,7 @@ static void choose(struct conn *c, const uint8_t *data, size_t len)
 	if (http2 && s->len < PREFACE)
 		return;
 	head = *s;
-	free(s); /* which holds nothing else any more */
+	free(s); /* its lookup and buffer are already gone */
 	if (http2)
 		http2_begin(c);
 	else
@@ -111,7 +111,7 @@ static void receive(struct conn *c, const uint8_t *data, size_t len)
 		choose(c, data, len);
 }
 
-/* Some connect before they have something to ask. */
+/* Some clients connect long before their first request, so a silent one gets more time. */
 static void expired(struct conn *c)
 {
 	struct sniff *s = c->state;
@@ -139,7 +139,7 @@ void http_begin(int fd, const struct http_port *port)
 		return;
 	}
 	conn_expire(c, http_read_deadline(net_now(c->net), 0));
-	/* The log names who is turned away, and the network forgets who hangs up. */
+	/* Cache the address for the log: getpeername() fails after the client has sent RST. */
 	if (tls)
 		conn_remote(c);
 }

@@ -10,7 +10,7 @@
 
 #include "server/base/util.h"
 
-/* In a record, the host's name comes behind three numbers of two bytes. */
+/* In an SRV record, the host follows priority, weight and port, of two bytes each. */
 enum { BEFORE_HOST = 6 };
 
 static void read_record(const ns_msg *m, const ns_rr *rr, struct srv_records *r)
@@ -22,7 +22,7 @@ static void read_record(const ns_msg *m, const ns_rr *rr, struct srv_records *r)
 		dn_expand(ns_msg_base(*m), ns_msg_end(*m), data + BEFORE_HOST, host, sizeof host) <
 			0)
 		return;
-	if (!*host) /* the root: there is no such service here */
+	if (!*host) /* ".": the domain does not offer this service */
 		return;
 	r->v = xreallocarray(r->v, r->n + 1, sizeof *r->v);
 	r->v[r->n++] = (struct srv_record){.priority = (uint16_t)ns_get16(data),
@@ -36,7 +36,7 @@ static bool is_before(const struct srv_record *a, const struct srv_record *b)
 	return a->priority != b->priority ? a->priority < b->priority : a->weight > b->weight;
 }
 
-/* Equal ones stay in the name server's order. */
+/* A stable sort: equal records keep the name server's order. */
 static void sort(struct srv_records *r)
 {
 	for (size_t i = 1; i < r->n; i++) {
@@ -61,7 +61,7 @@ void srv_read(const unsigned char *answer, size_t len, struct srv_records *r)
 	sort(r);
 }
 
-/* Go's words where there are some. */
+/* The error text, in Go's wording where Go has one. */
 static char *failure(const char *name, int code)
 {
 	bool none = code == HOST_NOT_FOUND || code == NO_DATA;

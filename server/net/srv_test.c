@@ -7,7 +7,7 @@
 #include "raft/test/runner.h"
 #include "server/base/util.h"
 
-/* An answer for s.d; names refer to where they stand before (0xc0, place). */
+/* A DNS answer for s.d, with name compression (0xc0, offset). */
 #define HEAD "\0\1\x81\x80\0\1\0\5\0\0\0\0"
 #define QUESTION "\1s\1d\0\0\x21\0\1"
 #define RECORD(type, length) "\xc0\x0c\0" type "\0\1\0\0\0\x3c\0" length
@@ -32,7 +32,7 @@ TEST(srv_records_in_their_order)
 	srv_free(&r);
 }
 
-/* Nothing is read behind the end, which is at the end of a block of memory. */
+/* No read past the end. Each prefix has its own allocation, so AddressSanitizer would report it. */
 TEST(srv_answers_that_are_cut_off)
 {
 	for (size_t len = 0; len < sizeof answer - 1; len++) {

@@ -13,12 +13,12 @@ struct tls {
 	const struct config *config;
 	enum tls_side side;
 	bool http1;
-	char *own_cert, *own_key; /* paths of what it has made itself; NULL: nothing */
+	char *own_cert, *own_key; /* paths of the self-signed files, or NULL */
 	struct work_pool lookups;
-	bool addresses; /* who connects has to be where the certificate says */
+	bool addresses; /* a peer's address must match its certificate */
 };
 
-static const char id[] = "etcd"; /* of sessions, so that they can be resumed */
+static const char id[] = "etcd"; /* the session id context, for resumption */
 
 /* The authorities of the system, for --client-cert-auth without --trusted-ca-file. */
 #define SYSTEM_ROOTS "/etc/ssl/certs/ca-certificates.crt"
@@ -34,7 +34,7 @@ char *tls_user(const SSL *s)
 	return user ? user : xstrdup("");
 }
 
-/* --- what is spoken inside ------------------------------------------------------------------- */
+/* --- ALPN ------------------------------------------------------------------------------------ */
 
 static int choose_protocol(SSL *s, const unsigned char **out, unsigned char *len,
 	const unsigned char *in, unsigned in_len, void *arg)
@@ -47,7 +47,7 @@ static int choose_protocol(SSL *s, const unsigned char **out, unsigned char *len
 	return SSL_select_next_proto((unsigned char **)(uintptr_t)out, len, ours, ours_len, in,
 		       in_len) == OPENSSL_NPN_NEGOTIATED
 		       ? SSL_TLSEXT_ERR_OK
-		       : SSL_TLSEXT_ERR_NOACK; /* the first bytes will tell */
+		       : SSL_TLSEXT_ERR_NOACK; /* sniff.c detects the version */
 }
 
 /* --- the files ------------------------------------------------------------------------------- */
@@ -56,7 +56,7 @@ static void ask_for_certificates(SSL_CTX *ctx, const char *authorities)
 {
 	tls_trust(ctx, authorities);
 	SSL_CTX_set_verify(ctx, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, tls_verify);
-	/* who comes back is looked at again */
+	/* no session resumption, so each connection's certificate is verified */
 	SSL_CTX_set_session_cache_mode(ctx, SSL_SESS_CACHE_OFF);
 	SSL_CTX_set_options(ctx, SSL_OP_NO_TICKET);
 	SSL_CTX_set_num_tickets(ctx, 0);
@@ -109,7 +109,7 @@ struct tls *tls_new(
 	const char *crl = peers ? c->peer_crl_file : c->client_crl_file;
 	struct tls_files *files = &t->setup.files;
 
-	/* as in etcd, naming an authority means to ask for certificates */
+	/* as in etcd, a trusted CA file implies that clients need certificates */
 	if (*ca || (peers ? c->peer_client_cert_auth : c->client_cert_auth))
 		files->ca.path = *ca ? ca : SYSTEM_ROOTS;
 	files->revoked.path = *crl ? crl : NULL;

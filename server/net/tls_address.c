@@ -24,7 +24,7 @@ struct tls_lookup {
 	void *arg;
 };
 
-/* --- what the certificate says ---------------------------------------------------------------- */
+/* --- addresses in the certificate ------------------------------------------------------------- */
 
 enum tls_address tls_address_check(const SSL *s, int fd)
 {
@@ -39,9 +39,9 @@ enum tls_address tls_address_check(const SSL *s, int fd)
 	return is ? TLS_ADDRESS_GOOD : names.n_hosts ? TLS_ADDRESS_NAMED : TLS_ADDRESS_WRONG;
 }
 
-/* --- what its names lead to ------------------------------------------------------------------- */
+/* --- names in the certificate ----------------------------------------------------------------- */
 
-/* "*.example.org" is any name that ends so. */
+/* "*.example.org" matches any name with that suffix. */
 static bool covers(const char *pattern, const char *name)
 {
 	size_t len = strlen(name), tail = strlen(pattern) - 1;
@@ -59,7 +59,7 @@ static bool is_one_of(const char *name, const struct tls_lookup *l)
 	return false;
 }
 
-/* Is the address called so? */
+/* Does a reverse lookup of the address give one of the certificate's names? */
 static bool find_backward(const struct tls_lookup *l)
 {
 	struct hostent host, *found = NULL;
@@ -79,7 +79,7 @@ static bool find_backward(const struct tls_lookup *l)
 	return good;
 }
 
-/* Does a name lead to the address? */
+/* Does the name resolve to the address? */
 static bool find_forward(const struct tls_lookup *l, const char *name)
 {
 	struct addrinfo hints = {.ai_socktype = SOCK_STREAM}, *list;

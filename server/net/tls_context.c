@@ -209,7 +209,7 @@ static int verify_chain(X509_STORE_CTX *store, void *arg)
 		int at = 0;
 		while (at < sk_X509_num(left) && X509_cmp(sk_X509_value(left, at), lost) != 0)
 			at++;
-		if (at == sk_X509_num(left)) /* it is one of ours */
+		if (at == sk_X509_num(left)) /* it is from our trust store */
 			break;
 		sk_X509_delete(left, at);
 		X509_STORE_CTX_set0_untrusted(store, left);

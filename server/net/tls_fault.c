@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why a handshake has failed, in the words of Go's TLS where it has some: people, and etcd's tests,
- * look for them in logs. */
+/* The reasons for failed handshakes, in the wording of Go's crypto/tls where it has one. Operators
+ * and etcd's tests search logs for these texts. */
 #include <openssl/err.h>
 #include <stdlib.h>
 #include <string.h>
@@ -54,7 +54,7 @@ static const char *certificate_text(long fault, bool of_client)
 	case X509_V_ERR_INVALID_PURPOSE:
 		return "tls: failed to verify certificate: x509: certificate specifies an "
 		       "incompatible key usage";
-	case X509_V_ERR_CERT_REJECTED: /* by what flags allow */
+	case X509_V_ERR_CERT_REJECTED: /* is_allowed has refused its name */
 		return of_client ? "client certificate authentication failed"
 				 : "the certificate is for a name that is not allowed";
 	}
@@ -104,7 +104,7 @@ static char *host_of(const char *from)
 	return *from == '[' ? xmemdup(from + 1, len - 2) : xmemdup(from, len);
 }
 
-/* A member with a wrong certificate tries ten times a second. */
+/* Deduplicates the log line: a member with a wrong certificate retries ten times a second. */
 static bool should_log(const char *what, const char *from, const char *error)
 {
 	static struct log_dedup logged = {.at_once = true};

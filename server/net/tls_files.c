@@ -133,7 +133,7 @@ const char *tls_pair_fault(const char *cert_text, const char *key_text)
 	return fault;
 }
 
-/* Finds mistakes that the library would only put into its log, if at all. */
+/* Finds configuration mistakes that OpenSSL would report late, or not at all. */
 static const char *find_mistake(const struct tls_files *t)
 {
 	X509 *ca = t->ca.path ? first_certificate(t->ca.text) : NULL;

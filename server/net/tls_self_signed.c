@@ -29,7 +29,7 @@ static void add_extension(X509 *cert, int nid, const char *value)
 	X509_EXTENSION_free(e);
 }
 
-/* The names under which clients know the server, as openssl writes them. */
+/* Adds the hosts of the URLs as subject alternative names, in OpenSSL's config syntax. */
 static void add_hosts(X509 *cert, const struct config_urls *urls)
 {
 	struct strbuf names = {0};

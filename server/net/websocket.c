@@ -41,7 +41,7 @@ size_t websocket_read(char *data, size_t len, struct websocket_frame *frame)
 		return 0;
 	size_t size = p[1] & 0x7f, head = 2;
 	size_t more = size == 126 ? 2 : size == 127 ? 8 : 0;
-	/* extensions were not agreed on, and clients have to mask */
+	/* RSV bits need an extension, and we negotiate none; a client must mask its frames */
 	if ((p[0] & 0x70) || !(p[1] & MASKED))
 		return SIZE_MAX;
 	if (len < head + more + MASK)

@@ -11,7 +11,7 @@
 #include "server/base/util.h"
 
 enum {
-	/* A commit is due; etcd's limit counts pairs only. */
+	/* Commit after this many bytes. etcd's batch limit counts only pairs. */
 	COMMIT_BYTES = 16 << 20,
 	/* The overhead of a pair, roughly. */
 	PAIR_BYTES = 16,
@@ -55,7 +55,7 @@ static bool belongs(enum backend_bucket bucket, struct backend_value key)
 	       backend_value_is(key, KVSTORE_BUMPED);
 }
 
-/* Hands over what has been put. Returns: false if the disk does not take it. */
+/* Commits the pairs that were put. Returns: false if the write fails. */
 static bool commit(struct copying *c)
 {
 	char text[256];
@@ -72,14 +72,14 @@ static bool commit(struct copying *c)
 	return false;
 }
 
-/* Where revisions were made to begin later (etcdutl's --bump-revision), etcd has a pair
- * without a key at the first of them. Ours has that revision among what it knows of itself. */
+/* etcdutl's --bump-revision marks the new revision with an empty value. We store that revision in
+ * the meta bucket instead (KVSTORE_BUMPED). */
 static bool only_marks_revision(const struct copying *c, struct backend_value value)
 {
 	return c->bucket == BACKEND_KEY && value.len == 0;
 }
 
-/* With their lengths: no two lists of pairs are the same bytes. */
+/* The lengths are hashed too, so that different lists of pairs give different input. */
 static void digest(EVP_MD_CTX *md, enum backend_bucket bucket, struct backend_value key,
 	struct backend_value value)
 {

@@ -13,11 +13,11 @@
 struct histories {
 	struct offline_source source;
 	struct index index;
-	int64_t last; /* revision */
+	int64_t last; /* the last revision */
 	bool bad;
 };
 
-/* add_change puts one pair into the index, in the order of revisions. One without a value marks a
+/* add_change adds one pair to the index; pairs arrive in revision order. An empty value marks a
  * revision (etcdutl's --bump-revision), and counts as the history of an empty key. */
 static bool add_change(void *arg, struct backend_value key, struct backend_value value)
 {
@@ -36,7 +36,8 @@ static bool add_change(void *arg, struct backend_value key, struct backend_value
 	return true;
 }
 
-/* Ownership: histories_close(h), in any case. Returns: NULL; or what is wrong, to be freed. */
+/* Ownership: call histories_close(h), even after an error. Returns: NULL, or an error, to be
+ * freed. */
 static char *histories_open(const char *file, struct histories *h)
 {
 	*h = (struct histories){0};
@@ -84,7 +85,7 @@ char *offline_hash_kv(const char *file, int64_t rev, struct offline_hash *h)
 	return error;
 }
 
-/* --- what there is ------------------------------------------------------------------- */
+/* --- the key count and the version --------------------------------------------------- */
 
 static void read_version(struct stored_db *db, struct offline_content *c)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A snapshot of a member that does not run: its database as etcd's, with a hash. */
+/* Saves a snapshot of a stopped member: its database in etcd's format, followed by a SHA-256. */
 #include <assert.h>
 #include <openssl/evp.h>
 
@@ -40,7 +40,7 @@ static char *write_all(struct saving *s, const struct offline_source *source)
 	const char *damage;
 
 	if (view_file_write(&file)) {
-		assert(s->done == s->total); /* both passes have seen the same */
+		assert(s->done == s->total); /* both passes read the same data */
 		EVP_DigestFinal_ex(s->sha, hash, NULL);
 		return save_target_write(s->s->to, hash, sizeof hash);
 	}

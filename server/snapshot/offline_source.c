@@ -53,9 +53,9 @@ static char *check_hash(const char *path, uint64_t size)
 	return strbuf_take(&sb);
 }
 
-/* --- where it is ------------------------------------------------------------------- */
+/* --- finding and locking the file -------------------------------------------------- */
 
-/* The data directory whose member/snap/db a file is; NULL: none. */
+/* If file is DIR/member/snap/db, returns DIR; otherwise NULL. */
 static char *data_dir_of(const char *file)
 {
 	static const char tail[] = "/member/snap/db";
@@ -94,7 +94,7 @@ static char *find(const char *path, struct offline_source *s, bool *is_dir, uint
 				 path, s->path);
 }
 
-/* A server of ours has the lock of its data directory, an etcd that of its database. */
+/* Fails if a server is running. This server flocks its data directory, and etcd its database. */
 static char *lock(const char *path, int *fd)
 {
 	*fd = TEMP_FAILURE_RETRY(open(path, O_RDONLY | O_CLOEXEC));
@@ -135,7 +135,7 @@ void offline_source_close(struct offline_source *s)
 			close(s->locks[i]);
 }
 
-/* --- what the database does not have ------------------------------------------------ */
+/* --- entries that the database lacks ------------------------------------------------ */
 
 char *offline_source_unapplied(struct offline_source *s, const char *wal_dir)
 {

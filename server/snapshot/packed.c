@@ -9,7 +9,7 @@
 
 #include "server/base/util.h"
 
-/* How the files of each begin, as file(1) knows them. */
+/* The magic numbers of each format, as in file(1). */
 static const struct packer {
 	size_t at, len;
 	const char *magic, *name, *undo;

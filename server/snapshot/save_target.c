@@ -23,8 +23,8 @@ static bool same_file(const struct stat *a, const struct stat *b)
 	return a->st_dev == b->st_dev && a->st_ino == b->st_ino;
 }
 
-/* Opens FILE.part, which a save that was killed may have left, and which is ours alone until it
- * is closed: two that write to it at once would make a snapshot of neither. */
+/* Opens and locks FILE.part, which a killed save may have left. The flock keeps two concurrent
+ * saves from mixing their data. */
 static char *open_part(struct save_target *t)
 {
 	struct stat opened, named;
@@ -33,7 +33,7 @@ static char *open_part(struct save_target *t)
 		t->fd = TEMP_FAILURE_RETRY(open(
 			t->name, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600));
 		if (t->fd < 0 && errno == ELOOP && unlink(t->name) == 0)
-			continue; /* a link: what it leads to is not for us to write to */
+			continue; /* never write through a symbolic link */
 		if (t->fd < 0 || fstat(t->fd, &opened) != 0)
 			return offline_os_error("open", t->name);
 		if (!S_ISREG(opened.st_mode))
@@ -43,7 +43,7 @@ static char *open_part(struct save_target *t)
 			return xasprintf("open %s: another save is writing to it", t->name);
 		if (lstat(t->name, &named) == 0 && same_file(&opened, &named))
 			break;
-		close(t->fd); /* the other one has just finished, and it has got its name */
+		close(t->fd); /* another save has just renamed this file: retry */
 	}
 	return ftruncate(t->fd, 0) == 0 ? NULL : offline_os_error("truncate", t->name);
 }
@@ -54,12 +54,12 @@ static void keep_owner(int fd, const struct stat *old)
 	mode_t mode = old->st_mode & (S_IRWXU | S_IRWXG | S_IRWXO);
 
 	if (fchown(fd, old->st_uid, old->st_gid) != 0 && fchown(fd, (uid_t)-1, old->st_gid) != 0)
-		mode &= ~(mode_t)S_IRWXG; /* it would be another group's */
+		mode &= ~(mode_t)S_IRWXG; /* don't grant them to a different group */
 	(void)fchmod(fd, mode);
 }
 
-/* Where a file has been mounted on its own, as into a container, or is in a directory that is
- * not ours, it cannot be replaced. But perhaps be written to. */
+/* Overwrites the target in place. rename() fails if the target is a bind mount, as in a container,
+ * or is in a sticky directory and belongs to another user. */
 static bool copy_part(const struct save_target *t)
 {
 	int from = TEMP_FAILURE_RETRY(open(t->name, O_RDONLY | O_CLOEXEC));
@@ -87,14 +87,14 @@ static char *put_in_place(struct save_target *t)
 	}
 	dirs_sync_name(t->path);
 	free(t->path);
-	t->path = NULL; /* there is nothing left to remove */
+	t->path = NULL; /* so save_target_close removes nothing */
 	return NULL;
 }
 
-/* --- what is no plain file ----------------------------------------------------------- */
+/* --- pipes, devices and descriptors -------------------------------------------------- */
 
-/* A link in /proc stands for what a process has open. What we have ourselves we go on writing to,
- * where others have stopped. Returns: -1 if it is not ours. */
+/* Returns N if path is /proc/self/fd/N, and otherwise -1. We duplicate such a descriptor rather
+ * than reopen it, to keep its file offset. */
 static int own_descriptor(const char *path)
 {
 	const char *number = strrchr(path, '/') + 1;
@@ -149,7 +149,7 @@ static char *open_path(struct save_target *t, char *path)
 	t->path = xstrdup(path);
 	char *error = open_part(t);
 	if (error && t->fd >= 0) {
-		close(t->fd); /* it is not ours: save_target_close must not remove it */
+		close(t->fd); /* so save_target_close won't remove another save's file */
 		t->fd = -1;
 	}
 	if (!error && there)
@@ -174,7 +174,7 @@ char *save_target_write(struct save_target *t, const void *data, size_t len)
 {
 	const char *rest = data;
 
-	assert(t->fd >= 0); /* save_target_open said NULL */
+	assert(t->fd >= 0); /* save_target_open has succeeded */
 	while (len) {
 		ssize_t n = TEMP_FAILURE_RETRY(write(t->fd, rest, len));
 		if (n < 0)
@@ -189,7 +189,7 @@ char *save_target_finish(struct save_target *t)
 {
 	assert(t->fd >= 0);
 	if (TEMP_FAILURE_RETRY(fsync(t->fd)) != 0 && (t->path || errno == EIO || errno == ENOSPC))
-		return offline_os_error("sync", t->name); /* a pipe has no disk */
+		return offline_os_error("sync", t->name); /* EINVAL is normal for a pipe */
 	return t->path ? put_in_place(t) : NULL;
 }
 

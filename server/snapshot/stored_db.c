@@ -17,8 +17,8 @@
 #include "server/base/util.h"
 
 enum {
-	/* Both databases begin with two meta pages, and in both a magic number follows the
-	 * page's header of 16 bytes; the version is behind it. */
+	/* Both formats begin with two meta pages. Each has a 16-byte page header, followed by the
+	 * magic number and the version. */
 	MAGIC_AT = 16,
 	HEAD_BYTES = BBOLT_MAX_PAGE_SIZE + MAGIC_AT + 8,
 	LMDB_VERSION = 1,
@@ -36,10 +36,10 @@ struct stored_db {
 	uint64_t size;
 };
 
-/* --- which it is ------------------------------------------------------------------- */
+/* --- detecting the format ---------------------------------------------------------- */
 
-/* Looks for a magic number on the first page, and where the second one may be.
- * *version: what follows it. */
+/* Looks for a magic number in the first meta page, and in the second for each possible page size.
+ * *version is the number after it. */
 static bool has_magic(const unsigned char *head, size_t len, uint32_t magic, uint32_t *version)
 {
 	for (size_t page = 0; page + MAGIC_AT + 8 <= len;
@@ -94,8 +94,8 @@ char *stored_db_too_new(const char *path)
 
 /* --- ours -------------------------------------------------------------------------- */
 
-/* Pages that were given back before they were ever written may be missing at the end of
- * the file; to look at one would end the process. As a server does when it starts. */
+/* Extends the file to its last page, as a server does at startup. Pages that were freed before they
+ * were written may be missing at the end, and reading them by mmap would raise SIGBUS. */
 static char *fill_up(const char *path, uint64_t size)
 {
 	struct stat st;
@@ -209,7 +209,7 @@ bool stored_db_for_each(
 {
 	struct finding f = {db->bbolt, backend_bucket_name(bucket), fn, arg};
 
-	assert(!db->bbolt != !db->txn); /* it is one of the two kinds */
+	assert(!db->bbolt != !db->txn); /* exactly one is open */
 	return db->bbolt ? bbolt_for_each_bucket(db->bbolt, find, &f)
 			 : for_each_of_ours(db, f.name, fn, arg);
 }

@@ -40,12 +40,12 @@ char *data_dir_make(const char *path)
 	return error;
 }
 
-/* --- no member there ---------------------------------------------------------------- */
+/* --- a directory without a member --------------------------------------------------- */
 
 struct others {
 	struct strbuf names;
 	size_t n;
-	char *data_dir; /* one of them, which is a data directory itself */
+	char *data_dir; /* an entry that is itself a data directory, or NULL */
 };
 
 static void see_other(struct others *o, const char *dir, const char *name)
@@ -55,7 +55,7 @@ static void see_other(struct others *o, const char *dir, const char *name)
 	if (!o->data_dir && has(path, "member"))
 		o->data_dir = xstrdup(path);
 	free(path);
-	/* what mkfs makes is no news */
+	/* mkfs creates this one */
 	if (strcmp(name, "lost+found") == 0)
 		return;
 	if (o->n++ < NAMES_SHOWN)
@@ -64,7 +64,7 @@ static void see_other(struct others *o, const char *dir, const char *name)
 		strbuf_puts(&o->names, ", ...");
 }
 
-/* A new member begins beside other things, if they are harmless. */
+/* Warns that a new member starts in a directory that holds other files. */
 static void warn_of_other_files(const char *data_dir)
 {
 	struct others o = {0};
@@ -89,7 +89,7 @@ static void warn_of_other_files(const char *data_dir)
 	free(o.data_dir);
 }
 
-/* member, or one of the two directories in it. */
+/* Does the path name member, member/snap or member/wal, instead of the data directory? */
 static bool is_inside(const char *data_dir)
 {
 	char *db = xasprintf("%s/db", data_dir);
@@ -122,7 +122,7 @@ static char *check_without_member(const char *data_dir)
 const char *data_dir_owner(const char *path)
 {
 	static char text[256];
-	int err = errno; /* which the caller is about to tell */
+	int err = errno; /* preserved for the caller's message */
 	struct stat st;
 	const struct passwd *owner = stat(path, &st) == 0 ? getpwuid(st.st_uid) : NULL;
 

@@ -74,7 +74,8 @@ static void put_bytes(struct strbuf *out, uint64_t number, const void *data, siz
 	strbuf_append(out, data, len);
 }
 
-/* The text of bcrypt in base64, as 3.5 has it; or one made now of what was typed. */
+/* Returns the bcrypt hash: decoded from the base64 that 3.5 logs, or computed from the plaintext
+ * that 3.4 logs. */
 static char *hash_of(const struct pb_field *typed, const struct pb_field *hashed, unsigned cost)
 {
 	char *hash = password_hash_unpack((const char *)hashed->data, hashed->v);
@@ -105,7 +106,7 @@ static void put_hash(struct raft_entry *e, const struct parsed *p, unsigned cost
 		else if (f.data)
 			put_bytes(&request, pb_number(&f), f.data, f.v);
 	}
-	if (typed.v || hashed.v) { /* a user may have none */
+	if (typed.v || hashed.v) { /* a user may have no password */
 		char *hash = hash_of(&typed, &hashed, cost);
 		put_bytes(&request, 2, hash, strlen(hash));
 		free(hash);
@@ -119,7 +120,7 @@ static void put_hash(struct raft_entry *e, const struct parsed *p, unsigned cost
 
 /* --- v2 ---------------------------------------------------------------------------- */
 
-/* Keys of users are below /1. */
+/* The v2 store keeps users' keys below /1. */
 static bool changes_v2_key(const struct raft_entry *e)
 {
 	Etcdserverpb__Request *r = etcdserverpb__request__unpack(NULL, e->len, e->data);

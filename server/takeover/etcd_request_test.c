@@ -73,7 +73,7 @@ TEST(etcd_request_unknown)
 	raft_buf_unref(e.buf);
 }
 
-/* The password that is in the log after it, to be freed. */
+/* Returns the password field of the translated entry. The caller frees it. */
 static char *password_after(struct raft_entry e, const char *name)
 {
 	EXPECT_EQ(ETCD_REQUEST_TAKEN, etcd_request_translate(&e, COST));
@@ -101,7 +101,7 @@ TEST(etcd_request_passwords)
 	EXPECT(password_matches(hash, "rp"));
 	free(hash);
 
-	/* 3.5: the hash is made before, and its text in base64 (here of "$2a$") */
+	/* 3.5 logs the hash in base64 (here of "$2a$") */
 	hash = password_after(
 		ENTRY("\xe2\x44\x12\x0a\x04root\x1a\x00\x22\x08JDJhJA==" HEADER), "root");
 	EXPECT_STR_EQ("$2a$", hash);

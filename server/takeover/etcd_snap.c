@@ -31,7 +31,7 @@ static bool read_file(const char *path, struct strbuf *out)
 	return ok;
 }
 
-/* Finds a field of a message that is bytes. */
+/* Finds a length-delimited field of a message. */
 static bool find_bytes(struct pb_reader r, unsigned number, struct pb_field *found)
 {
 	while (r.p < r.end && pb_read_next(&r, found))
@@ -146,12 +146,12 @@ void etcd_snap_load_members(const struct etcd_snap *snap, struct membership *m, 
 
 /* --- writing the store --------------------------------------------------------------- */
 
-/* The text is a tree of nodes, each with its whole path. This begins one of those in dir. */
+/* The JSON is a tree of nodes, each with its full path. This begins the node `name` in dir. */
 static void begin_node(struct strbuf *out, const char *dir, const char *name, size_t len)
 {
 	char *path = xasprintf("%s%.*s", dir, (int)len, name);
 
-	if (out->data[out->len - 1] != '{') /* there is one before it */
+	if (out->data[out->len - 1] != '{') /* a sibling precedes it */
 		strbuf_putc(out, ',');
 	json_text_string(out, name, len);
 	strbuf_puts(out, ":{\"Path\":");
@@ -180,8 +180,8 @@ static void end_dir(struct strbuf *out)
 	strbuf_puts(out, "}}");
 }
 
-/* A member is a directory of two files. The database has one text with what stands in both, and
- * etcd takes of each what belongs there. */
+/* A member is a directory of two files. Our database has one JSON text with the fields of both. We
+ * write it to both files, and etcd ignores the extra fields. */
 static bool put_member(void *out, struct backend_value key, struct backend_value value)
 {
 	char *dir = xasprintf("/0/members/%.*s/", (int)key.len, (const char *)key.data);

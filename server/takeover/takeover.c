@@ -18,9 +18,9 @@
 #include "server/takeover/takeover_make.h"
 #include "server/base/util.h"
 
-/* --- what there is ----------------------------------------------------------------- */
+/* --- reading etcd's files ---------------------------------------------------------- */
 
-/* An etcd that runs holds this lock, and one that starts now waits for it. */
+/* A running etcd holds this flock, and a starting etcd waits for it. */
 static char *lock_database(const char *path, int *fd)
 {
 	*fd = TEMP_FAILURE_RETRY(open(path, O_RDONLY | O_CLOEXEC));
@@ -73,7 +73,7 @@ static char *read_source(const struct takeover_places *p, struct takeover_source
 	return explain_wal(p, &fault);
 }
 
-/* Better said now than after minutes of copying. */
+/* Fails early, rather than after minutes of copying. */
 static char *check_free_space(const struct takeover_places *p, uint64_t needed)
 {
 	enum { MB = 1000000 };
@@ -89,7 +89,7 @@ static char *check_free_space(const struct takeover_places *p, uint64_t needed)
 	return error;
 }
 
-/* --- doing it ---------------------------------------------------------------------- */
+/* --- taking over ------------------------------------------------------------------- */
 
 static char *switch_over(const struct takeover_places *p)
 {
@@ -121,7 +121,7 @@ static char *make_and_switch(
 	sigemptyset(&ends);
 	sigaddset(&ends, SIGINT);
 	sigaddset(&ends, SIGTERM);
-	signal(SIGINT, SIG_DFL); /* a shell starts what runs in the background without */
+	signal(SIGINT, SIG_DFL); /* a shell starts background jobs with SIG_IGN */
 	pthread_sigmask(SIG_UNBLOCK, &ends, &before);
 	error = takeover_make(cfg, p, s);
 	pthread_sigmask(SIG_SETMASK, &before, NULL);

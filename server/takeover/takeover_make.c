@@ -26,13 +26,13 @@ struct making {
 	struct takeover_source *source;
 	struct backend *to;
 	struct membership members;
-	bool stays_in_cluster; /* its cluster does, with other members */
-	uint64_t logged_ns;    /* when the log was last told how far it is */
+	bool stays_in_cluster; /* the cluster has other members, and this one stays in it */
+	uint64_t logged_ns;    /* the time of the last progress line */
 };
 
 /* --- the members ------------------------------------------------------------------- */
 
-/* What has been committed; and, as long as this member votes alone, what will be. */
+/* A change counts if it is committed. With a single voter, it is certain to be committed. */
 static bool counts(struct making *m, const struct raft_entry *e)
 {
 	return e->index <= m->source->log.hard_state.commit ||
@@ -53,7 +53,7 @@ static void apply_changes(struct making *m, raft_index snapshot)
 	}
 }
 
-/* Whether this server can be what the member was: one of its cluster, or all of it. */
+/* Checks that the member can continue: in its cluster, or as a cluster of one. */
 static char *check_members(struct making *m)
 {
 	uint64_t self = m->source->log.metadata.node_id;
@@ -119,7 +119,7 @@ static bool put_as_it_is(void *arg, struct backend_value key, struct backend_val
 	return true;
 }
 
-/* The version by which the others go. A lone member sets its own. */
+/* Copies the cluster version that the other members use. A lone member sets its own. */
 static char *take_cluster_version(struct making *m)
 {
 	if (!m->stays_in_cluster ||
@@ -166,8 +166,8 @@ static char *make_database(struct making *m)
 
 /* --- the WAL ----------------------------------------------------------------------- */
 
-/* Other members may ask for the entries, or have them already: they stay what they are, and are
- * applied as those of a real leader. Only a lone member's are made ours. */
+/* Translates the entries only for a lone member. In a cluster, logs must stay identical, so the
+ * entries are kept, and applied like entries from an etcd leader. */
 static char *translate(struct making *m)
 {
 	const struct raft_entries *ents = &m->source->log.entries;
@@ -191,7 +191,7 @@ static char *translate(struct making *m)
 	return NULL;
 }
 
-/* The log goes on behind what the database has. */
+/* The new WAL starts after the database's applied index. */
 static enum wal_error write_log(struct making *m, struct wal *w, struct wal_fault *fault)
 {
 	const struct wal_scan *log = &m->source->log;
@@ -228,7 +228,7 @@ static char *make_wal(struct making *m)
 	return err ? xasprintf("cannot make the WAL: %s", fault.text) : NULL;
 }
 
-/* --- all of it --------------------------------------------------------------------- */
+/* --- all files --------------------------------------------------------------------- */
 
 static void clear(const struct takeover_places *p)
 {
@@ -237,7 +237,7 @@ static void clear(const struct takeover_places *p)
 		dirs_remove(p->made.wal);
 }
 
-/* Whatever failed then, it is the reason. */
+/* If the disk is almost full, report that as the cause of any error. */
 static char *blame_full_disk(const struct takeover_places *p, char *error)
 {
 	enum { ALMOST_FULL_BYTES = 1 << 20 };

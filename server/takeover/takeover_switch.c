@@ -13,8 +13,8 @@
 
 /* --- the places -------------------------------------------------------------------- */
 
-/* Where a directory is, or was, behind links: these stay, and so does the disk that they
- * have chosen. */
+/* Resolves symbolic links, even a dangling one. We rename the target, so the link stays valid and
+ * the data stays on its disk. */
 static char *resolve(const char *path)
 {
 	char *full = realpath(path, NULL), target[PATH_MAX + 1] = "";
@@ -35,7 +35,7 @@ struct takeover_places takeover_places_of(const char *data_dir, const char *wal_
 	char *member = resolve(given.member), *wal = resolve(given.wal), *made_wal;
 	char *made = xasprintf("%s.new", member);
 	size_t len = strlen(member);
-	/* with --wal-dir, too, somebody may name the usual place */
+	/* --wal-dir may also name a path inside member/ */
 	bool inside = !wal_dir || !*wal_dir || (strncmp(wal, member, len) == 0 && wal[len] == '/');
 
 	if (inside && wal_dir && *wal_dir)
@@ -63,7 +63,7 @@ void takeover_places_free(struct takeover_places *p)
 
 /* --- the steps --------------------------------------------------------------------- */
 
-/* A name for what is kept that nothing has yet. */
+/* Returns an unused name for etcd's files: PATH.etcd, PATH.etcd.2, ... */
 static char *name_for(const char *path)
 {
 	char *name = xasprintf("%s.etcd", path);
@@ -82,8 +82,8 @@ static char *put(const char *from, const char *to)
 	return xasprintf("cannot rename %s to %s: %s", from, to, strerror(errno));
 }
 
-/* Moves away what is at path, if anything. Returns: NULL and *kept, its new name, NULL if
- * there was nothing; or what is wrong. */
+/* Renames path to an unused name. *kept is that name, or NULL if path does not exist.
+ * Returns: NULL, or an error. */
 static char *keep(const char *path, char **kept)
 {
 	*kept = dirs_exists(path) ? name_for(path) : NULL;
@@ -95,7 +95,7 @@ static char *keep(const char *path, char **kept)
 	return error;
 }
 
-/* The WAL in a place of its own. What is there is etcd's as long as its successor waits. */
+/* Switches a separate WAL directory. While WAL.new exists, WAL still holds etcd's files. */
 static char *switch_wal(const struct takeover_places *p, char **kept)
 {
 	*kept = NULL;
@@ -116,7 +116,7 @@ bool takeover_switch_pending(const struct takeover_places *p)
 
 /* --- the way back ------------------------------------------------------------------ */
 
-/* A path as a shell takes it. */
+/* Appends a path, quoted for the shell if necessary. */
 static void put_path(struct strbuf *out, const char *path)
 {
 	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -149,7 +149,7 @@ static void put_move(struct strbuf *out, const char *kept, const char *path)
 static void undo(const struct takeover_places *p, const char *member, const char *wal)
 {
 	if (wal) {
-		rename(p->old.wal, p->made.wal); /* if it has come there */
+		rename(p->old.wal, p->made.wal); /* fails harmlessly if step 3 was not made */
 		rename(wal, p->old.wal);
 	}
 	if (member)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Taking over what looks like an etcd's directory: our own WAL, whose format is the same,
- * and a bbolt file that is behind it. (takeover_test.py has those of a real one.) */
+/* Takeover of a directory that imitates etcd's: our own WAL, which has the same format, and a bbolt
+ * file that lags behind it. takeover_test.py uses the files of a real etcd. */
 #include "server/takeover/takeover.h"
 
 #include <fcntl.h>
@@ -16,18 +16,18 @@
 #include "server/test/testclient.h"
 #include "server/wal/wal_scan.h"
 
-/* --- dying ------------------------------------------------------------------------- */
+/* --- crashes ----------------------------------------------------------------------- */
 
-static int steps_left; /* 0: nobody dies */
+static int steps_left; /* 0: no crash */
 
-/* What changes names is a step. */
+/* Each call that changes a directory entry is a step. */
 static void step(void)
 {
 	if (steps_left && --steps_left == 0)
 		kill(getpid(), SIGKILL);
 }
 
-/* In place of libc's. */
+/* These interpose libc's functions. */
 __attribute__((visibility("default"))) int rename(const char *from, const char *to)
 {
 	step();
@@ -46,8 +46,8 @@ __attribute__((visibility("default"))) int unlink(const char *path)
 	return (int)syscall(SYS_unlinkat, AT_FDCWD, path, 0);
 }
 
-/* Takes over in another process, which dies before the n-th step.
- * Returns: false if there are not as many. */
+/* Takes over in a child process, which is killed before step n. Returns: false if there are fewer
+ * steps. */
 static bool die_at(int n)
 {
 	int status;
@@ -162,7 +162,7 @@ static void expect_file(const char *path, const char *want, size_t want_len)
 	free(got);
 }
 
-/* The files of etcd are as they were, beside ours. */
+/* etcd's files are kept unchanged, next to ours. */
 static void expect_kept(void)
 {
 	char *db = path_of(config.data_dir, "member.etcd/snap/db");
@@ -258,7 +258,7 @@ TEST(takeover_while_etcd_runs)
 	teardown_etcd();
 }
 
-/* Adds a change of members to the WAL that the database has not seen. */
+/* Appends a membership change to the WAL. The database has not applied it. */
 static void add_member(uint64_t id, enum raft_conf_change_type type)
 {
 	struct wal_contents c;
@@ -295,7 +295,7 @@ static void scan_wal(struct wal_scan *log, raft_index applied)
 	EXPECT_EQ(WAL_OK, wal_scan_read(wal_dir(), applied, false, log, &fault));
 }
 
-/* Others may have its entries, and have had its vote. */
+/* Other members may hold the same entries, and may have counted this member's vote. */
 static void expect_same_log(const struct wal_scan *was, const struct wal_scan *is)
 {
 	raft_index applied = is->last_index - is->entries.len;

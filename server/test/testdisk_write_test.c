@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* testdisk's side of writing: a disk that refuses writes, and one that is remembered. */
+/* testdisk's write path: injects write errors, and simulates the disk below the page cache. */
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -29,7 +29,7 @@ static ino_t inode_of(int fd)
 	return st.st_ino;
 }
 
-/* --- what is refused ------------------------------------------------------------------- */
+/* --- write errors ---------------------------------------------------------------------- */
 
 static struct {
 	_Atomic ino_t ino; /* 0: nothing */
@@ -66,7 +66,8 @@ bool testdisk_interrupted(void)
 	return rng >> 30 & 1;
 }
 
-/* How much of [off, off + len) is written. Returns: false, and errno, if nothing is. */
+/* Shortens *len to the bytes that the disk accepts. Returns: false, with errno, if it accepts
+ * none. */
 static bool taken(int fd, off_t off, size_t *len)
 {
 	if (testdisk_interrupted())
@@ -81,7 +82,7 @@ static bool taken(int fd, off_t off, size_t *len)
 	return true;
 }
 
-/* --- what the disk has ------------------------------------------------------------------ */
+/* --- the simulated disk ----------------------------------------------------------------- */
 
 /* Shared with the processes that are forked from this one. */
 static struct kept {
@@ -154,7 +155,7 @@ void testdisk_lose_power(void)
 	}
 }
 
-/* What a failure has left of these pages is gone. */
+/* Clears the stale mark that a failed write has left on these pages. */
 static void renewed(int fd, off_t from, off_t to)
 {
 	struct kept *k = kept_of(fd);
@@ -190,7 +191,7 @@ void testdisk_synced(int fd, bool ok)
 	errno = err;
 }
 
-/* --- in place of libc's -------------------------------------------------------------------- */
+/* --- interposed libc functions ------------------------------------------------------------- */
 
 __attribute__((visibility("default"))) ssize_t pwrite(
 	int fd, const void *data, size_t len, off_t off)
@@ -212,7 +213,7 @@ __attribute__((visibility("default"))) ssize_t writev(int fd, const struct iovec
 	all = len;
 	if (off >= 0 && !taken(fd, off, &len))
 		return -1;
-	if (len < all) /* enough for LMDB, which takes it for an error */
+	if (len < all) /* LMDB treats a short write as an error */
 		return (ssize_t)len;
 	ssize_t done = (ssize_t)syscall(SYS_writev, fd, v, n);
 	if (off >= 0)
@@ -249,7 +250,7 @@ __attribute__((visibility("default"))) int posix_fadvise(int fd, off_t off, off_
 	return syscall(SYS_fadvise64, fd, off, len, advice) == 0 ? 0 : errno;
 }
 
-/* Tells of the next stale page, as ext4 does. */
+/* Reports the next stale page as an unwritten extent, as ext4 does. */
 static int next_extent(const struct kept *k, struct fiemap *map)
 {
 	off_t page = (off_t)(map->fm_start / PAGE);
@@ -279,7 +280,7 @@ __attribute__((visibility("default"))) int flock(int fd, int operation)
 	return testdisk_interrupted() ? -1 : (int)syscall(SYS_flock, fd, operation);
 }
 
-/* --- the test of it ---------------------------------------------------------------------- */
+/* --- tests ------------------------------------------------------------------------------- */
 
 TEST(testdisk_writes)
 {
@@ -301,7 +302,7 @@ TEST(testdisk_writes)
 	EXPECT_EQ(-1, fdatasync(fd));
 	testdisk_break(NULL);
 	EXPECT_EQ(1, pwrite(fd, "X", 1, 3 * PAGE));
-	EXPECT_EQ(0, fdatasync(fd)); /* takes the first page for clean */
+	EXPECT_EQ(0, fdatasync(fd)); /* the first page counts as clean */
 	EXPECT_EQ(1, pwrite(fd, "Y", 1, 3 * PAGE));
 	testdisk_lose_power();
 	EXPECT_EQ(1, pread(fd, byte, 1, 0));

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* For tests: a member in the test's own process, and calls to it as a front makes them. */
+/* For tests: a member in the test's own process, and calls to it as a frontend makes them. */
 #ifndef SERVER_TEST_TESTMEMBER_H
 #define SERVER_TEST_TESTMEMBER_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who may call what: each method of each service is asked by nobody, by a user, by root. */
+/* Permissions: each method of each service is called anonymously, by a user, and by root. */
 #include "server/v3rpc/service.h"
 
 #include "server/api/healthpb/health.pb-c.h"
@@ -24,7 +24,7 @@ static const ProtobufCServiceDescriptor *const protos[] = {
 	&grpc__health__v1__health__descriptor,
 };
 
-/* What the .proto files name is served, and its line says who may call it. */
+/* Each method of the .proto files is served, and has an access level in its table. */
 TEST(access_of_every_method)
 {
 	for (size_t i = 0; i < sizeof protos / sizeof *protos; i++)
@@ -61,7 +61,7 @@ TEST(access_after_a_permission_is_lowered)
 
 /* --- calls ---------------------------------------------------------------------------- */
 
-/* What a client is told that sends nothing but the name of the method. */
+/* Returns the answer to an empty request. */
 static const char *told(const struct rpc_service *service, const struct rpc_method *m)
 {
 	if (!m->stream)
@@ -74,7 +74,7 @@ static const char *told(const struct rpc_service *service, const struct rpc_meth
 	return text;
 }
 
-/* Watches, locks and elections are asked below. */
+/* Watches, locks and elections are tested below. */
 static bool is_asked(const struct rpc_method *m)
 {
 	return m->access != ACCESS_ANYBODY && !(m->access == ACCESS_KEYS && m->stream);
@@ -106,7 +106,7 @@ TEST(access_without_a_token)
 	strcpy(token, "abcdefghijklmnop.7");
 	expect_told("who has a wrong token", ACCESS_ANYBODY, "etcdserver: invalid auth token");
 	EXPECT(strstr(ask("AuthStatus", "{}"), "\"enabled\":true"));
-	/* who asks for a token may have an old one */
+	/* Authenticate must work with an outdated token */
 	EXPECT(strstr(ask("Authenticate", "{`name`:`u`,`password`:`p`}"), "token"));
 	teardown();
 }
@@ -192,7 +192,7 @@ TEST(access_to_locks_and_elections)
 	teardown();
 }
 
-/* --- what lasts ---------------------------------------------------------------------------- */
+/* --- open streams -------------------------------------------------------------------------- */
 
 static void ask_as_root(const char *name, const char *request)
 {
@@ -205,7 +205,8 @@ static void ask_as_root(const char *name, const char *request)
 	strcpy(token, before);
 }
 
-/* Who has begun to watch sees no more than it may now; its other watches go on. */
+/* An open watch is canceled when its user loses the permission. The stream's other watches
+ * continue. */
 TEST(access_that_a_watch_loses)
 {
 	setup(NULL);
@@ -226,7 +227,7 @@ TEST(access_that_a_watch_loses)
 	ask_as_root("Put", "{`key`:'r',`value`:'2'}");
 	ask_as_root("Put", "{`key`:'b'}");
 	EXPECT(strstr(client_read(c), "\"watch_id\":\"1\",\"events\""));
-	/* of the watches that are left, progress is told */
+	/* the remaining watches still get progress */
 	client_write(c, "{`progress_request`:{}}");
 	EXPECT_READ("{`watch_id`:`-1`}", c);
 	ask_as_root("UserDelete", "{`name`:`u`}");
@@ -253,7 +254,7 @@ TEST(access_that_a_watch_keeps)
 	teardown();
 }
 
-/* When users are switched on, those are not let in any more that were there before. */
+/* Enabling auth cancels the watches that were opened without a token. */
 TEST(access_of_a_watch_without_a_token)
 {
 	setup(NULL);
@@ -282,7 +283,7 @@ TEST(access_that_an_observer_loses)
 	EXPECT(strstr(client_read(c), "kv"));
 	ask_as_root("UserRevokeRole", "{`name`:`u`,`role`:`some`}");
 	ask_as_root("DeleteRange", "{`key`:'n',`range_end`:'o'}");
-	EXPECT_STR_EQ("", client_read(c)); /* it ends without a word, as etcd's */
+	EXPECT_STR_EQ("", client_read(c)); /* it ends without an error, as in etcd */
 	client_close(leader);
 	client_close(c);
 	teardown();
@@ -309,7 +310,7 @@ TEST(access_to_keep_a_lease_alive)
 
 /* --- leases -------------------------------------------------------------------------------- */
 
-/* Who may not read a key does not learn its name by the lease that holds it. */
+/* A lease does not reveal the names of keys that the user may not read. */
 TEST(access_to_the_keys_of_a_lease)
 {
 	setup(NULL);
@@ -328,7 +329,7 @@ TEST(access_to_the_keys_of_a_lease)
 	teardown();
 }
 
-/* In a txn, however deep, a put asks for as much as by itself. */
+/* A put in a txn, at any depth, needs the same permissions as a plain put. */
 TEST(access_of_puts_in_a_txn)
 {
 	static const char *const puts[] = {
@@ -357,7 +358,7 @@ TEST(access_of_puts_in_a_txn)
 	teardown();
 }
 
-/* Who may not write cannot stop all others from it by asking for too much. */
+/* A user without write permission can't raise the NOSPACE alarm, which would block all writers. */
 TEST(access_is_checked_before_the_quota)
 {
 	setup(NULL);

@@ -21,7 +21,7 @@ char *bearer_token(const char *field)
 		return NULL;
 	struct item all = item_trimmed(field, strlen(field));
 	size_t word = strcspn(all.at, blanks);
-	/* the word alone is no scheme, and no token that anybody has */
+	/* "Bearer" without a token is returned as the token, which is then refused */
 	if (word < all.len && is_scheme((struct item){all.at, word}))
 		all = item_trimmed(all.at + word, all.len - word);
 	return xmemdup(all.at, all.len);

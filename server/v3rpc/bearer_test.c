@@ -21,7 +21,7 @@ TEST(bearer_token)
 	expect_token(NULL, bearer_token(NULL));
 	expect_token("", bearer_token(""));
 	expect_token("", bearer_token("  "));
-	/* these are nobody's tokens, and are refused as such */
+	/* these are returned unchanged, and refused later */
 	expect_token("Bearer", bearer_token("Bearer "));
 	expect_token("BearerAb.1", bearer_token("BearerAb.1"));
 	expect_token("Basic cm9vdDpy", bearer_token("Basic cm9vdDpy"));

@@ -10,11 +10,11 @@
 #include "server/v3rpc/frontend_stream.h"
 
 enum {
-	/* Requests that have not come whole may take so much memory together. */
+	/* The memory limit for all incomplete requests together. */
 	BUFFERED_MAX = 256 << 20,
-	/* How long clients may take to read what was said last. */
+	/* How long clients get at shutdown to read their last answers. */
 	LINGER_MS = 200,
-	/* How often it is looked whether a token is known by now; and for how long. */
+	/* How often we check whether a pending token has been applied, and for how long. */
 	TOKEN_POLL_NS = 1000000,
 };
 #define TOKEN_WAIT_NS (5 * NET_SECOND_NS)
@@ -40,7 +40,8 @@ void frontend_call_begin(struct frontend_call *c)
 	c->call.done = call_done;
 }
 
-/* A client with a token of another member may be here before the token is: as etcd, we wait. */
+/* A token from another member may arrive before we have applied its entry. We wait, as etcd
+ * does. */
 static void poll_token(struct net_timer *later)
 {
 	struct frontend_call *c = container_of(later, struct frontend_call, later);
@@ -107,8 +108,8 @@ int64_t frontend_timeout_unit(char unit)
 
 /* --- beginning and end ------------------------------------------------------------------- */
 
-/* Requests are handed over together: the other threads are woken once, and one sync saves all of
- * them. */
+/* Group commit: the requests of one turn are handed over together, so the other threads wake once,
+ * and one fsync covers all of them. */
 static void hand_over(void *arg)
 {
 	struct rpc_frontend *f = arg;
@@ -116,7 +117,7 @@ static void hand_over(void *arg)
 	etcdserver_uncork(f->server);
 }
 
-/* Nanoseconds of what a flag says, or what is said otherwise. */
+/* Returns a flag's duration, or the default if the flag is not positive. */
 static uint64_t or_else(int64_t ns, uint64_t otherwise)
 {
 	return ns > 0 ? (uint64_t)ns : otherwise;
@@ -135,9 +136,9 @@ struct rpc_frontend *frontend_new(const struct config *c, const struct rpc_servi
 	f->leader_check.run = frontend_streams_check_leader;
 	arena_init(&f->arena);
 	http_server_init(&f->http, net_new(hand_over, f));
-	/* none allowed would be of no use: in Go it means as many as one likes */
+	/* 0 means unlimited, as in Go */
 	f->http.max_streams = c->max_concurrent_streams ? c->max_concurrent_streams : UINT32_MAX;
-	/* where nothing is said, grpc-go's defaults */
+	/* unset flags get grpc-go's defaults */
 	f->http.ping_min_ns = or_else(c->grpc_keepalive_min_time_ns, 5 * 60 * second);
 	f->http.ping_interval_ns =
 		pings ? (uint64_t)c->grpc_keepalive_interval_ns : 2 * 3600 * second;
@@ -201,7 +202,7 @@ void frontend_stop(struct rpc_frontend *f)
 	while (f->calls)
 		usleep(1000);
 	net_do(n, end_streams, f);
-	net_do(n, finish_all, f); /* behind what the streams had to say */
+	net_do(n, finish_all, f); /* after the streams' final messages */
 	for (int i = 0; i < LINGER_MS && f->http.conns.n; i++)
 		usleep(1000);
 	net_do(n, close_all, f);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* front: connects clients to the methods of service.h. It holds the code that gRPC (grpc.h) and the
- * JSON gateway (gateway/gateway.c) share. Everything runs in net's thread, unless noted
+/* frontend: connects clients to the methods of service.h. It holds the code that gRPC (grpc.h) and
+ * the JSON gateway (gateway/gateway.c) share. Everything runs in net's thread, unless noted
  * otherwise. */
 #ifndef SERVER_V3RPC_FRONTEND_H
 #define SERVER_V3RPC_FRONTEND_H
@@ -34,13 +34,13 @@ struct rpc_frontend {
 	pthread_t thread; /* net's */
 };
 
-/* frontend_is_here reports whether this is net's thread. No other thread may touch a front. */
+/* frontend_is_here reports whether this is net's thread. No other thread may touch a frontend. */
 static inline bool frontend_is_here(const struct rpc_frontend *f)
 {
 	return !f->started || pthread_equal(f->thread, pthread_self());
 }
 
-/* frontend_new makes a front without ports; main.c adds them.
+/* frontend_new makes a frontend without ports; main.c adds them.
  * Ownership: c and services must outlive it. */
 struct rpc_frontend *frontend_new(
 	const struct config *c, const struct rpc_service *const *services);

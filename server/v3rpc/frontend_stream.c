@@ -9,12 +9,13 @@
 #include "server/base/message_depth.h"
 
 enum {
-	/* More is not read from a client that has so many bytes yet to take. */
+	/* Backpressure: we stop reading from a client that has this many bytes of answers
+	 * unread. */
 	QUEUED_MAX = 1 << 20,
-	/* So much is made ready for the network at a time. */
+	/* About this many bytes are passed to the connection at a time. */
 	BATCH = 64 * 1024,
-	/* etcd's maxNoLeaderCnt: election timeouts without a leader that a stream outlives,
-	 * since to open it anew is dear. */
+	/* etcd's maxNoLeaderCnt: a stream survives this many election timeouts without a leader,
+	 * because reopening it is expensive. */
 	LEADERLESS_MAX = 3,
 };
 
@@ -24,9 +25,9 @@ struct frontend_answer {
 	size_t len;
 };
 
-/* --- what services call, in any thread -------------------------------------------------- */
+/* --- for services, in any thread -------------------------------------------------------- */
 
-/* Has net's thread look what there is to send, unless it will anyway. The lock is held. */
+/* Schedules sending in net's thread, unless it is already scheduled. The lock is held. */
 static void post(struct frontend_stream *s)
 {
 	if (s->posted || s->over)
@@ -85,7 +86,7 @@ static void stream_ref(struct rpc_stream *st)
 {
 	unsigned before = ((struct frontend_stream *)st)->refs++;
 
-	assert(before); /* who has none cannot take one */
+	assert(before); /* the caller must already hold a reference */
 }
 
 static void drop_answers(struct frontend_stream *s)
@@ -121,8 +122,8 @@ static const struct rpc_stream_front functions = {
 
 /* --- sending ------------------------------------------------------------------------------ */
 
-/* Takes about a batch of what waits. The client has taken all that was written before.
- * *finish: there is nothing behind it. */
+/* Dequeues about BATCH bytes of answers. The previous batch must have been sent. *finish: the
+ * stream ends after this batch. */
 static struct frontend_answer *take_batch(struct frontend_stream *s, bool *finish)
 {
 	struct frontend_answer *first, *last = NULL;
@@ -170,7 +171,7 @@ static void run(struct net_task *t)
 
 	pthread_mutex_lock(&s->lock);
 	s->posted = false;
-	/* while the client has not taken what was written, `drained` will look again */
+	/* if the previous batch is still being sent, frontend_stream_drained continues */
 	bool now = !s->over && !s->written;
 	pthread_mutex_unlock(&s->lock);
 	if (now)

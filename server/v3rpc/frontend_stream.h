@@ -14,7 +14,7 @@ struct frontend_stream_form {
 	void (*write)(struct frontend_stream *s, uint8_t *data, size_t len);
 	/* Ends the answers. */
 	void (*finish)(struct frontend_stream *s, enum rpc_code code, const char *text);
-	/* There is room for more of the client's messages. */
+	/* The stream accepts the client's messages again. */
 	void (*feed)(struct frontend_stream *s);
 };
 

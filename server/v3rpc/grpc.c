@@ -20,7 +20,7 @@ void grpc_respond(struct http_exchange *x)
 	http_respond(x, 200, &content_type, 1);
 }
 
-/* Bytes that HTTP/2 could not carry are written as %XX in gRPC. */
+/* Percent-encodes the text for grpc-message. */
 static char *encode_text(const char *text)
 {
 	char *out = xmalloc(3 * strlen(text) + 1), *to = out;
@@ -46,7 +46,7 @@ static void set_status(struct grpc_status *st, enum rpc_code code, const char *t
 	}
 }
 
-/* An answer without any message is one head. */
+/* Sends a Trailers-Only response: the status is in the only HEADERS frame. */
 static void respond_with(struct http_exchange *x, const struct grpc_status *st)
 {
 	struct http_field fields[3] = {content_type, st->fields[0], st->fields[1]};
@@ -59,8 +59,8 @@ void grpc_finish(struct http_exchange *x, const struct rpc_method *m, struct grp
 	enum rpc_code code, const char *text)
 {
 	set_status(st, code, text);
-	/* If all of an answer is one head, gRPC's retry policy and proxies make the call again
-	 * after UNAVAILABLE. Behind a head of its own the status is the last word. */
+	/* gRPC's retry policy and proxies retry a call after a Trailers-Only UNAVAILABLE. Sending
+	 * the headers first commits the call, so they don't retry it. */
 	if (code == RPC_CODE_UNAVAILABLE && !rpc_repeatable(m) && !x->responded)
 		grpc_respond(x);
 	if (!x->responded && !x->first) {
@@ -108,7 +108,7 @@ bool grpc_asked(const struct http_exchange *x)
 	       strchr("+;", type[16]);
 }
 
-/* How long the client is willing to wait: up to eight digits, and a unit. */
+/* Parses grpc-timeout: up to eight digits, and a unit. */
 static bool read_timeout(const char *text, uint64_t *ns)
 {
 	size_t digits = strspn(text, "0123456789");
@@ -122,8 +122,8 @@ static bool read_timeout(const char *text, uint64_t *ns)
 	return true;
 }
 
-/* Reads what the client says beside its request. Of a field that is there several times, the
- * first one counts. Returns: false: something makes no sense, and x has its answer. */
+/* Reads the call's metadata. If a token field is repeated, the first one counts.
+ * Returns: false after it has sent an error. */
 static bool read_fields(const struct rpc_frontend *f, struct http_exchange *x, struct grpc_asker *a)
 {
 	const char *name, *value, *token = NULL, *authorization = NULL;
@@ -157,14 +157,13 @@ static bool read_fields(const struct rpc_frontend *f, struct http_exchange *x, s
 		}
 	}
 	a->token = bearer_token(token ? token : authorization);
-	/* a gateway has a certificate of its own, which is not that of who asks */
+	/* a gateway's certificate identifies the gateway, not the user */
 	if (x->conn->tls && f->config->client_cert_auth && !gateway)
 		a->cert_user = tls_user(x->conn->tls);
 	return true;
 }
 
-/* Finds the method at /service/name. Returns: NULL if there is none: x has been told so, in
- * grpc-go's words. */
+/* Finds the method at /service/name. Returns: NULL after it has sent grpc-go's error. */
 static const struct rpc_method *find_method(const struct rpc_frontend *f, struct http_exchange *x)
 {
 	const char *path = x->target ? x->target : "", *name = *path == '/' ? path + 1 : path;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Calls with one answer. A call outlives its client: what the server has begun it ends. */
+/* Unary calls. A call that has started runs to its end, even if its client disconnects. */
 #include <assert.h>
 #include <stdlib.h>
 
@@ -7,7 +7,7 @@
 
 struct grpc_call {
 	struct frontend_call c;  /* first */
-	struct http_exchange *x; /* NULL: the client has all, or has gone */
+	struct http_exchange *x; /* NULL: the exchange has ended */
 	const struct rpc_method *method;
 	struct grpc_asker asker;
 	struct grpc_inflow in;
@@ -93,7 +93,7 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 	size_t request_len;
 
 	http_taken(x, len);
-	if (g->started || x->finished) /* there is one message */
+	if (g->started || x->finished) /* a unary call has only one message */
 		return;
 	if (!grpc_inflow_add(g->c.frontend, &g->in, data, len)) {
 		fail(g, RPC_TOO_MANY_REQUESTS);

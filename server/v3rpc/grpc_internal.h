@@ -59,8 +59,7 @@ struct grpc_fault {
 /* grpc_compression parses the field grpc-encoding. */
 bool grpc_compression(const char *encoding, int *compression);
 
-/* grpc_inflow_add takes in a piece of a request's body.
- * Returns: false if there is no room for more. */
+/* grpc_inflow_add buffers a piece of a request's body. Returns: false at the memory limit. */
 bool grpc_inflow_add(
 	struct rpc_frontend *f, struct grpc_inflow *in, const uint8_t *data, size_t len);
 

@@ -9,10 +9,10 @@
 
 enum {
 	FLAG_COMPRESSED = 1,
-	IDLE_BUFFER_MAX_BYTES = 4096, /* a buffer that may stay with a stream that rests */
+	IDLE_BUFFER_MAX_BYTES = 4096, /* an idle stream frees a larger buffer */
 };
 
-/* Of libisal's formats; what HTTP calls deflate is zlib's. */
+/* Maps an encoding to libisal's format. HTTP's "deflate" is the zlib format. */
 bool grpc_compression(const char *encoding, int *compression)
 {
 	static const struct {
@@ -29,7 +29,7 @@ bool grpc_compression(const char *encoding, int *compression)
 	return false;
 }
 
-/* Makes room by forgetting what has been read. */
+/* Drops the parsed bytes from the buffer, once they are half of it. */
 static void forget_read(struct rpc_frontend *f, struct grpc_inflow *in)
 {
 	if (in->at < in->raw.len / 2 || !in->at)
@@ -49,7 +49,7 @@ bool grpc_inflow_add(
 	struct rpc_frontend *f, struct grpc_inflow *in, const uint8_t *data, size_t len)
 {
 	forget_read(f, in);
-	/* what comes whole at once is gone again before anybody could count it */
+	/* the first piece is not counted: it is usually a whole message, and is consumed at once */
 	if (in->raw.len && !frontend_buffer(f, len))
 		return false;
 	in->counted += in->raw.len ? len : 0;
@@ -71,7 +71,7 @@ static int fail_size(struct grpc_fault *fault, size_t len, size_t max)
 	return -1;
 }
 
-/* The message inside a compressed one. One that grows past max is not unpacked to its end. */
+/* Decompresses a message. It stops after max + 1 bytes, which defeats a decompression bomb. */
 static int inflate(struct grpc_inflow *in, int compression, const uint8_t *data, size_t len,
 	size_t max, size_t *plain_len, struct grpc_fault *fault)
 {

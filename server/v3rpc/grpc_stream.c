@@ -8,9 +8,9 @@ struct grpc_stream {
 	struct frontend_stream s; /* first */
 	struct grpc_inflow in;
 	struct grpc_status status;
-	size_t untaken; /* bytes that have come; the client may not send as many again yet */
+	size_t untaken; /* bytes not yet passed to http_taken(), for flow control */
 	int compression;
-	bool ended; /* no more will come */
+	bool ended; /* the body has ended */
 };
 
 /* --- answers ------------------------------------------------------------------------------ */
@@ -27,17 +27,17 @@ static void write_end(struct frontend_stream *s, enum rpc_code code, const char 
 	grpc_finish(s->x, s->st.method, &((struct grpc_stream *)s)->status, code, text);
 }
 
-/* --- what the client says --------------------------------------------------------------------- */
+/* --- the client's messages -------------------------------------------------------------------- */
 
 static void end(struct grpc_stream *g)
 {
 	if (g->s.st.method->client_streams)
 		frontend_stream_half_close(&g->s);
-	else if (!g->s.half_closed) /* grpc-go's: the one message is missing */
+	else if (!g->s.half_closed) /* the only message is missing; grpc-go's error */
 		rpc_stream_finish(&g->s.st, RPC_CODE_UNKNOWN, "EOF");
 }
 
-/* Gives the service what has come, as long as it wants it. */
+/* Passes complete messages to the service, while it accepts more. */
 static void feed(struct frontend_stream *s)
 {
 	struct grpc_stream *g = (struct grpc_stream *)s;
@@ -53,7 +53,7 @@ static void feed(struct frontend_stream *s)
 		if (rc <= 0)
 			break;
 		frontend_stream_message(s, data, len);
-		/* where there is but one message, nobody waits for the client to say so */
+		/* a server stream has one request, so don't wait for END_STREAM */
 		if (!s->st.method->client_streams)
 			frontend_stream_half_close(s);
 	}

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Streams between a client of the C core and handlers made for the purpose, over
- * a pair of sockets. */
+/* Streams between a client of gRPC's C core and test handlers, over a socket pair. */
 #include <fcntl.h>
 #include <grpc/byte_buffer_reader.h>
 #include <grpc/grpc.h>
@@ -71,8 +70,7 @@ static void finish_ok(struct rpc_stream *st)
 static const struct rpc_stream_handler echo = {
 	count_open, echo_message, finish_ok, count_drained, count_ended, false};
 
-/* Sends `flood_n` messages, each its number, from a thread of its own, which heeds
- * what is queued. */
+/* Sends `flood_n` numbered messages from its own thread, and pauses while the queue is full. */
 enum { FLOOD_QUEUE = 64 * 1024, FLOOD_SIZE = 4096 };
 
 static int flood_n;
@@ -275,8 +273,7 @@ static uint8_t *get(struct client_call *c, size_t *len)
 	return message ? bytes_of(message, len) : NULL;
 }
 
-/* The end, with this status, behind messages that nobody wants; the call is given
- * back. */
+/* Skips the remaining messages, expects this status, and frees the call. */
 static void end(struct client_call c, int want, const char *text)
 {
 	grpc_metadata_array md;
@@ -343,8 +340,8 @@ TEST(stream_without_messages)
 	teardown();
 }
 
-/* Everything arrives, in order, and the status behind it; and what waits for a
- * client that does not read is what the handler allows. */
+/* All messages arrive in order, followed by the status. The queue for a slow client stays within
+ * the handler's limit. */
 TEST(stream_to_a_slow_reader)
 {
 	struct client_call call;
@@ -371,7 +368,7 @@ TEST(stream_to_a_slow_reader)
 	EXPECT(most_queued <= FLOOD_QUEUE + FLOOD_SIZE);
 }
 
-/* A client that asks and asks and never reads an answer is not read from any more. */
+/* Backpressure: the server stops reading from a client that sends but never reads. */
 TEST(stream_of_questions_only)
 {
 	enum { SIZE = 100 * 1000 };
@@ -387,7 +384,9 @@ TEST(stream_of_questions_only)
 		b = grpc_raw_byte_buffer_create(&slice, 1);
 		op.data.send_message.send_message = b;
 		EXPECT_EQ(GRPC_CALL_OK, grpc_call_start_batch(call.call, &op, 1, NULL, NULL));
-		do /* one that has to wait may wait for a processor, unless answers have piled up */
+		/* a stalled send means backpressure only if answers have piled up; it may just be a
+		 * busy CPU */
+		do
 			ev = grpc_completion_queue_next(cq,
 				gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
 					gpr_time_from_millis(500, GPR_TIMESPAN)),
@@ -406,7 +405,7 @@ TEST(stream_of_questions_only)
 	teardown();
 }
 
-/* Who holds a reference may go on with a stream that is gone, with the front even. */
+/* A reference keeps a stream usable after its end, and even after the frontend is freed. */
 TEST(stream_after_its_end)
 {
 	setup();
@@ -470,7 +469,7 @@ TEST(stream_without_a_leader)
 	teardown();
 }
 
-/* The server stops in the middle of it all. */
+/* The server stops while streams are sending. */
 TEST(stream_and_the_end_of_the_server)
 {
 	struct client_call calls[20];

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A transaction is a tree: a list of operations for each of its branches, and among the
- * operations transactions again. The ways up from two changes of one key meet either in
- * a list, then both may run, and it is changed twice; or in a transaction, then they are
- * in different branches of it, and exclude each other.
+/* Finds a key that a transaction may change twice. A transaction is a tree: each branch is a list
+ * of operations, which may be transactions again. Take two changes of one key, and their lowest
+ * common ancestor. If that is a list, both changes may run, so they conflict. If it is a
+ * transaction, they are in different branches, and exclude each other.
  *
- * So we go through the keys in order, and have each list and each transaction count the
- * changes below it that hold the present key. What a put meets on its way up, in a list
- * that counts more than the operation by which the way came there, is a second change. */
+ * We sweep over the keys in order. Each node counts the changes below it that cover the current
+ * key. A put conflicts if, on its path to the root, a list counts more changes than the child on
+ * that path. */
 #include "server/v3rpc/kv_check.h"
 
 #include <stdlib.h>
@@ -17,11 +17,10 @@
 
 enum { ROOT = 0 }; /* the outermost transaction */
 
-/* A list, whose parent is its transaction; or a transaction, whose parent is the list
- * that it stands in. */
+/* A list, whose parent is its transaction; or a transaction, whose parent is the enclosing list. */
 struct node {
 	unsigned parent;
-	unsigned held; /* changes below that hold the present key */
+	unsigned held; /* changes below this node that cover the current key */
 };
 
 struct span {
@@ -120,7 +119,7 @@ static void add_txn(struct changes *c, const Etcdserverpb__TxnRequest *txn, unsi
 	add_list(c, txn->failure, txn->n_failure, node);
 }
 
-/* --- going through the keys --------------------------------------------------------------- */
+/* --- the sweep ---------------------------------------------------------------------------- */
 
 static int span_compare(struct span a, struct span b)
 {
@@ -144,7 +143,7 @@ static int by_end(const void *a, const void *b)
 	return x.len && y.len ? span_compare(x, y) : (x.len == 0) - (y.len == 0);
 }
 
-/* A change begins to hold the present key, or ends to. */
+/* Updates the ancestors' counts when a change begins or ceases to cover the current key. */
 static void hold(struct changes *c, unsigned list, bool begins)
 {
 	for (unsigned i = list; i != ROOT; i = node_at(c, i)->parent)
@@ -165,7 +164,7 @@ static bool is_second(const struct changes *c, const struct point *put)
 	return true;
 }
 
-/* The points from .. end are those of one key. */
+/* The points [from, end) have the same key. */
 static bool has_second(struct changes *c, const struct point *from, const struct point *end)
 {
 	bool found = false;
@@ -193,7 +192,7 @@ static bool go_through(struct changes *c, const struct range *begins, const stru
 			hold(c, ends[ended].list, false);
 		for (next = p; next < end && span_compare(next->key, p->key) == 0; next++)
 			;
-		/* mostly, the key has but this one change */
+		/* usually this is the key's only change, so skip the check */
 		if ((next - p > 1 || begun > ended) && has_second(c, p, next))
 			return true;
 	}

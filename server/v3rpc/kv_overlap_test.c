@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Random transactions against a model that looks at each key of a small world by itself,
- * and transactions as large as can be. */
+/* Compares random transactions with a model that checks each key of a small key space separately.
+ * Also tests the largest possible transactions. */
 #include "server/v3rpc/kv_check.h"
 
 #include <stdlib.h>
@@ -52,7 +52,7 @@ static Etcdserverpb__RequestOp *del(ProtobufCBinaryData key, ProtobufCBinaryData
 	return op;
 }
 
-/* A transaction with room for so many operations in each branch. */
+/* A transaction with capacity for `cap` operations in each branch. */
 static Etcdserverpb__RequestOp *txn(size_t cap)
 {
 	Etcdserverpb__RequestOp *op = op_of(ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_TXN);
@@ -94,7 +94,7 @@ static Etcdserverpb__RequestOp *draw(unsigned *seed, int depth)
 		return put(any_key(seed));
 	if (what < 4)
 		return del(any_key(seed), (ProtobufCBinaryData){0});
-	if (what < 6) /* also such as end before they begin */
+	if (what < 6) /* including ranges whose end is before their start */
 		return del(any_key(seed), rand_r(seed) % 3 ? any_key(seed) : bytes("", 1));
 	op = txn(2);
 	draw_list(seed, depth - 1, op->request_txn->success, &op->request_txn->n_success);
@@ -102,7 +102,7 @@ static Etcdserverpb__RequestOp *draw(unsigned *seed, int depth)
 	return op;
 }
 
-/* What operations may do to one key. */
+/* The possible effects of operations on one key. */
 struct effect {
 	bool put, deleted, twice;
 };

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Calls whose clients wait no longer, for each method that there is. */
+/* Calls whose deadline expires, for every method. */
 #include <unistd.h>
 
 #include "server/test/testclient.h"
 #include "server/test/testdisk.h"
 
-/* What clients may ask for twice. All other methods change something, or may. */
+/* The methods that clients may retry. All others can change state. */
 static const char *const reads[] = {"Range", "MemberList", "Status", "Hash", "HashKV",
 	"LeaseTimeToLive", "LeaseLeases", "AuthStatus", "UserGet", "UserList", "RoleGet",
 	"RoleList", "Check", "Leader"};
@@ -86,7 +86,7 @@ static void add(struct strbuf *t, const char *name, const char *request)
 	strbuf_printf(t, "%s: %s\n", name, ask(name, request));
 }
 
-/* All that the changes could change. */
+/* Dumps all state that the changes could affect. */
 static char *state(void)
 {
 	struct strbuf t = {0};
@@ -115,7 +115,7 @@ static void begin_all(struct test_call *calls, uint8_t **requests, uint64_t time
 	}
 }
 
-/* What has not begun when its client's time is over is not begun. */
+/* A call that has not started by its deadline never starts. */
 TEST(late_changes_are_not_made)
 {
 	static struct test_call calls[CHANGES];
@@ -130,7 +130,7 @@ TEST(late_changes_are_not_made)
 	ASK("{`ID`:`7`,`TTL`:`1000`}", "LeaseGrant", "{`ID`:`7`,`TTL`:`1000`}");
 	char *before = state();
 	stop();
-	/* nobody leads before the threads run */
+	/* there is no leader until the threads run */
 	EXPECT(!etcdserver_open(&config, &server));
 	begin_all(calls, requests, 1000000);
 	usleep(2000);
@@ -166,8 +166,9 @@ TEST(late_txn_that_only_reads)
 	teardown();
 }
 
-/* The server's own time is over, but not the client's, which goes by the code: without a leader
- * nothing has come of the call, so it may make it again; with one, the call may be in the log. */
+/* The server's timeout expires before the client's, and the client retries by the status code.
+ * Without a leader the call has had no effect, so a retry is safe. With a leader, the call may be
+ * in the log. */
 TEST(late_by_the_servers_clock)
 {
 	struct test_call put, patient;

@@ -66,7 +66,7 @@ RPC_READ(lease_forward_read_renewal)
 	case LESSOR_NOT_PRIMARY:
 		return RPC_NOT_LEADER;
 	case LESSOR_EXPIRED:
-		return RPC_TIMEOUT; /* who asks again finds it gone */
+		return RPC_TIMEOUT; /* a retry finds the lease revoked */
 	default:
 		return RPC_LEASE_NOT_FOUND;
 	}
@@ -96,7 +96,7 @@ static void end(struct ttl_request *q, enum rpc_error error)
 
 static void read_here(struct ttl_request *q);
 
-/* Returns: the leader's answer, in arena; NULL if it makes no sense. */
+/* Returns: the leader's answer, in arena; NULL if it is malformed. */
 static Etcdserverpb__LeaseTimeToLiveResponse *read_answer(
 	const struct strbuf *answer, struct arena *arena)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Maintenance.Downgrade: says that the cluster shall be one of the minor version before, so
- * that such members may join it. Its leader then has the log say that version. */
+/* Maintenance.Downgrade: lowers the cluster's target to the previous minor version, so that members
+ * of that version may join. The leader then proposes that cluster version. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -10,7 +10,7 @@
 #include "server/etcdserver/apply/member_apply.h"
 #include "server/v3rpc/maintenance_internal.h"
 
-/* Makes "3.5.0" of "3.5" or "3.5.21". */
+/* Normalizes "3.5" or "3.5.21" to "3.5.0". */
 static bool read_version(const char *s, char version[16])
 {
 	char major[5], minor[5];
@@ -52,7 +52,7 @@ static enum rpc_error propose(struct etcdserver *s, struct rpc_call *call, void 
 		set.ver = target;
 	set.enabled = target != NULL;
 	if (!cluster_version_at_least(s, CLUSTER_VERSION_DOWNGRADES))
-		return RPC_BAD_DOWNGRADE_VERSION; /* nor could it read that in the log */
+		return RPC_BAD_DOWNGRADE_VERSION; /* some member could not apply the entry */
 	rpc_call_rewrite(call, &set.base);
 	etcdserver_propose(s, call, RAFT_REQUEST_DOWNGRADE_INFO_SET);
 	return RPC_OK;

@@ -34,8 +34,8 @@ static void reply_alarms(struct etcdserver *s, struct rpc_call *call, struct are
 	rpc_call_reply(call, &resp.base);
 }
 
-/* A real etcd ends when its log has an action, or raises an alarm, that it does not know. An alarm
- * of an unknown kind that is raised already can still be cleared. */
+/* A real etcd exits if it applies an unknown action, or raises an unknown alarm. An unknown alarm
+ * that is already raised can still be cleared. */
 static enum rpc_error check_alarm(const Etcdserverpb__AlarmRequest *r)
 {
 	bool raises = r->action == ETCDSERVERPB__ALARM_REQUEST__ALARM_ACTION__ACTIVATE;
@@ -61,10 +61,11 @@ static RPC_HANDLER(maintenance_alarm)
 		return err;
 	if (r->action == ETCDSERVERPB__ALARM_REQUEST__ALARM_ACTION__ACTIVATE &&
 		r->alarm == ETCDSERVERPB__ALARM_TYPE__NONE) {
-		/* etcd 3.4 keeps an alarm of no kind, 3.5 does not: the log has none */
+		/* etcd 3.4 would store an alarm of type NONE, and 3.5 would not: keep it out of the
+		 * log */
 		reply_alarms(s, call, arena, NULL, 0);
 	} else if (asks && etcdserver_disk_full(s)) {
-		/* The log may have no room, and yet you need the answer now. */
+		/* A full disk can't append to the log, so answer from local state. */
 		struct alarm *list;
 		size_t n = etcdserver_alarms(s, &list), kept = 0;
 		for (size_t i = 0; i < n; i++)

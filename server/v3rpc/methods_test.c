@@ -18,11 +18,11 @@ TEST(methods_ask_what_a_user_may)
 	ASK("{}", "Put", "{`key`:'b',`value`:'1'}");
 	ASK(DENIED, "Put", "{`key`:'r',`value`:'1'}");
 	ASK(DENIED, "Range", "{`key`:'w'}");
-	/* what was there before is read, too */
+	/* prevKv needs read permission */
 	ASK(DENIED, "Put", "{`key`:'w',`value`:'2',`prevKv`:true}");
 	ASK(DENIED, "DeleteRange", "{`key`:'w',`prevKv`:true}");
 	ASK("{`deleted`:`1`}", "DeleteRange", "{`key`:'w'}");
-	/* and so is what a comparison looks at */
+	/* and so does a comparison */
 	ASK(DENIED, "Txn", "{`compare`:[{`key`:'w',`target`:`VERSION`,`version`:`0`}]}");
 	ASK(DENIED, "Txn", "{`success`:[{`requestPut`:{`key`:'r',`value`:'1'}}]}");
 	ASK(DENIED, "Txn",
@@ -70,8 +70,6 @@ TEST(methods_only_for_root)
 	teardown();
 }
 
-/* A token is good for the table of users that it was given out with; a simple one goes
- * with today's. */
 TEST(methods_role_of_root)
 {
 	setup(NULL);
@@ -81,6 +79,8 @@ TEST(methods_role_of_root)
 	teardown();
 }
 
+/* A JWT is valid only at the auth revision at which it was issued. A simple token follows the
+ * current revision. */
 TEST(methods_with_tokens_after_a_restart)
 {
 	setup(NULL);
@@ -94,8 +94,7 @@ TEST(methods_with_tokens_after_a_restart)
 	teardown();
 }
 
-/* Whoever wants to show an old token is asked for a new one, also by a txn that does
- * nothing. */
+/* An outdated token is refused, even by an empty txn. */
 TEST(methods_with_an_old_token)
 {
 	char *dir_of_key = testdir_make(), *key = xasprintf("%s/key", dir_of_key),
@@ -126,7 +125,7 @@ TEST(methods_with_an_old_token)
 #define THEN_TXN(op) "{`request_txn`:" THEN(op) "}"
 #define ELSE_TXN(op) "{`request_txn`:{`failure`:[" op "]}}"
 
-/* Without room one may still delete, and the alarm says whose database it is. */
+/* Deletes still work without space, and the alarm names the member. */
 TEST(methods_without_space)
 {
 	setup(NULL);
@@ -144,7 +143,7 @@ TEST(methods_without_space)
 	teardown();
 }
 
-/* While the alarm stands, nothing is added, however deep it hides; the rest goes on. */
+/* While the alarm is raised, puts are refused at any depth of a txn. Other requests work. */
 TEST(methods_with_the_alarm_up)
 {
 	static const struct {
@@ -290,7 +289,7 @@ static void wait_until_published(void)
 		usleep(1000);
 }
 
-/* Releases of etcd take these while applying, or end there, and so must not meet them. */
+/* etcd's releases apply these differently, or exit on them, so they must not reach the log. */
 TEST(methods_refused_before_the_log)
 {
 	static const struct {
@@ -331,7 +330,7 @@ TEST(methods_with_a_learner)
 	unsigned long long id;
 
 	setup(NULL);
-	wait_until_published(); /* members are added to those that have started */
+	wait_until_published(); /* MemberAdd needs all members to have started */
 	const char *answer =
 		ask("MemberAdd", "{`peerURLs`:[`http://127.0.0.1:1`],`isLearner`:true}");
 	EXPECT_EQ(1, sscanf(answer, "{\"member\":{\"ID\":\"%llu\"", &id));
@@ -349,7 +348,7 @@ TEST(methods_with_a_learner)
 	teardown();
 }
 
-/* --- what is told of the database ------------------------------------------------------ */
+/* --- hashes and metrics ---------------------------------------------------------------- */
 
 TEST(methods_hash_of_each_revision)
 {

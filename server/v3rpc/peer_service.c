@@ -12,23 +12,23 @@
 #include "server/v3rpc/lease_forward.h"
 #include "server/v3rpc/maintenance_internal.h"
 
-/* etcd's applyTimeout: who asks tries again. */
+/* etcd's applyTimeout. After it, the other member retries. */
 #define ANSWER_NS NET_SECOND_NS
 enum { REQUEST_MAX = 1 << 16 };
 
 struct peer_request {
 	struct frontend_call call; /* first */
-	struct http_exchange *x;   /* NULL: who asked has gone */
-	char cluster[17];          /* the id of ours, as etcd writes it */
+	struct http_exchange *x;   /* NULL: the other member has disconnected */
+	char cluster[17];          /* our cluster id, in hexadecimal */
 	struct strbuf body;
 	enum request_kind { RENEW, TIME, PROMOTE, HASH, DOWNGRADE } what;
-	uint64_t id; /* to be promoted */
-	char *token; /* of who wants that; NULL: not said */
+	uint64_t id; /* the member to promote */
+	char *token; /* of the client that requests the promotion, or NULL */
 	Leasepb__LeaseInternal *inner;
 	bool begun;
 };
 
-/* Ownership: data is malloc'd, and goes. */
+/* Ownership: takes over data, which is malloc'd. */
 static void respond(struct peer_request *a, int status, const char *type, void *data, size_t len)
 {
 	const struct http_field fields[] = {
@@ -99,8 +99,8 @@ static void respond_hash(struct peer_request *a)
 	etcdserverpb__hash_kvresponse__free_unpacked(r, NULL);
 }
 
-/* The asker is a member of an older version that wants to join. If it hears of a downgrade it wants
- * the cluster to speak the newer version still, otherwise its own (etcd's allowedVersionRange). */
+/* A member of an older version asks this before it joins. After "true", it requires that the
+ * cluster still has the newer version; after "false", its own (etcd's allowedVersionRange). */
 static void respond_downgrade(struct peer_request *a)
 {
 	struct membership *m = etcdserver_membership(a->call.frontend->server);
@@ -112,7 +112,7 @@ static void respond_downgrade(struct peer_request *a)
 	respond(a, 200, "text/plain", xstrdup(text), strlen(text));
 }
 
-/* The statuses and their words are etcd's, which others know again. */
+/* The statuses and texts are etcd's, because other members match on them. */
 static void respond_error(struct peer_request *a, enum rpc_error error)
 {
 	static const struct {
@@ -209,8 +209,7 @@ static void ask_hash(struct peer_request *a)
 		rpc_call_fail(&a->call.call, err);
 }
 
-/* Anybody who reaches this port may ask, so the same rights are needed as at the port for
- * clients. */
+/* Anybody may connect to the peer port, so require the same permission as on the client port. */
 static void promote_if_allowed(struct frontend_call *call)
 {
 	struct peer_request *a = (struct peer_request *)call;
@@ -272,7 +271,7 @@ static void on_closed(struct http_exchange *x)
 		free_request(a);
 }
 
-/* A member that does not name its cluster is let in, as in etcd. */
+/* As in etcd, a request without a cluster id is accepted. */
 static bool same_cluster(const struct peer_request *a)
 {
 	const char *cluster = http_field(a->x, "x-etcd-cluster-id");
@@ -280,7 +279,7 @@ static bool same_cluster(const struct peer_request *a)
 	return !cluster || strcmp(cluster, a->cluster) == 0;
 }
 
-/* Reads which member is to be promoted; refuses what is no decimal number. */
+/* Parses the id of the member to promote. Refuses the request unless it is a decimal number. */
 static void read_id(struct peer_request *a, const char *text)
 {
 	char *end;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* KV.RangeStream: a range in pieces, each of which the apply thread reads when the client has
- * taken most of those before. So a long list takes little memory, and nobody waits for it. */
+/* KV.RangeStream: sends a range in pages. The apply thread reads the next page only when little
+ * output is queued. So a long range takes little memory, and does not block other requests. */
 #include <pthread.h>
 #include <stdlib.h>
 
@@ -11,7 +11,7 @@
 #include "server/v3rpc/range_end.h"
 #include "server/v3rpc/service.h"
 
-/* How much may wait for the network. */
+/* Backpressure: no page is read while more bytes than this are queued. */
 enum { QUEUED_MAX = 4 << 20 };
 
 struct range_stream {
@@ -19,8 +19,8 @@ struct range_stream {
 	struct rpc_stream *st;
 	uint8_t *request;
 	size_t request_len;
-	struct kv_apply_pages pages; /* the apply thread's, while busy */
-	pthread_mutex_t lock;        /* of these: */
+	struct kv_apply_pages pages; /* owned by the apply thread while busy */
+	pthread_mutex_t lock;        /* protects the fields below */
 	bool busy;                   /* a page is being read */
 	bool finished, ended;
 };
@@ -100,7 +100,7 @@ static void on_open(struct rpc_stream *st)
 	st->state = rs;
 }
 
-/* As etcd, which sends the keys in their order, and all. */
+/* As in etcd, a stream supports neither revision filters nor any order but ascending keys. */
 static enum rpc_error check(const Etcdserverpb__RangeRequest *r)
 {
 	enum rpc_error err = r ? kv_check_range(r) : RPC_MALFORMED_MESSAGE;

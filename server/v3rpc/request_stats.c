@@ -10,7 +10,7 @@
 /* A slow call. Only calls of KV have their messages unpacked. */
 struct slow_call {
 	const struct rpc_call *call;
-	ProtobufCMessage *request, *response; /* NULL: malformed; none */
+	ProtobufCMessage *request, *response; /* NULL: a malformed request; no response */
 };
 
 static ProtobufCMessage *unpack(
@@ -29,7 +29,7 @@ struct stats {
 	int64_t asked, asked_bytes, answered, answered_bytes;
 };
 
-/* The operations that were carried out; of a txn that failed, none. */
+/* Counts the operations of the branch that ran. A txn that returned an error counts none. */
 static void reckon_txn(const struct slow_call *t, struct stats *st)
 {
 	const Etcdserverpb__TxnRequest *r = (const void *)t->request;

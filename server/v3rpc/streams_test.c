@@ -54,7 +54,7 @@ TEST(watch_of_what_is_compacted)
 	teardown();
 }
 
-/* Who may read one key may not watch what follows it. */
+/* Permission for one key does not allow a watch on the range after it. */
 TEST(watch_asks_for_the_whole_range)
 {
 	setup(NULL);
@@ -69,7 +69,7 @@ TEST(watch_asks_for_the_whole_range)
 	teardown();
 }
 
-/* A response that is too large comes in parts, and all but the last say so. */
+/* A large response is fragmented, and all parts but the last have `fragment` set. */
 TEST(watch_in_fragments)
 {
 	enum { VALUE = 700000, VALUES = 6, PARTS = 3 };
@@ -90,7 +90,7 @@ TEST(watch_in_fragments)
 	free(request);
 }
 
-/* How far a watch is, it is told again and again, though nothing happens. */
+/* Progress notifications repeat while there are no events. */
 TEST(watch_progress_goes_on)
 {
 	int told = 0;
@@ -100,7 +100,7 @@ TEST(watch_progress_goes_on)
 	client_write(c, "{`create_request`:{`key`:'a',`progress_notify`:true}}");
 	EXPECT_READ("{`created`:true}", c);
 	EXPECT_READ("{}", c);
-	/* those that come later are told at the same moments */
+	/* watches that are created later share the same timer */
 	for (int id = 1; id <= 2; id++) {
 		char *progress = xasprintf("{\"watch_id\":\"%d\"}", id);
 		const char *response;
@@ -115,7 +115,7 @@ TEST(watch_progress_goes_on)
 	teardown();
 }
 
-/* Who asks for progress hears of it behind the events that come before. */
+/* The answer to a progress request follows all earlier events. */
 TEST(watch_progress_comes_behind_events)
 {
 	setup(NULL);
@@ -125,7 +125,7 @@ TEST(watch_progress_comes_behind_events)
 	client_write(c, "{`create_request`:{`key`:'a',`start_revision`:`2`}}");
 	EXPECT_READ("{`created`:true}", c);
 	client_write(c, "{`progress_request`:{}}");
-	/* until all of that has been done that can be */
+	/* wait until the hub has processed all that it can */
 	for (int i = 0; i < 3; i++) {
 		client_write(other, "{`create_request`:{`key`:'b'}}");
 		client_read(other);
@@ -156,8 +156,8 @@ TEST(lock_that_nobody_waits_for_any_more)
 	teardown();
 }
 
-/* The client goes while its key is on the way into the log: nobody has the lock, then. One that a
- * session has already stays, whatever becomes of the session's next call. */
+/* The client disconnects while its key is being proposed, so the lock must be released. A lock that
+ * the session already holds is kept, even if the session's next call fails. */
 TEST(lock_won_when_its_client_has_gone)
 {
 	static const char *const services[][2] = {

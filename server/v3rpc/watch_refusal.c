@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Watches that the client may no longer have, since users or their roles have changed.
- * Before it is told of events, the client's permission is asked for once more. */
+/* Cancels watches whose clients have lost their permission, after users or roles have changed. The
+ * permission is checked again before events are sent. */
 #include "server/v3rpc/watch_stream_internal.h"
 
-/* In words of the library that etcd's server answers with here. */
+/* The cancel reason, formatted as grpc-go formats a status. */
 const char *watch_refusal_text(enum rpc_error permission)
 {
 	switch (permission) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the disk has of the WAL when syncs fail, the server is killed, and the power goes. */
+/* The durability of the WAL under failed syncs, kills and power loss. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -43,7 +43,7 @@ static void teardown(struct wal *w)
 	free(first);
 }
 
-/* Saves an entry that is larger than a page: the next one does not write it anew. */
+/* Saves an entry larger than a page, so that the next save does not rewrite all of its pages. */
 static enum wal_error save(struct wal *w, bool sync)
 {
 	static const char data[5000] = "x";
@@ -65,7 +65,7 @@ static struct wal *open_with(raft_index entries)
 	return w;
 }
 
-/* What is saved once the disk works again was written anew. */
+/* After a failed sync, the next save rewrites the data, which the kernel has marked as clean. */
 TEST(wal_after_a_failed_sync)
 {
 	struct wal *w = setup();
@@ -83,7 +83,7 @@ TEST(wal_after_a_failed_sync)
 	teardown(open_with(4));
 }
 
-/* Saves in a process that is killed then: with a sync that fails, or with none. */
+/* Saves in a child process that then exits, with a failed sync or without a sync. */
 static void save_and_die(bool sync)
 {
 	pid_t child = fork();
@@ -102,8 +102,8 @@ static void save_and_die(bool sync)
 	saved += 2;
 }
 
-/* A restart reads what the system has in its memory; that may not be on the disk, nor ever
- * come there. */
+/* A restart reads from the page cache. That data may not be on disk, and after a failed sync the
+ * kernel never writes it. */
 TEST(wal_restart_after_a_failed_sync)
 {
 	struct wal *w = setup();
@@ -112,7 +112,7 @@ TEST(wal_restart_after_a_failed_sync)
 		EXPECT_WAL_OK(wal_close(w, &fault));
 		save_and_die(sync);
 		w = open_with(saved);
-		testdisk_lose_power(); /* what was read may have been acted on */
+		testdisk_lose_power(); /* the server may have acted on the entries that it read */
 		EXPECT_WAL_OK(wal_close(w, &fault));
 		w = open_with(saved);
 		EXPECT_WAL_OK(save(w, true));
@@ -123,7 +123,7 @@ TEST(wal_restart_after_a_failed_sync)
 	teardown(w);
 }
 
-/* A segment whose name is not on the disk is none: nothing in it counts as saved. */
+/* If the directory sync for a new segment fails, no entry in that segment counts as saved. */
 TEST(wal_cut_without_a_name)
 {
 	struct wal *w = setup();
@@ -139,8 +139,7 @@ TEST(wal_cut_without_a_name)
 	teardown(open_with(2));
 }
 
-/* A full disk hinders no start, though a torn write cannot be copied, nor room be set
- * aside. */
+/* The WAL opens on a full disk, although it can neither copy a torn write nor preallocate. */
 TEST(wal_open_on_a_full_disk)
 {
 	struct wal_contents c;

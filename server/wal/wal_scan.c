@@ -11,7 +11,7 @@ struct reader {
 	struct wal_scan *s;
 };
 
-/* The entries behind `applied` must be there one by one; those before may begin anywhere. */
+/* The entries after `applied` must be contiguous. Earlier entries may begin at any index. */
 static enum wal_error take_entry(
 	struct reader *r, const struct wal_record *rec, struct wal_fault *fault)
 {

@@ -63,7 +63,7 @@ TEST(wal_scan)
 	remove_wal();
 }
 
-/* A write that was cut short ends the log, and stays there. */
+/* A torn write ends the log, and the scan does not repair it. */
 TEST(wal_scan_of_a_torn_end)
 {
 	struct wal_scan s;
