@@ -1,0 +1,34 @@
+# Runs .ci/run, which must pass before a change lands.
+name: ci
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+permissions:
+  contents: read
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: true
+jobs:
+  ci:
+    runs-on: ubuntu-24.04
+    container:
+      image: debian:12
+      # --init reaps the servers that tests kill.
+      options: --init
+    timeout-minutes: 40
+    steps:
+      # Without git, checkout unpacks an archive, and the tests of the handout have no repository.
+      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      # The folder belongs to the runner's user, and the container runs as root.
+      - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-output
+          path: build/test/
