@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Checks that README.md and Documentation/*.md speak of what there is: every link
+"""Checks that the manual and the other PAGES speak of what there is: every link
 leads somewhere, and every path, function, message and make target between
 backquotes exists in the tree. The sources send their readers on as well: the pages that
 programs name, and the files that comments in C name, are there. The last line is "N passed,
@@ -18,6 +18,8 @@ from transcript import Tally, runs_twice  # beside this file
 
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 SOURCES = ("raft", "server", "client", "lab", "Documentation", ".ci")
+PAGES = """README*.md CONTRIBUTING.md Documentation/*.md server/*/README.md lab/*/README*.md lab/pages/site/README.md
+    lab/courses/blanks/README*.md lab/courses/functions/tinykv.md""".split()
 
 # Between backquotes, but made up, or there only when something was built or run.
 NOT_HERE = re.compile(
@@ -180,7 +182,7 @@ def main():
     identifiers, make = words(files), targets(files)
     tally = Tally()
     os.chdir(TOP)
-    for path in sys.argv[1:] or sorted(glob.glob("README*.md") + glob.glob("Documentation/*.md")):
+    for path in sys.argv[1:] or sorted(path for pattern in PAGES for path in glob.glob(pattern)):
         page = Page(path, files, identifiers, make)
         page.run()
         if not page.checked:

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Follows teaching.md in a copy of the tree. It adds the step of the worked example, file by file and command by
-command, and compares the output with the page, where "..." matches anything. It makes the archive for Gradescope and
-grades with it. It also checks that teaching.zh.md has the same blocks.
+"""Follows the teachers' pages in a copy of the tree. It adds the step of the worked example in
+lab/courses/blanks/README.md, file by file and command by command, and compares the output with the page, where "..."
+matches anything. It makes the archive for Gradescope as teaching.md says, and grades with it. It also checks that the
+Chinese pages have the same blocks.
 
 With GATE=1 in the environment, commands that build and grade are left out. The test then checks only that the example's
 files fit the tree, and that the course is complete with them."""
@@ -23,6 +24,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path.insert(0, ROOT)
 
 from lab.handout import tracked  # noqa: E402 (the path comes first) pylint: disable=wrong-import-position
+TEACHING, COURSE = "Documentation/teaching", "lab/courses/blanks/README"
 EXAMPLE = {"en": "## A worked example", "zh": "## 完整的例子"}
 SECONDS = 3600  # for one command; make check-lab takes the longest
 GATE = os.environ.get("GATE") == "1"
@@ -51,9 +53,8 @@ class Block:
         return found
 
 
-def read_page(lang):
-    name = "teaching.md" if lang == "en" else f"teaching.{lang}.md"
-    with open(os.path.join(ROOT, "Documentation", name), encoding="utf-8") as page:
+def read_page(name, lang):
+    with open(os.path.join(ROOT, f"{name}.md" if lang == "en" else f"{name}.{lang}.md"), encoding="utf-8") as page:
         return page.read()
 
 
@@ -123,38 +124,38 @@ class Tree:
             file.write(text)
 
 
-def check_languages(tally):
+def check_languages(tally, name):
     """The example is the same in both languages, or only one of them would be tested."""
-    en, zh = (blocks(read_page(lang), lang) for lang in ("en", "zh"))
-    tally.check(len(en) == len(zh), f"teaching.md has {len(en)} blocks, teaching.zh.md has {len(zh)}")
+    en, zh = (blocks(read_page(name, lang), lang) for lang in ("en", "zh"))
+    tally.check(0 < len(en) == len(zh), f"{name}.md has {len(en)} blocks, {name}.zh.md has {len(zh)}")
     for a, b in zip(en, zh):
         tally.check((a.name, a.kind, a.text, a.example) == (b.name, b.kind, b.text, b.example),
-                    f"the blocks at teaching.md:{a.line} and teaching.zh.md:{b.line} differ")
+                    f"the blocks at {name}.md:{a.line} and {name}.zh.md:{b.line} differ")
 
 
-def run_block(tree, block, tally):
+def run_block(tree, name, block, tally):
     for command, expected in block.commands():
         if GATE and not QUICK.match(command):
             continue
         print(f"$ {command}", flush=True)
         _, seen = tree.run(command)
-        if not tally.check(matches(expected, seen), f"teaching.md:{block.line}: $ {command}",
-                           "teaching.md says:", *expected, "what it printed:", *seen):
+        if not tally.check(matches(expected, seen), f"{name}.md:{block.line}: $ {command}",
+                           "the page says:", *expected, "what it printed:", *seen):
             return False
     return True
 
 
 def check_example(tree, tally):
-    for block in blocks(read_page("en"), "en"):
+    for block in blocks(read_page(COURSE, "en"), "en"):
         if not block.example:
             continue
         if block.name:
             try:
                 tree.write(block)
             except (OSError, ValueError) as error:
-                tally.check(False, f"teaching.md:{block.line}: {block.name}: {error}")
+                tally.check(False, f"{COURSE}.md:{block.line}: {block.name}: {error}")
                 return
-        elif block.kind == "console" and not run_block(tree, block, tally):
+        elif block.kind == "console" and not run_block(tree, COURSE, block, tally):
             return
     if GATE:
         status, seen = tree.run(IS_WHOLE)
@@ -180,10 +181,10 @@ def unpack(archive, folder):
 def check_gradescope(tree, scratch, tally):
     """The archive is made as told, unpacked as Gradescope does, and given a submission."""
     there = os.path.join(scratch, "autograder")
-    for block in blocks(read_page("en"), "en"):
+    for block in blocks(read_page(TEACHING, "en"), "en"):
         if block.name in ("setup.sh", "run_autograder"):
             tree.write(block)
-        elif block.kind == "console" and not block.example and not run_block(tree, block, tally):
+        elif block.kind == "console" and not run_block(tree, TEACHING, block, tally):
             return
     os.makedirs(os.path.join(there, "submission"))
     os.makedirs(os.path.join(there, "results"))
@@ -214,7 +215,8 @@ def main():
         print("nothing here is compiled with sanitizers\n0 passed, 0 failed")
         return 0
     tally = Tally("python3 Documentation/teaching_test.py")
-    check_languages(tally)
+    check_languages(tally, TEACHING)
+    check_languages(tally, COURSE)
     with tempfile.TemporaryDirectory(prefix="raftlab-teaching.") as scratch:
         tree = Tree(os.path.join(scratch, "raftlab"))
         if not GATE:

@@ -2,8 +2,8 @@
 /*
  * The tests of this course, under their names in TinyKV. Both sets derive from etcd's tests, and
  * most of those are already in raft/test/. Such a test is run from there as a test of the lab
- * (labkit.h): first with the reference, then with the student's functions. Documentation/courses.md
- * lists the differences from TinyKV.
+ * (labkit.h): first with the reference, then with the student's functions. tinykv.md lists the
+ * differences from TinyKV.
  */
 #include "lab/labkit/labkit.h"
 #include "raft/test/raft_testing.h"
