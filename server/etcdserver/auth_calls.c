@@ -16,12 +16,12 @@
 #include "server/base/log.h"
 #include "server/base/util.h"
 
-/* --- who calls --------------------------------------------------------------------- */
+/* --- identity and permissions ---------------------------------------------------------------- */
 
 enum rpc_error auth_calls_identify(
 	struct etcdserver *s, const char *token, const char *cert_user, struct auth_identity *who)
 {
-	/* nearly always: what follows costs more than a comparison */
+	/* Fast path: most calls carry no credentials. */
 	if (!token && !cert_user) {
 		who->info = (struct auth_info){0};
 		return RPC_OK;
@@ -61,7 +61,7 @@ enum rpc_error auth_calls_request(struct etcdserver *s, const struct rpc_call *c
 {
 	Etcdserverpb__RequestHeader header = ETCDSERVERPB__REQUEST_HEADER__INIT;
 	Etcdserverpb__InternalRaftRequest with_header = *r;
-	/* the leases are the apply thread's */
+	/* No lessor: only the apply thread may read the leases. */
 	struct applier a = {.server = s, .auth = etcdserver_auth(s)};
 	struct auth_identity who;
 
@@ -77,12 +77,12 @@ enum rpc_error auth_calls_request(struct etcdserver *s, const struct rpc_call *c
 	return auth_apply_check(&a, &with_header);
 }
 
-/* --- the queue of the workers -------------------------------------------------------- */
+/* --- the worker queue ------------------------------------------------------------------------ */
 
-/* A call on its way through the workers. While it is in their hands it waits in `hashing`, too,
- * and is answered from there when its client waits no longer: whoever takes it out of it has it.
- * The server's own time limit is for what raft does, as in etcd: a password takes as long as the
- * processor needs for it, and for those before it. */
+/* A call that needs a password hashed or compared. While the job is queued or runs, the call is in
+ * calls->hashing, so that the raft thread can expire it. The thread that removes the call from that
+ * table owns it. Only the client's deadline applies. As in etcd, the server's request timeout
+ * covers raft, not the time spent on bcrypt. */
 struct job {
 	struct work_pool_job work;
 	struct etcdserver *server;
@@ -90,9 +90,9 @@ struct job {
 	struct rpc_call *call; /* the client's; NULL: it is in calls->hashing, under id */
 	uint64_t id;
 	char *name, *password;
-	/* of a new user */
+	/* For a new password: RAFT_REQUEST_AUTH_USER_ADD or _CHANGE_PASSWORD. */
 	unsigned field;
-	/* of authenticate: the call that does the steps, one after the other */
+	/* For Authenticate: an internal call, used for the read and then for the proposal. */
 	struct rpc_call step;
 	uint64_t checked_revision;
 };
@@ -129,12 +129,12 @@ static void job_fail(struct job *j, enum rpc_error err)
 {
 	struct rpc_call *call = j->call;
 
-	assert(call); /* or somebody else answers it as well */
+	assert(call); /* otherwise it is in the table, and would be answered twice */
 	job_free(j);
 	rpc_call_fail(call, err);
 }
 
-/* Takes the call back from `hashing`. Returns: false if its time was up: j is no more. */
+/* Removes the call from `hashing`. Returns: false if the call has expired; then j is freed. */
 static bool job_take_call(struct job *j)
 {
 	assert(!j->call);
@@ -158,7 +158,7 @@ static void job_submit(struct job *j)
 		job_fail(j, etcdserver_stopping(s) ? RPC_STOPPED : RPC_TOO_MANY_REQUESTS);
 }
 
-/* Is there still somebody to do it for? */
+/* Reports whether the call still waits and the server still runs. If not, j is freed. */
 static bool job_alive(struct job *j)
 {
 	if (!etcdserver_stopping(j->server) && wait_has(&j->calls->hashing, j->id))
@@ -170,9 +170,8 @@ static bool job_alive(struct job *j)
 
 /* --- a token for a password ------------------------------------------------------------ */
 
-/* As etcd: wait until all is applied that was committed, compare the password, and
- * have the log give out the token; if users or roles have changed since the password
- * was looked at, compare it once more. */
+/* As in etcd: do a linearizable read, compare the password, and propose an entry that issues the
+ * token. If users or roles have changed since the comparison, start again. */
 
 static void on_token_issued(struct rpc_call *step)
 {
@@ -229,7 +228,7 @@ static void compare_password(struct work_pool_job *work)
 			LOG_STR("error", rpc_error_text(err)));
 	if (err == RPC_OK) {
 		free(j->step.rewritten);
-		/* by nobody: who asks for a token has none, or one that has ended */
+		/* No credentials: the client has no token yet, or only an expired one. */
 		j->step = (struct rpc_call){.until_ns = j->call->until_ns, .done = on_token_issued};
 		err = auth_calls_issue_token(j->server, &j->step, j->name, j->checked_revision);
 	}
@@ -276,9 +275,11 @@ bool auth_calls_token_pending(struct etcdserver *s, const char *token)
 
 /* --- a new password ---------------------------------------------------------------------- */
 
-enum { HASHED_PASSWORD_VERSION = 3005 }; /* versions of the cluster whose log has them */
+enum { HASHED_PASSWORD_VERSION = 3005 }; /* the first whose log holds hashes */
 
-/* Puts the hash where all members look for it; a lone one where it always was. */
+/* Rewrites the request for the log. A cluster older than 3.5 gets the plain password. Otherwise the
+ * hash goes into hashedPassword; a single member puts it into `password`, as our earlier releases
+ * did. */
 static void rewrite(struct job *j, char *hash)
 {
 	Etcdserverpb__AuthUserAddRequest add = ETCDSERVERPB__AUTH_USER_ADD_REQUEST__INIT;
@@ -339,7 +340,7 @@ void auth_calls_user_add(
 		hash_and_propose(s, call, RAFT_REQUEST_AUTH_USER_ADD, r->name, r->password);
 		return;
 	}
-	/* what is not needed does not go into the log */
+	/* Keep the unused password out of the log. */
 	without.password = (char *)(uintptr_t)"";
 	rpc_call_rewrite(call, &without.base);
 	etcdserver_propose(s, call, RAFT_REQUEST_AUTH_USER_ADD);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* auth_calls: the checks that services make on a caller before anything goes into the log, and the
  * calls that hash or compare a password. Hashing takes about 60 ms, so worker threads do it
- * (work_pool.h), never the apply thread or the thread of a front. */
+ * (work_pool.h), never the apply thread or the thread of a frontend. */
 #ifndef SERVER_ETCDSERVER_AUTH_CALLS_H
 #define SERVER_ETCDSERVER_AUTH_CALLS_H
 
@@ -21,7 +21,7 @@ struct auth_calls {
 
 struct auth_calls *etcdserver_auth_calls(struct etcdserver *s);
 
-/* auth_calls_identify identifies the caller (auth_identify). cert_user comes from the front with
+/* auth_calls_identify identifies the caller (auth_identify). cert_user comes from the frontend with
  * --client-cert-auth, or from a stream that knows its user. Any thread. */
 enum rpc_error auth_calls_identify(
 	struct etcdserver *s, const char *token, const char *cert_user, struct auth_identity *who);
@@ -51,9 +51,9 @@ enum rpc_error auth_calls_request(struct etcdserver *s, const struct rpc_call *c
 	const Etcdserverpb__InternalRaftRequest *r);
 
 /* A simple token ends with the index of the entry that created it or, since etcd 3.5, with the
- * index before that. auth_calls_token_offset returns the difference. auth_calls_token_pending reports
- * whether this member may soon apply the token's entry: its index is ahead of the applied index by
- * at most ETCDSERVER_MAX_APPLY_GAP. Any thread. */
+ * index before that. auth_calls_token_offset returns the difference. auth_calls_token_pending
+ * reports whether this member may soon apply the token's entry: its index is ahead of the applied
+ * index by at most ETCDSERVER_MAX_APPLY_GAP. Any thread. */
 unsigned auth_calls_token_offset(struct etcdserver *s);
 bool auth_calls_token_pending(struct etcdserver *s, const char *token);
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Calls that wait until somebody has hashed their password. */
+/* Calls that wait for a password hash. */
 #include <semaphore.h>
 
 #include "server/test/testclient.h"
 
-/* Work that takes until it is told to end. */
+/* A job that blocks its worker until `end` is posted. */
 struct long_job {
 	struct work_pool_job job;
 	sem_t begun, end;
@@ -18,8 +18,8 @@ static void take_long(struct work_pool_job *job)
 	sem_wait(&j->end);
 }
 
-/* All workers have something to do for longer than the others have time: these are told so then,
- * and once, though their turn comes afterwards. */
+/* While all workers are blocked, queued calls time out at their deadline. They are answered only
+ * once, although their jobs run later. */
 TEST(auth_calls_are_answered_in_their_time)
 {
 	enum { CALLS = 20 };
@@ -37,7 +37,7 @@ TEST(auth_calls_are_answered_in_their_time)
 		EXPECT(work_pool_submit(&server->auth_calls.workers, &busy[i].job));
 		sem_wait(&busy[i].begun);
 	}
-	/* the server's own limit is not for the time that a password takes */
+	/* the server's request timeout does not apply to hashing */
 	uint64_t usual_ns = server->request_timeout_ns;
 	server->request_timeout_ns = 1000000;
 	begin(&patient, "UserAdd", other, other_len);

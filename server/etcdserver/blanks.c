@@ -7,12 +7,12 @@
 
 #include "server/base/util.h"
 
-/* The page /lab is put together when the program is built (lab_page_html.S), and has them in it:
+/* The build embeds the page /lab (lab_page_html.S), which lists the empty blanks:
  * id="blanks">{"student": true, "empty": ["Election Step1", ...]} */
 extern const char lab_page_html[], lab_page_html_end[];
 
 static pthread_once_t once = PTHREAD_ONCE_INIT;
-static struct strbuf hint; /* empty: none is */
+static struct strbuf hint; /* empty if all blanks are filled */
 static bool student;
 
 static void find(void)

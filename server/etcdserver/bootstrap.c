@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Opening a member: from nothing, or from what it left on disk.
+/* Opens a member: creates its data directory, or recovers from it.
  *
- * Three things are on disk: the WAL (member/wal), which is the truth; the
+ * Three things are on disk: the WAL (member/wal), the source of truth; the
  * database (member/snap/db), which holds the state up to its consistent index;
  * and in the WAL snapshot records {index, term}, each written after the database
  * was made durable up to that index. So after a crash:
@@ -9,7 +9,7 @@
  *   snapshot record <= consistent index of the database <= end of the WAL
  *
  * The WAL is read from the newest snapshot record that the database covers, and
- * raft's log begins behind what the database has: raft hands out what comes then. */
+ * raft delivers the entries after the consistent index to be applied again. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -39,7 +39,7 @@ static char error[3072];
 
 #define FAIL(...) (snprintf(error, sizeof error, __VA_ARGS__), error)
 
-/* The same with a reason that is to be freed. */
+/* Like FAIL, and frees `reason`. */
 #define FAIL_FOR(reason, ...) (FAIL(__VA_ARGS__), free(reason), error)
 
 /* --- the directory --------------------------------------------------------------- */
@@ -57,7 +57,8 @@ static char *lock_dir(struct etcdserver *s)
 	return NULL;
 }
 
-/* Also takes over an etcd's data directory. Files that are neither its nor ours are an error. */
+/* Creates and locks the directories, and converts a data directory of etcd. Unknown files are an
+ * error. */
 static const char *prepare_dirs(struct etcdserver *s, const struct data_paths *p)
 {
 	if (access(p->restoring, F_OK) == 0)
@@ -81,8 +82,8 @@ static const char *prepare_dirs(struct etcdserver *s, const struct data_paths *p
 
 /* --- the database ---------------------------------------------------------------- */
 
-/* The database has had one format so far. A release that changes it writes a
- * number there, and its own data and those before it can be told apart. */
+/* There is one database format so far, and it has no key "format". A release that changes the
+ * format must write this key, so that older releases refuse its data. */
 static bool has_our_format(struct backend *b, char **reason)
 {
 	static const char key[] = "format";
@@ -131,7 +132,8 @@ static const char *open_store(struct etcdserver *s, const struct data_paths *p)
 
 /* --- the log --------------------------------------------------------------------- */
 
-/* Advice for when the WAL is of no use. Others have all of it; a lone member has its database. */
+/* Returns advice for an unusable WAL. A member of a cluster can get the data from its peers. A
+ * single member has only its database. */
 static const char *recovery_hint(struct etcdserver *s)
 {
 	static char text[512];
@@ -148,13 +150,13 @@ static const char *recovery_hint(struct etcdserver *s)
 	return text;
 }
 
-/* Finds the first members of a new cluster. check: whether it has this member with the URLs that it
- * advertises. Returns: NULL, or what is wrong, to be freed. */
+/* Finds the initial members of a new cluster. With `check`, this member must be among them, with
+ * the URLs that it advertises. Returns: NULL, or an error message, which the caller frees. */
 static char *first_members(struct etcdserver *s, struct restore_cluster *c, bool check)
 {
 	const struct config_urls *own = &s->cfg->initial_advertise_peer_urls;
 	bool by_dns = *s->cfg->discovery_srv;
-	/* DNS is asked once: its next answer may be another one. */
+	/* Query DNS only once: a second answer may differ. */
 	char *reason = by_dns && !s->discovered ? discovery_lookup(s->cfg, &s->discovered) : NULL;
 	char *urls = check && !by_dns ? config_urls_join(own->texts, own->n, ",") : NULL;
 	struct offline_restore r = {.name = s->cfg->name,
@@ -169,7 +171,8 @@ static char *first_members(struct etcdserver *s, struct restore_cluster *c, bool
 	return reason;
 }
 
-/* Before its first election a cluster writes nothing: the database has what it begins with. */
+/* Records the current revision as the cluster's origin (log_fingerprint.h). A cluster writes no key
+ * before its first election, so until then the database has its initial revision. */
 static void save_origin(struct etcdserver *s)
 {
 	s->raft.log.fingerprint.origin = kvstore_rev(s->kv);
@@ -212,8 +215,8 @@ static raft_term applied_term(const struct etcdserver *s, const struct wal_conte
 					     : c->base.term;
 }
 
-/* Where raft's log begins. A lone member needs nothing of what the database has; others have the
- * members that are a little behind, who would need a snapshot if it began there. */
+/* Returns the index after which raft's log begins. A single member needs no applied entry. A member
+ * of a cluster keeps those after the snapshot record, so that a slow follower needs no snapshot. */
 static raft_index log_begin(struct etcdserver *s, struct wal_snapshot newest)
 {
 	bool single = s->cfg->force_new_cluster || membership_size(&s->members) <= 1;
@@ -235,7 +238,7 @@ static void begin_log(struct etcdserver *s, struct wal_contents *c)
 	}
 	raft_memory_storage_set_hard_state(s->raft.log.storage, c->hard_state);
 	raft_memory_storage_append(s->raft.log.storage, c->entries.v, c->entries.len);
-	if (s->apply.done > md.index) /* the members are those of then */
+	if (s->apply.done > md.index) /* the members are as of that index */
 		raft_memory_storage_create_snapshot(
 			s->raft.log.storage, s->apply.done, &md.conf_state, NULL, NULL);
 	raft_index committed = c->hard_state.commit - md.index;
@@ -244,7 +247,7 @@ static void begin_log(struct etcdserver *s, struct wal_contents *c)
 		committed < c->entries.len ? committed : c->entries.len);
 	s->applied = s->apply.done;
 	s->apply.last_term = applied_term(s, c);
-	if (s->apply.last_term == 1) /* of the entries that members make to begin with */
+	if (s->apply.last_term == 1) /* only the bootstrap entries have term 1 */
 		save_origin(s);
 }
 
@@ -265,8 +268,8 @@ static const char *read_wal(struct etcdserver *s, const struct data_paths *p)
 		log_warn("repaired the WAL", LOG_STR("repair", c.repair));
 	s->member_id = c.metadata.node_id;
 	s->members.cluster_id = c.metadata.cluster_id;
-	/* A commit index is written with the next entries only; but what is applied was
-	 * committed. */
+	/* The commit index reaches the WAL only with later entries, so it may lag. Applied entries
+	 * were committed. */
 	if (c.hard_state.commit < s->apply.done)
 		c.hard_state.commit = s->apply.done;
 	if (c.hard_state.commit > c.last_index || s->apply.done > c.base.index + c.entries.len) {
@@ -277,7 +280,7 @@ static const char *read_wal(struct etcdserver *s, const struct data_paths *p)
 			    "acknowledged; put the right WAL back, or %s",
 			committed, s->apply.done, p->wal, last, recovery_hint(s));
 	}
-	/* A leader's snapshot may be there without the term that came with it. */
+	/* A crash may have come after a leader's snapshot was saved, but before its term was. */
 	if (c.hard_state.term < applied_term(s, &c))
 		c.hard_state = (struct raft_hard_state){
 			.term = applied_term(s, &c), .commit = c.hard_state.commit};
@@ -313,9 +316,9 @@ static const char *read_wal(struct etcdserver *s, const struct data_paths *p)
 
 /* --- raft ------------------------------------------------------------------------ */
 
-/* The log of a new cluster begins with a ConfChange for each of its members. It
- * is also written if a crash came between the creation of the WAL and this. Who joins a cluster
- * gets its log from the others. */
+/* Creates the RawNode. The log of a new cluster begins with a ConfChange for each member. These
+ * entries are also written if a crash left the new WAL empty. A member that joins a cluster gets
+ * its log from the leader. */
 static const char *start_raft(struct etcdserver *s)
 {
 	struct raft_thread *t = &s->raft;
@@ -332,7 +335,7 @@ static const char *start_raft(struct etcdserver *s)
 		.async_storage_writes = true,
 		.max_size_per_msg = 1 << 20,
 		.max_inflight_msgs = 512,
-		.max_inflight_bytes = 64 << 20, /* what a member that hangs can make us keep */
+		.max_inflight_bytes = 64 << 20, /* bounds the memory for a stalled follower */
 		.check_quorum = true,
 		.pre_vote = s->cfg->pre_vote,
 		.logger = &t->logger,
@@ -345,7 +348,8 @@ static const char *start_raft(struct etcdserver *s)
 		return NULL;
 	CRASH_POINT(start_before_first_entry);
 	struct restore_cluster first;
-	/* It was right when the log was made, and names may lead elsewhere by now. */
+	/* Don't check the URLs again: they were valid when the WAL was created, and host names may
+	 * resolve differently now. */
 	char *reason = first_members(s, &first, false);
 	if (s->joins || first.self != s->member_id || first.id != s->members.cluster_id) {
 		free(reason);
@@ -364,7 +368,7 @@ static const char *start_raft(struct etcdserver *s)
 	return err == RAFT_OK ? NULL : FAIL("cannot start raft: %s", raft_strerror(err));
 }
 
-/* --- all of it -------------------------------------------------------------------- */
+/* --- opening --------------------------------------------------------------------------------- */
 
 static const char *open_all(struct etcdserver *s, const struct data_paths *p)
 {
@@ -382,7 +386,7 @@ static const char *open_all(struct etcdserver *s, const struct data_paths *p)
 	return err;
 }
 
-/* Tells each part of its neighbours. */
+/* Sets the pointers between the parts of the server. */
 static void connect_parts(struct etcdserver *s)
 {
 	s->raft.server = s->wal.server = s->peers.server = s;
@@ -399,8 +403,9 @@ static void connect_parts(struct etcdserver *s)
 	s->raft.apply = s->wal.apply = &s->apply.inbox;
 }
 
-/* etcd begins with the time of day. After the clock is set back, it can repeat the ids of an earlier
- * run, whose entries and answers may still be on their way. 47 bits leave room to count up. */
+/* etcd begins with the time of day. After the clock is set back, it can repeat the ids of an
+ * earlier run, whose entries and answers may still be on their way. 47 bits leave room to count
+ * up. */
 static uint64_t first_id_suffix(void)
 {
 	uint64_t bits;

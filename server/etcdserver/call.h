@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* call: one client request in progress, from either front (gRPC or HTTP).
+/* call: one client request in progress, from either frontend (gRPC or HTTP).
  *
- * A front embeds a struct rpc_call in its own state for the request, fills in the first part, and
- * passes it to rpc_method.handle. From then on the server owns the call, and moves it from queue to
- * queue without allocating or copying. At the end the server calls done(), exactly once, from any
- * thread. */
+ * A frontend embeds a zeroed struct rpc_call in its own state for the request, fills in the first
+ * part, and passes it to rpc_method.handle. From then on the server owns the call, and moves it
+ * from queue to queue without allocating or copying. At the end the server calls done(), exactly
+ * once, from any thread. */
 #ifndef SERVER_ETCDSERVER_CALL_H
 #define SERVER_ETCDSERVER_CALL_H
 
@@ -29,7 +29,7 @@ typedef enum rpc_error rpc_read(struct applier *a, const struct rpc_call *call,
 	struct arena *requests, struct applier_reply *reply);
 
 struct rpc_call {
-	/* Filled in by the front; valid until done(). */
+	/* Filled in by the frontend; valid until done(). */
 	const uint8_t *request; /* as encoded on the wire */
 	size_t request_len;
 	bool require_leader; /* fail at once if there is no leader */
@@ -44,17 +44,17 @@ struct rpc_call {
 
 	/* The answer, for done(). */
 	enum rpc_error error;
-	uint8_t *response; /* encoded and malloc'd; the front frees it; NULL on error */
+	uint8_t *response; /* encoded; the frontend frees it; NULL on error */
 	size_t response_len;
 
-	/* The new request, if the service has replaced the client's (rpc_call_rewrite). The front
-	 * frees it. */
+	/* The new request, if the service has replaced the client's (rpc_call_rewrite). The
+	 * frontend frees it. */
 	uint8_t *rewritten;
 
 	/* Private to the server. */
 	const struct rpc_method *method;        /* for the metrics */
 	uint64_t started_ns;                    /* for the metrics */
-	void (*counted)(struct rpc_call *call); /* the front's done(), saved here */
+	void (*counted)(struct rpc_call *call); /* the frontend's done(), saved here */
 	struct mail mail;
 	rpc_read *read;
 	/* If not RPC_OK, the call ends with this error when its entry is applied. */

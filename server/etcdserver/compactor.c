@@ -15,7 +15,7 @@
 
 enum { SAMPLES_PER_PERIOD = 10, RETRY_MIN_NS = 1000000 };
 
-/* Notes the revision of now; the first one is that of a period ago, later on. */
+/* Appends a sample of the revision. Once the window is full, revs[0] is one period old. */
 static void record_revision(struct compactor *c, int64_t revision)
 {
 	if (c->n == c->keep) {
@@ -105,7 +105,7 @@ void compactor_done(struct compactor *c, uint64_t now_ns, bool ok)
 	c->compacting_rev = 0;
 }
 
-/* --- at work -------------------------------------------------------------------------------- */
+/* --- automatic compaction -------------------------------------------------------------------- */
 
 void auto_compact_start(struct auto_compact *ac, struct etcdserver *s, struct kvstore *kv)
 {
@@ -119,7 +119,7 @@ void auto_compact_start(struct auto_compact *ac, struct etcdserver *s, struct kv
 	compactor_init(&ac->compactor, mode, cfg->auto_compaction, util_mono_ns(), kvstore_rev(kv));
 }
 
-/* The answer, in whichever thread gives it. */
+/* Runs in the thread that answers the call. */
 static void on_done(struct rpc_call *call)
 {
 	struct auto_compact *ac = container_of(call, struct auto_compact, call);

@@ -44,7 +44,7 @@ uint64_t compactor_due_ns(const struct compactor *c);
 int64_t compactor_tick(struct compactor *c, uint64_t now_ns, int64_t revision, bool leads);
 void compactor_done(struct compactor *c, uint64_t now_ns, bool ok);
 
-/* --- --auto-compaction-mode and -retention at work, in the apply thread ----------------------- */
+/* --- --auto-compaction-mode and -retention, in the apply thread ------------------------------ */
 
 struct etcdserver;
 struct kvstore;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The schedule, by a clock of the test's own. */
+/* The compactor's schedule, with a fake clock. */
 #include "server/etcdserver/compactor.h"
 
 #include "raft/test/runner.h"
@@ -13,7 +13,7 @@ static uint64_t now = 123456789;
 TEST(compactor_periodic_hourly)
 {
 	compactor_init(&c, COMPACTOR_PERIODIC, HOUR, now, 1);
-	/* ten notes in the first hour, at 6, 12, ... minutes */
+	/* ten samples in the first hour, at 6, 12, ... minutes */
 	for (int i = 1; i < 10; i++) {
 		EXPECT_EQ(now + 6 * MINUTE, compactor_due_ns(&c));
 		now += 6 * MINUTE;
@@ -29,7 +29,7 @@ TEST(compactor_periodic_hourly)
 		EXPECT_EQ(0, compactor_tick(&c, now, 11 + i, true));
 	}
 	now += 6 * MINUTE;
-	/* and later one note before that, as etcd does it */
+	/* later compactions use one sample earlier, as in etcd */
 	EXPECT_EQ(10, compactor_tick(&c, now, 21, true));
 	compactor_free(&c);
 }

@@ -27,9 +27,9 @@ static inline void deadlines_add(struct deadlines *d, uint64_t deadline_ns)
 uint64_t deadlines_next_ns(const struct raft_thread *t);
 void deadlines_expire(struct raft_thread *t, uint64_t now_ns);
 
-/* deadlines_answer_expired answers a call whose proposal has expired. `untouched` means that raft never
- * received the proposal. If there is also no leader, the answer is RPC_EXPIRED, as in etcd, and a
- * client that still waits can safely retry. After any other answer, the request may have been
+/* deadlines_answer_expired answers a call whose proposal has expired. `untouched` means that raft
+ * never received the proposal. If there is also no leader, the answer is RPC_EXPIRED, as in etcd,
+ * and a client that still waits can safely retry. After any other answer, the request may have been
  * applied, or may be applied later. */
 void deadlines_answer_expired(
 	struct raft_thread *t, struct rpc_call *call, uint64_t now_ns, bool untouched);

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a member has said stays true, whatever its disk does. */
+/* Acknowledged writes survive disk faults. */
 #include <sys/wait.h>
 
 #include "server/test/testclient.h"
 #include "server/test/testdisk.h"
 
-/* Runs fn in a process that ends like one that is killed. Returns: what fn does, below 256. */
+/* Runs fn in a child that exits without cleanup. Returns: fn's result, which must be below 256. */
 static int run_and_kill(int (*fn)(int round), int round)
 {
 	pid_t child = fork();
@@ -56,8 +56,8 @@ static int put_and_count(int round)
 	return count(round);
 }
 
-/* After a failed sync a restart finds in the system's memory what the disk has not got. What
- * it tells anybody, a power loss must not take back. */
+/* After a failed fsync, a restart reads data from the page cache that is not on the disk. A power
+ * loss must not undo anything that the restarted member has served. */
 TEST_TIMEOUT(disk_forgets_what_it_did_not_sync, 60)
 {
 	setup(NULL);
@@ -112,7 +112,7 @@ TEST_TIMEOUT(disk_more_than_the_address_space, 60)
 	teardown();
 }
 
-/* A signal may end any call; that stops neither a start nor a put. */
+/* EINTR from any system call stops neither a start nor a put. */
 TEST(disk_among_signals)
 {
 	testdisk_interrupt(true);

@@ -62,8 +62,8 @@ bool divergence_sends(struct divergence *d, const struct raft_message *m)
 static bool accepts_ack(
 	struct raft_thread *t, struct divergence_follower *f, const struct raft_message *m)
 {
-	/* The leader's log grows, so the same answer soon looks right. A different answer comes from
-	 * a follower that has restarted with other data. */
+	/* The leader's log grows, so the same answer soon looks right. A different answer comes
+	 * from a follower that has restarted with other data. */
 	if (m->reject || (m->index <= f->sent && (!f->refused || m->index < f->refused))) {
 		f->refused = 0;
 		return true;

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* divergence: detects a follower whose committed entries are not its leader's. Raft thread only.
  *
- * Raft assumes that this never happens. It does happen if a majority is set back to an older copy of
- * its data, and the third member returns. log_fingerprint.h refuses that member when it connects, but only
- * if the others have already written something else. Before that, raft's own messages show it:
+ * Raft assumes that this never happens. It does happen if a majority is set back to an older copy
+ * of its data, and the third member returns. log_fingerprint.h refuses that member when it
+ * connects, but only if the others have already written something else. Before that, raft's own
+ * messages show it:
  *
  *   - The follower acknowledges an entry that the leader has not sent to it in this term. The leader
  *     ignores the answer, and tells the follower with a marked heartbeat.

@@ -12,7 +12,7 @@
 struct raft_buf *entry_payload(unsigned field, const uint8_t *request, size_t len, uint64_t id,
 	const struct auth_info *who);
 
-/* entry_payload_v2 makes a bare etcdserverpb.Request, which writes to etcd's older store. */
+/* entry_payload_v2 builds a bare etcdserverpb.Request, which writes to etcd's v2 store. */
 struct raft_buf *entry_payload_v2(uint64_t id, const char *path, const char *val);
 
 #endif

@@ -39,17 +39,17 @@ void etcdserver_connect(struct etcdserver *s, struct http_server *connections)
 void etcdserver_disconnect(struct etcdserver *s)
 {
 	peers_close(&s->peers);
-	jobs_wait(&s->jobs); /* some talk to members, and see now that it is over */
+	jobs_wait(&s->jobs); /* their requests to peers have failed by now */
 }
 
-/* --- giving up the lead ------------------------------------------------------------ */
+/* --- leadership transfer at shutdown --------------------------------------------------------- */
 
 struct resignation {
 	struct peers *peers;
 	raft_id transferee;
 };
 
-/* In net's thread, which knows how long others have been there. */
+/* Runs in net's thread, which knows how long each peer has been connected. */
 static void choose_transferee(void *arg)
 {
 	struct resignation *r = arg;
@@ -80,7 +80,7 @@ void etcdserver_serve_peer(struct etcdserver *s, struct http_exchange *x)
 {
 	if (s->peers.t)
 		rafthttp_serve(s->peers.t, x);
-	else /* we are about to end */
+	else /* the server is stopping */
 		http_abort(x);
 }
 
@@ -101,21 +101,21 @@ void etcdserver_expelled(struct etcdserver *s)
 		LOG_STR("hint",
 			"first make sure that the cluster still has its data. If not, `etcdctl "
 			"snapshot save FILE --data-dir=DIR` saves this copy"));
-	sem_post(&s->recovered); /* there is nothing to wait for */
+	sem_post(&s->recovered); /* ends etcdserver_recover */
 	kill(getpid(), ETCDSERVER_EXPELLED);
 }
 
 void etcdserver_stop(struct etcdserver *s)
 {
 	if (atomic_exchange(&s->stopped, true))
-		return; /* the mail may still be on its way */
+		return; /* the wake-up messages may still be queued */
 	s->wake.kind = THREAD_MSG_WAKE;
 	s->wake_apply.kind = THREAD_MSG_WAKE;
 	mailbox_send(&s->raft.inbox, &s->wake);
 	mailbox_send(&s->apply.inbox, &s->wake_apply);
 }
 
-/* The last thing a thread does is what came before this. */
+/* Stops a thread after it has handled all earlier messages. */
 static void stop_thread(pthread_t thread, struct mailbox *inbox, struct mail *stop)
 {
 	stop->kind = THREAD_MSG_STOP;
@@ -123,8 +123,8 @@ static void stop_thread(pthread_t thread, struct mailbox *inbox, struct mail *st
 	pthread_join(thread, NULL);
 }
 
-/* Frees mails that were sent after the raft thread and the WAL thread had ended. A mark for the WAL
- * is not missed. */
+/* Frees the messages that arrived after the raft thread and the WAL thread had ended. Dropping a
+ * snapshot mark is safe: the next start only reads more of the WAL. */
 static void free_leftovers(struct etcdserver *s)
 {
 	struct msg_queue raft = {mailbox_take(&s->raft.inbox, 0), NULL},
@@ -193,21 +193,21 @@ bool etcdserver_close(struct etcdserver *s)
 {
 	struct barrier last;
 
-	work_pool_stop(&s->auth_calls.workers); /* it proposes */
+	work_pool_stop(&s->auth_calls.workers); /* the workers make proposals */
 	jobs_wait(&s->jobs);                    /* they need the apply thread */
 	stop_thread(s->raft.thread, &s->raft.inbox, &s->stop_raft);
-	/* the WAL thread may wait for the apply thread, to take up a leader's snapshot */
+	/* Drain the WAL thread first: it waits for the apply thread to install a snapshot. */
 	barrier_send(&s->wal.inbox, &last, THREAD_MSG_LAST);
-	/* the apply thread may still have a snapshot to be recorded */
+	/* The WAL thread stops last, because the apply thread may still send a snapshot mark. */
 	stop_thread(s->apply.thread, &s->apply.inbox, &s->stop_apply);
-	work_pool_stop(&s->readers); /* it had them read */
+	work_pool_stop(&s->readers); /* the apply thread gave them long reads */
 	stop_thread(s->wal.thread, &s->wal.inbox, &s->stop_wal);
 	return etcdserver_release(s);
 }
 
 /* --- calls ------------------------------------------------------------------------- */
 
-/* Of this thread: whether it is corked, and whom it has to wake then. */
+/* Whether this thread is corked, and which threads it must wake when it uncorks. */
 static _Thread_local bool corked, raft_waits, apply_waits;
 
 void etcdserver_cork(void)
@@ -245,7 +245,8 @@ uint64_t etcdserver_deadline_ns(struct etcdserver *s, uint64_t now_ns, uint64_t 
 	return until_ns && until_ns < latest_ns ? until_ns : latest_ns;
 }
 
-/* Starts the clock of a call, unless it can be answered right away. */
+/* Sets the call's deadline. Returns: false if the call has failed, because the server has stopped
+ * or the deadline has passed. */
 static bool admit(struct etcdserver *s, struct rpc_call *call)
 {
 	call->accepted_ns = util_mono_ns();
@@ -265,8 +266,8 @@ static void queue_proposal(struct etcdserver *s, struct proposal p)
 	etcdserver_send_to_raft(s, &copy->mail);
 }
 
-/* Hands data over, or refuses the call if it is more than `most` bytes, or than the WAL
- * takes. From then on the call may be answered at any moment. */
+/* Passes data to the raft thread, or fails the call if data exceeds max_bytes or the WAL's limit.
+ * Another thread may answer the call before this returns. */
 static void send_proposal(struct etcdserver *s, struct rpc_call *call, struct raft_buf *data,
 	size_t max_bytes, bool conf_change)
 {
@@ -373,7 +374,7 @@ void etcdserver_promote(struct etcdserver *s, struct rpc_call *call, uint64_t id
 	send_call_to_raft(s, call, id, THREAD_MSG_PROMOTE);
 }
 
-/* --- what is known ----------------------------------------------------------------- */
+/* --- status ---------------------------------------------------------------------------------- */
 
 #define GETTER(type, name, value)                                                                  \
 	type name(struct etcdserver *s)                                                            \

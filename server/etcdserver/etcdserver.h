@@ -23,8 +23,8 @@
  *   4. Only the apply thread changes the state that is built from the log (the store,
  *      leases, users, members, alarms), and calls read that state in the apply thread.
  *      The watch hub reads the store between writes (kvstore_read_lock). Jobs read a
- *      view of the database (jobs.h). State that the fronts may read at any time has
- *      its own lock, which is held briefly.
+ *      view of the database (jobs.h). State that the frontends may read at any time
+ *      has its own lock, which is held briefly.
  *   5. Each call is in one place at a time: in a mailbox, in one of the raft thread's
  *      lists, in the wait table, or with the applier. The thread that removes the call
  *      answers it. So it is answered once, and never later than its time limit allows. */
@@ -132,8 +132,8 @@ void etcdserver_propose_in_term(
 void etcdserver_propose_conf_change(
 	struct etcdserver *s, struct rpc_call *call, struct raft_conf_change *cc);
 
-/* etcdserver_send_to_raft sends a mail to the raft thread. If the calling thread is corked, the raft
- * thread is woken later. */
+/* etcdserver_send_to_raft sends a message to the raft thread. If the calling thread is corked, the
+ * raft thread is woken later. */
 void etcdserver_send_to_raft(struct etcdserver *s, struct mail *m);
 
 /* etcdserver_read answers the call with the result of read. A linearizable read first waits until
@@ -211,8 +211,9 @@ struct membership *etcdserver_membership(struct etcdserver *s);
 uint64_t etcdserver_active(void *s, uint64_t id);
 /* etcdserver_trace returns this member's trace of raft (trace.h); NULL without --lab-page. */
 const struct trace *etcdserver_trace(struct etcdserver *s);
-/* etcdserver_get_from_member starts a request for a page at another member's peer URL, like rafthttp_get. In
- * net's thread. Returns: NULL if there is no such member, or the server is stopping. */
+/* etcdserver_get_from_member starts a request for a page at another member's peer URL, like
+ * rafthttp_get. In net's thread. Returns: NULL if there is no such member, or the server is
+ * stopping. */
 struct http_request *etcdserver_get_from_member(struct etcdserver *s, uint64_t id, const char *path,
 	const char *token, const struct http_handler *handler, void *state);
 /* etcdserver_members fills in the members, in arena. */

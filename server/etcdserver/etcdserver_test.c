@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A member inside the test's own process: calls go in as a front gives them. */
+/* A member in the test's own process. The tests make calls as a frontend does. */
 #include "server/etcdserver/etcdserver.h"
 
 #include <errno.h>
@@ -95,14 +95,14 @@ TEST(etcdserver_put_and_restart)
 	teardown();
 }
 
-/* Waits until a mark that is under way has come to the WAL thread. */
+/* Waits until a pending snapshot mark has been sent to the WAL thread. */
 static void wait_for_mark(void)
 {
 	while (server->apply.marking_waits)
 		nanosleep(&(struct timespec){.tv_nsec = 1000000}, NULL);
 }
 
-/* Snapshot records bound what a restart reads; memory holds what is not applied. */
+/* Snapshot records bound the WAL that a restart reads. Memory holds only unapplied entries. */
 TEST(etcdserver_snapshot_records)
 {
 	struct wal_fault fault;
@@ -124,7 +124,7 @@ TEST(etcdserver_snapshot_records)
 	free(wal);
 	start();
 	EXPECT(server->apply.snapshot > 2000);
-	EXPECT(server->raft.log.compacted > 2900); /* what is applied is not kept in memory */
+	EXPECT(server->raft.log.compacted > 2900); /* applied entries leave the memory */
 	EXPECT_EQ(3000, count());
 	put_many(3000, 2000);
 	EXPECT_EQ(5000, count());
@@ -160,9 +160,8 @@ TEST(etcdserver_calls_wait_for_a_leader)
 	teardown();
 }
 
-/* Each call waits until its own deadline, whoever was there before; and what was late is not done
- * when it can be. (If one were forgotten behind the others, an assertion would stop the program.)
- */
+/* Each call expires at its own deadline, even behind calls with later ones. An expired call is
+ * never proposed; an assertion in proposals.c would catch that. */
 TEST(etcdserver_short_deadlines_behind_long_ones)
 {
 	struct test_call patient[2], hurried[2];
@@ -186,7 +185,7 @@ TEST(etcdserver_short_deadlines_behind_long_ones)
 	teardown();
 }
 
-/* What is under way when the server stops is answered, and what comes after. */
+/* Stopping answers the calls in progress, and all later calls. */
 TEST(etcdserver_stop_answers_all_calls)
 {
 	static struct test_call calls[200];
@@ -254,8 +253,8 @@ TEST(etcdserver_directory_is_locked)
 	teardown();
 }
 
-/* A request that fitted when it came, but does not when its turn has come, is done; the
- * client hears that it was too much, and those that follow are refused. */
+/* A request that exceeds the quota only when it is applied takes effect. Its client gets
+ * RPC_NO_SPACE, and later requests are refused. */
 TEST(etcdserver_quota_when_applied)
 {
 	struct test_call late, next;
@@ -318,8 +317,8 @@ TEST(etcdserver_bad_requests)
 	teardown();
 }
 
-/* What the WAL does not take is refused before: a put that the configuration allows, and
- * peer URLs that grow sixfold on their way into the log, as JSON. */
+/* Entries too large for the WAL are refused before they are proposed: a put that the flags allow,
+ * and peer URLs that grow sixfold as JSON. */
 TEST(etcdserver_too_large_for_the_wal)
 {
 	enum { VALUE = 11 << 20, URL = 15 << 17 };
@@ -348,8 +347,7 @@ TEST(etcdserver_too_large_for_the_wal)
 	free(big);
 }
 
-/* A database that cannot be written, beside a WAL that can: what it lacks waits in memory,
- * until that is enough. */
+/* If only the WAL can be written, the database's writes wait in memory, up to a limit. */
 TEST_TIMEOUT(etcdserver_database_full, 30)
 {
 	enum { VALUE = 3 << 19, MANY = 60 };
@@ -391,8 +389,8 @@ TEST_TIMEOUT(etcdserver_database_full, 30)
 	free(value);
 }
 
-/* No room is left for the database, while the WAL has some set aside: that is told at once,
- * not when the memory is full, too. Who has made room disarms the alarm, and goes on. */
+/* The disk is full, but the WAL has preallocated space. The error is reported at once, not when the
+ * memory limit is reached. After freeing space, the operator disarms the alarm. */
 TEST_TIMEOUT(etcdserver_no_space_for_the_database, 30)
 {
 	enum { VALUE = 1 << 17 };
@@ -421,7 +419,7 @@ TEST_TIMEOUT(etcdserver_no_space_for_the_database, 30)
 	EXPECT_EQ(1, etcdserver_alarms(server, &list));
 	EXPECT_EQ(ETCDSERVERPB__ALARM_TYPE__NOSPACE, list[0].kind);
 	free(list);
-	begin(&c, "DeleteRange", "\x0a\x02k0", 4); /* what adds nothing goes on */
+	begin(&c, "DeleteRange", "\x0a\x02k0", 4); /* requests that add no data still work */
 	EXPECT_EQ(RPC_OK, end(&c));
 	EXPECT_EQ(1, count());
 
@@ -443,8 +441,8 @@ TEST_TIMEOUT(etcdserver_no_space_for_the_database, 30)
 	free(value);
 }
 
-/* While the disk hangs, clients give up and try anew. What they gave up does not pile up
- * in memory, and is not written when the disk is back. */
+/* While the disk is stalled, clients time out and retry. Their expired requests neither pile up in
+ * memory, nor are written when the disk recovers. */
 TEST_TIMEOUT(etcdserver_hanging_disk, 30)
 {
 	enum { VALUE = 1 << 20, CALLS = 8, ROUNDS = 5, MOST = 16 + CALLS };
@@ -482,7 +480,7 @@ TEST_TIMEOUT(etcdserver_hanging_disk, 30)
 	free(value);
 }
 
-/* What is acknowledged has been written, not only handed to the WAL. */
+/* An acknowledged entry is on disk, not only in the WAL's buffer. */
 TEST(etcdserver_acknowledged_is_in_the_wal)
 {
 	static char bytes[1 << 16];
@@ -519,7 +517,7 @@ static void write_entry(unsigned field, const ProtobufCMessage *m)
 	EXPECT_EQ(RPC_OK, end(&c));
 }
 
-/* What members of etcd 3.5 and 3.6 write, and ours do not. */
+/* Entries that only etcd 3.5 and 3.6 write. */
 TEST(etcdserver_entries_of_newer_members)
 {
 	Etcdserverpb__AuthStatusRequest status = ETCDSERVERPB__AUTH_STATUS_REQUEST__INIT;

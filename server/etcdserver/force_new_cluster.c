@@ -21,7 +21,7 @@ static void add_id(struct ids *ids, uint64_t id)
 	ids->v[ids->n++] = id;
 }
 
-/* All that are members, or were made so by an entry that may not be applied yet. */
+/* Returns the other members, including those that an unapplied entry adds. */
 static struct ids other_members(
 	const struct membership *members, uint64_t self, const struct raft_entries *ents)
 {
@@ -40,7 +40,7 @@ static struct ids other_members(
 	return ids;
 }
 
-/* Whether this entry makes another member vote. */
+/* Reports whether this entry adds another voter. */
 static bool adds_voter(uint64_t self, const struct raft_entry *e)
 {
 	struct raft_conf_change cc;
@@ -50,9 +50,9 @@ static bool adds_voter(uint64_t self, const struct raft_entry *e)
 	       cc.type == RAFT_CONF_CHANGE_ADD_NODE && cc.node_id != self;
 }
 
-/* A commit index reaches the disk only with the entries after it. So as long as this
- * member voted alone, all that is in its log may have been acknowledged; with another
- * voter, only what is known to be committed. */
+/* The commit index reaches the WAL only with later entries. While this member was the only voter,
+ * any entry of its log may have been acknowledged, so all are kept. With other voters, only entries
+ * up to the saved commit index are kept. */
 static void drop_uncommitted(struct membership *members, uint64_t self, struct wal_contents *c)
 {
 	bool single = membership_voters(members) <= 1;

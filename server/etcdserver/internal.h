@@ -47,8 +47,8 @@ struct etcdserver {
 	struct work_pool readers; /* for long answers */
 	struct trace *trace;      /* for --lab-page */
 
-	/* etcd's idutil: two bytes of the member's id, then a counter that begins
-	 * with the time of the start in units of 1/256 ms. */
+	/* As in etcd's idutil: two bytes of the member's id, then a counter. Ours starts at a
+	 * random value. */
 	uint64_t id_prefix;
 	_Atomic uint64_t id_suffix;
 

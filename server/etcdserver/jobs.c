@@ -93,7 +93,8 @@ static void view_ready(struct backend_view *view)
 
 void etcdserver_view_pin(struct etcdserver *s, struct etcdserver_view *v)
 {
-	/* It says which entry it is of, also when the last ones have changed nothing. */
+	/* Save the consistent index, so that the view has it even if the last entries wrote
+	 * nothing. */
 	kvstore_lock(s->kv);
 	kvstore_save_index(s->kv);
 	kvstore_unlock(s->kv);

@@ -39,8 +39,8 @@ static void note_lost(struct raft_thread *t, raft_id leader, raft_term term)
 		leaderless_proposed(l, container_of(m, const struct proposal, mail)->id);
 }
 
-/* No proposal goes to a silent leader (leadership_accepts_proposals), so the list of lost calls stays
- * complete. */
+/* No proposal goes to a silent leader (leadership_accepts_proposals), so the list of lost calls
+ * stays complete. */
 static void check_leader(struct raft_thread *t, const struct raft_basic_status *st)
 {
 	struct leaderless *l = &t->leaderless;

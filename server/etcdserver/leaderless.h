@@ -28,8 +28,8 @@ void leaderless_back(struct raft_thread *t, raft_id id);
 /* Call leaderless_observe before m is passed to raft. */
 void leaderless_observe(struct raft_thread *t, const struct raft_message *m);
 
-/* leaderless_check notices a silent or deposed leader, and asks for votes if that is due. Call it at
- * t->leaderless.election.next, and after every event, before proposals_advance. */
+/* leaderless_check notices a silent or deposed leader, and asks for votes if that is due. Call it
+ * at t->leaderless.election.next, and after every event, before proposals_advance. */
 void leaderless_check(struct raft_thread *t, uint64_t now_ns);
 
 /* Call leaderless_refused when this member refuses its vote to another member. */

@@ -10,16 +10,16 @@
 #include "server/etcdserver/raft_thread.h"
 
 enum {
-	/* etcd's readyPercent: so much of the leader's log a voter has to have */
+	/* etcd's readyPercent: a learner needs this share of the log to be promoted */
 	READY_PERCENT = 90,
 	HELD_MAX = 4096,
 	/* a leader sends a heartbeat each tick; one may be late */
 	SILENT_TICKS = 3,
 };
 
-/* --- handing over --------------------------------------------------------------------------- */
+/* --- leadership transfer --------------------------------------------------------------------- */
 
-/* Asked of raft: what the server has published may be older. */
+/* Asks the RawNode, because etcdserver_leads lags until the next Ready. */
 static bool leads(const struct raft_thread *t)
 {
 	return raft_rawnode_basic_status(t->node).soft_state.raft_state == RAFT_STATE_LEADER;
@@ -75,7 +75,7 @@ static bool is_in_progress(const struct raft_thread *t, const struct rpc_call *c
 
 static void end_transfer(struct raft_thread *t, struct rpc_call *call)
 {
-	/* without a header, as etcd's */
+	/* etcd's response has no header either. */
 	static const Etcdserverpb__MoveLeaderResponse done =
 		ETCDSERVERPB__MOVE_LEADER_RESPONSE__INIT;
 
@@ -128,7 +128,7 @@ void leadership_stop(struct leadership *l)
 
 /* --- learners ------------------------------------------------------------------------------- */
 
-/* Whether raft knows that a member lacks too much of the log. */
+/* Reports whether the member's match index is below READY_PERCENT of the leader's. */
 static bool is_behind(const struct raft_thread *t, raft_id id)
 {
 	raft_index all = 0, has = UINT64_MAX / 100;
@@ -170,7 +170,7 @@ static void refuse(struct rpc_call *call, enum rpc_error error)
 	rpc_call_fail(call, error);
 }
 
-/* In net's thread, which knows who is connected. */
+/* Runs in net's thread, which knows which peers are connected. */
 static void promote_if_safe(struct net_task *task)
 {
 	struct promotion *next = mail_of(task, struct promotion, task), p = *next;
@@ -198,7 +198,7 @@ void leadership_promote(struct raft_thread *t, struct rpc_call *call)
 		refuse(call, RPC_LEARNER_NOT_READY);
 		return;
 	}
-	if (t->peers->silent || !t->peers->t) { /* there are no others, or no more */
+	if (t->peers->silent || !t->peers->t) { /* the transport is not open */
 		propose_voter(t->server, call);
 		return;
 	}

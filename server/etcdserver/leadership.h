@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* leading: transfers leadership, and decides whether a learner can be promoted. Raft thread
+/* leadership: transfers leadership, and decides whether a learner can be promoted. Raft thread
  * only. */
 #ifndef SERVER_ETCDSERVER_LEADERSHIP_H
 #define SERVER_ETCDSERVER_LEADERSHIP_H
@@ -26,21 +26,22 @@ void leadership_advance(struct raft_thread *t);
 /* Call leadership_observe before m is passed to raft. */
 void leadership_observe(struct leadership *l, const struct raft_message *m);
 
-/* leadership_is_silent reports whether this member follows a leader whose heartbeats are missing. */
+/* leadership_is_silent reports whether this member follows a leader whose heartbeats are
+ * missing. */
 bool leadership_is_silent(const struct raft_thread *t, const struct raft_basic_status *st);
 
-/* leadership_accepts_proposals reports whether a proposal can be made now. Raft must know a leader that
- * is still a member and is not transferring leadership, or the proposal would be dropped. The
+/* leadership_accepts_proposals reports whether a proposal can be made now. Raft must know a leader
+ * that is still a member and is not transferring leadership, or the proposal would be dropped. The
  * leader must also not be silent. A paused leader would carry out the proposal when it resumes,
  * however late that is for the client. */
 bool leadership_accepts_proposals(const struct raft_thread *t);
 
-/* leadership_hold keeps another member's proposal until there is a leader again. Otherwise raft would
- * drop it, and that member would wait in vain. Returns: false if the caller still owns m. */
+/* leadership_hold keeps another member's proposal until there is a leader again. Otherwise raft
+ * would drop it, and that member would wait in vain. Returns: false if the caller still owns m. */
 bool leadership_hold(struct leadership *l, struct raft_message *m);
 
-/* leadership_promote proposes that the learner call->id becomes a voter, if it has nearly all of the
- * log. */
+/* leadership_promote proposes that the learner call->id becomes a voter, if it has nearly all of
+ * the log. */
 void leadership_promote(struct raft_thread *t, struct rpc_call *call);
 
 /* leadership_stop frees the held proposals. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* log_fingerprint: checks whether the logs of two members can belong together.
+/* log_fingerprint: detects that the logs of two members have diverged.
  *
  * Members that were reset to an older state write new entries in place of the entries that they
  * have lost. If the terms are the same by chance, raft mistakes the new entries for the old ones,
@@ -44,15 +44,17 @@ void log_fingerprint_compact(struct log_fingerprint *p, raft_index at);
 /* log_fingerprint_last returns the index of the last entry that was added. Raft thread. */
 raft_index log_fingerprint_last(const struct log_fingerprint *p);
 
-/* log_fingerprint_differs reports whether e is known to differ from the committed entry at its index. Raft
- * thread. */
+/* log_fingerprint_differs reports whether e is known to differ from the committed entry at its
+ * index. Raft thread. */
 bool log_fingerprint_differs(const struct log_fingerprint *p, const struct raft_entry *e);
 
-/* log_fingerprint_encode returns a text for other members: "ORIGIN INDEX:SUM INDEX:SUM ...", in hexadecimal.
- * Most sums are of recent entries. Any thread. Ownership: the caller frees the text. */
+/* log_fingerprint_encode returns a text for other members: "ORIGIN INDEX:SUM INDEX:SUM ...", in
+ * hexadecimal. Most sums are of recent entries. Any thread. Ownership: the caller frees the
+ * text. */
 char *log_fingerprint_encode(struct log_fingerprint *p);
 
-/* log_fingerprint_matches reports whether the member that sent `theirs` can have the same log. Any thread. */
+/* log_fingerprint_matches reports whether the member that sent `theirs` can have the same log. Any
+ * thread. */
 bool log_fingerprint_matches(struct log_fingerprint *p, const char *theirs);
 
 #endif

@@ -7,17 +7,17 @@
 #include "server/config/config.h"
 #include "server/membership/membership.h"
 
-/* A member that has just got a snapshot goes on from the log behind it; etcd's
- * releaseDelayAfterSnapshot. */
+/* etcd's releaseDelayAfterSnapshot: a follower that has just received a snapshot needs the entries
+ * after it. */
 #define RELEASE_DELAY_NS (30 * SECOND_NS)
 
 enum {
-	/* The log in memory is cut when this much of it is applied. */
+	/* The log in memory is compacted after this many applied entries, or bytes. */
 	COMPACT_ENTRIES = 1024,
 	COMPACT_BYTES = 8 << 20,
-	/* --snapshot-catchup-entries may be large ones; the tail has no more bytes than this. */
+	/* Limits the bytes of the --snapshot-catchup-entries that are kept. */
 	CATCH_UP_BYTES = 128 << 20,
-	/* The log that stays for a snapshot on its way is not to fill the memory. */
+	/* Limits the bytes that are kept for a snapshot transfer. */
 	KEEP_LOG_BYTES = 512 << 20,
 };
 
@@ -36,8 +36,8 @@ void log_tail_begin(struct log_tail *t, raft_index at)
 	log_fingerprint_reset(&t->fingerprint, at);
 }
 
-/* A member that needs what is compacted gets a snapshot. raft asks the storage for one, and is told
- * where it is; what is in it is read when it is sent. */
+/* A follower that needs compacted entries gets a snapshot. The storage holds only the snapshot's
+ * metadata; snapshot_send reads the data from the database. */
 static void create_snapshot(struct log_tail *t, raft_index index)
 {
 	struct raft_conf_state cs;
@@ -48,7 +48,7 @@ static void create_snapshot(struct log_tail *t, raft_index index)
 	raft_memory_storage_create_snapshot(t->storage, index, &cs, NULL, NULL);
 }
 
-/* Returns: the entry behind which the tail begins that is kept of what is applied up to last. */
+/* Returns the index to compact at, so that the catch-up entries up to `last` remain. */
 static raft_index before_tail(struct log_tail *t, raft_index last)
 {
 	struct raft_storage *log = raft_memory_storage_base(t->storage);
@@ -70,7 +70,7 @@ static raft_index before_tail(struct log_tail *t, raft_index last)
 	return from;
 }
 
-/* Makes the log in memory begin behind `last`. */
+/* Drops the entries up to `last` from memory. */
 static void compact_log(struct log_tail *t, raft_index last)
 {
 	create_snapshot(t, last);
@@ -80,13 +80,12 @@ static void compact_log(struct log_tail *t, raft_index last)
 	}
 }
 
-/* Memory holds only what is not applied yet: a lone member has nobody who would
- * ask for older entries, and a restart reads them from the WAL. Where there are
- * others, a tail is kept for those that are behind. */
+/* A single member keeps only unapplied entries in memory, since a restart reads the WAL. A member
+ * of a cluster also keeps some applied entries for slow followers. */
 void log_tail_applied(struct log_tail *t, const struct raft_entries *applied)
 {
 	bool single = membership_size(t->members) <= 1;
-	/* with a small --snapshot-count it is cut sooner */
+	/* A small --snapshot-count compacts sooner. */
 	uint64_t least =
 		t->cfg->snapshot_count < COMPACT_ENTRIES ? t->cfg->snapshot_count : COMPACT_ENTRIES;
 	raft_index last = applied->len ? applied->v[applied->len - 1].index : 0;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* msg_queue: a queue of mails inside one thread, in order of arrival. A zeroed list is empty. To
- * filter a list, copy and empty it, take each mail from the copy, and add back those to keep. */
+/* msg_queue: a FIFO of messages that one thread owns. A zeroed queue is empty. A message is in one
+ * queue or mailbox at a time. To filter a queue, call msg_queue_take_all, pop each message from the
+ * result, and push back those to keep. */
 #ifndef SERVER_ETCDSERVER_MSG_QUEUE_H
 #define SERVER_ETCDSERVER_MSG_QUEUE_H
 
@@ -19,7 +20,7 @@ static inline void msg_queue_push(struct msg_queue *l, struct mail *m)
 	l->end = &m->next;
 }
 
-/* msg_queue_pop removes and returns the first mail; NULL if the list is empty. */
+/* msg_queue_pop removes and returns the first message; NULL if the queue is empty. */
 static inline struct mail *msg_queue_pop(struct msg_queue *l)
 {
 	struct mail *m = l->first;

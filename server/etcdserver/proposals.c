@@ -8,9 +8,9 @@
 #include "server/etcdserver/raft_thread.h"
 
 enum {
-	/* With so much on its way to the WAL, no more is proposed. */
+	/* Backpressure: proposals wait while this many bytes are queued for the WAL. */
 	MAX_UNSAVED_BYTES = 16 << 20,
-	/* Proposals that go together fit into one message to each member: max_size_per_msg. */
+	/* A batch must fit into one MsgApp (max_size_per_msg). */
 	MAX_BATCH_BYTES = 1 << 20,
 };
 
@@ -23,7 +23,7 @@ static struct proposal *take_first(struct raft_thread *t, uint64_t now_ns)
 {
 	struct proposal *p = first_of(&t->proposals.waiting);
 
-	/* Its caller was told that it is late: it must not be done after all. */
+	/* An expired proposal must not reach raft: its call has failed with a timeout. */
 	assert(p->deadline_ns > now_ns);
 	msg_queue_pop(&t->proposals.waiting);
 	return p;
@@ -62,8 +62,8 @@ static bool is_outdated(const struct raft_thread *t, const struct proposal *p)
 	       (st.soft_state.raft_state != RAFT_STATE_LEADER || st.hard_state.term != p->only_in);
 }
 
-/* Requests of several clients at the same time are one proposal to raft: so it is one message to
- * each of the other members, too, which each of them answers once. */
+/* Steps the waiting requests as one MsgProp, so that each follower gets one MsgApp and sends one
+ * response. */
 static void propose_batch(struct raft_thread *t, uint64_t now_ns)
 {
 	struct raft_message m = {.type = MSG_PROP, .from = raft_rawnode_basic_status(t->node).id};
@@ -84,9 +84,9 @@ static void propose_batch(struct raft_thread *t, uint64_t now_ns)
 		end(t, container_of(mail, struct proposal, mail), err);
 }
 
-/* Without a leader proposals wait for one, as long as their time allows; and so they do
- * for a disk that hangs. What raft has taken it cannot forget again, and clients that
- * give up and try anew would fill the memory. */
+/* Proposals wait here until their deadline while there is no leader, or the disk is stalled. Raft
+ * cannot drop an entry that it has accepted, so the retries of clients would otherwise fill the
+ * memory. */
 void proposals_advance(struct raft_thread *t, uint64_t now_ns)
 {
 	struct proposals *ps = &t->proposals;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The raft thread: it owns the RawNode. It takes in ticks, proposals, reads and
- * what the storage threads report, and hands out what Ready says. */
+/* The raft thread owns the RawNode. It feeds it ticks, proposals, reads and the responses of the
+ * storage threads, and routes the messages of each Ready. */
 #include <assert.h>
 
 #include "raft/raftpb/raftpb.h"
@@ -49,7 +49,7 @@ static void deliver(struct etcdserver *s, struct raft_messages *responses)
 	}
 }
 
-/* The WAL thread has these entries no more. */
+/* Accounts for entries that have left the WAL thread, saved or not. */
 static void note_saved(struct raft_thread *t, const struct raft_message *m)
 {
 	size_t bytes = log_tail_payload(&m->entries);
@@ -76,8 +76,8 @@ static void saved(struct etcdserver *s, struct storage_msg *w)
 	storage_msg_free(w);
 }
 
-/* The membership has taken the change, and may have taken later ones by now: raft goes by those
- * in the log, one after the other. */
+/* Applies the entry's change to raft. The membership may be ahead by now, but raft must see each
+ * change in log order. */
 static void apply_conf_change(struct etcdserver *s, const struct raft_entry *e)
 {
 	struct raft_conf_change_v2 cc;
@@ -86,8 +86,8 @@ static void apply_conf_change(struct etcdserver *s, const struct raft_entry *e)
 		return;
 	raft_rawnode_apply_conf_change(s->raft.node, &cc, NULL);
 	raftpb_conf_change_v2_free(&cc);
-	/* By now a member that is removed has been sent the commit of that. It needs it to answer a
-	 * client that has asked it to remove itself. */
+	/* Update the peers only now, when a removed member has been sent the commit index of its
+	 * removal. It needs that to answer the client that asked for the removal. */
 	peers_update(&s->peers);
 }
 
@@ -120,14 +120,14 @@ static void leader_changed(struct etcdserver *s, raft_id leader)
 		return;
 	t->deadlines.elected_ns = util_mono_ns();
 	metrics_inc(METRICS_LEADER_CHANGES);
-	/* The old leader may have taken the request with it. */
+	/* The pending ReadIndex may be lost with the old leader. */
 	rpc_calls_fail(&t->reads.confirming, RPC_LEADER_CHANGED);
 	t->next_publish_ns = 0;
 	cluster_version_led(&s->peers);
 }
 
-/* Has this to be on disk before anybody is told? A commit index alone has not: it is known
- * again as soon as there is a leader. */
+/* Reports whether m needs an fsync before its responses are sent. A new commit index alone does
+ * not: the next leader restores it. */
 static bool needs_sync(struct raft_thread *t, const struct raft_message *m)
 {
 	struct raft_hard_state hs = {m->term, m->vote, m->commit}, before = t->sent_hard_state;
@@ -167,7 +167,7 @@ static void route_message(struct etcdserver *s, struct raft_message *m)
 	s->raft.proposals.unsaved_bytes += log_tail_payload(&w->m.entries);
 	w->sync = needs_sync(&s->raft, &w->m);
 	CRASH_POINT_IF(w->sync && !w->m.entries.len, raft_before_save_state);
-	/* what nobody waits for goes out with the next entries */
+	/* If no response depends on this write, it goes along with the next entries. */
 	if (w->sync || w->m.snapshot || w->m.responses.len)
 		mailbox_send(&s->wal.inbox, &w->mail);
 	else
@@ -189,7 +189,7 @@ static void process_ready(struct etcdserver *s)
 		if (rd->committed_entries_len > 0)
 			s->raft.reads.committed_term =
 				rd->committed_entries[rd->committed_entries_len - 1].term;
-		/* Commits go ahead of the reads that wait for them. */
+		/* Committed entries reach the apply thread before the reads that wait for them. */
 		for (size_t i = 0; i < rd->messages_len; i++)
 			route_message(s, &rd->messages[i]);
 		for (size_t i = 0; i < rd->read_states_len; i++)
@@ -207,8 +207,8 @@ static void tick(struct etcdserver *s, uint64_t now)
 
 	if (now < t->next_tick_ns)
 		return;
-	/* Late ticks are not made up for, like those of Go's ticker: after a pause
-	 * of the whole machine, time has not passed for the others either. */
+	/* Missed ticks are dropped, as by Go's ticker. If the whole machine was paused, a burst of
+	 * ticks would start a needless election. */
 	t->next_tick_ns += t->tick_ns;
 	if (t->next_tick_ns < now)
 		t->next_tick_ns = now + t->tick_ns;
@@ -224,7 +224,7 @@ static void handle_peer_event(struct etcdserver *s, struct peer_event *event)
 	switch (event->what) {
 	case PEERS_MESSAGE:
 		trace_message(s->trace, &event->m, false);
-		/* nobody else speaks for our storage */
+		/* A peer must not pose as one of our storage threads. */
 		if (raft_is_local_msg_target(event->m.from) || !divergence_accepts(t, &event->m) ||
 			leadership_hold(&t->leadership, &event->m))
 			break;
@@ -298,7 +298,7 @@ static void receive(struct etcdserver *s, struct mail *mail)
 	}
 }
 
-/* When there is something to do though nobody writes. */
+/* Returns when to wake up if no message arrives. */
 static uint64_t next_wake(const struct raft_thread *t)
 {
 	uint64_t due = deadlines_next_ns(t);
@@ -334,8 +334,8 @@ void *etcdserver_raft_main(void *arg)
 		proposals_advance(t, now);
 		reads_advance(t, now);
 		process_ready(s);
-		/* The version comes before what the member says of itself: clients that are let in
-		 * when a lone member is published shall see it. */
+		/* Propose the cluster version before the member's attributes. A single member
+		 * admits clients once it is published, and they must see the version. */
 		cluster_version_propose(&s->peers, t->node, now);
 		startup_publish(s, now);
 		process_ready(s);

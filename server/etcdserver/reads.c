@@ -20,10 +20,10 @@ static void send_read_index(struct raft_thread *t, uint64_t now)
 	t->reads.retry_ns = now + READ_RETRY_NS;
 }
 
-/* A new leader learns what is committed by committing an entry of its own term
- * (thesis section 6.4). raft holds reads back until then, except at a lone voter,
- * which it answers at once, from the commit index it started with; but that may lie
- * behind writes that were acknowledged before a crash. So we wait as well. */
+/* A new leader knows the commit index only after it commits an entry of its own term (thesis
+ * section 6.4). Raft delays reads until then, except at a sole voter, which it answers at once with
+ * the commit index from the WAL. That index may be older than writes that were acknowledged before
+ * a crash, so the server waits, too. */
 static bool knows_what_is_committed(const struct raft_thread *t)
 {
 	return etcdserver_leader(t->server) &&
@@ -31,8 +31,8 @@ static bool knows_what_is_committed(const struct raft_thread *t)
 		       t->reads.committed_term == etcdserver_term(t->server));
 }
 
-/* One ReadIndex is under way at a time; the reads that come meanwhile share the
- * next one (etcd's linearizableReadLoop). While there is no leader they wait. */
+/* One ReadIndex is in flight at a time. Reads that arrive meanwhile share the next one (etcd's
+ * linearizableReadLoop). Without a leader, they wait. */
 void reads_advance(struct raft_thread *t, uint64_t now)
 {
 	struct reads *r = &t->reads;
@@ -40,7 +40,7 @@ void reads_advance(struct raft_thread *t, uint64_t now)
 	if (!knows_what_is_committed(t))
 		return;
 	if (r->confirming.first) {
-		/* A request is lost when the leader had not committed in its term. */
+		/* The request or its response may have been dropped. */
 		if (now >= r->retry_ns) {
 			metrics_inc(METRICS_SLOW_READ_INDEX);
 			send_read_index(t, now);

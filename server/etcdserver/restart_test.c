@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a member finds when it starts: its own data, somebody else's, or a part of them. */
+/* Restarts with complete data, incomplete data, or another member's data. */
 #include <sys/stat.h>
 
 #include "server/snapshot/offline.h"
@@ -18,7 +18,7 @@ static void expect_no_start(const char *reason)
 		FAIL("%s", error ? error : "it starts");
 }
 
-/* The database may lack what the WAL has, but not the other way round. */
+/* The database may lag behind the WAL, but must never be ahead of it. */
 static void lose_the_last_entry(bool single)
 {
 	struct backend *b;
@@ -84,8 +84,8 @@ static char *read_beginning(const char *path, size_t len)
 	return bytes;
 }
 
-/* A member that voted alone acknowledged what is in its log, also where its database, and
- * the commit index on the disk, are behind. */
+/* A sole voter may have acknowledged any entry of its log, even if its database and the saved
+ * commit index are behind. */
 TEST(restart_as_a_new_cluster)
 {
 	enum { WAL_BYTES = 1 << 16 };

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Metrics of this member, and of what it knows of the others. */
+/* Metrics of this member and its peers. */
 #include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -11,7 +11,7 @@
 #include "server/metrics/metrics_internal.h"
 #include "server/mvcc/watch_hub.h"
 
-/* A major and minor version out of three numbers. */
+/* The label has only the major and the minor version. */
 void metrics_fn_cluster_version(struct strbuf *out, const char *name, struct etcdserver *s)
 {
 	char version[16];
@@ -76,7 +76,7 @@ struct others {
 	struct strbuf *out;
 	const char *name;
 	const struct peers *peers;
-	bool all; /* or those that messages come from */
+	bool all; /* false: only active peers count as 1 */
 };
 
 static void put_other(void *arg, const Etcdserverpb__Member *m)
@@ -106,7 +106,7 @@ void metrics_fn_known_peers(struct strbuf *out, const char *name, struct etcdser
 
 /* --- requests ------------------------------------------------------------------------------- */
 
-/* The name of a request, delete_range, as etcd says it: DeleteRange. */
+/* Converts a field name to etcd's label: delete_range becomes DeleteRange. */
 static void name_of(const char *field, char name[48])
 {
 	bool upper = true;
@@ -120,7 +120,7 @@ static void name_of(const char *field, char name[48])
 	name[n] = 0;
 }
 
-/* Which of the fields is the request: there is one, beside the header. */
+/* Returns the index of the only field that is set, apart from the header. */
 static unsigned find_request(const Etcdserverpb__InternalRaftRequest *r)
 {
 	const ProtobufCMessageDescriptor *d = r->base.descriptor;
@@ -141,7 +141,7 @@ void server_metrics_applied(
 	enum { REQUESTS_MAX = 64 };
 	static struct metrics_series *known[REQUESTS_MAX][2];
 	const ProtobufCMessageDescriptor *d = r->base.descriptor;
-	/* a compaction of what is compacted already has done what it should */
+	/* As in etcd, RPC_COMPACTED counts as a success. */
 	bool ok = err == RPC_OK || err == RPC_COMPACTED;
 	unsigned i = find_request(r);
 	char name[48];

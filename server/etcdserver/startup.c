@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* From the start of the threads until clients are let in: a lone voter elects itself, the member
- * says in the log who it is, and when that is applied, so is all that was committed before. */
+/* Startup, from the start of the threads until clients are admitted. A sole voter elects itself,
+ * and the member publishes its attributes through the log. When that entry is applied, all entries
+ * committed before the start are applied, too. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -10,10 +11,10 @@
 #include "server/base/log.h"
 #include "server/etcdserver/internal.h"
 
-/* For so long nothing may be applied before a lone member is no longer waited for. */
+/* A sole voter admits clients unpublished if it applies no entry for this long. */
 #define SOLE_VOTER_TIMEOUT_NS (2 * NET_SECOND_NS)
 
-/* --- the raft thread's ---------------------------------------------------------------------- */
+/* --- in the raft thread ---------------------------------------------------------------------- */
 
 void startup_campaign(struct etcdserver *s)
 {
@@ -45,7 +46,8 @@ void startup_publish(struct etcdserver *s, uint64_t now)
 	/* Before it has applied its log, a member may not know how to reach the leader. */
 	if (!s->leader || !t->fast_forwarded || now < t->next_publish_ns)
 		return;
-	/* A leader's snapshot may have it, and then it is not seen to be applied. */
+	/* Retry each second: the proposal may be lost, or its entry may arrive inside a snapshot,
+	 * where startup_published does not see it. */
 	t->next_publish_ns = now + SECOND_NS;
 	if (s->published) {
 		t->next_publish_ns = UINT64_MAX;
@@ -58,7 +60,7 @@ void startup_publish(struct etcdserver *s, uint64_t now)
 	free(val);
 }
 
-/* --- the apply thread's --------------------------------------------------------------------- */
+/* --- in the apply thread --------------------------------------------------------------------- */
 
 static void log_ready(struct etcdserver *s)
 {
@@ -77,9 +79,9 @@ void startup_published(struct etcdserver *s, uint64_t id, const char *attributes
 	log_ready(s);
 }
 
-/* --- main's --------------------------------------------------------------------------------- */
+/* --- in the main thread ---------------------------------------------------------------------- */
 
-/* --bootstrap-defrag-threshold-megabytes: nobody is served yet. */
+/* Implements --bootstrap-defrag-threshold-megabytes, before clients are admitted. */
 static void defragment(struct etcdserver *s)
 {
 	uint64_t least = (uint64_t)s->cfg->bootstrap_defrag_threshold_megabytes << 20;
@@ -106,8 +108,8 @@ static void defragment(struct etcdserver *s)
 	}
 }
 
-/* Others may have what this member lacks; one that is alone has all there is. It elects itself at
- * once, unless it cannot: its disk hangs, or this is a copy of the lab with empty blanks. */
+/* A sole voter has all committed entries, so its data is safe to read without a leader. It elects
+ * itself at once, unless its disk is stalled or raft.c has empty blanks. */
 static bool is_sole_voter(struct etcdserver *s)
 {
 	return membership_voters(&s->members) == 1 && membership_has(&s->members, s->member_id) &&

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* mails: the messages between the raft, WAL and apply threads. */
+/* thread_msg: the messages between the raft, WAL and apply threads. */
 #ifndef SERVER_ETCDSERVER_THREAD_MSG_H
 #define SERVER_ETCDSERVER_THREAD_MSG_H
 
@@ -34,16 +34,16 @@ enum thread_msg_kind {
 	THREAD_MSG_INSTALL,  /* struct install_msg: replace the state with a snapshot */
 	/* to any of them */
 	THREAD_MSG_WAKE, /* struct mail: check the server's state again */
-	THREAD_MSG_STOP, /* struct mail: finish the earlier mails, then stop */
+	THREAD_MSG_STOP, /* struct mail: handle the earlier messages, then stop */
 };
 
-/* A mail whose sender waits until it is read. */
+/* A message whose sender blocks until the receiver has handled it. */
 struct barrier {
 	struct mail mail;
 	sem_t read;
 };
 
-/* barrier_send sends a notice, and waits until the receiver has handled all earlier mails. */
+/* barrier_send sends n, and waits until the receiver has handled it and all earlier messages. */
 static inline void barrier_send(struct mailbox *to, struct barrier *n, enum thread_msg_kind kind)
 {
 	n->mail.kind = (int)kind;
@@ -59,7 +59,7 @@ struct storage_msg {
 	struct mail mail;
 	struct raft_message m;
 	bool sync; /* it must be on disk before any response is sent */
-	/* Calls whose membership change is applied by this work. They are answered when raft has
+	/* Calls whose membership change is applied by this message. They are answered when raft has
 	 * applied the change too, and accepts the next one. */
 	struct msg_queue answers;
 };

@@ -14,9 +14,9 @@ enum {
 	SLOTS = 2048,
 	ENTRY_SLOTS = 256,
 	WORDS = TRACE_LINE_MAX / 8,
-	ROUTINE_MAX = 24, /* messages of everyday kinds that are written down in a window */
-	TERMS_MAX = 12,   /* of the last entries */
-	ENTRIES_MAX = 48, /* a state tells of the last ones */
+	ROUTINE_MAX = 24, /* routine messages that are recorded per window */
+	TERMS_MAX = 12,   /* terms that a state line shows */
+	ENTRIES_MAX = 48, /* entries that a state line covers */
 	FOLLOWERS_MAX = 9,
 	CLOCK_STEP_US = 10000,
 };
@@ -25,8 +25,8 @@ enum {
 #define WINDOW_NS (100 * MS_NS)
 #define ALIVE_NS (500 * MS_NS)
 
-/* A reader may find a line being overwritten. It sees that by the number, which is changed before
- * the first word and after the last one: so stores release, and loads acquire. */
+/* A seqlock. The writer changes `number` before the first word and after the last one, so a reader
+ * detects a torn line. Stores release, and loads acquire. */
 struct slot {
 	_Atomic uint64_t number; /* 1 for the first line; 0: it is being written */
 	_Atomic uint64_t words[WORDS];
@@ -35,18 +35,18 @@ struct slot {
 struct trace {
 	raft_id self;
 	struct slot *slots;
-	size_t n;                 /* there are so many */
+	size_t n;                 /* number of slots */
 	_Atomic uint64_t written; /* lines */
 
-	/* The raft thread's. */
+	/* Raft thread only. */
 	struct raft_basic_status last_status;
 	raft_index last_index;
 	uint64_t last_status_ns, window_ns;
 	unsigned routine; /* in this window */
-	uint64_t more;    /* messages that were not written down since the last state */
+	uint64_t more;    /* messages skipped since the last state line */
 	uint64_t last_us, set_back_us;
 	struct trace *entries;
-	raft_index described; /* up to this entry, of this term */
+	raft_index described; /* index and term of the last entry described */
 	raft_term described_term;
 	struct strbuf text;
 };
@@ -101,7 +101,7 @@ static void put_line(struct trace *t, const char *line, size_t len)
 	atomic_store_explicit(&t->written, number, memory_order_release);
 }
 
-/* Returns: false: the line is gone, or just going. */
+/* Returns: false if the line has been overwritten, or is being overwritten. */
 static bool copy_line(const struct slot *s, uint64_t number, char line[TRACE_LINE_MAX])
 {
 	if (atomic_load_explicit(&s->number, memory_order_acquire) != number)
@@ -140,7 +140,7 @@ size_t trace_read(const struct trace *t, uint64_t *at, char line[TRACE_LINE_MAX]
 
 /* --- lines ---------------------------------------------------------------------------------- */
 
-/* A line under way; what finds no room is left out. */
+/* A line under construction. A part that does not fit is omitted. */
 struct line {
 	char text[TRACE_LINE_MAX];
 	size_t len;
@@ -148,7 +148,7 @@ struct line {
 
 __attribute__((format(printf, 2, 3))) static void add(struct line *l, const char *format, ...)
 {
-	size_t cap = sizeof l->text - 16 - l->len; /* the end finds room in any case */
+	size_t cap = sizeof l->text - 16 - l->len; /* 16 bytes are reserved for end() */
 	va_list ap;
 
 	va_start(ap, format);
@@ -158,8 +158,8 @@ __attribute__((format(printf, 2, 3))) static void add(struct line *l, const char
 		l->len += (size_t)n;
 }
 
-/* The time of day, by which lines of members on one machine can be put in order. No two lines have
- * the same, and when the clock is set back, this one is not. */
+/* Returns the wall-clock time, which orders the lines of members on one machine. The result
+ * increases strictly, even if the clock is set back. */
 static uint64_t time_of_day(struct trace *t)
 {
 	uint64_t us = util_real_ns() / 1000 + t->set_back_us;
@@ -246,7 +246,7 @@ static void add_follower(void *arg, const struct raft_progress_status *p)
 			raft_progress_state_name(p->state), p->recent_active);
 }
 
-/* Terms only grow along a log: the last entries are told by where each term begins. */
+/* Describes the last entries by the first index of each term. */
 static void add_log(struct line *l, struct raft_storage *log, raft_index last)
 {
 	raft_index starts[TERMS_MAX], first = 1;
@@ -277,12 +277,12 @@ static void write_entry(struct trace *t, const struct raft_entry *e)
 		e->term);
 	trace_entry_describe(&t->text, e);
 	strbuf_puts(&t->text, "}\n");
-	memset(strbuf_reserve(&t->text, 8), 0, 8); /* lines are read by words */
+	memset(strbuf_reserve(&t->text, 8), 0, 8); /* put_line reads whole words */
 	assert(t->text.len < TRACE_LINE_MAX);
 	put_line(t->entries, t->text.data, t->text.len);
 }
 
-/* Whether the log still has the last entry that was told. */
+/* Reports whether the log still has the last entry that was described. */
 static bool has_described_entry(
 	const struct trace *t, struct raft_storage *log, raft_index first, raft_index last)
 {
@@ -292,7 +292,7 @@ static bool has_described_entry(
 	       log->ops->term(log, t->described, &term) == RAFT_OK && term == t->described_term;
 }
 
-/* Tells the last entries, as far as they are new. */
+/* Writes a line for each new entry, at most for the last ENTRIES_MAX. */
 static void write_entries(struct trace *t, struct raft_storage *log, raft_index last)
 {
 	struct raft_entries entries = {0};
@@ -312,9 +312,10 @@ static void write_entries(struct trace *t, struct raft_storage *log, raft_index 
 	log->ops->term(log, last, &t->described_term);
 }
 
-/* --- what a node is ------------------------------------------------------------------------- */
+/* --- the node's status ----------------------------------------------------------------------- */
 
-/* Whether a viewer must see this state, though neither log nor commit index has grown. */
+/* Reports whether the term, the vote, the leader or the role differs. Such a change is recorded at
+ * once. */
 static bool status_differs(const struct raft_basic_status *a, const struct raft_basic_status *b)
 {
 	return a->hard_state.term != b->hard_state.term ||

@@ -12,7 +12,8 @@ enum { TEXT_MAX_BYTES = 60 };
 
 static const char cut[] = "…";
 
-/* The length of the character at s, which has len > 0 bytes; 0: it belongs to no text. */
+/* Returns the length of the UTF-8 character at s, or 0 if it is invalid or a control character.
+ * Requires: len > 0. */
 static size_t character(const char *s, size_t len)
 {
 	bool control = ((unsigned char)*s < ' ' && !strchr("\t\n\r", *s)) || *s == '\x7f';
@@ -55,7 +56,7 @@ static void put_key(struct strbuf *t, const struct pb_field *request, bool delet
 		else if (f.tag == PB_BYTES(2))
 			second = f;
 	}
-	if (deletes && second.v && key.v == 1 && !*key.data) /* that is from the first key on */
+	if (deletes && second.v && key.v == 1 && !*key.data) /* "\0" means: from the first key */
 		key.v = 0;
 	strbuf_puts(t, !deletes ? "\"put\"" : second.v ? "\"delete-from\"" : "\"delete\"");
 	put_text(t, "key", &key);
@@ -95,7 +96,7 @@ static void put_request(struct strbuf *t, const struct raft_entry *e)
 			request = f;
 	}
 	uint64_t field = pb_number(&request);
-	if (!has_header) /* it is for etcd's older store, which has the members' names and URLs */
+	if (!has_header) /* a request for etcd's v2 store: member attributes or version */
 		strbuf_puts(t, "\"cluster\"");
 	else if (field == RAFT_REQUEST_PUT || field == RAFT_REQUEST_DELETE_RANGE)
 		put_key(t, &request, field == RAFT_REQUEST_DELETE_RANGE);

@@ -65,12 +65,12 @@ TEST(trace_entry_shortens_long_values)
 		value[i] = i % 2 ? '\xa9' : '\xc3';
 	value[0] = 'x';
 	value[1] = 'y';
-	value[LEN - 1] = '\xff'; /* nobody looks so far */
+	value[LEN - 1] = '\xff'; /* beyond the bytes that are read */
 	expect_value("\"xyééééééééééééééééééééééééééééé…\"", value, LEN);
 	free(value);
 }
 
-/* Names, passwords and tokens are in requests of which a word is told, and no more. */
+/* Requests with names, passwords or tokens are described by one word only. */
 TEST(trace_entry_describes_no_more_than_a_word_of_others)
 {
 	static const unsigned fields[] = {

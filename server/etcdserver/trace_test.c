@@ -26,7 +26,7 @@ static json_t *next(const struct trace *t, uint64_t *at, uint64_t *missed)
 	return object;
 }
 
-/* Of any type, with an entry and a context that nobody is to read. */
+/* Records a message of this type, with an entry and a context that must not appear in the trace. */
 static void record(struct trace *t, enum raft_message_type type)
 {
 	struct raft_message m = {
@@ -65,7 +65,7 @@ TEST(trace_describes_messages_without_what_is_in_them)
 	trace_free(t);
 }
 
-/* Votes are told, however much there is of all else; the rest is counted. */
+/* Votes are recorded at any load. Excess routine messages are only counted. */
 TEST(trace_leaves_out_everyday_messages_only)
 {
 	struct trace *t = trace_new(1);
@@ -92,8 +92,7 @@ static void *write_votes(void *arg)
 	return NULL;
 }
 
-/* A reader beside a writer that is faster gets whole lines in their order, and knows how many it
- * has not got. */
+/* A slow reader gets whole lines in order, and the number of lines that it has missed. */
 TEST(trace_slow_reader_counts_missed_lines)
 {
 	struct trace *t = trace_new(1);
@@ -138,7 +137,7 @@ static struct raft_rawnode *new_node(struct raft_memory_storage *ms)
 	return node;
 }
 
-/* The last entries are told by their terms. */
+/* A state line shows where each of the last terms begins. */
 TEST(trace_describes_where_terms_begin)
 {
 	struct raft_memory_storage *ms = raft_memory_storage_new();
@@ -160,11 +159,11 @@ TEST(trace_describes_where_terms_begin)
 	trace_free(t);
 }
 
-/* The entries that are told now, "INDEX/TERM " of each. */
+/* Returns "INDEX/TERM " for each newly described entry. */
 static void expect_entries(const char *told, struct trace *t, struct raft_rawnode *node,
 	struct raft_memory_storage *ms, uint64_t *at)
 {
-	/* a state of another term is told at once */
+	/* a new term is recorded at once */
 	struct raft_message beat = {.type = MSG_HEARTBEAT,
 		.from = 2,
 		.to = 1,
@@ -186,7 +185,7 @@ static void expect_entries(const char *told, struct trace *t, struct raft_rawnod
 	EXPECT_STR_EQ(told, seen);
 }
 
-/* Also those that take the place of others. */
+/* Entries that replace others are described, too. */
 TEST(trace_describes_each_entry_once)
 {
 	struct raft_memory_storage *ms = raft_memory_storage_new();

@@ -14,12 +14,12 @@ void wait_init(struct wait *w)
 
 void wait_destroy(struct wait *w)
 {
-	assert(w->by_deadline.n == 0); /* whoever waits has to be answered first */
+	assert(w->by_deadline.n == 0); /* all calls must be answered first */
 	due_heap_free(&w->by_deadline);
 	pthread_mutex_destroy(&w->lock);
 }
 
-/* Where the pointer to the call with this id stands; or the end of its bucket. */
+/* Returns the link to the call with this id, or the NULL link at the end of its bucket. */
 static struct rpc_call **find(struct wait *w, uint64_t id)
 {
 	struct rpc_call **p = &w->buckets[id % WAIT_BUCKETS];
@@ -52,9 +52,9 @@ void wait_register(struct wait *w, struct rpc_call *call)
 	call->wait_hash_next = NULL;
 	*end = call;
 	due_heap_set(&w->by_deadline, &call->wait_due, call->deadline_ns);
-	/* nobody's time is up before that of the first, however long the others have been here */
+	/* the heap is ordered by deadline, not by arrival */
 	assert(first(w)->deadline_ns <= call->deadline_ns);
-	/* the deadline of one who comes may have passed on the way */
+	/* The deadline may have passed before the call was registered. */
 	if (call->deadline_ns <= w->expired_ns)
 		w->expired_ns = call->deadline_ns - 1;
 	note_next(w);

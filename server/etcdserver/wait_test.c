@@ -8,7 +8,7 @@ static struct rpc_call waiting(uint64_t id, uint64_t deadline_ns)
 	return (struct rpc_call){.id = id, .deadline_ns = deadline_ns};
 }
 
-/* Whoever came first, and whoever else waits: each is late at its own time. */
+/* Each call expires at its own deadline, in any order of arrival. */
 TEST(wait_each_until_its_own_deadline)
 {
 	struct rpc_call patient = waiting(1, 7000), hurried = waiting(2, 1000),
@@ -32,7 +32,7 @@ TEST(wait_each_until_its_own_deadline)
 	wait_destroy(&w);
 }
 
-/* One may come when its time is up already. */
+/* A call may be registered after its deadline. */
 TEST(wait_for_who_comes_late)
 {
 	struct rpc_call patient = waiting(1, 7000), late = waiting(2, 1000);

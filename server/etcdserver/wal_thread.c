@@ -13,14 +13,13 @@
 enum {
 	RETRY_SECONDS = 1,
 	RETRY_STOP_CHECKS = 20,
-	/* So many entries in a batch are those of a few clients, who would only wait. */
+	/* After a batch of up to this many entries, the thread does not wait for more. */
 	GATHER_MIN_ENTRIES = 4,
 	GATHER_NS = 700000,
 };
 
-/* raft is being written by students: what it hands out may make no sense. That
- * must not get into the log, which would be of no use any more even when raft is
- * right. */
+/* A student's raft.c may emit entries out of order. They must not reach the WAL, or it would stay
+ * unreadable even after raft.c is fixed. */
 static void refuse(struct wal_thread *w, const struct wal_fault *fault)
 {
 	if (!w->refused)
@@ -41,12 +40,12 @@ static bool append(struct wal_thread *w, const struct raft_message *m)
 
 	if (err == WAL_ERR_ORDER)
 		refuse(w, &fault);
-	else if (err != WAL_OK) /* no proposal is so large */
+	else if (err != WAL_OK) /* send_proposal refuses entries that are too large */
 		log_fatal("cannot write the WAL", LOG_STR("error", fault.text));
 	return err == WAL_OK;
 }
 
-/* Waits before another try. Returns: false if the server is about to stop instead. */
+/* Sleeps before a retry. Returns: false if the server is stopping. */
 static bool try_again(const struct wal_thread *w, const struct wal_fault *fault)
 {
 	if (etcdserver_stopping(w->server))
@@ -60,8 +59,8 @@ static bool try_again(const struct wal_thread *w, const struct wal_fault *fault)
 	return true;
 }
 
-/* Tries until it works: while the disk is full nothing is acknowledged, and
- * nothing is lost. Returns: false if the server stops before that. */
+/* Writes and syncs the WAL, and retries until that succeeds. While the disk is full, no entry is
+ * acknowledged or lost. Returns: false if the server stops first. */
 static bool flush(struct wal_thread *w)
 {
 	struct wal_fault fault;
@@ -83,7 +82,7 @@ static void save_snapshot(struct wal_thread *w, struct snapshot_mark *mark)
 	struct wal_fault fault;
 	size_t removed = 0;
 
-	if (mark->at.index < w->installed) { /* it is of a state that is no more */
+	if (mark->at.index < w->installed) { /* a leader's snapshot has replaced that state */
 		free(mark);
 		return;
 	}
@@ -105,9 +104,9 @@ static void save_snapshot(struct wal_thread *w, struct snapshot_mark *mark)
 	free(mark);
 }
 
-/* The log goes on behind a snapshot of the leader, and what it builds begins with that. First the
- * record, then the database: a start finds out from the one whether the other is missing.
- * Returns: false if the server stops before that. */
+/* Installs a leader's snapshot. The WAL record is written first, and the database is replaced
+ * second. After a crash in between, the record makes the next start finish the job
+ * (received_db_finish). Returns: false if the server stops first. */
 static bool install_snapshot(struct wal_thread *w, const struct raft_snapshot *snapshot)
 {
 	struct install_msg i = {.at = {snapshot->metadata.index, snapshot->metadata.term}};
@@ -123,17 +122,17 @@ static bool install_snapshot(struct wal_thread *w, const struct raft_snapshot *s
 	return true;
 }
 
-/* Puts what raft wants saved into the WAL. Returns: false if it cannot be. */
+/* Appends a MsgStorageAppend to the WAL. Returns: false if it cannot be saved. */
 static bool save(struct wal_thread *w, const struct raft_message *m)
 {
-	/* the log must have no gap: what comes after something that was given up is, too */
+	/* The log must have no gap, so after one save is abandoned, all later ones are. */
 	if (!w->gave_up && m->snapshot)
 		w->gave_up = !install_snapshot(w, m->snapshot);
 	return !w->gave_up && append(w, m);
 }
 
-/* Under load, waits for a moment so that more entries share one sync: each that is left out gives
- * the processor, and the disk, time for others. A few clients never wait. */
+/* Group commit: under load, sleeps briefly so that more entries share one fsync. With few clients
+ * it never sleeps. */
 static void gather(const struct wal_thread *w)
 {
 	uint64_t until = w->taken_ns + GATHER_NS, now = util_mono_ns();
@@ -142,7 +141,7 @@ static void gather(const struct wal_thread *w)
 		nanosleep(&(struct timespec){.tv_nsec = (long)(until - now)}, NULL);
 }
 
-/* Waits for something to do, and takes all there is. */
+/* Blocks until there are messages, and takes all of them. */
 static struct mail *take_batch(struct wal_thread *w)
 {
 	gather(w);
@@ -174,8 +173,8 @@ void *wal_thread_main(void *arg)
 					container_of(mail, struct storage_msg, mail);
 				bool ok = save(w, &work->m);
 				w->saves += work->m.entries.len;
-				/* with what was refused, a vote may be missing that others take for
-				 * saved */
+				/* A refused message may have held a vote that raft believes is
+				 * synced. So sync each batch from then on. */
 				sync = sync || work->sync || w->refused;
 				mail->kind = ok ? THREAD_MSG_SAVED : THREAD_MSG_NOT_SAVED;
 				msg_queue_push(&saved, mail);

@@ -8,15 +8,15 @@
 
 enum {
 	NUMBER = 8,
-	/* Bytes of an entry beside its payload, about. */
+	/* The approximate size of an encoded entry without its payload. */
 	ENTRY_OVERHEAD_BYTES = 40,
-	/* How a frame of a msgapp stream begins. */
+	/* The first byte of a frame on a msgapp stream. */
 	ALIVE = 0,
 	ENTRIES = 1,
 	WHOLE = 2,
 };
 
-/* etcd's limit for a message, and more than one of ours ever has. */
+/* etcd's limit. Our own messages are always smaller. */
 #define MESSAGE_MAX_BYTES (512ull << 20)
 
 /* --- writing ------------------------------------------------------------------------------- */
@@ -95,7 +95,7 @@ static uint64_t number_at(const char *s)
 	return be64toh(n);
 }
 
-/* A block of its own for what is decoded, which points into it. */
+/* Copies data into a counted buffer, which the decoded entries point into. */
 static struct raft_buf *block_of(const char *data, uint64_t len)
 {
 	struct raft_buf *block = raft_buf_new(len);
@@ -119,8 +119,8 @@ static bool read_whole(struct frames_reader *r, const char *data, struct raft_me
 	return true;
 }
 
-/* How long the entries are that have come whole, each with its length before it; or, if none has,
- * the first one. */
+/* Returns the length of the complete entries in data, with their length prefixes. If none is
+ * complete, returns the length that the first one needs. */
 static uint64_t length_of_entries(const struct frames_reader *r, const char *data, size_t have)
 {
 	size_t whole = 0;
@@ -137,7 +137,7 @@ static uint64_t length_of_entries(const struct frames_reader *r, const char *dat
 	return whole;
 }
 
-/* They share a block: they are in the log together, and for about as long. */
+/* The entries share one buffer, because they stay in the log for about the same time. */
 static bool read_entries(struct frames_reader *r, const char *data)
 {
 	struct raft_buf *block = block_of(data, r->len);
@@ -184,8 +184,8 @@ static uint64_t length_of_part(const struct frames_reader *r)
 	}
 }
 
-/* Reads one part, which has come whole. *done: *m is a message that is complete with it.
- * Returns: false if it makes no sense. */
+/* Decodes one complete part. If it ends a message, sets *done and *m. Returns: false if the part is
+ * invalid. */
 static bool read_part(struct frames_reader *r, const char *data, struct raft_message *m, bool *done)
 {
 	*done = false;
@@ -203,7 +203,7 @@ static bool read_part(struct frames_reader *r, const char *data, struct raft_mes
 		r->part = r->kind == FRAMES_MSGAPP ? FRAMES_TYPE : FRAMES_LENGTH;
 		if (!read_whole(r, data, m))
 			return false;
-		*done = r->kind == FRAMES_MSGAPP || m->from || m->to; /* or it only says "alive" */
+		*done = r->kind == FRAMES_MSGAPP || m->from || m->to; /* else a keep-alive */
 		return true;
 	case FRAMES_COUNT:
 		begin_entries(r, number_at(data));

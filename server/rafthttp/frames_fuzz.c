@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Any bytes as a stream from another member: whether they come at once or one by one, the same
- * messages come out, and what is written of them reads the same. The first byte says which
- * stream. */
+/* Feeds arbitrary bytes to a stream reader, at once and byte by byte. Both must give the same
+ * messages. The first byte chooses the kind of stream. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -82,8 +82,8 @@ TEST(frames_carry_messages_whole_or_in_pieces)
 	raft_messages_free(&got);
 }
 
-/* What goes on where the last one ended is short: of three entries with three bytes each, the
- * whole message would repeat who sends it to whom. */
+/* A MsgApp that continues the previous one gets a short frame, without sender, receiver and
+ * terms. */
 TEST(frames_of_appends_go_on_where_the_last_ended)
 {
 	for (size_t step = 1; step < 100; step += 7) {

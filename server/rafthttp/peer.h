@@ -60,9 +60,9 @@ struct peer *peer_find(const struct rafthttp *t, raft_id id);
 /* peer_try_next: the URL at which r was sent does not work. */
 void peer_try_next(struct peer *p, const struct http_request *r);
 
-/* peer_exit.c detects that the member's process has ended. Call peer_stream_opened when a stream opens, and
- * peer_stream_ended when one ends, in either direction. Call peer_refused when the connection for r,
- * begun at the given time, was refused. */
+/* peer_exit.c detects that the member's process has ended. Call peer_stream_opened when a stream
+ * opens, and peer_stream_ended when one ends, in either direction. Call peer_refused when the
+ * connection for r, begun at the given time, was refused. */
 void peer_stream_opened(struct peer *p);
 void peer_stream_ended(struct peer *p);
 void peer_refused(struct peer *p, const struct http_request *r, uint64_t begun_ns);
@@ -73,9 +73,9 @@ void peer_refused(struct peer *p, const struct http_request *r, uint64_t begun_n
 struct http_request *peer_request(const struct peer *p, const char *method, const char *path,
 	const char *type, const char *token, const struct http_handler *handler, void *state);
 
-/* Members describe their logs in this field of each request, and of each answer that opens a
- * stream. peer_fingerprint returns our description, to be freed. peer_fingerprint_matches reports whether a member's
- * description, which may be missing, is compatible with ours. */
+/* Members send their log's fingerprint in this field of each request, and of each answer that opens
+ * a stream. peer_fingerprint returns ours, which the caller frees. peer_fingerprint_matches reports
+ * whether the one in x is compatible with ours, or missing. */
 #define PEER_FINGERPRINT_FIELD "X-Raft-Writes"
 char *peer_fingerprint(const struct rafthttp *t);
 bool peer_fingerprint_matches(const struct rafthttp *t, const struct http_exchange *x);

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether another member's process has ended. Its kernel closes what is open then, which tells it
- * of both directions, and refuses what is new. Where connections were broken off instead, they are
- * tried again for a while first: a network or a firewall that does so may soon be well again, and
- * a leader should keep its lead. */
+/* Detects that a peer's process has exited. Its kernel then closes the streams of both directions,
+ * and refuses new connections. If the streams broke without an orderly close, reconnects must fail
+ * for EXIT_TIMEOUT_NS first: a network or a firewall may recover soon, and a leader should stay
+ * leader. */
 #include <string.h>
 
 #include "server/base/log.h"
 #include "server/rafthttp/peer.h"
 
-/* Who parts again so soon is not asked again at once. */
+/* If a peer disconnects again within this time, the reconnect keeps its backoff. */
 #define MIN_RECONNECT_NS (NET_SECOND_NS / 10)
 
 #define EXIT_TIMEOUT_NS (NET_SECOND_NS / 10)

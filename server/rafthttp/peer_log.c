@@ -8,10 +8,10 @@
 #include "server/base/log.h"
 #include "server/base/log_dedup.h"
 
-/* There is one log, and so there is one list of what it has been told. */
+/* The process has one log, so these tables are global. */
 static struct log_dedup failures, refusals;
 
-/* What to do about a member of another cluster, whose id means nothing to people. */
+/* Returns the hint for a cluster ID mismatch or a log mismatch, or an empty field. */
 static struct log_field hint_of(const struct rafthttp *t, const char *error)
 {
 	const char *hint = strcmp(error, "cluster ID mismatch") == 0 ? t->o->other_cluster
@@ -21,9 +21,9 @@ static struct log_field hint_of(const struct rafthttp *t, const char *error)
 	return hint ? LOG_STR("hint", hint) : (struct log_field){0};
 }
 
-/* --- asking in vain ------------------------------------------------------------------------- */
+/* --- our requests that failed ---------------------------------------------------------------- */
 
-/* What people know from etcd's log, or can do about it. Returns: NULL if the error says enough. */
+/* Returns etcd's wording for the error, or its likely cause; NULL if the error needs neither. */
 static const char *hint_at(const char *url, const char *error)
 {
 	if (strstr(error, "Connection refused"))
@@ -35,7 +35,7 @@ static const char *hint_at(const char *url, const char *error)
 		       : NULL;
 }
 
-/* Whether the log is to have this of the member. */
+/* Reports whether this error of this peer has not been logged recently. */
 static bool should_log(const struct peer *p, const char *error)
 {
 	char *text = xasprintf("%llx %s", p->id, error);
@@ -107,9 +107,9 @@ void peer_log_reachable(const struct peer *p)
 	log_dedup_forget(&failures, beginning);
 }
 
-/* --- turned away ---------------------------------------------------------------------------- */
+/* --- requests that we refused ---------------------------------------------------------------- */
 
-/* etcd's lines for its answers. */
+/* etcd's log line for each reason. */
 static const struct {
 	const char *reason, *line;
 } lines[] = {

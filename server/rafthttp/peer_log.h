@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* trouble: log lines about members that are unreachable or refused. They use etcd's wording,
+/* peer_log: log lines about members that are unreachable or refused. They use etcd's wording,
  * because people search for it. Repeats are left out (log_dedup.h). Call all functions in net's
  * thread. */
 #ifndef SERVER_RAFTHTTP_PEER_LOG_H

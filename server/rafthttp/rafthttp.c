@@ -10,16 +10,15 @@
 #include "server/rafthttp/peer.h"
 
 enum {
-	POSTS_MAX = 64, /* messages to one member that are under way by themselves */
+	POSTS_MAX = 64, /* POST /raft requests in flight to one peer */
 };
 
-/* How often a stream says that it is alive, when that is all: three times in the time after which
- * the other side gives it up. */
+/* A keep-alive is sent three times per read timeout of the peer. */
 #define KEEP_ALIVE_NS (READ_TIMEOUT_NS / 3)
-/* etcd's servers close a connection that rests for five seconds. */
+/* etcd closes a connection that is idle for five seconds. */
 #define IDLE_TIMEOUT_NS (4 * NET_SECOND_NS)
 
-/* --- a member ------------------------------------------------------------------------------- */
+/* --- peers ----------------------------------------------------------------------------------- */
 
 struct peer *peer_find(const struct rafthttp *t, raft_id id)
 {
@@ -32,7 +31,7 @@ struct peer *peer_find(const struct rafthttp *t, raft_id id)
 
 void peer_try_next(struct peer *p, const struct http_request *r)
 {
-	if (p->clients[p->chosen] == r->client) /* or another request has said so */
+	if (p->clients[p->chosen] == r->client) /* else another request has moved on */
 		p->chosen = (p->chosen + 1) % p->urls.n;
 }
 
@@ -74,7 +73,7 @@ static void begin_streams(struct peer *p)
 		stream_in_begin(&p->in[i]);
 }
 
-/* Ends what we have asked for; what the member has asked for may stay. */
+/* Ends our requests to the peer. The streams that the peer has requested stay open. */
 static void close_clients(struct peer *p)
 {
 	p->leaving = true;
@@ -97,7 +96,7 @@ static struct peer *new_peer(struct rafthttp *t, raft_id id)
 		p->in[i].peer = p->out[i].peer = p;
 		p->in[i].frames.kind = p->out[i].frames.kind = (enum frames_kind)i;
 	}
-	if (!t->peers) /* who is alone rests */
+	if (!t->peers) /* without peers, the timer does not run */
 		net_timer_set(
 			t->o->dialer->net, &t->alive, net_now(t->o->dialer->net) + KEEP_ALIVE_NS);
 	p->next = t->peers;
@@ -161,7 +160,7 @@ static void on_posted(struct http_exchange *x)
 	p->t->o->unreachable(p->t->o->arg, p->id);
 }
 
-/* Sends a message by itself. */
+/* Sends m in its own POST (etcd's pipeline). Returns: false if too many are in flight. */
 static bool post(struct peer *p, const struct raft_message *m)
 {
 	static const struct http_handler handler = {.closed = on_posted};
@@ -239,7 +238,7 @@ void rafthttp_send(struct rafthttp *t, struct raft_messages *ms)
 	net_post(t->o->dialer->net, &batch->task);
 }
 
-/* --- beginning and end ---------------------------------------------------------------------- */
+/* --- the transport --------------------------------------------------------------------------- */
 
 static void send_keep_alives(struct net_timer *timer)
 {

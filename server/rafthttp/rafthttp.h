@@ -68,9 +68,9 @@ struct rafthttp_options {
 	void (*serve_snapshot)(void *arg, struct http_exchange *x);
 	/* Has member id been removed from the cluster? */
 	bool (*is_removed)(void *arg, raft_id id);
-	/* fingerprint describes our log for other members; the result is freed. The second function
-	 * checks whether their description is compatible. If not, no messages are exchanged. If
-	 * both are NULL, there is no check. */
+	/* `fingerprint` describes our log for other members; the result is freed. The second
+	 * function checks whether their fingerprint is compatible. If not, no messages are
+	 * exchanged. If both are NULL, there is no check. */
 	char *(*fingerprint)(void *arg);
 	bool (*fingerprint_matches)(void *arg, const char *theirs);
 };
@@ -115,18 +115,18 @@ struct rafthttp_request {
 	int status; /* 0: no complete answer; see request->error */
 	struct strbuf answer;
 
-	/* request.c's */
+	/* Private to request.c. */
 	struct http_request *request;
 	struct peer *peer;
 	bool too_long;
 };
 
-/* rafthttp_request_send asks a member, and copies the body. `answered` is not called before this returns.
- * Returns: false if there is no such member. */
+/* rafthttp_request_send sends q to a member, and copies the body. `answered` is not called before
+ * this returns. Returns: false if there is no such member. */
 bool rafthttp_request_send(struct rafthttp *t, raft_id id, struct rafthttp_request *q);
 
-/* The handler for a question to a server that is not a member yet. Set the request's state to the
- * question, and the question's `request`. */
+/* The handler for a request to a server that is not a peer yet. Pass the struct rafthttp_request as
+ * the state, and set its field `request`. */
 extern const struct http_handler rafthttp_request_handler;
 
 /* rafthttp_get begins a GET of a member's page, with the user's token or NULL.
@@ -134,7 +134,7 @@ extern const struct http_handler rafthttp_request_handler;
 struct http_request *rafthttp_get(struct rafthttp *t, raft_id id, const char *path,
 	const char *token, const struct http_handler *handler, void *state);
 
-/* rafthttp_answer answers a request that carried a snapshot. why is one line, or "" with 204. */
+/* rafthttp_answer answers a request that carried a snapshot. reason is one line, or "" with 204. */
 void rafthttp_answer(struct rafthttp *t, struct http_exchange *x, int status, const char *reason);
 
 /* rafthttp_serve answers a request. Requires: its path begins with /raft. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Questions to another member that are none of raft's. */
+/* Requests to a peer that carry no raft message, and whose answer is read whole. */
 #include <string.h>
 
 #include "server/rafthttp/peer.h"

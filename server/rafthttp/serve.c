@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Requests of other members. Checks, their order and their words are etcd's. */
+/* Serves the requests of peers. The checks, their order and their messages are etcd's. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,8 +10,8 @@
 #include "server/rafthttp/peer_log.h"
 
 enum {
-	POSTED_MAX_BYTES = 512 << 20, /* etcd's limit for a message that comes by itself */
-	/* Members that may be known: those of the cluster, and as many that it has by now. */
+	POSTED_MAX_BYTES = 512 << 20, /* etcd's limit for the body of POST /raft */
+	/* Limits the peers: the members that we know, and as many that we don't know yet. */
 	KNOWN_MAX = 2 * RAFT_MAX_MEMBERS,
 };
 
@@ -47,7 +47,7 @@ void rafthttp_answer(struct rafthttp *t, struct http_exchange *x, int status, co
 	answer(t, x, status, "text/plain; charset=utf-8", reason);
 }
 
-/* --- who may ask ---------------------------------------------------------------------------- */
+/* --- checks of the sender -------------------------------------------------------------------- */
 
 /* "3.4.23" is 3 * 1000 + 4: patches do not matter. */
 static unsigned release_of(const char *version)
@@ -55,7 +55,7 @@ static unsigned release_of(const char *version)
 	unsigned major = 0, minor = 0;
 
 	if (!version || sscanf(version, "%u.%u", &major, &minor) != 2)
-		return 2000; /* the last that did not say it */
+		return 2000; /* the last release without this header */
 	return major * 1000 + minor;
 }
 
@@ -67,7 +67,7 @@ static raft_id read_id(const char *text)
 	return !len || text[len] || len > 16 ? 0 : strtoull(text, NULL, 16);
 }
 
-/* Another member has no part in what it asks for, which both logs say. */
+/* Refuses a request. Both members log the reason. Returns: false. */
 static bool reject(struct rafthttp *t, struct http_exchange *x, int status, const char *reason)
 {
 	peer_log_rejected(t, x, reason);
@@ -75,7 +75,8 @@ static bool reject(struct rafthttp *t, struct http_exchange *x, int status, cons
 	return false;
 }
 
-/* If ours is the longer log, only this member knows. One that was removed is told that instead. */
+/* Compares the fingerprints. If our log is longer, only we can see a mismatch. A removed member
+ * passes, so that it gets the more useful answer "removed member". */
 static bool check_log(struct rafthttp *t, struct http_exchange *x)
 {
 	raft_id from = read_id(http_field(x, "x-server-from"));
@@ -102,8 +103,8 @@ static bool check_cluster(struct rafthttp *t, struct http_exchange *x)
 
 /* --- streams -------------------------------------------------------------------------------- */
 
-/* A member that has just joined, or is far behind, does not know all members, and hears of them
- * only from one of those: such a member says itself where it is. */
+/* A member that is new or far behind may not know the leader yet, but needs its messages. So an
+ * unknown sender becomes a peer, at the URLs in its X-PeerURLs (etcd's remotes). */
 static struct peer *find_or_add_remote(struct rafthttp *t, struct http_exchange *x, raft_id id)
 {
 	const char *list = http_field(x, "x-peerurls");
@@ -158,7 +159,7 @@ static void serve_stream(struct rafthttp *t, struct http_exchange *x, const char
 	}
 }
 
-/* --- messages by themselves ----------------------------------------------------------------- */
+/* --- POST /raft ------------------------------------------------------------------------------ */
 
 struct posted {
 	struct rafthttp *t;
@@ -230,9 +231,9 @@ static void serve_posted(struct rafthttp *t, struct http_exchange *x, bool snaps
 	x->state = p;
 }
 
-/* --- all of it ------------------------------------------------------------------------------ */
+/* --- dispatch -------------------------------------------------------------------------------- */
 
-/* Members ask each other now and then how far their clocks are apart. */
+/* etcd's prober measures the round-trip time and the clock skew with this page. */
 static void serve_probe(struct rafthttp *t, struct http_exchange *x)
 {
 	char now[JSON_TEXT_TIME], text[96];

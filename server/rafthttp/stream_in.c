@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The streams on which we read: an answer without an end to a request of ours. */
+/* Incoming streams: each is the endless response to a GET of ours. */
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -8,16 +8,15 @@
 #include "server/rafthttp/peer.h"
 #include "server/rafthttp/peer_log.h"
 
-/* How soon a stream is asked for again; etcd's limiter lets one through each 100 ms. One that has
- * stood for longer is asked for at once, and some more times soon: if nobody listens any more, the
- * process has ended, or is about to; and if that was the network's doing, it may be over soon. Each
- * time we wait for a fourth longer, and so no more than that longer than we had to. */
+/* The backoff for reconnects. The maximum is etcd's rate limit of one attempt per 100 ms. If a
+ * stream was open for longer than that, the first retry is immediate, and the pause then grows by a
+ * quarter each time. So both a peer's exit and the end of a short outage are noticed quickly. */
 #define MAX_RETRY_NS (NET_SECOND_NS / 10)
 #define MIN_RETRY_NS (NET_SECOND_NS / 1000)
 
 static const char *const names[STREAMS] = {"message", "msgapp"};
 
-/* A member is active from when both of its streams stand until one of them breaks. */
+/* A peer is active while both incoming streams are open. */
 static void note_activity(struct peer *p, const char *error)
 {
 	bool both = p->in[FRAMES_MESSAGE].open && p->in[FRAMES_MSGAPP].open;
@@ -70,7 +69,7 @@ static void on_message(void *arg, struct raft_message *m)
 		raft_message_free(m);
 }
 
-/* Why there is no stream: a line that comes at once. */
+/* Logs the first line of an error response, which says why the stream was refused. */
 static void read_refusal(
 	const struct stream_in *s, const struct http_request *r, const uint8_t *data, size_t len)
 {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The streams on which we write: the answer, without an end, to a member's request. */
+/* Outgoing streams: each is the endless response to a peer's GET. */
 #include "server/rafthttp/peer.h"
 
-/* So much may wait for a member that is slow. raft holds back by itself
- * (max_inflight_msgs); this is for one that takes nothing at all. */
+/* Limits the unsent bytes of a stream. Raft's flow control (max_inflight_msgs) handles slow peers;
+ * this limit is for a peer that reads nothing. */
 enum { UNSENT_MAX_BYTES = 64 << 20 };
 
 static void on_closed(struct http_exchange *x)
@@ -56,7 +56,7 @@ void stream_out_write_alive(struct stream_out *s)
 	write_out(s, &frame);
 }
 
-/* Messages that were written still go out: a member that is removed learns from them that it is. */
+/* Queued messages are still sent, because a removed member learns of its removal from them. */
 void stream_out_end(struct stream_out *s)
 {
 	static const struct http_handler ended = {.lasts = true};

@@ -3,11 +3,10 @@
  *
  *	build/voter NAME INITIAL_CLUSTER TOKEN
  *
- * It takes part in a new cluster, of its like or of real etcds: votes, leads, has entries
- * replicated, and forgets all of it at its end; so it must not be started a second time in the same
- * cluster. Each change of what it knows is a line: its id, term, leader (0: none), commit. What is
- * written to its standard input is proposed, a line at a time: not beside real members, which want
- * requests. */
+ * It forms a new cluster with other voters or real etcds, and votes, leads and replicates. It
+ * persists nothing, so never restart it in the same cluster. At each change it prints its id, term,
+ * leader (0: none) and commit index. It proposes each line of its standard input. Give it no input
+ * next to real members, which can't apply such entries. */
 #include <inttypes.h>
 #include <pthread.h>
 #include <signal.h>
@@ -46,8 +45,8 @@ struct voter {
 
 	struct initial_cluster cluster;
 	struct initial_member *self;
-	uint64_t ids[RAFT_MAX_MEMBERS]; /* of its members, in its order */
-	struct raft_peer *peers;        /* in the order of ids */
+	uint64_t ids[RAFT_MAX_MEMBERS]; /* in the order of `cluster` */
+	struct raft_peer *peers;        /* sorted by id */
 	struct raft_memory_storage *storage;
 	struct raft_rawnode *node;
 	struct raft_basic_status printed;
@@ -59,7 +58,7 @@ static _Noreturn void die(const char *reason)
 	exit(2);
 }
 
-/* --- letters to the main thread ------------------------------------------------------------- */
+/* --- events for the main thread -------------------------------------------------------------- */
 
 static void post(struct voter *v, struct event ev, enum event_kind kind)
 {
@@ -201,7 +200,7 @@ static _Noreturn void run(struct voter *v)
 	}
 }
 
-/* --- beginning ------------------------------------------------------------------------------ */
+/* --- startup --------------------------------------------------------------------------------- */
 
 /* Reads the cluster's members, and finds this one among them. */
 static void read_cluster(struct voter *v, const char *name, const char *text, const char *token)

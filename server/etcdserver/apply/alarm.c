@@ -40,7 +40,7 @@ static bool find(const struct alarms *a, struct alarm alarm, size_t *at)
 	return order == 0;
 }
 
-/* Returns: false if it was there. */
+/* Returns: false if the alarm is in the list already. */
 static bool add(struct alarms *a, struct alarm alarm)
 {
 	size_t at;
@@ -102,7 +102,7 @@ void alarms_load(struct alarms *a, struct backend *b)
 	pthread_mutex_unlock(&a->lock);
 }
 
-/* --- changing, asking --------------------------------------------------------------- */
+/* --- changes and queries --------------------------------------------------------------------- */
 
 bool alarms_raise(struct alarms *a, struct backend *b, struct alarm alarm)
 {
@@ -110,8 +110,8 @@ bool alarms_raise(struct alarms *a, struct backend *b, struct alarm alarm)
 
 	pthread_mutex_lock(&a->lock);
 	bool is_new = add(a, alarm);
-	/* An alarm of nobody and no kind has an empty encoding, which is no key: it
-	 * does not outlive the process. */
+	/* An alarm with member 0 and kind 0 encodes to an empty key, which LMDB refuses. It is kept
+	 * in memory only. */
 	size_t len = encode(alarm, key);
 	if (is_new) {
 		summarize(a);

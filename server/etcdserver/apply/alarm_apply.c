@@ -45,8 +45,8 @@ static const char *name_of(uint32_t kind)
 							   : "unknown";
 }
 
-/* Whether it is the NOSPACE that stands in no log, but is shown while this member's disk is full.
- */
+/* Reports whether this is the NOSPACE that etcdserver_alarms shows for a full disk. That alarm is
+ * not in the log. */
 static bool is_disk_full_alarm(const struct applier *a, struct alarm alarm)
 {
 	return alarm.member == a->member_id && alarm.kind == ETCDSERVERPB__ALARM_TYPE__NOSPACE &&

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* applier: applies a committed entry to the stores and builds the answer (etcd's applierV3).
- * Everything here runs in the apply thread, except the rest of a long read.
+ * Everything here runs in the apply thread, except a deferred read.
  *
  * Each service has its own file, such as kv_apply.h. applier_apply() passes each request to the
  * right one. */
@@ -24,7 +24,7 @@ struct membership;
 struct applier_reply {
 	uint8_t *data;
 	size_t len;
-	struct deferred_read *deferred; /* not NULL: there is no answer yet */
+	struct deferred_read *deferred; /* if not NULL, it will build the answer */
 };
 
 struct applier {
@@ -39,16 +39,16 @@ struct applier {
 	struct arena *arena; /* for answers under construction; reset by the caller */
 	/* For the header of each answer, besides the revision. */
 	uint64_t cluster_id, member_id, term;
-	bool may_defer; /* the caller can handle a reply->rest */
+	bool may_defer; /* the caller can handle reply->deferred */
 	bool outdates;  /* set by applying: older members can't read earlier entries */
 };
 
-/* The rest of a long read, after its keys are found. Any thread can do this work while the store
- * continues to change. */
+/* The second half of a long read: its keys are found, and their values must be loaded. Any thread
+ * can do that while the store continues to change. */
 struct deferred_read {
 	struct applier a; /* a copy of the original applier, with this arena */
 	struct arena arena;
-	/* Builds the answer and frees the rest. */
+	/* Builds the answer, and frees `deferred`. */
 	void (*run)(struct deferred_read *deferred, struct applier_reply *reply);
 };
 

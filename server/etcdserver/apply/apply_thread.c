@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The apply thread: it owns the store. Committed entries change it, in order;
- * reads look at it in between. */
+/* The apply thread owns the store. It applies committed entries in order, and serves reads between
+ * them. */
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -19,8 +19,8 @@
 #include "server/metrics/metrics.h"
 #include "server/base/util.h"
 
-/* A snapshot record goes into the WAL after --snapshot-count entries, or after so
- * many bytes of them: what a restart reads is bounded, however large entries are. */
+/* A snapshot record is written after --snapshot-count entries, or after this many bytes of entries.
+ * That bounds how much of the WAL a restart reads. */
 enum { SNAPSHOT_BYTES = 64000000 };
 
 static struct applier applier_of(struct etcdserver *s)
@@ -52,7 +52,7 @@ static void answer(struct rpc_call *call, enum rpc_error error, const struct app
 	call->done(call);
 }
 
-/* Keeps a call, whose request is applied, until more has been done for it. */
+/* Queues a call whose request is applied, but whose answer must wait. */
 static void answer_later(
 	struct msg_queue *list, struct rpc_call *call, const struct applier_reply *reply)
 {
@@ -79,7 +79,7 @@ static void run_deferred(struct work_pool_job *job)
 	free(j);
 }
 
-/* Somebody else does the rest, so that writes need not wait for it. */
+/* Passes a long read to the reader pool, so that it does not delay writes. */
 static void defer_read(struct etcdserver *s, struct rpc_call *call, struct deferred_read *deferred)
 {
 	struct deferred_job *j = xmalloc(sizeof *j);
@@ -105,7 +105,7 @@ static void run_read(struct etcdserver *s, struct rpc_call *call)
 		answer(call, err, &reply);
 }
 
-/* Takes in reads that wait until their index is applied. */
+/* Adds reads that wait until their read index is applied. */
 static void add_waiting(struct apply_thread *t, struct read_batch *b)
 {
 	for (struct mail *mail = b->calls.first; mail; mail = mail->next) {
@@ -117,7 +117,7 @@ static void add_waiting(struct apply_thread *t, struct read_batch *b)
 	t->waiting = b;
 }
 
-/* Answers those whose time is up: what they wait for may never come, where the leader has gone. */
+/* Fails the expired reads. Without a leader, their read index may never be applied. */
 static void expire_waiting(struct etcdserver *s, uint64_t now_ns)
 {
 	struct apply_thread *t = &s->apply;
@@ -129,7 +129,7 @@ static void expire_waiting(struct etcdserver *s, uint64_t now_ns)
 		rpc_calls_expire(&b->calls, now_ns, &t->waiting_due_ns);
 }
 
-/* Runs the reads that have waited for what is applied by now. */
+/* Runs the reads whose read index is applied. */
 static void run_waiting(struct etcdserver *s)
 {
 	struct read_batch **p = &s->apply.waiting;
@@ -149,7 +149,8 @@ static void run_waiting(struct etcdserver *s)
 
 /* --- applying -------------------------------------------------------------------- */
 
-/* One that the membership refuses changes nothing: raft does not hear of it. */
+/* Applies a ConfChange. If the membership refuses it, the entry is marked as a normal one, so that
+ * the raft thread does not pass it to raft. */
 static void apply_member_change(struct etcdserver *s, struct raft_entry *e)
 {
 	struct applier a = applier_of(s);
@@ -275,13 +276,13 @@ static void apply_entries(struct etcdserver *s, struct raft_entries *ents)
 
 	for (uint32_t i = 0; i < ents->len; i++) {
 		struct raft_entry *e = &ents->v[i];
-		/* each entry once, in order, and none that may still be taken back */
+		/* each entry once, in order, and only if it is committed */
 		assert(e->index == s->applied + 1 && e->index <= s->committed);
 		if (e->type != RAFT_ENTRY_NORMAL)
 			apply_member_change(s, e);
 		else if (e->len)
 			apply_normal(s, e);
-		else /* the first of a term */
+		else /* a new leader's empty entry */
 			lease_apply_leading(&t->leases, e->term);
 		arena_reset(&t->requests);
 		arena_reset(&t->replies);
@@ -295,7 +296,7 @@ static void apply_entries(struct etcdserver *s, struct raft_entries *ents)
 
 /* --- housekeeping ---------------------------------------------------------------- */
 
-/* Gives calls the answers that they have waited with. */
+/* Answers the calls that answer_later has queued. */
 static void answer_all(struct etcdserver *s, struct msg_queue *calls)
 {
 	for (struct mail *mail; (mail = msg_queue_pop(calls));) {
@@ -313,8 +314,8 @@ struct compactions {
 	struct msg_queue calls;
 };
 
-/* A job. To take a view waits until LMDB has committed all earlier writes, which is what we want.
- */
+/* A job that makes a compaction durable. Taking a view waits until LMDB has committed all earlier
+ * writes. */
 static void save_compactions(void *arg)
 {
 	struct compactions c = *(struct compactions *)arg;
@@ -329,8 +330,8 @@ static void save_compactions(void *arg)
 	answer_all(c.server, &c.calls);
 }
 
-/* A physical compaction is answered when the room is given back for good. That takes a while, for
- * which reads and writes do not wait. */
+/* A physical compaction is answered when its deletions are durable. A job waits for that, so reads
+ * and writes continue. */
 static void finish_compactions(struct etcdserver *s)
 {
 	struct apply_thread *t = &s->apply;
@@ -347,8 +348,8 @@ static void finish_compactions(struct etcdserver *s)
 	answer_all(s, &c.calls);
 }
 
-/* When an alarm of a full disk is disarmed, there is room again. The database is asked at once, so
- * that the next put is taken. */
+/* An operator disarms the alarm after freeing disk space. Retry the database's commit at once, so
+ * that the next put succeeds. */
 static void finish_disarming(struct etcdserver *s)
 {
 	if (!s->apply.disarmed.first)
@@ -358,7 +359,7 @@ static void finish_disarming(struct etcdserver *s)
 	answer_all(s, &s->apply.disarmed);
 }
 
-/* In the backend's thread: the store is durable up to what was to be marked. */
+/* Runs in the backend's thread when the store is durable up to `marking`. */
 static void save_mark(void *arg)
 {
 	struct etcdserver *s = arg;
@@ -370,9 +371,8 @@ static void save_mark(void *arg)
 	mailbox_send(&s->wal.inbox, &mark->mail);
 }
 
-/* Each time --snapshot-count entries have been applied since the last time, the store
- * is made durable, and a record of it goes into the WAL, so that a restart need not
- * read that from its beginning, and old files of it can go. */
+/* After every --snapshot-count entries, makes the store durable and writes a snapshot record to the
+ * WAL. A restart reads the WAL from that record on, so older files can be removed. */
 static void mark_snapshot(struct etcdserver *s)
 {
 	struct apply_thread *t = &s->apply;
@@ -391,8 +391,8 @@ static void mark_snapshot(struct etcdserver *s)
 	kvstore_when_durable(s->kv, save_mark, s);
 }
 
-/* The database is behind the WAL. If it is far behind, we wait for it; if it cannot be
- * written at all, no more is taken that would have to wait in memory. */
+/* The database lags behind the WAL. If it lags too far, wait for it. If it cannot be written, set
+ * database_full, which refuses requests that add data. */
 static void apply_backpressure(struct etcdserver *s)
 {
 	bool full = !backend_make_room(s->backend);
@@ -401,8 +401,8 @@ static void apply_backpressure(struct etcdserver *s)
 		atomic_store(&s->database_full, full);
 }
 
-/* raft does not want each snapshot that comes, and says so to nobody. It is over when what is in it
- * is applied, in whatever way. */
+/* Raft may ignore a received snapshot without reporting that. So its file is removed once its index
+ * is applied, through the snapshot or through the log. */
 static void drop_received(struct etcdserver *s)
 {
 	struct peers *p = &s->peers;
@@ -439,8 +439,8 @@ static void report_applied(struct etcdserver *s, struct storage_msg *w)
 		only_normal = only_normal && ents->v[i].type == RAFT_ENTRY_NORMAL;
 	w->mail.kind = THREAD_MSG_APPLIED;
 	mailbox_send_lazily(&s->raft.inbox, &w->mail);
-	/* w is the raft thread's now. Leader and commit index are read after sending: a change
-	 * between the two would be missed otherwise. */
+	/* The raft thread owns w now. Read the leader and the commit index after sending: the
+	 * opposite order allows a lost wakeup. */
 	if (!only_normal || !s->leader || s->committed > s->applied)
 		mailbox_wake(&s->raft.inbox);
 }

@@ -17,7 +17,7 @@ static enum rpc_error authenticate(struct applier *a,
 	Etcdserverpb__AuthenticateResponse resp = ETCDSERVERPB__AUTHENTICATE_RESPONSE__INIT;
 	char *token;
 	uint64_t index = a->index - auth_calls_token_offset(a->server);
-	/* Tokens are no part of the state that the log makes, so they may have a time. */
+	/* Tokens are not replicated state, so they may depend on the local clock. */
 	enum rpc_error err =
 		auth_authenticate(a->auth, r->name, r->simple_token, index, util_mono_ns(), &token);
 
@@ -29,7 +29,7 @@ static enum rpc_error authenticate(struct applier *a,
 	return RPC_OK;
 }
 
-/* --- asking about users and roles ---------------------------------------------------- */
+/* --- queries of users and roles -------------------------------------------------------------- */
 
 static enum rpc_error user_get(
 	struct applier *a, const Etcdserverpb__AuthUserGetRequest *r, struct applier_reply *reply)
@@ -85,17 +85,17 @@ static enum rpc_error role_list(struct applier *a, struct applier_reply *reply)
 
 	resp.roles = arena_alloc(a->arena, n * sizeof *resp.roles + 1);
 	for (size_t i = 0; i < n; i++)
-		/* etcd looks from "\0" to "\377" */
+		/* etcd lists the range from "\0" to "\377" */
 		if (roles[i]->name[0] != '\377')
 			resp.roles[resp.n_roles++] = (char *)(uintptr_t)roles[i]->name;
 	applier_answer(a, &resp.header, &resp.base, reply);
 	return RPC_OK;
 }
 
-/* --- all of them ----------------------------------------------------------------------- */
+/* --- changes, and dispatch ------------------------------------------------------------------- */
 
-/* Passwords are hashed before they come into the log, where etcd since 3.5 has a field for that. In
- * a cluster of 3.4 they come as they are, and each member hashes for itself. Returns: malloc'd. */
+/* Returns the password's hash, which the caller frees. Since etcd 3.5, the entry holds the hash. In
+ * a 3.4 cluster it holds the plain password, and each member hashes it. */
 static char *hash_of(struct applier *a, const char *hashed, const char *password)
 {
 	char *hash = password_hash_unpack(hashed, strlen(hashed));
@@ -137,7 +137,7 @@ static enum rpc_error enable(struct applier *a)
 	return err;
 }
 
-/* Changes of users and roles: they are answered by a header alone. */
+/* Applies a change of users or roles. Its response has only a header. */
 static enum rpc_error change(
 	struct applier *a, const Etcdserverpb__InternalRaftRequest *r, bool *known)
 {

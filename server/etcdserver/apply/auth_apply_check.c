@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Permissions: may this user do what the request asks? Looked at before the log, and again when it
- * is applied. */
+/* Permission checks. A request is checked before it is proposed, and again when it is applied. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,7 +14,7 @@ static enum rpc_error may_range(struct applier *a, const struct auth_info *who,
 	return auth_check_range(a->auth, who, key.data, key.len, end.data, end.len);
 }
 
-/* May who read, or write, all keys of a lease? Root may, without a look at each. */
+/* Checks whether the user may read, or write, all keys of a lease. Root skips the check. */
 static enum rpc_error may_each_key(
 	struct applier *a, const struct auth_info *who, int64_t lease, bool write)
 {
@@ -32,7 +31,7 @@ static enum rpc_error may_each_key(
 	return err;
 }
 
-/* A user that attaches a key to a lease can delete, by revoking it, all other keys of it. */
+/* Revoking a lease deletes all its keys, so using a lease needs write permission for each. */
 static enum rpc_error may_use_lease(struct applier *a, const struct auth_info *who, int64_t lease)
 {
 	return lease ? may_each_key(a, who, lease, true) : RPC_OK;
@@ -97,7 +96,7 @@ static enum rpc_error may_txn(
 	return err;
 }
 
-/* --- what is applied ---------------------------------------------------------------------- */
+/* --- requests in the log --------------------------------------------------------------------- */
 
 static bool needs_admin(const Etcdserverpb__InternalRaftRequest *r)
 {
@@ -123,7 +122,7 @@ enum rpc_error auth_apply_check(struct applier *a, const Etcdserverpb__InternalR
 		return may_range(a, &who, r->range->key, r->range->range_end);
 	if (r->lease_revoke)
 		return may_use_lease(a, &who, r->lease_revoke->id);
-	/* users may look at themselves, and at their own roles */
+	/* Users may read their own record and their own roles. */
 	if (r->auth_user_get && strcmp(r->auth_user_get->name, who.user) == 0)
 		return RPC_OK;
 	if (r->auth_role_get && auth_has_role(a->auth, who.user, r->auth_role_get->role))
@@ -159,7 +158,7 @@ enum rpc_error auth_apply_read_leases(
 	return err;
 }
 
-/* --- what is read ------------------------------------------------------------------------- */
+/* --- reads ----------------------------------------------------------------------------------- */
 
 enum rpc_error auth_apply_read_range(
 	struct applier *a, const struct rpc_call *call, const Etcdserverpb__RangeRequest *r)

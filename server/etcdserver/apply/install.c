@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A snapshot of a leader takes the place of all that the log has built here: the store, leases,
- * users, members, alarms. Who reads or watches goes on. */
+/* Installs a leader's snapshot. It replaces all state that was built from the log: the store,
+ * leases, users, members and alarms. Reads and watches continue. */
 #include <stdlib.h>
 
 #include "server/base/crash_point.h"

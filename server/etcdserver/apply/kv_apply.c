@@ -11,7 +11,8 @@
 #include "server/etcdserver/server_metrics.h"
 #include "server/base/util.h"
 
-/* So many pairs are left for another thread: each may have a megabyte, and be on the disk. */
+/* A range of this many pairs is loaded in the reader pool: each value may be a megabyte, and may
+ * miss the page cache. */
 enum { DEFER_MIN_PAIRS = 64 };
 
 enum rpc_error kv_apply_error(enum mvcc_error err)
@@ -68,7 +69,7 @@ static bool outside(const Etcdserverpb__RangeRequest *r, const struct mvcc_kv *k
 	       (r->min_create_revision && kv->create_revision < r->min_create_revision);
 }
 
-/* The filters, the order and the limit that the store does not know. */
+/* Applies the filters, the sort order and the limit, which the store does not implement. */
 static void refine(
 	const Etcdserverpb__RangeRequest *r, struct kvstore_range_result *res, bool *more)
 {
@@ -80,8 +81,8 @@ static void refine(
 				res->kvs[kept++] = res->kvs[i];
 		res->n = kept;
 	}
-	/* The store gives keys in ascending order; another target than the key means
-	 * ascending, unless it is said otherwise. An order that there is not is none. */
+	/* The store returns keys in ascending order. With another sort target, NONE means
+	 * ascending. An unknown order sorts nothing. */
 	bool by_key = r->sort_target == ETCDSERVERPB__RANGE_REQUEST__SORT_TARGET__KEY;
 	bool descending = r->sort_order == ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__DESCEND;
 	bool ascending = r->sort_order == ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__ASCEND ||
@@ -94,9 +95,8 @@ static void refine(
 	}
 }
 
-/* How many pairs are read before they are filtered, sorted and cut; 0: all. With a target, but
- * no order, these are the limit's and the next one, as in etcd: so the sort decides which of them
- * is left out. */
+/* Returns how many pairs to read before filtering and sorting; 0: all. With a sort target but no
+ * order, etcd reads limit + 1 pairs, and the sort decides which one is dropped. */
 static int64_t read_limit(const Etcdserverpb__RangeRequest *r)
 {
 	if (r->sort_order != ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__NONE || r->min_mod_revision ||
@@ -118,7 +118,7 @@ static enum rpc_error find_range(struct kvstore_read *tr, const Etcdserverpb__Ra
 		tr, r->key.data, r->key.len, r->range_end.data, r->range_end.len, &opts, res));
 }
 
-/* Makes an answer of what was found, and frees that. */
+/* Loads the values, builds the response, and frees res. */
 static Etcdserverpb__RangeResponse *load_range(struct applier *a, struct kvstore_read *tr,
 	const Etcdserverpb__RangeRequest *r, struct kvstore_range_result *res)
 {
@@ -302,7 +302,8 @@ enum rpc_error kv_apply_compact(
 	bool whole = !kvstore_compacting(a->kv);
 	enum rpc_error err = kv_apply_error(kvstore_compact(a->kv, r->revision));
 
-	/* Otherwise the hash would have what an earlier one has not deleted yet. */
+	/* Skip the hash if the previous compaction is unfinished: it would include revisions that
+	 * other members have deleted. */
 	if (err == RPC_OK && whole && a->server)
 		hash_kv_compacting(a->server, before);
 	return applier_done(a, err, reply);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A range in pages: what KV.RangeStream reads, one page at a time. */
+/* Reads a range one page at a time, for KV.RangeStream. */
 #include <string.h>
 
 #include "server/etcdserver/apply/kv_apply.h"
@@ -7,11 +7,11 @@
 
 enum {
 	PAGE_KEYS = 2000,
-	/* Most clients take no more than 4 MB at once, and a value alone may have some. */
+	/* gRPC clients accept 4 MB per message by default, and one value may have several MB. */
 	PAGE_BYTES = 1 << 20,
 };
 
-/* Reads as many of the pairs as a page takes: one at least. Returns: how many. */
+/* Loads as many pairs as fit into a page, but at least one. Returns: their number. */
 static size_t load(struct kvstore_read *tr, struct kvstore_range_result *res, bool keys_only)
 {
 	size_t n = 0, bytes = 0;
@@ -53,7 +53,7 @@ static void pack(struct applier *a, const struct kv_apply_pages *p,
 	applier_pack(a, &header, &resp.base, reply);
 }
 
-/* Keeps of what was found what this page sends. Returns: whether there is more behind it. */
+/* Cuts res down to this page. Returns: whether more pairs follow. */
 static bool take_page(struct kv_apply_pages *p, struct kvstore_read *tr,
 	const Etcdserverpb__RangeRequest *r, struct kvstore_range_result *res)
 {
@@ -72,8 +72,8 @@ static bool take_page(struct kv_apply_pages *p, struct kvstore_read *tr,
 	return n < found;
 }
 
-/* A range that is sorted by something else than its keys has no next key to go on from: all of it
- * is one page, with the answer of KV.Range. */
+/* A range that is not sorted by key has no key to resume from. It is sent as one page, which holds
+ * the response of KV.Range. */
 static enum rpc_error whole(struct applier *a, const Etcdserverpb__RangeRequest *r,
 	struct kv_apply_pages *p, struct applier_reply *reply)
 {

@@ -230,7 +230,7 @@ TEST(kv_apply_txn_is_one_revision)
 	teardown();
 }
 
-/* What can be wrong is found before the first write. */
+/* All errors are found before the first write. */
 TEST(kv_apply_txn_all_or_nothing)
 {
 	setup();

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Transactions. All comparisons, those of nested txns too, look at the state
- * before; so the path through the tree of txns is known before anything is
- * written, and everything on it can be checked first. */
+/* Transactions. All comparisons, including those of nested txns, see the state before the txn. So
+ * the path through the tree is known, and all its operations are checked, before the first
+ * write. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,16 +9,16 @@
 #include "server/etcdserver/apply/kv_apply_internal.h"
 #include "server/etcdserver/apply/lease_apply.h"
 
-/* Which branch each txn takes, in the order in which they are met. */
+/* The branch that each txn takes, in preorder. check() fills it, and run() consumes it. */
 struct path {
 	struct arena *arena;
 	bool *taken;
 	size_t len, cap;
-	size_t next; /* the txn that runs next */
+	size_t next; /* the txn that runs next; next <= len <= cap */
 
-	/* The first put and the first range on it that cannot be done. */
+	/* The errors of the first failing put and the first failing range on the path. */
 	enum rpc_error put_error, range_error;
-	/* The lowest key from which on an operation so far deletes everything; NULL: none does. */
+	/* The lowest start key of the open-ended deletes so far; NULL if there is none. */
 	const ProtobufCBinaryData *deleted_from;
 };
 
@@ -47,8 +47,8 @@ static struct branch branch_of(const Etcdserverpb__TxnRequest *t, bool taken)
 
 /* --- comparing ----------------------------------------------------------------- */
 
-/* How the target of kv stands to what the comparison names; an operand of
- * another kind than the target counts as none, as in etcd. */
+/* Compares the target field of kv with the operand. As in etcd, an operand of another kind than the
+ * target counts as zero. */
 static int target_compare(const Etcdserverpb__Compare *c, const struct mvcc_kv *kv)
 {
 	switch (c->target) {
@@ -108,8 +108,7 @@ static bool holds(struct kvstore_read *tr, const Etcdserverpb__Compare *c)
 
 	kvstore_range(
 		tr, c->key.data, c->key.len, c->range_end.data, c->range_end.len, &opts, &res);
-	/* A key that is not there has revisions and version 0, but no value: not
-	 * even an empty one. */
+	/* A missing key has revisions and version 0. It has no value, not even an empty one. */
 	if (res.n == 0)
 		ok = c->target != ETCDSERVERPB__COMPARE__COMPARE_TARGET__VALUE &&
 		     holds_for(c, &missing);
@@ -190,7 +189,7 @@ static enum rpc_error check(struct applier *a, struct kvstore_read *tr,
 	return p->put_error ? p->put_error : p->range_error;
 }
 
-/* --- doing --------------------------------------------------------------------- */
+/* --- executing ------------------------------------------------------------------------------- */
 
 static Etcdserverpb__TxnResponse *run(struct applier *a, struct kvstore_read *tr,
 	struct kvstore_write *tw, const Etcdserverpb__TxnRequest *t, struct path *p);

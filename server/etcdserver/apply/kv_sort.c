@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* etcd sorts with Go's sort.Sort, which is not stable: where the equal end up follows
- * from which pairs are compared and exchanged, and when. So this takes the same steps:
- * those of a pattern-defeating quicksort, as it is in Go 1.25, by which etcd's releases
- * of 2026 are built. (Up to Go 1.23, shuffle() would exchange others.) */
+/* etcd sorts with Go's sort.Sort, which is not stable: the order of equal pairs depends on the
+ * exact sequence of comparisons and swaps. So this file takes the same steps as the
+ * pattern-defeating quicksort (pdqsort) of Go 1.25, which builds etcd's releases of 2026. Up to Go
+ * 1.23, shuffle() swapped different elements. */
 #include "server/etcdserver/apply/kv_sort.h"
 
 #include "server/base/bytes.h"
 
 enum {
-	INSERTION_MAX = 12, /* so few are sorted by insertion, which is stable */
-	NINTHER_MIN = 50,   /* so many are worth a look at nine, not three */
-	NINTHER_WRONG = 12, /* if these nine descend */
-	REPAIRS = 5,        /* of what is nearly sorted */
+	INSERTION_MAX = 12, /* up to this length, use insertion sort */
+	NINTHER_MIN = 50,   /* from this length on, the pivot is Tukey's ninther */
+	NINTHER_WRONG = 12, /* swaps that show nine descending samples */
+	REPAIRS = 5,        /* inversions that repair() fixes at most */
 	REPAIR_MIN = 50,
 };
 
@@ -90,7 +90,7 @@ static void heap_sort(struct sorter *s, size_t lo, size_t hi)
 	}
 }
 
-/* Sorts what is sorted but for a few neighbours. Returns: false if there are more. */
+/* Partial insertion sort: fixes a few adjacent inversions. Returns: false if there are more. */
 static bool repair(struct sorter *s, size_t lo, size_t hi)
 {
 	size_t i = lo + 1;
@@ -113,7 +113,7 @@ static bool repair(struct sorter *s, size_t lo, size_t hi)
 
 /* --- the pivot ------------------------------------------------------------------- */
 
-/* Of two, *a becomes the lesser. Returns: 1 if they stood in the wrong order. */
+/* Orders two indexes so that *a has the lesser pair. Returns: 1 if they were swapped. */
 static int order(const struct sorter *s, size_t *a, size_t *b)
 {
 	size_t was = *a;
@@ -125,7 +125,7 @@ static int order(const struct sorter *s, size_t *a, size_t *b)
 	return 1;
 }
 
-/* Returns: the middle one of a, b and c, and counts what stood in the wrong order. */
+/* Returns the median of a, b and c, and adds the swaps to *wrong. */
 static size_t median(const struct sorter *s, size_t a, size_t b, size_t c, int *wrong)
 {
 	*wrong += order(s, &a, &b);
@@ -157,7 +157,7 @@ static void reverse(struct sorter *s, size_t lo, size_t hi)
 		swap(s, lo, hi - 1);
 }
 
-/* Exchanges three in the middle with others, as if by chance. */
+/* Breaks patterns: swaps three pairs in the middle with pseudo-random ones. */
 static void shuffle(struct sorter *s, size_t lo, size_t hi)
 {
 	size_t n = hi - lo, middle = lo + n / 4 * 2, mask = 1;
@@ -177,8 +177,8 @@ static void shuffle(struct sorter *s, size_t lo, size_t hi)
 
 /* --- partitions ------------------------------------------------------------------ */
 
-/* Puts the pivot where it belongs: what is less before it, the rest behind it.
- * Returns: where; *was_partitioned if nothing else had to move. */
+/* Partitions around the pivot, with the lesser pairs before it. Returns: the pivot's new index;
+ * *was_partitioned if no other pair moved. */
 static size_t partition(struct sorter *s, size_t lo, size_t hi, size_t pivot, bool *was_partitioned)
 {
 	size_t i = lo + 1, j = hi - 1;
@@ -197,8 +197,8 @@ static size_t partition(struct sorter *s, size_t lo, size_t hi, size_t pivot, bo
 	return j;
 }
 
-/* The same when none is less than the pivot: puts its equals first.
- * Returns: where the greater ones begin. */
+/* Partitions a range in which no pair is less than the pivot, with the equal pairs first. Returns:
+ * the index of the first greater pair. */
 static size_t partition_equal(struct sorter *s, size_t lo, size_t hi, size_t pivot)
 {
 	size_t i = lo + 1, j = hi - 1;
@@ -215,9 +215,9 @@ static size_t partition_equal(struct sorter *s, size_t lo, size_t hi, size_t piv
 	}
 }
 
-/* --- all of it ------------------------------------------------------------------- */
+/* --- pdqsort --------------------------------------------------------------------------------- */
 
-/* bad is how many bad pivots it takes to go on with a heap sort. */
+/* After `bad` unbalanced partitions, it falls back to heap sort. */
 static void sort(struct sorter *s, size_t lo, size_t hi, int bad)
 {
 	bool balanced = true, partitioned = true;
@@ -250,7 +250,7 @@ static void sort(struct sorter *s, size_t lo, size_t hi, int bad)
 		size_t mid = partition(s, lo, hi, pivot, &partitioned);
 		size_t left = mid - lo, right = hi - mid;
 		balanced = (left < right ? left : right) >= n / 8;
-		/* The smaller part by recursion, so that it does not go deep. */
+		/* Recurse into the smaller part, which bounds the depth. */
 		if (left < right) {
 			sort(s, lo, mid, bad);
 			lo = mid + 1;

@@ -27,7 +27,7 @@ static const struct {
 		"ABCDEFGzyxwvutnmHIJKLMNsrqpohOQfgPijklRSTUZYXWVabdce"},
 	{"0000000111111122222223333333333222222211111110000000", true,
 		"cXWVZaYbedgRhiOPQfSTUjklMrsLKJIHNqponmAyDEFGuBCvwxtz"},
-	/* each pivot a bad one: what is left goes to the heap sort */
+	/* each pivot is bad, which forces the heap sort */
 	{"23456789AF0DBNNLNNJN1HCNKNNENNNMNNNNNGINNN", false,
 		"KUABCDEFGHIMWLbJlVmSYPfcZXaTgeQihRjkNdnopO"},
 	{"3CCCCCCC841CCCCCC7BCCCCC9CC5CC1CCACCC6CCC2", true,

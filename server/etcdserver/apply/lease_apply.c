@@ -11,8 +11,8 @@
 #include "server/base/util.h"
 
 enum {
-	/* How often what has run out is looked for, and how much of it is proposed at
-	 * a time, so that LESSOR_REVOKE_RATE is kept. */
+	/* How often expired leases are collected, and how many are revoked per round. Together they
+	 * give LESSOR_REVOKE_RATE. */
 	ROUNDS_PER_SECOND = 2,
 	ROUND_MAX = LESSOR_REVOKE_RATE / ROUNDS_PER_SECOND,
 };
@@ -33,7 +33,7 @@ enum rpc_error lease_apply_grant(
 	struct applier *a, const Etcdserverpb__LeaseGrantRequest *r, struct applier_reply *reply)
 {
 	int64_t ttl;
-	/* The time matters to no other member, nor after a restart. */
+	/* The expiry time is local: it is neither replicated nor persisted. */
 	enum lessor_error err = lessor_grant(a->lessor, r->id, r->ttl, util_mono_ns(), &ttl);
 
 	if (err == LESSOR_OK) {
@@ -52,7 +52,7 @@ static void delete_keys(struct applier *a, int64_t lease)
 	struct lessor_key *keys = lessor_keys(a->lessor, lease, &n);
 	struct strbuf copies = {0};
 
-	/* A key that is deleted is detached, and gone from the lessor's memory. */
+	/* Copy the keys first: deleting a key frees the lessor's copy of it. */
 	for (size_t i = 0; i < n; i++)
 		strbuf_append(&copies, keys[i].data, keys[i].len);
 	kvstore_write_begin(a->kv, &tw);
@@ -76,7 +76,7 @@ enum rpc_error lease_apply_revoke(
 enum rpc_error lease_apply_checkpoint(struct applier *a,
 	const Etcdserverpb__LeaseCheckpointRequest *r, struct applier_reply *reply)
 {
-	/* It is noted for the next leader; in etcd 3.4, it is lost at a restart. */
+	/* The next leader uses the remaining TTL. As in etcd 3.4, it is not persisted. */
 	for (size_t i = 0; i < r->n_checkpoints; i++)
 		lessor_checkpoint(
 			a->lessor, r->checkpoints[i]->id, r->checkpoints[i]->remaining_ttl, false);
@@ -88,7 +88,7 @@ bool lease_apply_exists(const struct applier *a, int64_t lease)
 	return lease == 0 || (a->lessor && lessor_has(a->lessor, lease));
 }
 
-/* --- running out -------------------------------------------------------------------- */
+/* --- expiry ---------------------------------------------------------------------------------- */
 
 void lease_apply_leading(struct lease_rounds *l, uint64_t term)
 {
@@ -123,7 +123,7 @@ void lease_apply_tick(struct lease_rounds *l, uint64_t now_ns)
 		lessor_demote(l->lessor);
 	if (now_ns < lease_apply_due_ns(l))
 		return;
-	/* A proposal in vain is made again when its time is up. */
+	/* If a revocation is lost, the lessor returns the lease again after the timeout. */
 	size_t n =
 		lessor_expired(l->lessor, now_ns, etcdserver_timeout_ns(l->server), ids, ROUND_MAX);
 	for (size_t i = 0; i < n; i++) {

@@ -20,7 +20,7 @@ static Etcdserverpb__Member *find(const Etcdserverpb__MemberListResponse *list, 
 	return NULL;
 }
 
-/* etcd's lines and fields. */
+/* Logs the change with etcd's messages and fields. */
 static void log_change(const struct applier *a, const struct raft_conf_change *cc, bool promoted,
 	const Etcdserverpb__MemberListResponse *list)
 {
@@ -136,8 +136,8 @@ void member_apply_reply_downgrade(
 	applier_answer(a, &resp.header, &resp.base, reply);
 }
 
-/* Which version the cluster has after it. A lone member has nobody to wait for, and has the other
- * one at once; where there are others, the leader says it. */
+/* Returns the cluster version after a downgrade request. A single member switches at once. In a
+ * larger cluster, the leader proposes the version later. */
 static const char *version_after(struct membership *m, const char *target, const char *before)
 {
 	char in_progress[16];
@@ -148,7 +148,7 @@ static const char *version_after(struct membership *m, const char *target, const
 	return *target ? target : ETCDSERVER_CLUSTER_VERSION;
 }
 
-/* The answer says which one it had, as etcd's does. */
+/* As in etcd, the response holds the version before the request. */
 enum rpc_error member_apply_downgrade(struct applier *a,
 	const Etcdserverpb__DowngradeInfoSetRequest *r, struct applier_reply *reply)
 {

@@ -11,8 +11,8 @@ enum { KV_OVERHEAD = 256 }; /* etcd's estimate of what is kept beside key and va
 #define DEFAULT_QUOTA (2ll << 30)
 #define MAX_QUOTA (8ll << 30)
 
-/* An empty database takes so much more here than in etcd, with the pages that LMDB keeps for
- * those who still read them: a quota of few pages has to have room for as much data. */
+/* An empty LMDB database is this much larger than etcd's, counting the pages kept for readers. The
+ * quota is raised by it, so that a quota of a few pages holds as much data as in etcd. */
 #define EXTRA_OVERHEAD_BYTES (40u << 10)
 
 uint64_t quota_cost_put(const Etcdserverpb__PutRequest *r)
@@ -61,7 +61,7 @@ static bool fits(struct etcdserver *s, uint64_t cost)
 	       backend_size(etcdserver_backend(s)) + cost < quota + more;
 }
 
-/* Whether the alarm of this member stands already. */
+/* Reports whether this member's NOSPACE alarm is active. */
 static bool raised(struct etcdserver *s)
 {
 	struct alarm *list;
@@ -82,8 +82,8 @@ static void propose_alarm(struct etcdserver *s, struct rpc_call *call)
 
 void quota_propose(struct etcdserver *s, struct rpc_call *call, unsigned field, uint64_t cost)
 {
-	/* A WAL that cannot be written takes nothing, and the alarm neither:
-	 * etcdserver_alarms() tells of it by itself. */
+	/* A full disk can't store the alarm either. etcdserver_alarms reports it without the
+	 * log. */
 	if (cost && etcdserver_disk_full(s))
 		rpc_call_fail(call, RPC_NO_SPACE);
 	else if (fits(s, cost))

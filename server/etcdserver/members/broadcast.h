@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* question: a request that this member sends to all other members at once. The caller embeds the
+/* broadcast: a request that this member sends to all other members at once. The caller embeds the
  * struct in its own state. In net's thread. */
 #ifndef SERVER_ETCDSERVER_BROADCAST_H
 #define SERVER_ETCDSERVER_BROADCAST_H
@@ -20,11 +20,11 @@ struct broadcast {
 
 	/* Private to broadcast.c. */
 	uint64_t begin_ns;
-	unsigned waiting; /* number of missing answers; 0: no question is in progress */
+	unsigned waiting; /* missing answers; 0: no broadcast is in progress */
 };
 
 /* broadcast_send sends the request.
- * Requires: the argument is a struct question, with its first part filled in and the rest zero. */
+ * Requires: the argument is a struct broadcast, with its first part filled in and the rest zero. */
 void broadcast_send(void *broadcast);
 
 #endif

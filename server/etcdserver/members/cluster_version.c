@@ -30,7 +30,7 @@ bool cluster_version_at_least(struct etcdserver *s, unsigned number)
 	return cluster_version_number(now) >= number;
 }
 
-/* The version that the cluster ought to have; 0: that is not known yet. */
+/* Returns the version that the cluster should have; 0 if it is not known yet. */
 static unsigned number_due(struct peers *p, const char *target)
 {
 	unsigned most = cluster_version_number(p->cfg->max_cluster_version);
@@ -60,7 +60,7 @@ void cluster_version_propose(struct peers *p, struct raft_rawnode *node, uint64_
 		node, entry_payload_v2(etcdserver_next_id(p->server), "/0/version", version));
 }
 
-/* --- asking, in net's thread --------------------------------------------------------------- */
+/* --- polling, in net's thread ---------------------------------------------------------------- */
 
 static unsigned version_in(struct etcdserver *s, raft_id member, const struct strbuf *answer)
 {
@@ -88,8 +88,8 @@ static void answered(struct broadcast *b, raft_id member, int status, const stru
 		v->found = number;
 }
 
-/* A member that does not answer may be old: nothing is raised without it; and a cluster that has no
- * version yet begins with the oldest. */
+/* A member that does not answer may be old, so the version is not raised without it. If no poll has
+ * been complete yet, assume the oldest version. */
 static void all_answered(struct broadcast *b)
 {
 	struct cluster_version *v = &b->peers->version;
@@ -100,7 +100,7 @@ static void all_answered(struct broadcast *b)
 		atomic_store(&v->lowest, OLDEST);
 }
 
-/* All members ask, not only the leader: each warns of those that are too old for it. */
+/* All members poll, not only the leader, so that each can warn of old releases. */
 static void on_timer(struct net_timer *timer)
 {
 	struct peers *p = container_of(timer, struct peers, version.timer);

@@ -19,14 +19,14 @@ struct cluster_version {
 	struct net_timer timer;
 	struct net_task poll_task;
 	struct broadcast broadcast; /* to all members */
-	atomic_bool poll_queued;    /* the question is in progress */
+	atomic_bool poll_queued;    /* poll_task is posted, and has not run yet */
 	atomic_uint lowest; /* of the members, as cluster_version_number; 0: not known yet */
 	unsigned found;     /* net's thread only: the lowest answer so far */
 	bool missing;       /* a member has not answered */
 	uint64_t next_ns;   /* raft thread only: when to check for a new version */
 };
 
-/* Begin and end asking, in net's thread. */
+/* Start and stop polling the members' versions, in net's thread. */
 void cluster_version_begin(struct peers *p);
 void cluster_version_end(struct peers *p);
 

@@ -24,7 +24,7 @@ struct hash_request {
 
 static int64_t number_in(const json_t *object, const char *key)
 {
-	return json_integer_value(json_object_get(object, key)); /* 0 is left out */
+	return json_integer_value(json_object_get(object, key)); /* etcd omits zeros */
 }
 
 static enum rpc_error read_hash(const struct strbuf *body, struct hash_kv *h)
@@ -40,7 +40,7 @@ static enum rpc_error read_hash(const struct strbuf *body, struct hash_kv *h)
 	return err;
 }
 
-/* An error is a line of text. */
+/* etcd reports an error as a line of text. */
 static enum rpc_error read_error(const struct strbuf *body)
 {
 	const char *text = body->data ? body->data : "";
@@ -86,13 +86,13 @@ static void get_peer_hashes(struct peers *p, int64_t rev, struct corrupt_answers
 		;
 	sem_destroy(&a.done);
 	free(body);
-	if (answers->n) /* in the order of their ids, whoever was first */
+	if (answers->n) /* sort by id, not by arrival */
 		qsort(answers->v, answers->n, sizeof *answers->v, id_order);
 }
 
 /* --- calls that a job waits for ------------------------------------------------------------- */
 
-/* Waits until this member has applied all that is committed by now. */
+/* Does a linearizable read, which waits until all committed entries are applied. */
 static enum rpc_error catch_up(struct etcdserver *s)
 {
 	struct rpc_waited w;
@@ -102,7 +102,7 @@ static enum rpc_error catch_up(struct etcdserver *s)
 	return rpc_waited_end(&w);
 }
 
-/* member 0: nobody knows who. */
+/* Raises CORRUPT for a member, or for member 0 if the wrong one is unknown. */
 static void raise_alarm(struct etcdserver *s, uint64_t member)
 {
 	struct rpc_waited w;
@@ -115,7 +115,7 @@ static void raise_alarm(struct etcdserver *s, uint64_t member)
 			LOG_STR("error", rpc_error_text(w.call.error)));
 }
 
-/* --- at a start ------------------------------------------------------------------------------- */
+/* --- at startup ------------------------------------------------------------------------------ */
 
 bool corrupt_check_first(struct etcdserver *s)
 {
@@ -124,7 +124,7 @@ bool corrupt_check_first(struct etcdserver *s)
 	struct hash_kv own;
 
 	etcdserver_status(s, &st);
-	if (!st.applied) /* it has nothing yet */
+	if (!st.applied) /* no data to compare */
 		return true;
 	log_info("starting initial corruption check", LOG_ID("local-member-id", st.member_id),
 		LOG_U64("timeout-ms", etcdserver_timeout_ns(s) / 1000000));
@@ -147,10 +147,11 @@ bool corrupt_check_first(struct etcdserver *s)
 	return good;
 }
 
-/* --- now and then ---------------------------------------------------------------------------- */
+/* --- the periodic check ---------------------------------------------------------------------- */
 
-/* A member lacks a revision because it is slow, or because its data is other data: then it may lack
- * it for ever. So what it has now is compared with what this member had at that revision. */
+/* A follower lacks the revision either because it is slow, or because its data has diverged. In the
+ * second case it may never reach it. So compare the follower's current revision with the same
+ * revision here. */
 static void compare_behind(struct peers *p, int64_t rev)
 {
 	struct corrupt_answers others;
@@ -213,7 +214,7 @@ static void check_now(void *arg)
 
 /* --- compactions ----------------------------------------------------------------------------- */
 
-/* Returns: false if an earlier compaction may tell more. */
+/* Returns: false if the result is inconclusive, so an earlier compaction should be checked. */
 static bool compare_compaction(struct peers *p, const struct hash_kv *own)
 {
 	struct corrupt_answers others;
@@ -255,7 +256,7 @@ static void check_compactions(void *arg)
 	atomic_store(&p->corrupt.in_progress, false);
 }
 
-/* --- when ------------------------------------------------------------------------------------ */
+/* --- timers ---------------------------------------------------------------------------------- */
 
 static void schedule(struct peers *p, struct net_timer *t, int64_t interval_ns)
 {

@@ -3,7 +3,7 @@
 
 #include "server/base/log.h"
 
-/* --- at the start --------------------------------------------------------------------------- */
+/* --- at startup ------------------------------------------------------------------------------ */
 
 static void log_missing(const struct hash_kv *own, const struct corrupt_answer *a)
 {
@@ -44,9 +44,9 @@ bool corrupt_compare_first(
 	return good;
 }
 
-/* --- now and then ----------------------------------------------------------------------------- */
+/* --- the periodic check ---------------------------------------------------------------------- */
 
-/* Says what is wrong with the answer of a follower; NULL: its data may be as the leader's. */
+/* Returns etcd's message for an inconsistent answer, or NULL if it is consistent. */
 static const char *find_mismatch(
 	const struct hash_kv *before, const struct hash_kv *after, const struct corrupt_answer *a)
 {

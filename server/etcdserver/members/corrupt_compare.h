@@ -30,8 +30,8 @@ bool corrupt_compare_first(
 bool corrupt_compare_leader(uint64_t self, const struct hash_kv *before,
 	const struct hash_kv *after, const struct corrupt_answers *others, uint64_t *who);
 
-/* corrupt_compare_behind is for the leader, when a member has fewer revisions. `own` is the leader's
- * hash of the member's last revision. Returns: true if the member's data is wrong. */
+/* corrupt_compare_behind is for the leader, when a member has fewer revisions. `own` is the
+ * leader's hash of the member's last revision. Returns: true if the member's data is wrong. */
 bool corrupt_compare_behind(const struct hash_kv *own, const struct corrupt_answer *a);
 
 /* The outcome of comparing the hashes of a compaction. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whose data is wrong: the cases of etcd's corrupt_test.go, and what is kept of compactions. */
+/* The cases of etcd's corrupt_test.go, and the stored hashes of compactions. */
 #include "server/etcdserver/members/corrupt_compare.h"
 
 #include "raft/test/runner.h"
@@ -37,7 +37,7 @@ TEST(corrupt_leader)
 	after = (struct hash_kv){.hash = 9, .rev = 8, .compact_rev = 6, .store_rev = 8};
 	EXPECT(!corrupt_compare_leader(
 		SELF, &before, &after, ANSWERS({2, RPC_OK, {9, 5, 6, 8}}), &who));
-	/* what cannot be */
+	/* impossible answers */
 	EXPECT(corrupt_compare_leader(
 		SELF, &before, &after, ANSWERS(SAYS(2, 7, 3), SAYS(3, 8, 3)), &who));
 	EXPECT_EQ(3, who);
@@ -46,7 +46,7 @@ TEST(corrupt_leader)
 	EXPECT_EQ(2, who);
 	EXPECT(corrupt_compare_leader(SELF, &before, &after, ANSWERS(SAYS(4, 7, 7)), &who));
 	EXPECT_EQ(4, who);
-	/* its own has changed by itself */
+	/* the leader's own hash has changed */
 	after = before;
 	after.hash = 8;
 	EXPECT(corrupt_compare_leader(SELF, &before, &after, ANSWERS(SAYS(2, 8, 3)), &who));

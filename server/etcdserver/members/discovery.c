@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* As etcd's srv.GetCluster and GetDNSClusterNames: all members have to come to the same URLs, also
- * those of a real etcd, since their ids are made of them. But where etcd goes on without the member
- * whose host it cannot find, and so begins another cluster than the others, this is an error here.
- */
+/* Follows etcd's srv.GetCluster and GetDNSClusterNames. All members, including real etcds, must
+ * derive the same URLs, because member ids are hashes of them. If a host does not resolve, etcd
+ * skips that member, and so forms a different cluster. Here that is an error. */
 #include "server/etcdserver/members/discovery.h"
 
 #include <netdb.h>
@@ -17,7 +16,7 @@
 #include "server/config/initial_cluster.h"
 #include "server/net/srv.h"
 
-/* A number for an address, and for its port, as text. */
+/* A numeric address and port, as text. */
 struct address {
 	char host[NI_MAXHOST], port[NI_MAXSERV];
 };
@@ -26,8 +25,8 @@ struct address {
 struct service {
 	const char *scheme;
 	char *name;
-	char *members; /* name=URL,... of all its records; NULL: there is something wrong, */
-	char *error;   /* which is this */
+	char *members; /* name=URL,... of all its records; NULL on error */
+	char *error;   /* set if `members` is NULL */
 };
 
 static int find_address(const char *host, const char *port, int family, struct address *a)
@@ -43,7 +42,7 @@ static int find_address(const char *host, const char *port, int family, struct a
 	return rc;
 }
 
-/* Finds where a name leads to, as Go does: IPv4 comes first. Returns: NULL, or what is wrong. */
+/* Resolves a host, preferring IPv4 as Go does. Returns: NULL, or an error message. */
 static char *resolve(const char *host, const char *port, struct address *a)
 {
 	int rc = find_address(host, port, AF_INET, a);
@@ -55,7 +54,7 @@ static char *resolve(const char *host, const char *port, struct address *a)
 	return xasprintf("lookup %s: %s", host, lookup_error(rc));
 }
 
-/* Where this member's own URLs lead to, in their order. */
+/* Resolves this member's URLs, in order. */
 static char *resolve_own(const struct config_urls *urls, struct address *own)
 {
 	char *error = NULL;
@@ -65,7 +64,7 @@ static char *resolve_own(const struct config_urls *urls, struct address *own)
 	return error;
 }
 
-/* Which of its own URLs this member has at an address; NULL: it is another member's. */
+/* Returns this member's URL with that address, or NULL if the address is another member's. */
 static const struct config_url *own_url(
 	const struct config_urls *urls, const struct address *own, const struct address *a)
 {
@@ -75,7 +74,7 @@ static const struct config_url *own_url(
 	return NULL;
 }
 
-/* Appends name=URL for a record. Returns: NULL, or what is wrong. */
+/* Appends name=URL for a record. Returns: NULL, or an error message. */
 static char *add_member(const struct config *c, const struct address *own, const struct service *s,
 	const struct srv_record *r, unsigned *others, struct strbuf *members)
 {
@@ -124,7 +123,7 @@ static void ask(
 		s->error ? LOG_STR("error", s->error) : LOG_STR("found-cluster", s->members));
 }
 
-/* Is this member there, with all that it advertises? */
+/* Checks that the records list this member with all its advertised URLs. */
 static char *find_self(const struct config *c, const char *cluster)
 {
 	struct initial_cluster all;
@@ -147,7 +146,7 @@ static char *find_self(const struct config *c, const char *cluster)
 	return error;
 }
 
-/* Returns: NULL and *cluster, or what is wrong. */
+/* Returns: NULL and *cluster, or an error message. */
 static char *ask_both(const struct config *c, const struct address *own, char **cluster)
 {
 	struct service s[] = {{.scheme = "https"}, {.scheme = "http"}};

@@ -6,8 +6,8 @@
 
 #include "server/config/config.h"
 
-/* discovery_lookup lists the members in the form of --initial-cluster. This member is the record whose
- * address it advertises. The others have numbers as names until they publish their own.
+/* discovery_lookup lists the members in the form of --initial-cluster. This member is the record
+ * whose address it advertises. The others have numbers as names until they publish their own.
  * Returns: NULL and *cluster, or an error message. The caller frees both. */
 char *discovery_lookup(const struct config *c, char **cluster);
 

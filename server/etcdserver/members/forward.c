@@ -10,10 +10,10 @@ enum {
 	ANSWER_MAX_BYTES = 512 << 20,
 };
 
-/* How often it is looked who leads, and those are asked again who have not answered. */
+/* How often to check for a new leader, and to retry failed requests. */
 #define POLL_INTERVAL_NS (NET_SECOND_NS / 20)
 
-/* When the task has run, its mail is free for a list. */
+/* The task has run, so its link can be reused for the queue. */
 static void enqueue(struct peers *p, struct forward *f)
 {
 	msg_queue_push(&p->forwards.waiting, &f->task.mail);
@@ -33,7 +33,7 @@ static void end(struct forward *f, enum rpc_error error)
 	f->done(f);
 }
 
-/* Anything else may be better a moment later, or at the next leader. */
+/* Any other status is retried, later or at the next leader. */
 static bool is_final(int status)
 {
 	return status == 200 || status == 401 || status == 403 || status == 404 || status == 412;
@@ -51,7 +51,7 @@ static void on_answer(struct rafthttp_request *q)
 		return;
 	}
 	end(f, RPC_OK);
-	/* No request may begin in here. */
+	/* rafthttp forbids starting a request in this callback, so use the timer. */
 	if (p->forwards.waiting.first)
 		net_timer_set(p->dialer.net, &p->forwards.timer, net_now(p->dialer.net));
 }
@@ -83,7 +83,7 @@ static void send_waiting(struct peers *p)
 	}
 }
 
-/* A member that leads no more is not waited for. */
+/* Aborts the requests that have expired or went to a former leader; with `all`, every request. */
 static void abort_stale(struct peers *p, raft_id leader, uint64_t now, bool all)
 {
 	struct forward *next;

@@ -24,15 +24,15 @@ struct forward {
 	void (*done)(struct forward *f);
 
 	/* The result, for done(). Either `error` says why there is no answer. Or `here` is set:
-	 * this member leads now, and knows the answer itself. Or `question` holds the leader's
-	 * answer, with a status of 200, 401, 403, 404 or 412. */
+	 * this member leads now, and knows the answer itself. Or `req` holds the leader's answer,
+	 * with a status of 200, 401, 403, 404 or 412. */
 	enum rpc_error error;
 	bool here;
 
 	/* Private to forward.c. */
 	struct net_task task;
 	struct peers *peers;
-	LIST_ENTRY(forward) link; /* while it is asked */
+	LIST_ENTRY(forward) link; /* in forwards.in_flight */
 	raft_id leader;           /* the member that is asked */
 	uint64_t deadline_ns;
 };

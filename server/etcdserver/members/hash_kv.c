@@ -11,7 +11,7 @@
 #include "server/metrics/metrics.h"
 #include "server/mvcc/kvstore_hash.h"
 
-/* --- of compactions ------------------------------------------------------------------------- */
+/* --- hashes of compactions ------------------------------------------------------------------- */
 
 void hashes_init(struct hashes *h)
 {
@@ -83,7 +83,7 @@ static void hash_and_keep(struct etcdserver *s, const struct compaction *c)
 	etcdserver_view_release(&v);
 }
 
-/* The compaction goes on behind that: who has waited for its end finds the hash. */
+/* A job. The compaction resumes only afterwards, so a client that waits for it finds the hash. */
 static void hash_compaction(void *arg)
 {
 	struct compaction *c = arg;
@@ -106,7 +106,7 @@ void hash_kv_compacting(struct etcdserver *s, int64_t before)
 	kvstore_compact_go_on(kv);
 }
 
-/* --- of any revision ------------------------------------------------------------------------ */
+/* --- hashes of any revision ------------------------------------------------------------------ */
 
 static bool find_kept(struct etcdserver *s, int64_t rev, struct hash_kv *h)
 {
@@ -145,7 +145,7 @@ static enum rpc_error hash_view(
 			etcdserver_kv(s), &v.view, rev, is_running, s, &found, &stopped);
 		metrics_observe_since(METRICS_HASH_REV, begin_ns);
 		etcdserver_view_release(&v);
-		/* "Now" may have been compacted away in the meantime. */
+		/* Retry if the view was lost, or the current revision was compacted meanwhile. */
 	} while (v.view.lost || (err == MVCC_ERR_COMPACTED && rev == 0 && !stopped));
 	*h = (struct hash_kv){found.hash, rev ? rev : found.rev, found.compact_rev, found.rev};
 	return stopped                     ? RPC_STOPPED

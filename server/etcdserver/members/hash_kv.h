@@ -45,7 +45,8 @@ size_t hashes_list(struct hashes *h, struct hash_kv list[HASHES_KEPT]);
 
 /* hash_kv_at computes the hash of revision rev, or of the current revision if rev is 0. It takes as
  * long as reading the database.
- * Requires: the caller is a job (jobs.h). For hash_kv_at_startup, the server's threads do not run yet.
+ * Requires: the caller is a job (jobs.h). For hash_kv_at_startup, the server's threads do not run
+ * yet.
  * Returns:  RPC_OK, RPC_COMPACTED, RPC_FUTURE_REV, RPC_STOPPED or RPC_BACKEND_FAILED. */
 enum rpc_error hash_kv_at(struct etcdserver *s, int64_t rev, struct hash_kv *h);
 enum rpc_error hash_kv_at_startup(struct etcdserver *s, struct hash_kv *h);

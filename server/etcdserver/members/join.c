@@ -18,7 +18,7 @@ struct remote_member {
 	uint64_t id;
 	char *name; /* "" until it has started */
 	struct config_urls peer_urls;
-	bool started; /* others know how clients reach it */
+	bool started; /* it has published client URLs */
 };
 
 struct remote_members {
@@ -27,9 +27,9 @@ struct remote_members {
 	size_t n;
 };
 
-/* --- GET /members, of all at once ------------------------------------------------------------- */
+/* --- GET /members, from all peers at once ---------------------------------------------------- */
 
-/* Nobody is served yet: asking has a net of its own, and waits. */
+/* The server's net does not run yet, so the fetch starts its own, and blocks. */
 
 enum { ANSWER_MAX_BYTES = 16 << 20 };
 
@@ -47,10 +47,10 @@ struct fetch {
 	struct tls_client *tls;
 	uint64_t timeout_ns;
 	struct subrequest *v;
-	size_t n, left; /* without an end */
+	size_t n, left; /* left: requests that have not ended */
 	struct remote_members *members;
 	bool found, logs_errors;
-	sem_t done; /* there is an answer, or there will be none */
+	sem_t done; /* posted at the first valid answer, or when all have failed */
 };
 
 static const char *text_of(const struct json_value *v, struct arena *arena)
@@ -152,7 +152,7 @@ static void end(void *arg)
 {
 	struct fetch *a = arg;
 
-	a->found = true; /* who answers now is too late */
+	a->found = true; /* ignore later answers */
 	for (size_t i = 0; i < a->n; i++)
 		http_client_free(a->v[i].client);
 }
@@ -181,10 +181,10 @@ static void run(struct fetch *a)
 	sem_destroy(&a->done);
 }
 
-/* Asks all that --initial-cluster names but this one, and takes the first answer that makes sense.
- * tells: the log has who gives none, and why.
- * Ownership: remote_members_free(m), in any case.
- * Returns:   false if nobody has given one within timeout_ns, or a little more. */
+/* Asks all other members of --initial-cluster, and takes the first valid answer. With logs_errors,
+ * it logs each failure.
+ * Ownership: call remote_members_free(m) in any case.
+ * Returns: false if no member has answered within about timeout_ns. */
 static bool fetch_members(const struct config *cfg, const struct restore_cluster *c,
 	uint64_t timeout_ns, bool logs_errors, struct remote_members *m)
 {
@@ -211,11 +211,11 @@ static bool fetch_members(const struct config *cfg, const struct restore_cluster
 	return a.found;
 }
 
-/* --- who is who ------------------------------------------------------------------------------ */
+/* --- matching members to --initial-cluster --------------------------------------------------- */
 
-/* Finds each member of the cluster among those of --initial-cluster: found[i] is the one that is
- * members->v[i]. Names are looked up only for those that no text leads to. Returns: NULL, or what
- * is wrong. */
+/* Matches each member of the cluster to one of --initial-cluster: found[i] is the match of
+ * members->v[i]. Host names are resolved only if the URLs differ as text. Returns: NULL, or an
+ * error message. */
 static char *find_all(const struct restore_cluster *c, const struct remote_members *members,
 	const struct restore_member **found)
 {
@@ -269,12 +269,12 @@ static char *match(const struct restore_cluster *c, const struct remote_members 
 	for (size_t i = 0; !error && i < members->n; i++)
 		if (found[i]->id == c->self)
 			*self = &members->v[i];
-	assert(error || *self); /* there are as many of each, and each is found once */
+	assert(error || *self); /* the match is one-to-one */
 	free(found);
 	return error;
 }
 
-/* Ownership: why is freed. */
+/* Ownership: `reason` is freed. */
 static char *explain(const struct remote_members *members, char *reason)
 {
 	struct strbuf text = {0};
@@ -330,7 +330,7 @@ char *join_check_new(const struct config *cfg, const struct restore_cluster *c)
 	struct remote_members members;
 	char *reason = NULL;
 
-	/* etcd's time, too: others that start just now take the question, but cannot answer. */
+	/* etcd's timeout. Members that are starting accept the connection, but don't answer yet. */
 	if (c->n > 1 && fetch_members(cfg, c, SECOND_NS, false, &members)) {
 		for (size_t i = 0; i < members.n; i++)
 			if (members.v[i].id == c->self && members.v[i].started)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* join: the questions that a member without a log asks the other members before it creates its
+/* join: the requests that a member without a log sends to the other members before it creates its
  * log. */
 #ifndef SERVER_ETCDSERVER_JOIN_H
 #define SERVER_ETCDSERVER_JOIN_H

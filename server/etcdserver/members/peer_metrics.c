@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Metrics of the messages to and from other members. How long they take to answer is
- * asked on the page that etcd's members have for it. */
+/* Metrics of the messages to and from peers. Round-trip times are measured with etcd's probe, GET
+ * /raft/probing. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -9,21 +9,21 @@
 #include "server/etcdserver/members/peers.h"
 #include "server/metrics/series.h"
 
-/* A connection that rests for longer is closed, and the next answer would have to wait for a new
- * one. */
+/* Below rafthttp's idle timeout, so that a probe does not measure a new connection's handshake. */
 #define PROBE_NS (3 * NET_SECOND_NS)
 
 struct peer_metrics_one {
 	struct peer_metrics_one *next;
 	raft_id id;
 	struct metrics_series *sent, *received;
-	unsigned lost; /* messages that will not be, or were not, sent, but count as done */
+	unsigned lost;          /* dropped messages that peer_metrics_done must not count */
 	uint64_t round_trip_ns; /* 0: it has not answered */
 };
 
 static void probe_all(struct net_timer *timer);
 
-/* Returns: NULL if there is no such member: whoever talks to us may claim to be anybody. */
+/* Returns NULL for an id that is not a member. The sender's id is not verified, so it must not
+ * create metric series. */
 static struct peer_metrics_one *find(struct peers *p, raft_id id)
 {
 	struct peer_metrics *pm = &p->metrics;
@@ -65,7 +65,7 @@ void peer_metrics_lost(struct peers *p, raft_id id)
 	metrics_series_add(metrics_series(METRICS_PEER_SEND_FAILURES, "To=\"%llx\"", id), 1);
 }
 
-/* That one was thrown away is told of by itself, before or after. */
+/* Called for sent and dropped messages alike. peer_metrics_lost reports each drop separately. */
 void peer_metrics_done(struct peers *p, const struct raft_message *m)
 {
 	struct peer_metrics_one *one = find(p, m->to);
@@ -97,7 +97,7 @@ void peer_metrics_garbled(void *p, raft_id from)
 			metrics_series(METRICS_PEER_RECEIVE_FAILURES, "From=\"%llx\"", from), 1);
 }
 
-/* --- how long they take to answer ----------------------------------------------------------- */
+/* --- round-trip times ------------------------------------------------------------------------ */
 
 static void note_round_trip(struct peers *p, raft_id id, uint64_t ns)
 {
@@ -123,7 +123,7 @@ static void answered(struct broadcast *b, raft_id id, int status, const struct s
 			(double)took_ns / 1e9);
 }
 
-/* As long as anybody says anything: a member that is alone rests. */
+/* Traffic arms this timer (find), so a single member never probes. */
 static void probe_all(struct net_timer *timer)
 {
 	struct peers *p = container_of(timer, struct peers, metrics.probe);

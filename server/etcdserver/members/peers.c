@@ -12,14 +12,14 @@
 #include "server/etcdserver/trace.h"
 #include "server/net/tls_client.h"
 
-/* The oldest release whose members speak as ours do. */
+/* The oldest release with a compatible peer protocol. */
 #define MIN_CLUSTER_VERSION "3.0.0"
 
-/* So long a member stays when it applies its own removal; as etcd. Others have to learn that this
- * is committed, and tell it to leave at once when they have. */
+/* As in etcd, a member keeps running for this long after it applies its own removal, so that the
+ * others learn the commit index. It stops earlier if one of them reports the removal. */
 #define REMOVAL_DELAY_NS NET_SECOND_NS
 
-/* --- letters -------------------------------------------------------------------------------- */
+/* --- events for the raft thread -------------------------------------------------------------- */
 
 static struct mail *new_event(struct peer_event l, enum thread_msg_kind kind)
 {
@@ -43,7 +43,7 @@ static void post(struct peers *p, struct peer_event l)
 	etcdserver_send_to_raft(p->server, new_event(l, THREAD_MSG_PEER));
 }
 
-/* Messages are sent back, since the raft thread frees payloads; it need not hurry. */
+/* Only the raft thread may release payloads, so the messages go back to it, without a wake-up. */
 static void on_done(void *arg, struct raft_messages *ms)
 {
 	struct peers *p = arg;
@@ -61,7 +61,7 @@ void peers_receive(struct peers *p, struct raft_message *m)
 static void on_received(void *arg, struct raft_message *m)
 {
 	peer_metrics_received(arg, m);
-	/* A snapshot comes as a request of its own, with the database that belongs to it. */
+	/* A valid MsgSnap arrives only through POST /raft/snapshot, with its database. */
 	if (m->type == MSG_SNAP)
 		raft_message_free(m);
 	else
@@ -90,8 +90,8 @@ void peers_report_snapshot(struct peers *p, raft_id to, bool failed)
 			.what = failed ? PEERS_LACKS_SNAPSHOT : PEERS_HAS_SNAPSHOT, .id = to});
 }
 
-/* Others may know it before this member has applied it, and answered the client that has asked for
- * it. They say it again at the next attempt to connect. */
+/* A peer may report the removal before this member has applied it and answered the client that
+ * asked for it. Ignore the report until then: the peer repeats it at the next reconnect. */
 static void on_expelled(void *arg, raft_id by)
 {
 	struct etcdserver *s = ((struct peers *)arg)->server;
@@ -116,9 +116,9 @@ static bool fingerprint_matches(void *arg, const char *theirs)
 	return log_fingerprint_matches(((struct peers *)arg)->fingerprint, theirs);
 }
 
-/* --- who they are --------------------------------------------------------------------------- */
+/* --- the set of peers ------------------------------------------------------------------------ */
 
-/* The system's certificates take a while to read: only who needs them waits for that. */
+/* Loading the system's CA certificates is slow, so TLS is set up at the first https peer. */
 static void connect_peer(struct peers *p, raft_id id, const struct config_urls *urls)
 {
 	for (size_t i = 0; i < urls->n; i++)
@@ -219,7 +219,7 @@ raft_id peers_longest_active(struct peers *p)
 	return l.id;
 }
 
-/* --- beginning and end ---------------------------------------------------------------------- */
+/* --- opening and closing --------------------------------------------------------------------- */
 
 static void begin(void *arg)
 {
@@ -232,7 +232,7 @@ static void begin(void *arg)
 	corrupt_begin(p);
 }
 
-/* Members that make their certificates themselves cannot know each other's. */
+/* With --peer-auto-tls the certificates are self-signed, so they are not verified. */
 struct tls_client *peers_tls(const struct config *c)
 {
 	bool own = *c->peer_client_cert_file;
@@ -241,7 +241,7 @@ struct tls_client *peers_tls(const struct config *c)
 		.key_file = own ? c->peer_client_key_file : c->peer_key_file,
 		.trusted_ca_file = c->peer_trusted_ca_file,
 		.crl_file = c->peer_crl_file,
-		/* as etcd: certificates that all the world trusts are for the domain */
+		/* As in etcd: without a private CA, certificates must name the SRV domain. */
 		.server_name = c->asks_dns && !*c->peer_trusted_ca_file ? c->discovery_srv : NULL,
 		.allowed_cns = &c->peer_cert_allowed_cn,
 		.allowed_hostnames = &c->peer_cert_allowed_hostname,
@@ -258,7 +258,7 @@ struct tls_client *peers_tls(const struct config *c)
 	return tls;
 }
 
-/* For the log, when a member of another cluster is met. */
+/* The hint in the log for a cluster ID mismatch. */
 static const char other_cluster[] =
 	"these two members are of different clusters: they were not both "
 	"restored from the same snapshot, or they first started with a "
@@ -285,7 +285,7 @@ void peers_open(struct peers *p, struct http_server *connections)
 		p->cfg->initial_advertise_peer_urls.n, ",");
 	p->dialer = (struct dialer){.net = connections->conns.net,
 		.resolvers = &p->resolvers,
-		/* what is wrong is told now */
+		/* report bad TLS files at startup */
 		.tls = *p->cfg->peer_cert_file ? peers_tls(p->cfg) : NULL,
 		.connect_ns = timeout_ns,
 		.handshake_ns = timeout_ns};
@@ -334,7 +334,7 @@ void peers_close(struct peers *p)
 
 	if (!p->t)
 		return;
-	/* Messages that the raft thread has sent before are in net's thread before `end` is. */
+	/* After this barrier, all outgoing messages are queued in net's thread ahead of `end`. */
 	barrier_send(p->raft, &silence, THREAD_MSG_STOP_SENDING);
 	net_do(p->dialer.net, end, p);
 	work_pool_stop(&p->resolvers);
@@ -353,8 +353,8 @@ static struct raft_message *last_to(const struct raft_messages *box, raft_id to)
 	return NULL;
 }
 
-/* A MsgApp without entries tells what is committed, if the logs meet at its index; a MsgAppResp, up
- * to where they do. */
+/* Reports whether `next` makes m redundant. An empty MsgApp carries only a commit index for its
+ * position in the log. A successful MsgAppResp carries only a match index. */
 static bool supersedes(const struct raft_message *next, const struct raft_message *m)
 {
 	if (next->type != m->type || next->term != m->term)

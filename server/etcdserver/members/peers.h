@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* peers: connects the raft thread to the other members. The raft thread sends them messages, and
- * receives theirs as letters in its mailbox. The set of peers follows the membership. rafthttp does
+ * receives theirs as events in its mailbox. The set of peers follows the membership. rafthttp does
  * all communication, in net's thread. */
 #ifndef SERVER_ETCDSERVER_PEERS_H
 #define SERVER_ETCDSERVER_PEERS_H
@@ -35,7 +35,7 @@ struct peers {
 	struct work_pool resolvers;
 	char *urls; /* of this member */
 	struct net_task update;
-	atomic_bool update_queued;        /* the task `follow` is queued */
+	atomic_bool update_queued;        /* the task `update` is queued */
 	struct net_timer removal_timer;   /* this member has been removed, and stops soon */
 	struct raft_messages outbox;      /* raft thread only: sent at the end of its turn */
 	bool silent;                      /* raft thread only: nothing is sent any more */
@@ -54,8 +54,8 @@ struct peers {
 
 struct peers *etcdserver_peers(struct etcdserver *s);
 
-/* A mail from net's thread. THREAD_MSG_PEER carries a message or news from another member. THREAD_MSG_SENT
- * returns messages that were sent, so that they can be freed. */
+/* A message for the raft thread. THREAD_MSG_PEER carries a raft message or a peer's new state.
+ * THREAD_MSG_SENT returns messages that were sent, so that they can be freed. */
 struct peer_event {
 	struct mail mail;
 	enum {
@@ -71,8 +71,8 @@ struct peer_event {
 	struct raft_messages sent;
 };
 
-/* peer_event_free frees a letter and its messages. Call it in the raft thread, or after that
- * thread has ended. */
+/* peer_event_free frees an event and its messages. Call it in the raft thread, or after that thread
+ * has ended. */
 void peer_event_free(struct mail *event);
 
 /* peers_tls returns the TLS settings for connections to other members. An error in the TLS files
@@ -106,7 +106,7 @@ void peers_receive(struct peers *p, struct raft_message *m);
 /* peers_report_snapshot tells the raft thread whether sending a snapshot has failed. Any thread. */
 void peers_report_snapshot(struct peers *p, raft_id to, bool failed);
 
-/* peers_each calls visit for each other member, in order of their ids. Any thread. */
+/* peers_each calls fn for each other member, in order of their ids. Any thread. */
 void peers_each(struct peers *p, void (*fn)(void *arg, const Etcdserverpb__Member *m), void *arg);
 
 /* peers_longest_active returns the voter from which messages have been arriving for the longest

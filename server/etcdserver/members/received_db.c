@@ -22,7 +22,7 @@ char *received_db_path(const char *dir, raft_index index)
 	return xasprintf("%s/" NAME, dir, index);
 }
 
-/* Its lock file is of no use, and is removed. */
+/* Renames a database, and removes LMDB's lock file of the old name. */
 static bool move(const char *from, const char *to)
 {
 	if (rename(from, to) != 0)
@@ -47,7 +47,7 @@ bool received_db_keep(const char *dir, const char *path, raft_index index)
 	return ok;
 }
 
-/* Returns: 0 if name is not that of one. */
+/* Returns the index in the file name of a received database; 0 for any other name. */
 static raft_index index_of(const char *name)
 {
 	raft_index index;
@@ -74,8 +74,8 @@ void received_db_drop(const char *dir, raft_index applied)
 		closedir(d);
 }
 
-/* Does the log go on behind this entry? Then it is the last that the WAL has a record of: there are
- * no others before the database is in its place. */
+/* Reports whether the WAL continues after the snapshot at this index. If so, its record is the
+ * WAL's newest: no later one is written before the database is replaced. */
 static bool is_in_wal(const struct data_paths *p, raft_index index)
 {
 	struct wal_snapshot at;

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A snapshot from the leader. A job writes it to a file as it comes, checks it, and makes a
- * database of ours of it, beside the one that is served; only then raft hears of it. When raft
- * wants it (it may know better by now), the WAL thread notes that the log goes on behind it, and
- * the apply thread puts it in the database's place. After a crash in between, the next start does
- * that. */
+/* Receives a snapshot from the leader. A job streams it into a file, checks it, and converts it to
+ * a new database next to the current one. Only then does raft get the MsgSnap. If raft accepts it,
+ * the WAL thread writes a snapshot record, and the apply thread replaces the database. After a
+ * crash between these two steps, the next start replaces it. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -41,11 +40,11 @@ struct piece {
 
 struct receiving {
 	struct peers *peers;
-	struct http_exchange *x;    /* net's thread's; NULL: it is over */
-	LIST_ENTRY(receiving) link; /* net's thread's, too: of all whose x is there */
-	struct mailbox inbox;       /* the job's: pieces */
+	struct http_exchange *x;    /* net's thread only; NULL once it is closed */
+	LIST_ENTRY(receiving) link; /* net's thread only; in the list while x is set */
+	struct mailbox inbox;       /* pieces of the body, for the job */
 
-	/* The job's. */
+	/* Only the job uses these. */
 	char *file, *db;
 	int fd;
 	raft_id from;
@@ -100,7 +99,7 @@ void snapshot_receive_stop(struct peers *p)
 		http_abort(LIST_FIRST(&p->receiving)->x);
 }
 
-/* The answer, and then the end of it: `closed` has come, or comes now. */
+/* Answers the request, unless it is closed already. on_closed follows. */
 static void answer(void *arg)
 {
 	struct receiving *r = arg;
@@ -119,7 +118,8 @@ static void fail(struct receiving *r, char *reason)
 		r->error = reason;
 }
 
-/* Takes what belongs to the message. Returns: how many bytes. */
+/* Consumes the length and the raft message that precede the database. Returns: the bytes
+ * consumed. */
 static size_t take_head(struct receiving *r, const uint8_t *data, size_t len)
 {
 	uint64_t message = 0;
@@ -165,8 +165,8 @@ static void read_message(struct receiving *r)
 	raft_buf_unref(block);
 }
 
-/* A member that has said its name, has moved, or votes by now, is in the database of etcd 3.5 as it
- * was when it was added. How it is stands in the message, as in those of all other releases. */
+/* etcd 3.5's database holds each member as it was added, without later names, URLs or promotions.
+ * The v2 store in the message is current in all releases, so take the members from there. */
 static void put_members(struct backend *to, const struct raft_snapshot *sent)
 {
 	struct etcd_snap store;
@@ -197,7 +197,7 @@ static char *fill(const struct receiving *r, struct stored_db *from)
 	return error;
 }
 
-/* Makes a database of the file. */
+/* Converts the received bbolt file to a database of ours. */
 static void make_database(struct receiving *r)
 {
 	const struct raft_snapshot_metadata *at = &r->m.snapshot->metadata;
@@ -269,9 +269,9 @@ static void run(void *arg)
 	if (!r->error)
 		peers_receive(r->peers, &r->m);
 	net_do(net, answer, r);
-	while (!lost) /* until nobody in net's thread has r any more */
+	while (!lost) /* until on_closed has run */
 		receive_all(r, &lost);
-	net_do(net, nothing, NULL); /* behind the last on_taken */
+	net_do(net, nothing, NULL); /* a barrier: the last on_taken has run */
 	raft_message_free(&r->m);
 	strbuf_free(&r->head);
 	free(r->file);
@@ -294,7 +294,7 @@ void snapshot_receive(void *peers, struct http_exchange *x)
 	r->x = x;
 	r->from = from ? strtoull(from, NULL, 16) : 0;
 	if (!membership_has(p->members, r->from))
-		r->from = 0; /* nobody that is known */
+		r->from = 0; /* not a member */
 	mailbox_init(&r->inbox);
 	r->file = xasprintf("%s/incoming-%u", p->received_dir, n);
 	r->db = xasprintf("%s/incoming-%u.db", p->received_dir, n);

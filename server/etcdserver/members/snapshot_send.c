@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A snapshot for a member that the log does not reach any more: a job writes a view of the database
- * into a request, a bit at a time, as the member takes it; applying goes on beside it. */
+/* Sends a snapshot to a follower that needs compacted entries. A job streams a view of the database
+ * into a request, at the follower's pace. The apply thread continues meanwhile. */
 #include <errno.h>
 #include <inttypes.h>
 #include <pthread.h>
@@ -18,9 +18,9 @@
 
 enum {
 	BLOCK_BYTES = 256 << 10,
-	/* How much may wait for the network. */
+	/* Backpressure: the job pauses while this much is unsent. */
 	QUEUED_MAX_BYTES = 1 << 20,
-	/* How often we look whether the member is there, while it takes it in. */
+	/* How often to check that the follower is still connected, while it loads the snapshot. */
 	PEER_CHECK_SECONDS = 5,
 };
 
@@ -33,14 +33,14 @@ struct sending {
 	raft_id to;
 	raft_term term;
 
-	pthread_mutex_t lock; /* of what follows */
+	pthread_mutex_t lock; /* guards the next five fields */
 	pthread_cond_t changed;
-	size_t written, taken; /* bytes */
+	size_t written, taken; /* bytes; taken <= written */
 	bool over;             /* there is an answer, or none will come */
 	int status;
 
-	struct http_request *request; /* net's thread's */
-	struct strbuf block;          /* the job's, which waits while net's thread takes it */
+	struct http_request *request; /* net's thread only; NULL once it is closed */
+	struct strbuf block; /* filled by the job, which blocks while net's thread takes it */
 	bool last;
 	struct raft_snapshot_metadata at;
 };
@@ -115,7 +115,8 @@ static void abort_request(void *arg)
 		http_abort(&o->request->x);
 }
 
-/* A member that has all of it may take long with it; but one that is gone never answers. */
+/* Loading a snapshot may take long, so the answer's timeout is long, too. Abort early if the
+ * follower has disconnected. */
 static void check_peer(void *arg)
 {
 	struct sending *o = arg;
@@ -124,7 +125,7 @@ static void check_peer(void *arg)
 		http_abort(&o->request->x);
 }
 
-/* --- in the job's --------------------------------------------------------------------------- */
+/* --- in the job's thread --------------------------------------------------------------------- */
 
 static bool is_over(struct sending *o)
 {
@@ -155,7 +156,7 @@ static bool between(void *arg)
 	return !is_over(o);
 }
 
-/* Which entry the view is at. */
+/* Reads the index and the term of the view's last applied entry. */
 static bool read_index(void *arg, struct backend_value key, struct backend_value value)
 {
 	struct raft_snapshot_metadata *at = arg;
@@ -177,7 +178,8 @@ static bool read_member(void *arg, struct backend_value key, struct backend_valu
 	return true;
 }
 
-/* The message before the file: sender, receiver, entry, and the members as etcd 3.4 wants them. */
+/* Writes the MsgSnap that precedes the database. Its data is a v2 store with the members, which
+ * etcd 3.4 needs. */
 static void write_message(struct sending *o, const struct strbuf *members)
 {
 	struct raft_snapshot snapshot = {
@@ -210,7 +212,7 @@ static void await_answer(struct sending *o)
 	pthread_mutex_unlock(&o->lock);
 }
 
-/* Returns: whether the member has it. */
+/* Returns: whether the follower has accepted the snapshot. */
 static bool send_view(struct sending *o, struct backend_view *view)
 {
 	const struct view_file file = {.view = view, .arg = o, .emit = emit, .between = between};
