@@ -285,6 +285,16 @@ TEST(late_heartbeat_response_confirms_no_newer_read)
 	}
 }
 
+TEST(answer_without_a_context_confirms_no_read)
+{
+	cluster(3, RAFT_READ_ONLY_SAFE);
+	raft_step_msg(node[2].rn->raft,
+		MSG(.type = MSG_READ_INDEX_RESP, .from = 1, .to = 2, .term = 2, .index = 1));
+	settle();
+	EXPECT(warned("invalid format of MsgReadIndexResp"));
+	EXPECT_EQ(0, node[2].answers);
+}
+
 TEST(nodes_may_read_with_the_same_context)
 {
 	cluster(3, RAFT_READ_ONLY_SAFE);
@@ -423,6 +433,17 @@ TEST(lease_ends_with_a_transfer)
 	EXPECT(leads(2) && has_lease(2));
 }
 
+/* MsgTimeoutNow may still arrive after the leader has given the transfer up. */
+TEST(lease_does_not_return_after_an_aborted_transfer)
+{
+	cluster(3, RAFT_READ_ONLY_LEASE_BASED);
+	isolate(2);
+	raft_rawnode_transfer_leader(node[1].rn, 2);
+	tick(15);
+	EXPECT(leads(1) && node[1].rn->raft->lead_transferee == RAFT_NONE);
+	EXPECT(!has_lease(1));
+}
+
 /* Node 1 has its lease from node 2 alone. Node 3 wants the vote of node 2. */
 TEST(lease_is_kept_by_a_follower_without_a_leader)
 {
@@ -485,6 +506,32 @@ TEST(restart_recovers_the_members)
 	EXPECT(warned("2 replayed 1 membership changes"));
 	campaign(1);
 	EXPECT(leads(1));
+}
+
+TEST(restart_leaves_a_joint_configuration)
+{
+	static const struct raft_conf_change_single swap[] = {
+		{RAFT_CONF_CHANGE_ADD_NODE, 4}, {RAFT_CONF_CHANGE_REMOVE_NODE, 3}};
+
+	cluster(3, RAFT_READ_ONLY_SAFE);
+	raft_rawnode_propose_conf_change_v2(
+		node[1].rn, &(struct raft_conf_change_v2){.changes = swap, .changes_len = 2});
+	tick(2);
+	EXPECT_EQ(RAFT_OK, power_cut(2));
+	EXPECT_STR_EQ("voters=(1 2 4)", members(2));
+}
+
+TEST(restart_with_old_members_replays_the_changes_that_it_has)
+{
+	cluster(3, RAFT_READ_ONLY_SAFE);
+	snapshot_and_compact(3);
+	put(1, 2);
+	raft_index before = node[3].applied;
+	change(1, RAFT_CONF_CHANGE_ADD_NODE, 4);
+	raft_memory_storage_compact(node[3].ms, before);
+	EXPECT_EQ(RAFT_OK, power_cut(3));
+	EXPECT(warned("3 may not know all members"));
+	EXPECT_STR_EQ("voters=(1 2 3 4)", members(3));
 }
 
 TEST(restart_names_what_the_storage_lacks)

@@ -189,3 +189,92 @@ TEST(wal_among_signals)
 	teardown(w);
 	testdisk_interrupt(false);
 }
+
+/* Opens a WAL that must be refused, and checks that its first segment has not changed. */
+static void expect_refused(enum wal_error expected, const char *message)
+{
+	size_t len, len_after;
+	char *before = testdir_read(first, &len);
+	struct wal_contents c;
+	struct wal *w;
+
+	EXPECT_EQ(expected, wal_open(dir, (struct wal_snapshot){0}, &w, &c, &fault));
+	if (!strstr(fault.text, message))
+		FAIL("%s", fault.text);
+	char *after = testdir_read(first, &len_after);
+	EXPECT(len == len_after && memcmp(before, after, len) == 0);
+	free(before);
+	free(after);
+}
+
+/* In the last segment, the same damage would be a torn write. Here it hits acknowledged entries. */
+TEST(wal_damage_before_the_last_segment_is_no_torn_write)
+{
+	struct wal *w = setup();
+	size_t len;
+
+	EXPECT_WAL_OK(save(w, true));
+	size_t second = w->offset;
+	EXPECT_WAL_OK(save(w, true));
+	EXPECT_WAL_OK(wal_cut(w, &fault));
+	EXPECT_WAL_OK(wal_close(w, &fault));
+	char *whole = testdir_read(first, &len), *wiped = testdir_read(first, &len);
+
+	memset(wiped + second, 0, WAL_SECTOR_BYTES - second % WAL_SECTOR_BYTES);
+	testdir_write(first, wiped, len);
+	expect_refused(WAL_ERR_CORRUPT, "a sector was wiped out");
+	testdir_write(first, whole, second + 3);
+	expect_refused(WAL_ERR_CORRUPT, "ends inside a length field");
+	testdir_write(first, whole, len);
+	teardown(open_with(2));
+	free(whole);
+	free(wiped);
+}
+
+/* The entries may be only in the page cache, so nobody may act on them. */
+TEST(wal_does_not_open_without_a_sync)
+{
+	struct wal *w = setup();
+
+	EXPECT_WAL_OK(save(w, false));
+	EXPECT_WAL_OK(wal_close(w, &fault));
+	testdisk_break(first);
+	expect_refused(WAL_ERR_IO, "cannot sync");
+	testdisk_break(NULL);
+	teardown(open_with(1));
+}
+
+TEST(wal_repair_cuts_nothing_before_its_copy_is_durable)
+{
+	struct wal *w = setup();
+	char *copy = xasprintf("%s.broken", first);
+
+	EXPECT_WAL_OK(save(w, true));
+	EXPECT_WAL_OK(save(w, true));
+	uint64_t end = w->offset;
+	EXPECT_WAL_OK(wal_close(w, &fault));
+	EXPECT_EQ(0, truncate(first, (off_t)end - 20));
+	testdir_write(copy, "", 0);
+	testdisk_break(copy);
+	expect_refused(WAL_ERR_IO, "cannot sync the copy");
+	testdisk_break(NULL);
+	teardown(open_with(2));
+	free(copy);
+}
+
+/* A leader's snapshot ends at an index that the log has, with another term. */
+TEST(wal_conflicting_snapshot_discards_the_entries)
+{
+	struct wal *w = setup();
+	struct wal_contents c;
+
+	for (int i = 0; i < 3; i++)
+		EXPECT_WAL_OK(save(w, true));
+	EXPECT_WAL_OK(wal_begin_behind(w, (struct wal_snapshot){.index = 2, .term = 2}, &fault));
+	EXPECT_WAL_OK(wal_close(w, &fault));
+	EXPECT_WAL_OK(wal_open(dir, (struct wal_snapshot){0}, &w, &c, &fault));
+	EXPECT_EQ(2, c.last_index);
+	EXPECT_EQ(0, c.entries.len);
+	wal_contents_free(&c);
+	teardown(w);
+}
