@@ -2,6 +2,7 @@
 #include "server/raftstore/options.h"
 
 #include <arpa/inet.h>
+#include <assert.h>
 #include <errno.h>
 #include <limits.h>
 #include <stddef.h>
@@ -17,13 +18,13 @@ enum kind { TEXT, URLS, COUNT, BYTES, MILLISECONDS, SWITCH };
 struct flag {
 	const char *name;
 	enum kind kind;
-	size_t offset; /* in struct options */
+	size_t offset, size; /* of its field in struct options */
 	const char *help;
 	uint64_t least, most; /* of numbers */
 };
 
-#define SHARED(field) offsetof(struct options, config.field)
-#define OWN(field) offsetof(struct options, field)
+#define OWN(field) offsetof(struct options, field), sizeof(((struct options *)0)->field)
+#define SHARED(field) OWN(config.field)
 
 enum { RANGES_MAX = 100000, MIB = 1 << 20 };
 
@@ -120,7 +121,8 @@ static bool set_number(struct options *o, const struct flag *f, const char *valu
 			(unsigned long long)f->least, (unsigned long long)f->most);
 		return fail(o, what, f->name, value);
 	}
-	if (f->offset >= OWN(initial_ranges))
+	assert(f->size == sizeof(uint64_t) || (f->size == sizeof(unsigned) && f->most <= UINT_MAX));
+	if (f->size == sizeof(uint64_t))
 		*(uint64_t *)field = n;
 	else
 		*(unsigned *)field = (unsigned)n;

@@ -31,6 +31,17 @@ TEST(options_know_the_cluster)
 	options_free(&o);
 }
 
+TEST(options_set_numbers_of_both_widths)
+{
+	struct options o;
+
+	EXPECT(PARSE(&o, "--move-bytes=1099511627776", "--election-timeout=700",
+		"--heartbeat-interval=70"));
+	EXPECT_EQ(1ull << 40, o.move_bytes);
+	EXPECT(o.config.heartbeat_ms == 70 && o.config.election_ms == 700);
+	options_free(&o);
+}
+
 static void refuse(const char *a, const char *b, const char *want)
 {
 	struct options o;
