@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/identity.h"
 
-#include <endian.h>
-#include <string.h>
-
 #include "server/base/log.h"
 #include "server/raftstore/store_internal.h"
 
@@ -16,41 +13,30 @@ static uint64_t ours(const struct store *s, raft_id id)
 }
 
 /* Returns: the same for the sender. Older releases send only its id and the receiver's. */
-static uint64_t theirs(const struct store *s, const struct raft_message *batch, raft_id id)
+static uint64_t theirs(const struct store *s, const struct msg_batch *batch, raft_id id)
 {
-	const uint8_t *ids = raft_context_data(&batch->context);
-	uint64_t data = 0;
-
 	if (id == batch->from)
-		return batch->index;
+		return batch->data_id;
 	if (id == s->self)
-		return batch->commit;
-	if (id * sizeof data <= batch->context.len)
-		memcpy(&data, ids + (id - 1) * sizeof data, sizeof data);
-	return le64toh(data);
+		return batch->to_data_id;
+	return id <= batch->n_data_ids ? batch->data_ids[id - 1] : 0;
 }
 
-void identity_write(const struct store *s, struct raft_context *context)
+void identity_write(const struct store *s, struct msg_batch *batch)
 {
-	uint64_t ids[NODE_ID_MAX];
-
+	batch->n_data_ids = s->table.n;
 	for (raft_id id = 1; id <= s->table.n; id++)
-		ids[id - 1] = htole64(ours(s, id));
-	context->len = (uint32_t)(s->table.n * sizeof *ids);
-	if (context->len > RAFT_CONTEXT_INLINE)
-		context->u.buf = raft_buf_new(context->len);
-	memcpy(context->len > RAFT_CONTEXT_INLINE ? context->u.buf->data : context->u.bytes, ids,
-		context->len);
+		batch->data_ids[id - 1] = ours(s, id);
 }
 
-static bool differs(const struct store *s, const struct raft_message *batch, raft_id id)
+static bool differs(const struct store *s, const struct msg_batch *batch, raft_id id)
 {
 	uint64_t data = theirs(s, batch, id);
 
 	return data && ours(s, id) && data != ours(s, id);
 }
 
-static bool any_differs(const struct store *s, const struct raft_message *batch)
+static bool any_differs(const struct store *s, const struct msg_batch *batch)
 {
 	for (raft_id id = 1; id <= s->table.n; id++)
 		if (differs(s, batch, id))
@@ -58,10 +44,10 @@ static bool any_differs(const struct store *s, const struct raft_message *batch)
 	return false;
 }
 
-bool identity_learn(struct store *s, const struct raft_message *batch)
+bool identity_learn(struct store *s, const struct msg_batch *batch)
 {
 	if (any_differs(s, batch))
-		return ours(s, batch->from) == batch->index;
+		return ours(s, batch->from) == batch->data_id;
 	for (raft_id id = 1; id <= s->table.n; id++)
 		if (!ours(s, id) && theirs(s, batch, id))
 			node_table_save_data_id(s, id, theirs(s, batch, id));
@@ -147,7 +133,7 @@ static bool is_empty(const struct store *s)
 	return true;
 }
 
-static bool check_known(struct store *s, const struct raft_message *batch)
+static bool check_known(struct store *s, const struct msg_batch *batch)
 {
 	const struct node *n = &s->nodes.v[batch->from];
 
@@ -155,13 +141,14 @@ static bool check_known(struct store *s, const struct raft_message *batch)
 		ignore(s, batch->from, differs(s, batch, s->self) ? other_cluster : other_data);
 		return false;
 	}
-	if (batch->term < n->incarnation) {
+	if (batch->incarnation < n->incarnation) {
 		/* A parcel from before its last start may be late. Then newer ones are recent. */
 		if (n->silent_ticks >= s->o->election_ticks)
 			ignore(s, batch->from, other_data);
 		return false;
 	}
-	if (!s->identity.lost && (differs(s, batch, s->self) || batch->vote > s->incarnation)) {
+	if (!s->identity.lost &&
+		(differs(s, batch, s->self) || batch->to_incarnation > s->incarnation)) {
 		s->identity.lost = true;
 		warn(s, batch->from, LOG_ERROR, lost);
 	}
@@ -170,12 +157,12 @@ static bool check_known(struct store *s, const struct raft_message *batch)
 
 /* Reports whether the sender has worked with other data of this node, and has run ever since. Older
  * releases don't say that, so they may have. */
-static bool saw_other_data(const struct store *s, const struct raft_message *batch)
+static bool saw_other_data(const struct store *s, const struct msg_batch *batch)
 {
-	return differs(s, batch, s->self) && (batch->vote || !batch->context.len);
+	return differs(s, batch, s->self) && (batch->to_incarnation || !batch->n_data_ids);
 }
 
-static bool check_unknown(struct store *s, const struct raft_message *batch)
+static bool check_unknown(struct store *s, const struct msg_batch *batch)
 {
 	bool listed = batch->from <= s->table.n;
 
@@ -187,14 +174,14 @@ static bool check_unknown(struct store *s, const struct raft_message *batch)
 		return false;
 	}
 	/* A node that has joined later knows the ids of all nodes that have taken part. */
-	return listed || batch->commit || is_empty(s);
+	return listed || batch->to_data_id || is_empty(s);
 }
 
-bool identity_check(struct store *s, const struct raft_message *batch)
+bool identity_check(struct store *s, const struct msg_batch *batch)
 {
 	raft_id id = batch->from;
 
-	if (!id || id > NODE_ID_MAX || id == s->self || !batch->index ||
+	if (!id || id > NODE_ID_MAX || id == s->self || !batch->data_id ||
 		node_table_is_removed(&s->table, id))
 		return false;
 	bool fits = ours(s, id) ? check_known(s, batch) : check_unknown(s, batch);

@@ -21,7 +21,7 @@
 #ifndef SERVER_RAFTSTORE_IDENTITY_H
 #define SERVER_RAFTSTORE_IDENTITY_H
 
-#include "server/raftstore/node_table.h"
+#include "server/raftstore/msg_batch.h"
 
 #define IDENTITY_BACKUP_ADVICE                                                                     \
 	"If half of the nodes or more have lost their data, keep the remaining directories, and "  \
@@ -36,16 +36,16 @@ struct identity {
 	uint64_t mismatch_until; /* the tick until which the last mismatch counts as recent */
 };
 
-/* identity_write lists the ids of all nodes' data in the empty context of a parcel. */
-void identity_write(const struct store *s, struct raft_context *context);
+/* identity_write lists the data ids of all nodes in a batch. */
+void identity_write(const struct store *s, struct msg_batch *batch);
 
 /* identity_check checks the sender of a parcel, which need not be in the roster yet.
  * Returns: false if the parcel must be ignored. */
-bool identity_check(struct store *s, const struct raft_message *batch);
+bool identity_check(struct store *s, const struct msg_batch *batch);
 
 /* identity_learn saves the new ids in a checked parcel.
  * Returns: false if the disk has refused the sender's id. */
-bool identity_learn(struct store *s, const struct raft_message *batch);
+bool identity_learn(struct store *s, const struct msg_batch *batch);
 
 /* identity_node_ended notes that a node's process has ended. It no longer shuts this node out. */
 void identity_node_ended(struct store *s, raft_id id);

@@ -202,10 +202,14 @@ TEST(identity_lets_known_nodes_disagree_on_a_third)
 	cluster_free(c);
 }
 
-static void hide_the_id_of_c(struct raft_message *batch)
+static void hide_the_id_of_c(struct raft_message *m)
 {
-	if (batch->to == C + 1)
-		batch->commit = 0;
+	struct msg_batch batch;
+
+	msg_batch_decode(m, &batch);
+	if (batch.to == C + 1)
+		batch.to_data_id = 0;
+	msg_batch_encode(&batch, m);
 }
 
 /* A leftover directory may accept an empty node, which then begins a cluster with others. */

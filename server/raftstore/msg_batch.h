@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* parcel: combines the messages of many Raft groups into one. In each round, every other node gets
- * one parcel, and so does the log. So ten thousand groups need no more messages and syncs than one
- * group.
+/* msg_batch: combines the messages of many Raft groups into one, as TiKV's BatchRaftMessage does.
+ * In each round, every other node gets one batch, and so does the log. So ten thousand groups need
+ * no more messages and syncs than one group.
  *
- * A parcel is itself a raft message, whose entries are the items. So the code that sends and saves
- * raft messages also sends and saves parcels. */
+ * A batch is encoded as a raft message, whose entries are the items. So rafthttp and the WAL carry
+ * batches without knowing them. */
 #ifndef SERVER_RAFTSTORE_MSG_BATCH_H
 #define SERVER_RAFTSTORE_MSG_BATCH_H
 
@@ -12,6 +12,35 @@
 
 #include "raft/raft.h"
 #include "raft/strbuf.h"
+#include "server/raftstore/node_table.h"
+
+/* A batch from one node to another. identity.h says how the receiver checks the ids. */
+struct msg_batch {
+	raft_id from, to;
+	bool bulk; /* it has long items, and takes another stream, so that it delays no others */
+
+	/* The sender. */
+	uint64_t incarnation, data_id;
+	uint64_t table_len;  /* of its node table; 0: an older release */
+	uint64_t move_bytes; /* its store_options.move_bytes */
+
+	/* The receiver, as the sender knows it; 0: unknown. */
+	uint64_t to_incarnation, to_data_id;
+
+	/* All nodes, as the sender knows them: node i is at i - 1. Older releases send none. */
+	uint64_t data_ids[NODE_ID_MAX];
+	size_t n_data_ids;
+
+	struct raft_entries items;
+};
+
+/* These convert a batch to the raft message that carries it, and back. Any message decodes.
+ * Ownership: the source is consumed. Free m with raft_message_free, and b->items with
+ *            raft_entries_free. */
+void msg_batch_encode(struct msg_batch *b, struct raft_message *m);
+void msg_batch_decode(struct raft_message *m, struct msg_batch *b);
+
+/* --- items ---------------------------------------------------------------------------- */
 
 enum item_kind {
 	ITEM_RAFT,       /* a raft message */

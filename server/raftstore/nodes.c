@@ -2,7 +2,6 @@
 #include "server/raftstore/nodes.h"
 
 #include "server/base/log.h"
-#include "server/raftstore/msg_batch.h"
 #include "server/raftstore/store_internal.h"
 
 /* Bytes of an item that has to wait. */
@@ -59,35 +58,34 @@ struct raft_entries *nodes_items(struct store *s, raft_id id, size_t len)
 
 /* --- parcels -------------------------------------------------------------------------- */
 
-/* A parcel describes its sender: the number of its starts (term), the id of its data (index), the
- * length of its roster (reject_hint), and the pace at which it takes new ranges (log_term). It also
- * has what the sender knows of the receiver: the id of its data (commit) and the number of its
- * starts (vote). The context has the ids of all nodes' data (identity.h). Each type has its own
- * stream (rafthttp/frames.h), so long items don't delay the others. */
-static void send_items(
-	struct store *s, raft_id to, enum raft_message_type type, struct raft_entries *items)
+static void send_items(struct store *s, raft_id to, bool bulk)
 {
+	struct node *n = &s->nodes.v[to];
+	struct raft_entries *items = bulk ? &n->bulk : &n->items;
+	struct raft_message m;
+
 	if (node_table_is_removed(&s->table, to)) {
 		raft_entries_clear(items);
 		return;
 	}
-	if (node_table_has_newcomers(&s->table) && s->nodes.v[to].table_len < s->table.n)
+	if (node_table_has_newcomers(&s->table) && n->table_len < s->table.n)
 		node_table_add_to_batch(s, items);
-	struct raft_message m = {.type = type,
-		.from = s->self,
+	struct msg_batch batch = {.from = s->self,
 		.to = to,
-		.term = s->incarnation,
-		.index = s->data_id,
-		.commit = s->table.v[to].data_id,
-		.vote = s->nodes.v[to].incarnation,
-		.log_term = s->o->move_bytes,
-		.reject_hint = s->table.n,
-		.entries = *items};
+		.bulk = bulk,
+		.incarnation = s->incarnation,
+		.data_id = s->data_id,
+		.table_len = s->table.n,
+		.move_bytes = s->o->move_bytes,
+		.to_incarnation = n->incarnation,
+		.to_data_id = s->table.v[to].data_id,
+		.items = *items};
 
-	identity_write(s, &m.context);
-	s->counts.parcels_sent++;
+	identity_write(s, &batch);
+	s->counts.batches_sent++;
 	s->counts.messages_sent += items->len;
 	*items = (struct raft_entries){0};
+	msg_batch_encode(&batch, &m);
 	s->o->send(s->o->arg, &m);
 }
 
@@ -96,10 +94,10 @@ static void send_to(struct store *s, raft_id to)
 	struct node *n = &s->nodes.v[to];
 
 	if (n->items.len || n->heartbeat_due)
-		send_items(s, to, MSG_PROP, &n->items);
+		send_items(s, to, false);
 	n->heartbeat_due = false;
 	if (n->bulk.len)
-		send_items(s, to, MSG_APP, &n->bulk);
+		send_items(s, to, true);
 }
 
 void nodes_post(struct raft_multi *m, raft_id to, struct raft_envelope *envelopes, size_t len)
@@ -208,25 +206,25 @@ void nodes_ended(struct store *s, raft_id id)
 
 /* --- what other nodes say about themselves -------------------------------------------- */
 
-bool nodes_accept_batch(struct store *s, const struct raft_message *batch)
+bool nodes_accept_batch(struct store *s, const struct msg_batch *batch)
 {
 	raft_id id = batch->from;
 
 	if (!identity_check(s, batch))
 		return false;
-	node_table_merge_from_batch(s, &batch->entries);
+	node_table_merge_from_batch(s, &batch->items);
 	if (!is_other(s, id) || !identity_learn(s, batch))
 		return false;
 	struct node *n = &s->nodes.v[id];
 	n->silent_ticks = 0;
-	if (n->incarnation != batch->term)
+	if (n->incarnation != batch->incarnation)
 		set_alive(s, id, false); /* it was started again, and leads nothing any more */
-	n->incarnation = batch->term;
-	n->table_len = batch->reject_hint;
-	n->move_bytes = batch->log_term;
+	n->incarnation = batch->incarnation;
+	n->table_len = batch->table_len;
+	n->move_bytes = batch->move_bytes;
 	set_alive(s, id, true);
 	/* Its next parcel brings the nodes that are missing here. This one may refer to them. */
 	n->missed = n->missed || n->table_len > s->table.n;
 	/* Its items count only if it has accepted this node, too. */
-	return n->table_len <= s->table.n && batch->commit;
+	return n->table_len <= s->table.n && batch->to_data_id;
 }

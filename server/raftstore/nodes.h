@@ -8,7 +8,7 @@
 #define SERVER_RAFTSTORE_NODES_H
 
 #include "raft/extra/multi.h"
-#include "server/raftstore/node_table.h"
+#include "server/raftstore/msg_batch.h"
 
 struct store;
 
@@ -61,6 +61,6 @@ void nodes_send(struct store *s);
 
 /* nodes_accept_batch records a sign of life from the parcel's sender.
  * Returns: false if the parcel must be ignored. */
-bool nodes_accept_batch(struct store *s, const struct raft_message *batch);
+bool nodes_accept_batch(struct store *s, const struct msg_batch *batch);
 
 #endif

@@ -120,6 +120,13 @@ def test_put_get_del_by_any_node():
         equal("99\nof 99\n", c.must("b", "get", "99"))
 
 
+def test_the_older_name_of_a_metric_stays():
+    with Cluster() as c:
+        c.must("a", "put", "key", "value")
+        metrics = dict(line.split() for line in page(c, "a", "/metrics").splitlines() if line[0] != "#")
+        assert int(metrics["raftstore_parcels_sent_total"]) >= int(metrics["raftstore_batches_sent_total"]) > 0
+
+
 def test_real_etcdctl():
     if not REAL:
         print("skip: there is no other etcdctl")

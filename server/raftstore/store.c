@@ -68,20 +68,22 @@ static void take_answer(struct store *s, raft_id from, const struct raft_entry *
 	raftstore__answer__free_unpacked(a, NULL);
 }
 
-static void take_batch(struct store *s, struct raft_message *batch)
+static void take_batch(struct store *s, struct raft_message *m)
 {
-	bool heard = nodes_accept_batch(s, batch);
+	struct msg_batch batch;
 
-	for (uint32_t i = 0; heard && i < batch->entries.len; i++) {
-		const struct raft_entry *item = &batch->entries.v[i];
+	msg_batch_decode(m, &batch);
+	bool accepted = nodes_accept_batch(s, &batch);
+	for (uint32_t i = 0; accepted && i < batch.items.len; i++) {
+		const struct raft_entry *item = &batch.items.v[i];
 		if (item_kind(item) == ITEM_SUBREQUEST)
-			take_subrequest(s, batch->from, item);
+			take_subrequest(s, batch.from, item);
 		else if (item_kind(item) == ITEM_ANSWER)
-			take_answer(s, batch->from, item);
+			take_answer(s, batch.from, item);
 		else if (item_kind(item) != ITEM_NODE_TABLE)
-			take_raft(s, batch->from, item);
+			take_raft(s, batch.from, item);
 	}
-	raft_message_free(batch);
+	raft_entries_free(&batch.items);
 }
 
 /* --- waiting for the database --------------------------------------------------------- */

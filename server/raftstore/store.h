@@ -66,8 +66,8 @@ struct store_options {
 	X(no_majority, "gauge", "1 if half of the nodes or more have been down for a while.")      \
 	X(disk_refuses, "gauge", "1 while writes to the disk fail.")                               \
 	X(log_syncs, "counter", "Times that the log was made durable.")                            \
-	X(parcels_sent, "counter", "Parcels sent to other nodes.")                                 \
-	X(messages_sent, "counter", "Raft messages sent in parcels.")                              \
+	X(batches_sent, "counter", "Batches of messages sent to other nodes.")                     \
+	X(messages_sent, "counter", "Raft messages sent in batches.")                              \
 	X(commands_applied, "counter", "Changes of keys, and splits, that were applied.")          \
 	X(splits, "counter", "Ranges that were split.")                                            \
 	X(snapshots_installed, "counter", "Ranges that were taken over from another node.")        \

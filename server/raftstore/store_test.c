@@ -266,10 +266,10 @@ TEST(store_costs_nothing_at_rest)
 
 	cluster_until(c, cluster_led);
 	cluster_until(c, cluster_asleep);
-	uint64_t batches = s->counts.parcels_sent, messages = s->counts.messages_sent,
+	uint64_t batches = s->counts.batches_sent, messages = s->counts.messages_sent,
 		 before = syncs(c);
 	cluster_tick(c, 50);
-	EXPECT_EQ(50 * (NODES - 1), s->counts.parcels_sent - batches);
+	EXPECT_EQ(50 * (NODES - 1), s->counts.batches_sent - batches);
 	EXPECT_EQ(0, s->counts.messages_sent - messages);
 	EXPECT_EQ(0, syncs(c) - before);
 	cluster_free(c);
@@ -429,16 +429,17 @@ TEST(store_uses_no_read_context_twice)
 static void take_from_peer(struct store *s, const struct store *from, struct raft_message m)
 {
 	struct store_msg *msg = xcalloc(1, sizeof *msg);
+	struct msg_batch batch = {.from = from->self,
+		.incarnation = from->incarnation,
+		.data_id = from->data_id,
+		.table_len = from->table.n,
+		.to_data_id = s->data_id};
 
 	m.from = from->self;
 	m.to = s->self;
 	msg->mail.kind = STORE_BATCH;
-	msg->m = (struct raft_message){.from = from->self,
-		.term = from->incarnation,
-		.index = from->data_id,
-		.commit = s->data_id,
-		.reject_hint = from->table.n};
-	msg_batch_add_raft(&msg->m.entries, 1, ITEM_RAFT, &m);
+	msg_batch_add_raft(&batch.items, 1, ITEM_RAFT, &m);
+	msg_batch_encode(&batch, &msg->m);
 	store_take(s, &msg->mail);
 }
 
@@ -864,8 +865,10 @@ TEST(store_ignores_what_comes_late)
 	cluster_until(c, cluster_led);
 	known = &c->nodes[0].s->nodes;
 	EXPECT_EQ(2, known->v[3].incarnation);
-	struct raft_message late = {
-		.type = MSG_PROP, .from = 3, .to = 1, .term = 1, .index = c->nodes[2].s->data_id};
+	struct msg_batch batch = {
+		.from = 3, .to = 1, .incarnation = 1, .data_id = c->nodes[2].s->data_id};
+	struct raft_message late;
+	msg_batch_encode(&batch, &late);
 	raft_messages_push(&c->nodes[0].arrived, &late);
 	cluster_tick(c, 0);
 	EXPECT(known->v[3].incarnation == 2 && known->v[3].neighbour->alive);
