@@ -62,8 +62,8 @@ void apply_change(struct replica *r, const struct raft_entry *e)
 			LOG_U64("index", e->index));
 	raft_rawnode_apply_conf_change(r->group.app.rn, &change, &now);
 	raftpb_conf_change_v2_free(&change);
-	/* Raft ignores a snapshot whose entries it has, and applies them. The range is ahead
-	 * then. */
+	/* The database may hold a snapshot that raft has ignored, because its log had those
+	 * entries. Raft then hands over entries that are applied already. */
 	if (e->index <= r->applied)
 		return;
 	advance(r, e);
@@ -78,7 +78,7 @@ void apply_entry(struct replica *r, const struct raft_entry *e)
 
 	advance(r, e);
 	if (!e->len)
-		return; /* of a new leader */
+		return; /* the empty entry of a new leader */
 	const Raftstore__Command *c =
 		raftstore__command__unpack(&s->arena.protobuf, e->len, e->data);
 	if (!c)

@@ -18,7 +18,7 @@ enum { RECORD_MAX = 1 << 30, READ_AT_ONCE = 1 << 20 };
 
 /* --- writing -------------------------------------------------------------------------- */
 
-/* pairs has more fields of the record, which are encoded already. */
+/* `pairs` is the encoded field BackupRecord.pairs. It is appended to the encoding of `record`. */
 static void write_record(struct backup *b, Raftstore__BackupRecord *record, struct strbuf pairs)
 {
 	size_t start = b->out.len;

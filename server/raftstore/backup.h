@@ -44,8 +44,8 @@ typedef char *backup_range_fn(void *arg, const Raftstore__BackupRecord *range);
 
 /* backup_read checks a file, and calls take() for each range. The ranges cover all keys without a
  * gap, and each has only its own keys, in order.
- * Returns: NULL, or what is wrong with the file, which the caller frees. take() may have been called
- *          for the ranges before the damage. */
+ * Returns: NULL, or what is wrong with the file, which the caller frees. take() may have been
+ *          called for the ranges before the damage. */
 char *backup_read(FILE *f, backup_range_fn *take, void *arg, struct backup_summary *summary);
 
 #endif

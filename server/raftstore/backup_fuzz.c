@@ -10,7 +10,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-/* The database ends the program at a key that it can't hold. */
+/* An empty or overlong key would be a fatal error in the database. */
 static char *check_keys(void *arg, const Raftstore__BackupRecord *range)
 {
 	(void)arg;

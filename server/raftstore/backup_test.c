@@ -30,7 +30,7 @@ static char *ignore_range(void *arg, const Raftstore__BackupRecord *range)
 	return NULL;
 }
 
-/* Returns: what is wrong with the first len bytes of the file, or NULL. */
+/* Returns: the error in the first len bytes of the file, or NULL. */
 static char *check(const struct strbuf *file, size_t len, struct backup_summary *summary)
 {
 	FILE *f = fmemopen(file->data, len, "rb");

@@ -4,7 +4,8 @@
 #include "server/raftstore/store_internal.h"
 
 struct compaction {
-	raft_index index, least;
+	raft_index index; /* compact up to here */
+	raft_index least; /* index does not go below this */
 };
 
 /* A member that is only a little behind should catch up from the log, without a snapshot. But an
@@ -36,7 +37,8 @@ static void write_all(struct store *s)
 	shared_log_begin_checkpoint(&s->log);
 	for (size_t i = 0; i < s->n_replicas; i++) {
 		struct replica *r = s->replicas[i];
-		/* A replica that waits with a snapshot still has its old log. */
+		/* A replica with a pending snapshot still has its old log, which may end before
+		 * r->durable. */
 		if (r->durable && !r->resume_at)
 			compact(r);
 		replica_log_state(r, &m);

@@ -14,9 +14,8 @@
 #include "server/v3rpc/service.h"
 
 enum {
-	TIMEOUT_TICKS = 1000, /* more ticks than anything takes */
-	FROZEN_MAX_TICKS =
-		50, /* that a node's clock stands still at most, while somebody waits for it */
+	TIMEOUT_TICKS = 1000,  /* more ticks than anything takes */
+	FROZEN_MAX_TICKS = 50, /* cluster_answered resumes all nodes after so many */
 };
 
 static const char *const names[MOST_NODES] = {
@@ -34,7 +33,7 @@ static void take_image(struct cluster_node *n)
 {
 	char *copy = xasprintf("cp -r %s %s.killed", n->dir, n->dir);
 
-	backend_wait(n->s->b); /* a copy is not made in one moment */
+	backend_wait(n->s->b); /* cp is not atomic */
 	EXPECT_EQ(0, system(copy));
 	free(copy);
 	n->image = true;
@@ -47,8 +46,8 @@ void cluster_disconnect(struct cluster *c, int node)
 		c->missed[i][node] = true;
 }
 
-/* A connection loses nothing as long as it stands: that there is a new one says that something may
- * be lost. */
+/* As with TCP, messages are lost only when a connection breaks. The next message opens a new
+ * connection, and both nodes learn of the possible loss. */
 static void reconnect(struct cluster *c, int a, int b)
 {
 	const int ends[] = {a, b};
@@ -69,7 +68,7 @@ static void send_batch(void *arg, struct raft_message *m)
 	struct cluster_node *from = arg;
 	struct cluster *c = from->cluster;
 	int a = (int)m->from - 1, b = (int)m->to - 1;
-	bool dead = from->image; /* it had ended before this */
+	bool dead = from->image; /* it has crashed earlier in this round */
 
 	if (c->intercept)
 		c->intercept(m);
@@ -94,7 +93,7 @@ static void receive(void *node, struct raft_message *m)
 	raft_messages_push(&((struct cluster_node *)node)->arrived, m);
 }
 
-/* Returns: whether there was anything. */
+/* Passes a node's inbox to its store. Returns: false if the inbox was empty. */
 static bool deliver(struct cluster_node *n)
 {
 	struct raft_messages ms = n->arrived;
@@ -116,7 +115,7 @@ static bool deliver(struct cluster_node *n)
 	return first != NULL;
 }
 
-/* Whether the node's other threads still do something for it. */
+/* Reports whether the store waits for one of its other threads. */
 static bool is_waiting(const struct store *s)
 {
 	return s->read_jobs || s->waiting || s->durable_asked != s->durable || s->checkpoint;
@@ -301,7 +300,7 @@ static void *start(struct raft_cluster *net, raft_id id, void *cluster)
 	return n;
 }
 
-/* Ends a node, and puts back what its files were. */
+/* Stops a node. After a crash, its directory is replaced with the copy. */
 static void stop(void *node)
 {
 	struct cluster_node *n = node;
@@ -360,7 +359,7 @@ void cluster_crash_on_send(struct cluster *c, int node)
 	c->nodes[node].crash_on_send = true;
 }
 
-/* Disks are slow to sync, and here nobody's power fails. */
+/* The tests simulate crashes by copying files, so they need no slow fsync: tmpfs is enough. */
 static void use_memory(void)
 {
 	static const char dir[] = "/dev/shm";

@@ -13,8 +13,7 @@
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 #include "server/raftstore/store_internal.h"
 
-/* A cluster has NODES nodes at a time, and up to MOST_NODES in its life. They are named a, b,
- * ... */
+/* A cluster has NODES nodes at a time, and up to MOST_NODES in all. Their names are a, b, ... */
 enum { NODES = 3, MOST_NODES = 12, ELECTION_TICKS = 10 };
 
 struct cluster_options {
@@ -33,7 +32,7 @@ struct cluster_node {
 	struct raft_messages arrived; /* received, but not yet given to the store */
 	bool crash_on_send;           /* cluster_crash_on_send */
 	bool image;                   /* its files were copied when it ended */
-	bool clock_frozen;            /* its clock stands still */
+	bool clock_frozen;            /* it gets no ticks */
 	bool paused;                  /* it does no work, and its messages wait in `arrived` */
 	bool replaced;                /* cluster_replace */
 	bool lost;                    /* cluster_lose */
@@ -47,9 +46,9 @@ struct cluster {
 	int n; /* nodes so far */
 	/* A message was lost; both nodes learn that with the next one. */
 	bool missed[MOST_NODES][MOST_NODES];
-	/* Sees each parcel before it is sent, and may change it. NULL: nothing does. */
+	/* Sees each batch before it is sent, and may change it. NULL: nothing does. */
 	void (*intercept)(struct raft_message *batch);
-	uint64_t clock; /* counts the starts and ends of requests */
+	uint64_t clock; /* logical: counts the starts and ends of requests */
 	char *root;
 };
 
@@ -83,11 +82,12 @@ void cluster_lose(struct cluster *c, int node);
  * to join in each tick. Requires: the node before it has been admitted. Returns: the new node. */
 int cluster_replace(struct cluster *c, int node);
 
-/* cluster_crash_on_send kills a node the next time that it sends a message. The node keeps only the data
- * that was on its disk at that moment, so the message must not rely on more. */
+/* cluster_crash_on_send kills a node the next time that it sends a message. The node keeps only the
+ * data that was on its disk at that moment, so the message must not rely on more. */
 void cluster_crash_on_send(struct cluster *c, int node);
 
-/* cluster_disconnect closes the other nodes' connections to a node. Its waiting messages are lost. */
+/* cluster_disconnect closes the other nodes' connections to a node. Its waiting messages are
+ * lost. */
 void cluster_disconnect(struct cluster *c, int node);
 
 /* A client's request. */
@@ -95,7 +95,7 @@ struct asked {
 	struct rpc_call call; /* first */
 	struct cluster_node *node;
 	uint8_t *bytes;
-	uint64_t began, ended; /* the cluster's moment; 0: it has no answer yet */
+	uint64_t began, ended; /* by cluster.clock; 0: it has no answer yet */
 };
 
 /* cluster_ask hands a request to a node; cluster_answered ticks until it has an answer.
@@ -119,8 +119,8 @@ enum rpc_error cluster_put(struct cluster *c, int node, const char *key, const c
 /* cluster_get gives the value of a key, which the caller frees; NULL: there is none. */
 enum rpc_error cluster_get(struct cluster *c, int node, const char *key, char **value);
 
-/* cluster_backup takes a backup through a node. It calls between(c) after each piece, unless that is
- * NULL. Returns: the scan's error. */
+/* cluster_backup takes a backup through a node. It calls between(c) after each piece, unless that
+ * is NULL. Returns: the scan's error. */
 enum rpc_error cluster_backup(
 	struct cluster *c, int node, void (*between)(struct cluster *c), struct strbuf *file);
 

@@ -6,13 +6,14 @@
 
 /* --- the ids -------------------------------------------------------------------------- */
 
-/* Returns: the id by which this node knows a node's data; 0: unknown. */
+/* Returns: a node's data id, as this node knows it; 0: unknown. */
 static uint64_t ours(const struct store *s, raft_id id)
 {
 	return id == s->self ? s->data_id : s->table.v[id].data_id;
 }
 
-/* Returns: the same for the sender. Older releases send only its id and the receiver's. */
+/* Returns: a node's data id, as the sender knows it; 0: unknown. Older releases send only their own
+ * id and the receiver's. */
 static uint64_t theirs(const struct store *s, const struct msg_batch *batch, raft_id id)
 {
 	if (id == batch->from)
@@ -142,7 +143,8 @@ static bool check_known(struct store *s, const struct msg_batch *batch)
 		return false;
 	}
 	if (batch->incarnation < n->incarnation) {
-		/* A parcel from before its last start may be late. Then newer ones are recent. */
+		/* A delayed batch of an earlier incarnation is harmless, and current batches arrive
+		 * beside it. If none do, the sender runs on an older copy of its directory. */
 		if (n->silent_ticks >= s->o->election_ticks)
 			ignore(s, batch->from, other_data);
 		return false;
@@ -155,8 +157,9 @@ static bool check_known(struct store *s, const struct msg_batch *batch)
 	return true;
 }
 
-/* Reports whether the sender has worked with other data of this node, and has run ever since. Older
- * releases don't say that, so they may have. */
+/* Reports whether the sender, in its current incarnation, has accepted this node with another data
+ * id. It then knows an incarnation of this node. Older releases send neither that nor data_ids, so
+ * for them a different id is enough. */
 static bool saw_other_data(const struct store *s, const struct msg_batch *batch)
 {
 	return differs(s, batch, s->self) && (batch->to_incarnation || !batch->n_data_ids);
@@ -173,7 +176,8 @@ static bool check_unknown(struct store *s, const struct msg_batch *batch)
 		ignore(s, batch->from, other_cluster);
 		return false;
 	}
-	/* A node that has joined later knows the ids of all nodes that have taken part. */
+	/* A sender that is not in the node table claims to have joined later. Then it must know
+	 * this node's id, unless this node has never had an entry. */
 	return listed || batch->to_data_id || is_empty(s);
 }
 

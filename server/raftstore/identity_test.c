@@ -145,7 +145,7 @@ TEST(identity_lets_a_new_cluster_begin_beside_a_leftover_directory)
 	cluster_free(c);
 }
 
-/* Only a and c have the write, and b has never had a parcel from c. */
+/* Only a and c have the write, and b has never had a batch from c. */
 TEST(identity_knows_a_node_through_another)
 {
 	struct cluster *c = one_range();

@@ -8,7 +8,7 @@
 #include "server/raftstore/msg_batch.h"
 #include "server/raftstore/store_internal.h"
 
-/* A split leaves the id to the left part, so this range always has the first keys. */
+/* In a split, the left part keeps the id. So this range always has the first keys. */
 enum { FIRST_RANGE = 1 };
 
 void join_request(const struct store *s, struct strbuf *request)
@@ -119,8 +119,8 @@ static void forward_to_leader(struct store *s, raft_id leader, const Raftstore__
 	strbuf_free(&packed);
 }
 
-/* A node decides only if it has applied an entry of the current leader. Otherwise its roster may
- * lack the node that is to be replaced. Returns: that leader, or 0. */
+/* A node decides only if it has applied an entry of the current leader. Otherwise its node table
+ * may lack the node that is to be replaced. Returns: that leader, or 0. */
 static raft_id current_leader(const struct store *s)
 {
 	const struct replica *first = replica_find(s, FIRST_RANGE);
@@ -148,7 +148,7 @@ static enum join_verdict consider(
 	raft_id id = node_table_find(&s->table, r->node->name), leader = current_leader(s);
 	char *reason;
 
-	/* Its roster would vouch for its own new data. */
+	/* This node has the wrong data, so its node table must not spread. */
 	if (identity_is_shut_out(s))
 		return reply_text(answer, JOIN_NOT_YET,
 			xstrdup("that node lacks its data. " IDENTITY_BACKUP_ADVICE));
@@ -183,9 +183,10 @@ enum join_verdict join_consider(
 	return verdict;
 }
 
-/* The leader has checked the node against the roster of length id - 1. If the roster is longer, the
- * id has been given already: by an earlier entry, or by this one, and another node was quicker to
- * tell. It can't be shorter, because no parcel is accepted from a node that knows more nodes. */
+/* The leader has checked the node against a table of length id - 1. If the table here is longer,
+ * the id is taken: by an earlier entry, or by this entry, whose result has arrived first in another
+ * node's table. The table can't be shorter, because the items of a node with a longer table are
+ * ignored (nodes_accept_batch). */
 void join_apply(struct store *s, const Raftstore__Join *join)
 {
 	assert(join->id <= s->table.n + 1);

@@ -8,10 +8,11 @@
  *	   │◄──────── JOIN_NOT_YET ──┼───────────────────────────────►│ join_propose
  *	   │ the same, again         │◄─────────────────── join_apply ┤
  *	   ├────────────────────────►│                                │
- *	   │◄─ JOIN_ADMITTED, roster ┤                                │
+ *	   │◄── JOIN_ADMITTED, table ┤                                │
  *	   │ store_admit
  *
- * The new node has no ranges yet. Their leaders find it in the roster, and move them (move.h). */
+ * The new node has no ranges yet. Their leaders find it in the node table, and move them
+ * (move.h). */
 #ifndef SERVER_RAFTSTORE_JOIN_H
 #define SERVER_RAFTSTORE_JOIN_H
 
@@ -20,7 +21,7 @@
 
 struct store;
 
-/* The values are the statuses of HTTP that carry them. */
+/* The values are the HTTP status codes of the answers. */
 enum join_verdict {
 	JOIN_ADMITTED = 200, /* the answer is for store_admit */
 	JOIN_REFUSED = 409,  /* the answer is a text: why, and what to do */

@@ -17,8 +17,9 @@ void keys_get(const struct replica *r, ProtobufCBinaryData request, Raftstore__A
 void keys_put(struct replica *r, ProtobufCBinaryData request, Raftstore__Answer *a);
 void keys_delete_range(struct replica *r, ProtobufCBinaryData request, Raftstore__Answer *a);
 
-/* In a Part, range_end is always set: a single key ends at that key plus a NUL. As in etcd, "\0"
- * means no end. keys_end converts "\0" to an empty end, and keys_range_end converts it back. */
+/* In a Subrequest, range_end is always set: a single key ends at that key plus a NUL. As in etcd,
+ * "\0" means no end. keys_end converts "\0" to an empty end, and keys_range_end converts it
+ * back. */
 static inline range_key keys_end(range_key range_end)
 {
 	return range_end.len == 1 && range_end.data[0] == 0 ? (range_key){0} : range_end;

@@ -7,13 +7,13 @@
 #include "raft/raft.h"
 #include "server/raftstore/raftstore.pb-c.h"
 
-/* A cluster has up to NODES_MAX nodes. A range that moves may have one more voter for a moment. */
+/* A cluster has up to NODES_MAX nodes. A range that moves may have one more voter meanwhile. */
 enum { NODES_MAX = 7, VOTERS_MAX = NODES_MAX + 1 };
 
 struct members {
 	uint64_t voters[VOTERS_MAX]; /* ascending */
-	size_t n;
-	raft_id learner; /* it receives the log, but does not vote; 0: none */
+	size_t n;                    /* <= VOTERS_MAX; 0 only in an uninitialized replica */
+	raft_id learner;             /* it receives the log, but does not vote; 0: none */
 };
 
 /* members_first returns the members of a new cluster's ranges: the nodes 1 to n. */

@@ -5,15 +5,15 @@
 #include "server/raftstore/store_internal.h"
 
 enum {
-	/* A node copies at most so many ranges at a time. */
+	/* A node sends at most so many ranges to learners at a time. */
 	COPYING_MAX = 64,
-	/* For the pace, a range counts as at least so many bytes. */
+	/* A range takes at least so much from move_credit. */
 	MIN_COST_BYTES = 64 << 10,
 	/* A member has caught up when it lacks at most so many entries. */
 	LAG_MAX_ENTRIES = 1000,
 };
 
-/* --- what a range has, and what it should have ---------------------------------------- */
+/* --- current and wanted members ------------------------------------------------------- */
 
 /* Returns: a voter that is replaced, if possible a dead one; 0: there is none. */
 static raft_id old_voter(const struct replica *r)
@@ -41,8 +41,8 @@ static raft_id new_node(const struct replica *r)
 	return RAFT_NONE;
 }
 
-/* After a crash, a range may have a member that is not in the roster any more. The other nodes
- * soon send it again. */
+/* A crash may lose the last nodes of the table, although a range has them as members. The other
+ * nodes soon send their table again. */
 static bool knows_members(const struct replica *r)
 {
 	size_t n = r->store->table.n;
@@ -73,7 +73,8 @@ static void check_member(void *arg, const struct raft_progress_status *pr)
 				  pr->match + LAG_MAX_ENTRIES >= r->applied;
 }
 
-/* Reports whether a member runs, has acknowledged the last step, and lacks little of the log. */
+/* Reports whether a member is alive, has acknowledged the last change of members, and lags by at
+ * most LAG_MAX_ENTRIES. */
 static bool keeps_up(const struct replica *r, raft_id node)
 {
 	struct progress_check check = {.r = r, .node = node};
@@ -162,8 +163,9 @@ static void next_step(struct replica *r, size_t *copying)
 
 /* --- all ranges ----------------------------------------------------------------------- */
 
-/* Each node that may lead gets an equal share of a new node's pace. Credit that was not used is not
- * saved up, so the pace holds for any stretch of time. */
+/* move_credit is a token bucket that limits the rate of ranges to a new node. Each node that may
+ * lead gets an equal share of that rate. Unused credit expires after a tick, so there are no
+ * bursts. A debt is carried over. */
 static void renew_credit(struct store *s)
 {
 	for (raft_id id = 1; id <= s->table.n; id++) {

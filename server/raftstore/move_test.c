@@ -97,7 +97,7 @@ TEST(move_keeps_a_running_node_until_the_new_one_votes)
 	cluster_kill(c, B);
 	cluster_replace(c, C);
 	cluster_tick(c, 2);
-	EXPECT(a_knows_four_nodes(c)); /* before b is missed */
+	EXPECT(a_knows_four_nodes(c)); /* before b counts as dead */
 	char *steps = steps_of_first_range(c);
 	EXPECT_STR_EQ("a,b,c a,b,c,(d) a,b,c,d a,b,d ", steps);
 	free(steps);

@@ -50,8 +50,9 @@ enum item_kind {
 	ITEM_NODE_TABLE, /* raftstore.NodeTable; only as the last item */
 };
 
-/* msg_batch_add_raft adds a raft message, or a MsgStorageAppend with the state that a replica saves.
- * The caller keeps m. msg_batch_add adds a protobuf message, and msg_batch_add_bytes an encoded one. */
+/* msg_batch_add_raft adds a raft message, or a MsgStorageAppend with the state that a replica
+ * saves. The caller keeps m. msg_batch_add adds a protobuf message, and msg_batch_add_bytes an
+ * encoded one. */
 void msg_batch_add_raft(struct raft_entries *items, uint64_t range, enum item_kind kind,
 	const struct raft_message *m);
 void msg_batch_add(struct raft_entries *items, enum item_kind kind, const ProtobufCMessage *m);

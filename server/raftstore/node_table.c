@@ -55,7 +55,7 @@ void node_table_save_data_id(struct store *s, raft_id id, uint64_t data)
 	char key[32];
 
 	backend_put_number(s->b, BACKEND_META, data_key(id, key), data);
-	if (backend_sync(s->b)) /* or the disk is full, and the next parcel tries again */
+	if (backend_sync(s->b)) /* after a failure, the next batch tries again */
 		s->table.v[id].data_id = data;
 }
 
@@ -122,7 +122,7 @@ void node_table_settle(struct store *s)
 	node_table_save(s);
 }
 
-/* --- as bytes ------------------------------------------------------------------------- */
+/* --- encoding ------------------------------------------------------------------------- */
 
 void node_table_write(const struct store *s, struct strbuf *out)
 {
@@ -152,8 +152,8 @@ bool node_table_read(struct store *s, const void *data, size_t len)
 
 	while (ok && r->n < theirs->n_nodes && (ok = node_table_can_append(r, theirs->nodes[r->n])))
 		add(s, theirs->nodes[r->n]);
-	/* Later a node trusts only its own ranges: they may still need a node that others have
-	 * removed. */
+	/* Only an empty table takes `settled` from the encoding. Later, this node decides that from
+	 * its own replicas, which may still need a node that others have removed. */
 	if (ok && first) {
 		r->settled = theirs->settled;
 		s->cluster = theirs->cluster;

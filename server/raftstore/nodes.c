@@ -4,7 +4,7 @@
 #include "server/base/log.h"
 #include "server/raftstore/store_internal.h"
 
-/* Bytes of an item that has to wait. */
+/* A longer item goes into the bulk batch, to avoid head-of-line blocking. */
 enum { BULK_BYTES = 64 << 10 };
 
 void nodes_add_neighbours(struct store *s)
@@ -56,7 +56,7 @@ struct raft_entries *nodes_items(struct store *s, raft_id id, size_t len)
 	return len > BULK_BYTES ? &s->nodes.v[id].bulk : &s->nodes.v[id].items;
 }
 
-/* --- parcels -------------------------------------------------------------------------- */
+/* --- batches -------------------------------------------------------------------------- */
 
 static void send_items(struct store *s, raft_id to, bool bulk)
 {
@@ -136,13 +136,13 @@ static void set_alive(struct store *s, raft_id id, bool alive)
 		log_warn("a node is gone; its ranges elect other leaders", LOG_U64("node", id),
 			LOG_STR("name", name));
 		s->counts.nodes_alive--;
-		s->nodes.v[id].table_len = 0; /* a crash may take the end of its roster */
+		s->nodes.v[id].table_len = 0; /* a crash may shorten its table */
 		raft_multi_node_died(&s->multi, id);
 		subrequests_missed(s, id, true);
 	}
 }
 
-/* Raft finds out by itself that a message was lost; reads and ranges on their way do not. */
+/* Raft resends lost messages by itself. Reads and snapshots must be retried here. */
 static void retry_lost(struct store *s, raft_id id)
 {
 	if (!s->nodes.v[id].missed)
@@ -204,7 +204,7 @@ void nodes_ended(struct store *s, raft_id id)
 	identity_node_ended(s, id);
 }
 
-/* --- what other nodes say about themselves -------------------------------------------- */
+/* --- received batches ----------------------------------------------------------------- */
 
 bool nodes_accept_batch(struct store *s, const struct msg_batch *batch)
 {
@@ -218,13 +218,14 @@ bool nodes_accept_batch(struct store *s, const struct msg_batch *batch)
 	struct node *n = &s->nodes.v[id];
 	n->silent_ticks = 0;
 	if (n->incarnation != batch->incarnation)
-		set_alive(s, id, false); /* it was started again, and leads nothing any more */
+		set_alive(s, id, false); /* it has restarted, so it leads no range */
 	n->incarnation = batch->incarnation;
 	n->table_len = batch->table_len;
 	n->move_bytes = batch->move_bytes;
 	set_alive(s, id, true);
-	/* Its next parcel brings the nodes that are missing here. This one may refer to them. */
+	/* Items from a sender with a longer table may refer to nodes that are unknown here. They
+	 * are dropped, and count as lost. The sender's next batch has its table. */
 	n->missed = n->missed || n->table_len > s->table.n;
-	/* Its items count only if it has accepted this node, too. */
+	/* The items count only if the sender has accepted this node, too. */
 	return n->table_len <= s->table.n && batch->to_data_id;
 }

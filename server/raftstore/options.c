@@ -187,7 +187,7 @@ static int by_name(const void *a, const void *b)
 		((const struct initial_member *)a)->name, ((const struct initial_member *)b)->name);
 }
 
-/* A URL that is that of two nodes; NULL: there is none. */
+/* Returns: a URL that two nodes share, or NULL. */
 static const char *shared_url(const struct initial_cluster *c)
 {
 	for (size_t i = 0; i < c->n; i++)

@@ -15,7 +15,7 @@ struct options {
 	const char *names[NODES_MAX];   /* of all nodes, in that order */
 	char *urls;                     /* this node's peer URLs, with commas between them */
 	char *replaces, *restore;       /* NULL: not given */
-	char *host_whitelist;           /* too */
+	char *host_whitelist;           /* NULL: not given */
 	uint64_t initial_ranges, range_bytes, log_bytes, move_bytes;
 	bool help;
 	char error[512];

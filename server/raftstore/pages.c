@@ -18,10 +18,10 @@ extern const char ranges_page_html[], ranges_page_policy[];
 
 struct page {
 	struct store_job job;    /* first */
-	struct http_exchange *x; /* NULL: the client is gone */
+	struct http_exchange *x; /* NULL: closed; free the page when the job is not in flight */
 	struct strbuf request;
 
-	/* Makes the next part of the answer, in the store's thread, and returns the errand. */
+	/* Makes the next part of the answer, in the store's thread, and completes the job. */
 	void (*make)(struct page *p, struct store *s);
 	void (*report)(const struct store *s, struct strbuf *out);
 	struct backup backup;
@@ -102,7 +102,8 @@ static void send_part(struct page *p)
 	struct http_exchange *x = p->x;
 	size_t len = p->body.len;
 
-	/* Once a backup has begun, only a broken connection can tell the client of a failure. */
+	/* The status 200 of a backup has been sent already. So only aborting the exchange can
+	 * report a later failure. */
 	if ((x->responded && p->status != 200) || !http_can_queue(x, len)) {
 		http_abort(x);
 		return;
@@ -166,7 +167,7 @@ static void write_count(
 		name, end, help, name, end, type, name, end, value);
 }
 
-/* These two pages don't need the store's thread, which stands still while the disk is full. */
+/* These two pages don't use the store's thread, which blocks while the disk is full. */
 static void send_metrics(struct page *p)
 {
 	const struct store_counts *c = p->job.handle->counts;
@@ -209,7 +210,8 @@ static void send_backup(struct page *p)
 	store_job_submit(&p->job);
 }
 
-/* The page is one answer. It may run only its own code, and ask only this node. */
+/* The page is a single file. Its Content-Security-Policy allows only its own scripts, and requests
+ * to this node. */
 static void send_lab(struct http_exchange *x)
 {
 	const struct http_field fields[] = {{"Content-Type", "text/html; charset=utf-8"},
@@ -267,8 +269,8 @@ static bool refuse(struct http_exchange *x, int status, const char *text)
 	return false;
 }
 
-/* Returns: false if the request has been refused with this status. With TLS, the client has checked
- * the name. */
+/* Guards against DNS rebinding. With TLS, the client has checked the name against the certificate.
+ * Returns: false if the request has been refused with this status. */
 static bool check_host(const struct options *o, struct http_exchange *x, int status)
 {
 	return x->port->tls || options_allow_host(o, x->authority) ||
@@ -324,7 +326,8 @@ void pages_serve_join(struct store_handle *handle, const struct options *o, stru
 		.data = on_join_data, .end = on_join_end, .closed = on_closed};
 	const char *type = http_field(x, "content-type");
 
-	/* A page in a browser can't send this type to another site. */
+	/* Against CSRF: a browser sends this content type to another origin only after a CORS
+	 * preflight, which fails here. */
 	if (!is_at(x, PAGES_JOIN) || !type || strcmp(type, PAGES_JOIN_TYPE) != 0)
 		http_abort(x);
 	else if (!x->port->tls && options_need_certificate(o, true))

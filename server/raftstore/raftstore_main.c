@@ -23,7 +23,7 @@
 #include "server/raftstore/transport.h"
 #include "server/v3rpc/grpc.h"
 
-/* How long calls under way may take to end by themselves when we stop. */
+/* At a shutdown, running calls get GRACE_MS to finish. */
 enum { GRACE_MS = 500, LARGE_BYTES = 256 << 10, ANSWERS_MAX = 1 << 30 };
 
 /* A new node asks to join at this interval, and logs every so many attempts. */
@@ -36,7 +36,7 @@ struct program {
 	struct store_options store_options;
 	struct store *store;
 	struct mailbox inbox; /* the store's */
-	pthread_t thread;     /* too */
+	pthread_t thread;     /* the store's */
 	bool running;         /* that thread has been started */
 	_Atomic bool stopping;
 	sigset_t signals; /* that stop the program */
@@ -66,7 +66,8 @@ static void *work(void *arg)
 		uint64_t now = util_mono_ns();
 		if (now >= next_ns) {
 			store_tick(p->store);
-			/* Missed ticks are not made up for, or the other nodes would seem dead. */
+			/* Missed ticks are skipped. A burst of ticks would make the other nodes
+			 * seem dead. */
 			next_ns = now > next_ns + tick_ns ? now + tick_ns : next_ns + tick_ns;
 		}
 		store_work(p->store);
@@ -123,7 +124,7 @@ static void take_call(struct frontend_call *c)
 	mailbox_send(calls, &c->call.mail);
 }
 
-/* Calls that come from now on find no store. */
+/* Replaces take_call when the store's thread has ended. */
 static void refuse_call(struct frontend_call *c)
 {
 	rpc_call_fail(&c->call, RPC_STOPPED);
@@ -137,7 +138,8 @@ static void end_calls(void *arg)
 	p->handle.closed = true;
 }
 
-/* Warns if the flags for certificates don't protect a URL. The first words are those of bin/etcd. */
+/* Warns if the flags for certificates don't protect a URL. The first words are those of
+ * bin/etcd. */
 static void warn_of_plain_url(const struct options *o, const struct config_url *url, bool peer)
 {
 	const struct log_field where = LOG_STR(peer ? "peer-url" : "client-url", url->text);
@@ -260,7 +262,7 @@ static bool join(struct program *p)
 	return true;
 }
 
-/* --- beginning and end ---------------------------------------------------------------- */
+/* --- startup and shutdown ------------------------------------------------------------- */
 
 static void set_store_options(struct program *p)
 {
@@ -404,8 +406,8 @@ int main(int argc, char **argv)
 	static struct program p;
 	int status = 0;
 
-	/* Threads of the resolvers may be shaking hands when we end: OpenSSL must not clean up
-	 * under them. */
+	/* A thread of the resolvers may still be in a TLS handshake at exit. OpenSSL's atexit
+	 * handler would free its state. */
 	OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
 	if (!options_parse(&p.o, argc, argv)) {
 		print_line(stderr, "raftstore: ", p.o.error);

@@ -27,7 +27,7 @@ NAMES = "abc"
 
 
 class Cluster:
-    """A context manager. Nobody is taken for dead, unless a test wants that: machines may be slow."""
+    """A context manager. The election timeout is long unless a test sets it, because machines may be slow."""
 
     def __init__(self, *flags, names=NAMES, prepare=lambda cluster: None):
         self.dir = tempfile.mkdtemp(prefix="raftlab-")
@@ -155,7 +155,7 @@ def test_what_there_is_not():
 
 
 def test_a_clients_time_is_up():
-    """etcd's clients make a call again after DEADLINE_EXCEEDED: so a write ends with another code."""
+    """etcd's clients retry after DEADLINE_EXCEEDED, so a write ends with another code."""
     with Cluster() as c:
         c.must("a", "put", "k", "v")
         c.end("b")
@@ -228,7 +228,7 @@ def test_one_node_of_an_earlier_cluster_cannot_remove_a_node():
 
 
 def test_a_full_disk():
-    """Files may not grow, as if there were no room. The node reports that, and the put ends later."""
+    """Files may not grow, as on a full disk. The node reports that, and the put ends later."""
     with Cluster() as c:
         c.must("a", "put", "k", "v")
         free = resource.getrlimit(resource.RLIMIT_FSIZE)

@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <string.h>
 
-/* How many ranges begin at this key or before it. */
+/* Returns: the number of ranges that begin at this key or before it. */
 static size_t count_to(const struct range_map *m, range_key key)
 {
 	size_t low = 0, high = m->n;
@@ -39,7 +39,7 @@ struct range *range_map_overlapping(
 
 bool range_map_has_gap(const struct range_map *m)
 {
-	range_key end = {0}; /* of those before */
+	range_key end = {0}; /* of the previous range */
 
 	for (size_t i = 0; i < m->n; i++) {
 		if (range_key_compare(m->v[i]->start, end) != 0)

@@ -11,6 +11,7 @@
 /* A key, which may contain any bytes. As the end of a range, an empty key means no end. */
 typedef ProtobufCBinaryData range_key;
 
+/* The keys [start, end). */
 struct range {
 	uint64_t id;
 	uint64_t version; /* grows with each split */
@@ -34,13 +35,13 @@ static inline bool range_before_end(range_key key, range_key end)
 	return end.len == 0 || range_key_compare(key, end) < 0;
 }
 
-/* range_has tells whether a key is in r. */
+/* range_has reports whether a key is in r. */
 static inline bool range_has(const struct range *r, range_key key)
 {
 	return range_key_compare(key, r->start) >= 0 && range_before_end(key, r->end);
 }
 
-/* range_overlaps tells whether a and b have keys in common. */
+/* range_overlaps reports whether a and b have keys in common. */
 static inline bool range_overlaps(const struct range *a, const struct range *b)
 {
 	return range_before_end(a->start, b->end) && range_before_end(b->start, a->end);
@@ -59,7 +60,7 @@ struct range *range_map_find(const struct range_map *m, range_key key);
 struct range *range_map_overlapping(
 	const struct range_map *m, const struct range *r, const struct range *except);
 
-/* range_map_has_gap tells whether there are keys that no range has. */
+/* range_map_has_gap reports whether there are keys that no range has. */
 bool range_map_has_gap(const struct range_map *m);
 
 /* range_map_add adds r. Requires: r overlaps no range of the map. */

@@ -24,8 +24,8 @@ enum {
 	/* Ticks that a snapshot may take to arrive. Then it, or a newer one, is sent again. Usually
 	 * a failure is reported earlier, but older releases do not report it. */
 	SEND_TIMEOUT_TICKS = 100,
-	/* Limits the bytes of all snapshots in transit, since they are in memory. A range counts as
-	 * at least SMALL bytes, and one snapshot is always allowed. */
+	/* Limits the bytes of all snapshots in transit, since they are in memory. Each counts with
+	 * its range's size plus OVERHEAD_BYTES. One snapshot is always allowed. */
 	SENDING_MAX_BYTES = 32 << 20,
 	OVERHEAD_BYTES = 128 << 10,
 };
@@ -41,7 +41,7 @@ struct snapshot_job {
 	raft_term term;
 };
 
-/* The state of the range, as it was written together with its keys. */
+/* Reads the range's state from the same view as its keys, so that both agree. */
 static bool add_state(void *arg, struct backend_value key, struct backend_value value)
 {
 	struct snapshot_job *m = arg;
@@ -158,14 +158,15 @@ void range_snapshot_generate(struct replica *r)
 struct progress_check {
 	struct replica *r;
 	raft_id missed; /* this member's snapshot is lost; 0: no loss is known */
-	bool late;      /* time is up for all members */
-	size_t n;
+	bool late;      /* SEND_TIMEOUT_TICKS have passed */
+	size_t n;       /* members that still wait */
 };
 
 static void check_member(void *arg, const struct raft_progress_status *pr)
 {
 	struct progress_check *w = arg;
-	/* Raft notices an arrival itself, unless the log was restarted meanwhile. */
+	/* Raft leaves the state SNAPSHOT by itself when the member acknowledges, unless the leader
+	 * has compacted its log beyond the snapshot meanwhile. */
 	bool arrived = pr->match >= pr->pending_snapshot;
 
 	if (pr->state != RAFT_PROGRESS_SNAPSHOT)
@@ -191,7 +192,7 @@ void range_snapshot_missed(struct replica *r, raft_id node)
 	check_members(r, node, false);
 }
 
-/* Whether there is still a use for r's snapshot. */
+/* Ages r's snapshot by a tick. Returns: whether a member or raft may still need it. */
 static bool is_wanted(struct replica *r)
 {
 	if (r->generating)
@@ -249,7 +250,7 @@ static bool is_free(const struct replica *r, const Raftstore__Range *range)
  * leader send the snapshot again. */
 static void wait_for_keys(struct replica *r, range_key start)
 {
-	assert(!r->range.id); /* a range that is known here only becomes smaller */
+	assert(!r->range.id); /* an initialized range only shrinks, so it overlaps no other */
 	free(r->range.start.data);
 	r->range.start = range_key_copy(start);
 	r->start_deferred = true;
@@ -298,7 +299,8 @@ static bool skips_split(const struct replica *r, const Raftstore__RangeState *st
 	return st->split_index > r->applied && replica_log_has(r, st->split_index, st->split_term);
 }
 
-/* The snapshot proves that the split is committed. Raft learns that as if from the leader. */
+/* The snapshot proves that the split is committed. An empty MsgApp in the leader's name passes that
+ * commit index to raft. */
 static void commit_split(
 	struct replica *r, const struct raft_message *m, const Raftstore__RangeState *st)
 {

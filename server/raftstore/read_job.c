@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Looks: a part of the database is read in a thread of the pool while the store goes on. */
+/* Read jobs: a thread of the pool reads from a view of the database, so that a long read does not
+ * block the store's thread. */
 #include "server/raftstore/store_internal.h"
 
 static void notify_store(struct read_job *job, bool ok)

@@ -20,7 +20,7 @@ enum {
 
 /* --- the table of replicas ------------------------------------------------------------ */
 
-/* How many replicas have a lower id. */
+/* Returns: the number of replicas with a lower id. */
 static size_t count_below(const struct store *s, uint64_t id)
 {
 	size_t low = 0, high = s->n_replicas;

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* replica: this node's copy of a range. It is a member of the range's Raft group, with the state
- * that it has applied. raft/extra/multi.c runs all replicas together.
+/* replica: this node's copy of a range; TiKV calls it a peer. It is a member of the range's Raft
+ * group, with the state that it has applied. raft/extra/multi.c runs all replicas together.
  *
  * A node may receive messages for a range that it does not have yet: the others have split a range,
- * and this node has not applied the split. Such a replica knows no keys (range.id is 0), and sends
- * nothing. Usually the split arrives soon. But the old range may arrive as a snapshot instead,
- * without the keys that it has given away. Then the new replica joins its group, votes, and gets a
- * snapshot. A new node gets all its ranges in this way (move.h). */
+ * and this node has not applied the split. Such a replica is uninitialized: it has no keys
+ * (range.id is 0), and at first sends nothing. Usually the split is applied soon. But the old range
+ * may arrive as a snapshot instead, without the keys of the new range. Then the uninitialized
+ * replica starts, votes, and gets its own snapshot. A new node gets all its ranges in this way
+ * (move.h). */
 #ifndef SERVER_RAFTSTORE_REPLICA_H
 #define SERVER_RAFTSTORE_REPLICA_H
 
@@ -22,14 +23,14 @@ struct store;
  * a snapshot. */
 enum { FIRST_INDEX = 5, FIRST_TERM = 5 };
 
-/* A request whose answer this replica owes. */
+/* A subrequest that this replica has accepted as the leader, and has not answered yet. */
 struct pending {
 	struct pending *next;
 	raft_id from;     /* the node that asked */
 	uint64_t request; /* that node's number for the request */
-	raft_term term;   /* in which it was proposed */
-	/* For a read: the number of the ReadIndex request that it waits for, and the index that
-	 * must be applied first. index is 0 until that request is answered. */
+	raft_term term;   /* for a write: the term in which it was proposed */
+	/* For a read: the number of the ReadIndex request that it waits for (0: none is made yet),
+	 * and the index that must be applied first (0: that request has no answer yet). */
 	uint64_t read_seq;
 	raft_index index;
 	size_t len;
@@ -37,15 +38,16 @@ struct pending {
 };
 
 struct pending_queue {
-	struct pending *first, *last; /* NULL: none */
+	struct pending *first, *last; /* both are NULL, or neither */
 };
 
 struct replica {
 	struct raft_group group; /* first */
 	struct store *store;
 
-	/* Its state in the database, apart from its keys. Without such a state (id 0), start may
-	 * still be known, since it never changes. */
+	/* Its state in the database, apart from its keys. If range.id is group.id, the range is in
+	 * store.map. Otherwise range.id is 0: the replica is uninitialized. range.start may be
+	 * known even then, since it never changes. */
 	struct range range;
 	struct members members;
 	raft_index applied;
@@ -59,35 +61,37 @@ struct replica {
 	/* Its log as raft reads it (replica_log.c). */
 	struct raft_storage storage;
 	struct raft_memory_storage *entries;
-	raft_index durable;        /* applied by it, and durable in the database */
-	raft_index durable_before; /* the same at the last checkpoint */
+	raft_index durable;        /* `applied` when the newest checkpoint began */
+	raft_index durable_before; /* the same for the checkpoint before it */
 
-	/* A snapshot that is being made for other nodes, or sent to them (range_snapshot.c). */
-	bool generating;
+	/* A snapshot that is being generated for other nodes, or sent to them (range_snapshot.c).
+	 * The replica is in store.senders if and only if `sending` is not 0. */
+	bool generating;                /* implies sending, and no snapshot */
 	struct raft_snapshot *snapshot; /* once it is made */
 	unsigned snapshot_ticks;        /* since then */
-	uint64_t sending;               /* the snapshot's size; 0: none is being sent */
+	uint64_t sending;               /* its share of store.sending, in bytes */
 	struct replica *next_sending;
 
 	struct pending_queue reads, proposals; /* oldest first */
-	uint64_t read_seq;
+	uint64_t read_seq;                     /* the number of the last ReadIndex request */
 
 	/* The replica waits for the database to be durable before it starts, or before it continues
-	 * from a snapshot. */
+	 * from a snapshot. If resume_at is not 0, the replica is initialized, is in store.waiting,
+	 * and does not run (group.app.rn is NULL). */
 	struct replica *next_waiting;
-	uint64_t resume_at; /* store_want_durable's number; 0: it does not wait */
+	uint64_t resume_at; /* a number of store_want_durable */
 	struct raft_message pending_snapshot;
-	struct raft_rawnode *paused; /* its node, meanwhile */
+	struct raft_rawnode *paused; /* its group.app.rn, only while it waits */
 
-	raft_index members_since; /* the last change of members that was applied in this run */
+	raft_index members_since; /* the last change of members that this incarnation applied */
 
-	bool splitting;             /* the search for the split key is running */
+	bool splitting;             /* a read job searches for the split key */
 	uint64_t unsplittable_size; /* the size at which no split key was found; 0: one was found */
-	bool start_deferred;        /* known only from messages; it sends nothing */
+	bool start_deferred;        /* implies uninitialized and not running (store.c) */
 };
 
-/* replica_find returns the replica of the range with this id, or NULL. replica_get creates an empty
- * replica if there is none. */
+/* replica_find returns the replica of the range with this id, or NULL. replica_get creates an
+ * uninitialized replica if there is none. */
 struct replica *replica_find(const struct store *s, uint64_t id);
 struct replica *replica_get(struct store *s, uint64_t id);
 
@@ -103,14 +107,15 @@ static inline struct replica *replica_in(struct raft_group *g)
 /* replica_start starts the replica in its group, from the state in its log and the database. */
 void replica_start(struct replica *r);
 
-/* replica_stop stops the replica. It keeps the state that it has promised to keep. */
+/* replica_stop stops the replica. It keeps its log, its term and its vote. */
 void replica_stop(struct replica *r);
 
-/* replica_resume_when_durable starts the replica as soon as its current data in the database is durable. If
- * `arrival` holds a message, the replica handles that first. */
+/* replica_resume_when_durable pauses the replica until all writes to the database so far are
+ * durable. Then the replica handles its pending_snapshot; without one, it starts anew. */
 void replica_resume_when_durable(struct replica *r);
 
-/* replica_free frees the replica, and answers no waiting request. */
+/* replica_free frees the replica. Requires: it has no pending requests (serve_drop), and no read
+ * job. */
 void replica_free(struct replica *r);
 
 /* replica_leader returns the node that leads; 0 if that is unknown, or r is not running. */
@@ -155,8 +160,8 @@ void replica_log_compact(struct replica *r, raft_index index);
 enum { STATE_KEY = 5 + 8 };
 size_t replica_state_key(uint64_t id, uint8_t key[STATE_KEY]);
 
-/* replica_state_save writes the range's state into the database's batch. replica_state_put does
- * that for a replica without a store. */
+/* replica_state_save writes the range's state into the database's write batch. replica_state_put
+ * does that for a replica without a store. */
 void replica_state_save(struct replica *r);
 void replica_state_put(struct backend *b, struct replica *r);
 

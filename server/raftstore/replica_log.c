@@ -113,8 +113,8 @@ void replica_log_restart(struct replica *r, raft_index index, raft_term t)
 	raft_message_free(&m);
 }
 
-/* The items of a parcel share one buffer. An entry may stay in the log for a long time, and must
- * not keep the messages of a thousand groups in memory. */
+/* The items of a batch share one reference-counted buffer. An entry may stay in the log for a long
+ * time, and would pin the whole buffer. So a small payload is copied. */
 static struct raft_buf *own_payload(const struct raft_entry *e)
 {
 	struct raft_buf *buf = e->buf;

@@ -83,7 +83,7 @@ struct replica *replica_state_begin(struct store *s, const struct range *range,
 {
 	struct replica *r = replica_get(s, range->id);
 
-	/* Until now, its keys belonged to another range, or to none. */
+	/* The range is new, so its replica is uninitialized. */
 	assert(!r->range.id && !r->resume_at);
 	set_range(r, range);
 	r->members = *members;

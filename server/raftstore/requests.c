@@ -78,7 +78,7 @@ void requests_finish(struct store *s, struct request *q)
 
 static enum rpc_error check_range(const Etcdserverpb__RangeRequest *r)
 {
-	/* any other target sorts even without an order */
+	/* As in etcd, a target other than KEY sorts even if sort_order is NONE. */
 	bool plain = r->sort_target == ETCDSERVERPB__RANGE_REQUEST__SORT_TARGET__KEY &&
 		     r->sort_order != ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__DESCEND;
 
@@ -201,6 +201,6 @@ void requests_end(struct store *s)
 {
 	while (!LIST_EMPTY(&s->requests.all))
 		requests_fail(s, LIST_FIRST(&s->requests.all), RPC_STOPPED);
-	assert(!s->requests.bytes && !s->requests.in_flight_bytes); /* all was given back */
+	assert(!s->requests.bytes && !s->requests.in_flight_bytes); /* no request is left */
 	free(s->requests.slots);
 }

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* requests: the client requests that this node serves, for any range. A request is cut into
- * questions, one for each range that holds some of its keys. Each question goes to the leader of
- * its range, which may be this node. The leaders' answers are joined into etcd's response, in key
- * order.
+ * subrequests, one for each range that holds some of its keys. Each subrequest goes to the leader
+ * of its range, which may be this node. The leaders' answers are merged into etcd's response, in
+ * key order (scatter-gather).
  *
- *	the response     its questions
+ *	the response     its subrequests
  *	a - f            f - k        k - p      p - z
- *	complete         asked        answered   not asked yet
+ *	complete         sent         answered   not sent yet
  *
  * A write is sent again only if the first leader confirms that it had no effect, and never will. If
  * the leader fails before it answers, the outcome is unknown, and the client is told so. */
@@ -26,13 +26,14 @@ struct store;
 struct subrequest {
 	struct request *request;
 	struct subrequest *next;
-	/* Identifies the question in its answer. Its keys stay the same as long as this number
-	 * does, and each attempt of a write has its own. 0: not asked yet. */
+	/* Identifies the subrequest in its answer. Its keys stay the same as long as this number
+	 * does, and each attempt of a write has its own. It is in requests.slots if and only if
+	 * this is not 0. Only a subrequest with a number is sent or answered. */
 	uint64_t number;
 	range_key key, end;
-	raft_id sent_to; /* the node that owes an answer; 0: none */
-	unsigned retries;
-	size_t weight; /* in requests.in_flight_bytes */
+	raft_id sent_to;  /* the node whose answer is awaited; 0: none, or answered */
+	unsigned retries; /* in this tick */
+	size_t weight;    /* in requests.in_flight_bytes */
 
 	bool answered;
 	struct strbuf response;
@@ -46,12 +47,12 @@ struct request {
 	struct scan *scan; /* takes the answers of the ranges; NULL: they form the response */
 	unsigned ticks;    /* since the last answer */
 
-	/* In key order. The last question may cover the remaining keys, and is then not asked
-	 * yet. */
+	/* In key order, without gaps, and never empty between two calls. The last subrequest may
+	 * cover the remaining keys, and is then not sent yet. */
 	struct subrequest *first, *last;
-	size_t open; /* number of questions that were asked */
+	size_t open; /* the subrequests that have a number */
 
-	/* The joined answers for the keys before those questions. */
+	/* The joined answers for the keys before those subrequests. */
 	struct strbuf response;
 	size_t ranges;
 	int64_t count, revision;
@@ -61,12 +62,12 @@ struct request {
 
 struct requests {
 	LIST_HEAD(, request) all;
-	size_t bytes;           /* of the answers of all */
-	size_t in_flight_bytes; /* the sum of the questions' weights (subrequests.c) */
+	size_t bytes;           /* the sum of request.bytes */
+	size_t in_flight_bytes; /* the sum of the subrequests' weights (subrequests.c) */
 
 	struct subrequest **slots; /* by the low bits of their numbers; NULL: free */
-	size_t n, cap;             /* 2 * n <= cap, which is a power of two */
-	uint64_t last;             /* the newest number, without the run */
+	size_t n, cap;             /* n is the sum of request.open; 2 * n <= cap, a power of two */
+	uint64_t last;             /* the newest number, without the incarnation */
 };
 
 /* requests_unpack decodes a client's request, without the fields that its type does not have. They
@@ -84,12 +85,12 @@ void requests_begin(struct store *s, struct rpc_call *call, struct scan *scan);
 void requests_finish(struct store *s, struct request *q);
 void requests_fail(struct store *s, struct request *q, enum rpc_error error);
 
-/* requests_tick retries the questions that could not be asked, and fails requests that have timed
+/* requests_tick retries the subrequests that could not be sent, and fails requests that have timed
  * out. A write that no node has begun ends with RPC_EXPIRED, as in bin/etcd (deadlines.h), so the
  * client may retry it. */
 void requests_tick(struct store *s);
 
-/* request_is_late reports whether the client has stopped waiting. No more questions are asked for
+/* request_is_late reports whether the client has stopped waiting. No more subrequests are sent for
  * such a request, and the next tick ends it. */
 bool request_is_late(const struct request *q);
 
@@ -109,20 +110,20 @@ static inline bool request_is(const struct request *q, const ProtobufCMessageDes
 /* subrequests_begin asks for these keys. It takes ownership of key and end. */
 void subrequests_begin(struct store *s, struct request *q, range_key key, range_key end);
 
-/* subrequests_tick repeats the questions to which no node owes an answer. */
+/* subrequests_tick sends the subrequests again that have no answer, and await none. */
 void subrequests_tick(struct store *s, struct request *q);
 
 /* subrequests_begun reports whether a part of a write was applied, or still may be. */
 bool subrequests_begun(const struct request *q);
 
-/* subrequests_answered handles the answer of the node `from` to a question. */
+/* subrequests_answered handles the answer of the node `from` to a subrequest. */
 void subrequests_answered(struct store *s, raft_id from, const Raftstore__Answer *a);
 
-/* Call subrequests_missed if answers of a node may be lost. If the node has died, all its outstanding
- * answers are lost. */
+/* Call subrequests_missed if answers of a node may be lost. If the node has died, all its
+ * outstanding answers are lost. */
 void subrequests_missed(struct store *s, raft_id node, bool died);
 
-/* subrequests_free frees the questions of a request. Later answers to them are ignored. */
+/* subrequests_free frees the subrequests of a request. Later answers to them are ignored. */
 void subrequests_free(struct store *s, struct request *q);
 
 #endif

@@ -10,7 +10,7 @@
 /* The database is written after so many bytes, which limits the memory. */
 enum { BATCH_BYTES = 16 << 20 };
 
-/* Tells the origin of a restored cluster from any number of initial ranges. */
+/* This bit distinguishes the origin of a restored cluster from any number of initial ranges. */
 #define RESTORED 0x80000000u
 
 struct restoring {
@@ -41,7 +41,8 @@ static uint64_t put_pair(struct backend *b, Mvccpb__KeyValue pair)
 	return key.len + mvccpb__key_value__get_packed_size(&pair);
 }
 
-/* The ranges get new ids, because the new cluster's splits could give the old ones again. */
+/* The ranges get new ids. Otherwise a split in the new cluster could generate an id that is in
+ * use. */
 static char *put_range(void *arg, const Raftstore__BackupRecord *record)
 {
 	struct restoring *r = arg;
@@ -58,7 +59,7 @@ static char *put_range(void *arg, const Raftstore__BackupRecord *record)
 	return r->unwritten < BATCH_BYTES ? NULL : write_database(r);
 }
 
-/* The log is empty. A store begins each range's part of it from the database. */
+/* Creates an empty log. store_open begins each range's log from its state in the database. */
 static char *create_log(const struct store_options *o, uint32_t origin)
 {
 	struct wal_metadata who = {.node_id = 1, .cluster_id = store_cluster_of(o, origin)};

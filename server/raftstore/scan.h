@@ -2,16 +2,17 @@
 /* scan: reads any number of keys, a few megabytes at a time. Backups and KV.RangeStream are scans.
  * The reader asks for each piece when it is ready, so a scan has no limit of size or time.
  *
- * Each range is read at one moment, but the ranges share no clock. So at the end, the scan asks all
- * ranges for their revisions again. If none has changed, there was one moment, between the two
- * passes, at which all keys had the values that were read. */
+ * Each range is read atomically, but the ranges share no clock. So at the end, the scan asks all
+ * ranges for their revisions again (a double collect). If none has changed, the scan is a
+ * point-in-time snapshot: between the two passes, all keys had the values that were read. */
 #ifndef SERVER_RAFTSTORE_SCAN_H
 #define SERVER_RAFTSTORE_SCAN_H
 
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 #include "server/raftstore/requests.h"
 
-/* Revisions only grow, and ranges only split. So two passes saw the same if their tallies agree. */
+/* Revisions only grow, and ranges only split. So two passes saw the same data if their tallies
+ * agree. */
 struct scan_tally {
 	uint64_t ranges, revisions;
 };
@@ -26,7 +27,7 @@ struct scan {
 	void (*paused)(struct scan *scan);
 
 	/* The outcome, for paused() and afterwards. */
-	enum { SCAN_READING, SCAN_CHECKING, SCAN_ENDED } phase;
+	enum { SCAN_READING, SCAN_CHECKING, SCAN_ENDED } phase; /* only advances */
 	enum rpc_error error;
 	int64_t count;    /* of keys so far, including those beyond asked->limit */
 	int64_t revision; /* the highest one of the ranges */

@@ -11,7 +11,7 @@
 #include "server/raftstore/msg_batch.h"
 #include "server/raftstore/store_internal.h"
 
-/* --- those who wait ------------------------------------------------------------------- */
+/* --- pending requests, and answers ---------------------------------------------------- */
 
 static void add(struct pending_queue *list, struct pending *p)
 {
@@ -82,7 +82,8 @@ bool serve_place(const struct store *s, range_key key, Raftstore__Place *place)
 	place->end = range->end;
 	place->size = r->size;
 	place->leader = replica_leader(r);
-	/* A range that has left this node sends no news any more. */
+	/* A replaced node gets no more entries of a range that has removed it, so its replica may
+	 * be stale. */
 	return !node_table_is_replaced(&s->table, s->self) ||
 	       (members_has(&r->members, s->self) && place->leader != RAFT_NONE);
 }
@@ -143,7 +144,7 @@ bool serve_subrequest(struct store *s, raft_id from, const Raftstore__Subrequest
 	bool slept = !r->group.awake;
 	raft_multi_wake(&r->group);
 	if (p->kind == RAFTSTORE__SUBREQUEST__KIND__GET) {
-		if (slept) /* again, as soon as it has answered: nothing has changed */
+		if (slept) /* a read changes nothing, so the group may sleep again at once */
 			r->group.idle = r->group.multi->idle_ticks;
 		add(&r->reads, pending_new(from, p->request, p->what));
 		raft_multi_touch(&r->group);

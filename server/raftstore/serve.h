@@ -17,8 +17,8 @@ void serve_refuse(struct store *s, raft_id to, uint64_t request);
  * Returns: false if this node does not have the range. */
 bool serve_place(const struct store *s, range_key key, Raftstore__Place *place);
 
-/* serve_request_read_index asks the group for one read index for all reads that have arrived since the last call.
- * serve_confirmed handles the answer: the reads that waited for it must see all entries up to
+/* serve_request_read_index requests one read index for all reads that have arrived since the last
+ * call. serve_confirmed handles the answer: the reads that waited for it must see all entries up to
  * rs->index. serve_ready answers the reads whose index is applied. */
 void serve_request_read_index(struct replica *r);
 void serve_confirmed(struct replica *r, const struct raft_read_state *rs);
@@ -31,8 +31,8 @@ bool serve_waits_for(const struct replica *r, const Raftstore__Command *c);
 void serve_applied(struct replica *r, Raftstore__Answer *a);
 void serve_refuse_stale(struct replica *r, raft_term term);
 
-/* Call serve_abandon_proposals when a snapshot has replaced the range. It is then unknown whether the
- * commands that requests wait for have been applied. */
+/* Call serve_abandon_proposals when a snapshot has replaced the range. It is then unknown whether
+ * the commands that requests wait for have been applied. */
 void serve_abandon_proposals(struct replica *r);
 
 /* serve_drop drops all waiting requests. */

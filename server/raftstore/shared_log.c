@@ -14,18 +14,18 @@
 #include "server/raftstore/msg_batch.h"
 
 enum {
-	/* A parcel goes to the WAL when it has so many bytes. Its last item adds at most as much
-	 * again, or one entry. The WAL's own limit is 10 MiB. */
+	/* A batch is appended to the WAL when it has so many bytes. Its last item adds at most as
+	 * many again, or one entry. The WAL's own limit is 10 MiB. */
 	BATCH_BYTES = 4 << 20,
 	RETRY_MS = 1000,
-	LOG_EVERY_TRIES = 60, /* tries */
+	LOG_EVERY_TRIES = 60,
 	STOP_POLL_MS = 50,
 };
 
-/* The WAL wants terms, of which a shared log has none. */
+/* The WAL requires a term in each entry. Batches have none, so all get this one. */
 #define TERM 1
 
-/* --- beginning ------------------------------------------------------------------------ */
+/* --- opening -------------------------------------------------------------------------- */
 
 char *shared_log_create(struct shared_log *l, const char *dir, const struct wal_metadata *who)
 {
@@ -34,7 +34,7 @@ char *shared_log_create(struct shared_log *l, const char *dir, const struct wal_
 	return wal_create(dir, who, &l->wal, &fault) == WAL_OK ? NULL : xstrdup(fault.text);
 }
 
-/* Calls saved() for each item of a parcel. Returns: false if it is malformed. */
+/* Calls saved() for each item of a batch. Returns: false if it is malformed. */
 static bool replay_batch(const struct raft_entry *e, shared_log_saved *saved, void *arg)
 {
 	struct raft_message batch, m;
@@ -111,7 +111,7 @@ static void seal(struct shared_log *l)
 	l->bytes = 0;
 }
 
-/* How many of these entries go together: at least one. */
+/* Returns: how many of these entries fit into one item; at least one, unless len is 0. */
 static uint32_t count_fitting(const struct raft_entry *ents, uint32_t len)
 {
 	uint64_t bytes = 0;
@@ -133,7 +133,7 @@ void shared_log_add(
 		part.entries.v = m->entries.v + from;
 		part.entries.len = count_fitting(part.entries.v, m->entries.len - from);
 		from += part.entries.len;
-		if (from == m->entries.len) { /* the commit index is that of an entry */
+		if (from == m->entries.len) { /* last, so commit follows its entry */
 			part.term = m->term;
 			part.vote = m->vote;
 			part.commit = m->commit;
@@ -147,8 +147,8 @@ void shared_log_add(
 	l->must_sync = l->must_sync || must_sync;
 }
 
-/* Reports whether the program must end. While the store is being opened, no thread takes signals
- * yet. */
+/* Reports whether the program must end. While the store is being opened, signals are blocked and no
+ * thread waits for them, so they stay pending. */
 static bool must_stop(const struct shared_log *l)
 {
 	sigset_t pending;

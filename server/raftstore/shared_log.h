@@ -2,8 +2,8 @@
 /* shared_log: the single log on disk in which all ranges of a node persist raft's state.
  *
  * It uses the WAL of bin/etcd (wal.h). In bin/etcd, entry n of the WAL is entry n of one group.
- * Here it is the n-th parcel, which holds the writes of all groups, and one sync makes it durable.
- * The WAL handles damage, torn writes, full disks and failed syncs.
+ * Here it is the n-th batch, which holds the writes of all groups, and one sync makes it durable
+ * (group commit). The WAL handles damage, torn writes, full disks and failed syncs.
  *
  * A log that only grows would fill the disk. But most ranges are idle, so their last record may be
  * a year old. So the state of all ranges is rewritten from time to time, and the log before it is
@@ -16,12 +16,12 @@
 
 struct shared_log {
 	struct wal *wal;
-	raft_index last;           /* the newest parcel */
-	struct raft_entries items; /* of the next parcel */
-	size_t bytes;              /* in them */
+	raft_index last;           /* the WAL index of the newest batch */
+	struct raft_entries items; /* of the next batch */
+	size_t bytes;              /* of these items; below BATCH_BYTES between calls */
 	bool must_sync;            /* a message will rely on these items */
 	uint64_t written;          /* bytes, since the last checkpoint */
-	raft_index checkpoint;     /* the parcel before the checkpoint in progress; 0: none */
+	raft_index checkpoint;     /* `last` when the running checkpoint began; 0: none */
 	uint64_t syncs;            /* so far */
 	const _Atomic bool *stopping;
 	unsigned refusals;          /* number of consecutive failed writes */
@@ -33,7 +33,7 @@ struct shared_log {
  * index. */
 typedef void shared_log_saved(void *arg, uint64_t range, struct raft_message *m);
 
-/* shared_log_create creates an empty log in dir, and uses that directory for itself.
+/* shared_log_create creates an empty log in dir, which belongs to the log alone.
  * shared_log_open opens an existing log, and calls saved() for everything in it, oldest first.
  * Failed writes are retried until `stopping` is set.
  * Ownership: close l with shared_log_close. saved() owns m.

@@ -88,7 +88,8 @@ TEST(shared_log_replays_what_was_saved)
 	testdir_remove(root);
 }
 
-/* More than the WAL takes at once, of one range and of many. */
+/* The entries exceed the WAL's limit for one record: first those of one range, then those of
+ * many. */
 TEST(shared_log_takes_much_at_once)
 {
 	enum { MUCH = 3 << 20, TIMES = 8 };
@@ -132,7 +133,7 @@ static size_t count_files(const char *dir)
 	return (size_t)atoi(line);
 }
 
-/* Writes the log's beginning anew: the ranges go on behind `first`. */
+/* Makes a checkpoint in which the logs of the ranges continue after `first`. */
 static void checkpoint(struct shared_log *l, raft_index first)
 {
 	const struct raft_snapshot_metadata md = {.index = first, .term = 3};
@@ -172,7 +173,7 @@ TEST(shared_log_forgets_what_stands_before_a_checkpoint)
 	testdir_remove(root);
 }
 
-/* Writes more than the disk takes, while a signal is there that nobody takes. */
+/* Exceeds the limit of the file size while a blocked signal is pending. */
 static _Noreturn void wait_in_vain(const char *dir)
 {
 	struct shared_log l = {.stopping = &stopping, .refusing = &refusing};

@@ -9,19 +9,20 @@
 #include "server/raftstore/keys.h"
 #include "server/raftstore/store_internal.h"
 
-/* --- looking for the middle ----------------------------------------------------------- */
+/* --- finding the split key ------------------------------------------------------------ */
 
 struct split_check {
 	struct read_job job; /* first */
 	range_key start, end;
 	uint64_t version;  /* of the range when the search began */
-	uint64_t total;    /* bytes of the range when the search began; half of them are to stay */
+	uint64_t total;    /* bytes of the range when the search began */
 	uint64_t scanned;  /* bytes so far */
 	struct strbuf key; /* the best one so far; empty: none */
 	uint64_t size;     /* of the keys before it */
 };
 
-/* No part may be empty. So the first key stays, and the last key goes, however large they are. */
+/* Neither part may be empty. So the first key is always in the left part, and the last key in the
+ * right part, however large they are. */
 static bool scan_pair(void *arg, struct backend_value key, struct backend_value value)
 {
 	struct split_check *m = arg;
@@ -46,7 +47,7 @@ static bool find_split_key(struct read_job *job)
 	return !job->view.lost;
 }
 
-/* An id is unique, because it contains the node and the number of its start. */
+/* An id is unique, because it contains the node's id and its incarnation. */
 static uint64_t new_id(struct store *s)
 {
 	return s->self << 56 | (s->incarnation & 0xffffff) << 32 | ++s->ranges_created;
@@ -85,7 +86,7 @@ static void on_checked(struct read_job *job, bool ok)
 	free(m);
 }
 
-/* A range can commit an entry only when a majority has its keys. */
+/* Rule 2 of split.h. The right neighbour has applied an entry only if a majority has its keys. */
 static bool has_safe_neighbour(const struct replica *r)
 {
 	const struct range *right = range_map_find(&r->store->map, r->range.end);
@@ -99,7 +100,7 @@ void split_consider(struct replica *r)
 		r->splitting || !replica_leads(r))
 		return;
 	if (!has_safe_neighbour(r)) {
-		raft_multi_wake(&r->group); /* so the next tick looks again */
+		raft_multi_wake(&r->group); /* so the next tick checks again */
 		return;
 	}
 	struct split_check *m = xcalloc(1, sizeof *m);
@@ -113,7 +114,7 @@ void split_consider(struct replica *r)
 	read_job_begin(r->store, &m->job);
 }
 
-/* --- cutting -------------------------------------------------------------------------- */
+/* --- applying a split ----------------------------------------------------------------- */
 
 void split_apply(struct replica *r, const Raftstore__Split *split)
 {
@@ -132,7 +133,7 @@ void split_apply(struct replica *r, const Raftstore__Split *split)
 	/* Keys may have changed since the leader counted them. */
 	uint64_t stays = keys_size(s, r->range.start, r->range.end);
 	assert(stays <= r->size);
-	/* The right part may have voted already. It keeps that vote. */
+	/* An uninitialized replica of the right part may have voted already. It keeps that vote. */
 	const struct range right = {split->new_id, r->range.version, split->key, end};
 	replica_resume_when_durable(
 		replica_state_begin(s, &right, &r->members, r->revision, r->size - stays));

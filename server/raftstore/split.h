@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* split: cuts a large range in two. The leader finds the middle key, and puts the split into the
  * range's log, so all replicas split at the same point. No key is moved. The left part continues
- * under the same id. The right part becomes a new group, with the same members, which elects
- * its own leader.
+ * under the same id. The right part becomes a new group, with the same members, which elects its
+ * own leader.
  *
  * The new range's data must be durable before its replica sends any message. Otherwise the replica
  * could restart without keys that it has acknowledged.
  *
- * A committed split is in the logs of a majority, but perhaps only the leader has applied it. If the
- * others skipped it by a snapshot of the left part, one node would hold the only copy of the right
- * part. Two rules prevent that:
+ * A committed split is in the logs of a majority, but perhaps only the leader has applied it. If
+ * the others skipped it by a snapshot of the left part, one node would hold the only copy of the
+ * right part. Two rules prevent that:
  *
  * 1. A snapshot names the last split. A replica that has this entry applies it before it accepts
  *    the snapshot (range_snapshot.c).

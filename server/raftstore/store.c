@@ -12,7 +12,7 @@
 #include "server/raftstore/split.h"
 #include "server/raftstore/store_internal.h"
 
-/* --- parcels of other nodes ----------------------------------------------------------- */
+/* --- batches of other nodes ----------------------------------------------------------- */
 
 /* Returns the replica that a message is for. The range may be unknown here: this node has not
  * applied its split yet, or is a new node. */
@@ -192,9 +192,9 @@ void store_take(struct store *s, struct mail *m)
 	}
 }
 
-/* Starts the replicas of unknown ranges if this node lacks their keys. Each of them then gets a
+/* Starts the uninitialized replicas if this node lacks their keys. Each of them then gets a
  * snapshot. If another range here still has the keys, that range is behind, and the replica waits
- * for it. Usually the split in its log then creates the new range. */
+ * for it. Usually the split in its log then initializes the replica. */
 static void start_uninitialized(struct store *s)
 {
 	s->counts.keys_missing = range_map_has_gap(&s->map);
@@ -279,7 +279,7 @@ void store_work(struct store *s)
 	nodes_send(s);
 	checkpoint_consider(s);
 	ask_for_durable(s);
-	/* Only now, because the database must not be ahead of the log. */
+	/* This comes after the log's sync, because the database must not be ahead of the log. */
 	if (backend_commit_due(s->b, util_mono_ns()) == 0)
 		backend_commit(s->b);
 }

@@ -3,18 +3,18 @@
  * Raft group, so one process runs hundreds of groups, as in TinyKV's raftstore, TiKV and
  * CockroachDB.
  *
- *     clients' requests    other nodes' parcels    ticks          (store_take, store_tick)
+ *     clients' requests    other nodes' batches    ticks          (store_take, store_tick)
  *              └───────────────────┼──────────────────┘
  *                                  ▼
- *         each replica that has something to do does it          (replica.c, raft/extra/app.c)
+ *             each replica with pending work does it             (replica.c, raft/extra/app.c)
  *            │                     │                  │
  *            ▼                     ▼                  ▼
- *     the shared log        a parcel for each     the database
- *     one write, one sync   other node            keys and values, in batches
+ *     the shared log        a batch for each      the database
+ *     one write, one sync   other node            keys and values, committed lazily
  *
  * The picture shows one round (store_work). Input that arrives during a round goes into the next
- * round. So the higher the load, the more groups share a sync and a message. An idle group costs
- * nothing, because it sleeps (raft/extra/multi.h).
+ * round. So the higher the load, the more groups share a sync (group commit) and a message. An idle
+ * group costs nothing, because it sleeps (raft/extra/multi.h).
  *
  * A store belongs to one thread, and counts time in ticks. It reads a clock only to check whether a
  * client still waits, and whether the database is due to be written. */
@@ -35,7 +35,7 @@ struct store_options {
 	/* For a node that joins a running cluster: the name of the node whose place it takes, and
 	 * its own peer URLs. Otherwise NULL. */
 	const char *replaces, *urls;
-	unsigned election_ticks;    /* of silence, after which a node counts as dead */
+	unsigned election_ticks;    /* without a batch, after which a node counts as dead */
 	size_t initial_ranges;      /* of a new cluster */
 	uint64_t range_bytes;       /* a range with more than this is split */
 	uint64_t log_bytes;         /* the log restarts after this many bytes */
@@ -47,9 +47,9 @@ struct store_options {
 	/* Other threads send their mails to this mailbox. The store's thread passes them to
 	 * store_take(). */
 	struct mailbox *inbox;
-	/* Sends a parcel to m->to. Ownership: m is empty afterwards. */
+	/* Sends a batch to m->to. Ownership: m is empty afterwards. */
 	void (*send)(void *arg, struct raft_message *m);
-	/* Tells which nodes there are: in the first round, and after each change. */
+	/* Passes the node table to the transport: in the first round, and after each change. */
 	void (*update_peers)(void *arg, const struct node_table *table);
 	void *arg;
 };
@@ -81,7 +81,7 @@ struct store_counts {
 
 /* The values of mail.kind that store_take() accepts. */
 enum store_mail {
-	STORE_BATCH,       /* a struct store_msg, malloc'd: another node's parcel */
+	STORE_BATCH,       /* a struct store_msg, malloc'd: another node's batch */
 	STORE_NODE_ENDED,  /* the same: the process of node m.from has ended */
 	STORE_NODE_MISSED, /* the same: messages between it and this node may be lost */
 	STORE_FOREIGN,     /* the same: a node does not count this one as part of its cluster */
@@ -96,7 +96,7 @@ struct store_msg {
 	struct raft_message m;
 };
 
-/* A visit lets another thread run a function in the store's thread. s is NULL if the store is
+/* A task lets another thread run a function in the store's thread. s is NULL if the store is
  * closing. */
 struct store_task {
 	struct mail mail;
@@ -116,15 +116,15 @@ raft_id store_self(const struct store *s);
  * Returns: NULL, or an error message, which the caller frees. */
 char *store_admit(struct store *s, const struct strbuf *answer);
 
-/* store_cluster returns the cluster's id. It follows from the flags, so identity.h has to tell two
- * clusters with the same flags apart. */
+/* store_cluster returns the cluster's id. It is computed from the flags, so two clusters with the
+ * same flags have the same id. identity.h distinguishes them. */
 uint64_t store_cluster(const struct store *s);
 
 const struct store_counts *store_counts(const struct store *s);
 
 void store_take(struct store *s, struct mail *m);
 
-/* store_tick moves the clock on. */
+/* store_tick advances the store's clock by one tick. */
 void store_tick(struct store *s);
 
 /* store_work runs one round: it does all pending work. */

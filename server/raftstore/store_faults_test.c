@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Clients write, delete and read while nodes crash at the worst moment, pause, are cut off, lose
  * messages, split ranges, compact their logs, and are lost and replaced. Many clients use the same
- * keys at the same time, and reads span several ranges. The simulator's judge checks that the history of each key is
- * linearizable. */
+ * keys at the same time, and reads span several ranges. The simulator's judge checks that the
+ * history of each key is linearizable. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -112,7 +112,7 @@ static uint64_t value_of(struct history *h, const Mvccpb__KeyValue *kv)
 	return value;
 }
 
-/* Each key once, in order, and none that was not asked for. */
+/* Expects each key at most once, in order, and only the requested keys. */
 static void note_found(struct history *h, const struct operation *q)
 {
 	Etcdserverpb__RangeResponse *found = asked_found(q->asked);
@@ -160,7 +160,7 @@ static void judge(const struct history *h)
 	FAIL("no order explains what clients were told of key %u, up to the one with *", key);
 }
 
-/* --- trouble -------------------------------------------------------------------------- */
+/* --- faults --------------------------------------------------------------------------- */
 
 static bool all_run(const struct cluster *c)
 {
@@ -366,7 +366,7 @@ static int run_seed(unsigned seed)
 	return replaced;
 }
 
-/* The seed decides the faults. The threads of the databases can still vary a life a little.
+/* The seed decides the faults. The threads of the databases can still vary a run a little.
  * SEED=1 SEEDS=100 build/server_test --timeout 600 store_keeps_its_promises */
 TEST_TIMEOUT(store_keeps_its_promises, 60)
 {

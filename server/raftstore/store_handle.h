@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* door: the way from net's thread to the store's thread, and back. A page or a stream sends an
- * errand through it, and does not touch the errand until it has returned. So neither thread needs a
+/* store_handle: runs jobs of net's thread in the store's thread. A page or a stream submits a job,
+ * and does not touch it until done() is called. One thread at a time owns the job, so it needs no
  * lock. */
 #ifndef SERVER_RAFTSTORE_STORE_HANDLE_H
 #define SERVER_RAFTSTORE_STORE_HANDLE_H
@@ -16,11 +16,11 @@ struct store_handle {
 };
 
 struct store_job {
-	/* Its run() works in the store's thread, and calls store_job_complete then or later. */
+	/* task.run() runs in the store's thread, and calls store_job_complete then or later. */
 	struct store_task task;              /* first */
 	void (*done)(struct store_job *job); /* continues in net's thread */
 	struct store_handle *handle;
-	bool in_flight; /* it has been sent, and has not returned yet */
+	bool in_flight; /* from store_job_submit until done(); only net's thread writes it */
 	struct net_task completion;
 };
 

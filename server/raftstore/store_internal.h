@@ -17,10 +17,10 @@
 struct store {
 	const struct store_options *o;
 	struct store_counts counts;
-	raft_id self;
-	uint64_t data_id;        /* a unique id, given to this directory when it was created */
-	uint64_t incarnation;    /* how often this node has been started */
-	uint64_t ranges_created; /* given to new ranges in this run */
+	raft_id self;            /* 0 until it is admitted; the store does no work before that */
+	uint64_t data_id;        /* of this directory: random, permanent, and not 0 */
+	uint64_t incarnation;    /* the number of this start of the node, from 1 */
+	uint64_t ranges_created; /* ids that this incarnation has generated for splits */
 	uint64_t cluster;
 	uint64_t ticks;
 	_Atomic bool stopping;
@@ -32,8 +32,8 @@ struct store {
 
 	struct replica **replicas; /* by id, ascending */
 	size_t n_replicas, replicas_cap;
-	struct range_map map;    /* of those whose keys are known */
-	struct raft_multi multi; /* runs them */
+	struct range_map map;    /* the ranges of the initialized replicas */
+	struct raft_multi multi; /* runs the replicas */
 	struct replica *waiting; /* replicas that wait for the database to be durable */
 
 	struct node_table table;
@@ -41,20 +41,21 @@ struct store {
 	struct identity identity;
 	struct requests requests;
 
-	struct work_pool pool;   /* for struct look */
-	size_t read_jobs;        /* under way */
+	struct work_pool pool;   /* runs the read jobs */
+	size_t read_jobs;        /* begun, and not yet ended */
 	struct replica *senders; /* replicas that are sending a snapshot */
-	uint64_t sending;        /* total size of those snapshots, in bytes */
+	uint64_t sending;        /* the sum of their replica.sending; 0 if there are none */
 
 	/* Requests to make the database durable are numbered. These are the last one made, the last
-	 * one passed to the database, and the last one completed. */
+	 * one passed to the database, and the last one completed. So durable <= durable_asked <=
+	 * durable_wanted. The database has one request at a time. */
 	uint64_t durable_wanted, durable_asked, durable;
 	struct mail durable_mail;
 	uint64_t checkpoint; /* the log can restart when `durable` reaches this; 0: not due */
 };
 
-/* A directory has format 1 until a node of its cluster is replaced. Format 2 adds the roster, and
- * changes of members. */
+/* A directory has format 1 until a node of its cluster is replaced. Format 2 adds the node table,
+ * and changes of members. */
 enum { FORMAT_FIXED_NODES = 1, FORMAT = 2 };
 
 /* Keys of the bucket META, beside those of ranges and nodes. */
@@ -66,7 +67,7 @@ enum { FORMAT_FIXED_NODES = 1, FORMAT = 2 };
 #define KEY_RESTORING "restoring"
 
 /* store_cluster_of returns the id of a cluster that was begun by the nodes of o. origin is the
- * number of its first ranges, or stands for the backup that it was restored from. */
+ * number of its first ranges, or the checksum of the backup that it was restored from. */
 uint64_t store_cluster_of(const struct store_options *o, uint32_t origin);
 
 /* store_count counts the ranges that have leaders, and those that are awake. */
@@ -80,17 +81,17 @@ void store_sync(struct raft_multi *m);
  * Returns: a number. The writes are durable when s->durable has reached it. */
 uint64_t store_want_durable(struct store *s);
 
-/* A look reads a part of the database at one moment, in parallel with the store's work. */
+/* A read job reads from a consistent view of the database, in parallel with the store's thread. */
 struct read_job {
 	struct backend_view view; /* first */
 	struct work_pool_job work;
 	struct mail mail;
 	struct store *store;
 	uint64_t range;
-	/* Runs in another thread, and may touch only the look. Returns: false if the view was not
+	/* Runs in another thread, and may touch only the job. Returns: false if the view was not
 	 * available. */
 	bool (*read)(struct read_job *job);
-	/* Runs in the store's thread. Ownership: this function owns l. */
+	/* Runs in the store's thread. Ownership: this function owns the job. */
 	void (*done)(struct read_job *job, bool ok);
 	bool ok;
 };

@@ -4,7 +4,8 @@
  *   db, db-lock   the database: the keys, and the state of each range    (mvcc/backend.h)
  *   log/          raft's state and entries of all ranges, since the last checkpoint
  *
- * The database may lack the last entries that were applied. They are applied again, from the log. */
+ * The database may lack the last entries that were applied. They are applied again, from the
+ * log. */
 #include <assert.h>
 #include <errno.h>
 #include <stdatomic.h>
@@ -38,7 +39,7 @@ uint64_t store_cluster_of(const struct store_options *o, uint32_t origin)
 	return (uint64_t)crc << 32 | origin;
 }
 
-/* Finds this node in the roster, and compares the roster with the flags. */
+/* Finds this node in the node table, and compares the node table with the flags. */
 static char *find_self(struct store *s)
 {
 	const struct store_options *o = s->o;
@@ -110,8 +111,8 @@ static char *begin_cluster(struct store *s)
 
 /* --- a new node ----------------------------------------------------------------------- */
 
-/* The id of its data is saved before the node asks to join. So it is recognised if it asks again
- * after a crash. */
+/* The data id is saved before the node asks to join. So the cluster recognises the node if it asks
+ * again after a crash. */
 static char *await_admission(struct store *s)
 {
 	if (!s->o->replaces)
@@ -122,7 +123,8 @@ static char *await_admission(struct store *s)
 	return NULL;
 }
 
-/* Again the log comes first: with the roster in its database, this node belongs to the cluster. */
+/* The log is created first. The node belongs to the cluster as soon as its database has the node
+ * table, and must have a log by then. */
 char *store_admit(struct store *s, const struct strbuf *answer)
 {
 	assert(!s->self);
@@ -163,7 +165,7 @@ static bool read_state(void *arg, struct backend_value key, struct backend_value
 	return !rd->error;
 }
 
-/* An older release may have left any number as the size. */
+/* Older releases only estimate the size, and their estimate may have underflowed. */
 static void correct_size(struct replica *r)
 {
 	if (!r->changed)
@@ -189,7 +191,7 @@ static void reconcile_log(struct replica *r)
 		replica_log_restart(r, r->applied, r->applied_term);
 }
 
-/* Requires: the roster has been read. */
+/* Requires: the node table has been read. */
 static char *continue_cluster(struct store *s)
 {
 	struct reading rd = {.s = s, .error = find_self(s)};
@@ -233,7 +235,7 @@ static char *continue_with_node_table(struct store *s)
 
 /* --- closing -------------------------------------------------------------------------- */
 
-/* Ends the mails that have arrived, and begins no new work. */
+/* Completes or fails everything in the inbox, and begins no new requests. */
 static void drain_inbox(struct store *s, uint64_t until_ns)
 {
 	struct mail *next;
@@ -282,8 +284,8 @@ static bool store_free(struct store *s)
 
 /* --- opening -------------------------------------------------------------------------- */
 
-/* A new node creates its database first. So a log without a database is the rest of a damaged node,
- * and must not be overwritten. */
+/* A new node creates its database first. So a log without a database belongs to a damaged node, and
+ * must not be overwritten. */
 static char *open_database(struct store *s)
 {
 	char *path = xasprintf("%s/db", s->o->dir), *unmade = dirs_make(s->o->dir), *error = NULL;
@@ -331,7 +333,7 @@ static char *begin_or_continue(struct store *s)
 	return s->o->replaces ? await_admission(s) : begin_cluster(s);
 }
 
-/* Saves the id of this directory, and the number of this start. */
+/* Makes the data id and the new incarnation durable. */
 static char *begin_incarnation(struct store *s)
 {
 	s->incarnation = backend_get_number(s->b, BACKEND_META, KEY_INCARNATION) + 1;
@@ -412,7 +414,7 @@ bool store_close(struct store *s)
 {
 	requests_end(s);
 	while (s->read_jobs) {
-		backend_commit(s->b); /* some looks wait for a commit */
+		backend_commit(s->b); /* some read jobs wait for a commit */
 		drain_inbox(s, util_mono_ns() + SECOND_NS / 100);
 	}
 	/* The log comes first, because the database must not be ahead of it. */

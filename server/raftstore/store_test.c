@@ -45,8 +45,8 @@ static void expect_end(struct cluster *c, struct asked *a, enum rpc_error want)
 	asked_free(a);
 }
 
-/* A client's time is up before its request is taken up, and while that waits for a leader. A write is
- * not begun any more, and the client is not told to make it again. */
+/* A client's deadline passes before the store gets the request, or while the request waits for a
+ * leader. The write is not begun, and the error does not invite a retry. */
 TEST(store_begins_no_write_after_its_time)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
@@ -72,7 +72,7 @@ TEST(store_begins_no_write_after_its_time)
 	cluster_free(c);
 }
 
-/* A write that has waited in vain may be made again if nobody has begun it. */
+/* A write that has timed out may be retried if no node has begun it. */
 TEST(store_reports_which_writes_were_not_begun)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
@@ -215,7 +215,7 @@ TEST(store_drops_unknown_fields)
 	cluster_free(c);
 }
 
-/* --- what it costs -------------------------------------------------------------------- */
+/* --- costs ---------------------------------------------------------------------------- */
 
 static uint64_t syncs(const struct cluster *c)
 {
@@ -236,7 +236,7 @@ static uint64_t write_at_once(struct cluster *c, int ranges)
 	cluster_until(c, cluster_asleep);
 	uint64_t before = syncs(c);
 	for (int i = 0; i < ranges; i++) {
-		/* those that the first node leads, so that all go the same way */
+		/* Node 0 leads these ranges, so all writes take the same path. */
 		r.key = bytes(key, (size_t)sprintf(key, "%02d", 3 * i + 2));
 		asked[i] = cluster_ask(c, 0, "Put", &r.base);
 	}
@@ -296,7 +296,8 @@ TEST(store_replaces_dead_leaders)
 	cluster_free(c);
 }
 
-/* Node 2, next to lead after node 1, is started while that is away: it has never heard it. */
+/* Node 2 is the next candidate after node 1. It starts while node 1 is down, so it has never heard
+ * from node 1. */
 TEST(store_gives_ranges_back_to_a_node_that_it_has_never_heard)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = MANY});
@@ -315,7 +316,7 @@ TEST(store_gives_ranges_back_to_a_node_that_it_has_never_heard)
 	cluster_free(c);
 }
 
-/* --- nodes that stand still ------------------------------------------------------------ */
+/* --- paused nodes ---------------------------------------------------------------------- */
 
 /* The node that leads the first range. */
 static int leader(const struct cluster *c)
@@ -323,9 +324,9 @@ static int leader(const struct cluster *c)
 	return (int)replica_leader(c->nodes[0].s->replicas[0]) - 1;
 }
 
-/* A leader stands still when the others have a put of its client, but not yet its word that this is
- * committed. Others lead, write, and forget their logs. When it goes on, it gets the range whole,
- * and cannot know what became of the put. */
+/* A leader pauses after the others have appended its client's put, but before they learn that it is
+ * committed. They elect another leader, write, and compact their logs. The old leader resumes, gets
+ * a snapshot, and can't know the outcome of the put. */
 TEST(store_does_not_repeat_what_may_have_happened)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1, .log_bytes = 5000});
@@ -351,8 +352,8 @@ TEST(store_does_not_repeat_what_may_have_happened)
 	cluster_free(c);
 }
 
-/* A node is asked, stands still until it is taken for dead, and is asked again before it has
- * answered. */
+/* A node gets a subrequest, pauses until it counts as dead, and gets the subrequest again before it
+ * has answered. */
 TEST(store_takes_each_answer_for_its_own_subrequest)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 10});
@@ -369,8 +370,7 @@ TEST(store_takes_each_answer_for_its_own_subrequest)
 	struct asked *a = cluster_ask(c, 2, "Range", &r.base);
 	cluster_tick(c, ELECTION_TICKS + 1);
 	c->nodes[1].paused = false;
-	raft_cluster_cut(
-		c->net, 3, 2, true); /* a leader answers when it has heard that it still leads */
+	raft_cluster_cut(c->net, 3, 2, true); /* this delays the ReadIndex round */
 	cluster_tick(c, 0);
 	raft_cluster_cut(c->net, 3, 2, false);
 	expect_found(c, a, 9, 9, false);
@@ -425,7 +425,7 @@ TEST(store_uses_no_read_context_twice)
 	cluster_free(c);
 }
 
-/* Gives a node a parcel with one raft message for the first range. */
+/* Gives a node a batch with one raft message for the first range. */
 static void take_from_peer(struct store *s, const struct store *from, struct raft_message m)
 {
 	struct store_msg *msg = xcalloc(1, sizeof *msg);
@@ -468,7 +468,7 @@ TEST(store_forwards_no_read_index)
 	cluster_free(c);
 }
 
-/* The first answer is repeated after 2^24 questions, and after the question was asked again. */
+/* The first answer is repeated after 2^24 subrequests, and after the subrequest was asked again. */
 TEST(store_uses_no_number_for_two_writes)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
@@ -571,7 +571,7 @@ TEST(store_splits_large_ranges)
 	cluster_free(c);
 }
 
-/* Puts a cut into the log of the first range, before anything else. */
+/* Proposes a split of the first range, ahead of the next request. */
 static void propose_cut(struct cluster *c, const char *key, uint64_t new_id)
 {
 	Raftstore__Split split = RAFTSTORE__SPLIT__INIT;
@@ -598,7 +598,7 @@ TEST(store_checks_ranges_when_commands_are_applied)
 
 	cluster_until(c, cluster_led);
 	propose_cut(c, "m", 100);
-	propose_cut(c, "f", 101); /* of a range that is another one by then */
+	propose_cut(c, "f", 101); /* its version is stale when it is applied */
 	EXPECT_EQ(RPC_OK, cluster_put(c, 0, "x", "right"));
 	for (int i = 0; i < NODES; i++) {
 		EXPECT_EQ(2, c->nodes[i].s->map.n);
@@ -688,7 +688,7 @@ TEST(store_reads_what_is_split_meanwhile)
 	cluster_free(c);
 }
 
-/* A node that was cut off while ranges were written to, split, and their logs forgotten. */
+/* A node is down while ranges are written, split and compacted. */
 TEST(store_sends_snapshots_to_a_node_that_was_down)
 {
 	struct cluster *c = cluster_make(
@@ -706,8 +706,8 @@ TEST(store_sends_snapshots_to_a_node_that_was_down)
 	cluster_free(c);
 }
 
-/* A range comes whole twice, one right behind the other, and the log begins anew before raft has taken
- * the first in. */
+/* A second snapshot follows the first, and a checkpoint happens before raft has installed the
+ * first. */
 TEST(store_makes_a_checkpoint_while_a_snapshot_waits)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
@@ -763,8 +763,8 @@ static void cut_off(struct cluster *c, int node, bool cut)
 	raft_cluster_cut(c->net, RAFT_NONE, (raft_id)node + 1, cut);
 }
 
-/* A node that was cut off while ranges were split, and is again just when it gets them, has all keys
- * to offer soon afterwards. */
+/* A node is partitioned while ranges split, and again while it receives their snapshots. Soon
+ * afterwards it serves all keys. */
 static void get_ranges_in_two_parts(unsigned ticks)
 {
 	struct cluster *c = cluster_make(
@@ -828,8 +828,8 @@ TEST(store_skips_no_split_that_it_has_acknowledged)
 	cluster_free(c);
 }
 
-/* Node 2 is one of two that have acknowledged a change, and forgets it. With the one that has never
- * heard of the change it would be a majority. */
+/* Nodes 0 and 2 have acknowledged a write, and node 2 loses its data. Nodes 1 and 2 would be a
+ * majority without that write. */
 TEST(store_ignores_a_node_that_has_lost_its_data)
 {
 	struct cluster *c = cluster_make(&(struct cluster_options){.ranges = 1});
@@ -852,7 +852,7 @@ TEST(store_ignores_a_node_that_has_lost_its_data)
 	cluster_free(c);
 }
 
-/* A parcel from before a node's restart may arrive late. That does not mean that the node has lost
+/* A batch from before a node's restart may arrive late. That does not mean that the node has lost
  * data. */
 TEST(store_ignores_what_comes_late)
 {

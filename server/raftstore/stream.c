@@ -15,7 +15,7 @@ struct stream {
 	Etcdserverpb__RangeRequest *asked;
 	Etcdserverpb__ResponseHeader header;
 	struct rpc_stream *st;
-	bool ended; /* the call is over */
+	bool ended; /* the call ended while the job was in flight; on_job_done frees the stream */
 };
 
 static void reply(struct rpc_stream *st, Etcdserverpb__RangeResponse *part)
@@ -92,7 +92,7 @@ static void finish(struct stream *stream)
 	rpc_stream_finish(stream->st, RPC_CODE_OK, NULL);
 }
 
-/* Reads the next piece when the client has taken the last one. */
+/* Backpressure: reads the next piece only when the client has received the last one. */
 static void on_drained(struct rpc_stream *st)
 {
 	struct stream *stream = st->state;

@@ -10,13 +10,13 @@
 #include "server/raftstore/store_internal.h"
 
 enum {
-	/* How often a question may be retried without waiting for a tick. That is enough to find a
-	 * range that has just moved. More retries would go in circles. */
+	/* A subrequest is retried so often without waiting for a tick. That is enough to find a
+	 * range that has just moved. More retries would be a busy loop. */
 	RETRIES_PER_TICK = 3,
 	FIRST_SLOTS = 64,
 	/* Limits the total size of the ranges that are asked in addition to each request's first
-	 * range, so that no leader or connection is overloaded. A range counts as at least SMALL
-	 * bytes. */
+	 * range, so that no leader or connection is overloaded. Each range counts with its size
+	 * plus OVERHEAD_BYTES. */
 	IN_FLIGHT_MAX_BYTES = 16 << 20,
 	OVERHEAD_BYTES = 16 << 10,
 	/* A request of a scan asks no more ranges when it has received so many bytes. */
@@ -45,7 +45,7 @@ static void grow_table(struct requests *all)
 }
 
 /* An answer may arrive at any later time, even after a restart. So numbers only grow, and include
- * s->incarnation. Numbers whose slots are in use are skipped. */
+ * the incarnation. Numbers whose slots are in use are skipped. */
 static void assign_number(struct store *s, struct subrequest *sub)
 {
 	struct requests *all = &s->requests;
@@ -80,9 +80,9 @@ static struct subrequest *find(const struct requests *all, uint64_t number)
 	return sub && sub->number == number ? sub : NULL;
 }
 
-/* --- questions of a request ----------------------------------------------------------- */
+/* --- subrequests of a request --------------------------------------------------------- */
 
-/* Inserts a question after u, or at the front if u is NULL. */
+/* Inserts a subrequest after sub, or at the head if sub is NULL. */
 static void add(struct request *q, struct subrequest *sub, range_key key, range_key end)
 {
 	struct subrequest *new = xcalloc(1, sizeof *new), **at = sub ? &sub->next : &q->first;
@@ -123,8 +123,8 @@ void subrequests_free(struct store *s, struct request *q)
 		free_first(s, q);
 }
 
-/* Limits u to the keys before the end of a range. The other keys become a new question, and u gets
- * a new number. */
+/* Limits sub to the keys before the end of a range. The other keys become a new subrequest, and sub
+ * gets a new number. */
 static void cut(struct store *s, struct subrequest *sub, range_key end)
 {
 	if (end.len == 0 || (sub->end.len && range_key_compare(sub->end, end) <= 0))
@@ -134,9 +134,9 @@ static void cut(struct store *s, struct subrequest *sub, range_key end)
 	renumber(s, sub);
 }
 
-/* --- asking --------------------------------------------------------------------------- */
+/* --- sending -------------------------------------------------------------------------- */
 
-/* Encodes the question in p, which points into *packed. */
+/* Encodes the subrequest in p, which points into *packed. */
 static void encode(const struct subrequest *sub, Raftstore__Subrequest *p, struct strbuf *packed)
 {
 	const struct request *q = sub->request;
@@ -222,8 +222,8 @@ static bool has_its_piece(const struct request *q)
 	return q->scan && q->bytes >= PIECE_BYTES;
 }
 
-/* The more ranges have answered, the more are asked at a time. So a request with a limit does not
- * receive much more than its limit, and other requests are slow only at the start. */
+/* Slow start: the window of open subrequests grows by one with each range that has answered. So a
+ * request with a limit does not receive much more than its limit. */
 static bool may_ask(const struct store *s, const struct request *q)
 {
 	if (has_its_piece(q))
@@ -271,8 +271,9 @@ static int64_t limit_of(const struct request *q)
 	return REQUEST_IS_GET(q) ? ((const Etcdserverpb__RangeRequest *)q->message)->limit : 0;
 }
 
-/* Keeps only the first n pairs of an answer. Fewer pairs had arrived when the question was asked,
- * so the answer may exceed the limit. */
+/* Keeps only the first n pairs of an answer. A subrequest's limit is computed when it is sent,
+ * without the pairs of earlier subrequests that are still open. So the answer may exceed the
+ * request's limit. */
 static void truncate_pairs(struct strbuf *response, size_t n)
 {
 	Etcdserverpb__RangeResponse *r = etcdserverpb__range_response__unpack(
@@ -346,7 +347,8 @@ void subrequests_answered(struct store *s, raft_id from, const Raftstore__Answer
 {
 	struct subrequest *sub = find(&s->requests, a->request);
 
-	/* Another node may have been asked meanwhile. This node's result still counts. */
+	/* The subrequest may have been sent to another node meanwhile. A result from the first node
+	 * still counts, but its AGAIN does not. */
 	if (!sub || sub->answered ||
 		(a->outcome == RAFTSTORE__ANSWER__OUTCOME__AGAIN && sub->sent_to != from))
 		return;

@@ -15,7 +15,7 @@
 
 enum { ANSWER_MAX_BYTES = 16 << 20 };
 
-/* --- parcels -------------------------------------------------------------------------- */
+/* --- batches -------------------------------------------------------------------------- */
 
 void transport_send(void *t, struct raft_message *m)
 {
@@ -52,7 +52,8 @@ static void on_received(void *arg, struct raft_message *m)
 	notify_store(t, STORE_BATCH, raft_message_move(m));
 }
 
-/* The kernel reports a dead process at once, so the store need not wait for its silence. */
+/* The kernel closes the sockets of a dead process at once, so the store need not wait for the
+ * election timeout. */
 static void on_ended(void *t, raft_id id)
 {
 	notify_store(t, STORE_NODE_ENDED, (struct raft_message){.from = id});
@@ -63,7 +64,7 @@ static void on_missed(void *t, raft_id id)
 	notify_store(t, STORE_NODE_MISSED, (struct raft_message){.from = id});
 }
 
-/* A parcel's payloads are its own, so any thread may free it. */
+/* A batch shares no buffers with the store, so any thread may free it. */
 static void on_done(void *t, struct raft_messages *ms)
 {
 	(void)t;
@@ -76,13 +77,13 @@ static void ignore(void *t, raft_id id)
 	(void)id;
 }
 
-/* Ranges come in parcels. */
+/* Snapshots of ranges are items of batches, so rafthttp's snapshot request is not used. */
 static void refuse_snapshot(void *t, struct http_exchange *x)
 {
 	rafthttp_answer(((struct transport *)t)->peers, x, 404, "raftstore sends no files");
 }
 
-/* --- nodes that come and go ----------------------------------------------------------- */
+/* --- changes of the node table -------------------------------------------------------- */
 
 static void stop_as_replaced(struct transport *t)
 {
@@ -107,7 +108,7 @@ static void on_expelled(void *arg, raft_id by)
 
 	notify_store(t, STORE_FOREIGN, (struct raft_message){0});
 	if (by > NODE_ID_MAX || t->reports_removal[by] || !t->size)
-		return; /* the report is repeated, so it can wait for the first transport_update_peers */
+		return; /* the report is repeated, so it can wait until t->size is known */
 	t->reports_removal[by] = true;
 	for (raft_id id = 1; id <= NODE_ID_MAX; id++)
 		reports += t->reports_removal[id];
@@ -125,9 +126,9 @@ static bool is_removed(void *t, raft_id id)
 	return id <= NODE_ID_MAX && ((struct transport *)t)->removed[id];
 }
 
-/* The flags count more than the roster, so that a node can get new URLs.
- * Ownership: the caller frees *urls. It is empty if they are unknown; that node will then connect
- *            first, and tell them. */
+/* --initial-cluster overrides the node table, so that a node can get new URLs.
+ * Ownership: the caller frees *urls. It is empty if the URLs are unknown; that node then connects
+ *            first, and sends them. */
 static void find_urls(const struct transport *t, raft_id id, struct config_urls *urls)
 {
 	const struct node_info *n = &t->table->v[id];
@@ -245,7 +246,7 @@ int transport_ask_to_join(struct transport *t, const struct config_url *to,
 	return a.http.status;
 }
 
-/* --- beginning and end ---------------------------------------------------------------- */
+/* --- opening and closing -------------------------------------------------------------- */
 
 void transport_init(struct transport *t, const struct options *o, struct http_server *connections,
 	struct mailbox *inbox)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* transport: the connections to the other nodes. They carry the store's parcels by rafthttp. */
+/* transport: the connections to the other nodes. They carry the store's batches by rafthttp. */
 #ifndef SERVER_RAFTSTORE_TRANSPORT_H
 #define SERVER_RAFTSTORE_TRANSPORT_H
 
@@ -22,11 +22,11 @@ struct transport {
 	bool removed[NODE_ID_MAX + 1];
 	bool reports_removal[NODE_ID_MAX + 1]; /* that node has refused this node as removed */
 	size_t size;                           /* of the cluster; 0: not known yet */
-	bool replaced;                         /* this node is, by its own roster */
-	bool expelled;
+	bool replaced;                         /* the node table says that this node is replaced */
+	bool expelled;                         /* this node has sent itself SIGTERM */
 };
 
-/* transport_init prepares t for transport_ask_to_join, and transport_open for parcels. */
+/* transport_init prepares t for transport_ask_to_join, and transport_open for batches. */
 void transport_init(struct transport *t, const struct options *o, struct http_server *connections,
 	struct mailbox *inbox);
 void transport_open(struct transport *t, raft_id self, uint64_t cluster);
@@ -35,7 +35,7 @@ void transport_open(struct transport *t, raft_id self, uint64_t cluster);
  * /raft. */
 void transport_serve(struct transport *t, struct http_exchange *x);
 
-/* transport_close ends the exchange of parcels. Call transport_free after the connections have been
+/* transport_close ends the exchange of batches. Call transport_free after the connections have been
  * closed. */
 void transport_close(struct transport *t);
 void transport_free(struct transport *t);
@@ -45,7 +45,7 @@ void transport_free(struct transport *t);
 int transport_ask_to_join(struct transport *t, const struct config_url *to,
 	const struct strbuf *request, struct strbuf *answer);
 
-/* These are store_options.send and store_options.meet. */
+/* These are store_options.send and store_options.update_peers. */
 void transport_send(void *t, struct raft_message *m);
 void transport_update_peers(void *t, const struct node_table *table);
 
