@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/apply.h"
 
+#include <assert.h>
+
 #include "raft/raftpb/raftpb.h"
 #include "server/base/log.h"
 #include "server/raftstore/join.h"
@@ -13,6 +15,7 @@ bool replica_propose(struct replica *r, const Raftstore__Command *c)
 {
 	struct raft_buf *buf = raft_buf_new(raftstore__command__get_packed_size(c));
 
+	assert(replica_leads(r));
 	raftstore__command__pack(c, buf->data);
 	raft_multi_touch(&r->group);
 	return raft_rawnode_propose_buf(r->group.app.rn, buf) == RAFT_OK;
@@ -46,6 +49,7 @@ static void apply_command(struct replica *r, const Raftstore__Command *c)
 
 static void advance(struct replica *r, const struct raft_entry *e)
 {
+	assert(e->index > r->applied); /* no entry is applied twice */
 	r->applied = e->index;
 	r->applied_term = e->term;
 	r->changed = true;

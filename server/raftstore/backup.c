@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/backup.h"
 
+#include <assert.h>
 #include <endian.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -37,6 +38,7 @@ static void write_range(struct scan *scan, const struct subrequest *range)
 {
 	Raftstore__BackupRecord record = RAFTSTORE__BACKUP_RECORD__INIT;
 
+	assert(scan->phase == SCAN_READING && scan->read.ranges > 0);
 	/* A request for all keys begins at "\0", but the first range has no start. */
 	if (scan->read.ranges > 1)
 		record.start = range->key;
@@ -50,6 +52,7 @@ static void write_summary(struct backup *b)
 	Raftstore__BackupRecord record = RAFTSTORE__BACKUP_RECORD__INIT;
 	Raftstore__BackupSummary summary = RAFTSTORE__BACKUP_SUMMARY__INIT;
 
+	assert(b->scan.read.ranges > 0 && !b->scan.more); /* the file has all ranges */
 	summary.ranges = b->scan.read.ranges;
 	summary.keys = (uint64_t)b->scan.count;
 	summary.point_in_time = b->scan.point_in_time;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A checkpoint writes the state of all ranges into the shared log, and removes the log before it.
  * Each replica's log in memory is compacted at the same time. */
+#include <assert.h>
+
 #include "server/raftstore/store_internal.h"
 
 struct compaction {
@@ -26,6 +28,7 @@ static void compact(struct replica *r)
 
 	if (replica_leads(r))
 		raft_rawnode_with_progress(r->group.app.rn, keep_for_member, &c);
+	assert(c.index <= r->durable); /* later entries may have to be applied again */
 	replica_log_compact(r, c.index);
 	r->durable_before = r->durable;
 }
@@ -34,6 +37,7 @@ static void write_all(struct store *s)
 {
 	struct raft_message m;
 
+	assert(s->checkpoint && s->checkpoint <= s->durable);
 	shared_log_begin_checkpoint(&s->log);
 	for (size_t i = 0; i < s->n_replicas; i++) {
 		struct replica *r = s->replicas[i];

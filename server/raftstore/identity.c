@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/identity.h"
 
+#include <assert.h>
+
 #include "server/base/log.h"
 #include "server/raftstore/store_internal.h"
 
@@ -9,6 +11,7 @@
 /* Returns: a node's data id, as this node knows it; 0: unknown. */
 static uint64_t ours(const struct store *s, raft_id id)
 {
+	assert(id != RAFT_NONE && id <= NODE_ID_MAX);
 	return id == s->self ? s->data_id : s->table.v[id].data_id;
 }
 
@@ -16,6 +19,7 @@ static uint64_t ours(const struct store *s, raft_id id)
  * id and the receiver's. */
 static uint64_t theirs(const struct store *s, const struct msg_batch *batch, raft_id id)
 {
+	assert(id != RAFT_NONE);
 	if (id == batch->from)
 		return batch->data_id;
 	if (id == s->self)
@@ -47,6 +51,7 @@ static bool any_differs(const struct store *s, const struct msg_batch *batch)
 
 bool identity_learn(struct store *s, const struct msg_batch *batch)
 {
+	assert(!identity_is_shut_out(s) && batch->from <= s->table.n);
 	if (any_differs(s, batch))
 		return ours(s, batch->from) == batch->data_id;
 	for (raft_id id = 1; id <= s->table.n; id++)
@@ -100,6 +105,7 @@ static void set_disputes(struct store *s, raft_id id, bool disputes)
 
 	if (me->disputes[id] == disputes)
 		return;
+	assert(disputes || me->n_disputes > 0);
 	me->disputes[id] = disputes;
 	me->n_disputes = disputes ? me->n_disputes + 1 : me->n_disputes - 1;
 	if (disputes)
@@ -108,6 +114,7 @@ static void set_disputes(struct store *s, raft_id id, bool disputes)
 
 void identity_node_ended(struct store *s, raft_id id)
 {
+	assert(id != s->self && id <= s->table.n);
 	set_disputes(s, id, false);
 	s->identity.logged[id] = false;
 }
@@ -169,6 +176,7 @@ static bool check_unknown(struct store *s, const struct msg_batch *batch)
 {
 	bool listed = batch->from <= s->table.n;
 
+	assert(!ours(s, batch->from) && !s->nodes.v[batch->from].incarnation);
 	set_disputes(s, batch->from, listed && saw_other_data(s, batch) && is_empty(s));
 	if (s->identity.disputes[batch->from])
 		return false;

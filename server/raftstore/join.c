@@ -16,6 +16,7 @@ void join_request(const struct store *s, struct strbuf *request)
 	Raftstore__JoinRequest r = RAFTSTORE__JOIN_REQUEST__INIT;
 	Raftstore__Node node = RAFTSTORE__NODE__INIT;
 
+	assert(!s->self && s->o->replaces);
 	node.name = (char *)(uintptr_t)s->o->name;
 	node.urls = (char *)(uintptr_t)s->o->urls;
 	node.data = s->data_id;
@@ -107,6 +108,7 @@ static void forward_to_leader(struct store *s, raft_id leader, const Raftstore__
 
 	node.base.n_unknown_fields = 0; /* they would stay in the log */
 	node.replaces = node_table_find(&s->table, r->replaces);
+	assert(node.replaces && node_table_can_append(&s->table, &node)); /* see reason_to_refuse */
 	join.id = s->table.n + 1;
 	join.node = &node;
 	pb_append(&packed, &join.base);
@@ -175,6 +177,7 @@ enum join_verdict join_consider(
 		raftstore__join_request__unpack(NULL, request->len, (const uint8_t *)request->data);
 	enum join_verdict verdict = JOIN_REFUSED;
 
+	assert(s->self);
 	if (r && r->node && r->node->data)
 		verdict = consider(s, r, answer);
 	else

@@ -183,6 +183,7 @@ void keys_delete_range(struct replica *r, ProtobufCBinaryData request, Raftstore
 		return;
 	struct found f = {.s = s, .keys_only = !q->prev_kv};
 	find_all(&f, q->key, keys_end(q->range_end));
+	assert((int64_t)f.n == f.count); /* f.bytes counts only keys that are deleted */
 	for (size_t i = 0; i < f.n; i++)
 		backend_delete(s->b, BACKEND_KEY, f.kvs[i]->key.data, f.kvs[i]->key.len);
 	r->revision += f.n > 0;

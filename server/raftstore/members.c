@@ -8,7 +8,7 @@ struct members members_first(size_t n)
 {
 	struct members m = {.n = n};
 
-	assert(n <= NODES_MAX);
+	assert(n > 0 && n <= NODES_MAX);
 	for (size_t i = 0; i < n; i++)
 		m.voters[i] = i + 1;
 	return m;
@@ -38,6 +38,7 @@ struct members members_of_raft(const struct raft_conf_state *cs)
 
 void members_to_raft(const struct members *m, struct raft_conf_state *cs)
 {
+	assert(m->n <= VOTERS_MAX);
 	*cs = (struct raft_conf_state){0};
 	for (size_t i = 0; i < m->n; i++)
 		cs->voters.id[cs->voters.len++] = m->voters[i];
@@ -47,6 +48,7 @@ void members_to_raft(const struct members *m, struct raft_conf_state *cs)
 
 bool members_has(const struct members *m, raft_id node)
 {
+	assert(node != RAFT_NONE); /* it would equal a missing learner */
 	for (size_t i = 0; i < m->n; i++)
 		if (m->voters[i] == node)
 			return true;

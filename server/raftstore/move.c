@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/move.h"
 
+#include <assert.h>
+
 #include "server/base/log.h"
 #include "server/raftstore/store_internal.h"
 
@@ -47,6 +49,7 @@ static bool knows_members(const struct replica *r)
 {
 	size_t n = r->store->table.n;
 
+	assert(r->members.n > 0);
 	return r->members.voters[r->members.n - 1] <= n && r->members.learner <= n;
 }
 
@@ -101,6 +104,7 @@ static void propose(struct replica *r, enum raft_conf_change_type type, raft_id 
 {
 	const struct raft_conf_change change = {.type = type, .node_id = node};
 
+	assert(replica_leads(r));
 	raft_multi_wake(&r->group);
 	raft_rawnode_propose_conf_change(r->group.app.rn, &change);
 	raft_multi_touch(&r->group);
@@ -108,6 +112,7 @@ static void propose(struct replica *r, enum raft_conf_change_type type, raft_id 
 
 static void transfer_leadership(struct replica *r)
 {
+	assert(node_table_is_replaced(&r->store->table, r->store->self));
 	for (size_t i = 0; i < r->members.n; i++) {
 		raft_id transferee = r->members.voters[i];
 		if (node_table_is_replaced(&r->store->table, transferee) ||
@@ -134,6 +139,7 @@ static void add_learner(struct replica *r, size_t *copying)
 	raft_id id = new_node(r);
 	struct node *to = &r->store->nodes.v[id];
 
+	assert(!r->members.learner && r->members.n < VOTERS_MAX);
 	if (!id || to->move_credit <= 0 || *copying >= COPYING_MAX)
 		return;
 	to->move_credit -= (int64_t)(r->size > MIN_COST_BYTES ? r->size : MIN_COST_BYTES);
@@ -168,6 +174,7 @@ static void next_step(struct replica *r, size_t *copying)
  * bursts. A debt is carried over. */
 static void renew_credit(struct store *s)
 {
+	assert(s->table.size > 0);
 	for (raft_id id = 1; id <= s->table.n; id++) {
 		struct node *n = &s->nodes.v[id];
 		n->move_credit = (n->move_credit < 0 ? n->move_credit : 0) +
@@ -190,6 +197,7 @@ void moves_tick(struct store *s)
 {
 	size_t left = 0;
 
+	assert(s->table.settled <= s->table.n);
 	if (s->table.settled == s->table.n) {
 		s->counts.ranges_moving = 0;
 		return;

@@ -70,6 +70,7 @@ void msg_batch_decode(struct raft_message *m, struct msg_batch *b)
 static void add(
 	struct raft_entries *items, uint64_t range, enum item_kind kind, struct raft_buf *buf)
 {
+	assert(items); /* nodes_items returns NULL for this node */
 	raft_entries_push(items, &(struct raft_entry){.index = range,
 					 .term = (raft_term)kind,
 					 .data = buf->data,
@@ -83,6 +84,7 @@ void msg_batch_add_raft(struct raft_entries *items, uint64_t range, enum item_ki
 {
 	struct raft_buf *buf = raft_buf_new(raftpb_message_size(m));
 
+	assert(kind == ITEM_RAFT || kind == ITEM_SLEEP);
 	raftpb_message_encode(m, buf->data);
 	add(items, range, kind, buf);
 }
@@ -91,6 +93,7 @@ void msg_batch_add(struct raft_entries *items, enum item_kind kind, const Protob
 {
 	struct raft_buf *buf = raft_buf_new(protobuf_c_message_get_packed_size(m));
 
+	assert(kind == ITEM_SUBREQUEST || kind == ITEM_ANSWER);
 	protobuf_c_message_pack(m, buf->data);
 	add(items, 0, kind, buf);
 }

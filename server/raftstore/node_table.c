@@ -54,6 +54,7 @@ void node_table_save_data_id(struct store *s, raft_id id, uint64_t data)
 {
 	char key[32];
 
+	assert(id != RAFT_NONE && id <= s->table.n && id != s->self && data);
 	backend_put_number(s->b, BACKEND_META, data_key(id, key), data);
 	if (backend_sync(s->b)) /* after a failure, the next batch tries again */
 		s->table.v[id].data_id = data;
@@ -83,6 +84,7 @@ static void add(struct store *s, const Raftstore__Node *node)
 		r->v[node->replaces].successor = id;
 	else
 		r->settled = ++r->size;
+	assert(r->size <= NODES_MAX && r->size <= r->n && r->settled <= r->n);
 	r->changed = true;
 }
 
@@ -90,6 +92,7 @@ void node_table_begin(struct store *s)
 {
 	Raftstore__Node node = RAFTSTORE__NODE__INIT;
 
+	assert(s->table.n == 0);
 	for (size_t i = 0; i < s->o->n_names; i++) {
 		node.name = (char *)(uintptr_t)s->o->names[i];
 		add(s, &node);
@@ -101,6 +104,7 @@ static void on_nodes_added(struct store *s, size_t known)
 {
 	const struct node_table *r = &s->table;
 
+	assert(known > 0 && known < r->n);
 	for (raft_id id = known + 1; id <= r->n; id++)
 		log_info("a new node replaces another; the ranges begin to move",
 			LOG_STR("name", r->v[id].label),
@@ -117,6 +121,7 @@ void node_table_append(struct store *s, const Raftstore__Node *node)
 
 void node_table_settle(struct store *s)
 {
+	assert(s->table.settled < s->table.n);
 	s->table.settled = s->table.n;
 	s->table.changed = true;
 	node_table_save(s);
@@ -129,6 +134,7 @@ void node_table_write(const struct store *s, struct strbuf *out)
 	Raftstore__NodeTable part = RAFTSTORE__NODE_TABLE__INIT;
 	Raftstore__Node node = RAFTSTORE__NODE__INIT, *nodes = &node;
 
+	assert(s->table.n > 0); /* or the encoding would be empty */
 	part.settled = s->table.settled;
 	part.cluster = s->cluster;
 	part.n_nodes = 1;

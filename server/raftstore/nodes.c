@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/nodes.h"
 
+#include <assert.h>
+
 #include "server/base/log.h"
 #include "server/raftstore/store_internal.h"
 
@@ -16,6 +18,7 @@ void nodes_add_neighbours(struct store *s)
 		n->neighbour = &s->nodes.neighbours[s->multi.neighbours_len++];
 		n->neighbour->id = id;
 	}
+	assert(s->self && s->multi.neighbours_len == s->table.n - 1);
 }
 
 void nodes_close(struct nodes *ns)
@@ -126,6 +129,7 @@ static void set_alive(struct store *s, raft_id id, bool alive)
 {
 	const char *name = s->table.v[id].label;
 
+	assert(is_other(s, id));
 	if (nodes_is_alive(s, id) == alive)
 		return;
 	if (alive) {
@@ -216,6 +220,7 @@ bool nodes_accept_batch(struct store *s, const struct msg_batch *batch)
 	if (!is_other(s, id) || !identity_learn(s, batch))
 		return false;
 	struct node *n = &s->nodes.v[id];
+	assert(n->incarnation <= batch->incarnation); /* identity_check drops older batches */
 	n->silent_ticks = 0;
 	if (n->incarnation != batch->incarnation)
 		set_alive(s, id, false); /* it has restarted, so it leads no range */

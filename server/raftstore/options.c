@@ -136,14 +136,17 @@ static bool set(struct options *o, const struct flag *f, const char *value)
 
 	switch (f->kind) {
 	case TEXT:
+		assert(f->size == sizeof(char *));
 		free(*(char **)field);
 		*(char **)field = xstrdup(value);
 		return true;
 	case URLS:
+		assert(f->size == sizeof(struct config_urls));
 		config_urls_free(field);
 		error = config_urls_parse(field, value);
 		return !error || fail(o, error, f->name, value);
 	case SWITCH:
+		assert(f->size == sizeof(bool));
 		*(bool *)field = strcmp(value, "true") == 0;
 		return *(bool *)field || strcmp(value, "false") == 0 ||
 		       fail(o, "neither true nor false", f->name, value);

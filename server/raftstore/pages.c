@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/pages.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -88,6 +89,7 @@ static void make(struct store_task *task, struct store *s)
 
 static void page_free(struct page *p)
 {
+	assert(!p->x && !p->job.in_flight);
 	backup_free(&p->backup);
 	strbuf_free(&p->request);
 	strbuf_free(&p->body);
@@ -102,6 +104,7 @@ static void send_part(struct page *p)
 	struct http_exchange *x = p->x;
 	size_t len = p->body.len;
 
+	assert(x && !p->job.in_flight);
 	/* The status 200 of a backup has been sent already. So only aborting the exchange can
 	 * report a later failure. */
 	if ((x->responded && p->status != 200) || !http_can_queue(x, len)) {

@@ -103,7 +103,7 @@ static void on_generated(struct read_job *job, bool ok)
 	struct snapshot_job *m = (struct snapshot_job *)job;
 	struct replica *r = replica_find(job->store, job->range);
 
-	assert(r->generating && !r->snapshot);
+	assert(r->generating && r->sending && !r->snapshot);
 	r->generating = false;
 	if (ok && replica_leads(r) && members_equal(&m->members, &r->members)) {
 		struct raft_snapshot_metadata md = {.index = m->index, .term = m->term};
@@ -125,6 +125,7 @@ static bool begin_sending(struct replica *r)
 	struct store *s = r->store;
 	uint64_t size = OVERHEAD_BYTES + r->size;
 
+	assert(!s->senders == !s->sending);
 	if (r->sending)
 		return true; /* an older snapshot is counted already */
 	if (s->sending && s->sending + size > SENDING_MAX_BYTES)
@@ -209,11 +210,13 @@ void range_snapshots_tick(struct store *s)
 			at = &r->next_sending;
 			continue;
 		}
+		assert(!r->generating && r->sending && r->sending <= s->sending);
 		*at = r->next_sending;
 		range_snapshot_forget(r);
 		s->sending -= r->sending;
 		r->sending = 0;
 	}
+	assert(!s->senders == !s->sending);
 }
 
 /* --- receiving a snapshot ------------------------------------------------------------- */
@@ -282,6 +285,7 @@ static void write_to_database(struct replica *r, const Raftstore__RangeSnapshot 
 {
 	struct store *s = r->store;
 
+	assert(!r->resume_at && is_free(r, rs->state->range));
 	serve_abandon_proposals(r);
 	keys_clear(s, rs->state->range->start, rs->state->range->end);
 	for (size_t i = 0; i < rs->n_pairs; i++)
@@ -338,6 +342,7 @@ static bool accept_snapshot(struct replica *r, struct raft_message *m)
 		return false;
 	}
 	write_to_database(r, rs);
+	assert(!r->pending_snapshot.snapshot && r->applied == m->snapshot->metadata.index);
 	r->pending_snapshot = raft_message_move(m);
 	replica_resume_when_durable(r);
 	return true;
@@ -347,6 +352,7 @@ void range_snapshot_receive(struct replica *r, struct raft_message *m)
 {
 	bool takes_part = r->group.app.rn && !raft_snapshot_empty(m->snapshot);
 
+	assert(m->type == MSG_SNAP);
 	if (takes_part && !is_newer(r, m)) {
 		struct raft_envelope envelope = {.m = raft_message_move(m)};
 		raft_multi_receive(&r->group, &envelope);

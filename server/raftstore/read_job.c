@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Read jobs: a thread of the pool reads from a view of the database, so that a long read does not
  * block the store's thread. */
+#include <assert.h>
+
 #include "server/raftstore/store_internal.h"
 
 static void notify_store(struct read_job *job, bool ok)
@@ -34,6 +36,7 @@ static void on_view(struct backend_view *view)
 
 void read_job_begin(struct store *s, struct read_job *job)
 {
+	assert(job->read && job->done);
 	job->store = s;
 	job->view.ready = on_view;
 	s->read_jobs++;
@@ -42,6 +45,7 @@ void read_job_begin(struct store *s, struct read_job *job)
 
 void read_job_end(struct read_job *job)
 {
+	assert(job->store->read_jobs > 0);
 	job->store->read_jobs--;
 	job->done(job, job->ok);
 }

@@ -141,6 +141,7 @@ void replica_stop(struct replica *r)
 
 void replica_free(struct replica *r)
 {
+	assert(!r->reads.first && !r->proposals.first && !r->generating && !r->splitting);
 	replica_stop(r);
 	raft_memory_storage_free(r->entries);
 	raft_snapshot_unref(r->snapshot);
@@ -171,6 +172,7 @@ void replica_start(struct replica *r)
 		.seed = s->o->seed ? s->o->seed + r->group.id : 0,
 		.logger = &logger};
 
+	assert(s->self && !r->resume_at && !r->start_deferred);
 	/* The commit index may not have reached the disk, but applied entries are committed. */
 	r->storage.ops->initial_state(&r->storage, &hs, &cs);
 	if (hs.commit < r->applied)

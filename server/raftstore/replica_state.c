@@ -19,6 +19,7 @@ void replica_state_put(struct backend *b, struct replica *r)
 	Raftstore__Range range = RAFTSTORE__RANGE__INIT;
 	uint8_t key[STATE_KEY];
 
+	assert(r->members.n <= VOTERS_MAX);
 	range.id = r->range.id;
 	range.version = r->range.version;
 	range.start = r->range.start;
@@ -48,6 +49,7 @@ static void set_range(struct replica *r, const struct range *range)
 {
 	struct range_map *map = &r->store->map;
 
+	assert(range->id == r->group.id);
 	range_map_remove(map, &r->range);
 	free(r->range.start.data);
 	free(r->range.end.data);
@@ -60,7 +62,8 @@ static void set_range(struct replica *r, const struct range *range)
 
 bool replica_state_is_valid(const Raftstore__RangeState *st)
 {
-	return st && st->range && st->range->n_members > 0 && st->range->n_members <= VOTERS_MAX;
+	return st && st->range && st->range->id && st->range->n_members > 0 &&
+	       st->range->n_members <= VOTERS_MAX;
 }
 
 void replica_state_set(struct replica *r, const Raftstore__RangeState *st)

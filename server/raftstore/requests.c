@@ -21,6 +21,7 @@ static void request_free(struct store *s, struct request *q)
 {
 	LIST_REMOVE(q, link);
 	subrequests_free(s, q);
+	assert(!q->open && q->bytes <= s->requests.bytes);
 	s->requests.bytes -= q->bytes;
 	protobuf_c_message_free_unpacked((ProtobufCMessage *)(uintptr_t)q->message, NULL);
 	strbuf_free(&q->response);
@@ -62,6 +63,7 @@ void requests_finish(struct store *s, struct request *q)
 	Etcdserverpb__ResponseHeader header = ETCDSERVERPB__RESPONSE_HEADER__INIT;
 	struct rpc_call *call = q->call;
 
+	assert(!q->open && (!q->first || q->scan)); /* only a scan may leave keys */
 	header.cluster_id = s->cluster;
 	header.member_id = s->self;
 	header.revision = q->revision;
@@ -154,6 +156,7 @@ void requests_begin(struct store *s, struct rpc_call *call, struct scan *scan)
 		drop_negative_limit((Etcdserverpb__RangeRequest *)m);
 	struct request *q = xmalloc(sizeof *q);
 	*q = (struct request){.call = call, .message = m, .scan = scan};
+	assert(!scan || REQUEST_IS_GET(q));
 	LIST_INSERT_HEAD(&s->requests.all, q, link);
 	enum rpc_error err = call->request_len > s->o->max_request_bytes
 				     ? RPC_REQUEST_TOO_LARGE
@@ -201,6 +204,6 @@ void requests_end(struct store *s)
 {
 	while (!LIST_EMPTY(&s->requests.all))
 		requests_fail(s, LIST_FIRST(&s->requests.all), RPC_STOPPED);
-	assert(!s->requests.bytes && !s->requests.in_flight_bytes); /* no request is left */
+	assert(!s->requests.n && !s->requests.bytes && !s->requests.in_flight_bytes);
 	free(s->requests.slots);
 }

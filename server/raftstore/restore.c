@@ -68,6 +68,7 @@ static char *create_log(const struct store_options *o, uint32_t origin)
 
 	for (size_t i = 0; i < o->n_names; i++)
 		who.node_id += strcmp(o->names[i], o->name) < 0;
+	assert(who.node_id <= o->n_names); /* o->names includes o->name */
 	char *error = shared_log_create(&log, dir, &who);
 	shared_log_close(&log);
 	free(dir);
@@ -85,6 +86,7 @@ static char *fill(struct restoring *r, FILE *backup, struct backup_summary *summ
 		error = create_log(r->o, summary->crc | RESTORED);
 	if (error)
 		return error;
+	assert(r->ranges == summary->ranges);
 	backend_put_number(r->b, BACKEND_META, KEY_ORIGIN, summary->crc | RESTORED);
 	backend_put_number(r->b, BACKEND_META, KEY_FORMAT, FORMAT_FIXED_NODES);
 	return write_database(r);

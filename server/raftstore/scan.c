@@ -11,6 +11,7 @@ void scan_take(struct scan *scan, const struct subrequest *range)
 {
 	struct scan_tally *tally = scan->phase == SCAN_READING ? &scan->read : &scan->checked;
 
+	assert(scan->phase != SCAN_ENDED && range->answered);
 	tally->ranges++;
 	tally->revisions += (uint64_t)range->revision;
 	if (scan->phase != SCAN_READING)
@@ -27,6 +28,7 @@ static void end_piece(struct rpc_call *call)
 {
 	struct scan *scan = (struct scan *)call;
 
+	assert(scan->phase != SCAN_ENDED);
 	free(call->response);
 	if (scan->phase == SCAN_CHECKING) {
 		/* If the check has failed, the keys are still good. */

@@ -15,6 +15,7 @@
 
 static void add(struct pending_queue *list, struct pending *p)
 {
+	assert(!list->first == !list->last);
 	p->next = NULL;
 	if (list->last)
 		list->last->next = p;
@@ -27,6 +28,7 @@ static struct pending *take(struct pending_queue *list)
 {
 	struct pending *p = list->first;
 
+	assert(p && (p->next || p == list->last));
 	list->first = p->next;
 	if (!p->next)
 		list->last = NULL;
@@ -49,6 +51,7 @@ static void answer(struct store *s, raft_id to, Raftstore__Answer *a)
 {
 	struct raft_entries *items = nodes_items(s, to, a->response.len);
 
+	assert(items || to == s->self);
 	if (items)
 		msg_batch_add(items, ITEM_ANSWER, &a->base);
 	else
@@ -210,6 +213,7 @@ static void read_now(struct replica *r, const struct pending *p)
 {
 	Raftstore__Answer a = RAFTSTORE__ANSWER__INIT;
 
+	assert(p->index && p->index <= r->applied); /* or the read could be stale */
 	a.request = p->request;
 	keys_get(r, (ProtobufCBinaryData){p->len, (uint8_t *)(uintptr_t)p->get}, &a);
 	answer(r->store, p->from, &a);

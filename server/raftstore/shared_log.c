@@ -31,6 +31,7 @@ char *shared_log_create(struct shared_log *l, const char *dir, const struct wal_
 {
 	struct wal_fault fault;
 
+	assert(!l->wal);
 	return wal_create(dir, who, &l->wal, &fault) == WAL_OK ? NULL : xstrdup(fault.text);
 }
 
@@ -74,6 +75,7 @@ char *shared_log_open(struct shared_log *l, const char *dir, const struct wal_me
 	struct wal_fault fault;
 	enum wal_error err = wal_newest_snapshot(dir, UINT64_MAX, &checkpoint, &fault);
 
+	assert(!l->wal);
 	if (!err)
 		err = wal_open(dir, checkpoint, &l->wal, &c, &fault);
 	if (err)
@@ -97,6 +99,7 @@ static void seal(struct shared_log *l)
 	const struct raft_message batch = {.type = MSG_STORAGE_APPEND, .entries = l->items};
 	struct wal_fault fault;
 
+	assert(l->wal && !l->items.len == !l->bytes);
 	if (!l->items.len)
 		return;
 	struct raft_buf *buf = raft_buf_new(raftpb_message_size(&batch));
@@ -144,6 +147,7 @@ void shared_log_add(
 			seal(l);
 		part.snapshot = NULL;
 	} while (from < m->entries.len);
+	assert(l->bytes < BATCH_BYTES);
 	l->must_sync = l->must_sync || must_sync;
 }
 
@@ -211,6 +215,7 @@ void shared_log_end_checkpoint(struct shared_log *l)
 	struct wal_fault fault;
 	size_t removed = 0;
 
+	assert(l->checkpoint <= l->last);
 	l->checkpoint = 0;
 	if (!snap.index)
 		return; /* the log before it is empty */

@@ -50,6 +50,7 @@ static bool find_split_key(struct read_job *job)
 /* An id is unique, because it contains the node's id and its incarnation. */
 static uint64_t new_id(struct store *s)
 {
+	assert(s->self && s->self <= NODE_ID_MAX && s->ranges_created < UINT32_MAX);
 	return s->self << 56 | (s->incarnation & 0xffffff) << 32 | ++s->ranges_created;
 }
 
@@ -59,6 +60,7 @@ static void propose(struct replica *r, const struct split_check *m)
 	Raftstore__Split split = RAFTSTORE__SPLIT__INIT;
 	Raftstore__Command c = RAFTSTORE__COMMAND__INIT;
 
+	assert(m->key.len && m->size > 0);
 	split.version = m->version;
 	split.n_members = r->members.n;
 	split.members = r->members.voters;
@@ -75,6 +77,7 @@ static void on_checked(struct read_job *job, bool ok)
 	struct split_check *m = (struct split_check *)job;
 	struct replica *r = replica_find(job->store, job->range);
 
+	assert(r && r->splitting);
 	r->splitting = false;
 	r->unsplittable_size =
 		ok && !m->key.len ? m->total : 0; /* a single key, however large, stays whole */
@@ -137,6 +140,7 @@ void split_apply(struct replica *r, const Raftstore__Split *split)
 	const struct range right = {split->new_id, r->range.version, split->key, end};
 	replica_resume_when_durable(
 		replica_state_begin(s, &right, &r->members, r->revision, r->size - stays));
+	assert(range_map_find(&s->map, r->range.start) == &r->range);
 	r->size = stays;
 	free(end.data);
 	s->counts.splits++;

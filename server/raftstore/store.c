@@ -102,6 +102,7 @@ uint64_t store_want_durable(struct store *s)
 
 static void ask_for_durable(struct store *s)
 {
+	assert(s->durable <= s->durable_asked && s->durable_asked <= s->durable_wanted);
 	if (s->durable_wanted == s->durable_asked || s->durable_asked != s->durable)
 		return;
 	s->durable_mail.kind = STORE_DURABLE;
@@ -113,7 +114,7 @@ void replica_resume_when_durable(struct replica *r)
 {
 	struct store *s = r->store;
 
-	assert(!r->resume_at);
+	assert(r->range.id && !r->resume_at && !r->paused);
 	r->resume_at = store_want_durable(s);
 	r->paused = r->group.app.rn;
 	r->group.app.rn = NULL;
@@ -125,11 +126,13 @@ static void resume(struct replica *r)
 {
 	struct raft_envelope envelope = {.m = raft_message_move(&r->pending_snapshot)};
 
+	assert(r->resume_at && r->resume_at <= r->store->durable && !r->group.app.rn);
 	r->resume_at = 0;
 	if (envelope.m.type != MSG_SNAP) {
 		replica_start(r);
 		return;
 	}
+	assert(r->paused); /* only a running replica accepts a snapshot */
 	r->group.app.rn = r->paused;
 	r->paused = NULL;
 	raft_multi_receive(&r->group, &envelope);
@@ -155,6 +158,7 @@ void store_take(struct store *s, struct mail *m)
 	struct store_msg *msg;
 	struct store_task *task;
 
+	assert(s->self);
 	switch ((enum store_mail)m->kind) {
 	case STORE_BATCH:
 		msg = container_of(m, struct store_msg, mail);
@@ -186,6 +190,7 @@ void store_take(struct store *s, struct mail *m)
 		read_job_end(container_of(m, struct read_job, mail));
 		break;
 	case STORE_DURABLE:
+		assert(s->durable < s->durable_asked);
 		s->durable = s->durable_asked;
 		resume_durable(s);
 		break;
@@ -203,6 +208,7 @@ static void start_uninitialized(struct store *s)
 		bool known = r->range.start.len;
 		if (!r->start_deferred || (known && range_map_find(&s->map, r->range.start)))
 			continue;
+		assert(!r->range.id && !r->group.app.rn);
 		r->start_deferred = false;
 		replica_start(r);
 	}
@@ -212,6 +218,7 @@ void store_count(struct store *s)
 {
 	uint64_t leaders = 0, leaderless = 0;
 
+	assert(s->map.n <= s->n_replicas);
 	for (size_t i = 0; i < s->n_replicas; i++) {
 		raft_id leader = replica_leader(s->replicas[i]);
 		leaders += leader == s->self;
@@ -250,6 +257,7 @@ static void check_database(struct store *s)
 
 void store_tick(struct store *s)
 {
+	assert(s->self);
 	s->ticks++;
 	check_database(s);
 	nodes_tick(s);
@@ -272,6 +280,7 @@ void store_sync(struct raft_multi *m)
 
 void store_work(struct store *s)
 {
+	assert(s->self);
 	if (s->table.changed)
 		s->o->update_peers(s->o->arg, &s->table);
 	s->table.changed = false;

@@ -5,6 +5,8 @@
 #ifndef SERVER_RAFTSTORE_STORE_HANDLE_H
 #define SERVER_RAFTSTORE_STORE_HANDLE_H
 
+#include <assert.h>
+
 #include "server/net/net.h"
 #include "server/raftstore/store.h"
 
@@ -28,12 +30,14 @@ static inline void store_job_on_completion(struct net_task *t)
 {
 	struct store_job *job = container_of(t, struct store_job, completion);
 
+	assert(job->in_flight);
 	job->in_flight = false;
 	job->done(job);
 }
 
 static inline void store_job_submit(struct store_job *job)
 {
+	assert(!job->in_flight); /* its mail and its net_task can be in one queue only */
 	job->in_flight = true;
 	job->completion.run = store_job_on_completion;
 	job->task.mail.kind = STORE_TASK;
@@ -45,6 +49,7 @@ static inline void store_job_submit(struct store_job *job)
 
 static inline void store_job_complete(struct store_job *job)
 {
+	assert(job->in_flight);
 	net_post(job->handle->net, &job->completion);
 }
 

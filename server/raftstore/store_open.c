@@ -56,6 +56,7 @@ static char *find_self(struct store *s)
 				"no node \"%s\". Start this node with its earlier "
 				"--initial-cluster, or give another --data-dir",
 				o->dir, o->names[i]);
+	assert(self); /* o->names includes o->name */
 	s->multi.self = s->self = self;
 	nodes_add_neighbours(s);
 	return NULL;
@@ -87,6 +88,7 @@ static void make_range(struct store *s, size_t i)
 
 static char *create_log(struct store *s)
 {
+	assert(s->self);
 	dirs_remove(s->log_dir);
 	return shared_log_create(&s->log, s->log_dir, &(struct wal_metadata){s->self, s->cluster});
 }
@@ -94,6 +96,7 @@ static char *create_log(struct store *s)
 /* The log is written first, then the database in one batch. The cluster exists only after that. */
 static char *begin_cluster(struct store *s)
 {
+	assert(s->n_replicas == 0);
 	s->cluster = store_cluster_of(s->o, (uint32_t)s->o->initial_ranges);
 	node_table_begin(s);
 	char *error = find_self(s);
@@ -103,6 +106,7 @@ static char *begin_cluster(struct store *s)
 		return error;
 	for (size_t i = 0; i < s->o->initial_ranges; i++)
 		make_range(s, i);
+	assert(!range_map_has_gap(&s->map));
 	shared_log_flush(&s->log);
 	backend_put_number(s->b, BACKEND_META, KEY_FORMAT, FORMAT_FIXED_NODES);
 	backend_put_number(s->b, BACKEND_META, KEY_ORIGIN, s->o->initial_ranges);
@@ -196,6 +200,7 @@ static char *continue_cluster(struct store *s)
 {
 	struct reading rd = {.s = s, .error = find_self(s)};
 
+	assert(s->table.n > 0);
 	if (!rd.error && !backend_for_each(s->b, BACKEND_META, read_state, &rd))
 		return xstrdup("cannot read the database");
 	if (!rd.error)
@@ -261,8 +266,8 @@ static void drain_inbox(struct store *s, uint64_t until_ns)
 /* Also frees a store that is only partly open. */
 static bool store_free(struct store *s)
 {
+	assert(!s->read_jobs); /* they use the database and the replicas */
 	bool ok = !s->b || backend_close(s->b);
-
 	drain_inbox(s, 0); /* no more mails can arrive */
 	work_pool_stop(&s->pool);
 	work_pool_destroy(&s->pool);
@@ -368,6 +373,7 @@ char *store_open(const struct store_options *o, struct store **out)
 {
 	struct store *s = xcalloc(1, sizeof *s);
 
+	assert(o->n_names > 0 && o->n_names <= NODES_MAX && o->election_ticks > 1);
 	s->o = o;
 	s->log.stopping = &s->stopping;
 	s->log.refusing = &s->counts.disk_refuses;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/stream.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "server/raftstore/scan.h"
@@ -68,6 +69,7 @@ static void end_piece(struct scan *scan)
 
 static void stream_free(struct stream *stream)
 {
+	assert(!stream->job.in_flight);
 	scan_free(&stream->scan);
 	etcdserverpb__range_request__free_unpacked(stream->asked, NULL);
 	rpc_stream_unref(stream->st);
@@ -79,6 +81,7 @@ static void finish(struct stream *stream)
 	const struct scan *scan = &stream->scan;
 	Etcdserverpb__RangeResponse last = ETCDSERVERPB__RANGE_RESPONSE__INIT;
 
+	assert(scan->phase == SCAN_ENDED && !stream->ended);
 	if (scan->error != RPC_OK) {
 		rpc_stream_fail(stream->st, scan->error);
 		return;
@@ -120,6 +123,7 @@ static void on_message(struct rpc_stream *st, const uint8_t *data, size_t len)
 	Etcdserverpb__RangeRequest *asked = (Etcdserverpb__RangeRequest *)requests_unpack(
 		&etcdserverpb__range_request__descriptor, data, len);
 
+	assert(stream_store);
 	if (!asked) {
 		rpc_stream_fail(st, RPC_MALFORMED);
 		return;

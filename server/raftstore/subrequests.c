@@ -27,6 +27,7 @@ enum {
 
 static struct subrequest **slot_of(const struct requests *all, uint64_t number)
 {
+	assert(all->cap && !(all->cap & (all->cap - 1)));
 	return &all->slots[number & (all->cap - 1)];
 }
 
@@ -38,9 +39,12 @@ static void grow_table(struct requests *all)
 
 	all->cap = old_cap ? 2 * old_cap : FIRST_SLOTS;
 	all->slots = xcalloc(all->cap, sizeof(*all->slots));
-	for (size_t i = 0; i < old_cap; i++)
-		if (old[i])
-			*slot_of(all, old[i]->number) = old[i];
+	for (size_t i = 0; i < old_cap; i++) {
+		if (!old[i])
+			continue;
+		assert(!*slot_of(all, old[i]->number));
+		*slot_of(all, old[i]->number) = old[i];
+	}
 	free(old);
 }
 
@@ -50,6 +54,7 @@ static void assign_number(struct store *s, struct subrequest *sub)
 {
 	struct requests *all = &s->requests;
 
+	assert(!sub->number);
 	if (2 * ++all->n > all->cap)
 		grow_table(all);
 	do
@@ -87,6 +92,7 @@ static void add(struct request *q, struct subrequest *sub, range_key key, range_
 {
 	struct subrequest *new = xcalloc(1, sizeof *new), **at = sub ? &sub->next : &q->first;
 
+	assert(range_before_end(key, end));
 	*new = (struct subrequest){.request = q, .next = *at, .key = key, .end = end};
 	*at = new;
 	if (q->last == sub)
@@ -106,6 +112,7 @@ static void free_first(struct store *s, struct request *q)
 	set_weight(s, sub, 0);
 	if (sub->number) {
 		release_number(s, sub);
+		assert(q->open > 0);
 		q->open--;
 	}
 	q->first = sub->next;
@@ -141,6 +148,7 @@ static void encode(const struct subrequest *sub, Raftstore__Subrequest *p, struc
 {
 	const struct request *q = sub->request;
 
+	assert(sub->number);
 	p->request = sub->number;
 	if (REQUEST_IS_PUT(q)) {
 		p->kind = RAFTSTORE__SUBREQUEST__KIND__PUT;
@@ -171,6 +179,7 @@ static void ask_leader(struct store *s, struct subrequest *sub, const Raftstore_
 	Raftstore__Subrequest p = RAFTSTORE__SUBREQUEST__INIT;
 	struct strbuf packed = {0};
 
+	assert(sub->number && !sub->answered && sub->sent_to == RAFT_NONE);
 	cut(s, sub, place->end);
 	sub->sent_to = place->leader;
 	if (sub->sent_to == RAFT_NONE)
@@ -191,6 +200,7 @@ static void locate_range(struct store *s, struct subrequest *sub)
 {
 	Raftstore__Subrequest p = RAFTSTORE__SUBREQUEST__INIT;
 
+	assert(sub->number && !sub->answered && sub->sent_to == RAFT_NONE);
 	sub->sent_to = nodes_any(s);
 	if (sub->sent_to == RAFT_NONE)
 		return;
@@ -234,12 +244,14 @@ static bool may_ask(const struct store *s, const struct request *q)
 
 static void fan_out(struct store *s, struct request *q)
 {
+	assert(q->last && !q->last->next);
 	while (!q->last->number && may_ask(s, q))
 		ask(s, q->last);
 }
 
 void subrequests_begin(struct store *s, struct request *q, range_key key, range_key end)
 {
+	assert(!q->first && !q->open);
 	add(q, NULL, key, end);
 	fan_out(s, q);
 }
@@ -315,6 +327,7 @@ static void accept_answer(struct store *s, struct subrequest *sub, const Raftsto
 {
 	struct request *q = sub->request;
 
+	assert(sub->number && !sub->answered); /* an answer counts once */
 	sub->answered = true;
 	sub->count = a->count;
 	sub->revision = a->revision;
@@ -372,6 +385,7 @@ void subrequests_answered(struct store *s, raft_id from, const Raftstore__Answer
  * the request began. */
 void subrequests_missed(struct store *s, raft_id node, bool died)
 {
+	assert(node != RAFT_NONE); /* it would match all unsent subrequests */
 	for (size_t i = 0; i < s->requests.cap; i++) {
 		struct subrequest *sub = s->requests.slots[i];
 		if (!sub || sub->sent_to != node)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/raftstore/transport.h"
 
+#include <assert.h>
 #include <semaphore.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -38,6 +39,7 @@ void transport_serve(struct transport *t, struct http_exchange *x)
 {
 	const char *cluster = http_field(x, "x-etcd-cluster-id");
 
+	assert(t->peers);
 	if (cluster && strtoull(cluster, NULL, 16) != t->options.cluster)
 		notify_store(t, STORE_FOREIGN, (struct raft_message){0});
 	rafthttp_serve(t->peers, x);
@@ -134,6 +136,7 @@ static void find_urls(const struct transport *t, raft_id id, struct config_urls 
 	const struct node_info *n = &t->table->v[id];
 	const struct initial_member *named = initial_cluster_find(&t->o->cluster, n->name);
 
+	assert(id != RAFT_NONE && id <= t->table->n);
 	*urls = (struct config_urls){0};
 	if (named)
 		config_urls_copy(urls, &named->urls);
@@ -160,6 +163,7 @@ static void set_peers(void *arg)
 {
 	struct transport *t = arg;
 
+	assert(t->peers && t->table);
 	for (raft_id id = 1; id <= t->table->n; id++) {
 		struct config_urls urls;
 		find_urls(t, id, &urls);
@@ -237,6 +241,7 @@ int transport_ask_to_join(struct transport *t, const struct config_url *to,
 		.request = request,
 		.answer = answer};
 
+	assert(!t->peers); /* only a node that is not admitted asks */
 	sem_init(&a.done, 0, 0);
 	net_do(t->dialer.net, begin_join_call, &a);
 	while (sem_wait(&a.done) != 0)
@@ -275,6 +280,7 @@ static void begin_peers(void *arg)
 
 void transport_open(struct transport *t, raft_id self, uint64_t cluster)
 {
+	assert(self && !t->peers);
 	t->options = (struct rafthttp_options){.self = self,
 		.cluster = cluster,
 		.peer_urls = t->o->urls,
@@ -319,5 +325,6 @@ void transport_close(struct transport *t)
 
 void transport_free(struct transport *t)
 {
+	assert(!t->peers); /* transport_close comes first */
 	tls_client_free(t->dialer.tls);
 }
