@@ -79,8 +79,6 @@ TEST(methods_role_of_root)
 	teardown();
 }
 
-/* A JWT is valid only at the auth revision at which it was issued. A simple token follows the
- * current revision. */
 TEST(methods_with_tokens_after_a_restart)
 {
 	setup(NULL);
@@ -94,7 +92,8 @@ TEST(methods_with_tokens_after_a_restart)
 	teardown();
 }
 
-/* An outdated token is refused, even by an empty txn. */
+/* A JWT is valid only at the auth revision at which it was issued. An outdated one is refused, even
+ * by an empty txn. */
 TEST(methods_with_an_old_token)
 {
 	char *dir_of_key = testdir_make(), *key = xasprintf("%s/key", dir_of_key),
