@@ -240,7 +240,7 @@ static void begin_lingering_close(struct conn *c)
 
 static void flush(struct net_output *o)
 {
-	struct conn *c = mail_of(o, struct conn, output);
+	struct conn *c = container_of(o, struct conn, output);
 
 	for (int i = 0; c->fd >= 0 && c->writable && write_rest(c); i++) {
 		if (i == WRITES) {
@@ -321,7 +321,7 @@ static void on_ready(struct net_watch *w, uint32_t events)
 
 static void on_turn(struct net_task *t)
 {
-	struct conn *c = mail_of(t, struct conn, turn);
+	struct conn *c = container_of(t, struct conn, turn);
 
 	if (c->fd >= 0) {
 		if (c->more)
@@ -341,7 +341,7 @@ static void on_turn(struct net_task *t)
 
 static void on_timer(struct net_timer *t)
 {
-	struct conn *c = mail_of(t, struct conn, timer);
+	struct conn *c = container_of(t, struct conn, timer);
 
 	if (c->finishing && !c->finished && conn_delivers(c, STUCK_SECONDS * NET_SECOND_NS))
 		net_timer_set(c->net, t, net_now(c->net) + STUCK_SECONDS * NET_SECOND_NS);

@@ -45,7 +45,7 @@ struct dial {
 
 static void release(struct net_task *t)
 {
-	struct dial *d = mail_of(t, struct dial, task);
+	struct dial *d = container_of(t, struct dial, task);
 
 	if (d->found)
 		freeaddrinfo(d->found);
@@ -219,7 +219,7 @@ static int find_addresses(struct dial *d, int flags)
 /* In a thread of the pool. */
 static void resolve(struct work_pool_job *job)
 {
-	struct dial *d = mail_of(job, struct dial, resolve);
+	struct dial *d = container_of(job, struct dial, resolve);
 
 	d->failure = find_addresses(d, 0);
 	net_post(d->dialer->net, &d->task);
@@ -227,7 +227,7 @@ static void resolve(struct work_pool_job *job)
 
 static void on_looked_up(struct net_task *t)
 {
-	struct dial *d = mail_of(t, struct dial, task);
+	struct dial *d = container_of(t, struct dial, task);
 
 	d->looking_up = false;
 	if (d->over) {
@@ -267,7 +267,7 @@ static void begin(struct dial *d)
  * expiries are timeouts. */
 static void on_timer(struct net_timer *t)
 {
-	struct dial *d = mail_of(t, struct dial, timer);
+	struct dial *d = container_of(t, struct dial, timer);
 
 	if (!d->due_ns) {
 		begin(d);

@@ -429,7 +429,7 @@ static void set_read_timer(struct http2 *h)
  * connection. */
 static void on_read_timeout(struct net_timer *t)
 {
-	struct http2 *h = mail_of(t, struct http2, read_timer);
+	struct http2 *h = container_of(t, struct http2, read_timer);
 	uint64_t now = net_now(h->conn->net);
 
 	if ((h->frame_left || h->frame_head_len) && now >= http_read_deadline(h->frame_ns, FRAME)) {

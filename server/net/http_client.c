@@ -90,7 +90,7 @@ static void abort_request(struct http_exchange *x)
 
 static void on_turn(struct net_task *t)
 {
-	struct http_request *r = mail_of(t, struct http_request, turn);
+	struct http_request *r = container_of(t, struct http_request, turn);
 
 	if (r->x.over)
 		free(r);

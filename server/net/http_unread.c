@@ -95,7 +95,7 @@ static void schedule_slow_check(struct http_server *s)
  * stays. */
 static void abort_slow_readers(struct net_timer *t)
 {
-	struct http_server *s = mail_of(t, struct http_server, slow_check);
+	struct http_server *s = container_of(t, struct http_server, slow_check);
 	uint64_t now = net_now(s->conns.net);
 	struct http_exchange *oldest;
 	unsigned n = 0;

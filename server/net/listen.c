@@ -284,7 +284,7 @@ static void on_readable(struct net_watch *w, uint32_t events)
 
 static void on_backoff_end(struct net_timer *t)
 {
-	struct listener *l = mail_of(t, struct listener, backoff);
+	struct listener *l = container_of(t, struct listener, backoff);
 
 	for (size_t i = 0; i < l->len && !t->due.at; i++)
 		accept_clients(l->sockets[i]);

@@ -79,7 +79,7 @@ static void run_tasks(struct mail *first)
 	struct mail *next;
 
 	for (struct mail *m = first; m; m = next) {
-		struct net_task *t = mail_of(m, struct net_task, mail);
+		struct net_task *t = container_of(m, struct net_task, mail);
 		next = m->next;
 		assert(t->posted);
 		t->posted = false;
@@ -96,7 +96,7 @@ struct awaited {
 
 static void run_awaited(struct net_task *t)
 {
-	struct awaited *e = mail_of(t, struct awaited, task);
+	struct awaited *e = container_of(t, struct awaited, task);
 
 	e->run(e->arg);
 	sem_post(&e->done);
