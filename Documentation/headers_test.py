@@ -69,7 +69,7 @@ EXAMPLES = {
         struct sim_action action = {.kind = SIM_CAMPAIGN, .node = 1}, cut = {.kind = SIM_CUT, .node = 2, .peer = 1};
         struct json j = json_to_file(tmpfile());
         sim_trace_begin(sim_trace_new(), sim);""", "m && ftell(j.sink) > 0", "lab/runs/missions/*.c " + SIM),
-    "lab/sim/guard.h": Example(
+    "lab/sim/run/guard.h": Example(
         before="struct run *run = run_new(); struct sim_options options = sim_options_default(); uint64_t seed = 1;",
         after="run->len > 0 && !run->fatal", files=SIM),
     "lab/tester/tester.h": Example(

@@ -3,7 +3,7 @@
  * Clusters in which nodes go away and come back. The original: rafttest/node_test.go. (That
  * all apply the same, the judge sees to.)
  */
-#include "lab/sim/chaos/chaos.h"
+#include "lab/sim/schedule/schedule.h"
 #include "lab/cluster/sim_testing.h"
 #include "raft/test/raft_testing.h"
 
@@ -116,7 +116,7 @@ TEST_TIMEOUT(trouble, 60)
 {
 	for (uint64_t seed = 1; seed <= 60 / runner_slowness(); seed++) {
 		struct sim_schedule s = {0};
-		struct sim_failure f = sim_chaos_run_seed(seed, &s);
+		struct sim_failure f = sim_schedule_of_seed(seed, &s);
 
 		if (f.property)
 			FAIL("seed %llu: %s: %s", (unsigned long long)seed,

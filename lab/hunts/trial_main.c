@@ -10,7 +10,7 @@
  *	broken  run|seed|drill  NUMBER  PROMISE  DETAILS
  */
 #include "lab/labkit/language.h"
-#include "lab/sim/guard.h"
+#include "lab/sim/run/guard.h"
 #include "lab/sim/schedule/drill.h"
 
 #include <stdlib.h>

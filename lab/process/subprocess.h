@@ -4,7 +4,7 @@
  * make system calls that a test must not make.
  *
  * The caller decides what each of these failures means. The callers are the simulator
- * (lab/sim/guard.h), the testers of courses, and the tests of single steps (labkit/sandbox.h),
+ * (lab/sim/run/guard.h), the testers of courses, and the tests of single steps (labkit/sandbox.h),
  * which raft's test runner starts.
  */
 #ifndef LAB_PROCESS_SUBPROCESS_H

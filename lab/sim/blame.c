@@ -2,7 +2,7 @@
 #include "lab/sim/blame.h"
 #include "lab/labkit/language.h"
 #include "lab/labkit/mask.h"
-#include "lab/sim/guard.h"
+#include "lab/sim/run/guard.h"
 
 #include <string.h>
 

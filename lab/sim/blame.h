@@ -9,7 +9,7 @@
 
 #include "lab/labkit/departure.h"
 #include "lab/sim/faulty_steps.h"
-#include "lab/sim/run.h"
+#include "lab/sim/run/run.h"
 #include "lab/timeline/trace_json.h"
 
 struct blame {

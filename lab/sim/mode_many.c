@@ -7,9 +7,9 @@
  * not depend on which worker was faster.
  */
 #include "lab/sim/modes.h"
-#include "lab/sim/guard.h"
+#include "lab/sim/run/guard.h"
 #include "lab/sim/report.h"
-#include "lab/sim/clock.h"
+#include "lab/sim/run/clock.h"
 #include "lab/labkit/language.h"
 
 #include <errno.h>

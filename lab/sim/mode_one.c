@@ -4,7 +4,7 @@
  */
 #include "lab/labkit/language.h"
 #include "lab/sim/export/export_datadriven.h"
-#include "lab/sim/guard.h"
+#include "lab/sim/run/guard.h"
 #include "lab/sim/modes.h"
 #include "lab/sim/report.h"
 #include "lab/sim/show.h"

@@ -3,7 +3,7 @@
  * The search runs in another process: a failure that it finds may end that process.
  */
 #include "lab/labkit/language.h"
-#include "lab/sim/guard.h"
+#include "lab/sim/run/guard.h"
 #include "lab/sim/modes.h"
 #include "lab/sim/report.h"
 

@@ -2,8 +2,8 @@
 #include "lab/sim/report.h"
 #include "lab/labkit/language.h"
 #include "lab/sim/schedule/drill.h"
-#include "lab/sim/guard.h"
-#include "lab/sim/clock.h"
+#include "lab/sim/run/guard.h"
+#include "lab/sim/run/clock.h"
 #include "lab/sim/show.h"
 #include "lab/sim/shrink/shrink_run.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/sim/show.h"
 #include "lab/labkit/language.h"
-#include "lab/sim/guard.h"
+#include "lab/sim/run/guard.h"
 #include "lab/timeline/page.h"
 #include "lab/timeline/explanation.h"
 #include "lab/timeline/describe.h"

@@ -5,7 +5,7 @@
  */
 #include "lab/judge/check_internal.h"
 #include "lab/judge/check_testing.h"
-#include "lab/sim/chaos/chaos.h"
+#include "lab/sim/schedule/schedule.h"
 #include "lab/timeline/explanation.h"
 
 #include <string.h>
@@ -324,7 +324,7 @@ TEST_TIMEOUT(sim_explanation_is_short, 60)
 		struct sim_schedule s = {0};
 		struct sim_trace *t = sim_trace_new();
 
-		sim_chaos_run_seed(seed, &s);
+		sim_schedule_of_seed(seed, &s);
 		sim_schedule_play(&s, t, NULL);
 		for (int p = SIM_NO_PROPERTY; p <= SIM_HANG; p++)
 			for (int zh = 0; zh < 2; zh++) {

@@ -7,7 +7,7 @@
 #ifndef LAB_SIM_CHAOS_CHAOS_H
 #define LAB_SIM_CHAOS_CHAOS_H
 
-#include "lab/sim/schedule/schedule.h"
+#include "lab/cluster/sim.h"
 #include "raft/simulation/rng.h"
 
 /* The faults and the load of a run. A calm follows them. Chances are in thousandths. A field named
@@ -60,9 +60,5 @@ bool sim_chaos_next(struct sim_chaos *c, struct sim_action *a);
 
 /* sim_chaos_calm is the calm that ends a run of such a cluster. */
 struct sim_action sim_chaos_calm(const struct sim_options *o);
-
-/* sim_chaos_run_seed chooses options, fault profile and actions by seed, and writes the run into s.
- * Returns: the failure. */
-struct sim_failure sim_chaos_run_seed(uint64_t seed, struct sim_schedule *s);
 
 #endif

@@ -370,3 +370,26 @@ struct sim_failure sim_schedule_play(
 	sim_free(sim);
 	return failure;
 }
+
+struct sim_failure sim_schedule_of_seed(uint64_t seed, struct sim_schedule *s)
+{
+	struct sim_options o = sim_options_draw(seed);
+	struct sim_fault_profile w = sim_fault_profile_draw(&o, seed);
+	struct sim *sim = sim_new(&o);
+	struct sim_chaos *c = sim_chaos_new(sim, &w, seed);
+	struct sim_failure failure;
+	struct sim_action a;
+
+	s->options = o;
+	s->actions.len = 0;
+	while (sim_chaos_next(c, &a)) {
+		sim_actions_push(&s->actions, &a);
+		sim_do(sim, &a);
+	}
+	sim_finish(sim);
+	failure = sim->failure;
+	s->expect = failure.property;
+	sim_chaos_free(c);
+	sim_free(sim);
+	return failure;
+}

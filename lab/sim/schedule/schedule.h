@@ -65,4 +65,8 @@ void sim_schedule_free(struct sim_schedule *s);
 struct sim_failure sim_schedule_play(
 	const struct sim_schedule *s, struct sim_trace *trace, struct sim_actions *done);
 
+/* sim_schedule_of_seed chooses options, fault profile and actions by seed, and writes the run into s.
+ * Returns: the failure. */
+struct sim_failure sim_schedule_of_seed(uint64_t seed, struct sim_schedule *s);
+
 #endif

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "lab/sim/schedule/schedule.h"
-#include "lab/sim/chaos/chaos.h"
 #include "raft/test/raft_testing.h"
 
 #include <stdlib.h>
@@ -123,7 +122,7 @@ TEST(sim_schedule_replays_chance)
 	for (uint64_t seed = 1; seed <= runner_cases(20); seed++) {
 		struct sim_schedule s = {0};
 		struct sim_actions done = {0};
-		struct sim_failure want = sim_chaos_run_seed(seed, &s), got;
+		struct sim_failure want = sim_schedule_of_seed(seed, &s), got;
 
 		TEST_CASE("seed %llu", (unsigned long long)seed);
 		got = sim_schedule_play(&s, NULL, &done);

@@ -4,7 +4,7 @@
  * breadth-first parts, so that deep failures need not wait for the broad search.
  */
 #include "lab/sim/search/search_internal.h"
-#include "lab/sim/clock.h"
+#include "lab/sim/run/clock.h"
 
 struct sim_bounds sim_bounds_default(void)
 {

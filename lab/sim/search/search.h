@@ -7,7 +7,7 @@
 #ifndef LAB_SIM_SEARCH_SEARCH_H
 #define LAB_SIM_SEARCH_SEARCH_H
 
-#include "lab/sim/run.h"
+#include "lab/sim/run/run.h"
 
 struct sim_found;
 

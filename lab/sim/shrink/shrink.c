@@ -7,7 +7,7 @@
  * the passes know what each action does.
  */
 #include "lab/sim/shrink/shrink_internal.h"
-#include "lab/sim/clock.h"
+#include "lab/sim/run/clock.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -5,7 +5,7 @@
  * process, each trial gets a process of its own.
  */
 #include "lab/sim/shrink/shrink_run.h"
-#include "lab/sim/guard.h"
+#include "lab/sim/run/guard.h"
 #include "lab/sim/shrink/shrink.h"
 
 struct trial {

@@ -5,7 +5,7 @@
 #ifndef LAB_SIM_SHRINK_SHRINK_RUN_H
 #define LAB_SIM_SHRINK_SHRINK_RUN_H
 
-#include "lab/sim/run.h"
+#include "lab/sim/run/run.h"
 
 enum shrink_end {
 	SHRINK_DONE,

@@ -4,6 +4,7 @@
  * and both must print the same. */
 #include "lab/pages/playground/playground.h"
 #include "lab/sim/chaos/chaos.h"
+#include "lab/sim/schedule/schedule.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -24,7 +25,7 @@ static uint64_t by_chance(uint64_t seed)
 {
 	struct sim_schedule s = {0};
 	char action[SIM_ACTION_TEXT];
-	uint64_t h = (uint64_t)sim_chaos_run_seed(seed, &s).property;
+	uint64_t h = (uint64_t)sim_schedule_of_seed(seed, &s).property;
 
 	for (size_t i = 0; i < s.actions.len; i++)
 		h = digest(h + s.actions.v[i].at, sim_action_format(&s.actions.v[i], action));

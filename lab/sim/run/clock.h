@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#ifndef LAB_SIM_CLOCK_H
-#define LAB_SIM_CLOCK_H
+#ifndef LAB_SIM_RUN_CLOCK_H
+#define LAB_SIM_RUN_CLOCK_H
 
 #include <time.h>
 

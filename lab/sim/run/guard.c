@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "lab/sim/guard.h"
+#include "lab/sim/run/guard.h"
 #include "raft/test/runner_internal.h"
 
 #include <setjmp.h>

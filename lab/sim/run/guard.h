@@ -2,11 +2,11 @@
 /*
  * Runs code that may crash or hang in a separate process.
  */
-#ifndef LAB_SIM_GUARD_H
-#define LAB_SIM_GUARD_H
+#ifndef LAB_SIM_RUN_GUARD_H
+#define LAB_SIM_RUN_GUARD_H
 
 #include "lab/process/subprocess.h"
-#include "lab/sim/run.h"
+#include "lab/sim/run/run.h"
 
 /* The processor time that an action may take: in a run that the user waits for, and in a trial. */
 #define GUARD_SECONDS 1.0

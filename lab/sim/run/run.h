@@ -3,8 +3,8 @@
  * Plays a run, and records it in shared memory. The player records each action before it performs
  * it. So if the code under test crashes or hangs, another process knows the action (guard.h).
  */
-#ifndef LAB_SIM_RUN_H
-#define LAB_SIM_RUN_H
+#ifndef LAB_SIM_RUN_RUN_H
+#define LAB_SIM_RUN_RUN_H
 
 #include "lab/sim/schedule/schedule.h"
 
