@@ -53,16 +53,16 @@ class Flags(Case):
     def test_they_follow_ours(self):
         flags = {"CPPFLAGS": "-DMINE", "CFLAGS": "-O3", "LDFLAGS": "-Wl,-z,now"}
         goal = ("-n", f"{self.folder}/libraft.so")
-        for said in (self.make(*goal, **flags), self.make(*goal, *map("=".join, flags.items()))):
-            self.assertRegex(said, r"-I\. .*-DMINE .*-O2 .*-O3 .* raft/ids\.c")
-            self.assertRegex(said, r"-O3 -Wl,-z,now -shared")
+        for output in (self.make(*goal, **flags), self.make(*goal, *map("=".join, flags.items()))):
+            self.assertRegex(output, r"-I\. .*-DMINE .*-O2 .*-O3 .* raft/ids\.c")
+            self.assertRegex(output, r"-O3 -Wl,-z,now -shared")
 
     def test_only_bin_etcd_is_made_for_gdb(self):
         def plan(goal, *settings):
             return self.make("-n", f"{self.folder}/{goal}", *settings)
 
-        def unoptimised(said):
-            lines = [line.split() for line in said.splitlines() if " -c " in line and " -O" in line]
+        def unoptimised(output):
+            lines = [line.split() for line in output.splitlines() if " -c " in line and " -O" in line]
             return [line[-1] for line in lines if [word for word in line if word.startswith("-O")][-1] == "-O0"]
 
         self.assertIn("raft/raft.c", unoptimised(plan("bin/etcd")))
@@ -79,20 +79,20 @@ class Flags(Case):
 
 class Help(Case):
     def test_it_fits_and_names_the_lab(self):
-        said = self.make("-s", "help")
-        self.assertEqual([], [line for line in said.splitlines() if len(line) > 100])
-        self.assertIn("\n  ./raftLab_test.sh  ", said)
+        output = self.make("-s", "help")
+        self.assertEqual([], [line for line in output.splitlines() if len(line) > 100])
+        self.assertIn("\n  ./raftLab_test.sh  ", output)
         for word in ("./raftLab_test.sh start", "\n  handout "):
-            self.assertEqual(not (TOP / "lab/HANDOUT").exists(), word in said, word)
+            self.assertEqual(not (TOP / "lab/HANDOUT").exists(), word in output, word)
 
     def test_a_handout_lists_only_what_works_there(self):
-        said = self.make("-s", "help", "HANDOUT=lab/HANDOUT")
-        listed = set(re.findall(r"^  (\S+)", said, re.M))
+        output = self.make("-s", "help", "HANDOUT=lab/HANDOUT")
+        listed = set(re.findall(r"^  (\S+)", output, re.M))
         self.assertLessEqual({"./raftLab_test.sh", "demo", "cluster", "sim", "clean"}, listed)
         makefiles = "".join(path.read_text(encoding="utf-8") for path in TOP.glob("lab/**/*.mk"))
         refused = {"handout", "deb", "test-all", *re.findall(r'"([\w-]+): this is a handout', makefiles)}
         self.assertEqual(set(), refused & listed)
-        self.assertNotRegex(said, r"COURSE=|\.sh start")
+        self.assertNotRegex(output, r"COURSE=|\.sh start")
 
 
 class Systems(Case):

@@ -54,9 +54,9 @@ class Failures:
         self.rest = b""
         self.names: List[str] = []  # the first line of each
 
-    def take(self, said: bytes) -> str:
+    def take(self, output: bytes) -> str:
         """The lines about failures among these."""
-        *lines, self.rest = (self.rest + said).split(b"\n")
+        *lines, self.rest = (self.rest + output).split(b"\n")
         shown = ""
         for line in lines:
             text = line.decode(errors="replace")
@@ -90,9 +90,9 @@ class Run:
                 ["sh", "-c", suite.command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT) as process:
             assert process.stdout
-            while said := os.read(process.stdout.fileno(), 1 << 16):
-                log.write(said)
-                shown = failures.take(said)
+            while output := os.read(process.stdout.fileno(), 1 << 16):
+                log.write(output)
+                shown = failures.take(output)
                 if shown:
                     self.say("--- %s\n%s" % (suite.name, shown))
             _, status, usage = os.wait4(process.pid, 0)
@@ -103,16 +103,16 @@ class Run:
     def judge(self, suite: Suite, status: int, seconds: float, shown: List[str]) -> None:
         """Says how it went; shown: the checks whose failure has been shown."""
         with open(suite.log, encoding="utf-8", errors="replace") as log:
-            said = log.read()
-        counts = COUNTS.findall(said)
+            output = log.read()
+        counts = COUNTS.findall(output)
         passed, failed = map(int, counts[-1]) if counts else (0, 0)
         if not counts or status and not failed:
             failed, shown = failed + 1, []
         failed = failed or len(shown)
         if failed and not shown:
             self.say("--- %s\nFAIL it ended with status %d and said last:\n     %s\n     again: %s\n" % (
-                suite.name, status, "\n     ".join(said.splitlines()[-25:]), suite.command))
-        skipped = "".join("     %s\n" % line for line in said.splitlines() if re.match("skip", line, re.I))
+                suite.name, status, "\n     ".join(output.splitlines()[-25:]), suite.command))
+        skipped = "".join("     %s\n" % line for line in output.splitlines() if re.match("skip", line, re.I))
         with self.speaking:
             self.counts[suite.name] = passed, failed
             if failed:

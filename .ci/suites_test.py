@@ -34,16 +34,16 @@ class Runner(unittest.TestCase):
 
     def test_only_the_targets_of_the_chosen_suites_are_built(self):
         suites = [("lease", PASS, "bin/etcd"), ("lease, ASan", PASS, "build/address/x"), ("other", PASS, "build/sim")]
-        said = self.says(0, suites, "--make", "echo make", "lease")
-        self.assertEqual(["make -s bin/etcd", "make -s SAN=address build/address/x"], said.splitlines()[:2])
-        self.assertTrue(said.endswith("\n2 passed, 0 failed\n"), said)
+        output = self.says(0, suites, "--make", "echo make", "lease")
+        self.assertEqual(["make -s bin/etcd", "make -s SAN=address build/address/x"], output.splitlines()[:2])
+        self.assertTrue(output.endswith("\n2 passed, 0 failed\n"), output)
 
     def test_a_failed_build_is_a_failure(self):
         self.assertTrue(self.says(1, [("a", PASS, "x")], "--make", "false").endswith("\n0 passed, 1 failed\n"))
 
     def test_a_failure_that_is_shown_counts(self):
-        said = self.says(1, [("a", f"echo 'SURVIVED  a-mutation'; {PASS}")])
-        self.assertTrue(said.endswith("\n1 passed, 1 failed\n"), said)
+        output = self.says(1, [("a", f"echo 'SURVIVED  a-mutation'; {PASS}")])
+        self.assertTrue(output.endswith("\n1 passed, 1 failed\n"), output)
 
     def test_silence_is_a_failure(self):
         self.assertTrue(self.says(1, [("a", "true")]).endswith("\n0 passed, 1 failed\n"))

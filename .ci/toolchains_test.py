@@ -59,11 +59,11 @@ class Toolchains(unittest.TestCase):
     def says(self, folder, *command):
         done = subprocess.run(command, cwd=folder, env=self.env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                               text=True, check=False)
-        said = "\n".join(line for line in done.stdout.splitlines() if not line.startswith(("  CC ", "make")))
-        self.assertEqual(0, done.returncode, f"{' '.join(command)}\n{said[-4000:]}")
-        warnings = [line for line in said.splitlines() if "warning:" in line and SERIAL_LINK not in line]
+        output = "\n".join(line for line in done.stdout.splitlines() if not line.startswith(("  CC ", "make")))
+        self.assertEqual(0, done.returncode, f"{' '.join(command)}\n{output[-4000:]}")
+        warnings = [line for line in output.splitlines() if "warning:" in line and SERIAL_LINK not in line]
         self.assertEqual([], warnings, " ".join(command))
-        return said
+        return output
 
     def check(self, toolchain, compiler, header=LIKE_UBUNTU, flags=""):
         """A teacher makes each course's handout, and a student solves it, both with this toolchain."""
