@@ -20,15 +20,15 @@
 enum {
 	BENCHMARK_STACK = 256 * 1024,
 	BENCHMARK_BAR = 40,                    /* columns */
-	BENCHMARK_POLL_NS = 100 * 1000 * 1000, /* between two looks at how it goes */
-	BENCHMARK_GRACE_POLLS = 5,             /* after an interruption, until calls are cut off */
+	BENCHMARK_POLL_NS = 100 * 1000 * 1000, /* between two updates of the progress bar */
+	BENCHMARK_GRACE_POLLS = 5,             /* after a signal, until calls are canceled */
 };
 
 struct benchmark {
 	struct ctl *ctl;
 	const struct benchmark_config *config;
 	int64_t start;
-	pthread_mutex_t lock; /* of what follows */
+	pthread_mutex_t lock; /* protects the fields below */
 	int64_t next;         /* when the next put may be sent */
 	int64_t sent;
 	int64_t done;
@@ -46,7 +46,7 @@ struct benchmark_client {
 	pthread_t thread;
 };
 
-/* --- how long requests took ------------------------------------------------------- */
+/* --- latency statistics ----------------------------------------------------------- */
 
 static void benchmark_stats_failed(struct benchmark_stats *s, const char *text)
 {
@@ -80,13 +80,13 @@ double benchmark_stats_deviation(const struct benchmark_stats *s)
 	double n = (double)s->succeeded, mean = n > 0 ? s->sum / n : 0;
 	double variance = n > 0 ? s->squares / n - mean * mean : 0;
 
-	return variance > 0 ? sqrt(variance) : 0; /* not the root of a rounding error */
+	return variance > 0 ? sqrt(variance) : 0; /* rounding can make the variance negative */
 }
 
 /* --- the clients ------------------------------------------------------------------ */
 
-/* benchmark_ticket waits for the time of the next put. Time that nobody used is lost.
- * Returns: false if there is none. */
+/* benchmark_ticket is the rate limiter: it waits until the next put is due. Unused slots don't add
+ * up to a burst. Returns: false if the run is over. */
 static bool benchmark_ticket(struct benchmark *l)
 {
 	const struct benchmark_config *c = l->config;
@@ -166,9 +166,9 @@ static void *benchmark_client(void *arg)
 	return NULL;
 }
 
-/* --- showing --------------------------------------------------------------------- */
+/* --- progress -------------------------------------------------------------------- */
 
-/* benchmark_bar draws, on the line where it stands, a bar of what is done after that time. */
+/* benchmark_bar redraws the progress bar in place. time is the time since the start. */
 static void benchmark_bar(struct benchmark *l, int64_t time)
 {
 	const struct benchmark_config *c = l->config;
@@ -186,8 +186,8 @@ static void benchmark_bar(struct benchmark *l, int64_t time)
 	fflush(l->ctl->out);
 }
 
-/* benchmark_interrupt lets puts that are under way end, so that none comes after their keys are
- * deleted; looks counts how often they have been looked at. */
+/* benchmark_interrupt stops new puts. Puts in flight get a grace period, so that none arrives after
+ * the keys are deleted. polls counts the calls since the signal. */
 static void benchmark_interrupt(
 	struct benchmark *l, struct benchmark_client *clients, size_t n, int polls)
 {
@@ -225,7 +225,7 @@ static void benchmark_wait(struct benchmark *l, struct benchmark_client *clients
 		putc('\n', l->ctl->out);
 }
 
-/* --- all --------------------------------------------------------------------------- */
+/* --- the run ----------------------------------------------------------------------- */
 
 /* benchmark_start starts one client. Returns: NULL, or the error. */
 static const char *benchmark_start(
@@ -265,7 +265,7 @@ int benchmark_run(
 	pthread_mutex_init(&l.lock, NULL);
 	pthread_cond_init(&l.ended, NULL);
 	rpc.own_connection = true;
-	pthread_mutex_lock(&l.lock); /* nobody begins before all can */
+	pthread_mutex_lock(&l.lock); /* a start barrier: the clients block on this lock */
 	for (; n < config->clients && !error; n++) {
 		pool_init(&clients[n].pool);
 		error = benchmark_start(&l, &clients[n], &rpc);
@@ -276,7 +276,7 @@ int benchmark_run(
 	benchmark_wait(&l, clients, n);
 	result->stats = l.stats;
 	result->rate = (double)l.stats.succeeded / ((double)(now_ns() - l.start) / SECOND);
-	if (error) /* whose text is a client's */
+	if (error) /* error lives in a client's pool, so print it before that is freed */
 		code = ctl_fail(ctl, CTL_BAD_CONNECTION, "%s", error);
 	for (size_t i = 0; i < n; i++) {
 		if (clients[i].thread)

@@ -13,8 +13,8 @@ struct benchmark_error {
 };
 
 struct benchmark_stats {
-	struct pool *pool; /* of the errors */
-	double sum;        /* of the latencies of those that succeeded, in seconds */
+	struct pool *pool; /* holds the errors */
+	double sum;        /* of the latencies of successful requests, in seconds */
 	double squares;
 	double slowest;
 	size_t succeeded;
@@ -26,13 +26,13 @@ struct benchmark_config {
 	size_t key_size;    /* bytes after the prefix */
 	size_t value_size;
 	size_t clients;
-	int64_t rate;    /* puts a second; 0: as fast as they go */
+	int64_t rate;    /* puts per second; 0: no limit */
 	int64_t seconds; /* how long; 0: until count */
 	int64_t count;   /* how many; 0: until the time is over */
 };
 
 struct benchmark_result {
-	double rate; /* puts that succeeded, a second */
+	double rate; /* successful puts per second */
 	struct benchmark_stats stats;
 };
 

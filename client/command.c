@@ -9,7 +9,7 @@ int ctl_fail(struct ctl *ctl, int code, const char *fmt, ...)
 {
 	va_list ap;
 
-	fflush(ctl->out); /* first what came first, where both go the same way */
+	fflush(ctl->out); /* keeps the order if stdout and stderr are the same file */
 	va_start(ap, fmt);
 	fprintf(ctl->err, "Error: %s\n", pool_vprintf(ctl->pool, fmt, ap));
 	va_end(ap);
@@ -43,8 +43,8 @@ static const struct flag_def *command_flag(
 	return NULL;
 }
 
-/* command_lookup finds a flag among those that are known when the search for
- * the command stands at c; --help is not yet, then. */
+/* command_lookup finds a flag of c, or a persistent flag of the root. As in cobra, --help is not
+ * defined yet while the command is being looked up. */
 static const struct flag_def *command_lookup(
 	const struct command *root, const struct command *c, const char *name, char shorthand)
 {
@@ -55,9 +55,8 @@ static const struct flag_def *command_lookup(
 	return d ? d : command_flag(root->persistent, name, shorthand);
 }
 
-/* command_takes_next tells whether word is a flag whose value is the next word.
- * A flag that is not known where the search stands counts as one: the rule is
- * cobra's, and makes "etcdctl --prefix get k" fail as it does there. */
+/* command_takes_next tells whether word is a flag whose value is the next word. As in cobra, a flag
+ * that c does not know is assumed to take a value. So "etcdctl --prefix get k" fails. */
 static bool command_takes_next(
 	const struct command *root, const struct command *c, const char *word)
 {
@@ -74,8 +73,8 @@ static bool command_takes_next(
 	return !d || d->kind != FLAG_BOOL;
 }
 
-/* command_next_name returns the place of the first word that is neither a flag
- * nor a flag's value; n_rest if there is none. */
+/* command_next_name returns the index of the first word that is neither a flag nor a flag's value;
+ * n_rest if there is none. */
 static size_t command_next_name(const struct command_found *f)
 {
 	for (size_t i = 0; i < f->n_rest; i++) {
@@ -122,8 +121,7 @@ static size_t command_min3(size_t a, size_t b, size_t c)
 	return m < c ? m : c;
 }
 
-/* command_distance counts the edits (Levenshtein) between two names, whatever
- * their case. */
+/* command_distance returns the Levenshtein distance of two names, ignoring case. */
 static size_t command_distance(struct pool *p, const char *a, const char *b)
 {
 	size_t n = strlen(b), *row = pool_alloc(p, (n + 1) * sizeof(*row));

@@ -36,14 +36,14 @@ struct command {
 	const char *summary;
 	const char *description; /* further lines of help, may be NULL */
 	const struct flag_def *flags;
-	const struct flag_def *persistent;     /* flags that hold for all commands below it, too */
+	const struct flag_def *persistent;     /* flags that its subcommands inherit */
 	const struct command *const *children; /* NULL, or ended by NULL */
 	/* NULL: the command only groups its children. Returns an exit code. */
 	int (*run)(struct ctl *ctl);
 	const struct rpc_method *method; /* for session_run() */
 	const char *misuse;              /* error for a wrong number of arguments */
 	bool bare_usage;                 /* the usage line does not end in [flags] */
-	bool no_timeout;                 /* has no time limit: ignores --command-timeout */
+	bool no_timeout;                 /* ignores --command-timeout */
 	/* Roots only: prints the help text of ctl->command. with_help: list --help among the flags.
 	 * cobra lists it for the command that runs, but not for one that it shows as a fallback. */
 	void (*help)(struct ctl *ctl, bool with_help);

@@ -138,7 +138,7 @@ TEST(ctl_run_takes_the_environment)
 	fake_close(&f);
 }
 
-/* What is no URL is refused before any server is asked. */
+/* An invalid URL is rejected before any server is called. */
 TEST(ctl_run_checks_peer_urls)
 {
 	struct fake f;
@@ -153,7 +153,7 @@ TEST(ctl_run_checks_peer_urls)
 	fake_close(&f);
 }
 
-/* Where both streams go to one file, an error stands behind what was printed before. */
+/* If both streams go to one file, an error follows the earlier output. */
 TEST(ctl_fail_keeps_the_order_of_the_streams)
 {
 	char got[64] = "";

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-/* The commands whose arguments are not names of files are not told apart here:
- * as in etcdctl, the shell may offer those behind every command. */
+/* As in etcdctl, the shell may offer file names after every command, even if its arguments are not
+ * files. */
 
 struct complete {
 	struct ctl *ctl;
@@ -31,7 +31,7 @@ static void complete_flags(const struct complete *c, const struct flag_def *flag
 	}
 }
 
-/* complete_all_flags offers those of the path from the root, then the command's. */
+/* complete_all_flags offers the inherited flags, then the command's own. */
 static void complete_all_flags(const struct complete *c, const struct command_found *found)
 {
 	const struct flag_def help[] = {help_flag(c->ctl->pool, found->command), {0}};
@@ -42,7 +42,7 @@ static void complete_all_flags(const struct complete *c, const struct command_fo
 	complete_flags(c, found->command->flags);
 }
 
-/* complete_children offers the commands below, by name. */
+/* complete_children offers the subcommands, sorted by name. */
 static void complete_children(const struct complete *c, const struct command *parent)
 {
 	const struct command *last = NULL;

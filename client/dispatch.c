@@ -10,7 +10,7 @@
 #include "client/command.h"
 #include "client/complete.h"
 
-/* dispatch_unknown: etcdctl prints the error twice, once by cobra, once by itself. */
+/* dispatch_unknown prints the error twice, as etcdctl does: cobra prints it, and then main. */
 static int dispatch_unknown(struct ctl *ctl, const char *name)
 {
 	const char *error = pool_printf(ctl->pool, "unknown command \"%s\" for \"%s\"%s", name,
@@ -34,8 +34,7 @@ int ctl_bad_usage(struct ctl *ctl, const char *error)
 	return ctl_fail(ctl, CTL_ERROR, "%s", error);
 }
 
-/* dispatch_complete answers what a shell asks for completion. Returns: whether it has
- * been asked. */
+/* dispatch_complete handles a shell's completion request. Returns: false if words is not one. */
 static bool dispatch_complete(struct ctl *ctl, const char *const *words, size_t n, int *code)
 {
 	if (n == 0)
@@ -93,7 +92,7 @@ int ctl_main(const struct command *root, int argc, char **argv)
 	pool_init(&pool);
 	code = ctl_run(&ctl, (const char *const *)argv + 1, argc ? (size_t)argc - 1 : 0);
 	pool_free(&pool);
-	if (fflush(stdout) == 0 && !ferror(stdout)) /* all that was printed has got out */
+	if (fflush(stdout) == 0 && !ferror(stdout)) /* no write has failed */
 		return code;
 	fprintf(stderr, "Error: cannot write to standard output: %s\n", strerror(errno));
 	return code ? code : CTL_IO;

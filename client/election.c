@@ -16,25 +16,25 @@ struct election {
 	struct ctl *ctl;
 	struct rpc *rpc;
 	struct keepalive *keepalive;
-	int64_t lease; /* 0: none, or given back */
+	int64_t lease; /* 0: none, or revoked */
 	int64_t ttl;   /* seconds */
 	const char *key;
-	int64_t created; /* the revision that made the key */
+	int64_t created; /* the key's create revision */
 	int64_t revision;
 	sigset_t signals;
-	pthread_t thread;     /* that waits for them */
-	pthread_mutex_t lock; /* of what follows */
+	pthread_t thread;     /* calls sigwaitinfo() */
+	pthread_mutex_t lock; /* protects the fields below */
 	pthread_cond_t changed;
-	bool established; /* from now on a signal is not the end */
+	bool established; /* false: a signal ends the program at once */
 	bool signalled;
 	bool lost;
-	const char *warning; /* what to say then; NULL: nothing */
+	const char *warning; /* printed when the lease is lost; NULL: nothing */
 	bool closing;
 };
 
 /* --- signals ---------------------------------------------------------------------- */
 
-/* election_die ends the program as if the signal had never been taken over. */
+/* election_die raises the signal with its default action. */
 static void election_die(int sig)
 {
 	sigset_t one;
@@ -46,9 +46,9 @@ static void election_die(int sig)
 	pthread_sigmask(SIG_UNBLOCK, &one, NULL);
 }
 
-/* election_signals waits for signals. The first one makes the election end and give back
- * what it has; a second one ends the program at once, unless it is for the one that runs
- * while the lock is held. */
+/* election_signals is the signal thread. The first signal interrupts the calls, so that the lease
+ * is revoked. A second one ends the program at once, unless it is forwarded to the command that
+ * runs under the lock. */
 static void *election_signals(void *arg)
 {
 	struct election *e = arg;
@@ -123,7 +123,7 @@ bool election_signalled(struct election *e)
 
 /* --- opening and closing ---------------------------------------------------------- */
 
-/* election_lease gets a lease and has it kept alive. */
+/* election_lease grants a lease and starts its keepalive thread. */
 static const char *election_lease(struct election *e, int64_t ttl)
 {
 	Etcdserverpb__LeaseGrantRequest request = ETCDSERVERPB__LEASE_GRANT_REQUEST__INIT;
@@ -178,7 +178,7 @@ void election_close(struct election *e)
 		return;
 	election_leave(e);
 	pthread_mutex_lock(&e->lock);
-	e->established = false; /* a signal ends what hangs below */
+	e->established = false; /* a signal must end a shutdown that hangs */
 	pthread_mutex_unlock(&e->lock);
 	keepalive_stop(e->keepalive);
 	session_close(e->rpc);
@@ -208,7 +208,7 @@ int64_t election_revision(const struct election *e)
 
 /* --- the key ---------------------------------------------------------------------- */
 
-/* election_compare: the key was made at that revision; 0: there is none. */
+/* election_compare tests that the key has this create revision; 0: that it does not exist. */
 static void election_compare(const struct election *e, int64_t revision, Etcdserverpb__Compare *c)
 {
 	etcdserverpb__compare__init(c);
@@ -219,7 +219,7 @@ static void election_compare(const struct election *e, int64_t revision, Etcdser
 	c->create_revision = revision;
 }
 
-/* election_found returns the revision that made the key that a transaction has found; 0: none. */
+/* election_found returns the create revision of the key that a transaction has read; 0: none. */
 static int64_t election_found(const Etcdserverpb__TxnResponse *r)
 {
 	const Etcdserverpb__ResponseOp *op = r->n_responses ? r->responses[0] : NULL;
@@ -230,8 +230,8 @@ static int64_t election_found(const Etcdserverpb__TxnResponse *r)
 	return found ? op->response_range->kvs[0]->create_revision : 0;
 }
 
-/* election_write writes the key. If it is there already, this is not the first attempt, and the
- * answer to an earlier one was lost: the key's name is that of our lease. */
+/* election_write creates the key. The name contains our lease id, so an existing key is from our
+ * own earlier attempt, whose response was lost. That makes retries idempotent. */
 static const char *election_write(struct election *e, const char *value)
 {
 	Etcdserverpb__PutRequest put = ETCDSERVERPB__PUT_REQUEST__INIT;
@@ -266,9 +266,8 @@ static const char *election_write(struct election *e, const char *value)
 	return e->created ? NULL : "malformed reply to a transaction";
 }
 
-/* election_revoke_timeout_ns is how long to try to give the lease back, in nanoseconds. It goes by
- * itself when its time is over; and who has sent a signal waits no longer than for a
- * connection. */
+/* election_revoke_timeout_ns returns how long to try to revoke the lease. After its TTL, the lease
+ * expires anyway. After a signal, the user waits at most for the dial timeout. */
 static int64_t election_revoke_timeout_ns(struct election *e)
 {
 	int64_t ttl = e->ttl * INT64_C(1000000000), dial = rpc_dial_timeout(e->rpc), timeout_ns;
@@ -290,7 +289,7 @@ const char *election_leave(struct election *e)
 	e->lease = 0;
 	if (timeout_ns == 0)
 		return NULL;
-	rpc_resume(e->rpc); /* the signal is why we leave */
+	rpc_resume(e->rpc); /* a signal may have interrupted the connection */
 	error = rpc_call(e->rpc, &rpc_lease_revoke, &request.base, timeout_ns, &reply);
 	return error && strcmp(error, "etcdserver: requested lease not found") == 0 ? NULL : error;
 }
@@ -309,7 +308,7 @@ const char *election_get(struct election *e, const Etcdserverpb__RangeResponse *
 
 /* --- waiting ---------------------------------------------------------------------- */
 
-/* election_ahead finds the last of those in line before us; *r has no key if
+/* election_ahead finds our predecessor: the newest key that is older than ours. *r has no key if
  * there is none. */
 static const char *election_ahead(
 	struct election *e, ProtobufCBinaryData prefix, const Etcdserverpb__RangeResponse **r)
@@ -329,8 +328,8 @@ static const char *election_ahead(
 	return error;
 }
 
-/* election_check finds out whether our key is still there, and not another in its place.
- * Returns: NULL and the store's revision; or expired, or the error. */
+/* election_check checks that our key still exists with the same create revision. Returns: NULL and
+ * the store's revision; or expired, or the error. */
 static const char *election_check(struct election *e, const char *expired, int64_t *revision)
 {
 	const Etcdserverpb__RangeResponse *r;
@@ -342,8 +341,8 @@ static const char *election_check(struct election *e, const char *expired, int64
 	return r->n_kvs && r->kvs[0]->create_revision == e->created ? NULL : expired;
 }
 
-/* election_is_over tells whether there is a reason to look again: a key is deleted, or its
- * history is compacted away. */
+/* election_is_over tells whether the queue must be read again: a key was deleted, or the watched
+ * revision was compacted. */
 static bool election_is_over(const Etcdserverpb__WatchResponse *r)
 {
 	for (size_t i = 0; r && i < r->n_events; i++)
@@ -352,8 +351,8 @@ static bool election_is_over(const Etcdserverpb__WatchResponse *r)
 	return r && r->compact_revision;
 }
 
-/* election_wait_delete waits until the key that is ahead of ours is deleted, or ours is, from
- * a revision on. */
+/* election_wait_delete watches from revision on, until our predecessor's key or our own is
+ * deleted. */
 static const char *election_wait_delete(
 	struct election *e, ProtobufCBinaryData ahead, int64_t revision)
 {
@@ -378,7 +377,8 @@ static const char *election_wait_delete(
 	return over ? NULL : error;
 }
 
-/* election_wait_first: that nobody is ahead counts only if our key is there after that. */
+/* election_wait_first waits until we have no predecessor. It then reads our own key, because the
+ * lease may have expired meanwhile. */
 static const char *election_wait_first(
 	struct election *e, ProtobufCBinaryData prefix, const char *expired)
 {

@@ -17,8 +17,8 @@ enum endpoint_security endpoint_security(const char *endpoint)
 	return endpoint_scheme(endpoint, "http://") ? ENDPOINT_PLAIN : ENDPOINT_ANY;
 }
 
-/* endpoint_port returns the colon before the port; NULL if there is no port.
- * An IPv6 address stands in brackets. */
+/* endpoint_port returns the colon before the port; NULL if there is no port. An IPv6 address is in
+ * brackets. */
 static const char *endpoint_port(const char *address)
 {
 	const char *colon = strrchr(address, ':'), *bracket = strchr(address, ']');

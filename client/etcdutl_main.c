@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * etcdutl: what is done to snapshots and data directories while no server runs. The commands are
- * etcdctl's (command/), without those that talk.
+ * etcdutl: works on snapshots and data directories while no server runs. Its commands are the
+ * offline commands in command/.
  */
 #include "client/command.h"
 #include "client/command/commands.h"

@@ -117,7 +117,7 @@ static struct flag *flagset_find_shorthand(const struct flagset *fs, char shorth
 	return NULL;
 }
 
-/* flag_must finds a flag that is there unless the program is wrong. */
+/* flag_must finds a flag that the command defines. A missing flag is a bug. */
 static const struct flag *flag_must(const struct flagset *fs, const char *name)
 {
 	const struct flag *f = flagset_find(fs, name);
@@ -164,7 +164,7 @@ static const char *flag_assign(struct flagset *fs, struct flag *f, const char *v
 		go_quoted(fs->pool, value), name, bad);
 }
 
-/* The error of --help where there is no help, as in a line of `watch -i`. */
+/* The error for --help if the flag set does not define it, as in a line of `watch -i`. */
 static const char flag_help_asked[] = "pflag: help requested";
 
 /* flagset_long reads "--" word, and the next word if that is its value. */

@@ -16,7 +16,7 @@ static const struct flag_def defs[] = {
 	{0},
 };
 
-/* parse splits line at its spaces, parses it, and returns all that came of it. */
+/* parse splits line at its spaces, parses it, and returns the result as text. */
 static const char *parse(struct pool *p, const char *line)
 {
 	const char *words[16], *bad;

@@ -19,8 +19,8 @@ static const struct go_unit {
 	{"h", 3600000000000},
 };
 
-/* go_duration_part reads one number with its unit and adds it to *sum.
- * Returns: NULL; "" for a malformed number; else the complaint. */
+/* go_duration_part reads one number with its unit and adds it to *sum. Returns: NULL; "" for a
+ * malformed number; or another error. */
 static const char *go_duration_part(struct pool *p, const char **s, uint64_t *sum)
 {
 	const char *unit;

@@ -32,7 +32,7 @@ size_t go_rune(const char *s, size_t len, int32_t *rune)
 
 size_t go_rune_width(int32_t r)
 {
-	static locale_t utf8; /* knows Unicode's characters, whatever the user's locale is */
+	static locale_t utf8; /* for wcwidth(), whatever the user's locale is */
 	locale_t before;
 	int width;
 
@@ -110,7 +110,7 @@ static bool go_unescape(struct strbuf *t, const char **s)
 	return true;
 }
 
-/* go_plain copies one character, mending what is not UTF-8. */
+/* go_plain copies one character. Invalid UTF-8 becomes U+FFFD. */
 static void go_plain(struct strbuf *t, const char **s)
 {
 	int32_t r;
@@ -148,8 +148,8 @@ const char *go_scan_quoted(struct pool *p, const char **start, ProtobufCBinaryDa
 
 /* --- numbers ----------------------------------------------------------------- */
 
-/* go_underscores tells whether every '_' stands between two digits, or between
- * the prefix that names the base and a digit. */
+/* go_underscores tells whether every '_' is between two digits, or between the base prefix and a
+ * digit. */
 static bool go_underscores(const char *s, bool prefixed)
 {
 	char last = prefixed ? '0' : '^';

@@ -17,13 +17,13 @@ TEST(go_rune_takes_only_valid_utf8)
 		{"\xe4\xb8\xad", 3, 0x4e2d},
 		{"\xf0\x9f\x98\x80", 4, 0x1f600},
 		{"\xf4\x8f\xbf\xbf", 4, 0x10ffff},
-		{"\xf4\x90\x80\x80", 1, -1}, /* beyond the last */
+		{"\xf4\x90\x80\x80", 1, -1}, /* above U+10FFFF */
 		{"\xed\xa0\x80", 1, -1},     /* a surrogate */
-		{"\xc0\x80", 1, -1},         /* longer than need be */
+		{"\xc0\x80", 1, -1},         /* overlong */
 		{"\xe0\x9f\xbf", 1, -1},
 		{"\x80", 1, -1},
 		{"\xff", 1, -1},
-		{"\xc3", 1, -1}, /* cut short */
+		{"\xc3", 1, -1}, /* truncated */
 		{"\xe4\xb8", 1, -1},
 		{"\xc3(", 1, -1},
 	};
@@ -64,8 +64,7 @@ TEST(go_quote_escapes_as_percent_q)
 	pool_free(&p);
 }
 
-/* scan reads one quoted string and returns it with the rest, "text|rest", or
- * the complaint. */
+/* scan reads one quoted string. Returns: "text|rest", or the error. */
 static const char *scan(struct pool *p, const char *s)
 {
 	ProtobufCBinaryData b;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Help texts, in two forms: in sections (help_sections), as etcdctl has them, and as cobra makes
- * them (help_usage), for etcdutl.
+ * Help texts in two layouts: etcdctl's sections (help_sections), and cobra's default (help_usage)
+ * for etcdutl.
  */
 #include <assert.h>
 #include <stdlib.h>
@@ -40,7 +40,7 @@ static int help_compare(const void *a, const void *b)
 	return strcmp(x->name, y->name);
 }
 
-/* help_sort returns the length of the longest text on the left, or least. */
+/* help_sort sorts the rows. Returns: the width of the left column, which is at least `least`. */
 static size_t help_sort(struct help_list *l, size_t least)
 {
 	qsort(l->rows, l->n, sizeof(*l->rows), help_compare);
@@ -50,8 +50,8 @@ static size_t help_sort(struct help_list *l, size_t least)
 	return least;
 }
 
-/* help_tabs prints the list with the right column one tab stop behind the longest text on the
- * left, as Go's text/tabwriter sets it. */
+/* help_tabs aligns the right column at the first tab stop after the longest left text, as Go's
+ * text/tabwriter does. */
 static void help_tabs(struct help_list *l, const char *indent)
 {
 	size_t width = help_sort(l, 0) / HELP_TAB + 1;
@@ -65,8 +65,7 @@ static void help_tabs(struct help_list *l, const char *indent)
 	putc('\n', l->ctl->out);
 }
 
-/* help_spaces prints the list with the right column gap spaces behind the longest text on the
- * left, which takes at least so many columns. */
+/* help_spaces pads the left column with spaces, to at least `least` columns plus gap. */
 static void help_spaces(struct help_list *l, size_t least, size_t gap)
 {
 	int width = (int)(help_sort(l, least) + gap);
@@ -75,7 +74,7 @@ static void help_spaces(struct help_list *l, size_t least, size_t gap)
 		fprintf(l->ctl->out, "%-*s%s\n", width, r->left, r->right);
 }
 
-/* --- what both have --------------------------------------------------------------- */
+/* --- shared by both layouts ------------------------------------------------------- */
 
 struct flag_def help_flag(struct pool *p, const struct command *c)
 {
@@ -83,7 +82,7 @@ struct flag_def help_flag(struct pool *p, const struct command *c)
 		"help", 'h', FLAG_BOOL, "false", pool_printf(p, "help for %s", c->name)};
 }
 
-/* help_path prints the command's names from that of the first-th on. */
+/* help_path prints the names in ctl->path, from index first on. */
 static void help_path(struct ctl *ctl, size_t first)
 {
 	for (size_t i = first; ctl->path[i]; i++)
@@ -98,7 +97,7 @@ static void help_arguments(struct ctl *ctl)
 		c->bare_usage ? "" : " [flags]");
 }
 
-/* help_add_flag adds a flag, with what tells its kind behind its name. */
+/* help_add_flag adds a flag. kind is the text after its name: a type or a default. */
 static void help_add_flag(
 	struct help_list *l, const struct flag_def *d, const char *kind, const char *usage)
 {

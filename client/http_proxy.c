@@ -46,7 +46,7 @@ static bool http_proxy_is_here(const char *host)
 	return ip.len ? ip.bytes[0] == 127 : strcasecmp(host, "localhost") == 0;
 }
 
-/* http_proxy_same_net: the first bits of two addresses are the same. */
+/* http_proxy_same_net tells whether two addresses have the same prefix of this many bits. */
 static bool http_proxy_same_net(struct http_proxy_ip a, struct http_proxy_ip b, unsigned long bits)
 {
 	if (!a.len || a.len != b.len || bits > 8 * a.len)
@@ -105,7 +105,7 @@ static bool http_proxy_is_left_out(struct pool *p, const char *host, const char 
 
 /* --- the proxy ------------------------------------------------------------------------ */
 
-/* http_proxy_plain decodes %41. */
+/* http_proxy_plain undoes percent-encoding. */
 static const char *http_proxy_plain(struct pool *p, const char *text, size_t len)
 {
 	char *plain = pool_strndup(p, text, len), *to = plain, hex[3] = "", *end;

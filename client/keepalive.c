@@ -56,7 +56,7 @@ const char *keepalive_once(struct rpc *r, int64_t id, int64_t timeout, ProtobufC
 	}
 }
 
-/* --- for as long as it lives ----------------------------------------------------- */
+/* --- until the lease is gone ----------------------------------------------------- */
 
 struct keepalive_run {
 	struct rpc *rpc;
@@ -67,7 +67,7 @@ struct keepalive_run {
 	bool gone;
 };
 
-/* keepalive_take notes what an answer says. */
+/* keepalive_take handles one response. */
 static void keepalive_take(struct keepalive_run *k, const ProtobufCMessage *m)
 {
 	const Etcdserverpb__LeaseKeepAliveResponse *r = (const void *)m;
@@ -131,7 +131,7 @@ void keepalive_run(struct rpc *r, int64_t id,
 	}
 }
 
-/* --- by a thread ------------------------------------------------------------------ */
+/* --- in a background thread ------------------------------------------------------- */
 
 struct keepalive {
 	struct pool pool;

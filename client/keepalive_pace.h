@@ -7,12 +7,12 @@
 #include <stdint.h>
 
 #define KEEPALIVE_SECOND INT64_C(1000000000)
-#define KEEPALIVE_PAUSE_NS (KEEPALIVE_SECOND / 2) /* before asking again */
+#define KEEPALIVE_PAUSE_NS (KEEPALIVE_SECOND / 2) /* between retries */
 
 /* All times are nanoseconds of one clock. */
 struct keepalive_pace {
 	int64_t start;    /* of the stream */
-	int64_t next;     /* when to ask */
+	int64_t next;     /* when to renew */
 	int64_t deadline; /* when the lease may have expired */
 };
 
@@ -26,7 +26,7 @@ void keepalive_pace_asked(struct keepalive_pace *k, int64_t now);
  * next request is due after a third of them. */
 void keepalive_pace_answered(struct keepalive_pace *k, int64_t now, int64_t ttl);
 
-/* keepalive_pace_until returns the time before which nothing is to be done. */
+/* keepalive_pace_until returns the time of the next renewal, or the deadline if that is earlier. */
 int64_t keepalive_pace_until(const struct keepalive_pace *k);
 
 #endif

@@ -8,7 +8,7 @@
 
 /* --- ranges -------------------------------------------------------------------- */
 
-/* The end of a range that has none: all keys from the first on. */
+/* As a range end, a single NUL means that the range has no end. */
 static const ProtobufCBinaryData kv_request_no_end = {1, (uint8_t *)""};
 
 ProtobufCBinaryData kv_request_prefix_end(struct pool *p, ProtobufCBinaryData key)
@@ -69,7 +69,7 @@ struct kv_request_word {
 	int value;
 };
 
-/* kv_request_word finds a word whatever its case; the empty word stands for none. */
+/* kv_request_word looks a word up, ignoring case. An empty word is valid, and leaves *value. */
 static bool kv_request_word(
 	const struct kv_request_word *words, size_t n, const char *name, int *value)
 {
@@ -102,8 +102,8 @@ static int kv_request_sort(struct ctl *ctl, const struct flagset *fs, Etcdserver
 		return ctl_fail(ctl, CTL_BAD_FEATURE, "bad sort order %s", order);
 	if (!kv_request_word(targets, ARRAY_SIZE(targets), target, &sort_target))
 		return ctl_fail(ctl, CTL_BAD_FEATURE, "bad sort target %s", target);
-	/* Keys come in ascending order anyway. Asked to sort, the server would
-	 * read all of the range before it applies the limit. */
+	/* Keys are in ascending order anyway. With a sort order, the server would read the whole
+	 * range before it applies the limit. */
 	if (sort_order == ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__ASCEND &&
 		sort_target == ETCDSERVERPB__RANGE_REQUEST__SORT_TARGET__KEY)
 		sort_order = ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__NONE;

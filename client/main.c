@@ -2,9 +2,8 @@
 /*
  * etcdctl: a command line client of etcd's v3 API.
  *
- * Where to look: command.h for what a command is, root.c for which there are,
- * command/ for each of them; session.h for what they share, rpc.h for how they
- * talk to a server, printer.h for how answers are shown.
+ * command.h defines a command, root.c lists them all, and command/ has their code. session.h has
+ * their shared setup, rpc.h the calls to a server, and print/printer.h the output formats.
  */
 #include <openssl/crypto.h>
 #include <stdlib.h>
@@ -20,8 +19,8 @@ int main(int argc, char **argv)
 		fprintf(stderr, "unsupported API version %s\n", api);
 		return CTL_ERROR;
 	}
-	/* Threads of libgrpc outlive grpc_shutdown, and may be shaking hands when we end:
-	 * OpenSSL must not clean up under them. */
+	/* Threads of libgrpc outlive grpc_shutdown, and may be in a TLS handshake at exit. So
+	 * OpenSSL must not free its state in an atexit handler. */
 	OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
 	return ctl_main(&command_root, argc, argv);
 }

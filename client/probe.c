@@ -86,7 +86,7 @@ static int probe_connect_host(struct pool *p, const char *address)
 	return fd;
 }
 
-/* probe_tunnel asks a proxy for a tunnel to the server. Returns: NULL, or the proxy's refusal. */
+/* probe_tunnel sends HTTP CONNECT to a proxy. Returns: NULL, or the proxy's refusal. */
 static const char *probe_tunnel(
 	int fd, struct pool *p, const struct http_proxy *proxy, const char *server)
 {
@@ -97,7 +97,7 @@ static const char *probe_tunnel(
 
 	send(fd, request, strlen(request), MSG_NOSIGNAL);
 	while (n < sizeof(answer) - 1 && !strstr(answer, "\r\n\r\n")) {
-		ssize_t got = recv(fd, answer + n, 1, 0); /* what follows is the server's */
+		ssize_t got = recv(fd, answer + n, 1, 0); /* don't read past the header */
 
 		if (got <= 0)
 			break;
@@ -149,7 +149,7 @@ static void probe_send(struct probe *b)
 		send(b->fd, bytes, (size_t)n, MSG_NOSIGNAL);
 }
 
-/* probe_more waits for more from the server. Returns: false if nothing comes. */
+/* probe_more feeds received bytes to TLS. Returns: false after EOF, an error or a timeout. */
 static bool probe_more(struct probe *b)
 {
 	char bytes[PROBE_BYTES];
@@ -161,7 +161,7 @@ static bool probe_more(struct probe *b)
 	return n > 0;
 }
 
-/* probe_step makes the handshake, or then reads a byte. Returns: false if that fails. */
+/* probe_step repeats a TLS operation while it needs more input. Returns: false if it fails. */
 static bool probe_step(struct probe *b, int (*step)(SSL *ssl))
 {
 	int done;
@@ -209,7 +209,7 @@ bool probe_tls(struct probe *b, SSL_CTX *ctx, const char *host)
 
 bool probe_plain(struct probe *b)
 {
-	/* how HTTP/2 begins: with the preface, and settings */
+	/* the HTTP/2 connection preface, and an empty SETTINGS frame */
 	static const char hello[] = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
 	char answer[9];
 

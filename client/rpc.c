@@ -15,8 +15,8 @@
 
 enum {
 	RPC_MAX_ATTEMPTS = 100,
-	RPC_SLACK_MS = 10, /* the library's clock is this coarse */
-	/* messages in each other: a transaction's answer has 4, response, op, range, pair */
+	RPC_SLACK_MS = 10, /* the resolution of gRPC's clock */
+	/* the limit for nested messages; a txn reply has 4 levels: response, op, range, pair */
 	RPC_REPLY_DEPTH = 16,
 };
 
@@ -25,7 +25,7 @@ struct rpc_result {
 	grpc_status_code code;
 	const char *description;
 	ProtobufCMessage *reply;
-	bool elsewhere; /* another endpoint may do it */
+	bool elsewhere; /* a learner refused: try another endpoint */
 };
 
 /* --- one attempt ------------------------------------------------------------------ */
@@ -145,7 +145,7 @@ static struct rpc_result rpc_send(struct rpc *r, struct rpc_endpoint *e, const s
 	grpc_byte_buffer *request, gpr_timespec deadline)
 {
 	struct rpc_answer a = {.code = GRPC_STATUS_UNKNOWN, .details = grpc_empty_slice()};
-	grpc_byte_buffer *sent = grpc_byte_buffer_copy(request); /* sending takes its bytes */
+	grpc_byte_buffer *sent = grpc_byte_buffer_copy(request); /* gRPC consumes it */
 	grpc_call *call = grpc_channel_create_call(e->channel, NULL, GRPC_PROPAGATE_DEFAULTS,
 		r->queue, grpc_slice_from_static_string(m->name), NULL, deadline, NULL);
 	struct rpc_running running;
@@ -157,7 +157,7 @@ static struct rpc_result rpc_send(struct rpc *r, struct rpc_endpoint *e, const s
 	rpc_metadata_fill(r, false, &a.metadata);
 	rpc_start(call, sent, &a);
 	rpc_register_call(r, &running, call);
-	while (tag != call) /* the library ends the call when its time is up */
+	while (tag != call) /* gRPC enforces the deadline */
 		rpc_wait(r, gpr_inf_future(GPR_CLOCK_MONOTONIC), &tag);
 	rpc_unregister_call(r, &running);
 	result = rpc_result(r, m, &a);
@@ -167,7 +167,7 @@ static struct rpc_result rpc_send(struct rpc *r, struct rpc_endpoint *e, const s
 	return result;
 }
 
-/* --- a call: attempts, until one succeeds or there is no sense in another ---------- */
+/* --- a call, with retries ---------------------------------------------------------- */
 
 void rpc_log_failure(
 	struct rpc *r, const char *what, const char *target, unsigned attempt, const char *error)
@@ -201,7 +201,7 @@ bool rpc_late(gpr_timespec deadline)
 	return gpr_time_cmp(soon, deadline) >= 0;
 }
 
-/* rpc_pause waits before an attempt, each time all of a quorum had its turn. */
+/* rpc_pause backs off after each round of attempts. A round tries a quorum of the endpoints. */
 static void rpc_pause(
 	struct rpc *r, const struct rpc_method *m, unsigned attempt, gpr_timespec deadline)
 {
@@ -211,7 +211,7 @@ static void rpc_pause(
 		rpc_sleep(r, rpc_backoff(m->retry_forever ? attempt / quorum : 1), deadline);
 }
 
-/* rpc_unconnected is what becomes of an attempt for which there is no connection. */
+/* rpc_unconnected returns the result of an attempt that found no connection. */
 static struct rpc_result rpc_unconnected(struct rpc *r)
 {
 	const char *reason = rpc_is_interrupted(r) ? NULL : rpc_connect_error(r);
@@ -242,7 +242,8 @@ bool rpc_stale_login(const struct rpc *r, const char *error)
 {
 	bool user = r->user && *r->user && r->password && *r->password;
 
-	/* users were changed meanwhile: that is so for those of certificates, too */
+	/* The auth store has changed meanwhile. This also affects users with client
+	 * certificates. */
 	if (strcmp(error, "etcdserver: revision of auth store is old") == 0)
 		return true;
 	return user && (strcmp(error, "etcdserver: invalid auth token") == 0 ||
@@ -317,9 +318,9 @@ const char *rpc_call_until_answered(struct rpc *r, const struct rpc_method *m,
 	return rpc_call(r, &retried, request, RPC_FOREVER, reply);
 }
 
-/* --- who asks ----------------------------------------------------------------------- */
+/* --- authentication ----------------------------------------------------------------- */
 
-/* rpc_authenticate asks for a token, with none of its own. */
+/* rpc_authenticate_once drops the old token, and requests a new one. */
 static struct rpc_result rpc_authenticate_once(struct rpc *r, gpr_timespec deadline)
 {
 	Etcdserverpb__AuthenticateRequest request = ETCDSERVERPB__AUTHENTICATE_REQUEST__INIT;

@@ -44,7 +44,7 @@ struct rpc_config {
 	int64_t max_request; /* bytes of a message; 0: 2 MiB */
 	int64_t max_reply;   /* 0: no limit */
 	struct rpc_tls tls;
-	bool own_connection; /* share no connection with others of the same endpoint */
+	bool own_connection; /* don't share gRPC's subchannels with other clients */
 	/* For rpc_login() and for renewing tokens. NULL: no user. */
 	const char *user;
 	const char *password;
@@ -54,7 +54,7 @@ struct rpc_config {
 struct rpc_method {
 	const char *name; /* "/etcdserverpb.KV/Range" */
 	const ProtobufCMessageDescriptor *request, *reply;
-	bool repeatable;    /* changes nothing: may be sent again */
+	bool repeatable;    /* idempotent: may be retried */
 	bool retry_forever; /* see rpc_call_until_answered() */
 };
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Connections: one to each endpoint, and whose turn it is. */
+/* Connections: one gRPC channel per endpoint, picked round-robin. */
 #include <assert.h>
 #include <grpc/support/log.h>
 #include <grpc/support/time.h>
@@ -11,7 +11,7 @@
 
 /* --- TLS --------------------------------------------------------------------------- */
 
-/* Exported by the library, but not declared in its header of all versions. */
+/* The library exports this, but not all versions declare it. */
 grpc_channel_credentials *grpc_tls_credentials_create(grpc_tls_credentials_options *options);
 
 static void rpc_tls_certificates(
@@ -35,7 +35,7 @@ static void rpc_tls_certificates(
 	grpc_tls_certificate_provider_release(provider);
 }
 
-/* rpc_credentials returns what a connection is secured with; NULL for nothing. */
+/* rpc_credentials returns the TLS credentials of a channel, or NULL if gRPC rejects them. */
 static grpc_channel_credentials *rpc_credentials(struct pool *p, const struct rpc_tls *tls)
 {
 	const char *root = tls->root || tls->skip_verify ? tls->root : system_roots(p);
@@ -58,10 +58,10 @@ static grpc_channel_credentials *rpc_credentials(struct pool *p, const struct rp
 enum {
 	RPC_RECONNECT_MS = 250, /* between attempts to connect to one endpoint */
 	RPC_RECONNECT_MAX_MS = 1000,
-	RPC_MIN_KEEPALIVE_MS = 10000,    /* more often, and servers hang up */
-	RPC_POLL_MS = 50,                /* how often waiting looks for an interruption */
-	RPC_MAX_REQUEST_BYTES = 2 << 20, /* bytes, unless told otherwise, as in etcd's client */
-	RPC_LATE_MS = 1000, /* to wait for a connection before asking why there is none */
+	RPC_MIN_KEEPALIVE_MS = 10000,    /* servers answer faster pings with GOAWAY */
+	RPC_POLL_MS = 50,                /* how often a wait checks for rpc_interrupt() */
+	RPC_MAX_REQUEST_BYTES = 2 << 20, /* the default, as in etcd's client */
+	RPC_LATE_MS = 1000,              /* after this wait, rpc_explain() probes */
 	RPC_BACKOFF_MS = 25,
 	RPC_BACKOFF_MAX_MS = 1000,
 };
@@ -107,7 +107,7 @@ static grpc_channel *rpc_channel(struct pool *p, const struct rpc_endpoint *e,
 	const char *port, *host = c->tls.server_name;
 	int64_t dial = c->dial_timeout / 1000000, keepalive = c->keepalive_time / 1000000;
 	grpc_arg args[] = {
-		/* the least time given to an attempt to connect */
+		/* gRPC uses this as the minimum timeout of a connection attempt */
 		rpc_arg(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, dial > 0 ? dial : 20000),
 		rpc_arg(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, RPC_RECONNECT_MS),
 		rpc_arg(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, RPC_RECONNECT_MAX_MS),
@@ -117,10 +117,10 @@ static grpc_channel *rpc_channel(struct pool *p, const struct rpc_endpoint *e,
 		{GRPC_ARG_INTEGER, (char *)GRPC_ARG_MAX_RECEIVE_MESSAGE_LENGTH,
 			{.integer = c->max_reply > 0 && c->max_reply < INT32_MAX ? (int)c->max_reply
 										 : -1}},
-		/* when to send again is decided here, and nobody else is asked the way */
+		/* We retry ourselves, and don't look up a service config in DNS. */
 		rpc_arg(GRPC_ARG_ENABLE_RETRIES, 0),
 		rpc_arg(GRPC_ARG_SERVICE_CONFIG_DISABLE_RESOLUTION, 1),
-		rpc_arg(GRPC_ARG_ENABLE_HTTP_PROXY, 0), /* which has other rules than Go's */
+		rpc_arg(GRPC_ARG_ENABLE_HTTP_PROXY, 0), /* gRPC's proxy rules differ from Go's */
 		rpc_arg(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, c->own_connection),
 		{0},
 		{0},
@@ -154,7 +154,7 @@ static bool rpc_is_secure(const struct rpc_config *c)
 	}
 }
 
-/* rpc_endpoint finds out whom to ask for the way to a target. */
+/* rpc_endpoint describes an endpoint. If it needs a proxy, the proxy becomes the target. */
 static struct rpc_endpoint rpc_endpoint(struct pool *p, const char *name, const char *target)
 {
 	static const char dns[] = "dns:///";
@@ -221,7 +221,7 @@ void rpc_close(struct rpc *r)
 		return;
 	assert(!r->running); /* streams are closed before their connection */
 	for (size_t i = 0; i < r->n; i++)
-		grpc_channel_destroy(r->endpoints[i].channel); /* ends what is watched */
+		grpc_channel_destroy(r->endpoints[i].channel); /* completes its state watch */
 	grpc_completion_queue_shutdown(r->queue);
 	do
 		ev = grpc_completion_queue_next(
@@ -291,7 +291,7 @@ void rpc_unregister_call(struct rpc *r, struct rpc_running *running)
 	pthread_mutex_lock(&r->lock);
 	while (*c && *c != running)
 		c = &(*c)->next;
-	assert(*c); /* rpc_register_call has put it there, and it is dismissed once */
+	assert(*c); /* a call is registered and unregistered exactly once */
 	*c = running->next;
 	pthread_mutex_unlock(&r->lock);
 }
@@ -319,8 +319,8 @@ bool rpc_wait(struct rpc *r, gpr_timespec deadline, void **tag)
 	return true;
 }
 
-/* rpc_state looks at a connection, which begins to connect if it does not yet, and sees to it that
- * a change of its state wakes the one who waits. */
+/* rpc_state returns a channel's state, and starts connecting if it is idle. Unless it is ready, a
+ * change of state will wake rpc_wait(). */
 static grpc_connectivity_state rpc_state(
 	struct rpc *r, struct rpc_endpoint *e, gpr_timespec deadline)
 {
@@ -333,12 +333,12 @@ static grpc_connectivity_state rpc_state(
 	return state;
 }
 
-/* rpc_ready returns an endpoint that is connected; NULL, having asked to be told
- * when one is, if there is none. */
+/* rpc_ready returns the next connected endpoint. If it returns NULL, a change of state will wake
+ * rpc_wait(). */
 static struct rpc_endpoint *rpc_ready(struct rpc *r, gpr_timespec deadline)
 {
 	struct rpc_endpoint *learner = NULL;
-	bool others = false; /* that may be connected soon */
+	bool others = false; /* an endpoint may connect soon */
 
 	for (size_t i = 0; i < r->n; i++) {
 		size_t at = (r->next + i) % r->n;
@@ -359,7 +359,7 @@ static struct rpc_endpoint *rpc_ready(struct rpc *r, gpr_timespec deadline)
 
 bool rpc_elsewhere(struct rpc *r, struct rpc_endpoint *e, const char *error)
 {
-	bool again = e->learner; /* asked once more, as there was nobody else */
+	bool again = e->learner; /* a known learner was the last resort */
 
 	assert(e >= r->endpoints && e < r->endpoints + r->n);
 	if (strcmp(error, "etcdserver: rpc not supported for learner") != 0)

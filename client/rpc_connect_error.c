@@ -40,7 +40,7 @@ static const char *rpc_failed_address(struct pool *p, const char *text, const ch
 	static const char mark[] = "last error: ";
 	const char *address = strstr(text, mark);
 
-	if (address) /* and a code */
+	if (address) /* skip the status code */
 		address = strstr(address + strlen(mark), ": ");
 	*reason = address ? strstr(address + 2, ": ") : NULL;
 	if (!*reason)
@@ -71,7 +71,8 @@ const char *rpc_connect_error_text(struct pool *p, const char *text)
 		address, rpc_lower(p, rpc_last(reason, ": ")));
 }
 
-/* rpc_probe_channel makes a call that ends at once where there is no connection. */
+/* rpc_probe_channel makes a call without wait-for-ready, which fails at once if there is no
+ * connection. Returns: gRPC's error text, or NULL. */
 static const char *rpc_probe_channel(struct rpc *r, grpc_channel *channel)
 {
 	grpc_completion_queue *queue = grpc_completion_queue_create_for_pluck(NULL);
@@ -117,7 +118,7 @@ const char *rpc_connect_error(struct rpc *r)
 	return NULL;
 }
 
-/* rpc_warn_once writes a line that no other connection of this program has written. */
+/* rpc_warn_once writes a line, unless this process has already written it. */
 static void rpc_warn_once(struct rpc *r, const char *line)
 {
 	static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;

@@ -24,7 +24,7 @@ struct rpc_endpoint {
 	int64_t explain; /* when to check that again; now_ns() */
 };
 
-/* A call that runs. */
+/* A call in flight. */
 struct rpc_running {
 	grpc_call *call;
 	struct rpc_running *next;
@@ -47,7 +47,7 @@ struct rpc {
 	const char *token; /* NULL: none */
 	bool login_later;  /* the last rpc_login() failed, and may succeed later */
 	bool stale_login;  /* the next stream needs a new token */
-	unsigned brief;    /* streams in a row that the other side has ended soon */
+	unsigned brief;    /* consecutive streams that the server ended early */
 	FILE *log;
 	pthread_mutex_t lock; /* protects the fields below */
 	bool interrupted;

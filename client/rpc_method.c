@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The methods of etcd's services. Which may be sent again is as in clientv3's
- * retry.go: granting or revoking a lease twice does no harm. */
+/* The methods of etcd's services. The same methods are repeatable as in clientv3's retry.go:
+ * granting or revoking a lease twice does no harm. */
 #include "client/rpc.h"
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 
-/* message_ is what the names of request and response begin with */
+/* message_ is the common prefix of the request's and the response's names */
 #define METHOD(variable_, service_, name_, message_, repeatable_)                                  \
 	const struct rpc_method variable_ = {"/etcdserverpb." service_ "/" name_,                  \
 		&etcdserverpb__##message_##request__descriptor,                                    \

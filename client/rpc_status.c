@@ -39,7 +39,7 @@ const char *rpc_status_text(struct pool *p, grpc_status_code code, const char *d
 
 static bool rpc_status_own(const char *description)
 {
-	static const char own[] = "etcdserver: "; /* so begin all of etcd's */
+	static const char own[] = "etcdserver: "; /* the prefix of etcd's own errors */
 
 	return strncmp(description, own, strlen(own)) == 0;
 }
@@ -66,7 +66,7 @@ bool rpc_status_final(grpc_status_code code, const char *description, bool answe
 	case GRPC_STATUS_RESOURCE_EXHAUSTED:
 	case GRPC_STATUS_ABORTED:
 	case GRPC_STATUS_INTERNAL:
-		/* a message that is too large will be so again */
+		/* a retry can't help if the message is too large */
 		return rpc_status_own(description) || strstr(description, "larger than max");
 	default:
 		return rpc_status_own(description) || !answered;

@@ -9,8 +9,8 @@
 #include "client/rpc_internal.h"
 #include "client/rpc_status.h"
 
-/* Each stream has a queue of its own, out of which every thread plucks what it
- * waits for. The tags are the addresses of the members. */
+/* Each stream has its own completion queue, from which each thread plucks the event of its own
+ * operation. The tags are addresses of fields of this struct. */
 struct rpc_stream {
 	struct rpc *rpc;
 	struct rpc_endpoint *endpoint;
@@ -25,19 +25,18 @@ struct rpc_stream {
 	grpc_byte_buffer *received;
 	grpc_status_code code;
 	grpc_slice details;
-	bool receiving; /* a message has been asked for */
+	bool receiving; /* a receive operation is pending */
 	bool over;      /* code and details are known */
 	bool malformed;
 	bool half_closed;
-	bool answered; /* there was a message */
-	bool again;    /* another stream may go on */
+	bool answered; /* a message has arrived */
+	bool again;    /* a new stream may succeed */
 	int64_t begun; /* now_ns() */
 };
 
 enum {
-	RPC_STREAM_BRIEF = 8, /* streams that end soon, one after the other, until that is told */
-	RPC_STREAM_STATUS_MS =
-		250, /* between the last message and the status, which come together */
+	RPC_STREAM_BRIEF = 8,       /* warn after this many short-lived streams in a row */
+	RPC_STREAM_STATUS_MS = 250, /* how long the status may follow the last message */
 };
 
 static gpr_timespec rpc_stream_forever(void)
@@ -45,7 +44,7 @@ static gpr_timespec rpc_stream_forever(void)
 	return gpr_inf_future(GPR_CLOCK_MONOTONIC);
 }
 
-/* rpc_stream_pluck waits until the operation of that tag has ended. */
+/* rpc_stream_pluck waits for the completion of the operation with this tag. */
 static grpc_event rpc_stream_pluck(struct rpc_stream *s, void *tag, gpr_timespec deadline)
 {
 	return grpc_completion_queue_pluck(s->queue, tag, deadline, NULL);
@@ -69,7 +68,7 @@ static void rpc_stream_start(struct rpc_stream *s)
 	grpc_call_start_batch(s->call, &status, 1, &s->trailing, NULL);
 }
 
-/* rpc_stream_login waits until another stream is due, and renews the token if it must. */
+/* rpc_stream_login backs off before a new stream, and renews a stale token. */
 static const char *rpc_stream_login(struct rpc *r, gpr_timespec deadline)
 {
 	for (;;) {
@@ -150,8 +149,8 @@ static const char *rpc_stream_details(const struct rpc_stream *s)
 		GRPC_SLICE_LENGTH(s->details));
 }
 
-/* rpc_stream_finish waits for the status that ends the stream. The library forgets it if what came
- * was no gRPC, such as a page for browsers. */
+/* rpc_stream_finish waits for the final status. gRPC never delivers one if the response was not
+ * gRPC, such as an HTML page. The call is then canceled. */
 static void rpc_stream_finish(struct rpc_stream *s)
 {
 	gpr_timespec soon = rpc_deadline(RPC_STREAM_STATUS_MS * INT64_C(1000000));
@@ -166,7 +165,7 @@ static void rpc_stream_finish(struct rpc_stream *s)
 
 const char *rpc_stream_error(const struct rpc_stream *s)
 {
-	assert(s->over); /* rpc_stream_receive has said so */
+	assert(s->over); /* rpc_stream_receive has returned RPC_STREAM_END */
 	if (s->malformed)
 		return rpc_status_error(s->pool, GRPC_STATUS_INTERNAL,
 			pool_printf(s->pool, "malformed reply to %s", s->method->name));
@@ -177,8 +176,8 @@ const char *rpc_stream_error(const struct rpc_stream *s)
 	return rpc_status_error(s->pool, s->code, rpc_stream_details(s));
 }
 
-/* rpc_stream_count notes that the other side has ended the stream. One that has lived for longer
- * than the longest pause begins the count anew. */
+/* rpc_stream_count counts a stream that the server has ended, for the backoff. A stream that has
+ * lasted longer than the maximum backoff resets the count. */
 static void rpc_stream_count(struct rpc_stream *s)
 {
 	const char *error = rpc_stream_error(s);
@@ -190,7 +189,7 @@ static void rpc_stream_count(struct rpc_stream *s)
 			s->endpoint->name, r->brief, error ? error : "EOF");
 }
 
-/* rpc_stream_ended is for a stream that the other side has ended, or spoilt. */
+/* rpc_stream_ended handles a stream that the server has ended, or that had a malformed message. */
 static enum rpc_stream_event rpc_stream_ended(struct rpc_stream *s)
 {
 	const char *details;
@@ -206,7 +205,7 @@ static enum rpc_stream_event rpc_stream_ended(struct rpc_stream *s)
 
 bool rpc_stream_refused(struct rpc_stream *s, const char *error)
 {
-	const char *own = strstr(error, "etcdserver: "); /* it may stand behind a code */
+	const char *own = strstr(error, "etcdserver: "); /* a status code may precede it */
 
 	if (!own || !rpc_stale_login(s->rpc, own))
 		return false;
@@ -264,7 +263,7 @@ void rpc_stream_close(struct rpc_stream *s)
 	if (!s)
 		return;
 	rpc_unregister_call(s->rpc, &s->running);
-	if (!s->over) { /* it was as good as it had to be */
+	if (!s->over) { /* we end a healthy stream: reset the backoff */
 		grpc_call_cancel(s->call, NULL);
 		s->rpc->brief = 0;
 	}

@@ -20,7 +20,7 @@ static const char *session_env_name(struct pool *p, const char *flag)
 	return name;
 }
 
-/* session_env_log: etcdctl's old logger, whose lines these are. */
+/* session_env_log writes a line in the format of etcdctl's old logger. */
 static void session_env_log(struct ctl *ctl, char level, const char *text)
 {
 	struct timespec now;
@@ -33,8 +33,7 @@ static void session_env_log(struct ctl *ctl, char level, const char *text)
 	fprintf(ctl->err, "%s.%06ld %c | pkg/flags: %s\n", when, now.tv_nsec / 1000, level, text);
 }
 
-/* session_is_global tells whether the environment may set f: the flags that
- * hold for more than the one command. */
+/* session_is_global tells whether the environment may set f. It may set only inherited flags. */
 static bool session_is_global(const struct ctl *ctl, const struct flag *f)
 {
 	for (size_t i = 0; ctl->path[i + 1]; i++)
@@ -66,7 +65,7 @@ static bool session_env_is_own(const struct ctl *ctl, const char *entry)
 	       strchr(entry, '=')[1];
 }
 
-/* session_env_entry takes over one NAME=value. */
+/* session_env_entry applies one NAME=value. */
 static int session_env_entry(struct ctl *ctl, const char *entry)
 {
 	struct flag *f = session_env_flag(ctl, entry);
@@ -89,7 +88,7 @@ static int session_env_entry(struct ctl *ctl, const char *entry)
 		return CTL_ERROR;
 	}
 	bad = flag_set(ctl->pool, f, value);
-	if (bad) /* etcdctl ignores it without a word */
+	if (bad) /* etcdctl ignores it silently */
 		session_env_log(ctl, 'W',
 			pool_printf(ctl->pool,
 				"ignored invalid value of environment variable %s: %s", entry,
@@ -113,7 +112,7 @@ static int session_env(struct ctl *ctl)
 
 /* --- flags ---------------------------------------------------------------------- */
 
-/* session_debug prints the flags that hold, sorted as the tables are. */
+/* session_debug prints the values of the inherited flags, in the order of their definitions. */
 static void session_debug(struct ctl *ctl)
 {
 	for (size_t i = 0; i < ctl->flags.n_flags; i++) {
@@ -125,7 +124,7 @@ static void session_debug(struct ctl *ctl)
 	}
 }
 
-/* session_endpoints: those of the flag count where DNS has none. */
+/* session_endpoints takes the endpoints from DNS, or from --endpoints if DNS has none. */
 static int session_endpoints(struct ctl *ctl)
 {
 	const struct flag *f = flagset_find(&ctl->flags, "endpoints");

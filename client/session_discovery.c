@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* --discovery-srv: DNS knows the endpoints, as records of the services _etcd-client-ssl._tcp and
+/* --discovery-srv: looks up the endpoints in the SRV records _etcd-client-ssl._tcp and
  * _etcd-client._tcp of a domain. */
 #include <stdlib.h>
 #include <string.h>
@@ -21,7 +21,7 @@ static void session_add_endpoint(struct ctl *ctl, const char *scheme, const stru
 	ctl->endpoints[ctl->n_endpoints++] = endpoint;
 }
 
-/* session_ask_dns returns NULL, or why there are no such records. */
+/* session_ask_dns adds the endpoints of one service. Returns: NULL, or the lookup's error. */
 static const char *session_ask_dns(struct ctl *ctl, const char *scheme, const char *service)
 {
 	const char *suffix = flag_string(&ctl->flags, "discovery-srv-name"), *reason = NULL;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The flags about TLS and about who asks. */
+/* The flags for TLS and authentication. */
 #include <errno.h>
 #include <string.h>
 
@@ -8,7 +8,7 @@
 #include "client/system_roots.h"
 #include "server/net/tls_files.h"
 
-/* --- who asks ------------------------------------------------------------------ */
+/* --- the user ------------------------------------------------------------------ */
 
 void session_user(struct ctl *ctl, const char *user, const char *given, const char *prompt,
 	const char **name, const char **password)
@@ -32,7 +32,7 @@ void session_user(struct ctl *ctl, const char *user, const char *given, const ch
 
 /* --- TLS --------------------------------------------------------------------------- */
 
-/* session_tls_flag finds the name of a file. One that is given must not be empty. */
+/* session_tls_flag reads a flag that names a file. An empty name is an error. */
 static int session_tls_flag(struct ctl *ctl, const char *name, const char **path)
 {
 	const struct flag *f = flagset_find(&ctl->flags, name);
@@ -122,7 +122,7 @@ int session_secure(struct ctl *ctl, struct session *s)
 		"Password: ", &s->user, &s->password);
 	code = session_tls(ctl, cert, key, root, &s->tls);
 	s->tls.skip_verify = flag_bool(&ctl->flags, "insecure-skip-tls-verify");
-	/* who says how to verify servers wants TLS */
+	/* --insecure-skip-tls-verify implies TLS */
 	s->tls.on |= !flag_bool(&ctl->flags, "insecure-transport") || s->tls.skip_verify;
 	if (*domain && !flag_bool(&ctl->flags, "insecure-discovery")) {
 		s->tls.on = true;

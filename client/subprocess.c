@@ -11,8 +11,8 @@
 
 #include "client/go_text.h"
 
-/* The program that runs; 0: none. The lock is held while it starts and when it is reaped,
- * so that no other process gets its signals. */
+/* The pid of the child; 0: none. The lock is held while the child is spawned and while it is
+ * reaped, so that a signal is never sent to a reused pid. */
 static pthread_mutex_t subprocess_lock = PTHREAD_MUTEX_INITIALIZER;
 static pid_t subprocess_pid;
 
@@ -32,7 +32,8 @@ static bool subprocess_has(const char *const *list, size_t n, const char *entry)
 	return false;
 }
 
-/* subprocess_environ joins the two lists; where a name is in both, one wins. */
+/* subprocess_environ merges extra into the environment. If a name is in both, override makes extra
+ * win. */
 static char **subprocess_environ(struct ctl *ctl, const char *const *extra, size_t n, bool override)
 {
 	const char *const *own = (const char *const *)ctl->environ;
@@ -51,7 +52,7 @@ static char **subprocess_environ(struct ctl *ctl, const char *const *extra, size
 	return (char **)all;
 }
 
-/* subprocess_cannot words why a program did not even start. */
+/* subprocess_cannot returns Go's error for a program that could not be started. */
 static const char *subprocess_cannot(struct ctl *ctl, const char *program, int error)
 {
 	const char *reason = error == ENOENT   ? "no such file or directory"

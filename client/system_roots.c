@@ -11,7 +11,8 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Where systems keep them. The first file that there is counts, and all directories. */
+/* The CA bundles of common systems. As in Go, the first readable file is used, and all
+ * directories. */
 static const char *const system_root_files[] = {
 	"/etc/ssl/certs/ca-certificates.crt",                /* Debian */
 	"/etc/pki/tls/certs/ca-bundle.crt",                  /* Fedora */
@@ -73,7 +74,8 @@ static bool system_roots_file(struct pool *p, struct strbuf *roots, const char *
 	return !bad;
 }
 
-/* system_root_is_alias: a name by hash, as OpenSSL wants, leads to a file that is read anyway. */
+/* system_root_is_alias detects a symlink within the directory, such as OpenSSL's hash names. Its
+ * target is read anyway. */
 static bool system_root_is_alias(const char *path)
 {
 	char to[256];

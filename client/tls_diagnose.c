@@ -9,7 +9,7 @@
 #include "client/system_roots.h"
 #include "server/net/tls_context.h"
 
-/* --- certificates in words ------------------------------------------------------------ */
+/* --- certificates as text ------------------------------------------------------------- */
 
 static const char *bio_take_text(struct pool *p, BIO *text)
 {
@@ -66,7 +66,7 @@ static const char *diagnose_dates(struct pool *p, const X509 *cert, const char *
 	return NULL;
 }
 
-/* --- whose certificate is refused -------------------------------------------------------- */
+/* --- rejected certificates --------------------------------------------------------------- */
 
 /* diagnose_server_cert returns the problem with the server's certificate, or NULL. */
 static const char *diagnose_server_cert(
@@ -104,7 +104,8 @@ static const char *diagnose_server_cert(
 	}
 }
 
-/* diagnose_client_cert: the server has ended the connection after it has asked for a certificate. */
+/* diagnose_client_cert explains why the server closed the connection after it requested a
+ * certificate. */
 static const char *diagnose_client_cert(
 	struct pool *p, const struct tls_attempt *attempt, const struct probe *b, const X509 *own)
 {
@@ -123,7 +124,7 @@ static const char *diagnose_client_cert(
 		cert_issuer(p, own));
 }
 
-/* diagnose_handshake: both sides speak TLS, and have not agreed. */
+/* diagnose_handshake explains a failure when both sides speak TLS. */
 static const char *diagnose_handshake(
 	struct pool *p, const struct tls_attempt *attempt, const struct probe *b, const char *host)
 {
@@ -172,7 +173,8 @@ static bool server_is_plaintext(struct pool *p, const struct tls_attempt *attemp
 	return plain;
 }
 
-/* diagnose_scheme: only one side speaks TLS. The first endpoint may have decided that for all. */
+/* diagnose_scheme explains that only one side speaks TLS. The scheme of the first endpoint applies
+ * to all endpoints. */
 static const char *diagnose_scheme(struct pool *p, const struct tls_attempt *attempt)
 {
 	bool local = strncmp(attempt->address, "unix:", 5) == 0;

@@ -22,8 +22,8 @@ static const char *txn_quote_end(const char *s)
 	return *s ? s : NULL;
 }
 
-/* txn_word reads the word at *line, which is not a space. A quote that is
- * nowhere closed is skipped. Returns: NULL, or what is wrong with it. */
+/* txn_word reads the word at *line, which is not a space. An unclosed quote is skipped. Returns:
+ * NULL, or the error. */
 static const char *txn_word(struct pool *p, const char **line, const char **word)
 {
 	ProtobufCBinaryData bytes;
@@ -45,7 +45,7 @@ static const char *txn_word(struct pool *p, const char **line, const char **word
 	if (**line == '"') {
 		bad = go_scan_quoted(p, line, &bytes);
 		*word = (const char *)bytes.data;
-		/* words are C strings here, and in the flags that they become */
+		/* words are C strings, so they can't contain a NUL */
 		return !bad && strlen(*word) != bytes.len ? "NUL in a quoted word" : bad;
 	}
 	*word = pool_strndup(p, *line + 1, (size_t)(end - *line) - 1);
@@ -79,8 +79,8 @@ struct txn_compare {
 	ProtobufCBinaryData value;
 };
 
-/* txn_compare_split takes a comparison apart. Returns: false if that cannot be
- * done; what was found until then is in *c. */
+/* txn_compare_split parses a comparison. Returns: false if it is malformed. *c then has the parts
+ * before the error. */
 static bool txn_compare_split(struct pool *p, const char *line, struct txn_compare *c)
 {
 	const char *paren = strchr(line, '(');
@@ -137,13 +137,13 @@ static bool txn_operator(const char *op, Etcdserverpb__Compare__CompareResult *r
 	return false;
 }
 
-/* A target: how it is called, what it is in the request. */
+/* The target of a comparison: its names, and its fields in the request. */
 struct txn_target {
 	const char *name;
 	const char *shorter;
 	Etcdserverpb__Compare__CompareTarget target;
 	Etcdserverpb__Compare__TargetUnionCase member;
-	int base; /* of the number compared with; 0: not a number */
+	int base; /* of the operand; 0: not a number */
 };
 
 static const struct txn_target *txn_target(const char *name)
@@ -195,7 +195,7 @@ int txn_line_compare(struct ctl *ctl, const char *line, Etcdserverpb__Compare **
 	if (strlen((char *)c.value.data) != c.value.len ||
 		go_parse_int((char *)c.value.data, target->base, &number))
 		return ctl_fail(ctl, CTL_INVALID_INPUT, "invalid txn compare request: %s", line);
-	compare->version = number; /* all of the union's numbers lie in one place */
+	compare->version = number; /* the union's integer members share this storage */
 	return CTL_OK;
 }
 

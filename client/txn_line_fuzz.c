@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whatever is typed into txn: a request, or a complaint. */
+/* Any input line of txn must give a request or an error. */
 #include "client/test/testing.h"
 #include "client/txn_line.h"
 

@@ -6,7 +6,7 @@
 #include "client/test/testing.h"
 #include "raft/test/runner.h"
 
-/* words returns what a line is split into, or the complaint. */
+/* words returns the words of a line, or the error. */
 static const char *words(struct fake *f, const char *line)
 {
 	const char **list;

@@ -98,7 +98,7 @@ struct strbuf *pool_read(struct pool *p, FILE *f)
 	char chunk[4096];
 	size_t n;
 
-	/* The end is asked for: on a terminal there is more to read behind it. */
+	/* Check feof() first: on a terminal, a read after Ctrl-D would block again. */
 	while (!feof(f) && (n = fread(chunk, 1, sizeof(chunk), f)) > 0)
 		strbuf_append(t, chunk, n);
 	return t;

@@ -9,7 +9,7 @@
 
 struct watch {
 	struct watch *next;
-	struct watch_spec spec; /* rev: from where it would go on */
+	struct watch_spec spec; /* rev: where it resumes on a new stream */
 	int64_t id;
 	bool created; /* id is known */
 	bool from_now;
@@ -17,11 +17,11 @@ struct watch {
 
 struct watcher {
 	struct rpc *rpc;
-	struct pool pool;      /* of the stream */
-	pthread_mutex_t lock;  /* of what follows */
+	struct pool pool;      /* holds the stream */
+	pthread_mutex_t lock;  /* protects the fields below */
 	struct watch *watches; /* in the order of their creation on the stream */
 	struct rpc_stream *stream;
-	bool progress; /* asked for before there was a stream */
+	bool progress; /* a progress request waits for a stream */
 };
 
 struct watcher *watcher_open(struct rpc *r)
@@ -59,7 +59,7 @@ void watcher_close(struct watcher *w)
 	free(w);
 }
 
-/* --- asking ---------------------------------------------------------------------- */
+/* --- requests -------------------------------------------------------------------- */
 
 static void watcher_send_create(struct rpc_stream *s, const struct watch *watch)
 {
@@ -110,8 +110,8 @@ void watcher_progress(struct watcher *w)
 	pthread_mutex_unlock(&w->lock);
 }
 
-/* watcher_connect opens a stream, and starts or goes on with all watches on it.
- * Returns: NULL; or why there is no stream: the user is refused, or w is interrupted. */
+/* watcher_connect opens a stream, and creates or resumes all watches on it. Returns: NULL; or the
+ * error: the user is refused, or w is interrupted. */
 static const char *watcher_connect(struct watcher *w)
 {
 	struct pool *kept = rpc_pool(w->rpc);
@@ -125,7 +125,7 @@ static const char *watcher_connect(struct watcher *w)
 	if (error)
 		return error;
 	pthread_mutex_lock(&w->lock);
-	assert(!w->stream); /* the old one was closed: two would tell all twice */
+	assert(!w->stream); /* a second stream would duplicate every event */
 	w->stream = s;
 	for (struct watch *watch = w->watches; watch; watch = watch->next) {
 		watch->created = false;
@@ -147,10 +147,10 @@ static void watcher_disconnect(struct watcher *w)
 	rpc_stream_close(s);
 }
 
-/* --- answers --------------------------------------------------------------------- */
+/* --- responses ------------------------------------------------------------------- */
 
-/* watcher_find returns the watch that an answer is for: the first that has not
- * been told its id yet, or the one of that id. */
+/* watcher_find returns the watch that a response is for. A create response is for the oldest watch
+ * without an id, because the server answers in order. */
 static struct watch *watcher_find(struct watcher *w, const Etcdserverpb__WatchResponse *r)
 {
 	for (struct watch *watch = w->watches; watch; watch = watch->next)
@@ -159,8 +159,8 @@ static struct watch *watcher_find(struct watcher *w, const Etcdserverpb__WatchRe
 	return NULL;
 }
 
-/* watcher_advance notes from where the watch would go on: behind what it has seen, and, as
- * progress says, behind what it has not missed. One from a later revision stays there. */
+/* watcher_advance moves the resume revision past the last event, or past the revision of a progress
+ * notification. It never moves back, so a watch on a future revision keeps its start. */
 static void watcher_advance(struct watch *watch, const Etcdserverpb__WatchResponse *r)
 {
 	int64_t revision = 0;
@@ -184,8 +184,8 @@ static const char *watcher_error(const Etcdserverpb__WatchResponse *r)
 				 : "etcdserver: mvcc: required revision is a future revision";
 }
 
-/* watcher_created and the two below it return whether there is an event. A watch that is refused is
- * told so without a header. */
+/* watcher_created and the next two functions return whether they have filled *e. A refused watch
+ * gets a canceled response without a header. */
 static bool watcher_created(struct watcher *w, struct pool *p, struct watch *watch,
 	const Etcdserverpb__WatchResponse *r, struct watcher_event *e)
 {
@@ -207,7 +207,7 @@ static bool watcher_created(struct watcher *w, struct pool *p, struct watch *wat
 	return true;
 }
 
-/* watcher_broadcast: progress that was asked for is for all watches. */
+/* watcher_broadcast handles the response to a progress request, which applies to all watches. */
 static bool watcher_broadcast(
 	struct watcher *w, const Etcdserverpb__WatchResponse *r, struct watcher_event *e)
 {
@@ -233,7 +233,7 @@ static bool watcher_take(struct watcher *w, struct pool *p, const Etcdserverpb__
 		return watcher_broadcast(w, r, e);
 	if (r->created)
 		return watcher_created(w, p, watch, r, e);
-	if (r->canceled && r->compact_revision == 0) { /* without a word, as there */
+	if (r->canceled && r->compact_revision == 0) { /* no response, as in clientv3 */
 		*e = (struct watcher_event){watch->spec.owner, NULL, watcher_error(r), 1};
 		watcher_drop(w, watch);
 		return true;
@@ -245,8 +245,8 @@ static bool watcher_take(struct watcher *w, struct pool *p, const Etcdserverpb__
 	return true;
 }
 
-/* watcher_halt: what ended the stream, or kept it from beginning, will end the next, too. One
- * watch after the other is told. Returns: false if there is none, or w is interrupted. */
+/* watcher_halt handles an error that a new stream would get, too. Each call cancels one watch with
+ * it. Returns: false if no watch is left, or w is interrupted. */
 static bool watcher_halt(
 	struct watcher *w, struct pool *p, const char *error, struct watcher_event *e)
 {

@@ -5,7 +5,7 @@
 #include "client/session.h"
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 
-/* auth_root gives the user root the role root, which is made first. */
+/* auth_root creates the role root, and grants it to the user root. */
 static const char *auth_root(struct ctl *ctl, struct rpc *rpc)
 {
 	Etcdserverpb__AuthRoleAddRequest add = ETCDSERVERPB__AUTH_ROLE_ADD_REQUEST__INIT;

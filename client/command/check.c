@@ -12,15 +12,15 @@
 #include "client/session.h"
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 
-#define CHECK_TIMEOUT_NS (INT64_C(30) * 1000000000) /* of what is done afterwards */
+#define CHECK_TIMEOUT_NS (INT64_C(30) * 1000000000) /* of each cleanup call */
 
 enum { CHECK_SECONDS = 60 };
 
-/* A size of workload, by its names. */
+/* A workload size, with its short and its long name. */
 struct check_size {
 	const char *name;
 	const char *longer;
-	int64_t rate; /* of perf, puts a second */
+	int64_t rate; /* of perf, in puts per second */
 	int64_t keys; /* of datascale */
 	size_t clients;
 };
@@ -42,9 +42,9 @@ static const struct check_size *check_size(struct ctl *ctl)
 	return NULL;
 }
 
-/* --- before and after -------------------------------------------------------------- */
+/* --- setup and cleanup ------------------------------------------------------------- */
 
-/* check_empty makes sure that nothing is there that would be deleted. */
+/* check_empty fails if the prefix already has keys, because the cleanup would delete them. */
 static int check_empty(struct ctl *ctl, struct rpc *rpc, const char *prefix)
 {
 	Etcdserverpb__RangeRequest request = ETCDSERVERPB__RANGE_REQUEST__INIT;
@@ -93,7 +93,7 @@ static const char *check_defrag(struct ctl *ctl, const char *endpoint)
 	return error;
 }
 
-/* check_delete deletes what was put. Returns: NULL and the revision, or the error. */
+/* check_delete deletes the keys under the prefix. Returns: NULL and the revision, or the error. */
 static const char *check_delete(
 	struct ctl *ctl, struct rpc *rpc, const char *prefix, int64_t timeout, int64_t *revision)
 {
@@ -110,7 +110,7 @@ static const char *check_delete(
 	return error;
 }
 
-/* check_load puts the keys. Interrupted, it deletes them and ends the program. */
+/* check_load puts the keys. After a signal, it deletes them and ends the program. */
 static int check_load(struct ctl *ctl, struct rpc *rpc, const struct benchmark_config *load,
 	struct benchmark_result *result)
 {
@@ -129,7 +129,7 @@ static int check_load(struct ctl *ctl, struct rpc *rpc, const struct benchmark_c
 	return code;
 }
 
-/* check_clean deletes what was put, and does what else is asked for. */
+/* check_clean deletes the keys, then compacts and defragments if the flags ask for it. */
 static int check_clean(struct ctl *ctl, struct rpc *rpc, const char *prefix)
 {
 	int64_t revision;
@@ -153,7 +153,8 @@ static bool check_errors(struct ctl *ctl, const struct benchmark_result *r)
 	return false;
 }
 
-/* check_run has check put the load that --load names: for some time, or else so many keys. */
+/* check_run calls check with the workload of --load. If load has a duration, the workload sets the
+ * rate; otherwise it sets the number of keys. */
 static int check_run(struct ctl *ctl, struct benchmark_config *load,
 	int (*check)(struct ctl *ctl, struct rpc *rpc, const struct benchmark_config *load))
 {
@@ -179,7 +180,7 @@ static int check_run(struct ctl *ctl, struct benchmark_config *load,
 
 /* --- perf -------------------------------------------------------------------------- */
 
-/* check_perf_verdict says how good it was. */
+/* check_perf_verdict prints PASS or FAIL for throughput, latency and its deviation. */
 static int check_perf_verdict(struct ctl *ctl, const struct benchmark_result *r, int64_t rate)
 {
 	double deviation = benchmark_stats_deviation(&r->stats);

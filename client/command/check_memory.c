@@ -38,7 +38,7 @@ static int check_connect(struct pool *p, const char *address)
 	return fd;
 }
 
-/* check_get fetches all that a GET brings, with its header. */
+/* check_get appends the whole HTTP response to GET /metrics, including its header. */
 static bool check_get(struct pool *p, int fd, const char *address, struct strbuf *t)
 {
 	const char *request = pool_printf(

@@ -135,7 +135,7 @@ static const char completion_powershell_help[] =
 	"To load completions for every new session, add the output of the above command\n"
 	"to your powershell profile.";
 
-/* The flag is taken for the original's sake; the scripts are as they are. */
+/* The flag is accepted for compatibility with etcdctl. It does not change the script. */
 #define COMPLETION(shell_, ...)                                                                    \
 	COMMAND(.name = shell_, .summary = "Generate the autocompletion script for " shell_,       \
 		.flags = FLAGS({"no-descriptions", 0, FLAG_BOOL, "false",                          \

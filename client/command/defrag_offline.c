@@ -23,8 +23,7 @@ static void defrag_waiting(void *arg, const char *db)
 const char *defrag_data_dir(struct ctl *ctl, const char *data_dir, const char *instead)
 {
 	struct defrag_waiting w = {ctl, instead};
-	char *error =
-		offline_defragment(data_dir, defrag_waiting, &w); /* which logs what came of it */
+	char *error = offline_defragment(data_dir, defrag_waiting, &w); /* it logs the result */
 	const char *text;
 
 	if (!error)

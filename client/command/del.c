@@ -20,8 +20,8 @@ const struct command command_del = {
 			"delete keys that are greater than or equal to the given key using byte compare"},
 		{"prefix", 0, FLAG_BOOL, "false", "delete keys with matching prefix"},
 		{"prev-kv", 0, FLAG_BOOL, "false", "return deleted key-value pairs"},
-		/* newer releases of the original wait for two seconds without it; this one never
-		   does */
+		/* Without this flag, newer releases of etcdctl wait two seconds before they delete
+		 * a range. We never wait. */
 		{"range", 0, FLAG_BOOL, "false", "delete range of keys"}),
 	.run = del_run,
 };

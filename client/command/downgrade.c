@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* downgrade: prepares a cluster for members of the minor version before. */
+/* downgrade: prepares a cluster for members of the previous minor version. */
 #include "client/command/commands.h"
 #include "client/session.h"
 #include "server/api/etcdserverpb/rpc.pb-c.h"

@@ -10,7 +10,7 @@
 
 enum { ELECT_TTL_SECONDS = 60 }; /* seconds */
 
-/* --- standing for election -------------------------------------------------------- */
+/* --- campaigning ------------------------------------------------------------------ */
 
 static const char *elect_campaign(struct ctl *ctl, struct election *e)
 {
@@ -29,16 +29,16 @@ static const char *elect_campaign(struct ctl *ctl, struct election *e)
 	return election_wait(e) ? election_leave(e) : ELECT_EXPIRED;
 }
 
-/* --- watching it ------------------------------------------------------------------ */
+/* --- observing -------------------------------------------------------------------- */
 
 struct elect_observer {
 	struct ctl *ctl;
 	struct rpc *rpc;
 	ProtobufCBinaryData prefix;
-	struct pool pool; /* of one leader's time */
+	struct pool pool; /* freed when the leader changes */
 	Etcdserverpb__RangeResponse response;
 	Mvccpb__KeyValue *kvs[1];
-	int code; /* why it could not be shown */
+	int code; /* the exit code if printing has failed */
 };
 
 /* elect_show shows a leader's key. */
@@ -70,8 +70,8 @@ static const Etcdserverpb__RangeResponse *elect_leader(struct elect_observer *o)
 	return (const void *)reply;
 }
 
-/* elect_first waits for the first key under the prefix. Returns: false if that
- * cannot be waited for; *kv is NULL if it may have come, and be compacted away. */
+/* elect_first waits for the first key under the prefix. Returns: false if the watch fails. *kv is
+ * NULL if the revision was compacted: the caller must then read the range again. */
 static bool elect_first(struct elect_observer *o, int64_t revision,
 	Etcdserverpb__ResponseHeader **header, Mvccpb__KeyValue **kv)
 {
@@ -100,8 +100,8 @@ static bool elect_first(struct elect_observer *o, int64_t revision,
 	return *kv || compacted;
 }
 
-/* elect_follow shows what becomes of a leader's key, until it is deleted, or may be, as that
- * is compacted away. Returns: false if that cannot be watched. */
+/* elect_follow prints each update of a leader's key, until the key is deleted or the watched
+ * revision is compacted. Returns: false if the watch fails. */
 static bool elect_follow(
 	struct elect_observer *o, ProtobufCBinaryData key, int64_t revision, int64_t count)
 {
@@ -189,7 +189,7 @@ static int elect_run(struct ctl *ctl)
 	error = listen ? elect_observe(ctl, e) : elect_campaign(ctl, e);
 	if (error && *error)
 		code = ctl_fail(ctl, CTL_ERROR, "%s", error);
-	else if (error) /* it has been said */
+	else if (error) /* the error is already printed */
 		code = CTL_BAD_FEATURE;
 	election_close(e);
 	return code;

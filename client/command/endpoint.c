@@ -54,8 +54,8 @@ int endpoint_run(struct ctl *ctl, int (*ask_all)(struct ctl *ctl))
 
 /* --- health ----------------------------------------------------------------------- */
 
-/* One endpoint being asked; each has a thread, so that one that does not answer
- * holds up none of the others. */
+/* The health check of one endpoint. Each runs in its own thread, so that a dead endpoint does not
+ * delay the others. */
 struct endpoint_probe {
 	struct ctl *ctl;
 	struct pool pool;
@@ -63,7 +63,7 @@ struct endpoint_probe {
 	struct endpoint_health health;
 };
 
-/* endpoint_probe reads a key, any key: that takes the consent of a majority. */
+/* endpoint_probe makes a linearizable read of some key, which needs a quorum. */
 static void *endpoint_probe(void *arg)
 {
 	Etcdserverpb__RangeRequest request = ETCDSERVERPB__RANGE_REQUEST__INIT;
@@ -81,7 +81,7 @@ static void *endpoint_probe(void *arg)
 		request.key = pool_bytes("health");
 		error = rpc_call(rpc, &rpc_range, &request.base, session_timeout(e->ctl), &reply);
 		e->health.took = go_duration(&e->pool, now_ns() - start);
-		/* to find that out, too, the members had to agree */
+		/* this error also proves that there is a quorum */
 		if (error && strcmp(error, "etcdserver: permission denied") == 0)
 			error = NULL;
 	}
@@ -140,8 +140,8 @@ static int endpoint_health_run(struct ctl *ctl)
 
 /* --- status and hash -------------------------------------------------------------- */
 
-/* endpoint_ask asks each endpoint for what, and says which have failed.
- * Returns: NULL, or the last error; and n answers. */
+/* endpoint_ask sends the request to each endpoint, and prints the failures. `what` names the result
+ * in those lines. Returns: NULL, or the last error; and n replies. */
 static const char *endpoint_ask(struct ctl *ctl, const struct rpc_method *m,
 	const ProtobufCMessage *request, const char *what, struct endpoint_reply **list, size_t *n)
 {

@@ -21,8 +21,8 @@ static int lease_id(struct ctl *ctl, const char *usage, int64_t *id)
 	return CTL_OK;
 }
 
-/* lease_call makes a call and prints the answer. An error ends in code, and names
- * what failed, unless that is NULL. */
+/* lease_call makes a call and prints the reply. After an error it returns code, and prints "failed
+ * to <what> lease" unless what is NULL. */
 static int lease_call(struct ctl *ctl, const struct rpc_method *m, const ProtobufCMessage *request,
 	const char *what, int code)
 {
@@ -94,7 +94,7 @@ static int lease_keep_alive_once(struct ctl *ctl, struct rpc *rpc, int64_t id)
 	return error ? ctl_fail(ctl, CTL_BAD_CONNECTION, "%s", error) : printer_reply(ctl, reply);
 }
 
-/* lease_keep_alive_print shows one answer, with memory of its own. */
+/* lease_keep_alive_print prints one reply. It uses a temporary pool, so memory does not grow. */
 static void lease_keep_alive_print(void *arg, const ProtobufCMessage *reply)
 {
 	struct ctl *ctl = arg;

@@ -61,7 +61,7 @@ static int lock_run(struct ctl *ctl)
 					      : lock_hold(ctl, e);
 	if (error && *error)
 		code = ctl_fail(ctl, status ? status : CTL_ERROR, "%s", error);
-	else if (error) /* it has been said */
+	else if (error) /* the error is already printed */
 		code = CTL_BAD_FEATURE;
 	election_close(e);
 	return code;

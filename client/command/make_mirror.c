@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * make-mirror: all keys under a prefix, as they were at one revision, are put
- * into another cluster; then every change is, a revision at a time.
+ * make-mirror: copies all keys under a prefix, as of one revision, to another cluster. Then it
+ * watches the prefix and applies each revision there.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -17,10 +17,10 @@
 #include "client/watcher.h"
 
 enum {
-	MIRROR_BATCH = 100,           /* keys read at a time, at first */
-	MIRROR_BATCH_MAX = 16000,     /* and later, where they are small */
-	MIRROR_BATCH_BYTES = 8 << 20, /* that are small */
-	MIRROR_FEW = 1000,            /* keys, which are put one by one */
+	MIRROR_BATCH = 100,           /* keys in the first range request */
+	MIRROR_BATCH_MAX = 16000,     /* keys in a range request, at most */
+	MIRROR_BATCH_BYTES = 8 << 20, /* a larger response halves the batch */
+	MIRROR_FEW = 1000,            /* up to this many keys are put one by one */
 	MIRROR_COUNT_SECONDS = 30,    /* between two counts on standard output */
 };
 
@@ -56,7 +56,7 @@ static void mirror_count_stop(struct mirror *m)
 	pthread_join(m->counter, NULL);
 }
 
-/* --- all keys ------------------------------------------------------------------------ */
+/* --- the initial copy ---------------------------------------------------------------- */
 
 void mirror_range(const char *prefix, struct pool *p, Etcdserverpb__RangeRequest *request)
 {
@@ -64,8 +64,8 @@ void mirror_range(const char *prefix, struct pool *p, Etcdserverpb__RangeRequest
 	kv_request_prefix(p, &request->key, &request->range_end);
 }
 
-/* mirror_put_all puts pairs. In the original each is a request, which waits for the disk; a
- * million of them would take an hour. */
+/* mirror_put_all puts pairs, in transactions unless there are few. etcdctl sends one request per
+ * pair, and each waits for an fsync: a million keys would take an hour. */
 static const char *mirror_put_all(struct mirror *m, const Etcdserverpb__RangeResponse *r)
 {
 	Etcdserverpb__RequestOp **ops = pool_alloc(&m->pool, (r->n_kvs + 1) * sizeof(*ops));
@@ -83,8 +83,8 @@ static const char *mirror_put_all(struct mirror *m, const Etcdserverpb__RangeRes
 	return NULL;
 }
 
-/* mirror_next_batch: to find a few of a million keys, etcd looks at all that follow; so
- * it is better asked for many, as long as they take little memory. */
+/* mirror_next_batch doubles the batch size while the responses are small. etcd scans the whole rest
+ * of the range for each request, whatever the limit, so large batches are much faster. */
 static int64_t mirror_next_batch(int64_t batch, const Etcdserverpb__RangeResponse *r)
 {
 	size_t bytes = 0;
@@ -96,7 +96,8 @@ static int64_t mirror_next_batch(int64_t batch, const Etcdserverpb__RangeRespons
 	return 2 * batch < MIRROR_BATCH_MAX ? 2 * batch : MIRROR_BATCH_MAX;
 }
 
-/* mirror_batch mirrors the keys from *key on; *key becomes the next, or empty. */
+/* mirror_batch copies one batch from *key on. *key becomes the start of the next batch, or
+ * empty. */
 static const char *mirror_batch(
 	struct mirror *m, ProtobufCBinaryData end, ProtobufCBinaryData *key, char **next)
 {
@@ -121,7 +122,7 @@ static const char *mirror_batch(
 	error = mirror_put_all(m, r);
 	if (error || !r->more || !r->n_kvs)
 		return error;
-	/* the key behind the last: that with a NUL more; it outlives the batch */
+	/* The next batch starts at the last key plus a NUL byte. That key must outlive m->pool. */
 	free(*next);
 	last = r->kvs[r->n_kvs - 1]->key;
 	*next = xmemdup(last.data, last.len);
@@ -136,7 +137,7 @@ static void mirror_pool(struct mirror *m)
 	rpc_use_pool(m->to, &m->pool);
 }
 
-/* mirror_kept returns error with memory that outlives the batch. */
+/* mirror_kept frees the batch's pool. Returns: a copy of error that outlives it. */
 static const char *mirror_kept(struct mirror *m, const char *error)
 {
 	error = error ? pool_printf(m->ctl->pool, "%s", error) : NULL;
@@ -168,7 +169,7 @@ static const char *mirror_copy(struct mirror *m)
 	return error;
 }
 
-/* mirror_probe asks for a revision, and whether there are keys. */
+/* mirror_probe gets the current revision, and whether the range has any key. */
 static const char *mirror_probe(
 	struct rpc *rpc, Etcdserverpb__RangeRequest *request, int64_t *revision, bool *any)
 {
@@ -185,7 +186,7 @@ static const char *mirror_probe(
 	return error;
 }
 
-/* mirror_base makes the destination like the source is now. */
+/* mirror_base copies the source's current keys, and looks for stale keys at the destination. */
 static const char *mirror_base(struct mirror *m)
 {
 	Etcdserverpb__RangeRequest there = ETCDSERVERPB__RANGE_REQUEST__INIT;
@@ -194,10 +195,10 @@ static const char *mirror_base(struct mirror *m)
 	bool any, old = false;
 	int64_t last;
 
-	here.key = pool_bytes("foo"); /* any */
+	here.key = pool_bytes("foo"); /* any key gives the revision */
 	error = mirror_probe(m->from, &here, &m->revision, &any);
 	mirror_range(m->to_prefix, m->ctl->pool, &there);
-	/* who may only write there cannot look for what is old */
+	/* A user without read permission at the destination can't look for stale keys. */
 	if (!error && mirror_probe(m->to, &there, &last, &old))
 		old = false;
 	if (!error)
@@ -210,8 +211,8 @@ static const char *mirror_base(struct mirror *m)
 
 /* --- changes --------------------------------------------------------------------------- */
 
-/* mirror_revision_end returns the place behind the last event of that revision, of which the
- * i-th is. */
+/* mirror_revision_end returns the index after the last event of revision. Event i is one of
+ * them. */
 static size_t mirror_revision_end(const Etcdserverpb__WatchResponse *r, size_t i, int64_t revision)
 {
 	do
@@ -220,8 +221,7 @@ static size_t mirror_revision_end(const Etcdserverpb__WatchResponse *r, size_t i
 	return i;
 }
 
-/* mirror_change carries out the events of one revision, in one transaction if that is not too
- * large. */
+/* mirror_change applies the events of one revision, in one transaction if they fit. */
 static const char *mirror_change(struct mirror *m, Mvccpb__Event *const *events, size_t n)
 {
 	Etcdserverpb__RequestOp **ops = pool_alloc(&m->pool, n * sizeof(*ops));
@@ -236,8 +236,8 @@ static const char *mirror_change(struct mirror *m, Mvccpb__Event *const *events,
 	return error;
 }
 
-/* mirror_events carries out what a watch tells. What is older than base was copied already;
- * it is looked at for deletions. */
+/* mirror_events applies a watch response. Events up to revision base are already copied, and only
+ * serve to find stale keys. */
 static const char *mirror_events(
 	struct mirror *m, const Etcdserverpb__WatchResponse *r, int64_t base)
 {
@@ -263,8 +263,8 @@ static const char *mirror_events(
 	return error ? error : mirror_stale_delete(m);
 }
 
-/* mirror_watch follows the source, or first its past, as far as it is known, if there are old
- * keys at the destination. Returns: NULL if another watch is to go on; or the error. */
+/* mirror_watch watches the source. If the destination may have stale keys, it first replays the
+ * history that is not compacted. Returns: NULL if the caller must watch again; or the error. */
 static const char *mirror_watch(struct mirror *m)
 {
 	Etcdserverpb__RangeRequest all = ETCDSERVERPB__RANGE_REQUEST__INIT;
@@ -294,13 +294,13 @@ static const char *mirror_watch(struct mirror *m)
 		error = mirror_kept(m, error);
 	}
 	watcher_close(w);
-	return more ? error : "<nil>"; /* the watch has ended without a word */
+	return more ? error : "<nil>"; /* the watch ended without an error */
 }
 
 /* mirror_all mirrors for ever. Returns: the error that ended it. */
 static const char *mirror_all(struct mirror *m)
 {
-	int64_t given = m->revision; /* --rev: up to here the destination has all */
+	int64_t given = m->revision; /* from --rev: the destination has all up to here */
 	bool copy = given == 0;
 
 	for (;;) {

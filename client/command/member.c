@@ -36,8 +36,8 @@ static int member_id(struct ctl *ctl, uint64_t *id)
 	return CTL_OK;
 }
 
-/* member_urls splits --peer-urls at its commas. As in etcd's client, no server is
- * asked about what is not a URL. */
+/* member_urls splits --peer-urls at its commas. Like etcd's client, it rejects an invalid URL
+ * before it calls a server. */
 static int member_urls(struct ctl *ctl, char ***urls, size_t *n)
 {
 	const char *s = flag_string(&ctl->flags, "peer-urls"), *bad;
@@ -76,7 +76,7 @@ static int member_name(struct ctl *ctl)
 	return ctl_fail(ctl, CTL_BAD_ARGS, "too many arguments%s", t->data);
 }
 
-/* member_environment prints what the new member is to be started with. */
+/* member_environment prints the environment variables for starting the new member. */
 static void member_environment(struct ctl *ctl, const Etcdserverpb__MemberAddResponse *r)
 {
 	const char *name = ctl->flags.args[0];
@@ -174,7 +174,7 @@ const struct command command_member = {
 				"comma-separated member lists for each endpoint.\n"
 				"The items in the lists are ID, Status, Name, Peer Addrs, Client "
 				"Addrs, Is Learner.",
-			/* without it any member answers, also one that has lost the others */
+			/* The default is serializable, so a member without a quorum answers too. */
 			.flags = FLAGS({"consistency", 0, FLAG_STRING, "",
 				"Linearizable(l) or Serializable(s)"}),
 			.run = member_list_run),

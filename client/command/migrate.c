@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* migrate: turns the keys of etcd 2 into those of etcd 3. Our server never had
- * any of the former; so the command is known, and refused. */
+/* migrate: converts the keys of etcd 2 to etcd 3. Our server has no v2 store, so the command only
+ * prints an error. */
 #include "client/command/commands.h"
 
 static int migrate_run(struct ctl *ctl)

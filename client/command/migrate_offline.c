@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* migrate: etcd has to change its files for another minor version. Ours are the same for
- * all of them, so that there is nothing to do but to say so. */
+/* migrate: etcd must convert its files for another minor version. Our format is the same for all
+ * versions, so this command only reports that. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>

@@ -22,7 +22,7 @@ struct mirror_span {
 struct mirror_stale {
 	ProtobufCBinaryData key;
 	ProtobufCBinaryData value;
-	int64_t revision; /* of the destination, that wrote the value; 0: it was not read yet */
+	int64_t revision; /* the value's mod revision at the destination; 0: not read yet */
 	bool copied;      /* the source once had that value */
 	bool lost;        /* and has deleted the key since */
 };
@@ -34,8 +34,8 @@ struct mirror {
 	const char *prefix;
 	const char *to_prefix;
 	int64_t revision; /* of the source: the last one that is mirrored */
-	int64_t batch;    /* keys to be read next */
-	bool singly;      /* the first keys are few: each is put alone */
+	int64_t batch;    /* the limit of the next range request */
+	bool singly;      /* the initial copy is small: one request per key */
 	size_t max_ops;   /* in a transaction */
 	struct pool pool; /* of a batch */
 	_Atomic int64_t total;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A mirror that was stopped meanwhile, or whose source has compacted what it had not read
- * yet, has missed deletions. Not all that the destination has and the source has not is
- * therefore old: others may write there, too. So a key is deleted only if this program put
- * it, or if the source's history has both its value and its deletion.
+ * Finds and deletes stale keys. A mirror misses deletions while it is stopped, or if the source
+ * compacts events that it has not read yet. But a key that only the destination has may also belong
+ * to another writer. So a key is deleted only if this program put it, or if the source's history
+ * has both its value and its deletion.
  */
 #include <assert.h>
 #include <string.h>
@@ -27,8 +27,8 @@ static int stale_compare(ProtobufCBinaryData a, ProtobufCBinaryData b)
 
 /* --- deleting --------------------------------------------------------------------- */
 
-/* stale_txn deletes n keys if nobody has written them since. Returns: NULL and whether they
- * are deleted, or the error. */
+/* stale_txn deletes n keys in one transaction, guarded by their mod revisions. Returns: NULL and
+ * whether they are deleted, or the error. */
 static const char *stale_txn(
 	struct mirror *m, struct mirror_stale *const *list, size_t n, bool *deleted)
 {
@@ -70,7 +70,8 @@ const char *mirror_stale_delete(struct mirror *m)
 		const char *error;
 		bool deleted;
 
-		/* One that was written since holds up the others, but not if it is alone. */
+		/* One modified key fails the whole transaction. Halve the batch until that key is
+		 * alone, and then skip it. */
 		for (;; n /= 2) {
 			error = stale_txn(m, m->lost + done, n, &deleted);
 			if (n == 1 || (!error && deleted))
@@ -131,7 +132,7 @@ const char *mirror_stale_find(struct mirror *m, int64_t last)
 			return error;
 		r = (const void *)reply;
 		stale_add(m, r);
-		if (r->n_kvs) { /* the next key is that with a NUL more */
+		if (r->n_kvs) { /* go on at the last key plus a NUL byte */
 			request.key = stale_copy(&m->pool, r->kvs[r->n_kvs - 1]->key);
 			request.key.len++;
 		}
@@ -153,7 +154,7 @@ void mirror_stale_forget(struct mirror *m)
 	m->n_stale = m->n_lost = 0;
 }
 
-/* --- the source's past ---------------------------------------------------------------- */
+/* --- the source's history ------------------------------------------------------------- */
 
 static struct mirror_stale *stale_find(struct mirror *m, ProtobufCBinaryData key)
 {
@@ -186,7 +187,7 @@ static const char *stale_read(struct mirror *m, struct mirror_stale *s)
 	r = (const void *)reply;
 	if (error)
 		return error;
-	s->lost = r->n_kvs == 0; /* by itself */
+	s->lost = r->n_kvs == 0; /* another client has deleted it */
 	if (s->lost)
 		return NULL;
 	s->value = stale_copy(&m->stale_pool, r->kvs[0]->value);

@@ -8,9 +8,9 @@
 #include "client/print/printer.h"
 
 enum {
-	/* etcd takes requests of 1.5 MiB, with some bytes around what is sent here */
+	/* etcd's limit for a request is 1.5 MiB, including its own header */
 	MIRROR_TXN_BYTES = 1536 * 1024 - 256,
-	MIRROR_OP_BYTES = 16, /* around an operation */
+	MIRROR_OP_BYTES = 16, /* the encoding overhead of an operation */
 	MIRROR_SPANS = 65536,
 };
 
@@ -46,13 +46,13 @@ Etcdserverpb__RequestOp *mirror_op(struct mirror *m, const Mvccpb__KeyValue *kv,
 	return op;
 }
 
-/* --- what has been written ---------------------------------------------------------- */
+/* --- the revisions that this program wrote ------------------------------------------ */
 
 static void mirror_note(struct mirror *m, int64_t revision)
 {
 	struct mirror_span *last = m->n_written ? &m->written[m->n_written - 1] : NULL;
 
-	if (last && revision <= last->to) { /* the destination is another one now */
+	if (last && revision <= last->to) { /* the destination was restored or replaced */
 		m->n_written = 0;
 		last = NULL;
 	}
@@ -66,7 +66,7 @@ static void mirror_note(struct mirror *m, int64_t revision)
 		m->n_written /= 2;
 		memcpy(m->written, m->written + m->n_written, m->n_written * sizeof(*last));
 	}
-	/* mirror_wrote looks for a revision by halves */
+	/* the binary search of mirror_wrote needs sorted spans */
 	assert(m->n_written < MIRROR_SPANS &&
 		(!m->n_written || m->written[m->n_written - 1].to < revision));
 	m->written[m->n_written++] = (struct mirror_span){revision, revision};
@@ -89,8 +89,8 @@ bool mirror_wrote(const struct mirror *m, int64_t revision)
 
 /* --- transactions --------------------------------------------------------------------- */
 
-/* mirror_send sends one request. One operation goes alone: it may be as large as a request
- * can be. */
+/* mirror_send sends one request. A single operation is sent without a transaction, whose overhead
+ * could take it over the size limit. */
 static const char *mirror_send(struct mirror *m, Etcdserverpb__RequestOp **ops, size_t n)
 {
 	Etcdserverpb__TxnRequest txn = ETCDSERVERPB__TXN_REQUEST__INIT;
@@ -112,7 +112,7 @@ static const char *mirror_send(struct mirror *m, Etcdserverpb__RequestOp **ops, 
 	error = rpc_call_until_answered(m->to, method, request, &reply);
 	if (error)
 		return error;
-	/* (what deletes may have found nothing, and then names another's revision) */
+	/* A delete that finds no key makes no revision: its header may have another writer's. */
 	header = puts ? printer_of_header(reply) : NULL;
 	if (header)
 		mirror_note(m, header->revision);
@@ -132,7 +132,7 @@ static size_t mirror_fit(const struct mirror *m, Etcdserverpb__RequestOp **ops, 
 	return k;
 }
 
-/* mirror_refused names the key that the destination does not take. */
+/* mirror_refused adds the refused key to the error. */
 static const char *mirror_refused(
 	struct mirror *m, const Etcdserverpb__RequestOp *op, const char *error)
 {
@@ -153,8 +153,8 @@ const char *mirror_write(struct mirror *m, Etcdserverpb__RequestOp **ops, size_t
 		size_t k = mirror_fit(m, ops, n);
 		const char *error = mirror_send(m, ops, k);
 
-		/* The destination may take less, or refuse a key that stands there twice: then
-		 * halves are tried, and at last it says which operation it does not take. */
+		/* The destination may have lower limits, or reject a duplicate key in a
+		 * transaction. Halve the batch until it succeeds or a single operation fails. */
 		while (error && k > 1) {
 			if (strstr(error, "too many operations"))
 				m->max_ops = k / 2;

@@ -4,8 +4,8 @@
 #include "client/print/printer.h"
 #include "client/session.h"
 
-/* move_leader_ask asks the endpoint whether its member leads, and if so, to hand
- * that over. Returns: NULL or an error; *reply is NULL if it does not lead. */
+/* move_leader_ask transfers the leadership if the endpoint's member is the leader. Returns: NULL or
+ * an error; *reply is NULL if the member is not the leader. */
 static const char *move_leader_ask(
 	struct ctl *ctl, struct rpc *rpc, uint64_t target, ProtobufCMessage **reply)
 {

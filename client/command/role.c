@@ -8,8 +8,8 @@
 
 /* --- permissions ------------------------------------------------------------------ */
 
-/* role_range reads key, endkey, --prefix and --from-key. The empty key stands
- * for the smallest there is, a single NUL, which as an end stands for none. */
+/* role_range reads key, endkey, --prefix and --from-key. An empty key becomes a single NUL byte,
+ * the smallest key. As a range end, a single NUL means that the range has no end. */
 static int role_range(
 	struct ctl *ctl, size_t first, ProtobufCBinaryData *key, ProtobufCBinaryData *end)
 {

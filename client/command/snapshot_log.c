@@ -42,7 +42,7 @@ const char *snapshot_os_error(struct pool *p, const char *what, const char *path
 {
 	char *error = pool_printf(p, "%s", strerror(errno));
 
-	/* Go has no capitals, but in abbreviations */
+	/* Go's errors begin in lower case, except for abbreviations */
 	if (*error >= 'A' && *error <= 'Z' && error[1] >= 'a')
 		*error = (char)(*error - 'A' + 'a');
 	return pool_printf(p, "%s %s: %s", what, path, error);

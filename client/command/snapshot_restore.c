@@ -18,7 +18,7 @@ static const struct flag_def restore_flags[] = {
 		"Initial cluster configuration for restore bootstrap"},
 	{"initial-cluster-token", 0, FLAG_STRING, "etcd-cluster",
 		"Initial cluster token for the etcd cluster during restore bootstrap"},
-	/* for the original's sake: the database finds its size itself */
+	/* accepted for compatibility: the database sizes its map itself */
 	{"initial-memory-map-size", 0, FLAG_INT, "0",
 		"Initial memory map size of the database in bytes (has no effect)"},
 	{"mark-compacted", 0, FLAG_BOOL, "false",
@@ -42,12 +42,12 @@ static void restore_log(struct ctl *ctl, const struct offline_restore *r, const 
 		"snap-dir", pool_printf(ctl->pool, "%s/member/snap", r->data_dir), NULL);
 }
 
-/* restore_log_members names those of the new cluster. */
+/* restore_log_members logs the members of the new cluster. */
 static void restore_log_members(struct ctl *ctl, const struct offline_restore *r)
 {
 	struct restore_cluster c;
 
-	free(restore_cluster_parse(r, &c)); /* it went well before */
+	free(restore_cluster_parse(r, &c)); /* can't fail: the restore has parsed the same text */
 	for (size_t i = 0; i < c.n; i++) {
 		const struct config_urls *urls = &c.v[i].initial->urls;
 		struct strbuf *t = pool_text(ctl->pool);

@@ -13,7 +13,7 @@
 #include "server/snapshot/offline.h"
 #include "server/api/etcdserverpb/rpc.pb-c.h"
 
-enum { SAVE_ATTEMPTS = 8 }; /* within three seconds */
+enum { SAVE_ATTEMPTS = 8 }; /* with the backoff, about three seconds */
 
 /* One run. */
 struct save {
@@ -22,10 +22,10 @@ struct save {
 	struct save_target target;
 	int64_t deadline; /* RPC_FOREVER: none */
 	uint64_t size;
-	EVP_MD_CTX *sha;                /* of all but the last bytes, */
-	uint8_t last[BBOLT_HASH_BYTES]; /* which are the hash, once there are no more */
+	EVP_MD_CTX *sha;                /* of the bytes before `last` */
+	uint8_t last[BBOLT_HASH_BYTES]; /* the newest bytes; at the end, the checksum */
 	size_t n_last;
-	const char *version; /* of the server; "": it does not say */
+	const char *version; /* of the server; "": unknown */
 	struct snapshot_progress progress;
 };
 
@@ -38,7 +38,8 @@ static const char *save_error(struct save *s, char *error)
 	return text;
 }
 
-/* save_hash takes what has come into the hash, but for as many bytes as a hash has. */
+/* save_hash hashes received data. It holds back the last BBOLT_HASH_BYTES, because the stream ends
+ * with its own checksum. */
 static void save_hash(struct save *s, const uint8_t *data, size_t len)
 {
 	size_t keep = len < sizeof(s->last) ? len : sizeof(s->last);
@@ -69,7 +70,7 @@ static int64_t save_left(const struct save *s)
 	return s->deadline > now ? s->deadline - now : 0;
 }
 
-/* save_receive writes what comes, until the stream ends. */
+/* save_receive writes the received data, until the stream ends. */
 static const char *save_receive(struct save *s, struct rpc_stream *stream)
 {
 	for (;;) {
@@ -99,8 +100,7 @@ static const char *save_receive(struct save *s, struct rpc_stream *stream)
 	}
 }
 
-/* save_try asks for the snapshot once. *again: nothing has come, and may if it is asked for again.
- */
+/* save_try requests the snapshot once. *again: no data has arrived, and a retry may succeed. */
 static const char *save_try(struct save *s, struct rpc *rpc, bool *again)
 {
 	Etcdserverpb__SnapshotRequest request = ETCDSERVERPB__SNAPSHOT_REQUEST__INIT;
@@ -131,7 +131,7 @@ static const char *save_fetch(struct save *s, struct rpc *rpc)
 	return error;
 }
 
-/* save_check: etcdctl looks at the size only. */
+/* save_check verifies the SHA-256 checksum. etcdctl only checks the size. */
 static const char *save_check(struct save *s)
 {
 	uint8_t got[EVP_MAX_MD_SIZE];
@@ -192,7 +192,7 @@ static const char *save_connected(struct save *s)
 	return error;
 }
 
-/* --- of a member that does not run, and perhaps cannot ------------------------------- */
+/* --- offline: from the data directory of a stopped member ---------------------------- */
 
 static void save_progress(void *arg, uint64_t done, uint64_t total)
 {
@@ -239,7 +239,7 @@ static int save_online(struct save *s)
 			"snapshot must be requested to one selected node, not multiple [%s]",
 			printer_join(
 				ctl->pool, (char *const *)ctl->endpoints, ctl->n_endpoints, " "));
-	/* without a flag there is no limit: it may be large */
+	/* No timeout by default, because a snapshot may be large. */
 	if (flagset_find(&ctl->flags, "command-timeout")->changed)
 		s->deadline = now_ns() + session_timeout(ctl);
 	s->sha = EVP_MD_CTX_new();
@@ -249,7 +249,7 @@ static int save_online(struct save *s)
 	return error ? ctl_fail(ctl, CTL_INTERRUPTED, "%s", error) : CTL_OK;
 }
 
-/* save_report says that all went well, where it does not stand amid the data. */
+/* save_report prints the success message, on stderr if the snapshot goes to stdout. */
 static void save_report(struct save *s)
 {
 	FILE *out = save_target_is_output(&s->target) ? s->ctl->err : s->ctl->out;
@@ -266,7 +266,7 @@ static int save_run(struct ctl *ctl)
 	if (ctl->flags.n_args != 1)
 		return ctl_fail(ctl, CTL_BAD_ARGS, "snapshot save expects one argument");
 	s.path = ctl->flags.args[0];
-	signal(SIGPIPE, SIG_IGN); /* the reader of a pipe that goes is an error like others */
+	signal(SIGPIPE, SIG_IGN); /* a closed pipe gives EPIPE, like any write error */
 	if (!*flag_string(&ctl->flags, "data-dir"))
 		code = save_online(&s);
 	else if ((error = save_offline(&s)))

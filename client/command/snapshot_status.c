@@ -11,7 +11,7 @@
 #include "server/snapshot/offline.h"
 #include "server/snapshot/packed.h"
 
-/* status_print: version is what etcdutl tells beside; NULL: nothing. */
+/* status_print prints the status. Only etcdutl prints a version; NULL: none. */
 static int status_print(struct ctl *ctl, const struct bbolt_status *st, const char *version)
 {
 	struct pool *p = ctl->pool;
@@ -30,7 +30,7 @@ static int status_print(struct ctl *ctl, const struct bbolt_status *st, const ch
 	return printer_record(ctl, values, ARRAY_SIZE(values) - !version);
 }
 
-/* status_read finds out what etcdctl tells of a file: one of etcd's, or a copy of our
+/* status_read reads the status of a file: a snapshot in etcd's format, or a copy of our
  * member/snap/db. */
 static int status_read(struct ctl *ctl, const char *path, struct bbolt_status *status)
 {

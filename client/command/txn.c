@@ -15,9 +15,8 @@ static void txn_prompt(struct ctl *ctl, const char *prompt)
 	fflush(ctl->out);
 }
 
-/* txn_read reads one line, without the white space at its ends; an empty one
- * ends a section. Input that ends before is an error, so that half a
- * transaction is never carried out. */
+/* txn_read reads one line and trims it. An empty line ends a section. EOF is an error, so that a
+ * truncated transaction is never executed. */
 static int txn_read(struct ctl *ctl, const char **line)
 {
 	char *buf = NULL;
@@ -33,8 +32,8 @@ static int txn_read(struct ctl *ctl, const char **line)
 	return CTL_OK;
 }
 
-/* txn_reserve returns the list with room for one more than n elements: it is
- * copied to twice its size whenever n is a power of two. */
+/* txn_reserve returns the list with capacity for n + 1 elements. The capacity is not stored: it
+ * doubles whenever n is a power of two. */
 static void *txn_reserve(struct pool *p, void *list, size_t n, size_t size)
 {
 	if (n & (n - 1))

@@ -50,7 +50,7 @@ static int user_password(struct ctl *ctl, const char *name, const char **passwor
 
 /* --- add -------------------------------------------------------------------------- */
 
-/* user_add_password: from the flag, behind the name, or from standard input. */
+/* user_add_password takes the password from the flag, from name:password, or from stdin. */
 static int user_add_password(
 	struct ctl *ctl, Etcdserverpb__AuthUserAddRequest *r, const char **password)
 {
@@ -68,7 +68,7 @@ static int user_add_password(
 		return user_password(ctl, r->name, password);
 	*password = colon + 1;
 	r->name = pool_strndup(ctl->pool, r->name, (size_t)(colon - r->name));
-	ctl->flags.args[0] = r->name; /* which the answer tells */
+	ctl->flags.args[0] = r->name; /* the printer shows this argument */
 	if (!*r->name)
 		return ctl_fail(ctl, CTL_BAD_ARGS, "empty user name is not allowed");
 	return CTL_OK;
@@ -144,7 +144,8 @@ static int user_roles(
 		int code;
 
 		request.role = user->roles[i];
-		ctl->flags.args[0] = request.role; /* as if `role get` had been asked */
+		/* the printer of `role get` shows this argument */
+		ctl->flags.args[0] = request.role;
 		fputc('\n', ctl->out);
 		error = rpc_call(rpc, &rpc_role_get, &request.base, session_timeout(ctl), &reply);
 		if (error)

@@ -24,7 +24,7 @@ static const char *watch_env(struct ctl *ctl, const char *name)
 	return "";
 }
 
-/* watch_start adds the watch that args ask for. Returns: NULL, or what is wrong. */
+/* watch_start adds the watch that args ask for. Returns: NULL, or the error. */
 static const char *watch_start(struct ctl *ctl, struct watcher *w, struct watch_args *args)
 {
 	struct watch_spec spec = {.rev = args->rev,
@@ -114,7 +114,7 @@ static int watch_show(struct ctl *ctl, const struct watcher_event *e)
 	return code;
 }
 
-/* watch_loop shows events until the watches are over. Memory is freed with each. */
+/* watch_loop prints events until all watches have ended. Each event has its own pool. */
 static int watch_loop(struct ctl *ctl, struct watcher *w)
 {
 	struct ctl scratch = *ctl;
@@ -161,7 +161,7 @@ static int watch_keys(struct ctl *ctl, struct watch_args *args)
 /* An interactive session, and the thread that shows its events. */
 struct watch_shell {
 	struct ctl *ctl;
-	struct ctl shown; /* its own copy, with memory of its own */
+	struct ctl shown; /* the thread's copy; watch_loop gives it its own pool */
 	struct watcher *w;
 	pthread_t thread;
 	bool started;
@@ -213,7 +213,7 @@ static int watch_shell_watch(struct watch_shell *s, const char *line, const char
 	return watch_shell_start(s);
 }
 
-/* watch_shell_line carries out one line. */
+/* watch_shell_line executes one line. */
 static int watch_shell_line(struct watch_shell *s, const char *line)
 {
 	const char **words;

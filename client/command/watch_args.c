@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The words behind `watch`. Which of them are keys and which the program to run
- * is found out by looking for "--" in the words as they were typed, since the
- * flags' parser takes it away; with etcdctl's consequences, which its tests pin.
+ * The arguments of `watch`: keys, then "--", then a program to run. The flag parser removes "--",
+ * so we look for it in the raw command line. etcdctl does the same, and we keep the quirks that its
+ * tests check.
  */
 #include "client/command/watch_args.h"
 
@@ -25,13 +25,13 @@ const struct flag_def watch_flags[] = {
 	{0},
 };
 
-/* Words, in a row. */
+/* A slice of words. */
 struct watch_words {
 	const char **at;
 	size_t n;
 };
 
-/* watch_separator returns the place of "--"; n if there is none. */
+/* watch_separator returns the index of "--"; n if there is none. */
 static size_t watch_separator(struct watch_words w)
 {
 	size_t i = 0;
@@ -41,7 +41,7 @@ static size_t watch_separator(struct watch_words w)
 	return i;
 }
 
-/* watch_raw returns what was typed behind "watch": all, if that is nowhere. */
+/* watch_raw returns the raw words after "watch", or all words if "watch" is not among them. */
 static struct watch_words watch_raw(const struct ctl *ctl)
 {
 	for (size_t i = 0; i < ctl->n_words; i++)
@@ -50,8 +50,8 @@ static struct watch_words watch_raw(const struct ctl *ctl)
 	return (struct watch_words){ctl->words, ctl->n_words};
 }
 
-/* watch_conflict tells whether there is a key beside that of the environment,
- * before the separator. */
+/* watch_conflict tells whether there is a key before the separator, in addition to
+ * ETCDCTL_WATCH_KEY. */
 static bool watch_conflict(struct watch_words args, struct watch_words raw, size_t separator)
 {
 	size_t r = raw.n;

@@ -63,7 +63,7 @@ void json_value(struct strbuf *t, ProtobufCType type, const void *v, bool hex_id
 	case PROTOBUF_C_TYPE_BYTES:
 		json_text_base64(t, bytes->data, bytes->len);
 		break;
-	default: /* no reply of ours has others */
+	default: /* etcd's replies have no other types */
 		assert(type == PROTOBUF_C_TYPE_MESSAGE);
 		json_message(t, *(const ProtobufCMessage *const *)v, hex_ids);
 	}
@@ -81,8 +81,8 @@ void json_list(struct strbuf *t, ProtobufCType type, const void *values, size_t 
 
 /* --- messages --------------------------------------------------------------------- */
 
-/* json_union appends a one-of, which Go keeps in a member without a name for JSON: so Go's shows.
- */
+/* json_union appends a oneof. Its Go field has no JSON tag, so etcdctl prints the field's Go name,
+ * "Response". */
 static void json_union(struct strbuf *t, const ProtobufCMessage *m)
 {
 	for (unsigned i = 0; i < m->descriptor->n_fields; i++) {

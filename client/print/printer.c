@@ -25,7 +25,7 @@ int printer_cannot(struct ctl *ctl)
 		ctl, CTL_BAD_FEATURE, "%s not supported as output format", ctl->printer->name);
 }
 
-/* printer_cannot_marshal says in Go's words what etcdctl cannot write. */
+/* printer_cannot_marshal prints etcdctl's error for a reply that it can't marshal. */
 static int printer_cannot_marshal(struct ctl *ctl, const ProtobufCMessage *m)
 {
 	const ProtobufCMessage *h = &printer_header(printer_of_header(m))->base;
@@ -92,7 +92,7 @@ int printer_record(struct ctl *ctl, const struct printer_value *values, size_t n
 		bool number = *v->value && !v->value[strspn(v->value, "-0123456789")];
 
 		row.cells[i] = (struct printer_cell){v->heading, v->text};
-		if (ctl->printer == &printer_json) /* a version is a text */
+		if (ctl->printer == &printer_json) /* a version needs quotes */
 			fprintf(ctl->out, number ? "%s\"%s\":%s%s" : "%s\"%s\":\"%s\"%s",
 				i ? "," : "{", v->json, v->value, i + 1 < n ? "" : "}\n");
 		else if (ctl->printer == &printer_fields)
@@ -162,7 +162,7 @@ const char *printer_size(struct pool *p, uint64_t bytes)
 		return pool_printf(p, "%llu B", (unsigned long long)bytes);
 	for (; bytes / scale >= 1000 && unit + 1 < ARRAY_SIZE(units); unit++)
 		scale *= 1000;
-	/* rounded to tenths; from 10 on they are dropped, to the even neighbour */
+	/* round to tenths; from 10 on, printf rounds again, half to even */
 	tenths = (uint64_t)((double)bytes / (double)scale * 10 + 0.5);
 	return pool_printf(
 		p, tenths < 100 ? "%.1f %s" : "%.0f %s", (double)tenths / 10, units[unit]);
@@ -201,7 +201,7 @@ const ProtobufCMessage *printer_of_op(const Etcdserverpb__ResponseOp *op)
 	}
 }
 
-/* printer_is tells whether a name is that of a field. */
+/* printer_is tells whether name matches a field's name; see printer_field(). */
 static bool printer_is(const char *name, const char *field)
 {
 	for (; *name; name++) {
@@ -246,14 +246,14 @@ static void protobuf_reply(struct ctl *ctl, const ProtobufCMessage *m)
 	fwrite(bytes, 1, len, ctl->out);
 }
 
-/* protobuf_header: of the answers about leases, etcdctl writes the header alone,
- * it being all that is a message in its struct for them. */
+/* protobuf_header writes only the header of a lease reply, as etcdctl does: the header is the only
+ * protobuf message in clientv3's lease structs. */
 static void protobuf_header(struct ctl *ctl, const ProtobufCMessage *m)
 {
 	protobuf_reply(ctl, &printer_header(printer_of_header(m))->base);
 }
 
-/* protobuf_watch: what a watcher need not know is left out. */
+/* protobuf_watch clears the fields that etcdctl does not write. */
 static void protobuf_watch(struct ctl *ctl, const ProtobufCMessage *m)
 {
 	Etcdserverpb__WatchResponse r = *(const Etcdserverpb__WatchResponse *)(const void *)m;

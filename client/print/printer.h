@@ -20,7 +20,7 @@ struct printer_row {
 
 struct printer {
 	const char *name;
-	const struct printer_row *rows; /* looked at first; ended by one without a type */
+	const struct printer_row *rows; /* searched first; the last row has no type */
 	void (*words)(struct ctl *ctl, const ProtobufCMessage *m, const char *text);
 	/* for all other answers; NULL: they cannot be printed */
 	void (*message)(struct ctl *ctl, const ProtobufCMessage *m);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Prints, in all formats, the health of endpoints, and their answers to one question. */
+/* Prints the health, status or hash of each endpoint, in all formats. */
 #include <inttypes.h>
 
 #include "client/go_text.h"
@@ -108,7 +108,7 @@ static int replies_print(
 	return CTL_OK;
 }
 
-/* Those from STORAGE VERSION on came later, and so stand last. */
+/* The columns from STORAGE VERSION on were added later, so they come last. */
 static struct printer_cells status_row(struct pool *p, const struct endpoint_reply *e)
 {
 	const Etcdserverpb__StatusResponse *r = (const void *)e->reply;

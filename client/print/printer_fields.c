@@ -2,8 +2,8 @@
 /*
  * The format fields: a line "Name" : value for each field of an answer.
  *
- * The table at the end has the names of what is printed, in order, and the messages within
- * those of theirs. Marks in front of a name:
+ * The table at the end lists the printed fields of each type, in order. Nested messages have
+ * their own rows. A name may have a mark in front:
  *     #  the id of something: in hexadecimal with --hex
  *     ?  left out if it is zero
  *     .  no name, but an empty line
@@ -16,7 +16,7 @@
 #include "client/print/json.h"
 #include "server/api/message_fields.h"
 
-/* fields_names returns what is printed of messages of that type. */
+/* fields_names returns the names of the fields that are printed for a type. */
 static const char *fields_names(const ProtobufCMessageDescriptor *type)
 {
 	const struct printer_row *r = printer_fields.rows;
@@ -35,7 +35,7 @@ static void fields_value(struct ctl *ctl, const char *prefix, const char *name,
 	struct strbuf *t = pool_text(ctl->pool);
 
 	if (f->descriptor == &authpb__permission__type__descriptor)
-		strbuf_putc(t, ' '); /* etcdctl has one more here */
+		strbuf_putc(t, ' '); /* etcdctl prints an extra space here */
 	if (f->type == PROTOBUF_C_TYPE_ENUM)
 		strbuf_puts(t, printer_enum(f->descriptor, *(const int *)v));
 	else if (f->type == PROTOBUF_C_TYPE_STRING)
@@ -86,7 +86,7 @@ void printer_print_fields(
 	}
 }
 
-/* fields_reply prints an answer: its header, and what is named. */
+/* fields_reply prints the header of a reply, then the named fields. */
 static void fields_reply(struct ctl *ctl, const ProtobufCMessage *m, const char *names)
 {
 	const ProtobufCMessage *header = &printer_header(printer_of_header(m))->base;
@@ -95,8 +95,8 @@ static void fields_reply(struct ctl *ctl, const ProtobufCMessage *m, const char 
 	printer_print_fields(ctl, "", m, names);
 }
 
-/* fields_txn: the headers of the answers within say nothing of the cluster. etcdctl prints
- * zeros for it, over what stands at the top. */
+/* fields_txn prints only the outer header. The headers of the nested responses have no cluster or
+ * member id, and etcdctl prints zeros for them. */
 static void fields_txn(struct ctl *ctl, const ProtobufCMessage *m)
 {
 	const Etcdserverpb__TxnResponse *r = (const void *)m;
@@ -162,9 +162,9 @@ static const struct printer_row fields_rows[] = {
 	{&etcdserverpb__auth_role_list_response__descriptor, fields_role_list, NULL},
 	{&etcdserverpb__auth_role_grant_permission_response__descriptor, NULL, ""},
 	{&etcdserverpb__auth_role_revoke_permission_response__descriptor, NULL, ""},
-	/* what stands in others */
+	/* nested messages */
 	{&etcdserverpb__response_header__descriptor, NULL,
-		"#ClusterID #MemberID ?Revision RaftTerm"}, /* not all is about keys */
+		"#ClusterID #MemberID ?Revision RaftTerm"}, /* only KV replies have one */
 	{&mvccpb__key_value__descriptor, NULL,
 		"Key CreateRevision ModRevision Version Value #Lease"},
 	{&mvccpb__event__descriptor, NULL, "Type PrevKv Kv"},

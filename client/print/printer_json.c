@@ -21,7 +21,8 @@ static void json_reply(struct ctl *ctl, const ProtobufCMessage *m)
 	json_line(ctl, t);
 }
 
-/* json_members: of answers about members, --hex shows the ids as all other commands want them. */
+/* json_members prints a reply about members. With --hex, ids are in hexadecimal, as other commands
+ * expect them. */
 static void json_members(struct ctl *ctl, const ProtobufCMessage *m)
 {
 	struct strbuf *t = pool_text(ctl->pool);
@@ -32,7 +33,7 @@ static void json_members(struct ctl *ctl, const ProtobufCMessage *m)
 
 /* --- answers that etcd's client keeps in structs of its own ------------------------ */
 
-/* json_header appends the header's fields as the first of an object. */
+/* json_header opens an object, and appends the header's fields. */
 static void json_header(struct strbuf *t, const ProtobufCMessage *m)
 {
 	const Etcdserverpb__ResponseHeader *header = printer_of_header(m);
@@ -42,7 +43,7 @@ static void json_header(struct strbuf *t, const ProtobufCMessage *m)
 		return;
 	}
 	json_message(t, &header->base, false);
-	t->data[--t->len] = '\0'; /* the brace */
+	t->data[--t->len] = '\0'; /* remove the closing brace */
 	if (t->len > 1)
 		strbuf_putc(t, ',');
 }

@@ -6,8 +6,8 @@
 #include "client/kv_request.h"
 #include "client/print/printer.h"
 
-/* simple_words prints a text: with the command's arguments for %1 and %2, the member that it is
- * about for %m, and the cluster for %c. */
+/* simple_words prints a template: %1 and %2 are the command's arguments, %m is the member's id, and
+ * %c the cluster's id. */
 static void simple_words(struct ctl *ctl, const ProtobufCMessage *m, const char *text)
 {
 	for (; *text; text++) {

@@ -7,7 +7,7 @@
 
 enum {
 	TABLE_CELL = 30,
-	/* more than a line's length squared: worth any other raggedness */
+	/* the penalty for an overlong line: above any cost of raggedness */
 	TABLE_TOO_LONG = 100000,
 };
 
@@ -15,7 +15,7 @@ enum {
 struct table_cell {
 	const char **lines;
 	size_t n;
-	size_t width; /* what it claims, which its lines may fall short of */
+	size_t width; /* the wrap limit; its lines may be shorter */
 };
 
 /* table_width counts the columns that s takes on a screen. */
@@ -31,8 +31,8 @@ static size_t table_width(const char *s)
 
 /* --- breaking a cell into lines ---------------------------------------------------- */
 
-/* table_words splits at every space: two in a row have an empty word between
- * them, which is how they are still two when the words are joined again. */
+/* table_words splits at every space. Two spaces in a row give an empty word, so joining the words
+ * restores both. */
 static size_t table_words(struct pool *p, const char *s, const char ***words)
 {
 	size_t n = 0;
@@ -53,9 +53,9 @@ static size_t table_max(size_t a, size_t b)
 	return a > b ? a : b;
 }
 
-/* table_breaks finds the breaks that make lines least ragged: the sum of the
- * squares of what each line lacks, the last one apart. brk[i] is the word that
- * begins the line after the one that begins with word i. */
+/* table_breaks does minimum-raggedness line breaking: it minimizes the sum of the squares of the
+ * unused columns, except in the last line. If a line begins with word i, the next begins with word
+ * brk[i]. */
 static void table_breaks(
 	struct pool *p, const char *const *words, size_t n, size_t limit, size_t *brk)
 {

@@ -7,9 +7,8 @@
 
 #include <stdlib.h>
 
-/* What is in place of an enum's number is read as it is, and looked at when all is
- * read: of several the last one counts. Enums have 32 bits, and readers leave off the
- * rest. */
+/* An enum is validated after the whole message is read, because the last occurrence of a field
+ * wins. As in other protobuf readers, its varint is truncated to 32 bits. */
 static bool type_valid(enum raft_conf_change_type type)
 {
 	return (uint32_t)type <= RAFT_CONF_CHANGE_ADD_LEARNER_NODE;
@@ -128,7 +127,7 @@ static bool single_read(struct pb_reader r, struct raft_conf_change_single *c)
 	return type_valid(c->type);
 }
 
-/* conf_change_v2_read: also of what it cannot read, the caller frees the changes. */
+/* The caller of conf_change_v2_read frees cc->changes, also after an error. */
 static bool conf_change_v2_read(struct pb_reader r, struct raft_conf_change_v2 *cc)
 {
 	struct raft_conf_change_single *changes = NULL;
@@ -175,7 +174,7 @@ void raftpb_conf_change_v2_free(struct raft_conf_change_v2 *cc)
 	*cc = (struct raft_conf_change_v2){0};
 }
 
-/* ---- Either of them --------------------------------------------------------- */
+/* ---- Entries of either type ------------------------------------------------- */
 
 enum raft_error raftpb_entry_conf_change_decode(
 	const struct raft_entry *e, struct raft_conf_change_v2 *cc)

@@ -87,13 +87,13 @@ struct pb_field {
 	const unsigned char *data; /* v bytes in the reader's block, if it is such a field */
 };
 
-/* pb_read_long_varint reads a varint of more than one byte, or none. */
+/* pb_read_long_varint is the slow path: a varint of several bytes, or the end of the input. */
 static inline bool pb_read_long_varint(struct pb_reader *r, uint64_t *v)
 {
 	const unsigned char *p = r->p;
 	uint64_t value = 0;
-	/* Ten bytes hold 64 bits; what the tenth has beyond them is lost, as in
-	 * every implementation. */
+	/* A varint has at most ten bytes. Bits beyond 64 are dropped, as in other
+	 * implementations. */
 	for (unsigned shift = 0; shift < 70; shift += 7) {
 		if (p == r->end)
 			return false;
@@ -116,7 +116,7 @@ static inline bool pb_read_varint(struct pb_reader *r, uint64_t *v)
 	return pb_read_long_varint(r, v);
 }
 
-/* pb_skip passes over n bytes. Returns: false if there are not so many. */
+/* pb_skip skips n bytes. Returns: false if fewer are left. */
 static inline bool pb_skip(struct pb_reader *r, uint64_t n)
 {
 	if (n > (uint64_t)(r->end - r->p))
@@ -134,15 +134,15 @@ static inline bool pb_next_is(struct pb_reader *r, uint32_t tag)
 	return true;
 }
 
-/* pb_read_short reads a tag or a length of at most so many bytes. */
+/* pb_read_short reads a tag or a length, whose varint must not be longer than the limit. */
 static inline bool pb_read_short(struct pb_reader *r, uint64_t *v, int most)
 {
 	const unsigned char *begin = r->p;
 	return pb_read_varint(r, v) && r->p - begin <= most;
 }
 
-/* pb_read_limited reads one field, whose tag and length have at most so many bytes. Groups,
- * which proto2 gave up before raft was written, are refused. */
+/* pb_read_limited reads one field, with a limit on the bytes of its tag and its length. It rejects
+ * groups, a deprecated wire type of proto2. */
 static inline bool pb_read_limited(struct pb_reader *r, struct pb_field *f, int most)
 {
 	*f = (struct pb_field){0};
@@ -186,7 +186,7 @@ static inline bool pb_read_next(struct pb_reader *r, struct pb_field *f)
 	return pb_read_any(r, f) && f->tag >= PB_VARINT(1);
 }
 
-/* pb_read_from makes a reader of len bytes at data; of none, data may be NULL. */
+/* pb_read_from makes a reader of len bytes at data. data may be NULL if len is 0. */
 static inline struct pb_reader pb_read_from(const void *data, size_t len)
 {
 	const unsigned char *p = len ? data : "";
@@ -204,9 +204,8 @@ static inline uint64_t pb_number(const struct pb_field *f)
 	return f->tag >> 3;
 }
 
-/* pb_is_unknown tells whether a field that was not recognised may be skipped:
- * its number is above the last one that we know. A known number in another wire
- * type is an error, as it is to the original. */
+/* pb_is_unknown tells whether an unrecognised field may be skipped: its number is above the last
+ * one that we know. A known number with another wire type is an error, as in etcd. */
 static inline bool pb_is_unknown(const struct pb_field *f, unsigned last_number)
 {
 	return pb_number(f) > last_number;

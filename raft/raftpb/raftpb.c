@@ -105,8 +105,8 @@ static enum raft_error ids_add(struct raft_ids *ids, raft_id id)
 	return RAFT_OK;
 }
 
-/* ids_read adds what f says of the list that has its number: one id, as we write
- * it, or several in a row (packed), which other writers may. */
+/* ids_read appends the ids in field f: a single id, as we write it, or a packed list, as other
+ * writers may. */
 static enum raft_error ids_read(const struct pb_field *f, struct raft_ids *ids)
 {
 	unsigned number = f->tag >> 3;

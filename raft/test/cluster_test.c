@@ -328,7 +328,7 @@ static struct raft_buf *read_text(const void *state)
 static const struct raft_machine text = {
 	.size = sizeof(struct text), .apply = append, .save = read_text, .restore = write_text};
 
-/* A node joins when only a snapshot can tell it what there was, and comes back with it. */
+/* A node joins after the log is compacted, so it needs a snapshot. It also restarts from that. */
 TEST(cluster_snapshot_brings_a_new_member_up_to_date)
 {
 	struct raft_cluster *c = raft_cluster_new(&(struct raft_cluster_options){
@@ -371,7 +371,7 @@ TEST(cluster_keeps_its_last_voter)
 
 /* --- programs of one's own --------------------------------------------------------------------- */
 
-/* Each counts what it is told, and tells the next one once per tick. */
+/* Each node counts the messages that it receives, and sends one to the next node per tick. */
 struct sender {
 	struct raft_cluster *c;
 	raft_id id;
@@ -416,7 +416,7 @@ static bool sender_work(void *node)
 	if (!t->due)
 		return false;
 	t->due = false;
-	/* It has heard all that was said before. */
+	/* It has received all earlier messages. */
 	EXPECT(raft_cluster_send(t->c, &m) == (*t->alive == 2));
 	return true;
 }

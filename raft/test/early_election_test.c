@@ -14,7 +14,7 @@ static struct raft_status member(raft_id self, struct raft_conf_state cs)
 static const struct raft_conf_state three = {.voters = {3, {1, 2, 3}}},
 				    four = {.voters = {4, {1, 2, 3, 4}}};
 
-/* begun is what it does when this one is lost at 1000. */
+/* begun returns a member's early election after this leader is lost at time 1000. */
 static struct early_election begun(raft_id self, struct raft_conf_state cs, raft_id lost)
 {
 	struct raft_status st = member(self, cs);
@@ -24,7 +24,7 @@ static struct early_election begun(raft_id self, struct raft_conf_state cs, raft
 	return e;
 }
 
-/* asks tells whether it asks now, in this term, in which it has voted so. */
+/* asks tells whether the member asks for votes now, given its term and its vote. */
 static bool asks(struct early_election *e, raft_term term, raft_id vote, uint64_t now)
 {
 	struct raft_basic_status st = {.hard_state = {.term = term, .vote = vote}};
@@ -150,7 +150,7 @@ TEST(early_election_goes_on_at_once_if_a_log_is_too_short)
 	EXPECT_EQ(1110 + SOON, last.next);
 }
 
-/* It was long enough for a pre-vote, but then the leader was there again for a moment. */
+/* The candidate's log was long enough for a pre-vote, but then the leader returned briefly. */
 TEST(early_election_goes_on_at_once_if_a_candidate_cannot_win)
 {
 	struct early_election e = begun(3, three, 2);
@@ -163,7 +163,7 @@ TEST(early_election_goes_on_at_once_if_a_candidate_cannot_win)
 	expect_asks(&e, 6, (uint64_t[]){1150 + 2 * TURN + SOON, 0});
 }
 
-/* Another one asks for the term that the candidate is in, and is refused for that. */
+/* Another member asks for the candidate's own term, and is refused for that reason. */
 TEST(early_election_does_not_disturb_the_candidate_it_has_voted_for)
 {
 	struct early_election e = begun(3, three, 2);

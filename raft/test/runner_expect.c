@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Expectations that say what came in place of what was wanted. */
+/* Expectations that print the expected and the actual value. */
 #include "raft/test/runner.h"
 
 #include <stdio.h>
@@ -26,7 +26,7 @@ void runner_expect_str_eq(
 		got ? "\"" : "");
 }
 
-/* Prints bytes from the first that differs on. */
+/* Prints the bytes from the first difference on. */
 static void expect_hex(char *buf, size_t size, const unsigned char *p, size_t from, size_t len)
 {
 	size_t n = 0;

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A program that uses all that raft.h and raftpb.h declare, as somebody would who has
- * installed them: three nodes elect a leader, replicate, change their membership, read,
- * and hand a snapshot to one that was away. It is C11 and C++11 at once, so that both
- * compilers read the headers. What it says of a name, later releases have to keep. */
+/* A program that uses everything in the installed raft.h and raftpb.h: three nodes elect a leader,
+ * replicate, change their membership, read, and send a snapshot to a node that was down.
+ *
+ * It is valid C11 and C++11, so that both compilers read the headers. Later releases must still
+ * compile and pass it. */
 #include <raft/simulation/cluster.h>
 #include <raft/raft.h>
 #include <raft/raftpb/raftpb.h>
@@ -405,7 +406,7 @@ static void send_messages(struct node *n, const struct raft_ready *rd)
 		}
 		if (m.type == MSG_SNAP)
 			raft_rawnode_report_snapshot(n->rn, m.to, false);
-		(void)raft_rawnode_step(to->rn, &m); /* one that is told too late may refuse */
+		(void)raft_rawnode_step(to->rn, &m); /* it may reject a late message */
 	}
 }
 
