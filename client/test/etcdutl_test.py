@@ -81,7 +81,8 @@ def test_packed_snapshot_is_called_so():
                                  ("xz", lzma.compress, "xz -d")):
             with open(tmp("db"), "wb") as f:
                 f.write(pack(b"what was a snapshot" * 99))
-            reason = "%s was made by %s, and is not a snapshot yet: unpack it first, with `%s`" % (tmp("db"), name, undo)
+            reason = "%s was made by %s, and is not a snapshot yet: unpack it first, with `%s`" % (
+                tmp("db"), name, undo)
             for command in ("snapshot status", "hashkv", "snapshot restore --skip-hash-check", "snapshot restore"):
                 fails(1, reason, *command.split(), tmp("db"))
 

@@ -3,6 +3,7 @@
 """Tests of carrying functions into a newer handout, and of resetting one. The last line is "N passed, M failed"."""
 
 import os
+import re
 import sys
 import tempfile
 import unittest
@@ -11,13 +12,21 @@ from pathlib import Path
 sys.path[0] = os.path.abspath(__file__).rsplit("/", 4)[0]
 
 from lab.courses.functions import edit  # noqa: E402 (the path comes first)
-from lab.courses.functions.source import FILES, Functions, unbundle  # noqa: E402
+from lab.courses.functions.source import FILES, Functions, bundle, unbundle  # noqa: E402
 from lab.grader import courses, testing  # noqa: E402
 from lab.grader.reference import SEALED, seal  # noqa: E402
 
 SOLVED = Functions(courses.make("functions").reference().solved())
 EMPTY = Functions(SOLVED.emptied())
 HELPER = "/* Mine. */\nstatic int helper(void)\n{\n\treturn 1;\n}\n"
+
+
+def with_old_names(text):
+    """The files as handouts had them before the envelopes, the ops and the assertions of raft/extra/."""
+    def old(part):
+        part = re.sub(r"\tassert\(.*\);\n|#include <assert.h>\n", "", part).replace("push_envelope", "write_letter")
+        return re.sub(r"(?<![a-z])ops\b", "world", part).replace("envelope", "letter")
+    return {name: old(part) if "/extra/" in name else part for name, part in unbundle(text).items()}
 
 
 def write(folder, files):
@@ -41,6 +50,35 @@ class Edit(unittest.TestCase):
         carried = edit.carry(old, new, "en")
         self.assertEqual(wanted, carried.files)
         self.assertEqual(["raft/raft.c: raft_free()"], carried.left)
+
+    def test_carry_translates_old_names(self):
+        scratch = Path(testing.enter(self, tempfile.TemporaryDirectory()))
+        mine = with_old_names(EMPTY.graft({"raft_app_send": "\ta->ops->send(a, rd->messages);"}))
+        old = write(scratch / "old", mine | {SEALED: seal(bundle(with_old_names(SOLVED.text)))})
+        carried = edit.carry(old, write(scratch / "new", unbundle(EMPTY.text) | {SEALED: "newer"}), "en")
+        self.assertEqual(unbundle(EMPTY.graft({"raft_app_send": "\ta->ops->send(a, rd->messages);"})), carried.files)
+        self.assertEqual([], carried.left)
+
+    def test_old_names_are_no_change_of_given_functions(self):
+        old = bundle(with_old_names(SOLVED.text))
+        self.assertEqual([], Functions(old, None, SOLVED).changed)
+        self.assertEqual(1, len(Functions(old.replace("letters->len = 0;", ""), None, SOLVED).changed))
+
+    def test_a_students_own_names(self):
+        for old, new in [
+                ("int ops, world; a->world->send(a, m); a->ops->read(a, r); /* a->world, write_letter */",
+                 "int ops, world; a->ops->send(a, m); a->ops->read(a, r); /* a->ops, push_envelope */"),
+                ('struct raft_letters *envelope; struct raft_letter letter; puts("a->world");',
+                 'struct raft_envelopes *envelope; struct raft_envelope letter; puts("a->world");'),
+                ("struct s { struct raft_app_world *world; int ops; } s = {.world = a->world, .ops = 1};",
+                 "struct s { struct raft_app_ops *ops; int own_ops; } s = {.ops = a->ops, .own_ops = 1};"),
+                ("#define ops a->world\nops->send(a, m);", "#define own_ops a->ops\nown_ops->send(a, m);"),
+                ("void push_envelope(struct raft_letters *to) { write_letter(to, x); }",
+                 "void own_push_envelope(struct raft_envelopes *to) { push_envelope(to, x); }"),
+                ("struct s { int world; } s; s.world = write_letter(a->ops); /* a->world */",) * 2,  # today's files
+                ("void push_envelope(struct raft_envelopes *to) { m->world->sync(m); }",) * 2]:
+            for text in (old, new):
+                self.assertEqual({FILES[3]: new + "\n"}, unbundle(bundle({FILES[3]: text})))
 
     def test_reset(self):
         mine = EMPTY.graft({"raft_new": "\tmine();", "raft_log_term": "\tmine();"})

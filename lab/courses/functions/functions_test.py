@@ -182,7 +182,7 @@ class Course(unittest.TestCase):
                     os.makedirs(os.path.join(out, folder))
                 handout.hand_out(out, labs="safety groups", texts=texts)
                 source = functions.read_tree(out)
-            self.assertEqual(is_short, "The letter is in the right list." in source)
+            self.assertEqual(is_short, "The envelope is in the right list." in source)
             self.assertNotIn("The candidate has a response.", source)
 
     def test_names(self):

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from lab.courses.description import read
 from lab.grader import ctokens
 from lab.grader.blanks import MARKER, Blank, Problem, read_source
-from lab.grader.cfile import CFile, Item
+from lab.grader.cfile import QUIET, CFile, Item
 from lab.grader.steps import TOP, Step, read_rows
 
 COURSE = os.path.join(TOP, "lab", "courses", "functions")
@@ -29,6 +29,11 @@ NEW_IN_3A = {"step_follower_timeout_now", "finish_transfer", "lead_changed_membe
 FILE_OF_3B = "raft/extra/multi.c"
 SECTION = re.compile(r'^#line 1 "(raft/[\w/]+\.c)"\n', re.M)
 MOVED = re.compile(r"\braft/(?=(?:app|multi)\.[ch]\b)")  # earlier handouts have these files outside raft/extra/
+# Earlier handouts have other names in raft/extra/. These are visible in the whole file:
+RENAMED = {"raft_letter": "raft_envelope", "raft_letters": "raft_envelopes", "write_letter": "push_envelope",
+           "raft_app_world": "raft_app_ops", "raft_multi_world": "raft_multi_ops"}
+RENAMED_FIELDS = {"world": "ops"}
+RENAMED_LOCALS = {"letter": "envelope", "letters": "envelopes"}  # in given functions; a student's variables stay
 WIDTH = 96  # columns of a comment, with the tab before it
 UNUSED = f"""
 /* Some of the given functions wait for yours to call them. To be handed in:
@@ -93,12 +98,56 @@ def bundle(files: dict[str, str]) -> str:
 
 
 def unbundle(text: str) -> dict[str, str]:
-    """Splits a submission into its files. A text without file markers is one file, recognised by its functions."""
+    """Splits a submission into its files. A text without file markers is one file, recognised by its functions. Files
+    of earlier handouts get today's paths and names."""
     text = MOVED.sub("raft/extra/", text.removeprefix("\ufeff").replace("\r\n", "\n"))
     parts = SECTION.split(text)
-    if len(parts) == 1:
-        return {which(text): text}
-    return dict(zip(parts[1::2], parts[2::2]))
+    files = {which(text): text} if len(parts) == 1 else dict(zip(parts[1::2], parts[2::2]))
+    return {name: with_new_names(part) if "/extra/" in name else part for name, part in files.items()}
+
+
+def with_new_names(text: str) -> str:
+    """Translates an app.c or multi.c that has the names of earlier handouts, and keeps its line numbers. The file may
+    also use new names, because the page shows today's hints beside saved work."""
+    code = [token for token in ctokens.tokens(text) if token.kind not in QUIET]
+    words = [token.text for token in code]
+    declared = _in_structs(words)
+    accessed = {at for at in range(1, len(words)) if words[at - 1] in ("->", ".")}
+    foreign = {words[at] for at in accessed} - {words[at] for at in declared}  # fields of the headers' structs
+    has_old_field = "world" in foreign or " a -> world " in " ".join(["", *words, ""])
+    # The given functions of multi.c have one of these two types. In app.c, only the student's code shows its age.
+    if "raft_letters" not in words and ("raft_envelopes" in words or not has_old_field):
+        return text
+
+    # The student's own macros, structs, fields and functions must not clash with a new name.
+    own = {words[at] for at in range(1, len(words) - 1)
+           if at in declared and words[at + 1] in ";,[)" or words[at - 1] == "define" or
+           words[at - 1] == "struct" and words[at + 1] == "{"} | CFile(text).functions().keys()
+    clashes = own & {*RENAMED.values(), *RENAMED_FIELDS.values(), *RENAMED_LOCALS.values()}
+    names = RENAMED | {name: "own_" + name for name in clashes}
+    fields = {code[at].start for at in declared | accessed}
+
+    def translate(token: ctokens.Token) -> str:
+        old: str = text[token.start:token.end]
+        if token.kind == "comment":
+            return re.sub(r"(->)?(\w+)", lambda m: (m[1] or "") + (RENAMED_FIELDS if m[1] else RENAMED).get(m[2], m[2]),
+                          old)
+        return (names | RENAMED_FIELDS if token.start in fields else names).get(old, old)
+    return "".join(map(translate, ctokens.tokens(text)))
+
+
+def _in_structs(words: list[str]) -> set[int]:
+    """The indexes of the words between the braces of a struct or union definition."""
+    found: set[int] = set()
+    braces: list[bool] = []  # for each open brace: whether it begins such a definition
+    for at, word in enumerate(words):
+        if word == "{":
+            braces.append(bool({"struct", "union"} & set(words[max(at - 2, 0):at])))
+        elif word == "}":
+            del braces[-1:]
+        elif braces[-1:] == [True]:
+            found.add(at)
+    return found
 
 
 def which(text: str) -> str:
@@ -190,12 +239,12 @@ class Functions:
         for name, file in self.parsed.items():
             theirs = pristine.parsed[name]
             for function, item in theirs.functions().items():
-                mine, words = file.functions().get(function), ctokens.code(theirs.text[item.start:item.end])
+                mine, words = file.functions().get(function), _comparable(theirs.text[item.start:item.end])
                 if function in written or new.intersection(words):
                     continue
                 if not mine:
                     found.append(f"{name}: {function}()")
-                elif ctokens.code(file.text[mine.start:mine.end]) != words:
+                elif _comparable(file.text[mine.start:mine.end]) != words:
                     found.append(f"{name}:{file.line_of(mine.start)} {function}()")
         return found
 
@@ -222,6 +271,12 @@ class Functions:
             last = [m.end() for m in re.finditer(r'^#include .*\n', text, re.M)][-1]
             files[name] = text[:last] + UNUSED + text[last:]
         return bundle(files)
+
+
+def _comparable(function: str) -> list[str]:
+    """The tokens of a given function, without what differs between handouts: assertions, and some variables' names."""
+    words = ctokens.code(re.sub(r"^\tassert\(.*\);$", "", function, flags=re.M))
+    return [RENAMED_LOCALS.get(word, word) for word in words]
 
 
 def parameters(words: list[str]) -> list[str]:
