@@ -23,8 +23,7 @@ static uint64_t duration(const struct raft *r)
 
 /* ---- The leader ---------------------------------------------------------- */
 
-/* has_promised does not count a log that ends at index 1: after a restart, raft_load_state() takes
- * such a node for a new one, which has promised nothing. */
+/* has_promised does not count a log that ends at index 1: after a restart, raft_load_state() treats such a node as new, and does not renew its promise. */
 static bool has_promised(const void *raft, raft_id id, bool *granted)
 {
 	const struct raft *r = raft;

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* There are no out-of-memory paths through the algorithm: a node that cannot
- * remember what it has promised must not go on, and stopping is always safe. */
+/* The library has no error paths for a failed allocation. Raft tolerates crashes, so an abort is
+ * always safe. */
 _Noreturn void raft_out_of_memory(size_t size)
 {
 	fprintf(stderr, "raft: out of memory allocating %zu bytes\n", size);

@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-/* A request counts as lost if one that was made so many requests later has its answer. */
+/* A request counts as lost when one that is this many requests newer gets its answer. */
 enum { REORDERING_MAX = 1024 };
 
 static void remove_range(struct read_requests *q, uint32_t at, uint32_t n)

@@ -3,7 +3,7 @@
 
 #include "raft/raft_internal.h"
 
-/* raft_app_save makes safe what the messages of this Ready promise. */
+/* raft_app_save persists the state on which the messages of this Ready depend. */
 static void raft_app_save(struct raft_app *a, const struct raft_ready *rd)
 {
 	/* The entries follow the snapshot, so it comes first. */
@@ -20,7 +20,7 @@ static void raft_app_send(struct raft_app *a, const struct raft_ready *rd)
 		a->ops->send(a, &rd->messages[i]);
 }
 
-/* raft_app_apply applies what is committed, in the order of the log. */
+/* raft_app_apply applies the committed entries, in log order. */
 static void raft_app_apply(struct raft_app *a, const struct raft_ready *rd)
 {
 	for (size_t i = 0; i < rd->committed_entries_len; i++) {
@@ -36,7 +36,7 @@ void raft_app_handle_ready(struct raft_app *a)
 {
 	const struct raft_ready *rd = raft_rawnode_ready(a->rn);
 
-	/* A message may promise what was just written: a vote, or entries. */
+	/* Save first: a message may grant a vote or acknowledge entries. */
 	raft_app_save(a, rd);
 	raft_app_send(a, rd);
 	raft_app_apply(a, rd);

@@ -34,8 +34,8 @@ struct raft_app_ops {
 };
 
 struct raft_app {
-	struct raft_rawnode *rn;
-	const struct raft_app_ops *ops;
+	struct raft_rawnode *rn;        /* has no outstanding Ready between calls */
+	const struct raft_app_ops *ops; /* none of its functions is NULL */
 };
 
 /* raft_app_handle_ready does everything that the next Ready says. */

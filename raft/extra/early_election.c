@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "raft/extra/early_election.h"
 
-/* How often a member asks in its turn: 1/32 of the turn after its beginning, 1/16, ..., a half. The
- * others may notice the loss a little later; and an election has half a turn to end before the next
- * one asks. */
+#include <assert.h>
+
+/* The requests for votes in one turn: at 1/32, 1/16, ..., 1/2 of it. The retries reach members that
+ * notice the loss later. The last election has half a turn before the next member's turn. */
 #define ASKS 5
 
 bool early_link_is_dead(const struct early_link *l, uint64_t reset_timeout)
@@ -19,13 +20,14 @@ void early_election_end(struct early_election *e)
 
 static void plan(struct early_election *e, uint64_t begin)
 {
+	assert(e->members >= 2 && e->rank < e->members);
 	e->begin = begin;
 	e->asked = 0;
 	e->next = begin + e->turn / 32;
 }
 
 /* Finds the rank of self among the voters without the lost one. Returns: false if it has no vote,
- * or there is nobody else. */
+ * or is the only voter left. */
 static bool find_rank(
 	struct early_election *e, const struct raft_conf_state *cs, raft_id self, raft_id lost)
 {
@@ -51,6 +53,7 @@ static bool find_rank(
 void early_election_begin(struct early_election *e, const struct raft_status *st, raft_id lost,
 	uint64_t turn, uint64_t timeout, uint64_t now)
 {
+	assert(turn > 0); /* or early_election_asks() would loop for ever */
 	*e = (struct early_election){.next = EARLY_ELECTION_NEVER,
 		.turn = turn,
 		.term = st->basic.hard_state.term,
@@ -58,8 +61,8 @@ void early_election_begin(struct early_election *e, const struct raft_status *st
 	if (!find_rank(e, &st->config, st->basic.id, lost))
 		return;
 	e->end = now + timeout + e->members * turn;
-	/* A leader that was deposed has all that it has committed, so nobody is more likely to
-	 * win. */
+	/* A deposed leader has all entries that it committed, so it is the most likely winner. It
+	 * does not wait for its rank. */
 	plan(e, lost ? now + e->rank * turn : now);
 }
 
@@ -84,7 +87,7 @@ void early_election_wait(struct early_election *e, uint64_t now)
 		plan(e, now + (e->rank + 1) * e->turn);
 }
 
-/* If only two are left, the other one cannot win without this one's vote. */
+/* If only two voters are left, the other one cannot win without this member's vote. */
 static bool decides(const struct early_election *e)
 {
 	return e->members == 2;
@@ -92,17 +95,18 @@ static bool decides(const struct early_election *e)
 
 void early_election_refused(struct early_election *e, uint64_t now)
 {
-	/* Several may refuse at once, and should not ask at once. */
+	/* Several members may refuse at the same time. Stagger them, to avoid a split vote. */
 	uint64_t begin = now + (decides(e) ? 0 : e->rank * e->turn / 8);
 
 	if (e->next != EARLY_ELECTION_NEVER && !e->voted && begin < e->begin)
 		plan(e, begin);
 }
 
-/* The candidate has a turn to win, and a longer one each time: votes may take longer than was
- * thought. */
+/* enter handles a new term. Its candidate gets a turn to win. The turn doubles with each term
+ * (exponential backoff), because votes may take longer than estimated. */
 static void enter(struct early_election *e, const struct raft_hard_state *hs, uint64_t now)
 {
+	assert(now < e->end);
 	e->term = hs->term;
 	e->voted = hs->vote != RAFT_NONE;
 	if (e->terms++ && e->turn < e->end - now)
@@ -121,11 +125,12 @@ bool early_election_asks(struct early_election *e, const struct raft_basic_statu
 		early_election_end(e);
 		return false;
 	}
+	assert(e->begin <= e->next && e->asked < ASKS);
 	if (st->hard_state.term != e->term)
 		enter(e, &st->hard_state, now);
 	if (now < e->next)
 		return false;
-	if (now > e->begin + e->turn * 5 / 8) { /* too late: the next one is about to ask */
+	if (now > e->begin + e->turn * 5 / 8) { /* too late: the next member is about to ask */
 		while (e->begin < now)
 			e->begin += e->members * e->turn;
 		plan(e, e->begin);

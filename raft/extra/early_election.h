@@ -46,17 +46,18 @@ struct early_link {
 };
 
 /* early_link_is_dead tells whether the other process seems to have ended. If its connections were
- * reset and not closed, the answer is false until they have been missing for the time patience. */
+ * reset and not closed, the answer is false until they have been down for reset_timeout. */
 bool early_link_is_dead(const struct early_link *l, uint64_t reset_timeout);
 
 #define EARLY_ELECTION_NEVER UINT64_MAX
 
+/* The invariants hold while next is not EARLY_ELECTION_NEVER. */
 struct early_election {
-	uint64_t next;          /* when to call early_election_asks(); NEVER: there is a leader */
-	uint64_t begin, end;    /* of this member's turn; of all turns */
-	uint64_t turn;          /* its length: more than an election takes */
-	unsigned rank, members; /* its rank; how many members take turns */
-	unsigned asked;         /* requests in this turn */
+	uint64_t next;       /* when to call early_election_asks(), >= begin; NEVER: no election */
+	uint64_t begin, end; /* of this member's turn; of all turns */
+	uint64_t turn;       /* its length, > 0: more than an election takes */
+	unsigned rank, members; /* rank < members; at least 2 members take turns */
+	unsigned asked;         /* requests in this turn; the last one resets it */
 	raft_term term;         /* if a member enters a later term, an election has begun */
 	unsigned terms;         /* the number of terms without a winner */
 	bool voted;             /* this member has voted in the last of them */

@@ -3,19 +3,20 @@
 
 #include "raft/raft_internal.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum {
-	/* Ticks until the first member stands for election when a group has lost its leader, and
-	 * between it and the next: by then all have noticed, and votes have been asked for and
-	 * saved. */
+	/* After a group has lost its leader, the ticks until the first voter campaigns, and between
+	 * one voter and the next. By then all members have noticed the loss, and an election has
+	 * had time to end. */
 	FIRST_STANDS = 2,
 	NEXT_STANDS = 3,
-	/* A learner that is awake wakes the voters after so many ticks, beyond idle_ticks. */
+	/* A learner that stays awake wakes the voters after idle_ticks plus this many ticks. */
 	LEARNER_WAITS = 10,
 };
 
-/* ---- Who is there ------------------------------------------------------- */
+/* ---- Members ------------------------------------------------------------ */
 
 static struct raft_neighbour *neighbour(const struct raft_multi *m, raft_id id)
 {
@@ -59,8 +60,8 @@ static bool has_quorum(const struct raft_group *g)
 	return alive > voters.len / 2;
 }
 
-/* line_up lists the voters in the order in which they stand when g needs a leader. Each group has
- * another order, so that the nodes share the work. Nodes that have died are left out. */
+/* line_up lists the voters in the order in which they campaign when g needs a leader. Each group
+ * has another order, which spreads the leaders over the nodes. Dead nodes are left out. */
 static void line_up(const struct raft_group *g, struct raft_ids *line)
 {
 	struct raft_ids voters;
@@ -75,7 +76,7 @@ static void line_up(const struct raft_group *g, struct raft_ids *line)
 	}
 }
 
-/* turn_of returns how many voters stand before this node. */
+/* turn_of returns how many voters campaign before this node. */
 static int turn_of(const struct raft_group *g)
 {
 	struct raft_ids line;
@@ -87,7 +88,7 @@ static int turn_of(const struct raft_group *g)
 	return (int)turn;
 }
 
-/* ---- Who is awake ------------------------------------------------------- */
+/* ---- The lists of groups ------------------------------------------------ */
 
 void raft_multi_wake(struct raft_group *g)
 {
@@ -121,6 +122,7 @@ static void group_fall_asleep(struct raft_group *g)
 
 void raft_multi_add(struct raft_multi *m, struct raft_group *g)
 {
+	assert(!g->multi && !g->awake && !g->busy);
 	g->multi = m;
 	g->next = m->groups;
 	m->groups = g;
@@ -142,7 +144,7 @@ void raft_multi_touch(struct raft_group *g)
 	g->multi->busy = g;
 }
 
-/* ---- Letters ------------------------------------------------------------ */
+/* ---- Envelopes ---------------------------------------------------------- */
 
 static void push_envelope(struct raft_envelopes *to, struct raft_envelope envelope)
 {
@@ -150,7 +152,7 @@ static void push_envelope(struct raft_envelopes *to, struct raft_envelope envelo
 	to->v[to->len++] = envelope;
 }
 
-/* post gives a node all that has been written to it. */
+/* post sends all queued envelopes to a node, as one batch. */
 static void post(struct raft_multi *m, raft_id to, struct raft_envelopes *envelopes)
 {
 	if (envelopes->len > 0)
@@ -158,9 +160,9 @@ static void post(struct raft_multi *m, raft_id to, struct raft_envelopes *envelo
 	envelopes->len = 0;
 }
 
-/* raft_multi_send may not let a promise out before it is on the disk: that somebody has this vote,
- * and that entries are saved. All else need not wait for that; a leader's own copy of its entries
- * counts only when it is saved, too (thesis, section 10.2.1). */
+/* raft_multi_send holds back a vote or an acknowledgement of entries until the disk is synced.
+ * Other messages need not wait: a leader may send entries while it writes them, because its own
+ * copy counts only after the sync (thesis, section 10.2.1). */
 void raft_multi_send(struct raft_app *a, struct raft_message *msg)
 {
 	struct raft_group *g = (struct raft_group *)a;
@@ -175,8 +177,8 @@ void raft_multi_send(struct raft_app *a, struct raft_message *msg)
 
 /* ---- Rounds ------------------------------------------------------------- */
 
-/* group_handle_ready does what the next Ready of g asks for, and no more: the one after it may rely
- * on this one being on the disk, and has to wait for the next round. */
+/* group_handle_ready handles only one Ready of g. The next one may depend on this one being synced,
+ * so it waits for the next round. */
 static void group_handle_ready(struct raft_group *g)
 {
 	const struct raft_multi_ops *ops = g->multi->ops;
@@ -193,7 +195,7 @@ static void group_handle_ready(struct raft_group *g)
 		raft_multi_touch(g);
 }
 
-/* multi_round has all groups that are busy save and send together. */
+/* multi_round is a group commit: all busy groups share one sync. */
 static void multi_round(struct raft_multi *m)
 {
 	struct raft_group *busy = m->busy;
@@ -214,6 +216,7 @@ static void multi_round(struct raft_multi *m)
 
 void raft_multi_work(struct raft_multi *m)
 {
+	assert(m->ops->sync && m->ops->post && m->ops->owes);
 	do
 		multi_round(m);
 	while (m->busy);
@@ -227,7 +230,7 @@ struct census {
 	bool agree;
 };
 
-/* count_member is called for each member. One on a dead node gets what it lacks when it returns. */
+/* count_member is called for each member. A member on a dead node catches up when it returns. */
 static void count_member(void *arg, const struct raft_progress_status *pr)
 {
 	struct census *c = arg;
@@ -236,8 +239,8 @@ static void count_member(void *arg, const struct raft_progress_status *pr)
 		c->agree = false;
 }
 
-/* group_may_rest tells whether nothing is left to do in a group that is led from here: all that
- * there is has been committed and applied, and all living members have it. */
+/* group_may_rest tells whether a group that this node leads has no work left: all entries are
+ * committed and applied, and all live members have them. */
 static bool group_may_rest(struct raft_group *g)
 {
 	struct raft_basic_status st = raft_rawnode_basic_status(g->app.rn);
@@ -249,7 +252,7 @@ static bool group_may_rest(struct raft_group *g)
 	return c.agree;
 }
 
-/* send_to_rest is called for each member of a group that is led from here. */
+/* send_to_rest is called for each member of a group that this node leads. */
 static void send_to_rest(void *group, const struct raft_progress_status *pr)
 {
 	const struct raft_group *g = group;
@@ -272,7 +275,7 @@ static void group_rest(struct raft_group *g)
 	group_fall_asleep(g);
 }
 
-/* group_told_to_rest believes a leader only if nothing is missing here. */
+/* group_told_to_rest puts a follower to sleep, but only if it has the leader's whole log. */
 static void group_told_to_rest(struct raft_group *g, const struct raft_message *msg)
 {
 	struct raft_basic_status st = raft_rawnode_basic_status(g->app.rn);
@@ -282,13 +285,13 @@ static void group_told_to_rest(struct raft_group *g, const struct raft_message *
 		group_fall_asleep(g);
 }
 
-/* raft_multi_receive wakes a member that sleeps: whoever writes wants something. */
+/* raft_multi_receive wakes a sleeping member, because the sender needs a response. */
 void raft_multi_receive(struct raft_group *g, struct raft_envelope *envelope)
 {
 	struct raft_message *msg = &envelope->m;
 	bool echo = msg->type == MSG_HEARTBEAT_RESP;
 
-	/* A leader that sleeps still hears echoes of its last heartbeats. */
+	/* A sleeping leader still receives responses to its last heartbeats. */
 	if (!g->app.rn || (echo && !g->awake)) {
 		raft_message_free(msg);
 		return;
@@ -297,7 +300,7 @@ void raft_multi_receive(struct raft_group *g, struct raft_envelope *envelope)
 		group_told_to_rest(g, msg);
 		return;
 	}
-	/* Heartbeats go to and fro when nothing happens, too. */
+	/* Heartbeats are no activity: idle groups send them too. */
 	if (!g->awake || (!echo && msg->type != MSG_HEARTBEAT))
 		raft_multi_wake(g);
 	raft_rawnode_step(g->app.rn, msg);
@@ -306,8 +309,8 @@ void raft_multi_receive(struct raft_group *g, struct raft_envelope *envelope)
 
 /* ---- The clock ---------------------------------------------------------- */
 
-/* group_hand_over gives the lead to the node whose turn is first, so that one that was away gets
- * its groups back when they have nothing else to do. Once a term is enough. */
+/* group_hand_over transfers the leadership to the first voter of line_up(), so a node that has
+ * returned gets its idle groups back. It tries once per term. */
 static bool group_hand_over(struct raft_group *g)
 {
 	raft_term term = raft_rawnode_basic_status(g->app.rn).hard_state.term;
@@ -323,9 +326,9 @@ static bool group_hand_over(struct raft_group *g)
 	return true;
 }
 
-/* group_stands_now tells whether it is this member's turn to stand for election. Raft's own
- * timeouts elect somebody, too. But a thousand groups that lose their leader at the same moment
- * would wait longer, and many would split their votes. */
+/* group_stands_now tells whether it is this member's turn to campaign. Raft's own timeouts would
+ * elect a leader, too. But if a thousand groups lose their leader at once, they would wait longer,
+ * and many would split their votes. */
 static bool group_stands_now(struct raft_group *g)
 {
 	if (g->stand_in == 0 || --g->stand_in > 0)
@@ -333,13 +336,13 @@ static bool group_stands_now(struct raft_group *g)
 	return raft_rawnode_basic_status(g->app.rn).soft_state.lead == RAFT_NONE && has_quorum(g);
 }
 
-/* group_tick moves the clock of a group on, unless it goes to sleep. */
+/* group_tick advances the clock of a group, unless the group goes to sleep. */
 static void group_tick(struct raft_group *g)
 {
 	bool leads =
 		raft_rawnode_basic_status(g->app.rn).soft_state.raft_state == RAFT_STATE_LEADER;
 
-	/* Before the next heartbeats, which would wake the others again. */
+	/* Decide before the tick: its heartbeats would wake the others again. */
 	if (leads && ++g->idle >= g->multi->idle_ticks && group_may_rest(g) &&
 		!group_hand_over(g)) {
 		group_rest(g);
@@ -364,7 +367,7 @@ static void find_self(void *arg, const struct raft_progress_status *pr)
 		s->is_learner = pr->is_learner;
 }
 
-/* group_call_voters is for a learner that may have missed the letter to rest, and even its own
+/* group_call_voters is for a learner that may have missed the request to sleep, and even its own
  * promotion. It sends a pre-vote for the current term, which changes nothing but wakes a voter. */
 static void group_call_voters(struct raft_group *g)
 {
@@ -398,9 +401,9 @@ void raft_multi_tick(struct raft_multi *m)
 	}
 }
 
-/* ---- Nodes that come and go --------------------------------------------- */
+/* ---- Node failures ------------------------------------------------------ */
 
-/* raft_multi_node_died is all that a sleeping group hears of its leader's death. */
+/* raft_multi_node_died is the only way for a sleeping group to learn that its leader has died. */
 void raft_multi_node_died(struct raft_multi *m, raft_id node)
 {
 	neighbour(m, node)->alive = false;
@@ -416,6 +419,7 @@ void raft_multi_node_returned(struct raft_multi *m, raft_id node)
 {
 	struct raft_neighbour *n = neighbour(m, node);
 
+	assert(n);
 	n->alive = n->heard = true;
 	for (struct raft_group *g = m->groups; g; g = g->next)
 		if (g->app.rn && raft_rawnode_basic_status(g->app.rn).soft_state.lead == m->self)

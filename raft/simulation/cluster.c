@@ -5,15 +5,16 @@
 #include "raft/simulation/network.h"
 #include "raft/simulation/replica.h"
 
+#include <assert.h>
 #include <limits.h>
 #include <stdlib.h>
 
 struct raft_cluster {
 	const struct raft_program *program;
 	void *arg;
-	struct raft_replica *replicas; /* the program's, if that is ours */
-	void **node;                   /* [id]; NULL: it is down */
-	unsigned lost, least, most;    /* raft_cluster_disturb */
+	struct raft_replica *replicas; /* NULL unless program is raft_replica_program */
+	void **node;                   /* [id]; NULL: it is down; otherwise its host is up */
+	unsigned lost, least, most;    /* per mille; the delay in ticks: least <= most */
 	unsigned *cuts;                /* how often each link was cut: cuts_of() */
 	struct rng rng;
 	struct raft_clock clock; /* it counts ticks */
@@ -38,7 +39,7 @@ static void check_has_machine(const struct raft_cluster *c, const char *function
 struct packet {
 	struct raft_cluster *cluster;
 	struct raft_message m;
-	unsigned cuts; /* of its link, when it was sent */
+	unsigned cuts; /* of its link when it was sent; a later cut drops the packet */
 };
 
 static unsigned *cuts_of(const struct raft_cluster *c, raft_id from, raft_id to)
@@ -50,6 +51,7 @@ static void arrive(void *payload, bool lost)
 {
 	struct packet *p = payload;
 
+	assert(p->cuts <= *cuts_of(p->cluster, p->m.from, p->m.to));
 	if (lost || p->cuts != *cuts_of(p->cluster, p->m.from, p->m.to))
 		raft_message_free(&p->m);
 	else
@@ -72,6 +74,7 @@ bool raft_cluster_send(struct raft_cluster *c, struct raft_message *m)
 	p->m = raft_message_move(m);
 	if (c->most > c->least)
 		delay += rng_below(&c->rng, c->most - c->least + 1);
+	assert(c->least <= delay && delay <= c->most);
 	raft_network_send(&c->net, (unsigned)p->m.to, delay, arrive, p);
 	return true;
 }
@@ -109,9 +112,9 @@ uint32_t raft_cluster_draw(struct raft_cluster *c, uint32_t n)
 
 /* ---- Time --------------------------------------------------------------------------- */
 
-enum { LEADER_TIMEOUT_TICKS = 1000 }; /* ticks, for a leader */
+enum { LEADER_TIMEOUT_TICKS = 1000 }; /* see raft_cluster_leader() */
 
-/* settle lets all happen that needs no time. */
+/* settle delivers the due packets and lets the nodes work, until the cluster is quiescent. */
 static void settle(struct raft_cluster *c)
 {
 	for (bool more = true; more;) {
@@ -150,6 +153,7 @@ void raft_cluster_crash(struct raft_cluster *c, raft_id id)
 
 	check_id(c, id, __func__);
 	node = c->node[id];
+	assert(!node || c->net.host[id].up);
 	c->node[id] = NULL;
 	raft_network_stop(&c->net, (unsigned)id);
 	if (node)
@@ -227,7 +231,7 @@ void raft_cluster_compact(struct raft_cluster *c, raft_id id)
 		raft_replica_compact(c->node[id]);
 }
 
-/* leads gives the node that leads in the highest term. */
+/* current_leader returns the leader with the highest term, or RAFT_NONE. */
 static raft_id current_leader(struct raft_cluster *c)
 {
 	raft_id leader = RAFT_NONE;

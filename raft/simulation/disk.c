@@ -4,6 +4,8 @@
 #include "raft/ids.h"
 #include "raft/raftpb/raftpb.h"
 
+#include <assert.h>
+
 /* ---- What raft reads ------------------------------------------------------------ */
 
 static struct raft_disk *disk_of(struct raft_storage *s)
@@ -53,6 +55,7 @@ static enum raft_error snapshot(struct raft_storage *s, struct raft_snapshot **s
 {
 	if (disk_of(s)->changing)
 		return RAFT_ERR_SNAPSHOT_TEMPORARILY_UNAVAILABLE;
+	assert(disk_of(s)->renew); /* a disk without it is read through cached */
 	disk_of(s)->renew(disk_of(s));
 	return cached(s)->ops->snapshot(cached(s), snap);
 }
@@ -100,9 +103,15 @@ static void forget_unsynced(struct raft_disk *d)
 	d->unsynced = false;
 }
 
+static bool has_unsynced_writes(const struct raft_disk *d)
+{
+	return d->unsynced_ents.len > 0 || !raft_hard_state_empty(d->unsynced_hs);
+}
+
 /* Later entries replace earlier ones, so they are written in order. */
 void raft_disk_sync(struct raft_disk *d)
 {
+	assert(d->unsynced || !has_unsynced_writes(d));
 	write(d->durable, d->unsynced_hs, NULL, 0);
 	for (uint32_t i = 0; i < d->unsynced_ents.len; i++)
 		raft_memory_storage_append(d->durable, &d->unsynced_ents.v[i], 1);
@@ -137,6 +146,7 @@ void raft_disk_bootstrap(
 	struct raft_snapshot_metadata first = {.index = 1, .term = 1, .conf_state = *members};
 	struct raft_snapshot *snap = raft_snapshot_new(&first, state);
 
+	assert(raft_snapshot_empty(d->cached->snapshot) && d->cached->ents.len == 1);
 	raft_disk_install(d, snap);
 	raft_disk_save(d, (struct raft_hard_state){.term = 1, .commit = 1}, NULL, 0, true);
 	raft_snapshot_unref(snap);
@@ -145,6 +155,7 @@ void raft_disk_bootstrap(
 void raft_disk_snapshot(struct raft_disk *d, raft_index index, const struct raft_conf_state *cs,
 	struct raft_buf *data)
 {
+	assert(index > d->cached->snapshot->metadata.index);
 	raft_disk_sync(d);
 	raft_memory_storage_create_snapshot(d->cached, index, cs, raft_buf_ref(data), NULL);
 	raft_memory_storage_create_snapshot(d->durable, index, cs, data, NULL);
@@ -190,6 +201,7 @@ void raft_disk_crash(struct raft_disk *d)
 {
 	struct raft_memory_storage *ms;
 
+	assert(d->unsynced || !has_unsynced_writes(d));
 	if (!d->unsynced)
 		return;
 	raft_memory_storage_free(d->cached);

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A simulated disk with a cache. A node can read at once what it has written, but only synced data
+ * A simulated disk with a page cache. A node can read its writes at once, but only synced data
  * survives a crash.
+ *
+ * The node may run a student's raft.c, so the disk asserts nothing about the data that it gets.
  */
 #ifndef RAFT_SIMULATION_DISK_H
 #define RAFT_SIMULATION_DISK_H
@@ -9,18 +11,20 @@
 #include "raft/raft_internal.h"
 
 struct raft_disk {
-	struct raft_storage storage;         /* seen, with renew; must be first */
+	struct raft_storage storage; /* reads cached, and calls renew; must be first */
+
+	/* cached is durable plus the unsynced writes. Both have the same snapshot. */
 	struct raft_memory_storage *cached;  /* the data that can be read */
 	struct raft_memory_storage *durable; /* the data that survives a crash */
-	bool unsynced;                       /* the next two are not in safe yet */
+	bool unsynced;                       /* false: the next two are empty */
 	struct raft_hard_state unsynced_hs;
 	struct raft_entries unsynced_ents;
 
 	/* renew makes a snapshot of the state that the node has applied (raft_disk_snapshot). As in
 	 * etcd, a raft that reads storage gets a new snapshot whenever it asks for one. NULL: raft
-	 * reads seen, a plain MemoryStorage, as the nodes of cluster.h do. */
+	 * reads cached, a plain MemoryStorage, as the nodes of cluster.h do. */
 	void (*renew)(struct raft_disk *d);
-	bool changing; /* the members are changing: the state does not fit to a configuration now */
+	bool changing; /* inside raft_disk_change_members(): renew would save stale members */
 };
 
 /* raft_disk_init makes an empty disk. */
@@ -32,7 +36,7 @@ void raft_disk_free(struct raft_disk *d);
 void raft_disk_bootstrap(
 	struct raft_disk *d, const struct raft_conf_state *members, struct raft_buf *state);
 
-/* raft_disk_save writes. With sync, this and everything before is safe when it returns. */
+/* raft_disk_save writes. With sync, this and all earlier writes are durable on return. */
 void raft_disk_save(struct raft_disk *d, struct raft_hard_state hs, const struct raft_entry *ents,
 	size_t len, bool sync);
 void raft_disk_sync(struct raft_disk *d);
@@ -42,7 +46,7 @@ void raft_disk_sync(struct raft_disk *d);
 bool raft_disk_install(struct raft_disk *d, struct raft_snapshot *snap);
 
 /* raft_disk_snapshot makes a snapshot of the state after entry index, and takes over the reference
- * to data. */
+ * to data. Requires: index is after the current snapshot. */
 void raft_disk_snapshot(struct raft_disk *d, raft_index index, const struct raft_conf_state *cs,
 	struct raft_buf *data);
 

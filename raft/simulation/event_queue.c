@@ -3,6 +3,7 @@
 
 #include "raft/memory.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 static bool is_before(const struct raft_event *a, const struct raft_event *b)
@@ -38,6 +39,7 @@ bool raft_event_queue_pop(struct raft_event_queue *q, uint64_t until, struct raf
 		q->v[i] = q->v[child];
 	}
 	q->v[i] = last;
+	assert(q->len == 0 || is_before(item, &q->v[0])); /* the heap was in order */
 	return true;
 }
 
@@ -51,6 +53,8 @@ void raft_clock_schedule(
 {
 	struct scheduled_call *call = raft_malloc(sizeof(*call));
 
+	assert(callback);
+	assert(after <= UINT64_MAX - c->now); /* for example, a negative delay */
 	*call = (struct scheduled_call){callback, arg};
 	raft_event_queue_push(&c->events, c->now + after, call);
 }
@@ -60,6 +64,7 @@ bool raft_clock_run(struct raft_clock *c, uint64_t until)
 	struct raft_event next;
 	bool any = false;
 
+	assert(until >= c->now);
 	for (; raft_event_queue_pop(&c->events, until, &next); any = true) {
 		struct scheduled_call call = *(struct scheduled_call *)next.arg;
 

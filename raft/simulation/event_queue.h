@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A queue of future events in logical time. The earliest comes first. Events for the same time keep
- * the order in which they were added. A clock is such a queue whose events are calls. */
+ * the order in which they were added. A clock is such a queue whose events are callbacks. */
 #ifndef RAFT_SIMULATION_EVENT_QUEUE_H
 #define RAFT_SIMULATION_EVENT_QUEUE_H
 
@@ -9,13 +9,13 @@
 
 struct raft_event {
 	uint64_t at;
-	uint64_t seq; /* the order of items for the same time */
+	uint64_t seq; /* breaks ties: unique, and below the queue's next_seq */
 	void *arg;    /* belongs to the caller */
 };
 
-/* A binary heap. All zeros is an empty one. Free v when you don't need it any more. */
+/* All zeros is an empty queue. Free v when you don't need it any more. */
 struct raft_event_queue {
-	struct raft_event *v;
+	struct raft_event *v; /* a min-heap by (at, seq): no v[i] is before v[(i - 1) / 2] */
 	uint32_t len, cap;
 	uint64_t next_seq;
 };
@@ -28,16 +28,17 @@ bool raft_event_queue_pop(struct raft_event_queue *q, uint64_t until, struct raf
 
 /* All zeros is a clock at time 0. Its time jumps from one event to the next, in any unit. */
 struct raft_clock {
-	uint64_t now;
+	uint64_t now; /* you may advance it: events that are then overdue run at the new time */
 	struct raft_event_queue events;
 };
 
-/* raft_clock_schedule calls happen(what) after some time. */
+/* raft_clock_schedule calls callback(arg) after some time.
+ * Requires: now + after does not overflow. */
 void raft_clock_schedule(
 	struct raft_clock *c, uint64_t after, void (*callback)(void *arg), void *arg);
 
-/* raft_clock_run lets the time pass up to until, and makes all calls that are due by then. These
- * may plan more. Returns: false if no call was due. */
+/* raft_clock_run advances the time to until, and runs all callbacks that are due by then. These
+ * may schedule more. Requires: until >= now. Returns: false if no callback was due. */
 bool raft_clock_run(struct raft_clock *c, uint64_t until);
 
 #endif

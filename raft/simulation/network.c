@@ -8,11 +8,18 @@
 
 struct raft_packet {
 	struct raft_network *net;
-	unsigned to, incarnation;
-	void (*arrive)(void *payload, bool lost); /* of a letter */
-	void (*callback)(void *arg);              /* of a reminder */
+	unsigned to, incarnation; /* at most the incarnation of host[to] */
+	/* Exactly one of these two is set. */
+	void (*arrive)(void *payload, bool lost); /* of a packet */
+	void (*callback)(void *arg);              /* of a timer */
 	void *content;
 };
+
+static struct raft_host *host_of(const struct raft_network *net, unsigned id)
+{
+	assert(id >= 1 && id <= net->nodes);
+	return &net->host[id];
+}
 
 void raft_network_init(struct raft_network *net, struct raft_clock *clock, unsigned nodes)
 {
@@ -32,36 +39,43 @@ void raft_network_free(struct raft_network *net)
 	for (unsigned id = 1; id <= net->nodes; id++)
 		raft_network_stop(net, id);
 	raft_clock_run(net->clock, UINT64_MAX);
-	free(net->clock->events.v);
-	for (unsigned id = 0; id <= net->nodes; id++) {
+	for (unsigned id = 1; id <= net->nodes; id++) {
 		raft_network_flush_rx(net, id);
 		free(net->host[id].rx_queue);
-		free(net->cut[id]);
 	}
+	assert(net->clock->events.len == 0); /* a lost packet has sent no new one */
+	free(net->clock->events.v);
+	for (unsigned from = 0; from <= net->nodes; from++)
+		free(net->cut[from]);
 	free(net->host);
 	free(net->unplugged);
 	free(net->cut);
 }
 
-/* ---- Lives -------------------------------------------------------------- */
+/* ---- Incarnations ------------------------------------------------------- */
 
 void raft_network_start(struct raft_network *net, unsigned id)
 {
-	net->host[id].incarnation++;
-	net->host[id].up = true;
+	struct raft_host *h = host_of(net, id);
+
+	h->incarnation++;
+	h->up = true;
 }
 
 void raft_network_stop(struct raft_network *net, unsigned id)
 {
-	net->host[id].up = false;
+	host_of(net, id)->up = false;
 }
 
 bool raft_network_is_current(const struct raft_network *net, unsigned id, unsigned incarnation)
 {
-	return net->host[id].up && net->host[id].incarnation == incarnation;
+	const struct raft_host *h = host_of(net, id);
+
+	assert(incarnation <= h->incarnation);
+	return h->up && h->incarnation == incarnation;
 }
 
-/* ---- Letters and reminders ---------------------------------------------- */
+/* ---- Packets and timers ------------------------------------------------- */
 
 enum raft_route raft_network_route(const struct raft_network *net, uint64_t from, uint64_t to)
 {
@@ -87,7 +101,7 @@ static void deliver(struct raft_packet *packet)
 static void on_arrival(void *arg)
 {
 	struct raft_packet *p = arg;
-	struct raft_host *h = &p->net->host[p->to];
+	struct raft_host *h = host_of(p->net, p->to);
 
 	if (h->rx_paused && p->arrive) {
 		h->rx_queue = raft_grow(h->rx_queue, &h->rx_queue_cap, h->rx_queue_len + 1,
@@ -102,8 +116,8 @@ static void schedule(struct raft_packet p, uint64_t delay)
 {
 	struct raft_packet *packet = raft_malloc(sizeof(*packet));
 
-	assert(p.to >= 1 && p.to <= p.net->nodes);
-	p.incarnation = p.net->host[p.to].incarnation;
+	assert(!p.arrive != !p.callback);
+	p.incarnation = host_of(p.net, p.to)->incarnation;
 	*packet = p;
 	raft_clock_schedule(p.net->clock, delay, on_arrival, packet);
 }
@@ -124,18 +138,20 @@ void raft_network_set_timer(struct raft_network *net, unsigned id, uint64_t afte
 
 bool raft_network_flush_rx(struct raft_network *net, unsigned id)
 {
-	struct raft_host *h = &net->host[id];
+	struct raft_host *h = host_of(net, id);
 	bool any = h->rx_queue_len > 0;
 
-	for (uint32_t i = 0; i < h->rx_queue_len; i++)
+	for (uint32_t i = 0; i < h->rx_queue_len; i++) {
+		assert(h->rx_queue[i]->to == id && h->rx_queue[i]->arrive);
 		deliver(h->rx_queue[i]);
+	}
 	h->rx_queue_len = 0;
 	return any;
 }
 
 void raft_network_resend(struct raft_network *net, unsigned id, uint64_t delay)
 {
-	struct raft_host *h = &net->host[id];
+	struct raft_host *h = host_of(net, id);
 
 	assert(h->rx_queue_len > 0);
 	raft_clock_schedule(net->clock, delay, on_arrival, h->rx_queue[--h->rx_queue_len]);

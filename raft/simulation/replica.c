@@ -3,6 +3,7 @@
 
 #include "raft/ids.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 /* ---- Its state -------------------------------------------------------------------- */
@@ -30,6 +31,7 @@ static void restore_state(struct raft_replica *r, const struct raft_snapshot *sn
 
 void raft_replica_compact(struct raft_replica *r)
 {
+	assert(r->app.rn && r->state);
 	if (r->applied > r->disk.cached->snapshot->metadata.index)
 		raft_disk_snapshot(&r->disk, r->applied, &r->members, save_state(r));
 	raft_disk_compact(&r->disk, r->applied);
@@ -68,11 +70,11 @@ static void send(struct raft_app *a, struct raft_message *m)
 	raft_id to = m->to;
 	bool snap = m->type == MSG_SNAP, sent = raft_cluster_send(replica_of(a)->cluster, m);
 
-	if (snap) /* raft waits for this, and finds out by itself if it did not arrive */
+	if (snap) /* the leader sends this follower nothing until it gets the report */
 		raft_rawnode_report_snapshot(a->rn, to, !sent);
 }
 
-/* answer_reads answers those for which enough is applied. */
+/* answer_reads answers the reads whose index is applied. */
 static void answer_reads(struct raft_replica *r)
 {
 	uint32_t waiting = 0;
@@ -128,6 +130,8 @@ static void *start(struct raft_cluster *c, raft_id id, void *replicas)
 	struct raft_config config = r->config;
 	enum raft_error err;
 
+	assert(r->config.id == id);
+	assert(!r->app.rn && !r->state && r->applied == 0 && r->reads_len == 0);
 	r->cluster = c;
 	r->app.ops = &ops;
 	r->state = raft_calloc(1, r->machine->size);
@@ -148,6 +152,7 @@ static void stop(void *node)
 {
 	struct raft_replica *r = node;
 
+	assert(r->app.rn && r->state);
 	raft_rawnode_free(r->app.rn);
 	r->app.rn = NULL;
 	if (r->machine->restore)
@@ -188,7 +193,7 @@ static bool work(void *node)
 
 const struct raft_program raft_replica_program = {start, stop, tick, receive, work};
 
-/* ---- All of them --------------------------------------------------------------------- */
+/* ---- The array of replicas ----------------------------------------------------------- */
 
 struct raft_replica *raft_replicas_new(const struct raft_cluster_options *o)
 {
@@ -221,6 +226,7 @@ struct raft_replica *raft_replicas_new(const struct raft_cluster_options *o)
 		if (id <= first.voters.len)
 			raft_disk_bootstrap(&r->disk, &first, save_state(r));
 		free(r->state);
+		r->state = NULL;
 	}
 	return replicas;
 }
@@ -229,6 +235,7 @@ void raft_replicas_free(struct raft_replica *replicas, unsigned nodes)
 {
 	raft_safety_free(replicas[1].safety);
 	for (raft_id id = 1; id <= nodes; id++) {
+		assert(!replicas[id].app.rn); /* the node is stopped */
 		raft_disk_free(&replicas[id].disk);
 		free(replicas[id].reads);
 	}

@@ -15,10 +15,10 @@ struct raft_replica {
 	struct raft_safety *safety; /* the same for all replicas */
 	const struct raft_machine *machine;
 	struct raft_config config;
-	void *state;
-	raft_index applied;
+	void *state;                    /* NULL exactly if app.rn is */
+	raft_index applied;             /* never before the snapshot on the disk */
 	struct raft_conf_state members; /* as of applied */
-	struct raft_read_state *reads;  /* reads that wait until more entries are applied */
+	struct raft_read_state *reads;  /* between Readys, each has an index > applied */
 	uint32_t reads_len, reads_cap;
 };
 

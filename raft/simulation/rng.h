@@ -42,8 +42,8 @@ static inline bool rng_chance(struct rng *rng, unsigned per_mille)
 	return rng_below(rng, 1000) < per_mille;
 }
 
-/* rng_mod also returns a number in [0, n), as the rest of a division. The same seed gives other
- * numbers than with rng_below, and the tests of the courses are tuned to these. Requires: n > 0. */
+/* rng_mod also returns a number in [0, n), as a remainder. The same seed gives other numbers than
+ * with rng_below, and the tests of the courses are tuned to these. Requires: n > 0. */
 static inline uint64_t rng_mod(struct rng *rng, uint64_t n)
 {
 	return rng_next(rng) % n;

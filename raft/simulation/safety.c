@@ -3,6 +3,7 @@
 
 #include "raft/raft_internal.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 struct leader {
@@ -10,7 +11,7 @@ struct leader {
 	raft_id id;
 };
 
-/* An entry, as the first node has saved it. */
+/* An entry, as the first node has saved it. It holds a reference to the payload. */
 struct saved {
 	struct raft_entry entry;
 	raft_term prev_term;
@@ -19,13 +20,13 @@ struct saved {
 };
 
 struct position {
-	struct saved *saved;
-	raft_id applied_by; /* RAFT_NONE: no node has applied this index */
+	struct saved *saved; /* a list with at most one entry per term */
+	raft_id applied_by;  /* RAFT_NONE: no node has applied this index */
 	raft_term applied_term;
 };
 
 struct raft_safety {
-	struct leader *leaders;
+	struct leader *leaders; /* at most one per term */
 	uint32_t leaders_len, leaders_cap;
 	struct position *log; /* [index] */
 	uint32_t log_len, log_cap;
@@ -109,6 +110,7 @@ void raft_safety_check_applied(struct raft_safety *s, raft_id id, const struct r
 {
 	struct position *p = position_at(s, e->index);
 
+	assert(id != RAFT_NONE); /* in applied_by, that means "not applied" */
 	if (p->applied_by == RAFT_NONE) {
 		p->applied_by = id;
 		p->applied_term = e->term;
