@@ -77,7 +77,9 @@ LOAD_C   := $(call files,server/test/bench/%.c)
 CLIENT_C := $(call files,client/%.c)
 LAB_C    := $(call files,lab/%.c)
 
-LIBRAFT_O  := $(call objects,$(call plain,$(RAFT_C)))
+include lab/toolchain/components.mk
+
+LIBRAFT_O  := $(call objects,$(call component,libraft))
 RAFTTEST_O := $(call objects,$(call plain,$(RTEST_C)))
 
 PROTOS  := $(call files,server/%.proto)
@@ -93,7 +95,7 @@ RAFTPB_O := $(B)/obj/gen/raft/raftpb/raft.pb-c.o
 LIVE_PAGE_O   := obj/server/gateway/lab_page_html.o
 RANGES_PAGE_O := obj/server/raftstore/ranges_page.o
 
-# Text that grows, and its memory, are the same in all rooms; and the server decides as the simulator's nodes do.
+# Text that grows, and its memory, are the same in all programs; and the server decides as the simulator's nodes do.
 TEXT_O      := $(call objects,raft/strbuf.c raft/memory.c raft/json.c)
 EXTRA_O     := $(call objects,raft/extra/early_election.c)
 LIBSERVER_O := $(call objects,$(call plain,$(SERVER_C))) $(TEXT_O) $(EXTRA_O) $(PROTO_O) $(B)/$(LIVE_PAGE_O) $(B)/$(RANGES_PAGE_O)
@@ -378,7 +380,7 @@ F            := $(BUILD)/fuzz
 fuzz_raft   := $(patsubst %.c,$(F)/obj/%.o,$(filter-out %/runner.c,$(call plain,$(RAFT_C) $(RTEST_C))))
 fuzz_server := $(patsubst %.c,$(F)/obj/%.o,$(call plain,$(SERVER_C))) $(PROTO_C:$(GEN)/%.c=$(F)/obj/gen/%.o) \
 	$(RAFTPB_O:$(B)/%=$(F)/%) $(F)/$(LIVE_PAGE_O) $(F)/$(RANGES_PAGE_O)
-fuzz_sim    := $(patsubst %.c,$(F)/obj/%.o,$(call plain,$(SIM_C)) $(patsubst %,lab/labkit/%.c,language seen text))
+fuzz_sim    := $(patsubst %.c,$(F)/obj/%.o,$(call component,libsim))
 fuzz_client := $(patsubst %.c,$(F)/obj/%.o,$(call plain,$(CLIENT_C))) $(PROTO_C:$(GEN)/%.c=$(F)/obj/gen/%.o)
 
 $(F)/obj/%.o: %.c | $(PROTO_H)

@@ -8,4 +8,4 @@ command -v python3 >/dev/null || {
 	echo "raftLab_test.sh: python3 is not installed (on Debian: apt-get install python3)" >&2
 	exit 2
 }
-exec python3 -B "$here/lab/grader" "$@"
+exec python3 -B "$here/lab/student" "$@"

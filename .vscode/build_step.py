@@ -17,7 +17,7 @@ from lab.grader.blanks import SourceError  # noqa: E402
 from lab.grader.build import BuildError  # noqa: E402
 from lab.grader.reference import RAFT_C, NoReference  # noqa: E402
 from lab.grader.steps import TOP  # noqa: E402
-from lab.grader.student import debugger  # noqa: E402
+from lab.student import debugger  # noqa: E402
 
 OUT = Path(TOP, "build", "editor")
 # lab-gdb.py stops silently, and an editor needs to know the reason for a stop. So its commands are replaced.

@@ -19,9 +19,9 @@ import tempfile
 from transcript import Tally, blocks, commands, matches, runs_twice  # beside this file
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-sys.path.insert(0, str(ROOT / "lab" / "sim" / "test"))
+sys.path.insert(0, str(ROOT))
 
-import wrong_raft  # noqa: E402 (the path comes first) pylint: disable=wrong-import-position
+from lab.sim.test import wrong_raft  # noqa: E402 (the path comes first) pylint: disable=wrong-import-position
 
 RIGHT = "(r->vote == RAFT_NONE && r->lead == RAFT_NONE) ||"
 WRONG = "r->lead == RAFT_NONE ||"

@@ -6,7 +6,7 @@ The handout contains the files that git tracks here, except those that lab/teach
 raft/ to lab/reference.sealed, where the grader reads them. The handout is a git repository with one commit, so
 `git diff` shows the student's work. DIR.tar.gz is written beside it.
 
-A course's description (lab/courses/description.py) says how its handout differs. A handout never contains the folder
+A course's description (lab/grader/description.py) says how its handout differs. A handout never contains the folder
 of another course.
 
 A page may have a part for teachers only, which links to files that are not handed out. Such a part is between the
@@ -14,8 +14,6 @@ lines "<!-- teachers -->" and "<!-- all -->", and is removed from the handout.""
 
 import argparse
 import filecmp
-import fnmatch
-import importlib
 import os
 import re
 import shutil
@@ -29,19 +27,18 @@ from pathlib import Path
 sys.path[0] = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 
 # pylint: disable=wrong-import-position
-from lab.courses.description import TOP, Description  # noqa: E402
 from lab.grader import courses  # noqa: E402
 from lab.grader.blanks import SourceError  # noqa: E402
 from lab.grader.build import BuildError  # noqa: E402
+from lab.grader.description import TOP, Description  # noqa: E402
 from lab.grader.git import AUTHOR, Repository, git, says  # noqa: E402
-from lab.grader.handed_out import HANDOUT  # noqa: E402
+from lab.grader.handed_out import HANDOUT, stays, teachers  # noqa: E402
 from lab.grader.reference import NoReference  # noqa: E402
 from lab.grader.words import say  # noqa: E402
-from lab.questions import pool  # noqa: E402
-from lab.runs.missions import in_page  # noqa: E402
+from lab.pages.playground import missions  # noqa: E402
 from lab.pages.playground.module import check_tools, make_base  # noqa: E402
+from lab.questions import pool  # noqa: E402
 
-TEACHER = "lab/teacher.txt"
 NOT_TRACKED = (".git", "build", "bin", "handout", "debian")  # at the top of an unpacked release
 FOR_TEACHERS = re.compile(rb"^<!-- teachers -->\n.*?^<!-- all -->\n", re.S | re.M)
 NEW_SETTING = re.compile(r"core\.(?:repositoryformatversion|filemode|bare|logallrefupdates|symlinks|ignorecase|"
@@ -83,19 +80,6 @@ def tracked() -> tuple[list[str], str]:
                       not f.startswith(".raftlab.") and not Path(folder, f, HANDOUT).exists()]
         names += [os.path.relpath(os.path.join(folder, f), TOP) for f in files]
     return sorted(names), "unknown"
-
-
-def teachers() -> list[str]:
-    """The patterns of the files that no handout has."""
-    lines = Path(TOP, TEACHER).read_text(encoding="utf-8").splitlines()
-    return [line.strip() for line in lines if line.strip() and not line.startswith("#")]
-
-
-def stays(name: str, patterns: list[str]) -> bool:
-    """Whether a file, or a folder that it is in, is the teacher's."""
-    parts = name.split("/")
-    return any(len(parts) >= len(wanted) and all(map(fnmatch.fnmatchcase, parts, wanted))
-               for wanted in (pattern.split("/") for pattern in patterns))
 
 
 # --- the tree -----------------------------------------------------------------------------
@@ -171,7 +155,7 @@ def fill(out: str, version: str, names: list[str], course: Description, options:
         if to.endswith(".md"):
             path.write_bytes(FOR_TEACHERS.sub(b"", path.read_bytes()))
     if course.run:
-        importlib.import_module(course.run).hand_out(out, course, **(options if course.has_labs else {}))
+        course.handout_module().hand_out(out, course, **(options if course.has_labs else {}))
     elif course.name in courses.names() and not course.has_tester:
         for name, data in courses.make(course.name).handed_out().items():
             Path(out, name).write_bytes(data)
@@ -180,16 +164,16 @@ def fill(out: str, version: str, names: list[str], course: Description, options:
 
 
 def add_bugs(out: str, progress: Progress) -> str:
-    """Adds the playground's bugs, which are built from lab/quality/. Returns: a message if that fails."""
+    """Adds the playground's bugs, which are built from lab/mutants/. Returns: a message if that fails."""
     try:
         check_tools()
         progress("compiling the playground to WebAssembly")
         make_base()
         progress("compiling the playground's bugs")
-        in_page.bugs()
+        missions.bugs()
     except BuildError as error:
         return "\nIts playground has no `catch the bug`. " + say("en", error.key, **error.names)
-    shutil.copyfile(in_page.MADE, os.path.join(out, os.path.relpath(in_page.READY_MADE, TOP)))
+    shutil.copyfile(missions.MADE, os.path.join(out, os.path.relpath(missions.READY_MADE, TOP)))
     return ""
 
 
@@ -218,7 +202,7 @@ def commit(out: str, course: Description) -> None:
 
 def options_of(folder: Path, course: Description) -> dict[str, str]:
     """The options with which an existing handout was made."""
-    return dict(importlib.import_module(course.run).options_of(folder)) if course.has_labs else {}
+    return dict(course.handout_module().options_of(folder)) if course.has_labs else {}
 
 
 def lay_out(tree: str, out: str, course: Description, options: dict[str, str],

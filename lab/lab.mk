@@ -2,9 +2,9 @@
 #
 # The lab's part of the Makefile.
 
-LABKIT_C   := $(filter lab/labkit/% lab/process/%,$(LAB_C))
-LABKIT_O   := $(call objects,$(call plain,$(LABKIT_C)))
-RUNNER_O   := $(call objects,$(filter raft/test/runner%,$(call plain,$(RTEST_C))))
+LABKIT_C := $(filter $(sources.labkit),$(LAB_C))
+LABKIT_O := $(call objects,$(call component,labkit))
+RUNNER_O := $(call objects,$(call component,runner))
 
 # The makefiles of courses. They may add to STUDENTS: files of raft/ that students write besides raft.c, and to
 # MEASURED: courses whose `make check-NAME` belongs to our tests.
@@ -61,7 +61,7 @@ $(B)/linearizable: $(B)/obj/lab/judge/linearizable_main.o $(B)/libsim.a $(B)/lib
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
 # The simulator (Documentation/simulator.md). Its drills begin as these schedules do.
-SIM_C  := $(filter lab/sim/% lab/cluster/% lab/judge/% lab/timeline/% lab/process/subprocess% lab/process/filter%,$(LAB_C))
+SIM_C  := $(filter $(sources.libsim),$(LAB_C))
 DRILLS := $(wildcard lab/runs/gallery/*.sim) $(wildcard lab/runs/drills/*.sim)
 
 $(BUILD)/drills.txt: $(DRILLS)
@@ -74,15 +74,14 @@ $(B)/obj/lab/runs/drills.o: lab/sim/schedule/drills.S $(BUILD)/drills.txt $(B)/f
 
 # Students' files are compiled with the reference beside their own text in each blank (with_reference.py). If that
 # fails, the file is compiled unchanged.
-$(patsubst %,$(B)/obj/lab/sim/%.o,$(STUDENTS)): $(B)/obj/lab/sim/%.o: raft/%.c lab/sim/with_reference.py $(B)/flags \
+$(patsubst %,$(B)/obj/lab/sim/%.o,$(STUDENTS)): $(B)/obj/lab/sim/%.o: raft/%.c $(B)/flags \
 		$(wildcard lab/grader/*.py lab/reference.sealed lab/courses/*/*/solution.c)
 	@mkdir -p $(@D)
-	$(call say,CC,$@){ python3 -B lab/sim/with_reference.py $< || echo '#error'; } | $(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -w \
+	$(call say,CC,$@){ python3 -B -m lab.grader.with_reference $< || echo '#error'; } | $(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -w \
 		-MMD -MP -MF $(@:.o=.d) -MT $@ -c -o $@ -x c - 2>/dev/null || $(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -c -o $@ $<
 
 # The simulator without raft.c. Each program links the parts that it needs.
-$(B)/libsim.a: $(call objects,$(call plain,$(SIM_C))) $(B)/obj/lab/runs/drills.o $(B)/obj/lab/timeline/template.o \
-		$(addprefix $(B)/obj/lab/labkit/,language.o mask.o text.o seen.o record.o departure.o)
+$(B)/libsim.a: $(call objects,$(call component,libsim)) $(B)/obj/lab/runs/drills.o $(B)/obj/lab/timeline/template.o
 	@rm -f $@
 	$(call say,AR,$@)$(AR) rcs $@ $^
 
@@ -98,9 +97,10 @@ $(B)/sim_base.o: $(B)/obj/lab/sim/sim_main.o $(filter-out $(foreach file,$(STUDE
 .PHONY: sim-base
 sim-base: $(B)/sim_base.o
 
-# The playground uses the simulator, and is tested with it. exports.c is for WebAssembly only.
-PLAYGROUND_C := $(filter-out %/exports.c,$(filter lab/pages/playground/% lab/runs/missions/%,$(LAB_C)))
-$(B)/sim_test: $(call unit_objects,$(SIM_C) $(PLAYGROUND_C)) $(call objects,$(call plain,$(PLAYGROUND_C))) \
+# The playground uses the simulator, and is tested with it.
+PLAYGROUND_C := $(filter $(sources.playground),$(LAB_C))
+PLAYGROUND_O := $(call objects,$(call component,playground))
+$(B)/sim_test: $(call unit_objects,$(SIM_C) $(PLAYGROUND_C)) $(call objects,$(call is,testing,$(SIM_C))) $(PLAYGROUND_O) \
 		$(B)/libsim.a $(B)/librafttest.a $(B)/libraft.o
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
@@ -111,7 +111,7 @@ sim: $(B)/sim
 	@$(B)/sim $(if $(SEEDS),--seeds $(SEEDS)) $(ARGS)
 
 # Runs seeds natively. lab/pages/playground/test/module_test.py compares the results with those in WebAssembly.
-$(B)/seeds: $(B)/obj/lab/pages/playground/test/seeds_main.o $(call objects,$(call plain,$(PLAYGROUND_C))) \
+$(B)/seeds: $(B)/obj/lab/pages/playground/test/seeds_main.o $(PLAYGROUND_O) \
 		$(B)/libsim.a $(B)/librafttest.a $(B)/libraft.o
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 

@@ -17,7 +17,7 @@ sys.path.insert(0, str(TOP))
 
 from lab import handout  # noqa: E402 (the path comes first)
 from lab.grader import courses, testing  # noqa: E402
-from lab.grader.tester import ENV  # noqa: E402
+from lab.toolchain.native import ENV  # noqa: E402
 
 README = """Write `toy.c`.
 
@@ -127,7 +127,7 @@ class Added(unittest.TestCase):
 
 
 # Pages of prose may name courses. So may the list of unlinted files, and the test that updates released handouts.
-MAY_NAME = re.compile(r".*\.md|NOTICE|\.ci/unlinted\.txt|lab/grader/student/start_test\.py")
+MAY_NAME = re.compile(r".*\.md|NOTICE|\.ci/unlinted\.txt|lab/student/start_test\.py")
 
 
 def naming(name):

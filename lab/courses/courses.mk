@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# The courses that have testers of their own, in this tree: lab/courses/NAME/tester/ (description.py defines a
-# course). They use lab/tester/. Students have a Makefile of their own, students.mk.
+# The courses that have testers of their own, in this tree: lab/courses/NAME/tester/ (lab/grader/description.py
+# defines a course). They use lab/tester/. Students have a Makefile of their own, students.mk.
 
 TESTED := $(patsubst lab/courses/%/tester,%,$(wildcard lab/courses/*/tester))
 
@@ -14,7 +14,7 @@ tester    = $(call plain,$(filter lab/courses/$(1)/tester/%,$(LAB_C)))
 parts     = $(patsubst %,$(B)/obj/%.o,$(basename $(1)))
 
 # The code that all testers share, without main(), and the files that it needs from the rest of the tree.
-TESTER_NEEDS := $(shell cat lab/tester/needs.txt)
+TESTER_NEEDS := $(call component,tester-needs)
 TESTER_MAIN  := $(B)/obj/lab/tester/tester_main.o
 TESTER_C     := $(filter-out lab/tester/edges/%,$(filter lab/tester/%,$(LAB_C)))
 $(B)/tester.a: $(call parts,$(call plain,$(TESTER_C)) $(TESTER_NEEDS))

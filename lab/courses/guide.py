@@ -11,7 +11,7 @@ from pathlib import Path
 
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 
-from lab.courses.description import TOP, read_all  # noqa: E402 (the path comes first)
+from lab.grader.description import TOP, read_all  # noqa: E402 (the path comes first)
 
 ROWS = re.compile(r"(?<=\|---\|\n)(?:\|.*\n)*")
 

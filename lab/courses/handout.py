@@ -12,9 +12,10 @@ import shutil
 import subprocess
 from collections.abc import Iterable, Iterator
 
-from lab.courses.description import Description, read_all
+from lab.grader.description import Description, read_all
 from lab.grader.steps import TOP
 from lab.pages import bundle
+from lab.toolchain import components
 
 PAGE = "lab/timeline"
 BASE = "lab/tester"  # the code that all testers share
@@ -63,7 +64,7 @@ def files(course: Description) -> Iterator[tuple[str, str]]:
         yield from _needed(below.parts_of_tester)
     yield from _folder(BASE, BASE)
     yield from _folder(f"{BASE}/edges", f"{BASE}/edges")
-    yield from _needed((pathlib.Path(TOP) / BASE / "needs.txt").read_text(encoding="utf-8").split())
+    yield from _needed(components.sources("tester-needs"))
     yield "raft/simulation/rng.h", "raft/simulation/rng.h"
 
 

@@ -1,15 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""./raftLab_test.sh runs `python3 -B lab/grader ARGUMENTS...`. It works from any directory."""
+"""`python3 -B lab/grader ARGUMENTS...` is another name for ./raftLab_test.sh."""
 
 import os
 import sys
 
-# When Python runs a directory, it looks for modules there, and not at the top of the tree.
-TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-if sys.path[0] != TOP:
-    sys.path[0] = TOP
-
-from lab.grader.student import local  # noqa: E402  pylint: disable=wrong-import-position
-
 if __name__ == "__main__":
-    sys.exit(local.main(sys.argv[1:]))
+    LAB = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+    os.execv(sys.executable, [sys.executable, "-B", os.path.join(LAB, "student"), *sys.argv[1:]])

@@ -10,22 +10,18 @@ import shlex
 import shutil
 from dataclasses import dataclass
 
-from lab.grader import apart, blanks, rules, words
+from lab.grader import blanks, rules, words
 from lab.grader.program import Program
 from lab.grader.steps import TOP
+from lab.toolchain.native import ERRORS, LANGUAGE, compiler, jobs, run_limited
 
 BUILD = os.path.join("build", "lab")
-# Warnings do not stop a student's build, except those that always mean an error.
-ERRORS = ["-Werror=" + w for w in ("implicit-function-declaration", "int-conversion", "incompatible-pointer-types",
-                                   "return-type")]
-BASIC = ["-std=c11", "-D_GNU_SOURCE", "-g", "-fno-omit-frame-pointer"]
+BASIC = [*LANGUAGE, "-g", "-fno-omit-frame-pointer"]
 SANITIZE = ["-fsanitize=address,undefined", "-fno-sanitize-recover=all"]
 # Settings of an outer make must not affect this build.
 FOREIGN = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "SAN", "BUILD", "EXTRA", "V")
 # The lab's base is linked to code that the grader compiles with its own flags.
 FLAGS = ("CPPFLAGS", "CFLAGS", "LDFLAGS")
-# A source file can make the compiler run for ever, or use all memory. It gets 20 seconds of processor time.
-LIMITS = 'ulimit -t 20; ulimit -v 4000000; ulimit -f 200000; exec "$@"'
 
 
 class BuildError(Exception):
@@ -93,12 +89,6 @@ def write_whole(path: str | os.PathLike[str], data: bytes) -> None:
     os.replace(aside, path)
 
 
-def run(argv, cwd, text=None, env=None):
-    """Runs a compiler, or make, apart and with limits. Returns: (exit status, what it printed)."""
-    data = None if text is None else blanks.encode(text)
-    return apart.run(["sh", "-c", LIMITS, "sh", *argv], cwd, data, env=env)
-
-
 class Build:
     """Compiler, options and the base for one way of building ("" or "address")."""
 
@@ -108,7 +98,7 @@ class Build:
         self.waiting = waiting  # called if another run has to be waited for
         self.san = san
         self.out = os.path.join(BUILD, san) if san else BUILD
-        self.cc = shlex.split(os.environ.get("CC") or "cc") or ["cc"]
+        self.cc = compiler()
         self.env = {k: v for k, v in os.environ.items() if k not in FOREIGN}
         self.env["LC_ALL"] = "C"
         self._made = False
@@ -140,10 +130,9 @@ class Build:
             return
         self.check_tools()
         with self._locked(waiting or self.waiting):
-            jobs = str(len(os.sched_getaffinity(0)))
-            status, log = run(["make", "-s", "-j" + jobs, "BUILD=" + BUILD, "SAN=" + self.san, "OPT=-Og",
-                               "CC=" + shlex.join(self.cc), *(name + "=" for name in FLAGS), self.target + "-base"],
-                              self.top, env=self.env)
+            status, log = run_limited(["make", "-s", f"-j{jobs()}", "BUILD=" + BUILD, "SAN=" + self.san, "OPT=-Og",
+                                       "CC=" + shlex.join(self.cc), *(name + "=" for name in FLAGS),
+                                       self.target + "-base"], self.top, env=self.env)
         if status != 0 or not os.path.exists(self.base):
             raise BuildError("base-failed", log)
         self._made = True
@@ -189,7 +178,7 @@ class Build:
 
     def _known(self, options):
         argv = [*self.cc, "-Werror", *options, "-E", "-x", "c", "/dev/null", "-o", "/dev/null"]
-        return options if run(argv, self.top, env=self.env)[0] == 0 else []
+        return options if run_limited(argv, self.top, env=self.env)[0] == 0 else []
 
     def _includes(self, text):
         names = list(dict.fromkeys(rules.ALWAYS + tuple(rules.headers(text))))
@@ -197,7 +186,7 @@ class Build:
 
     def _run_compiler(self, options, scratch, cwd=None, text=None):
         """scratch: a temporary directory, which gets the files that a killed compiler leaves behind."""
-        status, log = run([*self.cc, *options], cwd or self.top, text, env={**self.env, "TMPDIR": scratch})
+        status, log = run_limited([*self.cc, *options], cwd or self.top, text, env={**self.env, "TMPDIR": scratch})
         return Compiled(status == 0, log)
 
     def compile(self, text, to):

@@ -1,18 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """The courses that the grader knows: the files that a student hands in, how to recognise them, and how to check them.
 
-Each course is a folder (lab/courses/description.py). A course with its own tester is a Tested. The modules of this
+Each course is a folder (lab/grader/description.py). A course with its own tester is a Tested. The modules of this
 folder check the other courses, each of which has a course.py (see the course.py here)."""
 
 import functools
-import importlib
 import os
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
-from lab.courses import description
-from lab.grader import handed_out
+from lab.grader import description, handed_out
 from lab.grader.build import Build
 from lab.grader.steps import FIRST, TOP
 from lab.grader.tested import Tested
@@ -31,7 +29,7 @@ def make(name: str) -> Any:
     """The course of that name."""
     if name in WITH_TESTERS:
         return Tested(WITH_TESTERS[name])
-    return importlib.import_module(ALL[name].folder.replace("/", ".") + ".course").Course(ALL[name])
+    return ALL[name].module("course").Course(ALL[name])
 
 
 def names() -> list[str]:

@@ -2,6 +2,7 @@
 """The lab as it was handed out. Changes to other files than raft/raft.c, such as a header, are not graded. So the
 student's own check ignores them, too."""
 
+import fnmatch
 import io
 import os
 import re
@@ -17,11 +18,25 @@ from lab.grader.words import say
 
 TREE = os.path.join("build", "handed-out")
 HANDOUT = "lab/HANDOUT"  # written by the teacher; students don't change it
+TEACHER = "lab/teacher.txt"
 MATTERS = ("raft", "lab", "Makefile")  # the sources of the tests
 
 
 def is_handout() -> bool:
     return os.path.exists(os.path.join(TOP, HANDOUT))
+
+
+def teachers() -> list[str]:
+    """The patterns of the files that no handout has."""
+    lines = Path(TOP, TEACHER).read_text(encoding="utf-8").splitlines()
+    return [line.strip() for line in lines if line.strip() and not line.startswith("#")]
+
+
+def stays(name: str, patterns: list[str]) -> bool:
+    """Whether a file, or a folder that it is in, is the teacher's."""
+    parts = name.split("/")
+    return any(len(parts) >= len(wanted) and all(map(fnmatch.fnmatchcase, parts, wanted))
+               for wanted in (pattern.split("/") for pattern in patterns))
 
 
 def field(name: str, top: str | Path = TOP) -> str:
@@ -36,7 +51,7 @@ def field(name: str, top: str | Path = TOP) -> str:
 def source() -> str:
     """The tree in which `./raftLab_test.sh start` made this folder; "" if there is none, or if it has moved."""
     path = os.path.realpath(os.path.join(TOP, field("Source")))
-    is_tree = os.path.exists(os.path.join(path, "lab/teacher.txt")) and not os.path.exists(os.path.join(path, HANDOUT))
+    is_tree = os.path.exists(os.path.join(path, TEACHER)) and not os.path.exists(os.path.join(path, HANDOUT))
     return path if field("Source") and is_tree else ""
 
 

@@ -2,6 +2,7 @@
 """Lays out text for any terminal: without control characters, and in columns. A Chinese character is two columns
 wide."""
 
+import csv
 import os
 import re
 import sys
@@ -12,6 +13,8 @@ NARROWEST = 20  # the minimum width of a text
 GLUE = "\N{NO-BREAK SPACE}"  # a space at which no line may end
 # Characters that must not begin a line.
 CLOSING = "，。；：？！、）】》”’,.;:?!)]"
+# A spreadsheet treats a cell that begins with one of these as a formula. Some also accept the full-width forms.
+FORMULA = tuple("=+-@\t\r\n＝＋－＠")
 COLOURS = {"red": "\033[31m", "green": "\033[32m", "yellow": "\033[33m", "bold": "\033[1m"}
 
 
@@ -107,6 +110,12 @@ def table(pairs, columns=COLUMNS):
             lines.append(pad(name, column) + line)
             name = ""
     return lines
+
+
+def csv_row(out, *cells):
+    """Writes a row of CSV. A leading apostrophe makes a spreadsheet treat the cell as text."""
+    texts = ["'" + cell if str(cell).startswith(FORMULA) else cell for cell in cells]
+    csv.writer(out, lineterminator="\n").writerow(texts)
 
 
 class Paint:

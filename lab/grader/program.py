@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 from dataclasses import dataclass
 
-from lab.grader import apart
+from lab.toolchain import cpu_limit
 
 # Each test has a limit of processor time, so a busy machine does not change a verdict. A test that waits for ever is
 # stopped after this many wall-clock seconds.
@@ -98,7 +98,7 @@ class Program:
         argv = [self.path, "-j", str(jobs), "--report", report, "--timeout", str(SECONDS_TEST), "--stop-on-hang",
                 *patterns]
         env = dict(self.env, RAFTLAB_STUDENT=",".join(students), RAFTLAB_QUIET="1")
-        status, output = apart.run(argv, self.top, env=env)
+        status, output = cpu_limit.run(argv, self.top, env=env)
         with open(report, encoding="utf-8", errors="replace", newline="\n") as f:
             results = read_report(f.read())
         os.remove(report)

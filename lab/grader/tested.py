@@ -9,13 +9,14 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
-from lab.courses.description import Description
 from lab.grader import tester, verdict as v
 from lab.grader.blanks import encode, read_source
 from lab.grader.build import BuildError
 from lab.grader.course import Course, Sign
+from lab.grader.description import Description
 from lab.grader.steps import TOP, Step, read_steps
 from lab.grader.words import say
+from lab.toolchain import native
 
 # Maps the tester's word for a failed test to the result of a Failure.
 RESULTS = {"failed": "fail", "crashed": "crash", "hangs": "timeout", "ended": "exit", "missing": "fail",
@@ -80,8 +81,8 @@ class Tested(Course):
         """Builds the tester."""
         del waiting
         try:
-            tester.make(self.name)
-        except tester.NotBuilt as error:
+            native.make(self.name)
+        except native.NotBuilt as error:
             raise BuildError("base-failed", str(error)) from error
 
     def limit(self, seconds: float) -> float:
@@ -102,7 +103,7 @@ class Tested(Course):
                 found.steps = {part.id: judge_in_time(part, test, lang, seconds) for part in self.table}
             except tester.Early as error:
                 found.steps = v.all_alike(self.table, v.TAMPERED, reason=say(lang, "tested-early", name=str(error)))
-            except tester.NotBuilt as error:
+            except native.NotBuilt as error:
                 found.steps = v.all_alike(self.table, v.COMPILE_ERROR,
                                           diagnostics=str(error).replace(scratch + os.sep, ""))
         found.seconds = time.monotonic() - started

@@ -15,7 +15,7 @@ from lab.grader import ctokens
 from lab.grader.cfile import CFile
 from lab.grader.steps import TOP, read_steps
 from lab.hunts.rewrite import rewritten
-from lab.quality.filling import read_fillings
+from lab.mutants.blank_answers import read_fillings
 
 LOOKS = 16
 # Right fillings that a programmer might write, and that do exactly what the reference does, even beside a mistake.

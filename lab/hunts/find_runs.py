@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Looks for the runs of runs.txt anew, which takes some minutes: python3 -B -m lab.hunts.find_runs [MISTAKE...]
 
-A mistake of lab/sim/test/mistakes.tsv makes a hunt only if several of the runs that grade a repair find it. Then a
+A mistake of lab/mutants/mistakes.tsv makes a hunt only if several of the runs that grade a repair find it. Then a
 change that dodges one run still fails. A run is left out if it is long, or if it ends in a panic or a crash, whose
 message points to the code."""
 
@@ -10,12 +10,12 @@ import sys
 import tempfile
 from pathlib import Path
 
-from lab.grader import tester
 from lab.hunts import runs
 from lab.hunts.runs import Run
-from lab.sim.test.mistakes import read_table
+from lab.mutants.mistakes import read_table
+from lab.toolchain import native, simulator
 
-HEAD = """The failing runs of hunts, in the format of lab/quality/entries.py. find_runs.py writes this file.
+HEAD = """The failing runs of hunts, in the format of lab/mutants/entries.py. find_runs.py writes this file.
 The code of a hunt depends on the text of its run, so grade all open hunts before you change it.
 """
 DRILLS = 24 * runs.SEEDS  # those of a repair; their runs shrink much faster than the runs of seeds
@@ -31,9 +31,9 @@ def plain(schedule: str) -> str:
 
 
 def find(name: str, right: Path, scratch: Path) -> list[Run]:
-    own = runs.with_mistake(name, scratch)
-    sim, probe = (runs.link(main, scratch / Path(main).stem, own) for main in (runs.SIM, runs.PROBE))
-    tester.run(sim, "--seeds=1", f"--drills={DRILLS}", f"--keep-going={FAILURES}", "--jobs=1", "--out", scratch / name)
+    own = runs.mistake_of(name).compile(scratch / f"{name}.c")
+    sim, probe = (simulator.link(main, scratch / Path(main).stem, own) for main in (simulator.MAIN, runs.PROBE))
+    native.run(sim, "--seeds=1", f"--drills={DRILLS}", f"--keep-going={FAILURES}", "--jobs=1", "--out", scratch / name)
     texts = [path.read_text(encoding="utf-8") for path in sorted((scratch / name).glob("*.sim"))]
     found = {}
     for text in texts if len(texts) == FAILURES else ():
@@ -59,9 +59,9 @@ def main(names: list[str]) -> int:
         print(f"find_runs: no hunt can be made of {', '.join(sorted(set(names) - set(known)))}", file=sys.stderr)
         return 2
     found = {name: [run for run in runs.read_runs() if run.mistake == name] for name in known}
-    runs.build(runs.SIM, runs.PROBE)
+    simulator.build(simulator.MAIN, runs.PROBE)
     with tempfile.TemporaryDirectory(prefix="hunts.") as folder:
-        right = runs.link(runs.PROBE, Path(folder, "right"), {})
+        right = simulator.link(runs.PROBE, Path(folder, "right"), {})
         for name in names or known:
             found[name] = find(name, right, Path(folder))
             print(f"{name}: events of its runs: {[run.length for run in found[name]]}", flush=True)

@@ -5,14 +5,15 @@ import re
 import unicodedata
 from collections.abc import Callable
 
-from lab.grader import ctokens, tester, verdict as v
+from lab.grader import ctokens, verdict as v
 from lab.grader.build import BuildError
+from lab.grader.notes import Noted, NotedStep
 from lab.grader.steps import Step
-from lab.grader.teacher.notes import Noted, NotedStep
 from lab.hunts import repair, runs
 from lab.hunts.disguise import changed_functions, functions_of
 from lab.hunts.hunt import Hunt, recognised
 from lab.hunts.words import say
+from lab.toolchain import native
 
 ANSWER, RUN = "answer.txt", "run.sim"
 FIELD = re.compile(r"^[ \t]*(hunt|event|promise|sentence)[ \t]*[:：]", re.M | re.I)
@@ -102,7 +103,7 @@ class Hunts:
     def prepare(self, _lang: str, _waiting: Callable[[], None]) -> None:
         try:
             repair.right_work()
-        except tester.NotBuilt as error:
+        except native.NotBuilt as error:
             raise BuildError("base-failed", str(error)) from error
 
     def limit(self, seconds: float) -> float:

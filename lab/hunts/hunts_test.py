@@ -18,13 +18,13 @@ from pathlib import Path
 sys.path[0] = os.path.abspath(__file__).rsplit("/", 3)[0]
 
 from lab.grader import ctokens, testing, verdict as v  # noqa: E402 (the path comes first)
-from lab.grader.teacher.formats import FORMATS  # noqa: E402
-from lab.grader.teacher.students_test import Exports  # noqa: E402
-from lab.grader.teacher.submissions import Collector  # noqa: E402
-from lab.grader.teacher.submissions_test import Folder  # noqa: E402
 from lab.hunts import disguise, make, rewrite, runs  # noqa: E402
 from lab.hunts.grade import Hunts, judge_event  # noqa: E402
 from lab.hunts.hunt import Hunt, recognised  # noqa: E402
+from lab.teacher.formats import FORMATS  # noqa: E402
+from lab.teacher.students_test import Exports  # noqa: E402
+from lab.teacher.submissions import Collector  # noqa: E402
+from lab.teacher.submissions_test import Folder  # noqa: E402
 
 RUN = next(run for run in runs.read_runs() if run.mistake == "vote-not-remembered")
 ADA, LI = Hunt("Ada", "00000001", RUN), Hunt("李伟", "00000002", RUN)

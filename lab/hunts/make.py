@@ -12,14 +12,14 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
-from lab.grader import tester
-from lab.grader.teacher.format_csv import CsvReport
-from lab.hunts import runs, simulator
+from lab.grader.layout import csv_row
+from lab.hunts import archive, runs
 from lab.hunts.disguise import changed_functions
 from lab.hunts.hunt import Hunt
 from lab.hunts.runs import TOP, Run
-from lab.quality.mutation import BadPatch
+from lab.mutants.mutation import BadPatch
 from lab.questions.names import file_names, read_names
+from lab.toolchain import native, simulator
 
 
 @dataclass(frozen=True)
@@ -52,7 +52,7 @@ def play(mistake: str, wanted: set[Run], scratch: Path) -> dict[Run, Played]:
     # The simulator looks for raft/raft.c in the four folders above it, and would put that file into the timeline.
     folder = scratch / mistake / "far/below"
     (folder / "build").mkdir(parents=True)
-    runs.link(runs.SIM, folder / "build/sim", runs.with_mistake(mistake, scratch))
+    simulator.link(simulator.MAIN, folder / "build/sim", runs.mistake_of(mistake).compile(scratch / f"{mistake}.c"))
     played = {}
     for run in (run for run in wanted if run.mistake == mistake):
         (folder / "run.sim").write_text(run.schedule, encoding="utf-8")
@@ -67,7 +67,7 @@ def play(mistake: str, wanted: set[Run], scratch: Path) -> dict[Run, Played]:
 
 
 def play_all(wanted: set[Run]) -> dict[Run, Played]:
-    runs.build(runs.SIM)
+    simulator.build(simulator.MAIN)
     with tempfile.TemporaryDirectory(prefix="hunts.") as scratch, \
             ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         each = pool.map(lambda mistake: play(mistake, wanted, Path(scratch)), {run.mistake for run in wanted})
@@ -79,7 +79,7 @@ def common_files() -> dict[str, bytes]:
     files = {path.name: path.read_bytes().replace(b"@SEEDS@", b"%d" % runs.SEEDS)
              for path in (TOP / "lab/hunts/folder").iterdir()}
     files |= {name: (TOP / name).read_bytes() for name in ("raft/raft-gdb.py", "LICENSE", "NOTICE")}
-    return files | simulator.headers() | {"simulator.tar.gz": simulator.packed()}
+    return files | archive.headers() | {"simulator.tar.gz": archive.packed()}
 
 
 def numbered(hunt: Hunt) -> str:
@@ -104,12 +104,11 @@ def write_key(path: Path, names: list[str], hunts: list[Hunt], played: dict[Run,
     places = {name: " ".join(changed_functions((TOP / mistake.file).read_text(encoding="utf-8"), mistake.text))
               for name, mistake in mistakes.items()}
     with path.open("x", encoding="utf-8-sig", newline="") as out:  # with the mark, Excel reads UTF-8
-        key = CsvReport(out, [], "en")
-        key.row("name", "folder", "level", "events", "first wrong event", "promise", "file", "function", "mistake",
+        csv_row(out, "name", "folder", "level", "events", "first wrong event", "promise", "file", "function", "mistake",
                 "the code", "the event")
         for name, hunt in zip(names, hunts):
             run, mistake = hunt.run, mistakes[hunt.run.mistake]
-            key.row(name, hunt.student, run.level, run.length, " or ".join(map(str, run.events)), run.promise,
+            csv_row(out, name, hunt.student, run.level, run.length, " or ".join(map(str, run.events)), run.promise,
                     mistake.file, places[run.mistake], run.mistake, mistake.wrong,
                     played[run].events[run.events[-1] - 1])
 
@@ -147,7 +146,7 @@ def main(argv: list[str]) -> int:
             raise ValueError("name the file with your students: make hunts CLASS=names.txt")
         print(make_hunts(read_names(options.names), Path(options.out or "handout/hunts"), options.level or "2",
                          options.seed or "1"))
-    except (ValueError, OSError, BadPatch, tester.NotBuilt) as error:
+    except (ValueError, OSError, BadPatch, native.NotBuilt) as error:
         print(f"hunts: {error}", file=sys.stderr)
         return 1
     except KeyboardInterrupt:

@@ -6,13 +6,12 @@ import functools
 import tempfile
 from pathlib import Path
 
-from lab.grader import build, ctokens, rules, tester, verdict as v
+from lab.grader import build, ctokens, rules, verdict as v
 from lab.grader.blanks import encode
-from lab.hunts import runs, simulator
+from lab.hunts import archive, runs
 from lab.hunts.hunt import Hunt
-from lab.hunts.runs import BUILT
 from lab.hunts.words import say
-from lab.sim.test.wrong_raft import CC
+from lab.toolchain import native, simulator
 
 WORK = ("reads", "writes", "joint")  # the fields of struct run_work
 ENOUGH = 0.5  # of the right Raft's work
@@ -26,50 +25,42 @@ class Refused(Exception):
         self.verdict = v.StepVerdict("repair", status, reason=reason, diagnostics=diagnostics)
 
 
-def symbols(which: str, *paths: Path) -> set[str]:
-    """which: --defined-only or --undefined-only"""
-    lines = tester.built("nm", "--extern-only", "--portability", which, *paths).splitlines()
-    return {line.split()[0] for line in lines if line and not line.endswith(":")}
-
-
 def trial(program: Path, schedules: list[str], lang: str = "en") -> list[str]:
     """The fields of its result."""
-    return tester.run(program, str(runs.SEEDS), *schedules, LC_ALL=lang).stdout.rstrip("\n").split("\t", 4)
+    return native.run(program, str(runs.SEEDS), *schedules, LC_ALL=lang).stdout.rstrip("\n").split("\t", 4)
 
 
 @functools.cache
 def right_work() -> list[int]:
     """Builds the parts of a trial, and measures the right Raft with it."""
-    runs.build(runs.TRIAL)
+    simulator.build(runs.TRIAL)
     with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch:
-        result, *fields = trial(runs.link(runs.TRIAL, Path(scratch, "trial"), {}), [])
+        result, *fields = trial(simulator.link(runs.TRIAL, Path(scratch, "trial"), {}), [])
     if result != "kept":
-        raise tester.NotBuilt(f"this tree's own raft/ fails: {' '.join(fields)}")
+        raise native.NotBuilt(f"this tree's own raft/ fails: {' '.join(fields)}")
     return list(map(int, fields))
 
 
 def compiled(sources: dict[str, str], scratch: Path, lang: str) -> Path:
     """One object of the student's files. It can neither replace nor call a function of the simulator."""
-    for name, data in (simulator.headers() | {name: encode(text) for name, text in sources.items()}).items():
+    for name, data in (archive.headers() | {name: encode(text) for name, text in sources.items()}).items():
         (scratch / name).parent.mkdir(parents=True, exist_ok=True)
         (scratch / name).write_bytes(data)
     for name, text in sources.items():
         if rules.ASSEMBLER & set(ctokens.code(text)):
             raise Refused(v.NOT_JUDGED, say(lang, "asm", file=name))
     code = scratch / "own.o"
-    status, log = build.run([*CC, "-std=c11", "-D_GNU_SOURCE", "-O1", *build.ERRORS, "-I.", "-nostdlib", "-r", "-o",
-                             code, *sources], scratch, env=tester.ENV | {"LC_ALL": "C", "TMPDIR": str(scratch)})
+    status, log = native.run_limited(
+        [*native.compiler(), *native.LANGUAGE, "-O1", *native.ERRORS, "-I.", "-nostdlib", "-r", "-o", code, *sources],
+        scratch, env=native.ENV | {"LC_ALL": "C", "TMPDIR": str(scratch)})
     if status:
         raise Refused(v.COMPILE_ERROR, diagnostics=build.Compiled(False, log).errors)
-    early = tester.EARLY.search(tester.built("readelf", "-SsW", code))
-    if early:
-        raise Refused(v.TAMPERED, say(lang, "early", name=(early[1] or "ifunc").strip()))
-    ours = symbols("--defined-only", *(BUILT / name for name in (runs.TRIAL, *runs.ARCHIVES)))
-    used = symbols("--undefined-only", code) & ours
-    if used:
+    if section := native.early_code(code):
+        raise Refused(v.TAMPERED, say(lang, "early", name=section))
+    ours = native.symbols(*(native.BUILT / name for name in (runs.TRIAL, *simulator.ARCHIVES)))
+    if used := native.symbols(code, defined=False) & ours:
         raise Refused(v.TAMPERED, say(lang, "simulator", name=min(used)))
-    exported = symbols("--defined-only", *(path for name, path in runs.library().items() if name in sources))
-    tester.built("objcopy", *(f"--keep-global-symbol={name}" for name in exported), code)
+    native.export_only(code, native.symbols(*(path for name, path in simulator.library().items() if name in sources)))
     return code
 
 
@@ -79,8 +70,8 @@ def check(hunt: Hunt, sources: dict[str, str], lang: str) -> None:
     with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch:
         try:
             own = dict.fromkeys(sources, compiled(sources, Path(scratch), lang))
-            program = runs.link(runs.TRIAL, Path(scratch, "trial"), own)
-        except tester.NotBuilt as error:
+            program = simulator.link(runs.TRIAL, Path(scratch, "trial"), own)
+        except native.NotBuilt as error:
             raise Refused(v.COMPILE_ERROR, diagnostics=str(error).replace(scratch + "/", "")) from None
         result, *fields = trial(program, [hunt.run.schedule, *others], lang)
     if result != "kept":

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The failing runs that hunts are made of (runs.txt), and the programs that play them."""
+"""The failing runs that hunts are made of (runs.txt)."""
 
 import functools
 import re
@@ -7,19 +7,15 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-from lab.grader import tester
-from lab.quality.entries import read_entries
-from lab.sim.test import wrong_raft
-from lab.sim.test.mistakes import Mistake
+from lab.mutants.entries import read_entries
+from lab.mutants.mistakes import Mistake
+from lab.toolchain.components import TOP
 
-TOP = tester.TOP
-BUILT = TOP / tester.BUILD
 TABLE = TOP / "lab/hunts/runs.txt"
 # The files that a student searches. The rest of the library comes with the simulator.
 FILES = tuple(f"raft/{name}.c" for name in ("raft", "rawnode", "log", "log_unstable", "read_only", "quorum/majority",
                                             "quorum/joint", "tracker/tracker", "tracker/progress"))
-SIM, PROBE, TRIAL = "obj/lab/sim/sim_main.o", "obj/lab/hunts/probe_main.o", "obj/lab/hunts/trial_main.o"
-ARCHIVES = ("libsim.a", "librafttest.a")
+PROBE, TRIAL = "obj/lab/hunts/probe_main.o", "obj/lab/hunts/trial_main.o"
 SEEDS = 300  # a repair must survive so many seeds, and their drills
 LEVELS = {"1": range(1, 7), "2": range(7, 16), "3": range(16, 51)}  # by the events of the run
 EXAMPLE = "vote-log-check-term-only"  # hunts.md solves it
@@ -58,32 +54,6 @@ def read_runs() -> list[Run]:
 @functools.cache
 def mistake_of(name: str) -> Mistake:
     return Mistake(name)
-
-
-def library() -> dict[str, Path]:
-    """The objects of the right Raft, by their sources."""
-    return {name.as_posix(): BUILT / "obj" / name.with_suffix(".o") for name in wrong_raft.sources("raft")
-            if "test" not in name.parts}
-
-
-def build(*mains: str) -> None:
-    """Builds the parts that link() needs for these programs."""
-    tester.make(*mains, *ARCHIVES, *(str(path.relative_to(BUILT)) for path in library().values()))
-
-
-def link(main: str, program: Path, own: dict[str, Path]) -> Path:
-    """Makes a program. own has objects that replace those of the right Raft, by their sources."""
-    tester.built(*wrong_raft.CC, "-fno-lto", "-Wl,-S", "-o", program, BUILT / main,
-                 *dict.fromkeys((library() | own).values()), *(BUILT / name for name in ARCHIVES))
-    return program
-
-
-def with_mistake(name: str, scratch: Path) -> dict[str, Path]:
-    """Compiles the file that has the mistake, for link()."""
-    mistake, source = mistake_of(name), scratch / f"{name}.c"
-    source.write_text(mistake.text, encoding="utf-8")
-    tester.built(*wrong_raft.CC, "-std=c11", "-D_GNU_SOURCE", "-I.", "-c", "-o", source.with_suffix(".o"), source)
-    return {mistake.file: source.with_suffix(".o")}
 
 
 def observe(probe: Path, schedule: str) -> list[str]:

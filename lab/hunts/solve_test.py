@@ -19,10 +19,11 @@ from unittest import mock
 sys.path[0] = os.path.abspath(__file__).rsplit("/", 3)[0]
 
 from Documentation import transcript  # noqa: E402 (the path comes first)
-from lab.grader import tester, testing  # noqa: E402
+from lab.grader import testing  # noqa: E402
 from lab.hunts import disguise, make, runs  # noqa: E402
 from lab.hunts.hunt import Hunt  # noqa: E402
-from lab.sim.test.wrong_raft import CC, run  # noqa: E402
+from lab.sim.test.wrong_raft import run  # noqa: E402
+from lab.toolchain import native, simulator  # noqa: E402
 
 WRONG = "return our.term <= theirs.term;"  # as the example's student sees it
 REPAIRED = "return our.term < theirs.term || (our.term == theirs.term && our.index <= theirs.index);"
@@ -39,14 +40,14 @@ class Disguise(Scratch):
         for name, text in sources.items():
             (self.top / name).parent.mkdir(parents=True, exist_ok=True)
             (self.top / name).write_text(text, encoding="utf-8")
-        tester.built(*CC, "-std=c11", "-D_GNU_SOURCE", "-Wall", "-Werror", "-I.", "-nostdlib", "-r", "-o",
+        native.cc(*native.LANGUAGE, "-Wall", "-Werror", "-I.", "-nostdlib", "-r", "-o",
                      self.top / "own.o", *(self.top / name for name in sources))
         return dict.fromkeys(sources, self.top / "own.o")
 
     def test_all_looks_play_the_same_runs(self):
         def work(own):
-            return run([runs.link(runs.TRIAL, self.top / "trial", own), "15"])
-        runs.build(runs.TRIAL)
+            return run([simulator.link(runs.TRIAL, self.top / "trial", own), "15"])
+        simulator.build(runs.TRIAL)
         right, look = work({}), disguise.look
         self.assertRegex(right, "^kept")
         for number in range(disguise.LOOKS):
@@ -57,14 +58,14 @@ class Disguise(Scratch):
 
     def test_each_run_fails_as_the_key_says(self):
         """A compiler's warning would show the mistake, so there must be none."""
-        runs.build(runs.PROBE)
-        right = runs.link(runs.PROBE, self.top / "right", {})
+        simulator.build(runs.PROBE)
+        right = simulator.link(runs.PROBE, self.top / "right", {})
         for number, name in enumerate(dict.fromkeys(one.mistake for one in runs.read_runs())):
             own = [one for one in runs.read_runs() if one.mistake == name]
             file = runs.mistake_of(name).file
             with self.subTest(name):
                 sources = Hunt("Ada", f"{number:08x}", own[0]).sources()
-                probe = runs.link(runs.PROBE, self.top / "probe", self.compiled({file: sources[file]}))
+                probe = simulator.link(runs.PROBE, self.top / "probe", self.compiled({file: sources[file]}))
                 for one in own:
                     good, bad = runs.observe(right, one.schedule), runs.observe(probe, one.schedule)
                     self.assertEqual((good[-1], bad[-1], runs.first_wrong(good, bad)),
@@ -100,7 +101,7 @@ class Example(Scratch):
                 self.edit(self.folder, "raft/log.c", WRONG, REPAIRED)
             typed = [line[6:] for line in expected if line.startswith("(gdb) ")]
             said = subprocess.run(command.split(), cwd=self.folder, input="\n".join(["set width 0", *typed, ""]),
-                                  env=tester.ENV | {"LC_ALL": "C.UTF-8"}, stdout=subprocess.PIPE,
+                                  env=native.ENV | {"LC_ALL": "C.UTF-8"}, stdout=subprocess.PIPE,
                                   stderr=subprocess.STDOUT, encoding="utf-8", check=True).stdout
             seen = re.sub(r"(?m)^(\(gdb\) )+", "", said).splitlines()
             shown = ["...", *(line for line in expected if not line.startswith("(gdb) ")), "..."]

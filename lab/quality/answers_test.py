@@ -9,13 +9,13 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
-from lab.quality.entries import BadEntry, read_entries, write_field  # noqa: E402 (the path comes first)
-from lab.quality.answers import read_answers, rounds  # noqa: E402
-from lab.quality.filling import read_fillings  # noqa: E402
-from lab.quality.mutation import BadPatch, Mutation, read_mutations  # noqa: E402
-from lab.quality.mutations.suites import suite_of_one  # noqa: E402
-from lab.grader import courses, testing  # noqa: E402
+from lab.grader import courses, testing  # noqa: E402 (the path comes first)
 from lab.grader.steps import FOLDER, read_steps  # noqa: E402
+from lab.mutants.answers import read_answers, rounds  # noqa: E402
+from lab.mutants.blank_answers import read_fillings  # noqa: E402
+from lab.mutants.entries import BadEntry, read_entries, write_field  # noqa: E402
+from lab.mutants.mutation import BadPatch, Mutation, read_mutations  # noqa: E402
+from lab.quality.mutations.suites import suite_of_one  # noqa: E402
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FILLINGS, MUTATIONS = f"{FOLDER}/answers/e1.txt", "lab/quality/mutations/log.txt"

@@ -26,12 +26,12 @@ from typing import Any
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 # pylint: disable=wrong-import-position
-from lab.quality.answers import Answer, read_answers, rounds  # noqa: E402
-from lab.quality.entries import BadEntry  # noqa: E402
 from lab.grader import courses, tester as testers  # noqa: E402
 from lab.grader.prepared import Lab  # noqa: E402
 from lab.grader.testing import GATE, tell  # noqa: E402
 from lab.grader.verdict import PASSED, Verdict  # noqa: E402
+from lab.mutants.answers import Answer, read_answers, rounds  # noqa: E402
+from lab.mutants.entries import BadEntry  # noqa: E402
 
 IN_GATE = 8  # wrong answers
 

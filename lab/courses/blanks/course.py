@@ -9,8 +9,8 @@ from lab.grader import blanks
 from lab.grader.course import InRaft, Sign
 from lab.grader.judge import Case
 from lab.grader.reference import RAFT_C, Reference
+from lab.grader.report import Report
 from lab.grader.steps import TOP, read_steps
-from lab.grader.student.report import Report
 
 
 class Course(InRaft):

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Short runs for the questions about a student's own code. scenes.py describes them in words, and
- * lab/grader/own_question.py appends this file to the student's raft.c. They are never graded.
+ * lab/questions/own_question.py appends this file to the student's raft.c. They are never graded.
  */
 #ifndef LAB_COURSES_BLANKS_SCENES_H
 #define LAB_COURSES_BLANKS_SCENES_H

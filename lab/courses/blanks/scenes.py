@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The runs of scenes.h in words, and the ways in which each of them can end (lab/grader/own_question.py).
+"""The runs of scenes.h in words, and the ways in which each of them can end (lab/questions/own_question.py).
 
 An ending's condition must say exactly what its text says. n[1] is node 1 at the end of the run."""
 
-from lab.grader.own_question import Ending, Scene
+from lab.questions.own_question import Ending, Scene
 
 FILE = "lab/courses/blanks/scenes.h"
 

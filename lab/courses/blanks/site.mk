@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # The course blanks in the lab's web page (lab/pages/site/site.mk).
-SITE_BLANKS := $(patsubst %.c,$(SITE_O)/%.o,$(BLANKS_TESTS) $(SITE_KIT) $(filter-out raft/raft.c,$(call plain,$(RAFT_C))))
+SITE_BLANKS := $(patsubst %.c,$(SITE_O)/%.o,$(BLANKS_TESTS) $(SITE_KIT) $(filter-out raft/raft.c,$(call component,libraft)))
 $(SITE_O)/lab/courses/blanks/%.o: SITE_LINES := $(WITH_LINES)
 $(SITE_O)/lab/courses/blanks/r1/r1_test.o: SITE_JUMPS := $(WITH_JUMPS)
 # Each instance of the tests has a record of its own, all of which is memory. These tests write 4 MB there at most.

@@ -3,7 +3,7 @@
 
 from typing import Any
 
-from lab.grader.student.hint import read_hints
+from lab.grader.hints import read_hints
 from lab.pages.site.courses import LANGS, beside, read, step_of, to_html
 from lab.runs.missions.catalogue import ORDER
 

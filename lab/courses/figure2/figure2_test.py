@@ -14,8 +14,9 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 
-from lab.courses import description  # noqa: E402 (the path comes first)
-from lab.grader import tester as program, testing  # noqa: E402 (the path comes first)
+from lab.grader import description  # noqa: E402 (the path comes first)
+from lab.grader import tester as program, testing  # noqa: E402
+from lab.toolchain import components, native  # noqa: E402
 
 TESTER = program.called("figure2")
 COURSE = TESTER.course
@@ -42,7 +43,7 @@ class Program(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        program.make("figure2")
+        native.make("figure2")
 
     def setUp(self):
         scratch = tempfile.TemporaryDirectory(prefix="raftlab-figure2.")
@@ -59,7 +60,7 @@ class Program(unittest.TestCase):
 
     def says(self, text, *words, arguments=("TestInitialElection3A",), **env):
         """Expects the tests to fail for this text, with these words. Returns: their output."""
-        done = program.run(self.build(text), *arguments, **env)
+        done = native.run(self.build(text), *arguments, **env)
         self.assertEqual(done.returncode, 1, done.stdout)
         for word in words:
             self.assertRegex(done.stdout, word)
@@ -72,32 +73,32 @@ class Program(unittest.TestCase):
 
 class Solution(Program):
     def test_it_passes_all(self):
-        rows = program.table(f"{program.BUILD}/figure2", *["--seeds", "2"] * testing.GATE)
+        rows = program.table(f"{native.BUILD}/figure2", *["--seeds", "2"] * testing.GATE)
         self.assertEqual([row.test for row in rows], NAMES)
         self.assertEqual([row for row in rows if row.result != "passed"], [])
 
     def test_the_original_s_numbers(self):
-        done = program.run(f"{program.BUILD}/figure2", "3b", "--seeds", "1")
+        done = native.run(f"{native.BUILD}/figure2", "3b", "--seeds", "1")
         self.assertRegex(done.stdout, r"Test \(3B\): basic agreement \.\.\.\n"
                                       r"  \.\.\. Passed -- +0\.\d  3 +\d+ +\d+ +3\n")
         self.assertRegex(done.stdout, r"\n19 passed, 0 failed\n$")
 
     def test_a_seed_is_always_the_same_run(self):
         for test in ("TestFigure8Unreliable3C", "TestSnapshotInstallUnCrash3D"):
-            said = [program.run(f"{program.BUILD}/figure2", test, "--seed", seed).stdout for seed in "778"]
+            said = [native.run(f"{native.BUILD}/figure2", test, "--seed", seed).stdout for seed in "778"]
             self.assertEqual(said[0], said[1])
             self.assertNotEqual(said[1], said[2])
 
     @testing.thorough("it builds the tester with sanitizers")
     def test_it_is_clean_under_sanitizers(self):
-        sources = [str(path) for folder in (COURSE / "tester", program.TOP / "lab/tester")
+        sources = [str(path) for folder in (COURSE / "tester", native.TOP / "lab/tester")
                    for path in sorted(folder.glob("*.c")) if not path.name.endswith("_test.c")]
-        needed = (program.TOP / "lab/tester/needs.txt").read_text(encoding="utf-8").split()
-        objects = [f"{program.BUILD}/obj/{name.rpartition('.')[0]}.o"
+        needed = components.sources("tester-needs")
+        objects = [f"{native.BUILD}/obj/{name.rpartition('.')[0]}.o"
                    for name in (*description.read_all()["figure2"].parts_of_tester, *needed)]
         (self.folder / "own.c").write_text(self.with_line(OWN_VARIABLE), encoding="utf-8")
         first, last = (f"{edge}.c" for edge in program.EDGES)
-        done = program.run("cc", f"-I{COURSE}", "-std=c11", "-D_GNU_SOURCE", "-g", "-O1", "-I.",
+        done = native.run("cc", f"-I{COURSE}", "-std=c11", "-D_GNU_SOURCE", "-g", "-O1", "-I.",
                            '-DCOURSE_C="figure2.c"',
                            "-fsanitize=address,undefined",
                            "-fno-sanitize-recover=all", "-o", self.folder / "test", *sources, *objects,
@@ -109,8 +110,8 @@ class Solution(Program):
 
 class Clusters(unittest.TestCase):
     def test_there_can_be_several_in_a_process(self):
-        program.make("figure2_test")
-        done = program.run(f"{program.BUILD}/figure2_test")
+        native.make("figure2_test")
+        done = native.run(f"{native.BUILD}/figure2_test")
         self.assertEqual((done.returncode, done.stdout), (0, "0 failed\n"))
 
 
@@ -139,13 +140,13 @@ class Broken(Program):
                          r"Server \d votes for server \d in term \d+, after it has voted for server \d",
                          arguments=("TestManyElections3A",))
         again = re.search(r"again: +(.*)", said)[1].split()
-        self.assertIn(re.search(r"FAILED.*", said)[0], program.run(*again).stdout)
+        self.assertIn(re.search(r"FAILED.*", said)[0], native.run(*again).stdout)
         page = self.page_of(said)
         for what in ("RequestVoteResp", "RequestVote 2", "Is there one leader?", " ".join(again)):
             self.assertIn(what, page)
 
     def page_of(self, said):
-        return (program.TOP / re.search(r"timeline: (.*)", said)[1]).read_text(encoding="utf-8")
+        return (native.TOP / re.search(r"timeline: (.*)", said)[1]).read_text(encoding="utf-8")
 
     def test_a_direct_question(self):
         self.says(self.solution.replace("index >= last_index(r)", "index > last_index(r)"),
@@ -155,13 +156,13 @@ class Broken(Program):
 
     def test_a_rule_that_a_run_breaks_and_passes(self):
         careless = self.solution.replace("\tr->role = FOLLOWER;\n\tpersist(r);", "\tr->role = FOLLOWER;")
-        said = program.run(self.build(careless), "TestFailAgree3B").stdout
+        said = native.run(self.build(careless), "TestFailAgree3B").stdout
         self.assertRegex(said, r"\.\.\. Passed --.*\n  warning: with seed 1, the run breaks a rule .*: State\n")
         self.assertTrue(said.endswith("a rule. See the warning above.\n1 passed, 0 failed\n"), said)
 
     @testing.thorough("more wrong answers")
     def test_what_is_printed_is_shown_once(self):
-        said = program.run(self.build("#include <stdio.h>\n" + self.with_line('\tputs("tick");')), "3A").stdout
+        said = native.run(self.build("#include <stdio.h>\n" + self.with_line('\tputs("tick");')), "3A").stdout
         self.assertEqual(1, said.count("your code has printed"))
         self.assertIn("\n    tick\n", said)
 
@@ -175,7 +176,7 @@ class Broken(Program):
         said = self.says(self.with_line("\tif (r->until_election < 9)\n\t\tabort();"),
                          r"raft_tick\(\) of server \d has crashed")
         command = re.search(r"debug: +gdb -q (.*)", said)[1].replace("-ex continue", "-ex continue -ex 'info args'")
-        done = program.run("sh", "-c", f"gdb -q -batch {command}")
+        done = native.run("sh", "-c", f"gdb -q -batch {command}")
         self.assertRegex(done.stdout, r"(?s)raft_tick \(r=0x.*\nr = 0x")
 
     @testing.thorough("it spins for seconds")
@@ -268,11 +269,11 @@ class Handout(Program):
     """The folder that students get."""
 
     def make(self, folder, *arguments):
-        return program.run("make", "-s", "--no-print-directory", "-C", folder, *arguments)
+        return native.run("make", "-s", "--no-print-directory", "-C", folder, *arguments)
 
     def test_it_begins_with_nothing_and_is_all_one_needs(self):
         folder = self.folder / "handout"
-        done = program.run("make", "-s", "handout", "COURSE=figure2", f"OUT={folder}")
+        done = native.run("make", "-s", "handout", "COURSE=figure2", f"OUT={folder}")
         self.assertEqual(done.returncode, 0, done.stdout)
         names = sorted(path.name for path in folder.iterdir() if not path.name.startswith("."))
         self.assertEqual(" ".join(names),
@@ -295,26 +296,26 @@ class Handout(Program):
 class Options(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        program.make("figure2")
+        native.make("figure2")
 
     def test_what_is_refused(self):
         for arguments, word in (("3E", "no such part or test"), ("--seed x", "not a number"),
                                 ("--seed -1", "not a number"),
                                 ("--seeds 0", "at least 1"), ("--jobs 0", "at least 1"), ("--what", "unrecognized"),
                                 ("--debug 3", "name a test")):
-            done = program.run(f"{program.BUILD}/figure2", *arguments.split())
+            done = native.run(f"{native.BUILD}/figure2", *arguments.split())
             self.assertEqual(done.returncode, 2, done.stdout)
             self.assertIn(word, done.stdout)
 
     def test_a_parent_that_ignores_sigchld(self):
-        done = subprocess.run([f"{program.BUILD}/figure2", "TestInitialElection3A"], cwd=program.TOP, timeout=600,
+        done = subprocess.run([f"{native.BUILD}/figure2", "TestInitialElection3A"], cwd=native.TOP, timeout=600,
                               preexec_fn=lambda: signal.signal(signal.SIGCHLD, signal.SIG_IGN), capture_output=True)
         self.assertEqual(done.returncode, 0, done.stdout)
 
     def test_list_and_help(self):
-        listed = program.run(f"{program.BUILD}/figure2", "--list").stdout.splitlines()
+        listed = native.run(f"{native.BUILD}/figure2", "--list").stdout.splitlines()
         self.assertEqual([line.split("\t")[1] for line in listed], NAMES)
-        self.assertIn("--seeds N", program.run(f"{program.BUILD}/figure2", "--help").stdout)
+        self.assertIn("--seeds N", native.run(f"{native.BUILD}/figure2", "--help").stdout)
 
 
 if __name__ == "__main__":

@@ -8,12 +8,12 @@ FUNCTIONS_TESTS := $(patsubst %,raft/test/%_test.c,raft_election raft_paper raft
 	raft_log_replication raft_append raft_progress raft_restore raft_checkquorum rawnode raft_leader_transfer \
 	raft_leader_rules raft_conf_change rawnode_conf_change)
 # The simulated clusters for the application of part 2B and the groups of part 3B.
-FUNCTIONS_SIM := $(filter-out %_main.c %_testing.c,\
-	$(filter lab/cluster/% lab/judge/% lab/sim/chaos/chaos%,$(call plain,$(LAB_C))))
+FUNCTIONS_SIM := $(call component,cluster)
+# The given files of libraft.
+FUNCTIONS_RAFT := $(filter-out $(shell sed -n 's/^file //p' lab/courses/functions/course.txt),$(call component,libraft))
 FUNCTIONS_O := $(call objects,$(FUNCTIONS_SIM) $(filter lab/courses/functions/%,$(LAB_C)) $(FUNCTIONS_TESTS) \
 	$(filter-out raft/test/datadriven/%,$(call plain,$(RTEST_C))))
-$(B)/functions_base.o: $(LABKIT_O) $(FUNCTIONS_O) \
-		$(filter-out %/raft/raft.o %/raft/log.o %/raft/rawnode.o %/raft/extra/app.o %/raft/extra/multi.o,$(LIBRAFT_O))
+$(B)/functions_base.o: $(LABKIT_O) $(FUNCTIONS_O) $(call objects,$(FUNCTIONS_RAFT))
 	$(call say,LINK,$@)$(CC) -nostdlib -r $(if $(RAFT_LTO),-flinker-output=nolto-rel) -o $@ $^
 
 STUDENTS += $(if $(shell grep -s '^Course: functions' lab/HANDOUT),log rawnode)

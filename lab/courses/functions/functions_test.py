@@ -16,16 +16,16 @@ from unittest import mock
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
 
 from lab.courses.functions import source as functions  # noqa: E402
-from lab.grader import courses, testing  # noqa: E402
-from lab.grader.cfile import CFile  # noqa: E402
-from lab.courses.functions.source import Functions, bundle, read_texts, unbundle  # noqa: E402
 from lab.courses.functions.case import PARTS, part_of  # noqa: E402
 from lab.courses.functions.report import FunctionsReport  # noqa: E402
+from lab.courses.functions.source import Functions, bundle, read_texts, unbundle  # noqa: E402
+from lab.grader import courses, testing  # noqa: E402
+from lab.grader.cfile import CFile  # noqa: E402
 from lab.grader.program import Program  # noqa: E402
-from lab.grader.teacher.students_test import Exports  # noqa: E402
-from lab.grader.teacher.submissions_test import Folder  # noqa: E402
-from lab.grader.teacher.summary import Summary  # noqa: E402
 from lab.grader.verdict import COMPILE_ERROR, EMPTY, FAILED, PASSED  # noqa: E402
+from lab.teacher.students_test import Exports  # noqa: E402
+from lab.teacher.submissions_test import Folder  # noqa: E402
+from lab.teacher.summary import Summary  # noqa: E402
 
 from lab.courses.functions import handout  # noqa: E402
 

@@ -14,7 +14,7 @@ sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
 
 from lab.courses.functions import source as functions  # noqa: E402 (the path comes first)
 from lab.grader import courses, testing  # noqa: E402
-from lab.quality.answers import read_answers  # noqa: E402
+from lab.mutants.answers import read_answers  # noqa: E402
 
 COURSE = courses.make("functions")
 

@@ -3,14 +3,14 @@
 
 from collections.abc import Sequence
 
+from lab.courses.functions.case import PARTS, part_of
+from lab.grader import next_commands
 from lab.grader import verdict as v
 from lab.grader.explain import printed_text
 from lab.grader.failure import make_failure, own_words
-from lab.courses.functions.case import PARTS, part_of
 from lab.grader.layout import one_line, pad, table, wrap
 from lab.grader.program import Result
-from lab.grader.student import onward
-from lab.grader.student.report import PRINTED, Report
+from lab.grader.report import PRINTED, Report
 
 SHOWN = 8  # tests of a part that fail, unless the part was asked for
 
@@ -31,7 +31,7 @@ class FunctionsReport(Report):
     def next(self) -> list[str]:
         lines: list[str] = super().next()
         if self.verdict.verdict == "pass" and any(function.part == "3b" for function in self.verdict.table):
-            lines += ["    " + onward.server("raftstore"),
+            lines += ["    " + next_commands.server("raftstore"),
                       *("        " + line for line in wrap(self.say("see-raftstore"), self.columns - 8)), ""]
         return lines
 

@@ -15,8 +15,7 @@ $(SITE_RECORD): SITE_LINES := '-DRECORD_SIZE=((size_t)32 << 20)'
 $(SITE_RECORD): lab/labkit/record.c
 	$(SITE_COMPILE)
 SITE_FUNCTIONS := $(SITE_NAMED) $(SITE_SIM) $(SITE_RECORD) $(patsubst %.c,$(SITE_O)/%.o,$(filter-out %/record.c,$(SITE_KIT)) \
-	$(filter-out $(SITE_OWN) raft/test/datadriven/%,$(call plain,$(RTEST_C))) \
-	$(filter-out raft/raft.c raft/log.c raft/rawnode.c raft/extra/app.c raft/extra/multi.c,$(call plain,$(RAFT_C))))
+	$(filter-out $(SITE_OWN) raft/test/datadriven/%,$(call plain,$(RTEST_C))) $(FUNCTIONS_RAFT))
 $(BUILD)/site/functions.o: $(SITE_FUNCTIONS) $(SITE_SYSTEM)
 	$(call say,LINK,$@)wasm-ld -r -o $@ $^
 

@@ -13,10 +13,10 @@ from unittest import mock
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
 
 from lab.grader import courses, tester, testing, verdict as v  # noqa: E402 (the path comes first)
-from lab.grader.teacher.students_test import Exports  # noqa: E402
-from lab.grader.teacher.submissions_test import GO, MINE, Folder  # noqa: E402
 from lab.grader.tested import judge_in_time  # noqa: E402
 from lab.grader.tester import Row  # noqa: E402
+from lab.teacher.students_test import Exports  # noqa: E402
+from lab.teacher.submissions_test import GO, MINE, Folder  # noqa: E402
 
 STORE = courses.make("store")
 

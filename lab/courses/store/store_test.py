@@ -11,9 +11,10 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 
-from lab.quality.entries import read_entries  # noqa: E402 (the path comes first)
-from lab.quality.mutation import Mutation  # noqa: E402
-from lab.grader import tester as program, testing  # noqa: E402
+from lab.grader import tester as program, testing  # noqa: E402 (the path comes first)
+from lab.mutants.entries import read_entries  # noqa: E402
+from lab.mutants.mutation import Mutation  # noqa: E402
+from lab.toolchain import native  # noqa: E402
 
 TESTER = program.called("store")
 COURSE = TESTER.course
@@ -25,7 +26,7 @@ class Case(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        program.make("store")
+        native.make("store")
 
     def setUp(self):
         scratch = tempfile.TemporaryDirectory(prefix="raftlab-store.")
@@ -38,28 +39,28 @@ class Case(unittest.TestCase):
         source = self.folder / "store.c"
         source.write_text(text, encoding="utf-8")
         program.link(source, self.folder / "test", TESTER, "-w")
-        done = program.run(self.folder / "test", *arguments, **env)
+        done = native.run(self.folder / "test", *arguments, **env)
         self.assertEqual(done.returncode, 1, done.stdout)
         return done.stdout
 
     def wrong(self, name):
         """A wrong version from answers/."""
         entry = next(entry for entry in read_entries(COURSE / "answers/wrong.txt") if entry.name == name)
-        return Mutation(entry, program.TOP).apply(self.solution)
+        return Mutation(entry, native.TOP).apply(self.solution)
 
 
 class Program(Case):
     def test_the_solution_passes(self):
-        rows = program.table(f"{program.BUILD}/store", "--seeds", "1" if testing.GATE else "4")
+        rows = program.table(f"{native.BUILD}/store", "--seeds", "1" if testing.GATE else "4")
         self.assertEqual([row for row in rows if row.result != "passed" or row.rule], [])
-        listed = program.run(f"{program.BUILD}/store", "--list").stdout.splitlines()
+        listed = native.run(f"{native.BUILD}/store", "--list").stdout.splitlines()
         parts = [line.split("\t")[0] for line in listed]
         self.assertEqual(TESTS, {part: parts.count(part) for part in parts})
         self.assertEqual([row.test for row in rows], [line.split("\t")[1] for line in listed])
 
     def test_a_seed_is_always_the_same_run(self):
         test = "TestManyConcurrentClerkUnreliable5A"
-        said = [program.run(f"{program.BUILD}/store", test, "--seed", seed).stdout for seed in "778"]
+        said = [native.run(f"{native.BUILD}/store", test, "--seed", seed).stdout for seed in "778"]
         self.assertEqual(said[0], said[1])
         self.assertNotEqual(said[1], said[2])
 
@@ -75,7 +76,7 @@ class Program(Case):
                 ("frozen-takes-writes", "TestManyConcurrentClerkReliable5A", "Shard 1", '"k":"get"')):
             said = self.says(self.wrong(name), test)
             self.assertRegex(said, rf"the first rule that this run breaks, at [\d.]+ s: {rule}\n")
-            page = (program.TOP / re.search(r"timeline: (.*)", said)[1]).read_text(encoding="utf-8")
+            page = (native.TOP / re.search(r"timeline: (.*)", said)[1]).read_text(encoding="utf-8")
             self.assertIn(rule, page)
             self.assertIn(words, page)
 
@@ -99,7 +100,7 @@ class Program(Case):
     def test_a_coordinator_without_a_log_leaves_half_a_transaction(self):
         entries = read_entries(COURSE / "answers/wrong_6.txt")
         entry = next(entry for entry in entries if entry.name == "txn-coordinator-without-log")
-        said = self.says(Mutation(entry, program.TOP).apply(self.solution), "TestCoordinatorNeedsLog6")
+        said = self.says(Mutation(entry, native.TOP).apply(self.solution), "TestCoordinatorNeedsLog6")
         for words in ("half of transaction", "s: Coordinator 2\n", "timeline: ", "tbreak coordinator_answered"):
             self.assertIn(words, said)
 
@@ -114,14 +115,14 @@ class Program(Case):
 class Handout(Case):
     def test_it_begins_with_nothing_and_is_all_one_needs(self):
         folder = self.folder / "handout"
-        done = program.run("make", "-s", "handout", "COURSE=store", f"OUT={folder}")
+        done = native.run("make", "-s", "handout", "COURSE=store", f"OUT={folder}")
         self.assertEqual(done.returncode, 0, done.stdout)
         for path in folder.rglob("*.[ch]"):
             self.assertNotIn("clerk->first_call", path.read_text(encoding="utf-8"), path)
-        done = program.run("make", "-s", "--no-print-directory", "-C", folder, "2")
+        done = native.run("make", "-s", "--no-print-directory", "-C", folder, "2")
         self.assertIn("store.c has no store_make() yet", done.stdout)
         (folder / "store.c").write_text(self.solution, encoding="utf-8")
-        done = program.run("make", "-s", "--no-print-directory", "-C", folder, "5B", "SEEDS=1")
+        done = native.run("make", "-s", "--no-print-directory", "-C", folder, "5B", "SEEDS=1")
         self.assertRegex(done.stdout, "\n3 passed, 0 failed\n$")
 
 

@@ -1,16 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """All messages of the grader, in English and Chinese side by side."""
 
-import importlib
 import os
 import re
 
-from lab.courses.description import TOP, read_all
+from lab.grader.description import TOP, read_all
 from lab.grader.words import asking, debugging, judging, student, teacher
 
 # A course may have messages of its own.
 AREAS = [asking, debugging, judging, student, teacher] + [
-    importlib.import_module(course.folder.replace("/", ".") + ".words")
+    course.module("words")
     for course in read_all().values() if os.path.exists(os.path.join(TOP, course.folder, "words.py"))]
 WORDS = {key: texts for area in AREAS for key, texts in area.WORDS.items()}
 

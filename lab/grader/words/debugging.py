@@ -2,7 +2,7 @@
 """Messages of `./raftLab_test.sh gdb`: key: (English, Chinese)."""
 
 WORDS = {
-    # --- student/record-gdb.py
+    # --- lab/student/record-gdb.py
     "gdb-record-go-back": ("reverse-continue runs the test backwards, to your code.",
                            "输入 reverse-continue，测试会倒着运行，回到你的代码。"),
     "gdb-record-not-recorded": ("The way to this check is not recorded. To step forward from your code, type run.",
@@ -16,7 +16,7 @@ WORDS = {
                                "gdb 无法录制下一条指令，所以不能倒着执行。请输入 continue。"),
     "gdb-record-begins": ("gdb records the test from here, so continue takes some seconds (record stop ends that).",
                           "gdb 从这里开始录制测试，所以 continue 需要几秒钟（record stop 可以结束录制）。"),
-    # --- student/gdb_server.py
+    # --- lab/student/gdb_server.py
     "usage-gdb-server": ("""\
 usage: ./raftLab_test.sh gdb server [STEP...]
 
@@ -47,7 +47,7 @@ Documentation/gdb.md has an example.""", """\
     "gdb-server-not-built": ("The server could not be built; the reason is above. ./raftLab_test.sh explains errors in "
                              "your code.",
                              "服务器构建失败，原因见上。如果错误在你的代码里，./raftLab_test.sh 会给出解释。"),
-    # --- student/server-gdb.py
+    # --- lab/student/server-gdb.py
     "gdb-node-empty": ("Not filled in yet, so without a breakpoint: {names}. The node may not work.",
                        "还没有填写，所以没有断点：{names}。节点可能无法工作。"),
     "gdb-node-starts": ("The node starts, and stops once in each step that it reaches. Type continue for the next "

@@ -16,10 +16,10 @@ from urllib.parse import urljoin
 from lab.grader.blanks import read_source
 from lab.grader.build import write_whole
 from lab.grader.steps import TOP
-from lab.runs.missions.in_page import for_page
+from lab.pages import bundle
+from lab.pages.playground.missions import for_page
 from lab.pages.playground.module import RAFT_C, make_base, own_module, packed
 from lab.questions import pool
-from lab.pages import bundle
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 PAGE = os.path.join(HERE, "page")

@@ -1,52 +1,54 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Compiles raft.c, the simulator's world and the playground (exports.c) into a WebAssembly module."""
+"""Compiles raft.c, the simulated cluster and the playground (exports.c) into a WebAssembly module."""
 
 import base64
+import contextlib
 import os
-import shutil
 import tempfile
 import zlib
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 from lab.grader import courses, rules
 from lab.grader.blanks import Source, read_source
-from lab.grader.build import ERRORS, BuildError, Compiled, run
+from lab.grader.build import BuildError, Compiled
 from lab.grader.steps import TOP
-from lab.pages.playground import base, wasm
-from lab.pages.playground.base import PARTS, TARGET
-from lab.sim.with_reference import both, functions
+from lab.grader.with_reference import both, functions
+from lab.pages.playground import wasm
+from lab.toolchain import native, wasm_base, webassembly
 
 RAFT_C = os.path.join("raft", "raft.c")
-# Not optimised: the user waits for the compiler, and a cluster needs little speed. The code counts its steps and has a
-# line table.
-COMPILE = (*TARGET, "-std=c11", "-O0", "-D_GNU_SOURCE", "-I.", *ERRORS, *base.CHECKS,
-           "-fsanitize-coverage=trace-pc,no-prune", "-gline-tables-only", "-gdwarf-4",
-           "-mllvm", "-use-unknown-locations=Enable", "-c")
-# The stack comes first in memory, so an overflow traps instead of damaging data.
-LINK = (*TARGET, "-mexec-model=reactor", "-Wl,--export-table,--export=__stack_pointer,--stack-first,"
-        "-z,stack-size=1048576,--max-memory=536870912")
-SMALLEST = "#include <stdio.h>\nint main(void) { return puts(\"\"); }\n"
+# Not optimised: the user waits for the compiler, and a cluster needs little speed. The code counts its steps.
+FLAGS = ("-O0", *native.ERRORS, *webassembly.CHECKS, "-fsanitize-coverage=trace-pc,no-prune")
+WITH_LINES = ("-gline-tables-only", "-gdwarf-4", "-mllvm", "-use-unknown-locations=Enable")
+
+
+@contextlib.contextmanager
+def as_build_error() -> Iterator[None]:
+    """Turns a failure of the toolchain into a message for the student."""
+    try:
+        yield
+    except native.NotBuilt as error:
+        raise BuildError("play-fails", Compiled(False, str(error)).errors) from None
 
 
 def check_tools() -> None:
     """Raises BuildError, with the packages to install, if a tool for WebAssembly is missing."""
-    tools = [tool for tool in ("clang", "wasm-ld") if not shutil.which(tool)]
-    if not tools and run([*TARGET, "-x", "c", "-", "-o", "/dev/null"], TOP, text=SMALLEST)[0] != 0:
-        tools = ["wasi-libc"]
-    if tools:
-        packages = run(["sh", "build.sh", "--list", "playground"], TOP)[1]
+    if tools := webassembly.missing_tools():
+        packages = native.run("sh", "build.sh", "--list", "playground").stdout
         raise BuildError("tools-missing", tools=" ".join(tools), packages=" ".join(packages.split()))
 
 
 def make_base() -> None:
     """Updates the parts that don't depend on raft.c. Raises BuildError on failure."""
-    try:
-        base.make()
-    except BuildError:
-        check_tools()
-        raise
+    with as_build_error():
+        try:
+            wasm_base.make(courses.make(courses.of_tree()).files)
+        except native.NotBuilt:
+            check_tools()
+            raise
 
 
 def packed(data: bytes) -> str:
@@ -67,7 +69,7 @@ class Written:
 
     file: str  # "raft/raft.c"
     text: str
-    two_texts: str = ""  # the text with the reference added to each blank (lab/sim/with_reference.py)
+    two_texts: str = ""  # the text with the reference added to each blank (lab/grader/with_reference.py)
 
 
 def own_module() -> bytes:
@@ -88,29 +90,20 @@ def compile_module(text: str, two_texts: str = "") -> bytes:
 
 def compile_files(files: list[Written], steps: Iterable[Any]) -> bytes:
     """Like compile_module(), for several files. steps are their blanks or functions."""
-    with tempfile.TemporaryDirectory(prefix="raftlab-play.") as scratch:
-        out = os.path.join(scratch, "raft.wasm")
-        # If two_texts does not compile, report the errors of the student's text alone.
-        two = [file.two_texts for file in files]
-        objects = compile_texts(two, scratch)[0] if all(two) else []
-        if not objects:
-            objects, log = compile_texts([included(file.text, file.file) for file in files], scratch)
-            if not objects:
-                raise BuildError("play-fails", Compiled(False, log).errors)
-        status, log = run([*LINK, "-o", out, *objects, *PARTS], TOP)
-        if status != 0:
-            raise BuildError("play-fails", Compiled(False, log).errors)
-        with open(out, "rb") as module:
-            return wasm.with_lines(module.read(), {file.file: file.text for file in files}, {
-                "steps": [(step.name, step.begins, step.ends, step.file) for step in steps]})
+    with tempfile.TemporaryDirectory(prefix="raftlab-play.") as scratch, as_build_error():
+        out, objects = os.path.join(scratch, "raft.wasm"), []
+        if all(file.two_texts for file in files):
+            with contextlib.suppress(native.NotBuilt):  # then report the errors of the student's text alone
+                objects = compile_texts([file.two_texts for file in files], scratch)
+        objects = objects or compile_texts([included(file.text, file.file) for file in files], scratch)
+        webassembly.link(out, [*objects, *wasm_base.PARTS])
+        return wasm.with_lines(Path(out).read_bytes(), {file.file: file.text for file in files}, {
+            "steps": [(step.name, step.begins, step.ends, step.file) for step in steps]})
 
 
-def compile_texts(texts: list[str], scratch: str) -> tuple[list[str], str]:
-    """Returns the objects of all texts, or no objects and the compiler's messages if one text fails."""
-    objects = []
-    for number, text in enumerate(texts):
-        objects.append(os.path.join(scratch, f"{number}.o"))
-        status, log = run([*COMPILE, "-o", objects[-1], "-x", "c", "-"], TOP, text=text)
-        if status != 0:
-            return [], log
-    return objects, ""
+def compile_texts(texts: list[str], scratch: str) -> list[str]:
+    """Returns the objects of all texts. Raises NotBuilt."""
+    objects = [os.path.join(scratch, f"{number}.o") for number in range(len(texts))]
+    for text, to in zip(texts, objects):
+        webassembly.compile_text(text, to, *FLAGS, *WITH_LINES)
+    return objects

@@ -25,13 +25,13 @@ sys.path[0] = TOP
 # pylint: disable=wrong-import-position
 from lab.grader import out_folder  # noqa: E402
 from lab.grader.build import BuildError, write_whole  # noqa: E402
+from lab.grader.handed_out import stays, teachers  # noqa: E402
 from lab.grader.reference import NoReference  # noqa: E402
-from lab.handout import stays, teachers  # noqa: E402
-from lab.questions import pool  # noqa: E402
 from lab.pages import bundle  # noqa: E402
 from lab.pages.site import courses  # noqa: E402
 from lab.pages.site.courses import packed_tree, read  # noqa: E402
 from lab.pages.site.licences import licences  # noqa: E402
+from lab.questions import pool  # noqa: E402
 
 SMALL = 600000  # bytes of a file that the service worker fetches before it begins (sw.js)
 PAGE = os.path.join(HERE, "page")
@@ -40,12 +40,12 @@ NPM = os.path.join(TOP, "build", "site", "npm")
 PACKAGES = os.path.join(NPM, "node_modules")
 PARTS_OF_PAGES = (".py", ".js", ".inc", ".css", ".html", ".sim")
 # The files of the tree that Python needs in the page; in_page.py and the grader read them.
-FOLDERS = {"lab/grader": (".py",), "lab/courses/": ("description.py", "course.txt", "parts.tsv"),
+FOLDERS = {"lab/grader": (".py",), "lab/courses/": ("course.txt", "parts.tsv"),
            "lab/pages/site": (".py", ".h"),
            "lab/pages/playground": PARTS_OF_PAGES, "lab/pages/stage": PARTS_OF_PAGES, "lab/pages/parts": PARTS_OF_PAGES,
            "lab/pages/viewer": PARTS_OF_PAGES, "lab/pages": ("bundle.py",), "lab/timeline": (".inc",),
            "lab/runs/missions": (".py", ".sim"), "lab/runs/gallery": ("scenario.py",),
-           "lab/sim": (".py",), "lab/labkit": (".h",), "raft": (".h",)}
+           "lab/toolchain": (".py",), "lab/labkit": (".h",), "raft": (".h",)}
 # The compiler's headers and libraries that C needs for WebAssembly.
 HEADERS = tuple("include/" + name for name in (
     "std", "__std", "limits.h", "inttypes.h", "float.h", "iso646.h", "tgmath.h", "__float"))
@@ -113,13 +113,13 @@ def students_tree() -> bytes:
     files, hidden = {}, [pattern for pattern in teachers() if pattern != "lab/pages/site"]
     for folder, kinds in FOLDERS.items():
         for here, folders, names in os.walk(os.path.join(TOP, folder)):
-            folders[:] = [name for name in folders if name not in ("__pycache__", "teacher", "tested")]
+            folders[:] = [name for name in folders if name not in ("__pycache__", "tested")]
             for name in names:
                 path = os.path.relpath(os.path.join(here, name), TOP)
                 if name.endswith(kinds) and not name.endswith("_test.py") and not stays(path, hidden):
                     files[path] = read(path)
     for path in ("raft/test/runner.h", "raft/test/runner_kit.h", "raft/test/runner_internal.h",
-                 "lab/questions/pool.py", "lab/questions/question.py"):
+                 "lab/questions/own_question.py", "lab/questions/pool.py", "lab/questions/question.py"):
         files[path] = read(path)
     files[os.path.relpath(pool.READY_MADE, TOP)] = pool.packed().read_bytes()
     return packed_tree(files)

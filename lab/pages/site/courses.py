@@ -2,7 +2,6 @@
 """The page fetches three files for a course: NAME.json has its texts, NAME.zip the files that Python needs, and NAME.o
 the tests. All of it comes from the course's folder: from the README if the course has a tester, else from site.py."""
 
-import importlib
 import io
 import json
 import os
@@ -14,13 +13,13 @@ from pathlib import Path
 from typing import Any
 
 from lab.grader.courses import ALL, FIRST, WITH_TESTERS, make
+from lab.grader.handed_out import stays, teachers
 from lab.grader.steps import TOP, Step
 from lab.grader.words import read_on, say
-from lab.handout import stays, teachers
-from lab.pages.playground import base
+from lab.pages.playground import missions
 from lab.pages.playground.module import make_base
 from lab.pages.site.markdown import to_html
-from lab.runs.missions import in_page
+from lab.toolchain import wasm_base
 
 LANGS = ("en", "zh")
 PAPER, THESIS = "https://raft.github.io/raft.pdf", "https://github.com/ongardie/dissertation"
@@ -131,17 +130,16 @@ def texts_and_tree(name: str) -> tuple[bytes, bytes]:
         texts, given = texts_of_tested(course), {course.files[0]: read(course.empty)}
         paths = ["lab/pages/site/tested/in_page.py", *headers_of(course)]
     else:
-        texts, given = importlib.import_module(f"lab.courses.{name}.site").texts(course), course.handed_out()
+        texts, given = ALL[name].module("site").texts(course), course.handed_out()
         paths = [f"{course.folder}/{file}" for file in os.listdir(os.path.join(TOP, course.folder))]
         paths = [path for path in paths
                  if path.endswith((".py", ".tsv", ".md", ".h")) and not stays(path, teachers() + ALL[name].out)]
-    paths.append("lab/questions/question.py")  # in_page.py needs it
     texts["files"] = {os.path.basename(file): given[file].decode() for file in course.files}
     texts["labels"] = {say(lang, f"label-{name}"): name for lang in LANGS for name in LABELS}
     tree = {path: read(path) for path in paths} | given | {"lab/HANDOUT": f"{IS_HANDOUT}Course: {name}\n".encode()}
     if name == FIRST:  # it has the playground
         make_base()
-        tree[os.path.relpath(in_page.READY_MADE, TOP)] = json.dumps(in_page.bugs()).encode()
+        tree[os.path.relpath(missions.READY_MADE, TOP)] = json.dumps(missions.bugs()).encode()
     return as_json(texts), packed_tree(tree)
 
 
@@ -149,7 +147,7 @@ def objects(name: str) -> dict[str, dict[str, str]]:
     """A student's code is linked to these, for the tests and for the playground: {name in the site: file}"""
     hosts = ("tested/process.o", "tested/watch.o") if name in WITH_TESTERS else ("runner.o",)
     return {"tests": {f"{FOLDER}{name}.o": f"build/site/{name}.o"} | {host: OBJECTS + host for host in hosts},
-            "playground": {os.path.basename(path): path for path in base.PARTS if name == FIRST}}
+            "playground": {os.path.basename(path): path for path in wasm_base.PARTS if name == FIRST}}
 
 
 def chosen() -> list[str]:

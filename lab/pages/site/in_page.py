@@ -38,7 +38,7 @@ if sys.platform == "emscripten":
 # pylint: disable=wrong-import-position,import-error
 import raftlab_host as host  # type: ignore  # noqa: E402
 
-from lab.grader import courses, own_question, words  # noqa: E402
+from lab.grader import courses, words  # noqa: E402
 from lab.grader import verdict as v  # noqa: E402
 from lab.grader.blame import find_blame  # noqa: E402
 from lab.grader.blanks import Source, encode  # noqa: E402
@@ -48,11 +48,13 @@ from lab.grader.judge import Case  # noqa: E402
 from lab.grader.program import Result, _notes  # noqa: E402
 from lab.grader.reference import RAFT_C  # noqa: E402
 from lab.grader.steps import TOP  # noqa: E402
-from lab.pages.playground import module as playground  # noqa: E402
+from lab.grader.with_reference import both  # noqa: E402
 from lab.pages.playground import wasm  # noqa: E402
+from lab.pages.playground import module as playground  # noqa: E402
 from lab.pages.playground.build import page_of  # noqa: E402
 from lab.pages.site import reached  # noqa: E402
-from lab.sim.with_reference import both  # noqa: E402
+from lab.questions import own_question  # noqa: E402
+from lab.toolchain import native, webassembly  # noqa: E402
 
 WIDE = 1 << 20  # columns: the page breaks lines itself
 COURSE = courses.make(courses.of_tree())
@@ -89,7 +91,7 @@ class PageBuild(Build):
         return Compiled(ok, log)
 
     def compile_plain(self, text: str, scratch: str, file: str = RAFT_C) -> Compiled:
-        options = ["-std=c11", "-D_GNU_SOURCE", "-Wall", "-Wextra", "-fsyntax-only", "-fno-caret-diagnostics",
+        options = [*native.LANGUAGE, "-Wall", "-Wextra", "-fsyntax-only", "-fno-caret-diagnostics",
                    *self._includes(text), "-I.", "-x", "c", "-"]
         return self._run_compiler(options, scratch, text=f'#line 1 "{file}"\n{text}')
 
@@ -307,9 +309,9 @@ def told(found: v.Verdict, case: Case, lang: str, in_full: bool) -> dict[str, An
 # --- the playground -------------------------------------------------------------------------
 
 
-def run_for_playground(argv: list[str], _cwd: str, text: str | None = None) -> tuple[int, str]:
-    """Replaces build.run(). Runs the clang commands of lab/pages/playground/module.py."""
-    options = list(argv[len(playground.TARGET):])
+def run_clang(argv: list[str], text: str | None = None) -> None:
+    """Replaces run() of lab/toolchain/webassembly.py."""
+    options = argv[len(webassembly.TARGET):]
     to = options[options.index("-o") + 1]
     if "-c" in options:
         options[options.index(to)] = "out"
@@ -318,10 +320,11 @@ def run_for_playground(argv: list[str], _cwd: str, text: str | None = None) -> t
         more = options[:options.index("-o")]
         made = host.link_playground(next(name for name in options if name.endswith(".o")), json.dumps(more), to)
     ok, log = made.to_py()
-    return 0 if ok else 1, log
+    if not ok:
+        raise native.NotBuilt(log)
 
 
-playground.run = run_for_playground  # type: ignore[assignment]
+webassembly.run = run_clang
 
 
 def put_in_tree(text: str) -> None:
@@ -342,7 +345,6 @@ def play(text: str, lang: str) -> str:
 
 # A new leader appends an entry. If this step does not number it, the leader destroys its own log at once.
 LENT = "r1"
-WITH_LINES = ("-gline-tables-only", "-gdwarf-4", "-mllvm", "-use-unknown-locations=Enable")
 
 
 @functools.lru_cache(maxsize=1)
@@ -357,24 +359,18 @@ def for_stage(text: str) -> tuple[Source, str]:
     return source, both(RAFT_C) or playground.included(text)
 
 
-def compile_for_stage(text: str, traced: bool) -> Compiled:
-    """Compiles /stage.o. The compiler's answers are kept (page/grader.js). traced: with line numbers, which are slow to
-    make, and only needed after a crash."""
-    plain = PageBuild().compile_plain(text, "")
-    if not plain.ok:
-        return plain
-    command = [word for word in playground.COMPILE if traced or word not in WITH_LINES]
-    status, log = run_for_playground([*command, "-o", "/stage.o", "-x", "c", "-"], TOP, for_stage(text)[1])
-    return Compiled(status == 0, log)
-
-
 def stage(text: str, traced: bool, to: str) -> str:
     """Writes the playground's module with this raft.c to a path. Returns JSON: {"empty": the names of the empty steps},
-    or else the first error as diagnostics() has it, or {} if the error has no line."""
-    compiled = compile_for_stage(text, traced)
-    strip = [] if traced else ["-Wl,--strip-debug"]
-    if not compiled.ok or run_for_playground([*playground.LINK, *strip, "-o", to, "/stage.o"], TOP)[0]:
-        return first_error(diagnostics(compiled.log))
+    or else the first error as diagnostics() has it, or {} if the error has no line. traced: with line numbers, which are
+    slow to make, and only needed after a crash."""
+    plain = PageBuild().compile_plain(text, "")
+    if not plain.ok:
+        return first_error(diagnostics(plain.log))
+    try:
+        webassembly.compile_text(for_stage(text)[1], "/stage.o", *playground.FLAGS, *playground.WITH_LINES * traced)
+        webassembly.link(to, ["/stage.o"], *["-Wl,--strip-debug"] * (not traced))
+    except native.NotBuilt as error:
+        return first_error(diagnostics(str(error)))
     blanks = for_stage(text)[0].blanks.values()
     if traced:
         steps = [(blank.name, blank.begins, blank.ends, blank.file) for blank in blanks]

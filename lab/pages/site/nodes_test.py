@@ -16,9 +16,9 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 from lab.grader.courses import FIRST  # noqa: E402 (the path comes first)
 from lab.grader.reference import Reference  # noqa: E402
 from lab.grader.steps import TOP  # noqa: E402
-from lab.pages.site.browsing import as_file, main, results_of, served, site_in  # noqa: E402
-from lab.quality.filling import read_fillings  # noqa: E402
+from lab.mutants.blank_answers import read_fillings  # noqa: E402
 from lab.pages.browser.chromium import CHROMIUM, playwright  # noqa: E402
+from lab.pages.site.browsing import as_file, main, results_of, served, site_in  # noqa: E402
 
 # The wrong answers, each with the last step that is filled in beside it.
 WRONG = {"e1-timeout-advanced": "e1", "e2-missing-semicolon": "e2", "e3-vote-before-reset": "e6", "e5-null": "e5",

@@ -9,7 +9,7 @@ SITE_GIVEN := -fsanitize=null -fsanitize-trap=null -fsanitize-coverage=trace-pc
 SITE_SYSTEM := $(addprefix $(SITE_O)/lab/pages/site/,system.o jump.o)
 # This object stays separate, because joining it to others would lose its exports.
 SITE_RUNNER := $(SITE_O)/lab/pages/site/runner.o
-SITE_KIT   := $(filter-out lab/process/% %/sandbox.c,$(call plain,$(LABKIT_C)))
+SITE_KIT   := $(filter-out lab/process/% %/sandbox.c,$(call component,labkit))
 
 $(SITE_SYSTEM) $(SITE_RUNNER): SITE_GIVEN :=
 # A test that is compiled with these tells the line where it was stopped, and can expect a panic: setjmp() is made of

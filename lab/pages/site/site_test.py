@@ -22,14 +22,15 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(HERE)))
 sys.path[0] = TOP
 
-from lab.quality.filling import read_fillings  # noqa: E402 (the path comes first)
-from lab.quality.answers import Answer, read_answers, rounds  # noqa: E402
-from lab.grader import courses, tester as program  # noqa: E402
+from lab.grader import courses, tester as program  # noqa: E402 (the path comes first)
 from lab.grader.prepared import Lab  # noqa: E402
 from lab.grader.testing import tell  # noqa: E402
 from lab.grader.verdict import StepVerdict  # noqa: E402
-from lab.pages.site.browsing import as_file, holds, main, results_of, served, site_in  # noqa: E402
+from lab.mutants.answers import Answer, read_answers, rounds  # noqa: E402
+from lab.mutants.blank_answers import read_fillings  # noqa: E402
 from lab.pages.browser.chromium import CHROMIUM, playwright  # noqa: E402
+from lab.pages.site.browsing import as_file, holds, main, results_of, served, site_in  # noqa: E402
+from lab.toolchain import native  # noqa: E402
 
 EVERY_ROUND, EVERY_FILE = 5, 14  # one in this many is tested
 # Answers that read behind the end of an array, and survive it.
@@ -100,7 +101,7 @@ def of_tested(course: Any, names: list[str]) -> Iterator[Trial]:
     """The answers of a course that has a tester."""
     answers = named(read_answers(course), names)
     if answers:
-        program.make(course.name)
+        native.make(course.name)
     for answer in answers if names else answers[::EVERY_FILE]:
         text = answer.text.replace(f'"../{course.name}.h"', f'"{course.name}.h"')
         yield Trial(course.name, text, functools.partial(compare_tests, course.tester, answer.name, text))

@@ -22,7 +22,7 @@ from lab.pages.site import build, courses  # noqa: E402
 class Tree(unittest.TestCase):
     # The playground's bugs are data, and only clang can make them. site_test.py plays them.
     @mock.patch.object(courses, "make_base", lambda: None)
-    @mock.patch.object(courses.in_page, "bugs", dict)
+    @mock.patch.object(courses.missions, "bugs", dict)
     def test_each_course_finds_what_it_imports(self):
         common = build.students_tree()
         for course in courses.chosen():

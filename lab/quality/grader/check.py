@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""make check-grader: how good is the grader? Puts each filling (lab/quality/filling.py) into the
+"""make check-grader: how good is the grader? Puts each filling (lab/mutants/blank_answers.py) into the
 otherwise right raft.c, has it judged as --grade does, and prints what came of it:
 
     one by one   every mistake is caught, and its step named
@@ -20,12 +20,12 @@ from collections import Counter
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 
-from lab.quality.entries import BadEntry
-from lab.quality.filling import read_fillings
+from lab.mutants.entries import BadEntry
+from lab.mutants.blank_answers import read_fillings
 from lab.quality.grader.judge_cases import judge_cases
 from lab.grader.prepared import Lab, LabError
 from lab.grader.steps import FOLDER, TOP
-from lab.grader.teacher.message import message
+from lab.teacher.message import message
 from lab.grader.testing import GATE, tell
 from lab.grader.verdict import GRAVITY
 

@@ -11,11 +11,11 @@ import tempfile
 from dataclasses import replace
 
 from lab.grader.blanks import encode
-from lab.grader.teacher.grade import Grading
-from lab.grader.teacher.options import Options
-from lab.grader.teacher.submissions import Collector
+from lab.teacher.grade import Grading
+from lab.teacher.options import Options
+from lab.teacher.submissions import Collector
 from lab.grader.verdict import PASSED, StepVerdict
-from lab.quality.answers import rounds
+from lab.mutants.answers import rounds
 
 PATIENCE = 600  # seconds for a file: others may be at work here
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Do our own tests notice a mistake in the given code?
 
-Each mutation in lab/quality/mutations/ is a classic mistake outside the blanks of the lab (lab/quality/mutation.py
+Each mutation in lab/quality/mutations/ is a classic mistake outside the blanks of the lab (lab/mutants/mutation.py
 explains the format). This program applies them one at a time, in a copy of the tree, and runs our tests (suites.py). A
 mistake that no test notices has survived. This is a failure, because a test is missing.
 
@@ -36,8 +36,8 @@ from dataclasses import dataclass
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 
 # pylint: disable=wrong-import-position
-from lab.quality.entries import BadEntry, Entry  # noqa: E402
-from lab.quality.mutation import HEADERS, BadPatch, Mutation, read_mutations  # noqa: E402
+from lab.mutants.entries import BadEntry, Entry  # noqa: E402
+from lab.mutants.mutation import HEADERS, BadPatch, Mutation, read_mutations  # noqa: E402
 from lab.quality.mutations.suites import ROOT, suite_of_one, suites_of  # noqa: E402
 from lab.quality.mutations.tree import STOP, BadTree, Stopped, Tree  # noqa: E402
 

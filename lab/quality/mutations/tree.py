@@ -9,9 +9,9 @@ import threading
 import time
 from collections.abc import Callable
 
-from lab.grader import apart
-from lab.quality.mutation import Mutation
+from lab.mutants.mutation import Mutation
 from lab.quality.mutations.suites import ROOT, Suite, suite_of_one, suites_for
+from lab.toolchain import cpu_limit
 
 WALL_SECONDS = 3600  # of a suite that waits for ever
 
@@ -62,11 +62,11 @@ class Tree:
 
     def command(self, argv: list[str], enough: Callable[[bytes], bool] = lambda _: False,
                 limits: Callable[[], None] | None = None) -> tuple[int, str]:
-        """As apart.run(), without the variables of a make above us. Stopped if STOP is set meanwhile."""
+        """As cpu_limit.run(), without the variables of a make above us. Stopped if STOP is set meanwhile."""
         env = {k: v for k, v in os.environ.items() if k not in ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "MAKEOVERRIDES")}
         env |= {"LC_ALL": "C.UTF-8", "BIN_DIR": "bin", "TMPDIR": str(self.path / "tmp")}
         until = time.monotonic() + WALL_SECONDS
-        done = apart.run(argv, self.path, env=env, preexec_fn=limits, patience=WALL_SECONDS,
+        done = cpu_limit.run(argv, self.path, env=env, preexec_fn=limits, patience=WALL_SECONDS,
                          enough=lambda output: STOP.is_set() or time.monotonic() > until or enough(output))
         if STOP.is_set():
             raise Stopped()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Computes questions from real runs. Only the teacher's tree can, because the wrong options come from lab/quality/.
+"""Computes questions from real runs. Only the teacher's tree can, because the wrong options come from lab/mutants/.
 
     make([("vote-logs", 17), ("commit-count", 3)])
 

@@ -19,6 +19,7 @@ TOP = pathlib.Path(__file__).resolve().parents[3]
 sys.path[0] = str(TOP)
 
 from lab.grader import testing  # noqa: E402 (the path comes first)
+from lab.mutants.mistakes import read_mistakes  # noqa: E402
 from lab.questions import compute, pool  # noqa: E402
 from lab.questions.compute import KINDS, SCRIPTS, TOPICS, make, parts, proof, versions  # noqa: E402
 from lab.questions.compute.scene import Scene  # noqa: E402
@@ -44,7 +45,7 @@ class Kinds(unittest.TestCase):
 
     def test_each_mistake_is_used_and_explained(self):
         self.assertEqual({name for kind in SCRIPTS.values() for name in kind.mistakes}, set(proof.MISTAKES))
-        self.assertLessEqual(set(proof.MISTAKES), set(versions.bank()))
+        self.assertLessEqual(set(proof.MISTAKES), set(read_mistakes(versions.COURSE)))
 
     def test_an_unknown_kind_is_refused(self):
         with self.assertRaisesRegex(ValueError, "there is no kind of question votes; the kinds are vote-logs, "):

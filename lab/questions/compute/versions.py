@@ -9,30 +9,24 @@ import functools
 import hashlib
 import json
 import os
-import shlex
 import subprocess
 from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from lab.grader.blanks import Source
 from lab.grader.reference import NoReference, Reference
-from lab.grader.steps import FOLDER, TOP
-from lab.quality.entries import Entry, read_folder
-from lab.quality.mutation import Mutation, read_mutations
+from lab.mutants import mistakes
+from lab.toolchain import components, native
+from lab.toolchain.components import TOP
 
 RAFT, PAPER = "raft", "paper"  # the right versions
-ROOT, HERE = Path(TOP), Path(__file__).parent
-RAFT_C = ROOT / "raft/raft.c"
-WITNESS = min(ROOT.glob("lab/courses/*/quality/witness_main.c"), default=ROOT / "lab/courses/*/quality/witness_main.c")
+HERE = Path(__file__).parent
+RAFT_C = TOP / "raft/raft.c"
+WITNESS = min(TOP.glob("lab/courses/*/quality/witness_main.c"), default=TOP / "lab/courses/*/quality/witness_main.c")
 COURSE = WITNESS.parents[1]
-CLUSTER = ("action", "clients", "escape", "kv", "links", "node", "options", "sim")
-SOURCES = [*sorted(path for folder in ("", "confchange", "quorum", "raftpb", "tracker")
-                   for path in (ROOT / "raft" / folder).glob("*.c")),
-           ROOT / "raft/simulation/disk.c", *(ROOT / f"lab/cluster/{name}.c" for name in CLUSTER),
-           *sorted(HERE.glob("*.c"))]
-FLAGS = ["-std=c11", "-O0", "-w", "-pipe", "-D_GNU_SOURCE", f"-I{ROOT}"]
+SOURCES = [*(TOP / name for name in components.sources("libraft", "bare-cluster")), *sorted(HERE.glob("*.c"))]
+FLAGS = [*native.LANGUAGE, "-O0", "-w", "-pipe", f"-I{TOP}"]
 
 
 def _text(path: Path) -> str:
@@ -52,34 +46,25 @@ def digest(paths: Iterable[Path]) -> str:
 def folder() -> Path:
     """The place of the programs. Its name changes with their sources."""
     if not WITNESS.exists():
-        raise ValueError(f"the questions need {WITNESS.relative_to(ROOT)}, which no course has")
-    patterns = ("raft/**/*.h", "lab/cluster/*.h", "lab/quality/mutations/*.txt", "lab/mutations/*.patch",
-                f"{FOLDER}/answers/*.txt")
-    others = [path for pattern in patterns for path in ROOT.glob(pattern)]
+        raise ValueError(f"the questions need {WITNESS.relative_to(TOP)}, which no course has")
+    patterns = ("raft/**/*.h", "lab/cluster/*.h", *mistakes.FILES)
+    others = [path for pattern in patterns for path in TOP.glob(pattern)]
     name = digest([*SOURCES, *others, WITNESS, *COURSE.glob("*.[ch]"), *COURSE.glob("answers/*.txt"), Path(__file__)])
-    path = ROOT / "build/questions" / name
+    path = TOP / "build/questions" / name
     path.mkdir(parents=True, exist_ok=True)
     return path
-
-
-@functools.cache
-def bank() -> dict[str, Entry]:
-    """All wrong versions by name: fillings of blanks, mutations of raft/, and mistakes in the paper's version."""
-    entries = read_folder(ROOT / FOLDER / "answers") + read_mutations(ROOT) + read_folder(COURSE / "answers")
-    return {entry.name: entry for entry in entries if "wrong" in entry.fields}
 
 
 def _compile(out: Path, *arguments: str | Path, text: str = "") -> Path:
     """Makes out, unless it exists. Other processes never see half of it."""
     if not out.exists():
         aside = out.with_name(f"{out.name}.{os.getpid()}")
-        command = [*shlex.split(os.environ.get("CC") or "cc"), *FLAGS, "-o", str(aside), *map(str, arguments)]
         try:
-            done = subprocess.run(command, input=text, capture_output=True, encoding="utf-8", check=False)
+            native.cc(*FLAGS, "-o", aside, *arguments, stdin=text)
         except OSError as error:
             raise ValueError(f"the questions need a C compiler: {error}") from None
-        if done.returncode:
-            raise ValueError(f"the questions need {out.name}, which does not compile:\n{done.stderr.strip()}")
+        except native.NotBuilt as error:
+            raise ValueError(f"the questions need {out.name}, which does not compile:\n{str(error).strip()}") from None
         aside.replace(out)
     return out
 
@@ -89,14 +74,6 @@ def _objects(without: Path | None = None) -> list[Path]:
                      text=_text(path)) for path in SOURCES if path != without]
 
 
-def _wrong_source(entry: Entry) -> tuple[Path, str]:
-    """The file that a wrong version changes, and its new text."""
-    if not entry.about and entry.path.parent.name == "answers":
-        return RAFT_C, Source(_text(RAFT_C)).graft({entry.path.stem: entry.text})
-    mutation = Mutation(entry, ROOT)
-    return ROOT / mutation.file, mutation.apply(_text(ROOT / mutation.file))
-
-
 def program(version: str) -> Path:
     """Builds a version if necessary."""
     out = folder() / version
@@ -104,7 +81,8 @@ def program(version: str) -> Path:
         return out
     if version in (RAFT, PAPER):
         return _compile(out, *(_objects() if version == RAFT else [WITNESS]))
-    path, text = _wrong_source(bank()[version])
+    mistake = mistakes.Mistake(version, _text(RAFT_C), COURSE)
+    path, text = TOP / mistake.file, mistake.text
     if path.parent == COURSE:
         text += "#define SOLUTION <stdbool.h>\n" + WITNESS.read_text(encoding="utf-8")  # the solution is above
         return _compile(out, f"-I{COURSE}", "-xc", "-", text=text)

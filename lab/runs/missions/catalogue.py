@@ -33,7 +33,7 @@ class Mission:
     name: str
     texts: dict[str, list[Text]] = field(default_factory=dict)  # by their keys: title, hint, ...
     code: list[str] = field(default_factory=list)
-    mistake: str = ""  # a mistake of lab/quality/, or ""
+    mistake: str = ""  # a mistake of lab/mutants/, or ""
     begin: str = ""    # the given start of the run
 
     def one(self, key: str) -> Text:

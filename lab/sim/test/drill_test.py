@@ -16,13 +16,13 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
 sys.path[0] = str(ROOT)
 
-from lab.grader import testing  # noqa: E402 (the path comes first)
+from lab.grader import testing, with_reference  # noqa: E402 (the path comes first)
 from lab.grader.blanks import Source  # noqa: E402
 from lab.grader.steps import read_steps  # noqa: E402
-from lab.sim import with_reference  # noqa: E402
+from lab.mutants.mistakes import Mistake, read_table  # noqa: E402
 from lab.sim.test import wrong_raft  # noqa: E402
-from lab.sim.test.mistakes import Mistake, build, read_table  # noqa: E402
 from lab.sim.test.wrong_raft import BUILD, run  # noqa: E402
+from lab.toolchain import simulator  # noqa: E402
 
 SIM = f"{BUILD}/sim"
 BEGINNINGS = sorted((ROOT / "lab/runs/gallery").glob("*.sim")) + sorted((ROOT / "lab/runs/drills").glob("*.sim"))
@@ -48,7 +48,7 @@ FAMOUS = {
 class Scratch(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        build()
+        simulator.build("sim")
 
     def setUp(self):
         scratch = tempfile.TemporaryDirectory(prefix="drill.")

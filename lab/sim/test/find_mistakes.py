@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Lets the simulator look for mistakes of lab/quality/.
+"""Lets the simulator look for mistakes of lab/mutants/.
 
     [BUILD=build] lab/sim/test/find_mistakes.py NAME...              show the run of mistakes.tsv in which it is found
     [BUILD=build] lab/sim/test/find_mistakes.py --update [NAME...]   look for these of mistakes.tsv, or all, anew
@@ -23,8 +23,9 @@ import time
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
 sys.path[0] = str(ROOT)
 
-from lab.sim.test.wrong_raft import BUILD  # noqa: E402 (the path comes first)
-from lab.sim.test.mistakes import Mistake, Row, build, read_table, replay, write_table  # noqa: E402
+from lab.mutants.mistakes import Mistake, Row, read_table, write_table  # noqa: E402 (the path comes first)
+from lab.sim.test.wrong_raft import BUILD, replay  # noqa: E402
+from lab.toolchain import simulator  # noqa: E402
 
 SECONDS = 60
 SHRINKING = 120  # seconds, more than it takes
@@ -118,7 +119,7 @@ def show(row: Row) -> None:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description="Lets the simulator look for mistakes of lab/quality/.")
+    parser = argparse.ArgumentParser(description="Lets the simulator look for mistakes of lab/mutants/.")
     parser.add_argument("--update", action="store_true", help="look for those of mistakes.tsv anew")
     parser.add_argument("--try", action="store_true", dest="only_try", help="look for any mistake, write nothing")
     parser.add_argument("names", nargs="*", metavar="NAME")
@@ -129,7 +130,7 @@ def main() -> int:
         parser.error(f"mistakes.tsv has no {', '.join(unknown)}")
     if not args.names and not args.update:
         parser.error("which mistake?")
-    build()
+    simulator.build("sim")
     if args.update:
         return 0 if update(rows, args.names) else 1
     if args.only_try:

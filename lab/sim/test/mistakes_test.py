@@ -19,7 +19,9 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
 sys.path[0] = str(ROOT)
 
 from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.sim.test.mistakes import Mistake, build, read_table, replay  # noqa: E402
+from lab.mutants.mistakes import Mistake, read_table  # noqa: E402
+from lab.sim.test.wrong_raft import replay  # noqa: E402
+from lab.toolchain import native, simulator  # noqa: E402
 
 WANTED = 20        # mistakes, at least
 SHORT = 700        # events: runs that are shrunk as well, which takes seconds
@@ -79,14 +81,14 @@ def main(names):
     unknown = [name for name in names if name not in tests]
     if unknown:
         print("there is no test " + " ".join(unknown))
-    build()
+    simulator.build("sim")
     failed = len(unknown)
     chosen = [name for name in tests if name in names or not names]
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         for name, ran in [(name, pool.submit(tests[name])) for name in chosen]:
             try:
                 ran.result()
-            except (Wrong, AssertionError) as error:
+            except (Wrong, AssertionError, native.NotBuilt) as error:
                 failed += 1
                 testing.tell(name, [str(error)], f"python3 lab/sim/test/mistakes_test.py {name}")
     print(f"{len(chosen) + len(unknown) - failed} passed, {failed} failed")

@@ -17,7 +17,8 @@ import unittest
 sys.path[0] = str(pathlib.Path(__file__).resolve().parent.parent.parent.parent)
 
 from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.sim.test.wrong_raft import BUILD, CC, make, read_raft, replaced, run, sources  # noqa: E402
+from lab.sim.test.wrong_raft import read_raft, replaced, run  # noqa: E402
+from lab.toolchain import native, simulator  # noqa: E402
 
 SECONDS = 60  # what is promised, on a machine that may be busy with other tests
 
@@ -50,34 +51,22 @@ int main(int argc, char **argv)
 """
 
 
-def compile_c(source, to):
-    run([*CC, "-std=c11", "-O2", "-D_GNU_SOURCE", "-I.", f"-I{BUILD}/gen", "-c", "-o", to, source])
-
-
-def objects():
-    """All of the library but raft.c."""
-    return [f"{BUILD}/obj/{p.with_suffix('.o')}" for p in sources("raft")
-            if "test" not in p.parts and p.name != "raft.c"]
-
-
 class Search(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.scratch = tempfile.TemporaryDirectory(prefix="search.")
         cls.dir = pathlib.Path(cls.scratch.name)
         cls.addClassCleanup(cls.scratch.cleanup)
-        make(f"{BUILD}/libsim.a", f"{BUILD}/librafttest.a", *objects())
+        simulator.build()
         (cls.dir / "main.c").write_text(PROGRAM, encoding="utf-8")
-        compile_c(cls.dir / "main.c", cls.dir / "main.o")
+        native.compile_file(cls.dir / "main.c", "-O2")
 
     def search(self, old=None, new=None, seconds=SECONDS):
         """Searches, with new in the place of old in raft.c. Returns: the lines of the program above."""
         text = replaced(read_raft(), old, new) if old else read_raft()
         source, program = self.dir / "raft.c", self.dir / "search"
         source.write_text(text, encoding="utf-8")
-        compile_c(source, self.dir / "raft.o")
-        run([*CC, "-fno-lto", "-o", program, self.dir / "main.o", self.dir / "raft.o", f"{BUILD}/libsim.a",
-             f"{BUILD}/librafttest.a", *objects()])
+        simulator.link(self.dir / "main.o", program, {"raft/raft.c": native.compile_file(source, "-O2")})
         return run([program, str(seconds)]).split("\n")
 
     def found(self, properties, *change):

@@ -2,13 +2,11 @@
 """build/sim with another raft.c: everything else is linked as it stands in the build directory."""
 
 import os
-import pathlib
-import re
 import subprocess
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
-BUILD = os.environ.get("BUILD", "build")
-CC = os.environ.get("CC", "cc").split()
+from lab.toolchain import native, simulator
+from lab.toolchain.native import BUILD, TOP as ROOT
+
 FOREIGN = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "LC_ALL", "LC_MESSAGES", "LANG")
 
 
@@ -23,7 +21,7 @@ def run(argv, status=0, timeout=300, **environ):
 
 
 def make(*targets, san=""):
-    run(["make", "-s", f"-j{len(os.sched_getaffinity(0))}", f"BUILD={BUILD}", f"SAN={san}", *targets], timeout=900)
+    native.make(*(os.path.relpath(target, BUILD) for target in targets), san=san)
 
 
 def read_raft():
@@ -37,29 +35,16 @@ def replaced(text, old, new):
     return text.replace(old, new)
 
 
-def sources(*folders):
-    for folder in folders:
-        for path in sorted((ROOT / folder).rglob("*.c")):
-            name = path.relative_to(ROOT)
-            if not re.search(r"_(test|fuzz|bench|main)\.c$", name.name):
-                yield name
-
-
-def objects(without):
-    """The objects of build/sim, except for the file `without` of raft/."""
-    for name in sources("raft"):
-        if name.as_posix() != without and "test" not in name.parts:
-            yield f"{BUILD}/obj/{name.with_suffix('.o')}"
-    yield f"{BUILD}/obj/lab/sim/sim_main.o"
-    yield f"{BUILD}/libsim.a"
-
-
 def link(text, program):
     """Makes program, of which raft.c is text. Requires: make(f"{BUILD}/sim")."""
-    source, compiled = program.with_name("raft.c"), program.with_name("raft.o")
+    source = program.with_name("raft.c")
     source.write_text(text, encoding="utf-8")
     # It stands for the one in the tree, also in what is said of its lines. Most are played for a moment
     # only, so that to optimize them would take longer than it saves.
-    run([*CC, "-std=c11", "-O0", "-g", "-fno-omit-frame-pointer", "-D_GNU_SOURCE", "-I.", f"-I{BUILD}/gen",
-         f"-ffile-prefix-map={source.parent}=raft", "-c", "-o", compiled, source])
-    run([*CC, "-fno-lto", "-o", program, compiled, *objects("raft/raft.c"), f"{BUILD}/librafttest.a"])
+    compiled = native.compile_file(source, "-O0", *simulator.DEBUG, f"-ffile-prefix-map={source.parent}=raft")
+    simulator.link(simulator.MAIN, program, {"raft/raft.c": compiled}, debug=True)
+
+
+def replay(program, seed, *args):
+    """Plays a seed, whose run has to fail. Returns: what program prints."""
+    return run([program, "--seed", seed, "--out", program.with_suffix(".failures"), *args], status=1)

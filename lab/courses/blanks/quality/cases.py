@@ -11,7 +11,7 @@ from lab.courses.blanks.quality.tree import Handout, Ran
 from lab.grader.blanks import Source
 from lab.grader.steps import Step
 from lab.grader.testing import GATE
-from lab.quality.answers import rounds
+from lab.mutants.answers import rounds
 
 # The words of ./raftLab_test.sh for a step's status.
 WORDS = {

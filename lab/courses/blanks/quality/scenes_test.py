@@ -10,9 +10,10 @@ import unittest
 TOP = os.path.abspath(__file__).rsplit("/", 5)[0]
 sys.path[0] = TOP
 
-from lab.grader import courses, own_question, testing  # noqa: E402 (the path comes first)
+from lab.grader import courses, testing  # noqa: E402 (the path comes first)
 from lab.grader.reference import RAFT_C  # noqa: E402
-from lab.quality.filling import read_fillings  # noqa: E402
+from lab.mutants.blank_answers import read_fillings  # noqa: E402
+from lab.questions import own_question  # noqa: E402
 
 
 class RightFillings(unittest.TestCase):

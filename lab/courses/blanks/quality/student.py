@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from lab.courses.blanks.quality.cases import Case, Course
-from lab.quality.filling import read_fillings
+from lab.mutants.blank_answers import read_fillings
 
 # Wrong in a way that hurts in any blank, for a step that has no wrong answer in answers/.
 CRASH = "*(volatile int *)0 = 1;\n"

@@ -9,8 +9,8 @@ from pathlib import Path
 from lab.courses.blanks.quality.tally import Tally
 from lab.grader import ctokens
 from lab.grader.blanks import MARKER, Source, SourceError, read_source
+from lab.grader.hints import LEVELS, parse_hints
 from lab.grader.steps import Step, read_steps
-from lab.grader.student.hint import LEVELS, parse_hints
 
 FOLDER = "lab/courses/blanks"
 TABLE = f"{FOLDER}/steps.tsv"

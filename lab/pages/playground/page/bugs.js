@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Catch the bug: modules of a raft.c with a mistake in it, as lab/runs/missions/bugs.py packs them.
+// Catch the bug: modules of a raft.c with a mistake in it, as lab/pages/playground/bugs.py packs them.
 import { unpacked } from "../../stage/engine.js";
 
 const packed = JSON.parse(document.getElementById("bugs").textContent);
@@ -10,7 +10,7 @@ export const hasBugs = packed.bugs.length > 0;
 export const isBug = (name) => packed.bugs.some((bug) => bug.name === name);
 const bugOf = (name) => packed.bugs.find((bug) => bug.name === name);
 
-// Builds a module from the common base and a patch (lab/runs/missions/patch.py).
+// Builds a module from the common base and a patch (lab/pages/playground/patch.py).
 function patched(base, patch) {
 	const numbers = new DataView(patch.buffer), parts = [];
 	for (let at = 0; at < patch.length;) {

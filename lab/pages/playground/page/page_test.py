@@ -17,11 +17,11 @@ sys.path[0] = TOP
 
 from lab.grader.blanks import Source, read_source  # noqa: E402 (the path comes first)
 from lab.grader.build import BuildError  # noqa: E402
+from lab.grader.with_reference import both  # noqa: E402
+from lab.pages.browser.chromium import Absent, playwright  # noqa: E402
 from lab.pages.playground.build import page_of  # noqa: E402
 from lab.pages.playground.module import RAFT_C, compile_module, make_base  # noqa: E402
-from lab.pages.browser.chromium import Absent, playwright  # noqa: E402
 from lab.pages.viewer.timeline_test import in_browser  # noqa: E402
-from lab.sim.with_reference import both  # noqa: E402
 
 AGAIN = "python3 lab/pages/playground/page/page_test.py"
 SCRIPTS = ("page_browser.mjs", "tour_browser.mjs", "quiz_browser.mjs")

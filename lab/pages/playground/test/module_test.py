@@ -20,10 +20,11 @@ sys.path[0] = TOP
 from lab.grader import testing  # noqa: E402 (the path comes first)
 from lab.grader.blanks import Source, read_source  # noqa: E402
 from lab.grader.build import BuildError  # noqa: E402
-from lab.pages.playground import base, module, wasm  # noqa: E402
+from lab.grader.with_reference import both  # noqa: E402
+from lab.pages.playground import module, wasm  # noqa: E402
 from lab.questions import pool  # noqa: E402
 from lab.sim.test.wrong_raft import BUILD, make, run  # noqa: E402
-from lab.sim.with_reference import both  # noqa: E402
+from lab.toolchain import wasm_base, webassembly  # noqa: E402
 
 HERE = os.path.join("lab", "pages", "playground", "test")
 RAFT = read_source(os.path.join(TOP, module.RAFT_C))
@@ -65,14 +66,14 @@ class Lines(unittest.TestCase):
 
 
 class Texts(unittest.TestCase):
-    """base.py."""
+    """lab/toolchain/wasm_base.py."""
 
     def test_files_with_a_name_in_common_are_apart(self):
         texts = {"lab/a.c": "static int one(void)\n", "lab/b.c": "struct one {\n", "lab/c.c": "static int two;\n",
                  "lab/d.c": "#define two 2\n", "raft/e.c": "static int three;\n", "lab/f.c": "static int four[3] = {\n"}
-        for files in base.groups(texts):
+        for files in wasm_base.groups(texts):
             self.assertFalse({"lab/a.c", "lab/b.c"} <= set(files) or {"lab/c.c", "lab/d.c"} <= set(files), files)
-            self.assertTrue(len(set(map(base.in_raft, files))) == 1, files)
+            self.assertTrue(len(set(map(wasm_base.in_raft, files))) == 1, files)
 
 
 @unittest.skipIf(WHY, WHY)
@@ -107,9 +108,9 @@ class InWebAssembly(unittest.TestCase):
         """Compares event by event. A difference would come from evaluation order, or from the size of a type."""
         make(f"{BUILD}/seeds")
         raft, program = self.path("seeds.o"), self.path("seeds.wasm")
-        run([*module.COMPILE, "-o", raft, module.RAFT_C])
-        run([*base.TARGET, "-O1", "-D_GNU_SOURCE", "-I.", "-w", "-Wl,--export-table,--export=__stack_pointer",
-             "-o", program, os.path.join(HERE, "seeds_main.c"), raft, *base.PARTS])
+        run([*webassembly.COMPILE, *module.FLAGS, *module.WITH_LINES, "-c", "-o", raft, module.RAFT_C])
+        run([*webassembly.COMPILE, "-O1", "-w", "-Wl,--export-table,--export=__stack_pointer",
+             "-o", program, os.path.join(HERE, "seeds_main.c"), raft, *wasm_base.PARTS])
         here = run([f"{BUILD}/seeds", 1, SEEDS]).splitlines()
         # The output is complete if it ends with "done". The exit status of node does not matter.
         ran = subprocess.run(["node", "--no-warnings", os.path.join(HERE, "seeds.mjs"), program, "1", str(SEEDS)],

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The card below a passed verdict, with a question about the student's own code (lab/grader/own_question.py). The
+// The card below a passed verdict, with a question about the student's own code (lab/questions/own_question.py). The
 // question is computed only when the student opens the card, so that no check has to wait for it.
 import { sign } from "./signs.js";
 import { el } from "../../parts/dom.js";

@@ -20,8 +20,9 @@ from lab.grader import verdict as v
 from lab.grader.blanks import encode
 from lab.grader.explain import step_lines
 from lab.grader.tested import Part
-from lab.pages.playground import wasm
 from lab.pages import bundle
+from lab.pages.playground import wasm
+from lab.toolchain import native
 
 SOURCE = pathlib.Path(COURSE.files[0])
 # The tester's flags. Some mistakes are errors in Clang, but must be warnings as with the terminal's compiler.
@@ -102,7 +103,7 @@ def link(source: pathlib.Path, program: pathlib.Path, _tester: tester.Tester, *f
         linked = in_page.link(between_edges(code), to)
         ok, Here.log = linked.ok, Here.log + linked.log
     if not ok:
-        raise tester.NotBuilt(Here.log)
+        raise native.NotBuilt(Here.log)
     host.tester(to, text)
     Here.rows = []
     return Here.log
@@ -122,7 +123,7 @@ def table(program: pathlib.Path, *arguments: str, lang: str = "en", **_limits: f
 
 table_of = tester.table
 tester.link, tester.run, tester.table = link, run, table  # type: ignore[assignment]
-tester.make = lambda *_names: None  # the tester is in the page
+native.make = lambda *_names, **_options: None  # the tester is in the page
 
 
 # --- what the page asks for -----------------------------------------------------------------
@@ -139,7 +140,7 @@ def prepare(text: str) -> str:
     with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch:
         source = pathlib.Path(scratch) / SOURCE
         source.write_bytes(encode(text))
-        with contextlib.suppress(tester.NotBuilt):
+        with contextlib.suppress(native.NotBuilt):
             link(source, pathlib.Path(scratch) / "test", COURSE.tester)
     return in_page.first_error(in_page.diagnostics(Here.log, f"({SOURCE})"))
 

@@ -16,6 +16,7 @@ sys.path[0] = str(pathlib.Path(__file__).resolve().parents[4])
 
 from lab.grader import tester, testing  # noqa: E402 (the path comes first)
 from lab.pages.site import courses  # noqa: E402
+from lab.toolchain import native  # noqa: E402
 
 COURSE = next(iter(courses.WITH_TESTERS.values()))
 OBJECTS = list(courses.objects(COURSE.name)["tests"].values())
@@ -26,7 +27,7 @@ FLAGS = ["--target=wasm32-wasi", "-O1", "-mexec-model=reactor", "-Wl,--export=__
 RUN = """import { readFileSync } from "node:fs";
 import { Tester } from "./tester.js";
 const tester = new Tester(readFileSync("test.wasm"), new Uint8Array());
-const said = (...more) => tester.run(["TestInitialElection3A", "--seed", "1", ...more], { RAFTLAB_LANG: "en" }).said;
+const said = (...more) => native.run(["TestInitialElection3A", "--seed", "1", ...more], { RAFTLAB_LANG: "en" }).said;
 console.log(JSON.stringify([said("--table"), said()]));"""
 
 
@@ -35,15 +36,15 @@ console.log(JSON.stringify([said("--table"), said()]));"""
 class Printing(unittest.TestCase):
     def run_with(self, code):
         """(the result, the report) of the solution with this code at the beginning of raft_make()."""
-        solution = (tester.TOP / COURSE.folder / COURSE.files[0]).read_text(encoding="utf-8")
+        solution = (native.TOP / COURSE.folder / COURSE.files[0]).read_text(encoding="utf-8")
         at = solution.index("{", solution.index("struct raft *raft_make(")) + 1
-        tester.built("make", "-s", *OBJECTS)
+        native.checked("make", "-s", *OBJECTS)
         with tempfile.TemporaryDirectory() as scratch:
-            folder = pathlib.Path(shutil.copytree(tester.TOP / "lab/pages/site/page", scratch, dirs_exist_ok=True))
+            folder = pathlib.Path(shutil.copytree(native.TOP / "lab/pages/site/page", scratch, dirs_exist_ok=True))
             (folder / "package.json").write_text('{"type": "module"}', encoding="utf-8")
             (folder / "a.c").write_text(f"#include <stdio.h>\n{solution[:at]}{code}{solution[at:]}", encoding="utf-8")
             first, last = (f"{edge}.c" for edge in tester.EDGES)
-            tester.built("clang", *FLAGS, f"-I{COURSE.folder}", "-o", folder / "test.wasm", *OBJECTS, first,
+            native.checked("clang", *FLAGS, f"-I{COURSE.folder}", "-o", folder / "test.wasm", *OBJECTS, first,
                          folder / "a.c", last)
             row, report = json.loads(subprocess.check_output(["node", "--input-type=module", "-e", RUN], cwd=folder))
         return row.split("\t")[1], report

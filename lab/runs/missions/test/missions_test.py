@@ -19,9 +19,10 @@ sys.path[0] = str(ROOT)
 
 from lab.grader import testing  # noqa: E402 (the path comes first)
 from lab.grader.reference import Reference  # noqa: E402
-from lab.runs.missions import bugs, catalogue, patch  # noqa: E402
+from lab.mutants.mistakes import Mistake  # noqa: E402
+from lab.pages.playground import bugs, patch  # noqa: E402
+from lab.runs.missions import catalogue  # noqa: E402
 from lab.sim.test import wrong_raft  # noqa: E402
-from lab.sim.test.mistakes import Mistake  # noqa: E402
 
 HERE = ROOT / "lab/runs/missions"
 

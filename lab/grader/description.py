@@ -1,0 +1,112 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The descriptions of the courses, lab/courses/NAME/course.txt. Handout, grader, web page, make and docs read them, so
+you add a course by adding its folder. A line is a keyword and its value; `#` begins a comment:
+
+    title From an empty file        the course's name, for people
+    title.zh 从空文件开始
+    row a file | a Raft | a book    for Documentation/courses.md: you get | you write | similar to; row.zh likewise
+    file NAME.c                     the files that students write and hand in, the main file first
+    calls raft_*                    functions of that file; the course has a tester of its own that calls them
+    on OTHER                        the file builds on that of another course
+    with raft/json.c                a C file of the tree that the tester needs
+    out server                      not handed out: adds a pattern to those of lab/teacher.txt
+    put lab/x/README.md README.md   copies a file of the tree to a second place in the handout
+    run lab.x.handout               a module whose hand_out(DIR) finishes the handout, in place of course.py
+    begin make 3A                   the first command that a student types
+    next OTHER                      the course to suggest after this one
+    first                           the default course
+
+The parts of a course with a tester are in its parts.tsv, in the form of the first course's steps.tsv."""
+
+import glob
+import importlib
+import os
+from dataclasses import dataclass, field
+from types import ModuleType
+
+TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+FORM = "a line is `title TEXT`, `title.zh TEXT`, `row TEXT`, `row.zh TEXT`, `file NAME...`, `calls PATTERN...`, " \
+    "`on COURSE`, `with FILE...`, `out PATTERN`, `put FILE AS`, `run MODULE`, `begin COMMAND`, " \
+    "`next COURSE` or `first`"
+
+
+@dataclass
+class Description:
+    """The contents of a course.txt."""
+
+    name: str
+    folder: str  # from the top of the tree
+    title: dict[str, str] = field(default_factory=dict)  # by language
+    row: dict[str, str] = field(default_factory=dict)
+    files: tuple[str, ...] = ()
+    calls: tuple[str, ...] = ()
+    below: str = ""  # the name of the course that this one builds on
+    parts_of_tester: tuple[str, ...] = ()
+    out: list[str] = field(default_factory=list)
+    put: list[tuple[str, str]] = field(default_factory=list)
+    run: str = ""
+    begin: str = "./raftLab_test.sh"
+    next: str = ""
+    first: bool = False
+
+    @property
+    def has_tester(self) -> bool:
+        """Whether a tester of its own judges the file; else lab/grader/ does."""
+        return bool(self.calls)
+
+    @property
+    def has_labs(self) -> bool:
+        """Whether some of its parts can be handed out alone."""
+        return os.path.exists(os.path.join(TOP, self.folder, "labs.tsv"))
+
+    def module(self, name: str) -> ModuleType:
+        """Loads a module of the course's folder. Courses are plug-ins: no layer below them imports one by its name."""
+        return importlib.import_module(f"{self.folder.replace('/', '.')}.{name}")
+
+    def handout_module(self) -> ModuleType:
+        """Loads the module of the line `run`."""
+        return importlib.import_module(self.run)
+
+    def take(self, word: str, rest: list[str]) -> bool:
+        """Stores one line of a description. Returns: whether the line is valid."""
+        if word.removesuffix(".zh") in ("title", "row") and rest:
+            getattr(self, word.removesuffix(".zh"))["zh" if word.endswith(".zh") else "en"] = " ".join(rest)
+        elif word == "file" and rest:
+            self.files += tuple(rest)
+        elif word == "calls" and rest:
+            self.calls += tuple(rest)
+        elif word == "with" and rest:
+            self.parts_of_tester += tuple(rest)
+        elif word == "put" and len(rest) == 2:
+            self.put.append((rest[0], rest[1]))
+        elif word == "out" and len(rest) == 1:
+            self.out += rest
+        elif word == "begin" and rest:
+            self.begin = " ".join(rest)
+        elif word in ("on", "run", "next") and len(rest) == 1:
+            setattr(self, {"on": "below"}.get(word, word), rest[0])
+        elif word == "first" and not rest:
+            self.first = True
+        else:
+            return False
+        return True
+
+
+def read(folder: str) -> Description:
+    """The description of the course in that folder. ValueError names an invalid line."""
+    described = Description(os.path.basename(folder), folder)
+    path = os.path.join(folder, "course.txt")
+    with open(os.path.join(TOP, path), encoding="utf-8") as file:
+        for number, line in enumerate(file, 1):
+            word, *rest = line.split("#")[0].split() or [""]
+            if word and not described.take(word, rest):
+                raise ValueError(f"{path}:{number}: {FORM}")
+    return described
+
+
+def read_all() -> dict[str, Description]:
+    """All courses of the tree, by name, those with testers last. Your own course may also be in lab/NAME/."""
+    found = [path for pattern in ("lab/courses/*/course.txt", "lab/*/course.txt")
+             for path in sorted(glob.glob(os.path.join(TOP, pattern)))]
+    described = [read(os.path.relpath(os.path.dirname(path), TOP)) for path in found]
+    return {course.name: course for course in sorted(described, key=lambda course: course.has_tester)}

@@ -1,0 +1,33 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Reads the hints of a step. They are in hints.<lang>.md in the step's folder, each under a heading "## LEVEL"."""
+
+import os
+import re
+
+from lab.grader.layout import wrap
+from lab.grader.steps import Step
+
+LEVELS = (1, 2, 3)
+COLUMNS = 80
+
+
+def hints_path(step: Step, lang: str) -> str:
+    return os.path.join(step.folder, f"hints.{lang}.md")
+
+
+def parse_hints(text: str) -> dict[int, str]:
+    """{level: text} of a file of hints."""
+    parts = re.split(r"^## *(\d+) *$", text, flags=re.M)
+    return {int(level): hint.strip() for level, hint in zip(parts[1::2], parts[2::2])}
+
+
+def read_hints(step: Step, lang: str) -> dict[int, str]:
+    """{level: text}; empty if there is no such file."""
+    elsewhere = step.hints(lang)
+    if elsewhere is not None:
+        return {level: "\n".join(wrap(text, COLUMNS)) for level, text in elsewhere.items()}
+    try:
+        with open(hints_path(step, lang), encoding="utf-8") as file:
+            return parse_hints(file.read())
+    except FileNotFoundError:
+        return {}

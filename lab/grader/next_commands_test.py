@@ -1,0 +1,63 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Tests of the commands that a student sees after the last step. The last line is "N passed, M failed"."""
+
+import os
+import shlex
+import subprocess
+import sys
+import tempfile
+import unittest
+from unittest import mock
+
+TOP = os.path.abspath(__file__).rsplit("/", 3)[0]
+sys.path.insert(0, TOP)
+
+from lab.grader import courses, layout, next_commands, testing  # noqa: E402 (the path comes first)
+from lab.grader.steps import read_steps  # noqa: E402
+
+
+def found(command):
+    """A command that sees whether a shell finds the programs of this one; ./build.sh makes those in bin/."""
+    parts = [part for part in command.split(" && ") if "bin/" not in part]
+    return " && ".join(part if part.startswith("cd ") else f"command -v -- {shlex.quote(shlex.split(part)[0])}"
+                       for part in parts)
+
+
+class Commands(unittest.TestCase):
+    def setUp(self):
+        self.addCleanup(os.chdir, os.getcwd())
+        testing.enter(self, mock.patch("lab.grader.handed_out.source", return_value=TOP))
+
+    def commands(self, folder, lang="en", columns=100):
+        os.chdir(folder)
+        lines = next_commands.finished(lang, columns)
+        return [line.strip() for line in lines if line.startswith("    ") and line[4] != " "]
+
+    def test_from_the_top(self):
+        self.assertEqual(["./build.sh && ./bin/etcd", "./raftLab_test.sh gdb server", "./raftLab_test.sh gdb e6",
+                          "./raftLab_test.sh sim", f"./raftLab_test.sh start {courses.ALL[courses.FIRST].next}"],
+                         self.commands(TOP))
+        self.assertIn(next_commands.SHOWN_IN_GDB, [step.id for step in read_steps()])
+
+    def test_as_they_are_typed(self):
+        """A shell finds the programs of these commands from any folder."""
+        with tempfile.TemporaryDirectory(prefix="a b ") as elsewhere:
+            for folder in (TOP, f"{TOP}/raft", f"{TOP}/lab/grader", elsewhere):
+                for command in self.commands(folder):
+                    said = subprocess.run(["sh", "-c", found(command)], cwd=folder, check=False, capture_output=True,
+                                          text=True)
+                    self.assertEqual(0, said.returncode, f"{folder}: {command}")
+
+    def test_the_next_course_without_a_clone(self):
+        with mock.patch("lab.grader.handed_out.source", return_value=""):
+            self.assertIn("in a clone of RaftLab", " ".join(next_commands.finished("en", 1000)))
+
+    def test_lines_of_a_narrow_terminal(self):
+        for lang in ("en", "zh"):
+            for line in next_commands.finished(lang, 60):
+                self.assertTrue(layout.width(line) <= 60 or line.startswith("    ."), line)
+
+
+if __name__ == "__main__":
+    sys.exit(testing.main(sys.modules[__name__]))

@@ -1,0 +1,165 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The report for the student: the verdict on each step, the explanation of failures, the progress, and what to do
+next."""
+
+from lab.grader import handed_out
+from lab.grader import verdict as v
+from lab.grader.explain import outside_lines, printed_text, short_lines, step_lines
+from lab.grader.failure import own_words
+from lab.grader.layout import Paint, columns_of, pad, table, visible, wrap
+from lab.grader import next_commands
+from lab.grader.notice import notices
+from lab.grader.words import say
+
+COLOUR = {v.PASSED: "green", v.FAILED: "red", v.EMPTY: "yellow", v.COMPILE_ERROR: "red", v.NOT_JUDGED: "red",
+          v.TAMPERED: "red"}
+MARKS = {v.PASSED: "#", v.FAILED: "X", v.EMPTY: "-", v.COMPILE_ERROR: "C", v.NOT_JUDGED: "!", v.TAMPERED: "!"}
+INDENT = "      "
+PRINTED, PRINTED_SHORT = 12, 4  # lines of what a blank printed
+
+
+def fate(found):
+    """The verdict that a student sees. A forbidden call is shown like any other failure; only the teacher sees
+    "tampered"."""
+    return v.FAILED if found.failures else found.status
+
+
+class Report:
+    """lines() returns the whole report. in_full: explain each failed step in full, not only the first one. san: whether
+    the tests ran with sanitizers."""
+
+    PROGRESS, NEXT, WHERE, ALL = "progress", "next", "next-where", "next-all"  # in words.py
+    SHOWN_IN_GDB = next_commands.SHOWN_IN_GDB
+
+    def __init__(self, verdict, source, lang, out, in_full=False, san=False):
+        self.verdict = verdict
+        self.source = source
+        self.lang = lang
+        self.paint = Paint(out)
+        self.in_full = in_full
+        self.san = san
+        self.columns = columns_of(out)
+        self.printed = False  # whether anything was shown that a blank printed
+
+    def say(self, key, **names):
+        return say(self.lang, key, **names)
+
+    def lines(self, warnings=(), remarks=()):
+        """warnings: of the compiler; remarks: other messages."""
+        out, explained = [], False
+        for step in self.verdict.table:
+            out += [line for line in [self.headline(step)] if line]
+            if self.verdict.steps[step.id].status not in (v.PASSED, v.EMPTY):
+                out += self.explain(step, explained and not self.in_full)
+                explained = True
+            else:
+                out += self.prints(step)
+        out += [""] + self.outside()
+        for text in [*remarks, *self.note()]:
+            out += wrap(text, self.columns) + [""]
+        if warnings:
+            out += [self.say("warnings")] + ["    " + visible(line) for line in warnings] + [""]
+        passed = self.verdict.verdict == "pass"
+        last = self.paint("green", "PASS") if passed else self.paint("red", "FAIL")
+        return out + [self.bar(), *self.next(), last]
+
+    # --- steps --------------------------------------------------------------------------
+
+    def headline(self, step):
+        found = self.verdict.steps[step.id]
+        word = "not-judged" if fate(found) == v.TAMPERED else fate(found)
+        status = self.paint(COLOUR[found.status], pad(self.say(word), 18))
+        place = ""
+        if found.status != v.PASSED and step.id in self.source.blanks:
+            place = f"{self.source.blanks[step.id].place}, "
+        name = f"{step.id}  {pad(step.marker, 18)}" if step.marker != f"{step.id}()" else pad(step.marker, 31)
+        return f"{name} {status} {place}{step.title(self.lang)}"
+
+    def explain(self, step, in_short=False):
+        found, columns = self.verdict.steps[step.id], self.columns - len(INDENT)
+        printed = next((failure.printed for failure in found.failures if failure.test), "")
+        self.printed = self.printed or bool(printed)
+        more = [("notice", notices(self.source, step.id, self.lang)),
+                ("printed", printed_text(printed, PRINTED_SHORT if in_short else PRINTED))]
+        lines = (short_lines(step, found, self.lang, columns, more) if in_short
+                 else step_lines(step, found, self.lang, self.san, columns, more))
+        return [INDENT + line for line in lines]
+
+    def prints(self, step):
+        """The output of a step that passed. Code outside the blanks prints in every step, so its output is shown only
+        once."""
+        result = self.verdict.steps[step.id].prints
+        if not result or result.outside and self.printed:
+            return []
+        self.printed = True
+        text = printed_text(own_words(result), PRINTED if self.in_full else PRINTED_SHORT)
+        return [INDENT + line for line in table([(self.say("label-printed"), text)], self.columns - len(INDENT))]
+
+    def note(self):
+        return [self.say("printed-note", lab=next_commands.path("raftLab_test.sh"))] if self.printed else []
+
+    def for_page(self):
+        """Extra data that a course gives the web page, besides its steps."""
+        return {}
+
+    def first_failed(self):
+        """The explanation of the first step that failed."""
+        step = self.first_to_mend()
+        if not step or self.verdict.steps[step.id].status == v.EMPTY:
+            return []
+        return ["", self.headline(step)] + self.explain(step)
+
+    # --- all of it ----------------------------------------------------------------------
+
+    def outside(self):
+        """The messages about the code outside the blanks."""
+        failure = self.verdict.outside_failure
+        lines = outside_lines(failure, self.lang, self.columns) + [""] if failure else []
+        for text in self.verdict.outside:
+            lines += wrap(text, self.columns) + [""]
+        return lines
+
+    def bar(self):
+        """[##X-------]  2 of 10 steps passed"""
+        steps = self.verdict.steps.values()
+        marks = "".join(self.paint(COLOUR[s.status], MARKS[fate(s)]) for s in steps)
+        passed = sum(s.status == v.PASSED for s in steps)
+        return f"[{marks}]  " + self.say(self.PROGRESS, passed=passed, all=len(steps))
+
+    def first_to_mend(self):
+        blamed = self.verdict.blamed
+        return next((s for s in self.verdict.table if s.id == blamed[0].id), None) if blamed else None
+
+    def next(self):
+        """Names the next step to fix or to fill in. After the last step, suggests things to try."""
+        step = self.first_to_mend()
+        if step:
+            left = sum(s.status != v.PASSED for s in self.verdict.steps.values())
+            last = [self.say("next-last")] if left == 1 and self.is_whole() else []
+            return last + self.go_on(step, self.verdict.steps[step.id].status == v.EMPTY)
+        if self.verdict.verdict != "pass":
+            return []
+        if not handed_out.is_handout():
+            return ["", *next_commands.solutions(self.lang, self.columns)]
+        if self.is_whole() and (self.verdict.other_version or self.verdict.outside_failure):
+            return ["", *wrap(self.say("not-yet-done"), self.columns)]
+        if self.is_whole():
+            return ["", *next_commands.finished(self.lang, self.columns, self.SHOWN_IN_GDB)]
+        empty = next((s for s in self.source.table if not self.is_filled(s)), None)
+        return self.go_on(empty, True) if empty else [self.say(self.ALL, lab=next_commands.path("raftLab_test.sh"))]
+
+    def is_whole(self):
+        """Whether all steps of the lab were judged."""
+        return len(self.verdict.table) == len(self.source.table)
+
+    def is_filled(self, step):
+        return step.id in self.source.blanks and self.source.blanks[step.id].filled
+
+    def go_on(self, step, empty):
+        """Names this step as the next one. For an empty step, also points to the guide and the hints."""
+        blank = self.source.blanks.get(step.id)
+        where = self.say(self.WHERE, place=blank.place, function=blank.function) if blank else ""
+        lines = [self.say(self.NEXT, id=step.id, name=self.paint("bold", step.marker), where=where)]
+        if empty:
+            lines.append(self.say(step.EMPTY, guide=self.say("guide"), id=step.id))
+        return lines

@@ -1,0 +1,74 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Prints a file of raft/ with two texts in each blank: the student's and the reference. With both, build/sim can find
+the step that causes a failure. If students write whole functions, the blanks are the bodies of these functions. The
+output contains the solution, so don't save it: the compiler gets it through a pipe.
+
+    python3 -B -m lab.grader.with_reference [raft/raft.c]
+
+If a blank has lost a comment, or its braces do not match, the program prints nothing and exits with status 1. Then the
+file is compiled unchanged, and the compiler reports the error."""
+
+import os
+import sys
+
+from lab.grader import courses, rules
+from lab.grader.blanks import Source, SourceError, encode, read_source
+from lab.grader.dual import both_texts, dual, ids_of
+from lab.grader.reference import RAFT_C, NoReference, Reference
+from lab.grader.steps import TOP
+
+
+def both(path: str) -> str:
+    """The text of a raft.c with blanks; "" if there is none."""
+    try:
+        reference = Reference.load(path)
+        source = Source(read_source(path), reference.source.table, reference.source)
+    except (NoReference, SourceError, OSError):
+        return ""
+    if not is_sound(source):
+        return ""
+    names = list(dict.fromkeys(rules.ALWAYS + tuple(rules.headers(source.text))))
+    return "".join(
+        [*(f"#include <{name}.h>\n" for name in names), dual(source, source, reference, list(source.blanks)),
+         *places(source)])
+
+
+def functions(name: str) -> str:
+    """The same of a file with functions that students write."""
+    course = courses.make(courses.of_tree())
+    try:
+        reference = course.reference()
+        source = course.source(course.read(), list(course.table))
+    except (NoReference, SourceError, OSError):
+        return ""
+    if not is_sound(source):
+        return ""
+    blanks = sorted((blank for blank in source.blanks.values() if blank.file == name), key=lambda blank: blank.start)
+    text = both_texts(source.parsed[name].text, blanks, source.table, source, reference, list(source.blanks))
+    return "".join([text, ids_of(source.table), *places(source)]) if name == RAFT_C else text
+
+
+def is_sound(source: Source) -> bool:
+    """Whether all of its blanks can stand beside the reference's."""
+    return not source.problems and not any(rules.check(blank) for blank in source.blanks.values())
+
+
+def places(source: Source) -> list[str]:
+    """The facts about the blanks that blame.c needs, in the order of the table."""
+    blanks = [source.blanks[step.id] for step in source.table]
+    return ["const char *const lab_blank_names[] = {", *(f'"{blank.name}", ' for blank in blanks), "0};\n",
+            "const char *const lab_blank_files[] = {", *(f'"{blank.file}", ' for blank in blanks), "0};\n",
+            "const int lab_blank_lines[] = {", *(f"{blank.begins}, " for blank in blanks), "0};\n"]
+
+
+def main() -> int:
+    name = sys.argv[1] if len(sys.argv) > 1 else RAFT_C
+    whole = courses.of_tree() != courses.FIRST
+    text = functions(name) if whole else both(os.path.join(TOP, name))
+    sys.stdout.buffer.write(encode(text))
+    return 0 if text else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Packs the simulator for a hunt's folder. The archive is the same for all students. It has no reference to compare a
+run with, so its simulator can't name a step, and its drills have no titles, which would hint at a mistake."""
+
+import gzip
+import io
+import re
+import tarfile
+
+from lab.hunts import runs
+from lab.toolchain import components, native
+from lab.toolchain.native import BUILT, TOP
+
+COMPONENTS = ("libraft", "libsim", "datadriven")
+OTHERS = ("lab/sim/sim_main.c", "lab/sim/schedule/drills.S", "lab/timeline/template.S")
+MADE = ("drills.txt", "timeline.html.head", "timeline.html.tail")  # by lab.mk
+
+
+def with_headers(names: list[str]) -> dict[str, bytes]:
+    """These files, and all that they include."""
+    files: dict[str, bytes] = {}
+    todo = list(names)
+    while todo:
+        name = todo.pop()
+        if name not in files:
+            files[name] = (TOP / name).read_bytes()
+            todo += re.findall(r'^#include "(.*)"', files[name].decode(), re.M)
+    return files
+
+
+def headers() -> dict[str, bytes]:
+    """The headers of the files that a student searches."""
+    return {name: data for name, data in with_headers(list(runs.FILES)).items() if name not in runs.FILES}
+
+
+def packed() -> bytes:
+    """simulator.tar.gz: all that build/sim needs, apart from the files and headers that a student sees."""
+    native.make("drills.txt", "timeline.html")
+    files = with_headers([*components.sources(*COMPONENTS), *OTHERS])
+    files |= {name: (BUILT / name).read_bytes() for name in MADE}
+    files["drills.txt"] = re.sub(rb"^# title.*\n|(?<=^= ).*", b"", files["drills.txt"], flags=re.M)
+    files["Makefile"] = (TOP / "lab/hunts/simulator.mk").read_bytes()
+    out = io.BytesIO()
+    with tarfile.open(fileobj=out, mode="w") as tar:
+        for name in sorted(files.keys() - {*runs.FILES, *headers()}):
+            member = tarfile.TarInfo(name)
+            member.size = len(files[name])
+            tar.addfile(member, io.BytesIO(files[name]))
+    return gzip.compress(out.getvalue(), mtime=0)

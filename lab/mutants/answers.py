@@ -1,0 +1,91 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Wrong and right answers, which measure a course's tests. They are in the course's answers/, in the format of
+entries.py. blank_answers.py explains the answers of the first course, and this file those of the others.
+
+A wrong answer is the solution with a change, as in mutation.py. It has the fields
+
+    wrong      what it does wrong
+    met        how people come to make this mistake
+    caught by  tests, one of which must fail
+
+A right answer has the field `right`: why it is right.
+
+If students write a whole file, a right answer is a change, too, or a file NAME.c of its own. If they write steps in
+raft/, an answer's name begins with its step, and a right answer is the step's whole text."""
+import pathlib
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+from typing import Any, TypeVar
+
+from lab.grader.course import InRaft
+from lab.grader.steps import TOP
+from lab.mutants.entries import BadEntry, read_folder
+from lab.mutants.mutation import BadPatch, changes_of, patched
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class Answer:
+    """A text for a step, or for a whole file, and what is known about it."""
+
+    name: str  # "e2-clock-not-reset"
+    fields: dict[str, str]
+    text: str  # with whatever line ends; bytes that are no UTF-8 as decode() has them
+
+    @property
+    def step(self) -> str:
+        return self.name.partition("-")[0]
+
+    @property
+    def is_wrong(self) -> bool:
+        return "right" not in self.fields
+
+    @property
+    def caught_by(self) -> list[str]:
+        return self.fields.get("caught by", "").split()
+
+    @property
+    def verdict(self) -> str:
+        return self.fields.get("verdict", "pass")
+
+    @property
+    def hostile(self) -> bool:
+        """Whether the answer attacks the grader, or makes its tests end by force."""
+        return self.verdict == "tampered" or "ends" in self.fields
+
+
+def read_answers(course: Any) -> list[Answer]:
+    """The answers of a course, the wrong ones first. Raises BadEntry for the first invalid one."""
+    folder, found = pathlib.Path(TOP, course.folder), []
+    steps = course.reference().texts if isinstance(course, InRaft) else {}
+    whole = "" if steps else (folder / course.files[0]).read_text(encoding="utf-8")
+    for entry in read_folder(folder / "answers"):
+        answer = Answer(entry.name, entry.fields, entry.text)
+        wanted = ["wrong", "met", "caught by"] if answer.is_wrong else ["right"]
+        if bool(answer.caught_by) != answer.is_wrong:
+            raise BadEntry(f"{entry.place}: a wrong answer needs the field `caught by`, a right one `right`")
+        if steps and (answer.step not in steps or set(answer.fields) != set(wanted)):
+            raise BadEntry(f"{entry.place}: a name begins with its step, the fields are {', '.join(wanted)}")
+        try:
+            if whole or answer.is_wrong:
+                solution = whole or steps[answer.step]
+                answer = Answer(entry.name, entry.fields, patched(solution, changes_of(entry.text), "the solution"))
+        except BadPatch as error:
+            raise BadEntry(f"{entry.place}: {entry.name}: {error}") from None
+        found.append(answer)
+    found += [Answer(path.stem, {"right": "another style"}, path.read_text(encoding="utf-8"))
+              for path in sorted(folder.glob("answers/*.c"))]
+    return sorted(found, key=lambda answer: not answer.is_wrong)
+
+
+def rounds(items: Iterable[T], step: Callable[[T], str], most: int | None = None) -> Iterator[list[T]]:
+    """Each step is judged by itself, so answers to different steps can share a file. Yields the items of each file."""
+    left = list(items)
+    while left:
+        by_step: dict[str, T] = {}
+        for item in left:
+            by_step.setdefault(step(item), item)
+        together = list(by_step.values())[:most]
+        yield together
+        left = [item for item in left if not any(item is other for other in together)]

@@ -1,0 +1,102 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Fillings measure the grader. They are wrong and right texts for the blanks of raft/raft.c.
+
+The fillings of a step are in one file of the first course's answers/, in the format of entries.py. A wrong filling has
+the fields
+
+    wrong      what it does wrong
+    met        how people come to make this mistake
+    verdict    the verdict that the grader must give
+    proof      if the verdict is pass: why nobody can see a difference
+    ends       how its tests end, if they are stopped by force
+
+A right filling has the field `right`: why it does the same as the reference. The field `bytes` is for texts that are
+not plain lines of UTF-8: "crlf", "no newline at the end", or an encoding.
+
+A filling may also have its own file in lab/mistakes/ or lab/alternatives/, which overrides an entry of the same name.
+The file is named like the filling, and its fields are in a comment:
+
+    /* step: e1
+     * wrong: advances election_timeout in place of election_elapsed
+     * met: the original lab's own instructions say so
+     * verdict: fail
+     */
+    r->election_timeout++;"""
+import pathlib
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+
+from lab.grader.blanks import decode
+from lab.grader.steps import FOLDER, Step
+from lab.grader.verdict import GRAVITY
+from lab.mutants.answers import Answer
+from lab.mutants.entries import FIELD, BadEntry, Entry, read_entry, read_folder
+
+VERDICTS = [word for _, word in GRAVITY] + ["pass"]
+NEEDED = {True: ("wrong", "met", "verdict"), False: ("right",)}  # by whether it is wrong
+KNOWN = {"wrong", "met", "verdict", "right", "proof", "ends", "bytes"}
+FOLDERS = (f"{FOLDER}/answers", "lab/bank/fillings")
+OWN_FILES = ("lab/mistakes", "lab/alternatives")
+
+
+def read_fillings(top: str | pathlib.Path, table: Sequence[Step]) -> list[Answer]:
+    """All fillings of the tree at top, by name. Raises BadEntry for the first invalid one."""
+    top, ids = pathlib.Path(top), {step.id for step in table}
+    # A teacher's own course may still have its fillings in the second folder.
+    entries = [e for folder in FOLDERS for e in read_folder(top / folder)]
+    entries += [_own_file(path) for folder in OWN_FILES for path in sorted(top.glob(folder + "/*.c"))]
+    fillings = [_filling(entry, ids) for entry in entries]
+    by_name = {(filling.name, filling.is_wrong): filling for filling in fillings}
+    return [by_name[key] for key in sorted(by_name)]
+
+
+def _own_file(path: pathlib.Path) -> Entry:
+    content = decode(path.read_bytes())
+    head = re.match(r"/\*(.*?)\*/\r?\n", content, re.S)
+    if not head:
+        raise BadEntry(f"{path}: does not begin with a comment of fields")
+    lines = [re.sub(r"^ (\* ?)?", "", line) for line in re.split(r"\r?\n", head[1]) if line.strip(" *")]
+    entry = read_entry(path.stem, path, 1, [line if FIELD.match(line) else " " + line for line in lines])
+    step = entry.fields.pop("step", "")
+    if not step or not path.name.startswith(step + "-"):
+        raise BadEntry(f"{path}: the name of the file has to begin with its step" if step else
+                       f"{path}: the field step is missing")
+    return replace(entry, text=content[head.end():])
+
+
+def _filling(entry: Entry, ids: set[str]) -> Answer:
+    filling = Answer(entry.name, entry.fields, entry.text)
+    try:
+        problem = _problem(filling, ids)
+        for kind in filter(None, entry.fields.get("bytes", "").split(", ")):
+            filling = replace(filling, text=_with_bytes(filling.text, kind))
+    except (LookupError, UnicodeEncodeError) as error:
+        problem = f"bytes: {error}"
+    if problem:
+        raise BadEntry(f"{entry.place}: {entry.name}: {problem}")
+    return filling
+
+
+def _problem(filling: Answer, ids: set[str]) -> str:
+    fields = filling.fields
+    missing = [field for field in NEEDED[filling.is_wrong] if not fields.get(field)]
+    unknown = sorted(set(fields) - KNOWN)
+    if missing or unknown:
+        return f"the field {missing[0]} is missing" if missing else f"the field {unknown[0]} is not known"
+    if filling.step not in ids:
+        return f"the name has to begin with a step, and there is no step {filling.step}"
+    if filling.is_wrong and filling.verdict not in VERDICTS:
+        return f"the verdict is one of {' '.join(VERDICTS)}"
+    if filling.is_wrong and filling.verdict == "pass" and not fields.get("proof"):
+        return "a mistake that passes needs a proof that nobody can see it"
+    return ""
+
+
+def _with_bytes(text: str, kind: str) -> str:
+    """The text as a file would have it that was saved in another way."""
+    if kind == "crlf":
+        return text.replace("\n", "\r\n")
+    if kind == "no newline at the end":
+        return text.removesuffix("\n")
+    return decode(text.encode(kind))

@@ -1,0 +1,156 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Mutations are classic mistakes in the given code, which our own tests must notice. Each mutation is one mistake.
+
+The mutations of a subject are in one file of lab/quality/mutations/, in the format of entries.py, below the name of the
+source file that they change:
+
+    === in raft/raft.c
+
+    === vote-not-remembered
+    wrong: a vote that was given is not noted
+    rule: where the right behaviour is specified
+    breaks: which property is lost
+    noticed by: the suite and the test that notice it (see lab/quality/mutations/suites.py)
+
+             r->election_elapsed = 0;
+    -        r->vote = m->from;
+         }
+
+The text has the format of `git diff`: context lines, removed lines and added lines. A line that begins with "@@"
+separates two places. The old lines of a change must occur exactly once in the file. Outer context lines may differ, if
+the other lines identify the place. Line numbers are ignored. If the source file is gone, these lines are searched for
+in other files, so moving code needs no change here.
+
+A mutation may also have its own file lab/mutations/NAME.patch: the fields, an empty line, and the whole output of `git
+diff`."""
+import functools
+import itertools
+import pathlib
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+
+from lab.grader.steps import FOLDER
+from lab.mutants.entries import FIELD, Entry, read_entry, read_folder, write_field
+
+HEADERS = ("wrong", "rule", "breaks")
+NOTICED = "noticed by"
+PARTS = ("raft", "server", "client")
+BLANK = re.compile(r"/\* RaftLab (\w+) Step(\d+):.*?/\* RaftLab \1 Step\2 end.*?\*/", re.S)
+# The header that git diff prints above the first place.
+DIFF_OF = re.compile(r"(?:(?:diff|index) .*\n)*--- a/.*\n\+\+\+ b/([^\t\n]+).*\n")
+
+
+class BadPatch(Exception):
+    """The mutation is at fault, not the tests."""
+
+
+def read_mutations(top: pathlib.Path) -> list[Entry]:
+    """The entries of all mutations, by name."""
+    entries = {entry.name: entry for entry in read_folder(top / "lab/quality/mutations")}
+    entries |= {path.stem: _own_file(path) for path in top.glob("lab/mutations/*.patch")}
+    return [entries[name] for name in sorted(entries)]
+
+
+def _own_file(path: pathlib.Path) -> Entry:
+    content = path.read_text(encoding="utf-8")
+    diff = re.search(r"^(?:diff |--- )", content, re.M)
+    at = diff.start() if diff else len(content)
+    entry = read_entry(path.stem, path, 1, [line for line in content[:at].split("\n") if FIELD.match(line)])
+    return replace(entry, text=content[at:])
+
+
+class Mutation:
+    """A mutation's fields, and its changes: pairs of an old text and a new text."""
+
+    def __init__(self, entry: Entry, top: pathlib.Path) -> None:
+        self.entry, self.name = entry, entry.name
+        self.fields = dict.fromkeys(HEADERS, "(not given)") | entry.fields
+        diff_of = DIFF_OF.match(entry.text)
+        self.changes = changes_of(entry.text[diff_of.end() if diff_of else 0:])
+        self.file = self.named = diff_of[1].strip() if diff_of else entry.about
+        if not self.named:
+            raise BadPatch("names no file: === in FILE must be above it")
+        if not (top / self.named).is_file():  # it has moved
+            self.file = file_with(top, self.changes) or self.named
+
+    @property
+    def part(self) -> str:
+        """raft, server or client."""
+        return self.file.split("/")[0]
+
+    @property
+    def noticed_by(self) -> tuple[str, str] | None:
+        """The suite and the test that noticed the mutation last time, or None."""
+        suite, _, test = self.fields.get(NOTICED, "").partition(" ")
+        return (suite, test) if test else None
+
+    def note(self, suite: str, test: str) -> None:
+        """Writes into its file which test notices it."""
+        write_field(self.entry, NOTICED, f"{suite} {test}")
+
+    def apply(self, text: str) -> str:
+        """The source file's text with the mistake in it."""
+        after = patched(text, self.changes, self.file)
+        if [m.group() for m in BLANK.finditer(text)] != [m.group() for m in BLANK.finditer(after)]:
+            raise BadPatch(f"changes a blank of the lab; that belongs to {FOLDER}/answers/")
+        return after
+
+
+def patched(text: str, changes: list[tuple[str, str]], file: str) -> str:
+    """The text with these changes. BadPatch if they can't be made."""
+    after = text
+    for old, new in changes:
+        found = next((less for less in with_fewer_lines(old, new) if count(after, less[0]) == 1), None)
+        if not found:
+            raise BadPatch(f"does not apply: its lines are found {count(after, old)} times in {file}")
+        after = ("\n" + after).replace("\n" + found[0], "\n" + found[1])[1:]
+    if after == text:
+        raise BadPatch("changes nothing")
+    return after
+
+
+def changes_of(diff: str) -> list[tuple[str, str]]:
+    return [change(place.strip("\n")) for place in re.split(r"^@@.*\n", diff, flags=re.M) if place.strip("\n")]
+
+
+def change(diff: str) -> tuple[str, str]:
+    """The old and the new lines of one place."""
+    old = new = ""
+    for line in diff.split("\n"):
+        if line.startswith(("--- ", "diff ")) or line[:1] not in ("", " ", "-", "+", "\\"):
+            raise BadPatch(f"is not a diff of one file: {line}")
+        # Editors remove the space that an empty context line begins with.
+        old += line[1:] + "\n" if line[:1] in ("", " ", "-") else ""
+        new += line[1:] + "\n" if line[:1] in ("", " ", "+") else ""
+    return old, new
+
+
+def count(text: str, lines: str) -> int:
+    """How often these lines occur in the text."""
+    return ("\n" + text).count("\n" + lines)
+
+
+def with_fewer_lines(old: str, new: str) -> Iterator[tuple[str, str]]:
+    """Yields a change, and then the same change with fewer and fewer outer context lines."""
+    was, becomes = old.splitlines(keepends=True), new.splitlines(keepends=True)
+    same = [one == other for one, other in zip(was, becomes)]
+    same_at_end = [one == other for one, other in zip(was[::-1], becomes[::-1])]
+    before, behind = ([*some, False].index(False) for some in (same, same_at_end))
+    for first, last in sorted(itertools.product(range(before + 1), range(behind + 1)), key=sum):
+        if first + last < len(was):
+            yield "".join(was[first:len(was) - last]), "".join(becomes[first:len(becomes) - last])
+
+
+@functools.cache
+def sources(top: pathlib.Path) -> dict[str, str]:
+    """The text of each source file of the given code."""
+    return {path.relative_to(top).as_posix(): path.read_text(encoding="utf-8", errors="replace")
+            for part in PARTS for path in sorted((top / part).rglob("*.[ch]"))}
+
+
+def file_with(top: pathlib.Path, changes: list[tuple[str, str]]) -> str | None:
+    """The only source file in which all of them can be made; None if there are more, or none."""
+    files = [file for file, text in sources(top).items()
+             if all(count(text, old) == 1 for old, _ in changes)]
+    return files[0] if len(files) == 1 else None

@@ -1,0 +1,15 @@
+# SPDX-License-Identifier: Apache-2.0
+"""./raftLab_test.sh runs `python3 -B lab/student ARGUMENTS...`. It works from any directory."""
+
+import os
+import sys
+
+# When Python runs a directory, it looks for modules there, and not at the top of the tree.
+TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+if sys.path[0] != TOP:
+    sys.path[0] = TOP
+
+from lab.student import local  # noqa: E402  pylint: disable=wrong-import-position
+
+if __name__ == "__main__":
+    sys.exit(local.main(sys.argv[1:]))

@@ -1,0 +1,124 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Tests of ./raftLab_test.sh ask. The last line is "N passed, M failed"."""
+
+import contextlib
+import io
+import os
+import pathlib
+import sys
+import tempfile
+import unittest
+from unittest import mock
+
+sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
+
+from lab.grader import courses, testing  # noqa: E402 (the path comes first)
+from lab.questions import pool  # noqa: E402
+from lab.questions.question import Log, Option, Question  # noqa: E402
+from lab.student import ask, local  # noqa: E402
+
+COURSE = courses.make(courses.FIRST)
+
+
+def both(text):
+    return {"en": text, "zh": "中" + text}
+
+
+def question(kind, seed, topic, run=""):
+    options = [Option(both(f"option {n}"), n == 2, both(f"reason {n}")) for n in (1, 2, 3)]
+    logs = [Log(both("node 1"), 1, [1, 1, 3]), Log(both("node 22"), 3, [3, 10])]
+    return Question(kind, seed, topic, [both("situation")], logs, both("why?"), options, [both("event")], run, 0)
+
+
+POOL = [question("grant", 1, "votes"), question("grant", 2, "votes"), question("winner", 1, "votes"),
+        question("count", 1, "commit")]
+
+
+class Asking(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(testing.enter(self, tempfile.TemporaryDirectory()), "ask")
+        testing.enter(self, mock.patch.object(ask, "FOLDER", self.folder))
+        testing.enter(self, mock.patch.dict(os.environ, COLUMNS="200", LC_ALL="C"))
+        self.pool = testing.enter(self, mock.patch.object(ask, "pool", return_value=POOL))
+
+    def asked(self, *argv, typed=b"", status=0):
+        out = io.TextIOWrapper(io.BytesIO(), "utf-8")
+        stdin = io.TextIOWrapper(io.BytesIO(typed)) if isinstance(typed, bytes) else typed
+        with mock.patch.object(sys, "stdin", stdin), contextlib.redirect_stdout(out), contextlib.redirect_stderr(out):
+            self.assertEqual(status, local.main(["ask", *argv]))
+        out.seek(0)
+        return out.read()
+
+    def test_right_and_wrong_answers_get_reasons(self):
+        self.assertRegex(self.asked(typed=b"b\n"), r"(?s)Right\.\nreason 2\n.*  - event\n")
+        self.assertIn("No, not c.\nreason 3\n\nThe answer is b: option 2\nreason 2\n", self.asked(typed=b"c"))
+
+    def test_logs_are_aligned_by_index(self):
+        self.assertIn("    index     1  2  3  4\n    node 1    1  1  3\n    node 22         3 10\n", self.asked())
+
+    def test_a_typo_is_asked_again(self):
+        said = self.asked("--lang", "zh", typed=b"d\nab\n\xff\n" + " Ｂ）\n".encode())
+        self.assertEqual(3, said.count("请输入其中一个字母"))
+        self.assertIn("答对了。\n中reason 2", said)
+
+    def test_skipping_gives_nothing_away(self):
+        for typed in (b"", b"\n", b"x", None):
+            said = self.asked("grant-2", typed=typed)
+            self.assertRegex(said, r"Skipped.* ask grant-2\n$")
+            self.assertNotIn("reason", said)
+
+    def test_ctrl_c(self):
+        stdin = mock.Mock(**{"buffer.readline.side_effect": KeyboardInterrupt})
+        self.assertTrue(self.asked(typed=stdin, status=130).endswith("skips): \n"))
+
+    def test_each_try_gives_another_question(self):
+        names = [self.asked("vote").split()[1] for _ in range(6)]
+        self.assertEqual(["grant-1", "grant-2", "winner-1"], sorted(names[:3]))
+        self.assertEqual(names[:3], names[3:])
+
+    def test_a_folder_that_cannot_be_written(self):
+        self.folder.touch()
+        self.assertIn("Question count-1", self.asked("COUNT"))
+
+    def test_wrong_arguments(self):
+        self.assertIn("did you mean commit?", self.asked("comit", status=2))
+        self.assertIn("the topics are votes commit", self.asked("\033xyz", status=2))
+        self.assertIn("one topic or step at a time", self.asked("votes", "commit", status=2))
+        self.assertIn("no option -x", self.asked("-x", status=2))
+        self.assertIn("votes   grant winner", self.asked("-h"))
+
+    def test_a_handout_without_questions(self):
+        self.pool.return_value = []
+        self.assertIn("no questions for practice", self.asked(status=1))
+
+    def with_blanks(self, **texts):
+        reference = COURSE.reference()
+        return mock.patch.object(type(COURSE), "read", return_value=reference.source.graft(reference.texts | texts))
+
+    def test_a_step_must_pass_first(self):
+        with self.with_blanks(r2="\n"):
+            self.assertIn("r2 has not passed yet", self.asked("r2", status=1))
+
+    def test_the_question_is_about_the_students_code(self):
+        code = '\nputs("seen: 1");\nif (r)\n\tr->election_elapsed += /* one */\n\t\t1;\nelse\n\treturn;\n'
+        with self.with_blanks(e1=code):
+            said = self.asked("e1", typed=b"a\n")
+        self.assertRegex(said, r"without `r->election_elapsed \+= 1;` in line \d+\?")
+        self.assertIn("role follower (not candidate), term 3 (not 4)", said)
+
+    @testing.thorough("it builds the simulator")
+    def test_the_timeline_runs_on_the_reference(self):
+        run = pathlib.Path(testing.TOP, "lab/runs/gallery/election.sim").read_text(encoding="utf-8")
+        self.pool.return_value = [question("grant", 1, "votes", run)]
+        self.assertIn("grant-1.html", self.asked(typed=b"a\n"))
+        self.assertIn("became leader", (self.folder / "grant-1.html").read_text(encoding="utf-8"))
+
+
+class Pool(unittest.TestCase):
+    def test_the_packed_questions_are_current(self):
+        self.assertTrue(pool.is_current(), "pack them again: python3 -B -m lab.questions.pool")
+
+
+if __name__ == "__main__":
+    sys.exit(testing.main(sys.modules[__name__]))

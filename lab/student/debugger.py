@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`./raftLab_test.sh gdb STEP`: the first failing test of a step in gdb, stopped in the blank. A failing test is
+recorded from there on (record-gdb.py)."""
+
+import json
+import os
+import shutil
+import signal
+import subprocess
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from lab.grader import words
+from lab.grader.reference import RAFT_C
+
+# Scripts that teach gdb about raft, about failed expectations, and how to record a test.
+RAFT_SCRIPT = os.path.join("raft", "raft-gdb.py")
+FAILURE_SCRIPT = os.path.join("lab", "labkit", "lab-gdb.py")
+RECORD_SCRIPT = os.path.join("lab", "student", "record-gdb.py")
+# gdb cannot record AVX instructions, nor the xsave of lazy binding. With these settings, glibc uses neither.
+RECORDABLE = {"LD_BIND_NOW": "1", "GLIBC_TUNABLES":
+              "glibc.cpu.hwcaps=-AVX2,-AVX,-AVX512F,-AVX512VL,-AVX512BW,-AVX_Fast_Unaligned_Load"}
+
+
+def choose_test(case, id_):
+    """(name of the test to look at, whether it fails): the one that the report explains, or the
+    step's first."""
+    result = case.result.steps.get(id_)
+    if result and result.failures:
+        return result.failures[0].test, True
+    own = [name for name in case.program.tests() if name.startswith((id_ + "_", "Test"))]
+    return (own or [""])[0], False
+
+
+def run_gdb(make_case, text, reference, lang, id_, build, tell):
+    """Builds, looks for a failing test, and starts gdb in the terminal. Returns the Verdict if there is nothing to run,
+    else None. tell: a function that prints a message of words/."""
+    with make_case(text, RAFT_C, reference, lang, [id_], build, own_outside=True) as case:
+        case.verdict_for_debugging(id_)
+        if case.program is None:
+            return case.result
+        name, fails = choose_test(case, id_)
+        blank = case.source.blanks[id_]
+        line = blank.first if blank.first <= blank.last else blank.ends
+        tell("gdb-fails" if fails else "gdb-passes", name=blank.name, test=name, place=f"{blank.file}:{line}")
+        bit = 1 << [s.id for s in reference.source.table].index(id_)
+        scripts = [RAFT_SCRIPT, FAILURE_SCRIPT] + [RECORD_SCRIPT] * fails
+        commands = ["set breakpoint pending on", f"break {blank.file}:{line} if lab_students_blanks & {bit}",
+                    *(f"source {os.path.join(build.top, script)}" for script in scripts), "run"]
+        env = {**case.program.env, **RECORDABLE, **for_script(lang, "gdb-record-"), "RAFTLAB_STUDENT": id_}
+        in_terminal(commands, [case.program.path, "--no-fork", "=" + name], build.top, env)
+        return None
+
+
+def for_script(lang: str, prefix: str, **settings: Any) -> dict[str, str]:
+    """The environment that gives a script in gdb its settings, and the messages whose keys have the prefix."""
+    texts = {key.removeprefix(prefix): both[lang == "zh"]
+             for key, both in words.WORDS.items() if key.startswith(prefix)}
+    return {"RAFTLAB_GDB": json.dumps({"words": texts, **settings})}
+
+
+def in_terminal(commands: Sequence[str], program: Sequence[str], cwd: str, env: Mapping[str, str]) -> None:
+    """Runs gdb on a program until the student quits it. gdb executes the commands first."""
+    # The commands load our scripts. gdb would find bin/etcd-gdb.py, too, and warn that it may not load it.
+    argv = ["gdb", "-q", "-iex", "set auto-load python-scripts off",
+            *(arg for command in commands for arg in ("-ex", command)), "--args", *program]
+    before = signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is for gdb
+    try:
+        with subprocess.Popen(argv, cwd=cwd, env=env, preexec_fn=_take_interrupts) as process:
+            try:
+                process.wait()
+            finally:
+                process.terminate()  # if this process was told to end; gdb then kills its program
+    finally:
+        signal.signal(signal.SIGINT, before)
+
+
+def _take_interrupts():
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+
+
+def is_there():
+    return shutil.which("gdb") is not None

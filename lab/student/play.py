@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`./raftLab_test.sh play [--watch] [--at ADDRESS] [FILE]`: writes a page in which the student plays with a cluster
+that runs their raft.c. With --watch, each save of raft.c rewrites the page, and the open page updates itself. With
+--at, links to the published page show a picture."""
+
+import os
+import shutil
+import signal
+import subprocess
+import sys
+from types import FrameType
+from typing import Any
+
+from lab.grader.blanks import SourceError
+from lab.grader.build import BuildError
+from lab.grader.options import UsageError
+from lab.grader.steps import TOP
+from lab.grader.words import say
+from lab.pages.playground.build import in_the_way, leave, make_page, tell
+from lab.student.saves import SavedFile
+
+PAGE = os.path.join("build", "playground.html")
+
+
+def build(out: str, watched: bool, lang: str, only_raft_c: bool = False, address: str = "") -> bool:
+    """Writes the page, or prints why that can't be done. Returns: whether it was written."""
+    try:
+        make_page(out, watched, only_raft_c, address)
+        return True
+    except SourceError as error:
+        print(str(error).replace(TOP + os.sep, ""))
+    except BuildError as error:
+        print(error.say(lang, "    "))
+        if watched:
+            tell(out, error.log)
+    return False
+
+
+def show(path: str) -> None:
+    """Opens the page in a browser, if there is a screen."""
+    screen = sys.stdout.isatty() and (os.environ.get("DISPLAY") or os.environ.get("WAYLAND_DISPLAY"))
+    if screen and shutil.which("xdg-open"):
+        with open(os.devnull, "r+b") as nothing:
+            subprocess.Popen(["xdg-open", path], stdin=nothing, stdout=nothing, stderr=nothing, start_new_session=True)
+
+
+def watch(out: str, lang: str, course: Any, address: str) -> None:
+    """Rewrites the page after each save. Never returns."""
+    first, *others = (os.path.join(TOP, name) for name in course.files)
+    file, built = SavedFile(first, course.read, others), False
+    print(say(lang, "watching", file=" ".join(course.files)), flush=True)
+    while True:
+        file.wait()
+        if file.text is None:
+            continue
+        built = build(out, True, lang, only_raft_c=built and not others, address=address)
+        if built:
+            print(say(lang, "play-again"), flush=True)
+
+
+def interrupted(_number: int, _frame: FrameType | None) -> None:
+    sys.exit(0)
+
+
+def main(argv: list[str], lang: str, course: Any) -> int:
+    """The exit status."""
+    if {"-h", "--help"} & set(argv):
+        print(say(lang, "usage-play"))
+        return 0
+    watched, address = "--watch" in argv, ""
+    names = [arg for arg in argv if arg != "--watch"]
+    if "--at" in names:
+        at = names.index("--at")
+        address = "".join(names[at + 1:at + 2])
+        if not address.startswith(("https://", "http://")):
+            raise UsageError(say(lang, "play-address"))
+        del names[at:at + 2]
+    strange = [name for name in names if name.startswith("-")] or names[1:]
+    if strange:
+        raise UsageError(say(lang, "no-option", option=strange[0]))
+    out = os.path.abspath(names[0]) if names else os.path.join(TOP, PAGE)
+    if taken := in_the_way(out, watched, address):
+        raise UsageError(say(lang, "play-in-the-way", file=taken))
+    if sys.stdout.isatty():
+        print(say(lang, "play-builds"), flush=True)
+    written = build(out, watched, lang, address=address)
+    if written:
+        near = os.path.relpath(out)
+        print(say(lang, "play-ready", file=out if near.startswith("..") else near), flush=True)
+        show(out)
+    if watched:
+        signal.signal(signal.SIGINT, interrupted)
+        try:
+            watch(out, lang, course, address)
+        finally:
+            leave(out)
+    return 0 if written else 2

@@ -1,0 +1,201 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Tests of start, update and reset, typed as a student types them. The last line is "N passed, M failed"."""
+
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.path[0] = os.path.abspath(__file__).rsplit("/", 3)[0]
+
+from lab import handout  # noqa: E402 (the path comes first)
+from lab.courses.functions.source import FILES, Functions, bundle, unbundle  # noqa: E402
+from lab.grader import testing  # noqa: E402
+from lab.grader.blanks import Source  # noqa: E402
+from lab.grader.git import says  # noqa: E402
+from lab.grader.reference import Reference, unseal  # noqa: E402
+
+TOP = Path(testing.TOP)
+RELEASES = ("dd2dec9", "c205191b", "a64a98c7", "284f0893")
+RIGHT = Reference.load().texts
+ENV = {name: value for name, value in os.environ.items() if not name.startswith(("GIT_", "MAKE", "LC_"))} | {
+    "LANG": "C.UTF-8", "COLUMNS": "1000"}
+
+
+def replace(path, old, new):
+    text = path.read_text()
+    assert old in text, f"{path} lacks {old}"
+    path.write_text(text.replace(old, new, 1))
+
+
+def fill(folder, texts):
+    path = folder / "raft/raft.c"
+    path.write_text(Source(path.read_text()).graft(texts))
+
+
+def bodies(folder):
+    blanks = Source((folder / "raft/raft.c").read_text()).blanks
+    return {id_: blank.body for id_, blank in blanks.items() if blank.filled}
+
+
+class InClone(unittest.TestCase):
+    """Each test has a copy of this tree, and makes a newer RaftLab by changing the copy. Without clang, `start` does
+    not compile the playground's bugs."""
+
+    def setUp(self):
+        self.scratch = Path(testing.enter(self, tempfile.TemporaryDirectory(prefix="a b ")))
+        self.clone = self.scratch / "clone"
+        for name in handout.tracked()[0]:
+            if testing.GATE and name.startswith(("server/", "client/", "Documentation/img/", "raft/test/testdata/")):
+                continue
+            (self.clone / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy2(TOP / name, self.clone / name)
+        (self.scratch / "bin").mkdir()
+        (self.scratch / "bin/clang").symlink_to("/bin/false")
+        self.env = ENV | {"PATH": f"{self.scratch}/bin:{os.environ['PATH']}"}
+
+    def sh(self, folder, command, status=0):
+        done = subprocess.run(command, shell=True, cwd=folder, env=self.env, text=True, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, check=False)
+        self.assertEqual(status, done.returncode, done.stdout)
+        return done.stdout
+
+
+class Start(InClone):
+    def test_blanks_from_start_to_update(self):
+        output = self.sh(self.clone, "./raftLab_test.sh start")
+        self.assertTrue(output.endswith("    cd my-blanks\n    ./raftLab_test.sh\n"))
+        mine = self.clone / "my-blanks"
+        self.assertIn("0 of 10 steps passed", self.sh(mine, "./raftLab_test.sh", 1))
+        work = {"e1": RIGHT["e1"], "e5": "\t/* 我的 */ wrong(\n"}
+        fill(mine, work)
+        replace(mine / "raft/raft.c", "#include", "#define MINE\n#include")
+        for name in ("notes.txt", "raft/notes.txt", "raft/new.h", "raft/log.c", "raft/util.c"):
+            with open(mine / name, "a") as file:
+                file.write("/* mine */\n")
+        self.sh(mine, "git add notes.txt raft/notes.txt")
+
+        replace(self.clone / "raft/raft.c", "#include", "#define NEWER\n#include")
+        replace(self.clone / "raft/log.c", "#include", "#define NEWER\n#include")
+        (self.clone / "raft/util.c").touch()
+        (self.clone / "raft/lease.c").rename(self.clone / "raft/new.h")
+        output = self.sh(mine / "raft", "./raftLab_test.sh update")
+        self.assertRegex(output, r"not carried over .*\n    raft/raft.c:\d+\n    raft/log.c\n    raft/new.h\n$")
+        self.assertEqual(work, bodies(mine))
+        self.assertIn("NEWER", (mine / "raft/raft.c").read_text())
+        self.assertFalse((mine / "raft/lease.c").exists())
+        for name in ("notes.txt", "raft/notes.txt", "raft/util.c"):
+            self.assertIn("/* mine */", (mine / name).read_text())
+        saved = output.split("Commit ")[1].split()[0]
+        for name, text in (("raft/raft.c", "MINE"), ("raft/log.c", "mine"), ("raft/new.h", "mine")):
+            self.assertIn(text, self.sh(mine, f"git show {saved}:{name}"))
+        self.assertEqual("", self.sh(mine, "git status --short"))
+
+        replace(mine / "raft/raft.c", "/* RaftLab Election Step5 end", "/* end")
+        self.assertIn("reset e5", self.sh(mine, "./raftLab_test.sh update", 1))
+        self.assertIn("raft/raft.c.~1~", self.sh(mine, "./raftLab_test.sh reset e5"))
+        self.assertEqual(["e1"], list(bodies(mine)))
+        self.assertIn("wrong(", (mine / "raft/raft.c.~1~").read_text())
+
+    def test_a_course_with_a_tester(self):
+        self.assertTrue(self.sh(self.clone, "./raftLab_test.sh start store ../it").endswith("cd ../it\n    make 2\n"))
+        mine = self.scratch / "it"
+        for name in ("store.c", "figure2.c"):
+            (mine / name).write_text("mine")
+        self.assertIn("up to date", self.sh(mine, "./raftLab_test.sh update"))
+        for name in ("store/empty.c", "store/store.h", "figure2/figure2.c"):
+            replace(self.clone / "lab/courses" / name, "\n", "\n/* newer */\n")
+        self.assertNotIn("not carried", self.sh(self.clone, "./raftLab_test.sh start ../it"))
+        self.assertEqual(["mine", "mine"], [(mine / name).read_text() for name in ("store.c", "figure2.c")])
+        self.assertIn("newer", (mine / "store.h").read_text())
+
+        (self.scratch / "used").mkdir()
+        (self.scratch / "used/thesis.tex").touch()
+        for args, status, message in (("start figure2 ../it", 1, "another course"),
+                                      ("start ../used", 1, "no folder of"),
+                                      ("start figur2", 2, "no course"), ("update ../used", 1, "no folder of"),
+                                      ("update", 2, "which folder"), ("reset", 2, "which step")):
+            self.assertIn(message, self.sh(self.clone, f"./raftLab_test.sh {args}", status))
+        self.assertEqual(["thesis.tex"], os.listdir(self.scratch / "used"))
+
+    @testing.thorough("it builds the tests in a new folder")
+    def test_a_slip_an_old_file_and_the_next_course(self):
+        self.sh(self.clone, "./raftLab_test.sh start")
+        mine, end = self.clone / "my-blanks", "/* RaftLab Election Step1 end */\n"
+        replace(mine / "raft/raft.c", end, end + RIGHT["e1"])
+        self.assertRegex(self.sh(mine, "./raftLab_test.sh", 1), r"raft/raft.c:(\d+): move line \1 up into the blank")
+        old = says("show", RELEASES[0] + ":raft/raft.c")
+        if not old:
+            self.skipTest("this tree has no history")
+        (mine / "raft/raft.c").write_text(old)
+        output = self.sh(mine, "./raftLab_test.sh")
+        self.assertRegex(output, "another version.* update")
+        self.assertNotRegex(output, "Well done|error")
+        self.sh(mine, "./raftLab_test.sh update")
+        self.assertRegex(self.sh(mine, "./raftLab_test.sh"), r"Well done(?s:.*) \./raftLab_test.sh start figure2\n")
+        self.assertIn("cd ../my-figure2", self.sh(mine, "./raftLab_test.sh start figure2"))
+
+    @testing.thorough("it makes two handouts of each course")
+    def test_a_newer_handout_of_labs(self):
+        self.sh(self.clone, "make -s handout LABS='safety groups' OUT=../old")
+        replace(self.clone / "raft/log.c", "#include", "#define NEWER\n#include")
+        self.sh(self.clone, "make -s handout LABS='safety groups' OUT=../new && cp -a ../old ../other")
+        self.sh(self.scratch, "new/raftLab_test.sh update old && clone/raftLab_test.sh update other")
+        for name in ("old", "other"):
+            self.sh(self.scratch, f"diff -r -x .git -x build -x HANDOUT new {name}")
+
+    @testing.thorough("it makes a handout")
+    def test_the_package(self):
+        self.sh(self.clone, "make -s handout OUT=../lab")
+        for _ in ("start", "update"):
+            output = self.sh(self.scratch, "RAFTLAB_LAB=lab.tar.gz sh clone/server/debian/raftlab-lab.sh")
+            self.assertTrue(output.endswith("Your folder is ready. Type:\n\n    cd my-blanks\n    ./raftLab_test.sh\n"))
+
+
+@testing.thorough("it makes and builds the handouts of all releases")
+class Releases(InClone):
+    def old_handout(self, commit, course):
+        if not says("rev-parse", "--verify", "-q", commit + "^{commit}"):
+            self.skipTest("this tree has no history")
+        tree, folder = self.scratch / commit, self.scratch / f"{commit}-{course}"
+        if not tree.exists():
+            self.sh(TOP, f"git clone -q --no-checkout . '{tree}' && git -C '{tree}' checkout -q {commit}")
+        self.sh(tree, f"python3 -B lab/handout.py {'--course ' + course if course != 'blanks' else ''} '{folder}'")
+        return tree, folder
+
+    def update(self, folder):
+        self.assertNotIn("not carried", self.sh(self.clone, f"./raftLab_test.sh update '{folder}'"))
+
+    def test_blanks(self):
+        for commit in RELEASES:
+            tree, folder = self.old_handout(commit, "blanks")
+            fill(folder, bodies(tree))
+            self.update(folder)
+            self.assertIn("Well done", self.sh(folder, "./raftLab_test.sh"))
+
+    def test_functions(self):
+        for commit in RELEASES[1:]:
+            _, folder = self.old_handout(commit, "functions")
+            table = (folder / "lab/courses/functions/functions.tsv").read_text()
+            for name, text in unbundle(unseal((folder / "lab/reference.sealed").read_text())).items():
+                path = folder / name if (folder / name).exists() else folder / name.replace("/extra", "")
+                path.write_text(text)
+            self.update(folder)
+            now = Functions(bundle({name: (folder / name).read_text() for name in FILES}))
+            self.assertEqual([], [name for name, body in now.blanks.items() if body.filled != (f"\n{name}\t" in table)])
+            self.sh(folder, "./raftLab_test.sh 2aa")
+
+    def test_figure2(self):
+        for commit in RELEASES[1:]:
+            tree, folder = self.old_handout(commit, "figure2")
+            shutil.copy(next(tree.glob("lab/**/figure2/figure2.c")), folder)
+            self.update(folder)
+            self.sh(folder, "make 3A SEEDS=1")
+
+
+if __name__ == "__main__":
+    sys.exit(testing.main(sys.modules[__name__]))

@@ -1,0 +1,249 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`./raftLab_test.sh --grade FILE...`: the verdicts on many files, for teachers."""
+
+import os
+import re
+import shutil
+import sys
+import tempfile
+from dataclasses import dataclass
+
+from lab.grader import courses, verdict as v
+from lab.grader import worker as workers
+from lab.toolchain.cpu_limit import LOOK
+from lab.grader.layout import file_name, visible
+from lab.grader.options import UsageError
+from lab.grader.prepared import LabError, filters_system_calls, prepare
+from lab.teacher.formats import FORMATS
+from lab.teacher.options import parse
+from lab.teacher.overwrite import may_replace
+from lab.teacher.submissions import Collector, Submission, left_out
+from lab.grader.words import say
+
+
+def complain(text):
+    print("raftLab_test.sh: " + visible(text), file=sys.stderr, flush=True)
+
+
+@dataclass
+class Outcome:
+    """The result of grading a submission."""
+
+    file: str
+    verdict: v.Verdict | None  # None if the grader broke
+    why: str = ""  # why it could not be graded, in words
+
+
+class Grading:
+    """Checks several submissions at once, each in its own process. After the end or an interrupt, no process and no
+    scratch directory remains."""
+
+    def __init__(self, labs, options, lang):
+        self.labs = labs  # by course
+        self.options = options
+        self.lang = lang
+        self.running = {}  # Worker: (number of the submission, submission)
+        self.outcomes = {}  # number of the submission: Outcome
+        self.scratch = tempfile.mkdtemp(prefix="raftlab-grade.")
+
+    def __enter__(self):
+        workers.adopt_orphans()
+        return self
+
+    def __exit__(self, *_):
+        with workers.undisturbed():
+            for worker in self.running:
+                worker.stop()
+            workers.kill_strays([])
+            shutil.rmtree(self.scratch, ignore_errors=True)
+
+    def run(self, submissions):
+        """Yields the Outcome of each submission in order, as soon as it and those before it are ready."""
+        todo = list(enumerate(submissions))[::-1]
+        told = 0
+        while told < len(submissions):
+            while todo and len(self.running) < self.options.jobs:
+                self._start(*todo.pop())
+            while told in self.outcomes:
+                yield self.outcomes.pop(told)
+                told += 1
+            self._wait()
+
+    def _start(self, number, one):
+        if one.course:
+            judge, seconds = self.labs[one.course.name].judge, self.options.timeout
+            worker = workers.Worker(lambda: judge(one.files, one.name, self.lang, seconds), self.scratch)
+            self.running[worker] = (number, one)
+            return
+        why = say(self.lang, "cannot-read", file=file_name(one.name), why=one.why) if one.unreadable else ""
+        self.outcomes[number] = Outcome(one.name, self.nothing_judged(one, one.why), why)
+
+    def nothing_judged(self, one, why):
+        course = one.course or (next(iter(self.labs.values())).course if len(self.labs) == 1 else None)
+        return v.nothing_judged(one.name, course.table if course else [], why, course.name if course else "-")
+
+    def _wait(self):
+        """Waits until a worker sends something, or a file has used up its time."""
+        if not self.running:
+            return
+        for worker in workers.wait_for(list(self.running), LOOK):
+            if worker.finished():
+                self._finish(worker)
+        for worker, (_, one) in list(self.running.items()):
+            if worker.clock.is_over(self.labs[one.course.name].limit(self.options.timeout)):
+                self._give_up(worker)
+
+    def _finish(self, worker):
+        number, one = self.running.pop(worker)
+        workers.kill_strays(self.running)
+        if worker.result is None:
+            why = say(self.lang, "cannot-grade", file=file_name(one.name), why=worker.error.strip())
+            self.outcomes[number] = Outcome(one.name, None, why)
+        else:
+            worker.result.seconds = worker.seconds
+            self.outcomes[number] = Outcome(one.name, worker.result)
+
+    def _give_up(self, worker):
+        worker.stop()
+        number, one = self.running.pop(worker)
+        workers.kill_strays(self.running)
+        verdict = self.nothing_judged(one, say(self.lang, "took-too-long", limit=f"{self.options.timeout:g}"))
+        verdict.seconds = worker.seconds
+        self.outcomes[number] = Outcome(one.name, verdict)
+
+
+# --- the command --------------------------------------------------------------------------
+
+
+def tell_choice(arguments, submissions, lang):
+    """Reports which files of folders and archives are graded, and which students the arguments leave out."""
+    below = {}
+    for one in submissions:
+        for slash in re.finditer("/(?=.)", one.name):
+            below.setdefault(one.name[:slash.start()], []).append(one.name)
+    for argument in arguments:
+        inside = [os.path.relpath(name, argument) for name in below.get(argument.rstrip("/"), [])]
+        if inside:
+            complain(say(lang, "took", folder=file_name(argument), files=file_name(", ".join(inside))))
+    for folder, students in left_out([argument for argument in arguments if not os.path.isdir(argument)]):
+        if students:
+            complain(say(lang, "left-out", folder=file_name(folder or "."), students=file_name(", ".join(students))))
+
+
+def report_paths(options, files):
+    """The files that the reports go to. In a folder, each has a unique name: li/raft.c -> li-raft.c.json"""
+    if not options.folder:
+        return [options.output] if options.output else []
+    taken = {}
+    for file in files:
+        parts = [part for part in file.split("/") if part not in ("", ".", "..")]
+        name = unique = "-".join(parts)[-200:]
+        count = 1
+        while unique in taken:
+            count += 1
+            unique = f"{name}-{count}"
+        taken[unique] = os.path.join(options.folder, unique + ".json")
+    return list(taken.values())
+
+
+class Output:
+    """Where the reports go: one for all files, or one for each of them in a folder."""
+
+    def __init__(self, options, table, lang, files):
+        self.options = options
+        self.table = table
+        self.lang = lang
+        self.files = files
+        self.paths = iter(report_paths(options, files))
+        self.path = None
+        self.report = None
+        if not options.folder:
+            self._open(options.output)
+
+    def _open(self, path):
+        self.path = path
+        out = open(path, "w", encoding="utf-8", errors="surrogateescape", newline="") if path else sys.stdout
+        self.report = FORMATS[self.options.format](out, self.table, self.lang, self.files)
+        self.report.begin()
+
+    def _close(self):
+        self.report.end()
+        if self.path:
+            self.report.out.close()
+
+    def add(self, outcome):
+        if self.options.folder:
+            self._open(next(self.paths))
+        self.report.add(outcome.verdict or v.nothing_judged(outcome.file, self.table, outcome.why, "-"))
+        if self.options.folder:
+            self._close()
+
+    def end(self):
+        if not self.options.folder:
+            self._close()
+
+
+def grade(options, lang):
+    """Exit status."""
+    collector = Collector(lang, options.course)
+    is_one_student = options.format == "gradescope" and not options.folder and len(options.files) == 1
+    submissions = collector.collect(options.files, is_one_student)
+    tell_choice(options.files, submissions, lang)
+    if options.format == "gradescope" and len(submissions) > 1 and not options.folder:
+        if len(options.files) > 1:
+            raise UsageError(say(lang, "gradescope-wants-one"))
+        # The student must see the reason.
+        names = ", ".join(os.path.relpath(one.name, options.files[0]) for one in submissions)
+        submissions = [Submission(options.files[0], why=say(lang, "several-files", files=names), unreadable=True)]
+    for one in submissions:
+        if options.output and os.path.exists(one.name) and os.path.exists(options.output) \
+                and os.path.samefile(one.name, options.output):
+            raise UsageError(say(lang, "output-is-input", path=file_name(options.output)))
+    for path in report_paths(options, [one.name for one in submissions]):
+        if not may_replace(path):
+            raise UsageError(say(lang, "output-in-use", path=file_name(path)))
+    if options.folder:
+        os.makedirs(options.folder, exist_ok=True)
+    wanted = {one.course.name: one.course for one in submissions if one.course} or \
+        {course.name: course for course in [courses.make(options.course or courses.of_tree())]}
+    labs = {name: prepare(course, lang, lambda: complain(say(lang, "waiting"))) for name, course in wanted.items()}
+    if not filters_system_calls():
+        complain(say(lang, "no-seccomp"))
+    status = 0
+    with Grading(labs, options, lang) as grading:
+        output = Output(options, [step for course in wanted.values() for step in course.table], lang,
+                        [one.name for one in submissions])
+        for outcome in grading.run(submissions):
+            output.add(outcome)
+            if outcome.why:
+                complain(outcome.why)
+                status = 2
+        output.end()
+    if collector.left_out:
+        complain(say(lang, "files-left-out"))
+        print(*(f"    {file_name(path)}" for path in collector.left_out), sep="\n", file=sys.stderr)
+    return status
+
+
+def main(argv, lang):
+    """Runs --grade. Returns the exit status."""
+    # File names are bytes, and are printed unchanged.
+    sys.stdout.reconfigure(encoding="utf-8", errors="surrogateescape")
+    sys.stderr.reconfigure(encoding="utf-8", errors="backslashreplace")
+    options = parse(argv, lang)
+    if options.help:
+        print(say(lang, "usage-grade", courses=", ".join(courses.names())))
+        return 0
+    try:
+        return grade(options, lang)
+    except LabError as error:
+        complain(say(lang, "no-lab-base", why=error))
+        return 2
+    except BrokenPipeError:
+        # The reader has closed the pipe. Python must not try to write the rest at exit.
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        return 2
+    except OSError as error:
+        path = file_name(str(error.filename or options.output or say(lang, "stdout")))
+        complain(say(lang, "cannot-write", path=path, why=error.strerror))
+        return 2
