@@ -10,10 +10,10 @@ const page = await (await browser.newContext({ locale: "en-GB" })).newPage();
 page.on("pageerror", (error) => console.log(`error: ${error.stack}`));
 page.on("console", (message) => /Security Policy/.test(message.text()) && console.log(`error: ${message.text()}`));
 process.stdin.on("end", () => browser.close().then(() => process.exit())).resume();
-await page.exposeFunction("told", (text) => console.log(text));
+await page.exposeFunction("printLine", (text) => console.log(text));
 await page.goto(url);
 await page.evaluate(() => {
-	const sentence = document.querySelector("h2"), tell = () => window.told(sentence.textContent);
-	new MutationObserver(tell).observe(sentence, { childList: true, characterData: true, subtree: true });
-	tell();
+	const sentence = document.querySelector("h2"), report = () => window.printLine(sentence.textContent);
+	new MutationObserver(report).observe(sentence, { childList: true, characterData: true, subtree: true });
+	report();
 });

@@ -79,12 +79,12 @@ async function perform(browser, driver, { name, body, options }) {
 export async function runTests(module, chromiumPath, driver) {
 	const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath: chromiumPath, args: FLAGS });
 	const only = process.env.TESTS ? new RegExp(process.env.TESTS) : /./;
-	const wanted = tests.filter((t) => only.test(t.name)), together = wanted.filter((t) => !t.options.alone);
+	const wanted = tests.filter((t) => only.test(t.name)), together = wanted.filter((t) => !t.options.serial);
 	await Promise.all([1, 2].map(async () => {
 		while (together.length)
 			await perform(browser, driver, together.shift());
 	}));
-	for (const one of wanted.filter((t) => t.options.alone))
+	for (const one of wanted.filter((t) => t.options.serial))
 		await perform(browser, driver, one);
 	await browser.close();
 }

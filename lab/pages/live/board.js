@@ -64,7 +64,7 @@ export class Board {
 	}
 
 	// Returns how many entries fit.
-	room(unit) {
+	capacity(unit) {
 		return Math.max(4, Math.floor((this.logs.clientWidth - (this.narrow ? 3.9 : 0.8) * unit) / (ENTRY_WIDTH * unit)));
 	}
 
@@ -77,7 +77,7 @@ export class Board {
 		}
 		this.logs.classList.toggle("many", all.length > 6);
 		const short = shortNames(all.map(({ member }) => member));
-		const high = Math.max(1, ...all.map(({ state }) => state?.last ?? 0)), low = Math.max(1, high - this.room(unit) + 1);
+		const high = Math.max(1, ...all.map(({ state }) => state?.last ?? 0)), low = Math.max(1, high - this.capacity(unit) + 1);
 		refill(this.indexes, `${low} ${high}`, () => Array.from({ length: high - low + 1 }, (_, k) => el("span", {}, String(low + k))));
 		all.forEach((one, i) => {
 			this.updateWho(rows[i], one, entries, short[i]);

@@ -15,9 +15,9 @@ export class Feed {
 
 	async run() {
 		for (;;) {
-			const why = await this.listen();
-			if (why) {
-				await this.on.refused(why);
+			const reason = await this.listen();
+			if (reason) {
+				await this.on.refused(reason);
 				continue;
 			}
 			this.on.end(this.at);
@@ -79,8 +79,8 @@ export class Feed {
 	async signIn(name, password) {
 		const answer = await fetch(`${this.at}/v3/auth/authenticate`, { method: "POST", body: JSON.stringify({ name, password }) })
 			.catch((error) => ({ ok: false, json: () => ({ message: error.message }) }));
-		const said = await Promise.resolve(answer.json()).catch(() => ({ message: String(answer.status) }));
-		this.token = answer.ok ? said.token : "";
-		return answer.ok ? "" : said.message;
+		const body = await Promise.resolve(answer.json()).catch(() => ({ message: String(answer.status) }));
+		this.token = answer.ok ? body.token : "";
+		return answer.ok ? "" : body.message;
 	}
 }

@@ -6,35 +6,35 @@ import { say, speak, switchLanguage, languageName } from "../parts/words.js";
 import { readColours, stillness, toggleTheme, watchTheme } from "../parts/theme.js";
 import { Board } from "./board.js";
 import { Feed } from "./feed.js";
-import { Film, placeAt } from "./film.js";
+import { Playback, placeAt } from "./playback.js";
 import { markerKey, Picture } from "./picture.js";
 import { askForUser } from "./sign_in.js";
 import { nameOf, sayWith } from "./live_words.js";
-import { storyLine, survey, tell } from "./tell.js";
+import { eventLine, clusterAt, summarize } from "./summary.js";
 
-const STORY = 40; // lines that are kept
+const MOST_EVENTS = 40; // lines that are kept
 const WORDS_EVERY = 120; // milliseconds; the picture moves with each frame
 const BACK = 1000; // milliseconds that an arrow key moves
 
 class Page {
 	constructor() {
-		this.story = [];
-		this.film = new Film((change) => {
-			const line = storyLine(this.film, change);
+		this.eventLog = [];
+		this.playback = new Playback((change) => {
+			const line = eventLine(this.playback, change);
 			if (line)
-				this.story.splice(placeAt(this.story, change.x) + 1, 0, { ...line, change, x: change.x });
-			this.story.splice(0, this.story.length - STORY);
+				this.eventLog.splice(placeAt(this.eventLog, change.x) + 1, 0, { ...line, change, x: change.x });
+			this.eventLog.splice(0, this.eventLog.length - MOST_EVENTS);
 		});
 		this.feed = new Feed({
 			begin: () => {
 				this.lost = false;
-				this.film.connected(performance.now());
+				this.playback.connected(performance.now());
 			},
-			line: (line) => this.film.take(line, performance.now()),
+			line: (line) => this.playback.take(line, performance.now()),
 			end: (url) => this.ended(url),
-			refused: (why) => {
+			refused: (reason) => {
 				this.lost = false;
-				return askForUser(this.feed, why);
+				return askForUser(this.feed, reason);
 			},
 		});
 		this.held = 0; // the moment at which the picture is paused; 0 while it runs
@@ -43,21 +43,21 @@ class Page {
 
 	// The member that the page asked has stopped answering, so the events that it forwarded stop too.
 	ended(url) {
-		const asked = this.film.list().find((m) => (url ? m.urls.includes(url) : m.id === this.first));
+		const asked = this.playback.list().find((m) => (url ? m.urls.includes(url) : m.id === this.first));
 		this.lost = true;
 		if (asked)
-			this.film.lose(asked, performance.now());
-		this.feed.others = this.film.list().flatMap((m) => m.urls);
+			this.playback.lose(asked, performance.now());
+		this.feed.others = this.playback.list().flatMap((m) => m.urls);
 	}
 
 	build() {
 		this.title = el("h2");
-		this.text = el("p", { class: "why" });
+		this.text = el("p", { class: "reason" });
 		this.headline = el("section", { class: "headline", role: "status", "aria-live": "polite" }, this.title, this.text);
 		this.board = new Board();
 		this.canvas = el("canvas", { role: "img", "aria-label": say("picture") });
 		this.picture = new Picture(this.canvas);
-		this.lines = el("ol", { class: "story", "aria-label": say("told"), tabindex: "0" });
+		this.lines = el("ol", { class: "event-log", "aria-label": say("event-log"), tabindex: "0" });
 		const buttons = timeButtons((way) => this.step(way * BACK), () => this.hold());
 		this.holdButton = buttons.querySelector("#play");
 		showPlaying(this.holdButton, !this.held);
@@ -82,55 +82,55 @@ class Page {
 
 	changeLanguage() {
 		switchLanguage();
-		for (const line of this.story)
-			Object.assign(line, storyLine(this.film, line.change));
+		for (const line of this.eventLog)
+			Object.assign(line, eventLine(this.playback, line.change));
 		this.build();
 	}
 
-	hold(moment = this.held ? 0 : performance.now()) {
-		this.held = moment;
-		showPlaying(this.holdButton, !moment);
+	hold(time = this.held ? 0 : performance.now()) {
+		this.held = time;
+		showPlaying(this.holdButton, !time);
 	}
 
 	step(by) {
-		const now = performance.now(), moment = (this.held || now) + by;
-		this.hold(moment >= now ? 0 : moment);
+		const now = performance.now(), time = (this.held || now) + by;
+		this.hold(time >= now ? 0 : time);
 	}
 
 	// --- each frame -----------------------------------------------------------------------------
 
 	frame() {
-		const now = performance.now(), moment = this.held || now;
-		this.film.advance(now);
-		this.first ||= this.film.settings.self;
+		const now = performance.now(), time = this.held || now;
+		this.playback.advance(now);
+		this.first ||= this.playback.settings.self;
 		const due = now - this.worded > WORDS_EVERY;
 		if (due) {
 			this.worded = now;
-			this.putWords(moment, now);
+			this.putWords(time, now);
 		}
 		if (due || !stillness.matches) {
 			this.picture.fit([...this.board.lanes.children], this.unit);
-			this.picture.draw(this.film, this.colours, moment);
+			this.picture.draw(this.playback, this.colours, time);
 		}
 	}
 
-	putWords(moment, now) {
+	putWords(time, now) {
 		this.unit = parseFloat(getComputedStyle(this.headline).fontSize);
 		this.board.narrow = getComputedStyle(this.board.indexes).display === "none";
-		const { all, gone } = survey(this.film, moment);
-		this.board.update(all, this.film.entries, this.unit);
-		const { tone, title, text } = this.lost && !this.film.list().some((m) => !m.gone) ? this.tellLost() : tell(this.film, moment);
+		const { all, gone } = clusterAt(this.playback, time);
+		this.board.update(all, this.playback.entries, this.unit);
+		const { tone, title, text } = this.lost && !this.playback.list().some((m) => !m.gone) ? this.describeLost() : summarize(this.playback, time);
 		this.say(this.title, title);
 		this.say(this.text, text);
 		this.headline.dataset.tone = tone;
-		const more = this.film.countMore(moment);
+		const more = this.playback.countMore(time);
 		this.heldText.textContent = [this.held && say("held", Math.round((now - this.held) / 1000)), more && say("more", more),
-			this.film.missed && say("missed", this.film.missed)].filter(Boolean).join(" · ");
-		this.putStory(moment, tone === "good" && all.length > 2 && !gone.length);
+			this.playback.missed && say("missed", this.playback.missed)].filter(Boolean).join(" · ");
+		this.putEventLog(time, tone === "good" && all.length > 2 && !gone.length);
 	}
 
-	tellLost() {
-		const links = this.film.list().flatMap((m) => m.urls.map((url) => [el("a", { href: `${url}/lab` }, nameOf(m)), " "])).flat();
+	describeLost() {
+		const links = this.playback.list().flatMap((m) => m.urls.map((url) => [el("a", { href: `${url}/lab` }, nameOf(m)), " "])).flat();
 		return { tone: "bad", title: sayWith("lost"), text: [...sayWith("lost-why"), ...links] };
 	}
 
@@ -142,11 +142,11 @@ class Page {
 	}
 
 	// mayTry: the cluster can survive the loss of its leader.
-	putStory(moment, mayTry) {
-		const told = this.story.filter((line) => line.x <= moment).reverse(), key = `${told.length} ${told[0]?.x} ${languageName()} ${mayTry}`;
+	putEventLog(time, mayTry) {
+		const shown = this.eventLog.filter((line) => line.x <= time).reverse(), key = `${shown.length} ${shown[0]?.x} ${languageName()} ${mayTry}`;
 		const item = ({ tone, parts, x }) => el("li", { "data-tone": tone },
 			el("time", {}, new Date(performance.timeOrigin + x).toTimeString().slice(0, 8)), el("span", {}, ...parts.map((p) => p.cloneNode?.(true) ?? p)));
-		refill(this.lines, key, () => (told.length || !mayTry ? told.map(item) : [el("li", {}, say("try"))]));
+		refill(this.lines, key, () => (shown.length || !mayTry ? shown.map(item) : [el("li", {}, say("try"))]));
 	}
 
 	start() {

@@ -3,29 +3,29 @@
 // is which message never arrives.
 import { sayWith, named } from "./live_words.js";
 
-const LOOK_BACK = 12000;
+const WINDOW_MS = 12000;
 
 // The state of the blanks when the page was built: { student, empty: ["Election Step1", ...] }.
 export const blanks = JSON.parse(document.getElementById("blanks").textContent);
 
 // Measures the current period without a leader.
-function leaderless(film, x) {
-	const ends = film.list().flatMap((m) => m.bands.map((band, i) => (band.role === "L" ? m.bands[i + 1]?.x ?? x : -Infinity)));
-	const begins = Math.min(...film.list().map((m) => m.states[0]?.x ?? x));
+function leaderless(playback, x) {
+	const ends = playback.list().flatMap((m) => m.bands.map((band, i) => (band.role === "L" ? m.bands[i + 1]?.x ?? x : -Infinity)));
+	const begins = Math.min(...playback.list().map((m) => m.states[0]?.x ?? x));
 	return x - Math.max(begins, ...ends.filter((end) => end <= x));
 }
 
-function seen(film, x) {
-	const recent = film.messages.filter((m) => m.x <= x && m.x > x - LOOK_BACK);
+function recentMessages(playback, x) {
+	const recent = playback.messages.filter((m) => m.x <= x && m.x > x - WINDOW_MS);
 	return {
 		sent: (...types) => recent.filter((m) => types.includes(m.type)),
 		heard: (...types) => recent.filter((m) => types.includes(m.type) && m.end <= x),
 	};
 }
 
-function whyNoLeader(film, now, x) {
-	const { sent, heard } = seen(film, x);
-	const who = (messages) => named(film.list().find((m) => messages.some(({ from }) => from === m.id))); // names the same member for a while
+function diagnoseElection(playback, now, x) {
+	const { sent, heard } = recentMessages(playback, x);
+	const who = (messages) => named(playback.list().find((m) => messages.some(({ from }) => from === m.id))); // names the same member for a while
 	const asked = sent("MsgPreVote", "MsgVote"), won = heard("MsgVoteResp").filter((m) => !m.line.reject);
 	if (!asked.length)
 		return ["missing-clock", [], ["Election Step1", "Election Step2"]];
@@ -33,15 +33,15 @@ function whyNoLeader(film, now, x) {
 		return ["missing-grant", [who(asked)], ["Election Step5"]];
 	if (!sent("MsgVote").length && heard("MsgPreVoteResp").length)
 		return ["missing-request", [who(asked)], ["Election Step4"]];
-	if (sent("MsgVote").length && !film.list().some((m) => m.bands.some((band) => band.role === "C" && band.x > x - LOOK_BACK)))
+	if (sent("MsgVote").length && !playback.list().some((m) => m.bands.some((band) => band.role === "C" && band.x > x - WINDOW_MS)))
 		return ["missing-candidate", [who(sent("MsgVote"))], ["Election Step3"]];
 	if (won.length && now.needed <= 1 + new Set(won.map((m) => m.from)).size)
-		return ["missing-win", [named(film.member(won.at(-1).to))], ["Election Step6"]];
+		return ["missing-win", [named(playback.member(won.at(-1).to))], ["Election Step6"]];
 	return null;
 }
 
-function whyNoCommit(film, now, x) {
-	const { sent, heard } = seen(film, x), leader = now.leader.member, who = [named(leader)];
+function diagnoseCommit(playback, now, x) {
+	const { sent, heard } = recentMessages(playback, x), leader = now.leader.member, who = [named(leader)];
 	const entries = sent("MsgApp").filter((m) => m.from === leader.id && m.line.entries);
 	if (heard("MsgAppResp").some((m) => m.to === leader.id && !m.line.reject && m.line.index > now.leader.state.commit))
 		return ["missing-commit", who, ["Replication Step4"]];
@@ -60,12 +60,12 @@ function stuck({ member }, x) {
 }
 
 // Returns parts of a text, or null.
-export function whatIsMissing(film, now, x) {
-	const patience = 3000 + 3 * film.settings.election;
+export function whatIsMissing(playback, now, x) {
+	const timeoutMs = 3000 + 3 * playback.settings.election;
 	if (!blanks.student || now.votersThere < now.needed)
 		return null;
-	const found = now.leader ? stuck(now.leader, x) > patience && whyNoCommit(film, now, x)
-		: leaderless(film, x) > patience && whyNoLeader(film, now, x);
+	const found = now.leader ? stuck(now.leader, x) > timeoutMs && diagnoseCommit(playback, now, x)
+		: leaderless(playback, x) > timeoutMs && diagnoseElection(playback, now, x);
 	if (!found)
 		return null;
 	const [key, who, steps] = found, empty = steps.filter((step) => blanks.empty.includes(step));

@@ -6,7 +6,7 @@ import { DOWN, GROUPS, HALF, LOST, groupOf, isAnswer } from "../parts/kinds.js";
 import { Pen } from "../parts/pen.js";
 import { drawBand, drawMarker, lossPath, markerSign, roleColours } from "../parts/shapes.js";
 import { say } from "../parts/words.js";
-import { isSlow, placeAt } from "./film.js";
+import { isSlow, placeAt } from "./playback.js";
 import { nameOf } from "./live_words.js";
 
 const GIVEN_UP = 1500; // milliseconds after which an unreceived message counts as lost
@@ -39,32 +39,32 @@ export class Picture {
 		this.edge = this.width - 10 * this.size;
 	}
 
-	draw(film, colours, now) {
-		const pen = new Pen(this.canvas, this.width, this.height, colours, devicePixelRatio || 1), list = film.list();
+	draw(playback, colours, now) {
+		const pen = new Pen(this.canvas, this.width, this.height, colours, devicePixelRatio || 1), list = playback.list();
 		Object.assign(this, { pen, colours, now });
 		this.lanes = new Map(list.map((m, i) => [m.id, this.rows[i]]));
 		const placed = list.filter((m) => this.lanes.get(m.id)), y = (m) => this.lanes.get(m.id).y;
 		this.texts = [];
-		this.drawSlow(film);
-		this.drawMessages(film, false);
+		this.drawSlow(playback);
+		this.drawMessages(playback, false);
 		placed.forEach((m) => this.drawMember(m, y(m)));
-		this.drawMessages(film, true);
+		this.drawMessages(playback, true);
 		this.texts.forEach((text) => this.write(...text));
-		placed.forEach((m) => this.drawVotes(film, m, y(m)));
+		placed.forEach((m) => this.drawVotes(playback, m, y(m)));
 		pen.box(this.edge, 0, 1.5 * this.size, this.height, { fill: colours.accent });
 	}
 
-	x(moment) {
-		return this.edge - (this.now - moment) * this.scale;
+	x(time) {
+		return this.edge - (this.now - time) * this.scale;
 	}
 
 	font(fill, size, weight = 600) {
 		return { fill, size: Math.round(size * this.unit), weight };
 	}
 
-	drawSlow(film) {
+	drawSlow(playback) {
 		const { pen, colours } = this, text = say("slow-motion"), font = this.font(colours.cut, 0.62);
-		for (const { x, end } of film.slow) {
+		for (const { x, end } of playback.slow) {
 			const from = Math.max(0, this.x(x)), to = Math.min(this.edge, this.x(end));
 			if (to <= 0 || to - from < 2)
 				continue;
@@ -99,10 +99,10 @@ export class Picture {
 			pen.text(text, from + 7, y + 1, font);
 	}
 
-	drawVotes(film, member, y) {
+	drawVotes(playback, member, y) {
 		const { pen, colours, size } = this, { states } = member, font = this.font(colours["kind-vote"], 0.68, 700);
 		for (let k = Math.max(1, placeAt(states, this.now - this.edge / this.scale)); k < states.length && states[k].x <= this.now; k++) {
-			const { vote, x } = states[k], to = film.members.get(vote);
+			const { vote, x } = states[k], to = playback.members.get(vote);
 			if (vote === states[k - 1].vote || !to || [states[k].role, states[k - 1].role].includes("-"))
 				continue;
 			const text = `✓ ${nameOf(to)}`, width = pen.widthOf(text, font) + 12, high = 1.05 * this.unit;
@@ -117,20 +117,20 @@ export class Picture {
 	// --- messages -------------------------------------------------------------------------------
 
 	// Routine messages are drawn behind the members' bands, and election messages in front of them.
-	drawMessages(film, slow) {
-		const { messages } = film, first = this.now - this.edge / this.scale - LONGEST;
+	drawMessages(playback, slow) {
+		const { messages } = playback, first = this.now - this.edge / this.scale - LONGEST;
 		this.drawn = new Map();
 		for (let k = Math.max(0, placeAt(messages, first)); k < messages.length; k++)
 			if (messages[k].x <= this.now && isSlow(messages[k].type) === slow)
-				this.drawMessage(film, messages[k]);
+				this.drawMessage(playback, messages[k]);
 	}
 
-	drawMessage(film, message) {
+	drawMessage(playback, message) {
 		const from = this.lanes.get(message.from), to = this.lanes.get(message.to), { now } = this;
 		if (!from || !to)
 			return;
 		const { x, type } = message, slow = isSlow(type), heard = message.end <= now + LONGEST;
-		const gone = !heard && film.members.get(message.to).at(Math.min(now, x + 600))?.role === "-";
+		const gone = !heard && playback.members.get(message.to).at(Math.min(now, x + 600))?.role === "-";
 		if (!heard && !slow && !gone)
 			return; // one of many messages, whose other end was not recorded
 		if (!slow && this.isNear(message))

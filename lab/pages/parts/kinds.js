@@ -28,21 +28,21 @@ export function isAnswer(type) {
 export const ROLES = ["F", "P", "C", "L", "-"];
 export const HALF = { F: 7, P: 9, C: 9, L: 11, "-": 7 };
 
-const NEW_ROLE = { L: ["good", "said-leads"], C: ["vote", "said-stands"], P: ["vote", "said-asks"] };
+const NEW_ROLE = { L: ["good", "logged-leads"], C: ["vote", "logged-stands"], P: ["vote", "logged-asks"] };
 
-// The story's line for a change of role: [tone, word], or nothing.
-export function roleNews(before, role) {
-	return role !== before && (NEW_ROLE[role] ?? (before === "L" && ["bad", "said-down"]));
+// The event log's line for a change of role: [tone, word], or nothing.
+export function roleChangeLine(before, role) {
+	return role !== before && (NEW_ROLE[role] ?? (before === "L" && ["bad", "logged-down"]));
 }
 
-// The fates of a message.
-export const FATES = ["arrived", "lost", "cut", "down", "onway", "copy"];
+// The outcomes of a delivery.
+export const DELIVERIES = ["arrived", "lost", "cut", "down", "onway", "copy"];
 export const ARRIVED = 0;
 export const LOST = 1;
 export const CUT = 2;
 export const DOWN = 3;
 export const ON_WAY = 4;
-export const COPY = 5; // in addition to one of the other fates
+export const COPY = 5; // in addition to one of the other outcomes
 
 // The marks in a lane.
 export const MARKS = ["vote", "commit", "note", "client", "tick"];

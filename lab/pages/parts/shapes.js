@@ -49,12 +49,12 @@ export function markerSign(colours, message, size, r, style) {
 
 // Adds the sign for a message that does not arrive: two bars across its direction (dx, dy) at a cut, a ring with a
 // stroke if the receiver is down, else a cross.
-export function lossPath(c, fate, x, y, r, dx = 0, dy = 0) {
-	if (fate === CUT) {
+export function lossPath(c, delivery, x, y, r, dx = 0, dy = 0) {
+	if (delivery === CUT) {
 		const length = Math.hypot(dx, dy) || 1, ux = dx / length, uy = dy / length;
 		for (const along of [0, 4])
 			linePath(c, [r, -r].map((aside) => [x + ux * along - uy * aside, y + uy * along + ux * aside]));
-	} else if (fate === DOWN) {
+	} else if (delivery === DOWN) {
 		circlePath(c, x, y, r);
 		strikePath(c, x, y, r * 0.7);
 	} else {

@@ -13,7 +13,7 @@ export const closeButton = (onclick, label = say("close")) => iconButton("close"
 
 // Copies text() to the clipboard, and says in a toast whether that worked.
 export function copyButton(text, toast, props) {
-	return iconButton("copy", say("copy"), async () => toast.tell(say(await copyText(text()) ? "copied" : "not-copied")), props);
+	return iconButton("copy", say("copy"), async () => toast.show(say(await copyText(text()) ? "copied" : "not-copied")), props);
 }
 
 function nameThemeButton(button = document.getElementById("theme")) {
@@ -68,7 +68,7 @@ export class Toast {
 		this.element = el("p", { class: "toast", id: "toast", role: "status", "aria-live": "polite", hidden: true });
 	}
 
-	tell(text) {
+	show(text) {
 		Object.assign(this.element, { textContent: text, hidden: false });
 		clearTimeout(this.later);
 		this.later = setTimeout(() => (this.element.hidden = true), this.milliseconds);

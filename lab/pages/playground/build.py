@@ -23,7 +23,7 @@ from lab.questions import pool
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 PAGE = os.path.join(HERE, "page")
-PREVIEW = os.path.join(TOP, "Documentation", "img", "playground.png")  # made by film/film.py
+PREVIEW = os.path.join(TOP, "Documentation", "img", "playground.png")  # made by screencast/screencast.py
 
 
 def in_script(value: object) -> str:

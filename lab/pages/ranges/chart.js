@@ -30,10 +30,10 @@ export class Chart {
 			return (from + (to - from) * slid) * this.width;
 		};
 		for (let i = 0; i < parts.length; i += each) {
-			const column = parts.slice(i, i + each), x = edge(i), room = edge(i + each) - x, space = Math.min(room / 6, em / 4);
+			const column = parts.slice(i, i + each), x = edge(i), pitch = edge(i + each) - x, space = Math.min(pitch / 6, em / 4);
 			if (chosen >= i && chosen < i + each)
-				pen.box(x, 0, room, this.height, { fill: colours.sunken, stroke: colours.faint, corner: 3 });
-			this.drawColumn(column, x + space / 2, room - space);
+				pen.box(x, 0, pitch, this.height, { fill: colours.sunken, stroke: colours.faint, corner: 3 });
+			this.drawColumn(column, x + space / 2, pitch - space);
 			if (i)
 				cuts.push({ x, key: parts[i].start, fresh: column.some((part) => now - part.cutAt < FRESH) });
 		}

@@ -5,7 +5,7 @@ import { readColours, stillness, toggleTheme, watchTheme } from "../parts/theme.
 import { pageHeader, pageTools, watchKeys } from "../parts/widgets.js";
 import { say, speak, switchLanguage } from "../parts/words.js";
 import { Chart } from "./chart.js";
-import { describePart, headline, sizeText, Story } from "./news.js";
+import { describePart, headline, sizeText, EventLog } from "./summary.js";
 import { View } from "./view.js";
 import "./ranges_words.js";
 
@@ -37,7 +37,7 @@ async function askNode() {
 }
 
 class Page {
-	story = new Story();
+	eventLog = new EventLog();
 	slideEnds = 0; // the time at which the cuts reach their new places
 	chosen = null; // the first key of the part under the pointer or the focus
 
@@ -51,7 +51,7 @@ class Page {
 			onpointermove: point, onpointerdown: point, onfocus: () => this.chosen ?? this.choose(0), onblur: () => this.choose(null),
 			onpointerleave: () => document.activeElement === this.canvas || this.choose(null) });
 		this.details = el("p", { class: "details" });
-		this.lines = el("ol", { id: "story", "aria-label": say("told"), tabindex: "0" });
+		this.lines = el("ol", { id: "event-log", "aria-label": say("event-log"), tabindex: "0" });
 		const key = el("p", { class: "key" }, ["role-L", "role-F", "learner", "asleep"].map((word) => el("span", { class: word }, say(word))));
 		this.main = el("main", { hidden: true }, this.lanes, this.canvas, el("div", { class: "below" }, this.details, key));
 		document.title = `RaftLab · ${say("page-name")}`;
@@ -83,9 +83,9 @@ class Page {
 		const [tone, ...texts] = lost ? ["bad", say("lost"), say("lost-why")] : view ? headline(view) : ["none", say("waiting"), ""];
 		this.headline.dataset.tone = tone;
 		texts.forEach((text, i) => setText(this.headline.children[i], text));
-		const told = this.story.lines.map((line) => [line.tone, new Date(line.time).toTimeString().slice(0, 8), line.text()]);
-		refill(this.lines, JSON.stringify(told), () => (told.length ? told.map(([kind, time, text]) =>
-			el("li", { class: kind }, el("time", {}, time), el("span", {}, text))) : [el("li", {}, say("told-nothing"))]));
+		const events = this.eventLog.lines.map((line) => [line.tone, new Date(line.time).toTimeString().slice(0, 8), line.text()]);
+		refill(this.lines, JSON.stringify(events), () => (events.length ? events.map(([kind, time, text]) =>
+			el("li", { class: kind }, el("time", {}, time), el("span", {}, text))) : [el("li", {}, say("logged-nothing"))]));
 		if (!view)
 			return;
 		Object.assign(this.main, { hidden: false, className: lost ? "stale" : "" });
@@ -115,7 +115,7 @@ class Page {
 	take(view) {
 		this.lost = !view;
 		if (view && this.view) {
-			this.story.follow(this.view, view, Date.now());
+			this.eventLog.follow(this.view, view, Date.now());
 			this.slideEnds = view.parts.length === this.view.parts.length ? 0 : performance.now() + SLIDE;
 		}
 		this.view = view ?? this.view;

@@ -89,7 +89,7 @@ async function versions(page) {
 	return names;
 }
 
-const DEEDS = {
+const TESTS = {
 	"a check and the playground work under the policy of site.md": async (context, host) => {
 		const page = await open(context, host.address), refused = [];
 		page.on("console", (message) => /Content.Security.Policy/i.test(message.text()) && refused.push(message.text()));
@@ -145,9 +145,9 @@ const DEEDS = {
 	},
 };
 
-for (const [name, deed] of Object.entries(DEEDS).filter(([text]) => text.includes(words))) {
+for (const [name, body] of Object.entries(TESTS).filter(([text]) => text.includes(words))) {
 	const context = await browser.newContext({ locale: "en-US" }), host = await new Host().open();
-	const wrong = await deed(context, host).then(() => "", (error) => error.message);
+	const wrong = await body(context, host).then(() => "", (error) => error.message);
 	console.log(JSON.stringify({ name, wrong }));
 	await context.close();
 	host.server.close();

@@ -10,10 +10,10 @@ import { pathToFileURL } from "node:url";
 
 const [, , module, executablePath, listed, address, ...words] = process.argv;
 const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
-const PATIENCE = 600000; // milliseconds; generous, because the machine may be busy
+const TIMEOUT_MS = 600000; // milliseconds; generous, because the machine may be busy
 const TEXTS = JSON.parse(readFileSync(listed, "utf8"));
 const page = await browser.newPage({ locale: "en-US", reducedMotion: "reduce", viewport: { width: 1440, height: 900 } }), errors = [];
-page.setDefaultTimeout(PATIENCE);
+page.setDefaultTimeout(TIMEOUT_MS);
 page.on("pageerror", (error) => errors.push(error.message));
 
 const nodes = page.locator(".nodes"), key = (name) => nodes.getByRole("button", { name, exact: true });
@@ -30,14 +30,14 @@ const frames = (wanted) => page.evaluate(async (all) => {
 
 // Waits until a condition holds.
 async function until(is) {
-	for (const end = Date.now() + PATIENCE; !await is(); await frames(1))
+	for (const end = Date.now() + TIMEOUT_MS; !await is(); await frames(1))
 		ok(Date.now() < end, `waited in vain at "${await headline()}"`);
 }
 
 // Does something, and waits until the stage shows a new run of the editor's text.
-async function run(deed) {
+async function run(action) {
 	await page.evaluate(() => (window.ran = null));
-	await deed();
+	await action();
 	await page.waitForFunction(() => window.ran === window.editor().state.doc.toString());
 	await frames(2);
 }
@@ -162,9 +162,9 @@ const TESTS = {
 		await page.waitForFunction(() => window.drawn > 10);
 		await page.emulateMedia({ reducedMotion: "reduce" });
 	},
-	"the nodes go on when their film ends": async () => {
+	"the nodes go on when their playback ends": async () => {
 		await write("r3");
-		await write("r4"); // it stands at the end of its film
+		await write("r4"); // it stands at the end of its playback
 		const picture = () => page.locator(".nodes-ring canvas").evaluate((canvas) => canvas.toDataURL()), seen = new Set();
 		await key("Play the run").click();
 		await until(async () => seen.add(await picture()).size > 3);
@@ -173,7 +173,7 @@ const TESTS = {
 	"wrong: timers that stand": wrong("e1-timeout-advanced", "The timers don’t run", "Election Step1"),
 	"wrong: two leaders": wrong("e3-vote-before-reset", "Two leaders in term", "Election Step3", async () => {
 		equal(await count(/leader/), 2);
-		const lines = await page.locator(".nodes-story span").allTextContents();
+		const lines = await page.locator(".nodes-explanation span").allTextContents();
 		match(lines.join(". "), /Node (\d) votes for node (\d) in term 2\. Node \2 votes for node \1 in term 2\. Node \d becomes the leader/);
 		deepEqual(lines.filter((line) => line.includes("Msg")), []);
 	}),

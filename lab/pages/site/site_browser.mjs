@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { allKept } from "./kept_browser.mjs";
-import { stepDeeds } from "./steps_browser.mjs";
+import { stepTests } from "./steps_browser.mjs";
 
 const [, , module, executablePath, texts, address] = process.argv;
 const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
@@ -76,7 +76,7 @@ async function byKeys(page) {
 }
 
 // The actions of users. Each continues in the page that the previous action left.
-const DEEDS = {
+const TESTS = {
 	"what was written is there again": async (page) => {
 		await page.click(".cm-line");
 		await page.keyboard.type(MARK);
@@ -178,14 +178,14 @@ const DEEDS = {
 	},
 	"a full storage is told of, and nothing is lost": async (page) => {
 		const storage = await page.context().newCDPSession(page), { origin } = new URL(address);
-		const isTold = () => page.getByText("save raft.c as a file before you leave").isVisible();
-		const writeUntil = async (told) => { // the browser checks the free space only now and then
-			for (let i = 0; i < 60 && await isTold() !== told; i++) {
+		const isWarned = () => page.getByText("save raft.c as a file before you leave").isVisible();
+		const writeUntil = async (warned) => { // the browser checks the free space only now and then
+			for (let i = 0; i < 60 && await isWarned() !== warned; i++) {
 				await page.click(".cm-line");
 				await page.keyboard.type(MARK);
 				await page.waitForTimeout(2000);
 			}
-			equal(await isTold(), told, "whether it is told");
+			equal(await isWarned(), warned, "whether it is told");
 		};
 		await page.context().setOffline(false);
 		await storage.send("Storage.overrideQuotaForOrigin", { origin, quotaSize: 1 });
@@ -217,15 +217,15 @@ const DEEDS = {
 };
 
 const context = await browser.newContext({ locale: "en-US" }), page = await open(context);
-for (const [name, deed] of Object.entries(DEEDS)) {
-	const wrong = await deed(page).then(() => "", (error) => error.message);
+for (const [name, body] of Object.entries(TESTS)) {
+	const wrong = await body(page).then(() => "", (error) => error.message);
 	console.log(JSON.stringify({ name, wrong }));
 }
 await context.close();
 
 const fresh = await browser.newContext({ locale: "en-US", viewport: { width: 1440, height: 900 } }), another = await open(fresh);
-for (const [name, deed] of Object.entries(stepDeeds({ equal, key, inMenu, choose, written, textsOf, FIRST, SECOND, TESTED }))) {
-	const wrong = await deed(another).then(() => "", (error) => error.message);
+for (const [name, body] of Object.entries(stepTests({ equal, key, inMenu, choose, written, textsOf, FIRST, SECOND, TESTED }))) {
+	const wrong = await body(another).then(() => "", (error) => error.message);
 	console.log(JSON.stringify({ name, wrong }));
 }
 await fresh.close();
@@ -238,7 +238,7 @@ await judge.evaluate(async () => {
 		window.answer = resolve;
 		if (course !== of) {
 			lab?.leave();
-			lab = new Lab(of = course, (news) => (news.verdict || news.broken) && window.answer(news.verdict ?? news));
+			lab = new Lab(of = course, (message) => (message.verdict || message.broken) && window.answer(message.verdict ?? message));
 			lab.begin();
 		}
 		lab.check(text, "en");

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A student's way through the steps, for site_browser.mjs. Each action continues in the page that the previous one left.
+// A student's way through the steps, for site_browser.mjs. Each action continues in the page that the previous one
+// left.
 import { readFileSync } from "node:fs";
 
 const solution = (path) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
@@ -15,7 +16,7 @@ const red = (page) => page.locator(".way .sign.failed:not(.old)").count();
 
 // The line of the cursor in the visible editor, with "|" at the cursor.
 const atCursor = (page) => page.evaluate(async () => {
-	const { EditorView } = await import("./editor.js"), { state } = EditorView.findFromDOM(document.querySelector(".room:not([hidden]) .cm-editor"));
+	const { EditorView } = await import("./editor.js"), { state } = EditorView.findFromDOM(document.querySelector(".editor-pane:not([hidden]) .cm-editor"));
 	const { head } = state.selection.main, { from, text } = state.doc.lineAt(head);
 	return `${text.slice(0, head - from)}|${text.slice(head - from)}`;
 });
@@ -26,7 +27,7 @@ async function check(page) {
 }
 
 // The arguments are functions of site_browser.mjs.
-export function stepDeeds({ equal, key, inMenu, choose, written, textsOf, FIRST, SECOND, TESTED }) {
+export function stepTests({ equal, key, inMenu, choose, written, textsOf, FIRST, SECOND, TESTED }) {
 	async function put(page, text, name = "raft.c") {
 		const [chooser] = await Promise.all([page.waitForEvent("filechooser"), inMenu(page, "Open a file ...")]);
 		await chooser.setFiles({ name, mimeType: "text/x-c", buffer: Buffer.from(text) });
@@ -57,9 +58,9 @@ export function stepDeeds({ equal, key, inMenu, choose, written, textsOf, FIRST,
 		"the start leads to the tour, and back": async (page) => {
 			await key(page, "See Raft in two minutes");
 			await page.frameLocator(".frame iframe").locator("#tour h2").waitFor();
-			equal(await page.isVisible(".desk"), false, "the code beside the tour");
+			equal(await page.isVisible(".workspace"), false, "the code beside the tour");
 			await key(page, "Back to the steps");
-			equal(`${await heading(page)} ${await page.isVisible(".desk")}`, "A tick passes true", "the step and the code");
+			equal(`${await heading(page)} ${await page.isVisible(".workspace")}`, "A tick passes true", "the step and the code");
 		},
 		"an unfinished line gets a grey remark": async (page) => {
 			equal(await filled(page), "", "the filled button beside an empty blank");
@@ -133,7 +134,7 @@ export function stepDeeds({ equal, key, inMenu, choose, written, textsOf, FIRST,
 					equal(box.height > 30 && box.x + box.width <= width + 1 && box.y + box.height <= height + 1, true, `${part} at ${width}x${height}`);
 				}
 			}
-			equal(await page.isVisible(".desk"), false, "the code beside the task");
+			equal(await page.isVisible(".workspace"), false, "the code beside the task");
 			await key(page, "Go to the line");
 			equal(`${await page.isVisible(".side")} ${await filled(page)} ${await atCursor(page)}`, "false Check again \tif (r) {|", "the tab Code");
 			await page.setViewportSize({ width: 1440, height: 900 });
@@ -172,7 +173,7 @@ export function stepDeeds({ equal, key, inMenu, choose, written, textsOf, FIRST,
 		"an unfinished line gets a grey remark in the other courses, too": async (page) => {
 			const remarked = async (text) => {
 				await page.keyboard.insertText(text);
-				equal((await page.textContent(".room:not([hidden]) .cm-note.remark")).trim(), text, "the line with the remark");
+				equal((await page.textContent(".editor-pane:not([hidden]) .cm-note.remark")).trim(), text, "the line with the remark");
 				await page.keyboard.press("Control+z");
 			};
 			await key(page, "Show in the editor");

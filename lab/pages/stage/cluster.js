@@ -6,7 +6,7 @@ import { stoppedAt, Recording } from "./recording.js";
 const MOST_UNDONE = 100; // actions that can be undone; each keeps the text of its run
 
 export class Cluster {
-	// on: { begun(recording), grown(recording, news), fault(fault) }
+	// on: { begun(recording), grown(recording, update), fault(fault) }
 	constructor(engine, on) {
 		Object.assign(this, { engine, on, now: 0, done: [], undone: [], broken: false });
 	}
@@ -24,12 +24,12 @@ export class Cluster {
 				throw error;
 			fault = error;
 		}
-		const news = this.engine.news();
-		this.recording = new Recording(news, this.engine.text());
-		this.now = news.now;
-		this.broken = Boolean(news.failure);
+		const update = this.engine.takeUpdate();
+		this.recording = new Recording(update, this.engine.text());
+		this.now = update.now;
+		this.broken = Boolean(update.failure);
 		this.on.begun(this.recording);
-		this.on.grown(this.recording, news);
+		this.on.grown(this.recording, update);
 		this.stop(fault);
 	}
 
@@ -41,11 +41,11 @@ export class Cluster {
 	}
 
 	take() {
-		const news = this.engine.news();
-		this.now = news.now;
-		this.broken = Boolean(news.failure);
-		this.recording.add(news);
-		this.on.grown(this.recording, news);
+		const update = this.engine.takeUpdate();
+		this.now = update.now;
+		this.broken = Boolean(update.failure);
+		this.recording.add(update);
+		this.on.grown(this.recording, update);
 	}
 
 	// The student's code may crash, or never return.
@@ -62,9 +62,9 @@ export class Cluster {
 		this.stop(fault);
 	}
 
-	advance(moment) {
+	advance(time) {
 		if (!this.broken)
-			this.#live(() => this.engine.advance(Math.floor(moment)));
+			this.#live(() => this.engine.advance(Math.floor(time)));
 	}
 
 	step() {
@@ -74,11 +74,11 @@ export class Cluster {
 
 	// Executes these lines at a moment. If the moment is in the past, the run after it is discarded.
 	// Returns: the reason if no line could be executed, else "".
-	intervene(lines, moment) {
-		const before = { text: this.engine.text(), moment }, isPast = moment < this.now;
-		let why = "", some = false;
+	intervene(lines, time) {
+		const before = { text: this.engine.text(), time }, isPast = time < this.now;
+		let reason = "", some = false;
 		if (isPast)
-			this.begin(stoppedAt(before.text, moment));
+			this.begin(stoppedAt(before.text, time));
 		this.#live(() => {
 			for (const line of lines)
 				try {
@@ -87,14 +87,14 @@ export class Cluster {
 				} catch (error) {
 					if (!(error instanceof Refusal))
 						throw error;
-					why = error.message;
+					reason = error.message;
 				}
 		});
-		this.recording.readDeeds(this.engine.text());
+		this.recording.readActions(this.engine.text());
 		if (!some) {
-			if (isPast && why)
+			if (isPast && reason)
 				this.begin(before.text);
-			return why;
+			return reason;
 		}
 		this.done = [...this.done, before].slice(-MOST_UNDONE);
 		this.undone = [];
@@ -106,9 +106,9 @@ export class Cluster {
 		const old = from.pop();
 		if (!old)
 			return undefined;
-		to.push({ text: this.engine.text(), moment: old.moment });
+		to.push({ text: this.engine.text(), time: old.time });
 		this.begin(old.text);
-		return Math.min(old.moment, this.now);
+		return Math.min(old.time, this.now);
 	}
 
 	redo() {

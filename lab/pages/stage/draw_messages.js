@@ -17,11 +17,11 @@ const covers = (a, b) => a.left < b.left + b.width && b.left < a.left + a.width 
 
 // Draws a label beside the link, on the message's side if there is room, else on the other side. The label is left
 // out if it would cover a node, another text or an important message.
-export function drawWord(pen, { ring, colours, width: room, words }, { text, at: { x, y, line }, r, colour }) {
+export function drawWord(pen, { ring, colours, width: stageWidth, words }, { text, at: { x, y, line }, r, colour }) {
 	const font = { fill: colour, size: Math.max(12, ring.leastWord, Math.round(ring.r * 0.26)), weight: 650 }, width = pen.widthOf(text, font) + 10, height = font.size + 5;
-	const flat = Math.abs(line.ux) > 0.8, left = line.uy > 0.2 || (Math.abs(line.uy) <= 0.2 && line.ux < 0), inRoom = (at) => Math.max(2, Math.min(room - width - 2, at));
-	const sides = flat ? [y + r + 3, y - r - 3 - height].map((top) => ({ left: inRoom(x - width / 2), top, width, height })) :
-		[x - r - 5 - width, x + r + 5].map((at) => ({ left: inRoom(at), top: y - height / 2, width, height }));
+	const flat = Math.abs(line.ux) > 0.8, left = line.uy > 0.2 || (Math.abs(line.uy) <= 0.2 && line.ux < 0), clamped = (at) => Math.max(2, Math.min(stageWidth - width - 2, at));
+	const sides = flat ? [y + r + 3, y - r - 3 - height].map((top) => ({ left: clamped(x - width / 2), top, width, height })) :
+		[x - r - 5 - width, x + r + 5].map((at) => ({ left: clamped(at), top: y - height / 2, width, height }));
 	if (flat ? line.ux < 0 : !left)
 		sides.reverse();
 	const taken = [...words, ...ring.boxes()], box = sides.find((side) => !taken.some((other) => covers(side, other)));
@@ -62,20 +62,20 @@ const MEETS = 0.45; // fraction of its visible time that a message takes to reac
 
 // How far a lost message travelled.
 function reached(stage, m) {
-	if (m.fate === CUT)
+	if (m.delivery === CUT)
 		return stage.scarOf(m.from, m.to) - 0.04;
-	return m.fate === DOWN ? 0.97 : Math.min(0.95, Math.max(0.05, (m.arrived - m.sent) / Math.max(1, (m.due || m.arrived) - m.sent)));
+	return m.delivery === DOWN ? 0.97 : Math.min(0.95, Math.max(0.05, (m.arrived - m.sent) / Math.max(1, (m.due || m.arrived) - m.sent)));
 }
 
 export function drawLost(pen, stage, lost) {
 	for (const { m, age } of lost) {
-		const flies = m.fate === CUT && age < MEETS, at = placeOf(stage.ring, m, reached(stage, m) * (flies ? age / MEETS : 1));
+		const flies = m.delivery === CUT && age < MEETS, at = placeOf(stage.ring, m, reached(stage, m) * (flies ? age / MEETS : 1));
 		if (!at)
 			continue;
-		const alpha = m.fate === CUT ? (1 - age) / (1 - MEETS) : 1 - age, r = m.fate === CUT ? 7 : 8;
+		const alpha = m.delivery === CUT ? (1 - age) / (1 - MEETS) : 1 - age, r = m.delivery === CUT ? 7 : 8;
 		if (flies)
 			drawMarker(pen, m, at.x, at.y, stage.scene.matters(m) ? 8 : 5);
 		else
-			pen.path((c) => lossPath(c, m.fate, at.x, at.y, r, at.line.ux, at.line.uy), { stroke: stage.colours.bad, width: 3, alpha });
+			pen.path((c) => lossPath(c, m.delivery, at.x, at.y, r, at.line.ux, at.line.uy), { stroke: stage.colours.bad, width: 3, alpha });
 	}
 }

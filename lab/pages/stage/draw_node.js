@@ -82,7 +82,7 @@ function drawValue(pen, { words }, { label, term }, { x, y }, r) {
 }
 
 // Draws a slot for each vote that a candidate needs. The slots fill as votes arrive.
-function drawBallots(pen, { colours, scene, words, width: room }, node, { x, y }, r) {
+function drawBallots(pen, { colours, scene, words, width: stageWidth }, node, { x, y }, r) {
 	const { yes, no } = scene.votesFor(node), { needed } = scene.electorate(node), size = ballotSize(r), step = size * 2.5, all = Math.max(needed, yes.length);
 	const width = all * step + 8, top = y - r - 20 - size * 2.3, stroke = colours[node.view.role === "P" ? "kind-prevote" : "kind-vote"];
 	const hollow = { fill: colours.panel, stroke, width: 1.5 };
@@ -96,7 +96,7 @@ function drawBallots(pen, { colours, scene, words, width: room }, node, { x, y }
 	}
 	if (no.length) {
 		const text = `✗ ${no.join(" ")}`, font = { fill: colours.bad, size: Math.round(size * 1.1), weight: 700 };
-		const isBeside = x + width / 2 + 5 + pen.widthOf(text, font) < room;
+		const isBeside = x + width / 2 + 5 + pen.widthOf(text, font) < stageWidth;
 		pen.text(text, x + (width / 2 + 5) * (isBeside ? 1 : -1), top + size * 1.2, { ...font, align: isBeside ? "left" : "right" });
 	}
 }
@@ -105,9 +105,9 @@ export function drawNode(pen, stage, node) {
 	const { ring, colours, scene } = stage, spot = ring.spots.get(node.place), { role } = node.view, r = ring.r;
 	if (!spot)
 		return;
-	const looked = stage.pointed?.place === node.place || stage.chosen?.place === node.place;
+	const selected = stage.pointed?.place === node.place || stage.chosen?.place === node.place;
 	pen.erase((c) => circlePath(c, spot.x, spot.y, r + 11));
-	if (looked)
+	if (selected)
 		pen.circle(spot.x, spot.y, r + 16, { fill: colours.rule });
 	if (role === "L")
 		drawBeat(pen, stage, scene.beat(node), spot, r);

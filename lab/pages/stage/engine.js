@@ -5,7 +5,7 @@
 //	engine.begin("set voters 5\n");
 //	engine.advance(12350);                  // thousandths of a tick
 //	engine.intervene("crash 3");
-//	show(engine.news());
+//	show(engine.takeUpdate());
 
 // Thrown by begin() and intervene() when they refuse a text. The message gives the reason. Nothing has changed.
 export class Refusal extends Error {}
@@ -94,9 +94,9 @@ export class Engine {
 	#module; #places; #instance; #memory; #stack;
 	#printed = "";
 	#writes = 0; // in the current call
-	#told = { events: 0, messages: 0, ops: 0 };
-	#second = null; // a second instance that replays the run: { deeds, other }
-	#missed = null; // unreported news from the replay after a fault
+	#reported = { events: 0, messages: 0, ops: 0 };
+	#second = null; // a second instance that replays the run: { actions, other }
+	#missed = null; // the unreported update from the replay after a fault
 
 	// bytes: the WebAssembly module.
 	static async load(bytes) {
@@ -167,8 +167,8 @@ export class Engine {
 	}
 
 	#give(text) {
-		const bytes = ENCODER.encode(text), room = this.#instance.room(bytes.length);
-		new Uint8Array(this.#memory.buffer, room, bytes.length).set(bytes);
+		const bytes = ENCODER.encode(text), address = this.#instance.room(bytes.length);
+		new Uint8Array(this.#memory.buffer, address, bytes.length).set(bytes);
 	}
 
 	#take(pointer) {
@@ -205,7 +205,7 @@ export class Engine {
 		try {
 			this.#give(before ?? "");
 			this.#instance.begin();
-			this.#missed = this.#news(this.#told);
+			this.#missed = this.#readUpdate(this.#reported);
 		} catch { // the code fails from the start
 			this.#start();
 		}
@@ -235,7 +235,7 @@ export class Engine {
 
 	// Starts a new cluster, and plays the text of a run to its end.
 	begin(text) {
-		this.#told = { events: 0, messages: 0, ops: 0 };
+		this.#reported = { events: 0, messages: 0, ops: 0 };
 		this.#missed = null;
 		this.#printed = "";
 		this.#say(text, "begin");
@@ -261,43 +261,43 @@ export class Engine {
 		return this.#take(this.#instance.text());
 	}
 
-	// The instance's news without the part that is already known. known has the numbers of events, messages and ops.
-	#news(known) {
-		const news = JSON.parse(this.#take(this.#instance.news())), { events, messages, ops } = known;
-		const later = news.messages.slice(messages);
-		news.changed.push(...news.messages.slice(0, messages).map((message, i) => [i, message])
+	// The instance's update without the part that is already known. known has the numbers of events, messages and ops.
+	#readUpdate(known) {
+		const update = JSON.parse(this.#take(this.#instance.news())), { events, messages, ops } = known;
+		const later = update.messages.slice(messages);
+		update.changed.push(...update.messages.slice(0, messages).map((message, i) => [i, message])
 			.filter(([, message]) => !("ae" in message) || message.ae >= events));
 		return {
-			...news, events: news.events.slice(events), messages: later,
-			ops: news.ops.filter(([i, op]) => i >= ops || op.ret >= events),
+			...update, events: update.events.slice(events), messages: later,
+			ops: update.ops.filter(([i, op]) => i >= ops || op.ret >= events),
 		};
 	}
 
 	// The events since the last call. `printed` is the code's output in that time.
-	news() {
-		const news = this.#news({ events: 0, messages: 0, ops: 0 }), missed = this.#missed;
+	takeUpdate() {
+		const update = this.#readUpdate({ events: 0, messages: 0, ops: 0 }), missed = this.#missed;
 		if (missed)
 			for (const name of ["events", "changed", "messages", "ops"])
-				news[name].unshift(...missed[name]);
+				update[name].unshift(...missed[name]);
 		this.#missed = null;
-		this.#told.events += news.events.length;
-		this.#told.messages += news.messages.length;
-		this.#told.ops = news.ops.reduce((most, [i]) => Math.max(most, i + 1), this.#told.ops);
-		news.printed = this.#printed;
+		this.#reported.events += update.events.length;
+		this.#reported.messages += update.messages.length;
+		this.#reported.ops = update.ops.reduce((most, [i]) => Math.max(most, i + 1), this.#reported.ops);
+		update.printed = this.#printed;
 		this.#printed = "";
-		return news;
+		return update;
 	}
 
 	// The same run in a separate instance, where a crash does no harm. That instance may be ahead of this one.
 	#twin() {
-		const text = this.text(), [, deeds, now] = /^(.*?)([\d.]+) stop\n$/s.exec(text);
-		if (this.#second?.deeds !== deeds) {
+		const text = this.text(), [, actions, now] = /^(.*?)([\d.]+) stop\n$/s.exec(text);
+		if (this.#second?.actions !== actions) {
 			const other = new Engine();
 			other.#module = this.#module;
 			other.#places = this.#places;
 			other.#start();
 			other.begin(text);
-			this.#second = { deeds, other };
+			this.#second = { actions, other };
 		} else
 			this.#second.other.advance(Math.round(1000 * now));
 		return this.#second.other;
@@ -316,8 +316,8 @@ export class Engine {
 		return this.#places.steps.map(([name, first, last, file]) => ({ name, first, last, file }));
 	}
 
-	// The lines that have run up to an event, as news() numbers it: [{ file, line, event, times }]. event is the last
-	// event that ran the line, and times is how often that event ran it.
+	// The lines that have run up to an event, as takeUpdate() numbers it: [{ file, line, event, times }]. event is the
+	// last event that ran the line, and times is how often that event ran it.
 	ran(event) {
 		const other = this.#twin(), noted = other.#instance.ran(event);
 		return this.#places.ran(new Uint32Array(other.#memory.buffer, noted, 2 * this.#places.places.length));

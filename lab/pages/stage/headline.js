@@ -7,28 +7,28 @@ const SPOKEN_EVERY = 2500; // milliseconds
 export class Headline {
 	constructor() {
 		this.title = el("h2");
-		this.why = el("p");
-		this.element = el("section", { class: "headline", id: "headline" }, this.title, this.why);
+		this.reason = el("p");
+		this.element = el("section", { class: "headline", id: "headline" }, this.title, this.reason);
 		this.spoken = el("p", { class: "unseen", role: "status", "aria-live": "polite", id: "spoken" });
 		this.last = this.later = 0;
 	}
 
-	show({ tone, title, why }) {
+	show({ tone, title, reason }) {
 		setText(this.title, title);
-		setText(this.why, why);
+		setText(this.reason, reason);
 		this.element.dataset.tone = tone;
 	}
 
-	speak(news) {
+	speak(text) {
 		clearTimeout(this.later);
-		if (this.spoken.textContent === news)
+		if (this.spoken.textContent === text)
 			return;
 		const wait = this.last + SPOKEN_EVERY - performance.now();
 		if (wait > 0) {
-			this.later = setTimeout(() => this.speak(news), wait);
+			this.later = setTimeout(() => this.speak(text), wait);
 			return;
 		}
 		this.last = performance.now();
-		this.spoken.textContent = news;
+		this.spoken.textContent = text;
 	}
 }

@@ -11,7 +11,7 @@ const FIRST_INDEX = 2; // a new cluster's log begins there
 const INDEXES = 20, BELOW = 10; // pixels of the row of indexes, and below the last one
 const LOWEST = 26, HIGHEST = 54, IN_LECTURE = 100; // pixels of a row
 const BROAD = 11; // the table is at least this many row heights wide
-const ROOMY_ROW = 36; // pixels of a row that has room for the term above the value
+const TALL_ROW_PX = 36; // pixels of a row that has room for the term above the value
 const AROUND = 2; // entries beyond what is in view
 const KEPT_PROGRESS = "raftlab-playground-progress";
 
@@ -53,18 +53,18 @@ export class Logs {
 	}
 
 	// The visible state of a node.
-	look({ run, event }, { id, view, place }) {
+	cacheKey({ run, event }, { id, view, place }) {
 		return [id, view.role, view.first, view.last, view.commit, view.applied, lastAtMost(run.before[place].logEvents, event)].join(" ");
 	}
 
 	// Shows the logs of a moment.
 	draw(scene, isLecture) {
 		const nodes = scene.nodes.filter((node) => node.isSeen), known = this.hasProgress ? scene.progress() : new Map();
-		const key = [this.width, this.height, isLecture, languageName(), ...nodes.map((node) => this.look(scene, node)), ...[...known.values()].map(({ match, next }) => `${match} ${next}`)].join();
+		const key = [this.width, this.height, isLecture, languageName(), ...nodes.map((node) => this.cacheKey(scene, node)), ...[...known.values()].map(({ match, next }) => `${match} ${next}`)].join();
 		if (this.key === key || !this.width)
 			return;
 		this.key = key;
-		const last = Math.max(FIRST_INDEX, ...nodes.map(({ view }) => view.last), ...[...known.values()].map(({ next }) => next)), letters = 2 + String(scene.run.ops.length).length, indexes = this.layOut(nodes.length, last, letters, isLecture);
+		const last = Math.max(FIRST_INDEX, ...nodes.map(({ view }) => view.last), ...[...known.values()].map(({ next }) => next)), chars = 2 + String(scene.run.ops.length).length, indexes = this.layOut(nodes.length, last, chars, isLecture);
 		this.rows.replaceChildren(
 			el("div", { class: "log-row", role: "row" }, el("span", { class: "log-node", role: "columnheader", "aria-label": say("node") }), el("span", { class: "log-before", "aria-hidden": "true" }),
 				...indexes.map((i) => el("span", { class: "log-index", role: "columnheader" }, String(i)))),
@@ -73,11 +73,11 @@ export class Logs {
 
 	// Makes the rows as high as the room allows, and the cells wide enough for clients' values. Returns: the indexes
 	// that are in view.
-	layOut(rows, last, letters, isLecture) {
+	layOut(rows, last, chars, isLecture) {
 		const { scroll, element, width } = this, high = Math.floor(Math.max(LOWEST, Math.min(isLecture ? IN_LECTURE : HIGHEST, width / BROAD, (this.height - INDEXES - BELOW) / rows)));
-		const isRoomy = high >= ROOMY_ROW, wide = Math.round(isRoomy ? high * Math.max(0.9, 0.26 * letters) + 12 : 8 * letters + 24), beside = high + 4;
-		this.letters = letters;
-		element.classList.toggle("roomy", isRoomy);
+		const isTall = high >= TALL_ROW_PX, wide = Math.round(isTall ? high * Math.max(0.9, 0.26 * chars) + 12 : 8 * chars + 24), beside = high + 4;
+		this.chars = chars;
+		element.classList.toggle("roomy", isTall);
 		for (const [name, value] of [["high", `${high}px`], ["wide", `${wide}px`], ["beside", `${beside}px`], ["rows", rows]])
 			element.style.setProperty(`--${name}`, value);
 		this.rows.style.width = `${beside + (last - FIRST_INDEX + 1) * wide}px`;
@@ -103,7 +103,7 @@ export class Logs {
 			return el("span", { class: `entry ${isCompacted ? "compacted" : "none"}${marks}`, role: "cell", title: isCompacted && say("key-compacted") });
 		}
 		const [term, label] = cell, isApplied = index <= view.applied, isCommitted = isApplied || index <= view.commit || scene.isCommitted(index, term);
-		const names = ["entry", `term-${term % TERM_COLOURS}`, isCommitted && "committed", isApplied && "applied", label.length > this.letters && "long"].filter(Boolean).join(" ");
+		const names = ["entry", `term-${term % TERM_COLOURS}`, isCommitted && "committed", isApplied && "applied", label.length > this.chars && "long"].filter(Boolean).join(" ");
 		const state = say(isApplied ? "key-applied" : isCommitted ? "key-committed" : "key-uncommitted");
 		return el("span", { class: names + marks, role: "cell", title: say("cell", index, term, state, label || say("cell-empty")) }, el("small", {}, String(term)), el("b", {}, label || "·"));
 	}

@@ -21,11 +21,11 @@ export function lineOfStep(step) {
 const whereIs = (step) => lineOfStep(step) || blanks.path;
 
 // The messages of these types that were sent since an event and ended some time ago.
-function ended({ run, moment }, since, ...types) {
+function ended({ run, time }, since, ...types) {
 	const found = [];
 	for (let i = run.messages.length - 1; i >= 0 && run.messages[i].sentEvent >= since; i--) {
 		const m = run.messages[i];
-		if (types.includes(m.type) && m.fate === ARRIVED && m.arrived <= moment - SOON * run.tick)
+		if (types.includes(m.type) && m.delivery === ARRIVED && m.arrived <= time - SOON * run.tick)
 			found.push(m);
 	}
 	return found;
@@ -45,7 +45,7 @@ function ranOut({ run, event }, { place, view }) {
 	return view.e > view.et ? event : -1;
 }
 
-function whyNoLeader(scene, since) {
+function diagnoseElection(scene, since) {
 	const { run, needed } = scene, able = scene.voters.filter((node) => node.isUp && !node.isPaused);
 	const winner = scene.candidates.find((node) => scene.votesFor(node).yes.length >= needed && scene.ticksSince(scene.since(node)) > SOON);
 	if (winner)
@@ -63,7 +63,7 @@ function whyNoLeader(scene, since) {
 	return stopped ? ["missing-clock", able[0], "Election Step1"] : null;
 }
 
-function whyNoCommit(scene, since) {
+function diagnoseCommit(scene, since) {
 	const { leader, run } = scene, entries = ended(scene, since, "MsgApp").filter((m) => m.x.n && m.from === leader.place);
 	if (!entries.length)
 		return ["missing-send", leader, "Replication Step1", "Replication Step2"];
@@ -76,7 +76,7 @@ function whyNoCommit(scene, since) {
 }
 
 // A client's recent write is in the leader's log, and waits there for a heartbeat.
-function whyNotSent(scene) {
+function diagnoseUnsent(scene) {
 	const { run, event, leader } = scene;
 	const put = leader && blanks.empty.includes("Replication Step2") && run.ops.findLast((op) => op.kind === "put" && op.call <= event);
 	const isIdle = put && put.node === leader.id && !put.refused && !sentBy(run, put.call, "MsgApp").length;
@@ -102,9 +102,9 @@ export function whatIsMissing(scene) {
 	const { leader } = scene, since = stuckSince(scene), isStuck = since >= 0 && (!leader || scene.ticksSince(since) > COMMITS);
 	if (!blanks.student || !blanks.atWork || !(leader ? scene.reached(leader).length >= scene.needed : scene.canElect))
 		return null;
-	const found = whyNotSent(scene) ?? (!isStuck ? null : leader ? whyNoCommit(scene, since) : whyNoLeader(scene, since));
+	const found = diagnoseUnsent(scene) ?? (!isStuck ? null : leader ? diagnoseCommit(scene, since) : diagnoseElection(scene, since));
 	if (!found)
 		return null;
 	const [key, node, ...steps] = found, empty = steps.find((step) => blanks.empty.includes(step)), step = empty ?? steps[0];
-	return { tone: "bad", title: say(key, node.id), why: say(empty ? "missing-empty" : "missing-wrong", step, whereIs(step), shortName(step)), step, key, node, steps };
+	return { tone: "bad", title: say(key, node.id), reason: say(empty ? "missing-empty" : "missing-wrong", step, whereIs(step), shortName(step)), step, key, node, steps };
 }

@@ -3,7 +3,7 @@
 
 const FLIGHT = 1500; // milliseconds for the flight of an important message
 const FIRST_FLIGHT = 2600; // the same before the first leader, so that you can read the headline
-const WAITING = 1.9, CALM = 0.9; // ticks a second: with no leader and no message in flight; otherwise
+const WAITING = 1.9, STEADY = 0.9; // ticks a second: with no leader and no message in flight; otherwise
 const QUICKENS = 700; // milliseconds that time takes to speed up again
 
 export class Pace {
@@ -16,7 +16,7 @@ export class Pace {
 		const quickest = Math.min(...flying.filter(({ m }) => scene.matters(m)).map(({ m }) => Math.max(120, (m.arrived ?? m.due) - m.sent)));
 		if (Number.isFinite(quickest))
 			return quickest / (scene.run.bands.some((bands) => bands.some((band) => band.role === "L")) ? FLIGHT : FIRST_FLIGHT);
-		return scene.leader || flying.length ? CALM : WAITING;
+		return scene.leader || flying.length ? STEADY : WAITING;
 	}
 
 	// Converts real milliseconds to simulated time, in thousandths of a tick.

@@ -14,14 +14,14 @@ const GLIDE = 260; // milliseconds for a step of one event, forward or back
 const STILL_STEP = 900; // milliseconds between events with reduced motion
 
 // A subclass provides stage and colours, and these methods: drawBeside(isNew), putWords(), and the callbacks of
-// Cluster, which are begun(recording), grown(recording, news) and showFault(fault).
+// Cluster, which are begun(recording), grown(recording, update) and showFault(fault).
 export class Player {
 	constructor(engine) {
-		Object.assign(this, { moment: 0, playing: true, holds: new Set(), flying: [], steps: [], worded: 0, stepped: 0, halt: Infinity }); // time stops at halt
+		Object.assign(this, { time: 0, playing: true, holds: new Set(), flying: [], steps: [], worded: 0, stepped: 0, halt: Infinity }); // time stops at halt
 		this.pace = new Pace();
 		this.frames = new Frames((real) => this.frame(real));
 		this.cluster = new Cluster(engine, {
-			begun: (recording) => this.begun(recording), grown: (recording, news) => this.grown(recording, news), fault: (fault) => this.showFault(fault),
+			begun: (recording) => this.begun(recording), grown: (recording, update) => this.grown(recording, update), fault: (fault) => this.showFault(fault),
 		});
 	}
 
@@ -35,7 +35,7 @@ export class Player {
 
 	// Whether time is stopped: the player is paused or on hold, or no node runs and no message is in flight.
 	get stands() {
-		const { scene } = this, isDead = this.moment >= this.now && !scene.nodes.some((node) => node.isSeen && node.isUp && !node.isPaused) && !this.flying.length && !scene.lost(1).length;
+		const { scene } = this, isDead = this.time >= this.now && !scene.nodes.some((node) => node.isSeen && node.isUp && !node.isPaused) && !this.flying.length && !scene.lost(1).length;
 		return !this.playing || this.holds.size > 0 || isDead;
 	}
 
@@ -45,23 +45,23 @@ export class Player {
 	}
 
 	// Shows a moment of the run. If the moment is in the past, the player pauses.
-	look(moment) {
-		this.playing &&= moment >= this.now;
+	seek(time) {
+		this.playing &&= time >= this.now;
 		this.frames.wake();
-		this.moment = Math.max(0, Math.min(this.now, Math.floor(moment)));
+		this.time = Math.max(0, Math.min(this.now, Math.floor(time)));
 		this.steps = [];
 	}
 
 	// Moves one event forward or back.
 	step(way) {
-		const { run } = this.recording, from = this.steps[0]?.to ?? this.moment;
+		const { run } = this.recording, from = this.steps[0]?.to ?? this.time;
 		this.playing = false;
 		let to = way > 0 ? run.times.find((time) => time > from) : run.times.findLast((time) => time < from);
 		if (way > 0 && to === undefined) {
 			this.cluster.step();
 			to = this.now;
 		}
-		this.steps = [{ from: this.moment, to: to ?? 0, since: performance.now() }];
+		this.steps = [{ from: this.time, to: to ?? 0, since: performance.now() }];
 		this.frames.wake();
 	}
 
@@ -69,29 +69,29 @@ export class Player {
 		const [step] = this.steps;
 		if (step) {
 			const share = stillness.matches ? 1 : Math.min(1, (real - step.since) / GLIDE);
-			this.moment = step.from + (step.to - step.from) * share;
+			this.time = step.from + (step.to - step.from) * share;
 			if (share === 1)
 				this.steps = [];
 		} else if (!this.stands) {
 			if (stillness.matches)
 				this.moveStill(real);
 			else
-				this.moveTo(this.moment + this.pace.pass(passed, this.scene, this.flying));
+				this.moveTo(this.time + this.pace.pass(passed, this.scene, this.flying));
 		}
 	}
 
 	// Runs the cluster until that moment. Returns: the moment that was reached.
-	advance(moment) {
-		this.cluster.advance(moment);
-		return moment;
+	advance(time) {
+		this.cluster.advance(time);
+		return time;
 	}
 
 	moveTo(later) {
-		let moment = Math.min(later, this.halt);
-		if (moment > this.now)
-			moment = this.advance(moment);
-		this.moment = this.cluster.broken ? Math.min(moment, this.now) : moment;
-		this.playing &&= this.moment < this.halt;
+		let time = Math.min(later, this.halt);
+		if (time > this.now)
+			time = this.advance(time);
+		this.time = this.cluster.broken ? Math.min(time, this.now) : time;
+		this.playing &&= this.time < this.halt;
 	}
 
 	// With reduced motion, messages are not animated. Each event is shown for a while instead.
@@ -99,12 +99,12 @@ export class Player {
 		if (real - this.stepped < STILL_STEP / this.pace.speed)
 			return;
 		this.stepped = real;
-		const { run } = this.recording, next = run.times.findIndex((time, e) => time > this.moment && !run.quiet[e]);
-		this.moveTo(next < 0 ? this.moment + run.tick / 2 : run.times[next]);
+		const { run } = this.recording, next = run.times.findIndex((time, e) => time > this.time && !run.quiet[e]);
+		this.moveTo(next < 0 ? this.time + run.tick / 2 : run.times[next]);
 	}
 
-	sceneAt(moment) {
-		return new Scene(this.recording, moment);
+	sceneAt(time) {
+		return new Scene(this.recording, time);
 	}
 
 	// Returns: the milliseconds until the next frame, or Infinity if time is stopped and nothing moves.
@@ -114,10 +114,10 @@ export class Player {
 		const passed = Math.min(LONGEST, real - (this.last ?? real));
 		this.last = real;
 		this.move(real, passed);
-		const { stands } = this, look = [stands, this.moment, this.recording.version, this.now, this.colours.panel, languageName(), this.stage.look].join(), isNew = this.shown !== look || this.stage.moves;
+		const { stands } = this, key = [stands, this.time, this.recording.version, this.now, this.colours.panel, languageName(), this.stage.cacheKey].join(), isNew = this.shown !== key || this.stage.moves;
 		if (isNew) {
-			this.shown = look;
-			this.scene = this.sceneAt(this.moment);
+			this.shown = key;
+			this.scene = this.sceneAt(this.time);
 			this.flying = this.stage.draw(this.scene, this.colours, stillness.matches, stands);
 		}
 		this.drawBeside(isNew);

@@ -40,8 +40,8 @@ export class Ring {
 		// With an odd number of nodes, no node is at the very bottom. The ring is shifted so that the nodes are
 		// centred.
 		const lowest = Math.max(...places.map((_, i) => -Math.cos(2 * Math.PI * i / places.length)), 0.01);
-		const room = high * 2 / (1 + lowest), wide = Math.min(width / 2 - beside, room * WIDEST), tall = places.length > 1 ? Math.min(room, wide * TALLEST) : 0;
-		const middle = above + tall + (room - tall) * (1 + lowest) / 2;
+		const space = high * 2 / (1 + lowest), wide = Math.min(width / 2 - beside, space * WIDEST), tall = places.length > 1 ? Math.min(space, wide * TALLEST) : 0;
+		const middle = above + tall + (space - tall) * (1 + lowest) / 2;
 		this.middle = { x: width / 2 - (places.length === 1 ? Math.min(width / 2 - 34, 3.2 * this.r) : 0), y: middle }; // for the client
 		const old = this.spots;
 		this.spots = new Map(places.map((place, i) => {

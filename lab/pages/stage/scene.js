@@ -11,15 +11,15 @@ const EVERYDAY = new Set(["MsgHeartbeat", "MsgHeartbeatResp"]);
 const TONES = { L: "leads", C: "asks", P: "asks" };
 
 export class Scene {
-	constructor(recording, moment) {
+	constructor(recording, time) {
 		const { run } = recording;
 		this.recording = recording;
 		this.run = run;
-		this.moment = moment;
-		this.event = Math.max(0, lastAtMost(run.times, moment));
+		this.time = time;
+		this.event = Math.max(0, lastAtMost(run.times, time));
 		this.nodes = run.ids.map((id, place) => {
 			const view = run.viewAt(place, this.event), isUp = view.role !== "-";
-			return { id, name: String(id), place, view, isUp, isPaused: isUp && recording.isPaused(id, moment), isAsleep: isUp && recording.isAsleep(place, this.event) };
+			return { id, name: String(id), place, view, isUp, isPaused: isUp && recording.isPaused(id, time), isAsleep: isUp && recording.isAsleep(place, this.event) };
 		});
 		const cut = run.everyCut.findLast((c) => c.from <= this.event);
 		this.cut = new Set((cut?.links ?? []).map(([a, b]) => `${a} ${b}`));
@@ -82,7 +82,7 @@ export class Scene {
 
 	// How long ago an event was, in ticks.
 	ticksSince(event) {
-		return (this.moment - this.run.times[event]) / this.run.tick;
+		return (this.time - this.run.times[event]) / this.run.tick;
 	}
 
 	// The answers to a candidate: { yes: [ids], no: [ids], coming: [ids whose yes is still on its way] }. Its own vote
@@ -92,8 +92,8 @@ export class Scene {
 		const asked = this.asksSince(node), from = run.bands[node.place].find((band) => band.term >= term - 1)?.from ?? 0;
 		const yes = node.votes ? [node.id] : [], no = [], coming = [];
 		for (let i = run.messages.length - 1; i >= 0 && run.messages[i].sentEvent >= from; i--) {
-			const m = run.messages[i], who = run.ids[m.from], isHere = m.arrived !== null && m.arrived <= this.moment;
-			if (m.to !== node.place || m.type !== type || m.sent > this.moment || (isHere && m.end < asked) || ![ARRIVED, ON_WAY].includes(m.fate) || [yes, no, coming].some((ids) => ids.includes(who)))
+			const m = run.messages[i], who = run.ids[m.from], isHere = m.arrived !== null && m.arrived <= this.time;
+			if (m.to !== node.place || m.type !== type || m.sent > this.time || (isHere && m.end < asked) || ![ARRIVED, ON_WAY].includes(m.delivery) || [yes, no, coming].some((ids) => ids.includes(who)))
 				continue;
 			if (m.x.reject ? isHere : m.term === term || (isPre && m.term === term + 1))
 				(m.x.reject ? no : isHere ? yes : coming).push(who);
@@ -103,10 +103,10 @@ export class Scene {
 
 	// The messages in flight: [{ number, m, share }]. share is the fraction of the way that a message has covered.
 	flying() {
-		const { axis, run } = this.recording, now = this.moment / run.tick, found = [];
+		const { axis, run } = this.recording, now = this.time / run.tick, found = [];
 		axis.eachMessage(now, now, (number) => {
 			const m = run.messages[number], end = axis.finish[number];
-			if (m.from !== m.to && this.moment >= m.sent && now < end)
+			if (m.from !== m.to && this.time >= m.sent && now < end)
 				found.push({ number, m, share: axis.share(number, now) });
 		});
 		return found;
@@ -114,10 +114,10 @@ export class Scene {
 
 	// The messages that were lost within the last `ago` ticks.
 	lost(ago) {
-		const { axis, run } = this.recording, now = this.moment / run.tick, found = [];
+		const { axis, run } = this.recording, now = this.time / run.tick, found = [];
 		axis.eachMessage(now - ago, now, (number) => {
 			const m = run.messages[number], end = axis.finish[number];
-			if (m.from !== m.to && m.fate !== ARRIVED && m.arrived !== null && now >= end && now - end < ago)
+			if (m.from !== m.to && m.delivery !== ARRIVED && m.arrived !== null && now >= end && now - end < ago)
 				found.push({ number, m, age: (now - end) / ago });
 		});
 		return found;
@@ -151,7 +151,7 @@ export class Scene {
 
 	// The remaining part of a node's election timeout, from 1 to 0. At 0, the node starts an election.
 	clockLeft({ place, view }) {
-		const { run, moment, event } = this, { events, views } = run.before[place];
+		const { run, time, event } = this, { events, views } = run.before[place];
 		let k = Math.max(0, lastAtMost(events, event)), ticked = -1;
 		for (; k > 0; k--) {
 			if (ticked < 0 && run.events[events[k]].k === "tick")
@@ -164,18 +164,18 @@ export class Scene {
 				ticked = run.times[events[i]];
 		const since = run.times[events[k]], last = ticked < 0 ? since - run.tick / 2 : ticked, ends = last + (view.et - view.e) * run.tick;
 		// The clock runs for one tick after the last tick event. Without another tick event, it stops.
-		return Math.min(1, Math.max(0, (ends - Math.min(moment, last + run.tick)) / Math.max(1, ends - since)));
+		return Math.min(1, Math.max(0, (ends - Math.min(time, last + run.tick)) / Math.max(1, ends - since)));
 	}
 
 	// The time since a leader last sent a request, from 0 to 1. At 1, the heartbeat is no longer visible.
 	beat({ place }) {
-		const { run, moment, recording: { axis } } = this;
+		const { run, time, recording: { axis } } = this;
 		let sent = -Infinity;
-		axis.eachMessage(moment / run.tick - BEAT, moment / run.tick, (i) => {
-			if (run.messages[i].from === place && run.messages[i].sent <= moment && !run.messages[i].answer)
+		axis.eachMessage(time / run.tick - BEAT, time / run.tick, (i) => {
+			if (run.messages[i].from === place && run.messages[i].sent <= time && !run.messages[i].answer)
 				sent = Math.max(sent, run.messages[i].sent);
 		});
-		return Math.min(1, (moment - sent) / run.tick / BEAT);
+		return Math.min(1, (time - sent) / run.tick / BEAT);
 	}
 
 	// The value that a client would read at a node: the last write that the node applied, { label, term }, or

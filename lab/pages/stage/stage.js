@@ -47,7 +47,7 @@ export class Stage {
 	}
 
 	// The stage's own state. No new drawing is needed while this and the scene stay the same, and nothing moves.
-	get look() {
+	get cacheKey() {
 		return JSON.stringify([this.width, this.height, this.ring.leastWord, this.pointed, this.chosen, this.hinted, this.celebrated, this.knife?.length]);
 	}
 
@@ -100,8 +100,8 @@ export class Stage {
 		const { ring, scene, colours } = this, same = (link, a, b) => link && link[0] === a && link[1] === b;
 		for (const [a, b] of ring.links()) {
 			const there = !scene.isCut(a, b), back = !scene.isCut(b, a), line = ring.line(a, b);
-			const looked = same(this.pointed?.link, a, b) || same(this.chosen?.link, a, b);
-			const style = { stroke: looked ? colours.accent : there && back ? colours.rule : colours.cut, width: looked ? 4 : 2 };
+			const selected = same(this.pointed?.link, a, b) || same(this.chosen?.link, a, b);
+			const style = { stroke: selected ? colours.accent : there && back ? colours.rule : colours.cut, width: selected ? 4 : 2 };
 			if (there && back)
 				pen.line([pointOn(line, 0), pointOn(line, 1)], style);
 			else

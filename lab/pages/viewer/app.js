@@ -10,7 +10,7 @@ import { Clients } from "./lanes.js";
 import { Density } from "./density.js";
 import { Diagram, timeText } from "./diagram.js";
 import { Overview } from "./overview.js";
-import { Story } from "./story.js";
+import { Explanation } from "./explanation.js";
 import { Now } from "./now.js";
 import { Nodes } from "./nodes.js";
 import { Legend } from "./legend.js";
@@ -21,7 +21,7 @@ import { watchPointer } from "./pointer.js";
 import { listenToKeys } from "./keys.js";
 import { pageTools, Toast } from "../parts/widgets.js";
 import { readHash, writeHash } from "./hash.js";
-import { eventText, changeTexts, messageText, brokeText, leadersStory } from "./describe.js";
+import { eventText, changeTexts, messageText, brokeText, leaderChanges } from "./describe.js";
 
 const NEAR = { event: 18, time: 60 }; // pixels per position at which a moment can be read
 const PLAY_MS = 350;
@@ -29,9 +29,9 @@ const PLAY_MS = 350;
 export class App {
 	constructor(run, root) {
 		Object.assign(this, { run, root, cursor: 0, chosen: -1, hidden: new Set(), pointed: null, seen: [], view: new View() });
-		this.untold = !run.story.en.length;
-		if (this.untold)
-			run.story = leadersStory(run);
+		this.unexplained = !run.explanation.en.length;
+		if (this.unexplained)
+			run.explanation = leaderChanges(run);
 		this.ofPlace = run.ids.map(() => null);
 		this.useAxis(readHash().a ?? run.open.a);
 		watchTheme(() => this.recolour());
@@ -56,14 +56,14 @@ export class App {
 		this.diagram = new Diagram(this, this.canvas, this.frame);
 		this.source = new Source(this);
 		this.overview = new Overview(this);
-		this.story = new Story(this);
+		this.explanation = new Explanation(this);
 		this.now = new Now(this);
 		this.nodes = new Nodes(this);
 		this.legend = new Legend(this);
 		this.help = new Help();
 		this.root.replaceChildren(this.header(),
 			el("main", {},
-				el("div", { class: "left" }, this.story.element, this.now.element),
+				el("div", { class: "left" }, this.explanation.element, this.now.element),
 				el("section", { class: "stage", "aria-label": say("diagram") }, this.bar(), this.frame, this.overview.element),
 				this.legend.element, this.nodes.element),
 			this.source.element, this.help.element, this.readOut, this.toast.element);
@@ -161,15 +161,15 @@ export class App {
 		return this.stop();
 	}
 
-	stepTrouble(way) {
+	stepFault(way) {
 		for (let e = this.cursor + way; e >= 0 && e < this.run.count; e += way)
-			if (this.run.trouble[e])
+			if (this.run.faults[e])
 				return this.go(e);
 		return undefined;
 	}
 
-	stepStory(way) {
-		const lines = this.run.story[languageName()].map((line) => line.event);
+	stepExplanation(way) {
+		const lines = this.run.explanation[languageName()].map((line) => line.event);
 		const next = way > 0 ? lines.find((e) => e > this.cursor) : lines.filter((e) => e < this.cursor).pop();
 		if (next !== undefined)
 			this.go(next, { near: true });
@@ -231,7 +231,7 @@ export class App {
 		if (place)
 			this.source.open(place, document.activeElement);
 		else
-			this.toast.tell(say("no-source"));
+			this.toast.show(say("no-source"));
 	}
 
 	escape() {
@@ -309,7 +309,7 @@ export class App {
 
 	update() {
 		const { run, cursor } = this;
-		for (const part of [this.overview, this.story, this.now, this.nodes, this.legend])
+		for (const part of [this.overview, this.explanation, this.now, this.nodes, this.legend])
 			part.update();
 		const axis = say(`axis-${this.axis.mode}`), playing = Boolean(this.playing);
 		this.axisButton.lastChild.textContent = axis;

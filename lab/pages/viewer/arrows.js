@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The messages: a line from where one is sent to where it arrives, or as far as it got.
-import { GROUPS, ARRIVED, LOST, CUT, DOWN, ON_WAY, FATES } from "../parts/kinds.js";
+import { GROUPS, ARRIVED, LOST, CUT, DOWN, ON_WAY, DELIVERIES } from "../parts/kinds.js";
 import { linePath } from "../parts/pen.js";
 import { drawMarker, lossPath, shapePath, strikePath } from "../parts/shapes.js";
 import { halfIn, isLow } from "./lanes.js";
@@ -9,8 +9,8 @@ const MOST_MARKED = 400; // with more in view, only lines are drawn
 const FEW = 160;
 
 export function messageHidden(app, m) {
-	return app.hidden.has(`kind:${GROUPS[m.group].id}`) || app.hidden.has(`fate:${FATES[m.fate]}`) ||
-		(m.copy && app.hidden.has("fate:copy"));
+	return app.hidden.has(`kind:${GROUPS[m.group].id}`) || app.hidden.has(`delivery:${DELIVERIES[m.delivery]}`) ||
+		(m.copy && app.hidden.has("delivery:copy"));
 }
 
 // The line of message i on the screen: [x1, y1, x2, y2], or null.
@@ -20,7 +20,7 @@ export function arrowOf(app, i) {
 		return null;
 	const way = m.to > m.from ? 1 : -1, x1 = view.x(axis.begin[i]), x2 = view.x(axis.finish[i]);
 	const edge = halfIn(lanes, "L") + 1, y1 = lanes.y[m.from] + way * edge, y2 = lanes.y[m.to] - way * (edge + 1), far = y2 - y1;
-	switch (m.fate) {
+	switch (m.delivery) {
 	case LOST: return [x1, y1, x2, lanes.y[m.to] - way * lanes.lane * 0.45]; // between two lanes
 	case CUT: return [x1, y1, x1 + Math.min(12, view.scale * 0.4), y1 + way * Math.min(Math.abs(far) * 0.45, 30)];
 	case ON_WAY: return [x1, y1, Math.min(x1 + 60, Math.max(x2, x1 + 2)), y1 + far * 0.4];
@@ -29,8 +29,8 @@ export function arrowOf(app, i) {
 }
 
 const LOSS_LARGER = { [LOST]: 0, [CUT]: 1, [DOWN]: 0.5 }; // pixels, so that all signs look equally large
-const lossOf = (c, fate, [x1, y1, x2, y2], r) => lossPath(c, fate, x2, y2, r + LOSS_LARGER[fate], x2 - x1, y2 - y1);
-const dashOf = (m) => (m.copy ? [6, 4] : m.fate === ON_WAY ? [1.5, 4] : []);
+const lossOf = (c, delivery, [x1, y1, x2, y2], r) => lossPath(c, delivery, x2, y2, r + LOSS_LARGER[delivery], x2 - x1, y2 - y1);
+const dashOf = (m) => (m.copy ? [6, 4] : m.delivery === ON_WAY ? [1.5, 4] : []);
 const pointsOf = ([x1, y1, x2, y2]) => [[x1, y1], [x2, y2]];
 
 // Draws many messages: all lines of one colour at once, then the markers.
@@ -40,11 +40,11 @@ export function drawArrows(pen, app, seen) {
 		const m = run.messages[i], line = arrowOf(app, i);
 		if (!line)
 			continue;
-		const key = m.group * 4 + (m.copy ? 1 : m.fate === ON_WAY ? 2 : 0);
+		const key = m.group * 4 + (m.copy ? 1 : m.delivery === ON_WAY ? 2 : 0);
 		if (!alike.has(key))
 			alike.set(key, { m, lines: [] });
 		alike.get(key).lines.push(line);
-		if (m.fate === ARRIVED)
+		if (m.delivery === ARRIVED)
 			ends.push({ m, x: line[2], y: line[3] });
 	}
 	for (const { m, lines } of alike.values()) {
@@ -70,9 +70,9 @@ export function drawLosses(pen, app, seen) {
 		return;
 	pen.path((c) => {
 		for (const i of seen) {
-			const { fate } = app.run.messages[i], line = fate !== ARRIVED && fate !== ON_WAY && arrowOf(app, i);
+			const { delivery } = app.run.messages[i], line = delivery !== ARRIVED && delivery !== ON_WAY && arrowOf(app, i);
 			if (line)
-				lossOf(c, fate, line, seen.length < FEW && !isLow(app.lanes) ? 4.5 : 3);
+				lossOf(c, delivery, line, seen.length < FEW && !isLow(app.lanes) ? 4.5 : 3);
 		}
 	}, { stroke: app.colours.bad, width: 2 });
 }
@@ -80,10 +80,10 @@ export function drawLosses(pen, app, seen) {
 // Draws one message along a line, with its end. The sizes are for its line, its marker, and its loss sign.
 export function drawArrow(pen, m, line, { width, marker, loss, lossWidth }) {
 	pen.line(pointsOf(line), { stroke: pen.colours.kinds[m.group], width, dash: dashOf(m) });
-	if (m.fate === ARRIVED)
+	if (m.delivery === ARRIVED)
 		drawMarker(pen, m, line[2], line[3], marker);
-	else if (m.fate !== ON_WAY)
-		pen.path((c) => lossOf(c, m.fate, line, loss), { stroke: pen.colours.bad, width: lossWidth });
+	else if (m.delivery !== ON_WAY)
+		pen.path((c) => lossOf(c, m.delivery, line, loss), { stroke: pen.colours.bad, width: lossWidth });
 }
 
 // Draws a selected message above all others, with its marker at any zoom.

@@ -16,7 +16,7 @@ export class Axis {
 		this.grow([]);
 	}
 
-	// Places the run's new events and messages. changed: the numbers of messages whose fate has changed.
+	// Places the run's new events and messages. changed: the numbers of messages whose delivery has changed.
 	grow(changed) {
 		const { run, at } = this, byTime = this.mode === "time";
 		for (let e = at.length; e < run.count; e++) {
@@ -39,7 +39,7 @@ export class Axis {
 		const { run } = this, m = run.messages[i], position = (time, e) => (this.mode === "time" ? time / run.tick : this.at[e]);
 		const begin = this.begin[i] = position(m.sent, m.sentEvent) ?? 0;
 		const expected = this.goesOn ? Math.max(m.due / run.tick, begin) : Math.min(this.end, begin + ON_WAY_LENGTH);
-		this.finish[i] = m.fate === ON_WAY ? expected : position(m.arrived ?? m.sent, m.end) ?? begin;
+		this.finish[i] = m.delivery === ON_WAY ? expected : position(m.arrived ?? m.sent, m.end) ?? begin;
 		const block = this.blocks[Math.floor(i / BLOCK)] ??= { begin: Infinity, finish: -Infinity };
 		block.begin = Math.min(block.begin, begin);
 		block.finish = Math.max(block.finish, this.finish[i]);

@@ -12,7 +12,7 @@ export class Density {
 		this.unit = axis.end / BINS;
 		this.counts = new Map(); // place * 16 + kind -> one Uint32Array for each level
 		run.messages.forEach((m, i) => {
-			const kind = m.fate === ARRIVED ? m.group : LOST_KIND, key = m.to * 16 + kind;
+			const kind = m.delivery === ARRIVED ? m.group : LOST_KIND, key = m.to * 16 + kind;
 			if (!this.counts.has(key))
 				this.counts.set(key, [new Uint32Array(BINS)]);
 			this.counts.get(key)[0][Math.min(BINS - 1, Math.floor(axis.finish[i] / this.unit))]++;
@@ -52,7 +52,7 @@ export class Density {
 			this.scaleKey = key;
 			this.scale = this.full(level, shown);
 		}
-		const room = Math.max(6, lanes.lane / 2 - HALF.L - 4), tall = room / this.scale;
+		const space = Math.max(6, lanes.lane / 2 - HALF.L - 4), tall = space / this.scale;
 		const base = new Float32Array(last - first + 1);
 		run.ids.forEach((_, place) => {
 			// Draws a bar for each bin that has messages of a kind. top(height, bin) returns where the bar begins.
@@ -63,10 +63,10 @@ export class Density {
 				});
 			}, { fill });
 			base.fill(lanes.y[place] - HALF.L - 1);
-			for (const kind of app.hidden.has("fate:arrived") ? [] : shown)
+			for (const kind of app.hidden.has("delivery:arrived") ? [] : shown)
 				bars(kind, colours.kinds[kind], (height) => Math.max(0.7, height), (height, bin) => (base[bin] -= height));
-			if (!app.hidden.has("fate:lost"))
-				bars(LOST_KIND, colours.bad, (height) => Math.min(room, Math.max(1.5, height)), () => lanes.y[place] + HALF.L + 1);
+			if (!app.hidden.has("delivery:lost"))
+				bars(LOST_KIND, colours.bad, (height) => Math.min(space, Math.max(1.5, height)), () => lanes.y[place] + HALF.L + 1);
 		});
 	}
 }

@@ -2,7 +2,7 @@
 // Describes events and messages in words. lab/timeline/describe.c uses the same sentences.
 import { inLanguage, languageName, learnWords, say } from "../parts/words.js";
 import { EVENT_WORDS } from "./event_words.js";
-import { ARRIVED, DOWN, FATES } from "../parts/kinds.js";
+import { ARRIVED, DOWN, DELIVERIES } from "../parts/kinds.js";
 
 const MOST_LEADERS = 300;
 
@@ -13,9 +13,9 @@ const phrase = (name, ...values) => say(`event ${name}`, ...values);
 const joined = (...parts) => parts.filter(Boolean).join(phrase("comma"));
 const n = (value) => (Number.isFinite(value) ? value : 0);
 
-// Describes the failure. Its detail is English; the story's last line has the same in both languages.
+// Describes the failure. Its detail is English; the explanation's last line has the same in both languages.
 export function brokeText(run) {
-	const last = run.story.zh.at(-1);
+	const last = run.explanation.zh.at(-1);
 	return languageName() === "zh" && last?.event === run.failure.event ? last.text : run.failure.detail;
 }
 
@@ -38,12 +38,12 @@ function contentText({ type, term, x }) {
 }
 
 export function messageText(run, m) {
-	return joined(`${m.type} ${run.ids[m.from]}→${run.ids[m.to]}`, m.copy && say("fate-copy"), contentText(m),
-		m.fate !== ARRIVED && say(`fate-${FATES[m.fate]}`));
+	return joined(`${m.type} ${run.ids[m.from]}→${run.ids[m.to]}`, m.copy && say("delivery-copy"), contentText(m),
+		m.delivery !== ARRIVED && say(`delivery-${DELIVERIES[m.delivery]}`));
 }
 
 function deliverText(run, m, node, kind) {
-	const name = m.fate === DOWN ? "down" : m.copy ? "copy" : kind, content = m.fate === ARRIVED && contentText(m);
+	const name = m.delivery === DOWN ? "down" : m.copy ? "copy" : kind, content = m.delivery === ARRIVED && contentText(m);
 	return phrase(name, node, run.ids[m.from], m.type) + (content ? phrase("says", content) : "");
 }
 
@@ -105,12 +105,12 @@ export function changeTexts(run, e) {
 	].filter(Boolean);
 }
 
-// Returns a story for a run that has none: the sequence of leaders, as {en, zh} like the run's own lines.
-export function leadersStory(run) {
+// Returns an explanation for a run that has none: the sequence of leaders, as {en, zh} like the run's own lines.
+export function leaderChanges(run) {
 	const first = run.bands.flatMap((bands, place) => bands.filter((band) => band.role === "L").map(({ from, term }) => ({ from, term, id: run.ids[place] })))
 		.sort((a, b) => a.from - b.from).slice(0, MOST_LEADERS);
-	const told = (words) => first.map((band) => ({ event: band.from, text: words(band) }));
-	return { en: told(({ id, term }) => `node ${id} leads term ${term}`), zh: told(({ id, term }) => `节点 ${id} 是任期 ${term} 的领导者`) };
+	const linesIn = (words) => first.map((band) => ({ event: band.from, text: words(band) }));
+	return { en: linesIn(({ id, term }) => `node ${id} leads term ${term}`), zh: linesIn(({ id, term }) => `节点 ${id} 是任期 ${term} 的领导者`) };
 }
 
 // A short description of the event, for lists.

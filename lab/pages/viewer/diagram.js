@@ -65,7 +65,7 @@ export class Diagram {
 			this.drawMessages(pen);
 			drawBands(pen, app, x);
 			drawLosses(pen, app, app.seen);
-			this.drawLooked(pen);
+			this.drawSelected(pen);
 			drawMarks(pen, app, x);
 			drawTerms(pen, app, x);
 			if (lanes.clientRows)
@@ -106,14 +106,14 @@ export class Diagram {
 	}
 
 	// Draws the messages of the event at the cursor, and the message under the mouse.
-	drawLooked(pen) {
+	drawSelected(pen) {
 		const { app } = this, { run, cursor } = app;
-		const looked = new Set(run.sentBy.get(cursor) ?? []), m = run.events[cursor]?.m;
+		const selected = new Set(run.sentBy.get(cursor) ?? []), m = run.events[cursor]?.m;
 		if (run.messages[m])
-			looked.add(m);
+			selected.add(m);
 		if (app.pointed?.message !== undefined)
-			looked.add(app.pointed.message);
-		for (const i of looked)
+			selected.add(app.pointed.message);
+		for (const i of selected)
 			drawOneArrow(pen, app, i);
 	}
 
@@ -133,9 +133,9 @@ export class Diagram {
 		const at = x(run.left.event), broke = run.failure ? x(run.failure.event) : Infinity;
 		for (let y = AXIS_HEIGHT; y < lanes.bottom; y += 8)
 			pen.box(at - 1, y, 2, 5, { fill: colours.accent });
-		const width = signWidth(pen, "left-path"), apart = (width + signWidth(pen, "it-broke-here")) / 2;
-		const middle = Math.max(width / 2, Math.min(at, broke - apart - 4));
-		if (at >= 0 && at <= view.width && middle + apart <= broke + 1 && Math.abs(at - middle) <= width)
+		const width = signWidth(pen, "left-path"), distance = (width + signWidth(pen, "it-broke-here")) / 2;
+		const middle = Math.max(width / 2, Math.min(at, broke - distance - 4));
+		if (at >= 0 && at <= view.width && middle + distance <= broke + 1 && Math.abs(at - middle) <= width)
 			drawSign(pen, "left-path", middle, colours.accent);
 	}
 

@@ -5,7 +5,7 @@ import { say } from "../parts/words.js";
 import { drawArrow } from "./arrows.js";
 import { Pen } from "../parts/pen.js";
 import { drawBand, drawFlag, shapePath } from "../parts/shapes.js";
-import { GROUPS, ROLES, FATES, MARKS, HALF, ARRIVED, DOWN, COPY } from "../parts/kinds.js";
+import { GROUPS, ROLES, DELIVERIES, MARKS, HALF, ARRIVED, DOWN, COPY } from "../parts/kinds.js";
 
 const WIDTH = 30, HEIGHT = 22;
 
@@ -13,9 +13,9 @@ function roleSample(pen, role) {
 	drawBand(pen, role, 2, HEIGHT / 2, WIDTH - 4, HALF[role] - (role === "P" ? 1 : 2), { hatch: pen.colours.soft });
 }
 
-function messageSample(pen, group, fate = ARRIVED, copy = false) {
-	const line = [2, HEIGHT / 2, fate === ARRIVED || fate === DOWN ? WIDTH - 8 : WIDTH * 0.6, HEIGHT / 2];
-	drawArrow(pen, { group, fate, copy }, line, { width: 2, marker: 5, loss: 4.5, lossWidth: 2 });
+function messageSample(pen, group, delivery = ARRIVED, copy = false) {
+	const line = [2, HEIGHT / 2, delivery === ARRIVED || delivery === DOWN ? WIDTH - 8 : WIDTH * 0.6, HEIGHT / 2];
+	drawArrow(pen, { group, delivery, copy }, line, { width: 2, marker: 5, loss: 4.5, lossWidth: 2 });
 }
 
 function markSample(pen, mark) {
@@ -42,7 +42,7 @@ export class Legend {
 		this.app = app;
 		this.items = [];
 		const { run } = app, kinds = new Set(run.messages.map((m) => m.group)), roles = new Set(run.after.map((v) => v.role));
-		const fates = new Set(run.messages.flatMap((m) => (m.copy ? [m.fate, COPY] : [m.fate])));
+		const deliveries = new Set(run.messages.flatMap((m) => (m.copy ? [m.delivery, COPY] : [m.delivery])));
 		const has = { vote: run.votes.length, commit: run.commits.length, note: run.notes.length, client: run.ops.length, tick: run.count };
 		const most = [...kinds][0] ?? 0;
 		this.reset = el("button", { type: "button", class: "reset", hidden: true, onclick: () => app.showAll() }, say("show-all"));
@@ -50,8 +50,8 @@ export class Legend {
 			this.group("role", ROLES.filter((r) => roles.has(r)), roleSample),
 			this.group("kind", GROUPS.filter((_, i) => kinds.has(i)).map((g) => g.id), (pen, id) =>
 				messageSample(pen, GROUPS.findIndex((g) => g.id === id))),
-			this.group("fate", FATES.filter((_, i) => fates.has(i) && i !== ARRIVED), (pen, fate) =>
-				messageSample(pen, most, fate === "copy" ? ARRIVED : FATES.indexOf(fate), fate === "copy")),
+			this.group("delivery", DELIVERIES.filter((_, i) => deliveries.has(i) && i !== ARRIVED), (pen, delivery) =>
+				messageSample(pen, most, delivery === "copy" ? ARRIVED : DELIVERIES.indexOf(delivery), delivery === "copy")),
 			this.group("mark", MARKS.filter((m) => has[m]), markSample), this.reset);
 	}
 

@@ -5,9 +5,9 @@ import { say } from "../parts/words.js";
 import { Run, BadRun } from "./run.js";
 import { App } from "./app.js";
 
-function complain(root, why) {
+function complain(root, reason) {
 	root.replaceChildren(el("main", { class: "complaint", role: "alert" },
-		el("h1", {}, say("bad-run")), el("p", {}, say("bad-run-why", why)), el("p", {}, say("bad-run-do"))));
+		el("h1", {}, say("bad-run")), el("p", {}, say("bad-run-why", reason)), el("p", {}, say("bad-run-do"))));
 }
 
 const root = el("div", { class: "page" });

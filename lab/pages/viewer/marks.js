@@ -31,9 +31,9 @@ function drawTicks(pen, { run, lanes, axis, view }, x) {
 
 function drawVotes(pen, app, x) {
 	const { colours, lanes, run } = app, stroke = colours["kind-vote"];
-	eachMark(app, run.votes, x, ({ place, vote }, at, room) => {
+	eachMark(app, run.votes, x, ({ place, vote }, at, space) => {
 		const y = lanes.y[place] + UNDER;
-		if (room <= 22 || app.crowded) {
+		if (space <= 22 || app.crowded) {
 			pen.box(at - 1, y, 2, 5, { fill: stroke });
 			return;
 		}
@@ -45,29 +45,29 @@ function drawVotes(pen, app, x) {
 
 function drawCommits(pen, app, x) {
 	const { colours, lanes, run } = app, voting = new Set(run.votes.map((v) => v.event));
-	eachMark(app, run.commits, x, ({ place, event, commit }, at, room) => {
+	eachMark(app, run.commits, x, ({ place, event, commit }, at, space) => {
 		const y = lanes.y[place] + UNDER + 1;
 		pen.line([[at, y - 1], [at + 4, y + 5], [at - 4, y + 5]], { fill: colours.good });
-		if (room > pen.widthOf(commit) + 12 && !voting.has(event))
+		if (space > pen.widthOf(commit) + 12 && !voting.has(event))
 			write(pen, commit, at + 6, y + 8, colours.good);
 	});
 }
 
 // Shortens a text to fit the room.
-function fitText(pen, text, room) {
+function fitText(pen, text, space) {
 	const short = text.length > 120 ? `${text.slice(0, 120)}…` : text;
-	if (pen.widthOf(short) <= room)
+	if (pen.widthOf(short) <= space)
 		return short;
 	let n = short.length;
-	while (n > 0 && pen.widthOf(`${short.slice(0, n)}…`) > room)
+	while (n > 0 && pen.widthOf(`${short.slice(0, n)}…`) > space)
 		n = Math.floor(n * 0.85);
 	return n > 3 ? `${short.slice(0, n)}…` : "";
 }
 
 function drawNotes(pen, app, x) {
 	const { note: fill, "note-ink": stroke } = app.colours;
-	eachMark(app, app.run.notes, x, (note, at, room) => {
-		const y = app.lanes.y[note.place] - HALF.L - 1, text = !app.crowded && fitText(pen, note.text, Math.min(room - 16, 240));
+	eachMark(app, app.run.notes, x, (note, at, space) => {
+		const y = app.lanes.y[note.place] - HALF.L - 1, text = !app.crowded && fitText(pen, note.text, Math.min(space - 16, 240));
 		if (!text) {
 			drawFlag(pen, at, y, 1.4);
 			return;

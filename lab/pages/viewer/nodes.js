@@ -61,8 +61,8 @@ export class Nodes {
 		const last = Math.max(1, ...views.map((v) => v.last)), first = Math.min(...views.map((v) => Math.min(v.first, v.last + 1)));
 		const facts = [...this.head.children].slice(0, -1).reduce((sum, column) => sum + column.offsetWidth, 0);
 		const before = (this.head.firstChild ? facts : 480) + BESIDE;
-		const room = Math.max(6, Math.floor((this.scroll.clientWidth - before) / CELL));
-		return { high: last, low: Math.max(first, last - Math.min(60, room) + 1) };
+		const capacity = Math.max(6, Math.floor((this.scroll.clientWidth - before) / CELL));
+		return { high: last, low: Math.max(first, last - Math.min(60, capacity) + 1) };
 	}
 
 	update() {

@@ -32,18 +32,18 @@ export class Now {
 			...(left ? [el("p", { class: "left-here" }, el("span", { "aria-hidden": "true" }, "↯ "), `${say("left-path")}: `,
 				...run.left.steps.map(({ name, line }) => app.source.link(line, name) ?? name))] : []),
 			...(changes.length ? [el("ul", { class: "changes", "aria-label": say("changes") }, ...changes.map((text) => el("li", {}, text)))] : []),
-			...this.said(event),
+			...this.logLines(event),
 			...this.sends(),
 			...(handler ? [el("p", { class: "handler" }, `${say("handled-in")} `, app.source.link(handler[1], handler[0]))] : []));
 		this.updateList();
 	}
 
-	said(event) {
+	logLines(event) {
 		const { app } = this, lines = Array.isArray(event.l) ? event.l : [];
 		if (!lines.length)
 			return [];
 		const place = (line) => `${(app.run.source?.path ?? "raft.c").split("/").pop().slice(0, 30)}:${line}`;
-		return [el("ul", { class: "said", "aria-label": say("said") }, ...lines.map(([line, text, note]) => el("li", { class: note ? "note" : "" },
+		return [el("ul", { class: "log-lines", "aria-label": say("log-lines") }, ...lines.map(([line, text, note]) => el("li", { class: note ? "note" : "" },
 			note ? el("span", { class: "tag" }, say("note")) : null, el("span", { class: "words", dir: "auto" }, String(text)),
 			line > 0 ? app.source.link(line, place(line)) : null)))];
 	}
@@ -74,6 +74,6 @@ export class Now {
 		this.list.replaceChildren(...events.map((e) => el("li", { class: e === cursor ? "now" : "" },
 			el("button", { type: "button", onclick: () => app.go(e), "aria-current": e === cursor ? "true" : null, tabindex: e === cursor ? "0" : "-1" },
 				el("span", { class: "at-time" }, timeText(run, run.times[e])), el("span", { class: `who role-${run.after[e].role === "-" ? "down" : run.after[e].role}` }, String(run.ids[run.place[e]])),
-				el("span", { class: "told" }, shortText(run, e))))));
+				el("span", { class: "sentence" }, shortText(run, e))))));
 	}
 }

@@ -84,11 +84,12 @@ export class Run {
 		this.cuts = []; // during which events which links were cut: { from, to, links: [[a, b], ...] }
 		this.cutNow = new Map();
 		this.important = []; // events that Shift stops at
-		this.trouble = [];   // events where something goes wrong
+		this.faults = [];   // events where something goes wrong
 		this.quiet = [];
 	}
 
-	// Appends new events and messages. ops are [number, OP], and messages whose fate has changed are [number, MESSAGE].
+	// Appends new events and messages. ops are [number, OP], and messages whose delivery has changed are [number,
+	// MESSAGE].
 	append({ events = [], messages = [], changed = [], ops = [], end = 0 }) {
 		const from = this.count, sent = this.messages.length;
 		this.readEvents(events);
@@ -102,8 +103,8 @@ export class Run {
 			this.readOp(op, i);
 		this.findImportant(from);
 		for (const m of [...this.messages.slice(sent), ...changed.map(([i]) => this.messages[i])])
-			if (m.fate === DOWN && m.end >= 0)
-				this.trouble[m.end] = 1;
+			if (m.delivery === DOWN && m.end >= 0)
+				this.faults[m.end] = 1;
 		this.findCuts(from);
 	}
 
@@ -176,13 +177,13 @@ export class Run {
 		if (from === undefined || to === undefined)
 			throw new BadRun(`its message ${i} is from or to a node that the run does not have`);
 		const arrived = Number.isFinite(m.b) ? m.b : null;
-		const fate = m.d ? LOST_AS[m.d] ?? LOST : arrived === null ? ON_WAY : ARRIVED;
+		const delivery = m.d ? LOST_AS[m.d] ?? LOST : arrived === null ? ON_WAY : ARRIVED;
 		const sentEvent = this.isEvent(m.se) ? this.at(m.se) : Math.max(0, lastAtMost(this.times, sent));
 		const end = this.isEvent(m.ae) ? this.at(m.ae) : arrived === null ? -1 : Math.max(sentEvent, lastAtMost(this.times, arrived));
 		if (i === this.messages.length && !m.c)
 			this.sentBy.set(sentEvent, [...(this.sentBy.get(sentEvent) ?? []), i]);
 		this.messages[i] = {
-			from, to, type, fate, sent, arrived, sentEvent, end, group: groupOf(type), answer: isAnswer(type),
+			from, to, type, delivery, sent, arrived, sentEvent, end, group: groupOf(type), answer: isAnswer(type),
 			copy: Boolean(m.c), term: number(m.m), x: m.x && typeof m.x === "object" ? m.x : {},
 			due: number(m.due, this.messages[i]?.due), // for a message that is still on its way
 		};
@@ -213,7 +214,7 @@ export class Run {
 		};
 	}
 
-	readFailure(failure, story) {
+	readFailure(failure, explanation) {
 		this.failure = failure && {
 			property: text(failure.property),
 			event: this.at(failure.event),
@@ -221,13 +222,13 @@ export class Run {
 			term: number(failure.term), index: number(failure.index), text: both(failure.text), detail: text(failure.detail),
 		};
 		if (this.failure && this.count)
-			this.important[this.failure.event] = this.trouble[this.failure.event] = 1;
-		const lines = (told) => list(told).map((line) => ({
+			this.important[this.failure.event] = this.faults[this.failure.event] = 1;
+		const lines = (raw) => list(raw).map((line) => ({
 			event: this.at(line?.e), text: text(line?.t),
 		}));
-		this.story = { en: lines(story?.en), zh: lines(story?.zh) };
-		if (!this.story.zh.length)
-			this.story.zh = this.story.en;
+		this.explanation = { en: lines(explanation?.en), zh: lines(explanation?.zh) };
+		if (!this.explanation.zh.length)
+			this.explanation.zh = this.explanation.en;
 	}
 
 	findCuts(first) {
@@ -261,7 +262,7 @@ export class Run {
 			const kind = this.events[i].k, old = this.previous[i], view = this.after[i];
 			const changed = old.role !== view.role || old.commit !== view.commit || old.conf !== view.conf;
 			this.important[i] = kind !== "start" && (changed || loud.has(kind)) ? 1 : 0;
-			this.trouble[i] = kind === "crash" || kind === "drop" || kind === "cut" ? 1 : 0;
+			this.faults[i] = kind === "crash" || kind === "drop" || kind === "cut" ? 1 : 0;
 			this.quiet[i] = kind === "tick" && !this.sentBy.has(i) && !this.events[i].l?.length && !changed ? 1 : 0;
 		}
 		for (const note of this.notes)

@@ -89,7 +89,7 @@ test("a failed run opens where it broke, and says why", async (v) => {
 	equal(await v.cursor(), run.failure.event, "the cursor");
 	equal(await v.text(".card.bad h2"), "Election Safety", "the property");
 	truth((await v.text(".card .promise")).includes("at most one leader"), "no promise");
-	equal(await v.text(".card .happened"), run.failure.detail, "what happened");
+	equal(await v.text(".card .violation"), run.failure.detail, "what happened");
 	equal(await v.page.locator(".callout:visible").count(), 1, "boxes where it broke");
 	equal(await v.text(".command code"), run.command, "the command");
 	truth((await v.text("#read-out")).includes(run.failure.detail), "it is not read out");
@@ -140,7 +140,7 @@ test("a good run says so, and what to look at", async (v) => {
 			led.push(`node ${n} leads term ${terms[n]}`);
 	}
 	truth(led.length && nodes.length, "nobody led");
-	equal(await v.page.locator(".tale .told").allTextContents(), led, "who led");
+	equal(await v.page.locator(".explanation .sentence").allTextContents(), led, "who led");
 	equal(await v.page.locator("#jump").count(), 0, "ways to a failure");
 });
 
@@ -304,23 +304,23 @@ test("the whole run, seen above the slider, stands where it stands in the slider
 	equal(canvas.x + canvas.width, strip.x + strip.width, "the right edges");
 });
 
-test("a story line goes to its event; j and k from line to line", async (v) => {
+test("a line of the explanation goes to its event; j and k from line to line", async (v) => {
 	await v.open("failed");
-	const { story } = await v.run();
+	const { story: explanation } = await v.run();
 	await v.click(".chapters li:nth-child(2) button");
-	equal(await v.cursor(), story.en[1].e, "the second line's event");
+	equal(await v.cursor(), explanation.en[1].e, "the second line's event");
 	truth((await v.page.getAttribute(".chapters li:nth-child(2)", "class")).includes("now"), "the line is not marked");
 	await v.press("j");
-	equal(await v.cursor(), story.en[2].e, "j");
+	equal(await v.cursor(), explanation.en[2].e, "j");
 	await v.press("k", "k");
-	equal(await v.cursor(), story.en[0].e, "k k");
+	equal(await v.cursor(), explanation.en[0].e, "k k");
 });
 
-test("the line of a long story that is told at the cursor is in sight", async (v) => {
+test("the line of a long explanation at the cursor is in sight", async (v) => {
 	await v.open("forgetful");
 	for (const key of ["End", "Home", "End"]) {
 		await v.press(key, "k", "j");
-		const [line, column] = [await v.page.locator(".chapters li.now").boundingBox(), await v.page.locator(".told-column").boundingBox()];
+		const [line, column] = [await v.page.locator(".chapters li.now").boundingBox(), await v.page.locator(".explanation-column").boundingBox()];
 		truth(line.y >= column.y && line.y + line.height <= column.y + column.height, `after ${key} it is not`);
 	}
 });
@@ -328,7 +328,7 @@ test("the line of a long story that is told at the cursor is in sight", async (v
 test("the legend hides and shows", async (v) => {
 	await v.open("failed");
 	const before = await v.pixels();
-	for (const key of ["kind:beat", "role:L", "fate:lost", "mark:vote", "mark:client"]) {
+	for (const key of ["kind:beat", "role:L", "delivery:lost", "mark:vote", "mark:client"]) {
 		await v.click(`[data-key="${key}"]`);
 		equal(await v.page.getAttribute(`[data-key="${key}"]`, "aria-pressed"), "false", key);
 		truth(await v.pixels() !== before, `${key} hides nothing`);
@@ -398,9 +398,9 @@ test("the source opens at the line that spoke, or the function that acted", asyn
 	const { events, source } = await v.run(), vote = events.findLastIndex((e) => e.l?.some((l) => l[1].includes("cast MsgVote")));
 	const line = events[vote].l.find((l) => l[1].includes("cast MsgVote"))[0];
 	await v.open("failed", `#e=${vote}`);
-	truth((await v.text(".said")).includes("cast MsgVote"), "raft's words are missing");
-	equal(await v.page.locator(".said .note").count(), 1, "notes");
-	const link = v.page.locator(".said .source-link").last(); // the note's link
+	truth((await v.text(".log-lines")).includes("cast MsgVote"), "raft's words are missing");
+	equal(await v.page.locator(".log-lines .note").count(), 1, "notes");
+	const link = v.page.locator(".log-lines .source-link").last(); // the note's link
 	await link.click();
 	await v.settle();
 	truth(await v.page.locator(".drawer").isVisible(), "no source");
@@ -443,8 +443,8 @@ test("all is there in Chinese", async (v) => {
 	await v.click("#language");
 	equal(await v.page.getAttribute("html", "lang"), "zh-CN", "the language");
 	truth(/至多选出一个/.test(await v.text(".card .promise")), "the promise");
-	equal(await v.text(".card .happened"), (await v.run()).story.zh.at(-1).t, "what happened");
-	equal(await v.text(".chapters li .told"), (await v.run()).story.zh[0].t, "the story");
+	equal(await v.text(".card .violation"), (await v.run()).story.zh.at(-1).t, "what happened");
+	equal(await v.text(".chapters li .sentence"), (await v.run()).story.zh[0].t, "the explanation");
 	const cells = await v.page.locator("h2, h3, th, .card dt, .legend-item, .legend-name, .now h2").allTextContents();
 	const english = cells.filter((text) => /[a-z]{4,}/i.test(text.replace(/Msg\w+|RAFT_NOTE|raft|follower|candidate|leader|learner/gi, "")));
 	equal(english, [], "what is still English");
@@ -587,10 +587,10 @@ test("texts of a run stay texts", async (v) => {
 		[null, 0, 2], "what it did");
 });
 
-for (const [name, why] of [["nothing", "no run"], ["cut-off", "JSON"], ["other", "format is 2"], ["nobody", "event 0"]])
+for (const [name, reason] of [["nothing", "no run"], ["cut-off", "JSON"], ["other", "format is 2"], ["nobody", "event 0"]])
 	test(`a page with a damaged run says so: ${name}`, async (v) => {
 		await v.open(name);
-		truth((await v.text("main.complaint")).includes(why), await v.text("body"));
+		truth((await v.text("main.complaint")).includes(reason), await v.text("body"));
 	});
 
 test("nothing happened, and nothing breaks", async (v) => {
@@ -644,6 +644,6 @@ test("50,000 events", async (v) => {
 	console.log(`50,000 events: opened in ${opened} ms; median frame while panning, at four zooms: ${times.join(", ")} ms, ${shapes.join(", ")} shapes`);
 	truth(shapes.every((count) => count > 0 && count < 5000), `a frame draws too much or nothing: ${shapes.join(", ")} shapes`);
 	await v.press("End", "ArrowLeft", "Shift+ArrowLeft", "n", "0");
-}, { alone: true });
+}, { serial: true });
 
 await runTests(module, chromiumPath, (page) => new Viewer(page));

@@ -79,13 +79,13 @@ export class View {
 
 	// Scrolls just enough to show that position with some room around it.
 	reveal(position) {
-		const room = Math.min(this.width * 0.15, 140), x = this.x(position);
+		const margin = Math.min(this.width * 0.15, 140), x = this.x(position);
 		if (x < 0 || x > this.width)
 			this.left = position - this.width / this.scale / 2;
-		else if (x < room)
-			this.left -= (room - x) / this.scale;
-		else if (x > this.width - room)
-			this.left += (x - this.width + room) / this.scale;
+		else if (x < margin)
+			this.left -= (margin - x) / this.scale;
+		else if (x > this.width - margin)
+			this.left += (x - this.width + margin) / this.scale;
 		this.clamp();
 	}
 }

@@ -16,7 +16,7 @@ export class Controls {
 		// Lecture mode shows only nodes, logs and text. Two small buttons serve users without a keyboard.
 		this.playInLecture = iconButton("pause", say("pause"), () => game.play(), { id: "lecture-play" });
 		this.inLecture = el("div", { class: "in-lecture" }, this.playInLecture, iconButton("close", say("lecture-end"), () => game.setLecture(false), { id: "lecture-end" }));
-		this.slider = el("input", { type: "range", id: "moment", min: 0, max: 1000, step: 1, "aria-label": say("slider"), oninput: () => game.look(Number(this.slider.value)) });
+		this.slider = el("input", { type: "range", id: "time-slider", min: 0, max: 1000, step: 1, "aria-label": say("slider"), oninput: () => game.seek(Number(this.slider.value)) });
 		this.clock = el("output", { class: "clock", id: "clock" });
 		this.speed = el("input", { type: "range", id: "speed", min: SLOWEST, max: QUICKEST, step: 1, value: Math.log2(game.pace.speed), "aria-label": say("speed"), oninput: () => game.setSpeed(2 ** Number(this.speed.value)) });
 		this.speedText = el("span", { class: "speed-text", "aria-hidden": "true" });
@@ -24,12 +24,12 @@ export class Controls {
 			buttons,
 			el("div", { class: "group grows" }, this.slider, this.clock),
 			el("label", { class: "group speed" }, el("span", {}, say("speed")), this.speed, this.speedText),
-			iconButton("fit", say("demos"), (event) => game.hands.chooseDemo(event.currentTarget), { id: "demos", "aria-haspopup": "dialog" }),
+			iconButton("fit", say("demos"), (event) => game.input.chooseDemo(event.currentTarget), { id: "demos", "aria-haspopup": "dialog" }),
 			iconButton("axis", say("as-timeline"), () => game.openTimeline(), { id: "as-timeline" }));
-		this.heal = wide("heal", "heal-all", "h", () => game.hands.heal());
+		this.heal = wide("heal", "heal-all", "h", () => game.input.heal());
 		this.undo = wide("undo", "undo", "z", () => game.undo());
-		this.hands = el("div", { class: "hands", role: "toolbar", "aria-label": say("cluster"), "data-above": true },
-			wide("write", "write", "W", () => game.hands.write()), this.heal, wide("add", "add-node", "+", () => game.hands.add()),
+		this.toolbar = el("div", { class: "cluster-tools", role: "toolbar", "aria-label": say("cluster"), "data-above": true },
+			wide("write", "write", "W", () => game.input.write()), this.heal, wide("add", "add-node", "+", () => game.input.add()),
 			wide("flying", "in-flight", "m", () => game.flyingList.open()), this.undo);
 	}
 
@@ -38,9 +38,9 @@ export class Controls {
 		for (const button of [this.play, this.playInLecture])
 			showPlaying(button, game.playing);
 		slider.max = String(Math.max(1, Math.ceil(now)));
-		slider.value = String(Math.floor(scene.moment));
-		slider.style.setProperty("--share", `${100 * Math.min(1, scene.moment / Math.max(1, now))}%`);
-		const text = say("tick-at", (scene.moment / 1000).toFixed(1));
+		slider.value = String(Math.floor(scene.time));
+		slider.style.setProperty("--share", `${100 * Math.min(1, scene.time / Math.max(1, now))}%`);
+		const text = say("tick-at", (scene.time / 1000).toFixed(1));
 		if (this.clock.textContent !== text) {
 			this.clock.textContent = text;
 			slider.setAttribute("aria-valuetext", text);

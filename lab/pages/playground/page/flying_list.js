@@ -4,7 +4,7 @@ import { el } from "../../parts/dom.js";
 import { messageText } from "../../viewer/describe.js";
 import { textButton } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";
-import { messageDeeds } from "./deeds.js";
+import { messageActions } from "./actions.js";
 import { Dialog } from "./dialog.js";
 
 export class FlyingList extends Dialog {
@@ -15,7 +15,7 @@ export class FlyingList extends Dialog {
 	open() {
 		const { game } = this, { run } = game.recording, flying = game.scene.flying();
 		const item = ({ number, m }) => el("li", {}, el("span", {}, messageText(run, m)), el("div", { class: "row" },
-			...messageDeeds(number).map((deed) => textButton(deed.word, () => this.take(deed), { "data-do": deed.word })),
+			...messageActions(number).map((action) => textButton(action.word, () => this.take(action), { "data-do": action.word })),
 			textButton("do-lines", () => this.showLines(number), { "data-do": "do-lines" })));
 		this.show("in-flight", el("ul", { class: "flying" }, ...(flying.length ? flying.map(item) : [el("li", {}, say("none-in-flight"))])));
 	}
@@ -25,8 +25,8 @@ export class FlyingList extends Dialog {
 		dispatchEvent(new CustomEvent("lines:message", { detail: number })); // lines.js listens for this
 	}
 
-	take(deed) {
-		this.game.act(deed.lines);
+	take(action) {
+		this.game.act(action.lines);
 		this.open();
 		(this.element.querySelector(".flying button") ?? this.element.querySelector("header button")).focus();
 	}

@@ -9,12 +9,12 @@ import { writeLecture } from "./address.js";
 import { brokenCard, faultCard } from "./broken.js";
 import { Controls } from "./controls.js";
 import { Demos } from "./demos.js";
-import { Diary } from "./diary.js";
+import { EventLog } from "./event_log.js";
 import { Refusal } from "../../stage/engine.js";
 import { FlyingList } from "./flying_list.js";
 import { Glossary } from "./glossary.js";
 import { Guide } from "./guide.js";
-import { Hands } from "./hands.js";
+import { StageInput } from "./input.js";
 import { Headline } from "../../stage/headline.js";
 import { Hints } from "./hints.js";
 import { Logs } from "../../stage/logs.js";
@@ -26,7 +26,7 @@ import { missionName } from "../../stage/recording.js";
 import { ShareDialog } from "./share.js";
 import { Stage } from "../../stage/stage.js";
 import { Strip } from "./strip.js";
-import { tell } from "../../stage/tell.js";
+import { summarize } from "../../stage/summary.js";
 import { openTimeline } from "./timeline.js";
 import { Tour } from "./tour.js";
 
@@ -55,26 +55,26 @@ export class Game extends Player {
 		this.headline = new Headline();
 		this.controls = new Controls(this);
 		this.toast = new Toast(3200);
-		this.pastSign = el("p", { class: "past", hidden: true, "data-above": true, id: "past" }, el("span", {}, say("past")), textButton("to-now", () => this.look(Infinity)));
-		this.stage = new Stage(say("stage"), (place) => this.hands.chooseNode(place));
-		this.hands = new Hands(this, this.stage);
+		this.pastSign = el("p", { class: "past", hidden: true, "data-above": true, id: "past" }, el("span", {}, say("past")), textButton("to-now", () => this.seek(Infinity)));
+		this.stage = new Stage(say("stage"), (place) => this.input.chooseNode(place));
+		this.input = new StageInput(this, this.stage);
 		this.hints = new Hints();
-		this.diary = new Diary((moment) => this.look(moment));
-		this.strip = new Strip((moment) => this.look(moment));
+		this.eventLog = new EventLog((time) => this.seek(time));
+		this.strip = new Strip((time) => this.seek(time));
 		this.flyingList = new FlyingList(this);
 		this.share = new ShareDialog(this);
 		this.guide = new Guide(this);
 		this.missions = new Missions({ begin: (mission) => this.beginMission(mission), leave: () => this.leaveMission(), answer: (mission) => this.rafts.answer(mission) });
-		this.card = el("div", { class: "trouble" });
+		this.card = el("div", { class: "failure" });
 		this.printed = el("pre", { tabindex: "0" }, this.printed?.textContent ?? "");
 		this.printedPart = el("section", { class: "printed", id: "printed", hidden: !this.printed.textContent }, el("h2", {}, say("printed")), this.printed);
 		this.logs = new Logs(() => this.frames.wake());
-		this.root.replaceChildren(this.header(), el("div", { class: "said" }, this.tour.element, this.headline.element, this.controls.inLecture), el("main", {},
+		this.root.replaceChildren(this.header(), el("div", { class: "summary" }, this.tour.element, this.headline.element, this.controls.inLecture), el("main", {},
 			el("div", { class: "playing" },
-				el("div", { class: "board" }, this.stage.element, el("div", { class: "beside" }, this.controls.hands, this.logs.element, el("div", { class: "notes" }, this.pastSign, this.hints.element))),
+				el("div", { class: "board" }, this.stage.element, el("div", { class: "beside" }, this.controls.toolbar, this.logs.element, el("div", { class: "notes" }, this.pastSign, this.hints.element))),
 				this.controls.element, this.strip.element),
-			el("aside", {}, this.card, this.printedPart, this.missions.element, el("section", { class: "told" }, el("h2", {}, say("diary")), this.diary.list))),
-		this.hands.above, this.flyingList.element, this.share.element, this.guide.element, this.headline.spoken, this.toast.element);
+			el("aside", {}, this.card, this.printedPart, this.missions.element, el("section", { class: "events" }, el("h2", {}, say("event-log")), this.eventLog.list))),
+		this.input.above, this.flyingList.element, this.share.element, this.guide.element, this.headline.spoken, this.toast.element);
 		this.sizes?.disconnect();
 		this.sizes = new ResizeObserver(() => this.resized());
 		for (const element of [this.stage.element, this.logs.scroll, this.strip.element])
@@ -121,7 +121,7 @@ export class Game extends Player {
 
 	begun(recording) {
 		this.frames.wake();
-		this.diary.begin();
+		this.eventLog.begin();
 		this.strip.begin(recording);
 		this.stage.eased.clear();
 		this.card.replaceChildren();
@@ -136,17 +136,17 @@ export class Game extends Player {
 			this.missions.enter(name);
 	}
 
-	grown(recording, news) {
+	grown(recording, update) {
 		this.frames.wake();
-		this.diary.grow(recording);
-		if (news.printed) {
-			this.printed.textContent = (this.printed.textContent + news.printed).slice(-MOST_PRINTED);
+		this.eventLog.grow(recording);
+		if (update.printed) {
+			this.printed.textContent = (this.printed.textContent + update.printed).slice(-MOST_PRINTED);
 			this.printedPart.hidden = false;
 			this.printed.scrollTop = this.printed.scrollHeight;
 		}
-		this.missionState = news.missions ?? null;
+		this.missionState = update.missions ?? null;
 		const before = this.missions.state;
-		this.missions.news(this.missionState);
+		this.missions.update(this.missionState);
 		const { reached = 0, done } = this.missionState ?? {};
 		if (before && done && !before.done)
 			this.celebrate();
@@ -159,7 +159,7 @@ export class Game extends Player {
 	showBroken() {
 		this.pause();
 		const steps = this.rafts.blame();
-		this.card.replaceChildren(brokenCard(this.recording, steps, (moment) => this.look(moment)));
+		this.card.replaceChildren(brokenCard(this.recording, steps, (time) => this.seek(time)));
 		dispatchEvent(new CustomEvent("lines:broken", { detail: steps })); // lines.js listens for this
 	}
 
@@ -180,18 +180,18 @@ export class Game extends Player {
 			return false;
 		this.demos.stop();
 		this.longRun.use();
-		const why = this.cluster.intervene(lines, Math.floor(this.moment));
-		this.moment = why ? this.moment : this.now;
+		const reason = this.cluster.intervene(lines, Math.floor(this.time));
+		this.time = reason ? this.time : this.now;
 		this.steps = [];
-		if (why)
-			this.toast.tell(say(why));
+		if (reason)
+			this.toast.show(say(reason));
 		else
 			lines.forEach((line) => this.hints.did(line));
 		const op = this.recording.run.ops.at(-1);
-		if (!why && /^(put|get) /.test(lines[0]) && op?.refused)
-			this.toast.tell(say("said-refused", op.node));
+		if (!reason && /^(put|get) /.test(lines[0]) && op?.refused)
+			this.toast.show(say("logged-refused", op.node));
 		this.share.remember();
-		return !why;
+		return !reason;
 	}
 
 	// Plays a run with the raft.c that belongs to it. Returns whether the run's text is valid.
@@ -207,10 +207,10 @@ export class Game extends Player {
 				throw error;
 			await this.rafts.use(name);
 			this.cluster.engine = this.rafts.engine;
-			this.toast.tell(say(error.message));
+			this.toast.show(say(error.message));
 			return false;
 		}
-		Object.assign(this, { moment: this.now, playing, steps: [], halt: Infinity });
+		Object.assign(this, { time: this.now, playing, steps: [], halt: Infinity });
 		this.hold("first", false);
 		Object.assign(this.cluster, { done: [], undone: [] });
 		return true;
@@ -242,13 +242,13 @@ export class Game extends Player {
 
 	undo(again = false) {
 		this.demos.stop();
-		const moment = again ? this.cluster.redo() : this.cluster.undo();
-		if (moment === undefined)
+		const time = again ? this.cluster.redo() : this.cluster.undo();
+		if (time === undefined)
 			return;
 		this.longRun.use();
 		this.pause();
-		this.look(moment);
-		this.toast.tell(say(again ? "redone" : "undone"));
+		this.seek(time);
+		this.toast.show(say(again ? "redone" : "undone"));
 	}
 
 	// ---- time
@@ -256,7 +256,7 @@ export class Game extends Player {
 	// Starts or stops time. If a choice of the player holds time, this always starts it.
 	play() {
 		this.playing = !this.playing || this.holds.size > 0;
-		this.hands.menu.close();
+		this.input.menu.close();
 		this.steps = [];
 	}
 
@@ -270,21 +270,21 @@ export class Game extends Player {
 		this.controls.speed.value = String(Math.log2(this.pace.speed));
 	}
 
-	look(moment) {
-		if (moment < this.now)
+	seek(time) {
+		if (time < this.now)
 			this.hints.did("past");
-		super.look(moment);
-		dispatchEvent(new Event("lines:moment"));
+		super.seek(time);
+		dispatchEvent(new Event("lines:seek"));
 	}
 
 	step(way) {
 		super.step(way);
-		dispatchEvent(new Event("lines:moment"));
+		dispatchEvent(new Event("lines:seek"));
 	}
 
-	advance(moment) {
+	advance(time) {
 		this.longRun.watch();
-		return this.demos.advance(moment);
+		return this.demos.advance(time);
 	}
 
 	// ---- each frame
@@ -304,24 +304,24 @@ export class Game extends Player {
 
 	putWords() {
 		this.tour.update();
-		const { scene } = this, { failure } = this.recording.run, isPast = this.moment < this.now - 1;
-		const said = failure && !isPast ? { tone: "bad", title: `${say("broken")}: ${promiseOf(failure).name}`, why: promiseOf(failure).rest } : this.explained() ?? tell(scene);
-		this.headline.show(said);
+		const { scene } = this, { failure } = this.recording.run, isPast = this.time < this.now - 1;
+		const summary = failure && !isPast ? { tone: "bad", title: `${say("broken")}: ${promiseOf(failure).name}`, reason: promiseOf(failure).rest } : this.explained() ?? summarize(scene);
+		this.headline.show(summary);
 		this.pastSign.hidden = !isPast || this.playing;
 		const hinted = this.stage.hinted;
-		this.stage.hinted = this.hints.update(scene, this.hands.menu.isOpen || isPast || Boolean(this.missions.current) || Boolean(this.card.firstChild));
+		this.stage.hinted = this.hints.update(scene, this.input.menu.isOpen || isPast || Boolean(this.missions.current) || Boolean(this.card.firstChild));
 		if (this.stage.hinted !== hinted)
 			this.frames.wake();
 		this.stage.nameButtons();
 		this.controls.update(scene);
-		this.diary.show(this.moment);
-		this.headline.speak(failure && !isPast ? `${said.title}. ${said.why}` : this.diary.latest(this.moment));
+		this.eventLog.show(this.time);
+		this.headline.speak(failure && !isPast ? `${summary.title}. ${summary.reason}` : this.eventLog.latest(this.time));
 	}
 
 	// The headline of the stage at which a demonstration has stopped, or null.
 	explained() {
-		const { said } = this.demos;
-		return said && !this.playing ? { tone: "vote", title: say(`demo-${said}`), why: say(`demo-${said}-why`) } : null;
+		const { caption } = this.demos;
+		return caption && !this.playing ? { tone: "vote", title: say(`demo-${caption}`), reason: say(`demo-${caption}-why`) } : null;
 	}
 
 	show(recording) {

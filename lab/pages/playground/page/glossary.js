@@ -7,7 +7,7 @@ import { GLOSSARY, MESSAGES } from "./glossary_words.js";
 
 const NOT_THERE = "button, select, textarea, pre, code, kbd, h1, canvas, .word, .words, .unseen, .tip, .toast";
 const SENTENCE = "h2, h3, p, dd, dt, li, label, legend";
-const TOGETHER = ".diary, .reading, .reached"; // sentences that are read one after the other
+const TOGETHER = ".event-log, .reading, .reached"; // sentences that are read one after the other
 const MESSAGE = /^(Msg\w+?)(?: (\d+)→(\d+))?$/;
 const RESTS = 180; // milliseconds that the mouse rests on a word
 const FROM_EDGE = 8; // pixels
@@ -22,9 +22,9 @@ const patterns = [0, 1].map((language) => {
 function meaningOf(word) {
 	const [, type, from, to] = MESSAGE.exec(word) ?? [];
 	if (type)
-		return MESSAGES[type] && { name: word, why: say(from ? "word-message" : "word-message-kind", inLanguage(MESSAGES[type]), from, to) };
+		return MESSAGES[type] && { name: word, definition: say(from ? "word-message" : "word-message-kind", inLanguage(MESSAGES[type]), from, to) };
 	const found = GLOSSARY.find(([names]) => inLanguage(names).split("|").includes(word));
-	return found && { name: inLanguage(found[0]).split("|")[0], why: inLanguage(found[1]) };
+	return found && { name: inLanguage(found[0]).split("|")[0], definition: inLanguage(found[1]) };
 }
 
 // Returns all meanings, for the help: [{ name, why }, ...].
@@ -35,7 +35,7 @@ export function allMeanings() {
 // Returns a message's text with its explanation, for places where you can't point at a word.
 export function withMeaning(text) {
 	const [word] = text.match(inLanguage(patterns)) ?? [], meaning = word && meaningOf(word);
-	return meaning ? `${text}. ${meaning.why}` : text;
+	return meaning ? `${text}. ${meaning.definition}` : text;
 }
 
 // Splits a text at its glossary words. Returns null if it has none.
@@ -116,8 +116,8 @@ export class Glossary {
 		clearTimeout(this.later);
 		if (!word.isConnected)
 			return;
-		const { tip } = this, { name, why } = meaningOf(word.textContent) ?? {};
-		tip.replaceChildren(el("b", {}, name), ` ${why}`);
+		const { tip } = this, { name, definition } = meaningOf(word.textContent) ?? {};
+		tip.replaceChildren(el("b", {}, name), ` ${definition}`);
 		tip.hidden = false;
 		(word.closest("dialog") ?? this.root).append(tip); // otherwise a dialog would cover the tip
 		const at = word.getBoundingClientRect(), { offsetWidth: width, offsetHeight: height } = tip, below = at.bottom + FROM_EDGE + height < innerHeight;

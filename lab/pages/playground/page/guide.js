@@ -55,7 +55,7 @@ export class Guide extends Dialog {
 		this.show("help", textButton("tour", () => this.takeTour(), { class: "text-button main", id: "help-tour" }), el("div", { class: "reading" }, ...EXPLAINED.map((text) => el("p", {}, inLanguage(text)))),
 			el("ul", { class: "kinds" }, ...GROUPS.map(({ id }, group) => SHOWN_KINDS.includes(id) && el("li", {}, markerSign(colours, { group }, SIGN, 7), say(`kind-${id}`)))),
 			keyList(HELP_KEYS),
-			el("h3", {}, say("words")), el("dl", { class: "words" }, ...allMeanings().map(({ name, why }) => el("div", {}, el("dt", {}, name), el("dd", {}, why)))));
+			el("h3", {}, say("words")), el("dl", { class: "words" }, ...allMeanings().map(({ name, definition }) => el("div", {}, el("dt", {}, name), el("dd", {}, definition)))));
 	}
 
 	takeTour() {

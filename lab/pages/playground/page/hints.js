@@ -13,7 +13,7 @@ const HINTS = [
 	{ name: "start", when: ({ nodes }) => nodes.some((node) => node.isMember && !node.isUp), node: ({ nodes }) => nodes.find((node) => node.isMember && !node.isUp).place, did: /^restart/ },
 	{ name: "knife", when: ({ leader, cut }) => leader && !cut.size, did: /^cut/ },
 	{ name: "heal", when: ({ cut, leader, oldLeaders }) => cut.size && (leader || oldLeaders.length), did: /^heal/ },
-	{ name: "past", when: ({ moment }) => moment > 30000, did: /^past/ },
+	{ name: "past", when: ({ time }) => time > 30000, did: /^past/ },
 	{ name: "message", when: ({ leader }) => leader, did: /^(lose|delay|again|now)/ },
 	{ name: "missions", when: ({ leader }) => leader && document.querySelector("[data-mission]"), did: /^mission/ },
 ];

@@ -4,14 +4,14 @@ import { el } from "../../parts/dom.js";
 import { toggleTheme } from "../../parts/theme.js";
 import { hasModifier } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";
-import { linkDeeds, nodeDeeds } from "./deeds.js";
+import { linkActions, nodeActions } from "./actions.js";
 import { DEMOS } from "./demos.js";
 
 function everywhere(game) {
 	return {
-		ArrowLeft: () => game.step(-1), ArrowRight: () => game.step(1), End: () => game.look(Infinity), Home: () => game.look(0),
+		ArrowLeft: () => game.step(-1), ArrowRight: () => game.step(1), End: () => game.seek(Infinity), Home: () => game.seek(0),
 		"[": () => game.setSpeed(game.pace.speed / 2), "]": () => game.setSpeed(game.pace.speed * 2),
-		W: () => game.hands.write(), h: () => game.hands.heal(), "+": () => game.hands.add(), "=": () => game.hands.add(), m: () => game.flyingList.open(),
+		W: () => game.input.write(), h: () => game.input.heal(), "+": () => game.input.add(), "=": () => game.input.add(), m: () => game.flyingList.open(),
 		v: () => game.openTimeline(), z: () => game.undo(), Z: () => game.undo(true), n: () => game.logs.switchProgress(), L: () => game.setLecture(!game.isLecture), ...Object.fromEntries(DEMOS.map(({ name, key }) => [key, () => game.demos.start(name)])),
 		Q: () => game.quiz.open(), t: toggleTheme, l: () => game.switchLanguage(), "?": () => game.guide.openHelp(),
 	};
@@ -23,7 +23,7 @@ class LinkFocus {
 		this.game = game;
 		this.button = el("button", { type: "button", class: "link-focus", id: "link-focus", tabindex: "-1" });
 		this.button.addEventListener("click", () => this.open());
-		this.button.addEventListener("blur", () => !game.hands.menu.isOpen && this.leave());
+		this.button.addEventListener("blur", () => !game.input.menu.isOpen && this.leave());
 	}
 
 	get others() {
@@ -46,7 +46,7 @@ class LinkFocus {
 
 	open() {
 		const box = this.button.getBoundingClientRect(), stage = this.game.stage.element.getBoundingClientRect();
-		this.game.hands.chooseLink(this.link, box.left - stage.left + 22, box.top - stage.top + 22);
+		this.game.input.chooseLink(this.link, box.left - stage.left + 22, box.top - stage.top + 22);
 	}
 
 	leave() {
@@ -58,15 +58,15 @@ class LinkFocus {
 function onStage(game, focus, event) {
 	const { stage, scene } = game, { order } = stage.ring, target = event.target;
 	if (target === focus.button) {
-		const deed = linkDeeds(scene, focus.link).find(({ key }) => key === event.key);
+		const action = linkActions(scene, focus.link).find(({ key }) => key === event.key);
 		if (event.key === "ArrowDown" || event.key === "ArrowRight")
 			focus.show(focus.node, focus.k + 1);
 		else if (event.key === "ArrowUp" || event.key === "ArrowLeft")
 			focus.show(focus.node, focus.k - 1);
 		else if (event.key === "Escape")
 			stage.buttons.get(focus.node).focus();
-		else if (deed) {
-			game.act(deed.lines);
+		else if (action) {
+			game.act(action.lines);
 			game.frame(performance.now());
 			focus.show(focus.node, focus.k);
 		} else
@@ -76,15 +76,15 @@ function onStage(game, focus, event) {
 	const place = Number(target.dataset?.place ?? -1);
 	if (place < 0)
 		return false;
-	const way = { ArrowRight: 1, ArrowLeft: -1 }[event.key], deed = game.hands.allowed(nodeDeeds(scene, place)).find(({ key }) => key === event.key);
+	const way = { ArrowRight: 1, ArrowLeft: -1 }[event.key], action = game.input.allowed(nodeActions(scene, place)).find(({ key }) => key === event.key);
 	if (way)
 		stage.buttons.get(order[(order.indexOf(place) + way + order.length) % order.length]).focus();
 	else if (event.key === "ArrowDown" || event.key === "ArrowUp")
 		focus.show(place, event.key === "ArrowDown" ? 0 : -1);
-	else if (deed?.why)
-		game.toast.tell(deed.why);
-	else if (deed) {
-		game.act(deed.lines);
+	else if (action?.reason)
+		game.toast.show(action.reason);
+	else if (action) {
+		game.act(action.lines);
 		game.frame(performance.now()); // the next key may come before the next frame, and needs the new scene
 	} else
 		return false;

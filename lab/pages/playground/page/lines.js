@@ -43,7 +43,7 @@ export class Lines {
 		this.beside = new Beside(() => this.draw({ marked: true }));
 		this.close();
 		const hear = (name, answer) => addEventListener(`lines:${name}`, ({ detail }) => this.soon(() => answer(detail)));
-		hear("moment", () => this.ofMoment());
+		hear("seek", () => this.showTime());
 		hear("message", (number) => this.ofMessage(number));
 		hear("broken", (steps) => this.ofSteps(steps));
 		hear("fault", (fault) => this.ofFault(fault));
@@ -61,9 +61,9 @@ export class Lines {
 		return this.game.recording.run;
 	}
 
-	ofMoment() {
-		const { game, run } = this, moment = game.steps[0]?.to ?? game.moment;
-		let event = Math.max(0, lastAtMost(run.times, moment));
+	showTime() {
+		const { game, run } = this, time = game.steps[0]?.to ?? game.time;
+		let event = Math.max(0, lastAtMost(run.times, time));
 		while (event > 0 && !game.scene.nodes[run.place[event]].isSeen) // spare nodes tick, too
 			event--;
 		if (game.playing)
@@ -73,8 +73,8 @@ export class Lines {
 	}
 
 	ofMessage(number) {
-		const m = this.run.messages[number], hasArrived = m.fate === ARRIVED && m.end >= 0;
-		this.show({ event: hasArrived ? m.end : m.sentEvent, why: () => say(hasArrived ? "lines-arrived" : "lines-sent") });
+		const m = this.run.messages[number], hasArrived = m.delivery === ARRIVED && m.end >= 0;
+		this.show({ event: hasArrived ? m.end : m.sentEvent, reason: () => say(hasArrived ? "lines-arrived" : "lines-sent") });
 	}
 
 	// Shows where these steps last ran, or else where they are in the file. Without steps, shows what broke the
@@ -85,16 +85,16 @@ export class Lines {
 		const ran = this.ranUntil(run.count - 1).filter(isIn), last = Math.max(...ran.map(({ event }) => event)), list = names.join(say("comma"));
 		const wrong = ran.filter(({ event }) => event === last).map(({ line }) => line);
 		if (wrong.length)
-			this.show({ event: Math.max(0, last - run.starts), wrong, why: () => say("lines-wrong", list) });
+			this.show({ event: Math.max(0, last - run.starts), wrong, reason: () => say("lines-wrong", list) });
 		else if (steps.length)
-			this.show({ wrong: [steps[0].first], why: () => say("lines-never", list, `${steps[0].file}:${steps[0].first}`) });
+			this.show({ wrong: [steps[0].first], reason: () => say("lines-never", list, `${steps[0].file}:${steps[0].first}`) });
 		else
 			this.show({ event: run.failure.event });
 	}
 
 	ofFault({ file, line }) {
 		if (line && file === this.source.path)
-			this.show({ wrong: [line], why: () => say("lines-crash", `${file}:${line}`) });
+			this.show({ wrong: [line], reason: () => say("lines-crash", `${file}:${line}`) });
 	}
 
 	// ---- finding the lines
@@ -113,14 +113,14 @@ export class Lines {
 	}
 
 	// event: the event whose lines are shown; wrong: lines with a mistake; why(): the text above the lines.
-	show({ event, wrong = [], why = () => "" }) {
+	show({ event, wrong = [], reason = () => "" }) {
 		if (this.game.rafts.name !== "raft") { // another raft.c is running, and its source is not shown here
 			this.close();
 			return;
 		}
 		const number = event && event + this.run.starts, ran = event === undefined ? wrong.map((line) => ({ line, times: 0 })) : this.ranUntil(event).filter((one) => one.event === number);
 		const own = ran.find(({ line }) => (wrong.length ? wrong.includes(line) : this.stepAt(line)));
-		this.shown = { run: this.run, event, wrong, why, ran };
+		this.shown = { run: this.run, event, wrong, reason, ran };
 		this.beside.mark(this.source.text, { ran: ran.map(({ line, times }) => [line, times]), wrong, show: own?.line ?? 0 });
 		this.draw({ marked: false });
 	}
@@ -142,10 +142,10 @@ export class Lines {
 		this.marked = marked;
 		if (!this.shown)
 			return;
-		const { run, event, why, ran } = this.shown, what = event === undefined ? "" : `${say("tick-at", (run.times[event] / run.tick).toFixed(1))}: ${eventText(run, event)}`;
+		const { run, event, reason, ran } = this.shown, what = event === undefined ? "" : `${say("tick-at", (run.times[event] / run.tick).toFixed(1))}: ${eventText(run, event)}`;
 		this.element.replaceChildren(
 			el("header", {}, el("h2", { id: "lines-title" }, say("lines")), closeButton(() => this.close())),
-			el("p", {}, [why(), what].filter(Boolean).join(" ")),
+			el("p", {}, [reason(), what].filter(Boolean).join(" ")),
 			...(!this.beside.isThere ? [] : [el("p", { class: "soft" }, say(marked ? "lines-marked" : "lines-old"))]),
 			...(ran.length ? this.byFunction(ran).map((one) => (marked ? this.drawName(one) : this.drawLines(one))) : [el("p", {}, say("lines-none", this.source.path))]));
 		this.element.hidden = false;

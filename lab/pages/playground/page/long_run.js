@@ -25,12 +25,12 @@ export class LongRun {
 	}
 
 	async renew() {
-		const { game } = this, { cluster, missions } = game, { engine } = cluster, before = { text: engine.text(), moment: game.now };
+		const { game } = this, { cluster, missions } = game, { engine } = cluster, before = { text: engine.text(), time: game.now };
 		const next = readText(before.text).head.map((line) => line.replace(/^(set seed) (\d+)$/, (_, words, seed) => `${words} ${(Number(seed) + 1) % 1e9}`));
 		this.begins = true;
 		await game.begin(missions.current?.begin ?? `${next.join("\n")}\n`);
 		this.begins = false;
 		cluster.done = cluster.engine === engine ? [before] : [];
-		game.toast.tell(say("renewed"));
+		game.toast.show(say("renewed"));
 	}
 }

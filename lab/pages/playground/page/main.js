@@ -39,7 +39,7 @@ async function follow(game, address, otherwise = "") {
 		game.quiz.element.close();
 	if (address.tour !== null && await game.tour.open(Number(address.tour || 1)))
 		return;
-	const text = await textOf(game, address).catch(() => game.toast.tell(say("bad-link")));
+	const text = await textOf(game, address).catch(() => game.toast.show(say("bad-link")));
 	if (!(text && await game.begin(text, !address.run)) && otherwise)
 		await game.begin(otherwise);
 	await game.demos.start(address.show);

@@ -21,15 +21,15 @@ export class Menu {
 		return !this.element.hidden;
 	}
 
-	// choose(deed) is called with the chosen action.
-	open({ title, note = "", deeds, x, y, beside = 0 }, choose) {
+	// choose(action) is called with the chosen action.
+	open({ title, note = "", actions, x, y, beside = 0 }, choose) {
 		this.back = document.activeElement;
 		this.choose = choose;
-		this.deeds = deeds;
+		this.actions = actions;
 		this.element.setAttribute("aria-label", title);
-		this.element.replaceChildren(el("h2", {}, title), note && el("p", {}, note), el("div", { class: "deeds" }, ...deeds.map((deed) =>
-			el("button", { type: "button", "aria-disabled": deed.why ? "true" : null, title: deed.why || null, "data-do": deed.word, onclick: () => this.take(deed) },
-				el("span", {}, say(deed.word, ...(deed.values ?? [])), deed.why && el("small", {}, deed.why)), el("kbd", { "aria-hidden": "true" }, deed.key)))));
+		this.element.replaceChildren(el("h2", {}, title), note && el("p", {}, note), el("div", { class: "actions" }, ...actions.map((action) =>
+			el("button", { type: "button", "aria-disabled": action.reason ? "true" : null, title: action.reason || null, "data-do": action.word, onclick: () => this.take(action) },
+				el("span", {}, say(action.word, ...(action.values ?? [])), action.reason && el("small", {}, action.reason)), el("kbd", { "aria-hidden": "true" }, action.key)))));
 		this.element.hidden = false;
 		this.place(x, y, beside);
 		this.element.querySelector("button:not([aria-disabled])")?.focus({ preventScroll: true });
@@ -43,11 +43,11 @@ export class Menu {
 		element.style.top = `${Math.max(MARGIN, Math.min(clientHeight - height - MARGIN, y - height / 2))}px`;
 	}
 
-	take(deed) {
-		if (deed.why)
+	take(action) {
+		if (action.reason)
 			return;
 		this.close();
-		this.choose(deed);
+		this.choose(action);
 	}
 
 	close() {
@@ -62,7 +62,7 @@ export class Menu {
 
 	keyDown(event) {
 		const buttons = [...this.element.querySelectorAll(event.key === "Tab" ? "button, .word" : "button")], at = buttons.indexOf(document.activeElement);
-		const move = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }[event.key], deed = this.deeds.find(({ key }) => key === event.key);
+		const move = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }[event.key], action = this.actions.find(({ key }) => key === event.key);
 		if (hasModifier(event))
 			return;
 		if (move)
@@ -71,8 +71,8 @@ export class Menu {
 			this.close();
 		else if (event.key === "Tab")
 			buttons[(at + (event.shiftKey ? -1 : 1) + buttons.length) % buttons.length].focus();
-		else if (deed)
-			this.take(deed);
+		else if (action)
+			this.take(action);
 		else
 			return;
 		event.preventDefault();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The list of missions, and the current mission. Their texts are in the page. The engine's news report the progress.
+// The list of missions, and the current mission. Their texts are in the page. The engine's updates report the progress.
 import { el, icon, keepNames, keptNames } from "../../parts/dom.js";
 import { textButton } from "../../parts/widgets.js";
 import { inLanguage, say } from "../../parts/words.js";
@@ -34,7 +34,7 @@ export class Missions {
 	}
 
 	// Returns whether a stage has just been reached.
-	async news(state) {
+	async update(state) {
 		const before = this.state;
 		this.state = state;
 		if (!this.current || !state || (before && JSON.stringify(before) === JSON.stringify(state)))

@@ -14,8 +14,8 @@ class Player {
 		this.page = page;
 	}
 
-	// Opens a page, paused unless `lives` is set. With `elected`, waits for the first leader.
-	async open(name, { lives = false, elected = true, speed = 3, hash = "" } = {}) {
+	// Opens a page, paused unless `running` is set. With `elected`, waits for the first leader.
+	async open(name, { running = false, elected = true, speed = 3, hash = "" } = {}) {
 		await this.page.goto("about:blank");
 		await this.page.addInitScript(() => location.protocol === "file:" && localStorage.setItem("raftlab-playground-tour", "1")); // it was offered
 		await this.page.goto(`${pathToFileURL(join(folder, `${name}.html`))}${hash}`);
@@ -23,7 +23,7 @@ class Player {
 		await this.set("#speed", speed);
 		if (elected)
 			await this.says(/^Node \d leads|^节点 \d 是任期/);
-		if (!lives)
+		if (!running)
 			await this.click("#play");
 	}
 
@@ -61,8 +61,8 @@ class Player {
 		return this.page.waitForFunction(([source]) => new RegExp(source).test(document.querySelector("#headline").textContent), [pattern.source]);
 	}
 
-	tells(pattern) {
-		return this.page.waitForFunction(([source]) => new RegExp(source).test(document.querySelector("#diary").textContent), [pattern.source]);
+	logs(pattern) {
+		return this.page.waitForFunction(([source]) => new RegExp(source).test(document.querySelector("#event-log").textContent), [pattern.source]);
 	}
 
 	text(selector) {
@@ -112,10 +112,10 @@ class Player {
 // ---- the first view
 
 test("a leader is elected before one's eyes, and it is said in words", async (p) => {
-	await p.open("right", { lives: true, elected: false, speed: 0 });
+	await p.open("right", { running: true, elected: false, speed: 0 });
 	await p.says(/asks for votes in term 2.*of the 3 votes/);
 	await p.says(/leads term 2/);
-	await p.tells(/leads term 2.*votes for/);
+	await p.logs(/leads term 2.*votes for/);
 	const leader = await p.leader();
 	await p.page.waitForSelector("#hint:not([hidden])");
 	truth((await p.text("#hint")).includes("stop it"), "another hint");
@@ -237,7 +237,7 @@ test("a message in flight: by mouse, and in a list by keys", async (p) => {
 });
 
 test("nodes come and go", async (p) => {
-	await p.open("right", { lives: true });
+	await p.open("right", { running: true });
 	await p.click("#add");
 	await p.page.waitForSelector('[data-place="5"]');
 	const leader = await p.leader(), other = leader % 5 + 1;
@@ -268,19 +268,19 @@ test("back in time, another future, and the old one again", async (p) => {
 
 test("single events, on and back", async (p) => {
 	await p.open("right");
-	const clock = async () => Number(await p.page.inputValue("#moment")), first = await clock();
+	const clock = async () => Number(await p.page.inputValue("#time-slider")), first = await clock();
 	await p.press("ArrowRight");
-	await p.page.waitForFunction((was) => Number(document.getElementById("moment").value) > was, first);
+	await p.page.waitForFunction((was) => Number(document.getElementById("time-slider").value) > was, first);
 	await p.settle();
 	const next = await clock();
 	await p.press("ArrowLeft");
-	await p.page.waitForFunction((was) => Number(document.getElementById("moment").value) < was, next);
+	await p.page.waitForFunction((was) => Number(document.getElementById("time-slider").value) < was, next);
 	await p.press("End");
 	equal(await clock(), next, "back at the end");
 });
 
 test("with little motion time goes from event to event", async (p) => {
-	await p.open("right", { lives: true, elected: false });
+	await p.open("right", { running: true, elected: false });
 	await p.says(/leads term 2/);
 }, { reducedMotion: "reduce" });
 
@@ -310,21 +310,21 @@ test("a broken promise stops time, and tells how it came to that", async (p) => 
 	await p.click("#play");
 	await p.page.waitForSelector("#broken");
 	await p.says(/A promise is broken/);
-	truth((await p.text("#broken .happened")).includes("node"), "nothing is said of what happened");
+	truth((await p.text("#broken .violation")).includes("node"), "nothing is said of what happened");
 	await p.page.waitForSelector("#lines li");
-	const now = await p.page.inputValue("#moment");
-	await p.click("#broken .diary button");
-	truth(Number(await p.page.inputValue("#moment")) < Number(now), "a line of the story does not lead to its moment");
+	const now = await p.page.inputValue("#time-slider");
+	await p.click("#broken .event-log button");
+	truth(Number(await p.page.inputValue("#time-slider")) < Number(now), "a line of the explanation does not lead to its moment");
 	equal(await p.page.evaluate(POOR), [], "poor contrast");
 });
 
 test("the page says which step is missing", async (p) => {
-	await p.open("empty", { lives: true, elected: false });
+	await p.open("empty", { running: true, elected: false });
 	await p.says(/nobody answers.*Election Step5/);
 });
 
 test("an endless loop is named, and the page lives on", async (p) => {
-	await p.open("endless", { lives: true, elected: false });
+	await p.open("endless", { running: true, elected: false });
 	await p.page.waitForSelector("#fault");
 	truth((await p.text("#fault")).includes("Election Step5"), await p.text("#fault"));
 	await p.press("1", "s");
@@ -336,20 +336,20 @@ test("an endless loop is named, and the page lives on", async (p) => {
 test("a run is a link and a file", async (p) => {
 	await p.open("right");
 	await p.press("1", "s", "3", "p");
-	const done = await p.done(), diary = await p.text("#diary");
+	const done = await p.done(), eventLog = await p.text("#event-log");
 	await p.click("#share");
 	const link = await p.text("#link"), [download] = await Promise.all([p.page.waitForEvent("download"), p.page.click("#save")]), path = await download.path();
 	truth(readFileSync(path, "utf8").includes("crash 1"), "the file does not have it");
 	await p.page.goto("about:blank");
 	await p.page.goto(link);
-	await p.tells(/Node 1 is stopped/);
-	equal(await p.text("#diary"), diary, "what has happened, by the link");
+	await p.logs(/Node 1 is stopped/);
+	equal(await p.text("#event-log"), eventLog, "what has happened, by the link");
 	await p.click("#new");
 	await p.click("#begin");
 	await p.click("#share");
 	await p.page.setInputFiles("#file", path);
-	await p.tells(/Node 1 is stopped/);
-	equal(await p.text("#diary"), diary, "what has happened, by the file");
+	await p.logs(/Node 1 is stopped/);
+	equal(await p.text("#event-log"), eventLog, "what has happened, by the file");
 	await p.press("2", "s");
 	equal((await p.done()).slice(0, 2), done.slice(0, 2), "what was done before");
 });
@@ -368,7 +368,7 @@ test("a wrong file is refused in words, and nothing is lost", async (p) => {
 	await p.page.setInputFiles("#file", { name: "a.sim", mimeType: "text/plain", buffer: Buffer.from("set voters 99\n") });
 	await p.page.waitForSelector("#toast:not([hidden])");
 	truth((await p.text("#toast")).length > 8, "no words");
-	truth((await p.text("#diary")).includes("Node 1 is stopped"), "the run is gone");
+	truth((await p.text("#event-log")).includes("Node 1 is stopped"), "the run is gone");
 	await p.open("right", { hash: "#r=xyz", elected: false });
 	truth((await p.text("#toast")).includes("can’t be read"), "the wrong address is not spoken of");
 });
@@ -380,7 +380,7 @@ for (const [colorScheme, locale, viewport] of [["light", "en-US", PHONE], ["dark
 		const check = async (where) => {
 			truth(await p.overflow() <= 0, `${where}: ${await p.overflow()} pixels too wide`);
 			equal(await p.page.evaluate(POOR), [], `${where}: poor contrast`);
-			equal(await p.page.evaluate(() => [...document.querySelectorAll("button, select, input:not(.unseen)")].filter((b) => b.checkVisibility() && !b.closest(".diary") && !b.matches("[type=checkbox]") && (b.offsetHeight < 40 || b.offsetWidth < 40))
+			equal(await p.page.evaluate(() => [...document.querySelectorAll("button, select, input:not(.unseen)")].filter((b) => b.checkVisibility() && !b.closest(".event-log") && !b.matches("[type=checkbox]") && (b.offsetHeight < 40 || b.offsetWidth < 40))
 				.map((b) => b.id || b.textContent)), [], `${where}: too small for a finger`);
 		};
 		await p.open("right");
@@ -412,20 +412,20 @@ for (const viewport of SMALL)
 	test(`thirty entries at five nodes, ${viewport.width} by ${viewport.height}: their values can be read`, async (p) => {
 		await p.open("right", { hash: MANY, elected: false });
 		await p.says(/Node 3 leads/);
-		const look = () => p.page.evaluate(() => {
+		const measure = () => p.page.evaluate(() => {
 			const box = (e) => e.getBoundingClientRect(), scroll = box(document.querySelector("#log-scroll")), stage = box(document.querySelector("#stage"));
 			const entries = [...document.querySelectorAll("[data-log] .entry")], cut = entries.filter((e) => e.scrollWidth > e.clientWidth + 1 || e.scrollHeight > e.clientHeight + 1);
 			const seen = [...document.querySelectorAll("[data-log]")].map((row) => [...row.querySelectorAll(".entry")].filter((e) => box(e).left >= scroll.left && box(e).right <= scroll.right + 1).map((e) => e.querySelector("b")?.textContent));
-			return { cut: cut.map((e) => e.textContent), seen, low: box(document.querySelector("#log-scroll")).bottom - box([...document.querySelectorAll("[data-log]")].at(-1)).bottom, apart: scroll.left >= stage.right || scroll.top >= stage.bottom };
+			return { cut: cut.map((e) => e.textContent), seen, low: box(document.querySelector("#log-scroll")).bottom - box([...document.querySelectorAll("[data-log]")].at(-1)).bottom, separate: scroll.left >= stage.right || scroll.top >= stage.bottom };
 		});
-		const newest = await look();
+		const newest = await measure();
 		equal(newest.cut, [], "values that are cut off");
 		equal(newest.seen.map((row) => row.at(-1)), Array(5).fill("a=30"), "the newest of each");
-		truth(newest.low >= 0 && newest.apart, "the logs are not all there, or lie on the nodes");
+		truth(newest.low >= 0 && newest.separate, "the logs are not all there, or lie on the nodes");
 		truth(newest.seen[0].length >= 6, `only ${newest.seen[0].length} entries are in view`);
 		await p.page.evaluate(() => (document.querySelector("#log-scroll").scrollLeft = 0));
 		await p.settle();
-		equal((await look()).seen.map((row) => row[1]), Array(5).fill("a=1"), "the oldest");
+		equal((await measure()).seen.map((row) => row[1]), Array(5).fill("a=1"), "the oldest");
 	}, { viewport });
 
 // Records the boxes of the texts in each canvas's latest picture, as canvas.texts.
@@ -444,18 +444,18 @@ function recordTexts() {
 
 test("no text on the stage covers another, and the timeline's rows keep apart", async (p) => {
 	await p.page.addInitScript(recordTexts);
-	await p.open("right", { lives: true, elected: false, hash: hashOf("8.000 put 3 a=1\n8.050 put 3 a=2\n8.100 put 1 a=3\n9.000 cut 1->2\n9.500 stop\n") });
+	await p.open("right", { running: true, elected: false, hash: hashOf("8.000 put 3 a=1\n8.050 put 3 a=2\n8.100 put 1 a=3\n9.000 cut 1->2\n9.500 stop\n") });
 	const { covered, seen, rows } = await p.page.evaluate(async () => {
-		const slider = document.getElementById("moment"), covered = [], seen = new Set();
-		for (let moment = 6000; moment <= 9500; moment += 25) {
-			slider.value = String(moment);
+		const slider = document.getElementById("time-slider"), covered = [], seen = new Set();
+		for (let time = 6000; time <= 9500; time += 25) {
+			slider.value = String(time);
 			slider.dispatchEvent(new Event("input", { bubbles: true }));
 			await new Promise(requestAnimationFrame);
 			const { texts } = document.querySelector("#stage canvas");
 			texts.forEach((a, i) => {
 				seen.add(a.text);
 				for (const b of texts.slice(0, i).filter((b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom))
-					covered.push(`${moment}: ${a.text} on ${b.text}`);
+					covered.push(`${time}: ${a.text} on ${b.text}`);
 			});
 		}
 		return { covered, seen: [...seen], rows: document.querySelector("#strip canvas").texts.filter(({ text, top }) => text === "node" && top > 0).map(({ top }) => top) };
@@ -465,9 +465,9 @@ test("no text on the stage covers another, and the timeline's rows keep apart", 
 	truth(rows.length === 5 && rows.slice(1).every((top, i) => top - rows[i] >= 22.9), `the rows are at ${rows}`);
 }, { viewport: SMALL[0] });
 
-test("a deed that is refused in the past leaves the future as it was", async (p) => {
-	await p.open("right", { lives: true, elected: false, hash: hashOf("8.000 pause 2\n12.000 crash 1\n13.000 stop\n") });
-	await p.set("#moment", 10000);
+test("an action that is refused in the past leaves the future as it was", async (p) => {
+	await p.open("right", { running: true, elected: false, hash: hashOf("8.000 pause 2\n12.000 crash 1\n13.000 stop\n") });
+	await p.set("#time-slider", 10000);
 	await p.settle();
 	await p.press("2", "w");
 	equal(await p.text("#toast"), "the node is paused", "the refusal");
@@ -489,9 +489,9 @@ test("committed and applied, and what the leader knows", async (p) => {
 // ---- lectures and other pages
 
 test("Space stops and starts time wherever the focus is", async (p) => {
-	await p.open("right", { lives: true });
+	await p.open("right", { running: true });
 	const stands = async () => /Continue/.test(await p.page.getAttribute("#play", "aria-label"));
-	for (const place of ["#write", "#speed", "#moment", "[data-place='1']", "#log-scroll", "#new"]) {
+	for (const place of ["#write", "#speed", "#time-slider", "[data-place='1']", "#log-scroll", "#new"]) {
 		const before = await stands();
 		await p.page.focus(place);
 		await p.press("Space");
@@ -506,7 +506,7 @@ test("Space stops and starts time wherever the focus is", async (p) => {
 
 test("addresses that one can read", async (p) => {
 	const nodes = () => p.page.locator("[data-place]").count();
-	await p.open("right", { hash: "#nodes=3&lecture", lives: true, elected: false });
+	await p.open("right", { hash: "#nodes=3&lecture", running: true, elected: false });
 	equal(await nodes(), 3, "nodes");
 	truth(!await p.page.isVisible("#missions-panel") && !await p.page.isVisible("#write") && await p.page.isVisible("#logs"), "a lecture has more than nodes, logs and words");
 	await p.press("L");
@@ -525,7 +525,7 @@ test("a split vote and a partition at one key each, and back", async (p) => {
 	const leader = await p.leader();
 	await p.press("S");
 	await p.says(/ask for votes at the same time/);
-	equal((await p.text("#diary")).match(/votes for/g).length >= 2, true, "votes");
+	equal((await p.text("#event-log")).match(/votes for/g).length >= 2, true, "votes");
 	await p.page.waitForFunction(() => !document.querySelector("#headline").textContent.includes("same time")); // nobody has won, and so they try again
 	await p.press("z");
 	equal(await p.done(), [], "what is left of it");
@@ -535,7 +535,7 @@ test("a split vote and a partition at one key each, and back", async (p) => {
 });
 
 test("Figure 8 at one key", async (p) => {
-	await p.open("right", { lives: true, elected: false });
+	await p.open("right", { running: true, elected: false });
 	await p.press("F");
 	for (const part of "abcd") {
 		await p.page.waitForFunction((sign) => document.querySelector("#headline").textContent.includes(`(${sign})`), part);
@@ -547,9 +547,9 @@ test("Figure 8 at one key", async (p) => {
 
 for (const hash of ["", "#lecture", "#mission=figure-8"])
 	test(`in a frame of 900 by 500 nothing is cut off ${hash}`, async (p) => {
-		await p.open("right", { hash, lives: true });
+		await p.open("right", { hash, running: true });
 		await p.press("W", "W", "W");
-		const outside = await p.page.evaluate(() => [...document.querySelectorAll(".top button, #headline, #headline > *, #stage, .hands button, #logs, [data-log], .controls > *")].filter((e) => e.checkVisibility()).filter((e) => {
+		const outside = await p.page.evaluate(() => [...document.querySelectorAll(".top button, #headline, #headline > *, #stage, .cluster-tools button, #logs, [data-log], .controls > *")].filter((e) => e.checkVisibility()).filter((e) => {
 			const { left, top, right, bottom } = e.getBoundingClientRect();
 			return left < 0 || top < 0 || right > innerWidth + 1 || bottom > innerHeight + 1;
 		}).map((e) => e.id || e.className || e.textContent));
@@ -621,7 +621,7 @@ test("a page within another page hands itself on as a file", async (p) => {
 	const [download] = await Promise.all([p.page.waitForEvent("download"), frame.locator("#save-page").click()]), path = join(folder, "handed-on.html");
 	renameSync(await download.path(), path);
 	await p.page.goto(pathToFileURL(path).href);
-	await p.tells(/Node 1 is stopped/);
+	await p.logs(/Node 1 is stopped/);
 	await p.press("Space");
 	await p.says(/Node \d leads/);
 });
@@ -630,9 +630,9 @@ test("a run that is left alone for hours does not take all memory", async (p) =>
 	await p.open("right", { hash: hashOf("13600.000 stop\n"), elected: false });
 	await p.page.waitForSelector("#toast:not([hidden])");
 	truth(/another one begins/.test(await p.text("#toast")), await p.text("#toast"));
-	truth(Number(await p.page.inputValue("#moment")) < 1000000, "it is the same run");
+	truth(Number(await p.page.inputValue("#time-slider")) < 1000000, "it is the same run");
 	await p.click("#undo");
-	truth(Number(await p.page.inputValue("#moment")) > 13000000, "the old one does not come back");
+	truth(Number(await p.page.inputValue("#time-slider")) > 13000000, "the old one does not come back");
 });
 
 // ---- missions
@@ -671,7 +671,7 @@ test("a bug is caught, and the page shows where it was", async (p) => {
 });
 
 test("how long a frame takes with seven nodes", async (p) => {
-	await p.open("right", { lives: true });
+	await p.open("right", { running: true });
 	await p.click("#new");
 	await p.click('input[value="7"]');
 	await p.click("#begin");
@@ -681,6 +681,6 @@ test("how long a frame takes with seven nodes", async (p) => {
 		requestAnimationFrame(next);
 	}));
 	console.log(`seven nodes: a frame takes ${frames[200].toFixed(1)} ms (median), ${frames[379].toFixed(1)} ms (95th percentile)`);
-}, { alone: true });
+}, { serial: true });
 
 await runTests(module, chromiumPath, (page) => new Player(page));

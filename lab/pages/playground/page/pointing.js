@@ -7,7 +7,7 @@ const TAP = 9; // pixels that a finger may move during a tap
 const HELD = 350; // milliseconds
 const near = (event) => (event.pointerType === "mouse" ? 7 : 18);
 
-// on: { press(is), choose(found, x, y), cut(points), look(found, x, y) }
+// on: { press(is), choose(found, x, y), cut(points), hover(found, x, y) }
 export function watchPointing(stage, on) {
 	const { element } = stage;
 	let down = null, found = null, ownClick = false, isKnife = false, later = 0;
@@ -38,7 +38,7 @@ export function watchPointing(stage, on) {
 		const now = pointIn(element, event);
 		if (!down) {
 			if (event.pointerType === "mouse")
-				on.look(outside(event) ? null : stage.at(now.x, now.y, near(event)), now.x, now.y);
+				on.hover(outside(event) ? null : stage.at(now.x, now.y, near(event)), now.x, now.y);
 			return;
 		}
 		if (!isKnife && Math.hypot(now.x - down.x, now.y - down.y) > TAP) {
@@ -47,7 +47,7 @@ export function watchPointing(stage, on) {
 				return;
 			draw();
 			element.setPointerCapture(event.pointerId);
-			on.look(null);
+			on.hover(null);
 		}
 		stage.knife?.push(now);
 	});
@@ -70,7 +70,7 @@ export function watchPointing(stage, on) {
 	};
 	element.addEventListener("pointerup", up);
 	element.addEventListener("pointercancel", up);
-	element.addEventListener("pointerleave", () => on.look(null));
+	element.addEventListener("pointerleave", () => on.hover(null));
 	element.addEventListener("touchmove", (event) => isKnife && down && event.cancelable && event.preventDefault(), { passive: false }); // else the page would scroll
 	element.addEventListener("contextmenu", (event) => down && event.preventDefault());
 	// A click that ends a stroke, or that hits a message in front of a node, must not reach the node.

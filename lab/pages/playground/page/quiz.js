@@ -2,8 +2,8 @@
 // Predict, then watch: the stage plays a run up to a moment that decides something, and the page asks what will happen.
 // After the choice the rest of the run plays, and the page gives the reason.
 //
-// The questions cover the playground and have their own stage, so its headline, diary and timeline can't give an answer
-// away, and its run waits unchanged. They always run on the finished raft.c.
+// The questions cover the playground and have their own stage, so its headline, event log and timeline can't give an
+// answer away, and its run waits unchanged. They always run on the finished raft.c.
 import { el, iconButton, outerRoot } from "../../parts/dom.js";
 import { toggleTheme, watchTheme } from "../../parts/theme.js";
 import { hasModifier, pageHeader, textButton, Toast } from "../../parts/widgets.js";
@@ -11,7 +11,7 @@ import { inLanguage, languageName, say } from "../../parts/words.js";
 import { Engine } from "../../stage/engine.js";
 import { readAddress, writeAddress } from "./address.js";
 import { finishedModule, hasBugs } from "./bugs.js";
-import { filmOf } from "./quiz_film.js";
+import { playbackOf } from "./quiz_playback.js";
 import { QuizPlayer } from "./quiz_player.js";
 import { QuizPool } from "./quiz_pool.js";
 import "./quiz_words.js";
@@ -29,7 +29,7 @@ export class Quiz {
 		Object.assign(this, { game, question: null, phase: "asks", chosen: null, topic: "", right: 0, tried: 0 });
 		// The lab's page opens a playground only for the questions, and has its own way back.
 		this.canLeave = !outerRoot || readAddress().ask === null;
-		this.player = new QuizPlayer(() => this.tell());
+		this.player = new QuizPlayer(() => this.explain());
 		this.toast = new Toast(5000);
 		this.toast.element.id = "quiz-toast";
 		this.element = el("dialog", { class: "quiz", id: "quiz", onclose: () => this.closed() });
@@ -42,7 +42,7 @@ export class Quiz {
 	async open(wanted = "") {
 		const { game, element } = this, packed = document.getElementById("questions").textContent;
 		if (!hasBugs || !packed) {
-			game.toast.tell(say("ask-none"));
+			game.toast.show(say("ask-none"));
 			return false;
 		}
 		this.pool ??= await QuizPool.load(packed);
@@ -62,7 +62,7 @@ export class Quiz {
 		else
 			this.next([wanted, kind, ""].find((group) => pool.has(group)), null);
 		if (!question && !pool.has(wanted))
-			this.toast.tell(say("ask-unknown", wanted));
+			this.toast.show(say("ask-unknown", wanted));
 		return true;
 	}
 
@@ -84,7 +84,7 @@ export class Quiz {
 	ask(question) {
 		Object.assign(this, { question, phase: "asks", chosen: null });
 		writeAddress(`ask=${question.name}`);
-		this.player.begin(question, filmOf(this.engine, question));
+		this.player.begin(question, playbackOf(this.engine, question));
 		this.draw();
 		for (const scrolled of [this.element, this.words])
 			scrolled.scrollTo(0, 0);
@@ -100,7 +100,7 @@ export class Quiz {
 		this.draw();
 	}
 
-	tell() {
+	explain() {
 		if (this.phase !== "plays")
 			return;
 		this.phase = "tells";
@@ -117,7 +117,7 @@ export class Quiz {
 			this.choose(null);
 		else if (this.phase === "plays") {
 			this.player.skip();
-			this.tell();
+			this.explain();
 		} else
 			this.next();
 	}
@@ -131,7 +131,7 @@ export class Quiz {
 
 	watchAgain() {
 		if (this.phase === "asks")
-			this.player.begin(this.question, this.player.film);
+			this.player.begin(this.question, this.player.playback);
 		else
 			this.player.playAnswer();
 		this.player.stage.element.scrollIntoView({ block: "nearest" });
@@ -156,17 +156,17 @@ export class Quiz {
 		event.stopImmediatePropagation();
 		if (hasModifier(event) || target.closest?.("select") || (["Enter", " "].includes(key) && target.closest?.("button")))
 			return;
-		const goOn = () => this.goOn(), letter = OPTION_KEYS.split("").indexOf(key.toUpperCase());
-		const deed = letter >= 0 ? () => this.choose(this.question.options[letter]) : {
+		const goOn = () => this.goOn(), hotkey = OPTION_KEYS.split("").indexOf(key.toUpperCase());
+		const action = hotkey >= 0 ? () => this.choose(this.question.options[hotkey]) : {
 			Enter: goOn, ArrowRight: goOn, ...(this.game.isLecture && { " ": goOn, PageDown: goOn }), // a presenter's remote sends PageDown
 			ArrowLeft: () => this.watchAgain(), n: () => this.next(), s: () => this.next(this.question.kind),
 			L: () => this.switchLecture(), l: () => this.switchLanguage(), t: toggleTheme, Escape: () => this.canLeave && this.element.close(),
 		}[key];
-		if (!deed)
+		if (!action)
 			return;
 		event.preventDefault();
 		if (!event.repeat)
-			deed();
+			action();
 	}
 
 	// ---- drawing
@@ -195,13 +195,13 @@ export class Quiz {
 	}
 
 	draw() {
-		const { element, question, phase } = this, isTold = phase === "tells";
-		const title = el("h2", { tabindex: "-1", "aria-describedby": "quiz-situation" }, inLanguage(question.ask)), verdict = isTold && this.verdict();
+		const { element, question, phase } = this, isExplained = phase === "tells";
+		const title = el("h2", { tabindex: "-1", "aria-describedby": "quiz-situation" }, inLanguage(question.ask)), verdict = isExplained && this.verdict();
 		Object.assign(element.dataset, { phase, question: question.name });
 		element.classList.toggle("projected", this.game.isLecture);
 		this.score.textContent = this.tried ? say("ask-score", this.right, this.tried) : "";
 		this.words.replaceChildren(el("div", { class: "quiz-situation", id: "quiz-situation" }, question.situation.map((text) => el("p", {}, inLanguage(text)))), title,
-			el("ol", { class: "quiz-options" }, question.options.map((option, i) => this.option(option, OPTION_KEYS[i]))), isTold ? this.story() : "",
+			el("ol", { class: "quiz-options" }, question.options.map((option, i) => this.option(option, OPTION_KEYS[i]))), isExplained ? this.explanation() : "",
 			el("div", { class: "quiz-keys" }, verdict, this.buttons()));
 		this.fit();
 		(verdict || title).focus({ preventScroll: true });
@@ -223,22 +223,22 @@ export class Quiz {
 		}
 	}
 
-	option(option, letter) {
-		const isTold = this.phase === "tells", isChosen = option === this.chosen, mark = isTold && (option.is_right ? "right" : isChosen && "wrong");
+	option(option, hotkey) {
+		const isExplained = this.phase === "tells", isChosen = option === this.chosen, mark = isExplained && (option.is_right ? "right" : isChosen && "wrong");
 		return el("li", { class: mark || (isChosen && "chosen") },
 			el("button", { type: "button", disabled: this.phase !== "asks", onclick: () => this.choose(option) },
-				el("kbd", {}, letter), el("span", {}, inLanguage(option.text)), mark && el("b", { "aria-hidden": "true" }, option.is_right ? "✓" : "✗")),
+				el("kbd", {}, hotkey), el("span", {}, inLanguage(option.text)), mark && el("b", { "aria-hidden": "true" }, option.is_right ? "✓" : "✗")),
 			mark && el("p", {}, inLanguage(option.why)));
 	}
 
 	verdict() {
-		const { question: { options }, chosen } = this, letters = [options.find((option) => option.is_right), chosen].map((option) => OPTION_KEYS[options.indexOf(option)]);
+		const { question: { options }, chosen } = this, hotkeys = [options.find((option) => option.is_right), chosen].map((option) => OPTION_KEYS[options.indexOf(option)]);
 		const kind = !chosen ? "answer" : chosen.is_right ? "right" : "wrong";
-		return el("p", { class: `quiz-verdict ${kind}`, tabindex: "-1" }, say(`ask-${kind}`, ...letters));
+		return el("p", { class: `quiz-verdict ${kind}`, tabindex: "-1" }, say(`ask-${kind}`, ...hotkeys));
 	}
 
-	story() {
-		return el("section", { class: "quiz-story" }, el("h3", {}, say("ask-story")), el("ol", {}, this.question.story.map((text) => el("li", {}, inLanguage(text)))));
+	explanation() {
+		return el("section", { class: "quiz-explanation" }, el("h3", {}, say("ask-explanation")), el("ol", {}, this.question.story.map((text) => el("li", {}, inLanguage(text)))));
 	}
 
 	buttons() {

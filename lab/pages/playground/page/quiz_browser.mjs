@@ -11,7 +11,7 @@ const [, packed] = /id="questions">([^<]*)/.exec(readFileSync(join(folder, "righ
 const POOL = JSON.parse(inflateRawSync(Buffer.from(packed, "base64")));
 const PROJECTOR = { width: 1920, height: 1080 };
 
-const letterOf = ({ options }, isRight) => "abcd"[options.findIndex((option) => option.is_right === isRight)];
+const keyOf = ({ options }, isRight) => "abcd"[options.findIndex((option) => option.is_right === isRight)];
 
 class Student {
 	constructor(page) {
@@ -29,7 +29,7 @@ class Student {
 		return POOL.find((question) => question.name === name);
 	}
 
-	// Presses a key that starts the answer, and skips its film, unless that has ended by itself.
+	// Presses a key that starts the answer, and skips its playback, unless that has ended by itself.
 	async answer(key) {
 		await this.page.keyboard.press(key);
 		await this.page.evaluate(() => document.getElementById("ask-skip")?.click());
@@ -48,7 +48,7 @@ test("a question hides its answer until the choice, plays it, and gives the reas
 	await page.waitForSelector("#quiz [data-rests]");
 	const before = await page.textContent("#quiz");
 	truth(before.includes(question.ask.en), "the question is missing");
-	equal([...question.options.map(({ why }) => why), ...question.story].filter(({ en }) => before.includes(en)), [], "reasons before the choice");
+	equal([...question.options.map(({ why: reason }) => reason), ...question.story].filter(({ en }) => before.includes(en)), [], "reasons before the choice");
 	equal(await page.locator("#quiz :is(.right, .wrong, .committed)").count(), 0, "marks before the choice");
 	truth((await nodes()).every((label) => !/commit/.test(label)), "a node tells what is committed");
 	await page.locator(".quiz-options button").nth(question.options.indexOf(right)).click();
@@ -68,7 +68,7 @@ test("keys choose, a wrong choice gets its own reason, and Esc returns to the sa
 	await page.keyboard.press("Q");
 	const question = await q.reaches("asks"), wrong = question.options.find((option) => !option.is_right);
 	await page.keyboard.press("W"); // in the playground, it writes
-	await q.answer(letterOf(question, false));
+	await q.answer(keyOf(question, false));
 	equal(await page.textContent(".quiz-options .wrong p"), wrong.why.en, "the reason");
 	await page.keyboard.press("l");
 	equal(await page.textContent(".quiz-options .wrong p"), wrong.why.zh, "the reason in Chinese");
@@ -109,7 +109,7 @@ test("on a projector, one key leads on, and each question fits in large words", 
 	for (let left = new Set(POOL.map(({ kind }) => kind)).size; left > 0; left--) {
 		const question = await q.reaches("asks");
 		equal(await page.evaluate(UNREADABLE, 1 / 30), [], `unreadable in ${question.name}`);
-		await q.answer(left % 2 ? letterOf(question, false) : "PageDown");
+		await q.answer(left % 2 ? keyOf(question, false) : "PageDown");
 		equal(await page.evaluate(UNREADABLE, 1 / 30), [], `unreadable in the answer to ${question.name}`);
 		await page.keyboard.press("PageDown");
 	}

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Plays the film of a question on a stage that takes no actions: first up to the question, and then the answer.
+// Plays the playback of a question on a stage that takes no actions: first up to the question, and then the answer.
 import { readColours, stillness } from "../../parts/theme.js";
 import { say } from "../../parts/words.js";
 import { Player } from "../../stage/player.js";
@@ -7,12 +7,12 @@ import { Scene } from "../../stage/scene.js";
 import { Stage } from "../../stage/stage.js";
 import { QuizLogs } from "./quiz_logs.js";
 
-const LEAD_IN = 2500, ANSWER = 9000; // the most milliseconds that these parts of a film take
+const LEAD_IN = 2500, ANSWER = 9000; // the most milliseconds that these parts of a playback take
 const LEISURELY = 0.7; // ticks a second
 const WORDS_ACROSS = 20; // the stage is at least this many times as large as its words
 
 // No time passes in a question's run, so a timer shows only the ticks that the run names.
-class FilmScene extends Scene {
+class PlaybackScene extends Scene {
 	clockLeft({ view }) {
 		return Math.max(0, 1 - view.e / view.et);
 	}
@@ -32,7 +32,7 @@ class FilmScene extends Scene {
 }
 
 // Before the answer, the stage does not show what is committed or applied.
-class VeiledScene extends FilmScene {
+class VeiledScene extends PlaybackScene {
 	get showsData() {
 		return false;
 	}
@@ -72,21 +72,21 @@ export class QuizPlayer extends Player {
 		this.frames.wake();
 	}
 
-	// Plays the film of a question up to its moment.
-	begin(question, film) {
-		Object.assign(this.cluster, { recording: film.recording, now: film.ends });
-		Object.assign(this, { question, film, isVeiled: true, flying: [], shown: "" });
+	// Plays the playback of a question up to its moment.
+	begin(question, playback) {
+		Object.assign(this.cluster, { recording: playback.recording, now: playback.ends });
+		Object.assign(this, { question, playback, isVeiled: true, flying: [], shown: "" });
 		this.stage.eased.clear();
-		this.playPart(stillness.matches ? film.asks : 0, film.asks, LEAD_IN);
+		this.playPart(stillness.matches ? playback.asks : 0, playback.asks, LEAD_IN);
 	}
 
 	playAnswer() {
 		Object.assign(this, { isVeiled: false, shown: "" });
-		this.playPart(this.film.asks, this.film.ends, ANSWER);
+		this.playPart(this.playback.asks, this.playback.ends, ANSWER);
 	}
 
 	playPart(from, to, longest) {
-		Object.assign(this, { moment: from, halt: to, playing: from < to, stepped: performance.now() });
+		Object.assign(this, { time: from, halt: to, playing: from < to, stepped: performance.now() });
 		this.pace.speed = Math.max(LEISURELY, (to - from) / longest);
 		this.scene = this.sceneAt(from);
 		this.drawBeside();
@@ -95,19 +95,19 @@ export class QuizPlayer extends Player {
 
 	// Goes to the end of the part that is playing.
 	skip() {
-		Object.assign(this, { moment: this.halt, playing: false });
+		Object.assign(this, { time: this.halt, playing: false });
 		this.frames.wake();
 	}
 
-	sceneAt(moment) {
-		return new (this.isVeiled ? VeiledScene : FilmScene)(this.recording, moment);
+	sceneAt(time) {
+		return new (this.isVeiled ? VeiledScene : PlaybackScene)(this.recording, time);
 	}
 
 	drawBeside() {
 		if (this.isVeiled)
 			this.logs.showGiven(this.question);
 		else
-			this.logs.showScene(this.question, this.scene, this.film.asks);
+			this.logs.showScene(this.question, this.scene, this.playback.asks);
 	}
 
 	putWords() {

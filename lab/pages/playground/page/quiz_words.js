@@ -27,7 +27,7 @@ learnWords({
 	"ask-right": ["Right: it is {0}", "答对了：是 {0}"],
 	"ask-wrong": ["Not {1}: the answer is {0}", "不是 {1}：答案是 {0}"],
 	"ask-answer": ["The answer is {0}", "答案是 {0}"],
-	"ask-story": ["In this run", "在这次运行中"],
+	"ask-explanation": ["In this run", "在这次运行中"],
 	"ask-colours": ["Dark or light colours (t)", "深色或浅色 (t)"],
 	"ask-lecture": ["For a projector (L)", "用于投影 (L)"],
 	"ask-leave": ["Back to the playground (Esc)", "回到演练场 (Esc)"],

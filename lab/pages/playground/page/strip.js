@@ -7,7 +7,7 @@ import { Diagram } from "../../viewer/diagram.js";
 import { View } from "../../viewer/view.js";
 
 const TICK = 46; // pixels
-const ROOMY = 46; // pixels that a lane needs to show votes and commits
+const TALL_LANE_PX = 46; // pixels that a lane needs to show votes and commits
 const CUT_ROW = 18, ASKED_ROW = 17, LEAST_LANE = 23; // pixels; play.css leaves room for one row of clients
 const BEGIN = -0.3; // where the axis begins, so that there is room for its first number
 const AHEAD = 26; // free pixels to the right of the present
@@ -15,7 +15,7 @@ const AHEAD = 26; // free pixels to the right of the present
 class Picture extends Diagram {
 	// A line that moves with time, not from event to event.
 	drawCursor(pen) {
-		const { app } = this, x = app.view.x(app.moment / app.run.tick), fill = app.colours.accent;
+		const { app } = this, x = app.view.x(app.time / app.run.tick), fill = app.colours.accent;
 		pen.box(x - 1, AXIS_HEIGHT - 8, 2, app.lanes.bottom, { fill });
 		pen.line([[x - 7, AXIS_HEIGHT - 11], [x + 7, AXIS_HEIGHT - 11], [x, AXIS_HEIGHT - 2]], { fill });
 	}
@@ -23,7 +23,7 @@ class Picture extends Diagram {
 
 // Offers the viewer's modules the interface of an app, for a run that grows.
 export class Strip {
-	// go(moment) shows a moment.
+	// go(time) shows a moment.
 	constructor(go) {
 		this.canvas = el("canvas", { "aria-hidden": "true" });
 		this.element = el("div", { class: "strip", id: "strip" }, this.canvas);
@@ -70,7 +70,7 @@ export class Strip {
 			y: run.ids.map((_, place) => (places.includes(place) ? top + lane * (places.indexOf(place) + 0.5) : -1000)),
 		};
 		for (const mark of ["vote", "commit", "note"])
-			this.hidden[lane < ROOMY ? "add" : "delete"](`mark:${mark}`);
+			this.hidden[lane < TALL_LANE_PX ? "add" : "delete"](`mark:${mark}`);
 		this.view.width = width - this.lanes.gutter;
 	}
 
@@ -82,7 +82,7 @@ export class Strip {
 		const { run, view, axis, element } = this, { clientWidth: width, clientHeight: height } = element;
 		if (!width || !height)
 			return;
-		Object.assign(this, { colours, moment: scene.moment, cursor: scene.event });
+		Object.assign(this, { colours, time: scene.time, cursor: scene.event });
 		const spare = height - AXIS_HEIGHT - CUT_ROW - 4 - places.length * LEAST_LANE, rows = Math.max(1, Math.min(2, Math.floor(spare / ASKED_ROW)));
 		const ops = [run.ops.length, run.answeredBy.size, rows].join();
 		if (this.ops !== ops) {
@@ -91,13 +91,13 @@ export class Strip {
 		}
 		this.layOut(places, width, height);
 		// The present is at the right edge. The view scrolls back if an earlier moment is chosen.
-		const room = (view.width - AHEAD) / view.scale, at = scene.moment / run.tick;
+		const span = (view.width - AHEAD) / view.scale, at = scene.time / run.tick;
 		if (at >= axis.end - 0.001)
-			view.left = Math.max(BEGIN, axis.end - room);
-		else if (at < view.left + room * 0.1)
-			view.left = Math.max(BEGIN, at - room * 0.1);
-		else if (at > view.left + room)
-			view.left = at - room;
+			view.left = Math.max(BEGIN, axis.end - span);
+		else if (at < view.left + span * 0.1)
+			view.left = Math.max(BEGIN, at - span * 0.1);
+		else if (at > view.left + span)
+			view.left = at - span;
 		// A change of less than half a pixel needs no new drawing.
 		const key = [Math.round(2 * at * view.scale), Math.round(2 * view.left * view.scale), run.count, run.messages.length, colours.panel, this.layout].join();
 		if (this.drawn === key)

@@ -5,7 +5,7 @@ import { el, iconButton, keep, kept } from "../../parts/dom.js";
 import { hasModifier, textButton } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";
 import { readAddress, writeAddress } from "./address.js";
-import { ALONE, STEPS, TourPlan } from "./tour_plan.js";
+import { SINGLE_NODE, STEPS, TourPlan } from "./tour_plan.js";
 import "./tour_words.js";
 
 const KEPT_TOUR = "raftlab-playground-tour"; // records that the tour was offered
@@ -49,15 +49,15 @@ export class Tour {
 	// Opens the tour at a step, counted from 1. Returns whether there is a raft.c that can run it.
 	async open(number = 1) {
 		if (!this.game.rafts.canTour) {
-			this.game.toast.tell(say("tour-stuck"));
+			this.game.toast.show(say("tour-stuck"));
 			return false;
 		}
 		this.keep();
-		await this.game.rafts.useFor(ALONE);
+		await this.game.rafts.useFor(SINGLE_NODE);
 		this.plan = new TourPlan(this.game.rafts.engine);
 		const exists = number - 1 in STEPS;
 		if (!exists)
-			this.game.toast.tell(say("tour-no-step", STEPS.length));
+			this.game.toast.show(say("tour-no-step", STEPS.length));
 		await this.show(exists ? number - 1 : 0);
 		return true;
 	}
@@ -68,7 +68,7 @@ export class Tour {
 		if (!step) {
 			await game.begin(this.plan.steps.at(-1)?.text ?? game.guide.text());
 			this.leave();
-			game.toast.tell(say("tour-stuck"));
+			game.toast.show(say("tour-stuck"));
 			return;
 		}
 		this.at = at;
@@ -163,11 +163,11 @@ export class Tour {
 	}
 
 	keyDown(event) {
-		const { key, target } = event, deed = { ArrowRight: () => this.next(), Enter: () => this.next(), ArrowLeft: () => this.back(), Escape: () => this.leave() }[key];
-		if (!this.isOpen || !deed || hasModifier(event) || target.closest?.(FOR_OTHERS) || (key === "Enter" && target.closest?.("button, a")))
+		const { key, target } = event, action = { ArrowRight: () => this.next(), Enter: () => this.next(), ArrowLeft: () => this.back(), Escape: () => this.leave() }[key];
+		if (!this.isOpen || !action || hasModifier(event) || target.closest?.(FOR_OTHERS) || (key === "Enter" && target.closest?.("button, a")))
 			return;
 		event.preventDefault();
 		event.stopPropagation();
-		deed();
+		action();
 	}
 }

@@ -25,7 +25,7 @@ class Newcomer {
 	}
 
 	clock() {
-		return this.page.inputValue("#moment");
+		return this.page.inputValue("#time-slider");
 	}
 
 	// Reports whether the whole element is visible without scrolling.
@@ -49,7 +49,7 @@ test("who comes for the first time is offered the tour, and nothing moves before
 	});
 	equal(await q.clock(), before, "the time");
 	await page.click("#tour-play");
-	await page.waitForFunction((was) => document.getElementById("moment").value > Number(was), before);
+	await page.waitForFunction((was) => document.getElementById("time-slider").value > Number(was), before);
 	await page.reload();
 	await page.waitForSelector(".page:not([inert])");
 	truth(!await page.isVisible("#tour"), "it is offered again");
@@ -165,8 +165,8 @@ test("the line of the step at fault is named", async (q) => {
 	await q.open("faulty");
 	await q.page.click("#tour-play");
 	await q.page.waitForSelector("#broken");
-	const said = await q.page.textContent("#broken .fault"), [, line] = /^Replication Step4 \(raft\/raft\.c:(\d+)\)$/.exec(said) ?? [];
-	truth(line && JSON.parse(await q.page.textContent("#source")).text.split("\n")[line - 1].includes("Replication Step4:"), said);
+	const fault = await q.page.textContent("#broken .fault"), [, line] = /^Replication Step4 \(raft\/raft\.c:(\d+)\)$/.exec(fault) ?? [];
+	truth(line && JSON.parse(await q.page.textContent("#source")).text.split("\n")[line - 1].includes("Replication Step4:"), fault);
 });
 
 // The address of a run in which a bug is caught.

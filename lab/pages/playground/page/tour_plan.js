@@ -3,16 +3,16 @@
 // describes has happened. That moment depends only on raft.c, so the plan finds it by running ahead.
 import { Recording, stoppedAt } from "../../stage/recording.js";
 import { Scene } from "../../stage/scene.js";
-import { bothWays, healLines } from "./deeds.js";
+import { bothWays, healLines } from "./actions.js";
 
 const MOST = 30; // ticks within which a step must end
 
 // The runs are marked as the tour's, because a student's raft.c may not be able to run them (rafts.js).
-export const ALONE = "# tour\nset voters 1\nset election-tick 6\nset seed 1\nlive\n0.000 campaign 1\n1.000 put 1 a=1\n2.000 put 1 b=2\n4.000 stop\n";
+export const SINGLE_NODE = "# tour\nset voters 1\nset election-tick 6\nset seed 1\nlive\n0.000 campaign 1\n1.000 put 1 a=1\n2.000 put 1 b=2\n4.000 stop\n";
 const SEVERAL = "# tour\nset voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n0.000 stop\n";
 
 // All nodes that the leader reaches know it and have caught up with it, and no message about that is still on its way.
-function isCalm(scene) {
+function isSettled(scene) {
 	const { leader } = scene;
 	return Boolean(leader) && scene.reached(leader).every(({ view }) => view.lead === leader.id && view.applied === leader.view.last) &&
 		scene.flying().every(({ m }) => m.from !== leader.place);
@@ -30,29 +30,29 @@ function splitLines({ leader, voters }) {
 }
 
 // name: the key of the step's texts (tour_words.js). part: the key of a part of the tour that begins here. run: a new
-// run to begin. deed: the first action, as one line or several. lasts: the least number of ticks. until: the condition
-// that ends the step. before: a condition that becomes true just after its end, in the next step. Without any of these,
-// time does not move. values: the values for its texts, taken when the step begins.
+// run to begin. action: the first action, as one line or several. lasts: the least number of ticks. until: the
+// condition that ends the step. before: a condition that becomes true just after its end, in the next step. Without any
+// of these, time does not move. values: the values for its texts, taken when the step begins.
 export const STEPS = [
-	{ name: "alone", part: "copies", run: ALONE },
-	{ name: "gone", deed: () => "crash 1", lasts: 1.5 },
+	{ name: "single", part: "copies", run: SINGLE_NODE },
+	{ name: "gone", action: () => "crash 1", lasts: 1.5 },
 	{ name: "several", run: SEVERAL },
 	{ name: "clocks", part: "election", before: isStanding },
 	{ name: "asks", before: leads, values: standing },
-	{ name: "leads", until: isCalm, values: ({ leader }) => [leader.id, leader.view.term] },
-	{ name: "beats", lasts: 4, until: isCalm },
-	{ name: "write", part: "write", deed: ({ leader }) => `put ${leader.id} a=1`, before: ({ leader, voters }) => voters.some((node) => node !== leader && node.view.last === leader.view.last) },
+	{ name: "leads", until: isSettled, values: ({ leader }) => [leader.id, leader.view.term] },
+	{ name: "beats", lasts: 4, until: isSettled },
+	{ name: "write", part: "write", action: ({ leader }) => `put ${leader.id} a=1`, before: ({ leader, voters }) => voters.some((node) => node !== leader && node.view.last === leader.view.last) },
 	{ name: "copies", before: ({ leader }) => leader.view.commit === leader.view.last },
-	{ name: "committed", until: isCalm },
-	{ name: "breaks", part: "crash", deed: ({ leader }) => `crash ${leader.id}`, before: isStanding, values: (scene) => [broken(scene).id] },
+	{ name: "committed", until: isSettled },
+	{ name: "breaks", part: "crash", action: ({ leader }) => `crash ${leader.id}`, before: isStanding, values: (scene) => [broken(scene).id] },
 	{ name: "again", before: leads, values: standing },
-	{ name: "next-leader", until: isCalm, values: ({ leader }) => [leader.id] },
-	{ name: "returns", deed: (scene) => `restart ${broken(scene).id}`, until: isCalm, values: (scene, last) => [broken(last).id, scene.leader.view.term, scene.leader.id] },
-	{ name: "split", part: "split", deed: splitLines, lasts: 1.5, values: ({ leader }) => [leader.id] },
-	{ name: "minority", deed: ({ leader }) => `put ${leader.id} a=2`, before: isStanding, values: ({ leader }) => [leader.id] },
-	{ name: "majority", until: (scene) => scene.oldLeaders.length > 0 && isCalm(scene), values: (scene) => [scene.candidates[0].id, scene.leader.id] },
-	{ name: "two", deed: ({ leader }) => `put ${leader.id} a=3`, until: isCalm, values: ({ leader, oldLeaders }) => [leader.id, oldLeaders[0].id] },
-	{ name: "heals", deed: healLines, until: isCalm, values: ({ leader, oldLeaders }) => [oldLeaders[0].id, leader.view.term] },
+	{ name: "next-leader", until: isSettled, values: ({ leader }) => [leader.id] },
+	{ name: "returns", action: (scene) => `restart ${broken(scene).id}`, until: isSettled, values: (scene, last) => [broken(last).id, scene.leader.view.term, scene.leader.id] },
+	{ name: "split", part: "split", action: splitLines, lasts: 1.5, values: ({ leader }) => [leader.id] },
+	{ name: "minority", action: ({ leader }) => `put ${leader.id} a=2`, before: isStanding, values: ({ leader }) => [leader.id] },
+	{ name: "majority", until: (scene) => scene.oldLeaders.length > 0 && isSettled(scene), values: (scene) => [scene.candidates[0].id, scene.leader.id] },
+	{ name: "two", action: ({ leader }) => `put ${leader.id} a=3`, until: isSettled, values: ({ leader, oldLeaders }) => [leader.id, oldLeaders[0].id] },
+	{ name: "heals", action: healLines, until: isSettled, values: ({ leader, oldLeaders }) => [oldLeaders[0].id, leader.view.term] },
 	{ name: "yours" },
 ];
 
@@ -73,9 +73,9 @@ export class TourPlan {
 	// Finds the next step: { name, text: the run up to its beginning, ends: the moment of its end, values }. The engine
 	// may have done other work since the last call. Returns undefined if this raft.c does not get that far.
 	find() {
-		const { name, run, deed, lasts = 0, until, before, values } = STEPS[this.steps.length], last = this.recording && new Scene(this.recording, this.at), isOver = until ?? before;
-		if (run || deed)
-			this.play(run ?? stoppedAt(this.text, this.at), deed?.(last));
+		const { name, run, action, lasts = 0, until, before, values } = STEPS[this.steps.length], last = this.recording && new Scene(this.recording, this.at), isOver = until ?? before;
+		if (run || action)
+			this.play(run ?? stoppedAt(this.text, this.at), action?.(last));
 		const { recording, at } = this, scene = new Scene(recording, at), least = at + lasts * 1000;
 		const over = isOver ? recording.run.times.find((time) => time > least && isOver(new Scene(recording, time))) : least;
 		if (over === undefined)
@@ -86,16 +86,16 @@ export class TourPlan {
 	}
 
 	// Plays a run, and looks ahead to see how it continues without input.
-	play(run, deed = []) {
+	play(run, action = []) {
 		const { engine } = this;
 		engine.begin(run);
-		for (const line of [deed].flat())
+		for (const line of [action].flat())
 			engine.intervene(line);
 		this.text = engine.text();
-		const news = engine.news();
-		this.recording = new Recording(news, this.text);
-		this.at = news.now;
+		const update = engine.takeUpdate();
+		this.recording = new Recording(update, this.text);
+		this.at = update.now;
 		engine.advance(this.at + MOST * 1000);
-		this.recording.add(engine.news());
+		this.recording.add(engine.takeUpdate());
 	}
 }

@@ -24,8 +24,8 @@ export const TOUR_WORDS = {
 	"tour-no-step": ["The tour has steps 1 to {0}", "导览只有第 1 到第 {0} 步"],
 	"tour-stuck": ["With this raft.c, the tour ends here", "用这份 raft.c，导览只能到这里"],
 
-	"tour-alone": ["One computer keeps the data", "一台计算机保存数据"],
-	"tour-alone-why": ["The coloured cells are its log: the writes of clients, in order. A cell with a dot (·) holds no write.", "彩色方格是它的日志：客户端按顺序写入的内容。带圆点（·）的方格里没有写入。"],
+	"tour-single": ["One computer keeps the data", "一台计算机保存数据"],
+	"tour-single-why": ["The coloured cells are its log: the writes of clients, in order. A cell with a dot (·) holds no write.", "彩色方格是它的日志：客户端按顺序写入的内容。带圆点（·）的方格里没有写入。"],
 	"tour-gone": ["It breaks down: nobody can read or write", "它坏了：谁也无法读写"],
 	"tour-gone-why": ["If its disk is broken, too, everything is lost.", "如果磁盘也坏了，一切就都丢了。"],
 	"tour-several": ["So we use five computers, all with the same log", "所以用五台，都保存同样的日志"],

@@ -10,11 +10,11 @@ import { pathToFileURL } from "node:url";
 const [, , folder, module, runs] = process.argv;
 globalThis.navigator ??= { language: "en" };
 const load = (name) => import(pathToFileURL(join(folder, "lab", name)));
-const [{ Engine, Refusal }, { Recording }, { Scene }, { tell }, { learnWords }] =
-	await Promise.all(["pages/stage/engine.js", "pages/stage/recording.js", "pages/stage/scene.js", "pages/stage/tell.js", "pages/parts/words.js"].map(load));
+const [{ Engine, Refusal }, { Recording }, { Scene }, { summarize }, { learnWords }] =
+	await Promise.all(["pages/stage/engine.js", "pages/stage/recording.js", "pages/stage/scene.js", "pages/stage/summary.js", "pages/parts/words.js"].map(load));
 
 // A headline is checked by its key and its values, so these replace the words.
-const keys = readFileSync(join(folder, "lab/pages/stage/stage_words.js"), "utf8").match(/"tell-[\w-]+"(?=: \[)/g).map((key) => JSON.parse(key));
+const keys = readFileSync(join(folder, "lab/pages/stage/stage_words.js"), "utf8").match(/"summary-[\w-]+"(?=: \[)/g).map((key) => JSON.parse(key));
 learnWords(Object.fromEntries(keys.map((key) => [key, [0, 1].map(() => `${key}|{0}|{1}|{2}|{3}`)])));
 learnWords({ comma: [" ", " "], and: [" ", " "], "change-+": ["+{0}", ""], "change-~": ["~{0}", ""], "change--": ["-{0}", ""] });
 
@@ -23,11 +23,11 @@ const numbers = (text) => text.split(" ").map(Number);
 
 // ---- the facts, from the record
 
-class World {
-	constructor(recording, moment, next) {
+class History {
+	constructor(recording, time, next) {
 		const { run } = recording;
-		Object.assign(this, { run, recording, moment, next }); // next: the moment of the player's next action
-		this.event = run.times.findLastIndex((t) => t <= moment);
+		Object.assign(this, { run, recording, time, next }); // next: the moment of the player's next action
+		this.event = run.times.findLastIndex((t) => t <= time);
 		this.nodes = run.ids.map((id, place) => ({ id, place, ...run.viewAt(place, this.event) }));
 		this.voters = this.nodes.filter(({ id }) => this.members.includes(id));
 	}
@@ -63,7 +63,7 @@ class World {
 	}
 
 	isPaused({ id }) {
-		return this.recording.isPaused(id, this.moment);
+		return this.recording.isPaused(id, this.time);
 	}
 
 	// Tests the changes between now and the player's next action.
@@ -88,8 +88,8 @@ class World {
 
 	// Whether a message from one to the other has arrived within so many ticks, or does so within a few more.
 	heard(from, to, ticks, more = 0) {
-		return this.run.messages.some((m) => this.run.ids[m.from] === from && this.run.ids[m.to] === to && m.fate === 0 &&
-			m.arrived <= this.moment + more * TICK && m.arrived > this.moment - ticks * TICK);
+		return this.run.messages.some((m) => this.run.ids[m.from] === from && this.run.ids[m.to] === to && m.delivery === 0 &&
+			m.arrived <= this.time + more * TICK && m.arrived > this.time - ticks * TICK);
 	}
 }
 
@@ -102,8 +102,8 @@ const isUp = ({ role }) => role !== "-";
 
 // Whether a node has received a certain message from a majority of its voters, between `since` and the end of an event
 // that may change the voters. The node itself counts.
-function isTold({ run }, { place }, since, until, what) {
-	const heard = run.messages.filter((m) => m.to === place && m.fate === 0 && !m.x.reject && m.end > since && m.end <= until && what(m));
+function hasReceived({ run }, { place }, since, until, what) {
+	const heard = run.messages.filter((m) => m.to === place && m.delivery === 0 && !m.x.reject && m.end > since && m.end <= until && what(m));
 	const ids = [...new Set([place, ...heard.map((m) => m.from)])].map((from) => run.ids[from]);
 	return [until - 1, until].map((e) => run.viewAt(place, e)).some(({ conf: { v } }) => 2 * ids.filter((id) => v.includes(id)).length > v.length);
 }
@@ -111,20 +111,20 @@ function isTold({ run }, { place }, since, until, what) {
 // A leader has the votes of a majority of the voters that it knew.
 function wasElected(w, leader, needed, all) {
 	const { from } = w.run.bands[leader.place].findLast((band) => band.from <= w.event), { v } = w.run.previous[from].conf;
-	return all === v.length && needed === Math.floor(all / 2) + 1 && isTold(w, leader, 0, from, (m) => m.type === "MsgVoteResp" && m.term === leader.term);
+	return all === v.length && needed === Math.floor(all / 2) + 1 && hasReceived(w, leader, 0, from, (m) => m.type === "MsgVoteResp" && m.term === leader.term);
 }
 
 // A pre-candidate begins a new term when more than half say yes, and no sooner.
-function beginsWhenTold(w, node) {
+function campaignsOnQuorum(w, node) {
 	const asked = (e) => w.run.messages.findLast((m) => m.from === node.place && m.type === "MsgPreVote" && m.sentEvent <= e).sentEvent;
-	const isSo = (e) => isTold(w, node, asked(e), e, (m) => m.type === "MsgPreVoteResp" && m.term >= node.term);
+	const isSo = (e) => hasReceived(w, node, asked(e), e, (m) => m.type === "MsgPreVoteResp" && m.term >= node.term);
 	return !isSo(w.event) && !w.later((view, before, id, e) => id === node.id && before.role === "P" && view.role === "C" && view.term === node.term + 1 && !isSo(e));
 }
 
 // A leader commits an entry when it knows that more than half have it, and no sooner.
-function commitsWhenTold(w, leader, index) {
+function commitsOnQuorum(w, leader, index) {
 	const since = w.run.bands[leader.place].findLast((band) => band.from <= w.event).from;
-	const isSo = (e) => isTold(w, leader, since, e, (m) => m.type === "MsgAppResp" && m.term === leader.term && m.x.index >= index);
+	const isSo = (e) => hasReceived(w, leader, since, e, (m) => m.type === "MsgAppResp" && m.term === leader.term && m.x.index >= index);
 	return !w.later((view, before, id, e) => id === leader.id && view.role === "L" && view.term === leader.term && before.commit < index && (view.commit >= index) !== isSo(e));
 }
 
@@ -137,56 +137,56 @@ function gotCommitted(w, leader) {
 
 // For each sentence's key, a check that it is true. The first value of a "why" may be about the headline's node: title.
 const TRUE = {
-	"tell-dark": (w) => !w.nodes.some((node) => isUp(node) && node.conf.v.length), // a spare node knows no members yet
-	"tell-dark-why": (w) => w.nodes.some((node) => !isUp(node)),
-	"tell-begin": (w) => !w.run.bands.flat().some((band) => band.role === "L" && band.from <= w.event),
-	"tell-nobody": (w) => !w.nodes.some(({ role }) => role === "L"),
-	"tell-begin-why": (w) => w.firstAsks(),
-	"tell-lost": (w, id) => !isUp(w.node(id)) && !w.nodes.some(({ role }) => role === "L"),
-	"tell-lost-why": (w) => w.firstAsks() && !w.later((view, before, id, e) => id === Number(w.title[1]) && w.run.sentBy.has(e)),
-	"tell-few": (w) => !wins(w),
-	"tell-few-why": (w, needed, all) => Number(all) === w.members.length && Number(needed) === Math.floor(all / 2) + 1,
-	"tell-stands": stands("C"),
-	"tell-stands-again": stands("C"),
-	"tell-stands-now": stands("C"),
-	"tell-stands-why": (w, yes, needed, all) => Number(yes) < needed && Number(all) === w.node(w.title[1]).conf.v.length,
-	"tell-stands-vain": (w) => !wins(w, Number(w.title[1])),
-	"tell-stands-deaf": (w, id, term) => leads(w, id, term) && w.nodes.some((node) => node.term > term && w.heard(Number(id), node.id, 2 * node.et + 2)),
-	"tell-asks": stands("P"),
-	"tell-asks-again": stands("P"),
-	"tell-asks-now": stands("P"),
-	"tell-asks-why": (w, yes, needed) => Number(yes) < needed,
-	"tell-both-ask": (w, ids) => numbers(ids).every((id) => w.node(id).role === "P"),
-	"tell-both-ask-why": (w) => numbers(w.title[1]).every((id) => beginsWhenTold(w, w.node(id))),
-	"tell-rivals": (w, ids) => numbers(ids).every((id) => w.node(id).role === "C" && w.node(id).term === w.node(numbers(ids)[0]).term),
-	"tell-rivals-why": (w, term) => w.firstAsks() && numbers(w.title[1]).every((id) => w.node(id).term === Number(term) && w.node(id).vote === id),
-	"tell-elected": leads,
-	"tell-elected-why": (w, needed, all) => wasElected(w, newest(w), Number(needed), Number(all)),
-	"tell-leads": leads,
-	"tell-leads-why": (w) => w.voters.every((node) => node.role === "L" || w.heard(newest(w).id, node.id, node.et + 1, 3) || w.next < w.moment + 3 * TICK),
-	"tell-single-why": (w) => w.members.length === 1,
-	"tell-without": isAway,
-	"tell-without-more": (w, ids) => numbers(ids).length > 1 && numbers(ids).every((id) => isAway(w, id)),
-	"tell-unheard": (w, id) => w.node(id).lead !== newest(w).id && !isAway(w, id),
-	"tell-ahead": (w, id, term, old) => w.node(id).term === Number(term) && newest(w).term === Number(old) && Number(old) < Number(term),
-	"tell-paused": (w, id) => w.isPaused(w.node(id)) && w.node(id).role === "L",
-	"tell-paused-why": (w) => !w.later((view, before, id, e) => id === newest(w).id && w.run.sentBy.has(e)),
-	"tell-two": (w, a, termA, b, termB) => leads(w, a, termA) && leads(w, b, termB) && Number(termA) < Number(termB),
-	"tell-two-why": (w, ahead, all, term) => w.isMajority(w.nodes.filter((node) => node.term >= term)) && w.nodes.filter((node) => node.term >= term).length >= ahead,
-	"tell-alone": (w, id) => w.node(id).role === "L",
-	"tell-alone-why": (w) => !w.later((view, before, id) => id === newest(w).id && view.role === "L" && view.term === newest(w).term && view.commit > newest(w).last),
-	"tell-write": (w, label) => w.entry(newest(w), label)[0] > newest(w).commit && w.entry(newest(w), label)[1][0] === newest(w).term,
-	"tell-write-why": (w) => commitsWhenTold(w, newest(w), w.entry(newest(w), w.title[1])[0]),
-	"tell-inherited": (w, label) => w.entry(newest(w), label)[0] > newest(w).commit,
-	"tell-change": (w, label) => w.entry(newest(w), label)[0] > newest(w).commit,
-	"tell-changed": (w, label) => w.entry(newest(w), label)[0] <= newest(w).applied,
-	"tell-changed-why": (w, needed, all) => Number(all) === w.members.length && Number(needed) === Math.floor(all / 2) + 1,
-	"tell-inherited-change": (w, label) => w.entry(newest(w), label)[0] > newest(w).commit,
-	"tell-inherited-why": (w, old, term) => Number(old) < Number(term) && newest(w).term === Number(term),
-	"tell-done": (w, label) => w.entry(newest(w), label)[0] <= newest(w).commit,
-	"tell-done-why": (w) => gotCommitted(w, newest(w)),
-	"tell-gone": (w, id, labels) => labels.split(" ").every((label) => !w.entry(w.node(id), label)),
-	"tell-gone-why": (w, ...rest) => rest.length > 0 && !w.run.ops.some((op) => op.ret >= 0 && op.kind === "put" && w.title[2].split(" ").includes(`${op.key}=${op.value}`)),
+	"summary-dark": (w) => !w.nodes.some((node) => isUp(node) && node.conf.v.length), // a spare node knows no members yet
+	"summary-dark-why": (w) => w.nodes.some((node) => !isUp(node)),
+	"summary-begin": (w) => !w.run.bands.flat().some((band) => band.role === "L" && band.from <= w.event),
+	"summary-nobody": (w) => !w.nodes.some(({ role }) => role === "L"),
+	"summary-begin-why": (w) => w.firstAsks(),
+	"summary-lost": (w, id) => !isUp(w.node(id)) && !w.nodes.some(({ role }) => role === "L"),
+	"summary-lost-why": (w) => w.firstAsks() && !w.later((view, before, id, e) => id === Number(w.title[1]) && w.run.sentBy.has(e)),
+	"summary-few": (w) => !wins(w),
+	"summary-few-why": (w, needed, all) => Number(all) === w.members.length && Number(needed) === Math.floor(all / 2) + 1,
+	"summary-stands": stands("C"),
+	"summary-stands-again": stands("C"),
+	"summary-stands-now": stands("C"),
+	"summary-stands-why": (w, yes, needed, all) => Number(yes) < needed && Number(all) === w.node(w.title[1]).conf.v.length,
+	"summary-stands-vain": (w) => !wins(w, Number(w.title[1])),
+	"summary-stands-deaf": (w, id, term) => leads(w, id, term) && w.nodes.some((node) => node.term > term && w.heard(Number(id), node.id, 2 * node.et + 2)),
+	"summary-asks": stands("P"),
+	"summary-asks-again": stands("P"),
+	"summary-asks-now": stands("P"),
+	"summary-asks-why": (w, yes, needed) => Number(yes) < needed,
+	"summary-both-ask": (w, ids) => numbers(ids).every((id) => w.node(id).role === "P"),
+	"summary-both-ask-why": (w) => numbers(w.title[1]).every((id) => campaignsOnQuorum(w, w.node(id))),
+	"summary-rivals": (w, ids) => numbers(ids).every((id) => w.node(id).role === "C" && w.node(id).term === w.node(numbers(ids)[0]).term),
+	"summary-rivals-why": (w, term) => w.firstAsks() && numbers(w.title[1]).every((id) => w.node(id).term === Number(term) && w.node(id).vote === id),
+	"summary-elected": leads,
+	"summary-elected-why": (w, needed, all) => wasElected(w, newest(w), Number(needed), Number(all)),
+	"summary-leads": leads,
+	"summary-leads-why": (w) => w.voters.every((node) => node.role === "L" || w.heard(newest(w).id, node.id, node.et + 1, 3) || w.next < w.time + 3 * TICK),
+	"summary-single-why": (w) => w.members.length === 1,
+	"summary-without": isAway,
+	"summary-without-more": (w, ids) => numbers(ids).length > 1 && numbers(ids).every((id) => isAway(w, id)),
+	"summary-unheard": (w, id) => w.node(id).lead !== newest(w).id && !isAway(w, id),
+	"summary-ahead": (w, id, term, old) => w.node(id).term === Number(term) && newest(w).term === Number(old) && Number(old) < Number(term),
+	"summary-paused": (w, id) => w.isPaused(w.node(id)) && w.node(id).role === "L",
+	"summary-paused-why": (w) => !w.later((view, before, id, e) => id === newest(w).id && w.run.sentBy.has(e)),
+	"summary-two": (w, a, termA, b, termB) => leads(w, a, termA) && leads(w, b, termB) && Number(termA) < Number(termB),
+	"summary-two-why": (w, ahead, all, term) => w.isMajority(w.nodes.filter((node) => node.term >= term)) && w.nodes.filter((node) => node.term >= term).length >= ahead,
+	"summary-alone": (w, id) => w.node(id).role === "L",
+	"summary-alone-why": (w) => !w.later((view, before, id) => id === newest(w).id && view.role === "L" && view.term === newest(w).term && view.commit > newest(w).last),
+	"summary-write": (w, label) => w.entry(newest(w), label)[0] > newest(w).commit && w.entry(newest(w), label)[1][0] === newest(w).term,
+	"summary-write-why": (w) => commitsOnQuorum(w, newest(w), w.entry(newest(w), w.title[1])[0]),
+	"summary-inherited": (w, label) => w.entry(newest(w), label)[0] > newest(w).commit,
+	"summary-change": (w, label) => w.entry(newest(w), label)[0] > newest(w).commit,
+	"summary-changed": (w, label) => w.entry(newest(w), label)[0] <= newest(w).applied,
+	"summary-changed-why": (w, needed, all) => Number(all) === w.members.length && Number(needed) === Math.floor(all / 2) + 1,
+	"summary-inherited-change": (w, label) => w.entry(newest(w), label)[0] > newest(w).commit,
+	"summary-inherited-why": (w, old, term) => Number(old) < Number(term) && newest(w).term === Number(term),
+	"summary-done": (w, label) => w.entry(newest(w), label)[0] <= newest(w).commit,
+	"summary-done-why": (w) => gotCommitted(w, newest(w)),
+	"summary-gone": (w, id, labels) => labels.split(" ").every((label) => !w.entry(w.node(id), label)),
+	"summary-gone-why": (w, ...rest) => rest.length > 0 && !w.run.ops.some((op) => op.ret >= 0 && op.kind === "put" && w.title[2].split(" ").includes(`${op.key}=${op.value}`)),
 };
 
 // A solid frame in the picture is final: no node ever commits another entry at that index.
@@ -211,7 +211,7 @@ function random(seed) {
 	};
 }
 
-function deed(chance, count) {
+function action(chance, count) {
 	const a = 1 + chance(5), b = 1 + (a + chance(4)) % 5, new6 = `change ${a} ${["+", "~", "-"][chance(3)]}6`;
 	return [[`crash ${a}`], [`restart ${a}`], [`restart ${a}`], [`cut ${a}->${b}`], [`cut ${a}->${b}`, `cut ${b}->${a}`], [`heal ${a}->${b}`, `heal ${b}->${a}`],
 		[`put ${a} a=${count}`], [`put ${a} a=${count}`], [`put ${a} a=${count}`], [`campaign ${a}`], [`pause ${a}`], [`resume ${a}`], [`resume ${a}`],
@@ -223,21 +223,21 @@ function deed(chance, count) {
 async function play(seed, wasm) {
 	const chance = random(seed), engine = await Engine.load(wasm), meddled = [];
 	engine.begin(`set voters 5\nset spares 2\nset election-tick 5\nset seed ${seed}\n${seed % 3 ? "" : "set pre-vote 1\n"}`);
-	const recording = new Recording(engine.news(), engine.text());
-	for (let moment = STEP; moment < END; moment += STEP) {
-		engine.advance(moment);
-		for (let deeds = chance(8 + seed % 20) ? 0 : 1 + chance(3); deeds > 0; deeds--) // several at the same moment, too
-			for (const line of deed(chance, moment / STEP))
+	const recording = new Recording(engine.takeUpdate(), engine.text());
+	for (let time = STEP; time < END; time += STEP) {
+		engine.advance(time);
+		for (let actions = chance(8 + seed % 20) ? 0 : 1 + chance(3); actions > 0; actions--) // several at the same moment, too
+			for (const line of action(chance, time / STEP))
 				try {
 					engine.intervene(line);
-					meddled.push(moment);
+					meddled.push(time);
 				} catch (error) {
 					if (!(error instanceof Refusal))
 						throw error;
 				}
-		recording.add(engine.news());
+		recording.add(engine.takeUpdate());
 	}
-	recording.readDeeds(engine.text());
+	recording.readActions(engine.text());
 	return { recording, meddled };
 }
 
@@ -247,12 +247,12 @@ const wasm = readFileSync(module), seen = new Set();
 let told = 0, wrong = 0;
 for (let seed = 1; seed <= Number(runs); seed++) {
 	const { recording, meddled } = await play(seed, wasm), kept = [];
-	for (let moment = STEP + 1; moment < END; moment += STEP) {
-		const scene = new Scene(recording, moment), w = new World(recording, moment, meddled.find((at) => at > moment) ?? END);
-		const { title, why } = tell(scene);
+	for (let time = STEP + 1; time < END; time += STEP) {
+		const scene = new Scene(recording, time), w = new History(recording, time, meddled.find((at) => at > time) ?? END);
+		const { title, reason } = summarize(scene);
 		w.title = title.split("|");
-		const lies = [title, why].filter(Boolean).filter((said) => {
-			const [key, ...values] = said.split("|");
+		const lies = [title, reason].filter(Boolean).filter((sentence) => {
+			const [key, ...values] = sentence.split("|");
 			seen.add(key);
 			return !TRUE[key]?.(w, ...values);
 		});
@@ -261,7 +261,7 @@ for (let seed = 1; seed <= Number(runs); seed++) {
 		told++;
 		wrong += lies.length;
 		for (const lie of lies)
-			console.log(`run ${seed}, ${moment / TICK} ticks: ${lie}   (${title}; ${w.nodes.map((n) => `${n.id}${n.role}${n.term}`).join(" ")})`);
+			console.log(`run ${seed}, ${time / TICK} ticks: ${lie}   (${title}; ${w.nodes.map((n) => `${n.id}${n.role}${n.term}`).join(" ")})`);
 	}
 }
 console.log(JSON.stringify({ told, wrong, kinds: [...seen].sort() }));

@@ -123,7 +123,7 @@ class InWebAssembly(unittest.TestCase):
     def test_a_broken_rule_stops_time_and_names_the_step(self):
         wrong = with_step("r4", "raft_log_commit_to(&r->raft_log, raft_log_last_index(&r->raft_log));")
         _, _, news, blame, _, refused, text = self.ask(
-            wrong, ["begin", FIVE], ["advance", 60000], ["news"], ["blame"], ["advance", 70000],
+            wrong, ["begin", FIVE], ["advance", 60000], ["takeUpdate"], ["blame"], ["advance", 70000],
             ["intervene", "crash 1"], ["text"])
         self.assertEqual("commit-quorum", news["failure"]["property"])
         self.assertEqual(news["failure"]["event"], len(news["events"]) - 1)
@@ -138,7 +138,7 @@ class InWebAssembly(unittest.TestCase):
                                "r->election_elapsed++;")
         first = Source(text).blanks["e1"].first
         _, _, news, *ran = self.ask(
-            text, ["begin", FIVE], ["advance", 3000], ["news"], ["ran", 5], ["ran", 7], ["ran", 5])
+            text, ["begin", FIVE], ["advance", 3000], ["takeUpdate"], ["ran", 5], ["ran", 7], ["ran", 5])
         self.assertEqual(["tick"] * 3, [event["k"] for event in news["events"][5:8]])
         for event, lines in zip((5, 7, 5), ran):
             mine = [(one["line"] - first, one["times"]) for one in lines if one["line"] in range(first, first + 4)]
@@ -148,7 +148,7 @@ class InWebAssembly(unittest.TestCase):
     def fault(self, step, text):
         """Returns the fault that a blank's text causes. The engine must continue from just before the fault."""
         _, _, before, fault, after, _, refused = self.ask(
-            with_step(step, text), ["begin", FIVE], ["advance", 200], ["news"], ["advance", 60000], ["news"],
+            with_step(step, text), ["begin", FIVE], ["advance", 200], ["takeUpdate"], ["advance", 60000], ["takeUpdate"],
             ["intervene", "crash 1"], ["intervene", "crash 1"])
         self.assertIn("fault", fault or {}, text)
         self.assertGreaterEqual(after["now"], before["now"])
@@ -185,7 +185,7 @@ class InWebAssembly(unittest.TestCase):
                 self.assertEqual(kind == "exit", "bye\n" in fault["printed"])
 
     def test_empty_blanks_are_a_cluster_without_a_leader(self):
-        _, _, news, text = self.ask(Source(RAFT).emptied(), ["begin", FIVE], ["advance", 60000], ["news"], ["text"])
+        _, _, news, text = self.ask(Source(RAFT).emptied(), ["begin", FIVE], ["advance", 60000], ["takeUpdate"], ["text"])
         self.assertIsNone(news["failure"])
         self.assertGreater(len(news["events"]), 200)
         self.assertEqual({"F"}, {event["s"]["role"] for event in news["events"] if "role" in event.get("s", {})})
@@ -221,7 +221,7 @@ class InWebAssembly(unittest.TestCase):
 
     def test_what_is_printed_comes_with_the_news(self):
         wrong = with_step("e6", 'raft_become_leader(r);\nprintf("I lead\\n");')
-        _, _, news, later = self.ask(wrong, ["begin", FIVE], ["advance", 30000], ["news"], ["news"])
+        _, _, news, later = self.ask(wrong, ["begin", FIVE], ["advance", 30000], ["takeUpdate"], ["takeUpdate"])
         self.assertTrue(news["printed"].startswith("I lead\n"), news["printed"])
         self.assertEqual("", later["printed"])
 

@@ -8,18 +8,18 @@ import { pathToFileURL } from "node:url";
 const [, , folder, module, file] = process.argv;
 globalThis.navigator ??= { language: "en" };
 const load = (name) => import(pathToFileURL(join(folder, "lab/pages", name)));
-const [{ Engine }, { Scene }, { filmOf }, { rowOf }, { say }] = await Promise.all(
-	["stage/engine.js", "stage/scene.js", "playground/page/quiz_film.js", "playground/page/quiz_logs.js", "parts/words.js", "playground/page/quiz_words.js"].map(load));
+const [{ Engine }, { Scene }, { playbackOf }, { rowOf }, { say }] = await Promise.all(
+	["stage/engine.js", "stage/scene.js", "playground/page/quiz_playback.js", "playground/page/quiz_logs.js", "parts/words.js", "playground/page/quiz_words.js"].map(load));
 
 const engine = await Engine.load(readFileSync(module)), questions = JSON.parse(readFileSync(file, "utf8"));
 
 // The claims about a question, and whether each holds.
 function claims(question) {
-	const { recording, asks, ends } = filmOf(engine, question), { run } = recording, asked = new Scene(recording, asks), topic = `ask-topic-${question.topic}`;
+	const { recording, asks, ends } = playbackOf(engine, question), { run } = recording, asked = new Scene(recording, asks), topic = `ask-topic-${question.topic}`;
 	const actions = question.run.split("\n").filter((line) => line && !/^(#|set |expect )/.test(line));
 	return {
 		"each action happens": new Scene(recording, ends).event === actions.length,
-		"the film stops at the question's moment": asked.event === question.moment,
+		"the playback stops at the question's moment": asked.event === question.moment,
 		"the stage has the logs that the question gives": question.logs.every(({ label, terms }) => asked.nodes
 			.filter(({ id }) => [`node ${id}`, "all nodes"].includes(label.en)).every((node) => rowOf(asked, node).terms.every((term, k) => !term || term === terms[k]) && node.view.last === terms.length)),
 		"no promise breaks": !run.failure,

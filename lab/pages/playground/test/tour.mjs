@@ -11,10 +11,10 @@ globalThis.navigator ??= { language: "en" };
 const load = (name) => import(pathToFileURL(join(folder, "lab/pages", name)));
 const [{ Engine }, { Recording }, { STEPS, TourPlan }, { TOUR_WORDS }] = await Promise.all(["stage/engine.js", "stage/recording.js", "playground/page/tour_plan.js", "playground/page/tour_words.js"].map(load));
 
-const LOOKS = 40; // in each step
+const SAMPLES = 40; // in each step
 
 // The cluster at a moment of a step, as the record has it.
-class Moment {
+class ClusterState {
 	constructor(run, at, begin, ends) {
 		const event = run.times.findLastIndex((time) => time <= at);
 		Object.assign(this, { run, at, begin, ends, event, nodes: run.ids.map((id, place) => ({ id, place, ...run.viewAt(place, event) })) });
@@ -34,7 +34,7 @@ class Moment {
 
 	// Returns the messages of these types that were sent in this step. arrived: only those that have arrived.
 	sent(types, { arrived = false } = {}) {
-		return this.run.messages.filter((m) => types.includes(m.type) && m.sent >= this.begin && m.sent <= this.at && (!arrived || (m.fate === 0 && m.arrived <= this.at)));
+		return this.run.messages.filter((m) => types.includes(m.type) && m.sent >= this.begin && m.sent <= this.at && (!arrived || (m.delivery === 0 && m.arrived <= this.at)));
 	}
 
 	hasMore(nodes) {
@@ -59,14 +59,14 @@ class Moment {
 	}
 }
 
-const isAt = (moment, ...roles) => (id) => roles.includes(moment.node(id).role);
+const isAt = (state, ...roles) => (id) => roles.includes(state.node(id).role);
 const nobodyAsks = (m) => !m.sent(["MsgVote", "MsgPreVote"]).length;
 const isStuck = (m, id) => isAt(m, "L")(id) && m.node(id).commit < m.node(id).last && !m.isDone("2");
 const needs = (m, needed, all) => Number(all) === m.voters.length && Number(needed) === Math.floor(all / 2) + 1;
 
 // For each step, checks that its texts are true at a moment, and that the described events have happened by its end.
 const TRUE = {
-	alone: (m) => m.up.length === 1 && m.voters.length === 1 && m.writes(m.up[0]) === "a=1 b=2",
+	single: (m) => m.up.length === 1 && m.voters.length === 1 && m.writes(m.up[0]) === "a=1 b=2",
 	gone: (m) => m.voters.length === 1 && !m.up.length,
 	several: (m) => m.up.length === 5 && new Set(m.up.map((node) => m.writes(node))).size === 1,
 	clocks: (m) => !m.leaders.length && nobodyAsks(m),
@@ -87,7 +87,7 @@ const TRUE = {
 	heals: (m, old) => m.side(old).length === 5 && !m.isDone("2"),
 	yours: (m) => m.up.length === 5 && m.leaders.length === 1,
 };
-const TOLD = {
+const AT_END = {
 	clocks: (m) => m.voters.some((node) => node.e + 1 >= node.et), // only a timeout starts a vote: see "asks"
 	beats: (m) => m.voters.every(({ role, place }) => role === "L" || m.sent(["MsgHeartbeat"], { arrived: true }).some(({ to }) => to === place)),
 	copies: (m) => m.hasMore(m.holders()) && m.holders().every(({ role, place }) => role === "L" || m.run.messages.some(({ from, type, sent }) => from === place && type === "MsgAppResp" && sent > m.begin - 1000)),
@@ -115,13 +115,13 @@ for (const { name } of STEPS) {
 		break;
 	}
 	engine.begin(step.text);
-	const first = engine.news(), recording = new Recording(first, step.text), { run } = recording, length = step.ends - first.now;
+	const first = engine.takeUpdate(), recording = new Recording(first, step.text), { run } = recording, length = step.ends - first.now;
 	engine.advance(step.ends);
-	recording.add(engine.news());
-	for (let k = 0; k <= LOOKS; k++, looked++) {
-		const moment = new Moment(run, first.now + length * k / LOOKS, first.now, step.ends);
-		if (!TRUE[name](moment, ...step.values) || (k === LOOKS && TOLD[name]?.(moment, ...step.values) === false))
-			say(`${name}, at ${moment.at / 1000} ticks: ${moment.nodes.map((n) => `${n.id}${n.role}${n.term}`).join(" ")}`);
+	recording.add(engine.takeUpdate());
+	for (let k = 0; k <= SAMPLES; k++, looked++) {
+		const state = new ClusterState(run, first.now + length * k / SAMPLES, first.now, step.ends);
+		if (!TRUE[name](state, ...step.values) || (k === SAMPLES && AT_END[name]?.(state, ...step.values) === false))
+			say(`${name}, at ${state.at / 1000} ticks: ${state.nodes.map((n) => `${n.id}${n.role}${n.term}`).join(" ")}`);
 	}
 	for (const text of [`tour-${name}`, `tour-${name}-why`].flatMap((key) => TOUR_WORDS[key]))
 		for (const [, value] of text.matchAll(/\{(\d)\}/g))

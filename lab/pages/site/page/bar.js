@@ -6,7 +6,7 @@ import { inLanguage, say } from "../../parts/words.js";
 export class Bar {
 	#page; #label = el("span"); #state = el("span", { class: "state", role: "status" });
 	#loaded = el("span", { class: "loaded" });
-	#key = el("button", { class: "text-button main-key", "aria-keyshortcuts": "Control+Enter", onclick: () => this.#next.deed() },
+	#key = el("button", { class: "text-button main-key", "aria-keyshortcuts": "Control+Enter", onclick: () => this.#next.action() },
 		this.#label, el("kbd", { "aria-hidden": "true" }, "Ctrl ↵"));
 	#lead = el("button", { class: "text-button main lead", onclick: () => this.#page.write() }); // on a phone: to the code
 	element = el("div", { class: "next-bar" }, this.#lead, this.#key, el("p", {}, this.#state, this.#loaded));
@@ -15,26 +15,26 @@ export class Bar {
 		this.#page = page;
 	}
 
-	// The button's task: {word, deed, isQuiet, lead}. lead is the word that a phone shows while the code is hidden.
+	// The button's task: {word, action, isQuiet, lead}. lead is the word that a phone shows while the code is hidden.
 	get #next() {
-		const page = this.#page, { lab, progress, desk } = page, { step, next } = progress, kind = progress.shapeOf(step);
+		const page = this.#page, { lab, progress, workspace } = page, { step, next } = progress, kind = progress.shapeOf(step);
 		const check = () => page.check();
 		if (lab.busy)
-			return { word: "stop-check", deed: () => page.stop(), isQuiet: true };
+			return { word: "stop-check", action: () => page.stop(), isQuiet: true };
 		if (progress.isFinished)
-			return { word: "to-finish", deed: () => page.finish() };
+			return { word: "to-finish", action: () => page.finish() };
 		if (progress.isChecked && kind === "passed" && next)
-			return { word: "next-step", title: inLanguage(next.title), deed: () => page.advance(next.id) };
+			return { word: "next-step", title: inLanguage(next.title), action: () => page.advance(next.id) };
 		if (kind === "failed")
-			return { word: "check-again", deed: check, lead: progress.isChecked && (desk.placeOf(step) ? "to-line" : "to-own-code") };
-		const isEmpty = desk.placeOf(step)?.isEmpty ?? desk.isUntouched;
-		return { word: "check", deed: check, isQuiet: isEmpty, lead: isEmpty && "to-code" };
+			return { word: "check-again", action: check, lead: progress.isChecked && (workspace.placeOf(step) ? "to-line" : "to-own-code") };
+		const isEmpty = workspace.placeOf(step)?.isEmpty ?? workspace.isUntouched;
+		return { word: "check", action: check, isQuiet: isEmpty, lead: isEmpty && "to-code" };
 	}
 
 	// Ctrl+Enter presses the button, but never stops a check.
 	press() {
 		if (!this.#page.lab.busy)
-			this.#next.deed();
+			this.#next.action();
 	}
 
 	// remark replaces the usual state.
@@ -44,12 +44,12 @@ export class Bar {
 		this.element.classList.toggle("busy", this.#page.lab.busy);
 		this.#key.className = `text-button main-key ${isQuiet ? "quiet" : "main"}`;
 		setText(this.#lead, lead ? say(lead) : "");
-		setText(this.#state, remark || this.#said);
+		setText(this.#state, remark || this.#output);
 		this.#loaded.hidden = ready;
 		this.#loaded.style.width = `${percent}%`;
 	}
 
-	get #said() {
+	get #output() {
 		const { lab: { busy, ready, percent }, progress, course } = this.#page;
 		if (this.#page.isOpeningPlay)
 			return say(ready ? "opening-play" : "waiting-play", { percent });

@@ -3,7 +3,7 @@
 import { el, saveFile } from "../../parts/dom.js";
 import { languageName, say } from "../../parts/words.js";
 import { COURSES } from "./courses.js";
-import { joined } from "./desk.js";
+import { joined } from "./workspace.js";
 
 // Whether a text has the sign of a course's file (lab/grader/course.py).
 function has({ pattern, enough, unless }, text) {
@@ -11,8 +11,8 @@ function has({ pattern, enough, unless }, text) {
 	return found.size >= enough && !new RegExp(unless).test(text);
 }
 
-export function download({ desk }, name = desk.shown) {
-	saveFile(desk.textOf(name), name, "text/x-c");
+export function download({ workspace }, name = workspace.shown) {
+	saveFile(workspace.textOf(name), name, "text/x-c");
 }
 
 export function openFile(page) {
@@ -20,12 +20,12 @@ export function openFile(page) {
 	input.onchange = async () => {
 		const [file] = input.files, text = await file.text(), { sign, first } = COURSES[page.name];
 		if (!has(sign, text)) {
-			page.tell(say(first ? "no-lab-file" : "other-file", { name: file.name, file: page.desk.shown }));
+			page.notify(say(first ? "no-lab-file" : "other-file", { name: file.name, file: page.workspace.shown }));
 			return;
 		}
-		page.tell();
-		if (page.desk.names.includes(file.name))
-			page.desk.show(file.name);
+		page.notify();
+		if (page.workspace.names.includes(file.name))
+			page.workspace.show(file.name);
 		page.replace(text.replace(/\r\n/g, "\n"));
 	};
 	input.click();
@@ -33,7 +33,7 @@ export function openFile(page) {
 
 // Lists the versions that can be restored, including the empty file.
 export async function askVersions(page) {
-	const versions = await page.keeper.versions();
+	const versions = await page.autosave.versions();
 	const dialog = el("dialog", { onclose: () => dialog.remove() });
 	const key = (name, text) => el("li", {}, el("button", { class: "text-button", onclick: () => {
 		page.replace(text);
@@ -41,7 +41,7 @@ export async function askVersions(page) {
 	} }, name));
 	dialog.append(el("h2", {}, say("versions")), ...(versions.length ? [] : [el("p", {}, say("no-versions"))]),
 		el("ul", {},
-			...versions.map(({ time, text, why }) => key(`${new Date(time).toLocaleString(languageName())}, ${say(why)}`, text)),
+			...versions.map(({ time, text, why: reason }) => key(`${new Date(time).toLocaleString(languageName())}, ${say(reason)}`, text)),
 			key(say("begin-anew"), joined(page.course.files))),
 		el("form", { method: "dialog" }, el("button", { class: "text-button quiet" }, "OK")));
 	document.body.append(dialog);

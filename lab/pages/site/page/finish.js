@@ -9,7 +9,7 @@ import { inLanguage, say } from "../../parts/words.js";
 const way = (title, text, onclick) => el("button", { "data-name": title, onclick }, el("b", {}, title), el("span", {}, text));
 
 export function drawFinish(page) {
-	const { course, desk, nodes } = page, names = Object.keys(COURSES), following = names[names.indexOf(page.name) + 1];
+	const { course, workspace, nodes } = page, names = Object.keys(COURSES), following = names[names.indexOf(page.name) + 1];
 	const all = course.steps.length, kind = course.tested ? "file" : "server";
 	return [
 		el("div", {}, el("p", { class: "where" }, say("all-pass", { all })), el("h1", { tabindex: -1 }, say(course.tested ? "done-code" : "done"))),
@@ -20,6 +20,6 @@ export function drawFinish(page) {
 			following && way(say("on-course"), say("on-course-text", { name: inLanguage(COURSES[following].name) }), () => {
 				location.hash = `course=${following}`;
 			}),
-			way(say(`on-${kind}`), page.say(`on-${kind}-text`), () => desk.names.forEach((name) => download(page, name)))),
+			way(say(`on-${kind}`), page.say(`on-${kind}-text`), () => workspace.names.forEach((name) => download(page, name)))),
 	];
 }

@@ -17,9 +17,9 @@ export class Grader {
 	#answers = new Map(); // the compiler's latest results, by request
 
 	// python is a pyodide that has the tree. runLLVM is from @yowasp/clang, and loaded. course is from courses.js, and
-	// objects has its files as {name: bytes}. tell(step, wrong) is called as soon as a step has a result; wrong is ""
+	// objects has its files as {name: bytes}. report(step, wrong) is called as soon as a step has a result; wrong is ""
 	// or the first failure.
-	constructor(python, runLLVM, course, objects, tell = () => {}) {
+	constructor(python, runLLVM, course, objects, report = () => {}) {
 		this.#python = python;
 		this.#course = course;
 		this.#objects = objects;
@@ -32,7 +32,7 @@ export class Grader {
 			},
 		});
 		python.registerJsModule("raftlab_host", {
-			GIVEN, tell,
+			GIVEN, tell: report,
 			clang: (argv, text, to) => this.#compile(JSON.parse(argv), text.toJs(), to),
 			link: (object, to) => this.#link(object, to, ["-Wl,--strip-debug"]),
 			link_playground: (object, argv, to) => this.#keep(this.#compiler.link(
@@ -48,9 +48,9 @@ export class Grader {
 				this.#tester = new Tester(this.#file(path), text.toJs());
 			},
 			run_tester: (argv, lang) => {
-				const { status, said, timeline } = this.#tester.run(JSON.parse(argv), { RAFTLAB_LANG: lang }, tell);
+				const { status, output, timeline } = this.#tester.run(JSON.parse(argv), { RAFTLAB_LANG: lang }, report);
 				this.#timeline = timeline;
-				return [status, said];
+				return [status, output];
 			},
 			timeline: () => this.#timeline,
 		});
@@ -154,9 +154,9 @@ export class Grader {
 		const passed = verdict.steps?.filter(({ status }) => status === "passed").map(({ id }) => id) ?? [], { path, been } = this.#reached.most ?? {};
 		if (!passed.length || !path)
 			return { text, lines: [] };
-		const { argv, text: whole } = this.#made.get(this.#made.get(path).objects[0]), { set_apart: setApart, unreached } = this.#python.pyimport("lab.pages.site.reached");
+		const { argv, text: whole } = this.#made.get(this.#made.get(path).objects[0]), { set_apart: splitLines, unreached } = this.#python.pyimport("lab.pages.site.reached");
 		this.#compile([...argv, ...WITH_LINES], whole, "/lines.o"); // Python has removed the folder of the others
-		setApart("/lines.o");
+		splitLines("/lines.o");
 		this.#link("/lines.o", "/lines", []);
 		return { text, lines: JSON.parse(unreached("/lines", text, passed.join(" "), been)) };
 	}

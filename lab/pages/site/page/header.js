@@ -11,7 +11,7 @@ import { brand, textButton } from "../../parts/widgets.js";
 import { inLanguage, languageName, say } from "../../parts/words.js";
 
 const PHONE = matchMedia("(max-width: 900px)"); // there, the header has room only for the steps and the menu
-const ROOMY = matchMedia("(min-width: 1200px)"); // a narrower window has the quiz in the menu
+const TALL_LANE_PX = matchMedia("(min-width: 1200px)"); // a narrower window has the quiz in the menu
 const COLOURS = "raftlab colours"; // the storage key of the student's choice, because another course reloads the page
 
 const theme = () => (themeIsDark() ? "dark" : "light");
@@ -30,7 +30,7 @@ export class Header {
 		this.#page = page;
 		if ((kept(COLOURS) ?? theme()) !== theme())
 			toggleTheme();
-		for (const width of [PHONE, ROOMY])
+		for (const width of [PHONE, TALL_LANE_PX])
 			width.addEventListener("change", () => this.speak());
 	}
 
@@ -48,10 +48,10 @@ export class Header {
 		const course = this.#course(), inMenu = PHONE.matches;
 		const colours = inMenu ? key("colours", switchColours) : iconButton("theme", say("colours"), switchColours);
 		redraw(menu, key("download", () => download(page)), this.saved, key("open-file", () => openFile(page)),
-			key("versions", () => askVersions(page)), (inMenu || (ask && !ROOMY.matches)) && el("hr"),
-			!ROOMY.matches && ask, inMenu && [course, play, language, colours]);
+			key("versions", () => askVersions(page)), (inMenu || (ask && !TALL_LANE_PX.matches)) && el("hr"),
+			!TALL_LANE_PX.matches && ask, inMenu && [course, play, language, colours]);
 		this.#way.ariaLabel = say("steps");
-		redraw(this.element, el("span", { class: "brand" }, brand()), !inMenu && course, this.#way, ROOMY.matches && ask, !inMenu && play,
+		redraw(this.element, el("span", { class: "brand" }, brand()), !inMenu && course, this.#way, TALL_LANE_PX.matches && ask, !inMenu && play,
 			el("button", { class: "text-button", popovertarget: menu.id }, say("file"), icon("down")), menu, !inMenu && [language, colours]);
 	}
 

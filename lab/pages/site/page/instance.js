@@ -87,9 +87,9 @@ export class Instance {
 
 	// Puts a text into the module's memory.
 	give(text) {
-		const bytes = ENCODER.encode(text), room = this.exports.room(bytes.length);
-		this.memory.set(bytes, room);
-		return room;
+		const bytes = ENCODER.encode(text), address = this.exports.room(bytes.length);
+		this.memory.set(bytes, address);
+		return address;
 	}
 
 	take(pointer) {

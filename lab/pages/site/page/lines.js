@@ -15,10 +15,10 @@ class Times extends GutterMarker {
 	}
 
 	toDOM() {
-		const said = document.createElement("span");
-		said.textContent = `${this.wrong ? "✗ " : ""}${this.times ? `${this.times}×` : ""}`;
-		said.title = [this.wrong && say("wrong"), this.times && say("times", { n: this.times })].filter(Boolean).join(" ");
-		return said;
+		const label = document.createElement("span");
+		label.textContent = `${this.wrong ? "✗ " : ""}${this.times ? `${this.times}×` : ""}`;
+		label.title = [this.wrong && say("wrong"), this.times && say("times", { n: this.times })].filter(Boolean).join(" ");
+		return label;
 	}
 }
 
@@ -28,10 +28,10 @@ class Word extends WidgetType {
 	}
 
 	toDOM() {
-		const said = document.createElement("span");
-		said.className = "cm-word";
-		said.textContent = say("unreached");
-		return said;
+		const label = document.createElement("span");
+		label.className = "cm-word";
+		label.textContent = say("unreached");
+		return label;
 	}
 }
 

@@ -15,7 +15,7 @@ document.getElementById("loading").remove();
 
 let isAsked = false; // whether the student has agreed to lose unsaved text
 addEventListener("hashchange", async () => {
-	await page.keeper.flush();
+	await page.autosave.flush();
 	if (page.isSafe || confirm(page.say("leave"))) {
 		isAsked = true;
 		location.reload();
@@ -26,7 +26,7 @@ addEventListener("hashchange", async () => {
 	}
 });
 addEventListener("beforeunload", (event) => {
-	page.keeper.flush();
+	page.autosave.flush();
 	if (!page.isSafe && !isAsked)
 		event.preventDefault();
 });

@@ -4,9 +4,9 @@
 //	nodes.js          asks for a module after each edit, and decides which run is shown
 //	worker.js         compiles raft.c to that module when typing pauses
 //	nodes_worker.js   runs the module in its own thread, so that no mistake in raft.c can freeze the page
-//	nodes_runs.js     chooses the run: a calm one, or one that shows a mistake
+//	nodes_runs.js     chooses the run: one without faults, or one that shows a mistake
 //	nodes_player.js   plays the recorded run on the playground's stage
-//	nodes_tell.js     chooses the headline
+//	nodes_summary.js     chooses the headline
 import { NodesPlayer } from "./nodes_player.js";
 
 const isWrong = ({ status }) => status !== "passed" && status !== "not-filled";
@@ -16,13 +16,13 @@ class Thread {
 	#worker = null;
 	request = null; // the request that has no answer yet
 
-	// take(film) gets the answer.
+	// take(playback) gets the answer.
 	ask(request, take) {
-		const answer = (film) => {
-			if (film.error) // a thread that has failed is not used again
+		const answer = (playback) => {
+			if (playback.error) // a thread that has failed is not used again
 				this.cancel();
 			this.request = null;
-			take(film);
+			take(playback);
 		};
 		this.cancel();
 		this.request = request;
@@ -137,27 +137,27 @@ export class Nodes {
 		return lines.findIndex((text, i) => i >= begin && text.includes("*/")) + 2;
 	}
 
-	// Asks a thread for a film of the last text that compiled, and calls take(film, text) with it.
+	// Asks a thread for a playback of the last text that compiled, and calls take(playback, text) with it.
 	#ask(thread, request, take) {
 		const { text, module, empty, traced } = this.#built;
-		thread.ask({ ...request, module, empty }, (film) => {
-			this.#player.know({ error: film.error });
-			if (film.fault && !traced && text === this.#text)
+		thread.ask({ ...request, module, empty }, (playback) => {
+			this.#player.know({ error: playback.error });
+			if (playback.fault && !traced && text === this.#text)
 				this.#lab.stage(text, true); // to find the line
-			if (!film.error)
-				take(film, text);
+			if (!playback.error)
+				take(playback, text);
 		});
 	}
 
 	#begin() {
 		const { traced } = this.#built;
-		this.#ask(this.#beginning, {}, (film, text) => {
-			const isCurrent = text === this.#text, shown = JSON.stringify(film);
-			if (isCurrent ? film.fault && !traced : this.#passed) // a better film will follow
+		this.#ask(this.#beginning, {}, (playback, text) => {
+			const isCurrent = text === this.#text, shown = JSON.stringify(playback);
+			if (isCurrent ? playback.fault && !traced : this.#passed) // a better playback will follow
 				return;
 			if (shown !== this.#shown) { // an edit that changes nothing does not restart the nodes
 				this.#continuing.cancel();
-				this.#player.begin(film, this.#passed);
+				this.#player.begin(playback, this.#passed);
 			}
 			this.#shown = shown;
 			this.#shownText = text;
@@ -166,14 +166,14 @@ export class Nodes {
 		});
 	}
 
-	// Continues a run with the student's action, and with earlier ones that have no film yet.
+	// Continues a run with the student's action, and with earlier ones that have no playback yet.
 	#act(run, line) {
 		const { request } = this.#continuing, lines = [...request?.lines ?? [], line];
-		this.#ask(this.#continuing, { run: lines.length > 1 ? request.run : run, lines }, (film) => this.#player.goOn(film));
+		this.#ask(this.#continuing, { run: lines.length > 1 ? request.run : run, lines }, (playback) => this.#player.goOn(playback));
 	}
 
 	#extend(run) {
 		if (!this.#continuing.request)
-			this.#ask(this.#continuing, { run, lines: [] }, (film) => this.#player.extend(film));
+			this.#ask(this.#continuing, { run, lines: [] }, (playback) => this.#player.extend(playback));
 	}
 }

@@ -12,5 +12,5 @@ learnWords({
 
 // The questions run on the finished raft.c. The student's text may not compile, so the playground gets the empty blanks.
 export function openQuestions(page) {
-	page.play(QUESTIONS, page.course.files[page.desk.names[0]]);
+	page.play(QUESTIONS, page.course.files[page.workspace.names[0]]);
 }

@@ -4,7 +4,7 @@ import { el, shape } from "../../parts/dom.js";
 import { say } from "../../parts/words.js";
 import { brokeText } from "../../viewer/describe.js";
 
-const STORY = 4; // events that are told before a failure
+const EVENTS_BEFORE = 4; // events that are told before a failure
 // The key of an ability's text, and the steps that it needs.
 const ABILITIES = { time: ["e1"], notice: ["e2"], vote: ["e3", "e4", "e5"], elect: ["e6"], keep: ["r1", "r2", "r3", "r4"] };
 
@@ -21,7 +21,7 @@ export function abilities(passed, fresh, choose) {
 }
 
 // An event in a beginner's words, or "" if it has changed little.
-function told(run, e) {
+function eventLabel(run, e) {
 	const { k, s } = run.events[e], place = run.place[e], id = run.ids[place], old = run.previous[e], now = run.after[e];
 	const entry = (index) => {
 		const [term, label] = run.cellsAt(place, e, index, index).get(index) ?? [now.term];
@@ -43,11 +43,11 @@ function told(run, e) {
 }
 
 // The last events that led to a failure, and the failure. The nodes that broke the promise come first if
-// there is too much to tell. A click calls look(moment).
-export function story(run, look) {
+// there is too much to show. A click calls seek(time).
+export function explanation(run, seek) {
 	const { failure } = run, isNear = (e) => failure.places.includes(run.place[e]) || ["cut", "heal"].includes(run.events[e].k);
-	const all = run.story.en.filter(({ event }) => event < failure.event).map(({ event }) => [event, told(run, event)]).filter(([, text]) => text);
-	const near = all.filter(([event]) => isNear(event)), events = (near.length < STORY ? all : near).filter(([, text], i, lines) => text !== lines[i - 1]?.[1]);
-	return el("ol", { class: "nodes-story" }, ...[...events.slice(-STORY), [failure.event, brokeText(run)]].map(([event, text]) => el("li", {},
-		el("button", { type: "button", onclick: () => look(run.times[event]) }, el("time", {}, (run.times[event] / run.tick).toFixed(1)), el("span", {}, text)))));
+	const all = run.explanation.en.filter(({ event }) => event < failure.event).map(({ event }) => [event, eventLabel(run, event)]).filter(([, text]) => text);
+	const near = all.filter(([event]) => isNear(event)), events = (near.length < EVENTS_BEFORE ? all : near).filter(([, text], i, lines) => text !== lines[i - 1]?.[1]);
+	return el("ol", { class: "nodes-explanation" }, ...[...events.slice(-EVENTS_BEFORE), [failure.event, brokeText(run)]].map(([event, text]) => el("li", {},
+		el("button", { type: "button", onclick: () => seek(run.times[event]) }, el("time", {}, (run.times[event] / run.tick).toFixed(1)), el("span", {}, text)))));
 }

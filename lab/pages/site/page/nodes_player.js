@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Plays a film (nodes_runs.js) on the playground's stage, with a headline above it and controls below it.
+// Plays a playback (nodes_runs.js) on the playground's stage, with a headline above it and controls below it.
 import { el, icon, refill } from "../../parts/dom.js";
 import { readColours, stillness, watchTheme } from "../../parts/theme.js";
 import { say } from "../../parts/words.js";
@@ -10,19 +10,19 @@ import { Player } from "../../stage/player.js";
 import { Recording, stoppedAt } from "../../stage/recording.js";
 import { Scene } from "../../stage/scene.js";
 import { Stage } from "../../stage/stage.js";
-import { abilities, story } from "./nodes_below.js";
+import { abilities, explanation } from "./nodes_below.js";
 import { textOfRun, writeLine } from "./nodes_runs.js";
-import { cueOf, headlineOf, noteOf } from "./nodes_tell.js";
+import { cueOf, headlineOf, noteOf } from "./nodes_summary.js";
 
 const LEAST = 250; // pixels that the ring needs; a smaller stage is scaled down
-const AHEAD = 15000; // thousandths of a tick before its end at which a film is extended
-const LONGEST = 600000; // thousandths of a tick, some ten minutes; each extension runs the whole film again
+const AHEAD = 15000; // thousandths of a tick before its end at which a playback is extended
+const LONGEST = 600000; // thousandths of a tick, some ten minutes; each extension runs the whole playback again
 
 export class NodesPlayer extends Player {
 	#steps; #on;
-	#film = null;
-	#first = null; // the film before the student's actions
-	#resumes = false; // whether time runs when the next film of this run arrives
+	#playback = null;
+	#first = null; // the playback before the student's actions
+	#resumes = false; // whether time runs when the next playback of this run arrives
 	#cheer = null; // what a step that has just passed makes possible: { id, moment, node }
 	#known = { passed: [], wrong: null, stale: null, error: "", isNew: true };
 
@@ -31,7 +31,7 @@ export class NodesPlayer extends Player {
 		super(null);
 		this.#steps = steps;
 		this.#on = on;
-		this.cluster.broken = true; // a film is all there is: this thread has no engine
+		this.cluster.broken = true; // a playback is all there is: this thread has no engine
 		this.element = el("div", { class: "nodes" });
 		this.sizes = new ResizeObserver(() => this.#resized());
 		new IntersectionObserver((seen) => this.hold("away", !seen.at(-1).isIntersecting)).observe(this.element);
@@ -49,34 +49,34 @@ export class NodesPlayer extends Player {
 		const named = (one, word) => Object.assign(one, { ariaLabel: say(word), title: say(word) });
 		this.headline = new Headline();
 		this.headline.element.className = "nodes-headline";
-		this.link = button("link", () => this.#on.show(this.said.place), say("nodes-show"));
+		this.link = button("link", () => this.#on.show(this.summary.place), say("nodes-show"));
 		this.headline.element.append(this.link);
 		this.stage = new Stage(say("nodes-stage"), (place) => this.#switchNode(this.scene.nodes[place]));
 		this.stage.element.className = "nodes-ring";
 		this.logs = new Logs(() => this.frames.wake());
-		this.room = el("div", { class: "nodes-room" }, this.stage.element);
+		this.viewport = el("div", { class: "nodes-viewport" }, this.stage.element);
 		this.note = el("p", { class: "nodes-note" });
 		this.below = el("div", { class: "nodes-below" });
 		this.keys = {
 			back: named(button("key", () => this.#stepTo(-1), icon("back")), "nodes-back"),
 			play: button("key", () => this.#switchPlaying()),
 			next: named(button("key", () => this.#stepTo(1), icon("next")), "nodes-next"),
-			write: button("deed", () => this.#act(writeLine(this.scene)), icon("pen"), say("nodes-write")),
-			stop: button("deed", () => this.#switchNode(this.scene.leader), icon("power"), say("nodes-stop")),
-			again: button("deed", () => this.#again(), say("nodes-again")),
+			write: button("action", () => this.#act(writeLine(this.scene)), icon("pen"), say("nodes-write")),
+			stop: button("action", () => this.#switchNode(this.scene.leader), icon("power"), say("nodes-stop")),
+			again: button("action", () => this.#again(), say("nodes-again")),
 		};
-		this.hands = el("div", { class: "nodes-hands" }, ...Object.values(this.keys));
+		this.toolbar = el("div", { class: "nodes-toolbar" }, ...Object.values(this.keys));
 		this.headline.spoken.className = "nodes-spoken";
-		this.element.replaceChildren(el("div", { class: "nodes-parts" }, this.headline.element, this.room, this.note, this.below, this.hands), this.headline.spoken);
+		this.element.replaceChildren(el("div", { class: "nodes-parts" }, this.headline.element, this.viewport, this.note, this.below, this.toolbar), this.headline.spoken);
 		this.sizes.disconnect();
-		this.sizes.observe(this.room);
+		this.sizes.observe(this.viewport);
 		this.sizes.observe(this.logs.scroll);
 		this.#resized();
 		this.putWords();
 	}
 
 	#resized() {
-		const { clientWidth: width, clientHeight: height } = this.room, scale = Math.min(1, Math.min(width, height) / LEAST) || 1, colours = readColours();
+		const { clientWidth: width, clientHeight: height } = this.viewport, scale = Math.min(1, Math.min(width, height) / LEAST) || 1, colours = readColours();
 		Object.assign(this.stage.element.style, { width: `${width / scale}px`, height: `${height / scale}px`, scale });
 		this.colours = { ...colours, panel: colours.ground };
 		this.stage.resized();
@@ -85,75 +85,76 @@ export class NodesPlayer extends Player {
 		this.frames.wake();
 	}
 
-	// Takes news from outside the film:
+	// Takes facts from outside the playback:
 	//
 	//	passed   the ids of the steps that have passed
 	//	wrong    the first step that failed a check of this text, or null
 	//	stale    { line } if the editor's text does not compile, else null
 	//	error    why the nodes could not be run
 	//	isNew    whether the editor's text is the one that was handed out
-	know(news) {
-		Object.assign(this.#known, news);
+	know(facts) {
+		Object.assign(this.#known, facts);
 		this.frames.wake();
 	}
 
-	// ---- films
+	// ---- playbacks
 
 	#load(recording, end) {
 		recording.maySleep = true;
 		Object.assign(this.cluster, { recording, now: end });
-		Object.assign(this, { halt: end, shown: "", worded: -Infinity, moment: Math.min(this.moment, end) }); // new words at once
-		this.scene = new Scene(recording, this.moment);
+		Object.assign(this, { halt: end, shown: "", worded: -Infinity, time: Math.min(this.time, end) }); // new words at once
+		this.scene = new Scene(recording, this.time);
 		this.frames.wake();
 	}
 
-	// Shows sleeping nodes until a film begins.
+	// Shows sleeping nodes until a playback begins.
 	clear() {
-		this.#film = this.#cheer = null;
+		this.#playback = this.#cheer = null;
 		this.playing = false;
 		this.#load(firstRecording(textOfRun()), 0);
 	}
 
-	// Plays a film from shortly before its first interesting moment. passed is the id of a step to show off, or null.
-	begin(film, passed, isStill = stillness.matches) {
-		const recording = new Recording(film.news, film.text), { from, still, cheer } = cueOf(film, recording.run, passed);
-		this.#film = this.#first = film;
+	// Plays a playback from shortly before its first interesting moment. passed is the id of a step to show off, or
+	// null.
+	begin(playback, passed, isStill = stillness.matches) {
+		const recording = new Recording(playback.update, playback.text), { from, still, cheer } = cueOf(playback, recording.run, passed);
+		this.#playback = this.#first = playback;
 		this.#cheer = cheer;
 		this.#resumes = false;
-		this.moment = isStill ? still : from;
-		this.#load(recording, film.news.now);
+		this.time = isStill ? still : from;
+		this.#load(recording, playback.update.now);
 		this.stage.eased.clear();
 		this.playing = !isStill && this.#isAwake;
 	}
 
-	#change(film) {
-		this.#film = film;
-		this.#load(new Recording(film.news, film.text), film.news.now);
+	#change(playback) {
+		this.#playback = playback;
+		this.#load(new Recording(playback.update, playback.text), playback.update.now);
 	}
 
-	// Plays the film of an action. It has the same past as the present film.
-	goOn(film) {
+	// Plays the playback of an action. It has the same past as the present playback.
+	goOn(playback) {
 		this.#cheer = null;
-		this.#change(film);
+		this.#change(playback);
 		this.playing = this.#resumes || !stillness.matches;
 		this.#resumes = false;
 	}
 
-	// Takes a longer film of the same run.
-	extend(film) {
-		const { missing, settled } = this.#film;
-		this.#change({ ...film, missing: missing ?? film.missing, settled });
+	// Takes a longer playback of the same run.
+	extend(playback) {
+		const { missing, settled } = this.#playback;
+		this.#change({ ...playback, missing: missing ?? playback.missing, settled });
 		this.playing ||= this.#resumes;
 		this.#resumes = false;
 	}
 
 	get #isAwake() {
-		return Boolean(this.#film) && !this.#film.empty.includes(this.#steps[0].marker);
+		return Boolean(this.#playback) && !this.#playback.empty.includes(this.#steps[0].marker);
 	}
 
 	get #canGrow() {
-		const film = this.#film;
-		return this.#isAwake && !film.fault && !film.news.failure && !this.#known.error && this.halt < LONGEST;
+		const playback = this.#playback;
+		return this.#isAwake && !playback.fault && !playback.update.failure && !this.#known.error && this.halt < LONGEST;
 	}
 
 	celebrate() {
@@ -165,8 +166,8 @@ export class NodesPlayer extends Player {
 
 	#act(line) {
 		this.#resumes ||= this.playing;
-		this.playing = false; // until the new film arrives
-		this.#on.act(stoppedAt(this.#film.text, this.moment), line);
+		this.playing = false; // until the new playback arrives
+		this.#on.act(stoppedAt(this.#playback.text, this.time), line);
 	}
 
 	#again() {
@@ -175,13 +176,13 @@ export class NodesPlayer extends Player {
 	}
 
 	#switchNode({ id, isUp, isAsleep }) {
-		if (this.#film && !isAsleep)
+		if (this.#playback && !isAsleep)
 			this.#act(`${isUp ? "crash" : "restart"} ${id}`);
 	}
 
 	#switchPlaying() {
 		this.#resumes = false;
-		if (this.moment >= this.halt && !this.#canGrow)
+		if (this.time >= this.halt && !this.#canGrow)
 			this.#again();
 		else
 			this.playing = !this.playing;
@@ -189,9 +190,9 @@ export class NodesPlayer extends Player {
 
 	// Goes to the previous or the next event that changes more than a timer.
 	#stepTo(way) {
-		const { times, quiet } = this.recording.run, isAhead = (time, e) => !quiet[e] && (time - this.moment) * way > 0;
+		const { times, quiet } = this.recording.run, isAhead = (time, e) => !quiet[e] && (time - this.time) * way > 0;
 		this.playing = false;
-		this.look(way > 0 ? times.find(isAhead) ?? this.halt : times.findLast(isAhead) ?? 0);
+		this.seek(way > 0 ? times.find(isAhead) ?? this.halt : times.findLast(isAhead) ?? 0);
 	}
 
 	// ---- each frame
@@ -203,13 +204,13 @@ export class NodesPlayer extends Player {
 		return Infinity;
 	}
 
-	// Asks for more of the run before the film ends. If the film ends first, time waits for the rest.
+	// Asks for more of the run before the playback ends. If the playback ends first, time waits for the rest.
 	moveTo(later) {
 		super.moveTo(later);
-		if (this.moment < this.halt - AHEAD || !this.#canGrow)
+		if (this.time < this.halt - AHEAD || !this.#canGrow)
 			return;
 		this.#resumes = !this.playing;
-		this.#on.extend(stoppedAt(this.#film.text, this.halt));
+		this.#on.extend(stoppedAt(this.#playback.text, this.halt));
 	}
 
 	drawBeside() {
@@ -218,33 +219,33 @@ export class NodesPlayer extends Player {
 	}
 
 	putWords() {
-		const { scene } = this, film = this.#film, known = this.#known;
-		const said = this.said = headlineOf(scene, film, { ...known, steps: this.#steps, cheer: this.#cheer });
-		this.headline.show(said);
-		if (said.isNews) // a screen reader gets the outcome of a run, and not each event
-			this.headline.speak(`${said.title}. ${said.why}`);
-		this.link.hidden = !said.place;
-		if (this.stage.hinted !== said.node)
+		const { scene } = this, playback = this.#playback, known = this.#known;
+		const summary = this.summary = headlineOf(scene, playback, { ...known, steps: this.#steps, cheer: this.#cheer });
+		this.headline.show(summary);
+		if (summary.isOutcome) // a screen reader gets the outcome of a run, and not each event
+			this.headline.speak(`${summary.title}. ${summary.reason}`);
+		this.link.hidden = !summary.place;
+		if (this.stage.hinted !== summary.node)
 			this.frames.wake();
-		this.stage.hinted = said.node;
+		this.stage.hinted = summary.node;
 		this.stage.nameButtons();
 		for (const button of this.stage.buttons.values())
 			button.removeAttribute("aria-haspopup");
-		this.element.classList.toggle("is-stale", Boolean(known.stale && film));
-		this.#putNote(noteOf(film, known, said));
-		this.#putBelow(said);
+		this.element.classList.toggle("is-stale", Boolean(known.stale && playback));
+		this.#putNote(noteOf(playback, known, summary));
+		this.#putBelow(summary);
 		this.#putControls();
 	}
 
 	#putControls() {
-		const { scene, keys } = this, film = this.#film;
-		const isOver = this.moment >= this.halt && !this.#canGrow;
-		const word = this.playing ? "nodes-pause" : "nodes-play", canAct = Boolean(scene.leader) && !(isOver && (film.fault ?? film.news.failure));
+		const { scene, keys } = this, playback = this.#playback;
+		const isOver = this.time >= this.halt && !this.#canGrow;
+		const word = this.playing ? "nodes-pause" : "nodes-play", canAct = Boolean(scene.leader) && !(isOver && (playback.fault ?? playback.update.failure));
 		refill(keys.play, word, () => [icon(this.playing ? "pause" : "play")]);
 		keys.play.ariaLabel = keys.play.title = say(word);
-		this.hands.classList.toggle("is-asleep", !this.#isAwake);
+		this.toolbar.classList.toggle("is-asleep", !this.#isAwake);
 		this.#offer(keys.stop, canAct);
-		this.#offer(keys.write, canAct && !film.empty.includes("Replication Step1"));
+		this.#offer(keys.write, canAct && !playback.empty.includes("Replication Step1"));
 		this.#offer(keys.again, isOver && !canAct);
 	}
 
@@ -263,12 +264,13 @@ export class NodesPlayer extends Player {
 		refill(this.note, JSON.stringify(note), () => [note.text, " ", note.place ? link() : ""]);
 	}
 
-	// Below the ring is the story of a failure, or the logs once they can have entries, or else what the nodes can do.
-	#putBelow({ hasStory }) {
+	// Below the ring is the explanation of a failure, or the logs once they can have entries, or else what the nodes
+	// can do.
+	#putBelow({ hasExplanation }) {
 		const { run } = this.recording, { passed } = this.#known, fresh = this.#cheer?.id;
 		const put = (word, key, make) => refill(this.below, `${word} ${key}`, () => [el("h3", {}, say(word)), make()]);
-		if (hasStory)
-			put("story", JSON.stringify(run.story.en), () => story(run, (moment) => this.look(moment)));
+		if (hasExplanation)
+			put("explanation", JSON.stringify(run.explanation.en), () => explanation(run, (time) => this.seek(time)));
 		else if (run.ops.length)
 			put("nodes-logs", "", () => this.logs.element);
 		else

@@ -1,23 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the student's nodes ahead of time, and records the run as a film. The usual run is calm: an election, then some
-// writes. Many mistakes do no harm in such a run, so harder runs are tried, too. If one of them fails, it is the film.
+// Runs the student's nodes ahead of time, and records the run as a playback. The usual run has no faults: an election,
+// then some writes. Many mistakes do no harm in such a run, so harder runs are tried, too. If one of them fails, it is
+// the playback.
 //
-// A film has these fields:
+// A playback has these fields:
 //
-//	text, news   the run, for a Recording
+//	text, update the run, for a Recording
 //	empty        the names of the empty steps
 //	fault        how raft.c crashed or hung: { words, step, line }, or null
 //	blamed       the names of the steps that broke a promise of Raft
-//	missing      the first thing that should have happened and did not: { moment, key, steps, nodes }, or null
-//	settled      the moment by which the run has shown its outcome; an extended film goes on after it
+//	missing      the first thing that should have happened and did not: { time, key, steps, nodes }, or null
+//	settled      the moment by which the run has shown its outcome; an extended playback goes on after it
 //	trial        the name of the harder run, or ""
 import { Cluster } from "../../stage/cluster.js";
 import { blanks, whatIsMissing } from "../../stage/missing.js";
 import { Scene } from "../../stage/scene.js";
 
 const TICK = 1000, SLICE = 250; // in thousandths of a tick
-const PATIENCE = 30; // ticks within which a leader should be elected
-const AFTERWARDS = 30; // ticks for which a film goes on after its last action
+const ELECTION_TIMEOUT_TICKS = 30; // ticks within which a leader should be elected
+const TAIL_TICKS = 30; // ticks for which a playback goes on after its last action
 const SEEDS = [1, 2, 3, 4, 5, 6]; // of each trial
 
 export const textOfRun = (seed = 132) => `set voters 5\nset election-tick 6\nset heartbeat-tick 2\nset seed ${seed}\nlive\n`;
@@ -36,7 +37,7 @@ function causeOf({ key, steps }, { run, leader }) {
 }
 
 // One run, which is being recorded.
-class Take {
+class Recorder {
 	fault = null; missing = null;
 
 	constructor(engine, text) {
@@ -51,8 +52,8 @@ class Take {
 	// Runs for so many ticks, or until isDone(scene). Returns: whether isDone() has ended it.
 	wait(ticks, isDone = () => false) {
 		const { cluster } = this, end = cluster.now + ticks * TICK;
-		for (let moment = cluster.now + SLICE; moment <= end && !cluster.broken; moment += SLICE) {
-			cluster.advance(moment);
+		for (let time = cluster.now + SLICE; time <= end && !cluster.broken; time += SLICE) {
+			cluster.advance(time);
 			const { scene } = this;
 			this.#note(scene);
 			if (isDone(scene))
@@ -63,13 +64,13 @@ class Take {
 
 	// Keeps the first thing that is missing, and each node at which it shows.
 	#note(scene) {
-		const { moment } = scene, found = whatIsMissing(scene), cause = found && causeOf(found, scene);
+		const { time } = scene, found = whatIsMissing(scene), cause = found && causeOf(found, scene);
 		if (!found)
 			return;
-		this.missing ??= { moment, ...cause, nodes: [] };
+		this.missing ??= { time, ...cause, nodes: [] };
 		const { key, nodes } = this.missing, { place } = found.node;
 		if (cause.key === key && nodes.at(-1)?.place !== place)
-			nodes.push({ moment, place });
+			nodes.push({ time, place });
 	}
 
 	act(...lines) {
@@ -85,14 +86,14 @@ class Take {
 
 	// Waits for a leader other than `old`. Returns: that node, or undefined.
 	elect(old) {
-		return this.wait(PATIENCE, ({ leader }) => leader && leader.id !== old?.id) ? this.scene.leader : undefined;
+		return this.wait(ELECTION_TIMEOUT_TICKS, ({ leader }) => leader && leader.id !== old?.id) ? this.scene.leader : undefined;
 	}
 
-	film(trial = "") {
+	playback(trial = "") {
 		const { cluster: { engine, recording: { raw }, now }, fault, missing } = this;
 		return {
 			text: engine.text(), empty: blanks.empty, missing, trial, settled: now,
-			news: { ...raw, now, changed: [], ops: [...raw.ops.entries()] },
+			update: { ...raw, now, changed: [], ops: [...raw.ops.entries()] },
 			fault: fault && { words: fault.words, step: fault.step, line: fault.line },
 			blamed: raw.failure ? engine.blame() : [],
 		};
@@ -103,67 +104,67 @@ const links = (word, some, others) => some.flatMap((a) => others.flatMap((b) => 
 
 // The harder runs. Their names are keys of nodes_words.js.
 const TRIALS = {
-	rivals(take) {
-		take.wait(1);
-		take.act("campaign 3", "campaign 5");
-		take.wait(4);
+	rivals(recorder) {
+		recorder.wait(1);
+		recorder.act("campaign 3", "campaign 5");
+		recorder.wait(4);
 	},
 	// The leader and one follower are cut off, and both sides get a write.
-	split(take) {
-		const old = take.elect();
+	split(recorder) {
+		const old = recorder.elect();
 		if (!old)
 			return;
 		const few = [old.id, old.id % 5 + 1], many = [1, 2, 3, 4, 5].filter((id) => !few.includes(id));
-		take.wait(3);
-		take.act(...links("cut", few, many));
-		take.write();
-		take.elect(old);
-		take.wait(2);
-		take.write();
-		take.wait(3);
-		take.act(...links("heal", few, many));
-		take.wait(6);
+		recorder.wait(3);
+		recorder.act(...links("cut", few, many));
+		recorder.write();
+		recorder.elect(old);
+		recorder.wait(2);
+		recorder.write();
+		recorder.wait(3);
+		recorder.act(...links("heal", few, many));
+		recorder.wait(6);
 	},
 };
 
-function calm(take, mayWrite) {
-	if (!take.elect()) {
-		if (!take.cluster.broken)
-			take.missing ??= { moment: PATIENCE * TICK / 2, key: "nodes-no-winner", nodes: [], steps: [5, 3, 4, 6].map((n) => `Election Step${n}`) };
-		take.wait(AFTERWARDS);
+function runWithoutFaults(recorder, mayWrite) {
+	if (!recorder.elect()) {
+		if (!recorder.cluster.broken)
+			recorder.missing ??= { time: ELECTION_TIMEOUT_TICKS * TICK / 2, key: "nodes-no-winner", nodes: [], steps: [5, 3, 4, 6].map((n) => `Election Step${n}`) };
+		recorder.wait(TAIL_TICKS);
 		return;
 	}
 	for (const ticks of mayWrite ? [4, 9] : []) {
-		take.wait(ticks);
-		take.write();
+		recorder.wait(ticks);
+		recorder.write();
 	}
-	take.wait(AFTERWARDS);
+	recorder.wait(TAIL_TICKS);
 }
 
-// The film that shows best what this raft.c can do, or what is wrong with it.
-export function firstFilm(engine, empty) {
+// The playback that shows best what this raft.c can do, or what is wrong with it.
+export function firstPlayback(engine, empty) {
 	Object.assign(blanks, { student: true, empty });
-	const take = new Take(engine, textOfRun());
-	calm(take, !empty.includes("Replication Step1"));
-	const film = take.film();
-	if (take.cluster.broken || !take.scene.leader)
-		return film;
+	const recorder = new Recorder(engine, textOfRun());
+	runWithoutFaults(recorder, !empty.includes("Replication Step1"));
+	const playback = recorder.playback();
+	if (recorder.cluster.broken || !recorder.scene.leader)
+		return playback;
 	for (const [name, play] of Object.entries(TRIALS))
 		for (const seed of SEEDS) {
-			const trial = new Take(engine, textOfRun(seed));
+			const trial = new Recorder(engine, textOfRun(seed));
 			play(trial);
-			const other = trial.cluster.broken && trial.film(name);
+			const other = trial.cluster.broken && trial.playback(name);
 			if (other && (other.fault || other.blamed.some((step) => !empty.includes(step)))) // an empty step is no mistake
 				return { ...other, missing: null };
 		}
-	return film;
+	return playback;
 }
 
-// The film of a run that continues with these lines, which may be none.
-export function continuedFilm(engine, empty, run, lines) {
+// The playback of a run that continues with these lines, which may be none.
+export function continuedPlayback(engine, empty, run, lines) {
 	Object.assign(blanks, { student: true, empty });
-	const take = new Take(engine, run);
-	take.act(...lines);
-	take.wait(PATIENCE + AFTERWARDS);
-	return take.film();
+	const recorder = new Recorder(engine, run);
+	recorder.act(...lines);
+	recorder.wait(ELECTION_TIMEOUT_TICKS + TAIL_TICKS);
+	return recorder.playback();
 }

@@ -57,7 +57,7 @@ function edited(all, { changes, startState }) {
 	});
 }
 
-// desk.css draws a note from an attribute of its line. With a block widget, typing at the end of the line would delete
+// workspace.css draws a note from an attribute of its line. With a block widget, typing at the end of the line would delete
 // the line break.
 const notes = StateField.define({
 	create: () => [],

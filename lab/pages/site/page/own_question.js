@@ -23,7 +23,7 @@ export class OwnQuestion {
 
 	// The state of a step's card. It begins anew when the step's code has changed.
 	#cardOf(step) {
-		const { code } = this.#page.desk.placeOf(step);
+		const { code } = this.#page.workspace.placeOf(step);
 		if (this.#cards.get(step.id)?.code !== code)
 			this.#cards.set(step.id, { code, isOpen: false, questions: null, at: 0, chosen: null });
 		return this.#cards.get(step.id);
@@ -31,8 +31,8 @@ export class OwnQuestion {
 
 	// The card, or false if the step has none now.
 	draw(step) {
-		const { progress, desk } = this.#page;
-		if (!step.asks || progress.statusOf(step) !== "passed" || progress.isOld(step) || !desk.placeOf(step))
+		const { progress, workspace } = this.#page;
+		if (!step.asks || progress.statusOf(step) !== "passed" || progress.isOld(step) || !workspace.placeOf(step))
 			return false;
 		const card = this.#cardOf(step);
 		const toggle = (event) => {
@@ -51,13 +51,13 @@ export class OwnQuestion {
 	async #compute(step, card) {
 		if (card.questions)
 			return;
-		const questions = await this.#page.lab.ask(this.#page.desk.text, step.id);
+		const questions = await this.#page.lab.ask(this.#page.workspace.text, step.id);
 		Object.assign(card, questions ? { questions } : { isOpen: false }); // the student can try again
 		this.#redraw();
 	}
 
 	#question(card) {
-		const { situation, ask, options, story } = card.questions[card.at], chosen = options[card.chosen];
+		const { situation, ask, options, story: explanation } = card.questions[card.at], chosen = options[card.chosen];
 		const right = options.find((option) => option.is_right);
 		const change = (changes, focus) => {
 			Object.assign(card, changes);
@@ -66,17 +66,17 @@ export class OwnQuestion {
 		};
 		const choice = (option, n) => {
 			const kind = !chosen ? "open" : option === right ? "passed" : option === chosen ? "failed" : "open";
-			return el("button", { class: kind, "data-name": `option${n}`, disabled: Boolean(chosen), onclick: () => change({ chosen: n }, ".why") },
+			return el("button", { class: kind, "data-name": `option${n}`, disabled: Boolean(chosen), onclick: () => change({ chosen: n }, ".reason") },
 				sign(kind, { number: "abcd"[n] }), el("span", {}, worded(option.text)));
 		};
 		return [
 			situation.map((text) => el("p", {}, worded(text))), el("p", { class: "ask", tabindex: -1 }, worded(ask)),
 			el("div", { class: "options", role: "group" }, options.map(choice)),
-			chosen && el("div", { class: "why", tabindex: -1 },
+			chosen && el("div", { class: "reason", tabindex: -1 },
 				chosen !== right && el("p", {}, el("b", {}, say("own-wrong")), " ", worded(chosen.why)),
 				chosen !== right && el("p", {}, el("b", {}, say("own-answer")), " ", worded(right.text)),
 				el("p", {}, chosen === right && el("b", {}, say("own-right"), " "), worded(right.why)),
-				story.map((text) => el("p", { class: "aside" }, worded(text)))),
+				explanation.map((text) => el("p", { class: "aside" }, worded(text)))),
 			chosen && card.at + 1 < card.questions.length && el("button", {
 				class: "text-button quiet", "data-name": "own-another", onclick: () => change({ at: card.at + 1, chosen: null }, ".ask"),
 			}, say("own-another")),

@@ -4,14 +4,14 @@
 
 const TYPES = { wasm: "application/wasm", js: "text/javascript", json: "application/json" };
 
-// Returns the unpacked file as a Response. tell(bytes) reports how much of the packed file has arrived.
-export async function unpacked(url, tell = () => {}, ask = fetch) {
+// Returns the unpacked file as a Response. progress(bytes) reports how much of the packed file has arrived.
+export async function unpacked(url, progress = () => {}, ask = fetch) {
 	const response = await ask(`${url}.packed`);
 	if (!response.ok)
 		throw new Error(`${url}: ${response.status}`);
 	const counted = response.body.pipeThrough(new TransformStream({
 		transform(part, controller) {
-			tell(part.length);
+			progress(part.length);
 			controller.enqueue(part);
 		},
 	}));

@@ -2,9 +2,9 @@
 // The page: the task, the editor and the student's five nodes, side by side. It connects these parts with the grader.
 import { Bar } from "./bar.js";
 import { COURSES } from "./courses.js";
-import { Desk } from "./desk.js";
+import { Workspace } from "./workspace.js";
 import { Header } from "./header.js";
-import { Keeper } from "./keeper.js";
+import { Autosave } from "./autosave.js";
 import { Lab } from "./lab.js";
 import { Nodes } from "./nodes.js";
 import { QUESTIONS } from "./nodes_ask.js";
@@ -28,23 +28,23 @@ export class Page {
 	#marks = ""; // the verdicts that were drawn last
 	#hash = null; // the address within the playground, if that was asked for last, and not a check
 	#wasKept = true;
-	keeper = new Keeper(() => this.#drawSaved());
+	autosave = new Autosave(() => this.#drawSaved());
 
 	// name is a key of courses.js. course has the course's texts.
 	constructor(name, course) {
 		this.name = name;
 		this.course = { ...course, files: Object.fromEntries(Object.entries(course.files).map(([file, text]) => [file, indented(text)])) };
-		this.lab = new Lab(name, (news) => this.#hear(news));
+		this.lab = new Lab(name, (message) => this.#hear(message));
 	}
 
 	async begin() {
-		const text = await this.keeper.open(this.name, (other) => this.#changedElsewhere(other));
-		this.desk = new Desk(this.course, text, { changed: (isTyped) => this.#changed(isTyped), press: () => this.#bar.press() });
-		this.progress = new Progress(this.name, this.course, this.desk);
+		const text = await this.autosave.open(this.name, (other) => this.#changedElsewhere(other));
+		this.workspace = new Workspace(this.course, text, { changed: (isTyped) => this.#changed(isTyped), press: () => this.#bar.press() });
+		this.progress = new Progress(this.name, this.course, this.workspace);
 		this.nodes = COURSES[this.name].playground.length === 0 ? null : new Nodes({
 			lab: this.lab, course: this.course, goTo: (line) => this.show({ line }), choose: (id) => this.choose(id),
 		});
-		this.#main.append(this.#panes, this.#side.element, this.#frame, this.desk.element, this.#bar.element,
+		this.#main.append(this.#panes, this.#side.element, this.#frame, this.workspace.element, this.#bar.element,
 			this.nodes ? el("aside", { class: "watch" }, this.nodes.element, this.#tour) : "");
 		document.body.append(this.#header.element, this.#notice, this.#main, this.#spoken);
 		addEventListener("keydown", (event) => { // the editor handles the keys that are pressed in it
@@ -53,10 +53,10 @@ export class Page {
 				this.#bar.press();
 			}
 		});
-		this.#look("steps", "task");
+		this.#seek("steps", "task");
 		this.speak();
-		this.desk.enter(this.progress.step, false);
-		this.nodes?.written(this.desk.text);
+		this.workspace.enter(this.progress.step, false);
+		this.nodes?.written(this.workspace.text);
 	}
 
 	// ---- Drawing
@@ -66,11 +66,11 @@ export class Page {
 		speak(other);
 		keep(LANGUAGE, other);
 		this.#panes.replaceChildren(...PANES.map((pane) => el("button", {
-			"data-pane": pane, onclick: () => (pane === "code" ? this.#openCode() : this.#look(this.view, pane)),
+			"data-pane": pane, onclick: () => (pane === "code" ? this.#openCode() : this.#seek(this.view, pane)),
 		}, say(`pane-${pane}`))));
 		this.#tour.replaceChildren(icon("play"), say("to-tour"));
 		this.#header.speak();
-		this.desk.speak();
+		this.workspace.speak();
 		this.nodes?.speak();
 		this.#drawSaved();
 		this.#draw();
@@ -80,7 +80,7 @@ export class Page {
 		this.#marks = this.#marksNow;
 		this.#header.draw();
 		this.#side.draw();
-		this.desk.band(this.progress);
+		this.workspace.band(this.progress);
 		this.#bar.draw();
 		this.nodes?.know(this.progress.having("passed").map(({ id }) => id));
 	}
@@ -90,11 +90,11 @@ export class Page {
 	}
 
 	#drawSaved() {
-		const { isKept, isLasting } = this.keeper, isSaved = isKept && isLasting !== null;
-		this.desk.saved.textContent = isSaved ? say("saved") : "";
+		const { isKept, isLasting } = this.autosave, isSaved = isKept && isLasting !== null;
+		this.workspace.saved.textContent = isSaved ? say("saved") : "";
 		this.#header.saved.textContent = isSaved ? say(isLasting ? "saved" : "saved-for-now") : "";
 		if (isKept !== this.#wasKept)
-			this.tell();
+			this.notify();
 		this.#wasKept = isKept;
 	}
 
@@ -103,7 +103,7 @@ export class Page {
 		return this.#main.dataset.view;
 	}
 
-	#look(view, pane = this.#main.dataset.pane) {
+	#seek(view, pane = this.#main.dataset.pane) {
 		Object.assign(this.#main.dataset, { view, pane });
 		if (view !== "frame")
 			this.#frame.replaceChildren(); // a removed page uses no processor time
@@ -111,56 +111,56 @@ export class Page {
 
 	// A text with the file's name filled in.
 	say(name, values = {}) {
-		return say(name, { file: this.desk.names.join(", "), ...values });
+		return say(name, { file: this.workspace.names.join(", "), ...values });
 	}
 
 	// Shows a message. Without arguments, clears the message, or warns if the text is not stored.
-	tell(...what) {
-		this.#notice.replaceChildren(...(what.length || this.keeper.isKept ? what : [this.say("not-kept")]));
+	notify(...what) {
+		this.#notice.replaceChildren(...(what.length || this.autosave.isKept ? what : [this.say("not-kept")]));
 	}
 
 	// Shows a message with a button.
 	offer(text, label, onclick) {
-		this.tell(text, " ", el("button", { class: "text-button quiet", onclick }, label));
+		this.notify(text, " ", el("button", { class: "text-button quiet", onclick }, label));
 	}
 
 	// ---- Moving
 
 	choose(id) {
 		this.progress.choose(id);
-		this.#look("steps");
+		this.#seek("steps");
 		this.#draw();
-		this.desk.enter(this.progress.step, false);
+		this.workspace.enter(this.progress.step, false);
 	}
 
 	// Goes on to a step, which begins with reading its task.
 	advance(id) {
-		this.#look("steps", "task");
+		this.#seek("steps", "task");
 		this.choose(id);
 	}
 
 	#openCode() {
-		this.#look(this.view, "code");
+		this.#seek(this.view, "code");
 		if (this.view === "steps")
-			this.desk.enter(this.progress.step, false); // a hidden editor could not scroll
+			this.workspace.enter(this.progress.step, false); // a hidden editor could not scroll
 	}
 
 	// Puts the cursor into the chosen step.
 	write() {
-		this.#look("steps", "code");
-		this.desk.enter(this.progress.step, true);
+		this.#seek("steps", "code");
+		this.workspace.enter(this.progress.step, true);
 	}
 
 	// Shows a place in a file: {file, at} or {line}.
 	show(place) {
 		if (this.view === "finish")
 			this.choose(this.progress.step.id);
-		this.#look(this.view, "code");
-		this.desk.go(place);
+		this.#seek(this.view, "code");
+		this.workspace.go(place);
 	}
 
 	finish() {
-		this.#look("finish", "task");
+		this.#seek("finish", "task");
 		this.#draw();
 		this.#side.element.querySelector("h1").focus();
 		this.nodes?.celebrate();
@@ -168,56 +168,56 @@ export class Page {
 
 	// Shows a page of ours beside the editor: the playground, or a timeline.
 	showPage(html, title, hash = "") {
-		const address = URL.createObjectURL(new Blob([html], { type: "text/html" })), isAlone = [TOUR, QUESTIONS].includes(hash);
+		const address = URL.createObjectURL(new Blob([html], { type: "text/html" })), isFullPage = [TOUR, QUESTIONS].includes(hash);
 		const back = el("button", { class: "text-button", onclick: () => {
-			this.#look("steps");
+			this.#seek("steps");
 			this.#draw();
 			this.#side.focus();
 		} }, icon("back"), say("tasks"));
-		this.#look("frame", "task");
-		this.#frame.classList.toggle("alone", isAlone);
+		this.#seek("frame", "task");
+		this.#frame.classList.toggle("full-page", isFullPage);
 		this.#frame.replaceChildren(back, el("iframe", { title, src: address + hash, onload: () => URL.revokeObjectURL(address) }));
-		if (isAlone || !this.desk.element.contains(document.activeElement)) // the student may be typing in the editor
+		if (isFullPage || !this.workspace.element.contains(document.activeElement)) // the student may be typing in the editor
 			back.focus();
 	}
 
 	// ---- Writing
 
 	#changed(isTyped) {
-		const { text } = this.desk, step = isTyped && this.desk.stepAtCursor, hasMoved = step && step !== this.progress.step;
-		this.keeper.written(text);
+		const { text } = this.workspace, step = isTyped && this.workspace.stepAtCursor, hasMoved = step && step !== this.progress.step;
+		this.autosave.written(text);
 		this.lab.written(text);
 		this.nodes?.written(text);
 		if (hasMoved) // the task follows the student
 			this.progress.choose(step.id);
 		if (this.view === "finish")
-			this.#look("steps");
+			this.#seek("steps");
 		if (hasMoved || !isTyped || this.#marks !== this.#marksNow) {
 			this.#draw();
 			return;
 		}
-		this.desk.band(this.progress);
+		this.workspace.band(this.progress);
 		this.#bar.draw();
 	}
 
 	// Whether nothing would be lost if the page were left now.
 	get isSafe() {
-		return this.keeper.isKept || this.desk.isUntouched;
+		return this.autosave.isKept || this.workspace.isUntouched;
 	}
 
 	#changedElsewhere(text) {
-		if (text !== this.desk.text)
+		if (text !== this.workspace.text)
 			this.offer(this.say("other-tab"), say("take"), () => {
 				this.replace(text);
-				this.tell();
+				this.notify();
 			});
 	}
 
 	// Replaces the editor's text, and keeps the old text as a version.
 	replace(text) {
-		this.keeper.version(this.desk.text, "replaced");
-		this.desk.text = text;
-		this.desk.enter(this.progress.step, false);
+		this.autosave.version(this.workspace.text, "replaced");
+		this.workspace.text = text;
+		this.workspace.enter(this.progress.step, false);
 	}
 
 	// ---- Checking
@@ -225,16 +225,16 @@ export class Page {
 	check() {
 		if (this.lab.busy)
 			return;
-		this.keeper.version(this.desk.text, "checked");
+		this.autosave.version(this.workspace.text, "checked");
 		this.#hash = null;
 		this.progress.ask();
-		this.#look("steps");
-		this.lab.check(this.desk.text, languageName());
+		this.#seek("steps");
+		this.lab.check(this.workspace.text, languageName());
 		this.#draw();
 	}
 
 	// Opens the playground beside the editor, with that raft.c. hash is an address within the playground.
-	play(hash = "", text = this.desk.text) {
+	play(hash = "", text = this.workspace.text) {
 		if (this.lab.busy)
 			return;
 		this.#hash = hash;
@@ -244,7 +244,7 @@ export class Page {
 
 	// The student's text may not compile. With the empty blanks, the tour runs on the solution.
 	#takeTour() {
-		this.play(TOUR, this.course.files[this.desk.names[0]]);
+		this.play(TOUR, this.course.files[this.workspace.names[0]]);
 	}
 
 	// Whether the playground is being built.
@@ -259,29 +259,29 @@ export class Page {
 		this.#bar.draw(say("check-stopped"));
 	}
 
-	#hear(news) {
-		const { ready, known, wrong, verdict, played, broken, unreached, staged, prepared } = news, why = verdict?.error ?? played?.error ?? broken;
-		this.nodes?.hear(news);
+	#hear(message) {
+		const { ready, known, wrong, verdict, played, broken, unreached, staged, prepared } = message, reason = verdict?.error ?? played?.error ?? broken;
+		this.nodes?.hear(message);
 		if (ready)
 			keepAll().catch(() => {}); // the next visit tries again
 		if (unreached)
-			this.desk.writing.pale(unreached);
+			this.workspace.writing.pale(unreached);
 		const compiled = this.nodes ? staged : prepared;
-		if (compiled?.text === this.desk.text)
+		if (compiled?.text === this.workspace.text)
 			this.#remark(compiled);
 		if (known)
 			this.progress.know(known, wrong);
-		if (why) {
+		if (reason) {
 			this.progress.drop();
-			this.tell(el("pre", {}, played ? why : say("page-broken", { why })));
+			this.notify(el("pre", {}, played ? reason : say("page-broken", { reason })));
 		}
 		else if (played) {
-			this.tell();
+			this.notify();
 			this.showPage(played.page, say("playground-title"), this.#hash);
 		}
 		else if (verdict)
 			this.#judged(verdict);
-		if (known || why)
+		if (known || reason)
 			this.#draw();
 		this.#bar.draw();
 	}
@@ -289,14 +289,14 @@ export class Page {
 	// The compiler has seen the text. After a check of that text, the grader's notes stay.
 	#remark(compiled) {
 		if (!this.progress.verdict || !this.progress.isChecked)
-			this.desk.note(remarksOn(this, compiled), false);
+			this.workspace.note(remarksOn(this, compiled), false);
 	}
 
 	// Opens the first wrong step, unless the chosen one is wrong, too. A student who has written on is not moved.
 	#judged(verdict) {
 		const { progress } = this, passed = progress.take(verdict), wrong = progress.having("failed");
-		this.tell();
-		this.desk.note(progress.isChecked ? notesOf(this) : [], true);
+		this.notify();
+		this.workspace.note(progress.isChecked ? notesOf(this) : [], true);
 		if (progress.isFinished) {
 			this.finish();
 			return;

@@ -16,7 +16,7 @@ const OPEN = ["not-checked", "not-filled", "not-begun"];
 export const shapeOf = (status) => (status === "passed" ? status : OPEN.includes(status) ? "open" : "failed");
 
 export class Progress {
-	#course; #desk; #key;
+	#course; #workspace; #key;
 	#asked = null; // the digests of the text that is being checked: {whole, steps}
 	#early = new Map(); // while tests run: the first failure of each step, or ""
 	// The part that outlasts a visit. steps is {id: [status, digest of its code]}; whole is the digest of all files.
@@ -24,9 +24,9 @@ export class Progress {
 	checkedStep = null; // the step that was chosen when the latest check began
 	verdict = null; // the grader's latest answer
 
-	constructor(name, course, desk) {
+	constructor(name, course, workspace) {
 		this.#course = course;
-		this.#desk = desk;
+		this.#workspace = workspace;
 		this.#key = `raftlab progress ${new URL(".", location.href).pathname} ${name}`;
 		try {
 			Object.assign(this.#kept, JSON.parse(kept(this.#key) ?? "{}"));
@@ -53,13 +53,13 @@ export class Progress {
 	}
 
 	#digestOf(step) {
-		return digest(this.#desk.placeOf(step)?.code ?? this.#desk.text);
+		return digest(this.#workspace.placeOf(step)?.code ?? this.#workspace.text);
 	}
 
 	// Records that a check of the editor's text begins.
 	ask() {
 		const steps = Object.fromEntries(this.#course.steps.map((step) => [step.id, this.#digestOf(step)]));
-		this.#asked = { whole: digest(this.#desk.text), steps };
+		this.#asked = { whole: digest(this.#workspace.text), steps };
 		this.checkedStep = this.step;
 		this.#kept.begun = [...new Set([...this.#kept.begun, this.step.id])];
 		this.#early.clear();
@@ -94,7 +94,7 @@ export class Progress {
 		const { id } = step, early = this.#early.get(id), { steps, tested } = this.#course;
 		const status = early === undefined ? this.#kept.steps[id]?.[0] ?? "not-checked" : early ? "failed" : "passed";
 		const isBegun = !tested || id === steps[0].id || this.#kept.begun.includes(id);
-		if (status === "passed" && (this.#desk.placeOf(step)?.isEmpty ?? this.#desk.isUntouched)) // the student has begun anew
+		if (status === "passed" && (this.#workspace.placeOf(step)?.isEmpty ?? this.#workspace.isUntouched)) // the student has begun anew
 			return "not-checked";
 		return shapeOf(status) === "failed" && !isBegun ? "not-begun" : status;
 	}
@@ -117,7 +117,7 @@ export class Progress {
 
 	// Whether the editor has the text that was checked last.
 	get isChecked() {
-		return this.#kept.whole === digest(this.#desk.text);
+		return this.#kept.whole === digest(this.#workspace.text);
 	}
 
 	get isFinished() {

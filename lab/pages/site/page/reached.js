@@ -2,7 +2,7 @@
 // Finds the student's lines that no test has run. Tests report the places that they reached. Looking up their lines
 // takes a second or two, so it happens when the page is idle (lab/pages/site/reached.py).
 
-export const PATIENCE = 1500; // milliseconds after a verdict
+export const REACHED_DELAY_MS = 1500; // milliseconds after a verdict
 export const WITH_LINES = ["-gline-tables-only", "-gdwarf-4", "-mllvm", "-use-unknown-locations=Enable"];
 
 export class Reached {

@@ -21,17 +21,17 @@ function written(transaction) {
 }
 
 // Adds a version, unless it equals the latest one. Two tabs may do so within a millisecond.
-async function add(versions, text, why) {
+async function add(versions, text, reason) {
 	const all = await done(versions.getAll()), latest = all.at(-1);
 	if (latest?.text === text)
 		return;
-	await done(versions.put({ time: Math.max(Date.now(), (latest?.time ?? 0) + 1), text, why }));
+	await done(versions.put({ time: Math.max(Date.now(), (latest?.time ?? 0) + 1), text, why: reason }));
 	for (const { time } of all.slice(0, Math.max(0, all.length + 1 - MOST)))
 		await done(versions.delete(time));
 }
 
 // The compiler takes most of the room, and can be fetched again (sw.js).
-async function makeRoom() {
+async function freeSpace() {
 	for (const name of await caches.keys())
 		if (name.startsWith(`raftlab ${new URL(".", location.href).href} `))
 			await caches.delete(name);
@@ -54,18 +54,18 @@ export class Saves {
 		return saves;
 	}
 
-	// Runs deed(now, versions), which changes both stores or neither. Rejects if the storage is full.
-	async #change(deed) {
+	// Runs apply(now, versions), which changes both stores or neither. Rejects if the storage is full.
+	async #change(apply) {
 		const once = async () => {
 			const transaction = this.#base.transaction(["now", "versions"], "readwrite"), stored = written(transaction);
-			const [end, work] = await Promise.allSettled([stored, deed(...["now", "versions"].map((name) => transaction.objectStore(name)))]);
+			const [end, work] = await Promise.allSettled([stored, apply(...["now", "versions"].map((name) => transaction.objectStore(name)))]);
 			if (end.reason ?? work.reason)
 				throw end.reason ?? work.reason;
 		};
 		await once().catch(async (error) => {
 			if (error?.name !== "QuotaExceededError")
 				throw error;
-			await makeRoom();
+			await freeSpace();
 			await once();
 		});
 	}
@@ -90,10 +90,10 @@ export class Saves {
 			await this.version(text, "edited").catch(() => {}); // the text itself is safe
 	}
 
-	// Keeps a version; why: "checked", "edited" or "replaced".
-	async version(text, why) {
+	// Keeps a version; reason: "checked", "edited" or "replaced".
+	async version(text, reason) {
 		this.#last = Date.now();
-		await this.#change((_, versions) => add(versions, text, why));
+		await this.#change((_, versions) => add(versions, text, reason));
 	}
 
 	// The latest first.

@@ -10,7 +10,7 @@ import { el, icon } from "../../parts/dom.js";
 import { hasModifier } from "../../parts/widgets.js";
 import { inLanguage, say } from "../../parts/words.js";
 
-const ROOMY = matchMedia("(min-width: 1151px) and (min-height: 860px)"); // elsewhere, an open fold would hide the hints
+const TALL_LANE_PX = matchMedia("(min-width: 1151px) and (min-height: 860px)"); // elsewhere, an open fold would hide the hints
 const WIDE_SCREEN = 1200; // pixels that the lab and the paper need side by side
 
 // An element with trusted HTML, which courses.py has generated from the lab's texts.
@@ -48,7 +48,7 @@ export class Side {
 	draw() {
 		const page = this.#page, { step } = page.progress, shown = page.view === "finish" ? page.view : step.id;
 		redraw(this.element, page.view === "finish" ? drawFinish(page) : this.#step(step));
-		linkNames(this.element, () => page.desk.files, (place) => page.show(place));
+		linkNames(this.element, () => page.workspace.files, (place) => page.show(place));
 		if (shown !== this.#shown)
 			this.element.scrollTop = 0;
 		this.#shown = shown;
@@ -79,13 +79,13 @@ export class Side {
 			drawVerdict(page, step, (...all) => this.#fold(...all)), this.#question.draw(step), this.#outside(),
 			html("intro", intro), html("task", task),
 			el("div", { class: "folds" },
-				folds.map(([name, text], i) => this.#fold(`fold${i}`, name, html("", text), i === 0 && isNew && ROOMY.matches)), this.#hint(step),
+				folds.map(([name, text], i) => this.#fold(`fold${i}`, name, html("", text), i === 0 && isNew && TALL_LANE_PX.matches)), this.#hint(step),
 				course.begin && this.#fold("begin", say("how-to-begin"), [html("", inLanguage(course.begin)), course.tested && el("p", {}, say("in-this-page"))],
-					isFirst && isNew && page.desk.isUntouched && !progress.verdict),
+					isFirst && isNew && page.workspace.isUntouched && !progress.verdict),
 				steps.length > 1 && part.label && this.#list(part, steps), this.#tests(part, steps),
 				progress.verdict?.text && this.#fold("whole", say("whole"), el("pre", { class: "whole", tabindex: 0 }, progress.verdict.text))),
 			el("p", { class: "links" }, el("a", { href: step.address, target: "_blank", rel: "noopener" }, inLanguage(step.source), icon("open")),
-				page.desk.placeOf(step) && el("button", { "data-name": "go", onclick: () => page.write() }, say("go"))),
+				page.workspace.placeOf(step) && el("button", { "data-name": "go", onclick: () => page.write() }, say("go"))),
 			isFirst && el("p", { class: "key-help" }, say("editor-keys")),
 		];
 	}

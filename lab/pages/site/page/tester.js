@@ -3,7 +3,7 @@
 // instance of its own.
 //
 //	const tester = new Tester(bytes, source);                  // source: the bytes of that file
-//	tester.run(["3A", "--seed", "1"], { RAFTLAB_LANG: "en" }); // {status, said, timeline}
+//	tester.run(["3A", "--seed", "1"], { RAFTLAB_LANG: "en" }); // {status, output, timeline}
 import { concatenated } from "./bytes.js";
 import { Instance, Left } from "./instance.js";
 
@@ -101,8 +101,8 @@ class Run extends Instance {
 export class Part {
 	#hasTests = false; #isKnown = false;
 
-	constructor(marker, tell) {
-		this.tell = (wrong) => tell(marker.toLowerCase(), wrong);
+	constructor(marker, report) {
+		this.report = (wrong) => report(marker.toLowerCase(), wrong);
 	}
 
 	// text: lines of `--table`.
@@ -110,14 +110,14 @@ export class Part {
 		for (const [, result, message] of text.matchAll(/^Test\w+\t(\w+)\t\d+\t[^\t]*\t(.*)$/gm)) {
 			this.#hasTests = true;
 			if (!this.#isKnown && result !== "passed" && result !== "missing")
-				this.tell(message);
+				this.report(message);
 			this.#isKnown ||= result !== "passed";
 		}
 	}
 
 	end() {
 		if (this.#hasTests && !this.#isKnown)
-			this.tell("");
+			this.report("");
 	}
 }
 
@@ -129,10 +129,10 @@ export class Tester {
 		this.#source = source;
 	}
 
-	// With `--table` and one part, tell(part, wrong) is called when that part fails or passes.
-	run(argv, environment, tell = () => {}) {
-		const said = new Output(), part = new Part(argv.at(-1), tell), main = new Instance(this.#module, environment, (_file, bytes) => {
-			said.add(bytes);
+	// With `--table` and one part, report(part, wrong) is called when that part fails or passes.
+	run(argv, environment, report = () => {}) {
+		const output = new Output(), part = new Part(argv.at(-1), report), main = new Instance(this.#module, environment, (_file, bytes) => {
+			output.add(bytes);
 			part.hear(DECODER.decode(bytes));
 		}, { play: (...play) => this.#play(main, ...play) }, NO_FOLDERS);
 		this.#timeline = "";
@@ -146,7 +146,7 @@ export class Tester {
 			({ status } = error);
 		}
 		part.end();
-		return { status, said: DECODER.decode(said.bytes()), timeline: this.#timeline };
+		return { status, output: DECODER.decode(output.bytes()), timeline: this.#timeline };
 	}
 
 	// host_play() in process.c.

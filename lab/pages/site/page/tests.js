@@ -127,10 +127,10 @@ export class Program {
 		return new Test(this.#module, {}).names();
 	}
 
-	// look(places) receives, for each place in raft.c, whether the test reached it (reached.py).
-	run(name, environment, look = () => {}) {
+	// inspect(places) receives, for each place in raft.c, whether the test reached it (reached.py).
+	run(name, environment, inspect = () => {}) {
 		const test = new Test(this.#module, environment), found = test.run(name);
-		look(test.places);
+		inspect(test.places);
 		return found;
 	}
 }

@@ -5,24 +5,24 @@ import { el } from "../../parts/dom.js";
 import { say } from "../../parts/words.js";
 
 // Rows of the grader's explanation are [label, text]. A row without a label is the output of a program.
-const rows = (said, labels) => said.length > 0 && el("dl", {}, said.map(([label, text]) =>
+const rows = (pairs, labels) => pairs.length > 0 && el("dl", {}, pairs.map(([label, text]) =>
 	(label ? el("div", { class: labels[label] }, el("dt", {}, label), el("dd", {}, text)) : el("pre", {}, text))));
 
 // The card with a step's verdict, or false if there is nothing to say. fold(name, summary, ...content) makes a fold.
 export function drawVerdict(page, step, fold) {
 	const { progress, course: { labels } } = page, status = progress.statusOf(step), kind = progress.shapeOf(step);
-	const { says = [], story } = progress.foundOf(step), isOld = progress.isOld(step);
+	const { says = [], story: explanation } = progress.foundOf(step), isOld = progress.isOld(step);
 	if (status === "not-checked" || status === "not-filled" && (isOld || step !== progress.checkedStep))
 		return false;
 	const question = says.find(([label]) => labels[label] === "think");
 	const first = says.filter((row) => row !== question && (!row[0] || labels[row[0]])), more = says.filter(([label]) => label && !labels[label]);
-	const told = story && el("pre", { class: "told", tabindex: 0 }, story.text);
+	const report = explanation && el("pre", { class: "run-report", tabindex: 0 }, explanation.text);
 	return el("section", { class: `step-verdict ${kind}${isOld ? " old" : ""}` },
 		el("h2", {}, sign(kind, { isOld }), el("span", {}, say(status === "failed" ? "not-right" : status))),
 		isOld && el("p", { class: "since" }, say("old-verdict")), rows(first, labels),
 		question && el("p", { class: "question" }, question[1]),
-		told && (kind === "failed" ? told : fold("run", [say("one-run")], told)),
-		story?.timeline && el("button", { class: "text-button quiet", "data-name": "timeline", onclick: () => page.showPage(story.timeline, say("run-timeline")) },
+		report && (kind === "failed" ? report : fold("run", [say("one-run")], report)),
+		explanation?.timeline && el("button", { class: "text-button quiet", "data-name": "timeline", onclick: () => page.showPage(explanation.timeline, say("run-timeline")) },
 			say("run-timeline")),
 		more.length > 0 && fold("more", [say("more-of-test")], rows(more, labels)));
 }
@@ -47,17 +47,17 @@ function placeIn(text, names) {
 // The notes for the editor: [{file, line, above, text, isWrong}]. Red notes stand where the grader sees the mistake. If
 // the grader names no line, the note covers the whole step. After one missing brace, the compiler complains about lines
 // that are right, so its errors count only if the grader repeats them.
-export function notesOf({ progress, desk }) {
+export function notesOf({ progress, workspace }) {
 	const { verdict } = progress, errors = verdict.compiler.filter(({ severity }) => severity === "error");
 	const ofStep = (step) => {
-		const { says = [], failure } = progress.foundOf(step), place = desk.placeOf(step);
+		const { says = [], failure } = progress.foundOf(step), place = workspace.placeOf(step);
 		const words = says.filter(([label]) => !label).map(([, text]) => text).join("\n");
-		const named = placeIn(failure?.place || words, desk.names), text = failure?.seen ? say("seen-here", failure) : named?.text || words;
-		const lines = place && desk.linesOf(place);
+		const named = placeIn(failure?.place || words, workspace.names), text = failure?.seen ? say("seen-here", failure) : named?.text || words;
+		const lines = place && workspace.linesOf(place);
 		const isInside = named && (!place || named.file === place.file && named.line >= lines.first && named.line <= lines.last);
 		return isInside ? { ...named, text } : place && { file: place.file, line: lines.cursor, above: lines.cursor - lines.begin, text };
 	};
-	const wrong = [...progress.having("failed").map(ofStep), placeIn(verdict.outside.join("\n"), desk.names)].filter(Boolean);
+	const wrong = [...progress.having("failed").map(ofStep), placeIn(verdict.outside.join("\n"), workspace.names)].filter(Boolean);
 	const warnings = errors.length ? [] : verdict.compiler.map(({ file, line, message }) => ({ file, line, text: message }));
 	const notes = [...wrong.map((note) => ({ ...note, text: note.text.split("\n")[0], isWrong: true })), ...warnings];
 	return notes.filter((note, i) => notes.findIndex(({ file, line }) => file === note.file && line === note.line) === i);
@@ -65,12 +65,12 @@ export function notesOf({ progress, desk }) {
 
 // The grey remark on a text that does not compile yet. If the compiler names a line outside the blanks, the remark goes
 // to the chosen blank instead.
-export function remarksOn({ course, desk, progress }, { file = desk.names[0], line, message }) {
+export function remarksOn({ course, workspace, progress }, { file = workspace.names[0], line, message }) {
 	if (!line)
 		return [];
-	const holdsLine = (place) => place?.file === file && desk.linesOf(place).first <= line && line <= desk.linesOf(place).last;
-	const chosen = desk.placeOf(progress.step), isInside = course.steps.some((step) => holdsLine(desk.placeOf(step)));
+	const holdsLine = (place) => place?.file === file && workspace.linesOf(place).first <= line && line <= workspace.linesOf(place).last;
+	const chosen = workspace.placeOf(progress.step), isInside = course.steps.some((step) => holdsLine(workspace.placeOf(step)));
 	// A student who writes whole functions may add helpers between them.
 	return [isInside || !chosen || progress.step.file ? { file, line, text: message ?? say("unfinished") }
-		: { line: desk.linesOf(chosen).cursor, text: say("unfinished-step", { line }) }];
+		: { line: workspace.linesOf(chosen).cursor, text: say("unfinished-step", { line }) }];
 }

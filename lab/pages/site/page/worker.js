@@ -20,7 +20,7 @@
 import { COURSES } from "./courses.js";
 import { Grader } from "./grader.js";
 import { unpacked } from "./packed.js";
-import { PATIENCE } from "./reached.js";
+import { REACHED_DELAY_MS } from "./reached.js";
 
 const ask = globalThis.fetch.bind(globalThis);
 const course = COURSES[globalThis.name], objects = [...course.tests, ...course.playground];
@@ -30,10 +30,10 @@ function unpackFiles({ packed }) {
 	const wanted = Object.entries(packed).filter(([name]) => /^(clang|python)\//.test(name) || objects.includes(name));
 	const total = wanted.reduce((sum, [, size]) => sum + size, 0);
 	let loaded = 0;
-	const tell = (more) => postMessage({ loaded: loaded += more, total });
+	const progress = (more) => postMessage({ loaded: loaded += more, total });
 	globalThis.fetch = (address, options) => {
 		const name = new URL(address.url ?? address, location.href).href.replace(new URL(".", location.href).href, "");
-		return name in packed ? unpacked(name, tell, ask) : ask(address, options);
+		return name in packed ? unpacked(name, progress, ask) : ask(address, options);
 	};
 }
 
@@ -75,13 +75,13 @@ function doLater(time) {
 			chores[name] = null;
 		}
 		doLater(BREATH);
-	}, name === "unreached" ? PATIENCE : time);
+	}, name === "unreached" ? REACHED_DELAY_MS : time);
 }
 
 function staging(begun, text, traced) {
-	const orFails = (deed) => () => {
+	const orFails = (task) => () => {
 		try {
-			return deed();
+			return task();
 		} catch (error) {
 			return postMessage({ staged: { text, error: String(error?.message ?? error) } });
 		}

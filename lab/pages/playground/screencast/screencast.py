@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Films the playground for the README, and takes the picture that goes with links to it: make playground && python3 -B
-lab/pages/playground/film/film.py [preview]
+"""Records the playground for the README, and takes the picture that goes with links to it: make playground && python3 -B
+lab/pages/playground/screencast/screencast.py [preview]
 
 Writes Documentation/img/playground-light.webp and -dark.webp, and playground.png; with `preview` only that. Wants
-Node.js, Chromium and, for the film, Debian's package webp."""
+Node.js, Chromium and, for the screencast, Debian's package webp."""
 
 import os
 import subprocess
@@ -22,11 +22,11 @@ PAGE = os.path.join(TOP, "build", "playground.html")
 HOW = ("-lossy", "-q", "60", "-m", "6")
 
 
-def film(colours: str) -> str:
-    """Makes the film in this colour scheme, and returns its path."""
+def screencast(colours: str) -> str:
+    """Makes the screencast in this colour scheme, and returns its path."""
     out = os.path.join(TOP, "Documentation", "img", f"playground-{colours}.webp")
     with tempfile.TemporaryDirectory() as folder:
-        shot = subprocess.run(["node", os.path.join(HERE, "film.mjs"), playwright(), CHROMIUM, PAGE, folder, colours],
+        shot = subprocess.run(["node", os.path.join(HERE, "screencast.mjs"), playwright(), CHROMIUM, PAGE, folder, colours],
                               stdout=subprocess.PIPE, text=True, check=True)
         frames = [part for line in shot.stdout.splitlines()
                   for name, milliseconds in [line.rsplit(" ", 1)] for part in ("-d", milliseconds, *HOW, name)]
@@ -36,14 +36,14 @@ def film(colours: str) -> str:
 
 def preview() -> str:
     """Takes the preview picture for links, and returns its path."""
-    subprocess.run(["node", os.path.join(HERE, "film.mjs"), playwright(), CHROMIUM, PAGE, PREVIEW, "preview"],
+    subprocess.run(["node", os.path.join(HERE, "screencast.mjs"), playwright(), CHROMIUM, PAGE, PREVIEW, "preview"],
                    check=True)
     return PREVIEW
 
 
 def main() -> None:
-    films = [] if sys.argv[1:] == ["preview"] else ["light", "dark"]
-    for out in [preview(), *map(film, films)]:
+    schemes = [] if sys.argv[1:] == ["preview"] else ["light", "dark"]
+    for out in [preview(), *map(screencast, schemes)]:
         print(f"{os.path.relpath(out, TOP)}: {os.path.getsize(out) // 1024} KB")
 
 

@@ -10,13 +10,13 @@ import { say } from "../../parts/words.js";
 
 const SECTION = /^#line 1 "raft\/(\w+\.c)"\n/m;
 
-export class Desk {
-	#course; #press; #given; #rooms = new Map(); // by name: {element, writing}; a header gets its room on first use
-	#front; #shown; // the visible file, and the student's file that was visible last
+export class Workspace {
+	#course; #press; #given; #editors = new Map(); // by name: {element, writing}; a header gets its room on first use
+	#visible; #shown; // the visible file, and the student's file that was visible last
 	#places = new Map(); // by step, until the next edit
 	#tabs = el("nav", { class: "file-tabs" });
 	saved = el("span", { class: "kept" });
-	element = el("section", { class: "desk" }, el("div", { class: "desk-top" }, this.#tabs, this.saved));
+	element = el("section", { class: "workspace" }, el("div", { class: "workspace-top" }, this.#tabs, this.saved));
 
 	// text is the stored work, if there is any. The callbacks are the same as for Writing.
 	constructor(course, text, { changed, press }) {
@@ -35,13 +35,13 @@ export class Desk {
 	}
 
 	#open(name, text, changed) {
-		const element = el("div", { class: "room" });
+		const element = el("div", { class: "editor-pane" });
 		this.element.append(element);
-		this.#rooms.set(name, { element, writing: new Writing(element, text, { changed, press: this.#press }) });
+		this.#editors.set(name, { element, writing: new Writing(element, text, { changed, press: this.#press }) });
 	}
 
 	#of(name) {
-		return this.#rooms.get(name).writing;
+		return this.#editors.get(name).writing;
 	}
 
 	get shown() {
@@ -63,21 +63,21 @@ export class Desk {
 
 	show(name) {
 		const isOwn = this.names.includes(name);
-		if (!this.#rooms.has(name))
+		if (!this.#editors.has(name))
 			this.#open(name, this.#course.beside[name]);
-		this.#front = name;
+		this.#visible = name;
 		this.#shown = isOwn ? name : this.#shown;
-		for (const [other, { element }] of this.#rooms)
+		for (const [other, { element }] of this.#editors)
 			element.hidden = other !== name;
 		this.speak();
 	}
 
 	speak() {
 		this.#tabs.ariaLabel = say("files");
-		this.#of(this.#front).label(say(this.#front === this.#shown ? "editor" : "header", { file: this.#front }));
+		this.#of(this.#visible).label(say(this.#visible === this.#shown ? "editor" : "header", { file: this.#visible }));
 		redraw(this.#tabs, this.files.map(([name]) => el("button", {
-			"aria-current": name === this.#front && "true", "data-name": name, onclick: () => this.show(name),
-		}, name, name === this.#front && name !== this.#shown && el("small", {}, say("read-only")))));
+			"aria-current": name === this.#visible && "true", "data-name": name, onclick: () => this.show(name),
+		}, name, name === this.#visible && name !== this.#shown && el("small", {}, say("read-only")))));
 		this.#tabs.querySelector("[aria-current]").scrollIntoView({ block: "nearest", inline: "nearest" });
 	}
 

@@ -5,8 +5,8 @@ import { say } from "../../parts/words.js";
 const READ = "a"; // the key that clients write and read
 const LATER = 2; // ticks by which a message is delayed
 
-// lines: the commands for the engine; why: the reason if the action is not possible now.
-const deed = (key, word, lines, why = "") => ({ key, word, lines, why });
+// lines: the commands for the engine; reason: the reason if the action is not possible now.
+const action = (key, word, lines, reason = "") => ({ key, word, lines, reason });
 
 function nextValue({ run }) {
 	return 1 + run.ops.filter((op) => op.kind === "put").length;
@@ -22,45 +22,45 @@ function linesBetween(scene, node, word, others) {
 // Cuts a node off from all others, or reconnects it.
 function cutOff(scene, node) {
 	const others = scene.nodes.filter((other) => other !== node && other.isSeen), cut = linesBetween(scene, node, "cut", others);
-	return cut.length ? deed("i", "do-isolate", cut) : deed("i", "do-join", linesBetween(scene, node, "heal", others));
+	return cut.length ? action("i", "do-isolate", cut) : action("i", "do-join", linesBetween(scene, node, "heal", others));
 }
 
-export function nodeDeeds(scene, place) {
+export function nodeActions(scene, place) {
 	const node = scene.nodes[place], { id, view, isUp } = node, { leader } = scene, down = isUp ? "" : say("why-down");
 	const nobody = leader ? "" : say("why-no-leader");
 	return [
-		isUp ? deed("s", "do-stop", [`crash ${id}`]) : deed("s", "do-start", [`restart ${id}`]),
-		node.isPaused ? deed("p", "do-resume", [`resume ${id}`]) : deed("p", "do-pause", [`pause ${id}`], down),
-		deed("e", "do-campaign", [`campaign ${id}`], down || (view.role === "L" ? say("why-leads") : !node.votes ? say("why-no-voter") : "")),
-		deed("o", "do-lead", [`transfer ${leader?.id} ${id}`], nobody || (leader === node ? say("why-leads") : down)),
-		deed("w", "do-write", [`put ${id} ${READ}=${nextValue(scene)}`], down),
-		deed("r", "do-read", [`get ${id} ${READ}`], down),
+		isUp ? action("s", "do-stop", [`crash ${id}`]) : action("s", "do-start", [`restart ${id}`]),
+		node.isPaused ? action("p", "do-resume", [`resume ${id}`]) : action("p", "do-pause", [`pause ${id}`], down),
+		action("e", "do-campaign", [`campaign ${id}`], down || (view.role === "L" ? say("why-leads") : !node.votes ? say("why-no-voter") : "")),
+		action("o", "do-lead", [`transfer ${leader?.id} ${id}`], nobody || (leader === node ? say("why-leads") : down)),
+		action("w", "do-write", [`put ${id} ${READ}=${nextValue(scene)}`], down),
+		action("r", "do-read", [`get ${id} ${READ}`], down),
 		cutOff(scene, node),
-		deed("k", "do-compact", [`compact ${id}`], down || (view.applied < view.first ? say("why-short") : "")),
+		action("k", "do-compact", [`compact ${id}`], down || (view.applied < view.first ? say("why-short") : "")),
 		...membership(node, leader),
 	];
 }
 
 // A node can join as a voter at once, or as a learner first.
 function membership({ id, isMember, votes }, leader) {
-	const change = (key, word, sign) => deed(key, word, [`change ${leader?.id} ${sign}${id}`], leader ? "" : say("why-no-leader"));
+	const change = (key, word, sign) => action(key, word, [`change ${leader?.id} ${sign}${id}`], leader ? "" : say("why-no-leader"));
 	if (!isMember)
 		return [change("x", "do-add", "+"), change("a", "do-learn", "~")];
 	return [!votes && change("v", "do-vote", "+"), change("x", "do-remove", "-")].filter(Boolean);
 }
 
-export function linkDeeds(scene, [a, b]) {
+export function linkActions(scene, [a, b]) {
 	const from = scene.nodes[a].id, to = scene.nodes[b].id, there = scene.isCut(a, b), back = scene.isCut(b, a);
-	const one = (key, x, y, cut) => ({ ...deed(key, cut ? "do-mend-one" : "do-cut-one", [`${cut ? "heal" : "cut"} ${x}->${y}`]), values: [x, y] });
+	const one = (key, x, y, cut) => ({ ...action(key, cut ? "do-mend-one" : "do-cut-one", [`${cut ? "heal" : "cut"} ${x}->${y}`]), values: [x, y] });
 	return [
-		there && back ? deed("c", "do-mend", bothWays("heal", from, to)) : deed("c", "do-cut", bothWays("cut", from, to).filter((_, i) => ![there, back][i])),
+		there && back ? action("c", "do-mend", bothWays("heal", from, to)) : action("c", "do-cut", bothWays("cut", from, to).filter((_, i) => ![there, back][i])),
 		one("o", from, to, there), one("b", to, from, back),
 	];
 }
 
-export function messageDeeds(number) {
-	return [deed("x", "do-lose", [`lose ${number}`]), deed("d", "do-delay", [`delay ${number} ${LATER}`]),
-		deed("a", "do-again", [`again ${number}`]), deed("n", "do-now", [`now ${number}`])];
+export function messageActions(number) {
+	return [action("x", "do-lose", [`lose ${number}`]), action("d", "do-delay", [`delay ${number} ${LATER}`]),
+		action("a", "do-again", [`again ${number}`]), action("n", "do-now", [`now ${number}`])];
 }
 
 // Returns the lines that heal the whole cluster.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Takes pictures of the playground: node film.mjs PLAYWRIGHT CHROMIUM PAGE.html OUT light|dark|preview.
+// Takes pictures of the playground: node screencast.mjs PLAYWRIGHT CHROMIUM PAGE.html OUT light|dark|preview.
 //
 // light, dark: plays as a newcomer would, and writes the frames into the folder OUT, with a line "FILE MILLISECONDS" for
 // each. preview: writes to OUT the picture that others show of a link to the page. Both look the same on any machine.
@@ -12,9 +12,9 @@ const { chromium } = await import(pathToFileURL(module));
 const WIDTH = 820, HEIGHT = 500;
 const CLUSTER = "set voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n";
 const PREVIEW = "8.000 put 3 a=1\n9.000 put 3 a=2\n10.000 crash 4\n11.000 put 3 a=3\n12.000 put 3 a=4\n12.150 stop\n";
-const FILM = "4.500 stop\n"; // skips most of the wait for the first election
+const START = "4.500 stop\n"; // skips most of the wait for the first election
 const BEGIN = 60000, FRAME = 100; // milliseconds
-const LOOK = `
+const STYLE = `
 	.in-lecture { display: none !important; }
 	#hand { position: fixed; z-index: 99; top: 0; left: 0; width: 26px; pointer-events: none; }`;
 
@@ -22,8 +22,8 @@ const browser = await chromium.launch({ executablePath: chromiumPath });
 const viewport = kind === "preview" ? { width: 1200, height: 630 } : { width: WIDTH, height: HEIGHT };
 const page = await browser.newPage({ viewport, colorScheme: kind === "dark" ? "dark" : "light", locale: "en-US" });
 
-async function open(deeds) {
-	await page.goto(`${pathToFileURL(path).href}#lecture&r=${deflateRawSync(CLUSTER + deeds).toString("base64url")}`);
+async function open(actions) {
+	await page.goto(`${pathToFileURL(path).href}#lecture&r=${deflateRawSync(CLUSTER + actions).toString("base64url")}`);
 	await page.waitForSelector(".page:not([inert])");
 }
 
@@ -36,7 +36,7 @@ if (kind === "preview") {
 }
 await page.addInitScript(() => localStorage.setItem("raftlab-playground-hints", '["stop","write","start","knife","heal","past","message","missions"]'));
 await page.clock.install({ time: 0 });
-await open(FILM);
+await open(START);
 await page.clock.pauseAt(BEGIN); // from now on, only the script advances time
 await page.evaluate((css) => {
 	const sheet = new CSSStyleSheet(); // the page's policy allows no other style
@@ -50,7 +50,7 @@ await page.evaluate((css) => {
 		arrow.setAttribute(name, value);
 	hand.append(arrow);
 	document.body.append(hand);
-}, LOOK);
+}, STYLE);
 
 await page.keyboard.press(" "); // a run opens paused
 
@@ -63,7 +63,7 @@ async function picture(milliseconds = FRAME) {
 	console.log(`${name} ${milliseconds}`);
 }
 
-// Films until the headline matches the pattern, and a while longer.
+// Records until the headline matches the pattern, and a while longer.
 async function until(pattern, longer = 0) {
 	for (let after = -1; after < longer; ) {
 		await page.clock.runFor(FRAME);

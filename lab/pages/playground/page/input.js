@@ -3,7 +3,7 @@
 import { messageText } from "../../viewer/describe.js";
 import { el } from "../../parts/dom.js";
 import { say } from "../../parts/words.js";
-import { addLines, healLines, knifeLines, linkDeeds, messageDeeds, nodeDeeds, writeLines } from "./deeds.js";
+import { addLines, healLines, knifeLines, linkActions, messageActions, nodeActions, writeLines } from "./actions.js";
 import { DEMOS } from "./demos.js";
 import { withMeaning } from "./glossary.js";
 import { Menu } from "./menu.js";
@@ -11,7 +11,7 @@ import { watchPointing } from "./pointing.js";
 
 const TIP = 290, TIP_HEIGHT = 64; // the most pixels that the tip needs, with its margin
 
-export class Hands {
+export class StageInput {
 	constructor(game, stage) {
 		Object.assign(this, { game, stage });
 		this.tip = el("div", { class: "tip", hidden: true, "aria-hidden": "true" });
@@ -22,7 +22,7 @@ export class Hands {
 		});
 		watchPointing(stage, {
 			press: (is) => game.hold("press", is), choose: (found, x, y) => this.choose(found, x, y),
-			cut: (points) => this.cut(points), look: (found, x, y) => this.point(found, x, y),
+			cut: (points) => this.cut(points), hover: (found, x, y) => this.point(found, x, y),
 		});
 	}
 
@@ -37,36 +37,36 @@ export class Hands {
 		this.stage.chosen = chosen;
 		this.game.hold("menu", true);
 		const { left, top } = this.stage.element.getBoundingClientRect();
-		this.menu.open({ ...menu, x: left + menu.x, y: top + menu.y }, (deed) => this.game.act(deed.lines));
+		this.menu.open({ ...menu, x: left + menu.x, y: top + menu.y }, (action) => this.game.act(action.lines));
 	}
 
 	// Opens the menu for lectures, below its button.
 	chooseDemo(button) {
-		const { left, width, top } = button.getBoundingClientRect(), lecture = { key: "L", word: "lecture", why: "" };
+		const { left, width, top } = button.getBoundingClientRect(), lecture = { key: "L", word: "lecture", reason: "" };
 		this.game.hold("menu", true);
-		this.menu.open({ title: say("demos"), deeds: [...DEMOS.map(({ name, key }) => ({ key, word: `demo-${name}`, why: "", name })), lecture], x: left + width / 2, y: top, beside: 0 },
-			(deed) => (deed.name ? this.game.demos.start(deed.name) : this.game.setLecture(!this.game.isLecture)));
+		this.menu.open({ title: say("demos"), actions: [...DEMOS.map(({ name, key }) => ({ key, word: `demo-${name}`, reason: "", name })), lecture], x: left + width / 2, y: top, beside: 0 },
+			(action) => (action.name ? this.game.demos.start(action.name) : this.game.setLecture(!this.game.isLecture)));
 	}
 
 	chooseNode(place) {
 		const spot = this.stage.ring.spots.get(place);
-		this.open({ place }, { title: this.stage.buttons.get(place).getAttribute("aria-label"), deeds: this.allowed(nodeDeeds(this.game.scene, place)), ...spot, beside: this.stage.ring.r + 14 });
+		this.open({ place }, { title: this.stage.buttons.get(place).getAttribute("aria-label"), actions: this.allowed(nodeActions(this.game.scene, place)), ...spot, beside: this.stage.ring.r + 14 });
 	}
 
 	chooseLink(link, x, y) {
 		const [a, b] = link.map((place) => this.game.scene.nodes[place].id);
-		this.open({ link }, { title: say("link", a, b), deeds: this.allowed(linkDeeds(this.game.scene, link)), x, y, beside: 14 });
+		this.open({ link }, { title: say("link", a, b), actions: this.allowed(linkActions(this.game.scene, link)), x, y, beside: 14 });
 	}
 
 	chooseMessage(number, x, y) {
 		dispatchEvent(new CustomEvent("lines:message", { detail: number })); // lines.js listens for this
-		this.open({ message: number }, { title: say("message"), note: messageText(this.game.recording.run, this.game.recording.run.messages[number]), deeds: this.allowed(messageDeeds(number)), x, y, beside: 20 });
+		this.open({ message: number }, { title: say("message"), note: messageText(this.game.recording.run, this.game.recording.run.messages[number]), actions: this.allowed(messageActions(number)), x, y, beside: 20 });
 	}
 
 	// Some missions don't allow all actions.
-	allowed(deeds) {
-		const hands = this.game.missionState?.hands;
-		return hands ? deeds.map((deed) => (deed.why || deed.lines.every((line) => hands.includes(line.split(" ")[0])) ? deed : { ...deed, why: say("why-mission") })) : deeds;
+	allowed(actions) {
+		const permitted = this.game.missionState?.hands;
+		return permitted ? actions.map((action) => (action.reason || action.lines.every((line) => permitted.includes(line.split(" ")[0])) ? action : { ...action, reason: say("why-mission") })) : actions;
 	}
 
 	cut(points) {
@@ -86,7 +86,7 @@ export class Hands {
 
 	add() {
 		if (!this.game.act(addLines(this.game.scene)))
-			this.game.toast.tell(say(this.game.scene.leader ? "no-spare" : "why-no-leader"));
+			this.game.toast.show(say(this.game.scene.leader ? "no-spare" : "why-no-leader"));
 	}
 
 	point(found, x, y) {

@@ -22,12 +22,12 @@ export function headline(view) {
 	const leaderless = count((range) => !range.leader), electing = leaderless && say("electing", counted("range", leaderless));
 	const partial = ranges.length < view.parts.length && say("partial", view.self.name, all);
 	const down = rows.filter((node) => node.state === "down"), leaders = rows.filter((node) => node.leads);
-	const heir = rows.findLast((node) => rows.includes(view.node(node.replaces)));
+	const replacement = rows.findLast((node) => rows.includes(view.node(node.replaces)));
 	if (stuck)
 		return ["bad", say("stuck"), say("stuck-why", view.self.name, counted("range", stuck))];
-	if (heir?.state === "up") {
-		const old = view.node(heir.replaces), moved = count(({ members }) => members.includes(heir.id) && !members.includes(old.id));
-		return ["good", say("replacing", heir.name, old.name), partial || say("replacing-why", moved.toLocaleString("en"), all, heir.name)];
+	if (replacement?.state === "up") {
+		const old = view.node(replacement.replaces), moved = count(({ members }) => members.includes(replacement.id) && !members.includes(old.id));
+		return ["good", say("replacing", replacement.name, old.name), partial || say("replacing-why", moved.toLocaleString("en"), all, replacement.name)];
 	}
 	if (down.length)
 		return ["bad", say(down.length > 1 ? "are-down" : "is-down", listed(down)), partial || electing || say("down-why", listed(leaders))];
@@ -46,7 +46,7 @@ export function describePart(view, part) {
 		sizeText(part.bytes), say(part.asleep ? "asleep" : "awake")].filter(Boolean);
 }
 
-export class Story {
+export class EventLog {
 	lines = []; // { time, tone, text() }, the newest first
 	#growing = new Map(); // lines that can still count more ranges, by their topic
 
@@ -70,15 +70,15 @@ export class Story {
 		const { splits, takeovers } = view.follow(before, time), { nodes } = view, known = before.nodes;
 		const name = (id) => (nodes[id - 1] ?? { name: `#${id}` }).name;
 		for (const { id, state, replaces } of nodes.filter((node) => node.state !== known[node.id - 1]?.state)) {
-			const heir = nodes.find((node) => node.replaces === id), isNew = id > known.length;
+			const replacement = nodes.find((node) => node.replaces === id), isNew = id > known.length;
 			this.#growing.clear();
 			this.#add(time, state === "down" && !isNew ? "bad" : "good",
-				() => (isNew ? say("told-new", name(id), name(replaces)) : say(`told-${state}`, name(id), heir?.name)));
+				() => (isNew ? say("logged-new", name(id), name(replaces)) : say(`logged-${state}`, name(id), replacement?.name)));
 		}
 		for (const range of splits)
-			this.#grow(time, "split", range, ({ count }) => say(count > 1 ? "told-splits" : "told-split", quoted(range.start, 30), count));
+			this.#grow(time, "split", range, ({ count }) => say(count > 1 ? "logged-splits" : "logged-split", quoted(range.start, 30), count));
 		for (const range of takeovers)
-			this.#grow(time, range.led, range, ({ count, leaders }) => say(leaders.size > 1 ? "told-takeovers" : "told-takeover",
+			this.#grow(time, range.led, range, ({ count, leaders }) => say(leaders.size > 1 ? "logged-takeovers" : "logged-takeover",
 				listed(nodes.filter((node) => leaders.has(node.id))), counted("range", count), name(range.led)));
 	}
 }

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// Turns the run of a question into a film. The times in such a run mean nothing: it is only a list of actions. So the
-// film gives each event a new time, at which the eye can follow it.
+// Turns the run of a question into a playback. The times in such a run mean nothing: it is only a list of actions. So
+// the playback gives each event a new time, at which the eye can follow it.
 import { Recording } from "../../stage/recording.js";
 
 // The time before an event, in thousandths of a tick.
 const WAVE = 1000; // before messages arrive, or a node is made to act
 const IN_WAVE = 120; // between messages that travel together
 const UNSEEN = 20; // before an event that shows nothing
-const HANGS = 0.55; // the part of its way that a message has covered if the film ends before it arrives
+const HANGS = 0.55; // the part of its way that a message has covered if the playback ends before it arrives
 
 const NO_ACTION = /^\s*($|#|set\s|expect\s)/;
 
 // The run's text up to the situation that the question describes.
-function situationOf({ run, moment }) {
+function situationOf({ run, moment: count }) {
 	let actions = 0;
-	return run.split("\n").filter((line) => NO_ACTION.test(line) || ++actions <= moment).join("\n");
+	return run.split("\n").filter((line) => NO_ACTION.test(line) || ++actions <= count).join("\n");
 }
 
 // Returns the new time of each event, and the time at which its wave began. first is the first event of the answer.
@@ -45,14 +45,14 @@ function retimed(message, times, first, ends) {
 	return { ...message, a: Math.max(sent, times[Math.min(message.ae, first)].wave - WAVE), b: times[message.ae].time };
 }
 
-// Plays a question's run in the engine. Returns { recording, asks, ends }: the film, the moment of the question, and
-// the moment at which the answer has played.
-export function filmOf(engine, question) {
+// Plays a question's run in the engine. Returns { recording, asks, ends }: the playback, the moment of the question,
+// and the moment at which the answer has played.
+export function playbackOf(engine, question) {
 	engine.begin(situationOf(question));
-	const first = engine.news().events.length;
+	const first = engine.takeUpdate().events.length;
 	engine.begin(question.run);
-	const news = engine.news(), times = newTimes(news, first), asks = times[first - 1].time + WAVE / 2, ends = times.at(-1).time + WAVE / 2;
-	const events = news.events.map((event, e) => ({ ...event, t: times[e].time }));
-	const messages = news.messages.map((message) => retimed(message, times, first, ends));
-	return { recording: new Recording({ ...news, now: ends, events, messages }, ""), asks, ends };
+	const update = engine.takeUpdate(), times = newTimes(update, first), asks = times[first - 1].time + WAVE / 2, ends = times.at(-1).time + WAVE / 2;
+	const events = update.events.map((event, e) => ({ ...event, t: times[e].time }));
+	const messages = update.messages.map((message) => retimed(message, times, first, ends));
+	return { recording: new Recording({ ...update, now: ends, events, messages }, ""), asks, ends };
 }

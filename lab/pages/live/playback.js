@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The events of the cluster as a film. Each event has a moment at which it is shown, in milliseconds of
+// The events of the cluster as a playback. Each event has a moment at which it is shown, in milliseconds of
 // performance.now(). Usually that is shortly after it happened. But the messages of an election take less than a
-// millisecond each, too short to see, so the film slows them down. Later events of the same member play a little
+// millisecond each, too short to see, so the playback slows them down. Later events of the same member play a little
 // faster, until the member has caught up.
 import { lastAtMost } from "../parts/sorted.js";
 import { Entries } from "./entry.js";
@@ -20,7 +20,7 @@ const DRIFT = 0.02; // per line: how fast a member's clock may drift from ours
 const KEPT = 150000; // milliseconds of the past that are kept
 const MOST_WAITING = 2000;
 const SILENCE = 1600; // a running member reports twice a second
-const PATIENCE = 300; // how long to wait if a message seems to arrive before it was sent
+const REORDER_MS = 300; // how long to wait if a message seems to arrive before it was sent
 
 export const isSlow = (type) => SLOW.has(type);
 
@@ -44,11 +44,11 @@ class Member {
 	}
 }
 
-export class Film {
-	// Calls told({ x, member, before, state }) when a member's state changes, and told({ x, member, snapshot }) when it
-	// receives a snapshot.
-	constructor(told) {
-		this.told = told;
+export class Playback {
+	// Calls onChange({ x, member, before, state }) when a member's state changes, and onChange({ x, member, snapshot })
+	// when it receives a snapshot.
+	constructor(onChange) {
+		this.onChange = onChange;
 		this.members = new Map();
 		this.settings = { self: "", heartbeat: 100, election: 1000 };
 		this.entries = new Entries();
@@ -75,7 +75,7 @@ export class Film {
 
 	// A new stream begins. It sends past events first.
 	connected(now) {
-		this.begins = now + PATIENCE;
+		this.begins = now + REORDER_MS;
 	}
 
 	// One line of /lab/events.
@@ -113,7 +113,7 @@ export class Film {
 		const before = this.clock;
 		this.clock = Math.min(...[...this.members.values()].map((other) => (other.gone ? Infinity : other.clock)));
 		if (before - this.clock > 5) // these lines are old, and the delay of new lines is not known yet
-			this.begins = now + PATIENCE;
+			this.begins = now + REORDER_MS;
 		m.queue.push({ line, at });
 		if (m.queue.length > MOST_WAITING) // the page is hidden, so it draws no frames
 			this.advance(now);
@@ -156,18 +156,18 @@ export class Film {
 
 	// The time of an event, on one clock for all members. Clocks that differ only a little count as equal, because some
 	// lines take longer to arrive than others.
-	time(member, event) {
+	alignedTime(member, event) {
 		const ahead = member.clock - this.clock;
 		return event.at + (this.settled && Number.isFinite(ahead) && ahead > ONE_CLOCK ? ahead : 0);
 	}
 
 	// Returns the moment at which an event is shown if nothing delays it.
 	natural(member, event) {
-		return this.time(member, event) + (Number.isFinite(this.clock) ? this.clock : 0) + DELAY;
+		return this.alignedTime(member, event) + (Number.isFinite(this.clock) ? this.clock : 0) + DELAY;
 	}
 
 	isEarly({ line }, waited) {
-		return isSlow(line.heard) && waited < PATIENCE && this.member(line.from).view === "live" && !this.member(line.from).gone &&
+		return isSlow(line.heard) && waited < REORDER_MS && this.member(line.from).view === "live" && !this.member(line.from).gone &&
 			!this.open.get(this.key(line))?.length;
 	}
 
@@ -179,9 +179,9 @@ export class Film {
 	}
 
 	place(member, event) {
-		const { line } = event, time = this.time(member, event), natural = this.natural(member, event), { last } = member;
+		const { line } = event, alignedTime = this.alignedTime(member, event), natural = this.natural(member, event), { last } = member;
 		const late = last.x - natural, slow = isSlow(line.heard) && late < MOST_LATE;
-		const sent = line.heard && this.takeSent(line, time);
+		const sent = line.heard && this.takeSent(line, alignedTime);
 		let x = Math.max(natural, last.x + (late > 0 && late < MOST_LATE ? Math.max(0, natural - last.natural) / CATCH_UP : 0));
 		if (sent)
 			x = Math.max(x, sent.x + (slow ? FLIGHT : 0));
@@ -191,7 +191,7 @@ export class Film {
 		if (line.gone)
 			this.push(member, { term: 0, ...member.states.at(-1), x, role: "-" });
 		else if (line.sent)
-			this.send(line, x, time);
+			this.send(line, x, alignedTime);
 		else if (line.heard)
 			this.hear(member, line, x, sent);
 		else
@@ -200,14 +200,14 @@ export class Film {
 
 	// Finds the sent message that was just received: the last one that matches. Earlier matches were lost or not
 	// recorded.
-	takeSent(line, time) {
+	takeSent(line, alignedTime) {
 		const like = this.open.get(this.key(line)) ?? [];
-		const place = like.findLastIndex((m) => m.time <= time + 5);
+		const place = like.findLastIndex((m) => m.alignedTime <= alignedTime + 5);
 		return place < 0 ? null : like.splice(0, place + 1).at(-1);
 	}
 
-	send(line, x, time) {
-		const message = { x, end: Infinity, from: line.id, to: line.to, type: line.sent, line, time }, key = this.key(line);
+	send(line, x, alignedTime) {
+		const message = { x, end: Infinity, from: line.id, to: line.to, type: line.sent, line, alignedTime }, key = this.key(line);
 		this.messages.push(message);
 		if (!this.open.has(key))
 			this.open.set(key, []);
@@ -218,7 +218,7 @@ export class Film {
 			to.last = { x: message.end, natural: x };
 		}
 		if (line.sent === "MsgSnap")
-			this.told({ x, member: to, snapshot: true });
+			this.onChange({ x, member: to, snapshot: true });
 	}
 
 	hear(member, line, x, sent) {
@@ -273,7 +273,7 @@ export class Film {
 		if (!before || before.role !== state.role || before.term !== state.term)
 			member.bands.push({ x: state.x, role: state.role, term: state.term });
 		if (before)
-			this.told({ x: state.x, member, before, state });
+			this.onChange({ x: state.x, member, before, state });
 	}
 
 	// Returns the number of messages in the second before x that members only counted.

@@ -4,7 +4,7 @@ import { isLasting, Saves } from "./saves.js";
 
 const PAUSE = 400; // milliseconds without typing
 
-export class Keeper {
+export class Autosave {
 	#saves = null; #later = 0; #unkept = null; #changed;
 	isKept = true; // whether the editor's text is stored
 	isLasting = null; // whether the browser promises to keep it; null until a text has been stored
@@ -51,8 +51,8 @@ export class Keeper {
 	}
 
 	// Stores a version. A full storage is ignored here: the current text is safe, or the student has been warned.
-	version(text, why) {
-		this.#saves?.version(text, why).catch(() => {});
+	version(text, reason) {
+		this.#saves?.version(text, reason).catch(() => {});
 	}
 
 	async versions() {

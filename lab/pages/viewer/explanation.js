@@ -23,7 +23,7 @@ function failureCard(app) {
 		el("h2", { id: "broken" }, name),
 		el("dl", {},
 			el("dt", {}, say("promise")), el("dd", { class: "promise" }, rest),
-			el("dt", {}, say("happened")), el("dd", { class: "happened" }, brokeText(run))));
+			el("dt", {}, say("happened")), el("dd", { class: "violation" }, brokeText(run))));
 }
 
 // Shows the first difference from the reference, and the steps that contain the mistake.
@@ -36,29 +36,29 @@ function leftCard(app) {
 			jumpButton(app, left.event, "jump-left", "jump-left", "p")),
 		el("dl", {},
 			el("dt", {}, say("reference")), el("dd", {}, inLanguage(left.reference)),
-			el("dt", {}, say("yours")), el("dd", { class: "happened" }, inLanguage(left.yours)),
+			el("dt", {}, say("yours")), el("dd", { class: "violation" }, inLanguage(left.yours)),
 			el("dt", {}, say("mistake-in")), el("dd", {}, ...left.steps.map(({ name, line }) => el("p", {}, app.source.link(line, name) ?? name)))));
 }
 
-export class Story {
+export class Explanation {
 	constructor(app) {
 		this.app = app;
-		const { run } = app, lines = run.story[languageName()], about = inLanguage(run.about);
+		const { run } = app, lines = run.explanation[languageName()], about = inLanguage(run.about);
 		this.items = lines.map((line, i) => el("li", {},
 			el("button", { type: "button", onclick: () => app.go(line.event, { near: true }), "data-line": i },
 				el("span", { class: "at-time", title: say("tick-at", timeText(run, run.times[line.event] ?? 0)) },
 					timeText(run, run.times[line.event] ?? 0, 0.1)),
-				el("span", { class: "told" }, line.text))));
+				el("span", { class: "sentence" }, line.text))));
 		this.lines = lines;
-		this.element = el("div", { class: "told-column" }, failureCard(app), leftCard(app), el("div", { class: "chapters" },
+		this.element = el("div", { class: "explanation-column" }, failureCard(app), leftCard(app), el("div", { class: "chapters" },
 			about && el("section", { class: "about" }, el("h2", {}, say("about")), el("p", {}, about)),
-			lines.length > 0 && el("section", { class: "tale" }, el("h2", {}, say(app.untold ? "story-leaders" : run.failure ? "story" : "story-good")), el("ol", {}, ...this.items)),
+			lines.length > 0 && el("section", { class: "explanation" }, el("h2", {}, say(app.unexplained ? "explanation-leaders" : run.failure ? "explanation" : "explanation-good")), el("ol", {}, ...this.items)),
 			run.command && el("section", { class: "replay" }, el("h2", {}, say("replay")),
 				el("div", { class: "command" }, el("code", { tabindex: "0" }, run.command),
 					copyButton(() => run.command, app.toast, { id: "copy-command" })))));
 	}
 
-	// Marks the story's last line at or before the cursor. When that line changes, it is scrolled into view.
+	// Marks the explanation's last line at or before the cursor. When that line changes, it is scrolled into view.
 	update() {
 		const now = this.lines.findLastIndex((line) => line.event <= this.app.cursor);
 		this.items.forEach((item, i) => {
