@@ -30,7 +30,7 @@ $(B)/obj/lab/timeline/template.o: lab/timeline/template.S $(TIMELINE) $(B)/flags
 # The page /lab of a running cluster, which is built into bin/etcd. It names the blanks that are empty.
 LIVE := $(BUILD)/live.html
 
-$(LIVE): lab/pages/bundle.py $(wildcard lab/pages/live/* lab/pages/parts/*) raft/raft.c
+$(LIVE): lab/pages/bundle.py $(wildcard lab/pages/live/* lab/pages/parts/* lab/pages/viewer/*) raft/raft.c
 	@mkdir -p $(@D)
 	$(call say,BUNDLE,$@)python3 -B $< $@ lab/pages/live
 

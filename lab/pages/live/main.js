@@ -1,23 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page /lab: receives the members' events, and shows them.
 import { el, refill } from "../parts/dom.js";
+import { Player, WORDS_EVERY_MS } from "../parts/player.js";
 import { pageHeader, pageTools, showPlaying, timeButtons, watchKeys } from "../parts/widgets.js";
 import { say, speak, switchLanguage, languageName } from "../parts/words.js";
 import { readColours, stillness, toggleTheme, watchTheme } from "../parts/theme.js";
 import { Board } from "./board.js";
 import { Feed } from "./feed.js";
 import { Playback, placeAt } from "./playback.js";
-import { markerKey, Picture } from "./picture.js";
+import { drawPicture, markerKey } from "./picture.js";
 import { askForUser } from "./sign_in.js";
 import { nameOf, sayWith } from "./live_words.js";
 import { eventLine, clusterAt, summarize } from "./summary.js";
 
 const MOST_EVENTS = 40; // lines that are kept
-const WORDS_EVERY = 120; // milliseconds; the picture moves with each frame
-const BACK = 1000; // milliseconds that an arrow key moves
+const STEP_MS = 1000; // how far an arrow key moves
 
-class Page {
+// Times are those of performance.now(). The events from before the page was opened have negative times.
+class Page extends Player {
 	constructor() {
+		super(-Infinity);
 		this.eventLog = [];
 		this.playback = new Playback((change) => {
 			const line = eventLine(this.playback, change);
@@ -37,8 +39,6 @@ class Page {
 				return askForUser(this.feed, reason);
 			},
 		});
-		this.held = 0; // the moment at which the picture is paused; 0 while it runs
-		this.worded = 0;
 	}
 
 	// The member that the page asked has stopped answering, so the events that it forwarded stop too.
@@ -56,11 +56,10 @@ class Page {
 		this.headline = el("section", { class: "headline", role: "status", "aria-live": "polite" }, this.title, this.text);
 		this.board = new Board();
 		this.canvas = el("canvas", { role: "img", "aria-label": say("picture") });
-		this.picture = new Picture(this.canvas);
 		this.lines = el("ol", { class: "event-log", "aria-label": say("event-log"), tabindex: "0" });
-		const buttons = timeButtons((way) => this.step(way * BACK), () => this.hold());
-		this.holdButton = buttons.querySelector("#play");
-		showPlaying(this.holdButton, !this.held);
+		const buttons = timeButtons((way) => this.step(way), () => this.play(!this.playing));
+		this.playButton = buttons.querySelector("#play");
+		showPlaying(this.playButton, this.playing);
 		this.heldText = el("span", { class: "held" });
 		this.key = el("div", { class: "key", "aria-hidden": "true" });
 		document.title = say("live");
@@ -73,6 +72,7 @@ class Page {
 			el("div", { class: "controls" }, buttons, this.heldText),
 			el("footer", {}, this.lines, el("div", { class: "foot" }, this.key, el("p", { class: "keys" }, say("keys"))))));
 		this.recolour();
+		this.putWords();
 	}
 
 	recolour() {
@@ -87,34 +87,40 @@ class Page {
 		this.build();
 	}
 
-	hold(time = this.held ? 0 : performance.now()) {
-		this.held = time;
-		showPlaying(this.holdButton, !time);
+	get now() {
+		return performance.now();
 	}
 
-	step(by) {
-		const now = performance.now(), time = (this.held || now) + by;
-		this.hold(time >= now ? 0 : time);
+	// Playing continues at the present, not where it was paused.
+	play(is) {
+		this.playing = is;
+		showPlaying(this.playButton, is);
+		this.frames.wake();
+	}
+
+	step(way) {
+		const time = this.time + way * STEP_MS;
+		this.seek(time);
+		this.play(time >= this.now);
 	}
 
 	// --- each frame -----------------------------------------------------------------------------
 
-	frame() {
-		const now = performance.now(), time = this.held || now;
-		this.playback.advance(now);
+	move() {
+		this.playback.advance(this.now);
 		this.first ||= this.playback.settings.self;
-		const due = now - this.worded > WORDS_EVERY;
-		if (due) {
-			this.worded = now;
-			this.putWords(time, now);
-		}
-		if (due || !stillness.matches) {
-			this.picture.fit([...this.board.lanes.children], this.unit);
-			this.picture.draw(this.playback, this.colours, time);
-		}
+		if (!this.stands)
+			this.time = this.now;
 	}
 
-	putWords(time, now) {
+	// A paused page needs frames, too: it takes events, and shows for how long it has been paused.
+	draw() {
+		drawPicture(this.canvas, [...this.board.lanes.children], this.unit, this.playback, this.colours, this.time);
+		return this.stands || stillness.matches ? WORDS_EVERY_MS : 0;
+	}
+
+	putWords() {
+		const { time } = this;
 		this.unit = parseFloat(getComputedStyle(this.headline).fontSize);
 		this.board.narrow = getComputedStyle(this.board.indexes).display === "none";
 		const { all, gone } = clusterAt(this.playback, time);
@@ -124,7 +130,7 @@ class Page {
 		this.say(this.text, text);
 		this.headline.dataset.tone = tone;
 		const more = this.playback.countMore(time);
-		this.heldText.textContent = [this.held && say("held", Math.round((now - this.held) / 1000)), more && say("more", more),
+		this.heldText.textContent = [!this.playing && say("held", Math.round((this.now - time) / 1000)), more && say("more", more),
 			this.playback.missed && say("missed", this.playback.missed)].filter(Boolean).join(" · ");
 		this.putEventLog(time, tone === "good" && all.length > 2 && !gone.length);
 	}
@@ -153,15 +159,11 @@ class Page {
 		watchTheme(() => this.recolour());
 		this.build();
 		watchKeys({
-			" ": () => this.hold(), ArrowLeft: () => this.step(-BACK), ArrowRight: () => this.step(BACK), End: () => this.hold(0),
+			" ": () => this.play(!this.playing), ArrowLeft: () => this.step(-1), ArrowRight: () => this.step(1), End: () => this.play(true),
 			t: toggleTheme, l: () => this.changeLanguage(),
 		}, ({ target, key }) => target.closest?.(key === " " ? "input, button, dialog" : "input, dialog"));
 		this.feed.run();
-		const next = () => {
-			this.frame();
-			requestAnimationFrame(next);
-		};
-		next();
+		this.frames.wake();
 	}
 }
 

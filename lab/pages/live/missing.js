@@ -10,7 +10,7 @@ export const blanks = JSON.parse(document.getElementById("blanks").textContent);
 
 // Measures the current period without a leader.
 function leaderless(playback, x) {
-	const ends = playback.list().flatMap((m) => m.bands.map((band, i) => (band.role === "L" ? m.bands[i + 1]?.x ?? x : -Infinity)));
+	const ends = playback.list().flatMap((m) => m.bands.filter(({ role }) => role === "L").map(({ to }) => (to === Infinity ? x : to)));
 	const begins = Math.min(...playback.list().map((m) => m.states[0]?.x ?? x));
 	return x - Math.max(begins, ...ends.filter((end) => end <= x));
 }
@@ -33,7 +33,7 @@ function diagnoseElection(playback, now, x) {
 		return ["missing-grant", [who(asked)], ["Election Step5"]];
 	if (!sent("MsgVote").length && heard("MsgPreVoteResp").length)
 		return ["missing-request", [who(asked)], ["Election Step4"]];
-	if (sent("MsgVote").length && !playback.list().some((m) => m.bands.some((band) => band.role === "C" && band.x > x - WINDOW_MS)))
+	if (sent("MsgVote").length && !playback.list().some((m) => m.bands.some((band) => band.role === "C" && band.from > x - WINDOW_MS)))
 		return ["missing-candidate", [who(sent("MsgVote"))], ["Election Step3"]];
 	if (won.length && now.needed <= 1 + new Set(won.map((m) => m.from)).size)
 		return ["missing-win", [named(playback.member(won.at(-1).to))], ["Election Step6"]];

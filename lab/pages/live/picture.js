@@ -1,17 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-// The lanes: each member's role, and the messages between members, as in the lab's timeline. Here time runs, and the
-// right edge is the present.
+// Shows the playback with the lanes of the lab's timeline (lab/pages/viewer). Here time runs, and the right edge is the
+// present. Positions on the axis are milliseconds, and the picture is enlarged to be read from afar.
 import { el } from "../parts/dom.js";
-import { DOWN, GROUPS, HALF, LOST, groupOf, isAnswer } from "../parts/kinds.js";
+import { ARRIVED, DOWN, GROUPS, LOST, groupOf, isAnswer } from "../parts/kinds.js";
 import { Pen } from "../parts/pen.js";
-import { drawBand, drawMarker, lossPath, markerSign, roleColours } from "../parts/shapes.js";
+import { markerSign } from "../parts/shapes.js";
 import { say } from "../parts/words.js";
+import { drawArrow, lineBetween } from "../viewer/arrows.js";
+import { drawBands, drawGround, drawTerms } from "../viewer/bands.js";
+import { drawVotes } from "../viewer/marks.js";
+import { View } from "../viewer/view.js";
 import { isSlow, placeAt } from "./playback.js";
 import { nameOf } from "./live_words.js";
 
-const GIVEN_UP = 1500; // milliseconds after which an unreceived message counts as lost
-const LONGEST = 4000; // the longest flight of a message
+const LOST_AFTER_MS = 1500; // a message that is not received by then counts as lost
+const LONGEST_FLIGHT_MS = 4000;
+const NEAREST_PX = 5; // of two routine messages that are closer than this, only one is drawn
 const IN_KEY = ["beat", "app", "prop", "read", "prevote", "vote", "snap"];
+const STYLES = {
+	slow: { width: 2, marker: 6, loss: 5, lossWidth: 2 },
+	beat: { width: 0.6, marker: 1.8, loss: 1.5, lossWidth: 0.6, alpha: 0.35 },
+	routine: { width: 1, marker: 4, loss: 2.5, lossWidth: 1, alpha: 0.75 },
+};
+const MILLISECONDS = { nearest: (time) => time }; // an axis on which each event stands at its time
 
 // Returns the legend of the markers.
 export function markerKey(colours) {
@@ -20,145 +31,79 @@ export function markerKey(colours) {
 		item("answer", { group: 0, answer: true }, { stroke: colours.soft })];
 }
 
-export class Picture {
-	constructor(canvas) {
-		this.canvas = canvas;
+// Returns the playback up to `now` in the form of the viewer's Run, as far as the lanes need it.
+function runUntil(playback, members, now) {
+	const votes = members.flatMap((member, place) => member.votes.filter(({ x, to }) => x <= now && playback.members.has(to))
+		.map(({ x, to }) => ({ event: x, place, vote: nameOf(playback.member(to)) })));
+	return {
+		ids: members.map(({ id }) => id), bands: members.map(({ bands }) => bands.filter(({ from }) => from <= now)),
+		votes: votes.sort((a, b) => a.event - b.event), cuts: [], place: [],
+	};
+}
+
+// rows are the elements beside the canvas, one for each member. unit is the page's font size.
+export function drawPicture(canvas, rows, unit, playback, colours, now) {
+	const box = canvas.getBoundingClientRect(), boxes = rows.map((row) => row.getBoundingClientRect());
+	const members = playback.list(), high = Math.min(...boxes.map(({ height }) => height));
+	if (!members.length || members.length !== rows.length)
+		return; // the rows follow within a frame or two
+	const zoom = Math.max(0.8, Math.min(high / 70, unit / 10)), height = box.height / zoom, width = box.width / zoom - 10;
+	const spanMs = Math.max(4500, Math.min(14000, box.width * 9));
+	const pen = new Pen(canvas, width + 10, height, colours, zoom * (devicePixelRatio || 1));
+	const view = Object.assign(new View(), { width, scale: width / spanMs, left: now - spanMs });
+	const app = {
+		view, colours, axis: MILLISECONDS, run: runUntil(playback, members, now), hidden: new Set(), chosen: -1, cursor: now,
+		lanes: { lane: high / zoom, y: boxes.map(({ top, height: its }) => (top - box.top + its / 2) / zoom) },
+	};
+	const x = (time) => view.x(Math.min(time, now));
+	pen.inside((c) => c.rect(0, 0, width, height), () => {
+		drawSlowMotion(pen, playback.slow, x, height);
+		drawGround(pen, app, x);
+		drawMessages(pen, app, playback, false);
+		drawBands(pen, app, x);
+		drawMessages(pen, app, playback, true);
+		drawVotes(pen, app, x);
+		drawTerms(pen, { ...app, hidden: new Set(["role:-"]) }, x); // the term of an unreachable member is unknown
+	});
+	pen.box(width, 0, 2, height, { fill: colours.accent });
+}
+
+function drawSlowMotion(pen, stretches, x, height) {
+	const text = say("slow-motion"), font = { fill: pen.colours.cut, size: 8, weight: 600 };
+	for (const stretch of stretches) {
+		const from = Math.max(0, x(stretch.x)), to = x(stretch.end);
+		if (to - from >= 1)
+			pen.box(from, 0, to - from, height, { fill: pen.colours["cut-ground"] });
+		if (to - from > pen.widthOf(text, font) + 8)
+			pen.text(text, from + 4, 7, font);
 	}
+}
 
-	// Adapts to the size that the page gives it, and to the centres of the rows beside it.
-	fit(rows, unit) {
-		const box = this.canvas.getBoundingClientRect();
-		Object.assign(this, { width: box.width, height: box.height, unit });
-		this.rows = rows.map((row) => {
-			const { top, height: high } = row.getBoundingClientRect();
-			return { y: top - box.top + high / 2, high };
-		});
-		const high = Math.min(...this.rows.map((row) => row.high));
-		this.size = Math.max(0.8, Math.min(3.3, high / 54)); // relative to the lab's timeline
-		this.scale = this.width / Math.max(4500, Math.min(14000, this.width * 9)); // pixels per millisecond
-		this.edge = this.width - 10 * this.size;
-	}
+// Returns { delivery, end, share } of a message at `now`: share is the part of its line that it has covered. Returns
+// null for a routine message whose receipt was not recorded.
+function flightOf(playback, { x, end, to, type }, now) {
+	const share = (until) => Math.min(1, (now - x) / Math.max(1, until - x)), assumed = x + (isSlow(type) ? 500 : 1);
+	if (end <= now + LONGEST_FLIGHT_MS)
+		return { delivery: ARRIVED, end, share: share(end) };
+	if (playback.member(to).at(Math.min(now, x + 600))?.role === "-")
+		return { delivery: share(assumed) < 1 ? ARRIVED : DOWN, end: assumed, share: share(assumed) };
+	if (!isSlow(type))
+		return null;
+	return now - x > LOST_AFTER_MS ? { delivery: LOST, end: assumed, share: 1 } : { delivery: ARRIVED, end: assumed, share: share(assumed) * 0.55 };
+}
 
-	draw(playback, colours, now) {
-		const pen = new Pen(this.canvas, this.width, this.height, colours, devicePixelRatio || 1), list = playback.list();
-		Object.assign(this, { pen, colours, now });
-		this.lanes = new Map(list.map((m, i) => [m.id, this.rows[i]]));
-		const placed = list.filter((m) => this.lanes.get(m.id)), y = (m) => this.lanes.get(m.id).y;
-		this.texts = [];
-		this.drawSlow(playback);
-		this.drawMessages(playback, false);
-		placed.forEach((m) => this.drawMember(m, y(m)));
-		this.drawMessages(playback, true);
-		this.texts.forEach((text) => this.write(...text));
-		placed.forEach((m) => this.drawVotes(playback, m, y(m)));
-		pen.box(this.edge, 0, 1.5 * this.size, this.height, { fill: colours.accent });
-	}
-
-	x(time) {
-		return this.edge - (this.now - time) * this.scale;
-	}
-
-	font(fill, size, weight = 600) {
-		return { fill, size: Math.round(size * this.unit), weight };
-	}
-
-	drawSlow(playback) {
-		const { pen, colours } = this, text = say("slow-motion"), font = this.font(colours.cut, 0.62);
-		for (const { x, end } of playback.slow) {
-			const from = Math.max(0, this.x(x)), to = Math.min(this.edge, this.x(end));
-			if (to <= 0 || to - from < 2)
-				continue;
-			pen.box(from, 0, to - from, this.height, { fill: colours["cut-ground"] });
-			if (to - from > pen.widthOf(text, font) + 10)
-				pen.text(text, from + 6, 0.55 * this.unit, font);
-		}
-	}
-
-	// --- members --------------------------------------------------------------------------------
-
-	drawMember(member, y) {
-		const { pen, colours, edge } = this, { bands } = member;
-		pen.box(0, Math.round(y), edge, 1, { fill: colours.rule });
-		for (let k = Math.max(0, placeAt(bands, this.now - edge / this.scale)); k < bands.length && bands[k].x <= this.now; k++) {
-			const from = Math.max(-20, this.x(bands[k].x)), to = Math.min(edge, k + 1 < bands.length ? this.x(bands[k + 1].x) : edge);
-			const { role } = bands[k], gap = to < edge && role !== "-" && role !== "P" ? 1.5 : 0;
-			if (to <= from)
-				continue;
-			drawBand(pen, role, from, y, Math.max(1, to - from - gap), HALF[role] * this.size, { bold: 1.5 });
-			if (role !== "-")
-				this.texts.push([bands[k], Math.max(0, from), to, y]);
-		}
-	}
-
-	// Labels a band with the longest text that fits.
-	write({ role, term }, from, to, y) {
-		const { pen } = this, font = this.font(roleColours(this.colours, role).ink, 0.78);
-		const texts = [`${say(`role-${role}`)} · ${say("term")} ${term}`, `${say("term")} ${term}`, `${term}`];
-		const text = texts.find((t) => pen.widthOf(t, font) + 14 < to - from);
-		if (text)
-			pen.text(text, from + 7, y + 1, font);
-	}
-
-	drawVotes(playback, member, y) {
-		const { pen, colours, size } = this, { states } = member, font = this.font(colours["kind-vote"], 0.68, 700);
-		for (let k = Math.max(1, placeAt(states, this.now - this.edge / this.scale)); k < states.length && states[k].x <= this.now; k++) {
-			const { vote, x } = states[k], to = playback.members.get(vote);
-			if (vote === states[k - 1].vote || !to || [states[k].role, states[k - 1].role].includes("-"))
-				continue;
-			const text = `✓ ${nameOf(to)}`, width = pen.widthOf(text, font) + 12, high = 1.05 * this.unit;
-			const top = y < this.height / 2 ? y - HALF.L * size - high - 3 : y + HALF.L * size + 3;
-			if (this.x(x) + 6 + width > this.edge)
-				continue; // not yet
-			pen.box(this.x(x) + 6, top, width, high, { fill: colours.panel, stroke: font.fill, width: 1.5, corner: 4 });
-			pen.text(text, this.x(x) + 12, top + high / 2 + 1, font);
-		}
-	}
-
-	// --- messages -------------------------------------------------------------------------------
-
-	// Routine messages are drawn behind the members' bands, and election messages in front of them.
-	drawMessages(playback, slow) {
-		const { messages } = playback, first = this.now - this.edge / this.scale - LONGEST;
-		this.drawn = new Map();
-		for (let k = Math.max(0, placeAt(messages, first)); k < messages.length; k++)
-			if (messages[k].x <= this.now && isSlow(messages[k].type) === slow)
-				this.drawMessage(playback, messages[k]);
-	}
-
-	drawMessage(playback, message) {
-		const from = this.lanes.get(message.from), to = this.lanes.get(message.to), { now } = this;
-		if (!from || !to)
-			return;
-		const { x, type } = message, slow = isSlow(type), heard = message.end <= now + LONGEST;
-		const gone = !heard && playback.members.get(message.to).at(Math.min(now, x + 600))?.role === "-";
-		if (!heard && !slow && !gone)
-			return; // one of many messages, whose other end was not recorded
-		if (!slow && this.isNear(message))
-			return;
-		const end = heard ? message.end : x + (slow ? 500 : 1);
-		const share = Math.min(1, (now - x) / Math.max(1, end - x)) * (heard || gone ? 1 : 0.55);
-		const way = Math.sign(to.y - from.y), half = HALF.F * this.size;
-		const line = { x1: this.x(x), y1: from.y + way * half, x2: this.x(end), y2: to.y - way * (half + 5 * this.size) };
-		line.x2 = line.x1 + (line.x2 - line.x1) * share;
-		line.y2 = line.y1 + (line.y2 - line.y1) * share;
-		this.drawLine(message, line, slow, gone && share === 1, !heard && !gone && now - x > GIVEN_UP);
-	}
-
-	// If routine messages are too close together, only one is drawn.
-	isNear({ from, to, type, x }) {
-		const key = `${from} ${to} ${type}`, near = Math.abs(x - (this.drawn.get(key) ?? -Infinity)) * this.scale < Math.max(7, 3.2 * this.size);
-		if (!near)
-			this.drawn.set(key, x);
-		return near;
-	}
-
-	drawLine({ type, line }, { x1, y1, x2, y2 }, slow, gone, lost) {
-		const { pen, size } = this, group = groupOf(type), beat = GROUPS[group].id === "beat", r = (slow ? 6.2 : beat ? 2 : 4) * size ** 0.7;
-		const style = { stroke: this.colours.kinds[group], alpha: slow ? 1 : beat ? 0.35 : 0.75 };
-		pen.line([[x1, y1], [x2, y2]], { ...style, width: slow ? 2.2 * size ** 0.5 : beat ? 0.8 : 1.4 });
-		if (gone || lost)
-			pen.path((c) => lossPath(c, gone ? DOWN : LOST, x2, y2, slow ? r : 1.6 * size), { ...style, width: slow ? 2.5 : 1 });
-		else
-			drawMarker(pen, { group, answer: isAnswer(type), x: line }, x2, y2, r, style);
+// Draws either the messages of elections and snapshots (slow), or the routine ones.
+function drawMessages(pen, app, playback, slow) {
+	const { view, run: { ids }, cursor: now } = app, { messages } = playback, lastDrawn = new Map();
+	for (const message of messages.slice(Math.max(0, placeAt(messages, view.left - LONGEST_FLIGHT_MS)))) {
+		const { x, type, line } = message, from = ids.indexOf(message.from), to = ids.indexOf(message.to), key = `${from} ${to} ${type}`;
+		const flight = x <= now && isSlow(type) === slow && from >= 0 && to >= 0 && from !== to && flightOf(playback, message, now);
+		if (!flight || (!slow && Math.abs(x - lastDrawn.get(key)) * view.scale < NEAREST_PX))
+			continue;
+		lastDrawn.set(key, x);
+		const m = { from, to, delivery: flight.delivery, group: groupOf(type), answer: isAnswer(type), x: line };
+		const [x1, y1, x2, y2] = lineBetween(app, m, view.x(x), view.x(flight.end));
+		drawArrow(pen, m, [x1, y1, x1 + (x2 - x1) * flight.share, y1 + (y2 - y1) * flight.share],
+			slow ? STYLES.slow : GROUPS[m.group].id === "beat" ? STYLES.beat : STYLES.routine);
 	}
 }

@@ -36,7 +36,8 @@ class Member {
 		this.queue = []; // events that have no moment yet
 		this.last = { x: -Infinity, natural: -Infinity };
 		this.states = []; // { x, role, term, ... }
-		this.bands = []; // the states that change the role or term
+		this.bands = []; // { from, to, role, term }, as in the viewer's Run; the last one has no end: to is Infinity
+		this.votes = []; // { x, to }
 	}
 
 	at(x) {
@@ -270,8 +271,13 @@ export class Playback {
 		if (before && before.x > state.x)
 			state.x = before.x;
 		member.states.push(state);
-		if (!before || before.role !== state.role || before.term !== state.term)
-			member.bands.push({ x: state.x, role: state.role, term: state.term });
+		if (!before || before.role !== state.role || before.term !== state.term) {
+			if (before)
+				member.bands.at(-1).to = state.x;
+			member.bands.push({ from: state.x, to: Infinity, role: state.role, term: state.term });
+		}
+		if (before && before.vote !== state.vote && before.role !== "-" && state.role !== "-")
+			member.votes.push({ x: state.x, to: state.vote });
 		if (before)
 			this.onChange({ x: state.x, member, before, state });
 	}
@@ -286,10 +292,11 @@ export class Playback {
 	}
 
 	forget(x) {
-		const cut = (items) => items.splice(0, Math.max(0, placeAt(items, x)));
+		const cut = (items, key = "x") => items.splice(0, Math.max(0, lastAtMost(items, x, key)));
 		for (const m of this.members.values()) {
 			cut(m.states);
-			cut(m.bands);
+			cut(m.bands, "from");
+			cut(m.votes);
 		}
 		cut(this.messages);
 		cut(this.slow);

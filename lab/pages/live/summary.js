@@ -32,9 +32,9 @@ function describeLeader(now) {
 }
 
 function ledLast(playback, x) {
-	const ended = playback.list().flatMap((member) => member.bands.slice(1).map((band, i) => ({ member, band, before: member.bands[i] })))
-		.filter(({ band, before }) => band.x <= x && before.role === "L").sort((a, b) => b.band.x - a.band.x)[0];
-	return ended?.band.role === "-" && ended.member.at(x)?.role === "-" ? ended.member : null;
+	const [ended] = playback.list().flatMap((member) => member.bands.map((band, i) => ({ member, band, next: member.bands[i + 1] })))
+		.filter(({ band }) => band.role === "L" && band.to <= x).sort((a, b) => b.band.to - a.band.to);
+	return ended?.next.role === "-" && ended.member.at(x)?.role === "-" ? ended.member : null;
 }
 
 // Returns { tone, title, text }.

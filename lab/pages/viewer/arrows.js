@@ -15,10 +15,13 @@ export function messageHidden(app, m) {
 
 // The line of message i on the screen: [x1, y1, x2, y2], or null.
 export function arrowOf(app, i) {
-	const { axis, view, lanes, run } = app, m = run.messages[i];
-	if (m.from === m.to)
-		return null;
-	const way = m.to > m.from ? 1 : -1, x1 = view.x(axis.begin[i]), x2 = view.x(axis.finish[i]);
+	const { axis, view, run } = app, m = run.messages[i];
+	return m.from === m.to ? null : lineBetween(app, m, view.x(axis.begin[i]), view.x(axis.finish[i]));
+}
+
+// The line of a message that is sent at x1 and is due at x2.
+export function lineBetween({ view, lanes }, m, x1, x2) {
+	const way = m.to > m.from ? 1 : -1;
 	const edge = halfIn(lanes, "L") + 1, y1 = lanes.y[m.from] + way * edge, y2 = lanes.y[m.to] - way * (edge + 1), far = y2 - y1;
 	switch (m.delivery) {
 	case LOST: return [x1, y1, x2, lanes.y[m.to] - way * lanes.lane * 0.45]; // between two lanes
@@ -78,12 +81,12 @@ export function drawLosses(pen, app, seen) {
 }
 
 // Draws one message along a line, with its end. The sizes are for its line, its marker, and its loss sign.
-export function drawArrow(pen, m, line, { width, marker, loss, lossWidth }) {
-	pen.line(pointsOf(line), { stroke: pen.colours.kinds[m.group], width, dash: dashOf(m) });
+export function drawArrow(pen, m, line, { width, marker, loss, lossWidth, alpha }) {
+	pen.line(pointsOf(line), { stroke: pen.colours.kinds[m.group], width, dash: dashOf(m), alpha });
 	if (m.delivery === ARRIVED)
-		drawMarker(pen, m, line[2], line[3], marker);
+		drawMarker(pen, m, line[2], line[3], marker, { alpha });
 	else if (m.delivery !== ON_WAY)
-		pen.path((c) => lossOf(c, m.delivery, line, loss), { stroke: pen.colours.bad, width: lossWidth });
+		pen.path((c) => lossOf(c, m.delivery, line, loss), { stroke: pen.colours.bad, width: lossWidth, alpha });
 }
 
 // Draws a selected message above all others, with its marker at any zoom.

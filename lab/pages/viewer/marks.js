@@ -29,7 +29,7 @@ function drawTicks(pen, { run, lanes, axis, view }, x) {
 	}, { fill: pen.colours.ink, alpha: 0.28 });
 }
 
-function drawVotes(pen, app, x) {
+export function drawVotes(pen, app, x) {
 	const { colours, lanes, run } = app, stroke = colours["kind-vote"];
 	eachMark(app, run.votes, x, ({ place, vote }, at, space) => {
 		const y = lanes.y[place] + UNDER;

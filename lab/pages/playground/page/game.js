@@ -20,7 +20,7 @@ import { Hints } from "./hints.js";
 import { Logs } from "../../stage/logs.js";
 import { LongRun } from "./long_run.js";
 import { Missions } from "./missions.js";
-import { Player } from "../../stage/player.js";
+import { ClusterPlayer } from "../../stage/cluster_player.js";
 import { Quiz } from "./quiz.js";
 import { missionName } from "../../stage/recording.js";
 import { ShareDialog } from "./share.js";
@@ -32,7 +32,7 @@ import { Tour } from "./tour.js";
 
 const MOST_PRINTED = 8000; // characters of raft.c's output
 
-export class Game extends Player {
+export class Game extends ClusterPlayer {
 	constructor(root, rafts) {
 		super(rafts.engine);
 		Object.assign(this, { root, rafts, isLecture: false });

@@ -2,7 +2,7 @@
 // Plays the playback of a question on a stage that takes no actions: first up to the question, and then the answer.
 import { readColours, stillness } from "../../parts/theme.js";
 import { say } from "../../parts/words.js";
-import { Player } from "../../stage/player.js";
+import { ClusterPlayer } from "../../stage/cluster_player.js";
 import { Scene } from "../../stage/scene.js";
 import { Stage } from "../../stage/stage.js";
 import { QuizLogs } from "./quiz_logs.js";
@@ -42,7 +42,7 @@ class VeiledScene extends PlaybackScene {
 	}
 }
 
-export class QuizPlayer extends Player {
+export class QuizPlayer extends ClusterPlayer {
 	// ended() is called when the answer has played. The stage's words grow up to the font size of its element.
 	constructor(ended) {
 		super(null);

@@ -6,7 +6,7 @@ import { say } from "../../parts/words.js";
 import { firstRecording } from "../../stage/first.js";
 import { Headline } from "../../stage/headline.js";
 import { Logs } from "../../stage/logs.js";
-import { Player } from "../../stage/player.js";
+import { ClusterPlayer } from "../../stage/cluster_player.js";
 import { Recording, stoppedAt } from "../../stage/recording.js";
 import { Scene } from "../../stage/scene.js";
 import { Stage } from "../../stage/stage.js";
@@ -18,7 +18,7 @@ const LEAST = 250; // pixels that the ring needs; a smaller stage is scaled down
 const AHEAD = 15000; // thousandths of a tick before its end at which a playback is extended
 const LONGEST = 600000; // thousandths of a tick, some ten minutes; each extension runs the whole playback again
 
-export class NodesPlayer extends Player {
+export class NodesPlayer extends ClusterPlayer {
 	#steps; #on;
 	#playback = null;
 	#first = null; // the playback before the student's actions

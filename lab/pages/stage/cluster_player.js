@@ -1,25 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-// Controls which moment of a running cluster is shown. Time runs, is stopped, or moves event by event. After the last
-// recorded moment, the cluster continues to run.
+// The player of a simulated cluster on the stage. Time runs, is stopped, or moves event by event. After the last
+// recorded event, the cluster continues to run.
+import { Player } from "../parts/player.js";
 import { languageName } from "../parts/words.js";
 import { stillness } from "../parts/theme.js";
 import { Cluster } from "./cluster.js";
-import { Frames } from "./frames.js";
 import { Pace } from "./pace.js";
 import { Scene } from "./scene.js";
 
-const WORDS_EVERY = 120; // milliseconds; the picture moves with each frame
-const LONGEST = 100; // most milliseconds that a frame counts for, so that a hidden tab skips nothing
 const GLIDE = 260; // milliseconds for a step of one event, forward or back
 const STILL_STEP = 900; // milliseconds between events with reduced motion
 
 // A subclass provides stage and colours, and these methods: drawBeside(isNew), putWords(), and the callbacks of
 // Cluster, which are begun(recording), grown(recording, update) and showFault(fault).
-export class Player {
+export class ClusterPlayer extends Player {
 	constructor(engine) {
-		Object.assign(this, { time: 0, playing: true, holds: new Set(), flying: [], steps: [], worded: 0, stepped: 0, halt: Infinity }); // time stops at halt
+		super();
+		Object.assign(this, { flying: [], steps: [], stepped: 0, halt: Infinity }); // time stops at halt
 		this.pace = new Pace();
-		this.frames = new Frames((real) => this.frame(real));
 		this.cluster = new Cluster(engine, {
 			begun: (recording) => this.begun(recording), grown: (recording, update) => this.grown(recording, update), fault: (fault) => this.showFault(fault),
 		});
@@ -33,22 +31,14 @@ export class Player {
 		return this.cluster.recording;
 	}
 
-	// Whether time is stopped: the player is paused or on hold, or no node runs and no message is in flight.
+	// Time is also stopped if no node runs and no message is in flight.
 	get stands() {
 		const { scene } = this, isDead = this.time >= this.now && !scene.nodes.some((node) => node.isSeen && node.isUp && !node.isPaused) && !this.flying.length && !scene.lost(1).length;
-		return !this.playing || this.holds.size > 0 || isDead;
+		return super.stands || isDead;
 	}
 
-	hold(reason, is) {
-		this.holds[is ? "add" : "delete"](reason);
-		this.frames.wake();
-	}
-
-	// Shows a moment of the run. If the moment is in the past, the player pauses.
 	seek(time) {
-		this.playing &&= time >= this.now;
-		this.frames.wake();
-		this.time = Math.max(0, Math.min(this.now, Math.floor(time)));
+		super.seek(time);
 		this.steps = [];
 	}
 
@@ -107,13 +97,11 @@ export class Player {
 		return new Scene(this.recording, time);
 	}
 
-	// Returns: the milliseconds until the next frame, or Infinity if time is stopped and nothing moves.
 	frame(real) {
-		if (!this.scene)
-			return Infinity; // the page is not ready yet
-		const passed = Math.min(LONGEST, real - (this.last ?? real));
-		this.last = real;
-		this.move(real, passed);
+		return this.scene ? super.frame(real) : Infinity; // without a scene, the page is not ready yet
+	}
+
+	draw() {
 		const { stands } = this, key = [stands, this.time, this.recording.version, this.now, this.colours.panel, languageName(), this.stage.cacheKey].join(), isNew = this.shown !== key || this.stage.moves;
 		if (isNew) {
 			this.shown = key;
@@ -122,12 +110,6 @@ export class Player {
 		}
 		this.drawBeside(isNew);
 		const goesOn = this.stage.moves || this.steps.length > 0 || !stands;
-		if (!goesOn || stillness.matches || real - this.worded > WORDS_EVERY) {
-			this.worded = real;
-			this.putWords();
-		}
-		if (!goesOn)
-			this.last = undefined; // idle time does not count
 		return !goesOn ? Infinity : stillness.matches && !this.steps.length ? STILL_STEP / this.pace.speed : 0;
 	}
 
