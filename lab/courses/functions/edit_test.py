@@ -72,6 +72,8 @@ class Edit(unittest.TestCase):
                  'struct raft_envelopes *envelope; struct raft_envelope letter; puts("a->world");'),
                 ("struct s { struct raft_app_world *world; int ops; } s = {.world = a->world, .ops = 1};",
                  "struct s { struct raft_app_ops *ops; int own_ops; } s = {.ops = a->ops, .own_ops = 1};"),
+                ("void f(void)\n{\n\tstruct strbuf b;\n\tputs(b.s);\n}\nint g(struct mine b) { return b.s; }",
+                 "void f(void)\n{\n\tstruct strbuf b;\n\tputs(b.data);\n}\nint g(struct mine b) { return b.s; }"),
                 ("#define ops a->world\nops->send(a, m);", "#define own_ops a->ops\nown_ops->send(a, m);"),
                 ("void push_envelope(struct raft_letters *to) { write_letter(to, x); }",
                  "void own_push_envelope(struct raft_envelopes *to) { push_envelope(to, x); }"),

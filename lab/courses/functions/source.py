@@ -34,6 +34,8 @@ RENAMED = {"raft_letter": "raft_envelope", "raft_letters": "raft_envelopes", "wr
            "raft_app_world": "raft_app_ops", "raft_multi_world": "raft_multi_ops"}
 RENAMED_FIELDS = {"world": "ops"}
 RENAMED_LOCALS = {"letter": "envelope", "letters": "envelopes"}  # in given functions; a student's variables stay
+# A variable of the type strbuf, up to the end of its function. In the first handouts, its field `data` was `s`.
+STRBUF = re.compile(r"\bstruct strbuf \*?(\w+).*?^}", re.M | re.S)
 WIDTH = 96  # columns of a comment, with the tab before it
 UNUSED = f"""
 /* Some of the given functions wait for yours to call them. To be handed in:
@@ -101,6 +103,7 @@ def unbundle(text: str) -> dict[str, str]:
     """Splits a submission into its files. A text without file markers is one file, recognised by its functions. Files
     of earlier handouts get today's paths and names."""
     text = MOVED.sub("raft/extra/", text.removeprefix("\ufeff").replace("\r\n", "\n"))
+    text = STRBUF.sub(lambda scope: re.sub(rf"\b({scope[1]}(?:\.|->))s\b", r"\1data", scope[0]), text)
     parts = SECTION.split(text)
     files = {which(text): text} if len(parts) == 1 else dict(zip(parts[1::2], parts[2::2]))
     return {name: with_new_names(part) if "/extra/" in name else part for name, part in files.items()}
