@@ -27,7 +27,7 @@ FLAGS = ["--target=wasm32-wasi", "-O1", "-mexec-model=reactor", "-Wl,--export=__
 RUN = """import { readFileSync } from "node:fs";
 import { Tester } from "./tester.js";
 const tester = new Tester(readFileSync("test.wasm"), new Uint8Array());
-const said = (...more) => native.run(["TestInitialElection3A", "--seed", "1", ...more], { RAFTLAB_LANG: "en" }).said;
+const said = (...more) => tester.run(["TestInitialElection3A", "--seed", "1", ...more], { RAFTLAB_LANG: "en" }).said;
 console.log(JSON.stringify([said("--table"), said()]));"""
 
 
