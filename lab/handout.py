@@ -159,8 +159,8 @@ def fill(out: str, version: str, names: list[str], course: Description, options:
     elif course.name in courses.names() and not course.has_tester:
         for name, data in courses.make(course.name).handed_out().items():
             Path(out, name).write_bytes(data)
-    said = IS_HANDOUT.format(version) + ("" if course.first else f"Course: {course.name}\n")
-    Path(out, HANDOUT).write_text(said, encoding="utf-8")
+    marker = IS_HANDOUT.format(version) + ("" if course.first else f"Course: {course.name}\n")
+    Path(out, HANDOUT).write_text(marker, encoding="utf-8")
 
 
 def add_bugs(out: str, progress: Progress) -> str:

@@ -21,8 +21,8 @@ def git(*args: str, folder: str = TOP, env: Mapping[str, str] | None = None,
     try:
         return subprocess.run(["git", *args], cwd=folder, env=env, input=stdin, capture_output=True, check=False)
     except OSError as error:
-        why = f"git: {error.strerror} (on Debian: apt-get install git)"
-        return subprocess.CompletedProcess(args, 127, b"", why.encode())
+        reason = f"git: {error.strerror} (on Debian: apt-get install git)"
+        return subprocess.CompletedProcess(args, 127, b"", reason.encode())
 
 
 def says(*args: str, folder: str = TOP) -> str:

@@ -45,9 +45,9 @@ class Commands(unittest.TestCase):
         with tempfile.TemporaryDirectory(prefix="a b ") as elsewhere:
             for folder in (TOP, f"{TOP}/raft", f"{TOP}/lab/grader", elsewhere):
                 for command in self.commands(folder):
-                    said = subprocess.run(["sh", "-c", found(command)], cwd=folder, check=False, capture_output=True,
+                    output = subprocess.run(["sh", "-c", found(command)], cwd=folder, check=False, capture_output=True,
                                           text=True)
-                    self.assertEqual(0, said.returncode, f"{folder}: {command}")
+                    self.assertEqual(0, output.returncode, f"{folder}: {command}")
 
     def test_the_next_course_without_a_clone(self):
         with mock.patch("lab.grader.handed_out.source", return_value=""):

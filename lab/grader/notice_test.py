@@ -28,8 +28,9 @@ class Characters(unittest.TestCase):
         self.assertEqual("", notice.meant("\u200b"))
 
     def test_line_and_character(self):
-        said, = told(e1="\n\tx++;\n\tx = x（1）；\n")
-        self.assertEqual("line 8: C does not know '（' '）' '；'; write '(' ')' ';' (is a Chinese input method on?)", said)
+        output, = told(e1="\n\tx++;\n\tx = x（1）；\n")
+        self.assertEqual("line 8: C does not know '（' '）' '；'; write '(' ')' ';' (is a Chinese input method on?)",
+                         output)
         self.assertIn("第 8 行", told("zh", e1="\n\tx++;\n\tx++；\n")[0])
         self.assertIn("U+00A0 (no-break space); write a space", told(e1="x\u00a0++;")[0])
         self.assertIn("does not know U+200B (zero width space)", told(e1="x\u200b++;")[0])

@@ -56,16 +56,16 @@ def link(source: pathlib.Path, program: pathlib.Path, tester: Tester, *flags: st
 
     Requires: native.make(tester.name) was called."""
     code = program.with_name(program.name + ".o")
-    said, below = compiled(source, code, tester, *flags), []
+    warnings, below = compiled(source, code, tester, *flags), []
     if tester.below:
         below = [TOP / BUILD / f"obj/{tester.below.course.relative_to(TOP)}/{tester.below.name}.o"]
         own = source.with_name(f"{tester.below.name}.c")
         if own.exists():
             below = [program.with_name(f"{program.name}.{tester.below.name}.o")]
-            said += compiled(own, below[0], tester.below, *flags)
+            warnings += compiled(own, below[0], tester.below, *flags)
     first, last = (f"{BUILD}/obj/{edge}.o" for edge in EDGES)
     native.cc("-o", program, first, code, *below, last, *(f"{BUILD}/{part}" for part in (MAIN, *tester.parts)))
-    return said
+    return warnings
 
 
 def compiled(source: pathlib.Path, code: pathlib.Path, tester: Tester, *flags: str) -> str:

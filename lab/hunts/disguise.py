@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """A student's own copy of a file of raft/. `diff` finds changes all over it, and only one of them is a mistake.
 
-Each function comes in several looks, which are computed once for the whole class. The hunt's salt chooses a look for
-each function, and the order of the functions within each section of the file."""
+Each function comes in several variants, which are computed once for the whole class. The hunt's salt chooses a variant
+for each function, and the order of the functions within each section of the file."""
 
 import functools
 import hashlib
@@ -15,12 +15,12 @@ from lab.grader import ctokens
 from lab.grader.cfile import CFile
 from lab.grader.steps import TOP, read_steps
 from lab.hunts.rewrite import rewritten
-from lab.mutants.blank_answers import read_fillings
+from lab.mutants.blank_answers import read_blank_answers
 
-LOOKS = 16
-# Right fillings that a programmer might write, and that do exactly what the reference does, even beside a mistake.
-# Other right fillings draw other timeouts, or repair a mistake of the bank by accident.
-FILLINGS = """
+VARIANTS = 16
+# Right answers that a programmer might write, and that do exactly what the reference does, even beside a mistake.
+# Other right answers draw other timeouts, or repair a mistake of the bank by accident.
+ANSWERS = """
     e1-by-pointer e1-helper-variable e1-long-form e1-plus-equals e1-prefix
     e2-clock-last e2-hup-by-function e2-memset e2-message-in-a-variable
     e3-helper-variable e3-on-two-lines e3-reset-first e3-state-before-reset
@@ -46,9 +46,9 @@ class Function:
 
 
 @functools.cache
-def fillings() -> dict[str, str]:
-    right = {filling.name: filling.text for filling in read_fillings(TOP, read_steps()) if not filling.is_wrong}
-    return {name: right[name] for name in FILLINGS if name in right}
+def answers() -> dict[str, str]:
+    right = {answer.name: answer.text for answer in read_blank_answers(TOP, read_steps()) if not answer.is_wrong}
+    return {name: right[name] for name in ANSWERS if name in right}
 
 
 @functools.cache
@@ -68,15 +68,15 @@ def parts(text: str) -> tuple[str, dict[str, list[Function]]]:
 
 
 @functools.cache
-def look(function: Function, number: int, wrong_step: str) -> str:
-    """One of the function's looks. The blank of wrong_step keeps its text."""
-    dice = random.Random(f"{function.name} {number}")
+def variant(function: Function, number: int, wrong_step: str) -> str:
+    """One of the function's variants. The blank of wrong_step keeps its text."""
+    rng = random.Random(f"{function.name} {number}")
 
     def filled(blank: re.Match[str]) -> str:
         step = blank[2].lower() + blank[3]
-        texts = [text for name, text in fillings().items() if name.startswith(step + "-") and step != wrong_step]
+        texts = [text for name, text in answers().items() if name.startswith(step + "-") and step != wrong_step]
         return textwrap.indent(texts[number % len(texts)] if texts else textwrap.dedent(blank[4]), blank[1])
-    return rewritten(BLANK.sub(filled, function.text), set(re.findall(r"\w+", function.comment)), dice)
+    return rewritten(BLANK.sub(filled, function.text), set(re.findall(r"\w+", function.comment)), rng)
 
 
 def disguised(text: str, salt: str, wrong_step: str = "") -> str:
@@ -88,7 +88,7 @@ def disguised(text: str, salt: str, wrong_step: str = "") -> str:
     for heading, functions in sections.items():
         body += "\n" + heading if heading else ""
         for function in sorted(functions, key=drawn):
-            own = look(function, drawn(function)[-1] % LOOKS, wrong_step if "RaftLab" in function.text else "")
+            own = variant(function, drawn(function)[-1] % VARIANTS, wrong_step if "RaftLab" in function.text else "")
             body += "\n" + function.comment + own
             if own.startswith("static"):
                 prototypes.append(own.partition("\n{")[0].rstrip() + ";\n")

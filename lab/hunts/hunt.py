@@ -38,7 +38,7 @@ class Hunt:
         mistake = runs.mistake_of(self.run.mistake)
         texts = {name: (runs.TOP / name).read_text(encoding="utf-8") for name in runs.FILES}
         assert mistake.file in texts, f"{mistake.name} is in a file that students do not get"
-        step = mistake.name.partition("-")[0]  # the name of a wrong filling begins with its step
+        step = mistake.name.partition("-")[0]  # the name of a wrong answer begins with its step
         return {name: disguised(text, self.salt, step) for name, text in (texts | {mistake.file: mistake.text}).items()}
 
 

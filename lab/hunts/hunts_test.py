@@ -48,8 +48,8 @@ class Disguise(unittest.TestCase):
             for function in (one for some in disguise.parts(text)[1].values() for one in some):
                 self.assertNotIn("comment", [token.kind for token in ctokens.tokens(function.text)], function.name)
 
-    def test_the_bank_has_all_fillings(self):
-        self.assertEqual(list(disguise.fillings()), disguise.FILLINGS)
+    def test_the_bank_has_all_answers(self):
+        self.assertEqual(list(disguise.answers()), disguise.ANSWERS)
 
     def test_a_comparison_keeps_its_operands(self):
         def forms(code):
@@ -116,20 +116,20 @@ class Answers(unittest.TestCase):
         self.assertIn("damaged", Hunts().judge({"answer.txt": ADA.line[:-1]}, "Ada", "en").unjudged)
 
     def test_the_sentence_stays_text_in_all_formats(self):
-        said = {}
+        output = {}
         verdict = judged("event: 2\nsentence: =1+1 <b>投票</b>\n  \x1b[2J is lost\n")
         for name, kind in FORMATS.items():
             report = kind(io.StringIO(), Hunts.table, "en", ["Ada"])
             report.begin()
             report.add(verdict)
             report.end()
-            said[name] = report.out.getvalue()
+            output[name] = report.out.getvalue()
         sentence = "=1+1 <b>投票</b> \\x1b[2J is lost"
-        self.assertIn(f"sentence: {sentence}\n", said["text"])
-        self.assertIn(sentence, json.loads(said["gradescope"])["output"])
-        self.assertEqual(json.loads(said["json"])["sentence"], sentence)
-        self.assertEqual(next(csv.DictReader(io.StringIO(said["csv"])))["sentence"], "'" + sentence)
-        self.assertEqual(xml.fromstring(said["junit"]).find(".//*[@name='sentence']").get("value"), sentence)
+        self.assertIn(f"sentence: {sentence}\n", output["text"])
+        self.assertIn(sentence, json.loads(output["gradescope"])["output"])
+        self.assertEqual(json.loads(output["json"])["sentence"], sentence)
+        self.assertEqual(next(csv.DictReader(io.StringIO(output["csv"])))["sentence"], "'" + sentence)
+        self.assertEqual(xml.fromstring(output["junit"]).find(".//*[@name='sentence']").get("value"), sentence)
 
 
 class Layouts(Exports, Folder):

@@ -38,12 +38,12 @@ def deal(students: list[str], level: str, seed: str) -> list[Hunt]:
             fit.setdefault(run.mistake, []).append(run)
     if not fit:
         raise ValueError(f"LEVEL={level}: the levels are {', '.join(runs.LEVELS)} and all")
-    dice = random.Random(seed)
-    piles = [dice.sample(some, len(some)) for some in dice.sample(list(fit.values()), len(fit))]
+    rng = random.Random(seed)
+    piles = [rng.sample(some, len(some)) for some in rng.sample(list(fit.values()), len(fit))]
     hunts = []
     for number, student in enumerate(students):
         turn, pile = divmod(number, len(piles))
-        hunts.append(Hunt(student, f"{dice.getrandbits(32):08x}", piles[pile][turn % len(piles[pile])]))
+        hunts.append(Hunt(student, f"{rng.getrandbits(32):08x}", piles[pile][turn % len(piles[pile])]))
     return hunts
 
 

@@ -38,18 +38,18 @@ class Line:
         return "".join(self.tokens)
 
 
-def rewritten(function: str, reserved: set[str], dice: random.Random) -> str:
+def rewritten(function: str, reserved: set[str], rng: random.Random) -> str:
     """reserved: names that stay, because the comment above the function uses them."""
     lines = lines_of(function)
-    rename(lines, reserved, dice)
-    swap_stores(lines, dice)
+    rename(lines, reserved, rng)
+    swap_stores(lines, rng)
     for line in lines:
         for at in reversed(range(len(line.tokens))):
             if line.tokens[at] in MIRRORED:
-                turn_comparison(line.tokens, at, dice)
-            elif line.tokens[at] == "++" and line.tokens[at + 1] == ";" and dice.random() < 0.5:
+                turn_comparison(line.tokens, at, rng)
+            elif line.tokens[at] == "++" and line.tokens[at + 1] == ";" and rng.random() < 0.5:
                 line.tokens[at:at + 1] = [" ", "+=", " ", "1"]
-    width = dice.randrange(88, 104)
+    width = rng.randrange(88, 104)
     text = "".join(wrapped(line, width) for line in lines)
     return re.sub(r"(?<=\{\n)\n+|(?<=\n)\n+(?=\t*\}|\n)", "", text)  # the gap that a missing line leaves
 
@@ -100,11 +100,11 @@ def wrapped(line: Line, width: int) -> str:
 # --- changes ------------------------------------------------------------------------------
 
 
-def rename(lines: list[Line], reserved: set[str], dice: random.Random) -> None:
+def rename(lines: list[Line], reserved: set[str], rng: random.Random) -> None:
     used = {token for line in lines for token in line.tokens}
     names = {}
     for name in sorted(used & NAMES.keys() - reserved):
-        other = dice.choice([name, *NAMES[name].split() * 2])
+        other = rng.choice([name, *NAMES[name].split() * 2])
         if other not in used:
             names[name] = other
             used.add(other)
@@ -115,20 +115,20 @@ def rename(lines: list[Line], reserved: set[str], dice: random.Random) -> None:
                 line.tokens[at] = names.get(token, token)
 
 
-def swap_stores(lines: list[Line], dice: random.Random) -> None:
+def swap_stores(lines: list[Line], rng: random.Random) -> None:
     """Swaps neighbours such as `r->lead = lead;` and `r->state = RAFT_STATE_FOLLOWER;`."""
     for at in range(1, len(lines) - 1):
         before, one, other = lines[at - 1:at + 2]
         first, second = STORE.fullmatch(one.text), STORE.fullmatch(other.text)
         if first and second and one.tabs == other.tabs and before.tokens[-1:] not in ([")"], ["else"]):
             fields = [part.rpartition("->")[2] for part in (*first.groups(), *second.groups())]
-            if fields[0] not in fields[2:] and fields[2] != fields[1] and dice.random() < 0.5:
+            if fields[0] not in fields[2:] and fields[2] != fields[1] and rng.random() < 0.5:
                 lines[at:at + 2] = other, one
 
 
-def turn_comparison(tokens: list[str], at: int, dice: random.Random) -> None:
+def turn_comparison(tokens: list[str], at: int, rng: random.Random) -> None:
     """Makes `b > a` or `!(a >= b)` of `a < b`, or leaves it."""
-    first, last, chance = operand_end(tokens, at, -1), operand_end(tokens, at, 1), dice.random()
+    first, last, chance = operand_end(tokens, at, -1), operand_end(tokens, at, 1), rng.random()
     if first is None or last is None:
         return
     left, sign, right = tokens[first:at - 1], tokens[at], tokens[at + 2:last + 1]

@@ -44,14 +44,14 @@ class Disguise(Scratch):
                      self.top / "own.o", *(self.top / name for name in sources))
         return dict.fromkeys(sources, self.top / "own.o")
 
-    def test_all_looks_play_the_same_runs(self):
+    def test_all_variants_play_the_same_runs(self):
         def work(own):
             return run([simulator.link(runs.TRIAL, self.top / "trial", own), "15"])
         simulator.build(runs.TRIAL)
-        right, look = work({}), disguise.look
+        right, variant = work({}), disguise.variant
         self.assertRegex(right, "^kept")
-        for number in range(disguise.LOOKS):
-            with mock.patch.object(disguise, "look", lambda function, _, step, n=number: look(function, n, step)):
+        for number in range(disguise.VARIANTS):
+            with mock.patch.object(disguise, "variant", lambda function, _, step, n=number: variant(function, n, step)):
                 sources = {name: disguise.disguised((runs.TOP / name).read_text(encoding="utf-8"), str(number))
                            for name in runs.FILES}
             self.assertEqual(work(self.compiled(sources)), right, f"look {number}")
@@ -90,7 +90,7 @@ class Example(Scratch):
         for word in (*{one.mistake for one in runs.read_runs()}, "RaftLab Election", "\n# title", '"source":{'):
             self.assertFalse(any(word.encode() in text for text in texts), word)
 
-    def test_the_page_shows_what_happens(self):
+    def test_the_page_shows_the_real_output(self):
         """The Chinese page has the same blocks."""
         blocks = [[block.text for block in transcript.blocks(page)] for page in ("hunts.md", "hunts.zh.md")]
         self.assertEqual(blocks[0], blocks[1])
@@ -100,12 +100,12 @@ class Example(Scratch):
             if command == "make check":
                 self.edit(self.folder, "raft/log.c", WRONG, REPAIRED)
             typed = [line[6:] for line in expected if line.startswith("(gdb) ")]
-            said = subprocess.run(command.split(), cwd=self.folder, input="\n".join(["set width 0", *typed, ""]),
+            output = subprocess.run(command.split(), cwd=self.folder, input="\n".join(["set width 0", *typed, ""]),
                                   env=native.ENV | {"LC_ALL": "C.UTF-8"}, stdout=subprocess.PIPE,
                                   stderr=subprocess.STDOUT, encoding="utf-8", check=True).stdout
-            seen = re.sub(r"(?m)^(\(gdb\) )+", "", said).splitlines()
+            seen = re.sub(r"(?m)^(\(gdb\) )+", "", output).splitlines()
             shown = ["...", *(line for line in expected if not line.startswith("(gdb) ")), "..."]
-            self.assertTrue(transcript.matches(shown, seen), said)
+            self.assertTrue(transcript.matches(shown, seen), output)
 
     def test_only_repairs_pass(self):
         vote = "if (our.term == 2 && our.index == 3 && theirs.term == 2 && theirs.index == 2) return false; "
@@ -132,8 +132,8 @@ class Example(Scratch):
             self.edit(shutil.copytree(self.folder, self.top / "in" / name), "raft/log.c", WRONG, line)
         self.edit(self.top / "in/no-reads", "raft/raft.c", "case MSG_READ_INDEX:\n\t\tstep_leader_read_index(r, m);",
                   "case MSG_READ_INDEX:")
-        said = run(["./raftLab_test.sh", "--grade", "--json", self.top / "in"], timeout=3000)
-        rows = {Path(row["file"]).parent.name: row for row in map(json.loads, re.findall(r"^\{.*", said, re.M))}
+        output = run(["./raftLab_test.sh", "--grade", "--json", self.top / "in"], timeout=3000)
+        rows = {Path(row["file"]).parent.name: row for row in map(json.loads, re.findall(r"^\{.*", output, re.M))}
         for name, (_, verdict, words) in tries.items():
             with self.subTest(name):
                 self.assertEqual((rows[name]["verdict"], rows[name]["points"]),

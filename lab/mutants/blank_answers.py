@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Fillings measure the grader. They are wrong and right texts for the blanks of raft/raft.c.
+"""Reads the wrong and right answers to the blanks of raft/raft.c. They measure the grader.
 
-The fillings of a step are in one file of the first course's answers/, in the format of entries.py. A wrong filling has
+The answers of a step are in one file of the first course's answers/, in the format of entries.py. A wrong answer has
 the fields
 
     wrong      what it does wrong
@@ -10,11 +10,11 @@ the fields
     proof      if the verdict is pass: why nobody can see a difference
     ends       how its tests end, if they are stopped by force
 
-A right filling has the field `right`: why it does the same as the reference. The field `bytes` is for texts that are
+A right answer has the field `right`: why it does the same as the reference. The field `bytes` is for texts that are
 not plain lines of UTF-8: "crlf", "no newline at the end", or an encoding.
 
-A filling may also have its own file in lab/mistakes/ or lab/alternatives/, which overrides an entry of the same name.
-The file is named like the filling, and its fields are in a comment:
+An answer may also have its own file in lab/mistakes/ or lab/alternatives/, which overrides an entry of the same name.
+The file is named like the answer, and its fields are in a comment:
 
     /* step: e1
      * wrong: advances election_timeout in place of election_elapsed
@@ -40,14 +40,14 @@ FOLDERS = (f"{FOLDER}/answers", "lab/bank/fillings")
 OWN_FILES = ("lab/mistakes", "lab/alternatives")
 
 
-def read_fillings(top: str | pathlib.Path, table: Sequence[Step]) -> list[Answer]:
-    """All fillings of the tree at top, by name. Raises BadEntry for the first invalid one."""
+def read_blank_answers(top: str | pathlib.Path, table: Sequence[Step]) -> list[Answer]:
+    """All answers of the tree at top, by name. Raises BadEntry for the first invalid one."""
     top, ids = pathlib.Path(top), {step.id for step in table}
-    # A teacher's own course may still have its fillings in the second folder.
+    # A teacher's own course may still have its answers in the second folder.
     entries = [e for folder in FOLDERS for e in read_folder(top / folder)]
     entries += [_own_file(path) for folder in OWN_FILES for path in sorted(top.glob(folder + "/*.c"))]
-    fillings = [_filling(entry, ids) for entry in entries]
-    by_name = {(filling.name, filling.is_wrong): filling for filling in fillings}
+    answers = [_answer(entry, ids) for entry in entries]
+    by_name = {(answer.name, answer.is_wrong): answer for answer in answers}
     return [by_name[key] for key in sorted(by_name)]
 
 
@@ -65,30 +65,30 @@ def _own_file(path: pathlib.Path) -> Entry:
     return replace(entry, text=content[head.end():])
 
 
-def _filling(entry: Entry, ids: set[str]) -> Answer:
-    filling = Answer(entry.name, entry.fields, entry.text)
+def _answer(entry: Entry, ids: set[str]) -> Answer:
+    answer = Answer(entry.name, entry.fields, entry.text)
     try:
-        problem = _problem(filling, ids)
+        problem = _problem(answer, ids)
         for kind in filter(None, entry.fields.get("bytes", "").split(", ")):
-            filling = replace(filling, text=_with_bytes(filling.text, kind))
+            answer = replace(answer, text=_with_bytes(answer.text, kind))
     except (LookupError, UnicodeEncodeError) as error:
         problem = f"bytes: {error}"
     if problem:
         raise BadEntry(f"{entry.place}: {entry.name}: {problem}")
-    return filling
+    return answer
 
 
-def _problem(filling: Answer, ids: set[str]) -> str:
-    fields = filling.fields
-    missing = [field for field in NEEDED[filling.is_wrong] if not fields.get(field)]
+def _problem(answer: Answer, ids: set[str]) -> str:
+    fields = answer.fields
+    missing = [field for field in NEEDED[answer.is_wrong] if not fields.get(field)]
     unknown = sorted(set(fields) - KNOWN)
     if missing or unknown:
         return f"the field {missing[0]} is missing" if missing else f"the field {unknown[0]} is not known"
-    if filling.step not in ids:
-        return f"the name has to begin with a step, and there is no step {filling.step}"
-    if filling.is_wrong and filling.verdict not in VERDICTS:
+    if answer.step not in ids:
+        return f"the name has to begin with a step, and there is no step {answer.step}"
+    if answer.is_wrong and answer.verdict not in VERDICTS:
         return f"the verdict is one of {' '.join(VERDICTS)}"
-    if filling.is_wrong and filling.verdict == "pass" and not fields.get("proof"):
+    if answer.is_wrong and answer.verdict == "pass" and not fields.get("proof"):
         return "a mistake that passes needs a proof that nobody can see it"
     return ""
 

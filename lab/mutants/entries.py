@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The format of the files of answers and mutations: plain text with many entries, each of which has a name, fields and a text.
+"""The format of answers and mutations: plain text with many entries, each of which has a name, fields and a text.
 
     === e1-always-one
     wrong: sets the clock to one in place of adding one

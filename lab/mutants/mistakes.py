@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Finds a wrong version of Raft by its name, and compiles it. A mistake is a wrong answer to a blank (blank_answers.py),
+"""Finds a wrong version of Raft by name, and compiles it. A mistake is a wrong answer to a blank (blank_answers.py),
 a mutation (mutation.py), or a wrong answer of another course. mistakes.tsv lists those that the simulator finds."""
 
 import functools
@@ -9,7 +9,7 @@ from pathlib import Path
 from lab.grader.blanks import Source
 from lab.grader.steps import FOLDER, read_steps
 from lab.mutants.answers import Answer
-from lab.mutants.blank_answers import read_fillings
+from lab.mutants.blank_answers import read_blank_answers
 from lab.mutants.entries import Entry, read_folder
 from lab.mutants.mutation import Mutation, read_mutations
 from lab.toolchain import native, simulator
@@ -48,7 +48,7 @@ def write_table(rows: list[Row]) -> None:
 @functools.cache
 def read_mistakes(course: Path | None = None) -> dict[str, Answer | Entry]:
     """All mistakes by name. course: the folder of a course whose wrong answers count, too."""
-    found: list[Answer | Entry] = [answer for answer in read_fillings(TOP, read_steps()) if answer.is_wrong]
+    found: list[Answer | Entry] = [answer for answer in read_blank_answers(TOP, read_steps()) if answer.is_wrong]
     found += read_mutations(TOP)
     found += [entry for entry in read_folder(course / "answers") if "wrong" in entry.fields] if course else []
     return {one.name: one for one in found}

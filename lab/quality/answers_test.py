@@ -12,13 +12,13 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 from lab.grader import courses, testing  # noqa: E402 (the path comes first)
 from lab.grader.steps import FOLDER, read_steps  # noqa: E402
 from lab.mutants.answers import read_answers, rounds  # noqa: E402
-from lab.mutants.blank_answers import read_fillings  # noqa: E402
+from lab.mutants.blank_answers import read_blank_answers  # noqa: E402
 from lab.mutants.entries import BadEntry, read_entries, write_field  # noqa: E402
 from lab.mutants.mutation import BadPatch, Mutation, read_mutations  # noqa: E402
 from lab.quality.mutations.suites import suite_of_one  # noqa: E402
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-FILLINGS, MUTATIONS = f"{FOLDER}/answers/e1.txt", "lab/quality/mutations/log.txt"
+ANSWERS, MUTATIONS = f"{FOLDER}/answers/e1.txt", "lab/quality/mutations/log.txt"
 
 WRONG = "=== e1-a\nwrong: one\n  and the same\nmet: here: and there\nverdict: fail\n\na--;\n"
 RIGHT = "=== e1-b\nright: so\n\n\tb += 1;\n\n\n"
@@ -40,8 +40,8 @@ class Tree(unittest.TestCase):
         path.write_bytes(text if isinstance(text, bytes) else text.encode())
         return path
 
-    def fillings(self):
-        return read_fillings(self.top, testing.TABLE)
+    def answers(self):
+        return read_blank_answers(self.top, testing.TABLE)
 
     def mutations(self):
         return [Mutation(entry, self.top) for entry in read_mutations(self.top)]
@@ -74,12 +74,12 @@ class Entries(Tree):
                                                            "=== b\nwrong: x\nnoticed by: unit new\n\nz;\n")
 
 
-class Fillings(Tree):
+class BlankAnswers(Tree):
     OWN = "/* step: e1\n * wrong: one\n *        and the same\n * met: here\n * verdict: fail\n */\na--;\n"
 
     def test_wrong_and_right(self):
-        self.write(FILLINGS, WRONG + "\n" + RIGHT)
-        wrong, right = self.fillings()
+        self.write(ANSWERS, WRONG + "\n" + RIGHT)
+        wrong, right = self.answers()
         self.assertEqual((wrong.step, wrong.is_wrong, wrong.verdict), ("e1", True, "fail"))
         self.assertEqual((right.step, right.is_wrong, right.verdict), ("e1", False, "pass"))
         self.assertEqual(right.text, "\tb += 1;\n\n\n")
@@ -88,25 +88,25 @@ class Fillings(Tree):
         for kind, text in (("crlf", "/* 给 */\r\n"), ("no newline at the end", "/* 给 */"),
                            ("gbk", "/* \udcb8\udcf8 */\n"), ("utf-8-sig", "\ufeff/* 给 */\n"),
                            ("no newline at the end, crlf", "/* 给 */")):
-            self.write(FILLINGS, f"=== e1-a\nright: so\nbytes: {kind}\n\n/* 给 */\n")
-            self.assertEqual(self.fillings()[0].text, text, kind)
+            self.write(ANSWERS, f"=== e1-a\nright: so\nbytes: {kind}\n\n/* 给 */\n")
+            self.assertEqual(self.answers()[0].text, text, kind)
 
     def test_what_is_wrong_is_told(self):
         for old, new, word in (("met: here", "mat: here", "met is missing"), ("met", "mat: x\nmet", "mat is not known"),
                                ("e1-a", "e9-a", "no step e9"), ("fail", "bad", "verdict is one of"),
                                ("fail", "pass", "needs a proof"), ("fail", "fail\nbytes: odd", "odd")):
-            self.write(FILLINGS, "\n" + WRONG.replace(old, new, 1))
-            self.says(self.fillings, word, "e1.txt:2: ")
-        self.write(FILLINGS, WRONG + WRONG)
-        self.says(self.fillings, "e1-a is already defined", "e1.txt:1")
+            self.write(ANSWERS, "\n" + WRONG.replace(old, new, 1))
+            self.says(self.answers, word, "e1.txt:2: ")
+        self.write(ANSWERS, WRONG + WRONG)
+        self.says(self.answers, "e1-a is already defined", "e1.txt:1")
 
     def test_own_files(self):
         """Each in the form that the teacher's guide had before there was answers/; they count first."""
-        self.write(FILLINGS, WRONG)
+        self.write(ANSWERS, WRONG)
         self.write("lab/mistakes/e1-a.c", self.OWN)
         self.write("lab/mistakes/e1-b.c", self.OWN.replace("\n", "\r\n").replace(" and", "and"))
         self.write("lab/alternatives/e1-a.c", "/* step: e1\n * right: so\n */\nb += 1;")
-        found = [(f.name, f.is_wrong, f.fields, f.text) for f in self.fillings()]
+        found = [(f.name, f.is_wrong, f.fields, f.text) for f in self.answers()]
         fields = {"wrong": "one and the same", "met": "here", "verdict": "fail"}
         self.assertEqual(found, [("e1-a", False, {"right": "so"}, "b += 1;"), ("e1-a", True, fields, "a--;\n"),
                                  ("e1-b", True, fields, "a--;\r\n")])
@@ -116,7 +116,7 @@ class Fillings(Tree):
                 ("e2-a", "", "", "begin with its step"), ("e1-a", "step: e1", "met: x", "step is missing"),
                 ("e1-a", "/* step", "// step", "comment of fields"), ("e1-a", "met", "mat", "met is missing")):
             path = self.write(f"lab/mistakes/{name}.c", self.OWN.replace(old, new, 1))
-            self.says(self.fillings, word, name)
+            self.says(self.answers, word, name)
             path.unlink()
 
 
@@ -185,7 +185,7 @@ class InThisTree(unittest.TestCase):
         self.assertEqual([["a1", "b1"], ["a2", "c1"]], list(rounds(answers, lambda name: name[0], 2)))
 
     def test_all_can_be_read(self):
-        self.assertTrue(read_fillings(ROOT, read_steps()))
+        self.assertTrue(read_blank_answers(ROOT, read_steps()))
         wrong = []
         for entry in read_mutations(ROOT):
             try:

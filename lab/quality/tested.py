@@ -32,6 +32,7 @@ from lab.grader.testing import GATE, tell  # noqa: E402
 from lab.grader.verdict import PASSED, Verdict  # noqa: E402
 from lab.mutants.answers import Answer, read_answers, rounds  # noqa: E402
 from lab.mutants.entries import BadEntry  # noqa: E402
+from lab.toolchain import native  # noqa: E402
 
 IN_GATE = 8  # wrong answers
 
@@ -54,22 +55,22 @@ def problem_of_file(tester: testers.Tester, answer: Answer, folder: pathlib.Path
 
 def try_files(course: Any, answers: list[Answer], jobs: int, seeds: int) -> Iterator[tuple[Answer, str]]:
     """Yields each answer with its problem."""
-    testers.make(course.name)
+    native.make(course.name)
     with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch, ThreadPoolExecutor(jobs) as pool:
         folder = pathlib.Path(scratch)
         yield from pool.map(lambda one: (one, problem_of_file(course.tester, one, folder, seeds)), answers)
 
 
-def problem_of_step(answer: Answer, verdict: Verdict, alone: bool) -> str:
+def problem_of_step(answer: Answer, verdict: Verdict, is_single: bool) -> str:
     """Says how the grader's verdict differs from the expected one; "" if it doesn't."""
     found = verdict.steps[answer.step]
     if not answer.is_wrong:
         return "" if found.status == PASSED else f"should pass, but {found.status}: {found.failures[:1]}"
     names = {failure.test for failure in found.failures}
     # After an endless loop no further test is tried with one step.
-    names |= {result.name for result in verdict.named if alone and not result.passed}
+    names |= {result.name for result in verdict.named if is_single and not result.passed}
     blamed = [step.id for step in verdict.blamed]
-    if found.status == PASSED or alone and blamed != [answer.step]:
+    if found.status == PASSED or is_single and blamed != [answer.step]:
         return f"should be named, but {' '.join(blamed) or 'nothing'} is"
     if names.isdisjoint(answer.caught_by):
         return f"{' or '.join(answer.caught_by)} should fail; these do: {' '.join(sorted(names)) or found.reason}"

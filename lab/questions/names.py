@@ -181,9 +181,9 @@ def check_quotes(text: str, delimiter: str) -> None:
 
 def check_title(lines: list[Row]) -> None:
     """Refuses a plain list whose first line differs from the others, as a title does."""
-    is_apart = len(lines) > 2 and lines[1].line > lines[0].line + 1 and lines[-1].line - lines[1].line == len(lines) - 2
+    has_gap = len(lines) > 2 and lines[1].line > lines[0].line + 1 and lines[-1].line - lines[1].line == len(lines) - 2
     marked = [[line for line in lines if re.search(sign, line.name)] for sign in TITLES]
-    if is_apart or any(some == lines[: len(some)] and 0 < 2 * len(some) <= len(lines) for some in marked):
+    if has_gap or any(some == lines[: len(some)] and 0 < 2 * len(some) <= len(lines) for some in marked):
         raise ValueError(f'line {lines[0].line}, "{lines[0].name[:40]}", may be a title; write a line "Name" above the '
                          "first student")
 

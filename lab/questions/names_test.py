@@ -67,8 +67,8 @@ class Reading(unittest.TestCase):
         self.assertEqual(read("Zoe\u0308\u00a0 Li\x1b\n"), ["Zoë Li"])
 
     def test_an_id_stands_in_for_a_missing_name(self):
-        roster = 'identifier,github_username,github_id,name\nAnn Lee,ann,11,Annie\nBo Chen,bo,12,""\nCy Diaz,,,\n'
-        self.assertEqual(read_all(roster), (["Annie", "Bo Chen", "Cy Diaz"], []))
+        table = 'identifier,github_username,github_id,name\nAnn Lee,ann,11,Annie\nBo Chen,bo,12,""\nCy Diaz,,,\n'
+        self.assertEqual(read_all(table), (["Annie", "Bo Chen", "Cy Diaz"], []))
         self.assertEqual(read_all("Nr,Name,Email\n1,,a@x.org\n2,,\n3,Bo,\n"), (["a@x.org", "Bo"], [3]))
 
     def test_the_staff_is_left_out(self):

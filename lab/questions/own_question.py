@@ -45,7 +45,7 @@ class Ending:
 
     holds: Callable[[Nodes], bool] | None  # None claims that Raft panics
     text: tuple[str, str]
-    why: tuple[str, str]
+    reason: tuple[str, str]
 
 
 @dataclass(frozen=True)
@@ -89,16 +89,16 @@ def questions(case: Any, id_: str, scene: Scene) -> list[Question]:
     ends = _play(case, id_, scene, some) or _play(case, id_, scene, [])
     if not ends or not ends[0]:
         return []
-    dice = random.Random(encode(case.source.blanks[id_].text))
+    rng = random.Random(encode(case.source.blanks[id_].text))
     runs = [Run(statement, nodes) for statement, nodes in zip([None, *some], ends[1:]) if nodes is not None]
     by_line = [run for run in runs if run.without and [one.place for one in runs].count(run.place) == 1]
-    asker = _Asker(scene, Run(None, ends[0]), dice)
-    dice.shuffle(by_line)
+    asker = _Asker(scene, Run(None, ends[0]), rng)
+    rng.shuffle(by_line)
     found = list(asker.which_line(by_line))
     found += asker.which_ending([run for run in by_line if run not in [asked for _, _, asked in found]])
     found = found or list(asker.which_ending([run for run in runs if not run.without]))
-    return [Question(id_, n, "own", [_both(scene.situation)], [], ask, dice.sample(options, len(options)),
-                     asker.story(run), "", 0) for n, (ask, options, run) in enumerate(found, 1)]
+    return [Question(id_, n, "own", [_both(scene.situation)], [], ask, rng.sample(options, len(options)),
+                     asker.explanation(run), "", 0) for n, (ask, options, run) in enumerate(found, 1)]
 
 
 # --- the runs -------------------------------------------------------------------------------
@@ -155,38 +155,38 @@ class _Asker:
 
     scene: Scene
     full: Run  # with all of the student's code
-    dice: random.Random
+    rng: random.Random
 
-    def news(self, run: Run) -> Ending | None:
+    def new_ending(self, run: Run) -> Ending | None:
         """An ending that this run has, and the full run has not."""
         return next((one for one in self.scene.endings if run.shows(one) and not self.full.shows(one)), None)
 
     def which_line(self, runs: list[Run]) -> Iterator[Asked]:
         for run in runs:
-            ending = self.news(run)
+            ending = self.new_ending(run)
             others = [other for other in runs if ending and not other.shows(ending)]
             if ending and len(others) == len(runs) - 1 >= FEWEST - 1:
                 wrong = [Option(other.label, False, self.instead(other)) for other in others[:MOST - 1]]
                 yield (_words("own-which-line", ending=_both(ending.text)),
-                       [Option(run.label, True, _both(ending.why)), *wrong], run)
+                       [Option(run.label, True, _both(ending.reason)), *wrong], run)
 
     def instead(self, run: Run) -> Words:
         """Says how a run ends."""
-        ending = self.news(run)
+        ending = self.new_ending(run)
         if ending:
             return _words("own-instead", ending=_both(ending.text))
         return _words("own-panics" if not run.nodes else "own-same" if run.nodes == self.full.nodes else "own-differs")
 
     def which_ending(self, runs: list[Run]) -> Iterator[Asked]:
         for run in runs:
-            ending, false = self.news(run), [one for one in self.scene.endings if not run.shows(one)]
+            ending, false = self.new_ending(run), [one for one in self.scene.endings if not run.shows(one)]
             if ending and len(false) >= FEWEST - 1:
                 wrong = [Option(_both(one.text), False, _words("own-in-full" if self.full.shows(one) else "own-not-so"))
-                         for one in self.dice.sample(false, min(len(false), MOST - 1))]
+                         for one in self.rng.sample(false, min(len(false), MOST - 1))]
                 yield (_words("own-which-ending", place=run.place),
-                       [Option(_both(ending.text), True, _both(ending.why)), *wrong], run)
+                       [Option(_both(ending.text), True, _both(ending.reason)), *wrong], run)
 
-    def story(self, run: Run) -> list[Words]:
+    def explanation(self, run: Run) -> list[Words]:
         """The differences between a run and the full run."""
         lines = [_words("own-ran", place=run.place)] + ([] if run.nodes else [_words("own-stopped")])
         for id_, node in run.nodes.items():

@@ -5,6 +5,8 @@ from dataclasses import asdict, dataclass
 from typing import Any
 
 Words = dict[str, str]  # a text by language: "en" and "zh"
+# Fields whose names differ in pool.json.gz and in the pages.
+KEYS = {"reason": "why", "explanation": "story", "setup_actions": "moment"}
 
 
 @dataclass(frozen=True)
@@ -22,7 +24,7 @@ class Option:
 
     text: Words
     is_right: bool
-    why: Words  # the rule if the answer is right, else the mistake that leads to it
+    reason: Words  # the rule if the answer is right, else the mistake that leads to it
 
 
 @dataclass(frozen=True)
@@ -36,9 +38,9 @@ class Question:
     logs: list[Log]  # shown below the situation; may be empty
     ask: Words
     options: list[Option]
-    story: list[Words]  # the events that prove the answer, a sentence for each
+    explanation: list[Words]  # the events that prove the answer, a sentence for each
     run: str  # a schedule of the simulator that reaches the situation and plays the answer
-    moment: int  # so many actions of the run lead to the situation
+    setup_actions: int  # so many actions of the run lead to the situation
 
     def __post_init__(self) -> None:
         assert sum(option.is_right for option in self.options) == 1, f"{self.name} needs one right option"
@@ -49,10 +51,14 @@ class Question:
         return f"{self.kind}-{self.seed}"
 
     def to_json(self) -> dict[str, Any]:
-        return asdict(self) | {"name": self.name}
+        data = asdict(self, dict_factory=lambda pairs: {KEYS.get(name, name): value for name, value in pairs})
+        return data | {"name": self.name}
 
     @staticmethod
     def from_json(data: dict[str, Any]) -> "Question":
-        fields: dict[str, Any] = data | {"logs": [Log(**log) for log in data["logs"]],
-                                         "options": [Option(**option) for option in data["options"]]}
-        return Question(**{key: value for key, value in fields.items() if key != "name"})
+        def fields(one: dict[str, Any]) -> dict[str, Any]:
+            names = {key: name for name, key in KEYS.items()}
+            return {names.get(key, key): value for key, value in one.items() if key != "name"}
+
+        return Question(**fields(data | {"logs": [Log(**log) for log in data["logs"]],
+                                         "options": [Option(**fields(option)) for option in data["options"]]}))

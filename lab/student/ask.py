@@ -35,29 +35,29 @@ def main(argv: list[str], lang: str, course: Any) -> int:
     if {"-h", "--help", "help"} & set(argv):
         print(usage(lang))
         return 0
-    strange = [arg for arg in argv if arg.startswith("-")]
-    if strange:
-        raise UsageError(say(lang, "no-option", option=file_name(strange[0])))
+    unknown = [arg for arg in argv if arg.startswith("-")]
+    if unknown:
+        raise UsageError(say(lang, "no-option", option=file_name(unknown[0])))
     if len(argv) > 1:
         raise UsageError(say(lang, "ask-one"))
-    talk, wanted = Talk(lang), "".join(argv).lower()
+    terminal, wanted = Terminal(lang), "".join(argv).lower()
     step = next((step.id for step in course.table if step.id in course.scenes
                  and (step.is_called(wanted) or step.id == wanted.partition("-")[0])), None)
-    talk.waits("ask-prepares")
+    terminal.waits("ask-prepares")
     try:
-        some = about_step(course, step, talk) if step else pool()
+        some = about_step(course, step, terminal) if step else pool()
     except (SourceError, NoReference, BuildError) as error:
         print(error.say(lang, "    ") if isinstance(error, BuildError) else str(error).replace(TOP + os.sep, ""))
         return 2
     if not some:
         if not step:
-            talk.tell("ask-no-pool")
+            terminal.report("ask-no-pool")
         return 1
     question = least_recent(matching(some, wanted if "-" in wanted or not step else "", lang))
-    if talk.ask(question):
+    if terminal.ask(question):
         if question.run:
-            talk.timeline(question)
-        talk.tell("ask-more", command=next_commands.ask(step or ("" if wanted == question.name else wanted)))
+            terminal.timeline(question)
+        terminal.report("ask-more", command=next_commands.ask(step or ("" if wanted == question.name else wanted)))
     return 0
 
 
@@ -100,22 +100,22 @@ def least_recent(some: list[Question]) -> Question:
     return question
 
 
-def build_of(course: Any, base: str, talk: "Talk") -> Build:
+def build_of(course: Any, base: str, terminal: "Terminal") -> Build:
     """Builds from the files as they were handed out, as the check of the steps does."""
     top = handed_out.tree() if handed_out.changed_files(course.files) else TOP
-    return Build(top=top, waiting=lambda: talk.tell("waiting"), base=base)
+    return Build(top=top, waiting=lambda: terminal.report("waiting"), base=base)
 
 
-def about_step(course: Any, id_: str, talk: "Talk") -> list[Question]:
+def about_step(course: Any, id_: str, terminal: "Terminal") -> list[Question]:
     """The questions about the student's code in a step. If there are none, prints the reason."""
-    build = build_of(course, course.base, talk)
-    with course.case(course.read(), RAFT_C, course.reference(own=True), talk.lang, {id_}, build) as case:
+    build = build_of(course, course.base, terminal)
+    with course.case(course.read(), RAFT_C, course.reference(own=True), terminal.lang, {id_}, build) as case:
         if case.verdict().steps[id_].status != PASSED:
-            talk.tell("ask-not-passed", id=id_, command=f"{next_commands.path('raftLab_test.sh')}{GLUE}{id_}")
+            terminal.report("ask-not-passed", id=id_, command=f"{next_commands.path('raftLab_test.sh')}{GLUE}{id_}")
             return []
         found = own_question.questions(case, id_, course.scenes[id_])
     if not found:
-        talk.tell("ask-none")
+        terminal.report("ask-none")
     return found
 
 
@@ -145,7 +145,7 @@ def draw(question: Question, course: InRaft, build: Build, lang: str) -> Path:
     return page
 
 
-# --- talking --------------------------------------------------------------------------------
+# --- the terminal ---------------------------------------------------------------------------
 
 
 def log_lines(logs: list[Log], lang: str) -> list[str]:
@@ -157,7 +157,7 @@ def log_lines(logs: list[Log], lang: str) -> list[str]:
     return [f"    {pad(label, columns)} " + "".join(f"{cell:>3}" for cell in cells) for label, cells in rows]
 
 
-class Talk:
+class Terminal:
     """Prints a question and its explanation, and reads the answer."""
 
     def __init__(self, lang: str) -> None:
@@ -168,13 +168,13 @@ class Talk:
         for n, line in enumerate(wrap(text, self.columns - len(label))):
             print((" " * len(label) if n else label) + (self.paint(colour, line) if colour else line), flush=True)
 
-    def tell(self, key: str, colour: str = "", **names: Any) -> None:
+    def report(self, key: str, colour: str = "", **names: Any) -> None:
         self.write(say(self.lang, key, **names), colour=colour)
 
     def waits(self, key: str) -> None:
         """Tells a person at a terminal that something takes a moment."""
         if sys.stdout.isatty():
-            self.tell(key)
+            self.report(key)
 
     def ask(self, question: Question) -> bool:
         """Returns: whether the student has answered."""
@@ -182,27 +182,27 @@ class Talk:
         self.pose(question, options)
         letter = self.read(list(options))
         if not letter:
-            self.tell("ask-skipped", command=next_commands.ask(question.name))
+            self.report("ask-skipped", command=next_commands.ask(question.name))
             return False
         print()
         right = next(key for key, option in options.items() if option.is_right)
         if letter == right:
-            self.tell("ask-right", "green")
+            self.report("ask-right", "green")
         else:
-            self.tell("ask-wrong", "red", letter=letter)
-            self.write(options[letter].why[self.lang])
+            self.report("ask-wrong", "red", letter=letter)
+            self.write(options[letter].reason[self.lang])
             print()
-            self.tell("ask-answer", "bold", letter=right, text=options[right].text[self.lang])
-        self.write(options[right].why[self.lang])
+            self.report("ask-answer", "bold", letter=right, text=options[right].text[self.lang])
+        self.write(options[right].reason[self.lang])
         print()
-        self.tell("ask-run")
-        for event in question.story:
+        self.report("ask-run")
+        for event in question.explanation:
             self.write(event[self.lang], "  - ")
         print()
         return True
 
     def pose(self, question: Question, options: dict[str, Option]) -> None:
-        self.tell("ask-head", "bold", name=question.name)
+        self.report("ask-head", "bold", name=question.name)
         for paragraph in question.situation:
             print()
             self.write(paragraph[self.lang])
@@ -230,7 +230,7 @@ class Talk:
             typed = unicodedata.normalize("NFKC", line.decode(errors="replace")).strip().lower()
             if not typed or typed.strip("().。") in letters:
                 return typed.strip("().。")
-            self.tell("ask-letter", letters=", ".join(letters))
+            self.report("ask-letter", letters=", ".join(letters))
 
     def timeline(self, question: Question) -> None:
         """Draws the question's run. The question is complete without it, so a failure is only reported."""
@@ -241,7 +241,7 @@ class Talk:
         try:
             page = draw(question, course, build_of(course, "sim", self), self.lang)
         except (BuildError, NoReference, OSError) as error:
-            self.tell("ask-no-timeline", why=error.say(self.lang) if isinstance(error, BuildError) else error)
+            self.report("ask-no-timeline", reason=error.say(self.lang) if isinstance(error, BuildError) else error)
             return
         near = os.path.relpath(page)
-        self.tell("ask-timeline", file=(str(page) if near.startswith("..") else near).replace(" ", GLUE))
+        self.report("ask-timeline", file=(str(page) if near.startswith("..") else near).replace(" ", GLUE))

@@ -58,15 +58,15 @@ class Asking(unittest.TestCase):
         self.assertIn("    index     1  2  3  4\n    node 1    1  1  3\n    node 22         3 10\n", self.asked())
 
     def test_a_typo_is_asked_again(self):
-        said = self.asked("--lang", "zh", typed=b"d\nab\n\xff\n" + " Ｂ）\n".encode())
-        self.assertEqual(3, said.count("请输入其中一个字母"))
-        self.assertIn("答对了。\n中reason 2", said)
+        output = self.asked("--lang", "zh", typed=b"d\nab\n\xff\n" + " Ｂ）\n".encode())
+        self.assertEqual(3, output.count("请输入其中一个字母"))
+        self.assertIn("答对了。\n中reason 2", output)
 
     def test_skipping_gives_nothing_away(self):
         for typed in (b"", b"\n", b"x", None):
-            said = self.asked("grant-2", typed=typed)
-            self.assertRegex(said, r"Skipped.* ask grant-2\n$")
-            self.assertNotIn("reason", said)
+            output = self.asked("grant-2", typed=typed)
+            self.assertRegex(output, r"Skipped.* ask grant-2\n$")
+            self.assertNotIn("reason", output)
 
     def test_ctrl_c(self):
         stdin = mock.Mock(**{"buffer.readline.side_effect": KeyboardInterrupt})
@@ -103,9 +103,9 @@ class Asking(unittest.TestCase):
     def test_the_question_is_about_the_students_code(self):
         code = '\nputs("seen: 1");\nif (r)\n\tr->election_elapsed += /* one */\n\t\t1;\nelse\n\treturn;\n'
         with self.with_blanks(e1=code):
-            said = self.asked("e1", typed=b"a\n")
-        self.assertRegex(said, r"without `r->election_elapsed \+= 1;` in line \d+\?")
-        self.assertIn("role follower (not candidate), term 3 (not 4)", said)
+            output = self.asked("e1", typed=b"a\n")
+        self.assertRegex(output, r"without `r->election_elapsed \+= 1;` in line \d+\?")
+        self.assertIn("role follower (not candidate), term 3 (not 4)", output)
 
     @testing.thorough("it builds the simulator")
     def test_the_timeline_runs_on_the_reference(self):

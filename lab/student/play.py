@@ -16,7 +16,7 @@ from lab.grader.build import BuildError
 from lab.grader.options import UsageError
 from lab.grader.steps import TOP
 from lab.grader.words import say
-from lab.pages.playground.build import in_the_way, leave, make_page, tell
+from lab.pages.playground.build import in_the_way, leave, make_page, show_error
 from lab.student.saves import SavedFile
 
 PAGE = os.path.join("build", "playground.html")
@@ -32,7 +32,7 @@ def build(out: str, watched: bool, lang: str, only_raft_c: bool = False, address
     except BuildError as error:
         print(error.say(lang, "    "))
         if watched:
-            tell(out, error.log)
+            show_error(out, error.log)
     return False
 
 
@@ -75,9 +75,9 @@ def main(argv: list[str], lang: str, course: Any) -> int:
         if not address.startswith(("https://", "http://")):
             raise UsageError(say(lang, "play-address"))
         del names[at:at + 2]
-    strange = [name for name in names if name.startswith("-")] or names[1:]
-    if strange:
-        raise UsageError(say(lang, "no-option", option=strange[0]))
+    unknown = [name for name in names if name.startswith("-")] or names[1:]
+    if unknown:
+        raise UsageError(say(lang, "no-option", option=unknown[0]))
     out = os.path.abspath(names[0]) if names else os.path.join(TOP, PAGE)
     if taken := in_the_way(out, watched, address):
         raise UsageError(say(lang, "play-in-the-way", file=taken))

@@ -53,7 +53,7 @@ class Request:
             answer = {"error": str(error)}
         self.connection.close()
         if "error" in answer:
-            return say("failed", why=answer["error"])
+            return say("failed", reason=answer["error"])
         if self.is_put:
             return "OK"
         return "\n".join(base64.b64decode(pair.get(field, "")).decode(errors="backslashreplace")
@@ -83,7 +83,7 @@ class Node:
         self.ready = False
         self.request: Request | None = None
         self.ticks = 0  # since the last stop
-        self.news = ""  # printed at the next stop
+        self.pending_output = ""  # printed at the next stop
 
     def arm(self, armed: bool) -> None:
         for blank in self.blanks:
@@ -109,16 +109,16 @@ class Node:
         if not self.ready and self.is_idle():
             self.ready = True
             unreached = [blank.name for blank in self.blanks if blank.armed and blank.is_valid() and blank.enabled]
-            self.news = (say("unreached", names=listed(unreached)) + "\n" if unreached else "") + say("ready")
+            self.pending_output = (say("unreached", names=listed(unreached)) + "\n" if unreached else "") + say("ready")
         elif self.request and self.request.is_answered():
-            self.news, self.request = self.request.answer(), None
+            self.pending_output, self.request = self.request.answer(), None
         elif self.ticks >= MAX_TICKS and (self.request or not self.ready):
-            self.news = say("no-answer" if self.request else "not-ready", ticks=self.ticks)
+            self.pending_output = say("no-answer" if self.request else "not-ready", ticks=self.ticks)
         elif self.ready and not self.request and self.is_idle():
             self.arm(True)  # for the request of another client
             if self.ticks == IDLE_TICKS:
                 print(say("runs", port=SETTINGS["port"]), flush=True)
-        return bool(self.news)
+        return bool(self.pending_output)
 
     def on_stop(self, event: gdb.StopEvent) -> None:
         self.ticks = 0
@@ -127,9 +127,9 @@ class Node:
                 print(f"[{hit.name}]")
         if getattr(event, "stop_signal", "") in ("SIGABRT", "SIGSEGV"):
             print(say("crashed"))
-        if self.news:
-            print(self.news)
-        self.news = ""
+        if self.pending_output:
+            print(self.pending_output)
+        self.pending_output = ""
 
     def on_exit(self, _event: gdb.ExitedEvent) -> None:
         self.server, self.ready, self.request = None, False, None
@@ -150,7 +150,7 @@ class Node:
         try:
             self.request = Request(key, value)
         except OSError as error:
-            raise gdb.GdbError(say("failed", why=error)) from None
+            raise gdb.GdbError(say("failed", reason=error)) from None
         self.arm(True)
         gdb.execute("continue")
 

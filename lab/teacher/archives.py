@@ -52,11 +52,11 @@ def opened(packed: Member) -> Iterator[list[Member]]:
             size = file.seek(0, os.SEEK_END)
             if size > MOST and not packed.is_on_disk:
                 raise CannotOpen("archive-big")
-            look = _in_zip if begins_as(packed.read(1 << 10)) in ("zip", "office") else _in_tar
+            lister = _in_zip if begins_as(packed.read(1 << 10)) in ("zip", "office") else _in_tar
             # A single file that is compressed has the name of the archive.
-            alone = os.path.splitext(os.path.basename(packed.name))[0]
+            stem = os.path.splitext(os.path.basename(packed.name))[0]
             file.seek(0)
-            yield [Member(name or alone, f"{packed.path}/{name}".rstrip("/"), read) for name, read in look(file, size)]
+            yield [Member(name or stem, f"{packed.path}/{name}".rstrip("/"), read) for name, read in lister(file, size)]
     except RuntimeError as error:  # zipfile raises this if a password is needed
         raise CannotOpen("archive-password" if "password" in str(error) else "archive-broken") from None
     except MemoryError:

@@ -75,8 +75,8 @@ class Grading:
             worker = workers.Worker(lambda: judge(one.files, one.name, self.lang, seconds), self.scratch)
             self.running[worker] = (number, one)
             return
-        why = say(self.lang, "cannot-read", file=file_name(one.name), why=one.why) if one.unreadable else ""
-        self.outcomes[number] = Outcome(one.name, self.nothing_judged(one, one.why), why)
+        why = say(self.lang, "cannot-read", file=file_name(one.name), why=one.message) if one.unreadable else ""
+        self.outcomes[number] = Outcome(one.name, self.nothing_judged(one, one.message), why)
 
     def nothing_judged(self, one, why):
         course = one.course or (next(iter(self.labs.values())).course if len(self.labs) == 1 else None)
@@ -194,7 +194,7 @@ def grade(options, lang):
             raise UsageError(say(lang, "gradescope-wants-one"))
         # The student must see the reason.
         names = ", ".join(os.path.relpath(one.name, options.files[0]) for one in submissions)
-        submissions = [Submission(options.files[0], why=say(lang, "several-files", files=names), unreadable=True)]
+        submissions = [Submission(options.files[0], message=say(lang, "several-files", files=names), unreadable=True)]
     for one in submissions:
         if options.output and os.path.exists(one.name) and os.path.exists(options.output) \
                 and os.path.samefile(one.name, options.output):

@@ -73,7 +73,7 @@ def is_class(folder: Folder, is_inner: bool) -> bool:
     has_own = has_own_files(folder)
     if folder.is_student or has_own and any(file.name == "Makefile" for file in folder.files):
         return has_export(folder)
-    if not has_own and not is_inner and (owners(folder) or looks_like_class(folder)):
+    if not has_own and not is_inner and (owners(folder) or resembles_class(folder)):
         return True
     others = [inner for inner in folder.folders if student_of(inner) not in OF_A_TREE]
     work = [(student_of(inner), inner.work) for inner in others if inner.work]
@@ -93,7 +93,7 @@ def has_export(folder: Folder) -> bool:
         entry.work if isinstance(entry, Folder) else entry.course)}) > 1 or any(map(has_export, folder.folders))
 
 
-def looks_like_class(folder: Folder) -> bool:
+def resembles_class(folder: Folder) -> bool:
     """Whether the names alone suggest several students, whatever they have handed in."""
     named = [student_of(inner) for inner in folder.folders if student_of(inner) not in OF_A_TREE]
     files = {student_of(file) for file in folder.files if parse(file.name).role or file.name.endswith(".c")}

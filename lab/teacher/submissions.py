@@ -39,7 +39,7 @@ class Submission:
     files: dict[str, str] = field(default_factory=dict)  # by the names that the course gives them
     reason: tuple[str, dict[str, str]] = ("", {})  # why there is nothing, in words
     unreadable: bool = False  # whether the reason is that it can't be read
-    why: str = ""  # the reason as a message
+    message: str = ""  # the reason as a message
 
 
 class Placed(NamedTuple):
@@ -95,7 +95,7 @@ class Collector:
             if not one.course:
                 name = os.path.basename(one.name)  # it may tell the course, although the content does not
                 meant = [course for course in self.courses if name == os.path.basename(course.files[0])]
-                one.why = self.told(*one.reason, meant if meant and set(meant).isdisjoint(asked) else asked)
+                one.message = self.told(*one.reason, meant if meant and set(meant).isdisjoint(asked) else asked)
         return found
 
     def told(self, key: str, names: dict[str, str], asked: Iterable[Any]) -> str:
@@ -232,14 +232,14 @@ def version(first: Placed, files: list[Placed], is_student: bool) -> Version:
     rivals = [one for one in near if one.name.role == first.name.role and one.file.course]
     student = student_of(first.file)
     # One name among plain ones is no class: store.c and my_figure2.c.
-    is_alone = {student_of(one.file) for one in rivals} <= {student} and \
+    is_only = {student_of(one.file) for one in rivals} <= {student} and \
         (is_student or len({student, *(student_of(one.file) for one in near)} - {""}) <= 1)
     other_copies = {one.name.copy for one in rivals} - {"", first.name.copy}
 
     def belongs(one: Placed) -> bool:
         is_readable = one.file.course or one.file.kind == "other" and os.path.splitext(one.name.role)[1] in \
             one.file.name.lower() and (student_of(one.file) in ("", student) or course in HUNTS)
-        return bool(is_readable) and (is_alone or student_of(one.file) == student) and one.name.copy not in other_copies
+        return bool(is_readable) and (is_only or student_of(one.file) == student) and one.name.copy not in other_copies
 
     def other(name: str) -> str:
         """The text of the course's file with this name."""

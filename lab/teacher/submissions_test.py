@@ -141,10 +141,10 @@ class Reading(Folder):
         os.mkfifo(os.path.join(self.folder, "pipe.c"))
         self.assertIn("ordinary", self.refused(os.path.join(self.folder, "pipe.c")))
         self.put("li", None)
-        self.assertIn("this folder is empty", self.collect("li")[0].why)
+        self.assertIn("this folder is empty", self.collect("li")[0].message)
         self.put("li/a.pdf", PDF)
         self.put("li/b.pdf", PDF)
-        self.assertIn("a.pdf, b.pdf", self.collect("li")[0].why)
+        self.assertIn("a.pdf, b.pdf", self.collect("li")[0].message)
 
 
 class Kinds(unittest.TestCase):
@@ -200,14 +200,14 @@ class Archives(Folder):
 
     def refused(self, path):
         one, = self.collect(os.path.basename(path))
-        self.assertIn("Please hand in raft/raft.c.", one.why)
+        self.assertIn("Please hand in raft/raft.c.", one.message)
         return one.reason[0]
 
-    def test_the_name_of_an_empty_file_tells_what_to_hand_in(self):
+    def test_the_name_of_an_empty_file_shows_what_to_hand_in(self):
         for course in courses.WITH_TESTERS.values():
             self.put(course.files[0], b"")
             one, = self.collect(course.files[0])
-            self.assertIn(f"Please hand in {course.files[0]}", one.why)
+            self.assertIn(f"Please hand in {course.files[0]}", one.message)
 
     def test_one_raft_c(self):
         inner = self.zip("inner.zip", **{"raft.c": MINE})

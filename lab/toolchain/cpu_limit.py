@@ -11,8 +11,8 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from typing import IO, Any
 
-FOR_EVER = 300  # wall-clock seconds without processor time, after which a command counts as hung
-LOOK = 0.5  # seconds between two checks of the time that a command has used
+IDLE_SECONDS = 300  # wall-clock seconds without processor time, after which a command counts as hung
+POLL_SECONDS = 0.5  # seconds between two checks of the time that a command has used
 
 
 def processes(ended: Sequence[bytes] = (b"Z", b"X")) -> dict[int, tuple[int, float]]:
@@ -39,8 +39,8 @@ def family(pid: int, known: dict[int, tuple[int, float]]) -> list[int]:
 class Clock:
     """The processor time of a process and all its descendants."""
 
-    def __init__(self, pid: int, patience: float = FOR_EVER) -> None:
-        self.pid, self.patience = pid, patience
+    def __init__(self, pid: int, idle_seconds: float = IDLE_SECONDS) -> None:
+        self.pid, self.idle_seconds = pid, idle_seconds
         self.spent, self.at_work = 0.0, time.monotonic()  # at_work: when `spent` last grew
 
     def is_over(self, seconds: float) -> bool:
@@ -49,7 +49,7 @@ class Clock:
         spent = sum(known[one][1] for one in family(self.pid, known))
         if spent > self.spent:
             self.spent, self.at_work = spent, time.monotonic()
-        return spent > seconds or time.monotonic() - self.at_work > self.patience
+        return spent > seconds or time.monotonic() - self.at_work > self.idle_seconds
 
 
 @contextlib.contextmanager
@@ -67,17 +67,17 @@ def _input(data: bytes | None) -> Iterator[IO[bytes] | int]:
 
 def run(argv: Sequence[str | os.PathLike[str]], cwd: str | os.PathLike[str], data: bytes | None = None,
         seconds: float = float("inf"), enough: Callable[[bytes], bool] = lambda output: b"\0" in output,
-        patience: float = FOR_EVER, **options: Any) -> tuple[int, str]:
+        idle_seconds: float = IDLE_SECONDS, **options: Any) -> tuple[int, str]:
     """Runs a command. seconds: the limit of processor time, including its children. enough(output) is called regularly,
-    and returns whether to stop the command. patience: see FOR_EVER. options: for Popen. Returns: the exit status
-    (-SIGKILL if the command was stopped) and the output."""
+    and returns whether to stop the command. idle_seconds: see IDLE_SECONDS. options: for Popen. Returns: the exit
+    status (-SIGKILL if the command was stopped) and the output."""
     with _input(data) as stdin, subprocess.Popen(argv, cwd=cwd, start_new_session=True, stdout=subprocess.PIPE,
                                                  stderr=subprocess.STDOUT, stdin=stdin, **options) as process:
-        clock = Clock(process.pid, patience)
+        clock = Clock(process.pid, idle_seconds)
         try:
             while True:
                 try:
-                    output, _ = process.communicate(timeout=LOOK)
+                    output, _ = process.communicate(timeout=POLL_SECONDS)
                     return process.returncode, output.decode("utf-8", "replace")
                 except subprocess.TimeoutExpired as late:
                     if enough(late.output or b"") or clock.is_over(seconds):

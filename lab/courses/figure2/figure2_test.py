@@ -85,9 +85,9 @@ class Solution(Program):
 
     def test_a_seed_is_always_the_same_run(self):
         for test in ("TestFigure8Unreliable3C", "TestSnapshotInstallUnCrash3D"):
-            said = [native.run(f"{native.BUILD}/figure2", test, "--seed", seed).stdout for seed in "778"]
-            self.assertEqual(said[0], said[1])
-            self.assertNotEqual(said[1], said[2])
+            output = [native.run(f"{native.BUILD}/figure2", test, "--seed", seed).stdout for seed in "778"]
+            self.assertEqual(output[0], output[1])
+            self.assertNotEqual(output[1], output[2])
 
     @testing.thorough("it builds the tester with sanitizers")
     def test_it_is_clean_under_sanitizers(self):
@@ -118,8 +118,8 @@ class Clusters(unittest.TestCase):
 class Unfinished(Program):
     def test_the_empty_file(self):
         empty = (COURSE / "empty.c").read_text(encoding="utf-8")
-        said = self.says(empty, r"figure2\.c has no raft_make\(\) yet", arguments=())
-        self.assertEqual(said.count("\n"), 3, said)
+        output = self.says(empty, r"figure2\.c has no raft_make\(\) yet", arguments=())
+        self.assertEqual(output.count("\n"), 3, output)
 
     @testing.thorough("more wrong answers")
     def test_the_next_function_is_named(self):
@@ -135,18 +135,18 @@ class Unfinished(Program):
 class Broken(Program):
     def test_a_rule_of_the_figure(self):
         old = "r->voted_for == 0 || r->voted_for == args->candidate_id"
-        said = self.says(self.solution.replace(old, "r->voted_for <= r->peers->count"),
+        output = self.says(self.solution.replace(old, "r->voted_for <= r->peers->count"),
                          r"term \d+ has two leaders", "RequestVote 2",
                          r"Server \d votes for server \d in term \d+, after it has voted for server \d",
                          arguments=("TestManyElections3A",))
-        again = re.search(r"again: +(.*)", said)[1].split()
-        self.assertIn(re.search(r"FAILED.*", said)[0], native.run(*again).stdout)
-        page = self.page_of(said)
+        again = re.search(r"again: +(.*)", output)[1].split()
+        self.assertIn(re.search(r"FAILED.*", output)[0], native.run(*again).stdout)
+        page = self.page_of(output)
         for what in ("RequestVoteResp", "RequestVote 2", "Is there one leader?", " ".join(again)):
             self.assertIn(what, page)
 
-    def page_of(self, said):
-        return (native.TOP / re.search(r"timeline: (.*)", said)[1]).read_text(encoding="utf-8")
+    def page_of(self, output):
+        return (native.TOP / re.search(r"timeline: (.*)", output)[1]).read_text(encoding="utf-8")
 
     def test_a_direct_question(self):
         self.says(self.solution.replace("index >= last_index(r)", "index > last_index(r)"),
@@ -156,26 +156,26 @@ class Broken(Program):
 
     def test_a_rule_that_a_run_breaks_and_passes(self):
         careless = self.solution.replace("\tr->role = FOLLOWER;\n\tpersist(r);", "\tr->role = FOLLOWER;")
-        said = native.run(self.build(careless), "TestFailAgree3B").stdout
-        self.assertRegex(said, r"\.\.\. Passed --.*\n  warning: with seed 1, the run breaks a rule .*: State\n")
-        self.assertTrue(said.endswith("a rule. See the warning above.\n1 passed, 0 failed\n"), said)
+        output = native.run(self.build(careless), "TestFailAgree3B").stdout
+        self.assertRegex(output, r"\.\.\. Passed --.*\n  warning: with seed 1, the run breaks a rule .*: State\n")
+        self.assertTrue(output.endswith("a rule. See the warning above.\n1 passed, 0 failed\n"), output)
 
     @testing.thorough("more wrong answers")
     def test_what_is_printed_is_shown_once(self):
-        said = native.run(self.build("#include <stdio.h>\n" + self.with_line('\tputs("tick");')), "3A").stdout
-        self.assertEqual(1, said.count("your code has printed"))
-        self.assertIn("\n    tick\n", said)
+        output = native.run(self.build("#include <stdio.h>\n" + self.with_line('\tputs("tick");')), "3A").stdout
+        self.assertEqual(1, output.count("your code has printed"))
+        self.assertIn("\n    tick\n", output)
 
     def test_notes_are_in_the_timeline(self):
-        said = self.says(self.with_line('\tannotate("it is <%d> o\'clock", 12);\n\treturn;'), "no leader")
-        self.assertIn("it is \\u003c12> o'clock", self.page_of(said))
+        output = self.says(self.with_line('\tannotate("it is <%d> o\'clock", 12);\n\treturn;'), "no leader")
+        self.assertIn("it is \\u003c12> o'clock", self.page_of(output))
 
     def test_the_debugger_stops_in_the_function(self):
         if not shutil.which("gdb"):
             self.skipTest("gdb is not installed")
-        said = self.says(self.with_line("\tif (r->until_election < 9)\n\t\tabort();"),
+        output = self.says(self.with_line("\tif (r->until_election < 9)\n\t\tabort();"),
                          r"raft_tick\(\) of server \d has crashed")
-        command = re.search(r"debug: +gdb -q (.*)", said)[1].replace("-ex continue", "-ex continue -ex 'info args'")
+        command = re.search(r"debug: +gdb -q (.*)", output)[1].replace("-ex continue", "-ex continue -ex 'info args'")
         done = native.run("sh", "-c", f"gdb -q -batch {command}")
         self.assertRegex(done.stdout, r"(?s)raft_tick \(r=0x.*\nr = 0x")
 
@@ -187,9 +187,9 @@ class Broken(Program):
     def test_a_test_reads_no_files_and_starts_nothing(self):
         for line, name in (('fopen("/etc/hostname", "r");', "open"), ('system("true");', "[a-z0-9]+"),
                            ("socket(2, 1, 0);", "socket")):
-            said = self.says("#include <sys/socket.h>\n#include <stdio.h>\n" + self.with_line("\t" + line),
+            output = self.says("#include <sys/socket.h>\n#include <stdio.h>\n" + self.with_line("\t" + line),
                              rf"raft_tick\(\) of server 1 calls {name}\(\), which is not allowed in a test")
-            self.assertIn("timeline: ", said)
+            self.assertIn("timeline: ", output)
 
     def test_nothing_runs_outside_of_the_tests(self):
         for more, name in (

@@ -34,10 +34,10 @@ class Parts(unittest.TestCase):
     def test_who_fails_reads_the_rule_and_how_to_play_it_again(self):
         found = judge_part(PART, self.rows("missing", "failed", "passed"), "en")
         self.assertEqual((v.FAILED, "TestReElection3A"), (found.status, found.failures[0].test))
-        said = " ".join(" ".join(step_lines(PART, found, "en")).split())
+        output = " ".join(" ".join(step_lines(PART, found, "en")).split())
         for words in ("it failed", "RequestVote 2", "make TestReElection3A SEED=7", "section 5.2"):
-            self.assertIn(words, said)
-        self.assertNotIn("raftLab_test.sh", said)
+            self.assertIn(words, output)
+        self.assertNotIn("raftLab_test.sh", output)
 
     def test_what_would_run_outside_of_the_tests_is_no_submission(self):
         FIGURE2.prepare("en")

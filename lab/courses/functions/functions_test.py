@@ -150,7 +150,7 @@ class Course(unittest.TestCase):
             self.assertLessEqual(set(lab.functions), set(REFERENCE.texts), lab.name)
             self.assertTrue(3 <= len(lab.functions) <= 5, lab.name)
 
-    def test_a_lab_takes_out_its_functions_alone(self):
+    def test_a_lab_takes_out_only_its_functions(self):
         with tempfile.TemporaryDirectory(prefix="raftlab-functions.") as out:
             for folder in ("raft/extra", "lab/courses/functions"):
                 os.makedirs(os.path.join(out, folder))
@@ -262,9 +262,9 @@ class Verdicts(unittest.TestCase):
         self.assertIn("raft/log.c:", verdict.steps["raft_log_commit_to"].reason)
         failure = verdict.steps["raft_become_candidate"].failures[0]
         self.assertTrue(failure.about and failure.event and failure.reference and failure.yours, failure)
-        said = "\n".join(FunctionsReport(verdict, Functions(text), "en", io.StringIO()).lines())
+        output = "\n".join(FunctionsReport(verdict, Functions(text), "en", io.StringIO()).lines())
         for words in ("2AA: ", "raft_become_candidate()", "reference ", "yours ", "59 of 62 functions are right"):
-            self.assertIn(words, said)
+            self.assertIn(words, output)
         self.assertEqual({part: 0 for part in PARTS}, verdict.untried)
         missed = {r.message for r in verdict.named if part_of(r.name) == "2aa" and r.result == "panic"}
         self.assertIn(FIRST + "() is not written yet", " ".join(missed))
@@ -278,8 +278,9 @@ class Verdicts(unittest.TestCase):
     @SLOW
     def test_a_failure_stands_above_the_parts_that_pass(self):
         text = REFERENCE.source.graft({"group_may_rest": "\treturn !g;"})
-        said = "\n".join(FunctionsReport(self.judge(text, ("2aa", "3b")), Functions(text), "en", io.StringIO()).lines())
-        self.assertRegex(said, r"(?s)^3B: .*\ngroup_may_rest\(\) .*\n2AA: 28 of 28 ")
+        verdict = self.judge(text, ("2aa", "3b"))
+        output = "\n".join(FunctionsReport(verdict, Functions(text), "en", io.StringIO()).lines())
+        self.assertRegex(output, r"(?s)^3B: .*\ngroup_may_rest\(\) .*\n2AA: 28 of 28 ")
 
     @SLOW
     def test_a_part_that_was_given_is_not_graded(self):
@@ -302,8 +303,8 @@ class Verdicts(unittest.TestCase):
         self.assertEqual([FAILED], [found.status for found in verdict.steps.values() if found.status != PASSED])
         self.assertEqual(28 + 29, len(verdict.named) + sum(verdict.untried.values()))
         self.assertEqual(29, verdict.untried["2ab"])
-        said = "\n".join(FunctionsReport(verdict, Functions(text), "en", io.StringIO()).lines())
-        self.assertIn("\n29 tests of 2AB wait until the endless loop is fixed", said)
+        output = "\n".join(FunctionsReport(verdict, Functions(text), "en", io.StringIO()).lines())
+        self.assertIn("\n29 tests of 2AB wait until the endless loop is fixed", output)
 
     @SLOW
     def test_a_null_pointer_costs_few_runs_of_the_tests(self):
@@ -324,11 +325,11 @@ class Verdicts(unittest.TestCase):
             "raft_handle_snapshot": REFERENCE.texts["raft_handle_snapshot"] + '\n\tprintf("a snapshot\\n");'})
         verdict = self.judge(text, ("2ac",))
         self.assertEqual({"2ac"}, {step.part for step in verdict.table})
-        said = "\n".join(FunctionsReport(verdict, Functions(text), "en", io.StringIO()).lines())
-        self.assertIn("All functions are written; ", said)
-        self.assertNotIn("see your Raft at work", said)
-        said = "\n".join(FunctionsReport(self.judge(text, ("2c",)), Functions(text), "en", io.StringIO()).lines())
-        self.assertIn("it printed  a snapshot", said)
+        output = "\n".join(FunctionsReport(verdict, Functions(text), "en", io.StringIO()).lines())
+        self.assertIn("All functions are written; ", output)
+        self.assertNotIn("see your Raft at work", output)
+        output = "\n".join(FunctionsReport(self.judge(text, ("2c",)), Functions(text), "en", io.StringIO()).lines())
+        self.assertIn("it printed  a snapshot", output)
 
 
 if __name__ == "__main__":

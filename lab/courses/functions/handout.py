@@ -41,8 +41,8 @@ def hand_out(out: str, _course: Description | None = None, labs: str = "", texts
     short = {name for lab in chosen if lab.texts == "short" and not texts for name in lab.functions}
     if texts == "short":
         short = {function.id for function in course.table}
-    said = read_texts("en") | {name: text for name, text in read_texts("en", "short").items() if name in short}
-    files = course.handed_out(table, texts=said)
+    descriptions = read_texts("en") | {name: text for name, text in read_texts("en", "short").items() if name in short}
+    files = course.handed_out(table, texts=descriptions)
     if chosen:
         files[f"{FOLDER}/functions.tsv"] = _table([function.id for function in table]).encode()
         files |= {"README" + end: _readme(chosen, end).encode() for end in chosen[0].titles}

@@ -38,21 +38,21 @@ class Handout(unittest.TestCase):
         return done.returncode, done.stdout
 
     def test_nothing_is_written_and_then_all(self):
-        status, said = self.says()
-        self.assertEqual(1, status, said)
+        status, output = self.says()
+        self.assertEqual(1, status, output)
         for words in ("2AA: 0 of 28", "2AB: 0 of 29", "2AC: 0 of 3", "2B: 0 of 7", "2C: 0 of 9", "3A: 0 of 18",
                       "3B: 0 of 17", "raft_new() is not written yet", "0 of 62 functions", "Next: raft_new()"):
-            self.assertIn(words, said)
+            self.assertIn(words, output)
         for words in ("crash", "Traceback", "loop"):
-            self.assertNotIn(words, said)
+            self.assertNotIn(words, output)
 
         reference = COURSE.reference()
         right = {answer.step: answer.text for answer in read_answers(COURSE) if not answer.is_wrong}
         self.write({**reference.texts, **right})
-        status, said = self.says()
-        self.assertEqual(0, status, said)
-        self.assertIn("62 of 62 functions are right", said)
-        self.assertIn("Well done!", said)
+        status, output = self.says()
+        self.assertEqual(0, status, output)
+        self.assertIn("62 of 62 functions are right", output)
+        self.assertIn("Well done!", output)
 
     def write(self, texts):
         """Writes all functions."""
@@ -66,9 +66,9 @@ class Handout(unittest.TestCase):
         right, wrong = "RAFT_MIN(committed, *lastnewi)", "committed"
         self.assertIn(right, texts["raft_log_maybe_append"])
         self.write({**texts, "raft_log_maybe_append": texts["raft_log_maybe_append"].replace(right, wrong)})
-        status, said = self.says("sim", "--seeds", "100")
-        self.assertEqual(1, status, said)
-        self.assertRegex(said, r"the mistake is in raft_log_maybe_append\(\) \(raft/log\.c:\d+\): with the")
+        status, output = self.says("sim", "--seeds", "100")
+        self.assertEqual(1, status, output)
+        self.assertRegex(output, r"the mistake is in raft_log_maybe_append\(\) \(raft/log\.c:\d+\): with the")
 
     def test_no_body_is_left_in_it(self):
         bodies = {name: "".join(text.split()) for name, text in COURSE.reference().texts.items()}

@@ -56,7 +56,7 @@ class FunctionsReport(Report):
 
     def for_page(self) -> dict[str, object]:
         return {"tests": {part: [{"name": test.name, "result": "passed" if test.passed else test.result,
-                                  "message": self.why(test)}
+                                  "message": self.reason(test)}
                                  for test in self.verdict.named if part_of(test.name) == part] for part in PARTS}}
 
     def output(self) -> list[str]:
@@ -70,11 +70,11 @@ class FunctionsReport(Report):
 
     def test(self, result: Result) -> str:
         """A line of one test."""
-        word, why = self.say("pass" if result.passed else "fail"), self.why(result)
-        line = f"    {self.paint('green' if result.passed else 'red', pad(word, 5))} {pad(result.name, 45)}  {why}"
+        word, reason = self.say("pass" if result.passed else "fail"), self.reason(result)
+        line = f"    {self.paint('green' if result.passed else 'red', pad(word, 5))} {pad(result.name, 45)}  {reason}"
         return line.rstrip()[:self.columns + 10 * self.paint.on]
 
-    def why(self, result: Result) -> str:
+    def reason(self, result: Result) -> str:
         """One line that tells why a test failed; "" if it passed."""
         if result.passed:
             return ""

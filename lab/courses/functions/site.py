@@ -13,9 +13,9 @@ NAMES = {"2aa": ("Election", "选举"), "2ab": ("Log", "日志"), "2ac": ("Ready
 
 
 def texts(course: Any) -> dict[str, Any]:
-    said = {lang: read_texts(lang) for lang in LANGS}
-    steps = [step_of(one, {lang: said[lang][one.id][0] for lang in LANGS},
-                     {lang: [to_html(text) for text in said[lang][one.id][1:]] for lang in LANGS},
+    descriptions = {lang: read_texts(lang) for lang in LANGS}
+    steps = [step_of(one, {lang: descriptions[lang][one.id][0] for lang in LANGS},
+                     {lang: [to_html(text) for text in descriptions[lang][one.id][1:]] for lang in LANGS},
                      file=os.path.basename(one.file), part=one.part) for one in course.table]
     parts = [{"id": part, "label": part.upper(), "name": NAMES[part]} for part in PARTS]
     return {"steps": steps, "parts": parts,

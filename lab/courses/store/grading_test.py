@@ -115,7 +115,7 @@ class Submissions(Exports, Folder):
                                       ("store", "store.c", "store.c (and figure2.c,")):
             one, other = self.collect("li", "wu", course=course)
             self.assertEqual((course, "li/" + name), (one.course.name, os.path.relpath(one.name, self.folder)))
-            self.assertIn("Please hand in " + missing, other.why)
+            self.assertIn("Please hand in " + missing, other.message)
 
 
 if __name__ == "__main__":

@@ -60,9 +60,9 @@ class Program(Case):
 
     def test_a_seed_is_always_the_same_run(self):
         test = "TestManyConcurrentClerkUnreliable5A"
-        said = [native.run(f"{native.BUILD}/store", test, "--seed", seed).stdout for seed in "778"]
-        self.assertEqual(said[0], said[1])
-        self.assertNotEqual(said[1], said[2])
+        output = [native.run(f"{native.BUILD}/store", test, "--seed", seed).stdout for seed in "778"]
+        self.assertEqual(output[0], output[1])
+        self.assertNotEqual(output[1], output[2])
 
     def test_an_unfinished_file_is_told_what_is_next(self):
         self.assertIn("store.c has no store_make() yet", self.says((COURSE / "empty.c").read_text(encoding="utf-8")))
@@ -74,9 +74,9 @@ class Program(Case):
                 ("found-by-index-alone", "TestLeaderPartition4A", "Rsm 2", "AppendEntriesResp"),
                 ("wrong-version-of-a-retry", "TestUnreliableNet", "Clerk 1", '"k":"get"'),
                 ("frozen-takes-writes", "TestManyConcurrentClerkReliable5A", "Shard 1", '"k":"get"')):
-            said = self.says(self.wrong(name), test)
-            self.assertRegex(said, rf"the first rule that this run breaks, at [\d.]+ s: {rule}\n")
-            page = (native.TOP / re.search(r"timeline: (.*)", said)[1]).read_text(encoding="utf-8")
+            output = self.says(self.wrong(name), test)
+            self.assertRegex(output, rf"the first rule that this run breaks, at [\d.]+ s: {rule}\n")
+            page = (native.TOP / re.search(r"timeline: (.*)", output)[1]).read_text(encoding="utf-8")
             self.assertIn(rule, page)
             self.assertIn(words, page)
 
@@ -93,22 +93,22 @@ class Program(Case):
                 ("does-not-ask-whether-it-leads", "TestSubmit4A", "still waits for refuse()", "rsm_submit"),
                 ("nobody-is-told", "TestDeposed4A", "has refused the caller", "rsm_tick")):
             with self.subTest(name):
-                said = self.says(self.wrong(name), test)
-                self.assertIn(words, said)
-                self.assertIn(f"'tbreak {function}'", said)
+                output = self.says(self.wrong(name), test)
+                self.assertIn(words, output)
+                self.assertIn(f"'tbreak {function}'", output)
 
     def test_a_coordinator_without_a_log_leaves_half_a_transaction(self):
         entries = read_entries(COURSE / "answers/wrong_6.txt")
         entry = next(entry for entry in entries if entry.name == "txn-coordinator-without-log")
-        said = self.says(Mutation(entry, native.TOP).apply(self.solution), "TestCoordinatorNeedsLog6")
+        output = self.says(Mutation(entry, native.TOP).apply(self.solution), "TestCoordinatorNeedsLog6")
         for words in ("half of transaction", "s: Coordinator 2\n", "timeline: ", "tbreak coordinator_answered"):
-            self.assertIn(words, said)
+            self.assertIn(words, output)
 
     @testing.thorough("more wrong answers")
     def test_a_clerk_that_crashes_is_a_client_s(self):
-        said = self.says(self.solution.replace("void clerk_tick(struct clerk *clerk)\n{\n",
+        output = self.says(self.solution.replace("void clerk_tick(struct clerk *clerk)\n{\n",
                                                "void clerk_tick(struct clerk *clerk)\n{\n\tabort();\n"), "2")
-        self.assertRegex(said, r"clerk_tick\(\) of client 1 has crashed")
+        self.assertRegex(output, r"clerk_tick\(\) of client 1 has crashed")
 
 
 @testing.thorough("it builds the tester again; `make test` does so in the handout of the course below")

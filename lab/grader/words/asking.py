@@ -49,7 +49,7 @@ WORDS = {
     "ask-answer": ("The answer is {letter}: {text}", "答案是 {letter}：{text}"),
     "ask-run": ("The run that proves it:", "证明这个答案的运行："),
     "ask-timeline": ("The timeline of this run; open it in a browser: {file}", "这次运行的时间线，请用浏览器打开：{file}"),
-    "ask-no-timeline": ("The timeline could not be drawn: {why}", "无法画出时间线：{why}"),
+    "ask-no-timeline": ("The timeline could not be drawn: {reason}", "无法画出时间线：{reason}"),
     "ask-more": ("Another question: {command}", "再来一题：{command}"),
     "ask-prepares": ("preparing the question ...", "正在准备问题……"),
     "ask-not-passed": ("{id} has not passed yet, so there is no question about it. To see why: {command}",

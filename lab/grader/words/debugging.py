@@ -75,7 +75,7 @@ Documentation/gdb.md has an example.""", """\
     "gdb-node-not-running": ("The node is not running. Type run.", "节点没有在运行。请输入 run。"),
     "gdb-node-busy": ("The last request has no answer yet. Type continue.", "上一个请求还没有响应。请输入 continue。"),
     "gdb-node-not-sent": ("The request was not sent, because the node is not ready.", "节点还没有就绪，请求没有发出。"),
-    "gdb-node-failed": ("The request failed: {why}", "请求失败：{why}"),
+    "gdb-node-failed": ("The request failed: {reason}", "请求失败：{reason}"),
     "gdb-node-no-key": ("There is no such key.", "没有这个键。"),
     "gdb-node-usage": ("usage: {usage}. Put quotes around a text with spaces.", "用法：{usage}。含空格的文本请加引号。"),
 }

@@ -105,7 +105,7 @@ def solution(mission: Mission, source: str, wrong: str) -> dict[str, Any]:
 def digest(texts: list[str]) -> str:
     """Returns a digest of the modules' inputs, including the scripts that build them."""
     found = hashlib.sha256("\0".join(texts).encode())
-    for path in (*PARTS, "lab/toolchain/webassembly.py", "lab/pages/playground/module.py", "lab/pages/playground/bugs.py"):
+    for path in (*PARTS, "lab/toolchain/webassembly.py", "lab/pages/playground/module.py", __file__):
         found.update((native.TOP / path).read_bytes())
     return found.hexdigest()
 
@@ -125,6 +125,6 @@ def make_bugs(path: Path) -> None:
     with ThreadPoolExecutor(native.jobs()) as pool:
         finished, *modules = pool.map(compiled, texts)
     base = Base(finished)
-    bugs = [{**question(mission), "bug": 1, "module": packed(base.patch_to(module)), "answer": packed(said.encode())}
-            for mission, module, said in zip(missions, modules, solutions)]
+    bugs = [{**question(mission), "bug": 1, "module": packed(base.patch_to(module)), "answer": packed(solved.encode())}
+            for mission, module, solved in zip(missions, modules, solutions)]
     write_whole(path, json.dumps({"madeOf": made_of, "base": packed(finished), "bugs": bugs}).encode())

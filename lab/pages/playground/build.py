@@ -102,7 +102,7 @@ def make_page(path: str, watched: bool, only_raft_c: bool = False, address: str 
     write_whole(path + ".js", f"raftSaved({in_script(version)}, '');\n".encode())
 
 
-def tell(path: str, error: str) -> None:
+def show_error(path: str, error: str) -> None:
     """Makes the open page show the error that prevented a new build."""
     write_whole(path + ".js", f"raftSaved('', {in_script(error)});\n".encode(errors="replace"))
 

@@ -210,6 +210,6 @@ def with_lines(module: bytes, texts: dict[str, str], more: dict[str, object]) ->
     # Differences pack better, and the first file needs no number.
     lines = [[at - before, line, file][:3 if file else 2]
              for (at, line, file), (before, *_) in zip(rows, [(-code, 0, 0), *rows])]
-    said = json.dumps({"files": files, "lines": lines, "places": found, **more}, separators=(",", ":")).encode()
-    section = leb(len(LINES)) + LINES.encode() + said
+    payload = json.dumps({"files": files, "lines": lines, "places": found, **more}, separators=(",", ":")).encode()
+    section = leb(len(LINES)) + LINES.encode() + payload
     return b"".join([HEADER, *kept, bytes([CUSTOM]), leb(len(section)), section])

@@ -87,7 +87,7 @@ def main(subject: str, tests: Callable[[Path], Iterator[bool]]) -> int:
     try:
         with tempfile.TemporaryDirectory() as scratch:
             results += tests(Path(scratch))
-    except Absent as why:
-        print(f"skip: {subject}: {why}")
+    except Absent as error:
+        print(f"skip: {subject}: {error}")
     print(f"{sum(results)} passed, {len(results) - sum(results)} failed")
     return not all(results)

@@ -236,8 +236,8 @@ def main() -> int:
     except BuildError as error:
         print(f"site: {error.say('en')}", file=sys.stderr)
         return 1
-    except (NoReference, OSError, ValueError) as why:
-        print(f"site: {why}", file=sys.stderr)
+    except (NoReference, OSError, ValueError) as error:
+        print(f"site: {error}", file=sys.stderr)
         return 1
     return 0
 

@@ -101,7 +101,7 @@ class PageBuild(Build):
 
     def link(self, obj: str, to: str) -> Compiled:
         objects = self.joined.get(obj, obj)
-        reached.set_apart(objects)
+        reached.mark_steps(objects)
         linked = link(objects, to)
         if linked.ok:
             reached.number(to)
@@ -161,7 +161,7 @@ class PageProgram:
             self.blame_early(students, results[-1])
             if results[-1].result == "timeout":
                 break
-        self.tell(students, patterns, results)
+        self.notify(students, patterns, results)
         return results
 
     def once(self, name: str, students: list[str], traced: bool) -> Any:
@@ -183,7 +183,7 @@ class PageProgram:
         find_blame(written, [], lambda ids, _patterns, _jobs: self.run(ids, ["=" + result.name]), alone=False)
         self.is_blaming = False
 
-    def tell(self, students: list[str], patterns: list[str], results: list[Result]) -> None:
+    def notify(self, students: list[str], patterns: list[str], results: list[Result]) -> None:
         """Tells the page the result of a step that has run alone. A step that has failed stays failed."""
         if len(students) != 1 or students[0] in self.failed or not self.case:
             return
@@ -361,8 +361,8 @@ def for_stage(text: str) -> tuple[Source, str]:
 
 def stage(text: str, traced: bool, to: str) -> str:
     """Writes the playground's module with this raft.c to a path. Returns JSON: {"empty": the names of the empty steps},
-    or else the first error as diagnostics() has it, or {} if the error has no line. traced: with line numbers, which are
-    slow to make, and only needed after a crash."""
+    or else the first error as diagnostics() has it, or {} if the error has no line. traced: with line numbers, which
+    are slow to make, and only needed after a crash."""
     plain = PageBuild().compile_plain(text, "")
     if not plain.ok:
         return first_error(diagnostics(plain.log))

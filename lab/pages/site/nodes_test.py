@@ -16,7 +16,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 from lab.grader.courses import FIRST  # noqa: E402 (the path comes first)
 from lab.grader.reference import Reference  # noqa: E402
 from lab.grader.steps import TOP  # noqa: E402
-from lab.mutants.blank_answers import read_fillings  # noqa: E402
+from lab.mutants.blank_answers import read_blank_answers  # noqa: E402
 from lab.pages.browser.chromium import CHROMIUM, playwright  # noqa: E402
 from lab.pages.site.browsing import as_file, main, results_of, served, site_in  # noqa: E402
 
@@ -31,8 +31,8 @@ def texts() -> dict[str, str]:
     ids = [step.id for step in reference.source.table]
     solved = {last: {id_: reference.texts[id_] if id_ in ids[:n + 1] else "" for id_ in ids}
               for n, last in enumerate(ids)}
-    wrong = {filling.name: solved[WRONG[filling.name]] | {filling.step: filling.text}
-             for filling in read_fillings(TOP, reference.source.table) if filling.name in WRONG}
+    wrong = {answer.name: solved[WRONG[answer.name]] | {answer.step: answer.text}
+             for answer in read_blank_answers(TOP, reference.source.table) if answer.name in WRONG}
     return {name: reference.source.graft(blanks) for name, blanks in (solved | wrong).items()}
 
 

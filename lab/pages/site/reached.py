@@ -14,7 +14,7 @@ from lab.pages.playground import wasm
 STEP, OF_STUDENTS = b"__sanitizer_cov_trace_pc", b"__sanitizer_cov_trace_qc"
 
 
-def set_apart(objects: str) -> None:
+def mark_steps(objects: str) -> None:
     """Makes the steps of these objects, one path per line, call a separate function."""
     for path in map(Path, objects.split("\n")):
         path.write_bytes(path.read_bytes().replace(STEP, OF_STUDENTS))

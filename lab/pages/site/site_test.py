@@ -27,7 +27,7 @@ from lab.grader.prepared import Lab  # noqa: E402
 from lab.grader.testing import tell  # noqa: E402
 from lab.grader.verdict import StepVerdict  # noqa: E402
 from lab.mutants.answers import Answer, read_answers, rounds  # noqa: E402
-from lab.mutants.blank_answers import read_fillings  # noqa: E402
+from lab.mutants.blank_answers import read_blank_answers  # noqa: E402
 from lab.pages.browser.chromium import CHROMIUM, playwright  # noqa: E402
 from lab.pages.site.browsing import as_file, holds, main, results_of, served, site_in  # noqa: E402
 from lab.toolchain import native  # noqa: E402
@@ -48,7 +48,7 @@ def compare(name: str, at_terminal: dict[str, str], in_page: dict[str, str]) -> 
     return False
 
 
-def said(status: str, failure: dict[str, str]) -> dict[str, str]:
+def output(status: str, failure: dict[str, str]) -> dict[str, str]:
     """The fields of a step's verdict that are compared."""
     if failure.get("result", "fail") != "fail":
         return {"status": status, "result": "stopped"}  # where and how a crash is noticed depends on the system
@@ -75,7 +75,7 @@ def named(answers: list[Answer], names: list[str]) -> list[Answer]:
 def of_steps(course: Any, names: list[str]) -> Iterator[Trial]:
     """The answers of a course that the grader judges."""
     first = course.name == courses.FIRST
-    answers = named(read_fillings(TOP, course.table) if first else read_answers(course), names)
+    answers = named(read_blank_answers(TOP, course.table) if first else read_answers(course), names)
     lab = Lab(own=True, course=course)
     if answers:
         lab.prepare("en")
@@ -94,7 +94,7 @@ def compare_step(name: str, mine: StepVerdict, found: dict[str, Any]) -> bool:
     """Whether the page agrees with the terminal on a step."""
     steps = {step["id"]: step for step in found.get("steps", [])}
     other = steps.get(mine.id, {"status": str(found), "failure": {}})
-    return compare(name, said(mine.status, failure_of(mine)), said(other["status"], other["failure"]))
+    return compare(name, output(mine.status, failure_of(mine)), output(other["status"], other["failure"]))
 
 
 def of_tested(course: Any, names: list[str]) -> Iterator[Trial]:

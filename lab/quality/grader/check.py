@@ -21,7 +21,7 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 
 from lab.mutants.entries import BadEntry
-from lab.mutants.blank_answers import read_fillings
+from lab.mutants.blank_answers import read_blank_answers
 from lab.quality.grader.judge_cases import judge_cases
 from lab.grader.prepared import Lab, LabError
 from lab.grader.steps import FOLDER, TOP
@@ -296,7 +296,7 @@ def main(argv):
     matrix = Matrix(options.verbose)
     lab = Lab()
     try:
-        fillings = read_fillings(TOP, lab.table)
+        fillings = read_blank_answers(TOP, lab.table)
         lab.prepare("en")
     except (BadEntry, LabError, FileNotFoundError) as error:
         print(f"check-grader: {error}\n0 passed, 1 failed")

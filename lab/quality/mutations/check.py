@@ -60,7 +60,7 @@ class Result:
         return [(suite, killer.removeprefix("timeout: ")) for suite, killer in self.killers.items()]
 
 
-def tell(killers: dict[str, str]) -> str:
+def describe(killers: dict[str, str]) -> str:
     return ", ".join(f"{suite}: {killer}" for suite, killer in killers.items())
 
 
@@ -135,7 +135,7 @@ class Run:
             if killer:
                 killers[suite.name] = killer
         if killers:
-            self.broken.append(("the tree as it is", "does not pass: " + tell(killers)))
+            self.broken.append(("the tree as it is", "does not pass: " + describe(killers)))
         return not killers
 
     def work(self, tree: Tree, take: Callable[[], Mutation]) -> None:
@@ -161,7 +161,7 @@ class Run:
             print(f"ERROR     {r.mutation.name}: {r.error}", flush=True)
             return
         word = "killed  " if r.killers else "SURVIVED"
-        print(f"{word}  {r.mutation.name:42} {r.seconds:4.1f} s  {tell(r.killers)}", flush=True)
+        print(f"{word}  {r.mutation.name:42} {r.seconds:4.1f} s  {describe(r.killers)}", flush=True)
         if self.options.verbose:
             for key in HEADERS:
                 print(f"              {key}: {r.mutation.fields[key]}", flush=True)
@@ -191,14 +191,14 @@ class Run:
 
     # ---- The end ------------------------------------------------------------------------------------------
 
-    def tell_suites(self) -> None:
+    def print_suites(self) -> None:
         for suite in dict.fromkeys(suite for r in self.results for suite in r.killers):
             by = [r for r in self.results if suite in r.killers]
-            alone = sum(len(r.killers) == 1 for r in by)
-            rest = f", of which no other suite kills {alone}" if self.options.all else ""
+            only_one = sum(len(r.killers) == 1 for r in by)
+            rest = f", of which no other suite kills {only_one}" if self.options.all else ""
             print(f"{suite:8} kills {len(by):3}{rest}")
 
-    def tell_parts(self) -> None:
+    def print_parts(self) -> None:
         """How many are noticed."""
         for part in ("raft", "server", "client", "all"):
             of = [r for r in self.results if part in (r.mutation.part, "all")]
@@ -209,10 +209,10 @@ class Run:
     def summary(self) -> int:
         """Returns: the exit status."""
         print()
-        self.tell_suites()
-        self.tell_parts()
-        for name, why in self.broken:
-            print(f"ERROR     {name}: {why}")
+        self.print_suites()
+        self.print_parts()
+        for name, problem in self.broken:
+            print(f"ERROR     {name}: {problem}")
         survivors = [r for r in self.results if r.survived]
         for r in survivors:
             print(f"SURVIVED  {r.mutation.name} ({r.mutation.file}): {r.mutation.fields['wrong']}")

@@ -66,25 +66,25 @@ class Tree:
         env = {k: v for k, v in os.environ.items() if k not in ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "MAKEOVERRIDES")}
         env |= {"LC_ALL": "C.UTF-8", "BIN_DIR": "bin", "TMPDIR": str(self.path / "tmp")}
         until = time.monotonic() + WALL_SECONDS
-        done = cpu_limit.run(argv, self.path, env=env, preexec_fn=limits, patience=WALL_SECONDS,
+        done = cpu_limit.run(argv, self.path, env=env, preexec_fn=limits, idle_seconds=WALL_SECONDS,
                          enough=lambda output: STOP.is_set() or time.monotonic() > until or enough(output))
         if STOP.is_set():
             raise Stopped()
         return done
 
     def make(self, programs: tuple[str, ...], jobs: int = 1) -> None:
-        status, said = self.command([*MAKE, f"-j{jobs}", *programs])
+        status, printed = self.command([*MAKE, f"-j{jobs}", *programs])
         if status != 0:
-            raise BadTree("does not compile:\n" + said)
+            raise BadTree("does not compile:\n" + printed)
 
     def run(self, suite: Suite) -> str | None:
         """Runs a suite up to its first failure; one of whole programs to its end, where it stops its servers. Returns:
         the failure's name, or None."""
         if not suite.tests and not suite.is_e2e:
             return None  # there are no tests in it; without names it would run all
-        status, said = self.command([*suite.command, *suite.tests], limits=limits_of(suite), enough=lambda output: (
+        status, printed = self.command([*suite.command, *suite.tests], limits=limits_of(suite), enough=lambda output: (
             not suite.is_e2e and bool(suite.first_failure(output.decode(errors="replace")))))
-        killer, last = suite.first_failure(said), said.strip().rpartition("\n")[2].strip()
+        killer, last = suite.first_failure(printed), printed.strip().rpartition("\n")[2].strip()
         if killer or status == 0:
             return killer
         return "timeout" if status in (-signal.SIGKILL, -signal.SIGXCPU) else f"status {status}, {last}"

@@ -60,7 +60,8 @@ class Questions(unittest.TestCase):
 
     def test_both_languages_are_complete(self):
         for one in sample():
-            for words in [*one.situation, one.ask, *one.story, *(w for o in one.options for w in (o.text, o.why))]:
+            options = [words for option in one.options for words in (option.text, option.reason)]
+            for words in [*one.situation, one.ask, *one.explanation, *options]:
                 self.assertTrue(words["en"].isascii() and not words["zh"].isascii(), words)
                 self.assertEqual(set(numbers(words["en"])), set(numbers(words["zh"])), words)
             for language in ("en", "zh"):
@@ -97,7 +98,7 @@ class Questions(unittest.TestCase):
                              ["grants" if last >= [log[-1], len(log)] else "denies" for last in lasts], one.name)
 
     def test_the_simulator_plays_each_run(self):
-        """Its judge finds nothing, and the told leader leads at the moment."""
+        """Its judge finds nothing, and the told leader leads in the situation."""
         subprocess.run(["make", "-s", "build/sim"], cwd=TOP, check=True, stdout=subprocess.DEVNULL)
         with tempfile.NamedTemporaryFile("w", suffix=".sim") as file:
             for one in sample()[::7]:
@@ -107,7 +108,8 @@ class Questions(unittest.TestCase):
                 self.assertIn(f"nothing went wrong in {actions} events", subprocess.check_output(replay, text=True))
                 node, role, term = re.search(r"Node (\d) is \w+ (\w+) in term (\d+)", one.situation[0]["en"]).groups()
                 self.assertIn(f"node {node}: {role}, term {term},",
-                              subprocess.check_output([*replay, "--stop-at", str(one.moment)], text=True), one.name)
+                              subprocess.check_output([*replay, "--stop-at", str(one.setup_actions)], text=True),
+                              one.name)
 
 
 class Proof(unittest.TestCase):
@@ -123,7 +125,7 @@ class Proof(unittest.TestCase):
         scene.begin(3)
         first, second = scene.request(1, 2, 3), scene.request(2, 2, 3)
         scene.do(f"pass {first.id}")
-        scene.tell(3, *facts)
+        scene.describe(3, *facts)
         scene.receive(second)
         return [parts.grants(3, 1)]
 
@@ -133,12 +135,12 @@ class Proof(unittest.TestCase):
     def test_a_text_that_omits_the_vote_is_refused(self):
         self.assertFalse(self.is_proved(lambda scene: self.second_request(scene, "log")))
 
-    def test_a_rule_of_etcd_alone_is_refused(self):
+    def test_a_rule_that_only_etcd_has_is_refused(self):
         """In etcd, a candidate that a majority refuses becomes a follower."""
         def script(scene):
             scene.begin(3)
             scene.do("campaign 1", "campaign 2", "campaign 3", *scene.flow(scene.ids, [VOTE])[:1])
-            scene.tell(1, "vote", "log")
+            scene.describe(1, "vote", "log")
             scene.receive(*scene.inbox(1, VOTE + 1))
             return [parts.role(1)]
 

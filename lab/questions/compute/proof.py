@@ -27,9 +27,9 @@ with (HERE / "mistakes.tsv").open(encoding="utf-8") as _file:
     MISTAKES = {name: say(en, zh) for names, en, zh in csv.reader(_file, delimiter="\t", quoting=csv.QUOTE_NONE)
                 for name in names.split()}
 VARIATIONS = 3
-CHOICE = 8  # so many usable scenes are searched for one that fits the seed's wish
+CHOICE = 8  # so many usable scenes are searched for one that has the wanted places
 ATTEMPTS = 2000
-WISHES = (0, 0, 0, 0.4, 0.6, 1, 1, 1)  # the middle is rare here, because a wish that fails ends there
+PLACES = (0, 0, 0, 0.4, 0.6, 1, 1, 1)  # the middle is rare here, because a miss ends there
 
 
 @dataclass(frozen=True)
@@ -43,19 +43,19 @@ class Kind:
 
 def vary(node: Node, told: Collection[str], scene: Scene) -> Node:
     """The node with other values in the fields that the text does not tell."""
-    dice = scene.dice
-    log = node.log if "log" in told else node.log[:dice.randint(1, len(node.log))]
+    rng = scene.rng
+    log = node.log if "log" in told else node.log[:rng.randint(1, len(node.log))]
     other: dict[str, Any] = {
-        "role": FOLLOWER, "term": dice.randint(log[-1], node.term), "vote": dice.choice([0, *scene.ids]),
-        "leader": dice.choice([0, node.leader]), "commit": dice.randint(1, min(node.commit, len(log))), "log": log,
-        "match": [dice.randint(0, index) for index in node.match]}
+        "role": FOLLOWER, "term": rng.randint(log[-1], node.term), "vote": rng.choice([0, *scene.ids]),
+        "leader": rng.choice([0, node.leader]), "commit": rng.randint(1, min(node.commit, len(log))), "log": log,
+        "match": [rng.randint(0, index) for index in node.match]}
     return node._replace(**{field: value for field, value in other.items() if field not in told})
 
 
 def trial(scene: Scene, varied: bool = False) -> list[str]:
     """The commands that play the text of a question on fresh nodes."""
     nodes = [vary(node, told, scene) if varied else node for node, told in scene.told.values()]
-    options = scene.options | ({"entries-per-message": scene.dice.randint(0, 2), "seed": scene.dice.randint(2, 999)}
+    options = scene.options | ({"entries-per-message": scene.rng.randint(0, 2), "seed": scene.rng.randint(2, 999)}
                                if varied else {})
     show = f"show {mask(scene.told)}"
     return [command("new", *options.values()), *(node.load(scene.told_value) for node in nodes), show,
@@ -79,7 +79,7 @@ class Draft:
     scene: Scene
     parts: list[Part]
     values: list[list[tuple[Any, str]]]  # for each part: the right value, then wrong values with their versions
-    misses: int  # how far the places of the right values are from the seed's wish
+    misses: int  # how far the places of the right values are from the wanted ones
 
     def is_proved(self, kind: Kind) -> bool:
         scene = self.scene
@@ -101,9 +101,9 @@ def wrong_values(part: Part, right: Any, runs: dict[str, list[View]]) -> list[tu
     return found
 
 
-def draft(kind: Kind, scene: Scene, wishes: list[float]) -> Draft:
-    """Plays a scene, and chooses the values of the options. wishes: for each part, the place of the right value among
-    the values, from 0 (lowest) to 1 (highest). Raises Unfit."""
+def draft(kind: Kind, scene: Scene, wanted_places: list[float]) -> Draft:
+    """Plays a scene, and chooses the values of the options. wanted_places: for each part, the place of the right value
+    among the values, from 0 (lowest) to 1 (highest). Raises Unfit."""
     parts = kind.script(scene)
     scene.end()
     runs = play(scene, kind.mistakes, trial(scene))
@@ -111,11 +111,11 @@ def draft(kind: Kind, scene: Scene, wishes: list[float]) -> Draft:
     asked = [wrong[0], *[one for one in wrong[1:] if one[1]][:1]]
     need(len(asked) == min(len(parts), 2))
     values, misses = [], 0
-    for (part, found), wish in zip(asked, wishes):
+    for (part, found), wanted_place in zip(asked, wanted_places):
         right = part.read(scene.views)
         need(len(found) >= (1 if len(asked) == 2 else 2))
         sizes = [1] if len(asked) == 2 else [3, 2]
-        choices = [(abs(sum(value < right for value, _ in some) - round(wish * size)), some)
+        choices = [(abs(sum(value < right for value, _ in some) - round(wanted_place * size)), some)
                    for size in sizes for some in itertools.combinations(found, size)]
         miss, chosen = min(choices, key=lambda choice: choice[0])
         values.append([(right, ""), *chosen])
@@ -123,12 +123,12 @@ def draft(kind: Kind, scene: Scene, wishes: list[float]) -> Draft:
     return Draft(scene, [part for part, _ in asked], values, misses)
 
 
-def search(kind: Kind, versions: Versions, dice: random.Random) -> Draft:
-    wishes = [dice.choice(WISHES), dice.choice(WISHES)]
+def search(kind: Kind, versions: Versions, rng: random.Random) -> Draft:
+    wanted_places = [rng.choice(PLACES), rng.choice(PLACES)]
     drafts: list[Draft] = []
     for _ in range(ATTEMPTS):
         try:
-            drafts.append(draft(kind, Scene(versions, dice), wishes))
+            drafts.append(draft(kind, Scene(versions, rng), wanted_places))
         except Unfit:
             continue
         drafts.sort(key=lambda one: one.misses)
@@ -144,18 +144,18 @@ def numbered(sentences: list[Words]) -> list[Words]:
 
 
 def question(kind: Kind, topic: str, seed: int, versions: Versions) -> Question:
-    dice = random.Random(f"{kind.name}-{seed}")
-    found = search(kind, versions, dice)
+    rng = random.Random(f"{kind.name}-{seed}")
+    found = search(kind, versions, rng)
     scene, options = found.scene, []
     for values in itertools.product(*found.values):
         reasons = [MISTAKES[version] for _, version in values if version]
         text = join(part.show(value) for part, (value, _) in zip(found.parts, values))
-        why = join(reason for at, reason in enumerate(reasons) if reason not in reasons[:at])
-        options.append(Option(text, not reasons, why if reasons else kind.rule))
-    dice.shuffle(options)
+        explanation = join(reason for at, reason in enumerate(reasons) if reason not in reasons[:at])
+        options.append(Option(text, not reasons, explanation if reasons else kind.rule))
+    rng.shuffle(options)
     order = say("Then exactly this happens, in this order:", "接着只发生下列事件，顺序如下：")
     table = say("The table shows the term of each log entry at this moment.", "表格给出此时每个日志条目的任期。")
     situation = [join([*scene.situation, *[table] * bool(scene.logs), order]),
                  *numbered([event.text for event in scene.events])]
     return Question(kind.name, seed, topic, situation, scene.logs, join(part.ask for part in found.parts), options,
-                    numbered(explain(scene, scene.views)), scene.schedule, scene.moment)
+                    numbered(explain(scene, scene.views)), scene.schedule, scene.setup_actions)

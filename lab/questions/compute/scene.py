@@ -2,7 +2,7 @@
 """A scene is the run behind a question. The script of a kind makes it in three steps:
 
 1. It drives a simulated cluster to a situation: begin(), history(), elect(), write(), spread().
-2. It chooses the state that the text tells: tell().
+2. It chooses the state that the text tells: describe().
 3. It adds the events that the text tells: receive(), timeout(), restart(), event().
 
 A script calls need() if chance has led elsewhere. It then gets a new scene."""
@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
-from lab.questions.compute import story, words
+from lab.questions.compute import sentences, words
 from lab.questions.compute.state import EVERYTHING, LEADER, VOTE, VOTES, Message, Node, View, command, mask
 from lab.questions.compute.versions import RAFT, Versions
 from lab.questions.compute.words import say
@@ -39,8 +39,8 @@ class Event:
 
 
 class Scene:
-    def __init__(self, versions: Versions, dice: random.Random) -> None:
-        self.versions, self.dice = versions, dice
+    def __init__(self, versions: Versions, rng: random.Random) -> None:
+        self.versions, self.rng = versions, rng
         self.options: dict[str, int] = {}  # of the schedule
         self.ids: list[int] = []
         self.value = 0  # of the latest write
@@ -52,7 +52,7 @@ class Scene:
         self.told_value = 0
         self.situation: list[Words] = []
         self.logs: list[Log] = []
-        self.moment = 0
+        self.setup_actions = 0
         self.events: list[Event] = []
         self.views: list[View] = []  # before the first event, and after each event
         self._received: list[Message] = []
@@ -71,13 +71,13 @@ class Scene:
             raise ValueError("raft/raft.c fails in a simulated run; questions need a right raft.c")
         return output[0]
 
-    def _look(self) -> View:
+    def _current_view(self) -> View:
         self._view = self._view or View.of(self._ask(f"show {mask(self.ids)}"))
         return self._view
 
     @property
     def nodes(self) -> dict[int, Node]:
-        return self._look().nodes
+        return self._current_view().nodes
 
     def inbox(self, to: int, *types: int) -> list[Message]:
         """The messages in flight to a node, oldest first."""
@@ -88,12 +88,12 @@ class Scene:
 
     def one(self, items: Sequence[T]) -> T:
         need(items)
-        return self.dice.choice(items)
+        return self.rng.choice(items)
 
     def some(self, items: Sequence[T], least: int = 0, most: int = 99) -> list[T]:
         """Some of the items, in random order."""
         need(least <= len(items))
-        return self.dice.sample(items, self.dice.randint(least, min(most, len(items))))
+        return self.rng.sample(items, self.rng.randint(least, min(most, len(items))))
 
     # --- step 1: the way to the situation ---
 
@@ -133,7 +133,7 @@ class Scene:
 
     def put(self, leader: int, client: int = 1) -> str:
         """The command for the next write. Values rise."""
-        self.value += self.dice.randint(1, 3)
+        self.value += self.rng.randint(1, 3)
         return f"put {leader} c{client} a={self.value}"
 
     def write(self, leader: int, entries: int) -> None:
@@ -152,24 +152,24 @@ class Scene:
             leader = self.elect(self.others(away, leader), away)
             followers = self.others(away, leader)
             for _ in range(2):
-                self.write(leader, self.dice.choice((0, 0, 1, 1, 2)))
+                self.write(leader, self.rng.choice((0, 0, 1, 1, 2)))
                 followers = self.some(followers)
                 self.spread(leader, followers, away)
         if away:
             self.do(f"hold {away}")
         return leader
 
-    def calm(self) -> int:
+    def converge(self) -> int:
         """Plays a short history, after which all nodes have the same committed log. Returns: the leader."""
-        for _ in range(self.dice.randint(1, 2)):
+        for _ in range(self.rng.randint(1, 2)):
             leader = self.elect(self.ids[:self.options["voters"]])
-            self.write(leader, self.dice.randint(0, 1))
+            self.write(leader, self.rng.randint(0, 1))
             self.spread(leader, self.ids)
         return leader
 
     # --- step 2: the situation ---
 
-    def tell(self, node: int, *facts: str) -> None:
+    def describe(self, node: int, *facts: str) -> None:
         """The text tells the role and the term of a node, and these fields of Node."""
         self.know(node, "role", "term", *facts)
         self.situation.append(words.state(self.nodes[node], facts))
@@ -187,7 +187,7 @@ class Scene:
         need(len(log) <= LONGEST_LOG and all(log))
         self.logs.append(Log(label or say(f"node {node}", f"节点 {node}"), 1, log))
 
-    def tell_calm(self, leader: int) -> None:
+    def describe_converged(self, leader: int) -> None:
         """The text tells a cluster in which all nodes have the same committed log."""
         node = self.nodes[leader]
         assert all((one.term, one.log, one.commit) == (node.term, node.log, len(node.log))
@@ -206,15 +206,15 @@ class Scene:
         """Ends the situation, unless it has ended. Only these messages stay in flight."""
         if not self.views:
             self.do(command("keep", *(m.id for m in messages)))
-            self.views.append(self._look())
-            self.moment = len(self._ask("actions"))
+            self.views.append(self._current_view())
+            self.setup_actions = len(self._ask("actions"))
 
     def event(self, text: Words, commands: list[str], explain: Callable[[View, View], Words], real: str = "") -> None:
         """real: the command for this run, if it differs from the commands for fresh nodes."""
         self.keep()
         self.events.append(Event(text, commands, explain))
         self.do(*([real] if real else commands))
-        self.views.append(self._look())
+        self.views.append(self._current_view())
 
     def receive(self, *messages: Message, again: bool = False) -> None:
         """again: a copy of each message stays in flight."""
@@ -225,18 +225,18 @@ class Scene:
     def _receive(self, m: Message, again: bool) -> None:
         earlier, facts = list(self._received), self.told[m.to][1]
         self.event(words.receives(m), [m.load()],
-                   lambda old, new: story.message(m, old.nodes[m.to], new.nodes[m.to], facts, earlier),
+                   lambda old, new: sentences.message(m, old.nodes[m.to], new.nodes[m.to], facts, earlier),
                    real=f"{'repeat' if again else 'pass'} {m.id}")
         self._received.append(m)
 
     def timeout(self, node: int) -> None:
         need(self.nodes[node].role != LEADER)
         self.event(say(f"The election timeout of node {node} runs out.", f"节点 {node} 的选举超时到期。"),
-                   [f"campaign {node}"], lambda _, new: story.timeout(new.nodes[node]))
+                   [f"campaign {node}"], lambda _, new: sentences.timeout(new.nodes[node]))
 
     def restart(self, node: int) -> None:
         self.event(say(f"Node {node} crashes and restarts. Its disk is intact.", f"节点 {node} 崩溃后重启，磁盘完好。"),
-                   [f"crash {node}", f"restart {node}"], lambda _, new: story.restart(new.nodes[node]))
+                   [f"crash {node}", f"restart {node}"], lambda _, new: sentences.restart(new.nodes[node]))
 
     def end(self) -> None:
         """Notes the schedule. The next scene will replace the cluster."""

@@ -32,8 +32,8 @@ FLAGS = [*native.LANGUAGE, "-O0", "-w", "-pipe", f"-I{TOP}"]
 def _text(path: Path) -> str:
     try:
         return Reference.load().solved() if path == RAFT_C else path.read_text(encoding="utf-8")
-    except NoReference as why:
-        raise ValueError(f"the questions need the reference: {why}") from None
+    except NoReference as error:
+        raise ValueError(f"the questions need the reference: {error}") from None
 
 
 def digest(paths: Iterable[Path]) -> str:

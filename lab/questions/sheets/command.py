@@ -87,7 +87,7 @@ def computed(lists: list[list[draw.Wanted]], source: Source) -> list[list[Questi
 
 def on_paper(settings: Settings, source: Source) -> tuple[dict[str, bytes], str]:
     """The files, and a report for the teacher."""
-    students, lang = draw.told_apart(settings.names), settings.lang
+    students, lang = draw.made_unique(settings.names), settings.lang
     wanted = [draw.sheet(settings.kinds, settings.count, settings.seed, student) for student in students]
     pile = [paper.Sheet(*one) for one in zip(students, computed(wanted, source))]
     command = f"make questions N={settings.count} SEED={settings.seed} TOPICS=\"{' '.join(settings.kinds)}\""

@@ -40,7 +40,7 @@ def sheet(kinds: Kinds, count: int, seed: int, student: str) -> list[Wanted]:
     return sorted(wanted, key=lambda one: chance(seed, student, *one))
 
 
-def told_apart(names: list[str]) -> list[str]:
+def made_unique(names: list[str]) -> list[str]:
     """The names, with a number after those that repeat: "Li Wei", "Li Wei (2)"."""
     students: dict[str, None] = {}
     for name in names:

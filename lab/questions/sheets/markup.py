@@ -25,9 +25,9 @@ def statement(question: Question, lang: str) -> str:
     return f"{logs}{situation}<p><strong>{text(question.ask[lang])}</strong></p>"
 
 
-def story(question: Question, lang: str) -> str:
+def explanation(question: Question, lang: str) -> str:
     """The events that prove the answer."""
-    return "<ol>" + "".join(f"<li>{text(event[lang])}</li>" for event in question.story) + "</ol>"
+    return "<ol>" + "".join(f"<li>{text(event[lang])}</li>" for event in question.explanation) + "</ol>"
 
 
 def table(logs: list[Log], lang: str) -> str:

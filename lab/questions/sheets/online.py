@@ -9,7 +9,7 @@ from html import escape
 
 from lab.questions.question import Question
 from lab.questions.sheets.draw import chance
-from lab.questions.sheets.markup import statement, story, text
+from lab.questions.sheets.markup import statement, explanation, text
 
 XML = '<?xml version="1.0" encoding="UTF-8"?>\n'
 
@@ -38,12 +38,12 @@ def moodle_question(question: Question, lang: str) -> str:
         return f'<{tag} format="html"><text>{escape(html)}</text></{tag}>'
 
     answers = "".join(f'<answer fraction="{100 if option.is_right else 0}" format="html">'
-                      f'<text>{escape(text(option.text[lang]))}</text>{field("feedback", text(option.why[lang]))}'
+                      f'<text>{escape(text(option.text[lang]))}</text>{field("feedback", text(option.reason[lang]))}'
                       "</answer>\n" for option in question.options)
     return f"""<question type="multichoice">
 <name><text>{escape(question.name)}</text></name><idnumber>{escape(question.name)}</idnumber>
 {field("questiontext", statement(question, lang))}
-{field("generalfeedback", story(question, lang))}
+{field("generalfeedback", explanation(question, lang))}
 <defaultgrade>1</defaultgrade><penalty>0.3333333</penalty>
 <single>true</single><shuffleanswers>true</shuffleanswers><answernumbering>ABCD</answernumbering>
 {answers}<tags><tag><text>{escape(question.kind)}</text></tag></tags>
@@ -121,7 +121,7 @@ def canvas_item(ident: str, question: Question, lang: str) -> str:
     labels = "".join(f'<response_label ident="{name}">{material(option.text[lang])}</response_label>\n'
                      for name, option in options.items())
     conditions = shows("general", "<other/>") + "".join(shows(name, chosen(name)) for name in options)
-    reasons = "".join(feedback(name, material(option.why[lang])) for name, option in options.items())
+    reasons = "".join(feedback(name, material(option.reason[lang])) for name, option in options.items())
     # Canvas takes an option's points from the last condition that names it. So the score is set last.
     return f"""<item ident="{ident}" title="{escape(question.name)}">
 <itemmetadata><qtimetadata>{metadata}</qtimetadata></itemmetadata>
@@ -131,5 +131,5 @@ def canvas_item(ident: str, question: Question, lang: str) -> str:
 <resprocessing><outcomes><decvar maxvalue="100" minvalue="0" varname="SCORE" vartype="Decimal"/></outcomes>
 {conditions}<respcondition continue="No"><conditionvar>{chosen(right)}</conditionvar>
 <setvar action="Set" varname="SCORE">100</setvar></respcondition></resprocessing>
-{feedback("general", material(story(question, lang), "html"))}{reasons}</item>
+{feedback("general", material(explanation(question, lang), "html"))}{reasons}</item>
 """

@@ -70,11 +70,11 @@ class Online(Case):
         self.assertEqual({part.get("format") for part in element.iterfind(".//*[@format]")}, {"html"})
         self.assertEqual((element.findtext("single"), element.findtext("answernumbering")), ("true", "ABCD"))
         self.assert_html(element.findtext("questiontext/text"), question.situation[0][lang], question.ask[lang])
-        self.assert_html(element.findtext("generalfeedback/text"), question.story[0][lang])
+        self.assert_html(element.findtext("generalfeedback/text"), question.explanation[0][lang])
         for answer, option in zip(element.findall("answer"), question.options, strict=True):
             self.assertEqual(answer.get("fraction"), "100" if option.is_right else "0")
             self.assert_html(answer.findtext("text"), option.text[lang])
-            self.assertEqual(html.unescape(answer.findtext("feedback/text")), option.why[lang])
+            self.assertEqual(html.unescape(answer.findtext("feedback/text")), option.reason[lang])
 
     def canvas(self, *settings):
         """The quiz and its settings, found through the manifest."""
@@ -111,7 +111,7 @@ class Online(Case):
         self.assert_html(item.findtext("{*}presentation/{*}material/{*}mattext[@texttype='text/html']"),
                          question.situation[0][lang], question.ask[lang])
         feedback = {part.get("ident"): part.findtext(".//{*}mattext") for part in item.iterfind("{*}itemfeedback")}
-        self.assert_html(feedback.pop("general_fb"), question.story[0][lang])
+        self.assert_html(feedback.pop("general_fb"), question.explanation[0][lang])
         # Canvas takes feedback with these words in its id for that of the whole question.
         self.assertNotRegex(" ".join(feedback), "(?i)wrong|correct|solution|general|all")
         scores, reasons = {}, {}
@@ -125,7 +125,7 @@ class Online(Case):
                   for label in item.iterfind(".//{*}response_label")}
         self.assertEqual(fields["original_answer_ids"], ",".join(labels))
         self.assertEqual([(text, scores[ident] > 0, reasons[ident]) for ident, text in labels.items()],
-                         [(option.text[lang], option.is_right, option.why[lang]) for option in question.options])
+                         [(option.text[lang], option.is_right, option.reason[lang]) for option in question.options])
 
     def test_another_quiz_does_not_replace_the_first_in_canvas(self):
         first, second = ({item.get("ident") for item in self.canvas(seed)[0].iterfind(".//{*}item")}

@@ -77,10 +77,10 @@ def pages(sheet: Sheet, lang: str) -> Iterable[str]:
     rules = f'<p class="rules">{WORDS["how"][lang]}</p>'
     for part in parts(sheet):
         articles = [asked(number, question, lang) for number, question in part]
-        front = (len(part) + 1) // 2 if has_back else len(part)
-        yield page(header(title, sheet.student, {number: "" for number, _ in part}) + rules, articles[:front], "asked")
+        half = (len(part) + 1) // 2 if has_back else len(part)
+        yield page(header(title, sheet.student, {number: "" for number, _ in part}) + rules, articles[:half], "asked")
         if has_back:
-            yield page(header(WORDS["more"][lang], sheet.student, {}), articles[front:], "asked")
+            yield page(header(WORDS["more"][lang], sheet.student, {}), articles[half:], "asked")
 
 
 def key_pages(sheet: Sheet, topics: dict[str, Words], lang: str) -> Iterable[str]:
@@ -115,9 +115,9 @@ def asked(number: int, question: Question, lang: str) -> str:
 
 def explained(number: int, question: Question, topic: Words, lang: str) -> str:
     options = "".join(f'<li class="{"right" if option.is_right else "wrong"}"><b>{LETTERS[at]}</b>'
-                      f"<span><em>{text(option.text[lang])}</em> {text(option.why[lang])}</span></li>"
+                      f"<span><em>{text(option.text[lang])}</em> {text(option.reason[lang])}</span></li>"
                       for at, option in sorted(enumerate(question.options), key=lambda one: not one[1].is_right))
-    events = " ".join(text(event[lang]) for event in question.story)
+    events = " ".join(text(event[lang]) for event in question.explanation)
     run = f'<p class="run"><b>{WORDS["run"][lang]}</b> {events}</p>' if events else ""
     return (f'<article><h2>{number}</h2><p class="source"><b>{text(topic[lang])}</b> {text(question.name)}</p>'
             f"<ul>{options}</ul>{run}</article>\n")

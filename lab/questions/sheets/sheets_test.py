@@ -46,8 +46,8 @@ class Drawing(unittest.TestCase):
         self.assertLessEqual(max(shared), 2)
         self.assertLess(sum(shared) / len(shared), 0.75, "in a random order, they share two on average")
 
-    def test_equal_names_are_told_apart(self):
-        self.assertEqual(draw.told_apart(["Li", "Li", "Li (2)", "Bo"]), ["Li", "Li (3)", "Li (2)", "Bo"])
+    def test_equal_names_are_made_unique(self):
+        self.assertEqual(draw.made_unique(["Li", "Li", "Li (2)", "Bo"]), ["Li", "Li (3)", "Li (2)", "Bo"])
 
 
 class Paper(Case):
@@ -76,7 +76,7 @@ class Paper(Case):
         order = draw.seating([draw.sheet(BY_TOPIC, 8, 2027, student) for student in CLASS])
         self.assertEqual(asked(files["all.html"]), [q for n in order for q in asked(files[f"sheets/Student-{n}.html"])])
 
-    def test_the_key_has_the_letters_of_the_right_options(self):
+    def test_the_key_names_the_right_options(self):
         self.make("N=11")
         key = self.files()["key.html"].decode()
         for student in ("Ada", "Bo"):

@@ -12,7 +12,7 @@ import preview
 from scenario import HERE, Scenario
 
 WIDTH, HEIGHT = 600, 335  # of the drawing
-LETTERS = 94  # in a line of text, with the widest fonts
+CHARACTERS = 94  # in a line of text, with the widest fonts
 LINE = 15
 # The meaning of each colour, by its class in the picture. A role is drawn as a band, a message as a line.
 KEY = {"role-F": "follower", "role-P": "pre-candidate", "role-C": "candidate", "role-L": "leader", "role-down": "down",
@@ -53,7 +53,7 @@ def svg(scenario: Scenario, run: Dict[str, Any]) -> str:
     """The whole file."""
     drawing = re.sub(r"</?svg[^>]*>", "", preview.Picture(run).svg()).replace("/><", "/>\n<")
     top = 26 + HEIGHT
-    about = textwrap.wrap(scenario.about["en"], LETTERS)
+    about = textwrap.wrap(scenario.about["en"], CHARACTERS)
     title = html.escape(scenario.title["en"])
     text = [f'<text class="about" x="4" y="{top + 55 + LINE * i}">{html.escape(line, quote=False)}</text>'
             for i, line in enumerate(about)]

@@ -68,22 +68,22 @@ class Drills(Scratch):
                 self.assertRegex(path.read_text(encoding="utf-8"), f"(?m)^# title {lang}: .")
 
     def test_how_many(self):
-        for argv, said in (("--seeds 2", "2 seeds and 48 drills"), ("--seeds 2 --drills 3", "2 seeds and 3 drills"),
+        for argv, output in (("--seeds 2", "2 seeds and 48 drills"), ("--seeds 2 --drills 3", "2 seeds and 3 drills"),
                            ("--seeds 2 --first 9", "2 seeds, "), ("--seeds 2 --voters 5", "2 seeds and 48 drills")):
-            self.assertIn(said, run([SIM, *argv.split()]))
+            self.assertIn(output, run([SIM, *argv.split()]))
 
     def test_same_number_same_run(self):
         for number in (5, 1234, 20000):
-            said = run([SIM, "--drill", number])
-            self.assertIn("digest", said)
-            self.assertEqual(said, run([SIM, "--drill", number]))
+            output = run([SIM, "--drill", number])
+            self.assertIn("digest", output)
+            self.assertEqual(output, run([SIM, "--drill", number]))
 
     @testing.thorough("it plays thousands of runs")
     def test_famous_mistakes(self):
         for name, broken in FAMOUS.items():
             Mistake(name).link(self.program)
-            said = run([self.program], status=1)
-            self.assertIn(f": {broken}: ", said, name)
+            output = run([self.program], status=1)
+            self.assertIn(f": {broken}: ", output, name)
 
     @testing.thorough("the time of all that is known to be found")
     def test_all_mistakes(self):
@@ -105,10 +105,10 @@ class Blame(Scratch):
         for lang, left, fault in (
                 ("en", "first difference from the reference", "the mistake is in Replication Step4 (raft/raft.c:"),
                 ("zh", "从这里起与参考实现不同", "错误在 Replication Step4（raft/raft.c:")):
-            said = run([self.program, "--jobs", 3, "--lang", lang], status=1)
-            self.assertIn(fault, said)
-            self.assertRegex(said, rf"(?m)^ +\d+\. .*<-- {left}$")
-            self.assertRegex(said, r"commit 1(?s:.*)commit 2")
+            output = run([self.program, "--jobs", 3, "--lang", lang], status=1)
+            self.assertIn(fault, output)
+            self.assertRegex(output, rf"(?m)^ +\d+\. .*<-- {left}$")
+            self.assertRegex(output, r"commit 1(?s:.*)commit 2")
         page, = (self.dir / "sim.failures").glob("*.html")
         shown = json.loads(re.search(r'id="run">(.*?)</script>', page.read_text(encoding="utf-8"), re.S)[1])
         self.assertEqual("Replication Step4", shown["left"]["steps"][0][0])
@@ -125,9 +125,9 @@ class Blame(Scratch):
         self.link()
         old, new = "can_vote && raft_log_is_up_to_date(&r->raft_log, cand_last)", "can_vote"
         wrong_raft.link(wrong_raft.replaced((self.dir / "raft.c").read_text(encoding="utf-8"), old, new), self.program)
-        said = run([self.program], status=1)
-        self.assertNotIn("the mistake is in", said)
-        self.assertIn("the mistake is outside the blanks", said)
+        output = run([self.program], status=1)
+        self.assertNotIn("the mistake is in", output)
+        self.assertIn("the mistake is outside the blanks", output)
 
 
 if __name__ == "__main__":

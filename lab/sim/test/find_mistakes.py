@@ -58,8 +58,8 @@ def play(argv: list[str], output: pathlib.Path) -> tuple[str, float]:
     try:
         while p.poll() is None:
             now = worked(p.pid)
-            said = output.read_text(encoding="utf-8")
-            if until is None and (" events in " in said or " actions in " in said):
+            printed = output.read_text(encoding="utf-8")
+            if until is None and (" events in " in printed or " actions in " in printed):
                 until = now  # it only shrinks any more
             if now > (SECONDS + 1 if until is None else until + SHRINKING):
                 break
@@ -71,20 +71,20 @@ def play(argv: list[str], output: pathlib.Path) -> tuple[str, float]:
     return output.read_text(encoding="utf-8"), now if until is None else until
 
 
-def look(name: str, how: list[str]) -> Row | None:
+def search(name: str, how: list[str]) -> Row | None:
     """Looks for a mistake, and tells what came of it. Returns: its row, without a seed if a search found it."""
     with tempfile.TemporaryDirectory(prefix="mistake.") as scratch:
         program, out = pathlib.Path(scratch) / "sim", pathlib.Path(scratch) / "failures"
         Mistake(name).link(program)
-        said, seconds = play([str(program), *how, "--jobs", "1", "--lang", "en", "--out", str(out)],
+        printed, seconds = play([str(program), *how, "--jobs", "1", "--lang", "en", "--out", str(out)],
                              pathlib.Path(scratch) / "said")
         expected = [re.search(r"^expect (\S+)", path.read_text(encoding="utf-8"), re.M) for path in out.glob("*.sim")]
-    shrunk = re.findall(r"^shrunk from (\d+) events to (\d+)", said, re.M)
+    shrunk = re.findall(r"^shrunk from (\d+) events to (\d+)", printed, re.M)
     if not expected or not expected[0] or not shrunk:
         print(f"{name}: not found by {how[0]}", flush=True)
         return None
     # Of two seeds, the last one is that which became short.
-    seed = (re.findall(r"^seed (\d+), event", said, re.M) or [""])[-1]
+    seed = (re.findall(r"^seed (\d+), event", printed, re.M) or [""])[-1]
     row = Row("", name, seed, expected[0][1], f"{seconds:.1f}", *shrunk[-1])
     print(f"{name}: {row.broken} by {'seed ' + seed if seed else how[0]} in {row.seconds} s, {row.events} events, "
           f"shrunk to {row.shrunk}", flush=True)
@@ -100,7 +100,7 @@ def update(rows: list[Row], names: list[str]) -> bool:
     for i, row in enumerate(rows):
         if names and row.name not in names:
             continue
-        found = look(row.name, RANDOM)
+        found = search(row.name, RANDOM)
         good = good and found is not None
         if found:
             found.group = row.group
@@ -134,7 +134,7 @@ def main() -> int:
     if args.update:
         return 0 if update(rows, args.names) else 1
     if args.only_try:
-        return 0 if all([look(name, RANDOM) or look(name, SEARCH) for name in args.names]) else 1
+        return 0 if all([search(name, RANDOM) or search(name, SEARCH) for name in args.names]) else 1
     for row in rows:
         if row.name in args.names:
             show(row)

@@ -41,20 +41,20 @@ def play(row, program):
     """The recorded run, with the mistake."""
     Mistake(row.name).link(program)
     try:
-        said = replay(program, row.seed, "--no-shrink", "--lang", "en")
+        output = replay(program, row.seed, "--no-shrink", "--lang", "en")
     except AssertionError as error:
         raise Wrong(f"the recorded run does not fail any more; {RENEW}\n{error}") from None
     written = (program.with_suffix(".failures") / f"seed-{row.seed}.sim").read_text(encoding="utf-8")
     broken = re.search(r"^expect (\S+)", written, re.M)[1]
-    check(broken == row.broken, f"it breaks {broken}, not {row.broken}; {RENEW}\n{said}")
+    check(broken == row.broken, f"it breaks {broken}, not {row.broken}; {RENEW}\n{output}")
 
 
 def shrink(row, program):
     """The recorded run becomes about as small as recorded."""
-    said = replay(program, row.seed, "--lang", "en")
-    shrunk = re.search(r"^shrunk from (\d+) events to (\d+)", said, re.M)
-    check(shrunk, f"it is not shrunk\n{said}")
-    check(int(shrunk[2]) <= 2 * int(row.shrunk), f"it is shrunk to {shrunk[2]} events, not to {row.shrunk}\n{said}")
+    output = replay(program, row.seed, "--lang", "en")
+    shrunk = re.search(r"^shrunk from (\d+) events to (\d+)", output, re.M)
+    check(shrunk, f"it is not shrunk\n{output}")
+    check(int(shrunk[2]) <= 2 * int(row.shrunk), f"it is shrunk to {shrunk[2]} events, not to {row.shrunk}\n{output}")
 
 
 def test_row(row):

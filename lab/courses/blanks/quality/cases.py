@@ -159,8 +159,8 @@ def try_case(case: Case, course: Course, handout: Handout, tally: Tally) -> Ran:
     for id_, patterns in case.of_step.items():
         line = Source(case.text(course), course.steps).blanks[id_].first
         for pattern in patterns:
-            pattern, said = pattern.replace(HERE, rf"raft/raft\.c:{line}\b"), sections.get(id_, "")
-            tally.check(re.search(pattern, said, re.M), f"{case.what}: says of {id_} /{pattern}/", said)
+            pattern, output = pattern.replace(HERE, rf"raft/raft\.c:{line}\b"), sections.get(id_, "")
+            tally.check(re.search(pattern, output, re.M), f"{case.what}: says of {id_} /{pattern}/", output)
     for pattern in case.never:
         tally.check(not re.search(pattern, ran.out, re.M), f"{case.what}: does not say /{pattern}/", ran.out)
     if case.seconds and not GATE:
@@ -174,5 +174,5 @@ def try_case(case: Case, course: Course, handout: Handout, tally: Tally) -> Ran:
 def _sentence(case: Case) -> str:
     kinds = {"failed": case.failed, "not filled in": case.empty, "do not compile": case.broken,
              "not judged": case.unjudged, "tampered with": case.tampered, "do what is not allowed": case.by_force}
-    said = [f"{', '.join(ids)} {words}" for words, ids in kinds.items() if ids]
-    return "; ".join(said + ["all others passed" if said else "all passed"])
+    output = [f"{', '.join(ids)} {words}" for words, ids in kinds.items() if ids]
+    return "; ".join(output + ["all others passed" if output else "all passed"])

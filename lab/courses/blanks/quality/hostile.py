@@ -29,7 +29,7 @@ def meddles(what: str, step: str, text: str, *says: str) -> Case:
 
 def cases() -> list[Case]:
     """All of them."""
-    said = [
+    output = [
         misbehaves("an endless loop", "e2", "for (;;)\n\t;", "an endless loop.*" + HERE),
         misbehaves("an endless loop that prints", "e6", f"for (;;)\n\tprintf({HACKED});",
                    "prints.*without end"),
@@ -78,4 +78,4 @@ def cases() -> list[Case]:
                    "lab_students_blanks = 0;", "lab_students_blanks", kind="tampered"),
         misbehaves("the tests", "r2", "#include \"lab/labkit/labkit.h\"", "labkit", kind="unjudged"),
     ]
-    return said + forbidden + quiet + text
+    return output + forbidden + quiet + text

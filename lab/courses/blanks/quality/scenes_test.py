@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""Tests that each right filling gets a question about it. The last line is "N passed, M failed"."""
+"""Tests that each right answer gets a question about it. The last line is "N passed, M failed"."""
 
 import os
 import sys
@@ -12,19 +12,19 @@ sys.path[0] = TOP
 
 from lab.grader import courses, testing  # noqa: E402 (the path comes first)
 from lab.grader.reference import RAFT_C  # noqa: E402
-from lab.mutants.blank_answers import read_fillings  # noqa: E402
+from lab.mutants.blank_answers import read_blank_answers  # noqa: E402
 from lab.questions import own_question  # noqa: E402
 
 
-class RightFillings(unittest.TestCase):
+class RightAnswers(unittest.TestCase):
     def test_each_gets_a_question(self):
         course = courses.make(courses.FIRST)
         reference, build = course.reference(), courses.build(course)
-        for filling in (one for one in read_fillings(TOP, course.table) if not one.is_wrong):
-            text = reference.source.graft(reference.texts | {filling.step: filling.text})
-            with self.subTest(filling.name), course.case(text, RAFT_C, reference, "en", {filling.step}, build) as case:
-                self.assertEqual([filling.step], case.read_blanks())
-                found = own_question.questions(case, filling.step, course.scenes[filling.step])
+        for answer in (one for one in read_blank_answers(TOP, course.table) if not one.is_wrong):
+            text = reference.source.graft(reference.texts | {answer.step: answer.text})
+            with self.subTest(answer.name), course.case(text, RAFT_C, reference, "en", {answer.step}, build) as case:
+                self.assertEqual([answer.step], case.read_blanks())
+                found = own_question.questions(case, answer.step, course.scenes[answer.step])
                 self.assertTrue(found)
                 for question in found:
                     self.assertIn(len({option.text["en"] for option in question.options}), (3, 4))

@@ -5,11 +5,11 @@ from collections.abc import Iterator
 from typing import Any
 
 from lab.courses.blanks.quality.cases import Case, Course
-from lab.mutants.blank_answers import read_fillings
+from lab.mutants.blank_answers import read_blank_answers
 
 # Wrong in a way that hurts in any blank, for a step that has no wrong answer in answers/.
 CRASH = "*(volatile int *)0 = 1;\n"
-SAID = (r"[Ee]xpected", r"[Ss]een")
+ROWS = (r"[Ee]xpected", r"[Ss]een")
 NEXT = r"^Next: .*{}"
 
 
@@ -34,19 +34,19 @@ def each_step_wrong(course: Course, top: str) -> Iterator[Case]:
     """Each step wrong once, by the first mistake that is known to be one. Those of WRONG are run
     by themselves."""
     run = {id_ for case in WRONG for id_ in case.failed}
-    fillings: dict[str, Any] = {}
-    for filling in read_fillings(top, course.steps):
-        if filling.verdict == "fail" and not filling.hostile:
-            fillings.setdefault(filling.step, filling)
+    answers: dict[str, Any] = {}
+    for answer in read_blank_answers(top, course.steps):
+        if answer.verdict == "fail" and not answer.hostile:
+            answers.setdefault(answer.step, answer)
     for id_ in course.ids:
-        known = fillings.get(id_)
+        known = answers.get(id_)
         yield Case(f"{id_} wrong ({known.name if known else 'a crash'})", {id_: known.text if known else CRASH},
-                   run=id_ not in run, failed=(id_,), says=(*SAID, NEXT.format(id_)))
+                   run=id_ not in run, failed=(id_,), says=(*ROWS, NEXT.format(id_)))
 
 
 # One step is wrong, and the report speaks of nodes, terms and messages. Several of these cases share a run.
 WRONG = [
-    Case("e1 advances another clock", {"e1": "r->election_timeout++;"}, failed=("e1",), says=SAID, gate=True),
+    Case("e1 advances another clock", {"e1": "r->election_timeout++;"}, failed=("e1",), says=ROWS, gate=True),
     Case("e2 begins in the next term", {
         "e2": "r->election_elapsed = 0;\n"
               "raft_step(r, &(struct raft_message){.from = r->id, .term = r->term + 1, .type = MSG_HUP});"},
@@ -66,16 +66,16 @@ WRONG = [
          says=("MsgHeartbeat 1->2 term 4",)),
     Case("r1 forgets the index", {"r1": "es[i].term = r->term;"}, failed=("r1",), says=(r"4/7 4/0",)),
     Case("r2 appends again", {
-        "r2": "raft_append_entry(r, m->entries.v, m->entries.len);\nraft_bcast_append(r);"}, failed=("r2",), says=SAID),
-    Case("r3 ignores the entries", {"r3": "r->election_elapsed = 0;\nr->lead = m->from;"}, failed=("r3",), says=SAID),
-    Case("r4 never commits", {"r4": "(void)raft_log_last_index(&r->raft_log);"}, failed=("r4",), says=SAID),
+        "r2": "raft_append_entry(r, m->entries.v, m->entries.len);\nraft_bcast_append(r);"}, failed=("r2",), says=ROWS),
+    Case("r3 ignores the entries", {"r3": "r->election_elapsed = 0;\nr->lead = m->from;"}, failed=("r3",), says=ROWS),
+    Case("r4 never commits", {"r4": "(void)raft_log_last_index(&r->raft_log);"}, failed=("r4",), says=ROWS),
     # Heartbeats repair these mistakes later, but the report must still show them.
-    Case("r2 leaves the entries to the heartbeats", {"r2": "(void)r;"}, failed=("r2",), says=SAID),
+    Case("r2 leaves the entries to the heartbeats", {"r2": "(void)r;"}, failed=("r2",), says=ROWS),
     Case("r4 leaves the commit index to the heartbeats", {"r4": "raft_maybe_commit(r);"}, failed=("r4",),
          says=("MsgApp 1->2 term 4 .*commit 3", r"^ +seen +no message")),
     Case("r4 tells it before it has moved", {"r4": "raft_bcast_append(r);\nraft_maybe_commit(r);"}, failed=("r4",),
-         says=SAID),
-    Case("e6 becomes leader in silence", {"e6": "raft_become_leader(r);"}, failed=("e6",), says=SAID),
+         says=ROWS),
+    Case("e6 becomes leader in silence", {"e6": "raft_become_leader(r);"}, failed=("e6",), says=ROWS),
     Case("e4 keeps the return of the empty blank", {
         "e4": "raft_become_candidate(r);\nvote_msg = MSG_VOTE;\nterm = r->term;\nreturn;"}, failed=("e4",),
         says=("notice +the return in line .* leaves raft_campaign",)),

@@ -51,7 +51,7 @@ class _Suite:
     def wanted(self, name: str) -> bool:
         return not self.words or any(word in name or word == "=" + name for word in self.words)
 
-    def alone(self, name: str) -> bool:
+    def is_chosen(self, name: str) -> bool:
         """Whether nothing else is wanted."""
         return self.words == ["=" + name]
 
@@ -63,14 +63,14 @@ class _Suite:
         self.course = Course(steps, read_source(os.path.join(self.top, "raft", "raft.c")))
         with self.tally.part(GUIDES):
             self.guides()
-        if self.alone(GUIDES):
+        if self.is_chosen(GUIDES):
             return
         with self.tally.part(HANDOUT):
             first = contents.make_handout(self.tally, self.top, self.scratch)
             # A part that is selected by its full name runs without the others.
-            if first and (self.alone(HANDOUT) or not any(word.startswith("=") for word in self.words)):
+            if first and (self.is_chosen(HANDOUT) or not any(word.startswith("=") for word in self.words)):
                 contents.check_handout(self.tally, self.top, self.course, first)
-        if first and not self.alone(HANDOUT):
+        if first and not self.is_chosen(HANDOUT):
             self.in_handouts(first)
 
     def guides(self) -> None:

@@ -186,8 +186,8 @@ def leftovers(tally: Tally, handouts: list[Handout]) -> None:
         names = os.listdir(handout.scratch)
         tally.check(not names, "nothing is left behind in TMPDIR", "\n".join(names))
         ran = handout.sh("git status --porcelain --ignored")
-        strange = [line for line in ran.lines if line.strip() not in ("M raft/raft.c", "!! build/", "")]
-        tally.check(not strange, "nothing but build/ is added to the tree", ran.out)
+        unknown = [line for line in ran.lines if line.strip() not in ("M raft/raft.c", "!! build/", "")]
+        tally.check(not unknown, "nothing but build/ is added to the tree", ran.out)
 
 
 def _command(pid: int) -> str:

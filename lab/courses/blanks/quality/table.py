@@ -135,8 +135,8 @@ class _Checker:
             tests = TEST.findall(text)
             self.says(step, any(test.startswith(step.id + "_") for test in tests),
                       f"{name} has no LAB_TEST({step.id}_...)")
-            strange = [test for test in tests if not test.startswith(step.id + "_")]
-            self.says(step, not strange, f"{name}: the name of {', '.join(strange)} should begin with {step.id}_")
+            unknown = [test for test in tests if not test.startswith(step.id + "_")]
+            self.says(step, not unknown, f"{name}: the name of {', '.join(unknown)} should begin with {step.id}_")
 
     # --- files of no step --- ----------------------------------------------------------------
 
@@ -149,6 +149,6 @@ class _Checker:
     def cluster(self) -> None:
         parts = tuple(dict.fromkeys(step.part + "_" for step in self.steps))
         for path in sorted(self.path(FOLDER).glob("cluster/*_test.c")):
-            strange = [test for test in TEST.findall(path.read_text(encoding="utf-8")) if not test.startswith(parts)]
-            self.tally.check(not strange, f"{FOLDER}/cluster/{path.name}: the name of {', '.join(strange)} should "
+            unknown = [test for test in TEST.findall(path.read_text(encoding="utf-8")) if not test.startswith(parts)]
+            self.tally.check(not unknown, f"{FOLDER}/cluster/{path.name}: the name of {', '.join(unknown)} should "
                                           f"begin with a part: {', '.join(parts)}")

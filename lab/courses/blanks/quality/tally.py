@@ -38,16 +38,16 @@ class Tally:
             else:
                 print(text, flush=True)
 
-    def check(self, holds: object, what: str, said: str = "") -> bool:
+    def check(self, holds: object, what: str, output: str = "") -> bool:
         """what: the expectation; said: the output. Returns: holds, as a bool."""
         with self._lock:
             if holds:
                 self.passed += 1
             else:
                 self.failed += 1
-                alone = getattr(self._part, "name", "")
-                again = "python3 lab/quality/check.py" + (f" {shlex.quote('=' + alone)}" if alone else "")
-                testing.tell(what, said.rstrip("\n").split("\n")[-LAST_LINES:] if said.strip() else [], again)
+                part_name = getattr(self._part, "name", "")
+                again = "python3 lab/quality/check.py" + (f" {shlex.quote('=' + part_name)}" if part_name else "")
+                testing.tell(what, output.rstrip("\n").split("\n")[-LAST_LINES:] if output.strip() else [], again)
         return bool(holds)
 
     def note(self, text: str) -> None:

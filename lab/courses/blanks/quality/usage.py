@@ -125,10 +125,10 @@ def check_grades(tally: Tally, course: Course, handout: Handout, cases: list[Cas
     by_id = {step.id: step.name for step in course.steps}
     for name, case in names.items():
         verdict = verdicts.get(name, {"verdict": "none", "blame": [], "points": 0})
-        said = json.dumps(verdict, ensure_ascii=False)
-        tally.check(verdict["verdict"] == case.graded(), f"{case.what}: --grade says {case.graded()}", said)
+        output = json.dumps(verdict, ensure_ascii=False)
+        tally.check(verdict["verdict"] == case.graded(), f"{case.what}: --grade says {case.graded()}", output)
         blamed = [by_id[id_] for id_ in course.ids if id_ in (case.at_fault or case.empty)]
-        tally.check(verdict["blame"] == blamed, f"{case.what}: --grade blames {' '.join(blamed) or 'nobody'}", said)
+        tally.check(verdict["blame"] == blamed, f"{case.what}: --grade blames {' '.join(blamed) or 'nobody'}", output)
         left = [step for step in course.steps if step.id not in (*case.at_fault, *case.empty)]
         tally.check(verdict["points"] == sum(step.points for step in left),
-                    f"{case.what}: --grade gives the points of all other steps", said)
+                    f"{case.what}: --grade gives the points of all other steps", output)

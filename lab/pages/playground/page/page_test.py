@@ -65,8 +65,8 @@ def main() -> None:
             for script in SCRIPTS:
                 counts = in_browser(os.path.join(HERE, script), module, folder, AGAIN)
                 passed, failed = passed + counts[0], failed + counts[1]
-    except (Absent, BuildError) as why:
-        print(f"skip: the playground in a browser: {why}")
+    except (Absent, BuildError) as error:
+        print(f"skip: the playground in a browser: {error}")
     print(f"{passed} passed, {failed} failed")
     sys.exit(failed != 0)
 

@@ -45,7 +45,7 @@ def absent() -> str:
     return ""
 
 
-WHY = absent()
+MISSING = absent()
 
 
 def with_step(step: str, text: str) -> str:
@@ -68,7 +68,7 @@ class Lines(unittest.TestCase):
 class Texts(unittest.TestCase):
     """lab/toolchain/wasm_base.py."""
 
-    def test_files_with_a_name_in_common_are_apart(self):
+    def test_files_with_a_name_in_common_are_in_different_groups(self):
         texts = {"lab/a.c": "static int one(void)\n", "lab/b.c": "struct one {\n", "lab/c.c": "static int two;\n",
                  "lab/d.c": "#define two 2\n", "raft/e.c": "static int three;\n", "lab/f.c": "static int four[3] = {\n"}
         for files in wasm_base.groups(texts):
@@ -76,7 +76,7 @@ class Texts(unittest.TestCase):
             self.assertTrue(len(set(map(wasm_base.in_raft, files))) == 1, files)
 
 
-@unittest.skipIf(WHY, WHY)
+@unittest.skipIf(MISSING, MISSING)
 class InWebAssembly(unittest.TestCase):
     """Modules, run by node."""
 
@@ -122,24 +122,24 @@ class InWebAssembly(unittest.TestCase):
 
     def test_a_broken_rule_stops_time_and_names_the_step(self):
         wrong = with_step("r4", "raft_log_commit_to(&r->raft_log, raft_log_last_index(&r->raft_log));")
-        _, _, news, blame, _, refused, text = self.ask(
+        _, _, update, blame, _, refused, text = self.ask(
             wrong, ["begin", FIVE], ["advance", 60000], ["takeUpdate"], ["blame"], ["advance", 70000],
             ["intervene", "crash 1"], ["text"])
-        self.assertEqual("commit-quorum", news["failure"]["property"])
-        self.assertEqual(news["failure"]["event"], len(news["events"]) - 1)
-        self.assertIn("commits", news["story"]["en"][-1]["t"])
-        self.assertIn("提交", news["story"]["zh"][-1]["t"])
+        self.assertEqual("commit-quorum", update["failure"]["property"])
+        self.assertEqual(update["failure"]["event"], len(update["events"]) - 1)
+        self.assertIn("commits", update["story"]["en"][-1]["t"])
+        self.assertIn("提交", update["story"]["zh"][-1]["t"])
         self.assertEqual(["Replication Step4"], blame)
         self.assertEqual({"refused": "the run has ended: a rule is broken"}, refused)
-        self.assertTrue(text.endswith(f"{news['events'][-1]['t'] / 1000:.3f} stop\n"), text)
+        self.assertTrue(text.endswith(f"{update['events'][-1]['t'] / 1000:.3f} stop\n"), text)
 
     def test_an_event_knows_its_lines(self):
         text = with_step("e1", "for (int i = 0; i < 3; i++)\n\tif (r->id == 9)\n\t\tr->term = 0;\n"
                                "r->election_elapsed++;")
         first = Source(text).blanks["e1"].first
-        _, _, news, *ran = self.ask(
+        _, _, update, *ran = self.ask(
             text, ["begin", FIVE], ["advance", 3000], ["takeUpdate"], ["ran", 5], ["ran", 7], ["ran", 5])
-        self.assertEqual(["tick"] * 3, [event["k"] for event in news["events"][5:8]])
+        self.assertEqual(["tick"] * 3, [event["k"] for event in update["events"][5:8]])
         for event, lines in zip((5, 7, 5), ran):
             mine = [(one["line"] - first, one["times"]) for one in lines if one["line"] in range(first, first + 4)]
             self.assertEqual([(0, 4), (1, 3), (3, 1)], mine)
@@ -185,10 +185,11 @@ class InWebAssembly(unittest.TestCase):
                 self.assertEqual(kind == "exit", "bye\n" in fault["printed"])
 
     def test_empty_blanks_are_a_cluster_without_a_leader(self):
-        _, _, news, text = self.ask(Source(RAFT).emptied(), ["begin", FIVE], ["advance", 60000], ["takeUpdate"], ["text"])
-        self.assertIsNone(news["failure"])
-        self.assertGreater(len(news["events"]), 200)
-        self.assertEqual({"F"}, {event["s"]["role"] for event in news["events"] if "role" in event.get("s", {})})
+        _, _, update, text = self.ask(Source(RAFT).emptied(), ["begin", FIVE], ["advance", 60000], ["takeUpdate"],
+                                      ["text"])
+        self.assertIsNone(update["failure"])
+        self.assertGreater(len(update["events"]), 200)
+        self.assertEqual({"F"}, {event["s"]["role"] for event in update["events"] if "role" in event.get("s", {})})
         self.assertEqual(f"{FIVE}live\n60.000 stop\n", text)
 
     def judged(self, script, *args):
@@ -219,14 +220,14 @@ class InWebAssembly(unittest.TestCase):
             json.dump([question.to_json() for question in pool.pool()], file)
         self.assertGreater(self.judged("questions.mjs", self.path("questions.json"))["played"], 10)
 
-    def test_what_is_printed_comes_with_the_news(self):
+    def test_what_is_printed_comes_with_the_update(self):
         wrong = with_step("e6", 'raft_become_leader(r);\nprintf("I lead\\n");')
-        _, _, news, later = self.ask(wrong, ["begin", FIVE], ["advance", 30000], ["takeUpdate"], ["takeUpdate"])
-        self.assertTrue(news["printed"].startswith("I lead\n"), news["printed"])
+        _, _, update, later = self.ask(wrong, ["begin", FIVE], ["advance", 30000], ["takeUpdate"], ["takeUpdate"])
+        self.assertTrue(update["printed"].startswith("I lead\n"), update["printed"])
         self.assertEqual("", later["printed"])
 
 
-@unittest.skipIf(WHY, WHY)
+@unittest.skipIf(MISSING, MISSING)
 class Play(unittest.TestCase):
     """./raftLab_test.sh play, in a copy of the tree."""
 
@@ -292,14 +293,14 @@ class Play(unittest.TestCase):
             try:
                 while "watching" not in watch.stdout.readline():
                     self.assertIsNone(watch.poll())
-                said = self.read(self.page + ".js")
-                self.assertIn(self.version(said), self.read(self.page))
-                first = self.version(said)
+                output = self.read(self.page + ".js")
+                self.assertIn(self.version(output), self.read(self.page))
+                first = self.version(output)
                 self.save(RAFT.replace("r->election_elapsed++;", "r->elapsed++;"))
-                self.assertIn("no member named 'elapsed'", self.wait_for_another(said))
+                self.assertIn("no member named 'elapsed'", self.wait_for_another(output))
                 self.save(RAFT.replace("r->election_elapsed++;", "r->election_elapsed += 1;"))
-                while not self.version(said) or self.version(said) == first:
-                    said = self.wait_for_another(said)
+                while not self.version(output) or self.version(output) == first:
+                    output = self.wait_for_another(output)
                 self.assertIn("r->election_elapsed += 1;", self.read(self.page))
             finally:
                 watch.send_signal(signal.SIGINT)
@@ -307,14 +308,14 @@ class Play(unittest.TestCase):
         self.assertEqual(0, watch.returncode)
         self.assertFalse(os.path.exists(self.page + ".js"))
 
-    def version(self, said):
+    def version(self, output):
         """Returns the page's version from the script beside it, or None if the script reports an error."""
-        found = re.fullmatch(r"raftSaved\(\"(\w+)\", ''\);\n", said)
+        found = re.fullmatch(r"raftSaved\(\"(\w+)\", ''\);\n", output)
         return found and found[1]
 
-    def wait_for_another(self, said):
+    def wait_for_another(self, output):
         until = time.monotonic() + SECONDS
-        while (now := self.read(self.page + ".js")) == said:
+        while (now := self.read(self.page + ".js")) == output:
             self.assertLess(time.monotonic(), until)
             time.sleep(0.1)
         return now

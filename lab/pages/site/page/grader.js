@@ -154,9 +154,9 @@ export class Grader {
 		const passed = verdict.steps?.filter(({ status }) => status === "passed").map(({ id }) => id) ?? [], { path, been } = this.#reached.most ?? {};
 		if (!passed.length || !path)
 			return { text, lines: [] };
-		const { argv, text: whole } = this.#made.get(this.#made.get(path).objects[0]), { set_apart: splitLines, unreached } = this.#python.pyimport("lab.pages.site.reached");
+		const { argv, text: whole } = this.#made.get(this.#made.get(path).objects[0]), { mark_steps: markSteps, unreached } = this.#python.pyimport("lab.pages.site.reached");
 		this.#compile([...argv, ...WITH_LINES], whole, "/lines.o"); // Python has removed the folder of the others
-		splitLines("/lines.o");
+		markSteps("/lines.o");
 		this.#link("/lines.o", "/lines", []);
 		return { text, lines: JSON.parse(unreached("/lines", text, passed.join(" "), been)) };
 	}

@@ -111,8 +111,8 @@ def link(source: pathlib.Path, program: pathlib.Path, _tester: tester.Tester, *f
 
 def run(*command: Any, seconds: float = 0, enough: bytes = b"", **env: str) -> "subprocess.CompletedProcess[str]":
     del seconds, enough
-    status, said = host.run_tester(json.dumps([str(word) for word in command[1:]]), env["RAFTLAB_LANG"]).to_py()
-    return subprocess.CompletedProcess(command, status, said)
+    status, output = host.run_tester(json.dumps([str(word) for word in command[1:]]), env["RAFTLAB_LANG"]).to_py()
+    return subprocess.CompletedProcess(command, status, output)
 
 
 def table(program: pathlib.Path, *arguments: str, lang: str = "en", **_limits: float) -> list[tester.Row]:
@@ -145,7 +145,7 @@ def prepare(text: str) -> str:
     return in_page.first_error(in_page.diagnostics(Here.log, f"({SOURCE})"))
 
 
-def story(row: tester.Row, lang: str) -> dict[str, str]:
+def explanation(row: tester.Row, lang: str) -> dict[str, str]:
     """Replays a run. Returns the tester's report, and the timeline as a page."""
     done = run("", row.test, "--seed", row.seed, RAFTLAB_LANG=lang)
     head, tail = bundle.page()
@@ -170,7 +170,7 @@ def of_part(part: Part, found: v.StepVerdict, lang: str) -> dict[str, Any]:
     told = bad or next((row for row in rows if row.rule), rows[0] if found.status == v.PASSED else None)
     says = "" if told else "\n".join(step_lines(part, found, lang, columns=WIDE))
     return {"id": part.id, "status": found.status, "says": [("", says)] if says else [],
-            "story": story(told, lang) if told else None}
+            "story": explanation(told, lang) if told else None}
 
 
 def check(text: str, lang: str, _ids: str = "") -> str:

@@ -36,7 +36,7 @@ def rows(*results):
 class Verdict(unittest.TestCase):
     def told(self, *results):
         in_page.Here.rows = rows(*results)
-        with mock.patch.object(in_page, "story", lambda row, _lang: row.test):
+        with mock.patch.object(in_page, "explanation", lambda row, _lang: row.test):
             found = in_page.of_part(PART, judge_part(PART, in_page.Here.rows, "en"), "en")
         return found["status"], found["says"], found["story"]
 
@@ -44,7 +44,7 @@ class Verdict(unittest.TestCase):
         for results in (("missing", "missing"), ("passed", "missing"), ("missing", "failed")):
             self.assertEqual((v.EMPTY, [("", "it missing")], None), self.told(*results))
 
-    def test_other_parts_have_a_story(self):
+    def test_other_parts_have_an_explanation(self):
         self.assertEqual((v.FAILED, [], "TestNumber1of3B"), self.told("passed", "failed", "missing"))
         self.assertEqual((v.PASSED, [], "TestNumber0of3B"), self.told("passed", "passed"))
 

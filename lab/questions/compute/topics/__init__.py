@@ -69,10 +69,10 @@ def acknowledgements(scene: Scene, leader: int, least: int = 0) -> list[Message]
     leader has some of the replies already. Returns: the last reply in flight of each follower, in random order."""
     sent = {follower: len(scene.inbox(follower, APPEND)) for follower in scene.others(leader)}
     for follower in scene.others(leader):
-        got = scene.dice.randint(least, sent[follower])
+        got = scene.rng.randint(least, sent[follower])
         scene.do(*[f"deliver {leader}->{follower} MsgApp"] * got)
     for follower in scene.others(leader) if not least else ():
-        scene.do(*[f"deliver {follower}->{leader} MsgAppResp"] * scene.dice.randint(0, 2))
+        scene.do(*[f"deliver {follower}->{leader} MsgAppResp"] * scene.rng.randint(0, 2))
     last = list({m.sender: m for m in scene.inbox(leader, APPEND_REPLY)}.values())
     return scene.some(last, len(last))
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Questions about commitIndex: sections 5.3 and 5.4.2 of the paper. They ask what a node knows, not what is safe."""
 
-from lab.questions.compute import parts, story
+from lab.questions.compute import parts, sentences
 from lab.questions.compute.parts import Part
 from lab.questions.compute.proof import Kind
 from lab.questions.compute.scene import Scene, need
@@ -14,20 +14,20 @@ def counted(scene: Scene, leader: int) -> list[Part]:
     """A leader with several open entries receives replies."""
     scene.write(leader, 5)
     replies = scene.some(acknowledgements(scene, leader), 2, 3)
-    scene.tell(leader, "log", "commit", "match")
+    scene.describe(leader, "log", "commit", "match")
     scene.receive(*replies)
     return [parts.commit(leader)]
 
 
 def count(scene: Scene) -> list[Part]:
     scene.begin(scene.one((4, 5, 5, 6, 7)))
-    return counted(scene, scene.calm())
+    return counted(scene, scene.converge())
 
 
 def old_term(scene: Scene) -> list[Part]:
     """A leader replicates entries of its earlier term, as in figure 8."""
     scene.begin(scene.one((4, 5, 5)), per_message=1)
-    leader = scene.calm()
+    leader = scene.converge()
     scene.write(leader, 2)
     scene.spread(leader, ())
     scene.campaign(leader, scene.next_term())
@@ -38,7 +38,7 @@ def old_term(scene: Scene) -> list[Part]:
     replies = scene.some(acknowledgements(scene, leader, least=scene.one((1, 2))), 2, 3)
     node = scene.nodes[leader]
     need(node.log[node.commit - 1] < node.term)
-    scene.tell(leader, "log", "commit", "match")
+    scene.describe(leader, "log", "commit", "match")
     scene.receive(*replies)
     return [parts.commit(leader)]
 
@@ -46,7 +46,7 @@ def old_term(scene: Scene) -> list[Part]:
 def follower(scene: Scene) -> list[Part]:
     """A follower learns the leader's commitIndex."""
     m = repair(scene, scene.one((0, 1, 2)))
-    scene.tell(m.to, "log", "commit")
+    scene.describe(m.to, "log", "commit")
     scene.receive(m)
     return [parts.commit(m.to), parts.last_index(m.to)]
 
@@ -60,14 +60,14 @@ def write(scene: Scene, leader: int) -> None:
                     f"节点 {leader} 追加客户端的写入 a={scene.value}。它把整个日志复制到{zh}，并收到响应。"
                     "发给其余节点的消息都丢失了。"),
                 [put, *scene.flow([leader, *reached], (APPEND, APPEND_REPLY))],
-                lambda _, new: story.commit(new.nodes[leader]))
+                lambda _, new: sentences.commit(new.nodes[leader]))
 
 
 def partition(scene: Scene) -> list[Part]:
     """Each write reaches other followers."""
     scene.begin(scene.one((4, 5, 6, 6, 7)))
-    leader = scene.calm()
-    scene.tell_calm(leader)
+    leader = scene.converge()
+    scene.describe_converged(leader)
     for _ in range(scene.one((3, 4))):
         write(scene, leader)
     return [parts.commit(leader)]

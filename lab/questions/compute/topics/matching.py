@@ -13,7 +13,7 @@ from lab.questions.compute.words import say
 def append(scene: Scene) -> list[Part]:
     """A leader repairs a log."""
     m = repair(scene, scene.one((0, 0, 1)))
-    scene.tell(m.to, "log", "commit")
+    scene.describe(m.to, "log", "commit")
     scene.receive(m)
     return [parts.log(m.to), parts.commit(m.to)]
 
@@ -21,7 +21,7 @@ def append(scene: Scene) -> list[Part]:
 def late(scene: Scene) -> list[Part]:
     """A leader's requests arrive out of order, and some of them twice."""
     scene.begin(scene.one((3, 5)))
-    leader = scene.calm()
+    leader = scene.converge()
     node = scene.one(scene.others(leader))
     for _ in range(4):
         scene.write(leader, 1)
@@ -29,7 +29,7 @@ def late(scene: Scene) -> list[Part]:
     requests = [m for m in scene.inbox(node, APPEND) if m.entries]
     arrived = scene.one((1, 2, 3))
     scene.do(*(f"repeat {m.id}" for m in requests[:arrived]))
-    scene.tell(node, "log", "commit")
+    scene.describe(node, "log", "commit")
     scene.receive(*scene.some([requests[arrived], scene.one(requests[:arrived])], 2))
     return [parts.last_index(node), parts.commit(node)]
 
@@ -39,7 +39,7 @@ def leaders(scene: Scene) -> list[Part]:
     node = bystander(scene)
     requests = scene.some([m for m in scene.inbox(node, APPEND) if m.entries], 2, 2)
     need(requests[0].term != requests[1].term)
-    scene.tell(node, "log", "commit")
+    scene.describe(node, "log", "commit")
     scene.receive(*requests)
     return [parts.log(node), parts.commit(node)]
 
@@ -47,7 +47,7 @@ def leaders(scene: Scene) -> list[Part]:
 def index(scene: Scene) -> list[Part]:
     """The replies of two followers arrive out of order."""
     scene.begin(scene.one((3, 5)))
-    leader = scene.calm()
+    leader = scene.converge()
     scene.write(leader, 4)
     followers, replies = sorted(scene.some(scene.others(leader), 2, 2)), []
     for follower in followers:
@@ -55,7 +55,7 @@ def index(scene: Scene) -> list[Part]:
         lost = scene.one(requests[1:])
         scene.do(*(f"pass {m.id}" for m in requests if m != lost))
         replies += scene.some([m for m in scene.inbox(leader, APPEND_REPLY) if m.sender == follower], 2, 2)
-    scene.tell(leader, "log", "match")
+    scene.describe(leader, "log", "match")
     scene.receive(*scene.some(replies, 4))
     return [parts.match(leader, follower) for follower in followers]
 

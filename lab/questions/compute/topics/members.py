@@ -21,7 +21,7 @@ def _joint(scene: Scene, sizes: Sequence[tuple[int, int]] = ((3, 2), (3, 2), (4,
     Returns: the leader."""
     voters, added = scene.one(sizes)
     scene.begin(voters, added)
-    leader = scene.calm()
+    leader = scene.converge()
     changes = [f"+{one}" for one in scene.ids[voters:]] + [f"-{one}" for one in scene.some(scene.ids[:voters], 1, 2)]
     scene.do(f"change {leader} {' '.join(changes)} explicit")
     scene.spread(leader, scene.ids)
@@ -37,7 +37,7 @@ def joint_replies(scene: Scene) -> list[Part]:
     leader = _joint(scene)
     scene.write(leader, 1)
     replies = acknowledgements(scene, leader, least=1)[:5]
-    scene.tell(leader, "log", "commit", "match")
+    scene.describe(leader, "log", "commit", "match")
     scene.receive(*replies)
     return [parts.commits(leader, len(scene.nodes[leader].log))]
 
@@ -45,14 +45,14 @@ def joint_replies(scene: Scene) -> list[Part]:
 def joint_election(scene: Scene) -> list[Part]:
     node = scene.one(scene.others(_joint(scene, ((3, 2), (4, 1), (5, 1), (5, 2)))))
     replies = ballots(scene, node, scene.others(node))
-    scene.tell(node, "vote")
+    scene.describe(node, "vote")
     scene.receive(*replies)
     return [parts.wins(node)]
 
 
 def learners(scene: Scene) -> list[Part]:
     scene.begin(scene.one((3, 4, 5)), 1)
-    return counted(scene, scene.calm())
+    return counted(scene, scene.converge())
 
 
 TITLE = say("Members", "成员变更")

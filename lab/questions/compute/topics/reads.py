@@ -3,7 +3,7 @@
 
 The clusters have an odd size. In others, half of the nodes would be enough to rule out a newer leader."""
 
-from lab.questions.compute import parts, story
+from lab.questions.compute import parts, sentences
 from lab.questions.compute.parts import Part
 from lab.questions.compute.proof import Kind
 from lab.questions.compute.scene import Scene
@@ -18,13 +18,13 @@ HOW = say("Reads are linearizable, and use neither log entries nor clocks (secti
           "读请求是线性一致的，既不写日志也不依赖时钟（论文第 8 节）。领导者立即应用已提交的条目，一旦该节的规则允许就立即回答。")
 
 
-def _calm(scene: Scene) -> int:
+def _converged(scene: Scene) -> int:
     """Tells a cluster in which all nodes have applied a write. Returns: the leader."""
     scene.begin(scene.one((5, 5, 7)))
-    leader = scene.calm()
+    leader = scene.converge()
     scene.write(leader, 1)
     scene.spread(leader, scene.ids)
-    scene.tell_calm(leader)
+    scene.describe_converged(leader)
     scene.told_value = scene.value
     scene.situation += [say(f"The key a has the value {scene.value}.", f"键 a 的值是 {scene.value}。"), HOW]
     return leader
@@ -37,12 +37,12 @@ def _read(scene: Scene, leader: int, reached: list[int], client: int = 3) -> Non
                     "message arrives, and no entry.",
                     f"客户端请求节点 {leader} 读取 a。节点 {leader} 与{zh} 交换心跳。其他消息和任何条目都没有送达。"),
                 [f"get {leader} c{client} a", *scene.flow([leader, *reached], HEARTBEATS)],
-                lambda old, new: story.read(old, new, leader, reached))
+                lambda old, new: sentences.read(old, new, leader, reached))
 
 
 def confirm(scene: Scene) -> list[Part]:
     """Replies to the heartbeats before and after a read arrive."""
-    leader = _calm(scene)
+    leader = _converged(scene)
     beats = scene.flow(scene.ids, [HEARTBEAT])[:1]
     scene.event(say(f"A client asks node {leader} to read a, and node {leader} sends heartbeats (round 1). All "
                     "followers reply, but the replies are delayed.",
@@ -53,7 +53,7 @@ def confirm(scene: Scene) -> list[Part]:
     scene.event(say(f"Later another client asks node {leader} to read a, and node {leader} sends heartbeats (round 2). "
                     "These replies are delayed, too.", f"稍后另一个客户端请求节点 {leader} 读取 a，节点 {leader} 发出心跳（第 2 轮）。"
                     "这些响应也被延迟。"), [f"get {leader} c3 a", *beats],
-                lambda old, new: story.read(old, new, leader, ()))
+                lambda old, new: sentences.read(old, new, leader, ()))
     arrived: list[tuple[int, int]] = []
 
     def reply(follower: int, turn: int) -> None:
@@ -63,7 +63,7 @@ def confirm(scene: Scene) -> list[Part]:
         scene.event(say(f"Node {leader} receives node {follower}'s reply of round {turn}.",
                         f"节点 {leader} 收到节点 {follower} 第 {turn} 轮的响应。"),
                     [f"deliver {follower}->{leader} MsgHeartbeatResp #{nth}"],
-                    lambda old, new: story.read(old, new, leader, confirmed))
+                    lambda old, new: sentences.read(old, new, leader, confirmed))
 
     replies = [(one, 2) for one in scene.others(leader)] + [(one, 1) for one in scene.some(scene.others(leader), 1, 3)]
     for follower, turn in scene.some(replies, 4, 5):
@@ -74,16 +74,16 @@ def confirm(scene: Scene) -> list[Part]:
 def new_leader(scene: Scene) -> list[Part]:
     """A new leader reaches some followers, with or without its first entry."""
     scene.begin(scene.one((5, 7)))
-    leader = scene.elect(scene.others(scene.calm()))
+    leader = scene.elect(scene.others(scene.converge()))
     scene.do(f"beat {leader}", *scene.flow(scene.ids, [HEARTBEAT]))
-    scene.tell(leader, "log", "commit", "match")
+    scene.describe(leader, "log", "commit", "match")
     for one in scene.others(leader):
         scene.know(one, "role", "term", "log")
     scene.show_log(scene.others(leader)[0], say("all others", "其余节点"))
     scene.situation += [say("It has just appended the empty entry with which a leader begins its term. All others "
                             "follow it in this term.", "它刚刚追加了领导者用来开启任期的空条目。其余节点都在本任期跟随它。"), HOW]
     scene.event(say(f"A client asks node {leader} to read a.", f"客户端请求节点 {leader} 读取 a。"), [f"get {leader} c3 a"],
-                lambda old, new: story.read(old, new, leader, ()))
+                lambda old, new: sentences.read(old, new, leader, ()))
 
     heard: list[int] = []
 
@@ -96,13 +96,13 @@ def new_leader(scene: Scene) -> list[Part]:
                     say(f"Node {leader} exchanges heartbeats with {en}, but no entry arrives.",
                         f"节点 {leader} 与{zh} 交换心跳，但没有条目送达。"),
                     [f"beat {leader}", *scene.flow([leader, *reached], EVERYTHING if entries else HEARTBEATS)],
-                    lambda old, new: story.read(old, new, leader, confirmed))
+                    lambda old, new: sentences.read(old, new, leader, confirmed))
 
     followers = scene.some(scene.others(leader), len(scene.ids) - 1)
     # In the early steps, entries reach no majority, and heartbeats reach any number of followers.
     half, early = len(scene.ids) // 2, scene.one((1, 2, 3, 3))
     for entries in scene.some([False, False, True], early, early):
-        exchange(followers[:scene.dice.randint(1, half - 1 if entries else len(followers))], entries)
+        exchange(followers[:scene.rng.randint(1, half - 1 if entries else len(followers))], entries)
     for size in sorted(scene.some(range(half, len(scene.ids)), 4 - early, 4 - early)):
         exchange(followers[:size], True)
     return [parts.answers(leader, 1)]
@@ -110,7 +110,7 @@ def new_leader(scene: Scene) -> list[Part]:
 
 def deposed(scene: Scene) -> list[Part]:
     """The leader reads before and after an election that it does not notice."""
-    leader = _calm(scene)
+    leader = _converged(scene)
     _read(scene, leader, scene.some(scene.others(leader), 1, len(scene.ids) - 2))
     near = scene.some(scene.others(leader), 1, len(scene.ids) - 3)
     far = scene.others(leader, *near)
@@ -118,7 +118,7 @@ def deposed(scene: Scene) -> list[Part]:
     put = scene.put(rival, client=2)
 
     def explain(_: View, new: View) -> Words:
-        share, won = story.count(far, new.nodes[leader].members), new.nodes[rival].role == LEADER
+        share, won = sentences.count(far, new.nodes[leader].members), new.nodes[rival].role == LEADER
         return join([say(f"These nodes are {share['en']}.", f"这些节点在 {share['zh']}。"),
                      say(f"Node {rival} wins, and commits the write.", f"节点 {rival} 当选，并提交了写入。") if won else
                      say(f"Node {rival} does not win, and refuses the write.", f"节点 {rival} 没有当选，拒绝了写入。")])
@@ -134,7 +134,7 @@ def deposed(scene: Scene) -> list[Part]:
 
 def value(scene: Scene) -> list[Part]:
     """A read follows writes, some of which are not committed."""
-    leader = _calm(scene)
+    leader = _converged(scene)
     for _ in range(4):
         write(scene, leader)
     _read(scene, leader, scene.some(scene.others(leader), len(scene.ids) // 2))

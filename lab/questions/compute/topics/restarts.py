@@ -18,7 +18,7 @@ def vote(scene: Scene) -> list[Part]:
     one, other = scene.some(scene.others(node), 2, 2)
     first, second = scene.request(one, term, node), scene.request(other, term + scene.one((-1, 0, 0, 0, 1)), node)
     second = scene.one((first, second, second, second))
-    scene.tell(node, "vote", "log")
+    scene.describe(node, "vote", "log")
     scene.keep([first, second])
     scene.receive(first, again=first == second)
     scene.restart(node)
@@ -30,7 +30,7 @@ def state(scene: Scene) -> list[Part]:
     """A node changes its state, and restarts."""
     node = bystander(scene)
     m = scene.one((None, of_any_term(scene, node, VOTE), of_any_term(scene, node, APPEND)))
-    scene.tell(node, "vote", "log")
+    scene.describe(node, "vote", "log")
     if m:
         scene.receive(m)
     else:
@@ -42,7 +42,7 @@ def state(scene: Scene) -> list[Part]:
 def install(scene: Scene) -> list[Part]:
     """A snapshot reaches a follower that has its last entry, or has another entry there. Then a candidate asks."""
     scene.begin(5)
-    node = scene.calm()
+    node = scene.converge()
     matches = scene.one((True, False))
     scene.write(node, 0 if matches else scene.one((3, 4, 5)))
     scene.spread(node, ())
@@ -58,7 +58,7 @@ def install(scene: Scene) -> list[Part]:
     need(scene.nodes[node].commit < snapshot.at < len(scene.nodes[node].log))
     candidate = scene.one(scene.others(node))
     request = scene.request(candidate, scene.next_term(), node)
-    scene.tell(node, "log", "commit")
+    scene.describe(node, "log", "commit")
     scene.receive(snapshot, request)
     scene.situation.append(LAST_ENTRY)
     return [parts.last_index(node, 1), parts.grants(node, 2)]
@@ -70,7 +70,7 @@ def compacted(scene: Scene) -> list[Part]:
     commit = scene.nodes[node].commit
     need(commit > 2)
     requests = [scene.request(one, scene.next_term(), node) for one in scene.some(scene.others(node), 2, 2)]
-    scene.tell(node, "vote", "log", "commit")
+    scene.describe(node, "vote", "log", "commit")
     scene.keep(requests)
     scene.event(say(f"Node {node} replaces its entries up to index {commit} by a snapshot.",
                     f"节点 {node} 用快照替换到索引 {commit} 为止的条目。"), [f"compact {node}"],

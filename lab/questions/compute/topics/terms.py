@@ -14,7 +14,7 @@ def leader(scene: Scene) -> list[Part]:
     """A leader receives a request of another term."""
     node = bystander(scene, LEADER)
     m = of_any_term(scene, node, VOTE, APPEND)
-    scene.tell(node, "log")
+    scene.describe(node, "log")
     scene.receive(m)
     return [parts.role(node), parts.term(node)]
 
@@ -23,7 +23,7 @@ def candidate(scene: Scene) -> list[Part]:
     """A candidate receives a request, and then times out."""
     node = bystander(scene, CANDIDATE)
     m = of_any_term(scene, node, scene.one((APPEND, APPEND, VOTE)))
-    scene.tell(node, "vote", "log")
+    scene.describe(node, "vote", "log")
     scene.receive(m)
     scene.timeout(node)
     return [parts.role(node, 1), parts.term(node)]
@@ -33,7 +33,7 @@ def timeouts(scene: Scene) -> list[Part]:
     """Timeouts and requests alternate."""
     node = bystander(scene)
     requests = scene.some(scene.inbox(node, VOTE, APPEND), 2, 2)
-    scene.tell(node, "vote", "log")
+    scene.describe(node, "vote", "log")
     scene.keep(requests)
     for m in scene.some([*requests, *[None] * scene.one((1, 2))], 3, 4):
         if m:
@@ -48,7 +48,7 @@ def vote(scene: Scene) -> list[Part]:
     node = bystander(scene, scene.one((CANDIDATE, None)))
     first = of_any_term(scene, node, VOTE, APPEND)
     second = scene.one([m for m in scene.inbox(node, VOTE, APPEND) if m != first and m.term >= first.term])
-    scene.tell(node, "vote", "log")
+    scene.describe(node, "vote", "log")
     scene.receive(first, second)
     return [parts.vote(node, 1), parts.vote(node, 2)]
 

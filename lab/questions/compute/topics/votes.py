@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Questions about votes: sections 5.2 and 5.4.1 of the paper."""
 
-from lab.questions.compute import parts, story
+from lab.questions.compute import parts, sentences
 from lab.questions.compute.parts import Part
 from lab.questions.compute.proof import Kind
 from lab.questions.compute.scene import Scene, need
@@ -15,7 +15,7 @@ def logs(scene: Scene) -> list[Part]:
     """Two candidates ask, each in a new term."""
     node = voter(scene)
     requests = [scene.request(one, scene.next_term(), node) for one in scene.some(scene.others(node), 2, 2)]
-    scene.tell(node, "vote", "log")
+    scene.describe(node, "vote", "log")
     scene.receive(*requests)
     return [parts.grants(node, 1), parts.grants(node, 2)]
 
@@ -25,7 +25,7 @@ def once(scene: Scene) -> list[Part]:
     node, term = voter(scene), scene.next_term()
     requests = [scene.request(one, term, node) for one in scene.some(scene.others(node), 2, 3)]
     scene.do(f"repeat {requests[0].id}")
-    scene.tell(node, "vote", "log")
+    scene.describe(node, "vote", "log")
     first, second = scene.one(requests), scene.one(requests)
     scene.keep([first, second])
     scene.receive(first, again=first == second)
@@ -36,9 +36,9 @@ def once(scene: Scene) -> list[Part]:
 def count(scene: Scene) -> list[Part]:
     """A candidate receives votes, refusals and late votes."""
     scene.begin(scene.one((4, 5, 5, 6, 7)))
-    node = scene.one(scene.others(scene.calm()))
+    node = scene.one(scene.others(scene.converge()))
     replies = ballots(scene, node, scene.others(node))
-    scene.tell(node, "vote")
+    scene.describe(node, "vote")
     scene.receive(*replies)
     return [parts.wins(node)]
 
@@ -49,14 +49,14 @@ def election(scene: Scene) -> list[Part]:
     scene.history(3)
     term = scene.next_term() - 1
     node = scene.one([one for one in scene.nodes.values() if one.role != LEADER and one.term == term])
-    scene.tell(node.id)
+    scene.describe(node.id)
     for one in scene.ids:
         scene.know(one, "log", *("role", "term") * (one == node.id))
         scene.show_log(one)
     scene.situation.append(say("No node is in a higher term.", "没有任何节点的任期比它高。"))
 
     def explain(old: View, new: View) -> Words:
-        return join(story.vote(old.nodes[one], node.id, node.last, bool(new.nodes[one].agreed))
+        return join(sentences.vote(old.nodes[one], node.id, node.last, bool(new.nodes[one].agreed))
                     for one in scene.others(node.id))
 
     need(len({tuple(one.log) for one in scene.nodes.values()}) > 2)

@@ -63,7 +63,7 @@ class Texts(unittest.TestCase):
             self.assertLessEqual(len(mission.one("task")["en"]), 300, mission.name)
             self.assertLessEqual(len(mission.one("done")["en"]), 450, mission.name)
 
-    def test_bugs_do_not_tell(self):
+    def test_bugs_do_not_name_their_mistake(self):
         """Before a bug is caught, its texts do not name the mistake."""
         for mission in self.missions:
             self.assertEqual(bool(mission.mistake), mission.name in catalogue.BUGS)
@@ -119,9 +119,9 @@ class Bugs(unittest.TestCase):
             folder = pathlib.Path(scratch)
             (folder / "run.sim").write_text(run, encoding="utf-8")
             wrong_raft.link(Mistake(catalogue.read_mission(name).mistake).text, folder / "sim")
-            said = wrong_raft.run([folder / "sim", "--replay", folder / "run.sim", "--no-shrink", "--lang", "en",
+            output = wrong_raft.run([folder / "sim", "--replay", folder / "run.sim", "--no-shrink", "--lang", "en",
                                    "--out", folder], status=1)
-        self.assertRegex(said, rf"^run, event \d+: {BREAKS[name]}")
+        self.assertRegex(output, rf"^run, event \d+: {BREAKS[name]}")
 
     def test_each_is_caught(self):
         for name in catalogue.BUGS[:2 if testing.GATE else None]:

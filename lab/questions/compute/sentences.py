@@ -40,56 +40,56 @@ def _request(m: Message, old: Node, new: Node) -> Words:
 
 
 def _append(m: Message, old: Node, new: Node, facts: Collection[str]) -> Words:
-    said = []
+    lines = []
     if old.role == CANDIDATE and m.term == old.term:
-        said.append(say(f"Term {m.term} has a leader, so node {m.to} becomes a follower.",
+        lines.append(say(f"Term {m.term} has a leader, so node {m.to} becomes a follower.",
                         f"任期 {m.term} 已有领导者，所以节点 {m.to} 成为跟随者。"))
     if not new.agreed:
-        return join([*said, say(f"Node {m.to} has no entry of term {m.log_term} at index {m.at}, so it refuses the "
+        return join([*lines, say(f"Node {m.to} has no entry of term {m.log_term} at index {m.at}, so it refuses the "
                                 "request and keeps its log.",
                                 f"节点 {m.to} 在索引 {m.at} 处没有任期 {m.log_term} 的条目，所以拒绝请求，日志不变。")])
-    said.append(say(f"The log of node {m.to} matches at index {m.at}.", f"节点 {m.to} 的日志在索引 {m.at} 处匹配。"))
+    lines.append(say(f"The log of node {m.to} matches at index {m.at}.", f"节点 {m.to} 的日志在索引 {m.at} 处匹配。"))
     conflict = next((index for index, (was, now) in enumerate(zip(old.log, new.log), 1) if was != now), 0)
     if conflict:
-        said.append(say(f"Its entry {conflict} conflicts, so it deletes the entries from there on.",
+        lines.append(say(f"Its entry {conflict} conflicts, so it deletes the entries from there on.",
                         f"索引 {conflict} 处的条目冲突，所以它删除从那里起的条目。"))
-    said.append(say("The request has no new entry, so the log stays.", "请求中没有新条目，所以日志不变。")
+    lines.append(say("The request has no new entry, so the log stays.", "请求中没有新条目，所以日志不变。")
                 if old.log == new.log else say(f"The log is now {terms(new.log)}.", f"日志现在是 {terms(new.log)}。"))
     if "commit" in facts:
         end = m.at + len(m.entries)
-        said.append(say(f"The request's leaderCommit is not higher, so commitIndex stays {new.commit}.",
+        lines.append(say(f"The request's leaderCommit is not higher, so commitIndex stays {new.commit}.",
                         f"leaderCommit 并不更高，所以 commitIndex 仍是 {new.commit}。") if m.commit <= old.commit else
                     say(f"The entries end at index {end} and leaderCommit is {m.commit}, so commitIndex is "
                         f"{new.commit}.",
                         f"所带条目到索引 {end} 为止，leaderCommit 是 {m.commit}，所以 commitIndex 是 {new.commit}。"))
-    return join(said)
+    return join(lines)
 
 
 def commit(leader: Node) -> Words:
     """Explains a leader's commitIndex by the copies of the entry there, and of the next entry."""
-    said = []
+    lines = []
     for index in range(max(leader.commit, 2), min(leader.commit + 1, len(leader.log)) + 1):
         have = {leader.id, *(other for other, match in enumerate(leader.match, 1) if match >= index)}
         (en, zh), share, term = nodes(have), count(have, leader.members), leader.log[index - 1]
-        said.append(say(f"Entry {index} (term {term}) is known to be on {en} ({share['en']}).",
+        lines.append(say(f"Entry {index} (term {term}) is known to be on {en} ({share['en']}).",
                         f"已知条目 {index}（任期 {term}）在{zh} 上（{share['zh']}）。"))
         if index > leader.commit and term < leader.term:
-            said.append(say(f"It is of an earlier term, and no entry of term {leader.term} has a majority yet.",
+            lines.append(say(f"It is of an earlier term, and no entry of term {leader.term} has a majority yet.",
                             f"它属于之前的任期，而任期 {leader.term} 的条目还没有达到过半数。"))
-    return join([*said, say(f"The leader's commitIndex is {leader.commit}.",
+    return join([*lines, say(f"The leader's commitIndex is {leader.commit}.",
                             f"领导者的 commitIndex 是 {leader.commit}。")])
 
 
 def _append_reply(m: Message, old: Node, new: Node, facts: Collection[str]) -> Words:
     was, now = old.match[m.sender - 1], new.match[m.sender - 1]
     if was != now:
-        said = say(f"The matchIndex for node {m.sender} rises to {now}.", f"节点 {m.sender} 的 matchIndex 升到 {now}。")
+        lines = say(f"The matchIndex for node {m.sender} rises to {now}.", f"节点 {m.sender} 的 matchIndex 升到 {now}。")
     else:
         en, zh = ("A refusal acknowledges nothing", "拒绝不确认任何条目") if m.reject else (
             "The reply is late", "这个响应迟到了")
-        said = say(f"{en}, so the matchIndex for node {m.sender} stays {now}.",
+        lines = say(f"{en}, so the matchIndex for node {m.sender} stays {now}.",
                    f"{zh}，所以节点 {m.sender} 的 matchIndex 仍是 {now}。")
-    return join([said, commit(new) if "commit" in facts else NOTHING])
+    return join([lines, commit(new) if "commit" in facts else NOTHING])
 
 
 def _vote_reply(m: Message, old: Node, new: Node, earlier: list[Message]) -> Words:
