@@ -68,6 +68,7 @@ is       = $(filter %_$(1).c,$(2))
 programs = $(filter %/main.c %_main.c,$(1))
 plain    = $(filter-out %_test.c %_fuzz.c %_bench.c %_main.c %/main.c,$(1))
 objects  = $(patsubst %.c,$(B)/obj/%.o,$(1))
+module   = $(subst /,.,$(basename $(1)))
 
 HANDOUT  := $(wildcard lab/HANDOUT)
 RAFT_C   := $(filter-out raft/test/%,$(call files,raft/%.c))

@@ -36,10 +36,11 @@ without  = $(filter-out $(shell grep -l '^. make $(1)$$' $(2)),$(2))
 in_gate  = $(call without,test-all,$(1))
 
 # $(call unit_suites,PROGRAMS,SANITIZER) and $(call python_suites,FILES,SANITIZER,SETTINGS,MORE_TARGETS)
+# The lab's suites run as modules, because they import from the top of the tree.
 unit_suites   = $(foreach t,$(addprefix $(call build_of,$(2))/,$(1)),\
 	$(call suite,$(notdir $t)$(call under,$(2)),$t --timeout=120,$t))
 python_suites = $(foreach t,$(1),\
-	$(call suite,$t$(call under,$(2)),$(3) BIN_DIR=$(call bin_of,$(2)) python3 -B $t,$(call needs,$t,$(2)) $(4)))
+	$(call suite,$t$(call under,$(2)),$(3) BIN_DIR=$(call bin_of,$(2)) python3 -B $(if $(filter lab/%,$t),-m $(call module,$t),$t),$(call needs,$t,$(2)) $(4)))
 # A handout has no answers to measure its tests with.
 measuring = $(if $(wildcard lab/quality),$(foreach c,$(1),$(call suite,check-$c,$(MAKE) -s check-$c,$(2))))
 

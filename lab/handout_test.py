@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests that a new handout replaces only an unchanged one. The last line is "N passed, M failed"."""
 
@@ -10,10 +9,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-sys.path[0] = os.path.abspath(__file__).rsplit("/", 2)[0]
-
-from lab import handout  # noqa: E402 (the path comes first)
-from lab.grader import courses, testing  # noqa: E402
+from lab import handout
+from lab.grader import courses, testing
 
 GIT = "git -c user.name=T -c user.email=t@example.org -c commit.gpgSign=false -c core.hooksPath=/dev/null"
 

@@ -123,7 +123,7 @@ playground:
 ## gallery: pages that show elections, partitions, the paper's figures: build/gallery/index.html
 .PHONY: gallery
 gallery: $(B)/sim
-	@python3 -B lab/runs/gallery/gallery.py $< $(BUILD)/gallery
+	@python3 -B -m lab.runs.gallery.gallery $< $(BUILD)/gallery
 
 .PHONY: lab-guide lab-guide-check handout check-lab check-grader check-mutations
 
@@ -132,7 +132,7 @@ gallery: $(B)/sim
 GUIDES := $(wildcard lab/courses/guide.py lab/courses/*/guide.py)
 lab-guide lab-guide-check:
 	@$(if $(GUIDES),,echo "lab-guide: this is a handout; only the teacher has the guide's parts")
-	@for guide in $(GUIDES); do python3 -B $$guide $(if $(filter %-check,$@),check) || exit; done
+	@for guide in $(call module,$(GUIDES)); do python3 -B -m $$guide $(if $(filter %-check,$@),check) || exit; done
 
 # For `make help`.
 help_on_courses = echo; echo 'Courses [COURSE=name]'; \
@@ -170,7 +170,7 @@ check-grader:
 ### check-mutations: check that our tests find each mistake in lab/quality/mutations/; with GATE=1, those of make test [ARGS="'vote-*' -a -v"]
 check-mutations:
 	@[ -d lab/quality ] || echo "check-mutations: this is a handout; only the teacher has the mutations"
-	@[ ! -d lab/quality ] || python3 -B lab/quality/mutations/check.py $(ARGS)
+	@[ ! -d lab/quality ] || python3 -B -m lab.quality.mutations.check $(ARGS)
 
 include lab/courses/courses.mk
 
@@ -186,4 +186,4 @@ endif
 endif
 site: site-parts
 	@[ -f lab/pages/site/build.py ] || echo "site: this is a handout; the teacher can make a site of the lab"
-	@[ ! -f lab/pages/site/build.py ] || python3 -B lab/pages/site/build.py $(if $(OUT),$(call shell_word,$(OUT)),$(BUILD)/site/out)
+	@[ ! -f lab/pages/site/build.py ] || python3 -B -m lab.pages.site.build $(if $(OUT),$(call shell_word,$(OUT)),$(BUILD)/site/out)

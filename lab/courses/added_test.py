@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """You add a course by adding its folder. The course below must appear in the handout, the grader, the web page, make
 and the documentation, without any other change. No file outside a course's folder names the course. The last line is "N
@@ -12,12 +11,10 @@ import sys
 import tempfile
 import unittest
 
-TOP = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(TOP))
-
-from lab import handout  # noqa: E402 (the path comes first)
-from lab.grader import courses, testing  # noqa: E402
-from lab.toolchain.native import ENV  # noqa: E402
+from lab import handout
+from lab.grader import courses, testing
+from lab.toolchain.components import TOP
+from lab.toolchain.native import ENV
 
 README = """Write `toy.c`.
 

@@ -42,7 +42,7 @@ $(B)/$(1)_test: $(call parts,$(call is,test,$(filter lab/courses/$(1)/%,$(LAB_C)
 $(1): $(B)/$(1)
 	@$$< $$(ARGS)
 check-$(1):
-	@python3 -B lab/quality/tested.py $(1) $$(ARGS)
+	@python3 -B -m lab.quality.tested $(1) $$(ARGS)
 
 endef
 $(foreach c,$(TESTED),$(eval $(call tested_course,$c)))

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Writes the first table of Documentation/courses.md from the courses' descriptions: make lab-guide
 
@@ -9,9 +8,7 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
-sys.path[0] = str(Path(__file__).resolve().parents[2])
-
-from lab.grader.description import TOP, read_all  # noqa: E402 (the path comes first)
+from lab.grader.description import TOP, read_all
 
 ROWS = re.compile(r"(?<=\|---\|\n)(?:\|.*\n)*")
 

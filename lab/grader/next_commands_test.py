@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests of the commands that a student sees after the last step. The last line is "N passed, M failed"."""
 
@@ -10,11 +9,8 @@ import tempfile
 import unittest
 from unittest import mock
 
-TOP = os.path.abspath(__file__).rsplit("/", 3)[0]
-sys.path.insert(0, TOP)
-
-from lab.grader import courses, layout, next_commands, testing  # noqa: E402 (the path comes first)
-from lab.grader.steps import read_steps  # noqa: E402
+from lab.grader import courses, layout, next_commands, testing
+from lab.grader.steps import TOP, read_steps
 
 
 def found(command):

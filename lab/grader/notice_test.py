@@ -1,15 +1,11 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests of what is noticed by reading a blank. The last line is "N passed, M failed"."""
 
-import os
 import sys
 import unittest
 
-sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
-
-from lab.grader import blanks, notice, testing  # noqa: E402 (the path comes first)
-from lab.grader.testing import TABLE, TEXT  # noqa: E402
+from lab.grader import blanks, notice, testing
+from lab.grader.testing import TABLE, TEXT
 
 
 def told(lang="en", **texts):

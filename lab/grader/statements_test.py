@@ -1,16 +1,12 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests which statements of a blank can be left out. The last line is "N passed, M failed"."""
 
-import os
 import sys
 import unittest
 
-sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
-
-from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.grader.blanks import Source  # noqa: E402
-from lab.grader.statements import statements  # noqa: E402
+from lab.grader import testing
+from lab.grader.blanks import Source
+from lab.grader.statements import statements
 
 
 def found(code):

@@ -75,6 +75,13 @@ def tell(name: str, details: Iterable[str], again: str) -> None:
     print("\n".join([*lines, f"     again: {again}"]), flush=True)
 
 
+def command_of(file: str) -> str:
+    """The command that runs a suite at the top of the tree. The lab's suites run as modules."""
+    path = os.path.relpath(os.path.join(TOP, file), TOP)
+    module = path.removesuffix(".py").replace("/", ".")
+    return f"python3 -B -m {module}" if path.startswith("lab/") else f"python3 {path}"
+
+
 class Result(unittest.TestResult):
     """Counts tests, and reports each failure at once."""
 
@@ -109,7 +116,7 @@ class Result(unittest.TestResult):
         name = set_up[1] if set_up else ".".join(whole.id().split(".")[-2:])
         part = test.id().removeprefix(whole.id())
         tell(name + part, ["".join(traceback.format_exception_only(kind, error)), *places],
-             f"python3 {self.file} {name}")
+             f"{command_of(self.file)} {name}")
 
 
 def left_of(scratch: str) -> list[int]:

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests of hunts that need no compiler: the disguise, the answers, the files that are handed in, and the reports.
 solve_test.py makes, solves and grades whole hunts. The last line is "N passed, M failed"."""
@@ -15,16 +14,14 @@ import unittest
 import xml.etree.ElementTree as xml
 from pathlib import Path
 
-sys.path[0] = os.path.abspath(__file__).rsplit("/", 3)[0]
-
-from lab.grader import ctokens, testing, verdict as v  # noqa: E402 (the path comes first)
-from lab.hunts import disguise, make, rewrite, runs  # noqa: E402
-from lab.hunts.grade import Hunts, judge_event  # noqa: E402
-from lab.hunts.hunt import Hunt, recognised  # noqa: E402
-from lab.teacher.formats import FORMATS  # noqa: E402
-from lab.teacher.students_test import Exports  # noqa: E402
-from lab.teacher.submissions import Collector  # noqa: E402
-from lab.teacher.submissions_test import Folder  # noqa: E402
+from lab.grader import ctokens, testing, verdict as v
+from lab.hunts import disguise, make, rewrite, runs
+from lab.hunts.grade import Hunts, judge_event
+from lab.hunts.hunt import Hunt, recognised
+from lab.teacher.formats import FORMATS
+from lab.teacher.students_test import Exports
+from lab.teacher.submissions import Collector
+from lab.teacher.submissions_test import Folder
 
 RUN = next(run for run in runs.read_runs() if run.mistake == "vote-not-remembered")
 ADA, LI = Hunt("Ada", "00000001", RUN), Hunt("李伟", "00000002", RUN)

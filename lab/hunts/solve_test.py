@@ -1,11 +1,9 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Makes, solves and grades whole hunts, as hunts.md does, and checks that the disguise changes no run.
 The last line is "N passed, M failed"."""
 
 import json
-import os
 import re
 import shutil
 import subprocess
@@ -16,14 +14,14 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-sys.path[0] = os.path.abspath(__file__).rsplit("/", 3)[0]
 
-from Documentation import transcript  # noqa: E402 (the path comes first)
-from lab.grader import testing  # noqa: E402
-from lab.hunts import disguise, make, runs  # noqa: E402
-from lab.hunts.hunt import Hunt  # noqa: E402
-from lab.sim.test.wrong_raft import run  # noqa: E402
-from lab.toolchain import native, simulator  # noqa: E402
+from Documentation import transcript
+
+from lab.grader import testing
+from lab.hunts import disguise, make, runs
+from lab.hunts.hunt import Hunt
+from lab.sim.test.wrong_raft import run
+from lab.toolchain import native, simulator
 
 WRONG = "return our.term <= theirs.term;"  # as the example's student sees it
 REPAIRED = "return our.term < theirs.term || (our.term == theirs.term && our.index <= theirs.index);"

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Measures the tests of a course with its answers (answers.py):
 
@@ -23,16 +22,13 @@ from concurrent.futures import ThreadPoolExecutor
 from fnmatch import fnmatchcase
 from typing import Any
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
-
-# pylint: disable=wrong-import-position
-from lab.grader import courses, tester as testers  # noqa: E402
-from lab.grader.prepared import Lab  # noqa: E402
-from lab.grader.testing import GATE, tell  # noqa: E402
-from lab.grader.verdict import PASSED, Verdict  # noqa: E402
-from lab.mutants.answers import Answer, read_answers, rounds  # noqa: E402
-from lab.mutants.entries import BadEntry  # noqa: E402
-from lab.toolchain import native  # noqa: E402
+from lab.grader import courses, tester as testers
+from lab.grader.prepared import Lab
+from lab.grader.testing import GATE, tell
+from lab.grader.verdict import PASSED, Verdict
+from lab.mutants.answers import Answer, read_answers, rounds
+from lab.mutants.entries import BadEntry
+from lab.toolchain import native
 
 IN_GATE = 8  # wrong answers
 

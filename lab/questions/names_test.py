@@ -9,8 +9,6 @@ import tempfile
 import unittest
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-
 from lab.grader import testing
 from lab.questions.names import file_names, read_names
 

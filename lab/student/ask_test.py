@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests of ./raftLab_test.sh ask. The last line is "N passed, M failed"."""
 
@@ -11,12 +10,10 @@ import tempfile
 import unittest
 from unittest import mock
 
-sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
-
-from lab.grader import courses, testing  # noqa: E402 (the path comes first)
-from lab.questions import pool  # noqa: E402
-from lab.questions.question import Log, Option, Question  # noqa: E402
-from lab.student import ask, local  # noqa: E402
+from lab.grader import courses, testing
+from lab.questions import pool
+from lab.questions.question import Log, Option, Question
+from lab.student import ask, local
 
 COURSE = courses.make(courses.FIRST)
 

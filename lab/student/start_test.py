@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests of start, update and reset, typed as a student types them. The last line is "N passed, M failed"."""
 
@@ -10,14 +9,12 @@ import tempfile
 import unittest
 from pathlib import Path
 
-sys.path[0] = os.path.abspath(__file__).rsplit("/", 3)[0]
-
-from lab import handout  # noqa: E402 (the path comes first)
-from lab.courses.functions.source import FILES, Functions, bundle, unbundle  # noqa: E402
-from lab.grader import testing  # noqa: E402
-from lab.grader.blanks import Source  # noqa: E402
-from lab.grader.git import says  # noqa: E402
-from lab.grader.reference import Reference, unseal  # noqa: E402
+from lab import handout
+from lab.courses.functions.source import FILES, Functions, bundle, unbundle
+from lab.grader import testing
+from lab.grader.blanks import Source
+from lab.grader.git import says
+from lab.grader.reference import Reference, unseal
 
 TOP = Path(testing.TOP)
 RELEASES = ("dd2dec9", "c205191b", "a64a98c7", "284f0893")

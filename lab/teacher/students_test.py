@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests of the layouts in which a teacher gets the files of a class. Each course runs Exports with its own files.
 The last line is "N passed, M failed"."""
@@ -11,11 +10,9 @@ import tarfile
 import zipfile
 from unittest import mock
 
-sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
-
-from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.teacher import archives, files, submissions  # noqa: E402
-from lab.teacher.submissions_test import EMPTIED, MINE, OTHER, PDF, Folder  # noqa: E402
+from lab.grader import testing
+from lab.teacher import archives, files, submissions
+from lab.teacher.submissions_test import EMPTIED, MINE, OTHER, PDF, Folder
 
 NAMES = ("ann", "bo", "cy", "di", "eve")
 BLACKBOARD = "Lab_01_2027000{n}_attempt_2026-12-01-10-00-00"

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests of what is handed in: folders of all kinds, files that are something else, archives.
 The last line is "N passed, M failed"."""
@@ -15,12 +14,10 @@ import tempfile
 import unittest
 import zipfile
 
-sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
-
-from lab.grader import courses, kinds, testing, words  # noqa: E402 (the path comes first)
-from lab.grader.blanks import BIGGEST, Source, decode  # noqa: E402
-from lab.grader.testing import TABLE, TEXT  # noqa: E402
-from lab.teacher import archives, files, submissions  # noqa: E402
+from lab.grader import courses, kinds, testing, words
+from lab.grader.blanks import BIGGEST, Source, decode
+from lab.grader.testing import TABLE, TEXT
+from lab.teacher import archives, files, submissions
 
 MINE = TEXT.encode()
 OTHER = TEXT.replace("x++", "x += 1").encode()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests of commands that run with a limit of processor time. The last line is "N passed, M failed"."""
 
@@ -8,10 +7,8 @@ import sys
 import tempfile
 import unittest
 
-sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
-
-from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.toolchain import cpu_limit  # noqa: E402
+from lab.grader import testing
+from lab.toolchain import cpu_limit
 
 
 class CpuLimit(unittest.TestCase):

@@ -1,17 +1,13 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests of resetting a blank, and of finding code beside a blank. The last line is "N passed, M failed"."""
 
-import os
 import sys
 import unittest
 
-sys.path[0] = os.path.abspath(__file__).rsplit("/", 4)[0]
-
-from lab.courses.blanks.edit import reset  # noqa: E402 (the path comes first)
-from lab.grader import outside, testing  # noqa: E402
-from lab.grader.blanks import Source, SourceError  # noqa: E402
-from lab.grader.reference import Reference  # noqa: E402
+from lab.courses.blanks.edit import reset
+from lab.grader import outside, testing
+from lab.grader.blanks import Source, SourceError
+from lab.grader.reference import Reference
 
 SOLVED = Source(Reference.load().solved())
 EMPTY = SOLVED.emptied()

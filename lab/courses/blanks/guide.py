@@ -1,6 +1,5 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Puts the lab guide together: python3 -B lab/courses/blanks/guide.py [check]
+"""Puts the lab guide together: python3 -B -m lab.courses.blanks.guide [check]
 
 The frame is guide.en.md. A line "@steps Election" in it stands for the texts of that part's steps, */guide.en.md, under
 the titles of steps.tsv. The same for zh. ../guide.py explains "check"."""
@@ -9,11 +8,9 @@ import re
 import sys
 from pathlib import Path
 
-sys.path[0] = str(Path(__file__).resolve().parents[3])
-
-from lab.courses.guide import update  # noqa: E402 (the path comes first)
-from lab.grader import words  # noqa: E402
-from lab.grader.steps import Step, read_steps  # noqa: E402
+from lab.courses.guide import update
+from lab.grader import words
+from lab.grader.steps import Step, read_steps
 
 READ_ON = {"en": "**Read on:** {}. `./raftLab_test.sh {}`", "zh": "**参阅：** {}。 `./raftLab_test.sh {}`"}
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: figure2 figure2_test
 """Tests of the course figure2: the solution passes, and the tester explains every kind of failure in a student's
@@ -12,11 +11,9 @@ import sys
 import tempfile
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
-
-from lab.grader import description  # noqa: E402 (the path comes first)
-from lab.grader import tester as program, testing  # noqa: E402
-from lab.toolchain import components, native  # noqa: E402
+from lab.grader import description
+from lab.grader import tester as program, testing
+from lab.toolchain import components, native
 
 TESTER = program.called("figure2")
 COURSE = TESTER.course

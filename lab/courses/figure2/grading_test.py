@@ -1,18 +1,14 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: figure2
 """Tests of how submissions of the course figure2 are graded. The last line is "N passed, M failed"."""
 
-import os
 import sys
 import unittest
 
-sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
-
-from lab.grader import courses, testing, verdict as v  # noqa: E402 (the path comes first)
-from lab.grader.explain import step_lines  # noqa: E402
-from lab.grader.tested import judge_part  # noqa: E402
-from lab.grader.tester import Row  # noqa: E402
+from lab.grader import courses, testing, verdict as v
+from lab.grader.explain import step_lines
+from lab.grader.tested import judge_part
+from lab.grader.tester import Row
 
 FIGURE2 = courses.make("figure2")
 PART = FIGURE2.table[0]

@@ -26,7 +26,7 @@ functions-base: $(B)/functions_base.o
 ### check-functions: measure the course `functions` by lab/courses/functions/answers/ [ARGS="raft_new"]
 check-functions:
 	@[ -d lab/quality ] || echo "check-functions: this is a handout; the course is measured where the answers are"
-	@[ ! -d lab/quality ] || python3 -B lab/quality/tested.py functions $(ARGS)
+	@[ ! -d lab/quality ] || python3 -B -m lab.quality.tested functions $(ARGS)
 
 # The parts of the course `functions`, by TinyKV's names.
 .PHONY: project2aa project2ab project2ac project2b project2c project3a project3b

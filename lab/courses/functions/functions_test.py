@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests of the course `functions`: how its files are read and handed out, and what a student is told.
 The last line is "N passed, M failed"."""
@@ -13,21 +12,19 @@ import tempfile
 import unittest
 from unittest import mock
 
-sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
+from lab.courses.functions import source as functions
+from lab.courses.functions.case import PARTS, part_of
+from lab.courses.functions.report import FunctionsReport
+from lab.courses.functions.source import Functions, bundle, read_texts, unbundle
+from lab.grader import courses, testing
+from lab.grader.cfile import CFile
+from lab.grader.program import Program
+from lab.grader.verdict import COMPILE_ERROR, EMPTY, FAILED, PASSED
+from lab.teacher.students_test import Exports
+from lab.teacher.submissions_test import Folder
+from lab.teacher.summary import Summary
 
-from lab.courses.functions import source as functions  # noqa: E402
-from lab.courses.functions.case import PARTS, part_of  # noqa: E402
-from lab.courses.functions.report import FunctionsReport  # noqa: E402
-from lab.courses.functions.source import Functions, bundle, read_texts, unbundle  # noqa: E402
-from lab.grader import courses, testing  # noqa: E402
-from lab.grader.cfile import CFile  # noqa: E402
-from lab.grader.program import Program  # noqa: E402
-from lab.grader.verdict import COMPILE_ERROR, EMPTY, FAILED, PASSED  # noqa: E402
-from lab.teacher.students_test import Exports  # noqa: E402
-from lab.teacher.submissions_test import Folder  # noqa: E402
-from lab.teacher.summary import Summary  # noqa: E402
-
-from lab.courses.functions import handout  # noqa: E402
+from lab.courses.functions import handout
 
 COURSE = courses.make("functions")
 REFERENCE = COURSE.reference()

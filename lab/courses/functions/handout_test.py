@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Tests a handout of the course `functions` as a student uses it: with no function written, and with all of them
@@ -10,11 +9,9 @@ import sys
 import tempfile
 import unittest
 
-sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
-
-from lab.courses.functions import source as functions  # noqa: E402 (the path comes first)
-from lab.grader import courses, testing  # noqa: E402
-from lab.mutants.answers import read_answers  # noqa: E402
+from lab.courses.functions import source as functions
+from lab.grader import courses, testing
+from lab.mutants.answers import read_answers
 
 COURSE = courses.make("functions")
 

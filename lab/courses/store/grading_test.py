@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: store
 """Tests of how submissions of the course store are found and graded. The last line is "N passed, M failed"."""
@@ -10,13 +9,11 @@ import unittest
 import zipfile
 from unittest import mock
 
-sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 4)[0])
-
-from lab.grader import courses, tester, testing, verdict as v  # noqa: E402 (the path comes first)
-from lab.grader.tested import judge_in_time  # noqa: E402
-from lab.grader.tester import Row  # noqa: E402
-from lab.teacher.students_test import Exports  # noqa: E402
-from lab.teacher.submissions_test import GO, MINE, Folder  # noqa: E402
+from lab.grader import courses, tester, testing, verdict as v
+from lab.grader.tested import judge_in_time
+from lab.grader.tester import Row
+from lab.teacher.students_test import Exports
+from lab.teacher.submissions_test import GO, MINE, Folder
 
 STORE = courses.make("store")
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: store
 """Tests of the course store: its solution passes, an unfinished one is told what is missing, and a rule that is broken
@@ -9,12 +8,10 @@ import sys
 import tempfile
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
-
-from lab.grader import tester as program, testing  # noqa: E402 (the path comes first)
-from lab.mutants.entries import read_entries  # noqa: E402
-from lab.mutants.mutation import Mutation  # noqa: E402
-from lab.toolchain import native  # noqa: E402
+from lab.grader import tester as program, testing
+from lab.mutants.entries import read_entries
+from lab.mutants.mutation import Mutation
+from lab.toolchain import native
 
 TESTER = program.called("store")
 COURSE = TESTER.course

@@ -1,6 +1,5 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Builds the lab as a folder of static files: python3 -B lab/pages/site/build.py DIR (make site OUT=DIR)
+"""Builds the lab as a folder of static files: python3 -B -m lab.pages.site.build DIR (make site OUT=DIR)
 
 The folder contains the page (page/), clang and Python as WebAssembly (npm fetches them), the compiled tests (site.mk),
 and the files of this tree that a student gets. Solutions are sealed, as in a handout."""
@@ -18,21 +17,18 @@ import tarfile
 from collections.abc import Iterator
 from pathlib import Path
 
+from lab.grader import out_folder
+from lab.grader.build import BuildError, write_whole
+from lab.grader.handed_out import stays, teachers
+from lab.grader.reference import NoReference
+from lab.grader.steps import TOP
+from lab.pages import bundle
+from lab.pages.site import courses
+from lab.pages.site.courses import packed_tree, read
+from lab.pages.site.licences import licences
+from lab.questions import pool
+
 HERE = os.path.dirname(os.path.abspath(__file__))
-TOP = os.path.dirname(os.path.dirname(os.path.dirname(HERE)))
-sys.path[0] = TOP
-
-# pylint: disable=wrong-import-position
-from lab.grader import out_folder  # noqa: E402
-from lab.grader.build import BuildError, write_whole  # noqa: E402
-from lab.grader.handed_out import stays, teachers  # noqa: E402
-from lab.grader.reference import NoReference  # noqa: E402
-from lab.pages import bundle  # noqa: E402
-from lab.pages.site import courses  # noqa: E402
-from lab.pages.site.courses import packed_tree, read  # noqa: E402
-from lab.pages.site.licences import licences  # noqa: E402
-from lab.questions import pool  # noqa: E402
-
 SMALL = 600000  # bytes of a file that the service worker fetches before it begins (sw.js)
 PAGE = os.path.join(HERE, "page")
 IMPORTED = re.compile(r'(?:from|import) ?\(?"(\.\.?/[\w./]+)"')  # by a script or a style sheet

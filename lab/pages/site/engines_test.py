@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Walks from the link to the crown in Firefox and in WebKit, with the lab's page on nginx.
@@ -9,14 +8,11 @@ SITE is a site that is already built. PICTURES gets a screenshot after each test
 "N passed, M failed"."""
 
 import os
-import pathlib
 import shutil
 import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
-
-from lab.pages.site.browsing import as_file, main, results_of, site_in  # noqa: E402 (the path comes first)
-from lab.pages.site.nodes_test import texts  # noqa: E402
+from lab.pages.site.browser_testing import as_file, main, results_of, site_in
+from lab.pages.site.nodes_test import texts
 
 NEEDS = {"Firefox": ("firefox-esr",), "WebKit": ("WebKitWebDriver", "xvfb-run")}
 

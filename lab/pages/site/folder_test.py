@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests that `make site` changes only its own files in OUT. The last line is "N passed, M failed"."""
 
@@ -8,10 +7,8 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[3]))
-
-from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.pages.site import build  # noqa: E402
+from lab.grader import testing
+from lab.pages.site import build
 
 THEIRS = {".git/HEAD": b"ref", "CNAME": b"example.org", "slides/week1.pdf": b"%PDF", "courses/notes.txt": b"notes"}
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Tests the lab's page in two tabs, and on realistic hosts: with a strict policy, long caching, a login, redirects, or
@@ -12,11 +11,9 @@ import pathlib
 import re
 import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
-
-from lab.grader.steps import TOP  # noqa: E402 (the path comes first)
-from lab.pages.site.browsing import main, results_of, site_in  # noqa: E402
-from lab.pages.browser.chromium import CHROMIUM, playwright  # noqa: E402
+from lab.grader.steps import TOP
+from lab.pages.browser.chromium import CHROMIUM, playwright
+from lab.pages.site.browser_testing import main, results_of, site_in
 
 
 def policy() -> str:

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The site's LICENSES.txt has the texts that packages only name. The last line is "N passed, M failed"."""
 
@@ -9,10 +8,8 @@ import sys
 import tempfile
 import unittest
 
-sys.path[0] = str(pathlib.Path(__file__).resolve().parents[3])
-
-from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.pages.site.licences import licences  # noqa: E402
+from lab.grader import testing
+from lab.pages.site.licences import licences
 
 
 @unittest.skipIf(subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).strip(),

@@ -1,16 +1,12 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The lab's texts as HTML. The last line is "N passed, M failed"."""
 
-import pathlib
 import sys
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
-
-from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.pages.site.courses import sections  # noqa: E402
-from lab.pages.site.markdown import to_html  # noqa: E402
+from lab.grader import testing
+from lab.pages.site.courses import sections
+from lab.pages.site.markdown import to_html
 
 
 class Texts(unittest.TestCase):

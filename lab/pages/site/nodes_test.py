@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Tests the student's five nodes in the lab's page: the ten steps one after the other, and some wrong answers.
@@ -8,17 +7,14 @@
 WORDS select tests by name. SITE is a site that is already built. PICTURES gets a screenshot after each test. The last
 line is "N passed, M failed"."""
 
-import pathlib
 import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
-
-from lab.grader.courses import FIRST  # noqa: E402 (the path comes first)
-from lab.grader.reference import Reference  # noqa: E402
-from lab.grader.steps import TOP  # noqa: E402
-from lab.mutants.blank_answers import read_blank_answers  # noqa: E402
-from lab.pages.browser.chromium import CHROMIUM, playwright  # noqa: E402
-from lab.pages.site.browsing import as_file, main, results_of, served, site_in  # noqa: E402
+from lab.grader.courses import FIRST
+from lab.grader.reference import Reference
+from lab.grader.steps import TOP
+from lab.mutants.blank_answers import read_blank_answers
+from lab.pages.browser.chromium import CHROMIUM, playwright
+from lab.pages.site.browser_testing import as_file, main, results_of, served, site_in
 
 # The wrong answers, each with the last step that is filled in beside it.
 WRONG = {"e1-timeout-advanced": "e1", "e2-missing-semicolon": "e2", "e3-vote-before-reset": "e6", "e5-null": "e5",

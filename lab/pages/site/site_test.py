@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """The lab in a browser: what people do there, and that verdicts on the answers of all courses equal those of the
@@ -18,20 +17,18 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
+from lab.grader import courses, tester as program
+from lab.grader.prepared import Lab
+from lab.grader.steps import TOP
+from lab.grader.testing import tell
+from lab.grader.verdict import StepVerdict
+from lab.mutants.answers import Answer, read_answers, rounds
+from lab.mutants.blank_answers import read_blank_answers
+from lab.pages.browser.chromium import CHROMIUM, playwright
+from lab.pages.site.browser_testing import as_file, holds, main, results_of, served, site_in
+from lab.toolchain import native
+
 HERE = os.path.dirname(os.path.abspath(__file__))
-TOP = os.path.dirname(os.path.dirname(os.path.dirname(HERE)))
-sys.path[0] = TOP
-
-from lab.grader import courses, tester as program  # noqa: E402 (the path comes first)
-from lab.grader.prepared import Lab  # noqa: E402
-from lab.grader.testing import tell  # noqa: E402
-from lab.grader.verdict import StepVerdict  # noqa: E402
-from lab.mutants.answers import Answer, read_answers, rounds  # noqa: E402
-from lab.mutants.blank_answers import read_blank_answers  # noqa: E402
-from lab.pages.browser.chromium import CHROMIUM, playwright  # noqa: E402
-from lab.pages.site.browsing import as_file, holds, main, results_of, served, site_in  # noqa: E402
-from lab.toolchain import native  # noqa: E402
-
 EVERY_ROUND, EVERY_FILE = 5, 14  # one in this many is tested
 # Answers that read behind the end of an array, and survive it.
 WILD = ("index-is-place", "commits-beyond-its-log")
@@ -44,7 +41,7 @@ def compare(name: str, at_terminal: dict[str, str], in_page: dict[str, str]) -> 
         return True
     tell(name, [f"{key}: the terminal says {at_terminal.get(key)!r}, the page {in_page.get(key)!r}"
                 for key in {**at_terminal, **in_page} if at_terminal.get(key) != in_page.get(key)],
-         f"python3 lab/pages/site/site_test.py {name}")
+         f"python3 -B -m lab.pages.site.site_test {name}")
     return False
 
 

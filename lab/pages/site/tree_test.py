@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The site has all that its scripts import, and all that a course's grader imports in Python. The last line is
 "N passed, M failed"."""
@@ -13,10 +12,8 @@ import unittest
 import zipfile
 from unittest import mock
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
-
-from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.pages.site import build, courses  # noqa: E402
+from lab.grader import testing
+from lab.pages.site import build, courses
 
 
 class Tree(unittest.TestCase):

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Do our own tests notice a mistake in the given code?
 
@@ -7,8 +6,8 @@ explains the format). This program applies them one at a time, in a copy of the 
 mistake that no test notices has survived. This is a failure, because a test is missing.
 
     make check-mutations
-    python3 -B lab/quality/mutations/check.py [-a] [-u] [-v] [-j N] [--every N] [NAME|PATTERN|FILE...]
-    python3 -B lab/quality/mutations/check.py --patch NAME | git apply
+    python3 -B -m lab.quality.mutations.check [-a] [-u] [-v] [-j N] [--every N] [NAME|PATTERN|FILE...]
+    python3 -B -m lab.quality.mutations.check --patch NAME | git apply
 
 FILE names a subject: log means lab/quality/mutations/log.txt.
 
@@ -33,13 +32,10 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
-
-# pylint: disable=wrong-import-position
-from lab.mutants.entries import BadEntry, Entry  # noqa: E402
-from lab.mutants.mutation import HEADERS, BadPatch, Mutation, read_mutations  # noqa: E402
-from lab.quality.mutations.suites import ROOT, suite_of_one, suites_of  # noqa: E402
-from lab.quality.mutations.tree import STOP, BadTree, Stopped, Tree  # noqa: E402
+from lab.mutants.entries import BadEntry, Entry
+from lab.mutants.mutation import HEADERS, BadPatch, Mutation, read_mutations
+from lab.quality.mutations.suites import ROOT, suite_of_one, suites_of
+from lab.quality.mutations.tree import STOP, BadTree, Stopped, Tree
 
 
 @dataclass

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Tests of the computed questions. The first run compiles the wrong versions. The last line is "N passed, M failed"."""
@@ -15,15 +14,13 @@ import unittest
 from contextlib import closing
 from unittest import mock
 
-TOP = pathlib.Path(__file__).resolve().parents[3]
-sys.path[0] = str(TOP)
-
-from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.mutants.mistakes import read_mistakes  # noqa: E402
-from lab.questions import compute, pool  # noqa: E402
-from lab.questions.compute import KINDS, SCRIPTS, TOPICS, make, parts, proof, versions  # noqa: E402
-from lab.questions.compute.scene import Scene  # noqa: E402
-from lab.questions.compute.state import VOTE  # noqa: E402
+from lab.grader import testing
+from lab.mutants.mistakes import read_mistakes
+from lab.questions import compute, pool
+from lab.questions.compute import KINDS, SCRIPTS, TOPICS, make, parts, proof, versions
+from lab.questions.compute.scene import Scene
+from lab.questions.compute.state import VOTE
+from lab.toolchain.components import TOP
 
 
 @functools.cache

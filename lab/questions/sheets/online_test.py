@@ -9,10 +9,7 @@ import io
 import re
 import sys
 import zipfile
-from pathlib import Path
 from xml.etree import ElementTree
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[3]))
 
 from lab.grader import testing
 from lab.questions.sheets.testing import TOPICS, Case, example

@@ -9,10 +9,7 @@ import sys
 import unittest
 from collections import Counter
 from itertools import pairwise
-from pathlib import Path
 from xml.etree import ElementTree
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[3]))
 
 from lab.grader import testing
 from lab.questions.sheets import draw, markup

@@ -1,6 +1,5 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Writes the gallery: python3 -B lab/runs/gallery/gallery.py PROGRAM FOLDER
+"""Writes the gallery: python3 -B -m lab.runs.gallery.gallery PROGRAM FOLDER
 
 PROGRAM is build/sim. FOLDER gets a page and a picture for each scenario, and index.html, which
 shows them all. A scenario that does not show what it says ends this with a message."""
@@ -10,15 +9,9 @@ import os
 import sys
 from pathlib import Path
 
-sys.path[:0] = [os.path.dirname(os.path.abspath(__file__)), os.path.abspath(__file__).rsplit("/", 4)[0]]
-
-# pylint: disable=wrong-import-position
-import checks
-import picture
-import play
-import preview
 from lab.grader import out_folder
-from scenario import HERE, ORDER, BadScenario, Scenario
+from lab.runs.gallery import checks, picture, play, preview
+from lab.runs.gallery.scenario import HERE, ORDER, BadScenario, Scenario
 
 THEME = os.path.join(HERE, "../../pages/parts/theme.css")
 

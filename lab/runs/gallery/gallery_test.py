@@ -19,14 +19,12 @@ from unittest import mock
 HERE = os.path.dirname(os.path.abspath(__file__))
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(HERE)))
 BUILD = os.environ.get("BUILD", "build")
-sys.path[:1] = [HERE, TOP]
+sys.path[0] = TOP
 
 # pylint: disable=wrong-import-position
-import checks
-import gallery
-import play
 from lab.grader import testing
-from scenario import ORDER, Scenario
+from lab.runs.gallery import checks, gallery, play
+from lab.runs.gallery.scenario import ORDER, Scenario
 
 # The runs that the gallery must have, and the features that identify them.
 WANTED = {"figure-7": (7, "MsgAppResp"), "snapshot": (3, "MsgSnap"), "joint": (5, "MsgSnap"), "transfer": (3, "MsgTimeoutNow"),

@@ -8,8 +8,8 @@ import re
 import textwrap
 from typing import Any, Dict, List
 
-import preview
-from scenario import HERE, Scenario
+from lab.runs.gallery import preview
+from lab.runs.gallery.scenario import HERE, Scenario
 
 WIDTH, HEIGHT = 600, 335  # of the drawing
 CHARACTERS = 94  # in a line of text, with the widest fonts

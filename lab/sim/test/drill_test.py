@@ -1,10 +1,9 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: sim obj/raft/raft.o
 """Tests that the default runs find the best-known mistakes, and name the step of each. The last line is "N passed, M
 failed".
 
-    [BUILD=build] lab/sim/test/drill_test.py [NAME...]
+    [BUILD=build] python3 -B -m lab.sim.test.drill_test [NAME...]
 """
 import json
 import pathlib
@@ -13,19 +12,17 @@ import sys
 import tempfile
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
-sys.path[0] = str(ROOT)
-
-from lab.grader import testing, with_reference  # noqa: E402 (the path comes first)
-from lab.grader.blanks import Source  # noqa: E402
-from lab.grader.steps import read_steps  # noqa: E402
-from lab.mutants.mistakes import Mistake, read_table  # noqa: E402
-from lab.sim.test import wrong_raft  # noqa: E402
-from lab.sim.test.wrong_raft import BUILD, run  # noqa: E402
-from lab.toolchain import simulator  # noqa: E402
+from lab.grader import testing, with_reference
+from lab.grader.blanks import Source
+from lab.grader.steps import read_steps
+from lab.mutants.mistakes import Mistake, read_table
+from lab.sim.test import wrong_raft
+from lab.sim.test.wrong_raft import BUILD, run
+from lab.toolchain import simulator
+from lab.toolchain.components import TOP
 
 SIM = f"{BUILD}/sim"
-BEGINNINGS = sorted((ROOT / "lab/runs/gallery").glob("*.sim")) + sorted((ROOT / "lab/runs/drills").glob("*.sim"))
+BEGINNINGS = sorted((TOP / "lab/runs/gallery").glob("*.sim")) + sorted((TOP / "lab/runs/drills").glob("*.sim"))
 # As a student would write it who has not read on after "a majority has it".
 FIGURE_8 = """
 \tstruct entry_id at = {.index = tracker_committed(&r->trk)};

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 # needs: sim obj/raft/raft.o
@@ -6,7 +5,7 @@
 in raft, and fails as recorded. With GATE=1 in the environment only the first mistake of each group. The last line is
 "N passed, M failed".
 
-    [BUILD=build] lab/sim/test/mistakes_test.py [NAME...]
+    [BUILD=build] python3 -B -m lab.sim.test.mistakes_test [NAME...]
 """
 import concurrent.futures
 import os
@@ -15,13 +14,10 @@ import re
 import sys
 import tempfile
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent.parent.parent
-sys.path[0] = str(ROOT)
-
-from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.mutants.mistakes import Mistake, read_table  # noqa: E402
-from lab.sim.test.wrong_raft import replay  # noqa: E402
-from lab.toolchain import native, simulator  # noqa: E402
+from lab.grader import testing
+from lab.mutants.mistakes import Mistake, read_table
+from lab.sim.test.wrong_raft import replay
+from lab.toolchain import native, simulator
 
 WANTED = 20        # mistakes, at least
 SHORT = 700        # events: runs that are shrunk as well, which takes seconds
@@ -90,7 +86,7 @@ def main(names):
                 ran.result()
             except (Wrong, AssertionError, native.NotBuilt) as error:
                 failed += 1
-                testing.tell(name, [str(error)], f"python3 lab/sim/test/mistakes_test.py {name}")
+                testing.tell(name, [str(error)], f"python3 -B -m lab.sim.test.mistakes_test {name}")
     print(f"{len(chosen) + len(unknown) - failed} passed, {failed} failed")
     return 1 if failed else 0
 

@@ -1,19 +1,15 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Tests that each right answer gets a question about it. The last line is "N passed, M failed"."""
 
-import os
 import sys
 import unittest
 
-TOP = os.path.abspath(__file__).rsplit("/", 5)[0]
-sys.path[0] = TOP
-
-from lab.grader import courses, testing  # noqa: E402 (the path comes first)
-from lab.grader.reference import RAFT_C  # noqa: E402
-from lab.mutants.blank_answers import read_blank_answers  # noqa: E402
-from lab.questions import own_question  # noqa: E402
+from lab.grader import courses, testing
+from lab.grader.reference import RAFT_C
+from lab.grader.steps import TOP
+from lab.mutants.blank_answers import read_blank_answers
+from lab.questions import own_question
 
 
 class RightAnswers(unittest.TestCase):

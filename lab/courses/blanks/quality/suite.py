@@ -75,7 +75,7 @@ class _Suite:
 
     def guides(self) -> None:
         """The guides agree with their parts."""
-        ran = run([sys.executable, "-B", "lab/courses/blanks/guide.py", "check"], self.top, environment(self.scratch))
+        ran = run([sys.executable, "-Bm", "lab.courses.blanks.guide", "check"], self.top, environment(self.scratch))
         self.tally.check(ran.status == 0, "the lab guide is what its parts are (make lab-guide)", ran.out)
 
     def in_handouts(self, first: Handout) -> None:

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Tests the playground in a browser: each action by mouse, finger and key (page_browser.mjs), the help for
@@ -11,19 +10,17 @@ import re
 import sys
 import tempfile
 
+from lab.grader.blanks import Source, read_source
+from lab.grader.build import BuildError
+from lab.grader.steps import TOP
+from lab.grader.with_reference import both
+from lab.pages.browser.chromium import Absent, playwright
+from lab.pages.playground.build import page_of
+from lab.pages.playground.module import RAFT_C, compile_module, make_base
+from lab.pages.viewer.timeline_test import in_browser
+
 HERE = os.path.dirname(os.path.abspath(__file__))
-TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(HERE))))
-sys.path[0] = TOP
-
-from lab.grader.blanks import Source, read_source  # noqa: E402 (the path comes first)
-from lab.grader.build import BuildError  # noqa: E402
-from lab.grader.with_reference import both  # noqa: E402
-from lab.pages.browser.chromium import Absent, playwright  # noqa: E402
-from lab.pages.playground.build import page_of  # noqa: E402
-from lab.pages.playground.module import RAFT_C, compile_module, make_base  # noqa: E402
-from lab.pages.viewer.timeline_test import in_browser  # noqa: E402
-
-AGAIN = "python3 lab/pages/playground/page/page_test.py"
+AGAIN = "python3 -B -m lab.pages.playground.page.page_test"
 SCRIPTS = ("page_browser.mjs", "tour_browser.mjs", "quiz_browser.mjs")
 FORGETS_ITS_VOTE = ("bool can_vote = r->vote == m->from ||", "bool can_vote = true || r->vote == m->from ||")
 BLANK = re.compile(r"(/\* RaftLab Election Step5: .*?\*/\n).*?(\t/\* RaftLab Election Step5 end \*/)", re.S)

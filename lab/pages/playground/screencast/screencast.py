@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Records the playground for the README, and takes the picture that goes with links to it: make playground && python3 -B
 lab/pages/playground/screencast/screencast.py [preview]
@@ -11,13 +10,11 @@ import subprocess
 import sys
 import tempfile
 
+from lab.grader.steps import TOP
+from lab.pages.browser.chromium import CHROMIUM, playwright
+from lab.pages.playground.build import PREVIEW
+
 HERE = os.path.dirname(os.path.abspath(__file__))
-TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(HERE))))
-sys.path[0] = TOP
-
-from lab.pages.playground.build import PREVIEW  # noqa: E402 (the path comes first)
-from lab.pages.browser.chromium import CHROMIUM, playwright  # noqa: E402
-
 PAGE = os.path.join(TOP, "build", "playground.html")
 HOW = ("-lossy", "-q", "60", "-m", "6")
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """raft.c behaves in WebAssembly as it does natively, and the page survives a student's code. The last line is "N
 passed, M failed". The tests need node and the packages of `./build.sh --list playground`, or they are skipped."""
@@ -14,17 +13,15 @@ import tempfile
 import time
 import unittest
 
-TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))))
-sys.path[0] = TOP
-
-from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.grader.blanks import Source, read_source  # noqa: E402
-from lab.grader.build import BuildError  # noqa: E402
-from lab.grader.with_reference import both  # noqa: E402
-from lab.pages.playground import module, wasm  # noqa: E402
-from lab.questions import pool  # noqa: E402
-from lab.sim.test.wrong_raft import BUILD, make, run  # noqa: E402
-from lab.toolchain import wasm_base, webassembly  # noqa: E402
+from lab.grader import testing
+from lab.grader.blanks import Source, read_source
+from lab.grader.build import BuildError
+from lab.grader.steps import TOP
+from lab.grader.with_reference import both
+from lab.pages.playground import module, wasm
+from lab.questions import pool
+from lab.sim.test.wrong_raft import BUILD, make, run
+from lab.toolchain import wasm_base, webassembly
 
 HERE = os.path.join("lab", "pages", "playground", "test")
 RAFT = read_source(os.path.join(TOP, module.RAFT_C))

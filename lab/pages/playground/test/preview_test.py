@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Tests the preview of a link to the playground (build.py). The last line is "N passed, M failed"."""
 
@@ -8,11 +7,8 @@ import sys
 import tempfile
 import unittest
 
-TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))))
-sys.path[0] = TOP
-
-from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.pages.playground.build import PAGE, PREVIEW, in_the_way, preview  # noqa: E402
+from lab.grader import testing
+from lab.pages.playground.build import PAGE, PREVIEW, in_the_way, preview
 
 
 class Preview(unittest.TestCase):

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The page tells a part that is not written yet from a part that fails: in the verdict, and while the tests run. The
 last line is "N passed, M failed"."""
@@ -12,13 +11,12 @@ import tempfile
 import unittest
 from unittest import mock
 
-sys.path[0] = str(pathlib.Path(__file__).resolve().parents[4])
 sys.modules["raftlab_host"] = mock.Mock()  # page/grader.js
 
-from lab.grader import courses, testing, verdict as v  # noqa: E402 (the path comes first)
-from lab.grader.tested import judge_part  # noqa: E402
-from lab.grader.tester import Row  # noqa: E402
-from lab.pages.site.tested import in_page  # noqa: E402
+from lab.grader import courses, testing, verdict as v
+from lab.grader.tested import judge_part
+from lab.grader.tester import Row
+from lab.pages.site.tested import in_page
 
 PART = courses.make(next(iter(courses.WITH_TESTERS))).table[1]
 PAGE = pathlib.Path(testing.TOP, "lab/pages/site/page")

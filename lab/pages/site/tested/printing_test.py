@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Code that prints very much, or has static variables, gets the right verdict from a tester in the page. The tester
@@ -12,11 +11,9 @@ import sys
 import tempfile
 import unittest
 
-sys.path[0] = str(pathlib.Path(__file__).resolve().parents[4])
-
-from lab.grader import tester, testing  # noqa: E402 (the path comes first)
-from lab.pages.site import courses  # noqa: E402
-from lab.toolchain import native  # noqa: E402
+from lab.grader import tester, testing
+from lab.pages.site import courses
+from lab.toolchain import native
 
 COURSE = next(iter(courses.WITH_TESTERS.values()))
 OBJECTS = list(courses.objects(COURSE.name)["tests"].values())

@@ -1,11 +1,10 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: sim
 """Tests that the missions' texts are complete, and that each bug can be caught: its solution breaks a promise when
 build/sim plays it with the mistake in raft.c. (missions_test.c checks that it breaks none without the mistake.) The
 last line is "N passed, M failed".
 
-    [BUILD=build] lab/runs/missions/test/missions_test.py [NAME...]
+    [BUILD=build] python3 -B -m lab.runs.missions.test.missions_test [NAME...]
 """
 import pathlib
 import random
@@ -14,17 +13,15 @@ import sys
 import tempfile
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[4]
-sys.path[0] = str(ROOT)
+from lab.grader import testing
+from lab.grader.reference import Reference
+from lab.mutants.mistakes import Mistake
+from lab.pages.playground import bugs, patch
+from lab.runs.missions import catalogue
+from lab.sim.test import wrong_raft
+from lab.toolchain.components import TOP
 
-from lab.grader import testing  # noqa: E402 (the path comes first)
-from lab.grader.reference import Reference  # noqa: E402
-from lab.mutants.mistakes import Mistake  # noqa: E402
-from lab.pages.playground import bugs, patch  # noqa: E402
-from lab.runs.missions import catalogue  # noqa: E402
-from lab.sim.test import wrong_raft  # noqa: E402
-
-HERE = ROOT / "lab/runs/missions"
+HERE = TOP / "lab/runs/missions"
 
 # The text with which build/sim reports each broken promise.
 BREAKS = {"bug-1": "Hard state:", "bug-2": "Leader Append-Only:",
@@ -39,7 +36,7 @@ class Texts(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.missions = [catalogue.read_mission(name) for name in catalogue.ORDER + catalogue.BUGS]
-        cls.raft = (ROOT / "raft/raft.c").read_text(encoding="utf-8")
+        cls.raft = (TOP / "raft/raft.c").read_text(encoding="utf-8")
 
     def test_all_are_known(self):
         files = {path.stem for path in HERE.glob("*.sim")}

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.grader.steps import TOP
-from lab.grader.testing import tell
+from lab.grader.testing import command_of, tell
 from lab.pages.browser.chromium import Absent
 
 
@@ -67,7 +67,7 @@ def as_file(scratch: Path, value: object) -> str:
 def holds(name: str, wrong: str) -> bool:
     """Whether nothing is wrong. Otherwise, prints the failure and the command that runs the test again."""
     if wrong:
-        tell(name, [wrong], f"python3 {os.path.relpath(sys.argv[0], TOP)}")
+        tell(name, [wrong], command_of(os.path.abspath(sys.argv[0])))
     return not wrong
 
 
