@@ -20,6 +20,7 @@ from concurrent.futures import ThreadPoolExecutor
 from fnmatch import fnmatchcase
 
 import english
+import layers
 
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 LIST = ".ci/unlinted.txt"
@@ -38,11 +39,6 @@ KINDS = (".c", ".h", ".py", *JAVASCRIPT)
 NOT_OURS = {"./.git", "./build", "./bin", "./handout", "./data", "./default.etcd"}  # as .gitignore has it
 # No tool can judge these: texts of blanks, which are no whole C files.
 NO_SOURCES = ("lab/mistakes/*.c", "lab/alternatives/*.c", "lab/courses/*/*/solution.c")
-
-# The storeys of server/, from bottom to top. A file includes those of its own and of lower ones.
-STOREYS = ("base", "api", "metrics", "config", "net", "wal", "mvcc", "lease", "membership", "auth",
-           "snapshot", "takeover", "rafthttp", "etcdserver", "v3rpc", "gateway", "raftstore")
-ALL_BELOW = len(STOREYS)  # main.c, tests, and what has no storey yet
 
 
 class Tally:
@@ -107,29 +103,6 @@ def check_list(tally: Tally, old: set[str]) -> None:
     shortest = min((entries(git("show", f"{commit}:{LIST}")) for commit in commits), key=len)
     grown = [f"it had {len(shortest)} entries and has {len(old)}; mend these files, and take them out of the list:"]
     tally.check(f"{LIST} has not grown", grown + sorted(old - shortest) if len(old) > len(shortest) else [])
-
-
-# --- the storeys of server/ -----------------------------------------------------------------
-
-
-def storey(path: str) -> int:
-    room = path.split("/")[1]
-    if room not in STOREYS or re.search(r"_(test|fuzz|bench)\.c$", path):
-        return ALL_BELOW
-    return STOREYS.index(room)
-
-
-def check_storeys(tally: Tally, files: list[str]) -> None:
-    wrong = []
-    for path in files:
-        if not path.startswith("server/") or path.endswith(".py"):
-            continue
-        with open(path, encoding="utf-8") as file:
-            includes = re.findall(r'^#include "(server/.*)"', file.read(), re.MULTILINE)
-        wrong += [f"{path} includes {other}, from above" for other in includes if storey(other) > storey(path)]
-    advice = ["move what both need into a room below them, or let the upper one hand it down, as an argument or "
-              "a function; STOREYS in .ci/lint.py is the order"]
-    tally.check("no file of server/ includes one from a storey above", wrong and wrong + advice)
 
 
 # --- English --------------------------------------------------------------------------------
@@ -254,7 +227,8 @@ def lint(tally: Tally, named: list[str]) -> None:
     if not named:
         check_list(tally, old)
         check_english(tally)
-    check_storeys(tally, named or sources())
+    wrong = layers.findings(named or sources())
+    tally.check("each file uses only its layer and lower ones", wrong and [*wrong, layers.ADVICE], ".ci/layers.py")
     run_tools(tally, named or [f for f in sources() if f not in old])
 
 

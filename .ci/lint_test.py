@@ -41,7 +41,7 @@ FOUND = {"clang-tidy-19 odd.c", "clang-tidy-19 odd.h", "clang-tidy-19 null.c", "
          "clang-format-19 layout.c", "flake8 unused_test.py", "mypy untyped.py", "mypy wrong.py"}
 GONE = f"{LIST} has only files that are there"
 GROWN = f"{LIST} has not grown"
-UP = "no file of server/ includes one from a storey above"
+UP = "each file uses only its layer and lower ones"
 
 tally = Tally()
 
@@ -140,8 +140,8 @@ def check_list(tree):
     expect("students need not have all old files", tree, set(), says=f"skip {LIST}")
 
 
-def check_storeys(tree):
-    """What may include what, in server/."""
+def check_layers(tree):
+    """Which files may include or import which."""
     files = {
         "server/base/low.h": "",
         "server/base/up.h": "",
@@ -152,11 +152,28 @@ def check_storeys(tree):
         "server/main.c": '#include "server/mvcc/high.h"\n',
     }
     write(tree, {**files, LIST: "\n".join([LINT, *files])})
-    expect("a file may include its own storey and lower ones", tree, set())
+    expect("a file may include its own layer and lower ones", tree, set())
     write(tree, {"server/base/up.h": '#include "server/mvcc/high.h"\n'})
     expect("an include from above is found", tree, {UP}, says="server/base/up.h includes server/mvcc/high.h")
     write(tree, {"server/base/up.h": "", "server/base/new.h": '#include "server/unheard_of/x.h"\n'})
-    expect("and one of a room without a storey", tree, {UP}, says="STOREYS in .ci/lint.py")
+    expect("and one of a folder without a layer", tree, {UP}, says="LAYERS in .ci/layers.py")
+
+    lab = {"server/base/new.h": "", "lab/grader/low.py": "", "lab/grader/testing.py": "", "lab/quality/x.py": "",
+           "lab/judge/low.h": "", "lab/sim/high.h": '#include "../judge/low.h"\n',
+           "lab/pages/high.py": "from lab.grader import low\n", "lab/grader/low_test.py": "import lab.pages.high\n"}
+    write(tree, {**lab, LIST: "\n".join([LINT, *files, *lab])})
+    expect("the lab may import lower layers, and its tests all", tree, set())
+    bad = {"def f():\n    from lab.pages import high": "lab/pages/high.py, from above",
+           "from ..pages.high import name": "lab/pages/high.py, from above",
+           "importlib.import_module('lab.pages.high')": "lab/pages/high.py, from above",
+           "importlib.import_module(name)": "a module by a computed name",
+           "from lab.grader import testing": "lab/grader/testing.py, which is test code",
+           "import lab.quality.x": "lab/quality/x.py, which is test code"}
+    for text, message in bad.items():
+        write(tree, {"lab/grader/low.py": text + "\n"})
+        expect(f"{text!r} is found", tree, {UP}, says="lab/grader/low.py imports " + message)
+    write(tree, {"lab/grader/low.py": "", "lab/judge/low.h": '#include "../sim/high.h"\n'})
+    expect("a relative include from above is found", tree, {UP}, says="lab/judge/low.h includes lab/sim/high.h")
 
 
 def check_english(tree):
@@ -178,12 +195,12 @@ def check_english(tree):
 def main(scratch):
     eslint = os.path.join(TOP, "build/lint/eslint")  # all trees share one installation
     os.makedirs(eslint, exist_ok=True)
-    for check in (check_files, check_cache, check_javascript, check_list, check_storeys, check_english):
+    for check in (check_files, check_cache, check_javascript, check_list, check_layers, check_english):
         tree = os.path.join(scratch, check.__name__)
         for folder in (".ci/eslint", "build/lint"):
             os.makedirs(os.path.join(tree, folder))
         os.symlink(eslint, os.path.join(tree, "build/lint/eslint"))
-        for name in (LINT, ESLINT, ".ci/english.py", ".ci/vocabulary.py", ".ci/eslint/package.json", *SETTINGS):
+        for name in (LINT, ESLINT, ".ci/english.py", ".ci/layers.py", ".ci/vocabulary.py", ".ci/eslint/package.json", *SETTINGS):
             shutil.copy(os.path.join(TOP, name), os.path.join(tree, name))
         check(tree)
 
