@@ -200,7 +200,8 @@ def main(scratch):
         for folder in (".ci/eslint", "build/lint"):
             os.makedirs(os.path.join(tree, folder))
         os.symlink(eslint, os.path.join(tree, "build/lint/eslint"))
-        for name in (LINT, ESLINT, ".ci/english.py", ".ci/layers.py", ".ci/vocabulary.py", ".ci/eslint/package.json", *SETTINGS):
+        for name in (LINT, ESLINT, ".ci/english.py", ".ci/layers.py",
+                     ".ci/vocabulary.py", ".ci/eslint/package.json", *SETTINGS):
             shutil.copy(os.path.join(TOP, name), os.path.join(tree, name))
         check(tree)
 
