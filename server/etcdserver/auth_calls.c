@@ -15,6 +15,7 @@
 #include "server/etcdserver/members/cluster_version.h"
 #include "server/base/log.h"
 #include "server/base/util.h"
+#include "server/etcdserver/thread_role.h"
 
 /* --- identity and permissions ---------------------------------------------------------------- */
 
@@ -178,6 +179,7 @@ static void on_token_issued(struct rpc_call *step)
 	struct job *j = container_of(step, struct job, step);
 	struct rpc_call *call = j->call;
 
+	assert(call); /* compare_password has taken it from the table */
 	if (step->error != RPC_OK) {
 		job_fail(j, step->error);
 		return;
@@ -217,6 +219,7 @@ static void compare_password(struct work_pool_job *work)
 {
 	struct job *j = container_of(work, struct job, work);
 
+	assert(this_thread == THREAD_OTHER); /* bcrypt would stall the server's threads */
 	if (!job_alive(j))
 		return;
 	enum rpc_error err = auth_check_password(
@@ -289,6 +292,8 @@ static void rewrite(struct job *j, char *hash)
 	bool single = hashes && membership_size(etcdserver_membership(j->server)) == 1;
 	char *packed = password_hash_pack(hash);
 
+	assert(j->field == RAFT_REQUEST_AUTH_USER_ADD ||
+		j->field == RAFT_REQUEST_AUTH_USER_CHANGE_PASSWORD);
 	add.name = change.name = j->name;
 	if (single || !hashes)
 		add.password = change.password = hashes ? hash : j->password;
@@ -303,6 +308,7 @@ static void hash_password(struct work_pool_job *work)
 {
 	struct job *j = container_of(work, struct job, work);
 
+	assert(this_thread == THREAD_OTHER); /* bcrypt would stall the server's threads */
 	if (!job_alive(j))
 		return;
 	char *hash = auth_hash_password(etcdserver_auth(j->server), j->password);

@@ -10,6 +10,7 @@
  *
  * The WAL is read from the newest snapshot record that the database covers, and
  * raft delivers the entries after the consistent index to be applied again. */
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -211,6 +212,7 @@ static const char *create_wal(struct etcdserver *s, const struct data_paths *p)
 /* The term of the last entry that the database has. */
 static raft_term applied_term(const struct etcdserver *s, const struct wal_contents *c)
 {
+	assert(s->apply.done <= c->base.index + c->entries.len); /* read_wal has checked it */
 	return s->apply.done > c->base.index ? c->entries.v[s->apply.done - c->base.index - 1].term
 					     : c->base.term;
 }

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/call.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "server/base/util.h"
+#include "server/etcdserver/thread_role.h"
 
 void rpc_calls_fail(struct msg_queue *calls, enum rpc_error error)
 {
@@ -18,6 +20,7 @@ unsigned rpc_calls_expire(struct msg_queue *calls, uint64_t now_ns, uint64_t *ne
 
 	for (struct mail *m; (m = msg_queue_pop(&all));) {
 		struct rpc_call *call = container_of(m, struct rpc_call, mail);
+		assert(call->deadline_ns); /* it was admitted */
 		if (call->deadline_ns <= now_ns) {
 			rpc_call_fail(call, RPC_TIMEOUT);
 			n++;
@@ -32,6 +35,7 @@ unsigned rpc_calls_expire(struct msg_queue *calls, uint64_t now_ns, uint64_t *ne
 
 void rpc_call_reply(struct rpc_call *call, const ProtobufCMessage *resp)
 {
+	assert(!call->wait_due.at); /* a call in a wait table would be answered twice */
 	call->response_len = protobuf_c_message_get_packed_size(resp);
 	call->response = xmalloc(call->response_len);
 	protobuf_c_message_pack(resp, call->response);
@@ -60,6 +64,8 @@ void rpc_waited_init(struct rpc_waited *w)
 
 enum rpc_error rpc_waited_end(struct rpc_waited *w)
 {
+	/* The raft, WAL and apply threads produce the answer, so they would deadlock. */
+	assert(this_thread == THREAD_OTHER || this_thread == THREAD_JOB);
 	while (sem_wait(&w->done) != 0)
 		;
 	sem_destroy(&w->done);

@@ -8,6 +8,7 @@
 #ifndef SERVER_ETCDSERVER_CALL_H
 #define SERVER_ETCDSERVER_CALL_H
 
+#include <assert.h>
 #include <semaphore.h>
 #include <stdbool.h>
 #include <stddef.h>
@@ -55,7 +56,7 @@ struct rpc_call {
 	const struct rpc_method *method;        /* for the metrics */
 	uint64_t started_ns;                    /* for the metrics */
 	void (*counted)(struct rpc_call *call); /* the frontend's done(), saved here */
-	struct mail mail;
+	struct mail mail; /* its link, while it is in a mailbox or a msg_queue */
 	rpc_read *read;
 	/* If not RPC_OK, the call ends with this error when its entry is applied. */
 	enum rpc_error answer_with;
@@ -63,12 +64,14 @@ struct rpc_call {
 	uint64_t deadline_ns; /* when the server gives up: at until_ns, or earlier */
 	uint64_t id;
 	struct rpc_call *wait_hash_next; /* private to wait.c */
-	struct due wait_due;
+	struct due wait_due; /* wait_due.at is not 0 while the call is in a wait table */
 };
 
 /* rpc_call_fail ends a call with an error. */
 static inline void rpc_call_fail(struct rpc_call *call, enum rpc_error error)
 {
+	assert(error != RPC_OK);
+	assert(!call->wait_due.at); /* a call in a wait table would be answered twice */
 	call->error = error;
 	call->done(call);
 }

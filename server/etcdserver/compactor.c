@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/compactor.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,6 +9,7 @@
 #include "server/base/log.h"
 #include "server/base/util.h"
 #include "server/etcdserver/etcdserver.h"
+#include "server/etcdserver/thread_role.h"
 #include "server/mvcc/kvstore.h"
 
 #define HOUR_NS (3600 * SECOND_NS)
@@ -24,6 +26,7 @@ static void record_revision(struct compactor *c, int64_t revision)
 	}
 	c->revs = xgrow(c->revs, c->n, &c->cap, sizeof *c->revs);
 	c->revs[c->n++] = revision;
+	assert(c->n <= c->keep);
 }
 
 static void init_periodic(struct compactor *c, uint64_t now_ns, int64_t revision)
@@ -68,6 +71,7 @@ static int64_t tick_periodic(struct compactor *c, uint64_t now_ns, int64_t revis
 {
 	int64_t at = 0;
 
+	assert(c->n > 0);
 	c->next_ns = now_ns + c->retry_ns;
 	if (leads && !c->compacting_rev && now_ns - c->last_success_ns >= c->wait_ns) {
 		c->wait_ns = c->period_ns < HOUR_NS ? c->period_ns : HOUR_NS;
@@ -91,6 +95,7 @@ int64_t compactor_tick(struct compactor *c, uint64_t now_ns, int64_t revision, b
 		return 0;
 	int64_t at = c->mode == COMPACTOR_PERIODIC ? tick_periodic(c, now_ns, revision, leads)
 						   : tick_revision(c, now_ns, revision, leads);
+	assert(!at || !c->compacting_rev); /* one compaction at a time */
 	if (at)
 		c->compacting_rev = at;
 	return at;
@@ -98,6 +103,7 @@ int64_t compactor_tick(struct compactor *c, uint64_t now_ns, int64_t revision, b
 
 void compactor_done(struct compactor *c, uint64_t now_ns, bool ok)
 {
+	assert(c->compacting_rev);
 	if (ok) {
 		c->prev = c->compacting_rev;
 		c->last_success_ns = now_ns;
@@ -124,6 +130,7 @@ static void on_done(struct rpc_call *call)
 {
 	struct auto_compact *ac = container_of(call, struct auto_compact, call);
 
+	assert(!ac->ended);
 	free(call->response);
 	atomic_store(&ac->ended, true);
 }
@@ -148,6 +155,8 @@ void auto_compact_tick(struct auto_compact *ac, uint64_t now_ns)
 	const struct config *cfg = etcdserver_config(ac->server);
 	Etcdserverpb__CompactionRequest r = ETCDSERVERPB__COMPACTION_REQUEST__INIT;
 
+	assert(this_thread == THREAD_APPLY);
+	assert(ac->in_progress == (ac->compactor.compacting_rev != 0));
 	if (ac->in_progress && atomic_load(&ac->ended))
 		finish(ac, now_ns);
 	r.revision = compactor_tick(

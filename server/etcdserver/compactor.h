@@ -22,9 +22,9 @@ struct compactor {
 	uint64_t period_ns, retry_ns; /* periodic */
 	uint64_t wait_ns;             /* from one success to the next attempt */
 	int64_t *revs;                /* periodic: the recorded revisions, oldest first */
-	size_t n, cap, keep;
-	int64_t retention, prev; /* revision */
-	int64_t compacting_rev;  /* revision being compacted; 0: none */
+	size_t n, cap, keep;          /* periodic: 1 <= n <= keep, and n <= cap */
+	int64_t retention, prev;      /* revision */
+	int64_t compacting_rev;       /* revision being compacted; 0: none */
 	uint64_t next_ns, last_success_ns;
 };
 
@@ -56,7 +56,7 @@ struct auto_compact {
 	struct rpc_call call; /* the server's own, one at a time */
 	uint8_t request[32];
 	atomic_bool ended; /* the call has been answered */
-	bool in_progress;  /* the call was made, and its end is not handled yet */
+	bool in_progress;  /* set exactly while compactor.compacting_rev is */
 };
 
 /* auto_compact_start starts the compactor, and compactor_free ends it. auto_compact_tick proposes a

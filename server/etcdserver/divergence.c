@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/divergence.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,6 +11,7 @@
 #include "server/etcdserver/etcdserver.h"
 #include "server/etcdserver/members/peers.h"
 #include "server/etcdserver/raft_thread.h"
+#include "server/etcdserver/thread_role.h"
 
 /* The context of the heartbeat that tells a follower. etcd only echoes it. */
 static const struct raft_context mark = {sizeof "log mismatch", {"log mismatch"}};
@@ -39,6 +41,7 @@ static struct divergence_follower *find(struct divergence *d, raft_id id, raft_t
 
 bool divergence_sends(struct divergence *d, const struct raft_message *m)
 {
+	assert(this_thread == THREAD_RAFT);
 	if (m->type != MSG_APP && m->type != MSG_SNAP)
 		return !d->isolated;
 	if (m->term != d->term) {
@@ -74,6 +77,7 @@ static bool accepts_ack(
 			"different entries in their logs, and the follower is kept out",
 			f->id);
 	f->refused = m->index;
+	assert(f->refused); /* 0 would mean that the follower is accepted */
 	peers_send(t->peers, &(struct raft_message){.type = MSG_HEARTBEAT,
 				     .from = m->to,
 				     .to = m->from,
@@ -141,6 +145,7 @@ static bool follower_accepts(struct raft_thread *t, const struct raft_message *m
 
 bool divergence_accepts(struct raft_thread *t, const struct raft_message *m)
 {
+	assert(this_thread == THREAD_RAFT);
 	if (blanks_of_student()) /* a mistake in a blank has the same symptoms */
 		return true;
 	if (t->divergence.isolated)

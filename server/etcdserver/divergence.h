@@ -20,14 +20,14 @@
 struct raft_thread;
 
 struct divergence {
-	bool isolated;  /* this member's log conflicts with a leader's */
+	bool isolated;  /* this member's log conflicts with a leader's; never cleared */
 	raft_term term; /* in which this member led the followers below */
 	struct divergence_follower {
 		raft_id id;
-		raft_index sent;    /* the highest index that a MsgApp of this term has named */
+		raft_index sent;    /* the highest index sent in this term; never decreases */
 		raft_index refused; /* its acknowledgement beyond that, or 0 */
 	} *followers;
-	size_t n, cap;
+	size_t n, cap; /* n <= cap; each id occurs once */
 };
 
 /* divergence_sends notes a message for another member. Returns: false if it must be dropped. */

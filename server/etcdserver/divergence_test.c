@@ -13,10 +13,12 @@ static void open_only(void)
 	setup(NULL);
 	stop();
 	EXPECT(!etcdserver_open(&config, &server));
+	this_thread = THREAD_RAFT;
 }
 
 static void close_only(void)
 {
+	this_thread = THREAD_OTHER;
 	divergence_free(&server->raft.divergence);
 	etcdserver_release(server);
 	start();

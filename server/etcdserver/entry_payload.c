@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/entry_payload.h"
 
+#include <assert.h>
 #include <string.h>
 
 #include "raft/raftpb/pb_wire.h"
@@ -12,6 +13,7 @@ static size_t put_header(unsigned char *p, uint64_t id, const struct auth_info *
 {
 	unsigned char *start = p;
 
+	assert(!who->user || strlen(who->user) <= AUTH_NAME_MAX); /* auth_identify ensures it */
 	p = pb_put_uint(p, 1, id);
 	if (who->user && *who->user)
 		p = pb_put_bytes(p, 2, who->user, strlen(who->user));

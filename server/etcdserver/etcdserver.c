@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/etcdserver.h"
 
+#include <assert.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +10,8 @@
 #include "raft/raftpb/raftpb.h"
 #include "server/base/log.h"
 #include "server/etcdserver/internal.h"
+
+_Thread_local enum thread_role this_thread;
 
 uint64_t etcdserver_next_id(struct etcdserver *s)
 {
@@ -24,6 +27,7 @@ static void start_thread(pthread_t *thread, void *(*run)(void *), void *arg)
 
 void etcdserver_start(struct etcdserver *s)
 {
+	assert(!s->publish_id); /* a server starts once */
 	s->publish_id = etcdserver_next_id(s);
 	s->progress_ns = util_mono_ns();
 	start_thread(&s->wal.thread, wal_thread_main, &s->wal);
@@ -62,6 +66,7 @@ void etcdserver_resign(struct etcdserver *s)
 	struct resignation r = {.peers = &s->peers};
 	struct rpc_waited w;
 
+	assert(this_thread == THREAD_OTHER);
 	if (!etcdserver_leads(s) || membership_voters(&s->members) < 2)
 		return;
 	net_do(s->peers.dialer.net, choose_transferee, &r);
@@ -147,6 +152,7 @@ bool etcdserver_release(struct etcdserver *s)
 	struct wal_fault fault;
 	bool ok = true;
 
+	assert(!s->apply.waiting); /* the apply thread has answered its reads */
 	if (s->raft.node)
 		raft_rawnode_free(s->raft.node);
 	raft_memory_storage_free(s->raft.log.storage);
@@ -193,6 +199,7 @@ bool etcdserver_close(struct etcdserver *s)
 {
 	struct barrier last;
 
+	assert(s->stopped);
 	work_pool_stop(&s->auth_calls.workers); /* the workers make proposals */
 	jobs_wait(&s->jobs);                    /* they need the apply thread */
 	stop_thread(s->raft.thread, &s->raft.inbox, &s->stop_raft);
@@ -249,6 +256,7 @@ uint64_t etcdserver_deadline_ns(struct etcdserver *s, uint64_t now_ns, uint64_t 
  * or the deadline has passed. */
 static bool admit(struct etcdserver *s, struct rpc_call *call)
 {
+	assert(call->done && !call->wait_due.at);
 	call->accepted_ns = util_mono_ns();
 	call->deadline_ns = etcdserver_deadline_ns(s, call->accepted_ns, call->until_ns);
 	bool stopped = atomic_load_explicit(&s->stopped, memory_order_relaxed);
@@ -280,6 +288,7 @@ static void send_proposal(struct etcdserver *s, struct rpc_call *call, struct ra
 		.deadline_ns = call->deadline_ns,
 		.conf_change = conf_change,
 		.data = data};
+	assert(p.id && p.deadline_ns); /* the call has an id, and was admitted */
 	wait_register(&s->wait, call);
 	queue_proposal(s, p);
 }
@@ -312,6 +321,7 @@ void etcdserver_propose_in_term(
 {
 	struct auth_info root = auth_root(s->auth);
 
+	assert(this_thread == THREAD_APPLY);
 	queue_proposal(s,
 		(struct proposal){.deadline_ns = util_mono_ns() + s->request_timeout_ns,
 			.only_in = term,

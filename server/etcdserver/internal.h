@@ -13,6 +13,7 @@
 #include "server/etcdserver/jobs.h"
 #include "server/etcdserver/members/peers.h"
 #include "server/etcdserver/raft_thread.h"
+#include "server/etcdserver/thread_role.h"
 #include "server/etcdserver/trace.h"
 #include "server/etcdserver/wal_thread.h"
 #include "server/lease/lessor.h"
@@ -20,6 +21,7 @@
 #include "server/mvcc/watch_hub.h"
 
 struct etcdserver {
+	/* Constant once etcdserver_open has returned, unless they are atomic. */
 	const struct config *cfg;
 	uint64_t member_id;
 	uint64_t request_timeout_ns;
@@ -52,7 +54,8 @@ struct etcdserver {
 	uint64_t id_prefix;
 	_Atomic uint64_t id_suffix;
 
-	/* Published for any thread to read. */
+	/* Any thread may read these. The raft thread writes term, leader and committed. The apply
+	 * thread writes applied and revision. `stopped` is never cleared. */
 	_Atomic uint64_t term, leader, committed, applied;
 	_Atomic int64_t revision;
 	atomic_bool stopped;       /* no more calls are accepted */

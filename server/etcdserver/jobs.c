@@ -29,6 +29,7 @@ void jobs_init(struct jobs *j)
 
 void jobs_wait(struct jobs *j)
 {
+	assert(this_thread == THREAD_OTHER); /* jobs need the server's threads to finish */
 	pthread_mutex_lock(&j->lock);
 	while (j->running)
 		pthread_cond_wait(&j->ended, &j->lock);
@@ -37,6 +38,7 @@ void jobs_wait(struct jobs *j)
 
 void jobs_destroy(struct jobs *j)
 {
+	assert(j->running == 0);
 	pthread_mutex_destroy(&j->lock);
 	pthread_cond_destroy(&j->ended);
 }
@@ -55,6 +57,7 @@ static void *job_main(void *arg)
 	struct job job = *(struct job *)arg;
 
 	free(arg);
+	this_thread = THREAD_JOB;
 	pthread_setname_np(pthread_self(), "job");
 	job.run(job.arg);
 	end_job(job.jobs);
@@ -68,6 +71,7 @@ bool etcdserver_start_job(struct etcdserver *s, void (*run)(void *arg), void *ar
 	pthread_t thread;
 
 	pthread_mutex_lock(&j->lock);
+	assert(j->running <= JOBS_MAX);
 	bool ok = j->running < JOBS_MAX && !etcdserver_stopping(s);
 	if (ok)
 		j->running++;
@@ -93,6 +97,7 @@ static void view_ready(struct backend_view *view)
 
 void etcdserver_view_pin(struct etcdserver *s, struct etcdserver_view *v)
 {
+	assert(v->mail.kind == THREAD_MSG_VIEW); /* begin_view has prepared it */
 	/* Save the consistent index, so that the view has it even if the last entries wrote
 	 * nothing. */
 	kvstore_lock(s->kv);
@@ -119,6 +124,7 @@ static bool await_view(struct etcdserver *s, struct etcdserver_view *v, char err
 
 bool etcdserver_view_take(struct etcdserver *s, struct etcdserver_view *v, char error[256])
 {
+	assert(this_thread == THREAD_JOB);
 	begin_view(v);
 	mailbox_send(&s->apply.inbox, &v->mail);
 	return await_view(s, v, error);
@@ -141,6 +147,7 @@ bool etcdserver_view_take_to_send(struct etcdserver *s, struct etcdserver_view *
 {
 	uint64_t in_use = backend_size_in_use(s->backend), half = free_bytes(s, in_use) / 2;
 
+	assert(this_thread == THREAD_JOB);
 	begin_view(v);
 	v->view.max_pinned_bytes = half > MIN_PINNED_BYTES ? half : MIN_PINNED_BYTES;
 	v->view.max_file_bytes = in_use + v->view.max_pinned_bytes;
@@ -151,6 +158,7 @@ bool etcdserver_view_take_to_send(struct etcdserver *s, struct etcdserver_view *
 bool etcdserver_view_take_at_startup(
 	struct etcdserver *s, struct etcdserver_view *v, char error[256])
 {
+	assert(!s->publish_id); /* etcdserver_start has not run, so no thread writes */
 	begin_view(v);
 	etcdserver_view_pin(s, v);
 	while (!backend_commit(s->backend))

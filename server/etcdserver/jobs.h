@@ -19,7 +19,7 @@ enum { JOBS_MAX = 64 };
 struct jobs {
 	pthread_mutex_t lock;
 	pthread_cond_t ended;
-	unsigned running;
+	unsigned running; /* at most JOBS_MAX; guarded by lock */
 };
 
 void jobs_init(struct jobs *j);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/leaderless.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,6 +10,7 @@
 #include "server/etcdserver/etcdserver.h"
 #include "server/etcdserver/members/peers.h"
 #include "server/etcdserver/raft_thread.h"
+#include "server/etcdserver/thread_role.h"
 #include "server/metrics/metrics.h"
 
 /* A member's turn to ask for votes must be longer than an election, which takes two round trips and
@@ -35,6 +37,8 @@ static void note_lost(struct raft_thread *t, raft_id leader, raft_term term)
 	free(l->lost);
 	l->n_lost = wait_ids(t->wait, &l->lost);
 	qsort(l->lost, l->n_lost, sizeof *l->lost, id_order);
+	for (size_t i = 1; i < l->n_lost; i++)
+		assert(l->lost[i - 1] < l->lost[i]); /* leaderless_proposed searches them */
 	for (const struct mail *m = t->proposals.waiting.first; m; m = m->next)
 		leaderless_proposed(l, container_of(m, const struct proposal, mail)->id);
 }
@@ -75,6 +79,7 @@ void leaderless_applied(struct raft_thread *t, const struct raft_entries *ents)
 	struct leaderless *l = &t->leaderless;
 	struct rpc_call *call;
 
+	assert(this_thread == THREAD_RAFT);
 	if (!l->n_lost || !ents->len || ents->v[ents->len - 1].term <= l->lost_in)
 		return;
 	for (size_t i = 0; i < l->n_lost; i++)
@@ -118,6 +123,7 @@ void leaderless_ended(struct raft_thread *t, raft_id id)
 {
 	struct raft_basic_status st = raft_rawnode_basic_status(t->node);
 
+	assert(this_thread == THREAD_RAFT);
 	if (!is_on(t) || st.soft_state.lead != id)
 		return;
 	log_warn("the leader refuses connections: voting for another one",
@@ -155,6 +161,7 @@ void leaderless_check(struct raft_thread *t, uint64_t now_ns)
 	struct leaderless *l = &t->leaderless;
 	struct raft_basic_status st = raft_rawnode_basic_status(t->node);
 
+	assert(this_thread == THREAD_RAFT);
 	if (early_election_deposes(&l->election, &st) && is_on(t))
 		begin(t, RAFT_NONE);
 	if (early_election_asks(&l->election, &st, now_ns))

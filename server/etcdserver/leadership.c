@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/leadership.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,6 +9,7 @@
 #include "server/etcdserver/etcdserver.h"
 #include "server/etcdserver/members/peers.h"
 #include "server/etcdserver/raft_thread.h"
+#include "server/etcdserver/thread_role.h"
 
 enum {
 	/* etcd's readyPercent: a learner needs this share of the log to be promoted */
@@ -49,6 +51,7 @@ bool leadership_accepts_proposals(const struct raft_thread *t)
 
 void leadership_transfer(struct raft_thread *t, struct rpc_call *call)
 {
+	assert(this_thread == THREAD_RAFT && call->mail.kind == THREAD_MSG_TRANSFER);
 	if (!leads(t)) {
 		rpc_call_fail(call, RPC_NOT_LEADER);
 		return;
@@ -107,10 +110,12 @@ void leadership_advance(struct raft_thread *t)
 		raft_rawnode_step(t->node, &container_of(mail, struct peer_event, mail)->m);
 		peer_event_free(mail);
 	}
+	assert((l->n_held == 0) == !l->held.first);
 }
 
 bool leadership_hold(struct leadership *l, struct raft_message *m)
 {
+	assert(l->n_held <= HELD_MAX);
 	if (m->type != MSG_PROP || !l->transfers.first || l->n_held == HELD_MAX)
 		return false;
 	struct peer_event *event = xcalloc(1, sizeof *event);
@@ -122,6 +127,7 @@ bool leadership_hold(struct leadership *l, struct raft_message *m)
 
 void leadership_stop(struct leadership *l)
 {
+	assert(!l->transfers.first); /* leadership_advance has answered them */
 	for (struct mail *mail; (mail = msg_queue_pop(&l->held));)
 		peer_event_free(mail);
 }
@@ -190,6 +196,7 @@ static void promote_if_safe(struct net_task *task)
 
 void leadership_promote(struct raft_thread *t, struct rpc_call *call)
 {
+	assert(this_thread == THREAD_RAFT && call->mail.kind == THREAD_MSG_PROMOTE);
 	if (!leads(t)) {
 		rpc_call_fail(call, etcdserver_leader(t->server) ? RPC_NOT_LEADER : RPC_NO_LEADER);
 		return;

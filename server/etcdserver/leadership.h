@@ -13,8 +13,8 @@ struct rpc_call;
 struct leadership {
 	struct msg_queue transfers; /* calls that wait for a leadership transfer */
 	struct msg_queue held;      /* other members' proposals during the transfer */
-	unsigned n_held;
-	unsigned silent_ticks; /* since the last message from the leader */
+	unsigned n_held;            /* the length of `held`; at most HELD_MAX */
+	unsigned silent_ticks;      /* since the last message from the leader */
 };
 
 /* leadership_transfer starts to transfer leadership to call->id. */

@@ -82,6 +82,7 @@ void log_fingerprint_compact(struct log_fingerprint *p, raft_index at)
 		memmove(p->sums, p->sums + dropped, p->n * sizeof *p->sums);
 		p->first = at;
 	}
+	assert(p->n > 0);
 	pthread_mutex_unlock(&p->lock);
 }
 
@@ -107,6 +108,7 @@ char *log_fingerprint_encode(struct log_fingerprint *p)
 
 	strbuf_printf(&text, "%" PRIx64, (uint64_t)p->origin);
 	pthread_mutex_lock(&p->lock);
+	assert(p->n > 0);
 	for (size_t back = 0; back < p->n; back += 1 + back / 4)
 		strbuf_printf(
 			&text, " %llx:%x", p->first + p->n - 1 - back, p->sums[p->n - 1 - back]);

@@ -22,8 +22,8 @@
 #include "raft/raft.h"
 
 struct log_fingerprint {
-	int64_t origin; /* 0: unknown; set before other threads run */
-	pthread_mutex_t lock;
+	int64_t origin;       /* 0: unknown; set before other threads run */
+	pthread_mutex_t lock; /* only the raft thread writes, so it reads without the lock */
 	raft_index first; /* sums[0] is the sum up to this entry; its start value is arbitrary */
 	uint32_t *sums;
 	size_t n, cap; /* n is 0 only before log_fingerprint_reset */

@@ -5,6 +5,7 @@
 
 #include "server/base/util.h"
 #include "server/config/config.h"
+#include "server/etcdserver/thread_role.h"
 #include "server/membership/membership.h"
 
 /* etcd's releaseDelayAfterSnapshot: a follower that has just received a snapshot needs the entries
@@ -78,6 +79,7 @@ static void compact_log(struct log_tail *t, raft_index last)
 		t->compacted = last;
 		log_fingerprint_compact(&t->fingerprint, last);
 	}
+	assert(t->fingerprint.first <= t->compacted);
 }
 
 /* A single member keeps only unapplied entries in memory, since a restart reads the WAL. A member
@@ -90,6 +92,7 @@ void log_tail_applied(struct log_tail *t, const struct raft_entries *applied)
 		t->cfg->snapshot_count < COMPACT_ENTRIES ? t->cfg->snapshot_count : COMPACT_ENTRIES;
 	raft_index last = applied->len ? applied->v[applied->len - 1].index : 0;
 
+	assert(this_thread == THREAD_RAFT);
 	log_fingerprint_add(&t->fingerprint, applied->v, applied->len);
 	t->bytes_since_compact += log_tail_payload(applied);
 	if (t->outdated > t->compacted && t->outdated <= last)
@@ -108,6 +111,7 @@ void log_tail_applied(struct log_tail *t, const struct raft_entries *applied)
 
 void log_tail_snapshot_ended(struct log_tail *t)
 {
+	assert(this_thread == THREAD_RAFT);
 	assert(t->snapshots_sent > 0);
 	t->snapshots_sent--;
 	t->keep_until_ns = util_mono_ns() + RELEASE_DELAY_NS;

@@ -22,7 +22,7 @@ struct log_tail {
 	uint64_t keep_until_ns;       /* keep the log until then, after a snapshot has ended */
 	/* Up to this index, the log may hold entries that older members do not know. */
 	_Atomic raft_index outdated;
-	struct log_fingerprint fingerprint; /* of the applied entries */
+	struct log_fingerprint fingerprint; /* of the applied entries; its first <= compacted */
 };
 
 /* log_tail_begin starts the log in memory after entry `at`. It may hold applied entries already. */

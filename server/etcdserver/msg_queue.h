@@ -5,16 +5,23 @@
 #ifndef SERVER_ETCDSERVER_MSG_QUEUE_H
 #define SERVER_ETCDSERVER_MSG_QUEUE_H
 
+#include <assert.h>
+
 #include "server/base/mailbox.h"
 
 struct msg_queue {
-	struct mail *first, **end;
+	struct mail *first;
+	/* The last message's `next`; unused if first is NULL. A queue that is made from the result
+	 * of mailbox_take has no `end`, so you can only pop from it. */
+	struct mail **end;
 };
 
 static inline void msg_queue_push(struct msg_queue *l, struct mail *m)
 {
 	if (!l->first)
 		l->end = &l->first;
+	assert(l->end && !*l->end); /* the last message has not moved to another queue */
+	assert(l->end != &m->next);
 	m->next = NULL;
 	*l->end = m;
 	l->end = &m->next;

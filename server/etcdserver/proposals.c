@@ -6,6 +6,7 @@
 
 #include "raft/raftpb/raftpb.h"
 #include "server/etcdserver/raft_thread.h"
+#include "server/etcdserver/thread_role.h"
 
 enum {
 	/* Backpressure: proposals wait while this many bytes are queued for the WAL. */
@@ -49,6 +50,7 @@ static void propose_conf_change(struct raft_thread *t, struct proposal *p)
 	struct raft_conf_change cc;
 	enum raft_error err = raftpb_conf_change_decode(p->data->data, p->data->len, &cc);
 
+	assert(p->conf_change && !p->only_in);
 	if (err == RAFT_OK)
 		err = raft_rawnode_propose_conf_change(t->node, &cc);
 	end(t, p, err);
@@ -58,6 +60,7 @@ static bool is_outdated(const struct raft_thread *t, const struct proposal *p)
 {
 	struct raft_basic_status st = raft_rawnode_basic_status(t->node);
 
+	assert(!p->only_in || !p->id); /* no call waits for a proposal that is dropped silently */
 	return p->only_in &&
 	       (st.soft_state.raft_state != RAFT_STATE_LEADER || st.hard_state.term != p->only_in);
 }
@@ -79,6 +82,7 @@ static void propose_batch(struct raft_thread *t, uint64_t now_ns)
 		if (!is_outdated(t, p))
 			raft_entries_push(&m.entries, &e);
 	}
+	assert(batch.first); /* otherwise proposals_advance would spin */
 	enum raft_error err = m.entries.len ? raft_rawnode_step(t->node, &m) : RAFT_OK;
 	for (struct mail *mail; (mail = msg_queue_pop(&batch));)
 		end(t, container_of(mail, struct proposal, mail), err);
@@ -91,6 +95,7 @@ void proposals_advance(struct raft_thread *t, uint64_t now_ns)
 {
 	struct proposals *ps = &t->proposals;
 
+	assert(this_thread == THREAD_RAFT);
 	while (ps->waiting.first && ps->unsaved_bytes < MAX_UNSAVED_BYTES &&
 		leadership_accepts_proposals(t)) {
 		if (first_of(&ps->waiting)->conf_change)
@@ -105,6 +110,7 @@ void proposals_expire(struct raft_thread *t, uint64_t now_ns, uint64_t *next_ns)
 	struct msg_queue all = msg_queue_take_all(&t->proposals.waiting);
 	struct rpc_call *call;
 
+	assert(this_thread == THREAD_RAFT);
 	for (struct mail *mail; (mail = msg_queue_pop(&all));) {
 		struct proposal *p = container_of(mail, struct proposal, mail);
 		if (p->deadline_ns <= now_ns) {

@@ -14,7 +14,7 @@ struct proposal {
 	uint64_t id; /* of the call that waits for it; 0: none */
 	uint64_t deadline_ns;
 	bool conf_change;  /* data is an encoded raft_conf_change */
-	raft_term only_in; /* if not 0, propose it only as the leader of this term */
+	raft_term only_in; /* if not 0, id is 0; propose it only as this term's leader */
 	struct raft_buf *data;
 };
 

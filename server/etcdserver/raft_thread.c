@@ -63,6 +63,7 @@ static void saved(struct etcdserver *s, struct storage_msg *w)
 	struct raft_hard_state hs = {w->m.term, w->m.vote, w->m.commit};
 	struct log_tail *log = &s->raft.log;
 
+	assert(w->m.to == RAFT_LOCAL_APPEND_THREAD);
 	CRASH_POINT_IF(w->sync && !w->m.entries.len, raft_after_save_state);
 	note_saved(&s->raft, &w->m);
 	if (!raft_hard_state_empty(hs))
@@ -93,6 +94,7 @@ static void apply_conf_change(struct etcdserver *s, const struct raft_entry *e)
 
 static void applied(struct etcdserver *s, struct storage_msg *w)
 {
+	assert(w->m.to == RAFT_LOCAL_APPLY_THREAD);
 	for (uint32_t i = 0; i < w->m.entries.len; i++)
 		if (w->m.entries.v[i].type != RAFT_ENTRY_NORMAL)
 			apply_conf_change(s, &w->m.entries.v[i]);
@@ -101,6 +103,7 @@ static void applied(struct etcdserver *s, struct storage_msg *w)
 	log_tail_applied(&s->raft.log, &w->m.entries);
 	for (struct mail *mail; (mail = msg_queue_pop(&w->answers));) {
 		struct rpc_call *call = container_of(mail, struct rpc_call, mail);
+		assert(!call->wait_due.at);
 		call->done(call);
 	}
 	storage_msg_free(w);
@@ -242,6 +245,7 @@ static void handle_peer_event(struct etcdserver *s, struct peer_event *event)
 		leaderless_back(t, event->id);
 		break;
 	default:
+		assert(event->what == PEERS_HAS_SNAPSHOT || event->what == PEERS_LACKS_SNAPSHOT);
 		log_tail_snapshot_ended(&t->log);
 		raft_rawnode_report_snapshot(
 			t->node, event->id, event->what == PEERS_LACKS_SNAPSHOT);
@@ -294,6 +298,7 @@ static void receive(struct etcdserver *s, struct mail *mail)
 	case THREAD_MSG_WAKE:
 		break;
 	default:
+		assert(mail->kind == THREAD_MSG_STOP);
 		t->stopping = true;
 	}
 }
@@ -314,6 +319,7 @@ void *etcdserver_raft_main(void *arg)
 	struct raft_thread *t = &s->raft;
 	uint64_t now = util_mono_ns();
 
+	this_thread = THREAD_RAFT;
 	pthread_setname_np(pthread_self(), "raft");
 	t->next_tick_ns = now + t->tick_ns;
 	early_election_end(&t->leaderless.election);

@@ -19,6 +19,8 @@
 #include "server/etcdserver/wait.h"
 
 struct raft_thread {
+	/* Once the threads run, only the raft thread uses these fields. The exceptions are inbox,
+	 * log.outdated and log.fingerprint. */
 	struct etcdserver *server;
 	struct peers *peers;
 	struct wait *wait, *hashing; /* calls that wait for an entry, and for a password hash */

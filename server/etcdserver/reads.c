@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/reads.h"
 
+#include <assert.h>
+
 #include "server/etcdserver/etcdserver.h"
 #include "server/etcdserver/raft_thread.h"
+#include "server/etcdserver/thread_role.h"
 #include "server/metrics/metrics.h"
 
 enum { READ_RETRY_NS = 500000000 }; /* etcd's readIndexRetryTime */
@@ -13,7 +16,9 @@ static void send_read_index(struct raft_thread *t, uint64_t now)
 {
 	unsigned char ctx[8];
 
+	assert(t->reads.confirming.first);
 	t->reads.last_id = etcdserver_next_id(t->server);
+	assert(t->reads.last_id > t->reads.first_id);
 	for (int i = 0; i < 8; i++)
 		ctx[i] = (unsigned char)(t->reads.last_id >> (56 - 8 * i));
 	raft_rawnode_read_index(t->node, ctx, sizeof ctx);
@@ -37,6 +42,7 @@ void reads_advance(struct raft_thread *t, uint64_t now)
 {
 	struct reads *r = &t->reads;
 
+	assert(this_thread == THREAD_RAFT);
 	if (!knows_what_is_committed(t))
 		return;
 	if (r->confirming.first) {
@@ -59,6 +65,7 @@ void reads_confirmed(struct raft_thread *t, const struct raft_read_state *rs)
 	const unsigned char *ctx = raft_context_data(&rs->request_ctx);
 	uint64_t id = 0;
 
+	assert(t->reads.first_id <= t->reads.last_id);
 	for (uint32_t i = 0; i < rs->request_ctx.len; i++)
 		id = id << 8 | ctx[i];
 	/* Any attempt will do, since all began after the calls had arrived. */

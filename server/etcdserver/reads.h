@@ -12,7 +12,7 @@ struct raft_thread;
 struct reads {
 	struct msg_queue next;       /* calls that will share the next ReadIndex */
 	struct msg_queue confirming; /* calls of the ReadIndex in progress */
-	uint64_t first_id, last_id;  /* the contexts of its first and its latest attempt */
+	uint64_t first_id, last_id;  /* its first and latest context; first_id <= last_id */
 	uint64_t retry_ns;           /* when the next attempt is due */
 	raft_term committed_term;    /* of the last entry handed to the apply thread */
 };

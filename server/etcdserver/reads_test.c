@@ -9,6 +9,7 @@ static void follow(void)
 	setup(NULL);
 	stop();
 	EXPECT(!etcdserver_open(&config, &server));
+	this_thread = THREAD_RAFT;
 	raft_rawnode_step(server->raft.node,
 		&(struct raft_message){
 			.type = MSG_HEARTBEAT, .from = LEADER, .to = server->member_id, .term = 9});
@@ -57,6 +58,7 @@ TEST(reads_never_repeat_a_context)
 		after = m->next;
 		free(container_of(m, struct read_batch, mail));
 	}
+	this_thread = THREAD_OTHER;
 	etcdserver_release(server);
 	start();
 	teardown();

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Metrics of this member and its peers. */
+#include <assert.h>
 #include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -8,6 +9,7 @@
 
 #include "server/etcdserver/apply/quota.h"
 #include "server/etcdserver/members/peers.h"
+#include "server/etcdserver/thread_role.h"
 #include "server/metrics/metrics_internal.h"
 #include "server/mvcc/watch_hub.h"
 
@@ -146,6 +148,7 @@ void server_metrics_applied(
 	unsigned i = find_request(r);
 	char name[48];
 
+	assert(this_thread == THREAD_APPLY); /* `known` has no lock */
 	if (i >= d->n_fields || i >= REQUESTS_MAX)
 		return;
 	if (!known[i][ok]) {

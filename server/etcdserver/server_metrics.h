@@ -46,7 +46,7 @@ void peer_metrics_garbled(void *p, raft_id from);
 /* When the leader last sent a heartbeat to each member. */
 struct heartbeat_times {
 	raft_term term;
-	size_t n;
+	size_t n; /* at most RAFT_MAX_MEMBERS */
 	struct {
 		raft_id id;
 		uint64_t ns;

@@ -2,6 +2,7 @@
 /* Startup, from the start of the threads until clients are admitted. A sole voter elects itself,
  * and the member publishes its attributes through the log. When that entry is applied, all entries
  * committed before the start are applied, too. */
+#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -21,6 +22,7 @@ void startup_campaign(struct etcdserver *s)
 	struct raft_thread *t = &s->raft;
 	struct raft_basic_status st = raft_rawnode_basic_status(t->node);
 
+	assert(this_thread == THREAD_RAFT);
 	if (t->fast_forwarded || st.applied < t->first_commit ||
 		!membership_has(&s->members, s->member_id))
 		return;
@@ -43,6 +45,7 @@ void startup_publish(struct etcdserver *s, uint64_t now)
 	struct raft_thread *t = &s->raft;
 	char path[64];
 
+	assert(this_thread == THREAD_RAFT && s->publish_id);
 	/* Before it has applied its log, a member may not know how to reach the leader. */
 	if (!s->leader || !t->fast_forwarded || now < t->next_publish_ns)
 		return;
@@ -70,6 +73,7 @@ static void log_ready(struct etcdserver *s)
 
 void startup_published(struct etcdserver *s, uint64_t id, const char *attributes)
 {
+	assert(this_thread == THREAD_APPLY);
 	if (id != s->publish_id || atomic_exchange(&s->published, true))
 		return;
 	log_info("published local member to cluster through raft",
@@ -131,6 +135,7 @@ bool etcdserver_recover(struct etcdserver *s, unsigned ms)
 	bool ready = await_publication(s, ms);
 	uint64_t now = util_mono_ns();
 
+	assert(s->publish_id); /* etcdserver_start has run */
 	if (s->applied != before)
 		s->progress_ns = now;
 	if (!ready && !(is_sole_voter(s) && now >= s->progress_ns + SOLE_VOTER_TIMEOUT_NS))

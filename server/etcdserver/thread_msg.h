@@ -3,11 +3,13 @@
 #ifndef SERVER_ETCDSERVER_THREAD_MSG_H
 #define SERVER_ETCDSERVER_THREAD_MSG_H
 
+#include <assert.h>
 #include <semaphore.h>
 #include <stdlib.h>
 
 #include "raft/raft.h"
 #include "server/etcdserver/msg_queue.h"
+#include "server/etcdserver/thread_role.h"
 #include "server/wal/wal.h"
 
 enum thread_msg_kind {
@@ -46,6 +48,7 @@ struct barrier {
 /* barrier_send sends n, and waits until the receiver has handled it and all earlier messages. */
 static inline void barrier_send(struct mailbox *to, struct barrier *n, enum thread_msg_kind kind)
 {
+	assert(this_thread != THREAD_RAFT); /* the raft thread never blocks */
 	n->mail.kind = (int)kind;
 	sem_init(&n->read, 0, 0);
 	mailbox_send(to, &n->mail);
@@ -66,6 +69,8 @@ struct storage_msg {
 
 static inline void storage_msg_free(struct storage_msg *w)
 {
+	/* Reference counts of payloads are not atomic. The main thread frees the leftovers. */
+	assert(this_thread == THREAD_RAFT || this_thread == THREAD_OTHER);
 	raft_message_free(&w->m);
 	free(w);
 }

@@ -91,6 +91,9 @@ static void put_line(struct trace *t, const char *line, size_t len)
 	uint64_t number = atomic_load_explicit(&t->written, memory_order_relaxed) + 1;
 	struct slot *s = &t->slots[(number - 1) % t->n];
 
+	assert(len < TRACE_LINE_MAX);
+	/* There is one writer, so the slot holds the line of one lap ago. */
+	assert(s->number == (number > t->n ? number - t->n : 0));
 	atomic_store_explicit(&s->number, 0, memory_order_relaxed);
 	for (size_t i = 0; i * 8 <= len; i++) { /* with the NUL */
 		uint64_t word;
@@ -143,7 +146,7 @@ size_t trace_read(const struct trace *t, uint64_t *at, char line[TRACE_LINE_MAX]
 /* A line under construction. A part that does not fit is omitted. */
 struct line {
 	char text[TRACE_LINE_MAX];
-	size_t len;
+	size_t len; /* at most TRACE_LINE_MAX - 17 */
 };
 
 __attribute__((format(printf, 2, 3))) static void add(struct line *l, const char *format, ...)
@@ -180,6 +183,7 @@ static void begin(struct trace *t, struct line *l)
 
 static void end(struct trace *t, struct line *l)
 {
+	assert(l->len + 16 < sizeof l->text);
 	memset(l->text + l->len, 0, 16);
 	memcpy(l->text + l->len, "}\n", 2);
 	put_line(t, l->text, l->len + 2);

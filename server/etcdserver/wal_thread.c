@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/wal_thread.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <time.h>
 
@@ -9,6 +10,7 @@
 #include "server/config/config.h"
 #include "server/etcdserver/blanks.h"
 #include "server/etcdserver/etcdserver.h"
+#include "server/etcdserver/thread_role.h"
 
 enum {
 	RETRY_SECONDS = 1,
@@ -125,6 +127,8 @@ static bool install_snapshot(struct wal_thread *w, const struct raft_snapshot *s
 /* Appends a MsgStorageAppend to the WAL. Returns: false if it cannot be saved. */
 static bool save(struct wal_thread *w, const struct raft_message *m)
 {
+	assert(m->to == RAFT_LOCAL_APPEND_THREAD);
+	assert(!w->gave_up || etcdserver_stopping(w->server));
 	/* The log must have no gap, so after one save is abandoned, all later ones are. */
 	if (!w->gave_up && m->snapshot)
 		w->gave_up = !install_snapshot(w, m->snapshot);
@@ -157,6 +161,7 @@ void *wal_thread_main(void *arg)
 	struct wal_thread *w = arg;
 	bool stop = false;
 
+	this_thread = THREAD_WAL;
 	pthread_setname_np(pthread_self(), "wal");
 	while (!stop) {
 		struct msg_queue all = {take_batch(w), NULL}, saved = {0};
@@ -169,6 +174,7 @@ void *wal_thread_main(void *arg)
 			} else if (mail->kind == THREAD_MSG_SNAPSHOT) {
 				save_snapshot(w, container_of(mail, struct snapshot_mark, mail));
 			} else {
+				assert(mail->kind == THREAD_MSG_SAVE);
 				struct storage_msg *work =
 					container_of(mail, struct storage_msg, mail);
 				bool ok = save(w, &work->m);

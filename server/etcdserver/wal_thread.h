@@ -13,6 +13,8 @@ struct config;
 struct etcdserver;
 
 struct wal_thread {
+	/* Once the threads run, only the WAL thread uses these fields, except for inbox and
+	 * failing. */
 	struct etcdserver *server;
 	const struct config *cfg;
 	struct mailbox *raft, *apply; /* of those threads */
@@ -22,7 +24,7 @@ struct wal_thread {
 	struct wal *wal;
 	atomic_bool failing;  /* nothing can be acknowledged at present */
 	bool refused;         /* entries were out of order, and that was logged */
-	bool gave_up;         /* the server stops, and nothing is saved any more */
+	bool gave_up;         /* the server stops, and nothing is saved; never cleared */
 	raft_index installed; /* index of the last snapshot from a leader */
 	unsigned saves;       /* number of saves in the last batch */
 	uint64_t taken_ns;    /* when that batch was taken from the mailbox */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/rafthttp/frames.h"
 
+#include <assert.h>
 #include <endian.h>
 #include <string.h>
 
@@ -64,6 +65,7 @@ void frames_write(struct frames_writer *w, const struct raft_message *m, struct 
 		put_message(out, m);
 		return;
 	}
+	assert(m->type == MSG_APP);
 	if (w->position.index == m->index && w->position.term == m->log_term &&
 		m->log_term == m->term) {
 		strbuf_putc(out, ENTRIES);
@@ -125,6 +127,7 @@ static uint64_t length_of_entries(const struct frames_reader *r, const char *dat
 {
 	size_t whole = 0;
 
+	assert(r->kind == FRAMES_MSGAPP && r->entries_left > 0);
 	for (uint64_t i = 0; i < r->entries_left; i++) {
 		size_t left = have - whole;
 		uint64_t len = left < NUMBER ? 0 : number_at(data + whole);
@@ -145,6 +148,7 @@ static bool read_entries(struct frames_reader *r, const char *data)
 
 	for (uint64_t at = 0, len; ok && at < r->len; at += len) {
 		struct raft_entry e = {0};
+		assert(r->entries_left > 0 && at + NUMBER <= r->len); /* by length_of_entries */
 		len = number_at(data + at);
 		at += NUMBER;
 		ok = len <= r->len - at && raftpb_entry_decode(block, at, len, &e) == RAFT_OK;
@@ -211,6 +215,7 @@ static bool read_part(struct frames_reader *r, const char *data, struct raft_mes
 	case FRAMES_ENTRIES:
 		return read_entries(r, data);
 	case FRAMES_COMMIT:
+		assert(r->entries_left == 0);
 		r->m.commit = number_at(data);
 		r->part = FRAMES_TYPE;
 		*m = raft_message_move(&r->m);
@@ -243,6 +248,7 @@ bool frames_read(struct frames_reader *r, const uint8_t *data, size_t len,
 		else
 			raft_message_free(&m);
 	}
+	assert(at <= r->in.len);
 	if (at)
 		memmove(r->in.data, r->in.data + at, r->in.len - at);
 	r->in.len -= at;

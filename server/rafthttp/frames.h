@@ -48,7 +48,7 @@ struct frames_reader {
 		FRAMES_COMMIT
 	} part;
 	uint64_t len;          /* of that part, where it varies */
-	uint64_t entries_left; /* entries still to be read into m */
+	uint64_t entries_left; /* still to be read into m; not 0 in FRAMES_ENTRIES */
 	struct raft_message m;
 };
 

@@ -19,7 +19,7 @@ struct stream_in {
 	struct frames_reader frames;
 	struct net_timer retry;
 	uint64_t requested_ns, pause_ns; /* when it was requested, and the pause before a retry */
-	bool open;
+	bool open;                       /* the member has accepted `request`, which is not NULL */
 };
 
 /* A stream from us to the member. */
@@ -35,22 +35,22 @@ struct peer {
 	raft_id id;
 	struct http_client **clients; /* one for each of its URLs */
 	struct config_urls urls;
-	size_t chosen; /* the one that is asked next */
+	size_t chosen; /* the URL to use next; below urls.n, which is at least 1 */
 	struct stream_in in[STREAMS];
 	struct stream_out out[STREAMS];
 	bool *refused;            /* for each URL: it has refused a connection ... */
 	uint64_t disconnected_ns; /* ... since this time, when our last stream ended */
 	bool closed;              /* the member closed a stream; it did not just break */
 	bool ended;               /* its process seems to have ended */
-	unsigned posts;           /* messages in flight in separate requests */
-	uint64_t active_ns;       /* since when both streams are open, or 0 */
+	unsigned posts;           /* POST /raft requests in flight; at most POSTS_MAX */
+	uint64_t active_ns;       /* since when both `in` streams are open; otherwise 0 */
 	bool leaving;             /* no new request is started */
 	bool log_mismatch;        /* its log conflicts with ours */
 };
 
 struct rafthttp {
 	const struct rafthttp_options *o;
-	struct peer *peers;
+	struct peer *peers;         /* each id occurs once */
 	char self[17], cluster[17]; /* as etcd writes them */
 	struct net_timer alive;
 };

@@ -3,6 +3,7 @@
  * and refuses new connections. If the streams broke without an orderly close, reconnects must fail
  * for EXIT_TIMEOUT_NS first: a network or a firewall may recover soon, and a leader should stay
  * leader. */
+#include <assert.h>
 #include <string.h>
 
 #include "server/base/log.h"
@@ -54,6 +55,7 @@ void peer_stream_ended(struct peer *p)
 
 void peer_refused(struct peer *p, const struct http_request *r, uint64_t begun_ns)
 {
+	assert(!p->leaving && r->refused);
 	for (size_t i = 0; i < p->urls.n; i++)
 		if (p->clients[i] == r->client && begun_ns >= p->disconnected_ns)
 			p->refused[i] = true;

@@ -31,6 +31,7 @@ struct peer *peer_find(const struct rafthttp *t, raft_id id)
 
 void peer_try_next(struct peer *p, const struct http_request *r)
 {
+	assert(p->chosen < p->urls.n);
 	if (p->clients[p->chosen] == r->client) /* else another request has moved on */
 		p->chosen = (p->chosen + 1) % p->urls.n;
 }
@@ -53,6 +54,7 @@ struct http_request *peer_request(const struct peer *p, const char *method, cons
 	const struct rafthttp *t = p->t;
 	char to[17], *log = peer_fingerprint(t);
 
+	assert(!p->leaving && p->chosen < p->urls.n);
 	snprintf(to, sizeof to, "%llx", p->id);
 	const struct http_field fields[] = {{"X-Etcd-Cluster-ID", t->cluster},
 		{"X-Server-From", t->self}, {"X-Server-Version", t->o->version},
@@ -84,12 +86,14 @@ static void close_clients(struct peer *p)
 	free(p->clients);
 	config_urls_free(&p->urls);
 	free(p->refused);
+	assert(!p->posts && !p->active_ns); /* no request refers to p any more */
 }
 
 static struct peer *new_peer(struct rafthttp *t, raft_id id)
 {
 	struct peer *p = xcalloc(1, sizeof *p);
 
+	assert(!peer_find(t, id));
 	p->t = t;
 	p->id = id;
 	for (int i = 0; i < STREAMS; i++) {
@@ -108,6 +112,7 @@ void rafthttp_set_peer(struct rafthttp *t, raft_id id, const struct config_urls 
 {
 	struct peer *p = peer_find(t, id);
 
+	assert(urls->n > 0);
 	if (p && config_urls_same(&p->urls, urls))
 		return;
 	if (p)
@@ -153,6 +158,7 @@ static void on_posted(struct http_exchange *x)
 	const struct http_request *r = (struct http_request *)x;
 	struct peer *p = x->state;
 
+	assert(p->posts > 0);
 	p->posts--;
 	if (r->status == 204 || p->leaving)
 		return;

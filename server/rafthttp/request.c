@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Requests to a peer that carry no raft message, and whose answer is read whole. */
+#include <assert.h>
 #include <string.h>
 
 #include "server/rafthttp/peer.h"
@@ -8,6 +9,7 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 {
 	struct rafthttp_request *q = x->state;
 
+	assert(&q->request->x == x && q->answer.len <= q->max);
 	q->too_long = q->too_long || q->answer.len + len > q->max;
 	if (!q->too_long)
 		strbuf_append(&q->answer, data, len);
@@ -19,6 +21,7 @@ static void on_closed(struct http_exchange *x)
 	struct rafthttp_request *q = x->state;
 	struct strbuf answer = q->answer;
 
+	assert(&q->request->x == x);
 	if (q->too_long)
 		q->request->error = "the answer is too long";
 	q->status = q->request->error ? 0 : q->request->status;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Serves the requests of peers. The checks, their order and their messages are etcd's. */
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -170,6 +171,7 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 {
 	struct posted *p = x->state;
 
+	assert(p->body.len <= POSTED_MAX_BYTES);
 	http_taken(x, len);
 	if (x->finished)
 		return;

@@ -43,6 +43,7 @@ static void on_head(struct http_exchange *x)
 	struct stream_in *s = x->state;
 	int status = ((struct http_request *)x)->status;
 
+	assert(s->request && &s->request->x == x);
 	s->open = status == 200 && peer_fingerprint_matches(s->peer->t, x);
 	if (s->open) {
 		s->peer->log_mismatch = false;
@@ -87,6 +88,7 @@ static void on_data(struct http_exchange *x, const uint8_t *data, size_t len)
 {
 	struct stream_in *s = x->state;
 
+	assert(s->request && &s->request->x == x);
 	http_taken(x, len);
 	if (!s->open)
 		read_refusal(s, (struct http_request *)x, data, len);
@@ -103,6 +105,7 @@ static void try_later(struct stream_in *s, bool was_open)
 {
 	struct net *n = s->peer->t->o->dialer->net;
 
+	assert(!s->request && s->pause_ns <= MAX_RETRY_NS);
 	if (was_open && net_now(n) - s->requested_ns > MAX_RETRY_NS)
 		s->pause_ns = 0;
 	net_timer_set(n, &s->retry, net_now(n) + s->pause_ns);
@@ -174,4 +177,5 @@ void stream_in_end(struct stream_in *s)
 	net_timer_clear(s->peer->t->o->dialer->net, &s->retry);
 	if (s->request)
 		http_abort(&s->request->x);
+	assert(!s->request && !s->open); /* on_closed has run */
 }

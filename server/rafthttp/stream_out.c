@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Outgoing streams: each is the endless response to a peer's GET. */
+#include <assert.h>
+
 #include "server/rafthttp/peer.h"
 
 /* Limits the unsent bytes of a stream. Raft's flow control (max_inflight_msgs) handles slow peers;
@@ -10,6 +12,7 @@ static void on_closed(struct http_exchange *x)
 {
 	struct stream_out *s = x->state;
 
+	assert(s->x == x); /* stream_out_end has detached earlier streams */
 	s->x = NULL;
 	peer_stream_ended(s->peer);
 }
@@ -32,6 +35,7 @@ static void write_out(struct stream_out *s, struct strbuf *frame)
 {
 	size_t len = frame->len;
 
+	assert(s->x && s->x->state == s);
 	http_write(s->x, NULL, 0, (uint8_t *)strbuf_take(frame), len);
 }
 

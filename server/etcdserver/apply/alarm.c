@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/apply/alarm.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -58,6 +59,7 @@ static void summarize(struct alarms *a)
 	bool nospace = false, corrupt = false;
 
 	for (size_t i = 0; i < a->n; i++) {
+		assert(i == 0 || alarm_compare(a->v[i - 1], a->v[i]) < 0);
 		nospace |= a->v[i].kind == ETCDSERVERPB__ALARM_TYPE__NOSPACE;
 		corrupt |= a->v[i].kind == ETCDSERVERPB__ALARM_TYPE__CORRUPT;
 	}

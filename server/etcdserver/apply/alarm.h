@@ -21,7 +21,7 @@ struct alarm {
 
 struct alarms {
 	pthread_mutex_t lock;
-	struct alarm *v; /* sorted by kind and member */
+	struct alarm *v; /* sorted by kind and member, without duplicates */
 	size_t n;
 	atomic_bool nospace, corrupt; /* whether any member has raised it */
 };

@@ -42,6 +42,7 @@ static struct applier applier_of(struct etcdserver *s)
 
 static void answer(struct rpc_call *call, enum rpc_error error, const struct applier_reply *reply)
 {
+	assert(!call->wait_due.at && !reply->deferred);
 	if (error == RPC_OK && call->answer_with != RPC_OK) {
 		free(reply->data);
 		error = call->answer_with;
@@ -56,6 +57,7 @@ static void answer(struct rpc_call *call, enum rpc_error error, const struct app
 static void answer_later(
 	struct msg_queue *list, struct rpc_call *call, const struct applier_reply *reply)
 {
+	assert(!call->wait_due.at && !reply->deferred);
 	call->response = reply->data;
 	call->response_len = reply->len;
 	msg_queue_push(list, &call->mail);
@@ -99,6 +101,7 @@ static void run_read(struct etcdserver *s, struct rpc_call *call)
 	enum rpc_error err = call->read(&a, call, &t->requests, &reply);
 	arena_reset(&t->requests);
 	arena_reset(&t->replies);
+	assert(!reply.deferred || (err == RPC_OK && !reply.data));
 	if (reply.deferred)
 		defer_read(s, call, reply.deferred);
 	else
@@ -108,6 +111,7 @@ static void run_read(struct etcdserver *s, struct rpc_call *call)
 /* Adds reads that wait until their read index is applied. */
 static void add_waiting(struct apply_thread *t, struct read_batch *b)
 {
+	assert(b->calls.first); /* reads_confirmed sends no empty batch */
 	for (struct mail *mail = b->calls.first; mail; mail = mail->next) {
 		struct rpc_call *call = container_of(mail, struct rpc_call, mail);
 		if (call->deadline_ns < t->waiting_due_ns)
@@ -127,6 +131,7 @@ static void expire_waiting(struct etcdserver *s, uint64_t now_ns)
 	t->waiting_due_ns = UINT64_MAX;
 	for (struct read_batch *b = t->waiting; b; b = b->next)
 		rpc_calls_expire(&b->calls, now_ns, &t->waiting_due_ns);
+	assert(t->waiting_due_ns > now_ns); /* otherwise the apply thread would spin */
 }
 
 /* Runs the reads whose read index is applied. */
@@ -322,6 +327,7 @@ static void save_compactions(void *arg)
 	struct etcdserver_view v;
 	char error[256];
 
+	assert(c.calls.first);
 	free(arg);
 	if (etcdserver_view_take(c.server, &v, error)) {
 		etcdserver_view_release(&v);
@@ -365,6 +371,7 @@ static void save_mark(void *arg)
 	struct etcdserver *s = arg;
 	struct snapshot_mark *mark = xcalloc(1, sizeof *mark);
 
+	assert(s->apply.marking_waits);
 	mark->mail.kind = THREAD_MSG_SNAPSHOT;
 	mark->at = s->apply.marking;
 	s->apply.marking_waits = false;
@@ -378,6 +385,7 @@ static void mark_snapshot(struct etcdserver *s)
 	struct apply_thread *t = &s->apply;
 	raft_index applied = atomic_load_explicit(&s->applied, memory_order_relaxed);
 
+	assert(t->snapshot <= applied);
 	if (applied - t->snapshot < s->cfg->snapshot_count &&
 		((t->unmarked_bytes < SNAPSHOT_BYTES && !t->mark_now) || applied == t->snapshot))
 		return;
@@ -449,6 +457,7 @@ static void receive(struct etcdserver *s, struct mail *mail)
 {
 	switch (mail->kind) {
 	case THREAD_MSG_APPLY:
+		assert(!s->apply.answers.first);
 		kvstore_lock(s->kv);
 		apply_entries(s, &container_of(mail, struct storage_msg, mail)->m.entries);
 		kvstore_unlock(s->kv);
@@ -472,6 +481,7 @@ static void receive(struct etcdserver *s, struct mail *mail)
 	case THREAD_MSG_WAKE:
 		break;
 	default:
+		assert(mail->kind == THREAD_MSG_STOP && s->stopped);
 		s->apply.stopping = true;
 	}
 }
@@ -481,6 +491,7 @@ void *etcdserver_apply_main(void *arg)
 	struct etcdserver *s = arg;
 	struct apply_thread *t = &s->apply;
 
+	this_thread = THREAD_APPLY;
 	pthread_setname_np(pthread_self(), "apply");
 	while (!t->stopping) {
 		struct msg_queue all = {mailbox_take(&t->inbox, next_wake(s)), NULL};
@@ -508,5 +519,6 @@ void *etcdserver_apply_main(void *arg)
 	}
 	finish_compactions(s);
 	finish_disarming(s);
+	assert(!t->compactions.first && !t->disarmed.first); /* all calls are answered */
 	return NULL;
 }

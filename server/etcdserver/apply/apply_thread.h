@@ -12,16 +12,18 @@
 #include "server/etcdserver/thread_msg.h"
 
 struct apply_thread {
+	/* Once the threads run, only the apply thread uses these fields, except for inbox. While
+	 * marking_waits is set, the backend's thread may read `marking`. */
 	pthread_t thread;
 	struct mailbox inbox;
 	struct arena requests, replies;
 	struct read_batch *waiting;   /* reads whose index is not applied yet */
-	uint64_t waiting_due_ns;      /* when the first of these reads times out */
-	struct msg_queue answers;     /* for the current struct storage_msg */
+	uint64_t waiting_due_ns;      /* none of these reads expires before this time */
+	struct msg_queue answers;     /* for the current storage_msg; empty between messages */
 	struct msg_queue compactions; /* calls that wait for a physical compaction */
 	struct msg_queue disarmed;    /* alarm calls that wait for a full disk's retry */
 	raft_index done;              /* applied before this start; raft begins after it */
-	raft_index snapshot;          /* index of the last snapshot record sent to the WAL */
+	raft_index snapshot;          /* of the last snapshot record; at most the applied index */
 	uint64_t unmarked_bytes;      /* size of the entries applied since then */
 	struct wal_snapshot marking;  /* to be recorded when the store is durable */
 	atomic_bool marking_waits;    /* the store is not durable up to `marking` yet */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Installs a leader's snapshot. It replaces all state that was built from the log: the store,
  * leases, users, members and alarms. Reads and watches continue. */
+#include <assert.h>
 #include <stdlib.h>
 
 #include "server/base/crash_point.h"
@@ -24,6 +25,7 @@ void etcdserver_install(struct etcdserver *s, struct wal_snapshot at)
 {
 	char *path = received_db_path(s->peers.received_dir, at.index), *error = NULL;
 
+	assert(this_thread == THREAD_APPLY);
 	metrics_gauge_set(METRICS_SNAPSHOT_APPLYING, 1);
 	kvstore_lock(s->kv);
 	if (!reload(s, path, &error))

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/apply/kv_apply.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -134,6 +135,7 @@ static Etcdserverpb__RangeResponse *load_range(struct applier *a, struct kvstore
 	if (r->keys_only)
 		for (size_t i = 0; i < res->n; i++)
 			res->kvs[i].value_len = 0;
+	assert(r->limit <= 0 || res->n <= (uint64_t)r->limit);
 	resp->n_kvs = res->n;
 	resp->kvs = kv_apply_pairs(a, res->kvs, res->n);
 	kvstore_range_free(res);

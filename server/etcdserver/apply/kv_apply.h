@@ -45,7 +45,7 @@ struct kv_apply_pages {
 	bool done;          /* the last page has been read */
 	int64_t rev;        /* of the store, at the first page */
 	int64_t count;      /* of the whole range */
-	int64_t sent;       /* pairs so far */
+	int64_t sent;       /* pairs so far; at most the request's limit */
 	struct strbuf next; /* the first key of the next page */
 };
 enum rpc_error kv_apply_page(struct applier *a, const Etcdserverpb__RangeRequest *r,

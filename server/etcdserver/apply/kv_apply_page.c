@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads a range one page at a time, for KV.RangeStream. */
+#include <assert.h>
 #include <string.h>
 
 #include "server/etcdserver/apply/kv_apply.h"
@@ -60,10 +61,12 @@ static bool take_page(struct kv_apply_pages *p, struct kvstore_read *tr,
 	int64_t left = r->limit > 0 ? r->limit - p->sent : INT64_MAX;
 	size_t found = res->n, n = load(tr, res, r->keys_only);
 
+	assert(n <= found && (n > 0 || found == 0)); /* each page makes progress */
 	if ((int64_t)n > left)
 		n = (size_t)left;
 	res->n = n;
 	p->sent += (int64_t)n;
+	assert(r->limit <= 0 || p->sent <= r->limit);
 	p->done = n == found || (int64_t)n == left;
 	if (!p->done)
 		note_next(p, &res->kvs[n - 1]);

@@ -2,6 +2,7 @@
 /* Transactions. All comparisons, including those of nested txns, see the state before the txn. So
  * the path through the tree is known, and all its operations are checked, before the first
  * write. */
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -207,11 +208,13 @@ static Etcdserverpb__ResponseOp *run_op(struct applier *a, struct kvstore_read *
 			abort(); /* was checked */
 		break;
 	case ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_PUT:
+		assert(tw); /* a read-only txn has no writes */
 		resp->response_case = ETCDSERVERPB__RESPONSE_OP__RESPONSE_RESPONSE_PUT;
 		if (kv_apply_op_put(a, tw, op->request_put, &resp->response_put) != RPC_OK)
 			abort(); /* was checked */
 		break;
 	case ETCDSERVERPB__REQUEST_OP__REQUEST_REQUEST_DELETE_RANGE:
+		assert(tw);
 		resp->response_case = ETCDSERVERPB__RESPONSE_OP__RESPONSE_RESPONSE_DELETE_RANGE;
 		kv_apply_op_delete_range(
 			a, tw, op->request_delete_range, &resp->response_delete_range);
@@ -229,6 +232,7 @@ static Etcdserverpb__ResponseOp *run_op(struct applier *a, struct kvstore_read *
 static Etcdserverpb__TxnResponse *run(struct applier *a, struct kvstore_read *tr,
 	struct kvstore_write *tw, const Etcdserverpb__TxnRequest *t, struct path *p)
 {
+	assert(p->next < p->len);
 	bool taken = p->taken[p->next++];
 	struct branch b = branch_of(t, taken);
 	Etcdserverpb__TxnResponse *resp = arena_alloc(a->arena, sizeof *resp);
@@ -331,5 +335,6 @@ enum rpc_error kv_apply_txn(
 		finish(a, resp, kvstore_write_rev(&tw), reply);
 		kvstore_write_end(&tw);
 	}
+	assert(err != RPC_OK || p.next == p.len); /* run() took the path of check() */
 	return err;
 }

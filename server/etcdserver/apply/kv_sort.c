@@ -5,6 +5,8 @@
  * 1.23, shuffle() swapped different elements. */
 #include "server/etcdserver/apply/kv_sort.h"
 
+#include <assert.h>
+
 #include "server/base/bytes.h"
 
 enum {
@@ -141,6 +143,7 @@ static size_t choose_pivot(const struct sorter *s, size_t lo, size_t hi, enum pa
 	size_t n = hi - lo, at[3];
 	int wrong = 0;
 
+	assert(n > INSERTION_MAX); /* so all samples are in the range */
 	for (size_t i = 0; i < 3; i++)
 		at[i] = lo + n / 4 * (i + 1);
 	if (n >= NINTHER_MIN)
@@ -171,6 +174,7 @@ static void shuffle(struct sorter *s, size_t lo, size_t hi)
 		x ^= x >> 7;
 		x ^= x << 17;
 		size_t other = x & mask;
+		assert(other < 2 * n);
 		swap(s, middle - 1 + i, lo + (other < n ? other : other - n));
 	}
 }
@@ -183,6 +187,7 @@ static size_t partition(struct sorter *s, size_t lo, size_t hi, size_t pivot, bo
 {
 	size_t i = lo + 1, j = hi - 1;
 
+	assert(lo <= pivot && pivot < hi);
 	swap(s, lo, pivot);
 	for (*was_partitioned = true;; *was_partitioned = false) {
 		while (i <= j && less(s, i, lo))
@@ -203,6 +208,7 @@ static size_t partition_equal(struct sorter *s, size_t lo, size_t hi, size_t piv
 {
 	size_t i = lo + 1, j = hi - 1;
 
+	assert(lo <= pivot && pivot < hi);
 	swap(s, lo, pivot);
 	for (;;) {
 		while (i <= j && !less(s, lo, i))

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/apply/lease_apply.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "server/api/raft_request.h"
@@ -9,6 +10,7 @@
 #include "server/base/log.h"
 #include "server/metrics/metrics.h"
 #include "server/base/util.h"
+#include "server/etcdserver/thread_role.h"
 
 enum {
 	/* How often expired leases are collected, and how many are revoked per round. Together they
@@ -92,6 +94,7 @@ bool lease_apply_exists(const struct applier *a, int64_t lease)
 
 void lease_apply_leading(struct lease_rounds *l, uint64_t term)
 {
+	assert(this_thread == THREAD_APPLY);
 	if (!etcdserver_leads(l->server))
 		return;
 	l->term = term;
@@ -115,6 +118,7 @@ void lease_apply_tick(struct lease_rounds *l, uint64_t now_ns)
 {
 	int64_t ids[ROUND_MAX];
 
+	assert(this_thread == THREAD_APPLY);
 	if (etcdserver_stopping(l->server)) {
 		lessor_dismiss(l->lessor);
 		return;

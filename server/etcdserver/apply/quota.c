@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/apply/quota.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "server/base/log.h"
 #include "server/etcdserver/apply/alarm_apply.h"
+#include "server/etcdserver/thread_role.h"
 
 enum { KV_OVERHEAD = 256 }; /* etcd's estimate of what is kept beside key and value */
 
@@ -101,6 +103,7 @@ bool quota_exceeded_by(struct etcdserver *s, const Etcdserverpb__InternalRaftReq
 			: r->lease_grant ? QUOTA_COST_LEASE
 					 : 0;
 
+	assert(this_thread == THREAD_APPLY);
 	return !fits(s, cost);
 }
 

@@ -18,6 +18,7 @@ struct subrequest {
 
 static void end_one(struct broadcast *b)
 {
+	assert(b->waiting > 0);
 	if (--b->waiting == 0 && b->done)
 		b->done(b);
 }
@@ -37,6 +38,7 @@ static void send_one(void *arg, const Etcdserverpb__Member *m)
 	struct broadcast *b = arg;
 	struct subrequest *subrequest = xmalloc(sizeof *subrequest);
 
+	assert(b->waiting > 0); /* broadcast_send holds one count, so done() can't run yet */
 	*subrequest = (struct subrequest){{.path = b->path,
 						  .body = (const uint8_t *)b->body,
 						  .len = b->body ? strlen(b->body) : 0,

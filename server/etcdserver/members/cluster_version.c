@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/members/cluster_version.h"
 
+#include <assert.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <string.h>
@@ -9,6 +10,7 @@
 #include "server/etcdserver/entry_payload.h"
 #include "server/etcdserver/etcdserver.h"
 #include "server/etcdserver/members/peers.h"
+#include "server/etcdserver/thread_role.h"
 
 #define MONITOR_INTERVAL_NS (4 * NET_SECOND_NS) /* etcd's monitorVersionInterval */
 #define ANSWER_TIMEOUT_NS (NET_SECOND_NS)
@@ -47,6 +49,7 @@ void cluster_version_propose(struct peers *p, struct raft_rawnode *node, uint64_
 {
 	char version[16], target[16];
 
+	assert(this_thread == THREAD_RAFT);
 	if (!etcdserver_leads(p->server) || now < p->version.next_ns)
 		return;
 	p->version.next_ns = now + SECOND_NS;
@@ -94,6 +97,7 @@ static void all_answered(struct broadcast *b)
 {
 	struct cluster_version *v = &b->peers->version;
 
+	assert(!b->waiting && v->found);
 	if (!v->missing)
 		atomic_store(&v->lowest, v->found);
 	else if (!atomic_load(&v->lowest))
@@ -124,6 +128,7 @@ static void on_poll(struct net_task *task)
 {
 	struct peers *p = container_of(task, struct peers, version.poll_task);
 
+	assert(p->version.poll_queued);
 	atomic_store(&p->version.poll_queued, false);
 	if (p->t)
 		on_timer(&p->version.timer);
@@ -131,6 +136,7 @@ static void on_poll(struct net_task *task)
 
 void cluster_version_led(struct peers *p)
 {
+	assert(this_thread == THREAD_RAFT);
 	p->version.next_ns = 0;
 	atomic_store(&p->version.lowest, 0);
 	if (p->dialer.net && !atomic_exchange(&p->version.poll_queued, true))

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/members/corrupt.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <jansson.h>
 #include <semaphore.h>
@@ -13,6 +14,7 @@
 #include "server/etcdserver/etcdserver.h"
 #include "server/etcdserver/jobs.h"
 #include "server/etcdserver/members/peers.h"
+#include "server/etcdserver/thread_role.h"
 
 /* --- GET /members/hashkv, of all other members at once --------------------------------------- */
 
@@ -79,6 +81,7 @@ static void get_peer_hashes(struct peers *p, int64_t rev, struct corrupt_answers
 					 .done = all_answered},
 		.answers = answers};
 
+	assert(this_thread == THREAD_JOB || this_thread == THREAD_OTHER); /* it blocks */
 	*answers = (struct corrupt_answers){0};
 	sem_init(&a.done, 0, 0);
 	net_do(p->dialer.net, broadcast_send, &a.broadcast);
@@ -206,6 +209,7 @@ static void check_now(void *arg)
 	struct corrupt_answers others = {0};
 	enum rpc_error err = compare_now(p, &others);
 
+	assert(p->corrupt.in_progress);
 	if (err != RPC_OK && !etcdserver_stopping(p->server))
 		log_warn("failed to check hash KV", LOG_STR("error", rpc_error_text(err)));
 	free(others.v);
@@ -220,6 +224,7 @@ static bool compare_compaction(struct peers *p, const struct hash_kv *own)
 	struct corrupt_answers others;
 	size_t n;
 
+	assert(own->rev > p->corrupt.checked); /* `checked` only grows */
 	get_peer_hashes(p, own->rev, &others);
 	uint64_t *who = xcalloc(others.n + 1, sizeof *who);
 	enum corrupt_verdict verdict =
@@ -249,6 +254,7 @@ static void check_compactions(void *arg)
 	struct hash_kv list[HASHES_KEPT];
 	size_t n = hashes_list(&p->hashes, list), i = 0;
 
+	assert(p->corrupt.in_progress);
 	while (i < n && list[i].rev > p->corrupt.checked && !etcdserver_stopping(p->server))
 		if (compare_compaction(p, &list[i++]))
 			break;

@@ -24,7 +24,7 @@ struct peers;
 
 struct corrupt {
 	struct net_timer periodic, compactions;
-	atomic_bool in_progress; /* the leader is running a check */
+	atomic_bool in_progress; /* a job runs a check; there is at most one */
 	int64_t checked;         /* owned by that check: the last compaction that all agree on */
 };
 

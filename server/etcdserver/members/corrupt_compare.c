@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/members/corrupt_compare.h"
 
+#include <assert.h>
+
 #include "server/base/log.h"
 
 /* --- at startup ------------------------------------------------------------------------------ */
@@ -155,5 +157,6 @@ enum corrupt_verdict corrupt_compare_compaction(uint64_t self, const struct hash
 		who[(*n)++] = a->member;
 		log_difference(own, a->member, a->h.hash, majority);
 	}
+	assert(*n > 0 && *n <= others->n + 1);
 	return majority ? CORRUPT_SOME : CORRUPT_ALL;
 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/members/forward.h"
 
+#include <assert.h>
+
 #include "server/etcdserver/etcdserver.h"
 #include "server/etcdserver/members/peers.h"
 
@@ -16,6 +18,7 @@ enum {
 /* The task has run, so its link can be reused for the queue. */
 static void enqueue(struct peers *p, struct forward *f)
 {
+	assert(!f->task.posted);
 	msg_queue_push(&p->forwards.waiting, &f->task.mail);
 }
 
@@ -44,6 +47,7 @@ static void on_answer(struct rafthttp_request *q)
 	struct forward *f = container_of(q, struct forward, req);
 	struct peers *p = f->peers;
 
+	assert(p->forwards.n_in_flight > 0);
 	LIST_REMOVE(f, link);
 	p->forwards.n_in_flight--;
 	if (!is_final(q->status)) {
@@ -60,6 +64,8 @@ static bool send_one(struct peers *p, struct forward *f, raft_id leader)
 {
 	struct forwards *all = &p->forwards;
 
+	assert(all->n_in_flight < IN_FLIGHT_MAX);
+	assert(leader && leader != p->options.self);
 	if (!rafthttp_request_send(p->t, leader, &f->req))
 		return false;
 	f->leader = leader;
@@ -101,6 +107,7 @@ static void poll_forwards(struct net_timer *timer)
 	raft_id leader = etcdserver_leader(p->server);
 	uint64_t now = net_now(p->dialer.net);
 
+	assert((p->forwards.n_in_flight == 0) == LIST_EMPTY(&p->forwards.in_flight));
 	abort_stale(p, leader, now, false);
 	struct msg_queue all = msg_queue_take_all(&p->forwards.waiting);
 	for (struct forward *f; (f = take_next(&all));) {
@@ -157,4 +164,5 @@ void forward_stop(struct peers *p)
 	for (struct forward *f; (f = take_next(&p->forwards.waiting));)
 		end(f, RPC_STOPPED);
 	net_timer_clear(p->dialer.net, &p->forwards.timer);
+	assert(!p->forwards.n_in_flight && !p->forwards.waiting.first);
 }

@@ -40,11 +40,12 @@ struct forward {
 /* forward_to_leader sends the request to the leader. Any thread. */
 void forward_to_leader(struct etcdserver *s, struct forward *f);
 
-/* The forwarded requests in progress; part of struct peers. */
+/* The forwarded requests in progress; part of struct peers. Each is either in `waiting` or in
+ * `in_flight`. Net's thread only. */
 struct forwards {
 	struct msg_queue waiting; /* for their turn, or for a leader */
 	LIST_HEAD(, forward) in_flight;
-	unsigned n_in_flight;
+	unsigned n_in_flight; /* the length of that list; at most IN_FLIGHT_MAX */
 	struct net_timer timer;
 };
 

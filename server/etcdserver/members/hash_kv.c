@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/members/hash_kv.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,6 +9,7 @@
 #include "server/etcdserver/etcdserver.h"
 #include "server/etcdserver/jobs.h"
 #include "server/etcdserver/members/peers.h"
+#include "server/etcdserver/thread_role.h"
 #include "server/metrics/metrics.h"
 #include "server/mvcc/kvstore_hash.h"
 
@@ -51,6 +53,7 @@ size_t hashes_list(struct hashes *h, struct hash_kv list[HASHES_KEPT])
 {
 	pthread_mutex_lock(&h->lock);
 	size_t n = h->n;
+	assert(n <= HASHES_KEPT);
 	memcpy(list, h->v, n * sizeof *list);
 	pthread_mutex_unlock(&h->lock);
 	return n;
@@ -99,6 +102,7 @@ void hash_kv_compacting(struct etcdserver *s, int64_t before)
 	const struct compaction c = {s, kvstore_compact_rev(kv), before};
 	struct compaction *copy = xmemdup(&c, sizeof c);
 
+	assert(this_thread == THREAD_APPLY);
 	kvstore_compact_hold(kv);
 	if (etcdserver_start_job(s, hash_compaction, copy))
 		return;
@@ -156,6 +160,7 @@ static enum rpc_error hash_view(
 
 enum rpc_error hash_kv_at(struct etcdserver *s, int64_t rev, struct hash_kv *h)
 {
+	assert(this_thread == THREAD_JOB);
 	return rev && find_kept(s, rev, h) ? RPC_OK : hash_view(s, etcdserver_view_take, rev, h);
 }
 

@@ -29,7 +29,7 @@ enum { HASHES_KEPT = 10 };
 struct hashes {
 	pthread_mutex_t lock;
 	struct hash_kv v[HASHES_KEPT]; /* of compactions, the newest first */
-	size_t n;
+	size_t n;                      /* at most HASHES_KEPT */
 };
 
 void hashes_init(struct hashes *h);

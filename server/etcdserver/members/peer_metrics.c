@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Metrics of the messages to and from peers. Round-trip times are measured with etcd's probe, GET
  * /raft/probing. */
+#include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "raft/raftpb/raftpb.h"
 #include "server/base/log.h"
 #include "server/etcdserver/members/peers.h"
+#include "server/etcdserver/thread_role.h"
 #include "server/metrics/series.h"
 
 /* Below rafthttp's idle timeout, so that a probe does not measure a new connection's handshake. */
@@ -140,6 +142,7 @@ void peer_metrics_end(struct peers *p)
 {
 	struct peer_metrics_one *next;
 
+	assert(!p->metrics.broadcast.waiting); /* rafthttp_free has ended the probes */
 	net_timer_clear(p->dialer.net, &p->metrics.probe);
 	for (struct peer_metrics_one *one = p->metrics.others; one; one = next) {
 		next = one->next;
@@ -156,6 +159,7 @@ void peer_metrics_heartbeat(
 	uint64_t now = util_mono_ns();
 	size_t i = 0;
 
+	assert(this_thread == THREAD_RAFT && times->n <= RAFT_MAX_MEMBERS);
 	if (times->term != m->term)
 		*times = (struct heartbeat_times){.term = m->term};
 	while (i < times->n && times->to[i].id != m->to)

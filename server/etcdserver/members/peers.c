@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "server/etcdserver/members/peers.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,6 +10,7 @@
 #include "server/etcdserver/log_fingerprint.h"
 #include "server/etcdserver/thread_msg.h"
 #include "server/etcdserver/members/copied_dir.h"
+#include "server/etcdserver/thread_role.h"
 #include "server/etcdserver/trace.h"
 #include "server/net/tls_client.h"
 
@@ -33,6 +35,8 @@ void peer_event_free(struct mail *event)
 {
 	struct peer_event *l = container_of(event, struct peer_event, mail);
 
+	/* Reference counts of payloads are not atomic. The main thread frees the leftovers. */
+	assert(this_thread == THREAD_RAFT || this_thread == THREAD_OTHER);
 	raft_message_free(&l->m);
 	raft_messages_free(&l->sent);
 	free(l);
@@ -280,6 +284,7 @@ void peers_open(struct peers *p, struct http_server *connections)
 {
 	uint64_t timeout_ns = NET_SECOND_NS + p->cfg->election_ms * 1000000ull;
 
+	assert(!p->t);
 	work_pool_init(&p->resolvers);
 	p->urls = config_urls_join(p->cfg->initial_advertise_peer_urls.texts,
 		p->cfg->initial_advertise_peer_urls.n, ",");
@@ -318,6 +323,7 @@ static void end(void *arg)
 {
 	struct peers *p = arg;
 
+	assert(p->silent); /* the raft thread no longer uses p->t */
 	snapshot_receive_stop(p);
 	forward_stop(p);
 	net_timer_clear(p->dialer.net, &p->removal_timer);
@@ -332,6 +338,7 @@ void peers_close(struct peers *p)
 {
 	struct barrier silence;
 
+	assert(etcdserver_stopping(p->server));
 	if (!p->t)
 		return;
 	/* After this barrier, all outgoing messages are queued in net's thread ahead of `end`. */
@@ -379,6 +386,7 @@ void outbox_add(struct raft_messages *box, struct raft_message *m)
 
 void peers_send(struct peers *p, struct raft_message *m)
 {
+	assert(this_thread == THREAD_RAFT);
 	if (p->silent || !p->t) {
 		raft_message_free(m);
 		return;
@@ -392,6 +400,7 @@ void peers_flush(struct peers *p)
 {
 	if (!p->outbox.len)
 		return;
+	assert(p->t && !p->silent); /* otherwise peers_send queues nothing */
 	for (uint32_t i = 0; i < p->outbox.len; i++)
 		trace_message(p->trace, &p->outbox.v[i], true);
 	rafthttp_send(p->t, &p->outbox);
@@ -399,6 +408,7 @@ void peers_flush(struct peers *p)
 
 void peers_stop_sending(struct peers *p)
 {
+	assert(this_thread == THREAD_RAFT);
 	peers_flush(p);
 	p->silent = true;
 }

@@ -38,7 +38,7 @@ struct peers {
 	atomic_bool update_queued;        /* the task `update` is queued */
 	struct net_timer removal_timer;   /* this member has been removed, and stops soon */
 	struct raft_messages outbox;      /* raft thread only: sent at the end of its turn */
-	bool silent;                      /* raft thread only: nothing is sent any more */
+	bool silent;                      /* raft thread only: the outbox stays empty from now on */
 	LIST_HEAD(, receiving) receiving; /* net's thread only: incoming snapshots */
 	char *received_dir;               /* where they are stored (received_db.h) */
 	_Atomic raft_index received;      /* index of the last one received; 0: none */

@@ -3,6 +3,7 @@
  * a new database next to the current one. Only then does raft get the MsgSnap. If raft accepts it,
  * the WAL thread writes a snapshot record, and the apply thread replaces the database. After a
  * crash between these two steps, the next start replaces it. */
+#include <assert.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -19,6 +20,7 @@
 #include "server/etcdserver/log_fingerprint.h"
 #include "server/etcdserver/members/peers.h"
 #include "server/etcdserver/members/received_db.h"
+#include "server/etcdserver/thread_role.h"
 #include "server/mvcc/kvstore.h"
 #include "server/snapshot/import_db.h"
 #include "server/takeover/etcd_snap.h"
@@ -88,6 +90,7 @@ static void on_closed(struct http_exchange *x)
 {
 	struct receiving *r = x->state;
 
+	assert(r->x == x);
 	LIST_REMOVE(r, link);
 	r->x = NULL;
 	send_piece(r, PIECE_LOST, NULL, 0);
@@ -200,6 +203,7 @@ static char *fill(const struct receiving *r, struct stored_db *from)
 /* Converts the received bbolt file to a database of ours. */
 static void make_database(struct receiving *r)
 {
+	assert(!r->error && r->m.type == MSG_SNAP); /* read_message has checked it */
 	const struct raft_snapshot_metadata *at = &r->m.snapshot->metadata;
 	struct stored_db *from;
 	char *error = stored_db_open(r->file, &from);
@@ -221,6 +225,7 @@ static void make_database(struct receiving *r)
 
 static void receive_all(struct receiving *r, bool *lost)
 {
+	assert(this_thread == THREAD_JOB);
 	for (bool ended = false; !ended;) {
 		struct msg_queue all = {mailbox_take(&r->inbox, UINT64_MAX), NULL};
 		for (struct mail *m; (m = msg_queue_pop(&all));) {
@@ -272,6 +277,7 @@ static void run(void *arg)
 	while (!lost) /* until on_closed has run */
 		receive_all(r, &lost);
 	net_do(net, nothing, NULL); /* a barrier: the last on_taken has run */
+	assert(!r->x);              /* net's thread no longer refers to r */
 	raft_message_free(&r->m);
 	strbuf_free(&r->head);
 	free(r->file);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sends a snapshot to a follower that needs compacted entries. A job streams a view of the database
  * into a request, at the follower's pace. The apply thread continues meanwhile. */
+#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <pthread.h>
@@ -12,6 +13,7 @@
 #include "server/etcdserver/etcdserver.h"
 #include "server/etcdserver/jobs.h"
 #include "server/etcdserver/members/peers.h"
+#include "server/etcdserver/thread_role.h"
 #include "server/rafthttp/frames.h"
 #include "server/snapshot/view_file.h"
 #include "server/takeover/etcd_snap.h"
@@ -67,6 +69,7 @@ static void on_closed(struct http_exchange *x)
 {
 	struct sending *o = x->state;
 
+	assert(o->request && &o->request->x == x);
 	o->request = NULL;
 	pthread_mutex_lock(&o->lock);
 	o->over = true;
@@ -82,6 +85,7 @@ static void begin_request(void *arg)
 	struct sending *o = arg;
 	struct rafthttp *t = o->peers->t;
 
+	assert(!o->request && !o->written);
 	o->request = t ? rafthttp_send_snapshot(t, o->to, &handler, o) : NULL;
 	o->over = !o->request;
 	if (o->request) {
@@ -150,6 +154,7 @@ static bool between(void *arg)
 	struct sending *o = arg;
 
 	pthread_mutex_lock(&o->lock);
+	assert(o->taken <= o->written);
 	while (!o->over && o->written - o->taken > QUEUED_MAX_BYTES)
 		pthread_cond_wait(&o->changed, &o->lock);
 	pthread_mutex_unlock(&o->lock);
@@ -198,6 +203,7 @@ static void await_answer(struct sending *o)
 {
 	struct timespec until;
 
+	assert(o->last); /* the follower answers only after the last block */
 	pthread_mutex_lock(&o->lock);
 	while (!o->over) {
 		clock_gettime(CLOCK_MONOTONIC, &until);
@@ -262,6 +268,7 @@ static void run(void *arg)
 			LOG_ID("remote-peer-id", o->to), LOG_U64("snapshot-index", o->at.index));
 	server_metrics_snapshot_end(SNAPSHOT_SENT, o->to, ok, begin_ns);
 	peers_report_snapshot(o->peers, o->to, !ok);
+	assert(!o->request); /* net's thread no longer refers to o */
 	pthread_mutex_destroy(&o->lock);
 	pthread_cond_destroy(&o->changed);
 	strbuf_free(&o->block);
@@ -272,6 +279,7 @@ bool snapshot_send(struct peers *p, raft_id to, raft_term term)
 {
 	struct sending *o = xcalloc(1, sizeof *o);
 
+	assert(this_thread == THREAD_RAFT);
 	o->peers = p;
 	o->to = to;
 	o->term = term;
