@@ -19,8 +19,8 @@ struct groups_member *groups_find(struct groups_node *n, uint64_t id)
 	for (unsigned i = 0; i < n->all->len; i++)
 		if (n->members[i].group.id == id)
 			return &n->members[i];
-	groups_fail(SAY("each letter has the id of its group", "每封信都写着组的 id"),
-		SAY("a letter is for group %llu, which does not exist",
+	groups_fail(SAY("each envelope has the id of its group", "每个信封都写着组的 id"),
+		SAY("an envelope is for group %llu, which does not exist",
 			"有一封是给组 %llu 的，而没有这个组", (unsigned long long)id));
 }
 

@@ -55,10 +55,10 @@ static void show_second_vote(
 
 	raft_step(r, &again);
 	groups_fail(SAY("a vote is on the disk before it is sent", "选票先写入磁盘，然后才发出"),
-		SAY("in tick %u node %llu gives node %llu its vote in term %llu of group %llu, by a letter in "
+		SAY("in tick %u node %llu gives node %llu its vote in term %llu of group %llu, by an envelope in "
 		    "`%s`, and the power fails before the disk has it. After the restart, it gives node %llu its vote in "
 		    "the same term: there can be two leaders",
-			"第 %u 个 tick，节点 %llu 把选票给了节点 %llu（任期 %llu，组 %llu；信在 "
+			"第 %u 个 tick，节点 %llu 把选票给了节点 %llu（任期 %llu，组 %llu；信封在 "
 			"`%s` 里），而磁盘上还没有，这时断电了。重新启动后，它在同一任期又把选票给了节点 "
 			"%llu：可能出现两个领导者",
 			all->ticks, given->from, given->to, given->term,
@@ -74,10 +74,10 @@ static void show_lost_entry(
 
 	groups_fail(SAY("an entry is on the disk before it is acknowledged",
 			    "日志条目先写入磁盘，然后才确认"),
-		SAY("in tick %u node %llu tells node %llu that it has entry %llu of group %llu, by a letter in "
+		SAY("in tick %u node %llu tells node %llu that it has entry %llu of group %llu, by an envelope in "
 		    "`%s`, and the power fails before the disk has it. After the restart, its log ends at entry %llu: "
 		    "a copy that the leader has counted is lost",
-			"第 %u 个 tick，节点 %llu 告诉节点 %llu 它有日志条目 %llu（组 %llu；信在 "
+			"第 %u 个 tick，节点 %llu 告诉节点 %llu 它有日志条目 %llu（组 %llu；信封在 "
 			"`%s` 里），而磁盘上还没有，这时断电了。重新启动后，它的日志止于第 %llu 项：领导者 "
 			"算进去的一份副本没有了",
 			all->ticks, given->from, given->to, given->index,

@@ -282,8 +282,8 @@ static bool leaders_sleep(const struct groups *all)
 LAB_TEST(TestWhoMissedTheWordToRestWakesTheOthers3B)
 {
 	struct groups *all = begin(
-		SAY("Leaders put their groups to sleep. Their letters to node 3 are lost.",
-			"领导者让各自的组休眠。发给节点 3 的信丢了。"),
+		SAY("Leaders put their groups to sleep. Their envelopes to node 3 are lost.",
+			"领导者让各自的组休眠。发给节点 3 的信封丢了。"),
 		SAY("Node 3 waits for heartbeats that nobody sends. What does it do, and how do the others react?",
 			"节点 3 等着没有人再发的心跳。它会做什么？其他节点怎样反应？"));
 	raft_term term = sim_raft(group_of(all, 1)->sim, 1)->term;
@@ -321,10 +321,10 @@ LAB_TEST(TestRestIsBelievedOnlyIfNothingIsMissing3B)
 {
 	struct groups *all = begin(
 		SAY("Node 2 is told to rest: by a former leader, with an index that does not match its "
-		    "log, and finally by a correct letter.",
+		    "log, and finally by a correct envelope.",
 			"节点 2 收到休眠的通知：有的来自以前的领导者，有的索引与它的日志不符，最后一封是正确的。"),
-		SAY("A letter may be late. Which of its fields must still match the node's state?",
-			"信可能迟到。它的哪些字段必须仍与节点的状态一致？"));
+		SAY("An envelope may be late. Which of its fields must still match the node's state?",
+			"信封可能迟到。它的哪些字段必须仍与节点的状态一致？"));
 	const struct raft *r = sim_raft(group_of(all, 2)->sim, 2);
 	raft_term term = r->term;
 	raft_index last = r->raft_log.applied;
@@ -334,8 +334,8 @@ LAB_TEST(TestRestIsBelievedOnlyIfNothingIsMissing3B)
 			"节点 2 已应用到 %llu，它保持醒着，等待日志条目 %llu", last, last + 1),
 		SAY("it sleeps", "它休眠了"));
 	LAB_EXPECT(!rest_is_believed(all, 1, term, last - 1),
-		SAY("node 2, which has applied %llu, stays awake: the letter is older than that entry",
-			"节点 2 已应用到 %llu，它醒着：信是这一项之前写的", last),
+		SAY("node 2, which has applied %llu, stays awake: the envelope is older than that entry",
+			"节点 2 已应用到 %llu，它醒着：信封是这一项之前写的", last),
 		SAY("it sleeps", "它休眠了"));
 	LAB_EXPECT(!rest_is_believed(all, 1, term - 1, last),
 		SAY("in term %llu nobody obeys a leader of term %llu",
@@ -570,9 +570,9 @@ LAB_TEST(TestPowerFailsAnywhere3B)
 	unsigned writes = 0, reads = 0;
 
 	lab_about(SAY(
-		"Clients write and read, letters are lost, and the power of a node may fail at any "
+		"Clients write and read, envelopes are lost, and the power of a node may fail at any "
 		"moment.",
-		"客户端读写，信会丢失，任何节点在任何时刻都可能断电。"));
+		"客户端读写，信封会丢失，任何节点在任何时刻都可能断电。"));
 	lab_think(SAY("In which order must a node do its work?", "节点必须按什么顺序完成工作？"));
 	for (unsigned seed = 1; seed <= 8; seed++) {
 		struct groups *all = groups_new(GROUPS_NODES, 10, 1);
