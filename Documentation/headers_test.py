@@ -13,6 +13,10 @@ import tempfile
 from typing import NamedTuple
 
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+sys.path.insert(0, TOP)
+
+from lab.toolchain import components  # noqa: E402 (the path comes first)
+
 RAFT = "build/librafttest.a build/libraft.o"
 SIM = "build/libsim.a " + RAFT
 
@@ -74,7 +78,7 @@ EXAMPLES = {
         after="run->len > 0 && !run->fatal", files=SIM),
     "lab/tester/tester.h": Example(
         'static int toy_next(int n) { return n + 1; }',
-        files="lab/tester/*.c $(cat lab/tester/needs.txt)", is_program=True),
+        files="lab/tester/*.c " + " ".join(components.sources("tester-needs")), is_program=True),
     "raft/json.h": Example(files=SIM),
     "lab/timeline/page.h": Example(
         '#include "lab/timeline/trace_json.h"',

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from lab.grader import courses, verdict as v
 from lab.grader import worker as workers
-from lab.toolchain.cpu_limit import LOOK
+from lab.toolchain.cpu_limit import POLL_SECONDS
 from lab.grader.layout import file_name, visible
 from lab.grader.options import UsageError
 from lab.grader.prepared import LabError, filters_system_calls, prepare
@@ -86,7 +86,7 @@ class Grading:
         """Waits until a worker sends something, or a file has used up its time."""
         if not self.running:
             return
-        for worker in workers.wait_for(list(self.running), LOOK):
+        for worker in workers.wait_for(list(self.running), POLL_SECONDS):
             if worker.finished():
                 self._finish(worker)
         for worker, (_, one) in list(self.running.items()):

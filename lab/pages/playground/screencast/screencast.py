@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Records the playground for the README, and takes the picture that goes with links to it: make playground && python3 -B
-lab/pages/playground/screencast/screencast.py [preview]
+"""Records the playground for the README, and takes the picture that goes with links to it:
+
+    make playground && python3 -B -m lab.pages.playground.screencast.screencast [preview]
 
 Writes Documentation/img/playground-light.webp and -dark.webp, and playground.png; with `preview` only that. Wants
 Node.js, Chromium and, for the screencast, Debian's package webp."""
@@ -23,8 +24,8 @@ def screencast(colours: str) -> str:
     """Makes the screencast in this colour scheme, and returns its path."""
     out = os.path.join(TOP, "Documentation", "img", f"playground-{colours}.webp")
     with tempfile.TemporaryDirectory() as folder:
-        shot = subprocess.run(["node", os.path.join(HERE, "screencast.mjs"), playwright(), CHROMIUM, PAGE, folder, colours],
-                              stdout=subprocess.PIPE, text=True, check=True)
+        shot = subprocess.run(["node", os.path.join(HERE, "screencast.mjs"), playwright(), CHROMIUM, PAGE, folder,
+                               colours], stdout=subprocess.PIPE, text=True, check=True)
         frames = [part for line in shot.stdout.splitlines()
                   for name, milliseconds in [line.rsplit(" ", 1)] for part in ("-d", milliseconds, *HOW, name)]
         subprocess.run(["img2webp", "-loop", "0", "-min_size", *frames, "-o", out], capture_output=True, check=True)

@@ -145,8 +145,8 @@ class InWebAssembly(unittest.TestCase):
     def fault(self, step, text):
         """Returns the fault that a blank's text causes. The engine must continue from just before the fault."""
         _, _, before, fault, after, _, refused = self.ask(
-            with_step(step, text), ["begin", FIVE], ["advance", 200], ["takeUpdate"], ["advance", 60000], ["takeUpdate"],
-            ["intervene", "crash 1"], ["intervene", "crash 1"])
+            with_step(step, text), ["begin", FIVE], ["advance", 200], ["takeUpdate"], ["advance", 60000],
+            ["takeUpdate"], ["intervene", "crash 1"], ["intervene", "crash 1"])
         self.assertIn("fault", fault or {}, text)
         self.assertGreaterEqual(after["now"], before["now"])
         numbers = [m["se"] for m in after["messages"]]
