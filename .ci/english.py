@@ -26,8 +26,9 @@ EXAMPLE = re.compile(r"^```.*?^```$|^ {4}[^\n]*$", re.S | re.M)
 WRAPPED = re.compile(r"(?<=[^.:\n/])\n\s*(?:\*|//|#)? *(?=[a-z])|\"\s*\\?\n\s*f?\"")
 # In the C of raft, server and client, a clause names its subject, too, and a comment names the mechanism.
 PRODUCT = ("raft/*.[ch]", "server/*.[ch]", "client/*.[ch]")
-IN_COMMENT = re.compile(r"(?<=[;:] )(?:what|who|whoever|whatever) [^.?!]*[.?!]?|\w+ (?:errand|door|parcel|dice|patience|"
-                        r"roster|storey|agenda|weather|deed|hall|heir|reign)s?\b")
+IN_COMMENT = re.compile(r"(?<=[;:] )(?:what|who|whoever|whatever) [^.?!]*[.?!]?|"
+                        r"\w+ (?:errand|door|parcel|dice|patience|roster|storey|"
+                        r"agenda|weather|deed|hall|heir|reign)s?\b")
 HALF = "半数以上"  # includes exactly half, which is no majority
 
 

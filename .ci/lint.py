@@ -21,6 +21,7 @@ from fnmatch import fnmatchcase
 
 import english
 import layers
+import vocabulary
 
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 LIST = ".ci/unlinted.txt"
@@ -189,18 +190,18 @@ def commands(todo: Iterable[tuple[str, str]]) -> Iterator[tuple[list[str], list[
         yield [CLANG_TIDY, "--quiet", file, "--", *FLAGS], [file]
 
 
-def look(command: list[str], files: list[str]) -> dict[str, list[str]]:
+def run_tool(command: list[str], files: list[str]) -> dict[str, list[str]]:
     """Runs a tool. Returns: for each file, what it said of it."""
     ran = subprocess.run(command, capture_output=True, text=True, check=False)
-    said: dict[str, list[str]] = {file: [] for file in files}
+    output: dict[str, list[str]] = {file: [] for file in files}
     if ran.returncode == 0:
-        return said
+        return output
     about = files[0]  # what names no file is said of the first: nothing gets lost
     for line in (ran.stdout or ran.stderr or f"it ended with status {ran.returncode}").splitlines():
         line = line.removeprefix(TOP + "/")
-        about = line.split(":")[0] if line.split(":")[0] in said else about
-        said[about].append(line)
-    return said
+        about = line.split(":")[0] if line.split(":")[0] in output else about
+        output[about].append(line)
+    return output
 
 
 def run_tools(tally: Tally, files: list[str]) -> None:
@@ -213,11 +214,11 @@ def run_tools(tally: Tally, files: list[str]) -> None:
         todo = [check for check in digests if digests[check] not in known]
         tally.passed += len(digests) - len(todo)
         jobs = list(commands(todo))
-        for (command, _), said in zip(jobs, pool.map(lambda job: look(*job), jobs)):
-            for path, wrong in said.items():
+        for (command, _), output in zip(jobs, pool.map(lambda job: run_tool(*job), jobs)):
+            for path, wrong in output.items():
                 tally.check(f"{command[0]} {path}", wrong, f"make lint ARGS={path}")
-            if not any(said.values()):  # a tool that complains of one file may not have reached the others
-                clean.writelines(digests[command[0], path] + "\n" for path in said)
+            if not any(output.values()):  # a tool that complains of one file may not have reached the others
+                clean.writelines(digests[command[0], path] + "\n" for path in output)
 
 
 def lint(tally: Tally, named: list[str]) -> None:
@@ -229,17 +230,19 @@ def lint(tally: Tally, named: list[str]) -> None:
         check_english(tally)
     wrong = layers.findings(named or sources())
     tally.check("each file uses only its layer and lower ones", wrong and [*wrong, layers.ADVICE], ".ci/layers.py")
+    retired = [line for path in named or sources() for line in vocabulary.findings(path)]
+    tally.check("no name has a retired word", retired, ".ci/vocabulary.py")
     run_tools(tally, named or [f for f in sources() if f not in old])
 
 
 def main(named: list[str]) -> int:
     os.chdir(TOP)
     named = [os.path.normpath(f) for f in named]
-    strange = [f for f in named if not f.endswith(KINDS) or not os.path.isfile(f)]
+    unknown = [f for f in named if not f.endswith(KINDS) or not os.path.isfile(f)]
     missing = [tool for tool in TOOLS if not shutil.which(tool)]
     tally = Tally()
-    if strange:
-        tally.check("source files are named", [f"there is no such file: {f}" for f in strange])
+    if unknown:
+        tally.check("source files are named", [f"there is no such file: {f}" for f in unknown])
     elif missing:
         tally.check("the tools are installed", [f"they are not: apt-get install {' '.join(missing)}"])
     else:

@@ -192,10 +192,23 @@ def check_english(tree):
            {"English lab/comment.js", "English lab/message.js", "English odd.zh.md"}, says="What is sent arrives.")
 
 
+def check_vocabulary(tree):
+    """Retired words in names."""
+    retired = "no name has a retired word"
+    write(tree, {LIST: f"{LINT}\nold.h\n", "old.h": "struct old {\n\tint dice;\n};\n",
+                 "new.h": '#include "old.h"\n\n/* No errand. */\n#define DIE(old) ((old).dice + sizeof("door"))\n',
+                 "new.py": 'outdoors = "door"\n'})
+    expect("comments, strings and the names of old files may have retired words", tree, set())
+    for name, text in (("new.py", "open_doors = 1\n"), ("errand.py", ""), ("new.h", "extern int dice;\n")):
+        write(tree, {name: text})
+        expect(f"a retired word is found in {name}", tree, {retired}, says=name)
+
+
 def main(scratch):
     eslint = os.path.join(TOP, "build/lint/eslint")  # all trees share one installation
     os.makedirs(eslint, exist_ok=True)
-    for check in (check_files, check_cache, check_javascript, check_list, check_layers, check_english):
+    for check in (check_files, check_cache, check_javascript, check_list, check_layers, check_english,
+                  check_vocabulary):
         tree = os.path.join(scratch, check.__name__)
         for folder in (".ci/eslint", "build/lint"):
             os.makedirs(os.path.join(tree, folder))

@@ -32,11 +32,19 @@ RETIRED = {
 # Names that stay, by the files in which they may occur: ordinary senses, and names that were released.
 KEPT = {
     "lab/questions/*": r"\w*(letters?|LETTERS?)",  # of the answers: a, b, c
+    "lab/student/ask.py": r"letters?",
+    "lab/labkit/*": r"letter|_random_lives_|_members_come_and_go_in_lives_",  # a payload; names of students' tests
+    "lab/courses/*_test.c": r"Test\w+",  # students see these names
+    "lab/courses/*.[ch]": r"(KEY|VALUE)_ROOM",  # students' files use them
+    "lab/sim/*": r"\w*(calm|CALM)\w*",  # the action `calm` of .sim files
+    "lab/tester/running.[ch]": r"debug_moment",  # the breakpoint of released handouts
+    "server/net/http2.c": r"NGHTTP2_ENHANCE_YOUR_CALM",
 }
 
 STRING = r"\"(?:\\.|[^\"\\\n])*\"|'(?:\\.|[^'\\\n])*'"
 NO_CODE = {"py": rf"#[^\n]*|\"\"\".*?\"\"\"|'''.*?'''|{STRING}",
-           "js": rf"/\*.*?\*/|//[^\n]*|{STRING}|`(?:\\.|[^`\\])*`|(?<=[(,=:&|] )/(?:\\.|[^/\\\n])+/|(?<=\()/(?:\\.|[^/\\\n])+/",
+           "js": rf"/\*.*?\*/|//[^\n]*|{STRING}|`(?:\\.|[^`\\])*`|"
+                 r"(?:(?<=[,=:&|] )|(?<=\())/(?:\\.|[^/\\\n])+/",
            "c": rf"/\*.*?\*/|//[^\n]*|{STRING}"}
 # A name, and what makes it a reference to a definition elsewhere.
 NAME = re.compile(r"(\.|->|\bstruct |\benum )?\b([A-Za-z_]\w*)")
@@ -97,6 +105,7 @@ def findings(path: str) -> Iterator[str]:
 
 
 if __name__ == "__main__":
-    paths = [os.path.normpath(path) for top in sys.argv[1:] or ["raft", "server", "client", "lab"]
+    tops = sys.argv[1:] or ["raft", "server", "client", "lab", ".ci", "Documentation"]
+    paths = [os.path.normpath(path) for top in tops
              for path in [top, *(os.path.join(folder, name) for folder, _, names in os.walk(top) for name in names)]]
     sys.exit("\n".join(line for path in sorted(paths) if path.endswith(KINDS) for line in findings(path)) or 0)

@@ -49,10 +49,12 @@ def inside(options: argparse.Namespace) -> int:
         return 0
     timeline.write(f"{options.inside}/timeline.html", options.title, options.again, began, trial)
     print(f"FAIL {options.title}: {summary}")
-    for violation in trial.violations[:5]:
+    firsts = {violation.promise: violation for violation in reversed(trial.violations)}.values()
+    shown = [violation for at, violation in enumerate(trial.violations) if at < 5 or violation in firsts]
+    for violation in shown:
         print(f"     {violation.promise}\n       {violation.what}")
-    if len(trial.violations) > 5:
-        print(f"     and {len(trial.violations) - 5} more violations")
+    if len(trial.violations) > len(shown):
+        print(f"     and {len(trial.violations) - len(shown)} more violations")
     print(f"     see {options.inside}/: timeline.html, schedule, history.json, the members' logs\n"
           f"     again: {options.again}", flush=True)
     return 1

@@ -3,6 +3,7 @@
 
 import dataclasses
 import json
+import signal
 from functools import partial
 
 from server.test.faults import wal
@@ -51,6 +52,8 @@ class Trial:
             self.history.ops, self.history.leases = load.ops(), load.leases()
             self.history.listings = load.listings()
             self.history.watches += load.watches() if self.history.watches else []
+        for member in self.cluster.members.values():
+            member.signal(signal.SIGSTOP)  # or the last two would elect a leader after the first has ended
         for member in self.cluster.members.values():
             self.end(member)
         word, violations = judge(self.history)
