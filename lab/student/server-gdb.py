@@ -100,7 +100,7 @@ class Node:
     def is_idle(self) -> bool:
         """Whether clients are admitted, and the node has applied all of its log."""
         log = self.server["raft"]["node"]["raft"]["raft_log"]
-        return bool(self.server["said_ready"]) and int(log["unstable"]["entries"]["len"]) == 0 and \
+        return bool(self.server["logged_ready"]) and int(log["unstable"]["entries"]["len"]) == 0 and \
             int(log["applied"]) == int(log["unstable"]["offset"]) - 1
 
     def on_tick(self) -> bool:
