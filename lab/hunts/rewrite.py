@@ -128,14 +128,14 @@ def swap_stores(lines: list[Line], rng: random.Random) -> None:
 
 def turn_comparison(tokens: list[str], at: int, rng: random.Random) -> None:
     """Makes `b > a` or `!(a >= b)` of `a < b`, or leaves it."""
-    first, last, chance = operand_end(tokens, at, -1), operand_end(tokens, at, 1), rng.random()
+    first, last, drawn = operand_end(tokens, at, -1), operand_end(tokens, at, 1), rng.random()
     if first is None or last is None:
         return
     left, sign, right = tokens[first:at - 1], tokens[at], tokens[at + 2:last + 1]
     is_constant = len(right) == 1 and not right[0].islower()
-    if chance < (0.2 if is_constant else 0.5):
+    if drawn < (0.2 if is_constant else 0.5):
         tokens[first:last + 1] = [*right, " ", MIRRORED[sign], " ", *left]
-    elif chance > 0.85 and sign in NEGATED and "for" not in tokens:
+    elif drawn > 0.85 and sign in NEGATED and "for" not in tokens:
         tokens[first:last + 1] = ["!", "(", *left, " ", NEGATED[sign], " ", *right, ")"]
 
 

@@ -11,13 +11,13 @@ Kinds = dict[str, list[str]]  # the kinds of each topic
 SEEDS = range(100_000, 1_000_000)  # far from the small seeds of the questions for practice
 
 
-def chance(*causes: object) -> int:
+def hash_of(*causes: object) -> int:
     """A random number that depends only on its causes, in every version of Python."""
     return int.from_bytes(hashlib.sha256("\n".join(map(str, causes)).encode()).digest()[:8], "big")
 
 
 def shuffled(names: Iterable[str], *causes: object) -> list[str]:
-    return sorted(names, key=lambda name: chance(*causes, name))
+    return sorted(names, key=lambda name: hash_of(*causes, name))
 
 
 def shares(kinds: Kinds, count: int, *causes: object) -> dict[str, int]:
@@ -29,7 +29,7 @@ def shares(kinds: Kinds, count: int, *causes: object) -> dict[str, int]:
 def questions(kinds: list[str], count: int, *causes: object) -> list[Wanted]:
     """Questions of these kinds. No kind occurs again before all have occurred."""
     order = shuffled(kinds, *causes, "kinds")
-    return [(kind, SEEDS[(chance(*causes, kind) + at) % len(SEEDS)])
+    return [(kind, SEEDS[(hash_of(*causes, kind) + at) % len(SEEDS)])
             for at in range(count) for kind in [order[at % len(order)]]]
 
 
@@ -37,7 +37,7 @@ def sheet(kinds: Kinds, count: int, seed: int, student: str) -> list[Wanted]:
     """The questions of a student. They don't depend on the rest of the class."""
     wanted = [one for topic, share in shares(kinds, count, seed, student).items()
               for one in questions(kinds[topic], share, seed, student)]
-    return sorted(wanted, key=lambda one: chance(seed, student, *one))
+    return sorted(wanted, key=lambda one: hash_of(seed, student, *one))
 
 
 def made_unique(names: list[str]) -> list[str]:

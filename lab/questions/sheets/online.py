@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from html import escape
 
 from lab.questions.question import Question
-from lab.questions.sheets.draw import chance
+from lab.questions.sheets.draw import hash_of
 from lab.questions.sheets.markup import statement, explanation, text
 
 XML = '<?xml version="1.0" encoding="UTF-8"?>\n'
@@ -54,7 +54,7 @@ def moodle_question(question: Question, lang: str) -> str:
 def canvas(title: str, groups: list[Group], lang: str) -> bytes:
     """A quiz that draws its questions from the groups."""
     # An import replaces earlier objects that have the same identifier. So other content gets other identifiers.
-    quiz = f"raftlab{chance(title, groups, lang):016x}"
+    quiz = f"raftlab{hash_of(title, groups, lang):016x}"
     sections = "".join(canvas_group(f"{quiz}_{at}", group, lang) for at, group in enumerate(groups))
     files = {
         "imsmanifest.xml": f"""\

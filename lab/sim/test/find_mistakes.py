@@ -7,7 +7,7 @@
     [BUILD=build] lab/sim/test/find_mistakes.py --try NAME...        look for any mistake; nothing is written
 
 Each is looked for by random runs for 60 s on one core, without any options. --try lets a search of 60 s follow if
-that finds nothing. A seed is the same run only as long as chance (lab/sim/chaos/chaos*.c) makes the same choices:
+that finds nothing. A seed is the same run only as long as lab/sim/chaos/chaos*.c draws the same random numbers:
 if that is changed, --update finds new ones.
 """
 import argparse

@@ -21,7 +21,7 @@ from lab.toolchain import native, simulator
 
 WANTED = 20        # mistakes, at least
 SHORT = 700        # events: runs that are shrunk as well, which takes seconds
-RENEW = "if chance (lab/sim/chaos/chaos*.c) has changed: lab/sim/test/find_mistakes.py --update"
+RENEW = "if lab/sim/chaos/chaos*.c has changed: lab/sim/test/find_mistakes.py --update"
 
 
 class Wrong(Exception):

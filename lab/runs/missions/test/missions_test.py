@@ -88,9 +88,9 @@ class Patches(unittest.TestCase):
     """patch.py"""
 
     def test_makes_the_module(self):
-        chance = random.Random(1)
-        base = chance.randbytes(5000)
-        for new in (base, b"", b"new" + base, base[:900] + base[2000:] + base[:70], chance.randbytes(300),
+        rng = random.Random(1)
+        base = rng.randbytes(5000)
+        for new in (base, b"", b"new" + base, base[:900] + base[2000:] + base[:70], rng.randbytes(300),
                     base[:3000] + b"\0" + base[3001:], base[:3000] + b"more" + base[3000:]):
             self.assertEqual(new, patch.apply_patch(base, patch.Base(base).patch_to(new)))
 
