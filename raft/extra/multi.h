@@ -94,7 +94,7 @@ struct raft_multi_ops {
 	bool (*owes)(struct raft_group *g);
 };
 
-/* Students write the code that changes the lists (the course `functions`), and its tests report
+/* Students write the code that changes the lists, and their tests report
  * their mistakes. So multi.c asserts only the duties of the application. */
 struct raft_multi {
 	const struct raft_multi_ops *ops;
