@@ -53,7 +53,7 @@ export class Page {
 				this.#bar.press();
 			}
 		});
-		this.#seek("steps", "task");
+		this.#setView("steps", "task");
 		this.speak();
 		this.workspace.enter(this.progress.step, false);
 		this.nodes?.written(this.workspace.text);
@@ -66,7 +66,7 @@ export class Page {
 		speak(other);
 		keep(LANGUAGE, other);
 		this.#panes.replaceChildren(...PANES.map((pane) => el("button", {
-			"data-pane": pane, onclick: () => (pane === "code" ? this.#openCode() : this.#seek(this.view, pane)),
+			"data-pane": pane, onclick: () => (pane === "code" ? this.#openCode() : this.#setView(this.view, pane)),
 		}, say(`pane-${pane}`))));
 		this.#tour.replaceChildren(icon("play"), say("to-tour"));
 		this.#header.speak();
@@ -103,7 +103,7 @@ export class Page {
 		return this.#main.dataset.view;
 	}
 
-	#seek(view, pane = this.#main.dataset.pane) {
+	#setView(view, pane = this.#main.dataset.pane) {
 		Object.assign(this.#main.dataset, { view, pane });
 		if (view !== "frame")
 			this.#frame.replaceChildren(); // a removed page uses no processor time
@@ -128,26 +128,26 @@ export class Page {
 
 	choose(id) {
 		this.progress.choose(id);
-		this.#seek("steps");
+		this.#setView("steps");
 		this.#draw();
 		this.workspace.enter(this.progress.step, false);
 	}
 
 	// Goes on to a step, which begins with reading its task.
 	advance(id) {
-		this.#seek("steps", "task");
+		this.#setView("steps", "task");
 		this.choose(id);
 	}
 
 	#openCode() {
-		this.#seek(this.view, "code");
+		this.#setView(this.view, "code");
 		if (this.view === "steps")
 			this.workspace.enter(this.progress.step, false); // a hidden editor could not scroll
 	}
 
 	// Puts the cursor into the chosen step.
 	write() {
-		this.#seek("steps", "code");
+		this.#setView("steps", "code");
 		this.workspace.enter(this.progress.step, true);
 	}
 
@@ -155,12 +155,12 @@ export class Page {
 	show(place) {
 		if (this.view === "finish")
 			this.choose(this.progress.step.id);
-		this.#seek(this.view, "code");
+		this.#setView(this.view, "code");
 		this.workspace.go(place);
 	}
 
 	finish() {
-		this.#seek("finish", "task");
+		this.#setView("finish", "task");
 		this.#draw();
 		this.#side.element.querySelector("h1").focus();
 		this.nodes?.celebrate();
@@ -170,11 +170,11 @@ export class Page {
 	showPage(html, title, hash = "") {
 		const address = URL.createObjectURL(new Blob([html], { type: "text/html" })), isFullPage = [TOUR, QUESTIONS].includes(hash);
 		const back = el("button", { class: "text-button", onclick: () => {
-			this.#seek("steps");
+			this.#setView("steps");
 			this.#draw();
 			this.#side.focus();
 		} }, icon("back"), say("tasks"));
-		this.#seek("frame", "task");
+		this.#setView("frame", "task");
 		this.#frame.classList.toggle("full-page", isFullPage);
 		this.#frame.replaceChildren(back, el("iframe", { title, src: address + hash, onload: () => URL.revokeObjectURL(address) }));
 		if (isFullPage || !this.workspace.element.contains(document.activeElement)) // the student may be typing in the editor
@@ -191,7 +191,7 @@ export class Page {
 		if (hasMoved) // the task follows the student
 			this.progress.choose(step.id);
 		if (this.view === "finish")
-			this.#seek("steps");
+			this.#setView("steps");
 		if (hasMoved || !isTyped || this.#marks !== this.#marksNow) {
 			this.#draw();
 			return;
@@ -228,7 +228,7 @@ export class Page {
 		this.autosave.version(this.workspace.text, "checked");
 		this.#hash = null;
 		this.progress.ask();
-		this.#seek("steps");
+		this.#setView("steps");
 		this.lab.check(this.workspace.text, languageName());
 		this.#draw();
 	}

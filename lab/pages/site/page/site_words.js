@@ -30,7 +30,7 @@ learnWords({
 	"own-wrong": ["Not quite.", "不对。"],
 	"own-answer": ["The answer:", "答案："],
 	"own-another": ["Another question", "再来一题"],
-	"page-broken": ["An error in the page itself: {why}", "页面自身出错：{why}"],
+	"page-broken": ["An error in the page itself: {reason}", "页面自身出错：{reason}"],
 	newer: ["There is a newer version of this page.", "此页面有新版本。"],
 	reload: ["Load it", "加载"],
 	course: ["Course", "课程"],
