@@ -37,6 +37,7 @@ KEPT = {
     "lab/labkit/*": r"letter|_random_lives_|_members_come_and_go_in_lives_",  # a payload; names of students' tests
     "lab/courses/*_test.c": r"Test\w+",  # students see these names
     "lab/courses/*.[ch]": r"(KEY|VALUE)_ROOM",  # students' files use them
+    "lab/pages/*js": r"story|why|moment|hands|news|room|tell",  # keys of saved JSON; names in WebAssembly and Python
     "lab/sim/*": r"\w*(calm|CALM)\w*",  # the action `calm` of .sim files
     "lab/tester/running.[ch]": r"debug_moment",  # the breakpoint of released handouts
     "server/net/http2.c": r"NGHTTP2_ENHANCE_YOUR_CALM",

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 
-/* Only written pages use memory, except in a web page (lab/pages/site/site.mk). */
+/* Only written pages use memory. The random runs of members.h write more than half of it. */
 #ifndef RECORD_SIZE
 #define RECORD_SIZE ((size_t)64 << 20)
 #endif

@@ -4,8 +4,6 @@
 SITE_BLANKS := $(patsubst %.c,$(SITE_O)/%.o,$(BLANKS_TESTS) $(SITE_KIT) $(filter-out raft/raft.c,$(call component,libraft)))
 $(SITE_O)/lab/courses/blanks/%.o: SITE_LINES := $(WITH_LINES)
 $(SITE_O)/lab/courses/blanks/r1/r1_test.o: SITE_JUMPS := $(WITH_JUMPS)
-# Each instance of the tests has a record of its own, all of which is memory. These tests write 4 MB there at most.
-$(SITE_O)/lab/labkit/record.o: SITE_LINES := '-DRECORD_SIZE=((size_t)8 << 20)'
 $(BUILD)/site/blanks.o: $(SITE_BLANKS) $(SITE_SYSTEM)
 	$(call say,LINK,$@)wasm-ld -r -o $@ $^
 

@@ -359,15 +359,26 @@ def for_stage(text: str) -> tuple[Source, str]:
     return source, both(RAFT_C) or playground.included(text)
 
 
-def stage(text: str, traced: bool, to: str) -> str:
-    """Writes the playground's module with this raft.c to a path. Returns JSON: {"empty": the names of the empty steps},
-    or else the first error as diagnostics() has it, or {} if the error has no line. traced: with line numbers, which
-    are slow to make, and only needed after a crash."""
+def compile_for_stage(text: str, traced: bool) -> Compiled:
+    """Compiles /stage.o. page/grader.js calls this before stage(), and caches the compiler's result. traced: with line
+    numbers, which are slow to make, and only needed after a crash."""
     plain = PageBuild().compile_plain(text, "")
     if not plain.ok:
-        return first_error(diagnostics(plain.log))
+        return plain
     try:
         webassembly.compile_text(for_stage(text)[1], "/stage.o", *playground.FLAGS, *playground.WITH_LINES * traced)
+    except native.NotBuilt as error:
+        return Compiled(False, str(error))
+    return plain
+
+
+def stage(text: str, traced: bool, to: str) -> str:
+    """Writes the playground's module with this raft.c to a path. Returns JSON: {"empty": the names of the empty steps},
+    or else the first error as diagnostics() has it, or {} if the error has no line."""
+    compiled = compile_for_stage(text, traced)
+    if not compiled.ok:
+        return first_error(diagnostics(compiled.log))
+    try:
         webassembly.link(to, ["/stage.o"], *["-Wl,--strip-debug"] * (not traced))
     except native.NotBuilt as error:
         return first_error(diagnostics(str(error)))

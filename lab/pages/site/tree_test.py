@@ -5,6 +5,7 @@
 import io
 import pathlib
 import posixpath
+import re
 import subprocess
 import sys
 import tempfile
@@ -32,6 +33,12 @@ class Tree(unittest.TestCase):
                 done = subprocess.run([sys.executable, "-B", "-c", f"import {needs['python']}\n{page}"], cwd=folder,
                                       capture_output=True, text=True, check=False)
                 self.assertEqual((0, ""), (done.returncode, done.stderr))
+
+    def test_python_has_what_the_page_calls(self):
+        called = set(re.findall(r"#lab\.(\w+)\(", pathlib.Path(build.PAGE, "grader.js").read_text(encoding="utf-8")))
+        defined = re.findall(r"^def (\w+)", pathlib.Path(build.HERE, "in_page.py").read_text(encoding="utf-8"), re.M)
+        self.assertIn("check", called)
+        self.assertEqual(set(), called - set(defined))
 
     def test_the_page_finds_what_it_imports(self):
         shipped = build.page_files()
