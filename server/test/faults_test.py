@@ -260,11 +260,11 @@ def terms_led():
 @unsanitized
 @thorough("it looks at clocks")
 def test_who_is_refused_votes_and_a_leader_with_a_quorum_stays():
-    """No election timeout passes."""
+    """No election timeout passes. An idle stream is reset only when it is used, which can take seconds."""
     patient = testlib.OURS + " --election-timeout=10000"
     harmless = ("1 2 close-port leader\n4 2 refuse-between leader a\n"
                 "7 1 cut-one-way leader b\n9 1 cut-one-way b leader\n")
-    for text, terms in (harmless, 1), (harmless + "11 2 refuse leader\n", 2):
+    for text, terms in (harmless, 1), (harmless + "11 7 refuse leader\n", 2):
         output = run(text, patient)
         if output.startswith("skip"):
             print(output.splitlines()[0])
