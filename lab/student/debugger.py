@@ -37,7 +37,7 @@ def run_gdb(make_case, text, reference, lang, id_, build, tell):
     else None. tell: a function that prints a message of words/."""
     with make_case(text, RAFT_C, reference, lang, [id_], build, own_outside=True) as case:
         case.verdict_for_debugging(id_)
-        if case.program is None:
+        if case.program is None or case.result.steps[id_].diagnostics:
             return case.result
         name, fails = choose_test(case, id_)
         blank = case.source.blanks[id_]
