@@ -399,7 +399,7 @@ $(F)/libserver.a $(F)/libsim.a:
 
 define fuzz_rule
 $(F)/$(basename $(notdir $(1))): $(F)/obj/$(1:.c=.o) $(if $(filter client/%,$(1)),$(fuzz_client) $(F)/libserver.a,$(fuzz_raft)) $(if $(filter lab/%,$(1)),$(F)/libsim.a) $(if $(filter server/%,$(1)),$(fuzz_server))
-	$$(call say,LINK,$$@)$(FUZZ_CC) $(FUZZ_FLAGS) -fsanitize=fuzzer -o $$@ $$^ $(if $(filter server/%,$(1)),$(SERVER_LIBS),$(if $(filter client/%,$(1)),$(CLIENT_LIBS)))
+	$$(call say,LINK,$$@)$(FUZZ_CC) $(FUZZ_FLAGS) -fsanitize=fuzzer -o $$@ $$^ $(if $(filter server/%,$(1)),$(SERVER_LIBS),$(if $(filter client/%,$(1)),-lgrpc -lgpr $(CLIENT_LIBS)))
 endef
 $(foreach f,$(FUZZ_C),$(eval $(call fuzz_rule,$(f))))
 
