@@ -75,7 +75,7 @@ static const char *raw_text(struct decoder *d, const struct json_value *v)
 	char *text = json_value_text(v, d->arena, &len);
 
 	if (strpbrk(text, "\"\\") || strlen(text) != len)
-		snprintf(text, v->len - 1, "%s", v->text + 1);
+		snprintf(text, v->len - 1, "%.*s", (int)(v->len - 2), v->text + 1);
 	return text;
 }
 
