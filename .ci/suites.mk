@@ -103,13 +103,13 @@ test test-ci test-all: export SEED := $(SEED)
 run_suites = python3 -B .ci/suites.py --make '$(MAKE) -j$(JOBS)'
 
 ## Test
-## test: install what is missing, build, and test each feature once, in five minutes [ONLY='words' SEED=n]
+### test: install what is missing, build, and test each feature once, in five minutes [ONLY='words' SEED=n]
 test: export GATE := 1
 test: export TEST_SUITES = $(test_suites)
 test: deps
 	@$(run_suites) --packages test $(ONLY)
 
-## test-ci: the linters, and the unit tests and the server's tests under ASan and UBSan; .ci/run runs it after make test
+### test-ci: the linters, and the unit tests and the server's tests under ASan and UBSan; .ci/run runs it after make test
 test-ci: export GATE := 1
 test-ci: export TEST_SUITES = $(ci_suites)
 test-ci:
@@ -135,7 +135,7 @@ $(call unit_suites,raft_test sim_test server_test)
 endef
 
 .PHONY: coverage coverage-suites
-## coverage: list the branches of raft/ and server/ that the tests of .ci/run don't reach [ONLY='words']
+### coverage: list the branches of raft/ and server/ that the tests of .ci/run don't reach [ONLY='words']
 coverage:
 	@./build.sh --deps test coverage
 	@$(MAKE) -s -j$(JOBS) all

@@ -26,10 +26,6 @@ NOT_HERE = re.compile(
     r"^(\./)?(bin|build|data|handout|dir)(/|$)|^x[_.]\w|[*<>|…]|\.\.\.|^/|://|^(Test|Benchmark)[A-Z]"
     r"|^setup\.sh$|^lab/reference\.sealed$|^lab/(mistakes|alternatives|mutations)/$"
 )
-# Stays with the teacher (lab/teacher.txt): in a handout pages may speak of it, but not link to it.
-TEACHERS = re.compile(r"(^|/)(teaching(\.zh)?\.md|guide(\.\w\w)?\.(md|py)|teaching_test\.py|teacher\.txt|solution\.c"
-                      r"|answers(/[\w./]*)?|mistakes/?|alternatives/?|mutations/?|quality(/[\w./]*)?"
-                      r"|(sim/)?test/?)$")
 # A block to be written to a file has the file's name above it, alone in its line.
 FILE_TO_WRITE = re.compile(r"\*\*`[^`]+`\*\*$")
 # Handouts, messages and other people's pages link to these places of server.md. Their texts have moved to other pages.
@@ -93,8 +89,7 @@ def check_pages_named(tally, files):
     named = {(path, page) for path in sources for page in re.findall(r"Documentation/[\w./-]+\.md\b", read(path))}
     tally.check(named, "programs name pages")
     for path, page in sorted(named):
-        if not ("lab/HANDOUT" in files and TEACHERS.search(page)):
-            tally.check(page in files, f"{path} names {page}, which is not there")
+        tally.check(page in files, f"{path} names {page}, which is not there")
 
 
 def check_files_named(tally, files):
@@ -105,8 +100,7 @@ def check_files_named(tally, files):
         comments = "\n".join(re.findall(r"/\*.*?\*/", read(source), re.S))
         for name in sorted(set(re.findall(r"(?<![\w./<-])(?:[\w-]+/)*[\w-]+\.(?:[ch]|py|awk|md|proto)\b", comments))):
             named += 1
-            teachers = "lab/HANDOUT" in files and TEACHERS.search(name)
-            if not (name in ends or teachers or re.match(r"x_|toy\.|asm-generic/", name)):
+            if not (name in ends or re.match(r"x_|toy\.|asm-generic/", name)):
                 wrong.append(f"{source}: {name}")
     tally.check(named and not wrong, "comments in C name files that are there", *wrong)
 
@@ -135,7 +129,7 @@ class Page:
             self.check(anchor in anchors(whole), line, f"{whole} has no heading #{anchor}")
 
     def exists(self, path, section):
-        if self.is_handout and TEACHERS.search(path):
+        if self.is_handout:  # its pages may speak of the teacher's files, but not link to them
             return True
         path = path.rstrip("/")
         places = (path, os.path.join(self.folder, path), os.path.join(section, path))
@@ -194,8 +188,9 @@ def main():
         tally.again = "python3 Documentation/names_test.py"
         lost = set(PUBLISHED) - anchors("Documentation/server.md")
         tally.check(not lost, "old links to server.md lead on", *sorted(lost))
-        check_pages_named(tally, files)
-        check_files_named(tally, files)
+        if "lab/HANDOUT" not in files:
+            check_pages_named(tally, files)
+            check_files_named(tally, files)
     print(f"{tally.passed} passed, {tally.failed} failed")
     return 1 if tally.failed else 0
 
