@@ -152,8 +152,8 @@ export function stepTests({ equal, key, inMenu, choose, written, textsOf, FIRST,
 			await key(page, "Back to the steps");
 			await page.click(".main-key");
 			await way("Predict, then watch");
-			await page.frameLocator(".frame.alone iframe").locator(".quiz-options button").first().click();
-			await page.frameLocator(".frame.alone iframe").locator(".quiz-options .right").waitFor();
+			await page.frameLocator(".frame.full-page iframe").locator(".quiz-options button").first().click();
+			await page.frameLocator(".frame.full-page iframe").locator(".quiz-options .right").waitFor();
 			await key(page, "Back to the steps");
 			await page.click(".main-key");
 			await Promise.all([page.waitForEvent("load"), way("Write more of it")]);
