@@ -109,18 +109,33 @@ static char *fill_up(const char *path, uint64_t size)
 		path, strerror(errno));
 }
 
-static char *open_ours(struct stored_db *db, const char *path)
+/* map_size 0 is the size that the server had mapped. LMDB rounds any other up to the used pages. */
+static int open_env(struct stored_db *db, const char *path, size_t map_size)
 {
-	char reason[DISK_ERROR_SIZE];
-	MDB_envinfo info;
-	MDB_stat stat;
 	int rc = mdb_env_create(&db->env);
 
 	if (!rc)
 		rc = mdb_env_set_maxdbs(db->env, BACKEND_N_BUCKETS);
 	if (!rc)
+		rc = mdb_env_set_mapsize(db->env, map_size);
+	if (!rc)
 		rc = mdb_env_open(
 			db->env, path, MDB_RDONLY | MDB_NOSUBDIR | MDB_NOLOCK | MDB_NOTLS, 0600);
+	return rc;
+}
+
+static char *open_ours(struct stored_db *db, const char *path)
+{
+	char reason[DISK_ERROR_SIZE];
+	MDB_envinfo info;
+	MDB_stat stat;
+	int rc = open_env(db, path, 0);
+
+	if (rc == ENOMEM && db->env) { /* the address space is limited */
+		mdb_env_close(db->env);
+		db->env = NULL;
+		rc = open_env(db, path, 1);
+	}
 	if (!rc)
 		rc = mdb_env_info(db->env, &info);
 	if (!rc)
