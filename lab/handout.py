@@ -39,6 +39,7 @@ from lab.pages.playground import missions  # noqa: E402
 from lab.pages.playground.module import check_tools, make_base  # noqa: E402
 from lab.questions import pool  # noqa: E402
 
+STARTED = "Start the lab"  # the subject of a handout's commit
 NOT_TRACKED = (".git", "build", "bin", "handout", "debian")  # at the top of an unpacked release
 FOR_TEACHERS = re.compile(rb"^<!-- teachers -->\n.*?^<!-- all -->\n", re.S | re.M)
 NEW_SETTING = re.compile(r"core\.(?:repositoryformatversion|filemode|bare|logallrefupdates|symlinks|ignorecase|"
@@ -197,7 +198,7 @@ def commit(out: str, course: Description) -> None:
     repository = Repository(Path(out))
     repository.run("init", "-q")
     repository.run("add", "-A", "-f")
-    repository.run("commit", "-q", "-m", "Start the lab", "-m", start)
+    repository.run("commit", "-q", "-m", STARTED, "-m", start)
 
 
 def options_of(folder: Path, course: Description) -> dict[str, str]:

@@ -110,6 +110,12 @@ class Start(InClone):
         self.assertEqual(["mine", "mine"], [(mine / name).read_text() for name in ("store.c", "figure2.c")])
         self.assertIn("newer", (mine / "store.h").read_text())
 
+        shutil.rmtree(mine / ".git")
+        (mine / "tester/extra.c").touch()
+        replace(self.clone / "lab/courses/store/store.h", "newer", "newest")
+        self.assertRegex(self.sh(mine, "./raftLab_test.sh update"), r"not carried over .*\n    tester/extra.c\n$")
+        self.assertEqual(["mine", "mine"], [(mine / name).read_text() for name in ("store.c", "figure2.c")])
+
         (self.scratch / "used").mkdir()
         (self.scratch / "used/thesis.tex").touch()
         for args, status, message in (("start figure2 ../it", 1, "another course"),

@@ -12,6 +12,7 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
+from lab import handout
 from lab.grader import courses
 from lab.grader.blanks import encode
 from lab.grader.description import Description
@@ -19,6 +20,7 @@ from lab.grader.git import Repository, says
 from lab.grader.handed_out import HANDOUT
 from lab.grader.words import say
 
+UPDATED = "Update the lab"  # the subject of the commit that has the new handout
 UNFINISHED = ("MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD", "rebase-merge", "rebase-apply")  # in .git/
 
 
@@ -49,13 +51,16 @@ def update(folder: Path, new: Path, course: Description, lang: str) -> Update | 
     saved = _save(own, [name for name in staged.names("ls-files") if os.path.lexists(folder / name)])
     with open(new / HANDOUT, "a", encoding="utf-8") as file:
         file.write(f"Updated after: {saved}\n")  # so that this commit is the last one that changes the file
-    pristine = _commit(staged, saved, "Update the lab")
+    pristine = _commit(staged, saved, UPDATED)
 
     # The student's own files stay, and so do changes to files that are the same in both handouts.
     changed = set(own.names("diff-tree", "-r", "--diff-filter=AM", base, saved))
-    written = {*course.files, *(courses.ALL[course.below].files if course.below else ())}
+    if own.run("log", "-1", "--format=%s", base) not in (handout.STARTED, UPDATED):
+        # git does not have the original, so any file that the new handout lacks may be the student's.
+        changed |= set(own.names("ls-files")) - set(staged.names("ls-files")) | _written(course)
     notes = {name for name in own.names("ls-files") if not (new / name.split("/")[0]).exists()}
-    kept = changed - differing | notes | ({course.files[0]} | changed & written if course.has_tester else set())
+    whole_files = {course.files[0]} | changed & _written(course) if course.has_tester else set()
+    kept = changed - differing | notes | whole_files
     kept &= set(own.names("ls-files")) - {HANDOUT}
     if kept:
         staged.run("checkout", saved, "--pathspec-from-file=-", "--pathspec-file-nul", stdin="\0".join(kept))
@@ -64,6 +69,11 @@ def update(folder: Path, new: Path, course: Description, lang: str) -> Update | 
     own.run("merge", "-q", "--ff-only", _commit(staged, pristine, "Carry your work into the new lab"))
     replaced = {name for name in changed - kept - {HANDOUT} if Path(name).name not in {Path(f).name for f in files}}
     return Update(own.run("rev-parse", "--short", saved), left + sorted(replaced))
+
+
+def _written(course: Description) -> set[str]:
+    """The files that a student writes, and those of the course below, which may be the student's own."""
+    return {*course.files, *(courses.ALL[course.below].files if course.below else ())}
 
 
 def _open(folder: Path, lang: str) -> Repository:
