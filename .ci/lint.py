@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Looks for mistakes in C, Python and JavaScript files: make lint [ARGS="path..."]
 
-Looks at all files but those in .ci/unlinted.txt, or at those that are named, even if they
-stand there. What each tool looks for is said in .clang-format, .clang-tidy, .flake8,
+It checks all files except those in .ci/unlinted.txt. A file that you name is checked even if
+it is listed there. The tools' rules are in .clang-format, .clang-tidy, .flake8,
 .mypy.ini and .ci/eslint/config.mjs. The compiler's flags come from the Makefile, in $FLAGS.
 build/lint/ remembers which checks were clean, and they are not repeated until their inputs change.
 The last line is "N passed, M failed"; a check is one file looked at by one tool."""
