@@ -111,7 +111,7 @@ def _unhuffman(b):
     return bytes(out)
 
 
-class _Decoder:
+class Decoder:
     def __init__(self):
         self.table = []
 
@@ -178,7 +178,7 @@ class Connection:
             self.sock = tls.wrap_socket(self.sock, server_hostname="127.0.0.1")
         self.sock.settimeout(timeout)
         self.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.rest, self.next, self.streams, self.decoder = b"", 1, {}, _Decoder()
+        self.rest, self.next, self.streams, self.decoder = b"", 1, {}, Decoder()
         self.closing = False  # a GOAWAY has come
         self.pongs = 0
         if hello:

@@ -29,6 +29,9 @@ class WebSocket:
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None,
                  trace: TracebackType | None) -> None:
+        self.close()
+
+    def close(self) -> None:
         self.file.close()
         self.sock.close()
 

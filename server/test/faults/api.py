@@ -1,10 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the tests say to members: etcd's API in JSON, which each etcd speaks."""
+"""etcd's API for the clients of the tests: its errors, and its JSON transport. grpc_api.py has the other transport.
 
-import base64
-import http.client
+Both take the paths and the messages of the JSON gateway. The clients are a large part of the processor time of a
+simulated run, so a request is one send on a plain socket."""
+
+import binascii
+import io
 import json
+import socket
 from typing import Any
+
+from server.test.web_socket import WebSocket
 
 Message = dict[str, Any]
 PORT = 2379
@@ -15,57 +21,132 @@ class NotSent(Exception):
 
 
 class NoAnswer(Exception):
-    """What was asked for may happen, or have happened, or not."""
+    """What was asked for may happen, or have happened, or not. `code` is gRPC's status, if the server gave one."""
+
+    def __init__(self, text: str, code: int | None = None) -> None:
+        super().__init__(text)
+        self.code = code
 
 
-class Connection:
-    """To one member. It connects when it is asked, and anew after what went wrong."""
+class Transport:
+    """A connection to one member, for one request at a time. It connects when it is used, and again after a failure.
 
-    def __init__(self, address: str, seconds: float) -> None:
-        self.address, self.seconds = address, seconds
-        self.http: http.client.HTTPConnection | None = None
+    seconds: the limit of each wait for the member."""
 
-    def send(self, path: str, message: Message) -> http.client.HTTPResponse:
-        """Raises NotSent, NoAnswer."""
-        if not self.http:
-            self.http = http.client.HTTPConnection(self.address, PORT, timeout=self.seconds)
-            try:
-                self.http.connect()
-            except OSError as err:
-                self.close()
-                raise NotSent(str(err)) from err
-        try:
-            self.http.request("POST", path, json.dumps(message))
-            return self.http.getresponse()
-        except (OSError, http.client.HTTPException) as err:
-            self.close()
-            raise NoAnswer(str(err) or type(err).__name__) from err
+    def __init__(self, address: str, seconds: float, port: int = PORT) -> None:
+        self.address, self.seconds, self.port = address, seconds, port
+        self.connected = False
 
     def ask(self, path: str, message: Message) -> Message:
         """Raises NotSent, NoAnswer: also if it says that it failed, for most errors leave that open."""
-        response = self.send(path, message)
         try:
-            text = response.read()
-            answer = json.loads(text)
-        except (OSError, ValueError, http.client.HTTPException) as err:
+            if not self.connected:
+                self.connect()
+        except OSError as err:
+            raise NotSent(str(err)) from err
+        try:
+            return self.exchange(path, message)
+        except (OSError, EOFError, ValueError) as err:
             self.close()
             raise NoAnswer(str(err) or type(err).__name__) from err
-        if response.status != 200:
-            raise NoAnswer(str(answer.get("message") or answer.get("error") or answer))
-        return answer
+
+    def exchange(self, path: str, message: Message) -> Message:
+        """Sends a request and reads its response. Raises NoAnswer for an error that the server reports."""
+        raise NotImplementedError
+
+    def connect(self) -> None:
+        self.sock = socket.socket()
+        try:
+            self.sock.settimeout(self.seconds)
+            self.sock.connect((self.address, self.port))
+            self.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        except OSError:
+            self.sock.close()
+            raise
+        self.file = io.BufferedReader(self.sock.makefile("rb", 0), 1 << 17)
+        self.connected = True
+
+    def read(self, size: int) -> bytes:
+        data = self.file.read(size)
+        if len(data) < size:
+            raise EOFError("closed by the server")
+        return data
 
     def close(self) -> None:
-        if self.http:
-            self.http.close()
-            self.http = None
+        if self.connected:
+            self.connected = False
+            self.file.close()
+            self.sock.close()
+
+
+class Connection(Transport):
+    """JSON over HTTP/1.1."""
+
+    def exchange(self, path: str, message: Message) -> Message:
+        body = json.dumps(message)
+        self.sock.sendall(f"POST {path} HTTP/1.1\r\nHost: {self.address}\r\nContent-Length: {len(body)}\r\n\r\n{body}"
+                          .encode())
+        ok = self.read_line().startswith(b"HTTP/1.1 200")
+        fields = self.read_fields()
+        if b"content-length" in fields:
+            text = self.read(int(fields[b"content-length"]))
+        else:
+            text = self.read_chunks() if fields.get(b"transfer-encoding") == b"chunked" else self.file.read()
+        if fields.get(b"connection") == b"close":
+            self.close()
+        answer = json.loads(text.decode())
+        error = answer.get("error")
+        if isinstance(error, dict):  # of a stream
+            raise NoAnswer(str(error.get("message")), error.get("grpc_code", error.get("code")))
+        if not ok:
+            raise NoAnswer(str(answer.get("message") or error or answer), answer.get("code"))
+        return answer
+
+    def read_line(self) -> bytes:
+        line = self.file.readline()
+        if not line.endswith(b"\r\n"):
+            raise EOFError("closed by the server")
+        return line
+
+    def read_fields(self) -> dict[bytes, bytes]:
+        """Header or trailer fields, in lower case."""
+        fields = {}
+        while (line := self.read_line()) != b"\r\n":
+            name, _, value = line.lower().partition(b":")
+            fields[name] = value.strip()
+        return fields
+
+    def read_chunks(self) -> bytes:
+        chunks = []
+        while size := int(self.read_line(), 16):
+            chunks.append(self.read(size + 2)[:-2])
+        self.read_fields()
+        return b"".join(chunks)
+
+
+class WatchStream:
+    """A Watch call over a websocket. Its methods raise OSError, EOFError or ValueError if the connection fails."""
+
+    def __init__(self, address: str, seconds: float, port: int = PORT) -> None:
+        self.socket = WebSocket(port, "/v3/watch", address=address, seconds=seconds)
+
+    def send(self, request: Message) -> None:
+        self.socket.send(json.dumps(request))
+
+    def next(self) -> Message:
+        """Returns: {"result": response}, or {"error": {"grpc_code": code, "message": text}} at the end."""
+        return self.socket.next()
+
+    def close(self) -> None:
+        self.socket.close()
 
 
 def encode(text: str) -> str:
-    return base64.b64encode(text.encode()).decode()
+    return binascii.b2a_base64(text.encode(), newline=False).decode()
 
 
 def decode(text: str) -> str:
-    return base64.b64decode(text).decode()
+    return binascii.a2b_base64(text).decode()
 
 
 def revision(answer: Message) -> int:

@@ -5,8 +5,9 @@ import random
 import threading
 import time
 
-from server.test.faults.api import Connection, Message, decode
+from server.test.faults.api import Connection, Message, Transport, decode
 from server.test.faults.cluster import Member
+from server.test.faults.grpc_api import GrpcConnection
 from server.test.faults.history import NOTHING, Pair
 
 REQUEST_TIMEOUT_SECONDS = 2.0  # of a client, in seconds: then it asks for something else
@@ -18,13 +19,14 @@ def now() -> int:
 
 
 class Client(threading.Thread):
-    """Goes on until it is told to end."""
+    """Goes on until it is told to end. Its seed decides whether it speaks gRPC or JSON."""
 
     def __init__(self, name: str, member: Member, seed: int) -> None:
         super().__init__(name=name, daemon=True)
         self.member = member
         self.rng = random.Random(f"{name} {seed}")
-        self.connection = Connection(member.host.address, REQUEST_TIMEOUT_SECONDS)
+        transport = GrpcConnection if self.rng.random() < 0.5 else Connection
+        self.connection: Transport = transport(member.host.address, REQUEST_TIMEOUT_SECONDS)
         self.ends = threading.Event()
 
     def run(self) -> None:

@@ -1,38 +1,43 @@
 # SPDX-License-Identifier: Apache-2.0
 """Clients that watch, and one that lists and watches as Kubernetes does."""
 
-import json
+import contextlib
 from typing import Any
 
-from server.test.faults.api import PORT, Message, NoAnswer, NotSent, decode, encode, revision
+from server.test.faults.api import Message, NoAnswer, NotSent, WatchStream, decode, encode, revision
 from server.test.faults.client import Client, now, pair_of
 from server.test.faults.cluster import Member
+from server.test.faults.grpc_api import GrpcWatchStream
 from server.test.faults.history import ALL, NOTHING, Event, Keys, Listing, Notice, Watch
-from server.test.web_socket import WebSocket
 
 NOT_NOW = (9, 14)  # gRPC's codes of a server that is still a learner, and of one that ends
 SILENCE = 5.0  # in seconds: it is long where a member hangs, or hears nothing new
+TRANSPORTS: list[type[GrpcWatchStream] | type[WatchStream]] = [GrpcWatchStream, WatchStream]
 PAGE = 2  # keys
 LISTED = (ALL, ("k", "l"), ("s1", "s2"), ("s1-twin", "s2"))
 
 
 class Watcher(Client):
-    """Sees all that changes from a revision on; goes on where it was when it is interrupted."""
+    """Sees all that changes from a revision on; goes on where it was when it is interrupted.
+    Each of its streams uses gRPC or a websocket, as its seed decides."""
 
-    def __init__(self, member: Member, first: int, name: str = "watcher", keys: Keys = ALL, ends: bool = False) -> None:
-        super().__init__(f"{member.name}-{name}", member, first)
+    def __init__(self, member: Member, first: int, name: str = "watcher", keys: Keys = ALL, ends: bool = False,
+                 seed: int = 0) -> None:
+        super().__init__(f"{member.name}-{name}", member, first + seed)
         self.seen = Watch(member.name, first, keys, ends)
         self.next = first
 
     def step(self) -> None:
+        transport = self.rng.choice(TRANSPORTS)
         try:
-            with WebSocket(PORT, "/v3/watch", address=self.member.host.address, seconds=SILENCE) as stream:
-                stream.send(json.dumps({"create_request": {
+            stream = transport(self.member.host.address, SILENCE)
+            with contextlib.closing(stream):
+                stream.send({"create_request": {
                     **span(self.seen.keys), "start_revision": str(self.next), "prev_kv": True,
-                    "progress_notify": True}}))
+                    "progress_notify": True}})
                 while self.take(stream.next()) and not self.ends.is_set():
                     if self.rng.random() < 0.1:
-                        stream.send('{"progress_request": {}}')
+                        stream.send({"progress_request": {}})
         except (OSError, ValueError, EOFError):
             pass
         self.ends.wait(0.2)
@@ -82,7 +87,8 @@ class Lister(Client):
             self.ends.wait(0.2)
             return
         self.listings.append(listing)
-        watcher = Watcher(self.member, listing.at + 1, "reflector", listing.keys, ends=True)
+        watcher = Watcher(self.member, listing.at + 1, "reflector", listing.keys, ends=True,
+                          seed=self.rng.getrandbits(32))
         watcher.start()
         self.ends.wait(self.rng.uniform(0, 4))
         watcher.ends.set()
