@@ -73,7 +73,7 @@ module   = $(subst /,.,$(basename $(1)))
 HANDOUT  := $(wildcard lab/HANDOUT)
 RAFT_C   := $(filter-out raft/test/%,$(call files,raft/%.c))
 RTEST_C  := $(call files,raft/test/%.c)
-SERVER_C := $(filter-out server/test/bench/%,$(call files,server/%.c))
+SERVER_C := $(filter-out server/test/bench/% server/simulation/%,$(call files,server/%.c))
 LOAD_C   := $(call files,server/test/bench/%.c)
 CLIENT_C := $(call files,client/%.c)
 LAB_C    := $(call files,lab/%.c)
@@ -294,6 +294,16 @@ $(P)/obj/%.o: %.c $(B)/flags | $(PROTO_H)
 $(P)/bin/etcd: $(POINTS_O) $(B)/libserver.a $(B)/libraft.a
 	@mkdir -p $(@D)
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
+
+$(P)/bin/raftstore: $(B)/obj/server/raftstore/raftstore_main.o $(filter-out %/server/main.o,$(POINTS_O)) $(B)/libraft.o $(B)/libserver.a
+	@mkdir -p $(@D)
+	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
+
+# It is preloaded into servers and into Python (server/simulation/simulation.h), so it never has sanitizers.
+$(BUILD)/libsimulation.so: $(call files,server/simulation/%.c) $(wildcard server/simulation/*.h) raft/simulation/rng.h
+	@mkdir -p $(@D)
+	$(call say,CC,$@)$(CC) -I. -D_GNU_SOURCE -U_FORTIFY_SOURCE -std=c11 -g -O2 $(WARN) -shared -fPIC \
+		-fvisibility=hidden -ftls-model=initial-exec -o $@ $(filter %.c,$^)
 
 # It speaks to servers as members do, for tests.
 $(B)/request: $(B)/obj/server/net/request_main.o $(B)/libserver.a $(B)/libraft.a

@@ -16,7 +16,7 @@ LAYERS = (
     "raft",
     *("server/" + name for name in (
         "base", "api", "metrics", "config", "net", "wal", "mvcc", "lease", "membership", "auth", "snapshot", "takeover",
-        "rafthttp", "etcdserver", "v3rpc", "gateway", "raftstore", "main.c")),
+        "rafthttp", "etcdserver", "v3rpc", "gateway", "raftstore", "main.c", "simulation")),
     "client",
     *("lab/" + name for name in (
         "process", "labkit", "cluster", "judge", "timeline", "sim", "tester", "toolchain", "grader", "mutants", "runs",

@@ -1,0 +1,235 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs a function of Python, and the programs that it starts, on one simulated clock. simulation.h says how.
+
+    preload()
+
+    def scenario():
+        a = Host("a", 1)
+        a.start([etcd, "--data-dir", a.disk, "--listen-client-urls", f"http://{a.address}:2379", ...])
+        time.sleep(3600)  # takes no real time
+        a.lose_power()
+
+    run(seed, scenario)
+
+Inside run(), `time`, `threading` and TCP sockets are simulated. Simulated time stands still while the function waits
+for something real, such as a pipe or subprocess.run(). The programs must be linked with libc dynamically."""
+
+import ctypes
+import gc
+import os
+import pickle
+import random
+import resource
+import shutil
+import signal
+import sys
+import tempfile
+import traceback
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, NoReturn, TypeVar
+
+from server.simulation.power_cut import cut_power
+
+ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+LIBRARY = os.path.join(ROOT, os.environ.get("SIMULATION_BUILD", "build"), "libsimulation.so")
+HOSTS = 8  # the driver is host 0
+PR_SET_PDEATHSIG = 1
+STATE_FILE = "simulation"
+Result = TypeVar("Result")
+
+native = ctypes.CDLL(None)  # libc, and the library if it is preloaded
+rng = random.Random()  # for power cuts
+
+
+class Link(ctypes.Structure):
+    """struct link of simulation.h."""
+    _fields_ = [(name, ctypes.c_int64) for name in ("cut", "refused", "loss_percent", "delay_ns", "delay_percent")]
+
+
+class Faults(ctypes.Structure):
+    """struct faults of simulation.h. You can change a field at any time."""
+    _fields_ = [*((name, ctypes.c_int64) for name in (
+        "paused", "powered_off", "closed_port", "wall_offset_ns", "preempt_per_mille", "preempt_max_ns", "disk_full",
+        "disk_error_percent", "sync_delay_ns")), ("links", Link * HOSTS)]
+
+
+class Failed(Exception):
+    """The function of run() has raised an exception, or its process has died."""
+
+
+class Host:
+    """A machine with an address, a clock, a disk, and at most one process.
+
+    `disk` is the folder for the data of the process, and the file `log` gets its output. Both paths are relative, so
+    that logs do not depend on where a run takes place."""
+
+    def __init__(self, name: str, number: int, power_cuts: bool = True) -> None:
+        """Without power_cuts, the disk is faster, and lose_power() must not be called."""
+        assert 0 < number < HOSTS
+        self.name, self.number, self.address = name, number, f"127.99.0.{number}"
+        self.disk, self.log = name, f"{name}.log"
+        self.journal = f"{name}.journal" if power_cuts else ""
+        self.faults = Faults.from_address(native.simulation_faults(number))
+        self.clear_disk()
+
+    def start(self, command: Sequence[str], env: Mapping[str, str] | None = None) -> None:
+        """command[0] is an absolute path. Of our environment, the process gets only the options of sanitizers."""
+        variables = {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}
+        variables |= {**(env or {}), "SIMULATION": STATE_FILE, "LD_PRELOAD": "./libsimulation.so"}
+        if self.journal:
+            variables["SIMULATION_JOURNAL"] = self.journal
+        self.faults.powered_off = self.faults.paused = False
+        native.simulation_start(self.number, strings(command), strings([f"{k}={v}" for k, v in variables.items()]),
+                                os.fsencode(self.log))
+
+    @property
+    def pid(self) -> int:
+        """0 if no process runs."""
+        return int(native.simulation_pid(self.number))
+
+    def runs(self) -> bool:
+        return self.pid != 0
+
+    @property
+    def status(self) -> int | None:
+        """As Popen.poll(): None while the process runs, and negative if a signal has ended it."""
+        return None if self.runs() else os.waitstatus_to_exitcode(native.simulation_status(self.number))
+
+    def signal(self, number: int) -> None:
+        """After SIGKILL, the process is gone."""
+        if number in (signal.SIGSTOP, signal.SIGCONT):
+            self.pause(number == signal.SIGSTOP)
+        elif self.runs():
+            native.simulation_signal(self.number, int(number))
+
+    def kill(self) -> None:
+        self.signal(signal.SIGKILL)
+
+    def pause(self, paused: bool = True) -> None:
+        """No thread of the process runs. Its clock goes on, and packets arrive."""
+        self.faults.paused = paused
+
+    def link_from(self, sender: "Host | None") -> Link:
+        """The link that carries packets to this host. None stands for the driver."""
+        link: Link = self.faults.links[sender.number if sender else 0]
+        return link
+
+    def link_to_driver(self) -> Link:
+        link: Link = Faults.from_address(native.simulation_faults(0)).links[self.number]
+        return link
+
+    def set_drift(self, ppm: int) -> None:
+        """From now on its clocks run fast by so many millionths, or slow."""
+        native.simulation_set_drift(self.number, ppm)
+
+    def lose_power(self) -> None:
+        """The process ends without a word to its peers, and unsynced data is lost or torn. Until the next start(),
+        packets to the host are lost."""
+        assert self.journal
+        self.faults.powered_off = True
+        self.kill()
+        if os.path.exists(f"{self.journal}/journal"):
+            cut_power(self.disk, self.journal, rng)
+
+    def clear_disk(self) -> None:
+        for folder in filter(None, (self.disk, self.journal)):
+            shutil.rmtree(folder, ignore_errors=True)
+            os.mkdir(folder)
+
+
+def strings(texts: Sequence[str]) -> Any:
+    return (ctypes.c_char_p * (len(texts) + 1))(*map(os.fsencode, texts), None)
+
+
+def digest() -> int:
+    """A hash of which thread ran when, and of how much it sent."""
+    return int(native.simulation_digest())
+
+
+def preload() -> None:
+    """Starts this program again with the library, unless it is loaded. Call it first."""
+    if hasattr(native, "simulation_begin"):
+        os.environ.pop("LD_PRELOAD", None)
+        native.simulation_faults.restype = ctypes.c_void_p
+        native.simulation_digest.restype = ctypes.c_uint64
+        return
+    if not os.path.exists(LIBRARY) or os.environ.get("LD_PRELOAD", "").startswith("/proc/self/fd/"):
+        sys.exit(f"{LIBRARY} cannot be loaded: run make {os.path.relpath(LIBRARY, ROOT)}")
+    # LD_PRELOAD cannot hold a path with a space or a colon.
+    descriptor = os.open(LIBRARY, os.O_RDONLY)
+    os.set_inheritable(descriptor, True)
+    sys.stdout.flush()
+    os.execve(sys.executable, [sys.executable, *sys.orig_argv[1:]],
+              {**os.environ, "LD_PRELOAD": f"/proc/self/fd/{descriptor}", "PYTHONHASHSEED": "0"})
+
+
+def scratch_parent() -> str | None:
+    """Memory is faster than a disk, but a container may have little of it in /dev/shm."""
+    return "/dev/shm" if os.access("/dev/shm", os.W_OK) and shutil.disk_usage("/dev/shm").free > 2 << 30 else None
+
+
+def drive(seed: int, function: Callable[[], object], folder: str, parent: int) -> NoReturn:
+    """The life of the child of run(). Its processes end with it, and it ends with its parent."""
+    try:
+        native.prctl(PR_SET_PDEATHSIG, int(signal.SIGKILL))
+        if os.getppid() != parent:
+            os._exit(1)
+        os.chdir(folder)
+        os.symlink(LIBRARY, "libsimulation.so")
+        resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+        # Only one thread runs at a time, and a switch within one processor is several times faster.
+        os.sched_setaffinity(0, {native.sched_getcpu()})
+        gc.disable()  # it would close sockets at times that depend on the parent's history
+        rng.seed(seed)
+        native.simulation_begin(os.fsencode(STATE_FILE), ctypes.c_uint64(seed))
+        try:
+            outcome = True, function()
+        except Exception:  # pylint: disable=broad-except
+            outcome = False, traceback.format_exc()
+        for number in range(1, HOSTS):
+            if native.simulation_pid(number):
+                native.simulation_signal(number, int(signal.SIGKILL))
+        with open(os.path.join(folder, "outcome"), "wb") as file:
+            pickle.dump(outcome, file)
+        sys.stdout.flush()
+        os._exit(0)
+    except KeyboardInterrupt:
+        os._exit(1)
+    finally:
+        traceback.print_exc()
+        os._exit(1)
+
+
+def run(seed: int, function: Callable[[], Result]) -> Result:
+    """Calls the function in a new process, with an empty scratch folder as its working directory.
+
+    Requires: preload(); the caller has no other threads. Raises Failed."""
+    with tempfile.TemporaryDirectory(prefix="raftlab-simulation-", dir=scratch_parent()) as folder:
+        sys.stdout.flush()
+        parent = os.getpid()
+        child = os.fork()
+        if child == 0:
+            drive(seed, function, folder, parent)
+        try:
+            status = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
+        except BaseException:
+            os.kill(child, signal.SIGKILL)
+            os.waitpid(child, 0)
+            raise
+        if status:
+            raise Failed(f"the simulation has ended with status {status}{last_words(folder)}")
+        with open(os.path.join(folder, "outcome"), "rb") as file:
+            returned, outcome = pickle.load(file)
+        if not returned:
+            raise Failed(outcome + last_words(folder))
+    result: Result = outcome
+    return result
+
+
+def last_words(folder: str) -> str:
+    """The ends of the logs."""
+    text = ""
+    for name in sorted(name for name in os.listdir(folder) if name.endswith(".log")):
+        with open(os.path.join(folder, name), encoding="utf-8", errors="replace") as log:
+            text += f"\n--- the end of {name}\n" + "".join(log.readlines()[-5:]).rstrip()
+    return text
