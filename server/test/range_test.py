@@ -5,8 +5,8 @@
 from base64 import b64decode
 
 import h2
-import protobuf
 import testlib
+from differential import protobuf
 from testlib import Beside, Server, b64, equal
 
 TARGETS, ORDERS = ("KEY", "VERSION", "CREATE", "MOD", "VALUE"), ("NONE", "ASCEND", "DESCEND")

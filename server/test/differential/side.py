@@ -9,8 +9,8 @@ import select
 import time
 
 import h2
-import protobuf
 import records
+from differential import protobuf
 from testlib import PATIENCE, b64
 
 GATEWAY = {"Range": "kv/range", "Put": "kv/put", "DeleteRange": "kv/deleterange", "Txn": "kv/txn", "Compact": "kv/compaction",

@@ -5,7 +5,8 @@ import functools
 import struct
 import urllib.parse
 
-from server.test import h2, protobuf
+from server.test import h2
+from server.test.differential import protobuf
 from server.test.faults.api import PORT, Message, NoAnswer, Transport
 
 METHODS = {f"/v3/{path}": method for path, method in {
