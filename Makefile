@@ -299,6 +299,9 @@ $(P)/bin/raftstore: $(B)/obj/server/raftstore/raftstore_main.o $(filter-out %/se
 	@mkdir -p $(@D)
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 
+export SIMULATION_BUILD := $(BUILD)
+SIMULATION_TOOLS := $(addprefix $(BUILD)/,libsimulation.so linearizable timeline-page)
+
 # It is preloaded into servers and into Python (server/simulation/simulation.h), so it never has sanitizers.
 $(BUILD)/libsimulation.so: $(call files,server/simulation/%.c) $(wildcard server/simulation/*.h) raft/simulation/rng.h
 	@mkdir -p $(@D)
@@ -438,13 +441,29 @@ cluster:
 	@python3 -B server/cluster.py $(BIN) $(if $(DATA),--data $(call shell_word,$(DATA))) \
 		$(if $(REAL),--real $(call shell_word,$(REAL)))
 
+.PHONY: sim-server
+PROGRAM := etcd
+with_points = $(if $(SAN),$(BIN),$(P)/bin)
+## Test
+## sim-server: real servers go through random faults on a simulated clock [SEED=1 SEEDS=n PROGRAM=etcd|raftstore SCHEDULE=file GDB=b@12.5]
+sim-server:
+	$(if $(filter-out etcd raftstore,$(PROGRAM)),$(error PROGRAM is etcd or raftstore))
+	$(if $(filter thread,$(SAN)),$(error TSan needs threads that run at once: use SAN=address, or make test-faults))
+	@./build.sh --deps build
+	@$(MAKE) -s -j$(JOBS) SAN= $(SIMULATION_TOOLS)
+	@$(MAKE) -s -j$(JOBS) $(with_points)/$(PROGRAM)
+	@python3 -B -m server.test.faults.sim_server --program $(PROGRAM) --bin $(with_points) \
+		$(foreach v,seed=SEED seeds=SEEDS jobs=JOBS sanitizer=SAN schedule=SCHEDULE gdb=GDB,$(call option,$(subst =, ,$v)))
+# $(call option,NAME VARIABLE): --NAME with the value of the variable, if it has one.
+option = $(if $($(lastword $(1))),--$(firstword $(1))=$(call shell_word,$($(lastword $(1)))))
+
 .PHONY: test-faults
-mortal = $(if $(SAN),$(BIN),$(P)/bin)/etcd
+mortal = $(with_points)/etcd
 ## Test
 ## test-faults: three members through partitions, crashes and full disks, judged by what clients saw [SEED=1 SEEDS=n]
 test-faults:
 	@./build.sh --deps build faults
-	@$(MAKE) -s SAN= bin/etcdctl $(BUILD)/linearizable $(BUILD)/timeline-page
+	@$(MAKE) -s SAN= $(BUILD)/linearizable $(BUILD)/timeline-page
 	@$(if $(ETCD),,$(MAKE) -s $(mortal))
 	@python3 -B -m server.test.faults.run --etcd $(call shell_word,$(or $(ETCD),$(mortal))) --seed $(SEED) \
 		$(if $(SEEDS),--seeds $(SEEDS)) $(if $(REAL),--real $(call shell_word,$(REAL))) \

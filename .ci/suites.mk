@@ -5,7 +5,8 @@
 # A suite in Python is found by its name. Lines at its top may say more:
 #   # make test-ci               it tests abuse or corner cases of the server: `make test` leaves it to .ci/run
 #   # make test-all              only `make test-all` runs it
-#   # needs: sim bin/etcdutl     the files below build/ that it needs. bin/ stands for the folder of the programs.
+#   # needs: sim bin/etcdutl     the files below build/ that it needs. bin/ stands for the folder of the programs,
+#                                and `simulation` for all that server/test/simulated.py uses.
 
 PY_TESTS     := $(call files,server/%_test.py client/%_test.py Documentation/%_test.py)
 LAB_PY_TESTS := $(call files,lab/%_test.py)
@@ -30,7 +31,8 @@ bin_of   = $(if $(1),$(B)/$(1)/bin,$(BIN))
 under    = $(if $(1),$(comma) $(if $(filter thread,$(1)),TSan,ASan and UBSan))
 # $(call needs,FILE,SANITIZER): all suites of the server and the client need these two programs.
 needs    = $(foreach n,$(if $(filter server/% client/%,$(1)),bin/etcd bin/etcdctl) $(shell sed -n 's/^. needs: //p' $(1)),\
-	$(if $(filter bin/%,$n),$(call bin_of,$(2))/$(notdir $n),$(call build_of,$(2))/$n))
+	$(if $(filter bin/%,$n),$(call bin_of,$(2))/$(notdir $n),$(if $(filter simulation,$n),$(call simulation,$(2)),$(call build_of,$(2))/$n)))
+simulation = $(SIMULATION_TOOLS) $(addprefix $(if $(1),$(call bin_of,$(1)),$(P)/bin)/,etcd raftstore)
 # $(call without,MARK,FILES): the files that lack the line `# make MARK`.
 without  = $(filter-out $(shell grep -l '^. make $(1)$$' $(2)),$(2))
 in_gate  = $(call without,test-all,$(1))

@@ -97,8 +97,10 @@ def undo_name(change: Record) -> None:
     path, source, kept = bytes(change.payload).split(b"\0")
     if change.kind == REMOVE_DIRECTORY:
         os.mkdir(path)
+    elif change.kind == CREATE and os.path.isdir(path):
+        shutil.rmtree(path)
     elif change.kind == CREATE:
-        (shutil.rmtree if os.path.isdir(path) else os.unlink)(path)
+        os.unlink(path)
     if source:
         os.rename(path, source)
     if kept:

@@ -30,10 +30,10 @@ void *process_find_real(const char *name)
 	return found ? found : dlsym(RTLD_NEXT, name);
 }
 
-void process_fatal(const char *why)
+void process_fatal(const char *reason)
 {
 	self = NULL;
-	fprintf(stderr, "the simulation cannot go on: %s\n", why);
+	fprintf(stderr, "the simulation cannot go on: %s\n", reason);
 	if (sim)
 		kill(sim->hosts[DRIVER].pid, SIGKILL);
 	abort();

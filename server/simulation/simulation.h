@@ -40,11 +40,11 @@ enum { DRIVER = 0, HOSTS = 8, THREADS = 1024 };
 
 /* The driver writes these two structs; simulation.py has the same fields. */
 struct link {
-	int64_t cut;           /* packets are lost */
-	int64_t refused;       /* packets are answered by RST */
-	int64_t loss_percent;  /* of the packets */
-	int64_t delay_ns;      /* added to the usual latency ... */
-	int64_t delay_percent; /* ... on this share of the connections */
+	int64_t cut;          /* packets are lost */
+	int64_t refused;      /* packets are answered by RST */
+	int64_t loss_percent; /* of the packets */
+	int64_t delay_ns;     /* added to the usual latency */
+	int64_t lag_ns;       /* the same, but only on half of the connections */
 };
 
 struct faults {
@@ -167,6 +167,6 @@ bool disk_before_write(int fd, size_t len);
 void *process_find_real(const char *name);
 
 /* process_fatal ends the whole run, because the simulation cannot go on. */
-_Noreturn void process_fatal(const char *why);
+_Noreturn void process_fatal(const char *reason);
 
 #endif

@@ -31,7 +31,8 @@ from typing import Any, NoReturn, TypeVar
 from server.simulation.power_cut import cut_power
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-LIBRARY = os.path.join(ROOT, os.environ.get("SIMULATION_BUILD", "build"), "libsimulation.so")
+BUILD = os.path.join(ROOT, os.environ.get("SIMULATION_BUILD", "build"))
+LIBRARY = os.path.join(BUILD, "libsimulation.so")
 HOSTS = 8  # the driver is host 0
 PR_SET_PDEATHSIG = 1
 STATE_FILE = "simulation"
@@ -43,7 +44,7 @@ rng = random.Random()  # for power cuts
 
 class Link(ctypes.Structure):
     """struct link of simulation.h."""
-    _fields_ = [(name, ctypes.c_int64) for name in ("cut", "refused", "loss_percent", "delay_ns", "delay_percent")]
+    _fields_ = [(name, ctypes.c_int64) for name in ("cut", "refused", "loss_percent", "delay_ns", "lag_ns")]
 
 
 class Faults(ctypes.Structure):
@@ -51,6 +52,10 @@ class Faults(ctypes.Structure):
     _fields_ = [*((name, ctypes.c_int64) for name in (
         "paused", "powered_off", "closed_port", "wall_offset_ns", "preempt_per_mille", "preempt_max_ns", "disk_full",
         "disk_error_percent", "sync_delay_ns")), ("links", Link * HOSTS)]
+
+
+def faults_of(host: int) -> Faults:
+    return Faults.from_address(native.simulation_faults(host))
 
 
 class Failed(Exception):
@@ -69,12 +74,13 @@ class Host:
         self.name, self.number, self.address = name, number, f"127.99.0.{number}"
         self.disk, self.log = name, f"{name}.log"
         self.journal = f"{name}.journal" if power_cuts else ""
-        self.faults = Faults.from_address(native.simulation_faults(number))
+        self.faults = faults_of(number)
         self.clear_disk()
 
     def start(self, command: Sequence[str], env: Mapping[str, str] | None = None) -> None:
-        """command[0] is an absolute path. Of our environment, the process gets only the options of sanitizers."""
-        variables = {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}
+        """command[0] is an absolute path. Of our environment, the process gets only the options of sanitizers and
+        of coverage."""
+        variables = {k: v for k, v in os.environ.items() if k.endswith(("SAN_OPTIONS", "PROFILE_FILE"))}
         variables |= {**(env or {}), "SIMULATION": STATE_FILE, "LD_PRELOAD": "./libsimulation.so"}
         if self.journal:
             variables["SIMULATION_JOURNAL"] = self.journal
@@ -115,7 +121,7 @@ class Host:
         return link
 
     def link_to_driver(self) -> Link:
-        link: Link = Faults.from_address(native.simulation_faults(0)).links[self.number]
+        link: Link = faults_of(0).links[self.number]
         return link
 
     def set_drift(self, ppm: int) -> None:

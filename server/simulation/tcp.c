@@ -69,11 +69,10 @@ static struct packet *packet_at(struct socket *s, unsigned i)
 static void send_packet(struct socket *to, enum packet_kind kind, uint64_t end)
 {
 	const struct link *link = link_to(to);
-	uint64_t due_ns = sim->now_ns + random_between(LATENCY_MIN_NS, LATENCY_MAX_NS);
+	uint64_t delay_ns = (uint64_t)(link->delay_ns + (to->lags ? link->lag_ns : 0));
+	uint64_t due_ns = sim->now_ns + random_between(LATENCY_MIN_NS + delay_ns * 4 / 5,
+						LATENCY_MAX_NS + delay_ns);
 
-	if (to->percentile < link->delay_percent)
-		due_ns +=
-			random_between((uint64_t)link->delay_ns * 4 / 5, (uint64_t)link->delay_ns);
 	if (kind == PACKET_DATA && to->packets_len >= SOCKET_PACKETS - CONTROL_PACKETS) {
 		packet_at(to, to->packets_len - 1)->end = end; /* it joins the last packet */
 		return;
@@ -199,11 +198,11 @@ void tcp_connect(struct socket *s, int host, uint16_t port)
 	s->kind = SOCKET_STREAM;
 	s->port = (uint16_t)(FIRST_EPHEMERAL_PORT | sim->tcp.ports_used++);
 	s->peer = index_of(peer);
-	s->percentile = rng_below(&sim->rng, 100);
+	s->lags = percent_chance(50);
 	peer->open = false;
 	peer->port = port;
 	peer->peer = index_of(s);
-	peer->percentile = rng_below(&sim->rng, 100);
+	peer->lags = percent_chance(50);
 	send_packet(peer, PACKET_SYN, 0);
 }
 

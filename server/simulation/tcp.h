@@ -48,7 +48,7 @@ struct socket {
 	bool resets_at_close; /* SO_LINGER */
 	bool wants_space;     /* a send() has found the peer's buffer full */
 	int error;            /* SO_ERROR */
-	uint32_t percentile;  /* link.delay_percent above it delays the packets to this socket */
+	bool lags;            /* link.lag_ns applies to the packets to this socket */
 	/* Positions in the inbound stream: read <= arrived <= sent <= read + SOCKET_BUFFER_BYTES */
 	uint64_t read, arrived, sent;
 	uint64_t retransmit_ns;

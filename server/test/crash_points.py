@@ -2,6 +2,7 @@
 """Ends a server at a named place of its code (server/base/crash_point.h): where two steps belong together, or where
 something is saved and nobody has been told. Only test builds have these places."""
 
+import functools
 import glob
 import os
 import re
@@ -14,6 +15,7 @@ RECORD = struct.Struct("48sQQQ")
 PLACE = re.compile(r"^[ \t]*CRASH_POINT(?:_IF)?\((?:.*, )?(\w+)\);", re.M)
 
 
+@functools.cache
 def names() -> List[str]:
     """All there are in the code."""
     found: Set[str] = set()

@@ -11,7 +11,7 @@ from server.test.faults.truth import Truth
 
 def good_until(lease: Lease) -> int:
     """Its time begins after its holder has asked for it, so it does not end earlier than is said here."""
-    return max(asked + seconds * 1_000_000 for asked, seconds in lease.renewed)
+    return max(asked + int(seconds * 1_000_000 / lease.clock_rate) for asked, seconds in lease.renewed)
 
 
 def check_lock(leases: list[Lease]) -> Iterator[Violation]:

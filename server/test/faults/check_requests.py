@@ -2,14 +2,16 @@
 """Reads and writes of single keys. Their order in real time is judged by the simulator's checker, too
 (lab/judge/linearizable.h)."""
 
+import os
 import subprocess
 from typing import Iterator
 
+from server.simulation.simulation import BUILD
 from server.test.faults.history import Op, twin
 from server.test.faults.promises import DURABLE, FORWARD, ORDER, TRUE, Violation
 from server.test.faults.truth import Truth
 
-CHECKER = "build/linearizable"
+CHECKER = os.path.join(BUILD, "linearizable")
 
 
 def writes(op: Op) -> bool:

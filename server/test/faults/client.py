@@ -3,19 +3,11 @@
 
 import random
 import threading
-import time
 
 from server.test.faults.api import Connection, Message, Transport, decode
 from server.test.faults.cluster import Member
 from server.test.faults.grpc_api import GrpcConnection
 from server.test.faults.history import NOTHING, Pair
-
-REQUEST_TIMEOUT_SECONDS = 2.0  # of a client, in seconds: then it asks for something else
-BEGAN = time.monotonic_ns()
-
-
-def now() -> int:
-    return (time.monotonic_ns() - BEGAN) // 1000
 
 
 class Client(threading.Thread):
@@ -26,7 +18,7 @@ class Client(threading.Thread):
         self.member = member
         self.rng = random.Random(f"{name} {seed}")
         transport = GrpcConnection if self.rng.random() < 0.5 else Connection
-        self.connection: Transport = transport(member.host.address, REQUEST_TIMEOUT_SECONDS)
+        self.connection: Transport = transport(member.host.address, member.options.request_timeout_ms / 1000)
         self.ends = threading.Event()
 
     def run(self) -> None:

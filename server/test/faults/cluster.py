@@ -2,33 +2,26 @@
 """Three members, each on a host and a disk of its own."""
 
 import contextlib
-import json
-import os
+import functools
 import signal
 import subprocess
 import threading
 import time
-from typing import Callable, TypeVar
+from typing import Callable, Mapping, Sequence, TypeVar
 
 from server.test.crash_points import CrashPoints
 from server.test.faults.api import PORT, Connection, Message, NoAnswer, NotSent, encode
-from server.test.faults.disk import Disk
-from server.test.faults.network import Host, connect
-from server.test.faults.schedule import NAMES
-from server.test.wrong_clock import Clock
+from server.test.faults.clock import now
+from server.test.faults.grpc_api import GrpcConnection
+from server.test.faults.machine import Machine
+from server.test.faults.options import Options
 
 # More seconds than anything takes on a busy machine: after them something hangs.
 STUCK_SECONDS = 120
 # So many seconds are enough for what a member does all the time.
 PASSES = 3
 Found = TypeVar("Found")
-CTL = "bin/etcdctl"
-CLOCK = "build/faults/clock.so"
-SMALL = {"wal_segment_size": "300000"}
-# Who was away soon needs a snapshot.
-FLAGS = ["--logger=zap", "--snapshot-count=100"]
-FLAGS_OF_SOME = ["--snapshot-catchup-entries=30", "--watch-progress-notify-interval=100ms"]
-FLAGS_OF_SOME_BESIDE_OTHERS = ["--max-cluster-version=3.4"]
+PEER_PORT = 2380
 
 
 class Stuck(Exception):
@@ -36,50 +29,47 @@ class Stuck(Exception):
 
 
 class Member:
-    """One member. Who changes its process or its disk holds its lock."""
+    """One member. A thread that changes its process or its disk holds its lock."""
 
-    def __init__(self, name: str, host: Host, program: str, flags: list[str], folder: str) -> None:
-        self.name, self.host, self.program, self.flags = name, host, program, flags
-        self.disk = Disk(f"/run/disks/{name}")
-        self.clock = Clock(os.path.abspath(CLOCK), f"/run/disks/{name}.clock")
-        self.points = CrashPoints(f"/run/disks/{name}.points")
-        self.log = os.path.join(folder, f"{name}.log")
+    def __init__(self, name: str, host: Machine, program: str, options: Options) -> None:
+        self.name, self.host, self.program, self.options = name, host, program, options
+        self.points = CrashPoints(f"{host.disk}.points")
         self.lock = threading.Lock()
+        self.quality = threading.Lock()  # a thread that loses or delays its packets holds this
         self.joins = False  # a cluster that is there already
-        self.process: subprocess.Popen[bytes] | None = None
-        self.ended: list[int] = []  # the statuses with which it has ended by itself
+        self.started: int | None = None  # when its process was; None after we have ended it
+        self.ended: list[tuple[int, int]] = []  # processes that ended by themselves: their start and their status
         self.died_at: list[str] = []  # places in its code
 
     @property
     def peer_url(self) -> str:
-        return f"http://{self.host.address}:2380"
+        return f"http://{self.host.address}:{PEER_PORT}"
 
-    def start(self, everybody: str) -> None:
-        client = f"http://{self.host.address}:{PORT}"
-        command = self.host.inside(
-            self.program, "--name", self.name, "--data-dir", f"{self.disk.path}/data",
-            "--listen-client-urls", client, "--advertise-client-urls", client,
-            "--listen-peer-urls", self.peer_url, "--initial-advertise-peer-urls", self.peer_url,
-            "--initial-cluster-token", "faults", "--initial-cluster", everybody,
-            "--initial-cluster-state", "existing" if self.joins else "new", *self.flags)
-        with open(self.log, "ab") as log:
-            self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                            env={**os.environ, **self.clock.env, **self.points.env, **SMALL})
+    def start(self, flags: list[str]) -> None:
+        self.started = now()
+        self.host.start([self.program, *flags],
+                        {**self.points.env, "wal_segment_size": str(self.options.segment_bytes)})
 
     def runs(self) -> bool:
-        return self.process is not None and self.process.poll() is None
+        return self.host.status is None
 
     def signal(self, number: signal.Signals) -> None:
-        if self.process:
-            self.process.send_signal(number)
+        self.host.signal(number)
+
+    def note_end(self, *expected: int) -> None:
+        """Notes if the process has ended by itself, with another status than these."""
+        status = self.host.status
+        if self.started is not None and status is not None and status not in expected:
+            self.ended.append((self.started, status))
+        self.started = None
 
     def kill(self) -> None:
-        if self.process:
-            if not self.runs():
-                self.ended.append(self.process.returncode)
-            self.process.kill()
-            self.process.wait()
-            self.process = None
+        self.note_end()
+        self.host.kill()
+
+    def lose_power(self) -> None:
+        self.note_end()
+        self.host.lose_power()
 
     def kill_at(self, point: str) -> None:
         """Kills it when it passes this place of its code, or soon if it does not."""
@@ -89,10 +79,10 @@ class Member:
             self.go_to(point)
             time.sleep(0.01)
         self.points.arm(point, 0)
-        if self.process and self.process.poll() == -signal.SIGKILL:
-            self.process = None
+        if self.host.status == -signal.SIGKILL:
             self.died_at.append(point)
-        self.kill()
+        self.note_end(-signal.SIGKILL)
+        self.host.kill()
 
     def go_to(self, point: str) -> None:
         """Asks for what leads to a place, where a member does not get by itself."""
@@ -107,9 +97,7 @@ class Member:
         """Ends it in good order. Raises Stuck."""
         self.signal(signal.SIGTERM)
         until(lambda: not self.runs(), lambda: f"{self.name} does not end when it should")
-        if self.process and self.process.returncode not in (0, -signal.SIGTERM):
-            self.ended.append(self.process.returncode)
-        self.process = None
+        self.note_end(0, -signal.SIGTERM)
 
     def ask(self, path: str, message: Message, seconds: float = 5) -> Message:
         """Raises NotSent, NoAnswer."""
@@ -123,20 +111,31 @@ class Member:
 class Cluster:
     """The three, and what can be said of them together."""
 
-    def __init__(self, programs: dict[str, str], folder: str) -> None:
+    def __init__(self, machines: Mapping[str, Machine], programs: dict[str, str], options: Options,
+                 more_flags: Sequence[str] = ()) -> None:
         """programs: by the members' names; any etcd will do."""
-        hosts = connect(NAMES)
-        some = FLAGS_OF_SOME + (FLAGS_OF_SOME_BESIDE_OTHERS if len(set(programs.values())) > 1 else [])
+        self.more_flags = more_flags
         self.replacing = threading.Lock()  # two at once would leave one that can't decide alone
-        self.members = {}
-        for name in NAMES:
-            flags = FLAGS + known_flags(programs[name], some)
-            self.members[name] = Member(name, hosts[name], programs[name], flags, folder)
+        self.members = {name: Member(name, machines[name], programs[name], options) for name in machines}
+        self.alike = len(set(programs.values())) == 1
         for member in self.members.values():
             self.start(member)
 
     def start(self, member: Member) -> None:
-        member.start(self.everybody())
+        member.start([*self.flags(member), *self.more_flags])
+
+    def flags(self, member: Member) -> list[str]:
+        client, options = f"http://{member.host.address}:{PORT}", member.options
+        newer = [f"--snapshot-catchup-entries={options.catchup_entries}", "--watch-progress-notify-interval=100ms",
+                 *([] if self.alike else ["--max-cluster-version=3.4"])]
+        return ["--name", member.name, "--data-dir", f"{member.host.disk}/data",
+                "--listen-client-urls", client, "--advertise-client-urls", client,
+                "--listen-peer-urls", member.peer_url, "--initial-advertise-peer-urls", member.peer_url,
+                "--initial-cluster-token", "faults", "--initial-cluster", self.everybody(),
+                "--initial-cluster-state", "existing" if member.joins else "new", "--logger=zap",
+                f"--snapshot-count={options.snapshot_count}", f"--heartbeat-interval={options.heartbeat_ms}",
+                f"--election-timeout={options.election_ms}", *([] if options.pre_vote else ["--pre-vote=false"]),
+                *(flag for flag in newer if flag.partition("=")[0] in help_of(member.program))]
 
     def leader(self) -> Member | None:
         """Who says that it leads, in the latest term."""
@@ -171,13 +170,13 @@ class Cluster:
 
     def hashes(self, revision: int) -> list[int]:
         """Of all members' data, as it was then."""
-        endpoints = ",".join(f"{m.host.address}:{PORT}" for m in self.members.values())
-        ran = subprocess.run([CTL, "--endpoints", endpoints, "--command-timeout", f"{STUCK_SECONDS}s", "endpoint",
-                              "hashkv", "--rev", str(revision), "-w", "json"], capture_output=True, text=True,
-                             check=False)
-        if ran.returncode:
-            raise Stuck(f"no hashes: {ran.stderr}")
-        return [each["HashKV"]["hash"] for each in json.loads(ran.stdout)]
+        def hash_of(member: Member) -> Message | None:
+            connection = GrpcConnection(member.host.address, STUCK_SECONDS)  # etcd 3.4 has no JSON path for it
+            with contextlib.closing(connection), contextlib.suppress(NotSent, NoAnswer):
+                return connection.ask("/v3/maintenance/hashkv", {"revision": str(revision)})
+            return None
+        return [until(functools.partial(hash_of, member), lambda: "a member tells no hash").get("hash", 0)
+                for member in self.members.values()]
 
     def listed(self, member: Member) -> Message:
         """What the cluster knows of the member that listens where this one does. Raises Stuck."""
@@ -213,7 +212,7 @@ class Cluster:
         until(is_removed, lambda: f"{member.name} cannot be removed")
         until(is_added, lambda: f"{member.name} cannot be added")
         member.joins = True
-        member.disk.clear()
+        member.host.clear_disk()
 
     def promote(self, member: Member) -> None:
         """Gives a learner a vote as soon as it has caught up. Raises Stuck."""
@@ -238,10 +237,10 @@ class Cluster:
         return ",".join(f"{m.name}={m.peer_url}" for m in self.members.values())
 
 
-def known_flags(program: str, flags: list[str]) -> list[str]:
-    """Those of the flags that its help has."""
-    told = subprocess.run([program, "--help"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
-    return [flag for flag in flags if flag.partition("=")[0] in told.stdout]
+@functools.cache
+def help_of(program: str) -> str:
+    return subprocess.run([program, "--help"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                          check=False).stdout
 
 
 def until(condition: Callable[[], Found | None], what: Callable[[], str]) -> Found:

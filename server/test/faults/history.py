@@ -101,6 +101,7 @@ class Lease:
     renewed: list[tuple[int, int]] = dataclasses.field(default_factory=list)  # when that was asked for, for how long
     missed: int | None = None  # when the lease was said to be gone
     revoked: int | None = None  # when that was asked for
+    clock_rate: float = 1  # no member's clock has run faster
 
 
 @dataclasses.dataclass

@@ -4,12 +4,17 @@
 import contextlib
 import signal
 import threading
+import time
 from typing import Callable, Iterator, NamedTuple
 
 from server.test.faults.api import NoAnswer, NotSent
-from server.test.faults.cluster import Cluster, Member
-from server.test.faults.client import now
+from server.test.faults.cluster import PEER_PORT, Cluster, Member
+from server.test.faults.clock import now, sleep_until
 from server.test.faults.schedule import Fault
+
+Injection = contextlib.AbstractContextManager[None]
+MS_NS = 1_000_000
+EXIT_SECONDS = 2  # a member that gives up on its disk has ended after this time
 
 
 class Busy(Exception):
@@ -52,9 +57,9 @@ def cut_between(cluster: Cluster, one: Member, other: Member) -> Iterator[None]:
 
 @contextlib.contextmanager
 def cut_one_way(_: Cluster, sender: Member, receiver: Member) -> Iterator[None]:
-    receiver.host.cut(sender.host)
+    receiver.host.cut(sender.host, True)
     yield
-    receiver.host.heal(sender.host)
+    receiver.host.cut(sender.host, False)
 
 
 @contextlib.contextmanager
@@ -67,24 +72,28 @@ def refuse(cluster: Cluster, member: Member) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def refuse_between(_: Cluster, one: Member, other: Member) -> Iterator[None]:
-    one.host.add("refused", other.host.address)
-    other.host.add("refused", one.host.address)
+def refuse_between(cluster: Cluster, one: Member, other: Member) -> Iterator[None]:
+    with refuse_one_way(cluster, one, other), refuse_one_way(cluster, other, one):
+        yield
+
+
+@contextlib.contextmanager
+def refuse_one_way(_: Cluster, sender: Member, receiver: Member) -> Iterator[None]:
+    receiver.host.refuse(sender.host, True)
     yield
-    one.host.remove("refused", other.host.address)
-    other.host.remove("refused", one.host.address)
+    receiver.host.refuse(sender.host, False)
 
 
 @contextlib.contextmanager
 def close_port(_: Cluster, member: Member) -> Iterator[None]:
-    member.host.add("closed", member.peer_url.rpartition(":")[2])
+    member.host.close_port(PEER_PORT, True)
     yield
-    member.host.remove("closed", member.peer_url.rpartition(":")[2])
+    member.host.close_port(PEER_PORT, False)
 
 
 @contextlib.contextmanager
 def lose(_: Cluster, member: Member, percent: str) -> Iterator[None]:
-    with member.host.quality:
+    with member.quality:
         member.host.lose(int(percent))
         yield
         member.host.lose(0)
@@ -92,10 +101,49 @@ def lose(_: Cluster, member: Member, percent: str) -> Iterator[None]:
 
 @contextlib.contextmanager
 def delay(_: Cluster, member: Member, milliseconds: str) -> Iterator[None]:
-    with member.host.quality:
+    with member.quality:
         member.host.delay(int(milliseconds))
         yield
-        member.host.hurry()
+        member.host.delay(0)
+
+
+@contextlib.contextmanager
+def raised(fields: object, name: str, amount: int) -> Iterator[None]:
+    """Adds to a field of the simulation's faults, so that faults can overlap."""
+    setattr(fields, name, getattr(fields, name) + amount)
+    yield
+    setattr(fields, name, getattr(fields, name) - amount)
+
+
+def slow_link(_: Cluster, sender: Member, receiver: Member, milliseconds: str) -> Injection:
+    return raised(receiver.host.simulated.link_from(sender.host.simulated), "delay_ns", int(milliseconds) * MS_NS)
+
+
+def slow_streams(_: Cluster, sender: Member, receiver: Member, milliseconds: str) -> Injection:
+    return raised(receiver.host.simulated.link_from(sender.host.simulated), "lag_ns", int(milliseconds) * MS_NS)
+
+
+def slow_clients(_: Cluster, member: Member, milliseconds: str) -> Injection:
+    return raised(member.host.simulated.link_from(None), "lag_ns", int(milliseconds) * MS_NS)
+
+
+def slow_disk(_: Cluster, member: Member, milliseconds: str) -> Injection:
+    return raised(member.host.simulated.faults, "sync_delay_ns", int(milliseconds) * MS_NS)
+
+
+@contextlib.contextmanager
+def drift(member: Member, percent: int) -> Iterator[None]:
+    member.host.simulated.set_drift(percent * 10_000)
+    yield
+    member.host.simulated.set_drift(0)
+
+
+def fast_clock(_: Cluster, member: Member, percent: str) -> Injection:
+    return drift(member, int(percent))
+
+
+def slow_clock(_: Cluster, member: Member, percent: str) -> Injection:
+    return drift(member, -int(percent))
 
 
 @contextlib.contextmanager
@@ -125,8 +173,7 @@ def pause(_: Cluster, member: Member) -> Iterator[None]:
 @contextlib.contextmanager
 def power(cluster: Cluster, member: Member) -> Iterator[None]:
     with held(member.lock):
-        member.kill()
-        member.disk.lose_power()
+        member.lose_power()
         yield
         cluster.start(member)
 
@@ -140,9 +187,7 @@ def blackout(cluster: Cluster) -> Iterator[None]:
         for member in members:
             member.signal(signal.SIGSTOP)  # none hears from one that lives on
         for member in members:
-            member.kill()
-        for member in members:
-            member.disk.lose_power()
+            member.lose_power()
         yield
         for member in members:
             cluster.start(member)
@@ -160,7 +205,7 @@ def crash(cluster: Cluster, member: Member, point: str) -> Iterator[None]:
 def crash_power(cluster: Cluster, member: Member, point: str) -> Iterator[None]:
     with held(member.lock):
         member.kill_at(point)
-        member.disk.lose_power()
+        member.lose_power()
         yield
         cluster.start(member)
 
@@ -172,7 +217,7 @@ def crash_back(cluster: Cluster, member: Member, point: str) -> Iterator[None]:
         yield
         cluster.start(member)
         member.kill_at(point)
-        member.disk.lose_power()
+        member.lose_power()
         cluster.start(member)
 
 
@@ -183,22 +228,36 @@ def stall(_: Cluster, member: Member, point: str) -> Iterator[None]:
     member.points.stall(point, 0)
 
 
+def restart_if_it_gave_up(cluster: Cluster, member: Member) -> None:
+    """A member may end with status 1 when it cannot write."""
+    time.sleep(EXIT_SECONDS)
+    if not member.runs():
+        member.note_end(1)
+        cluster.start(member)
+
+
 @contextlib.contextmanager
 def fill(cluster: Cluster, member: Member) -> Iterator[None]:
     with held(member.lock):
-        member.disk.fill()
+        member.host.fill_disk(True)
         yield
-        member.disk.free()
-        if not member.runs():  # it may end when it can't write
-            member.process = None
-            cluster.start(member)
+        member.host.fill_disk(False)
+        restart_if_it_gave_up(cluster, member)
+
+
+@contextlib.contextmanager
+def failing_disk(cluster: Cluster, member: Member, percent: str) -> Iterator[None]:
+    with held(member.lock):
+        with raised(member.host.simulated.faults, "disk_error_percent", int(percent)):
+            yield
+        restart_if_it_gave_up(cluster, member)
 
 
 @contextlib.contextmanager
 def clock(_: Cluster, member: Member, hours: str) -> Iterator[None]:
-    member.clock.jump(int(hours) * 3600)
+    member.host.jump_clock(int(hours) * 3600)
     yield
-    member.clock.jump(0)
+    member.host.jump_clock(0)
 
 
 @contextlib.contextmanager
@@ -220,16 +279,18 @@ def replace(cluster: Cluster, member: Member, learns: bool = False) -> Iterator[
             cluster.promote(member)
 
 
-def relearn(cluster: Cluster, member: Member) -> contextlib.AbstractContextManager[None]:
+def relearn(cluster: Cluster, member: Member) -> Injection:
     return replace(cluster, member, learns=True)
 
 
-MAKES: dict[str, Callable[..., contextlib.AbstractContextManager[None]]] = {
+MAKES: dict[str, Callable[..., Injection]] = {
     "cut": cut, "cut-between": cut_between, "cut-one-way": cut_one_way, "refuse": refuse,
     "refuse-between": refuse_between, "close-port": close_port, "lose": lose, "delay": delay, "kill": kill,
     "stop": stop, "pause": pause, "power": power, "blackout": blackout, "fill": fill, "lead": lead, "replace": replace,
     "relearn": relearn, "clock": clock, "crash": crash, "crash-power": crash_power, "crash-back": crash_back,
-    "stall": stall}
+    "stall": stall, "refuse-one-way": refuse_one_way, "slow-link": slow_link, "slow-streams": slow_streams,
+    "slow-clients": slow_clients, "slow-disk": slow_disk, "failing-disk": failing_disk, "fast-clock": fast_clock,
+    "slow-clock": slow_clock}
 
 
 class Player(threading.Thread):
@@ -250,7 +311,7 @@ class Player(threading.Thread):
             self.error = error  # for who waits for it
 
     def wait_until(self, second: float) -> None:
-        threading.Event().wait(max(0.0, (self.begins - now()) / 1e6 + second))
+        sleep_until(self.begins + second * 1e6)
 
     def play(self) -> None:
         began = now()

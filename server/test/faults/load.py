@@ -5,15 +5,14 @@ import contextlib
 from typing import Any
 
 from server.test.faults.api import Message, NoAnswer, NotSent, encode, revision
-from server.test.faults.client import Client, now, pair_in
+from server.test.faults.client import Client, pair_in
+from server.test.faults.clock import now
 from server.test.faults.cluster import Cluster, Member
 from server.test.faults.history import Lease, Listing, Op, Watch, twin
 from server.test.faults.watching import Lister, Watcher
 
-WRITERS = 3  # for each member
 KEYS = ("k1", "k2", "k3")
 SWAPPED = ("s1", "s2")  # nobody else writes there, so that most swaps find what they need
-THINKS = 0.03  # so many seconds at most between an answer and the next question
 
 
 class Writer(Client):
@@ -45,7 +44,7 @@ class Writer(Client):
             op.error = str(err)
             self.ends.wait(0.05)
         self.ops.append(op)
-        self.ends.wait(self.rng.uniform(0, THINKS))
+        self.ends.wait(self.rng.uniform(0, self.member.options.think_ms / 1000))
 
     def ask(self, op: Op, path: str, message: Message) -> Message:
         op.call = now()
@@ -54,8 +53,16 @@ class Writer(Client):
         self.revision = max(self.revision, op.revision)
         return answer
 
+    def text_of(self, value: int) -> str:
+        """As it is stored: some are long, so that disks fill and messages take their time."""
+        padding = 100_000 if value % 32 == 0 else 10_000 if value % 8 == 0 else 0
+        return str(value) + " " * (padding if self.member.options.large_values else 0)
+
+    def put_request(self, key: str, value: int) -> Message:
+        return {"key": encode(key), "value": encode(self.text_of(value))}
+
     def put(self, op: Op) -> None:
-        answer = self.ask(op, "/v3/kv/put", {**put(op.key, op.value), "prev_kv": True})
+        answer = self.ask(op, "/v3/kv/put", {**self.put_request(op.key, op.value), "prev_kv": True})
         op.pair = pair_in([answer["prev_kv"]] if "prev_kv" in answer else [])
 
     def delete(self, op: Op) -> None:
@@ -79,11 +86,11 @@ class Writer(Client):
         key's twin. Else it reads, and is a get."""
         op.seen = self.known[op.key]
         compare: Message = {"key": encode(op.key), "result": "EQUAL"}
-        compare |= ({"target": "VALUE", "value": encode(text_of(op.seen))} if op.seen else
+        compare |= ({"target": "VALUE", "value": encode(self.text_of(op.seen))} if op.seen else
                     {"target": "CREATE", "create_revision": "0"})
         answer = self.ask(op, "/v3/kv/txn", {
             "compare": [compare],
-            "success": [{"request_put": put(key, op.value)} for key in (op.key, twin(op.key))],
+            "success": [{"request_put": self.put_request(key, op.value)} for key in (op.key, twin(op.key))],
             "failure": [{"request_range": {"key": encode(op.key)}}]})
         if not answer.get("succeeded"):
             op.kind, op.value = "get", 0
@@ -106,7 +113,8 @@ class Holder(Client):
             lease = Lease(self.name, self.member.name, granted["ID"], f"lease/{granted['ID']}")
             lease.renewed.append((asked, int(granted["TTL"])))
             self.leases.append(lease)
-            lease.attached = revision(self.connection.ask("/v3/kv/put", {**put(lease.key, 1), "lease": lease.id}))
+            lease.attached = revision(self.connection.ask(
+                "/v3/kv/put", {"key": encode(lease.key), "value": encode("1"), "lease": lease.id}))
             if self.rng.random() < 0.5:
                 self.connection.ask("/v3/lock/lock", {"name": encode("lock"), "lease": lease.id})
                 lease.locked = now()
@@ -160,9 +168,9 @@ class Load:
 
     def __init__(self, cluster: Cluster, seed: int) -> None:
         members = cluster.members.values()
-        self.writers = [Writer(n, m, seed) for m in members for n in range(WRITERS)]
+        self.writers = [Writer(n, m, seed) for m in members for n in range(m.options.writers)]
         self.holders = [Holder(m, seed) for m in members]
-        self.watchers = [Watcher(m, 2) for m in members]
+        self.watchers = [Watcher(m, 2, seed=seed) for m in members]
         self.compactors = [Compactor(m, self.watchers, seed) for m in members]
         self.listers = [Lister(m, seed) for m in members]
         for client in (*self.watchers, *self.writers, *self.holders, *self.compactors, *self.listers):
@@ -200,12 +208,3 @@ class Load:
 
     def leases(self) -> list[Lease]:
         return [lease for h in self.holders for lease in h.leases]
-
-
-def put(key: str, value: int) -> Message:
-    return {"key": encode(key), "value": encode(text_of(value))}
-
-
-def text_of(value: int) -> str:
-    """As it is stored: some are long, so that disks fill and messages take their time."""
-    return str(value) + " " * (100_000 if value % 32 == 0 else 10_000 if value % 8 == 0 else 0)

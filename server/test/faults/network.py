@@ -41,7 +41,6 @@ class Host:
         # What the sets of the rules have, and for how many reasons.
         self.elements: Counter[tuple[str, str]] = Counter()
         self.changing = threading.Lock()  # elements
-        self.quality = threading.Lock()  # who loses or delays its packets holds this
         run("ip", "netns", "add", name)
         run("ip", "link", "add", self.link, "type", "veth", "peer", "name", "eth0", "netns", name)
         run("ip", "link", "set", self.link, "master", "hosts", "up")
@@ -61,27 +60,13 @@ class Host:
     def nft(self, rules: str) -> None:
         run(*self.inside("nft", "-f", "-"), text=rules)
 
-    def cut(self, sender: "Host") -> None:
-        """What sender sends does not come, until it is healed as often."""
-        self.add("cut", sender.address)
-
-    def heal(self, sender: "Host") -> None:
-        self.remove("cut", sender.address)
-
-    def add(self, where: str, element: str) -> None:
-        """Puts it into a set of the rules: refused, an address whose connections are reset, or closed, a port at which
-        nobody seems to listen."""
+    def change(self, where: str, element: str, on: bool) -> None:
+        """Adds the element to a set of the rules, or removes it once that has been asked for as often. The sets are
+        cut and refused, with the addresses of senders, and closed, with ports."""
         with self.changing:
-            self.elements[where, element] += 1
-            if self.elements[where, element] == 1:
-                self.nft(f"add element inet faults {where} {{ {element} }}")
-
-    def remove(self, where: str, element: str) -> None:
-        """Takes it out, when it has been removed as often as added."""
-        with self.changing:
-            self.elements[where, element] -= 1
-            if self.elements[where, element] == 0:
-                self.nft(f"delete element inet faults {where} {{ {element} }}")
+            self.elements[where, element] += 1 if on else -1
+            if self.elements[where, element] == int(on):
+                self.nft(f"{'add' if on else 'delete'} element inet faults {where} {{ {element} }}")
 
     def lose(self, percent: int) -> None:
         """So many packets to it are lost; 0: none."""

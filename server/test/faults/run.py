@@ -20,8 +20,11 @@ from typing import Any
 
 from server.test import wrong_clock
 from server.test.faults import schedule, timeline
-from server.test.faults.cluster import CLOCK
-from server.test.faults.client import now
+from server.test.faults.clock import now
+from server.test.faults.network import connect
+from server.test.faults.options import Options
+from server.test.faults.promises import describe
+from server.test.faults.real_machine import CLOCK, RealMachine
 from server.test.faults.schedule import NAMES, Fault
 from server.test.faults.trial import Trial
 
@@ -42,19 +45,15 @@ def inside(options: argparse.Namespace) -> int:
     with open(f"{options.inside}/schedule", encoding="utf-8") as file:
         faults = schedule.read(file.read())
     began, start = time.time() - now() / 1e6, time.monotonic()
-    trial = Trial(programs(options), options.inside, options.seed)
+    machines = {name: RealMachine(host, options.inside) for name, host in connect(NAMES).items()}
+    trial = Trial(machines, programs(options), Options(), options.seed)
     summary = trial.run(faults)
+    trial.save_history(options.inside)
     if not trial.violations:
         print(f"ok   {options.title}: {summary}, {time.monotonic() - start:.0f} s", flush=True)
         return 0
-    timeline.write(f"{options.inside}/timeline.html", options.title, options.again, began, trial)
-    print(f"FAIL {options.title}: {summary}")
-    firsts = {violation.promise: violation for violation in reversed(trial.violations)}.values()
-    shown = [violation for at, violation in enumerate(trial.violations) if at < 5 or violation in firsts]
-    for violation in shown:
-        print(f"     {violation.promise}\n       {violation.what}")
-    if len(trial.violations) > len(shown):
-        print(f"     and {len(trial.violations) - len(shown)} more violations")
+    timeline.write(options.inside, options.title, options.again, began, trial)
+    print(f"FAIL {options.title}: {summary}\n{describe(trial.violations)}")
     print(f"     see {options.inside}/: timeline.html, schedule, history.json, the members' logs\n"
           f"     again: {options.again}", flush=True)
     return 1
@@ -135,10 +134,9 @@ def main() -> int:
     played = None
     if options.schedule:
         try:
-            with open(options.schedule, encoding="utf-8") as file:
-                played = schedule.read(file.read())
-        except (OSError, UnicodeError, schedule.Wrong) as err:
-            print(f"test-faults: {options.schedule}: {err}", file=sys.stderr)
+            played = schedule.load(options.schedule, schedule.REAL_KINDS)
+        except schedule.Wrong as err:
+            print(f"test-faults: {err}", file=sys.stderr)
             return 2
     os.makedirs(FOLDER, exist_ok=True)
     wrong_clock.build(CLOCK)

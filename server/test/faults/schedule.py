@@ -9,7 +9,7 @@ changed and played again:
 Each line is a fault that ends by itself, so any line can be taken out."""
 
 import random
-from typing import NamedTuple
+from typing import Mapping, NamedTuple
 
 from server.test import crash_points
 
@@ -26,7 +26,7 @@ class Kind(NamedTuple):
     means: str
 
 
-KINDS = {
+REAL_KINDS = {
     "cut": Kind("m", 6, (1.5, 6), "the member and the other two do not hear each other; clients still reach it"),
     "cut-between": Kind("m n", 3, (1.5, 6), "two do not hear each other; the third hears both"),
     "cut-one-way": Kind("m n", 4, (1.5, 6), "what the first sends to the second is lost"),
@@ -50,6 +50,18 @@ KINDS = {
     "replace": Kind("m", 3, (0.1, 3), "it is removed from the cluster, and comes back as a new member"),
     "relearn": Kind("m", 2, (0.1, 3), "the same, but it has no vote before it has caught up"),
 }
+# The simulation has these, too.
+KINDS = REAL_KINDS | {
+    "refuse-one-way": Kind("m n", 3, (0.1, 3), "what the first sends to the second is answered by RST"),
+    "slow-link": Kind("m n 50-4000", 20, (1, 8), "what the first sends to the second takes so many milliseconds more"),
+    "slow-streams": Kind("m n 50-4000", 20, (1, 8), "the same, on half of the connections, so that messages overtake"),
+    "slow-clients": Kind("m 50-4000", 3, (1, 6), "the same, of the requests of half of the member's clients"),
+    "slow-disk": Kind("m 10-3000", 8, (1, 6), "a sync takes up to so many milliseconds more"),
+    "failing-disk": Kind("m 1-100", 4, (0.1, 2), "so many of a hundred writes and syncs fail with EIO"),
+    "fast-clock": Kind("m 1-10", 1, (2, 10), "its clocks run fast by so many percent"),
+    "slow-clock": Kind("m 1-50", 1, (2, 10), "its clocks run slow by so many percent"),
+}
+POWER_CUTS = ("power", "blackout", "crash-power", "crash-back")
 
 
 class Fault(NamedTuple):
@@ -60,7 +72,7 @@ class Fault(NamedTuple):
     words: tuple[str, ...]
 
     def __str__(self) -> str:
-        return " ".join((f"{self.at:5.1f} {self.lasts:5.1f}  {self.kind}", *self.words))
+        return " ".join((f"{self.at:5.2f} {self.lasts:5.2f}  {self.kind}", *self.words))
 
 
 class Wrong(Exception):
@@ -68,9 +80,9 @@ class Wrong(Exception):
 
 
 def draw(seed: int) -> list[Fault]:
-    """The schedule of a seed."""
+    """The schedule of a seed, for `make test-faults`."""
     rng = random.Random(f"schedule {seed}")
-    kinds = list(KINDS)
+    kinds = list(REAL_KINDS)
     # Few kinds at a time go deeper than a little of everything.
     kinds = rng.choices(kinds, [KINDS[k].weight for k in kinds], k=rng.randint(2, 5))
     faults, now = [], 0.5
@@ -81,6 +93,25 @@ def draw(seed: int) -> list[Fault]:
         # The next one comes while this one lasts, or after a rest.
         now += lasts * rng.random() if rng.random() < 0.4 else lasts + rng.uniform(0.2, 2)
     return faults
+
+
+def draw_simulated(seed: int, election_ms: int, kinds: Mapping[str, Kind]) -> list[Fault]:
+    """The schedule of a seed, for `make sim-server`. Faults come at any time, so they overlap in all orders. With a
+    shorter election timeout they are shorter, and there are more."""
+    rng = random.Random(f"simulated schedule {seed}")
+    chosen = rng.choices(list(kinds), [kind.weight for kind in kinds.values()], k=rng.randint(2, 6))
+    pace = election_ms / 1000
+    gap = rng.choice((0.5, 1, 2)) * pace
+    faults, now = [], rng.expovariate(1 / gap)
+    while now < SECONDS - 1:
+        kind = rng.choice(chosen)
+        lasts = min(rng.uniform(*kinds[kind].seconds) * pace, SECONDS - now)
+        words = draw_words(rng, kinds[kind].words)
+        if kind in ("slow-link", "slow-streams", "slow-clients", "slow-disk"):
+            words[-1] = str(round(int(words[-1]) * pace))
+        faults.append(Fault(round(now, 2), round(lasts, 2), kind, tuple(words)))
+        now += rng.expovariate(1 / gap)
+    return sorted(faults)
 
 
 def draw_words(rng: random.Random, words: str) -> list[str]:
@@ -102,7 +133,16 @@ def write(faults: list[Fault], title: str) -> str:
     return "\n".join([f"# {title}", "# second, for how many seconds, what", *map(str, faults), ""])
 
 
-def read(text: str) -> list[Fault]:
+def load(path: str, kinds: Mapping[str, Kind]) -> list[Fault]:
+    """Raises Wrong, with the path."""
+    try:
+        with open(path, encoding="utf-8-sig") as file:
+            return read(file.read(), kinds)
+    except (OSError, UnicodeError, Wrong) as err:
+        raise Wrong(f"{path}: {err}") from err
+
+
+def read(text: str, kinds: Mapping[str, Kind] | None = None) -> list[Fault]:
     """Raises Wrong, with the line."""
     faults = []
     for number, line in enumerate(text.splitlines(), 1):
@@ -110,19 +150,19 @@ def read(text: str) -> list[Fault]:
         if not words:
             continue
         try:
-            faults.append(parse(words))
+            faults.append(parse(words, kinds or KINDS))
         except (ValueError, IndexError) as err:
             raise Wrong(f"line {number}: {line.strip()}: {err}") from err
     return sorted(faults)
 
 
-def parse(words: list[str]) -> Fault:
+def parse(words: list[str], kinds: Mapping[str, Kind]) -> Fault:
     """Raises ValueError or IndexError."""
     if len(words) < 3:
         raise ValueError("wanted are a second, for how many seconds, and what")
     at, lasts, kind, rest = float(words[0]), float(words[1]), words[2], words[3:]
-    if kind not in KINDS:
-        raise ValueError(f"there is no trouble {kind}; there are {', '.join(KINDS)}")
+    if kind not in kinds:
+        raise ValueError(f"there is no trouble {kind}; there are {', '.join(kinds)}")
     if not (0 <= at <= 3600 and 0 <= lasts <= 3600):
         raise ValueError("seconds are from 0 to 3600")
     wanted = KINDS[kind].words.split()

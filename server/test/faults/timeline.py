@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A run that failed, as a page for the browser: the simulator's timeline (lab/timeline/format.md), made of
+"""A run, as a page for the browser: the simulator's timeline (lab/timeline/format.md), made of
 what the members have logged, of the faults, and of the requests for the key that is in question."""
 
 import json
@@ -7,6 +7,7 @@ import re
 import subprocess
 from typing import Any, Iterator
 
+from server.simulation.simulation import BUILD
 from server.test.faults.check_requests import describe
 from server.test.faults.history import Op
 from server.test.faults.promises import Violation
@@ -15,7 +16,7 @@ from server.test.faults.schedule import NAMES
 from server.test.faults.trial import Trial
 from server.test.faults.inject import Played
 
-PAGE = "build/timeline-page"
+PAGE = f"{BUILD}/timeline-page"
 MOST_OPS = 60  # around the violation: more of them hide what happens
 ENDS = ("kill", "stop", "power", "blackout", "replace", "relearn")  # a process
 
@@ -87,14 +88,22 @@ def request(op: Op) -> Part:
 # --- the page -------------------------------------------------------------------------------------
 
 
-def write(path: str, title: str, again: str, began: float, trial: Trial) -> None:
-    """Shows the first violation; began: the beginning of the run by the clock of the logs."""
-    violation = trial.violations[0]
-    shown = in_question(trial.history.ops, violation)
+def failure(violation: Violation, events: list[Part]) -> Part:
+    at = violation.at or events[-1]["t"]
+    return {"property": violation.promise.partition(":")[0],
+            "event": max(place for place, each in enumerate(events) if each["t"] <= at),
+            "text": {"en": violation.promise, "zh": violation.promise}, "detail": in_numbers(violation.what),
+            "nodes": [number(violation.member)] if violation.member else []}
+
+
+def write(folder: str, title: str, again: str, began: float, trial: Trial) -> None:
+    """Writes timeline.html beside the members' logs. It shows the first violation, if there is one.
+    began: the beginning of the run by the clock of the logs."""
+    shown = in_question(trial.history.ops, trial.violations[0]) if trial.violations else []
     nodes = [number(name) for name in NAMES]
     conf = {"v": nodes, "o": [], "l": [], "ln": []}
     beginning: list[Part] = [{**event(0, name, "start", "", conf=conf), "l": []} for name in NAMES]
-    lines = read(trial.folder, began)
+    lines = read(folder, began)
     happened = [*changes(lines), *fault_events(trial.played), *asked(shown)]
     events = beginning + sorted(happened, key=lambda e: e["t"])
     requests = [request(op) for op in shown]
@@ -103,14 +112,9 @@ def write(path: str, title: str, again: str, began: float, trial: Trial) -> None
             requests[each.pop("asks")]["call"] = place
         if "answers" in each:
             requests[each.pop("answers")]["ret"] = place
-    at = violation.at or events[-1]["t"]
-    broke = max(place for place, each in enumerate(events) if each["t"] <= at)
-    promise = {"en": violation.promise, "zh": violation.promise}
     run = {"format": 1, "title": {"en": title, "zh": title}, "command": again, "tick": 100_000, "options": {},
            "nodes": nodes, "end": events[-1]["t"], "events": events, "messages": votes(lines),
            "ops": requests, "story": {"en": [], "zh": []},
-           "failure": {"property": violation.promise.partition(":")[0], "event": broke, "text": promise,
-                       "detail": in_numbers(violation.what),
-                       "nodes": [number(violation.member)] if violation.member else []}}
-    with open(path, "wb") as page:
+           "failure": failure(trial.violations[0], events) if trial.violations else None}
+    with open(f"{folder}/timeline.html", "wb") as page:
         subprocess.run([PAGE], input=json.dumps(run).encode(), stdout=page, check=True)

@@ -2,17 +2,22 @@
 """One run: a cluster, its clients and its faults, and what is known of them afterwards."""
 
 import dataclasses
+import itertools
 import json
 import signal
 from functools import partial
+from typing import Callable, Mapping
 
-from server.test.faults import wal
+from server.test.faults import schedule, wal
 from server.test.faults.api import NoAnswer, NotSent, decode, encode, revision
-from server.test.faults.client import now, pair_of
+from server.test.faults.client import pair_of
+from server.test.faults.clock import now, sleep_until
 from server.test.faults.cluster import Cluster, Member, Stuck, until
 from server.test.faults.history import History
 from server.test.faults.judge import judge
 from server.test.faults.load import Load
+from server.test.faults.machine import Machine
+from server.test.faults.options import Options
 from server.test.faults.promises import ALIVE, RUNS, Violation
 from server.test.faults.schedule import Fault
 from server.test.faults.inject import Played, Player
@@ -20,28 +25,30 @@ from server.test.faults.watching import Watcher
 
 EVERYTHING = {"key": encode("\0"), "range_end": encode("\0")}
 WRITE = {"key": encode("writes"), "value": encode("1")}
+TICK_SECONDS = 0.1
 
 
 class Trial:
     """Lives through a schedule, and is judged."""
 
-    def __init__(self, programs: dict[str, str], folder: str, seed: int) -> None:
-        """programs: by the members' names; folder: where logs and history go."""
-        self.folder = folder
+    KINDS = schedule.KINDS  # the faults that its program can go through
+
+    def __init__(self, machines: Mapping[str, Machine], programs: dict[str, str], options: Options, seed: int) -> None:
+        """machines, programs: by the members' names."""
         self.played: list[Played] = []
         self.history = History()
         self.violations: list[Violation] = []
-        self.cluster = Cluster(programs, folder)
-        self.alike = len(set(programs.values())) == 1
+        self.cluster = Cluster(machines, programs, options)
         self.seed = seed
+        self.each_tick: Callable[[], None] = lambda: None
 
-    def run(self, faults: list[Fault]) -> str:
-        """Returns: how it went, in a few words."""
+    def run(self, faults: list[Fault], seconds: float = 0) -> str:
+        """The clients work for at least so many seconds. Returns: how it went, in a few words."""
         load = None
         try:
             self.wait_for_writes()
             load = Load(self.cluster, self.seed)
-            self.play(faults)
+            self.play(faults, seconds)
             self.wait_for_writes()
             load.stop_writing()
             self.collect_history(load)
@@ -50,6 +57,9 @@ class Trial:
         if load:
             load.stop()
             self.history.ops, self.history.leases = load.ops(), load.leases()
+            rate = 1 + max((int(fault.words[1]) for fault in faults if fault.kind == "fast-clock"), default=0) / 100
+            for lease in self.history.leases:
+                lease.clock_rate = rate
             self.history.listings = load.listings()
             self.history.watches += load.watches() if self.history.watches else []
         for member in self.cluster.members.values():
@@ -58,17 +68,27 @@ class Trial:
             self.end(member)
         word, violations = judge(self.history)
         self.violations = violations + self.violations  # what clients noticed comes first
-        with open(f"{self.folder}/history.json", "w", encoding="utf-8") as file:
-            json.dump(dataclasses.asdict(self.history), file, indent=1)
         answered = sum(op.ret is not None for op in self.history.ops)
         died_at = [point for member in self.cluster.members.values() for point in member.died_at]
         return (f"{answered} requests answered, {len(self.history.ops) - answered} not; linearizable: {word}" +
                 "".join(f"; killed at {point}" for point in died_at))
 
-    def play(self, faults: list[Fault]) -> None:
-        """Raises Stuck, when all have ended."""
-        begins = now()
-        players = [Player(self.cluster, fault, begins) for fault in faults]
+    def save_history(self, folder: str) -> None:
+        with open(f"{folder}/history.json", "w", encoding="utf-8") as file:
+            json.dump(dataclasses.asdict(self.history), file, indent=1)
+
+    def play(self, faults: list[Fault], seconds: float) -> None:
+        """A fault gets its thread only just before it begins. So in the simulation it has no effect on the run before
+        it, and shrink() can remove it. Raises Stuck, when all have ended."""
+        begins, waiting = now(), sorted(faults)
+        players: list[Player] = []
+        for tick in itertools.count(1):
+            self.each_tick()
+            while waiting and waiting[0].at < tick * TICK_SECONDS:
+                players.append(Player(self.cluster, waiting.pop(0), begins))
+            if not waiting and tick * TICK_SECONDS > seconds:
+                break
+            sleep_until(begins + tick * TICK_SECONDS * 1e6)
         for player in players:
             player.join()
         self.played = [player.played for player in players if player.played]
@@ -95,7 +115,7 @@ class Trial:
         """Fills the history with what watches have seen, others see only now, and members have. Raises Stuck."""
         members = self.cluster.members.values()
         last = revision(self.cluster.ask_any("/v3/kv/put", WRITE))  # so there is one that is not compacted
-        late = [Watcher(member, load.history_begins(), "late-watcher") for member in members]
+        late = [Watcher(member, load.history_begins(), "late-watcher", seed=self.seed) for member in members]
         watchers = load.watchers + late
         for watcher in late:
             watcher.start()
@@ -110,11 +130,11 @@ class Trial:
             self.history.states[member.name] = {
                 decode(each["key"]): pair_of(each) for each in there.get("kvs", [])}
         # Etcds before 3.5.18 count deletions at which was compacted otherwise than later ones.
-        self.history.hashes = self.cluster.hashes(last) if self.alike else []
+        self.history.hashes = self.cluster.hashes(last) if self.cluster.alike else []
 
     def end(self, member: Member) -> None:
         member.kill()
-        self.history.logs[member.name] = wal.read(f"{member.disk.path}/data/member/wal")
-        if member.ended:
-            self.violations.append(Violation(RUNS, f"member {member.name} did, with status {member.ended}; its log "
-                                             "says why", member=member.name))
+        self.history.logs[member.name] = wal.read(f"{member.host.disk}/data/member/wal")
+        for started, status in member.ended:
+            what = f"member {member.name} did, with status {status}; its log says why"
+            self.violations.insert(0, Violation(RUNS, what, started, member.name))

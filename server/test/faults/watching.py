@@ -5,7 +5,8 @@ import contextlib
 from typing import Any
 
 from server.test.faults.api import Message, NoAnswer, NotSent, WatchStream, decode, encode, revision
-from server.test.faults.client import Client, now, pair_of
+from server.test.faults.client import Client, pair_of
+from server.test.faults.clock import now
 from server.test.faults.cluster import Member
 from server.test.faults.grpc_api import GrpcWatchStream
 from server.test.faults.history import ALL, NOTHING, Event, Keys, Listing, Notice, Watch

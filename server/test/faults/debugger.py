@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Attaches gdb to a member of a simulated run. While gdb holds the member, the clock stands still."""
+
+import os
+import re
+import subprocess
+from typing import Mapping
+
+from server.simulation.simulation import ROOT
+from server.test.faults.clock import now
+from server.test.faults.schedule import NAMES
+from server.test.faults.simulated_machine import SimulatedMachine
+
+
+class Debugger:
+    """gdb for the first process of one member that runs at a given second, or later."""
+
+    def __init__(self, text: str) -> None:
+        """text: as in "b@12.5". Raises ValueError."""
+        found = re.fullmatch(rf"([{NAMES}])(?:@(\d+(?:\.\d*)?))?", text)
+        if not found:
+            raise ValueError(f"GDB={text}: name a member and a second, as in GDB=b@12.5")
+        self.name, self.second = found[1], float(found[2] or 0)
+        self.machine: SimulatedMachine | None = None
+        self.gdb: subprocess.Popen[bytes] | None = None
+
+    def watch(self, machines: Mapping[str, SimulatedMachine]) -> None:
+        self.machine = machines[self.name]
+        self.machine.env["SIMULATION_PTRACE"] = "1"
+        self.machine.after_start = self.attach_if_due
+
+    def attach_if_due(self) -> None:
+        if self.gdb or not self.machine or not self.machine.runs() or now() < self.second * 1e6:
+            return
+        print(f"gdb has member {self.name} at second {now() / 1e6:.2f}. Set breakpoints, and type `continue`.",
+              flush=True)
+        attached, notify = os.pipe()
+        self.gdb = subprocess.Popen(
+            ["gdb", "-q", "-iex", "set print thread-events off", "-iex", "set auto-load python-scripts off",
+             "-p", str(self.machine.pid), "-ex", f"directory {ROOT}", "-x", f"{ROOT}/raft/raft-gdb.py",
+             "-ex", "handle SIGTERM SIGUSR1 nostop noprint pass", "-ex", f"python import os; os.write({notify}, b'.')"],
+            pass_fds=[notify])
+        os.close(notify)
+        os.read(attached, 1)
+        os.close(attached)
+
+    def wait(self) -> None:
+        if self.gdb:
+            self.gdb.wait()
+        else:
+            print(f"gdb was not started: member {self.name} does not run at second {self.second:g} or later")

@@ -1,0 +1,42 @@
+# SPDX-License-Identifier: Apache-2.0
+"""How members and clients are set up. In the simulation each seed chooses, so that rare paths are common in some."""
+
+import random
+from typing import NamedTuple
+
+
+class Options(NamedTuple):
+    """The defaults are those of `make test-faults`."""
+    heartbeat_ms: int = 100
+    election_ms: int = 1000
+    pre_vote: bool = True
+    snapshot_count: int = 100
+    catchup_entries: int = 30  # a member that is further behind needs a snapshot
+    segment_bytes: int = 300_000  # of the WAL
+    writers: int = 3  # for each member
+    think_ms: int = 30  # a writer waits up to this long between an answer and its next request
+    request_timeout_ms: int = 2000  # of the clients
+    large_values: bool = True
+    preempt_per_mille: int = 0  # at each unlock, wakeup and crash point
+    preempt_max_ms: int = 0  # a few preempted threads sleep, for up to this time
+
+    def __str__(self) -> str:
+        return " ".join(f"{name}={value}" for name, value in zip(self._fields, self))
+
+
+def draw(seed: int) -> Options:
+    rng = random.Random(f"options {seed}")
+    heartbeat_ms = rng.choice((100, 100, 50, 20))
+    return Options(
+        heartbeat_ms=heartbeat_ms,
+        election_ms=heartbeat_ms * rng.choice((10, 10, 5)),
+        pre_vote=rng.random() < 0.7,
+        snapshot_count=rng.choice((5, 20, 100, 10000)),
+        catchup_entries=rng.choice((1, 5, 30, 5000)),
+        segment_bytes=rng.choice((10_000, 300_000, 4_000_000)),
+        writers=rng.randint(1, 3),
+        think_ms=rng.choice((100, 300, 300, 1000)),
+        request_timeout_ms=rng.choice((300, 2000, 10000)),
+        large_values=rng.random() < 0.2,
+        preempt_per_mille=rng.choice((0, 10, 100, 300)),
+        preempt_max_ms=rng.choice((1, 10, 100)))

@@ -1,0 +1,195 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`make sim-server`: real servers go through the faults of many seeds on one simulated clock.
+
+A failed seed leaves its schedule, history, logs and timeline in build/sim-server/. So does a seed that runs alone."""
+
+import argparse
+import multiprocessing
+import os
+import resource
+import shlex
+import shutil
+import signal
+import sys
+from functools import partial
+from typing import Iterator
+
+from server.simulation import simulation
+from server.test.faults import options, schedule
+from server.test.faults.debugger import Debugger
+from server.test.faults.promises import Violation, describe
+from server.test.faults.schedule import NAMES, Fault
+from server.test.faults.shrink import shrink
+from server.test.faults.simulate import PROGRAMS, Outcome, Plan, Report, empty_folder, simulate
+
+FOLDER = "build/sim-server"
+FILES = "timeline.html, schedule, history.json, the members' logs"
+MOST_REPORTS = 3  # later failures get one line each
+GDB_LEAD_SECONDS = 0.2
+
+
+def plan_of(args: argparse.Namespace, seed: int) -> Plan:
+    chosen = options.draw(seed)
+    faults = args.faults
+    if faults is None:
+        faults = schedule.draw_simulated(seed, chosen.election_ms, PROGRAMS[args.program].KINDS)
+    return Plan(args.program, os.path.abspath(os.path.join(args.bin, args.program)), seed, chosen, faults)
+
+
+def command(args: argparse.Namespace, seed: int, path: str = "") -> str:
+    """The command that repeats a run."""
+    values = {"PROGRAM": args.program if args.program != "etcd" else "", "SAN": args.sanitizer, "SEED": str(seed),
+              "SCHEDULE": path or args.schedule}
+    return " ".join(["make sim-server", *(f"{name}={shlex.quote(value)}" for name, value in values.items() if value)])
+
+
+def place_for_gdb(violation: Violation) -> str:
+    """A moment just before the request that was answered wrongly, or before the violation showed."""
+    at = violation.ops[0].call if violation.ops else violation.at
+    return f"{violation.member or NAMES[0]}@{max(0, at / 1e6 - GDB_LEAD_SECONDS):.1f}"
+
+
+def save_schedule(path: str, faults: list[Fault], title: str) -> None:
+    with open(path, "w", encoding="utf-8") as file:
+        file.write(schedule.write(faults, title))
+
+
+def run_with_report(args: argparse.Namespace, plan: Plan) -> tuple[str, Outcome]:
+    """Returns: the folder of the report, too."""
+    folder = f"{FOLDER}/{plan.program}-{plan.seed}" + ("-played" if args.schedule else "")
+    report = Report(empty_folder(folder), f"{plan.program}, seed {plan.seed}", command(args, plan.seed))
+    save_schedule(f"{folder}/schedule", plan.faults, report.title)
+    return folder, simulate(plan, report, args.debugger)
+
+
+def explain(args: argparse.Namespace, plan: Plan, folder: str, outcome: Outcome) -> None:
+    """Prints all that is needed to understand a failure."""
+    first = outcome.violations[0]
+    print(f"{describe(outcome.violations)}\n     options: {plan.options}\n"
+          f"     see {folder}/: {FILES}\n"
+          f"     again: {command(args, plan.seed)}\n"
+          f"     in gdb: {command(args, plan.seed)} GDB={place_for_gdb(first)}", flush=True)
+    if args.debugger or args.schedule or args.no_shrink:
+        return
+
+    def fails(faults: list[Fault]) -> bool:
+        return any(v.promise == first.promise for v in simulate(plan._replace(faults=faults)).violations)
+    needed = shrink(plan.faults, fails)
+    save_schedule(f"{folder}/shrunk", needed, f"{plan.program}, seed {plan.seed}, shrunk")
+    print(f"     {len(needed)} of the {len(plan.faults)} faults are enough:", *(f"     {fault}" for fault in needed),
+          f"     with only these: {command(args, plan.seed, f'{folder}/shrunk')}", sep="\n", flush=True)
+
+
+def begin_worker(free_processors: "multiprocessing.SimpleQueue[int]") -> None:
+    os.sched_setaffinity(0, {free_processors.get()})
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that the scratch folder is removed
+
+
+def run_seed(args: argparse.Namespace, seed: int) -> Outcome:
+    try:
+        return simulate(plan_of(args, seed))
+    except simulation.Failed as error:
+        raise simulation.Failed(f"{error}\nagain: {command(args, seed)}") from None
+
+
+def run_all(args: argparse.Namespace, seeds: range) -> Iterator[Outcome]:
+    """The outcomes in the order of the seeds. Each processor runs one seed at a time."""
+    context = multiprocessing.get_context("fork")
+    processors = sorted(os.sched_getaffinity(0))[:args.jobs or None][:len(seeds)]
+    free_processors = context.SimpleQueue()
+    for processor in processors:
+        free_processors.put(processor)
+    with context.Pool(len(processors), begin_worker, [free_processors]) as pool:
+        yield from pool.imap(partial(run_seed, args), seeds)
+        pool.close()
+        pool.join()
+
+
+def line(seed: int, outcome: Outcome) -> str:
+    return f"{'FAIL' if outcome.violations else 'ok  '} seed {seed}: {outcome.summary}; digest {outcome.digest}"
+
+
+def run_one(args: argparse.Namespace) -> int:
+    """Returns: the number of failures."""
+    plan = plan_of(args, args.seed)
+    folder, outcome = run_with_report(args, plan)
+    print(line(plan.seed, outcome))
+    if outcome.violations:
+        explain(args, plan, folder, outcome)
+    else:
+        print(f"     options: {plan.options}\n     see {folder}/: {FILES}")
+    return int(bool(outcome.violations))
+
+
+def run_many(args: argparse.Namespace) -> int:
+    """Returns: the number of failures."""
+    seeds = range(args.seed, args.seed + args.seeds)
+    failed, seconds = 0, 0.0
+    for seed, outcome in enumerate(run_all(args, seeds), seeds.start):
+        print(line(seed, outcome), flush=True)
+        seconds += outcome.seconds
+        failed += bool(outcome.violations)
+        if outcome.violations and failed <= MOST_REPORTS:
+            plan = plan_of(args, seed)
+            explain(args, plan, run_with_report(args, plan)[0], outcome)
+        elif outcome.violations:
+            print(f"     {outcome.violations[0].promise}; again: {command(args, seed)}", flush=True)
+    used = sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
+    print(f"{seconds:.0f} simulated seconds in {used:.1f} s of processor time")
+    return failed
+
+
+def count(text: str) -> int:
+    if not text.isdecimal() or int(text) >= 1 << 63:
+        raise argparse.ArgumentTypeError(f"{text!r} is not a whole number from 0 on, such as 17")
+    return int(text)
+
+
+def arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="sim-server", description=__doc__, usage=argparse.SUPPRESS)
+    parser.add_argument("--program", choices=PROGRAMS, default="etcd")
+    parser.add_argument("--bin", default="build/points/bin", help="the folder of the program, built with crash points")
+    parser.add_argument("--sanitizer", default="", help="the program's, for the commands that are printed")
+    parser.add_argument("--seed", type=count, default=1, help="the first seed (1)")
+    parser.add_argument("--seeds", type=count, default=1, help="how many (1)")
+    parser.add_argument("--jobs", type=count, default=0, help="how many at once (one for each processor)")
+    parser.add_argument("--schedule", default="", help="a file with a schedule, instead of the seed's")
+    parser.add_argument("--gdb", default="", help="attach gdb to a member at a second, as in b@12.5")
+    parser.add_argument("--no-shrink", action="store_true", help="do not look for the faults that a failure needs")
+    args = parser.parse_args()
+    if not args.seeds or args.gdb and args.seeds > 1:
+        parser.error("SEEDS must be 1 or more, and 1 with GDB")
+    if args.gdb and not shutil.which("gdb"):
+        parser.error("gdb is not installed: run apt install gdb")
+    if not os.access(os.path.join(args.bin, args.program), os.X_OK):
+        parser.error(f"there is no {args.bin}/{args.program}: run make sim-server")
+    try:
+        args.debugger = Debugger(args.gdb) if args.gdb else None
+        args.faults = schedule.load(args.schedule, PROGRAMS[args.program].KINDS) if args.schedule else None
+    except (ValueError, schedule.Wrong) as error:
+        parser.error(str(error))
+    return args
+
+
+def main() -> int:
+    """Returns: the exit status."""
+    simulation.preload()
+    args = arguments()
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    if args.debugger:
+        signal.signal(signal.SIGINT, lambda *_: None)  # Ctrl-C belongs to gdb
+    try:
+        failed = run_one(args) if args.seeds == 1 else run_many(args)
+    except simulation.Failed as error:
+        print(f"sim-server: {error}", file=sys.stderr)
+        return 2
+    print(f"{args.seeds - failed} passed, {failed} failed")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except KeyboardInterrupt:
+        sys.exit("stopped")

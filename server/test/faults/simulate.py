@@ -1,0 +1,87 @@
+# SPDX-License-Identifier: Apache-2.0
+"""One seed in the simulation: the cluster, its clients and its faults on one clock, and the verdict."""
+
+import glob
+import hashlib
+import os
+import shutil
+import time
+from typing import NamedTuple
+
+from server.simulation import simulation
+from server.test.faults import clock, timeline
+from server.test.faults.debugger import Debugger
+from server.test.faults.options import Options
+from server.test.faults.promises import Violation
+from server.test.faults.schedule import NAMES, POWER_CUTS, SECONDS, Fault
+from server.test.faults.simulated_machine import SimulatedMachine
+from server.test.faults.trial import Trial
+
+PROGRAMS: dict[str, type[Trial]] = {"etcd": Trial}
+
+
+class Plan(NamedTuple):
+    """All that decides a run."""
+    program: str  # a key of PROGRAMS
+    path: str  # absolute
+    seed: int
+    options: Options
+    faults: list[Fault]
+
+
+class Report(NamedTuple):
+    """Where a run leaves its logs, history and timeline."""
+    folder: str  # absolute
+    title: str
+    command: str
+
+
+class Outcome(NamedTuple):
+    """What a run has come to."""
+    summary: str
+    violations: list[Violation]
+    digest: str  # of the order of threads, the members' logs and the clients' history
+    seconds: float  # simulated
+
+
+def simulate(plan: Plan, report: Report | None = None, debugger: Debugger | None = None) -> Outcome:
+    """Neither a report nor a debugger changes the run. Requires: simulation.preload(). Raises simulation.Failed."""
+    return simulation.run(plan.seed, lambda: inside(plan, report, debugger))
+
+
+def machines_for(plan: Plan) -> dict[str, SimulatedMachine]:
+    power_cuts = any(fault.kind in POWER_CUTS for fault in plan.faults)
+    machines = {name: SimulatedMachine(name, number, power_cuts) for number, name in enumerate(NAMES, 1)}
+    for machine in machines.values():
+        machine.faults.preempt_per_mille = plan.options.preempt_per_mille
+        machine.faults.preempt_max_ns = plan.options.preempt_max_ms * 1_000_000
+    return machines
+
+
+def inside(plan: Plan, report: Report | None, debugger: Debugger | None) -> Outcome:
+    clock.restart()
+    began, machines = time.time(), machines_for(plan)
+    if debugger:
+        debugger.watch(machines)
+    trial = PROGRAMS[plan.program](machines, dict.fromkeys(NAMES, plan.path), plan.options, plan.seed)
+    if debugger:
+        trial.each_tick = debugger.attach_if_due
+    summary = trial.run(plan.faults, SECONDS)
+    digest = hashlib.sha256(f"{simulation.digest()} {trial.history.ops}".encode())
+    for machine in machines.values():
+        with open(machine.log, "rb") as log:
+            digest.update(log.read())
+    if report:
+        for path in glob.glob("*.log"):
+            shutil.copy(path, report.folder)
+        trial.save_history(report.folder)
+        timeline.write(report.folder, report.title, report.command, began, trial)
+    if debugger:
+        debugger.wait()
+    return Outcome(summary, trial.violations, digest.hexdigest()[:12], clock.now() / 1e6)
+
+
+def empty_folder(path: str) -> str:
+    shutil.rmtree(path, ignore_errors=True)
+    os.makedirs(path)
+    return os.path.abspath(path)
