@@ -10,7 +10,7 @@ import time
 from typing import Callable, Mapping, Sequence, TypeVar
 
 from server.test.crash_points import CrashPoints
-from server.test.faults.api import PORT, Connection, Message, NoAnswer, NotSent, encode
+from server.test.faults.api import PORT, Connection, Message, NoAnswer, NotSent, Transport, encode
 from server.test.faults.clock import now
 from server.test.faults.grpc_api import GrpcConnection
 from server.test.faults.machine import Machine
@@ -30,6 +30,8 @@ class Stuck(Exception):
 
 class Member:
     """One member. A thread that changes its process or its disk holds its lock."""
+
+    TRANSPORT: type[Transport] = Connection
 
     def __init__(self, name: str, host: Machine, program: str, options: Options) -> None:
         self.name, self.host, self.program, self.options = name, host, program, options
@@ -101,7 +103,7 @@ class Member:
 
     def ask(self, path: str, message: Message, seconds: float = 5) -> Message:
         """Raises NotSent, NoAnswer."""
-        connection = Connection(self.host.address, seconds)
+        connection = self.TRANSPORT(self.host.address, seconds)
         try:
             return connection.ask(path, message)
         finally:
@@ -111,12 +113,14 @@ class Member:
 class Cluster:
     """The three, and what can be said of them together."""
 
+    MEMBER = Member
+
     def __init__(self, machines: Mapping[str, Machine], programs: dict[str, str], options: Options,
                  more_flags: Sequence[str] = ()) -> None:
         """programs: by the members' names; any etcd will do."""
         self.more_flags = more_flags
         self.replacing = threading.Lock()  # two at once would leave one that can't decide alone
-        self.members = {name: Member(name, machines[name], programs[name], options) for name in machines}
+        self.members = {name: self.MEMBER(name, machines[name], programs[name], options) for name in machines}
         self.alike = len(set(programs.values())) == 1
         for member in self.members.values():
             self.start(member)

@@ -296,9 +296,9 @@ MAKES: dict[str, Callable[..., Injection]] = {
 class Player(threading.Thread):
     """Waits for the time of a fault, and sees it through."""
 
-    def __init__(self, cluster: Cluster, fault: Fault, begins: int) -> None:
+    def __init__(self, cluster: Cluster, fault: Fault, begins: int, make: Callable[..., Injection]) -> None:
         super().__init__(daemon=True)
-        self.cluster, self.fault, self.begins = cluster, fault, begins
+        self.cluster, self.fault, self.begins, self.make = cluster, fault, begins, make
         self.played: Played | None = None
         self.error: Exception | None = None
         self.start()
@@ -320,7 +320,7 @@ class Player(threading.Thread):
         names = [w.name if isinstance(w, Member) else w for w in words]
         took_place = True
         try:
-            with MAKES[self.fault.kind](self.cluster, *words):
+            with self.make(self.cluster, *words):
                 self.wait_until(self.fault.at + self.fault.lasts)
         except Busy:
             took_place = False

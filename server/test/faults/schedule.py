@@ -165,7 +165,7 @@ def parse(words: list[str], kinds: Mapping[str, Kind]) -> Fault:
         raise ValueError(f"there is no trouble {kind}; there are {', '.join(kinds)}")
     if not (0 <= at <= 3600 and 0 <= lasts <= 3600):
         raise ValueError("seconds are from 0 to 3600")
-    wanted = KINDS[kind].words.split()
+    wanted = kinds[kind].words.split()
     if len(rest) != len(wanted):
         raise ValueError(f"{kind} is followed by {len(wanted)} words, here are {len(rest)}")
     for word, form in zip(rest, wanted):

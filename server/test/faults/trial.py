@@ -8,7 +8,7 @@ import signal
 from functools import partial
 from typing import Callable, Mapping
 
-from server.test.faults import schedule, wal
+from server.test.faults import inject, schedule, wal
 from server.test.faults.api import NoAnswer, NotSent, decode, encode, revision
 from server.test.faults.client import pair_of
 from server.test.faults.clock import now, sleep_until
@@ -29,49 +29,61 @@ TICK_SECONDS = 0.1
 
 
 class Trial:
-    """Lives through a schedule, and is judged."""
+    """Lives through a schedule, and is judged. This class is for bin/etcd; store_trial.py adapts it."""
 
+    CLUSTER = Cluster
     KINDS = schedule.KINDS  # the faults that its program can go through
+    MAKES = inject.MAKES
 
     def __init__(self, machines: Mapping[str, Machine], programs: dict[str, str], options: Options, seed: int) -> None:
         """machines, programs: by the members' names."""
         self.played: list[Played] = []
         self.history = History()
         self.violations: list[Violation] = []
-        self.cluster = Cluster(machines, programs, options)
+        self.cluster = self.CLUSTER(machines, programs, options)
         self.seed = seed
+        self.load: Load | None = None
         self.each_tick: Callable[[], None] = lambda: None
 
     def run(self, faults: list[Fault], seconds: float = 0) -> str:
         """The clients work for at least so many seconds. Returns: how it went, in a few words."""
-        load = None
         try:
             self.wait_for_writes()
-            load = Load(self.cluster, self.seed)
+            self.start_clients()
             self.play(faults, seconds)
             self.wait_for_writes()
-            load.stop_writing()
-            self.collect_history(load)
+            self.collect_history()
         except Stuck as stuck:
             self.violations.append(Violation(ALIVE, str(stuck), now()))
-        if load:
-            load.stop()
-            self.history.ops, self.history.leases = load.ops(), load.leases()
-            rate = 1 + max((int(fault.words[1]) for fault in faults if fault.kind == "fast-clock"), default=0) / 100
-            for lease in self.history.leases:
-                lease.clock_rate = rate
-            self.history.listings = load.listings()
-            self.history.watches += load.watches() if self.history.watches else []
+        self.stop_clients(faults)
         for member in self.cluster.members.values():
             member.signal(signal.SIGSTOP)  # or the last two would elect a leader after the first has ended
         for member in self.cluster.members.values():
             self.end(member)
-        word, violations = judge(self.history)
+        word, violations = self.judge()
         self.violations = violations + self.violations  # what clients noticed comes first
         answered = sum(op.ret is not None for op in self.history.ops)
         died_at = [point for member in self.cluster.members.values() for point in member.died_at]
         return (f"{answered} requests answered, {len(self.history.ops) - answered} not; linearizable: {word}" +
                 "".join(f"; killed at {point}" for point in died_at))
+
+    def start_clients(self) -> None:
+        self.load = Load(self.cluster, self.seed)
+
+    def stop_clients(self, faults: list[Fault]) -> None:
+        """Adds what they have noted to the history."""
+        if not (load := self.load):
+            return
+        load.stop()
+        self.history.ops, self.history.leases = load.ops(), load.leases()
+        rate = 1 + max((int(fault.words[1]) for fault in faults if fault.kind == "fast-clock"), default=0) / 100
+        for lease in self.history.leases:
+            lease.clock_rate = rate
+        self.history.listings = load.listings()
+        self.history.watches += load.watches() if self.history.watches else []
+
+    def judge(self) -> tuple[str, list[Violation]]:
+        return judge(self.history)
 
     def save_history(self, folder: str) -> None:
         with open(f"{folder}/history.json", "w", encoding="utf-8") as file:
@@ -85,7 +97,8 @@ class Trial:
         for tick in itertools.count(1):
             self.each_tick()
             while waiting and waiting[0].at < tick * TICK_SECONDS:
-                players.append(Player(self.cluster, waiting.pop(0), begins))
+                fault = waiting.pop(0)
+                players.append(Player(self.cluster, fault, begins, self.MAKES[fault.kind]))
             if not waiting and tick * TICK_SECONDS > seconds:
                 break
             sleep_until(begins + tick * TICK_SECONDS * 1e6)
@@ -111,9 +124,11 @@ class Trial:
         for member in self.cluster.members.values():
             until(partial(writes, member), lambda: f"these members do not write: {errors}")
 
-    def collect_history(self, load: Load) -> None:
+    def collect_history(self) -> None:
         """Fills the history with what watches have seen, others see only now, and members have. Raises Stuck."""
-        members = self.cluster.members.values()
+        load, members = self.load, self.cluster.members.values()
+        assert load
+        load.stop_writing()
         last = revision(self.cluster.ask_any("/v3/kv/put", WRITE))  # so there is one that is not compacted
         late = [Watcher(member, load.history_begins(), "late-watcher", seed=self.seed) for member in members]
         watchers = load.watchers + late
@@ -132,9 +147,12 @@ class Trial:
         # Etcds before 3.5.18 count deletions at which was compacted otherwise than later ones.
         self.history.hashes = self.cluster.hashes(last) if self.cluster.alike else []
 
+    def read_disk(self, member: Member) -> None:
+        self.history.logs[member.name] = wal.read(f"{member.host.disk}/data/member/wal")
+
     def end(self, member: Member) -> None:
         member.kill()
-        self.history.logs[member.name] = wal.read(f"{member.host.disk}/data/member/wal")
+        self.read_disk(member)
         for started, status in member.ended:
             what = f"member {member.name} did, with status {status}; its log says why"
             self.violations.insert(0, Violation(RUNS, what, started, member.name))
