@@ -213,6 +213,8 @@ __attribute__((constructor)) static void join(void)
 	if (journal)
 		disk_open_journal(journal);
 	self = &sim->threads[sim->running];
+	if (sim->hosts[self->host].pid) /* a script has called exec(), and has the turn */
+		return;
 	scheduler_take_turn();
 	sim->hosts[self->host].pid = getpid();
 	scheduler_give_turn(&sim->threads[sim->starter]);

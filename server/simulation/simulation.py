@@ -39,6 +39,8 @@ STATE_FILE = "simulation"
 Result = TypeVar("Result")
 
 native = ctypes.CDLL(None)  # libc, and the library if it is preloaded
+if hasattr(native, "simulation_begin"):
+    os.environ.pop("LD_PRELOAD", None)  # only Host.start() passes the library on
 rng = random.Random()  # for power cuts
 
 
@@ -155,7 +157,6 @@ def digest() -> int:
 def preload() -> None:
     """Starts this program again with the library, unless it is loaded. Call it first."""
     if hasattr(native, "simulation_begin"):
-        os.environ.pop("LD_PRELOAD", None)
         native.simulation_faults.restype = ctypes.c_void_p
         native.simulation_digest.restype = ctypes.c_uint64
         return

@@ -58,7 +58,7 @@ def test_a_seed_is_a_schedule():
         equal(drawn, schedule.draw(seed))
         equal(sorted(drawn), schedule.read(schedule.write(drawn, "some title")))
         assert drawn and all(t.at + t.lasts <= schedule.SECONDS + 0.1 for t in drawn), drawn
-    equal(set(schedule.KINDS), {t.kind for seed in range(300) for t in schedule.draw(seed)})
+    equal(set(schedule.REAL_KINDS), {t.kind for seed in range(300) for t in schedule.draw(seed)})
 
 
 def test_wrong_schedules_are_refused():

@@ -1,0 +1,260 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+# needs: simulation
+"""The simulation itself: its clocks, network, disks and processes. The programs on the hosts are Python, too.
+
+    simulation_test.py [WORD...]"""
+
+import os
+import signal
+import socket
+import sys
+import threading
+import time
+
+ROOT = os.path.abspath(__file__).rsplit(os.sep, 3)[0]
+sys.path[:1] = [ROOT, ROOT + "/server/test"]
+
+import testlib  # noqa: E402 (the path comes first)
+from testlib import equal, thorough, unsanitized  # noqa: E402
+
+from server.simulation import power_cut, simulation  # noqa: E402
+from server.simulation.simulation import Host  # noqa: E402
+from server.test import simulated  # noqa: E402
+
+ECHO = """
+import _socket
+s = _socket.socket(); s.bind(("0.0.0.0", 7)); s.listen()
+while True:
+    c = _socket.socket(2, 1, 0, s._accept()[0])
+    while data := c.recv(1 << 20):
+        c.sendall(data)
+"""
+
+
+def start(host, code):
+    host.start([sys.executable, "-IS", "-c", "import os, time\n" + code])
+    return host
+
+
+def run_to_end(host, code):
+    """Returns: the output."""
+    start(host, code)
+    while host.runs():
+        time.sleep(0.01)
+    with open(host.log, encoding="utf-8") as log:
+        return log.read()
+
+
+def echo():
+    host = start(Host("a", 1), ECHO)
+    time.sleep(1)
+    return host, socket.create_connection((host.address, 7), 1000)
+
+
+def round_trip(connection):
+    """Returns: the seconds that it takes."""
+    began = time.monotonic()
+    connection.sendall(b"x")
+    equal(b"x", connection.recv(1))
+    return time.monotonic() - began
+
+
+def raises(kind, function, *arguments):
+    try:
+        function(*arguments)
+    except kind as error:
+        return str(error)
+    raise AssertionError(f"no {kind.__name__}")
+
+
+@unsanitized
+def test_the_seed_decides_the_order_of_threads():
+    def order():
+        ran = []
+        threads = [threading.Thread(target=lambda n=n: [(time.sleep(0), ran.append(n)) for _ in range(9)])
+                   for n in range(4)]
+        for thread in threads:
+            thread.start()
+        for thread in threads:
+            thread.join()
+        return tuple(ran), simulation.digest()
+    runs = [simulation.run(seed, order) for seed in (1, 1, 2)]
+    assert runs[0] == runs[1] and runs[0][0] != runs[2][0] and runs[0][1] != runs[2][1], runs
+
+
+@unsanitized
+@simulated.test
+def test_clocks_drift_and_jump():
+    host = Host("a", 1)
+    host.set_drift(250_000)
+    host.faults.wall_offset_ns = -7200 * 10**9
+    began = time.time()
+    printed = run_to_end(host, "time.sleep(100); print(time.time())")
+    equal((80, 100 - 7200), (round(time.time() - began), round(float(printed) - began)))
+
+
+@unsanitized
+@simulated.test
+def test_bytes_arrive_in_order_despite_losses():
+    host, connection = echo()
+    host.link_from(None).loss_percent = host.link_to_driver().loss_percent = 20
+    sent, received = bytes(range(251)) * 9000, b""  # more than all buffers hold
+    threading.Thread(target=connection.sendall, args=[sent]).start()
+    while len(received) < len(sent):
+        received += connection.recv(100_000)
+    assert sent == received
+
+
+@unsanitized
+@simulated.test
+def test_links_are_slow_cut_and_reset():
+    host, connection = echo()
+    link = host.link_from(None)
+    assert round_trip(connection) < 0.001
+    link.delay_ns = 10**9
+    assert 0.8 <= round_trip(connection) < 1.001
+    link.delay_ns, link.cut = 0, True
+    threading.Timer(2, setattr, [link, "cut", False]).start()
+    equal(3.0, round(round_trip(connection), 1), "retransmissions after 0.2, 0.4, 0.8 and 1.6 s")
+    link.refused = True
+    raises(ConnectionResetError, round_trip, connection)
+    raises(ConnectionRefusedError, socket.create_connection, (host.address, 7))
+
+
+@unsanitized
+@simulated.test
+def test_a_killed_process_sends_fin_but_a_power_cut_is_silent():
+    host, connection = echo()
+    round_trip(connection)
+    host.kill()
+    equal((-signal.SIGKILL, b""), (host.status, connection.recv(1)))
+    host, connection = echo()
+    round_trip(connection)
+    host.lose_power()
+    raises(TimeoutError, connection.recv, 1)
+    start(host, ECHO)
+    raises(ConnectionResetError, round_trip, connection)
+
+
+@unsanitized
+@simulated.test
+def test_a_paused_process_answers_later():
+    host, connection = echo()
+    host.pause()
+    threading.Timer(30, host.pause, [False]).start()
+    equal(30, round(round_trip(connection)))
+
+
+def after_power_cuts(code):
+    """Returns: the different contents of the disk that 60 power cuts leave after this program."""
+    def cuts():
+        found = set()
+        host = Host("a", 1)
+        equal("", run_to_end(host, f"""
+def create(name): return os.open("a/" + name, os.O_RDWR | os.O_CREAT)
+def sync_names(): os.fsync(os.open("a", os.O_RDONLY))
+{code}
+os._exit(0)"""))
+        for _ in range(60):
+            found.add(cut_a_copy(host))
+        return found
+    return simulation.run(1, cuts)
+
+
+def cut_a_copy(host):
+    """Cuts the power, and afterwards restores the files, with their inodes."""
+    names = [f"{folder}/{name}" for folder in (host.disk, host.journal) for name in os.listdir(folder)]
+    before = {name: contents(name) for name in names}
+    for number, name in enumerate(names):
+        os.link(name, f"kept{number}")
+    host.lose_power()
+    left = tuple((name, contents(f"a/{name}")) for name in sorted(os.listdir("a")))
+    host.clear_disk()
+    for number, name in enumerate(names):
+        os.rename(f"kept{number}", name)
+        with open(name, "wb") as file:
+            file.write(before[name])
+    return left
+
+
+def contents(path):
+    with open(path, "rb") as file:
+        return file.read()
+
+
+@unsanitized
+def test_a_power_cut_tears_only_what_is_not_synced():
+    old, new = b"o" * 512, b"n" * 512
+    found = after_power_cuts("f = create('f'); sync_names(); os.write(f, b'o' * 1536); os.fdatasync(f)\n"
+                             "os.pwrite(f, b'n' * 1024, 512)")
+    equal({(("f", old + second + third),) for second in (old, new) for third in (old, new)}, found)
+
+
+@unsanitized
+def test_a_power_cut_undoes_names_in_order():
+    replace = ("f = create('f'); os.write(f, b'old'); os.fsync(f); sync_names()\n"
+               "g = create('g'); os.write(g, b'new'); os.fsync(g); os.rename('a/g', 'a/f')\n")
+    equal({(("f", b"old"),), (("f", b"old"), ("g", b"new")), (("f", b"new"),)}, after_power_cuts(replace))
+    equal({(("f", b"new"),)}, after_power_cuts(replace + "sync_names()"))
+
+
+@unsanitized
+def test_a_power_cut_undoes_sizes():
+    found = after_power_cuts("f = create('f'); os.write(f, b'abcd'); os.fsync(f); sync_names(); os.ftruncate(f, 1)")
+    equal({(("f", b"abcd"),), (("f", b"a"),)}, found)
+
+
+def test_a_page_is_lost_after_a_failed_sync_unless_it_is_written_again():
+    file = power_cut.File()
+    file.unsynced.append(power_cut.Record(0, power_cut.WRITE, 1, 0, 8192, 8192, memoryview(bytes(8192))))
+    file.sync(power_cut.Record(1, power_cut.FAILED_SYNC, 1, 1, 0, 0, memoryview(b"")))
+    file.unsynced.append(power_cut.Record(2, power_cut.WRITE, 1, 5000, 1, 8192, memoryview(b"x")))
+    file.sync(power_cut.Record(3, power_cut.SYNC, 1, 3, 0, 0, memoryview(b"")))
+    equal(([], {0: [(0, bytes(4096))]}), (file.unsynced, file.dropped))
+
+
+@unsanitized
+@simulated.test
+def test_disks_are_full_slow_and_failing():
+    write = "try: f = os.open('a/f', os.O_RDWR | os.O_CREAT); os.write(f, b'x'); os.fsync(f); print('ok')\n" \
+            "except OSError as e: print(e.strerror)"
+    host = Host("a", 1)
+    host.faults.disk_full = True
+    run_to_end(host, write)
+    host.faults.disk_full, host.faults.disk_error_percent = False, 100
+    run_to_end(host, write)
+    host.faults.disk_error_percent, host.faults.sync_delay_ns = 0, 10 * 10**9
+    began = time.monotonic()
+    equal(["No space left on device", "Input/output error", "ok"], run_to_end(host, write).splitlines())
+    assert 5 <= time.monotonic() - began < 10.1
+
+
+@unsanitized
+@simulated.test
+def test_a_process_that_ends_passes_the_turn_on():
+    host = Host("a", 1)
+    for code, status in ("os._exit(3)", 3), ("os.abort()", -signal.SIGABRT):
+        run_to_end(host, code)
+        equal(status, host.status)
+    host.start(["/no/such/program"])
+    equal(127, host.status)
+
+
+@unsanitized
+def test_a_failure_inside_is_raised_outside():
+    assert "ZeroDivisionError" in raises(simulation.Failed, simulation.run, 1, lambda: 1 // 0)
+
+
+@unsanitized
+@thorough("it spins for ten seconds")
+@simulated.test
+def test_an_endless_loop_is_ended():
+    host = Host("a", 1)
+    assert "without waiting" in run_to_end(host, "while True: pass")
+    equal(-signal.SIGABRT, host.status)
+
+
+if __name__ == "__main__":
+    simulation.preload()
+    testlib.main(globals())

@@ -1,0 +1,101 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+# needs: simulation
+"""`make sim-server`: a few seeds pass and repeat, and a failure says all that is needed to understand it.
+
+    sim_server_test.py [WORD...]"""
+
+import contextlib
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+
+sys.path[:0] = [os.path.abspath(__file__).rsplit(os.sep, up)[0] for up in (2, 4)]
+
+import testlib  # noqa: E402 (the path comes first)
+from testlib import ROOT, equal, thorough, unsanitized  # noqa: E402
+
+from server.test.faults import promises, schedule, simulate  # noqa: E402
+from server.test.faults.shrink import shrink  # noqa: E402
+from server.test.simulated import ETCD, POINTS_BIN, SEED  # noqa: E402
+
+
+def sim_server(folder, *arguments, typed=""):
+    """Runs it in the folder. Returns: its exit status and all its output."""
+    ran = subprocess.run([sys.executable, "-B", "-m", "server.test.faults.sim_server", "--bin", POINTS_BIN, *arguments],
+                         cwd=folder, env={**os.environ, "PYTHONPATH": ROOT}, input=typed, text=True,
+                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    return ran.returncode, ran.stdout
+
+
+def digests(output):
+    return re.findall(r"; digest (\w+)$", output, re.M)
+
+
+@contextlib.contextmanager
+def folder_with(files):
+    with tempfile.TemporaryDirectory() as folder:
+        for name, text in files.items():
+            with open(os.path.join(folder, name), "w", encoding="utf-8") as file:
+                file.write(text)
+            os.chmod(file.name, 0o755)
+        yield folder
+
+
+def test_seeds_pass_and_repeat():
+    """The second run of a seed is alone, in another folder, and writes a timeline."""
+    seeds = 2 if testlib.GATE else 20
+    for program in simulate.PROGRAMS:
+        with folder_with({}) as first, folder_with({}) as second:
+            status, output = sim_server(first, f"--program={program}", f"--seed={SEED}", f"--seeds={seeds}")
+            equal((0, seeds), (status, len(set(digests(output)))), output)
+            for seed in range(SEED + 1, SEED + seeds):
+                equal([digests(output)[seed - SEED]],
+                      digests(sim_server(second, f"--program={program}", f"--seed={seed}")[1]), f"{program} {seed}")
+                assert os.path.getsize(f"{second}/build/sim-server/{program}-{seed}/timeline.html")
+
+
+@unsanitized
+def test_a_server_that_does_not_sync_fails():
+    files = {"etcd": f'#!/bin/sh\nexec "{ETCD}" --unsafe-no-fsync "$@"\n',
+             "schedule": "".join(f"{second} 0.1 blackout\n" for second in range(1, 9))}
+    with folder_with(files) as folder:
+        status, output = sim_server(folder, "--bin=.", "--schedule=schedule")
+    assert status == 1 and any(p in output for p in (promises.DURABLE, promises.ALIVE, promises.RUNS)), output
+    for wanted in ("options: heartbeat_ms=", "again: make sim-server SEED=1 SCHEDULE=schedule\n",
+                   "in gdb: make sim-server SEED=1 SCHEDULE=schedule GDB=", "0 passed, 1 failed"):
+        assert wanted in output, output
+
+
+def test_a_schedule_shrinks_to_the_faults_that_matter():
+    faults = schedule.read("".join(f"{second} 1 kill a\n" for second in range(20)))
+    for needed in [], [faults[0]], [faults[3], faults[4], faults[17]]:
+        equal(needed, shrink(faults, lambda rest, needed=needed: set(needed) <= set(rest)))
+
+
+@unsanitized
+def test_bad_input_is_refused():
+    with folder_with({"schedule": "1 1 kill a\n2 1 burn b\n"}) as folder:
+        for argument, said in (("--seed=x", "not a whole number"), ("--seeds=0", "1 or more"),
+                               ("--schedule=schedule", "schedule: line 2"), ("--schedule=none", "No such file")):
+            status, output = sim_server(folder, argument)
+            assert status == 2 and said in output and "Traceback" not in output, output
+
+
+@unsanitized
+@thorough("it needs gdb")
+def test_time_stands_still_in_gdb():
+    assert shutil.which("gdb"), "gdb is not installed"
+    typed = "break raft_step\ncontinue\nshell sleep 3\ndelete\ncontinue\nquit\n"
+    with folder_with({"schedule": "5 2 cut leader\n"}) as folder:
+        _, alone = sim_server(folder, "--schedule=schedule")
+        status, debugged = sim_server(folder, "--schedule=schedule", "--gdb=b@3", typed=typed)
+    assert status == 0 and re.search(r"Breakpoint 1.*raft_step", debugged), debugged
+    equal(digests(alone), digests(debugged))
+
+
+if __name__ == "__main__":
+    testlib.main(globals())
