@@ -64,6 +64,13 @@ EXPORT void simulation_begin(const char *path, uint64_t seed)
 	self = scheduler_add(DRIVER);
 }
 
+/* Unlike a sleep, this wait ends when sim->interrupted is set. */
+EXPORT void simulation_wait_for_interrupt(uint64_t duration_ns)
+{
+	assert(self == &sim->threads[0]);
+	scheduler_wait(0, clock_now() + duration_ns);
+}
+
 EXPORT uint64_t simulation_digest(void)
 {
 	return sim->digest;

@@ -55,6 +55,10 @@ struct thread *scheduler_pick(void)
 	uint16_t ready[THREADS];
 
 	sim->now_ns += random_between(1, TURN_MAX_NS);
+	if (sim->interrupted) {
+		sim->interrupted = false;
+		return &sim->threads[0];
+	}
 	for (;;) {
 		uint64_t next_ns = tcp_deliver();
 		uint32_t n = find_ready(ready, &next_ns);

@@ -81,7 +81,9 @@ struct thread {
 };
 
 struct simulation {
+	/* A debugger maps the first two fields: Observer in simulation.py. */
 	uint64_t now_ns;
+	int64_t interrupted; /* the driver's first thread gets the next turn */
 	uint64_t digest; /* of all switches and packets so far */
 	_Atomic uint64_t switches;
 	struct rng rng;

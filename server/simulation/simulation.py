@@ -16,6 +16,7 @@ for something real, such as a pipe or subprocess.run(). The programs must be lin
 
 import ctypes
 import gc
+import mmap
 import os
 import pickle
 import random
@@ -143,6 +144,26 @@ class Host:
         for folder in filter(None, (self.disk, self.journal)):
             shutil.rmtree(folder, ignore_errors=True)
             os.mkdir(folder)
+
+
+class Observer:
+    """A view of the run in this scratch folder. A debugger can use it from outside, while the run is stopped."""
+
+    def __init__(self, folder: str) -> None:
+        with open(os.path.join(folder, STATE_FILE), "r+b") as file:
+            self.fields = memoryview(mmap.mmap(file.fileno(), 16)).cast("Q")
+
+    def now_ns(self) -> int:
+        return self.fields[0]
+
+    def interrupt(self) -> None:
+        """Ends wait_for_interrupt() at the next switch of threads, before any other thread runs."""
+        self.fields[1] = 1
+
+
+def wait_for_interrupt(duration_ns: int) -> None:
+    """Sleeps, unless Observer.interrupt() is called. Requires: the caller is the thread of run()'s function."""
+    native.simulation_wait_for_interrupt(ctypes.c_uint64(duration_ns))
 
 
 def strings(texts: Sequence[str]) -> Any:
