@@ -181,14 +181,15 @@ def preload() -> None:
         native.simulation_faults.restype = ctypes.c_void_p
         native.simulation_digest.restype = ctypes.c_uint64
         return
-    if not os.path.exists(LIBRARY) or os.environ.get("LD_PRELOAD", "").startswith("/proc/self/fd/"):
+    if not os.path.exists(LIBRARY) or os.environ.get("LD_PRELOAD", "").startswith("/proc/"):
         sys.exit(f"{LIBRARY} cannot be loaded: run make {os.path.relpath(LIBRARY, ROOT)}")
     # LD_PRELOAD cannot hold a path with a space or a colon.
     descriptor = os.open(LIBRARY, os.O_RDONLY)
     os.set_inheritable(descriptor, True)
+    path = f"{os.path.realpath('/proc/self')}/fd/{descriptor}"  # gdb opens it, too, and has another /proc/self
     sys.stdout.flush()
     os.execve(sys.executable, [sys.executable, *sys.orig_argv[1:]],
-              {**os.environ, "LD_PRELOAD": f"/proc/self/fd/{descriptor}", "PYTHONHASHSEED": "0"})
+              {**os.environ, "LD_PRELOAD": path, "PYTHONHASHSEED": "0"})
 
 
 def scratch_parent() -> str | None:
