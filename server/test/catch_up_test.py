@@ -1,100 +1,106 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""A member that starts lets clients in when it has all that was committed before."""
+# needs: simulation
+"""A member that starts admits clients only when it has applied all that was committed before. In the simulation."""
 
-import http.client
-import threading
-import urllib.error
-import urllib.request
-from typing import Any, List
+import contextlib
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
 
 import testlib
-from clusters.members import Cluster, Member, text
-from testlib import b64, equal, free_port, thorough, until
+from testlib import equal
 
-OURS = ("ours", "ours", "ours")
-LARGE = "x" * 700000
+sys.path.insert(0, testlib.ROOT)
 
+from server.simulation import simulation  # noqa: E402
+from server.test import simulated  # noqa: E402
+from server.test.faults.api import PORT, NoAnswer, NotSent, decode, encode  # noqa: E402
+from server.test.faults.cluster import until  # noqa: E402
+from server.test.simulated import http_request, log, put, roles  # noqa: E402
 
-def first_answer(m: Member) -> str:
-    """What it says of the key k, from its own data, as soon as it says anything."""
-    replies: List[Any] = []
-
-    def answers() -> bool:
-        try:
-            replies.append(m.ask("kv/range", key=b64("k"), serializable=True))
-        except (OSError, http.client.HTTPException):
-            return False
-        return True
-    until(answers, "it does not answer")
-    return text(replies[0]["kvs"][0]["value"])
+READY = "ready to serve client requests"
 
 
+def first_answer(member):
+    """The value of k in the member's own data, as soon as the member answers at all."""
+    def ask():
+        with contextlib.suppress(NotSent, NoAnswer):
+            return member.ask("/v3/kv/range", {"key": encode("k"), "serializable": True}, 60)
+    return decode(until(ask, lambda: "it does not answer")["kvs"][0]["value"])
+
+
+@simulated.test
+def test_a_lone_member_applies_its_wal_first():
+    cluster = simulated.cluster("a", flags=["--backend-batch-interval=1h"])
+    a = cluster.members["a"]
+    for n in range(30):
+        put(cluster, str(n))
+    a.kill()
+    a.points.stall("apply_before_index", 100)
+    cluster.start(a)
+    equal("29", first_answer(a))
+    equal([f"http://{a.host.address}:{PORT}"], a.ask("/v3/cluster/member/list", {})["members"][0].get("clientURLs"))
+
+
+@simulated.test
 def test_the_first_answer_is_not_old():
-    """Twice in a term: what the start before has put into the log is not taken for this one's."""
-    with Cluster(OURS) as c:
-        c.settle()
-        away = c.followers()[0]
-        writer = next(m for m in c.members if m is not away)
-        for value in ("one", "two"):
-            away.kill()
-            for _ in range(5):
-                writer.put("large", LARGE)
-            writer.put("k", value)
-            away.start(others=c.members)
-            equal(value, first_answer(away))
+    """Twice in a term: the member must not take the entry of its previous start for that of this start."""
+    cluster = simulated.cluster()
+    away = roles(cluster)[-1]
+    away.points.stall("apply_before_index", 100)
+    for value in ("one", "two"):
+        away.kill()
+        for text in ["old"] * 5 + [value]:
+            put(cluster, text)
+        cluster.start(away)
+        equal(value, first_answer(away))
 
 
+@simulated.test
 def test_without_a_quorum():
-    """As etcd: whoever asks waits, the pages for observers are there, and a signal ends it."""
-    with Cluster(OURS) as c:
-        c.settle()
-        lone, *others = c.members
-        lone.put("k", "old")
-        lone.kill()
-        others[0].put("k", "new")
-        for m in others:
-            m.kill()
-        observed = "http://127.0.0.1:%d" % free_port()
-        lone.flags = ["--listen-metrics-urls", observed, "--election-timeout=250"]
-        lone.start(others=c.members)
-        answers: List[str] = []
-        asks = threading.Thread(target=lambda: answers.append(first_answer(lone)))
-        asks.start()
-        until(lambda: lone.log().count("is starting a new election") >= 5, "it does not look for others")
-        with urllib.request.urlopen(observed + "/metrics", timeout=testlib.PATIENCE) as page:
-            assert b"\netcd_server_has_leader 0\n" in page.read()
-        try:
-            urllib.request.urlopen(observed + "/health", timeout=testlib.PATIENCE)
-            raise AssertionError("it is healthy")
-        except urllib.error.HTTPError as e:
-            equal(503, e.code)
+    """As in etcd: clients wait, the pages for monitoring are served, and a signal ends the member."""
+    cluster = simulated.cluster()
+    put(cluster, "old")
+    *others, lone = roles(cluster)
+    lone.kill()
+    put(cluster, "new")
+    for member in others:
+        member.kill()
+    before = log(lone).count("is starting a new election")
+    lone.start([*cluster.flags(lone), f"--listen-metrics-urls=http://{lone.host.address}:2381"])
+    with ThreadPoolExecutor() as pool:
+        answer = pool.submit(first_answer, lone)
+        time.sleep(12)
+        assert log(lone).count("is starting a new election") >= before + 5, "it does not look for the others"
+        assert "\netcd_server_has_leader 0\n" in http_request(lone, 2381, "/metrics")[1]
+        equal(503, http_request(lone, 2381, "/health")[0])
         lone.stop()
-        equal(0, lone.proc.returncode, lone.log()[-3000:])
-        lone.start(others=c.members)
-        for m in others:
-            m.start(others=c.members)
-        asks.join()
-        equal(["new"], answers)
+        equal(0, lone.host.status)
+        for member in cluster.members.values():
+            cluster.start(member)
+        equal("new", answer.result())
 
 
-@thorough("it compares durations")
-def test_a_short_deadline_behind_long_ones():
-    """A quorum is lost. Who can wait for one second only is told then, whoever else waits."""
-    with Cluster(OURS) as c:
-        c.settle()
-        lone, *others = c.members
-        for m in others:
-            m.kill()
-        until(lambda: lone.leader_id() == "0", "it still has a leader")
-        long = [threading.Thread(target=lone.http, args=("/v3/" + path, body)) for path, body in REQUESTS]
-        for thread in long:
-            thread.start()
-        for path, body in REQUESTS:
-            took = until(lambda p=path, b=body: lone.http("/v3/" + p, b, headers={"Grpc-Timeout": "1S"}))
-            assert took < 3, (path, took)
-        for thread in long:
-            thread.join()
+@simulated.test
+def test_a_new_member_lists_no_members_before_it_has_the_log():
+    cluster = simulated.cluster(flags=["--strict-reconfig-check=false"])
+    *others, new = cluster.members.values()
+    new.kill()
+    cluster.replace(new, learns=False)
+    new.host.delay(200)  # so the others pause before they can send it an entry
+    cluster.start(new)
+    until(lambda: "joining an existing cluster" in log(new), lambda: "it does not join")
+    for member in others:
+        member.host.pause()
+    with ThreadPoolExecutor() as pool:
+        answer = pool.submit(new.ask, "/v3/cluster/member/list", {}, 60)
+        time.sleep(5)
+        assert not answer.done() and READY not in log(new), answer
+        for member in others:
+            member.host.pause(False)
+        equal(3, len(answer.result()["members"]))
+    until(lambda: READY in log(new), lambda: "it does not log that it is ready")
 
 
 REQUESTS = [("kv/put", '{"key": "aw=="}'), ("kv/range", '{"key": "aw=="}'), ("lease/grant", '{"TTL": 60}'),
@@ -102,5 +108,23 @@ REQUESTS = [("kv/put", '{"key": "aw=="}'), ("kv/range", '{"key": "aw=="}'), ("le
             ("lock/lock", '{"name": "bA=="}'), ("auth/user/list", "{}"), ("cluster/member/list", "{}")]
 
 
+@simulated.test
+def test_a_short_deadline_behind_long_ones():
+    """The quorum is lost. A request with a deadline of one second is answered by then, although older ones wait."""
+    cluster = simulated.cluster()
+    lone, *others = roles(cluster)
+    for member in others:
+        member.kill()
+    until(lambda: "leader" not in lone.ask("/v3/maintenance/status", {}), lambda: "it still has a leader")
+    with ThreadPoolExecutor(len(REQUESTS)) as pool:
+        for path, body in REQUESTS:
+            pool.submit(http_request, lone, PORT, "/v3/" + path, body)
+            time.sleep(0.1)
+            began = time.monotonic()
+            http_request(lone, PORT, "/v3/" + path, body, **{"Grpc-Timeout": "1S"})
+            assert time.monotonic() - began < 1.2, (path, time.monotonic() - began)
+
+
 if __name__ == "__main__":
+    simulation.preload()
     testlib.main(globals())

@@ -104,8 +104,11 @@ def survive(kinds):
 
 
 def tests():
-    mixtures = [(kind, "ours", "ours") for kind in sorted(PROGRAMS)] + [
-        (kind, kind, "ours") for kind in sorted(set(PROGRAMS) - {"ours"}) if not testlib.SANITIZED]
+    real = sorted(set(PROGRAMS) - {"ours"})
+    if not real:
+        print("skip clusters with a real etcd: there is none here")
+    mixtures = [(kind, "ours", "ours") for kind in real] + [
+        (kind, kind, "ours") for kind in real if not testlib.SANITIZED]
     return {"test_load_and_faults@" + ",".join(kinds): lambda kinds=kinds: survive(kinds) for kinds in mixtures}
 
 

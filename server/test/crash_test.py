@@ -1,252 +1,205 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-# make test-ci
-# needs: bin/etcdutl
-"""A member is killed at each place where a crash does the most harm (server/base/crash_point.h), while clients
-write. It starts again, and has all that was acknowledged, at the revisions that were named.
+# needs: simulation bin/etcdutl
+"""In the simulation, a member is killed at each crash point (server/base/crash_point.h): once without and once with
+a power cut. Clients work meanwhile, and the judge of `make sim-server` checks all that they were told.
 
-    crash_test.py [WORD...]"""
+    crash_test.py [WORD...]      SEED=n in the environment"""
 
 import contextlib
 import glob
-import http.client
-import json
+import itertools
 import os
-import shutil
+import random
 import signal
 import subprocess
+import sys
 import tempfile
 import time
 
 import testlib
-from clusters.members import Cluster, Refused
-from clusters.snapshots import forget_snapshots
-from clusters.writing import Writers
-from crash_points import PLACE, CrashPoints, names
-from kill_test import Writer, check, wal_end, wal_files
-from testlib import PATIENCE, ROOT, Server, b64, equal, free_port, sanitized, thorough, unsanitized, until
+from testlib import ROOT, equal, thorough, unsanitized
 
-WRITERS = 4
-# What happens now and then happens often.
-FLAGS = ["--snapshot-count=40", "--max-wals=1", "--backend-batch-interval=10ms", "--compaction-batch-limit=10"]
-SMALL = {"wal_segment_size": "50000"}
+sys.path.insert(0, ROOT)
 
+from server.simulation import simulation  # noqa: E402
+from server.test import simulated  # noqa: E402
+from server.test.crash_points import PLACE, names  # noqa: E402
+from server.test.faults.api import NoAnswer, NotSent, WatchStream, encode, revision  # noqa: E402
+from server.test.faults.cluster import until  # noqa: E402
+from server.test.faults.options import Options  # noqa: E402
+from server.test.faults.trial import EVERYTHING, WRITE  # noqa: E402
 
-# --- a lone member -----------------------------------------------------------------------------
-
-
-class Mortal:
-    """It dies and lives on; and what its clients know."""
-
-    def __init__(self, folder):
-        self.points = CrashPoints(folder + "/points")
-        self.acked, self.tried = {}, {}
-        self.server = Server(args=FLAGS, env={**self.points.env, **SMALL})
-
-    def die(self, point, task=None):
-        """Clients write, and `task` runs in a loop, until the member has died there."""
-        self.points.arm(point)
-        writers = [Writer(self.server, i, self.acked, self.tried) for i in range(WRITERS)]
-        for w in writers:
-            w.start()
-        with contextlib.suppress(OSError, http.client.HTTPException):
-            while task:
-                task(self.server)
-        for w in writers:
-            w.join()
-        await_death(self.server, point)
-
-    def die_while_it_starts(self, point):
-        self.server.kill()
-        self.points.arm(point)
-        self.server.start(wait=False)
-        await_death(self.server, point)
-
-    def start(self):
-        self.server.start()
-        check(self.server, self.acked, self.tried)
-        check_history(self.server)
+# With these settings, rare steps are frequent.
+OPTIONS = Options(heartbeat_ms=50, election_ms=250, snapshot_count=10, catchup_entries=5, segment_bytes=4000,
+                  writers=2, think_ms=200, large_values=False)
+ENV = {"ETCD_MAX_WALS": "1", "ETCD_BACKEND_BATCH_INTERVAL": "10ms", "ETCD_COMPACTION_BATCH_LIMIT": "3"}
+POWER_CUT = (False, True)
 
 
-@contextlib.contextmanager
-def mortal():
-    with tempfile.TemporaryDirectory() as folder:
-        m = Mortal(folder)
-        with m.server:
-            yield m
+def write(member):
+    member.ask("/v3/kv/put", WRITE, 0.5)
 
 
-def await_death(m, point):
-    equal(-signal.SIGKILL, m.proc.wait(PATIENCE), point)
+def defragment(member):
+    member.ask("/v3/maintenance/defragment", {})
 
 
-def check_history(s):
-    """Each revision that is not compacted has one change, and none is missing."""
-    last = int(s.range("x")[1]["header"]["revision"])
-    first = 2  # the first change
+def change_members(member):
+    for listed in member.ask("/v3/cluster/member/list", {})["members"]:
+        if listed.get("isLearner"):
+            member.ask("/v3/cluster/member/remove", {"ID": listed["ID"]})
+    member.ask("/v3/cluster/member/add", {"peerURLs": [f"http://{member.host.address}:1"], "isLearner": True})
+
+
+def crash(cluster, member, point, power_cut, task=lambda member: None):
+    """Starts the member unless it runs, and repeats the task until the member has died at the point."""
+    def died():
+        with contextlib.suppress(NotSent, NoAnswer):
+            task(member)
+        return not member.runs()
+    member.points.arm(point)
+    if not member.runs():
+        cluster.start(member)
+    until(died, lambda: f"{member.name} does not reach {point}")
+    equal(-signal.SIGKILL, member.host.status, point)
+    member.note_end(-signal.SIGKILL)
+    if power_cut:
+        member.lose_power()
+
+
+def recover(cluster, member):
+    """Starts the member. It must accept a write, and have each revision that is not compacted."""
+    cluster.start(member)
+    first, last = 2, revision(cluster.ask_one_of([member], "/v3/kv/put", WRITE))
     while first <= last:
-        conn = http.client.HTTPConnection("127.0.0.1", s.port, timeout=PATIENCE)
-        conn.request("POST", "/v3/watch", json.dumps({"create_request": {
-            "key": b64("\0"), "range_end": b64("\0"), "start_revision": str(first)}}))
-        for line in conn.getresponse():
-            answer = json.loads(line)["result"]
-            first = int(answer.get("compact_revision", first - 1)) + 1
-            for event in answer.get("events", []):
-                equal(first, int(event["kv"]["mod_revision"]), "a revision is missing")
-                first += 1
-            if first > last or answer.get("canceled"):
-                break
-        conn.close()
+        with contextlib.closing(WatchStream(member.host.address, 10)) as watch:
+            watch.send({"create_request": {**EVERYTHING, "start_revision": str(first)}})
+            while first <= last and not (answer := watch.next()["result"]).get("canceled"):
+                for found in dict.fromkeys(int(event["kv"]["mod_revision"]) for event in answer.get("events", [])):
+                    equal(first, found, "a revision is missing")
+                    first += 1
+        first = int(answer.get("compact_revision", first - 1)) + 1
 
 
-def compact(s):
-    revision = s.range("w")[1]["header"]["revision"]
-    s.post("/v3/kv/compaction", {"revision": revision, "physical": True})
-
-
-def defragment(s):
-    s.post("/v3/maintenance/defragment", {})
-
-
-def change_members(s):
-    learner = s.post("/v3/cluster/member/add", {"peerURLs": ["http://127.0.0.1:1"], "isLearner": True})[1]
-    s.post("/v3/cluster/member/remove", {"ID": learner["member"]["ID"]})
-
-
-# Errands that lead to places.
-WRITING = {
-    None: ["raft_before_save", "raft_after_save", "wal_before_sync", "before_commit", "after_commit",
-           "apply_before_index", "wal_before_mark", "wal_before_release", "wal_after_purge", "wal_before_cut",
-           "wal_after_cut"],
-    compact: ["compact_before_commit_scheduled_compact", "compact_before_commit_batch",
-              "compact_before_set_finished_compact"],
+# The task that leads to each point. The clients compact.
+SERVING = {
+    write: ["raft_before_save", "raft_after_save", "wal_before_sync", "before_commit", "after_commit",
+            "apply_before_index", "wal_before_mark", "wal_before_release", "wal_after_purge", "wal_before_cut",
+            "wal_after_cut", "compact_before_commit_scheduled_compact", "compact_before_commit_batch",
+            "compact_before_set_finished_compact"],
     defragment: ["defrag_before_copy", "defrag_before_rename", "backend_after_rename"],
     change_members: ["before_apply_one_conf_change", "after_apply_one_conf_change"],
 }
 
 
-@sanitized
-def test_while_clients_write():
-    with mortal() as m:
-        for task, points in WRITING.items():
-            for point in points:
-                m.die(point, task)
-                m.start()
+@simulated.under_load("a", OPTIONS, **ENV)
+def test_while_it_serves(cluster):
+    a = cluster.members["a"]
+    for task, points in SERVING.items():
+        for point, power_cut in itertools.product(points, POWER_CUT):
+            crash(cluster, a, point, power_cut, task)
+            recover(cluster, a)
 
 
 STARTING = ["wal_before_save_again", "raft_before_save_state", "raft_after_save_state"]
-TORN = "wal_before_repair"
 
 
-@sanitized
-def test_while_it_starts():
-    with mortal() as m:
-        m.die("after_commit")
-        for point in STARTING:
-            m.die_while_it_starts(point)
-            m.start()
-        m.server.kill()
-        with open(wal_files(m.server)[-1], "r+b") as f:  # a record of 3000 bytes, whose end did not reach the disk
-            f.seek(wal_end(f.name))
-            f.write(b"\xb8\x0b" + bytes(6) + b"\x08\x02\x10")
-        m.die_while_it_starts(TORN)
-        m.start()
+@simulated.under_load("a", OPTIONS, **ENV)
+def test_while_it_starts(cluster):
+    a = cluster.members["a"]
+    for point, power_cut in itertools.product(STARTING, POWER_CUT):
+        crash(cluster, a, "wal_before_sync", False, write)  # the start finds a record that is not synced
+        crash(cluster, a, point, power_cut)
+        recover(cluster, a)
+
+
+REPAIRING = "wal_before_repair"
+
+
+@simulated.test
+def test_while_it_repairs_the_wal():
+    cluster = simulated.cluster("a")
+    a = cluster.members["a"]
+    last = revision(cluster.ask_any("/v3/kv/put", WRITE))
+    for power_cut in POWER_CUT:
+        crash(cluster, a, "wal_before_sync", False,
+              lambda a: a.ask("/v3/kv/put", {"key": encode("torn"), "value": encode("x" * 3000)}))
+        with open(max(glob.glob(f"{a.host.disk}/data/member/wal/*.wal")), "r+b") as segment:
+            segment.seek(segment.read().rindex(b"x" * 3000) + 1000)
+            segment.write(bytes(3000))  # the end of the record has not reached the disk
+        crash(cluster, a, REPAIRING, power_cut)
+        recover(cluster, a)
+        last += 1
+        equal(last, revision(a.ask("/v3/kv/range", EVERYTHING)))
 
 
 CREATING = ["backend_before_create", "wal_before_create", "start_before_first_entry"]
 
 
-@sanitized
+@simulated.test
 def test_before_there_is_anything():
-    with mortal() as m:
-        for point in CREATING:
-            m.server.kill()
-            shutil.rmtree(m.server.dir + "/data")
-            m.die_while_it_starts(point)
-            m.server.start()
-            equal(200, m.server.put("a", "b")[0])
+    cluster = simulated.cluster("a")
+    a = cluster.members["a"]
+    for point, power_cut in itertools.product(CREATING, POWER_CUT):
+        a.kill()
+        a.host.clear_disk()
+        crash(cluster, a, point, power_cut)
+        recover(cluster, a)
 
 
-# --- one of three ----------------------------------------------------------------------------------
+@simulated.under_load("a", OPTIONS._replace(writers=6, think_ms=2), **ENV)
+def test_at_random_times(cluster):
+    """Under full load, and then again while it starts."""
+    a, rng = cluster.members["a"], random.Random(simulated.SEED)
+    for _ in range(3 if testlib.GATE else 25):
+        time.sleep(rng.uniform(0.2, 0.3))  # a client that was refused waits 0.2 s
+        rng.choice((a.kill, a.lose_power))()
+        cluster.start(a)
+        time.sleep(rng.uniform(0, 0.01))
+        rng.choice((a.kill, a.lose_power))()
+        recover(cluster, a)
 
 
-TALKING = ["raft_before_leader_send", "raft_before_follower_send"]
-# Until it has taken up the leader's database, it gets that again.
+@simulated.test
+def test_a_compaction_survives_once_it_is_acknowledged():
+    cluster = simulated.cluster("a")
+    a = cluster.members["a"]
+    for physical in (False, True):
+        last = revision(cluster.ask_any("/v3/kv/put", WRITE))
+        a.ask("/v3/kv/compaction", {"revision": str(last), "physical": physical})
+        a.lose_power()
+        recover(cluster, a)
+        try:
+            raise AssertionError(a.ask("/v3/kv/range", {**EVERYTHING, "revision": str(last - 1)}))
+        except NoAnswer as error:
+            equal("etcdserver: mvcc: required revision has been compacted", str(error))
+
+
+LEADING, FOLLOWING = "raft_before_leader_send", "raft_before_follower_send"
+# The points of one list follow each other: the leader sends its snapshot again until the WAL has the record of it.
 RECEIVING = [["received_before_keep", "received_after_keep", "raft_before_save_snap", "raft_after_save_snap",
               "received_before_finish"], ["raft_after_apply_snap"]]
 
 
-@sanitized
-def test_one_of_three():
-    with tempfile.TemporaryDirectory() as folder, Cluster(("ours",) * 3, begins=False) as c:
-        for m in c.members:
-            m.points = CrashPoints(folder + "/" + m.name)
-            m.env = m.points.env
-            m.flags = ["--snapshot-count=20", "--snapshot-catchup-entries=5"]  # who is away soon needs a snapshot
-            m.start(others=c.members)
-        c.settle()
-        for points in RECEIVING:
-            forget_snapshots(c)
-            die_while_it_catches_up(c, c.members[0], points)
-        for point in TALKING:
-            one_dies_while_others_write(c, point)
-
-
-def one_dies_while_others_write(c, point):
-    """Whoever gets there first: members may change their roles at any time."""
-    with Writers(c, point) as w:
-        for n, m in enumerate(c.members, 1):
-            m.points.arm(point, 40 * n)
-        until(lambda: not all(m.runs() for m in c.members), "nobody gets to " + point)
-        for m in c.members:
-            m.points.arm(point, 0)
-        dead = [m for m in c.members if not m.runs()]
-        if len(dead) == 1:
-            w.go_on()
-        for m in dead:
-            await_death(m, point)
-            m.start(others=c.members)
-            m.put("back", point)
-
-
-def die_while_it_catches_up(c, m, points):
-    m.kill()
-    write(c)
-    for point in points:
-        m.points.arm(point)
-        m.start(others=c.members)
-        while not dies(m):  # the log had all that it lacked: a leader that has sent its database keeps that for a while
-            m.kill()
-            write(c)
-            m.start(others=c.members)
-        await_death(m, point)
-    m.start(others=c.members)
-    m.put("back", "again")
-    c.same()
-
-
-def write(c):
-    with Writers(c, "written/%d" % free_port()) as w:
-        for _ in range(10):
-            w.go_on()
-
-
-def dies(m):
-    """Returns: false if it has all that the others have."""
-    while m.runs():
-        try:
-            m.ask("kv/range", timeout=1, key=b64("back"))
-            return False
-        except (OSError, http.client.HTTPException, Refused):
-            time.sleep(0.01)
-    return True
-
-
-# --- the places themselves ---------------------------------------------------------------------------
+@simulated.under_load("abc", OPTIONS._replace(writers=1))
+def test_one_of_three(cluster):
+    for power_cut, points in itertools.product(POWER_CUT, RECEIVING):
+        # The crash also ends the 30 s for which a leader keeps its log after it has sent a snapshot.
+        leader = simulated.roles(cluster)[0]
+        crash(cluster, leader, LEADING, power_cut, write)
+        recover(cluster, leader)
+        leader, follower, _ = simulated.roles(cluster)
+        crash(cluster, follower, FOLLOWING, power_cut, write)
+        for _ in range(OPTIONS.snapshot_count + OPTIONS.catchup_entries + 5):
+            cluster.ask_one_of([leader], "/v3/kv/put", WRITE)
+        for point in points:
+            crash(cluster, follower, point, power_cut)
+        recover(cluster, follower)
 
 
 def test_each_place_is_reached():
-    reached = [*sum(WRITING.values(), []), *STARTING, TORN, *CREATING, *TALKING, *sum(RECEIVING, [])]
+    reached = [*sum(SERVING.values(), []), *STARTING, REPAIRING, *CREATING, LEADING, FOLLOWING, *sum(RECEIVING, [])]
     equal(names(), sorted(reached))
 
 
@@ -274,4 +227,5 @@ def test_the_release_is_the_same_code_without_them():
 
 
 if __name__ == "__main__":
+    simulation.preload()
     testlib.main(globals())

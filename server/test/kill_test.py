@@ -17,10 +17,10 @@ import threading
 import time
 
 import testlib
-from testlib import GATE, PATIENCE, Server, b64, equal, thorough, until
+from testlib import GATE, PATIENCE, Server, b64, equal, until
 
 SEED = int(os.environ.setdefault("SEED", str(random.randrange(1 << 32))))
-KILLS = int(os.environ.get("KILLS", 50))
+KILLS = int(os.environ.get("KILLS", 3 if GATE else 50))
 WRITERS, KEYS = 6, 40
 
 
@@ -77,7 +77,6 @@ def check(server, acked, tried):
         acked[key] = (value, rev)
 
 
-@thorough("crash_test.py has the moments that matter most")
 def test_kill_under_load():
     print("SEED=%d KILLS=%d" % (SEED, KILLS))
     rng = random.Random(SEED)
@@ -102,28 +101,6 @@ def test_kill_under_load():
             check(s, acked, tried)
     assert writes > KILLS, writes
     print("     %d kills, %d acknowledged writes" % (KILLS, writes))
-
-
-def test_first_answer():
-    """Who is let in first after a restart sees all that was acknowledged before it, also
-    in a serializable read, and where to find this member."""
-    with Server(args=["--backend-batch-interval", "1h", "--backend-batch-limit", "10000000"]) as s:
-        for i in range(100):
-            puts = [{"request_put": {"key": b64("%d/%d" % (i, j)), "value": "eA=="}} for j in range(100)]
-            status, body = s.post("/v3/kv/txn", {"success": puts})
-            equal(200, status)
-        revision = body["header"]["revision"]
-        for _ in range(1 if GATE else 5):
-            s.kill()
-            s.start(wait=False)
-            while True:
-                try:
-                    first = s.range("99/99", serializable=True)[1]
-                    break
-                except OSError:
-                    assert s.proc.poll() is None, s.log_text()
-            equal([revision, "1"], [first["header"]["revision"], first.get("count")])
-            equal([s.url], s.post("/v3/cluster/member/list", {})[1]["members"][0].get("clientURLs"))
 
 
 def wal_files(server):
@@ -235,19 +212,6 @@ def test_lost_wal_is_refused():
         os.rename(s.dir + "/aside", s.dir + "/data/member/wal")
         s.start()
         equal("10", s.range("k", range_end=b64("l"))[1]["count"])
-
-
-@thorough("crash_test.py has these moments, too")
-def test_kill_before_the_first_entry():
-    """A crash right after the WAL was made: the member is bootstrapped again."""
-    rng = random.Random(SEED)
-    for _ in range(10):
-        s = Server(wait=False)
-        time.sleep(rng.uniform(0, 0.03) * testlib.SLOW)
-        s.kill()
-        s.start()
-        equal(200, s.put("a", "b")[0])
-        s.close()
 
 
 if __name__ == "__main__":

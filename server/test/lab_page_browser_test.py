@@ -8,8 +8,8 @@ import subprocess
 import sys
 
 import testlib
+from lab_page_test import Member
 from testlib import ROOT
-from three_members_test import Member
 
 sys.path.insert(0, ROOT)
 from lab.pages.browser.chromium import CHROMIUM, Absent, playwright  # noqa: E402 (the path comes first)

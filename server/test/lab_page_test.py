@@ -6,10 +6,35 @@ members, also of those that have no such page; of passwords and tokens never, an
 import http.client
 import json
 import re
+import shutil
 
 import testlib
 from testlib import PATIENCE, Server, b64, equal, until
-from three_members_test import Member
+
+
+class Member(Server):
+    """One of three; its flags come behind those of a lone one, and win."""
+
+    def __init__(self, name):
+        self.name = name
+        super().__init__(args=["--name", name], wait=False)
+        self.kill()  # until all ports are known
+
+    def join(self, members):
+        cluster = ",".join("%s=http://127.0.0.1:%d" % (m.name, m.peer_port) for m in members)
+        self.args += ["--initial-cluster", cluster, "--heartbeat-interval=20", "--election-timeout=400"]
+        shutil.rmtree(self.dir + "/data", ignore_errors=True)
+        self.start(wait=False)
+
+    def status(self):
+        return self.post("/v3/maintenance/status", {})[1]
+
+    def leads(self):
+        try:
+            status = self.status()
+            return status.get("leader") == status["header"]["member_id"]
+        except (OSError, http.client.HTTPException, KeyError):
+            return False
 
 
 class Events:

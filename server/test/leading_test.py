@@ -5,9 +5,7 @@
 another. Which one leads is up to chance; nothing here depends on it."""
 
 import json
-import os
 import shutil
-import signal
 import tempfile
 
 import testlib
@@ -117,19 +115,6 @@ def test_move_leader():
                 equal(200, s.put("a", "b")[0])
 
 
-def test_a_member_that_does_not_answer_gets_no_lead():
-    with Trio() as members:
-        leader, others = roles(members)
-        target = me(others[0])
-        others[0].proc.send_signal(signal.SIGSTOP)
-        os.waitid(os.P_PID, others[0].proc.pid, os.WSTOPPED | os.WNOWAIT)  # until none of its threads runs
-        answer = leader.post("/v3/maintenance/transfer-leadership", {"targetID": target})
-        equal((503, "etcdserver: request timed out, leader transfer took too long"),
-              (answer[0], answer[1]["error"]))
-        equal(200, leader.put("a", "b")[0])
-        others[0].proc.send_signal(signal.SIGCONT)
-
-
 def test_who_is_stopped_gives_the_lead_up_before():
     with Trio() as members:
         leader, others = roles(members)
@@ -141,15 +126,6 @@ def test_who_is_stopped_gives_the_lead_up_before():
         equal(term + 1, int(status(others[0])["raftTerm"]))
         for s in others:
             equal(200, s.put("a", "b")[0])
-
-
-def test_a_write_waits_when_the_leader_was_removed():
-    """Until the others have noticed that it is gone, they would send the write to it."""
-    with Trio(more=["--strict-reconfig-check=false"]) as members:
-        leader, others = roles(members)
-        # who answers has applied the removal
-        equal(200, others[0].post("/v3/cluster/member/remove", {"ID": me(leader)})[0])
-        equal(200, others[0].put("a", "b")[0])
 
 
 def test_a_learner_is_promoted_when_it_has_the_log():

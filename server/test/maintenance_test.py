@@ -7,7 +7,6 @@ while serving goes on, clients hang up, and the server is stopped or killed.
 
 import base64
 import hashlib
-import http.client
 import json
 import os
 import random
@@ -243,28 +242,6 @@ def test_defragment():
         p.stderr.close()
         s.start()
         equal(pairs, everything(s))
-
-
-def defragment_quietly(server):
-    try:
-        server.post("/v3/maintenance/defragment", {})
-    except (OSError, http.client.HTTPException):
-        pass
-
-
-def test_kill_while_defragmenting():
-    rng = random.Random(SEED + 3)
-    with Server() as s:
-        fill(s, 5000)
-        for _ in range(3 if GATE else 8):
-            want = everything(s)
-            t = threading.Thread(target=defragment_quietly, args=(s,))
-            t.start()
-            time.sleep(rng.random() * 0.08)
-            s.kill()
-            t.join()
-            s.start()
-            equal(want, everything(s))
 
 
 if __name__ == "__main__":

@@ -7,13 +7,9 @@ import json
 import re
 import shutil
 import signal
-import tempfile
-import time
-from concurrent.futures import ThreadPoolExecutor, wait
 
 import testlib
-from crash_points import CrashPoints
-from testlib import Server, equal, sanitized, thorough, until
+from testlib import Server, equal, thorough, until
 
 READY = "ready to serve client requests"
 # Changes may follow each other at once; the check itself has a test of its own.
@@ -254,26 +250,6 @@ def test_removed_members_end():
         ok(first.put("alone", "again"))
 
 
-def answers_though_late(folder, who, place, milliseconds):
-    """The leader, or the member that removes itself, stands still whenever it passes the place."""
-    points = {name: CrashPoints("%s/%s-%s" % (folder, name, place)) for name in ("leader", "removed")}
-    with Server(args=[LAX], env=points["leader"].env) as first, contextlib.ExitStack() as stack:
-        b = join(stack, first, "b", {"default": peer(first)}, args=[LAX], env=points["removed"].env)
-        b_id = own_id(b)
-        points[who].stall(place, milliseconds)
-        ok(call(b, "remove", ID=b_id))
-        points[who].stall(place, 0)
-        equal(0, b.proc.wait(testlib.PATIENCE), b.log_text())
-
-
-@sanitized
-def test_a_member_that_removes_itself_says_so():
-    """Others may know that it is removed before it does, and have it end: its client is answered first."""
-    with tempfile.TemporaryDirectory() as folder:
-        answers_though_late(folder, "leader", "raft_before_leader_send", 100)
-        answers_though_late(folder, "removed", "before_apply_one_conf_change", 2000)
-
-
 @thorough("an election may take its time")
 def test_the_leader_is_removed():
     ticks = ["--heartbeat-interval=100", "--election-timeout=1000"]
@@ -288,22 +264,6 @@ def test_the_leader_is_removed():
             equal(["b", "c"], sorted(m["name"] for m in members(s)))
 
 
-@thorough("a member counts its ticks until it takes its leader for silent")
-def test_a_write_does_not_wait_in_a_leader_that_stands_still():
-    """That would carry it out when it goes on, long after the client was told that it is late."""
-    with Server(args=[LAX]) as first, contextlib.ExitStack() as stack:
-        b = join(stack, first, "b", {"default": peer(first)}, args=[LAX])
-        first.proc.send_signal(signal.SIGSTOP)
-        try:
-            time.sleep(3)
-            late = json.dumps({"key": testlib.b64("late"), "value": ""})
-            equal(504, b.http("POST", "/v3/kv/put", late, headers={"Grpc-Timeout": "100m"})[0])
-        finally:
-            first.proc.send_signal(signal.SIGCONT)
-        ok(b.put("later", "b"))
-        equal(None, ok(b.range("late")).get("kvs"))
-
-
 def test_who_joins_meets_changes_in_their_order():
     """It learns at once that the first member came, and that it has gone."""
     with Server(args=[LAX]) as first, contextlib.ExitStack() as stack:
@@ -314,29 +274,6 @@ def test_who_joins_meets_changes_in_their_order():
         d = join(stack, b, "d", {"b": peer(b), "c": peer(c)}, args=[LAX])
         equal(testlib.b64("b"), value(d, "a"))
         equal(["b", "c", "d"], sorted(m["name"] for m in members(d)))
-
-
-def is_held_up():
-    """Stops the only one that could tell a new member of the others. Returns: False if that was too late."""
-    with Server(args=[LAX]) as first, contextlib.ExitStack() as stack:
-        b = join(stack, first, "b", {"default": peer(first)}, args=[LAX], wait=False)
-        until(lambda: "joining an existing cluster" in b.log_text())
-        first.proc.send_signal(signal.SIGSTOP)
-        try:
-            asked = stack.enter_context(ThreadPoolExecutor()).submit(members, b)
-            wait([asked], 1)
-            waits = READY not in b.log_text()
-        finally:
-            first.proc.send_signal(signal.SIGCONT)
-        equal(2, len(asked.result()))
-        until(lambda: READY in b.log_text())
-        return waits
-
-
-def test_who_has_heard_nothing_names_no_members():
-    """Who asks it waits until it has what the leader knows."""
-    while not is_held_up():
-        pass
 
 
 @thorough("an election may take its time")

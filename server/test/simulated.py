@@ -2,16 +2,20 @@
 """For tests that run real servers on a simulated clock (server/simulation/). Such a test is exact and repeats, and
 waiting costs it nothing. Its suite has the line `# needs: simulation`, and calls simulation.preload() first."""
 
+import contextlib
 import functools
+import http.client
 import os
 from typing import Callable, Sequence
 
 from server.simulation import simulation
 from server.test.faults import clock, schedule
-from server.test.faults.cluster import Cluster
+from server.test.faults.api import encode
+from server.test.faults.cluster import Cluster, Member, until
 from server.test.faults.options import Options
 from server.test.faults.simulate import PROGRAMS, Outcome, Plan, simulate
 from server.test.faults.simulated_machine import SimulatedMachine
+from server.test.faults.trial import WRITE, Trial
 
 SEED = int(os.environ.get("SEED", "1"))
 BIN = os.path.join(simulation.ROOT, os.environ.get("BIN_DIR", "bin"))
@@ -34,7 +38,54 @@ def cluster(names: str = "abc", options: Options = Options(), flags: Sequence[st
     return Cluster(machines, dict.fromkeys(names, ETCD), options, flags)
 
 
+def under_load(names: str, options: Options, **env: str) -> Callable[[Callable[[Cluster], None]], Callable[[], None]]:
+    """Marks a test that gets a cluster while the clients of `make sim-server` use it. The test leaves all members
+    running, and then the judge must find nothing. env: variables for the members."""
+    def mark(function: Callable[[Cluster], None]) -> Callable[[], None]:
+        class Scripted(Trial):
+            """The test takes the place of a schedule."""
+
+            def play(self, *_: object) -> None:
+                function(self.cluster)
+
+        def inside() -> None:
+            machines = {name: SimulatedMachine(name, number) for number, name in enumerate(names, 1)}
+            for machine in machines.values():
+                machine.env = env
+            trial = Scripted(machines, dict.fromkeys(names, ETCD), options, SEED)
+            summary = trial.run([])
+            assert not trial.violations, (summary, trial.violations[:3])
+        return test(inside)
+    return mark
+
+
 def play(text: str, options: Options = Options(), seed: int = SEED, program: str = "etcd") -> Outcome:
     """Runs the clients of `make sim-server` through a schedule. The caller is outside the simulation."""
     faults = schedule.read(text, PROGRAMS[program].KINDS)
     return simulate(Plan(program, os.path.join(POINTS_BIN, program), seed, options, faults))
+
+
+def roles(of: Cluster) -> list[Member]:
+    """Waits until each member accepts a write. Returns: the leader, and then the followers."""
+    for member in of.members.values():
+        of.ask_one_of([member], "/v3/kv/put", WRITE)
+    leader = until(of.leader, lambda: "nobody leads")
+    return sorted(of.members.values(), key=lambda member: member is not leader)
+
+
+def put(into: Cluster, value: str) -> None:
+    """Writes the key k, and retries until a member acknowledges it."""
+    into.ask_any("/v3/kv/put", {"key": encode("k"), "value": encode(value)})
+
+
+def log(member: Member) -> str:
+    with open(member.host.log, encoding="utf-8") as file:
+        return file.read()
+
+
+def http_request(member: Member, port: int, path: str, body: str | None = None, **headers: str) -> tuple[int, str]:
+    """Returns: the status and the body of the response."""
+    with contextlib.closing(http.client.HTTPConnection(member.host.address, port, timeout=60)) as connection:
+        connection.request("POST" if body else "GET", path, body, headers)
+        response = connection.getresponse()
+        return response.status, response.read().decode()

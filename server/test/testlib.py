@@ -260,11 +260,6 @@ def thorough(why):
     return lambda test: None if GATE else test
 
 
-def sanitized(test):
-    """Marks a test of a server that has the places of crash_points.py."""
-    return test if SANITIZED else None
-
-
 def unsanitized(test):
     """Marks a test that sanitizers have nothing to say of, such as one of the real etcd."""
     return None if SANITIZED else test

@@ -66,7 +66,6 @@ class Member:
         self.client = "http://127.0.0.1:%d" % free_port()
         self.peer = self.listens = "%s://127.0.0.1:%d" % (cluster.scheme, free_port())
         self.flags: List[str] = []
-        self.env: Dict[str, str] = {}
         self.proc: Any = None
         self.id: Any = None  # known when it has answered
         self.paused = False
@@ -89,7 +88,7 @@ class Member:
                  "--initial-cluster-state", state, "--initial-cluster-token", self.cluster.token,
                  *self.cluster.flags, *SHORT_LOGS[self.kind],
                  *(self.cluster.flags_of_ours if self.kind == "ours" else ()), *self.flags],
-                stdout=log, stderr=log, env={**os.environ, **self.env})
+                stdout=log, stderr=log)
 
     def runs(self) -> bool:
         return self.proc is not None and self.proc.poll() is None

@@ -1,0 +1,121 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+# needs: simulation
+"""Races between members. The simulation brings about the order of events that each test is about.
+
+    races_test.py [WORD...]      SEED=n in the environment"""
+
+import contextlib
+import json
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import testlib
+from testlib import equal
+
+sys.path.insert(0, testlib.ROOT)
+
+from server.simulation import simulation  # noqa: E402
+from server.test import simulated  # noqa: E402
+from server.test.faults import inject  # noqa: E402
+from server.test.faults.api import PORT, NoAnswer, decode, encode  # noqa: E402
+from server.test.faults.inject import MS_NS  # noqa: E402
+from server.test.faults.options import Options  # noqa: E402
+from server.test.faults.trial import WRITE  # noqa: E402
+from server.test.simulated import http_request, log, put, roles  # noqa: E402
+
+GET = {"key": encode("k")}
+LAX = ["--strict-reconfig-check=false"]
+
+
+def id_of(member):
+    return member.ask("/v3/maintenance/status", {})["header"]["member_id"]
+
+
+@simulated.under_load("abc", Options(snapshot_count=10, catchup_entries=5, writers=1, think_ms=300))
+def test_faults_under_load(cluster):
+    for fault in (inject.kill, inject.pause, inject.stop, inject.replace):
+        leader, *others = roles(cluster)
+        with fault(cluster, leader):
+            for _ in range(20):
+                cluster.ask_one_of(others, "/v3/kv/put", WRITE)
+    roles(cluster)
+    assert "applied snapshot" in log(leader), "the new member has caught up by the log"
+    with inject.blackout(cluster):
+        pass
+
+
+@simulated.test
+def test_a_late_heartbeat_response_confirms_no_later_read():
+    """b retries a ReadIndex. The retry, and c's response to the heartbeat of the first attempt, reach the leader
+    after it was deposed. If both attempts had one context, that response would confirm a newer read."""
+    cluster = simulated.cluster()
+    put(cluster, "old")
+    old, b, c = roles(cluster)
+    from_b, from_c = old.host.link_from(b.host), old.host.link_from(c.host)
+    old.host.set_drift(-950_000)  # so it does not step down for lack of a quorum
+    from_c.delay_ns, b.host.link_from(old.host).delay_ns = 12_000 * MS_NS, 350 * MS_NS
+    with ThreadPoolExecutor() as pool:
+        pool.submit(b.ask, "/v3/kv/range", GET)
+        time.sleep(0.4)  # b has responded to the heartbeat, and has no answer yet
+        from_b.delay_ns = 8000 * MS_NS
+        time.sleep(0.25)  # b has retried
+        from_b.delay_ns = from_c.delay_ns = 100_000 * MS_NS
+        with inject.cut_one_way(cluster, old, b), inject.cut_one_way(cluster, old, c):
+            time.sleep(3)
+            cluster.ask_one_of([b, c], "/v3/kv/put", {**GET, "value": encode("new")})
+            equal(id_of(old), old.ask("/v3/maintenance/status", {}).get("leader"), "it knows that it was deposed")
+            with contextlib.suppress(NoAnswer):
+                equal("new", decode(old.ask("/v3/kv/range", GET, 12)["kvs"][0]["value"]))
+
+
+@simulated.test
+def test_a_write_does_not_wait_in_a_paused_leader():
+    """The leader would apply it when it resumes, long after the client was told of a timeout."""
+    cluster = simulated.cluster("ab", flags=["--election-timeout=5000"])
+    leader, follower = roles(cluster)
+    with inject.pause(cluster, leader):
+        time.sleep(3)
+        equal(504, http_request(follower, PORT, "/v3/kv/put", '{"key": "aw=="}', **{"Grpc-Timeout": "100m"})[0])
+    follower.ask("/v3/kv/put", WRITE)
+    equal(None, follower.ask("/v3/kv/range", GET).get("kvs"))
+
+
+@simulated.test
+def test_a_paused_member_does_not_become_leader():
+    cluster = simulated.cluster()
+    leader, target, _ = roles(cluster)
+    request = json.dumps({"targetID": id_of(target)})
+    with inject.pause(cluster, target):
+        status, body = http_request(leader, PORT, "/v3/maintenance/transfer-leadership", request)
+        equal((503, "etcdserver: request timed out, leader transfer took too long"),
+              (status, json.loads(body)["error"]))
+        leader.ask("/v3/kv/put", WRITE)
+
+
+@simulated.test
+def test_a_write_waits_when_the_leader_was_removed():
+    """A follower that has applied the removal must not forward the write to the removed leader."""
+    cluster = simulated.cluster(flags=LAX)
+    leader, follower, _ = roles(cluster)
+    follower.ask("/v3/cluster/member/remove", {"ID": id_of(leader)})
+    follower.ask("/v3/kv/put", WRITE, 10)
+
+
+@simulated.test
+def test_a_member_that_removes_itself_answers_first():
+    """The leader may know of the removal before the member does, and tell it to exit."""
+    for slow, point, milliseconds in ((0, "raft_before_leader_send", 100), (1, "before_apply_one_conf_change", 2000)):
+        cluster = simulated.cluster("ab", flags=LAX)
+        leader, removed = members = roles(cluster)
+        members[slow].points.stall(point, milliseconds)
+        removed.ask("/v3/cluster/member/remove", {"ID": id_of(removed)})
+        time.sleep(10)
+        equal(0, removed.host.status)
+        leader.kill()
+
+
+if __name__ == "__main__":
+    simulation.preload()
+    testlib.main(globals())
