@@ -208,8 +208,10 @@ __attribute__((constructor)) static void join(void)
 	const char *path = getenv("SIMULATION"), *journal = getenv("SIMULATION_JOURNAL");
 	const struct sigaction action = {.sa_handler = check_for_spinning, .sa_flags = SA_RESTART};
 
-	if (!path)
+	if (!path) { /* this is the driver; only simulation_start() passes the library on */
+		unsetenv("LD_PRELOAD");
 		return;
+	}
 	map_simulation(path);
 	if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != sim->hosts[DRIVER].pid)
 		_exit(NOT_STARTED);

@@ -40,8 +40,6 @@ STATE_FILE = "simulation"
 Result = TypeVar("Result")
 
 native = ctypes.CDLL(None)  # libc, and the library if it is preloaded
-if hasattr(native, "simulation_begin"):
-    os.environ.pop("LD_PRELOAD", None)  # only Host.start() passes the library on
 rng = random.Random()  # for power cuts
 
 
