@@ -125,7 +125,7 @@ playground:
 gallery: $(B)/sim
 	@python3 -B -m lab.runs.gallery.gallery $< $(BUILD)/gallery
 
-.PHONY: lab-guide lab-guide-check handout check-lab check-grader check-mutations
+.PHONY: lab-guide lab-guide-check handout check-lab check-grader check-mutations check-sim-server
 
 ## Teach
 ### lab-guide: build Documentation/lab-guide.*md and the table of courses.*md from their parts in lab/courses/
@@ -171,6 +171,12 @@ check-grader:
 check-mutations:
 	@[ -d lab/quality ] || echo "check-mutations: this is a handout; only the teacher has the mutations"
 	@[ ! -d lab/quality ] || python3 -B -m lab.quality.mutations.check $(ARGS)
+
+### check-sim-server: put real faults back into the servers, and check that seeds of make sim-server find each [ARGS="'stale-*' --seconds 60"]
+check-sim-server:
+	@[ -d lab/quality ] || echo "check-sim-server: this is a handout; only the teacher has the mutations"
+	@[ ! -d lab/quality ] || $(MAKE) -s -j$(JOBS) $(call simulation,)
+	@[ ! -d lab/quality ] || python3 -B -m lab.quality.mutations.search $(ARGS)
 
 include lab/courses/courses.mk
 

@@ -13,7 +13,7 @@ from lab.grader import courses, testing  # noqa: E402 (the path comes first)
 from lab.grader.steps import FOLDER, read_steps  # noqa: E402
 from lab.mutants.answers import read_answers, rounds  # noqa: E402
 from lab.mutants.blank_answers import read_blank_answers  # noqa: E402
-from lab.mutants.entries import BadEntry, read_entries, write_field  # noqa: E402
+from lab.mutants.entries import BadEntry, read_entries, read_folder, write_field  # noqa: E402
 from lab.mutants.mutation import BadPatch, Mutation, read_mutations  # noqa: E402
 from lab.quality.mutations.suites import suite_of_one  # noqa: E402
 
@@ -187,7 +187,7 @@ class InThisTree(unittest.TestCase):
     def test_all_can_be_read(self):
         self.assertTrue(read_blank_answers(ROOT, read_steps()))
         wrong = []
-        for entry in read_mutations(ROOT):
+        for entry in read_mutations(ROOT) + read_folder(ROOT / "lab/quality/mutations/simulated"):
             try:
                 mutation = Mutation(entry, ROOT)
                 mutation.apply((ROOT / mutation.file).read_text(encoding="utf-8"))
