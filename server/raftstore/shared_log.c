@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "raft/raftpb/raftpb.h"
+#include "server/base/crash_point.h"
 #include "server/base/log.h"
 #include "server/base/util.h"
 #include "server/raftstore/msg_batch.h"
@@ -32,6 +33,7 @@ char *shared_log_create(struct shared_log *l, const char *dir, const struct wal_
 	struct wal_fault fault;
 
 	assert(!l->wal);
+	CRASH_POINT_LIMIT(wal_segment_size);
 	return wal_create(dir, who, &l->wal, &fault) == WAL_OK ? NULL : xstrdup(fault.text);
 }
 
@@ -76,6 +78,7 @@ char *shared_log_open(struct shared_log *l, const char *dir, const struct wal_me
 	enum wal_error err = wal_newest_snapshot(dir, UINT64_MAX, &checkpoint, &fault);
 
 	assert(!l->wal);
+	CRASH_POINT_LIMIT(wal_segment_size);
 	if (!err)
 		err = wal_open(dir, checkpoint, &l->wal, &c, &fault);
 	if (err)

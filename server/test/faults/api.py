@@ -86,6 +86,17 @@ class Connection(Transport):
         body = json.dumps(message)
         self.sock.sendall(f"POST {path} HTTP/1.1\r\nHost: {self.address}\r\nContent-Length: {len(body)}\r\n\r\n{body}"
                           .encode())
+        ok, text = self.read_response()
+        answer = json.loads(text.decode())
+        error = answer.get("error")
+        if isinstance(error, dict):  # of a stream
+            raise NoAnswer(str(error.get("message")), error.get("grpc_code", error.get("code")))
+        if not ok:
+            raise NoAnswer(str(answer.get("message") or error or answer), answer.get("code"))
+        return answer
+
+    def read_response(self) -> tuple[bool, bytes]:
+        """Returns: whether the status is 200, and the body."""
         ok = self.read_line().startswith(b"HTTP/1.1 200")
         fields = self.read_fields()
         if b"content-length" in fields:
@@ -94,13 +105,7 @@ class Connection(Transport):
             text = self.read_chunks() if fields.get(b"transfer-encoding") == b"chunked" else self.file.read()
         if fields.get(b"connection") == b"close":
             self.close()
-        answer = json.loads(text.decode())
-        error = answer.get("error")
-        if isinstance(error, dict):  # of a stream
-            raise NoAnswer(str(error.get("message")), error.get("grpc_code", error.get("code")))
-        if not ok:
-            raise NoAnswer(str(answer.get("message") or error or answer), answer.get("code"))
-        return answer
+        return ok, text
 
     def read_line(self) -> bytes:
         line = self.file.readline()

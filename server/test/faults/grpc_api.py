@@ -50,11 +50,7 @@ class GrpcConnection(Transport):
         grpc_path, request, response = protobuf.METHODS[METHODS[path]]
         self.open(grpc_path, self.seconds)
         self.send(protobuf.encode(request, message), last=True)
-        while not self.ended:
-            self.read_frame()
-        if not self.reusable:
-            self.close()
-        self.check_status()
+        self.wait_for_end()
         answer = protobuf.decode(response, self.receive(), as_json=True)
         return {"result": answer} if response == "LeaseKeepAliveResponse" else answer
 
@@ -84,6 +80,14 @@ class GrpcConnection(Transport):
             self.connection_window -= size
             at += size
         self.flush()
+
+    def wait_for_end(self) -> None:
+        """Reads the rest of the call; its messages stay for receive(). Raises NoAnswer for an error status."""
+        while not self.ended:
+            self.read_frame()
+        if not self.reusable:
+            self.close()
+        self.check_status()
 
     def receive(self) -> bytes:
         """The next message. If the call ends first, raises NoAnswer for an error status, and else EOFError."""

@@ -5,6 +5,16 @@ import random
 from typing import NamedTuple
 
 
+class StoreOptions(NamedTuple):
+    """Only for bin/raftstore. Four are its flags."""
+    initial_ranges: int = 1
+    range_bytes: int = 1024
+    log_bytes: int = 1024
+    move_bytes: int = 64 << 20
+    keys: int = 40  # that the clients use in the end; at most 100
+    value_bytes: int = 400  # at most
+
+
 class Options(NamedTuple):
     """The defaults are those of `make test-faults`."""
     heartbeat_ms: int = 100
@@ -19,9 +29,10 @@ class Options(NamedTuple):
     large_values: bool = True
     preempt_per_mille: int = 0  # at each unlock, wakeup and crash point
     preempt_max_ms: int = 0  # a few preempted threads sleep, for up to this time
+    store: StoreOptions = StoreOptions()
 
     def __str__(self) -> str:
-        return " ".join(f"{name}={value}" for name, value in zip(self._fields, self))
+        return " ".join(f"{name}={value}" for name, value in zip(self._fields, self) if name != "store")
 
 
 def draw(seed: int) -> Options:

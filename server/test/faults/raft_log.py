@@ -14,6 +14,8 @@ ID = re.compile(r"\b[0-9a-f]{14,16}\b")
 BECAME = re.compile(r"became (leader|candidate|pre-candidate|follower) at term (\d+)")
 BEGAN = re.compile(r"newRaft [0-9a-f]+ \[peers: .*term: (\d+)")
 VOTED = re.compile(r"cast MsgVote for (\w+) .*at term (\d+)")
+# bin/raftstore logs no elections, because it has too many groups. It logs these.
+NOTED = re.compile(r"split a range|a node is (there|gone)|all ranges have moved|this node has been replaced")
 # A request for a vote, the decision, and its arrival: the kind, and the other one.
 ASKED = re.compile(r"sent (MsgPreVote|MsgVote) request to (\w+) at term (\d+)")
 DECIDED = re.compile(r"(cast|rejected) (MsgPreVote|MsgVote) (?:for|from) (\w+) .*at term (\d+)")
@@ -47,7 +49,8 @@ def read(folder: str, began: float) -> list[Line]:
                     continue
                 # Clocks jump by whole hours, and no run lasts for half of one.
                 passed = (at - began + 1800) % 3600 - 1800
-                lines.append(Line(max(0, int(passed * 1e6)), number(name), str(line.get("msg"))))
+                subject = "".join(f" ({field} {line[field]})" for field in ("range", "name") if field in line)
+                lines.append(Line(max(0, int(passed * 1e6)), number(name), f"{line.get('msg')}{subject}"))
                 ids[str(line.get("local-member-id")).lstrip("0")] = str(number(name))
 
     def known(found: re.Match[str]) -> str:
@@ -65,6 +68,8 @@ def changes(lines: list[Line]) -> Iterator[Part]:
             state = {"vote": int(found[1]) if found[1] in "123" else 0, "term": int(found[2])}
         elif found := BEGAN.search(message):
             state = {"role": "F", "term": int(found[1])}
+        elif NOTED.match(message):
+            state = {"role": "F"}
         if state:
             yield {"t": at, "n": node, "k": "log", "x": message, "l": [[0, message, 0]], "s": state}
 

@@ -15,7 +15,7 @@ from functools import partial
 from typing import Iterator
 
 from server.simulation import simulation
-from server.test.faults import options, schedule
+from server.test.faults import schedule
 from server.test.faults.debugger import Debugger
 from server.test.faults.promises import Violation, describe
 from server.test.faults.schedule import NAMES, Fault
@@ -29,10 +29,8 @@ GDB_LEAD_SECONDS = 0.2
 
 
 def plan_of(args: argparse.Namespace, seed: int) -> Plan:
-    chosen = options.draw(seed)
-    faults = args.faults
-    if faults is None:
-        faults = schedule.draw_simulated(seed, chosen.election_ms, PROGRAMS[args.program].KINDS)
+    chosen = PROGRAMS[args.program].draw_options(seed)
+    faults = PROGRAMS[args.program].draw_faults(seed, chosen) if args.faults is None else args.faults
     return Plan(args.program, os.path.abspath(os.path.join(args.bin, args.program)), seed, chosen, faults)
 
 
@@ -65,7 +63,7 @@ def run_with_report(args: argparse.Namespace, plan: Plan) -> tuple[str, Outcome]
 def explain(args: argparse.Namespace, plan: Plan, folder: str, outcome: Outcome) -> None:
     """Prints all that is needed to understand a failure."""
     first = outcome.violations[0]
-    print(f"{describe(outcome.violations)}\n     options: {plan.options}\n"
+    print(f"{describe(outcome.violations)}\n     options: {PROGRAMS[plan.program].describe(plan.options)}\n"
           f"     see {folder}/: {FILES}\n"
           f"     again: {command(args, plan.seed)}\n"
           f"     in gdb: {command(args, plan.seed)} GDB={place_for_gdb(first)}", flush=True)
@@ -118,7 +116,7 @@ def run_one(args: argparse.Namespace) -> int:
     if outcome.violations:
         explain(args, plan, folder, outcome)
     else:
-        print(f"     options: {plan.options}\n     see {folder}/: {FILES}")
+        print(f"     options: {PROGRAMS[plan.program].describe(plan.options)}\n     see {folder}/: {FILES}")
     return int(bool(outcome.violations))
 
 

@@ -13,11 +13,12 @@ from server.test.faults import clock, timeline
 from server.test.faults.debugger import Debugger
 from server.test.faults.options import Options
 from server.test.faults.promises import Violation
+from server.test.faults.raftstore.trial import StoreTrial
 from server.test.faults.schedule import NAMES, POWER_CUTS, SECONDS, Fault
 from server.test.faults.simulated_machine import SimulatedMachine
 from server.test.faults.trial import Trial
 
-PROGRAMS: dict[str, type[Trial]] = {"etcd": Trial}
+PROGRAMS: dict[str, type[Trial]] = {"etcd": Trial, "raftstore": StoreTrial}
 
 
 class Plan(NamedTuple):

@@ -12,6 +12,7 @@ from server.test.faults.check_requests import describe
 from server.test.faults.history import Op
 from server.test.faults.promises import Violation
 from server.test.faults.raft_log import Part, changes, number, read, votes
+from server.test.faults.raftstore.checks import per_key
 from server.test.faults.schedule import NAMES
 from server.test.faults.trial import Trial
 from server.test.faults.inject import Played
@@ -99,7 +100,7 @@ def failure(violation: Violation, events: list[Part]) -> Part:
 def write(folder: str, title: str, again: str, began: float, trial: Trial) -> None:
     """Writes timeline.html beside the members' logs. It shows the first violation, if there is one.
     began: the beginning of the run by the clock of the logs."""
-    shown = in_question(trial.history.ops, trial.violations[0]) if trial.violations else []
+    shown = in_question(per_key(trial.history.ops), trial.violations[0]) if trial.violations else []
     nodes = [number(name) for name in NAMES]
     conf = {"v": nodes, "o": [], "l": [], "ln": []}
     beginning: list[Part] = [{**event(0, name, "start", "", conf=conf), "l": []} for name in NAMES]

@@ -17,7 +17,7 @@ from server.test.faults.history import History
 from server.test.faults.judge import judge
 from server.test.faults.load import Load
 from server.test.faults.machine import Machine
-from server.test.faults.options import Options
+from server.test.faults.options import Options, draw
 from server.test.faults.promises import ALIVE, RUNS, Violation
 from server.test.faults.schedule import Fault
 from server.test.faults.inject import Played, Player
@@ -29,11 +29,23 @@ TICK_SECONDS = 0.1
 
 
 class Trial:
-    """Lives through a schedule, and is judged. This class is for bin/etcd; store_trial.py adapts it."""
+    """Lives through a schedule, and is judged. This class is for bin/etcd; raftstore/trial.py adapts it."""
 
     CLUSTER = Cluster
     KINDS = schedule.KINDS  # the faults that its program can go through
     MAKES = inject.MAKES
+
+    @classmethod
+    def draw_options(cls, seed: int) -> Options:
+        return draw(seed)
+
+    @classmethod
+    def draw_faults(cls, seed: int, options: Options) -> list[Fault]:
+        return schedule.draw_simulated(seed, options.election_ms, cls.KINDS)
+
+    @classmethod
+    def describe(cls, options: Options) -> str:
+        return str(options)
 
     def __init__(self, machines: Mapping[str, Machine], programs: dict[str, str], options: Options, seed: int) -> None:
         """machines, programs: by the members' names."""

@@ -1,0 +1,41 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Reads the database of a node that has stopped, by LMDB's C library."""
+
+import ctypes
+import os
+
+MDB_NOSUBDIR, MDB_RDONLY, MDB_NOLOCK = 0x4000, 0x20000, 0x400000
+MDB_NEXT, MDB_NOTFOUND = 8, -30798
+
+
+class Value(ctypes.Structure):
+    """MDB_val."""
+    _fields_ = [("size", ctypes.c_size_t), ("data", ctypes.c_void_p)]
+
+    def __bytes__(self) -> bytes:
+        return ctypes.string_at(self.data, self.size)
+
+
+def read(path: str) -> dict[str, bytes]:
+    """The keys of the clients, and their encoded values. Raises OSError."""
+    def check(status: int) -> None:
+        if status:
+            raise OSError(f"{path}: LMDB has returned {status}")
+
+    lmdb, at = ctypes.CDLL("liblmdb.so.0"), ctypes.byref
+    env, txn, cursor, bucket = ctypes.c_void_p(), ctypes.c_void_p(), ctypes.c_void_p(), ctypes.c_uint()
+    key, value, pairs = Value(), Value(), {}
+    check(lmdb.mdb_env_create(at(env)))
+    check(lmdb.mdb_env_set_maxdbs(env, 1))
+    check(lmdb.mdb_env_set_mapsize(env, ctypes.c_size_t(os.path.getsize(path))))
+    check(lmdb.mdb_env_open(env, os.fsencode(path), MDB_NOSUBDIR | MDB_RDONLY | MDB_NOLOCK, 0))
+    check(lmdb.mdb_txn_begin(env, None, MDB_RDONLY, at(txn)))
+    check(lmdb.mdb_dbi_open(txn, b"key", 0, at(bucket)))
+    check(lmdb.mdb_cursor_open(txn, bucket, at(cursor)))
+    while (status := lmdb.mdb_cursor_get(cursor, at(key), at(value), MDB_NEXT)) != MDB_NOTFOUND:
+        check(status)
+        pairs[bytes(key).decode()] = bytes(value)
+    lmdb.mdb_cursor_close(cursor)
+    lmdb.mdb_txn_abort(txn)
+    lmdb.mdb_env_close(env)
+    return pairs
