@@ -46,13 +46,13 @@ def test_a_lone_member_applies_its_wal_first():
 @simulated.test
 def test_the_first_answer_is_not_old():
     """Twice in a term: the member must not take the entry of its previous start for that of this start."""
-    cluster = simulated.cluster()
+    cluster = simulated.cluster(flags=["--backend-batch-interval=1h"])  # so a start applies that entry again
+    put(cluster, "old")
     away = roles(cluster)[-1]
-    away.points.stall("apply_before_index", 100)
+    away.host.delay(300)
     for value in ("one", "two"):
         away.kill()
-        for text in ["old"] * 5 + [value]:
-            put(cluster, text)
+        put(cluster, value)
         cluster.start(away)
         equal(value, first_answer(away))
 

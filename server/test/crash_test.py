@@ -35,10 +35,14 @@ OPTIONS = Options(heartbeat_ms=50, election_ms=250, snapshot_count=10, catchup_e
                   writers=2, think_ms=200, large_values=False)
 ENV = {"ETCD_MAX_WALS": "1", "ETCD_BACKEND_BATCH_INTERVAL": "10ms", "ETCD_COMPACTION_BATCH_LIMIT": "3"}
 POWER_CUT = (False, True)
+acknowledged = [0]  # the revisions of write(); each test has its own process
 
 
 def write(member):
-    member.ask("/v3/kv/put", WRITE, 0.5)
+    """The key must not be older than the last write to it that was acknowledged."""
+    answer = member.ask("/v3/kv/put", {**WRITE, "prev_kv": True})
+    assert int(answer.get("prev_kv", {}).get("mod_revision", 0)) >= acknowledged[-1], (acknowledged[-1], answer)
+    acknowledged.append(revision(answer))
 
 
 def defragment(member):
@@ -71,7 +75,9 @@ def crash(cluster, member, point, power_cut, task=lambda member: None):
 def recover(cluster, member):
     """Starts the member. It must accept a write, and have each revision that is not compacted."""
     cluster.start(member)
-    first, last = 2, revision(cluster.ask_one_of([member], "/v3/kv/put", WRITE))
+    cluster.ask_one_of([member], "/v3/kv/range", EVERYTHING)
+    write(member)
+    first, last = 2, acknowledged[-1]
     while first <= last:
         with contextlib.closing(WatchStream(member.host.address, 10)) as watch:
             watch.send({"create_request": {**EVERYTHING, "start_revision": str(first)}})
@@ -80,6 +86,7 @@ def recover(cluster, member):
                     equal(first, found, "a revision is missing")
                     first += 1
         first = int(answer.get("compact_revision", first - 1)) + 1
+    time.sleep(0.25)  # until the clients have connected again
 
 
 # The task that leads to each point. The clients compact.
@@ -144,6 +151,7 @@ def test_before_there_is_anything():
     for point, power_cut in itertools.product(CREATING, POWER_CUT):
         a.kill()
         a.host.clear_disk()
+        acknowledged.append(0)
         crash(cluster, a, point, power_cut)
         recover(cluster, a)
 
@@ -153,7 +161,7 @@ def test_at_random_times(cluster):
     """Under full load, and then again while it starts."""
     a, rng = cluster.members["a"], random.Random(simulated.SEED)
     for _ in range(3 if testlib.GATE else 25):
-        time.sleep(rng.uniform(0.2, 0.3))  # a client that was refused waits 0.2 s
+        time.sleep(rng.uniform(0, 0.05))
         rng.choice((a.kill, a.lose_power))()
         cluster.start(a)
         time.sleep(rng.uniform(0, 0.01))
