@@ -445,7 +445,7 @@ cluster:
 PROGRAM := etcd
 with_points = $(if $(SAN),$(BIN),$(P)/bin)
 ## Test
-## sim-server: real servers go through random faults on a simulated clock [SEED=1 SEEDS=n PROGRAM=etcd|raftstore SCHEDULE=file GDB=b@12.5]
+## sim-server: real servers go through random faults on a simulated clock [SEED=1 SEEDS=n PROGRAM=etcd|raftstore SCHEDULE=file]
 sim-server:
 	$(if $(filter-out etcd raftstore,$(PROGRAM)),$(error PROGRAM is etcd or raftstore))
 	$(if $(filter thread,$(SAN)),$(error TSan needs threads that run at once: use SAN=address, or make test-faults))
@@ -453,7 +453,7 @@ sim-server:
 	@$(MAKE) -s -j$(JOBS) SAN= $(SIMULATION_TOOLS)
 	@$(MAKE) -s -j$(JOBS) $(with_points)/$(PROGRAM)
 	@python3 -B -m server.test.faults.sim_server --program $(PROGRAM) --bin $(with_points) \
-		$(foreach v,seed=SEED seeds=SEEDS jobs=JOBS sanitizer=SAN schedule=SCHEDULE gdb=GDB,$(call option,$(subst =, ,$v)))
+		$(foreach v,seed=SEED seeds=SEEDS jobs=JOBS sanitizer=SAN schedule=SCHEDULE options=OPTIONS gdb=GDB,$(call option,$(subst =, ,$v)))
 # $(call option,NAME VARIABLE): --NAME with the value of the variable, if it has one.
 option = $(if $($(lastword $(1))),--$(firstword $(1))=$(call shell_word,$($(lastword $(1)))))
 

@@ -14,6 +14,7 @@
 Inside run(), `time`, `threading` and TCP sockets are simulated. Simulated time stands still while the function waits
 for something real, such as a pipe or subprocess.run(). The programs must be linked with libc dynamically."""
 
+import contextlib
 import ctypes
 import gc
 import mmap
@@ -195,8 +196,16 @@ def scratch_parent() -> str | None:
     return "/dev/shm" if os.access("/dev/shm", os.W_OK) and shutil.disk_usage("/dev/shm").free > 2 << 30 else None
 
 
+def speed_up_switches() -> None:
+    """Only one thread runs at a time, so all share one processor. With SCHED_BATCH, a woken thread does not preempt the
+    thread that is about to sleep."""
+    with contextlib.suppress(OSError, ValueError):  # some sandboxes have neither call
+        os.sched_setaffinity(0, {native.sched_getcpu()})
+        os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))
+
+
 def drive(seed: int, function: Callable[[], object], folder: str, parent: int) -> NoReturn:
-    """The life of the child of run(). Its processes end with it, and it ends with its parent."""
+    """The child process of run(). Its processes end with it, and it ends with its parent."""
     try:
         native.prctl(PR_SET_PDEATHSIG, int(signal.SIGKILL))
         if os.getppid() != parent:
@@ -204,8 +213,7 @@ def drive(seed: int, function: Callable[[], object], folder: str, parent: int) -
         os.chdir(folder)
         os.symlink(LIBRARY, "libsimulation.so")
         resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
-        # Only one thread runs at a time, and a switch within one processor is several times faster.
-        os.sched_setaffinity(0, {native.sched_getcpu()})
+        speed_up_switches()
         gc.disable()  # it would close sockets at times that depend on the parent's history
         rng.seed(seed)
         native.simulation_begin(os.fsencode(STATE_FILE), ctypes.c_uint64(seed))

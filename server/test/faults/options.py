@@ -2,7 +2,9 @@
 """How members and clients are set up. In the simulation each seed chooses, so that rare paths are common in some."""
 
 import random
-from typing import NamedTuple
+from typing import Any, NamedTuple
+
+MOST = 100_000_000
 
 
 class StoreOptions(NamedTuple):
@@ -33,6 +35,23 @@ class Options(NamedTuple):
 
     def __str__(self) -> str:
         return " ".join(f"{name}={value}" for name, value in zip(self._fields, self) if name != "store")
+
+
+def change(options: Options, text: str) -> Options:
+    """text: some options, as they are printed. Raises ValueError."""
+    values: dict[str, Any] = options._asdict() | options.store._asdict()
+    del values["store"]
+    for word in text.split():
+        name, _, value = word.partition("=")
+        if name not in values:
+            raise ValueError(f"there is no option {name}; there are {', '.join(values)}")
+        if isinstance(values[name], bool) and value not in ("True", "False"):
+            raise ValueError(f"{word}: write {name}=True or {name}=False")
+        if not isinstance(values[name], bool) and not (value.isdecimal() and int(value) <= MOST):
+            raise ValueError(f"{word}: write a whole number up to {MOST}")
+        values[name] = value == "True" if isinstance(values[name], bool) else int(value)
+    store = StoreOptions._make(values.pop(name) for name in StoreOptions._fields)
+    return Options(**values, store=store)
 
 
 def draw(seed: int) -> Options:

@@ -15,7 +15,7 @@ from functools import partial
 from typing import Iterator
 
 from server.simulation import simulation
-from server.test.faults import schedule
+from server.test.faults import options, schedule
 from server.test.faults.debugger import Debugger
 from server.test.faults.promises import Violation, describe
 from server.test.faults.schedule import NAMES, Fault
@@ -29,7 +29,7 @@ GDB_LEAD_SECONDS = 0.2
 
 
 def plan_of(args: argparse.Namespace, seed: int) -> Plan:
-    chosen = PROGRAMS[args.program].draw_options(seed)
+    chosen = options.change(PROGRAMS[args.program].draw_options(seed), args.options)
     faults = PROGRAMS[args.program].draw_faults(seed, chosen) if args.faults is None else args.faults
     return Plan(args.program, os.path.abspath(os.path.join(args.bin, args.program)), seed, chosen, faults)
 
@@ -37,7 +37,7 @@ def plan_of(args: argparse.Namespace, seed: int) -> Plan:
 def command(args: argparse.Namespace, seed: int, path: str = "") -> str:
     """The command that repeats a run."""
     values = {"PROGRAM": args.program if args.program != "etcd" else "", "SAN": args.sanitizer, "SEED": str(seed),
-              "SCHEDULE": path or args.schedule}
+              "OPTIONS": args.options, "SCHEDULE": path or args.schedule}
     return " ".join(["make sim-server", *(f"{name}={shlex.quote(value)}" for name, value in values.items() if value)])
 
 
@@ -54,7 +54,7 @@ def save_schedule(path: str, faults: list[Fault], title: str) -> None:
 
 def run_with_report(args: argparse.Namespace, plan: Plan) -> tuple[str, Outcome]:
     """Returns: the folder of the report, too."""
-    folder = f"{FOLDER}/{plan.program}-{plan.seed}" + ("-played" if args.schedule else "")
+    folder = f"{FOLDER}/{plan.program}-{plan.seed}" + ("-played" if args.schedule or args.options else "")
     report = Report(empty_folder(folder), f"{plan.program}, seed {plan.seed}", command(args, plan.seed))
     save_schedule(f"{folder}/schedule", plan.faults, report.title)
     return folder, simulate(plan, report, args.debugger)
@@ -153,6 +153,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--seeds", type=count, default=1, help="how many (1)")
     parser.add_argument("--jobs", type=count, default=0, help="how many at once (one for each processor)")
     parser.add_argument("--schedule", default="", help="a file with a schedule, instead of the seed's")
+    parser.add_argument("--options", default="", help="options instead of the seed's, as in 'writers=1 think_ms=500'")
     parser.add_argument("--gdb", default="", help="attach gdb to a member at a second, as in b@12.5")
     parser.add_argument("--no-shrink", action="store_true", help="do not look for the faults that a failure needs")
     args = parser.parse_args()
@@ -163,6 +164,7 @@ def arguments() -> argparse.Namespace:
     if not os.access(os.path.join(args.bin, args.program), os.X_OK):
         parser.error(f"there is no {args.bin}/{args.program}: run make sim-server")
     try:
+        options.change(options.Options(), args.options)
         args.debugger = Debugger(args.gdb) if args.gdb else None
         args.faults = schedule.load(args.schedule, PROGRAMS[args.program].KINDS) if args.schedule else None
     except (ValueError, schedule.Wrong) as error:

@@ -80,6 +80,7 @@ def test_a_schedule_shrinks_to_the_faults_that_matter():
 def test_bad_input_is_refused():
     with folder_with({"schedule": "1 1 kill a\n2 1 burn b\n"}) as folder:
         for argument, said in (("--seed=x", "not a whole number"), ("--seeds=0", "1 or more"),
+                               ("--options=speed=1", "no option speed"), ("--options=writers=", "whole number"),
                                ("--schedule=schedule", "schedule: line 2"), ("--schedule=none", "No such file")):
             status, output = sim_server(folder, argument)
             assert status == 2 and said in output and "Traceback" not in output, output
