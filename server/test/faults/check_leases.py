@@ -5,7 +5,7 @@ import itertools
 from typing import Iterator
 
 from server.test.faults.history import NOTHING, Lease
-from server.test.faults.promises import LEASE, LOCK, Violation
+from server.test.faults.promises import KEYS, LEASE, LOCK, Violation
 from server.test.faults.truth import Truth
 
 
@@ -35,3 +35,25 @@ def check_lease(lease: Lease, truth: Truth, seen: dict[int, int]) -> Iterator[Vi
         if at < until and (lease.revoked is None or at < lease.revoked):
             yield Violation(LEASE, f"lease {lease.id} at member {lease.member}: {what}, "
                             f"{(until - at) / 1e6:.2f} s before its time", at, lease.member)
+
+
+def check_lease_keys(lease: Lease, truth: Truth) -> Iterator[Violation]:
+    """Its keys are deleted in one revision, at the latest when it is revoked. A key that has moved to it does not
+    end with its previous lease."""
+    def broken(what: str) -> Violation:
+        return Violation(KEYS, f"lease {lease.id} at member {lease.member}: {what}", member=lease.member)
+
+    ended = next((revision for revision, pair in truth.keys.get(lease.key, []) if pair == NOTHING), None)
+    if lease.gone and truth.pair(lease.key, lease.gone) != NOTHING:
+        yield broken(f"it was revoked, but its key is still there at revision {lease.gone}")
+    for keys in lease.listed:
+        if lease.key not in keys:
+            yield broken(f"TimeToLive lists only the keys {keys}")
+    if not lease.moved:
+        return
+    key, moved = lease.moved
+    changed, pair = next((change for change in truth.keys.get(key, []) if change[0] > moved), (None, None))
+    if pair == NOTHING and changed != ended:
+        yield broken(f"{key} was deleted in revision {changed}, and {lease.key} in revision {ended}")
+    elif ended and truth.pair(key, ended).modified == moved:
+        yield broken(f"it ended in revision {ended}, but {key} stayed")

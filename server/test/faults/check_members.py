@@ -18,6 +18,13 @@ def check_state(name: str, state: State, truth: Truth) -> Iterator[Violation]:
             yield Violation(SAME, f"of {key}, member {name} has {state.get(key)}; the last was {wanted}", member=name)
 
 
+def check_member_lists(lists: dict[str, list[str]]) -> Iterator[Violation]:
+    """After a linearizable read, all members list the same members."""
+    for (name, listed), (other, theirs) in itertools.pairwise(lists.items()):
+        if listed != theirs:
+            yield Violation(SAME, f"member {name} lists {listed}, and member {other} lists {theirs}", member=other)
+
+
 def check_logs(logs: dict[str, Log]) -> Iterator[Violation]:
     """Members agree on what they know to be committed, and none has voted twice."""
     committed: dict[int, tuple[str, str]] = {}

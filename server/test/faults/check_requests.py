@@ -7,8 +7,8 @@ import subprocess
 from typing import Iterator
 
 from server.simulation.simulation import BUILD
-from server.test.faults.history import Op, twin
-from server.test.faults.promises import DURABLE, FORWARD, ORDER, TRUE, Violation
+from server.test.faults.history import NOTHING, Op, twin
+from server.test.faults.promises import COMPACT, DURABLE, FORWARD, ONCE, ORDER, TRUE, Violation
 from server.test.faults.truth import Truth
 
 CHECKER = os.path.join(BUILD, "linearizable")
@@ -23,11 +23,46 @@ def check_write(op: Op, truth: Truth) -> Iterator[Violation]:
     """What was acknowledged is there, at the revision that was named."""
     if not writes(op):
         return
-    keys = (op.key, twin(op.key)) if op.kind == "swap" else (op.key,)
+    keys = (op.key, twin(op.key)) if op.kind == "swap" or op.kind == "delete" and op.seen > 1 else (op.key,)
     changes = {key: pair.value for key, pair in truth.events.get(op.revision, {}).items()}
     if changes != dict.fromkeys(keys, op.value):
         yield Violation(DURABLE, f"{describe(op)}; but in that revision there is {changes or 'nothing'}", op.ret or 0,
                         op.member, (op,))
+
+
+def check_effects(ops: list[Op], truth: Truth) -> Iterator[Violation]:
+    """Each change of the clients' keys is the only effect of a request that was not refused."""
+    possible = [op for op in ops if op.refused is None]
+    unapplied = {op.value: op for op in possible if op.value}
+    for key in sorted({op.key for op in ops}):
+        deletes = [op for op in possible if op.kind == "delete" and op.key == key]
+        acknowledged, unanswered = {op.revision for op in deletes if writes(op)}, sum(op.ret is None for op in deletes)
+        for revision, pair in truth.keys.get(key, []):
+            if pair == NOTHING:
+                unanswered -= revision not in acknowledged
+                if unanswered < 0:
+                    yield Violation(ONCE, f"revision {revision} deletes {key}, and no request is left to explain it")
+                    break
+            elif not (op := unapplied.pop(pair.value, None)):
+                asked = tuple(op for op in ops if op.value == pair.value)
+                how = "again" if asked and asked[0].refused is None else "though no request may do so"
+                yield Violation(ONCE, f"revision {revision} writes {key} = {pair.value} {how}" + "".join(
+                    f": {describe(op)}" for op in asked), member=asked[0].member if asked else "", ops=asked)
+            elif op.kind == "swap" and truth.pair(key, revision - 1).value != op.seen:
+                yield Violation(TRUE, f"{describe(op)}; but before revision {revision} there was "
+                                f"{truth.pair(key, revision - 1)}", op.call, op.member, (op,))
+
+
+def check_old_read(op: Op, truth: Truth) -> Iterator[Violation]:
+    """A client reads only at revisions that it has heard of. Such a read fails just if they are compacted."""
+    if op.kind != "old":
+        return
+    if op.ret is not None and op.at < truth.surely_compacted(op.call):
+        yield Violation(COMPACT, f"{describe(op)}; but that was compacted", op.ret, op.member, (op,))
+    if op.refused is not None and "future revision" in op.error:
+        yield Violation(FORWARD, describe(op), op.refused, op.member, (op,))
+    if op.refused is not None and "compacted" in op.error and op.at >= truth.maybe_compacted(op.refused):
+        yield Violation(COMPACT, f"{describe(op)}; but nobody had compacted that", op.refused, op.member, (op,))
 
 
 def check_read(op: Op, truth: Truth) -> Iterator[Violation]:
@@ -63,7 +98,7 @@ def check_order(ops: list[Op]) -> tuple[str, list[Violation]]:
     keys: dict[str, int] = {}
     lines, of = [], []
     for op in ops:
-        if op.kind in ("stale", "old"):
+        if op.kind in ("stale", "old") or op.refused is not None:
             continue
         ends = "-" if op.ret is None else str(op.ret)
         key = keys.setdefault(op.key, len(keys))
@@ -92,4 +127,6 @@ def describe(op: Op) -> str:
            "swap": f"swapped {op.key} from {op.seen} to {op.value}"}.get(op.kind, f"read {op.key} = {op.seen}")
     how = " (serializable)" if op.kind == "stale" else f" at revision {op.at}" if op.kind == "old" else ""
     ends = "without an answer" if op.ret is None else f"answered at {op.ret / 1e6:.3f} s with revision {op.revision}"
+    if op.refused is not None:
+        ends = f"refused at {op.refused / 1e6:.3f} s: {op.error}"
     return f"client {op.client} {did}{how} at member {op.member}, asked at {op.call / 1e6:.3f} s, {ends}"

@@ -4,7 +4,7 @@
 from typing import Iterator
 
 from server.test.faults.history import NOTHING, Listing, Watch
-from server.test.faults.promises import PAGES, PROGRESS, WATCH, Violation
+from server.test.faults.promises import COMPACT, PAGES, PROGRESS, WATCH, Violation
 from server.test.faults.truth import Truth
 
 
@@ -25,7 +25,8 @@ def check_watch(watch: Watch, truth: Truth) -> Iterator[Violation]:
             return
         before = {key: truth.pair(key, revision - 1) for key in changes}
         # What was there before may be compacted when a watch is behind.
-        if event.before != before and not (watch.ends and set(event.before.values()) == {NOTHING}):
+        if event.before != before and not (set(event.before.values()) == {NOTHING} and
+                                           revision <= truth.maybe_compacted(event.at)):
             yield broken(f"says that {event.before} was there before revision {revision}; it was {before}", event.at)
     if len(watch.events) < len(wanted) and not watch.ends:
         yield broken(f"ends before revision {wanted[len(watch.events)][0]}, of {truth.last}")
@@ -33,6 +34,8 @@ def check_watch(watch: Watch, truth: Truth) -> Iterator[Violation]:
         if notice.told < len(wanted) and wanted[notice.told][0] <= notice.revision:
             yield broken(f"was told that it has all up to revision {notice.revision}, before "
                          f"{wanted[notice.told][0]} came", notice.at, PROGRESS)
+    if (end := watch.compacted) and not watch.first < end.revision <= truth.maybe_compacted(end.at):
+        yield broken(f"was told that the history begins at revision {end.revision}", end.at, COMPACT)
     for error in watch.errors:
         yield broken(f"was refused: {error}")
 

@@ -5,6 +5,7 @@ import random
 import threading
 
 from server.test.faults.api import Connection, Message, Transport, decode
+from server.test.faults.clock import now
 from server.test.faults.cluster import Member
 from server.test.faults.grpc_api import GrpcConnection
 from server.test.faults.history import NOTHING, Pair
@@ -25,6 +26,13 @@ class Client(threading.Thread):
         while not self.ends.is_set():
             self.step()
         self.connection.close()
+
+    def wait_for_member(self) -> None:
+        """After a connection was refused. The first requests after a restart are the most interesting ones, so a client
+        retries often just then."""
+        self.member.was_started.wait(0.5)
+        age = now() - (self.member.started or 0)
+        self.ends.wait(min(0.2, max(0.002, age / 1e6)) if self.member.was_started.is_set() else 0)
 
     def step(self) -> None:
         """One thing that it does."""

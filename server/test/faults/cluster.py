@@ -38,6 +38,8 @@ class Member:
         self.points = CrashPoints(f"{host.disk}.points")
         self.lock = threading.Lock()
         self.quality = threading.Lock()  # a thread that loses or delays its packets holds this
+        self.was_started = threading.Event()  # clear while its process is known to be gone
+        self.failing_disks = 0  # so many faults allow it to exit with status 1
         self.joins = False  # a cluster that is there already
         self.started: int | None = None  # when its process was; None after we have ended it
         self.ended: list[tuple[int, int]] = []  # processes that ended by themselves: their start and their status
@@ -47,10 +49,16 @@ class Member:
     def peer_url(self) -> str:
         return f"http://{self.host.address}:{PEER_PORT}"
 
+    @property
+    def is_ours(self) -> bool:
+        """Ours promises some things that the original does not."""
+        return "--early-election" in help_of(self.program)
+
     def start(self, flags: list[str]) -> None:
         self.started = now()
         self.host.start([self.program, *flags],
                         {**self.points.env, "wal_segment_size": str(self.options.segment_bytes)})
+        self.was_started.set()
 
     def runs(self) -> bool:
         return self.host.status is None
@@ -61,9 +69,11 @@ class Member:
     def note_end(self, *expected: int) -> None:
         """Notes if the process has ended by itself, with another status than these."""
         status = self.host.status
+        expected += (1,) if self.failing_disks else ()
         if self.started is not None and status is not None and status not in expected:
             self.ended.append((self.started, status))
         self.started = None
+        self.was_started.clear()
 
     def kill(self) -> None:
         self.note_end()
@@ -130,7 +140,8 @@ class Cluster:
 
     def flags(self, member: Member) -> list[str]:
         client, options = f"http://{member.host.address}:{PORT}", member.options
-        newer = [f"--snapshot-catchup-entries={options.catchup_entries}", "--watch-progress-notify-interval=100ms",
+        newer = [f"--snapshot-catchup-entries={options.catchup_entries}",
+                 f"--watch-progress-notify-interval={options.progress_ms}ms", *options.flags,
                  *([] if self.alike else ["--max-cluster-version=3.4"])]
         return ["--name", member.name, "--data-dir", f"{member.host.disk}/data",
                 "--listen-client-urls", client, "--advertise-client-urls", client,
@@ -181,6 +192,12 @@ class Cluster:
             return None
         return [until(functools.partial(hash_of, member), lambda: "a member tells no hash").get("hash", 0)
                 for member in self.members.values()]
+
+    def member_lists(self) -> dict[str, list[str]]:
+        """The members that each member knows. Raises Stuck."""
+        return {name: sorted(f"{each['ID']} {each['peerURLs']}{' learner' * each.get('isLearner', False)}"
+                             for each in self.ask_one_of([member], "/v3/cluster/member/list", {})["members"])
+                for name, member in self.members.items()}
 
     def listed(self, member: Member) -> Message:
         """What the cluster knows of the member that listens where this one does. Raises Stuck."""

@@ -43,6 +43,15 @@ class Op:
     at: int = 0  # old: the revision that was asked for
     pair: Pair | None = None  # what was there, in full; put and delete: before them
     error: str = ""
+    refused: int | None = None  # when an error came that promises that the request has no effect
+
+
+@dataclasses.dataclass
+class Compaction:
+    """A request to discard the history before a revision."""
+    revision: int
+    call: int
+    ret: int | None = None
 
 
 @dataclasses.dataclass
@@ -83,6 +92,7 @@ class Watch:
     events: list[Event] = dataclasses.field(default_factory=list)
     notices: list[Notice] = dataclasses.field(default_factory=list)
     errors: list[str] = dataclasses.field(default_factory=list)
+    compacted: Notice | None = None  # it was canceled, because the history begins at that revision
 
     def until(self, last: int) -> "Watch":
         """The same without what came behind a revision."""
@@ -102,6 +112,9 @@ class Lease:
     missed: int | None = None  # when the lease was said to be gone
     revoked: int | None = None  # when that was asked for
     clock_rate: float = 1  # no member's clock has run faster
+    gone: int = 0  # the revision in the answer to the revocation
+    moved: tuple[str, int] | None = None  # a key that came from the holder's previous lease, and at which revision
+    listed: list[list[str]] = dataclasses.field(default_factory=list)  # its keys, in each answer to TimeToLive
 
 
 @dataclasses.dataclass
@@ -110,7 +123,9 @@ class History:
     ops: list[Op] = dataclasses.field(default_factory=list)
     leases: list[Lease] = dataclasses.field(default_factory=list)
     listings: list[Listing] = dataclasses.field(default_factory=list)
-    watches: list[Watch] = dataclasses.field(default_factory=list)  # the first one has seen all, from revision 2 on
+    watches: list[Watch] = dataclasses.field(default_factory=list)  # together, those of ALL have seen each revision
+    compactions: list[Compaction] = dataclasses.field(default_factory=list)
     states: dict[str, State] = dataclasses.field(default_factory=dict)  # what each member had in the end
     hashes: list[int] = dataclasses.field(default_factory=list)  # of each
+    member_lists: dict[str, list[str]] = dataclasses.field(default_factory=dict)  # of each
     logs: dict[str, Log] = dataclasses.field(default_factory=dict)  # of each

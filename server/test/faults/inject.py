@@ -41,12 +41,24 @@ def held(lock: threading.Lock) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def cut(cluster: Cluster, member: Member) -> Iterator[None]:
+def with_each_peer(cluster: Cluster, member: Member, make: Callable[[Member], Injection]) -> Iterator[None]:
     with contextlib.ExitStack() as stack:
         for other in cluster.members.values():
             if other is not member:
-                stack.enter_context(cut_between(cluster, member, other))
+                stack.enter_context(make(other))
         yield
+
+
+def cut(cluster: Cluster, member: Member) -> Injection:
+    return with_each_peer(cluster, member, lambda peer: cut_between(cluster, member, peer))
+
+
+def cut_from(cluster: Cluster, member: Member) -> Injection:
+    return with_each_peer(cluster, member, lambda peer: cut_one_way(cluster, member, peer))
+
+
+def cut_to(cluster: Cluster, member: Member) -> Injection:
+    return with_each_peer(cluster, member, lambda peer: cut_one_way(cluster, peer, member))
 
 
 @contextlib.contextmanager
@@ -62,13 +74,8 @@ def cut_one_way(_: Cluster, sender: Member, receiver: Member) -> Iterator[None]:
     receiver.host.cut(sender.host, False)
 
 
-@contextlib.contextmanager
-def refuse(cluster: Cluster, member: Member) -> Iterator[None]:
-    with contextlib.ExitStack() as stack:
-        for other in cluster.members.values():
-            if other is not member:
-                stack.enter_context(refuse_between(cluster, member, other))
-        yield
+def refuse(cluster: Cluster, member: Member) -> Injection:
+    return with_each_peer(cluster, member, lambda peer: refuse_between(cluster, member, peer))
 
 
 @contextlib.contextmanager
@@ -117,6 +124,14 @@ def raised(fields: object, name: str, amount: int) -> Iterator[None]:
 
 def slow_link(_: Cluster, sender: Member, receiver: Member, milliseconds: str) -> Injection:
     return raised(receiver.host.simulated.link_from(sender.host.simulated), "delay_ns", int(milliseconds) * MS_NS)
+
+
+def slow_from(cluster: Cluster, member: Member, milliseconds: str) -> Injection:
+    return with_each_peer(cluster, member, lambda peer: slow_link(cluster, member, peer, milliseconds))
+
+
+def slow_to(cluster: Cluster, member: Member, milliseconds: str) -> Injection:
+    return with_each_peer(cluster, member, lambda peer: slow_link(cluster, peer, member, milliseconds))
 
 
 def slow_streams(_: Cluster, sender: Member, receiver: Member, milliseconds: str) -> Injection:
@@ -222,15 +237,21 @@ def crash_back(cluster: Cluster, member: Member, point: str) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def stall(_: Cluster, member: Member, point: str) -> Iterator[None]:
-    member.points.stall(point, 200)
+def stall(_: Cluster, member: Member, point: str, milliseconds: str = "200") -> Iterator[None]:
+    member.points.stall(point, int(milliseconds))
     yield
     member.points.stall(point, 0)
 
 
+@contextlib.contextmanager
+def defragment(_: Cluster, member: Member) -> Iterator[None]:
+    with contextlib.suppress(NotSent, NoAnswer):
+        member.ask("/v3/maintenance/defragment", {})
+    yield
+
+
 def restart_if_it_gave_up(cluster: Cluster, member: Member) -> None:
     """A member may end with status 1 when it cannot write."""
-    time.sleep(EXIT_SECONDS)
     if not member.runs():
         member.note_end(1)
         cluster.start(member)
@@ -242,15 +263,21 @@ def fill(cluster: Cluster, member: Member) -> Iterator[None]:
         member.host.fill_disk(True)
         yield
         member.host.fill_disk(False)
+        time.sleep(EXIT_SECONDS)
         restart_if_it_gave_up(cluster, member)
 
 
 @contextlib.contextmanager
 def failing_disk(cluster: Cluster, member: Member, percent: str) -> Iterator[None]:
-    with held(member.lock):
+    """Other faults may end and start the member meanwhile. A replacement may not: it waits for running members."""
+    if cluster.replacing.locked():
+        raise Busy
+    with raised(member, "failing_disks", 1):
         with raised(member.host.simulated.faults, "disk_error_percent", int(percent)):
             yield
-        restart_if_it_gave_up(cluster, member)
+        time.sleep(EXIT_SECONDS)
+        with member.lock:
+            restart_if_it_gave_up(cluster, member)
 
 
 @contextlib.contextmanager
@@ -270,6 +297,8 @@ def lead(cluster: Cluster, member: Member) -> Iterator[None]:
 
 @contextlib.contextmanager
 def replace(cluster: Cluster, member: Member, learns: bool = False) -> Iterator[None]:
+    if member.failing_disks:
+        raise Busy
     with held(member.lock), held(cluster.replacing):
         member.kill()
         cluster.replace(member, learns)
@@ -290,7 +319,8 @@ MAKES: dict[str, Callable[..., Injection]] = {
     "relearn": relearn, "clock": clock, "crash": crash, "crash-power": crash_power, "crash-back": crash_back,
     "stall": stall, "refuse-one-way": refuse_one_way, "slow-link": slow_link, "slow-streams": slow_streams,
     "slow-clients": slow_clients, "slow-disk": slow_disk, "failing-disk": failing_disk, "fast-clock": fast_clock,
-    "slow-clock": slow_clock}
+    "slow-clock": slow_clock, "cut-from": cut_from, "cut-to": cut_to, "slow-from": slow_from, "slow-to": slow_to,
+    "hang": stall, "defragment": defragment}
 
 
 class Player(threading.Thread):

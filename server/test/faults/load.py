@@ -2,32 +2,40 @@
 """Clients that write, read and hold leases while all goes wrong, and note what they are told."""
 
 import contextlib
-from typing import Any
+import threading
+from typing import Any, Sequence
 
-from server.test.faults.api import Message, NoAnswer, NotSent, encode, revision
+from server.test.faults.api import Message, NoAnswer, NotSent, decode, encode, revision
 from server.test.faults.client import Client, pair_in
 from server.test.faults.clock import now
 from server.test.faults.cluster import Cluster, Member
-from server.test.faults.history import Lease, Listing, Op, Watch, twin
+from server.test.faults.history import Compaction, Lease, Listing, Op, Watch, twin
 from server.test.faults.watching import Lister, Watcher
 
 KEYS = ("k1", "k2", "k3")
 SWAPPED = ("s1", "s2")  # nobody else writes there, so that most swaps find what they need
+NOT_FOUND = 5  # gRPC's code
+# A request that fails with one of these codes, or with this text, has no effect (server/api/rpctypes.h).
+REFUSALS = (4, 9, 11, "raft proposal dropped")
+READER = 9  # its number among the clients of its member
 
 
 class Writer(Client):
     """Writes and reads a few keys."""
 
-    def __init__(self, number: int, member: Member, seed: int) -> None:
+    WEIGHTS = {"put": 45, "get": 15, "swap": 20, "stale": 5, "old": 8, "delete": 5}
+
+    def __init__(self, number: int, member: Member, seed: int, readers: Sequence["Reader"] = ()) -> None:
         super().__init__(f"{member.name}{number}", member, seed)
+        self.readers = readers
         self.ops: list[Op] = []
         self.last = (ord(member.name) - ord("a") + 1) * 10_000_000 + number * 1_000_000  # value that was written
         self.known = dict.fromkeys(SWAPPED, 0)
         self.revision = 2  # the latest that it has heard of
 
     def step(self) -> None:
-        kind = self.rng.choices(("put", "get", "swap", "stale", "old", "delete"), (40, 30, 15, 8, 5, 2))[0]
-        keys = SWAPPED if kind == "swap" else KEYS if kind in ("put", "delete") else KEYS + SWAPPED
+        kind = self.rng.choices(list(self.WEIGHTS), list(self.WEIGHTS.values()))[0]
+        keys = SWAPPED if kind == "swap" else KEYS if kind == "put" else KEYS + SWAPPED
         op = Op(self.name, self.member.name, kind, self.rng.choice(keys), now())
         if kind in ("put", "swap"):
             self.last += 1
@@ -36,15 +44,26 @@ class Writer(Client):
             getattr(self, kind)(op)
             op.ret = now()
             if op.key in self.known and op.kind != "old":
-                self.known[op.key] = op.value or op.seen
+                self.known[op.key] = 0 if op.kind == "delete" else op.value or op.seen
+            for reader in self.readers if op.value else ():
+                reader.written.set()
         except NotSent:
-            self.ends.wait(0.2)
+            self.wait_for_member()
             return
         except NoAnswer as err:
             op.error = str(err)
+            if self.member.is_ours and (err.code in REFUSALS or op.error in REFUSALS):
+                op.refused = now()
             self.ends.wait(0.05)
         self.ops.append(op)
-        self.ends.wait(self.rng.uniform(0, self.member.options.think_ms / 1000))
+        self.think()
+
+    def think(self) -> None:
+        """Requests come in bursts, so that members get batches: often a writer goes on at once, or waits for the same
+        moment as the others."""
+        most = self.member.options.think_ms / 1000
+        self.ends.wait(self.rng.choice((0, most - now() / 1e6 % most, most - now() / 1e6 % most,
+                                        self.rng.uniform(0, most))))
 
     def ask(self, op: Op, path: str, message: Message) -> Message:
         op.call = now()
@@ -55,8 +74,9 @@ class Writer(Client):
 
     def text_of(self, value: int) -> str:
         """As it is stored: some are long, so that disks fill and messages take their time."""
-        padding = 100_000 if value % 32 == 0 else 10_000 if value % 8 == 0 else 0
-        return str(value) + " " * (padding if self.member.options.large_values else 0)
+        options = self.member.options
+        large = 100_000 if value % 32 == 0 else 10_000 if value % 8 == 0 else 0
+        return str(value) + " " * (large * options.large_values or options.padding_bytes * (value % 5) // 4)
 
     def put_request(self, key: str, value: int) -> Message:
         return {"key": encode(key), "value": encode(self.text_of(value))}
@@ -66,7 +86,9 @@ class Writer(Client):
         op.pair = pair_in([answer["prev_kv"]] if "prev_kv" in answer else [])
 
     def delete(self, op: Op) -> None:
-        answer = self.ask(op, "/v3/kv/deleterange", {"key": encode(op.key), "prev_kv": True})
+        """Deletes a swapped key together with its twin."""
+        end = {"range_end": encode(twin(op.key) + "\0")} if op.key in SWAPPED else {}
+        answer = self.ask(op, "/v3/kv/deleterange", {"key": encode(op.key), **end, "prev_kv": True})
         op.seen = int(answer.get("deleted", 0))
         op.pair = pair_in(answer.get("prev_kvs", []))
 
@@ -78,7 +100,7 @@ class Writer(Client):
         self.get(op, serializable=True)
 
     def old(self, op: Op) -> None:
-        op.at = max(2, self.revision - self.rng.randint(0, 50))
+        op.at = max(2, self.revision - self.rng.randint(0, self.rng.choice((3, 50))))
         self.get(op, revision=str(op.at))
 
     def swap(self, op: Op) -> None:
@@ -88,9 +110,10 @@ class Writer(Client):
         compare: Message = {"key": encode(op.key), "result": "EQUAL"}
         compare |= ({"target": "VALUE", "value": encode(self.text_of(op.seen))} if op.seen else
                     {"target": "CREATE", "create_revision": "0"})
+        puts = [{"request_put": self.put_request(key, op.value)} for key in (op.key, twin(op.key))]
         answer = self.ask(op, "/v3/kv/txn", {
             "compare": [compare],
-            "success": [{"request_put": self.put_request(key, op.value)} for key in (op.key, twin(op.key))],
+            "success": puts if self.rng.random() < 0.7 else [puts[0], {"request_txn": {"success": puts[1:]}}],
             "failure": [{"request_range": {"key": encode(op.key)}}]})
         if not answer.get("succeeded"):
             op.kind, op.value = "get", 0
@@ -98,8 +121,25 @@ class Writer(Client):
             op.seen = op.pair.value
 
 
+class Reader(Writer):
+    """Reads just after a write was acknowledged at any member. It goes on while the writers of its own member wait
+    for answers, as they do at a leader that is cut off."""
+
+    WEIGHTS = {"get": 9, "stale": 1}
+
+    def __init__(self, member: Member, seed: int) -> None:
+        super().__init__(READER, member, seed)
+        self.written = threading.Event()
+
+    def think(self) -> None:
+        most = self.member.options.think_ms / 1000
+        self.ends.wait(self.rng.uniform(0, most))
+        self.written.clear()
+        self.written.wait(most)
+
+
 class Holder(Client):
-    """Holds a lease for a while, with a key on it and perhaps a lock that all want, lets it end or revokes it,
+    """Holds a lease for a while, with keys on it and perhaps a lock that all want, lets it end or revokes it,
     and takes another."""
 
     def __init__(self, member: Member, seed: int) -> None:
@@ -107,60 +147,78 @@ class Holder(Client):
         self.leases: list[Lease] = []
 
     def step(self) -> None:
-        asked = now()
         try:
-            granted = self.connection.ask("/v3/lease/grant", {"TTL": str(self.rng.randint(2, 4))})
-            lease = Lease(self.name, self.member.name, granted["ID"], f"lease/{granted['ID']}")
-            lease.renewed.append((asked, int(granted["TTL"])))
-            self.leases.append(lease)
-            lease.attached = revision(self.connection.ask(
-                "/v3/kv/put", {"key": encode(lease.key), "value": encode("1"), "lease": lease.id}))
+            lease = self.grant()
             if self.rng.random() < 0.5:
+                key = f"lease/of-{self.member.name}"
+                lease.moved = key, self.attach(lease, key)
+            if self.rng.random() < 0.3:
                 self.connection.ask("/v3/lock/lock", {"name": encode("lock"), "lease": lease.id})
                 lease.locked = now()
         except (NotSent, NoAnswer):
             self.ends.wait(0.2)
             return
-        for _ in range(self.rng.randint(0, 8)):
-            if self.ends.wait(self.rng.uniform(0.2, 0.8)) or not self.renew(lease):
+        for _ in range(self.rng.randint(0, self.rng.choice((4, 20)))):
+            if self.ends.wait(self.rng.uniform(0.2, 0.8)) or lease.missed is not None:
                 return
+            with contextlib.suppress(NotSent, NoAnswer):
+                (self.list_keys if self.member.is_ours and self.rng.random() < 0.2 else self.renew)(lease)
         if self.rng.random() < 0.3:
             lease.revoked = now()
-            try:
-                self.connection.ask("/v3/lease/revoke", {"ID": lease.id})
-            except (NotSent, NoAnswer):
-                pass
+            with contextlib.suppress(NotSent, NoAnswer):
+                lease.gone = revision(self.connection.ask("/v3/lease/revoke", {"ID": lease.id}))
 
-    def renew(self, lease: Lease) -> bool:
-        """Returns: whether it may still be there."""
+    def grant(self) -> Lease:
         asked = now()
+        granted = self.connection.ask("/v3/lease/grant", {"TTL": str(self.rng.randint(1, 4))})
+        lease = Lease(self.name, self.member.name, granted["ID"], f"lease/{granted['ID']}")
+        lease.renewed.append((asked, int(granted["TTL"])))
+        self.leases.append(lease)
+        lease.attached = self.attach(lease, lease.key)
+        return lease
+
+    def attach(self, lease: Lease, key: str) -> int:
+        """Returns: the revision."""
         try:
-            answer = self.connection.ask("/v3/lease/keepalive", {"ID": lease.id})
-        except (NotSent, NoAnswer):
-            return True
-        left = int(answer.get("result", {}).get("TTL", 0))
+            return revision(self.connection.ask(
+                "/v3/kv/put", {"key": encode(key), "value": encode("1"), "lease": lease.id}))
+        except NoAnswer as err:
+            if err.code == NOT_FOUND:
+                lease.missed = now()
+            raise
+
+    def renew(self, lease: Lease) -> None:
+        asked = now()
+        left = int(self.connection.ask("/v3/lease/keepalive", {"ID": lease.id}).get("result", {}).get("TTL", 0))
         if left > 0:
             lease.renewed.append((asked, left))
         else:
             lease.missed = now()
-        return left > 0
+
+    def list_keys(self, lease: Lease) -> None:
+        answer = self.connection.ask("/v3/lease/timetolive", {"ID": lease.id, "keys": True})
+        if "grantedTTL" in answer:
+            lease.listed.append([decode(key) for key in answer.get("keys", [])])
+        else:
+            lease.missed = now()
 
 
 class Compactor(Client):
-    """Throws away the history that all watches have seen."""
+    """Discards the history that all watchers have seen, or that one of them has seen."""
 
     def __init__(self, member: Member, watchers: list[Watcher], seed: int) -> None:
         super().__init__(f"{member.name}-compactor", member, seed)
         self.watchers = watchers
-        self.asked = 1  # up to which revision
+        self.compactions: list[Compaction] = []
 
     def step(self) -> None:
         self.ends.wait(self.rng.uniform(0.5, 5))
-        to = min(w.next for w in self.watchers) - 1
-        if to > self.asked:
-            self.asked = to
+        to = (max if self.member.options.compacts_ahead else min)(w.next for w in self.watchers) - 1
+        if to > (self.compactions[-1].revision if self.compactions else 1):
+            self.compactions.append(Compaction(to, now()))
             with contextlib.suppress(NotSent, NoAnswer):
                 self.connection.ask("/v3/kv/compaction", {"revision": str(to), "physical": self.rng.random() < 0.3})
+                self.compactions[-1].ret = now()
 
 
 class Load:
@@ -168,8 +226,9 @@ class Load:
 
     def __init__(self, cluster: Cluster, seed: int) -> None:
         members = cluster.members.values()
-        self.writers = [Writer(n, m, seed) for m in members for n in range(m.options.writers)]
-        self.holders = [Holder(m, seed) for m in members]
+        readers = [Reader(m, seed) for m in members]
+        self.writers = [*(Writer(n, m, seed, readers) for m in members for n in range(m.options.writers)), *readers]
+        self.holders = [Holder(m, seed) for m in members if m.options.leases]
         self.watchers = [Watcher(m, 2, seed=seed) for m in members]
         self.compactors = [Compactor(m, self.watchers, seed) for m in members]
         self.listers = [Lister(m, seed) for m in members]
@@ -197,7 +256,10 @@ class Load:
 
     def history_begins(self) -> int:
         """The first revision that is certainly still there."""
-        return max(c.asked for c in self.compactors) + 1
+        return max((each.revision for each in self.compactions()), default=1) + 1
+
+    def compactions(self) -> list[Compaction]:
+        return [each for compactor in self.compactors for each in compactor.compactions]
 
     def watches(self) -> list[Watch]:
         """Those of the listers."""

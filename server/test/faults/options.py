@@ -21,20 +21,37 @@ class Options(NamedTuple):
     """The defaults are those of `make test-faults`."""
     heartbeat_ms: int = 100
     election_ms: int = 1000
+    members: int = 3
     pre_vote: bool = True
     snapshot_count: int = 100
     catchup_entries: int = 30  # a member that is further behind needs a snapshot
     segment_bytes: int = 300_000  # of the WAL
+    progress_ms: int = 100  # between the progress notices of an idle watch
+    flags: tuple[str, ...] = ()  # more of them
     writers: int = 3  # for each member
     think_ms: int = 30  # a writer waits up to this long between an answer and its next request
     request_timeout_ms: int = 2000  # of the clients
     large_values: bool = True
+    padding_bytes: int = 0  # the other values have up to so many
+    leases: bool = True  # whether clients hold any
+    awaits_expiry: bool = False  # in the end, all leases must expire
+    compacts_ahead: bool = False  # of the watches at members that are behind
     preempt_per_mille: int = 0  # at each unlock, wakeup and crash point
     preempt_max_ms: int = 0  # a few preempted threads sleep, for up to this time
     store: StoreOptions = StoreOptions()
 
     def __str__(self) -> str:
-        return " ".join(f"{name}={value}" for name, value in zip(self._fields, self) if name != "store")
+        return " ".join([*(f"{name}={value}" for name, value in zip(self._fields, self)
+                           if name not in ("store", "flags")), *self.flags])
+
+
+# Each seed takes one of each row. An empty text leaves the default.
+FLAGS = (
+    ("", "", "--backend-batch-interval=1ms", "--backend-batch-interval=100ms", "--backend-batch-limit=1"),
+    ("", "--compaction-batch-limit=2"),
+    ("", "--max-wals=1"),
+    ("", "", "", "--early-election=false"),
+)
 
 
 def change(options: Options, text: str) -> Options:
@@ -56,17 +73,25 @@ def change(options: Options, text: str) -> Options:
 
 def draw(seed: int) -> Options:
     rng = random.Random(f"options {seed}")
-    heartbeat_ms = rng.choice((100, 100, 50, 20))
+    heartbeat_ms = rng.choices((100, 50, 20), (12, 3, 1))[0]
+    preempt_per_mille = rng.choice((0, 10, 10, 100, 300))
     return Options(
+        members=1 if rng.random() < 0.15 else 3,
         heartbeat_ms=heartbeat_ms,
         election_ms=heartbeat_ms * rng.choice((10, 10, 5)),
         pre_vote=rng.random() < 0.7,
         snapshot_count=rng.choice((5, 20, 100, 10000)),
         catchup_entries=rng.choice((1, 5, 30, 5000)),
-        segment_bytes=rng.choice((10_000, 300_000, 4_000_000)),
-        writers=rng.randint(1, 3),
-        think_ms=rng.choice((100, 300, 300, 1000)),
-        request_timeout_ms=rng.choice((300, 2000, 10000)),
-        large_values=rng.random() < 0.2,
-        preempt_per_mille=rng.choice((0, 10, 100, 300)),
-        preempt_max_ms=rng.choice((1, 10, 100)))
+        segment_bytes=rng.choice((4000, 20_000, 300_000, 4_000_000)),
+        progress_ms=rng.choice((300, 1000, 1000, 2000)),
+        flags=tuple(flag for row in FLAGS if (flag := rng.choice(row))),
+        writers=rng.choice((1, 1, 2, 3)),
+        think_ms=rng.choice((150, 400, 400, 1000)),
+        request_timeout_ms=rng.choice((300, 1000, 2000, 10000)),
+        large_values=rng.random() < 0.1,
+        padding_bytes=rng.choice((0, 0, 5000)),
+        leases=rng.random() < 0.7,
+        awaits_expiry=True,
+        compacts_ahead=rng.random() < 0.5,
+        preempt_per_mille=preempt_per_mille,
+        preempt_max_ms=rng.choice((1, 10, 100) if preempt_per_mille > 10 else (10, 100, 3000)))

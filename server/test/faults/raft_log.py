@@ -3,6 +3,7 @@
 
 import datetime
 import json
+import os
 import re
 from typing import Any, Iterator, NamedTuple
 
@@ -39,7 +40,7 @@ def read(folder: str, began: float) -> list[Line]:
     the clock of the logs."""
     lines: list[Line] = []
     ids: dict[str, str] = {}
-    for name in NAMES:
+    for name in (name for name in NAMES if os.path.exists(f"{folder}/{name}.log")):
         with open(f"{folder}/{name}.log", encoding="utf-8", errors="replace") as log:
             for text in log:
                 try:

@@ -53,15 +53,24 @@ REAL_KINDS = {
 # The simulation has these, too.
 KINDS = REAL_KINDS | {
     "refuse-one-way": Kind("m n", 3, (0.1, 3), "what the first sends to the second is answered by RST"),
-    "slow-link": Kind("m n 50-4000", 20, (1, 8), "what the first sends to the second takes so many milliseconds more"),
-    "slow-streams": Kind("m n 50-4000", 20, (1, 8), "the same, on half of the connections, so that messages overtake"),
+    "cut-from": Kind("m", 8, (1.5, 6), "what the member sends to the other two is lost"),
+    "cut-to": Kind("m", 4, (1.5, 6), "what the other two send to the member is lost"),
+    "slow-from": Kind("m 50-4000", 10, (1, 8), "what the member sends to the other two takes so many milliseconds more"),
+    "slow-to": Kind("m 50-4000", 20, (1, 8), "the same, of what the other two send to the member"),
+    "slow-link": Kind("m n 50-4000", 12, (1, 8), "what the first sends to the second takes so many milliseconds more"),
+    "slow-streams": Kind("m n 50-4000", 12, (1, 8), "the same, on half of the connections, so that messages overtake"),
     "slow-clients": Kind("m 50-4000", 3, (1, 6), "the same, of the requests of half of the member's clients"),
-    "slow-disk": Kind("m 10-3000", 8, (1, 6), "a sync takes up to so many milliseconds more"),
-    "failing-disk": Kind("m 1-100", 4, (0.1, 2), "so many of a hundred writes and syncs fail with EIO"),
+    "slow-disk": Kind("m 10-3000", 10, (1, 6), "a sync takes up to so many milliseconds more"),
+    "failing-disk": Kind("m 1-100", 10, (0.1, 4), "so many of a hundred writes and syncs fail with EIO"),
+    "hang": Kind("m p 50-6000", 12, (0.1, 3), "a thread that passes this place stands still for so many milliseconds"),
+    "defragment": Kind("m", 4, (0, 0), "its database is defragmented"),
     "fast-clock": Kind("m 1-10", 1, (2, 10), "its clocks run fast by so many percent"),
     "slow-clock": Kind("m 1-50", 1, (2, 10), "its clocks run slow by so many percent"),
 }
 POWER_CUTS = ("power", "blackout", "crash-power", "crash-back")
+# The faults that a cluster of one member can have.
+WITHOUT_PEERS = ("kill", "stop", "pause", "stall", "hang", "crash", *POWER_CUTS, "fill", "slow-disk", "failing-disk",
+                 "defragment", "slow-clients", "clock", "fast-clock", "slow-clock")
 
 
 class Fault(NamedTuple):
@@ -95,23 +104,45 @@ def draw(seed: int) -> list[Fault]:
     return faults
 
 
-def draw_simulated(seed: int, election_ms: int, kinds: Mapping[str, Kind]) -> list[Fault]:
-    """The schedule of a seed, for `make sim-server`. Faults come at any time, so they overlap in all orders. With a
-    shorter election timeout they are shorter, and there are more."""
+def draw_simulated(seed: int, election_ms: int, kinds: Mapping[str, Kind], members: int = 3) -> list[Fault]:
+    """The schedule of a seed, for `make sim-server`. Rare paths need several faults at one member, so faults come in
+    bursts that have one victim. Within a burst they overlap, or follow each other closely."""
     rng = random.Random(f"simulated schedule {seed}")
-    chosen = rng.choices(list(kinds), [kind.weight for kind in kinds.values()], k=rng.randint(2, 6))
-    pace = election_ms / 1000
-    gap = rng.choice((0.5, 1, 2)) * pace
-    faults, now = [], rng.expovariate(1 / gap)
+    names = NAMES[:members]
+    possible = [name for name in kinds if members > 1 or name in WITHOUT_PEERS]
+    chosen = rng.choices(possible, [kinds[name].weight for name in possible], k=rng.randint(2, 6))
+    pace = rng.choice((election_ms / 1000, 1)) * rng.choice((0.5, 1, 1))  # not all timeouts scale with elections
+    rest = rng.choice((0.3, 1, 2)) * pace
+    faults, now = [], rng.expovariate(1 / rest)
     while now < SECONDS - 1:
-        kind = rng.choice(chosen)
-        lasts = min(rng.uniform(*kinds[kind].seconds) * pace, SECONDS - now)
-        words = draw_words(rng, kinds[kind].words)
-        if kind in ("slow-link", "slow-streams", "slow-clients", "slow-disk"):
-            words[-1] = str(round(int(words[-1]) * pace))
-        faults.append(Fault(round(now, 2), round(lasts, 2), kind, tuple(words)))
-        now += rng.expovariate(1 / gap)
+        victim, ends = "leader" if members > 1 and rng.random() < 0.6 else rng.choice(names), now
+        for _ in range(rng.randint(1, 4)):
+            kind = rng.choice(chosen)
+            lasts = min(rng.uniform(*kinds[kind].seconds) * pace, SECONDS - now)
+            words = draw_words(rng, kinds[kind].words)
+            if words and (members == 1 or rng.random() < 0.8):
+                aim(words, victim, rng.randrange(2) if "n" in kinds[kind].words else 0)
+            if kind.startswith("slow-") and kind != "slow-clock":
+                words[-1] = str(round(int(words[-1]) * min(pace, 1)))
+            faults.append(Fault(round(now, 2), round(lasts, 2), kind, tuple(words)))
+            ends = max(ends, now + lasts)
+            now += lasts * rng.choice((0, rng.random(), rng.random(), 1)) + rng.expovariate(10)
+            if now >= SECONDS - 1:
+                break
+        now = rng.choice((now, max(now, ends))) + rng.expovariate(1 / rest)
+    if rng.random() < 0.5:  # damage to a disk shows only when a member starts from it
+        faults.append(Fault(SECONDS + 0.1, 0.1, "blackout", ()))
     return sorted(faults)
+
+
+def aim(words: list[str], victim: str, place: int) -> None:
+    """Makes the victim the first or the second member of a fault."""
+    words[words.index(victim) if victim in words else place] = words[place]
+    words[place] = victim
+
+
+def needs_peers(faults: list[Fault]) -> bool:
+    return any(fault.kind not in WITHOUT_PEERS or set(fault.words) & set(NAMES[1:]) for fault in faults)
 
 
 def draw_words(rng: random.Random, words: str) -> list[str]:

@@ -31,6 +31,8 @@ GDB_LEAD_SECONDS = 0.2
 def plan_of(args: argparse.Namespace, seed: int) -> Plan:
     chosen = options.change(PROGRAMS[args.program].draw_options(seed), args.options)
     faults = PROGRAMS[args.program].draw_faults(seed, chosen) if args.faults is None else args.faults
+    if schedule.needs_peers(faults):
+        chosen = chosen._replace(members=len(NAMES))
     return Plan(args.program, os.path.abspath(os.path.join(args.bin, args.program)), seed, chosen, faults)
 
 
@@ -169,6 +171,8 @@ def arguments() -> argparse.Namespace:
         args.faults = schedule.load(args.schedule, PROGRAMS[args.program].KINDS) if args.schedule else None
     except (ValueError, schedule.Wrong) as error:
         parser.error(str(error))
+    if args.debugger and args.debugger.name not in NAMES[:plan_of(args, args.seed).options.members]:
+        parser.error(f"seed {args.seed} has only one member: use GDB={NAMES[0]}")
     return args
 
 

@@ -52,7 +52,8 @@ def simulate(plan: Plan, report: Report | None = None, debugger: Debugger | None
 
 def machines_for(plan: Plan) -> dict[str, SimulatedMachine]:
     power_cuts = any(fault.kind in POWER_CUTS for fault in plan.faults)
-    machines = {name: SimulatedMachine(name, number, power_cuts) for number, name in enumerate(NAMES, 1)}
+    names = NAMES[:plan.options.members]
+    machines = {name: SimulatedMachine(name, number, power_cuts) for number, name in enumerate(names, 1)}
     for machine in machines.values():
         machine.faults.preempt_per_mille = plan.options.preempt_per_mille
         machine.faults.preempt_max_ns = plan.options.preempt_max_ms * 1_000_000

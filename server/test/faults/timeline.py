@@ -34,12 +34,12 @@ def event(at: int, name: str, kind: str, text: str, **state: Any) -> Part:
     return {"t": at, "n": number(name), "k": kind, "x": text, "l": [[0, text, 0]], "s": state}
 
 
-def fault_events(played: list[Played]) -> Iterator[Part]:
+def fault_events(played: list[Played], members: list[str]) -> Iterator[Part]:
     """The faults, as notes at the members that they befell, and the links that were cut."""
     for fault in played:
         kind, *names = fault.text.split()
         words = " ".join([kind, *(str(number(name)) if name in NAMES else name for name in names)])
-        for name in [name for name in names if name in NAMES] or NAMES:
+        for name in [name for name in names if name in NAMES] or members:
             for at, text in (fault.began, words), (fault.ended, f"end of {words}"):
                 note = event(at, name, "trouble", text)
                 note["l"][0][2] = 1
@@ -54,6 +54,8 @@ def fault_events(played: list[Played]) -> Iterator[Part]:
 def links(kind: str, names: list[str]) -> list[tuple[str, str]]:
     if kind == "cut":
         return [pair for other in NAMES if other != names[0] for pair in ((names[0], other), (other, names[0]))]
+    if kind in ("cut-from", "cut-to"):
+        return [pair for pair in links("cut", names) if pair[kind == "cut-to"] == names[0]]
     if kind == "cut-between":
         return [(names[0], names[1]), (names[1], names[0])]
     return [(names[0], names[1])] if kind == "cut-one-way" else []
@@ -101,11 +103,12 @@ def write(folder: str, title: str, again: str, began: float, trial: Trial) -> No
     """Writes timeline.html beside the members' logs. It shows the first violation, if there is one.
     began: the beginning of the run by the clock of the logs."""
     shown = in_question(per_key(trial.history.ops), trial.violations[0]) if trial.violations else []
-    nodes = [number(name) for name in NAMES]
+    members = list(trial.cluster.members)
+    nodes = [number(name) for name in members]
     conf = {"v": nodes, "o": [], "l": [], "ln": []}
-    beginning: list[Part] = [{**event(0, name, "start", "", conf=conf), "l": []} for name in NAMES]
+    beginning: list[Part] = [{**event(0, name, "start", "", conf=conf), "l": []} for name in members]
     lines = read(folder, began)
-    happened = [*changes(lines), *fault_events(trial.played), *asked(shown)]
+    happened = [*changes(lines), *fault_events(trial.played, members), *asked(shown)]
     events = beginning + sorted(happened, key=lambda e: e["t"])
     requests = [request(op) for op in shown]
     for place, each in enumerate(events):

@@ -5,6 +5,7 @@ import dataclasses
 import itertools
 import json
 import signal
+import time
 from functools import partial
 from typing import Callable, Mapping
 
@@ -24,6 +25,7 @@ from server.test.faults.inject import Played, Player
 from server.test.faults.watching import Watcher
 
 EVERYTHING = {"key": encode("\0"), "range_end": encode("\0")}
+LEASED = {"key": encode("lease/"), "range_end": encode("lock0")}  # and the keys of the lock
 WRITE = {"key": encode("writes"), "value": encode("1")}
 TICK_SECONDS = 0.1
 
@@ -41,7 +43,7 @@ class Trial:
 
     @classmethod
     def draw_faults(cls, seed: int, options: Options) -> list[Fault]:
-        return schedule.draw_simulated(seed, options.election_ms, cls.KINDS)
+        return schedule.draw_simulated(seed, options.election_ms, cls.KINDS, options.members)
 
     @classmethod
     def describe(cls, options: Options) -> str:
@@ -91,7 +93,7 @@ class Trial:
         rate = 1 + max((int(fault.words[1]) for fault in faults if fault.kind == "fast-clock"), default=0) / 100
         for lease in self.history.leases:
             lease.clock_rate = rate
-        self.history.listings = load.listings()
+        self.history.listings, self.history.compactions = load.listings(), load.compactions()
         self.history.watches += load.watches() if self.history.watches else []
 
     def judge(self) -> tuple[str, list[Violation]]:
@@ -136,11 +138,21 @@ class Trial:
         for member in self.cluster.members.values():
             until(partial(writes, member), lambda: f"these members do not write: {errors}")
 
+    def wait_for_expiry(self) -> None:
+        """Until the leases and their keys are gone. Raises Stuck."""
+        def left() -> list[str]:
+            time.sleep(0.5)
+            return ([each["ID"] for each in self.cluster.ask_any("/v3/lease/leases", {}).get("leases", [])] or
+                    [decode(each["key"]) for each in self.cluster.ask_any("/v3/kv/range", LEASED).get("kvs", [])])
+        until(lambda: not left(), lambda: f"these leases or keys do not expire: {left()}")
+
     def collect_history(self) -> None:
         """Fills the history with what watches have seen, others see only now, and members have. Raises Stuck."""
         load, members = self.load, self.cluster.members.values()
         assert load
         load.stop_writing()
+        if load.holders and all(member.options.awaits_expiry for member in members):
+            self.wait_for_expiry()
         last = revision(self.cluster.ask_any("/v3/kv/put", WRITE))  # so there is one that is not compacted
         late = [Watcher(member, load.history_begins(), "late-watcher", seed=self.seed) for member in members]
         watchers = load.watchers + late
@@ -151,11 +163,12 @@ class Trial:
         for watcher in watchers:
             watcher.ends.set()
         # Leases still end, so there may be more.
-        self.history.watches = [w.seen.until(last) for w in watchers]
+        self.history.watches = [watch.until(last) for w in watchers for watch in (*w.canceled, w.seen)]
         for member in members:
             there = self.cluster.ask_one_of([member], "/v3/kv/range", {**EVERYTHING, "revision": str(last)})
             self.history.states[member.name] = {
                 decode(each["key"]): pair_of(each) for each in there.get("kvs", [])}
+        self.history.member_lists = self.cluster.member_lists()
         # Etcds before 3.5.18 count deletions at which was compacted otherwise than later ones.
         self.history.hashes = self.cluster.hashes(last) if self.cluster.alike else []
 

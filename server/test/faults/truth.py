@@ -2,14 +2,16 @@
 """What has happened in a run, by revisions: from that follows what each answer had to be."""
 
 import bisect
+from typing import Sequence
 
-from server.test.faults.history import NOTHING, Event, Keys, Pair, State
+from server.test.faults.history import NOTHING, Compaction, Event, Keys, Pair, State
 
 
 class Truth:
-    """Made of a watch that has seen all. Of that, only keys and values are believed."""
+    """Made of the events of all revisions. Of these, only keys and values are believed."""
 
-    def __init__(self, events: list[Event]) -> None:
+    def __init__(self, events: list[Event], compactions: Sequence[Compaction] = ()) -> None:
+        self.compactions = compactions
         self.events: dict[int, State] = {}
         self.keys: dict[str, list[tuple[int, Pair]]] = {}  # ascending
         for event in sorted(events, key=lambda e: e.revision):
@@ -30,6 +32,14 @@ class Truth:
         changes = self.keys.get(key, [])
         place = bisect.bisect_right(changes, revision, key=lambda change: change[0])
         return changes[place - 1][1] if place else NOTHING
+
+    def maybe_compacted(self, at: int) -> int:
+        """At that time, this revision and all later ones were certainly not compacted."""
+        return max((each.revision for each in self.compactions if each.call <= at), default=0)
+
+    def surely_compacted(self, at: int) -> int:
+        """At that time, the revisions before this one were certainly compacted."""
+        return max((each.revision for each in self.compactions if each.ret is not None and each.ret < at), default=0)
 
     def state(self, keys: Keys, revision: int) -> list[tuple[str, Pair]]:
         """All that there was between two keys, in order."""

@@ -2,6 +2,7 @@
 """Clients that watch, and one that lists and watches as Kubernetes does."""
 
 import contextlib
+import dataclasses
 from typing import Any
 
 from server.test.faults.api import Message, NoAnswer, NotSent, WatchStream, decode, encode, revision
@@ -19,13 +20,15 @@ LISTED = (ALL, ("k", "l"), ("s1", "s2"), ("s1-twin", "s2"))
 
 
 class Watcher(Client):
-    """Sees all that changes from a revision on; goes on where it was when it is interrupted.
+    """Sees all that changes from a revision on, or from now on if that is 0. It goes on where it was when it is
+    interrupted, and begins a new watch at the compacted revision if it has fallen behind that.
     Each of its streams uses gRPC or a websocket, as its seed decides."""
 
     def __init__(self, member: Member, first: int, name: str = "watcher", keys: Keys = ALL, ends: bool = False,
                  seed: int = 0) -> None:
         super().__init__(f"{member.name}-{name}", member, first + seed)
         self.seen = Watch(member.name, first, keys, ends)
+        self.canceled: list[Watch] = []  # its earlier watches
         self.next = first
 
     def step(self) -> None:
@@ -36,30 +39,39 @@ class Watcher(Client):
                 stream.send({"create_request": {
                     **span(self.seen.keys), "start_revision": str(self.next), "prev_kv": True,
                     "progress_notify": True}})
-                while self.take(stream.next()) and not self.ends.is_set():
-                    if self.rng.random() < 0.1:
+                while self.take(answer := stream.next()) and not self.ends.is_set():
+                    if self.rng.random() < (0.5 if "created" in answer["result"] else 0.1):
                         stream.send({"progress_request": {}})
         except (OSError, ValueError, EOFError):
             pass
-        self.ends.wait(0.2)
+        self.wait_for_member()
 
     def take(self, answer: Message) -> bool:
         """Returns: whether more may come."""
         if answer.get("error", {}).get("grpc_code") in NOT_NOW:
             return False
         result = answer.get("result", {})
-        if "compact_revision" in result and self.seen.ends:
-            self.ends.set()
+        if "compact_revision" in result:
+            self.begin_again(int(result["compact_revision"]))
             return False
         if "error" in answer or result.get("canceled"):
             self.seen.errors.append(f"revision {self.next}: {answer}")
             return False
         if "events" in result:
             self.note(result["events"])
-        elif not result.get("created"):
+        elif result.get("created"):
+            if not self.next:
+                self.next = self.seen.first = revision(result) + 1
+        else:
             self.seen.notices.append(Notice(revision(result), now(), len(self.seen.events)))
             self.next = max(self.next, revision(result) + 1)  # clients rely on it
         return True
+
+    def begin_again(self, compacted: int) -> None:
+        """Etcds before 3.5.16 lose the deletions of the compacted revision itself."""
+        self.canceled.append(dataclasses.replace(self.seen, ends=True, compacted=Notice(compacted, now(), 0)))
+        self.next = compacted + (not self.member.is_ours)
+        self.seen = Watch(self.member.name, self.next, self.seen.keys, self.seen.ends)
 
     def note(self, events: list[Any]) -> None:
         """All events of one revision come together."""
@@ -74,7 +86,8 @@ class Watcher(Client):
 
 
 class Lister(Client):
-    """Reads many keys page by page, all at the revision of the first page, and watches them from there."""
+    """Reads many keys page by page, all at the revision of the first page, and watches them: mostly from there, but
+    also from now, from the past and from the future."""
 
     def __init__(self, member: Member, seed: int) -> None:
         super().__init__(f"{member.name}-lister", member, seed)
@@ -88,13 +101,15 @@ class Lister(Client):
             self.ends.wait(0.2)
             return
         self.listings.append(listing)
-        watcher = Watcher(self.member, listing.at + 1, "reflector", listing.keys, ends=True,
-                          seed=self.rng.getrandbits(32))
+        first = listing.at + 1
+        if self.member.is_ours:
+            first = self.rng.choice((first, first, 0, max(2, first - self.rng.randint(1, 30)), first + 10))
+        watcher = Watcher(self.member, first, "reflector", listing.keys, ends=True, seed=self.rng.getrandbits(32))
         watcher.start()
         self.ends.wait(self.rng.uniform(0, 4))
         watcher.ends.set()
         watcher.join()
-        self.watches.append(watcher.seen)
+        self.watches += [*watcher.canceled, watcher.seen]
 
     def list(self, keys: Keys) -> Listing:
         """Raises NotSent, NoAnswer."""

@@ -136,7 +136,8 @@ class StoreCluster(Cluster):
         """While ranges move, the manual allows only the loss of the new node. Raises Busy."""
         moved = all(self.has_moved(other.view) for other in self.nodes)
         known = all(node.node_name in other.view.states for other in self.nodes if other is not node)
-        if not (moved and not any(old.runs() for old in self.retired) or node is self.newest and known):
+        allowed = moved and not any(old.runs() for old in self.retired) or node is self.newest and known
+        if not allowed or node.failing_disks:  # that fault will restart it
             raise Busy
 
     def name_successor(self, node: Node, old: str) -> None:

@@ -28,7 +28,7 @@ class StoreTrial(Trial):
     """A Trial of bin/raftstore."""
 
     CLUSTER = StoreCluster
-    KINDS = {name: kind for name, kind in schedule.KINDS.items() if name not in ("lead", "relearn")} | {
+    KINDS = {name: kind for name, kind in schedule.KINDS.items() if name not in ("lead", "relearn", "defragment")} | {
         "replace": Kind("m", 8, (0.1, 3), "it loses its disk, and a new node replaces it at the same address"),
         "retire": Kind("m", 5, (0, 0), "a new node on another machine replaces it while it runs")}
     MAKES = inject.MAKES | {"replace": nodes.replace, "retire": nodes.retire}
@@ -37,7 +37,7 @@ class StoreTrial(Trial):
     @classmethod
     def draw_options(cls, seed: int) -> Options:
         rng = random.Random(f"raftstore options {seed}")
-        return super().draw_options(seed)._replace(think_ms=rng.choice((50, 150, 400)), store=StoreOptions(
+        return super().draw_options(seed)._replace(members=3, think_ms=rng.choice((50, 150, 400)), store=StoreOptions(
             initial_ranges=rng.choice((1, 1, 3, 10)),
             range_bytes=rng.choice((1024, 1024, 4096)),
             log_bytes=rng.choice((1024, 1024, 8000, 100_000)),
