@@ -22,7 +22,7 @@ sys.path.insert(0, ROOT)
 from server.test.faults import check_leases, check_members, check_requests, judge  # noqa: E402
 from server.test.faults import promises, schedule, wal  # noqa: E402
 from server.test.faults.check_watches import check_listing, check_watch  # noqa: E402
-from server.test.faults.history import ALL, NOTHING, Event, History, Lease, Listing  # noqa: E402
+from server.test.faults.history import ALL, NOTHING, Compaction, Event, History, Lease, Listing  # noqa: E402
 from server.test.faults.history import Notice, Op, Pair, Watch  # noqa: E402
 from server.test.faults.truth import Truth  # noqa: E402
 
@@ -59,6 +59,16 @@ def test_a_seed_is_a_schedule():
         equal(sorted(drawn), schedule.read(schedule.write(drawn, "some title")))
         assert drawn and all(t.at + t.lasts <= schedule.SECONDS + 0.1 for t in drawn), drawn
     equal(set(schedule.REAL_KINDS), {t.kind for seed in range(300) for t in schedule.draw(seed)})
+
+
+def test_a_simulated_seed_is_a_schedule():
+    for members, kinds in (3, schedule.KINDS), (1, schedule.WITHOUT_PEERS):
+        schedules = [schedule.draw_simulated(seed, 500, schedule.KINDS, members) for seed in range(500)]
+        for drawn in schedules:
+            equal(drawn, schedule.read(schedule.write(drawn, "some title")))
+            assert all(len(set(fault.words)) == len(fault.words) for fault in drawn), drawn
+        equal(members > 1, any(map(schedule.needs_peers, schedules)))
+        equal(set(kinds), {fault.kind for drawn in schedules for fault in drawn})
 
 
 def test_wrong_schedules_are_refused():
@@ -137,8 +147,7 @@ def test_the_judge_sees_a_lock_with_two_owners():
 
 def test_the_judge_sees_what_a_watch_lacks():
     for watch in (Watch("a", 2, events=EVENTS), Watch("b", 5, events=EVENTS[3:]), Watch("a", 2, ends=True),
-                  Watch("a", 2, ("l", "m"), events=[EVENTS[1]], notices=[Notice(2, 0, 0), Notice(6, 0, 1)]),
-                  Watch("a", 4, ends=True, events=[event(4, k=SEVEN)])):  # what was before is compacted
+                  Watch("a", 2, ("l", "m"), events=[EVENTS[1]], notices=[Notice(2, 0, 0), Notice(6, 0, 1)])):
         equal([], broken(check_watch(watch, TRUTH)), watch)
     for seen in ([], EVENTS[1:], EVENTS[:4], [EVENTS[0], *EVENTS[2:]], [EVENTS[1], EVENTS[0], *EVENTS[2:]],
                  [EVENTS[0], *EVENTS], [*EVENTS, event(7, k=FIVE)], [*EVENTS[:4], event(6, k=SEVEN)],
@@ -148,6 +157,49 @@ def test_the_judge_sees_what_a_watch_lacks():
     equal([promises.WATCH], broken(check_watch(Watch("a", 2, events=EVENTS, errors=["canceled"]), TRUTH)))
     early = Watch("a", 2, ("l", "m"), events=[EVENTS[1]], notices=[Notice(3, 0, 0)])
     equal([promises.PROGRESS], broken(check_watch(early, TRUTH)))
+
+
+def test_the_judge_sees_wrong_answers_about_compaction():
+    truth = Truth(EVENTS, [Compaction(4, call=10, ret=20), Compaction(6, call=30)])
+    for good in (op("old", 19, 25, at=3), op("old", 40, 41, at=4), op("old", 1, None, at=3, error="timed out"),
+                 op("old", 1, None, at=3, error="compacted", refused=11)):
+        equal([], broken(check_requests.check_old_read(good, truth)), good)
+    for bad in op("old", 21, 25, at=3), op("old", 1, None, at=4, error="compacted", refused=29):
+        equal([promises.COMPACT], broken(check_requests.check_old_read(bad, truth)), bad)
+    future = op("old", 1, None, at=4, error="required revision is a future revision", refused=2)
+    equal([promises.FORWARD], broken(check_requests.check_old_read(future, truth)))
+    for at, wrong in (11, False), (9, True):
+        no_previous = Watch("a", 4, ends=True, events=[event(4, at, k=SEVEN)])
+        equal([promises.WATCH] * wrong, broken(check_watch(no_previous, truth)))
+    for first, at, wrong in (3, 11, False), (3, 9, True), (4, 11, True):
+        canceled = Watch("a", first, ends=True, compacted=Notice(4, at, 0))
+        equal([promises.COMPACT] * wrong, broken(check_watch(canceled, truth)))
+
+
+def test_the_judge_sees_a_change_that_no_request_explains():
+    five, seven, eight = op("put", 1, 2, 5, revision=2), op("swap", 1, None, 7, seen=5), op("put", 1, None, 8)
+    delete, refused = op("delete", 1, None), op("put", 1, None, 8, refused=2)
+    for good in delete, op("delete", 1, 2, seen=1, revision=5):
+        equal([], broken(check_requests.check_effects([five, seven, eight, good], TRUTH)))
+    for bad in [five, seven, delete], [five, seven, delete, refused], [five, seven, eight]:
+        equal([promises.ONCE], broken(check_requests.check_effects(bad, TRUTH)), bad)
+    for again in event(7, k=FIVE), event(7, k=0):
+        equal([promises.ONCE], broken(check_requests.check_effects([five, seven, eight, delete],
+                                                                   Truth([*EVENTS, again]))))
+    seven.seen = 6
+    equal([promises.TRUE], broken(check_requests.check_effects([five, seven, eight, delete], TRUTH)))
+
+
+def test_the_judge_sees_wrong_keys_of_a_lease():
+    def found(*later, **more):
+        truth = Truth([event(2, own=FIVE), event(3, shared=SIX), *later])
+        return broken(check_leases.check_lease_keys(Lease("a-holder", "a", "7", "own", moved=("shared", 3), **more),
+                                                    truth))
+    equal([], found(event(4, own=0, shared=0), gone=4, listed=[["own"], ["shared", "own"]]))
+    equal([], found(event(4, shared=SEVEN), event(5, own=0)))  # it has moved on
+    for wrong in (found(event(4, own=0)), found(event(4, shared=0), event(5, own=0)), found(gone=3),
+                  found(listed=[["shared"]])):
+        equal([promises.KEYS], wrong)
 
 
 def test_the_judge_sees_pages_that_do_not_fit():
@@ -175,6 +227,7 @@ def test_the_judge_sees_what_members_lack():
                   {**state, "m": FIVE}):
         equal([promises.SAME], found(states={"a": state, "b": other}), other)
     equal([promises.SAME], found(hashes=[7, 7, 8]))
+    equal([promises.SAME], found(member_lists={"a": ["1", "2"], "b": ["1", "2 learner"]}))
 
 
 def test_the_judge_compares_logs():

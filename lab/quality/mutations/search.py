@@ -65,7 +65,7 @@ def processor_seconds() -> float:
 
 def broken_promise(top: pathlib.Path, program: str, seed: int) -> str:
     """Runs a seed on the program of that tree. Returns: the first broken promise, or ""."""
-    plan = plan_of(argparse.Namespace(program=program, bin=top / PROGRAMS, faults=None), seed)
+    plan = plan_of(argparse.Namespace(program=program, bin=top / PROGRAMS, options="", faults=None), seed)
     return next((violation.promise for violation in simulate(plan).violations), "")
 
 

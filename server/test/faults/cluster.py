@@ -140,8 +140,14 @@ class Cluster:
 
     def flags(self, member: Member) -> list[str]:
         client, options = f"http://{member.host.address}:{PORT}", member.options
+        chosen = {"--early-election=false": not options.early_election,
+                  f"--backend-batch-interval={options.batch_ms}ms": options.batch_ms,
+                  f"--backend-batch-limit={options.batch_limit}": options.batch_limit,
+                  f"--compaction-batch-limit={options.compaction_batch}": options.compaction_batch,
+                  f"--max-wals={options.max_wals}": options.max_wals}
         newer = [f"--snapshot-catchup-entries={options.catchup_entries}",
-                 f"--watch-progress-notify-interval={options.progress_ms}ms", *options.flags,
+                 f"--watch-progress-notify-interval={options.progress_ms}ms",
+                 *(flag for flag, wanted in chosen.items() if wanted),
                  *([] if self.alike else ["--max-cluster-version=3.4"])]
         return ["--name", member.name, "--data-dir", f"{member.host.disk}/data",
                 "--listen-client-urls", client, "--advertise-client-urls", client,

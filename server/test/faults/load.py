@@ -62,8 +62,8 @@ class Writer(Client):
         """Requests come in bursts, so that members get batches: often a writer goes on at once, or waits for the same
         moment as the others."""
         most = self.member.options.think_ms / 1000
-        self.ends.wait(self.rng.choice((0, most - now() / 1e6 % most, most - now() / 1e6 % most,
-                                        self.rng.uniform(0, most))))
+        together = -now() / 1e6 % most if most else 0
+        self.ends.wait(self.rng.choice((0, together, together, self.rng.uniform(0, most))))
 
     def ask(self, op: Op, path: str, message: Message) -> Message:
         op.call = now()

@@ -27,7 +27,11 @@ class Options(NamedTuple):
     catchup_entries: int = 30  # a member that is further behind needs a snapshot
     segment_bytes: int = 300_000  # of the WAL
     progress_ms: int = 100  # between the progress notices of an idle watch
-    flags: tuple[str, ...] = ()  # more of them
+    early_election: bool = True
+    batch_ms: int = 0  # between commits of the database; 0 leaves the server's default, here and in the next three
+    batch_limit: int = 0  # writes in one commit
+    compaction_batch: int = 0
+    max_wals: int = 0
     writers: int = 3  # for each member
     think_ms: int = 30  # a writer waits up to this long between an answer and its next request
     request_timeout_ms: int = 2000  # of the clients
@@ -41,17 +45,7 @@ class Options(NamedTuple):
     store: StoreOptions = StoreOptions()
 
     def __str__(self) -> str:
-        return " ".join([*(f"{name}={value}" for name, value in zip(self._fields, self)
-                           if name not in ("store", "flags")), *self.flags])
-
-
-# Each seed takes one of each row. An empty text leaves the default.
-FLAGS = (
-    ("", "", "--backend-batch-interval=1ms", "--backend-batch-interval=100ms", "--backend-batch-limit=1"),
-    ("", "--compaction-batch-limit=2"),
-    ("", "--max-wals=1"),
-    ("", "", "", "--early-election=false"),
-)
+        return " ".join(f"{name}={value}" for name, value in zip(self._fields, self) if name != "store")
 
 
 def change(options: Options, text: str) -> Options:
@@ -67,6 +61,8 @@ def change(options: Options, text: str) -> Options:
         if not isinstance(values[name], bool) and not (value.isdecimal() and int(value) <= MOST):
             raise ValueError(f"{word}: write a whole number up to {MOST}")
         values[name] = value == "True" if isinstance(values[name], bool) else int(value)
+    if values["members"] not in (1, 3):
+        raise ValueError("write members=1 or members=3")
     store = StoreOptions._make(values.pop(name) for name in StoreOptions._fields)
     return Options(**values, store=store)
 
@@ -84,7 +80,11 @@ def draw(seed: int) -> Options:
         catchup_entries=rng.choice((1, 5, 30, 5000)),
         segment_bytes=rng.choice((4000, 20_000, 300_000, 4_000_000)),
         progress_ms=rng.choice((300, 1000, 1000, 2000)),
-        flags=tuple(flag for row in FLAGS if (flag := rng.choice(row))),
+        early_election=rng.random() < 0.75,
+        batch_ms=rng.choice((0, 0, 1, 100)),
+        batch_limit=rng.choice((0, 0, 0, 1)),
+        compaction_batch=rng.choice((0, 2)),
+        max_wals=rng.choice((0, 1)),
         writers=rng.choice((1, 1, 2, 3)),
         think_ms=rng.choice((150, 400, 400, 1000)),
         request_timeout_ms=rng.choice((300, 1000, 2000, 10000)),

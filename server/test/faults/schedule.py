@@ -55,7 +55,7 @@ KINDS = REAL_KINDS | {
     "refuse-one-way": Kind("m n", 3, (0.1, 3), "what the first sends to the second is answered by RST"),
     "cut-from": Kind("m", 8, (1.5, 6), "what the member sends to the other two is lost"),
     "cut-to": Kind("m", 4, (1.5, 6), "what the other two send to the member is lost"),
-    "slow-from": Kind("m 50-4000", 10, (1, 8), "what the member sends to the other two takes so many milliseconds more"),
+    "slow-from": Kind("m 50-4000", 10, (1, 8), "what it sends to the other two takes so many milliseconds more"),
     "slow-to": Kind("m 50-4000", 20, (1, 8), "the same, of what the other two send to the member"),
     "slow-link": Kind("m n 50-4000", 12, (1, 8), "what the first sends to the second takes so many milliseconds more"),
     "slow-streams": Kind("m n 50-4000", 12, (1, 8), "the same, on half of the connections, so that messages overtake"),
