@@ -12,7 +12,7 @@ PY_TESTS     := $(call files,server/%_test.py client/%_test.py Documentation/%_t
 LAB_PY_TESTS := $(call files,lab/%_test.py)
 UNIT_TESTS   := raft_test sim_test labkit_test server_test client_test
 TSAN_TESTS   := $(filter $(patsubst %,server/test/%_test.py,etcd kill clients auth maintenance watch http lock \
-	lease members leading corrupt downgrade),$(PY_TESTS))
+	lease members corrupt downgrade),$(PY_TESTS))
 JOBS ?= $(shell nproc)
 # Random operations are the same each time, so that what fails is new; SEED=n tries others.
 SEED ?= 1

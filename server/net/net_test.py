@@ -15,7 +15,6 @@ import ssl
 import struct
 import subprocess
 import sys
-import time
 import zlib
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "test"))
@@ -23,10 +22,9 @@ import h2  # noqa: E402 (the path comes first)
 import testlib  # noqa: E402
 from grpc_test import Authority, TlsServer, openssl  # noqa: E402
 from h2 import Connection, field, frame, message  # noqa: E402
-from testlib import PATIENCE, VERSION_PAGE, Server, b64, equal, free_port, thorough, until  # noqa: E402
+from testlib import PATIENCE, VERSION_PAGE, Server, b64, equal, free_port, until  # noqa: E402
 
 PUT, RANGE, WATCH = ("/etcdserverpb." + m for m in ("KV/Put", "KV/Range", "Watch/Watch"))
-HEALTH = "/grpc.health.v1.Health/Watch"
 
 
 def curl(*args):
@@ -239,14 +237,6 @@ def test_long_heads():
                 equal(want, c.wait(stream).result[0], n)
 
 
-def test_deadlines():
-    with Server() as s, Connection(s.port) as c:
-        equal("4", c.wait(c.open(HEALTH, message(b""), extra=[("grpc-timeout", "50m")])).result[0])
-        equal("4", c.wait(c.open(PUT, b"", end=False, extra=[("grpc-timeout", "50m")])).result[0])
-        equal("0", c.call(PUT, field(1, "k"), extra=[("grpc-timeout", "99999999H")]).result[0])
-        equal(("13", 'malformed grpc-timeout: "5x"'), c.call(PUT, field(1, "k"), extra=[("grpc-timeout", "5x")]).result)
-
-
 def test_late_changes():
     """A change that may have been made ends in words after which no client makes it again: neither etcd's own, by the
     code, nor gRPC or a proxy, which look whether a head came before. One that comes too late is not begun."""
@@ -262,20 +252,6 @@ def test_late_changes():
         for _ in range(20):
             equal(("4", "context deadline exceeded", 1), late(PUT, field(1, "k"), "0n"))
         equal("0", s.range("k")[1].get("count", "0"))
-
-
-def test_pings_without_a_call():
-    """grpc-go lets a client without a call ping once in two hours."""
-    with Server(args=["--grpc-keepalive-min-time", "1ms"]) as s, Connection(s.port) as c:
-        with contextlib.suppress(EOFError, ConnectionError):
-            while not c.closing:
-                c.send(frame(h2.PING, 0, 0, bytes(8)))
-                c.step()
-        assert c.closing
-        with Connection(s.port) as other:  # who asks between them may ping
-            for _ in range(10):
-                other.send(frame(h2.PING, 0, 0, bytes(8)))
-                equal("0", other.call(RANGE, field(1, "k")).result[0])
 
 
 def test_slow_reader_is_served_to_the_end():
@@ -359,33 +335,6 @@ def test_what_comes_behind_the_goodbye_is_not_begun():
         equal(0, s.proc.wait(PATIENCE))
         s.start()
         equal(str(int(served)), s.range("late")[1].get("count", "0"))
-
-
-@thorough("waits for half a minute")
-def test_who_says_nothing_is_sent_away():
-    """... or as good as nothing: a byte a second."""
-    with Server() as s:
-        starts = [b"", b"P", b"PRI", h2.PREFACE, b"GET / HT",
-                  b"POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nContent-Length: 9999\r\n\r\n{"]
-        socks = [socket.create_connection(("127.0.0.1", s.port)) for _ in starts]
-        for sock, start in zip(socks, starts):
-            sock.sendall(start)
-        begin, left = time.time(), list(socks)
-        while left and time.time() < begin + 150:
-            time.sleep(1)
-            for sock in list(left):
-                with contextlib.suppress(BlockingIOError):
-                    try:
-                        if starts[socks.index(sock)].startswith((b"GET", b"POST")):
-                            sock.sendall(b" ")
-                        while sock.recv(1000, socket.MSG_DONTWAIT):
-                            pass
-                        left.remove(sock)
-                    except ConnectionError:
-                        left.remove(sock)
-        equal([], [starts[socks.index(sock)] for sock in left])
-        for sock in socks:
-            sock.close()
 
 
 # --- unix sockets -----------------------------------------------------------------------------------

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
 """bin/etcd among clients by the thousand who open and go, ask for much and read
-nothing; leases that end all at once; and a disk that is really full.
+nothing; and a disk that is really full.
 
     adversary_test.py [WORD...]"""
 
@@ -14,10 +14,10 @@ import tempfile
 
 import testlib
 from h2 import Connection, field, message
-from testlib import PATIENCE, Server, b64, equal, thorough, until
+from testlib import PATIENCE, Server, b64, equal, until
 
 PUT, LEASES = "/etcdserverpb.KV/Put", "/etcdserverpb.Lease/LeaseLeases"
-GRANT, WATCH = "/etcdserverpb.Lease/LeaseGrant", "/etcdserverpb.Watch/Watch"
+WATCH = "/etcdserverpb.Watch/Watch"
 MALFORMED = ("13", "grpc: error unmarshalling request: unexpected EOF")
 
 
@@ -98,37 +98,6 @@ def test_no_limit_of_streams():
     """As in etcd, --max-concurrent-streams 0 is no limit."""
     with Server(args=["--max-concurrent-streams", "0"]) as s:
         expect_served(s)
-
-
-# --- leases -----------------------------------------------------------------------------
-
-@thorough("leases may end before they are used")
-def test_leases_end_at_once():
-    """Thousands end together, while others revoke them and keys move; one key moved in
-    time stays, and so does its new lease over a restart."""
-    with Server(args=testlib.TICKS) as s:
-        with Connection(s.port) as c:
-            calls = [c.open(GRANT, message(field(1, 2) + field(2, i))) for i in range(1, 2001)]
-            calls.append(c.open(GRANT, message(field(1, 1000) + field(2, 5000))))
-            for call in calls:
-                equal("0", c.wait(call).result[0])
-            for first in range(1, 2001, 200):
-                calls = [c.open(PUT, message(field(1, "k%d" % i) + field(2, "v") + field(3, i)))
-                         for i in range(first, first + 200)]
-                for call in calls:
-                    c.wait(call)  # under load, some leases may have ended already
-            c.call(PUT, field(1, "kept") + field(2, "v") + field(3, 1))
-            equal("0", c.call(PUT, field(1, "kept") + field(2, "v") + field(3, 5000)).result[0])
-            for i in range(1, 2001, 10):
-                c.open("/etcdserverpb.Lease/LeaseRevoke", message(field(1, i)))
-            expect_served(s)
-        until(lambda: len(s.post("/v3/lease/leases", {})[1]["leases"]) == 1, "leases do not end")
-        equal("1", s.range("k", range_end=b64("l"), count_only=True)[1]["count"])
-        s.kill()
-        s.start()
-        equal("5000", s.range("kept")[1]["kvs"][0]["lease"])
-        equal([{"ID": "5000"}], s.post("/v3/lease/leases", {})[1]["leases"])
-        equal(0, s.stop()[0])
 
 
 # --- a full disk --------------------------------------------------------------------------

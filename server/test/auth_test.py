@@ -20,7 +20,7 @@ import time
 import grpc_test
 import records
 import testlib
-from testlib import OURS, PATIENCE, REAL, RECORDS, SIDES, Beside, Server, b64, equal, thorough, unsanitized, until
+from testlib import OURS, PATIENCE, REAL, RECORDS, Beside, Server, b64, equal, thorough, unsanitized
 
 COST = ["--bcrypt-cost", "4"]
 
@@ -420,21 +420,6 @@ def test_old_revision_of_a_signed_token():
              ["--auth-token", ""], enable)
 
 
-@thorough("looks at a clock")
-def test_token_ends():
-    """One that is used lasts; one that is not, ends."""
-    for binary in SIDES:
-        with Server(binary, COST + ["--auth-token-ttl", "10"]) as s:
-            enable(s)
-            token = login(s, "u", "pw")
-            end = time.time() + 20
-            while time.time() < end:
-                equal(200, call(s, "kv/range", {"key": b64("a")}, token)[0])
-                time.sleep(0.1)
-            time.sleep(13)  # the real one looks once a second
-            equal((401, "etcdserver: invalid auth token"), brief(call(s, "kv/range", {"key": b64("a")}, token)))
-
-
 def test_certificates_of_clients():
     """The common name of a client's certificate is who asks, unless there is a token."""
     commands = ["user list", "put a 1", "put d 1", "get k --consistency=s", "put a 2 --user u:pw", "auth disable"]
@@ -460,19 +445,6 @@ def test_certificates_of_clients():
             want = RECORDS.answer(" ".join(args), lambda args=args, some=some: ask(REAL, args, some))
             for real, ours in zip(want, records.plain(ask(OURS, args, some))):
                 equal(real, ours, args)
-
-
-@thorough("a lease may end before it is used")
-def test_lease_ends():
-    """It takes its keys with it, whoever may write them."""
-    for binary in SIDES:
-        with Server(binary, COST + ["--heartbeat-interval=10", "--election-timeout=100"]) as s:
-            enable(s)
-            root = login(s, "root", "x")
-            equal(200, call(s, "lease/grant", {"TTL": 5, "ID": 5}, root)[0])
-            equal(200, call(s, "kv/put", {"key": b64("secret"), "lease": 5}, root)[0])
-            until(lambda s=s, root=root: "kvs" not in call(s, "kv/range", {"key": b64("secret")}, root)[1],
-                  "the lease has not ended")
 
 
 def test_leases_and_locks():

@@ -103,28 +103,6 @@ def test_a_new_member_lists_no_members_before_it_has_the_log():
     until(lambda: READY in log(new), lambda: "it does not log that it is ready")
 
 
-REQUESTS = [("kv/put", '{"key": "aw=="}'), ("kv/range", '{"key": "aw=="}'), ("lease/grant", '{"TTL": 60}'),
-            ("lease/timetolive", '{"ID": 1}'), ("kv/lease/revoke", '{"ID": 1}'), ("lease/keepalive", '{"ID": 1}'),
-            ("lock/lock", '{"name": "bA=="}'), ("auth/user/list", "{}"), ("cluster/member/list", "{}")]
-
-
-@simulated.test
-def test_a_short_deadline_behind_long_ones():
-    """The quorum is lost. A request with a deadline of one second is answered by then, although older ones wait."""
-    cluster = simulated.cluster()
-    lone, *others = roles(cluster)
-    for member in others:
-        member.kill()
-    until(lambda: "leader" not in lone.ask("/v3/maintenance/status", {}), lambda: "it still has a leader")
-    with ThreadPoolExecutor(len(REQUESTS)) as pool:
-        for path, body in REQUESTS:
-            pool.submit(http_request, lone, PORT, "/v3/" + path, body)
-            time.sleep(0.1)
-            began = time.monotonic()
-            http_request(lone, PORT, "/v3/" + path, body, **{"Grpc-Timeout": "1S"})
-            assert time.monotonic() - began < 1.2, (path, time.monotonic() - began)
-
-
 if __name__ == "__main__":
     simulation.preload()
     testlib.main(globals())

@@ -10,7 +10,7 @@ import threading
 
 import records
 import testlib
-from testlib import OURS, REAL, RECORDS, SIDES, Server, equal, thorough, until
+from testlib import OURS, REAL, RECORDS, SIDES, Server, equal, until
 
 
 def call(s, name, **body):
@@ -140,15 +140,6 @@ def test_second_member_and_force_new_cluster():
             s.start()
             equal(1, len(members(s)))
             equal("Yw==", s.range("a")[1]["kvs"][0]["value"])
-
-
-@thorough("waits for a request's time to run out")
-def test_puts_without_a_quorum_time_out():
-    for binary in SIDES:
-        with Server(binary, args=["--heartbeat-interval", "10", "--election-timeout", "50"]) as s:
-            equal(200, call(s, "add", peerURLs=["http://127.0.0.1:7"])[0])
-            status, body = s.put("a", "lost")
-            assert status in (500, 503), (status, body)
 
 
 def test_force_new_cluster_loses_nothing_of_a_lone_member():

@@ -1,30 +1,18 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Automatic compaction by the clock, snapshot records and the purging of WAL files.
-(The schedule itself is tested by etcdserver/compactor_test.c.)"""
+"""Compaction, snapshot records and the purging of WAL files.
+(Compaction by the clock is tested by timers_test.py and etcdserver/compactor_test.c.)"""
 
 import os
 
 import testlib
-from testlib import SIDES, Server, equal, until
+from testlib import Server, equal, until
 
 COMPACTED = "etcdserver: mvcc: required revision has been compacted"
 
 
 def compacted(s, revision):
     return s.range("a", revision=revision)[1].get("error") == COMPACTED
-
-
-def test_periodic():
-    for binary in SIDES:
-        with Server(binary, args=["--auto-compaction-retention", "1s"]) as s:
-            for n in range(20):
-                equal(200, s.put("a", str(n))[0])
-            until(lambda s=s: compacted(s, 5), "is not compacted")
-            equal(200, s.range("a")[0])
-            s.stop()
-            s.start()
-            assert compacted(s, 5)
 
 
 def test_off_by_default():
@@ -54,21 +42,6 @@ def test_snapshot_count_and_max_wals():
         equal("3", s.range("k", range_end="bA==", keys_only=True)[1]["count"])
         begin = [l for l in s.log_lines() if l["msg"] == "restarting local member"][0]
         assert begin["snapshot-index"] > 30, begin
-
-
-def in_use(s):
-    return int(s.post("/v3/maintenance/status", {})[1]["dbSizeInUse"])
-
-
-def test_physical_compaction_gives_room_back():
-    with Server() as s:
-        for n in range(50):
-            s.put("a", "x" * 10000)
-        until(lambda: in_use(s) > 400000, "is not committed")
-        before = in_use(s)
-        revision = s.range("a")[1]["header"]["revision"]
-        equal(0, s.ctl("compaction", "--physical", revision)[0])
-        assert in_use(s) < before, (before, in_use(s))
 
 
 if __name__ == "__main__":

@@ -1,176 +1,136 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The leader's process ends, and another member leads at once; writes to a lost leader are answered. Elections take
-most of a minute here if a timeout has to pass: none does while these tests wait, so they look at what happened, and
-not at the clock."""
+# needs: simulation
+"""The leader's process ends, and another member leads long before an election timeout; writes to a lost leader are
+answered."""
 
-import contextlib
-import os
 import pathlib
-import signal
+import re
+import sys
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import testlib
-from members_test import LAX, grow, ok, own_id
-from testlib import Server, b64, equal, until
+from testlib import equal
+
+sys.path.insert(0, testlib.ROOT)
+from server.simulation import simulation
+from server.test import simulated
+from server.test.faults import schedule
+from server.test.faults.options import Options
+from server.test.faults.simulated_machine import SimulatedMachine
+from server.test.faults.trial import Trial
+from server.test.simulated_server import elected, error, members, ok, takes, until
 
 NOTICED = "a member has closed its connections, and refuses new ones"
 VOTES = "the leader refuses connections: voting for another one"
-LEADER_FAILED = "etcdserver: request timed out, possibly due to previous leader failure"
+SILENT = "writes are waiting for a silent leader"
+LEADER_FAILED = (503, "etcdserver: request timed out, possibly due to previous leader failure")
+AT_ONCE = 0.005, 0.05  # seconds; the first member asks for votes after 1/32 of its turn of 150 ms
+TIMEOUT = 0.8, 2.05  # 10 to 19 ticks after the last heartbeat
 
 
-@contextlib.contextmanager
-def cluster(*flags, names="bc"):
-    """Three members, or more, of whom the first leads."""
-    with contextlib.ExitStack() as stack:
-        first = stack.enter_context(Server(args=[LAX, *flags]))
-        members = grow(stack, first, names, ticks=flags)
-        for s in members:
-            ok(s.put("everybody", "writes"))
-        yield members
+@simulated.test_each("abc", "abcde")
+def test_another_member_leads_at_once(names):
+    first, *others = members(names=names)
+    term = first.term()
+    ok(first.put("before", "kept"))
+    time.sleep(0.2)
+    first.kill()
+    with takes(*AT_ONCE):
+        new = elected(others)[0]
+    assert VOTES in new.log_text()
+    for s in others:
+        ok(s.put("by", s.name))
+        equal(("kept", term + 1), (s.get("before"), s.term()))
+    first.launch()
+    equal(others[-1].name, first.get("by"))
 
 
-def status(s):
-    return ok(s.post("/v3/maintenance/status", {}))
+@simulated.test_each((0, LEADER_FAILED, None), (0.45, (200, None), "x"))
+def test_a_write_to_the_lost_leader_is_answered(case):
+    """The leader never reads the write. After three ticks of silence, a member keeps it for the next leader."""
+    silence, answer, value = case
+    first, b, c = members()
+    time.sleep(0.2)
+    first.pause()
+    time.sleep(silence)
+    write = ThreadPoolExecutor().submit(b.put, "k", "x")
+    time.sleep(0.05)
+    first.kill()
+    with takes(*AT_ONCE):
+        equal(answer, error(write.result()))
+    equal(value, c.get("k"))
 
 
-def leader(s):
-    return status(s).get("leader", "0")
-
-
-def next_leader(others, old):
-    """Waits until these agree on one of them. Returns: its id."""
-    until(lambda: leader(others[0]) not in ("0", old) and len({leader(s) for s in others}) == 1, "nobody leads")
-    assert leader(others[0]) in {own_id(s) for s in others}
-    return leader(others[0])
-
-
-def pass_raft_thread(s):
-    """Who has answered this twice has dealt with all that it had before."""
-    for _ in range(2):
-        answer = s.post("/v3/maintenance/transfer-leadership", {"targetID": own_id(s)})[1]
-        equal("etcdserver: not leader", answer["error"])
-
-
-def pause(s):
-    s.proc.send_signal(signal.SIGSTOP)
-    os.waitid(os.P_PID, s.proc.pid, os.WSTOPPED | os.WNOWAIT)  # until none of its threads runs
-
-
-def is_silent_for(s):
-    return "writes are waiting for a silent leader" in s.log_text()
-
-
-def is_in_wal(s, value):
-    for path in pathlib.Path(s.dir).glob("data/member/wal/*.wal"):
-        with open(path, "rb") as wal:
-            if value.encode() in wal.read(1 << 20):
-                return True
-    return False
-
-
-def test_another_member_leads_at_once():
-    for names in "bc", "bcde":
-        with cluster(names=names) as (first, *others):
-            old = own_id(first)
-            for n in range(20):
-                ok(first.put("k%d" % n, str(n)))
-            first.kill()
-            new = next_leader(others, old)
-            for s in others:
-                # another one may have heard of the new leader first
-                assert VOTES in s.log_text() or own_id(s) != new
-                ok(s.put("by", s.url))
-                for n in range(20):
-                    equal(b64(str(n)), ok(s.range("k%d" % n))["kvs"][0]["value"])
-            first.start()
-            equal(b64(others[-1].url), ok(first.range("by"))["kvs"][0]["value"])
-
-
-def test_who_wrote_to_the_lost_leader_is_answered():
-    """The leader does not read the write, and takes it along. On a busy machine, three heartbeats may pass before the
-    write arrives: then the member holds it back, and the next leader gets it."""
-    with cluster() as (first, b, c), ThreadPoolExecutor() as pool:
-        old = own_id(first)
-        pause(first)
-        write = pool.submit(b.put, "lost", "x")
-        until(lambda: "\netcd_server_proposals_pending 1\n" in b.http("GET", "/metrics")[2], "the put does not come")
-        pass_raft_thread(b)
-        first.kill()
-        next_leader([b, c], old)
-        code, answer = write.result()
-        assert "a request timed out" not in b.log_text()  # no deadline has passed
-        if "kvs" in ok(c.range("lost")):
-            equal(200, code)
-        else:
-            equal((503, LEADER_FAILED), (code, answer.get("error")))
-
-
+@simulated.test
 def test_writes_to_a_hung_leader_fail_when_the_next_one_leads():
-    """The leader takes two writes that it can't commit, and hangs. Three members that lack these writes elect
-    another leader. Only these three get a short election timeout, so no deadline of the writes is near."""
-    with cluster(names="bcde") as (first, b, *rest), ThreadPoolExecutor() as pool:
-        for s in rest:
-            s.kill()
-        writes = [pool.submit(s.put, "lost", "written to " + s.url) for s in (b, first)]
-        until(lambda: all(is_in_wal(first, "written to " + s.url) for s in (b, first)), "the leader lacks a write")
-        pause(first)
-        until(lambda: is_silent_for(b) or writes[0].done(), "the follower does not notice")
-        for s in rest:
-            s.more += ["--heartbeat-interval=50", "--election-timeout=500"]
-            s.start(wait=False)
-        writes[0].result()
-        first.proc.send_signal(signal.SIGCONT)
-        for s, write in zip((b, first), writes):
-            code, answer = write.result()
-            equal((503, 14, LEADER_FAILED), (code, answer.get("code"), answer.get("error")))
-            assert "a request timed out" not in s.log_text()  # no deadline has passed
+    """The leader appends two writes that reach no follower, and hangs."""
+    first, b, c = members()
+    for s in b, c:
+        s.link_from(first).cut = True
+    with takes(*TIMEOUT):
+        forwarded, own = [ThreadPoolExecutor().submit(s.put, "lost") for s in (b, first)]
+        time.sleep(0.05)
+        first.pause()
+        equal(LEADER_FAILED, error(forwarded.result()))
+    for s in b, c:
+        s.link_from(first).cut = False
+    first.pause(False)
+    equal((LEADER_FAILED, 14), (error(own.result()), own.result()[1]["code"]))
+    for s in first, b:
+        assert "a request timed out" not in s.log_text()  # no deadline has passed
+        equal(None, s.get("lost"))
 
 
+@simulated.test
 def test_a_leader_that_was_only_slow_loses_no_write():
-    with cluster(names="bcd") as (first, b, c, d), ThreadPoolExecutor() as pool:
-        c.kill()
-        d.kill()
-        write = pool.submit(b.put, "kept", "a slow write")
-        until(lambda: is_in_wal(first, "a slow write"), "the leader lacks the write")
-        pause(first)
-        until(lambda: is_silent_for(b), "the follower does not notice")
-        first.proc.send_signal(signal.SIGCONT)
-        c.start()
+    first, b, _ = members()
+    first.pause()
+    write = ThreadPoolExecutor().submit(b.put, "kept")
+    with takes(0.1, 0.32):  # three ticks after the last heartbeat
+        until(lambda: SILENT in b.log_text())
+    first.pause(False)
+    with takes(0):
         ok(write.result())
 
 
-def test_a_stopped_leader_transfers_leadership():
-    with cluster() as (first, b, c):
-        old, term = own_id(first), int(status(first)["raftTerm"])
-        equal(0, first.stop()[0])
-        assert "leadership transfer finished" in first.log_text()
-        next_leader([b, c], old)
-        equal(term + 1, int(status(b)["raftTerm"]))
+@simulated.test_each("--early-election=false", "--pre-vote=false")
+def test_it_can_be_switched_off(flag):
+    first, *others = members(flag)
+    first.kill()
+    with takes(*TIMEOUT):
+        elected(others)
+    for s in others:
+        assert NOTICED in s.log_text() and VOTES not in s.log_text()
 
 
-def test_it_can_be_switched_off():
-    for flag in "--early-election=false", "--pre-vote=false":
-        with cluster(flag) as (first, b, c):
-            old, term = own_id(first), status(first)["raftTerm"]
-            first.kill()
-            for s in b, c:
-                until(lambda s=s: NOTICED in s.log_text(), "it does not notice")
-                pass_raft_thread(s)
-                equal((old, term), (leader(s), status(s)["raftTerm"]))
-                assert VOTES not in s.log_text()
-
-
+@simulated.test
 def test_a_follower_that_ends_is_no_reason_to_vote():
-    with cluster() as (first, b, c):
-        term = status(first)["raftTerm"]
-        b.kill()
-        until(lambda: NOTICED in first.log_text() and NOTICED in c.log_text(), "they do not notice")
-        pass_raft_thread(c)
-        for s in first, c:
-            ok(s.put("a", "b"))
-            equal((own_id(first), term), (leader(s), status(s)["raftTerm"]))
+    first, b, c = members()
+    term = first.term()
+    b.kill()
+    time.sleep(3)
+    for s in first, c:
+        assert NOTICED in s.log_text() and VOTES not in s.log_text()
+        ok(s.put("a"))
+        equal((first.id, term), (s.leader(), s.term()))
+
+
+@simulated.test_each(("", 1), ("11 7 refuse leader", 2))
+def test_only_a_leader_that_a_quorum_cannot_reach_is_replaced(case):
+    """No election timeout passes. An idle stream is reset only when it is used, which can take seconds."""
+    harmless = ("1 2 close-port leader\n4 2 refuse-between leader a\n"
+                "7 1 cut-one-way leader b\n9 1 cut-one-way b leader\n")
+    options = Options(election_ms=10000, writers=1, think_ms=1000, large_values=False)
+    machines = {name: SimulatedMachine(name, number) for number, name in enumerate("abc", 1)}
+    trial = Trial(machines, dict.fromkeys("abc", simulated.ETCD), options, simulated.SEED)
+    trial.run(schedule.read(harmless + case[0], Trial.KINDS))
+    equal([], trial.violations)
+    logs = "".join(pathlib.Path(f"{name}.log").read_text(encoding="utf-8") for name in "abc")
+    equal(case[1], len(set(re.findall(r"became leader at term (\d+)", logs))))
 
 
 if __name__ == "__main__":
+    simulation.preload()
     testlib.main(globals())

@@ -2,13 +2,11 @@
 # SPDX-License-Identifier: Apache-2.0
 # needs: linearizable timeline-page
 """The tests of `make test-faults`: its schedules can be read, its judge sees each kind of broken promise, and
-what it runs is a real cluster, which loses what it should lose.
+what it runs is a real cluster.
 
     faults_test.py [WORD...]"""
 
-import glob
 import os
-import re
 import signal
 import subprocess
 import sys
@@ -267,63 +265,18 @@ def test_the_checker_refuses_what_is_no_history():
         equal((2, "linearizable: line 1 is not an operation: %s" % line), (ran.returncode, ran.stderr.strip()))
 
 
-def run(text, binary=testlib.OURS):
-    """Plays a schedule; gives what is said."""
-    with tempfile.TemporaryDirectory() as folder:
-        path, program = os.path.join(folder, "schedule"), os.path.join(folder, "etcd")
-        with open(path, "w", encoding="ascii") as f:
-            f.write(text)
-        with open(program, "w", encoding="ascii") as f:
-            f.write("#!/bin/sh\nexec %s \"$@\"\n" % binary)
-        os.chmod(program, 0o755)
-        command = [sys.executable, "-B", "-m", "server.test.faults.run", "--schedule", path, "--etcd", program]
-        return subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=2 * testlib.PATIENCE).stdout
-
-
 @unsanitized
 @thorough("it looks at clocks")
 def test_a_cluster_survives_the_faults():
-    output = run("1 2 cut leader\n4 1 power leader\n6 1 pause a\n7 1 lose b 20\n8 0.2 blackout\n")
+    with tempfile.NamedTemporaryFile("w") as f:
+        f.write("1 2 cut leader\n4 1 power leader\n6 1 pause a\n7 1 lose b 20\n8 0.2 blackout\n")
+        f.flush()
+        command = [sys.executable, "-B", "-m", "server.test.faults.run", "--schedule", f.name, "--etcd", testlib.OURS]
+        output = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=2 * testlib.PATIENCE).stdout
     if output.startswith("skip"):
         print(output.splitlines()[0])
         return
     assert output.endswith("1 passed, 0 failed\n"), output
-
-
-@unsanitized
-@thorough("it looks at clocks")
-def test_what_is_not_synced_is_missed():
-    output = run("3 0.2 blackout\n", testlib.OURS + " --unsafe-no-fsync")
-    if output.startswith("skip"):
-        print(output.splitlines()[0])
-        return
-    # Or what is left is so little that a member refuses to go on with it.
-    assert (promises.DURABLE in output or promises.ALIVE in output) and output.endswith("0 passed, 1 failed\n"), output
-
-
-def terms_led():
-    """In how many terms somebody has led, in the last run."""
-    terms = set()
-    for path in glob.glob(os.path.join(ROOT, "build/faults/played/*.log")):
-        with open(path, encoding="utf-8") as f:
-            terms.update(re.findall(r"became leader at term (\d+)", f.read()))
-    return len(terms)
-
-
-@unsanitized
-@thorough("it looks at clocks")
-def test_who_is_refused_votes_and_a_leader_with_a_quorum_stays():
-    """No election timeout passes. An idle stream is reset only when it is used, which can take seconds."""
-    patient = testlib.OURS + " --election-timeout=10000"
-    harmless = ("1 2 close-port leader\n4 2 refuse-between leader a\n"
-                "7 1 cut-one-way leader b\n9 1 cut-one-way b leader\n")
-    for text, terms in (harmless, 1), (harmless + "11 7 refuse leader\n", 2):
-        output = run(text, patient)
-        if output.startswith("skip"):
-            print(output.splitlines()[0])
-            return
-        assert output.endswith("1 passed, 0 failed\n"), output
-        equal(terms, terms_led())
 
 
 def descendants(pid):

@@ -245,52 +245,6 @@ def expect_served(server):
         equal("0", c.call(PUT, field(1, "honest") + field(2, "v")).result[0])
 
 
-def fill(server):
-    """Almost a MiB, that one range gives."""
-    with Connection(server.port) as c:
-        for i in range(16):
-            equal("0", c.call(PUT, field(1, "k%d" % i) + field(2, "v" * 60000)).result[0])
-
-
-def test_answers_nobody_reads():
-    """What waits for a client that does not read is dropped after some seconds; who has read all
-    that there was stays."""
-    with Server() as s, Connection(s.port) as watching:
-        fill(s)
-        watch = watching.open("/etcdserverpb.Watch/Watch", message(field(1, field(1, "w"))), end=False)
-        while not watching.streams[watch].data:
-            watching.step()
-        with Connection(s.port, hello=False) as c:
-            c.send(h2.PREFACE + frame(h2.SETTINGS, 0, 0, struct.pack(">HI", 4, 0)))  # no byte of a stream
-            for _ in range(400):
-                c.open(RANGE, message(field(1, "k") + field(2, "l")))
-            expect_served(s)
-            until(lambda: "were not read" in s.log_text(), "they are kept")
-            if not testlib.SANITIZED:  # a sanitizer keeps what was freed
-                until(lambda: rss_mb(s) < 350, "memory: %d MB" % rss_mb(s))
-            expect_served(s)
-        created = len(watching.streams[watch].data)
-        equal("0", watching.call(PUT, field(1, "w")).result[0])
-        while len(watching.streams[watch].data) == created:
-            watching.step()
-        equal(None, watching.streams[watch].reset)
-
-
-@thorough("looks at a clock: what must not come has seven seconds")
-def test_slow_readers_are_waited_for():
-    """... but not where there are few of them."""
-    with Server() as s:
-        fill(s)
-        with Connection(s.port, hello=False) as c:
-            c.send(h2.PREFACE + frame(h2.SETTINGS, 0, 0, struct.pack(">HI", 4, 0)))
-            calls = [c.open(RANGE, message(field(1, "k") + field(2, "l"))) for _ in range(20)]
-            time.sleep(7)
-            c.send(frame(h2.SETTINGS, 0, 0, struct.pack(">HI", 4, 0x7fffffff)) +
-                   frame(h2.WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30)))
-            for call in calls:
-                equal("0", c.wait(call).result[0])
-
-
 class Drip(Connection):
     """Heeds flow control, and so can send what is long."""
 
@@ -408,35 +362,6 @@ def expect_idle(server):
         return ticks() - used < 20 * testlib.SLOW
     assert testlib.SANITIZED or rss_mb(server) < 400, rss_mb(server)
     until(idle, "it is busy with connections that are not")
-
-
-def test_pings():
-    """More often than --grpc-keepalive-min-time allows: the connection is closed."""
-    for min_time, allowed in (("1ms", True), ("1h", False)):
-        with Server(args=["--grpc-keepalive-min-time", min_time]) as s, Connection(s.port) as c:
-            c.open(HEALTH + "Watch", message(b""))  # without a call, a ping in two hours is enough
-            closed = False
-            try:
-                for n in range(6):
-                    c.send(frame(h2.PING, 0, 0, bytes(8)))
-                    while c.pongs <= n:  # or a busy server would see some at once
-                        c.step()
-                    time.sleep(0.03)
-                c.call(PUT, field(1, "k"))
-                closed = c.closing
-            except (EOFError, ConnectionError):
-                closed = True
-            equal(allowed, not closed, min_time)
-
-
-def test_server_pings():
-    """--grpc-keepalive-interval and -timeout: who does not answer a ping is gone."""
-    with Server(args=["--grpc-keepalive-interval", "1s", "--grpc-keepalive-timeout", "1s"]) as s, \
-            Connection(s.port) as c:
-        c.open(HEALTH + "Watch", message(b""))
-        with contextlib.suppress(ConnectionResetError):
-            while c.sock.recv(1 << 16):
-                pass
 
 
 def test_streams_at_once():

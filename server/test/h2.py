@@ -171,9 +171,9 @@ class Stream:
 
 
 class Connection:
-    def __init__(self, port, hello=True, timeout=300, tls=None):
+    def __init__(self, port, hello=True, timeout=300, tls=None, address="127.0.0.1"):
         """tls: an ssl.SSLContext, or None."""
-        self.sock = socket.create_connection(("127.0.0.1", port))
+        self.sock = socket.create_connection((address, port))
         if tls:
             self.sock = tls.wrap_socket(self.sock, server_hostname="127.0.0.1")
         self.sock.settimeout(timeout)

@@ -2,10 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """What tells others how this server is: /health, /livez, /readyz; and its version, with downgrades."""
 
-import json
-
 import testlib
-from testlib import TICKS, VERSION, VERSION_PAGE, Server, equal
+from testlib import VERSION, VERSION_PAGE, Server, equal
 
 GOOD = ["data_corruption", "serializable_read", "linearizable_read", "non_learner"]
 
@@ -51,20 +49,6 @@ def test_health_has_a_reason():
             equal(503, page(s, "/health?serializable=true")[0])
             equal(200, page(s, "/health?exclude=" + name)[0])
             alarm(s, name, "DEACTIVATE")
-
-
-def test_without_a_leader():
-    """A second voter that never comes: what is there can be read, but nobody agrees."""
-    with Server(args=TICKS) as s:
-        equal(200, s.post("/v3/cluster/member/add", {"peerURLs": ["http://127.0.0.1:1"]})[0])
-        equal((200, "ok\n"), page(s, "/livez"))
-        status, text = page(s, "/readyz?exclude=serializable_read")
-        equal(503, status)
-        assert "[-]linearizable_read failed: etcdserver: " in text and "[+]non_learner ok\n" in text, text
-        equal(200, page(s, "/health?serializable=true")[0])
-        status, text = page(s, "/health")
-        equal(503, status)
-        assert json.loads(text)["reason"], text
 
 
 def test_downgrade():

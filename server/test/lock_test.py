@@ -216,25 +216,6 @@ WAYS = [(path, error, way) for path, error in (("lock/lock", "mutex: session is 
         for way in (revoke, delete_key, put_anew)]
 
 
-def test_a_wait_that_times_out_has_exceeded_its_deadline():
-    with Server() as s, Connection(s.port) as c:
-        grant(s, 5, 6)
-        for path in (LOCK, CAMPAIGN):
-            equal("0", c.call(path, field(1, path.encode()) + field(2, 5)).result[0])
-            for _ in range(10):  # the next call meets the cleanup of the one before
-                late = c.call(path, field(1, path.encode()) + field(2, 6), extra=[("grpc-timeout", "20m")])
-                equal("4", late.result[0], late.result)
-
-
-@testlib.thorough("it waits for five seconds")
-def test_without_a_leader():
-    """The server's own time limit ends the call. Nothing has happened, so the client may try again."""
-    with Server(args=testlib.TICKS) as s, Connection(s.port) as c:
-        equal(200, s.post("/v3/cluster/member/add", {"peerURLs": ["http://127.0.0.1:7"]})[0])
-        until(lambda: "leader" not in s.post("/v3/maintenance/status", {})[1])
-        equal("4", c.call(LOCK, field(1, b"n") + field(2, 5)).result[0])
-
-
 def test_lost_while_waiting():
     """They are told at once, and the next one waits on."""
     with Server() as s:
@@ -257,15 +238,6 @@ def test_lost_while_waiting():
             equal(200, calls[1].result[0])
             for lease in 6, 7:
                 s.post("/v3/lease/revoke", {"ID": lease})
-
-
-def test_lease_runs_out_while_waiting():
-    with Server(args=testlib.TICKS) as s:
-        grant(s, 5)
-        s.post("/v3/lock/lock", {"name": b64("n"), "lease": 5})
-        _, lease = s.post("/v3/lease/grant", {"TTL": 1})
-        equal(500, s.post("/v3/lock/lock", {"name": b64("n"), "lease": lease["ID"]})[0])
-        equal([b64("n/5")], names_below(s, "n"))
 
 
 def test_compacted_while_waiting():

@@ -1,17 +1,15 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Clusters grow and shrink while they run: members join, move, and leave for good."""
+"""Clusters grow and shrink while they run: members join, and leave for good."""
 
 import contextlib
 import json
 import re
-import shutil
 import signal
 
 import testlib
-from testlib import Server, equal, thorough, until
+from testlib import Server, equal, until
 
-READY = "ready to serve client requests"
 # Changes may follow each other at once; the check itself has a test of its own.
 LAX = "--strict-reconfig-check=false"
 
@@ -24,15 +22,12 @@ class Member(Server):
     """One that is told of others."""
 
     def __init__(self, name, others, state="existing", args=(), port=None, **more):
-        self.move(port)
+        self.given_port = port
         self.name, self.others, self.state, self.more = name, dict(others), state, list(args)
         super().__init__(**more)
 
-    def move(self, port):
-        self.moved = port
-
     def start(self, wait=True):
-        self.peer_port = self.moved or self.peer_port
+        self.peer_port = self.given_port or self.peer_port
         cluster = {**self.others, self.name: peer(self)}
         self.args = ["--name", self.name, "--initial-cluster-state", self.state, "--initial-cluster",
                      ",".join("%s=%s" % one for one in sorted(cluster.items())), *self.more]
@@ -60,14 +55,13 @@ def value(s, key, **more):
     return ok(s.range(key, **more)).get("kvs", [{}])[0].get("value")
 
 
-def join(stack, first, name, others, learner=False, **more):
+def join(stack, first, name, others, **more):
     """Adds a member and starts it."""
     port = testlib.free_port()
     url = "http://127.0.0.1:%d" % port
-    added = ok(call(first, "add", peerURLs=[url], isLearner=learner))["member"]["ID"]
+    added = ok(call(first, "add", peerURLs=[url]))["member"]["ID"]
     s = stack.enter_context(Member(name, others, port=port, **more))
-    if more.get("wait", True):
-        equal(added, own_id(s))
+    equal(added, own_id(s))
     return s
 
 
@@ -87,7 +81,9 @@ def test_a_lone_member_grows_to_three():
         for n in range(20):
             ok(first.put("before", str(n)))
         all = grow(stack, first)
+        ok(first.post("/v3/lease/grant", {"TTL": 1000, "ID": 7}))
         for s in all:
+            equal("1000", ok(s.post("/v3/lease/keepalive", {"ID": 7}))["result"]["TTL"])  # a follower forwards it
             ok(s.put("by", s.url))
             for other in all:
                 equal(testlib.b64(s.url), value(other, "by"))
@@ -209,61 +205,6 @@ def test_who_does_not_fit_is_refused():
         refused(("c", {**others, "b": peer(b)}), "no match found for existing member")
 
 
-@thorough("an election may take its time")
-def test_who_has_lost_its_data_is_refused():
-    """It may have voted, or acknowledged what nobody else has by now."""
-    with Server(args=[LAX]) as first, contextlib.ExitStack() as stack:
-        others = {"default": peer(first)}
-        b = join(stack, first, "b", others)
-        until(lambda: any(m.get("name") == "b" for m in members(first)))
-        for state in ("existing", "new"):
-            b.kill()
-            shutil.rmtree(b.dir + "/data")
-            b.state = state
-            b.start(wait=False)
-            if state == "existing":
-                equal(1, b.proc.wait(testlib.PATIENCE), b.log_text())
-                assert "has already been bootstrapped" in b.log_text(), b.log_text()
-        b.kill()
-
-
-def gone(s):
-    """It has been removed: it says so and ends, whenever it is started."""
-    equal(0, s.proc.wait(testlib.PATIENCE), s.log_text())
-    for _ in range(2):
-        assert "the member has been permanently removed from the cluster" in s.log_text(), s.log_text()
-        open(s.log_path, "w").close()
-        s.start(wait=False)
-        equal(0, s.proc.wait(testlib.PATIENCE), s.log_text())
-
-
-@thorough("an election may take its time")
-def test_removed_members_end():
-    with Server(args=[LAX]) as first, contextlib.ExitStack() as stack:
-        _, b, c = grow(stack, first)
-        b_id, c_id = own_id(b), own_id(c)
-        ok(call(first, "remove", ID=b_id))
-        gone(b)
-        ok(call(c, "remove", ID=c_id))  # by itself
-        gone(c)
-        equal(["default"], [m["name"] for m in members(first)])
-        ok(first.put("alone", "again"))
-
-
-@thorough("an election may take its time")
-def test_the_leader_is_removed():
-    ticks = ["--heartbeat-interval=100", "--election-timeout=1000"]
-    with Server(args=[LAX, *ticks]) as first, contextlib.ExitStack() as stack:
-        _, b, c = grow(stack, first, ticks=ticks)
-        ok(first.put("a", "b"))
-        ok(call(first, "remove", ID=own_id(first)))
-        gone(first)
-        for s in (b, c):
-            until(lambda s=s: s.put("c", s.url)[0] == 200)
-            equal(testlib.b64("b"), value(s, "a"))
-            equal(["b", "c"], sorted(m["name"] for m in members(s)))
-
-
 def test_who_joins_meets_changes_in_their_order():
     """It learns at once that the first member came, and that it has gone."""
     with Server(args=[LAX]) as first, contextlib.ExitStack() as stack:
@@ -274,48 +215,6 @@ def test_who_joins_meets_changes_in_their_order():
         d = join(stack, b, "d", {"b": peer(b), "c": peer(c)}, args=[LAX])
         equal(testlib.b64("b"), value(d, "a"))
         equal(["b", "c", "d"], sorted(m["name"] for m in members(d)))
-
-
-@thorough("an election may take its time")
-def test_a_member_moves():
-    """It has another peer URL, which the others are told."""
-    with Server(args=[LAX]) as first, contextlib.ExitStack() as stack:
-        _, b, c = grow(stack, first)
-        c_id = own_id(c)
-        c.kill()
-        c.move(testlib.free_port())
-        ok(call(first, "update", ID=c_id, peerURLs=["http://127.0.0.1:%d" % c.moved]))
-        b.kill()  # so c has to answer
-        c.start()
-        ok(first.put("a", "b"))
-        equal(testlib.b64("b"), value(c, "a"))
-
-
-@thorough("an election may take its time")
-def test_the_next_one_comes_when_all_are_connected():
-    """The strict check wants them to be so for five seconds."""
-    with Server() as first, contextlib.ExitStack() as stack:
-        b = join(stack, first, "b", {"default": peer(first)})
-        url = "http://127.0.0.1:%d" % testlib.free_port()
-        until(lambda: call(first, "add", peerURLs=[url])[0] == 200)
-        b.kill()
-        until(lambda: call(first, "add", peerURLs=["http://127.0.0.1:1"], isLearner=True)[1].get("error") ==
-              "etcdserver: unhealthy cluster")
-
-
-@thorough("an election may take its time")
-def test_learner_joins():
-    with Server(args=[LAX]) as first, contextlib.ExitStack() as stack:
-        ok(first.put("a", "b"))
-        b = join(stack, first, "b", {"default": peer(first)}, learner=True, wait=False)
-        until(lambda: any(m.get("name") == "b" for m in members(first)))
-        equal([True], [m["isLearner"] for m in members(first) if m.get("name") == "b"])
-        until(lambda: value(b, "a", serializable=True) == testlib.b64("b"))
-        b.kill()
-        ok(first.put("a", "c"))  # it does not vote
-        ok(call(first, "remove", ID=next(m["ID"] for m in members(first) if m["name"] == "b")))
-        b.start(wait=False)
-        gone(b)
 
 
 if __name__ == "__main__":

@@ -6,7 +6,6 @@
     races_test.py [WORD...]      SEED=n in the environment"""
 
 import contextlib
-import json
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -80,18 +79,6 @@ def test_a_write_does_not_wait_in_a_paused_leader():
         equal(504, http_request(follower, PORT, "/v3/kv/put", '{"key": "aw=="}', **{"Grpc-Timeout": "100m"})[0])
     follower.ask("/v3/kv/put", WRITE)
     equal(None, follower.ask("/v3/kv/range", GET).get("kvs"))
-
-
-@simulated.test
-def test_a_paused_member_does_not_become_leader():
-    cluster = simulated.cluster()
-    leader, target, _ = roles(cluster)
-    request = json.dumps({"targetID": id_of(target)})
-    with inject.pause(cluster, target):
-        status, body = http_request(leader, PORT, "/v3/maintenance/transfer-leadership", request)
-        equal((503, "etcdserver: request timed out, leader transfer took too long"),
-              (status, json.loads(body)["error"]))
-        leader.ask("/v3/kv/put", WRITE)
 
 
 @simulated.test

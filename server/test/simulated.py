@@ -4,9 +4,12 @@ waiting costs it nothing. Its suite has the line `# needs: simulation`, and call
 
 import contextlib
 import functools
+import glob
 import http.client
 import os
-from typing import Callable, Sequence
+import pathlib
+import re
+from typing import Any, Callable, Sequence
 
 from server.simulation import simulation
 from server.test.faults import clock, schedule
@@ -22,6 +25,7 @@ BIN = os.path.join(simulation.ROOT, os.environ.get("BIN_DIR", "bin"))
 # These programs have crash points.
 POINTS_BIN = BIN if "/address/" in BIN else os.path.join(simulation.BUILD, "points/bin")
 ETCD = os.path.join(POINTS_BIN, "etcd")
+SANITIZER_REPORT = re.compile(r"(WARNING|ERROR): \w+Sanitizer|: runtime error: ")
 
 
 def test(function: Callable[[], None]) -> Callable[[], None]:
@@ -29,7 +33,19 @@ def test(function: Callable[[], None]) -> Callable[[], None]:
     def inside() -> None:
         clock.restart()
         function()
+        for path in glob.glob("*.log"):
+            log = pathlib.Path(path).read_text(encoding="utf-8", errors="replace")
+            if report := SANITIZER_REPORT.search(log):
+                raise AssertionError(log[report.start():][:6000])
     return functools.wraps(function)(lambda: simulation.run(SEED, inside))
+
+
+def test_each(*cases: object) -> Callable[[Callable[[Any], None]], Callable[[], None]]:
+    """Like test(), with one simulation for each case. The case is the test's argument."""
+    def run(function: Callable[[Any], None]) -> None:
+        for case in cases:
+            test(functools.partial(function, case))()
+    return lambda function: functools.partial(run, function)
 
 
 def cluster(names: str = "abc", options: Options = Options(), flags: Sequence[str] = ()) -> Cluster:

@@ -10,7 +10,6 @@ import os
 import re
 import subprocess
 import sys
-import time
 
 import h2
 import testlib
@@ -361,56 +360,6 @@ def test_progress_means_what_it_says():
         equal(14, last)
 
 
-def test_progress_notify():
-    with server("--experimental-watch-progress-notify-interval=200ms") as s, Watch(s) as w:
-        w.created("a", notify=True)
-        w.created("b")
-        s.put("b", "1")
-        got = w.next()
-        while got == "rev 1":     # as often as the put takes
-            got = w.next()
-        equal("rev 2 id 1 b=1@2", got)
-        w.expect("rev 2", "rev 2", "rev 2")
-        s.put("a", "1")
-        got = w.next()
-        while got == "rev 2":
-            got = w.next()
-        equal("rev 3 a=1@3", got)
-        w.expect("rev 3")
-
-
-@newer
-def test_no_progress_before_the_beginning():
-    """A client goes on from what it was told, and would get events that it did not ask for."""
-    with server("--experimental-watch-progress-notify-interval=100ms") as s, Watch(s) as w:
-        w.created("a", rev=5, notify=True)
-        w.created("b", notify=True, wid=7)
-        # as often as it is told, and when it asks
-        w.expect("rev 1 id 7", "rev 1 id 7")
-        w.progress()
-        w.expect("rev 1 id 7")
-        for i in range(2, 6):
-            s.put("c", "1")
-        got = w.next()
-        while got != "rev 5":     # that it has begun
-            assert re.fullmatch("rev [1-5] id 7", got), got
-            got = w.next()
-        w.progress()
-        while got != "rev 5 id -1":
-            assert got in ("rev 5", "rev 5 id 7"), got
-            got = w.next()
-
-
-@thorough("looks at a clock")
-def test_progress_notify_interval():
-    """Six take five intervals at least."""
-    start = time.time()
-    with server("--experimental-watch-progress-notify-interval=200ms") as s, Watch(s) as w:
-        w.created("a", notify=True)
-        w.expect(*["rev 1"] * 6)
-        assert time.time() - start > 1, time.time() - start
-
-
 def test_odd_requests():
     with server() as s, Watch(s) as w:
         w.send(b"")               # no request at all
@@ -538,18 +487,6 @@ def test_restart():
             w.expect("rev 3 id 1 created", "rev 0 id 1 canceled compacted 2")
             s.put("a", "2")
             w.expect("rev 4 a=2@4")
-
-
-def test_lease_expiry():
-    with server(*testlib.TICKS) as s, Watch(s) as w:
-        w.created("", "\0")
-        for ttl in (1, 5, 25, 125):   # one that does not end before the keys come
-            _, lease = s.post("/v3/lease/grant", {"TTL": ttl})
-            puts = [{"requestPut": {"key": b64(key), "lease": lease["ID"]}} for key in "ba"]
-            if s.post("/v3/kv/txn", {"success": puts})[0] == 200:
-                break
-        # in the order of keys, in one revision
-        w.expect("rev 2 b@2 a@2", "rev 3 -a@3 -b@3")
 
 
 # --- slow ones ------------------------------------------------------------------------

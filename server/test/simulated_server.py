@@ -1,0 +1,141 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The counterpart of testlib.Server inside a simulated.test: bin/etcd with its default timeouts, and exact times."""
+
+import contextlib
+import functools
+import http.client
+import json
+import pathlib
+import signal
+import time
+from typing import Any, Callable, Iterator, Mapping, Sequence
+
+from server.simulation import simulation
+from server.test import h2
+from server.test.faults.api import PORT, Message, decode, encode
+from server.test.faults.cluster import PEER_PORT
+from server.test.simulated import ETCD
+
+Answer = tuple[int, Message]  # the HTTP status and the body
+
+
+@contextlib.contextmanager
+def takes(least: float, most: float | None = None) -> Iterator[None]:
+    """The block must take so many simulated seconds. By default it has 20 ms more for packets, syncs and polling."""
+    began, most = time.monotonic(), most or least + 0.02
+    yield
+    took = time.monotonic() - began
+    assert least <= took <= most, f"it took {took:.4f} s, and should take {least} to {most} s"
+
+
+def until(condition: Callable[[], object]) -> None:
+    """Polls every 10 ms."""
+    end = time.monotonic() + 30
+    while not condition():
+        assert time.monotonic() < end, "the condition is still false after 30 s"
+        time.sleep(0.01)
+
+
+def ok(answer: Answer) -> Message:
+    assert answer[0] == 200, answer
+    return answer[1]
+
+
+def error(answer: Answer) -> tuple[int, str | None]:
+    return answer[0], answer[1].get("error")
+
+
+class Server(simulation.Host):
+    """Unless the flags change them, a heartbeat comes each 0.1 s, an election after 1 to 2 s, and a request may take
+    7 s. The name is a letter from a to g. `peers` has the names of the initial cluster."""
+
+    def __init__(self, *flags: str, name: str = "a", peers: str = "a") -> None:
+        super().__init__(name, ord(name) - ord("a") + 1, power_cuts=False)
+        self.flags, self.peers = list(flags), peers
+        self.launch()
+
+    def launch(self) -> None:
+        """Starts the process, and gives it 70 ms to listen."""
+        client, peer = f"http://{self.address}:{PORT}", peer_url(self.name)
+        self.start([ETCD, "--name", self.name, "--data-dir", f"{self.disk}/data", "--listen-client-urls", client,
+                    "--advertise-client-urls", client, "--listen-peer-urls", peer, "--initial-advertise-peer-urls",
+                    peer, "--initial-cluster", ",".join(f"{name}={peer_url(name)}" for name in self.peers),
+                    *self.flags], {"wal_segment_size": "1000000"})
+        time.sleep(0.07)
+
+    def restart(self) -> None:
+        self.kill()
+        self.launch()
+
+    def wait(self) -> int | None:
+        """Returns: the exit status."""
+        until(lambda: not self.runs())
+        return self.status
+
+    def stop(self) -> int | None:
+        self.signal(signal.SIGTERM)
+        return self.wait()
+
+    def log_text(self) -> str:
+        time.sleep(1e-6)  # the log's thread runs before the clock moves
+        return pathlib.Path(self.log).read_text(encoding="utf-8")
+
+    def http(self, path: str, body: str | None = None, headers: Mapping[str, str] | None = None,
+             port: int = PORT) -> tuple[int, str]:
+        """A POST, or without a body a GET."""
+        with contextlib.closing(http.client.HTTPConnection(self.address, port, timeout=60)) as connection:
+            connection.request("GET" if body is None else "POST", path, body, headers or {})
+            response = connection.getresponse()
+            return response.status, response.read().decode()
+
+    def post(self, path: str, headers: Mapping[str, str] | None = None, **message: object) -> Answer:
+        """The path is below /v3/."""
+        status, text = self.http("/v3/" + path, json.dumps(message), headers)
+        return status, json.loads(text)
+
+    def put(self, key: str, value: str = "", **more: Any) -> Answer:
+        return self.post("kv/put", key=encode(key), value=encode(value), **more)
+
+    def range(self, key: str, **more: Any) -> Answer:
+        return self.post("kv/range", key=encode(key), **more)
+
+    def get(self, key: str, **more: Any) -> str | None:
+        """The value, or None if the key does not exist."""
+        kvs = ok(self.range(key, **more)).get("kvs")
+        return decode(kvs[0].get("value", "")) if kvs else None
+
+    def grpc(self, hello: bool = True) -> h2.Connection:
+        return h2.Connection(PORT, hello, address=self.address)
+
+    def state(self) -> Message:
+        return ok(self.post("maintenance/status"))
+
+    @functools.cached_property
+    def id(self) -> str:
+        return str(self.state()["header"]["member_id"])
+
+    def leader(self) -> str | None:
+        return self.state().get("leader")
+
+    def term(self) -> int:
+        return int(self.state()["raftTerm"])
+
+
+def peer_url(name: str) -> str:
+    return f"http://127.99.0.{ord(name) - ord('a') + 1}:{PEER_PORT}"
+
+
+def elected(servers: Sequence[Server]) -> list[Server]:
+    """Waits until the servers agree that one of them leads. Returns: the servers, with the leader first."""
+    until(lambda: {s.leader() for s in servers} in [{s.id} for s in servers])
+    leader = servers[0].leader()
+    return sorted(servers, key=lambda s: s.id != leader)
+
+
+def members(*flags: str, names: str = "abc") -> list[Server]:
+    """Starts a cluster. Returns: its members, with the leader first. Their ticks are at different times, so that
+    election timeouts do not end in a split vote."""
+    servers = [Server(*flags, name=name, peers=names) for name in names]
+    for server in servers:
+        ok(server.put("ready"))
+    return elected(servers)
