@@ -219,6 +219,10 @@ __attribute__((constructor)) static void join(void)
 		prctl(PR_SET_PTRACER, PR_SET_PTRACER_ANY);
 	sigaction(SIGPROF, &action, NULL);
 	setitimer(ITIMER_PROF, &(struct itimerval){{SPIN_SECONDS, 0}, {SPIN_SECONDS, 0}}, NULL);
+	/* Jansson would read /dev/urandom, and the layout of the heap depends on its hash tables. */
+	void (*seed_json)(size_t) = (void (*)(size_t))dlsym(RTLD_DEFAULT, "json_object_seed");
+	if (seed_json)
+		seed_json(1);
 	if (journal)
 		disk_open_journal(journal);
 	self = &sim->threads[sim->running];
