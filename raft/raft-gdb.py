@@ -20,11 +20,12 @@ NONE = 0
 APPEND_THREAD = (1 << 64) - 1
 APPLY_THREAD = (1 << 64) - 2
 MAX_SHOWN = 200  # entries or messages in one listing
+# Ids that are printed as names. Other scripts may add to it.
+NAMES = {NONE: "None", APPEND_THREAD: "AppendThread", APPLY_THREAD: "ApplyThread"}
 
 
 def node_name(id):
-    return {NONE: "None", APPEND_THREAD: "AppendThread", APPLY_THREAD: "ApplyThread"}.get(
-        id, "%x" % id)
+    return NAMES.get(id, "%x" % id)
 
 
 def camel(name, prefix):
@@ -82,7 +83,7 @@ def message_text(m):
 
 
 def ids_text(ids):
-    return "(%s)" % " ".join("%x" % int(ids["id"][i]) for i in range(int(ids["len"])))
+    return "(%s)" % " ".join(node_name(int(ids["id"][i])) for i in range(int(ids["len"])))
 
 
 def progress_text(pr):
@@ -234,8 +235,8 @@ class RaftNode(gdb.Command):
     def invoke(self, arg, from_tty):
         r = find_raft(arg)
         log = r["raft_log"]
-        print("node %x: State%s at term %d, voted for %s, leader %s" % (
-            int(r["id"]), enum_name(r["state"], "RAFT_STATE_"), int(r["term"]),
+        print("node %s: State%s at term %d, voted for %s, leader %s" % (
+            node_name(int(r["id"])), enum_name(r["state"], "RAFT_STATE_"), int(r["term"]),
             node_name(int(r["vote"])), node_name(int(r["lead"]))))
         print("  clocks   election %d of %d, heartbeat %d of %d" % (
             int(r["election_elapsed"]), int(r["randomized_election_timeout"]),
@@ -247,7 +248,7 @@ class RaftNode(gdb.Command):
         print("  voters   %s%s" % (ids_text(voters[0]), "&&" + ids_text(voters[1])
                                    if int(voters[1]["len"]) else ""))
         for pr in items(r["trk"]["progress"]):
-            print("  member   %x: %s" % (int(pr["id"]), progress_text(pr)))
+            print("  member   %s: %s" % (node_name(int(pr["id"])), progress_text(pr)))
 
 
 class RaftLog(gdb.Command):

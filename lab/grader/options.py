@@ -9,7 +9,7 @@ COMMANDS = {"hint": "hint", "--hint": "hint", "watch": "watch", "--watch": "watc
             "--grade": "grade", "gdb": "gdb", "sanitize": "sanitize", "sim": "sim", "play": "play", "ask": "ask",
             "start": "start", "update": "update", "reset": "reset"}
 # Commands that read their arguments themselves:
-OF_THEIR_OWN = ("hint", "grade", "sim", "play", "ask", "gdb-server", "start", "update")
+OF_THEIR_OWN = ("hint", "grade", "sim", "play", "ask", "gdb-server", "gdb-cluster", "start", "update")
 
 
 class UsageError(Exception):
@@ -18,7 +18,7 @@ class UsageError(Exception):
 
 @dataclass
 class Options:
-    command: str = "test"  # test, gdb-server, or a value of COMMANDS
+    command: str = "test"  # test, gdb-server, gdb-cluster, or a value of COMMANDS
     lang: str = "en"
     help: bool = False
     ids: list = field(default_factory=list)  # steps asked for, in the order of the table; none: all
@@ -41,8 +41,8 @@ def parse(argv, table, environ=None):
             options.help = True
         elif arg in COMMANDS and options.command == "test" and not names:
             options.command = COMMANDS[arg]
-        elif arg == "server" and options.command == "gdb" and not names:
-            options.command = "gdb-server"
+        elif arg in ("server", "cluster") and options.command == "gdb" and not names:
+            options.command = "gdb-" + arg
         elif arg.startswith("-"):
             raise UsageError(words.say(options.lang, "no-option", option=arg))
         else:

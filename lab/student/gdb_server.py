@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`./raftLab_test.sh gdb server [STEP...]`: builds bin/etcd, and starts one node of it in gdb. server-gdb.py has the
-part that runs inside gdb."""
+"""`./raftLab_test.sh gdb server [STEP...]` and `gdb cluster [STEP...]`: builds bin/etcd, and starts one node or three
+members of it in gdb. server-gdb.py and cluster-gdb.py are the parts that run inside gdb."""
 
 import contextlib
 import os
 import shutil
 import socket
 import subprocess
+import sys
 import tempfile
 from collections.abc import Iterator, Sequence
 from typing import Any
@@ -18,15 +19,16 @@ from lab.grader.steps import TOP
 from lab.grader.words import say
 from lab.student import debugger
 
-SCRIPT = os.path.join("lab", "student", "server-gdb.py")
 PROGRAM = os.path.join("bin", "etcd")
+LIBRARY = os.path.join("build", "libsimulation.so")
+EACH_TICK = "e1"  # a stop in this step would interrupt the way of each request through a cluster
 
 
-def main(args: Sequence[str], lang: str, course: Any) -> int:
-    """The exit status. Raises UsageError."""
+def main(command: str, args: Sequence[str], lang: str, course: Any) -> int:
+    """command: "gdb-server" or "gdb-cluster". Returns: the exit status. Raises UsageError."""
     options = command_line.parse(["--lang", lang, *args], course.table)
     if options.help:
-        print(say(lang, "usage-gdb-server"))
+        print(say(lang, "usage-" + command))
         return 0
     if options.command != "test":
         raise command_line.no_step(args[0], course.table, lang)
@@ -38,11 +40,14 @@ def main(args: Sequence[str], lang: str, course: Any) -> int:
     except SourceError as error:
         print(str(error).replace(TOP + os.sep, ""))
         return 2
-    if not build(lang):
+    is_cluster = command == "gdb-cluster"
+    if not build(lang) or is_cluster and not build_library():
         return 2
     places = [{"name": blank.name, "file": blank.file, "first": blank.first}
               for blank in blanks if blank.filled and (not options.ids or blank.id in options.ids)]
-    debug(lang, places, [blank.name for blank in blanks if not blank.filled])
+    debug = debug_cluster if is_cluster else debug_node
+    debug(lang, {"places": places, "empty": [blank.name for blank in blanks if not blank.filled],
+                 "only_at_start": [blank.name for blank in blanks if blank.id == EACH_TICK and not options.ids]})
     return 0
 
 
@@ -59,6 +64,10 @@ def build(lang: str) -> bool:
     return False
 
 
+def build_library() -> bool:
+    return subprocess.run(["make", "-s", LIBRARY], cwd=TOP, env=Build().env, check=False).returncode == 0
+
+
 @contextlib.contextmanager
 def reserved_port() -> Iterator[int]:
     """A free port of 127.0.0.1. The kernel offers it to nobody else, but the server can bind it (SO_REUSEADDR)."""
@@ -68,14 +77,32 @@ def reserved_port() -> Iterator[int]:
         yield holder.getsockname()[1]
 
 
-def debug(lang: str, places: list[dict[str, Any]], empty: list[str]) -> None:
-    """Runs gdb, with a breakpoint at each of the places. empty: the names of the empty blanks."""
+def environment(lang: str, **settings: Any) -> dict[str, str]:
+    """The environment of gdb. The settings of the student's other servers and clients do not apply."""
+    env = {name: value for name, value in os.environ.items() if not name.startswith(("ETCD_", "ETCDCTL_"))}
+    return env | debugger.for_script(lang, "gdb-", **settings)
+
+
+def load(script: str) -> list[str]:
+    """The commands that load a script of this folder into gdb. The script can import from the tree."""
+    return ["python import os, sys; sys.dont_write_bytecode = True; sys.path.insert(0, os.getcwd())",
+            f"source {debugger.RAFT_SCRIPT}", f"source lab/student/{script}"]
+
+
+def debug_node(lang: str, blanks: dict[str, Any]) -> None:
+    """Runs gdb. blanks: the `places` that get a breakpoint, and the names of the `empty` blanks."""
     with tempfile.TemporaryDirectory(prefix="raftlab.") as data, reserved_port() as port, reserved_port() as peer_port:
         url, peer_url = f"http://127.0.0.1:{port}", f"http://127.0.0.1:{peer_port}"
-        # The settings of the student's other servers and clients do not apply to this node.
-        env = {name: value for name, value in os.environ.items() if not name.startswith(("ETCD_", "ETCDCTL_"))}
-        env.update(debugger.for_script(lang, "gdb-node-", places=places, empty=empty, port=port), ETCDCTL_ENDPOINTS=url)
+        env = environment(lang, port=port, **blanks) | {"ETCDCTL_ENDPOINTS": url}
         program = [PROGRAM, f"--data-dir={data}", "--log-level=error", f"--listen-client-urls={url}",
                    f"--advertise-client-urls={url}", f"--listen-peer-urls={peer_url}",
                    f"--initial-advertise-peer-urls={peer_url}", f"--initial-cluster=default={peer_url}"]
-        debugger.in_terminal([f"source {debugger.RAFT_SCRIPT}", f"source {SCRIPT}", "run"], program, TOP, env)
+        debugger.in_terminal([*load("server-gdb.py"), "run"], program, TOP, env)
+
+
+def debug_cluster(lang: str, blanks: dict[str, Any]) -> None:
+    """As debug_node(). gdb starts the driver, and the driver starts the members."""
+    driver = [sys.executable, "-B", "-m", "lab.student.cluster_driver", os.path.join(TOP, PROGRAM)]
+    commands = say(lang, "usage-gdb-cluster").split("\n\n", 2)[2]
+    env = environment(lang, driver=driver, top=TOP, help=commands, **blanks)
+    debugger.in_terminal([*load("cluster-gdb.py"), "run"], [PROGRAM], TOP, env)

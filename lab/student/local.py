@@ -86,9 +86,9 @@ def _main(argv):
         return start.main(options.command, options.rest, options.lang)
     if options.command == "reset":
         return reset.main(options.ids, options.lang, course)
-    if options.command == "gdb-server":
+    if options.command in ("gdb-server", "gdb-cluster"):
         from lab.student import gdb_server  # pylint: disable=import-outside-toplevel
-        return gdb_server.main(options.rest, options.lang, course)
+        return gdb_server.main(options.command, options.rest, options.lang, course)
     return Run(options, course).run()
 
 

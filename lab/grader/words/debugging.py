@@ -55,8 +55,8 @@ Documentation/gdb.md has an example.""", """\
                         "节点开始启动，在经过的每一步各停一次。输入 continue 到下一处，\n"
                         "或输入 put KEY VALUE 直接去看一次写入。quit 结束节点。"),
     "gdb-node-unreached": ("Not reached: {names}.\nSome steps need a second node. To stop in them: "
-                           "./raftLab_test.sh gdb STEP",
-                           "没有经过：{names}。\n有些步骤需要第二个节点。要停在其中：./raftLab_test.sh gdb 步骤"),
+                           "./raftLab_test.sh gdb cluster",
+                           "没有经过：{names}。\n有些步骤需要第二个节点。要停在其中：./raftLab_test.sh gdb cluster"),
     "gdb-node-ready": ("The node is the leader, and waits for put KEY VALUE or get KEY.",
                        "节点已是领导者，正在等待 put KEY VALUE 或 get KEY。"),
     "gdb-node-runs": ("The node runs, and has nothing to do. Ctrl-C gives you the prompt. For other terminals:\n"
@@ -78,4 +78,143 @@ Documentation/gdb.md has an example.""", """\
     "gdb-node-failed": ("The request failed: {reason}", "请求失败：{reason}"),
     "gdb-node-no-key": ("There is no such key.", "没有这个键。"),
     "gdb-node-usage": ("usage: {usage}. Put quotes around a text with spaces.", "用法：{usage}。含空格的文本请加引号。"),
+    "gdb-help-put": ("Write a key, and continue. The client waits as long as you look.",
+                     "写入一个键，然后继续运行。你看多久，客户端就等多久。"),
+    "gdb-help-get": ("Read a key, and continue.", "读取一个键，然后继续运行。"),
+    # --- lab/student/cluster-gdb.py and in_gdb/
+    "usage-gdb-cluster": ("""\
+usage: ./raftLab_test.sh gdb cluster [STEP...]
+
+Builds bin/etcd with your code, and starts the members a, b and c in one gdb. Their clock is
+simulated: it stands still while you look. The cluster stops in your code of each STEP (default:
+all steps): once while it starts, and once after each request or fault. In gdb, type:
+
+    continue                 run to the next stop, for at most 10 simulated seconds
+    put KEY VALUE, get KEY   send a request to the leader, or to the member that you name last
+    raft-follow [MEMBER]     follow a message into the member that receives it
+    raft-back [COUNT]        go back to the previous stop
+    raft-cluster             show a line for each member
+    raft-node [MEMBER]       show a member; raft-log shows its log, and raft-msgs its outbox
+    raft-member MEMBER       select a member, for print and backtrace
+    kill a, restart a        end a member's process; start it again with its data
+    pause a, resume a        freeze a member; let it run again
+    cut a [b], heal [a [b]]  cut the link between two members, or all links of one; repair links
+    run                      start from the beginning
+    quit                     end the members and gdb
+
+Documentation/gdb.md has an example.""", """\
+用法：./raftLab_test.sh gdb cluster [步骤...]
+
+用你的代码构建 bin/etcd，并在同一个 gdb 里启动成员 a、b、c。它们的时钟是模拟的：你查看时，时间
+静止。集群会停在所列各步（不写就是全部）的代码里：启动时停一次，每个请求或故障之后再停一次。
+在 gdb 里输入：
+
+    continue                 运行到下一次停下，最多运行 10 秒模拟时间
+    put KEY VALUE, get KEY   向领导者发送请求；在末尾写上成员，则发给该成员
+    raft-follow [成员]       跟随一条消息，进入接收它的成员
+    raft-back [次数]         回到上一次停下的地方
+    raft-cluster             每个成员显示一行
+    raft-node [成员]         显示一个成员；raft-log 显示日志，raft-msgs 显示发件箱
+    raft-member 成员         选中一个成员，供 print 和 backtrace 使用
+    kill a, restart a        结束成员的进程；用原有数据重新启动它
+    pause a, resume a        冻结一个成员；让它恢复运行
+    cut a [b], heal [a [b]]  切断两个成员之间的链路，或一个成员的所有链路；修复链路
+    run                      从头开始
+    quit                     结束所有成员和 gdb
+
+示例见 Documentation/gdb.zh.md。"""),
+    "gdb-help-continue": ("Run all members to the next stop. COUNT: stop at this breakpoint only at its COUNT-th hit.",
+                          "让所有成员运行到下一次停下。COUNT：当前断点第 COUNT 次命中时才停。"),
+    "gdb-help-help": ("List the commands for the cluster.", "列出集群的各条命令。"),
+    "gdb-help-run": ("Start the cluster from the beginning, with empty data.", "用空的数据从头启动集群。"),
+    "gdb-help-follow": ("Run until a message is stepped in the member that receives it.\n"
+                        "At raft_send, this is the message being sent. Elsewhere, it is one from the outbox, or the\n"
+                        "next one that this member sends, but no heartbeat. MEMBER chooses the receiver.",
+                        "一直运行，直到接收者开始处理某条消息。\n"
+                        "停在 raft_send 时，就是正在发送的消息；否则是发件箱里的消息，或这个成员发出的下一条消息\n"
+                        "（心跳除外）。MEMBER 指定接收者。"),
+    "gdb-help-back": ("Go back to the previous stop, or by COUNT stops. The cluster runs again from its start.",
+                      "回到上一次停下的地方，或回退 COUNT 次。集群会从头重新运行。"),
+    "gdb-help-cluster": ("Show a line for each member.", "每个成员显示一行。"),
+    "gdb-help-member": ("Select a member, for print and backtrace. $r is its struct raft.",
+                        "选中一个成员，供 print 和 backtrace 使用。$r 是它的 struct raft。"),
+    "gdb-help-kill": ("End the process of this member. Its data stays.", "结束这个成员的进程，数据保留。"),
+    "gdb-help-restart": ("Start a killed member again, with its data.", "用原有数据重新启动被结束的成员。"),
+    "gdb-help-pause": ("Freeze a member. Messages to it wait.", "冻结一个成员。发给它的消息会等待。"),
+    "gdb-help-resume": ("Let a paused member run again.", "让被冻结的成员恢复运行。"),
+    "gdb-help-cut": ("Cut the link between two members, or all links of one.", "切断两个成员之间的链路，或一个成员的所有链路。"),
+    "gdb-help-heal": ("Repair one link, the links of one member, or all links.", "修复一条链路、一个成员的链路或所有链路。"),
+    "gdb-cluster-empty": ("Not filled in yet, so without a breakpoint: {names}.\nThe cluster may not work. "
+                          "./raftLab_test.sh shows which step to write next.",
+                          "还没有填写，所以没有断点：{names}。\n集群可能无法工作。./raftLab_test.sh 会指出接下来该写哪一步。"),
+    "gdb-cluster-starts": ("The members a, b and c start. Time stands still while you look. Type continue for the next "
+                           "stop,\nor put KEY VALUE to skip to a write. raft-help lists the commands.",
+                           "成员 a、b、c 开始启动。你查看时，时间静止。输入 continue 到下一处，\n"
+                           "或输入 put KEY VALUE 直接去看一次写入。raft-help 列出所有命令。"),
+    "gdb-cluster-no-start": ("The cluster could not be started: {reason}\n"
+                             "gdb must be allowed to attach to your own processes (kernel.yama.ptrace_scope 0 or 1).",
+                             "集群无法启动：{reason}\n"
+                             "gdb 必须有权附加到你自己的进程（kernel.yama.ptrace_scope 为 0 或 1）。"),
+    "gdb-cluster-ended": ("The cluster is not running. Type run.", "集群没有在运行。请输入 run。"),
+    "gdb-cluster-ready": ("The cluster is ready, and waits for put KEY VALUE or get KEY.",
+                          "集群已就绪，正在等待 put KEY VALUE 或 get KEY。"),
+    "gdb-cluster-not-ready": ("After {seconds} simulated seconds, the cluster is still not ready for clients.\n"
+                              "./raftLab_test.sh shows whether a step is wrong or empty.",
+                              "过了 {seconds} 秒模拟时间，集群仍不能为客户端服务。\n"
+                              "./raftLab_test.sh 会指出是否有哪一步写错或没写。"),
+    "gdb-cluster-no-stop": ("{seconds} simulated seconds have passed without a stop.", "过了 {seconds} 秒模拟时间，没有遇到断点。"),
+    "gdb-cluster-interrupted": ("Interrupted.", "已中断。"),
+    "gdb-cluster-not-sent": ("The request was not sent, because the cluster is not ready.", "集群还没有就绪，请求没有发出。"),
+    "gdb-cluster-crashed": ("{member} has crashed. backtrace shows where, and raft-back goes to the previous stop.\n"
+                            "continue goes on without {member}. ./raftLab_test.sh shows which step is wrong.",
+                            "{member} 崩溃了。backtrace 显示崩溃的位置，raft-back 回到上一次停下的地方。\n"
+                            "continue 让其余成员继续运行。./raftLab_test.sh 会指出哪一步有错。"),
+    "gdb-cluster-log": ("The log of {member} ends with: {text}", "{member} 的运行日志最后一条是：{text}"),
+    "gdb-cluster-loops": ("{member} seems to be in an endless loop, so no other member can run.\n"
+                          "backtrace shows where, and next steps through the loop. kill {member} ends it.",
+                          "{member} 似乎陷入了死循环，所以其他成员都无法运行。\n"
+                          "backtrace 显示位置，next 可以单步执行这个循环。kill {member} 结束它。"),
+    "gdb-cluster-usage": ("usage: {usage}", "用法：{usage}"),
+    "gdb-cluster-no-member": ("There is no member {member}. The members are a, b and c.",
+                              "没有成员 {member}。成员是 a、b 和 c。"),
+    "gdb-cluster-is-down": ("{member} is down. restart {member} starts it again.",
+                            "{member} 已停机。restart {member} 可以重新启动它。"),
+    "gdb-cluster-is-paused": ("{member} is paused. resume {member} lets it run again.",
+                              "{member} 已冻结。resume {member} 可以让它恢复运行。"),
+    "gdb-cluster-is-cut": ("The link between {one} and {other} is cut. heal repairs it.",
+                           "{one} 和 {other} 之间的链路已切断。heal 可以修复它。"),
+    "gdb-cluster-is-healed": ("The link between {one} and {other} works again.", "{one} 和 {other} 之间的链路已恢复。"),
+    "gdb-cluster-is-running": ("{member} is running.", "{member} 正在运行。"),
+    "gdb-cluster-is-starting": ("{member} is still starting. Type continue.", "{member} 还在启动。请输入 continue。"),
+    "gdb-cluster-none-runs": ("No member is running. Use restart or resume.", "没有成员在运行。请使用 restart 或 resume。"),
+    "gdb-cluster-not-cut": ("No such link is cut.", "没有这样的链路被切断。"),
+    "gdb-cluster-same": ("Name two different members.", "请写出两个不同的成员。"),
+    "gdb-cluster-time": ("simulated time: {seconds} s", "模拟时间：{seconds} 秒"),
+    "gdb-cluster-down": ("down", "已停机"),
+    "gdb-cluster-starting": ("starting", "正在启动"),
+    "gdb-cluster-paused": ("paused", "已冻结"),
+    "gdb-cluster-cut-from": ("cut from {members}", "与 {members} 断开"),
+    "gdb-follow-nowhere": ("No member is handling a message or a tick now, so there is nothing to follow.\n"
+                           "Stop in raft.c first, for example with put KEY VALUE or break raft_send.",
+                           "现在没有成员在处理消息或 tick，所以没有可跟随的消息。\n"
+                           "请先停在 raft.c 里，例如使用 put KEY VALUE 或 break raft_send。"),
+    "gdb-follow-sends": ("{sender} sends a {type} to {receiver}.", "{sender} 向 {receiver} 发送 {type}。"),
+    "gdb-follow-nothing": ("{sender} has finished this step, and has sent no message to {receiver}.\n"
+                           "raft-back goes to the previous stop.",
+                           "{sender} 已处理完这一步，没有发送消息（接收者：{receiver}）。\nraft-back 回到上一次停下的地方。"),
+    "gdb-follow-others": ("another member", "其他成员"),
+    "gdb-follow-blocked": ("The message cannot arrive. {reason}", "这条消息无法送达。{reason}"),
+    "gdb-follow-no-member": ("Its receiver is not a member.", "它的接收者不是集群成员。"),
+    "gdb-follow-lost": ("The message is lost: {receiver} has not stepped it within {seconds} simulated seconds.",
+                        "这条消息丢失了：{seconds} 秒模拟时间内，{receiver} 没有处理它。"),
+    "gdb-follow-replaced": ("The server has dropped the message, because this later one has the same information.",
+                            "服务器丢弃了那条消息，因为后面这一条包含同样的信息。"),
+    "gdb-back-first": ("There is no such stop. Earlier stops: {count}.", "没有这样的停止点。之前共停下过 {count} 次。"),
+    "gdb-back-undone": ("Undone: {commands}", "已撤销：{commands}"),
+    "gdb-back-differs": ("The run did not reach that stop again, so the cluster has stopped shortly after it.\n"
+                         "This can happen after a change to a variable, a call of a function, or Ctrl-C.",
+                         "这次运行没有再到达那个位置，所以集群停在了稍后的地方。\n"
+                         "修改变量、调用函数或按 Ctrl-C 之后可能出现这种情况。"),
+    "gdb-back-watchpoint": ("Watchpoint {number} is deleted, because its process has ended.",
+                            "观察点 {number} 已删除，因为它所在的进程已经结束。"),
 }

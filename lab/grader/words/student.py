@@ -228,7 +228,7 @@ update（或对已有目录再次 start）把你写的代码搬进现在这个�
 usage: ./raftLab_test.sh [{names} | STEP...]
        ./raftLab_test.sh sanitize [{names} | STEP...]
        ./raftLab_test.sh start [COURSE] [DIR] | update | reset STEP
-       ./raftLab_test.sh gdb STEP | gdb server
+       ./raftLab_test.sh gdb STEP | gdb server | gdb cluster
        ./raftLab_test.sh hint STEP [1 | 2 | 3]
        ./raftLab_test.sh --watch [STEP...]
        ./raftLab_test.sh sim [OPTION...]
@@ -248,7 +248,8 @@ Tests the {count} steps of the lab in raft/raft.c, or only some of them:
     sanitize   test with AddressSanitizer and UBSan: slower, but it finds memory errors
                that the usual tests miss
     gdb        run the step's first failing test in gdb, and stop in the blank. If no
-               test fails, run the step's first test. `gdb server` runs the server instead.
+               test fails, run the step's first test. `gdb server` runs one server instead,
+               and `gdb cluster` runs three.
     hint       show a hint for a step; 2 is more detailed than 1, 3 is nearly the solution
     --watch    test again whenever you save raft/raft.c
     sim        simulate whole clusters, with crashes, lost messages and split networks.
@@ -267,7 +268,7 @@ Set CC to choose the compiler. Set NO_COLOR to turn colours off.""", """\
 用法：./raftLab_test.sh [{names} | 步骤...]
       ./raftLab_test.sh sanitize [{names} | 步骤...]
       ./raftLab_test.sh start [课程] [目录] | update | reset 步骤
-      ./raftLab_test.sh gdb 步骤 | gdb server
+      ./raftLab_test.sh gdb 步骤 | gdb server | gdb cluster
       ./raftLab_test.sh hint 步骤 [1 | 2 | 3]
       ./raftLab_test.sh --watch [步骤...]
       ./raftLab_test.sh sim [选项...]
@@ -286,7 +287,7 @@ Set CC to choose the compiler. Set NO_COLOR to turn colours off.""", """\
     reset      恢复某一步的标记注释和空白的填空
     sanitize   用 AddressSanitizer 和 UBSan 编译：较慢，但能发现平时看不出的内存错误
     gdb        在 gdb 里运行某一步第一个失败的测试，停在填空处；没有失败的，就运行第一个测试；
-               gdb server 则运行服务器
+               gdb server 则运行一个服务器，gdb cluster 运行三个
     hint       某一步的提示；2 比 1 详细，3 已经很接近答案
     --watch    每次保存 raft/raft.c 就重新测试
     sim        模拟整个集群：崩溃、丢消息、网络分区；出了错会讲成故事、画成时间线（见 sim --help）

@@ -1,0 +1,127 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The driver of the simulation for `gdb cluster`: it starts the members, is their client, and causes faults.
+gdb starts it as `python3 -m lab.student.cluster_driver ETCD`, and attaches to it (in_gdb/processes.py).
+
+The driver passes a checkpoint every CHECKPOINT_NS, when an answer arrives, and when gdb interrupts it. At a checkpoint
+it writes a report to stdout, calls getsid(), in which gdb has a breakpoint, and does the actions that gdb has written
+to stdin. Each report and each action is a line of JSON."""
+
+import hashlib
+import http.client
+import itertools
+import json
+import os
+import sys
+import threading
+from collections.abc import Sequence
+from typing import Any
+
+from lab.student.kv_request import Request
+from server.simulation import simulation
+from server.simulation.simulation import Host
+
+SEED = 1
+CHECKPOINT_NS = 100_000_000
+CLIENT_PORT, PEER_PORT = 2379, 2380
+TOKEN = "raftlab-2651"  # with it, the id of each member begins with the member's name
+# The time that a packet takes. Since c is farther away, the answers of b arrive first.
+DELAY_NS = {"ab": 4_000_000, "ac": 12_000_000, "bc": 12_000_000}
+ANSWER_DELAY_NS = 25_000_000  # when the client has its answer, all members have applied the entry
+ADDR_NO_RANDOMIZE = 0x40000
+
+
+def peer_url(host: Host) -> str:
+    return f"http://{host.address}:{PEER_PORT}"
+
+
+def member_id(host: Host) -> int:
+    """As membership_member_id()."""
+    return int.from_bytes(hashlib.sha1((peer_url(host) + TOKEN).encode()).digest()[:8], "big")
+
+
+class Driver:
+    """The methods from start() on are the actions."""
+
+    def __init__(self, etcd: str) -> None:
+        self.etcd = etcd
+        self.hosts = {name: Host(name, number, power_cuts=False) for number, name in enumerate("abc", 1)}
+        self.report: dict[str, Any] = {}
+        for (one, other), delay_ns in DELAY_NS.items():
+            for link in self.links(one, other):
+                link.delay_ns = delay_ns
+        for host in self.hosts.values():
+            host.link_to_driver().delay_ns = ANSWER_DELAY_NS
+
+    def links(self, one: str, other: str) -> list[simulation.Link]:
+        return [self.hosts[to].link_from(self.hosts[sender]) for to, sender in itertools.permutations((one, other))]
+
+    def run(self) -> None:
+        """Returns when gdb has closed stdin."""
+        write({"pid": os.getpid(), "folder": os.getcwd(), "delays": DELAY_NS,
+               "ids": {name: member_id(host) for name, host in self.hosts.items()}})
+        sys.stdin.buffer.readline()  # gdb has attached
+        os.set_blocking(0, False)
+        while True:
+            write(self.report)
+            self.report = {}
+            os.getsid(0)
+            lines = sys.stdin.buffer.read()
+            if lines == b"":
+                return
+            for line in (lines or b"").splitlines():
+                name, *args = json.loads(line)
+                getattr(self, name)(*args)
+            if not self.report:
+                simulation.wait_for_interrupt(CHECKPOINT_NS)
+
+    def start(self, name: str) -> None:
+        """Without pre-vote, an election is that of the paper."""
+        host = self.hosts[name]
+        client_url = f"http://{host.address}:{CLIENT_PORT}"
+        cluster = ",".join(f"{member.name}={peer_url(member)}" for member in self.hosts.values())
+        host.start([self.etcd, f"--name={name}", f"--data-dir={host.disk}", "--log-level=error", "--pre-vote=false",
+                    f"--listen-client-urls={client_url}", f"--advertise-client-urls={client_url}",
+                    f"--listen-peer-urls={peer_url(host)}", f"--initial-advertise-peer-urls={peer_url(host)}",
+                    f"--initial-cluster={cluster}", f"--initial-cluster-token={TOKEN}"], {"SIMULATION_PTRACE": "1"})
+        self.report.setdefault("started", {})[name] = host.pid
+
+    def kill(self, name: str) -> None:
+        self.hosts[name].kill()
+
+    def pause(self, name: str, paused: bool) -> None:
+        self.hosts[name].pause(paused)
+
+    def cut(self, one: str, other: str, is_cut: bool) -> None:
+        for link in self.links(one, other):
+            link.cut = is_cut
+
+    def request(self, name: str, key: str, value: str | None) -> None:
+        def client() -> None:
+            try:
+                answer = Request(self.hosts[name].address, CLIENT_PORT, key, value).answer()
+            except (OSError, http.client.HTTPException) as error:
+                answer = {"error": str(error)}
+            self.report["answer"] = answer
+            simulation.Observer(".").interrupt()
+
+        threading.Thread(target=client, daemon=True).start()
+
+
+def write(report: dict[str, Any]) -> None:
+    print(json.dumps(report), flush=True)
+
+
+def main(args: Sequence[str]) -> int:
+    simulation.preload()
+    # Addresses then repeat, too. Some containers forbid this.
+    simulation.native.personality(ADDR_NO_RANDOMIZE)
+    try:
+        simulation.run(SEED, lambda: Driver(args[0]).run())
+    except simulation.Failed as error:
+        print(error, file=sys.stderr)
+        return 1
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

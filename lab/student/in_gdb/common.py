@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The parts that `gdb server` and `gdb cluster` share: messages, breakpoints and commands.
+$RAFTLAB_GDB has the settings and the messages, as JSON."""
+
+import json
+import os
+import shlex
+from collections.abc import Callable
+from typing import Any
+
+import gdb
+
+SETTINGS = json.loads(os.environ["RAFTLAB_GDB"])
+NAMES_SHOWN = 10
+
+
+def say(key: str, **names: Any) -> str:
+    """The message "gdb-" + key of lab/grader/words/debugging.py."""
+    return str(SETTINGS["words"][key].format(**names))
+
+
+def listed(names: list[str]) -> str:
+    return ", ".join(names[:NAMES_SHOWN]) + (", ..." if names[NAMES_SHOWN:] else "")
+
+
+def answer_text(answer: dict[str, Any]) -> str:
+    """The result of Request.answer(), in the words of etcdctl."""
+    if "error" in answer:
+        return say("node-failed", reason=answer["error"])
+    return "\n".join(answer["lines"]) or say("node-no-key")
+
+
+def is_idle(server: gdb.Value) -> bool:
+    """Whether a struct etcdserver admits clients, and has applied all of its log."""
+    log = server["raft"]["node"]["raft"]["raft_log"]
+    return bool(server["logged_ready"]) and int(log["unstable"]["entries"]["len"]) == 0 and \
+        int(log["applied"]) == int(log["unstable"]["offset"]) - 1
+
+
+class Blank(gdb.Breakpoint):
+    """The breakpoint of a blank. It stops once, until it is armed again. applies: whether it may stop now."""
+
+    def __init__(self, name: str, place: str, applies: Callable[[], bool]) -> None:
+        super().__init__(place)
+        self.name = name
+        self.applies = applies
+        self.armed = True
+
+    def stop(self) -> bool:
+        if not self.armed or not self.applies():
+            return False
+        self.armed = False
+        return True
+
+
+def break_in_blanks(applies: Callable[[], bool] = lambda: True) -> list[Blank]:
+    """Sets a breakpoint in each chosen blank, if its file is part of the server."""
+    blanks = []
+    for blank in SETTINGS["places"]:
+        place = f"{blank['file']}:{blank['first']}"
+        try:
+            gdb.decode_line(place)
+        except gdb.error:
+            continue
+        blanks.append(Blank(blank["name"], place, applies))
+    return blanks
+
+
+class Hook(gdb.Breakpoint):
+    """A hidden breakpoint that calls a function, and stops without a message if the function returns True.
+    At the end of a `with` block, the hook is deleted."""
+
+    def __init__(self, place: str, handler: Callable[[], bool]) -> None:
+        super().__init__(place, internal=True)
+        self.silent = True
+        self.handler = handler
+
+    def stop(self) -> bool:
+        return bool(self.handler())
+
+    def __enter__(self) -> "Hook":
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        self.delete()
+
+
+class Command(gdb.Command):
+    """A command that passes its words to a function. usage: such as "put KEY VALUE [MEMBER]"; the name is its words
+    in lower case. repeats: whether an empty line runs the command again."""
+
+    def __init__(self, usage: str, text: str, function: Callable[..., None], repeats: bool = False) -> None:
+        self.__doc__ = f"{text}\nUsage: {usage}"  # for `help`
+        words = usage.split()
+        super().__init__(" ".join(filter(str.islower, words)), gdb.COMMAND_RUNNING, gdb.COMPLETE_NONE)
+        self.parameters = [word for word in words if word.isupper()]
+        self.usage = usage
+        self.function = function
+        self.repeats = repeats
+
+    def invoke(self, argument: str, _from_tty: bool) -> None:
+        if not self.repeats:
+            self.dont_repeat()
+        usage = gdb.GdbError(say("node-usage" if "KEY" in self.parameters else "cluster-usage", usage=self.usage))
+        try:
+            args = shlex.split(argument)
+        except ValueError:
+            raise usage from None
+        if not sum(word[0] != "[" for word in self.parameters) <= len(args) <= len(self.parameters):
+            raise usage
+        self.function(*args)
+
+
+def keep_quiet() -> None:
+    for setting in ("print thread-events off", "pagination off", "confirm off"):
+        gdb.execute("set " + setting)

@@ -1,0 +1,253 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The processes of `gdb cluster` as inferiors of gdb: a, b and c are 1, 2 and 3, and the driver is 4.
+lab/student/cluster_driver.py describes the driver's checkpoints, reports and actions."""
+
+import contextlib
+import json
+import os
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import gdb
+
+from lab.student.in_gdb.common import SETTINGS, Hook, say
+from server.simulation.simulation import Observer
+
+NAMES = ("a", "b", "c")
+
+
+def quietly(command: str) -> str:
+    return str(gdb.execute(command, to_string=True))
+
+
+def frames(most: int = 60) -> Iterator[gdb.Frame]:
+    """The frames of the selected thread, from the innermost one. An endless recursion has too many to list."""
+    frame = gdb.newest_frame()
+    while frame is not None and most:
+        yield frame
+        frame, most = frame.older(), most - 1
+
+
+def frame_of(function: str) -> gdb.Frame | None:
+    return next((frame for frame in frames() if frame.name() == function), None)
+
+
+def source_of(frame: gdb.Frame) -> str:
+    symtab = frame.find_sal().symtab
+    return str(symtab.filename).removeprefix("./") if symtab else ""
+
+
+def select_own_frame() -> None:
+    """Selects the innermost frame in raft.c, or else in the rest of raft, or else in the server."""
+    places = ("raft/raft.c", "raft/", "server/etcdserver/")
+    next((frame for place in places for frame in frames() if source_of(frame).startswith(place)),
+         gdb.newest_frame()).select()
+
+
+@contextlib.contextmanager
+def keeping_selection() -> Iterator[None]:
+    thread = gdb.selected_thread()
+    frame = thread and gdb.selected_frame()
+    try:
+        yield
+    finally:
+        if thread and thread.is_valid():
+            thread.switch()
+            frame.select()
+
+
+def attach(inferior: gdb.Inferior, pid: int, libraries: str) -> None:
+    """libraries: a pattern for those whose symbols are needed. The others would only slow raft-back down."""
+    for command in (f"inferior {inferior.num}", f"attach {pid}", f"sharedlibrary {libraries}"):
+        quietly("with suppress-cli-notifications on -- " + command)
+
+
+class Member:
+    """A member outlives its processes."""
+
+    def __init__(self, name: str, inferior: gdb.Inferior) -> None:
+        self.name = name
+        self.inferior = inferior
+        self.id = 0
+        self.paused = False
+        # These are set when the raft thread begins.
+        self.thread: gdb.InferiorThread | None = None
+        self.ptid = (0, 0)
+        self.server_address = 0
+
+    def is_up(self) -> bool:
+        return bool(self.inferior.pid)
+
+    def has_raft(self) -> bool:
+        return self.is_up() and self.thread is not None and self.thread.is_valid()
+
+    def server(self) -> gdb.Value:
+        """The struct etcdserver *. Requires: this member is selected, and has_raft()."""
+        return gdb.Value(self.server_address).cast(gdb.lookup_type("struct etcdserver").pointer())
+
+    def raft(self) -> gdb.Value:
+        """The struct raft *. Requires: as server()."""
+        return self.server()["raft"]["node"]["raft"]
+
+    def select(self) -> None:
+        """Selects the raft thread."""
+        assert self.thread
+        self.thread.switch()
+        select_own_frame()
+
+    @contextlib.contextmanager
+    def selected(self) -> Iterator[None]:
+        with keeping_selection():
+            assert self.thread
+            self.thread.switch()
+            yield
+
+
+class Processes:
+    """on_checkpoint: gets each report, and returns whether gdb shall stop there."""
+
+    def __init__(self, on_checkpoint: Callable[[dict[str, Any]], bool]) -> None:
+        for _ in NAMES[1:]:
+            quietly("clone-inferior")
+        quietly("add-inferior")
+        *inferiors, self.driver = sorted(gdb.inferiors(), key=lambda inferior: inferior.num)
+        self.members = {name: Member(name, inferior) for name, inferior in zip(NAMES, inferiors)}
+        self.on_checkpoint = on_checkpoint
+        self.process: subprocess.Popen[bytes] | None = None  # the parent of the driver
+        self.errors = tempfile.TemporaryFile()
+        self.setup: dict[str, Any] = {}  # the driver's first report
+        self.observer: Any = None
+        self.checkpoints = 0
+        self.checkpoint_hook: Hook | None = None
+        self.started: dict[str, int] = {}  # the processes to which gdb must attach before they run
+        self.cuts: set[str] = set()  # such as "ab"
+        Hook("etcdserver_raft_main", self.on_raft_thread)
+
+    def start(self) -> None:
+        """Starts a new simulation, which has no members yet. Raises gdb.GdbError."""
+        self.end()
+        self.errors.seek(0)
+        self.errors.truncate()
+        self.process = subprocess.Popen(SETTINGS["driver"], cwd=SETTINGS["top"], stdin=subprocess.PIPE,
+                                        stdout=subprocess.PIPE, stderr=self.errors, start_new_session=True)
+        self.checkpoints, self.started, self.cuts = 0, {}, set()
+        try:
+            self.setup = self.read_report()
+            self.observer = Observer(self.setup["folder"])
+            quietly(f"set solib-search-path {self.setup['folder']}")  # the members load ./libsimulation.so
+            attach(self.driver, self.setup["pid"], r"libc\.so")
+            self.checkpoint_hook = self.checkpoint_hook or Hook("getsid", self.at_checkpoint)
+            self.write([])
+        except (ValueError, OSError, gdb.error) as error:
+            self.end()
+            raise gdb.GdbError(say("cluster-no-start", reason=self.error_text() or error)) from None
+        for member in self.members.values():
+            member.id, member.paused, member.server_address = self.setup["ids"][member.name], False, 0
+
+    def end(self) -> None:
+        """Ends all processes. The parent of the driver then removes the data."""
+        if self.process is None:
+            return
+        for inferior in gdb.inferiors():
+            if inferior.pid:
+                quietly(f"kill inferiors {inferior.num}")
+        with contextlib.suppress(BrokenPipeError):
+            self.process.communicate()
+        self.process = None
+
+    def error_text(self) -> str:
+        self.errors.seek(0)
+        return self.errors.read().decode(errors="replace").strip()
+
+    def runs(self) -> bool:
+        return bool(self.driver.pid)
+
+    def now_ns(self) -> int:
+        return int(self.observer.now_ns())
+
+    def current(self) -> Member | None:
+        """The member that is selected."""
+        return next((member for member in self.members.values() if member.inferior == gdb.selected_inferior()), None)
+
+    def select_driver(self) -> None:
+        min(self.driver.threads(), key=lambda thread: thread.num).switch()
+
+    def last_log_message(self, member: Member) -> str:
+        with open(os.path.join(self.setup["folder"], member.name + ".log"), "rb") as log:
+            log.seek(max(0, log.seek(0, os.SEEK_END) - 4096))
+            line = log.read().decode(errors="replace").strip().rpartition("\n")[2]
+        try:
+            fields = json.loads(line)
+            return ": ".join(fields[name] for name in ("msg", "error") if name in fields)
+        except ValueError:
+            return line
+
+    # --- the driver ---
+
+    def read_report(self) -> dict[str, Any]:
+        assert self.process and self.process.stdout
+        return dict(json.loads(self.process.stdout.readline()))
+
+    def write(self, action: list[Any]) -> None:
+        assert self.process and self.process.stdin
+        self.process.stdin.write(json.dumps(action).encode() + b"\n")
+        self.process.stdin.flush()
+
+    def at_checkpoint(self) -> bool:
+        if gdb.selected_inferior() != self.driver:
+            return False
+        report = self.read_report()
+        self.checkpoints += 1
+        self.started |= report.get("started", {})
+        return self.on_checkpoint(report) or bool(self.started)
+
+    def act(self, action: list[Any], holder: Member | None) -> None:
+        """The driver will do the action as soon as the running thread waits, before any other thread runs.
+        holder: the member that has the turn."""
+        kind, name, *args = action
+        member = self.members[name]
+        if kind == "kill":
+            with keeping_selection():
+                # Only the process that has the turn may end without the driver.
+                quietly(f"{'kill' if member is holder else 'detach'} inferiors {member.inferior.num}")
+            member.paused = False
+        elif kind == "pause":
+            member.paused = args[0]
+        elif kind == "cut":
+            (self.cuts.add if args[1] else self.cuts.discard)(name + args[0])
+        self.write(action)
+        self.observer.interrupt()
+
+    def attach_started(self) -> None:
+        while self.started:
+            name = min(self.started)
+            attach(self.members[name].inferior, self.started.pop(name), r"libc\.so\|libsimulation")
+
+    def on_raft_thread(self) -> bool:
+        member = self.current()
+        assert member
+        is_new = not member.server_address
+        member.thread = gdb.selected_thread()
+        member.ptid = member.thread.ptid[:2]
+        member.server_address = int(gdb.parse_and_eval("arg"))
+        if is_new:
+            # So a is the first leader, whatever the seed. Raft itself could have chosen these timeouts.
+            r = member.raft()
+            timeout = int(r["election_timeout"]) * (10 + 4 * NAMES.index(member.name)) // 10
+            field = r["randomized_election_timeout"]
+            member.inferior.write_memory(field.address, timeout.to_bytes(field.type.sizeof, sys.byteorder))
+        return False
+
+    def is_cut(self, one: Member, other: Member) -> bool:
+        return link(one, other) in self.cuts
+
+    def least_delay_ns(self, one: Member, other: Member) -> int:
+        """No message between the two is faster."""
+        return int(self.setup["delays"].get(link(one, other), 0)) * 4 // 5
+
+
+def link(one: Member, other: Member) -> str:
+    return "".join(sorted(one.name + other.name))

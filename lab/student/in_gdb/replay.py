@@ -1,0 +1,119 @@
+# SPDX-License-Identifier: Apache-2.0
+"""raft-back: starts the simulation again with the same seed, and repeats the student's actions up to an earlier stop.
+
+The student's breakpoints are off meanwhile. The run stops only where it must: where the student has caused an action,
+and at the stops within the same turn as such a stop or the last one."""
+
+from typing import Any
+
+import gdb
+
+from lab.student.in_gdb.common import Hook, say
+from lab.student.in_gdb.position import base_of, stack, variables
+from lab.student.in_gdb.session import Session, Stop
+
+MAX_ROUNDS = 1000  # of a loop, in which a stop is looked for
+
+
+def go_back(session: Session, count: int) -> None:
+    """Raises gdb.GdbError."""
+    if count >= len(session.history):
+        raise gdb.GdbError(say("back-first", count=len(session.history) - 1))
+    history = session.history[:-count]
+    target = history[-1]
+    undone = [command for stop in session.history[-count - 1:] for command in stop.commands]
+    session.history = history
+    target.actions, target.commands = [], []
+    addresses = [member.server_address for member in session.members.values()]
+    with session.without_breakpoints():
+        # A variable that has no value yet can differ between two runs. The second try ignores variables.
+        missed = replay(session, history, exact=True)
+        if missed is not None and not session.watchdog.is_interrupted():
+            missed = replay(session, history, exact=False)
+    if any(old != member.server_address for old, member in zip(addresses, session.members.values())
+           if old and member.server_address):
+        delete_watchpoints()
+    session.notes = [say("back-undone", commands="; ".join(undone))] if undone else []
+    stop = target if missed is None else history[missed]
+    session.focus, session.ready = stop.focus, stop.ready
+    for blank, armed in zip(session.blanks, stop.armed):
+        blank.armed = armed
+    if missed is not None:
+        session.history = history[:missed]
+        session.notes.append(say("cluster-interrupted" if session.watchdog.is_interrupted() else "back-differs"))
+        session.arrive(explained=True, shows_frame=True)
+        return
+    session.has_moved = False
+    session.show(shows_frame=True, shows_table=True)
+
+
+def delete_watchpoints() -> None:
+    """For a run with other addresses."""
+    for point in gdb.breakpoints():
+        if point.visible and point.expression:
+            print(say("back-watchpoint", number=point.number))
+            point.delete()
+
+
+def needed(history: list[Stop]) -> list[int]:
+    """The indexes of the stops at which the run must stop."""
+    indexes, turn = [], None
+    for index, stop in reversed(list(enumerate(history))):
+        own_turn = stop.position and stop.position.now_ns
+        if stop is history[-1] or stop.actions or stop.signal or own_turn and own_turn == turn:
+            indexes.append(index)
+            turn = own_turn
+    return indexes[::-1]
+
+
+def replay(session: Session, history: list[Stop], exact: bool) -> int | None:
+    """Returns: the index of the stop that was not reached, or None."""
+    session.start()
+    session.deadline_ns = 1 << 63
+    for index in needed(history):
+        if not reach(session, history[index], exact):
+            return index
+        for action in history[index].actions:
+            if action[0] == "write":
+                write(session, *action[1:])
+            else:
+                session.act(action)
+    return None
+
+
+def write(session: Session, name: str, server_address: int, address: int, data: Any) -> None:
+    """Repeats a `set variable`, if this run has the same addresses."""
+    member = session.members[name]
+    if member.server_address == server_address:
+        member.inferior.write_memory(address, data)
+
+
+def reach(session: Session, stop: Stop, exact: bool) -> bool:
+    processes = session.processes
+    if processes.checkpoints < stop.checkpoints and not session.run(lambda: processes.checkpoints >= stop.checkpoints):
+        return False
+    if not stop.position:
+        return True
+    member, position = session.members[stop.member], stop.position
+    if not member.is_up():
+        return False
+    if stop.signal:
+        session.run(lambda: True)
+        return session.event.member is member and session.event.signal == stop.signal
+    rounds = 0
+
+    def is_there() -> bool:
+        return processes.current() is member and processes.now_ns() == position.now_ns and \
+            stack() == position.stack and (not exact or variables(member) == position.variables)
+
+    def ends_search() -> bool:
+        nonlocal rounds
+        rounds += processes.now_ns() == position.now_ns
+        return is_there() or rounds > MAX_ROUNDS
+
+    if exact and session.event.member is member and is_there():
+        return True  # for example, `step` has entered an inlined function
+    min(member.inferior.threads(), key=lambda thread: thread.num).switch()
+    with Hook(f"*{base_of(member, position.file) + position.offset}", ends_search):
+        session.run(lambda: True)
+    return session.event.member is member and is_there()

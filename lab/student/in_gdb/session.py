@@ -1,0 +1,306 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs the cluster of `gdb cluster` from stop to stop, and shows each stop.
+
+A command of ours resumes the cluster with run(), and ends with arrive(). After a command of gdb, such as `next`,
+arrive() is called before the prompt."""
+
+import contextlib
+import re
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+from typing import Any
+
+import gdb
+
+from lab.student.in_gdb import watchdog
+from lab.student.in_gdb.common import SETTINGS, Blank, Hook, answer_text, break_in_blanks, is_idle, listed, say
+from lab.student.in_gdb.position import Position, position_of
+from lab.student.in_gdb.processes import NAMES, Member, Processes, quietly, select_own_frame
+
+RUN_SECONDS = 10  # of simulated time for one command. A server answers each request within 7 s.
+# gdb's messages about threads and processes. The student deals with members.
+NOISE = re.compile(r'^\[(Switching to|Inferior \d|New (Thread|LWP)|Thread|LWP) .*\n', re.M)
+
+
+@dataclass
+class Event:
+    """The reason for which gdb has stopped."""
+
+    member: Member | None = None  # None: the driver, or a process has ended
+    breakpoints: list[gdb.Breakpoint] = field(default_factory=list)
+    signal: str = ""  # or "exit"
+    script: str = ""  # the `commands` of the breakpoints
+
+
+@dataclass
+class Stop:
+    """A stop that the student has seen."""
+
+    checkpoints: int  # that the driver has passed
+    member: str  # "": at a checkpoint
+    position: Position | None
+    signal: str
+    armed: list[bool]
+    focus: Callable[[], bool] | None
+    ready: bool
+    label: str = ""
+    actions: list[list[Any]] = field(default_factory=list)  # that the student has caused here
+    commands: list[str] = field(default_factory=list)  # the same, as typed
+
+
+class Session:
+    def __init__(self) -> None:
+        self.blanks = break_in_blanks(lambda: self.focus is None or self.focus())
+        self.processes = Processes(self.on_checkpoint)
+        self.members = self.processes.members
+        self.watchdog = watchdog.Watchdog(lambda: [member.ptid for member in self.members.values() if member.ptid[0]])
+        self.history: list[Stop] = []
+        self.event = Event()
+        self.has_moved = False  # since the last arrive()
+        self.is_silent = False  # the student's breakpoints are off
+        self.focus: Callable[[], bool] | None = None  # if set, it decides where blanks may stop
+        self.ready = False  # the cluster has finished its start
+        self.waits_for_answer = False
+        self.notes: list[str] = []  # printed at the next stop
+        self.deadline_ns = 0
+        self.wants_checkpoint: Callable[[], bool] = lambda: False
+        self.exit_hook = Hook("log_exit", lambda: True)
+        gdb.events.cont.connect(self.on_resume)
+        gdb.events.stop.connect(self.on_stop)
+        gdb.events.exited.connect(self.on_exit)
+        gdb.events.memory_changed.connect(self.on_write)
+
+    # --- events of gdb ---
+
+    def on_resume(self, _event: gdb.ContinueEvent) -> None:
+        self.watchdog.hold_interrupts()
+        self.watchdog.running = True
+
+    def on_stop(self, event: gdb.StopEvent) -> None:
+        self.watchdog.running, self.has_moved = False, True
+        hits = list(getattr(event, "breakpoints", ()))
+        signal = "exit" if self.exit_hook in hits else getattr(event, "stop_signal", "")
+        member = self.processes.current()
+        self.event = Event(member if member and member.is_up() else None, hits, signal)
+
+    def on_exit(self, event: gdb.ExitedEvent) -> None:
+        for member in self.members.values():
+            if member.inferior == event.inferior:
+                member.ptid = (0, 0)
+        if self.watchdog.running:  # gdb has no stop event then
+            self.watchdog.running, self.has_moved, self.event = False, True, Event()
+
+    def on_write(self, event: gdb.MemoryChangedEvent) -> None:
+        """`set variable` is repeated like an action."""
+        member = self.processes.current()
+        if member and self.history and not self.has_moved:
+            data = member.inferior.read_memory(event.address, event.length)
+            self.history[-1].actions.append(["write", member.name, member.server_address, event.address, bytes(data)])
+            self.history[-1].commands.append("set variable")
+
+    def on_checkpoint(self, report: dict[str, Any]) -> bool:
+        self.watchdog.note_progress()
+        if "answer" in report:
+            self.waits_for_answer = False
+            self.notes.append(answer_text(report["answer"]))
+        return self.must_stop() or self.wants_checkpoint()
+
+    def must_stop(self) -> bool:
+        return self.watchdog.is_interrupted() or self.processes.now_ns() >= self.deadline_ns
+
+    def before_prompt(self) -> None:
+        self.watchdog.running = False
+        self.settle()
+        self.watchdog.release_interrupts()
+        self.watchdog.note_progress()
+
+    def settle(self) -> None:
+        """Catches up with a command of gdb, and allows the next command its time."""
+        if self.has_moved:
+            self.arrive()
+        if self.processes.runs():
+            self.allow(RUN_SECONDS)
+
+    def allow(self, seconds: int) -> None:
+        self.deadline_ns = self.processes.now_ns() + seconds * 10**9
+
+    # --- running ---
+
+    def start(self) -> None:
+        """Starts a new simulation, and runs it until gdb has attached to the members."""
+        self.watchdog.hold_interrupts()
+        self.processes.start()
+        self.ready = self.waits_for_answer = False
+        self.notes = []
+        self.allow(RUN_SECONDS)
+        self.run(lambda: True)
+        for name in NAMES:
+            self.processes.act(["start", name], None)
+        self.run(lambda: True)
+
+    def act(self, action: list[Any]) -> None:
+        self.processes.act(action, self.event.member)
+        if action[0] == "request":
+            self.waits_for_answer = True
+        if action[0] == "kill" and self.event.member is self.members[action[1]]:
+            self.event = Event()
+
+    def record(self, command: str, actions: list[list[Any]]) -> None:
+        """Does the actions of a command, and remembers them for raft-back. Each blank may then stop once."""
+        for action in actions:
+            self.act(action)
+        self.history[-1].actions += actions
+        self.history[-1].commands.append(command)
+        self.arm()
+
+    def arm(self, focus: Callable[[], bool] | None = None) -> None:
+        self.focus = focus
+        for blank in self.blanks:
+            blank.armed = blank.name not in SETTINGS["only_at_start"] or not self.history
+
+    @contextlib.contextmanager
+    def without_breakpoints(self) -> Iterator[None]:
+        enabled = [point for point in gdb.breakpoints() if point.visible and point.enabled]
+        for point in enabled:
+            point.enabled = False
+        self.is_silent = True
+        try:
+            yield
+        finally:
+            self.is_silent = False
+            for point in enabled:
+                if point.is_valid():
+                    point.enabled = True
+
+    def resume(self) -> None:
+        """`continue` is our command, so this uses `signal 0`. gdb would run the `commands` of a breakpoint before we
+        have shown the stop, so they are taken away meanwhile."""
+        scripts = {point: point.commands for point in gdb.breakpoints() if point.visible and point.commands}
+        for point, script in scripts.items():
+            point.commands = "silent" if script.startswith("silent\n") else ""
+        self.processes.select_driver()
+        try:
+            output = quietly(f"with suppress-cli-notifications {'on' if self.is_silent else 'off'} -- signal 0")
+        finally:
+            for point, script in scripts.items():
+                if point.is_valid():
+                    point.commands = script
+        if not self.is_silent:
+            print(NOISE.sub("", output), end="")
+        self.event.script = "".join(scripts.get(hit, "").removeprefix("silent\n") for hit in self.event.breakpoints)
+
+    def attach_started(self) -> None:
+        event = self.event  # gdb reports each attach as a stop
+        self.processes.attach_started()
+        self.event = event
+
+    def run(self, goal: Callable[[], bool] = lambda: False, asks: Callable[[], bool] | None = None) -> bool:
+        """Runs until a member stops, until the goal is reached at a checkpoint, or until must_stop().
+        asks: whether to stop at a checkpoint and test the goal, if the goal cannot be tested while the members run.
+        Returns: whether the goal is reached."""
+        self.wants_checkpoint = asks or goal
+        try:
+            while self.processes.runs():
+                self.resume()
+                self.attach_started()
+                if self.event.member:
+                    if self.event.signal or self.event.breakpoints or not self.is_silent:
+                        break
+                elif self.processes.runs() and self.processes.checkpoint_hook in self.event.breakpoints:
+                    if goal():
+                        return True
+                    if self.must_stop():
+                        break
+            return False
+        finally:
+            self.wants_checkpoint = lambda: False
+
+    def is_quiet(self) -> bool:
+        """Whether the members that run have applied the same entries, and have no others. Sets `ready`."""
+        applied = set()
+        for member in self.running():
+            if not member.has_raft():
+                return False
+            with member.selected():
+                if not is_idle(member.server()) or not member.server()["members"]["version"][0]:
+                    return False
+                applied.add(int(member.raft()["raft_log"]["applied"]))
+        self.ready = len(applied) == 1
+        return self.ready
+
+    def running(self) -> list[Member]:
+        return [member for member in self.members.values() if member.is_up() and not member.paused]
+
+    def leader(self) -> Member | None:
+        """The running leader with the highest term."""
+        terms = {}
+        for member in filter(Member.has_raft, self.running()):
+            with member.selected():
+                if str(member.raft()["state"]) == "RAFT_STATE_LEADER":
+                    terms[member] = int(member.raft()["term"])
+        return max(terms, key=terms.__getitem__, default=None)
+
+    # --- stops ---
+
+    def has_crashed(self) -> bool:
+        return self.event.member is not None and self.event.signal not in ("", watchdog.SIGNAL.name)
+
+    def arrive(self, label: str = "", explained: bool = False, shows_frame: bool = False) -> None:
+        """Adds the stop to the history, and shows it. label: the message that the member is about to step.
+        explained: the notes say why the cluster has stopped at a checkpoint. shows_frame: gdb has not shown the line."""
+        self.has_moved = False
+        if not self.processes.runs():
+            self.processes.end()
+            print("\n".join(filter(None, (self.processes.error_text(), say("cluster-ended")))))
+            return
+        member = self.event.member
+        label = label or ", ".join(hit.name for hit in self.event.breakpoints if isinstance(hit, Blank))
+        self.history.append(Stop(
+            self.processes.checkpoints, member.name if member else "",
+            position_of(member, self.processes.now_ns()) if member else None, self.event.signal if member else "",
+            [blank.armed for blank in self.blanks], self.focus, self.ready, label))
+        if not member and not explained and self.must_stop():
+            self.notes.append(self.reason_for_limit())
+        self.show(shows_frame, shows_table=not explained)
+
+    def reason_for_limit(self) -> str:
+        if self.watchdog.is_interrupted():
+            return say("cluster-interrupted")
+        if self.ready:
+            return say("cluster-no-stop", seconds=RUN_SECONDS)
+        empty = "\n" + say("cluster-empty", names=listed(SETTINGS["empty"])) if SETTINGS["empty"] else ""
+        return say("cluster-not-ready", seconds=RUN_SECONDS) + empty
+
+    def show(self, shows_frame: bool, shows_table: bool) -> None:
+        member, stop = self.event.member, self.history[-1]
+        notes, self.notes = self.notes, []
+        for text in notes:
+            print(text)
+        if member and stop.signal:
+            self.show_signal(member)
+        elif member and shows_frame:
+            gdb.execute("frame\ndisplay")
+        if member and stop.label:
+            print(f"[{member.name}: {stop.label}]")
+        if not member:
+            self.select_any()
+            if shows_table:
+                gdb.execute("raft-cluster")
+
+    def show_signal(self, member: Member) -> None:
+        select_own_frame()
+        gdb.execute("frame")
+        if self.has_crashed():
+            if text := self.processes.last_log_message(member):
+                print(say("cluster-log", member=member.name, text=text))
+            print(f"[{member.name}: {self.event.signal}]\n" + say("cluster-crashed", member=member.name))
+        else:
+            print(say("cluster-interrupted" if self.watchdog.is_interrupted() else "cluster-loops", member=member.name))
+
+    def select_any(self) -> None:
+        """Selects the leader, or else another member."""
+        member = self.leader() or next(filter(Member.has_raft, [*self.running(), *self.members.values()]), None)
+        if member:
+            member.select()
+        else:
+            self.processes.select_driver()
