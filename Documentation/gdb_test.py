@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# needs: libsimulation.so
 """Types the commands of gdb.md, line by line, and compares what gdb prints with what the page
 shows. "..." in the page stands for anything. gdb.zh.md must have the same blocks."""
 
@@ -18,6 +19,7 @@ sys.path.insert(0, os.path.join(ROOT, "server", "test"))
 from ports import free_port  # noqa: E402 (the path comes first)
 BIN = os.path.abspath(os.environ.get("BIN_DIR", os.path.join(ROOT, "bin")))
 MARK = "@@command %d@@"
+PROMPT = re.compile(r"\(gdb( \S+)?\) ")
 AGAIN = "     again: python3 Documentation/gdb_test.py"
 SECONDS = 600  # for a session, on a machine that has much else to do
 QUIET = ["set pagination off", "set confirm off", "set width 0", "set debuginfod enabled off",
@@ -55,7 +57,7 @@ MORE = [
 
 
 def sessions():
-    """Of each gdb that the page starts: the shell's command, and [command, expected lines]."""
+    """Of each gdb that the page starts: the shell's command, and [command, expected lines, prompt]."""
     found, inside = [], False
     with open(os.path.join(ROOT, "Documentation", "gdb.md"), encoding="utf-8") as page:
         for line in page.read().splitlines():
@@ -63,8 +65,8 @@ def sessions():
                 inside = not inside
             elif inside and line.startswith("$ "):
                 found.append((line[2:], [["", []]]))
-            elif inside and line.startswith("(gdb) "):
-                found[-1][1].append([line[6:], []])
+            elif inside and (prompt := PROMPT.match(line)):
+                found[-1][1].append([line[prompt.end():], [], prompt[0].rstrip()])
             elif inside:
                 found[-1][1][-1][1].append(line)
     return found
@@ -77,11 +79,12 @@ def tree(top, start, wrong):
     for name in ("Makefile", "raftLab_test.sh", "server", "client", "Documentation"):
         os.symlink(os.path.join(ROOT, name), os.path.join(top, name))
     os.symlink(BIN, os.path.join(top, "bin"))
-    if " e5" not in start:
+    if "gdb e5" not in start:
+        os.symlink(os.path.join(ROOT, "build"), os.path.join(top, "build"))
         # The programs count as up to date: this test builds nothing into BIN.
         os.remove(os.path.join(top, "Makefile"))
         with open(os.path.join(top, "Makefile"), "w", encoding="utf-8") as file:
-            file.write("bin/etcd:\n")
+            file.write("bin/etcd build/libsimulation.so:\n")
         return
     path = os.path.join(top, "raft", "raft.c")
     with open(path, encoding="utf-8") as file:
@@ -95,7 +98,7 @@ def tree(top, start, wrong):
 def printed(top, start, steps):
     """Everything that a session prints."""
     typed = [*QUIET, "echo \\n%s\\n" % (MARK % 1)]
-    for number, (command, _) in enumerate(steps[1:], 2):
+    for number, (command, *_) in enumerate(steps[1:], 2):
         typed += [command, "echo \\n%s\\n" % (MARK % number)]
     client, peer = free_port(), free_port()
     url = "http://127.0.0.1:%d"
@@ -110,19 +113,22 @@ def printed(top, start, steps):
     done = subprocess.run(["sh", "-c", start], cwd=top, env=env, input="\n".join([*typed, "quit", ""]),
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=SECONDS, text=True,
                           errors="replace", check=False)
-    return re.sub(r"(?m)^(\(gdb\) )+", "", done.stdout)
+    return done.stdout
 
 
 def check(top, start, steps):
     """(passed, failed) of a session."""
     output = printed(top, start, steps)
     text, failed = MARK % 0 + "\n" + output, 0
-    for number, (command, expected) in enumerate(steps):
+    for number, (command, expected, *prompt) in enumerate(steps):
         begin, end = MARK % number + "\n", "\n" + MARK % (number + 1)
         if begin not in text or end not in text:
             print("FAIL %s\n     gdb did not get behind (gdb) %s; it printed:\n%s\n%s" % (start, command, output, AGAIN))
             return number, failed + 1
-        seen = [line.rstrip() for line in text.split(begin, 1)[1].split(end, 1)[0].rstrip("\n").splitlines()]
+        part = text.split(begin, 1)[1].split(end, 1)[0]
+        seen = [line.rstrip() for line in re.sub(f"(?m)^({PROMPT.pattern})+", "", part).rstrip("\n").splitlines()]
+        if prompt:  # it names the member that has stopped
+            expected, seen = prompt + expected, [part.partition(") ")[0] + ")"] + seen
         if not matches(expected, seen):
             failed += 1
             print("FAIL (gdb) %s\n  gdb.md says:\n    %s\n  gdb prints:\n    %s\n%s"

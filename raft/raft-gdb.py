@@ -14,6 +14,8 @@ nearest `r` or `rn` on the stack is taken, or else gdb's variable $rn. Values of
 raft's types print as the library's own log lines do: `print *m`, `print e`.
 """
 
+import itertools
+
 import gdb
 
 NONE = 0
@@ -286,7 +288,7 @@ class RaftMsgs(gdb.Command):
         for title, queue in (("may leave at once", r["msgs"]),
                              ("wait for the disk", r["msgs_after_append"])):
             print("%s: %d" % (title, int(queue["len"])))
-            for m in list(items(queue))[:MAX_SHOWN]:
+            for m in itertools.islice(items(queue), MAX_SHOWN):
                 print("  " + message_text(m))
 
 

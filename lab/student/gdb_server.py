@@ -36,10 +36,11 @@ def main(command: str, args: Sequence[str], lang: str, course: Any) -> int:
         print(say(lang, "tools-missing", tools="gdb", packages="gdb"))
         return 2
     try:
-        blanks = list(course.source(course.read()).blanks.values())
+        found = course.source(course.read()).blanks
     except SourceError as error:
         print(str(error).replace(TOP + os.sep, ""))
         return 2
+    blanks = [found[step.id] for step in course.table if step.id in found]
     is_cluster = command == "gdb-cluster"
     if not build(lang) or is_cluster and not build_library():
         return 2

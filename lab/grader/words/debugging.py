@@ -129,10 +129,10 @@ Documentation/gdb.md has an example.""", """\
     "gdb-help-run": ("Start the cluster from the beginning, with empty data.", "用空的数据从头启动集群。"),
     "gdb-help-follow": ("Run until a message is stepped in the member that receives it.\n"
                         "At raft_send, this is the message being sent. Elsewhere, it is one from the outbox, or the\n"
-                        "next one that this member sends, but no heartbeat. MEMBER chooses the receiver.",
+                        "next one that this member sends. MEMBER chooses the receiver.",
                         "一直运行，直到接收者开始处理某条消息。\n"
-                        "停在 raft_send 时，就是正在发送的消息；否则是发件箱里的消息，或这个成员发出的下一条消息\n"
-                        "（心跳除外）。MEMBER 指定接收者。"),
+                        "停在 raft_send 时，就是正在发送的消息；否则是发件箱里的消息，或这个成员发出的下一条消息。\n"
+                        "MEMBER 指定接收者。"),
     "gdb-help-back": ("Go back to the previous stop, or by COUNT stops. The cluster runs again from its start.",
                       "回到上一次停下的地方，或回退 COUNT 次。集群会从头重新运行。"),
     "gdb-help-cluster": ("Show a line for each member.", "每个成员显示一行。"),
@@ -158,10 +158,12 @@ Documentation/gdb.md has an example.""", """\
     "gdb-cluster-ended": ("The cluster is not running. Type run.", "集群没有在运行。请输入 run。"),
     "gdb-cluster-ready": ("The cluster is ready, and waits for put KEY VALUE or get KEY.",
                           "集群已就绪，正在等待 put KEY VALUE 或 get KEY。"),
-    "gdb-cluster-not-ready": ("After {seconds} simulated seconds, the cluster is still not ready for clients.\n"
-                              "./raftLab_test.sh shows whether a step is wrong or empty.",
-                              "过了 {seconds} 秒模拟时间，集群仍不能为客户端服务。\n"
-                              "./raftLab_test.sh 会指出是否有哪一步写错或没写。"),
+    "gdb-cluster-not-ready": ("After {seconds} simulated seconds, the cluster is still not ready for clients.",
+                              "过了 {seconds} 秒模拟时间，集群仍不能为客户端服务。"),
+    "gdb-cluster-fill-in": ("A cluster needs all steps. The first empty one is {name}.",
+                            "集群需要所有步骤。第一个还没填写的是 {name}。"),
+    "gdb-cluster-check": ("Unless your faults are the reason, ./raftLab_test.sh shows which step is wrong.",
+                          "如果原因不是你制造的故障，./raftLab_test.sh 会指出哪一步有错。"),
     "gdb-cluster-no-stop": ("{seconds} simulated seconds have passed without a stop.", "过了 {seconds} 秒模拟时间，没有遇到断点。"),
     "gdb-cluster-interrupted": ("Interrupted.", "已中断。"),
     "gdb-cluster-not-sent": ("The request was not sent, because the cluster is not ready.", "集群还没有就绪，请求没有发出。"),

@@ -169,6 +169,7 @@ class Commands:
         with session.without_breakpoints(), Hook("etcdserver_raft_main", lambda: True):
             session.run()
         if member.has_raft():
+            session.event.is_hidden = bool(session.event.signal)  # the first line of the raft thread is of no interest
             session.notes.append(say("cluster-is-running", member=name))
         session.arrive()
 
@@ -259,7 +260,8 @@ def set_up_gdb() -> None:
         with contextlib.suppress(gdb.error):  # not every gdb has debuginfod
             gdb.execute("set " + setting)
     # The watchdog replaces the simulation's own check for endless loops, which uses SIGPROF.
-    for handling in (f"{watchdog.SIGNAL.name} stop nopass", "SIGPROF nostop noprint nopass", "SIGPIPE nostop noprint"):
+    for handling in (f"{watchdog.SIGNAL.name} stop nopass", "SIGPROF nostop noprint nopass", "SIGPIPE nostop noprint",
+                     "SIGSEGV SIGBUS SIGFPE SIGILL nopass"):
         gdb.execute("handle " + handling, to_string=True)
     gdb.pretty_printers.append(lambda value: IdPrinter(value) if value.type.unqualified().name == "raft_id" else None)
 

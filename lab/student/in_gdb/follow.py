@@ -3,6 +3,7 @@
 
 The student's breakpoints are off meanwhile. Afterwards, the blanks stop only while this message is stepped."""
 
+import itertools
 import sys
 from typing import Any, NamedTuple
 
@@ -60,8 +61,9 @@ def follow(session: Session, wanted: Member | None) -> None:
     if not sender or not sender.has_raft():
         raise gdb.GdbError(say("follow-nowhere"))
     with sender.selected():
-        message = at_hand(sender, wanted)
-        if not message and not any(source_of(frame) == "raft/raft.c" for frame in frames()):
+        may_send = any(source_of(frame) == "raft/raft.c" for frame in frames())
+        message = at_raft_send(wanted) or in_outbox(sender, wanted, HEARTBEATS if may_send else ())
+        if not message and not may_send:
             raise gdb.GdbError(say("follow-nowhere"))
     with session.without_breakpoints():
         message = message or next_sent(session, sender, wanted)
@@ -70,18 +72,23 @@ def follow(session: Session, wanted: Member | None) -> None:
 
 
 def is_wanted(message: Message, sender: Member, wanted: Member | None) -> bool:
-    return message.to == wanted.id if wanted else message.to != sender.id and message.type not in HEARTBEATS
+    return message.to == wanted.id if wanted else message.to != sender.id
 
 
-def at_hand(sender: Member, wanted: Member | None) -> Message | None:
-    """The message of raft_send, or else the newest one for the first receiver in the outbox."""
+def at_raft_send(wanted: Member | None) -> Message | None:
     frame = frame_of("raft_send")
     # raft_send clears the message when it has queued it.
     if frame and any(read(frame.read_var("m"))[1:]) and (not wanted or being_sent(frame).to == wanted.id):
         return being_sent(frame)
-    queued = [read(m) for queue in ("msgs", "msgs_after_append") for m in RAFT_GDB.items(sender.raft()[queue])]
-    return min((message for message in reversed(queued) if is_wanted(message, sender, wanted)),
-               key=lambda message: message.to, default=None)
+    return None
+
+
+def in_outbox(sender: Member, wanted: Member | None, ignored: tuple[str, ...] = ()) -> Message | None:
+    """The newest message for the first receiver. ignored: types of messages."""
+    queued = [read(m) for queue in ("msgs", "msgs_after_append")
+              for m in itertools.islice(RAFT_GDB.items(sender.raft()[queue]), RAFT_GDB.MAX_SHOWN)]
+    return min((m for m in reversed(queued) if is_wanted(m, sender, wanted) and m.type not in ignored),
+               key=lambda m: m.to, default=None)
 
 
 def next_sent(session: Session, sender: Member, wanted: Member | None) -> Message | None:
@@ -91,10 +98,12 @@ def next_sent(session: Session, sender: Member, wanted: Member | None) -> Messag
         session.run()
         if sends in session.event.breakpoints:
             return being_sent(gdb.newest_frame())
-    if not session.event.signal:
+    if session.event.member is sender and not session.event.signal:
+        if message := in_outbox(sender, wanted):
+            return message
         receiver = wanted.name if wanted else say("follow-others")
         session.notes.append(say("follow-nothing", sender=sender.name, receiver=receiver))
-    session.arrive(explained=True, shows_frame=True)
+    session.arrive(explained=True)
     return None
 
 
@@ -119,7 +128,7 @@ def deliver(session: Session, sender: Member, message: Message) -> None:
     if reason := obstacle(session, sender, receiver):
         # The cluster stays here, so that the student can remove the obstacle and try again.
         if session.has_moved:
-            session.arrive(shows_frame=True)
+            session.arrive()
         print(say("follow-blocked", reason=reason))
         return
     assert receiver
@@ -157,4 +166,4 @@ def show_arrival(session: Session, receiver: Member, message: Message) -> None:
     if stepped != message:
         session.notes.append(say("follow-replaced"))
     session.arm(is_being_stepped)
-    session.arrive(RAFT_GDB.message_text(m), shows_frame=True)
+    session.arrive(RAFT_GDB.message_text(m))

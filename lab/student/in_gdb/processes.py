@@ -23,6 +23,21 @@ def quietly(command: str) -> str:
     return str(gdb.execute(command, to_string=True))
 
 
+@contextlib.contextmanager
+def muted() -> Iterator[None]:
+    """For the messages about stops, which quietly() does not catch."""
+    gdb.flush()
+    saved = os.dup(1)
+    with open(os.devnull, "wb") as null:
+        os.dup2(null.fileno(), 1)
+    try:
+        yield
+    finally:
+        gdb.flush()
+        os.dup2(saved, 1)
+        os.close(saved)
+
+
 def frames(most: int = 60) -> Iterator[gdb.Frame]:
     """The frames of the selected thread, from the innermost one. An endless recursion has too many to list."""
     frame = gdb.newest_frame()
@@ -73,6 +88,7 @@ class Member:
         self.inferior = inferior
         self.id = 0
         self.paused = False
+        self.panic = ""
         # These are set when the raft thread begins.
         self.thread: gdb.InferiorThread | None = None
         self.ptid = (0, 0)
@@ -123,8 +139,10 @@ class Processes:
         self.checkpoints = 0
         self.checkpoint_hook: Hook | None = None
         self.started: dict[str, int] = {}  # the processes to which gdb must attach before they run
+        self.conditions: set[tuple[int, str]] = set()  # of the breakpoints
         self.cuts: set[str] = set()  # such as "ab"
         Hook("etcdserver_raft_main", self.on_raft_thread)
+        Hook("raft_warnings.c:put_line", self.on_raft_log)
 
     def start(self) -> None:
         """Starts a new simulation, which has no members yet. Raises gdb.GdbError."""
@@ -137,8 +155,9 @@ class Processes:
         try:
             self.setup = self.read_report()
             self.observer = Observer(self.setup["folder"])
-            quietly(f"set solib-search-path {self.setup['folder']}")  # the members load ./libsimulation.so
-            attach(self.driver, self.setup["pid"], r"libc\.so")
+            self.set_library_path()
+            with muted():  # if a signal caused the last stop, gdb prints "Program stopped."
+                attach(self.driver, self.setup["pid"], r"libc\.so")
             self.checkpoint_hook = self.checkpoint_hook or Hook("getsid", self.at_checkpoint)
             self.write([])
         except (ValueError, OSError, gdb.error) as error:
@@ -158,6 +177,20 @@ class Processes:
             self.process.communicate()
         self.process = None
 
+    def set_library_path(self) -> None:
+        quietly(f"set solib-search-path {self.setup['folder']}")  # the members load ./libsimulation.so
+
+    def bind_conditions(self) -> None:
+        """gdb binds the variables of a new condition to the selected inferior, so the condition fails in the others.
+        It binds them again whenever it looks for an inferior's libraries."""
+        conditions = {(point.number, point.condition) for point in gdb.breakpoints() if point.condition}
+        if conditions - self.conditions:
+            with keeping_selection():
+                for member in filter(Member.is_up, self.members.values()):
+                    member.inferior.threads()[0].switch()
+                    self.set_library_path()
+        self.conditions = conditions
+
     def error_text(self) -> str:
         self.errors.seek(0)
         return self.errors.read().decode(errors="replace").strip()
@@ -175,7 +208,16 @@ class Processes:
     def select_driver(self) -> None:
         min(self.driver.threads(), key=lambda thread: thread.num).switch()
 
+    def on_raft_log(self) -> bool:
+        """The text of a panic is not in the log yet when gdb stops the member."""
+        member, frame = self.current(), gdb.newest_frame()
+        if member and str(frame.read_var("level")) == "RAFT_LOG_PANIC":
+            member.panic = frame.read_var("msg").string(errors="replace")
+        return False
+
     def last_log_message(self, member: Member) -> str:
+        if member.panic:
+            return member.panic
         with open(os.path.join(self.setup["folder"], member.name + ".log"), "rb") as log:
             log.seek(max(0, log.seek(0, os.SEEK_END) - 4096))
             line = log.read().decode(errors="replace").strip().rpartition("\n")[2]
@@ -230,7 +272,7 @@ class Processes:
         member = self.current()
         assert member
         is_new = not member.server_address
-        member.thread = gdb.selected_thread()
+        member.thread, member.panic = gdb.selected_thread(), ""
         member.ptid = member.thread.ptid[:2]
         member.server_address = int(gdb.parse_and_eval("arg"))
         if is_new:

@@ -41,10 +41,10 @@ def go_back(session: Session, count: int) -> None:
     if missed is not None:
         session.history = history[:missed]
         session.notes.append(say("cluster-interrupted" if session.watchdog.is_interrupted() else "back-differs"))
-        session.arrive(explained=True, shows_frame=True)
+        session.arrive(explained=True)
         return
     session.has_moved = False
-    session.show(shows_frame=True, shows_table=True)
+    session.show(shows_table=True)
 
 
 def delete_watchpoints() -> None:

@@ -13,7 +13,7 @@ from typing import Any
 import gdb
 
 from lab.student.in_gdb import watchdog
-from lab.student.in_gdb.common import SETTINGS, Blank, Hook, answer_text, break_in_blanks, is_idle, listed, say
+from lab.student.in_gdb.common import SETTINGS, Blank, Hook, answer_text, break_in_blanks, is_idle, say
 from lab.student.in_gdb.position import Position, position_of
 from lab.student.in_gdb.processes import NAMES, Member, Processes, quietly, select_own_frame
 
@@ -29,6 +29,7 @@ class Event:
     member: Member | None = None  # None: the driver, or a process has ended
     breakpoints: list[gdb.Breakpoint] = field(default_factory=list)
     signal: str = ""  # or "exit"
+    is_hidden: bool = False  # gdb has not shown the line
     script: str = ""  # the `commands` of the breakpoints
 
 
@@ -81,7 +82,7 @@ class Session:
         hits = list(getattr(event, "breakpoints", ()))
         signal = "exit" if self.exit_hook in hits else getattr(event, "stop_signal", "")
         member = self.processes.current()
-        self.event = Event(member if member and member.is_up() else None, hits, signal)
+        self.event = Event(member if member and member.is_up() else None, hits, signal, self.is_silent)
 
     def on_exit(self, event: gdb.ExitedEvent) -> None:
         for member in self.members.values():
@@ -119,6 +120,7 @@ class Session:
         if self.has_moved:
             self.arrive()
         if self.processes.runs():
+            self.processes.bind_conditions()
             self.allow(RUN_SECONDS)
 
     def allow(self, seconds: int) -> None:
@@ -245,9 +247,9 @@ class Session:
     def has_crashed(self) -> bool:
         return self.event.member is not None and self.event.signal not in ("", watchdog.SIGNAL.name)
 
-    def arrive(self, label: str = "", explained: bool = False, shows_frame: bool = False) -> None:
+    def arrive(self, label: str = "", explained: bool = False) -> None:
         """Adds the stop to the history, and shows it. label: the message that the member is about to step.
-        explained: the notes say why the cluster has stopped at a checkpoint. shows_frame: gdb has not shown the line."""
+        explained: the notes say why the cluster has stopped at a checkpoint."""
         self.has_moved = False
         if not self.processes.runs():
             self.processes.end()
@@ -261,24 +263,24 @@ class Session:
             [blank.armed for blank in self.blanks], self.focus, self.ready, label))
         if not member and not explained and self.must_stop():
             self.notes.append(self.reason_for_limit())
-        self.show(shows_frame, shows_table=not explained)
+        self.show(shows_table=not explained)
 
     def reason_for_limit(self) -> str:
         if self.watchdog.is_interrupted():
             return say("cluster-interrupted")
         if self.ready:
             return say("cluster-no-stop", seconds=RUN_SECONDS)
-        empty = "\n" + say("cluster-empty", names=listed(SETTINGS["empty"])) if SETTINGS["empty"] else ""
-        return say("cluster-not-ready", seconds=RUN_SECONDS) + empty
+        advice = say("cluster-fill-in", name=SETTINGS["empty"][0]) if SETTINGS["empty"] else say("cluster-check")
+        return say("cluster-not-ready", seconds=RUN_SECONDS) + "\n" + advice
 
-    def show(self, shows_frame: bool, shows_table: bool) -> None:
+    def show(self, shows_table: bool) -> None:
         member, stop = self.event.member, self.history[-1]
         notes, self.notes = self.notes, []
         for text in notes:
             print(text)
         if member and stop.signal:
             self.show_signal(member)
-        elif member and shows_frame:
+        elif member and self.event.is_hidden:
             gdb.execute("frame\ndisplay")
         if member and stop.label:
             print(f"[{member.name}: {stop.label}]")
@@ -289,9 +291,10 @@ class Session:
 
     def show_signal(self, member: Member) -> None:
         select_own_frame()
-        gdb.execute("frame")
+        if self.event.is_hidden or gdb.selected_frame() != gdb.newest_frame():
+            gdb.execute("frame")
         if self.has_crashed():
-            if text := self.processes.last_log_message(member):
+            if self.event.signal in ("SIGABRT", "exit") and (text := self.processes.last_log_message(member)):
                 print(say("cluster-log", member=member.name, text=text))
             print(f"[{member.name}: {self.event.signal}]\n" + say("cluster-crashed", member=member.name))
         else:
