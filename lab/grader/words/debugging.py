@@ -209,6 +209,9 @@ Documentation/gdb.md has an example.""", """\
     "gdb-follow-no-member": ("Its receiver is not a member.", "它的接收者不是集群成员。"),
     "gdb-follow-lost": ("The message is lost: {receiver} has not stepped it within {seconds} simulated seconds.",
                         "这条消息丢失了：{seconds} 秒模拟时间内，{receiver} 没有处理它。"),
+    "gdb-follow-late": ("This message is {ms} ms late. Either TCP has sent it again, or it was lost, and this is\n"
+                        "an equal message that was sent later.",
+                        "这条消息晚到了 {ms} 毫秒。可能是 TCP 重传了它；也可能它已丢失，这是之后发出的一条相同的消息。"),
     "gdb-follow-replaced": ("The server has dropped the message, because this later one has the same information.",
                             "服务器丢弃了那条消息，因为后面这一条包含同样的信息。"),
     "gdb-back-first": ("There is no such stop. Earlier stops: {count}.", "没有这样的停止点。之前共停下过 {count} 次。"),

@@ -15,6 +15,8 @@ from lab.student.in_gdb.session import Session
 
 RAFT_GDB: Any = sys.modules["__main__"]  # gdb has run raft/raft-gdb.py in this module
 LOST_SECONDS = 3
+LATE_NS = 90_000_000  # a leader repeats a message after 100 ms at the earliest
+STEP_NS = 100_000  # no step takes longer
 HEARTBEATS = ("MSG_HEARTBEAT", "MSG_HEARTBEAT_RESP")
 WITHOUT_TERM = ("MSG_PROP", "MSG_READ_INDEX")
 
@@ -146,6 +148,8 @@ def deliver(session: Session, sender: Member, message: Message) -> None:
         session.run()
         has_arrived = hook in session.event.breakpoints
     if has_arrived:
+        if processes.now_ns() - earliest_ns > LATE_NS:
+            session.notes.append(say("follow-late", ms=(processes.now_ns() - earliest_ns) // 10**6))
         show_arrival(session, receiver, message)
     elif session.event.member or session.watchdog.is_interrupted():
         session.arrive()
@@ -156,11 +160,11 @@ def deliver(session: Session, sender: Member, message: Message) -> None:
 
 def show_arrival(session: Session, receiver: Member, message: Message) -> None:
     m = gdb.newest_frame().read_var("m")
-    stepped, now_ns = read(m), session.processes.now_ns()
+    stepped, until_ns = read(m), session.processes.now_ns() + STEP_NS
 
     def is_being_stepped() -> bool:
         frame = frame_of("raft_step")
-        return session.processes.current() is receiver and session.processes.now_ns() - now_ns < 10**6 and \
+        return session.processes.current() is receiver and session.processes.now_ns() < until_ns and \
             frame is not None and read(frame.read_var("m"))[:-1] == stepped[:-1]
 
     if stepped != message:
