@@ -46,8 +46,8 @@ class Driver:
         self.etcd = etcd
         self.hosts = {name: Host(name, number, power_cuts=False) for number, name in enumerate("abc", 1)}
         self.report: dict[str, Any] = {}
-        for (one, other), delay_ns in DELAY_NS.items():
-            for link in self.links(one, other):
+        for pair, delay_ns in DELAY_NS.items():
+            for link in self.links(*pair):
                 link.delay_ns = delay_ns
         for host in self.hosts.values():
             host.link_to_driver().delay_ns = ANSWER_DELAY_NS

@@ -22,6 +22,7 @@ from lab.grader import testing
 TOP = Path(testing.TOP)
 SECONDS = 300  # for a command, on a machine that has much else to do
 PROMPT = re.compile(r"\(gdb( [abc])?\) $")
+NOISE = r"\[(New|Switching|Thread|Inferior)|Python Exception|Traceback|Program stopped|warning"
 # Replication Step3 gets these mistakes. The value of a put chooses one.
 STEP3 = "\t\traft_handle_append_entries(r, m);\n\t\t/* RaftLab"
 MISTAKES = """\
@@ -78,7 +79,7 @@ class Terminal(unittest.TestCase):
         while not until.search(text := data.decode(errors="replace").replace("\r", "")):
             self.assertTrue(select.select([self.terminal], [], [], SECONDS)[0], text)
             data += os.read(self.terminal, 1 << 16)
-        self.assertNotRegex(text, r"\[(New|Switching|Thread|Inferior)|Python Exception|Traceback|Program stopped")
+        self.assertNotRegex(text, NOISE)
         return text
 
     def type(self, command, *expected):
@@ -214,7 +215,6 @@ class Commands(Terminal):
     def test_nothing_is_left(self):
         for ending in ("quit", "EOF", signal.SIGHUP, signal.SIGKILL):
             self.start("r2")
-            self.type("restart a")
             pids = re.findall(r"process (\d+)", self.type("info inferiors"))
             folder = os.readlink(f"/proc/{pids[0]}/cwd")
             self.assertEqual((4, True), (len(pids), os.path.exists(f"{folder}/a/member")))

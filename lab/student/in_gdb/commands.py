@@ -13,7 +13,7 @@ import gdb
 from lab.student.in_gdb import follow, replay, watchdog
 from lab.student.in_gdb.common import SETTINGS, Blank, Command, Hook, keep_quiet, listed, say
 from lab.student.in_gdb.follow import RAFT_GDB
-from lab.student.in_gdb.processes import NAMES, Member, link
+from lab.student.in_gdb.processes import NAMES, Member, link, select_main_thread
 from lab.student.in_gdb.session import Session
 
 RESUMES = ("c", "cont", "continue")  # the last of a breakpoint's `commands`
@@ -33,6 +33,7 @@ class Commands:
     def add(self, usage: str, text: str, function: Callable[..., None], repeats: bool = False) -> None:
         """Adds a command that needs the cluster. text: the key of its help."""
         def invoke(*args: str) -> None:
+            self.session.watchdog.hold_interrupts()
             self.session.settle()
             if not self.processes.runs():
                 raise gdb.GdbError(say("cluster-ended"))
@@ -77,7 +78,7 @@ class Commands:
         with session.without_breakpoints():
             session.start()
         for member in session.members.values():
-            member.inferior.threads()[0].switch()
+            select_main_thread(member.inferior)
             RAFT_GDB.NAMES[member.id] = member.name
             gdb.set_convenience_variable(member.name, gdb.Value(member.id).cast(gdb.lookup_type("raft_id")))
         session.arm()
@@ -270,7 +271,8 @@ def install() -> None:
     set_up_gdb()
     commands = Commands()
     add = commands.add
-    Command("run", say("help-run"), commands.run)
+    for name in ("run", "start", "starti"):  # gdb's own commands would start a member outside the simulation
+        Command(name, say("help-run"), commands.run)
     Command("raft-help", say("help-help"), lambda: print(SETTINGS["help"]))
     add("continue [COUNT]", "continue", commands.proceed, repeats=True)
     add("put KEY VALUE [MEMBER]", "put", lambda key, value, name=None: commands.request(key, value, name))

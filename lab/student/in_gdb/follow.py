@@ -89,8 +89,8 @@ def in_outbox(sender: Member, wanted: Member | None, ignored: tuple[str, ...] = 
     """The newest message for the first receiver. ignored: types of messages."""
     queued = [read(m) for queue in ("msgs", "msgs_after_append")
               for m in itertools.islice(RAFT_GDB.items(sender.raft()[queue]), RAFT_GDB.MAX_SHOWN)]
-    return min((m for m in reversed(queued) if is_wanted(m, sender, wanted) and m.type not in ignored),
-               key=lambda m: m.to, default=None)
+    fitting = [m for m in reversed(queued) if is_wanted(m, sender, wanted) and m.type not in ignored]
+    return min(fitting, key=lambda m: m.to) if fitting else None
 
 
 def next_sent(session: Session, sender: Member, wanted: Member | None) -> Message | None:

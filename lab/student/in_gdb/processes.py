@@ -55,6 +55,10 @@ def source_of(frame: gdb.Frame) -> str:
     return str(symtab.filename).removeprefix("./") if symtab else ""
 
 
+def select_main_thread(inferior: gdb.Inferior) -> None:
+    min(inferior.threads(), key=lambda thread: thread.num).switch()
+
+
 def select_own_frame() -> None:
     """Selects the innermost frame in raft.c, or else in the rest of raft, or else in the server."""
     places = ("raft/raft.c", "raft/", "server/etcdserver/")
@@ -182,13 +186,12 @@ class Processes:
 
     def bind_conditions(self) -> None:
         """gdb binds the variables of a new condition to the selected inferior, so the condition fails in the others.
-        It binds them again whenever it looks for an inferior's libraries."""
+        It binds them again whenever it looks for an inferior's libraries. The selection changes."""
         conditions = {(point.number, point.condition) for point in gdb.breakpoints() if point.condition}
         if conditions - self.conditions:
-            with keeping_selection():
-                for member in filter(Member.is_up, self.members.values()):
-                    member.inferior.threads()[0].switch()
-                    self.set_library_path()
+            for member in filter(Member.is_up, self.members.values()):
+                select_main_thread(member.inferior)
+                self.set_library_path()
         self.conditions = conditions
 
     def error_text(self) -> str:
@@ -206,7 +209,7 @@ class Processes:
         return next((member for member in self.members.values() if member.inferior == gdb.selected_inferior()), None)
 
     def select_driver(self) -> None:
-        min(self.driver.threads(), key=lambda thread: thread.num).switch()
+        select_main_thread(self.driver)
 
     def on_raft_log(self) -> bool:
         """The text of a panic is not in the log yet when gdb stops the member."""

@@ -10,6 +10,7 @@ import gdb
 
 from lab.student.in_gdb.common import Hook, say
 from lab.student.in_gdb.position import base_of, stack, variables
+from lab.student.in_gdb.processes import select_main_thread
 from lab.student.in_gdb.session import Session, Stop
 
 MAX_ROUNDS = 1000  # of a loop, in which a stop is looked for
@@ -113,7 +114,7 @@ def reach(session: Session, stop: Stop, exact: bool) -> bool:
 
     if exact and session.event.member is member and is_there():
         return True  # for example, `step` has entered an inlined function
-    min(member.inferior.threads(), key=lambda thread: thread.num).switch()
+    select_main_thread(member.inferior)
     with Hook(f"*{base_of(member, position.file) + position.offset}", ends_search):
         session.run(lambda: True)
     return session.event.member is member and is_there()

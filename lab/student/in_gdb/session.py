@@ -120,7 +120,6 @@ class Session:
         if self.has_moved:
             self.arrive()
         if self.processes.runs():
-            self.processes.bind_conditions()
             self.allow(RUN_SECONDS)
 
     def allow(self, seconds: int) -> None:
@@ -180,6 +179,7 @@ class Session:
         scripts = {point: point.commands for point in gdb.breakpoints() if point.visible and point.commands}
         for point, script in scripts.items():
             point.commands = "silent" if script.startswith("silent\n") else ""
+        self.processes.bind_conditions()
         self.processes.select_driver()
         try:
             output = quietly(f"with suppress-cli-notifications {'on' if self.is_silent else 'off'} -- signal 0")
@@ -240,7 +240,7 @@ class Session:
             with member.selected():
                 if str(member.raft()["state"]) == "RAFT_STATE_LEADER":
                     terms[member] = int(member.raft()["term"])
-        return max(terms, key=terms.__getitem__, default=None)
+        return max(terms, key=terms.__getitem__) if terms else None
 
     # --- stops ---
 
@@ -302,7 +302,8 @@ class Session:
 
     def select_any(self) -> None:
         """Selects the leader, or else another member."""
-        member = self.leader() or next(filter(Member.has_raft, [*self.running(), *self.members.values()]), None)
+        members = [*self.running(), *self.members.values()]
+        member = self.leader() or next((member for member in members if member.has_raft()), None)
         if member:
             member.select()
         else:
