@@ -14,6 +14,7 @@ from server.test.faults.schedule import Fault
 
 Injection = contextlib.AbstractContextManager[None]
 MS_NS = 1_000_000
+CONGESTION_STEP_MS = 50
 EXIT_SECONDS = 2  # a member that gives up on its disk has ended after this time
 
 
@@ -132,6 +133,15 @@ def slow_from(cluster: Cluster, member: Member, milliseconds: str) -> Injection:
 
 def slow_to(cluster: Cluster, member: Member, milliseconds: str) -> Injection:
     return with_each_peer(cluster, member, lambda peer: slow_link(cluster, peer, member, milliseconds))
+
+
+@contextlib.contextmanager
+def congest(cluster: Cluster, member: Member, milliseconds: str) -> Iterator[None]:
+    with contextlib.ExitStack() as stack:
+        for _ in range(0, int(milliseconds), CONGESTION_STEP_MS):
+            stack.enter_context(slow_to(cluster, member, str(CONGESTION_STEP_MS)))
+            time.sleep(CONGESTION_STEP_MS / 2000)
+        yield
 
 
 def slow_streams(_: Cluster, sender: Member, receiver: Member, milliseconds: str) -> Injection:
@@ -320,7 +330,7 @@ MAKES: dict[str, Callable[..., Injection]] = {
     "stall": stall, "refuse-one-way": refuse_one_way, "slow-link": slow_link, "slow-streams": slow_streams,
     "slow-clients": slow_clients, "slow-disk": slow_disk, "failing-disk": failing_disk, "fast-clock": fast_clock,
     "slow-clock": slow_clock, "cut-from": cut_from, "cut-to": cut_to, "slow-from": slow_from, "slow-to": slow_to,
-    "hang": stall, "defragment": defragment}
+    "congest": congest, "hang": stall, "defragment": defragment}
 
 
 class Player(threading.Thread):

@@ -14,6 +14,8 @@ from server.test.faults.watching import Lister, Watcher
 
 KEYS = ("k1", "k2", "k3")
 SWAPPED = ("s1", "s2")  # nobody else writes there, so that most swaps find what they need
+WRITES = {"put": 45, "swap": 20, "delete": 5}  # how often each kind is drawn
+READS = {"get": 20, "stale": 4, "old": 6}
 NOT_FOUND = 5  # gRPC's code
 # A request that fails with one of these codes, or with this text, has no effect (server/api/rpctypes.h).
 REFUSALS = (4, 9, 11, "raft proposal dropped")
@@ -23,18 +25,17 @@ READER = 9  # its number among the clients of its member
 class Writer(Client):
     """Writes and reads a few keys."""
 
-    WEIGHTS = {"put": 45, "get": 15, "swap": 20, "stale": 5, "old": 8, "delete": 5}
-
     def __init__(self, number: int, member: Member, seed: int, readers: Sequence["Reader"] = ()) -> None:
         super().__init__(f"{member.name}{number}", member, seed)
         self.readers = readers
+        self.weights = WRITES | READS if member.options.writers_read else WRITES
         self.ops: list[Op] = []
         self.last = (ord(member.name) - ord("a") + 1) * 10_000_000 + number * 1_000_000  # value that was written
         self.known = dict.fromkeys(SWAPPED, 0)
         self.revision = 2  # the latest that it has heard of
 
     def step(self) -> None:
-        kind = self.rng.choices(list(self.WEIGHTS), list(self.WEIGHTS.values()))[0]
+        kind = self.rng.choices(list(self.weights), list(self.weights.values()))[0]
         keys = SWAPPED if kind == "swap" else KEYS if kind == "put" else KEYS + SWAPPED
         op = Op(self.name, self.member.name, kind, self.rng.choice(keys), now())
         if kind in ("put", "swap"):
@@ -125,17 +126,16 @@ class Reader(Writer):
     """Reads just after a write was acknowledged at any member. It goes on while the writers of its own member wait
     for answers, as they do at a leader that is cut off."""
 
-    WEIGHTS = {"get": 9, "stale": 1}
-
     def __init__(self, member: Member, seed: int) -> None:
         super().__init__(READER, member, seed)
+        self.weights = READS
         self.written = threading.Event()
 
     def think(self) -> None:
-        most = self.member.options.think_ms / 1000
-        self.ends.wait(self.rng.uniform(0, most))
+        self.ends.wait(self.rng.uniform(0, self.member.options.think_ms / 1000))
         self.written.clear()
-        self.written.wait(most)
+        while not self.written.wait(1) and not self.ends.is_set():
+            pass
 
 
 class Holder(Client):
@@ -231,7 +231,7 @@ class Load:
         self.holders = [Holder(m, seed) for m in members if m.options.leases]
         self.watchers = [Watcher(m, 2, seed=seed) for m in members]
         self.compactors = [Compactor(m, self.watchers, seed) for m in members]
-        self.listers = [Lister(m, seed) for m in members]
+        self.listers = [Lister(m, seed) for m in members if m.options.listers]
         for client in (*self.watchers, *self.writers, *self.holders, *self.compactors, *self.listers):
             client.start()
 

@@ -37,6 +37,8 @@ class Options(NamedTuple):
     request_timeout_ms: int = 2000  # of the clients
     large_values: bool = True
     padding_bytes: int = 0  # the other values have up to so many
+    writers_read: bool = True  # otherwise reads come only just after writes, and do not queue behind each other
+    listers: bool = True
     leases: bool = True  # whether clients hold any
     awaits_expiry: bool = False  # in the end, all leases must expire
     compacts_ahead: bool = False  # of the watches at members that are behind
@@ -90,7 +92,9 @@ def draw(seed: int) -> Options:
         request_timeout_ms=rng.choice((300, 1000, 2000, 10000)),
         large_values=rng.random() < 0.1,
         padding_bytes=rng.choice((0, 0, 5000)),
-        leases=rng.random() < 0.7,
+        writers_read=rng.random() < 0.5,
+        listers=rng.random() < 0.6,
+        leases=rng.random() < 0.6,
         awaits_expiry=True,
         compacts_ahead=rng.random() < 0.5,
         preempt_per_mille=preempt_per_mille,

@@ -56,7 +56,8 @@ KINDS = REAL_KINDS | {
     "cut-from": Kind("m", 8, (1.5, 6), "what the member sends to the other two is lost"),
     "cut-to": Kind("m", 4, (1.5, 6), "what the other two send to the member is lost"),
     "slow-from": Kind("m 50-4000", 10, (1, 8), "what it sends to the other two takes so many milliseconds more"),
-    "slow-to": Kind("m 50-4000", 20, (1, 8), "the same, of what the other two send to the member"),
+    "slow-to": Kind("m 50-4000", 8, (1, 8), "the same, of what the other two send to the member"),
+    "congest": Kind("m 50-5000", 16, (3, 10), "the same, but the delay grows gradually, so that no silence is noticed"),
     "slow-link": Kind("m n 50-4000", 12, (1, 8), "what the first sends to the second takes so many milliseconds more"),
     "slow-streams": Kind("m n 50-4000", 12, (1, 8), "the same, on half of the connections, so that messages overtake"),
     "slow-clients": Kind("m 50-4000", 3, (1, 6), "the same, of the requests of half of the member's clients"),
@@ -109,7 +110,8 @@ def draw_simulated(seed: int, election_ms: int, kinds: Mapping[str, Kind], membe
     bursts that have one victim. Within a burst they overlap, or follow each other closely."""
     rng = random.Random(f"simulated schedule {seed}")
     names = NAMES[:members]
-    possible = [name for name in kinds if members > 1 or name in WITHOUT_PEERS]
+    local, between = [name for name in kinds if name in WITHOUT_PEERS], [n for n in kinds if n not in WITHOUT_PEERS]
+    possible = rng.choice((local, between, list(kinds), list(kinds))) if members > 1 else local
     chosen = rng.choices(possible, [kinds[name].weight for name in possible], k=rng.randint(2, 6))
     pace = rng.choice((election_ms / 1000, 1)) * rng.choice((0.5, 1, 1))  # not all timeouts scale with elections
     rest = rng.choice((0.3, 1, 2)) * pace
@@ -122,8 +124,8 @@ def draw_simulated(seed: int, election_ms: int, kinds: Mapping[str, Kind], membe
             words = draw_words(rng, kinds[kind].words)
             if words and (members == 1 or rng.random() < 0.8):
                 aim(words, victim, rng.randrange(2) if "n" in kinds[kind].words else 0)
-            if kind.startswith("slow-") and kind != "slow-clock":
-                words[-1] = str(round(int(words[-1]) * min(pace, 1)))
+            if words and words[-1].isdecimal() and rng.random() < 0.4:  # a mild fault lets more go on meanwhile
+                words[-1] = str(1 + int(int(words[-1]) * rng.random() / 3))
             faults.append(Fault(round(now, 2), round(lasts, 2), kind, tuple(words)))
             ends = max(ends, now + lasts)
             now += lasts * rng.choice((0, rng.random(), rng.random(), 1)) + rng.expovariate(10)
