@@ -25,8 +25,8 @@ def check_watch(watch: Watch, truth: Truth) -> Iterator[Violation]:
             return
         before = {key: truth.pair(key, revision - 1) for key in changes}
         # What was there before may be compacted when a watch is behind.
-        if event.before != before and not (set(event.before.values()) == {NOTHING} and
-                                           revision <= truth.maybe_compacted(event.at)):
+        if event.before != before and not (revision <= truth.maybe_compacted(event.at) and
+                                           all(pair in (NOTHING, before[key]) for key, pair in event.before.items())):
             yield broken(f"says that {event.before} was there before revision {revision}; it was {before}", event.at)
     if len(watch.events) < len(wanted) and not watch.ends:
         yield broken(f"ends before revision {wanted[len(watch.events)][0]}, of {truth.last}")

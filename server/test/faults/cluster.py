@@ -3,6 +3,7 @@
 
 import contextlib
 import functools
+import os
 import signal
 import subprocess
 import threading
@@ -240,6 +241,17 @@ class Cluster:
         until(is_added, lambda: f"{member.name} cannot be added")
         member.joins = True
         member.host.clear_disk()
+
+    def join(self, member: Member) -> None:
+        """Starts a new member, and again if it exits because it cannot reach the others. Raises Stuck."""
+        def has_joined() -> bool:
+            if os.path.isdir(f"{member.host.disk}/data/member/wal"):
+                return True
+            if not member.runs():
+                member.note_end(1)
+                self.start(member)
+            return False
+        until(has_joined, lambda: f"{member.name} cannot join")
 
     def promote(self, member: Member) -> None:
         """Gives a learner a vote as soon as it has caught up. Raises Stuck."""

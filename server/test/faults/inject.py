@@ -313,7 +313,7 @@ def replace(cluster: Cluster, member: Member, learns: bool = False) -> Iterator[
         member.kill()
         cluster.replace(member, learns)
         yield
-        cluster.start(member)
+        cluster.join(member)
         if learns:
             cluster.promote(member)
 
