@@ -15,6 +15,8 @@ class StoreOptions(NamedTuple):
     move_bytes: int = 64 << 20
     keys: int = 40  # that the clients use in the end; at most 100
     value_bytes: int = 400  # at most
+    latency_ms: int = 0  # of all links between nodes, so that a fault often meets messages in flight
+    sync_ms: int = 0  # of all disks
 
 
 class Options(NamedTuple):

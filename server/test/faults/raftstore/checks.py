@@ -31,7 +31,7 @@ def parts(request: Request, keys: list[str]) -> Iterator[Op]:
     last = request.pairs[-1][0] if request.more and request.pairs else "~"
     for key in sorted({*found, *(key for key in keys if request.covers(key) and key <= last)}):
         seen = found.get(key, NOTHING).value
-        kind = request.kind if request.ret is None else "swap" if writes and seen != request.value else "get"
+        kind = request.kind if request.ret is None else "swap" if writes and (seen or request.value) else "get"
         yield Op(request.client, request.member, kind, key, request.call, request.value, seen, request.ret,
                  request.revision)
 

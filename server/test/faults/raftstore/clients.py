@@ -8,6 +8,7 @@ from server.test.differential import protobuf
 from server.test.faults.api import Message, NoAnswer, NotSent, Transport, decode, encode
 from server.test.faults.client import Client, pair_of
 from server.test.faults.clock import now
+from server.test.faults.cluster import STUCK_SECONDS
 from server.test.faults.grpc_api import GrpcConnection
 from server.test.faults.history import Op, Pair
 from server.test.faults.raftstore.nodes import Node, Pages, Range, StoreCluster, key_of, newest_key
@@ -117,6 +118,7 @@ class Writer(NodeClient):
 
     def read_all(self) -> bool:
         self.use_current_node()
+        self.connection.seconds = STUCK_SECONDS
         return self.ask(Request(self.name, self.node.name, "get", key_of(0), now(), end=AFTER_DIGITS))
 
     def ask(self, request: Request) -> bool:

@@ -7,12 +7,12 @@ import contextlib
 import json
 from typing import Iterator, Mapping, NamedTuple, Sequence
 
-from server.simulation.simulation import HOSTS
+from server.simulation.simulation import HOSTS, faults_of
 from server.test.faults.api import PORT, Connection, Message, NoAnswer, NotSent, decode
 from server.test.faults.clock import now
 from server.test.faults.cluster import Cluster, Member
 from server.test.faults.grpc_api import GrpcConnection
-from server.test.faults.inject import Busy, held
+from server.test.faults.inject import MS_NS, Busy, held
 from server.test.faults.machine import Machine
 from server.test.faults.options import Options
 from server.test.faults.schedule import SECONDS
@@ -101,6 +101,11 @@ class StoreCluster(Cluster):
         self.replaced: list[str] = []  # names of nodes
         self.newest: Node | None = None  # of those that have replaced another
         self.retired: list[Node] = []  # were replaced while they ran
+        for faults in map(faults_of, range(1, HOSTS)):  # of the spare machines, too
+            faults.preempt_per_mille, faults.preempt_max_ns = options.preempt_per_mille, options.preempt_max_ms * MS_NS
+            faults.sync_delay_ns = options.store.sync_ms * MS_NS
+            for link in faults.links[1:]:
+                link.delay_ns = options.store.latency_ms * MS_NS
         super().__init__(machines, programs, options, more_flags)
 
     @property
@@ -164,10 +169,8 @@ def retire(cluster: StoreCluster, old: Node) -> Iterator[None]:
     cluster.check_can_lose(old)
     if number == HOSTS or not old.lock.acquire(blocking=False):  # for ever: no later fault ends its process
         raise Busy
-    machine, before = SimulatedMachine(f"spare{number}", number, bool(old.host.simulated.journal)), old.host.simulated
-    machine.log = before.log
-    machine.faults.preempt_per_mille = before.faults.preempt_per_mille
-    machine.faults.preempt_max_ns = before.faults.preempt_max_ns
+    machine = SimulatedMachine(f"spare{number}", number, bool(old.host.simulated.journal))
+    machine.log = old.host.log
     new = cluster.members[old.name] = Node(old.name, machine, old.program, old.options)
     cluster.retired.append(old)
     cluster.name_successor(new, old.node_name)

@@ -20,6 +20,9 @@ from server.test.faults.trial import Trial
 # The crash points of the code that it shares with bin/etcd. The frequent ones come several times.
 POINTS = 3 * ("wal_before_sync", "before_commit", "after_commit") + (
     "wal_before_cut", "wal_after_cut", "wal_after_purge", "wal_before_repair", "wal_before_save_again")
+# Most of raftstore's own code runs when a node has missed messages. TCP loses them only with the connection.
+WEIGHTS = {"refuse": 15, "refuse-between": 8, "refuse-one-way": 8, "kill": 10, "power": 10, "slow-link": 10,
+           "slow-streams": 8, "crash": 4, "crash-power": 6, "crash-back": 4}
 SHARED_OPTIONS = ("heartbeat_ms", "election_ms", "segment_bytes", "writers", "think_ms", "request_timeout_ms",
                   "large_values", "preempt_per_mille", "preempt_max_ms")
 
@@ -28,7 +31,8 @@ class StoreTrial(Trial):
     """A Trial of bin/raftstore."""
 
     CLUSTER = StoreCluster
-    KINDS = {name: kind for name, kind in schedule.KINDS.items() if name not in ("lead", "relearn", "defragment")} | {
+    KINDS = {name: kind._replace(weight=WEIGHTS.get(name, kind.weight))
+             for name, kind in schedule.KINDS.items() if name not in ("lead", "relearn", "defragment")} | {
         "replace": Kind("m", 8, (0.1, 3), "it loses its disk, and a new node replaces it at the same address"),
         "retire": Kind("m", 5, (0, 0), "a new node on another machine replaces it while it runs")}
     MAKES = inject.MAKES | {"replace": nodes.replace, "retire": nodes.retire}
@@ -37,13 +41,22 @@ class StoreTrial(Trial):
     @classmethod
     def draw_options(cls, seed: int) -> Options:
         rng = random.Random(f"raftstore options {seed}")
-        return super().draw_options(seed)._replace(members=3, think_ms=rng.choice((50, 150, 400)), store=StoreOptions(
-            initial_ranges=rng.choice((1, 1, 3, 10)),
-            range_bytes=rng.choice((1024, 1024, 4096)),
-            log_bytes=rng.choice((1024, 1024, 8000, 100_000)),
-            move_bytes=rng.choice((1 << 20, 4 << 20, 64 << 20)),
-            keys=rng.choice((10, 40, 100)),
-            value_bytes=rng.choice((400, 1500))))
+        options = super().draw_options(seed)
+        tick_ms, writers = options.heartbeat_ms, rng.choice((2, 5, 9))  # many of them wait for a range most of the time
+        return options._replace(
+            members=3,
+            writers=writers,
+            think_ms=tick_ms * writers * rng.choice((1, 2, 4)) // 2,
+            request_timeout_ms=tick_ms * rng.choice((3, 20, 200, 200)),
+            store=StoreOptions(
+                initial_ranges=rng.choice((1, 1, 3, 10)),
+                range_bytes=rng.choice((1024, 1024, 4096)),
+                log_bytes=rng.choice((1024, 1024, 1024, 8000, 100_000)),
+                move_bytes=rng.choice((1 << 20, 4 << 20, 64 << 20)),
+                keys=rng.choice((10, 40, 100)),
+                value_bytes=rng.choice((400, 1500)),
+                latency_ms=tick_ms * rng.choice((0, 1, 2, 4)) // 10,
+                sync_ms=tick_ms * rng.choice((0, 0, 1, 3)) // 10))
 
     @classmethod
     def draw_faults(cls, seed: int, options: Options) -> list[Fault]:
@@ -62,6 +75,9 @@ class StoreTrial(Trial):
         self.watchers: list[RangeWatcher] = []
         self.ranges: list[Range] = []  # in the end
         self.databases: dict[str, dict[str, bytes]] = {}
+
+    def run(self, faults: list[Fault], seconds: float = 0) -> str:
+        return f"{super().run(faults, seconds)}; ranges: {len(self.ranges)}; replaced: {len(self.cluster.replaced)}"
 
     def start_clients(self) -> None:
         for node in self.cluster.nodes:
