@@ -291,7 +291,7 @@ $(P)/obj/%.o: %.c $(B)/flags | $(PROTO_H)
 	@mkdir -p $(@D)
 	$(call say,CC,$@)$(CC) $(ALL_CPPFLAGS) -DCRASH_POINTS $(ALL_CFLAGS) $(EXTRA) -MMD -MP -c -o $@ $<
 
-$(P)/bin/etcd: $(POINTS_O) $(B)/libserver.a $(B)/libraft.a
+$(P)/bin/etcd: $(filter-out $(P)/obj/server/raftstore/%,$(POINTS_O)) $(B)/libserver.a $(B)/libraft.a
 	@mkdir -p $(@D)
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 

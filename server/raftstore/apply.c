@@ -4,6 +4,7 @@
 #include <assert.h>
 
 #include "raft/raftpb/raftpb.h"
+#include "server/base/crash_point.h"
 #include "server/base/log.h"
 #include "server/raftstore/join.h"
 #include "server/raftstore/keys.h"
@@ -71,6 +72,7 @@ void apply_change(struct replica *r, const struct raft_entry *e)
 	if (e->index <= r->applied)
 		return;
 	advance(r, e);
+	CRASH_POINT(store_before_conf_change);
 	r->members = members_of_raft(&now);
 	r->members_since = e->index;
 	range_snapshot_forget(r); /* a node accepts only a snapshot in which it is a member */

@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "server/base/crash_point.h"
 #include "server/base/log.h"
 #include "server/raftstore/apply.h"
 #include "server/raftstore/keys.h"
@@ -129,6 +130,7 @@ void split_apply(struct replica *r, const Raftstore__Split *split)
 		!range_has(&r->range, split->key) ||
 		range_key_compare(split->key, r->range.start) == 0)
 		return;
+	CRASH_POINT(store_before_split);
 	r->range.end = range_key_copy(split->key);
 	r->range.version++;
 	r->split_index = r->applied;

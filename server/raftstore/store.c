@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "server/base/crash_point.h"
 #include "server/base/log.h"
 #include "server/raftstore/move.h"
 #include "server/raftstore/msg_batch.h"
@@ -129,10 +130,12 @@ static void resume(struct replica *r)
 	assert(r->resume_at && r->resume_at <= r->store->durable && !r->group.app.rn);
 	r->resume_at = 0;
 	if (envelope.m.type != MSG_SNAP) {
+		CRASH_POINT(store_after_split);
 		replica_start(r);
 		return;
 	}
 	assert(r->paused); /* only a running replica accepts a snapshot */
+	CRASH_POINT(store_after_snapshot);
 	r->group.app.rn = r->paused;
 	r->paused = NULL;
 	raft_multi_receive(&r->group, &envelope);

@@ -7,7 +7,7 @@ import glob
 import os
 import re
 import struct
-from typing import Dict, List, Set
+from typing import Dict, List, Sequence, Set
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 # What crash_point.c has as struct record: name, how often it was passed, how many times are left, milliseconds.
@@ -16,10 +16,12 @@ PLACE = re.compile(r"^[ \t]*CRASH_POINT(?:_IF)?\((?:.*, )?(\w+)\);", re.M)
 
 
 @functools.cache
-def names() -> List[str]:
-    """All there are in the code."""
+def names(raftstore: bool = False) -> List[str]:
+    """All there are in the code of bin/etcd, or in server/raftstore/."""
     found: Set[str] = set()
     for path in glob.glob(ROOT + "/server/**/*.c", recursive=True):
+        if path.startswith(ROOT + "/server/raftstore/") != raftstore:
+            continue
         with open(path, encoding="utf-8") as file:
             found.update(PLACE.findall(file.read()))
     return sorted(found)
@@ -28,9 +30,9 @@ def names() -> List[str]:
 class CrashPoints:
     """What a test and the server that is started with env share. It outlives the server."""
 
-    def __init__(self, path: str) -> None:
-        """path: a new file."""
-        self.path, self.names = path, names()
+    def __init__(self, path: str, more: Sequence[str] = ()) -> None:
+        """path: a new file. more: places that bin/etcd does not have."""
+        self.path, self.names = path, [*names(), *more]
         self.env = {"CRASH_POINTS": path}
         with open(path, "wb") as file:
             for name in self.names:

@@ -9,7 +9,7 @@ changed and played again:
 Each line is a fault that ends by itself, so any line can be taken out."""
 
 import random
-from typing import Mapping, NamedTuple
+from typing import Mapping, NamedTuple, Sequence
 
 from server.test import crash_points
 
@@ -24,6 +24,7 @@ class Kind(NamedTuple):
     weight: int
     seconds: tuple[float, float]
     means: str
+    points: Sequence[str] = POINTS
 
 
 REAL_KINDS = {
@@ -204,8 +205,8 @@ def parse(words: list[str], kinds: Mapping[str, Kind]) -> Fault:
     for word, form in zip(rest, wanted):
         if form in "mn" and word not in ("leader", *NAMES):
             raise ValueError(f"{word} is no member; there are leader, {', '.join(NAMES)}")
-        if form == "p" and word not in POINTS:
-            raise ValueError(f"{word} is no place in the code; there are {', '.join(POINTS)}")
+        if form == "p" and word not in kinds[kind].points:
+            raise ValueError(f"{word} is no place in the code; there are {', '.join(kinds[kind].points)}")
         if form not in "mnp" and not (word.isdecimal() and int(word) <= int(form.partition("-")[2])):
             raise ValueError(f"{word} is no number up to {form.partition('-')[2]}")
     return Fault(at, lasts, kind, tuple(rest))

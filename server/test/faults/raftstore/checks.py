@@ -6,11 +6,10 @@ from typing import Iterable, Iterator, Mapping, Sequence
 
 from server.test.faults.check_requests import describe
 from server.test.faults.history import NOTHING, Op, Pair
-from server.test.faults.promises import SAME, Violation
+from server.test.faults.promises import ONCE, SAME, Violation
 from server.test.faults.raftstore.clients import Request, Sighting
 from server.test.faults.raftstore.nodes import Range
 
-ONCE = "a put takes effect at most once, and not if it has expired"
 SCAN = "a scan has each of its keys once, in order, and counts them"
 OWNER = "a key belongs to one range"
 MAJORITY = "a majority of the nodes has each range"
@@ -26,7 +25,7 @@ def per_key(ops: Sequence[Op]) -> list[Op]:
 
 def parts(request: Request, keys: list[str]) -> Iterator[Op]:
     writes, found = request.kind in ("put", "delete"), dict(request.pairs)
-    if request.ret is None and (request.expired or not writes):
+    if request.ret is None and (request.refused or not writes):
         return
     last = request.pairs[-1][0] if request.more and request.pairs else "~"
     for key in sorted({*found, *(key for key in keys if request.covers(key) and key <= last)}):
@@ -58,11 +57,11 @@ def check_once(requests: list[Request]) -> Iterator[Violation]:
     for request in requests:
         for _, pair in request.pairs:
             same = first.setdefault(pair.value, pair)
-            if pair.value in puts and (same != pair or puts[pair.value].expired):
+            if pair.value in puts and (same != pair or puts[pair.value].refused):
                 put = puts.pop(pair.value)
-                how = "although the put has expired" if put.expired else f"and another answer has {same}"
+                other = f", and another answer has {same}" if same != pair else ""
                 yield Violation(ONCE, f"{describe(put)}; at {(request.ret or 0) / 1e6:.3f} s client {request.client} "
-                                f"has found {pair}, {how}", request.ret or 0, put.member, (put,))
+                                f"has found {pair}{other}", request.ret or 0, put.member, (put,))
 
 
 def check_ranges(sightings: Iterable[Sighting]) -> Iterator[Violation]:

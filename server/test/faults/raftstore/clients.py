@@ -16,7 +16,7 @@ from server.test.faults.raftstore.nodes import Node, Pages, Range, StoreCluster,
 AFTER_DIGITS = ":"
 RECENT_KEYS = 5  # most requests are for so many of the newest keys
 BULK_BYTES = 70_000  # nodes send a message of this size on a connection of its own
-DEADLINE_EXCEEDED = 4
+DEADLINE_EXCEEDED = 4  # a write that ends with this code has no effect
 STREAM = "KV.RangeStream"
 
 
@@ -28,7 +28,6 @@ class Request(Op):
     pairs: list[tuple[str, Pair]] = dataclasses.field(default_factory=list)  # of a write: from before it
     count: int = 0
     more: bool = False
-    expired: bool = False  # the node has promised that the request has no effect
 
     def covers(self, key: str) -> bool:
         return self.key <= key < self.end if self.end else key == self.key
@@ -129,7 +128,7 @@ class Writer(NodeClient):
             self.use_current_node()
             return False
         except NoAnswer as err:
-            request.error, request.expired = str(err), err.code == DEADLINE_EXCEEDED
+            request.error, request.refused = str(err), now() if err.code == DEADLINE_EXCEEDED else None
         else:
             request.ret, request.revision = now(), int(answer["header"].get("revision", 0))
             request.pairs = [(decode(each["key"]), pair_of(each)) for each in found]
@@ -158,7 +157,7 @@ class Writer(NodeClient):
 
 
 class RangeWatcher(NodeClient):
-    """Lists a node's ranges again and again."""
+    """Lists a node's ranges again and again, and more often while any node has a gap between two."""
 
     TRANSPORT = Pages
 
@@ -167,7 +166,8 @@ class RangeWatcher(NodeClient):
         self.sightings: list[Sighting] = []
 
     def step(self) -> None:
-        self.ends.wait(self.rng.uniform(1, 4) * self.node.options.heartbeat_ms / 1000)
+        ticks = 0.5 if any(node.has_gap for node in self.cluster.nodes) else self.rng.uniform(1, 4)
+        self.ends.wait(ticks * self.node.options.heartbeat_ms / 1000)
         if self.node not in self.cluster.nodes:
             self.use_current_node()
         assert isinstance(self.connection, Pages)
@@ -181,8 +181,10 @@ class RangeWatcher(NodeClient):
         self.node.view = view
         # A new node lacks ranges until they have moved to it.
         complete = not self.node.node_name[1:] or view.states.get(self.node.cluster_flags[-1]) == "removed"
-        self.sightings += [Sighting(self.node.name, name, start, end, call, now())
-                           for start, end in mismatches(view.ranges) if complete or start > end]
+        found = [Sighting(self.node.name, name, start, end, call, now())
+                 for start, end in mismatches(view.ranges) if complete or start > end]
+        self.node.has_gap = bool(found)
+        self.sightings += found
 
 
 def mismatches(ranges: list[Range]) -> list[tuple[str, str]]:

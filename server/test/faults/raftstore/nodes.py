@@ -8,6 +8,7 @@ import json
 from typing import Iterator, Mapping, NamedTuple, Sequence
 
 from server.simulation.simulation import HOSTS, faults_of
+from server.test import crash_points
 from server.test.faults.api import PORT, Connection, Message, NoAnswer, NotSent, decode
 from server.test.faults.clock import now
 from server.test.faults.cluster import Cluster, Member
@@ -17,6 +18,8 @@ from server.test.faults.machine import Machine
 from server.test.faults.options import Options
 from server.test.faults.schedule import SECONDS
 from server.test.faults.simulated_machine import SimulatedMachine
+
+OWN_POINTS = crash_points.names(raftstore=True)
 
 
 class Range(NamedTuple):
@@ -73,9 +76,11 @@ class Node(Member):
 
     def __init__(self, name: str, host: Machine, program: str, options: Options) -> None:
         super().__init__(name, host, program, options)
+        self.points = crash_points.CrashPoints(self.points.path, OWN_POINTS)
         self.node_name = name
         self.cluster_flags: list[str] = []  # stay as they were at the node's first start
         self.view = View(0, {}, [])  # the latest one
+        self.has_gap = False  # in that view
 
     def go_to(self, point: str) -> None:
         """Writes lead to all places."""

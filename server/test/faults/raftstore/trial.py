@@ -1,73 +1,32 @@
 # SPDX-License-Identifier: Apache-2.0
 """One simulated run of bin/raftstore: its faults, its clients, and the state that it must reach in the end."""
 
-import random
 import signal
 from typing import Mapping
 
-from server.test.faults import inject, schedule
+from server.test.faults import inject
 from server.test.faults.check_requests import check_order
 from server.test.faults.cluster import Member, until
 from server.test.faults.machine import Machine
-from server.test.faults.options import Options, StoreOptions
+from server.test.faults.options import Options
 from server.test.faults.promises import Violation
-from server.test.faults.raftstore import checks, database, nodes
+from server.test.faults.raftstore import checks, database, draw, nodes
 from server.test.faults.raftstore.clients import RangeWatcher, Writer, mismatches
 from server.test.faults.raftstore.nodes import Range, StoreCluster
-from server.test.faults.schedule import Fault, Kind
+from server.test.faults.schedule import Fault
 from server.test.faults.trial import Trial
-
-# The crash points of the code that it shares with bin/etcd. The frequent ones come several times.
-POINTS = 3 * ("wal_before_sync", "before_commit", "after_commit") + (
-    "wal_before_cut", "wal_after_cut", "wal_after_purge", "wal_before_repair", "wal_before_save_again")
-# Most of raftstore's own code runs when a node has missed messages. TCP loses them only with the connection.
-WEIGHTS = {"refuse": 15, "refuse-between": 8, "refuse-one-way": 8, "kill": 10, "power": 10, "slow-link": 10,
-           "slow-streams": 8, "crash": 4, "crash-power": 6, "crash-back": 4}
-SHARED_OPTIONS = ("heartbeat_ms", "election_ms", "segment_bytes", "writers", "think_ms", "request_timeout_ms",
-                  "large_values", "preempt_per_mille", "preempt_max_ms")
 
 
 class StoreTrial(Trial):
     """A Trial of bin/raftstore."""
 
     CLUSTER = StoreCluster
-    KINDS = {name: kind._replace(weight=WEIGHTS.get(name, kind.weight))
-             for name, kind in schedule.KINDS.items() if name not in ("lead", "relearn", "defragment")} | {
-        "replace": Kind("m", 8, (0.1, 3), "it loses its disk, and a new node replaces it at the same address"),
-        "retire": Kind("m", 5, (0, 0), "a new node on another machine replaces it while it runs")}
+    KINDS = draw.KINDS
     MAKES = inject.MAKES | {"replace": nodes.replace, "retire": nodes.retire}
     cluster: StoreCluster
-
-    @classmethod
-    def draw_options(cls, seed: int) -> Options:
-        rng = random.Random(f"raftstore options {seed}")
-        options = super().draw_options(seed)
-        tick_ms, writers = options.heartbeat_ms, rng.choice((2, 5, 9))  # many of them wait for a range most of the time
-        return options._replace(
-            members=3,
-            writers=writers,
-            think_ms=tick_ms * writers * rng.choice((1, 2, 4)) // 2,
-            request_timeout_ms=tick_ms * rng.choice((3, 20, 200, 200)),
-            store=StoreOptions(
-                initial_ranges=rng.choice((1, 1, 3, 10)),
-                range_bytes=rng.choice((1024, 1024, 4096)),
-                log_bytes=rng.choice((1024, 1024, 1024, 8000, 100_000)),
-                move_bytes=rng.choice((1 << 20, 4 << 20, 64 << 20)),
-                keys=rng.choice((10, 40, 100)),
-                value_bytes=rng.choice((400, 1500)),
-                latency_ms=tick_ms * rng.choice((0, 1, 2, 4)) // 10,
-                sync_ms=tick_ms * rng.choice((0, 0, 1, 3)) // 10))
-
-    @classmethod
-    def draw_faults(cls, seed: int, options: Options) -> list[Fault]:
-        rng = random.Random(f"raftstore points {seed}")
-        return [fault._replace(words=tuple(rng.choice(POINTS) if word in schedule.POINTS else word
-                                           for word in fault.words)) for fault in super().draw_faults(seed, options)]
-
-    @classmethod
-    def describe(cls, options: Options) -> str:
-        shared = {name: value for name, value in options._asdict().items() if name in SHARED_OPTIONS}
-        return " ".join(f"{name}={value}" for name, value in (shared | options.store._asdict()).items())
+    draw_options = staticmethod(draw.draw_options)
+    draw_faults = staticmethod(draw.draw_faults)
+    describe = staticmethod(draw.describe)
 
     def __init__(self, machines: Mapping[str, Machine], programs: dict[str, str], options: Options, seed: int) -> None:
         super().__init__(machines, programs, options, seed)
