@@ -14,7 +14,7 @@ from server.test.faults.schedule import Fault
 
 Injection = contextlib.AbstractContextManager[None]
 MS_NS = 1_000_000
-CONGESTION_STEP_MS = 50
+DELAY_STEP_MS = 50
 EXIT_SECONDS = 2  # a member that gives up on its disk has ended after this time
 
 
@@ -131,16 +131,14 @@ def slow_from(cluster: Cluster, member: Member, milliseconds: str) -> Injection:
     return with_each_peer(cluster, member, lambda peer: slow_link(cluster, member, peer, milliseconds))
 
 
-def slow_to(cluster: Cluster, member: Member, milliseconds: str) -> Injection:
-    return with_each_peer(cluster, member, lambda peer: slow_link(cluster, peer, member, milliseconds))
-
-
 @contextlib.contextmanager
-def congest(cluster: Cluster, member: Member, milliseconds: str) -> Iterator[None]:
+def slow_to(cluster: Cluster, member: Member, milliseconds: str) -> Iterator[None]:
+    """The delay grows as in a queue that fills. After a sudden delay, a leader would step down for lack of a quorum."""
     with contextlib.ExitStack() as stack:
-        for _ in range(0, int(milliseconds), CONGESTION_STEP_MS):
-            stack.enter_context(slow_to(cluster, member, str(CONGESTION_STEP_MS)))
-            time.sleep(CONGESTION_STEP_MS / 2000)
+        for _ in range(0, int(milliseconds), DELAY_STEP_MS):
+            stack.enter_context(with_each_peer(
+                cluster, member, lambda peer: slow_link(cluster, peer, member, str(DELAY_STEP_MS))))
+            time.sleep(DELAY_STEP_MS / 2000)
         yield
 
 
@@ -330,7 +328,7 @@ MAKES: dict[str, Callable[..., Injection]] = {
     "stall": stall, "refuse-one-way": refuse_one_way, "slow-link": slow_link, "slow-streams": slow_streams,
     "slow-clients": slow_clients, "slow-disk": slow_disk, "failing-disk": failing_disk, "fast-clock": fast_clock,
     "slow-clock": slow_clock, "cut-from": cut_from, "cut-to": cut_to, "slow-from": slow_from, "slow-to": slow_to,
-    "congest": congest, "hang": stall, "defragment": defragment}
+    "hang": stall, "defragment": defragment}
 
 
 class Player(threading.Thread):

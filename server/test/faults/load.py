@@ -228,7 +228,7 @@ class Load:
         members = cluster.members.values()
         readers = [Reader(m, seed) for m in members]
         self.writers = [*(Writer(n, m, seed, readers) for m in members for n in range(m.options.writers)), *readers]
-        self.holders = [Holder(m, seed) for m in members if m.options.leases]
+        self.holders = [Holder(m, seed) for number, m in enumerate(members) if number < m.options.holders]
         self.watchers = [Watcher(m, 2, seed=seed) for m in members]
         self.compactors = [Compactor(m, self.watchers, seed) for m in members]
         self.listers = [Lister(m, seed) for m in members if m.options.listers]

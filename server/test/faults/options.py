@@ -41,7 +41,7 @@ class Options(NamedTuple):
     padding_bytes: int = 0  # the other values have up to so many
     writers_read: bool = True  # otherwise reads come only just after writes, and do not queue behind each other
     listers: bool = True
-    leases: bool = True  # whether clients hold any
+    holders: int = 3  # so many members have a client that holds leases
     awaits_expiry: bool = False  # in the end, all leases must expire
     compacts_ahead: bool = False  # of the watches at members that are behind
     preempt_per_mille: int = 0  # at each unlock, wakeup and crash point
@@ -96,7 +96,7 @@ def draw(seed: int) -> Options:
         padding_bytes=rng.choice((0, 0, 5000)),
         writers_read=rng.random() < 0.5,
         listers=rng.random() < 0.6,
-        leases=rng.random() < 0.6,
+        holders=rng.choice((0, 0, 1, 2, 3)),
         awaits_expiry=True,
         compacts_ahead=rng.random() < 0.5,
         preempt_per_mille=preempt_per_mille,

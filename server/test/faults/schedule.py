@@ -54,11 +54,10 @@ REAL_KINDS = {
 # The simulation has these, too.
 KINDS = REAL_KINDS | {
     "refuse-one-way": Kind("m n", 3, (0.1, 3), "what the first sends to the second is answered by RST"),
-    "cut-from": Kind("m", 8, (1.5, 6), "what the member sends to the other two is lost"),
+    "cut-from": Kind("m", 16, (1.5, 6), "what the member sends to the other two is lost"),
     "cut-to": Kind("m", 4, (1.5, 6), "what the other two send to the member is lost"),
-    "slow-from": Kind("m 50-4000", 10, (1, 8), "what it sends to the other two takes so many milliseconds more"),
-    "slow-to": Kind("m 50-4000", 8, (1, 8), "the same, of what the other two send to the member"),
-    "congest": Kind("m 50-5000", 16, (3, 10), "the same, but the delay grows gradually, so that no silence is noticed"),
+    "slow-from": Kind("m 50-4000", 12, (1, 8), "what it sends to the other two takes so many milliseconds more"),
+    "slow-to": Kind("m 50-5000", 24, (3, 10), "the same, of what they send to it; the delay grows without a silence"),
     "slow-link": Kind("m n 50-4000", 12, (1, 8), "what the first sends to the second takes so many milliseconds more"),
     "slow-streams": Kind("m n 50-4000", 12, (1, 8), "the same, on half of the connections, so that messages overtake"),
     "slow-clients": Kind("m 50-4000", 3, (1, 6), "the same, of the requests of half of the member's clients"),
@@ -70,6 +69,7 @@ KINDS = REAL_KINDS | {
     "slow-clock": Kind("m 1-50", 1, (2, 10), "its clocks run slow by so many percent"),
 }
 POWER_CUTS = ("power", "blackout", "crash-power", "crash-back")
+DELAYS = ("slow-from", "slow-to", "slow-link", "slow-streams", "slow-disk", "hang")
 # The faults that a cluster of one member can have.
 WITHOUT_PEERS = ("kill", "stop", "pause", "stall", "hang", "crash", *POWER_CUTS, "fill", "slow-disk", "failing-disk",
                  "defragment", "slow-clients", "clock", "fast-clock", "slow-clock")
@@ -108,31 +108,39 @@ def draw(seed: int) -> list[Fault]:
 
 def draw_simulated(seed: int, election_ms: int, kinds: Mapping[str, Kind], members: int = 3) -> list[Fault]:
     """The schedule of a seed, for `make sim-server`. Rare paths need several faults at one member, so faults come in
-    bursts that have one victim. Within a burst they overlap, or follow each other closely."""
+    bursts that have one victim."""
     rng = random.Random(f"simulated schedule {seed}")
-    names = NAMES[:members]
-    local, between = [name for name in kinds if name in WITHOUT_PEERS], [n for n in kinds if n not in WITHOUT_PEERS]
-    possible = rng.choice((local, between, list(kinds), list(kinds))) if members > 1 else local
-    chosen = rng.choices(possible, [kinds[name].weight for name in possible], k=rng.randint(2, 6))
+    local = {name: kind for name, kind in kinds.items() if name in WITHOUT_PEERS}
+    between = {name: kind for name, kind in kinds.items() if name not in WITHOUT_PEERS}
+    family = rng.choice((local, between, between, kinds, kinds)) if members > 1 else local
+    chosen = rng.choices(list(family), [kind.weight for kind in family.values()], k=rng.randint(2, 6))
+    delays = [name for name in family if name in DELAYS]
     pace = rng.choice((election_ms / 1000, 1)) * rng.choice((0.5, 1, 1))  # not all timeouts scale with elections
     rest = rng.choice((0.3, 1, 2)) * pace
+
+    def fault(at: float, name: str, scale: float) -> Fault:
+        kind = kinds[name]
+        words = draw_words(rng, kind.words)
+        if words and (members == 1 or rng.random() < 0.85):
+            aim(words, victim, rng.randrange(2) if "n" in kind.words else 0)
+        if words and words[-1].isdecimal() and rng.random() < 0.3:  # a mild fault lets more go on meanwhile
+            words[-1] = str(1 + int(int(words[-1]) * rng.random() / 3))
+        return Fault(round(at, 2), round(min(rng.uniform(*kind.seconds) * scale, SECONDS - at), 2), name, tuple(words))
+
     faults, now = [], rng.expovariate(1 / rest)
     while now < SECONDS - 1:
-        victim, ends = "leader" if members > 1 and rng.random() < 0.6 else rng.choice(names), now
-        for _ in range(rng.randint(1, 4)):
-            kind = rng.choice(chosen)
-            lasts = min(rng.uniform(*kinds[kind].seconds) * pace, SECONDS - now)
-            words = draw_words(rng, kinds[kind].words)
-            if words and (members == 1 or rng.random() < 0.8):
-                aim(words, victim, rng.randrange(2) if "n" in kinds[kind].words else 0)
-            if words and words[-1].isdecimal() and rng.random() < 0.4:  # a mild fault lets more go on meanwhile
-                words[-1] = str(1 + int(int(words[-1]) * rng.random() / 3))
-            faults.append(Fault(round(now, 2), round(lasts, 2), kind, tuple(words)))
-            ends = max(ends, now + lasts)
-            now += lasts * rng.choice((0, rng.random(), rng.random(), 1)) + rng.expovariate(10)
-            if now >= SECONDS - 1:
-                break
-        now = rng.choice((now, max(now, ends))) + rng.expovariate(1 / rest)
+        victim = "leader" if members > 1 and rng.random() < 0.7 else rng.choice(NAMES[:members])
+        if rng.random() < 0.5:  # a delay keeps messages or writes in flight, and the other faults strike meanwhile
+            burst = [fault(now, rng.choices(delays, [kinds[name].weight for name in delays])[0], 1)]
+            burst += [fault(now + burst[0].lasts * rng.triangular(0, 0.99, 0.7), rng.choice(chosen), pace)
+                      for _ in range(rng.randint(1, 3))]
+        else:  # faults overlap, or follow each other closely
+            burst = []
+            while now < SECONDS - 1 and (not burst or rng.random() < 0.6):
+                burst.append(fault(now, rng.choice(chosen), pace))
+                now += burst[-1].lasts * rng.choice((0, rng.random(), rng.random(), 1)) + rng.expovariate(10)
+        faults += burst
+        now = max(each.at + each.lasts * rng.choice((0.5, 1)) for each in burst) + rng.expovariate(1 / rest)
     if rng.random() < 0.5:  # damage to a disk shows only when a member starts from it
         faults.append(Fault(SECONDS + 0.1, 0.1, "blackout", ()))
     return sorted(faults)
