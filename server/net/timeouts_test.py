@@ -61,10 +61,10 @@ def expect_ends(s, clients):
     def end_of(first, drip, *_):
         sock, began = socket.create_connection((s.address, PORT), timeout=1), time.monotonic()
         sock.sendall(first)
-        data = b"?"
-        while data and RESET not in data and time.monotonic() < began + 400:
+        received, data = b"", b"?"
+        while data and RESET not in received and time.monotonic() < began + 400:
             try:
-                data = sock.recv(65536)
+                received += (data := sock.recv(65536))
             except TimeoutError:
                 sock.sendall(drip)
             except ConnectionError:
