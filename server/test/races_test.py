@@ -70,6 +70,21 @@ def test_a_late_heartbeat_response_confirms_no_later_read():
 
 
 @simulated.test
+def test_a_deposed_leader_renews_no_lease():
+    """It hears of the new leader, but applies nothing, since the new leader cannot hear it. So nothing wakes its apply
+    thread before the keep-alive does."""
+    cluster = simulated.cluster()
+    old, *others = roles(cluster)
+    lease = {"ID": old.ask("/v3/lease/grant", {"TTL": "60"})["ID"]}
+    time.sleep(10)  # until the cluster is idle
+    with inject.cut_from(cluster, old):
+        cluster.ask_one_of(others, "/v3/kv/put", WRITE)
+        time.sleep(0.5)
+        with contextlib.suppress(NoAnswer):
+            assert not old.ask("/v3/lease/keepalive", lease), "the new leader knows nothing of this renewal"
+
+
+@simulated.test
 def test_a_write_does_not_wait_in_a_paused_leader():
     """The leader would apply it when it resumes, long after the client was told of a timeout."""
     cluster = simulated.cluster("ab", flags=["--election-timeout=5000"])

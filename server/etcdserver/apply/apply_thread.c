@@ -97,6 +97,7 @@ static void run_read(struct etcdserver *s, struct rpc_call *call)
 	struct apply_thread *t = &s->apply;
 	struct applier_reply reply = {0};
 
+	lease_apply_check_leading(&t->leases);
 	a.may_defer = true;
 	enum rpc_error err = call->read(&a, call, &t->requests, &reply);
 	arena_reset(&t->requests);

@@ -102,6 +102,13 @@ void lease_apply_leading(struct lease_rounds *l, uint64_t term)
 		l->lessor, util_mono_ns(), etcdserver_config(l->server)->election_ms * 1000000ull);
 }
 
+void lease_apply_check_leading(struct lease_rounds *l)
+{
+	assert(this_thread == THREAD_APPLY);
+	if (lessor_is_primary(l->lessor) && !etcdserver_leads(l->server))
+		lessor_demote(l->lessor);
+}
+
 /* The proposal must not reach the next leader, which gives the lease its full time again: a client
  * may have renewed it there. */
 static void propose_revoke(const struct lease_rounds *l, int64_t id)
@@ -123,8 +130,7 @@ void lease_apply_tick(struct lease_rounds *l, uint64_t now_ns)
 		lessor_dismiss(l->lessor);
 		return;
 	}
-	if (lessor_is_primary(l->lessor) && !etcdserver_leads(l->server))
-		lessor_demote(l->lessor);
+	lease_apply_check_leading(l);
 	if (now_ns < lease_apply_due_ns(l))
 		return;
 	/* If a revocation is lost, the lessor returns the lease again after the timeout. */

@@ -32,6 +32,10 @@ struct lease_rounds {
  * The leader then restarts the time of all leases. */
 void lease_apply_leading(struct lease_rounds *l, uint64_t term);
 
+/* lease_apply_check_leading demotes the lessor if this member no longer leads. The apply thread gets
+ * no message about that, so it must check before it renews a lease or tells a time to live. */
+void lease_apply_check_leading(struct lease_rounds *l);
+
 /* lease_apply_tick periodically proposes to revoke expired leases, if this member leads.
  * lease_apply_due_ns returns when to call it next. */
 void lease_apply_tick(struct lease_rounds *l, uint64_t now_ns);
