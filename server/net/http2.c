@@ -418,11 +418,10 @@ static void follow_frames(struct http2 *h, const uint8_t *data, size_t len)
 }
 
 /* Starts the read timer if a request or frame is incomplete. */
-static void set_read_timer(struct http2 *h)
+static void set_read_timer(struct http2 *h, uint64_t due_ns)
 {
 	if ((h->awaited || h->frame_left || h->frame_head_len) && !h->read_timer.due.at)
-		net_timer_set(
-			h->conn->net, &h->read_timer, http_read_deadline(net_now(h->conn->net), 0));
+		net_timer_set(h->conn->net, &h->read_timer, due_ns);
 }
 
 /* Aborts overdue requests. An incomplete frame or header block stalls all streams, so it closes the
@@ -447,7 +446,7 @@ static void on_read_timeout(struct net_timer *t)
 		}
 		abort_stream(&s->x);
 	}
-	set_read_timer(h);
+	set_read_timer(h, now + NET_SECOND_NS); /* the remaining deadlines may be near */
 }
 
 /* --- the connection -------------------------------------------------------------------------- */
@@ -462,7 +461,7 @@ static void receive(struct conn *c, const uint8_t *data, size_t len)
 		conn_close(c); /* not HTTP/2, or a flood */
 		return;
 	}
-	set_read_timer(h);
+	set_read_timer(h, http_read_deadline(net_now(h->conn->net), 0));
 	if (nghttp2_session_want_write(h->session))
 		conn_want_write(c);
 	else if (!nghttp2_session_want_read(h->session))
