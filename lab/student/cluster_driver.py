@@ -2,9 +2,9 @@
 """The driver of the simulation for `gdb cluster`: it starts the members, is their client, and causes faults.
 gdb starts it as `python3 -m lab.student.cluster_driver ETCD`, and attaches to it (in_gdb/processes.py).
 
-The driver passes a checkpoint every CHECKPOINT_NS, when an answer arrives, and when gdb interrupts it. At a checkpoint
-it writes a report to stdout, calls getsid(), in which gdb has a breakpoint, and does the actions that gdb has written
-to stdin. Each report and each action is a line of JSON."""
+The driver passes a checkpoint every CHECKPOINT_NS, after actions, when an answer arrives, and when gdb interrupts it.
+At a checkpoint it writes a report to stdout, calls getsid(), in which gdb has a breakpoint, and does the actions that
+gdb has written to stdin. Each report and each action is a line of JSON."""
 
 import hashlib
 import http.client
@@ -40,11 +40,12 @@ def member_id(host: Host) -> int:
 
 
 class Driver:
-    """The methods from start() on are the actions."""
+    """The actions are start, kill, pause, cut and request."""
 
     def __init__(self, etcd: str) -> None:
         self.etcd = etcd
         self.hosts = {name: Host(name, number, power_cuts=False) for number, name in enumerate("abc", 1)}
+        self.observer = simulation.Observer(".")
         self.report: dict[str, Any] = {}
         for pair, delay_ns in DELAY_NS.items():
             for link in self.links(*pair):
@@ -59,8 +60,7 @@ class Driver:
         """Returns when gdb has closed stdin."""
         write({"pid": os.getpid(), "folder": os.getcwd(), "delays": DELAY_NS,
                "ids": {name: member_id(host) for name, host in self.hosts.items()}})
-        sys.stdin.buffer.readline()  # gdb has attached
-        os.set_blocking(0, False)
+        self.start(*self.hosts)
         while True:
             write(self.report)
             self.report = {}
@@ -71,21 +71,29 @@ class Driver:
             for line in (lines or b"").splitlines():
                 name, *args = json.loads(line)
                 getattr(self, name)(*args)
-            if not self.report:
+            if not lines:
                 simulation.wait_for_interrupt(CHECKPOINT_NS)
 
-    def start(self, name: str) -> None:
+    def start(self, *names: str) -> None:
+        """Reports the ids of the new processes, and waits for a line: gdb has then attached to them."""
+        write({name: self.start_member(self.hosts[name]) for name in names})
+        os.set_blocking(0, True)
+        sys.stdin.buffer.readline()
+        os.set_blocking(0, False)
+
+    def start_member(self, host: Host) -> int:
         """Without pre-vote, an election is that of the paper."""
-        host = self.hosts[name]
         client_url = f"http://{host.address}:{CLIENT_PORT}"
         cluster = ",".join(f"{member.name}={peer_url(member)}" for member in self.hosts.values())
-        host.start([self.etcd, f"--name={name}", f"--data-dir={host.disk}", "--log-level=error", "--pre-vote=false",
+        host.start([self.etcd, f"--name={host.name}", f"--data-dir={host.disk}", "--log-level=error",
+                    "--pre-vote=false",
                     f"--listen-client-urls={client_url}", f"--advertise-client-urls={client_url}",
                     f"--listen-peer-urls={peer_url(host)}", f"--initial-advertise-peer-urls={peer_url(host)}",
                     f"--initial-cluster={cluster}", f"--initial-cluster-token={TOKEN}"], {"SIMULATION_PTRACE": "1"})
-        self.report.setdefault("started", {})[name] = host.pid
+        return host.pid
 
     def kill(self, name: str) -> None:
+        self.observer.interrupt()  # no member runs before the next action
         self.hosts[name].kill()
 
     def pause(self, name: str, paused: bool) -> None:
@@ -102,7 +110,7 @@ class Driver:
             except (OSError, http.client.HTTPException) as error:
                 answer = {"error": str(error)}
             self.report["answer"] = answer
-            simulation.Observer(".").interrupt()
+            self.observer.interrupt()
 
         threading.Thread(target=client, daemon=True).start()
 

@@ -210,6 +210,8 @@ class Commands(Terminal):
         self.type("get 键", "没有成员在运行")
         self.type("restart b")
         self.type("restart c")
+        self.type("kill b")
+        self.type("restart b")
         self.type("get 键", "一 二")
 
     def test_nothing_is_left(self):

@@ -166,9 +166,10 @@ class Commands:
         self.remove_crashed()
         if member.is_up():
             raise gdb.GdbError(say("cluster-is-running", member=name))
-        session.record(f"restart {name}", [["start", name]])
         with session.without_breakpoints(), Hook("etcdserver_raft_main", lambda: True):
-            session.run()
+            session.record(f"restart {name}", [["start", name]])
+            if member.is_up():
+                session.run()
         if member.has_raft():
             session.event.is_hidden = bool(session.event.signal)  # the first line of the raft thread is of no interest
             session.notes.append(say("cluster-is-running", member=name))

@@ -21,7 +21,7 @@ class Position:
     file: str  # the program or library that has the instruction
     offset: int  # from the beginning of its first mapping
     stack: list[int]
-    variables: list[int]  # these distinguish the rounds of a loop
+    variables: list[list[int]]  # these distinguish the rounds of a loop
 
 
 def mappings(pid: int) -> Iterator[tuple[int, int, str]]:
@@ -52,27 +52,27 @@ def numbers(value: gdb.Value) -> Iterator[int]:
             yield from numbers(value[field])
 
 
-def variables_of(frame: gdb.Frame) -> Iterator[int]:
-    """A variable that has no value yet may hold a part of an address, so large values are left out."""
-    block = frame.block()
+def variables_of(frame: gdb.Frame, arguments: bool) -> Iterator[int]:
+    """The arguments, or the local variables that are declared above the current line."""
+    block, line = frame.block(), frame.find_sal().line
     while block is not None and not block.is_static:
         for symbol in block:
-            if not (symbol.is_argument or symbol.is_variable):
-                continue
-            value = symbol.value(frame)
-            if symbol.is_argument and symbol.name == "m":
-                yield from numbers(value.dereference())
-            elif value.type.strip_typedefs().code in NUMBER_TYPES:
-                yield from (number if 0 <= number < PAGE_BYTES else -1 for number in numbers(value))
+            if arguments and symbol.is_argument and symbol.name == "m":
+                yield from numbers(symbol.value(frame).dereference())
+            elif symbol.is_argument if arguments else symbol.is_variable and symbol.line < line:
+                if symbol.type.strip_typedefs().code in NUMBER_TYPES:
+                    yield from numbers(symbol.value(frame))
         block = None if block.function else block.superblock
 
 
-def variables(member: Member) -> list[int]:
-    found = list(numbers(member.raft().dereference())) if member.has_raft() else []
+def variables(member: Member) -> list[list[int]]:
+    """Two lists: the struct raft and the arguments in raft.c; the local variables in raft.c."""
+    found = [list(numbers(member.raft().dereference())) if member.has_raft() else [], []]
     for frame in frames(most=12):
         try:
             if source_of(frame) == "raft/raft.c":
-                found += variables_of(frame)
+                found[0] += variables_of(frame, arguments=True)
+                found[1] += variables_of(frame, arguments=False)
         except (gdb.error, RuntimeError):
             pass  # for example, m is not set before the function's first line
     return found

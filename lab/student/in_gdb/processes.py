@@ -142,28 +142,24 @@ class Processes:
         self.observer: Any = None
         self.checkpoints = 0
         self.checkpoint_hook: Hook | None = None
-        self.started: dict[str, int] = {}  # the processes to which gdb must attach before they run
         self.conditions: set[tuple[int, str]] = set()  # of the breakpoints
         self.cuts: set[str] = set()  # such as "ab"
         Hook("etcdserver_raft_main", self.on_raft_thread)
         Hook("raft_warnings.c:put_line", self.on_raft_log)
 
     def start(self) -> None:
-        """Starts a new simulation, which has no members yet. Raises gdb.GdbError."""
+        """Starts a new simulation, and attaches to its processes. Raises gdb.GdbError."""
         self.end()
         self.errors.seek(0)
         self.errors.truncate()
         self.process = subprocess.Popen(SETTINGS["driver"], cwd=SETTINGS["top"], stdin=subprocess.PIPE,
                                         stdout=subprocess.PIPE, stderr=self.errors, start_new_session=True)
-        self.checkpoints, self.started, self.cuts = 0, {}, set()
+        self.checkpoints, self.cuts = 0, set()
         try:
             self.setup = self.read_report()
             self.observer = Observer(self.setup["folder"])
             self.set_library_path()
-            with muted():  # if a signal caused the last stop, gdb prints "Program stopped."
-                attach(self.driver, self.setup["pid"], r"libc\.so")
-            self.checkpoint_hook = self.checkpoint_hook or Hook("getsid", self.at_checkpoint)
-            self.write([])
+            self.attach_started()
         except (ValueError, OSError, gdb.error) as error:
             self.end()
             raise gdb.GdbError(say("cluster-no-start", reason=self.error_text() or error)) from None
@@ -246,8 +242,7 @@ class Processes:
             return False
         report = self.read_report()
         self.checkpoints += 1
-        self.started |= report.get("started", {})
-        return self.on_checkpoint(report) or bool(self.started)
+        return self.on_checkpoint(report)
 
     def act(self, action: list[Any], holder: Member | None) -> None:
         """The driver will do the action as soon as the running thread waits, before any other thread runs.
@@ -266,10 +261,22 @@ class Processes:
         self.write(action)
         self.observer.interrupt()
 
+    def restart(self, name: str) -> None:
+        """gdb 12 loses its breakpoints when a process with threads starts another, so it leaves the driver meanwhile.
+        Requires: the driver is stopped at a checkpoint, and has done all actions."""
+        self.write(["start", name])
+        quietly(f"detach inferiors {self.driver.num}")
+        self.attach_started()
+
     def attach_started(self) -> None:
-        while self.started:
-            name = min(self.started)
-            attach(self.members[name].inferior, self.started.pop(name), r"libc\.so\|libsimulation")
+        pids = self.read_report()
+        with muted():  # if a signal caused the last stop, gdb prints "Program stopped."
+            attach(self.driver, self.setup["pid"], r"libc\.so")
+        self.checkpoint_hook = self.checkpoint_hook or Hook("getsid", self.at_checkpoint)
+        for name, pid in pids.items():
+            attach(self.members[name].inferior, pid, r"libc\.so\|libsimulation")
+        self.checkpoint_hook.enabled = True  # gdb may have disabled it while an inferior had no libc
+        self.write([])
 
     def on_raft_thread(self) -> bool:
         member = self.current()

@@ -13,7 +13,7 @@ from lab.student.in_gdb.position import base_of, stack, variables
 from lab.student.in_gdb.processes import select_main_thread
 from lab.student.in_gdb.session import Session, Stop
 
-MAX_ROUNDS = 1000  # of a loop, in which a stop is looked for
+MAX_ROUNDS = 300  # of a loop, in which a stop is looked for
 
 
 def go_back(session: Session, count: int) -> None:
@@ -27,10 +27,11 @@ def go_back(session: Session, count: int) -> None:
     target.actions, target.commands = [], []
     addresses = [member.server_address for member in session.members.values()]
     with session.without_breakpoints():
-        # A variable that has no value yet can differ between two runs. The second try ignores variables.
-        missed = replay(session, history, exact=True)
-        if missed is not None and not session.watchdog.is_interrupted():
-            missed = replay(session, history, exact=False)
+        # A variable that has no value yet can differ between two runs. So each try compares fewer variables.
+        for compared in (2, 1, 0):
+            missed = replay(session, history, compared)
+            if missed is None or session.watchdog.is_interrupted():
+                break
     if any(old != member.server_address for old, member in zip(addresses, session.members.values())
            if old and member.server_address):
         delete_watchpoints()
@@ -67,12 +68,13 @@ def needed(history: list[Stop]) -> list[int]:
     return indexes[::-1]
 
 
-def replay(session: Session, history: list[Stop], exact: bool) -> int | None:
-    """Returns: the index of the stop that was not reached, or None."""
+def replay(session: Session, history: list[Stop], compared: int) -> int | None:
+    """compared: how many lists of Position.variables must be equal.
+    Returns: the index of the stop that was not reached, or None."""
     session.start()
     session.deadline_ns = 1 << 63
     for index in needed(history):
-        if not reach(session, history[index], exact):
+        if not reach(session, history[index], compared):
             return index
         for action in history[index].actions:
             if action[0] == "write":
@@ -89,7 +91,7 @@ def write(session: Session, name: str, server_address: int, address: int, data: 
         member.inferior.write_memory(address, data)
 
 
-def reach(session: Session, stop: Stop, exact: bool) -> bool:
+def reach(session: Session, stop: Stop, compared: int) -> bool:
     processes = session.processes
     if processes.checkpoints < stop.checkpoints and not session.run(lambda: processes.checkpoints >= stop.checkpoints):
         return False
@@ -102,17 +104,19 @@ def reach(session: Session, stop: Stop, exact: bool) -> bool:
         session.run(lambda: True)
         return session.event.member is member and session.event.signal == stop.signal
     rounds = 0
+    if session.event.signal:
+        compared = 0  # the watchdog stops an endless loop in another round each time
 
     def is_there() -> bool:
         return processes.current() is member and processes.now_ns() == position.now_ns and \
-            stack() == position.stack and (not exact or variables(member) == position.variables)
+            stack() == position.stack and variables(member)[:compared] == position.variables[:compared]
 
     def ends_search() -> bool:
         nonlocal rounds
         rounds += processes.now_ns() == position.now_ns
         return is_there() or rounds > MAX_ROUNDS
 
-    if exact and session.event.member is member and is_there():
+    if compared and session.event.member is member and is_there():
         return True  # for example, `step` has entered an inlined function
     select_main_thread(member.inferior)
     with Hook(f"*{base_of(member, position.file) + position.offset}", ends_search):

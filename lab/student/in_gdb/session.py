@@ -15,7 +15,7 @@ import gdb
 from lab.student.in_gdb import watchdog
 from lab.student.in_gdb.common import SETTINGS, Blank, Hook, answer_text, break_in_blanks, is_idle, say
 from lab.student.in_gdb.position import Position, position_of
-from lab.student.in_gdb.processes import NAMES, Member, Processes, quietly, select_own_frame
+from lab.student.in_gdb.processes import Member, Processes, quietly, select_own_frame
 
 RUN_SECONDS = 10  # of simulated time for one command. A server answers each request within 7 s.
 # gdb's messages about threads and processes. The student deals with members.
@@ -128,18 +128,27 @@ class Session:
     # --- running ---
 
     def start(self) -> None:
-        """Starts a new simulation, and runs it until gdb has attached to the members."""
+        """Starts a new simulation, and runs it to the first checkpoint."""
         self.watchdog.hold_interrupts()
         self.processes.start()
         self.ready = self.waits_for_answer = False
         self.notes = []
         self.allow(RUN_SECONDS)
         self.run(lambda: True)
-        for name in NAMES:
-            self.processes.act(["start", name], None)
+
+    def restart(self, name: str) -> None:
+        """Starts a member again, unless another member crashes first. Requires: without_breakpoints()."""
+        for _ in range(2):  # the driver does earlier actions after the first checkpoint
+            self.processes.observer.interrupt()
+            if not self.run(lambda: True):
+                return
+        self.processes.restart(name)
         self.run(lambda: True)
 
     def act(self, action: list[Any]) -> None:
+        if action[0] == "start":
+            self.restart(action[1])
+            return
         self.processes.act(action, self.event.member)
         if action[0] == "request":
             self.waits_for_answer = True
@@ -191,11 +200,6 @@ class Session:
             print(NOISE.sub("", output), end="")
         self.event.script = "".join(scripts.get(hit, "").removeprefix("silent\n") for hit in self.event.breakpoints)
 
-    def attach_started(self) -> None:
-        event = self.event  # gdb reports each attach as a stop
-        self.processes.attach_started()
-        self.event = event
-
     def run(self, goal: Callable[[], bool] = lambda: False, asks: Callable[[], bool] | None = None) -> bool:
         """Runs until a member stops, until the goal is reached at a checkpoint, or until must_stop().
         asks: whether to stop at a checkpoint and test the goal, if the goal cannot be tested while the members run.
@@ -204,7 +208,6 @@ class Session:
         try:
             while self.processes.runs():
                 self.resume()
-                self.attach_started()
                 if self.event.member:
                     if self.event.signal or self.event.breakpoints or not self.is_silent:
                         break
