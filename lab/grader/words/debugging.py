@@ -151,10 +151,9 @@ Documentation/gdb.md has an example.""", """\
                            "stop,\nor put KEY VALUE to skip to a write. raft-help lists the commands.",
                            "成员 a、b、c 开始启动。你查看时，时间静止。输入 continue 到下一处，\n"
                            "或输入 put KEY VALUE 直接去看一次写入。raft-help 列出所有命令。"),
-    "gdb-cluster-no-start": ("The cluster could not be started: {reason}\n"
-                             "gdb must be allowed to attach to your own processes (kernel.yama.ptrace_scope 0 or 1).",
-                             "集群无法启动：{reason}\n"
-                             "gdb 必须有权附加到你自己的进程（kernel.yama.ptrace_scope 为 0 或 1）。"),
+    "gdb-cluster-no-start": ("The cluster could not be started: {reason}", "集群无法启动：{reason}"),
+    "gdb-cluster-no-attach": ("gdb must be allowed to attach to your own processes (kernel.yama.ptrace_scope 0 or 1).",
+                              "gdb 必须有权附加到你自己的进程（kernel.yama.ptrace_scope 为 0 或 1）。"),
     "gdb-cluster-ended": ("The cluster is not running. Type run.", "集群没有在运行。请输入 run。"),
     "gdb-cluster-ready": ("The cluster is ready, and waits for put KEY VALUE or get KEY.",
                           "集群已就绪，正在等待 put KEY VALUE 或 get KEY。"),

@@ -162,7 +162,8 @@ class Processes:
             self.attach_started()
         except (ValueError, OSError, gdb.error) as error:
             self.end()
-            raise gdb.GdbError(say("cluster-no-start", reason=self.error_text() or error)) from None
+            advice = "\n" + say("cluster-no-attach") if "ptrace" in str(error) else ""
+            raise gdb.GdbError(say("cluster-no-start", reason=self.error_text() or error) + advice) from None
         for member in self.members.values():
             member.id, member.paused, member.server_address = self.setup["ids"][member.name], False, 0
 
