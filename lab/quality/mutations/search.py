@@ -3,7 +3,7 @@
 
     make check-sim-server [ARGS="NAME... --seconds 600 --seed 1"]
 
-Each mutation of simulated/faults.txt is applied to a copy of the tree. Seeds run one after the other, until one fails
+Each mutation of simulated/ is applied to a copy of the tree. Seeds run one after the other, until one fails
 or the processor time is used up. A seed that also fails without the mutation does not count. NAME may be a shell
 pattern, and may also name a mutation of `make check-mutations`.
 
@@ -28,14 +28,15 @@ from server.simulation import simulation
 from server.test.faults.sim_server import count, plan_of
 from server.test.faults.simulate import simulate
 
-FAULTS = ROOT / "lab/quality/mutations/simulated/faults.txt"
+FAULTS = ROOT / "lab/quality/mutations/simulated"
 PROGRAMS = "build/points/bin"
 ROW = "{:32} {:>6} {:>8}  {}"
 
 
 def read_faults(patterns: list[str]) -> dict[str, list[Mutation]]:
     """Returns: the mutations of each selected fault, by its name. Raises BadEntry, BadPatch."""
-    entries = read_entries(FAULTS) + (read_mutations(ROOT) if patterns else [])
+    entries = [entry for path in sorted(FAULTS.glob("*.txt")) for entry in read_entries(path)]
+    entries += read_mutations(ROOT) if patterns else []
     faults: dict[str, list[Mutation]] = {}
     for entry in entries:
         name = entry.fields.get("part of", entry.name)
