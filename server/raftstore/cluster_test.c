@@ -15,7 +15,7 @@
 
 enum {
 	TIMEOUT_TICKS = 1000,  /* more ticks than anything takes */
-	FROZEN_MAX_TICKS = 50, /* cluster_answered resumes all nodes after so many */
+	PAUSED_MAX_TICKS = 50, /* cluster_answered resumes all nodes after so many */
 };
 
 static const char *const names[MOST_NODES] = {
@@ -72,8 +72,6 @@ static void send_batch(void *arg, struct raft_message *m)
 
 	if (c->intercept)
 		c->intercept(m);
-	if (from->crash_on_send && !dead)
-		take_image(from);
 	if (!dead && raft_cluster_send(c->net, m)) {
 		reconnect(c, a, b);
 	} else {
@@ -155,7 +153,7 @@ static void tick(void *node)
 {
 	struct cluster_node *n = node;
 
-	if (n->clock_frozen || n->paused)
+	if (n->paused)
 		return;
 	if (n->s->self)
 		store_tick(n->s);
@@ -312,7 +310,7 @@ static void stop(void *node)
 	if (n->image)
 		EXPECT_EQ(0, system(back));
 	free(back);
-	n->image = n->crash_on_send = false;
+	n->image = false;
 }
 
 void cluster_start(struct cluster *c, int node)
@@ -352,11 +350,6 @@ int cluster_replace(struct cluster *c, int node)
 	new->o.n_names = 1;
 	cluster_start(c, c->n++);
 	return c->n - 1;
-}
-
-void cluster_crash_on_send(struct cluster *c, int node)
-{
-	c->nodes[node].crash_on_send = true;
 }
 
 /* The tests simulate crashes by copying files, so they need no slow fsync: tmpfs is enough. */
@@ -404,7 +397,7 @@ struct cluster *cluster_make(const struct cluster_options *o)
 			.move_bytes = o->move_bytes ? o->move_bytes : 1 << 30,
 			.max_request_bytes = 1 << 20,
 			.max_answer_bytes = 1 << 20,
-			.seed = o->seed + 1,
+			.seed = 1,
 			.inbox = &n->inbox,
 			.send = send_batch,
 			.update_peers = update_peers,
@@ -412,8 +405,8 @@ struct cluster *cluster_make(const struct cluster_options *o)
 		if (o->backup && i < c->n)
 			restore_node(n, o->backup);
 	}
-	raft_cluster_new(&(struct raft_cluster_options){
-		.nodes = MOST_NODES, .seed = o->seed, .program = &program, .arg = c});
+	raft_cluster_new(
+		&(struct raft_cluster_options){.nodes = MOST_NODES, .program = &program, .arg = c});
 	for (raft_id id = (raft_id)c->n + 1; id <= MOST_NODES; id++)
 		raft_cluster_crash(c->net, id); /* until cluster_replace */
 	return c;
@@ -464,8 +457,8 @@ enum rpc_error cluster_answered(struct cluster *c, struct asked *a)
 	cluster_tick(c, 0);
 	for (int i = 0; !a->ended; i++) {
 		EXPECT(i < TIMEOUT_TICKS);
-		for (int j = 0; i == FROZEN_MAX_TICKS && j < c->n; j++)
-			c->nodes[j].clock_frozen = c->nodes[j].paused = false;
+		for (int j = 0; i == PAUSED_MAX_TICKS && j < c->n; j++)
+			c->nodes[j].paused = false;
 		cluster_tick(c, 1);
 	}
 	return a->call.error;

@@ -21,7 +21,6 @@ struct cluster_options {
 	size_t ranges;
 	uint64_t range_bytes, log_bytes, move_bytes; /* 0: more than a test writes */
 	const struct strbuf *backup;                 /* the nodes restore it; NULL: none */
-	uint64_t seed;
 };
 
 struct cluster_node {
@@ -30,9 +29,7 @@ struct cluster_node {
 	struct store *s; /* NULL: it is down */
 	struct mailbox inbox;
 	struct raft_messages arrived; /* received, but not yet given to the store */
-	bool crash_on_send;           /* cluster_crash_on_send */
 	bool image;                   /* its files were copied when it ended */
-	bool clock_frozen;            /* it gets no ticks */
 	bool paused;                  /* it does no work, and its messages wait in `arrived` */
 	bool replaced;                /* cluster_replace */
 	bool lost;                    /* cluster_lose */
@@ -81,10 +78,6 @@ void cluster_lose(struct cluster *c, int node);
 /* cluster_replace starts an empty node in place of `node`, which may still run. The new node asks
  * to join in each tick. Requires: the node before it has been admitted. Returns: the new node. */
 int cluster_replace(struct cluster *c, int node);
-
-/* cluster_crash_on_send kills a node the next time that it sends a message. The node keeps only the
- * data that was on its disk at that moment, so the message must not rely on more. */
-void cluster_crash_on_send(struct cluster *c, int node);
 
 /* cluster_disconnect closes the other nodes' connections to a node. Its waiting messages are
  * lost. */

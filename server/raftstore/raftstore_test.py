@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: bin/raftstore
-"""Three nodes of bin/raftstore, asked by etcdctl."""
+"""Three nodes of bin/raftstore, asked by etcdctl. faults_test.py has the tests that wait for elections."""
 
 import http.client
 import json
@@ -12,7 +12,6 @@ import signal
 import socket
 import subprocess
 import sys
-import tarfile
 import tempfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../test"))
@@ -154,79 +153,6 @@ def test_what_there_is_not():
         equal('{"health":"true"}\n', page(c, "a", "/health"))
 
 
-def test_a_clients_time_is_up():
-    """etcd's clients retry after DEADLINE_EXCEEDED, so a write ends with another code."""
-    with Cluster() as c:
-        c.must("a", "put", "k", "v")
-        c.end("b")
-        c.end("c")
-        with h2.Connection(c.ports["a"]) as client:
-            for method, code in (("Range", "4"), ("Put", "14"), ("DeleteRange", "14")):
-                answer = client.call("/etcdserverpb.KV/" + method, h2.field(1, "k"), extra=[("grpc-timeout", "300m")])
-                equal(code, answer.result[0], method)
-
-
-def test_a_node_is_killed():
-    """The node has all writes when it is back."""
-    with Cluster("--initial-ranges=10", "--election-timeout=1000") as c:
-        until(lambda: all(c.ctl("a", "put", str(i), "before")[0] == 0 for i in range(10)))
-        c.end("b", signal.SIGKILL)
-        until(lambda: all(c.ctl("c", "put", str(i), "after")[0] == 0 for i in range(10)))
-        c.start("b")
-        until(lambda: c.ctl("b", "get", "", "--prefix", "--print-value-only") == (0, "after\n" * 10))
-
-
-def test_a_node_without_its_data_is_not_believed():
-    with Cluster("--election-timeout=1000") as c:
-        until(lambda: c.ctl("a", "put", "k", "v")[0] == 0)
-        equal(0, c.end("c"))
-        c.start("c")
-        until(lambda: c.ctl("c", "get", "k") == (0, "k\nv\n"))
-        c.end("c", signal.SIGKILL)
-        shutil.rmtree(c.dir + "/c")
-        c.start("c")
-        until(lambda: "has lost its data" in c.log("a") and "--replaces" in c.log("c"))
-        until(lambda: "data does not match" in put_error(c, "c"))
-
-
-def put_error(cluster, name):
-    with h2.Connection(cluster.ports[name]) as client:
-        return client.call("/etcdserverpb.KV/Put", h2.field(1, "k")).result[1]
-
-
-def test_a_lost_majority_names_the_backup():
-    """Node b is wiped, and its flags name a new node d. So it has another cluster id."""
-    with Cluster("--election-timeout=1000") as c:
-        until(lambda: c.ctl("a", "put", "k", "v")[0] == 0)
-        c.end("b", signal.SIGKILL)
-        c.end("c", signal.SIGKILL)
-        shutil.rmtree(c.dir + "/b")
-        c.replace("c", "d")
-        c.start("b")
-        until(lambda: "restore a backup" in c.log("a") and "restore a backup" in c.log("d"))
-        until(lambda: "data does not match" in put_error(c, "b") if page(c, "b", "/health") else False)
-        until(lambda: '"false"' in page(c, "a", "/health"))
-
-
-def test_one_node_of_an_earlier_cluster_cannot_remove_a_node():
-    with Cluster("--election-timeout=1000") as c:
-        first_nodes = c.urls
-        until(lambda: c.ctl("b", "put", "k", "earlier")[0] == 0)
-        c.end("a", signal.SIGKILL)
-        c.replace("a", "d")
-        until(lambda: has_moved(c, "bcd"))
-        for name in "bcd":
-            c.end(name)
-        c.urls = first_nodes
-        for name in "ab":
-            shutil.rmtree(c.dir + "/" + name)
-        for name in "cab":
-            c.start(name)
-        until(lambda: "one node reports that this node was replaced" in c.log("a"))
-        until(lambda: c.ctl("a", "put", "k", "now")[0] == 0 and values(c, "b") == ["now"])
-        equal(list("abc"), [row[0] for row in table(c, "b", "/nodes")])
-
-
 def test_a_full_disk():
     """Files may not grow, as on a full disk. The node reports that, and the put ends later."""
     with Cluster() as c:
@@ -272,12 +198,6 @@ def table(cluster, name, path):
     return [line.split() for line in page(cluster, name, path).splitlines()[1:]]
 
 
-def has_moved(cluster, names):
-    """Each of these nodes sees them, and no others, as the members of all ranges."""
-    return all({row[2] for row in table(cluster, name, "/ranges")} == {",".join(names)} and
-               "raftstore_ranges_moving 0\n" in page(cluster, name, "/metrics") for name in names)
-
-
 def values(cluster, name):
     """Returns: None if the node does not answer."""
     status, output = cluster.ctl(name, "get", "", "--prefix", "--print-value-only")
@@ -295,59 +215,6 @@ def test_ranges_are_listed():
         until(lambda: [line.split(None, 5)[2:] for line in page(c, "b", "/ranges").splitlines()] == want)
         until(lambda: [row[:3] for row in table(c, "b", "/nodes")] == [[name, "up", "3"] for name in NAMES])
         equal(["", "MQ==", "YiAiPAo="], [r["start"] for r in json.loads(page(c, "b", "/ranges.json"))["ranges"]])
-
-
-def unpack_format_1(cluster):
-    """The first release wrote key00 to key39 with --initial-ranges=2 --range-bytes=1024, and was killed."""
-    with tarfile.open(os.path.join(ROOT, "server/test/records/raftstore-format-1.tar.xz")) as tar:
-        tar.extraction_filter = getattr(tarfile, "data_filter", None)
-        tar.extractall(cluster.dir)
-
-
-def test_data_of_format_1_opens_and_a_lost_node_is_replaced():
-    written = ["value%02d" % i * 20 for i in range(40)]
-    with Cluster("--election-timeout=1000", prepare=unpack_format_1) as c:
-        until(lambda: values(c, "c") == written)
-        c.end("c", signal.SIGKILL)
-        first_nodes = c.urls
-        c.replace("c", "d")
-        until(lambda: has_moved(c, "abd"))
-        equal([["a", "-"], ["b", "-"], ["c", "-"], ["d", "c"]], [[r[0], r[4]] for r in table(c, "d", "/nodes")])
-        for name in "abd":
-            c.end(name, signal.SIGKILL)
-        c.start("d")
-        c.start("b", "--initial-cluster", first_nodes)
-        until(lambda: values(c, "d") == written)
-        c.start("a")
-        until(lambda: values(c, "a") == written)
-
-
-def test_a_running_node_is_replaced_and_stops():
-    with Cluster("--election-timeout=1000", "--initial-ranges=10") as c:
-        until(lambda: c.ctl("a", "put", "k", "v")[0] == 0)
-        first_nodes = c.urls
-        c.replace("c", "d")  # it leads the first range, and d does not ask it
-        equal(0, c.processes.pop("c").wait(PATIENCE))
-        assert "this node has been replaced" in c.log("c"), c.log("c")[-500:]
-        until(lambda: has_moved(c, "abd") and values(c, "d") == ["v"])
-        status, output = c.run("c", "--initial-cluster", first_nodes)
-        assert status == 0 and "this node has been replaced" in output, output
-
-
-def test_mistakes_in_replacing():
-    with Cluster("--election-timeout=1000") as c:
-        until(lambda: c.ctl("a", "put", "k", "v")[0] == 0)
-        c.end("c")
-        c.ports["d"], c.urls = c.ports["c"], c.urls.replace("c=", "d=")
-        for flags, want in ((["--replaces=x"], 'no node \\"x\\". Check --replaces'),
-                            ([], "give --replaces again"),
-                            (["--replaces=c", "--initial-cluster", c.urls.replace("b=", "x=")], "Check --initial"),
-                            (["--replaces=c", "--data-dir", c.dir + "/c"], "has the data of an existing node")):
-            status, output = c.run("d", *flags)
-            assert status and want in output, (flags, status, output)
-        equal(3, len(table(c, "a", "/nodes")))
-        c.start("d", "--replaces=c")
-        until(lambda: values(c, "d") == ["v"])
 
 
 def restoring(file):

@@ -177,6 +177,7 @@ def retire(cluster: StoreCluster, old: Node) -> Iterator[None]:
     machine = SimulatedMachine(f"spare{number}", number, bool(old.host.simulated.journal))
     machine.log = old.host.log
     new = cluster.members[old.name] = Node(old.name, machine, old.program, old.options)
+    new.died_at = old.died_at
     cluster.retired.append(old)
     cluster.name_successor(new, old.node_name)
     cluster.start(new)

@@ -1,0 +1,251 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+# needs: simulation
+"""Nodes of bin/raftstore are killed, lose their data and are replaced, on a simulated clock.
+
+    faults_test.py [WORD...]"""
+
+import os
+import sys
+import tarfile
+import time
+
+ROOT = os.path.abspath(__file__).rsplit(os.sep, 3)[0]
+sys.path[:1] = [ROOT, ROOT + "/server/test"]
+
+from testlib import equal, main  # noqa: E402 (the path comes first)
+
+from server.simulation import simulation  # noqa: E402
+from server.test import simulated  # noqa: E402
+from server.test.faults.api import NoAnswer, NotSent, decode, encode  # noqa: E402
+from server.test.faults.cluster import until  # noqa: E402
+from server.test.faults.options import Options, StoreOptions  # noqa: E402
+from server.test.faults.promises import describe  # noqa: E402
+from server.test.faults.raftstore.nodes import StoreCluster, retire  # noqa: E402
+from server.test.faults.schedule import NAMES, SECONDS  # noqa: E402
+from server.test.faults.simulated_machine import SimulatedMachine  # noqa: E402
+
+PROGRAM = os.path.join(simulated.POINTS_BIN, "raftstore")
+KEY = {"key": encode("k")}
+
+
+def start(ranges=1, prepare=lambda: None):
+    """Returns: the cluster, and its three nodes."""
+    machines = {name: SimulatedMachine(name, number, power_cuts=False) for number, name in enumerate(NAMES, 1)}
+    prepare()
+    cluster = StoreCluster(machines, dict.fromkeys(NAMES, PROGRAM), Options(store=StoreOptions(initial_ranges=ranges)))
+    return cluster, *cluster.nodes
+
+
+def put(cluster, node, value):
+    cluster.ask_one_of([node], "/v3/kv/put", {**KEY, "value": encode(value)})
+
+
+def values(cluster, node):
+    answer = cluster.ask_one_of([node], "/v3/kv/range", {"key": encode("\0"), "range_end": encode("\0")})
+    return [decode(pair["value"]) for pair in answer.get("kvs", [])]
+
+
+def error_of(node):
+    try:
+        node.ask("/v3/kv/put", KEY)
+    except (NoAnswer, NotSent) as error:
+        return error
+    return None
+
+
+def log(node):
+    with open(node.host.log, encoding="utf-8") as file:
+        return file.read()
+
+
+def wait_for_log(node, text):
+    until(lambda: text in log(node), lambda: f"{node.name} does not log {text!r}:\n{log(node)[-1500:]}")
+
+
+def wait_for_mismatch(node):
+    until(lambda: "data does not match" in str(error_of(node)), lambda: f"{node.name} answers {error_of(node)}")
+
+
+def table(node, path):
+    return [line.split() for line in node.page(path).splitlines()[1:]]
+
+
+def wait_for_move(cluster):
+    """Each node sees the current nodes, and no others, as the members of all ranges."""
+    names = sorted(node.node_name for node in cluster.nodes)
+
+    def has_moved(node):
+        return (node.fetch_view() and all(sorted(row[2].split(",")) == names for row in table(node, "/ranges")) and
+                "raftstore_ranges_moving 0\n" in node.page("/metrics") and table(node, "/ranges"))
+    until(lambda: all(map(has_moved, cluster.nodes)), lambda: "the ranges do not move")
+
+
+def replace(cluster, node):
+    node.kill()
+    node.host.clear_disk()
+    cluster.name_successor(node, node.node_name)
+    cluster.start(node)
+
+
+def wait_for_exit(node):
+    """Returns: the status."""
+    until(lambda: not node.runs(), lambda: f"{node.node_name} does not end")
+    return node.host.status
+
+
+def play(text, **store):
+    """Within ten election timeouts after the faults, all nodes must serve all keys, and all ranges must sleep."""
+    options = Options(writers=2, think_ms=300, large_values=False, store=StoreOptions(**store))
+    outcome = simulated.play(text, options, program="raftstore")
+    assert not outcome.violations, describe(outcome.violations)
+    assert outcome.seconds < SECONDS + 10, outcome
+    return outcome.summary
+
+
+def test_nodes_crash_while_ranges_split_and_move():
+    summary = play("""
+        1 0 crash-power b store_before_split
+        3 0 crash a store_after_split
+        6 3 kill c
+        9.01 0 crash c store_after_snapshot
+        12 1 replace a
+        13 1 crash b store_before_conf_change
+        19.5 0 retire b
+        19.9 0.1 blackout""", keys=50, value_bytes=1500, move_bytes=16 << 20)
+    for wanted in ("before_split", "after_snapshot", "before_conf_change", "after_split"):
+        assert wanted in summary, summary
+
+
+@simulated.test
+def test_a_clients_time_is_up():
+    """etcd's clients retry after DEADLINE_EXCEEDED, so a write ends with another code."""
+    cluster, a, b, c = start()
+    put(cluster, a, "v")
+    b.stop()
+    c.stop()
+    for path, code in (("range", 4), ("put", 14), ("deleterange", 14)):
+        connection = a.TRANSPORT(a.host.address, 5)
+        connection.connect()
+        connection.seconds = 0.3  # for the call's deadline; the socket waits longer
+        try:
+            equal("an error", connection.ask(f"/v3/kv/{path}", KEY))
+        except NoAnswer as error:
+            equal(code, error.code, path)
+
+
+@simulated.test
+def test_a_node_without_its_data_is_not_believed():
+    cluster, a, _, c = start()
+    put(cluster, a, "v")
+    c.stop()
+    equal(0, c.host.status)
+    cluster.start(c)
+    equal(["v"], values(cluster, c))
+    c.kill()
+    c.host.clear_disk()
+    cluster.start(c)
+    wait_for_log(a, "has lost its data")
+    wait_for_log(c, "--replaces")
+    wait_for_mismatch(c)
+
+
+@simulated.test
+def test_a_lost_majority_names_the_backup():
+    """Node b is wiped, and its flags name a new node. So it has another cluster id."""
+    cluster, a, b, c = start()
+    put(cluster, a, "v")
+    b.kill()
+    b.host.clear_disk()
+    replace(cluster, c)
+    b.cluster_flags = []
+    cluster.start(b)
+    wait_for_log(a, "restore a backup")
+    wait_for_log(c, "restore a backup")
+    wait_for_mismatch(b)
+    assert '"false"' in a.page("/health")
+
+
+@simulated.test
+def test_one_node_of_an_earlier_cluster_cannot_remove_a_node():
+    cluster, a, b, c = start()
+    put(cluster, b, "earlier")
+    replace(cluster, a)
+    wait_for_move(cluster)
+    for node in a, b, c:
+        node.stop()
+    a.node_name, a.cluster_flags = "a", b.cluster_flags
+    a.host.clear_disk()
+    b.host.clear_disk()
+    for node in c, a, b:
+        cluster.start(node)
+    wait_for_log(a, "one node reports that this node was replaced")
+    time.sleep(10)
+    put(cluster, a, "now")
+    equal(["now"], values(cluster, b))
+    equal(list("abc"), [row[0] for row in table(b, "/nodes")])
+
+
+def unpack_format_1():
+    """The first release wrote key00 to key39 with --initial-ranges=2 --range-bytes=1024, and was killed."""
+    with tarfile.open(os.path.join(ROOT, "server/test/records/raftstore-format-1.tar.xz")) as tar:
+        tar.extraction_filter = getattr(tarfile, "data_filter", None)
+        tar.extractall("old")
+    for name in NAMES:
+        os.rename(f"old/{name}", f"{name}/data")
+
+
+@simulated.test
+def test_data_of_format_1_opens_and_a_lost_node_is_replaced():
+    written = [f"value{i:02}" * 20 for i in range(40)]
+    cluster, a, b, c = start(prepare=unpack_format_1)
+    equal(written, values(cluster, c))
+    replace(cluster, c)
+    wait_for_move(cluster)
+    equal([["a", "-"], ["b", "-"], ["c", "-"], ["c2", "c"]], [[row[0], row[4]] for row in table(c, "/nodes")])
+    for node in a, b, c:
+        node.kill()
+    cluster.start(c)
+    cluster.start(b)  # its flags still name the first nodes
+    equal(written, values(cluster, c))
+    a.cluster_flags = []
+    cluster.start(a)
+    equal(written, values(cluster, a))
+
+
+@simulated.test
+def test_a_running_node_is_replaced_and_stops():
+    cluster, a, _, c = start(ranges=10)
+    put(cluster, a, "v")
+    with retire(cluster, c):  # it leads the first range, and the new node does not ask it
+        equal(0, wait_for_exit(c))
+    wait_for_move(cluster)
+    equal(["v"], values(cluster, cluster.members["c"]))
+    cluster.start(c)
+    equal(0, wait_for_exit(c))
+    equal(2, log(c).count("this node has been replaced"))
+
+
+@simulated.test
+def test_mistakes_in_replacing():
+    cluster, a, _, c = start()
+    put(cluster, a, "v")
+    c.stop()
+    c.node_name, c.cluster_flags = "d", []
+    new = [*cluster.flags(c), "--data-dir", "c/new"]
+    for flags, want in ((["--replaces=x"], 'no node \\"x\\". Check --replaces'),
+                        ([], "give --replaces again"),
+                        (["--replaces=c", "--initial-cluster", cluster.everybody().replace("b=", "x=")],
+                         "Check --initial"),
+                        (["--replaces=c", "--data-dir", "c/data"], "has the data of an existing node")):
+        before = len(log(c))
+        c.start([*new, *flags])
+        assert wait_for_exit(c) and want in log(c)[before:], (flags, log(c)[before:])
+    equal(3, len(table(a, "/nodes")))
+    c.start([*new, "--replaces=c"])
+    equal(["v"], values(cluster, c))
+
+
+if __name__ == "__main__":
+    simulation.preload()
+    main(globals())

@@ -1,0 +1,78 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+# needs: linearizable
+"""The judge of bin/raftstore accepts right answers, and notices each kind of wrong one."""
+
+import dataclasses
+import os
+import sys
+
+sys.path[:1] = [os.path.abspath(__file__).rsplit(os.sep, up)[0] for up in (3, 5)]
+
+from testlib import equal, main  # noqa: E402 (the path comes first)
+
+from server.test.faults.check_requests import check_order  # noqa: E402
+from server.test.faults.history import Pair  # noqa: E402
+from server.test.faults.promises import ONCE, ORDER, SAME  # noqa: E402
+from server.test.faults.raftstore import checks  # noqa: E402
+from server.test.faults.raftstore.clients import Request, Sighting, mismatches  # noqa: E402
+from server.test.faults.raftstore.nodes import Range  # noqa: E402
+
+ONE, TWO = ("01", Pair(7, 1, 1, 1)), ("02", Pair(8, 2, 2, 1))
+PUTS = [Request("a0", "a", "put", "01", 1, value=7, ret=2, revision=1),
+        Request("a0", "a", "put", "02", 3, value=8, ret=4, revision=2)]
+SCAN = Request("b0", "b", "get", "00", 5, ret=6, end="05", pairs=[ONE, TWO], count=2)
+
+
+def promises(violations):
+    return {violation.promise for violation in violations}
+
+
+def broken(puts=PUTS, **changes):
+    scan = dataclasses.replace(SCAN, **changes)
+    return promises([*checks.check_scan(scan), *checks.check_once([*puts, scan]),
+                     *check_order(checks.per_key([*puts, scan]))[1]])
+
+
+def test_scans():
+    equal(set(), broken())
+    equal(set(), broken(limit=1, pairs=[ONE], more=True))
+    for changes in ({"pairs": [TWO, ONE]}, {"pairs": [ONE, ONE, TWO], "count": 3}, {"end": "02"}, {"count": 3},
+                    {"limit": 1}, {"more": True}):
+        equal({checks.SCAN}, broken(**changes), changes)
+
+
+def test_lost_writes():
+    equal({ORDER}, broken(pairs=[TWO], count=1))
+    equal({ORDER}, broken(limit=1, pairs=[TWO], more=True))
+    equal({ORDER}, broken(kind="delete", pairs=[ONE], count=1))
+
+
+def test_a_put_takes_effect_once():
+    equal({ONCE}, broken(pairs=[ONE, ("02", Pair(8, 2, 3, 2))]))
+    unanswered = dataclasses.replace(PUTS[1], ret=None)
+    equal(set(), broken([PUTS[0], unanswered]))
+    equal({ONCE, ORDER}, broken([PUTS[0], dataclasses.replace(unanswered, refused=4)]))
+
+
+def ranges(*bounds, size=0):
+    return [Range(start, end, "1", (1, 2, 3), 0, size, 1, True) for start, end in bounds]
+
+
+def test_gaps_and_overlaps():
+    equal([], mismatches(ranges(("", "3"), ("3", ""))))
+    equal([("", "1"), ("4", "3"), ("5", "~")], mismatches(ranges(("1", "4"), ("3", "5"))))
+    equal({checks.OWNER}, promises(checks.check_ranges([Sighting("a", "a", "4", "3", 1, 2)])))
+    long_gap = [Sighting("a", "a", "3", "5", 10, 11), Sighting("a", "a", "3", "5", 20, 21)]
+    for start, call, wanted in (("4", 15, {checks.MAJORITY}), ("5", 15, set()), ("4", 10, set()), ("4", 20, set())):
+        equal(wanted, promises(checks.check_ranges([*long_gap, Sighting("b", "b", start, "6", call, call + 1)])))
+
+
+def test_databases():
+    for other, size, wanted in ((b"x", 3, set()), (b"y", 3, {SAME}), (b"x", 4, {checks.SIZE})):
+        databases = {"a": {"01": b"x"}, "b": {"01": other}}
+        equal(wanted, promises(checks.check_databases(databases, ranges(("", ""), size=size))))
+
+
+if __name__ == "__main__":
+    main(globals())
