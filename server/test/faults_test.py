@@ -196,7 +196,7 @@ def test_the_judge_sees_wrong_keys_of_a_lease():
     equal([], found(event(4, own=0, shared=0), gone=4, listed=[["own"], ["shared", "own"]]))
     equal([], found(event(4, shared=SEVEN), event(5, own=0)))  # it has moved on
     for wrong in (found(event(4, own=0)), found(event(4, shared=0), event(5, own=0)), found(gone=3),
-                  found(listed=[["shared"]])):
+                  found(listed=[["shared"]]), found(event(4, shared=SEVEN), event(5, own=0, shared=0), detached=4)):
         equal([promises.KEYS], wrong)
 
 

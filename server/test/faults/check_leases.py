@@ -37,9 +37,15 @@ def check_lease(lease: Lease, truth: Truth, seen: dict[int, int]) -> Iterator[Vi
                             f"{(until - at) / 1e6:.2f} s before its time", at, lease.member)
 
 
+def deleted_after(key: str, revision: int, truth: Truth) -> int:
+    """Returns: the revision of the key's next change, if that is a deletion; else 0."""
+    changed, pair = next((change for change in truth.keys.get(key, []) if change[0] > revision), (0, NOTHING))
+    return changed if pair == NOTHING else 0
+
+
 def check_lease_keys(lease: Lease, truth: Truth) -> Iterator[Violation]:
     """Its keys are deleted in one revision, at the latest when it is revoked. A key that has moved to it does not
-    end with its previous lease."""
+    end with its previous lease, and a key that was written without a lease does not end at all."""
     def broken(what: str) -> Violation:
         return Violation(KEYS, f"lease {lease.id} at member {lease.member}: {what}", member=lease.member)
 
@@ -52,8 +58,10 @@ def check_lease_keys(lease: Lease, truth: Truth) -> Iterator[Violation]:
     if not lease.moved:
         return
     key, moved = lease.moved
-    changed, pair = next((change for change in truth.keys.get(key, []) if change[0] > moved), (None, None))
-    if pair == NOTHING and changed != ended:
-        yield broken(f"{key} was deleted in revision {changed}, and {lease.key} in revision {ended}")
+    deleted = deleted_after(key, moved, truth)
+    if lease.detached and deleted_after(key, lease.detached, truth):
+        yield broken(f"{key} was deleted, though revision {lease.detached} wrote it without a lease")
+    elif deleted and deleted != ended:
+        yield broken(f"{key} was deleted in revision {deleted}, and {lease.key} in revision {ended}")
     elif ended and truth.pair(key, ended).modified == moved:
         yield broken(f"it ended in revision {ended}, but {key} stayed")

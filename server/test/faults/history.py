@@ -114,6 +114,7 @@ class Lease:
     clock_rate: float = 1  # no member's clock has run faster
     gone: int = 0  # the revision in the answer to the revocation
     moved: tuple[str, int] | None = None  # a key that came from the holder's previous lease, and at which revision
+    detached: int = 0  # the revision that wrote the moved key without a lease
     listed: list[list[str]] = dataclasses.field(default_factory=list)  # its keys, in each answer to TimeToLive
 
 

@@ -150,8 +150,11 @@ class Holder(Client):
         try:
             lease = self.grant()
             if self.rng.random() < 0.5:
-                key = f"lease/of-{self.member.name}"
+                key = f"moved/{self.member.name}"
                 lease.moved = key, self.attach(lease, key)
+                if self.rng.random() < 0.4:
+                    lease.detached = revision(self.connection.ask(
+                        "/v3/kv/put", {"key": encode(key), "value": encode("1")}))
             if self.rng.random() < 0.3:
                 self.connection.ask("/v3/lock/lock", {"name": encode("lock"), "lease": lease.id})
                 lease.locked = now()

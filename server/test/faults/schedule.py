@@ -64,7 +64,7 @@ KINDS = REAL_KINDS | {
     "slow-disk": Kind("m 10-3000", 10, (1, 6), "a sync takes up to so many milliseconds more"),
     "failing-disk": Kind("m 1-100", 10, (0.1, 4), "so many of a hundred writes and syncs fail with EIO"),
     "hang": Kind("m p 50-6000", 12, (0.1, 3), "a thread that passes this place stands still for so many milliseconds"),
-    "defragment": Kind("m", 4, (0, 0), "its database is defragmented"),
+    "defragment": Kind("m", 8, (0, 0), "its database is defragmented"),
     "fast-clock": Kind("m 1-10", 1, (2, 10), "its clocks run fast by so many percent"),
     "slow-clock": Kind("m 1-50", 1, (2, 10), "its clocks run slow by so many percent"),
 }
