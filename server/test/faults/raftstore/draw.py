@@ -49,15 +49,30 @@ def describe(chosen: Options) -> str:
 
 
 def draw_faults(seed: int, chosen: Options) -> list[Fault]:
-    """The bursts of bin/etcd's schedules. Half of the seeds keep only a few of those faults, and add swizzles."""
+    """The bursts of bin/etcd's schedules. Most seeds keep only some of those faults, and add resets or swizzles."""
     rng = random.Random(f"raftstore faults {seed}")
     faults = schedule.draw_simulated(seed, chosen.election_ms, KINDS)
     points = rng.sample([*OWN_POINTS, *SHARED_POINTS], 4)
     faults = [fault._replace(words=tuple(rng.choice(points) if word in schedule.POINTS else word
                                          for word in fault.words)) for fault in faults]
-    if rng.random() < 0.5:
+    style = rng.random()
+    if style < 0.3:
         return faults
+    if style < 0.5:
+        return sorted([*rng.sample(faults, len(faults) // 3), *resets(rng, chosen.election_ms / 1000)])
     return sorted([*rng.sample(faults, len(faults) // 6), *swizzles(rng, chosen.election_ms / 1000)])
+
+
+def resets(rng: random.Random, election_seconds: float) -> Iterator[Fault]:
+    """The links to one node become slow, and then its connections are reset. So it loses many messages in flight,
+    but keeps its memory and its clients."""
+    now = 0.0
+    while now < SECONDS - 4 * election_seconds:
+        name = rng.choice(NAMES)
+        rest, slow, away = (round(rng.uniform(*span) * election_seconds, 2) for span in ((0.5, 2), (0.2, 1), (1, 3)))
+        yield Fault(round(now + rest, 2), slow, "slow-to", (name, str(round(election_seconds * 1000))))
+        yield Fault(round(now + rest + slow, 2), away, "refuse", (name,))
+        now += rest + slow + away
 
 
 def swizzles(rng: random.Random, election_seconds: float) -> Iterator[Fault]:
