@@ -26,6 +26,7 @@ import shutil
 import signal
 import sys
 import tempfile
+import threading
 import traceback
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NoReturn, TypeVar
@@ -204,6 +205,17 @@ def speed_up_switches() -> None:
         os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))
 
 
+def call(function: Callable[[], object]) -> tuple[bool, object]:
+    """Returns: True and the result; or False and the traceback of the first exception in any thread."""
+    errors: list[str] = []
+    threading.excepthook = lambda _: errors.append(traceback.format_exc())
+    try:
+        result = function()
+    except Exception:  # pylint: disable=broad-except
+        errors.append(traceback.format_exc())
+    return (False, errors[0]) if errors else (True, result)
+
+
 def drive(seed: int, function: Callable[[], object], folder: str, parent: int) -> NoReturn:
     """The child process of run(). Its processes end with it, and it ends with its parent."""
     try:
@@ -217,10 +229,7 @@ def drive(seed: int, function: Callable[[], object], folder: str, parent: int) -
         gc.disable()  # it would close sockets at times that depend on the parent's history
         rng.seed(seed)
         native.simulation_begin(os.fsencode(STATE_FILE), ctypes.c_uint64(seed))
-        try:
-            outcome = True, function()
-        except Exception:  # pylint: disable=broad-except
-            outcome = False, traceback.format_exc()
+        outcome = call(function)
         for number in range(1, HOSTS):
             if native.simulation_pid(number):
                 native.simulation_signal(number, int(signal.SIGKILL))

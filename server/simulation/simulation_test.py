@@ -244,6 +244,8 @@ def test_a_process_that_ends_passes_the_turn_on():
 @unsanitized
 def test_a_failure_inside_is_raised_outside():
     assert "ZeroDivisionError" in raises(simulation.Failed, simulation.run, 1, lambda: 1 // 0)
+    assert "ZeroDivisionError" in raises(
+        simulation.Failed, simulation.run, 1, lambda: [threading.Thread(target=lambda: 1 // 0).start(), time.sleep(1)])
 
 
 @unsanitized

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """What all clients have in common, and how they read an answer."""
 
+import os
 import random
 import threading
+import traceback
 
 from server.test.faults.api import Connection, Message, Transport, decode
 from server.test.faults.clock import now
@@ -23,8 +25,12 @@ class Client(threading.Thread):
         self.ends = threading.Event()
 
     def run(self) -> None:
-        while not self.ends.is_set():
-            self.step()
+        try:
+            while not self.ends.is_set():
+                self.step()
+        except (LookupError, ValueError, TypeError) as error:
+            place = traceback.extract_tb(error.__traceback__)[-1]
+            self.member.bad_answers.append((now(), f"{error!r} in {os.path.basename(place.filename)}:{place.lineno}"))
         self.connection.close()
 
     def wait_for_member(self) -> None:

@@ -44,6 +44,7 @@ class Member:
         self.joins = False  # a cluster that is there already
         self.started: int | None = None  # when its process was; None after we have ended it
         self.ended: list[tuple[int, int]] = []  # processes that ended by themselves: their start and their status
+        self.bad_answers: list[tuple[int, str]] = []  # when a client could not read one, and its error
         self.died_at: list[str] = []  # places in its code
 
     @property

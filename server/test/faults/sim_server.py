@@ -17,7 +17,7 @@ from typing import Iterator
 from server.simulation import simulation
 from server.test.faults import options, schedule
 from server.test.faults.debugger import Debugger
-from server.test.faults.promises import Violation, describe
+from server.test.faults.promises import RUNS, Violation, describe
 from server.test.faults.schedule import NAMES, Fault
 from server.test.faults.shrink import shrink
 from server.test.faults.simulate import PROGRAMS, Outcome, Plan, Report, empty_folder, simulate
@@ -45,6 +45,8 @@ def command(args: argparse.Namespace, seed: int, path: str = "") -> str:
 
 def place_for_gdb(violation: Violation) -> str:
     """A moment just before the request that was answered wrongly, or before the violation showed."""
+    if violation.promise == RUNS:  # its time is the start of the process that has ended
+        return f"{violation.member}@{max(0, violation.at - 1) / 1e6:.6f}"
     at = violation.ops[0].call if violation.ops else violation.at
     return f"{violation.member or NAMES[0]}@{max(0, at / 1e6 - GDB_LEAD_SECONDS):.1f}"
 

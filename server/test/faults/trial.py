@@ -19,7 +19,7 @@ from server.test.faults.judge import judge
 from server.test.faults.load import Load
 from server.test.faults.machine import Machine
 from server.test.faults.options import Options, draw
-from server.test.faults.promises import ALIVE, RUNS, Violation
+from server.test.faults.promises import ALIVE, READABLE, RUNS, Violation
 from server.test.faults.schedule import Fault
 from server.test.faults.inject import Played, Player
 from server.test.faults.watching import Watcher
@@ -178,6 +178,9 @@ class Trial:
     def end(self, member: Member) -> None:
         member.kill()
         self.read_disk(member)
+        for at, error in member.bad_answers:
+            what = f"an answer of member {member.name} caused {error}"
+            self.violations.insert(0, Violation(READABLE, what, at, member.name))
         for started, status in member.ended:
             what = f"member {member.name} did, with status {status}; its log says why"
             self.violations.insert(0, Violation(RUNS, what, started, member.name))
