@@ -11,6 +11,7 @@
 #include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/random.h>
@@ -24,8 +25,10 @@ enum { PROCESSORS = 2, SPIN_SECONDS = 5, NOT_STARTED = 127 };
 
 void *process_find_real(const char *name)
 {
-	/* Before glibc 2.36, dlsym() finds the oldest version of pthread_cond_wait() and its kin. */
-	void *found = dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2");
+	/* Before glibc 2.36, dlsym() finds the oldest version of pthread_cond_wait() and its kin.
+	 * A failed lookup calls malloc(), so other names must not try this version: ASan's malloc()
+	 * reads the clock while it holds its lock. */
+	void *found = strstr(name, "pthread_cond_") ? dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2") : NULL;
 
 	return found ? found : dlsym(RTLD_NEXT, name);
 }
