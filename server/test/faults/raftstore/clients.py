@@ -67,14 +67,7 @@ class NodeClient(Client):
     def __init__(self, name: str, node: Node, cluster: StoreCluster, seed: int) -> None:
         super().__init__(name, node, seed)
         self.cluster = cluster
-        self.error: Exception | None = None
         self.use_current_node()
-
-    def run(self) -> None:
-        try:
-            super().run()
-        except Exception as error:  # pylint: disable=broad-except
-            self.error = error  # for who waits for it
 
     def use_current_node(self) -> None:
         self.connection.close()

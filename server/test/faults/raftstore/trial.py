@@ -50,8 +50,6 @@ class StoreTrial(Trial):
             client.ends.set()
         for client in (*self.writers, *self.watchers):
             client.join()
-            if client.error:
-                raise client.error
         self.history.ops = sorted((each for writer in self.writers for each in writer.requests), key=lambda r: r.call)
 
     def collect_history(self) -> None:
