@@ -305,6 +305,7 @@ static const char *read_wal(struct etcdserver *s, const struct data_paths *p)
 	begin_log(s, &c);
 	s->apply.snapshot = at.index;
 	s->raft.first_commit = c.hard_state.commit;
+	s->recovery_index = c.last_index > s->apply.done ? c.last_index : 0;
 	s->raft.sent_hard_state = c.hard_state;
 	s->term = c.hard_state.term;
 	s->committed = c.hard_state.commit;

@@ -82,9 +82,9 @@ void etcdserver_start(struct etcdserver *s);
 /* etcdserver_recover waits for at most ms, until the store has all entries that were committed
  * before this start, and the member list has this member's client URLs. Clients that were served
  * earlier would see revisions go back. Only a leader knows which entries were committed, so a
- * member without a quorum serves no clients, as in etcd. If a lone member can't elect itself, the
- * wait ends after some seconds, and its data can be read. Call this after etcdserver_start, and
- * repeat until it returns true. */
+ * member without a quorum serves no clients, as in etcd. If a lone member can't elect itself but
+ * has applied its whole log, the wait ends after some seconds, and its data can be read. Call this
+ * after etcdserver_start, and repeat until it returns true. */
 bool etcdserver_recover(struct etcdserver *s, unsigned ms);
 
 /* etcdserver_opened tells the server that clients can connect now. The server logs "ready to serve

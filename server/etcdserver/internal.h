@@ -63,11 +63,12 @@ struct etcdserver {
 	struct mail wake, wake_apply, stop_raft, stop_wal, stop_apply;
 
 	/* startup.c */
-	uint64_t publish_id;   /* of the entry by which this start publishes the member */
-	atomic_bool published; /* that entry is applied, and so are all earlier ones */
-	sem_t recovered;       /* ends etcdserver_recover */
-	uint64_t progress_ns;  /* main thread only: when it last saw an entry applied */
-	atomic_bool open;      /* to clients */
+	uint64_t publish_id;       /* of the entry by which this start publishes the member */
+	atomic_bool published;     /* that entry is applied, and so are all earlier ones */
+	sem_t recovered;           /* ends etcdserver_recover */
+	raft_index recovery_index; /* the last entry at the start; 0 if the database had it */
+	uint64_t progress_ns;      /* main thread only: when it last saw an entry applied */
+	atomic_bool open;          /* to clients */
 	atomic_bool logged_ready;
 };
 

@@ -10,6 +10,7 @@
 #include <time.h>
 
 #include "server/base/log.h"
+#include "server/etcdserver/blanks.h"
 #include "server/etcdserver/internal.h"
 
 /* A sole voter admits clients unpublished if it applies no entry for this long. */
@@ -112,12 +113,19 @@ static void defragment(struct etcdserver *s)
 	}
 }
 
-/* A sole voter has all committed entries, so its data is safe to read without a leader. It elects
- * itself at once, unless its disk is stalled or raft.c has empty blanks. */
 static bool is_sole_voter(struct etcdserver *s)
 {
 	return membership_voters(&s->members) == 1 && membership_has(&s->members, s->member_id) &&
 	       !membership_is_learner(&s->members, s->member_id);
+}
+
+/* A sole voter elects itself at once, unless its disk is stalled or a student's raft.c is wrong. Its
+ * data is then safe to read if it has applied its whole log. The saved commit index is not enough:
+ * it lags behind the acknowledged entries. A student's raft.c may never get so far. */
+static bool can_serve_unpublished(struct etcdserver *s, uint64_t now)
+{
+	return is_sole_voter(s) && now >= s->progress_ns + SOLE_VOTER_TIMEOUT_NS &&
+	       (s->applied >= s->recovery_index || blanks_of_student());
 }
 
 static bool await_publication(struct etcdserver *s, unsigned ms)
@@ -138,7 +146,7 @@ bool etcdserver_recover(struct etcdserver *s, unsigned ms)
 	assert(s->publish_id); /* etcdserver_start has run */
 	if (s->applied != before)
 		s->progress_ns = now;
-	if (!ready && !(is_sole_voter(s) && now >= s->progress_ns + SOLE_VOTER_TIMEOUT_NS))
+	if (!ready && !can_serve_unpublished(s, now))
 		return false;
 	defragment(s);
 	return true;

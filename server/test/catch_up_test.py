@@ -44,6 +44,23 @@ def test_a_lone_member_applies_its_wal_first():
 
 
 @simulated.test
+def test_a_lone_member_on_a_stalled_disk_serves_no_old_data():
+    """It cannot elect itself. With all of its log applied it serves reads all the same, but a put that was acknowledged
+    just before a crash is not yet marked as committed."""
+    cluster = simulated.cluster("a", flags=["--backend-batch-interval=1h"])
+    a = cluster.members["a"]
+    for value, end, waits in ("stopped", a.stop, False), ("killed", a.kill, True):
+        put(cluster, value)
+        end()
+        a.points.stall("raft_before_save", 20_000)
+        cluster.start(a)
+        began = time.monotonic()
+        time.sleep(5)
+        a.points.stall("raft_before_save", 0)  # the write that has begun stays stalled
+        equal((value, waits), (first_answer(a), time.monotonic() - began > 20))
+
+
+@simulated.test
 def test_the_first_answer_is_not_old():
     """Twice in a term: the member must not take the entry of its previous start for that of this start."""
     cluster = simulated.cluster(flags=["--backend-batch-interval=1h"])  # so a start applies that entry again
