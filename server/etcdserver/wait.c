@@ -58,9 +58,9 @@ void wait_register(struct wait *w, struct rpc_call *call)
 	if (call->deadline_ns <= w->expired_ns)
 		w->expired_ns = call->deadline_ns - 1;
 	note_next(w);
-	pthread_mutex_unlock(&w->lock);
-	if (w->proposals)
+	if (w->proposals) /* under the lock: another thread may take the call out at once */
 		metrics_gauge_add(METRICS_PROPOSALS_PENDING, 1);
+	pthread_mutex_unlock(&w->lock);
 }
 
 static void take_out(struct wait *w, struct rpc_call *call)

@@ -97,6 +97,17 @@ def test_a_write_does_not_wait_in_a_paused_leader():
 
 
 @simulated.test
+def test_a_write_may_expire_before_it_is_proposed():
+    """Net's thread is preempted when it has registered a call, and the raft thread ends the call meanwhile."""
+    cluster = simulated.cluster("a", Options(heartbeat_ms=2, election_ms=1000))
+    member, = roles(cluster)
+    member.host.faults.preempt_per_mille, member.host.faults.preempt_max_ns = 1000, 500 * MS_NS
+    statuses = {http_request(member, PORT, "/v3/kv/put", '{"key": "aw=="}', **{"Grpc-Timeout": "2m"})[0]
+                for _ in range(150)}
+    assert 504 in statuses and member.runs(), statuses
+
+
+@simulated.test
 def test_a_write_waits_when_the_leader_was_removed():
     """A follower that has applied the removal must not forward the write to the removed leader."""
     cluster = simulated.cluster(flags=LAX)
