@@ -36,7 +36,8 @@ class Debugger:
               flush=True)
         attached, notify = os.pipe()
         self.gdb = subprocess.Popen(
-            ["gdb", "-q", "-iex", "set print thread-events off", "-iex", "set auto-load python-scripts off",
+            ["gdb", "-q", "-iex", "set print thread-events off", "-iex", "set print symbol-loading off",
+             "-iex", "set auto-load python-scripts off",
              "-p", str(self.machine.pid), "-ex", f"directory {ROOT}", "-x", f"{ROOT}/raft/raft-gdb.py",
              "-ex", "handle SIGTERM SIGUSR1 nostop noprint pass", "-ex", f"python import os; os.write({notify}, b'.')"],
             pass_fds=[notify])
