@@ -328,7 +328,7 @@ $(B)/raft_test: $(call unit_objects,$(RAFT_C) $(RTEST_C)) $(B)/librafttest.a $(B
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^
 
 $(B)/server_test: $(call unit_objects,$(SERVER_C)) $(filter-out $(TEXT_O) $(EXTRA_O),$(LIBSERVER_O)) $(RAFTPB_O) \
-		$(call objects,lab/judge/linearizable.c lab/judge/linearizable_search.c) $(B)/librafttest.a $(B)/libraft.o
+		$(B)/librafttest.a $(B)/libraft.o
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ -lgrpc -lgpr $(SERVER_LIBS)
 
 $(B)/client_test: $(call unit_objects,$(CLIENT_C)) $(LIBCLIENT_O) $(B)/libserver.a $(B)/librafttest.a $(B)/libraft.a
