@@ -8,7 +8,8 @@ or the processor time is used up. A seed that also fails without the mutation do
 pattern, and may also name a mutation of `make check-mutations`.
 
 The field `from` gives the origin of a fault. If a fault needs changes in several files, each further file has an entry
-with the field `part of`."""
+with the field `part of`. The field `shows as` names promises of server/test/faults/promises.py. If it is given, only
+these count, so that the search does not stop at an unrelated fault which the mutation happens to uncover."""
 import argparse
 import contextlib
 import fnmatch
@@ -25,6 +26,7 @@ from lab.mutants.mutation import BadPatch, Mutation, read_mutations
 from lab.quality.mutations.suites import ROOT
 from lab.quality.mutations.tree import BadTree, Tree
 from server.simulation import simulation
+from server.test.faults import promises
 from server.test.faults.sim_server import count, plan_of
 from server.test.faults.simulate import simulate
 
@@ -64,21 +66,33 @@ def processor_seconds() -> float:
     return sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
 
 
-def broken_promise(top: pathlib.Path, program: str, seed: int) -> str:
-    """Runs a seed on the program of that tree. Returns: the first broken promise, or ""."""
+def broken_promises(top: pathlib.Path, program: str, seed: int) -> list[str]:
+    """Runs a seed on the program of that tree."""
     plan = plan_of(argparse.Namespace(program=program, bin=top / PROGRAMS, options="", faults=None), seed)
-    return next((violation.promise for violation in simulate(plan).violations), "")
+    return [violation.promise for violation in simulate(plan).violations]
 
 
-def search(tree: Tree, name: str, program: str, options: argparse.Namespace) -> bool:
+def expected_promises(mutations: list[Mutation]) -> list[str]:
+    """Raises BadPatch."""
+    try:
+        return [getattr(promises, name) for m in mutations for name in m.fields.get("shows as", "").split()]
+    except AttributeError as error:
+        raise BadPatch(f"server/test/faults/promises.py has no promise {error.name}") from error
+
+
+def search(tree: Tree, name: str, mutations: list[Mutation], options: argparse.Namespace) -> bool:
     """Prints a row of the table. Returns: whether a seed has found the fault."""
+    program, expected = program_of(mutations), expected_promises(mutations)
     began, seed, promise, seconds = processor_seconds(), options.seed, "", 0.0
     for seed in itertools.count(options.seed):
-        promise = broken_promise(tree.path, program, seed)
+        broken = broken_promises(tree.path, program, seed)
+        promise = next((each for each in broken if each in expected or not expected), "")
         seconds = processor_seconds() - began
-        if promise and broken_promise(ROOT, program, seed):
+        if broken and broken_promises(ROOT, program, seed):
             print(f"seed {seed} also fails without a mutation: make sim-server PROGRAM={program} SEED={seed}")
             promise = ""
+        elif broken and not promise:
+            print(f"seed {seed} breaks another promise with {name}: {broken[0]}")
         if promise or seconds >= options.seconds:
             break
     print(ROW.format(name, seed, f"{seconds:.1f}", promise or "NOT FOUND up to this seed"), flush=True)
@@ -94,7 +108,7 @@ def search_all(tree: Tree, faults: dict[str, list[Mutation]], options: argparse.
     for name, mutations in faults.items():
         try:
             build(tree, mutations)
-            found += search(tree, name, program_of(mutations), options)
+            found += search(tree, name, mutations, options)
         except (BadPatch, BadTree, simulation.Failed) as error:
             print(f"ERROR {name}: {error}", flush=True)
     return found
