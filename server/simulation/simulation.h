@@ -84,7 +84,7 @@ struct simulation {
 	/* A debugger maps the first two fields: Observer in simulation.py. */
 	uint64_t now_ns;
 	int64_t interrupted; /* the driver's first thread gets the next turn */
-	uint64_t digest; /* of all switches and packets so far */
+	uint64_t digest;     /* of all switches and packets so far */
 	_Atomic uint64_t switches;
 	struct rng rng;
 	atomic_int running; /* the thread that has the turn */

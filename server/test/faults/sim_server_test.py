@@ -79,11 +79,11 @@ def test_a_schedule_shrinks_to_the_faults_that_matter():
 @unsanitized
 def test_bad_input_is_refused():
     with folder_with({"schedule": "1 1 kill a\n2 1 burn b\n"}) as folder:
-        for argument, said in (("--seed=x", "not a whole number"), ("--seeds=0", "1 or more"),
+        for argument, message in (("--seed=x", "not a whole number"), ("--seeds=0", "1 or more"),
                                ("--options=speed=1", "no option speed"), ("--options=writers=", "whole number"),
                                ("--schedule=schedule", "schedule: line 2"), ("--schedule=none", "No such file")):
             status, output = sim_server(folder, argument)
-            assert status == 2 and said in output and "Traceback" not in output, output
+            assert status == 2 and message in output and "Traceback" not in output, output
 
 
 @unsanitized
@@ -92,10 +92,10 @@ def test_time_stands_still_in_gdb():
     assert shutil.which("gdb"), "gdb is not installed"
     typed = "break raft_step\ncontinue\nshell sleep 3\ndelete\ncontinue\nquit\n"
     with folder_with({"schedule": "5 2 cut leader\n"}) as folder:
-        _, alone = sim_server(folder, "--schedule=schedule")
+        _, plain = sim_server(folder, "--schedule=schedule")
         status, debugged = sim_server(folder, "--schedule=schedule", "--gdb=b@3", typed=typed)
     assert status == 0 and re.search(r"Breakpoint 1.*raft_step", debugged), debugged
-    equal(digests(alone), digests(debugged))
+    equal(digests(plain), digests(debugged))
 
 
 if __name__ == "__main__":
