@@ -33,7 +33,7 @@ def start(ranges=1, prepare=lambda: None):
     """Returns: the cluster, and its three nodes."""
     machines = {name: SimulatedMachine(name, number, power_cuts=False) for number, name in enumerate(NAMES, 1)}
     prepare()
-    cluster = StoreCluster(machines, dict.fromkeys(NAMES, PROGRAM), Options(store=StoreOptions(initial_ranges=ranges)))
+    cluster = StoreCluster(machines, dict.fromkeys(NAMES, PROGRAM), Options(raftstore=StoreOptions(initial_ranges=ranges)))
     return cluster, *cluster.nodes
 
 
@@ -96,7 +96,7 @@ def wait_for_exit(node):
 
 def play(text, **store):
     """Within ten election timeouts after the faults, all nodes must serve all keys, and all ranges must sleep."""
-    options = Options(writers=2, think_ms=300, large_values=False, store=StoreOptions(**store))
+    options = Options(writers=2, think_ms=300, large_values=False, raftstore=StoreOptions(**store))
     outcome = simulated.play(text, options, program="raftstore")
     assert not outcome.violations, describe(outcome.violations)
     assert outcome.seconds < SECONDS + 10, outcome

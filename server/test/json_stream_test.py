@@ -89,9 +89,6 @@ class Socket(WebSocket):
     def __init__(self, s, path):
         super().__init__(s.port, path)
 
-    def close(self):
-        self.__exit__(None, None, None)
-
 
 WAYS = (Http1, WithLength, Http2, Socket)
 

@@ -46,16 +46,16 @@ class Options(NamedTuple):
     compacts_ahead: bool = False  # of the watches at members that are behind
     preempt_per_mille: int = 0  # at each unlock, wakeup and crash point
     preempt_max_ms: int = 0  # a few preempted threads sleep, for up to this time
-    store: StoreOptions = StoreOptions()
+    raftstore: StoreOptions = StoreOptions()
 
     def __str__(self) -> str:
-        return " ".join(f"{name}={value}" for name, value in zip(self._fields, self) if name != "store")
+        return " ".join(f"{name}={value}" for name, value in zip(self._fields, self) if name != "raftstore")
 
 
 def change(options: Options, text: str) -> Options:
     """text: some options, as they are printed. Raises ValueError."""
-    values: dict[str, Any] = options._asdict() | options.store._asdict()
-    del values["store"]
+    values: dict[str, Any] = options._asdict() | options.raftstore._asdict()
+    del values["raftstore"]
     for word in text.split():
         name, _, value = word.partition("=")
         if name not in values:
@@ -68,7 +68,7 @@ def change(options: Options, text: str) -> Options:
     if values["members"] not in (1, 3):
         raise ValueError("write members=1 or members=3")
     store = StoreOptions._make(values.pop(name) for name in StoreOptions._fields)
-    return Options(**values, store=store)
+    return Options(**values, raftstore=store)
 
 
 def draw(seed: int) -> Options:

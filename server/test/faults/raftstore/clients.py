@@ -146,7 +146,7 @@ class Writer(NodeClient):
     def text_of(self, value: int) -> str:
         options = self.node.options
         bulk = options.large_values and value % 32 == 0
-        return encode(str(value).ljust(BULK_BYTES if bulk else self.rng.randint(1, options.store.value_bytes)))
+        return encode(str(value).ljust(BULK_BYTES if bulk else self.rng.randint(1, options.raftstore.value_bytes)))
 
 
 class RangeWatcher(NodeClient):

@@ -32,7 +32,7 @@ def draw_options(seed: int) -> Options:
         writers=writers,
         think_ms=tick_ms * writers * rng.choice((1, 2, 4)) // 2,
         request_timeout_ms=tick_ms * rng.choice((3, 20, 200, 200)),
-        store=StoreOptions(
+        raftstore=StoreOptions(
             initial_ranges=rng.choice((1, 1, 3, 10)),
             range_bytes=rng.choice((1024, 1024, 1024, 4096)),
             log_bytes=rng.choice((1024, 1024, 1024, 1024, 8000, 100_000)),
@@ -45,7 +45,7 @@ def draw_options(seed: int) -> Options:
 
 def describe(chosen: Options) -> str:
     shared = {name: value for name, value in chosen._asdict().items() if name in SHARED_OPTIONS}
-    return " ".join(f"{name}={value}" for name, value in (shared | chosen.store._asdict()).items())
+    return " ".join(f"{name}={value}" for name, value in (shared | chosen.raftstore._asdict()).items())
 
 
 def draw_faults(seed: int, chosen: Options) -> list[Fault]:

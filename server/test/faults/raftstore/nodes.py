@@ -66,7 +66,7 @@ def key_of(number: int) -> str:
 
 def newest_key(options: Options) -> int:
     """Ranges never merge. So clients begin with few keys and use more and more, and ranges split all the time."""
-    return min(int(options.store.keys * now() / 1e6 / SECONDS), options.store.keys - 1)
+    return min(int(options.raftstore.keys * now() / 1e6 / SECONDS), options.raftstore.keys - 1)
 
 
 class Node(Member):
@@ -108,9 +108,9 @@ class StoreCluster(Cluster):
         self.retired: list[Node] = []  # were replaced while they ran
         for faults in map(faults_of, range(1, HOSTS)):  # of the spare machines, too
             faults.preempt_per_mille, faults.preempt_max_ns = options.preempt_per_mille, options.preempt_max_ms * MS_NS
-            faults.sync_delay_ns = options.store.sync_ms * MS_NS
+            faults.sync_delay_ns = options.raftstore.sync_ms * MS_NS
             for link in faults.links[1:]:
-                link.delay_ns = options.store.latency_ms * MS_NS
+                link.delay_ns = options.raftstore.latency_ms * MS_NS
         super().__init__(machines, programs, options, more_flags)
 
     @property
@@ -122,7 +122,7 @@ class StoreCluster(Cluster):
 
     def flags(self, member: Member) -> list[str]:
         assert isinstance(member, Node)
-        options, store = member.options, member.options.store
+        options, store = member.options, member.options.raftstore
         member.cluster_flags = member.cluster_flags or ["--initial-cluster", self.everybody()]
         return ["--name", member.node_name, "--data-dir", f"{member.host.disk}/data", *member.cluster_flags,
                 "--listen-client-urls", f"http://{member.host.address}:{PORT}",
