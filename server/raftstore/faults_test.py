@@ -33,7 +33,8 @@ def start(ranges=1, prepare=lambda: None):
     """Returns: the cluster, and its three nodes."""
     machines = {name: SimulatedMachine(name, number, power_cuts=False) for number, name in enumerate(NAMES, 1)}
     prepare()
-    cluster = StoreCluster(machines, dict.fromkeys(NAMES, PROGRAM), Options(raftstore=StoreOptions(initial_ranges=ranges)))
+    cluster = StoreCluster(machines, dict.fromkeys(NAMES, PROGRAM),
+                           Options(raftstore=StoreOptions(initial_ranges=ranges)))
     return cluster, *cluster.nodes
 
 

@@ -4,6 +4,8 @@
 A failed seed leaves its schedule, history, logs and timeline in build/sim-server/. So does a seed that runs alone."""
 
 import argparse
+import contextlib
+import itertools
 import multiprocessing
 import os
 import resource
@@ -11,8 +13,8 @@ import shlex
 import shutil
 import signal
 import sys
-from functools import partial
-from typing import Iterator
+from multiprocessing.connection import Connection
+from typing import Generator
 
 from server.simulation import simulation
 from server.test.faults import options, schedule
@@ -82,30 +84,39 @@ def explain(args: argparse.Namespace, plan: Plan, folder: str, outcome: Outcome)
           f"     with only these: {command(args, plan.seed, f'{folder}/shrunk')}", sep="\n", flush=True)
 
 
-def begin_worker(free_processors: "multiprocessing.SimpleQueue[int]") -> None:
-    os.sched_setaffinity(0, {free_processors.get()})
+def work(args: argparse.Namespace, seeds: range, processor: int, outcomes: Connection) -> None:
+    """Sends the outcome of each seed, or the exception that ends the work."""
+    os.sched_setaffinity(0, {processor})
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that the scratch folder is removed
+    for seed in seeds:
+        try:
+            outcomes.send(simulate(plan_of(args, seed)))
+        except simulation.Failed as error:
+            outcomes.send(simulation.Failed(f"{error}\nagain: {command(args, seed)}"))
+            return
 
 
-def run_seed(args: argparse.Namespace, seed: int) -> Outcome:
-    try:
-        return simulate(plan_of(args, seed))
-    except simulation.Failed as error:
-        raise simulation.Failed(f"{error}\nagain: {command(args, seed)}") from None
-
-
-def run_all(args: argparse.Namespace, seeds: range) -> Iterator[Outcome]:
-    """The outcomes in the order of the seeds. Each processor runs one seed at a time."""
+def run_all(args: argparse.Namespace, seeds: range) -> Generator[Outcome, None, None]:
+    """The outcomes in the order of the seeds. There is a worker for each processor. (A multiprocessing.Pool would need
+    /dev/shm, which some containers lack.) Raises simulation.Failed."""
     context = multiprocessing.get_context("fork")
     processors = sorted(os.sched_getaffinity(0))[:args.jobs or None][:len(seeds)]
-    free_processors = context.SimpleQueue()
-    for processor in processors:
-        free_processors.put(processor)
-    with context.Pool(len(processors), begin_worker, [free_processors]) as pool:
-        yield from pool.imap(partial(run_seed, args), seeds)
-        pool.close()
-        pool.join()
+    with contextlib.ExitStack() as workers:
+        pipes = []
+        for number, processor in enumerate(processors):
+            ours, theirs = context.Pipe(duplex=False)
+            worker = context.Process(target=work, args=(args, seeds[number::len(processors)], processor, theirs))
+            worker.start()
+            workers.callback(worker.join)
+            workers.callback(worker.terminate)
+            theirs.close()
+            pipes.append(ours)
+        for _, pipe in zip(seeds, itertools.cycle(pipes)):
+            outcome = pipe.recv()
+            if isinstance(outcome, simulation.Failed):
+                raise outcome
+            yield outcome
 
 
 def line(seed: int, outcome: Outcome) -> str:
@@ -128,15 +139,16 @@ def run_many(args: argparse.Namespace) -> int:
     """Returns: the number of failures."""
     seeds = range(args.seed, args.seed + args.seeds)
     failed, seconds = 0, 0.0
-    for seed, outcome in enumerate(run_all(args, seeds), seeds.start):
-        print(line(seed, outcome), flush=True)
-        seconds += outcome.seconds
-        failed += bool(outcome.violations)
-        if outcome.violations and failed <= MOST_REPORTS:
-            plan = plan_of(args, seed)
-            explain(args, plan, run_with_report(args, plan)[0], outcome)
-        elif outcome.violations:
-            print(f"     {outcome.violations[0].promise}; again: {command(args, seed)}", flush=True)
+    with contextlib.closing(run_all(args, seeds)) as outcomes:
+        for seed, outcome in enumerate(outcomes, seeds.start):
+            print(line(seed, outcome), flush=True)
+            seconds += outcome.seconds
+            failed += bool(outcome.violations)
+            if outcome.violations and failed <= MOST_REPORTS:
+                plan = plan_of(args, seed)
+                explain(args, plan, run_with_report(args, plan)[0], outcome)
+            elif outcome.violations:
+                print(f"     {outcome.violations[0].promise}; again: {command(args, seed)}", flush=True)
     used = sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
     print(f"{seconds:.0f} simulated seconds in {used:.1f} s of processor time")
     return failed
