@@ -56,7 +56,8 @@ def read(folder: str, began: float) -> list[Line]:
 
     def known(found: re.Match[str]) -> str:
         return ids.get(found[0].lstrip("0"), found[0])
-    return sorted(Line(at, node, ID.sub(known, message)) for at, node, message in lines)
+    lines.sort(key=lambda line: line.at)  # lines of one millisecond keep their order
+    return [Line(at, node, ID.sub(known, message)) for at, node, message in lines]
 
 
 def changes(lines: list[Line]) -> Iterator[Part]:
