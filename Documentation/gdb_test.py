@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-# needs: libsimulation.so
+# needs: simulation
 """Types the commands of gdb.md, line by line, and compares what gdb prints with what the page
 shows. "..." in the page stands for anything. gdb.zh.md must have the same blocks."""
 
