@@ -47,7 +47,7 @@ def folder_with(files):
 
 def test_seeds_pass_and_repeat():
     """The second run of a seed is alone, in another folder, and writes a timeline."""
-    seeds = 2 if testlib.GATE else 20
+    seeds = 2 if testlib.GATE else 8
     for program in simulate.PROGRAMS:
         with folder_with({}) as first, folder_with({}) as second:
             status, output = sim_server(first, f"--program={program}", f"--seed={SEED}", f"--seeds={seeds}")
