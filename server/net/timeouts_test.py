@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 # needs: simulation
 """Clients that send too slowly, read nothing, or ping too often are disconnected on time, and no others."""
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
+# make test-ci
 # needs: simulation
 """Changes of membership that involve elections and timeouts. members_test.py has the others."""
 

@@ -48,7 +48,7 @@ def folder_with(files):
 def test_seeds_pass_and_repeat():
     """The second run of a seed is alone, in another folder, and writes a timeline."""
     seeds = 2 if testlib.GATE else 8
-    for program in simulate.PROGRAMS:
+    for program in ["etcd"] if testlib.GATE and testlib.SANITIZED else simulate.PROGRAMS:
         with folder_with({}) as first, folder_with({}) as second:
             status, output = sim_server(first, f"--program={program}", f"--seed={SEED}", f"--seeds={seeds}")
             equal((0, seeds), (status, len(set(digests(output)))), output)
@@ -77,6 +77,7 @@ def test_a_schedule_shrinks_to_the_faults_that_matter():
 
 
 @unsanitized
+@thorough("it starts Python twelve times")
 def test_bad_input_is_refused():
     with folder_with({"schedule": "1 1 kill a\n2 1 burn b\n"}) as folder:
         for argument, message in (("--seed=x", "not a whole number"), ("--seeds=0", "1 or more"),
