@@ -13,7 +13,7 @@
 
 /* --- threads ---------------------------------------------------------------------------------- */
 
-/* What the threads of this process begin with, by their index. */
+/* The function and argument of each new thread of this process, by its index. */
 static struct start {
 	void *(*run)(void *);
 	void *arg;
