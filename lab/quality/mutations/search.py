@@ -15,7 +15,6 @@ import contextlib
 import fnmatch
 import itertools
 import pathlib
-import resource
 import shutil
 import signal
 import sys
@@ -27,7 +26,7 @@ from lab.quality.mutations.suites import ROOT
 from lab.quality.mutations.tree import BadTree, Tree
 from server.simulation import simulation
 from server.test.faults import promises
-from server.test.faults.sim_server import count, plan_of
+from server.test.faults.sim_server import count, plan_of, processor_seconds
 from server.test.faults.simulate import simulate
 
 FAULTS = ROOT / "lab/quality/mutations/simulated"
@@ -60,10 +59,6 @@ def build(tree: Tree, mutations: list[Mutation]) -> None:
             restore.callback(path.write_text, text, encoding="utf-8")
             path.write_text(mutation.apply(text), encoding="utf-8")
         tree.make((f"{PROGRAMS}/{program_of(mutations)}",))
-
-
-def processor_seconds() -> float:
-    return sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
 
 
 def broken_promises(top: pathlib.Path, program: str, seed: int) -> list[str]:

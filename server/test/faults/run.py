@@ -89,8 +89,7 @@ def play(options: argparse.Namespace, seed: int, faults: list[Fault]) -> int:
     again = " ".join(["make test-faults", *(f"{k}={shlex.quote(str(v))}" for k, v in values.items() if v)])
     shutil.rmtree(folder, ignore_errors=True)
     os.makedirs(folder)
-    with open(f"{folder}/schedule", "w", encoding="utf-8") as file:
-        file.write(schedule.write(faults, title))
+    schedule.save(f"{folder}/schedule", faults, title)
     command = [*SANDBOX, sys.executable, "-B", "-m", "server.test.faults.run", "--inside", folder, "--seed", str(seed),
                "--title", title, "--again", again, "--etcd", options.etcd, "--real", options.real]
     with subprocess.Popen(command) as process:

@@ -175,6 +175,11 @@ def write(faults: list[Fault], title: str) -> str:
     return "\n".join([f"# {title}", "# second, for how many seconds, what", *map(str, faults), ""])
 
 
+def save(path: str, faults: list[Fault], title: str) -> None:
+    with open(path, "w", encoding="utf-8") as file:
+        file.write(write(faults, title))
+
+
 def load(path: str, kinds: Mapping[str, Kind]) -> list[Fault]:
     """Raises Wrong, with the path."""
     try:

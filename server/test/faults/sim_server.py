@@ -53,16 +53,11 @@ def place_for_gdb(violation: Violation) -> str:
     return f"{violation.member or NAMES[0]}@{max(0, at / 1e6 - GDB_LEAD_SECONDS):.1f}"
 
 
-def save_schedule(path: str, faults: list[Fault], title: str) -> None:
-    with open(path, "w", encoding="utf-8") as file:
-        file.write(schedule.write(faults, title))
-
-
 def run_with_report(args: argparse.Namespace, plan: Plan) -> tuple[str, Outcome]:
     """Returns: the folder of the report, too."""
     folder = f"{FOLDER}/{plan.program}-{plan.seed}" + ("-played" if args.schedule or args.options else "")
     report = Report(empty_folder(folder), f"{plan.program}, seed {plan.seed}", command(args, plan.seed))
-    save_schedule(f"{folder}/schedule", plan.faults, report.title)
+    schedule.save(f"{folder}/schedule", plan.faults, report.title)
     return folder, simulate(plan, report, args.debugger)
 
 
@@ -79,7 +74,7 @@ def explain(args: argparse.Namespace, plan: Plan, folder: str, outcome: Outcome)
     def fails(faults: list[Fault]) -> bool:
         return any(v.promise == first.promise for v in simulate(plan._replace(faults=faults)).violations)
     needed = shrink(plan.faults, fails)
-    save_schedule(f"{folder}/shrunk", needed, f"{plan.program}, seed {plan.seed}, shrunk")
+    schedule.save(f"{folder}/shrunk", needed, f"{plan.program}, seed {plan.seed}, shrunk")
     print(f"     {len(needed)} of the {len(plan.faults)} faults are enough:", *(f"     {fault}" for fault in needed),
           f"     with only these: {command(args, plan.seed, f'{folder}/shrunk')}", sep="\n", flush=True)
 
@@ -135,6 +130,11 @@ def run_one(args: argparse.Namespace) -> int:
     return int(bool(outcome.violations))
 
 
+def processor_seconds() -> float:
+    """Of this process, and of its children that have ended."""
+    return sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
+
+
 def run_many(args: argparse.Namespace) -> int:
     """Returns: the number of failures."""
     seeds = range(args.seed, args.seed + args.seeds)
@@ -149,8 +149,7 @@ def run_many(args: argparse.Namespace) -> int:
                 explain(args, plan, run_with_report(args, plan)[0], outcome)
             elif outcome.violations:
                 print(f"     {outcome.violations[0].promise}; again: {command(args, seed)}", flush=True)
-    used = sum(sum(resource.getrusage(who)[:2]) for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
-    print(f"{seconds:.0f} simulated seconds in {used:.1f} s of processor time")
+    print(f"{seconds:.0f} simulated seconds in {processor_seconds():.1f} s of processor time")
     return failed
 
 
