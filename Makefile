@@ -16,6 +16,7 @@ PREFIX   ?= /usr/local
 DESTDIR  ?=
 # With sanitizers, even -O1 more than doubles the compiler's time.
 OPT      ?= $(if $(filter address,$(SAN)),-Og,-O2)
+# libraft's version. That of RaftLab is in lab/version.sh.
 VERSION  := 3.6.0
 # libraft.so.N changes with the layout of raft.h's structs: raft/test/install/abi.py.
 ABI      := 3
@@ -237,11 +238,20 @@ $(B)/grpc.link: $(B)/flags
 		$(CC) $(ALL_LDFLAGS) -o $@.test -x c - -x none @$@ 2>/dev/null || echo '-lgrpc -lgpr' >$@
 	@rm -f $@.test
 
-# An archive, so that the linker leaves out what the server does not use.
-# RaftLab's release is that of the newest entry in the packages' changelog.
-RELEASE = $(shell sed -n '1s/.*(\(.*\)).*/\1/p' server/debian/changelog)
-$(B)/obj/server/main.o: EXTRA = -DRAFTLAB_VERSION='"$(RELEASE)"'
-$(B)/obj/server/main.o: server/debian/changelog
+# Only this object contains RaftLab's version, and only the four programs link it, in place of the one in libserver.a.
+# So a new commit changes nothing else. $(B)/version works like $(B)/flags.
+RELEASE   := $(shell sh lab/version.sh)
+VERSION_O := $(B)/obj/version.o
+ifneq ($(RELEASE),$(shell cat $(B)/version 2>/dev/null))
+.PHONY: $(B)/version
+endif
+$(B)/version:
+	@mkdir -p $(@D)
+	@echo $(call shell_word,$(RELEASE)) >$@
+
+$(VERSION_O): server/base/version.c $(B)/version $(B)/flags
+	@mkdir -p $(@D)
+	$(call say,CC,$@)$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -DRAFTLAB_VERSION=$(call shell_word,"$(RELEASE)") -MMD -MP -c -o $@ $<
 
 # gdb loads PROGRAM-gdb.py, or says how to allow that. The programs themselves contain no path of a script.
 $(BIN)/etcd $(BIN)/raftstore: | $(BIN)/etcd-gdb.py $(BIN)/raftstore-gdb.py
@@ -250,12 +260,12 @@ $(BIN)/%-gdb.py:
 	@ln -sfr raft/raft-gdb.py $@
 
 ifdef FOR_GDB
-$(BIN)/etcd: $(B)/obj/server/main.o $(B)/libraft_debug.o $(B)/libserver.a | $(OPTIMISED)/etcd
+$(BIN)/etcd: $(B)/obj/server/main.o $(VERSION_O) $(B)/libraft_debug.o $(B)/libserver.a | $(OPTIMISED)/etcd
 	@mkdir -p $(@D)
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 endif
 
-$(OPTIMISED)/etcd: $(B)/obj/server/main.o $(B)/libserver.a $(B)/libraft.a
+$(OPTIMISED)/etcd: $(B)/obj/server/main.o $(VERSION_O) $(B)/libserver.a $(B)/libraft.a
 	@mkdir -p $(@D)
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 
@@ -264,7 +274,7 @@ $(B)/libserver.a: $(LIBSERVER_O)
 	@rm -f $@
 	$(call say,AR,$@)$(AR) rcs $@ $^
 
-$(BIN)/etcdctl: $(B)/obj/client/main.o $(LIBCLIENT_O) $(B)/libserver.a $(B)/libraft.a | $(B)/grpc.link
+$(BIN)/etcdctl: $(B)/obj/client/main.o $(VERSION_O) $(LIBCLIENT_O) $(B)/libserver.a $(B)/libraft.a | $(B)/grpc.link
 	@mkdir -p $(@D)
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ @$(B)/grpc.link $(CLIENT_LIBS)
 
@@ -273,12 +283,13 @@ $(B)/libclient.a: $(LIBCLIENT_O)
 	@rm -f $@
 	$(call say,AR,$@)$(AR) rcs $@ $^
 
-$(BIN)/etcdutl: $(B)/obj/client/etcdutl_main.o $(B)/libclient.a $(B)/libserver.a $(B)/libraft.a
+$(BIN)/etcdutl: $(B)/obj/client/etcdutl_main.o $(VERSION_O) $(B)/libclient.a $(B)/libserver.a $(B)/libraft.a
 	@mkdir -p $(@D)
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 
 # What runs many groups (raft/extra/multi.h) is no part of libraft's interface, and calls what is none, either.
-$(BIN)/raftstore: $(B)/obj/server/raftstore/raftstore_main.o $(B)/libraft$(and $(HANDOUT),$(FOR_GDB),_debug).o $(B)/libserver.a
+$(BIN)/raftstore: $(B)/obj/server/raftstore/raftstore_main.o $(VERSION_O) \
+		$(B)/libraft$(and $(HANDOUT),$(FOR_GDB),_debug).o $(B)/libserver.a
 	@mkdir -p $(@D)
 	$(call say,LINK,$@)$(CC) $(ALL_LDFLAGS) -o $@ $^ $(SERVER_LIBS)
 
@@ -286,7 +297,6 @@ $(BIN)/raftstore: $(B)/obj/server/raftstore/raftstore_main.o $(B)/libraft$(and $
 # places are compiled anew. Sanitized builds have them, too.
 P        := $(BUILD)/points
 POINTS_O := $(patsubst %.c,$(P)/obj/%.o,$(shell grep -rl '^[^*]*CRASH_POINT' server --include='*.c'))
-$(P)/obj/server/main.o: EXTRA = -DRAFTLAB_VERSION='"$(RELEASE)"'
 $(P)/obj/%.o: %.c $(B)/flags | $(PROTO_H)
 	@mkdir -p $(@D)
 	$(call say,CC,$@)$(CC) $(ALL_CPPFLAGS) -DCRASH_POINTS $(ALL_CFLAGS) $(EXTRA) -MMD -MP -c -o $@ $<

@@ -3,6 +3,7 @@
 #
 # Checks your steps of the lab. For help: ./raftLab_test.sh -h
 here=$(dirname "$0")
+[ "$*" != --version ] || exec echo "RaftLab $(sh "$here/lab/version.sh")" # this needs neither a compiler nor Python
 sh "$here/lab/requirements.sh" c python >&2 || exit
 command -v python3 >/dev/null || {
 	echo "raftLab_test.sh: python3 is not installed (on Debian: apt-get install python3)" >&2

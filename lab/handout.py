@@ -34,6 +34,7 @@ from lab.grader.description import TOP, Description  # noqa: E402
 from lab.grader.git import AUTHOR, Repository, git, says  # noqa: E402
 from lab.grader.handed_out import HANDOUT, stays, teachers  # noqa: E402
 from lab.grader.reference import NoReference  # noqa: E402
+from lab.grader.version import version  # noqa: E402
 from lab.grader.words import say  # noqa: E402
 from lab.pages.playground import missions  # noqa: E402
 from lab.pages.playground.module import check_tools, make_base  # noqa: E402
@@ -44,6 +45,7 @@ NOT_TRACKED = (".git", "build", "bin", "handout", "debian")  # at the top of an 
 FOR_TEACHERS = re.compile(rb"^<!-- teachers -->\n.*?^<!-- all -->\n", re.S | re.M)
 NEW_SETTING = re.compile(r"core\.(?:repositoryformatversion|filemode|bare|logallrefupdates|symlinks|ignorecase|"
                          r"precomposeunicode)|extensions\.(?:objectformat|refstorage)")  # as `git init` writes them
+# lab/version.sh reads the first line.
 IS_HANDOUT = """\
 This tree is the handout of the lab, made from version {}.
 It has no solutions, so you cannot make a handout from it.
@@ -74,13 +76,13 @@ def tracked() -> tuple[list[str], str]:
     top = says("rev-parse", "--show-toplevel").strip()
     if top and os.path.samefile(top, TOP):
         names = [n for n in says("ls-files", "-z").split("\0") if n and os.path.lexists(os.path.join(TOP, n))]
-        return names, says("describe", "--always", "--dirty").strip()
+        return names, version() + " with local changes" * bool(says("status", "--porcelain", "--untracked-files=no"))
     names = []
     for folder, folders, files in os.walk(TOP):
         folders[:] = [f for f in folders if f != "__pycache__" and not (folder == TOP and f in NOT_TRACKED) and
                       not f.startswith(".raftlab.") and not Path(folder, f, HANDOUT).exists()]
         names += [os.path.relpath(os.path.join(folder, f), TOP) for f in files]
-    return sorted(names), "unknown"
+    return sorted(names), version()
 
 
 # --- the tree -----------------------------------------------------------------------------
@@ -147,7 +149,7 @@ def check_unused(out: str) -> None:
             raise ValueError(f"{path} is in use ({reason}); move it or choose another OUT=dir")
 
 
-def fill(out: str, version: str, names: list[str], course: Description, options: dict[str, str]) -> None:
+def fill(out: str, made_from: str, names: list[str], course: Description, options: dict[str, str]) -> None:
     """Writes all files of the handout. A file keeps its mode, and a symbolic link stays one."""
     for name, to in [(name, name) for name in names] + course.put:
         path = Path(out, to)
@@ -160,7 +162,7 @@ def fill(out: str, version: str, names: list[str], course: Description, options:
     elif course.name in courses.names() and not course.has_tester:
         for name, data in courses.make(course.name).handed_out().items():
             Path(out, name).write_bytes(data)
-    marker = IS_HANDOUT.format(version) + ("" if course.first else f"Course: {course.name}\n")
+    marker = IS_HANDOUT.format(made_from) + ("" if course.first else f"Course: {course.name}\n")
     Path(out, HANDOUT).write_text(marker, encoding="utf-8")
 
 
@@ -210,13 +212,13 @@ def lay_out(tree: str, out: str, course: Description, options: dict[str, str],
             progress: Progress = lambda _: None) -> str:
     """Writes the files for the handout `out` into the new folder `tree`. Returns: its version, and what it lacks."""
     patterns = teachers() + course.out + [other.folder for other in courses.ALL.values() if other is not course]
-    names, version = tracked()
+    names, made_from = tracked()
     inside = os.path.relpath(os.path.abspath(out), TOP)
     names = [n for n in names if not stays(n, patterns) and not n.startswith(inside + "/")]
     os.mkdir(tree)
     progress(f"copying the files of the course {course.name}")
-    fill(tree, version, names, course, options)
-    return version + (add_bugs(tree, progress) if course.first else "") + add_questions(tree, progress)
+    fill(tree, made_from, names, course, options)
+    return made_from + (add_bugs(tree, progress) if course.first else "") + add_questions(tree, progress)
 
 
 def make_handout(out: str, course_name: str = "", labs: str = "", texts: str = "") -> str:
@@ -235,7 +237,7 @@ def make_handout(out: str, course_name: str = "", labs: str = "", texts: str = "
     # Use a temporary folder, so that a failure leaves no incomplete handout.
     with tempfile.TemporaryDirectory(prefix=".raftlab.", dir=parent) as aside:
         tree = os.path.join(aside, "tree")
-        version = lay_out(tree, out, course, {"labs": labs, "texts": texts}, print_progress)
+        made_from = lay_out(tree, out, course, {"labs": labs, "texts": texts}, print_progress)
         print_progress("making the repository and the archive")
         commit(tree, course)
         archive = os.path.join(aside, os.path.basename(out) + ".tar.gz")
@@ -245,7 +247,7 @@ def make_handout(out: str, course_name: str = "", labs: str = "", texts: str = "
         os.rename(tree, out)
         os.rename(archive, out + ".tar.gz")
     files = says("ls-files", folder=out).count("\n")
-    return f"{out} and {out}.tar.gz: {files} files, version {version}"
+    return f"{out} and {out}.tar.gz: {files} files, version {made_from}"
 
 
 def main(argv: list[str]) -> int:

@@ -25,6 +25,9 @@ else
 	tar -c --exclude=./.git --exclude=./build --exclude=./bin --exclude=./handout --exclude='./my-*' . |
 		tar -x -C "$copy/raftlab"
 fi
+# The copy has no repository, so it gets the commit as from `git archive`.
+commit=$(sh lab/version.sh | sed -n 's/.*(\(.*\)).*/\1/p')
+sed -i "s/^commit='[^']*'/commit='$commit'/" "$copy/raftlab/lab/version.sh"
 cp -a server/debian "$copy/raftlab/debian"
 (cd "$copy/raftlab" && dpkg-buildpackage -b -us -uc --jobs="${JOBS:-$(nproc)}")
 ledger=$1/.raftlab-deb

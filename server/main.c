@@ -27,15 +27,12 @@
 #include "server/v3rpc/peer_service.h"
 #include "server/v3rpc/rpc_metrics.h"
 #include "server/base/util.h"
+#include "server/base/version.h"
 #include "server/v3rpc/grpc.h"
 #include "server/v3rpc/service.h"
 #include "server/wal/wal.h"
 
 extern char **environ;
-
-#ifndef RAFTLAB_VERSION /* the Makefile knows it */
-#define RAFTLAB_VERSION "unknown"
-#endif
 
 /* How long calls under way may take to end by themselves when we stop. */
 enum { GRACE_MS = 500, LARGE_BYTES = 256 << 10, FILES_MIN = 64 };
@@ -106,8 +103,8 @@ static void print_version(void)
 	       "Git SHA: Not provided (RaftLab)\n"
 	       "Go Version: none (C11, " __VERSION__ ")\n"
 	       "Go OS/Arch: linux/%s\n"
-	       "RaftLab Version: " RAFTLAB_VERSION "\n",
-		arch);
+	       "RaftLab Version: %s\n",
+		arch, version_text);
 }
 
 /* Each connection needs a file descriptor, so raise the limit as far as allowed. */

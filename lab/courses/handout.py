@@ -51,7 +51,7 @@ def files(course: Description) -> Iterator[tuple[str, str]]:
         yield f"{course.folder}/{name}", name
     yield f"{course.folder}/empty.c", course.files[0]
     yield "lab/courses/students.mk", "Makefile"
-    for name in ("lab/requirements.sh", ".devcontainer/devcontainer.json", ".devcontainer/enter.sh",
+    for name in ("lab/requirements.sh", "lab/version.sh", ".devcontainer/devcontainer.json", ".devcontainer/enter.sh",
                  ".vscode/extensions.json", ".vscode/settings.json"):
         yield name, name
     yield from _folder(f"{course.folder}/tester", "tester")
@@ -109,6 +109,7 @@ def hand_out(out: str, course: Description) -> None:
     for name, to in files(course):
         (root / to).parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(pathlib.Path(TOP) / name, root / to)
+    shutil.copy(pathlib.Path(TOP, BASE, "raftLab_test.sh"), root)
     if (root / PAGE).exists():  # the tests of some courses have no timeline
         for name, text in zip(("head.html", "tail.html"), bundle.page()):
             (root / PAGE / name).write_text(text, encoding="utf-8")

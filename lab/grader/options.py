@@ -7,7 +7,7 @@ from lab.grader import words
 
 COMMANDS = {"hint": "hint", "--hint": "hint", "watch": "watch", "--watch": "watch", "grade": "grade",
             "--grade": "grade", "gdb": "gdb", "sanitize": "sanitize", "sim": "sim", "play": "play", "ask": "ask",
-            "start": "start", "update": "update", "reset": "reset"}
+            "start": "start", "update": "update", "reset": "reset", "--version": "version"}
 # Commands that read their arguments themselves:
 OF_THEIR_OWN = ("hint", "grade", "sim", "play", "ask", "gdb-server", "gdb-cluster", "start", "update")
 

@@ -9,6 +9,7 @@ from lab.grader import ctokens, verdict as v
 from lab.grader.build import BuildError
 from lab.grader.notes import Noted, NotedStep
 from lab.grader.steps import Step
+from lab.grader.version import version
 from lab.hunts import form, repair, runs
 from lab.hunts.disguise import changed_functions, functions_of
 from lab.hunts.hunt import Hunt, LacksSeed, recognised
@@ -17,6 +18,7 @@ from lab.toolchain import native
 
 ANSWER, RUN = "answer.txt", "run.sim"
 MARK = re.compile(r"^[# \t]*hunt *[:：] *\S+/[0-9a-f]+(?!\w)", re.M | re.I)  # a hunt's line, even a damaged one
+MADE_BY = re.compile(r"^# Made by RaftLab (([0-9][0-9.]{0,15})(?: \([0-9a-f]{8}\))?)", re.M)  # in folder/answer.txt
 MANY_FUNCTIONS = 4  # a file was replaced if so many of its functions, and most of them, have changed
 
 
@@ -36,6 +38,12 @@ class HuntVerdict(Noted):
 
     owner: Owner | None = None
     problem: str = ""  # the teacher must act on this, and grade again
+
+
+def with_versions(reason: str, made_by: re.Match[str] | None, lang: str) -> str:
+    """Adds the versions that made and graded a hunt. A student can edit the first, so it decides no points."""
+    return say(lang, "versions" if made_by else "no-version", reason=reason, made=made_by and made_by[1],
+               grader=version())
 
 
 def judge_event(answer: str, run: runs.Run, is_repaired: bool, lang: str) -> v.StepVerdict:
@@ -115,16 +123,19 @@ class Hunts:
         return seconds
 
     def judge(self, files: dict[str, str], file: str, lang: str, _seconds: float = 0) -> v.Verdict:
+        made_by = MADE_BY.search(form.plain(files.get(ANSWER, "")))
         try:
             hunt = recognised(files.get(ANSWER, "")) or recognised(files.get(RUN, ""))
         except LacksSeed:
-            problem = say(lang, "no-seed")
+            problem = with_versions(say(lang, "no-seed"), made_by, lang)
             return HuntVerdict(**vars(v.nothing_judged(file, self.table, problem, self.name)), problem=problem)
         if not hunt:
-            return v.nothing_judged(file, self.table, say(lang, "unknown"), self.name)
+            return v.nothing_judged(file, self.table, with_versions(say(lang, "unknown"), made_by, lang), self.name)
         answers = form.read_answers(files.get(ANSWER, ""))
         steps = v.all_alike(self.table, v.EMPTY)
         steps["repair"], changed = judge_repair(hunt, files, lang)
+        if steps["repair"].reason and made_by and made_by[2] != version().split()[0]:
+            steps["repair"].reason = with_versions(steps["repair"].reason, made_by, lang)
         if "event" in answers:
             steps["event"] = judge_event(answers["event"], hunt.run, steps["repair"].status == v.PASSED, lang)
         if "promise" in answers:

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import TypeVar
 
 from lab.grader.layout import csv_row
+from lab.grader.version import version
 from lab.hunts import archive, choice, runs, seeds, upload
 from lab.hunts.disguise import changed_functions
 from lab.hunts.hunt import Hunt
@@ -92,7 +93,7 @@ def play_all(students: list[Student], dealt: list[Run], seed: str) -> list[Playe
 
 def common_files() -> dict[str, bytes]:
     """The files that are the same in all folders, but for the hunt's line."""
-    files = {path.name: path.read_bytes().replace(b"@SEEDS@", b"%d" % runs.SEEDS)
+    files = {path.name: path.read_bytes().replace(b"@SEEDS@", b"%d" % runs.SEEDS).replace(b"@VERSION@", version().encode())
              for path in (TOP / "lab/hunts/folder").iterdir()}
     files |= {name: (TOP / name).read_bytes() for name in ("raft/raft-gdb.py", "LICENSE", "NOTICE")}
     return files | archive.headers() | {"simulator.tar.gz": archive.packed()}
@@ -122,12 +123,12 @@ def write_key(path: Path, students: list[Student], played: list[Played]) -> None
               for name, mistake in mistakes.items()}
     with path.open("x", encoding="utf-8-sig", newline="") as out:  # with the mark, Excel reads UTF-8
         csv_row(out, "name", "folder", "level", "events", "first wrong event", "promise", "file", "function", "mistake",
-                "the code", "the event", "id", "seed")
+                "the code", "the event", "id", "seed", "version")
         for student, one in zip(students, played):
             run, mistake = one.hunt.run, mistakes[one.hunt.run.mistake]
             csv_row(out, student.name, student.file, one.hunt.recorded.level, run.length,
                     " or ".join(map(str, run.events)), run.promise, mistake.file, places[run.mistake], run.mistake,
-                    mistake.wrong, one.events[run.events[-1] - 1], student.id, one.hunt.seed)
+                    mistake.wrong, one.events[run.events[-1] - 1], student.id, one.hunt.seed, version())
 
 
 def make_hunts(students: list[Student], out: Path, among: list[Run], seed: str, platform: str = "") -> str:
@@ -161,7 +162,7 @@ def make_hunts(students: list[Student], out: Path, among: list[Run], seed: str, 
              f"level: {', '.join(sorted({run.level for run in dealt}))}", f"{key}: the key, for you alone"]
     lines += [f"{packed}: {upload.FORMATS[platform]}"] if platform else []
     return "\n".join([*lines, f"The seed is secret. It is in the key, and --grade finds it in {seeds.FILE}.",
-                      f"To grade in another tree: export {seeds.VARIABLE}={shlex.quote(seed)}"])
+                      f"To grade in another tree of RaftLab {version()}: export {seeds.VARIABLE}={shlex.quote(seed)}"])
 
 
 def main(argv: list[str]) -> int:

@@ -20,7 +20,9 @@ from unittest import mock
 from Documentation import transcript
 
 from lab.grader import testing
+from lab.grader.version import version
 from lab.hunts import choice, disguise, make, runs, seeds
+from lab.hunts.grade import MADE_BY
 from lab.hunts.hunt import Hunt, recognised
 from lab.questions.names import Student, labelled
 from lab.sim.test.wrong_raft import run
@@ -91,6 +93,7 @@ class Figure8(Scratch):
         for student, row in zip(students, rows, strict=True):
             hunt = recognised((self.top / "class" / student.file / "answer.txt").read_text(encoding="utf-8"))
             self.assertEqual((hunt.id, hunt.run.events), (student.id, (int(row["first wrong event"]),)))
+            self.assertEqual(row["version"], version())
             self.assertRegex(row["the event"], "MsgAppResp.*commit")
             self.assertNotIn(hunt.run.schedule, schedules)
             schedules.add(hunt.run.schedule)
@@ -113,6 +116,11 @@ class Example(Scratch):
         texts += [path.read_bytes() for path in self.folder.rglob("*") if path.is_file()]
         for word in (*{one.mistake for one in runs.read_runs()}, "RaftLab Election", "\n# title", '"source":{'):
             self.assertFalse(any(word.encode() in text for text in texts), word)
+
+    def test_the_folder_names_the_version(self):
+        self.assertEqual(subprocess.check_output(["make", "-s", "version"], cwd=self.folder, text=True),
+                         f"RaftLab {version()}\n")
+        self.assertEqual(MADE_BY.search((self.folder / "answer.txt").read_text(encoding="utf-8"))[1], version())
 
     def test_the_page_shows_the_real_output(self):
         """The Chinese page has the same blocks."""

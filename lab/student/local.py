@@ -12,6 +12,7 @@ from lab.grader.build import BuildError
 from lab.grader.layout import file_name
 from lab.grader.reference import RAFT_C, NoReference
 from lab.grader.steps import TOP
+from lab.grader.version import version
 from lab.student import debugger, hint, reset, sim, watch
 from lab.grader import next_commands
 from lab.grader.verdict import PASSED
@@ -65,6 +66,9 @@ def _main(argv):
     if options.help:
         blanks = course.name == courses.FIRST
         print(command_line.usage(table, options.lang) if blanks else words.say(options.lang, "usage-" + course.name))
+        return 0
+    if options.command == "version":
+        print("RaftLab", version())
         return 0
     if options.command == "hint":
         return hint.main(options.rest, options.lang, table)

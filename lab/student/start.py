@@ -111,8 +111,6 @@ def _lay_out(new: Path, folder: Path, course: Description, options: dict[str, st
     handout.lay_out(str(new), str(folder), course, options)
     with open(new / HANDOUT, "a", encoding="utf-8", errors="surrogateescape") as file:
         file.write(f"Source: {os.path.relpath(os.path.realpath(TOP), folder.resolve())}\n")
-    if course.has_tester:
-        shutil.copy(Path(TOP, "lab/tester", SCRIPT), new)
 
 
 def _own_folders(lang: str) -> list[Path]:

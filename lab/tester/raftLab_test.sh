@@ -1,16 +1,17 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# For a folder that `./raftLab_test.sh start` has made for a course with a tester. It passes `start` and `update` on to
-# the RaftLab that made the folder, and all other arguments to make.
+# For the folder of a course with a tester. It passes `start` and `update` on to the RaftLab that made the folder, and
+# the names of tests to make.
 here=$(cd "$(dirname "$0")" && pwd -P)
 case ${1:-} in
 start | update) ;;
+--version) exec echo "RaftLab $(sh "$here/lab/version.sh")" ;;
 *) exec make --no-print-directory -C "$here" "$@" ;;
 esac
 script=$here/$(sed -n 's/^Source: //p' "$here/lab/HANDOUT")/raftLab_test.sh
 [ -f "$script" ] && [ ! -f "${script%/*}/lab/HANDOUT" ] || {
-	echo "raftLab_test.sh: the RaftLab that made this folder has moved. In a clone, type: ./raftLab_test.sh update '$here'" >&2
+	echo "raftLab_test.sh: can't find the RaftLab that made this folder. In a clone, type: ./raftLab_test.sh update '$here'" >&2
 	exit 1
 }
 [ "$*" != update ] || set -- update "$here"

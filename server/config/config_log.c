@@ -6,6 +6,7 @@
 
 #include "server/base/data_paths.h"
 #include "server/base/log.h"
+#include "server/base/version.h"
 
 static void log_oddities(const struct config *c)
 {
@@ -40,6 +41,7 @@ void config_log(const struct config *c, const char *version)
 	log_oddities(c);
 	log_proxies();
 	log_info("starting an etcd server", LOG_STR("etcd-version", version),
+		LOG_STR("raftlab-version", version_text),
 		LOG_I64("max-cpu-available", sysconf(_SC_NPROCESSORS_ONLN)),
 		LOG_BOOL("member-initialized", data_paths_has_log(c->data_dir, c->wal_dir)),
 		LOG_STR("name", c->name), LOG_STR("data-dir", c->data_dir),

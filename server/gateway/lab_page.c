@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "server/auth/auth.h"
+#include "server/base/version.h"
 #include "server/gateway/web_internal.h"
 
 /* lab_page_html.S */
@@ -39,7 +40,8 @@ static void add_members(struct strbuf *policy, struct etcdserver *s)
 
 void web_page_lab(struct web_request *rq)
 {
-	size_t len = (size_t)(lab_page_html_end - lab_page_html);
+	char *page =
+		version_add_to_page(lab_page_html, (size_t)(lab_page_html_end - lab_page_html));
 	struct strbuf policy = {0};
 
 	strbuf_append(&policy, lab_page_policy, (size_t)(lab_page_policy_end - lab_page_policy));
@@ -48,7 +50,6 @@ void web_page_lab(struct web_request *rq)
 	const struct http_field fields[] = {{"content-type", "text/html; charset=utf-8"},
 		{"content-security-policy", policy.data}, {"x-content-type-options", "nosniff"},
 		{"referrer-policy", "no-referrer"}, {"cache-control", "no-cache"}};
-	http_answer(rq->x, 200, fields, sizeof fields / sizeof *fields, xmemdup(lab_page_html, len),
-		len);
+	http_answer(rq->x, 200, fields, sizeof fields / sizeof *fields, page, strlen(page));
 	strbuf_free(&policy);
 }

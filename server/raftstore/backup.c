@@ -9,6 +9,7 @@
 
 #include "server/base/crc32c.h"
 #include "server/base/log.h"
+#include "server/base/version.h"
 #include "server/raftstore/keys.h"
 #include "server/raftstore/msg_batch.h"
 
@@ -133,7 +134,7 @@ static char *read_first_line(struct reader *rd)
 				     : xstrdup("it is not a backup of raftstore. To take one, "
 					       "download /backup from a node's client URL");
 	if (memcmp(rd->bytes.data, FIRST_LINE, strlen(FIRST_LINE)) != 0)
-		return xstrdup("it was written by a later release");
+		return xasprintf("it was written by a later release than RaftLab %s", version_text);
 	return NULL;
 }
 

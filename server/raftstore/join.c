@@ -58,7 +58,8 @@ static char *reason_to_refuse(const struct store *s, const Raftstore__JoinReques
 			NODE_ID_MAX);
 	if (outdated_node(s))
 		return xasprintf(
-			"\"%s\" runs an older release. Upgrade it first", outdated_node(s));
+			"\"%s\" runs an older release. Upgrade it to RaftLab 1.1.0 or later first",
+			outdated_node(s));
 	if (!old)
 		return xasprintf("the cluster has no node \"%s\". Check --replaces", r->replaces);
 	for (size_t i = 0; i < r->n_names; i++)

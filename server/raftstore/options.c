@@ -87,6 +87,7 @@ static const struct flag flags[] = {
 		"/ranges, /nodes, /lab and new nodes; * allows all (IP addresses, localhost, this "
 		"machine's name and the names in the other flags)",
 		0, 0},
+	{"version", SWITCH, OWN(version), "print the version of RaftLab", 0, 0},
 	{"help", SWITCH, OWN(help), "print this help", 0, 0},
 };
 
@@ -287,8 +288,9 @@ bool options_parse(struct options *o, int argc, char *const *argv)
 	}
 	if (o->config.election_ms < 5 * o->config.heartbeat_ms)
 		return fail(o, "less than five times --heartbeat-interval", "election-timeout", "");
-	return o->help || (read_cluster(o, o->config.listen_peer_urls.n > 0) && check_replaces(o) &&
-				  check_certificates(o));
+	return o->help || o->version ||
+	       (read_cluster(o, o->config.listen_peer_urls.n > 0) && check_replaces(o) &&
+		       check_certificates(o));
 }
 
 void options_free(struct options *o)

@@ -17,7 +17,7 @@ struct options {
 	char *replaces, *restore;       /* NULL: not given */
 	char *host_whitelist;           /* NULL: not given */
 	uint64_t initial_ranges, range_bytes, log_bytes, move_bytes;
-	bool help;
+	bool help, version;
 	char error[512];
 };
 

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "server/base/version.h"
 #include "server/raftstore/backup.h"
 #include "server/raftstore/join.h"
 #include "server/raftstore/report.h"
@@ -220,9 +221,9 @@ static void send_lab(struct http_exchange *x)
 	const struct http_field fields[] = {{"Content-Type", "text/html; charset=utf-8"},
 		{"Content-Security-Policy", ranges_page_policy}, {"Cache-Control", "no-cache"},
 		{"X-Content-Type-Options", "nosniff"}, {"Referrer-Policy", "no-referrer"}};
+	char *page = version_add_to_page(ranges_page_html, strlen(ranges_page_html));
 
-	http_answer(x, 200, fields, sizeof fields / sizeof *fields, xstrdup(ranges_page_html),
-		strlen(ranges_page_html));
+	http_answer(x, 200, fields, sizeof fields / sizeof *fields, page, strlen(page));
 }
 
 static void send_not_found(struct page *p)

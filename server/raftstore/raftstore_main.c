@@ -14,6 +14,7 @@
 #include "server/base/log.h"
 #include "server/base/notify.h"
 #include "server/base/signals.h"
+#include "server/base/version.h"
 #include "server/net/listen.h"
 #include "server/net/tls.h"
 #include "server/raftstore/join.h"
@@ -77,7 +78,10 @@ static void *work(void *arg)
 
 /* --- clients -------------------------------------------------------------------------- */
 
-#define METHOD(name, message, ...) {RPC_METHOD(name, message, ACCESS_ANYBODY, NULL), __VA_ARGS__}
+#define METHOD(name, message, ...)                                                                 \
+	{                                                                                          \
+		RPC_METHOD(name, message, ACCESS_ANYBODY, NULL), __VA_ARGS__                       \
+	}
 
 static const struct rpc_method methods[] = {METHOD("Range", etcdserverpb__range, .reads = true),
 	METHOD("Put", etcdserverpb__put), METHOD("DeleteRange", etcdserverpb__delete_range),
@@ -226,9 +230,8 @@ static void ask_to_join(struct program *p, const struct config_url *to, struct a
 		log_warn("waiting to join the cluster", LOG_STR("asked", to->text),
 			LOG_STR("reason", text));
 	else if (attempt->logs && verdict != JOIN_ADMITTED)
-		log_warn(
-			"waiting to join the cluster, but a node does not answer. Check that it "
-			"runs a release with --replaces, and check its peer URL and the certificates",
+		log_warn("waiting to join the cluster, but a node does not answer. Check that it "
+			 "runs RaftLab 1.1.0 or later, and check its peer URL and the certificates",
 			LOG_STR("asked", to->text), LOG_STR("error", text));
 	strbuf_free(&request);
 	strbuf_free(&answer);
@@ -332,7 +335,8 @@ static void serve(struct program *p)
 	p->running = true;
 	net_do(p->handle.net, open_ports, p);
 	log_info("ready to serve client requests",
-		LOG_LIST("client-urls", (const char *const *)p->o.config.listen_client_urls.texts));
+		LOG_LIST("client-urls", (const char *const *)p->o.config.listen_client_urls.texts),
+		LOG_STR("raftlab-version", version_text));
 	notify_send("READY=1");
 	signals_wait(&p->signals, NULL);
 }
@@ -414,6 +418,8 @@ int main(int argc, char **argv)
 		status = 2;
 	} else if (p.o.help) {
 		options_usage();
+	} else if (p.o.version) {
+		printf("RaftLab Version: %s\n", version_text);
 	} else {
 		signal(SIGXFSZ, SIG_IGN);
 		set_store_options(&p);

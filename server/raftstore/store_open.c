@@ -18,6 +18,7 @@
 #include "server/base/crc32c.h"
 #include "server/base/dirs.h"
 #include "server/base/log.h"
+#include "server/base/version.h"
 #include "server/raftstore/keys.h"
 #include "server/raftstore/serve.h"
 #include "server/raftstore/store_internal.h"
@@ -322,8 +323,9 @@ static char *begin_or_continue(struct store *s)
 	bool used = false;
 
 	if (format > FORMAT)
-		return xasprintf("%s was written by a later release (format %llu)", s->o->dir,
-			(unsigned long long)format);
+		return xasprintf(
+			"%s was written by a later release (format %llu). This is RaftLab %s, which reads formats up to %d. Upgrade it",
+			s->o->dir, (unsigned long long)format, version_text, FORMAT);
 	if (format)
 		return format == FORMAT ? continue_with_node_table(s) : continue_first_nodes(s);
 	if (backend_get_number(s->b, BACKEND_META, KEY_RESTORING))

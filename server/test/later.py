@@ -8,6 +8,7 @@ FLAGS = r"""dest-user dest-password max-txn-ops progress-notify count-only min-c
 max-mod-rev max-recv-bytes max-request-bytes range bump-revision initial-memory-map-size mark-compacted""".split()
 LINES = re.compile(
     r"^ +--(?:%s)\b.*\n" % "|".join(FLAGS)
+    + r"|^RaftLab Version: .*\n"
     # why there is no connection
     + r"|^Warning: cannot connect to .*\n"
     # flags whose names others have as well

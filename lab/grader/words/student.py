@@ -258,6 +258,7 @@ Tests the {count} steps of the lab in raft/raft.c, or only some of them:
     ask        answer a question about Raft, and see the run that proves the answer. With a
                step that has passed: a question about your own code (see ask -h).
     --grade    for teachers: grade files (see --grade --help)
+    --version  print the version of RaftLab
     --lang L   en or zh (default: the language of the environment, LANG)
 
 Each step gets a verdict: passed, failed, or not filled in yet. The steps are explained
@@ -295,6 +296,7 @@ Set CC to choose the compiler. Set NO_COLOR to turn colours off.""", """\
     ask        回答一个关于 Raft 的问题，再看证明答案的那次运行；给出已通过的步骤，
                则就你自己的代码提问（见 ask -h）
     --grade    供教师使用：给文件评分（见 --grade --help）
+    --version  显示 RaftLab 的版本
     --lang L   en 或 zh；不写则由环境变量（LANG）决定
 
 每一步的结论是通过、未通过或未填写。每一步要做什么，见 Documentation/lab-guide.zh.md

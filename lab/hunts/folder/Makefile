@@ -10,7 +10,7 @@ ifneq ($(shell uname -s),Linux)
 $(error this hunt needs Linux: use a Debian with gcc, make and gdb, in a container or a virtual machine)
 endif
 
-.PHONY: run debug check clean
+.PHONY: run debug check version clean
 
 # The simulator's status is 1 if the run fails, which is no reason for make to complain.
 run: build/sim
@@ -25,6 +25,9 @@ check: build/sim
 		else echo 'Install python3 to see how answer.txt is read. 安装 python3 后可查看 answer.txt 的读取结果。'; fi
 	@build/sim --replay run.sim
 	@build/sim --seeds @SEEDS@
+
+version:
+	@echo 'RaftLab @VERSION@'
 
 clean:
 	rm -rf build

@@ -38,12 +38,16 @@ export function brand() {
 	const sign = shape("svg", { viewBox: "0 0 24 24", "aria-hidden": "true" },
 		shape("polygon", { fill: "none", "stroke-width": 1.5, points: nodes.map(([x, y]) => `${x},${y}`).join(" ") }),
 		...nodes.map(([cx, cy, r]) => shape("circle", { cx, cy, r })));
-	return [sign, el("b", {}, "RaftLab")];
+	return [sign, el("b", { title: versionText() }, "RaftLab")];
 }
+
+// The program that writes or serves the page adds this tag. A page inside the site has none.
+const versionText = () => document.querySelector("meta[name=generator]")?.content;
+export const versionLabel = () => el("small", { class: "version" }, versionText());
 
 // The header of a page: the brand, the page's name, and then the other parts.
 export function pageHeader(word, ...parts) {
-	return el("header", { class: "top" }, el("h1", { class: "brand" }, brand(), " ", say(word)), ...parts);
+	return el("header", { class: "top" }, el("h1", { class: "brand" }, brand(), " ", say(word)), versionLabel(), ...parts);
 }
 
 // The three buttons that control time. step(way) moves back (-1) or forward (1), and toggle() stops or starts time.

@@ -19,6 +19,7 @@ from urllib.parse import urljoin
 from lab.grader.blanks import read_source
 from lab.grader.build import write_whole
 from lab.grader.steps import TOP
+from lab.grader.version import page_with_version
 from lab.pages import bundle
 from lab.pages.playground.missions import for_page
 from lab.pages.playground.module import RAFT_C, make_base, own_module, packed
@@ -112,7 +113,7 @@ def make_page(path: str, watched: bool, only_raft_c: bool = False, address: str 
     if known."""
     if not only_raft_c:
         make_base()
-    page = page_of(own_module(), preview(path, address)).encode(errors="replace")
+    page = page_with_version(page_of(own_module(), preview(path, address)).encode(errors="replace"))
     if not watched:
         write_whole(path, page)
         return

@@ -14,6 +14,7 @@ import re
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from lab.grader.version import page_with_version
 from lab.pages.playground.build import PREVIEW
 
 PICTURE = "preview.png"  # in the site; only the servers of forums fetch it
@@ -65,6 +66,8 @@ def completed(name: str, data: bytes) -> bytes:
     if not name.endswith(".html"):
         return data
     data = data.replace(b"</head>", tags(name) + b"</head>", 1)
+    if name == "index.html":  # browsers keep all other files when only the commit changes
+        data = page_with_version(data)
     stamp = f'<template id="raftlab-page-{hashlib.sha256(data).hexdigest()[:16]}"></template>\n'.encode()
     before, end, after = data.rpartition(b"</body>")
     return before + stamp + end + after if end else data

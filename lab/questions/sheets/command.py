@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from lab.grader import out_folder
+from lab.grader.version import version
 from lab.questions.names import Student, file_names, made_unique, read_class, tidy
 from lab.questions.question import Question, Words
 from lab.questions.sheets import draw, key, letters, online, paper
@@ -131,7 +132,7 @@ def new_sheets(students: list[Student], kept: list[key.Sheet], settings: Setting
     files = file_names([one.file for one in students], [one.file for one in kept])
     wanted = [draw.sheet(settings.kinds, settings.count, settings.seed, student.id or label)
               for student, label in zip(students, labels)]
-    return [key.Sheet(label, student.name, student.id, file, questions)
+    return [key.Sheet(label, student.name, student.id, file, questions, version())
             for student, label, file, questions in zip(students, labels, files, computed(wanted, source))]
 
 

@@ -12,6 +12,7 @@ from functools import cache
 from pathlib import Path
 from xml.etree.ElementTree import ParseError
 
+from lab.grader.version import version
 from lab.questions.names import HAN, Student, file_names
 from lab.questions.question import Option, Question
 from lab.questions.sheets import old_key
@@ -30,6 +31,7 @@ class Sheet:
     id: str
     file: str
     questions: list[Question]
+    version: str = ""  # of the RaftLab that computed the questions; "" before 1.1.0
 
     @property
     def letters(self) -> str:
@@ -45,7 +47,9 @@ class Key:
     def to_json(self) -> str:
         sheets = [vars(sheet) | {"questions": [replace(one, run="").to_json() for one in sheet.questions]}
                   for sheet in self.sheets]
-        return json.dumps({"format": FORMAT, "settings": self.settings, "sheets": sheets}, ensure_ascii=False) + "\n"
+        versions = {sheet["label"]: sheet.pop("version") for sheet in sheets}  # earlier releases refuse new fields there
+        return json.dumps({"format": FORMAT, "settings": self.settings, "versions": versions, "sheets": sheets},
+                          ensure_ascii=False) + "\n"
 
 
 def right_letter(question: Question) -> str:
@@ -74,7 +78,8 @@ def load(folder: Path) -> Key:
             return load_old(folder)
         data = json.loads(path.read_bytes())
         if data["format"] == FORMAT:
-            sheets = [Sheet(**one | {"questions": list(map(Question.from_json, one["questions"]))})
+            sheets = [Sheet(**one | {"questions": list(map(Question.from_json, one["questions"]))},
+                            version=str(data.get("versions", {}).get(one["label"], "")))
                       for one in data["sheets"]]
             return Key(dict(data["settings"]), sheets)
     except OSError as error:
@@ -82,7 +87,8 @@ def load(folder: Path) -> Key:
     except (ValueError, LookupError, TypeError, AttributeError, AssertionError, ParseError) as error:
         raise ValueError(f"{path} is damaged, or is not the key of the sheets beside it; restore it from a copy, or "
                          "name another folder") from error
-    raise ValueError(f"{path} has format {data['format']}, and this release reads format {FORMAT}; update RaftLab")
+    raise ValueError(f"{path} has format {data['format']}, and RaftLab {version()} reads format {FORMAT}; "
+                     "update RaftLab")
 
 
 def load_old(folder: Path) -> Key:

@@ -10,7 +10,8 @@ from pathlib import Path
 from unittest import mock
 
 from lab.grader import out_folder, testing
-from lab.questions.sheets import draw
+from lab.grader.version import version
+from lab.questions.sheets import command, draw
 from lab.questions.sheets.key import options, read_key
 from lab.questions.sheets.letters import read_letters
 from lab.questions.sheets.testing import Case, example
@@ -49,6 +50,17 @@ class Keeping(Case):
             self.assertLessEqual(owners.items(), {sheet.label: sheet.id for sheet in read_key(self.out)}.items())
         self.assertEqual([len(some) for some in self.questions().values()], [3] * 4)
         self.assertEqual(len(list(self.out.glob("sheets/*"))), 4)
+
+    def test_a_sheet_keeps_the_version_that_made_it(self):
+        with mock.patch.object(command, "version", lambda: "0.9 (old)"):
+            self.make()
+        before = self.files()["sheets/Ada.html"]
+        self.enrol("Ada", "Newcomer")
+        self.make()
+        self.assertEqual(self.files()["sheets/Ada.html"], before)
+        for name, text in (("sheets/Ada.html", "0.9 (old)"), ("sheets/Newcomer.html", version()),
+                           ("key.html", f"RaftLab 0.9 (old), RaftLab {version()}")):
+            self.assertIn(text, self.files()[name].decode())
 
     def test_another_quiz_is_refused(self):
         self.make("SEED=5")

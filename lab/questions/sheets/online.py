@@ -8,6 +8,7 @@ import zipfile
 from dataclasses import dataclass
 from html import escape
 
+from lab.grader.version import version
 from lab.questions.question import Question
 from lab.questions.sheets.draw import hash_of
 from lab.questions.sheets.markup import conventions, explanation, statement, text
@@ -42,7 +43,7 @@ def moodle(title: str, groups: list[Group], lang: str) -> bytes:
         path = "/".join(re.sub("^/", " /", name).replace("/", "//") for name in ("$course$", "top", quiz, group.title))
         parts.append(f'<question type="category"><category><text>{escape(path)}</text></category></question>\n')
         parts += [moodle_question(question, lang) for question in group.questions]
-    return f'{XML}<quiz>\n{"".join(parts)}</quiz>\n'.encode()
+    return f'{XML}<quiz>\n<!-- RaftLab {version()} -->\n{"".join(parts)}</quiz>\n'.encode()
 
 
 def moodle_question(question: Question, lang: str) -> str:
@@ -71,6 +72,7 @@ def canvas(title: str, groups: list[Group], lang: str) -> bytes:
     files = {
         "imsmanifest.xml": f"""\
 <manifest identifier="{quiz}_package" xmlns="http://www.imsglobal.org/xsd/imsccv1p1/imscp_v1p1">
+<!-- RaftLab {version()} -->
 <metadata><schema>IMS Content</schema><schemaversion>1.1.3</schemaversion></metadata><organizations/>
 <resources>
 <resource identifier="{quiz}" type="imsqti_xmlv1p2">

@@ -47,9 +47,10 @@ def key(pile: list[Sheet], topics: dict[str, Words], settings: str, frame: Frame
     numbers = "".join(f"<th>{at + 1}</th>" for at in range(len(pile[0].questions)))
     rows = "".join(f"<tr><th>{student(sheet)}</th>" + "".join(f"<td>{letter}</td>" for letter in sheet.letters)
                    + "<td></td></tr>\n" for sheet in pile)
+    versions = ", ".join(dict.fromkeys(f"RaftLab {sheet.version}" for sheet in pile if sheet.version))
     overview = f"""<section class="overview">
 <header><div>{brand(frame)}<h1>{WORDS["key"][lang]}</h1></div></header>
-<p class="rules"><code>{text(settings)}</code><br>{WORDS["reasons"][lang]}</p>
+<p class="rules"><code>{text(settings)}</code> {text(versions)}<br>{WORDS["reasons"][lang]}</p>
 <table><thead><tr><th>{WORDS["student"][lang]}</th>{numbers}<th>{WORDS["points"][lang]}</th></tr></thead>
 <tbody>{rows}</tbody></table></section>"""
     reasons = (page for sheet in pile for page in key_pages(sheet, topics, frame))
@@ -78,11 +79,12 @@ def parts(sheet: Sheet) -> list[list[tuple[int, Question]]]:
 def pages(sheet: Sheet, frame: Frame) -> Iterable[str]:
     """A front with the boxes and the conventions, and a back, for each piece of paper. A short sheet has no back."""
     lang, has_back = frame.lang, len(sheet.questions) > PER_LEAF // 2
+    top = brand(frame, version=sheet.version)
     for part in parts(sheet):
         rules = f'<p class="how">{WORDS["how"][lang]} {conventions([question for _, question in part], lang)}</p>'
         articles = [asked(number, question, lang) for number, question in part]
         half = (len(part) + 1) // 2 if has_back else len(part)
-        yield page(header(brand(frame), sheet, {number: "" for number, _ in part}) + rules, articles[:half], "asked")
+        yield page(header(top, sheet, {number: "" for number, _ in part}) + rules, articles[:half], "asked")
         if has_back:
             yield page(header(f'<p class="brand">{WORDS["more"][lang]}</p>', sheet, {}), articles[half:], "asked")
 
@@ -110,9 +112,10 @@ def page(head: str, articles: list[str], style: str) -> str:
     return f'<section class="page">{head}\n<div class="{style}">{"".join(articles)}</div></section>'
 
 
-def brand(frame: Frame, name: str = "RaftLab") -> str:
+def brand(frame: Frame, name: str = "RaftLab", version: str = "") -> str:
+    small = f" <small>{text(version)}</small>" if version else ""
     date = f' <bdi class="date">{text(frame.date)}</bdi>' if frame.date else ""
-    return f'<p class="brand"><b>{name}</b> <bdi>{text(frame.title)}</bdi>{date}</p>'
+    return f'<p class="brand"><b>{name}{small}</b> <bdi>{text(frame.title)}</bdi>{date}</p>'
 
 
 def student(sheet: Sheet) -> str:

@@ -7,6 +7,7 @@ import { redraw } from "./redraw.js";
 import { coloursButton, home, languageButton, menuOf, NARROW, placeLinks, WIDE } from "./site_header.js";
 import { el } from "../../parts/dom.js";
 import { courseLink, placeOfAddress } from "../../parts/site_links.js";
+import { versionLabel } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";
 
 const KEYS = ["welcome", "play", "missions", "tour", "ask", "mission", "bug", "nodes", "show", "lecture", "r"];
@@ -50,7 +51,8 @@ export class Explore {
 	speak() {
 		const write = courseLink(), settings = [languageButton(this.#site), coloursButton()], places = placeLinks();
 		redraw(this.#header, home(), WIDE.matches ? el("nav", { class: "places", "aria-label": say("explore") }, places)
-			: menuOf("explore", places, NARROW.matches && [write, el("hr"), ...settings]), this.#tools, !NARROW.matches && [write, ...settings]);
+			: menuOf("explore", places, NARROW.matches && [write, el("hr"), ...settings], el("hr"), versionLabel()), this.#tools,
+			versionLabel(), !NARROW.matches && [write, ...settings]);
 		this.drawAddress();
 		this.#frame?.match();
 	}

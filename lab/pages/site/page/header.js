@@ -7,7 +7,7 @@ import { openShare } from "./sharing.js";
 import { sign } from "./signs.js";
 import { coloursButton, home, languageButton, menuOf, NARROW, placeLinks, WIDE } from "./site_header.js";
 import { el, icon } from "../../parts/dom.js";
-import { textButton } from "../../parts/widgets.js";
+import { textButton, versionLabel } from "../../parts/widgets.js";
 import { inLanguage, say } from "../../parts/words.js";
 
 export class Header {
@@ -29,7 +29,7 @@ export class Header {
 		const settings = [languageButton(page.site), coloursButton()];
 		const file = menuOf("file", inMenu && share, key("download", () => download(page)), this.saved, key("open-file", () => openFile(page)),
 			key("versions", () => askVersions(page)), editKeys(page),
-			!WIDE.matches && [el("hr"), ...placeLinks()], inMenu && [el("hr"), course, play, ...settings]);
+			!WIDE.matches && [el("hr"), ...placeLinks()], inMenu && [el("hr"), course, play, ...settings], el("hr"), versionLabel());
 		this.#way.ariaLabel = say("steps");
 		redraw(this.element, home(), !inMenu && course, this.#way, WIDE.matches && menuOf("explore", placeLinks()), !inMenu && play, !inMenu && share,
 			file, !inMenu && settings);
