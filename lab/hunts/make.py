@@ -93,8 +93,9 @@ def play_all(students: list[Student], dealt: list[Run], seed: str) -> list[Playe
 
 def common_files() -> dict[str, bytes]:
     """The files that are the same in all folders, but for the hunt's line."""
-    files = {path.name: path.read_bytes().replace(b"@SEEDS@", b"%d" % runs.SEEDS).replace(b"@VERSION@", version().encode())
+    files = {path.name: path.read_bytes().replace(b"@SEEDS@", b"%d" % runs.SEEDS)
              for path in (TOP / "lab/hunts/folder").iterdir()}
+    files = {name: data.replace(b"@VERSION@", version().encode()) for name, data in files.items()}
     files |= {name: (TOP / name).read_bytes() for name in ("raft/raft-gdb.py", "LICENSE", "NOTICE")}
     return files | archive.headers() | {"simulator.tar.gz": archive.packed()}
 

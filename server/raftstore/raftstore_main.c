@@ -78,10 +78,7 @@ static void *work(void *arg)
 
 /* --- clients -------------------------------------------------------------------------- */
 
-#define METHOD(name, message, ...)                                                                 \
-	{                                                                                          \
-		RPC_METHOD(name, message, ACCESS_ANYBODY, NULL), __VA_ARGS__                       \
-	}
+#define METHOD(name, message, ...) {RPC_METHOD(name, message, ACCESS_ANYBODY, NULL), __VA_ARGS__}
 
 static const struct rpc_method methods[] = {METHOD("Range", etcdserverpb__range, .reads = true),
 	METHOD("Put", etcdserverpb__put), METHOD("DeleteRange", etcdserverpb__delete_range),

@@ -82,6 +82,7 @@ def test_page_asks_for_nothing_outside():
         assert policy.startswith("default-src 'none'; script-src 'sha256-"), policy
         equal("connect-src 'self' " + s.url, policy.split("; ")[-1])
         assert not re.search(r"@import|url\(|\ssrc=|<link|@[A-Z]+@", page), page[:2000]
+        assert re.search(r'<meta name="generator" content="RaftLab \d[^"]*">\n</head>.*</html>', page, re.S)
         equal(405, s.http("POST", "/lab", "")[0])
         equal(404, s.http("GET", "/lab", port=s.peer_port)[0])
 

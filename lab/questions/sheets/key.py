@@ -47,7 +47,7 @@ class Key:
     def to_json(self) -> str:
         sheets = [vars(sheet) | {"questions": [replace(one, run="").to_json() for one in sheet.questions]}
                   for sheet in self.sheets]
-        versions = {sheet["label"]: sheet.pop("version") for sheet in sheets}  # earlier releases refuse new fields there
+        versions = {sheet["label"]: sheet.pop("version") for sheet in sheets}  # older releases refuse it in a sheet
         return json.dumps({"format": FORMAT, "settings": self.settings, "versions": versions, "sheets": sheets},
                           ensure_ascii=False) + "\n"
 
