@@ -43,11 +43,12 @@ export function brand() {
 
 // The program that writes or serves the page adds this tag. A page inside the site has none.
 const versionText = () => document.querySelector("meta[name=generator]")?.content;
-export const versionLabel = () => el("small", { class: "version" }, versionText());
+export const versionLabel = (text = versionText()) => el("small", { class: "version" }, text);
 
 // The header of a page: the brand, the page's name, and then the other parts.
 export function pageHeader(word, ...parts) {
-	return el("header", { class: "top" }, el("h1", { class: "brand" }, brand(), " ", say(word)), versionLabel(), ...parts);
+	const version = versionText() && versionLabel(versionText().replace("RaftLab ", ""));
+	return el("header", { class: "top" }, el("h1", { class: "brand" }, brand(), " ", say(word)), version, ...parts);
 }
 
 // The three buttons that control time. step(way) moves back (-1) or forward (1), and toggle() stops or starts time.
