@@ -134,8 +134,8 @@ class Hunts:
         answers = form.read_answers(files.get(ANSWER, ""))
         steps = v.all_alike(self.table, v.EMPTY)
         steps["repair"], changed = judge_repair(hunt, files, lang)
-        if steps["repair"].reason and made_by and made_by[2] != version().split()[0]:
-            steps["repair"].reason = with_versions(steps["repair"].reason, made_by, lang)
+        if steps["repair"].status not in (v.PASSED, v.EMPTY) and made_by and made_by[2] != version().split()[0]:
+            steps["repair"].reason = with_versions(steps["repair"].reason or say(lang, "compile"), made_by, lang)
         if "event" in answers:
             steps["event"] = judge_event(answers["event"], hunt.run, steps["repair"].status == v.PASSED, lang)
         if "promise" in answers:

@@ -14,6 +14,7 @@ WORDS = {
                 "或者把 RAFTLAB_HUNT_SEED 设为答案表（hunts-key.csv）里的种子"),
     "replaced": ("{file} was replaced, not repaired: {count} of its {all} functions differ from the handed-out file",
                  "{file} 是被替换而不是被修复的：它的 {all} 个函数中有 {count} 个与发下去的文件不同"),
+    "compile": ("the code does not compile", "代码无法编译"),
     "asm": ("{file} contains assembler", "{file} 含有汇编代码"),
     "early": ("the code has a part that runs before or after the simulator ({name})",
               "代码中有一部分会在模拟器之前或之后运行（{name}）"),

@@ -293,7 +293,7 @@ class Handout(Program):
         names = sorted(path.name for path in folder.iterdir() if not path.name.startswith("."))
         self.assertEqual(" ".join(names),
                          "Containerfile LICENSE Makefile README.md README.zh.md compile_flags.txt figure2.c figure2.h "
-                         "lab raft tester")
+                         "lab raft raftLab_test.sh tester")
         container = (folder / "Containerfile").read_text(encoding="utf-8")
         self.assertRegex(container, r"\nRUN apt-get .* gcc gdb .*\\\n\t&& rm ")
         self.assertEqual([], [name for name in re.findall(r"\nCOPY (\S+)", container) if not (folder / name).exists()])
