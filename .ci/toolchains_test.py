@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The lab with the compilers and the Python of other systems than Debian. They come from conda-forge by micromamba,
-mamba or conda, into build/toolchains/: remove that folder to get newer ones. The last line is "N passed, M failed"."""
+mamba or conda, into ~/.cache/raftlab/toolchains/ (3 GB): remove that folder to get newer ones. The last line is
+"N passed, M failed"."""
 
 import os
 import pathlib
@@ -17,7 +18,7 @@ sys.path.insert(0, str(TOP))
 from lab import handout  # noqa: E402 (the path comes first)
 from lab.grader import courses, testing  # noqa: E402
 
-FOLDER = TOP / "build/toolchains"
+FOLDER = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "raftlab/toolchains")
 OLDEST_PYTHON = "python=3.10"  # as lab/requirements.sh says
 PACKAGES = {"newest": ("gcc", "clang", "sysroot_linux-64>=2.34"),
             "ubuntu-24.04": ("gcc=13", "sysroot_linux-64=2.39"),
