@@ -18,6 +18,10 @@ put() { # put MODE FILE: writes standard input to FILE, atomically
 	mv -f "$2.new" "$2"
 }
 
+prune() { # prune TOP FOLDER...: removes the empty ones among these folders and their parents below TOP
+	(cd "$1" && shift && rmdir -p "$@") 2>/dev/null || true
+}
+
 completion() { # completion PROGRAM SHELL FILE
 	"$bin/$1" completion "$2" >"$scratch" 2>/dev/null || return 0
 	put 644 "$share/$3" <"$scratch"
@@ -47,7 +51,7 @@ unit_in_use() {
 
 remove_unit() {
 	rm -f "$units/raftlab-etcd.service" "$beside"
-	rmdir "${beside%/*}" 2>/dev/null || true
+	prune "$destination/lib" systemd/system/etcd.service.d
 }
 
 # Stops the service of this installation, and removes it. If the Debian package has a unit of the same name, that unit
@@ -76,6 +80,8 @@ remove() {
 	[ "$1" != etcd ] || remove_service
 	rm -f "$destination/bin/$1" "$share/man/man1/$1.1" "$share/bash-completion/completions/$1" \
 		"$share/zsh/site-functions/_$1" "$share/fish/vendor_completions.d/$1.fish"
+	prune "$share" bash-completion/completions zsh/site-functions fish/vendor_completions.d
+	prune "$share/man" man1
 }
 
 scratch=$(mktemp)

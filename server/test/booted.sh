@@ -6,6 +6,7 @@
 #	needs TOOL...              end this test, and say why, where no machine can be made
 #	check NAME COMMAND...      a check: it counts in $passed or $failed, which shows what it said
 #	this_tree                  the files of this tree, committed or not, as a tar
+#	$use_installed BIN         a command for a machine in which add_checks DIR has put installed.sh
 #	root=$(debian RELEASE)     a root, kept in $CACHE; with the word `minimal` after it, a root without systemd
 #	machine DIR ROOT[:ROOT...] a machine in DIR/root that starts as these are, or as it was left
 #	boot DIR, halt DIR         switch it on, and off; reboot DIR
@@ -36,6 +37,7 @@ check() {
 	shift
 	if "$@" >"$scratch/log" 2>&1; then
 		passed=$((passed + 1))
+		echo "ok   $release: $name"
 	else
 		failed=$((failed + 1))
 		echo "FAIL $release: $name"
@@ -47,6 +49,11 @@ this_tree() {
 	git ls-files -z -co --exclude-standard | xargs -0 sh -c 'for f; do [ ! -e "$f" ] || printf "%s\0" "$f"; done' - |
 		tar -c --null -T -
 }
+
+add_checks() {
+	cp server/test/installed.sh raft/example/counter_main.c "$1/root/opt"
+}
+use_installed="sh /opt/installed.sh $(sed -n '1s/.*(\(.*\)).*/\1/p' server/debian/changelog) /opt/counter_main.c"
 
 debian() {
 	kept=$CACHE/$1/${2:-base}

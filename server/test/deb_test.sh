@@ -12,7 +12,7 @@ cd "$(dirname "$0")/../.."
 released=c205191b # 1.0.0, from which people upgrade
 needs debootstrap systemd-nspawn nsenter
 
-scratch=$(mktemp -d)
+scratch=$(mktemp -d /var/tmp/raftlab-XXXXXX) # /tmp may be memory
 m=$scratch/raftlab # the machine
 finish() {
 	leave "$m"
@@ -26,10 +26,11 @@ trap 'exit 1' HUP INT TERM
 
 # --- building --------------------------------------------------------------------------------
 
-# The packages of a tree that comes from standard input, as who reads what `make deb` says makes them.
-build() { # build DIR
+# Builds the packages of a tree that comes from standard input. If `make deb` prints a command, this types it.
+build() { # build DIR [DEB_BUILD_OPTIONS]
 	rm -rf "$builder/root/src" && mkdir "$builder/root/src" && tar -x -C "$builder/root/src" &&
-		outside "$builder" 'apt-get update -q; apt-get install -y -q --no-install-recommends make; cd /src
+		outside "$builder" "export DEB_BUILD_OPTIONS='${2:-}'"'
+			apt-get update -q; apt-get install -y -q --no-install-recommends make; cd /src
 			make deb || {
 				make deb 2>&1 | sed -n "s/^    //p; s/^deb: .* sudo apt-get/apt-get -y/p" >/tmp/needed
 				sh -ex /tmp/needed
@@ -44,18 +45,13 @@ build_this() {
 
 build_released() {
 	[ -e "$CACHE/$release/$released" ] ||
-		{ git archive $released | build "$CACHE/$release/old" && touch "$CACHE/$release/$released"; }
+		{ git archive $released | build "$CACHE/$release/old" 'noopt nocheck noautodbgsym' &&
+			touch "$CACHE/$release/$released"; }
 }
 
 quiet() {
 	outside "$builder" 'apt-get install -y -q --no-install-recommends lintian
 		lintian --allow-root --fail-on error,warning /src/build/deb/*.deb'
-}
-
-# A library that is installed where the linker looks is found when a program starts.
-libraft() {
-	outside "$builder" 'cd /src; make install-libraft; gcc -o /tmp/api raft/test/install/api_main.c $(pkg-config --cflags --libs raft)
-		/tmp/api; make uninstall'
 }
 
 # --- machines --------------------------------------------------------------------------------
@@ -64,10 +60,11 @@ libraft() {
 prepare() {
 	machine "$scratch/ready" "$base" && mkdir -p "$scratch/ready/root/debs" "$scratch/ready/root/src" &&
 		cp -r "$scratch/new" "$CACHE/$release/old" "$scratch/ready/root/debs" &&
-		cp -r server "$scratch/ready/root/src" && echo '127.0.0.1 localhost' >"$scratch/ready/root/etc/hosts" &&
+		this_tree | tar -x -C "$scratch/ready/root/src" && add_checks "$scratch/ready" &&
+		echo '127.0.0.1 localhost' >"$scratch/ready/root/etc/hosts" &&
 		outside "$scratch/ready" 'apt-get update -q
 			apt-get install -y -q --no-install-recommends --download-only /debs/old/*.deb
-			apt-get install -y -q --no-install-recommends --download-only /debs/new/*.deb etcd-server etcd-client' &&
+			apt-get install -y -q --no-install-recommends --download-only /debs/new/*.deb etcd-server etcd-client pkg-config' &&
 		leave "$scratch/ready"
 }
 
@@ -86,6 +83,8 @@ words='
 	well() { [ -z "$(systemctl --failed --no-legend)" ]; }
 	rests() { not systemctl is-active raftlab-etcd; }
 	has() { [ "$(etcdctl get k --print-value-only)" = "$1" ]; }
+	data() { etcdctl get --prefix ""; etcdctl get k --rev=2; etcdctl lease list; etcdctl user list; etcdctl member list; }
+	unpack() { for d in $ours; do dpkg-deb -x $d /built; done; }
 	by_make() { # by_make PROGRAMS: what make install does with them, in /usr/local
 		(cd /src && sh server/install.sh "$1" "" /usr/local etcd etcdctl etcdutl)
 		systemctl daemon-reload
@@ -106,26 +105,35 @@ install_and_remove() {
 	does "masked, it stays so" 'systemctl mask raftlab-etcd; install --reinstall $ours; rests
 		apt-get remove -y raftlab-server; install $ours; rests; [ "$(systemctl is-enabled raftlab-etcd)" = masked ]'
 	does "enabled again" 'systemctl unmask raftlab-etcd; systemctl enable --now raftlab-etcd; has v'
-	does "a lab" 'install /debs/new/raftlab-lab*.deb; raftlab-lab /tmp/lab; test -x /tmp/lab/raftLab_test.sh'
-	does "purge leaves nothing" 'apt-get purge -y "raftlab-*"; rests; not getent passwd raftlab-etcd
+	does "all packages" 'install /debs/new/*.deb pkg-config; useradd --create-home student'
+	does "the programs and libraft" "runuser -u student -- $use_installed /usr/bin"
+	does "a lab" 'cd /home/student; runuser -u student raftlab-lab; cd my-blanks
+		runuser -u student ./raftLab_test.sh | grep "not filled in yet"
+		cp /src/raft/raft.c raft; runuser -u student ./raftLab_test.sh'
+	does "purge leaves nothing" 'apt-get purge -y "raftlab-*" "libraftlab*"; rests; not getent passwd raftlab-etcd
 		[ -z "$(find /etc /usr /var/lib -path /var/lib/dpkg -prune -o -path /var/lib/apt -prune -o -name "*raftlab*" -print)" ]'
+	does "make uninstall stops the service, and leaves only the data" 'find /usr/local /etc/systemd >/tmp/before
+		unpack; by_make /built/usr/lib/raftlab/bin; systemctl enable --now raftlab-etcd; etcdctl put k v
+		make -C /src uninstall | grep -o "rm -rf .*" >/tmp/advice; rests; well
+		find /usr/local /etc/systemd | diff /tmp/before -; [ -d /var/lib/raftlab-etcd/default ]; sh /tmp/advice'
 	does "install after a purge" 'install $ours; runs; not has v'
 }
 
 upgrade() {
 	check "boot" fresh
-	does "the release before" 'install $before; systemctl enable --now raftlab-etcd; etcdctl put k v
-		echo "# mine" >>/etc/default/raftlab-etcd'
-	does "upgrade" 'install $ours; runs; has v; grep "^# mine" /etc/default/raftlab-etcd'
-	does "downgrade" 'install $before; runs; has v'
+	does "the release before" 'install $before; systemctl enable --now raftlab-etcd; etcdctl put k old; etcdctl put k v
+		etcdctl put leased v --lease=$(etcdctl lease grant 3600 | cut -d " " -f 2); etcdctl user add ann:secret
+		data >/var/tmp/data; echo "# mine" >>/etc/default/raftlab-etcd'
+	does "upgrade" 'install $ours; runs; data | diff /var/tmp/data -; grep "^# mine" /etc/default/raftlab-etcd
+		cmp /proc/$(systemctl show -P MainPID raftlab-etcd)/exe /usr/bin/raftlab-etcd; etcdctl put k new'
+	does "downgrade" 'install $before; runs; has new'
 	does "upgrade a disabled one" 'systemctl disable --now raftlab-etcd; install $ours; rests'
 }
 
 from_make_install() {
 	check "boot" fresh
 	does "make install, twice" 'install $ours; apt-get purge -y "raftlab-*"
-		for d in /debs/new/raftlab-[sc]*.deb; do dpkg-deb -x $d /built; done
-		by_make /built/usr/lib/raftlab/bin; by_make /built/usr/lib/raftlab/bin
+		unpack; by_make /built/usr/lib/raftlab/bin; by_make /built/usr/lib/raftlab/bin
 		systemctl enable --now raftlab-etcd; etcdctl put k made'
 	does "packages beside it" 'install $ours; runs; has made'
 	does "packages in its place" 'REMOVE=1 by_make /; systemctl restart raftlab-etcd; runs; has made'
@@ -164,23 +172,28 @@ beside_etcd() {
 [ $# -gt 0 ] || set -- bookworm trixie
 for release; do
 	check "a root" debian "$release"
-	base=$(debian "$release") builder=$CACHE/$release/build
+	base=$(debian "$release")
 	if [ "${DEBS:-}" ]; then
 		cp -r "$DEBS/$release" "$scratch/new"
 	else
+		exec 8>"$CACHE/$release/build.lock" && flock 8
+		builder=$CACHE/$release/build
 		check "a root to build in" machine "$builder" "$base"
 		check "make deb" build_this
 		check "lintian" quiet
-		check "libraft" libraft
 		check "packages of the release before" build_released
 		leave "$builder"
+		builder=$scratch/none
 	fi
 	check "a machine" prepare
+	# Booted machines share the control group of their caller, so two would stop each other's services.
+	exec 8>"$CACHE/booted.lock" && flock 8
 	install_and_remove
 	upgrade
 	from_make_install
 	beside_etcd
 	leave "$m"
+	exec 8>&-
 	rm -rf "$m" "$scratch/ready" "$scratch/new"
 done
 

@@ -4,11 +4,13 @@
 # other_debian_test.sh [WORD...] types the README's commands in minimal Debians that have only git and make:
 #
 #	bookworm   Debian 12. A user without root has an unpacked archive, and root types the apt-get lines that make prints.
-#	trixie     Debian 13. root has a git repository, and make installs the packages.
+#	trixie     Debian 13. root has a clone of a git repository, and make installs the packages.
 #
-# Only after that does it install more, to compile the lab for WebAssembly. WORDs are those of ONLY, and RELEASE=trixie
-# chooses one Debian. Each takes 2 GB of /var/tmp meanwhile; the root that it begins with stays in ~/.cache/raftlab. The
-# test needs root and debootstrap, and says so where they are missing.
+# Only after that does it install more, to compile the lab for WebAssembly. At the end, root and the user each type
+# `make install`, use the result without the tree, and type `make uninstall`.
+#
+# WORDs are those of ONLY, and RELEASE=trixie chooses one Debian. Each takes 2 GB of /var/tmp meanwhile; the root that
+# it begins with stays in ~/.cache/raftlab. The test needs root and debootstrap, and says so where they are missing.
 set -u
 cd "$(dirname "$0")/../.."
 . server/test/booted.sh
@@ -21,18 +23,24 @@ trap 'leave "$m"; rm -rf "$scratch"' EXIT
 trap 'exit 1' HUP INT TERM
 
 tree() {
-	base=$(debian "$release" minimal) && machine "$m" "$base" && mkdir "$m/root/src" &&
-		this_tree | tar -x -C "$m/root/src" &&
-		outside "$m" 'apt-get update -q; apt-get install -y -q --no-install-recommends git make' || return
+	base=$(debian "$release" minimal) && machine "$m" "$base" && mkdir "$m/root/origin" &&
+		this_tree | tar -x -C "$m/root/origin" && add_checks "$m" &&
+		outside "$m" 'apt-get update -q; apt-get install -y -q --no-install-recommends git make
+			useradd --create-home student' || return
 	if [ "$user" = root ]; then
-		outside "$m" 'cd /src; git init -q; git add -A; git -c user.name=x -c user.email=x@localhost commit -q -m Tree'
+		outside "$m" 'cd /origin; git init -q; git add -A; git -c user.name=x -c user.email=x@localhost commit -q -m Tree
+			git clone -q file:///origin /src'
 	else
-		outside "$m" "useradd --create-home $user; chown -R $user /src"
+		outside "$m" "cp -a /origin /src; chown -R $user /src"
 	fi
 }
 
+as() { # as USER FOLDER COMMAND
+	outside "$m" "cd $2; HOME=~$1 exec setpriv --reuid $1 --regid $1 --clear-groups timeout 7200 $3"
+}
+
 as_user() { # as_user COMMAND
-	outside "$m" "cd /src; HOME=~$user exec setpriv --reuid $user --regid $user --clear-groups timeout 7200 $1"
+	as "$user" /src "$1"
 }
 
 # If the command prints a line for sudo, root types that line, and the user types the command again.
@@ -55,6 +63,21 @@ webassembly() {
 	outside "$m" '/src/build.sh --deps playground' && as_user 'make site-parts' && as_user './raftLab_test.sh play'
 }
 
+own=/home/student/.local
+
+install_and_delete_the_tree() {
+	outside "$m" 'find /usr/local >/opt/before; make -C /src install; chown -R student /src' &&
+		as student /src "make install PREFIX=$own" && rm -rf "$m/root/src"
+}
+
+uninstall_as_root() {
+	outside "$m" 'make -C /origin uninstall; find /usr/local | diff /opt/before -; ! ldconfig -p | grep libraft'
+}
+
+uninstall_as_user() {
+	as student /origin "make uninstall PREFIX=$own" && ! find "$m/root$own" ! -type d | grep .
+}
+
 exec 3>&1
 for release in ${RELEASE:-bookworm trixie}; do
 	[ "$release" = bookworm ] && user=student || user=root
@@ -64,6 +87,12 @@ for release in ${RELEASE:-bookworm trixie}; do
 		check "make demo" typed 'make demo'
 		check "make test" typed "make test${only:+ ONLY='$only'}"
 		check "the lab as WebAssembly" webassembly
+		check "make install" install_and_delete_the_tree
+		check "root's installation works" as student / "$use_installed /usr/local/bin"
+		check "make uninstall as root" uninstall_as_root
+		check "a user's installation works" as student / \
+			"env PKG_CONFIG_PATH=$own/lib/pkgconfig LD_LIBRARY_PATH=$own/lib $use_installed $own/bin"
+		check "make uninstall as a user" uninstall_as_user
 	fi
 	leave "$m"
 	rm -rf "$m"
