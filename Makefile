@@ -534,7 +534,7 @@ uninstall:
 	@sh raft/other_libraft.sh spare \
 		$(foreach f,libraft.a libraft.so libraft.so.$(ABI) $(SO_FILE) pkgconfig/raft.pc,$(call to,$(LIBDIR)/$f))
 	rm -f $(foreach f,raft.h raftpb/raftpb.h simulation/cluster.h,$(call to,include/raft/$f))
-	-rmdir $(call to,include/raft/raftpb) $(call to,include/raft/simulation) $(call to,include/raft)
+	@rmdir $(foreach d,include/raft/raftpb include/raft/simulation include/raft $(LIBDIR)/pkgconfig,$(call to,$d)) 2>/dev/null || true
 	-@$(refresh_libraries)
 
 ### deb: Debian packages of all of it: build/deb/*.deb

@@ -107,7 +107,8 @@ install_and_remove() {
 	does "enabled again" 'systemctl unmask raftlab-etcd; systemctl enable --now raftlab-etcd; has v'
 	does "all packages" 'install /debs/new/*.deb pkg-config; useradd --create-home student'
 	does "the programs and libraft" "runuser -u student -- $use_installed /usr/bin"
-	does "a lab" 'cd /home/student; runuser -u student raftlab-lab; cd my-blanks
+	does "a lab" 'raftlab-lab --version | grep -F "RaftLab $(dpkg-query -f \${Version} -W raftlab-lab)"
+		cd /home/student; runuser -u student raftlab-lab; cd my-blanks
 		runuser -u student ./raftLab_test.sh | grep "not filled in yet"
 		cp /src/raft/raft.c raft; runuser -u student ./raftLab_test.sh'
 	does "purge leaves nothing" 'apt-get purge -y "raftlab-*" "libraftlab*"; rests; not getent passwd raftlab-etcd
