@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The lab with the compilers and the Python of other systems than Debian. They come from conda-forge by micromamba,
-mamba or conda, into ~/.cache/raftlab/toolchains/ (3 GB): remove that folder to get newer ones. The last line is
-"N passed, M failed"."""
+mamba or conda, into ~/.cache/raftlab/toolchains/ (3 GB): remove that folder to get newer ones.
+
+Each toolchain solves the first course. The other courses, and the optimised build of the library and the simulator,
+each get one toolchain, which SEED chooses. With WHOLE=1, they get all four. The last line is "N passed, M failed"."""
 
 import os
 import pathlib
@@ -23,6 +25,7 @@ OLDEST_PYTHON = "python=3.10"  # as lab/requirements.sh says
 PACKAGES = {"newest": ("gcc", "clang", "sysroot_linux-64>=2.34"),
             "ubuntu-24.04": ("gcc=13", "sysroot_linux-64=2.39"),
             "oldest": ("gcc=11", "sysroot_linux-64=2.34")}
+SEED, WHOLE, TURNS = int(os.environ.get("SEED") or 1), bool(os.environ.get("WHOLE")), 4
 OUTER = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "BIN_DIR", "GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE")
 SERIAL_LINK = "using serial compilation"  # gcc 11 warns so about how it links under make -j, not about the code
 # Ubuntu's gcc does this whenever it optimises. Since glibc 2.43, string searches in a const string return const.
@@ -66,8 +69,8 @@ class Toolchains(unittest.TestCase):
         self.assertEqual([], warnings, " ".join(command))
         return output
 
-    def check(self, toolchain, compiler, header=LIKE_UBUNTU, flags=""):
-        """A teacher makes each course's handout, and a student solves it, both with this toolchain."""
+    def check(self, turn, toolchain, compiler, header=LIKE_UBUNTU, flags=""):
+        """A teacher makes handouts, and a student solves them, both with this toolchain. turn: its number."""
         scratch = pathlib.Path(self.scratch.name)
         (scratch / "ubuntu.h").write_text(header, encoding="ascii")
         (scratch / "bin").mkdir()
@@ -78,34 +81,37 @@ class Toolchains(unittest.TestCase):
         (scratch / "bin/cc").chmod(0o755)
         self.env = {k: v for k, v in os.environ.items() if k not in OUTER}
         self.env |= {"PATH": f"{scratch}/bin:{os.environ['PATH']}", "CC": "cc", "LC_ALL": "C.UTF-8"}
-        jobs = f"-j{len(os.sched_getaffinity(0))}"
-        for course in courses.ALL.values():
+        make = "make", f"-j{len(os.sched_getaffinity(0))}", "CFLAGS=-g0"
+        for number, course in enumerate(courses.ALL.values()):
+            has_turn = WHOLE or (number + SEED - 1) % TURNS == turn
+            if not has_turn and not course.first:
+                continue
             with self.subTest(course.name):
                 folder = scratch / course.name
                 self.says(TOP, "make", "handout", f"COURSE={course.name}", f"OUT={folder}")
                 if course.has_tester:
                     shutil.copy(TOP / course.folder / course.files[0], folder)
-                    self.assertRegex(self.says(folder, "make", jobs, "SEEDS=1"), r"\d passed, 0 failed$")
+                    self.assertRegex(self.says(folder, *make, "SEEDS=1"), r"\d passed, 0 failed$")
                     continue
                 for file in course.files:
                     shutil.copy(TOP / file, folder / file)
                 self.assertRegex(self.says(folder, "./raftLab_test.sh"), "\nPASS$")
-                if course.first:
-                    self.says(folder, "make", jobs, "raft", "sim", "lab-test", "SEEDS=20")
+                if course.first and has_turn:
+                    self.says(folder, *make, "raft", "sim", "lab-test", "SEEDS=20")
 
     def test_the_newest_gcc(self):
-        self.check("newest", "gcc")
+        self.check(0, "newest", "gcc")
 
     def test_the_newest_clang(self):
-        self.check("newest", "clang")
+        self.check(1, "newest", "clang")
 
     def test_gcc_13(self):
         """Its glibc may be newer than this machine's, so the programs run with the toolchain's own."""
         [loader] = FOLDER.glob("ubuntu-24.04/*/sysroot/lib64/ld-linux*")
-        self.check("ubuntu-24.04", "gcc", flags=f'"-Wl,--dynamic-linker={loader},-rpath,{loader.parent}"')
+        self.check(2, "ubuntu-24.04", "gcc", flags=f'"-Wl,--dynamic-linker={loader},-rpath,{loader.parent}"')
 
     def test_the_oldest_glibc(self):
-        self.check("oldest", "gcc", header="")
+        self.check(3, "oldest", "gcc", header="")
 
 
 if __name__ == "__main__":
