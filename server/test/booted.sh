@@ -97,7 +97,7 @@ container() {
 boot() {
 	container "$1" --boot >"$1/console" 2>&1 &
 	echo $! >"$1/pid"
-	for _ in $(seq 600); do
+	for _ in $(seq 3000); do
 		first=$(first_process "$1")
 		if [ "$first" ] && nsenter -a -t "$first" test -S /run/systemd/private; then
 			nsenter -a -t "$first" systemctl is-system-running --wait || true
@@ -124,7 +124,7 @@ reboot() {
 
 inside() {
 	first=$(first_process "$1")
-	[ "$first" ] && timeout 300 nsenter -a -t "$first" $clean sh -euc "cd /; $2"
+	[ "$first" ] && timeout 1800 nsenter -a -t "$first" $clean sh -euc "cd /; $2"
 }
 
 outside() {

@@ -65,7 +65,17 @@ prepare() {
 		outside "$scratch/ready" 'apt-get update -q
 			apt-get install -y -q --no-install-recommends --download-only /debs/old/*.deb
 			apt-get install -y -q --no-install-recommends --download-only /debs/new/*.deb etcd-server etcd-client pkg-config' &&
-		leave "$scratch/ready"
+		shorten_lists "$scratch/ready/root/var" && leave "$scratch/ready"
+}
+
+# apt reads its lists at each call, which takes longer than the installation. This keeps only the downloaded packages.
+shorten_lists() { # shorten_lists VAR
+	downloaded=" $(ls "$1/cache/apt/archives" | sed 's/_.*//' | tr '\n' ' ')"
+	for list in "$1"/lib/apt/lists/*_Packages; do
+		awk -v RS= -v ORS='\n\n' -v kept="$downloaded" 'index(kept, " " $2 " ")' "$list" >"$scratch/list" &&
+			mv "$scratch/list" "$list" || return
+	done
+	rm -f "$1"/lib/apt/lists/*Translation* "$1"/cache/apt/*.bin
 }
 
 fresh() {
