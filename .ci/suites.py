@@ -9,6 +9,9 @@ this line, or with an error that its numbers don't show, counts as one failure. 
 line that begins with FAIL (or with a word of raft/test/runner.h), and the indented lines below it. A suite that prints
 such a line has failed, whatever its numbers say. build/test/ has the whole output of each suite.
 
+NICE_SUITES lists more suites in the same form: those that compute, and don't depend on the clock. They run beside the
+others at a lower priority, and so use the processors while the others wait.
+
 With WORDs, only the suites with one of them in their names are built and run. Suites that have passed are noted until
 all have passed: --continue leaves them out."""
 
@@ -32,13 +35,16 @@ FAILURE = re.compile(r"(FAIL|fail|timeout|crash|panic|exit|leak|memory|forbidden
 COUNTS = re.compile(r"^(\d+) passed, (\d+) failed", re.M)
 SANITIZED = re.compile(r"/(address|thread)/")  # in the path of a target
 SLOWEST = 5  # so many suites are named at the end
+CORES = len(os.sched_getaffinity(0))
+NICE = ["nice", "-n", "5"]
 
 
 class Suite(NamedTuple):
-    """One line of TEST_SUITES."""
+    """One line of TEST_SUITES or NICE_SUITES."""
     name: str
     command: str
     targets: str = ""  # of make
+    nice: bool = False
 
     @property
     def log(self) -> str:
@@ -87,8 +93,8 @@ class Run:
         """Runs one suite to its end, and counts."""
         start, failures = time.monotonic(), Failures()
         with open(suite.log, "wb") as log, subprocess.Popen(
-                ["sh", "-c", suite.command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                stderr=subprocess.STDOUT) as process:
+                [*(NICE if suite.nice else []), "sh", "-c", suite.command], stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
             assert process.stdout
             while output := os.read(process.stdout.fileno(), 1 << 16):
                 log.write(output)
@@ -151,8 +157,10 @@ def write_to_memory() -> None:
 
 def table(words: List[str]) -> List[Suite]:
     """The suites that are wanted."""
-    rows = (line.strip().split("\t") for line in os.environ.pop("TEST_SUITES", "").splitlines() if line.strip())
-    return [Suite(*map(str.strip, row)) for row in rows if not words or any(w in row[0] for w in words)]
+    suites = [Suite(*map(str.strip, line.strip().split("\t")))._replace(nice=variable == "NICE_SUITES")
+              for variable in ("TEST_SUITES", "NICE_SUITES")
+              for line in os.environ.pop(variable, "").splitlines() if line.strip()]
+    return [suite for suite in suites if not words or any(word in suite.name for word in words)]
 
 
 def build(make: str, suites: List[Suite]) -> bool:
@@ -179,7 +187,7 @@ def passed_before() -> Dict[str, Tuple[int, int]]:
 
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description="Runs the test suites in TEST_SUITES.")
-    parser.add_argument("-j", type=int, default=int(os.environ.get("TEST_JOBS") or 3 + len(os.sched_getaffinity(0))),
+    parser.add_argument("-j", type=int, default=int(os.environ.get("TEST_JOBS") or 3 + CORES),
                         metavar="N", help="so many at a time ($TEST_JOBS, or 3 more than there are cores: suites wait)")
     parser.add_argument("--continue", dest="go_on", action="store_true",
                         help="without those that passed in a run that was stopped or failed")
@@ -206,8 +214,9 @@ def build_and_run(options: argparse.Namespace) -> int:
     if not build(options.make, suites):
         print("FAIL the build\n0 passed, 1 failed")
         return 1
-    with ThreadPoolExecutor(options.j) as pool:
-        list(pool.map(run.run, suites))
+    with ThreadPoolExecutor(options.j) as pool, ThreadPoolExecutor(min(options.j, CORES)) as nice_pool:
+        for started in [(nice_pool if suite.nice else pool).submit(run.run, suite) for suite in suites]:
+            started.result()
     if os.path.exists(PASSED) and not run.failed:
         os.unlink(PASSED)
     return run.sum()

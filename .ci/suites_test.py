@@ -48,6 +48,11 @@ class Runner(unittest.TestCase):
     def test_silence_is_a_failure(self):
         self.assertTrue(self.says(1, [("a", "true")]).endswith("\n0 passed, 1 failed\n"))
 
+    def test_nice_suites_run_beside_the_others(self):
+        os.mkfifo(self.folder / "niceness")
+        reader = f'[ "$(timeout 120 cat niceness)" = {min(os.nice(0) + 5, 19)} ] && {PASS}'
+        self.says(0, [("a", reader)], "-j", "1", NICE_SUITES=f"b\ttimeout 120 sh -c 'nice >niceness' && {PASS}")
+
     def test_the_five_slowest_suites_are_named(self):
         busy = f"{sys.executable} -c 'import time; any(now > 0.5 for now in iter(time.process_time, None))'"
         suites = [(f"idle {number}", PASS) for number in range(6)] + [("busy", f"{busy}; {PASS}")]
