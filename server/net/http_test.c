@@ -245,6 +245,10 @@ TEST(http_unread_takes_back_what_nobody_reads)
 	for (int i = 0; i < 3; i++)
 		x[i].progress_ns -= LONG * NET_SECOND_NS;
 	net_timer_clear(server.conns.net, &server.slow_check);
+	server.slow_check.due.ns -= LONG * NET_SECOND_NS;
+	server.slow_check.run(&server.slow_check); /* the server itself has stalled */
+	EXPECT(closed == 0 && server.slow_check.due.at);
+	net_timer_clear(server.conns.net, &server.slow_check);
 	server.slow_check.run(&server.slow_check);
 	EXPECT(closed == 1 && x[0].over && TAILQ_FIRST(&server.waiting) == &x[1]);
 	EXPECT(!c[0].unread && !server.slow_check.due.at &&

@@ -99,8 +99,10 @@ static void abort_slow_readers(struct net_timer *t)
 	uint64_t now = net_now(s->conns.net);
 	struct http_exchange *oldest;
 	unsigned n = 0;
+	/* A late timer means that we have stalled ourselves. Readers get one more second then. */
+	bool in_time = now < t->due.ns + NET_SECOND_NS;
 
-	while ((oldest = TAILQ_FIRST(&s->waiting)) && s->unread > UNREAD_MUCH &&
+	while (in_time && (oldest = TAILQ_FIRST(&s->waiting)) && s->unread > UNREAD_MUCH &&
 		now - oldest->progress_ns >= SLOW_SECONDS * NET_SECOND_NS) {
 		if (conn_delivers(oldest->conn, SLOW_SECONDS * NET_SECOND_NS)) {
 			move_to_end(oldest);
