@@ -70,7 +70,8 @@ def same_server(name, args, took=False):
         return took or results[0][1] == results[2][1]
     testlib.until(calm, "the server does not settle")
     # the original goes by the order in which answers come, ours by that of the endpoints
-    sort = lambda r: (r[0], r[1], b"\n".join(sorted(r[2].split(b"\n"))))
+    lines = lambda text: b"".join(sorted(text.splitlines(keepends=True)))
+    sort = lambda r: (r[0], lines(r[1]) if "health" in args else r[1], lines(r[2]))
     beside.compare(name, *map(sort, results[:2]), took=took, recorded=False)
 
 

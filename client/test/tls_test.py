@@ -138,7 +138,7 @@ def authorities(d):
     os.symlink("../issuer.crt", d + "/dir/any-name")
     s = beside.Etcd("--cert-file", d + "/issued.crt", "--key-file", d + "/issued.key", scheme="https")
     skip = ["--insecure-skip-tls-verify"]
-    s.wait(*skip)
+    s.wait("--insecure-transport=false", *skip) # etcdctl 3.4 needs both
     for what, flags, env in (("https:// and no verification", skip, {}),
                              ("the issuer alone", ["--cacert", d + "/issuer.crt"], {}),
                              ("SSL_CERT_FILE", [], {"SSL_CERT_FILE": d + "/issuer.crt"}),
