@@ -74,6 +74,7 @@ class Secure:
             s.stop()
 
 
+TRUST_ALL = "--insecure-transport=false", "--insecure-skip-tls-verify" # etcdctl 3.4 needs both
 PAIRS = """server.crt other.key, server.crt ec.key, server.crt bad.key, bad.crt server.key,
 server.key server.key, server.crt server.crt, server.crt secret.key, junk server.key,
 server.crt junk, junk junk, nope server.key, server.crt nope"""
@@ -138,7 +139,7 @@ def authorities(d):
     os.symlink("../issuer.crt", d + "/dir/any-name")
     s = beside.Etcd("--cert-file", d + "/issued.crt", "--key-file", d + "/issued.key", scheme="https")
     skip = ["--insecure-skip-tls-verify"]
-    s.wait("--insecure-transport=false", *skip) # etcdctl 3.4 needs both
+    s.wait(*TRUST_ALL)
     for what, flags, env in (("https:// and no verification", skip, {}),
                              ("the issuer alone", ["--cacert", d + "/issuer.crt"], {}),
                              ("SSL_CERT_FILE", [], {"SSL_CERT_FILE": d + "/issuer.crt"}),
@@ -256,7 +257,7 @@ def through_a_proxy(d):
     plain = beside.Etcd()
     secure = beside.Etcd("--cert-file", d + "/other.crt", "--key-file", d + "/other.key", scheme="https")
     plain.wait()
-    secure.wait("--insecure-skip-tls-verify")
+    secure.wait(*TRUST_ALL)
     for server, url, flags in ((plain, "http://elsewhere.invalid:2379", ()),
                                (secure, "https://elsewhere.invalid:2379", ("--cacert", d + "/other.crt"))):
         with Tunnel(server.port) as tunnel:

@@ -412,7 +412,7 @@ def users():
     ask("asks for another's role", auth.RoleGet, etcdrpc.AuthRoleGetRequest(role="root"))
     ask("lists users", auth.UserList, etcdrpc.AuthUserListRequest())
     ask("lists roles", auth.RoleList, etcdrpc.AuthRoleListRequest())
-    ask("takes a snapshot", etcdrpc.MaintenanceStub(c.channel).Defragment, etcdrpc.DefragmentRequest())
+    ask("defragments", etcdrpc.MaintenanceStub(c.channel).Defragment, etcdrpc.DefragmentRequest())
     ask("root reads", kv.Range, etcdrpc.RangeRequest(key=b"x"), root.metadata)
     ask("root adds a user", auth.UserAdd, etcdrpc.AuthUserAddRequest(name="v", password="v"), root.metadata)
     ask("root deletes itself", auth.UserDelete, etcdrpc.AuthUserDeleteRequest(name="root"), root.metadata)
