@@ -119,6 +119,13 @@ static bool copy_pair(void *arg, struct backend_value key, struct backend_value 
 	return c->uncommitted < COMMIT_BYTES || commit(c);
 }
 
+static bool is_wanted(const struct import_db *i, enum backend_bucket bucket)
+{
+	if (bucket == BACKEND_MEMBERS || bucket == BACKEND_MEMBERS_REMOVED)
+		return i->members;
+	return bucket != BACKEND_CLUSTER || i->version;
+}
+
 char *import_db_run(const struct import_db *i)
 {
 	struct copying c = {.i = i, .total = stored_db_size(i->from)};
@@ -126,9 +133,7 @@ char *import_db_run(const struct import_db *i)
 
 	for (int b = 0; ok && b < BACKEND_N_BUCKETS; b++) {
 		c.bucket = (enum backend_bucket)b;
-		if (i->members ||
-			(c.bucket != BACKEND_MEMBERS && c.bucket != BACKEND_MEMBERS_REMOVED &&
-				c.bucket != BACKEND_CLUSTER))
+		if (is_wanted(i, c.bucket))
 			ok = stored_db_for_each(i->from, c.bucket, copy_pair, &c);
 	}
 	if (!ok && !c.error)

@@ -16,7 +16,8 @@ struct import_db {
 	/* Called regularly with the bytes done and the total; may be NULL. */
 	void (*progress)(void *arg, uint64_t done, uint64_t total);
 	void *arg;
-	bool members; /* same cluster: also import the members and the cluster version */
+	bool version; /* same cluster: also import its version */
+	bool members; /* same cluster: also import its members, and the ids of removed ones */
 };
 
 /* import_db_run runs the import. The writes are not durable yet.

@@ -4,6 +4,7 @@
 """How a cluster of ours comes to be: of a real one, whose members are replaced one after the other, of one
 snapshot file, and of a lone member with the data of an early release."""
 
+import contextlib
 import json
 import os
 import subprocess
@@ -70,26 +71,52 @@ def upgrade_unapplied(old):
         c.same()
 
 
-def restore(kind):
-    """Three of ours begin with what one member had; each is told the same, and its own name."""
-    with Cluster((kind, kind, kind)) as c:
+@contextlib.contextmanager
+def restored(saved, kind, tool):
+    """Three members of this kind, restored by tool from the snapshot of a cluster of the kind saved."""
+    with Cluster((saved, saved, saved)) as c, Cluster((kind, kind, kind), begins=False) as new:
         for n in range(50):
             c.members[n % 3].put("saved/%d" % n, str(n))
+        equal(50, len(c.members[1].range("saved/")))  # now it has applied them all
         path = os.path.join(c.dir, "saved.db")
         subprocess.run([BIN + "/etcdctl", "--endpoints", c.members[1].client, "snapshot", "save", path], check=True,
                        capture_output=True)
-        with Cluster(("ours", "ours", "ours"), begins=False) as new:
-            everybody = ",".join("%s=%s" % (m.name, m.peer) for m in new.members)
-            for m in new.members:
-                subprocess.run([BIN + "/etcdutl", "snapshot", "restore", path, "--name", m.name, "--data-dir", m.dir,
-                                "--initial-cluster", everybody, "--initial-advertise-peer-urls", m.peer,
-                                "--initial-cluster-token", new.token], check=True, capture_output=True)
-            for m in new.members:
-                m.start()
-            for m in new.members:
-                equal(50, len(m.range("saved/")))
-                m.put("goes-on", m.name)
-            new.same()
+        everybody = ",".join("%s=%s" % (m.name, m.peer) for m in new.members)
+        for m in new.members:
+            subprocess.run([tool, "snapshot", "restore", path, "--name", m.name, "--data-dir", m.dir,
+                            "--initial-cluster", everybody, "--initial-advertise-peer-urls", m.peer,
+                            "--initial-cluster-token", new.token], check=True, capture_output=True)
+        for m in new.members:
+            m.start()
+        for m in new.members:
+            equal(50, len(m.range("saved/")))
+            m.put("goes-on", m.name)
+        yield new
+
+
+def restore(kind):
+    """Three of ours begin with what one member had; each is told the same, and its own name."""
+    with restored(kind, "ours", BIN + "/etcdutl") as c:
+        c.same()
+
+
+def upgrade_restored():
+    """The etcdctl of 3.4 leaves the members of the saved cluster in the database. Ours must not count them, neither
+    in a data directory that it takes over, nor in a snapshot that the leader sends."""
+    with restored("3.4", "3.4", os.path.join(os.path.dirname(PROGRAMS["3.4"]), "etcdctl")) as c:
+        leader, (in_place, replaced) = c.leader(), c.followers()
+        c.remove(replaced, leader)
+        c.outgrow_log()
+        new = c.add("ours", leader, replaced.name)
+        new.put("joined", "x")
+        assert new.snapshots(), "it has caught up by the log"
+        in_place.stop()
+        in_place.start(kind="ours")
+        leader.kill()
+        for m in new, in_place:
+            m.put("upgraded", m.name)
+            equal(sorted(one.peer for one in c.members),
+                  sorted(one["peerURLs"][0] for one in m.call("cluster/member/list")["members"]))
 
 
 def grow():
@@ -122,8 +149,12 @@ def tests():
             found["test_members_of_%s_are_upgraded_in_place" % kind] = lambda kind=kind: upgrade_in_place(kind)
             found["test_members_of_%s_are_upgraded_unapplied" % kind] = lambda kind=kind: upgrade_unapplied(kind)
         found["test_three_are_restored_from_one_of_%s" % kind] = lambda kind=kind: restore(kind)
+    if "3.4" in PROGRAMS:
+        found["test_restored_members_of_3.4_are_upgraded"] = upgrade_restored
     return found
 
 
 if __name__ == "__main__":
+    if len(PROGRAMS) == 1:
+        print("skip upgrades from a real etcd: there is none here (see server/test/README.md)")
     testlib.main(tests())

@@ -169,30 +169,32 @@ static void read_message(struct receiving *r)
 }
 
 /* etcd 3.5's database holds each member as it was added, without later names, URLs or promotions.
- * The v2 store in the message is current in all releases, so take the members from there. */
-static void put_members(struct backend *to, const struct raft_snapshot *sent)
+ * After a restore by etcdctl 3.4, it also holds the members of the cluster that was saved. The v2
+ * store in the message is current in all releases, so take the members only from there. */
+static char *import_with_members(struct import_db *import, const struct raft_snapshot *sent)
 {
 	struct etcd_snap store;
 	struct membership m;
 
-	if (!etcd_snap_read(sent->data, sent->len, &store))
-		return; /* a release without the older store */
+	etcd_snap_read(sent->data, sent->len, &store);
+	import->members = !json_object_size(store.members); /* a release without the v2 store */
+	char *error = import_db_run(import);
 	membership_init(&m);
-	etcd_snap_load_members(&store, &m, to);
+	etcd_snap_load_members(&store, &m, import->to);
 	membership_free(&m);
 	etcd_snap_free(&store);
+	return error;
 }
 
 static char *fill(const struct receiving *r, struct stored_db *from)
 {
-	struct import_db import = {.from = from, .members = true};
+	struct import_db import = {.from = from, .version = true};
 	const struct raft_snapshot *sent = r->m.snapshot;
 	char *error = NULL;
 
 	if (!backend_open(r->db, 0, &import.to, &error))
 		return error;
-	error = import_db_run(&import);
-	put_members(import.to, sent);
+	error = import_with_members(&import, sent);
 	import_db_put_index(import.to, sent->metadata.index, sent->metadata.term);
 	kvstore_put_origin(import.to, r->peers->fingerprint->origin);
 	if (!backend_close(import.to) && !error)
