@@ -13,6 +13,7 @@ import testlib
 from clusters.members import PROGRAMS, Cluster
 from grpc_test import Authority
 from ports import free_port
+from releases import NO_3_5
 from testlib import BIN, equal, run_ours, thorough
 
 DOMAIN = "found.test"
@@ -72,7 +73,7 @@ def test_members_find_each_other():
 def test_members_of_a_real_etcd_find_ours():
     """3.4 can't: it wants records for TLS and without it."""
     if "3.5" not in PROGRAMS:
-        print("skip a cluster with etcd 3.5: there is none here (REAL=/path/of/etcd)")
+        print("skip: " + NO_3_5)
         return
     find_each_other(("ours", "3.5", "ours"))
 

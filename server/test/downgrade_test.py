@@ -7,9 +7,9 @@ import contextlib
 import json
 
 import testlib
-from clusters.members import Cluster
+from clusters.members import PROGRAMS, Cluster
 from members_test import LAX, grow, join, ok, peer
-from records import real_version
+from releases import NO_3_5
 from testlib import Server, equal, thorough, until
 
 
@@ -48,8 +48,8 @@ def test_down_and_up_again():
 
 @thorough("asks a real etcd")
 def test_an_older_member_takes_a_place():
-    if not real_version().startswith("3.5."):
-        print("skip: there is no etcd 3.5 here")
+    if "3.5" not in PROGRAMS:
+        print("skip: " + NO_3_5)
         return
     with Cluster(3 * ("ours",)) as c:
         c.settle()

@@ -52,7 +52,7 @@ def test_http():
 @thorough("runs a client of others")
 def test_etcdctl():
     if not RECORDS.asks:
-        print("skip etcdctl %s: no etcd of that release is here (REAL=/path/of/etcd)" % RECORDS.version)
+        print("skip etcdctl %s: it is not here (server/test/fetch_etcd.sh unpacks it)" % RECORDS.version)
         return
     # the answer about alarms has a header since 3.5
     compare_by_etcdctl((REAL, OURS), but=["alarm list -w json"])

@@ -10,9 +10,9 @@ not on record yet. The new file stands in build/records/, to be copied if it is 
 import difflib
 import json
 import os
-import re
-import subprocess
 from typing import Callable, Dict, List
+
+from releases import version_of
 
 VERSION = "3.4.23"
 # A real etcd; its etcdctl stands beside it.
@@ -24,11 +24,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 
 def real_version() -> str:
     """The version of the real etcd that may be asked; "" if none may."""
-    if GATE or not os.path.exists(REAL):
-        return ""
-    output = subprocess.run([REAL, "--version"], stdout=subprocess.PIPE, text=True, check=False).stdout
-    found = re.search(r"etcd Version: (\S+)", output)
-    return found.group(1) if found else ""
+    return "" if GATE else version_of(REAL)
 
 
 def plain(answer: object) -> object:

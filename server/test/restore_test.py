@@ -14,6 +14,7 @@ import urllib.request
 
 import testlib
 from clusters.members import PROGRAMS, Cluster, Member
+from releases import NO_3_5
 from testlib import BIN, equal, free_port, thorough, until
 
 # With a token of its own a restored cluster may have the ID of another one. Then the logs tell them apart.
@@ -263,10 +264,10 @@ def test_an_old_one_comes_back_before_the_two_write():
 
 @thorough("it needs etcd's own etcdutl")
 def test_restored_by_the_tool_of_etcd():
-    theirs = os.path.join(os.path.dirname(testlib.REAL), "etcdutl")
-    if not os.path.exists(theirs):
-        print("skip: there is no etcdutl of etcd's here (REAL=/path/of/etcd)")
+    if "3.5" not in PROGRAMS:
+        print("skip: " + NO_3_5)
         return
+    theirs = os.path.join(os.path.dirname(PROGRAMS["3.5"]), "etcdutl")
     with same_flags() as c:
         start(c)
         a, b, third = c.members
@@ -288,7 +289,7 @@ def test_restored_by_the_tool_of_etcd():
 def test_an_empty_real_one_comes_to_two_restored():
     """It takes part, and nobody knows what it began with. It has fewer revisions than the leader, for good."""
     if "3.5" not in PROGRAMS:
-        print("skip: there is no etcd 3.5 here (REAL=/path/of/etcd)")
+        print("skip: " + NO_3_5)
         return
     with same_flags() as c:
         start(c)

@@ -25,6 +25,7 @@ import traceback
 import records
 from ports import free_port
 from records import GATE, REAL
+from releases import DEBIAN_13
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 BIN = os.path.join(ROOT, os.environ.get("BIN_DIR", "bin"))
@@ -63,6 +64,8 @@ SANITIZER = re.compile(r"(WARNING|ERROR): \w+Sanitizer|: runtime error: ")
 def records_of_debian_13(suite):
     """For a suite that compares with etcd 3.5.16 instead, which alone is asked then."""
     global RECORDS
+    if not GATE and not SANITIZED and "REAL" not in os.environ and os.path.exists(DEBIAN_13):
+        os.execve(sys.executable, [sys.executable, "-B", *sys.argv], dict(os.environ, REAL=DEBIAN_13))
     RECORDS = records.Records(suite, "3.5.16")
     if RECORDS.asks != RECORDS.version or SANITIZED:
         RECORDS.asks = ""

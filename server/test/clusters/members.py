@@ -14,27 +14,15 @@ import time
 
 from typing import Any, Callable, Dict, List, Optional, Sequence, Set, Tuple
 
+import releases
 import testlib
 from clusters.links import Links
 from testlib import BIN, OURS, PATIENCE, b64, free_port, until
 
 Headers = Dict[str, str]
 
-
-def version_of(path: str) -> str:
-    """What a real etcd says it is: "3.4"; "" if there is none."""
-    if not path or not os.path.exists(path):
-        return ""
-    output = subprocess.run([path, "--version"], stdout=subprocess.PIPE, text=True, check=False).stdout
-    return "".join(re.findall(r"etcd Version: (\d+\.\d+)", output))
-
-
-# The programs that a member may be, by what tests call them. Debian 12 has etcd 3.4; $REAL names another one
-# beside it, such as that of Debian 13, whose package can be unpacked anywhere.
-PROGRAMS = {"ours": OURS}
-for found in ("/usr/bin/etcd", testlib.REAL):
-    if version_of(found) in ("3.4", "3.5"):
-        PROGRAMS.setdefault(version_of(found), found)
+# The programs that a member may be, by what tests call them.
+PROGRAMS = {"ours": OURS, **{minor: path for minor, path in releases.by_minor().items() if minor in ("3.4", "3.5")}}
 
 # An election takes no long time, and none begins since a busy machine was slow for a moment.
 TICKS = ("--heartbeat-interval=50", "--election-timeout=1000", "--bcrypt-cost=4")
@@ -288,8 +276,8 @@ class Cluster:
         for m in self.members:
             m.put("settled", m.name)
 
-    def hashes(self) -> Set[Tuple[str, int]]:
-        """What etcdctl endpoint hashkv --cluster says: a set of (revision, hash)."""
+    def hashes(self) -> Set[Tuple[Tuple[int, int], int]]:
+        """What etcdctl endpoint hashkv --cluster says: a set of ((revision, compacted revision), hash)."""
         ran = subprocess.run([BIN + "/etcdctl", "--endpoints", self.members[0].client, "endpoint", "hashkv",
                                "--cluster", "-w", "json"], capture_output=True, text=True, check=False)
         self.no_hashes = ran.stderr
@@ -298,14 +286,14 @@ class Cluster:
         kv = [one["HashKV"] for one in json.loads(ran.stdout)]
         if len(kv) < len(self.members):  # one has no answer yet
             return set()
-        return {(one["header"]["revision"], one["hash"]) for one in kv}
+        return {((one["header"]["revision"], one.get("compact_revision", 0)), one["hash"]) for one in kv}
 
     def same(self) -> None:
         """All have the same, to the last byte."""
         end = time.monotonic() + PATIENCE
         while len(hashes := self.hashes()) != 1:
             self.all_run()
-            if len({revision for revision, _ in hashes}) == 1 or time.monotonic() > end:
+            if len({revisions for revisions, _ in hashes}) == 1 or time.monotonic() > end:
                 raise AssertionError("hashes differ: %s %s" % (hashes, self.no_hashes))
 
     def outgrow_log(self) -> None:
