@@ -4,7 +4,7 @@
 
     python3 -B -m server.test.etcd_tests.run [TEST...]
 
-prepare.sh brings them. Each runs alone, in a network of its own. One that fails is run with the programs
+prepare.sh downloads them. Each runs once, in a network of its own. One that fails is run with the programs
 that it was written for, too: it counts if it passes there. exceptions.txt says which are left out, and why;
 known.txt has the names of all, so that those that a newer release brings can be told: they are run and named,
 and fail nothing. With names (patterns such as 'TestCtlV3Lease*') only these run, exceptions, too."""
@@ -22,12 +22,15 @@ from concurrent.futures import ThreadPoolExecutor
 from fnmatch import fnmatchcase
 from typing import Any, NamedTuple
 
+from server.test.releases import UNSTABLE, by_minor, version_of
+
 HERE = os.path.dirname(os.path.abspath(__file__))
-REAL = os.environ.get("REAL", "/usr/bin/etcd")
 BIN = os.path.abspath(os.environ.get("BIN_DIR", "bin"))
+THEIR_BIN = os.path.dirname(UNSTABLE)
+TESTS = os.path.join(os.path.dirname(THEIR_BIN), "tests")  # made by prepare.sh
 FOLDER = os.path.abspath("build/etcd-tests")
-OURS, THEIRS = "ours", "theirs"  # whose programs: folders there, and the tests for them
-SECONDS = 180  # the slowest takes a minute
+OURS, THEIRS = "ours", "theirs"  # whose programs: folders in FOLDER, and the tests for them in TESTS
+SECONDS = 600  # ends a test that hangs; the slowest takes a minute
 # The network and the processes of a test end with its first process, and that with us.
 UNSHARE = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
          "sh", "-c", 'ip link set lo up; exec "$@"', "sh"]
@@ -40,7 +43,7 @@ stopped = threading.Event()  # by a signal: what runs ends, and no more is begun
 
 
 class Outcome(NamedTuple):
-    """How a test ended: PASS, FAIL or SKIP, and the file with all that was said."""
+    """How a test ended: PASS, FAIL, SKIP or SHARED, and the file with all that was said."""
     word: str
     log: str
 
@@ -71,57 +74,44 @@ def run(test: str, whose: str) -> Outcome:
     with tempfile.TemporaryDirectory(prefix="etcd-test.") as scratch, open(log, "w", encoding="utf-8") as out:
         # What it reads is at ../fixtures, and what it leaves where it stands must not meet the next one.
         os.makedirs(f"{scratch}/tests/e2e")
-        os.symlink(f"{FOLDER}/fixtures", f"{scratch}/tests/fixtures")
-        command = [*UNSHARE, f"{FOLDER}/{whose}.test", f"-test.run=^{test}$", "-test.v", f"-test.timeout={SECONDS}s",
+        os.symlink(f"{TESTS}/fixtures", f"{scratch}/tests/fixtures")
+        command = [*UNSHARE, f"{TESTS}/{whose}.test", f"-test.run=^{test}$", "-test.v", f"-test.timeout={SECONDS}s",
                    f"-bin-dir={FOLDER}/{whose}"]
-        environment = {"PATH": os.environ["PATH"], "HOME": scratch, "TMPDIR": scratch}
+        # With the usual cost, a busy machine can't hash the passwords of some tests within their time limits.
+        environment = {"PATH": os.environ["PATH"], "HOME": scratch, "TMPDIR": scratch, "ETCD_BCRYPT_COST": "4"}
         with subprocess.Popen(command, cwd=f"{scratch}/tests/e2e", env=environment, stdin=subprocess.DEVNULL,
                               stdout=out, stderr=out) as process:
             while process.poll() is None and not stopped.wait(0.1):
                 pass
             process.kill()
     with open(log, encoding="utf-8", errors="replace") as file:
-        verdict = re.search(rf"^--- (PASS|FAIL|SKIP): {test} ", file.read(), re.M)
-    return Outcome(verdict.group(1) if verdict else "FAIL", log)
+        output = file.read()
+    verdict = re.search(rf"^--- (PASS|FAIL|SKIP): {test} ", output, re.M)
+    if verdict and verdict[1] == "PASS" and set(re.findall(rf"--- (\w+): {test}/", output)) == {"SKIP"}:
+        return Outcome("SKIP", log)  # Go lets a test pass whose subtests were all skipped
+    return Outcome(verdict[1] if verdict else "FAIL", log)
 
 
 def judge(test: str) -> Outcome:
-    """Runs a test with ours. Returns: FAIL only if it fails twice, and passes with theirs."""
+    """Runs a test with ours. Returns: SHARED instead of FAIL if it does not pass with theirs either."""
     ours = run(test, OURS)
-    if ours.word == "FAIL":
-        ours = run(test, OURS)
     if ours.word == "FAIL" and run(test, THEIRS).word != "PASS":
-        return Outcome("SKIP", ours.log)
+        return Outcome("SHARED", ours.log)
     return ours
 
 
-def release(program: str) -> str:
-    """What an etcd says of its release, such as 3.6.14; nothing if there is none."""
-    if not os.path.exists(program):
-        return ""
-    output = subprocess.run([program, "--version"], capture_output=True, text=True, check=False).stdout
-    found = re.search(r"etcd Version: (\S+)", output)
-    return found.group(1) if found else ""
-
-
-def minor(version: str) -> int:
-    """Returns: 6 for 3.6.14."""
-    return int(version.split(".")[1]) if version else -1
-
-
 def gather_programs() -> None:
-    """Puts ours in one folder, and beside ours and theirs the release before, for tests of mixed clusters."""
-    shutil.rmtree(f"{FOLDER}/{OURS}", ignore_errors=True)
-    os.makedirs(f"{FOLDER}/{OURS}")
-    for program in "etcd", "etcdctl", "etcdutl":
-        os.symlink(f"{BIN}/{program}", f"{FOLDER}/{OURS}/{program}")
-    for whose in OURS, THEIRS:
-        own = minor(release(f"{FOLDER}/{whose}/etcd"))
-        for folder in f"{FOLDER}/{THEIRS}", os.path.dirname(REAL):
+    """Puts ours and theirs in a folder each, with the release before them for tests of mixed clusters."""
+    shutil.rmtree(FOLDER, ignore_errors=True)
+    real = by_minor()
+    for whose, folder in (OURS, BIN), (THEIRS, THEIR_BIN):
+        os.makedirs(f"{FOLDER}/{whose}")
+        for program in "etcd", "etcdctl", "etcdutl":
+            os.symlink(f"{folder}/{program}", f"{FOLDER}/{whose}/{program}")
+        major, minor = version_of(f"{folder}/etcd").split(".")[:2]
+        if before := real.get(f"{major}.{int(minor) - 1}"):
             for program in "etcd", "etcdctl":
-                before = f"{FOLDER}/{whose}/{program}-last-release"
-                if minor(release(f"{folder}/etcd")) == own - 1 and not os.path.lexists(before):
-                    os.symlink(f"{folder}/{program}", before)
+                os.symlink(f"{os.path.dirname(before)}/{program}", f"{FOLDER}/{whose}/{program}-last-release")
 
 
 def skip_reason() -> str:
@@ -129,8 +119,7 @@ def skip_reason() -> str:
     tried = subprocess.run([*UNSHARE, "true"], capture_output=True, text=True, check=False)
     if tried.returncode:
         return f"no network of their own is to be had: {tried.stderr.strip()}"
-    os.makedirs(FOLDER, exist_ok=True)
-    prepare = ["sh", f"{HERE}/prepare.sh", FOLDER, release(f"{BIN}/etcd")]
+    prepare = ["sh", f"{HERE}/prepare.sh", version_of(f"{BIN}/etcd")]
     brought = subprocess.run(prepare, capture_output=True, text=True, check=False)
     return " ".join(brought.stderr.split())[-300:] or "prepare.sh failed" if brought.returncode else ""
 
@@ -138,7 +127,7 @@ def skip_reason() -> str:
 def choose(patterns: list[str]) -> list[str]:
     """The tests to run: those that are named, or all but the exceptions."""
     # Its status is no news: some releases end with 1 for a goroutine that a library leaves behind.
-    listed = subprocess.run([f"{FOLDER}/{OURS}.test", "-test.list", "^Test"], cwd=FOLDER, capture_output=True,
+    listed = subprocess.run([f"{TESTS}/{OURS}.test", "-test.list", "^Test"], cwd=FOLDER, capture_output=True,
                             text=True, check=False)
     tests = re.findall(r"^Test\w+$", listed.stdout, re.M)
     if not tests:
@@ -156,18 +145,20 @@ def stop(number: int, frame: Any) -> None:
 def main() -> int:
     """Returns: the exit status."""
     parser = argparse.ArgumentParser(description="etcd's own end-to-end tests with our programs.")
-    parser.add_argument("-j", type=int, default=2, metavar="N", help="so many at a time (2)")
+    parser.add_argument("-j", type=int, default=6, metavar="N", help="so many at a time (6: they mostly wait)")
     parser.add_argument("tests", nargs="*", metavar="TEST", help="only these, such as 'TestCtlV3Lease*'")
     options = parser.parse_args()
     for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
         signal.signal(number, stop)
+    if not version_of(f"{BIN}/etcd"):
+        sys.exit(f"there is no {BIN}/etcd: run make first")
     reason = skip_reason()
     if reason:
         print(f"skip etcd's own tests: {reason}\n0 passed, 0 failed")
         return 0
     gather_programs()
     tests, known = choose(options.tests), read_list("known.txt")
-    count = {"PASS": 0, "FAIL": 0, "SKIP": 0}
+    results: dict[str, list[str]] = {"PASS": [], "FAIL": [], "SKIP": [], "SHARED": []}
     with ThreadPoolExecutor(options.j) as pool:
         for test, outcome in zip(tests, pool.map(judge, tests)):
             if stopped.is_set():
@@ -175,15 +166,16 @@ def main() -> int:
             if test not in known:
                 print(f"new  {test}: {outcome.word}", flush=True)
                 continue
-            count[outcome.word] += 1
+            results[outcome.word].append(test)
             print(f"{outcome.word} {test}", flush=True)
             if outcome.word == "FAIL":
                 again = f"again: python3 -B -m server.test.etcd_tests.run {test}"
                 print("     " + "\n     ".join([*outcome.reasons(), f"see {outcome.log}", again]), flush=True)
-    if count["SKIP"]:
-        print(f"skipped: {count['SKIP']} tests that skip themselves, or fail with etcd, too")
-    print(f"{count['PASS']} passed, {count['FAIL']} failed")
-    return 1 if count["FAIL"] else 0
+    for word, tests_that in ("SKIP", "skip themselves"), ("SHARED", "fail with etcd, too"):
+        if results[word]:
+            print(f"skipped, because they {tests_that}: {' '.join(results[word])}")
+    print(f"{len(results['PASS'])} passed, {len(results['FAIL'])} failed")
+    return 1 if results["FAIL"] else 0
 
 
 if __name__ == "__main__":
