@@ -9,9 +9,11 @@ At the end all have the same, and each acknowledged write.
 import http.client
 import os
 import random
+import sys
 import threading
 import time
 
+import side_by_side
 import testlib
 from clusters.leases import grant
 from clusters.members import PROGRAMS, Cluster, Refused, b64, span
@@ -66,7 +68,7 @@ class Churn(threading.Thread):
 def inject_fault(c, rng):
     """Something happens to one member, and is over again."""
     m, what = rng.choice(c.members), rng.choice(("killed", "ended", "hangs", "replaced"))
-    print("     %s %s" % (m, what), flush=True)
+    print("%s: %s %s" % (",".join(c.kinds), m, what), flush=True)
     if what == "replaced":
         replace(c, m)
         return
@@ -99,19 +101,21 @@ def survive(kinds):
                     churn.join()
             c.settle()
         c.same()
-        print("     %d writes were acknowledged, and %d changes of other keys" % (
-            sum(map(len, w.acked)), sum(churn.done for churn in churns)), flush=True)
+        print("%s: %d writes were acknowledged, and %d changes of other keys" % (
+            ",".join(kinds), sum(map(len, w.acked)), sum(churn.done for churn in churns)), flush=True)
 
 
 def tests():
     real = sorted(set(PROGRAMS) - {"ours"})
     if not real:
-        print("skip clusters with a real etcd: there is none here")
+        print("skip clusters with a real etcd: there is none here (see server/test/README.md)")
     mixtures = [(kind, "ours", "ours") for kind in real] + [
         (kind, kind, "ours") for kind in real if not testlib.SANITIZED]
     return {"test_load_and_faults@" + ",".join(kinds): lambda kinds=kinds: survive(kinds) for kinds in mixtures}
 
 
 if __name__ == "__main__":
-    print("SEED=%d" % SEED)
+    if not sys.argv[1:]:
+        print("SEED=%d" % SEED)
+        side_by_side.main(list(tests()))
     testlib.main(tests())

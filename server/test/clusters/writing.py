@@ -8,6 +8,11 @@ from typing import Any, List
 from clusters.members import Cluster, Refused, b64
 from testlib import until
 
+# Tests inject a fault right after go_on(), so clients then write this many keys each at full speed. Later they pause
+# between writes, because a test may wait for seconds and the processors have other work.
+BURST = 30
+PAUSE = 0.05  # seconds
+
 
 class Writers:
     """Some clients, of which each asks one member until that fails, and then the next one. They write new keys
@@ -17,6 +22,7 @@ class Writers:
     def __init__(self, c: Cluster, key: str, clients: int = 3) -> None:
         self.c, self.key, self.ends = c, key, threading.Event()
         self.acked: List[List[str]] = [[] for _ in range(clients)]
+        self.burst = [BURST] * clients  # the writes that each has left at full speed
         self.threads = [threading.Thread(target=self.write, args=(n,)) for n in range(clients)]
 
     def write(self, client: int) -> None:
@@ -28,14 +34,17 @@ class Writers:
             try:
                 members[turn % len(members)].ask("kv/put", timeout=2, key=b64(key), value="eA==")
                 self.acked[client].append(key)
+                self.burst[client] -= 1
+                self.ends.wait(PAUSE if self.burst[client] < 0 else 0)
             except (OSError, http.client.HTTPException, ValueError, Refused):
                 turn += 1
-                self.ends.wait(0.01)
+                self.ends.wait(PAUSE)
 
     def go_on(self) -> None:
         """Waits until each has got on."""
         goals = [len(acked) + 5 for acked in self.acked]
         until(lambda: all(len(acked) >= goal for acked, goal in zip(self.acked, goals)), "somebody cannot write")
+        self.burst = [BURST] * len(self.acked)
 
     def __enter__(self) -> "Writers":
         for t in self.threads:
