@@ -47,7 +47,7 @@ _Noreturn void play_here(const struct test *test, unsigned long seed)
 
 #define MAX_SOURCE_BYTES (1 << 20) /* bytes */
 
-bool recording;
+bool recording, wants_timeline;
 static const char *timeline_path;
 static FILE *timeline_file;
 static struct timeline timeline;
@@ -84,12 +84,13 @@ struct play play_recorded(const struct test *test, unsigned long seed, const cha
 	struct process p;
 
 	recording = true;
+	wants_timeline = path != NULL;
 	timeline_path = path;
 	timeline = (struct timeline){.title = {title[0], title[1]}, .command = command};
 	p = process_begin(test, seed);
-	recording = false;
+	recording = wants_timeline = false;
 	process_wait(&p, 1);
-	if (!p.play.verdict->has_timeline)
+	if (path && !p.play.verdict->has_timeline)
 		unlink(path);
 	return p.play;
 }
@@ -100,7 +101,7 @@ _Noreturn void play_in_process(const struct play *play, unsigned files)
 {
 	verdict = play->verdict;
 	setvbuf(stdout, NULL, _IOLBF, 0);
-	if (recording)
+	if (wants_timeline)
 		open_timeline(play);
 	verdict_watch(files);
 	play_here(play->test, play->seed);

@@ -39,7 +39,7 @@ _Noreturn void play_here(const struct test *test, unsigned long seed);
 struct play play_many(const struct test *test, unsigned long first, unsigned long last, int jobs);
 
 /* play_recorded runs a test with one seed, notes the first rule that the run breaks, and writes the
- * timeline to path.
+ * timeline to path, unless that is NULL.
  * Returns: the run. Free it with play_free(). */
 struct play play_recorded(const struct test *test, unsigned long seed, const char *path,
 	const char *const title[2], const char *command);

@@ -73,7 +73,8 @@ extern unsigned long run_seed;
 /* Whether this run has passed before, and is repeated only to look for broken rules. */
 extern bool run_has_passed;
 
-/* Whether this run is recorded, for its timeline. */
-extern bool recording;
+/* Whether this run is recorded, to find the rules that it breaks, and whether it also gets a
+ * timeline. */
+extern bool recording, wants_timeline;
 
 #endif

@@ -337,7 +337,8 @@ static void replay_failure(struct play *play, const char *path)
 			"是否用到了时钟、地址或未初始化的内存？"));
 }
 
-/* ask_referee checks a few passed runs, and stops at the first that breaks a rule.
+/* ask_referee checks a few passed runs, and stops at the first that breaks a rule. Only that run
+ * gets a timeline, which takes as long as the run.
  * Returns: the last run that it checked. */
 static struct play ask_referee(const struct test *test, const char *path)
 {
@@ -345,12 +346,16 @@ static struct play ask_referee(const struct test *test, const char *path)
 	unsigned long seed = options.first;
 
 	for (;; seed++) {
-		struct play play = play_for_page(test, seed, path, title);
+		struct play play = play_recorded(test, seed, NULL, title, NULL);
 
-		if (!play.verdict->rule)
-			unlink(path);
-		if (play.verdict->rule || seed == options.last || seed == options.first + ASKED - 1)
+		if (play.verdict->rule) {
+			play_free(&play);
+			return play_for_page(test, seed, path, title);
+		}
+		if (seed == options.last || seed == options.first + ASKED - 1) {
+			unlink(path); /* the timeline of an earlier failure */
 			return play;
+		}
 		play_free(&play);
 	}
 }

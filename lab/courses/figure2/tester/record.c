@@ -71,7 +71,8 @@ static struct event *begin(const struct server *s, const char *kind)
 
 static void end(struct record *record)
 {
-	timeline_event(record);
+	if (wants_timeline)
+		timeline_event(record);
 	record->seen[record->now.server->id].view = record->now.view;
 	record->n_events++;
 	record->now.server = NULL;
@@ -379,7 +380,7 @@ void record_narration(struct cluster *c, const char *en, const char *zh, ...)
 {
 	const char *const format[] = {en, zh};
 
-	for (int language = 0; recording && language < 2; language++) {
+	for (int language = 0; wants_timeline && language < 2; language++) {
 		va_list ap;
 		char *text;
 
