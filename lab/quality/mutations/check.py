@@ -18,7 +18,6 @@ each.
 With GATE=1 in the environment, only the named test runs, as `make test` would run it.
 --every 10 selects each tenth mutation, the same ones every time."""
 import argparse
-import collections
 import difflib
 import fnmatch
 import os
@@ -29,7 +28,6 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Callable
 from dataclasses import dataclass
 
 from lab.mutants.entries import BadEntry, Entry
@@ -67,13 +65,14 @@ class Run:
         self.options = options
         self.gate = os.environ.get("GATE") == "1"
         self.lock = threading.Lock()
-        self.queue: collections.deque[Mutation] = collections.deque()
+        self.queue: list[Mutation] = []
+        self.begun: set[str] = set()  # files
         self.wanted = 0
         self.results: list[Result] = []
         self.broken: list[tuple[str, str]] = []
 
     def load(self) -> None:
-        """Groups the mutations by file, so that little is rebuilt. Mutations of headers rebuild the most."""
+        """Groups the mutations by file, so that little is rebuilt. Those of headers are last: they outdate the most."""
         mutations = []
         try:
             entries = [entry for entry in read_mutations(ROOT) if self.is_asked_for(entry)]
@@ -134,12 +133,19 @@ class Run:
             self.broken.append(("the tree as it is", "does not pass: " + describe(killers)))
         return not killers
 
-    def work(self, tree: Tree, take: Callable[[], Mutation]) -> None:
+    def take(self, tree: Tree) -> Mutation:
+        """The next mutation of the file that this tree has changed last, or else of a file that no tree has begun."""
+        mutation = min(self.queue, key=lambda m: (m.file != tree.mutated, m.file.endswith(".h"), m.file in self.begun))
+        self.queue.remove(mutation)
+        self.begun.add(mutation.file)
+        return mutation
+
+    def work(self, tree: Tree) -> None:
         while True:
             with self.lock:
                 if not self.queue:
                     return
-                mutation = take()
+                mutation = self.take(tree)
             began, error, killers = time.monotonic(), None, {}
             try:
                 killers = tree.mutate(mutation, self.options.all, self.gate)
@@ -174,16 +180,16 @@ class Run:
         if not trees:
             return
         print(f"{len(self.queue)} mutations, {len(trees)} at a time", flush=True)
-        # From both ends, so that each worker stays with a file.
-        ends = [self.queue.popleft, self.queue.pop]
-        workers = [threading.Thread(target=self.work, args=(t, ends[i % 2])) for i, t in enumerate(trees)]
+        workers = [threading.Thread(target=self.work, args=(tree,)) for tree in trees]
         for w in workers:
             w.start()
         for w in workers:
             while w.is_alive():
                 w.join(0.2)
-        self.is_silent(trees[0], {(r.mutation.file, noticed) for r in self.results for noticed in r.named()
-                                  if noticed != r.mutation.noticed_by})
+        new = {(r.mutation.file, noticed) for r in self.results for noticed in r.named()
+               if noticed != r.mutation.noticed_by}
+        if new:  # without a target, make would build everything
+            self.is_silent(trees[0], new)
 
     # ---- The end ------------------------------------------------------------------------------------------
 

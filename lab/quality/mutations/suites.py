@@ -19,7 +19,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 
 # Only a hang or an endless loop reaches these limits, however busy the machine is.
 TEST_SECONDS = 120  # of a unit test that waits for ever, as in make test
-CPU_SECONDS = 10    # of processor time of a process of unit tests; the slowest takes a tenth of one
+CPU_SECONDS = 4     # of processor time of a process of unit tests; the slowest takes a tenth of one
 E2E_CPU_SECONDS = 600
 MEMORY = 1 << 30    # of a process of raft's tests: a loop that allocates ends here
 
@@ -43,6 +43,7 @@ class Suite:
     failed: re.Pattern[str]
     cpu_seconds: int = CPU_SECONDS
     memory: int = 0  # 0: no limit
+    without_other_tests: tuple[str, ...] = ()  # make's arguments for a program that has only these tests
 
     @property
     def is_e2e(self) -> bool:
@@ -56,12 +57,16 @@ class Suite:
         return "timeout: " * found[0].startswith("timeout") + f"{self.command[-1]} " * self.is_e2e + found[1]
 
 
+@functools.cache
+def unit_tests(directory: str) -> dict[str, str]:
+    """The file of each unit test below a directory."""
+    return {test: path.relative_to(ROOT).as_posix() for path in sorted((ROOT / directory).rglob("*_test.c"))
+            for test in TEST.findall(path.read_text(encoding="utf-8"))}
+
+
 def unit_suite(name: str, program: str, directory: str, keep: Callable[[str], bool], memory: int = 0) -> Suite:
     """The unit tests below directory, of the files that are to be kept."""
-    tests: list[str] = []
-    for path in sorted((ROOT / directory).rglob("*_test.c")):
-        if keep(path.relative_to(ROOT).as_posix()):
-            tests += TEST.findall(path.read_text(encoding="utf-8"))
+    tests = [test for test, path in unit_tests(directory).items() if keep(path)]
     # The server's tests wait for the disk, so several run at once.
     more = () if memory else ("-j4",)
     return Suite(name, (f"build/{program}",), (f"build/{program}", *RUNNER, *more),
@@ -99,7 +104,9 @@ def suite_of_one(file: str, noticed_by: tuple[str, str]) -> Suite | None:
             path = f"{suite.tests[0]}/{test}"
             return replace(suite, tests=(path,)) if (ROOT / path).exists() else None
         if "=" + test in suite.tests:
-            return replace(suite, tests=("=" + test,))
+            path = unit_tests(file.split("/")[0]).get(test, "")
+            only = (f"unit_objects=$(call objects,{path})",) if name == "unit" else ()
+            return replace(suite, tests=("=" + test,), without_other_tests=only)
     return None
 
 

@@ -17,6 +17,8 @@ WALL_SECONDS = 3600  # of a suite that waits for ever
 
 # Only what has changed is compiled, although the flags differ. gRPC's libraries are loaded at the start, not linked in.
 MAKE = ("make", "-s", "--assume-old=build/flags", "BUILD=build", "SAN=", "OPT=-O0 -g0", "grpc_inside=-lgrpc -lgpr")
+# Each mutation needs a link. These linkers are several times faster than the default one.
+LINKER = next((name for name in ("gold", "lld") if shutil.which("ld." + name)), "bfd")
 
 
 class BadTree(Exception):
@@ -52,6 +54,8 @@ class Tree:
 
     def __init__(self, path: pathlib.Path) -> None:
         self.path = path
+        self.mutated = ""  # the file of the last mutation
+        self.recipes: dict[tuple[str, ...], str] = {}  # make's commands after a change of that file, by its arguments
 
     def copy_sources(self) -> None:
         shutil.copy2(ROOT / "Makefile", self.path)
@@ -72,10 +76,28 @@ class Tree:
             raise Stopped()
         return done
 
-    def make(self, programs: tuple[str, ...], jobs: int = 1) -> None:
-        status, printed = self.command([*MAKE, f"-j{jobs}", *programs])
+    def checked(self, *argv: str) -> str:
+        """Runs a command of the build. Returns: its output. Raises BadTree."""
+        status, printed = self.command(list(argv))
         if status != 0:
             raise BadTree("does not compile:\n" + printed)
+        return printed
+
+    def make(self, arguments: tuple[str, ...], jobs: int = 1) -> str:
+        return self.checked(*MAKE, f"LDFLAGS=-fuse-ld={LINKER} -Wl,-S", f"-j{jobs}", *arguments)
+
+    def rebuild(self, file: str, suite: Suite) -> None:
+        """Builds a suite's programs after a change of this file. make needs as long as the compiler, so its commands
+        are kept for the next mutation of the file."""
+        # After a change of a header, make would compile all unit tests.
+        arguments = (*suite.programs, *(suite.without_other_tests if file.endswith(".h") else ()), "-W", file)
+        if file != self.mutated:
+            self.mutated, self.recipes = file, {}
+            self.make(arguments)  # this also compiles the file of the last mutation again
+            return
+        if arguments not in self.recipes:
+            self.recipes[arguments] = self.make((*arguments, "--dry-run", "V=1"))
+        self.checked("sh", "-ec", self.recipes[arguments])
 
     def run(self, suite: Suite) -> str | None:
         """Runs a suite up to its first failure; one of whole programs to its end, where it stops its servers. Returns:
@@ -96,7 +118,7 @@ class Tree:
         others = [] if only_known else suites_for(mutation.file)
         for suite in [known] * (known is not None) + others:
             if suite and suite.name not in killers and (to_the_end or not killers):
-                self.make(suite.programs)
+                self.rebuild(mutation.file, suite)
                 killer = self.run(suite)
                 if killer:
                     killers[suite.name] = killer
