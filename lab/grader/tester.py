@@ -64,7 +64,9 @@ def link(source: pathlib.Path, program: pathlib.Path, tester: Tester, *flags: st
             below = [program.with_name(f"{program.name}.{tester.below.name}.o")]
             warnings += compiled(own, below[0], tester.below, *flags)
     first, last = (f"{BUILD}/obj/{edge}.o" for edge in EDGES)
-    native.cc("-o", program, first, code, *below, last, *(f"{BUILD}/{part}" for part in (MAIN, *tester.parts)))
+    strip = ["-Wl,-S"] * ("-g0" in flags)  # copying the tester's debugging information takes most of the linker's time
+    native.cc(*strip, "-o", program, first, code, *below, last,
+              *(f"{BUILD}/{part}" for part in (MAIN, *tester.parts)))
     return warnings
 
 

@@ -6,7 +6,8 @@
 A wrong answer must be caught by one of the tests that it names, and a right one must pass all tests.
 
 If the course has a tester, a wrong answer runs with the seeds that students have, and a warning that names a rule
-catches it, too. A right one runs with --seeds seeds.
+catches it, too. A right one runs with --seeds of the seeds 1 to 100, chosen by its name and by SEED in the environment.
+The default is one seed. --seeds 100 runs them all, which takes up to two hours.
 
 Otherwise the grader must also name the wrong step. Answers to different steps are tried together. An answer that does
 not do as expected there gets a run of its own, and that run counts. With GATE=1 in the environment only some of the
@@ -14,9 +15,11 @@ wrong ones are tried.
 
 --every 10 takes each tenth answer, the same ones every time. The last line is "N passed, M failed"."""
 import argparse
+import os
 import pathlib
 import sys
 import tempfile
+import zlib
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from fnmatch import fnmatchcase
@@ -31,16 +34,20 @@ from lab.mutants.entries import BadEntry
 from lab.toolchain import native
 
 IN_GATE = 8  # wrong answers
+ALL_SEEDS = 100  # that a right answer must pass
+SEED = os.environ.get("SEED", "1")
 
 
 def problem_of_file(tester: testers.Tester, answer: Answer, folder: pathlib.Path, seeds: int) -> str:
     """Says how the tester's results differ from the expected ones; "" if they don't."""
     source, tested = folder / f"{answer.name}.c", folder / answer.name
     source.write_text(answer.text, encoding="utf-8")
-    # A whole file names its header as it stands in answers/.
-    testers.link(source, tested, tester, "-w" if answer.is_wrong else "-Werror", f"-I{tester.course}/answers")
+    # A wrong answer fails sooner than it is optimised. A whole file names its header as it stands in answers/.
+    flags = ("-w", "-O0") if answer.is_wrong else ("-Werror",)
+    testers.link(source, tested, tester, *flags, "-g0", f"-I{tester.course}/answers")
     if not answer.is_wrong:
-        rows = testers.table(tested, "--jobs", "1", "--seeds", str(seeds))
+        first = 1 + zlib.crc32(f"{SEED} {answer.name}".encode()) % max(1, ALL_SEEDS + 1 - seeds)
+        rows = testers.table(tested, "--jobs", "1", "--first", str(first), "--seeds", str(seeds))
         return "\n".join(f"it is right, and fails {row.test} with seed {row.seed}, or gets a warning: {row.rule} "
                          f"{row.message}" for row in rows if row.result != "passed" or row.rule)
     for test in answer.caught_by:
@@ -90,7 +97,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description="Measures the tests of a course with its answers.")
     parser.add_argument("course", metavar="COURSE", choices=courses.names(), help="the name of its folder")
     parser.add_argument("-j", type=int, default=2, metavar="N", help="test N files at once")
-    parser.add_argument("--seeds", type=int, default=100, metavar="N", help="for the right files")
+    parser.add_argument("--seeds", type=int, default=1, metavar="N", help="for each right file (1)")
     parser.add_argument("--every", type=int, default=1, metavar="N", help="only each Nth")
     parser.add_argument("names", nargs="*", metavar="NAME", help="only these answers or steps; shell patterns")
     options = parser.parse_intermixed_args()
@@ -110,7 +117,7 @@ def main() -> int:
     for one, problem in try_files(course, answers, options.j, options.seeds) if has_tester else \
             try_steps(Lab(course=course), answers):
         if problem:
-            tell(one.name, [problem], f"make check-{course.name} ARGS={one.name}")
+            tell(one.name, [problem], f"make check-{course.name} SEED={SEED} ARGS='--seeds {options.seeds} {one.name}'")
             failed += 1
         else:
             print(f"ok   {one.name}", flush=True)
