@@ -79,7 +79,9 @@ class Mistake:
         source.write_text(self.text, encoding="utf-8")
         return {self.file: native.compile_file(source, f"-I{Path(self.file).parent}", *flags)}
 
-    def link(self, program: Path) -> None:
-        """Makes the simulator with this mistake. Requires: simulator.build("sim")."""
-        own = self.compile(program.with_suffix(".c"), "-O2", *simulator.DEBUG)
+    def link(self, program: Path, optimisation: str = "-O0") -> None:
+        """Makes the simulator with this mistake. Optimising pays only for a long search.
+
+        Requires: simulator.build("sim")."""
+        own = self.compile(program.with_suffix(".c"), optimisation, *simulator.DEBUG)
         simulator.link(simulator.MAIN, program, own, debug=True)

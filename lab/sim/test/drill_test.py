@@ -15,7 +15,7 @@ import unittest
 from lab.grader import testing, with_reference
 from lab.grader.blanks import Source
 from lab.grader.steps import read_steps
-from lab.mutants.mistakes import Mistake, read_table
+from lab.mutants.mistakes import Mistake
 from lab.sim.test import wrong_raft
 from lab.sim.test.wrong_raft import BUILD, run
 from lab.toolchain import simulator
@@ -81,12 +81,6 @@ class Drills(Scratch):
             Mistake(name).link(self.program)
             output = run([self.program], status=1)
             self.assertIn(f": {broken}: ", output, name)
-
-    @testing.thorough("the time of all that is known to be found")
-    def test_all_mistakes(self):
-        for row in read_table():
-            Mistake(row.name).link(self.program)
-            self.assertRegex(run([self.program, "--no-shrink"], status=1), r"(?m)^(seed|drill) \d+, event", row.name)
 
 
 class Blame(Scratch):

@@ -75,7 +75,7 @@ def search(name: str, how: list[str]) -> Row | None:
     """Looks for a mistake, and tells what came of it. Returns: its row, without a seed if a search found it."""
     with tempfile.TemporaryDirectory(prefix="mistake.") as scratch:
         program, out = pathlib.Path(scratch) / "sim", pathlib.Path(scratch) / "failures"
-        Mistake(name).link(program)
+        Mistake(name).link(program, "-O2")
         printed, seconds = play([str(program), *how, "--jobs", "1", "--lang", "en", "--out", str(out)],
                              pathlib.Path(scratch) / "said")
         expected = [re.search(r"^expect (\S+)", path.read_text(encoding="utf-8"), re.M) for path in out.glob("*.sim")]

@@ -2,8 +2,8 @@
 # make test-all
 # needs: sim obj/raft/raft.o
 """The simulator still finds the mistakes that mistakes.tsv says it finds: each recorded run is played with the mistake
-in raft, and fails as recorded. With GATE=1 in the environment only the first mistake of each group. The last line is
-"N passed, M failed".
+in raft, and fails as recorded. The default runs find each mistake, too. With GATE=1 in the environment only the first
+mistake of each group. The last line is "N passed, M failed".
 
     [BUILD=build] python3 -B -m lab.sim.test.mistakes_test [NAME...]
 """
@@ -16,7 +16,7 @@ import tempfile
 
 from lab.grader import testing
 from lab.mutants.mistakes import Mistake, read_table
-from lab.sim.test.wrong_raft import replay
+from lab.sim.test.wrong_raft import replay, run
 from lab.toolchain import native, simulator
 
 WANTED = 20        # mistakes, at least
@@ -57,6 +57,8 @@ def test_row(row):
     with tempfile.TemporaryDirectory(prefix="mistake.") as scratch:
         program = pathlib.Path(scratch) / row.name
         play(row, program)
+        output = run([program, "--no-shrink", "--jobs", 1], status=1)
+        check(re.search(r"^(seed|drill) \d+, event", output, re.M), f"the default runs name no event\n{output}")
         if int(row.events) <= SHORT:
             shrink(row, program)
 
