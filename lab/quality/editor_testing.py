@@ -17,6 +17,7 @@ from typing import Any
 
 from lab.grader.build import FLAGS, FOREIGN
 from lab.grader.testing import TOP as TREE
+from lab.quality import prebuilt
 from server.test.ports import free_port
 
 TOP = Path(TREE)
@@ -129,6 +130,11 @@ class WithGrader(Handout):
     step = ""  # that has VOTE
     candidate = ""  # the step that has the statement
 
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        prebuilt.copy_base(cls.top, cls.course)
+
     def test_a_failed_step_has_its_line(self) -> None:
         line = self.solve(VOTE, VOTE.replace("m->from", "m->to"))
         for lang in ("en", "zh"):
@@ -158,6 +164,7 @@ class WithGrader(Handout):
             self.assertNotIn("Traceback", output)
 
     def test_the_server_stops_in_each_file(self) -> None:
+        prebuilt.copy_objects(self.top)
         self.solve()
         client, peer = (f"http://127.0.0.1:{free_port()}" for _ in range(2))
         gdb = self.launch("The server", {"ETCD_LISTEN_CLIENT_URLS": client, "ETCD_ADVERTISE_CLIENT_URLS": client,

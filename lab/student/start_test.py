@@ -15,6 +15,7 @@ from lab.grader import testing
 from lab.grader.blanks import Source
 from lab.grader.git import says
 from lab.grader.reference import Reference, unseal
+from lab.quality import prebuilt
 
 TOP = Path(testing.TOP)
 RELEASES = ("dd2dec9", "c205191b", "a64a98c7", "284f0893")
@@ -129,6 +130,7 @@ class Start(InClone):
     def test_a_slip_an_old_file_and_the_next_course(self):
         self.sh(self.clone, "./raftLab_test.sh start")
         mine, end = self.clone / "my-blanks", "/* RaftLab Election Step1 end */\n"
+        prebuilt.copy_base(mine)
         replace(mine / "raft/raft.c", end, end + RIGHT["e1"])
         self.assertRegex(self.sh(mine, "./raftLab_test.sh", 1), r"raft/raft.c:(\d+): move line \1 up into the blank")
         old = says("show", RELEASES[0] + ":raft/raft.c")
@@ -178,6 +180,7 @@ class Releases(InClone):
             tree, folder = self.old_handout(commit, "blanks")
             fill(folder, bodies(tree))
             self.update(folder)
+            prebuilt.copy_base(folder)
             self.assertIn("Well done", self.sh(folder, "./raftLab_test.sh"))
 
     def test_functions(self):
@@ -190,6 +193,7 @@ class Releases(InClone):
             self.update(folder)
             now = Functions(bundle({name: (folder / name).read_text() for name in FILES}))
             self.assertEqual([], [name for name, body in now.blanks.items() if body.filled != (f"\n{name}\t" in table)])
+            prebuilt.copy_base(folder, "functions")
             self.sh(folder, "./raftLab_test.sh 2aa")
 
     def test_figure2(self):
@@ -197,7 +201,7 @@ class Releases(InClone):
             tree, folder = self.old_handout(commit, "figure2")
             shutil.copy(next(tree.glob("lab/**/figure2/figure2.c")), folder)
             self.update(folder)
-            self.sh(folder, "make 3A SEEDS=1")
+            self.sh(folder, "make 3A SEEDS=1 CFLAGS='-O0 -g0'")
 
 
 if __name__ == "__main__":

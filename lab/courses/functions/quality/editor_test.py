@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
+# needs: bin/etcd
 """clangd and VS Code in this course's handout. The last line is "N passed, M failed"."""
 
 import sys
