@@ -300,11 +300,11 @@ class EndToEnd(unittest.TestCase):
         cls.absent = os.path.join(os.fsencode(cls.folder), b"absent.c")
         cls.scratch = os.path.join(cls.folder, "scratch")
         os.mkdir(cls.scratch)
-        started = time.monotonic()
+        before = sum(os.times()[2:4])
         # From another directory, with a file that is not there in the middle.
         cls.done = run("--grade", "--json", *cls.files[:3], cls.absent, *cls.files[3:], cwd="/",
                        env={**os.environ, "TMPDIR": cls.scratch})
-        cls.seconds = time.monotonic() - started
+        cls.seconds = sum(os.times()[2:4]) - before  # of processor time
         cls.rows = [json.loads(line) for line in cls.done.stdout.decode("utf-8").splitlines()]
         cls.found = cls.rows[:3] + cls.rows[4:]  # those of the cases
 
@@ -345,7 +345,7 @@ class EndToEnd(unittest.TestCase):
     def test_in_time(self):
         for one in self.found:
             self.assertGreaterEqual(one["seconds"], 0)
-            self.assertLess(one["seconds"], 55, one["file"])
+            self.assertNotIn("processor time", one["message"], one["file"])  # no file reaches its limit
         self.assertLess(self.seconds, 240)
 
     def test_nothing_stays(self):

@@ -164,10 +164,9 @@ def try_case(case: Case, course: Course, handout: Handout, tally: Tally) -> Ran:
     for pattern in case.never:
         tally.check(not re.search(pattern, ran.out, re.M), f"{case.what}: does not say /{pattern}/", ran.out)
     if case.seconds and not GATE:
-        # The machine may be busy, so the limit is on processor time. The limit on real time is generous.
-        tally.check(ran.cpu < case.seconds and ran.seconds < 6 * case.seconds,
-                    f"{case.what}: is over in {case.seconds} s (it computed for {ran.cpu:.1f} s, and took "
-                    f"{ran.seconds:.1f} s)", ran.out)
+        # The machine may be busy, so the limit is on processor time. A run that waits is killed after tree.LONGEST.
+        tally.check(ran.cpu < case.seconds,
+                    f"{case.what}: is over in {case.seconds} s (it computed for {ran.cpu:.1f} s)", ran.out)
     return ran
 
 

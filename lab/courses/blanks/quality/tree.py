@@ -8,7 +8,6 @@ import shutil
 import signal
 import subprocess
 import threading
-import time
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -36,8 +35,7 @@ class Ran:
 
     status: int
     out: str  # both streams, as they came
-    seconds: float  # by the clock on the wall, and
-    cpu: float  # of computing, that of all processes together
+    cpu: float  # seconds of processor time, of all processes together
 
     @property
     def lines(self) -> list[str]:
@@ -71,7 +69,6 @@ class Ran:
 
 def run(argv: list[str], cwd: str, env: dict[str, Any], seconds: float = LONGEST, **options: Any) -> Ran:
     """Runs a command in its own session. If the command hangs, the whole session is killed."""
-    started = time.monotonic()
     with subprocess.Popen(argv, cwd=cwd, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, start_new_session=True, **options) as process:
         watch = threading.Timer(seconds, os.killpg, (process.pid, signal.SIGKILL))
@@ -83,8 +80,7 @@ def run(argv: list[str], cwd: str, env: dict[str, Any], seconds: float = LONGEST
         process.returncode = os.waitstatus_to_exitcode(status)
         if process.returncode == -signal.SIGKILL:
             out += f"\n(killed; it may take {seconds} seconds)\n".encode()
-        return Ran(process.returncode, out.decode("utf-8", "replace"), time.monotonic() - started,
-                   usage.ru_utime + usage.ru_stime)
+        return Ran(process.returncode, out.decode("utf-8", "replace"), usage.ru_utime + usage.ru_stime)
 
 
 class Handout:
