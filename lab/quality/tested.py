@@ -9,14 +9,16 @@ If the course has a tester, a wrong answer runs with the seeds that students hav
 catches it, too. A right one runs with --seeds of the seeds 1 to 100, chosen by its name and by SEED in the environment.
 The default is one seed. --seeds 100 runs them all, which takes up to two hours.
 
-Otherwise the grader must also name the wrong step. Answers to different steps are tried together. An answer that does
-not do as expected there gets a run of its own, and that run counts. With GATE=1 in the environment only some of the
-wrong ones are tried.
+Otherwise answers to different steps share a program, in which each wrong one runs its tests with the reference in all
+other steps. The right answers and some wrong ones, chosen by SEED, are also graded, and the grader must name the wrong
+step. With NAMEs, such as '*', all answers are graded. An answer that does not do as expected in a shared program is
+graded by itself, and that verdict counts.
 
 --every 10 takes each tenth answer, the same ones every time. The last line is "N passed, M failed"."""
 import argparse
 import os
 import pathlib
+import random
 import sys
 import tempfile
 import zlib
@@ -27,13 +29,14 @@ from typing import Any
 
 from lab.grader import courses, tester as testers
 from lab.grader.prepared import Lab
-from lab.grader.testing import GATE, tell
+from lab.grader.program import REFERENCE
+from lab.grader.testing import tell
 from lab.grader.verdict import PASSED, Verdict
 from lab.mutants.answers import Answer, read_answers, rounds
 from lab.mutants.entries import BadEntry
 from lab.toolchain import native
 
-IN_GATE = 8  # wrong answers
+GRADED = 6  # wrong answers
 ALL_SEEDS = 100  # that a right answer must pass
 SEED = os.environ.get("SEED", "1")
 
@@ -92,6 +95,23 @@ def try_steps(lab: Lab, answers: list[Answer]) -> Iterator[tuple[Answer, str]]:
                 yield from try_steps(lab, [one]) if problem and len(together) > 1 else [(one, problem)]
 
 
+def try_tests(lab: Lab, answers: list[Answer]) -> Iterator[tuple[Answer, str]]:
+    """Like try_steps(), but most wrong answers run only the tests that they name. A verdict needs all tests."""
+    lab.prepare("en")
+    wrong = [one for one in answers if one.is_wrong]
+    graded = random.Random(SEED).sample(wrong, min(GRADED, len(wrong))) + [one for one in answers if not one.is_wrong]
+    for together in rounds((one for one in wrong if one not in graded), lambda one: one.step):
+        text = lab.reference.source.graft({one.step: one.text for one in together})
+        with lab.course.case(text, "answer", lab.reference, "en", None, lab.build) as case:
+            case.prepare()
+            for one in together:
+                tests = ["=" + test for test in one.caught_by]
+                results = case.program.run([one.step], tests) if one.step in case.compiled else []
+                is_caught = any(not result.passed and result.result != REFERENCE for result in results)
+                yield from [(one, "")] if is_caught else try_steps(lab, [one])
+    yield from try_steps(lab, graded)
+
+
 def main() -> int:
     """Returns: the exit status."""
     parser = argparse.ArgumentParser(description="Measures the tests of a course with its answers.")
@@ -110,12 +130,9 @@ def main() -> int:
     if options.names:
         answers = [one for one in answers
                    if any(fnmatchcase(one.name, name) or one.step == name and not has_tester for name in options.names)]
-    elif GATE and not has_tester:
-        wrong = [one for one in answers if one.is_wrong]
-        answers = wrong[::len(wrong) // IN_GATE or 1] + answers[len(wrong):]
     answers, failed = answers[::options.every], 0
     for one, problem in try_files(course, answers, options.j, options.seeds) if has_tester else \
-            try_steps(Lab(course=course), answers):
+            (try_steps if options.names else try_tests)(Lab(course=course), answers):
         if problem:
             tell(one.name, [problem], f"make check-{course.name} SEED={SEED} ARGS='--seeds {options.seeds} {one.name}'")
             failed += 1
