@@ -14,6 +14,8 @@ import shutil
 import subprocess
 import sys
 import tarfile
+import tempfile
+import zipfile
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -35,8 +37,10 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 SMALL = 600000  # bytes of a file that the service worker fetches before an update (sw.js)
 PAGE = os.path.join(HERE, "page")
 IMPORTED = re.compile(r'(?:from|import) ?\(?"(\.\.?/[\w./]+)"')  # by a script or a style sheet
+IN_PAGE = re.compile(r"(?<!testing)\.py$")  # the name of a module that the page may import
 NPM = os.path.join(TOP, "build", "site", "npm")
 PACKAGES = os.path.join(NPM, "node_modules")
+PACKED = os.path.join(TOP, "build", "site", "packed")  # files that are slow to make, by a hash of their inputs
 PARTS_OF_PAGES = (".py", ".js", ".inc", ".css", ".html", ".sim")
 # The files of the tree that Python needs in the page; in_page.py and the grader read them.
 FOLDERS = {"lab/grader": (".py",), "lab/courses/": ("course.txt", "parts.tsv"),
@@ -49,7 +53,7 @@ FOLDERS = {"lab/grader": (".py",), "lab/courses/": ("course.txt", "parts.tsv"),
 HEADERS = tuple("include/" + name for name in (
     "std", "__std", "limits.h", "inttypes.h", "float.h", "iso646.h", "tgmath.h", "__float"))
 LIBRARIES = ("libc.a", "libm.a", "libsetjmp.a", "libclang_rt.builtins.a", "crt1-reactor.o")
-PYTHON = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json")
+PYTHON = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "pyodide-lock.json")
 
 
 # --- what npm fetches -----------------------------------------------------------------------
@@ -102,6 +106,25 @@ def compilers_files() -> bytes:
                     name.startswith("include/wasm32-wasip1/") and "c++" not in name:
                 kept += whole[entry.offset:entry.offset_data + -(-entry.size // 512) * 512]
     return bytes(kept) + bytes(1024)
+
+
+def python_library(tree: bytes) -> bytes:
+    """Python's library, with bytecode for the modules that this zip of files imports. It is made only once."""
+    with zipfile.ZipFile(io.BytesIO(tree)) as archive:
+        code = b"\n".join(map(archive.read, filter(IN_PAGE.search, archive.namelist()))).decode()
+    names = sorted({name for name in re.findall(r"^(?:import|from) ([\w.]+)", code, re.M) if name[:4] != "lab."})
+    folder, script = os.path.join(PACKAGES, "pyodide"), os.path.join(HERE, "bytecode.mjs")
+    plain = read(os.path.join(folder, "python_stdlib.zip"))
+    path = Path(PACKED, out_folder.digest(plain + read(script) + " ".join(names).encode()))
+    if not path.exists():
+        with tempfile.NamedTemporaryFile() as made:
+            try:
+                run("node", script, folder, made.name, *names)
+            except ValueError:
+                print("site: this node can't run Pyodide, so the page will start a few seconds slower", file=sys.stderr)
+                return plain
+            write_whole(path, made.read())
+    return path.read_bytes()
 
 
 # --- what is of this tree -------------------------------------------------------------------
@@ -163,7 +186,9 @@ def files() -> Iterator[tuple[str, bytes, bool]]:
     yield "playground.html", finished_page(courses.FIRST in courses.chosen()).encode(), True
     yield "editor.js", editor(), False
     yield "LICENSES.txt", licences(PACKAGES), False
-    yield "tree.zip", students_tree(), False
+    tree = students_tree()
+    yield "tree.zip", tree, False
+    yield "python/python_stdlib.zip", python_library(tree), False
     clang = os.path.join(PACKAGES, "@yowasp/clang/gen")
     yield "clang/clang.js", read(os.path.join(clang, "bundle.js")), False
     yield "clang/llvm-resources.tar", compilers_files(), True
@@ -183,7 +208,7 @@ def as_js(name: str) -> str:
 
 def packed_once(data: bytes) -> bytes:
     """Compresses data at gzip's best level. That is slow for the compiler, so the result is cached."""
-    path = os.path.join(TOP, "build", "site", "packed", hashlib.sha256(data).hexdigest()[:24])
+    path = os.path.join(PACKED, hashlib.sha256(data).hexdigest()[:24])
     if not os.path.exists(path):
         write_whole(path, gzip.compress(data, 9, mtime=0))
     return read(path)

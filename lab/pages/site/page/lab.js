@@ -2,6 +2,8 @@
 // The page's handle on the grader's thread (worker.js). The thread can be ended and replaced at any moment.
 import { languageName } from "../../parts/words.js";
 
+const modules = new Map(); // clang and Python, as earlier threads have compiled them (worker.js)
+
 export class Lab {
 	#course; #worker = null; #wanted = null; #hear; #ended = false;
 	#checked = null; #serial = 0; #began = 0; // the text of the check that has not ended, its number, and when it began
@@ -25,9 +27,11 @@ export class Lab {
 
 	begin() {
 		this.#ended = false;
-		this.#worker = new Worker("worker.js", { type: "module", name: this.#course });
+		this.#worker = new Worker("worker.js", { type: "module", name: modules.size ? `${this.#course} again` : this.#course });
 		this.#worker.onmessage = ({ data }) => this.#take(data);
 		this.#worker.onerror = (event) => this.#take({ broken: event.message ?? "worker.js" });
+		if (modules.size)
+			this.#worker.postMessage({ modules });
 		if (this.#wanted)
 			this.#worker.postMessage(this.#wanted);
 		else if (this.#written !== null)
@@ -38,6 +42,8 @@ export class Lab {
 	}
 
 	#take(data) {
+		if (data.compiled)
+			modules.set(data.compiled.hash, data.compiled.module);
 		if ((data.serial ?? this.#serial) !== this.#serial) // a check that was given up
 			return;
 		const result = data.verdict ?? data.interim;

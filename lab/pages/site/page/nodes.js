@@ -13,7 +13,7 @@ const isWrong = ({ status }) => status !== "passed" && status !== "not-filled";
 
 // A thread of nodes_worker.js. It answers only its latest request: if it still works on an older one, it is replaced.
 class Thread {
-	#worker = null;
+	#worker = null; #take;
 	request = null; // the request that has no answer yet
 
 	// take(playback) gets the answer.
@@ -25,11 +25,16 @@ class Thread {
 			take(playback);
 		};
 		this.cancel();
-		this.request = request;
+		[this.request, this.#take] = [request, take];
 		this.#worker ??= new Worker("nodes_worker.js", { type: "module" });
 		this.#worker.onerror = (event) => answer({ error: event.message ?? "nodes_worker.js" });
 		this.#worker.onmessage = ({ data }) => answer(data);
 		this.#worker.postMessage(request);
+	}
+
+	askAgain() {
+		if (this.request)
+			this.ask(this.request, this.#take);
 	}
 
 	cancel() {
@@ -117,6 +122,12 @@ export class Nodes {
 	end() {
 		this.#beginning.cancel();
 		this.#continuing.cancel();
+	}
+
+	// As Lab.loadAgain().
+	loadAgain() {
+		this.#beginning.askAgain();
+		this.#continuing.askAgain();
 	}
 
 	// Call this after the language has changed.

@@ -53,7 +53,7 @@ class SharedView {
 		const [header, ...rest] = page.elements;
 		this.#page = page;
 		this.#step = step;
-		Object.assign(this, { name: page.name, lab: page.lab, elements: [header, this.#bar, ...rest] });
+		Object.assign(this, { name: page.name, lab: page.lab, nodes: page.nodes, elements: [header, this.#bar, ...rest] });
 	}
 
 	get title() {

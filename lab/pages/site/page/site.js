@@ -32,7 +32,10 @@ export class Site {
 	#notice = el("div", { class: "notice", role: "alert" }); // about the address
 	#update = el("div", { class: "notice", role: "alert" }); // about the site's version
 	// Resolves when the service worker runs.
-	#stored = watchUpdates((...offer) => this.#notify(this.#update, ...offer), () => this.#compiling?.lab.loadAgain());
+	#stored = watchUpdates((...offer) => this.#notify(this.#update, ...offer), () => {
+		this.#compiling?.lab.loadAgain();
+		this.#compiling?.nodes?.loadAgain();
+	});
 	#skip = el("a", { class: "skip", href: "#", onclick: (event) => {
 		event.preventDefault();
 		this.#view.skip();

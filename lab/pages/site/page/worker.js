@@ -18,28 +18,63 @@
 // A large course is checked in parts (../in_parts.py), beginning with the step `first`. Then {interim} and {rest} come
 // before the verdict, and an edit or {stop} ends the check with {stopped}. All of these repeat the request's {serial}.
 // It answers {about: text, id, ticket} with {questions, ticket} (own_question.js).
-// At startup it sends {loaded, total}, and then {ready}.
+// At startup it sends {loaded, total}, {compiled} for each large module, and then {ready}. A later thread has " again"
+// after its name. Its first message is {modules} with those modules, and so it starts sooner.
 import { COURSES } from "./courses.js";
 import { Grader } from "./grader.js";
 import { unpacked } from "./packed.js";
 import { REACHED_DELAY_MS } from "./reached.js";
 
 const ask = globalThis.fetch.bind(globalThis);
-const course = COURSES[globalThis.name], objects = [...course.tests, ...course.playground];
+const [courseName, isAgain] = globalThis.name.split(" "), course = COURSES[courseName], objects = [...course.tests, ...course.playground];
 
-// clang and Python fetch their files. The site stores those files packed, so they are unpacked here.
-function unpackFiles({ packed }) {
+let modules; // from earlier threads, by the hashes of their files
+
+// clang and Python fetch their files. The site stores those files packed, so they are unpacked here. The file of a known
+// module is not fetched: the response has only its hash.
+function unpackFiles({ packed, large }) {
 	const wanted = Object.entries(packed).filter(([name]) => /^(clang|python)\//.test(name) || objects.includes(name));
 	const total = wanted.reduce((sum, [, size]) => sum + size, 0);
 	let loaded = 0;
-	const progress = (more) => postMessage({ loaded: loaded += more, total });
-	globalThis.fetch = (address, options) => {
+	const percent = () => Math.floor(100 * loaded / total), progress = (more) => {
+		const before = percent();
+		loaded += more;
+		if (percent() !== before)
+			postMessage({ loaded, total });
+	};
+	globalThis.fetch = async (address, options) => {
 		const name = new URL(address.url ?? address, location.href).href.replace(new URL(".", location.href).href, "");
-		return name in packed ? unpacked(name, progress, ask) : ask(address, options);
+		if (!(name in packed))
+			return ask(address, options);
+		const hash = large[`${name}.packed`] ?? "", isKnown = modules.has(hash);
+		const response = isKnown ? new Response("") : await unpacked(name, progress, ask);
+		progress(isKnown ? packed[name] : 0);
+		response.headers.set("hash", hash);
+		return response;
+	};
+}
+
+// A module carries its machine code with it, also what the engine has optimised since.
+function reuseModules() {
+	const { compileStreaming } = WebAssembly;
+	WebAssembly.compileStreaming = async (source) => {
+		const response = await source, hash = response.headers.get("hash"), module = modules.get(hash) ?? await compileStreaming(response);
+		try {
+			if (hash)
+				postMessage({ compiled: { hash, module } });
+		} catch { /* this browser can't send a module */ }
+		return module;
+	};
+	WebAssembly.instantiateStreaming = async (source, imports) => {
+		const module = await WebAssembly.compileStreaming(source);
+		return { module, instance: await WebAssembly.instantiate(module, imports) };
 	};
 }
 
 async function begin() {
+	const first = isAgain && await new Promise((resolve) => ["message", "messageerror"].forEach((type) => addEventListener(type, resolve, { once: true })));
+	modules = first?.data?.modules ?? new Map();
+	reuseModules();
 	unpackFiles(await (await ask("files.json")).json());
 	const bytes = async (name) => new Uint8Array(await (await fetch(name)).arrayBuffer());
 	const [{ runLLVM }, { loadPyodide }] = await Promise.all([import("./clang/clang.js"), import("./python/pyodide.js")]);
@@ -54,7 +89,8 @@ async function begin() {
 const grader = begin();
 grader.then((begun) => {
 	postMessage({ ready: true });
-	begun.warmUp();
+	chores.warmUp = () => begun.warmUp();
+	doLater(PAUSE);
 }).catch((error) => postMessage({ broken: String(error?.message ?? error) }));
 
 const PAUSE = 400; // milliseconds without typing
@@ -62,7 +98,7 @@ const BREATH = 5; // milliseconds between two pieces of work, in which a request
 const PIECE = 100; // milliseconds of a check
 
 // Work that waits until the thread is idle, most urgent first. A chore may return a function that continues it.
-const chores = { check: null, prepare: null, stage: null, unreached: null };
+const chores = { check: null, prepare: null, stage: null, unreached: null, warmUp: null };
 let later = 0;
 let running = null; // {text, serial, updates, rest} of the check that has not ended
 
@@ -125,7 +161,9 @@ function goOnOrBreak(begun) {
 	}
 }
 
-addEventListener("message", async ({ data: { check, first, serial, stop, play, written, stage, traced, lang, ids, about, id, ticket } }) => {
+addEventListener("message", async ({ data: { check, first, serial, stop, play, written, stage, traced, lang, ids, about, id, ticket, modules: known } }) => {
+	if (known) // begin() takes them
+		return;
 	try {
 		const begun = await grader, isEdit = (written ?? stage) !== undefined;
 		if (about !== undefined) {
@@ -133,6 +171,8 @@ addEventListener("message", async ({ data: { check, first, serial, stop, play, w
 			return;
 		}
 		chores.unreached = null;
+		if ((written ?? check) !== undefined) // that warms up, too
+			chores.warmUp = null;
 		if (running && (stop || (written ?? running.text) !== running.text)) {
 			postMessage({ stopped: true, serial: running.serial });
 			endCheck();
