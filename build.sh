@@ -56,7 +56,7 @@ packages() {
 		command -v npm >/dev/null || echo nodejs npm ;;
 	browser) # lab/pages/viewer/timeline_test.py
 		packages npm
-		echo chromium ;;
+		echo chromium-headless-shell ;;
 	*)
 		echo "build.sh: no such group: $1 (there are: lab playground site build test lint coverage faults test-all container tester-container npm browser)" >&2
 		exit 1 ;;

@@ -1,26 +1,40 @@
 # SPDX-License-Identifier: Apache-2.0
 """Finds the browser for tests and screenshots: Debian's Chromium, driven by Playwright (package.json)."""
 
+import contextlib
+import fcntl
 import json
 import os
 import shutil
 import subprocess
+from collections.abc import Iterator
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(HERE)))
-CHROMIUM = "/usr/bin/chromium"
+BUILT = os.path.join(TOP, os.environ.get("BUILD", "build"))
+CHROMIUM = "/usr/bin/chromium-headless-shell"  # it takes half the processor time of the whole browser
 
 
 class Absent(Exception):
     """This machine lacks something that a test in a browser needs."""
 
 
+@contextlib.contextmanager
+def locked(name: str) -> Iterator[None]:
+    """Holds a lock in build/, because suites run side by side."""
+    os.makedirs(BUILT, exist_ok=True)
+    with open(os.path.join(BUILT, name + ".lock"), "w", encoding="utf-8") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        yield
+
+
+@locked("browser")
 def playwright() -> str:
     """The path of Playwright's module. npm installs it into build/browser if it is not there yet."""
     for program in ("node", "npm", CHROMIUM):
         if not shutil.which(program):
             raise Absent(f"there is no {program} (./build.sh --deps browser)")
-    folder = os.path.join(TOP, os.environ.get("BUILD", "build"), "browser")
+    folder = os.path.join(BUILT, "browser")
     os.makedirs(folder, exist_ok=True)
     with open(os.path.join(HERE, "package.json"), encoding="utf-8") as file:
         (name, version), = json.load(file)["dependencies"].items()

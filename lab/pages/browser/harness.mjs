@@ -8,7 +8,7 @@ export const PHONE = { width: 390, height: 844 };
 
 const tests = [];
 
-// options: the browser's viewport, colorScheme, locale, touch and reducedMotion; alone: no other test runs in parallel.
+// options: the browser's viewport, colorScheme, locale, touch and reducedMotion.
 export function test(name, body, options = {}) {
 	tests.push({ name, body, options });
 }
@@ -50,13 +50,27 @@ export const POOR = () => {
 
 // ---- the run of the tests
 
-const FLAGS = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"];
+// V8's inlining of WebAssembly pays only in long runs. Without it, a page's compiler starts sooner.
+const FLAGS = ["--no-sandbox", "--disable-gpu", "--disable-quic", `--js-flags=${process.env.V8_FLAGS ?? "--no-wasm-inlining"}`];
+
+// Starts Chromium. module is the path of Playwright's module.
+export async function launch(module, executablePath) {
+	const { chromium } = await import(pathToFileURL(module));
+	return chromium.launch({ executablePath, args: FLAGS });
+}
+
+// Lets a page draw some 15 frames a second. At 60, drawing without a graphics card would take a whole core.
+const FEW_FRAMES = () => {
+	const ask = requestAnimationFrame, waiting = [];
+	window.requestAnimationFrame = (draw) => waiting.push(draw) > 1 || setTimeout(() => waiting.splice(0).forEach((one) => ask(one)), 50);
+};
 
 async function perform(browser, driver, { name, body, options }) {
 	const begin = Date.now(), wrong = [], context = await browser.newContext({
 		viewport: options.viewport ?? DESKTOP, colorScheme: options.colorScheme ?? "light", locale: options.locale ?? "en-US", hasTouch: Boolean(options.touch),
 		reducedMotion: options.reducedMotion ?? "no-preference",
 	});
+	await context.addInitScript(FEW_FRAMES);
 	const page = await context.newPage();
 	page.setDefaultTimeout(120000); // a busy machine may take long to open a page
 	page.on("console", (message) => wrong.push(`the console says: ${message.text()}`));
@@ -75,16 +89,13 @@ async function perform(browser, driver, { name, body, options }) {
 	await context.close();
 }
 
-// Runs two tests at a time, but tests that measure time alone. driver(page) makes the argument of each test's body.
+// Runs two tests at a time. driver(page) makes the argument of each test's body.
 export async function runTests(module, chromiumPath, driver) {
-	const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath: chromiumPath, args: FLAGS });
-	const only = process.env.TESTS ? new RegExp(process.env.TESTS) : /./;
-	const wanted = tests.filter((t) => only.test(t.name)), together = wanted.filter((t) => !t.options.serial);
+	const browser = await launch(module, chromiumPath), only = new RegExp(process.env.TESTS ?? "");
+	const wanted = tests.filter((t) => only.test(t.name));
 	await Promise.all([1, 2].map(async () => {
-		while (together.length)
-			await perform(browser, driver, together.shift());
+		while (wanted.length)
+			await perform(browser, driver, wanted.shift());
 	}));
-	for (const one of wanted.filter((t) => t.options.serial))
-		await perform(browser, driver, one);
 	await browser.close();
 }

@@ -10,11 +10,16 @@ from pathlib import Path
 
 from lab.grader import testing
 from lab.grader.reference import Reference
-from lab.pages.browser.chromium import Absent, playwright
+from lab.pages.browser.chromium import Absent, locked, playwright
 from lab.pages.rules.build import HERE, Recorders, page, record, recorded
 from lab.pages.rules.harm import final_views
 from lab.pages.rules.rule import GROUPS, RUNS, Rule
 from lab.pages.viewer.timeline_test import in_browser
+
+
+@locked("site")  # its build makes the same recordings
+def setUpModule():  # pylint: disable=invalid-name
+    recorded()
 
 
 def roles_after(run, step):

@@ -6,18 +6,17 @@
 import { deepStrictEqual as equal, ok } from "node:assert";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
-import { pathToFileURL } from "node:url";
+import { ARGUMENTS, browser, newContext, run, until } from "./testing_browser.mjs";
 
-const [, , module, executablePath, site, policy, ...words] = process.argv;
+const [site, policy, ...words] = ARGUMENTS;
 const TYPES = { html: "text/html", js: "text/javascript", css: "text/css" };
-const MOST_BYTES = 1.5e6, LONG = 60000;
-let sent = 0, wantsCompiler = null;
+const MOST_BYTES = 1.5e6;
+let sent = 0, wantsCompiler = false;
 
 const server = createServer(async ({ url }, answer) => {
 	const name = url.replace(/^\/lab\/|\?.*/g, "") || "index.html";
 	if (/^(clang|python)\//.test(name)) {
-		wantsCompiler.resolve();
-		wantsCompiler.is = true;
+		wantsCompiler = true;
 		return;
 	}
 	const bytes = url === "/outer.html" ? '<iframe src="lab/#tour=3" width="1000" height="700"></iframe>' : await readFile(`${site}/${name}`).catch(() => "");
@@ -48,17 +47,17 @@ const TESTS = {
 		await at(page, "#tour=1");
 		await back(page, "");
 		await inner(page).locator("#tour-to-code").waitFor();
-		ok(sent < MOST_BYTES && !wantsCompiler.is, `${sent} bytes`);
+		ok(sent < MOST_BYTES && !wantsCompiler, `${sent} bytes`);
 	},
 	"#tour=17 leads on to the code, and a student returns to it": async (page) => {
 		await picture(page, 17);
 		await runs(page);
-		ok(sent < MOST_BYTES && !wantsCompiler.is, `${sent} bytes`);
+		ok(sent < MOST_BYTES && !wantsCompiler, `${sent} bytes`);
 		for (const number of [18, 19, 20]) {
 			await page.keyboard.press("ArrowRight");
 			await at(page, `#tour=${number}`);
 		}
-		await wantsCompiler.promise;
+		await until(() => wantsCompiler);
 		await inner(page).getByRole("button", { name: "Now write it" }).click();
 		await at(page, "#course=\\w+&step=e1");
 		await page.getByRole("link", { name: "See Raft in two minutes" }).waitFor();
@@ -114,7 +113,7 @@ const TESTS = {
 		await inner(page).locator("[data-mission=figure-8]").waitFor();
 		await page.goto(shared);
 		await inner(page).locator("#again").waitFor();
-		ok(!wantsCompiler.is, "the compiler loads");
+		ok(!wantsCompiler, "the compiler loads");
 	},
 	"#lecture&show=figure-8 keeps its address, and has no header": async (page) => {
 		await runs(page);
@@ -147,23 +146,15 @@ const TESTS = {
 	},
 };
 
-const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
-for (const [name, body] of Object.entries(TESTS).filter(([one]) => words.every((word) => one.includes(word)))) {
-	const context = await browser.newContext({ locale: "en-US", viewport: { width: 1280, height: 720 } }), page = await context.newPage(), errors = [];
-	sent = 0;
-	wantsCompiler = {};
-	wantsCompiler.promise = new Promise((resolve, reject) => {
-		wantsCompiler.resolve = resolve;
-		setTimeout(() => reject(new Error("the compiler does not load")), LONG).unref();
-	});
-	wantsCompiler.promise.catch(() => {}); // only one test waits for it
-	page.setDefaultTimeout(LONG);
+await run(TESTS, async (body, name) => {
+	const context = await newContext({ serviceWorkers: "allow", ...name.includes("first visit") && { reducedMotion: "no-preference" } });
+	const page = await context.newPage(), errors = [];
+	[sent, wantsCompiler] = [0, false];
 	page.on("pageerror", ({ message }) => errors.push(message));
 	await page.goto(address + (/^#\S+/.exec(name)?.[0] ?? ""));
-	await body(page).catch(({ stack }) => errors.push(`${stack}\nat ${page.url()}`));
-	console.log(JSON.stringify({ name, wrong: errors.join("\n") }));
-	await context.close();
-}
+	await body(page).finally(() => context.close());
+	equal(errors, []);
+}, words);
 await browser.close();
 server.closeAllConnections();
 server.close();

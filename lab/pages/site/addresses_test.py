@@ -15,8 +15,7 @@ import sys
 import zlib
 
 from lab.grader.reference import Reference
-from lab.pages.browser.chromium import CHROMIUM, playwright
-from lab.pages.site.browser_testing import holds, main, results_of, site_in
+from lab.pages.site.browser_testing import built_site, holds, in_chromium, main
 from lab.pages.site.hosts_test import policy
 
 
@@ -31,10 +30,10 @@ def solutions_in(site):
     return [line for line in lines if line in whole and reference.solved().count(line) == 1]
 
 
-def tests(scratch):
-    site = site_in(scratch)
+def tests(_scratch):
+    site = built_site()
     yield holds("the playground has no solution", "\n".join(solutions_in(site)))
-    yield from results_of("addresses_browser.mjs", playwright(), CHROMIUM, site, policy(), *sys.argv[1:])
+    yield from in_chromium("addresses_browser.mjs", site, policy(), *sys.argv[1:])
 
 
 if __name__ == "__main__":

@@ -19,7 +19,7 @@ from typing import Any
 
 from lab.grader.steps import TOP
 from lab.grader.testing import command_of, tell
-from lab.pages.browser.chromium import Absent
+from lab.pages.browser.chromium import BUILT, CHROMIUM, Absent, locked, playwright
 
 
 class Quiet(http.server.SimpleHTTPRequestHandler):
@@ -47,14 +47,21 @@ def served(folder: str) -> Iterator[str]:
             server.shutdown()
 
 
-def site_in(scratch: Path, *settings: str) -> str:
-    """The folder of the site. It is built with these settings for make, unless SITE names one."""
+@locked("site")
+def make(*goals: str) -> None:
+    """Makes the site or parts of it. Raises Absent without its tools."""
+    if missing := subprocess.check_output(["./build.sh", "--missing", "site"], cwd=TOP, text=True).split():
+        raise Absent(f"there is no {missing[0]} (./build.sh --deps site)")
+    subprocess.run(["make", "-s", "-C", TOP, *goals], check=True, stdout=subprocess.DEVNULL,
+                   env={k: v for k, v in os.environ.items() if not k.startswith("MAKE")})
+
+
+def built_site() -> str:
+    """The folder of the site. The first suite builds it for all, unless SITE names one."""
     if os.environ.get("SITE"):
         return os.path.abspath(os.environ["SITE"])
-    folder = str(scratch / "site")
-    subprocess.run(["make", "-s", "-C", TOP, "site", "OUT=" + folder, *settings], check=True, stdout=subprocess.DEVNULL,
-                   env={k: v for k, v in os.environ.items() if not k.startswith("MAKE")})
-    return folder
+    make(os.path.join(os.environ.get("BUILD", "build"), "site/tested/sw.js"))
+    return os.path.join(BUILT, "site/tested")
 
 
 def as_file(scratch: Path, value: object) -> str:
@@ -79,6 +86,11 @@ def results_of(script: str, *arguments: str, other: Callable[[Any], list[bool]] 
         for found in map(json.loads, node.stdout):
             yield from [holds(found["name"], found["wrong"])] if "wrong" in found else other(found)
     yield holds(script, f"node ended with {node.returncode}" if node.returncode else "")
+
+
+def in_chromium(script: str, *arguments: str, **options: Any) -> Iterator[bool]:
+    """As results_of(), for a script that uses testing_browser.mjs."""
+    return results_of(script, playwright(), CHROMIUM, *arguments, **options)
 
 
 def main(subject: str, tests: Callable[[Path], Iterator[bool]]) -> int:

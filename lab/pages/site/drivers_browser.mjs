@@ -7,7 +7,8 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const LONG = 600000; // milliseconds; generous, because the machine may be busy
+const LONG = Number(process.env.LONG ?? 300000); // milliseconds; generous, because the machine may be busy
+const DURING_LOAD = 20000; // milliseconds for a command while the page is replaced
 const SESSION = { pageLoadStrategy: "none", timeouts: { script: LONG } };
 const SIZE = { width: 1440, height: 980 };
 // Spares WebKit the emulation of a graphics card, and its last optimiser, which takes minutes on a busy machine.
@@ -16,7 +17,7 @@ const THRIFTY = { WEBKIT_DISABLE_COMPOSITING_MODE: "1", WEBKIT_SKIA_ENABLE_CPU_R
 const PATHS = { Navigate: "url", ExecuteScript: "execute/sync", PerformActions: "actions",
 	SetWindowRect: "window/rect", TakeScreenshot: "screenshot" };
 // Marionette switches off updates and reports. The proxy does not exist, so any other request stays on this machine.
-const preferences = (port, proxy) => ({ "marionette.port": port, "intl.accept_languages": "en-US", "network.proxy.type": 1,
+const preferences = (port, proxy) => ({ "marionette.port": port, "intl.accept_languages": "en-US", "layout.frame_rate": 15, "network.proxy.type": 1,
 	"network.proxy.http": "127.0.0.1", "network.proxy.http_port": proxy, "network.proxy.ssl": "127.0.0.1",
 	"network.proxy.ssl_port": proxy, "network.proxy.failover_direct": false, "network.proxy.allow_bypass": false, "network.trr.mode": 5,
 	"network.captive-portal-service.enabled": false, "network.connectivity-service.enabled": false });
@@ -103,8 +104,9 @@ async function firefox(home, port) {
 
 async function webkit(home, port) {
 	const { socket, end } = await start(["xvfb-run", "-a", "-s", `-screen 0 ${SIZE.width}x${SIZE.height}x24`, "WebKitWebDriver", `--port=${port}`], port, home);
-	const ask = async (method, path, values) => {
-		const response = await fetch(`http://127.0.0.1:${port}/${path}`, { method, body: method === "POST" ? JSON.stringify(values) : null });
+	const ask = async (method, path, values, milliseconds = LONG) => {
+		const body = method === "POST" ? JSON.stringify(values) : null;
+		const response = await fetch(`http://127.0.0.1:${port}/${path}`, { method, body, signal: AbortSignal.timeout(milliseconds) });
 		const { value } = await response.json();
 		if (!response.ok)
 			throw new Error(`${value.error}: ${value.message}`);
@@ -113,8 +115,8 @@ async function webkit(home, port) {
 	socket.destroy();
 	const { sessionId } = await ask("POST", "session", { capabilities: { alwaysMatch: SESSION } });
 	return {
-		send: (name, values) => ask(name === "TakeScreenshot" ? "GET" : "POST", `session/${sessionId}/${PATHS[name]}`, values),
-		end: () => ask("DELETE", `session/${sessionId}`).then(end, end),
+		send: (name, ...more) => ask(name === "TakeScreenshot" ? "GET" : "POST", `session/${sessionId}/${PATHS[name]}`, ...more),
+		end: () => ask("DELETE", `session/${sessionId}`, null, DURING_LOAD).then(end, end),
 	};
 }
 
@@ -130,12 +132,12 @@ export class Browser {
 	}
 
 	// Loads a page anew. Marionette's own reload would bypass the service worker. WebKit's driver can miss the end of
-	// a load, so the drivers do not wait for it (SESSION). The page rewrites the part after "#".
+	// a load, and then never answers. So only the page's own state counts here. The page rewrites the part after "#".
 	async go(address) {
 		for (const url of ["about:blank", address]) {
-			const isThere = () => this.run((wanted) => location.href.startsWith(wanted) && document.readyState === "complete", url.split("#")[0]);
-			await this.#send("Navigate", { url });
-			await until(() => isThere().catch(() => false), url); // a script fails while the page is replaced
+			const script = 'return location.href.startsWith(arguments[0]) && document.readyState === "complete"';
+			await this.#send("Navigate", { url }, DURING_LOAD).catch((error) => error.name === "TimeoutError" || Promise.reject(error));
+			await until(() => this.#send("ExecuteScript", { script, args: [url.split("#")[0]] }, DURING_LOAD).catch(() => false), url);
 		}
 	}
 

@@ -3,28 +3,18 @@
 //
 //	node editor_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/ [WORDS]
 import { deepEqual, equal, match } from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { pathToFileURL } from "node:url";
+import * as site from "./testing_browser.mjs";
 
-const [, , module, executablePath, address, words = ""] = process.argv;
-const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
-const { COURSES } = await import(`data:text/javascript,${encodeURIComponent(await (await fetch(`${address}courses.js`)).text())}`);
-const [FIRST, SECOND] = Object.keys(COURSES), SOLVED = readFileSync(new URL("../../../raft/raft.c", import.meta.url), "utf8");
+const [address, ...words] = site.ARGUMENTS, COURSES = await site.coursesAt(address);
+const [FIRST, SECOND] = Object.keys(COURSES), SOLVED = site.inTree("raft/raft.c");
 const END = "/* RaftLab Election Step1 end */", LINE = "r->election_elapsed++;";
 let page;
 
-const key = (name) => page.getByRole("button", { name, exact: true }).first().click();
-const inMenu = (name) => key("File").then(() => page.locator(".file-menu").getByRole("button", { name, exact: true }).click());
+const [key, inMenu, inEditor, text, put] = [site.press, site.inMenu, site.inEditor, site.textOf, site.put].map((action) => (...values) => action(page, ...values));
 const press = async (...keys) => {
 	for (const one of keys)
 		await page.keyboard.press(one);
 };
-const inEditor = (action, value) => page.evaluate(async ([source, argument]) => {
-	const { EditorView } = await import("./editor.js");
-	return (0, eval)(source)(EditorView.findFromDOM(document.querySelector(".editor-pane:not([hidden]) .cm-editor")), argument);
-}, [`${action}`, value]);
-const text = () => inEditor((view) => view.state.doc.toString());
-const put = (insert) => inEditor((view, all) => view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: all } }), insert);
 const remark = () => page.textContent(".editor-remark");
 
 // Puts the cursor after these words.
@@ -109,7 +99,7 @@ const TESTS = {
 	"saved work with a damaged marker opens whole, and can be mended": async () => {
 		const damaged = SOLVED.replace(END, "/* RaftLab Election Step1 en */");
 		await put(damaged);
-		await page.waitForSelector(".kept:not(:empty)");
+		await site.saved(page);
 		equal(await open(), damaged);
 		match(await page.textContent(".outside"), /damaged/);
 		await after("Election Step1 en");
@@ -176,15 +166,10 @@ const TESTS = {
 	},
 };
 
-for (const [name, body] of Object.entries(TESTS).filter(([title]) => title.includes(words))) {
-	const context = await browser.newContext({ locale: "en-US", viewport: { width: 1280, height: 720 } });
-	await context.addInitScript(() => {
-		window.Worker = class extends EventTarget { postMessage() {} terminate() {} };
-	});
+await site.run(TESTS, async (body) => {
+	const context = await site.newContext();
+	await site.withoutCompiler(context);
 	page = await context.newPage();
-	page.setDefaultTimeout(60000);
-	const wrong = await open().then(body).then(() => "", (error) => error.message.slice(0, 1000));
-	console.log(JSON.stringify({ name, wrong }));
-	await context.close();
-}
-await browser.close();
+	await open().then(body).finally(() => context.close());
+}, words);
+await site.browser.close();

@@ -8,13 +8,12 @@ The last line is "N passed, M failed"."""
 
 import sys
 
-from lab.pages.browser.chromium import CHROMIUM, playwright
-from lab.pages.site.browser_testing import main, results_of, served, site_in
+from lab.pages.site.browser_testing import built_site, in_chromium, main, served
 
 
-def tests(scratch):
-    with served(site_in(scratch)) as address:
-        yield from results_of("editor_browser.mjs", playwright(), CHROMIUM, address, *sys.argv[1:])
+def tests(_scratch):
+    with served(built_site()) as address:
+        yield from in_chromium("editor_browser.mjs", address, *sys.argv[1:])
 
 
 if __name__ == "__main__":

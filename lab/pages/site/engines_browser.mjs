@@ -95,8 +95,9 @@ const TESTS = {
 		await page.click("[data-name=playground]");
 		await page.until(() => Boolean(document.querySelector(".frame iframe")?.contentDocument?.querySelector(".page:not([inert])")));
 	},
-	...Object.fromEntries(Object.keys(COURSES).slice(1).map((course) => [`${course} gives a verdict`, async (page, server) => {
-		await page.go(`${server.address}#course=${course}`);
+	...Object.fromEntries(Object.keys(COURSES).slice(1).map((course) => [`${course} gives a verdict`, async (page) => {
+		await page.run((name) => (location.hash = `course=${name}`), course);
+		await page.until((name) => location.hash.startsWith(`#course=${name}&`), course);
 		await ready(page);
 		await check(page);
 		match(await textOf(page, ".state"), /^\d+ of \d+ tests passed/);

@@ -11,7 +11,7 @@ import os
 import shutil
 import sys
 
-from lab.pages.site.browser_testing import as_file, main, results_of, site_in
+from lab.pages.site.browser_testing import as_file, built_site, main, results_of
 from lab.pages.site.nodes_test import texts
 
 NEEDS = {"Firefox": ("firefox-esr",), "WebKit": ("WebKitWebDriver", "xvfb-run")}
@@ -29,7 +29,7 @@ def tests(scratch):
     engines = list(filter(present, sys.argv[1:] or NEEDS))
     if engines:
         listed = as_file(scratch, texts())
-        yield from results_of("engines_browser.mjs", site_in(scratch), str(scratch), listed, *engines)
+        yield from results_of("engines_browser.mjs", built_site(), str(scratch), listed, *engines)
 
 
 if __name__ == "__main__":

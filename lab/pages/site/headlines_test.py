@@ -14,7 +14,7 @@ from lab.grader.reference import Reference
 from lab.grader.steps import TOP
 from lab.grader.with_reference import both
 from lab.pages import bundle
-from lab.pages.browser.chromium import Absent
+from lab.pages.browser.chromium import Absent, locked
 from lab.pages.playground import module
 from lab.pages.site.browser_testing import as_file, main, results_of
 
@@ -49,7 +49,8 @@ def tests(scratch):
     if not shutil.which("node"):
         raise Absent("node is not installed")
     try:
-        module.make_base()
+        with locked("site"):
+            module.make_base()
     except BuildError as error:
         raise Absent(str(error)) from None
     shutil.copytree(f"{TOP}/lab/pages", scratch / "pages")

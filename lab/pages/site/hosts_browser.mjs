@@ -7,12 +7,11 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
-import { pathToFileURL } from "node:url";
-import { allKept } from "./kept_browser.mjs";
+import { equal } from "../browser/harness.mjs";
+import { ARGUMENTS, browser, choose, inMenu, newContext, open as openAt, press, ready, run, saved, until } from "./testing_browser.mjs";
 
-const [, , module, executablePath, folder, policy, words = ""] = process.argv;
-const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
-const LONG = Number(process.env.LONG ?? 300000); // milliseconds; generous, because the machine may be busy
+const [folder, policy, ...words] = ARGUMENTS;
+const READY = "postMessage({ ready: true });"; // in place of worker.js: the page then stores all files
 const NEWER = "There is a newer version of this page.";
 const PIECE = 50000; // bytes
 const TYPES = { html: "text/html", css: "text/css", js: "text/javascript", json: "application/json" }; // as nginx has them
@@ -87,27 +86,14 @@ class Host {
 	}
 }
 
-function equal(got, want, what) {
-	if (got !== want)
-		throw new Error(`${what}: wanted ${want}, got ${got}`);
-}
-
-async function open(context, address) {
-	const page = await context.newPage();
-	page.setDefaultTimeout(LONG);
-	await page.goto(`${address}#start`);
-	await page.waitForSelector(".cm-content");
-	return page;
-}
-
-const ready = (page) => page.waitForFunction(() => document.querySelector(".state")?.textContent === "Ready");
-
-const controlled = (page) => page.waitForFunction(() => navigator.serviceWorker.controller?.state === "activated");
+const open = (context, address) => openAt(context, `${address}#start`);
+const controlled = (page) => until(() => page.evaluate(() => navigator.serviceWorker.controller?.state === "activated"));
+const allKept = (page) => until(() => page.evaluate(async () => (await (await fetch("missing.json")).json()).length === 0));
 const served = (page, name = "./") => page.evaluate(async (path) => (await fetch(path)).text(), name);
 
 // Opens a site whose grader does nothing, for the tests that need no compiler.
-async function openLight(context, host) {
-	host.publish("worker.js", "// no grader");
+async function openLight(context, host, grader = "// no grader") {
+	host.publish("worker.js", grader);
 	const page = await open(context, host.address);
 	await controlled(page);
 	return page;
@@ -123,14 +109,14 @@ async function toldOfUpdate(page, host, reload = () => page.reload()) {
 async function write(page, text) {
 	await page.click(".cm-line");
 	await page.keyboard.type(text);
-	await page.waitForTimeout(1500);
+	await saved(page);
 }
 
 async function versions(page) {
-	await page.getByRole("button", { name: "File", exact: true }).click();
-	await page.getByRole("button", { name: "Earlier versions", exact: true }).click();
+	await inMenu(page, "Earlier versions");
+	await page.waitForSelector("dialog label");
 	const names = await page.locator("dialog label").allTextContents();
-	await page.getByRole("button", { name: "Close", exact: true }).click();
+	await press(page, "Close");
 	return names;
 }
 
@@ -147,21 +133,18 @@ const TESTS = {
 		equal(await page.locator(".cm-editor").evaluate((editor) => getComputedStyle(editor).display), "flex", "the editor's style");
 	},
 	"a new version fetches only the files that changed": async (context, host) => {
-		const page = await open(context, host.address);
-		await ready(page);
-		await allKept(page, LONG);
+		const page = await openLight(context, host, READY);
+		await allKept(page);
 		host.publish("site.css", `${host.read("site.css")}\n:root { --version: new; }\n`);
 		host.asked = [];
+		await toldOfUpdate(page, host);
 		await page.reload();
-		await page.waitForFunction((notice) => document.body?.textContent.includes(notice) // or the page has reloaded itself
-			|| getComputedStyle(document.documentElement).getPropertyValue("--version"), NEWER);
-		await ready(page);
+		await allKept(page);
 		equal((await served(page, "site.css")).includes("--version"), true, "whether it is new");
 		equal([...new Set(host.asked)].filter((name) => !["sw.js", "index.html"].includes(name)).join(), "site.css", "files that were fetched");
 	},
 	"on a slow line, the first cluster takes 1.5 MB at most, and nothing is fetched twice": async (context, host) => {
 		const page = await context.newPage();
-		page.setDefaultTimeout(LONG);
 		host.pause = 400; // 1 Mbit/s
 		await page.goto(host.address);
 		await page.frameLocator("iframe").locator(".page:not([inert])").waitFor();
@@ -170,17 +153,18 @@ const TESTS = {
 		equal(host.bytes < 1.5e6, true, `whether ${host.bytes} bytes are few enough`);
 		host.pause = 20;
 		await page.goto(`${host.address}#start`);
-		while (!host.asked.some((name) => name.startsWith("clang/llvm.core.")))
-			await sleep(100);
+		await until(() => host.asked.some((name) => name.startsWith("clang/llvm.core.")));
 		await page.reload(); // while the compiler arrives
 		await ready(page);
-		await allKept(page, LONG);
+		await allKept(page);
 		// Browsers look for a newer sw.js at each visit, and sw.js does so for index.html.
 		equal(host.asked.filter((name, i) => host.asked.indexOf(name) < i && !["sw.js", "index.html"].includes(name)).join(), "", "fetched twice");
 		await context.setOffline(true);
 		host.server.closeAllConnections();
 		host.server.close();
 		await page.reload();
+		await ready(page);
+		await choose(page, await page.locator(".course option").nth(1).getAttribute("value"));
 		await ready(page);
 		await page.goto(`${host.address}#tour`);
 		await page.frameLocator("iframe").locator(".page:not([inert])").waitFor();
@@ -214,9 +198,18 @@ const TESTS = {
 	},
 	"update: a compiler that has not loaded starts again": async (context, host) => {
 		const page = await openLight(context, host);
-		host.publish("worker.js", "postMessage({ ready: true });");
+		host.publish("worker.js", READY);
 		await toldOfUpdate(page, host);
 		await ready(page);
+	},
+	"update: nodes that wait for their thread start it again": async (context, host) => {
+		host.publish("nodes_worker.js", "// never answers");
+		const page = await openLight(context, host, "onmessage = ({ data }) => data.stage && postMessage({ staged: { text: data.stage, module: true } });");
+		await until(() => host.asked.includes("nodes_worker.js"));
+		host.publish("nodes_worker.js", 'onmessage = () => postMessage({ error: "the new thread" });');
+		await page.evaluate(async () => (await navigator.serviceWorker.getRegistration()).update());
+		await page.getByText(NEWER).waitFor();
+		await page.locator(".nodes-note", { hasText: "the new thread" }).waitFor();
 	},
 	"update: rules.html works offline, with a line of the host": async (context, host) => {
 		host.changed["rules.html"] = `${host.read("rules.html")}<!-- of the host -->`;
@@ -230,7 +223,7 @@ const TESTS = {
 	},
 	"update: a host that changes scripts gets a page without a service worker": async (context, host) => {
 		host.changed["offline.js"] = `${host.read("offline.js")}\n// of the host`;
-		host.publish("worker.js", "postMessage({ ready: true });");
+		host.publish("worker.js", READY);
 		const page = await open(context, host.address);
 		await ready(page);
 		equal(await page.evaluate(() => navigator.serviceWorker.controller), null, "the service worker");
@@ -242,17 +235,18 @@ const TESTS = {
 		equal(JSON.parse(await served(page, "missing.json")).includes("site.css"), true, "whether it is missing");
 	},
 	"a login that has ended leaves nothing behind": async (context, host) => {
-		const page = await open(context, host.address); // the large files are not stored yet
+		const page = await openLight(context, host), names = ["clang/llvm-resources.tar.packed", "clang/clang.js"]; // not stored yet
+		const sizes = () => page.evaluate((all) => Promise.all(all.map((name) => fetch(name).then((answer) => answer.blob()).then(({ size }) => size, () => 0))), names);
 		host.isLoggedOut = true;
-		await page.evaluate(() => fetch("clang/llvm-resources.tar.packed").then((response) => response.text()).catch(() => {}));
+		await sizes();
 		host.isLoggedOut = false;
 		await page.reload();
-		await ready(page);
+		equal(await sizes(), names.map((name) => host.read(name).length), "the sizes of the files");
 	},
 	"index.html can be opened again where it leads to another address": async (context, host) => {
-		const page = await open(context, host.address);
-		await ready(page);
+		const page = await openLight(context, host);
 		for (let i = 0; i < 2; i++) {
+			await page.goto("about:blank"); // or else the same address would not load again
 			await page.goto(`${host.address}index.html#start`);
 			await page.waitForSelector(".cm-content");
 		}
@@ -261,10 +255,10 @@ const TESTS = {
 		host.missing.add("site.js");
 		const page = await context.newPage();
 		await page.goto(host.address);
-		await page.getByText("one of its files did not arrive").waitFor({ timeout: LONG });
+		await page.getByText("one of its files did not arrive").waitFor();
 	},
 	"what two tabs write is kept from both": async (context, host) => {
-		const first = await open(context, host.address), second = await open(context, host.address);
+		const first = await openLight(context, host), second = await open(context, host.address);
 		await write(first, "/* the first tab, */"); // becomes a version at once
 		await write(first, "/* and more of it */");
 		await write(second, "/* the second tab */");
@@ -272,11 +266,8 @@ const TESTS = {
 	},
 };
 
-for (const [name, body] of Object.entries(TESTS).filter(([text]) => text.includes(words))) {
-	const context = await browser.newContext({ locale: "en-US" }), host = await new Host().open();
-	const wrong = await body(context, host).then(() => "", (error) => error.message);
-	console.log(JSON.stringify({ name, wrong }));
-	await context.close();
-	host.server.close();
-}
+await run(TESTS, async (body) => {
+	const context = await newContext({ serviceWorkers: "allow" }), host = await new Host().open();
+	await body(context, host).finally(() => context.close().then(() => host.server.close()));
+}, words);
 await browser.close();

@@ -12,8 +12,7 @@ import re
 import sys
 
 from lab.grader.steps import TOP
-from lab.pages.browser.chromium import CHROMIUM, playwright
-from lab.pages.site.browser_testing import main, results_of, site_in
+from lab.pages.site.browser_testing import built_site, in_chromium, main
 
 
 def policy() -> str:
@@ -22,8 +21,8 @@ def policy() -> str:
     return " ".join(re.search(r"Content-Security-Policy: (.*?)```", text, re.S).group(1).split())
 
 
-def tests(scratch):
-    yield from results_of("hosts_browser.mjs", playwright(), CHROMIUM, site_in(scratch), policy(), *sys.argv[1:])
+def tests(_scratch):
+    yield from in_chromium("hosts_browser.mjs", built_site(), policy(), *sys.argv[1:])
 
 
 if __name__ == "__main__":

@@ -4,16 +4,12 @@
 //	node nodes_browser.mjs PLAYWRIGHT CHROMIUM TEXTS.json http://127.0.0.1:PORT/ [WORDS]
 //
 // The page has reduced motion. So the stage stands still at the moment that matters, and no test depends on time.
-import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { deepEqual, equal, match } from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { pathToFileURL } from "node:url";
+import * as site from "./testing_browser.mjs";
 
-const [, , module, executablePath, listed, address, ...words] = process.argv;
-const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
-const TIMEOUT_MS = 600000; // milliseconds; generous, because the machine may be busy
-const TEXTS = JSON.parse(readFileSync(listed, "utf8"));
-const page = await browser.newPage({ locale: "en-US", reducedMotion: "reduce", viewport: { width: 1440, height: 900 } }), errors = [];
-page.setDefaultTimeout(TIMEOUT_MS);
+const [listed, address, ...words] = site.ARGUMENTS, TEXTS = JSON.parse(readFileSync(listed, "utf8")), { until } = site;
+const page = await (await site.newContext({ viewport: { width: 1440, height: 900 } })).newPage(), errors = [];
 page.on("pageerror", (error) => errors.push(error.message));
 
 const nodes = page.locator(".nodes"), key = (name) => nodes.getByRole("button", { name, exact: true });
@@ -28,37 +24,17 @@ const frames = (wanted) => page.evaluate(async (all) => {
 		await new Promise(requestAnimationFrame);
 }, wanted);
 
-// Waits until a condition holds.
-async function until(is) {
-	for (const end = Date.now() + TIMEOUT_MS; !await is(); await frames(1))
-		ok(Date.now() < end, `waited in vain at "${await headline()}"`);
-}
-
 // Does something, and waits until the stage shows a new run of the editor's text.
 async function run(action) {
 	await page.evaluate(() => (window.ran = null));
 	await action();
-	await page.waitForFunction(() => window.ran === window.editor().state.doc.toString());
+	await until(() => page.evaluate(() => window.ran === window.editor().state.doc.toString()));
 	await frames(2);
 }
 
-const put = (name, more = "") => page.evaluate((insert) => {
-	const view = window.editor();
-	view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } });
-}, TEXTS[name] + more);
+const put = (name, more = "") => site.put(page, TEXTS[name] + more);
 const write = (name) => run(() => put(name));
 const check = () => run(() => page.click(".main-key"));
-
-const open = async () => {
-	await page.goto("about:blank"); // or else the same address would not load again
-	await page.goto(`${address}#start`);
-	await page.waitForSelector(".nodes-ring button[aria-label]");
-	await page.evaluate(async () => {
-		const { EditorView } = await import("./editor.js"), view = EditorView.findFromDOM(document.querySelector(".cm-editor"));
-		window.editor = () => view;
-		addEventListener("nodes:run", ({ detail }) => (window.ran = detail));
-	});
-};
 
 // Follows the link in a part of the stage. Returns: the step that the cursor is in, and its line.
 async function follow(part) {
@@ -137,9 +113,9 @@ const TESTS = {
 		});
 		await until(async () => await count(/stopped/) === 3);
 	},
-	"e6: after a reload, the nodes can do what has passed": async () => {
-		await open();
-		equal(await page.locator(".nodes-can .is-done").count(), 4);
+	"e6: at the next visit, the nodes can do what has passed": async () => {
+		await site.saved(page);
+		await site.inNewTab(page, (tab) => until(async () => await tab.locator(".nodes-can .is-done").count() === 4));
 	},
 	"r1: a write enters the log": upTo("r1", "Node \\d has new entries, but does not send", "Replication Step2"),
 	"r2: the write travels": upTo("r2", "Node \\d sends entries, but nobody accepts", "Replication Step3"),
@@ -190,9 +166,11 @@ const TESTS = {
 			new MutationObserver(() => main.dataset.view === "finish" && requestAnimationFrame(() => (window.first ??= document.querySelector(".nodes-headline").dataset.tone)))
 				.observe(main, { attributes: true });
 		});
-		await put("r4");
-		await page.waitForSelector(".nodes.is-stale");
-		match(await headline(), /^Your code is on its way/);
+		match(await page.evaluate((insert) => new Promise((resolve) => { // the headline stands only until the text has compiled
+			const stage = document.querySelector(".nodes"), view = window.editor();
+			new MutationObserver(() => stage.matches(".is-stale") && resolve(stage.querySelector(".nodes-headline h2").textContent)).observe(stage, { attributes: true });
+			view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } });
+		}), TEXTS.r4), /^Your code is on its way/);
 		await page.click(".main-key");
 		await until(async () => /You built that/.test(await headline()));
 		match(await page.evaluate(() => window.first), /none|passed/);
@@ -200,11 +178,21 @@ const TESTS = {
 	},
 };
 
-await open();
-for (const [name, test] of Object.entries(TESTS).filter(([one]) => !words.length || words.some((word) => one.includes(word)))) {
-	const failure = await test().then(() => "", (error) => error.message);
-	console.log(JSON.stringify({ name, wrong: [failure, ...errors.splice(0)].filter(Boolean).join("\n") }));
-	if (process.env.PICTURES)
-		await page.screenshot({ path: `${process.env.PICTURES}/${name.replace(/\W+/g, "-")}.png` });
-}
-await browser.close();
+await page.addInitScript(() => { // the page would compile each text a second time, for a check that seldom follows here
+	const { postMessage } = Worker.prototype;
+	Worker.prototype.postMessage = function (message) {
+		if (message.written === undefined)
+			postMessage.call(this, message);
+	};
+});
+await page.goto(`${address}#start`);
+await page.waitForSelector(".nodes-ring button[aria-label]");
+await site.inEditor(page, (view) => {
+	window.editor = () => view;
+	addEventListener("nodes:run", ({ detail }) => (window.ran = detail));
+});
+await site.run(TESTS, async (body, name) => {
+	await body().finally(() => process.env.PICTURES && page.screenshot({ path: `${process.env.PICTURES}/${name.replace(/\W+/g, "-")}.png` }));
+	deepEqual(errors.splice(0), []);
+}, words);
+await site.browser.close();

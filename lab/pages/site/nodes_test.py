@@ -9,12 +9,10 @@ line is "N passed, M failed"."""
 
 import sys
 
-from lab.grader.courses import FIRST
 from lab.grader.reference import Reference
 from lab.grader.steps import TOP
 from lab.mutants.blank_answers import read_blank_answers
-from lab.pages.browser.chromium import CHROMIUM, playwright
-from lab.pages.site.browser_testing import as_file, main, results_of, served, site_in
+from lab.pages.site.browser_testing import as_file, built_site, in_chromium, main, served
 
 # The wrong answers, each with the last step that is filled in beside it.
 WRONG = {"e1-timeout-advanced": "e1", "e2-missing-semicolon": "e2", "e3-vote-before-reset": "e6", "e5-null": "e5",
@@ -33,9 +31,8 @@ def texts() -> dict[str, str]:
 
 
 def tests(scratch):
-    module = playwright()
-    with served(site_in(scratch, f"COURSES={FIRST}")) as address:
-        yield from results_of("nodes_browser.mjs", module, CHROMIUM, as_file(scratch, texts()), address, *sys.argv[1:])
+    with served(built_site()) as address:
+        yield from in_chromium("nodes_browser.mjs", as_file(scratch, texts()), address, *sys.argv[1:])
 
 
 if __name__ == "__main__":

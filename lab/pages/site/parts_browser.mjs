@@ -1,20 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// A check in parts, in a browser, for site_test.py. It prints a line of JSON for each thing that is tried.
-//
-//	node parts_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/ COURSE
+// A check in parts, for site_browser.mjs.
 import { deepEqual, equal, match } from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { pathToFileURL } from "node:url";
-
-const [, , module, executablePath, address, course] = process.argv;
-const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
-const SOLVED = readFileSync(new URL(`../../courses/${course}/${course}.c`, import.meta.url), "utf8");
-const page = await browser.newPage({ locale: "en-US", viewport: { width: 1280, height: 720 } });
-let threads = 0;
+import { choose, inTree } from "./testing_browser.mjs";
 
 // Puts a text into the editor, and checks a part. At the first result, it notes what the page shows, and may type.
 // Returns {first, last}: what the page shows then, and when the check has ended.
-const check = (insert, part, types) => page.evaluate(async (given) => {
+const check = (page, insert, part, types) => page.evaluate(async (given) => {
 	const { EditorView } = await import("./editor.js"), one = (selector) => document.querySelector(selector);
 	const view = EditorView.findFromDOM(one(".editor-pane:not([hidden]) .cm-editor"));
 	const until = (holds) => new Promise((resolve) => {
@@ -38,31 +29,30 @@ const check = (insert, part, types) => page.evaluate(async (given) => {
 	return { first, last: shown() };
 }, { insert, part, types });
 
-const TESTS = {
-	"the chosen part fails before other parts have run, and a key stops the check": async () => {
-		const { first, last } = await check(SOLVED.replace(/^\S.*\braft_start\([^;{]*\{/m, "$&\n\t__builtin_trap();"), 2, true);
-		deepEqual(first.signs, ["", "", "failed", ""]);
-		deepEqual(last.signs, ["", "", "failed old", ""]);
-		match(last.state, /stopped/);
-	},
-	"results of an older text are not shown, and the last result is the verdict": async () => {
-		const { first, last } = await check(SOLVED, 3, false);
-		deepEqual(first.signs.slice(0, 3), ["", "", ""]);
-		deepEqual(last.signs, ["passed", "passed", "passed", "passed"]);
-		equal(await page.getAttribute("main", "data-view"), "finish");
-	},
-	"parts that passed with an older text are grey until their turn": async () => {
-		const { first } = await check(`${SOLVED}\n`, 2, true);
-		deepEqual(first.signs.filter((_, i) => i !== 2), ["passed old", "passed old", "passed old"]);
-	},
-	"the compiler was loaded once": () => equal(threads, 1),
-};
-
-page.on("worker", (worker) => {
-	threads += worker.url().endsWith("/worker.js");
-});
-await page.goto(`${address}#course=${course}`);
-await page.waitForSelector(".cm-content", { timeout: 600000 });
-for (const [name, body] of Object.entries(TESTS))
-	console.log(JSON.stringify({ name, wrong: await Promise.resolve().then(body).then(() => "", (error) => error.message) }));
-await browser.close();
+// The tests in a course with a tester. The page shows another course at first, whose compiler has loaded.
+export function partTests(course) {
+	const SOLVED = inTree(`lab/courses/${course}/${course}.c`), asked = [];
+	return {
+		"the chosen part fails before other parts have run, and a key stops the check": async (page) => {
+			page.on("request", (request) => asked.push(request.url().split("/").pop()));
+			await choose(page, course);
+			const { first, last } = await check(page, SOLVED.replace(/^\S.*\braft_start\([^;{]*\{/m, "$&\n\t__builtin_trap();"), 2, true);
+			deepEqual(first.signs, ["", "", "failed", ""]);
+			deepEqual(last.signs, ["", "", "failed old", ""]);
+			match(last.state, /stopped/);
+		},
+		"results of an older text are not shown, and the last result is the verdict": async (page) => {
+			const { first, last } = await check(page, SOLVED, 3, false);
+			deepEqual(first.signs.slice(0, 3), ["", "", ""]);
+			deepEqual(last.signs, ["passed", "passed", "passed", "passed"]);
+			equal(await page.getAttribute("main", "data-view"), "finish");
+		},
+		"parts that passed with an older text are grey until their turn": async (page) => {
+			const { first } = await check(page, `${SOLVED}\n`, 2, true);
+			deepEqual(first.signs.filter((_, i) => i !== 2), ["passed old", "passed old", "passed old"]);
+		},
+		"the course has had one thread, which got the compiler from the last course": () => {
+			deepEqual(asked.filter((name) => /^(worker.js|llvm.core.wasm|pyodide.asm.wasm|files.json)/.test(name)), ["worker.js", "files.json"]);
+		},
+	};
+}

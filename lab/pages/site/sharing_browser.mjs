@@ -4,24 +4,19 @@
 //	node sharing_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/ SOLUTIONS.json [WORDS of a name]
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { pathToFileURL } from "node:url";
 import { deflateSync } from "node:zlib";
 import { codeOf, filesWith, packShared, unpackShared } from "./page/shared_link.js";
+import { ARGUMENTS, browser, coursesAt, newContext, press, put as putText, run, textOf, until, withoutCompiler } from "./testing_browser.mjs";
 
-const [, , module, executablePath, address, solutions, words = ""] = process.argv;
-const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
-const LONG = Number(process.env.LONG ?? 300000); // milliseconds; generous, because the machine may be busy
+const [address, solutions, ...words] = ARGUMENTS, COURSES = await coursesAt(address);
 const fetched = async (name) => (await fetch(address + name)).json();
-const { COURSES } = await import(`data:text/javascript,${encodeURIComponent(await (await fetch(`${address}courses.js`)).text())}`);
 const [FIRST] = Object.keys(COURSES), COURSE = await fetched(COURSES[FIRST].texts);
 const TWO_LEADERS = { ...JSON.parse(readFileSync(solutions)),
 	e3: "\tr->vote = r->id;\n\tr->step = raft_step_candidate;\n\traft_reset(r, r->term + 1);\n\tr->tick = raft_tick_election;\n\tr->state = RAFT_STATE_CANDIDATE;\n" };
 const MARKUP = "</script><img src=x onerror=window.hacked=1>";
 
 const linkTo = async (code, more = {}) => `${address}#shared=${await packShared({ course: FIRST, step: "e3", code, ...more })}`;
-const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 const shot = (page, name) => process.env.SHOTS && page.screenshot({ path: `${process.env.SHOTS}/${name}.png` });
 const refusal = (text) => unpackShared(text).then(() => "", (error) => error.message);
 
@@ -34,26 +29,23 @@ function forged(json) {
 	return `1${text}`;
 }
 
-// Opens the site in a new browser profile.
+let reader = null; // the open page; its compiler serves the next test, too
+
+// Opens the site in a new browser profile, and closes the last one.
 async function open(link, hasCompiler = true) {
-	const context = await browser.newContext({ locale: "en-US", viewport: { width: 1280, height: 720 }, serviceWorkers: "block" });
-	const page = await context.newPage();
-	page.setDefaultTimeout(LONG);
+	await reader?.context().close();
+	reader = await (await newContext()).newPage();
 	if (!hasCompiler)
-		await context.route("**/worker.js", (route) => route.fulfill({ contentType: "text/javascript", body: "" }));
-	await page.addInitScript(() => addEventListener("nodes:run", () => (window.hasRun = true)));
-	await page.goto(link);
-	return page;
+		await withoutCompiler(reader.context());
+	await reader.addInitScript(() => addEventListener("nodes:run", ({ detail }) => (window.ran = detail)));
+	await reader.goto(link);
+	return reader;
 }
 
-const textOf = (page) => page.evaluate(async () => (await import("./editor.js")).EditorView.findFromDOM(document.querySelector(".cm-content")).state.doc.toString());
+const hasRun = (page) => until(() => page.evaluate(() => window.ran).then(async (text) => text && text === await textOf(page)));
 
 // Replaces the editor's whole text by the given file with this code in it.
-const put = (page, code) => page.evaluate(async (insert) => {
-	const view = (await import("./editor.js")).EditorView.findFromDOM(document.querySelector(".cm-content"));
-	view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } });
-	window.hasRun = false;
-}, Object.values(filesWith(COURSE, code))[0]);
+const put = (page, code) => putText(page, Object.values(filesWith(COURSE, code))[0]);
 
 async function type(page, text) {
 	await page.getByRole("button", { name: "Show in the editor" }).click();
@@ -142,11 +134,10 @@ const TESTS = {
 		assert.ok((await storage(other)).includes(JSON.stringify(own)), "the old text is a version");
 	},
 	"compiler: another browser shows the same code, step, run and moment": async () => {
-		const page = await open(`${address}#course=${FIRST}&step=e3`), hasRun = (tab) => tab.waitForFunction(() => window.hasRun);
+		const page = await open(`${address}#course=${FIRST}&step=e3`);
 		const seen = async (tab) => [await textOf(tab), await tab.locator(".side h1").textContent(), await tab.locator(".nodes-headline h2").textContent()];
 		await page.waitForSelector(".cm-content");
 		await put(page, TWO_LEADERS);
-		await hasRun(page);
 		await page.locator(".nodes-headline", { hasText: "Two leaders" }).waitFor();
 		const sent = await share(page), picture = await seen(page);
 		await page.locator("header").getByRole("button", { name: "Play", exact: true }).click();
@@ -154,9 +145,8 @@ const TESTS = {
 		await page.locator(".frame-tools").getByRole("button", { name: "Share" }).click();
 		const played = await page.frameLocator("iframe").locator("#link").textContent();
 		await shot(page, "playground");
-		await page.context().close();
 
-		const reader = await open(sent.link);
+		await open(sent.link);
 		await hasRun(reader);
 		await reader.locator(".nodes-headline", { hasText: "Two leaders" }).waitFor();
 		assert.deepEqual([await seen(reader), (await share(reader)).link], [picture, sent.link]);
@@ -165,14 +155,16 @@ const TESTS = {
 		await reader.locator(".state", { hasText: "of 10 steps passed" }).waitFor();
 		assert.equal(await storage(reader), before);
 		await shot(reader, "reader");
-		await reader.evaluate(() => (window.hasRun = false));
+		await reader.evaluate(() => (window.ran = null));
 		await reader.goto(played);
 		await hasRun(reader);
-		const wanted = await unpackShared(played.split("=")[1]), got = await share(reader), head = ({ run }) => run.text.replace(/[\d.]+ stop\n$/, "");
+		const wanted = await unpackShared(played.split("=")[1]), got = await share(reader), head = (one) => one.run.text.replace(/[\d.]+ stop\n$/, "");
 		assert.deepEqual([got.code, got.run.time, head(got)], [sent.code, wanted.run.time, head(wanted)]);
 	},
 	"compiler: hostile code gets no solution, makes no markup, and does not freeze the page": async () => {
-		const page = await open(await linkTo({ e1: '#include "lab/reference.sealed"\n' }, { step: "e1" }));
+		const page = reader ?? await open("about:blank");
+		await page.goto(await linkTo({ e1: '#include "lab/reference.sealed"\n' }, { step: "e1" }));
+		await page.locator(".cm-line", { hasText: "reference.sealed" }).waitFor();
 		const check = async (wanted) => {
 			await page.getByRole("button", { name: /^Check/ }).click();
 			await page.locator(".side", { hasText: wanted }).waitFor();
@@ -182,16 +174,22 @@ const TESTS = {
 		await put(page, { e1: `printf("${MARKUP}\\n");\n` });
 		await check(MARKUP);
 		assert.deepEqual(await page.evaluate(() => [window.hacked, document.querySelectorAll("img[src], iframe").length]), [undefined, 0]);
+		await hasRun(page);
+		await page.evaluate(() => {
+			const { postMessage } = Worker.prototype;
+			Worker.prototype.postMessage = function (message) {
+				window.isAsked ||= Boolean(message.module); // by nodes.js
+				postMessage.call(this, message);
+			};
+		});
 		await put(page, { e1: '}\n__attribute__((no_sanitize("coverage"), constructor)) static void spin(void) { for (;;) {} }\nvoid rest(struct raft *r) {\n' });
-		await page.waitForTimeout(15000); // the nodes are in the loop by now
-		const ended = once(page.workers().find((worker) => worker.url().endsWith("nodes_worker.js")), "close", { signal: AbortSignal.timeout(LONG) });
+		const threads = () => page.workers().filter((worker) => worker.url().endsWith("nodes_worker.js"));
+		await until(async () => await page.evaluate(() => window.isAsked) && threads().length);
+		const before = threads();
 		await page.getByRole("link", { name: "Back to my work" }).click();
-		await ended;
+		await until(() => before.some((worker) => !threads().includes(worker)));
 	},
 };
 
-for (const [name, body] of Object.entries(TESTS).filter(([text]) => text.includes(words))) {
-	console.log(JSON.stringify({ name, wrong: await body().then(() => "", (error) => error.stack.slice(0, 1500)) }));
-	await Promise.all(browser.contexts().map((context) => context.close()));
-}
+await run(TESTS, undefined, words);
 await browser.close();

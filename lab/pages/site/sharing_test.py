@@ -9,15 +9,12 @@ The last line is "N passed, M failed"."""
 import sys
 
 from lab.grader.reference import Reference
-from lab.pages.browser.chromium import CHROMIUM, playwright
-from lab.pages.site.browser_testing import as_file, main, results_of, served, site_in
+from lab.pages.site.browser_testing import as_file, built_site, in_chromium, main, served
 
 
 def tests(scratch):
-    folder = site_in(scratch)
-    with served(folder) as address:
-        yield from results_of("sharing_browser.mjs", playwright(), CHROMIUM, address,
-                              as_file(scratch, Reference.load().texts), *sys.argv[1:])
+    with served(built_site()) as address:
+        yield from in_chromium("sharing_browser.mjs", address, as_file(scratch, Reference.load().texts), *sys.argv[1:])
 
 
 if __name__ == "__main__":

@@ -3,10 +3,11 @@
 """The lab in a browser: what people do there, and that verdicts on the answers of all courses equal those of the
 terminal, step by step and test by test.
 
-    [SITE=dir] site_test.py [NAME...]   only these answers; all: each one there is
+    [SITE=dir] [SEED=n] site_test.py    what people do, and a sample of the answers, which SEED chooses
+    [SITE=dir] site_test.py NAME...     only these answers; all: each one there is, which takes hours
 
-Of the courses but the first, only some answers are tried unless they are named. Answers to different steps share a
-text. The last line is "N passed, M failed", where each step of each text counts, and each test of a whole file."""
+Answers to different steps share a text. In the sample, a course with a tester runs only one part: the one that should
+catch the answer. The last line is "N passed, M failed", where each step of each text counts, and each test."""
 
 import functools
 import os
@@ -15,7 +16,7 @@ import sys
 import tempfile
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, TypeVar
 
 from lab.grader import courses, tester as program
 from lab.grader.prepared import Lab
@@ -24,12 +25,12 @@ from lab.grader.testing import tell
 from lab.grader.verdict import PASSED, StepVerdict
 from lab.mutants.answers import Answer, read_answers, rounds
 from lab.mutants.blank_answers import read_blank_answers
-from lab.pages.browser.chromium import CHROMIUM, playwright
-from lab.pages.site.browser_testing import as_file, holds, main, results_of, served, site_in
+from lab.pages.site.browser_testing import as_file, built_site, holds, in_chromium, main, served
 from lab.toolchain import native
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-EVERY_ROUND, EVERY_FILE = 5, 14  # one in this many is tested
+T = TypeVar("T")
+SEED = int(os.environ.get("SEED") or 1)
+SAMPLED = 4  # texts of the first course; each other course has one
 # These answers fail in another way on each system: they read memory that is not theirs or not set, or call Linux.
 WILD = ("index-is-place", "commits-beyond-its-log", "e4-term-forgotten", "r1-payload-freed", "r1-pointer-moved",
         "e1-stops-the-grader-timer")
@@ -60,6 +61,7 @@ class Trial:
     course: str
     text: str
     compare: Callable[[dict[str, Any]], list[bool]]
+    part: str = ""  # the check ends after this part
 
 
 def failure_of(found: StepVerdict) -> dict[str, str]:
@@ -68,6 +70,12 @@ def failure_of(found: StepVerdict) -> dict[str, str]:
 
 def named(answers: list[Answer], names: list[str]) -> list[Answer]:
     return [answer for answer in answers if not names or answer.name in names or names == ["all"]]
+
+
+def sample(items: list[T], count: int) -> list[T]:
+    """At most so many of the items. Consecutive seeds go through all of them."""
+    stride = -(-len(items) // count)
+    return items[(SEED - 1) % stride::stride]
 
 
 def of_steps(course: Any, names: list[str]) -> Iterator[Trial]:
@@ -83,7 +91,7 @@ def of_steps(course: Any, names: list[str]) -> Iterator[Trial]:
         return [compare_step(answer.name, verdict.steps[answer.step], found) for answer in together]
     kinds = [answers] if first else [[one for one in answers if one.is_wrong == wrong] for wrong in (False, True)]
     texts = [together for kind in kinds for together in rounds(kind, lambda answer: answer.step)]
-    for together in texts if names or first else texts[::EVERY_ROUND]:
+    for together in texts if names else sample(texts, SAMPLED if first else 1):
         text = lab.reference.source.graft(lab.reference.texts | {answer.step: answer.text for answer in together})
         yield Trial(course.name, text, functools.partial(compare_steps, together, text))
 
@@ -102,18 +110,21 @@ def of_tested(course: Any, names: list[str]) -> Iterator[Trial]:
     answers = named(read_answers(course), names)
     if answers:
         native.make(course.name)
-    for answer in answers if names else answers[::EVERY_FILE]:
+    for answer in answers if names else sample(answers, 1):
         text = answer.text.replace(f'"../{course.name}.h"', f'"{course.name}.h"')
-        yield Trial(course.name, text, functools.partial(compare_tests, course.tester, answer.name, text))
+        catching = [part for part in course.table if any(map(part.has, answer.caught_by))]
+        parts = [] if names else sample(catching or list(course.table), 1)
+        yield Trial(course.name, text, functools.partial(compare_tests, course.tester, parts, answer.name, text),
+                    *(part.id for part in parts))
 
 
-def compare_tests(tester: program.Tester, name: str, text: str, found: dict[str, Any]) -> list[bool]:
-    """Whether the page agrees with the terminal on each test of a file."""
+def compare_tests(tester: program.Tester, parts: list[Any], name: str, text: str, found: dict[str, Any]) -> list[bool]:
+    """Whether the page agrees with the terminal on each test of these parts, or else of all."""
     with tempfile.TemporaryDirectory() as scratch:
         source, test = pathlib.Path(scratch, f"{tester.name}.c"), pathlib.Path(scratch, "test")
         source.write_text(text, encoding="utf-8")
         program.link(source, test, tester, "-w")
-        rows = {row.test: row.__dict__ for row in program.table(test)}
+        rows = {row.test: row.__dict__ for row in program.table(test, *(part.marker for part in parts))}
     others = {test["name"]: test for tests in found.get("tests", {}).values() for test in tests}
     # Code that reads outside its own memory sees different values on each system.
     wild = name in WILD or any(row["result"] == "crashed" for row in [*rows.values(), *others.values()])
@@ -126,14 +137,16 @@ def compare_tests(tester: program.Tester, name: str, text: str, found: dict[str,
 
 
 def tests(scratch: pathlib.Path) -> Iterator[bool]:
-    module = playwright()
     trials = [trial for course in courses.known()
               for trial in (of_tested if course.name in courses.WITH_TESTERS else of_steps)(course, sys.argv[1:])]
-    listed = as_file(scratch, [{"course": trial.course, "text": trial.text} for trial in trials])
-    with served(site_in(scratch)) as address:
-        yield from results_of("parts_browser.mjs", module, CHROMIUM, address, next(iter(courses.WITH_TESTERS)))
-        yield from results_of("site_browser.mjs", module, CHROMIUM, listed, address,
-                              other=lambda verdict: trials.pop(0).compare(verdict))
+    listed = as_file(scratch, [{"course": trial.course, "text": trial.text, "part": trial.part} for trial in trials])
+    with served(built_site()) as address:
+        if not sys.argv[1:]:
+            yield from in_chromium("site_browser.mjs", address)
+            yield from in_chromium("steps_browser.mjs", address)
+        elif not trials:
+            yield holds("the names", f"no answer is named {' or '.join(sys.argv[1:])}")
+        yield from in_chromium("verdicts_browser.mjs", address, listed, other=lambda one: trials.pop(0).compare(one))
     yield holds("each text gets a verdict", f"{len(trials)} texts have none" if trials else "")
 
 

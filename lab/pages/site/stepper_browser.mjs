@@ -4,11 +4,10 @@
 //	node stepper_browser.mjs PLAYWRIGHT CHROMIUM GIVEN.json http://127.0.0.1:PORT/
 import { deepEqual, match, ok } from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { pathToFileURL } from "node:url";
+import { ARGUMENTS, browser, newContext, open as openPage, put, run } from "./testing_browser.mjs";
 
-const [, , module, executablePath, given, address] = process.argv, { course, text, empty, notes } = JSON.parse(readFileSync(given, "utf8"));
-const { chromium } = await import(pathToFileURL(module)), browser = await chromium.launch({ executablePath, args: ["--no-sandbox"] });
-const page = await browser.newPage({ viewport: { width: 1280, height: 720 }, reducedMotion: "reduce" }), { keyboard } = page;
+const [given, address] = ARGUMENTS, { course, text, empty, notes } = JSON.parse(readFileSync(given, "utf8"));
+const page = await openPage(await newContext(), `${address}#course=${course}`), { keyboard } = page;
 const IDS = Object.keys(notes).sort();
 const caption = () => page.textContent(".stepper-caption");
 const row = (name) => page.locator(`.stepper [data-value="${name}"] dd`).allTextContents();
@@ -20,10 +19,7 @@ async function open(id) {
 }
 
 async function check(whole) {
-	await page.evaluate(async (insert) => {
-		const { EditorView } = await import("./editor.js"), view = EditorView.findFromDOM(document.querySelector(".cm-editor"));
-		view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } });
-	}, whole);
+	await put(page, whole);
 	await keyboard.press("Control+Enter");
 }
 
@@ -76,12 +72,7 @@ const TESTS = {
 	},
 };
 
-page.setDefaultTimeout(600000); // generous, because the machine may be busy
-await page.goto(`${address}#course=${course}`);
-await page.waitForSelector(".cm-content");
 await check(text);
 await page.waitForSelector(".step-through");
-page.setDefaultTimeout(60000);
-for (const [name, test] of Object.entries(TESTS))
-	console.log(JSON.stringify({ name, wrong: await test().then(() => "", String) }));
+await run(TESTS);
 await browser.close();

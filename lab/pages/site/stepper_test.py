@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""The stepper in a browser, on a raft.c with a mistake in each step: [SITE=dir] stepper_test.py"""
+"""The stepper in a browser, on a raft.c with a mistake in each step. The site has only that course."""
 
 import sys
 from collections.abc import Iterator
@@ -9,8 +9,7 @@ from pathlib import Path
 from lab.grader import courses
 from lab.grader.steps import TOP
 from lab.mutants.blank_answers import read_blank_answers
-from lab.pages.browser.chromium import CHROMIUM, playwright
-from lab.pages.site.browser_testing import as_file, main, results_of, served, site_in
+from lab.pages.site.browser_testing import as_file, in_chromium, main, make, served
 
 # Each answer, and the editor's note on it.
 NOTES = {
@@ -28,13 +27,14 @@ NOTES = {
 
 
 def tests(scratch: Path) -> Iterator[bool]:
-    module, course = playwright(), courses.make(courses.FIRST)
+    course = courses.make(courses.FIRST)
     reference = course.reference()
     answers = [answer for answer in read_blank_answers(TOP, course.table) if answer.name in NOTES]
     given = {"course": course.name, "text": reference.source.graft({answer.step: answer.text for answer in answers}),
              "empty": reference.source.emptied(), "notes": {answer.step: NOTES[answer.name] for answer in answers}}
-    with served(site_in(scratch, "COURSES=" + course.name)) as address:
-        yield from results_of("stepper_browser.mjs", module, CHROMIUM, as_file(scratch, given), address)
+    make("site", f"OUT={scratch}/site", "COURSES=" + course.name)
+    with served(f"{scratch}/site") as address:
+        yield from in_chromium("stepper_browser.mjs", as_file(scratch, given), address)
 
 
 if __name__ == "__main__":

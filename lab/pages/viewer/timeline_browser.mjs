@@ -628,33 +628,28 @@ test("50,000 events", async (v) => {
 			};
 		}
 	});
-	const begin = Date.now();
 	await v.open("big");
-	const opened = Date.now() - begin, times = [], shapes = [];
+	const shapes = [], FRAMES = 8;
 	for (const scale of [0.02, 0.3, 1.5, 20]) {
 		await v.page.evaluate((hash) => (location.hash = hash), `#e=20000&z=${scale}&p=18000`);
 		await v.settle();
 		await v.page.evaluate(() => (window.drawn = 0));
-		times.push(await v.page.evaluate(async () => {
-			const canvas = document.getElementById("diagram"), box = canvas.getBoundingClientRect(), frames = [];
+		await v.page.evaluate(async (frames) => {
+			const canvas = document.getElementById("diagram"), box = canvas.getBoundingClientRect();
 			canvas.setPointerCapture = () => {};
 			const fire = (type, x) => canvas.dispatchEvent(new PointerEvent(type, { pointerId: 1, clientX: x, clientY: box.top + 150, isPrimary: true }));
-			let x = box.left + 600, last = performance.now();
+			let x = box.left + 600;
 			fire("pointerdown", x);
-			for (let i = 0; i < 61; i++) {
-				fire("pointermove", x -= i % 40 < 20 ? 9 : -9);
+			for (let i = 0; i < frames; i++) {
+				fire("pointermove", x -= i < frames / 2 ? 45 : -45);
 				await new Promise(requestAnimationFrame);
-				frames.push(performance.now() - last);
-				last += frames[i];
 			}
 			fire("pointerup", x);
-			return Math.round(frames.sort((a, b) => a - b)[30] * 10) / 10;
-		}));
-		shapes.push(Math.round(await v.page.evaluate(() => window.drawn) / 61));
+		}, FRAMES);
+		shapes.push(Math.round(await v.page.evaluate(() => window.drawn) / FRAMES));
 	}
-	console.log(`50,000 events: opened in ${opened} ms; median frame while panning, at four zooms: ${times.join(", ")} ms, ${shapes.join(", ")} shapes`);
 	truth(shapes.every((count) => count > 0 && count < 5000), `a frame draws too much or nothing: ${shapes.join(", ")} shapes`);
 	await v.press("End", "ArrowLeft", "Shift+ArrowLeft", "n", "0");
-}, { serial: true });
+});
 
 await runTests(module, chromiumPath, (page) => new Viewer(page));

@@ -243,7 +243,7 @@ test("nodes come and go", async (p) => {
 	const leader = await p.leader(), other = leader % 5 + 1;
 	await p.page.focus(`[data-place="${other - 1}"]`);
 	await p.press("x");
-	await p.page.waitForFunction((place) => /no member|learner/.test("") || !document.querySelector(`[data-place="${place}"]`)?.ariaLabel?.includes("leader"), other - 1);
+	await p.settle();
 	equal((await p.done()).filter((line) => line.startsWith("change")), [`change ${leader} +6`, `change ${leader} -${other}`], "the changes");
 });
 
@@ -670,17 +670,13 @@ test("a bug is caught, and the page shows where it was", async (p) => {
 	await p.page.waitForSelector('[data-mission="bug-1"].done');
 });
 
-test("how long a frame takes with seven nodes", async (p) => {
+test("a new cluster of seven nodes elects a leader", async (p) => {
 	await p.open("right", { running: true });
 	await p.click("#new");
 	await p.click('input[value="7"]');
 	await p.click("#begin");
 	await p.says(/leads term/);
-	const frames = await p.page.evaluate(() => new Promise((done) => {
-		const times = [], next = (now) => (times.push(now) < 400 ? requestAnimationFrame(next) : done(times.slice(1).map((time, i) => time - times[i]).sort((a, b) => a - b)));
-		requestAnimationFrame(next);
-	}));
-	console.log(`seven nodes: a frame takes ${frames[200].toFixed(1)} ms (median), ${frames[379].toFixed(1)} ms (95th percentile)`);
-}, { serial: true });
+	equal(await p.page.locator("[data-place]").count(), 7, "nodes");
+});
 
 await runTests(module, chromiumPath, (page) => new Player(page));

@@ -14,8 +14,9 @@ from lab.grader.blanks import Source, read_source
 from lab.grader.build import BuildError
 from lab.grader.steps import TOP
 from lab.grader.with_reference import both
-from lab.pages.browser.chromium import Absent, playwright
+from lab.pages.browser.chromium import Absent, locked, playwright
 from lab.pages.playground.build import page_of
+from lab.pages.playground.missions import bugs
 from lab.pages.playground.module import RAFT_C, compile_module, make_base
 from lab.pages.viewer.timeline_test import in_browser
 
@@ -54,7 +55,9 @@ def main() -> None:
     passed = failed = 0
     try:
         module = playwright()
-        make_base()
+        with locked("site"):  # its build makes the same
+            make_base()
+            bugs()
         with tempfile.TemporaryDirectory() as folder:
             for name, text in pages().items():
                 with open(os.path.join(folder, f"{name}.html"), "w", encoding="utf-8") as file:

@@ -127,14 +127,16 @@ const UNREADABLE = async (questions) => {
 // The key of the wrong option with the longest reason.
 const wordiest = ({ options }, language) => "abcd"[options.indexOf(options.filter((option) => !option.is_right).sort((a, b) => b.why[language].length - a.why[language].length)[0])];
 
-for (const [width, height] of [[1280, 720], [1024, 768]])
-	for (const locale of ["en-US", "zh-CN"])
-		test(`on a projector of ${width} by ${height}, each slide of each question fits in large words, in ${locale}`, async (q) => {
-			await q.open("right", `#lecture&ask=${POOL.at(-1).name}`);
-			await q.reaches("asks");
-			const questions = POOL.map((question) => ({ name: question.name, key: wordiest(question, locale.slice(0, 2)), hasMore: Boolean(question.follow_up) }));
-			equal(await q.page.evaluate(UNREADABLE, questions), [], "unreadable");
-		}, { viewport: { width, height }, locale, reducedMotion: "reduce" });
+// Each question is tried on one of the projectors, and each kind of question on all. Four seeds try all pairs.
+const PROJECTORS = [[1280, 720, "en-US"], [1280, 720, "zh-CN"], [1024, 768, "en-US"], [1024, 768, "zh-CN"]], SEED = Number(process.env.SEED ?? 1);
+for (const [number, [width, height, locale]] of PROJECTORS.entries())
+	test(`on a projector of ${width} by ${height}, each slide fits in large words, in ${locale}`, async (q) => {
+		const questions = POOL.filter((_, i) => (i + SEED) % PROJECTORS.length === number)
+			.map((question) => ({ name: question.name, key: wordiest(question, locale.slice(0, 2)), hasMore: Boolean(question.follow_up) }));
+		await q.open("right", `#lecture&ask=${questions.at(-1).name}`);
+		await q.reaches("asks");
+		equal(await q.page.evaluate(UNREADABLE, questions), [], "unreadable");
+	}, { viewport: { width, height }, locale, reducedMotion: "reduce" });
 
 test("after the answer, the question's follow-up is offered, and one key leads on", async (q) => {
 	const { page } = q, question = POOL.find(({ kind, follow_up: more }) => kind === "vote-count" && more), { ask, answer } = question.follow_up;

@@ -13,6 +13,7 @@ import unittest
 
 from lab.grader import tester, testing
 from lab.pages.site import courses
+from lab.pages.site.browser_testing import make
 from lab.toolchain import native
 
 COURSE = next(iter(courses.WITH_TESTERS.values()))
@@ -31,11 +32,14 @@ console.log(JSON.stringify([said("--table"), said()]));"""
 @unittest.skipIf(subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).strip(),
                  "./build.sh --deps site")
 class Printing(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        make(*OBJECTS)
+
     def run_with(self, code):
         """(the result, the report) of the solution with this code at the beginning of raft_make()."""
         solution = (native.TOP / COURSE.folder / COURSE.files[0]).read_text(encoding="utf-8")
         at = solution.index("{", solution.index("struct raft *raft_make(")) + 1
-        native.checked("make", "-s", *OBJECTS)
         with tempfile.TemporaryDirectory() as scratch:
             folder = pathlib.Path(shutil.copytree(native.TOP / "lab/pages/site/page", scratch, dirs_exist_ok=True))
             (folder / "package.json").write_text('{"type": "module"}', encoding="utf-8")
