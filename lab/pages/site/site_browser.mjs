@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What people do in the lab's page, for site_test.py: with saved work and files, and with the compiler.
+// Tests the actions of users in the lab's page, for site_test.py: with saved work and files, and with the compiler.
 //
 //	node site_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/
 import { equal } from "../browser/harness.mjs";

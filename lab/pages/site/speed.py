@@ -1,0 +1,18 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Measures the table in Documentation/site.md, on a folder of `make site`: python3 -B -m lab.pages.site.speed DIR"""
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+from lab.pages.browser.chromium import CHROMIUM, Absent, playwright
+
+if __name__ == "__main__":
+    if len(sys.argv) != 2 or not Path(sys.argv[1], "courses.js").exists():
+        sys.exit(__doc__)
+    try:
+        argv = ["node", str(Path(__file__).with_name("speed_browser.mjs")), playwright(), CHROMIUM, sys.argv[1]]
+    except Absent as error:
+        sys.exit(f"speed: {error}")
+    sys.exit(subprocess.call(argv, env=os.environ | {"V8_FLAGS": ""}))  # a visitor's browser has no flags
