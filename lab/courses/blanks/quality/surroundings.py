@@ -115,7 +115,6 @@ def read_only(tally: Tally, course: Course, handout: Handout) -> None:
     """A tree that cannot be written to, in which nothing is built yet."""
     handout.write(course.text)
     if os.geteuid() == 0:
-        os.chmod(os.path.dirname(os.path.dirname(handout.top)), 0o755)
         os.chmod(os.path.dirname(handout.top), 0o755)
         os.chmod(handout.scratch, 0o777)
         ran = handout.lab(user=NOBODY, group=NOBODY, extra_groups=[])
