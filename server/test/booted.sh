@@ -129,8 +129,8 @@ inside() {
 
 outside() {
 	cp /etc/resolv.conf "$1/root/etc/resolv.conf" &&
-		unshare -m sh -euc 'mount -t proc proc "$0/proc"; mount --rbind /dev "$0/dev"; exec chroot "$0" "$@"' \
-			"$1/root" $clean sh -euc "cd /; $2"
+		unshare -m sh -euc 'mount -t proc proc "$0/proc"; mount --rbind /dev "$0/dev"; mount -t tmpfs shm "$0/dev/shm"
+			exec chroot "$0" "$@"' "$1/root" $clean sh -euc "cd /; $2"
 }
 
 leave() {
