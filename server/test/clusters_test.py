@@ -60,13 +60,13 @@ class Shared:
             self.cluster.settle()
             check(self.cluster)
             self.cluster.same()
-        except BaseException:
-            self.close()
+        except BaseException as error:
+            self.close(error)
             raise
 
-    def close(self) -> None:
+    def close(self, *error: BaseException) -> None:
         if self.cluster:
-            self.cluster.__exit__()
+            self.cluster.__exit__(*error)
         self.cluster = None
 
 

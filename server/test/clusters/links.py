@@ -5,6 +5,7 @@ Each member tells the others the address of a proxy. Who connects there says in 
 so that the proxy knows between whom the connection is."""
 
 import re
+import select
 import socket
 import threading
 import time
@@ -79,8 +80,14 @@ class Links:
             self.sockets.append(conn)
             self.run(self.connect, conn, member)
 
+    def await_way(self, sender: Way, receiver: Way) -> None:
+        way = name_of(sender), name_of(receiver)
+        with self.changed:
+            self.changed.wait_for(lambda: self.closed or way not in self.cut_ways)
+
     def connect(self, conn: socket.socket, member: Any) -> None:
-        """Reads the head of the first request, and then begins to pass on."""
+        """Reads the head of the first request, and then begins to pass on. A member dials hundreds of times during
+        a cut. The connections that it has given up are dropped, or they would delay the live ones for long."""
         head = b""
         try:
             while b"\r\n\r\n" not in head:
@@ -88,15 +95,18 @@ class Links:
                 if not data:
                     raise OSError
                 head += data
+            found = DIALER.search(head)
+            dialer = found.group(1).decode() if found else ""
+            self.await_way(dialer, member)
+            if self.closed or is_given_up(conn):
+                raise OSError
             onward = socket.create_connection(("127.0.0.1", int(member.listens.rsplit(":", 1)[1])))
+            self.sockets.append(onward)
+            for s in (conn, onward):
+                s.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         except OSError:
             shut(conn)
             return
-        self.sockets.append(onward)
-        for s in (conn, onward):
-            s.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        found = DIALER.search(head)
-        dialer = found.group(1).decode() if found else ""
         self.run(self.pump, onward, conn, member, dialer, b"")
         self.pump(conn, onward, dialer, member, head)
 
@@ -105,9 +115,7 @@ class Links:
         try:
             data = data or source.recv(1 << 16)
             while data:
-                way = name_of(sender), name_of(receiver)
-                with self.changed:
-                    self.changed.wait_for(lambda: self.closed or way not in self.cut_ways)
+                self.await_way(sender, receiver)
                 if self.delay:
                     time.sleep(self.delay)
                 sink.sendall(data)
@@ -121,6 +129,12 @@ class Links:
 def name_of(member: Any) -> str:
     """Its id as it stands in requests."""
     return member if isinstance(member, str) else "%x" % int(member.id or 0)
+
+
+def is_given_up(conn: socket.socket) -> bool:
+    poller = select.poll()
+    poller.register(conn, select.POLLRDHUP)
+    return bool(poller.poll(0))
 
 
 def shut(s: socket.socket) -> None:

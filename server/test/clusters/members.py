@@ -224,6 +224,10 @@ class Cluster:
         if self.links:
             self.links.close()
         logs = [m.log() for m in self.members + self.gone if testlib.SANITIZED and m.proc]
+        if any(exc):
+            kept = os.path.join(testlib.ROOT, "build", "clusters", self.token)
+            shutil.copytree(self.dir, kept, ignore=lambda _, names: [n for n in names if not n.endswith(".log")])
+            print("the logs of the members are in " + kept, flush=True)
         shutil.rmtree(self.dir, ignore_errors=True)
         for log in logs:  # TSan only warns
             report = testlib.SANITIZER.search(log)
