@@ -5,11 +5,14 @@
 
     BIN_DIR=build/bin client/test/haproxy_test.py [-v] [PART]
 """
+import contextlib
 import os
+import re
+import socket
 import subprocess
 import sys
 import tempfile
-import time
+import urllib.request
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import beside
@@ -25,45 +28,66 @@ listen proxy
  bind 127.0.0.1:%d proto h2
  server etcd 127.0.0.1:%d proto h2
 """
-SILENCE = 3.5 # seconds, in which it ends each stream three times
+
+
+def metric(server, pattern):
+    with urllib.request.urlopen(server.url + "/metrics", timeout=testlib.PATIENCE) as page:
+        return int(re.search(r"(?m)^%s (\d+)$" % pattern, page.read().decode())[1])
+
+
+def await_new_streams(server):
+    """Waits until three programs watch, and have lost their streams three times each on average."""
+    def streams():
+        return metric(server, r'grpc_server_started_total.*"etcdserverpb.Watch".*')
+    testlib.until(lambda: metric(server, "etcd_debugging_mvcc_watcher_total") >= 3, "they do not watch")
+    goal = streams() + 9
+    testlib.until(lambda: streams() >= goal, "they open no new streams", pause=0.2)
+
+
+def listens(port):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
 def silence():
     """A watch, a mirror and a lock go on."""
     servers = beside.Etcd(), beside.Etcd()
     port = free_port()
-    with tempfile.NamedTemporaryFile("w", suffix=".cfg") as config:
+    with tempfile.NamedTemporaryFile("w", suffix=".cfg") as config, contextlib.ExitStack() as stack:
+        for server in servers:
+            stack.callback(server.stop)
         config.write(CONFIG % (port, servers[0].port))
         config.flush()
-        proxy = subprocess.Popen(["haproxy", "-db", "-f", config.name], stderr=subprocess.DEVNULL)
+        proxy = stack.enter_context(subprocess.Popen(["haproxy", "-db", "-f", config.name], stderr=subprocess.DEVNULL))
+        stack.callback(proxy.kill)
         for server in servers:
             server.wait()
+        testlib.until(lambda: listens(port), "HAProxy does not listen")
 
         def start(server, *args):
-            return beside.Started(beside.BIN, [*beside.NO_HURRY, "--endpoints=" + server, *args])
+            program = beside.Started(beside.BIN, [*beside.NO_HURRY, "--endpoints=" + server, *args])
+            stack.callback(program.proc.kill)
+            return program
 
         behind, direct = "127.0.0.1:%d" % port, servers[0].ep
         holder = start(direct, "lock", "l")
         holder.says(2)
         watch, mirror, waiter = (start(behind, *args) for args in (
             ("watch", "k"), ("make-mirror", "--prefix=k", servers[1].ep), ("lock", "l", "--", "echo", "my turn")))
-        time.sleep(SILENCE)
+        await_new_streams(servers[0])
         start(direct, "put", "k", "new").result()
-        time.sleep(SILENCE)
+        await_new_streams(servers[0])
         holder.proc.terminate()
         holder.result()
         got = waiter.result()
         beside.check("lock", got[:2] == (0, b"my turn\n"), repr(got))
         testlib.until(lambda: start(servers[1].ep, "get", "k").result()[1] == b"k\nnew\n", "nothing is mirrored")
-        for program, want in ((watch, b"PUT\nk\nnew\n"), (mirror, b"")):
+        watch.says(3)
+        for program, want in ((watch, b"PUT\nk\nnew\n"), (mirror, rb"(\d\n)*")): # its count, every 30 seconds
             beside.check("it runs", program.proc.poll() is None)
             program.proc.terminate()
             got = program.result()
-            beside.check("what it prints", got[1:] == (want, b""), repr(got))
-        proxy.terminate()
-        proxy.wait()
-    for server in servers:
-        server.stop()
+            beside.check("what it prints", re.fullmatch(want, got[1]) and not got[2], repr(got))
 
 
 if __name__ == "__main__":

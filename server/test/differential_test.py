@@ -4,7 +4,7 @@
 """Random operations against bin/etcd and a real etcd side by side, through gRPC and
 through the JSON gateway: every answer and every event must be the same, but for ids,
 terms and times. bin/etcd is killed and started again now and then, which must not
-show.
+show. Without arguments and $REAL, it runs with each release that is here.
 
     differential_test.py [--seed N] [--operations N] [TEST]    replays the run of a seed
     differential_test.py --replay FILE                         runs what a failing run has left"""
@@ -18,6 +18,8 @@ import sys
 import tempfile
 import time
 
+import releases
+import side_by_side
 import testlib
 from differential.generator import Generator
 from differential.shrink import shrink
@@ -39,7 +41,8 @@ def slow_watchers(server):
 class Pair:
     """Both servers."""
 
-    def __init__(self):
+    def __init__(self, seconds=testlib.PATIENCE):
+        self.seconds = seconds  # to wait for what comes late
         # users' passwords are hashed as cheaply as can be
         self.servers = [Server(binary, ["--bcrypt-cost", "4", *testlib.TICKS]) for binary in (REAL, OURS)]
         self.real, self.ours = (Side(s) for s in self.servers)
@@ -54,9 +57,9 @@ class Pair:
         for s in self.servers:
             s.close()
 
-    def settle(self, seconds=5):
+    def settle(self):
         """Waits until the watches of both have seen the same."""
-        end = time.time() + seconds * SLOW
+        end = time.time() + self.seconds
         for stream, ours in self.ours.watches.items():
             real, wait = self.real.watches[stream], 0
             while True:
@@ -101,7 +104,8 @@ class Pair:
         else:
             call = operation["call"], operation["message"], operation["json"]
             want, got = self.real.call(*call), self.ours.call(*call)
-            if want != got and operation["call"] == "HashKV":
+            end = time.time() + self.seconds
+            while want != got and operation["call"] == "HashKV" and time.time() < end:
                 # where no key lives, etcd counts what is compacted until that is committed
                 time.sleep(0.3)
                 want, got = self.real.call(*call), self.ours.call(*call)
@@ -130,7 +134,7 @@ def difference(real, ours):
 
 def differs(operations):
     """The first operation that is answered differently, and how; or (None, "")."""
-    with Pair() as pair:
+    with Pair(5 * SLOW) as pair:
         for i, operation in enumerate(operations):
             try:
                 pair.run(operation)
@@ -230,6 +234,8 @@ def test_random_users():
 
 
 if __name__ == "__main__":
+    if not sys.argv[1:] and "REAL" not in os.environ:
+        side_by_side.main(["REAL=" + path for path in releases.by_minor().values()] or ["REAL=" + REAL])
     ARGUMENTS = arguments()
     TESTS = {"test_random_operations": test_random_operations}
     if not ARGUMENTS.replay:

@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 """Kubernetes' own apiserver, controller manager and scheduler on bin/etcd, in a network of their own. They come from
-conda-forge by micromamba, mamba or conda, into build/kubernetes.
+conda-forge by micromamba, mamba or conda, into ~/.cache/raftlab/kubernetes.
 
     kubernetes_test.py        REAL=/path/of/etcd ETCD=/path/of/etcd runs them on a real one, of 3.5 or later"""
 
+import functools
 import json
 import os
 import re
@@ -15,10 +16,13 @@ import sys
 import tempfile
 
 import testlib
-from etcd_tests.run import UNSHARE
-from testlib import OURS, ROOT, Server, equal, until
+from releases import CACHE
+from testlib import OURS, ROOT, Server, equal
 
-FOLDER = os.path.join(ROOT, "build", "kubernetes")
+sys.path.insert(0, ROOT)
+from server.test.etcd_tests.run import UNSHARE  # noqa: E402
+
+FOLDER = os.path.join(CACHE, "kubernetes")
 ADDRESS = "10.9.0.1"  # services must not point to localhost
 CONFIG = {
     "clusters": [{"name": "c", "cluster": {"server": "https://%s:6443" % ADDRESS, "insecure-skip-tls-verify": True}}],
@@ -27,6 +31,7 @@ CONFIG = {
 CAPACITY = {"cpu": "64", "memory": "64Gi", "pods": "500"}
 NODE = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "node"},
         "status": {"capacity": CAPACITY, "allocatable": CAPACITY, "conditions": [{"type": "Ready", "status": "True"}]}}
+until = functools.partial(testlib.until, pause=0.5)  # each question starts a kubectl
 
 
 class Kubernetes:

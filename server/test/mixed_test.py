@@ -6,26 +6,10 @@ clusters_test.py.
 
     mixed_test.py [WORD...]"""
 
-import os
-import subprocess
-import tempfile
-
 import testlib
 from clusters.members import PROGRAMS, Cluster
+from grpc_test import Authority
 from testlib import until
-
-
-def make_certificates(folder):
-    def run(*args):
-        subprocess.run(["openssl", *args], cwd=folder, check=True, capture_output=True)
-    run("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "ca.key", "-out", "ca.pem", "-subj", "/CN=ca")
-    with open(os.path.join(folder, "ext"), "w", encoding="utf-8") as f:
-        f.write("subjectAltName=IP:127.0.0.1\nextendedKeyUsage=serverAuth,clientAuth\n")
-    for name in ("member", "stranger"):
-        run("req", "-newkey", "rsa:2048", "-nodes", "-keyout", name + ".key", "-out", name + ".csr", "-subj",
-            "/CN=" + name)
-        run("x509", "-req", "-in", name + ".csr", "-CA", "ca.pem", "-CAkey", "ca.key", "-CAcreateserial", "-extfile",
-            "ext", "-out", name + ".pem")
 
 
 def mixtures():
@@ -38,20 +22,19 @@ def mixtures():
 
 def test_tls_between_members():
     for kinds in mixtures():
-        with tempfile.TemporaryDirectory() as folder:
-            make_certificates(folder)
-
-            def flags(name, folder=folder):
-                return ["--peer-cert-file=%s/%s.pem" % (folder, name), "--peer-key-file=%s/%s.key" % (folder, name),
-                        "--peer-trusted-ca-file=%s/ca.pem" % folder, "--peer-client-cert-auth",
-                        "--peer-cert-allowed-cn=member"]
-            with Cluster(kinds, flags("member"), scheme="https") as c:
+        with Authority() as authority:
+            member, stranger = (
+                ["--peer-cert-file=" + cert, "--peer-key-file=" + key, "--peer-trusted-ca-file=" + authority.ca,
+                 "--peer-client-cert-auth", "--peer-cert-allowed-cn=member"]
+                for cert, key in (authority.give(name, name) for name in ("member", "stranger")))
+            with Cluster(kinds, member, scheme="https") as c:
                 c.settle()
                 last = c.members[2]
                 last.kill()
-                c.flags += flags("stranger")  # the last of each counts
+                c.flags += stranger  # the last of each counts
+                before = len(last.log())
                 last.start()
-                until(lambda: "peer" in last.log(), "it does not start")
+                until(lambda: "MsgPreVote request" in last.log()[before:], "it does not ask for votes")
                 c.members[0].put("k", "v")
                 try:
                     last.ask("kv/range", timeout=3, key="aw==")
@@ -59,7 +42,7 @@ def test_tls_between_members():
                 except OSError:
                     pass
                 last.kill()
-                c.flags += flags("member")
+                c.flags += member
                 last.start()
                 testlib.equal("v", last.get("k"))
                 c.same()

@@ -7,6 +7,7 @@ when the leader's PostgreSQL, its whole node, or our server is killed.
     patroni_test.py [WORD...]       ETCD=/usr/bin/etcd in the environment to see the same of another"""
 
 import contextlib
+import functools
 import glob
 import json
 import os
@@ -19,7 +20,7 @@ import tempfile
 
 import testlib
 from ports import free_port
-from testlib import OURS, PATIENCE, Server, b64, equal, until
+from testlib import OURS, PATIENCE, Server, b64, equal
 
 STORE = os.environ.get("ETCD", OURS)
 PATRONI, PATRONICTL = "/usr/bin/patroni", "/usr/bin/patronictl"
@@ -30,6 +31,7 @@ RUN_AS = {"user": "postgres", "group": "postgres", "extra_groups": []} if os.get
 ENV = dict({k: v for k, v in os.environ.items() if not k.startswith(("PATRONI", "PG", "ETCD"))}, LC_ALL="C.UTF-8")
 # The usual ticks: with long ones, leases are long, too.
 TICKS = ["--heartbeat-interval=100", "--election-timeout=1000"]
+until = functools.partial(testlib.until, pause=0.5)  # each question starts a psql or a patronictl
 
 
 class Node:

@@ -247,13 +247,13 @@ def await_log(pid: int) -> None:
     until(lambda: not any(map(writes, glob.glob("/proc/%d/task/*/stat" % pid))), "the log is never written")
 
 
-def until(condition, what="it does not come", seconds=PATIENCE):
+def until(condition, what="it does not come", seconds=PATIENCE, pause=0.01):
     """Waits for it. Returns: for how many seconds."""
     start = time.time()
     while not condition():
         if time.time() - start > seconds:
             raise AssertionError("%s, after %d s" % (what, seconds))
-        time.sleep(0.01)
+        time.sleep(pause)
     return time.time() - start
 
 
@@ -270,7 +270,7 @@ def unsanitized(test):
 
 def command_of(test):
     """The command that runs one test alone, from the top of the tree."""
-    env = ["%s=%s" % (name, os.environ[name]) for name in ("GATE", "BIN_DIR", "SEED") if name in os.environ]
+    env = ["%s=%s" % (name, os.environ[name]) for name in ("GATE", "BIN_DIR", "SEED", "REAL") if name in os.environ]
     return " ".join(env + ["python3", os.path.relpath(os.path.abspath(sys.argv[0]), ROOT), test])
 
 
