@@ -79,7 +79,8 @@ def tree() -> str:
     aside = f"{there}.{os.getpid()}"
     try:
         os.makedirs(aside)
-        with tarfile.open(fileobj=io.BytesIO(git("archive", commit).stdout)) as archive:
+        # In the archive of a commit, git would write the commit's name into lab/version.sh.
+        with tarfile.open(fileobj=io.BytesIO(git("archive", commit + "^{tree}").stdout)) as archive:
             archive.extractall(aside)  # from the student's own repository
         os.rename(aside, there)
     except (OSError, tarfile.TarError):
