@@ -77,27 +77,36 @@ $(call unit_suites,$(UNIT_TESTS),address)
 $(call python_suites,$(filter-out $(call without,test-ci,$(OTHER_IN_GATE)),$(OTHER_IN_GATE)))
 endef
 
-# Everything: also TSan, real clocks, a real etcd, other people's clients, fuzzing, and the whole banks of the lab.
+# Everything: also TSan, real clocks, real etcds, other people's clients, fuzzing, and the whole banks of the lab.
 # Sanitized programs are slow, and their findings show early, so they get less work.
 less_work := KILLS=5 OPS=1000
 sanitized := $(addprefix $(B)/address/,bin/etcd bin/etcdctl bin/etcdutl bin/raftstore linearizable timeline-page request voter)
-define all_suites
-$(quick_suites)
-$(lint_suites)
-$(call unit_suites,$(UNIT_TESTS))
-$(call unit_suites,$(UNIT_TESTS),address)
-$(call unit_suites,server_test,thread)
+ASAN_TESTS = $(call in_gate,$(filter-out Documentation/% %/install_test.py,$(PY_TESTS))) \
+	$(filter $(patsubst %,server/test/%_test.py,clusters upgrade differential),$(PY_TESTS))
+DEBIANS := bookworm trixie
+
+# These suites mostly wait for servers, and some depend on the real clock.
+define waiting_suites
 $(call python_suites,$(PY_TESTS),,,tests)
-$(call python_suites,$(PY_TESTS),address,$(less_work),tests $(sanitized))
-$(call python_suites,$(TSAN_TESTS),thread,$(less_work))
-$(call suite,fuzz targets,$(MAKE) -s fuzz-smoke,fuzz)
-$(call suite,new compilers and the oldest Python,python3 -B .ci/toolchains_test.py)
-$(call suite,other Debians,sh server/test/other_debian_test.sh)
-$(call suite,Debian packages,sh server/test/deb_test.sh)
 $(call suite,etcd-tests,python3 -B -m server.test.etcd_tests.run,all)
-$(call suite,libraft in WebAssembly,sh raft/test/as_test.sh sh raft/test/install/wasm_test.sh)
-$(call python_suites,$(LAB_PY_TESTS),,,tests)
+$(call python_suites,$(TSAN_TESTS),thread,$(less_work))
+$(call python_suites,$(ASAN_TESTS),address,$(less_work),tests $(sanitized))
+endef
+
+# These use the processors meanwhile. The longest start first.
+define computing_suites
+$(foreach d,$(DEBIANS),$(call suite,other Debians: $d,RELEASE=$d sh server/test/other_debian_test.sh)\
+	$(call suite,Debian packages: $d,sh server/test/deb_test.sh $d))
 $(call measuring,lab grader $(MEASURED) mutations $(TESTED),tests)
+$(call python_suites,$(filter lab/pages/%,$(LAB_PY_TESTS)) $(filter-out lab/pages/%,$(LAB_PY_TESTS)),,,tests)
+$(lint_suites)
+$(call suite,new compilers and the oldest Python,python3 -B .ci/toolchains_test.py)
+$(call suite,fuzz targets,$(MAKE) -s fuzz-smoke,fuzz)
+$(call unit_suites,server_test,thread)
+$(call unit_suites,$(UNIT_TESTS),address)
+$(call unit_suites,$(UNIT_TESTS))
+$(call suite,libraft in WebAssembly,sh raft/test/as_test.sh sh raft/test/install/wasm_test.sh)
+$(quick_suites)
 endef
 
 .PHONY: test test-ci test-all tests
@@ -120,11 +129,13 @@ test-ci:
 	@./build.sh --deps test lint
 	@$(run_suites) --packages 'test lint' $(ONLY)
 
-### test-all: run every test there is, for hours [ONLY='words' SEED=n]; CONTINUE=1 goes on with a stopped run
-test-all: export TEST_SUITES = $(all_suites)
+### test-all: run every test there is, in an hour and a half [ONLY='words' SEED=n]; CONTINUE=1 goes on with a stopped run
+test-all: export TEST_SUITES = $(waiting_suites)
+test-all: export NICE_SUITES = $(computing_suites)
 test-all:
 	@./build.sh --deps test-all
-	@TEST_JOBS=$${TEST_JOBS:-2} $(run_suites) $(if $(CONTINUE),--continue) $(ONLY)
+	@sh server/test/fetch_etcd.sh || true
+	@TEST_JOBS=$${TEST_JOBS:-3} $(run_suites) $(if $(CONTINUE),--continue) $(ONLY)
 
 # clang's counters live in a mapped file (%c), so they also count in a server that a test kills. libraft.a makes
 # its hidden symbols local, and one of clang's is in a section group: so that archive must have no groups.

@@ -148,7 +148,7 @@ def write_to_memory() -> None:
     """Has tests put their files where no other program keeps the disk busy, if there is room:
     a server whose disk is slow rightly answers that a request took too long."""
     memory = "/dev/shm"
-    if "TMPDIR" in os.environ or not os.path.isdir(memory):
+    if "TMPDIR" in os.environ or not os.access(memory, os.W_OK):
         return
     there = os.statvfs(memory)
     if there.f_bavail * there.f_frsize >= 4 << 30 and not there.f_flag & os.ST_NOEXEC:
