@@ -104,11 +104,13 @@ const TESTS = {
 	}])),
 };
 
+const shown = (page) => page.run(() => [...document.querySelectorAll(".notice, .state, .nodes-headline, .nodes-note")].map((one) => one.textContent).join(" | "));
+
 // The first failure ends the walk, because the next test would wait in vain.
 async function walk(engine) {
 	const server = await nginx(folder, scratch), page = await Browser.open(engine, scratch);
 	for (const [name, test] of Object.entries(TESTS)) {
-		const failure = await test(page, server).then(() => "", (error) => error.message);
+		const failure = await test(page, server).then(() => "", async (error) => `${error.message}\nthe page shows: ${await shown(page).catch(String)}`);
 		console.log(JSON.stringify({ name: `${engine}: ${name}`, wrong: failure }));
 		if (process.env.PICTURES)
 			await page.picture(`${process.env.PICTURES}/${engine}-${name.replace(/\W+/g, "-")}.png`);
