@@ -25,8 +25,8 @@ FLAGS = ["--target=wasm32-wasi", "-O1", "-mexec-model=reactor", "-Wl,--export=__
 RUN = """import { readFileSync } from "node:fs";
 import { Tester } from "./tester.js";
 const tester = new Tester(readFileSync("test.wasm"), new Uint8Array());
-const output = (...more) => tester.run(["TestInitialElection3A", "--seed", "1", ...more], { RAFTLAB_LANG: "en" }).output;
-console.log(JSON.stringify([output("--table"), output()]));"""
+const run = (...more) => tester.run(["TestInitialElection3A", "--seed", "1", ...more], { RAFTLAB_LANG: "en" }).output;
+console.log(JSON.stringify([run("--table"), run()]));"""
 
 
 @unittest.skipIf(subprocess.check_output(["./build.sh", "--missing", "site"], cwd=testing.TOP).strip(),
