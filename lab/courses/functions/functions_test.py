@@ -16,7 +16,7 @@ from lab.courses.functions import source as functions
 from lab.courses.functions.case import PARTS, part_of
 from lab.courses.functions.report import FunctionsReport
 from lab.courses.functions.source import Functions, bundle, read_texts, unbundle
-from lab.grader import courses, testing
+from lab.grader import courses, handed_out, testing
 from lab.grader.cfile import CFile
 from lab.grader.program import Program
 from lab.grader.verdict import COMPILE_ERROR, EMPTY, FAILED, PASSED
@@ -322,7 +322,8 @@ class Verdicts(unittest.TestCase):
             "raft_handle_snapshot": REFERENCE.texts["raft_handle_snapshot"] + '\n\tprintf("a snapshot\\n");'})
         verdict = self.judge(text, ("2ac",))
         self.assertEqual({"2ac"}, {step.part for step in verdict.table})
-        output = "\n".join(FunctionsReport(verdict, Functions(text), "en", io.StringIO()).lines())
+        with mock.patch.object(handed_out, "is_handout", return_value=True):
+            output = "\n".join(FunctionsReport(verdict, Functions(text), "en", io.StringIO()).lines())
         self.assertIn("All functions are written; ", output)
         self.assertNotIn("see your Raft at work", output)
         output = "\n".join(FunctionsReport(self.judge(text, ("2c",)), Functions(text), "en", io.StringIO()).lines())
