@@ -68,7 +68,8 @@ def targets(files):
     for path in (path for path in files if path.endswith((".mk", "Makefile"))):
         for line in re.findall(r"^([a-z][\w -]*):(?!=)", read(path), re.M):
             found.update(line.split())
-    return found
+    # lab/courses/courses.mk has a rule for each course with a tester.
+    return found | {"check-" + path.split("/")[2] for path in files if re.match(r"lab/courses/\w+/tester/", path)}
 
 
 def slug(heading):
