@@ -157,9 +157,11 @@ def write_to_memory() -> None:
 
 def table(words: List[str]) -> List[Suite]:
     """The suites that are wanted."""
-    suites = [Suite(*map(str.strip, line.strip().split("\t")))._replace(nice=variable == "NICE_SUITES")
-              for variable in ("TEST_SUITES", "NICE_SUITES")
-              for line in os.environ.pop(variable, "").splitlines() if line.strip()]
+    suites = []
+    for variable in "TEST_SUITES", "NICE_SUITES":
+        for line in filter(str.strip, os.environ.pop(variable, "").splitlines()):
+            name, command, *targets = map(str.strip, line.strip().split("\t"))
+            suites.append(Suite(name, command, " ".join(targets), nice=variable == "NICE_SUITES"))
     return [suite for suite in suites if not words or any(word in suite.name for word in words)]
 
 
