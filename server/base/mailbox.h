@@ -43,6 +43,12 @@ void mailbox_send_list(struct mailbox *mb, struct mail *first);
 void mailbox_send_lazily(struct mailbox *mb, struct mail *m);
 void mailbox_wake(struct mailbox *mb);
 
+/* mailbox_is_empty reports whether no mail waits. */
+static inline bool mailbox_is_empty(const struct mailbox *mb)
+{
+	return !atomic_load(&mb->newest);
+}
+
 /* mailbox_take returns all waiting mails, oldest first. If there are none, it waits until
  * deadline_ns (of util_mono_ns; 0: no wait, UINT64_MAX: for ever).
  *

@@ -135,13 +135,14 @@ static bool save(struct wal_thread *w, const struct raft_message *m)
 	return !w->gave_up && append(w, m);
 }
 
-/* Group commit: under load, sleeps briefly so that more entries share one fsync. With few clients
- * it never sleeps. */
+/* Group commit: under load, sleeps briefly so that more entries share one fsync. It does not sleep
+ * after a small batch, or if nothing arrived during the sync: then all writers were in that batch,
+ * and sleeping would only delay them. */
 static void gather(const struct wal_thread *w)
 {
 	uint64_t until = w->taken_ns + GATHER_NS, now = util_mono_ns();
 
-	if (w->saves > GATHER_MIN_ENTRIES && now < until)
+	if (w->saves > GATHER_MIN_ENTRIES && now < until && !mailbox_is_empty(&w->inbox))
 		nanosleep(&(struct timespec){.tv_nsec = (long)(until - now)}, NULL);
 }
 

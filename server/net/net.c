@@ -222,7 +222,7 @@ static void poll_connections(struct net *n)
 		atomic_store(&n->asleep, true);
 		/* Avoid a lost wakeup: a later net_post sees `asleep` and wakes us, and an earlier
 		 * one is in the inbox. */
-		if (!atomic_load(&n->inbox.newest))
+		if (mailbox_is_empty(&n->inbox))
 			timeout = next_timeout_ms(n);
 	}
 	int count = epoll_wait(n->epoll, events, EVENTS, timeout);

@@ -50,6 +50,9 @@ class Bench(compare.Load):
     def bench_put_1(self, server):
         return self.puts(server, 20000, clients=1)
 
+    def bench_put_8(self, server):
+        return self.puts(server, 50000, clients=8)
+
     def bench_put_64(self, server):
         return self.puts(server, 150000, clients=64)
 
