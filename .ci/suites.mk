@@ -70,19 +70,21 @@ $(call python_suites,$(call without,test-ci,$(OTHER_IN_GATE)))
 endef
 
 # The second half of .ci/run. install_test.py would only repeat its first run.
+ASAN_IN_GATE = $(filter-out %/install_test.py,$(call in_gate,$(filter server/%,$(PY_TESTS))))
 define ci_suites
 $(lint_suites)
-$(call python_suites,$(filter-out %/install_test.py,$(call in_gate,$(filter server/%,$(PY_TESTS)))),address)
+$(call python_suites,$(ASAN_IN_GATE),address)
 $(call unit_suites,$(UNIT_TESTS),address)
 $(call python_suites,$(filter-out $(call without,test-ci,$(OTHER_IN_GATE)),$(OTHER_IN_GATE)))
 endef
 
 # Everything: also TSan, real clocks, real etcds, other people's clients, fuzzing, and the whole banks of the lab.
-# Sanitized programs are slow, and their findings show early, so they get less work.
+# Sanitized programs are slow, and their findings show early, so they get less work: under ASan, the server's suites
+# of `make test` run as they do in .ci/run.
 less_work := KILLS=5 OPS=1000
 sanitized := $(addprefix $(B)/address/,bin/etcd bin/etcdctl bin/etcdutl bin/raftstore linearizable timeline-page request voter)
-ASAN_TESTS = $(call in_gate,$(filter-out Documentation/% %/install_test.py,$(PY_TESTS))) \
-	$(filter $(patsubst %,server/test/%_test.py,clusters upgrade differential),$(PY_TESTS))
+ASAN_TESTS = $(filter $(patsubst %,server/test/%_test.py,clusters upgrade differential),$(PY_TESTS)) \
+	$(call in_gate,$(filter client/%,$(PY_TESTS)))
 DEBIANS := bookworm trixie
 
 # These suites mostly wait for servers, and some depend on the real clock.
@@ -91,6 +93,7 @@ $(call python_suites,$(PY_TESTS),,,tests)
 $(call suite,etcd-tests,python3 -B -m server.test.etcd_tests.run,all)
 $(call python_suites,$(TSAN_TESTS),thread,$(less_work))
 $(call python_suites,$(ASAN_TESTS),address,$(less_work),tests $(sanitized))
+$(call python_suites,$(ASAN_IN_GATE),address,GATE=1)
 endef
 
 # These use the processors meanwhile. The longest start first.
