@@ -5,6 +5,7 @@
 dpkg-buildpackage. The last line is "N passed, M failed"."""
 
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -31,6 +32,8 @@ class Folder(unittest.TestCase):
         self.out = self.top / "build"
         self.out.mkdir()
         (self.top / "server/debian").mkdir(parents=True)
+        (self.top / "lab").mkdir()
+        shutil.copy(f"{testing.TOP}/lab/version.sh", self.top / "lab")
         for name, text in (("dpkg-buildpackage", BUILD), ("dpkg-checkbuilddeps", "#!/bin/sh\n")):
             (self.top / name).write_text(text)
             (self.top / name).chmod(0o755)

@@ -193,13 +193,17 @@ test("a stroke of the mouse cuts all links that it crosses, and one button mends
 	truth(await p.page.isDisabled("#heal"), "there is still something to mend");
 });
 
-test("by finger: a swipe scrolls, a stroke after a moment cuts, a tap chooses", async (p) => {
+// The page glides on after a swipe, so nothing follows it in this test.
+test("by finger: a swipe scrolls", async (p) => {
 	await p.open("right");
 	const from = await p.between(1, 3, 0.4);
 	await p.stroke(Array.from({ length: 9 }, (_, i) => ({ x: from.x, y: from.y - 20 * i })));
 	truth(await p.page.evaluate(() => scrollY) > 0, "the page does not scroll");
 	equal(await p.done(), [], "what a swipe has cut");
-	await p.page.evaluate(() => scrollTo(0, 0));
+}, { viewport: PHONE, touch: true });
+
+test("by finger: a stroke after a moment cuts, a tap chooses", async (p) => {
+	await p.open("right");
 	await p.stroke(await across(p), true);
 	equal((await p.done()).sort(), SIDES, "what was cut");
 	const { x, y } = await p.node(1);
