@@ -679,5 +679,28 @@ def test_slow_requests_name_the_client():
         assert here in [line["remote"] for line in s.log_lines() if line["msg"] == "request stats"], s.log_text()
 
 
+def test_slow_requests_tell_their_counts():
+    keys = {"key": b64("a"), "range_end": b64("z")}
+    read = {"request_range": keys}
+    calls = [("put", {"key": b64(key), "value": b64("v")}) for key in "abc"] + [
+        ("range", keys), ("range", {"revision": 99, **keys}), ("txn", {"success": [read, read], "failure": [read]}),
+        ("txn", {"compare": [{"key": b64("a"), "version": 7}], "success": [read, read], "failure": [read]}),
+        ("deleterange", {"prev_kv": True, **keys})]
+    with Server(args=["--warning-unary-request-duration=1ns"]) as s:
+        conn = http.client.HTTPConnection("127.0.0.1", s.port)
+        conn.connect()
+        here = "127.0.0.1:%d" % conn.sock.getsockname()[1]
+        for path, message in calls:
+            conn.request("POST", "/v3/kv/" + path, json.dumps(message))
+            conn.getresponse().read()
+        conn.close()
+
+        def counts():
+            return [(line["request count"], line["response count"]) for line in s.log_lines()
+                    if line["msg"] == "request stats" and line["remote"] == here]
+        until(lambda: len(counts()) == len(calls))
+        equal(sorted([(1, 0), (1, 0), (1, 0), (0, 3), (0, 0), (2, 0), (1, 0), (0, 3)]), sorted(counts()))
+
+
 if __name__ == "__main__":
     testlib.main(globals())

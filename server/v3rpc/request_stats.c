@@ -4,19 +4,38 @@
 
 #include <stdio.h>
 
+#include "raft/raftpb/pb_wire.h"
 #include "server/api/request_text.h"
 #include "server/base/log.h"
 
-/* A slow call. Only calls of KV have their messages unpacked. */
+/* The numbers of the responses' fields. */
+enum { RANGE_COUNT = 4, DELETE_RANGE_DELETED = 2, TXN_SUCCEEDED = 2 };
+
+/* A slow call. Only calls of KV have their request unpacked. */
 struct slow_call {
 	const struct rpc_call *call;
-	ProtobufCMessage *request, *response; /* NULL: a malformed request; no response */
+	ProtobufCMessage *request; /* NULL: it is malformed */
 };
 
 static ProtobufCMessage *unpack(
 	const ProtobufCMessageDescriptor *type, const uint8_t *data, size_t len)
 {
 	return data || !len ? protobuf_c_message_unpack(type, NULL, len, data) : NULL;
+}
+
+/* Reads one number of the response in place: unpacking would copy all values of a long range.
+ * Returns: 0 if the call has failed. */
+static int64_t response_field(const struct rpc_call *call, unsigned number)
+{
+	if (call->error != RPC_OK)
+		return 0;
+	struct pb_reader r = pb_read_from(call->response, call->response_len);
+	struct pb_field f;
+
+	while (r.p < r.end && pb_read_next(&r, &f))
+		if (f.tag == PB_VARINT(number))
+			return (int64_t)f.v;
+	return 0;
 }
 
 static bool asks(const struct slow_call *t, const ProtobufCMessageDescriptor *type)
@@ -33,20 +52,21 @@ struct stats {
 static void reckon_txn(const struct slow_call *t, struct stats *st)
 {
 	const Etcdserverpb__TxnRequest *r = (const void *)t->request;
-	const Etcdserverpb__TxnResponse *resp = (const void *)t->response;
 
-	if (!r || !resp)
+	if (!r || t->call->error != RPC_OK)
 		return;
-	size_t n = resp->succeeded ? r->n_success : r->n_failure;
+	bool succeeded = response_field(t->call, TXN_SUCCEEDED) != 0;
+	size_t n = succeeded ? r->n_success : r->n_failure;
 	st->asked = (int64_t)n;
 	for (size_t i = 0; i < n; i++)
 		st->asked_bytes += (int64_t)etcdserverpb__request_op__get_packed_size(
-			resp->succeeded ? r->success[i] : r->failure[i]);
+			succeeded ? r->success[i] : r->failure[i]);
 }
 
 static struct stats reckon(const struct slow_call *t)
 {
-	struct stats st = {.answered_bytes = t->response ? (int64_t)t->call->response_len : 0};
+	struct stats st = {
+		.answered_bytes = t->call->error == RPC_OK ? (int64_t)t->call->response_len : 0};
 
 	if (asks(t, &etcdserverpb__txn_request__descriptor)) {
 		reckon_txn(t, &st);
@@ -55,10 +75,10 @@ static struct stats reckon(const struct slow_call *t)
 	st.asked_bytes = (int64_t)t->call->request_len;
 	if (asks(t, &etcdserverpb__put_request__descriptor))
 		st.asked = 1;
-	else if (t->response && asks(t, &etcdserverpb__range_request__descriptor))
-		st.answered = ((const Etcdserverpb__RangeResponse *)t->response)->count;
-	else if (t->response)
-		st.answered = ((const Etcdserverpb__DeleteRangeResponse *)t->response)->deleted;
+	else if (asks(t, &etcdserverpb__range_request__descriptor))
+		st.answered = response_field(t->call, RANGE_COUNT);
+	else
+		st.answered = response_field(t->call, DELETE_RANGE_DELETED);
 	return st;
 }
 
@@ -86,9 +106,6 @@ void request_stats_tell(const struct rpc_call *call, uint64_t took_ns)
 		asks(&t, &etcdserverpb__delete_range_request__descriptor) ||
 		asks(&t, &etcdserverpb__txn_request__descriptor)) {
 		t.request = unpack(call->method->request, call->request, call->request_len);
-		if (call->error == RPC_OK)
-			t.response =
-				unpack(call->method->response, call->response, call->response_len);
 		st = reckon(&t);
 	}
 	if (t.request)
@@ -101,6 +118,5 @@ void request_stats_tell(const struct rpc_call *call, uint64_t took_ns)
 		LOG_I64("response count", st.answered), LOG_I64("response size", st.answered_bytes),
 		LOG_STR("request content", content.data));
 	protobuf_c_message_free_unpacked(t.request, NULL);
-	protobuf_c_message_free_unpacked(t.response, NULL);
 	strbuf_free(&content);
 }
