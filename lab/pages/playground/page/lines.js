@@ -44,8 +44,9 @@ export class Lines {
 		this.close();
 		const hear = (name, answer) => addEventListener(`lines:${name}`, ({ detail }) => this.soon(() => answer(detail)));
 		hear("seek", () => this.showTime());
-		hear("message", (number) => this.ofMessage(number));
-		hear("broken", (steps) => this.ofSteps(steps));
+		// The answer comes a moment later, when another run may have begun.
+		hear("message", (number) => this.run.messages[number] && this.ofMessage(number));
+		hear("broken", (steps) => this.run.failure && this.ofSteps(steps));
 		hear("fault", (fault) => this.ofFault(fault));
 		new MutationObserver(() => this.draw()).observe(document.documentElement, { attributeFilter: ["lang"] });
 	}

@@ -674,6 +674,16 @@ test("a bug is caught, and the page shows where it was", async (p) => {
 	await p.page.waitForSelector('[data-mission="bug-1"].done');
 });
 
+test("requests for the lines of a run that is gone show nothing", async (p) => {
+	await p.open("right");
+	for (const request of [["lines:broken", []], ["lines:message", 1e6]])
+		await p.page.evaluate(([name, detail]) => {
+			dispatchEvent(new CustomEvent(name, { detail }));
+			return new Promise((resolve) => { setTimeout(resolve, 200); }); // after the timer of lines.js
+		}, request);
+	truth(!await p.page.isVisible("#lines"), "lines are shown");
+});
+
 test("a new cluster of seven nodes elects a leader", async (p) => {
 	await p.open("right", { running: true });
 	await p.click("#new");
