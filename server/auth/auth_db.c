@@ -76,6 +76,11 @@ static bool load_setting(void *arg, struct backend_value key, struct backend_val
 	if (backend_value_is(key, key_enabled)) {
 		atomic_store(&l->s->enabled, value.len == 1 && *(const char *)value.data == 1);
 	} else if (backend_value_is(key, key_revision)) {
+		/* A snapshot replaces entries that may have ended tokens: a new password, a deleted
+		 * user, `auth disable`. Only the revision shows that there were such entries. The
+		 * tokens end first, so that no request gets an old token's user and the new revision. */
+		if (backend_number(value) != auth_revision(l->s))
+			token_provider_invalidate_all(l->s->tokens);
 		atomic_store(&l->s->revision, backend_number(value));
 		metrics_gauge_set(METRICS_AUTH_REVISION, (int64_t)backend_number(value));
 	}

@@ -80,6 +80,13 @@ void token_provider_invalidate_user(struct token_provider *p, const char *user)
 	pthread_mutex_unlock(&p->lock);
 }
 
+void token_provider_invalidate_all(struct token_provider *p)
+{
+	pthread_mutex_lock(&p->lock);
+	simple_tokens_clear(&p->simple);
+	pthread_mutex_unlock(&p->lock);
+}
+
 static bool simple_info(
 	struct token_provider *p, const char *token, uint64_t now_ns, char *name, size_t name_size)
 {

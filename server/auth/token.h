@@ -30,6 +30,7 @@ void token_provider_free(struct token_provider *p);
 void token_provider_enable(struct token_provider *p);
 void token_provider_disable(struct token_provider *p);
 void token_provider_invalidate_user(struct token_provider *p, const char *user);
+void token_provider_invalidate_all(struct token_provider *p);
 
 /* token_info finds the user of a token.
  * Returns:    false if it is not valid. *revision is unchanged if the token holds none. */

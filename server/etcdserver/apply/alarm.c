@@ -110,15 +110,16 @@ bool alarms_raise(struct alarms *a, struct backend *b, struct alarm alarm)
 {
 	uint8_t key[KEY_MAX];
 
+	/* Member 0 with kind 0 encodes to an empty key, which LMDB refuses. Members would disagree
+	 * about such an alarm after a restart or a snapshot, so it is never raised. */
+	size_t len = encode(alarm, key);
+	if (len == 0)
+		return false;
 	pthread_mutex_lock(&a->lock);
 	bool is_new = add(a, alarm);
-	/* An alarm with member 0 and kind 0 encodes to an empty key, which LMDB refuses. It is kept
-	 * in memory only. */
-	size_t len = encode(alarm, key);
 	if (is_new) {
 		summarize(a);
-		if (len)
-			backend_put(b, BACKEND_ALARM, key, len, "", 0);
+		backend_put(b, BACKEND_ALARM, key, len, "", 0);
 	}
 	pthread_mutex_unlock(&a->lock);
 	return is_new;
@@ -135,8 +136,7 @@ bool alarms_clear(struct alarms *a, struct backend *b, struct alarm alarm)
 		memmove(&a->v[at], &a->v[at + 1], (a->n - at - 1) * sizeof *a->v);
 		a->n--;
 		summarize(a);
-		if (len)
-			backend_delete(b, BACKEND_ALARM, key, len);
+		backend_delete(b, BACKEND_ALARM, key, len);
 	}
 	pthread_mutex_unlock(&a->lock);
 	return was;
