@@ -74,12 +74,11 @@ TEST(membership_is_kept_in_the_backend)
 	EXPECT_EQ(RPC_OK, change(&m, b, RAFT_CONF_CHANGE_ADD_NODE, id, json));
 	EXPECT_EQ(RPC_MEMBER_EXIST, change(&m, b, RAFT_CONF_CHANGE_ADD_NODE, id, json));
 	EXPECT_EQ(1, membership_size(&m));
-	EXPECT(membership_apply_v2(&m, b, "/0/members/f53d24d15ae39390/attributes",
-		"{\"name\":\"new\",\"clientURLs\":[\"http://127.0.0.1:3\"]}"));
-	EXPECT(!membership_apply_v2(&m, b, "/0/members/5/attributes", "{}"));
-	EXPECT(!membership_apply_v2(&m, b, "/0/members/f53d24d15ae39390/attributes", "nonsense"));
-	EXPECT(!membership_apply_v2(&m, b, "/1/key", "x"));
-	EXPECT(membership_apply_v2(&m, b, "/0/version", "3.4.0"));
+	EXPECT_EQ(RPC_OK, membership_set_attributes(&m, b, id,
+				  "{\"name\":\"new\",\"clientURLs\":[\"http://127.0.0.1:3\"]}"));
+	EXPECT_EQ(RPC_MEMBER_NOT_FOUND, membership_set_attributes(&m, b, 5, "{}"));
+	EXPECT_EQ(RPC_MALFORMED, membership_set_attributes(&m, b, id, "nonsense"));
+	membership_set_version(&m, b, "3.4.0");
 	membership_free(&m);
 
 	membership_init(&m);

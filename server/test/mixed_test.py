@@ -55,5 +55,22 @@ def test_tls_of_their_own_making():
             c.same()
 
 
+def test_requests_of_the_v2_api():
+    """A real member logs them, and as the leader it also logs a SYNC when a key expires."""
+    for kinds in mixtures():
+        with Cluster(kinds) as c:
+            c.settle()
+            ours, real, _ = c.members
+            real.stop()
+            c.flags.append("--enable-v2")
+            real.start()
+            c.settle()
+            c.make_lead(real)
+            real.http("/v2/keys/queue?value=brief&ttl=1", "")
+            until(lambda real=real: "brief" not in str(real.http("/v2/keys/queue")), "it stays")
+            c.settle()
+            assert "skipped a change by the v2 API" in ours.log()
+
+
 if __name__ == "__main__":
     testlib.main(globals())
