@@ -75,6 +75,9 @@ void apply_change(struct replica *r, const struct raft_entry *e)
 	CRASH_POINT(store_before_conf_change);
 	r->members = members_of_raft(&now);
 	r->members_since = e->index;
+	/* Sync the commit index. Without it, an election after a power cut would need a quorum of
+	 * the old members, and a removed node has stopped. */
+	r->store->log.must_sync = true;
 	range_snapshot_forget(r); /* a node accepts only a snapshot in which it is a member */
 }
 

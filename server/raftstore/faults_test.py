@@ -21,7 +21,7 @@ from server.test.faults.api import NoAnswer, NotSent, decode, encode  # noqa: E4
 from server.test.faults.cluster import until  # noqa: E402
 from server.test.faults.options import Options, StoreOptions  # noqa: E402
 from server.test.faults.promises import describe  # noqa: E402
-from server.test.faults.raftstore.nodes import StoreCluster, retire  # noqa: E402
+from server.test.faults.raftstore.nodes import Node, StoreCluster, retire  # noqa: E402
 from server.test.faults.schedule import NAMES, SECONDS  # noqa: E402
 from server.test.faults.simulated_machine import SimulatedMachine  # noqa: E402
 
@@ -245,6 +245,23 @@ def test_mistakes_in_replacing():
     equal(3, len(table(a, "/nodes")))
     c.start([*new, "--replaces=c"])
     equal(["v"], values(cluster, c))
+
+
+@simulated.test
+def test_the_successor_of_a_single_node_loses_power():
+    """The old node has stopped, so it cannot help to commit its removal again."""
+    cluster = StoreCluster({"a": SimulatedMachine("a", 1)}, {"a": PROGRAM},
+                           Options(raftstore=StoreOptions(log_bytes=1 << 20)))
+    old = cluster.nodes[0]
+    put(cluster, old, "kept")
+    new = Node("b", SimulatedMachine("b", 2), PROGRAM, old.options)
+    new.cluster_flags = ["--initial-cluster", f"a={old.peer_url},b={new.peer_url}", "--replaces=a"]
+    cluster.start(new)
+    wait_for_log(new, "all ranges have moved")
+    old.kill()
+    new.lose_power()
+    cluster.start(new)
+    equal(["kept"], values(cluster, new))
 
 
 if __name__ == "__main__":
