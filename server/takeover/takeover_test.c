@@ -340,6 +340,35 @@ TEST(takeover_of_the_last_of_several)
 	teardown_etcd();
 }
 
+/* Appends this member's removal, and sets the saved commit index back to before the last writes. */
+static void append_own_removal(void)
+{
+	struct wal_contents c;
+	struct wal_fault fault;
+	struct wal *w;
+
+	EXPECT_EQ(WAL_OK, wal_open(wal_dir(), (struct wal_snapshot){0}, &w, &c, &fault));
+	const struct raft_conf_change cc = {
+		.type = RAFT_CONF_CHANGE_REMOVE_NODE, .node_id = c.metadata.node_id};
+	struct raft_entries ents = {0};
+	membership_push_change(&ents, c.last_index + 1, c.hard_state.term, &cc);
+	c.hard_state.commit = c.last_index - ENTRIES_BEHIND - 1;
+	EXPECT_EQ(WAL_OK, wal_save(w, &c.hard_state, ents.v, ents.len, true, &fault));
+	EXPECT_EQ(WAL_OK, wal_close(w, &fault));
+	raft_entries_free(&ents);
+	wal_contents_free(&c);
+}
+
+TEST(takeover_by_force_keeps_writes_after_the_commit_index)
+{
+	setup_etcd();
+	add_member(5, RAFT_CONF_CHANGE_ADD_NODE);
+	append_own_removal();
+	config.force_new_cluster = true;
+	expect_all_keys();
+	teardown_etcd();
+}
+
 TEST(takeover_without_the_wal)
 {
 	setup_etcd();
