@@ -82,7 +82,7 @@ def start_by_force(cluster, member):
     member.start([*cluster.flags(member), "--force-new-cluster"])
 
 
-def expect_alone(cluster, member, value):
+def expect_single_member(cluster, member, value):
     answer = cluster.ask_one_of([member], "/v3/kv/range", {"key": encode("k")})
     equal([value], [decode(pair["value"]) for pair in answer.get("kvs", [])])
     equal(1, len(member.ask("/v3/cluster/member/list", {})["members"]))
@@ -91,10 +91,10 @@ def expect_alone(cluster, member, value):
 def expect_recovery_by_force(cluster, member, value):
     """The result must survive a power cut, and a start without the flag."""
     start_by_force(cluster, member)
-    expect_alone(cluster, member, value)
+    expect_single_member(cluster, member, value)
     member.lose_power()
     cluster.start(member)
-    expect_alone(cluster, member, value)
+    expect_single_member(cluster, member, value)
 
 
 def wal_dir(member):
@@ -242,7 +242,7 @@ def test_the_last_member_loses_power_after_the_answer(case):
     remove(members[1 - stays], at=members[asked])
     crash_all(cluster)
     cluster.start(members[stays])
-    expect_alone(cluster, members[stays], "kept")
+    expect_single_member(cluster, members[stays], "kept")
 
 
 @simulated.test_each(False, True)
@@ -270,7 +270,7 @@ def test_a_directory_that_an_older_release_left_stuck():
     crash_all(cluster)
     forget_last_commit(leader)
     cluster.start(leader)
-    expect_alone(cluster, leader, "kept")
+    expect_single_member(cluster, leader, "kept")
 
 
 @simulated.test
