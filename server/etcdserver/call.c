@@ -13,6 +13,15 @@ void rpc_calls_fail(struct msg_queue *calls, enum rpc_error error)
 		rpc_call_fail(container_of(m, struct rpc_call, mail), error);
 }
 
+void rpc_calls_finish(struct msg_queue *calls)
+{
+	for (struct mail *m; (m = msg_queue_pop(calls));) {
+		struct rpc_call *call = container_of(m, struct rpc_call, mail);
+		assert(!call->wait_due.at);
+		call->done(call);
+	}
+}
+
 unsigned rpc_calls_expire(struct msg_queue *calls, uint64_t now_ns, uint64_t *next_ns)
 {
 	struct msg_queue all = msg_queue_take_all(calls);

@@ -209,6 +209,27 @@ TEST(etcdserver_stop_answers_all_calls)
 	teardown();
 }
 
+/* No thread runs here, so all messages are still in the raft thread's inbox at the end. */
+TEST(etcdserver_release_answers_leftover_calls)
+{
+	struct test_call put, range, change = {.call.done = on_done};
+	struct storage_msg *applied = xcalloc(1, sizeof *applied);
+
+	setup();
+	EXPECT(!etcdserver_open(&config, &server));
+	begin(&put, "Put", "\x0a\x01k", 3);
+	begin(&range, "Range", "\x0a\x01k", 3);
+	sem_init(&change.done, 0, 0);
+	applied->mail.kind = THREAD_MSG_APPLIED;
+	msg_queue_push(&applied->answers, &change.call.mail);
+	mailbox_send(&server->raft.inbox, &applied->mail);
+	EXPECT(etcdserver_release(server));
+	EXPECT_EQ(RPC_STOPPED, end(&put));
+	EXPECT_EQ(RPC_STOPPED, end(&range));
+	EXPECT_EQ(RPC_OK, end(&change));
+	teardown();
+}
+
 /* After a power loss the files are there only if all directories on the way to them are. */
 TEST(etcdserver_directories_survive_power_loss)
 {

@@ -73,6 +73,7 @@ static inline void storage_msg_free(struct storage_msg *w)
 {
 	/* Reference counts of payloads are not atomic. The main thread frees the leftovers. */
 	assert(this_thread == THREAD_RAFT || this_thread == THREAD_OTHER);
+	assert(!w->answers.first);
 	raft_message_free(&w->m);
 	free(w);
 }
