@@ -48,6 +48,11 @@ static bool is_on_disk(int fd, struct stat *st)
 	return is_member() && fd > STDERR_FILENO && fstat(fd, st) == 0 && S_ISREG(st->st_mode);
 }
 
+static bool refuses_all_changes(void)
+{
+	return is_member() && own_faults()->disk_full && own_faults()->copy_on_write;
+}
+
 /* --- the journal ------------------------------------------------------------------------------ */
 
 void disk_open_journal(const char *folder)
@@ -142,7 +147,8 @@ static bool before_write(int fd, off_t offset, size_t len)
 	if (offset < 0)
 		offset = fcntl(fd, F_GETFL) & O_APPEND ? st.st_size : lseek(fd, 0, SEEK_CUR);
 
-	bool no_space = own_faults()->disk_full && offset + (off_t)len > st.st_size;
+	bool grows = offset + (off_t)len > st.st_size;
+	bool no_space = grows ? own_faults()->disk_full : refuses_all_changes();
 	if (no_space || percent_chance(own_faults()->disk_error_percent)) {
 		errno = no_space ? ENOSPC : EIO;
 		return false;
@@ -207,9 +213,12 @@ EXPORT int fdatasync(int fd)
 	clock_sleep(
 		random_between(SYNC_MIN_NS, SYNC_MAX_NS) + random_between(delay_ns / 2, delay_ns));
 
-	bool failed = percent_chance(own_faults()->disk_error_percent);
+	bool no_space = refuses_all_changes();
+	bool failed = no_space || percent_chance(own_faults()->disk_error_percent);
 	append((struct record){failed ? FAILED_SYNC : SYNC, st.st_ino, .offset = began}, NULL);
-	return failed ? fail(EIO) : 0;
+	if (failed)
+		return fail(no_space ? ENOSPC : EIO);
+	return 0;
 }
 
 EXPORT int fsync(int fd)
@@ -241,6 +250,9 @@ EXPORT int open(const char *path, int flags, ...)
 		return REAL(open)(path, flags, mode);
 
 	bool is_new = access(path, F_OK) != 0;
+	if (is_new && refuses_all_changes())
+		return fail(ENOSPC);
+
 	int fd = REAL(open)(path, flags & ~O_TRUNC, mode);
 	if (fd >= 0 && is_new)
 		record_names(CREATE, path, "", "");
@@ -274,6 +286,8 @@ EXPORT int rename(const char *from, const char *to)
 {
 	char kept[PATH_MAX];
 
+	if (refuses_all_changes())
+		return fail(ENOSPC);
 	keep(to, kept);
 	int rc = REAL(rename)(from, to);
 	if (rc == 0)

@@ -54,7 +54,7 @@ class Faults(ctypes.Structure):
     """struct faults of simulation.h. You can change a field at any time."""
     _fields_ = [*((name, ctypes.c_int64) for name in (
         "paused", "powered_off", "closed_port", "wall_offset_ns", "preempt_per_mille", "preempt_max_ns", "disk_full",
-        "disk_error_percent", "sync_delay_ns")), ("links", Link * HOSTS)]
+        "copy_on_write", "disk_error_percent", "sync_delay_ns")), ("links", Link * HOSTS)]
 
 
 def faults_of(host: int) -> Faults:
