@@ -4,6 +4,7 @@
 import contextlib
 import functools
 import os
+import re
 import signal
 import subprocess
 import threading
@@ -23,6 +24,9 @@ STUCK_SECONDS = 120
 PASSES = 3
 Found = TypeVar("Found")
 PEER_PORT = 2380
+# These files report that a start has failed.
+STARTUP_CALLER = re.compile(r'"caller":"[^"]*(main|received_db)\.c:')
+ETCD_CALLER = re.compile(r'"caller":"[^"]*\.go:')
 
 
 class Stuck(Exception):
@@ -43,6 +47,7 @@ class Member:
         self.failing_disks = 0  # so many faults allow it to exit with status 1
         self.joins = False  # a cluster that is there already
         self.started: int | None = None  # when its process was; None after we have ended it
+        self.log_offset = 0  # where the output of its last process begins
         self.ended: list[tuple[int, int]] = []  # processes that ended by themselves: their start and their status
         self.bad_answers: list[tuple[int, str]] = []  # when a client could not read one, and its error
         self.died_at: list[str] = []  # places in its code
@@ -58,6 +63,8 @@ class Member:
 
     def start(self, flags: list[str]) -> None:
         self.started = now()
+        if os.path.exists(self.host.log):
+            self.log_offset = os.path.getsize(self.host.log)
         self.host.start([self.program, *flags],
                         {**self.points.env, "wal_segment_size": str(self.options.segment_bytes)})
         self.was_started.set()
@@ -76,6 +83,13 @@ class Member:
             self.ended.append((self.started, status))
         self.started = None
         self.was_started.clear()
+
+    def disk_excuses_exit(self) -> bool:
+        """On a bad disk, our programs may fail to start. Only the original etcd may exit later."""
+        with open(self.host.log, encoding="utf-8", errors="replace") as log:
+            log.seek(self.log_offset)
+            fatal = "".join(line for line in log if '"level":"fatal"' in line)
+        return bool(STARTUP_CALLER.search(fatal) or ETCD_CALLER.search(fatal))
 
     def kill(self) -> None:
         self.note_end()

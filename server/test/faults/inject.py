@@ -259,10 +259,14 @@ def defragment(_: Cluster, member: Member) -> Iterator[None]:
 
 
 def restart_if_it_gave_up(cluster: Cluster, member: Member) -> None:
-    """A member may end with status 1 when it cannot write."""
-    if not member.runs():
+    """The exit is a violation, unless a bad disk may cause it."""
+    if member.runs():
+        return
+    if member.disk_excuses_exit():
         member.note_end(1)
-        cluster.start(member)
+    else:
+        member.note_end()
+    cluster.start(member)
 
 
 @contextlib.contextmanager
