@@ -55,7 +55,7 @@ struct faults {
 	int64_t preempt_per_mille; /* at each unlock and wakeup */
 	int64_t preempt_max_ns;    /* a few preempted threads sleep, for up to this time */
 	int64_t disk_full;
-	int64_t copy_on_write; /* overwriting, syncing and naming a file need space, too */
+	int64_t copy_on_write;      /* overwriting, syncing and naming a file need space, too */
 	int64_t disk_error_percent; /* of the writes and syncs */
 	int64_t sync_delay_ns;
 	struct link from[HOSTS]; /* by sender */

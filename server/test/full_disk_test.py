@@ -25,7 +25,6 @@ from server.test.faults import inject  # noqa: E402
 from server.test.faults.api import NoAnswer, NotSent, encode, revision  # noqa: E402
 from server.test.faults.cluster import until  # noqa: E402
 from server.test.faults.options import Options  # noqa: E402
-from server.test.faults.trial import WRITE  # noqa: E402
 
 OPTIONS = Options(snapshot_count=5, catchup_entries=1, segment_bytes=4000, max_wals=1)
 KEYS = {"key": encode("k"), "range_end": encode("l"), "keys_only": True}
