@@ -76,8 +76,8 @@ struct etcdserver {
 bool etcdserver_release(struct etcdserver *s);
 
 /* etcdserver_install replaces all state that was built from the log with the leader's snapshot at
- * this entry. Apply thread. */
-void etcdserver_install(struct etcdserver *s, struct wal_snapshot at);
+ * m->at, and sets m->error. Apply thread. */
+void etcdserver_install(struct etcdserver *s, struct install_msg *m);
 
 /* The threads' main functions; the argument is the struct etcdserver. */
 void *etcdserver_raft_main(void *s);

@@ -82,6 +82,7 @@ static inline void storage_msg_free(struct storage_msg *w)
 struct install_msg {
 	struct barrier barrier;
 	struct wal_snapshot at;
+	char *error; /* the answer: NULL, or why nothing has changed; the sender frees it */
 };
 
 struct snapshot_mark {

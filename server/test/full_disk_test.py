@@ -160,6 +160,18 @@ def test_installing_a_snapshot_needs_no_space():
     scenario.expect_recovery()
 
 
+@simulated.test_each("raft_before_save_snap", "raft_after_save_snap")
+def test_an_installation_that_waits_raises_the_alarm(point):
+    scenario = Scenario(copy_on_write=True)
+    scenario.fill_at(point)
+    assert "NOSPACE" in str(scenario.member.ask("/v3/maintenance/status", {}))
+    scenario.expect_recovery()
+
+
+def test_sigterm_ends_an_installation_that_waits():
+    check(["raft_after_save_snap"], copy_on_write=True, endings=[Scenario.terminate])
+
+
 def test_a_failed_conversion_leaves_no_files():
     check(["backend_before_create"], endings=[Scenario.free_space])
 
@@ -197,6 +209,11 @@ def test_the_disk_of_a_snapshots_sender_is_full(copy_on_write):
 @thorough("it takes a hundred clusters")
 def test_each_point():
     check(running_points())
+
+
+@thorough("it takes a hundred clusters")
+def test_each_point_with_copy_on_write():
+    check(running_points(), copy_on_write=True)
 
 
 if __name__ == "__main__":
