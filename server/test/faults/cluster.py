@@ -44,7 +44,7 @@ class Member:
         self.lock = threading.Lock()
         self.quality = threading.Lock()  # a thread that loses or delays its packets holds this
         self.was_started = threading.Event()  # clear while its process is known to be gone
-        self.failing_disks = 0  # so many faults allow it to exit with status 1
+        self.failing_disks = 0  # so many faults allow its start or its shutdown to fail
         self.joins = False  # a cluster that is there already
         self.started: int | None = None  # when its process was; None after we have ended it
         self.log_offset = 0  # where the output of its last process begins
@@ -78,7 +78,8 @@ class Member:
     def note_end(self, *expected: int) -> None:
         """Notes if the process has ended by itself, with another status than these."""
         status = self.host.status
-        expected += (1,) if self.failing_disks else ()
+        if status == 1 and self.failing_disks and self.disk_excuses_exit():
+            expected += (1,)
         if self.started is not None and status is not None and status not in expected:
             self.ended.append((self.started, status))
         self.started = None
@@ -123,9 +124,13 @@ class Member:
 
     def stop(self) -> None:
         """Ends it in good order. Raises Stuck."""
+        was_running = self.runs()
         self.signal(signal.SIGTERM)
         until(lambda: not self.runs(), lambda: f"{self.name} does not end when it should")
-        self.note_end(0, -signal.SIGTERM)
+        if was_running and self.failing_disks:  # its last writes may fail
+            self.note_end(0, 1, -signal.SIGTERM)
+        else:
+            self.note_end(0, -signal.SIGTERM)
 
     def ask(self, path: str, message: Message, seconds: float = 5) -> Message:
         """Raises NotSent, NoAnswer."""
