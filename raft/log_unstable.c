@@ -35,7 +35,7 @@ void unstable_stable_to(struct unstable *u, struct entry_id id)
 			id.index, id.term, id.index, term);
 		return;
 	}
-	raft_entries_drop_front(&u->entries, id.index + 1 - u->offset);
+	raft_entry_queue_drop(&u->entries, &u->gap, id.index + 1 - u->offset);
 	u->offset = id.index + 1;
 	u->offset_in_progress = RAFT_MAX(u->offset_in_progress, u->offset);
 }
@@ -80,7 +80,7 @@ void unstable_truncate_and_append(struct unstable *u, const struct raft_entry *e
 		raft_entries_truncate(&u->entries, from - u->offset);
 		u->offset_in_progress = RAFT_MIN(u->offset_in_progress, from);
 	}
-	raft_entries_append(&u->entries, ents, n);
+	raft_entry_queue_append(&u->entries, u->gap, ents, n);
 }
 
 const struct raft_entry *unstable_slice(const struct unstable *u, raft_index lo, raft_index hi)
@@ -99,5 +99,5 @@ void unstable_free(struct unstable *u)
 {
 	raft_snapshot_unref(u->snapshot);
 	u->snapshot = NULL;
-	raft_entries_free(&u->entries);
+	raft_entry_queue_free(&u->entries, &u->gap);
 }

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 /* The library has no error paths for a failed allocation. Raft tolerates crashes, so an abort is
  * always safe. */
@@ -45,4 +46,40 @@ void *raft_grow_more(void *v, uint32_t *cap, size_t want, size_t size)
 		n *= 2;
 	*cap = (uint32_t)n;
 	return raft_realloc(v, n * size);
+}
+
+static char *queue_allocation(void *v, uint32_t gap, size_t size)
+{
+	return gap > 0 ? (char *)v - gap * size : v;
+}
+
+void *raft_queue_grow(void *v, uint32_t *cap, uint32_t gap, size_t want, size_t size)
+{
+	if (want <= *cap)
+		return v;
+	uint32_t total = gap + *cap;
+	char *allocation = raft_grow_more(queue_allocation(v, gap, size), &total, gap + want, size);
+	*cap = total - gap;
+	return allocation + gap * size;
+}
+
+void *raft_queue_drop(void *v, uint32_t *cap, uint32_t *gap, size_t n, size_t kept, size_t size)
+{
+	char *allocation = queue_allocation(v, *gap, size);
+	char *first = (char *)v + n * size;
+
+	/* Close the gap only if that moves no more elements than were dropped since the last time. */
+	if (kept <= *gap + n) {
+		*cap += *gap;
+		*gap = 0;
+		return memmove(allocation, first, kept * size);
+	}
+	*cap -= (uint32_t)n;
+	*gap += (uint32_t)n;
+	return first;
+}
+
+void raft_queue_free(void *v, uint32_t gap, size_t size)
+{
+	free(queue_allocation(v, gap, size));
 }

@@ -22,4 +22,14 @@ static inline void *raft_grow(void *v, uint32_t *cap, size_t want, size_t size)
 	return want <= *cap ? v : raft_grow_more(v, cap, want, size);
 }
 
+/* A queue is such an array that also drops elements at its front, in amortized constant time. v
+ * points to its first element, and cap counts from there. The allocation begins gap elements before
+ * v, so never pass a queue to raft_grow or free.
+ *
+ * raft_queue_grow is raft_grow for a queue. raft_queue_drop drops the first n elements, and keeps
+ * the next kept elements. Both return the new v. */
+void *raft_queue_grow(void *v, uint32_t *cap, uint32_t gap, size_t want, size_t size);
+void *raft_queue_drop(void *v, uint32_t *cap, uint32_t *gap, size_t n, size_t kept, size_t size);
+void raft_queue_free(void *v, uint32_t gap, size_t size);
+
 #endif

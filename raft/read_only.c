@@ -5,8 +5,7 @@
  *
  * Heartbeats carry the id of a read, and their responses return it. No id is used twice, so a
  * late response cannot confirm a newer read. (In the original, the id is always the context that
- * the application has chosen.) The queue is searched from its head, where the read that was just
- * acknowledged nearly always is.
+ * the application has chosen.)
  */
 #include "raft/raft_internal.h"
 
@@ -37,48 +36,72 @@ void read_only_reset(struct read_only *ro)
 	for (uint32_t i = 0; i < ro->len; i++)
 		read_index_status_free(&ro->queue[i]);
 	ro->len = 0;
+	raft_map_clear(&ro->requests);
 }
 
 void read_only_free(struct read_only *ro)
 {
 	read_only_reset(ro);
-	free(ro->queue);
+	raft_queue_free(ro->queue, ro->gap, sizeof(*ro->queue));
+	raft_map_free(&ro->requests);
 	*ro = (struct read_only){.option = ro->option};
+}
+
+/* compare_id is like memcmp. Ids are big-endian numbers, and a longer one is greater. */
+static int compare_id(const struct raft_context *id, const void *other, size_t len)
+{
+	if (id->len != len)
+		return id->len < len ? -1 : 1;
+	return len == 0 ? 0 : memcmp(id->u.bytes, other, len);
 }
 
 static struct read_index_status *read_only_find(
 	const struct read_only *ro, const void *ctx, size_t len)
 {
-	for (uint32_t i = 0; i < ro->len; i++) {
-		if (raft_context_equal(&ro->queue[i].id, ctx, len))
-			return &ro->queue[i];
+	uint32_t lo = 0, hi = ro->len;
+
+	/* Nearly always, a response is for the oldest read or for one that is answered, and the
+	 * leader itself acknowledges the newest. */
+	if (hi > 1 && compare_id(&ro->queue[0].id, ctx, len) >= 0)
+		hi = 1;
+	if (hi > 1 && compare_id(&ro->queue[hi - 1].id, ctx, len) <= 0)
+		lo = hi - 1;
+	while (lo < hi) {
+		uint32_t mid = lo + (hi - lo) / 2;
+		int order = compare_id(&ro->queue[mid].id, ctx, len);
+		if (order == 0)
+			return &ro->queue[mid];
+		if (order < 0)
+			lo = mid + 1;
+		else
+			hi = mid;
 	}
 	return NULL;
 }
 
-/* read_only_has tells whether m is a duplicate of a request that waits. */
-static bool read_only_has(const struct read_only *ro, const struct raft_message *m)
+/* read_only_register adds m to ro->requests. Returns: false if m is a duplicate of a request that
+ * waits: it has the same sender, tag and context. */
+static bool read_only_register(struct read_only *ro, const struct raft_message *m)
 {
 	const struct raft_entry *e = &m->entries.v[0];
-	for (uint32_t i = 0; i < ro->len; i++) {
-		const struct raft_message *req = &ro->queue[i].req;
-		const struct raft_entry *other = &req->entries.v[0];
-		if (req->from == m->from && other->index == e->index && other->term == e->term &&
-			other->len == e->len &&
-			(e->len == 0 || memcmp(other->data, e->data, e->len) == 0))
-			return true;
-	}
-	return false;
+	const uint64_t origin[] = {m->from, e->term, e->index};
+	size_t key_len = sizeof(origin) + e->len;
+	unsigned char *key = raft_malloc(key_len);
+
+	memcpy(key, origin, sizeof(origin));
+	if (e->len > 0)
+		memcpy(key + sizeof(origin), e->data, e->len);
+	raft_map_put(&ro->requests, key, key_len);
+	free(key);
+	return ro->requests.len > ro->len;
 }
 
-/* read_only_next_id returns an id that is greater than all before it; ids are big-endian
- * numbers, and a longer one is greater. If the context in e is such an id, heartbeats carry
- * the same bytes as the original's. */
+/* read_only_next_id returns an id that is greater than all before it. If the context in e is such
+ * an id, heartbeats carry the same bytes as the original's. */
 static struct raft_context read_only_next_id(struct read_only *ro, const struct raft_entry *e)
 {
 	struct raft_context *id = &ro->last_id;
-	bool greater = e->len > id->len ||
-		       (e->len > 0 && e->len == id->len && memcmp(e->data, id->u.bytes, e->len) > 0);
+	bool greater = compare_id(id, e->data, e->len) < 0;
 	if (greater && e->len <= sizeof(uint64_t)) {
 		raft_context_set(id, e->data, e->len);
 		return *id;
@@ -93,12 +116,12 @@ static struct raft_context read_only_next_id(struct read_only *ro, const struct 
 
 void read_only_add_request(struct read_only *ro, raft_index index, struct raft_message *m)
 {
-	if (read_only_has(ro, m)) {
+	if (!read_only_register(ro, m)) {
 		raft_message_free(m);
 		return;
 	}
 	struct raft_context id = read_only_next_id(ro, &m->entries.v[0]);
-	ro->queue = raft_grow(ro->queue, &ro->cap, ro->len + 1, sizeof(*ro->queue));
+	ro->queue = raft_queue_grow(ro->queue, &ro->cap, ro->gap, ro->len + 1, sizeof(*ro->queue));
 	ro->queue[ro->len++] = (struct read_index_status){
 		.req = raft_message_move(m),
 		.index = index,
@@ -128,7 +151,9 @@ size_t read_only_advance(
 	*rss = raft_malloc(n * sizeof(**rss));
 	memcpy(*rss, ro->queue, n * sizeof(**rss));
 	ro->len -= (uint32_t)n;
-	memmove(ro->queue, ro->queue + n, ro->len * sizeof(*ro->queue));
+	ro->queue = raft_queue_drop(ro->queue, &ro->cap, &ro->gap, n, ro->len, sizeof(*ro->queue));
+	while (ro->requests.len > ro->len)
+		raft_map_remove(&ro->requests, ro->requests.oldest);
 	return n;
 }
 

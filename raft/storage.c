@@ -120,7 +120,7 @@ void raft_memory_storage_free(struct raft_memory_storage *ms)
 	if (!ms)
 		return;
 	raft_snapshot_unref(ms->snapshot);
-	raft_entries_free(&ms->ents);
+	raft_entry_queue_free(&ms->ents, &ms->gap);
 	free(ms);
 }
 
@@ -154,7 +154,7 @@ enum raft_error raft_memory_storage_append(
 		raft_panicf(NULL, "missing log entry [last: %llu, append at: %llu]",
 			ms_last_index(ms), ents[0].index);
 	raft_entries_truncate(&ms->ents, at);
-	raft_entries_append(&ms->ents, ents, len);
+	raft_entry_queue_append(&ms->ents, ms->gap, ents, len);
 	return RAFT_OK;
 }
 
@@ -169,7 +169,7 @@ enum raft_error raft_memory_storage_compact(
 
 	/* The entry at compact_index becomes the dummy: of it, only its place is
 	 * remembered. */
-	raft_entries_drop_front(&ms->ents, compact_index - ms_offset(ms));
+	raft_entry_queue_drop(&ms->ents, &ms->gap, compact_index - ms_offset(ms));
 	struct raft_entry *dummy = &ms->ents.v[0];
 	raft_buf_unref(dummy->buf);
 	*dummy = (struct raft_entry){.term = dummy->term, .index = dummy->index};
@@ -212,7 +212,7 @@ enum raft_error raft_memory_storage_apply_snapshot(
 	raft_snapshot_ref(snap);
 	raft_snapshot_unref(ms->snapshot);
 	ms->snapshot = snap;
-	raft_entries_clear(&ms->ents);
+	raft_entry_queue_free(&ms->ents, &ms->gap);
 	raft_entries_push(&ms->ents, &(struct raft_entry){
 					     .term = snap->metadata.term,
 					     .index = snap->metadata.index,

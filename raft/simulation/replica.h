@@ -6,6 +6,7 @@
 #include "raft/extra/app.h"
 #include "raft/simulation/cluster.h"
 #include "raft/simulation/disk.h"
+#include "raft/simulation/event_queue.h"
 #include "raft/simulation/safety.h"
 
 struct raft_replica {
@@ -18,8 +19,8 @@ struct raft_replica {
 	void *state;                    /* NULL exactly if app.rn is */
 	raft_index applied;             /* never before the snapshot on the disk */
 	struct raft_conf_state members; /* as of applied */
-	struct raft_read_state *reads;  /* between Readys, each has an index > applied */
-	uint32_t reads_len, reads_cap;
+	/* The contexts of reads, by their index. Between Readys, each index is > applied. */
+	struct raft_event_queue reads;
 };
 
 /* raft_replicas_new makes an array of replicas, by id, with disks for the options o. Pass it to the

@@ -6,11 +6,6 @@
 #include <assert.h>
 #include <stdlib.h>
 
-struct leader {
-	raft_term term;
-	raft_id id;
-};
-
 /* An entry, as the first node has saved it. It holds a reference to the payload. */
 struct saved {
 	struct raft_entry entry;
@@ -26,8 +21,7 @@ struct position {
 };
 
 struct raft_safety {
-	struct leader *leaders; /* at most one per term */
-	uint32_t leaders_len, leaders_cap;
+	struct raft_map leaders; /* from a term to the id of its leader */
 	struct position *log; /* [index] */
 	uint32_t log_len, log_cap;
 };
@@ -46,7 +40,7 @@ void raft_safety_free(struct raft_safety *s)
 			free(x);
 		}
 	free(s->log);
-	free(s->leaders);
+	raft_map_free(&s->leaders);
 	free(s);
 }
 
@@ -56,18 +50,13 @@ void raft_safety_check_role(struct raft_safety *s, const struct raft_rawnode *rn
 
 	if (r->state != RAFT_STATE_LEADER)
 		return;
-	for (uint32_t i = s->leaders_len; i-- > 0;) {
-		if (s->leaders[i].term != r->term)
-			continue;
-		if (s->leaders[i].id != r->id)
-			raft_panicf(NULL,
-				"Election Safety is violated: nodes %llu and %llu are leaders of term %llu",
-				s->leaders[i].id, r->id, r->term);
-		return;
-	}
-	s->leaders =
-		raft_grow(s->leaders, &s->leaders_cap, s->leaders_len + 1, sizeof(*s->leaders));
-	s->leaders[s->leaders_len++] = (struct leader){r->term, r->id};
+	struct raft_map_item *leader = raft_map_put(&s->leaders, &r->term, sizeof(r->term));
+	if (leader->value == RAFT_NONE)
+		leader->value = r->id;
+	if (leader->value != r->id)
+		raft_panicf(NULL,
+			"Election Safety is violated: nodes %llu and %llu are leaders of term %llu",
+			(raft_id)leader->value, r->id, r->term);
 }
 
 static struct position *position_at(struct raft_safety *s, raft_index index)

@@ -340,12 +340,12 @@ TEST(lost_reads_are_forgotten)
 	handle_ready(2);
 	drop(2, 1, 0);
 	for (int i = 0; i < 1024; i++) {
-		EXPECT_EQ(1, node[2].rn->raft->read_requests.len);
+		EXPECT_EQ(1, node[2].rn->raft->read_requests.waiting.len);
 		get(2, "a");
 	}
-	EXPECT_EQ(0, node[2].rn->raft->read_requests.len);
+	EXPECT_EQ(0, node[2].rn->raft->read_requests.waiting.len);
 	get(4, "no leader");
-	EXPECT_EQ(0, node[4].rn->raft->read_requests.len);
+	EXPECT_EQ(0, node[4].rn->raft->read_requests.waiting.len);
 }
 
 /* ---- One voter -------------------------------------------------------------- */
