@@ -396,6 +396,9 @@ void raft_multi_tick(struct raft_multi *m)
 		next = g->next_awake;
 		if (!g->app.rn)
 			continue;
+		/* After a failed transfer, raft needs ticks to leave a joint configuration. */
+		if (g->app.rn->raft->trk.config.auto_leave)
+			g->idle = -1; /* this tick does not count */
 		group_call_voters(g);
 		group_tick(g);
 	}

@@ -92,7 +92,8 @@ struct raft_cluster_options {
 	unsigned voters; /* nodes 1 to voters are members from the start, the others are not; 0: all
 	                  * are */
 	/* The configuration of the nodes. The cluster sets id, storage, applied and seed. NULL: an
-	 * election timeout of 10 ticks, pre_vote and check_quorum, and no log lines.
+	 * election timeout of 10 ticks, pre_vote, check_quorum and step_down_on_removal, and no log
+	 * lines.
 	 * Requires: async_storage_writes is false. */
 	const struct raft_config *config;
 

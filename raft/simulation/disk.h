@@ -57,7 +57,7 @@ void raft_disk_compact(struct raft_disk *d, raft_index index);
 bool raft_change_leaves_voters(struct raft_ids voters, const struct raft_conf_change_v2 *cc);
 
 /* raft_disk_change_members applies e, a committed change of members, to the disk's node. It refuses
- * a change after which there would be no voter: raft leaves this check to the application. */
+ * a change after which there would be no voter: the lab's nodes have unchecked_conf_changes. */
 void raft_disk_change_members(struct raft_disk *d, struct raft_rawnode *rn,
 	const struct raft_entry *e, struct raft_conf_state *members);
 

@@ -348,6 +348,45 @@ TEST(lost_reads_are_forgotten)
 	EXPECT_EQ(0, node[4].rn->raft->read_requests.waiting.len);
 }
 
+TEST(repeated_reads_cancel_only_their_own_answers)
+{
+	enum { READS = 100 };
+	bool answered[READS] = {0};
+
+	cluster(1, RAFT_READ_ONLY_SAFE);
+	get(1, "\7"); /* the position of this answer is outdated after its Ready */
+	for (unsigned char step = 1; step <= 3; step++)
+		for (unsigned char id = 0; id < READS; id += step)
+			raft_rawnode_read_index(node[1].rn, &id, 1);
+	const struct raft_ready *rd = raft_rawnode_ready(node[1].rn);
+	EXPECT_EQ(READS, rd->read_states_len);
+	for (size_t i = 0; i < READS; i++) {
+		const unsigned char *id = raft_context_data(&rd->read_states[i].request_ctx);
+
+		EXPECT(!answered[*id]);
+		answered[*id] = true;
+	}
+}
+
+TEST(long_queue_of_reads_is_confirmed_up_to_each_response)
+{
+	int requests = 0;
+
+	cluster(2, RAFT_READ_ONLY_SAFE);
+	delayed[2][1] = true;
+	for (uint32_t confirmed = 3; confirmed < 900; confirmed += 3) {
+		for (int i = 0; i < 4; i++) {
+			raft_rawnode_read_index(node[1].rn, &requests, sizeof(requests));
+			requests++;
+		}
+		settle();
+		deliver_copy(2, 1, confirmed - 1);
+		deliver_copy(2, 1, confirmed - 2);
+		settle();
+		EXPECT_EQ(confirmed, node[1].answers);
+	}
+}
+
 /* ---- One voter -------------------------------------------------------------- */
 
 TEST(lone_voter_reads_what_it_has_acknowledged)

@@ -270,3 +270,23 @@ TEST(storage_append_all_compacted)
 	EXPECT_EQ(RAFT_OK, raft_memory_storage_append(s, ents->v, 2));
 	EXPECT_ENTS_EQ(index_terms(3, 3, 4, 5), &s->ents);
 }
+
+/* The log grows and then shrinks, so the array is enlarged and moved while it has a gap. */
+TEST(storage_compacts_in_small_steps)
+{
+	struct raft_memory_storage *s = raft_memory_storage_new();
+	raft_index last = 0;
+
+	for (raft_index compacted = 1; compacted <= 590; compacted++) {
+		while (last < RAFT_MIN(3 * compacted, 600)) {
+			last++;
+			raft_memory_storage_append(s, &(struct raft_entry){.index = last}, 1);
+		}
+		EXPECT_EQ(RAFT_OK, raft_memory_storage_compact(s, compacted));
+		EXPECT_EQ(last - compacted + 1, s->ents.len);
+		EXPECT(s->gap < s->ents.len);
+		for (uint32_t i = 0; i < s->ents.len; i++)
+			EXPECT_EQ(compacted + i, s->ents.v[i].index);
+	}
+	raft_memory_storage_free(s);
+}

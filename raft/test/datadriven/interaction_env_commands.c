@@ -97,24 +97,25 @@ static bool scan_conf_change_arg(struct interaction_env *env, const struct datad
 	return false;
 }
 
+/* The original's proposer checks nothing, and the scripts show what the leader does then. So the
+ * change goes in as a MsgProp, like one from a member that runs the original. */
 static bool propose_changes(struct interaction_env *env, struct interaction_node *n,
 	const struct conf_change_args *args, const struct conf_changes *ccs)
 {
-	if (!args->v1)
-		return interaction_check(env, raft_rawnode_propose_conf_change_v2(
-						      n->rn, &(struct raft_conf_change_v2){
-								     .transition = args->transition,
-								     .changes = ccs->v,
-								     .changes_len = ccs->len,
-							     }));
-	if (ccs->len > 1 || args->transition != RAFT_CONF_CHANGE_TRANSITION_AUTO)
+	struct raft_message m;
+
+	if (args->v1 && (ccs->len > 1 || args->transition != RAFT_CONF_CHANGE_TRANSITION_AUTO))
 		return interaction_errorf(
 			env, "v1 conf change can only have one operation and no transition");
-	return interaction_check(
-		env, raft_rawnode_propose_conf_change(n->rn, &(struct raft_conf_change){
-								     .type = ccs->v[0].type,
-								     .node_id = ccs->v[0].node_id,
-							     }));
+	if (args->v1) {
+		struct raft_conf_change cc = {.type = ccs->v[0].type, .node_id = ccs->v[0].node_id};
+		m = raft_conf_change_msg(&cc);
+	} else {
+		struct raft_conf_change_v2 cc = {
+			.transition = args->transition, .changes = ccs->v, .changes_len = ccs->len};
+		m = raft_conf_change_v2_msg(&cc);
+	}
+	return interaction_check(env, raft_rawnode_step(n->rn, &m));
 }
 
 /* propose-conf-change 1 v1=true|transition=auto|implicit|explicit, and as input

@@ -526,6 +526,7 @@ static void cluster(void)
 	EXPECT(raft_rawnode_propose_conf_change(leader, &cc) == RAFT_OK);
 	settle();
 	ZERO(leave); /* nothing to leave: it becomes an empty entry */
+	EXPECT(raft_rawnode_check_conf_change(leader, &leave) == RAFT_ERR_CONF_CHANGE_INVALID);
 	EXPECT(raft_rawnode_propose_conf_change_v2(leader, &leave) == RAFT_OK);
 	settle();
 
