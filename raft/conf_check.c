@@ -70,7 +70,8 @@ static bool config_is_outdated(struct raft *r)
 		return true;
 	if (r->state == RAFT_STATE_LEADER && !r->disable_conf_change_validation)
 		return false; /* it appends no change while another one is in progress */
-	raft_log_scan(log, first, raft_log_last_index(log) + 1, PAGE_BYTES, count_changes, &changes);
+	raft_log_scan(
+		log, first, raft_log_last_index(log) + 1, PAGE_BYTES, count_changes, &changes);
 	return changes > 0;
 }
 

@@ -7,29 +7,29 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* hash_of is FNV-1a. Its low bits choose the bucket, so the high bits are folded into them. */
-static size_t hash_of(const unsigned char *key, size_t len)
+/* hash_of is FNV-1a, folded to 32 bits. It is never 0. */
+static uint32_t hash_of(const unsigned char *key, size_t len)
 {
 	uint64_t hash = 0xcbf29ce484222325;
 
 	for (size_t i = 0; i < len; i++)
 		hash = (hash ^ key[i]) * 0x100000001b3;
-	return (size_t)(hash ^ (hash >> 32));
+	return (uint32_t)(hash ^ (hash >> 32)) | 1U << 31;
 }
 
-static struct raft_map_item **bucket_of(const struct raft_map *map, size_t hash)
+static size_t wrap(const struct raft_map *map, size_t slot)
 {
-	return &map->buckets[hash & (map->buckets_len - 1)];
+	return slot & (map->slots - 1);
 }
 
 static struct raft_map_item *find(
-	const struct raft_map *map, size_t hash, const void *key, size_t len)
+	const struct raft_map *map, uint32_t hash, const void *key, size_t len)
 {
-	for (struct raft_map_item *it = *bucket_of(map, hash); it; it = it->next_in_bucket) {
-		if (it->hash != hash || it->key_len != len)
+	for (size_t i = wrap(map, hash); map->hashes[i]; i = wrap(map, i + 1)) {
+		if (map->hashes[i] != hash || map->items[i]->key_len != len)
 			continue;
-		if (len == 0 || memcmp(it->key, key, len) == 0)
-			return it;
+		if (len == 0 || memcmp(map->items[i]->key, key, len) == 0)
+			return map->items[i];
 	}
 	return NULL;
 }
@@ -41,29 +41,51 @@ struct raft_map_item *raft_map_get(const struct raft_map *map, const void *key, 
 	return find(map, hash_of(key, len), key, len);
 }
 
-static void add_to_bucket(struct raft_map *map, struct raft_map_item *item)
+static void fill_slot(struct raft_map *map, uint32_t hash, struct raft_map_item *item)
 {
-	struct raft_map_item **bucket = bucket_of(map, item->hash);
+	size_t i = wrap(map, hash);
 
-	item->next_in_bucket = *bucket;
-	*bucket = item;
+	while (map->hashes[i])
+		i = wrap(map, i + 1);
+	map->hashes[i] = hash;
+	map->items[i] = item;
+}
+
+/* free_slot moves later items back, because a search ends at the first free slot. */
+static void free_slot(struct raft_map *map, size_t slot)
+{
+	for (size_t i = wrap(map, slot + 1); map->hashes[i]; i = wrap(map, i + 1)) {
+		size_t probes = wrap(map, i - map->hashes[i]);
+
+		if (probes < wrap(map, i - slot)) /* a search for this item begins after slot */
+			continue;
+		map->hashes[slot] = map->hashes[i];
+		map->items[slot] = map->items[i];
+		slot = i;
+	}
+	map->hashes[slot] = 0;
 }
 
 static void grow(struct raft_map *map)
 {
-	free(map->buckets);
-	map->buckets_len = map->buckets_len ? 2 * map->buckets_len : 4;
-	map->buckets = raft_calloc(map->buckets_len, sizeof(struct raft_map_item *));
-	for (struct raft_map_item *it = map->oldest; it; it = it->newer)
-		add_to_bucket(map, it);
+	struct raft_map old = *map;
+
+	map->slots = old.slots ? 2 * old.slots : 4;
+	map->hashes = raft_calloc(map->slots, sizeof(uint32_t));
+	map->items = raft_calloc(map->slots, sizeof(struct raft_map_item *));
+	for (size_t i = 0; i < old.slots; i++)
+		if (old.hashes[i])
+			fill_slot(map, old.hashes[i], old.items[i]);
+	free(old.hashes);
+	free(old.items);
 }
 
 struct raft_map_item *raft_map_put(struct raft_map *map, const void *key, size_t len)
 {
-	size_t hash = hash_of(key, len);
+	uint32_t hash = hash_of(key, len);
 	struct raft_map_item *item;
 
-	if (2 * map->len >= map->buckets_len)
+	if (2 * map->len >= map->slots)
 		grow(map);
 	item = find(map, hash, key, len);
 	if (item)
@@ -73,7 +95,7 @@ struct raft_map_item *raft_map_put(struct raft_map *map, const void *key, size_t
 	*item = (struct raft_map_item){.older = map->newest, .hash = hash, .key_len = len};
 	if (len > 0)
 		memcpy(item->key, key, len);
-	add_to_bucket(map, item);
+	fill_slot(map, hash, item);
 	if (map->newest)
 		map->newest->newer = item;
 	else
@@ -85,13 +107,13 @@ struct raft_map_item *raft_map_put(struct raft_map *map, const void *key, size_t
 
 void raft_map_remove(struct raft_map *map, struct raft_map_item *item)
 {
-	struct raft_map_item **link = bucket_of(map, item->hash);
+	size_t slot = wrap(map, item->hash);
 
-	while (*link != item) {
-		assert(*link); /* the item is in this map */
-		link = &(*link)->next_in_bucket;
+	while (map->hashes[slot] != item->hash || map->items[slot] != item) {
+		assert(map->hashes[slot]); /* the item is in this map */
+		slot = wrap(map, slot + 1);
 	}
-	*link = item->next_in_bucket;
+	free_slot(map, slot);
 	if (item == map->oldest)
 		map->oldest = item->newer;
 	else
@@ -114,6 +136,7 @@ void raft_map_clear(struct raft_map *map)
 void raft_map_free(struct raft_map *map)
 {
 	raft_map_clear(map);
-	free(map->buckets);
+	free(map->hashes);
+	free(map->items);
 	*map = (struct raft_map){0};
 }

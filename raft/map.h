@@ -10,8 +10,7 @@
 struct raft_map_item {
 	uint64_t value;
 	struct raft_map_item *older, *newer;
-	struct raft_map_item *next_in_bucket;
-	size_t hash;
+	uint32_t hash;
 	size_t key_len;
 	unsigned char key[];
 };
@@ -20,8 +19,11 @@ struct raft_map_item {
 struct raft_map {
 	struct raft_map_item *oldest, *newest; /* NULL if the map is empty */
 	size_t len;
-	struct raft_map_item **buckets;
-	size_t buckets_len; /* 0 or a power of two; at least len */
+	/* Open addressing with linear probing. A search reads only the small array of hashes, which
+	 * stays in the processor's cache. */
+	uint32_t *hashes; /* 0: the slot is free */
+	struct raft_map_item **items;
+	size_t slots; /* the length of both arrays: 0 or a power of two, and at least 2 * len */
 };
 
 /* raft_map_get returns the item with this key, or NULL. */
@@ -33,7 +35,7 @@ struct raft_map_item *raft_map_put(struct raft_map *map, const void *key, size_t
 
 void raft_map_remove(struct raft_map *map, struct raft_map_item *item);
 
-/* raft_map_clear removes all items, and keeps the buckets for reuse. */
+/* raft_map_clear removes all items, and keeps the slots for reuse. */
 void raft_map_clear(struct raft_map *map);
 void raft_map_free(struct raft_map *map);
 

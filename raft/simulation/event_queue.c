@@ -43,35 +43,64 @@ bool raft_event_queue_pop(struct raft_event_queue *q, uint64_t until, struct raf
 	return true;
 }
 
-struct scheduled_call {
+struct raft_scheduled_call {
+	uint64_t at;
 	void (*callback)(void *arg);
 	void *arg;
+	struct raft_scheduled_call *next;
 };
 
 void raft_clock_schedule(
 	struct raft_clock *c, uint64_t after, void (*callback)(void *arg), void *arg)
 {
-	struct scheduled_call *call = raft_malloc(sizeof(*call));
+	struct raft_scheduled_call *call = raft_malloc(sizeof(*call));
 
 	assert(callback);
 	assert(after <= UINT64_MAX - c->now); /* for example, a negative delay */
-	*call = (struct scheduled_call){callback, arg};
-	raft_event_queue_push(&c->events, c->now + after, call);
+	*call = (struct raft_scheduled_call){c->now + after, callback, arg, NULL};
+	if (c->first && call->at < c->last->at) {
+		raft_event_queue_push(&c->events, call->at, call);
+		return;
+	}
+	if (c->first)
+		c->last->next = call;
+	else
+		c->first = call;
+	c->last = call;
+}
+
+/* pop_call removes the earliest call, or returns NULL if none is due. Of two calls with the same
+ * time, the one in the list was scheduled before the one in the heap. */
+static struct raft_scheduled_call *pop_call(struct raft_clock *c, uint64_t until)
+{
+	struct raft_scheduled_call *call = c->first;
+	struct raft_event event;
+
+	if (!call) {
+		assert(c->events.len == 0);
+		return NULL;
+	}
+	if (c->events.len > 0 && c->events.v[0].at < call->at)
+		return raft_event_queue_pop(&c->events, until, &event) ? event.arg : NULL;
+	if (call->at > until)
+		return NULL;
+	c->first = call->next;
+	return call;
 }
 
 bool raft_clock_run(struct raft_clock *c, uint64_t until)
 {
-	struct raft_event next;
 	bool any = false;
 
 	assert(until >= c->now);
-	for (; raft_event_queue_pop(&c->events, until, &next); any = true) {
-		struct scheduled_call call = *(struct scheduled_call *)next.arg;
+	for (struct raft_scheduled_call *due = pop_call(c, until); due; due = pop_call(c, until)) {
+		struct raft_scheduled_call call = *due;
 
-		free(next.arg);
-		if (next.at > c->now)
-			c->now = next.at;
+		free(due);
+		if (call.at > c->now)
+			c->now = call.at;
 		call.callback(call.arg);
+		any = true;
 	}
 	c->now = until;
 	return any;

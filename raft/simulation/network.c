@@ -43,7 +43,7 @@ void raft_network_free(struct raft_network *net)
 		raft_network_flush_rx(net, id);
 		free(net->host[id].rx_queue);
 	}
-	assert(net->clock->events.len == 0); /* a lost packet has sent no new one */
+	assert(!net->clock->first); /* a lost packet has sent no new one */
 	free(net->clock->events.v);
 	for (unsigned from = 0; from <= net->nodes; from++)
 		free(net->cut[from]);

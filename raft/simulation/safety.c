@@ -22,7 +22,7 @@ struct position {
 
 struct raft_safety {
 	struct raft_map leaders; /* from a term to the id of its leader */
-	struct position *log; /* [index] */
+	struct position *log;    /* [index] */
 	uint32_t log_len, log_cap;
 };
 

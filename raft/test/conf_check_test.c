@@ -210,7 +210,8 @@ TEST(change_in_progress_can_make_the_next_one_valid)
 
 	start(2);
 	node(1)->raft->disable_conf_change_validation = true;
-	EXPECT_EQ(RAFT_ERR_CONF_CHANGE_INVALID, raft_rawnode_propose_conf_change_v2(node(1), &leave));
+	EXPECT_EQ(
+		RAFT_ERR_CONF_CHANGE_INVALID, raft_rawnode_propose_conf_change_v2(node(1), &leave));
 	propose_joint(EXPLICIT);
 	EXPECT_EQ(RAFT_OK, raft_rawnode_propose_conf_change_v2(node(1), &leave));
 	raft_cluster_tick(cluster, 1);

@@ -13,11 +13,12 @@
 #include "raft/simulation/event_queue.h"
 
 #include <assert.h>
-#include <limits.h>
-#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
 #include <time.h>
+#include <unistd.h>
 
 enum { ROUNDS = 7 };
 enum { LEADER = 1, FOLLOWER = 2 };
@@ -399,12 +400,34 @@ static const struct job jobs[] = {
 	{"terms of the simulation", terms, .n = 2000},
 };
 
+static _Noreturn void fail(const struct job *job, const char *reason)
+{
+	fprintf(stderr, "raft_growth: %s: %s\n", job->name, reason);
+	exit(1);
+}
+
+/* seconds_of runs the job in a new process, so that no run gets the heap of an earlier one. */
 static double seconds_of(const struct job *job, unsigned n)
 {
-	clock_t start = clock();
+	clock_t *used = mmap(
+		NULL, sizeof(*used), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	int status;
 
-	job->run(job, n);
-	return (double)(clock() - start) / CLOCKS_PER_SEC;
+	if (used == MAP_FAILED)
+		fail(job, "out of memory");
+	pid_t child = fork();
+	if (child == 0) {
+		job->run(job, 1); /* the page faults for the code don't count */
+		clock_t start = clock();
+		job->run(job, n);
+		*used = clock() - start;
+		_exit(0);
+	}
+	if (child < 0 || waitpid(child, &status, 0) != child || status != 0)
+		fail(job, "its process has failed");
+	double seconds = (double)*used / CLOCKS_PER_SEC;
+	munmap(used, sizeof(*used));
+	return seconds;
 }
 
 /* measure prints the least times: other processes can only add to a time. */
@@ -429,11 +452,6 @@ int main(int argc, char **argv)
 	const char *word = argc > 1 ? argv[1] : "";
 	bool found = false;
 
-#ifdef __GLIBC__
-	/* By default, only large blocks return to the kernel, so only 10 n would have page faults. */
-	mallopt(M_MMAP_MAX, 0);
-	mallopt(M_TRIM_THRESHOLD, INT_MAX);
-#endif
 	raft_default_logger.level = RAFT_LOG_PANIC;
 	for (size_t i = 0; i < sizeof(jobs) / sizeof(jobs[0]); i++) {
 		if (!strstr(jobs[i].name, word))

@@ -2,6 +2,8 @@
 #include "raft/simulation/network.h"
 #include "raft/test/runner.h"
 
+#include <stdlib.h>
+
 #include <stdio.h>
 #include <string.h>
 
@@ -91,4 +93,26 @@ TEST(simulation_paused_host_queues_packets_but_no_timers)
 	raft_clock_run(&clock_of_net, 9);
 	EXPECT_STR_EQ("timer@2 a@3 b@3 c@7 ", heard);
 	raft_network_free(&net);
+}
+
+static void expect_in_order(void *arg)
+{
+	static const uint64_t *previous;
+	const uint64_t *at = arg;
+
+	if (previous)
+		EXPECT(*previous < *at || (*previous == *at && previous < at));
+	previous = at;
+}
+
+TEST(clock_runs_calls_by_time_and_then_as_scheduled)
+{
+	static uint64_t at[] = {2, 2, 1, 5, 2, 5, 3, 7, 5, 0, 7};
+	struct raft_clock c = {0};
+
+	for (size_t i = 0; i < sizeof(at) / sizeof(at[0]); i++)
+		raft_clock_schedule(&c, at[i], expect_in_order, &at[i]);
+	for (uint64_t now = 0; now <= 7; now++)
+		EXPECT_EQ(now != 4 && now != 6, raft_clock_run(&c, now));
+	free(c.events.v);
 }
