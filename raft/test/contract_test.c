@@ -355,9 +355,9 @@ TEST(repeated_reads_cancel_only_their_own_answers)
 
 	cluster(1, RAFT_READ_ONLY_SAFE);
 	get(1, "\7"); /* the position of this answer is outdated after its Ready */
-	for (unsigned char step = 1; step <= 3; step++)
-		for (unsigned char id = 0; id < READS; id += step)
-			raft_rawnode_read_index(node[1].rn, &id, 1);
+	for (int step = 1; step <= 3; step++)
+		for (int id = 0; id < READS; id += step)
+			raft_rawnode_read_index(node[1].rn, &(char){(char)id}, 1);
 	const struct raft_ready *rd = raft_rawnode_ready(node[1].rn);
 	EXPECT_EQ(READS, rd->read_states_len);
 	for (size_t i = 0; i < READS; i++) {

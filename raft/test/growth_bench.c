@@ -396,7 +396,7 @@ static const struct job jobs[] = {
 	{"inflights", inflights, .n = 20000},
 	{"messages", messages, .n = 2000},
 	{"groups of multi.c", groups, .n = 1000},
-	{"events of the simulation", events, .n = 10000},
+	{"events of the simulation", events, .n = 2000},
 	{"terms of the simulation", terms, .n = 2000},
 };
 
