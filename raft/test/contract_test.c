@@ -404,6 +404,23 @@ TEST(lone_voter_reads_what_it_has_acknowledged)
 	EXPECT(node[1].read_index >= written);
 }
 
+TEST(lone_voter_skips_its_committed_removal)
+{
+	struct raft_conf_change cc = {.type = RAFT_CONF_CHANGE_REMOVE_NODE, .node_id = 1};
+	struct raft_message m = raft_conf_change_msg(&cc);
+
+	cluster(1, RAFT_READ_ONLY_SAFE);
+	node[1].members = (struct raft_conf_state){0};
+	EXPECT_EQ(RAFT_OK, raft_step(node[1].rn->raft, &m)); /* past RawNode's checks */
+	settle();
+	EXPECT(warned("removed all voters"));
+	EXPECT_EQ(1, node[1].members.voters.len);
+	EXPECT_EQ(RAFT_OK, power_cut(1));
+	campaign(1);
+	put(1, 2);
+	EXPECT_EQ(2, node[1].value);
+}
+
 TEST(removed_leader_is_not_the_lone_voter)
 {
 	cluster(2, RAFT_READ_ONLY_SAFE);
