@@ -242,6 +242,7 @@ struct raft_rawnode *lab_node_start(
 	err = raft_rawnode_new(&c, &rn);
 	LAB_EXPECT(err == RAFT_OK, SAY("a RawNode", "一个 RawNode"),
 		lab_say("%s", raft_strerror(err)));
+	rn->unchecked_conf_changes = true;
 	l->ticks = ticks;
 	l->seed = seed;
 	l->drawn = ~rn->raft->rand_state;
