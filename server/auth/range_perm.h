@@ -33,6 +33,14 @@ void range_perm_unite(struct range_perm *p);
 bool range_perm_covers(const struct range_perm *p, const void *key, size_t key_len, const void *end,
 	size_t end_len);
 
+/* A range_perm_seek_fn replaces *key by the first key >= *key of a set. Returns: false if there is
+ * none. */
+typedef bool range_perm_seek_fn(void *set, const uint8_t **key, size_t *key_len);
+
+/* range_perm_covers_set reports whether all keys of a set are allowed. It seeks once, and once more
+ * for each interval that holds keys of the set. */
+bool range_perm_covers_set(const struct range_perm *p, range_perm_seek_fn *seek, void *set);
+
 void range_perm_free(struct range_perm *p);
 
 #endif

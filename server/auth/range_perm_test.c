@@ -6,7 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "raft/simulation/rng.h"
 #include "raft/test/runner.h"
+#include "server/base/bytes.h"
 
 static const char from_key[] = "\0";
 
@@ -202,6 +204,56 @@ TEST(range_perm_random)
 			EXPECT_EQ(model_covers(perms, n, &i),
 				covers(&p, keys[i.begin], end_text(&i)));
 		}
+		range_perm_free(&p);
+	}
+}
+
+/* A set of keys of one byte. */
+struct byte_set {
+	uint8_t keys[256];
+	size_t n, seeks;
+};
+
+static bool seek_byte(void *set, const uint8_t **key, size_t *key_len)
+{
+	struct byte_set *s = set;
+
+	s->seeks++;
+	for (size_t i = 0; i < s->n; i++) {
+		if (bytes_compare(&s->keys[i], 1, *key, *key_len) >= 0) {
+			*key = &s->keys[i];
+			*key_len = 1;
+			return true;
+		}
+	}
+	return false;
+}
+
+TEST(range_perm_covers_a_set_with_one_seek_per_interval)
+{
+	struct rng rng = {1};
+
+	for (int round = 0; round < 3000; round++) {
+		struct range_perm p = {0};
+		struct byte_set set = {0};
+		bool all_allowed = true;
+
+		for (int i = 0; i < round % 8; i++) {
+			uint8_t key = (uint8_t)rng_next(&rng);
+			uint8_t end = rng_chance(&rng, 100) ? 0 : (uint8_t)(key + round % 50);
+			range_perm_add(&p, &key, 1, &end, rng_below(&rng, 2));
+		}
+		range_perm_unite(&p);
+		for (int i = 0; i < 256; i++) {
+			uint8_t key = (uint8_t)i;
+			bool allowed = range_perm_covers(&p, &key, 1, NULL, 0);
+			if (!rng_chance(&rng, allowed ? 800 : 3))
+				continue;
+			set.keys[set.n++] = key;
+			all_allowed = all_allowed && allowed;
+		}
+		EXPECT_EQ(all_allowed, range_perm_covers_set(&p, seek_byte, &set));
+		EXPECT(set.seeks <= p.n + 1);
 		range_perm_free(&p);
 	}
 }

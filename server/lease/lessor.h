@@ -110,6 +110,11 @@ struct lessor_key {
  * Returns:   NULL if there are none. */
 struct lessor_key *lessor_keys(const struct lessor *le, int64_t id, size_t *n);
 
+/* lessor_seek_key returns the first key >= from of a lease; its data is NULL if there is none.
+ * The first call for a lease sorts its keys. Later calls take logarithmic time.
+ * Ownership: the key lives until the next change. */
+struct lessor_key lessor_seek_key(struct lessor *le, int64_t id, struct lessor_key from);
+
 /* --- time: only at the leader ---------------------------------------------------- */
 
 /* lessor_promote starts the clocks: every lease gets its full TTL, or the remaining time of its

@@ -8,6 +8,7 @@
 #include "server/base/due_heap.h"
 #include "server/lease/lessor.h"
 #include "server/base/hash_table.h"
+#include "server/mvcc/index.h"
 
 /* A key that is attached to a lease. */
 struct lease_item {
@@ -25,6 +26,9 @@ struct lease {
 	uint64_t expiry_ns;    /* UINT64_MAX: never */
 	LIST_HEAD(, lease_item) items;
 	size_t n_items;
+	/* The keys in order, without histories. Only lessor_seek_key starts this index, so other
+	 * leases don't pay for it. Invariant: it is empty, or holds exactly the keys of items. */
+	struct index ordered;
 	struct lessor_waiter *waiters;
 };
 

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "raft/simulation/rng.h"
 #include "raft/test/runner.h"
 #include "server/mvcc/kvstore.h"
 #include "server/test/testdir.h"
@@ -476,5 +477,42 @@ TEST(lessor_spreads_what_would_pile_up)
 		total += n;
 	}
 	EXPECT_EQ(N, total);
+	env_free(&e);
+}
+
+/* Seeks each key of a lease, and the gap after it. */
+static void expect_seek_finds_all_keys(struct lessor *le, int64_t id)
+{
+	size_t n;
+	struct lessor_key *all = lessor_keys(le, id, &n);
+	unsigned char after[3] = {0};
+	struct lessor_key from = {0};
+
+	for (size_t i = 0; i < n; i++) {
+		struct lessor_key next = lessor_seek_key(le, id, from);
+		struct lessor_key same = lessor_seek_key(le, id, all[i]);
+		EXPECT(next.len == 2 && memcmp(next.data, all[i].data, 2) == 0);
+		EXPECT(same.data == next.data);
+		memcpy(after, next.data, 2);
+		from = (struct lessor_key){after, sizeof after};
+	}
+	EXPECT(!lessor_seek_key(le, id, from).data);
+	free(all);
+}
+
+TEST(lessor_seek_follows_the_keys)
+{
+	struct env e = env_make();
+	struct rng rng = {1};
+
+	grant(&e, 1, 10, 0);
+	grant(&e, 2, 10, 0);
+	for (int i = 0; i < 15000; i++) {
+		uint16_t key = (uint16_t)rng_below(&rng, 400);
+		bool shrinking = i / 3000 % 2;
+		lessor_key_put(e.le, &key, sizeof key, shrinking ? 0 : rng_below(&rng, 3));
+		if (i % 10 == 0)
+			expect_seek_finds_all_keys(e.le, 1 + rng_below(&rng, 3));
+	}
 	env_free(&e);
 }

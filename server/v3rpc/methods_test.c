@@ -44,6 +44,24 @@ TEST(methods_ask_whose_lease_it_is)
 	teardown();
 }
 
+TEST(methods_ask_for_each_key_of_a_lease)
+{
+	setup(NULL);
+	make_users();
+	login("u");
+	ASK("{`ID`:`7`,`TTL`:`1000`}", "LeaseGrant", "{`ID`:`7`,`TTL`:`1000`}");
+	ASK("{}", "Put", "{`key`:'w',`lease`:`7`}");
+	login("root");
+	ASK("{}", "Put", "{`key`:'zz',`lease`:`7`}");
+	login("u");
+	ASK(DENIED, "Put", "{`key`:'w',`lease`:`7`}");
+	login("root");
+	ASK("{}", "Put", "{`key`:'zz'}");
+	login("u");
+	ASK("{}", "Put", "{`key`:'w',`lease`:`7`}");
+	teardown();
+}
+
 TEST(methods_only_for_root)
 {
 	static const struct {

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Permission checks. A request is checked before it is proposed, and again when it is applied. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "server/auth/auth.h"
@@ -14,21 +13,42 @@ static enum rpc_error may_range(struct applier *a, const struct auth_info *who,
 	return auth_check_range(a->auth, who, key.data, key.len, end.data, end.len);
 }
 
+struct lease_keys {
+	struct lessor *lessor;
+	int64_t lease;
+};
+
+static bool seek_lease_key(void *set, const uint8_t **key, size_t *key_len)
+{
+	const struct lease_keys *keys = set;
+	struct lessor_key from = {*key, *key_len};
+	struct lessor_key found = lessor_seek_key(keys->lessor, keys->lease, from);
+
+	*key = found.data;
+	*key_len = found.len;
+	return found.data != NULL;
+}
+
 /* Checks whether the user may read, or write, all keys of a lease. Root skips the check. */
 static enum rpc_error may_each_key(
 	struct applier *a, const struct auth_info *who, int64_t lease, bool write)
 {
-	enum rpc_error err = RPC_OK;
-	size_t n;
-
 	if (!a->lessor || auth_check_admin(a->auth, who) == RPC_OK)
 		return RPC_OK;
-	struct lessor_key *keys = lessor_keys(a->lessor, lease, &n);
-	for (size_t i = 0; i < n && err == RPC_OK; i++)
-		err = (write ? auth_check_write : auth_check_range)(
-			a->auth, who, keys[i].data, keys[i].len, NULL, 0);
-	free(keys);
-	return err;
+	struct lessor_key first = lessor_seek_key(a->lessor, lease, (struct lessor_key){0});
+	if (!first.data)
+		return RPC_OK;
+	/* The check of one key also refuses an unknown user or an old token. */
+	enum rpc_error err = (write ? auth_check_write : auth_check_range)(
+		a->auth, who, first.data, first.len, NULL, 0);
+	if (err != RPC_OK)
+		return err;
+	const struct auth_user *user = auth_user(a->auth, who->user ? who->user : "");
+	const struct range_perm *perm = write ? &user->write : &user->read;
+	struct lease_keys keys = {a->lessor, lease};
+	if (user->root || range_perm_covers_set(perm, seek_lease_key, &keys))
+		return RPC_OK;
+	return RPC_PERMISSION_DENIED;
 }
 
 /* Revoking a lease deletes all its keys, so using a lease needs write permission for each. */
