@@ -8,7 +8,7 @@
  * No library in Debian has a suitable B-tree for memory. The trees of GLib, libbsd and libavl are
  * binary: a lookup among a million keys costs 20 cache misses, and each key has 40 to 60 bytes of
  * overhead. Judy's strings end at a NUL. An in-memory SQLite or LMDB copies the data instead of
- * pointing to it. In this tree, a lookup among a million keys visits four nodes, and a key costs 12
+ * pointing to it. In this tree, a lookup among a million keys visits four nodes, and a key costs 14
  * bytes of its node.
  *
  * With each pointer, a node stores the four bytes of the key that follow the common prefix of the
@@ -35,7 +35,8 @@ void index_free(struct index *idx);
 /* index_get finds a key. Returns: NULL if the key is not in the index. */
 struct key_index *index_get(const struct index *idx, const void *key, size_t key_len);
 
-/* index_upsert finds a key, or inserts it without revisions. */
+/* index_upsert finds a key, or inserts it without revisions. You may add changes to its history
+ * until the next query (index_query.h). */
 struct key_index *index_upsert(struct index *idx, const void *key, size_t key_len);
 
 /* index_remove removes a key and frees it. Returns: false if the key was not in the index. */
@@ -50,7 +51,7 @@ enum {
 struct index_iter {
 	int depth;
 	struct {
-		const struct index_node *node;
+		struct index_node *node;
 		int pos;
 	} path[INDEX_MAX_DEPTH];
 };
@@ -60,6 +61,10 @@ void index_seek(const struct index *idx, struct index_iter *it, const void *key,
 
 /* index_next returns the key at the position, and advances past it; NULL at the end. */
 struct key_index *index_next(struct index_iter *it);
+
+/* index_mark_changed marks summaries as stale (index_query.h). Call it when you add a change to the
+ * key that index_seek has just found, or that index_next has just returned. */
+void index_mark_changed(const struct index_iter *it);
 
 /* index_count_live is the number of keys that exist now. */
 size_t index_count_live(const struct index *idx);

@@ -72,6 +72,20 @@ bool key_index_tombstone(struct key_index *ki, struct revision rev);
 bool key_index_get(const struct key_index *ki, int64_t at_rev, struct revision *rev,
 	int64_t *created, int64_t *version);
 
+/* A key as it was at some revision. */
+struct key_state {
+	const struct key_index *ki;
+	int64_t revs[REVISION_KINDS];
+	int64_t sub; /* of the mod revision */
+	int64_t version;
+};
+
+/* key_index_state is key_index_get with all results in *state. */
+bool key_index_state(const struct key_index *ki, int64_t at_rev, struct key_state *state);
+
+/* key_index_last_change returns the main revision of the last put or deletion; 0: there is none. */
+int64_t key_index_last_change(const struct key_index *ki);
+
 /* key_index_live tells whether the key exists now; *created, *version are
  * those of its last put. */
 bool key_index_live(const struct key_index *ki, int64_t *created, int64_t *version);

@@ -91,6 +91,7 @@ static void destroy(struct kvstore *s)
 	strbuf_free(&s->compact_next);
 	revision_sorter_free(&s->compact_list);
 	page_counts_free(&s->pages);
+	pthread_mutex_destroy(&s->querying);
 	pthread_rwlock_destroy(&s->lock);
 	free(s);
 }
@@ -124,6 +125,7 @@ bool kvstore_open_leased(struct backend *b, kvstore_lease_fn *on_lease, void *ar
 	*out = NULL;
 	init_lock(s);
 	page_counts_init(&s->pages);
+	pthread_mutex_init(&s->querying, NULL);
 	s->b = b;
 	s->on_lease = on_lease;
 	s->on_lease_arg = arg;

@@ -37,6 +37,7 @@
 #include <stdint.h>
 
 #include "server/mvcc/backend.h"
+#include "server/mvcc/revision.h"
 
 enum mvcc_error {
 	MVCC_OK,
@@ -140,6 +141,8 @@ struct kvstore_read {
 	struct backend_read backend;
 	int64_t rev;
 	unsigned operations;
+	size_t steps; /* the work so far: keys and summaries read in the index */
+	size_t loads; /* and pairs read from the backend */
 };
 
 /* kvstore_read_begin starts a read at the current revision. It costs nothing;
@@ -153,19 +156,27 @@ struct kvstore_range_options {
 	int64_t limit;   /* at most that many pairs; <= 0: all */
 	int64_t rev;     /* the store as it was at rev; <= 0: now */
 	bool count_only; /* no pairs */
-	bool uncounted;  /* stop after the last pair; res->count counts only the pairs returned */
+	bool uncounted;  /* the caller does not need res->count */
+
+	struct revision_filter filter; /* only the pairs that pass; res->count ignores it */
+	bool descending;
+	/* The caller will sort by the revisions of this kind, and needs only the first `limit`
+	 * pairs. If the limit leaves nothing out, or two of these pairs have equal revisions, the
+	 * result has all pairs instead, in ascending order of keys. */
+	bool by_revision;
+	enum revision_kind kind;
 };
 
 struct kvstore_range_result {
-	struct mvcc_kv *kvs; /* in the order of keys */
+	struct mvcc_kv *kvs; /* in the order of keys, but see by_revision */
 	size_t n;
 	int64_t count;      /* keys in the range, whatever the limit */
 	int64_t rev;        /* the store's revision, for the response header */
 	struct mvcc_kv one; /* kvs points here if n == 1: don't copy the struct */
 };
 
-/* kvstore_range finds the pairs of [key, end) at a revision. Sorting and
- * filtering by the other fields is the caller's, as in etcd.
+/* kvstore_range finds the pairs of [key, end) at a revision. Sorting by other fields
+ * than the key is the caller's, as in etcd.
  *
  * Ownership:  kvstore_range_free(res) releases the array; the bytes of keys
  *             and values live until kvstore_read_end or kvstore_write_end and
@@ -180,7 +191,8 @@ enum mvcc_error kvstore_range(struct kvstore_read *tr, const void *key, size_t k
 
 /* These are the two halves of kvstore_range. kvstore_find finds the pairs, and is quick however
  * large they are. kvstore_load reads their contents. It may run later, in any thread and during a
- * [write]. Until then, only n, count and rev of res are valid. */
+ * [write]. Until then, the pairs have only their revisions and versions. You may reorder or drop
+ * pairs in between. */
 enum mvcc_error kvstore_find(struct kvstore_read *tr, const void *key, size_t key_len,
 	const void *end, size_t end_len, const struct kvstore_range_options *opts,
 	struct kvstore_range_result *res);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* page_counts: a client that reads a long range in pages gets the number of remaining keys with
- * each page. Counting them takes longer than finding the page. But the keys at a revision never
- * change, so the count after one page is the count at the start of the next page. This cache holds
- * the last few counts. Any thread. */
+ * each page. The index caches counts for only one revision, and clients may read at several. But
+ * the keys at a revision never change, so the count after one page is the count at the start of the
+ * next page. This cache holds the last few counts. Any thread. */
 #ifndef SERVER_MVCC_PAGE_COUNTS_H
 #define SERVER_MVCC_PAGE_COUNTS_H
 

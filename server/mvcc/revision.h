@@ -43,4 +43,32 @@ bool revision_decode(const void *bytes, size_t len, struct revision *rev, bool *
 /* revision_main returns the main part of an encoded revision; -1 if the bytes are no revision. */
 int64_t revision_main(const void *bytes, size_t len);
 
+/* The two main revisions of a key: create_revision and mod_revision. */
+enum revision_kind { REVISION_CREATE, REVISION_MOD, REVISION_KINDS };
+
+/* Inclusive bounds for them. As on the wire, 0 means no bound. */
+struct revision_filter {
+	int64_t min[REVISION_KINDS], max[REVISION_KINDS];
+};
+
+static inline bool revision_filter_is_set(const struct revision_filter *f)
+{
+	return f->min[REVISION_CREATE] || f->max[REVISION_CREATE] || f->min[REVISION_MOD] ||
+	       f->max[REVISION_MOD];
+}
+
+/* revision_filter_overlaps reports whether a key whose revisions are between min and max can pass
+ * the filter. For one key, pass its revisions as both. */
+static inline bool revision_filter_overlaps(
+	const struct revision_filter *f, const int64_t *min, const int64_t *max)
+{
+	for (int kind = 0; kind < REVISION_KINDS; kind++) {
+		if (f->min[kind] && max[kind] < f->min[kind])
+			return false;
+		if (f->max[kind] && min[kind] > f->max[kind])
+			return false;
+	}
+	return true;
+}
+
 #endif

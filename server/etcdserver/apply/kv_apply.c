@@ -62,59 +62,103 @@ Mvccpb__KeyValue **kv_apply_pairs(struct applier *a, const struct mvcc_kv *kvs, 
 
 /* --- range ------------------------------------------------------------------- */
 
-static bool outside(const Etcdserverpb__RangeRequest *r, const struct mvcc_kv *kv)
+static struct revision_filter filter_of(const Etcdserverpb__RangeRequest *r)
 {
-	return (r->max_mod_revision && kv->mod_revision > r->max_mod_revision) ||
-	       (r->min_mod_revision && kv->mod_revision < r->min_mod_revision) ||
-	       (r->max_create_revision && kv->create_revision > r->max_create_revision) ||
-	       (r->min_create_revision && kv->create_revision < r->min_create_revision);
+	return (struct revision_filter){
+		.min[REVISION_CREATE] = r->min_create_revision,
+		.max[REVISION_CREATE] = r->max_create_revision,
+		.min[REVISION_MOD] = r->min_mod_revision,
+		.max[REVISION_MOD] = r->max_mod_revision,
+	};
 }
 
-/* Applies the filters, the sort order and the limit, which the store does not implement. */
-static void refine(
-	const Etcdserverpb__RangeRequest *r, struct kvstore_range_result *res, bool *more)
+static bool is_filtered(const Etcdserverpb__RangeRequest *r)
 {
-	if (r->min_mod_revision || r->max_mod_revision || r->min_create_revision ||
-		r->max_create_revision) {
-		size_t kept = 0;
-		for (size_t i = 0; i < res->n; i++)
-			if (!outside(r, &res->kvs[i]))
-				res->kvs[kept++] = res->kvs[i];
-		res->n = kept;
-	}
-	/* The store returns keys in ascending order. With another sort target, NONE means
-	 * ascending. An unknown order sorts nothing. */
+	struct revision_filter filter = filter_of(r);
+
+	return revision_filter_is_set(&filter);
+}
+
+static bool is_descending(const Etcdserverpb__RangeRequest *r)
+{
+	return r->sort_order == ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__DESCEND;
+}
+
+/* The store orders by key. With another sort target, NONE means ascending. An unknown order sorts
+ * nothing. */
+static bool needs_sort(const Etcdserverpb__RangeRequest *r)
+{
 	bool by_key = r->sort_target == ETCDSERVERPB__RANGE_REQUEST__SORT_TARGET__KEY;
-	bool descending = r->sort_order == ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__DESCEND;
 	bool ascending = r->sort_order == ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__ASCEND ||
 			 r->sort_order == ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__NONE;
-	if (descending || (ascending && !by_key))
-		kv_sort(res->kvs, res->n, r->sort_target, descending);
+
+	return !by_key && (ascending || is_descending(r));
+}
+
+static bool target_is_revision(const Etcdserverpb__RangeRequest *r)
+{
+	return r->sort_target == ETCDSERVERPB__RANGE_REQUEST__SORT_TARGET__CREATE ||
+	       r->sort_target == ETCDSERVERPB__RANGE_REQUEST__SORT_TARGET__MOD;
+}
+
+/* Whether pairs can be sorted before they are loaded. */
+static bool target_is_in_index(const Etcdserverpb__RangeRequest *r)
+{
+	return target_is_revision(r) ||
+	       r->sort_target == ETCDSERVERPB__RANGE_REQUEST__SORT_TARGET__VERSION;
+}
+
+/* Asks the store for as few pairs as etcd's answer allows. */
+static struct kvstore_range_options options_of(const Etcdserverpb__RangeRequest *r)
+{
+	struct kvstore_range_options opts = {
+		.rev = r->revision,
+		.count_only = r->count_only,
+		.filter = filter_of(r),
+	};
+	int64_t one_more = r->limit > 0 && r->limit < INT64_MAX ? r->limit + 1 : 0;
+	bool has_order = r->sort_order != ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__NONE;
+
+	if (!needs_sort(r)) {
+		/* The count ignores filters, so only another pair shows that there are more. */
+		opts.limit = is_filtered(r) ? one_more : r->limit;
+		opts.descending = is_descending(r);
+	} else if (!has_order && !is_filtered(r)) {
+		/* etcd reads limit + 1 pairs, and the sort decides which one is dropped. */
+		opts.limit = one_more;
+	} else if (target_is_revision(r)) {
+		bool by_mod = r->sort_target == ETCDSERVERPB__RANGE_REQUEST__SORT_TARGET__MOD;
+		opts.limit = one_more;
+		opts.descending = is_descending(r);
+		opts.by_revision = true;
+		opts.kind = by_mod ? REVISION_MOD : REVISION_CREATE;
+	}
+	return opts;
+}
+
+/* Sorts the pairs, applies the limit, and loads the pairs that remain. */
+static void refine(struct kvstore_read *tr, const Etcdserverpb__RangeRequest *r,
+	struct kvstore_range_result *res, bool *more)
+{
+	bool load_first = needs_sort(r) && !target_is_in_index(r);
+
+	if (load_first)
+		kvstore_load(tr, res);
+	if (needs_sort(r))
+		kv_sort(res->kvs, res->n, r->sort_target, is_descending(r));
 	if (r->limit > 0 && res->n > (uint64_t)r->limit) {
 		res->n = (size_t)r->limit;
 		*more = true;
 	}
-}
-
-/* Returns how many pairs to read before filtering and sorting; 0: all. With a sort target but no
- * order, etcd reads limit + 1 pairs, and the sort decides which one is dropped. */
-static int64_t read_limit(const Etcdserverpb__RangeRequest *r)
-{
-	if (r->sort_order != ETCDSERVERPB__RANGE_REQUEST__SORT_ORDER__NONE || r->min_mod_revision ||
-		r->max_mod_revision || r->min_create_revision || r->max_create_revision)
-		return 0;
-	bool sorted = r->sort_target != ETCDSERVERPB__RANGE_REQUEST__SORT_TARGET__KEY;
-	return r->limit + (sorted && r->limit > 0 && r->limit < INT64_MAX);
+	if (!load_first)
+		kvstore_load(tr, res);
 }
 
 static enum rpc_error find_range(struct kvstore_read *tr, const Etcdserverpb__RangeRequest *r,
 	struct kvstore_range_result *res)
 {
-	struct kvstore_range_options opts = {
-		.limit = read_limit(r),
-		.rev = r->revision,
-		.count_only = r->count_only,
-	};
+	struct kvstore_range_options opts = options_of(r);
+
 	return kv_apply_error(kvstore_find(
 		tr, r->key.data, r->key.len, r->range_end.data, r->range_end.len, &opts, res));
 }
@@ -124,11 +168,10 @@ static Etcdserverpb__RangeResponse *load_range(struct applier *a, struct kvstore
 	const Etcdserverpb__RangeRequest *r, struct kvstore_range_result *res)
 {
 	Etcdserverpb__RangeResponse *resp = arena_alloc(a->arena, sizeof *resp);
-	bool more = read_limit(r) > 0 && !r->count_only && res->count > (int64_t)res->n;
+	bool more = !is_filtered(r) && !r->count_only && res->count > (int64_t)res->n;
 
-	kvstore_load(tr, res);
 	etcdserverpb__range_response__init(resp);
-	refine(r, res, &more);
+	refine(tr, r, res, &more);
 	resp->header = kv_apply_new_header(a, res->rev);
 	resp->more = more;
 	resp->count = res->count;

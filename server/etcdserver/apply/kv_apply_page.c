@@ -2,6 +2,7 @@
 /* Reads a range one page at a time, for KV.RangeStream. */
 #include <assert.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "server/etcdserver/apply/kv_apply.h"
 #include "server/etcdserver/apply/kv_apply_internal.h"
@@ -54,11 +55,17 @@ static void pack(struct applier *a, const struct kv_apply_pages *p,
 	applier_pack(a, &header, &resp.base, reply);
 }
 
+/* Returns how many more pairs the request's limit allows. */
+static int64_t pairs_left(const struct kv_apply_pages *p, const Etcdserverpb__RangeRequest *r)
+{
+	return r->limit > 0 ? r->limit - p->sent : INT64_MAX;
+}
+
 /* Cuts res down to this page. Returns: whether more pairs follow. */
 static bool take_page(struct kv_apply_pages *p, struct kvstore_read *tr,
 	const Etcdserverpb__RangeRequest *r, struct kvstore_range_result *res)
 {
-	int64_t left = r->limit > 0 ? r->limit - p->sent : INT64_MAX;
+	int64_t left = pairs_left(p, r);
 	size_t found = res->n, n = load(tr, res, r->keys_only);
 
 	assert(n <= found && (n > 0 || found == 0)); /* each page makes progress */
@@ -100,7 +107,8 @@ enum rpc_error kv_apply_page(struct applier *a, const Etcdserverpb__RangeRequest
 
 	bool first = p->rev == 0;
 	struct kvstore_range_options opts = {
-		.limit = PAGE_KEYS + 1, /* one more tells whether there are more */
+		/* one more tells whether there are more */
+		.limit = MIN(pairs_left(p, r), PAGE_KEYS) + 1,
 		.rev = first || r->revision > 0 ? r->revision : p->rev,
 		.count_only = r->count_only,
 		.uncounted = !first,

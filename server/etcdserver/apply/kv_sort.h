@@ -11,7 +11,7 @@
 
 /* kv_sort sorts n pairs by target. Pairs with equal targets get the same order as in etcd, because
  * with a limit this order decides which pairs are in the answer.
- * Requires: the pairs are sorted by key. */
+ * Requires: the pairs are sorted by key, or no two targets are equal. */
 void kv_sort(struct mvcc_kv *kvs, size_t n, Etcdserverpb__RangeRequest__SortTarget target,
 	bool descending);
 
