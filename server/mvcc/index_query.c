@@ -191,15 +191,42 @@ struct search {
 	enum revision_kind kind;
 	struct due_heap queue;
 	struct arena candidates;
+	/* Keys are pushed in groups of `limit`. A candidate that ranks after a whole group cannot
+	 * be among the first `limit` keys, so it is not pushed. */
+	int64_t limit, group_size;
+	uint64_t group_max, cutoff;
 };
 
-static struct candidate *push(struct search *search, int64_t rev)
+static uint64_t rank_of(const struct search *search, int64_t rev)
 {
-	struct candidate *c = arena_calloc(&search->candidates, 1, sizeof *c);
-	uint64_t rank = (uint64_t)rev;
+	return search->q->descending ? UINT64_MAX - (uint64_t)rev : (uint64_t)rev;
+}
 
-	due_heap_set(&search->queue, &c->rank, search->q->descending ? UINT64_MAX - rank : rank);
-	return c;
+static void push(struct search *search, uint64_t rank, struct candidate candidate)
+{
+	struct candidate *c = arena_alloc(&search->candidates, sizeof *c);
+
+	*c = candidate;
+	due_heap_set(&search->queue, &c->rank, rank);
+}
+
+static void push_key(struct search *search, const struct key_index *ki)
+{
+	struct key_state state;
+
+	if (!key_passes(search->q, ki, &state))
+		return;
+	uint64_t rank = rank_of(search, state.revs[search->kind]);
+	if (rank > search->cutoff)
+		return;
+	push(search, rank, (struct candidate){.state = state});
+	search->group_max = MAX(search->group_max, rank);
+	search->group_size++;
+	if (search->group_size == search->limit) {
+		search->cutoff = search->group_max;
+		search->group_max = 0;
+		search->group_size = 0;
+	}
 }
 
 /* Requires: the leaf is summarized at the query's revision. */
@@ -257,21 +284,16 @@ static void push_subtree(struct search *search, struct index_node *node)
 	 * leaf holds both older and newer waiters. The exact rank saves reading all their keys. */
 	if (node->leaf && start && min <= start && start <= max)
 		first = nearest_revision(search, node, start);
-	struct candidate *c = push(search, first);
-	c->node = node;
+	uint64_t rank = rank_of(search, first);
+	if (rank <= search->cutoff)
+		push(search, rank, (struct candidate){.node = node});
 }
 
 /* Pushes the items and the children of a span. */
 static void expand(struct search *search, struct span span)
 {
-	for (int i = span.lo; i < span.hi; i++) {
-		struct key_state state;
-
-		if (key_passes(search->q, span.node->items[i], &state)) {
-			struct candidate *c = push(search, state.revs[search->kind]);
-			c->state = state;
-		}
-	}
+	for (int i = span.lo; i < span.hi; i++)
+		push_key(search, span.node->items[i]);
 	for (int i = span.lo; !span.node->leaf && i <= span.hi; i++) {
 		struct span child = span_of_child(search->q, span, i);
 
@@ -282,21 +304,26 @@ static void expand(struct search *search, struct span span)
 	}
 }
 
-void index_query_by_revision(struct index *idx, struct index_query *q, enum revision_kind kind)
+void index_query_by_revision(
+	struct index *idx, struct index_query *q, enum revision_kind kind, int64_t limit)
 {
-	struct search search = {.q = q, .kind = kind};
+	struct search search = {.q = q, .kind = kind, .limit = limit, .cutoff = UINT64_MAX};
+	int64_t found = 0;
 
 	if (!idx->root)
 		return;
 	arena_init(&search.candidates);
 	expand(&search, span_of_root(q, idx));
-	while (search.queue.n > 0) {
+	while (search.queue.n > 0 && found < limit) {
 		struct candidate *c = (struct candidate *)due_heap_first(&search.queue);
 
 		due_heap_remove(&search.queue, &c->rank);
-		if (c->node)
+		if (c->node) {
 			expand(&search, span_of(q, c->node, false, false));
-		else if (!q->on_key(q->arg, &c->state))
+			continue;
+		}
+		found++;
+		if (!q->on_key(q->arg, &c->state))
 			break;
 	}
 	due_heap_free(&search.queue);

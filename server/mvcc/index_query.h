@@ -32,9 +32,10 @@ int64_t index_query_count(struct index *idx, struct index_query *q);
 /* index_query_by_key visits the keys that pass the filter, in the order of keys. */
 void index_query_by_key(struct index *idx, struct index_query *q);
 
-/* index_query_by_revision visits the keys that pass the filter, in the order of their create or mod
- * revisions. Keys with equal revisions come in no special order. If the walk starts at a bound of
- * the filter, it reads the summary of each leaf that has revisions on both sides of this bound. */
-void index_query_by_revision(struct index *idx, struct index_query *q, enum revision_kind kind);
+/* index_query_by_revision visits the first `limit` keys that pass the filter, in the order of their
+ * create or mod revisions. Keys with equal revisions come in no special order. If the walk starts
+ * at a bound of the filter, it reads the summary of each leaf with revisions on both sides. */
+void index_query_by_revision(
+	struct index *idx, struct index_query *q, enum revision_kind kind, int64_t limit);
 
 #endif

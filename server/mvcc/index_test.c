@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "raft/test/runner.h"
+#include "server/mvcc/index_query.h"
 
 /* The model: an array of the keys that are in, in order. */
 struct key {
@@ -181,4 +182,23 @@ TEST(index_sequential)
 	}
 	EXPECT(index_get(&idx, "x", 1) == NULL);
 	index_free(&idx);
+}
+
+TEST(index_count_follows_splits_and_merges)
+{
+	enum { KEYS = 9000 };
+	struct index idx = {0};
+
+	for (int i = 0; i < 2 * KEYS; i++) {
+		struct index_query all = {.rev = i + 1};
+		int key = i * 7919 % KEYS;
+
+		if (i < KEYS) {
+			struct key_index *ki = index_upsert(&idx, &key, sizeof key);
+			key_index_put(ki, (struct revision){.main = all.rev});
+		} else {
+			EXPECT(index_remove(&idx, &key, sizeof key));
+		}
+		EXPECT_EQ(idx.n, index_query_count(&idx, &all));
+	}
 }

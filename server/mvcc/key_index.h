@@ -37,7 +37,7 @@ struct key_generation {
 	uint32_t n;      /* number of changes still stored */
 	uint32_t sub;    /* n == 1: the revision's sub; else the capacity of revs */
 	union {
-		int64_t main;          /* n == 1 */
+		int64_t main;          /* n == 1; if n == 0, the last deletion of the key, or 0 */
 		struct revision *revs; /* n >= 2 */
 	};
 };
