@@ -16,7 +16,7 @@ import unittest
 TOP = pathlib.Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(TOP))
 
-from lab.grader import testing  # noqa: E402 (the path comes first)
+from lab.base import testing  # noqa: E402 (the path comes first)
 
 OUTER = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "WERROR", "OPT", "CC", "CFLAGS", "CPPFLAGS", "LDFLAGS", "RAFTLAB_LANG")
 

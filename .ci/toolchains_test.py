@@ -18,7 +18,8 @@ TOP = pathlib.Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(TOP))
 
 from lab import handout  # noqa: E402 (the path comes first)
-from lab.grader import courses, testing  # noqa: E402
+from lab.base import testing  # noqa: E402
+from lab.grader import courses  # noqa: E402
 
 FOLDER = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "raftlab/toolchains")
 OLDEST_PYTHON = "python=3.10"  # as lab/requirements.sh says

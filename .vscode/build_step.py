@@ -12,7 +12,8 @@ from pathlib import Path
 sys.path[0] = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 
 # pylint: disable=wrong-import-position
-from lab.grader import courses, options, words  # noqa: E402
+from lab.base import words  # noqa: E402
+from lab.grader import courses, options  # noqa: E402
 from lab.grader.blanks import SourceError  # noqa: E402
 from lab.grader.build import BuildError  # noqa: E402
 from lab.grader.reference import RAFT_C, NoReference  # noqa: E402

@@ -10,7 +10,8 @@ import unittest
 from pathlib import Path
 
 from lab import handout
-from lab.grader import courses, testing
+from lab.base import testing
+from lab.grader import courses
 
 GIT = "git -c user.name=T -c user.email=t@example.org -c commit.gpgSign=false -c core.hooksPath=/dev/null"
 

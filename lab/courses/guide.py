@@ -8,7 +8,7 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
-from lab.grader.description import TOP, read_all
+from lab.base.description import TOP, read_all
 
 ROWS = re.compile(r"(?<=\|---\|\n)(?:\|.*\n)*")
 

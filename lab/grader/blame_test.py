@@ -9,7 +9,7 @@ import unittest
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 
-from lab.grader import testing  # noqa: E402 (the path comes first)
+from lab.base import testing  # noqa: E402 (the path comes first)
 from lab.grader.blame import find_blame  # noqa: E402
 from lab.grader.program import Result, read_report, unescape  # noqa: E402
 

@@ -10,8 +10,9 @@ import unittest
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 
-from lab.grader import blanks, ctokens, testing  # noqa: E402 (the path comes first)
-from lab.grader.testing import TABLE, TEXT  # noqa: E402
+from lab.base import testing  # noqa: E402 (the path comes first)
+from lab.grader import blanks, ctokens  # noqa: E402 (the path comes first)
+from lab.base.testing import TABLE, TEXT  # noqa: E402
 
 PRISTINE = blanks.Source(TEXT, TABLE)
 END1 = "\t/* RaftLab Election Step1 end */\n"

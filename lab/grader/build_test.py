@@ -8,7 +8,8 @@ import unittest
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
 
-from lab.grader import build, testing  # noqa: E402 (the path comes first)
+from lab.base import testing  # noqa: E402 (the path comes first)
+from lab.grader import build  # noqa: E402 (the path comes first)
 
 
 class Compiler(unittest.TestCase):

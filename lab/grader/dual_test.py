@@ -12,9 +12,10 @@ import unittest
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 
-from lab.grader import blanks, rules, testing  # noqa: E402 (the path comes first)
+from lab.base import testing  # noqa: E402 (the path comes first)
+from lab.grader import blanks, rules  # noqa: E402 (the path comes first)
 from lab.grader.dual import dual  # noqa: E402
-from lab.grader.testing import TABLE, TEXT  # noqa: E402
+from lab.base.testing import TABLE, TEXT  # noqa: E402
 
 PRISTINE = blanks.Source(TEXT, TABLE)
 REFERENCE = types.SimpleNamespace(source=PRISTINE, handout=True,

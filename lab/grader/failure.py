@@ -3,7 +3,7 @@
 
 import re
 
-from lab.grader import words
+from lab.base import words
 from lab.grader.verdict import Failure
 
 # How the record describes a node's action in a completed event (lab/labkit/departure.c).

@@ -8,9 +8,10 @@ import unittest
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
 
-from lab.grader import blanks, failure, testing  # noqa: E402 (the path comes first)
+from lab.base import testing  # noqa: E402 (the path comes first)
+from lab.grader import blanks, failure  # noqa: E402 (the path comes first)
 from lab.grader.program import Result  # noqa: E402
-from lab.grader.testing import TABLE, TEXT  # noqa: E402
+from lab.base.testing import TABLE, TEXT  # noqa: E402
 
 PRISTINE = blanks.Source(TEXT, TABLE)
 

@@ -9,10 +9,10 @@ import unittest
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
 
-from lab.grader import testing  # noqa: E402 (the path comes first)
+from lab.base import testing  # noqa: E402 (the path comes first)
 from lab.grader.blame import Blame  # noqa: E402
 from lab.grader.judge import Case  # noqa: E402
-from lab.grader.testing import TABLE  # noqa: E402
+from lab.base.testing import TABLE  # noqa: E402
 
 
 class Proofs(unittest.TestCase):

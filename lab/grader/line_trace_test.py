@@ -8,7 +8,8 @@ import sys
 import unittest
 from unittest import mock
 
-from lab.grader import line_trace, testing
+from lab.base import testing
+from lab.grader import line_trace
 from lab.grader.explain import step_lines
 from lab.grader.prepared import Lab
 

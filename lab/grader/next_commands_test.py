@@ -9,7 +9,8 @@ import tempfile
 import unittest
 from unittest import mock
 
-from lab.grader import courses, layout, next_commands, testing
+from lab.base import layout, testing
+from lab.grader import courses, next_commands
 from lab.grader.steps import TOP, read_steps
 
 

@@ -4,7 +4,7 @@
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
-from lab.grader.layout import visible
+from lab.base.layout import visible
 from lab.grader.steps import Step
 from lab.grader.verdict import Verdict
 

@@ -4,9 +4,9 @@ and a `return` that makes the following code unreachable."""
 
 import unicodedata
 
+from lab.base.words import say
 from lab.grader import ctokens
 from lab.grader.blanks import Blank, Source
-from lab.grader.words import say
 
 # Characters that an input method or a word processor writes instead of C's. Unicode maps the full-width ones.
 MEANT = dict(zip("“”„‟‘’–—−×÷≤≥≠→←、。【】《》〈〉·", ['"'] * 4 + ["'"] * 2 + ["-"] * 3 +

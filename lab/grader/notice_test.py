@@ -4,8 +4,9 @@
 import sys
 import unittest
 
-from lab.grader import blanks, notice, testing
-from lab.grader.testing import TABLE, TEXT
+from lab.base import testing
+from lab.base.testing import TABLE, TEXT
+from lab.grader import blanks, notice
 
 
 def told(lang="en", **texts):

@@ -3,7 +3,7 @@
 
 from dataclasses import dataclass, field
 
-from lab.grader import words
+from lab.base import words
 
 COMMANDS = {"hint": "hint", "--hint": "hint", "watch": "watch", "--watch": "watch", "grade": "grade",
             "--grade": "grade", "gdb": "gdb", "sanitize": "sanitize", "sim": "sim", "play": "play", "ask": "ask",

@@ -8,8 +8,9 @@ import unittest
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
 
-from lab.grader import blanks, outside, testing  # noqa: E402 (the path comes first)
-from lab.grader.testing import TABLE, TEXT  # noqa: E402
+from lab.base import testing  # noqa: E402 (the path comes first)
+from lab.grader import blanks, outside  # noqa: E402 (the path comes first)
+from lab.base.testing import TABLE, TEXT  # noqa: E402
 
 PRISTINE = blanks.Source(TEXT, TABLE)
 

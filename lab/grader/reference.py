@@ -12,7 +12,7 @@ import textwrap
 import zlib
 
 from lab.grader import blanks
-from lab.grader.git import git
+from lab.base.git import git
 from lab.grader.steps import FOLDER, TOP, read_steps
 
 SEALED = os.path.join("lab", "reference.sealed")

@@ -10,10 +10,11 @@ from unittest import mock
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
 
-from lab.grader import blanks, testing, verdict as v  # noqa: E402 (the path comes first)
+from lab.base import testing  # noqa: E402 (the path comes first)
+from lab.grader import blanks, verdict as v  # noqa: E402 (the path comes first)
 from lab.grader.program import Result  # noqa: E402
 from lab.grader import report  # noqa: E402
-from lab.grader.testing import TABLE, TEXT  # noqa: E402
+from lab.base.testing import TABLE, TEXT  # noqa: E402
 
 PRISTINE = blanks.Source(TEXT, TABLE)
 

@@ -10,7 +10,8 @@ import os
 import re
 from dataclasses import dataclass, field
 
-from lab.grader import ctokens, words
+from lab.base import words
+from lab.grader import ctokens
 from lab.grader.steps import TOP
 from lab.grader.verdict import COMPILE_ERROR, NOT_JUDGED, TAMPERED
 

@@ -9,10 +9,11 @@ import unittest
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 
-from lab.grader import blanks, expanded, rules, testing  # noqa: E402 (the path comes first)
+from lab.base import testing  # noqa: E402 (the path comes first)
+from lab.grader import blanks, expanded, rules  # noqa: E402 (the path comes first)
 from lab.grader import verdict as v  # noqa: E402
 from lab.grader.build import Build  # noqa: E402
-from lab.grader.testing import TABLE, TEXT  # noqa: E402
+from lab.base.testing import TABLE, TEXT  # noqa: E402
 
 PRISTINE = blanks.Source(TEXT, TABLE)
 GIVEN = rules.names_in(PRISTINE.code_outside())

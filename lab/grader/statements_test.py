@@ -4,7 +4,7 @@
 import sys
 import unittest
 
-from lab.grader import testing
+from lab.base import testing
 from lab.grader.blanks import Source
 from lab.grader.statements import statements
 

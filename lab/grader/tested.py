@@ -9,13 +9,13 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
+from lab.base.description import Description
+from lab.base.words import say
 from lab.grader import tester, verdict as v
 from lab.grader.blanks import encode, read_source
 from lab.grader.build import BuildError
 from lab.grader.course import Course, Sign
-from lab.grader.description import Description
 from lab.grader.steps import TOP, Step, read_steps
-from lab.grader.words import say
 from lab.toolchain import native
 
 # Maps the tester's word for a failed test to the result of a Failure.

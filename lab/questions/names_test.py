@@ -11,7 +11,7 @@ import unittest
 import zipfile
 from pathlib import Path
 
-from lab.grader import testing
+from lab.base import testing
 from lab.questions.names import file_names, made_unique, read_class, read_names
 
 

@@ -12,16 +12,16 @@ import unicodedata
 from pathlib import Path
 from typing import Any
 
+from lab.base.layout import GLUE, Paint, columns_of, file_name, pad, table, width, wrap
+from lab.base.words import say
 from lab.grader import courses, handed_out, next_commands
 from lab.grader.blanks import SourceError
 from lab.grader.build import Build, BuildError
 from lab.grader.course import InRaft
-from lab.grader.layout import GLUE, Paint, columns_of, file_name, pad, table, width, wrap
 from lab.grader.options import UsageError
 from lab.grader.reference import RAFT_C, NoReference
 from lab.grader.steps import TOP
 from lab.grader.verdict import PASSED
-from lab.grader.words import say
 from lab.questions import own_question
 from lab.questions.pool import pool
 from lab.questions.question import Log, Option, Question

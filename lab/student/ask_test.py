@@ -10,7 +10,8 @@ import tempfile
 import unittest
 from unittest import mock
 
-from lab.grader import courses, testing
+from lab.base import testing
+from lab.grader import courses
 from lab.questions import pool
 from lab.questions.question import FollowUp, Log, Option, Question
 from lab.student import ask, local

@@ -17,7 +17,7 @@ import time
 import unittest
 from pathlib import Path
 
-from lab.grader import testing
+from lab.base import testing
 
 TOP = Path(testing.TOP)
 SECONDS = 300  # for a command, on a machine that has much else to do

@@ -12,11 +12,11 @@ import tempfile
 from collections.abc import Iterator, Sequence
 from typing import Any
 
+from lab.base.words import say
 from lab.grader import options as command_line
 from lab.grader.blanks import SourceError
 from lab.grader.build import Build
 from lab.grader.steps import TOP
-from lab.grader.words import say
 from lab.student import debugger
 
 PROGRAM = os.path.join("bin", "etcd")

@@ -9,7 +9,7 @@ import os
 from lab.grader.hints import LEVELS, hints_path, read_hints
 from lab.grader.options import UsageError, no_step
 from lab.grader.steps import read_steps
-from lab.grader.words import say
+from lab.base.words import say
 
 
 def hint_text(step, level, lang):

@@ -11,11 +11,11 @@ import sys
 from types import FrameType
 from typing import Any
 
+from lab.base.words import say
 from lab.grader.blanks import SourceError
 from lab.grader.build import BuildError
 from lab.grader.options import UsageError
 from lab.grader.steps import TOP
-from lab.grader.words import say
 from lab.pages.playground.build import in_the_way, leave, make_page, show_error
 from lab.student.saves import SavedFile
 

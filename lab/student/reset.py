@@ -8,12 +8,12 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
+from lab.base.words import join, say
 from lab.grader import next_commands
 from lab.grader.blanks import SourceError, encode
 from lab.grader.course import InRaft
 from lab.grader.reference import NoReference
 from lab.grader.steps import TOP
-from lab.grader.words import join, say
 
 
 def main(ids: Sequence[str], lang: str, course: InRaft) -> int:

@@ -8,7 +8,7 @@ import sys
 from lab.grader.blanks import Source, SourceError, read_source
 from lab.grader.build import Build, BuildError, Compiled
 from lab.grader.steps import TOP
-from lab.grader.words import say
+from lab.base.words import say
 from lab.toolchain.native import jobs, run_limited
 
 PROGRAM = os.path.join("build", "sim")

@@ -14,7 +14,7 @@ from unittest import mock
 TOP = os.path.abspath(__file__).rsplit("/", 3)[0]
 sys.path.insert(0, TOP)
 
-from lab.grader import testing  # noqa: E402 (the path comes first)
+from lab.base import testing  # noqa: E402 (the path comes first)
 from lab.grader.blanks import Source, read_source  # noqa: E402
 from lab.student import sim  # noqa: E402
 

@@ -16,7 +16,7 @@ from lab.grader.prepared import Lab, LabError
 from lab.grader.steps import TOP
 from lab.student.saves import INTERVAL, SavedFile
 from lab.student.watch_report import WatchReport
-from lab.grader.words import say
+from lab.base.words import say
 
 
 def affected(before, now):

@@ -4,9 +4,9 @@
 import os
 import time
 
-from lab.grader.layout import visible
+from lab.base.layout import visible
 from lab.grader.report import Report
-from lab.grader.words import say
+from lab.base.words import say
 
 CLEAR = "\033[H\033[2J\033[3J"
 

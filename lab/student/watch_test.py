@@ -18,7 +18,8 @@ from unittest import mock
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
 
-from lab.grader import testing, verdict as v, worker as workers  # noqa: E402 (the path comes first)
+from lab.base import testing  # noqa: E402 (the path comes first)
+from lab.grader import verdict as v, worker as workers  # noqa: E402 (the path comes first)
 from lab.grader.blanks import Source, encode  # noqa: E402
 from lab.grader.reference import Reference  # noqa: E402
 from lab.grader.steps import TOP, read_steps  # noqa: E402

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """--format csv: for a spreadsheet or a gradebook."""
 
-from lab.grader.layout import csv_row
+from lab.base.layout import csv_row
 from lab.teacher.message import blame, message
 from lab.grader.notes import note_names, notes
 from lab.teacher.report import Report

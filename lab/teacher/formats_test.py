@@ -13,7 +13,8 @@ import xml.etree.ElementTree as xml
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
 
-from lab.grader import layout, testing, verdict as v  # noqa: E402 (the path comes first)
+from lab.base import layout, testing  # noqa: E402 (the path comes first)
+from lab.grader import verdict as v  # noqa: E402 (the path comes first)
 from lab.grader.steps import Step  # noqa: E402
 from lab.teacher import message  # noqa: E402
 from lab.teacher.formats import FORMATS  # noqa: E402

@@ -2,8 +2,8 @@
 """A verdict in a line, for the teacher."""
 
 from lab.grader import verdict as v
-from lab.grader.layout import one_line
-from lab.grader.words import say
+from lab.base.layout import one_line
+from lab.base.words import say
 
 LONGEST = 500  # characters
 

@@ -5,9 +5,9 @@ import json
 import os
 import re
 
+from lab.base.words import say
 from lab.grader import courses
 from lab.grader.notes import LABELS
-from lab.grader.words import say
 from lab.teacher.file_names import HUNTS
 
 HEAD = 1 << 20  # bytes that are enough to recognise a report

@@ -3,9 +3,9 @@
 
 from collections.abc import Iterable
 
-from lab.grader.layout import file_name
+from lab.base.layout import file_name
+from lab.base.words import join, say
 from lab.grader.verdict import Verdict
-from lab.grader.words import join, say
 
 
 def same_hunts(handed_in: Iterable[tuple[str, str, Verdict | None]], lang: str) -> list[str]:

@@ -10,7 +10,7 @@ import tarfile
 import zipfile
 from unittest import mock
 
-from lab.grader import testing
+from lab.base import testing
 from lab.teacher import archives, files, submissions
 from lab.teacher.submissions_test import EMPTIED, MINE, OTHER, PDF, Folder
 
@@ -105,7 +105,7 @@ class Guesses(Folder):
 
     def test_a_whole_handout_with_copies(self):
         members = {"Makefile": b"all:", "raft/raft.c": MINE, "raft/log.c": b"int x;", "README.md": MINE,
-                   "lab/grader/testing.py": MINE, "build/handed-out/raft/raft.c": EMPTIED, "raft/raft.c.bak": OTHER,
+                   "lab/base/testing.py": MINE, "build/handed-out/raft/raft.c": EMPTIED, "raft/raft.c.bak": OTHER,
                    "monday/raft.c": OTHER, "tuesday/raft.c": OTHER, "more.7z": b"7z\xbc\xaf\x27\x1c"}
         self.assertEqual((["."], ["li/more.7z", "li/monday/raft.c", "li/raft/raft.c.bak", "li/tuesday/raft.c"]),
                          self.graded({"li/" + name: data for name, data in members.items()}))

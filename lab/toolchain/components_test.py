@@ -4,7 +4,7 @@
 import sys
 import unittest
 
-from lab.grader import testing
+from lab.base import testing
 from lab.toolchain import components, native
 
 

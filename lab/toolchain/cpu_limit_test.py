@@ -7,7 +7,7 @@ import sys
 import tempfile
 import unittest
 
-from lab.grader import testing
+from lab.base import testing
 from lab.toolchain import cpu_limit
 
 

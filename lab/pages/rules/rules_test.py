@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from lab.grader import testing
+from lab.base import testing
 from lab.grader.reference import Reference
 from lab.pages.browser.chromium import Absent, locked, playwright
 from lab.pages.rules.build import HERE, Recorders, page, record, recorded

@@ -17,8 +17,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
+from lab.base.testing import command_of, tell
 from lab.grader.steps import TOP
-from lab.grader.testing import command_of, tell
 from lab.pages.browser.chromium import BUILT, CHROMIUM, Absent, locked, playwright
 
 

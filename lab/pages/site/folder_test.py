@@ -7,7 +7,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from lab.grader import testing
+from lab.base import testing
 from lab.pages.site import build
 
 THEIRS = {".git/HEAD": b"ref", "CNAME": b"example.org", "slides/week1.pdf": b"%PDF", "courses/notes.txt": b"notes"}

@@ -14,7 +14,7 @@ import re
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from lab.grader.version import page_with_version
+from lab.base.version import page_with_version
 from lab.pages.playground.build import PREVIEW
 
 PICTURE = "preview.png"  # in the site; only the servers of forums fetch it

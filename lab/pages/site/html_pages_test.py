@@ -6,7 +6,7 @@ import sys
 import unittest
 from unittest import mock
 
-from lab.grader import testing
+from lab.base import testing
 from lab.pages.site import html_pages
 
 

@@ -8,7 +8,7 @@ import sys
 import tempfile
 import unittest
 
-from lab.grader import testing
+from lab.base import testing
 from lab.pages.site.licences import licences
 
 

@@ -4,7 +4,7 @@
 import sys
 import unittest
 
-from lab.grader import testing
+from lab.base import testing
 from lab.pages.site.courses import sections
 from lab.pages.site.markdown import to_html
 

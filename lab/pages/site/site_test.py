@@ -18,10 +18,10 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
+from lab.base.testing import tell
 from lab.grader import courses, tester as program
 from lab.grader.prepared import Lab
 from lab.grader.steps import TOP
-from lab.grader.testing import tell
 from lab.grader.verdict import PASSED, StepVerdict
 from lab.mutants.answers import Answer, read_answers, rounds
 from lab.mutants.blank_answers import read_blank_answers

@@ -13,7 +13,7 @@ import unittest
 import zipfile
 from unittest import mock
 
-from lab.grader import testing
+from lab.base import testing
 from lab.pages.site import build, courses
 
 

@@ -23,7 +23,7 @@ TOP = os.path.dirname(os.path.dirname(os.path.dirname(HERE)))
 BUILD = os.environ.get("BUILD", "build")
 sys.path[0] = TOP
 
-from lab.grader import testing  # noqa: E402 (the path comes first)
+from lab.base import testing  # noqa: E402 (the path comes first)
 from lab.pages import bundle  # noqa: E402
 from lab.pages.browser.chromium import CHROMIUM, Absent, playwright  # noqa: E402
 from lab.sim.test import wrong_raft  # noqa: E402

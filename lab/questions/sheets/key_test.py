@@ -9,8 +9,8 @@ from dataclasses import replace
 from pathlib import Path
 from unittest import mock
 
-from lab.grader import out_folder, testing
-from lab.grader.version import version
+from lab.base import out_folder, testing
+from lab.base.version import version
 from lab.questions.sheets import command, draw
 from lab.questions.sheets.key import options, read_key
 from lab.questions.sheets.letters import read_letters

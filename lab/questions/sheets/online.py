@@ -8,7 +8,7 @@ import zipfile
 from dataclasses import dataclass
 from html import escape
 
-from lab.grader.version import version
+from lab.base.version import version
 from lab.questions.question import Question
 from lab.questions.sheets.draw import hash_of
 from lab.questions.sheets.markup import conventions, explanation, statement, text

@@ -11,7 +11,7 @@ import sys
 import zipfile
 from xml.etree import ElementTree
 
-from lab.grader import testing
+from lab.base import testing
 from lab.questions.sheets.testing import TOPICS, Case, example
 
 # Canvas removes other elements, attributes and styles. These are the parts of its lists that concern text and tables.

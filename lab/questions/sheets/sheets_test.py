@@ -11,7 +11,7 @@ from collections import Counter
 from itertools import pairwise
 from xml.etree import ElementTree
 
-from lab.grader import testing
+from lab.base import testing
 from lab.questions.sheets import draw, markup
 from lab.questions.sheets.testing import KINDS, NASTY, TOPICS, Case, example
 

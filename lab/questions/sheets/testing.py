@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from lab.grader import testing
+from lab.base import testing
 from lab.questions.question import FollowUp, Log, Option, Question, Words
 from lab.questions.sheets.command import Source, main
 

@@ -15,7 +15,7 @@ NAMES_SHOWN = 10
 
 
 def say(key: str, **names: Any) -> str:
-    """The message "gdb-" + key of lab/grader/words/debugging.py."""
+    """The message "gdb-" + key of lab/base/words/debugging.py."""
     return str(SETTINGS["words"][key].format(**names))
 
 

@@ -6,7 +6,7 @@ import shlex
 import threading
 from collections.abc import Iterator
 
-from lab.grader import testing
+from lab.base import testing
 
 LAST_LINES = 25  # of what a failed command printed
 

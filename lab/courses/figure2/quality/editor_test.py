@@ -4,7 +4,7 @@
 
 import sys
 
-from lab.grader import testing
+from lab.base import testing
 from lab.quality import editor_testing
 
 

@@ -7,7 +7,7 @@ import sys
 import tempfile
 import unittest
 
-from lab.grader import testing
+from lab.base import testing
 from lab.pages.playground.build import PAGE, PREVIEW, in_the_way, preview
 
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The words of the stepper. Its values arrive in the grader's words (lab/grader/words/tracing.py).
+// The words of the stepper. Its values arrive in the grader's words (lab/base/words/tracing.py).
 import { learnWords } from "../../parts/words.js";
 
 learnWords({

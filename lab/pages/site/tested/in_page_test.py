@@ -9,7 +9,8 @@ from unittest import mock
 
 sys.modules["raftlab_host"] = mock.Mock()  # page/grader.js
 
-from lab.grader import courses, testing, verdict as v
+from lab.base import testing
+from lab.grader import courses, verdict as v
 from lab.grader.tester import Row
 from lab.pages.site.tested import in_page
 

@@ -11,7 +11,8 @@ import sys
 import tempfile
 import unittest
 
-from lab.grader import tester, testing
+from lab.base import testing
+from lab.grader import tester
 from lab.pages.site import courses
 from lab.pages.site.browser_testing import make
 from lab.toolchain import native

@@ -4,8 +4,8 @@
 import os
 import re
 
-from lab.grader.description import TOP, read_all
-from lab.grader.words import asking, debugging, gradebook, judging, student, teacher, tracing
+from lab.base.description import TOP, read_all
+from lab.base.words import asking, debugging, gradebook, judging, student, teacher, tracing
 
 # A course may have messages of its own.
 AREAS = [asking, debugging, gradebook, judging, student, teacher, tracing] + [

@@ -6,7 +6,7 @@ import subprocess
 from collections.abc import Mapping
 from pathlib import Path
 
-from lab.grader.description import TOP
+from lab.base.description import TOP
 
 AUTHOR = "raftlab@localhost"  # of the commits that RaftLab makes
 SETTINGS = ("init.defaultBranch=main", "core.autocrlf=false", "core.hooksPath=/dev/null", "commit.gpgSign=false",

@@ -13,7 +13,7 @@ import unittest
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
 
-from lab.grader import layout, testing  # noqa: E402 (the path comes first)
+from lab.base import layout, testing  # noqa: E402 (the path comes first)
 
 
 class Columns(unittest.TestCase):
@@ -51,7 +51,7 @@ class Columns(unittest.TestCase):
         leader, terminal = pty.openpty()
         read, write = os.pipe()
         self.addCleanup(lambda: [os.close(fd) for fd in (leader, terminal, read, write)])
-        code = "import sys; from lab.grader import layout; print(layout.columns_of(sys.stdout), file=sys.__stderr__)"
+        code = "import sys; from lab.base import layout; print(layout.columns_of(sys.stdout), file=sys.__stderr__)"
 
         def columns(out, columns="", stdin=subprocess.DEVNULL):
             env = {**os.environ, "COLUMNS": columns}

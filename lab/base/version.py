@@ -4,7 +4,7 @@
 import functools
 import subprocess
 
-from lab.grader.description import TOP
+from lab.base.description import TOP
 
 
 @functools.cache

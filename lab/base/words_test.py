@@ -12,7 +12,7 @@ import unittest
 
 sys.path.insert(0, os.path.abspath(__file__).rsplit("/", 3)[0])
 
-from lab.grader import testing, words  # noqa: E402 (the path comes first)
+from lab.base import testing, words  # noqa: E402 (the path comes first)
 
 TEXT = r'("(?:[^"\\]|\\.)*")'
 ENTRY = re.compile(rf'([\w"-][^:\n]*): \[{TEXT},\s*{TEXT}\]')  # of a table in JavaScript
