@@ -139,11 +139,18 @@ static bool take_word(const char **s, char word[32])
 	return n > 0 && n < 32;
 }
 
+/* The message of sim_action_parse(). A take_ function writes it if a limit is exceeded. */
+static char parse_error[160];
+
 static bool take_small(const char **s, unsigned low, unsigned high, unsigned *out)
 {
+	const char *digits = skip_blanks(s);
 	uint64_t n;
 	bool ok = take_number(s, &n) && n >= low && n <= high;
 
+	if (n > high)
+		snprintf(parse_error, sizeof(parse_error), "%.*s is too large: the limit is %u",
+			(int)RAFT_MIN(strspn(digits, "0123456789"), 40), digits, high);
 	*out = (unsigned)n;
 	return ok;
 }
@@ -189,7 +196,13 @@ static bool take_changes(const char **s, struct sim_action *a)
 		struct raft_conf_change_single *c = &a->changes[a->changes_len];
 		char sign[2] = {*(*s)++};
 
-		if (a->changes_len++ == SIM_CHANGES || !take_node(s, &c->node_id))
+		if (a->changes_len == SIM_CHANGES) {
+			snprintf(parse_error, sizeof(parse_error),
+				"a change can name at most %d nodes", SIM_CHANGES);
+			return false;
+		}
+		a->changes_len++;
+		if (!take_node(s, &c->node_id))
 			return false;
 		c->type = (enum raft_conf_change_type)strcspn(SIM_CHANGE_SIGNS, sign);
 	}
@@ -261,7 +274,6 @@ bool sim_time_parse(const char **text, uint64_t *at)
 
 const char *sim_action_parse(const char *line, struct sim_action *a)
 {
-	static char error[160];
 	char word[32];
 
 	*a = (struct sim_action){.at = a->at};
@@ -273,13 +285,16 @@ const char *sim_action_parse(const char *line, struct sim_action *a)
 		if (strcmp(word, words[k].word) != 0)
 			continue;
 		a->kind = (enum sim_action_kind)k;
+		parse_error[0] = '\0';
 		if (take_rest(&line, a) && strcspn(skip_blanks(&line), "#\n") == 0)
 			return NULL;
-		snprintf(error, sizeof(error), "it should read: %s %s", word, words[k].form);
-		return error;
+		if (!parse_error[0])
+			snprintf(parse_error, sizeof(parse_error), "it should read: %s %s", word,
+				words[k].form);
+		return parse_error;
 	}
-	snprintf(error, sizeof(error), "there is no action %s", word);
-	return error;
+	snprintf(parse_error, sizeof(parse_error), "there is no action %s", word);
+	return parse_error;
 }
 
 /* ---- Lists of them -------------------------------------------------------------- */

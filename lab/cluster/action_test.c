@@ -77,19 +77,21 @@ TEST(sim_action_errors)
 	expect_error("there is no action fly", "fly 2");
 	expect_error("it should read: tick NODE [xTIMES]", "tick");
 	expect_error("it should read: tick NODE [xTIMES]", "tick 0");
-	expect_error("it should read: tick NODE [xTIMES]", "tick 10");
+	expect_error("10 is too large: the limit is 9", "tick 10");
+	expect_error("2000000000 is too large: the limit is 100000", "tick 1 x2000000000");
+	expect_error("99999999999999999999999 is too large: the limit is 1000000",
+		"calm 99999999999999999999999");
 	expect_error("it should read: tick NODE [xTIMES]", "tick 2 x0");
 	expect_error("it should read: tick NODE [xTIMES]", "tick 2 and more");
 	expect_error("it should read: deliver FROM->TO TYPE [#N]", "deliver 1->2 MsgNone");
 	expect_error("it should read: deliver FROM->TO TYPE [#N]", "deliver 1 2 MsgApp");
 	expect_error("it should read: put NODE cCLIENT KEY=VALUE [xTIMES]", "put 1 c1 e=5");
-	expect_error("it should read: put NODE cCLIENT KEY=VALUE [xTIMES]", "put 1 c9 a=5");
+	expect_error("9 is too large: the limit is 8", "put 1 c9 a=5");
 	expect_error("it should read: put NODE cCLIENT KEY=VALUE [xTIMES]",
 		"put 1 c1 a=99999999999999999999999999");
 	expect_error("it should read: change NODE {+ID|~ID|-ID}... [auto|implicit|explicit]",
 		"change 1 explicit");
-	expect_error("it should read: change NODE {+ID|~ID|-ID}... [auto|implicit|explicit]",
-		"change 1 +1 +2 +3 +4 +5");
+	expect_error("a change can name at most 4 nodes", "change 1 +1 +2 +3 +4 +5");
 	expect_error("the time is not a number of ticks such as 14.250",
 		"99999999999999999999999999 tick 1");
 }

@@ -155,6 +155,7 @@ void sim_check_history(struct sim *sim)
 {
 	struct history h = {0};
 	size_t culprit = 0;
+	enum lin_verdict verdict;
 
 	if (sim->failure.property || sim->ops_len == 0)
 		return;
@@ -162,7 +163,9 @@ void sim_check_history(struct sim *sim)
 	h.place = raft_malloc(sim->ops_len * sizeof(*h.place));
 	for (size_t i = 0; i < sim->ops_len; i++)
 		add(&h, sim, i);
-	if (linearizable(h.ops, h.len, STEPS, &culprit) == LIN_NO)
+	verdict = linearizable(h.ops, h.len, STEPS, &culprit);
+	sim->history_undecided = verdict == LIN_UNKNOWN;
+	if (verdict == LIN_NO)
 		complain(sim, &h, culprit);
 	free(h.ops);
 	free(h.place);

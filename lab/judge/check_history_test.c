@@ -45,6 +45,28 @@ TEST(sim_check_history_of_a_good_run)
 	EXPECT_EQ(SIM_NO_PROPERTY, sim->failure.property);
 }
 
+/* Twenty values are each written twice, all at once, and then read one after the other. */
+TEST(sim_check_history_says_that_it_is_undecided)
+{
+	struct sim *sim = read_at_1();
+	struct sim_op put = sim->ops[0];
+	struct sim_op get = *last_op(sim);
+
+	sim_finish(sim);
+	EXPECT(!sim->history_undecided);
+	sim->ops_len = 0;
+	for (unsigned i = 0; i < 20; i++) {
+		put.value = get.value = i + 1;
+		get.call += 4;
+		get.ret = get.call + 1;
+		sim->ops[sim->ops_len++] = put;
+		sim->ops[sim->ops_len++] = put;
+		sim->ops[sim->ops_len++] = get;
+	}
+	sim_finish(sim);
+	EXPECT(sim->history_undecided);
+}
+
 TEST(sim_check_stale_read)
 {
 	struct sim *sim = read_at_1();

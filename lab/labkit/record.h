@@ -25,7 +25,7 @@ void lab_record_replay(void);
 
 /* lab_record_room returns zeroed memory for an outcome with nmsgs messages, or NULL if the record
  * is full. lab_record_keep adds the outcome to the record. */
-struct lab_outcome *lab_record_room(uint64_t nmsgs);
+__attribute__((warn_unused_result)) struct lab_outcome *lab_record_room(uint64_t nmsgs);
 void lab_record_keep(struct lab_outcome *o);
 
 /* lab_record_next returns the next outcome to compare with, or NULL at the end. lab_record_advance

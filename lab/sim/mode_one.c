@@ -24,8 +24,14 @@ static void note(const struct sim_schedule *s, size_t n)
 {
 	run_pulse.steps++;
 	reading->options = s->options;
-	while (reading->len < n && run_add(reading, &s->actions.v[reading->len]))
-		;
+	while (reading->len < n) {
+		if (!run_add(reading, &s->actions.v[reading->len])) {
+			/* The reader refuses this line. If the action crashes before that, the
+			 * earlier actions must not count as the whole schedule. */
+			reading->len = 0;
+			return;
+		}
+	}
 }
 
 static void read_file(const char *file, struct run *run)
@@ -111,6 +117,9 @@ static int show_clean(const struct args *a, const struct run *run, const struct 
 		printf(WORDS("%zu of %zu actions could not happen, and were skipped\n",
 			       "%zu 个动作（共 %zu 个）无法发生，已跳过\n"),
 			s->actions.len - run->len, s->actions.len);
+	if (run->history_undecided)
+		puts(WORDS("Linearizability is undecided: too many requests overlap",
+			"线性一致性未能判定：相互重叠的请求太多"));
 	if (whole && s->expect)
 		printf(WORDS("The schedule comes from a run that broke this promise: %s\n",
 			       "这份调度脚本出自一次失败的运行，那次运行打破了这条承诺：%s\n"),

@@ -9,7 +9,7 @@
 #include "lab/sim/schedule/schedule.h"
 
 /* The most actions that a run may have. This limit ends a storm of messages. */
-#define RUN_ACTIONS (1u << 18)
+#define RUN_ACTIONS SIM_SCHEDULE_ACTIONS_MAX
 #define RUN_FRAMES 48
 
 /* The work of a cluster in a run. A Raft that refuses work breaks no promise. */
@@ -29,6 +29,7 @@ struct run {
 	volatile bool over;  /* the run has ended, with or without a failure */
 	volatile bool hung;  /* it was ended because it made no progress */
 	struct sim_failure failure;
+	bool history_undecided; /* as in struct sim */
 	struct run_work work;
 	uint64_t digest; /* of the state of the nodes at the end */
 	bool idle;       /* no node has ever committed anything */
@@ -46,12 +47,13 @@ void run_free(struct run *run);
 void run_begin(struct run *run, const struct sim_options *o);
 
 /* run_add records the next action. Returns: false if the run is full. */
-bool run_add(struct run *run, const struct sim_action *a);
+__attribute__((warn_unused_result)) bool run_add(struct run *run, const struct sim_action *a);
 
 /* run_schedule shows a run as a schedule. Ownership: the actions are the run's own, not a copy. */
 struct sim_schedule run_schedule(const struct run *run);
 
-/* run_set copies the options and actions of a schedule into a run, as far as there is room. */
+/* run_set copies the options and actions of a schedule into a run.
+ * Requires: at most RUN_ACTIONS actions. */
 void run_set(struct run *run, struct sim_schedule s);
 
 /* run_take copies the actions and the failure of another run. */

@@ -6,6 +6,7 @@
 #include "lab/sim/schedule/drill.h"
 #include "lab/sim/chaos/chaos.h"
 
+#include <assert.h>
 #include <string.h>
 
 /* ---- How they begin ------------------------------------------------------------------------ */
@@ -25,11 +26,12 @@ static void read_beginnings(void)
 {
 	const char *text = drill_texts, *next;
 
-	for (; text < drill_texts_end && beginnings_len < BEGINNINGS; text = next) {
+	for (; text < drill_texts_end; text = next) {
 		struct beginning *b = &beginnings[beginnings_len++];
 		char error[256];
 		FILE *in;
 
+		assert(beginnings_len <= BEGINNINGS);
 		b->text = strchr(text, '\n') + 1;
 		next = strstr(b->text, "\n= ");
 		next = next ? next + 1 : drill_texts_end;

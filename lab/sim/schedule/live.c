@@ -42,16 +42,15 @@ static const struct {
 static bool with_client(const char *line, char *buf, size_t size)
 {
 	char word[8], client[2];
-	int node, rest = 0;
+	int rest = 0;
 
-	if (sscanf(line, "%7s %d %n", word, &node, &rest) != 2 || rest == 0)
+	if (sscanf(line, "%7s %*d %n", word, &rest) != 1 || rest == 0)
 		return false;
 	if (sscanf(line + rest, "c%1[0-9]", client) == 1)
 		return false;
 	if (strcmp(word, "put") != 0 && strcmp(word, "get") != 0)
 		return false;
-	snprintf(buf, size, "%s %d c1 %s", word, node, line + rest);
-	return true;
+	return (size_t)snprintf(buf, size, "%.*s c1 %s", rest, line, line + rest) < size;
 }
 
 static const char *parse_action(const char *line, struct sim_intervention *i)
@@ -107,14 +106,17 @@ const char *sim_intervention_parse(const char *line, struct sim_intervention *i)
 
 const char *sim_timed_line_parse(const char *line, struct sim_timed_line *m)
 {
+	static char error[64];
 	uint64_t before = m->at;
 
 	if (!sim_time_parse(&line, &m->at))
 		return "a time is missing, such as 14.250";
 	if (m->at < before)
 		return "its time is before that of the line before";
-	if (m->at > (uint64_t)SIM_LIVE_TICKS_MAX * SIM_TICK)
-		return "no run lasts so long";
+	if (m->at > (uint64_t)SIM_LIVE_TICKS_MAX * SIM_TICK) {
+		snprintf(error, sizeof(error), "a run lasts at most %d ticks", SIM_LIVE_TICKS_MAX);
+		return error;
+	}
 	line += strspn(line, " \t");
 	m->stop = strcmp(line, "stop") == 0;
 	return m->stop ? NULL : sim_intervention_parse(line, &m->what);

@@ -13,9 +13,7 @@
 /* An action without a time happens this long after the previous action. */
 #define STEP (SIM_TICK / 10)
 
-/* Longer files, lines and runs than these are a mistake. */
-#define MAX_ACTIONS 1000000
-#define MAX_LINE 1024
+/* The most ticks of one line `run`. */
 #define MAX_RUN 10000
 
 struct reader {
@@ -111,10 +109,21 @@ static void play_along(struct reader *r, bool recorded)
 	r->run.at = RAFT_MAX(r->run.at, r->run.sim->now);
 }
 
-static bool add(struct reader *r, const struct sim_action *a)
+/* fits complains if a schedule can't have that many actions. */
+__attribute__((warn_unused_result)) static bool fits(struct reader *r, size_t actions)
 {
-	if (r->s->actions.len == MAX_ACTIONS)
-		return complain(r, "more than %d actions", MAX_ACTIONS);
+	if (actions <= SIM_SCHEDULE_ACTIONS_MAX)
+		return true;
+	return complain(r,
+		"a schedule can have at most %u actions, including each tick and message of `run` "
+		"and `live`: make it shorter",
+		SIM_SCHEDULE_ACTIONS_MAX);
+}
+
+__attribute__((warn_unused_result)) static bool add(struct reader *r, const struct sim_action *a)
+{
+	if (!fits(r, r->s->actions.len + 1))
+		return false;
 	sim_actions_push(&r->s->actions, a);
 	r->run.at = a->at;
 	if (r->run.sim) {
@@ -131,12 +140,14 @@ static bool read_run(struct reader *r, char *rest)
 	struct sim_fault_profile w = SIM_NO_FAULTS;
 	struct sim_chaos *c;
 	struct sim_action a;
-	char more[2];
+	char *more;
+	unsigned long ticks = strtoul(rest, &more, 10);
 	uint64_t end;
 	bool ok = true;
 
-	if (sscanf(rest, "%u %1s", &w.ticks, more) != 1 || w.ticks < 1 || w.ticks > MAX_RUN)
+	if (*more || ticks < 1 || ticks > MAX_RUN)
 		return complain(r, "it should read: run TICKS, with at most %d", MAX_RUN);
+	w.ticks = (unsigned)ticks;
 	play_along(r, false);
 	r->run.sim->now = end = r->run.at;
 	c = sim_chaos_new(r->run.sim, &w, r->s->options.seed + ++r->runs);
@@ -175,14 +186,13 @@ static bool read_timed_line(struct reader *r, const char *line)
 
 	if (error)
 		return complain(r, "%s", error);
-	while (r->s->actions.len < MAX_ACTIONS && sim_live_step(r->run.live, m.at))
-		;
-	if (r->s->actions.len == MAX_ACTIONS)
-		return complain(r, "more than %d actions", MAX_ACTIONS);
+	while (sim_live_step(r->run.live, m.at))
+		if (!fits(r, r->s->actions.len))
+			return false;
 	if (!m.stop)
 		sim_live_intervene(r->run.live, m.at, &m.what);
 	r->run.at = m.at;
-	return true;
+	return fits(r, r->s->actions.len);
 }
 
 /* ---- Lines --------------------------------------------------------------------------------- */
@@ -249,13 +259,13 @@ static bool read_line(struct reader *r, char *line)
 
 /* next_line reads a line as fgets() does, and skips the byte order mark that Windows writes. *text
  * is false if the line has control characters. */
-static bool next_line(struct reader *r, FILE *in, char line[MAX_LINE], bool *text)
+static bool next_line(struct reader *r, FILE *in, char line[SIM_SCHEDULE_LINE_BYTES], bool *text)
 {
 	size_t len = 0;
 	int c = 0;
 
 	*text = true;
-	while (len < MAX_LINE - 1 && c != '\n' && (c = getc(in)) != EOF) {
+	while (len < SIM_SCHEDULE_LINE_BYTES - 1 && c != '\n' && (c = getc(in)) != EOF) {
 		*text = *text && (c >= ' ' || c == '\t' || c == '\r' || c == '\n');
 		line[len++] = (char)c;
 	}
@@ -279,7 +289,7 @@ void sim_going_on_free(struct sim_going_on *run)
 /* read_lines reads all of it, or up to `live`. */
 static bool read_lines(struct reader *r, FILE *in, bool up_to_live)
 {
-	char line[MAX_LINE];
+	char line[SIM_SCHEDULE_LINE_BYTES];
 	bool ok = true, text;
 
 	*r->s = (struct sim_schedule){.options = sim_options_default()};
@@ -287,7 +297,7 @@ static bool read_lines(struct reader *r, FILE *in, bool up_to_live)
 		if (!text)
 			ok = complain(r, "this is not text");
 		else if (!strchr(line, '\n') && !feof(in))
-			ok = complain(r, "a line of %d characters or more", MAX_LINE - 1);
+			ok = complain(r, "a line of %d characters or more", SIM_SCHEDULE_LINE_BYTES - 1);
 		else
 			ok = read_line(r, line);
 	}

@@ -20,6 +20,11 @@
 
 #include "lab/sim/schedule/live.h"
 
+/* The reader refuses a schedule with more actions, those of `run` and `live` included. */
+#define SIM_SCHEDULE_ACTIONS_MAX (1u << 18)
+/* The size of a buffer for one line. A line that does not fit is refused. */
+#define SIM_SCHEDULE_LINE_BYTES 1024
+
 struct sim_schedule {
 	struct sim_options options;
 	struct sim_actions actions;
@@ -29,7 +34,7 @@ struct sim_schedule {
 /* sim_schedule_read reads a schedule. On an error, it writes "file:line: message" into error. A
  * line `run TICKS` runs the cluster for that time without faults. The reader plays these lines and
  * the lines after `live`, and replaces them with the actions that happen. */
-bool sim_schedule_read(
+__attribute__((warn_unused_result)) bool sim_schedule_read(
 	FILE *in, const char *file, struct sim_schedule *s, char *error, size_t error_len);
 
 /* Called before the reader plays an action, in which the code under test may crash. The first n of
@@ -48,7 +53,7 @@ struct sim_going_on {
  * and lets the cluster run by itself. The caller reads the rest with sim_timed_line_parse().
  *
  * Ownership: the caller frees it with sim_going_on_free(). On error there is nothing to free. */
-bool sim_schedule_begin(
+__attribute__((warn_unused_result)) bool sim_schedule_begin(
 	FILE *in, const char *file, struct sim_going_on *run, char *error, size_t error_len);
 void sim_going_on_free(struct sim_going_on *run);
 

@@ -94,6 +94,7 @@ TEST(sim_schedule_errors)
 	expect_error("t.sim:2: its time, 1.000, is before that of the line before, 2.000",
 		"2 campaign 1\n1 campaign 2");
 	expect_error("t.sim:1: it should read: run TICKS, with at most 10000", "run 10001");
+	expect_error("t.sim:1: it should read: run TICKS, with at most 10000", "run 4294967297");
 	expect_error("t.sim:1: there is no action fly", "fly 1");
 	expect_error("t.sim:1: lease-reads need check-quorum", "set lease-reads 1");
 	expect_error("t.sim:2: there is no node 4: there are 3", "campaign 1\ntick 4");

@@ -151,9 +151,13 @@ static void act(struct search_state *w, struct sim_action a)
 {
 	struct run *run = w->search->run;
 
-	if (w->sim->failure.property || !run_add(run, &a))
+	if (w->sim->failure.property)
 		return;
-	if (sim_do(w->sim, &a))
+	if (!run_add(run, &a))
+		sim_fail(w->sim, (struct sim_failure){.property = SIM_HANG},
+			"the nodes send so many messages that the run exceeds %u actions",
+			"节点发送的消息太多，这次运行超过了 %u 个动作", RUN_ACTIONS);
+	else if (sim_do(w->sim, &a))
 		w->search->found.actions++;
 	else
 		run->len--;

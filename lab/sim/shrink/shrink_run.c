@@ -100,18 +100,26 @@ static void do_calm(void *arg)
 	sim_do(c->sim, c->action);
 }
 
-/* split replaces the last action of a run by the events that a trace records of it. */
+/* split replaces the last action of a run by the events that a trace records of it. If they
+ * don't fit, the run stays as it is. */
 static void split(struct run *run)
 {
 	struct sim_trace *t = sim_trace_new();
 	struct calm c = {run_replay(run, run->len - 1, t), &run->v[run->len - 1]};
 	size_t first = t->events_len;
+	size_t len = run->len;
+	struct sim_action last = *c.action;
 
 	guard_catch(GUARD_SECONDS);
 	guard_try(do_calm, &c);
 	run->len--;
-	for (size_t i = first; i < t->events_len; i++)
-		run_add(run, &t->events[i].action);
+	for (size_t i = first; i < t->events_len; i++) {
+		if (!run_add(run, &t->events[i].action)) {
+			run->v[len - 1] = last;
+			run->len = len;
+			return;
+		}
+	}
 }
 
 void shrink_split_calm(struct run *run)
