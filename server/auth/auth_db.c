@@ -101,7 +101,7 @@ static bool load_user(void *arg, struct backend_value key, struct backend_value 
 		u->has_options = m->options != NULL;
 		u->no_password = m->options && m->options->no_password;
 		for (size_t i = 0; i < m->n_roles; i++)
-			auth_user_add_role(u, m->roles[i]);
+			auth_user_add_role(l->s, u, m->roles[i]);
 	} else {
 		l->error = xasprintf("the user %s in the bucket authUsers makes no sense", name);
 	}

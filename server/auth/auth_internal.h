@@ -8,6 +8,7 @@
 
 #include "server/auth/auth.h"
 #include "server/auth/token.h"
+#include "server/base/hash_table.h"
 
 #define AUTH_ROOT "root" /* the user, and the role */
 
@@ -27,6 +28,9 @@ struct auth_store {
 	/* The apply thread holds it to change the table. Other threads hold it to read. */
 	pthread_rwlock_t lock;
 	struct auth_table users, roles;
+	/* The users of each role, by the role's name: a user can have "root" without such a role.
+	 * Invariant: it has exactly the pairs that the users' lists of roles have. */
+	struct hash_table holders;
 };
 
 /* --- auth_table.c: the table in memory ------------------------------------------------ */
@@ -42,9 +46,11 @@ void auth_drop_role(struct auth_store *s, struct auth_role *r);
 void auth_drop_all(struct auth_store *s);
 
 /* auth_user_add_role inserts role in sorted order. Returns: false if u already has it. */
-bool auth_user_add_role(struct auth_user *u, const char *role);
+bool auth_user_add_role(struct auth_store *s, struct auth_user *u, const char *role);
 /* auth_user_drop_role removes role. Returns: false if u does not have it. */
-bool auth_user_drop_role(struct auth_user *u, const char *role);
+bool auth_user_drop_role(struct auth_store *s, struct auth_user *u, const char *role);
+/* auth_holders returns the *n users that have a role. Ownership: the caller frees the array. */
+struct auth_user **auth_holders(const struct auth_store *s, const char *role, size_t *n);
 
 /* auth_role_add_perm inserts a copy of perm in key order, after those with the same key. */
 void auth_role_add_perm(struct auth_role *r, const Authpb__Permission *perm);
@@ -62,7 +68,8 @@ void auth_db_next_revision(struct auth_store *s);
 
 /* --- auth_check.c ---------------------------------------------------------------------- */
 
-/* auth_refresh recomputes the permissions of each user. */
+/* These recompute the permissions of each user, or of one. */
 void auth_refresh(struct auth_store *s);
+void auth_refresh_user(struct auth_store *s, struct auth_user *u);
 
 #endif

@@ -32,16 +32,15 @@ static struct auth_named *find(const struct auth_table *t, const char *name)
 	return at < t->n && strcmp(t->v[at]->name, name) == 0 ? t->v[at] : NULL;
 }
 
-static void insert(struct auth_table *t, struct auth_named *one, const char *name)
+static void insert(struct auth_table *t, struct auth_named *one)
 {
-	size_t at = place_of(t, name);
+	size_t at = place_of(t, one->name);
 
-	assert(!find(t, name)); /* a name is one user's, or one role's */
+	assert(!find(t, one->name)); /* a name is one user's, or one role's */
 	t->v = xgrow(t->v, t->n, &t->cap, sizeof *t->v);
 	memmove(t->v + at + 1, t->v + at, (t->n - at) * sizeof *t->v);
 	t->n++;
 	t->v[at] = one;
-	one->name = xstrdup(name);
 }
 
 static void take_out(struct auth_table *t, const struct auth_named *one)
@@ -59,9 +58,45 @@ void auth_drop_all(struct auth_store *s)
 		auth_drop_user(s, (struct auth_user *)s->users.v[s->users.n - 1]);
 	while (s->roles.n)
 		auth_drop_role(s, (struct auth_role *)s->roles.v[s->roles.n - 1]);
+	hash_table_free(&s->holders);
 	free(s->users.v);
 	free(s->roles.v);
 	s->users = s->roles = (struct auth_table){0};
+}
+
+/* --- the users of a role --------------------------------------------------------- */
+
+struct holders {
+	struct hash_entry entry;
+	struct auth_table users; /* never empty; it does not own them */
+};
+
+static void add_holder(struct auth_store *s, struct auth_user *u, const char *role)
+{
+	struct holders *h = hash_table_get(&s->holders, role, strlen(role), sizeof *h);
+
+	insert(&h->users, &u->id);
+}
+
+static void drop_holder(struct auth_store *s, const struct auth_user *u, const char *role)
+{
+	struct holders *h = hash_table_find(&s->holders, role, strlen(role));
+
+	assert(h);
+	take_out(&h->users, &u->id);
+	if (h->users.n > 0)
+		return;
+	hash_table_remove(&s->holders, h);
+	free(h->users.v);
+	free(h);
+}
+
+struct auth_user **auth_holders(const struct auth_store *s, const char *role, size_t *n)
+{
+	const struct holders *h = hash_table_find(&s->holders, role, strlen(role));
+
+	*n = h ? h->users.n : 0;
+	return h ? xmemdup(h->users.v, *n * sizeof *h->users.v) : NULL;
 }
 
 /* --- users ----------------------------------------------------------------------- */
@@ -75,7 +110,8 @@ struct auth_user *auth_new_user(struct auth_store *s, const char *name)
 {
 	struct auth_user *u = xcalloc(1, sizeof *u);
 
-	insert(&s->users, &u->id, name);
+	u->id.name = xstrdup(name);
+	insert(&s->users, &u->id);
 	u->password = xstrdup("");
 	return u;
 }
@@ -83,8 +119,10 @@ struct auth_user *auth_new_user(struct auth_store *s, const char *name)
 void auth_drop_user(struct auth_store *s, struct auth_user *u)
 {
 	take_out(&s->users, &u->id);
-	for (size_t i = 0; i < u->n_roles; i++)
+	for (size_t i = 0; i < u->n_roles; i++) {
+		drop_holder(s, u, u->roles[i]);
 		free(u->roles[i]);
+	}
 	free(u->roles);
 	range_perm_free(&u->read);
 	range_perm_free(&u->write);
@@ -93,7 +131,7 @@ void auth_drop_user(struct auth_store *s, struct auth_user *u)
 	free(u);
 }
 
-bool auth_user_add_role(struct auth_user *u, const char *role)
+bool auth_user_add_role(struct auth_store *s, struct auth_user *u, const char *role)
 {
 	size_t at = 0;
 
@@ -105,14 +143,16 @@ bool auth_user_add_role(struct auth_user *u, const char *role)
 	memmove(u->roles + at + 1, u->roles + at, (u->n_roles - at) * sizeof *u->roles);
 	u->roles[at] = xstrdup(role);
 	u->n_roles++;
+	add_holder(s, u, role);
 	return true;
 }
 
-bool auth_user_drop_role(struct auth_user *u, const char *role)
+bool auth_user_drop_role(struct auth_store *s, struct auth_user *u, const char *role)
 {
 	for (size_t i = 0; i < u->n_roles; i++) {
 		if (strcmp(u->roles[i], role) != 0)
 			continue;
+		drop_holder(s, u, role);
 		free(u->roles[i]);
 		memmove(u->roles + i, u->roles + i + 1, (u->n_roles - i - 1) * sizeof *u->roles);
 		u->n_roles--;
@@ -132,7 +172,8 @@ struct auth_role *auth_new_role(struct auth_store *s, const char *name)
 {
 	struct auth_role *r = xcalloc(1, sizeof *r);
 
-	insert(&s->roles, &r->id, name);
+	r->id.name = xstrdup(name);
+	insert(&s->roles, &r->id);
 	return r;
 }
 

@@ -102,6 +102,33 @@ TEST(auth_fresh)
 	env_free(&e);
 }
 
+TEST(auth_change_of_a_role_reaches_exactly_its_users)
+{
+	static const char *const users[] = {"a", "deleted", "revoked", "z"};
+	struct env e = env_make();
+
+	enable(&e);
+	EXPECT_EQ(RPC_OK, auth_role_add(e.s, "r"));
+	for (size_t i = 0; i < 4; i++) {
+		EXPECT_EQ(RPC_OK, auth_user_add(e.s, users[i], e.hash, false));
+		EXPECT_EQ(RPC_OK, auth_user_grant_role(e.s, users[i], "r"));
+	}
+	env_reopen(&e);
+	EXPECT_EQ(RPC_OK, auth_user_delete(e.s, "deleted"));
+	EXPECT_EQ(RPC_OK, auth_user_revoke_role(e.s, "revoked", "r"));
+	EXPECT_EQ(RPC_OK, grant(&e, "r", AUTHPB__PERMISSION__TYPE__WRITE, "k", ""));
+	EXPECT_EQ(RPC_OK, may_put(&e, "a", "k"));
+	EXPECT_EQ(RPC_OK, may_put(&e, "z", "k"));
+	EXPECT_EQ(RPC_PERMISSION_DENIED, may_put(&e, "revoked", "k"));
+	EXPECT_EQ(RPC_OK, auth_role_delete(e.s, "r"));
+	EXPECT_EQ(RPC_PERMISSION_DENIED, may_put(&e, "a", "k"));
+	EXPECT_EQ(RPC_PERMISSION_DENIED, may_put(&e, "z", "k"));
+	env_reopen(&e);
+	EXPECT(!auth_has_role(e.s, "z", "r"));
+	EXPECT(!auth_user(e.s, "deleted"));
+	env_free(&e);
+}
+
 TEST(auth_users_and_roles)
 {
 	struct env e = env_make();
