@@ -297,7 +297,8 @@ static bool read_lines(struct reader *r, FILE *in, bool up_to_live)
 		if (!text)
 			ok = complain(r, "this is not text");
 		else if (!strchr(line, '\n') && !feof(in))
-			ok = complain(r, "a line of %d characters or more", SIM_SCHEDULE_LINE_BYTES - 1);
+			ok = complain(
+				r, "a line of %d characters or more", SIM_SCHEDULE_LINE_BYTES - 1);
 		else
 			ok = read_line(r, line);
 	}
