@@ -3,10 +3,10 @@
 #define SERVER_MVCC_WATCH_GROUP_H
 
 /*
- * All watchers, indexed by their keys: a hash table of single keys, and a tree of ranges. Watchers
- * of the same key or range share one entry. As etcd's watcher_group.go, but one group holds the
- * watchers of all states. So the caller of watch_group_match must skip the watchers that should get
- * no event now.
+ * Watchers, indexed by their keys: a hash table of single keys, and a tree of ranges. Watchers
+ * of the same key or range share one entry. As etcd's watcher_group.go, but the group for the feed
+ * holds the watchers of all states. So the caller of watch_group_match must skip the watchers that
+ * should get no event now.
  */
 
 #include "server/base/hash_table.h"
@@ -16,6 +16,8 @@ struct watch_key;
 
 /* A zeroed group is empty. */
 struct watch_group {
+	/* A watcher can be in one group of each kind. */
+	enum { WATCH_GROUP_ALL, WATCH_GROUP_UNSYNCED, WATCH_GROUPS } kind;
 	struct hash_table keys; /* of struct watch_key */
 	struct watch_ranges ranges;
 };

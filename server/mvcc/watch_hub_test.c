@@ -527,6 +527,25 @@ TEST(watch_hub_stalled)
 	env_free(&e);
 }
 
+/* The second change that it misses is not in the same slice as the first. */
+TEST(watch_hub_stalled_for_several_slices)
+{
+	struct env e = env_make();
+	struct told *slow = watch(&e, "a..c", 0);
+
+	settle(&e);
+	atomic_store(&slow->full, true);
+	write_txn(&e, "a=1");
+	for (int i = 0; i < 999; i++)
+		write_txn(&e, "x=1");
+	write_txn(&e, "b=2");
+	expect_told(&e, slow, "");
+	resume(&e, slow);
+	expect_told(&e, slow, "[1001: a=1][1002: b=2]");
+	cancel(&e, slow);
+	env_free(&e);
+}
+
 TEST(watch_hub_stalled_compacted)
 {
 	struct env e = env_make();

@@ -218,13 +218,13 @@ static void client_stop(struct client *c)
 	free(c);
 }
 
-static void put(struct kvstore *kv, const char *value)
+static void put(struct kvstore *kv, const char *value, size_t len)
 {
 	struct kvstore_write tw;
 
 	kvstore_lock(kv);
 	kvstore_write_begin(kv, &tw);
-	kvstore_put(&tw, "k", 1, value, VALUE_BYTES, 0);
+	kvstore_put(&tw, "k", 1, value, len, 0);
 	kvstore_write_end(&tw);
 	kvstore_tick(kv, util_mono_ns());
 	kvstore_unlock(kv);
@@ -250,11 +250,11 @@ TEST_TIMEOUT(watch_stream_slow_clients, 120)
 	while (watch_hub_watchers(hub) < CLIENTS * WATCHES)
 		usleep(100);
 	for (int i = 1; i < PUTS; i++)
-		put(kv, value);
+		put(kv, value, VALUE_BYTES);
 	kvstore_read_lock(kv);
 	atomic_store(&last_rev, kvstore_rev(kv) + 1);
 	kvstore_read_unlock(kv);
-	put(kv, value);
+	put(kv, value, VALUE_BYTES);
 	for (unsigned i = 0; i < CLIENTS; i++) {
 		struct client *c = clients[i];
 
@@ -276,4 +276,54 @@ TEST_TIMEOUT(watch_stream_slow_clients, 120)
 	testdir_remove(root);
 	free(path);
 	free(value);
+}
+
+/* Reads n answers. The queue counts as drained only when it is empty. */
+static void skip_answers(struct client *c, unsigned n)
+{
+	while (n > 0) {
+		struct answer *a = take(c);
+
+		if (!a) {
+			usleep(100);
+			continue;
+		}
+		n--;
+		free(a->data);
+		free(a);
+		if (front_queued(&c->st) == 0)
+			watch_stream_drained(&c->st);
+	}
+}
+
+/* More watches stall than resume in one round. */
+TEST_TIMEOUT(watch_stream_resumes_all_stalled_watches, 60)
+{
+	enum { MANY = 2500 };
+	char *root = testdir_make(), *path = xasprintf("%s/db", root), *error;
+	struct client c = {.st.front = &front, .lock = PTHREAD_MUTEX_INITIALIZER, .tail = &c.first};
+	struct backend *b;
+	struct kvstore *kv;
+
+	if (!backend_open(path, 0, &b, &error) || !kvstore_open(b, &kv, &error))
+		FAIL("%s", error);
+	struct watch_hub *hub = watch_hub_start(kv);
+	struct watch_service service = {
+		.hub = hub, .term = term, .fragment_bytes = 2 << 20, .progress_ns = 1000000000};
+	watch_stream_open(&c.st, &service);
+	for (int i = 0; i < MANY; i++)
+		create(&c, 0, false);
+	skip_answers(&c, MANY);
+	front_send(&c.st, xmalloc(1 << 20), 1 << 20); /* fills the queue */
+	put(kv, "v", 1);
+	while (watch_hub_slow(hub) < MANY)
+		usleep(100);
+	skip_answers(&c, 1 + MANY);
+	watch_stream_ended(&c.st);
+	watch_hub_stop(hub);
+	EXPECT(!take(&c));
+	kvstore_close(kv);
+	backend_close(b);
+	testdir_remove(root);
+	free(path);
 }
