@@ -17,7 +17,7 @@ import tempfile
 import time
 import urllib.request
 
-from compare import ROOT, TICKS, Metrics, free_port, shown, summary
+from compare import ROOT, Metrics, cpu_seconds, free_port, shown, summary
 
 NODES = "abc"
 REST = 10  # seconds in which nothing is asked
@@ -39,8 +39,7 @@ class Node:
         return int(found[1])
 
     def cpu(self) -> float:
-        fields = pathlib.Path(f"/proc/{self.process.pid}/stat").read_text(encoding="ascii").rsplit(")", 1)[1].split()
-        return (int(fields[11]) + int(fields[12])) / TICKS
+        return cpu_seconds(self.process.pid)
 
     def memory(self) -> int:
         """Bytes, with the parts of files that are mapped."""

@@ -2,7 +2,6 @@
 """The same benchmarks on a real etcd and on ours, in turn: what bench_server.py and bench_cluster.py share."""
 import argparse
 import json
-import os
 import pathlib
 import signal
 import socket
@@ -18,7 +17,6 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "server/test"))
 from ports import free_port  # noqa: E402 (the path comes first)
 
-TICKS = os.sysconf("SC_CLK_TCK")
 PUT = ("/v3/kv/put", '{"key":"Zm9v","value":"YmFy"}')
 COUNT = ("/v3/kv/range", '{"key":"AA==","range_end":"AA==","count_only":true}')
 
@@ -32,6 +30,12 @@ class Overloaded(Exception):
     """A server refused requests, since more came than it can answer."""
 
 
+def cpu_seconds(pid: int) -> float:
+    """The processor time of all threads of a process."""
+    clock = ~pid << 3 | 2  # as Linux's clock_getcpuclockid() computes it
+    return time.clock_gettime(clock)
+
+
 class Server:
     """A member on a directory of its own, in scratch."""
 
@@ -43,7 +47,7 @@ class Server:
         self.peer_url = f"http://127.0.0.1:{free_port()}"
         self.process: Any = None
 
-    def start(self, members: Sequence["Server"] = ()) -> "Server":
+    def start(self, members: Sequence["Server"] = (), flags: Sequence[str] = ()) -> "Server":
         """Starts it alone, or as one of members."""
         client = f"http://{self.address}"
         cluster = ",".join(f"{m.name}={m.peer_url}" for m in members or [self])
@@ -51,7 +55,7 @@ class Server:
             [self.program, f"--name={self.name}", f"--data-dir={self.dir}/data", f"--listen-client-urls={client}",
              f"--advertise-client-urls={client}", f"--listen-peer-urls={self.peer_url}",
              f"--initial-advertise-peer-urls={self.peer_url}", f"--initial-cluster={cluster}",
-             "--logger=zap", "--log-level=error", f"--quota-backend-bytes={8 << 30}"],
+             "--logger=zap", "--log-level=error", f"--quota-backend-bytes={8 << 30}", *flags],
             stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         return self
 
@@ -83,8 +87,7 @@ class Server:
         self.process.wait()
 
     def cpu(self) -> float:
-        fields = pathlib.Path(f"/proc/{self.process.pid}/stat").read_text(encoding="ascii").rsplit(")", 1)[1].split()
-        return (int(fields[11]) + int(fields[12])) / TICKS
+        return cpu_seconds(self.process.pid)
 
     def written(self) -> int:
         return self.proc("io", "write_bytes:")

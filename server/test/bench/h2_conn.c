@@ -140,6 +140,7 @@ static nghttp2_nv header(const char *name, const char *value)
 static void h2_submit(struct conn *c, struct request *r)
 {
 	struct h2 *h = c->protocol;
+	const char *token = load_options_of(c->load)->token;
 	nghttp2_data_provider body = {.source.ptr = r, .read_callback = read_body};
 	nghttp2_nv headers[] = {
 		header(":method", "POST"),
@@ -149,16 +150,19 @@ static void h2_submit(struct conn *c, struct request *r)
 		header("content-type", "application/grpc"),
 		header("user-agent", "raftlab-load"),
 		header("te", "trailers"),
+		header("token", token ? token : ""),
 	};
+	size_t n_headers = sizeof headers / sizeof *headers;
 
+	if (!token)
+		n_headers--;
 	memmove(r->body + GRPC_PREFIX, r->body, r->body_len);
 	r->body[0] = 0;
 	for (int i = 0; i < 4; i++)
 		r->body[1 + i] = (uint8_t)(r->body_len >> (24 - 8 * i));
 	r->body_len += GRPC_PREFIX;
 	r->grpc_status = -1;
-	if (nghttp2_submit_request(
-		    h->session, NULL, headers, sizeof headers / sizeof *headers, &body, r) < 0)
+	if (nghttp2_submit_request(h->session, NULL, headers, n_headers, &body, r) < 0)
 		load_fatal("cannot make a request");
 	load_mark_dirty(c);
 }

@@ -23,6 +23,13 @@ enum load_op {
 	LOAD_CREATE,             /* a txn that puts a key that is not there yet, each once */
 	LOAD_SPREAD, /* put, to keys that are numbers, evenly spread; each range of them may count
 			its revisions for itself */
+	LOAD_REPLAY, /* given requests to any unary method; only their status is checked */
+};
+
+/* An encoded request. */
+struct load_message {
+	uint8_t *data;
+	size_t len;
 };
 
 struct load_options {
@@ -36,6 +43,10 @@ struct load_options {
 	double rate;       /* open loop: requests a second; 0: closed loop */
 	uint64_t keys;     /* different ones */
 	unsigned value_size, batch;
+	const char *token; /* sent with each gRPC call; may be NULL */
+	/* For LOAD_REPLAY: the method, and `requests` messages of at most value_size bytes. */
+	const char *path;
+	struct load_message *messages;
 };
 
 /* --- requests --------------------------------------------------------------------- */

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Asks a server of etcd's API for the same kind of thing again and again, and says how
  * fast the answers came. See load.h, and `load --help`. */
+#include <arpa/inet.h>
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "server/base/util.h"
 #include "server/test/bench/load.h"
 
 static const char *const ops[] = {
@@ -16,6 +18,7 @@ static const char *const ops[] = {
 	[LOAD_JSON_PUT] = "json-put",
 	[LOAD_CREATE] = "create",
 	[LOAD_SPREAD] = "spread",
+	[LOAD_REPLAY] = "replay",
 };
 
 static const char usage[] =
@@ -24,7 +27,9 @@ static const char usage[] =
 	"    puts, each key once), json-put (JSON gateway, HTTP/1.1), create (a txn for each\n"
 	"    key, which must not be there), spread (puts to the\n"
 	"    numbers 00000000 to 99999999, in as many steps as there are keys; asked again\n"
-	"    while there is no leader)\n"
+	"    while there is no leader), replay (the gRPC messages on standard input)\n"
+	"  --path PATH       the method for replay, such as /etcdserverpb.KV/Put\n"
+	"  --token TOKEN     to send with each gRPC call\n"
 	"  --clients N       who ask, each one thing at a time (1)\n"
 	"  --connections N   they share (as many as clients)\n"
 	"  --requests N      to be measured (10000); --warmup N more before that (0)\n"
@@ -67,7 +72,7 @@ static void read_flags(struct load_options *o, int argc, char **argv)
 		{"connections", 1, NULL, 'C'}, {"requests", 1, NULL, 'n'}, {"warmup", 1, NULL, 'w'},
 		{"seconds", 1, NULL, 's'}, {"rate", 1, NULL, 'r'}, {"keys", 1, NULL, 'k'},
 		{"value", 1, NULL, 'v'}, {"batch", 1, NULL, 'b'}, {"help", 0, NULL, 'h'},
-		{NULL, 0, NULL, 0}};
+		{"path", 1, NULL, 'p'}, {"token", 1, NULL, 't'}, {NULL, 0, NULL, 0}};
 
 	for (int c; (c = getopt_long(argc, argv, "", flags, NULL)) != -1;) {
 		switch (c) {
@@ -98,12 +103,43 @@ static void read_flags(struct load_options *o, int argc, char **argv)
 		case 'b':
 			o->batch = (unsigned)number(optarg, 1, 10000);
 			break;
+		case 'p':
+			o->path = optarg;
+			break;
+		case 't':
+			o->token = optarg;
+			break;
 		case 'h':
 			fputs(usage, stdout);
 			exit(0);
 		default:
 			exit(2);
 		}
+	}
+}
+
+/* A gRPC message has a zero byte and a length of four bytes before its data. */
+static void read_messages(struct load_options *o)
+{
+	size_t cap = 0;
+
+	if (!o->path || o->warmup)
+		fail("replay", "it needs --path, and takes no --warmup");
+	o->requests = 0;
+	for (int flag = getchar(); flag != EOF; flag = getchar()) {
+		uint32_t len = 0;
+
+		if (flag != 0 || fread(&len, sizeof len, 1, stdin) != 1 ||
+			ntohl(len) > LOAD_MAX_REQUEST)
+			fail("replay", "the input must be gRPC messages of at most 1 MiB");
+		len = ntohl(len);
+		struct load_message m = {xmalloc(len + 1), len};
+		if (fread(m.data, 1, len, stdin) != len)
+			fail("replay", "the last message is incomplete");
+		o->messages = xgrow(o->messages, o->requests, &cap, sizeof m);
+		o->messages[o->requests++] = m;
+		if (len > o->value_size)
+			o->value_size = len;
 	}
 }
 
@@ -142,6 +178,8 @@ int main(int argc, char **argv)
 	o.port = colon + 1;
 	if (!o.connections)
 		o.connections = o.clients;
+	if (o.op == LOAD_REPLAY)
+		read_messages(&o);
 	struct load_result r = load_run(&o);
 	print(&o, &r);
 	return r.errors ? 1 : 0;

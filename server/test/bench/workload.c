@@ -145,6 +145,9 @@ size_t workload_request(const struct load_options *o, uint64_t seq, uint8_t *buf
 		return fill(o, seq, buf);
 	case LOAD_CREATE:
 		return create(o, seq, buf);
+	case LOAD_REPLAY:
+		memcpy(buf, o->messages[seq].data, o->messages[seq].len);
+		return o->messages[seq].len;
 	case LOAD_JSON_PUT:
 		return json_put(o, seq, buf);
 	default:
@@ -199,6 +202,8 @@ const char *workload_check(const struct load_options *o, uint64_t seq, const uin
 	static struct arena arena;
 	const char *wrong = "cannot be decoded";
 
+	if (o->op == LOAD_REPLAY)
+		return NULL;
 	if (o->op == LOAD_JSON_PUT)
 		return check_json(data, len, revision);
 	if (!arena.blocks)
@@ -232,6 +237,8 @@ const char *workload_path(const struct load_options *o)
 	case LOAD_FILL:
 	case LOAD_CREATE:
 		return "/etcdserverpb.KV/Txn";
+	case LOAD_REPLAY:
+		return o->path;
 	case LOAD_JSON_PUT:
 		return "/v3/kv/put";
 	default:
