@@ -192,10 +192,10 @@ CANDIDATES = in_turn(steps.begin_each("Campaign", name=LOCK, lease=number), step
 LOCK_ROWS = [
     Row("Lock: n locks", [LEASES], each("Lock", name=key, lease=number), 1000),
     Row("Lock, Unlock: n waiters for one lock", [LEASES],
-        in_turn(WAITERS, steps.release_each("Unlock", "key")), 100),
+        in_turn(WAITERS, steps.release_each("Unlock", "key")), 400),
     Row("Lock: n waiters give up", [LEASES, WAITERS], steps.cancel_all, 100),
     Row("Campaign, Resign: n waiters in one election", [LEASES],
-        in_turn(CANDIDATES, steps.release_each("Resign", "leader")), 100),
+        in_turn(CANDIDATES, steps.release_each("Resign", "leader")), 400),
     Row("Leader: n times, beside n waiters", [LEASES, CANDIDATES], each("Leader", name=LOCK), 100),
     Row("Proclaim: n times, beside n waiters", [LEASES, CANDIDATES], steps.proclaim, 100),
     Row("Observe: n observers of one election", [LEASE, once("Campaign", name=LOCK, lease=1)],
