@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/queue.h>
 #include <sys/random.h>
 #include <unistd.h>
 
@@ -13,8 +14,14 @@ enum { SWEEP_NS = 1000000000 };
 
 struct simple_token {
 	struct hash_entry entry; /* the token */
-	char *user;
+	struct token_user *user;
+	LIST_ENTRY(simple_token) of_user;
 	uint64_t ends_ns;
+};
+
+struct token_user {
+	struct hash_entry entry;          /* the name, with its final zero */
+	LIST_HEAD(, simple_token) tokens; /* never empty */
 };
 
 bool simple_token_letters(char text[SIMPLE_TOKEN_LETTERS + 1])
@@ -37,25 +44,30 @@ bool simple_token_letters(char text[SIMPLE_TOKEN_LETTERS + 1])
 static void drop(struct simple_tokens *t, struct simple_token *s)
 {
 	hash_table_remove(&t->table, s);
-	free(s->user);
+	LIST_REMOVE(s, of_user);
+	if (LIST_EMPTY(&s->user->tokens)) {
+		hash_table_remove(&t->users, s->user);
+		free(s->user);
+	}
 	free(s);
 }
 
-/* Drops those that are too old (user NULL), or those of user. */
-static void drop_all(struct simple_tokens *t, const char *user, uint64_t now_ns)
+static void drop_expired(struct simple_tokens *t, uint64_t now_ns)
 {
 	for (struct simple_token *s = hash_table_next(&t->table, NULL), *next; s; s = next) {
 		next = hash_table_next(&t->table, s);
-		if (user ? strcmp(s->user, user) == 0 : s->ends_ns < now_ns)
+		if (s->ends_ns < now_ns)
 			drop(t, s);
 	}
 	hash_table_shrink(&t->table);
+	hash_table_shrink(&t->users);
 }
 
 void simple_tokens_clear(struct simple_tokens *t)
 {
-	drop_all(t, NULL, UINT64_MAX);
+	drop_expired(t, UINT64_MAX);
 	hash_table_free(&t->table);
+	hash_table_free(&t->users);
 }
 
 void simple_tokens_add(
@@ -64,12 +76,15 @@ void simple_tokens_add(
 	if (!t->enabled)
 		return;
 	if (now_ns >= t->swept_ns + SWEEP_NS) {
-		drop_all(t, NULL, now_ns);
+		drop_expired(t, now_ns);
 		t->swept_ns = now_ns;
 	}
-	struct simple_token *s = hash_table_get(&t->table, token, strlen(token), sizeof *s);
-	free(s->user);
-	s->user = xstrdup(user);
+	struct simple_token *s = hash_table_find(&t->table, token, strlen(token));
+	if (s)
+		drop(t, s);
+	s = hash_table_get(&t->table, token, strlen(token), sizeof *s);
+	s->user = hash_table_get(&t->users, user, strlen(user) + 1, sizeof *s->user);
+	LIST_INSERT_HEAD(&s->user->tokens, s, of_user);
 	s->ends_ns = now_ns + t->ttl_ns;
 }
 
@@ -84,10 +99,13 @@ const char *simple_tokens_user(struct simple_tokens *t, const char *token, uint6
 		return NULL;
 	}
 	s->ends_ns = now_ns + t->ttl_ns;
-	return s->user;
+	return (const char *)s->user->entry.key;
 }
 
 void simple_tokens_invalidate(struct simple_tokens *t, const char *user)
 {
-	drop_all(t, user, 0);
+	const struct token_user *u;
+
+	while ((u = hash_table_find(&t->users, user, strlen(user) + 1)))
+		drop(t, LIST_FIRST(&u->tokens));
 }

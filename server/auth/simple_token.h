@@ -17,6 +17,7 @@ struct simple_tokens {
 	bool enabled;
 	uint64_t swept_ns; /* when expired tokens were last removed */
 	struct hash_table table;
+	struct hash_table users; /* the tokens of each user */
 };
 
 /* simple_tokens_clear forgets all. */
