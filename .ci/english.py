@@ -2,8 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Finds sentences that readers have to read twice: .ci/english.py FILE...
 
-`make lint` checks all pages, all headers, the comments and messages of the lab, and all C files that are not in
-.ci/unlinted.txt."""
+`make lint` checks all pages, all headers, the comments and messages of the lab, all C files and the Python of server/. It skips the last two kinds if they are in .ci/unlinted.txt."""
 
 import re
 import sys
@@ -33,7 +32,11 @@ HALF = "半数以上"  # includes exactly half, which is no majority
 
 
 def is_checked(path: str) -> bool:
-    return any(fnmatchcase(path, pattern) for pattern in CHECKED) or is_product(path)
+    return any(fnmatchcase(path, pattern) for pattern in CHECKED) or is_product(path) or is_new_server_python(path)
+
+
+def is_new_server_python(path: str) -> bool:
+    return fnmatchcase(path, "server/*.py") and path not in vocabulary.unlinted()
 
 
 def is_product(path: str) -> bool:

@@ -3,8 +3,8 @@
 """Looks for mistakes in C, Python and JavaScript files: make lint [ARGS="path..."]
 
 It checks all files except those in .ci/unlinted.txt. A file that you name is checked even if
-it is listed there. The tools' rules are in .clang-format, .clang-tidy, .flake8,
-.mypy.ini and .ci/eslint/config.mjs. The compiler's flags come from the Makefile, in $FLAGS.
+it is listed there. The tools' rules are in .clang-format, .clang-tidy, pyproject.toml, .prettierrc
+and .ci/npm/eslint.config.mjs. The compiler's flags come from the Makefile, in $FLAGS.
 build/lint/ remembers which checks were clean, and they are not repeated until their inputs change.
 The last line is "N passed, M failed"; a check is one file looked at by one tool."""
 
@@ -27,16 +27,30 @@ TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 LIST = ".ci/unlinted.txt"
 HANDOUT = "lab/HANDOUT"  # stands in what students get
 
-# Debian's packages are called like the programs.
-CLANG_FORMAT, CLANG_TIDY, FLAKE8, MYPY = TOOLS = ("clang-format-19", "clang-tidy-19", "flake8", "mypy")
-ESLINT = ".ci/eslint/run.py"
-SETTINGS = (".clang-format", ".clang-tidy", ".flake8", ".mypy.ini", ".ci/eslint/config.mjs",
-            ".ci/eslint/package-lock.json")
+CLANG_FORMAT = "clang-format-19"
+CLANG_TIDY = "clang-tidy-19"
+MYPY = "mypy"
+TOOLS = (CLANG_FORMAT, CLANG_TIDY, MYPY)  # Debian's packages have the same names
+NPM = ".ci/npm/run.py"  # installs and runs the other three
+ESLINT = "eslint"
+PRETTIER = "prettier"
+RUFF = "ruff"
+# The tools that take all files at once, the quickest first.
+COMMANDS = {
+    RUFF: [sys.executable, NPM, RUFF],
+    CLANG_FORMAT: [CLANG_FORMAT, "--dry-run", "--Werror"],
+    PRETTIER: [sys.executable, NPM, PRETTIER],
+    ESLINT: [sys.executable, NPM, ESLINT],
+    MYPY: [MYPY, "--no-error-summary"],
+}
+SETTINGS = (".clang-format", ".clang-tidy", ".prettierignore", ".prettierrc", "pyproject.toml", ".ci/npm/eslint.config.mjs",
+            ".ci/npm/package-lock.json", ".ci/npm/ruff.mjs")
 CLEAN = "build/lint/clean"  # a line for each clean check: the digest of its inputs
 FLAGS = os.environ.get("FLAGS", "").split()
 
 JAVASCRIPT = (".js", ".mjs", ".cjs")
-KINDS = (".c", ".h", ".py", *JAVASCRIPT)
+C = (".c", ".h")
+KINDS = (*C, ".py", *JAVASCRIPT)
 NOT_OURS = {"./.git", "./build", "./bin", "./handout", "./data", "./default.etcd"}  # as .gitignore has it
 # No tool can judge these: texts of blanks, which are no whole C files.
 NO_SOURCES = ("lab/mistakes/*.c", "lab/alternatives/*.c", "lab/courses/*/*/solution.c")
@@ -78,6 +92,11 @@ def sources() -> list[str]:
 
 def entries(text: str) -> set[str]:
     return {line for line in text.splitlines() if line and not line.startswith("#")}
+
+
+def unlinted() -> set[str]:
+    with open(LIST, encoding="utf-8") as file:
+        return entries(file.read())
 
 
 def git(*args: str) -> str:
@@ -157,7 +176,9 @@ def digest(paths: Iterable[str], *more: object) -> str:
 @functools.cache
 def digest_of_tool(tool: str) -> str:
     """Covers the inputs that all checks of a tool share. To mypy, any module may matter."""
-    program = os.stat(shutil.which(tool) or tool)
+    path = shutil.which(tool) if tool in TOOLS else NPM
+    assert path, "main() has checked that the tools are installed"
+    program = os.stat(path)
     modules = files_of((".py",)) if tool == MYPY else []
     return digest([__file__, *SETTINGS, *modules], tool, program.st_size, program.st_mtime, FLAGS)
 
@@ -167,31 +188,38 @@ def digest_of_check(tool: str, path: str) -> str:
     return digest(inputs, digest_of_tool(tool))
 
 
-def checks(files: list[str]) -> Iterator[tuple[str, str]]:
-    """(tool, file)"""
-    for file in files:
-        if file.endswith(JAVASCRIPT):
-            yield ESLINT, file
-        elif not file.endswith(".py"):
-            yield from ((CLANG_FORMAT, file), (CLANG_TIDY, file))
-        else:
-            yield from ((tool, file) for tool in (FLAKE8, MYPY) if tool == FLAKE8 or not file.endswith("_test.py"))
+def tools_for(path: str) -> list[str]:
+    if path.endswith(C):
+        return [CLANG_FORMAT, CLANG_TIDY]
+    if path.endswith(JAVASCRIPT):
+        return [PRETTIER, ESLINT]
+    if path.endswith("_test.py"):
+        return [RUFF]
+    return [RUFF, MYPY]
 
 
-def commands(todo: Iterable[tuple[str, str]]) -> Iterator[tuple[list[str], list[str]]]:
-    """(command, the files that it looks at), the quickest first."""
-    files: dict[str, list[str]] = {tool: [] for tool in (*TOOLS, ESLINT)}
+def checks(files: list[str]) -> list[tuple[str, str]]:
+    """Returns: pairs of a tool and a file."""
+    return [(tool, file) for file in files for tool in tools_for(file)]
+
+
+def jobs_for(todo: list[tuple[str, str]]) -> Iterator[tuple[str, list[str]]]:
+    """Groups checks into runs of a tool. Yields: the tool, and its files."""
+    for wanted in COMMANDS:
+        files = [file for tool, file in todo if tool == wanted]
+        if files:
+            yield wanted, files
     for tool, file in todo:
-        files[tool].append(file)
-    for command in ([FLAKE8], [CLANG_FORMAT, "--dry-run", "--Werror"], [ESLINT], [MYPY, "--no-error-summary"]):
-        if files[command[0]]:
-            yield [*command, *files[command[0]]], files[command[0]]
-    for file in files[CLANG_TIDY]:
-        yield [CLANG_TIDY, "--quiet", file, "--", *FLAGS], [file]
+        if tool == CLANG_TIDY:
+            yield tool, [file]
 
 
-def run_tool(command: list[str], files: list[str]) -> dict[str, list[str]]:
-    """Runs a tool. Returns: for each file, what it said of it."""
+def run_tool(tool: str, files: list[str]) -> dict[str, list[str]]:
+    """Runs a tool. Returns: its findings for each file."""
+    if tool == CLANG_TIDY:
+        command = [CLANG_TIDY, "--quiet", *files, "--", *FLAGS]
+    else:
+        command = [*COMMANDS[tool], *files]
     ran = subprocess.run(command, capture_output=True, text=True, check=False)
     output: dict[str, list[str]] = {file: [] for file in files}
     if ran.returncode == 0:
@@ -213,18 +241,17 @@ def run_tools(tally: Tally, files: list[str]) -> None:
         digests = {check: digest_of_check(*check) for check in checks(files)}
         todo = [check for check in digests if digests[check] not in known]
         tally.passed += len(digests) - len(todo)
-        jobs = list(commands(todo))
-        for (command, _), output in zip(jobs, pool.map(lambda job: run_tool(*job), jobs)):
+        jobs = list(jobs_for(todo))
+        for (tool, _), output in zip(jobs, pool.map(lambda job: run_tool(*job), jobs)):
             for path, wrong in output.items():
-                tally.check(f"{command[0]} {path}", wrong, f"make lint ARGS={path}")
+                tally.check(f"{tool} {path}", wrong, f"make lint ARGS={path}")
             if not any(output.values()):  # a tool that complains of one file may not have reached the others
-                clean.writelines(digests[command[0], path] + "\n" for path in output)
+                clean.writelines(digests[tool, path] + "\n" for path in output)
 
 
 def lint(tally: Tally, named: list[str]) -> None:
     """Looks at the files that are named, or at the list and all files that it does not have."""
-    with open(LIST, encoding="utf-8") as file:
-        old = entries(file.read())
+    old = unlinted()
     if not named:
         check_list(tally, old)
         check_english(tally)

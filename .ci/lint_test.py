@@ -8,8 +8,9 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
-from lint import ESLINT, HANDOUT, LIST, SETTINGS, TOOLS, TOP, Tally
+from lint import ESLINT, HANDOUT, LIST, NPM, SETTINGS, TOOLS, TOP, Tally
 
 LINT = ".ci/lint.py"
 
@@ -33,12 +34,14 @@ BAD = {
     "null.c": "int at(const int *p)\n{\n\treturn p ? 0 : *p;\n}\n",
     "broken.c": "int broken(void)\n{\n\treturn nothing;\n}\n",
     "layout.c": "int  layout;\n",
+    "layout.py": "layout  = 1\n",
+    "layout.js": "export const layout  = 1;\n",
     "unused_test.py": "import os\n",
     "untyped.py": UNTYPED,
     "wrong.py": 'def number() -> int:\n    return "1"\n',
 }
 FOUND = {"clang-tidy-19 odd.c", "clang-tidy-19 odd.h", "clang-tidy-19 null.c", "clang-tidy-19 broken.c",
-         "clang-format-19 layout.c", "flake8 unused_test.py", "mypy untyped.py", "mypy wrong.py"}
+         "clang-format-19 layout.c", "ruff unused_test.py", "ruff layout.py", "prettier layout.js", "mypy untyped.py", "mypy wrong.py"}
 GONE = f"{LIST} has only files that are there"
 GROWN = f"{LIST} has not grown"
 UP = "each file uses only its layer and lower ones"
@@ -88,6 +91,18 @@ def check_files(tree):
     expect("all that is bad is found", tree, FOUND, says="again: make lint ARGS=untyped.py\n")
 
 
+def check_format(tree):
+    """After `make format`, the layout passes. Old files and catalogues stay as they are."""
+    untouched = {"old.py": "a  = 1\n", "lab/words.py": "a  = 1\n", "words.js": "export  let a;\n"}
+    misplaced = {name: BAD[name] for name in ("layout.c", "layout.py", "layout.js")}
+    misplaced["imports.py"] = "import sys\nimport os\n\nprint(os, sys)\n"
+    write(tree, {LIST: f"{LINT}\nold.py\n", **untouched, **misplaced})
+    subprocess.run([sys.executable, "-B", ".ci/format.py"], cwd=tree, check=True)
+    expect("formatted files pass", tree, set(), *misplaced)
+    changed = [name for name, text in untouched.items() if Path(tree, name).read_text() != text]
+    tally.check("old files and catalogues keep their layout", changed)
+
+
 def check_cache(tree):
     """A clean check is repeated when one of its inputs changes, and only then."""
     tools = os.path.join(tree, "build/tools")
@@ -109,14 +124,14 @@ def check_cache(tree):
 
 def check_javascript(tree):
     """What ESLint finds. Each module is checked on its own, even if a bundle joins it with others."""
-    write(tree, {LIST: LINT, "a.js": "export class A {\n\t#x = null;\n\tx() { return this.#x?.y ?? 1; }\n}\n",
+    write(tree, {LIST: LINT, "a.js": "export class A {\n\t#x = null;\n\tx() {\n\t\treturn this.#x?.y ?? 1;\n\t}\n}\n",
                  "b.js": 'import { A } from "./a.js";\ndocument.title = new A().x();\n'})
     expect("good JavaScript passes", tree, set())
     bad = {"undefined.js": "new A();\n", "global.js": "document.title = name;\n", "unused.js": "const x = 1;\n",
-           "syntax.js": "const;\n", "no_file.js": 'import "./none.js";\n'}
+           "syntax.js": "const = 1;\n", "two.js": "export let a, b;\n", "no_file.js": 'import "./none.js";\n'}
     write(tree, {**bad, "a.js": "export class Renamed {}\n"})
     expect("mistakes in JavaScript are found, also an import of a renamed export", tree,
-           {f"{ESLINT} {name}" for name in (*bad, "b.js")}, says="b.js:1: ./a.js does not export A.")
+           {f"{ESLINT} {name}" for name in (*bad, "b.js")} | {"prettier syntax.js"}, says="b.js:1: ./a.js does not export A.")
 
 
 def check_list(tree):
@@ -205,16 +220,16 @@ def check_vocabulary(tree):
 
 
 def main(scratch):
-    eslint = os.path.join(TOP, "build/lint/eslint")  # all trees share one installation
-    os.makedirs(eslint, exist_ok=True)
-    for check in (check_files, check_cache, check_javascript, check_list, check_layers, check_english,
+    installed = os.path.join(TOP, "build/lint/npm")  # all trees share one installation
+    os.makedirs(installed, exist_ok=True)
+    for check in (check_files, check_format, check_cache, check_javascript, check_list, check_layers, check_english,
                   check_vocabulary):
         tree = os.path.join(scratch, check.__name__)
-        for folder in (".ci/eslint", "build/lint"):
+        for folder in (".ci/npm", "build/lint"):
             os.makedirs(os.path.join(tree, folder))
-        os.symlink(eslint, os.path.join(tree, "build/lint/eslint"))
-        for name in (LINT, ESLINT, ".ci/english.py", ".ci/layers.py",
-                     ".ci/vocabulary.py", ".ci/eslint/package.json", *SETTINGS):
+        os.symlink(installed, os.path.join(tree, "build/lint/npm"))
+        for name in (LINT, NPM, ".ci/format.py", ".ci/english.py", ".ci/layers.py",
+                     ".ci/vocabulary.py", ".ci/npm/package.json", *SETTINGS):
             shutil.copy(os.path.join(TOP, name), os.path.join(tree, name))
         check(tree)
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// ESLint's recommended rules, and one of ours. run.py copies this file next to the installed packages.
+// ESLint's recommended rules, some against packed code, and one of ours. run.py copies this file next to the installed packages.
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import js from "@eslint/js";
@@ -57,7 +57,16 @@ export default [
 		languageOptions: { ecmaVersion: 2023, sourceType: "module", globals: BROWSER },
 		linterOptions: { reportUnusedDisableDirectives: "error" },
 		plugins: { raftlab: { rules: { "imports-exist": importsExist } } },
-		rules: { "raftlab/imports-exist": "error" },
+		rules: {
+			"raftlab/imports-exist": "error",
+			// One idea for each statement.
+			curly: ["error", "multi-line", "consistent"],
+			"no-multi-assign": "error",
+			"no-nested-ternary": "error",
+			"no-return-assign": ["error", "always"],
+			"no-sequences": ["error", { allowInParentheses: false }],
+			"one-var": ["error", "never"],
+		},
 	},
 	// Node runs the .mjs files. They keep the browser's globals, because tests send functions to the page.
 	{ files: ["**/*.mjs"], languageOptions: { globals: NODE } },
