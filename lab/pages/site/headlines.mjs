@@ -9,7 +9,7 @@ const [, , folder, file] = process.argv;
 globalThis.navigator ??= { language: "en" };
 const load = (name) => import(pathToFileURL(`${folder}/${name}.js`));
 const [{ Engine }, { Recording, stoppedAt }, { Scene }, { firstPlayback, continuedPlayback }, { cueOf, headlineOf, noteOf }] =
-	await Promise.all(["stage/engine", "stage/recording", "stage/scene", "site/page/nodes_runs", "site/page/nodes_summary"].map(load));
+	await Promise.all(["stage/engine", "stage/recording", "stage/scene", "site/page/nodes/nodes_runs", "site/page/nodes/nodes_summary"].map(load));
 const STEP = 110; // thousandths of a tick
 
 // The facts at a moment, from the record alone.

@@ -8,7 +8,7 @@
 #define EXPORT(name) __attribute__((export_name(name)))
 #define IMPORT(name) __attribute__((import_module("lab"), import_name(name)))
 
-/* The memory limit of a module, in bytes. page/compiler.js gives the linker the same limit. */
+/* The memory limit of a module, in bytes. page/check/compiler.js gives the linker the same limit. */
 #define HOST_MEMORY (300ULL << 20)
 
 /* host_leave ends the current test, and does not return. */

@@ -252,7 +252,7 @@ const TESTS = {
 		}
 	},
 	"a file that doesn't arrive is told of": async (context, host) => {
-		host.missing.add("site.js");
+		host.missing.add("router.js");
 		const page = await context.newPage();
 		await page.goto(host.address);
 		await page.getByText("one of its files did not arrive").waitFor();

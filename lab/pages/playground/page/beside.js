@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Talks to the editor beside this page, if the page is in a frame of the lab's site (lab/pages/site/page/lines.js).
+// Talks to the editor beside this page, if the page is in a frame of the lab's site (lab/pages/site/page/editor/lines.js).
 
 function isFramed() {
 	try {

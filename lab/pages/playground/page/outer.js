@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The playground as a part of the lab's site (lab/pages/site/page/playground_frame.js). It then has no header, language
+// The playground as a part of the lab's site (lab/pages/site/page/explore/playground_frame.js). It then has no header, language
 // or colours of its own.
 import { outerRoot } from "../../parts/dom.js";
 import { toggleTheme } from "../../parts/theme.js";

@@ -7,7 +7,7 @@ import sys
 import unittest
 from unittest import mock
 
-sys.modules["raftlab_host"] = mock.Mock()  # page/grader.js
+sys.modules["raftlab_host"] = mock.Mock()  # page/check/grader.js
 
 from lab.base import testing
 from lab.grader import courses, verdict as v

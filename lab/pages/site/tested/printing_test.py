@@ -19,12 +19,12 @@ from lab.toolchain import native
 
 COURSE = next(iter(courses.WITH_TESTERS.values()))
 OBJECTS = list(courses.objects(COURSE.name)["tests"].values())
-# As in page/compiler.js.
+# As in page/check/compiler.js.
 FLAGS = ["--target=wasm32-wasi", "-O1", "-mexec-model=reactor", "-Wl,--export=__stack_pointer,--stack-first",
          "-mmutable-globals", "-Wl,-z,stack-size=1048576", "-Xclang", "-fsanitize-coverage-type=3", "-Xclang",
          "-fsanitize-coverage-trace-pc", *(f"-Wl,--wrap={name}" for name in "malloc free calloc realloc abort".split())]
 RUN = """import { readFileSync } from "node:fs";
-import { Tester } from "./tester.js";
+import { Tester } from "./check/tester.js";
 const tester = new Tester(readFileSync("test.wasm"), new Uint8Array());
 const run = (...more) => tester.run(["TestInitialElection3A", "--seed", "1", ...more], { RAFTLAB_LANG: "en" }).output;
 console.log(JSON.stringify([run("--table"), run()]));"""

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+// The page's handle on the grader's thread (worker.js). The thread can be ended and replaced at any moment.
+import { languageName } from "../../../parts/words.js";
+
+const modules = new Map(); // clang and Python, as earlier threads have compiled them (worker.js)
+
+export class Lab {
+	#course; #worker = null; #wanted = null; #hear; #ended = false;
+	#checked = null; #serial = 0; #began = 0; // the text of the check that has not ended, its number, and when it began
+	#written = null; // the editor's text
+	rest = null; // from a check's first result to its end: {part, runs} that are left, or {part, failed}, or {}
+	#unstaged = null; // the text that the stage waits for
+	#asking = new Map(); #tickets = 0; // by ticket: {request, resolve} of each ask() that has no answer yet
+
+	// course is the course's name. hear is called with each message from worker.js.
+	constructor(course, hear) {
+		this.#course = course;
+		this.#hear = hear;
+		this.ready = false;
+		this.percent = 0;
+	}
+
+	// Whether the page waits for the playground, or for a check's first result.
+	get busy() {
+		return this.#wanted !== null;
+	}
+
+	begin() {
+		this.#ended = false;
+		this.#worker = new Worker("worker.js", { type: "module", name: modules.size ? `${this.#course} again` : this.#course });
+		this.#worker.onmessage = ({ data }) => this.#take(data);
+		this.#worker.onerror = (event) => this.#take({ broken: event.message ?? "worker.js" });
+		if (modules.size)
+			this.#worker.postMessage({ modules });
+		if (this.#wanted)
+			this.#worker.postMessage(this.#wanted);
+		else if (this.#written !== null)
+			this.written(this.#written);
+		if (this.#unstaged !== null)
+			this.stage(this.#unstaged);
+		this.#asking.forEach(({ request }) => this.#worker.postMessage(request));
+	}
+
+	#take(data) {
+		if (data.compiled)
+			modules.set(data.compiled.hash, data.compiled.module);
+		if ((data.serial ?? this.#serial) !== this.#serial) // a check that was given up
+			return;
+		const result = data.verdict ?? data.interim;
+		if (result && this.#checked !== null) // the grader's own time leaves out the pauses
+			result.seconds = (performance.now() - this.#began) / 1000;
+		if (data.interim || data.rest && this.rest)
+			this.rest = data.rest ?? {};
+		if (data.verdict || data.stopped || data.broken)
+			this.rest = this.#checked = null;
+		if (data.ready)
+			this.#began = performance.now();
+		if (data.total)
+			this.percent = Math.floor(100 * data.loaded / data.total);
+		this.ready ||= Boolean(data.ready);
+		if (result || data.stopped || data.played || data.broken)
+			this.#wanted = null;
+		if (data.staged?.text === this.#unstaged)
+			this.#unstaged = null;
+		this.#asking.get(data.ticket)?.resolve(data.questions);
+		this.#asking.delete(data.ticket);
+		if (data.broken) // after any such error, Python may be damaged
+			this.#end();
+		this.#hear(data);
+	}
+
+	// A course that is checked in parts begins with the part of the step `first`.
+	check(text, lang, first = "") {
+		[this.#checked, this.#began, this.rest] = [text, performance.now(), null];
+		this.#want({ check: text, lang, first, serial: ++this.#serial });
+	}
+
+	// Reports an edited text, which may be checked soon.
+	written(text) {
+		this.#written = text;
+		if (this.rest && text !== this.#checked)
+			this.stop();
+		this.#worker?.postMessage({ written: text, lang: languageName() });
+	}
+
+	// Asks for the module that runs this text on the stage (nodes.js). It is built when nothing else is to do.
+	// traced: the module can tell the line of a crash, and takes longer to build.
+	stage(text, traced = false) {
+		this.#unstaged = text;
+		this.#worker?.postMessage({ stage: text, traced });
+	}
+
+	// Resolves to the questions about a step of this text, or to null if the thread ends first.
+	ask(text, id) {
+		if (this.#ended)
+			this.begin();
+		return new Promise((resolve) => {
+			const request = { about: text, id, ticket: ++this.#tickets };
+			this.#asking.set(request.ticket, { request, resolve });
+			this.#worker?.postMessage(request);
+		});
+	}
+
+	// The playground's page with this raft.c.
+	play(text, lang) {
+		this.#want({ play: text, lang });
+	}
+
+	#want(wanted) {
+		this.#wanted = wanted;
+		if (this.#ended)
+			this.begin();
+		else
+			this.#worker?.postMessage(wanted);
+	}
+
+	#end() {
+		this.#worker.terminate();
+		this.#asking.forEach(({ resolve }) => resolve(null));
+		this.#asking.clear();
+		this.#ended = true;
+		this.ready = false;
+	}
+
+	leave() {
+		this.rest = null;
+		this.ready = false;
+		this.#worker?.terminate();
+	}
+
+	// Call this when a newer service worker has taken over. In Chromium, a thread that starts during that change never
+	// gets its script, and reports no error. A thread that is still loading would also mix the files of two versions.
+	loadAgain() {
+		if (this.ready)
+			return;
+		this.leave();
+		this.begin();
+	}
+
+	// After a check's first result, the thread is known to answer soon, so it keeps its compiler.
+	stop() {
+		const { rest } = this;
+		this.#wanted = this.#checked = this.rest = null;
+		this.#serial++;
+		if (rest)
+			this.#worker.postMessage({ stop: true });
+		if (rest || !this.#worker)
+			return;
+		this.#end();
+		this.begin();
+	}
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// The view for visitors: welcome, tour, missions, quiz and lecture. The playground was built with the site, on the
+// finished raft.c, so this view needs no compiler.
+import { unpacked } from "../check/packed.js";
+import { PlaygroundFrame } from "./playground_frame.js";
+import { redraw } from "../redraw.js";
+import { coloursButton, home, languageButton, menuOf, NARROW, placeLinks, WIDE } from "../header/site_header.js";
+import { el } from "../../../parts/dom.js";
+import { courseLink, placeOfAddress } from "../../../parts/site_links.js";
+import { versionLabel } from "../../../parts/widgets.js";
+import { say } from "../../../parts/words.js";
+
+const KEYS = ["welcome", "play", "missions", "tour", "ask", "mission", "bug", "nodes", "show", "lecture", "r"];
+
+// Whether an address belongs to this view. The playground's address.js reads it.
+export const isExplore = (words) => KEYS.some((key) => words.has(key));
+
+export class Explore {
+	#site; #html = null; #frame = null;
+	#header = el("header", { class: "top" }); #tools = el("div", { class: "frame-tools" }); #main = el("main", { class: "playground" });
+	elements = [this.#header, this.#main];
+
+	constructor(site) {
+		this.#site = site;
+		for (const width of [NARROW, WIDE])
+			width.addEventListener("change", () => this.speak());
+	}
+
+	async load() {
+		this.#html ??= await (await unpacked("playground.html")).text();
+		return this;
+	}
+
+	get title() {
+		return say(placeOfAddress(this.#site.words) ?? "site-title");
+	}
+
+	follow(words) {
+		const isWelcome = words.has("welcome") || !isExplore(words);
+		if (!this.#frame) {
+			this.#frame = new PlaygroundFrame(this.#site, this.#html, {
+				tools: this.#tools,
+				write: (parts, mayPush) => this.#site.write(this, parts.join("&") || "play", mayPush),
+			});
+			this.#main.append(this.#frame.element);
+		}
+		this.#frame.follow(isWelcome);
+		return true;
+	}
+
+	speak() {
+		const write = courseLink(), settings = [languageButton(this.#site), coloursButton()], places = placeLinks();
+		redraw(this.#header, home(), WIDE.matches ? el("nav", { class: "places", "aria-label": say("explore") }, places)
+			: menuOf("explore", places, NARROW.matches && [write, el("hr"), ...settings], el("hr"), versionLabel()), this.#tools,
+			versionLabel(), !NARROW.matches && [write, ...settings]);
+		this.drawAddress();
+		this.#frame?.match();
+	}
+
+	drawAddress() {
+		this.#header.classList.toggle("of-welcome", !placeOfAddress(this.#site.words));
+		for (const link of this.#header.querySelectorAll("[data-place]"))
+			link.ariaCurrent = link.dataset.place === placeOfAddress(this.#site.words) ? "page" : null;
+	}
+
+	skip() {
+		this.#frame.focus();
+	}
+
+	leave() {
+		this.#frame.remove();
+		this.#frame = null;
+	}
+}

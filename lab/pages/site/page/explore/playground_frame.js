@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// Shows a playground as a part of this page. Its frame keeps its keys and styles apart from the editor's. The address,
+// the header, the language and the colours are those of this page (lab/pages/playground/page/outer.js).
+import { switchColours } from "../header/site_header.js";
+import { el } from "../../../parts/dom.js";
+import { RULES_PAGE } from "../../../parts/site_links.js";
+import { watchTheme } from "../../../parts/theme.js";
+import { say } from "../../../parts/words.js";
+
+const OF_SITE = /^(course|play|missions|welcome|embed)(=|$)/; // the parts of an address that the playground does not see
+
+let shown = null; // there is one frame at a time
+watchTheme(() => shown?.match());
+
+// A frame that shows a page of ours.
+export function frameOf(html, title) {
+	const src = URL.createObjectURL(new Blob([html], { type: "text/html" }));
+	return el("iframe", { title, src, onload: () => URL.revokeObjectURL(src) });
+}
+
+export class PlaygroundFrame {
+	#inner = null; // the playground's { follow(), match() }, once it runs
+	#tools; #outer;
+
+	// tools is the element that gets the playground's buttons. write(parts, mayPush) records its address. text is the
+	// student's raft.c that it runs, if any, and share() makes a link to it (sharing.js).
+	constructor(site, html, { tools, write, text, share }) {
+		shown = this;
+		this.#tools = tools;
+		this.element = frameOf(html, say("nodes-frame"));
+		this.element.outerSite = this.#outer = {
+			url: location.href.split("#")[0], text, share, write, switchColours, isWelcome: false,
+			parts: () => location.hash.slice(1).split("&").filter((part) => part && !OF_SITE.test(part)),
+			showTools: (elements) => tools.replaceChildren(...elements),
+			watch: (target) => site.watch(target),
+			speak: (language) => site.speak(language),
+			prepare: () => site.prepare(),
+			openCourse: () => location.assign(new URL("#start", location.href)),
+			openRules: () => location.assign(new URL(RULES_PAGE, location.href)),
+			join: (inner) => {
+				this.#inner = inner;
+				this.#takeKeys();
+			},
+		};
+	}
+
+	// Shows what the page's address names.
+	follow(isWelcome = false) {
+		this.#outer.isWelcome = isWelcome;
+		this.#inner?.follow();
+		this.#takeKeys();
+	}
+
+	// The playground has keys of its own. It does not take them from a student who types, or from an outer page.
+	#takeKeys() {
+		if (this.#inner && !this.#outer.isWelcome && (parent === window || document.hasFocus()) && !document.activeElement.isContentEditable)
+			this.focus();
+	}
+
+	focus() {
+		this.element.contentWindow.focus();
+	}
+
+	// Gives the playground this page's language and colours.
+	match() {
+		this.element.title = say("nodes-frame");
+		this.#inner?.match();
+	}
+
+	remove() {
+		shown = null;
+		this.#tools.replaceChildren();
+		this.element.remove(); // a removed page uses no processor time
+	}
+}

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+// The link to the project, which the teacher sets with `make site PROJECT_URL=...` (html_pages.py).
+import { el, icon } from "../../../parts/dom.js";
+import { learnWords, say } from "../../../parts/words.js";
+
+learnWords({ project: ["Project", "项目主页"] });
+
+// Returns null if the teacher has set no address.
+export function projectLink() {
+	const href = document.querySelector("meta[name=project]")?.content;
+	return href ? el("a", { class: "text-button", href, target: "_blank", rel: "noopener", "data-name": "project" }, say("project"), icon("open")) : null;
+}

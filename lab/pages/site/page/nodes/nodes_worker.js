@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+// The thread that runs the student's nodes. It answers each request of nodes.js with a playback (nodes_runs.js), or
+// with {error}. A request has the module and its empty steps. To continue a run, it also has the run's text, and lines
+// such as "crash 2". A run without lines comes from a link.
+import { Engine } from "../../../stage/engine.js";
+import { continuedPlayback, firstPlayback } from "./nodes_runs.js";
+
+addEventListener("message", async ({ data: { module, empty, run, lines } }) => {
+	try {
+		const engine = await Engine.load(module);
+		const first = !lines && firstPlayback(engine, empty);
+		postMessage(first && (run ?? first.text) === first.text ? first : continuedPlayback(engine, empty, run, lines ?? []));
+	} catch (error) {
+		postMessage({ error: String(error?.message ?? error) });
+	}
+});

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+// Shows the view that the address names, and keeps the address and the browser's history in step with that view.
+//
+//	no address                          a student's work; on a first visit, #welcome
+//	#course=NAME&step=ID, #start        a course (page.js). Only a course loads the editor and the compiler.
+//	#shared=...                         somebody's shared code (shared_view.js)
+//	#welcome, #play, #tour=8, #ask, ... the playground on the finished raft.c (explore.js)
+//	#rules, #rule=NAME                  the gallery of rules (lab/pages/rules/)
+//
+// A view has: elements; follow(words), which shows an address and returns false if it has no such address; speak(), which
+// redraws its texts; skip(), which moves the focus past the header; and leave().
+import { chosen, COURSES } from "./courses.js";
+import { Explore, isExplore } from "./explore/explore.js";
+import "./site_words.js";
+import { watchUpdates } from "./offline/updates.js";
+import { el, keep, kept } from "../../parts/dom.js";
+import { keepLanguage, RULES_PAGE } from "../../parts/site_links.js";
+import { say, speak } from "../../parts/words.js";
+
+const COURSE = "raftlab course"; // the storage key of the course that was open last
+const OF_COURSE = ["course", "step", "part", "start"];
+const ACTIONS = ["click", "keydown", "change"];
+const MOST_QUOTED = 60; // characters of an unknown address
+
+export class Site {
+	#explore = new Explore(this);
+	#pages = new Map(); // by course: a promise of its Page. A page stays, so no work is lost while another view is shown.
+	#view = null; #turn = 0; #isLoading = false;
+	#hasActed = false; // whether the user has pressed something since the address changed
+	#isNew = !kept(COURSE);
+	#compiling = null; // the page whose compiler runs
+	#notice = el("div", { class: "notice", role: "alert" }); // about the address
+	#update = el("div", { class: "notice", role: "alert" }); // about the site's version
+	// Resolves when the service worker runs.
+	#stored = watchUpdates((...offer) => this.#notify(this.#update, ...offer), () => {
+		this.#compiling?.lab.loadAgain();
+		this.#compiling?.nodes?.loadAgain();
+	});
+	#skip = el("a", { class: "skip", href: "#", onclick: (event) => {
+		event.preventDefault();
+		this.#view.skip();
+	} });
+
+	constructor() {
+		this.watch(window);
+		addEventListener("hashchange", () => this.follow());
+	}
+
+	// Notes the user's actions in a window.
+	watch(target) {
+		for (const name of ACTIONS)
+			target.addEventListener(name, () => (this.#hasActed = true), true);
+	}
+
+	// ---- The address
+
+	get words() {
+		return new URLSearchParams(location.hash.slice(1));
+	}
+
+	// Shows what the address names.
+	async follow() {
+		const { words } = this, asked = location.hash, turn = ++this.#turn, keys = [...words.keys()].filter((key) => key !== "embed");
+		const isCourse = OF_COURSE.some((key) => words.has(key)) && (words.has("play") || !isExplore(words));
+		const isKnown = !keys.length || (isCourse ? Object.hasOwn(COURSES, words.get("course") ?? this.#course) : isExplore(words));
+		if (words.has("rule") || words.has("rules")) { // that gallery is a file of its own
+			location.replace(`${RULES_PAGE}${asked}`);
+			return;
+		}
+		this.#isLoading = true;
+		try {
+			const shared = words.has("shared") && (await import("./sharing/shared_view.js")).sharedView(this, words.get("shared"));
+			const view = await (shared || (isCourse || (!this.#isNew && !isExplore(words)) ? this.pageOf(this.#course) : this.#explore.load()));
+			if (turn !== this.#turn)
+				return;
+			this.#show(view);
+			this.#isLoading = this.#hasActed = false;
+			if (!view.follow(words) || !(isKnown || shared))
+				this.#notify(this.#notice, say("no-address", { address: asked.length > MOST_QUOTED ? `${asked.slice(0, MOST_QUOTED)}…` : asked }));
+		} catch (error) {
+			this.#isLoading = false;
+			this.#notify(this.#notice, say("not-loaded", { reason: error.message }), say("load-again"), () => location.reload());
+		}
+	}
+
+	// Records the address of what a view shows now. The first change after an action of the user is a new entry of the
+	// history. Further changes replace that entry, so that one press of Back undoes one action.
+	write(view, address, mayPush = true) {
+		const hash = `#${address}${this.words.has("embed") ? "&embed" : ""}`;
+		if (view !== this.#view || this.#isLoading || hash === location.hash)
+			return;
+		if (this.#hasActed)
+			this.#notice.remove();
+		history[mayPush && this.#hasActed ? "pushState" : "replaceState"](null, "", hash);
+		this.#hasActed &&= !mayPush;
+		this.#drawAddress();
+	}
+
+	#drawAddress() {
+		document.body.classList.toggle("bare", this.words.has("lecture") || this.words.has("embed"));
+		this.#explore.drawAddress();
+		this.#skip.textContent = say(this.#view === this.#explore ? "skip-to-nodes" : "skip-to-code");
+		document.title = `RaftLab: ${this.#view.title}`;
+	}
+
+	// ---- The views
+
+	#show(view) {
+		const before = this.#view, main = view.elements.at(-1);
+		this.#notice.remove();
+		document.querySelector("dialog[open]")?.close();
+		if (view !== before) {
+			before?.leave();
+			before?.elements.forEach((element) => element.remove());
+			this.#view = view;
+			document.body.prepend(this.#skip, ...view.elements);
+			if (this.#update.isConnected)
+				main.before(this.#update);
+			view.speak();
+			main.tabIndex = -1;
+			if (before) // the focus was in the view that has gone
+				main.focus();
+		}
+		this.#drawAddress();
+		if (view.lab && !view.shared)
+			keep(COURSE, view.name);
+		if (view.lab)
+			this.#compile(view);
+	}
+
+	get #course() {
+		return chosen(location, kept(COURSE) ?? this.#compiling?.name);
+	}
+
+	// Resolves to the Page of a course.
+	pageOf(name) {
+		const load = async () => {
+			const [{ Page }, course] = await Promise.all([import("./course/page.js"), fetch(COURSES[name].texts).then((answer) => answer.json())]);
+			const page = new Page(this, name, course);
+			await page.begin();
+			return page;
+		};
+		if (!this.#pages.has(name))
+			this.#pages.set(name, load());
+		return this.#pages.get(name).catch((error) => {
+			this.#pages.delete(name);
+			throw error;
+		});
+	}
+
+	// Starts the compiler for a page. It needs much memory, so it runs for one course at a time.
+	async #compile(page) {
+		await this.#stored;
+		if (page === this.#compiling || (this.#compiling && page !== this.#view))
+			return;
+		this.#compiling?.lab.leave();
+		this.#compiling = page;
+		page.lab.begin();
+	}
+
+	// Loads the course and its compiler behind the view, because the visitor will soon want them.
+	prepare() {
+		if (!navigator.connection?.saveData)
+			this.pageOf(this.#course).then((page) => this.#compile(page), () => {}); // opening the course tries again
+	}
+
+	speak(language) {
+		speak(language);
+		keepLanguage();
+		this.#view.speak();
+		this.#drawAddress();
+	}
+
+	// Shows a message with a button, below the header.
+	#notify(notice, text, label = say("close"), onclick = () => notice.remove()) {
+		notice.replaceChildren(text, " ", el("button", { class: "text-button quiet", onclick }, label));
+		document.body.insertBefore(notice, this.#view?.elements.at(-1) ?? null);
+	}
+}

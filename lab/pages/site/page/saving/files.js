@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// Saves and opens a student's code as files, and resets parts of it.
+import { el, saveFile } from "../../../parts/dom.js";
+import { say } from "../../../parts/words.js";
+import { COURSES } from "../courses.js";
+
+export { askVersions } from "./versions.js";
+
+// Whether a text has the sign of a course's file (lab/grader/course.py).
+function has({ pattern, enough, unless }, text) {
+	const found = new Set([...text.matchAll(new RegExp(pattern, "gm"))].map((match) => match.at(-1)));
+	return found.size >= enough && !new RegExp(unless).test(text);
+}
+
+export function download({ workspace }, name = workspace.shown) {
+	saveFile(workspace.textOf(name), name, "text/x-c");
+}
+
+export function openFile(page) {
+	const input = el("input", { type: "file", accept: ".c,text/*" });
+	input.onchange = async () => {
+		const [file] = input.files, text = await file.text(), { sign, first } = COURSES[page.name];
+		if (!has(sign, text)) {
+			page.notify(say(first ? "no-lab-file" : "other-file", { name: file.name, file: page.workspace.shown }));
+			return;
+		}
+		page.notify();
+		if (page.workspace.names.includes(file.name))
+			page.workspace.show(file.name);
+		page.replace(text.replace(/\r\n/g, "\n"));
+	};
+	input.click();
+}
+
+// Replaces the text. The old one stays as a version, and a remark offers to undo the change.
+function replaceWithRemark(page, text) {
+	page.replace(text);
+	page.write();
+	page.workspace.remark(say("old-text-kept"), say("undo"), () => page.workspace.writing.undo());
+}
+
+// Gives the chosen step the text of the handout.
+export function resetStep(page) {
+	const { workspace, progress: { step } } = page, text = workspace.without(step);
+	if (text !== null && text !== workspace.text) {
+		replaceWithRemark(page, text);
+		return;
+	}
+	page.write();
+	workspace.remark(say(text === null ? "step-lost" : "nothing-to-reset"));
+}
+
+// Gives the text outside the blanks its form of the handout.
+export function restoreGiven(page) {
+	replaceWithRemark(page, page.workspace.mended);
+}
+
+// The buttons that the menu File has for the text of this course.
+export function editKeys(page) {
+	return [!page.course.tested && el("button", { class: "text-button", "data-name": "reset-step", onclick: () => resetStep(page) }, say("reset-step")),
+		page.workspace.lockKey].filter(Boolean);
+}

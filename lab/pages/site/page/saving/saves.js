@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// Stores a student's code for a course in the browser: the current text, and earlier versions.
+import { COURSES } from "../courses.js";
+
+const NAME = `raftlab ${new URL(".", location.href).pathname}`; // several folders may share an origin
+const MOST = 200, OFTEN = 5 * 60 * 1000; // versions; milliseconds between automatic versions
+
+function done(request) {
+	return new Promise((resolve, reject) => {
+		request.onsuccess = () => resolve(request.result);
+		request.onerror = () => reject(request.error);
+	});
+}
+
+// Resolves when the transaction is on disk. The browser reports a full storage only then.
+function written(transaction) {
+	return new Promise((resolve, reject) => {
+		transaction.oncomplete = resolve;
+		transaction.onabort = () => reject(transaction.error);
+	});
+}
+
+// Adds a version, unless it equals the latest one. Two tabs may do so within a millisecond. passed is the number of steps
+// that have passed, if it is known.
+async function add(versions, text, reason, passed) {
+	const all = await done(versions.getAll()), latest = all.at(-1);
+	if (latest?.text === text)
+		return;
+	await done(versions.put({ time: Math.max(Date.now(), (latest?.time ?? 0) + 1), text, why: reason, passed }));
+	for (const { time } of all.slice(0, Math.max(0, all.length + 1 - MOST)))
+		await done(versions.delete(time));
+}
+
+// The compiler takes most of the room, and can be fetched again (sw.js).
+async function freeSpace() {
+	for (const name of await caches.keys())
+		if (name.startsWith(`raftlab ${new URL(".", location.href).href} `))
+			await caches.delete(name);
+}
+
+export class Saves {
+	#base; #last = 0; #channel;
+	#own; // the text that this tab has read or written last
+
+	// changed(text) is called when another tab has written.
+	static async open(course, changed) {
+		const saves = new Saves(), name = COURSES[course].first ? NAME : `${NAME} ${course}`, request = indexedDB.open(name, 1);
+		saves.#channel = new BroadcastChannel(name);
+		request.onupgradeneeded = () => {
+			request.result.createObjectStore("now");
+			request.result.createObjectStore("versions", { keyPath: "time" });
+		};
+		saves.#base = await done(request);
+		saves.#channel.onmessage = ({ data }) => changed(data);
+		return saves;
+	}
+
+	// Runs apply(now, versions), which changes both stores or neither. Rejects if the storage is full.
+	async #change(apply) {
+		const once = async () => {
+			const transaction = this.#base.transaction(["now", "versions"], "readwrite"), stored = written(transaction);
+			const [end, work] = await Promise.allSettled([stored, apply(...["now", "versions"].map((name) => transaction.objectStore(name)))]);
+			if (end.reason ?? work.reason)
+				throw end.reason ?? work.reason;
+		};
+		await once().catch(async (error) => {
+			if (error?.name !== "QuotaExceededError")
+				throw error;
+			await freeSpace();
+			await once();
+		});
+	}
+
+	async now() {
+		this.#own = await done(this.#base.transaction("now").objectStore("now").get("raft.c"));
+		return this.#own;
+	}
+
+	// Stores the text, and now and then a version of it. A text that another tab has written meanwhile becomes a
+	// version, too. Rejects if the storage is full.
+	async keep(text, passed) {
+		await this.#change(async (now, versions) => {
+			const other = await done(now.get("raft.c"));
+			if (other !== undefined && other !== this.#own && other !== text)
+				await add(versions, other, "other-tab-wrote");
+			await done(now.put(text, "raft.c"));
+		});
+		this.#own = text;
+		this.#channel.postMessage(text);
+		if (Date.now() - this.#last > OFTEN)
+			await this.version(text, "edited", passed).catch(() => {}); // the text itself is safe
+	}
+
+	// Keeps a version; reason: "checked", "edited" or "replaced".
+	async version(text, reason, passed) {
+		this.#last = Date.now();
+		await this.#change((_, versions) => add(versions, text, reason, passed));
+	}
+
+	// Records how many steps a check has passed, in the versions with that text.
+	async judged(text, passed) {
+		await this.#change(async (_, versions) => {
+			for (const version of (await done(versions.getAll())).filter((one) => one.text === text))
+				await done(versions.put({ ...version, passed }));
+		});
+	}
+
+	// The latest first.
+	async versions() {
+		return (await done(this.#base.transaction("versions").objectStore("versions").getAll())).reverse();
+	}
+}
+
+// Whether the browser promises to keep what is stored. Safari deletes it after seven days without a visit, unless it has
+// promised that; others delete it when the disk is full.
+export async function isLasting() {
+	return await navigator.storage?.persisted?.() || await navigator.storage?.persist?.() || false;
+}

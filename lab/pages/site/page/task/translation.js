@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gives the verdict in the other language after a switch. The tests write their own messages, so they run once more on
+// the text that was checked. A large course runs only the part that is shown. Nothing but the words changes.
+import { languageName } from "../../../parts/words.js";
+
+// The verdict, with the words of a later result on the same text.
+function withWords(verdict, result) {
+	const same = (step) => result.steps.find(({ id, status }) => id === step.id && status === step.status) ?? step;
+	const sameTest = (part, test) => { // a test that has not run again has only its title
+		const found = result.tests?.[part]?.find(({ name }) => name === test.name);
+		return found?.result === test.result ? found : { ...test, title: found?.title ?? test.title };
+	};
+	const tests = Object.fromEntries(Object.entries(verdict.tests ?? {}).map(([part, all]) => [part, all.map((test) => sameTest(part, test))]));
+	const { text, outside } = "verdict" in result ? result : verdict;
+	return { ...verdict, text, outside, steps: verdict.steps.map(same), tests };
+}
+
+export class Translation {
+	#page;
+	#asked = null; // the latest check: { text, language }
+	#judged = null; // the latest check with a result: { text, language, verdict, other, tried }
+	#part = null; // the part that runs for its words, if the latest request was for words
+
+	constructor(page) {
+		this.#page = page;
+	}
+
+	// Call this when a check begins.
+	ask(text) {
+		this.#asked = { text, language: languageName() };
+		this.#part = null;
+	}
+
+	// Call this after the progress has taken a result of that check.
+	judged() {
+		const { verdict } = this.#page.progress;
+		this.#judged = { ...this.#asked, verdict, other: verdict, tried: new Set() };
+	}
+
+	// Puts the verdict into the page's language as far as its words are known, and asks for those that are missing.
+	// Returns whether the verdict has changed.
+	update() {
+		const { progress, lab, course } = this.#page, { step, verdict: before } = progress, judged = this.#judged;
+		if (!judged)
+			return false;
+		const isOther = languageName() !== judged.language, isLarge = Boolean(course.parts[0].label);
+		progress.verdict = isOther ? judged.other : judged.verdict;
+		const isWanted = isOther && !judged.tried.has(step.part) && (!isLarge || progress.foundOf(step).says?.length || progress.foundOf(step).story);
+		if (isWanted && lab.rest && !this.#part) // the check has not ended, so it begins again
+			this.#page.check();
+		else if (isWanted && !lab.busy && !lab.rest) {
+			judged.tried.add(this.#part = step.part);
+			lab.check(judged.text, languageName(), step.id);
+		}
+		return progress.verdict !== before;
+	}
+
+	// Returns whether a message of worker.js belongs to a request for words.
+	hear({ known, rest, interim, verdict }) {
+		const { lab, course } = this.#page, judged = this.#judged, result = interim ?? verdict;
+		if (!this.#part || !(known || rest || result))
+			return false;
+		if (result?.steps)
+			judged.other = withWords(judged.other, result);
+		if (verdict)
+			course.parts.forEach(({ id }) => judged.tried.add(id));
+		else if (lab.rest && rest?.part && rest.part !== this.#part)
+			lab.stop();
+		return true;
+	}
+}
