@@ -12,7 +12,7 @@ if __name__ == "__main__":
     if len(sys.argv) != 2 or not Path(sys.argv[1], "courses.js").exists():
         sys.exit(__doc__)
     try:
-        argv = ["node", str(Path(__file__).with_name("speed_browser.mjs")), playwright(), CHROMIUM, sys.argv[1]]
+        argv = ["node", str(Path(__file__).parent / "test/speed_browser.mjs"), playwright(), CHROMIUM, sys.argv[1]]
     except Absent as error:
         sys.exit(f"speed: {error}")
     sys.exit(subprocess.call(argv, env=os.environ | {"V8_FLAGS": ""}))  # a visitor's browser has no flags

@@ -14,7 +14,7 @@ import unittest
 from lab.base import testing
 from lab.grader import tester
 from lab.pages.site import courses
-from lab.pages.site.browser_testing import make
+from lab.pages.site.test.browser_testing import make
 from lab.toolchain import native
 
 COURSE = next(iter(courses.WITH_TESTERS.values()))

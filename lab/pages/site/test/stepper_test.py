@@ -9,7 +9,7 @@ from pathlib import Path
 from lab.grader import courses
 from lab.grader.steps import TOP
 from lab.mutants.blank_answers import read_blank_answers
-from lab.pages.site.browser_testing import as_file, in_chromium, main, make, served
+from lab.pages.site.test.browser_testing import as_file, in_chromium, main, make, served
 
 # Each answer, and the editor's note on it.
 NOTES = {

@@ -11,8 +11,8 @@ import os
 import shutil
 import sys
 
-from lab.pages.site.browser_testing import as_file, built_site, main, results_of
-from lab.pages.site.nodes_test import texts
+from lab.pages.site.test.browser_testing import as_file, built_site, main, results_of
+from lab.pages.site.test.nodes_test import texts
 
 NEEDS = {"Firefox": ("firefox-esr",), "WebKit": ("WebKitWebDriver", "xvfb-run")}
 

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { deflateSync } from "node:zlib";
-import { codeOf, filesWith, packShared, unpackShared } from "./page/sharing/shared_link.js";
+import { codeOf, filesWith, packShared, unpackShared } from "../page/sharing/shared_link.js";
 import { ARGUMENTS, browser, coursesAt, newContext, press, put as putText, run, textOf, until, withoutCompiler } from "./testing_browser.mjs";
 
 const [address, solutions, ...words] = ARGUMENTS, COURSES = await coursesAt(address);

@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
-import { equal } from "../browser/harness.mjs";
+import { equal } from "../../browser/harness.mjs";
 import { ARGUMENTS, browser, choose, inMenu, newContext, open as openAt, press, ready, run, saved, until } from "./testing_browser.mjs";
 
 const [folder, policy, ...words] = ARGUMENTS;

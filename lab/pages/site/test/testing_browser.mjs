@@ -5,12 +5,12 @@
 import { equal, ok } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { launch } from "../browser/harness.mjs";
+import { launch } from "../../browser/harness.mjs";
 
 export const ARGUMENTS = process.argv.slice(4), browser = await launch(process.argv[2], process.argv[3]);
 const LONG = Number(process.env.LONG ?? 300000); // milliseconds of each wait; generous, because the machine may be busy
 
-export const inTree = (path) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
+export const inTree = (path) => readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
 
 // The site's own description of its courses: those that the grader judges come first, then those with testers.
 export const coursesAt = async (address) => (await import(`data:text/javascript,${encodeURIComponent(await (await fetch(`${address}courses.js`)).text())}`)).COURSES;

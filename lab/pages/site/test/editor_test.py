@@ -8,7 +8,7 @@ The last line is "N passed, M failed"."""
 
 import sys
 
-from lab.pages.site.browser_testing import built_site, in_chromium, main, served
+from lab.pages.site.test.browser_testing import built_site, in_chromium, main, served
 
 
 def tests(_scratch):

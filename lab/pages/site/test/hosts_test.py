@@ -12,7 +12,7 @@ import re
 import sys
 
 from lab.grader.steps import TOP
-from lab.pages.site.browser_testing import built_site, in_chromium, main
+from lab.pages.site.test.browser_testing import built_site, in_chromium, main
 
 
 def policy() -> str:
