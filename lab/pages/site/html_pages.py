@@ -3,7 +3,7 @@
 
     make site SITE_URL=https://example.org/raftlab/ PROJECT_URL=https://example.org/raftlab.git
 
-Hosts change HTML, so its hash proves nothing. The service worker (page/offline/sw.js) recognises a page by its stamp, and has
+Hosts change HTML, so its hash proves nothing. The service worker (sw.js) recognises a page by its stamp, and has
 its own copy of index.html for a host that removes the stamp."""
 
 import hashlib

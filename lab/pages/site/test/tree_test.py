@@ -28,14 +28,15 @@ class Tree(unittest.TestCase):
             with tempfile.TemporaryDirectory() as folder, self.subTest(course):
                 for packed in (common, courses.texts_and_tree(course)[1]):
                     zipfile.ZipFile(io.BytesIO(packed)).extractall(folder)
-                pathlib.Path(folder, "raftlab_host.py").write_text("GIVEN = None\n", encoding="utf-8")  # page/check/grader.js
+                pathlib.Path(folder, "raftlab_host.py").write_text("GIVEN = None\n", encoding="utf-8")  # grader.js
                 page = "from lab.pages import bundle; bundle.page()" if needs["playground"] else ""
                 done = subprocess.run([sys.executable, "-B", "-c", f"import {needs['python']}\n{page}"], cwd=folder,
                                       capture_output=True, text=True, check=False)
                 self.assertEqual((0, ""), (done.returncode, done.stderr))
 
     def test_python_has_what_the_page_calls(self):
-        called = set(re.findall(r"#lab\.(\w+)\(", pathlib.Path(build.PAGE, "check/grader.js").read_text(encoding="utf-8")))
+        called = set(re.findall(r"#lab\.(\w+)\(",
+                                pathlib.Path(build.PAGE, "check/grader.js").read_text(encoding="utf-8")))
         defined = re.findall(r"^def (\w+)", pathlib.Path(build.HERE, "in_page.py").read_text(encoding="utf-8"), re.M)
         self.assertIn("check", called)
         self.assertEqual(set(), called - set(defined))
