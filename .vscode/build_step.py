@@ -11,7 +11,6 @@ from pathlib import Path
 
 sys.path[0] = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 
-# pylint: disable=wrong-import-position
 from lab.base import words  # noqa: E402
 from lab.grader import courses, options  # noqa: E402
 from lab.grader.blanks import SourceError  # noqa: E402

@@ -14,7 +14,6 @@ from transcript import Tally, blocks  # beside this file
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(ROOT))
 
-# The path comes first. pylint: disable=wrong-import-position
 from lab.handout import read_course  # noqa: E402
 from lab.hunts import choice  # noqa: E402
 from lab.questions import compute  # noqa: E402

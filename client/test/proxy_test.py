@@ -119,7 +119,7 @@ def turns():
         for word in (reset(CANCEL), trailer(4, "upstream timed out"), end_of_data):
             asked = b.proxy.streams
             b.proxy.end(word)
-            testlib.until(lambda: b.proxy.streams >= asked + 7) # pylint: disable=cell-var-from-loop
+            testlib.until(lambda: b.proxy.streams >= asked + 7)
             b.streams(7)
         for p in (holder, first):
             p.proc.terminate()
@@ -159,10 +159,10 @@ def mirrors():
             to.proxy.refusal = page(502)
             source.ctl("put", "k%d" % i, "v")
             asked = to.proxy.streams
-            testlib.until(lambda: to.proxy.streams > asked) # pylint: disable=cell-var-from-loop
+            testlib.until(lambda: to.proxy.streams > asked)
             to.proxy.refusal = None
             wanted += "k%d\nv\n" % i
-            testlib.until(lambda: to.ctl("get", "k", "--prefix") == wanted) # pylint: disable=cell-var-from-loop
+            testlib.until(lambda: to.ctl("get", "k", "--prefix") == wanted)
         beside.check("mirrored", mirror.proc.poll() is None)
         mirror.proc.terminate()
         mirror.result()

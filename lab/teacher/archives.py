@@ -68,7 +68,7 @@ def opened(packed: Member) -> Iterator[list[Member]]:
 
 
 def _in_zip(file: IO[bytes], size: int) -> Files:
-    archive = zipfile.ZipFile(file)  # pylint: disable=consider-using-with
+    archive = zipfile.ZipFile(file)
     members = archive.infolist()
     if len(members) > max(MEMBERS, size // BYTES_PER_MEMBER):
         raise CannotOpen("archive-big")
@@ -86,7 +86,7 @@ def _in_zip(file: IO[bytes], size: int) -> Files:
 def _in_tar(file: IO[bytes], size: int) -> Files:
     """The files in a tar file, or a single compressed file."""
     try:
-        archive = tarfile.open(fileobj=file, mode="r:*")  # pylint: disable=consider-using-with
+        archive = tarfile.open(fileobj=file, mode="r:*")
     except tarfile.ReadError:
         return [("", functools.partial(_unpacked, file))]
     members: list[tarfile.TarInfo] = []

@@ -71,7 +71,7 @@ def make(*names: str, san: str = "") -> None:
     """Builds files below build/, one caller after the other: suites that run side by side need the same archives."""
     try:
         BUILT.mkdir(parents=True, exist_ok=True)
-        lock = open(BUILT / "lock", "w", encoding="utf-8")  # pylint: disable=consider-using-with
+        lock = open(BUILT / "lock", "w", encoding="utf-8")
     except OSError as error:
         raise NotBuilt(str(error)) from error
     with lock:

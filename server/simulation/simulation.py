@@ -211,7 +211,7 @@ def call(function: Callable[[], object]) -> tuple[bool, object]:
     threading.excepthook = lambda _: errors.append(traceback.format_exc())
     try:
         result = function()
-    except Exception:  # pylint: disable=broad-except
+    except Exception:
         errors.append(traceback.format_exc())
     return (False, errors[0]) if errors else (True, result)
 

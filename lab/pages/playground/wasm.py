@@ -114,7 +114,7 @@ def unit(reader: Reader, end: int) -> Iterator[tuple[int, str, int]]:
         folders.append(folder)
     while name := reader.text():
         files.append("/".join(filter(None, (folders[reader.leb()], name))))
-        reader.leb(), reader.leb()  # pylint: disable=expression-not-assigned
+        reader.leb(), reader.leb()
     reader.at = program
     address, file, line = 0, 1, 1
     while reader.at < end:

@@ -18,7 +18,7 @@ from lab.pages.viewer.timeline_test import in_browser
 
 
 @locked("site")  # its build makes the same recordings
-def setUpModule():  # pylint: disable=invalid-name
+def setUpModule():
     recorded()
 
 

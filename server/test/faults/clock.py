@@ -12,7 +12,7 @@ def now() -> int:
 
 def restart() -> None:
     """A simulation has a clock of its own."""
-    global began_ns  # pylint: disable=global-statement
+    global began_ns
     began_ns = time.monotonic_ns()
 
 

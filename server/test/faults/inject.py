@@ -349,7 +349,7 @@ class Player(threading.Thread):
         try:
             self.wait_until(self.fault.at)
             self.play()
-        except Exception as error:  # pylint: disable=broad-except
+        except Exception as error:
             self.error = error  # for who waits for it
 
     def wait_until(self, second: float) -> None:

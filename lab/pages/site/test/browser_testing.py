@@ -25,14 +25,14 @@ from lab.pages.browser.chromium import BUILT, CHROMIUM, Absent, locked, playwrig
 class Quiet(http.server.SimpleHTTPRequestHandler):
     """Serves a folder as any server does."""
 
-    def log_message(self, *_args: object) -> None:  # pylint: disable=arguments-differ
+    def log_message(self, *_args: object) -> None:
         pass
 
 
 class Server(http.server.ThreadingHTTPServer):
     """Ignores a browser that leaves a page while it loads."""
 
-    def handle_error(self, *_args: object) -> None:  # pylint: disable=arguments-differ
+    def handle_error(self, *_args: object) -> None:
         pass
 
 
