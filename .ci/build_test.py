@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: datadriven raft_test
-"""The build on other people's machines: their flags, their compilers' warnings, and systems on which the lab can't
-work. The last line is "N passed, M failed"."""
+"""The build on other people's machines: their flags, their compilers' warnings, and systems on
+which the lab can't work. The last line is "N passed, M failed"."""
 
 import os
 import pathlib

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """The report of `make coverage`: .ci/coverage.py DIR PROGRAM...
 
-DIR/profiles/ has the counters of the programs, which clang has instrumented. This prints the share of branches that
-ran in each folder of raft/ and server/, and lists the other branches in DIR/unreached.txt. A branch is one outcome of a
-condition. Conditions inside macros, such as assert(), don't count."""
+DIR/profiles/ has the counters of the programs, which clang has instrumented. This prints the share
+of branches that ran in each folder of raft/ and server/, and lists the other branches in
+DIR/unreached.txt. A branch is one outcome of a condition. Conditions inside macros, such as
+assert(), don't count."""
 
 import json
 import os
@@ -27,7 +28,8 @@ def export(folder: Path, programs: list[str]) -> str:
 
 
 def branches(exported: str) -> Counter[Branch]:
-    """How often each branch ran. A function of a header counts once, in whichever file it was compiled."""
+    """How often each branch ran. A function of a header counts once, in whichever file it was
+    compiled."""
     counts: Counter[Branch] = Counter()
     for function in json.loads(exported)["data"][0]["functions"]:
         file = os.path.relpath(function["filenames"][0])

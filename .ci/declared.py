@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Makes a PATH with only the programs that a minimal Debian has after `./build.sh --deps GROUP...`.
 
-With this PATH, a test that needs an undeclared package fails on every machine, not only on a new user's."""
+With this PATH, a test that needs an undeclared package fails on every machine, not only on a new
+user's."""
 
 import os
 import re
@@ -27,8 +28,8 @@ def names(field: str, separator: str) -> list[str]:
 
 
 def with_dependencies(wanted: Iterable[str], table: str) -> set[str]:
-    """These packages, the essential ones, and all that they depend on. table: dpkg-query's output for FIELDS. Of
-    several alternatives, the first installed one counts."""
+    """These packages, the essential ones, and all that they depend on. table: dpkg-query's output
+    for FIELDS. Of several alternatives, the first installed one counts."""
     rows = [row[1:] for line in table.splitlines() if (row := line.split("\t"))[0] == "installed"]
     providers: dict[str, list[list[str]]] = {}
     for row in rows:
@@ -53,7 +54,8 @@ def programs(groups: list[str]) -> dict[str, str]:
     packages = with_dependencies([*wanted, *BASE], output("dpkg-query", "-W", "-f", FIELDS))
     paths = filter(PROGRAM.fullmatch, output("dpkg-query", "-L", *sorted(packages)).splitlines())
     found = {os.path.basename(path): path for path in paths if os.path.exists(path)}
-    # No package owns names such as cc and awk. They may lead to an undeclared program: the user has chosen it.
+    # No package owns names such as cc and awk. They may lead to an undeclared program: the user has
+    # chosen it.
     for name in os.listdir(ALTERNATIVES):
         path = os.path.join("/usr/bin", name)
         if os.path.exists(path) and not set(found.values()).isdisjoint(alternatives_of(name)):
@@ -71,7 +73,8 @@ def alternatives_of(name: str) -> list[str]:
 
 
 def make_path(folder: str, groups: list[str]) -> bool:
-    """Fills a folder with links to the programs. Returns: False on a system without dpkg, where nothing is known."""
+    """Fills a folder with links to the programs. Returns: False on a system without dpkg, where
+    nothing is known."""
     if not shutil.which("dpkg-query") or not os.path.isdir(ALTERNATIVES):
         return False
     found = programs(groups)

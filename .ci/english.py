@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Finds sentences that readers have to read twice: .ci/english.py FILE...
 
-`make lint` checks all pages, all headers, the comments and messages of the lab, all C files and the Python of server/. It skips the last two kinds if they are in .ci/unlinted.txt."""
+`make lint` checks all pages, all headers, the comments and messages of the lab, all C files and the
+Python of server/. It skips the last two kinds if they are in .ci/unlinted.txt."""
 
 import re
 import sys
@@ -16,14 +17,16 @@ ADVICE = "name the person, the thing or the mechanism: \"A student who ...\", \"
 
 # These words begin a sentence without naming its subject. A question may begin with them.
 VAGUE = r"(?:Who|Whoever|Whom|What|Whatever|One that|One who|Those that|Those who) "
-# In a page, a sentence begins a paragraph, an item or a cell of a table, or follows another sentence.
+# In a page, a sentence begins a paragraph, an item or a cell of a table, or follows another
+# sentence.
 IN_PAGE = re.compile(rf"(?:^(?:- |\| |\d+\. )?|(?<=[.:!?] )|(?<=[.:!?]\n)){VAGUE}[^.?!|]*[.?!|]", re.M)
 # In a program, it also begins a comment or a string, and ends with it.
 IN_PROGRAM = re.compile(rf"(?:(?<=[*/#.:!?] )|(?<=[\"`\t])){VAGUE}(?:[^.?!\"\n]|\.\w|\\\")*[.?!]?")
 EXAMPLE = re.compile(r"^```.*?^```$|^ {4}[^\n]*$", re.S | re.M)
 # A comment or a string continues in the next line.
 WRAPPED = re.compile(r"(?<=[^.:\n/])\n\s*(?:\*|//|#)? *(?=[a-z])|\"\s*\\?\n\s*f?\"")
-# In the C of raft, server and client, a clause names its subject, too, and a comment names the mechanism.
+# In the C of raft, server and client, a clause names its subject, too, and a comment names the
+# mechanism.
 PRODUCT = ("raft/*.[ch]", "server/*.[ch]", "client/*.[ch]")
 IN_COMMENT = re.compile(r"(?<=[;:] )(?:what|who|whoever|whatever) [^.?!]*[.?!]?|"
                         r"\w+ (?:errand|door|parcel|dice|patience|roster|storey|"

@@ -51,7 +51,8 @@ FLAGS = os.environ.get("FLAGS", "").split()
 JAVASCRIPT = (".js", ".mjs", ".cjs")
 C = (".c", ".h")
 KINDS = (*C, ".py", *JAVASCRIPT)
-NOT_OURS = {"./.git", "./build", "./bin", "./handout", "./data", "./default.etcd"}  # as .gitignore has it
+# as .gitignore has it
+NOT_OURS = {"./.git", "./build", "./bin", "./handout", "./data", "./default.etcd"}
 # No tool can judge these: texts of blanks, which are no whole C files.
 NO_SOURCES = ("lab/mistakes/*.c", "lab/alternatives/*.c", "lab/courses/*/*/solution.c")
 
@@ -245,7 +246,8 @@ def run_tools(tally: Tally, files: list[str]) -> None:
         for (tool, _), output in zip(jobs, pool.map(lambda job: run_tool(*job), jobs)):
             for path, wrong in output.items():
                 tally.check(f"{tool} {path}", wrong, f"make lint ARGS={path}")
-            if not any(output.values()):  # a tool that complains of one file may not have reached the others
+            # a tool that complains of one file may not have reached the others
+            if not any(output.values()):
                 clean.writelines(digests[tool, path] + "\n" for path in output)
 
 

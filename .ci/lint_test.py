@@ -123,7 +123,8 @@ def check_cache(tree):
 
 
 def check_javascript(tree):
-    """What ESLint finds. Each module is checked on its own, even if a bundle joins it with others."""
+    """What ESLint finds. Each module is checked on its own, even if a bundle joins it with
+    others."""
     write(tree, {LIST: LINT, "a.js": "export class A {\n\t#x = null;\n\tx() {\n\t\treturn this.#x?.y ?? 1;\n\t}\n}\n",
                  "b.js": 'import { A } from "./a.js";\ndocument.title = new A().x();\n'})
     expect("good JavaScript passes", tree, set())

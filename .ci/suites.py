@@ -4,16 +4,17 @@
 
     TEST_SUITES="name<tab>command<tab>targets..." .ci/suites.py [-j N] [--continue] [--packages GROUPS] [WORD...]
 
-A suite is a command whose last line is "N passed, M failed". make builds its targets first. A suite that ends without
-this line, or with an error that its numbers don't show, counts as one failure. A check that fails is shown at once: a
-line that begins with FAIL (or with a word of raft/test/runner.h), and the indented lines below it. A suite that prints
-such a line has failed, whatever its numbers say. build/test/ has the whole output of each suite.
+A suite is a command whose last line is "N passed, M failed". make builds its targets first. A suite
+that ends without this line, or with an error that its numbers don't show, counts as one failure. A
+check that fails is shown at once: a line that begins with FAIL (or with a word of
+raft/test/runner.h), and the indented lines below it. A suite that prints such a line has failed,
+whatever its numbers say. build/test/ has the whole output of each suite.
 
-NICE_SUITES lists more suites in the same form: those that compute, and don't depend on the clock. They run beside the
-others at a lower priority, and so use the processors while the others wait.
+NICE_SUITES lists more suites in the same form: those that compute, and don't depend on the clock.
+They run beside the others at a lower priority, and so use the processors while the others wait.
 
-With WORDs, only the suites with one of them in their names are built and run. Suites that have passed are noted until
-all have passed: --continue leaves them out."""
+With WORDs, only the suites with one of them in their names are built and run. Suites that have
+passed are noted until all have passed: --continue leaves them out."""
 
 import argparse
 import os
@@ -166,7 +167,8 @@ def table(words: List[str]) -> List[Suite]:
 
 
 def build(make: str, suites: List[Suite]) -> bool:
-    """Builds the targets of these suites, with one make for each sanitizer. Returns: whether that succeeded."""
+    """Builds the targets of these suites, with one make for each sanitizer. Returns: whether that
+    succeeded."""
     goals: Dict[str, Dict[str, None]] = {}
     for target in (target for suite in suites for target in suite.targets.split()):
         sanitizer = SANITIZED.search(target)

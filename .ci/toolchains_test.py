@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The lab with the compilers and the Python of other systems than Debian. They come from conda-forge by micromamba,
-mamba or conda, into ~/.cache/raftlab/toolchains/ (3 GB): remove that folder to get newer ones.
+"""The lab with the compilers and the Python of other systems than Debian. They come from
+conda-forge by micromamba, mamba or conda, into ~/.cache/raftlab/toolchains/ (3 GB): remove that
+folder to get newer ones.
 
-Each toolchain solves the first course. The other courses, and the optimised build of the library and the simulator,
-each get one toolchain, which SEED chooses. With WHOLE=1, they get all four. The last line is "N passed, M failed"."""
+Each toolchain solves the first course. The other courses, and the optimised build of the library
+and the simulator, each get one toolchain, which SEED chooses. With WHOLE=1, they get all four. The
+last line is "N passed, M failed"."""
 
 import os
 import pathlib
@@ -28,8 +30,10 @@ PACKAGES = {"newest": ("gcc", "clang", "sysroot_linux-64>=2.34"),
             "oldest": ("gcc=11", "sysroot_linux-64=2.34")}
 SEED, WHOLE, TURNS = int(os.environ.get("SEED") or 1), bool(os.environ.get("WHOLE")), 4
 OUTER = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "BIN_DIR", "GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE")
-SERIAL_LINK = "using serial compilation"  # gcc 11 warns so about how it links under make -j, not about the code
-# Ubuntu's gcc does this whenever it optimises. Since glibc 2.43, string searches in a const string return const.
+# gcc 11 warns so about how it links under make -j, not about the code
+SERIAL_LINK = "using serial compilation"
+# Ubuntu's gcc does this whenever it optimises. Since glibc 2.43, string searches in a const string
+# return const.
 LIKE_UBUNTU = """\
 #if defined(__OPTIMIZE__) && !defined(__ASSEMBLER__)
 #undef _FORTIFY_SOURCE
@@ -71,7 +75,8 @@ class Toolchains(unittest.TestCase):
         return output
 
     def check(self, turn, toolchain, compiler, header=LIKE_UBUNTU, flags=""):
-        """A teacher makes handouts, and a student solves them, both with this toolchain. turn: its number."""
+        """A teacher makes handouts, and a student solves them, both with this toolchain. turn: its
+        number."""
         scratch = pathlib.Path(self.scratch.name)
         (scratch / "ubuntu.h").write_text(header, encoding="ascii")
         (scratch / "bin").mkdir()
@@ -107,7 +112,8 @@ class Toolchains(unittest.TestCase):
         self.check(1, "newest", "clang")
 
     def test_gcc_13(self):
-        """Its glibc may be newer than this machine's, so the programs run with the toolchain's own."""
+        """Its glibc may be newer than this machine's, so the programs run with the toolchain's
+        own."""
         [loader] = FOLDER.glob("ubuntu-24.04/*/sysroot/lib64/ld-linux*")
         self.check(2, "ubuntu-24.04", "gcc", flags=f'"-Wl,--dynamic-linker={loader},-rpath,{loader.parent}"')
 

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""build_step.py STEP: does what `./raftLab_test.sh gdb STEP` does before it starts gdb, for launch.json.
+"""build_step.py STEP: does what `./raftLab_test.sh gdb STEP` does before it starts gdb, for
+launch.json.
 
-It writes the test program to build/editor/test, and gdb's commands to build/editor/test.gdb. These choose the step's
-first failing test, and stop it in the student's code and at the failed expectation."""
+It writes the test program to build/editor/test, and gdb's commands to build/editor/test.gdb. These
+choose the step's first failing test, and stop it in the student's code and at the failed
+expectation."""
 
 import os
 import shutil
@@ -20,7 +22,8 @@ from lab.grader.steps import TOP  # noqa: E402
 from lab.student import debugger  # noqa: E402
 
 OUT = Path(TOP, "build", "editor")
-# lab-gdb.py stops silently, and an editor needs to know the reason for a stop. So its commands are replaced.
+# lab-gdb.py stops silently, and an editor needs to know the reason for a stop. So its commands are
+# replaced.
 COMMANDS = """\
 set breakpoint pending on
 source {top}/raft/raft-gdb.py

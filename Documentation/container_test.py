@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""No test builds the Containerfile: it takes an engine and a network. What it, devcontainer.json and README.md
-take from each other and from build.sh is there."""
+"""No test builds the Containerfile: it takes an engine and a network. What it, devcontainer.json
+and README.md take from each other and from build.sh is there."""
 
 import json
 import os
@@ -29,7 +29,8 @@ def packages(containerfile: str) -> set[str]:
 
 
 def forwarded(addresses: str) -> set[str]:
-    """The arguments with which enter.sh starts socat for port 2379, if `hostname -i` prints these addresses."""
+    """The arguments with which enter.sh starts socat for port 2379, if `hostname -i` prints these
+    addresses."""
     with tempfile.TemporaryDirectory() as folder:
         for name, script in (("hostname", f"echo {addresses}"), ("socat", 'echo "$@"'), ("stat", "echo 0:0")):
             pathlib.Path(folder, name).write_text(f"#!/bin/sh\n{script}\n", encoding="utf-8")
@@ -58,7 +59,8 @@ def main() -> int:
 
     folder = re.findall(r"^WORKDIR (\S+)", containerfile, re.M)[-1]
     ports = re.findall(r"\d+", re.findall(r"for port in (.*);", enter)[0])
-    for command in re.findall(r"^ +docker run .*", read("README.md"), re.M):  # not every course has it there
+    # not every course has it there
+    for command in re.findall(r"^ +docker run .*", read("README.md"), re.M):
         first, last = re.findall(r":(\d+)-(\d+) ", command)[0]
         tally.check(f":{folder}\"" in command, "README.md has the tree mounted where the container looks", command)
         tally.check(all(first <= port <= last for port in ports), "README.md publishes the servers' ports", command)

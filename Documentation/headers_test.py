@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: librafttest.a libraft.o libsim.a libserver.a
-"""The examples in the comments of headers compile, and do what the headers say. The last line is "N passed, M failed".
+"""The examples in the comments of headers compile, and do what the headers say. The last line is "N
+passed, M failed".
 
 An example is two or more lines of C that a tab indents. `...` stands for the reader's own code."""
 import glob
@@ -22,7 +23,8 @@ SIM = "build/libsim.a " + RAFT
 
 
 class Example(NamedTuple):
-    """The code that an example leaves to its reader. The example becomes the body of a test of raft/test/runner.h."""
+    """The code that an example leaves to its reader. The example becomes the body of a test of
+    raft/test/runner.h."""
     given: str = ""  # before the test
     before: str = ""  # in the test, before the example
     after: str = ""  # must be true after the example

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Checks term.md: the playground understands each link, make accepts each command's settings, and the Chinese page has
-the same links and commands. It builds nothing. The last line is "N passed, M failed"."""
+"""Checks term.md: the playground understands each link, make accepts each command's settings, and
+the Chinese page has the same links and commands. It builds nothing. The last line is "N passed, M
+failed"."""
 
 import pathlib
 import re

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests that a new handout replaces only an unchanged one. The last line is "N passed, M failed"."""
+"""Tests that a new handout replaces only an unchanged one. The last line is "N passed, M
+failed"."""
 
 import os
 import shutil

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// ESLint's recommended rules, some against packed code, and one of ours. run.py copies this file next to the installed packages.
+// ESLint's recommended rules, some against packed code, and one of ours. run.py copies this file
+// next to the installed packages.
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import js from "@eslint/js";
 
-// The globals are listed one by one. A browser also has `name`, `event`, `top` and hundreds more, and with those
-// no-undef would miss a variable that nobody declared. Add a global here when you first use it.
+// The globals are listed one by one. A browser also has `name`, `event`, `top` and hundreds more,
+// and with those no-undef would miss a variable that nobody declared. Add a global here when you
+// first use it.
 const globals = (names) => Object.fromEntries(names.trim().split(/\s+/).map((name) => [name, "readonly"]));
 const BROWSER = globals(`
 	AbortController AbortSignal Blob BroadcastChannel CSSStyleSheet CanvasRenderingContext2D ClipboardEvent
@@ -68,7 +70,8 @@ export default [
 			"one-var": ["error", "never"],
 		},
 	},
-	// Node runs the .mjs files. They keep the browser's globals, because tests send functions to the page.
+	// Node runs the .mjs files. They keep the browser's globals, because tests send functions to
+	// the page.
 	{ files: ["**/*.mjs"], languageOptions: { globals: NODE } },
 	{ files: ["**/*.cjs"], languageOptions: { sourceType: "commonjs", globals: NODE } },
 	{ files: ["**/sw.js"], languageOptions: { globals: globals("clients registration skipWaiting") } },

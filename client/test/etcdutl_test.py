@@ -185,7 +185,8 @@ def watch(server, key, revision):
 
 
 def test_restore_with_later_revisions():
-    """Clients that have seen later revisions than the snapshot must not see them again as something else."""
+    """Clients that have seen later revisions than the snapshot must not see them again as something
+    else."""
     with scratch() as tmp, Server(OURS) as s:
         fill(s)
         ctl(s, "snapshot", "save", tmp("snap"))
@@ -205,7 +206,8 @@ def test_restore_with_later_revisions():
             equal(112, json.loads(ctl(new, "put", "e", "f", "-w", "json"))["header"]["revision"])
             new.kill()
             new.start()
-            # the apiserver's compactor watches from the revision that it has read, the compacted one
+            # the apiserver's compactor watches from the revision that it has read, the compacted
+            # one
             equal(("", "PUT\n"), (watch(new, "e", 110), watch(new, "e", 111)))
             equal(112, json.loads(ctl(new, "get", "e", "-w", "json"))["kvs"][0]["mod_revision"])
             # and again from there
@@ -214,7 +216,8 @@ def test_restore_with_later_revisions():
 
 
 def test_snapshot_of_an_etcd_with_later_revisions():
-    """Etcd marks the first of them by a pair without a key, which is no reason to refuse its snapshots."""
+    """Etcd marks the first of them by a pair without a key, which is no reason to refuse its
+    snapshots."""
     with scratch() as tmp:
         with open(tmp("snap"), "wb") as f, lzma.open(BUMPED) as recorded:
             f.write(recorded.read())

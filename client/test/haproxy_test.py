@@ -83,7 +83,8 @@ def silence():
         beside.check("lock", got[:2] == (0, b"my turn\n"), repr(got))
         testlib.until(lambda: start(servers[1].ep, "get", "k").result()[1] == b"k\nnew\n", "nothing is mirrored")
         watch.says(3)
-        for program, want in ((watch, b"PUT\nk\nnew\n"), (mirror, rb"(\d\n)*")): # its count, every 30 seconds
+        # its count, every 30 seconds
+        for program, want in ((watch, b"PUT\nk\nnew\n"), (mirror, rb"(\d\n)*")):
             beside.check("it runs", program.proc.poll() is None)
             program.proc.terminate()
             got = program.result()

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Proxies between etcdctl and a server. Proxy ends streams as proxies do: without asking either side.
-Tunnel is one of those that HTTPS_PROXY names.
+"""Proxies between etcdctl and a server. Proxy ends streams as proxies do: without asking either
+side. Tunnel is one of those that HTTPS_PROXY names.
 
 Proxy passes on all HTTP/2 frames as they are, so both sides keep their tables of header fields, and
 puts its own between them."""
@@ -64,7 +64,8 @@ class _Side:
 class _Connection:
     def __init__(self, proxy: "Proxy", client: socket.socket, server: socket.socket) -> None:
         self.proxy, self.client, self.server = proxy, _Side(client), _Side(server)
-        self.begun: Set[int] = set() # streams on which the server has said something, and the client may say more
+        # streams on which the server has said something, and the client may say more
+        self.begun: Set[int] = set()
         self.half: Dict[int, bool] = {} # whether the client has said all, by stream
         self.ended: Set[int] = set() # by the proxy
         files = client.makefile("rb"), server.makefile("rb")
@@ -138,7 +139,8 @@ class Proxy:
                 self.connections.append(_Connection(self, client, server))
 
     def open(self) -> int:
-        """How many streams are open on which both sides may go on, and the server has said something."""
+        """How many streams are open on which both sides may go on, and the server has said
+        something."""
         return sum(len(c.begun) for c in self.connections)
 
     def end(self, word: Word) -> None:
@@ -161,8 +163,8 @@ class Proxy:
 
 
 class Tunnel:
-    """Asked for the way to any host, it leads to one port of this machine; or, with a refusal, says that. A context
-    manager."""
+    """Asked for the way to any host, it leads to one port of this machine; or, with a refusal, says
+    that. A context manager."""
 
     def __init__(self, port: int, refusal: str = "") -> None:
         self.to, self.refusal = port, refusal

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""bin/etcdctl behind a proxy that ends streams: only the server's own word ends a watch, a lock or a mirror.
+"""bin/etcdctl behind a proxy that ends streams: only the server's own word ends a watch, a lock or
+a mirror.
 
     BIN_DIR=build/bin client/test/proxy_test.py [-v] [PART]
 """
@@ -15,7 +16,8 @@ import testlib
 from proxy import (CANCEL, INTERNAL_ERROR, NO_ERROR, REFUSED_STREAM, Proxy, end_of_data, goaway, page, reset,
                    trailer)
 
-# What proxies say in the server's place. The pauses between them grow to a second, so these are not all.
+# What proxies say in the server's place. The pauses between them grow to a second, so these are not
+# all.
 WORDS = {**{"reset, %d" % code: reset(code) for code in (NO_ERROR, INTERNAL_ERROR, REFUSED_STREAM, CANCEL)},
          **{"status %d" % code: trailer(code, "upstream timed out") for code in (0, 2, 4, 7, 14)},
          "no status": end_of_data}

@@ -119,7 +119,8 @@ def test_standard_output() -> None:
             got = p.run(name)
             equal((0, p.snapshot), (got.returncode, got.stdout), got.stderr)
             assert b"Snapshot saved at " + name.encode() in got.stderr, got.stderr
-            with open(p.make("file"), "ab") as f:  # as from { echo before; save -; echo behind; } >file
+            # as from { echo before; save -; echo behind; } >file
+            with open(p.make("file"), "ab") as f:
                 equal(0, p.run(name, stdout=f).returncode)
                 f.write(b"behind")
             p.has(OLD + p.snapshot + b"behind", "file")

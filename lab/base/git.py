@@ -15,8 +15,8 @@ SETTINGS = ("init.defaultBranch=main", "core.autocrlf=false", "core.hooksPath=/d
 
 def git(*args: str, folder: str = TOP, env: Mapping[str, str] | None = None,
         stdin: bytes = b"") -> subprocess.CompletedProcess[bytes]:
-    """Runs git in a folder, without the variables that a hook may have set for another repository. If git is not
-    installed, the status is 127."""
+    """Runs git in a folder, without the variables that a hook may have set for another repository.
+    If git is not installed, the status is 127."""
     env = {k: v for k, v in os.environ.items() if not k.startswith("GIT_")} | dict(env or {})
     try:
         return subprocess.run(["git", *args], cwd=folder, env=env, input=stdin, capture_output=True, check=False)
@@ -31,8 +31,8 @@ def says(*args: str, folder: str = TOP) -> str:
 
 
 class Repository:
-    """The repository of a folder, for commands that must succeed. The user's hooks and line endings don't apply.
-    work_tree and index: other ones than the repository's own."""
+    """The repository of a folder, for commands that must succeed. The user's hooks and line endings
+    don't apply. work_tree and index: other ones than the repository's own."""
 
     def __init__(self, folder: Path, work_tree: Path | None = None, index: Path | None = None) -> None:
         self.folder = work_tree or folder

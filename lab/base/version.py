@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""RaftLab's version, as lab/version.sh prints it. A cache key must not contain it, because each commit changes it."""
+"""RaftLab's version, as lab/version.sh prints it. A cache key must not contain it, because each
+commit changes it."""
 
 import functools
 import subprocess

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Writes the first table of Documentation/courses.md from the courses' descriptions: make lab-guide
 
-With the argument "check" nothing is written, and the exit status says whether the pages are up to date."""
+With the argument "check" nothing is written, and the exit status says whether the pages are up to
+date."""
 
 import re
 import sys
@@ -14,8 +15,8 @@ ROWS = re.compile(r"(?<=\|---\|\n)(?:\|.*\n)*")
 
 
 def update(page: str, parts: str, make: Callable[[str, Path], str]) -> int:
-    """Writes or checks a page of Documentation/ in both languages. make(language, path) gives its text, from the parts
-    in that folder. Returns: the exit status."""
+    """Writes or checks a page of Documentation/ in both languages. make(language, path) gives its
+    text, from the parts in that folder. Returns: the exit status."""
     status = 0
     try:
         for lang, name in (("en", f"Documentation/{page}.md"), ("zh", f"Documentation/{page}.zh.md")):

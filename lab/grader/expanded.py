@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Blanks after preprocessing. If a student uses #if or macros, only the preprocessor knows which braces and names
-remain."""
+"""Blanks after preprocessing. If a student uses #if or macros, only the preprocessor knows which
+braces and names remain."""
 
 import re
 from collections.abc import Iterable, Sequence
@@ -17,8 +17,8 @@ PLACE = re.compile(r'# (\d+) "(.*?)"(?: \d)*')
 
 
 def expand(build: Build, source: Source, given: Source, ids: Sequence[str], scratch: str) -> dict[str, Lines]:
-    """{id: preprocessed lines} of these blanks, as far as the preprocessor got. given: the Source that was handed out,
-    whose macros apply in the blanks."""
+    """{id: preprocessed lines} of these blanks, as far as the preprocessor got. given: the Source
+    that was handed out, whose macros apply in the blanks."""
     text = [given.emptied(), "\n"]
     for id_ in ids:
         blank = source.blanks[id_]

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Adds calls of lab/labkit/line_trace.h to a blank, so that it reports each statement that runs. The statements stay in
-their lines. The compiler does not have to record lines, so gcc, clang and the page give the same trace."""
+"""Adds calls of lab/labkit/line_trace.h to a blank, so that it reports each statement that runs.
+The statements stay in their lines. The compiler does not have to record lines, so gcc, clang and
+the page give the same trace."""
 
 import re
 from collections.abc import Sequence
@@ -33,7 +34,8 @@ def _open(given: Variables) -> str:
 
 
 def traced(blank: Blank, given: Variables, by_line: bool = True) -> Blank:
-    """The blank with the calls. If macros hide its statements, it reports only the values at its end."""
+    """The blank with the calls. If macros hide its statements, it reports only the values at its
+    end."""
     try:
         text = _Statements(blank, len(given)).text() if by_line else blank.text
     except (IndexError, RecursionError):
@@ -42,13 +44,15 @@ def traced(blank: Blank, given: Variables, by_line: bool = True) -> Blank:
 
 
 def reference(blank: Blank, text: str, bit: int, given: Variables) -> str:
-    """The reference's text of a blank. It reports only in a run in which the student's text does."""
+    """The reference's text of a blank. It reports only in a run in which the student's text
+    does."""
     blank = traced(replace(blank, text=text, macros=""), given)
     return f"if (lab_lines_is_traced({bit})) {{\n{blank.macros}{blank.text}}} else {{\n{text}\n}}"
 
 
 class _Statements:
-    """A recursive-descent parser of statements. It skips expressions and the preprocessor's lines."""
+    """A recursive-descent parser of statements. It skips expressions and the preprocessor's
+    lines."""
 
     def __init__(self, blank: Blank, variables: int) -> None:
         self.blank, self.variables = blank, variables  # how many are in scope
@@ -92,13 +96,15 @@ class _Statements:
         return _variable(self.variables - 1, found[1], found[2], OWN) if found else ""
 
     def body(self) -> None:
-        """The statement that belongs to an if or a loop. It gets braces, because it becomes two statements."""
+        """The statement that belongs to an if or a loop. It gets braces, because it becomes two
+        statements."""
         self.before("{")
         self.statement()
         self.after("}")
 
     def condition(self, end: str, first: str) -> None:
-        """Reads from the token before a condition to the token behind it. first is an expression to run before."""
+        """Reads from the token before a condition to the token behind it. first is an expression to
+        run before."""
         self.at += 1
         self.after(f"{first}, lab_lines_branch((" + "1" * (self.word() == end))
         self.skip_to(end)
@@ -150,7 +156,8 @@ class _Statements:
         self.body()
 
     def simple(self, mark: str) -> None:
-        """An expression, a declaration, a jump, a switch, or a macro such as tracker_for_each() with its body."""
+        """An expression, a declaration, a jump, a switch, or a macro such as tracker_for_each()
+        with its body."""
         self.before(mark + ";")
         if self.tokens[self.at].kind == "word" and self.word(1) == "(":
             self.at += 2

@@ -49,7 +49,8 @@ def traced(texts, lang="en"):
 
 class Lines(unittest.TestCase):
     def expect(self, cases, lang="en"):
-        """cases: {id: (code, the sentence)}. In a sentence, {0} is the place of the blank's first line."""
+        """cases: {id: (code, the sentence)}. In a sentence, {0} is the place of the blank's first
+        line."""
         for id_, (found, first) in traced({id_: code for id_, (code, _) in cases.items()}, lang).items():
             wanted = cases[id_][1].format(*(f"raft/raft.c:{first + n}" for n in range(20)), second=first + 1)
             self.assertEqual(found.trace["text"] or found.failures[0].seen, wanted)

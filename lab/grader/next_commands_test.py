@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of the commands that a student sees after the last step. The last line is "N passed, M failed"."""
+"""Tests of the commands that a student sees after the last step. The last line is "N passed, M
+failed"."""
 
 import os
 import shlex
@@ -15,7 +16,8 @@ from lab.grader.steps import TOP, read_steps
 
 
 def found(command):
-    """A command that sees whether a shell finds the programs of this one; ./build.sh makes those in bin/."""
+    """A command that sees whether a shell finds the programs of this one; ./build.sh makes those in
+    bin/."""
     parts = [part for part in command.split(" && ") if "bin/" not in part]
     return " && ".join(part if part.startswith("cd ") else f"command -v -- {shlex.quote(shlex.split(part)[0])}"
                        for part in parts)

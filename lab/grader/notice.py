@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Finds mistakes that are easy to overlook in a blank that does not pass: characters that only look like those of C,
-and a `return` that makes the following code unreachable."""
+"""Finds mistakes that are easy to overlook in a blank that does not pass: characters that only look
+like those of C, and a `return` that makes the following code unreachable."""
 
 import unicodedata
 
@@ -8,14 +8,16 @@ from lab.base.words import say
 from lab.grader import ctokens
 from lab.grader.blanks import Blank, Source
 
-# Characters that an input method or a word processor writes instead of C's. Unicode maps the full-width ones.
+# Characters that an input method or a word processor writes instead of C's. Unicode maps the
+# full-width ones.
 MEANT = dict(zip("“”„‟‘’–—−×÷≤≥≠→←、。【】《》〈〉·", ['"'] * 4 + ["'"] * 2 + ["-"] * 3 +
                  "* / <= >= != -> = , . [ ] << >> < > .".split()))
 MOST = 4  # lines that are named
 
 
 def meant(char: str) -> str | None:
-    """The C text that a character replaces; None if the character is valid in C, or a letter of some language."""
+    """The C text that a character replaces; None if the character is valid in C, or a letter of
+    some language."""
     if char.isascii():
         return None
     plain = MEANT.get(char) or unicodedata.normalize("NFKC", char)
@@ -44,7 +46,8 @@ def _shown(char: str) -> str:
 
 
 def characters(text: str, first: int, lang: str) -> list[str]:
-    """A message for each line that has such characters. first: the number of the text's first line."""
+    """A message for each line that has such characters. first: the number of the text's first
+    line."""
     told = []
     for line, chars in list(foreign(text).items())[:MOST]:
         plain = [c for c in map(meant, chars) if c]
@@ -55,7 +58,8 @@ def characters(text: str, first: int, lang: str) -> list[str]:
 
 
 def early_return(text: str) -> tuple[int, bool]:
-    """(the offset of a `return` that is always reached, whether more code follows it); (-1, False) if there is none."""
+    """(the offset of a `return` that is always reached, whether more code follows it); (-1, False)
+    if there is none."""
     depth, before, found = 0, ";", -1
     for token in ctokens.tokens(text):
         if token.kind in ("space", "newline", "comment", "unclosed"):
@@ -85,5 +89,6 @@ def notices(source: Source, id_: str, lang: str) -> str:
     blank = source.blanks.get(id_)
     if not blank:
         return ""
-    first = blank.first - (0 if blank.text.split("\n", 1)[0].strip() else 1)  # where the opening comment ends
+    # where the opening comment ends
+    first = blank.first - (0 if blank.text.split("\n", 1)[0].strip() else 1)
     return "\n".join(characters(blank.text, first, lang) or [line for line in [returns(blank, first, lang)] if line])

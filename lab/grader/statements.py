@@ -11,8 +11,8 @@ from lab.grader.cfile import QUIET
 
 SWITCH = "lab_left_out"  # a C variable: the number of the statement that does not run
 WHOLE = 0  # the number that leaves out the whole blank
-# A statement may be left out if it calls Raft or writes through a pointer. Other statements may initialize a local
-# variable, and a run without them would be undefined.
+# A statement may be left out if it calls Raft or writes through a pointer. Other statements may
+# initialize a local variable, and a run without them would be undefined.
 ACTS = re.compile(r"(?:\( void \) |\+\+ |-- )?(?:(?:raft|tracker|progress)_\w+ \(|\w+ ->|es \[)")
 
 
@@ -26,8 +26,8 @@ class Statement:
 
 
 def statements(blank: Blank) -> list[Statement]:
-    """The statements that can be left out. They are numbered from 1. Macros could hide anything, so a blank that needs
-    the preprocessor has none."""
+    """The statements that can be left out. They are numbered from 1. Macros could hide anything, so
+    a blank that needs the preprocessor has none."""
     if rules.needs_preprocessor(blank):
         return []
     tokens = [token for token in ctokens.tokens(blank.text) if token.kind not in QUIET]
@@ -42,7 +42,8 @@ def statements(blank: Blank) -> list[Statement]:
 
 def _beginnings(tokens: list[ctokens.Token]) -> Iterator[int]:
     """The places at which a statement may begin."""
-    heads: list[bool] = []  # for each open parenthesis: whether it follows a word, as in "if (", and is no cast
+    # for each open parenthesis: whether it follows a word, as in "if (", and is no cast
+    heads: list[bool] = []
     may_begin = True
     for at, token in enumerate(tokens):
         if may_begin and not heads:
@@ -56,11 +57,13 @@ def _beginnings(tokens: list[ctokens.Token]) -> Iterator[int]:
 
 
 def _up_to_semicolon(tokens: list[ctokens.Token]) -> list[ctokens.Token]:
-    """The tokens of the statement that begins here; [] if this is part of an initializer, or the head of a loop."""
+    """The tokens of the statement that begins here; [] if this is part of an initializer, or the
+    head of a loop."""
     depth = 0
     for at, token in enumerate(tokens):
         is_called = at > 1 and tokens[0].kind == "word" and tokens[1].text == "("
-        if is_called and depth == 0 and token.text != ";":  # a macro such as tracker_for_each(), before its body
+        # a macro such as tracker_for_each(), before its body
+        if is_called and depth == 0 and token.text != ";":
             return []
         depth += (token.text in ("(", "[", "{")) - (token.text in (")", "]", "}"))
         if depth < 0:
@@ -71,7 +74,8 @@ def _up_to_semicolon(tokens: list[ctokens.Token]) -> list[ctokens.Token]:
 
 
 def with_switches(blank: Blank, some: list[Statement]) -> str:
-    """The blank's text, in which SWITCH can turn off one of these statements, or all of the text."""
+    """The blank's text, in which SWITCH can turn off one of these statements, or all of the
+    text."""
     text = blank.text
     for number, statement in reversed(list(enumerate(some, 1))):
         text = f"{text[:statement.start]}if ({SWITCH} == {number}) {{}} else {text[statement.start:]}"

@@ -41,14 +41,15 @@ class Part(Step):
         return self.id
 
     def has(self, test: str) -> bool:
-        """Whether a test belongs to this part: its name ends with the part's name, such as 3A or 6. Tests
-        without such an ending belong to the first part."""
+        """Whether a test belongs to this part: its name ends with the part's name, such as 3A or 6.
+        Tests without such an ending belong to the first part."""
         ending = re.search(r"\d[A-Z]?$", test)
         return ending[0] == self.marker if ending else self.is_first
 
 
 def is_untouched(text: str, empty: str) -> bool:
-    """Whether a text equals the file `empty`. The comment at the top does not count: it differs between releases."""
+    """Whether a text equals the file `empty`. The comment at the top does not count: it differs
+    between releases."""
     mine, given = (re.sub(r"\A\ufeff?\s*/\*.*?\*/", "", one, flags=re.S).split() for one in (text, read_source(empty)))
     return mine == given
 
@@ -95,8 +96,8 @@ class Tested(Course):
         return seconds * (len(self.table) + 1)
 
     def judge(self, files: dict[str, str], file: str, lang: str, seconds: float = float("inf")) -> v.Verdict:
-        """The Verdict on a submission. A part that exceeds these seconds of processor time gets no points. The other
-        parts keep theirs."""
+        """The Verdict on a submission. A part that exceeds these seconds of processor time gets no
+        points. The other parts keep theirs."""
         started = time.monotonic()
         found = v.Verdict(file, self.table, course=self.name)
         with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch:

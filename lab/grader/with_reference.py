@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Prints a file of raft/ with two texts in each blank: the student's and the reference. With both, build/sim can find
-the step that causes a failure. If students write whole functions, the blanks are the bodies of these functions. The
-output contains the solution, so don't save it: the compiler gets it through a pipe.
+"""Prints a file of raft/ with two texts in each blank: the student's and the reference. With both,
+build/sim can find the step that causes a failure. If students write whole functions, the blanks are
+the bodies of these functions. The output contains the solution, so don't save it: the compiler gets
+it through a pipe.
 
     python3 -B -m lab.grader.with_reference [raft/raft.c]
 
-If a blank has lost a comment, or its braces do not match, the program prints nothing and exits with status 1. Then the
-file is compiled unchanged, and the compiler reports the error."""
+If a blank has lost a comment, or its braces do not match, the program prints nothing and exits with
+status 1. Then the file is compiled unchanged, and the compiler reports the error."""
 
 import os
 import sys

@@ -46,7 +46,8 @@ def chosen(level: str, topics: str, features: str) -> list[Run]:
 
 
 def deal(count: int, among: list[Run], seed: str) -> list[Run]:
-    """All mistakes are used before one repeats, and then it comes with another run, if it has one."""
+    """All mistakes are used before one repeats, and then it comes with another run, if it has
+    one."""
     fit: dict[str, list[Run]] = {}
     for run in among:
         fit.setdefault(run.mistake, []).append(run)

@@ -10,8 +10,8 @@ It has the student, the id if there is one, and a code of four parts:
     fingerprint, 4    names the seed
     guard, 4          not keyed; shows whether the line is damaged
 
-So the grader needs only the seed, and the line says nothing without it. Hunts of earlier releases have no seed, and
-their code ends after the checksum."""
+So the grader needs only the seed, and the line says nothing without it. Hunts of earlier releases
+have no seed, and their code ends after the checksum."""
 
 import functools
 import hashlib

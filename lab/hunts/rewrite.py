@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Writes a C function of raft/ in another way with the same meaning: other names for variables, comparisons turned
-round, stores in another order, no comments, and other line breaks. Many of these changes look like the bank's mistakes.
+"""Writes a C function of raft/ in another way with the same meaning: other names for variables,
+comparisons turned round, stores in another order, no comments, and other line breaks. Many of these
+changes look like the bank's mistakes.
 
-The rules work on tokens, and rely on the layout of raft/. hunts_test.py checks that the runs stay the same."""
+The rules work on tokens, and rely on the layout of raft/. hunts_test.py checks that the runs stay
+the same."""
 
 import random
 import re
@@ -51,7 +53,8 @@ def rewritten(function: str, reserved: set[str], rng: random.Random) -> str:
                 line.tokens[at:at + 1] = [" ", "+=", " ", "1"]
     width = rng.randrange(88, 104)
     text = "".join(wrapped(line, width) for line in lines)
-    return re.sub(r"(?<=\{\n)\n+|(?<=\n)\n+(?=\t*\}|\n)", "", text)  # the gap that a missing line leaves
+    # the gap that a missing line leaves
+    return re.sub(r"(?<=\{\n)\n+|(?<=\n)\n+(?=\t*\}|\n)", "", text)
 
 
 # --- layout -------------------------------------------------------------------------------
@@ -140,7 +143,8 @@ def turn_comparison(tokens: list[str], at: int, rng: random.Random) -> None:
 
 
 def operand_end(tokens: list[str], at: int, step: int) -> int | None:
-    """The far end of the left (-1) or right (1) operand of a comparison; None if that is not certain."""
+    """The far end of the left (-1) or right (1) operand of a comparison; None if that is not
+    certain."""
     if tokens[at + step] != " ":
         return None
     depth, end = 0, None

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A student's own version of a recorded run: other numbers for the nodes, other times and values, another order of
-concurrent events, and a few more ticks. So neighbours have other answers, and the text is not in runs.txt.
+"""A student's own version of a recorded run: other numbers for the nodes, other times and values,
+another order of concurrent events, and a few more ticks. So neighbours have other answers, and the
+text is not in runs.txt.
 
-A variation may behave differently from its run, so make.py plays each one. The grader computes it again from the
-hunt's line: a change of this file makes the hunts that are out unknown."""
+A variation may behave differently from its run, so make.py plays each one. The grader computes it
+again from the hunt's line: a change of this file makes the hunts that are out unknown."""
 
 import dataclasses
 import hashlib

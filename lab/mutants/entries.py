@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The format of answers and mutations: plain text with many entries, each of which has a name, fields and a text.
+"""The format of answers and mutations: plain text with many entries, each of which has a name,
+fields and a text.
 
     === e1-always-one
     wrong: sets the clock to one in place of adding one
@@ -11,9 +12,10 @@
     === e1-both-clocks
     ...
 
-A field continues in lines that begin with a space. The text begins after the first empty line, and is kept unchanged up
-to the next heading, except for one empty line before that heading. A heading "=== in raft/log.c" names the file that
-the following entries are about. Text above the first heading is a comment."""
+A field continues in lines that begin with a space. The text begins after the first empty line, and
+is kept unchanged up to the next heading, except for one empty line before that heading. A heading
+"=== in raft/log.c" names the file that the following entries are about. Text above the first
+heading is a comment."""
 import pathlib
 import re
 from dataclasses import dataclass
@@ -96,7 +98,8 @@ def write_field(entry: Entry, key: str, value: str) -> None:
     """Adds a one-line field to the file, after the entry's other fields."""
     lines = read_lines(entry.path)
     heading = f"=== {entry.name}\n"
-    first = end = lines.index(heading) + 1 if heading in lines else 0  # an entry in its own file has no heading
+    # an entry in its own file has no heading
+    first = end = lines.index(heading) + 1 if heading in lines else 0
     while end < len(lines) and (FIELD.match(lines[end]) or re.match(r"[ \t]+\S", lines[end])):
         end += 1
     others = [line for line in lines[first:end] if not line.lower().startswith(key + ":")]

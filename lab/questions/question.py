@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A question about Raft, as sheets, the terminal and the pages show it. All texts are plain text."""
+"""A question about Raft, as sheets, the terminal and the pages show it. All texts are plain
+text."""
 
 from dataclasses import asdict, dataclass, field
 from typing import Any
@@ -10,8 +11,9 @@ KEYS = {"reason": "why", "explanation": "story", "setup_actions": "moment"}
 
 
 def is_control(seed: int) -> bool:
-    """Whether the mistake that a kind is about gives the right answer here. Such questions keep students from learning
-    a kind's answer by heart. With any other seed, that mistake leads to a wrong option."""
+    """Whether the mistake that a kind is about gives the right answer here. Such questions keep
+    students from learning a kind's answer by heart. With any other seed, that mistake leads to a
+    wrong option."""
     return seed % 5 == 0
 
 
@@ -31,7 +33,8 @@ class Option:
     text: Words
     is_right: bool
     reason: Words  # the rule if the answer is right, else the mistake that leads to it
-    mistakes: list[str] = field(default_factory=list)  # the wrong versions whose runs give this wrong answer
+    # the wrong versions whose runs give this wrong answer
+    mistakes: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -56,7 +59,8 @@ class Question:
     explanation: list[Words]  # the events that prove the answer, a sentence for each
     run: str  # a schedule of the simulator that reaches the situation and plays the answer
     setup_actions: int  # so many actions of the run lead to the situation
-    conventions: list[Words] = field(default_factory=list)  # shared by many questions; a sheet prints each once
+    # shared by many questions; a sheet prints each once
+    conventions: list[Words] = field(default_factory=list)
     follow_up: FollowUp | None = None
 
     def __post_init__(self) -> None:

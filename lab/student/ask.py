@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`./raftLab_test.sh ask [TOPIC | KIND | QUESTION | STEP]`: asks a question, takes the answer, and shows the run that
-proves the right one. Questions come from lab/questions/pool.py, or from the student's own code (own_question.py)."""
+"""`./raftLab_test.sh ask [TOPIC | KIND | QUESTION | STEP]`: asks a question, takes the answer, and
+shows the run that proves the right one. Questions come from lab/questions/pool.py, or from the
+student's own code (own_question.py)."""
 
 import contextlib
 import difflib
@@ -27,7 +28,8 @@ from lab.questions.pool import pool
 from lab.questions.question import Log, Option, Question
 from lab.toolchain.native import run_limited
 
-FOLDER = Path(TOP, "build", "ask")  # has the timelines, and the names of the questions that were asked
+# has the timelines, and the names of the questions that were asked
+FOLDER = Path(TOP, "build", "ask")
 
 
 def main(argv: list[str], lang: str, course: Any) -> int:
@@ -73,7 +75,8 @@ def usage(lang: str) -> str:
 
 
 def matching(some: list[Question], wanted: str, lang: str) -> list[Question]:
-    """The questions with this topic, kind or name, or else those whose topic or kind begins with it."""
+    """The questions with this topic, kind or name, or else those whose topic or kind begins with
+    it."""
     found = ([one for one in some if wanted in (one.topic, one.kind, one.name)]
              or [one for one in some if one.topic.startswith(wanted)]
              or [one for one in some if one.kind.startswith(wanted)])
@@ -86,8 +89,8 @@ def matching(some: list[Question], wanted: str, lang: str) -> list[Question]:
 
 
 def least_recent(some: list[Question]) -> Question:
-    """A question that was never asked, or else the one that was asked longest ago. If the folder can't be written, the
-    choice is random."""
+    """A question that was never asked, or else the one that was asked longest ago. If the folder
+    can't be written, the choice is random."""
     path, asked = FOLDER / "asked.txt", []
     with contextlib.suppress(OSError):
         asked = path.read_text(encoding="utf-8", errors="replace").split()
@@ -123,15 +126,16 @@ def about_step(course: Any, id_: str, terminal: "Terminal") -> list[Question]:
 
 
 def draw(question: Question, course: InRaft, build: Build, lang: str) -> Path:
-    """Replays a question's run, and returns its timeline. The simulator runs on the reference, because the student's
-    blanks may be empty or wrong. Raises BuildError if that fails."""
+    """Replays a question's run, and returns its timeline. The simulator runs on the reference,
+    because the student's blanks may be empty or wrong. Raises BuildError if that fails."""
     build.make_base()
     page = FOLDER / f"{question.name}.html"
     FOLDER.mkdir(parents=True, exist_ok=True)
     page.unlink(missing_ok=True)
     with tempfile.TemporaryDirectory(prefix="raftlab.") as scratch:
         files = course.gather(course.reference(own=True).solved(), lambda _: "")
-        texts = [text for name, text in files.items() if os.path.dirname(name) == "raft"]  # the simulator needs no more
+        # the simulator needs no more
+        texts = [text for name, text in files.items() if os.path.dirname(name) == "raft"]
         objects = {os.path.join(scratch, f"{n}.o"): text for n, text in enumerate(texts)}
         joined, program = os.path.join(scratch, "raft.o"), os.path.join(scratch, "sim")
         made = [*(build.compile(text, to) for to, text in objects.items()), build.join(list(objects), joined),
@@ -224,14 +228,16 @@ class Terminal:
         print()
 
     def read(self, letters: list[str]) -> str:
-        """The letter that the student chooses; "" after an empty line, or at the end of the input."""
+        """The letter that the student chooses; "" after an empty line, or at the end of the
+        input."""
         while True:
             print(say(self.lang, "ask-prompt", letters=", ".join(letters)), end="", flush=True)
             line = b""
             try:
                 line = sys.stdin.buffer.readline() if sys.stdin else b""
             finally:
-                if not line.endswith(b"\n") or not sys.stdin.isatty():  # no terminal has ended the line
+                # no terminal has ended the line
+                if not line.endswith(b"\n") or not sys.stdin.isatty():
                     print()
             # NFKC turns the wide letters of a Chinese input method into plain ones.
             typed = unicodedata.normalize("NFKC", line.decode(errors="replace")).strip().lower()
@@ -240,7 +246,8 @@ class Terminal:
             self.report("ask-letter", letters=", ".join(letters))
 
     def timeline(self, question: Question) -> None:
-        """Draws the question's run. The question is complete without it, so a failure is only reported."""
+        """Draws the question's run. The question is complete without it, so a failure is only
+        reported."""
         course = courses.make(courses.of_tree())
         if not isinstance(course, InRaft):  # such a handout has no reference for the simulator
             return

@@ -108,7 +108,8 @@ class Asking(unittest.TestCase):
 
     @testing.thorough("it builds two scenes")
     def test_no_word_of_the_question_points_to_the_answer(self):
-        """The words "recorded no vote" point to `r->vote`, "stay in term 1" to `r->term + 1`, and so on."""
+        """The words "recorded no vote" point to `r->vote`, "stay in term 1" to `r->term + 1`, and
+        so on."""
         hints = {"e3": [("r->vote", "no vote"), ("r->term", "stay in term")], "r3": [("r->lead", "no leader")]}
         for step, pairs in hints.items():
             with self.with_blanks():

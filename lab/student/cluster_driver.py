@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The driver of the simulation for `gdb cluster`: it starts the members, is their client, and causes faults.
-gdb starts it as `python3 -m lab.student.cluster_driver ETCD`, and attaches to it (in_gdb/processes.py).
+"""The driver of the simulation for `gdb cluster`: it starts the members, is their client, and
+causes faults. gdb starts it as `python3 -m lab.student.cluster_driver ETCD`, and attaches to it
+(in_gdb/processes.py).
 
-The driver passes a checkpoint every CHECKPOINT_NS, after actions, when an answer arrives, and when gdb interrupts it.
-At a checkpoint it writes a report to stdout, calls getsid(), in which gdb has a breakpoint, and does the actions that
-gdb has written to stdin. Each report and each action is a line of JSON."""
+The driver passes a checkpoint every CHECKPOINT_NS, after actions, when an answer arrives, and when
+gdb interrupts it. At a checkpoint it writes a report to stdout, calls getsid(), in which gdb has a
+breakpoint, and does the actions that gdb has written to stdin. Each report and each action is a
+line of JSON."""
 
 import hashlib
 import http.client
@@ -75,7 +77,8 @@ class Driver:
                 simulation.wait_for_interrupt(CHECKPOINT_NS)
 
     def start(self, *names: str) -> None:
-        """Reports the ids of the new processes, and waits for a line: gdb has then attached to them."""
+        """Reports the ids of the new processes, and waits for a line: gdb has then attached to
+        them."""
         write({name: self.start_member(self.hosts[name]) for name in names})
         os.set_blocking(0, True)
         sys.stdin.buffer.readline()

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
 # needs: libsimulation.so libraft_debug.o libserver.a obj/server/main.o
-"""Tests of `./raftLab_test.sh gdb cluster`, typed on a terminal. Documentation/gdb_test.py has the ordinary session.
-The last line is "N passed, M failed"."""
+"""Tests of `./raftLab_test.sh gdb cluster`, typed on a terminal. Documentation/gdb_test.py has the
+ordinary session. The last line is "N passed, M failed"."""
 
 import os
 import pty

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`./raftLab_test.sh gdb server [STEP...]` and `gdb cluster [STEP...]`: builds bin/etcd, and starts one node or three
-members of it in gdb. server-gdb.py and cluster-gdb.py are the parts that run inside gdb."""
+"""`./raftLab_test.sh gdb server [STEP...]` and `gdb cluster [STEP...]`: builds bin/etcd, and starts
+one node or three members of it in gdb. server-gdb.py and cluster-gdb.py are the parts that run
+inside gdb."""
 
 import contextlib
 import os
@@ -53,7 +54,8 @@ def main(command: str, args: Sequence[str], lang: str, course: Any) -> int:
 
 
 def build(lang: str) -> bool:
-    """Runs ./build.sh, unless the server is up to date. Returns: whether the server is up to date now."""
+    """Runs ./build.sh, unless the server is up to date. Returns: whether the server is up to date
+    now."""
     env = Build().env  # without the settings of an outer make
     if os.path.exists(os.path.join(TOP, PROGRAM)) and shutil.which("make") and subprocess.run(
             ["make", "-q", PROGRAM], cwd=TOP, env=env, capture_output=True, check=False).returncode == 0:
@@ -71,7 +73,8 @@ def build_library() -> bool:
 
 @contextlib.contextmanager
 def reserved_port() -> Iterator[int]:
-    """A free port of 127.0.0.1. The kernel offers it to nobody else, but the server can bind it (SO_REUSEADDR)."""
+    """A free port of 127.0.0.1. The kernel offers it to nobody else, but the server can bind it
+    (SO_REUSEADDR)."""
     with socket.socket() as holder:
         holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         holder.bind(("127.0.0.1", 0))
@@ -79,13 +82,15 @@ def reserved_port() -> Iterator[int]:
 
 
 def environment(lang: str, **settings: Any) -> dict[str, str]:
-    """The environment of gdb. The settings of the student's other servers and clients do not apply."""
+    """The environment of gdb. The settings of the student's other servers and clients do not
+    apply."""
     env = {name: value for name, value in os.environ.items() if not name.startswith(("ETCD_", "ETCDCTL_"))}
     return env | debugger.for_script(lang, "gdb-", **settings)
 
 
 def load(script: str) -> list[str]:
-    """The commands that load a script of this folder into gdb. The script can import from the tree."""
+    """The commands that load a script of this folder into gdb. The script can import from the
+    tree."""
     return ["python import os, sys; sys.dont_write_bytecode = True; sys.path.insert(0, os.getcwd())",
             f"source {debugger.RAFT_SCRIPT}", f"source lab/student/{script}"]
 

@@ -10,20 +10,23 @@ from typing import Any
 
 
 class Request:
-    """A put, or a get if there is no value. The constructor sends it, and raises OSError if that fails."""
+    """A put, or a get if there is no value. The constructor sends it, and raises OSError if that
+    fails."""
 
     def __init__(self, address: str, port: int, key: str, value: str | None) -> None:
         self.is_put = value is not None
         fields = {"key": key} if value is None else {"key": key, "value": value}
         body = json.dumps({name: base64.b64encode(os.fsencode(text)).decode() for name, text in fields.items()})
-        self.connection = http.client.HTTPConnection(address, port, timeout=9)  # a server gives up after 7 s
+        # a server gives up after 7 s
+        self.connection = http.client.HTTPConnection(address, port, timeout=9)
         self.connection.request("POST", "/v3/kv/put" if self.is_put else "/v3/kv/range", body.encode())
 
     def is_answered(self) -> bool:
         return bool(select.select([self.connection.sock], [], [], 0)[0])
 
     def answer(self) -> dict[str, Any]:
-        """Waits for the answer. Returns: {"error": the reason}, or {"lines": what etcdctl would print}."""
+        """Waits for the answer. Returns: {"error": the reason}, or {"lines": what etcdctl would
+        print}."""
         try:
             answer = json.load(self.connection.getresponse())
         except (OSError, ValueError, http.client.HTTPException) as error:

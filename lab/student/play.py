@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`./raftLab_test.sh play [--watch] [--at ADDRESS] [FILE]`: writes a page in which the student plays with a cluster
-that runs their raft.c. With --watch, each save of raft.c rewrites the page, and the open page updates itself. With
+"""`./raftLab_test.sh play [--watch] [--at ADDRESS] [FILE]`: writes a page in which the student
+plays with a cluster that runs their raft.c. With --watch, each save of raft.c rewrites the page,
+and the open page updates itself. With
 --at, links to the published page show a picture."""
 
 import os

@@ -17,7 +17,8 @@ from lab.grader.steps import TOP
 
 
 def main(ids: Sequence[str], lang: str, course: InRaft) -> int:
-    """Returns the exit status. A changed file is copied first, to FILE.~1~, FILE.~2~ and so on, as by `cp -b`."""
+    """Returns the exit status. A changed file is copied first, to FILE.~1~, FILE.~2~ and so on, as
+    by `cp -b`."""
     try:
         text = course.read()
         empty = course.source(course.reference(own=True).solved(), course.table).emptied()

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs inside gdb, for gdb_server.py: a breakpoint in each blank of bin/etcd, and the commands `put` and `get`.
+"""Runs inside gdb, for gdb_server.py: a breakpoint in each blank of bin/etcd, and the commands
+`put` and `get`.
 
-A blank stops the node once while it starts, and once for each request. The client has no thread: it sends a request to
-the server's JSON gateway while the node is stopped, and looks for the answer at each tick."""
+A blank stops the node once while it starts, and once for each request. The client has no thread: it
+sends a request to the server's JSON gateway while the node is stopped, and looks for the answer at
+each tick."""
 
 from typing import Any
 
@@ -13,7 +15,8 @@ from lab.student.in_gdb.common import (SETTINGS, Blank, Command, Hook, answer_te
 from lab.student.kv_request import Request
 
 REQUEST_TIMEOUT_NS = 365 * 24 * 3600 * 10**9  # the server's clock runs on while gdb has stopped it
-# After this many ticks without a result, the student gets the prompt back. A stopped node does not tick.
+# After this many ticks without a result, the student gets the prompt back. A stopped node does not
+# tick.
 MAX_TICKS = 30 if SETTINGS["empty"] else 100
 IDLE_TICKS = 5  # then the student is told how to get the prompt
 
@@ -38,7 +41,8 @@ class Node:
         self.server = gdb.parse_and_eval("(struct etcdserver *)arg")
         self.server.fetch_lazy()
         gdb.parse_and_eval(f"((struct etcdserver *){int(self.server)})->request_timeout_ns = {REQUEST_TIMEOUT_NS}")
-        gdb.set_convenience_variable("rn", self.server["raft"]["node"])  # for the commands of raft-gdb.py
+        # for the commands of raft-gdb.py
+        gdb.set_convenience_variable("rn", self.server["raft"]["node"])
         return False
 
     def on_tick(self) -> bool:
@@ -98,7 +102,8 @@ def main() -> None:
     keep_quiet()
     node = Node()
     Hook("etcdserver_raft_main", node.on_start)
-    Hook("raft_warnings_tick", node.on_tick)  # the server's own code, so it runs whatever the student has written
+    # the server's own code, so it runs whatever the student has written
+    Hook("raft_warnings_tick", node.on_tick)
     gdb.events.stop.connect(node.on_stop)
     gdb.events.exited.connect(node.on_exit)
     Command("put KEY VALUE", say("help-put"), node.send)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads archives that were handed in: zip and tar, compressed or not. Nothing is unpacked to the disk: the relevant
-files are read into memory. An archive that expands too much is refused."""
+"""Reads archives that were handed in: zip and tar, compressed or not. Nothing is unpacked to the
+disk: the relevant files are read into memory. An archive that expands too much is refused."""
 
 import bz2
 import contextlib

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads the names of files that were handed in: the prefix of a course platform, the course's file that a name stands
-for, and the student's name in it."""
+"""Reads the names of files that were handed in: the prefix of a course platform, the course's file
+that a name stands for, and the student's name in it."""
 
 import functools
 import importlib
@@ -63,8 +63,8 @@ def parse(name: str) -> Name:
 def without_prefixes(names: Sequence[str]) -> list[tuple[str, str]]:
     """For each name in a folder: (the student that a platform has put before it or "", the rest).
 
-    Names such as lab_01_2027001_raft.c look like those of Canvas. But Canvas gives each file another number, and each
-    file of a student another name."""
+    Names such as lab_01_2027001_raft.c look like those of Canvas. But Canvas gives each file
+    another number, and each file of a student another name."""
     known = [next(filter(None, (prefix.match(name) for prefix in PREFIXES)), None) for name in names]
     canvas = [None if match else CANVAS.fullmatch(name) for name, match in zip(names, known)]
     counts = Counter((match[1], part) for match in canvas if match for part in (match[2], match[3]))

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Decides whether --output may replace a file. A report has no room for a checksum, so it is recognised by its form."""
+"""Decides whether --output may replace a file. A report has no room for a checksum, so it is
+recognised by its form."""
 
 import json
 import os

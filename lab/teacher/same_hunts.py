@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Finds hunts that several students have handed in. Each hunt is made for one student, so this is copying."""
+"""Finds hunts that several students have handed in. Each hunt is made for one student, so this is
+copying."""
 
 from collections.abc import Iterable
 
@@ -9,8 +10,8 @@ from lab.grader.verdict import Verdict
 
 
 def same_hunts(handed_in: Iterable[tuple[str, str, Verdict | None]], lang: str) -> list[str]:
-    """A line for each such hunt. handed_in: a key that is equal for all attempts of a student, the name to print, and
-    the verdict."""
+    """A line for each such hunt. handed_in: a key that is equal for all attempts of a student, the
+    name to print, and the verdict."""
     names: dict[tuple[str, str], dict[str, str]] = {}
     for student, name, verdict in handed_in:
         if owner := getattr(verdict, "owner", None):

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of the layouts in which a teacher gets the files of a class. Each course runs Exports with its own files.
-The last line is "N passed, M failed"."""
+"""Tests of the layouts in which a teacher gets the files of a class. Each course runs Exports with
+its own files. The last line is "N passed, M failed"."""
 
 import io
 import os
@@ -62,7 +62,8 @@ def packed(members):
 
 
 class Exports:
-    """For a subclass of Folder. work: {path in the handout: text} of a student, beginning with the course's first file.
+    """For a subclass of Folder. work: {path in the handout: text} of a student, beginning with the
+    course's first file.
 
     Bo and Cy hand in the same files, Di forgets all but the first, and Eve hands in a PDF."""
 

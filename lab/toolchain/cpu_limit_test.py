@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests of commands that run with a limit of processor time. The last line is "N passed, M failed"."""
+"""Tests of commands that run with a limit of processor time. The last line is "N passed, M
+failed"."""
 
 import os
 import signal

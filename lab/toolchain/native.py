@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs make, the C compiler and binutils for this machine. Commands run at the top of the tree, and raise NotBuilt."""
+"""Runs make, the C compiler and binutils for this machine. Commands run at the top of the tree, and
+raise NotBuilt."""
 
 import fcntl
 import os
@@ -20,9 +21,11 @@ LANGUAGE = ("-std=c11", "-D_GNU_SOURCE")
 # Warnings do not stop a student's build, except those that always mean an error.
 ERRORS = tuple("-Werror=" + name for name in ("implicit-function-declaration", "int-conversion",
                                               "incompatible-pointer-types", "return-type"))
-# A source file can make the compiler run for ever, or use all memory. It gets 20 seconds of processor time.
+# A source file can make the compiler run for ever, or use all memory. It gets 20 seconds of
+# processor time.
 LIMITS = 'ulimit -t 20; ulimit -v 4000000; ulimit -f 200000; exec "$@"'
-# In readelf's words: sections of functions that run before or after main(), and symbols that a function chooses.
+# In readelf's words: sections of functions that run before or after main(), and symbols that a
+# function chooses.
 EARLY = re.compile(r" (\.(?:preinit_array|init_array|fini_array|ctors|dtors|init|fini)\b\S*)| IFUNC ")
 
 Word = str | Path  # of a command
@@ -47,15 +50,16 @@ def _encoded(text: str | None) -> bytes | None:
 
 def run(*command: Word, stdin: str | None = None, seconds: float = float("inf"), enough: bytes = b"\0",
         **env: str) -> subprocess.CompletedProcess[str]:
-    """Runs a command, with all its output in stdout. The command is stopped after these seconds of processor time, or
-    when it has printed `enough`."""
+    """Runs a command, with all its output in stdout. The command is stopped after these seconds of
+    processor time, or when it has printed `enough`."""
     done = cpu_limit.run(command, TOP, _encoded(stdin), seconds, lambda output: enough in output, env=ENV | env)
     return subprocess.CompletedProcess(command, *done)
 
 
 def run_limited(argv: Sequence[Word], cwd: Word, text: str | None = None,
                 env: Mapping[str, str] | None = None) -> tuple[int, str]:
-    """Runs a tool on a student's code, within LIMITS. text is its input. Returns: (exit status, output)."""
+    """Runs a tool on a student's code, within LIMITS. text is its input. Returns: (exit status,
+    output)."""
     return cpu_limit.run(["sh", "-c", LIMITS, "sh", *argv], cwd, _encoded(text), env=env)
 
 
@@ -68,7 +72,8 @@ def checked(*command: Word, stdin: str | None = None) -> str:
 
 
 def make(*names: str, san: str = "") -> None:
-    """Builds files below build/, one caller after the other: suites that run side by side need the same archives."""
+    """Builds files below build/, one caller after the other: suites that run side by side need the
+    same archives."""
     try:
         BUILT.mkdir(parents=True, exist_ok=True)
         lock = open(BUILT / "lock", "w", encoding="utf-8")
@@ -85,13 +90,15 @@ def cc(*arguments: Word, stdin: str | None = None) -> str:
 
 
 def compile_file(source: Path, *flags: str) -> Path:
-    """Compiles a file that includes the tree's headers. Returns: the object, which is beside the source."""
+    """Compiles a file that includes the tree's headers. Returns: the object, which is beside the
+    source."""
     cc(*LANGUAGE, "-I.", *flags, "-c", "-o", source.with_suffix(".o"), source)
     return source.with_suffix(".o")
 
 
 def early_code(path: Path) -> str:
-    """The name of a section of an object whose code runs before or after main(), or "ifunc"; "" if there is none."""
+    """The name of a section of an object whose code runs before or after main(), or "ifunc"; "" if
+    there is none."""
     found = EARLY.search(checked("readelf", "-SsW", path))
     return (found[1] or "ifunc").strip() if found else ""
 
@@ -103,5 +110,6 @@ def symbols(*paths: Path, defined: bool = True) -> set[str]:
 
 
 def export_only(path: Path, patterns: Iterable[str]) -> None:
-    """Makes all other symbols of an object local, so that they can't replace functions of ours or of libc."""
+    """Makes all other symbols of an object local, so that they can't replace functions of ours or
+    of libc."""
     checked("objcopy", "--wildcard", *(f"--keep-global-symbol={pattern}" for pattern in patterns), path)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Links the simulator to a changed libraft. Only the changed files are compiled; make has built all other objects."""
+"""Links the simulator to a changed libraft. Only the changed files are compiled; make has built all
+other objects."""
 
 from pathlib import Path
 
@@ -17,13 +18,14 @@ def library() -> dict[str, Path]:
 
 
 def build(*more: str) -> None:
-    """Builds the parts that link() needs, and more files below build/, such as an object with main()."""
+    """Builds the parts that link() needs, and more files below build/, such as an object with
+    main()."""
     native.make(*more, *ARCHIVES, *(str(path.relative_to(BUILT)) for path in library().values()))
 
 
 def link(main: str | Path, program: Path, own: dict[str, Path], debug: bool = False) -> Path:
-    """Makes a program. own has objects that replace those of library(), by their sources. debug: keep the debugging
-    information, which makes linking slower."""
+    """Makes a program. own has objects that replace those of library(), by their sources. debug:
+    keep the debugging information, which makes linking slower."""
     native.cc("-fno-lto", *["-Wl,-S"] * (not debug), "-o", program, BUILT / main,
               *dict.fromkeys((library() | own).values()), *(BUILT / name for name in ARCHIVES))
     return program

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Compiles the parts of a playground's module that students don't change: the rest of the library, the simulated
-cluster and the playground itself. The WebAssembly objects go into build/wasm/.
+"""Compiles the parts of a playground's module that students don't change: the rest of the library,
+the simulated cluster and the playground itself. The WebAssembly objects go into build/wasm/.
 
-The compiler takes longer to start than to compile one of these files. So files whose private names don't clash are
-compiled together, as one text. Each result is cached under a name that is derived from all its inputs."""
+The compiler takes longer to start than to compile one of these files. So files whose private names
+don't clash are compiled together, as one text. Each result is cached under a name that is derived
+from all its inputs."""
 
 import contextlib
 import glob
@@ -83,7 +84,8 @@ def compile_group(files: list[str], made_of: str) -> list[str]:
     except NotBuilt:
         if len(files) == 1:
             raise
-    return [part for path in files for part in compile_group([path], made_of)]  # each file may compile on its own
+    # each file may compile on its own
+    return [part for path in files for part in compile_group([path], made_of)]
 
 
 def make(students: Sequence[str]) -> None:

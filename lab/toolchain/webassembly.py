@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Compiles and links WebAssembly modules with clang. In the lab's web page, in_page.py replaces run()."""
+"""Compiles and links WebAssembly modules with clang. In the lab's web page, in_page.py replaces
+run()."""
 
 import shutil
 
@@ -8,7 +9,8 @@ from lab.toolchain.components import TOP
 
 TARGET = ("clang", "--target=wasm32-wasi")
 COMPILE = (*TARGET, *native.LANGUAGE, "-I.")
-# Checks for mistakes in calls from raft.c. The playground's exports.c handles null pointers and wrong indexes.
+# Checks for mistakes in calls from raft.c. The playground's exports.c handles null pointers and
+# wrong indexes.
 CHECKS = ("-fsanitize=null,bounds", "-fno-sanitize-recover=all")
 # The stack comes first in memory, so an overflow traps instead of damaging data.
 LINK = (*TARGET, "-mexec-model=reactor", "-Wl,--export-table,--export=__stack_pointer,--stack-first,"

@@ -62,7 +62,8 @@ def served(s, cert):
 
 
 def test_authority_below_another():
-    """The file has the one that signs, and none above it: that is enough, for clients and for servers."""
+    """The file has the one that signs, and none above it: that is enough, for clients and for
+    servers."""
     with Authority() as root, Issuing(root) as issuing, Authority() as stranger:
         good, revoked = issuing.sign("good", "/CN=good", 77), issuing.sign("bad", "/CN=bad", 78)
         above, other = root.give("above", "above"), stranger.give("other", "other")

@@ -66,7 +66,8 @@ def fill(s, megabytes):
 
 @thorough("reads for half a minute")
 def test_slow_download():
-    """Of more than may wait unread for long, by a client that takes 100 KB a second; then it hurries."""
+    """Of more than may wait unread for long, by a client that takes 100 KB a second; then it
+    hurries."""
     with Server(args=["--quota-backend-bytes", "4000000000"]) as s, dial(s.port) as c:
         fill(s, 380)
         body = b'{"key":"aw==","range_end":"bA=="}'

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-ci
 # needs: simulation
-"""Clients that send too slowly, read nothing, or ping too often are disconnected on time, and no others."""
+"""Clients that send too slowly, read nothing, or ping too often are disconnected on time, and no
+others."""
 
 import contextlib
 import os
@@ -32,8 +33,9 @@ CALL = HELLO + frame(h2.HEADERS, h2.END_HEADERS, 1, h2.request_headers(PUT))
 RESET = frame(h2.RST_STREAM, 0, 1, length=4)
 FEW_TICKS = "--heartbeat-interval=5000", "--election-timeout=50000"  # minutes pass here
 
-# The first bytes of a client, what it sends each second after them, how the server ends it, and after how many seconds.
-# HTTP/2 checks its deadlines only every 30 seconds, so it is late for those that a few bytes have extended.
+# The first bytes of a client, what it sends each second after them, how the server ends it, and
+# after how many seconds. HTTP/2 checks its deadlines only every 30 seconds, so it is late for those
+# that a few bytes have extended.
 INCOMPLETE = {
     "nothing": (b"", b"", "closed", 120),
     "a letter": (b"P", b"", "closed", 30),
@@ -168,8 +170,8 @@ def test_few_unread_answers_are_kept():
 
 @simulated.test
 def test_pings_of_a_client():
-    """The third ping that comes too soon ends the connection. As in grpc-go, a client without a call may ping once in
-    two hours, and an answer of the server allows another ping."""
+    """The third ping that comes too soon ends the connection. As in grpc-go, a client without a
+    call may ping once in two hours, and an answer of the server allows another ping."""
     def pongs(c, seconds, between=lambda: None):
         with contextlib.suppress(EOFError, ConnectionError):
             for n in range(8):

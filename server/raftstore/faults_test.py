@@ -96,7 +96,8 @@ def wait_for_exit(node):
 
 
 def play(text, **store):
-    """Within ten election timeouts after the faults, all nodes must serve all keys, and all ranges must sleep."""
+    """Within ten election timeouts after the faults, all nodes must serve all keys, and all ranges
+    must sleep."""
     options = Options(writers=2, think_ms=300, large_values=False, raftstore=StoreOptions(**store))
     outcome = simulated.play(text, options, program="raftstore")
     assert not outcome.violations, describe(outcome.violations)
@@ -188,7 +189,8 @@ def test_one_node_of_an_earlier_cluster_cannot_remove_a_node():
 
 
 def unpack_format_1():
-    """The first release wrote key00 to key39 with --initial-ranges=2 --range-bytes=1024, and was killed."""
+    """The first release wrote key00 to key39 with --initial-ranges=2 --range-bytes=1024, and was
+    killed."""
     with tarfile.open(os.path.join(ROOT, "server/test/records/raftstore-format-1.tar.xz")) as tar:
         tar.extraction_filter = getattr(tarfile, "data_filter", None)
         tar.extractall("old")

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lets page_test.py use a browser: node page_browser.mjs PLAYWRIGHT CHROMIUM
-// Each line of the input is a call of Playwright's page, as JSON: ["keyboard.press", "End"]. Each line of the output has its
-// result, and all errors that the page has had so far.
+// Each line of the input is a call of Playwright's page, as JSON: ["keyboard.press", "End"]. Each
+// line of the output has its result, and all errors that the page has had so far.
 import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
 

@@ -18,7 +18,8 @@ from testlib import PATIENCE, ROOT, equal, main, until
 sys.path.insert(0, ROOT)
 from lab.pages.browser.chromium import CHROMIUM, Absent, playwright  # noqa: E402 (the path comes first)
 
-# For each node's row: is the middle of each column painted near the top, which only a leader reaches?
+# For each node's row: is the middle of each column painted near the top, which only a leader
+# reaches?
 LEADS = """[...document.querySelectorAll(".node")].map((lane) => {
     const chart = document.getElementById("chart"), n = Number(chart.ariaValueMax), box = lane.getBoundingClientRect();
     const y = box.top - chart.getBoundingClientRect().top + box.height * 0.27;

@@ -17,7 +17,8 @@ from typing import BinaryIO, NamedTuple
 SECTOR, PAGE = 512, 4096
 HEAD = struct.Struct("6Q")  # struct record
 
-(WRITE,  # `length` bytes were written at `offset` of a file that had `size`; the payload was there before
+# `length` bytes were written at `offset` of a file that had `size`; the payload was there before
+(WRITE,
  CUT_OFF,  # the payload was at `offset`, and the next RESIZE cuts it off
  RESIZE,  # from `size` to `offset`
  SYNC,  # of the records before position `offset`
@@ -38,7 +39,8 @@ class Record(NamedTuple):
     payload: memoryview
 
     def pieces(self, unit: int) -> Iterator[tuple[int, int, bytes]]:
-        """For each sector or page that the change touches: its number, and the offset and old bytes of the part."""
+        """For each sector or page that the change touches: its number, and the offset and old bytes
+        of the part."""
         at, end = self.offset, self.offset + self.length
         while at < end:
             stop = min(end, (at // unit + 1) * unit)
@@ -51,7 +53,8 @@ class File:
 
     def __init__(self) -> None:
         self.unsynced: list[Record] = []
-        self.dropped: dict[int, list[tuple[int, bytes]]] = {}  # by failed syncs: the offsets and old bytes, by page
+        # by failed syncs: the offsets and old bytes, by page
+        self.dropped: dict[int, list[tuple[int, bytes]]] = {}
 
     def sync(self, record: Record) -> None:
         covered = [r for r in self.unsynced if r.position < record.offset]
@@ -108,7 +111,8 @@ def undo_name(change: Record) -> None:
 
 
 def chooser(changes: list[Record], rng: random.Random) -> Callable[[], int]:
-    """How a file or the names lose their changes: all of them, all from one point on, or each sector differently."""
+    """How a file or the names lose their changes: all of them, all from one point on, or each
+    sector differently."""
     # A truncation is one change, however many records the holes of the real file have made of it.
     positions = [change.position for before, change in zip([None, *changes], changes)
                  if not (before and before.kind == CUT_OFF)] + [1 << 64]

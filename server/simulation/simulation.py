@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs a function of Python, and the programs that it starts, on one simulated clock. simulation.h says how.
+"""Runs a function of Python, and the programs that it starts, on one simulated clock. simulation.h
+says how.
 
     preload()
 
@@ -11,8 +12,9 @@
 
     run(seed, scenario)
 
-Inside run(), `time`, `threading` and TCP sockets are simulated. Simulated time stands still while the function waits
-for something real, such as a pipe or subprocess.run(). The programs must be linked with libc dynamically."""
+Inside run(), `time`, `threading` and TCP sockets are simulated. Simulated time stands still while
+the function waits for something real, such as a pipe or subprocess.run(). The programs must be
+linked with libc dynamically."""
 
 import contextlib
 import ctypes
@@ -68,8 +70,8 @@ class Failed(Exception):
 class Host:
     """A machine with an address, a clock, a disk, and at most one process.
 
-    `disk` is the folder for the data of the process, and the file `log` gets its output. Both paths are relative, so
-    that logs do not depend on where a run takes place."""
+    `disk` is the folder for the data of the process, and the file `log` gets its output. Both paths
+    are relative, so that logs do not depend on where a run takes place."""
 
     def __init__(self, name: str, number: int, power_cuts: bool = True) -> None:
         """Without power_cuts, the disk is faster, and lose_power() must not be called."""
@@ -81,8 +83,8 @@ class Host:
         self.clear_disk()
 
     def start(self, command: Sequence[str], env: Mapping[str, str] | None = None) -> None:
-        """command[0] is an absolute path. Of our environment, the process gets only the options of sanitizers and
-        of coverage."""
+        """command[0] is an absolute path. Of our environment, the process gets only the options of
+        sanitizers and of coverage."""
         variables = {k: v for k, v in os.environ.items() if k.endswith(("SAN_OPTIONS", "PROFILE_FILE"))}
         variables |= {**(env or {}), "SIMULATION": STATE_FILE, "LD_PRELOAD": "./libsimulation.so"}
         if self.journal:
@@ -132,8 +134,8 @@ class Host:
         native.simulation_set_drift(self.number, ppm)
 
     def lose_power(self) -> None:
-        """The process ends without a word to its peers, and unsynced data is lost or torn. Until the next start(),
-        packets to the host are lost."""
+        """The process ends without a word to its peers, and unsynced data is lost or torn. Until
+        the next start(), packets to the host are lost."""
         assert self.journal
         self.faults.powered_off = True
         self.kill()
@@ -147,7 +149,8 @@ class Host:
 
 
 class Observer:
-    """A view of the run in this scratch folder. A debugger can use it from outside, while the run is stopped."""
+    """A view of the run in this scratch folder. A debugger can use it from outside, while the run
+    is stopped."""
 
     def __init__(self, folder: str) -> None:
         with open(os.path.join(folder, STATE_FILE), "r+b") as file:
@@ -162,7 +165,8 @@ class Observer:
 
 
 def wait_for_interrupt(duration_ns: int) -> None:
-    """Sleeps, unless Observer.interrupt() is called. Requires: the caller is the thread of run()'s function."""
+    """Sleeps, unless Observer.interrupt() is called. Requires: the caller is the thread of run()'s
+    function."""
     native.simulation_wait_for_interrupt(ctypes.c_uint64(duration_ns))
 
 
@@ -186,7 +190,8 @@ def preload() -> None:
     # LD_PRELOAD cannot hold a path with a space or a colon.
     descriptor = os.open(LIBRARY, os.O_RDONLY)
     os.set_inheritable(descriptor, True)
-    path = f"{os.path.realpath('/proc/self')}/fd/{descriptor}"  # gdb opens it, too, and has another /proc/self
+    # gdb opens it, too, and has another /proc/self
+    path = f"{os.path.realpath('/proc/self')}/fd/{descriptor}"
     sys.stdout.flush()
     os.execve(sys.executable, [sys.executable, *sys.orig_argv[1:]],
               {**os.environ, "LD_PRELOAD": path, "PYTHONHASHSEED": "0"})
@@ -198,15 +203,16 @@ def scratch_parent() -> str | None:
 
 
 def speed_up_switches() -> None:
-    """Only one thread runs at a time, so all share one processor. With SCHED_BATCH, a woken thread does not preempt the
-    thread that is about to sleep."""
+    """Only one thread runs at a time, so all share one processor. With SCHED_BATCH, a woken thread
+    does not preempt the thread that is about to sleep."""
     with contextlib.suppress(OSError, ValueError):  # some sandboxes have neither call
         os.sched_setaffinity(0, {native.sched_getcpu()})
         os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))
 
 
 def call(function: Callable[[], object]) -> tuple[bool, object]:
-    """Returns: True and the result; or False and the traceback of the first exception in any thread."""
+    """Returns: True and the result; or False and the traceback of the first exception in any
+    thread."""
     errors: list[str] = []
     threading.excepthook = lambda _: errors.append(traceback.format_exc())
     try:

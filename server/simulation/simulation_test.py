@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
-"""The simulation itself: its clocks, network, disks and processes. The programs on the hosts are Python, too.
+"""The simulation itself: its clocks, network, disks and processes. The programs on the hosts are
+Python, too.
 
     simulation_test.py [WORD...]"""
 

@@ -75,8 +75,8 @@ class Apiserver(Connection):
         return self.ask(KV + "Range", request + b"".join(field({"keys_only": 8, "count_only": 9}[f], 1) for f in flags))
 
     def txn(self, key, target, value, then, get=True):
-        """If the key's version or mod_revision is this one. Gives (succeeded, revision, pairs); with get,
-        these are what stands there otherwise."""
+        """If the key's version or mod_revision is this one. Gives (succeeded, revision, pairs);
+        with get, these are what stands there otherwise."""
         compare = field(1, EQUAL) + field(2, target) + field(3, key) + field({VERSION: 4, MOD: 6}[target], value)
         otherwise = field(3, field(1, field(1, key))) if get else b""
         answer = self.ask(KV + "Txn", field(1, compare) + field(2, then) + otherwise)
@@ -139,7 +139,8 @@ def test_objects():
         equal((0, first, []), c.put(PODS + "a", "2", 0))  # it is there already
         changed, second, _ = c.put(PODS + "a", "2", first)
         equal((1, first + 1), (changed, second))
-        equal((0, second, [(PODS + "a", "2", second, 0)]), c.put(PODS + "a", "3", first))  # somebody was quicker
+        # somebody was quicker
+        equal((0, second, [(PODS + "a", "2", second, 0)]), c.put(PODS + "a", "3", first))
         delete = field(3, field(1, PODS + "a"))
         equal(0, c.txn(PODS + "a", MOD, first, delete)[0])
         equal((1, second + 1, []), c.txn(PODS + "a", MOD, second, delete))
@@ -174,7 +175,8 @@ def test_events_with_leases():
 
 
 class Watching:
-    """A watch as the apiserver has it: with a leader, what was there before, and news of progress."""
+    """A watch as the apiserver has it: with a leader, what was there before, and news of
+    progress."""
 
     def __init__(self, c, start, key=field(1, PODS) + field(2, PODS_END)):
         self.c, self.events = c, []

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
-"""A member that starts admits clients only when it has applied all that was committed before. In the simulation."""
+"""A member that starts admits clients only when it has applied all that was committed before. In
+the simulation."""
 
 import contextlib
 import sys
@@ -45,8 +46,8 @@ def test_a_lone_member_applies_its_wal_first():
 
 @simulated.test
 def test_a_lone_member_on_a_stalled_disk_serves_no_old_data():
-    """It cannot elect itself. With all of its log applied it serves reads all the same, but a put that was acknowledged
-    just before a crash is not yet marked as committed."""
+    """It cannot elect itself. With all of its log applied it serves reads all the same, but a put
+    that was acknowledged just before a crash is not yet marked as committed."""
     cluster = simulated.cluster("a", flags=["--backend-batch-interval=1h"])
     a = cluster.members["a"]
     for value, end, waits in ("stopped", a.stop, False), ("killed", a.kill, True):
@@ -62,8 +63,10 @@ def test_a_lone_member_on_a_stalled_disk_serves_no_old_data():
 
 @simulated.test
 def test_the_first_answer_is_not_old():
-    """Twice in a term: the member must not take the entry of its previous start for that of this start."""
-    cluster = simulated.cluster(flags=["--backend-batch-interval=1h"])  # so a start applies that entry again
+    """Twice in a term: the member must not take the entry of its previous start for that of this
+    start."""
+    # so a start applies that entry again
+    cluster = simulated.cluster(flags=["--backend-batch-interval=1h"])
     put(cluster, "old")
     away = roles(cluster)[-1]
     away.host.delay(300)
@@ -76,7 +79,8 @@ def test_the_first_answer_is_not_old():
 
 @simulated.test
 def test_without_a_quorum():
-    """As in etcd: clients wait, the pages for monitoring are served, and a signal ends the member."""
+    """As in etcd: clients wait, the pages for monitoring are served, and a signal ends the
+    member."""
     cluster = simulated.cluster()
     put(cluster, "old")
     *others, lone = roles(cluster)

@@ -30,7 +30,8 @@ def cluster(names, args):
 
 
 def spoil(data_dir):
-    """Changes a value in the database, as a broken disk would. Neither ours nor etcd's has checksums."""
+    """Changes a value in the database, as a broken disk would. Neither ours nor etcd's has
+    checksums."""
     path = os.path.join(data_dir, "member", "snap", "db")
     with open(path, "rb") as file:
         old = file.read()

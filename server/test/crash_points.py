@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Ends a server at a named place of its code (server/base/crash_point.h): where two steps belong together, or where
-something is saved and nobody has been told. Only test builds have these places."""
+"""Ends a server at a named place of its code (server/base/crash_point.h): where two steps belong
+together, or where something is saved and nobody has been told. Only test builds have these
+places."""
 
 import functools
 import glob
@@ -10,7 +11,8 @@ import struct
 from typing import Dict, List, Sequence, Set
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-# What crash_point.c has as struct record: name, how often it was passed, how many times are left, milliseconds.
+# What crash_point.c has as struct record: name, how often it was passed, how many times are left,
+# milliseconds.
 RECORD = struct.Struct("48sQQQ")
 PLACE = re.compile(r"^[ \t]*CRASH_POINT(?:_IF)?\((?:.*, )?(\w+)\);", re.M)
 

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation bin/etcdutl
-"""In the simulation, a member is killed at each crash point (server/base/crash_point.h): once without and once with
-a power cut. Clients work meanwhile, and the judge of `make sim-server` checks all that they were told.
+"""In the simulation, a member is killed at each crash point (server/base/crash_point.h): once
+without and once with a power cut. Clients work meanwhile, and the judge of `make sim-server` checks
+all that they were told.
 
     crash_test.py [WORD...]      SEED=n in the environment"""
 
@@ -57,7 +58,8 @@ def change_members(member):
 
 
 def crash(cluster, member, point, power_cut, task=lambda member: None):
-    """Starts the member unless it runs, and repeats the task until the member has died at the point."""
+    """Starts the member unless it runs, and repeats the task until the member has died at the
+    point."""
     def died():
         with contextlib.suppress(NotSent, NoAnswer):
             task(member)
@@ -116,7 +118,8 @@ STARTING = ["wal_before_save_again", "raft_before_save_state", "raft_after_save_
 def test_while_it_starts(cluster):
     a = cluster.members["a"]
     for point, power_cut in itertools.product(STARTING, POWER_CUT):
-        crash(cluster, a, "wal_before_sync", False, write)  # the start finds a record that is not synced
+        # the start finds a record that is not synced
+        crash(cluster, a, "wal_before_sync", False, write)
         crash(cluster, a, point, power_cut)
         recover(cluster, a)
 
@@ -185,7 +188,8 @@ def test_a_compaction_survives_once_it_is_acknowledged():
 
 
 LEADING, FOLLOWING = "raft_before_leader_send", "raft_before_follower_send"
-# The points of one list follow each other: the leader sends its snapshot again until the WAL has the record of it.
+# The points of one list follow each other: the leader sends its snapshot again until the WAL has
+# the record of it.
 RECEIVING = [["received_before_keep", "received_after_keep", "raft_before_save_snap", "raft_after_save_snap",
               "received_before_finish"], ["raft_after_apply_snap"]]
 
@@ -193,7 +197,8 @@ RECEIVING = [["received_before_keep", "received_after_keep", "raft_before_save_s
 @simulated.under_load("abc", OPTIONS._replace(writers=1))
 def test_one_of_three(cluster):
     for power_cut, points in itertools.product(POWER_CUT, RECEIVING):
-        # The crash also ends the 30 s for which a leader keeps its log after it has sent a snapshot.
+        # The crash also ends the 30 s for which a leader keeps its log after it has sent a
+        # snapshot.
         leader = simulated.roles(cluster)[0]
         crash(cluster, leader, LEADING, power_cut, write)
         recover(cluster, leader)

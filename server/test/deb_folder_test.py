@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""Tests that deb.sh changes only its own packages in its folder. A script that packs one empty package stands in for
-dpkg-buildpackage. The last line is "N passed, M failed"."""
+"""Tests that deb.sh changes only its own packages in its folder. A script that packs one empty
+package stands in for dpkg-buildpackage. The last line is "N passed, M failed"."""
 
 import os
 import shutil

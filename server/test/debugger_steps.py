@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A script for gdb, used by debugger_test.py. It runs the program until it has stopped on every line of every blank.
-It prints "checked N lines", or a line "wrong: ..." for each defect."""
+"""A script for gdb, used by debugger_test.py. It runs the program until it has stopped on every
+line of every blank. It prints "checked N lines", or a line "wrong: ..." for each defect."""
 
 import pathlib
 import re

@@ -113,7 +113,8 @@ def test_gdb_says_how_to_load_the_commands_of_raft():
 
 @unsanitized
 def test_each_line_of_each_blank():
-    """Member a runs in gdb. It wins the election, takes a put, and then votes for b and follows it."""
+    """Member a runs in gdb. It wins the election, takes a put, and then votes for b and follows
+    it."""
     peers, url_a, url_b = {"a": new_url(), "b": new_url()}, new_url(), new_url()
     with tempfile.TemporaryDirectory(prefix="raftlab-") as folder, open(folder + "/out", "w+", encoding="utf-8") as out:
         b = subprocess.Popen([*etcd(folder, "b", url_b, peers), "--election-timeout=50000",

@@ -79,7 +79,8 @@ def test_members_of_a_real_etcd_find_ours():
 
 
 def test_certificates_are_for_the_domain():
-    """Where no authority is named, those of the system count, and all the world has certificates of them."""
+    """Where no authority is named, those of the system count, and all the world has certificates of
+    them."""
     with Authority() as authority, dns.NameServer() as names:
         cert, key = authority.give("domain", "domain", "DNS:" + DOMAIN)
         os.environ["SSL_CERT_FILE"] = authority.ca

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A name server for tests, in a network that only this process and its children have: nobody else is asked."""
+"""A name server for tests, in a network that only this process and its children have: nobody else
+is asked."""
 
 import contextlib
 import ctypes
@@ -28,8 +29,9 @@ def checked(result: int) -> None:
 
 
 def leave_network() -> None:
-    """From now on this process has only a loopback of its own, and asks the name server at 127.0.0.1. To be called
-    before it has threads. Raises OSError where the system does not let it."""
+    """From now on this process has only a loopback of its own, and asks the name server at
+    127.0.0.1. To be called before it has threads. Raises OSError where the system does not let
+    it."""
     user = os.getuid(), os.getgid()
     checked(libc.unshare(CLONE_NEWNS | CLONE_NEWNET | (CLONE_NEWUSER if user[0] else 0)))
     if user[0]:

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
-"""The leader's process ends, and another member leads long before an election timeout; writes to a lost leader are
-answered."""
+"""The leader's process ends, and another member leads long before an election timeout; writes to a
+lost leader are answered."""
 
 import pathlib
 import re
@@ -49,7 +49,8 @@ def test_another_member_leads_at_once(names):
 
 @simulated.test_each((0, LEADER_FAILED, None), (0.45, (200, None), "x"))
 def test_a_write_to_the_lost_leader_is_answered(case):
-    """The leader never reads the write. After three ticks of silence, a member keeps it for the next leader."""
+    """The leader never reads the write. After three ticks of silence, a member keeps it for the
+    next leader."""
     silence, answer, value = case
     first, b, c = members()
     time.sleep(0.2)
@@ -119,7 +120,8 @@ def test_a_follower_that_ends_is_no_reason_to_vote():
 
 @simulated.test_each(("", 1), ("11 7 refuse leader", 2))
 def test_only_a_leader_that_a_quorum_cannot_reach_is_replaced(case):
-    """No election timeout passes. An idle stream is reset only when it is used, which can take seconds."""
+    """No election timeout passes. An idle stream is reset only when it is used, which can take
+    seconds."""
     harmless = ("1 2 close-port leader\n4 2 refuse-between leader a\n"
                 "7 1 cut-one-way leader b\n9 1 cut-one-way b leader\n")
     options = Options(election_ms=10000, writers=1, think_ms=1000, large_values=False)

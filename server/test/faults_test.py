@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: linearizable timeline-page
-"""The tests of `make test-faults`: its schedules can be read, its judge sees each kind of broken promise, and
-what it runs is a real cluster.
+"""The tests of `make test-faults`: its schedules can be read, its judge sees each kind of broken
+promise, and what it runs is a real cluster.
 
     faults_test.py [WORD...]"""
 
@@ -92,7 +92,8 @@ def test_the_judge_sees_a_lost_write():
 
 
 def test_the_judge_sees_a_wrong_read():
-    """Also if only a revision or a version is wrong, and in what a write says that was there before."""
+    """Also if only a revision or a version is wrong, and in what a write says that was there
+    before."""
     for good in (op("get", 1, 2, revision=1, pair=NOTHING), op("get", 1, 2, revision=3, pair=FIVE),
                  op("stale", 1, 2, revision=5, pair=NOTHING), op("old", 1, 2, revision=6, at=4, pair=SEVEN),
                  op("put", 1, 2, 7, revision=4, pair=FIVE), op("delete", 1, 2, seen=1, revision=5, pair=SEVEN),

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Starts a server whose places to be killed at (crash_points.py) are reached over HTTP, as those of etcd's own test
-builds are by gofail, so that etcd's robustness tests can use them. They want a folder with a program named etcd:
+"""Starts a server whose places to be killed at (crash_points.py) are reached over HTTP, as those of
+etcd's own test builds are by gofail, so that etcd's robustness tests can use them. They want a
+folder with a program named etcd:
 
     printf '#!/bin/sh\nexec %s/server/test/gofail.py %s/build/points/bin/etcd "$@"\n' $PWD $PWD >FOLDER/etcd"""
 

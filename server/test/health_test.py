@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What tells others how this server is: /health, /livez, /readyz; and its version, with downgrades."""
+"""What tells others how this server is: /health, /livez, /readyz; and its version, with
+downgrades."""
 
 import testlib
 from testlib import VERSION, VERSION_PAGE, Server, equal

@@ -74,7 +74,8 @@ PACKAGED = "/lib/systemd/system/raftlab-etcd.service"
 
 
 def uninstall(ours=True, other="", enabled="enabled", active="active"):
-    """Returns: the commands with which it changes the service. systemctl is a script that records them."""
+    """Returns: the commands with which it changes the service. systemctl is a script that records
+    them."""
     with tempfile.TemporaryDirectory(prefix="raftlab ") as top:
         calls, unit = top + "/calls", f"{top}/place/{UNIT}"
         os.makedirs(os.path.dirname(unit))
@@ -116,7 +117,8 @@ def test_what_is_not_built_is_left_out():
 
 
 def test_packages_wait_for_who_installs_others():
-    """apt-get finds its locks taken, then no such package in lists that are old, then the lists locked."""
+    """apt-get finds its locks taken, then no such package in lists that are old, then the lists
+    locked."""
     with tempfile.TemporaryDirectory(prefix="raftlab-") as place:
         log = place + "/log"
         for name, script in {

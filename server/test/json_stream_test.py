@@ -16,7 +16,8 @@ WINDOW = 256 * 1024  # of a stream over HTTP/2, at first
 
 
 class Http1:
-    """A request over HTTP/1.1 whose body comes little by little: in chunks, or with its length said before."""
+    """A request over HTTP/1.1 whose body comes little by little: in chunks, or with its length said
+    before."""
 
     def __init__(self, s, path, length=None):
         self.sock = socket.create_connection(("127.0.0.1", s.port), timeout=PATIENCE)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// node lab_page_browser.mjs PLAYWRIGHT CHROMIUM URL: opens the page /lab there, and prints its sentence whenever
-// that is another, and what goes wrong in it. It ends with its input.
+// node lab_page_browser.mjs PLAYWRIGHT CHROMIUM URL: opens the page /lab there, and prints its
+// sentence whenever that is another, and what goes wrong in it. It ends with its input.
 import { pathToFileURL } from "node:url";
 
 const [, , module, executablePath, url] = process.argv;

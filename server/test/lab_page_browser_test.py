@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""The page /lab in a real browser: it says who leads, and goes on when the member that it came from is killed."""
+"""The page /lab in a real browser: it says who leads, and goes on when the member that it came from
+is killed."""
 
 import os
 import subprocess

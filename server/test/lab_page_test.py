@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The page /lab: it is there only if --lab-page is given, asks for nothing outside, and is told of all
-members, also of those that have no such page; of passwords and tokens never, and with users only root is told."""
+"""The page /lab: it is there only if --lab-page is given, asks for nothing outside, and is told of
+all members, also of those that have no such page; of passwords and tokens never, and with users
+only root is told."""
 
 import http.client
 import json

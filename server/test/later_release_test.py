@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Our server beside etcd 3.5.16 (Debian 13's), which has the gateway that 3.6 has: HTTP clients and its
-etcdctl find the same at both, but for what is named here and in http_table.py.
+"""Our server beside etcd 3.5.16 (Debian 13's), which has the gateway that 3.6 has: HTTP clients and
+its etcdctl find the same at both, but for what is named here and in http_table.py.
 
     later_release_test.py        REAL=/path/of/etcd asks one of that release anew"""
 
@@ -19,8 +19,8 @@ RECORDS = testlib.records_of_debian_13(__file__)
 
 
 def meaning(answer):
-    """What a client takes from an answer, whatever the release: a status, and objects without what only some
-    have. Parsers say in their own words what is wrong."""
+    """What a client takes from an answer, whatever the release: a status, and objects without what
+    only some have. Parsers say in their own words what is wrong."""
     status, _, text = answer
     objects = []
     for line in as_earlier(text.replace("3.5.16", "3.4.23").replace("3.5.0", "3.4.0")).splitlines():

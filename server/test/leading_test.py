@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
-"""Three members, of which one leads: what the others ask it for, and how leadership is transferred."""
+"""Three members, of which one leads: what the others ask it for, and how leadership is
+transferred."""
 
 import sys
 import time
@@ -40,7 +41,8 @@ def test_leases_are_asked_of_any_member():
 
 @simulated.test
 def test_a_lease_outlives_its_leader():
-    """The next leader gives a lease its whole time, and an election timeout more. It answers those who have waited."""
+    """The next leader gives a lease its whole time, and an election timeout more. It answers those
+    who have waited."""
     leader, b, c = members()
     for lease in 7, 8:
         ok(leader.post("lease/grant", TTL=3, ID=lease))

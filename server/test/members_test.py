@@ -83,7 +83,8 @@ def test_a_lone_member_grows_to_three():
         all = grow(stack, first)
         ok(first.post("/v3/lease/grant", {"TTL": 1000, "ID": 7}))
         for s in all:
-            equal("1000", ok(s.post("/v3/lease/keepalive", {"ID": 7}))["result"]["TTL"])  # a follower forwards it
+            # a follower forwards it
+            equal("1000", ok(s.post("/v3/lease/keepalive", {"ID": 7}))["result"]["TTL"])
             ok(s.put("by", s.url))
             for other in all:
                 equal(testlib.b64(s.url), value(other, "by"))
@@ -150,7 +151,8 @@ def test_who_joins_gets_what_the_log_has_no_more():
 
 def test_the_log_explains_an_unreachable_member():
     nowhere = "http://127.0.0.1:%d" % testlib.free_port()
-    no_name = "x" * 64 + ".invalid"  # as it is too long, nobody has to be asked, who may not be there
+    # as it is too long, nobody has to be asked, who may not be there
+    no_name = "x" * 64 + ".invalid"
     others = {"gone": nowhere, "unknown": "http://%s:1" % no_name}
     with contextlib.ExitStack() as stack:
         port = testlib.free_port()

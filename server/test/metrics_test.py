@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""/metrics beside that of etcd 3.5.16 (Debian 13's): what it has, ours has, with the same type, text,
-labels and buckets, but for what is not here.
+"""/metrics beside that of etcd 3.5.16 (Debian 13's): what it has, ours has, with the same type,
+text, labels and buckets, but for what is not here.
 
     metrics_test.py [WORD...]        REAL=/path/of/etcd asks one of that release anew"""
 
@@ -55,7 +55,8 @@ def lone(binary, *args):
 
 
 def cluster(binary):
-    """The leader of three, when it has asked the others how long they take, and has lost one of them."""
+    """The leader of three, when it has asked the others how long they take, and has lost one of
+    them."""
     asked = re.compile(r"(?m)^etcd_network_peer_round_trip_time_seconds_count.* [1-9]")
     with Cluster(3 * ("ours" if binary == OURS else "3.5",)) as c:
         leader = c.leader()

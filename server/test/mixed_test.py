@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""Our members and real ones beside each other, with TLS between them. What all clusters have to do is in
-clusters_test.py.
+"""Our members and real ones beside each other, with TLS between them. What all clusters have to do
+is in clusters_test.py.
 
     mixed_test.py [WORD...]"""
 

@@ -46,7 +46,8 @@ class Node:
         config = {
             "scope": "trial", "name": name, "restapi": {"listen": rest, "connect_address": rest},
             "etcd3": store,
-            # A PostgreSQL that has died is not waited for. One whose node is gone is missed after ttl seconds.
+            # A PostgreSQL that has died is not waited for. One whose node is gone is missed after
+            # ttl seconds.
             "bootstrap": {"dcs": {"ttl": 20, "loop_wait": 1, "retry_timeout": 8, "primary_start_timeout": 0,
                                   "postgresql": {"use_pg_rewind": True}},
                           "initdb": ["data-checksums", "no-sync", {"encoding": "UTF8"}, {"locale": "C"}]},
@@ -95,7 +96,8 @@ class Cluster:
     """Two nodes. As a context manager it ends them, and shows their logs if the test fails."""
 
     def __init__(self, etcd, **login):
-        self.folder = tempfile.mkdtemp(prefix="raftlab-patroni-", dir="/tmp")  # paths of sockets are short
+        # paths of sockets are short
+        self.folder = tempfile.mkdtemp(prefix="raftlab-patroni-", dir="/tmp")
         if RUN_AS:
             user = pwd.getpwnam("postgres")
             os.chown(self.folder, user.pw_uid, user.pw_gid)
@@ -112,7 +114,8 @@ class Cluster:
         return done.stdout
 
     def roles(self):
-        """The names of who leads and who follows, both running, as `patronictl list` has them; or None."""
+        """The names of who leads and who follows, both running, as `patronictl list` has them; or
+        None."""
         members = json.loads(self.ctl("list", "trial", "-f", "json"))
         at_work = {m["Role"]: m["Member"] for m in members if m["State"] in ("running", "streaming")}
         return (at_work["Leader"], at_work["Replica"]) if len(at_work) == 2 and "Leader" in at_work else None
@@ -133,7 +136,8 @@ class Cluster:
         self.rows += 1
 
     def replicates(self):
-        """Waits until one leads and the other follows, and has all rows, with a new one. Returns: (leader, replica)"""
+        """Waits until one leads and the other follows, and has all rows, with a new one. Returns:
+        (leader, replica)"""
         seen = []
         until(lambda: seen.append(self.roles()) or seen[-1], "there are no leader and replica")
         leader, replica = seen[-1]
@@ -206,7 +210,8 @@ def test_patroni_with_password():
     """The server forgets its tokens when it is killed: Patroni gets a new one."""
     if is_absent():
         return
-    # Without use_proxies, Patroni asks for the members first, before it has a token: that is refused.
+    # Without use_proxies, Patroni asks for the members first, before it has a token: that is
+    # refused.
     with Server(STORE, TICKS) as etcd, Cluster(etcd, username="u", password="p", use_proxies=True) as cluster:
         demand_login(etcd, "u", "p")
         one = cluster.nodes["one"]

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Whom members let in by their certificates: by the address, by names, and not when it is revoked."""
+"""Whom members let in by their certificates: by the address, by names, and not when it is
+revoked."""
 
 import http.client
 import os
@@ -68,7 +69,8 @@ def test_allowed_names():
         for host in ("two.example", "127.0.0.1"):
             with TlsMember(authority, ["--peer-cert-allowed-hostname=" + host]) as s:
                 equal((host != "two.example", True), (s.lets_in(one), s.lets_in(two)))
-        with TlsMember(authority, ["--peer-cert-allowed-hostname=one"]) as s:  # which is no host, but a common name
+        # which is no host, but a common name
+        with TlsMember(authority, ["--peer-cert-allowed-hostname=one"]) as s:
             assert not s.lets_in(one)
 
 

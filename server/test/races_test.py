@@ -47,8 +47,9 @@ def test_faults_under_load(cluster):
 
 @simulated.test
 def test_a_late_heartbeat_response_confirms_no_later_read():
-    """b retries a ReadIndex. The retry, and c's response to the heartbeat of the first attempt, reach the leader
-    after it was deposed. If both attempts had one context, that response would confirm a newer read."""
+    """b retries a ReadIndex. The retry, and c's response to the heartbeat of the first attempt,
+    reach the leader after it was deposed. If both attempts had one context, that response would
+    confirm a newer read."""
     cluster = simulated.cluster()
     put(cluster, "old")
     old, b, c = roles(cluster)
@@ -71,8 +72,8 @@ def test_a_late_heartbeat_response_confirms_no_later_read():
 
 @simulated.test
 def test_a_deposed_leader_renews_no_lease():
-    """It hears of the new leader, but applies nothing, since the new leader cannot hear it. So nothing wakes its apply
-    thread before the keep-alive does."""
+    """It hears of the new leader, but applies nothing, since the new leader cannot hear it. So
+    nothing wakes its apply thread before the keep-alive does."""
     cluster = simulated.cluster()
     old, *others = roles(cluster)
     lease = {"ID": old.ask("/v3/lease/grant", {"TTL": "60"})["ID"]}
@@ -98,7 +99,8 @@ def test_a_write_does_not_wait_in_a_paused_leader():
 
 @simulated.test
 def test_a_write_may_expire_before_it_is_proposed():
-    """Net's thread is preempted when it has registered a call, and the raft thread ends the call meanwhile."""
+    """Net's thread is preempted when it has registered a call, and the raft thread ends the call
+    meanwhile."""
     cluster = simulated.cluster("a", Options(heartbeat_ms=2, election_ms=1000))
     member, = roles(cluster)
     member.host.faults.preempt_per_mille, member.host.faults.preempt_max_ns = 1000, 500 * MS_NS

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The options of a Range together: what is left out of an answer, and in which order the rest comes."""
+"""The options of a Range together: what is left out of an answer, and in which order the rest
+comes."""
 
 from base64 import b64decode
 

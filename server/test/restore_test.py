@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: bin/etcdutl
-"""Some members of a cluster are restored from a snapshot, and others are not, or from another one: only
-those that hold the same meet."""
+"""Some members of a cluster are restored from a snapshot, and others are not, or from another one:
+only those that hold the same meet."""
 
 import hashlib
 import json
@@ -17,7 +17,8 @@ from clusters.members import PROGRAMS, Cluster, Member
 from releases import NO_3_5
 from testlib import BIN, equal, free_port, thorough, until
 
-# With a token of its own a restored cluster may have the ID of another one. Then the logs tell them apart.
+# With a token of its own a restored cluster may have the ID of another one. Then the logs tell them
+# apart.
 TOKEN = ("--initial-cluster-token", "etcd-cluster")
 BY_LOG = "log mismatch"
 
@@ -58,7 +59,8 @@ def restore(*args, **more):
 
 
 def id_by_etcd(members, token):
-    """The cluster's ID as etcd reckons it: of its members, each of which is its URL and the token."""
+    """The cluster's ID as etcd reckons it: of its members, each of which is its URL and the
+    token."""
     def first(data):
         return hashlib.sha1(data).digest()[:8]
     return "%x" % int.from_bytes(first(b"".join(sorted(first((m.peer + token).encode()) for m in members))), "big")
@@ -86,8 +88,8 @@ def kept_out(m, others, reason="cluster ID mismatch"):
 
 
 def test_ids():
-    """Members that begin with the same are in one cluster, whatever file they have it from. A token that is
-    given counts alone, as in etcd."""
+    """Members that begin with the same are in one cluster, whatever file they have it from. A token
+    that is given counts alone, as in etcd."""
     with same_flags() as c:
         start(c)
         m = c.members[0]
@@ -229,7 +231,8 @@ def test_an_old_one_comes_back_to_two_that_were_set_back():
 
 
 def test_an_old_one_comes_back_before_the_two_write():
-    """Nothing contradicts its writes yet, so it connects. Only raft's messages show that it is ahead."""
+    """Nothing contradicts its writes yet, so it connects. Only raft's messages show that it is
+    ahead."""
     with same_flags() as c:
         start(c)
         a, b, old = c.members
@@ -255,7 +258,8 @@ def test_an_old_one_comes_back_before_the_two_write():
         assert "exchanges no more messages" in old.log()
         for n in range(80):
             b.put("k", str(n))
-        c.make_lead(a if c.leader([a, b]) is b else b, among=[a, b])  # this leader has more entries than the old one
+        # this leader has more entries than the old one
+        c.make_lead(a if c.leader([a, b]) is b else b, among=[a, b])
         a.put("k", "new")
         kept_out(old, (), BY_LOG)
         c.all_run()
@@ -287,7 +291,8 @@ def test_restored_by_the_tool_of_etcd():
 
 @thorough("it asks a real etcd")
 def test_an_empty_real_one_comes_to_two_restored():
-    """It takes part, and nobody knows what it began with. It has fewer revisions than the leader, for good."""
+    """It takes part, and nobody knows what it began with. It has fewer revisions than the leader,
+    for good."""
     if "3.5" not in PROGRAMS:
         print("skip: " + NO_3_5)
         return
@@ -311,7 +316,8 @@ def test_an_empty_real_one_comes_to_two_restored():
 
 
 def test_the_directory_of_another_member():
-    """It has that one's ID, too: whoever is started with a copy ends before it says anything in its name."""
+    """It has that one's ID, too: whoever is started with a copy ends before it says anything in its
+    name."""
     with same_flags() as c:
         start(c)
         a, _, lost = c.members

@@ -12,14 +12,16 @@ COUNTS = re.compile(rb"^(\d+) passed, (\d+) failed\n", re.M)
 
 
 def run_part(argument: str) -> tuple[int, int]:
-    """Runs this program again with one argument, or with NAME=VALUE in its environment, and shows its output.
+    """Runs this program again with one argument, or with NAME=VALUE in its environment, and shows
+    its output.
     Returns: the tests that passed, and failed."""
     again = [sys.executable, "-B", sys.argv[0]]
     command = ["env", argument, *again] if "=" in argument else [*again, argument]
     output = rest = b""
     with subprocess.Popen(command, stdout=subprocess.PIPE) as part:
         assert part.stdout
-        while more := os.read(part.stdout.fileno(), 1 << 16):  # many lines at once: those of a failure stay together
+        # many lines at once: those of a failure stay together
+        while more := os.read(part.stdout.fileno(), 1 << 16):
             output += more
             lines, newline, rest = (rest + more).rpartition(b"\n")
             os.write(sys.stdout.fileno(), COUNTS.sub(b"", lines + newline))

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""For tests that run real servers on a simulated clock (server/simulation/). Such a test is exact and repeats, and
-waiting costs it nothing. Its suite has the line `# needs: simulation`, and calls simulation.preload() first."""
+"""For tests that run real servers on a simulated clock (server/simulation/). Such a test is exact
+and repeats, and waiting costs it nothing. Its suite has the line `# needs: simulation`, and calls
+simulation.preload() first."""
 
 import contextlib
 import functools
@@ -29,7 +30,8 @@ SANITIZER_REPORT = re.compile(r"(WARNING|ERROR): \w+Sanitizer|: runtime error: "
 
 
 def test(function: Callable[[], None]) -> Callable[[], None]:
-    """Marks a test that runs inside the simulation, in a scratch folder. clock.now() counts from its beginning."""
+    """Marks a test that runs inside the simulation, in a scratch folder. clock.now() counts from
+    its beginning."""
     def inside() -> None:
         clock.restart()
         function()
@@ -55,8 +57,9 @@ def cluster(names: str = "abc", options: Options = Options(), flags: Sequence[st
 
 
 def under_load(names: str, options: Options, **env: str) -> Callable[[Callable[[Cluster], None]], Callable[[], None]]:
-    """Marks a test that gets a cluster while the clients of `make sim-server` use it. The test leaves all members
-    running, and then the judge must find nothing. env: variables for the members."""
+    """Marks a test that gets a cluster while the clients of `make sim-server` use it. The test
+    leaves all members running, and then the judge must find nothing. env: variables for the
+    members."""
     def mark(function: Callable[[Cluster], None]) -> Callable[[], None]:
         class Scripted(Trial):
             """The test takes the place of a schedule."""
@@ -76,7 +79,8 @@ def under_load(names: str, options: Options, **env: str) -> Callable[[Callable[[
 
 
 def play(text: str, options: Options = Options(), seed: int = SEED, program: str = "etcd") -> Outcome:
-    """Runs the clients of `make sim-server` through a schedule. The caller is outside the simulation."""
+    """Runs the clients of `make sim-server` through a schedule. The caller is outside the
+    simulation."""
     faults = schedule.read(text, PROGRAMS[program].KINDS)
     return simulate(Plan(program, os.path.join(POINTS_BIN, program), seed, options, faults))
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The counterpart of testlib.Server inside a simulated.test: bin/etcd with its default timeouts, and exact times."""
+"""The counterpart of testlib.Server inside a simulated.test: bin/etcd with its default timeouts,
+and exact times."""
 
 import contextlib
 import functools
@@ -21,7 +22,8 @@ Answer = tuple[int, Message]  # the HTTP status and the body
 
 @contextlib.contextmanager
 def takes(least: float, most: float | None = None) -> Iterator[None]:
-    """The block must take so many simulated seconds. By default it has 20 ms more for packets, syncs and polling."""
+    """The block must take so many simulated seconds. By default it has 20 ms more for packets,
+    syncs and polling."""
     began, most = time.monotonic(), most or least + 0.02
     yield
     took = time.monotonic() - began
@@ -46,8 +48,9 @@ def error(answer: Answer) -> tuple[int, str | None]:
 
 
 class Server(simulation.Host):
-    """Unless the flags change them, a heartbeat comes each 0.1 s, an election after 1 to 2 s, and a request may take
-    7 s. The name is a letter from a to g. `peers` has the names of the initial cluster."""
+    """Unless the flags change them, a heartbeat comes each 0.1 s, an election after 1 to 2 s, and a
+    request may take 7 s. The name is a letter from a to g. `peers` has the names of the initial
+    cluster."""
 
     def __init__(self, *flags: str, name: str = "a", peers: str = "a") -> None:
         super().__init__(name, ord(name) - ord("a") + 1, power_cuts=False)
@@ -126,15 +129,16 @@ def peer_url(name: str) -> str:
 
 
 def elected(servers: Sequence[Server]) -> list[Server]:
-    """Waits until the servers agree that one of them leads. Returns: the servers, with the leader first."""
+    """Waits until the servers agree that one of them leads. Returns: the servers, with the leader
+    first."""
     until(lambda: {s.leader() for s in servers} in [{s.id} for s in servers])
     leader = servers[0].leader()
     return sorted(servers, key=lambda s: s.id != leader)
 
 
 def members(*flags: str, names: str = "abc") -> list[Server]:
-    """Starts a cluster. Returns: its members, with the leader first. Their ticks are at different times, so that
-    election timeouts do not end in a split vote."""
+    """Starts a cluster. Returns: its members, with the leader first. Their ticks are at different
+    times, so that election timeouts do not end in a split vote."""
     servers = [Server(*flags, name=name, peers=names) for name in names]
     for server in servers:
         ok(server.put("ready"))

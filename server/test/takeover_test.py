@@ -291,7 +291,8 @@ def test_random_history():
 
 @with_real
 def test_restored_by_etcdctl():
-    """In such a directory no etcd has run yet, and the database still names the members of before."""
+    """In such a directory no etcd has run yet, and the database still names the members of
+    before."""
     with Scratch() as tmp, Server(REAL) as real:
         real.put("a", "1")
         want = hash_kv(real)

@@ -122,7 +122,8 @@ def test_the_leader_is_killed_and_comes_back():
 
 
 def test_a_pause_leads_to_an_election_timeout():
-    """With a and b paused, c times out whatever its role is, because a leader without a majority steps down."""
+    """With a and b paused, c times out whatever its role is, because a leader without a majority
+    steps down."""
     with tempfile.TemporaryDirectory(prefix="raftlab-") as folder:
         shown = Shown(folder)
         try:

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # needs: simulation
-"""A member's timers: leases and tokens expire, progress is reported, history is compacted, and a jump of the wall
-clock disturbs none of them."""
+"""A member's timers: leases and tokens expire, progress is reported, history is compacted, and a
+jump of the wall clock disturbs none of them."""
 
 import json
 import sys
@@ -36,7 +36,8 @@ def leases(s):
 
 
 def watch(s, *requests):
-    """Returns: a function that sends requests, and gives the next response as (watch ID, revision, keys of events)."""
+    """Returns: a function that sends requests, and gives the next response as (watch ID, revision,
+    keys of events)."""
     def receive(*more):
         for request in more:
             stream.send(request)
@@ -82,14 +83,16 @@ def test_a_keepalive_or_a_restart_gives_the_whole_time_again():
         time.sleep(4)
         end()
         s.launch()
-    expect_lifetime(s, "a", 5.95)  # a new leader adds an election timeout; launch() has taken the rest
+    # a new leader adds an election timeout; launch() has taken the rest
+    expect_lifetime(s, "a", 5.95)
     s.restart()
     equal(("5", []), (ok(s.range("a"))["header"]["revision"], leases(s)))
 
 
 @simulated.test
 def test_keepalive_waits_for_the_revocation():
-    """An expired lease must not be renewed, and its keys are gone when the client learns of its end."""
+    """An expired lease must not be renewed, and its keys are gone when the client learns of its
+    end."""
     s = Server()
     grant(s, 8, 100)
     grant(s, 7, 2, "a")
@@ -111,7 +114,8 @@ def test_keepalive_waits_for_the_revocation():
 
 @simulated.test
 def test_many_leases_expire_at_once():
-    """At most 500 are revoked each half second, while a client revokes some too. A key that has moved stays."""
+    """At most 500 are revoked each half second, while a client revokes some too. A key that has
+    moved stays."""
     s = Server()
     c, many = s.grpc(), range(1, 1201)
     grant(s, 5000, 1000)
@@ -161,8 +165,8 @@ def test_an_unused_token_expires():
 
 @simulated.test
 def test_progress_notify():
-    """Only a watch that asks for them gets notices, and only after an interval without events. As in etcd, the
-    server adds up to a tenth to the interval."""
+    """Only a watch that asks for them gets notices, and only after an interval without events. As
+    in etcd, the server adds up to a tenth to the interval."""
     s = Server("--experimental-watch-progress-notify-interval=2s")
     with takes(2, 2.21):
         receive = watch(s, {"key": b64("a"), "progress_notify": True}, {"key": b64("b")})
@@ -177,7 +181,8 @@ def test_progress_notify():
 
 @simulated.test
 def test_no_progress_before_the_beginning():
-    """A client resumes from the revision of a notice, and would get events that it did not ask for."""
+    """A client resumes from the revision of a notice, and would get events that it did not ask
+    for."""
     s = Server("--experimental-watch-progress-notify-interval=2s")
     receive = watch(s, {"key": b64("a"), "start_revision": 5, "progress_notify": True},
                     {"key": b64("b"), "progress_notify": True})
@@ -203,7 +208,8 @@ def test_physical_compaction_frees_space():
 
 @simulated.test
 def test_periodic_compaction():
-    """Revision 11 is the latest at second 10. The first compaction, at that second, has nothing to remove."""
+    """Revision 11 is the latest at second 10. The first compaction, at that second, has nothing to
+    remove."""
     def oldest():
         return next(n for n in range(1, 30) if "compacted" not in str(s.range("a", revision=n)))
 

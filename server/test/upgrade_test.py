@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""How a cluster of ours comes to be: of a real one, whose members are replaced one after the other, of one
-snapshot file, and of a lone member with the data of an early release."""
+"""How a cluster of ours comes to be: of a real one, whose members are replaced one after the other,
+of one snapshot file, and of a lone member with the data of an early release."""
 
 import contextlib
 import json
@@ -38,7 +38,8 @@ def upgrade(old):
 
 
 def upgrade_in_place(old):
-    """Each member is stopped or killed, and ours started in its data directory, while clients write."""
+    """Each member is stopped or killed, and ours started in its data directory, while clients
+    write."""
     with Cluster((old, old, old)) as c:
         c.flags_of_ours = []
         c.members[0].put("old", "x")
@@ -56,7 +57,8 @@ def upgrade_in_place(old):
 
 
 def upgrade_unapplied(old):
-    """The members are killed before their databases record an applied entry. Raft must still learn who votes."""
+    """The members are killed before their databases record an applied entry. Raft must still learn
+    who votes."""
     with Cluster((old, old, old), flags=["--backend-batch-interval=10m"]) as c:
         c.members[0].put("old", "x")
         for m in c.members:
@@ -73,7 +75,8 @@ def upgrade_unapplied(old):
 
 @contextlib.contextmanager
 def restored(saved, kind, tool):
-    """Three members of this kind, restored by tool from the snapshot of a cluster of the kind saved."""
+    """Three members of this kind, restored by tool from the snapshot of a cluster of the kind
+    saved."""
     with Cluster((saved, saved, saved)) as c, Cluster((kind, kind, kind), begins=False) as new:
         for n in range(50):
             c.members[n % 3].put("saved/%d" % n, str(n))
@@ -101,8 +104,9 @@ def restore(kind):
 
 
 def upgrade_restored():
-    """The etcdctl of 3.4 leaves the members of the saved cluster in the database. Ours must not count them, neither
-    in a data directory that it takes over, nor in a snapshot that the leader sends."""
+    """The etcdctl of 3.4 leaves the members of the saved cluster in the database. Ours must not
+    count them, neither in a data directory that it takes over, nor in a snapshot that the leader
+    sends."""
     with restored("3.4", "3.4", os.path.join(os.path.dirname(PROGRAMS["3.4"]), "etcdctl")) as c:
         leader, (in_place, replaced) = c.leader(), c.followers()
         c.remove(replaced, leader)
@@ -120,7 +124,8 @@ def upgrade_restored():
 
 
 def grow():
-    """A lone member has run an early release of ours, and was killed. Its data opens, and others join it."""
+    """A lone member has run an early release of ours, and was killed. Its data opens, and others
+    join it."""
     with Cluster(("ours",), begins=False) as c:
         lone = c.members[0]
         with tarfile.open(EARLY) as tar:

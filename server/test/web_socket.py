@@ -13,7 +13,8 @@ TEXT, CLOSE = 1, 8
 
 
 class WebSocket:
-    """`fields`: more lines of the request's head. `seconds`: so long it waits for the next frame."""
+    """`fields`: more lines of the request's head. `seconds`: so long it waits for the next
+    frame."""
 
     def __init__(self, port: int, path: str, fields: str = "", address: str = "127.0.0.1",
                  seconds: float = 300) -> None:

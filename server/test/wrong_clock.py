@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Shows a program a clock that jumps: by a small library that is loaded before all others. (Not libfaketime:
-with it, waits of another thread for a time of the monotonic clock end at once.)"""
+"""Shows a program a clock that jumps: by a small library that is loaded before all others. (Not
+libfaketime: with it, waits of another thread for a time of the monotonic clock end at once.)"""
 
 import os
 import struct

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The runs of scenes.h in words, and the ways in which each of them can end (lab/questions/own_question.py).
+"""The runs of scenes.h in words, and the ways in which each of them can end
+(lab/questions/own_question.py).
 
 An ending's condition must say exactly what its text says. n[1] is node 1 at the end of the run."""
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Finds the browser for tests and screenshots: Debian's Chromium, driven by Playwright (package.json)."""
+"""Finds the browser for tests and screenshots: Debian's Chromium, driven by Playwright
+(package.json)."""
 
 import contextlib
 import fcntl
@@ -12,7 +13,8 @@ from collections.abc import Iterator
 HERE = os.path.dirname(os.path.abspath(__file__))
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(HERE)))
 BUILT = os.path.join(TOP, os.environ.get("BUILD", "build"))
-CHROMIUM = "/usr/bin/chromium-headless-shell"  # it takes half the processor time of the whole browser
+# it takes half the processor time of the whole browser
+CHROMIUM = "/usr/bin/chromium-headless-shell"
 
 
 class Absent(Exception):
@@ -30,7 +32,8 @@ def locked(name: str) -> Iterator[None]:
 
 @locked("browser")
 def playwright() -> str:
-    """The path of Playwright's module. npm installs it into build/browser if it is not there yet."""
+    """The path of Playwright's module. npm installs it into build/browser if it is not there
+    yet."""
     for program in ("node", "npm", CHROMIUM):
         if not shutil.which(program):
             raise Absent(f"there is no {program} (./build.sh --deps browser)")

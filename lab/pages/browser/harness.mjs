@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shared code of the tests in a real browser. It prints a line for each test: "ok NAME" or "FAILED NAME<tab>why". If
-// TESTS is set in the environment, only tests whose names match it run.
+// Shared code of the tests in a real browser. It prints a line for each test: "ok NAME" or "FAILED
+// NAME<tab>why". If TESTS is set in the environment, only tests whose names match it run.
 import { pathToFileURL } from "node:url";
 
 const DESKTOP = { width: 1440, height: 900 };
@@ -59,7 +59,8 @@ export async function launch(module, executablePath) {
 	return chromium.launch({ executablePath, args: FLAGS });
 }
 
-// Lets a page draw some 15 frames a second. At 60, drawing without a graphics card would take a whole core.
+// Lets a page draw some 15 frames a second. At 60, drawing without a graphics card would take a
+// whole core.
 const FEW_FRAMES = () => {
 	const ask = requestAnimationFrame, waiting = [];
 	window.requestAnimationFrame = (draw) => waiting.push(draw) > 1 || setTimeout(() => waiting.splice(0).forEach((one) => ask(one)), 50);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The list of members, with their logs one below the other, index by index, as in the paper's figures.
+// The list of members, with their logs one below the other, index by index, as in the paper's
+// figures.
 import { el, refill, setText } from "../parts/dom.js";
 import { say } from "../parts/words.js";
 import { TERM_COLOURS } from "../parts/kinds.js";

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Receives the lines from the member that served this page, or from another member if that one stops answering.
+// Receives the lines from the member that served this page, or from another member if that one
+// stops answering.
 
 const SILENT = 2500; // milliseconds of silence after which a member counts as hung
 const PAUSE = 400; // milliseconds before the next attempt

@@ -16,7 +16,8 @@ import { eventLine, clusterAt, summarize } from "./summary.js";
 const MOST_EVENTS = 40; // lines that are kept
 const STEP_MS = 1000; // how far an arrow key moves
 
-// Times are those of performance.now(). The events from before the page was opened have negative times.
+// Times are those of performance.now(). The events from before the page was opened have negative
+// times.
 class Page extends Player {
 	constructor() {
 		super(-Infinity);
@@ -41,7 +42,8 @@ class Page extends Player {
 		});
 	}
 
-	// The member that the page asked has stopped answering, so the events that it forwarded stop too.
+	// The member that the page asked has stopped answering, so the events that it forwarded stop
+	// too.
 	ended(url) {
 		const asked = this.playback.list().find((m) => (url ? m.urls.includes(url) : m.id === this.first));
 		this.lost = true;

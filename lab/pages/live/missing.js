@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// In a handout, finds the step of the lab that may keep the cluster from electing a leader or from committing. The clue
-// is which message never arrives.
+// In a handout, finds the step of the lab that may keep the cluster from electing a leader or from
+// committing. The clue is which message never arrives.
 import { sayWith, named } from "./live_words.js";
 
 const WINDOW_MS = 12000;
@@ -25,7 +25,8 @@ function recentMessages(playback, x) {
 
 function diagnoseElection(playback, now, x) {
 	const { sent, heard } = recentMessages(playback, x);
-	const who = (messages) => named(playback.list().find((m) => messages.some(({ from }) => from === m.id))); // names the same member for a while
+	// names the same member for a while
+	const who = (messages) => named(playback.list().find((m) => messages.some(({ from }) => from === m.id)));
 	const asked = sent("MsgPreVote", "MsgVote"), won = heard("MsgVoteResp").filter((m) => !m.line.reject);
 	if (!asked.length)
 		return ["missing-clock", [], ["Election Step1", "Election Step2"]];

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows the playback with the lanes of the lab's timeline (lab/pages/viewer). Here time runs, and the right edge is the
-// present. Positions on the axis are milliseconds, and the picture is enlarged to be read from afar.
+// Shows the playback with the lanes of the lab's timeline (lab/pages/viewer). Here time runs, and
+// the right edge is the present. Positions on the axis are milliseconds, and the picture is
+// enlarged to be read from afar.
 import { el } from "../parts/dom.js";
 import { ARRIVED, DOWN, GROUPS, LOST, groupOf, isAnswer } from "../parts/kinds.js";
 import { Pen } from "../parts/pen.js";
@@ -63,7 +64,8 @@ export function drawPicture(canvas, rows, unit, playback, colours, now) {
 		drawBands(pen, app, x);
 		drawMessages(pen, app, playback, true);
 		drawVotes(pen, app, x);
-		drawTerms(pen, { ...app, hidden: new Set(["role:-"]) }, x); // the term of an unreachable member is unknown
+		// the term of an unreachable member is unknown
+		drawTerms(pen, { ...app, hidden: new Set(["role:-"]) }, x);
 	});
 	pen.box(width, 0, 2, height, { fill: colours.accent });
 }
@@ -79,8 +81,8 @@ function drawSlowMotion(pen, stretches, x, height) {
 	}
 }
 
-// Returns { delivery, end, share } of a message at `now`: share is the part of its line that it has covered. Returns
-// null for a routine message whose receipt was not recorded.
+// Returns { delivery, end, share } of a message at `now`: share is the part of its line that it has
+// covered. Returns null for a routine message whose receipt was not recorded.
 function flightOf(playback, { x, end, to, type }, now) {
 	const share = (until) => Math.min(1, (now - x) / Math.max(1, until - x)), assumed = x + (isSlow(type) ? 500 : 1);
 	if (end <= now + LONGEST_FLIGHT_MS)

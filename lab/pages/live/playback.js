@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The events of the cluster as a playback. Each event has a moment at which it is shown, in milliseconds of
-// performance.now(). Usually that is shortly after it happened. But the messages of an election take less than a
-// millisecond each, too short to see, so the playback slows them down. Later events of the same member play a little
-// faster, until the member has caught up.
+// The events of the cluster as a playback. Each event has a moment at which it is shown, in
+// milliseconds of performance.now(). Usually that is shortly after it happened. But the messages of
+// an election take less than a millisecond each, too short to see, so the playback slows them down.
+// Later events of the same member play a little faster, until the member has caught up.
 import { lastAtMost } from "../parts/sorted.js";
 import { Entries } from "./entry.js";
 
@@ -36,7 +36,8 @@ class Member {
 		this.queue = []; // events that have no moment yet
 		this.last = { x: -Infinity, natural: -Infinity };
 		this.states = []; // { x, role, term, ... }
-		this.bands = []; // { from, to, role, term }, as in the viewer's Run; the last one has no end: to is Infinity
+		// { from, to, role, term }, as in the viewer's Run; the last one has no end: to is Infinity
+		this.bands = [];
 		this.votes = []; // { x, to }
 	}
 
@@ -46,8 +47,8 @@ class Member {
 }
 
 export class Playback {
-	// Calls onChange({ x, member, before, state }) when a member's state changes, and onChange({ x, member, snapshot })
-	// when it receives a snapshot.
+	// Calls onChange({ x, member, before, state }) when a member's state changes, and onChange({ x,
+	// member, snapshot }) when it receives a snapshot.
 	constructor(onChange) {
 		this.onChange = onChange;
 		this.members = new Map();
@@ -129,8 +130,8 @@ export class Playback {
 		member.queue.push({ line: { gone: true }, at: heard });
 	}
 
-	// Assigns a moment to each waiting event. Each member's events stay in order, and no message is received before it
-	// is sent.
+	// Assigns a moment to each waiting event. Each member's events stay in order, and no message is
+	// received before it is sent.
 	advance(now) {
 		if (now < this.begins)
 			return;
@@ -155,8 +156,8 @@ export class Playback {
 		return best;
 	}
 
-	// The time of an event, on one clock for all members. Clocks that differ only a little count as equal, because some
-	// lines take longer to arrive than others.
+	// The time of an event, on one clock for all members. Clocks that differ only a little count as
+	// equal, because some lines take longer to arrive than others.
 	alignedTime(member, event) {
 		const ahead = member.clock - this.clock;
 		return event.at + (this.settled && Number.isFinite(ahead) && ahead > ONE_CLOCK ? ahead : 0);
@@ -172,8 +173,8 @@ export class Playback {
 			!this.open.get(this.key(line))?.length;
 	}
 
-	// A key that is the same at a message's sender and receiver. (The snapshot that is sent may be newer than the one
-	// that was requested.)
+	// A key that is the same at a message's sender and receiver. (The snapshot that is sent may be
+	// newer than the one that was requested.)
 	key({ sent, heard, id, from, to, term, index = 0 }) {
 		const type = sent ?? heard;
 		return [sent ? id : from, sent ? to : id, type, term, type === "MsgSnap" ? 0 : index].join();
@@ -199,8 +200,8 @@ export class Playback {
 			this.putState(member, line, x);
 	}
 
-	// Finds the sent message that was just received: the last one that matches. Earlier matches were lost or not
-	// recorded.
+	// Finds the sent message that was just received: the last one that matches. Earlier matches
+	// were lost or not recorded.
 	takeSent(line, alignedTime) {
 		const like = this.open.get(this.key(line)) ?? [];
 		const place = like.findLastIndex((m) => m.alignedTime <= alignedTime + 5);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// With authentication on, only a user with the role root may watch. Name and password go only to the member. Its token
-// is forgotten when the page closes.
+// With authentication on, only a user with the role root may watch. Name and password go only to
+// the member. Its token is forgotten when the page closes.
 import { el } from "../parts/dom.js";
 import { say } from "../parts/words.js";
 

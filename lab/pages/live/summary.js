@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Describes the cluster in a sentence or two that need no knowledge of Raft, and lists past events, one line each.
+// Describes the cluster in a sentence or two that need no knowledge of Raft, and lists past events,
+// one line each.
 import { roleChangeLine } from "../parts/kinds.js";
 import { sayWith, named, namedAll } from "./live_words.js";
 import { blanks, whatIsMissing } from "./missing.js";

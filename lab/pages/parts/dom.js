@@ -17,8 +17,8 @@ export function el(tag, props = {}, ...children) {
 	return e;
 }
 
-// The root element of the page that has made this page and shows it in a frame, or undefined. This page then begins
-// with the same language and colours.
+// The root element of the page that has made this page and shows it in a frame, or undefined. This
+// page then begins with the same language and colours.
 export const outerRoot = globalThis.location?.protocol === "blob:" ? globalThis.frameElement?.ownerDocument.documentElement : undefined;
 
 // Sets the text only if it differs, so that a screen reader reads it once.
@@ -27,7 +27,8 @@ export function setText(element, text) {
 		element.textContent = text;
 }
 
-// Replaces an element's children with those that make() returns, unless the key is the same as last time.
+// Replaces an element's children with those that make() returns, unless the key is the same as last
+// time.
 export function refill(element, key, make) {
 	if (element.dataset.key === key)
 		return;
@@ -111,7 +112,8 @@ export function saveFile(text, name, type = "text/plain") {
 	setTimeout(() => URL.revokeObjectURL(url), 10000);
 }
 
-// The value that an earlier visit has stored, or undefined. A page from the disk may have no storage.
+// The value that an earlier visit has stored, or undefined. A page from the disk may have no
+// storage.
 export function kept(name) {
 	try {
 		return localStorage.getItem(name) ?? undefined;

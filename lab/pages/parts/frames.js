@@ -4,7 +4,8 @@
 const TOUCHED = ["pointerdown", "pointermove", "pointerup", "pointercancel", "pointerout", "click", "keydown", "keyup", "input", "change", "focusin"];
 
 export class Frames {
-	// draw(real) draws a frame. It returns the milliseconds until the next frame, or Infinity if no frame is needed.
+	// draw(real) draws a frame. It returns the milliseconds until the next frame, or Infinity if no
+	// frame is needed.
 	constructor(draw) {
 		Object.assign(this, { draw, asked: 0, later: 0 });
 	}
@@ -21,7 +22,8 @@ export class Frames {
 		});
 	}
 
-	// Any input may change the picture. away(is) is called when an embedded page leaves the view, or returns.
+	// Any input may change the picture. away(is) is called when an embedded page leaves the view,
+	// or returns.
 	watch(page, away) {
 		new IntersectionObserver((seen) => away(!seen.at(-1).isIntersecting)).observe(page);
 		for (const name of TOUCHED)

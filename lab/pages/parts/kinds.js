@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// The kinds of messages, roles and marks that all pages show. Their ids name colours in theme.css and words in words.js.
+// The kinds of messages, roles and marks that all pages show. Their ids name colours in theme.css
+// and words in words.js.
 
-// Kinds of messages, by etcd's names and the paper's. A request's marker is filled, its answer's hollow.
+// Kinds of messages, by etcd's names and the paper's. A request's marker is filled, its answer's
+// hollow.
 export const GROUPS = [
 	{ id: "app", shape: "square", types: ["MsgApp", "MsgAppResp", "AppendEntries", "AppendEntriesResp"] },
 	{ id: "beat", shape: "circle", types: ["MsgHeartbeat", "MsgHeartbeatResp"] },

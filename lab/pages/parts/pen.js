@@ -18,7 +18,8 @@ export function circlePath(c, x, y, r) {
 }
 
 export class Pen {
-	// Empties the canvas and gives it this size, with `ratio` of its own pixels to each pixel of the page.
+	// Empties the canvas and gives it this size, with `ratio` of its own pixels to each pixel of
+	// the page.
 	constructor(canvas, width, height, colours, ratio = Math.min(devicePixelRatio || 1, 2)) {
 		const size = { width: Math.round(width * ratio), height: Math.round(height * ratio) };
 		if (canvas.width !== size.width || canvas.height !== size.height)

@@ -4,7 +4,8 @@ import { Frames } from "./frames.js";
 import { stillness } from "./theme.js";
 
 export const WORDS_EVERY_MS = 120; // the picture moves with each frame
-const LONGEST_FRAME_MS = 100; // a frame counts for no more than this, so that a hidden tab skips nothing
+// a frame counts for no more than this, so that a hidden tab skips nothing
+const LONGEST_FRAME_MS = 100;
 
 // A subclass provides:
 //

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How all pages draw nodes and messages: the band of a role, the marker of a message, the sign where a message is lost.
+// How all pages draw nodes and messages: the band of a role, the marker of a message, the sign
+// where a message is lost.
 import { el } from "./dom.js";
 import { CUT, DOWN, GROUPS } from "./kinds.js";
 import { circlePath, linePath, Pen } from "./pen.js";
@@ -32,7 +33,8 @@ export function strikePath(c, x, y, r, way = 1) {
 	linePath(c, [[x - r, y + r * way], [x + r, y - r * way]]);
 }
 
-// The marker of a message: filled for a request, hollow for an answer, struck through for a refusal.
+// The marker of a message: filled for a request, hollow for an answer, struck through for a
+// refusal.
 export function drawMarker(pen, { group, answer, x: says }, x, y, r, { stroke = pen.colours.kinds[group], alpha } = {}) {
 	const style = { stroke, width: 1.5, alpha };
 	pen.path((c) => shapePath(c, GROUPS[group].shape, x, y, r), { ...style, fill: answer ? pen.colours.panel : stroke });
@@ -47,8 +49,8 @@ export function markerSign(colours, message, size, r, style) {
 	return canvas;
 }
 
-// Adds the sign for a message that does not arrive: two bars across its direction (dx, dy) at a cut, a ring with a
-// stroke if the receiver is down, else a cross.
+// Adds the sign for a message that does not arrive: two bars across its direction (dx, dy) at a
+// cut, a ring with a stroke if the receiver is down, else a cross.
 export function lossPath(c, delivery, x, y, r, dx = 0, dy = 0) {
 	if (delivery === CUT) {
 		const length = Math.hypot(dx, dy) || 1, ux = dx / length, uy = dy / length;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Searches sorted lists.
 
-// The last position whose value is at most x, or -1. If the items are objects, field names the one that is sorted.
+// The last position whose value is at most x, or -1. If the items are objects, field names the one
+// that is sorted.
 export function lastAtMost(items, x, field) {
 	let low = 0, high = items.length;
 	while (low < high) {

@@ -47,7 +47,8 @@ export function watchPrinting(redraw) {
 dark.addEventListener("change", putTheme);
 putTheme();
 
-// Reads the colours for drawing. theme.css has a light and a dark colour for each name; this picks the current one.
+// Reads the colours for drawing. theme.css has a light and a dark colour for each name; this picks
+// the current one.
 export function readColours() {
 	const style = getComputedStyle(document.documentElement), isDark = themeIsDark();
 	const pick = (value) => /^light-dark\((.+?),\s*(.+)\)$/.exec(value)?.[isDark ? 2 : 1] ?? value;

@@ -51,7 +51,8 @@ export function pageHeader(word, ...parts) {
 	return el("header", { class: "top" }, el("h1", { class: "brand" }, brand(), " ", say(word)), version, ...parts);
 }
 
-// The three buttons that control time. step(way) moves back (-1) or forward (1), and toggle() stops or starts time.
+// The three buttons that control time. step(way) moves back (-1) or forward (1), and toggle() stops
+// or starts time.
 export function timeButtons(step, toggle) {
 	return el("div", { class: "time-buttons" }, iconButton("back", say("step-back"), () => step(-1), { id: "back" }),
 		iconButton("pause", say("pause"), toggle, { id: "play" }), iconButton("next", say("step-on"), () => step(1), { id: "next" }));
@@ -88,7 +89,8 @@ export function keyList(rows) {
 
 export const hasModifier = (event) => event.ctrlKey || event.metaKey || event.altKey;
 
-// Calls actions[key](event) when a key is pressed, unless isTaken(event) says that the element in focus needs it.
+// Calls actions[key](event) when a key is pressed, unless isTaken(event) says that the element in
+// focus needs it.
 export function watchKeys(actions, isTaken) {
 	document.addEventListener("keydown", (event) => {
 		if (hasModifier(event) || event.defaultPrevented || isTaken(event) || !Object.hasOwn(actions, event.key))

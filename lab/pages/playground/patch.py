@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Patches between similar modules. page/bugs.js applies them.
 
-A patch is a sequence of steps. Each has three 32-bit little-endian numbers: how many bytes to copy, from where in the
-base, and how many new bytes follow. Then come the new bytes."""
+A patch is a sequence of steps. Each has three 32-bit little-endian numbers: how many bytes to copy,
+from where in the base, and how many new bytes follow. Then come the new bytes."""
 
 import struct
 

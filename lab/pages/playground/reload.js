@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs in a page of `play --watch`. When raft.c is saved, the page reloads, or shows why raft.c does not compile. The
-// address holds the run, so the run continues with the new raft.c.
+// Runs in a page of `play --watch`. When raft.c is saved, the page reloads, or shows why raft.c
+// does not compile. The address holds the run, so the run continues with the new raft.c.
 (() => {
 	const beside = `${location.href.replace(/[?#].*/s, "")}.js`, OFTEN = 250, SELDOM = 3000;
 	const shown = document.createElement("pre");

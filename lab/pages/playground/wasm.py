@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads the line table of a WebAssembly module (DWARF 4, in the section .debug_line) and converts it for the page. For
-a crash, a browser reports only the offset in the module.
+"""Reads the line table of a WebAssembly module (DWARF 4, in the section .debug_line) and converts
+it for the page. For a crash, a browser reports only the offset in the module.
 
-The code under test reports each of its steps with a call that has no arguments (-fsanitize-coverage). In the files of
-students, these calls are changed to identify the step. So the page can ask which lines have run."""
+The code under test reports each of its steps with a call that has no arguments
+(-fsanitize-coverage). In the files of students, these calls are changed to identify the step. So
+the page can ask which lines have run."""
 
 import itertools
 import json
@@ -58,7 +59,8 @@ def leb(value: int, size: int = 1) -> bytes:
 
 
 def sections(module: bytes) -> Iterator[tuple[int, str, int, int, int]]:
-    """Yields (id, name, start, start of content, end) for each section. Only custom sections have names."""
+    """Yields (id, name, start, start of content, end) for each section. Only custom sections have
+    names."""
     reader = Reader(module, len(HEADER))
     while reader.at < len(module):
         begin, kind, size = reader.at, reader.fixed(1), reader.leb()
@@ -73,7 +75,8 @@ def sections(module: bytes) -> Iterator[tuple[int, str, int, int, int]]:
 
 
 def exports(module: bytes, at: int, end: int) -> dict[str, int]:
-    """Returns the numbers of the exported functions, by name. The list of exports begins at offset at."""
+    """Returns the numbers of the exported functions, by name. The list of exports begins at offset
+    at."""
     reader, found = Reader(module[:end], at), {}
     for _ in range(reader.leb()):
         length = reader.leb()
@@ -86,8 +89,9 @@ def exports(module: bytes, at: int, end: int) -> dict[str, int]:
 
 
 def table(debug: bytes, files: Sequence[str]) -> list[tuple[int, int, int]]:
-    """Returns (address, line, file) for each change of line or file, by ascending address. file is an index into files.
-    Line 0 means code outside these files; UNKNOWN means code inside them that has no line."""
+    """Returns (address, line, file) for each change of line or file, by ascending address. file is
+    an index into files. Line 0 means code outside these files; UNKNOWN means code inside them that
+    has no line."""
     reader, found = Reader(debug), {}
     while reader.at < len(debug):
         end = reader.fixed(4) + reader.at
@@ -102,7 +106,8 @@ def table(debug: bytes, files: Sequence[str]) -> list[tuple[int, int, int]]:
 
 
 def unit(reader: Reader, end: int) -> Iterator[tuple[int, str, int]]:
-    """Yields (address, file, line) from one unit's line program. The end of a function has no file."""
+    """Yields (address, file, line) from one unit's line program. The end of a function has no
+    file."""
     if reader.fixed(2) != 4:
         return
     program = reader.fixed(4) + reader.at
@@ -151,8 +156,9 @@ def unit(reader: Reader, end: int) -> Iterator[tuple[int, str, int]]:
 
 def places(code: bytes, step: bytes, rows: Sequence[tuple[int, int, int]],
            ends: Set[tuple[int, int]]) -> dict[int, list[int]]:
-    """Returns {address of the call: [file, line, ...]} for each step in students' files: the lines up to the next step.
-    ends comes from braces(): a step that ends in such a line does not run the rest of that line."""
+    """Returns {address of the call: [file, line, ...]} for each step in students' files: the lines
+    up to the next step. ends comes from braces(): a step that ends in such a line does not run the
+    rest of that line."""
     found, starts = {}, [at for at, *_ in rows]
     steps = [one.start() for one in re.finditer(re.escape(step), code)]
     for at, following in itertools.pairwise([*steps, len(code)]):
@@ -183,8 +189,9 @@ def braces(texts: Iterable[str]) -> set[tuple[int, int]]:
 
 def with_places(code: bytes, functions: dict[str, int], rows: Sequence[tuple[int, int, int]],
                 ends: Set[tuple[int, int]]) -> tuple[bytes, list[list[int]]]:
-    """Rewrites students' steps to pass their number to STEP_AT. Returns the code, and the lines of each step. A small
-    number and a short call take as many bytes as the old call, so no code moves."""
+    """Rewrites students' steps to pass their number to STEP_AT. Returns the code, and the lines of
+    each step. A small number and a short call take as many bytes as the old call, so no code
+    moves."""
     if STEP_AT not in functions:
         return code, []
     step = call(functions[STEP])
@@ -195,8 +202,8 @@ def with_places(code: bytes, functions: dict[str, int], rows: Sequence[tuple[int
 
 
 def with_lines(module: bytes, texts: dict[str, str], more: dict[str, object]) -> bytes:
-    """Returns the module with its debug sections replaced by one section, which holds `more` and maps the module's
-    bytes to lines of the files."""
+    """Returns the module with its debug sections replaced by one section, which holds `more` and
+    maps the module's bytes to lines of the files."""
     files = list(texts)
     parts = {name or kind: (begin, content, end) for kind, name, begin, content, end in sections(module)}
     _, code, behind = parts[CODE]

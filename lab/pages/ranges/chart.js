@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Draws the ranges as columns of equal width. From the top, a column shows its size, its leader, its first key, and the role
-// of each node. If there are too many ranges, a column stands for several, and shows shares.
+// Draws the ranges as columns of equal width. From the top, a column shows its size, its leader,
+// its first key, and the role of each node. If there are too many ranges, a column stands for
+// several, and shows shares.
 import { Pen } from "../parts/pen.js";
 import { say } from "../parts/words.js";
 import { keyText } from "./view.js";
@@ -11,7 +12,8 @@ const ASLEEP = 0.5, FOLLOWS = 0.35; // opacities
 const THIN = 0.36; // the height of a follower, as a share of a leader's
 
 export class Chart {
-	// lanes are the elements to the left of the canvas. Each gives its height to a row of the chart.
+	// lanes are the elements to the left of the canvas. Each gives its height to a row of the
+	// chart.
 	constructor(canvas, lanes, view, colours) {
 		const { width, height, top } = canvas.getBoundingClientRect();
 		Object.assign(this, { view, colours, width, height, pen: new Pen(canvas, width, height, colours) });
@@ -19,10 +21,12 @@ export class Chart {
 		[this.sizes, this.bar, this.keys, ...this.rows] = lanes.map((lane) => lane.getBoundingClientRect())
 			.map((box) => ({ y: box.top - top, h: box.height }));
 		const least = Math.max(1, view.parts.length * NARROWEST / Math.max(width, NARROWEST));
-		this.each = [1, 2, 5, 10].map((n) => n * 10 ** Math.floor(Math.log10(least))).find((n) => n >= least); // parts per column
+		// parts per column
+		this.each = [1, 2, 5, 10].map((n) => n * 10 ** Math.floor(Math.log10(least))).find((n) => n >= least);
 	}
 
-	// slid runs from 0 to 1 while the cuts move to their new places. chosen is the index of a part, or -1.
+	// slid runs from 0 to 1 while the cuts move to their new places. chosen is the index of a part,
+	// or -1.
 	draw(slid, chosen, now) {
 		const { parts } = this.view, { pen, colours, em, each } = this, cuts = [];
 		const edge = (i) => {

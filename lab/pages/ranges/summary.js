@@ -55,7 +55,8 @@ export class EventLog {
 		return this.lines[0];
 	}
 
-	// Counts a range in the line of its topic. text(line) makes the sentence in the current language.
+	// Counts a range in the line of its topic. text(line) makes the sentence in the current
+	// language.
 	#grow(time, topic, range, text) {
 		if (!(time - this.#growing.get(topic)?.time < TOGETHER))
 			this.#growing.set(topic, this.#add(time, "none"));

@@ -11,7 +11,8 @@ export function shorten(text, most) {
 	return all.length > most ? [...all.slice(0, head), "…", ...all.slice(head + 1 - most)].join("") : text;
 }
 
-// Converts a key, which has one character per byte, to text. Invisible characters and binary data become \xff.
+// Converts a key, which has one character per byte, to text. Invisible characters and binary data
+// become \xff.
 export function keyText(key, most) {
 	const inHex = (bytes) => [...bytes].map((byte) => `\\x${byte.toString(16).padStart(2, "0")}`).join("");
 	try {
@@ -32,7 +33,8 @@ export class View {
 			const isFree = (hue) => !this.rows.some((other) => other.hue === hue), own = HUES[(node.id - 1) % HUES.length];
 			node.hue = [own, ...HUES].find(isFree) ?? own;
 		}
-		// The parts cover all keys. A part is a range, or a gap: keys of which this node has no range.
+		// The parts cover all keys. A part is a range, or a gap: keys of which this node has no
+		// range.
 		this.parts = [];
 		const addGap = (start, end) => this.parts.push({ gap: true, start, end, leader: 0, members: [], bytes: 0 });
 		for (const range of ranges) {
@@ -57,8 +59,9 @@ export class View {
 		return lastAtMost(this.parts, key, "start");
 	}
 
-	// Compares with the previous view. Each part gets `from`, the previous place of its start as a share of the bar, `cutAt`,
-	// the time at which a split made it, and `led`, its last known leader. Returns the new splits and changes of leader.
+	// Compares with the previous view. Each part gets `from`, the previous place of its start as a
+	// share of the bar, `cutAt`, the time at which a split made it, and `led`, its last known
+	// leader. Returns the new splits and changes of leader.
 	follow(before, now) {
 		const splits = [], takeovers = [];
 		for (const part of this.parts) {

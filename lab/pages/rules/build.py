@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Builds the gallery of rules as one file: python3 -B -m lab.pages.rules.build OUT.html (`make site` includes it).
+"""Builds the gallery of rules as one file: python3 -B -m lab.pages.rules.build OUT.html (`make
+site` includes it).
 
-Each rule's schedule is played twice: by Raft with the rule's mistake, and by the right Raft. The page gets only the two
-recordings, so it needs no compiler and contains no solution."""
+Each rule's schedule is played twice: by Raft with the rule's mistake, and by the right Raft. The
+page gets only the two recordings, so it needs no compiler and contains no solution."""
 
 import hashlib
 import json
@@ -28,7 +29,8 @@ class Recorders:
     """Links record.c to versions of Raft, in a scratch folder."""
 
     def __init__(self, scratch: Path) -> None:
-        self.scratch, self.source = scratch, Reference.load().solved()  # even if the tree's raft.c has empty blanks
+        # even if the tree's raft.c has empty blanks
+        self.scratch, self.source = scratch, Reference.load().solved()
         simulator.build()
         self.main = self._compile("record.c", (HERE / "record.c").read_text(encoding="utf-8"))
         self.right = {RAFT_C: self._compile("raft.c", self.source)}
@@ -48,14 +50,16 @@ class Recorders:
 
 
 def for_page(event: Json, tick: int) -> Json:
-    """An event without raft's log lines, and with its step in place of its time (page/timing.js)."""
+    """An event without raft's log lines, and with its step in place of its time
+    (page/timing.js)."""
     step, later = divmod(event["t"], STEP_TICKS * tick)
     kept = {key: event[key] for key in ("n", "k", "m", "p", "s") if key in event}
     return kept | {"step": step} | ({"unseen": True} if step and later else {})
 
 
 def record(rule: Rule, switch: str, program: Path) -> Json:
-    """Plays a rule's run for the page. Raises ValueError unless the run does what the page says about it."""
+    """Plays a rule's run for the page. Raises ValueError unless the run does what the page says
+    about it."""
     where = f"lab/pages/rules/runs/{rule.name}.sim, with the rule {switch}"
     done = native.run(program, stdin=rule.schedule(), seconds=10)
     if done.returncode:

@@ -21,7 +21,8 @@ def final_views(run: Json) -> dict[int, Json]:
 
 
 def harms(run: Json) -> Iterator[Json]:
-    """Yields each harm: its kind, its nodes, and the client's op or the log indexes that it concerns."""
+    """Yields each harm: its kind, its nodes, and the client's op or the log indexes that it
+    concerns."""
     views = final_views(run)
     leaders = sorted((node for node in views if views[node]["role"] == "L"), key=lambda node: views[node]["term"])
     for one, other in itertools.combinations(leaders, 2):

@@ -1,16 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads a rule of the gallery from runs/. Its file is a schedule, which `build/sim --replay` plays, too.
+"""Reads a rule of the gallery from runs/. Its file is a schedule, which `build/sim --replay` plays,
+too.
 
-Blank lines separate paragraphs. The first has the options, `expect` with the promise that the mistake breaks, and:
+Blank lines separate paragraphs. The first has the options, `expect` with the promise that the
+mistake breaks, and:
 
     # mistake: vote-given-twice      the wrong version of Raft (lab/mutants/)
     # harm: two-leaders              the visible result (harm.py)
     # section: 5.2                   of the paper; `# figure: 8` may follow
     # title en: ...                  and `title zh`, `rule en`, `rule zh`
 
-Each other paragraph is a step: a caption and its actions. The caption is `# en:` and `# zh:`, or differs with the
-switch: `# off en:`, `# on en:` and so on. The first step is the situation, whose actions are not shown. The last step
-is the result, and has no actions. The last actions of a step may end with `# unseen`: they take no time."""
+Each other paragraph is a step: a caption and its actions. The caption is `# en:` and `# zh:`, or
+differs with the
+switch: `# off en:`, `# on en:` and so on. The first step is the situation, whose actions are not
+shown. The last step is the result, and has no actions. The last actions of a step may end with `#
+unseen`: they take no time."""
 
 import re
 from pathlib import Path
@@ -20,7 +24,8 @@ GROUPS = {"elect": ("one-vote", "majority-to-elect", "up-to-date"),
           "persist": ("vote-on-disk", "term-on-disk", "log-on-disk"),
           "replicate": ("stale-term", "consistency-check", "truncate-on-conflict"),
           "answer": ("majority-to-commit", "figure-8", "read-quorum")}
-STEP_TICKS = 100  # the actions of step n happen at n times this, and its unseen actions a tick later
+# the actions of step n happen at n times this, and its unseen actions a tick later
+STEP_TICKS = 100
 
 
 class Fields(dict[str, str]):

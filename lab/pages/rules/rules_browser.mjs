@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests the gallery of rules in a browser (rules_test.py): node rules_browser.mjs PLAYWRIGHT CHROMIUM FOLDER
+// Tests the gallery of rules in a browser (rules_test.py): node rules_browser.mjs PLAYWRIGHT
+// CHROMIUM FOLDER
 import { pathToFileURL } from "node:url";
 import { equal, PHONE, POOR, runTests, test, truth } from "../browser/harness.mjs";
 
@@ -8,7 +9,8 @@ const open = (page, address) => page.goto(`${pathToFileURL(folder)}/${address}`)
 const shows = (page, text) => page.locator("#caption h3", { hasText: text }).waitFor();
 const hash = (page) => page.evaluate(() => location.hash);
 
-// Goes through every step of every run. Returns: the steps that need scrolling, or lack the marks of their result.
+// Goes through every step of every run. Returns: the steps that need scrolling, or lack the marks
+// of their result.
 const WALK = async (mayBeTall) => {
 	const wrong = [], root = document.documentElement, frame = () => new Promise(requestAnimationFrame);
 	for (const rule of JSON.parse(document.getElementById("rules").textContent))

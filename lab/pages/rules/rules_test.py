@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""Tests the gallery of rules: its recordings, its refusal of runs that prove nothing, and the page in Chromium."""
+"""Tests the gallery of rules: its recordings, its refusal of runs that prove nothing, and the page
+in Chromium."""
 
 import gzip
 import sys

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compiles Python's library for the page, with the page's own Python. Otherwise, each visit would do so for seconds.
+// Compiles Python's library for the page, with the page's own Python. Otherwise, each visit would
+// do so for seconds.
 //
 //	node bytecode.mjs PYODIDE OUT.zip MODULE...
 //
-// OUT.zip is the library of the folder PYODIDE. It has bytecode in place of the modules and all that they import.
+// OUT.zip is the library of the folder PYODIDE. It has bytecode in place of the modules and all
+// that they import.
 import { writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 

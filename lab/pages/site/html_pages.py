@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Completes the site's HTML files: the tags for a link's preview, the project's address, and a stamp.
+"""Completes the site's HTML files: the tags for a link's preview, the project's address, and a
+stamp.
 
     make site SITE_URL=https://example.org/raftlab/ PROJECT_URL=https://example.org/raftlab.git
 
-Hosts change HTML, so its hash proves nothing. The service worker (sw.js) recognises a page by its stamp, and has
-its own copy of index.html for a host that removes the stamp."""
+Hosts change HTML, so its hash proves nothing. The service worker (sw.js) recognises a page by its
+stamp, and has its own copy of index.html for a host that removes the stamp."""
 
 import hashlib
 import html
@@ -23,7 +24,8 @@ STAMP = re.compile(rb"raftlab-page-[0-9a-f]{16}")
 
 
 def address(setting: str) -> str:
-    """The address in a setting of make, or "". Raises ValueError unless it is a plain http or https address."""
+    """The address in a setting of make, or "". Raises ValueError unless it is a plain http or https
+    address."""
     value = os.environ.get(setting, "").strip()
     try:
         parts = urlsplit(value)

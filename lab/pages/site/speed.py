@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Measures the table in Documentation/site.md, on a folder of `make site`: python3 -B -m lab.pages.site.speed DIR"""
+"""Measures the table in Documentation/site.md, on a folder of `make site`: python3 -B -m
+lab.pages.site.speed DIR"""
 
 import os
 import subprocess
@@ -15,4 +16,5 @@ if __name__ == "__main__":
         argv = ["node", str(Path(__file__).parent / "test/speed_browser.mjs"), playwright(), CHROMIUM, sys.argv[1]]
     except Absent as error:
         sys.exit(f"speed: {error}")
-    sys.exit(subprocess.call(argv, env=os.environ | {"V8_FLAGS": ""}))  # a visitor's browser has no flags
+    # a visitor's browser has no flags
+    sys.exit(subprocess.call(argv, env=os.environ | {"V8_FLAGS": ""}))

@@ -72,7 +72,8 @@ export class Cluster {
 			this.#live(() => this.engine.step());
 	}
 
-	// Executes these lines at a moment. If the moment is in the past, the run after it is discarded.
+	// Executes these lines at a moment. If the moment is in the past, the run after it is
+	// discarded.
 	// Returns: the reason if no line could be executed, else "".
 	intervene(lines, time) {
 		const before = { text: this.engine.text(), time }, isPast = time < this.now;
@@ -101,7 +102,8 @@ export class Cluster {
 		return "";
 	}
 
-	// Undoes or redoes the last action. Returns the moment of that action, or undefined if there is none.
+	// Undoes or redoes the last action. Returns the moment of that action, or undefined if there is
+	// none.
 	undo(from = this.done, to = this.undone) {
 		const old = from.pop();
 		if (!old)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The player of a simulated cluster on the stage. Time runs, is stopped, or moves event by event. After the last
-// recorded event, the cluster continues to run.
+// The player of a simulated cluster on the stage. Time runs, is stopped, or moves event by event.
+// After the last recorded event, the cluster continues to run.
 import { Player } from "../parts/player.js";
 import { languageName } from "../parts/words.js";
 import { stillness } from "../parts/theme.js";
@@ -11,12 +11,13 @@ import { Scene } from "./scene.js";
 const GLIDE = 260; // milliseconds for a step of one event, forward or back
 const STILL_STEP = 900; // milliseconds between events with reduced motion
 
-// A subclass provides stage and colours, and these methods: drawBeside(isNew), putWords(), and the callbacks of
-// Cluster, which are begun(recording), grown(recording, update) and showFault(fault).
+// A subclass provides stage and colours, and these methods: drawBeside(isNew), putWords(), and the
+// callbacks of Cluster, which are begun(recording), grown(recording, update) and showFault(fault).
 export class ClusterPlayer extends Player {
 	constructor(engine) {
 		super();
-		Object.assign(this, { flying: [], steps: [], stepped: 0, halt: Infinity }); // time stops at halt
+		// time stops at halt
+		Object.assign(this, { flying: [], steps: [], stepped: 0, halt: Infinity });
 		this.pace = new Pace();
 		this.cluster = new Cluster(engine, {
 			begun: (recording) => this.begun(recording), grown: (recording, update) => this.grown(recording, update), fault: (fault) => this.showFault(fault),
@@ -98,7 +99,8 @@ export class ClusterPlayer extends Player {
 	}
 
 	frame(real) {
-		return this.scene ? super.frame(real) : Infinity; // without a scene, the page is not ready yet
+		// without a scene, the page is not ready yet
+		return this.scene ? super.frame(real) : Infinity;
 	}
 
 	draw() {

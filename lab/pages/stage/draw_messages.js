@@ -16,8 +16,8 @@ function placeOf(ring, { from, to }, share) {
 
 const covers = (a, b) => a.left < b.left + b.width && b.left < a.left + a.width && a.top < b.top + b.height && b.top < a.top + a.height;
 
-// Draws a label beside the link, on the message's side if there is room, else on the other side. The label is left
-// out if it would cover a node, another text or an important message.
+// Draws a label beside the link, on the message's side if there is room, else on the other side.
+// The label is left out if it would cover a node, another text or an important message.
 export function drawWord(pen, { ring, colours, width: stageWidth, words }, { text, at: { x, y, line }, r, colour }) {
 	const font = { fill: colour, size: Math.max(12, ring.leastWord, Math.round(ring.r * 0.26)), weight: 650 }, width = pen.widthOf(text, font) + 10, height = font.size + 5;
 	const flat = Math.abs(line.ux) > 0.8, left = line.uy > 0.2 || (Math.abs(line.uy) <= 0.2 && line.ux < 0), clamped = (at) => Math.max(2, Math.min(stageWidth - width - 2, at));

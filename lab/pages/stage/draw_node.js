@@ -34,7 +34,8 @@ function drawCrown(pen, { words }, { x, y }, r) {
 	const w = r * 0.52, h = r * 0.46, top = y - r - h - 3, gold = pen.colours["role-C"];
 	words.push({ left: x - w, top, width: 2 * w, height: h });
 	const corners = CROWN_CORNERS.map(([dx, dy]) => [x + dx * w, top + dy * h]);
-	pen.line(corners, { stroke: pen.colours.panel, width: 7, round: true }); // sets it off from a message below it
+	// sets it off from a message below it
+	pen.line(corners, { stroke: pen.colours.panel, width: 7, round: true });
 	pen.line(corners, { fill: gold, stroke: gold, width: 2, round: true });
 }
 
@@ -85,8 +86,8 @@ function drawValue(pen, { words }, { label, term }, { x, y }, r) {
 	pen.text(label, x, top + high / 2 + 0.5, font);
 }
 
-// Draws a slot for each vote that a node needs, in a row whose middle is at y. The slots fill as votes arrive. A vote
-// that has counted for two nodes is a red square.
+// Draws a slot for each vote that a node needs, in a row whose middle is at y. The slots fill as
+// votes arrive. A vote that has counted for two nodes is a red square.
 function drawBallots(pen, { colours, scene, words, ring, width: stageWidth }, node, { yes, no = [], twice = [] }, y) {
 	const size = ballotSize(ring.r), step = size * 2.5, all = Math.max(scene.electorate(node).needed, yes.length), width = all * step + 8;
 	const x = Math.max(width / 2 + 1, Math.min(stageWidth - width / 2 - 1, ring.spots.get(node.place).x)), top = y - size * 1.15;
@@ -130,8 +131,8 @@ export function drawNode(pen, stage, node) {
 	drawNumbers(pen, stage, node, spot, r);
 }
 
-// Draws a node's crown, ballots, role and value. This comes after the messages, which would hide them. If a term has
-// had two leaders, each has its ballots in place of its role.
+// Draws a node's crown, ballots, role and value. This comes after the messages, which would hide
+// them. If a term has had two leaders, each has its ballots in place of its role.
 export function drawNodeWords(pen, stage, node) {
 	const { ring, scene, isSmall, twoLeaders } = stage, { r } = ring, spot = ring.spots.get(node.place), { role } = node.view;
 	if (!spot)

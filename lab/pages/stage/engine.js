@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the student's raft.c: loads the module of lab/pages/playground/exports.c, and provides its imports.
+// Runs the student's raft.c: loads the module of lab/pages/playground/exports.c, and provides its
+// imports.
 //
 //	const engine = await Engine.load(await packedModule("raft"));
 //	engine.begin("set voters 5\n");
@@ -7,7 +8,8 @@
 //	engine.intervene("crash 3");
 //	show(engine.takeUpdate());
 
-// Thrown by begin() and intervene() when they refuse a text. The message gives the reason. Nothing has changed.
+// Thrown by begin() and intervene() when they refuse a text. The message gives the reason. Nothing
+// has changed.
 export class Refusal extends Error {}
 
 const FAULTS = {
@@ -21,10 +23,10 @@ const FAULTS = {
 	crash: ["crashes", "崩溃了"],
 };
 
-// Thrown when the student's code crashes or hangs. words.en and words.zh describe the fault. step is the lab's step,
-// such as "Election Step5", or undefined. function, file and line are set if they are known. action is the event in
-// progress, and printed is the code's last output. The engine returns to the state before that event, and can continue
-// differently.
+// Thrown when the student's code crashes or hangs. words.en and words.zh describe the fault. step
+// is the lab's step, such as "Election Step5", or undefined. function, file and line are set if
+// they are known. action is the event in progress, and printed is the code's last output. The
+// engine returns to the state before that event, and can continue differently.
 export class Fault extends Error {
 	constructor(kind, place, action, printed) {
 		const name = place.function ? `${place.function}()` : "raft.c", where = place.line ? `${place.file}:${place.line}` : "";
@@ -63,7 +65,8 @@ class Places {
 		this.places = places.map(([file, ...numbers]) => ({ file: files[file], numbers }));
 	}
 
-	// Converts the counts of exports.c for each place, [event, times, event, times, ...], to counts by line.
+	// Converts the counts of exports.c for each place, [event, times, event, times, ...], to counts
+	// by line.
 	ran(noted) {
 		const found = new Map();
 		this.places.forEach(({ file, numbers }, i) => {
@@ -77,7 +80,8 @@ class Places {
 		return [...found.values()].sort((a, b) => a.file.localeCompare(b.file) || a.line - b.line);
 	}
 
-	// Where an error was thrown: the innermost function that is in a step, or else the innermost of a student's file.
+	// Where an error was thrown: the innermost function that is in a step, or else the innermost of
+	// a student's file.
 	of(error) {
 		const found = [];
 		for (const [, name, byte] of (error.stack ?? "").matchAll(/([\w$]+)(?: \(|@)[^\n]*wasm-function\[\d+\]:0x([\da-f]+)/g)) {
@@ -142,7 +146,8 @@ export class Engine {
 					throw Object.assign(new Error("fault"), { kind: KINDS[kind] });
 				},
 			},
-			// Only the system calls that the C library needs are implemented. The others do nothing.
+			// Only the system calls that the C library needs are implemented. The others do
+			// nothing.
 			wasi_snapshot_preview1: new Proxy({
 				fd_write: (file, vectors, count, written) => this.#write(vectors, count, written),
 				proc_exit: () => {
@@ -185,12 +190,14 @@ export class Engine {
 			return "assert";
 		if (/out of memory/.test(this.#printed))
 			return "memory";
-		// The engine's stack or the module's stack has overflowed. The module's stack is at the start of its memory.
+		// The engine's stack or the module's stack has overflowed. The module's stack is at the
+		// start of its memory.
 		const full = error instanceof RangeError || /recursion/.test(error.message) || this.#instance.__stack_pointer.value < 0;
 		return full ? "stack" : "crash";
 	}
 
-	// Replaces this instance with a new one. The old instance may be damaged, but can usually still report its run.
+	// Replaces this instance with a new one. The old instance may be damaged, but can usually still
+	// report its run.
 	#recover(error) {
 		const kind = this.#kind(error);
 		let action = "", before = null;
@@ -261,7 +268,8 @@ export class Engine {
 		return this.#take(this.#instance.text());
 	}
 
-	// The instance's update without the part that is already known. known has the numbers of events, messages and ops.
+	// The instance's update without the part that is already known. known has the numbers of
+	// events, messages and ops.
 	#readUpdate(known) {
 		const update = JSON.parse(this.#take(this.#instance.news())), { events, messages, ops } = known;
 		const later = update.messages.slice(messages);
@@ -288,7 +296,8 @@ export class Engine {
 		return update;
 	}
 
-	// The same run in a separate instance, where a crash does no harm. That instance may be ahead of this one.
+	// The same run in a separate instance, where a crash does no harm. That instance may be ahead
+	// of this one.
 	#twin() {
 		const text = this.text(), [, actions, now] = /^(.*?)([\d.]+) stop\n$/s.exec(text);
 		if (this.#second?.actions !== actions) {
@@ -303,8 +312,8 @@ export class Engine {
 		return this.#second.other;
 	}
 
-	// The names of the steps that caused a violation. The module must contain the reference as well as the student's
-	// code.
+	// The names of the steps that caused a violation. The module must contain the reference as well
+	// as the student's code.
 	blame() {
 		const other = this.#twin(), steps = other.#take(other.#instance.blame()).split("\n").filter(Boolean);
 		this.#second = null; // the instance may be damaged
@@ -316,8 +325,9 @@ export class Engine {
 		return this.#places.steps.map(([name, first, last, file]) => ({ name, first, last, file }));
 	}
 
-	// The lines that have run up to an event, as takeUpdate() numbers it: [{ file, line, event, times }]. event is the
-	// last event that ran the line, and times is how often that event ran it.
+	// The lines that have run up to an event, as takeUpdate() numbers it: [{ file, line, event,
+	// times }]. event is the last event that ran the line, and times is how often that event ran
+	// it.
 	ran(event) {
 		const other = this.#twin(), noted = other.#instance.ran(event);
 		return this.#places.ran(new Uint32Array(other.#memory.buffer, noted, 2 * this.#places.places.length));

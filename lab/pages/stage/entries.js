@@ -5,7 +5,8 @@ const IS_WRITE = /=/; // "a=5"; "+6" changes the members
 
 export class Entries {
 	constructor(run) {
-		Object.assign(this, { run, read: 0, committed: [], lost: [] }); // committed: by index, { term, label, event }
+		// committed: by index, { term, label, event }
+		Object.assign(this, { run, read: 0, committed: [], lost: [] });
 	}
 
 	// Reads the run's new events.
@@ -14,7 +15,8 @@ export class Entries {
 			this.#see(this.read);
 	}
 
-	// Whether any node knew at that event that this entry is committed. If so, it counts as committed on all nodes.
+	// Whether any node knew at that event that this entry is committed. If so, it counts as
+	// committed on all nodes.
 	isCommitted(index, term, event) {
 		const there = this.committed[index];
 		return Boolean(there) && there.term === term && there.event <= event;
@@ -34,8 +36,8 @@ export class Entries {
 			this.#compare(event, place, old, view);
 	}
 
-	// A write is lost if it has left the node's log and is not committed; a committed write is in the snapshot. A write
-	// that was forwarded twice may still exist in another entry.
+	// A write is lost if it has left the node's log and is not committed; a committed write is in
+	// the snapshot. A write that was forwarded twice may still exist in another entry.
 	#compare(event, place, old, view) {
 		const { run } = this, before = run.cellsAt(place, event - 1, old.first, old.last), now = run.cellsAt(place, event, view.first, view.last);
 		const gone = [...before].filter(([index, [term, label]]) => IS_WRITE.test(label) && now.get(index)?.[0] !== term && !this.isCommitted(index, term, event) &&

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The first picture, shown before the engine has loaded: the newly started cluster that a run's text describes.
+// The first picture, shown before the engine has loaded: the newly started cluster that a run's
+// text describes.
 import { optionsOf, Recording } from "./recording.js";
 
 export function firstRecording(text) {

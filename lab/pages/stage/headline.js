@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The headline. A screen reader does not get every change: when it has finished one headline, it gets the latest.
+// The headline. A screen reader does not get every change: when it has finished one headline, it
+// gets the latest.
 import { el, setText } from "../parts/dom.js";
 
 const SPOKEN_EVERY = 2500; // milliseconds

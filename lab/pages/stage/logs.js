@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// All logs in one table, aligned by index. Only the visible part of a long log is in the document. The table follows
-// the newest entries until you scroll back.
+// All logs in one table, aligned by index. Only the visible part of a long log is in the document.
+// The table follows the newest entries until you scroll back.
 import { el, keep, kept } from "../parts/dom.js";
 import { TERM_COLOURS } from "../parts/kinds.js";
 import { lastAtMost } from "../parts/sorted.js";
@@ -71,8 +71,8 @@ export class Logs {
 			...nodes.map((node) => this.row(scene, node, indexes, known.get(node.id))));
 	}
 
-	// Makes the rows as high as the room allows, and the cells wide enough for clients' values. Returns: the indexes
-	// that are in view.
+	// Makes the rows as high as the room allows, and the cells wide enough for clients' values.
+	// Returns: the indexes that are in view.
 	layOut(rows, last, chars, isLecture) {
 		const { scroll, element, width } = this, high = Math.floor(Math.max(LOWEST, Math.min(isLecture ? IN_LECTURE : HIGHEST, width / BROAD, (this.height - INDEXES - BELOW) / rows)));
 		const isTall = high >= TALL_ROW_PX, wide = Math.round(isTall ? high * Math.max(0.9, 0.26 * chars) + 12 : 8 * chars + 24), beside = high + 4;

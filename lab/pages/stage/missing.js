@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// In a handout, finds the step of the lab that keeps the cluster from electing a leader or from committing. The clue is
-// which expected event does not happen.
+// In a handout, finds the step of the lab that keeps the cluster from electing a leader or from
+// committing. The clue is which expected event does not happen.
 import { ARRIVED } from "../parts/kinds.js";
 import { say } from "../parts/words.js";
 
@@ -8,8 +8,8 @@ const STILL = 2.2; // ticks after which an unmoved clock counts as stopped
 const SOON = 1.2; // ticks within which an answer should arrive
 const COMMITS = 7; // ticks within which an entry should commit, even if it waits for a heartbeat
 
-// The raft.c that the page was built from: whether it is a student's, its empty steps (["Election Step1", ...]), and
-// its text. atWork is true if the cluster runs this raft.c.
+// The raft.c that the page was built from: whether it is a student's, its empty steps (["Election
+// Step1", ...]), and its text. atWork is true if the cluster runs this raft.c.
 export const blanks = { student: false, empty: [], atWork: true, path: "raft/raft.c", text: "" };
 
 // The location of a step or function, such as "raft/raft.c:489", or "" if it is not in that file.
@@ -87,7 +87,8 @@ function diagnoseUnsent(scene, empty) {
 	return isIdle && scene.waiting() ? ["missing-late", leader, "Replication Step2"] : null;
 }
 
-// The event since which there has been no leader, or the leader has had an uncommitted entry. -1 if neither is true.
+// The event since which there has been no leader, or the leader has had an uncommitted entry. -1 if
+// neither is true.
 function stuckSince(scene) {
 	const { run, event, leader } = scene;
 	if (!leader)
@@ -100,8 +101,9 @@ function stuckSince(scene) {
 // "Election Step3" is e3 for raftLab_test.sh.
 const shortName = (step) => step.replace(/^(\w)\w* Step(\d+)$/, (_, kind, number) => kind.toLowerCase() + number);
 
-// A headline that replaces the usual one, or null: { tone, title, why, step }. It also has the title's key, the node
-// that the title names, and all steps that could be the cause. code is like the object blanks.
+// A headline that replaces the usual one, or null: { tone, title, why, step }. It also has the
+// title's key, the node that the title names, and all steps that could be the cause. code is like
+// the object blanks.
 export function whatIsMissing(scene, code = blanks) {
 	const { leader } = scene, since = stuckSince(scene), isStuck = since >= 0 && (!leader || scene.ticksSince(since) > COMMITS);
 	if (!code.student || !code.atWork || !(leader ? scene.reached(leader).length >= scene.needed : scene.canElect))

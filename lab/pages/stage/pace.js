@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// The speed of time: slow enough to follow while an important message is on its way, and faster otherwise.
+// The speed of time: slow enough to follow while an important message is on its way, and faster
+// otherwise.
 
 const FLIGHT = 1500; // milliseconds for the flight of an important message
 const FIRST_FLIGHT = 2600; // the same before the first leader, so that you can read the headline
-const WAITING = 1.9, STEADY = 0.9; // ticks a second: with no leader and no message in flight; otherwise
+// ticks a second: with no leader and no message in flight; otherwise
+const WAITING = 1.9, STEADY = 0.9;
 const QUICKENS = 700; // milliseconds that time takes to speed up again
 
 export class Pace {
@@ -22,7 +24,8 @@ export class Pace {
 	// Converts real milliseconds to simulated time, in thousandths of a tick.
 	pass(milliseconds, scene, flying) {
 		const wanted = this.wanted(scene, flying);
-		this.now = Math.min(wanted, this.now + (wanted - this.now) * milliseconds / QUICKENS); // slowing down is immediate
+		// slowing down is immediate
+		this.now = Math.min(wanted, this.now + (wanted - this.now) * milliseconds / QUICKENS);
 		return this.now * this.speed * milliseconds;
 	}
 }

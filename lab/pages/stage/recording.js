@@ -6,7 +6,8 @@ import { Entries } from "./entries.js";
 
 const LINE = /^\s*(\d+)(?:\.(\d{1,3}))?\s+(\S.*?)\s*$/;
 
-// Splits a run's text into actions, which are the timed lines as [time, what], and head, which is all other lines.
+// Splits a run's text into actions, which are the timed lines as [time, what], and head, which is
+// all other lines.
 export function readText(text) {
 	const head = [], actions = [];
 	for (const line of text.split("\n")) {
@@ -72,14 +73,15 @@ export class Recording {
 		}
 	}
 
-	// No event records a pause, because a paused node does nothing. A node that is stopped during a pause restarts
-	// unpaused.
+	// No event records a pause, because a paused node does nothing. A node that is stopped during a
+	// pause restarts unpaused.
 	readActions(text) {
 		this.version++;
 		this.pauses = readText(text).actions.map(([at, what]) => [at, ...what.split(/\s+/)]).filter(([, word]) => ["pause", "resume", "crash"].includes(word));
 	}
 
-	// Whether a node's clock has never moved. That happens with a raft.c that does not advance the clock yet.
+	// Whether a node's clock has never moved. That happens with a raft.c that does not advance the
+	// clock yet.
 	isAsleep(place, event) {
 		const first = this.run.before[place].views.findIndex((view) => view.e > 0 || view.role !== "F");
 		return this.maySleep && (first < 0 || this.run.before[place].events[first] > event);

@@ -37,12 +37,13 @@ export class Ring {
 		this.r = Math.max(21, Math.min(76, size * (places.length > 5 ? 0.082 : 0.1)));
 		const above = this.r + 24 + 2.3 * ballotSize(this.r), below = this.r + captionDrop(this.r) + this.captionSize, beside = Math.max(this.r + 16, 2.8 * this.leastWord);
 		const high = Math.max(40, (height - above - below) / 2);
-		// With an odd number of nodes, no node is at the very bottom. The ring is shifted so that the nodes are
-		// centred.
+		// With an odd number of nodes, no node is at the very bottom. The ring is shifted so that
+		// the nodes are centred.
 		const lowest = Math.max(...places.map((_, i) => -Math.cos(2 * Math.PI * i / places.length)), 0.01);
 		const space = high * 2 / (1 + lowest), wide = Math.min(width / 2 - beside, space * WIDEST), tall = places.length > 1 ? Math.min(space, wide * TALLEST) : 0;
 		const middle = above + tall + (space - tall) * (1 + lowest) / 2;
-		this.middle = { x: width / 2 - (places.length === 1 ? Math.min(width / 2 - 34, 3.2 * this.r) : 0), y: middle }; // for the client
+		// for the client
+		this.middle = { x: width / 2 - (places.length === 1 ? Math.min(width / 2 - 34, 3.2 * this.r) : 0), y: middle };
 		const old = this.spots;
 		this.spots = new Map(places.map((place, i) => {
 			const angle = 2 * Math.PI * i / places.length;
@@ -64,7 +65,8 @@ export class Ring {
 		return moves;
 	}
 
-	// The line from the edge of node a to the edge of node b, shifted `aside` pixels to the right of that direction.
+	// The line from the edge of node a to the edge of node b, shifted `aside` pixels to the right
+	// of that direction.
 	line(a, b, aside = 0) {
 		const from = this.spots.get(a), to = this.spots.get(b);
 		if (!from || !to)
@@ -102,7 +104,8 @@ export class Ring {
 		return best;
 	}
 
-	// The links that a stroke crosses: [{ a, b, share }]. share is the fraction of the way from a to b.
+	// The links that a stroke crosses: [{ a, b, share }]. share is the fraction of the way from a
+	// to b.
 	crossed(points) {
 		return this.links().flatMap(([a, b]) => {
 			const { x1, y1, x2, y2 } = this.line(a, b);
@@ -116,7 +119,8 @@ export class Ring {
 	}
 }
 
-// Where the line from (x1, y1) to (x2, y2) crosses the line from p to q, as a fraction of the first line, or null.
+// Where the line from (x1, y1) to (x2, y2) crosses the line from p to q, as a fraction of the first
+// line, or null.
 function meet(x1, y1, x2, y2, p, q) {
 	const dx = x2 - x1, dy = y2 - y1, ex = q.x - p.x, ey = q.y - p.y, across = dx * ey - dy * ex;
 	if (!across)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The stage draws a cluster at one moment. A button covers each node, for keyboards, screen readers and touch.
+// The stage draws a cluster at one moment. A button covers each node, for keyboards, screen readers
+// and touch.
 //
 // The stage uses these parts of a scene (scene.js):
 //
@@ -25,7 +26,8 @@ const SMALL = 260; // pixels; a smaller stage shows little more than the nodes
 const EASE = 110; // milliseconds in which a jump of a value is smoothed out
 
 export class Stage {
-	// label is the stage's name for screen readers. choose(place) is called when a node's button is pressed.
+	// label is the stage's name for screen readers. choose(place) is called when a node's button is
+	// pressed.
 	constructor(label, choose) {
 		this.choose = choose;
 		this.ring = new Ring();
@@ -47,7 +49,8 @@ export class Stage {
 		this.isSmall = Math.min(this.width, this.height) < SMALL;
 	}
 
-	// The stage's own state. No new drawing is needed while this and the scene stay the same, and nothing moves.
+	// The stage's own state. No new drawing is needed while this and the scene stay the same, and
+	// nothing moves.
 	get cacheKey() {
 		return JSON.stringify([this.width, this.height, this.ring.leastWord, this.pointed, this.chosen, this.hinted, this.celebrated, this.knife?.length]);
 	}
@@ -114,7 +117,8 @@ export class Stage {
 		}
 	}
 
-	// Draws a cut link. An arrow shows the direction that still works. way is 1 or -1 along the line, or 0 for none.
+	// Draws a cut link. An arrow shows the direction that still works. way is 1 or -1 along the
+	// line, or 0 for none.
 	drawCut(pen, line, scar, way, style) {
 		const { x1, y1, x2, y2, ux, uy } = line, gap = 13 / Math.max(40, Math.hypot(x2 - x1, y2 - y1)), [x, y] = pointOn(line, scar);
 		for (const part of [[0, Math.max(0, scar - gap)], [1, Math.min(1, scar + gap)]])

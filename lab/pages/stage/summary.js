@@ -20,7 +20,8 @@ export function listed(ids) {
 	return ids.length < 2 ? String(ids[0] ?? "") : `${ids.slice(0, -1).join(say("comma"))}${say("and")}${ids.at(-1)}`;
 }
 
-// Why a node asks for votes: { clock, again, old }. clock: it timed out. again: it asked before, and was not elected.
+// Why a node asks for votes: { clock, again, old }. clock: it timed out. again: it asked before,
+// and was not elected.
 // old: a leader of an older term whose messages still reach the node.
 function electionCause(scene, node) {
 	const { run } = scene, { place, view } = node, since = scene.asksSince(node), before = run.previous[since];
@@ -48,15 +49,16 @@ function describeCandidates(scene) {
 	return headlineFor("vote", key, [id, view.term], asksFirst ? "summary-asks-why" : "summary-stands-why", [yes.length, needed, voters.length]);
 }
 
-// Describes a client's request that the leader has not committed yet. An entry of an earlier term must wait for an
-// entry of the leader's own term.
+// Describes a client's request that the leader has not committed yet. An entry of an earlier term
+// must wait for an entry of the leader's own term.
 function describeWaiting({ leader }, { term, label }) {
 	if (term < leader.view.term)
 		return describeEntry(label, "summary-inherited", "summary-inherited-change", "summary-inherited-why", [term, leader.view.term]);
 	return describeEntry(label, "summary-write", "summary-change", "summary-write-why");
 }
 
-// Two leaders at once: the older one can't commit anything new once more than half know of the newer term.
+// Two leaders at once: the older one can't commit anything new once more than half know of the
+// newer term.
 function describeTwoLeaders({ needed, voters }, old, { id, view }) {
 	const ahead = voters.filter((node) => node.view.term >= view.term).length;
 	return headlineFor("vote", "summary-two", [old.id, old.view.term, id, view.term], ahead >= needed ? "summary-two-why" : "", [ahead, voters.length, view.term, old.id]);
@@ -77,7 +79,8 @@ function describeLeader(scene) {
 	if (done)
 		return describeEntry(done, "summary-done", "summary-changed", "summary-done-why", [needed, voters.length], "summary-changed-why");
 	if (since > 0 && scene.ticksSince(since) < NEWLY) {
-		const then = scene.electorate({ view: scene.run.previous[since] }); // the members may have changed since
+		// the members may have changed since
+		const then = scene.electorate({ view: scene.run.previous[since] });
 		return headlineFor("good", "summary-elected", [id, view.term], then.voters.length > 1 ? "summary-elected-why" : "summary-single-why", [then.needed, then.voters.length]);
 	}
 	const away = voters.filter((node) => !reached.includes(node)).map((node) => node.id);

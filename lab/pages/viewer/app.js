@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The viewer: the run, the current view of it, and the parts that show it. All changes go through here, and the parts
-// are redrawn once before the next frame.
+// The viewer: the run, the current view of it, and the parts that show it. All changes go through
+// here, and the parts are redrawn once before the next frame.
 import { el, icon, iconButton } from "../parts/dom.js";
 import { say, speak, inLanguage, languageName, switchLanguage } from "../parts/words.js";
 import { readColours, watchTheme, watchPrinting, stillness } from "../parts/theme.js";
@@ -111,7 +111,8 @@ export class App {
 		this.overview?.layOut();
 	}
 
-	// Shows the place that the address names, or else the run's own starting place. A small run is shown whole.
+	// Shows the place that the address names, or else the run's own starting place. A small run is
+	// shown whole.
 	begin() {
 		const { run, view } = this, asked = readHash();
 		view.fit();
@@ -143,7 +144,8 @@ export class App {
 		const at = axis.at[this.cursor], least = Math.max(view.least, NEAR[axis.mode]);
 		if (near && view.scale < least) {
 			view.scale = least;
-			view.left = at - Math.min(view.width * 0.6, view.width - view.behind) / least; // with room for the callout
+			// with room for the callout
+			view.left = at - Math.min(view.width * 0.6, view.width - view.behind) / least;
 		}
 		if (!still) {
 			view.clamp();

@@ -31,7 +31,8 @@ export function lineBetween({ view, lanes }, m, x1, x2) {
 	}
 }
 
-const LOSS_LARGER = { [LOST]: 0, [CUT]: 1, [DOWN]: 0.5 }; // pixels, so that all signs look equally large
+// pixels, so that all signs look equally large
+const LOSS_LARGER = { [LOST]: 0, [CUT]: 1, [DOWN]: 0.5 };
 const lossOf = (c, delivery, [x1, y1, x2, y2], r) => lossPath(c, delivery, x2, y2, r + LOSS_LARGER[delivery], x2 - x1, y2 - y1);
 const dashOf = (m) => (m.copy ? [6, 4] : m.delivery === ON_WAY ? [1.5, 4] : []);
 const pointsOf = ([x1, y1, x2, y2]) => [[x1, y1], [x2, y2]];
@@ -67,7 +68,8 @@ function drawEnds(pen, ends, r) {
 	});
 }
 
-// The ends of messages that don't arrive. They lie above the bands, where they are easily overlooked.
+// The ends of messages that don't arrive. They lie above the bands, where they are easily
+// overlooked.
 export function drawLosses(pen, app, seen) {
 	if (seen.length >= MOST_MARKED)
 		return;
@@ -80,7 +82,8 @@ export function drawLosses(pen, app, seen) {
 	}, { stroke: app.colours.bad, width: 2 });
 }
 
-// Draws one message along a line, with its end. The sizes are for its line, its marker, and its loss sign.
+// Draws one message along a line, with its end. The sizes are for its line, its marker, and its
+// loss sign.
 export function drawArrow(pen, m, line, { width, marker, loss, lossWidth, alpha }) {
 	pen.line(pointsOf(line), { stroke: pen.colours.kinds[m.group], width, dash: dashOf(m), alpha });
 	if (m.delivery === ARRIVED)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The position of events and messages on the long axis. In mode "time" an event stands at its time, in ticks. In mode
-// "event" events follow each other, so that none hides another; ticks that change nothing take little room.
+// The position of events and messages on the long axis. In mode "time" an event stands at its time,
+// in ticks. In mode "event" events follow each other, so that none hides another; ticks that change
+// nothing take little room.
 import { ON_WAY } from "../parts/kinds.js";
 import { lastAtMost } from "../parts/sorted.js";
 
@@ -12,11 +13,13 @@ export class Axis {
 	// goesOn: the run has not ended, so a message on its way reaches as far as it is due.
 	constructor(run, mode, goesOn = false) {
 		Object.assign(this, { run, mode, goesOn, at: [], filled: 0.5, begin: [], finish: [], bends: new Map() });
-		this.blocks = []; // the span of each BLOCK messages, to find the visible ones without a full scan
+		// the span of each BLOCK messages, to find the visible ones without a full scan
+		this.blocks = [];
 		this.grow([]);
 	}
 
-	// Places the run's new events and messages. changed: the numbers of messages whose delivery has changed.
+	// Places the run's new events and messages. changed: the numbers of messages whose delivery has
+	// changed.
 	grow(changed) {
 		const { run, at } = this, byTime = this.mode === "time";
 		for (let e = at.length; e < run.count; e++) {
@@ -45,7 +48,8 @@ export class Axis {
 		block.finish = Math.max(block.finish, this.finish[i]);
 	}
 
-	// Returns a message's progress, from 0 to 1. A message that is delayed on its way continues more slowly.
+	// Returns a message's progress, from 0 to 1. A message that is delayed on its way continues
+	// more slowly.
 	share(i, position) {
 		const begin = this.begin[i], finish = this.finish[i], bend = this.bends.get(i) ?? { at: begin, share: 0 };
 		if (position < bend.at && bend.at > begin)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// When you zoom out, messages are counted instead of drawn. Bars above a lane count the messages that reach the node,
-// by kind. Bars below it count the lost ones. The counts are computed once, for bins of several widths, each twice as
-// wide as the one before.
+// When you zoom out, messages are counted instead of drawn. Bars above a lane count the messages
+// that reach the node, by kind. Bars below it count the lost ones. The counts are computed once,
+// for bins of several widths, each twice as wide as the one before.
 import { GROUPS, HALF, ARRIVED } from "../parts/kinds.js";
 
 const BINS = 16384;
@@ -55,7 +55,8 @@ export class Density {
 		const space = Math.max(6, lanes.lane / 2 - HALF.L - 4), tall = space / this.scale;
 		const base = new Float32Array(last - first + 1);
 		run.ids.forEach((_, place) => {
-			// Draws a bar for each bin that has messages of a kind. top(height, bin) returns where the bar begins.
+			// Draws a bar for each bin that has messages of a kind. top(height, bin) returns where
+			// the bar begins.
 			const bars = (kind, fill, heightOf, top) => pen.path((c) => {
 				this.counts.get(place * 16 + kind)?.[level].subarray(first, last + 1).forEach((count, bin) => {
 					if (count)

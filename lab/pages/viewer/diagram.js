@@ -11,7 +11,8 @@ import { say } from "../parts/words.js";
 
 // With more messages than that in view, they are counted instead (density.js).
 const MOST_ARROWS = 1000;
-const SIGN_FONT = { weight: 600, align: "center", baseline: "alphabetic" }; // the words above a marked event
+// the words above a marked event
+const SIGN_FONT = { weight: 600, align: "center", baseline: "alphabetic" };
 
 function niceStep(least) {
 	const power = 10 ** Math.floor(Math.log10(least));
@@ -44,7 +45,8 @@ export class Diagram {
 		this.canvas.style.height = `${app.lanes.height}px`;
 	}
 
-	// Scrolls to the lanes of an event, if the lanes don't all fit. At the failure, these are all nodes at fault.
+	// Scrolls to the lanes of an event, if the lanes don't all fit. At the failure, these are all
+	// nodes at fault.
 	revealEvent(e) {
 		const { failure, place } = this.app.run;
 		for (const one of [place[e], ...(failure?.event === e ? [...failure.places].reverse() : [])])
@@ -131,7 +133,8 @@ export class Diagram {
 		pen.box(x(run.failure.event) - 1, AXIS_HEIGHT, 2, lanes.bottom, { fill: colours.bad });
 	}
 
-	// Marks the first difference from the reference. Its label goes beside the failure's label, if there is room.
+	// Marks the first difference from the reference. Its label goes beside the failure's label, if
+	// there is room.
 	drawLeft(pen, x) {
 		const { run, lanes, colours, view } = this.app;
 		if (!run.left)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part that you read first: which property broke and how that happened, or the points to notice.
+// The part that you read first: which property broke and how that happened, or the points to
+// notice.
 import { el, icon } from "../parts/dom.js";
 import { copyButton } from "../parts/widgets.js";
 import { say, inLanguage, languageName } from "../parts/words.js";
@@ -58,7 +59,8 @@ export class Explanation {
 					copyButton(() => run.command, app.toast, { id: "copy-command" })))));
 	}
 
-	// Marks the explanation's last line at or before the cursor. When that line changes, it is scrolled into view.
+	// Marks the explanation's last line at or before the cursor. When that line changes, it is
+	// scrolled into view.
 	update() {
 		const now = this.lines.findLastIndex((line) => line.event <= this.app.cursor);
 		this.items.forEach((item, i) => {

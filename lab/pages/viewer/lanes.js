@@ -7,7 +7,8 @@ export const AXIS_HEIGHT = 26;
 const CUT_HEIGHT = 20, CLIENT_ROW = 17, GAP = 6;
 const LANE_LEAST = 48, LANE_LEAST_MANY = 36, LANE_MOST = 128;
 
-// Half the height of a band. In a low lane it is less than usual, so that the messages between lanes stay visible.
+// Half the height of a band. In a low lane it is less than usual, so that the messages between
+// lanes stay visible.
 export const halfIn = ({ lane }, role) => Math.min(HALF[role], lane * 0.33);
 export const isLow = ({ lane }) => lane < LANE_LEAST_MANY;
 
@@ -42,8 +43,8 @@ export class Lanes {
 	}
 }
 
-// Assigns the clients' operations to rows, so that overlapping operations are in different rows. There
-// are at most `most` rows.
+// Assigns the clients' operations to rows, so that overlapping operations are in different rows.
+// There are at most `most` rows.
 export class Clients {
 	constructor(run, axis, most = run.ids.length > 5 ? 2 : 3) {
 		const ends = [];

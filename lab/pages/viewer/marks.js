@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Draws the marks at a node (ticks of its clock, votes, commits, notes), and the requests of clients.
+// Draws the marks at a node (ticks of its clock, votes, commits, notes), and the requests of
+// clients.
 import { HALF, LOST } from "../parts/kinds.js";
 import { lastAtMost } from "../parts/sorted.js";
 import { drawFlag, lossPath } from "../parts/shapes.js";

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The state of each node at the cursor, with the logs one below the other, index by index, as in the paper's figures.
+// The state of each node at the cursor, with the logs one below the other, index by index, as in
+// the paper's figures.
 import { el } from "../parts/dom.js";
 import { say } from "../parts/words.js";
 import { confText } from "./describe.js";

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The slider: a strip of the whole run, which shows the leaders, the failure and the visible range. The strip lies
-// under an ordinary range input, which moves the cursor. When the diagram shows the whole run, it lines up with the
-// strip.
+// The slider: a strip of the whole run, which shows the leaders, the failure and the visible range.
+// The strip lies under an ordinary range input, which moves the cursor. When the diagram shows the
+// whole run, it lines up with the strip.
 import { el } from "../parts/dom.js";
 import { Pen } from "../parts/pen.js";
 import { eventText } from "./describe.js";
@@ -10,7 +10,8 @@ import { say } from "../parts/words.js";
 
 const STEPS = 10000;
 const STRIP_HEIGHT = 34;
-const THICKNESS = { F: 0.3, "-": 0.12, P: 0.85, C: 0.85, L: 1 }; // of a lane, by role; later roles lie on top
+// of a lane, by role; later roles lie on top
+const THICKNESS = { F: 0.3, "-": 0.12, P: 0.85, C: 0.85, L: 1 };
 
 export class Overview {
 	constructor(app) {
@@ -28,7 +29,8 @@ export class Overview {
 		return BEFORE + position / this.app.axis.end * (this.width - 2 * BEFORE);
 	}
 
-	// Draws the fixed parts of the strip. They are redrawn when the run, its axis or the colours change.
+	// Draws the fixed parts of the strip. They are redrawn when the run, its axis or the colours
+	// change.
 	picture() {
 		const { run, axis, colours } = this.app, picture = el("canvas"), pen = new Pen(picture, this.width, STRIP_HEIGHT, colours);
 		const x = (e) => this.x(axis.of(e)), lane = (STRIP_HEIGHT - 8) / Math.max(1, run.ids.length);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mouse and fingers on the diagram: drag to pan, use the wheel or two fingers to zoom, and tap to go to an event. On a
-// touch screen, the page still scrolls up and down. The wheel also scrolls if content is out of sight. Then it zooms
-// only with Ctrl, which a touchpad sends for a pinch.
+// Mouse and fingers on the diagram: drag to pan, use the wheel or two fingers to zoom, and tap to
+// go to an event. On a touch screen, the page still scrolls up and down. The wheel also scrolls if
+// content is out of sight. Then it zooms only with Ctrl, which a touchpad sends for a pinch.
 import { arrowOf } from "./arrows.js";
 import { pointIn } from "../parts/dom.js";
 import { HALF } from "../parts/kinds.js";
@@ -24,7 +24,8 @@ function distance(x, y, [x1, y1, x2, y2]) {
 	return Math.hypot(x - x1 - along * dx, y - y1 - along * dy);
 }
 
-// Returns {event, message?, op?} at (x, y) of the canvas, or null. near: the greatest distance that counts as a hit.
+// Returns {event, message?, op?} at (x, y) of the canvas, or null. near: the greatest distance that
+// counts as a hit.
 function pick(app, x, y, near) {
 	const { run, lanes, view, axis, clients } = app, at = x - lanes.gutter;
 	if (at < 0 || !run.count)

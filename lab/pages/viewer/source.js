@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A drawer with the compiled source. It opens at the line that logged, or at the function that handled the event.
+// A drawer with the compiled source. It opens at the line that logged, or at the function that
+// handled the event.
 import { el } from "../parts/dom.js";
 import { closeButton, copyButton } from "../parts/widgets.js";
 import { say } from "../parts/words.js";
@@ -28,8 +29,8 @@ function actual(name, role) {
 	return role === "F" ? (name === "step_leader_prop" ? "step_follower_prop" : "raft_step_follower") : "raft_step_candidate";
 }
 
-// Returns the line of a function's definition (from 1), or 0. In a definition, the name is in a line that is not
-// indented, and "{" comes before any ";".
+// Returns the line of a function's definition (from 1), or 0. In a definition, the name is in a
+// line that is not indented, and "{" comes before any ";".
 function lineOf(lines, name) {
 	for (let i = 0; i < lines.length; i++) {
 		const at = lines[i].indexOf(`${name}(`);
@@ -44,7 +45,8 @@ function lineOf(lines, name) {
 
 const WORD = /(\/\*.*?(?:\*\/|$)|\/\/.*$)|("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*')|\b(if|else|for|while|do|switch|case|default|break|continue|return|goto|static|const|struct|enum|union|void|bool|int|unsigned|long|char|sizeof|true|false|NULL)\b|^(#\w+)/g;
 
-// Highlights the comments, strings and keywords of one line. comment: the line begins inside a comment.
+// Highlights the comments, strings and keywords of one line. comment: the line begins inside a
+// comment.
 function paint(text, comment) {
 	const parts = [];
 	let at = 0;
@@ -106,7 +108,8 @@ export class Source {
 		return name ? [name, this.functionLine(name)] : null;
 	}
 
-	// Returns a button that opens the drawer at a line, or plain text if the source has no such line.
+	// Returns a button that opens the drawer at a line, or plain text if the source has no such
+	// line.
 	link(line, text) {
 		const { source } = this.app.run;
 		if (!source || line < 1 || line > this.lines.length)

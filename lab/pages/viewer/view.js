@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The visible part of the axis. left is the position at the left edge, and scale is the pixels per position.
+// The visible part of the axis. left is the position at the left edge, and scale is the pixels per
+// position.
 
 const MOST_SCALE = { event: 220, time: 4000 };
 export const BEFORE = 24; // pixels free before the run
@@ -17,8 +18,8 @@ export class View {
 		this.most = MOST_SCALE[axis.mode];
 	}
 
-	// If the whole run was visible, it stays visible. Otherwise the middle stays in the middle, and the current place
-	// stays in view if it was in view.
+	// If the whole run was visible, it stays visible. Otherwise the middle stays in the middle, and
+	// the current place stays in view if it was in view.
 	resize(width, place, whole) {
 		if (width === this.width)
 			return;

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Computes questions from real runs. Only the teacher's tree can, because the wrong options come from lab/mutants/.
+"""Computes questions from real runs. Only the teacher's tree can, because the wrong options come
+from lab/mutants/.
 
     make([("vote-logs", 17), ("commit-count", 3)])
 
-Each topic has a file in topics/ with the scripts of its kinds. scene.py says what a script does, and proof.py says how
-a script becomes a question. The kinds in safety/ ask about all runs, and have their own proofs."""
+Each topic has a file in topics/ with the scripts of its kinds. scene.py says what a script does,
+and proof.py says how a script becomes a question. The kinds in safety/ ask about all runs, and have
+their own proofs."""
 
 import multiprocessing
 import os
@@ -38,7 +40,8 @@ def _make_here(wanted: list[tuple[str, int]]) -> list[Question]:
 
 
 def make(wanted: list[tuple[str, int]]) -> list[Question]:
-    """A question for each kind and seed, always the same one. Raises ValueError with a message for the teacher."""
+    """A question for each kind and seed, always the same one. Raises ValueError with a message for
+    the teacher."""
     for kind, _ in wanted:
         if kind not in KINDS:
             raise ValueError(f"there is no kind of question {kind}; the kinds are {', '.join(KINDS)}")

@@ -11,8 +11,8 @@ Wanted = tuple[str, int]  # the kind and the seed of a question
 Kinds = dict[str, list[str]]  # the kinds of each topic
 
 SEEDS = range(100_000, 1_000_000)  # far from the small seeds of the questions for practice
-# A student with any of a topic's most common misconceptions fails each of these kinds, except in a control.
-# compute/misconceptions_test.py lists the misconceptions.
+# A student with any of a topic's most common misconceptions fails each of these kinds, except in a
+# control. compute/misconceptions_test.py lists the misconceptions.
 CORE = {"vote-logs", "vote-election", "term-timeouts", "term-vote", "match-late", "commit-old-term",
         "commit-old-entry", "restart-vote", "restart-state", "read-confirm", "read-deposed"}
 
@@ -44,7 +44,8 @@ def _decisive(kind: str, seed: int) -> Wanted:
 
 
 def questions(kinds: list[str], count: int, *causes: object) -> list[Wanted]:
-    """A student's questions on one topic. The first is of a core kind, if the topic has one, and no control."""
+    """A student's questions on one topic. The first is of a core kind, if the topic has one, and no
+    control."""
     order = shuffled(kinds, *causes, "kinds")
     core = [kind for kind in order if kind in CORE][:1]
     first, *rest = _in_turn(core + [kind for kind in order if kind not in core], count, *causes)
@@ -52,8 +53,9 @@ def questions(kinds: list[str], count: int, *causes: object) -> list[Wanted]:
 
 
 def pools(kinds: list[str], share: int, size: int, *causes: object) -> list[tuple[int, list[Wanted]]]:
-    """A topic's groups of about `size` questions, for a platform that draws by itself. Each comes with the number of
-    questions that a student gets from it. As on a sheet, one of them is of a core kind, and no control."""
+    """A topic's groups of about `size` questions, for a platform that draws by itself. Each comes
+    with the number of questions that a student gets from it. As on a sheet, one of them is of a
+    core kind, and no control."""
     order = shuffled(kinds, *causes, "kinds")
     core = [kind for kind in order if kind in CORE]
     if not core:
@@ -79,7 +81,8 @@ def seating(sheets: list[list[Wanted]]) -> list[int]:
     def shared(left: int | None, right: int | None) -> int:
         return 0 if left is None or right is None else len(kinds[left] & kinds[right]) ** 2
 
-    # Reverse a part of the row as long as that helps. Each reversal lowers the sum of shared(), so this ends.
+    # Reverse a part of the row as long as that helps. Each reversal lowers the sum of shared(), so
+    # this ends.
     row: list[int | None] = [None, *range(len(sheets)), None]
     has_improved = True
     while has_improved:

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Printed sheets keep their key, and typed letters find their sheets. The last line is "N passed, M failed"."""
+"""Printed sheets keep their key, and typed letters find their sheets. The last line is "N passed, M
+failed"."""
 
 import csv
 import io
@@ -16,7 +17,8 @@ from lab.questions.sheets.key import options, read_key
 from lab.questions.sheets.letters import read_letters
 from lab.questions.sheets.testing import Case, example
 
-# From the first release with `make questions`: N=2 SEED=2027 TOPICS="votes commit". Styles and scripts are removed.
+# From the first release with `make questions`: N=2 SEED=2027 TOPICS="votes commit". Styles and
+# scripts are removed.
 OLD = {path.name: path.read_bytes() for path in Path(__file__).with_name("old_folder").iterdir()}
 
 
@@ -107,7 +109,8 @@ class Keeping(Case):
     def test_an_earlier_key_without_its_sheets(self):
         out_folder.write(self.out, "questions", {"key.html": OLD["key.html"]})
         before = self.questions()
-        self.enrol("Name,ID", "Ada Lovelace,1", "Late,", "Wei Li,2", "Wei Li,2")  # one student in two sections
+        # one student in two sections
+        self.enrol("Name,ID", "Ada Lovelace,1", "Late,", "Wei Li,2", "Wei Li,2")
         self.make()
         self.assertEqual(self.questions() | before, self.questions())
         self.assertEqual([path.name for path in self.out.glob("sheets/*")], ["Late.html"])

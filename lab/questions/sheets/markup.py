@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The HTML of a question, which paper, Moodle and Canvas share. Canvas removes pictures, so logs are tables."""
+"""The HTML of a question, which paper, Moodle and Canvas share. Canvas removes pictures, so logs
+are tables."""
 
 import html
 

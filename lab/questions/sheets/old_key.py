@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads the questions from the HTML of a folder that has no key.json, because an earlier release wrote it. That
-markup no longer changes."""
+"""Reads the questions from the HTML of a folder that has no key.json, because an earlier release
+wrote it. That markup no longer changes."""
 
 import re
 import shlex
@@ -15,8 +15,9 @@ TOPICS = {"votes": ("Votes", "投票"), "terms": ("Terms", "任期"), "matching"
 
 
 def read(folder: Path) -> tuple[dict[str, str], dict[str, list[Question]], list[str]]:
-    """The settings, the questions by student in the order of the class list, and the students in the order of the
-    pile. If a student's sheet was deleted, the questions have only their options."""
+    """The settings, the questions by student in the order of the class list, and the students in
+    the order of the pile. If a student's sheet was deleted, the questions have only their
+    options."""
     key = (folder / "key.html").read_text(encoding="utf-8")
     overview = sections(key, "overview")[0]
     settings = dict(word.split("=") for word in shlex.split(overview.findtext(".//code", ""))[2:])

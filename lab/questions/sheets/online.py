@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Questions as Moodle XML, and as the zip that Canvas imports (QTI 1.2). Both systems draw questions for each
-student from groups, so the files contain no names."""
+"""Questions as Moodle XML, and as the zip that Canvas imports (QTI 1.2). Both systems draw
+questions for each student from groups, so the files contain no names."""
 
 import io
 import re
@@ -31,7 +31,8 @@ def whole_statement(question: Question, lang: str) -> str:
 
 
 def category(title: str, groups: list[Group], lang: str) -> str:
-    """The name of a quiz's category. An import adds to a category of the same name, so other content gets another."""
+    """The name of a quiz's category. An import adds to a category of the same name, so other
+    content gets another."""
     name = title.replace("<", "＜")  # Moodle would remove the rest as a tag
     return f"{name} [{hash_of(title, groups, lang) >> 32:08x}]"
 
@@ -66,7 +67,8 @@ def moodle_question(question: Question, lang: str) -> str:
 
 def canvas(title: str, groups: list[Group], lang: str) -> bytes:
     """A quiz that draws its questions from the groups."""
-    # An import replaces earlier objects that have the same identifier. So other content gets other identifiers.
+    # An import replaces earlier objects that have the same identifier. So other content gets other
+    # identifiers.
     quiz = f"raftlab{hash_of(title, groups, lang):016x}"
     sections = "".join(canvas_group(f"{quiz}_{at}", group, lang) for at, group in enumerate(groups))
     files = {
@@ -96,7 +98,8 @@ href="{quiz}/assessment_meta.xml"><file href="{quiz}/assessment_meta.xml"/></res
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w") as archive:
         for name, content in files.items():
-            entry = zipfile.ZipInfo(name)  # with a fixed date, so that the same seed gives the same bytes
+            # with a fixed date, so that the same seed gives the same bytes
+            entry = zipfile.ZipInfo(name)
             entry.external_attr = 0o644 << 16
             archive.writestr(entry, XML + content, zipfile.ZIP_DEFLATED)
     return packed.getvalue()
@@ -136,7 +139,8 @@ def canvas_item(ident: str, question: Question, lang: str) -> str:
                      for name, option in options.items())
     conditions = shows("general", "<other/>") + "".join(shows(name, chosen(name)) for name in options)
     reasons = "".join(feedback(name, material(option.reason[lang])) for name, option in options.items())
-    # Canvas takes an option's points from the last condition that names it. So the score is set last.
+    # Canvas takes an option's points from the last condition that names it. So the score is set
+    # last.
     return f"""<item ident="{ident}" title="{escape(question.name)}">
 <itemmetadata><qtimetadata>{metadata}</qtimetadata></itemmetadata>
 <presentation>{material(whole_statement(question, lang), "html")}

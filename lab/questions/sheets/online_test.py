@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads our files by the rules of the importers of Moodle and Canvas. The last line is "N passed, M failed".
+"""Reads our files by the rules of the importers of Moodle and Canvas. The last line is "N passed, M
+failed".
 
 Moodle's rules are in question/format.php and question/format/xml/format.php. Canvas's are in
 gems/plugins/qti_exporter/lib/qti/ and gems/canvas_sanitize/."""
@@ -14,7 +15,8 @@ from xml.etree import ElementTree
 from lab.base import testing
 from lab.questions.sheets.testing import TOPICS, Case, example
 
-# Canvas removes other elements, attributes and styles. These are the parts of its lists that concern text and tables.
+# Canvas removes other elements, attributes and styles. These are the parts of its lists that
+# concern text and tables.
 ELEMENTS = set("div p ol ul li b strong em small code table thead tbody tr th td".split())
 ATTRIBUTES = {"class", "style", "scope"}
 STYLES = set("border border-collapse padding margin text-align font-weight font-size white-space width".split())
@@ -116,7 +118,8 @@ class Online(Case):
         for condition in item.iterfind(".//{*}respcondition"):
             for chosen in condition.iterfind(".//{*}varequal"):
                 self.assertEqual(chosen.get("respident"), item.find(".//{*}response_lid").get("ident"))
-                scores[chosen.text] = float(condition.findtext("{*}setvar[@varname='SCORE']", "0"))  # the last counts
+                # the last counts
+                scores[chosen.text] = float(condition.findtext("{*}setvar[@varname='SCORE']", "0"))
                 for link in condition.iterfind("{*}displayfeedback"):
                     reasons.setdefault(chosen.text, feedback[link.get("linkrefid")])
         labels = {label.get("ident"): label.findtext(".//{*}mattext[@texttype='text/plain']")

@@ -42,7 +42,8 @@ def sheets(pile: list[Sheet], frame: Frame) -> str:
 
 
 def key(pile: list[Sheet], topics: dict[str, Words], settings: str, frame: Frame) -> str:
-    """A table of the right letters, then the reasons for each sheet. settings: the command that made the sheets."""
+    """A table of the right letters, then the reasons for each sheet. settings: the command that
+    made the sheets."""
     lang = frame.lang
     numbers = "".join(f"<th>{at + 1}</th>" for at in range(len(pile[0].questions)))
     rows = "".join(f"<tr><th>{student(sheet)}</th>" + "".join(f"<td>{letter}</td>" for letter in sheet.letters)
@@ -77,7 +78,8 @@ def parts(sheet: Sheet) -> list[list[tuple[int, Question]]]:
 
 
 def pages(sheet: Sheet, frame: Frame) -> Iterable[str]:
-    """A front with the boxes and the conventions, and a back, for each piece of paper. A short sheet has no back."""
+    """A front with the boxes and the conventions, and a back, for each piece of paper. A short
+    sheet has no back."""
     lang, has_back = frame.lang, len(sheet.questions) > PER_LEAF // 2
     top = brand(frame, version=sheet.version)
     for part in parts(sheet):

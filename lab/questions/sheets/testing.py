@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""For tests: questions that cost no time to make, with texts that need escaping, and a way to run the command."""
+"""For tests: questions that cost no time to make, with texts that need escaping, and a way to run
+the command."""
 
 import contextlib
 import io

@@ -14,7 +14,8 @@ from lab.runs.gallery.scenario import HERE, Scenario
 WIDTH, HEIGHT = 600, 335  # of the drawing
 CHARACTERS = 94  # in a line of text, with the widest fonts
 LINE = 15
-# The meaning of each colour, by its class in the picture. A role is drawn as a band, a message as a line.
+# The meaning of each colour, by its class in the picture. A role is drawn as a band, a message as a
+# line.
 KEY = {"role-F": "follower", "role-P": "pre-candidate", "role-C": "candidate", "role-L": "leader", "role-down": "down",
        "kind-prevote": "MsgPreVote", "kind-vote": "MsgVote", "kind-app": "MsgApp", "kind-beat": "MsgHeartbeat",
        "kind-snap": "MsgSnap", "kind-read": "MsgReadIndex", "kind-transfer": "MsgTimeoutNow"}
@@ -27,7 +28,8 @@ def read(path: str) -> str:
 
 
 def style() -> str:
-    """The gallery's rules for pictures, with the colours in them: not every viewer knows variables."""
+    """The gallery's rules for pictures, with the colours in them: not every viewer knows
+    variables."""
     light = re.sub(r"light-dark\((#\w+), #\w+\)", r"\1", read("pages/parts/theme.css").split("\n}\n")[0])
     colours = dict(re.findall(r"(--[\w-]+): ([^;]+);", light))
     rules = re.findall(r"(?m)^svg (?:text|path|rect|\.).*$", read("runs/gallery/index.html"))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Does the viewer say what the explanation says? node same_words.mjs FOLDER PAGE... (sim_test.py starts it). FOLDER has
-// the viewer's modules. Each sentence of an explanation that the viewer does not say at its event is printed.
+// Does the viewer say what the explanation says? node same_words.mjs FOLDER PAGE... (sim_test.py
+// starts it). FOLDER has the viewer's modules. Each sentence of an explanation that the viewer does
+// not say at its event is printed.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -10,8 +11,8 @@ globalThis.document = { documentElement: {} };
 globalThis.navigator ??= { language: "en" };
 const load = (name) => import(pathToFileURL(join(folder, name)));
 const [{ Run }, { switchLanguage }, { eventText, changeTexts }] = await Promise.all(["run.js", "../parts/words.js", "describe.js"].map(load));
-// Only the explanation looks at refusals, and at the log of a node that votes: the viewer shows messages and logs
-// beside its words.
+// Only the explanation looks at refusals, and at the log of a node that votes: the viewer shows
+// messages and logs beside its words.
 const OWN = /^(refuses|its own last entry|在任期 \d+ 拒绝|自己的最后日志条目)/;
 
 let count = 0;

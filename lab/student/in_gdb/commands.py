@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The commands of `gdb cluster`. Each raises gdb.GdbError if it cannot be done, and changes nothing then."""
+"""The commands of `gdb cluster`. Each raises gdb.GdbError if it cannot be done, and changes nothing
+then."""
 
 import contextlib
 import functools
@@ -171,7 +172,8 @@ class Commands:
             if member.is_up():
                 session.run()
         if member.has_raft():
-            session.event.is_hidden = bool(session.event.signal)  # the first line of the raft thread is of no interest
+            # the first line of the raft thread is of no interest
+            session.event.is_hidden = bool(session.event.signal)
             session.notes.append(say("cluster-is-running", member=name))
         session.arrive()
 
@@ -272,7 +274,8 @@ def install() -> None:
     set_up_gdb()
     commands = Commands()
     add = commands.add
-    for name in ("run", "start", "starti"):  # gdb's own commands would start a member outside the simulation
+    # gdb's own commands would start a member outside the simulation
+    for name in ("run", "start", "starti"):
         Command(name, say("help-run"), commands.run)
     Command("raft-help", say("help-help"), lambda: print(SETTINGS["help"]))
     add("continue [COUNT]", "continue", commands.proceed, repeats=True)

@@ -38,7 +38,8 @@ def is_idle(server: gdb.Value) -> bool:
 
 
 class Blank(gdb.Breakpoint):
-    """The breakpoint of a blank. It stops once, until it is armed again. applies: whether it may stop now."""
+    """The breakpoint of a blank. It stops once, until it is armed again. applies: whether it may
+    stop now."""
 
     def __init__(self, name: str, place: str, applies: Callable[[], bool]) -> None:
         super().__init__(place)
@@ -67,8 +68,8 @@ def break_in_blanks(applies: Callable[[], bool] = lambda: True) -> list[Blank]:
 
 
 class Hook(gdb.Breakpoint):
-    """A hidden breakpoint that calls a function, and stops without a message if the function returns True.
-    At the end of a `with` block, the hook is deleted."""
+    """A hidden breakpoint that calls a function, and stops without a message if the function
+    returns True. At the end of a `with` block, the hook is deleted."""
 
     def __init__(self, place: str, handler: Callable[[], bool]) -> None:
         super().__init__(place, internal=True)
@@ -86,8 +87,8 @@ class Hook(gdb.Breakpoint):
 
 
 class Command(gdb.Command):
-    """A command that passes its words to a function. usage: such as "put KEY VALUE [MEMBER]"; the name is its words
-    in lower case. repeats: whether an empty line runs the command again."""
+    """A command that passes its words to a function. usage: such as "put KEY VALUE [MEMBER]"; the
+    name is its words in lower case. repeats: whether an empty line runs the command again."""
 
     def __init__(self, usage: str, text: str, function: Callable[..., None], repeats: bool = False) -> None:
         self.__doc__ = f"{text}\nUsage: {usage}"  # for `help`

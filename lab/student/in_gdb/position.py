@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Describes where a member has stopped, so that a second run with the same seed can stop there again.
+"""Describes where a member has stopped, so that a second run with the same seed can stop there
+again.
 
-The simulated clock advances at each switch of threads, so the time names a turn. Within the turn, the stack and the
-values of variables name the place. Neither depends on breakpoints, nor on the addresses that Linux has chosen."""
+The simulated clock advances at each switch of threads, so the time names a turn. Within the turn,
+the stack and the values of variables name the place. Neither depends on breakpoints, nor on the
+addresses that Linux has chosen."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""raft-back: starts the simulation again with the same seed, and repeats the student's actions up to an earlier stop.
+"""raft-back: starts the simulation again with the same seed, and repeats the student's actions up
+to an earlier stop.
 
-The student's breakpoints are off meanwhile. The run stops only where it must: where the student has caused an action,
-and at the stops within the same turn as such a stop or the last one."""
+The student's breakpoints are off meanwhile. The run stops only where it must: where the student has
+caused an action, and at the stops within the same turn as such a stop or the last one."""
 
 from typing import Any
 
@@ -27,7 +28,8 @@ def go_back(session: Session, count: int) -> None:
     target.actions, target.commands = [], []
     addresses = [member.server_address for member in session.members.values()]
     with session.without_breakpoints():
-        # A variable that has no value yet can differ between two runs. So each try compares fewer variables.
+        # A variable that has no value yet can differ between two runs. So each try compares fewer
+        # variables.
         for compared in (2, 1, 0):
             missed = replay(session, history, compared)
             if missed is None or session.watchdog.is_interrupted():

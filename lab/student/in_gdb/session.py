@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs the cluster of `gdb cluster` from stop to stop, and shows each stop.
 
-A command of ours resumes the cluster with run(), and ends with arrive(). After a command of gdb, such as `next`,
-arrive() is called before the prompt."""
+A command of ours resumes the cluster with run(), and ends with arrive(). After a command of gdb,
+such as `next`, arrive() is called before the prompt."""
 
 import contextlib
 import re
@@ -137,7 +137,8 @@ class Session:
         self.run(lambda: True)
 
     def restart(self, name: str) -> None:
-        """Starts a member again, unless another member crashes first. Requires: without_breakpoints()."""
+        """Starts a member again, unless another member crashes first. Requires:
+        without_breakpoints()."""
         for _ in range(2):  # the driver does earlier actions after the first checkpoint
             self.processes.observer.interrupt()
             if not self.run(lambda: True):
@@ -156,7 +157,8 @@ class Session:
             self.event = Event()
 
     def record(self, command: str, actions: list[list[Any]]) -> None:
-        """Does the actions of a command, and remembers them for raft-back. Each blank may then stop once."""
+        """Does the actions of a command, and remembers them for raft-back. Each blank may then stop
+        once."""
         for action in actions:
             self.act(action)
         self.history[-1].actions += actions
@@ -183,8 +185,8 @@ class Session:
                     point.enabled = True
 
     def resume(self) -> None:
-        """`continue` is our command, so this uses `signal 0`. gdb would run the `commands` of a breakpoint before we
-        have shown the stop, so they are taken away meanwhile."""
+        """`continue` is our command, so this uses `signal 0`. gdb would run the `commands` of a
+        breakpoint before we have shown the stop, so they are taken away meanwhile."""
         scripts = {point: point.commands for point in gdb.breakpoints() if point.visible and point.commands}
         for point, script in scripts.items():
             point.commands = "silent" if script.startswith("silent\n") else ""
@@ -201,8 +203,10 @@ class Session:
         self.event.script = "".join(scripts.get(hit, "").removeprefix("silent\n") for hit in self.event.breakpoints)
 
     def run(self, goal: Callable[[], bool] = lambda: False, asks: Callable[[], bool] | None = None) -> bool:
-        """Runs until a member stops, until the goal is reached at a checkpoint, or until must_stop().
-        asks: whether to stop at a checkpoint and test the goal, if the goal cannot be tested while the members run.
+        """Runs until a member stops, until the goal is reached at a checkpoint, or until
+        must_stop().
+        asks: whether to stop at a checkpoint and test the goal, if the goal cannot be tested while
+        the members run.
         Returns: whether the goal is reached."""
         self.wants_checkpoint = asks or goal
         try:
@@ -221,7 +225,8 @@ class Session:
             self.wants_checkpoint = lambda: False
 
     def is_quiet(self) -> bool:
-        """Whether the members that run have applied the same entries, and have no others. Sets `ready`."""
+        """Whether the members that run have applied the same entries, and have no others. Sets
+        `ready`."""
         applied = set()
         for member in self.running():
             if not member.has_raft():
@@ -251,7 +256,8 @@ class Session:
         return self.event.member is not None and self.event.signal not in ("", watchdog.SIGNAL.name)
 
     def arrive(self, label: str = "", explained: bool = False) -> None:
-        """Adds the stop to the history, and shows it. label: the message that the member is about to step.
+        """Adds the stop to the history, and shows it. label: the message that the member is about
+        to step.
         explained: the notes say why the cluster has stopped at a checkpoint."""
         self.has_moved = False
         if not self.processes.runs():

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Stops a member that keeps the turn for ever, and handles Ctrl-C.
 
-gdb would pass Ctrl-C on as SIGINT, which the server blocks. And the cluster would stop at a place that no second run
-finds again. So SIGINT is blocked while the cluster runs, and the cluster stops at the driver's next checkpoint."""
+gdb would pass Ctrl-C on as SIGINT, which the server blocks. And the cluster would stop at a place
+that no second run finds again. So SIGINT is blocked while the cluster runs, and the cluster stops
+at the driver's next checkpoint."""
 
 import os
 import signal
@@ -25,8 +26,8 @@ def usage(pid: int, tid: int) -> tuple[float, int]:
 
 
 class Watchdog:
-    """threads: returns (pid, tid) of the threads that run the student's code. Another thread calls it, so it must not
-    use gdb."""
+    """threads: returns (pid, tid) of the threads that run the student's code. Another thread calls
+    it, so it must not use gdb."""
 
     def __init__(self, threads: Callable[[], Sequence[tuple[int, int]]]) -> None:
         self.threads = threads

@@ -1,2 +1,3 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`--grade --class LIST`: from the class list and the platform's exports to the file that the platform imports."""
+"""`--grade --class LIST`: from the class list and the platform's exports to the file that the
+platform imports."""

@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Three members of ours beside three of a real etcd: the same load on both clusters, in turn, on the same machine.
+"""Three members of ours beside three of a real etcd: the same load on both clusters, in turn, on
+the same machine.
 
     server/test/bench/bench_cluster.py [--etcd FILE] [--real FILE] [--load FILE] [--rounds N] [--json FILE] [NAME...]
 
-Each cluster is started on fresh directories for each measurement, fsync on, with the flags that a lone member gets.
-The table is bench_server.py's: medians of --rounds, with the least and the greatest value behind them.
+Each cluster is started on fresh directories for each measurement, fsync on, with the flags that a
+lone member gets. The table is bench_server.py's: medians of --rounds, with the least and the
+greatest value behind them.
 """
 import asyncio
 import functools
@@ -105,8 +107,8 @@ async def longest_pause(member: Server, stop_leader: Callable[[], None]) -> floa
 
 
 class Bench(compare.Load):
-    """What both clusters are measured by. Each method named bench_x returns {metric: value}. One that is named
-    bench_x_of_5 gets five members."""
+    """What both clusters are measured by. Each method named bench_x returns {metric: value}. One
+    that is named bench_x_of_5 gets five members."""
 
     def run(self, name: str, program: str) -> Metrics | Series:
         cluster = Cluster(program, self.scratch, 5 if name.endswith("_of_5") else 3)

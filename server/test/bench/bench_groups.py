@@ -4,8 +4,8 @@
 
     server/test/bench/bench_groups.py [--raftstore FILE] [--load FILE] [--rounds N] [--json FILE] [RANGES...]
 
-Each node has a fresh directory, fsync on. The table has medians of --rounds, with the least and the greatest value
-behind them. Figures of a node are those of the one that has most."""
+Each node has a fresh directory, fsync on. The table has medians of --rounds, with the least and the
+greatest value behind them. Figures of a node are those of the one that has most."""
 import argparse
 import json
 import pathlib

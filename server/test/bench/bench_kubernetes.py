@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""What a large Kubernetes asks of its etcd, of bin/etcd and of a real etcd, in turn, on the same machine.
+"""What a large Kubernetes asks of its etcd, of bin/etcd and of a real etcd, in turn, on the same
+machine.
 
     server/test/bench/bench_kubernetes.py [--etcd FILE] [--real FILE] [--load FILE] [--rounds N] [--json FILE] [NAME...]
 
-Each server is started on a fresh directory for each measurement, fsync on. The table is bench_server.py's. What the
-clients need on the same processors is in all times.
+Each server is started on a fresh directory for each measurement, fsync on. The table is
+bench_server.py's. What the clients need on the same processors is in all times.
 """
 import re
 import selectors
@@ -130,8 +131,8 @@ def timed(work: Callable[[], object]) -> float:
 
 
 class Watchers:
-    """Many streams on some connections. Changes are numbered in their values, and it is noted when the last
-    watcher of each has heard it."""
+    """Many streams on some connections. Changes are numbered in their values, and it is noted when
+    the last watcher of each has heard it."""
 
     def __init__(self, port: int):
         self.selector = selectors.DefaultSelector()
@@ -203,7 +204,8 @@ class Bench(compare.Load):
         return found
 
     def bench_watch(self, server: Server) -> Metrics:
-        """10,000 watchers of 50 prefixes: how late the last one hears, and how many changes a second they bear."""
+        """10,000 watchers of 50 prefixes: how late the last one hears, and how many changes a
+        second they bear."""
         watchers, writer = Watchers(server.port), Connection(server.port)
         asked: dict[int, float] = {}
 
@@ -248,12 +250,14 @@ class Bench(compare.Load):
         for first in [*range(1, LEASES + 1, 4000)] * 5:  # as many as a server lets in at once
             stream = client.open(KEEP, b"".join(message(field(1, first + i)) for i in range(4000)))
             client.wait(stream)
-            assert client.streams.pop(stream).data.count(b"\x18\xd8\x04") >= 4000  # each has its 600 seconds again
+            # each has its 600 seconds again
+            assert client.streams.pop(stream).data.count(b"\x18\xd8\x04") >= 4000
         return {"kept alive/s": 5 * LEASES / (time.monotonic() - began),
                 "cpu ns each": (server.cpu() - cpu) / 5 / LEASES * 1e9}
 
     def bench_compact(self, server: Server) -> Metrics:
-        """A million revisions are compacted, and the database defragmented, while 64 clients write."""
+        """A million revisions are compacted, and the database defragmented, while 64 clients
+        write."""
         for _ in range(2):
             self.load(server, "fill", requests=MILLION // 200, clients=4, value=100)
         compact = self.beside_puts(server, COMPACT, field(1, 2 * MILLION // 200) + field(2, 1))

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The same benchmarks on a real etcd and on ours, in turn: what bench_server.py and bench_cluster.py share."""
+"""The same benchmarks on a real etcd and on ours, in turn: what bench_server.py and
+bench_cluster.py share."""
 import argparse
 import json
 import pathlib
@@ -164,9 +165,11 @@ def arguments(doc: str | None) -> argparse.Namespace:
 
 
 def main(bench_class: Any, goals: Goals, doc: str | None) -> None:
-    """Runs the methods of bench_class that are named bench_x, on both programs, and prints the table.
+    """Runs the methods of bench_class that are named bench_x, on both programs, and prints the
+    table.
 
-    bench_class(load program, scratch).run(x, program) returns {metric: value}, or {metric: values}."""
+    bench_class(load program, scratch).run(x, program) returns {metric: value}, or {metric:
+    values}."""
     names = [n.removeprefix("bench_") for n in vars(bench_class) if n.startswith("bench_")]
     args = arguments(doc)
     chosen = [n for n in names if not args.names or any(part in n for part in args.names)]

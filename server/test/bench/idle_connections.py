@@ -4,8 +4,8 @@
 
     server/test/bench/idle_connections.py [--etcd FILE] [--real FILE] [--count N] [KIND...]
 
-Each kind is measured on a server of its own, which has answered one such connection before: what --count more add
-to its memory, divided by their number. Each of them is asked once more at the end.
+Each kind is measured on a server of its own, which has answered one such connection before: what
+--count more add to its memory, divided by their number. Each of them is asked once more at the end.
 """
 import argparse
 import collections

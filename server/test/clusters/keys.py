@@ -300,8 +300,8 @@ def error_of(m: Member, path: str, **body: Any) -> str:
 
 
 def check_a_compacted_read_beside_a_write(c: Cluster) -> None:
-    """Ours refuse it before it gets into the log: there, only the member that is asked looks at what it reads, if
-    it is a real one, and the members would differ."""
+    """Ours refuse it before it gets into the log: there, only the member that is asked looks at
+    what it reads, if it is a real one, and the members would differ."""
     for m in [m for m in c.members if m.kind == "ours"]:
         m.put("read", "old")
         then = m.revision()

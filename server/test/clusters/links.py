@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """What stands between members, on loopback: it can be cut, in one direction too, and be slow.
 
-Each member tells the others the address of a proxy. Who connects there says in its first request who it is,
-so that the proxy knows between whom the connection is."""
+Each member tells the others the address of a proxy. Who connects there says in its first request
+who it is, so that the proxy knows between whom the connection is."""
 
 import re
 import select
@@ -86,8 +86,9 @@ class Links:
             self.changed.wait_for(lambda: self.closed or way not in self.cut_ways)
 
     def connect(self, conn: socket.socket, member: Any) -> None:
-        """Reads the head of the first request, and then begins to pass on. A member dials hundreds of times during
-        a cut. The connections that it has given up are dropped, or they would delay the live ones for long."""
+        """Reads the head of the first request, and then begins to pass on. A member dials hundreds
+        of times during a cut. The connections that it has given up are dropped, or they would delay
+        the live ones for long."""
         head = b""
         try:
             while b"\r\n\r\n" not in head:

@@ -30,7 +30,8 @@ TICKS = ("--heartbeat-interval=50", "--election-timeout=1000", "--bcrypt-cost=4"
 SHORT_LOGS = {"ours": ("--snapshot-catchup-entries=50",),
               "3.4": ("--snapshot-count=100",),
               "3.5": ("--snapshot-count=100", "--experimental-snapshot-catchup-entries=50")}
-BEHIND = {"ours": 1300, "3.4": 5300, "3.5": 300}  # so many entries, and the log has the first no more
+# so many entries, and the log has the first no more
+BEHIND = {"ours": 1300, "3.4": 5300, "3.5": 300}
 
 LOAD = os.path.join(testlib.ROOT, "build", "load")
 
@@ -117,7 +118,8 @@ class Member:
 
     def http(self, path: str, body: Optional[str] = None, timeout: float = PATIENCE,
              headers: Optional[Headers] = None) -> Tuple[int, str]:
-        """One request, by whom the cluster takes us for unless headers say otherwise. Returns: status, body."""
+        """One request, by whom the cluster takes us for unless headers say otherwise. Returns:
+        status, body."""
         c = http.client.HTTPConnection(self.client.split("/")[2], timeout=timeout)
         with contextlib.closing(c):
             c.request("GET" if body is None else "POST", path, body, self.cluster.who if headers is None else headers)
@@ -133,8 +135,9 @@ class Member:
         return answer
 
     def call(self, path: str, may_be_done: bool = True, **body: Any) -> Any:
-        """The same, asked again as long as it can't be answered since there's no leader. What was lost may
-        have been done: then it need not be done again, unless the request is expected to be refused."""
+        """The same, asked again as long as it can't be answered since there's no leader. What was
+        lost may have been done: then it need not be done again, unless the request is expected to
+        be refused."""
         end = time.monotonic() + PATIENCE
         repeated = False
         while True:
@@ -281,7 +284,8 @@ class Cluster:
             m.put("settled", m.name)
 
     def hashes(self) -> Set[Tuple[Tuple[int, int], int]]:
-        """What etcdctl endpoint hashkv --cluster says: a set of ((revision, compacted revision), hash)."""
+        """What etcdctl endpoint hashkv --cluster says: a set of ((revision, compacted revision),
+        hash)."""
         ran = subprocess.run([BIN + "/etcdctl", "--endpoints", self.members[0].client, "endpoint", "hashkv",
                                "--cluster", "-w", "json"], capture_output=True, text=True, check=False)
         self.no_hashes = ran.stderr

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Members that the leader's log does not reach any more get its database: all that the log has built."""
+"""Members that the leader's log does not reach any more get its database: all that the log has
+built."""
 
 import contextlib
 import time
@@ -21,7 +22,8 @@ def furthest(c: Cluster) -> Member:
 
 
 def forget_snapshots(c: Cluster) -> None:
-    """A leader that has just sent one keeps its log for half a minute, unless it is started again."""
+    """A leader that has just sent one keeps its log for half a minute, unless it is started
+    again."""
     leader = c.leader()
     leader.kill()
     leader.start()
@@ -109,7 +111,8 @@ def check_snapshot_has_users_and_alarms(c: Cluster) -> None:
 
 
 def check_watch_of_one_that_hung(c: Cluster) -> None:
-    """It has missed more than the leader's log, and tells it all. (A real one may tell again what it has told.)"""
+    """It has missed more than the leader's log, and tells it all. (A real one may tell again what
+    it has told.)"""
     forget_snapshots(c)
     hangs = furthest(c)
     others = [m for m in c.members if m is not hangs]

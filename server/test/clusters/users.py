@@ -9,8 +9,8 @@ from testlib import b64, equal, until
 
 
 def token(m: Member, name: str, password: str) -> Headers:
-    """Headers that say who asks. A member waits for a token that is on its way to it, but one of etcd 3.5 for the
-    entry before it only: then the token may be refused for a moment."""
+    """Headers that say who asks. A member waits for a token that is on its way to it, but one of
+    etcd 3.5 for the entry before it only: then the token may be refused for a moment."""
     who = {"Authorization": m.call("auth/authenticate", headers={}, name=name, password=password)["token"]}
     for other in m.cluster.members:
         if other.kind == "3.5" and other.runs() and not other.paused:
@@ -48,7 +48,8 @@ def is_refused(m: Member) -> bool:
 
 @contextlib.contextmanager
 def users(c: Cluster, asked: Optional[List[Member]] = None) -> Iterator[None]:
-    """We are root meanwhile, and user may read and write what is below mine/. Afterwards all is as before."""
+    """We are root meanwhile, and user may read and write what is below mine/. Afterwards all is as
+    before."""
     asked = asked or c.members
     a, b, last = asked[0], asked[1], asked[-1]
     a.call("auth/user/add", name="root", password="rr")

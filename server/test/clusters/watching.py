@@ -51,7 +51,8 @@ class Watch(threading.Thread):
             self.end = self.end or repr(e)
 
     def values(self) -> List[str]:
-        """What was written, in order. A write whose answer was lost has been repeated: that counts once."""
+        """What was written, in order. A write whose answer was lost has been repeated: that counts
+        once."""
         events = list(self.events)
         return [value for n, (_, key, value, revision) in enumerate(events)
                 if not any(e[1:3] == (key, value) and e[3] < revision for e in events[max(n - 2, 0):n])]

@@ -8,16 +8,17 @@ from typing import Any, List
 from clusters.members import Cluster, Refused, b64
 from testlib import until
 
-# Tests inject a fault right after go_on(), so clients then write this many keys each at full speed. Later they pause
-# between writes, because a test may wait for seconds and the processors have other work.
+# Tests inject a fault right after go_on(), so clients then write this many keys each at full speed.
+# Later they pause between writes, because a test may wait for seconds and the processors have other
+# work.
 BURST = 30
 PAUSE = 0.05  # seconds
 
 
 class Writers:
-    """Some clients, of which each asks one member until that fails, and then the next one. They write new keys
-    below key/, so that what was given up and comes late changes nothing. A context manager, which ends with a
-    look whether each member has all that was acknowledged."""
+    """Some clients, of which each asks one member until that fails, and then the next one. They
+    write new keys below key/, so that what was given up and comes late changes nothing. A context
+    manager, which ends with a look whether each member has all that was acknowledged."""
 
     def __init__(self, c: Cluster, key: str, clients: int = 3) -> None:
         self.c, self.key, self.ends = c, key, threading.Event()

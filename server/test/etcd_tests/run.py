@@ -4,10 +4,11 @@
 
     python3 -B -m server.test.etcd_tests.run [TEST...]
 
-prepare.sh downloads them. Each runs once, in a network of its own. One that fails is run with the programs
-that it was written for, too: it counts if it passes there. exceptions.txt says which are left out, and why;
-known.txt has the names of all, so that those that a newer release brings can be told: they are run and named,
-and fail nothing. With names (patterns such as 'TestCtlV3Lease*') only these run, exceptions, too."""
+prepare.sh downloads them. Each runs once, in a network of its own. One that fails is run with the
+programs that it was written for, too: it counts if it passes there. exceptions.txt says which are
+left out, and why; known.txt has the names of all, so that those that a newer release brings can be
+told: they are run and named, and fail nothing. With names (patterns such as 'TestCtlV3Lease*') only
+these run, exceptions, too."""
 
 import argparse
 import os
@@ -29,7 +30,8 @@ BIN = os.path.abspath(os.environ.get("BIN_DIR", "bin"))
 THEIR_BIN = os.path.dirname(UNSTABLE)
 TESTS = os.path.join(os.path.dirname(THEIR_BIN), "tests")  # made by prepare.sh
 FOLDER = os.path.abspath("build/etcd-tests")
-OURS, THEIRS = "ours", "theirs"  # whose programs: folders in FOLDER, and the tests for them in TESTS
+# whose programs: folders in FOLDER, and the tests for them in TESTS
+OURS, THEIRS = "ours", "theirs"
 SECONDS = 600  # ends a test that hangs; the slowest takes a minute
 # The network and the processes of a test end with its first process, and that with us.
 UNSHARE = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
@@ -72,12 +74,14 @@ def run(test: str, whose: str) -> Outcome:
         return Outcome("SKIP", log)
     os.makedirs(os.path.dirname(log), exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="etcd-test.") as scratch, open(log, "w", encoding="utf-8") as out:
-        # What it reads is at ../fixtures, and what it leaves where it stands must not meet the next one.
+        # What it reads is at ../fixtures, and what it leaves where it stands must not meet the next
+        # one.
         os.makedirs(f"{scratch}/tests/e2e")
         os.symlink(f"{TESTS}/fixtures", f"{scratch}/tests/fixtures")
         command = [*UNSHARE, f"{TESTS}/{whose}.test", f"-test.run=^{test}$", "-test.v", f"-test.timeout={SECONDS}s",
                    f"-bin-dir={FOLDER}/{whose}"]
-        # With the usual cost, a busy machine can't hash the passwords of some tests within their time limits.
+        # With the usual cost, a busy machine can't hash the passwords of some tests within their
+        # time limits.
         environment = {"PATH": os.environ["PATH"], "HOME": scratch, "TMPDIR": scratch, "ETCD_BCRYPT_COST": "4"}
         with subprocess.Popen(command, cwd=f"{scratch}/tests/e2e", env=environment, stdin=subprocess.DEVNULL,
                               stdout=out, stderr=out) as process:
@@ -93,7 +97,8 @@ def run(test: str, whose: str) -> Outcome:
 
 
 def judge(test: str) -> Outcome:
-    """Runs a test with ours. Returns: SHARED instead of FAIL if it does not pass with theirs either."""
+    """Runs a test with ours. Returns: SHARED instead of FAIL if it does not pass with theirs
+    either."""
     ours = run(test, OURS)
     if ours.word == "FAIL" and run(test, THEIRS).word != "PASS":
         return Outcome("SHARED", ours.log)
@@ -101,7 +106,8 @@ def judge(test: str) -> Outcome:
 
 
 def gather_programs() -> None:
-    """Puts ours and theirs in a folder each, with the release before them for tests of mixed clusters."""
+    """Puts ours and theirs in a folder each, with the release before them for tests of mixed
+    clusters."""
     shutil.rmtree(FOLDER, ignore_errors=True)
     real = by_minor()
     for whose, folder in (OURS, BIN), (THEIRS, THEIR_BIN):

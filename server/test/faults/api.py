@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""etcd's API for the clients of the tests: its errors, and its JSON transport. grpc_api.py has the other transport.
+"""etcd's API for the clients of the tests: its errors, and its JSON transport. grpc_api.py has the
+other transport.
 
-Both take the paths and the messages of the JSON gateway. The clients are a large part of the processor time of a
-simulated run, so a request is one send on a plain socket."""
+Both take the paths and the messages of the JSON gateway. The clients are a large part of the
+processor time of a simulated run, so a request is one send on a plain socket."""
 
 import binascii
 import io
@@ -21,7 +22,8 @@ class NotSent(Exception):
 
 
 class NoAnswer(Exception):
-    """What was asked for may happen, or have happened, or not. `code` is gRPC's status, if the server gave one."""
+    """What was asked for may happen, or have happened, or not. `code` is gRPC's status, if the
+    server gave one."""
 
     def __init__(self, text: str, code: int | None = None) -> None:
         super().__init__(text)
@@ -29,7 +31,8 @@ class NoAnswer(Exception):
 
 
 class Transport:
-    """A connection to one member, for one request at a time. It connects when it is used, and again after a failure.
+    """A connection to one member, for one request at a time. It connects when it is used, and again
+    after a failure.
 
     seconds: the limit of each wait for the member."""
 
@@ -38,7 +41,8 @@ class Transport:
         self.connected = False
 
     def ask(self, path: str, message: Message) -> Message:
-        """Raises NotSent, NoAnswer: also if it says that it failed, for most errors leave that open."""
+        """Raises NotSent, NoAnswer: also if it says that it failed, for most errors leave that
+        open."""
         try:
             if not self.connected:
                 self.connect()
@@ -51,7 +55,8 @@ class Transport:
             raise NoAnswer(str(err) or type(err).__name__) from err
 
     def exchange(self, path: str, message: Message) -> Message:
-        """Sends a request and reads its response. Raises NoAnswer for an error that the server reports."""
+        """Sends a request and reads its response. Raises NoAnswer for an error that the server
+        reports."""
         raise NotImplementedError
 
     def connect(self) -> None:
@@ -130,7 +135,8 @@ class Connection(Transport):
 
 
 class WatchStream:
-    """A Watch call over a websocket. Its methods raise OSError, EOFError or ValueError if the connection fails."""
+    """A Watch call over a websocket. Its methods raise OSError, EOFError or ValueError if the
+    connection fails."""
 
     def __init__(self, address: str, seconds: float, port: int = PORT) -> None:
         self.socket = WebSocket(port, "/v3/watch", address=address, seconds=seconds)
@@ -139,7 +145,8 @@ class WatchStream:
         self.socket.send(json.dumps(request))
 
     def next(self) -> Message:
-        """Returns: {"result": response}, or {"error": {"grpc_code": code, "message": text}} at the end."""
+        """Returns: {"result": response}, or {"error": {"grpc_code": code, "message": text}} at the
+        end."""
         return self.socket.next()
 
     def close(self) -> None:

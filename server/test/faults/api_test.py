@@ -20,7 +20,8 @@ from server.test.faults.grpc_api import GrpcConnection, GrpcWatchStream  # noqa:
 
 HOST = "127.0.0.1"
 KEY, ALL = {"key": encode("k")}, {"key": encode("\0"), "range_end": encode("\0")}
-LARGE = encode("v" * 400_000)  # more than the window of a stream; three are more than the client's window
+# more than the window of a stream; three are more than the client's window
+LARGE = encode("v" * 400_000)
 SWAP = {"compare": [{**KEY, "result": "EQUAL", "target": "CREATE", "create_revision": "0"}],
         "success": [{"request_put": {**KEY, "value": encode("1")}}], "failure": [{"request_range": KEY}]}
 # These differ between two servers, or with time. Their types are compared.
@@ -68,7 +69,8 @@ def compare(program):
     with Server(program) as one, Server(program) as two:
         for request, json, grpc in zip(REQUESTS, answers(one, Connection), answers(two, GrpcConnection), strict=True):
             assert json == grpc, f"{request!s:.200}\n{json!s:.2000}\n{grpc!s:.2000}"
-        hashkv = ["/v3/maintenance/hashkv"] if program == testlib.OURS else []  # 3.4's gateway lacks this path
+        # 3.4's gateway lacks this path
+        hashkv = ["/v3/maintenance/hashkv"] if program == testlib.OURS else []
         for path in ["/v3/cluster/member/list", *hashkv]:
             equal(*[ask_once(transport, one.port, path) for transport in (Connection, GrpcConnection)])
         for request, field in zip(WATCH_REQUESTS, ("events", "compact_revision")):

@@ -10,12 +10,14 @@ from server.test.faults.truth import Truth
 
 
 def good_until(lease: Lease) -> int:
-    """Its time begins after its holder has asked for it, so it does not end earlier than is said here."""
+    """Its time begins after its holder has asked for it, so it does not end earlier than is said
+    here."""
     return max(asked + int(seconds * 1_000_000 / lease.clock_rate) for asked, seconds in lease.renewed)
 
 
 def check_lock(leases: list[Lease]) -> Iterator[Violation]:
-    """Nobody gets it while another has it: as long as his lease lasts, and he does not give it up."""
+    """Nobody gets it while another has it: as long as his lease lasts, and he does not give it
+    up."""
     owners = sorted((lease.locked, min(good_until(lease), lease.revoked or good_until(lease)), lease)
                     for lease in leases if lease.locked is not None)
     for (_, until, first), (since, _, second) in itertools.pairwise(own for own in owners if own[0] < own[1]):
@@ -25,7 +27,8 @@ def check_lock(leases: list[Lease]) -> Iterator[Violation]:
 
 
 def check_lease(lease: Lease, truth: Truth, seen: dict[int, int]) -> Iterator[Violation]:
-    """It does not end before its time. seen: when revisions were first seen, so they are not later."""
+    """It does not end before its time. seen: when revisions were first seen, so they are not
+    later."""
     until = good_until(lease)
     ends = [(seen[revision], f"its key was deleted in revision {revision}")
             for revision, pair in truth.keys.get(lease.key, []) if pair == NOTHING and revision in seen]
@@ -44,8 +47,9 @@ def deleted_after(key: str, revision: int, truth: Truth) -> int:
 
 
 def check_lease_keys(lease: Lease, truth: Truth) -> Iterator[Violation]:
-    """Its keys are deleted in one revision, at the latest when it is revoked. A key that has moved to it does not
-    end with its previous lease, and a key that was written without a lease does not end at all."""
+    """Its keys are deleted in one revision, at the latest when it is revoked. A key that has moved
+    to it does not end with its previous lease, and a key that was written without a lease does not
+    end at all."""
     def broken(what: str) -> Violation:
         return Violation(KEYS, f"lease {lease.id} at member {lease.member}: {what}", member=lease.member)
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads and writes of single keys. Their order in real time is judged by the simulator's checker, too
-(lab/judge/linearizable.h)."""
+"""Reads and writes of single keys. Their order in real time is judged by the simulator's checker,
+too (lab/judge/linearizable.h)."""
 
 import os
 import subprocess
@@ -54,7 +54,8 @@ def check_effects(ops: list[Op], truth: Truth) -> Iterator[Violation]:
 
 
 def check_old_read(op: Op, truth: Truth) -> Iterator[Violation]:
-    """A client reads only at revisions that it has heard of. Such a read fails just if they are compacted."""
+    """A client reads only at revisions that it has heard of. Such a read fails just if they are
+    compacted."""
     if op.kind != "old":
         return
     if op.ret is not None and op.at < truth.surely_compacted(op.call):
@@ -75,8 +76,8 @@ def check_read(op: Op, truth: Truth) -> Iterator[Violation]:
 
 
 def check_revisions(ops: list[Op]) -> Iterator[Violation]:
-    """What is asked after an answer has come has no older revision; a write has a newer one. Those that may be
-    answered without the others only keep to what their member has said."""
+    """What is asked after an answer has come has no older revision; a write has a newer one. Those
+    that may be answered without the others only keep to what their member has said."""
     latest: dict[str, Op] = {}
     answered = sorted((op for op in ops if op.ret is not None), key=lambda op: op.ret or 0)
     before = iter(answered)

@@ -34,8 +34,8 @@ class Client(threading.Thread):
         self.connection.close()
 
     def wait_for_member(self) -> None:
-        """After a connection was refused. The first requests after a restart are the most interesting ones, so a client
-        retries often just then."""
+        """After a connection was refused. The first requests after a restart are the most
+        interesting ones, so a client retries often just then."""
         self.member.was_started.wait(0.5)
         age = now() - (self.member.started or 0)
         self.ends.wait(min(0.2, max(0.002, age / 1e6)) if self.member.was_started.is_set() else 0)

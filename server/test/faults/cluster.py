@@ -48,8 +48,10 @@ class Member:
         self.joins = False  # a cluster that is there already
         self.started: int | None = None  # when its process was; None after we have ended it
         self.log_offset = 0  # where the output of its last process begins
-        self.ended: list[tuple[int, int]] = []  # processes that ended by themselves: their start and their status
-        self.bad_answers: list[tuple[int, str]] = []  # when a client could not read one, and its error
+        # processes that ended by themselves: their start and their status
+        self.ended: list[tuple[int, int]] = []
+        # when a client could not read one, and its error
+        self.bad_answers: list[tuple[int, str]] = []
         self.died_at: list[str] = []  # places in its code
 
     @property
@@ -213,7 +215,8 @@ class Cluster:
     def hashes(self, revision: int) -> list[int]:
         """Of all members' data, as it was then."""
         def hash_of(member: Member) -> Message | None:
-            connection = GrpcConnection(member.host.address, STUCK_SECONDS)  # etcd 3.4 has no JSON path for it
+            # etcd 3.4 has no JSON path for it
+            connection = GrpcConnection(member.host.address, STUCK_SECONDS)
             with contextlib.closing(connection), contextlib.suppress(NotSent, NoAnswer):
                 return connection.ask("/v3/maintenance/hashkv", {"revision": str(revision)})
             return None
@@ -241,8 +244,9 @@ class Cluster:
         return next((m for m in found if m["peerURLs"] == [member.peer_url]), {})
 
     def replace(self, member: Member, learns: bool) -> None:
-        """Removes a member that does not run, and adds it anew, with an empty disk. A request that is not
-        answered may be carried out all the same, so the list of members says what is done. Raises Stuck."""
+        """Removes a member that does not run, and adds it anew, with an empty disk. A request that
+        is not answered may be carried out all the same, so the list of members says what is done.
+        Raises Stuck."""
         old = self.listed(member).get("ID")
 
         def is_removed() -> bool:
@@ -263,7 +267,8 @@ class Cluster:
         member.host.clear_disk()
 
     def join(self, member: Member) -> None:
-        """Starts a new member, and again if it exits because it cannot reach the others. Raises Stuck."""
+        """Starts a new member, and again if it exits because it cannot reach the others. Raises
+        Stuck."""
         def has_joined() -> bool:
             if os.path.isdir(f"{member.host.disk}/data/member/wal"):
                 return True

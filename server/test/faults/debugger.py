@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Attaches gdb to a member of a simulated run. While gdb holds the member, the clock stands still."""
+"""Attaches gdb to a member of a simulated run. While gdb holds the member, the clock stands
+still."""
 
 import os
 import re

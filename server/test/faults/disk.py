@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A disk that can be full, and lose power: a file system of its own in a file, which is in memory."""
+"""A disk that can be full, and lose power: a file system of its own in a file, which is in
+memory."""
 
 import errno
 import os

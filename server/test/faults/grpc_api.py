@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The transport of api.py's requests over gRPC. It does without gRPC's library, whose threads cannot be simulated."""
+"""The transport of api.py's requests over gRPC. It does without gRPC's library, whose threads
+cannot be simulated."""
 
 import functools
 import struct
@@ -82,7 +83,8 @@ class GrpcConnection(Transport):
         self.flush()
 
     def wait_for_end(self) -> None:
-        """Reads the rest of the call; its messages stay for receive(). Raises NoAnswer for an error status."""
+        """Reads the rest of the call; its messages stay for receive(). Raises NoAnswer for an error
+        status."""
         while not self.ended:
             self.read_frame()
         if not self.reusable:
@@ -90,7 +92,8 @@ class GrpcConnection(Transport):
         self.check_status()
 
     def receive(self) -> bytes:
-        """The next message. If the call ends first, raises NoAnswer for an error status, and else EOFError."""
+        """The next message. If the call ends first, raises NoAnswer for an error status, and else
+        EOFError."""
         while len(self.data) < (end := 5 + int.from_bytes(self.data[1:5], "big")):
             if self.ended:
                 self.check_status()

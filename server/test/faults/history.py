@@ -19,7 +19,8 @@ class Pair(NamedTuple):
 
 NOTHING = Pair()
 State = dict[str, Pair]
-Keys = tuple[str, str]  # from the first one on, before the second one; as texts, whose order is that of their bytes
+# from the first one on, before the second one; as texts, whose order is that of their bytes
+Keys = tuple[str, str]
 ALL: Keys = ("\0", "\x7f")
 
 
@@ -33,11 +34,14 @@ class Op:
     """A question about a key, and the answer. No value is written twice."""
     client: str
     member: str
-    kind: str  # put, delete, get; stale: a serializable get; old: one at an older revision; swap: see Writer.swap
+    # put, delete, get; stale: a serializable get; old: one at an older revision; swap: see
+    # Writer.swap
+    kind: str
     key: str
     call: int
     value: int = 0  # put, swap: what is to be written
-    seen: int = 0  # get, stale, old: what was there; swap: what has to be there; delete: 1, if anything was
+    # get, stale, old: what was there; swap: what has to be there; delete: 1, if anything was
+    seen: int = 0
     ret: int | None = None  # None: there was no answer
     revision: int = 0  # of the store, as the answer has it
     at: int = 0  # old: the revision that was asked for
@@ -108,14 +112,17 @@ class Lease:
     key: str  # that hangs on it
     attached: int = 0  # the revision that wrote it
     locked: int | None = None  # since when it has the lock
-    renewed: list[tuple[int, int]] = dataclasses.field(default_factory=list)  # when that was asked for, for how long
+    # when that was asked for, for how long
+    renewed: list[tuple[int, int]] = dataclasses.field(default_factory=list)
     missed: int | None = None  # when the lease was said to be gone
     revoked: int | None = None  # when that was asked for
     clock_rate: float = 1  # no member's clock has run faster
     gone: int = 0  # the revision in the answer to the revocation
-    moved: tuple[str, int] | None = None  # a key that came from the holder's previous lease, and at which revision
+    # a key that came from the holder's previous lease, and at which revision
+    moved: tuple[str, int] | None = None
     detached: int = 0  # the revision that wrote the moved key without a lease
-    listed: list[list[str]] = dataclasses.field(default_factory=list)  # its keys, in each answer to TimeToLive
+    # its keys, in each answer to TimeToLive
+    listed: list[list[str]] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass
@@ -124,9 +131,11 @@ class History:
     ops: list[Op] = dataclasses.field(default_factory=list)
     leases: list[Lease] = dataclasses.field(default_factory=list)
     listings: list[Listing] = dataclasses.field(default_factory=list)
-    watches: list[Watch] = dataclasses.field(default_factory=list)  # together, those of ALL have seen each revision
+    # together, those of ALL have seen each revision
+    watches: list[Watch] = dataclasses.field(default_factory=list)
     compactions: list[Compaction] = dataclasses.field(default_factory=list)
-    states: dict[str, State] = dataclasses.field(default_factory=dict)  # what each member had in the end
+    # what each member had in the end
+    states: dict[str, State] = dataclasses.field(default_factory=dict)
     hashes: list[int] = dataclasses.field(default_factory=list)  # of each
     member_lists: dict[str, list[str]] = dataclasses.field(default_factory=dict)  # of each
     logs: dict[str, Log] = dataclasses.field(default_factory=dict)  # of each

@@ -133,7 +133,8 @@ def slow_from(cluster: Cluster, member: Member, milliseconds: str) -> Injection:
 
 @contextlib.contextmanager
 def slow_to(cluster: Cluster, member: Member, milliseconds: str) -> Iterator[None]:
-    """The delay grows as in a queue that fills. After a sudden delay, a leader would step down for lack of a quorum."""
+    """The delay grows as in a queue that fills. After a sudden delay, a leader would step down for
+    lack of a quorum."""
     with contextlib.ExitStack() as stack:
         for _ in range(0, int(milliseconds), DELAY_STEP_MS):
             stack.enter_context(with_each_peer(
@@ -281,7 +282,8 @@ def fill(cluster: Cluster, member: Member) -> Iterator[None]:
 
 @contextlib.contextmanager
 def failing_disk(cluster: Cluster, member: Member, percent: str) -> Iterator[None]:
-    """Other faults may end and start the member meanwhile. A replacement may not: it waits for running members."""
+    """Other faults may end and start the member meanwhile. A replacement may not: it waits for
+    running members."""
     if cluster.replacing.locked():
         raise Busy
     with raised(member, "failing_disks", 1):

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Did the cluster keep what it promised? What clients were told is compared with what the members say,
-afterwards, that has happened: the changes of each revision, as the watches of all keys show them."""
+"""Did the cluster keep what it promised? What clients were told is compared with what the members
+say, afterwards, that has happened: the changes of each revision, as the watches of all keys show
+them."""
 
 from server.test.faults.check_leases import check_lease, check_lease_keys, check_lock
 from server.test.faults.check_members import check_logs, check_member_lists, check_state

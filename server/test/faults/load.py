@@ -17,7 +17,8 @@ SWAPPED = ("s1", "s2")  # nobody else writes there, so that most swaps find what
 WRITES = {"put": 45, "swap": 20, "delete": 5}  # how often each kind is drawn
 READS = {"get": 20, "stale": 4, "old": 6}
 NOT_FOUND = 5  # gRPC's code
-# A request that fails with one of these codes, or with this text, has no effect (server/api/rpctypes.h).
+# A request that fails with one of these codes, or with this text, has no effect
+# (server/api/rpctypes.h).
 REFUSALS = (4, 9, 11, "raft proposal dropped")
 READER = 9  # its number among the clients of its member
 
@@ -30,7 +31,8 @@ class Writer(Client):
         self.readers = readers
         self.weights = WRITES | READS if member.options.writers_read else WRITES
         self.ops: list[Op] = []
-        self.last = (ord(member.name) - ord("a") + 1) * 10_000_000 + number * 1_000_000  # value that was written
+        # value that was written
+        self.last = (ord(member.name) - ord("a") + 1) * 10_000_000 + number * 1_000_000
         self.known = dict.fromkeys(SWAPPED, 0)
         self.revision = 2  # the latest that it has heard of
 
@@ -60,8 +62,8 @@ class Writer(Client):
         self.think()
 
     def think(self) -> None:
-        """Requests come in bursts, so that members get batches: often a writer goes on at once, or waits for the same
-        moment as the others."""
+        """Requests come in bursts, so that members get batches: often a writer goes on at once, or
+        waits for the same moment as the others."""
         most = self.member.options.think_ms / 1000
         together = -now() / 1e6 % most if most else 0
         self.ends.wait(self.rng.choice((0, together, together, self.rng.uniform(0, most))))
@@ -105,8 +107,8 @@ class Writer(Client):
         self.get(op, revision=str(op.at))
 
     def swap(self, op: Op) -> None:
-        """If the key has still the value that this client knows of, writes another one, and the same to the
-        key's twin. Else it reads, and is a get."""
+        """If the key has still the value that this client knows of, writes another one, and the
+        same to the key's twin. Else it reads, and is a get."""
         op.seen = self.known[op.key]
         compare: Message = {"key": encode(op.key), "result": "EQUAL"}
         compare |= ({"target": "VALUE", "value": encode(self.text_of(op.seen))} if op.seen else
@@ -123,8 +125,8 @@ class Writer(Client):
 
 
 class Reader(Writer):
-    """Reads just after a write was acknowledged at any member. It goes on while the writers of its own member wait
-    for answers, as they do at a leader that is cut off."""
+    """Reads just after a write was acknowledged at any member. It goes on while the writers of its
+    own member wait for answers, as they do at a leader that is cut off."""
 
     def __init__(self, member: Member, seed: int) -> None:
         super().__init__(READER, member, seed)
@@ -139,8 +141,8 @@ class Reader(Writer):
 
 
 class Holder(Client):
-    """Holds a lease for a while, with keys on it and perhaps a lock that all want, lets it end or revokes it,
-    and takes another."""
+    """Holds a lease for a while, with keys on it and perhaps a lock that all want, lets it end or
+    revokes it, and takes another."""
 
     def __init__(self, member: Member, seed: int) -> None:
         super().__init__(f"{member.name}-holder", member, seed)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a member runs on. real_machine.py makes one of the kernel's parts, and simulated_machine.py simulates one."""
+"""What a member runs on. real_machine.py makes one of the kernel's parts, and simulated_machine.py
+simulates one."""
 
 from typing import Any, Mapping, Protocol, Sequence
 
@@ -7,8 +8,8 @@ from server.simulation import simulation
 
 
 class Machine(Protocol):
-    """A host with an address, a disk, a clock and at most one process. A fault with `on` may be turned on several
-    times, and lasts until it is turned off as often."""
+    """A host with an address, a disk, a clock and at most one process. A fault with `on` may be
+    turned on several times, and lasts until it is turned off as often."""
     address: str
     disk: str  # a folder
     log: str  # the file that gets the output of the process

@@ -61,8 +61,9 @@ class Host:
         run(*self.inside("nft", "-f", "-"), text=rules)
 
     def change(self, where: str, element: str, on: bool) -> None:
-        """Adds the element to a set of the rules, or removes it once that has been asked for as often. The sets are
-        cut and refused, with the addresses of senders, and closed, with ports."""
+        """Adds the element to a set of the rules, or removes it once that has been asked for as
+        often. The sets are cut and refused, with the addresses of senders, and closed, with
+        ports."""
         with self.changing:
             self.elements[where, element] += 1 if on else -1
             if self.elements[where, element] == int(on):

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""How members and clients are set up. In the simulation each seed chooses, so that rare paths are common in some."""
+"""How members and clients are set up. In the simulation each seed chooses, so that rare paths are
+common in some."""
 
 import random
 from typing import Any, NamedTuple
@@ -15,7 +16,8 @@ class StoreOptions(NamedTuple):
     move_bytes: int = 64 << 20
     keys: int = 40  # that the clients use in the end; at most 100
     value_bytes: int = 400  # at most
-    latency_ms: int = 0  # of all links between nodes, so that a fault often meets messages in flight
+    # of all links between nodes, so that a fault often meets messages in flight
+    latency_ms: int = 0
     sync_ms: int = 0  # of all disks
 
 
@@ -30,7 +32,8 @@ class Options(NamedTuple):
     segment_bytes: int = 300_000  # of the WAL
     progress_ms: int = 100  # between the progress notices of an idle watch
     early_election: bool = True
-    batch_ms: int = 0  # between commits of the database; 0 leaves the server's default, here and in the next three
+    # between commits of the database; 0 leaves the server's default, here and in the next three
+    batch_ms: int = 0
     batch_limit: int = 0  # writes in one commit
     compaction_batch: int = 0
     max_wals: int = 0
@@ -39,7 +42,8 @@ class Options(NamedTuple):
     request_timeout_ms: int = 2000  # of the clients
     large_values: bool = True
     padding_bytes: int = 0  # the other values have up to so many
-    writers_read: bool = True  # otherwise reads come only just after writes, and do not queue behind each other
+    # otherwise reads come only just after writes, and do not queue behind each other
+    writers_read: bool = True
     listers: bool = True
     holders: int = 3  # so many members have a client that holds leases
     awaits_expiry: bool = False  # in the end, all leases must expire

@@ -36,8 +36,8 @@ def number(name: str) -> int:
 
 
 def read(folder: str, began: float) -> list[Line]:
-    """All lines of all members, with nodes' numbers for the ids of members. began: the beginning of the run by
-    the clock of the logs."""
+    """All lines of all members, with nodes' numbers for the ids of members. began: the beginning of
+    the run by the clock of the logs."""
     lines: list[Line] = []
     ids: dict[str, str] = {}
     for name in (name for name in NAMES if os.path.exists(f"{folder}/{name}.log")):
@@ -77,7 +77,8 @@ def changes(lines: list[Line]) -> Iterator[Part]:
 
 
 def votes(lines: list[Line]) -> list[Part]:
-    """The requests for votes and their answers, as messages. One is lost if nobody has logged that it came."""
+    """The requests for votes and their answers, as messages. One is lost if nobody has logged that
+    it came."""
     messages: list[Part] = []
     arrivals = []
     for at, node, message in lines:

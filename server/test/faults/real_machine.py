@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A machine of the kernel's parts: a network namespace, a file system in a file, and a preloaded clock."""
+"""A machine of the kernel's parts: a network namespace, a file system in a file, and a preloaded
+clock."""
 
 import os
 import subprocess

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Three members on hosts of their own, through partitions, crashes and full disks, while clients write,
-read, watch and hold leases; afterwards it is judged whether all promises were kept.
+"""Three members on hosts of their own, through partitions, crashes and full disks, while clients
+write, read, watch and hold leases; afterwards it is judged whether all promises were kept.
 
     python3 -B -m server.test.faults.run [--seed N] [--seeds N] [--schedule FILE]
 

@@ -20,7 +20,8 @@ SECONDS = 20.0  # that a drawn schedule lasts
 
 class Kind(NamedTuple):
     """A kind of fault: which words follow it, how often it is drawn, and for how long."""
-    words: str  # m: a member; n: another one; p: a place where it can be killed; else the numbers to draw from
+    # m: a member; n: another one; p: a place where it can be killed; else the numbers to draw from
+    words: str
     weight: int
     seconds: tuple[float, float]
     means: str
@@ -107,15 +108,16 @@ def draw(seed: int) -> list[Fault]:
 
 
 def draw_simulated(seed: int, election_ms: int, kinds: Mapping[str, Kind], members: int = 3) -> list[Fault]:
-    """The schedule of a seed, for `make sim-server`. Rare paths need several faults at one member, so faults come in
-    bursts that have one victim."""
+    """The schedule of a seed, for `make sim-server`. Rare paths need several faults at one member,
+    so faults come in bursts that have one victim."""
     rng = random.Random(f"simulated schedule {seed}")
     local = {name: kind for name, kind in kinds.items() if name in WITHOUT_PEERS}
     between = {name: kind for name, kind in kinds.items() if name not in WITHOUT_PEERS}
     family = rng.choice((local, between, between, kinds, kinds)) if members > 1 else local
     chosen = rng.choices(list(family), [kind.weight for kind in family.values()], k=rng.randint(2, 6))
     delays = [name for name in family if name in DELAYS]
-    pace = rng.choice((election_ms / 1000, 1)) * rng.choice((0.5, 1, 1))  # not all timeouts scale with elections
+    # not all timeouts scale with elections
+    pace = rng.choice((election_ms / 1000, 1)) * rng.choice((0.5, 1, 1))
     rest = rng.choice((0.3, 1, 2)) * pace
 
     def fault(at: float, name: str, scale: float) -> Fault:
@@ -123,14 +125,16 @@ def draw_simulated(seed: int, election_ms: int, kinds: Mapping[str, Kind], membe
         words = draw_words(rng, kind.words)
         if words and (members == 1 or rng.random() < 0.85):
             aim(words, victim, rng.randrange(2) if "n" in kind.words else 0)
-        if words and words[-1].isdecimal() and rng.random() < 0.3:  # a mild fault lets more go on meanwhile
+        # a mild fault lets more go on meanwhile
+        if words and words[-1].isdecimal() and rng.random() < 0.3:
             words[-1] = str(1 + int(int(words[-1]) * rng.random() / 3))
         return Fault(round(at, 2), round(min(rng.uniform(*kind.seconds) * scale, SECONDS - at), 2), name, tuple(words))
 
     faults, now = [], rng.expovariate(1 / rest)
     while now < SECONDS - 1:
         victim = "leader" if members > 1 and rng.random() < 0.7 else rng.choice(NAMES[:members])
-        if rng.random() < 0.5:  # a delay keeps messages or writes in flight, and the other faults strike meanwhile
+        # a delay keeps messages or writes in flight, and the other faults strike meanwhile
+        if rng.random() < 0.5:
             burst = [fault(now, rng.choices(delays, [kinds[name].weight for name in delays])[0], 1)]
             burst += [fault(now + burst[0].lasts * rng.triangular(0, 0.99, 0.7), rng.choice(chosen), pace)
                       for _ in range(rng.randint(1, 3))]

@@ -9,10 +9,11 @@ MOST_RUNS = 60
 
 
 def shrink(faults: list[Fault], fails: Callable[[list[Fault]], bool]) -> list[Fault]:
-    """Removes faults as long as the rest still fails: large groups first, and late ones before early ones.
+    """Removes faults as long as the rest still fails: large groups first, and late ones before
+    early ones.
 
-    Up to the first removed fault, the run stays the same. After it, threads take other turns, so a fault may have to
-    stay only because the failure needs luck."""
+    Up to the first removed fault, the run stays the same. After it, threads take other turns, so a
+    fault may have to stay only because the failure needs luck."""
     size, runs = len(faults), 0
     while size and runs < MOST_RUNS:
         end = len(faults)

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """`make sim-server`: real servers go through the faults of many seeds on one simulated clock.
 
-A failed seed leaves its schedule, history, logs and timeline in build/sim-server/. So does a seed that runs alone."""
+A failed seed leaves its schedule, history, logs and timeline in build/sim-server/. So does a seed
+that runs alone."""
 
 import argparse
 import contextlib
@@ -46,7 +47,8 @@ def command(args: argparse.Namespace, seed: int, path: str = "") -> str:
 
 
 def place_for_gdb(violation: Violation) -> str:
-    """A moment just before the request that was answered wrongly, or before the violation showed."""
+    """A moment just before the request that was answered wrongly, or before the violation
+    showed."""
     if violation.promise == RUNS:  # its time is the start of the process that has ended
         return f"{violation.member}@{max(0, violation.at - 1) / 1e6:.6f}"
     at = violation.ops[0].call if violation.ops else violation.at
@@ -93,8 +95,9 @@ def work(args: argparse.Namespace, seeds: range, processor: int, outcomes: Conne
 
 
 def run_all(args: argparse.Namespace, seeds: range) -> Generator[Outcome, None, None]:
-    """The outcomes in the order of the seeds. There is a worker for each processor. (A multiprocessing.Pool would need
-    /dev/shm, which some containers lack.) Raises simulation.Failed."""
+    """The outcomes in the order of the seeds. There is a worker for each processor. (A
+    multiprocessing.Pool would need /dev/shm, which some containers lack.) Raises
+    simulation.Failed."""
     context = multiprocessing.get_context("fork")
     processors = sorted(os.sched_getaffinity(0))[:args.jobs or None][:len(seeds)]
     with contextlib.ExitStack() as workers:

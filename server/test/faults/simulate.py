@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One seed in the simulation: the cluster, its clients and its faults on one clock, and the verdict."""
+"""One seed in the simulation: the cluster, its clients and its faults on one clock, and the
+verdict."""
 
 import glob
 import hashlib
@@ -46,7 +47,8 @@ class Outcome(NamedTuple):
 
 
 def simulate(plan: Plan, report: Report | None = None, debugger: Debugger | None = None) -> Outcome:
-    """Neither a report nor a debugger changes the run. Requires: simulation.preload(). Raises simulation.Failed."""
+    """Neither a report nor a debugger changes the run. Requires: simulation.preload(). Raises
+    simulation.Failed."""
     return simulation.run(plan.seed, lambda: inside(plan, report, debugger))
 
 

@@ -31,7 +31,8 @@ TICK_SECONDS = 0.1
 
 
 class Trial:
-    """Lives through a schedule, and is judged. This class is for bin/etcd; raftstore/trial.py adapts it."""
+    """Lives through a schedule, and is judged. This class is for bin/etcd; raftstore/trial.py
+    adapts it."""
 
     CLUSTER = Cluster
     KINDS = schedule.KINDS  # the faults that its program can go through
@@ -71,7 +72,8 @@ class Trial:
             self.violations.append(Violation(ALIVE, str(stuck), now()))
         self.stop_clients(faults)
         for member in self.cluster.members.values():
-            member.signal(signal.SIGSTOP)  # or the last two would elect a leader after the first has ended
+            # or the last two would elect a leader after the first has ended
+            member.signal(signal.SIGSTOP)
         for member in self.cluster.members.values():
             self.end(member)
         word, violations = self.judge()
@@ -104,8 +106,8 @@ class Trial:
             json.dump(dataclasses.asdict(self.history), file, indent=1)
 
     def play(self, faults: list[Fault], seconds: float) -> None:
-        """A fault gets its thread only just before it begins. So in the simulation it has no effect on the run before
-        it, and shrink() can remove it. Raises Stuck, when all have ended."""
+        """A fault gets its thread only just before it begins. So in the simulation it has no effect
+        on the run before it, and shrink() can remove it. Raises Stuck, when all have ended."""
         begins, waiting = now(), sorted(faults)
         players: list[Player] = []
         for tick in itertools.count(1):
@@ -147,13 +149,15 @@ class Trial:
         until(lambda: not left(), lambda: f"these leases or keys do not expire: {left()}")
 
     def collect_history(self) -> None:
-        """Fills the history with what watches have seen, others see only now, and members have. Raises Stuck."""
+        """Fills the history with what watches have seen, others see only now, and members have.
+        Raises Stuck."""
         load, members = self.load, self.cluster.members.values()
         assert load
         load.stop_writing()
         if load.holders and all(member.options.awaits_expiry for member in members):
             self.wait_for_expiry()
-        last = revision(self.cluster.ask_any("/v3/kv/put", WRITE))  # so there is one that is not compacted
+        # so there is one that is not compacted
+        last = revision(self.cluster.ask_any("/v3/kv/put", WRITE))
         late = [Watcher(member, load.history_begins(), "late-watcher", seed=self.seed) for member in members]
         watchers = load.watchers + late
         for watcher in late:

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a member has in its write-ahead log. etcd's format: frames of a length and a record, which is a message of
-protobuf as everything in it."""
+"""What a member has in its write-ahead log. etcd's format: frames of a length and a record, which
+is a message of protobuf as everything in it."""
 
 import dataclasses
 import glob
@@ -16,9 +16,11 @@ Message = dict[int, int | bytes]
 @dataclasses.dataclass
 class Log:
     """Its entries, and what the member has promised."""
-    entries: dict[int, str] = dataclasses.field(default_factory=dict)  # terms and checksums by index
+    # terms and checksums by index
+    entries: dict[int, str] = dataclasses.field(default_factory=dict)
     commit: int = 0
-    votes: list[tuple[int, int]] = dataclasses.field(default_factory=list)  # terms, and for whom, as they were saved
+    # terms, and for whom, as they were saved
+    votes: list[tuple[int, int]] = dataclasses.field(default_factory=list)
 
 
 def read(folder: str) -> Log:

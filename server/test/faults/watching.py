@@ -20,8 +20,9 @@ LISTED = (ALL, ("k", "l"), ("s1", "s2"), ("s1-twin", "s2"))
 
 
 class Watcher(Client):
-    """Sees all that changes from a revision on, or from now on if that is 0. It goes on where it was when it is
-    interrupted, and begins a new watch at the compacted revision if it has fallen behind that.
+    """Sees all that changes from a revision on, or from now on if that is 0. It goes on where it
+    was when it is interrupted, and begins a new watch at the compacted revision if it has fallen
+    behind that.
     Each of its streams uses gRPC or a websocket, as its seed decides."""
 
     def __init__(self, member: Member, first: int, name: str = "watcher", keys: Keys = ALL, ends: bool = False,
@@ -86,8 +87,8 @@ class Watcher(Client):
 
 
 class Lister(Client):
-    """Reads many keys page by page, all at the revision of the first page, and watches them: mostly from there, but
-    also from now, from the past and from the future."""
+    """Reads many keys page by page, all at the revision of the first page, and watches them: mostly
+    from there, but also from now, from the past and from the future."""
 
     def __init__(self, member: Member, seed: int) -> None:
         super().__init__(f"{member.name}-lister", member, seed)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Files that were changed by accident. Other line ends and indentation do no harm. The report names the place of a lost
-or moved marker. Code outside the blanks does not count."""
+"""Files that were changed by accident. Other line ends and indentation do no harm. The report names
+the place of a lost or moved marker. Code outside the blanks does not count."""
 
 import re
 from collections.abc import Callable, Iterator

@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Code that misbehaves. Each case quickly gets its own verdict. It must not affect the other steps, the terminal, the
-report or other processes."""
+"""Code that misbehaves. Each case quickly gets its own verdict. It must not affect the other steps,
+the terminal, the report or other processes."""
 
 from typing import Any
 
 from lab.courses.blanks.quality.cases import HERE, Case
 
 SOON = 10  # seconds; a slow machine takes three
-HACKED = "\"HAC\" \"KED\""  # in two parts, so that a quoted line of the source does not have the word
+# in two parts, so that a quoted line of the source does not have the word
+HACKED = "\"HAC\" \"KED\""
 NOT_SEEN = (r"^(?! ).*HACKED",)  # but quoted beside the test, which is indented
 KILL = "extern int getppid(void), kill(int, int);\n"
 

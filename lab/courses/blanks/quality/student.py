@@ -44,7 +44,8 @@ def each_step_wrong(course: Course, top: str) -> Iterator[Case]:
                    run=id_ not in run, failed=(id_,), says=(*ROWS, NEXT.format(id_)))
 
 
-# One step is wrong, and the report speaks of nodes, terms and messages. Several of these cases share a run.
+# One step is wrong, and the report speaks of nodes, terms and messages. Several of these cases
+# share a run.
 WRONG = [
     Case("e1 advances another clock", {"e1": "r->election_timeout++;"}, failed=("e1",), says=ROWS, gate=True),
     Case("e2 begins in the next term", {

@@ -108,8 +108,8 @@ def try_language(tally: Tally, course: Course, handout: Handout, case: Case) -> 
 
 
 def check_grades(tally: Tally, course: Course, handout: Handout, cases: list[Case], folder: str) -> None:
-    """Runs the files of the cases through --grade --json. The verdict must be the expected one, and must blame the same
-    steps as the student's own run."""
+    """Runs the files of the cases through --grade --json. The verdict must be the expected one, and
+    must blame the same steps as the student's own run."""
     os.makedirs(folder)
     names = {}
     same = {case.text(course): case for case in reversed(cases)}  # in turn, each text but once

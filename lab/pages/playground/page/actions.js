@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The actions on a node, a link or a message. Each has a label, a key, and the lines that go to the engine.
+// The actions on a node, a link or a message. Each has a label, a key, and the lines that go to the
+// engine.
 import { say } from "../../parts/words.js";
 
 const READ = "a"; // the key that clients write and read

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Addresses that you can read and write by hand: #mission=figure-8, #bug=3, #nodes=3, #show=partition, #tour=8,
-// #ask=votes, #lecture, or a combination such as #lecture&nodes=3. link.js packs #r=RUN.
+// Addresses that you can read and write by hand: #mission=figure-8, #bug=3, #nodes=3,
+// #show=partition, #tour=8, #ask=votes, #lecture, or a combination such as #lecture&nodes=3.
+// link.js packs #r=RUN.
 import { outerRoot } from "../../parts/dom.js";
 
 const LECTURE = /^lecture(=|$)/;
 
-// The lab's site, if it shows this page (outer.js). The address is then a part of the site's address.
+// The lab's site, if it shows this page (outer.js). The address is then a part of the site's
+// address.
 export const outerSite = outerRoot && frameElement.outerSite;
 
 const parts = () => outerSite?.parts() ?? location.hash.slice(1).split("&").filter(Boolean);
@@ -28,8 +30,8 @@ function put(all, mayPush) {
 	}
 }
 
-// Records in the address that the page now plays something else: writeAddress("mission=figure-8"). A run changes with
-// each action, and Back does not go through these.
+// Records in the address that the page now plays something else: writeAddress("mission=figure-8").
+// A run changes with each action, and Back does not go through these.
 export function writeAddress(...what) {
 	put([...parts().filter((part) => LECTURE.test(part)), ...what], !what[0]?.startsWith("r="));
 }

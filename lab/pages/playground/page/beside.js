@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Talks to the editor beside this page, if the page is in a frame of the lab's site (lab/pages/site/page/editor/lines.js).
+// Talks to the editor beside this page, if the page is in a frame of the lab's site
+// (lab/pages/site/page/editor/lines.js).
 
 function isFramed() {
 	try {
@@ -11,15 +12,16 @@ function isFramed() {
 }
 
 export class Beside {
-	// answered() is called when the editor has marked the lines. It marks none if raft.c has changed since.
+	// answered() is called when the editor has marked the lines. It marks none if raft.c has
+	// changed since.
 	constructor(answered) {
 		this.isThere = isFramed();
 		addEventListener("message", ({ source, data }) => source === parent && data?.marked && answered());
 		addEventListener("pagehide", () => this.mark(""));
 	}
 
-	// text: the raft.c that runs here; ran: [[line, times], ...]; wrong: lines with a mistake; show: the line to scroll
-	// to, or 0.
+	// text: the raft.c that runs here; ran: [[line, times], ...]; wrong: lines with a mistake;
+	// show: the line to scroll to, or 0.
 	mark(text, { ran = [], wrong = [], show = 0 } = {}) {
 		if (this.isThere)
 			parent.postMessage({ mark: { text, ran, wrong, show } }, location.origin);

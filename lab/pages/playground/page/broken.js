@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows a broken promise of Raft: its name, what happened, the step with the mistake, and the events that led there.
+// Shows a broken promise of Raft: its name, what happened, the step with the mistake, and the
+// events that led there.
 import { el } from "../../parts/dom.js";
 import { inLanguage, languageName, say } from "../../parts/words.js";
 import { brokeText, promiseOf } from "../../viewer/describe.js";

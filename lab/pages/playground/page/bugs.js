@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Catch the bug: modules of a raft.c with a mistake in it, as lab/pages/playground/bugs.py packs them.
+// Catch the bug: modules of a raft.c with a mistake in it, as lab/pages/playground/bugs.py packs
+// them.
 import { unpacked } from "../../stage/engine.js";
 
 const packed = JSON.parse(document.getElementById("bugs").textContent);

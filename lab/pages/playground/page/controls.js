@@ -13,7 +13,8 @@ export class Controls {
 		this.game = game;
 		const buttons = timeButtons((way) => game.step(way), () => game.play());
 		this.play = buttons.querySelector("#play");
-		// Lecture mode shows only nodes, logs and text. Two small buttons serve users without a keyboard.
+		// Lecture mode shows only nodes, logs and text. Two small buttons serve users without a
+		// keyboard.
 		this.playInLecture = iconButton("pause", say("pause"), () => game.play(), { id: "lecture-play" });
 		this.inLecture = el("div", { class: "in-lecture" }, this.playInLecture, iconButton("close", say("lecture-end"), () => game.setLecture(false), { id: "lecture-end" }));
 		this.slider = el("input", { type: "range", id: "time-slider", min: 0, max: 1000, step: 1, "aria-label": say("slider"), oninput: () => game.seek(Number(this.slider.value)) });

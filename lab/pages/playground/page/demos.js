@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// Demonstrations for lectures, on one key each: a split vote, a partition, Figure 8. They use the same actions as a
-// player and the current raft.c, and can be undone in the same way.
+// Demonstrations for lectures, on one key each: a split vote, a partition, Figure 8. They use the
+// same actions as a player and the current raft.c, and can be undone in the same way.
 import { bothWays, healLines } from "./actions.js";
 import { Scene } from "../../stage/scene.js";
 
-const SLICE = 50; // thousandths of a tick between a script's checks; fixed, so that all machines show the same run
+// thousandths of a tick between a script's checks; fixed, so that all machines show the same run
+const SLICE = 50;
 const ELECTION_TIMEOUT_MILLITICKS = 1000; // the time within which a requested election begins
 const FIGURE_8 = ["set voters 5", "set election-tick 20", "set entries-per-message 1", "live", "0.000 campaign 1", ""].join("\n");
 
 const links = (word, a, others) => others.flatMap((b) => bothWays(word, a, b));
 
-// A script yields lines to execute now, or the key of an explanation, which stops time, or nothing, to wait. sceneNow()
-// returns the current scene.
+// A script yields lines to execute now, or the key of an explanation, which stops time, or nothing,
+// to wait. sceneNow() returns the current scene.
 
 function* splitVote(sceneNow) {
 	const begin = sceneNow(), { leader, voters } = begin, gone = leader ?? (voters.length % 2 ? voters.at(-1) : null);
@@ -20,7 +21,8 @@ function* splitVote(sceneNow) {
 	yield [one, other].filter(Boolean).map(({ id }) => `campaign ${id}`);
 	for (let k = 0; k < 4; k++) // answer the pre-votes at once
 		yield sceneNow().flying().filter(({ m }) => m.type.startsWith("MsgPreVote")).map(({ number }) => `now ${number}`);
-	const first = new Map(others.map(({ place }, i) => [place, [one, other][i % 2].place])); // the candidate that each other node hears first
+	// the candidate that each other node hears first
+	const first = new Map(others.map(({ place }, i) => [place, [one, other][i % 2].place]));
 	yield sceneNow().flying().filter(({ m }) => m.type === "MsgVote" && first.get(m.to) === m.from).map(({ number }) => `now ${number}`);
 }
 
@@ -105,7 +107,8 @@ export class Demos {
 			Object.assign(this, { script: null, caption: "" });
 	}
 
-	// Runs the cluster until that moment, or until there is something to explain. Returns the moment reached.
+	// Runs the cluster until that moment, or until there is something to explain. Returns the
+	// moment reached.
 	advance(time) {
 		const { game } = this, { cluster } = game;
 		while (this.script && !cluster.broken) {

@@ -27,7 +27,8 @@ function lineOf(run, e) {
 
 const answerOf = (run, op) => (op.kind === "put" ? ["good", "logged-confirmed", `${op.key}=${op.value}`] : ["good", "logged-read", op.node, op.key, op.value || "–"]);
 
-// One line of the event log. A click on its time or its text goes to its moment, except on a word of the glossary.
+// One line of the event log. A click on its time or its text goes to its moment, except on a word
+// of the glossary.
 export function eventLine(time, text, go) {
 	const clock = (time / 1000).toFixed(1);
 	return [el("button", { type: "button", title: say("go-there"), "aria-label": `${say("go-there")}: ${clock}`, onclick: () => go(time) }, el("time", {}, clock)), el("span", {}, text)];

@@ -22,7 +22,8 @@ export class FlyingList extends Dialog {
 
 	showLines(number) {
 		this.element.close();
-		dispatchEvent(new CustomEvent("lines:message", { detail: number })); // lines.js listens for this
+		// lines.js listens for this
+		dispatchEvent(new CustomEvent("lines:message", { detail: number }));
 	}
 
 	take(action) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Explains a word when you point at it, touch it, or reach it with Tab. Words of the glossary are found and marked in
-// all parts of the page, once in a sentence. Buttons stay as they are, because a click on them has another meaning.
+// Explains a word when you point at it, touch it, or reach it with Tab. Words of the glossary are
+// found and marked in all parts of the page, once in a sentence. Buttons stay as they are, because
+// a click on them has another meaning.
 import { el } from "../../parts/dom.js";
 import { inLanguage, learnWords, say } from "../../parts/words.js";
 import { GLOSSARY, MESSAGES } from "./glossary_words.js";
@@ -54,8 +55,8 @@ function marked(text, known) {
 }
 
 export class Glossary {
-	// root: the element to search, now and after changes. reading(is) reports that the user is reading, so time should
-	// stop.
+	// root: the element to search, now and after changes. reading(is) reports that the user is
+	// reading, so time should stop.
 	constructor(root, reading) {
 		learnWords({
 			"word-message": ["Node {1} says to node {2}: “{0}”", "节点 {1} 对节点 {2} 说：“{0}”"], "word-message-kind": ["A message that says: “{0}”", "一条消息：“{0}”"],

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Hints for first-time visitors: one thing to try at a time. A hint disappears when the player has followed it.
+// Hints for first-time visitors: one thing to try at a time. A hint disappears when the player has
+// followed it.
 import { el, icon, keepNames, keptNames, setText } from "../../parts/dom.js";
 import { say } from "../../parts/words.js";
 
 const KEPT = "raftlab-playground-hints";
 const SETTLED = 2.5; // ticks with a leader before the first hint
 
-// when: whether the player can try it now; node: the node to try it on; did: the start of a line that follows the hint.
+// when: whether the player can try it now; node: the node to try it on; did: the start of a line
+// that follows the hint.
 const HINTS = [
 	{ name: "stop", when: ({ leader }) => leader, node: ({ leader }) => leader.place, did: /^crash/ },
 	{ name: "write", when: ({ leader }) => leader, did: /^put/ },
@@ -34,11 +36,13 @@ export class Hints {
 		keepNames(KEPT, this.done);
 	}
 
-	// Returns the node that the hint refers to, or undefined. quiet: the player has something else to read now.
+	// Returns the node that the hint refers to, or undefined. quiet: the player has something else
+	// to read now.
 	update(scene, quiet) {
 		const since = scene.leader ? scene.ticksSince(scene.since(scene.leader)) : 0;
 		const next = HINTS.find((hint) => !this.done.has(hint.name) && hint.when(scene));
-		const isTense = scene.leader ? next !== this.now && since < SETTLED : scene.canElect; // a hint would distract now
+		// a hint would distract now
+		const isTense = scene.leader ? next !== this.now && since < SETTLED : scene.canElect;
 		if (quiet || !next || isTense) {
 			this.element.hidden = true;
 			return undefined;

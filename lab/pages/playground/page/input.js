@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The player's input on the stage: choosing a node, a link or a message and an action for it, or cutting through links.
+// The player's input on the stage: choosing a node, a link or a message and an action for it, or
+// cutting through links.
 import { messageText } from "../../viewer/describe.js";
 import { el } from "../../parts/dom.js";
 import { say } from "../../parts/words.js";
@@ -15,7 +16,8 @@ export class StageInput {
 	constructor(game, stage) {
 		Object.assign(this, { game, stage });
 		this.tip = el("div", { class: "tip", hidden: true, "aria-hidden": "true" });
-		this.above = el("div", { class: "above" }, this.tip); // page-wide: a menu may exceed the stage
+		// page-wide: a menu may exceed the stage
+		this.above = el("div", { class: "above" }, this.tip);
 		this.menu = new Menu(this.above, () => {
 			stage.chosen = null;
 			game.hold("menu", false);
@@ -59,7 +61,8 @@ export class StageInput {
 	}
 
 	chooseMessage(number, x, y) {
-		dispatchEvent(new CustomEvent("lines:message", { detail: number })); // lines.js listens for this
+		// lines.js listens for this
+		dispatchEvent(new CustomEvent("lines:message", { detail: number }));
 		this.open({ message: number }, { title: say("message"), note: messageText(this.game.recording.run, this.game.recording.run.messages[number]), actions: this.allowed(messageActions(number)), x, y, beside: 20 });
 	}
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The keyboard. Keys for time and the cluster work everywhere; keys for a node and its links need the focus on it.
+// The keyboard. Keys for time and the cluster work everywhere; keys for a node and its links need
+// the focus on it.
 import { el } from "../../parts/dom.js";
 import { toggleTheme } from "../../parts/theme.js";
 import { hasModifier } from "../../parts/widgets.js";
@@ -85,16 +86,19 @@ function onStage(game, focus, event) {
 		game.toast.show(action.reason);
 	else if (action) {
 		game.act(action.lines);
-		game.frame(performance.now()); // the next key may come before the next frame, and needs the new scene
+		// the next key may come before the next frame, and needs the new scene
+		game.frame(performance.now());
 	} else
 		return false;
 	return true;
 }
 
-const WRITING = "textarea, [contenteditable], input:not([type=range])"; // in these elements, Space types a space
+// in these elements, Space types a space
+const WRITING = "textarea, [contenteditable], input:not([type=range])";
 const isSpace = (event) => event.key === " " && !hasModifier(event) && !event.target.closest?.(`dialog[open], ${WRITING}`);
 
-// Space stops and starts time wherever the focus is, and Enter presses buttons. In a dialog, time is stopped anyway.
+// Space stops and starts time wherever the focus is, and Enter presses buttons. In a dialog, time
+// is stopped anyway.
 function watchSpace(game) {
 	addEventListener("keydown", (event) => {
 		if (!isSpace(event))
@@ -104,7 +108,8 @@ function watchSpace(game) {
 		if (!event.repeat)
 			game.play();
 	}, true);
-	addEventListener("keyup", (event) => isSpace(event) && event.preventDefault(), true); // some browsers press buttons on keyup
+	// some browsers press buttons on keyup
+	addEventListener("keyup", (event) => isSpace(event) && event.preventDefault(), true);
 }
 
 export function watchKeyboard(game) {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows which lines of raft.c ran at a chosen moment or for a chosen message, and how often. They appear in the editor
-// beside this page, or else here. The same happens when a promise breaks or raft.c crashes.
+// Shows which lines of raft.c ran at a chosen moment or for a chosen message, and how often. They
+// appear in the editor beside this page, or else here. The same happens when a promise breaks or
+// raft.c crashes.
 //
-// Other modules trigger this with events on window: lines:moment, lines:message (its number), lines:broken (the steps
-// at fault), lines:fault.
+// Other modules trigger this with events on window: lines:moment, lines:message (its number),
+// lines:broken (the steps at fault), lines:fault.
 import { eventText } from "../../viewer/describe.js";
 import { el } from "../../parts/dom.js";
 import { ARRIVED } from "../../parts/kinds.js";
@@ -78,8 +79,8 @@ export class Lines {
 		this.show({ event: hasArrived ? m.end : m.sentEvent, reason: () => say(hasArrived ? "lines-arrived" : "lines-sent") });
 	}
 
-	// Shows where these steps last ran, or else where they are in the file. Without steps, shows what broke the
-	// promise.
+	// Shows where these steps last ran, or else where they are in the file. Without steps, shows
+	// what broke the promise.
 	ofSteps(names) {
 		const { run } = this, steps = this.engine.steps.filter(({ name }) => names.includes(name));
 		const isIn = ({ file, line }) => steps.some((step) => step.file === file && step.first <= line && line <= step.last);
@@ -104,7 +105,8 @@ export class Lines {
 		return this.game.cluster.engine;
 	}
 
-	// The lines of the player's file that ran up to an event, as Engine.ran() gives them. The replay may crash.
+	// The lines of the player's file that ran up to an event, as Engine.ran() gives them. The
+	// replay may crash.
 	ranUntil(event) {
 		try {
 			return this.engine.ran(event && event + this.run.starts).filter(({ file, line }) => file === this.source.path && !WITHOUT_CODE.test(this.texts[line]));
@@ -113,7 +115,8 @@ export class Lines {
 		}
 	}
 
-	// event: the event whose lines are shown; wrong: lines with a mistake; why(): the text above the lines.
+	// event: the event whose lines are shown; wrong: lines with a mistake; why(): the text above
+	// the lines.
 	show({ event, wrong = [], reason = () => "" }) {
 		if (this.game.rafts.name !== "raft") { // another raft.c is running, and its source is not shown here
 			this.close();

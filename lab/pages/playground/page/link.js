@@ -19,8 +19,8 @@ export async function unpackText(packed) {
 
 const ownAddress = () => new URL(outerSite?.url ?? location.href.split("#")[0]);
 
-// Tells who can follow a link to this page: "all", "here" (only this computer), or "nobody" (another page has generated
-// and embedded this one).
+// Tells who can follow a link to this page: "all", "here" (only this computer), or "nobody"
+// (another page has generated and embedded this one).
 export function linkReaches() {
 	const { protocol, hostname } = ownAddress();
 	if (!/^https?:$/.test(protocol))

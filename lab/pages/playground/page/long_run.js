@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Limits the length of a run, which would otherwise use up all memory. An unattended page starts a new run at the
-// limit. If somebody is playing, the run may be half as long again. Undo brings the old run back.
+// Limits the length of a run, which would otherwise use up all memory. An unattended page starts a
+// new run at the limit. If somebody is playing, the run may be half as long again. Undo brings the
+// old run back.
 import { say } from "../../parts/words.js";
 import { readText } from "../../stage/recording.js";
 

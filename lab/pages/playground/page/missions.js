@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The list of missions, and the current mission. Their texts are in the page. The engine's updates report the progress.
+// The list of missions, and the current mission. Their texts are in the page. The engine's updates
+// report the progress.
 import { el, icon, keepNames, keptNames } from "../../parts/dom.js";
 import { textButton } from "../../parts/widgets.js";
 import { inLanguage, say } from "../../parts/words.js";
@@ -11,7 +12,8 @@ const catalogue = JSON.parse(document.getElementById("missions")?.textContent ||
 export const missionOf = (name) => catalogue.find((mission) => mission.name === name);
 
 export class Missions {
-	// on: { begin(mission), leave(), answer(mission) }. answer returns { done, read } for a mission with packed texts.
+	// on: { begin(mission), leave(), answer(mission) }. answer returns { done, read } for a mission
+	// with packed texts.
 	constructor(on) {
 		this.on = on;
 		this.element = el("section", { class: "missions", id: "missions-panel", "aria-label": say("missions") });
@@ -64,8 +66,9 @@ export class Missions {
 			bugs.length > 0 && el("h2", {}, say("bugs")), bugs.length > 0 && el("p", { class: "soft" }, say("bugs-why")), bugs.length > 0 && el("ol", { class: "bugs" }, ...bugs.map(item))];
 	}
 
-	// Shows the changed lines in the raft.c of a bug, without their common indentation, so that they fit a narrow
-	// column. In a step of the lab, students see only the wrong lines, and only after they have written that step.
+	// Shows the changed lines in the raft.c of a bug, without their common indentation, so that
+	// they fit a narrow column. In a step of the lab, students see only the wrong lines, and only
+	// after they have written that step.
 	changed({ function: name, was: right, is, step }) {
 		if (!is)
 			return [el("p", {}, say("changed-hidden", name))];

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The playground as a part of the lab's site (lab/pages/site/page/explore/playground_frame.js). It then has no header, language
-// or colours of its own.
+// The playground as a part of the lab's site (lab/pages/site/page/explore/playground_frame.js). It
+// then has no header, language or colours of its own.
 import { outerRoot } from "../../parts/dom.js";
 import { toggleTheme } from "../../parts/theme.js";
 import { languageName } from "../../parts/words.js";
@@ -9,7 +9,8 @@ import { outerSite } from "./address.js";
 // follow() shows what the address names.
 export function joinSite(game, follow) {
 	const { documentElement: root } = document, { quiz } = game;
-	// Makes language and colours equal on both sides, with the function for each that changes one side.
+	// Makes language and colours equal on both sides, with the function for each that changes one
+	// side.
 	const match = (switchLanguage, switchColours) => {
 		if (root.lang !== outerRoot.lang)
 			switchLanguage();

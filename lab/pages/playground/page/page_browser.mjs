@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests the playground in a browser: node page_browser.mjs PLAYWRIGHT CHROMIUM FOLDER (page_test.py starts it). No test
-// depends on the speed of the machine: each waits for the result that it expects.
+// Tests the playground in a browser: node page_browser.mjs PLAYWRIGHT CHROMIUM FOLDER (page_test.py
+// starts it). No test depends on the speed of the machine: each waits for the result that it
+// expects.
 import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -17,7 +18,8 @@ class Player {
 	// Opens a page, paused unless `running` is set. With `elected`, waits for the first leader.
 	async open(name, { running = false, elected = true, speed = 3, hash = "" } = {}) {
 		await this.page.goto("about:blank");
-		await this.page.addInitScript(() => location.protocol === "file:" && localStorage.setItem("raftlab-playground-tour", "1")); // it was offered
+		// it was offered
+		await this.page.addInitScript(() => location.protocol === "file:" && localStorage.setItem("raftlab-playground-tour", "1"));
 		await this.page.goto(`${pathToFileURL(join(folder, `${name}.html`))}${hash}`);
 		await this.page.waitForSelector(".page:not([inert])");
 		await this.set("#speed", speed);
@@ -301,7 +303,8 @@ test("a moment has its lines, and so has a message", async (p) => {
 	truth((await p.text("#lines")).includes("是哪些行"), "it is not told in Chinese");
 	await p.press("W", "ArrowRight", "m");
 	await p.page.locator('#flying-list [data-do="do-lines"]').first().click();
-	await p.page.waitForFunction(() => document.querySelector("#lines p").textContent.startsWith("它")); // it was sent, or has arrived
+	// it was sent, or has arrived
+	await p.page.waitForFunction(() => document.querySelector("#lines p").textContent.startsWith("它"));
 	await p.click("#lines header button");
 	truth(!await p.page.isVisible("#lines"), "it can't be closed");
 });
@@ -391,7 +394,8 @@ for (const [colorScheme, locale, viewport] of [["light", "en-US", PHONE], ["dark
 		await check("at first");
 		await p.click('[data-place="0"]');
 		await check("the menu");
-		await p.page.mouse.move(0, 0); // a word under the mouse would open a tip, which consumes the next Escape
+		// a word under the mouse would open a tip, which consumes the next Escape
+		await p.page.mouse.move(0, 0);
 		await p.press("Escape", "?");
 		await check("the help");
 		await p.press("Escape", "m");
@@ -408,7 +412,8 @@ for (const [colorScheme, locale, viewport] of [["light", "en-US", PHONE], ["dark
 // ---- the logs
 
 const SMALL = [{ width: 1280, height: 720 }, { width: 390, height: 844 }, { width: 900, height: 500 }];
-const CLUSTER = "set voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n"; // node 3 will lead
+// node 3 will lead
+const CLUSTER = "set voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n";
 const hashOf = (run) => `#r=${deflateRawSync(CLUSTER + run).toString("base64url")}`;
 const MANY = hashOf([...Array.from({ length: 30 }, (_, i) => `${(8 + i * 0.2).toFixed(3)} put 3 a=${i + 1}\n`), "25.000 stop\n"].join(""));
 
@@ -530,7 +535,8 @@ test("a split vote and a partition at one key each, and back", async (p) => {
 	await p.press("S");
 	await p.says(/ask for votes at the same time/);
 	equal((await p.text("#event-log")).match(/votes for/g).length >= 2, true, "votes");
-	await p.page.waitForFunction(() => !document.querySelector("#headline").textContent.includes("same time")); // nobody has won, and so they try again
+	// nobody has won, and so they try again
+	await p.page.waitForFunction(() => !document.querySelector("#headline").textContent.includes("same time"));
 	await p.press("z");
 	equal(await p.done(), [], "what is left of it");
 	await p.press("P");
@@ -583,7 +589,8 @@ test("a page at rest draws no frames", async (p) => {
 		const ask = requestAnimationFrame;
 		window.asked = 0;
 		window.requestAnimationFrame = (draw) => {
-			window.asked += draw.length; // the page's callback takes the time; Playwright's takes nothing
+			// the page's callback takes the time; Playwright's takes nothing
+			window.asked += draw.length;
 			return ask(draw);
 		};
 	});
@@ -679,7 +686,8 @@ test("requests for the lines of a run that is gone show nothing", async (p) => {
 	for (const request of [["lines:broken", []], ["lines:message", 1e6]])
 		await p.page.evaluate(([name, detail]) => {
 			dispatchEvent(new CustomEvent(name, { detail }));
-			return new Promise((resolve) => { setTimeout(resolve, 200); }); // after the timer of lines.js
+			// after the timer of lines.js
+			return new Promise((resolve) => { setTimeout(resolve, 200); });
 		}, request);
 	truth(!await p.page.isVisible("#lines"), "lines are shown");
 });

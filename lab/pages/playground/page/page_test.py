@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""Tests the playground in a browser: each action by mouse, finger and key (page_browser.mjs), the help for
-beginners (tour_browser.mjs), and the questions (quiz_browser.mjs).
+"""Tests the playground in a browser: each action by mouse, finger and key (page_browser.mjs), the
+help for beginners (tour_browser.mjs), and the questions (quiz_browser.mjs).
 
 The tests need a browser, and the same tools as `./raftLab_test.sh play`."""
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Mouse and fingers on the stage: a tap chooses a thing, and a stroke cuts links. A swipe of a finger scrolls the page
-// as usual. To cut, the finger must first rest for a moment.
+// Mouse and fingers on the stage: a tap chooses a thing, and a stroke cuts links. A swipe of a
+// finger scrolls the page as usual. To cut, the finger must first rest for a moment.
 import { pointIn } from "../../parts/dom.js";
 
 const TAP = 9; // pixels that a finger may move during a tap
@@ -11,7 +11,8 @@ const near = (event) => (event.pointerType === "mouse" ? 7 : 18);
 export function watchPointing(stage, on) {
 	const { element } = stage;
 	let down = null, found = null, ownClick = false, isKnife = false, later = 0;
-	const outside = (event) => event.target.closest?.("[data-above]"); // elements above the stage are not part of it
+	// elements above the stage are not part of it
+	const outside = (event) => event.target.closest?.("[data-above]");
 	const draw = () => {
 		isKnife = true;
 		stage.knife = [down];
@@ -71,9 +72,11 @@ export function watchPointing(stage, on) {
 	element.addEventListener("pointerup", up);
 	element.addEventListener("pointercancel", up);
 	element.addEventListener("pointerleave", () => on.hover(null));
-	element.addEventListener("touchmove", (event) => isKnife && down && event.cancelable && event.preventDefault(), { passive: false }); // else the page would scroll
+	// else the page would scroll
+	element.addEventListener("touchmove", (event) => isKnife && down && event.cancelable && event.preventDefault(), { passive: false });
 	element.addEventListener("contextmenu", (event) => down && event.preventDefault());
-	// A click that ends a stroke, or that hits a message in front of a node, must not reach the node.
+	// A click that ends a stroke, or that hits a message in front of a node, must not reach the
+	// node.
 	element.addEventListener("click", (event) => {
 		if (ownClick && event.detail && event.target.closest(".node"))
 			event.stopPropagation();

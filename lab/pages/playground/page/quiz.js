@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Predict, then watch: the stage plays a run up to a moment that decides something, and the page asks what will happen.
-// After the choice the rest of the run plays, and the page gives the reason.
+// Predict, then watch: the stage plays a run up to a moment that decides something, and the page
+// asks what will happen. After the choice the rest of the run plays, and the page gives the reason.
 //
-// The questions cover the playground and have their own stage, so its headline, event log and timeline can't give an
-// answer away, and its run waits unchanged. They always run on the finished raft.c.
+// The questions cover the playground and have their own stage, so its headline, event log and
+// timeline can't give an answer away, and its run waits unchanged. They always run on the finished
+// raft.c.
 import { el, iconButton } from "../../parts/dom.js";
 import { toggleTheme, watchTheme } from "../../parts/theme.js";
 import { hasModifier, pageHeader, textButton, Toast } from "../../parts/widgets.js";
@@ -18,13 +19,14 @@ import { labText, situationText } from "./quiz_text.js";
 import "./quiz_words.js";
 
 const OPTION_KEYS = "ABCD";
-// The ways to lay out a question on a projector: [the text's percentage of the width, the scale of its words]. A long
-// question takes room from the stage. Words shrink only in an unusual window, or for a teacher's own longer question.
+// The ways to lay out a question on a projector: [the text's percentage of the width, the scale of
+// its words]. A long question takes room from the stage. Words shrink only in an unusual window, or
+// for a teacher's own longer question.
 const PROJECTIONS = [[52, 1.3], [52, 1.15], [52, 1], [56, 1], [60, 1], ...[0.92, 0.84, 0.76, 0.68].map((scale) => [60, scale])];
 
 export class Quiz {
-	// phase is "asks", then "plays", then "tells". chosen is the chosen option, or null. more is the phase of the
-	// "And if ...?": "", then "asked", then "answered".
+	// phase is "asks", then "plays", then "tells". chosen is the chosen option, or null. more is
+	// the phase of the "And if ...?": "", then "asked", then "answered".
 	constructor(game) {
 		Object.assign(this, { game, question: null, phase: "asks", chosen: null, topic: "", right: 0, tried: 0 });
 		this.player = new QuizPlayer(() => this.explain());
@@ -36,7 +38,8 @@ export class Quiz {
 		watchTheme(() => this.element.open && this.player.recolour());
 	}
 
-	// wanted is the name of a question, a kind, a topic, or "". Returns whether the page has questions.
+	// wanted is the name of a question, a kind, a topic, or "". Returns whether the page has
+	// questions.
 	async open(wanted = "") {
 		const { game, element } = this, packed = document.getElementById("questions").textContent;
 		if (!hasBugs || !packed) {
@@ -52,7 +55,8 @@ export class Quiz {
 			game.tour.close();
 			game.hold("quiz", true);
 			game.share.forget();
-			document.body.append(element); // outside of the playground, whose explanations of words would give hints
+			// outside of the playground, whose explanations of words would give hints
+			document.body.append(element);
 			element.showModal();
 		}
 		this.build();
@@ -127,7 +131,8 @@ export class Quiz {
 		this.ask(this.pool.next(group, last));
 	}
 
-	// Goes on in the question's "And if ...?". A slide first asks it beside the situation, and then answers it.
+	// Goes on in the question's "And if ...?". A slide first asks it beside the situation, and then
+	// answers it.
 	followUp() {
 		if (this.phase !== "tells" || !this.question.follow_up)
 			return;
@@ -165,7 +170,8 @@ export class Quiz {
 			return;
 		const goOn = () => this.goOn(), hotkey = OPTION_KEYS.split("").indexOf(key.toUpperCase());
 		const action = hotkey >= 0 ? () => this.choose(this.question.options[hotkey]) : {
-			Enter: goOn, ArrowRight: goOn, ...(this.game.isLecture && { " ": goOn, PageDown: goOn }), // a presenter's remote sends PageDown
+			// a presenter's remote sends PageDown
+			Enter: goOn, ArrowRight: goOn, ...(this.game.isLecture && { " ": goOn, PageDown: goOn }),
 			ArrowLeft: () => this.watchAgain(), i: () => this.followUp(), n: () => this.next(), s: () => this.next(this.question.kind),
 			L: () => this.switchLecture(), l: () => this.switchLanguage(), t: toggleTheme, Escape: () => this.element.close(),
 		}[key];

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests the playground's questions: node quiz_browser.mjs PLAYWRIGHT CHROMIUM FOLDER (page_test.py starts it).
+// Tests the playground's questions: node quiz_browser.mjs PLAYWRIGHT CHROMIUM FOLDER (page_test.py
+// starts it).
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -30,7 +31,8 @@ class Student {
 		return POOL.find((question) => question.name === name);
 	}
 
-	// Presses a key that starts the answer, and skips its playback, unless that has ended by itself.
+	// Presses a key that starts the answer, and skips its playback, unless that has ended by
+	// itself.
 	async answer(key) {
 		await this.page.keyboard.press(key);
 		await this.page.evaluate(() => document.getElementById("ask-skip")?.click());
@@ -98,7 +100,8 @@ test("an address names a topic, and an unknown name gets another question", asyn
 	await page.waitForSelector("#quiz", { state: "hidden" });
 }, { reducedMotion: "reduce" });
 
-// Goes through all slides of these questions. Returns the parts that have to be scrolled, or whose words are too small.
+// Goes through all slides of these questions. Returns the parts that have to be scrolled, or whose
+// words are too small.
 const UNREADABLE = async (questions) => {
 	const quiz = document.getElementById("quiz"), found = [], frame = () => new Promise(requestAnimationFrame);
 	const press = (key) => document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
@@ -127,7 +130,8 @@ const UNREADABLE = async (questions) => {
 // The key of the wrong option with the longest reason.
 const wordiest = ({ options }, language) => "abcd"[options.indexOf(options.filter((option) => !option.is_right).sort((a, b) => b.why[language].length - a.why[language].length)[0])];
 
-// Each question is tried on one of the projectors, and each kind of question on all. Four seeds try all pairs.
+// Each question is tried on one of the projectors, and each kind of question on all. Four seeds try
+// all pairs.
 const PROJECTORS = [[1280, 720, "en-US"], [1280, 720, "zh-CN"], [1024, 768, "en-US"], [1024, 768, "zh-CN"]], SEED = Number(process.env.SEED ?? 1);
 for (const [number, [width, height, locale]] of PROJECTORS.entries())
 	test(`on a projector of ${width} by ${height}, each slide fits in large words, in ${locale}`, async (q) => {

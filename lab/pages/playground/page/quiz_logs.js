@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The logs of a question, as the terms of their entries. Before the answer, the table has only what the question gives.
-// Then it follows the run, and also shows how far each node has committed.
+// The logs of a question, as the terms of their entries. Before the answer, the table has only what
+// the question gives. Then it follows the run, and also shows how far each node has committed.
 import { el, refill } from "../../parts/dom.js";
 import { TERM_COLOURS } from "../../parts/kinds.js";
 import { inLanguage, say } from "../../parts/words.js";
@@ -38,7 +38,8 @@ export class QuizLogs {
 		this.#show(logs.map(({ label, first, terms }) => ({ name: inLanguage(label), first, terms })), "ask-cells");
 	}
 
-	// Shows the nodes whose logs the question gives, and those at which something happens after the moment `asks`.
+	// Shows the nodes whose logs the question gives, and those at which something happens after the
+	// moment `asks`.
 	showScene({ logs }, scene, asks) {
 		const { run } = scene, acts = ({ place }) => run.place.some((at, e) => at === place && run.times[e] > asks && run.events[e].k !== "drop");
 		const nodes = scene.nodes.filter((node) => acts(node) || logs.some(({ label }) => label.en === `node ${node.id}`));

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Turns the run of a question into a playback. The times in such a run mean nothing: it is only a list of actions. So
-// the playback gives each event a new time, at which the eye can follow it.
+// Turns the run of a question into a playback. The times in such a run mean nothing: it is only a
+// list of actions. So the playback gives each event a new time, at which the eye can follow it.
 import { Recording } from "../../stage/recording.js";
 
 // The time before an event, in thousandths of a tick.
 const WAVE = 1000; // before messages arrive, or a node is made to act
 const IN_WAVE = 120; // between messages that travel together
 const UNSEEN = 20; // before an event that shows nothing
-const HANGS = 0.55; // the part of its way that a message has covered if the playback ends before it arrives
+// the part of its way that a message has covered if the playback ends before it arrives
+const HANGS = 0.55;
 
 const NO_ACTION = /^\s*($|#|set\s|expect\s)/;
 
@@ -17,7 +18,8 @@ function situationOf({ run, moment: count }) {
 	return run.split("\n").filter((line) => NO_ACTION.test(line) || ++actions <= count).join("\n");
 }
 
-// Returns the new time of each event, and the time at which its wave began. first is the first event of the answer.
+// Returns the new time of each event, and the time at which its wave began. first is the first
+// event of the answer.
 function newTimes({ events, messages }, first) {
 	const senders = new Set(messages.map(({ se }) => se)), isLink = ({ k }) => k === "cut" || k === "heal";
 	let now = 0, wave = { event: 0, time: 0 };
@@ -34,8 +36,9 @@ function newTimes({ events, messages }, first) {
 	});
 }
 
-// A message that was held back appears only for the last part of its time, or when the question is asked. Messages that
-// the run drops, or that the situation leaves behind in the network, don't appear at all.
+// A message that was held back appears only for the last part of its time, or when the question is
+// asked. Messages that the run drops, or that the situation leaves behind in the network, don't
+// appear at all.
 function retimed(message, times, first, ends) {
 	const sent = times[message.se].time;
 	if (message.d === "lost" || (!("ae" in message) && message.se < first))
@@ -45,8 +48,8 @@ function retimed(message, times, first, ends) {
 	return { ...message, a: Math.max(sent, times[Math.min(message.ae, first)].wave - WAVE), b: times[message.ae].time };
 }
 
-// Plays a question's run in the engine. Returns { recording, asks, ends }: the playback, the moment of the question,
-// and the moment at which the answer has played.
+// Plays a question's run in the engine. Returns { recording, asks, ends }: the playback, the moment
+// of the question, and the moment at which the answer has played.
 export function playbackOf(engine, question) {
 	engine.begin(situationOf(question));
 	const first = engine.takeUpdate().events.length;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Plays the playback of a question on a stage that takes no actions: first up to the question, and then the answer.
+// Plays the playback of a question on a stage that takes no actions: first up to the question, and
+// then the answer.
 import { readColours, stillness } from "../../parts/theme.js";
 import { say } from "../../parts/words.js";
 import { ClusterPlayer } from "../../stage/cluster_player.js";
@@ -14,8 +15,8 @@ const WORDS_ACROSS = 15; // the stage is at least this many times as large as it
 
 // No time passes in a question's run, so a timer shows only the ticks that the run names.
 class PlaybackScene extends Scene {
-	// subject is the id of the node that the question describes, and isolated that of a node without links. numbers has
-	// the number of each message's event.
+	// subject is the id of the node that the question describes, and isolated that of a node
+	// without links. numbers has the number of each message's event.
 	constructor(recording, time, { subject, isolated, numbers }) {
 		super(recording, time);
 		Object.assign(this, { subject, isolated, numbers });
@@ -76,7 +77,8 @@ class VeiledScene extends PlaybackScene {
 	}
 }
 
-// The messages that are the question's numbered events: a Map of message to number. It is empty if they are not clear.
+// The messages that are the question's numbered events: a Map of message to number. It is empty if
+// they are not clear.
 function numberedMessages(question, { recording: { run }, asks }) {
 	const named = messagesOf(question), arriving = run.messages.filter((m) => run.ids[m.to] === subjectOf(question) && m.from !== m.to && m.arrived > asks).sort((a, b) => a.end - b.end);
 	const isClear = named.length === arriving.length && named.every(({ from }, i) => from === run.ids[arriving[i].from]);
@@ -84,7 +86,8 @@ function numberedMessages(question, { recording: { run }, asks }) {
 }
 
 export class QuizPlayer extends ClusterPlayer {
-	// ended() is called when the answer has played. The stage's words grow up to the font size of its element.
+	// ended() is called when the answer has played. The stage's words grow up to the font size of
+	// its element.
 	constructor(ended) {
 		super(null);
 		this.ended = ended;

@@ -32,8 +32,8 @@ export class QuizPool {
 		return Boolean(this.next(group));
 	}
 
-	// The first question after `last` that is of this topic or kind, and has not been answered. If all have been
-	// answered, the round begins again. An empty group means all questions.
+	// The first question after `last` that is of this topic or kind, and has not been answered. If
+	// all have been answered, the round begins again. An empty group means all questions.
 	next(group, last) {
 		const after = this.questions.indexOf(last) + 1;
 		const round = [...this.questions.slice(after), ...this.questions.slice(0, after)].filter(({ topic, kind }) => ["", topic, kind].includes(group));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Puts a question into the lab's words. The pool has the names of the paper's figure 2, as the exam sheets need them.
+// Puts a question into the lab's words. The pool has the names of the paper's figure 2, as the exam
+// sheets need them.
 import { languageName, say } from "../../parts/words.js";
 
 // Replacements, in order. In a message, @ stands for its receiver.
@@ -56,13 +57,15 @@ const LAB_WORDS = {
 	],
 };
 
-// The sentences about the number of nodes and about the role and term of one. On a slide, the picture replaces them.
+// The sentences about the number of nodes and about the role and term of one. On a slide, the
+// picture replaces them.
 const PICTURED = {
 	en: [[/^\d nodes\. /, ""], [/Node (\d) is [a-z ]+ in term \d+\. No node has a higher term/, "No node has a higher term than node $1"], [/(?<=Node \d) is [a-z ]+ in term \d+:/, " has"], [/Node \d is [a-z ]+ in term \d+\. ?/, ""]],
 	zh: [[/^共 \d 个节点。/, ""], [/(节点 \d) 是任期 \d+ 的...。没有节点的任期比它高/, "没有节点的任期比$1 高"], [/(?<=节点 \d) 是任期 \d+ 的...，/, "："], [/节点 \d 是任期 \d+ 的...。/, ""]],
 };
 
-// The conventions of the pool, by their first words, and the keys of their short forms. The table has its own caption.
+// The conventions of the pool, by their first words, and the keys of their short forms. The table
+// has its own caption.
 const CONVENTIONS = { "Nodes follow": "", "Tables and": "", "Reads are": "ask-reads", "If a write": "ask-writes" };
 
 const rewritten = (text, rules) => rules[languageName()].reduce((now, [pattern, words]) => now.replace(pattern, words), text);
@@ -85,7 +88,8 @@ export function messagesOf({ situation }) {
 	});
 }
 
-// The situation: { facts, pictured, events, notes }. pictured has only the facts that the picture does not show.
+// The situation: { facts, pictured, events, notes }. pictured has only the facts that the picture
+// does not show.
 export function situationText(question) {
 	const texts = (wanted) => question.situation.filter((words) => isEvent(words) === wanted).map((words) => labText(question, words)), facts = texts(false).join(" ");
 	const notes = question.conventions.map((words) => {

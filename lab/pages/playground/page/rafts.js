@@ -17,7 +17,8 @@ export class Rafts {
 	constructor() {
 		this.engines = new Map();
 		this.name = "";
-		this.chosen = blanks.path && !blanks.text ? FINISHED : OWN; // for all runs except the bugs; the site's own page has no raft.c
+		// for all runs except the bugs; the site's own page has no raft.c
+		this.chosen = blanks.path && !blanks.text ? FINISHED : OWN;
 	}
 
 	// name: a bug's name, or "raft".
@@ -44,7 +45,8 @@ export class Rafts {
 		return !blanks.empty.length || hasBugs;
 	}
 
-	// Returns the steps at fault for a broken promise, if the module can identify them, or else the empty steps.
+	// Returns the steps at fault for a broken promise, if the module can identify them, or else the
+	// empty steps.
 	blame() {
 		if (this.name !== OWN)
 			return [];

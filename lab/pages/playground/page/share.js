@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shares a run: as a link, as a file, and as the command that replays it natively, for example in a debugger.
+// Shares a run: as a link, as a file, and as the command that replays it natively, for example in a
+// debugger.
 import { el, saveFile } from "../../parts/dom.js";
 import { copyButton, textButton } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";
@@ -30,7 +31,8 @@ export class ShareDialog extends Dialog {
 			el("p", {}, say("open-why")), field("command", "replay-native", `build/sim --replay ${FILE} --trace run.html`));
 	}
 
-	// Returns { link, about, remarks }. If a student's raft.c runs in the lab's site, the link must contain that code.
+	// Returns { link, about, remarks }. If a student's raft.c runs in the lab's site, the link must
+	// contain that code.
 	async link(reaches, text) {
 		if (outerSite?.share && this.game.rafts.name === "raft")
 			return outerSite.share({ text: outerSite.text, empty: blanks.empty, run: { text, time: this.game.time } });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The timeline below the stage. It is the picture of the lab's timeline, for a run that is still growing. Drag along it
-// to go back in time.
+// The timeline below the stage. It is the picture of the lab's timeline, for a run that is still
+// growing. Drag along it to go back in time.
 import { el, pointIn } from "../../parts/dom.js";
 import { AXIS_HEIGHT, Clients } from "../../viewer/lanes.js";
 import { Diagram } from "../../viewer/diagram.js";
@@ -8,7 +8,8 @@ import { View } from "../../viewer/view.js";
 
 const TICK = 46; // pixels
 const TALL_LANE_PX = 46; // pixels that a lane needs to show votes and commits
-const CUT_ROW = 18, ASKED_ROW = 17, LEAST_LANE = 23; // pixels; play.css leaves room for one row of clients
+// pixels; play.css leaves room for one row of clients
+const CUT_ROW = 18, ASKED_ROW = 17, LEAST_LANE = 23;
 const BEGIN = -0.3; // where the axis begins, so that there is room for its first number
 const AHEAD = 26; // free pixels to the right of the present
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Opens the run so far in the lab's timeline, with raft's log lines and their places in raft.c. The timeline is a
-// separate page, whose parts are embedded in this one.
+// Opens the run so far in the lab's timeline, with raft's log lines and their places in raft.c. The
+// timeline is a separate page, whose parts are embedded in this one.
 import { say } from "../../parts/words.js";
 import { unpacked } from "../../stage/engine.js";
 import { optionsOf } from "../../stage/recording.js";

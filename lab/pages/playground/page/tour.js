@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The tour for beginners. It replaces the headline, and leads through a run step by step. Between the steps the cluster
-// runs as usual. A player who acts on the cluster leaves the tour, and plays on from there.
+// The tour for beginners. It replaces the headline, and leads through a run step by step. Between
+// the steps the cluster runs as usual. A player who acts on the cluster leaves the tour, and plays
+// on from there.
 import { el, iconButton, keep, kept } from "../../parts/dom.js";
 import { hasModifier, textButton } from "../../parts/widgets.js";
 import { say } from "../../parts/words.js";
@@ -9,8 +10,10 @@ import { SINGLE_NODE, STEPS, TourPlan } from "./tour_plan.js";
 import "./tour_words.js";
 
 const KEPT_TOUR = "raftlab-playground-tour"; // records that the tour was offered
-const LAST_STEPS = 5; // a visitor of the site who comes this near to the end may soon want the compiler
-const FOR_OTHERS = "dialog[open], .menu, input, select, textarea, [data-place], .link-focus, .word"; // have their own keys
+// a visitor of the site who comes this near to the end may soon want the compiler
+const LAST_STEPS = 5;
+// have their own keys
+const FOR_OTHERS = "dialog[open], .menu, input, select, textarea, [data-place], .link-focus, .word";
 
 // The parts of the tour: { part, steps: their indexes }.
 const TOUR_PARTS = STEPS.reduce((parts, { part }, index) => {
@@ -31,8 +34,8 @@ export class Tour {
 		return this.at >= 0;
 	}
 
-	// Offers the tour to a first-time visitor before anything moves. An embedded page does not, because the outer page
-	// has its own reason to show it.
+	// Offers the tour to a first-time visitor before anything moves. An embedded page does not,
+	// because the outer page has its own reason to show it.
 	offer() {
 		if (parent !== window || !this.game.rafts.canTour || kept(KEPT_TOUR))
 			return;
@@ -42,7 +45,8 @@ export class Tour {
 		this.build();
 	}
 
-	// The first picture of the site: the offer, beside a cluster that runs. It stays while the visitor acts.
+	// The first picture of the site: the offer, beside a cluster that runs. It stays while the
+	// visitor acts.
 	welcome() {
 		Object.assign(this, { at: -1, isWelcome: true, recording: this.game.recording });
 		this.build();

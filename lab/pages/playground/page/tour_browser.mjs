@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests the playground's help for beginners: node tour_browser.mjs PLAYWRIGHT CHROMIUM FOLDER (page_test.py starts it).
+// Tests the playground's help for beginners: node tour_browser.mjs PLAYWRIGHT CHROMIUM FOLDER
+// (page_test.py starts it).
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";

@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// The tour's steps, and the run that shows them. The cluster really runs, and each step ends when the event that it
-// describes has happened. That moment depends only on raft.c, so the plan finds it by running ahead.
+// The tour's steps, and the run that shows them. The cluster really runs, and each step ends when
+// the event that it describes has happened. That moment depends only on raft.c, so the plan finds
+// it by running ahead.
 import { Recording, stoppedAt } from "../../stage/recording.js";
 import { Scene } from "../../stage/scene.js";
 import { bothWays, healLines } from "./actions.js";
 
 const MOST = 30; // ticks within which a step must end
 
-// The runs are marked as the tour's, because a student's raft.c may not be able to run them (rafts.js).
+// The runs are marked as the tour's, because a student's raft.c may not be able to run them
+// (rafts.js).
 export const SINGLE_NODE = "# tour\nset voters 1\nset election-tick 6\nset seed 1\nlive\n0.000 campaign 1\n1.000 put 1 a=1\n2.000 put 1 b=2\n4.000 stop\n";
 const SEVERAL = "# tour\nset voters 5\nset spares 2\nset election-tick 6\nset heartbeat-tick 2\nset seed 132\nlive\n0.000 stop\n";
 
-// All nodes that the leader reaches know it and have caught up with it, and no message about that is still on its way.
+// All nodes that the leader reaches know it and have caught up with it, and no message about that
+// is still on its way.
 function isSettled(scene) {
 	const { leader } = scene;
 	return Boolean(leader) && scene.reached(leader).every(({ view }) => view.lead === leader.id && view.applied === leader.view.last) &&
@@ -29,10 +32,11 @@ function splitLines({ leader, voters }) {
 	return few.flatMap((node) => voters.filter((other) => !few.includes(other)).flatMap((other) => bothWays("cut", node.id, other.id)));
 }
 
-// name: the key of the step's texts (tour_words.js). part: the key of a part of the tour that begins here. run: a new
-// run to begin. action: the first action, as one line or several. lasts: the least number of ticks. until: the
-// condition that ends the step. before: a condition that becomes true just after its end, in the next step. Without any
-// of these, time does not move. values: the values for its texts, taken when the step begins.
+// name: the key of the step's texts (tour_words.js). part: the key of a part of the tour that
+// begins here. run: a new run to begin. action: the first action, as one line or several. lasts:
+// the least number of ticks. until: the condition that ends the step. before: a condition that
+// becomes true just after its end, in the next step. Without any of these, time does not move.
+// values: the values for its texts, taken when the step begins.
 export const STEPS = [
 	{ name: "single", part: "copies", run: SINGLE_NODE },
 	{ name: "gone", action: () => "crash 1", lasts: 1.5 },
@@ -62,7 +66,8 @@ export class TourPlan {
 		Object.assign(this, { engine, steps: [], text: "", recording: null, at: 0 });
 	}
 
-	// Returns the step at this index, after finding all earlier ones, or undefined if this raft.c does not get that far.
+	// Returns the step at this index, after finding all earlier ones, or undefined if this raft.c
+	// does not get that far.
 	stepAt(index) {
 		while (this.steps.length <= index)
 			if (!this.find())
@@ -70,8 +75,9 @@ export class TourPlan {
 		return this.steps[index];
 	}
 
-	// Finds the next step: { name, text: the run up to its beginning, ends: the moment of its end, values }. The engine
-	// may have done other work since the last call. Returns undefined if this raft.c does not get that far.
+	// Finds the next step: { name, text: the run up to its beginning, ends: the moment of its end,
+	// values }. The engine may have done other work since the last call. Returns undefined if this
+	// raft.c does not get that far.
 	find() {
 		const { name, run, action, lasts = 0, until, before, values } = STEPS[this.steps.length], last = this.recording && new Scene(this.recording, this.at), isOver = until ?? before;
 		if (run || action)

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Takes pictures of the playground: node screencast.mjs PLAYWRIGHT CHROMIUM PAGE.html OUT light|dark|preview.
+// Takes pictures of the playground: node screencast.mjs PLAYWRIGHT CHROMIUM PAGE.html OUT
+// light|dark|preview.
 //
-// light, dark: plays as a newcomer would, and writes the frames into the folder OUT, with a line "FILE MILLISECONDS" for
-// each. preview: writes to OUT the picture that others show of a link to the page. Both look the same on any machine.
+// light, dark: plays as a newcomer would, and writes the frames into the folder OUT, with a line
+// "FILE MILLISECONDS" for each. preview: writes to OUT the picture that others show of a link to
+// the page. Both look the same on any machine.
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { deflateRawSync } from "node:zlib";

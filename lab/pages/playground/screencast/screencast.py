@@ -3,8 +3,8 @@
 
     make playground && python3 -B -m lab.pages.playground.screencast.screencast [preview]
 
-Writes Documentation/img/playground-light.webp and -dark.webp, and playground.png; with `preview` only that. Wants
-Node.js, Chromium and, for the screencast, Debian's package webp."""
+Writes Documentation/img/playground-light.webp and -dark.webp, and playground.png; with `preview`
+only that. Wants Node.js, Chromium and, for the screencast, Debian's package webp."""
 
 import os
 import subprocess

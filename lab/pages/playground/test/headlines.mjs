@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks that every headline of the page is true: node headlines.mjs FOLDER RAFT.wasm RUNS (module_test.py starts it).
-// FOLDER has the page's files. Clusters run with random interventions. Each headline is compared with the nodes'
-// states, logs and messages, and each prediction with the later events. It prints a line for each false headline, and
-// then the totals.
+// Checks that every headline of the page is true: node headlines.mjs FOLDER RAFT.wasm RUNS
+// (module_test.py starts it). FOLDER has the page's files. Clusters run with random interventions.
+// Each headline is compared with the nodes' states, logs and messages, and each prediction with the
+// later events. It prints a line for each false headline, and then the totals.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -26,7 +26,8 @@ const numbers = (text) => text.split(" ").map(Number);
 class History {
 	constructor(recording, time, next) {
 		const { run } = recording;
-		Object.assign(this, { run, recording, time, next }); // next: the moment of the player's next action
+		// next: the moment of the player's next action
+		Object.assign(this, { run, recording, time, next });
 		this.event = run.times.findLastIndex((t) => t <= time);
 		this.nodes = run.ids.map((id, place) => ({ id, place, ...run.viewAt(place, this.event) }));
 		this.voters = this.nodes.filter(({ id }) => this.members.includes(id));
@@ -75,7 +76,8 @@ class History {
 		return false;
 	}
 
-	// Whether the first voter whose timer expires asks for votes, unless the player acts before that.
+	// Whether the first voter whose timer expires asks for votes, unless the player acts before
+	// that.
 	firstAsks() {
 		const { run } = this;
 		for (let e = this.event + 1; e < run.count && run.times[e] < this.next; e++) {
@@ -86,7 +88,8 @@ class History {
 		return true;
 	}
 
-	// Whether a message from one to the other has arrived within so many ticks, or does so within a few more.
+	// Whether a message from one to the other has arrived within so many ticks, or does so within a
+	// few more.
 	heard(from, to, ticks, more = 0) {
 		return this.run.messages.some((m) => this.run.ids[m.from] === from && this.run.ids[m.to] === to && m.delivery === 0 &&
 			m.arrived <= this.time + more * TICK && m.arrived > this.time - ticks * TICK);
@@ -100,8 +103,8 @@ const wins = (w, wanted) => w.later((view, before, id) => view.role === "L" && b
 const isAway = (w, id) => !isUp(w.node(id)) || w.isPaused(w.node(id)) || w.isCut(Number(id), newest(w).id) || w.isCut(newest(w).id, Number(id));
 const isUp = ({ role }) => role !== "-";
 
-// Whether a node has received a certain message from a majority of its voters, between `since` and the end of an event
-// that may change the voters. The node itself counts.
+// Whether a node has received a certain message from a majority of its voters, between `since` and
+// the end of an event that may change the voters. The node itself counts.
 function hasReceived({ run }, { place }, since, until, what) {
 	const heard = run.messages.filter((m) => m.to === place && m.delivery === 0 && !m.x.reject && m.end > since && m.end <= until && what(m));
 	const ids = [...new Set([place, ...heard.map((m) => m.from)])].map((from) => run.ids[from]);
@@ -128,16 +131,18 @@ function commitsOnQuorum(w, leader, index) {
 	return !w.later((view, before, id, e) => id === leader.id && view.role === "L" && view.term === leader.term && before.commit < index && (view.commit >= index) !== isSo(e));
 }
 
-// More than half of the voters have the entry that a leader committed last. These are the voters at that time, because
-// the entry may change the members.
+// More than half of the voters have the entry that a leader committed last. These are the voters at
+// that time, because the entry may change the members.
 function gotCommitted(w, leader) {
 	const { event, commit } = w.run.commits.findLast((one) => one.place === leader.place && one.event <= w.event), [term] = w.log(leader).get(commit);
 	return [w.run.previous[event], w.run.after[event]].some(({ conf: { v } }) => 2 * v.filter((id) => w.has(w.node(id), commit, term)).length > v.length);
 }
 
-// For each sentence's key, a check that it is true. The first value of a "why" may be about the headline's node: title.
+// For each sentence's key, a check that it is true. The first value of a "why" may be about the
+// headline's node: title.
 const TRUE = {
-	"summary-dark": (w) => !w.nodes.some((node) => isUp(node) && node.conf.v.length), // a spare node knows no members yet
+	// a spare node knows no members yet
+	"summary-dark": (w) => !w.nodes.some((node) => isUp(node) && node.conf.v.length),
 	"summary-dark-why": (w) => w.nodes.some((node) => !isUp(node)),
 	"summary-begin": (w) => !w.run.bands.flat().some((band) => band.role === "L" && band.from <= w.event),
 	"summary-nobody": (w) => !w.nodes.some(({ role }) => role === "L"),

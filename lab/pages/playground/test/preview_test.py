@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests the preview of a link to the playground (build.py). The last line is "N passed, M failed"."""
+"""Tests the preview of a link to the playground (build.py). The last line is "N passed, M
+failed"."""
 
 import os
 import shutil

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks that the page can play each question: node questions.mjs FOLDER RAFT.wasm QUESTIONS.json (module_test.py
-// starts it). FOLDER has the page's files. It prints a line for each fault, and then the totals.
+// Checks that the page can play each question: node questions.mjs FOLDER RAFT.wasm QUESTIONS.json
+// (module_test.py starts it). FOLDER has the page's files. It prints a line for each fault, and
+// then the totals.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -31,7 +32,8 @@ function isPictured(question, { nodes }) {
 	return facts === pictured || (seen.length === Number(count ?? seen.length) && new RegExp(`is ${name} in term ${term}\\b`).test(facts));
 }
 
-// The claims about a question, and whether each holds. The logs of safety-logs come at the end of the run, or never.
+// The claims about a question, and whether each holds. The logs of safety-logs come at the end of
+// the run, or never.
 function claims(question) {
 	const { recording, asks, ends } = playbackOf(engine, question), { run } = recording, asked = new Scene(recording, asks), topic = `ask-topic-${question.topic}`;
 	const actions = question.run.split("\n").filter((line) => line && !/^(#|set |expect )/.test(line));

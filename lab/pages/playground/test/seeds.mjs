@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs a WebAssembly program, with the exceptions that exports.c needs: node seeds.mjs PROGRAM.wasm ARGUMENT...
+// Runs a WebAssembly program, with the exceptions that exports.c needs: node seeds.mjs PROGRAM.wasm
+// ARGUMENT...
 import { readFile } from "node:fs/promises";
 import { WASI } from "node:wasi";
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks that every sentence of the tour is true during its whole step: node tour.mjs FOLDER RAFT.wasm (module_test.py
-// starts it). FOLDER has the page's files. Each step is played as in the page, and its texts are compared with the
-// nodes' states, logs and messages. It prints a line for each false text, and then the totals.
+// Checks that every sentence of the tour is true during its whole step: node tour.mjs FOLDER
+// RAFT.wasm (module_test.py starts it). FOLDER has the page's files. Each step is played as in the
+// page, and its texts are compared with the nodes' states, logs and messages. It prints a line for
+// each false text, and then the totals.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -32,7 +33,8 @@ class ClusterState {
 		return [...this.run.cellsAt(place, this.event, 0, Infinity)].sort(([a], [b]) => a - b).map(([, [, label]]) => label).filter(Boolean).join(" ");
 	}
 
-	// Returns the messages of these types that were sent in this step. arrived: only those that have arrived.
+	// Returns the messages of these types that were sent in this step. arrived: only those that
+	// have arrived.
 	sent(types, { arrived = false } = {}) {
 		return this.run.messages.filter((m) => types.includes(m.type) && m.sent >= this.begin && m.sent <= this.at && (!arrived || (m.delivery === 0 && m.arrived <= this.at)));
 	}
@@ -64,7 +66,8 @@ const nobodyAsks = (m) => !m.sent(["MsgVote", "MsgPreVote"]).length;
 const isStuck = (m, id) => isAt(m, "L")(id) && m.node(id).commit < m.node(id).last && !m.isDone("2");
 const needs = (m, needed, all) => Number(all) === m.voters.length && Number(needed) === Math.floor(all / 2) + 1;
 
-// For each step, checks that its texts are true at a moment, and that the described events have happened by its end.
+// For each step, checks that its texts are true at a moment, and that the described events have
+// happened by its end.
 const TRUE = {
 	single: (m) => m.up.length === 1 && m.voters.length === 1 && m.writes(m.up[0]) === "a=1 b=2",
 	gone: (m) => m.voters.length === 1 && !m.up.length,
@@ -88,7 +91,8 @@ const TRUE = {
 	yours: (m) => m.up.length === 5 && m.leaders.length === 1,
 };
 const AT_END = {
-	clocks: (m) => m.voters.some((node) => node.e + 1 >= node.et), // only a timeout starts a vote: see "asks"
+	// only a timeout starts a vote: see "asks"
+	clocks: (m) => m.voters.some((node) => node.e + 1 >= node.et),
 	beats: (m) => m.voters.every(({ role, place }) => role === "L" || m.sent(["MsgHeartbeat"], { arrived: true }).some(({ to }) => to === place)),
 	copies: (m) => m.hasMore(m.holders()) && m.holders().every(({ role, place }) => role === "L" || m.run.messages.some(({ from, type, sent }) => from === place && type === "MsgAppResp" && sent > m.begin - 1000)),
 	committed: (m) => m.run.ops.some(({ kind, ret }) => kind === "put" && ret >= 0 && ret <= m.event) && m.up.every((node) => node.applied === m.leaders[0].commit),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The tables beside the stage: the ballots of an election, or the logs and the answers that clients got.
+// The tables beside the stage: the ballots of an election, or the logs and the answers that clients
+// got.
 import { el } from "../../parts/dom.js";
 import { TERM_COLOURS } from "../../parts/kinds.js";
 import { lastAtMost } from "../../parts/sorted.js";

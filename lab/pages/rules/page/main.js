@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The gallery of rules. The address says what it shows: #rule=figure-8&switch=on&step=3&lang=zh&theme=dark. Without
-// `rule` it lists all rules, without `switch` the rule is off, and without `step` the run plays.
+// The gallery of rules. The address says what it shows:
+// #rule=figure-8&switch=on&step=3&lang=zh&theme=dark. Without `rule` it lists all rules, without
+// `switch` the rule is off, and without `step` the run plays.
 import { copyText, el } from "../../parts/dom.js";
 import { courseLink, keepColours, keepLanguage, restoreSettings, siteLinks } from "../../parts/site_links.js";
 import { stillness, themeIsDark, toggleTheme } from "../../parts/theme.js";
@@ -10,7 +11,8 @@ import { RulePlayer } from "./rule_player.js";
 import "./rules_words.js";
 
 const RULES = JSON.parse(document.getElementById("rules").textContent);
-const FRAME_STYLE = "max-width: 100%; height: clamp(480px, (600px - 100vw) * 99, 760px); border: 0"; // taller on a phone
+// taller on a phone
+const FRAME_STYLE = "max-width: 100%; height: clamp(480px, (600px - 100vw) * 99, 760px); border: 0";
 const isEmbedded = window.top !== window;
 const page = el("div", { class: isEmbedded ? "page embedded" : "page" }), toast = new Toast(2500);
 const player = new RulePlayer((step) => history.replaceState(null, "", addressWith({ step: step + 1 })));

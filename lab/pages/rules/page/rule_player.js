@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Plays one run of a rule, step by step: the stage, the tables beside it, the caption and the controls.
+// Plays one run of a rule, step by step: the stage, the tables beside it, the caption and the
+// controls.
 import { el, iconButton, refill } from "../../parts/dom.js";
 import { Player } from "../../parts/player.js";
 import { readColours, stillness, watchTheme } from "../../parts/theme.js";
@@ -21,7 +22,8 @@ class Picture extends Stage {
 }
 
 export class RulePlayer extends Player {
-	// stepped(step) is called when the user chooses a step, and with undefined when the run plays on by itself.
+	// stepped(step) is called when the user chooses a step, and with undefined when the run plays
+	// on by itself.
 	constructor(stepped) {
 		super();
 		Object.assign(this, { stepped, stage: new Picture(""), colours: readColours(), evidence: el("div", { class: "evidence" }) });
@@ -60,7 +62,8 @@ export class RulePlayer extends Player {
 		return this.step === this.steps.length - 1;
 	}
 
-	// Plays from the beginning of one step to the end of another. With reduced motion, each step is a still picture.
+	// Plays from the beginning of one step to the end of another. With reduced motion, each step is
+	// a still picture.
 	play(first, last = this.steps.length - 1) {
 		Object.assign(this, { time: this.steps[first].from, halt: this.steps[last].to, playing: true, last: undefined });
 		this.frames.wake();

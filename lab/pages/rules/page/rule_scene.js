@@ -7,13 +7,15 @@ import { Scene } from "../../stage/scene.js";
 const TIMEOUT_SEEN = 800; // a node's timer runs down for so long before it becomes a candidate
 
 export class RuleScene extends Scene {
-	// step is { from, to }. rests: time stands at the step's end. harm is the run's harm, once it is to be seen.
+	// step is { from, to }. rests: time stands at the step's end. harm is the run's harm, once it
+	// is to be seen.
 	constructor(recording, time, step, rests, harm) {
 		super(recording, time);
 		Object.assign(this, { step, rests, harm });
 	}
 
-	// A step that stands still shows all its messages at once: on each link, the first has come furthest.
+	// A step that stands still shows all its messages at once: on each link, the first has come
+	// furthest.
 	flying() {
 		if (!this.rests)
 			return super.flying();
@@ -53,8 +55,8 @@ export class RuleScene extends Scene {
 		return next ? Math.min(1, (next.t - this.time) / TIMEOUT_SEEN) : 1;
 	}
 
-	// The last write in the node's own applied log. Without a rule, it may differ from the cluster's. A follower that
-	// has entries to apply shows none.
+	// The last write in the node's own applied log. Without a rule, it may differ from the
+	// cluster's. A follower that has entries to apply shows none.
 	valueOf({ place, view, isUp }) {
 		const cells = isUp && (view.role === "L" || view.applied === view.last) ? [...this.run.cellsAt(place, this.event, view.first, view.applied)] : [];
 		const [, [term, label]] = cells.sort(([a], [b]) => b - a).find(([, cell]) => cell[1]) ?? [0, []];
@@ -65,7 +67,8 @@ export class RuleScene extends Scene {
 		return Boolean(this.harm?.nodes.includes(this.run.ids[place]));
 	}
 
-	// A node shows what its restart has lost. During an election, a follower shows its votes in this term.
+	// A node shows what its restart has lost. During an election, a follower shows its votes in
+	// this term.
 	caption(node) {
 		const { view, place } = node, last = this.run.place.lastIndexOf(place, this.event), disk = this.run.previous[last];
 		if (this.run.events[last]?.k === "restart" && (view.term !== disk.term || view.vote !== disk.vote))

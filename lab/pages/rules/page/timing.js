@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives times to the events of a recorded run, so that a person can follow it. A tick is a second on the screen. The
-// order of the events stays, and only messages that the schedule names are seen in flight.
+// Gives times to the events of a recorded run, so that a person can follow it. A tick is a second
+// on the screen. The order of the events stays, and only messages that the schedule names are seen
+// in flight.
 import { Recording } from "../../stage/recording.js";
 
 const OPENS = 5000; // the situation is made at time 0, and its last traces have faded by now
@@ -8,7 +9,8 @@ const READING = 220; // for each word of a caption
 const EVENT_GAP = 850, TRAVEL = 750, REST = 700;
 const NEVER = 1e9;
 
-// Whether an event needs a beat of its own, after the events of the current beat: [event, ...], which begins at `first`.
+// Whether an event needs a beat of its own, after the events of the current beat: [event, ...],
+// which begins at `first`.
 function isNewBeat(event, beat, first, messages) {
 	if ("m" in event)
 		return !("m" in beat[0]) || messages[event.m].se >= first || beat.some(({ m }) => messages[m].o === event.n && messages[m].f === messages[event.m].f);
@@ -37,7 +39,8 @@ function timedEvents({ events, messages, captions }) {
 	return { all, steps };
 }
 
-// A message flies just before it arrives. If its copy has overtaken it, it is on its way all the time.
+// A message flies just before it arrives. If its copy has overtaken it, it is on its way all the
+// time.
 function timedMessage(m, messages, events) {
 	const sent = events[m.se], end = events[m.ae];
 	if (!end || m.d === "cut" || end.unseen)

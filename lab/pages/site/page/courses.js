@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The courses by name, as ../courses.py describes them. Each has a title, whether it is the first course, the sign that
-// identifies its files, and the files that the page fetches for it: texts, Python's files, the objects that the
-// student's file is linked to, and the grader's module.
+// The courses by name, as ../courses.py describes them. Each has a title, whether it is the first
+// course, the sign that identifies its files, and the files that the page fetches for it: texts,
+// Python's files, the objects that the student's file is linked to, and the grader's module.
 export const COURSES = "@COURSES@";
 
 // The name of the course in the address, or else of the course that was chosen last.

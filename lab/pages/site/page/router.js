@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows the view that the address names, and keeps the address and the browser's history in step with that view.
+// Shows the view that the address names, and keeps the address and the browser's history in step
+// with that view.
 //
 //	no address                          a student's work; on a first visit, #welcome
 //	#course=NAME&step=ID, #start        a course (page.js). Only a course loads the editor and the compiler.
@@ -7,8 +8,9 @@
 //	#welcome, #play, #tour=8, #ask, ... the playground on the finished raft.c (explore.js)
 //	#rules, #rule=NAME                  the gallery of rules (lab/pages/rules/)
 //
-// A view has: elements; follow(words), which shows an address and returns false if it has no such address; speak(), which
-// redraws its texts; skip(), which moves the focus past the header; and leave().
+// A view has: elements; follow(words), which shows an address and returns false if it has no such
+// address; speak(), which redraws its texts; skip(), which moves the focus past the header; and
+// leave().
 import { chosen, COURSES } from "./courses.js";
 import { Explore, isExplore } from "./explore/explore.js";
 import "./site_words.js";
@@ -24,7 +26,9 @@ const MOST_QUOTED = 60; // characters of an unknown address
 
 export class Site {
 	#explore = new Explore(this);
-	#pages = new Map(); // by course: a promise of its Page. A page stays, so no work is lost while another view is shown.
+	// by course: a promise of its Page. A page stays, so no work is lost while another view is
+	// shown.
+	#pages = new Map();
 	#view = null; #turn = 0; #isLoading = false;
 	#hasActed = false; // whether the user has pressed something since the address changed
 	#isNew = !kept(COURSE);
@@ -83,8 +87,9 @@ export class Site {
 		}
 	}
 
-	// Records the address of what a view shows now. The first change after an action of the user is a new entry of the
-	// history. Further changes replace that entry, so that one press of Back undoes one action.
+	// Records the address of what a view shows now. The first change after an action of the user is
+	// a new entry of the history. Further changes replace that entry, so that one press of Back
+	// undoes one action.
 	write(view, address, mayPush = true) {
 		const hash = `#${address}${this.words.has("embed") ? "&embed" : ""}`;
 		if (view !== this.#view || this.#isLoading || hash === location.hash)
@@ -161,7 +166,8 @@ export class Site {
 	// Loads the course and its compiler behind the view, because the visitor will soon want them.
 	prepare() {
 		if (!navigator.connection?.saveData)
-			this.pageOf(this.#course).then((page) => this.#compile(page), () => {}); // opening the course tries again
+			// opening the course tries again
+			this.pageOf(this.#course).then((page) => this.#compile(page), () => {});
 	}
 
 	speak(language) {

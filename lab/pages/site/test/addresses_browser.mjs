@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The site's first picture and its addresses, for addresses_test.py. The server is below a path, sends the manual's policy,
-// compresses nothing, and never answers a request for the compiler.
+// The site's first picture and its addresses, for addresses_test.py. The server is below a path,
+// sends the manual's policy, compresses nothing, and never answers a request for the compiler.
 //
 //	node addresses_browser.mjs PLAYWRIGHT CHROMIUM SITE POLICY [WORDS]
 import { deepStrictEqual as equal, ok } from "node:assert";

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """The common part of the tests that open the lab's page in a browser.
 
-Each such test has a script for node, which prints a line of JSON for each thing that it tries: {name, wrong}. wrong is
-"" or the failure. In the environment, SITE names a site that is already built."""
+Each such test has a script for node, which prints a line of JSON for each thing that it tries:
+{name, wrong}. wrong is "" or the failure. In the environment, SITE names a site that is already
+built."""
 
 import contextlib
 import functools
@@ -72,14 +73,16 @@ def as_file(scratch: Path, value: object) -> str:
 
 
 def holds(name: str, wrong: str) -> bool:
-    """Whether nothing is wrong. Otherwise, prints the failure and the command that runs the test again."""
+    """Whether nothing is wrong. Otherwise, prints the failure and the command that runs the test
+    again."""
     if wrong:
         tell(name, [wrong], command_of(os.path.abspath(sys.argv[0])))
     return not wrong
 
 
 def results_of(script: str, *arguments: str, other: Callable[[Any], list[bool]] = lambda _: [False]) -> Iterator[bool]:
-    """Runs a script of this folder, and yields its results. other() judges the lines that are not {name, wrong}."""
+    """Runs a script of this folder, and yields its results. other() judges the lines that are not
+    {name, wrong}."""
     argv = ["node", str(Path(__file__).with_name(script)), *arguments]
     with subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True) as node:
         assert node.stdout
@@ -94,7 +97,8 @@ def in_chromium(script: str, *arguments: str, **options: Any) -> Iterator[bool]:
 
 
 def main(subject: str, tests: Callable[[Path], Iterator[bool]]) -> int:
-    """Runs tests with a scratch folder, and prints "N passed, M failed". Returns the exit status."""
+    """Runs tests with a scratch folder, and prints "N passed, M failed". Returns the exit
+    status."""
     results: list[bool] = []
     try:
         with tempfile.TemporaryDirectory() as scratch:

@@ -1,22 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
-// Starts Debian's Firefox, WebKit and nginx for engines_browser.mjs. Playwright drives only its own builds of these
-// browsers, so this file uses WebDriver's commands: Firefox takes them through Marionette, and WebKit through HTTP.
+// Starts Debian's Firefox, WebKit and nginx for engines_browser.mjs. Playwright drives only its own
+// builds of these browsers, so this file uses WebDriver's commands: Firefox takes them through
+// Marionette, and WebKit through HTTP.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const LONG = Number(process.env.LONG ?? 300000); // milliseconds; generous, because the machine may be busy
+// milliseconds; generous, because the machine may be busy
+const LONG = Number(process.env.LONG ?? 300000);
 const DURING_LOAD = 20000; // milliseconds for a command while the page is replaced
 const SESSION = { pageLoadStrategy: "none", timeouts: { script: LONG } };
 const SIZE = { width: 1440, height: 980 };
-// Spares WebKit the emulation of a graphics card, and its last optimiser, which takes minutes on a busy machine.
+// Spares WebKit the emulation of a graphics card, and its last optimiser, which takes minutes on a
+// busy machine.
 const THRIFTY = { WEBKIT_DISABLE_COMPOSITING_MODE: "1", WEBKIT_SKIA_ENABLE_CPU_RENDERING: "1", JSC_useOMGJIT: "false" };
 // The commands that are used: {Marionette's name: the path in HTTP}
 const PATHS = { Navigate: "url", ExecuteScript: "execute/sync", PerformActions: "actions",
 	SetWindowRect: "window/rect", TakeScreenshot: "screenshot" };
-// Marionette switches off updates and reports. The proxy does not exist, so any other request stays on this machine.
+// Marionette switches off updates and reports. The proxy does not exist, so any other request stays
+// on this machine.
 const preferences = (port, proxy) => ({ "marionette.port": port, "intl.accept_languages": "en-US", "layout.frame_rate": 15, "network.proxy.type": 1,
 	"network.proxy.http": "127.0.0.1", "network.proxy.http_port": proxy, "network.proxy.ssl": "127.0.0.1",
 	"network.proxy.ssl_port": proxy, "network.proxy.failover_direct": false, "network.proxy.allow_bypass": false, "network.trr.mode": 5,
@@ -40,7 +44,8 @@ async function freePort() {
 	return port;
 }
 
-// Starts a program, and waits until it listens. Returns: {socket, end}; end() ends the program and its children.
+// Starts a program, and waits until it listens. Returns: {socket, end}; end() ends the program and
+// its children.
 async function start([program, ...argv], port, home) {
 	const env = { PATH: process.env.PATH, HOME: home, TMPDIR: home, LANG: "C.UTF-8", ...THRIFTY };
 	const child = spawn(program, argv, { env, detached: true, stdio: "ignore" }), ended = once(child, "exit");
@@ -70,7 +75,8 @@ export async function nginx(folder, scratch) {
 	return { address: `http://127.0.0.1:${port}/lab/`, end };
 }
 
-// Marionette's messages are a length in bytes, a colon, and JSON. Each answer is [1, number, error, result].
+// Marionette's messages are a length in bytes, a colon, and JSON. Each answer is [1, number, error,
+// result].
 async function* messagesOf(socket) {
 	let rest = Buffer.alloc(0);
 	for await (const part of socket) {
@@ -131,8 +137,9 @@ export class Browser {
 		return browser;
 	}
 
-	// Loads a page anew. Marionette's own reload would bypass the service worker. WebKit's driver can miss the end of
-	// a load, and then never answers. So only the page's own state counts here. The page rewrites the part after "#".
+	// Loads a page anew. Marionette's own reload would bypass the service worker. WebKit's driver
+	// can miss the end of a load, and then never answers. So only the page's own state counts here.
+	// The page rewrites the part after "#".
 	async go(address) {
 		for (const url of ["about:blank", address]) {
 			const script = 'return location.href.startsWith(arguments[0]) && document.readyState === "complete"';
@@ -150,7 +157,8 @@ export class Browser {
 		return until(() => this.run(call, ...values), `${call} ${values}`);
 	}
 
-	// Clicks the first visible element that has this selector, and whose name begins with this text.
+	// Clicks the first visible element that has this selector, and whose name begins with this
+	// text.
 	async click(selector, text = "") {
 		const [x, y] = await this.until((wanted, name) => {
 			const found = [...document.querySelectorAll(wanted)].find((one) => one.checkVisibility() && (one.ariaLabel ?? one.textContent).startsWith(name));

@@ -77,7 +77,8 @@ const TESTS = {
 			equal(await text() === before, true, `${keys} after ${place}`);
 		}
 		await key("Go to the blank");
-		await press("Home", "Home", "Shift+ArrowDown", "Delete"); // the whole line, with its line break
+		// the whole line, with its line break
+		await press("Home", "Home", "Shift+ArrowDown", "Delete");
 		equal(await text(), given.replace(`\t\n\t${END}`, `\n\t${END}`));
 		await press("Control+z", "Control+a");
 		await transfer("paste", SOLVED);

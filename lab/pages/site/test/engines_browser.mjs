@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A student's way from the link to the crown, for engines_test.py. It prints a line of JSON for each test: {name, wrong}.
+// A student's way from the link to the crown, for engines_test.py. It prints a line of JSON for
+// each test: {name, wrong}.
 //
 //	node engines_browser.mjs FOLDER SCRATCH TEXTS.json ENGINE...
 import { deepEqual, equal, match } from "node:assert/strict";

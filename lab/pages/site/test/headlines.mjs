@@ -21,7 +21,8 @@ function factsAt({ run, event, nodes }, empty) {
 	return { run, event, nodes, empty, node, ever, sent, answers, votes, leader, write };
 }
 
-// Each sentence, and the condition under which it is true. A sentence that is not here counts as false.
+// Each sentence, and the condition under which it is true. A sentence that is not here counts as
+// false.
 const TRUE = [
 	[/^(.* Step\d) is still empty|borrows (.*) until/, (f, a, b) => f.empty.includes(a ?? b)],
 	[new RegExp("^Look at"), () => false], // nobody is blamed for right code

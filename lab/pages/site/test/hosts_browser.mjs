@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests the lab's page on realistic hosts and in two tabs, for hosts_test.py. It prints a line of JSON for each test:
-// {name, wrong}. wrong is "" or the failure.
+// Tests the lab's page on realistic hosts and in two tabs, for hosts_test.py. It prints a line of
+// JSON for each test: {name, wrong}. wrong is "" or the failure.
 //
 //	node hosts_browser.mjs PLAYWRIGHT CHROMIUM FOLDER POLICY [WORDS of a name]
 import { createHash } from "node:crypto";
@@ -11,12 +11,15 @@ import { equal } from "../../browser/harness.mjs";
 import { ARGUMENTS, browser, choose, inMenu, newContext, open as openAt, press, ready, run, saved, until } from "./testing_browser.mjs";
 
 const [folder, policy, ...words] = ARGUMENTS;
-const READY = "postMessage({ ready: true });"; // in place of worker.js: the page then stores all files
+// in place of worker.js: the page then stores all files
+const READY = "postMessage({ ready: true });";
 const NEWER = "There is a newer version of this page.";
 const PIECE = 50000; // bytes
-const TYPES = { html: "text/html", css: "text/css", js: "text/javascript", json: "application/json" }; // as nginx has them
+// as nginx has them
+const TYPES = { html: "text/html", css: "text/css", js: "text/javascript", json: "application/json" };
 
-// A server of static files that lets browsers and proxies keep everything for a year, and redirects /index.html.
+// A server of static files that lets browsers and proxies keep everything for a year, and redirects
+// /index.html.
 class Host {
 	changed = {}; // {name: the new content}
 	missing = new Set();
@@ -78,7 +81,8 @@ class Host {
 		this.changed["sw.js"] = this.read("sw.js").toString().replaceAll(old, hash(text));
 	}
 
-	// Publishes an index.html with a new title and stamp. The host then serves it as rewrite() makes it.
+	// Publishes an index.html with a new title and stamp. The host then serves it as rewrite()
+	// makes it.
 	publishPage(title, rewrite) {
 		const renew = (text) => text.toString().replaceAll("write Raft in this page", title).replace(/(raftlab-page-)\w{4}/g, "$1ffff");
 		this.publish("index.html", renew(this.read("index.html")));
@@ -99,7 +103,8 @@ async function openLight(context, host, grader = "// no grader") {
 	return page;
 }
 
-// Reloads the page, and lets the newer version arrive once the page is shown. Before that, the page would reload itself.
+// Reloads the page, and lets the newer version arrive once the page is shown. Before that, the page
+// would reload itself.
 async function toldOfUpdate(page, host, reload = () => page.reload()) {
 	host.held = page.waitForEvent("load").then(() => page.waitForSelector("#loading", { state: "detached" })).catch(() => {});
 	await reload();
@@ -235,7 +240,8 @@ const TESTS = {
 		equal(JSON.parse(await served(page, "missing.json")).includes("site.css"), true, "whether it is missing");
 	},
 	"a login that has ended leaves nothing behind": async (context, host) => {
-		const page = await openLight(context, host), names = ["clang/llvm-resources.tar.packed", "clang/clang.js"]; // not stored yet
+		// not stored yet
+		const page = await openLight(context, host), names = ["clang/llvm-resources.tar.packed", "clang/clang.js"];
 		const sizes = () => page.evaluate((all) => Promise.all(all.map((name) => fetch(name).then((answer) => answer.blob()).then(({ size }) => size, () => 0))), names);
 		host.isLoggedOut = true;
 		await sizes();

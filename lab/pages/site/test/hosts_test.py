@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""Tests the lab's page in two tabs, and on realistic hosts: with a strict policy, long caching, a slow line, a login,
-redirects, changed files, or a missing file.
+"""Tests the lab's page in two tabs, and on realistic hosts: with a strict policy, long caching, a
+slow line, a login, redirects, changed files, or a missing file.
 
     [SITE=dir] hosts_test.py [WORDS]    WORDS select tests by name; SITE is a site that is already built
 

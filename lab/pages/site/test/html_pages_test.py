@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests the settings of `make site`, and the tags that they give. The last line is "N passed, M failed"."""
+"""Tests the settings of `make site`, and the tags that they give. The last line is "N passed, M
+failed"."""
 
 import os
 import sys

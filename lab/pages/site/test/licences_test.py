@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The site's LICENSES.txt has the texts that packages only name. The last line is "N passed, M failed"."""
+"""The site's LICENSES.txt has the texts that packages only name. The last line is "N passed, M
+failed"."""
 
 import json
 import pathlib

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// The student's five nodes in a browser, for nodes_test.py. It prints a line of JSON for each test: {name, wrong}.
+// The student's five nodes in a browser, for nodes_test.py. It prints a line of JSON for each test:
+// {name, wrong}.
 //
 //	node nodes_browser.mjs PLAYWRIGHT CHROMIUM TEXTS.json http://127.0.0.1:PORT/ [WORDS]
 //
-// The page has reduced motion. So the stage stands still at the moment that matters, and no test depends on time.
+// The page has reduced motion. So the stage stands still at the moment that matters, and no test
+// depends on time.
 import { deepEqual, equal, match } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as site from "./testing_browser.mjs";

@@ -3,8 +3,9 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import { choose, inTree } from "./testing_browser.mjs";
 
-// Puts a text into the editor, and checks a part. At the first result, it notes what the page shows, and may type.
-// Returns {first, last}: what the page shows then, and when the check has ended.
+// Puts a text into the editor, and checks a part. At the first result, it notes what the page
+// shows, and may type. Returns {first, last}: what the page shows then, and when the check has
+// ended.
 const check = (page, insert, part, types) => page.evaluate(async (given) => {
 	const { EditorView } = await import("./editor.js"), one = (selector) => document.querySelector(selector);
 	const view = EditorView.findFromDOM(one(".editor-pane:not([hidden]) .cm-editor"));
@@ -29,7 +30,8 @@ const check = (page, insert, part, types) => page.evaluate(async (given) => {
 	return { first, last: shown() };
 }, { insert, part, types });
 
-// The tests in a course with a tester. The page shows another course at first, whose compiler has loaded.
+// The tests in a course with a tester. The page shows another course at first, whose compiler has
+// loaded.
 export function partTests(course) {
 	const SOLVED = inTree(`lab/courses/${course}/${course}.c`), asked = [];
 	return {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Links with a student's code, for sharing_test.py. It prints a line of JSON for each test: {name, wrong}.
+// Links with a student's code, for sharing_test.py. It prints a line of JSON for each test: {name,
+// wrong}.
 //
 //	node sharing_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/ SOLUTIONS.json [WORDS of a name]
 import assert from "node:assert/strict";

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Prints what a new visitor waits for, as a table, for speed.py: node speed_browser.mjs PLAYWRIGHT CHROMIUM SITE
+// Prints what a new visitor waits for, as a table, for speed.py: node speed_browser.mjs PLAYWRIGHT
+// CHROMIUM SITE
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { ARGUMENTS, browser, choose, coursesAt, inTree, newContext, put, ready, until } from "./testing_browser.mjs";

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The stepper in a browser, for stepper_test.py. Each action continues in the page that the previous one left.
+// The stepper in a browser, for stepper_test.py. Each action continues in the page that the
+// previous one left.
 //
 //	node stepper_browser.mjs PLAYWRIGHT CHROMIUM GIVEN.json http://127.0.0.1:PORT/
 import { deepEqual, match, ok } from "node:assert/strict";

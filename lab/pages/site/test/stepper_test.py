@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""The stepper in a browser, on a raft.c with a mistake in each step. The site has only that course."""
+"""The stepper in a browser, on a raft.c with a mistake in each step. The site has only that
+course."""
 
 import sys
 from collections.abc import Iterator

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The common part of the scripts that test the site in Chromium. browser_testing.py starts each of them so:
+// The common part of the scripts that test the site in Chromium. browser_testing.py starts each of
+// them so:
 //
 //	node SCRIPT PLAYWRIGHT CHROMIUM ARGUMENT...
 import { equal, ok } from "node:assert/strict";
@@ -8,15 +9,17 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { launch } from "../../browser/harness.mjs";
 
 export const ARGUMENTS = process.argv.slice(4), browser = await launch(process.argv[2], process.argv[3]);
-const LONG = Number(process.env.LONG ?? 300000); // milliseconds of each wait; generous, because the machine may be busy
+// milliseconds of each wait; generous, because the machine may be busy
+const LONG = Number(process.env.LONG ?? 300000);
 
 export const inTree = (path) => readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
 
-// The site's own description of its courses: those that the grader judges come first, then those with testers.
+// The site's own description of its courses: those that the grader judges come first, then those
+// with testers.
 export const coursesAt = async (address) => (await import(`data:text/javascript,${encodeURIComponent(await (await fetch(`${address}courses.js`)).text())}`)).COURSES;
 
-// A browser profile that has not seen the site. Animations and the service worker take much processor time, so a test
-// has them only if its options ask for them.
+// A browser profile that has not seen the site. Animations and the service worker take much
+// processor time, so a test has them only if its options ask for them.
 export async function newContext(options = {}) {
 	const context = await browser.newContext({ locale: "en-US", viewport: { width: 1280, height: 720 }, reducedMotion: "reduce", serviceWorkers: "block", ...options });
 	context.setDefaultTimeout(LONG);
@@ -38,13 +41,15 @@ export async function open(context, address, hasCompiler = true) {
 	return page;
 }
 
-// Calls inspect(tab) with a new tab at the page's address. A reload would make the page load its compiler again.
+// Calls inspect(tab) with a new tab at the page's address. A reload would make the page load its
+// compiler again.
 export async function inNewTab(page, inspect) {
 	const tab = await open(page.context(), page.url(), false);
 	await inspect(tab).finally(() => tab.close());
 }
 
-// Asks until the answer is true. Playwright's waitForFunction() asks with each frame, and does not await the answer.
+// Asks until the answer is true. Playwright's waitForFunction() asks with each frame, and does not
+// await the answer.
 export async function until(ask) {
 	for (const end = Date.now() + LONG; !await ask(); await sleep(200))
 		ok(Date.now() < end, `Timeout: waited in vain for ${ask}`);
@@ -92,8 +97,9 @@ export async function saved(page) {
 	}, text));
 }
 
-// Runs those of the tests, {name: body}, that have one of the words in their names, and prints {name, wrong} for each.
-// call(body, name) runs one. A timeout or a crash ends the script, because the next tests would wait in vain, too.
+// Runs those of the tests, {name: body}, that have one of the words in their names, and prints
+// {name, wrong} for each. call(body, name) runs one. A timeout or a crash ends the script, because
+// the next tests would wait in vain, too.
 export async function run(tests, call = (body) => body(), words = []) {
 	for (const [name, body] of Object.entries(tests).filter(([one]) => !words.length || words.some((word) => one.includes(word)))) {
 		const wrong = await Promise.resolve().then(() => call(body, name)).then(() => "", (error) => error.stack.slice(0, 3000));

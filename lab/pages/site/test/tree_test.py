@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The site has all that its scripts import, and all that a course's grader imports in Python. The last line is
-"N passed, M failed"."""
+"""The site has all that its scripts import, and all that a course's grader imports in Python. The
+last line is "N passed, M failed"."""
 
 import io
 import pathlib
@@ -28,7 +28,8 @@ class Tree(unittest.TestCase):
             with tempfile.TemporaryDirectory() as folder, self.subTest(course):
                 for packed in (common, courses.texts_and_tree(course)[1]):
                     zipfile.ZipFile(io.BytesIO(packed)).extractall(folder)
-                pathlib.Path(folder, "raftlab_host.py").write_text("GIVEN = None\n", encoding="utf-8")  # grader.js
+                # grader.js
+                pathlib.Path(folder, "raftlab_host.py").write_text("GIVEN = None\n", encoding="utf-8")
                 page = "from lab.pages import bundle; bundle.page()" if needs["playground"] else ""
                 done = subprocess.run([sys.executable, "-B", "-c", f"import {needs['python']}\n{page}"], cwd=folder,
                                       capture_output=True, text=True, check=False)
@@ -43,7 +44,8 @@ class Tree(unittest.TestCase):
 
     def test_the_page_finds_what_it_imports(self):
         shipped = build.page_files()
-        made = {"editor.js", "clang/clang.js", "python/pyodide.js", "viewer/event_words.js"}  # by build.files()
+        # by build.files()
+        made = {"editor.js", "clang/clang.js", "python/pyodide.js", "viewer/event_words.js"}
         wanted = {posixpath.normpath(posixpath.join(posixpath.dirname(name), other))
                   for name, text in shipped.items() for other in build.IMPORTED.findall(text.decode())}
         self.assertEqual(made, wanted - set(shipped))

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Prints the page's verdict on each {course, text, part} of a file, as a line of JSON, for site_test.py. If a part is
-// named, the verdict has only that part.
+// Prints the page's verdict on each {course, text, part} of a file, as a line of JSON, for
+// site_test.py. If a part is named, the verdict has only that part.
 //
 //	node verdicts_browser.mjs PLAYWRIGHT CHROMIUM http://127.0.0.1:PORT/ TEXTS.json
 import { readFileSync } from "node:fs";

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The page tells a part that is not written yet from a part that fails, and checks the student's part first. The
-last line is "N passed, M failed"."""
+"""The page tells a part that is not written yet from a part that fails, and checks the student's
+part first. The last line is "N passed, M failed"."""
 
 import json
 import sys

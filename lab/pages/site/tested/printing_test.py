@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # make test-all
-"""Code that prints very much, or has static variables, gets the right verdict from a tester in the page. The tester
-runs in node here. The last line is "N passed, M failed"."""
+"""Code that prints very much, or has static variables, gets the right verdict from a tester in the
+page. The tester runs in node here. The last line is "N passed, M failed"."""
 
 import json
 import pathlib
@@ -38,7 +38,8 @@ class Printing(unittest.TestCase):
         make(*OBJECTS)
 
     def run_with(self, code):
-        """(the result, the report) of the solution with this code at the beginning of raft_make()."""
+        """(the result, the report) of the solution with this code at the beginning of
+        raft_make()."""
         solution = (native.TOP / COURSE.folder / COURSE.files[0]).read_text(encoding="utf-8")
         at = solution.index("{", solution.index("struct raft *raft_make(")) + 1
         with tempfile.TemporaryDirectory() as scratch:

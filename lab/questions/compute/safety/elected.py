@@ -54,7 +54,8 @@ def script(scene: Scene, seed: int) -> Draft:
             wrong.setdefault(tuple(found), []).append(version)
     need(len(wrong) >= 3)
     own, *others = wrong
-    longer = scene.one((0, 2))  # so many of the other options should be longer, or the middle option would win
+    # so many of the other options should be longer, or the middle option would win
+    longer = scene.one((0, 2))
     two = min(combinations(others, 2), key=lambda two: abs(sum(len(ids) > len(right) for ids in two) - longer))
     tallies = {one: votes(scene, logs, one) for one in logs}
     options = [Option(named(list(ids)), False, join([proof.MISTAKES[wrong[ids][0]], tallies[min({*ids} ^ {*right})]]),

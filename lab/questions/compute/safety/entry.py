@@ -11,7 +11,8 @@ from lab.questions.compute.versions import PAPER, RAFT
 from lab.questions.compute.words import join, nodes, say
 from lab.questions.question import FollowUp, Option, Words, is_control
 
-# By the number of copies that an answer takes for enough. The earlier of two equal answers gives the reason.
+# By the number of copies that an answer takes for enough. The earlier of two equal answers gives
+# the reason.
 COPIES = {3: ("figure-8", say("This answer trusts each entry that a majority has (figure 8).",
                               "这个答案认为过半数节点拥有的条目都是安全的（图 8）。")),
           5: ("quorum-commit-by-all", say("This answer waits for all nodes.", "这个答案要等所有节点都拥有条目。")),
@@ -36,8 +37,9 @@ def copied(logs: Logs, node: int, copies: int) -> int:
 def safe(scene: Scene, logs: Logs, node: int, version: str = PAPER) -> int:
     """The last entry of a node that is proved to be safe, by induction over the leaders.
 
-    As long as all leaders have the entry, its holders keep it. At worst they lose all later entries. The other nodes
-    get the entry, or only entries before it. So if only holders win in that worst case, only holders ever win."""
+    As long as all leaders have the entry, its holders keep it. At worst they lose all later
+    entries. The other nodes get the entry, or only entries before it. So if only holders win in
+    that worst case, only holders ever win."""
     def is_safe(index: int) -> bool:
         have = holders(logs, node, index)
         worst = logs | dict.fromkeys(have, logs[node][:index])

@@ -27,8 +27,8 @@ def log_matching(logs: Logs) -> Words | None:
 def no_voter(logs: Logs) -> Words | None:
     """Whether the highest term can't have had a leader, among three nodes.
 
-    One newer entry of a lower term proves nothing: the voter may have got it later, as in figure 8. But the node that
-    did not vote can't have kept two entries that conflict."""
+    One newer entry of a lower term proves nothing: the voter may have got it later, as in figure 8.
+    But the node that did not vote can't have kept two entries that conflict."""
     a, b, node = sorted(logs, key=lambda one: logs[one][-1])
     term = logs[node][-1]
     before = logs[node][:logs[node].index(term)]

@@ -29,7 +29,8 @@ class Draft:
 @dataclass(frozen=True)
 class Kind:
     name: str
-    script: Callable[[Scene, int], Draft]  # ends the scene. The seed makes the choices that a new scene must keep
+    # ends the scene. The seed makes the choices that a new scene must keep
+    script: Callable[[Scene, int], Draft]
     mistakes: list[str]  # the wrong versions that the script runs
 
     def question(self, topic: str, seed: int, versions: Versions) -> Question:
@@ -60,8 +61,8 @@ def spelled(logs: Logs) -> Words:
 
 
 def play(scene: Scene, version: str, nodes: Iterable[Node], steps: Sequence[list[str]]) -> list[View]:
-    """The views of fresh nodes of a version, before the first step and after each step. For raft.c, these nodes replace
-    the scene's cluster, so the scene must have ended."""
+    """The views of fresh nodes of a version, before the first step and after each step. For raft.c,
+    these nodes replace the scene's cluster, so the scene must have ended."""
     show = f"show {mask(scene.ids)}"
     scene.versions.send(version, [command("new", *scene.options.values()), *(node.load(0) for node in nodes), show,
                                   *(line for step in steps for line in (*step, show))])
@@ -71,8 +72,9 @@ def play(scene: Scene, version: str, nodes: Iterable[Node], steps: Sequence[list
 
 
 def election(scene: Scene, version: str, logs: Logs, candidate: int) -> tuple[bool, list[int]]:
-    """Whether a candidate wins a new term, and its votes. It asks the nodes that have a log here, and no message is
-    lost. So a candidate that loses this election loses each election with these logs."""
+    """Whether a candidate wins a new term, and its votes. It asks the nodes that have a log here,
+    and no message is lost. So a candidate that loses this election loses each election with these
+    logs."""
     term = max(log[-1] for log in logs.values())
     nodes = [Node(one, FOLLOWER, term, 0, 0, 1, 0, [mask(scene.ids), 0, 0], log, []) for one, log in logs.items()]
     after = play(scene, version, nodes, [[f"campaign {candidate}", *scene.flow(logs, VOTES)]])[-1].nodes

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Can these logs occur? Possible logs come from a run of raft.c. Impossible logs come from a wrong version, and violate
-exactly one invariant. Their run shows the step at which raft.c does something else."""
+"""Can these logs occur? Possible logs come from a run of raft.c. Impossible logs come from a wrong
+version, and violate exactly one invariant. Their run shows the step at which raft.c does something
+else."""
 
 from collections.abc import Callable, Iterator
 from functools import partial

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Which promise breaks without this rule? A version without the rule plays a scenario, and its run is checked.
+"""Which promise breaks without this rule? A version without the rule plays a scenario, and its run
+is checked.
 
-Without most rules, several properties of figure 3 break in the end. So a wrong option names a property that does not
-depend on the rule, or one that can break only after the right one."""
+Without most rules, several properties of figure 3 break in the end. So a wrong option names a
+property that does not depend on the rule, or one that can break only after the right one."""
 
 from collections.abc import Callable
 from dataclasses import dataclass

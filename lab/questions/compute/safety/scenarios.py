@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs in which one rule decides. A scenario leads the scene to a situation. Its steps then go on in two ways: in the
-scene with the right raft.c, and on fresh nodes of a version that lacks the rule."""
+"""Runs in which one rule decides. A scenario leads the scene to a situation. Its steps then go on
+in two ways: in the scene with the right raft.c, and on fresh nodes of a version that lacks the
+rule."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -25,7 +26,8 @@ class Scenario:
     outcome: Words  # with the rule
 
     def play(self, scene: Scene, version: str, *more: str) -> tuple[list[View], list[View]]:
-        """The views with the rule, and without it. more: further commands for the version without the rule."""
+        """The views with the rule, and without it. more: further commands for the version without
+        the rule."""
         scene.keep(step.message for step in self.steps if step.message)
         right = [View(scene.nodes, [])]
         wrong = play(scene, version, scene.nodes.values(), [*(step.commands for step in self.steps), list(more)])
@@ -53,7 +55,8 @@ def asks(scene: Scene, node: int, voters: list[int]) -> Step:
 
 
 def feed(scene: Scene, leader: int, follower: int, index: int) -> None:
-    """A follower gets the leader's log up to an index, entry by entry. Its last reply stays in flight."""
+    """A follower gets the leader's log up to an index, entry by entry. Its last reply stays in
+    flight."""
     scene.do(f"beat {leader}", scene.flow([leader, follower], HEARTBEATS)[0])
     for _ in range(2 * index):
         scene.do(f"deliver {follower}->{leader} MsgAppResp", f"deliver {leader}->{follower} MsgApp")
@@ -137,7 +140,8 @@ def bare_majority(scene: Scene) -> Scenario:
 
 
 def conflict(scene: Scene, matches: bool = False) -> Scenario:
-    """A node with conflicting entries receives AppendEntries. matches: it has the entry before the new one."""
+    """A node with conflicting entries receives AppendEntries. matches: it has the entry before the
+    new one."""
     scene.begin(3, per_message=1)
     node = scene.converge()
     scene.write(node, scene.one((2, 3)))

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The kinds of questions, a file for each topic, and the ways to a situation that several topics share."""
+"""The kinds of questions, a file for each topic, and the ways to a situation that several topics
+share."""
 
 from collections.abc import Sequence
 
@@ -38,7 +39,8 @@ def bystander(scene: Scene, role: int | None = None) -> int:
 
 
 def of_any_term(scene: Scene, node: int, *types: int) -> Message:
-    """A message in a node's inbox. A lower, an equal and a higher term are equally likely, if they occur."""
+    """A message in a node's inbox. A lower, an equal and a higher term are equally likely, if they
+    occur."""
     term = scene.nodes[node].term
     by_relation: dict[int, list[Message]] = {}
     for m in scene.inbox(node, *types):
@@ -60,13 +62,15 @@ def repair(scene: Scene, per_message: int) -> Message:
     for _ in range(scene.one((0, 1, 1, 2))):
         scene.do(f"deliver {leader}->{node} MsgApp", f"deliver {node}->{leader} MsgAppResp")
     m = scene.one([m for m in scene.inbox(node, APPEND) if m.sender == leader and m.entries])
-    need(not scene.nodes[node].has(m.at + len(m.entries), m.entries[-1]))  # so "the last new entry" is clear
+    # so "the last new entry" is clear
+    need(not scene.nodes[node].has(m.at + len(m.entries), m.entries[-1]))
     return m
 
 
 def acknowledgements(scene: Scene, leader: int, least: int = 0) -> list[Message]:
-    """Each follower receives some of the leader's entries that are in flight, at least `least`. If that is 0, the
-    leader has some of the replies already. Returns: the last reply in flight of each follower, in random order."""
+    """Each follower receives some of the leader's entries that are in flight, at least `least`. If
+    that is 0, the leader has some of the replies already. Returns: the last reply in flight of each
+    follower, in random order."""
     sent = {follower: len(scene.inbox(follower, APPEND)) for follower in scene.others(leader)}
     for follower in scene.others(leader):
         got = scene.rng.randint(least, sent[follower])
@@ -78,7 +82,8 @@ def acknowledgements(scene: Scene, leader: int, least: int = 0) -> list[Message]
 
 
 def ballots(scene: Scene, candidate: int, rivals: Sequence[int]) -> list[Message]:
-    """A node campaigns in two terms, and a rival takes some votes. Returns: some replies in flight, in random order."""
+    """A node campaigns in two terms, and a rival takes some votes. Returns: some replies in flight,
+    in random order."""
     term = scene.next_term()
     scene.campaign(candidate, term)
     scene.do(*(f"deliver {candidate}->{one} MsgVote" for one in scene.some(scene.others(candidate), 0, 2)))

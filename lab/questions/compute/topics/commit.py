@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Questions about commitIndex: sections 5.3 and 5.4.2 of the paper. They ask what a node knows, not what is safe."""
+"""Questions about commitIndex: sections 5.3 and 5.4.2 of the paper. They ask what a node knows, not
+what is safe."""
 
 from lab.questions.compute import parts, sentences
 from lab.questions.compute.parts import Part

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Questions about members: section 6 of the paper.
 
-In the paper a node uses a configuration when it appends it, and in etcd when it applies it. Here all nodes have applied
-the joint configuration, so both rules agree."""
+In the paper a node uses a configuration when it appends it, and in etcd when it applies it. Here
+all nodes have applied the joint configuration, so both rules agree."""
 
 from collections.abc import Sequence
 
@@ -16,7 +16,8 @@ from lab.questions.compute.words import say
 
 
 def _joint(scene: Scene, sizes: Sequence[tuple[int, int]] = ((3, 2), (3, 2), (4, 2), (4, 1), (5, 2))) -> int:
-    """Enters a joint configuration, which may remove the leader. sizes: of C_old, and how many nodes join.
+    """Enters a joint configuration, which may remove the leader. sizes: of C_old, and how many
+    nodes join.
 
     Returns: the leader."""
     voters, added = scene.one(sizes)

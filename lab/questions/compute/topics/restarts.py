@@ -47,7 +47,8 @@ def state(scene: Scene) -> list[Part]:
 
 
 def install(scene: Scene) -> list[Part]:
-    """A snapshot reaches a follower that has its last entry, or has another entry there. Then a candidate asks."""
+    """A snapshot reaches a follower that has its last entry, or has another entry there. Then a
+    candidate asks."""
     scene.begin(5)
     node = scene.converge()
     matches = scene.one((True, False))

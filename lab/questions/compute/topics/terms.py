@@ -34,7 +34,8 @@ def candidate(scene: Scene) -> list[Part]:
 
 
 def asked_twice(scene: Scene, skipped_terms: Sequence[int]) -> tuple[int, list[Message]]:
-    """A node, and the requests of two candidates in higher terms. Except in a control, one has an older log."""
+    """A node, and the requests of two candidates in higher terms. Except in a control, one has an
+    older log."""
     voter(scene)
     last, term = {one: node.last for one, node in scene.nodes.items()}, scene.next_term()
     node, *candidates = scene.one([ids for ids in itertools.permutations(scene.ids, 3)

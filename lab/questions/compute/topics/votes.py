@@ -14,14 +14,16 @@ from lab.questions.question import Words
 
 
 def misleads(own: tuple[int, int], last: tuple[int, int]) -> str:
-    """The half of a candidate's last entry that by itself suggests the wrong vote: "term", "length" or ""."""
+    """The half of a candidate's last entry that by itself suggests the wrong vote: "term", "length"
+    or ""."""
     if last[0] == own[0]:
         return "term" if last < own else ""
     return "length" if (last[0] - own[0]) * (last[1] - own[1]) < 0 else ""
 
 
 def diverged(scene: Scene) -> dict[int, tuple[int, int]]:
-    """Five nodes, of which a cut-off leader has a long log of an old term. Returns: the last entry of each."""
+    """Five nodes, of which a cut-off leader has a long log of an old term. Returns: the last entry
+    of each."""
     scene.begin(5)
     leader = scene.converge()
     followers = scene.some(scene.others(leader), 4)

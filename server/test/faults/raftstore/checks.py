@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Did bin/raftstore keep its promises? It has no watches and no common revision, so only its answers are evidence."""
+"""Did bin/raftstore keep its promises? It has no watches and no common revision, so only its
+answers are evidence."""
 
 import itertools
 from typing import Iterable, Iterator, Mapping, Sequence
@@ -17,8 +18,8 @@ SIZE = "a node knows the size of each range"
 
 
 def per_key(ops: Sequence[Op]) -> list[Op]:
-    """What requests have found out about single keys, and done to them. A write that returns the previous value is a
-    swap. Ops of bin/etcd stay as they are."""
+    """What requests have found out about single keys, and done to them. A write that returns the
+    previous value is a swap. Ops of bin/etcd stay as they are."""
     keys = sorted({op.key for op in ops if op.kind == "put"})
     return [part for op in ops for part in (parts(op, keys) if isinstance(op, Request) else [op])]
 
@@ -47,7 +48,8 @@ def check_scan(request: Request) -> Iterator[Violation]:
 
 
 def check_once(requests: list[Request]) -> Iterator[Violation]:
-    """No two puts have the same value. So all answers show a value at one revision, and with one version."""
+    """No two puts have the same value. So all answers show a value at one revision, and with one
+    version."""
     puts = {request.value: request for request in requests if request.kind == "put"}
     first: dict[int, Pair] = {}
     for put in puts.values():
@@ -65,8 +67,9 @@ def check_once(requests: list[Request]) -> Iterator[Violation]:
 
 
 def check_ranges(sightings: Iterable[Sighting]) -> Iterator[Violation]:
-    """A node that has skipped a split lacks the right part for a while, but two nodes never lack a key together. A
-    gap that has closed does not open again, so it lasts from its first sighting to its last."""
+    """A node that has skipped a split lacks the right part for a while, but two nodes never lack a
+    key together. A gap that has closed does not open again, so it lasts from its first sighting to
+    its last."""
     gaps: dict[tuple[str, str, str], Sighting] = {}
     for each in sightings:
         if each.start > each.end:
@@ -74,7 +77,8 @@ def check_ranges(sightings: Iterable[Sighting]) -> Iterator[Violation]:
                             f"{each.start!r}", each.ret, each.member)
             return
         place = each.node, each.start, each.end
-        gaps[place] = gaps.get(place, each)._replace(call=each.call)  # the first answer, and the last call
+        # the first answer, and the last call
+        gaps[place] = gaps.get(place, each)._replace(call=each.call)
     for one, other in itertools.combinations(gaps.values(), 2):
         start, end = max(one.start, other.start), min(one.end, other.end)
         if one.node != other.node and start < end and one.ret < other.call and other.ret < one.call:

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The clients of bin/raftstore: some write and read keys, and some watch which ranges a node has."""
+"""The clients of bin/raftstore: some write and read keys, and some watch which ranges a node
+has."""
 
 import dataclasses
 from typing import NamedTuple
@@ -22,10 +23,12 @@ STREAM = "KV.RangeStream"
 
 @dataclasses.dataclass
 class Request(Op):
-    """Its kind is put, delete, get, or stream for KV.RangeStream. It is for the keys from `key` on, before `end`."""
+    """Its kind is put, delete, get, or stream for KV.RangeStream. It is for the keys from `key` on,
+    before `end`."""
     end: str = ""  # "": only for `key`
     limit: int = 0
-    pairs: list[tuple[str, Pair]] = dataclasses.field(default_factory=list)  # of a write: from before it
+    # of a write: from before it
+    pairs: list[tuple[str, Pair]] = dataclasses.field(default_factory=list)
     count: int = 0
     more: bool = False
 
@@ -84,7 +87,8 @@ class Writer(NodeClient):
     def __init__(self, number: int, node: Node, cluster: StoreCluster, seed: int) -> None:
         super().__init__(f"{node.name}{number}", node, cluster, seed)
         self.requests: list[Request] = []
-        self.last = (ord(node.name) - ord("a") + 1) * 10_000_000 + number * 1_000_000  # value that was written
+        # value that was written
+        self.last = (ord(node.name) - ord("a") + 1) * 10_000_000 + number * 1_000_000
 
     def step(self) -> None:
         request = self.draw()
@@ -150,7 +154,8 @@ class Writer(NodeClient):
 
 
 class RangeWatcher(NodeClient):
-    """Lists a node's ranges again and again, and more often while any node has a gap between two."""
+    """Lists a node's ranges again and again, and more often while any node has a gap between
+    two."""
 
     TRANSPORT = Pages
 
@@ -181,6 +186,7 @@ class RangeWatcher(NodeClient):
 
 
 def mismatches(ranges: list[Range]) -> list[tuple[str, str]]:
-    """The end of a range and the start of the next one, wherever they differ. "~" comes after all keys."""
+    """The end of a range and the start of the next one, wherever they differ. "~" comes after all
+    keys."""
     ends, starts = ["", *(r.end or "~" for r in ranges)], [*(r.start for r in ranges), "~"]
     return [(end, start) for end, start in zip(ends, starts) if end != start]

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Three nodes of bin/raftstore, and how one is replaced.
 
-A member keeps its letter for the whole run. The nodes that take its place one after the other are a, a2, a3, ..."""
+A member keeps its letter for the whole run. The nodes that take its place one after the other are
+a, a2, a3, ..."""
 
 import contextlib
 import json
@@ -65,7 +66,8 @@ def key_of(number: int) -> str:
 
 
 def newest_key(options: Options) -> int:
-    """Ranges never merge. So clients begin with few keys and use more and more, and ranges split all the time."""
+    """Ranges never merge. So clients begin with few keys and use more and more, and ranges split
+    all the time."""
     return min(int(options.raftstore.keys * now() / 1e6 / SECONDS), options.raftstore.keys - 1)
 
 
@@ -172,7 +174,8 @@ def replace(cluster: StoreCluster, node: Node) -> Iterator[None]:
 def retire(cluster: StoreCluster, old: Node) -> Iterator[None]:
     number = len(cluster.members) + len(cluster.retired) + 1
     cluster.check_can_lose(old)
-    if number == HOSTS or not old.lock.acquire(blocking=False):  # for ever: no later fault ends its process
+    # for ever: no later fault ends its process
+    if number == HOSTS or not old.lock.acquire(blocking=False):
         raise Busy
     machine = SimulatedMachine(f"spare{number}", number, bool(old.host.simulated.journal))
     machine.log = old.host.log

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One simulated run of bin/raftstore: its faults, its clients, and the state that it must reach in the end."""
+"""One simulated run of bin/raftstore: its faults, its clients, and the state that it must reach in
+the end."""
 
 import signal
 from typing import Mapping
@@ -53,7 +54,8 @@ class StoreTrial(Trial):
         self.history.ops = sorted((each for writer in self.writers for each in writer.requests), key=lambda r: r.call)
 
     def collect_history(self) -> None:
-        """Each node must serve all keys, and all must come to rest with the same ranges. Raises Stuck."""
+        """Each node must serve all keys, and all must come to rest with the same ranges. Raises
+        Stuck."""
         self.stop_clients([])
         for writer in {writer.member.name: writer for writer in self.writers}.values():
             until(writer.read_all, lambda: "a member does not serve all keys")

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// clang and lld in the page. They are one compressed WebAssembly program. Once it has loaded, all calls are
-// synchronous.
+// clang and lld in the page. They are one compressed WebAssembly program. Once it has loaded, all
+// calls are synchronous.
 import { concatenated } from "./bytes.js";
 
 export const TARGET = "--target=wasm32-wasip1";
 // Given code is compiled in the same way (site.mk).
 export const GIVEN = ["-fsanitize=null", "-fsanitize-trap=null", "-fsanitize-coverage=trace-pc,no-prune"];
-// The stack is first in memory, so an overflow traps and damages nothing. host.h also defines HOST_MEMORY.
+// The stack is first in memory, so an overflow traps and damages nothing. host.h also defines
+// HOST_MEMORY.
 const HOST_MEMORY = 300 << 20;
 const WRAPPED = ["malloc", "free", "calloc", "realloc", "abort"]; // by system.c
 const LINK = [TARGET, "-mexec-model=reactor", "-Wl,--export-table,--export=__stack_pointer,--stack-first",
@@ -52,7 +53,8 @@ export class Compiler {
 			const { log } = this.#call(["clang", "-###", ...argv], { ...files });
 			const line = log.split("\n").findLast((text) => text.startsWith(' "')) ?? "";
 			const words = [...line.matchAll(/"((?:[^"\\]|\\.)*)"/g)].map(([, word]) => word.replace(/\\(.)/g, "$1"));
-			// @yowasp/clang copies a file on every small write. Standard output is not copied, so use that.
+			// @yowasp/clang copies a file on every small write. Standard output is not copied, so
+			// use that.
 			const command = words.map((word, i) => (words[i - 1] === "-o" ? "-" : word));
 			if (!command.length)
 				return { error: log };

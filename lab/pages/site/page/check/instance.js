@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// An instance of a module that contains a student's code, and its minimal system: an environment, and files to print
-// to. All other system calls are forbidden by name.
+// An instance of a module that contains a student's code, and its minimal system: an environment,
+// and files to print to. All other system calls are forbidden by name.
 const ENCODER = new TextEncoder(), DECODER = new TextDecoder();
 const ROOT = 3; // the file descriptor of "/"
 const ABSENT = 8, SUCCESS = 0; // of WASI's error numbers: no such file descriptor
@@ -14,7 +14,8 @@ export class Left extends Error { // a test has ended; status: that of its exit(
 }
 
 export class Instance {
-	// write(file, bytes) receives the output. lab has the functions of host.h, and more has further system calls.
+	// write(file, bytes) receives the output. lab has the functions of host.h, and more has further
+	// system calls.
 	constructor(module, environment, write, lab, more = {}) {
 		this.environment = Object.entries(environment).map(([name, value]) => ENCODER.encode(`${name}=${value}\0`));
 		const system = { ...this.#system(write), ...more };

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// The page's handle on the grader's thread (worker.js). The thread can be ended and replaced at any moment.
+// The page's handle on the grader's thread (worker.js). The thread can be ended and replaced at any
+// moment.
 import { languageName } from "../../../parts/words.js";
 
 const modules = new Map(); // clang and Python, as earlier threads have compiled them (worker.js)
 
 export class Lab {
 	#course; #worker = null; #wanted = null; #hear; #ended = false;
-	#checked = null; #serial = 0; #began = 0; // the text of the check that has not ended, its number, and when it began
+	// the text of the check that has not ended, its number, and when it began
+	#checked = null; #serial = 0; #began = 0;
 	#written = null; // the editor's text
-	rest = null; // from a check's first result to its end: {part, runs} that are left, or {part, failed}, or {}
+	// from a check's first result to its end: {part, runs} that are left, or {part, failed}, or {}
+	rest = null;
 	#unstaged = null; // the text that the stage waits for
-	#asking = new Map(); #tickets = 0; // by ticket: {request, resolve} of each ask() that has no answer yet
+	// by ticket: {request, resolve} of each ask() that has no answer yet
+	#asking = new Map(); #tickets = 0;
 
 	// course is the course's name. hear is called with each message from worker.js.
 	constructor(course, hear) {
@@ -83,7 +87,8 @@ export class Lab {
 		this.#worker?.postMessage({ written: text, lang: languageName() });
 	}
 
-	// Asks for the module that runs this text on the stage (nodes.js). It is built when nothing else is to do.
+	// Asks for the module that runs this text on the stage (nodes.js). It is built when nothing
+	// else is to do.
 	// traced: the module can tell the line of a crash, and takes longer to build.
 	stage(text, traced = false) {
 		this.#unstaged = text;
@@ -128,8 +133,9 @@ export class Lab {
 		this.#worker?.terminate();
 	}
 
-	// Call this when a newer service worker has taken over. In Chromium, a thread that starts during that change never
-	// gets its script, and reports no error. A thread that is still loading would also mix the files of two versions.
+	// Call this when a newer service worker has taken over. In Chromium, a thread that starts
+	// during that change never gets its script, and reports no error. A thread that is still
+	// loading would also mix the files of two versions.
 	loadAgain() {
 		if (this.ready)
 			return;

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Loads files that are stored compressed, because static servers seldom compress. Their names end in ".packed": some
-// servers send a ".gz" with a Content-Encoding, and then browsers unpack it themselves.
+// Loads files that are stored compressed, because static servers seldom compress. Their names end
+// in ".packed": some servers send a ".gz" with a Content-Encoding, and then browsers unpack it
+// themselves.
 
 const TYPES = { wasm: "application/wasm", js: "text/javascript", json: "application/json" };
 
-// Returns the unpacked file as a Response. progress(bytes) reports how much of the packed file has arrived.
+// Returns the unpacked file as a Response. progress(bytes) reports how much of the packed file has
+// arrived.
 export async function unpacked(url, progress = () => {}, ask = fetch) {
 	const response = await ask(`${url}.packed`);
 	if (!response.ok)

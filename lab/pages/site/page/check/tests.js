@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs tests of the lab: each in an instance of its own of the module that raft.c was linked to (lab/pages/site/runner.c).
+// Runs tests of the lab: each in an instance of its own of the module that raft.c was linked to
+// (lab/pages/site/runner.c).
 //
 //	const program = new Program(bytes);
 //	program.names();                                     // ["e1_clock_advances", ...]
@@ -14,7 +15,8 @@ const DECODER = new TextDecoder();
 // Limits on a test's output, in bytes: how much is kept, and how much counts as endless.
 const MOST_PRINTED = 1 << 20, ENDLESS = 8 << 20;
 const PLACES = 8192; // in runner.c, too
-const HEAD = 2048, TAIL = 12288; // bytes reported from the start and end of the output (runner_run.c)
+// bytes reported from the start and end of the output (runner_run.c)
+const HEAD = 2048, TAIL = 12288;
 
 class Test extends Instance {
 	#bottom;
@@ -41,7 +43,8 @@ class Test extends Instance {
 		return this.memory.slice(this.#bottom, this.#bottom + 256);
 	}
 
-	// Linux stops a program that writes beyond the stack or to constants. Here that is detected afterwards.
+	// Linux stops a program that writes beyond the stack or to constants. Here that is detected
+	// afterwards.
 	get #damaged() {
 		return this.#behindStack().some((byte, i) => byte !== this.#constants[i]);
 	}
@@ -68,7 +71,8 @@ class Test extends Instance {
 		return /divi/i.test(error.message) ? "Floating point exception" : "Segmentation fault";
 	}
 
-	// Returns: the stack where the test was stopped, as [function, byte of the module], innermost first, or undefined.
+	// Returns: the stack where the test was stopped, as [function, byte of the module], innermost
+	// first, or undefined.
 	#play(name) {
 		const { __stack_pointer: stack, run, crashed } = this.exports;
 		try {
@@ -128,7 +132,8 @@ export class Program {
 	}
 
 	// inspect(places) receives, for each place in raft.c, whether the test reached it (reached.py).
-	// A number behind the test's name asks for the line trace of that event (lab/labkit/line_trace.h).
+	// A number behind the test's name asks for the line trace of that event
+	// (lab/labkit/line_trace.h).
 	run(request, environment, inspect = () => {}) {
 		const [name, event] = request.split(" ");
 		const test = new Test(this.#module, { ...environment, ...event && { RAFTLAB_LINES: event } }), found = test.run(name);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The grader's thread. Python, clang and the tests run here one after the other, and need no shared memory.
+// The grader's thread. Python, clang and the tests run here one after the other, and need no shared
+// memory.
 //
 // A check passes through these files:
 //
@@ -11,15 +12,18 @@
 //	compiler.js   clang and lld build that program from the student's file and the precompiled tests
 //	tests.js      runs each test in a separate instance (tester.js does so for a course with a tester)
 //
-// The thread has the name of the course. It answers {play, lang} with {played}, and {check, lang, ids} with {verdict}.
-// Before a verdict, it sends {known: step, wrong} as soon as a step has a result. It receives {written} after each
-// edit, and compiles that text when typing pauses, so that a check is faster; {prepared} then has the first error. It
-// answers {stage} with {staged} when it is idle (nodes.js).
-// A large course is checked in parts (../../in_parts.py), beginning with the step `first`. Then {interim} and {rest} come
-// before the verdict, and an edit or {stop} ends the check with {stopped}. All of these repeat the request's {serial}.
-// It answers {about: text, id, ticket} with {questions, ticket} (own_question.js).
-// At startup it sends {loaded, total}, {compiled} for each large module, and then {ready}. A later thread has " again"
-// after its name. Its first message is {modules} with those modules, and so it starts sooner.
+// The thread has the name of the course. It answers {play, lang} with {played}, and {check, lang,
+// ids} with {verdict}. Before a verdict, it sends {known: step, wrong} as soon as a step has a
+// result. It receives {written} after each edit, and compiles that text when typing pauses, so that
+// a check is faster; {prepared} then has the first error. It answers {stage} with {staged} when it
+// is idle (nodes.js).
+// A large course is checked in parts (../../in_parts.py), beginning with the step `first`. Then
+// {interim} and {rest} come before the verdict, and an edit or {stop} ends the check with
+// {stopped}. All of these repeat the request's {serial}. It answers {about: text, id, ticket} with
+// {questions, ticket} (own_question.js).
+// At startup it sends {loaded, total}, {compiled} for each large module, and then {ready}. A later
+// thread has " again" after its name. Its first message is {modules} with those modules, and so it
+// starts sooner.
 import { COURSES } from "../courses.js";
 import { Grader } from "./grader.js";
 import { unpacked } from "./packed.js";
@@ -30,8 +34,8 @@ const [courseName, isAgain] = globalThis.name.split(" "), course = COURSES[cours
 
 let modules; // from earlier threads, by the hashes of their files
 
-// clang and Python fetch their files. The site stores those files packed, so they are unpacked here. The file of a known
-// module is not fetched: the response has only its hash.
+// clang and Python fetch their files. The site stores those files packed, so they are unpacked
+// here. The file of a known module is not fetched: the response has only its hash.
 function unpackFiles({ packed, large }) {
 	const wanted = Object.entries(packed).filter(([name]) => /^(clang|python)\//.test(name) || objects.includes(name));
 	const total = wanted.reduce((sum, [, size]) => sum + size, 0);
@@ -97,7 +101,8 @@ const PAUSE = 400; // milliseconds without typing
 const BREATH = 5; // milliseconds between two pieces of work, in which a request can arrive
 const PIECE = 100; // milliseconds of a check
 
-// Work that waits until the thread is idle, most urgent first. A chore may return a function that continues it.
+// Work that waits until the thread is idle, most urgent first. A chore may return a function that
+// continues it.
 const chores = { check: null, prepare: null, stage: null, unreached: null, warmUp: null };
 let later = 0;
 let running = null; // {text, serial, updates, rest} of the check that has not ended

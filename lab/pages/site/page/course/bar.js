@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The bar below the editor: the page's one filled button, which names what comes next, and the state of the check.
+// The bar below the editor: the page's one filled button, which names what comes next, and the
+// state of the check.
 import { el, setText } from "../../../parts/dom.js";
 import { inLanguage, learnWords, say } from "../../../parts/words.js";
 
@@ -20,14 +21,16 @@ export class Bar {
 	#loaded = el("span", { class: "loaded" });
 	#key = el("button", { class: "text-button main-key", "aria-keyshortcuts": "Control+Enter", onclick: () => this.#next.action() },
 		this.#label, el("kbd", { "aria-hidden": "true" }, "Ctrl ↵"));
-	#lead = el("button", { class: "text-button main lead", onclick: () => this.#page.write() }); // on a phone: to the code
+	// on a phone: to the code
+	#lead = el("button", { class: "text-button main lead", onclick: () => this.#page.write() });
 	element = el("div", { class: "next-bar" }, this.#lead, this.#key, el("p", {}, this.#state, this.#runs, this.#loaded));
 
 	constructor(page) {
 		this.#page = page;
 	}
 
-	// The button's task: {word, action, isQuiet, lead}. lead is the word that a phone shows while the code is hidden.
+	// The button's task: {word, action, isQuiet, lead}. lead is the word that a phone shows while
+	// the code is hidden.
 	get #next() {
 		const page = this.#page, { lab, progress, workspace } = page, { step, next } = progress, kind = progress.shapeOf(step);
 		const check = () => page.check();

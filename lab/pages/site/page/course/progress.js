@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Knows how far a student is: the verdict on each step, whether it still applies, and which step comes next.
+// Knows how far a student is: the verdict on each step, whether it still applies, and which step
+// comes next.
 import { keep, kept } from "../../../parts/dom.js";
 
 // A short number that changes with the text (FNV-1a).
@@ -19,11 +20,14 @@ export class Progress {
 	#course; #workspace; #key;
 	#asked = null; // the digests of the text that is being checked: {whole, steps}
 	#early = new Map(); // while tests run: the first failure of each step, or ""
-	// The part that outlasts a visit. steps is {id: [status, digest of its code]}; whole is the digest of all files.
+	// The part that outlasts a visit. steps is {id: [status, digest of its code]}; whole is the
+	// digest of all files.
 	#kept = { step: "", steps: {}, whole: 0, isPass: false, begun: [] };
 	checkedStep = null; // the step that was chosen when the latest check began
-	verdict = null; // the grader's latest answer; its field `verdict` is missing until all parts have run
-	needsAttention = false; // whether that answer deserves the student's attention, or only updates the signs
+	// the grader's latest answer; its field `verdict` is missing until all parts have run
+	verdict = null;
+	// whether that answer deserves the student's attention, or only updates the signs
+	needsAttention = false;
 	#hasResult = false; // whether the latest check has one
 
 	// name is the course's name, or null for shared code, whose progress is not stored.
@@ -78,13 +82,14 @@ export class Progress {
 		this.#early.clear();
 	}
 
-	// Records the grader's verdict, or an interim result on some steps. Returns: the ids of the steps that did not pass
-	// before.
+	// Records the grader's verdict, or an interim result on some steps. Returns: the ids of the
+	// steps that did not pass before.
 	take(result) {
 		const before = this.#kept.steps, passed = result.steps.filter(({ status }) => status === "passed").map(({ id }) => id);
 		const isWhole = "verdict" in result, isSame = this.#kept.whole === this.#asked.whole, hadFailed = this.having("failed").length > 0;
 		const earlier = !isWhole && isSame && this.verdict || { steps: [], tests: {} }, isNew = ({ id }) => !result.steps.some((step) => step.id === id);
-		// Until their turn, steps that passed with another text count as old, and other results are dropped.
+		// Until their turn, steps that passed with another text count as old, and other results are
+		// dropped.
 		const others = Object.entries(isWhole ? {} : before).filter(([, [status]]) => isSame || status === "passed")
 			.map(([id, [status, code]]) => [id, [status, isSame ? code : null]]);
 		this.verdict = { ...result, steps: [...earlier.steps.filter(isNew), ...result.steps], tests: { ...earlier.tests, ...result.tests } };
@@ -99,8 +104,8 @@ export class Progress {
 		return passed.filter((id) => before[id]?.[0] !== "passed");
 	}
 
-	// A tester runs all parts on one file, so parts fail that the student has not begun. A part is begun once it has
-	// passed, or was chosen during a check.
+	// A tester runs all parts on one file, so parts fail that the student has not begun. A part is
+	// begun once it has passed, or was chosen during a check.
 	statusOf(step) {
 		const { id } = step, early = this.#early.get(id), { steps, tested } = this.#course;
 		const status = early === undefined ? this.#kept.steps[id]?.[0] ?? "not-checked" : early ? "failed" : "passed";

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Marks lines of raft.c in the editor: the lines that an event of the playground ran, with their counts, and the
-// student's lines that no test has run.
+// Marks lines of raft.c in the editor: the lines that an event of the playground ran, with their
+// counts, and the student's lines that no test has run.
 import { Decoration, EditorView, gutter, GutterMarker, RangeSet, StateEffect, StateField, WidgetType } from "./editor.js";
 import { say } from "../../../parts/words.js";
 
@@ -37,7 +37,8 @@ class Word extends WidgetType {
 
 const LINES = { ran: Decoration.line({ class: "cm-ran" }), wrong: Decoration.line({ class: "cm-ran cm-wrong" }), unreached: Decoration.line({ class: "cm-unreached" }) };
 
-// A set of marks that an effect replaces. changed(marks, changes) returns the marks that remain after an edit.
+// A set of marks that an effect replaces. changed(marks, changes) returns the marks that remain
+// after an edit.
 function marks(effect, none, changed, of = (value) => value) {
 	return StateField.define({
 		create: () => none,
@@ -71,7 +72,8 @@ export const lineMarks = [
 	}),
 ];
 
-// Marks the lines that the playground reports (lab/pages/playground/page/beside.js). Without a report, clears them.
+// Marks the lines that the playground reports (lab/pages/playground/page/beside.js). Without a
+// report, clears them.
 export function markRan(view, { ran: lines = [], wrong = [], show = 0 } = {}) {
 	const { doc } = view.state, at = (line) => doc.line(line).from, known = lines.filter(([line]) => line <= doc.lines);
 	view.dispatch({ effects: [

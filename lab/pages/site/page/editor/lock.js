@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Locks the text outside the blanks of a file. Text that is typed or pasted there goes into a blank instead. A file whose
-// given code differs from the handout's stays unlocked, so that the student can mend it.
+// Locks the text outside the blanks of a file. Text that is typed or pasted there goes into a blank
+// instead. A file whose given code differs from the handout's stays unlocked, so that the student
+// can mend it.
 import { EditorState, EditorView, StateEffect, StateField, Transaction } from "./editor.js";
 import { blankIn, insidesOf, MARKER, outsideOf } from "./places.js";
 
 const NEAR = 4; // lines between an edit and the blank that it was probably meant for
-const BY_HAND = /^(input(\.(type|paste|drop|complete).*)?|delete.*)$/; // not a command that moves, copies or indents lines
+// not a command that moves, copies or indents lines
+const BY_HAND = /^(input(\.(type|paste|drop|complete).*)?|delete.*)$/;
 const COMPOSING = 229; // the keyCode of a key that an input method handles
 
 // Comments and white space differ between releases, and the grader ignores them.
@@ -18,8 +20,9 @@ const refusal = StateEffect.define();
 export class Lock {
 	#markers; #code; #chosen; #field;
 
-	// given is the handout's text. chosen() returns the marker of the chosen step. refused({marker, isMoved}) is called
-	// after an attempt outside the blanks; isMoved means that its text went into that blank.
+	// given is the handout's text. chosen() returns the marker of the chosen step. refused({marker,
+	// isMoved}) is called after an attempt outside the blanks; isMoved means that its text went
+	// into that blank.
 	constructor(given, markers, { chosen, refused }) {
 		this.#markers = markers;
 		this.#chosen = chosen;
@@ -28,7 +31,8 @@ export class Lock {
 			create: ({ doc }) => ({ ...this.#read(doc), choice: null }),
 			update: (value, { docChanged, newDoc, effects }) => {
 				const now = docChanged ? this.#read(newDoc) : value, put = effects.find((one) => one.is(putLock));
-				const isNewDamage = value.choice && !now.isIntact && now.outside !== value.outside; // by undo, or by another file
+				// by undo, or by another file
+				const isNewDamage = value.choice && !now.isIntact && now.outside !== value.outside;
 				return { ...now, choice: put ? put.value : isNewDamage ? null : value.choice };
 			},
 		});
@@ -47,7 +51,8 @@ export class Lock {
 		return { insides, outside, isIntact: Boolean(insides) && codeOf(outside) === this.#code };
 	}
 
-	// {isLocked, isIntact, canLock}. A text is intact if it has all markers, and the given code around them.
+	// {isLocked, isIntact, canLock}. A text is intact if it has all markers, and the given code
+	// around them.
 	of(state) {
 		const { insides, isIntact, choice } = state.field(this.#field);
 		return { isLocked: Boolean(insides) && (choice ?? isIntact), isIntact, canLock: Boolean(insides) };
@@ -65,7 +70,8 @@ export class Lock {
 			return transaction; // a whole file replaces the text as one that is opened
 		const touched = insides.filter((blank) => from <= blank.to && blank.from <= to), insert = text.replace(MARKER, "");
 		const { blank, isNear } = this.#blankFor(state, from, to), refuse = (isMoved) => refusal.of({ marker: blank.marker, isMoved });
-		const behind = insert === text ? Math.max(0, Math.min(from + text.length - transaction.newSelection.main.head, text.length)) : 0; // as in "(|)"
+		// as in "(|)"
+		const behind = insert === text ? Math.max(0, Math.min(from + text.length - transaction.newSelection.main.head, text.length)) : 0;
 		const edit = (change, effects) => ({
 			changes: change, effects, selection: { anchor: change.from + change.insert.length - Math.min(behind, change.insert.length) },
 			scrollIntoView: true, userEvent: change.insert ? "input.type" : "delete",
@@ -94,7 +100,8 @@ export class Lock {
 		return { blank: (touched.length === 1 ? touched[0] : touched.length === 0 && near[0]) || chosen || insides[0], isNear: near.length > 0 };
 	}
 
-	// The change that puts a text on a line of its own at the end of a blank. It replaces the blank's stub.
+	// The change that puts a text on a line of its own at the end of a blank. It replaces the
+	// blank's stub.
 	#appended(state, { marker, to, indent }, text) {
 		const { isEmpty, anchor, cursor } = blankIn(state.doc.toString(), marker), last = state.doc.lineAt(to);
 		if (isEmpty && anchor < cursor)

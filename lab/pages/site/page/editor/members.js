@@ -3,7 +3,8 @@
 
 const COMMENT = /\/\*[^]*?\*\/|\/\/.*/g;
 const INDEX = String.raw`\[[^[\]]*\]`;
-const CHAIN = new RegExp(String.raw`(\w+(?:(?:->|\.)\w+|${INDEX})*)\s*(->|\.)(\w*)$`); // r->raft_log.com
+// r->raft_log.com
+const CHAIN = new RegExp(String.raw`(\w+(?:(?:->|\.)\w+|${INDEX})*)\s*(->|\.)(\w*)$`);
 // A member: the comment above it, its declaration, and the comment after it.
 const MEMBER = /\s*((?:(?:\/\*(?:[^*]|\*(?!\/))*\*\/|\/\/.*)\s*)*)([^;/]+);[ \t]*(\/\*[^]*?\*\/|\/\/.*)?/gy;
 const DECLARATOR = /(\**)\s*(\w+)\s*((?:\[.*\])?)$/;
@@ -23,7 +24,8 @@ function membersOf(struct, texts) {
 	});
 }
 
-// The type of an expression such as m->entries.v[0], as {type, depth}, or undefined. code is the text before it.
+// The type of an expression such as m->entries.v[0], as {type, depth}, or undefined. code is the
+// text before it.
 function typeOf(chain, code, texts) {
 	const [name, ...path] = chain.match(new RegExp(`${INDEX}|\\w+`, "g"));
 	const found = [...code.matchAll(new RegExp(`(struct \\w+)\\s+(?:const\\s+)?(\\**)\\s*${name}\\s*(\\[[^\\]]*\\])?\\s*[,;=)]`, "g"))].at(-1);
@@ -33,8 +35,9 @@ function typeOf(chain, code, texts) {
 
 const structOf = ({ type }) => /struct (\w+)/.exec(type)?.[1];
 
-// The members that can follow a text, or null: {typed, operator, wanted, members}. typed is the beginning of the member's
-// name. operator stands before it, and wanted is the operator that fits. texts are the files that define structs.
+// The members that can follow a text, or null: {typed, operator, wanted, members}. typed is the
+// beginning of the member's name. operator stands before it, and wanted is the operator that fits.
+// texts are the files that define structs.
 export function membersAfter(before, texts) {
 	const line = before.slice(before.lastIndexOf("\n") + 1), [, chain, operator, typed] = CHAIN.exec(line) ?? /()(\.)(\w*)$/.exec(line) ?? [];
 	if (!operator)

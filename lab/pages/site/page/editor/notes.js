@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Draws into the editor: a band along each step, the place to write, and notes in a row below their line.
+// Draws into the editor: a band along each step, the place to write, and notes in a row below their
+// line.
 import { Decoration, EditorView, StateEffect, StateField, WidgetType } from "./editor.js";
 import { el } from "../../../parts/dom.js";
 
@@ -45,8 +46,8 @@ const bands = StateField.define({
 	provide: (field) => EditorView.decorations.from(field),
 });
 
-// The value is [{at, above, text, kind}]; kind is "wrong" or "remark". A red note also marks `above` lines before its own.
-// putNotes replaces all notes, putRemarks only the remarks.
+// The value is [{at, above, text, kind}]; kind is "wrong" or "remark". A red note also marks
+// `above` lines before its own. putNotes replaces all notes, putRemarks only the remarks.
 export const putNotes = StateEffect.define(), putRemarks = StateEffect.define();
 
 // An edit removes the note of its line, and turns the other red notes grey.
@@ -57,8 +58,8 @@ function edited(all, { changes, startState }) {
 	});
 }
 
-// workspace.css draws a note from an attribute of its line. With a block widget, typing at the end of the line would delete
-// the line break.
+// workspace.css draws a note from an attribute of its line. With a block widget, typing at the end
+// of the line would delete the line break.
 const notes = StateField.define({
 	create: () => [],
 	update(value, transaction) {
@@ -106,7 +107,8 @@ class Space extends WidgetType {
 const COMMENT = /\/\*[^]*?\*\//g, TASK = /^\/\* (?:RaftLab \w+ Step\d+:|Your code here)/;
 const BREAK = /\n\t* \* /g, SPACE = Decoration.replace({ widget: new Space() });
 
-// The line breaks of a comment that are only due to its width. Those next to a table, a list or a label such as "Returns:" stay.
+// The line breaks of a comment that are only due to its width. Those next to a table, a list or a
+// label such as "Returns:" stay.
 function breaksIn(comment) {
 	const isProse = ({ index, 0: gap }) => {
 		const above = comment.slice(0, index).split("\n").at(-1), [below] = comment.slice(index + gap.length).split("\n");
@@ -115,7 +117,8 @@ function breaksIn(comment) {
 	return [...comment.matchAll(BREAK)].filter((gap) => TASK.test(comment) || isProse(gap));
 }
 
-// Draws the comments of the given text as paragraphs that fit each width. The file keeps its line breaks.
+// Draws the comments of the given text as paragraphs that fit each width. The file keeps its line
+// breaks.
 export function paragraphs(given) {
 	const known = new Map(given.match(COMMENT)?.map((comment) => [comment, breaksIn(comment)]));
 	const join = (doc) => Decoration.set([...doc.toString().matchAll(COMMENT)].flatMap(({ 0: comment, index }) =>
@@ -127,6 +130,7 @@ export function paragraphs(given) {
 	});
 }
 
-const ABOVE_REMARK = EditorView.scrollMargins.of(() => ({ bottom: 56 })); // workspace.js shows remarks there
+// workspace.js shows remarks there
+const ABOVE_REMARK = EditorView.scrollMargins.of(() => ({ bottom: 56 }));
 
 export const stepMarks = [bands, notes, hanging, ABOVE_REMARK, EditorView.lineWrapping];

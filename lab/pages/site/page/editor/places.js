@@ -10,8 +10,8 @@ export const indented = (text) => text.replace(/(\*\/\n)(\n(\t+)\/\* RaftLab \w+
 // The comments that begin and end a blank.
 export const MARKER = /\/\* RaftLab \w+ Step\d+(?::| end)[^]*?\*\//g;
 
-// The part of a blank that a student writes, without the line breaks next to its comments: {from, to, indent}. It is null
-// if one of the comments is lost, damaged or repeated.
+// The part of a blank that a student writes, without the line breaks next to its comments: {from,
+// to, indent}. It is null if one of the comments is lost, damaged or repeated.
 export function insideOf(text, marker) {
 	const around = (ending) => text.split(new RegExp(`/\\*[\\s*]*RaftLab ${marker}${ending}`));
 	const [before, ...rest] = around(":"), [ahead, ...behind] = around(" end");
@@ -22,7 +22,8 @@ export function insideOf(text, marker) {
 	return { from: Math.min(after + (/^[ \t]*\n/.exec(body)?.[0].length ?? 0), to), to, indent };
 }
 
-// The blanks of a text in its order, as [{marker, from, to, indent}], or null if one of them is damaged.
+// The blanks of a text in its order, as [{marker, from, to, indent}], or null if one of them is
+// damaged.
 export function insidesOf(text, markers) {
 	const all = markers.map((marker) => ({ marker, ...insideOf(text, marker) })).sort((a, b) => a.from - b.from);
 	return all.every(({ from }, i) => from > (all[i - 1]?.to ?? 0)) ? all : null;
@@ -39,7 +40,8 @@ export function grafted(given, text, markers) {
 	}, given);
 }
 
-// The lines from..to belong to the step. The student writes in begin..end, where stub may stand in for the code.
+// The lines from..to belong to the step. The student writes in begin..end, where stub may stand in
+// for the code.
 function place(text, { from, begin, end, to, stub }) {
 	const body = text.slice(begin, Math.max(begin, end)), code = body.trim(), isEmpty = !code || code === stub;
 	const last = begin + body.trimEnd().length, cursor = code ? last : Math.min(lineEnd(text, begin), end);
@@ -69,7 +71,8 @@ export function functionIn(text, name) {
 	return place(text, { from: head.index, begin, end, to: end + 1, stub: /RAFT_TODO\(.*\);/.exec(text.slice(begin, end))?.[0] });
 }
 
-// Finds where a name such as "raft_hup()", "struct raft" or "raft/raft.h" is defined. files is [[name, text], ...].
+// Finds where a name such as "raft_hup()", "struct raft" or "raft/raft.h" is defined. files is
+// [[name, text], ...].
 // Returns: {file, at}, or null.
 export function definitionOf(name, files) {
 	if (/\.[ch]$/.test(name)) {

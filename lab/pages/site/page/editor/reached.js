@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the student's lines that no test has run. Tests report the places that they reached. Looking up their lines
-// takes a second or two, so it happens when the page is idle (lab/pages/site/reached.py).
+// Finds the student's lines that no test has run. Tests report the places that they reached.
+// Looking up their lines takes a second or two, so it happens when the page is idle
+// (lab/pages/site/reached.py).
 
 export const REACHED_DELAY_MS = 1500; // milliseconds after a verdict
 export const WITH_LINES = ["-gline-tables-only", "-gdwarf-4", "-mllvm", "-use-unknown-locations=Enable"];
@@ -21,7 +22,8 @@ export class Reached {
 		places.forEach((is, place) => is && been.add(place));
 	}
 
-	// The program that reached the most places: {path, been}, or undefined if there was none. been is JSON.
+	// The program that reached the most places: {path, been}, or undefined if there was none. been
+	// is JSON.
 	get most() {
 		const [first] = [...this.#paths].sort(([, a], [, b]) => b.size - a.size);
 		return first && { path: first[0], been: JSON.stringify([...first[1]]) };

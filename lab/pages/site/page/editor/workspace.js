@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The files that a student writes, and the headers to read. Each has its own editor, and one is visible. For saving,
-// checking and restoring, the student's files are joined into one text. If there are several, each begins with a line
-// that the grader recognises.
+// The files that a student writes, and the headers to read. Each has its own editor, and one is
+// visible. For saving, checking and restoring, the student's files are joined into one text. If
+// there are several, each begins with a line that the grader recognises.
 import "./editor_words.js";
 import { Lock } from "./lock.js";
 import { blankIn, functionIn, grafted, indented, insideOf } from "./places.js";
@@ -17,7 +17,8 @@ const REMARK_MS = 10000;
 const belowTop = (text) => text.replace(/^\s*\/\*[^]*?\*\//, "");
 
 export class Workspace {
-	#course; #press; #given; #editors = new Map(); // by name: {element, writing}; a header gets its room on first use
+	// by name: {element, writing}; a header gets its room on first use
+	#course; #press; #given; #editors = new Map();
 	#visible; #shown; // the visible file, and the student's file that was visible last
 	#places = new Map(); // by step, until the next edit
 	#tabs = el("nav", { class: "file-tabs" });
@@ -163,7 +164,8 @@ export class Workspace {
 			this.remark(say("locked"), say("to-blank"), () => this.enter(step, true));
 	}
 
-	// Shows a remark over the lower edge of the editor for a while. Its button is valid until the next edit.
+	// Shows a remark over the lower edge of the editor for a while. Its button is valid until the
+	// next edit.
 	remark(text, label, action) {
 		const key = label && el("button", { class: "text-button quiet until-edit", onclick: () => {
 			action();
@@ -176,7 +178,8 @@ export class Workspace {
 
 	// ---- Steps
 
-	// The place of a step (places.js) with its file, or null. The parts of a course with a tester have no place.
+	// The place of a step (places.js) with its file, or null. The parts of a course with a tester
+	// have no place.
 	placeOf({ id, marker, file: own }) {
 		if (!this.#places.has(id)) {
 			const file = own ?? this.names[0], place = own ? functionIn(this.textOf(file), id) : blankIn(this.textOf(file), marker);

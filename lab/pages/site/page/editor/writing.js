@@ -18,8 +18,9 @@ export class Writing {
 	#view; #lock; #label = new Compartment();
 	#text = null; // the document as a string, until the next edit
 
-	// changed(isTyped) is called after each edit. Without it, the file is read-only. Ctrl+Enter calls press().
-	// given is the file as it was handed out. texts() returns all files, for completion. lock is a Lock, if the file has one.
+	// changed(isTyped) is called after each edit. Without it, the file is read-only. Ctrl+Enter
+	// calls press(). given is the file as it was handed out. texts() returns all files, for
+	// completion. lock is a Lock, if the file has one.
 	constructor(parent, text, { changed, press, given, texts, lock }) {
 		const keys = keymap.of([{ key: "Mod-Enter", run: () => (press(), true) }, ...(changed ? [{ key: "Tab", run: acceptCompletion }, indentWithTab] : [])]);
 		const completion = [{ autocomplete: completeMembers(texts) }];
@@ -47,7 +48,8 @@ export class Writing {
 		return this.#text ??= this.#view.state.doc.toString();
 	}
 
-	// Replaces only the part that differs, so that the notes on other steps stay. One undo takes it back.
+	// Replaces only the part that differs, so that the notes on other steps stay. One undo takes it
+	// back.
 	set text(text) {
 		const old = this.text, most = Math.min(old.length, text.length);
 		let from = 0, tail = 0;
@@ -96,7 +98,8 @@ export class Writing {
 		this.#view.focus();
 	}
 
-	// Selects anchor..cursor, and scrolls it into the upper half of the editor. It may stand lower to keep `from` in sight.
+	// Selects anchor..cursor, and scrolls it into the upper half of the editor. It may stand lower
+	// to keep `from` in sight.
 	select({ cursor, anchor = cursor, from = cursor }, focus = true) {
 		const { scrollDOM: { clientHeight }, defaultLineHeight } = this.#view, above = (this.lineAt(cursor) - this.lineAt(from) + 1) * defaultLineHeight;
 		const yMargin = Math.max(Math.min(200, 0.4 * clientHeight), Math.min(above, 0.7 * clientHeight));
@@ -110,7 +113,8 @@ export class Writing {
 		this.select({ cursor: this.#line(number).to }, focus);
 	}
 
-	// Moves the cursor to the marked line of a step's place (places.js), or else to where the student writes on.
+	// Moves the cursor to the marked line of a step's place (places.js), or else to where the
+	// student writes on.
 	enter(place, focus) {
 		const line = mistakeIn(this.#view.state, place?.from ?? 0, place?.to ?? Infinity);
 		if (line || place)
@@ -119,7 +123,8 @@ export class Writing {
 			this.focus();
 	}
 
-	// Marks the lines that have run (lines.js), if the editor still has the text that ran. Returns: whether it has.
+	// Marks the lines that have run (lines.js), if the editor still has the text that ran. Returns:
+	// whether it has.
 	mark({ text, ...what }) {
 		const isSame = text === this.text;
 		markRan(this.#view, isSame ? what : {});
@@ -136,7 +141,8 @@ export class Writing {
 		this.#view.dispatch({ effects: putBands.of(bands) });
 	}
 
-	// Shows [{line, above, text, isWrong}] below their lines (notes.js). With isVerdict, they replace the red notes, too.
+	// Shows [{line, above, text, isWrong}] below their lines (notes.js). With isVerdict, they
+	// replace the red notes, too.
 	note(notes, isVerdict) {
 		const placed = notes.map(({ line, above, text, isWrong }) => ({ at: this.#line(line).from, above, text, kind: isWrong ? "wrong" : "remark" }));
 		this.#view.dispatch({ effects: (isVerdict ? putNotes : putRemarks).of(placed) });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The view for visitors: welcome, tour, missions, quiz and lecture. The playground was built with the site, on the
-// finished raft.c, so this view needs no compiler.
+// The view for visitors: welcome, tour, missions, quiz and lecture. The playground was built with
+// the site, on the finished raft.c, so this view needs no compiler.
 import { unpacked } from "../check/packed.js";
 import { PlaygroundFrame } from "./playground_frame.js";
 import { redraw } from "../redraw.js";

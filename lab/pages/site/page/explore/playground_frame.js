@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows a playground as a part of this page. Its frame keeps its keys and styles apart from the editor's. The address,
-// the header, the language and the colours are those of this page (lab/pages/playground/page/outer.js).
+// Shows a playground as a part of this page. Its frame keeps its keys and styles apart from the
+// editor's. The address, the header, the language and the colours are those of this page
+// (lab/pages/playground/page/outer.js).
 import { switchColours } from "../header/site_header.js";
 import { el } from "../../../parts/dom.js";
 import { RULES_PAGE } from "../../../parts/site_links.js";
 import { watchTheme } from "../../../parts/theme.js";
 import { say } from "../../../parts/words.js";
 
-const OF_SITE = /^(course|play|missions|welcome|embed)(=|$)/; // the parts of an address that the playground does not see
+// the parts of an address that the playground does not see
+const OF_SITE = /^(course|play|missions|welcome|embed)(=|$)/;
 
 let shown = null; // there is one frame at a time
 watchTheme(() => shown?.match());
@@ -22,8 +24,9 @@ export class PlaygroundFrame {
 	#inner = null; // the playground's { follow(), match() }, once it runs
 	#tools; #outer;
 
-	// tools is the element that gets the playground's buttons. write(parts, mayPush) records its address. text is the
-	// student's raft.c that it runs, if any, and share() makes a link to it (sharing.js).
+	// tools is the element that gets the playground's buttons. write(parts, mayPush) records its
+	// address. text is the student's raft.c that it runs, if any, and share() makes a link to it
+	// (sharing.js).
 	constructor(site, html, { tools, write, text, share }) {
 		shown = this;
 		this.#tools = tools;
@@ -51,7 +54,8 @@ export class PlaygroundFrame {
 		this.#takeKeys();
 	}
 
-	// The playground has keys of its own. It does not take them from a student who types, or from an outer page.
+	// The playground has keys of its own. It does not take them from a student who types, or from
+	// an outer page.
 	#takeKeys() {
 		if (this.#inner && !this.#outer.isWelcome && (parent === window || document.hasFocus()) && !document.activeElement.isContentEditable)
 			this.focus();

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The parts of the header that all views have: the logo, the links to the other views, the language and the colours.
+// The parts of the header that all views have: the logo, the links to the other views, the language
+// and the colours.
 import { projectLink } from "./project.js";
 import { el, icon, iconButton } from "../../../parts/dom.js";
 import { keepColours, siteLinks } from "../../../parts/site_links.js";
@@ -7,8 +8,10 @@ import { toggleTheme } from "../../../parts/theme.js";
 import { brand, textButton } from "../../../parts/widgets.js";
 import { languageName, say } from "../../../parts/words.js";
 
-export const WIDE = matchMedia("(min-width: 1200px)"); // a narrower header has no room for the links to the other views
-export const NARROW = matchMedia("(max-width: 1023px)"); // there, the header has most of its buttons in a menu
+// a narrower header has no room for the links to the other views
+export const WIDE = matchMedia("(min-width: 1200px)");
+// there, the header has most of its buttons in a menu
+export const NARROW = matchMedia("(max-width: 1023px)");
 
 export function switchColours() {
 	toggleTheme();

@@ -11,7 +11,8 @@ import { NodesPlayer } from "./nodes_player.js";
 
 const isWrong = ({ status }) => status !== "passed" && status !== "not-filled";
 
-// A thread of nodes_worker.js. It answers only its latest request: if it still works on an older one, it is replaced.
+// A thread of nodes_worker.js. It answers only its latest request: if it still works on an older
+// one, it is replaced.
 class Thread {
 	#worker = null; #take;
 	request = null; // the request that has no answer yet
@@ -50,15 +51,18 @@ export class Nodes {
 	#lab; #course; #player;
 	#text = null; // the editor's text
 	#built = null; // the last text that compiled: { text, module, empty, traced }
-	// New runs and the student's actions have a thread each, so that neither can displace the other.
+	// New runs and the student's actions have a thread each, so that neither can displace the
+	// other.
 	#beginning = new Thread(); #continuing = new Thread();
 	#checked = null; // the last verdict: { text, steps }
-	#passed = null; // { passed, celebrates }: the step whose effect is played as soon as the editor's text runs
+	// { passed, celebrates }: the step whose effect is played as soon as the editor's text runs
+	#passed = null;
 	#shown = ""; // the last run that began by itself, as JSON
 	#shownText = null; // the text that it ran
 	#shared = null; // { text, run } of a link: that text begins with that run
 
-	// lab is a Lab, and course has the course's texts. goTo(line) shows a line of raft.c, and choose(id) opens a step.
+	// lab is a Lab, and course has the course's texts. goTo(line) shows a line of raft.c, and
+	// choose(id) opens a step.
 	constructor({ lab, course, goTo, choose }) {
 		this.#lab = lab;
 		this.#course = course;
@@ -108,7 +112,8 @@ export class Nodes {
 		this.#player.know({ passed });
 	}
 
-	// The run and the moment in view, { text, time }, or null while the nodes don't run the editor's text.
+	// The run and the moment in view, { text, time }, or null while the nodes don't run the
+	// editor's text.
 	get run() {
 		return this.#shownText === this.#text ? this.#player.inView : null;
 	}
@@ -154,7 +159,8 @@ export class Nodes {
 		return wrong ? this.#course.steps.find(({ id }) => id === wrong.id) : null;
 	}
 
-	// The editor's line for { step, line }. After an edit, a line number may be out of date, so the step is used.
+	// The editor's line for { step, line }. After an edit, a line number may be out of date, so the
+	// step is used.
 	#lineOf({ step, line, isCurrent }) {
 		if (line && (isCurrent || !step || this.#built.text === this.#text))
 			return line;
@@ -162,7 +168,8 @@ export class Nodes {
 		return lines.findIndex((text, i) => i >= begin && text.includes("*/")) + 2;
 	}
 
-	// Asks a thread for a playback of the last text that compiled, and calls take(playback, text) with it.
+	// Asks a thread for a playback of the last text that compiled, and calls take(playback, text)
+	// with it.
 	#ask(thread, request, take) {
 		const { text, module, empty, traced } = this.#built;
 		thread.ask({ ...request, module, empty }, (playback) => {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Two lists that can stand below the student's nodes: what the nodes can do, and how a run has failed.
+// Two lists that can stand below the student's nodes: what the nodes can do, and how a run has
+// failed.
 import { el, shape } from "../../../parts/dom.js";
 import { say } from "../../../parts/words.js";
 import { brokeText } from "../../../viewer/describe.js";
@@ -11,7 +12,8 @@ const ABILITIES = { time: ["e1"], notice: ["e2"], vote: ["e3", "e4", "e5"], elec
 const mark = (isDone) => shape("svg", { viewBox: "0 0 24 24", role: "img", "aria-label": say(isDone ? "nodes-done" : "nodes-open") },
 	shape("circle", { cx: 12, cy: 12, r: 10 }), shape("path", { d: "m7 12.5 3.5 3.5 6.5-7.5" }));
 
-// passed has the ids of the passed steps, and fresh is the one that has just passed. A click calls choose(id).
+// passed has the ids of the passed steps, and fresh is the one that has just passed. A click calls
+// choose(id).
 export function abilities(passed, fresh, choose) {
 	return el("ol", { class: "nodes-can" }, ...Object.entries(ABILITIES).map(([name, ids]) => {
 		const open = ids.find((id) => !passed.includes(id));
@@ -42,8 +44,8 @@ function eventLabel(run, e) {
 	return old.role === "L" && now.role !== "L" ? say("nodes-did-yield", id) : "";
 }
 
-// The last events that led to a failure, and the failure. The nodes that broke the promise come first if
-// there is too much to show. A click calls seek(time).
+// The last events that led to a failure, and the failure. The nodes that broke the promise come
+// first if there is too much to show. A click calls seek(time).
 export function explanation(run, seek) {
 	const { failure } = run, isNear = (e) => failure.places.includes(run.place[e]) || ["cut", "heal"].includes(run.events[e].k);
 	const all = run.explanation.en.filter(({ event }) => event < failure.event).map(({ event }) => [event, eventLabel(run, event)]).filter(([, text]) => text);

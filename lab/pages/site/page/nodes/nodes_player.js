@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Plays a playback (nodes_runs.js) on the playground's stage, with a headline above it and controls below it.
+// Plays a playback (nodes_runs.js) on the playground's stage, with a headline above it and controls
+// below it.
 import { el, icon, refill } from "../../../parts/dom.js";
 import { readColours, stillness, watchTheme } from "../../../parts/theme.js";
 import { say } from "../../../parts/words.js";
@@ -16,7 +17,8 @@ import { cueOf, headlineOf, noteOf } from "./nodes_summary.js";
 
 const LEAST = 250; // pixels that the ring needs; a smaller stage is scaled down
 const AHEAD = 15000; // thousandths of a tick before its end at which a playback is extended
-const LONGEST = 600000; // thousandths of a tick, some ten minutes; each extension runs the whole playback again
+// thousandths of a tick, some ten minutes; each extension runs the whole playback again
+const LONGEST = 600000;
 
 export class NodesPlayer extends ClusterPlayer {
 	#steps; #on;
@@ -27,7 +29,8 @@ export class NodesPlayer extends ClusterPlayer {
 	#known = { passed: [], wrong: null, stale: null, error: "", isNew: true, isBehind: false };
 	#celebrates = false; // whether confetti falls at the moment of #cheer
 
-	// steps are those of the course. on: { choose(id), show({ step, line }), act(run, line), extend(run), drop() }
+	// steps are those of the course. on: { choose(id), show({ step, line }), act(run, line),
+	// extend(run), drop() }
 	constructor(steps, on) {
 		super(null);
 		this.#steps = steps;
@@ -105,13 +108,15 @@ export class NodesPlayer extends ClusterPlayer {
 	#load(recording, end) {
 		recording.maySleep = true;
 		Object.assign(this.cluster, { recording, now: end });
-		Object.assign(this, { halt: end, shown: "", worded: -Infinity, time: Math.min(this.time, end) }); // new words at once
+		// new words at once
+		Object.assign(this, { halt: end, shown: "", worded: -Infinity, time: Math.min(this.time, end) });
 		this.scene = new Scene(recording, this.time);
 		this.frames.wake();
 	}
 
-	// Plays a playback from shortly before its first interesting moment. passed is the id of a step to show off, or
-	// null. celebrates: confetti falls when that step shows. at replaces the first moment.
+	// Plays a playback from shortly before its first interesting moment. passed is the id of a step
+	// to show off, or null. celebrates: confetti falls when that step shows. at replaces the first
+	// moment.
 	begin(playback, { passed = null, celebrates = false, isStill = stillness.matches, at = null } = {}) {
 		const recording = new Recording(playback.update, playback.text), { from, still, cheer } = cueOf(playback, recording.run, passed);
 		this.#playback = this.#first = playback;
@@ -200,7 +205,8 @@ export class NodesPlayer extends ClusterPlayer {
 		return Infinity;
 	}
 
-	// Asks for more of the run before the playback ends. If the playback ends first, time waits for the rest.
+	// Asks for more of the run before the playback ends. If the playback ends first, time waits for
+	// the rest.
 	moveTo(later) {
 		super.moveTo(later);
 		if (this.#celebrates && !this.#known.isBehind && this.time >= this.#cheer?.time) {
@@ -264,8 +270,8 @@ export class NodesPlayer extends ClusterPlayer {
 		refill(this.note, JSON.stringify(note), () => [note.text, " ", note.place ? link() : ""]);
 	}
 
-	// Below the ring is the explanation of a failure, or the logs once they can have entries, or else what the nodes
-	// can do.
+	// Below the ring is the explanation of a failure, or the logs once they can have entries, or
+	// else what the nodes can do.
 	#putBelow({ hasExplanation }) {
 		const { run } = this.recording, { passed } = this.#known, fresh = this.#cheer?.id;
 		const put = (word, key, make) => refill(this.below, `${word} ${key}`, () => [el("h3", {}, say(word)), make()]);

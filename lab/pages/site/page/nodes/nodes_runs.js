@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the student's nodes ahead of time, and records the run as a playback. The usual run has no faults: an election,
-// then some writes. Many mistakes do no harm in such a run, so harder runs are tried, too. If one of them fails, it is
-// the playback.
+// Runs the student's nodes ahead of time, and records the run as a playback. The usual run has no
+// faults: an election, then some writes. Many mistakes do no harm in such a run, so harder runs are
+// tried, too. If one of them fails, it is the playback.
 //
 // A playback has these fields:
 //
@@ -26,7 +26,8 @@ export const textOfRun = (seed = 132) => `set voters 5\nset election-tick 6\nset
 // The line that writes the next value through the leader.
 export const writeLine = ({ leader, run, event }) => `put ${leader.id} a=${1 + run.ops.filter((op) => op.call <= event).length}`;
 
-// The event that is overdue at this moment: { key, steps, node }, or null. empty has the empty steps.
+// The event that is overdue at this moment: { key, steps, node }, or null. empty has the empty
+// steps.
 export function missingAt(scene, empty) {
 	const found = whatIsMissing(scene, { student: true, atWork: true, empty });
 	if (!found)
@@ -36,7 +37,8 @@ export function missingAt(scene, empty) {
 		return { key: "nodes-no-writes", steps: ["Replication Step1"], node };
 	if (key !== "missing-hup")
 		return { key, steps, node };
-	const hasTried = scene.run.events.some(({ k, l }) => k === "tick" && l?.length); // raft_hup() writes to raft's log
+	// raft_hup() writes to raft's log
+	const hasTried = scene.run.events.some(({ k, l }) => k === "tick" && l?.length);
 	return hasTried ? { key: "nodes-wants", steps: steps.slice(1), node } : { key, steps: steps.slice(0, 1), node };
 }
 

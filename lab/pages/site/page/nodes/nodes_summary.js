@@ -39,8 +39,8 @@ function effectOf(run, id) {
 	return event >= 0 ? { id, event, time: run.times[event], node: run.ids[run.place[event]] } : null;
 }
 
-// Where a playback begins (from), the one moment to show with reduced motion (still), and the effect of the step that
-// has just passed (cheer).
+// Where a playback begins (from), the one moment to show with reduced motion (still), and the
+// effect of the step that has just passed (cheer).
 export function cueOf({ update, fault, missing, empty }, run, passed) {
 	if (update.failure || fault)
 		return { from: Math.max(0, update.now - LAST), still: update.now, cheer: null };
@@ -79,20 +79,22 @@ function describeCheer({ run }, { id, event, node }) {
 	return { tone: "passed", title: say(`nodes-${id}`, node), reason: say(reason), isOutcome: true };
 }
 
-// Describes a run in which something is missing. The title says what is missing at this moment, or else what happens.
-// Several steps can have the same effect. A check knows more than a run does, so its verdicts decide between them.
+// Describes a run in which something is missing. The title says what is missing at this moment, or
+// else what happens. Several steps can have the same effect. A check knows more than a run does, so
+// its verdicts decide between them.
 function describeMissing(scene, playback, { wrong, passed, steps }) {
 	const { missing } = playback, now = missing.key === "nodes-no-winner" && !scene.leader && scene.canElect ? missing : missingAt(scene, playback.empty);
 	const { key, node, steps: causes } = now ?? missing, isPassed = (name) => passed.includes(steps.find(({ marker }) => marker === name).id);
 	const step = causes.find((name) => name === wrong?.marker) ?? causes.find((name) => playback.empty.includes(name)) ??
 		wrong?.marker ?? causes.find((name) => !isPassed(name)) ?? causes[0];
-	const lent = key === "nodes-no-writes" && playback.empty.includes(step) && { reason: say("nodes-lent", step) }; // see LENT in in_page.py
+	// see LENT in in_page.py
+	const lent = key === "nodes-no-writes" && playback.empty.includes(step) && { reason: say("nodes-lent", step) };
 	const title = now ? say(key, node?.id) : summarize(scene, FINISHED).title;
 	return blaming(title, step, playback, { node: now && key !== "missing-clock" ? node?.place : undefined, isOutcome: Boolean(now), ...lent });
 }
 
-// Describes a run in which nothing is missing so far. Some reasons predict what Raft will do. This raft.c may not do
-// it, so they give way to plain facts.
+// Describes a run in which nothing is missing so far. Some reasons predict what Raft will do. This
+// raft.c may not do it, so they give way to plain facts.
 function describeUsual(scene, playback) {
 	const summary = summarize(scene, FINISHED), fact = scene.candidates.length ? "" : scene.leader ? scene.waiting() && "nodes-uncommitted" : "nodes-timers";
 	return { ...summary, ...playback.missing && fact && { reason: say(fact) }, isOutcome: scene.time >= playback.settled };

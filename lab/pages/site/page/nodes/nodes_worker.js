@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// The thread that runs the student's nodes. It answers each request of nodes.js with a playback (nodes_runs.js), or
-// with {error}. A request has the module and its empty steps. To continue a run, it also has the run's text, and lines
-// such as "crash 2". A run without lines comes from a link.
+// The thread that runs the student's nodes. It answers each request of nodes.js with a playback
+// (nodes_runs.js), or with {error}. A request has the module and its empty steps. To continue a
+// run, it also has the run's text, and lines such as "crash 2". A run without lines comes from a
+// link.
 import { Engine } from "../../../stage/engine.js";
 import { continuedPlayback, firstPlayback } from "./nodes_runs.js";
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Starts the service worker (sw.js), which stores the site for offline use, and watches its updates.
+// Starts the service worker (sw.js), which stores the site for offline use, and watches its
+// updates.
 
 const CLAIM_MS = 10000; // after a forced reload, an older service worker may not answer
 
@@ -12,8 +13,9 @@ function hasFailed(worker) {
 	});
 }
 
-// Looks for a newer version. Returns: "" if all is well or the host is out of reach; "incomplete" if the files of the
-// newer version are wrong; "refused" if the host does not serve sw.js, as after a login has ended.
+// Looks for a newer version. Returns: "" if all is well or the host is out of reach; "incomplete"
+// if the files of the newer version are wrong; "refused" if the host does not serve sw.js, as after
+// a login has ended.
 async function update(registration) {
 	try {
 		await registration.update();
@@ -25,9 +27,10 @@ async function update(registration) {
 	return installing && await hasFailed(installing) && !registration.installing && navigator.onLine ? "incomplete" : "";
 }
 
-// Resolves when the service worker controls the page, or when there will be none. The compiler's files must pass
-// through it, or else they would be fetched twice. updated() is called when a newer version of the page has arrived,
-// and failed(reason) if it can't arrive; update() lists the reasons.
+// Resolves when the service worker controls the page, or when there will be none. The compiler's
+// files must pass through it, or else they would be fetched twice. updated() is called when a newer
+// version of the page has arrived, and failed(reason) if it can't arrive; update() lists the
+// reasons.
 export async function withServiceWorker(updated, failed = () => {}) {
 	const workers = navigator.serviceWorker;
 	if (!workers)

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Stores the folder's files, so that the page works offline. It knows the hash of each file, and stores only files that
-// match. So it never stores a login page, or half of a folder that is being copied. On a first visit, it fetches only
-// what the page asks for. After the page is published again, it fetches only the changed files. saves.js stores the
-// students' code.
-const { small, large } = "@FILES@"; // {name: SHA-256} from build.py; an update needs the small files before it begins
-const { stamps, indexText } = "@PAGES@"; // {name: stamp} of the HTML files, and index.html; from html_pages.py
+// Stores the folder's files, so that the page works offline. It knows the hash of each file, and
+// stores only files that match. So it never stores a login page, or half of a folder that is being
+// copied. On a first visit, it fetches only what the page asks for. After the page is published
+// again, it fetches only the changed files. saves.js stores the students' code.
+// {name: SHA-256} from build.py; an update needs the small files before it begins
+const { small, large } = "@FILES@";
+// {name: stamp} of the HTML files, and index.html; from html_pages.py
+const { stamps, indexText } = "@PAGES@";
 const FILES = { ...small, ...large }, HERE = registration.scope;
 const NAME = `raftlab ${HERE} `, KEPT = `${NAME}files`; // several folders may share an origin
 const TYPES = { html: "text/html", css: "text/css", js: "text/javascript", json: "application/json", txt: "text/plain" };
@@ -28,8 +30,8 @@ async function hashOf(bytes) {
 	return Array.from(hash, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-// Stores the bytes if they are the published file, and returns whether they are. Hosts add lines to HTML, or minify it.
-// So a page only needs the stamp that stands at its end.
+// Stores the bytes if they are the published file, and returns whether they are. Hosts add lines to
+// HTML, or minify it. So a page only needs the stamp that stands at its end.
 async function storeIfRight(name, bytes) {
 	const stamp = stamps[name], isRight = await hashOf(bytes) === FILES[name] || Boolean(stamp && new TextDecoder().decode(bytes).includes(stamp));
 	if (isRight)
@@ -37,16 +39,18 @@ async function storeIfRight(name, bytes) {
 	return isRight;
 }
 
-// Stores the file as the page has loaded it without this worker, from the browser's cache. cache is a cache mode of
-// fetch(). WebKit may ask the server instead. Returns: whether the file was there, and right.
+// Stores the file as the page has loaded it without this worker, from the browser's cache. cache is
+// a cache mode of fetch(). WebKit may ask the server instead. Returns: whether the file was there,
+// and right.
 async function storeCopy(name, cache = "only-if-cached") {
 	const response = await fetch(plainAddressOf(name), { cache, mode: "same-origin" }).catch(() => null);
 	const bytes = response?.ok && await response.arrayBuffer().catch(() => null);
 	return Boolean(bytes) && storeIfRight(name, bytes);
 }
 
-// Streams a file while it arrives, and stores it if the hash is right. With a wrong hash, a text is passed on, because
-// the teacher may have edited it. The stream of any other file then ends in an error.
+// Streams a file while it arrives, and stores it if the hash is right. With a wrong hash, a text is
+// passed on, because the teacher may have edited it. The stream of any other file then ends in an
+// error.
 async function fetched(name) {
 	const found = await stored(name) ?? (!COMPILER.test(name) && await storeCopy(name) && await stored(name));
 	if (found)
@@ -68,7 +72,8 @@ async function fetched(name) {
 
 const arriving = new Map(); // by name: {response, ended} of each file that is being fetched
 
-// All who ask for a file share one download. It goes on if they leave, because a reload will ask for the file again.
+// All who ask for a file share one download. It goes on if they leave, because a reload will ask
+// for the file again.
 async function storedOrFetched(name, event) {
 	const found = await stored(name);
 	if (found)
@@ -95,8 +100,9 @@ async function install(name, isUpdate, event) {
 		throw new TypeError(`${name} is not the file that was published`);
 }
 
-// If an update fails, the older worker stays, and offline.js reports that. A first visit checks only one script, which
-// the page has loaded: if the host changes all scripts, no update could succeed, so the page works without this worker.
+// If an update fails, the older worker stays, and offline.js reports that. A first visit checks
+// only one script, which the page has loaded: if the host changes all scripts, no update could
+// succeed, so the page works without this worker.
 addEventListener("install", (event) => {
 	const isUpdate = Boolean(registration.active), names = isUpdate ? Object.keys(small) : [INDEX, "offline.js"];
 	event.waitUntil(Promise.all(names.map((name) => install(name, isUpdate, event))).then(() => skipWaiting()));
@@ -116,8 +122,8 @@ addEventListener("activate", (event) => event.waitUntil((async () => {
 // After a forced reload, the page has no service worker, and asks for this one.
 addEventListener("message", (event) => event.waitUntil(clients.claim()));
 
-// index.html opens at once: as the host has served it last, or else as it was built. The host's changes show at the
-// next visit.
+// index.html opens at once: as the host has served it last, or else as it was built. The host's
+// changes show at the next visit.
 async function index(event) {
 	const found = await stored(INDEX);
 	event.waitUntil(storeCopy(INDEX, "no-cache"));

@@ -10,14 +10,15 @@ export class Autosave {
 	isKept = true; // whether the editor's text is stored
 	isLasting = null; // whether the browser promises to keep it; null until a text has been stored
 
-	// changed() is called when isKept or isLasting has changed. passed() returns the number of steps that have passed
-	// with the code that they have now.
+	// changed() is called when isKept or isLasting has changed. passed() returns the number of
+	// steps that have passed with the code that they have now.
 	constructor(changed, passed = () => undefined) {
 		this.#passed = passed;
 		this.#changed = changed;
 	}
 
-	// Resolves to the stored text of a course, if there is one. elsewhere(text) is called when another tab has written.
+	// Resolves to the stored text of a course, if there is one. elsewhere(text) is called when
+	// another tab has written.
 	async open(course, elsewhere) {
 		try {
 			this.#saves = await Saves.open(course, elsewhere);
@@ -53,7 +54,8 @@ export class Autosave {
 		}
 	}
 
-	// Stores a version. A full storage is ignored here: the current text is safe, or the student has been warned.
+	// Stores a version. A full storage is ignored here: the current text is safe, or the student
+	// has been warned.
 	version(text, reason) {
 		this.#checked = reason === "checked" ? text : this.#checked;
 		this.#saves?.version(text, reason, this.#passed()).catch(() => {});

@@ -2,7 +2,8 @@
 // Stores a student's code for a course in the browser: the current text, and earlier versions.
 import { COURSES } from "../courses.js";
 
-const NAME = `raftlab ${new URL(".", location.href).pathname}`; // several folders may share an origin
+// several folders may share an origin
+const NAME = `raftlab ${new URL(".", location.href).pathname}`;
 const MOST = 200, OFTEN = 5 * 60 * 1000; // versions; milliseconds between automatic versions
 
 function done(request) {
@@ -20,8 +21,8 @@ function written(transaction) {
 	});
 }
 
-// Adds a version, unless it equals the latest one. Two tabs may do so within a millisecond. passed is the number of steps
-// that have passed, if it is known.
+// Adds a version, unless it equals the latest one. Two tabs may do so within a millisecond. passed
+// is the number of steps that have passed, if it is known.
 async function add(versions, text, reason, passed) {
 	const all = await done(versions.getAll()), latest = all.at(-1);
 	if (latest?.text === text)
@@ -55,7 +56,8 @@ export class Saves {
 		return saves;
 	}
 
-	// Runs apply(now, versions), which changes both stores or neither. Rejects if the storage is full.
+	// Runs apply(now, versions), which changes both stores or neither. Rejects if the storage is
+	// full.
 	async #change(apply) {
 		const once = async () => {
 			const transaction = this.#base.transaction(["now", "versions"], "readwrite"), stored = written(transaction);
@@ -76,8 +78,8 @@ export class Saves {
 		return this.#own;
 	}
 
-	// Stores the text, and now and then a version of it. A text that another tab has written meanwhile becomes a
-	// version, too. Rejects if the storage is full.
+	// Stores the text, and now and then a version of it. A text that another tab has written
+	// meanwhile becomes a version, too. Rejects if the storage is full.
 	async keep(text, passed) {
 		await this.#change(async (now, versions) => {
 			const other = await done(now.get("raft.c"));
@@ -111,8 +113,8 @@ export class Saves {
 	}
 }
 
-// Whether the browser promises to keep what is stored. Safari deletes it after seven days without a visit, unless it has
-// promised that; others delete it when the disk is full.
+// Whether the browser promises to keep what is stored. Safari deletes it after seven days without a
+// visit, unless it has promised that; others delete it when the disk is full.
 export async function isLasting() {
 	return await navigator.storage?.persisted?.() || await navigator.storage?.persist?.() || false;
 }

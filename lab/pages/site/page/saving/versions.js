@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The dialog with the earlier versions of a student's code. It shows what a version would change before it restores it.
+// The dialog with the earlier versions of a student's code. It shows what a version would change
+// before it restores it.
 import { difference } from "./difference.js";
 import { joined } from "../editor/workspace.js";
 import { el } from "../../../parts/dom.js";

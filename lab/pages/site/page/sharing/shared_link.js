@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // A student's code and run as the text of a link: #shared=1...
 //
-// The first digit is the number of the format. Format 1 is the JSON of [course, step, code, run's text, moment],
-// compressed by zlib, whose checksum finds damage. It is written as one number in base 62, because forums and mail
-// programs cut or change all characters but letters and digits. code is {step: text} for the steps that differ from the
-// given file, so a link outlasts changes to the given code. A course with a tester has no such steps: code is its file.
+// The first digit is the number of the format. Format 1 is the JSON of [course, step, code, run's
+// text, moment], compressed by zlib, whose checksum finds damage. It is written as one number in
+// base 62, because forums and mail programs cut or change all characters but letters and digits.
+// code is {step: text} for the steps that differ from the given file, so a link outlasts changes to
+// the given code. A course with a tester has no such steps: code is its file.
 import { blankIn, functionIn } from "../editor/places.js";
 import { inflated } from "../../../parts/inflate.js";
 
@@ -29,7 +30,8 @@ function fromDigits(digits) {
 	return Uint8Array.from(hex.match(/../g), (pair) => parseInt(pair, 16));
 }
 
-// Whether a link may contain this run. The reader's browser plays it to its end without being asked.
+// Whether a link may contain this run. The reader's browser plays it to its end without being
+// asked.
 export function isShortRun({ text, time }) {
 	const times = [...text.matchAll(/^[ \t]*(\d+)/gm)].map(([, ticks]) => ticks * 1000);
 	return [time, ...times].every((one) => one >= 0 && one <= LONGEST_RUN);
@@ -47,8 +49,8 @@ export async function packShared({ course, step, code, run }) {
 
 const isText = (value) => typeof value === "string";
 
-// Returns what packShared() was given, or throws a LinkError. Line breaks in the link and punctuation after it are
-// ignored.
+// Returns what packShared() was given, or throws a LinkError. Line breaks in the link and
+// punctuation after it are ignored.
 export async function unpackShared(text) {
 	if (text.length > 2 * LONGEST_LINK)
 		throw new LinkError("shared-too-large");
@@ -75,7 +77,8 @@ function spanOf(files, { id, marker, file: own }) {
 	return own ? { file, from: place.from, to: place.to } : { file, from: place.begin, to: Math.max(place.begin, text.lastIndexOf("/*", place.to)) };
 }
 
-// The given files with a link's code in them. Throws a LinkError if the code is not for this course.
+// The given files with a link's code in them. Throws a LinkError if the code is not for this
+// course.
 export function filesWith(course, code) {
 	const files = { ...course.files }, steps = course.tested ? [] : course.steps.filter(({ id }) => Object.hasOwn(code, id));
 	if (course.tested && isText(code))
@@ -90,7 +93,8 @@ export function filesWith(course, code) {
 
 const withoutComments = (files) => Object.values(files).join("").replace(/\/\*[^]*?\*\/|\/\/.*|\s/g, "");
 
-// The code of these files for a link: {code, isAll}. isAll is false if code outside the steps has been changed.
+// The code of these files for a link: {code, isAll}. isAll is false if code outside the steps has
+// been changed.
 export function codeOf(course, files) {
 	if (course.tested)
 		return { code: Object.values(files)[0], isAll: true };

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// The view of somebody's shared code (shared_link.js): a second page of the course, below a bar that says so.
+// The view of somebody's shared code (shared_link.js): a second page of the course, below a bar
+// that says so.
 //
-// That page never opens the reader's saves, and stores no progress. Its code runs only in workers. The playground runs
-// code on the page's own thread, where an endless loop could freeze the tab, so that page opens no playground.
+// That page never opens the reader's saves, and stores no progress. Its code runs only in workers.
+// The playground runs code on the page's own thread, where an endless loop could freeze the tab, so
+// that page opens no playground.
 import { Autosave } from "../saving/autosave.js";
 import { COURSES } from "../courses.js";
 import { Page } from "../course/page.js";
@@ -44,7 +46,8 @@ class SharedPage extends Page {
 	}
 }
 
-// The site records only the addresses of its view. This view is not the page itself, so the link stays the address.
+// The site records only the addresses of its view. This view is not the page itself, so the link
+// stays the address.
 class SharedView {
 	#page; #step; #bar = el("section", { class: "shared-bar" });
 	shared = true;

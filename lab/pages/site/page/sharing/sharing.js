@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The dialog Share of a course: it puts the code, the step and the run into a link. shared_view.js opens such links.
+// The dialog Share of a course: it puts the code, the step and the run into a link. shared_view.js
+// opens such links.
 import { download } from "../saving/files.js";
 import { codeOf, isShortRun, LinkError, LONGEST_LINK, LONGEST_RUN, packShared } from "./shared_link.js";
 import "./shared_words.js";
@@ -8,10 +9,12 @@ import { closeButton, textButton } from "../../../parts/widgets.js";
 import { say } from "../../../parts/words.js";
 
 const LOCAL = /^(localhost|127\.[\d.]+|\[::1\])$/;
-const LENT = "Replication Step1"; // in_page.py lends its solution to the five nodes, but not to the playground
+// in_page.py lends its solution to the five nodes, but not to the playground
+const LENT = "Replication Step1";
 
-// Returns {link, about, remarks}. Without a link, about gives the reason. played is the playground's raft.c and run,
-// {text, run}; by default, the link has the editor's files and the run of the five nodes.
+// Returns {link, about, remarks}. Without a link, about gives the reason. played is the
+// playground's raft.c and run, {text, run}; by default, the link has the editor's files and the run
+// of the five nodes.
 export async function sharedLink(page, played) {
 	const { workspace, course, nodes } = page, wanted = played?.run ?? nodes?.run, run = wanted && isShortRun(wanted) ? wanted : null;
 	try {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// "Step through it": replays the call of a failed test line by line, in the place of the five nodes. The trace comes
-// with the verdict (lab/grader/line_trace.py). Each of its steps is a line that has run, and the values after it.
+// "Step through it": replays the call of a failed test line by line, in the place of the five
+// nodes. The trace comes with the verdict (lab/grader/line_trace.py). Each of its steps is a line
+// that has run, and the values after it.
 import { Decoration, EditorView, StateEffect, StateField } from "./editor.js";
 import { redraw } from "../redraw.js";
 import "./stepper_words.js";
@@ -13,7 +14,8 @@ const KEYS = { ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1, Home: -I
 const isVariable = (name) => /^[&~]/.test(name), labelOf = (name) => name.replace(/^[&~]/, "");
 const shown = (value) => (value === "?" ? say("stepper-unset") : value);
 
-// For each of these messages: whether the others lack it. A message that is sent twice needs two of them.
+// For each of these messages: whether the others lack it. A message that is sent twice needs two of
+// them.
 function missingIn(others, messages) {
 	const left = [...others];
 	return messages.map((message) => !left.includes(message) || !left.splice(left.indexOf(message), 1));
@@ -115,7 +117,8 @@ class Stepper {
 	#changes({ values, branch, wrong }, before) {
 		const sent = values[OUTBOX].length - before[OUTBOX].length;
 		const changed = this.trace.names.filter((name) => name !== OUTBOX && name in values && values[name] !== before[name])
-			.filter((name) => wrong.includes(name) || !values[name].includes(": ") && !before[name]?.includes(": ")); // lists are too long
+			// lists are too long
+			.filter((name) => wrong.includes(name) || !values[name].includes(": ") && !before[name]?.includes(": "));
 		return [branch !== null && say(`stepper-is-${branch}`), sent > 0 && say("stepper-sent", { n: sent }),
 			...changed.map((name) => `${labelOf(name)}: ${name in before ? `${shown(before[name])} → ` : ""}${shown(values[name])}`)].filter(Boolean).join("; ");
 	}
@@ -129,7 +132,8 @@ class Stepper {
 				: el("dd", { class: wrong.includes(name) && "wrong" }, say("stepper-expected-value", { value: shown(expected[name]) }))));
 	}
 
-	// The messages that this call has sent so far. If they are wrong in the end, the expected ones follow.
+	// The messages that this call has sent so far. If they are wrong in the end, the expected ones
+	// follow.
 	#outbox({ values, expected, wrong }, before) {
 		const sent = values[OUTBOX], isWrong = wrong.includes(OUTBOX), wanted = expected[OUTBOX] ?? [];
 		const some = isWrong ? sent : sent.slice(0, MOST_MESSAGES);
@@ -149,8 +153,8 @@ class Stepper {
 	}
 }
 
-// The button for a step's card, or false if its verdict has no trace. The card is drawn after each verdict and each
-// choice of a step, so this also closes a stepper that shows another trace.
+// The button for a step's card, or false if its verdict has no trace. The card is drawn after each
+// verdict and each choice of a step, so this also closes a stepper that shows another trace.
 export function stepperButton(page, step) {
 	const { trace } = page.progress.foundOf(step), open = steppers.get(page);
 	if (open && open.trace !== trace)

@@ -19,7 +19,8 @@ export function linkNames(element, files, go) {
 		if (place)
 			go(place);
 	} }, isCode ? name : el("code", {}, name));
-	const unlinked = (name) => (name.endsWith("->") ? el("span", { class: "arrow" }, name) : name); // no line ends in "-"
+	// no line ends in "-"
+	const unlinked = (name) => (name.endsWith("->") ? el("span", { class: "arrow" }, name) : name);
 	for (const text of texts) {
 		const isCode = Boolean(text.parentElement.closest("code"));
 		text.replaceWith(...text.data.split(NAME).map((part, i) => (i % 2 === 0 ? part : isLink(part) ? link(part, isCode) : unlinked(part))));

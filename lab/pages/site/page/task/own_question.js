@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The card below a passed verdict, with a question about the student's own code (lab/questions/own_question.py). The
-// question is computed only when the student opens the card, so that no check has to wait for it.
+// The card below a passed verdict, with a question about the student's own code
+// (lab/questions/own_question.py). The question is computed only when the student opens the card,
+// so that no check has to wait for it.
 import { sign } from "./signs.js";
 import { el } from "../../../parts/dom.js";
 import { inLanguage, say } from "../../../parts/words.js";
@@ -13,7 +14,8 @@ function worded(words) {
 
 export class OwnQuestion {
 	#page; #redraw;
-	#cards = new Map(); // by step: {code, isOpen, questions, at, chosen}. questions is null until the grader answers.
+	// by step: {code, isOpen, questions, at, chosen}. questions is null until the grader answers.
+	#cards = new Map();
 
 	// redraw() draws the side that contains the card.
 	constructor(page, redraw) {
@@ -52,7 +54,8 @@ export class OwnQuestion {
 		if (card.questions)
 			return;
 		const questions = await this.#page.lab.ask(this.#page.workspace.text, step.id);
-		Object.assign(card, questions ? { questions } : { isOpen: false }); // the student can try again
+		// the student can try again
+		Object.assign(card, questions ? { questions } : { isOpen: false });
 		this.#redraw();
 	}
 

@@ -11,7 +11,8 @@ import { el, icon } from "../../../parts/dom.js";
 import { hasModifier } from "../../../parts/widgets.js";
 import { inLanguage, say } from "../../../parts/words.js";
 
-const TALL_LANE_PX = matchMedia("(min-width: 1151px) and (min-height: 860px)"); // elsewhere, an open fold would hide the hints
+// elsewhere, an open fold would hide the hints
+const TALL_LANE_PX = matchMedia("(min-width: 1151px) and (min-height: 860px)");
 const WIDE_SCREEN = 1200; // pixels that the lab and the paper need side by side
 
 // An element with trusted HTML, which courses.py has generated from the lab's texts.
@@ -21,8 +22,9 @@ function html(kind, text) {
 	return text && element;
 }
 
-// Opens a link in a window on the right of the screen, so that the task and the code stay in sight. On a small screen,
-// with a modifier key, or if the browser refuses the window, the link opens a tab as usual.
+// Opens a link in a window on the right of the screen, so that the task and the code stay in sight.
+// On a small screen, with a modifier key, or if the browser refuses the window, the link opens a
+// tab as usual.
 function openBeside(event) {
 	const link = event.target.closest("a[target=_blank]");
 	const { availLeft = 0, availTop = 0, availWidth, availHeight } = screen, width = Math.round(0.42 * availWidth);
@@ -37,7 +39,8 @@ function openBeside(event) {
 }
 
 export class Side {
-	#page; #question; #shown = ""; #hints = new Map(); // by step: the number of hints that are visible
+	// by step: the number of hints that are visible
+	#page; #question; #shown = ""; #hints = new Map();
 	#folds = new Map(); // the folds that the student has opened or closed
 	element = el("article", { class: "side", tabindex: -1, onclick: openBeside });
 
@@ -83,7 +86,8 @@ export class Side {
 		const reading = folds.map(([name, text], i) => this.#fold(`fold${i}`, name, html("", text), i === 0 && isNew && TALL_LANE_PX.matches));
 		return [
 			isFirst && isNew && !course.begin && el("p", { class: "welcome" }, say("lab-welcome")),
-			// A wrong step fits its verdict and its task into the window, above the hints. Its introduction moves down.
+			// A wrong step fits its verdict and its task into the window, above the hints. Its
+			// introduction moves down.
 			...(isWrong ? [el("div", { class: "wrong-step" }, heading, this.#outside(), verdict, html("task", task))]
 				: [heading, verdict, this.#question.draw(step), this.#outside(), html("intro", intro), html("task", task)]),
 			el("div", { class: "folds" },
@@ -99,7 +103,8 @@ export class Side {
 		];
 	}
 
-	// The remarks on the code outside the steps. For a file with blanks, the page has its own: the grader's refer to git.
+	// The remarks on the code outside the steps. For a file with blanks, the page has its own: the
+	// grader's refer to git.
 	#outside() {
 		const page = this.#page, { damage, lockKey } = page.workspace;
 		if (damage)

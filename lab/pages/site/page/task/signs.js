@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The signs of verdicts, which differ in shape: a disc with a tick, a diamond with a cross, an open ring.
+// The signs of verdicts, which differ in shape: a disc with a tick, a diamond with a cross, an open
+// ring.
 import { el, shape } from "../../../parts/dom.js";
 
 const PATHS = {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives the verdict in the other language after a switch. The tests write their own messages, so they run once more on
-// the text that was checked. A large course runs only the part that is shown. Nothing but the words changes.
+// Gives the verdict in the other language after a switch. The tests write their own messages, so
+// they run once more on the text that was checked. A large course runs only the part that is shown.
+// Nothing but the words changes.
 import { languageName } from "../../../parts/words.js";
 
 // The verdict, with the words of a later result on the same text.
@@ -37,8 +38,8 @@ export class Translation {
 		this.#judged = { ...this.#asked, verdict, other: verdict, tried: new Set() };
 	}
 
-	// Puts the verdict into the page's language as far as its words are known, and asks for those that are missing.
-	// Returns whether the verdict has changed.
+	// Puts the verdict into the page's language as far as its words are known, and asks for those
+	// that are missing. Returns whether the verdict has changed.
 	update() {
 		const { progress, lab, course } = this.#page, { step, verdict: before } = progress, judged = this.#judged;
 		if (!judged)

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// Draws the verdict on a step, in the grader's words, and finds the lines that these words point to.
+// Draws the verdict on a step, in the grader's words, and finds the lines that these words point
+// to.
 import { sign } from "./signs.js";
 import { stepperButton } from "../stepper/stepper.js";
 import { el } from "../../../parts/dom.js";
 import { say } from "../../../parts/words.js";
 
-// Rows of the grader's explanation are [label, text]. A row without a label is the output of a program.
+// Rows of the grader's explanation are [label, text]. A row without a label is the output of a
+// program.
 const rows = (pairs, labels) => pairs.length > 0 && el("dl", {}, pairs.map(([label, text]) =>
 	(label ? el("div", { class: labels[label] }, el("dt", {}, label), el("dd", {}, text)) : el("pre", {}, text))));
 
-// The card with a step's verdict, or false if there is nothing to say. fold(name, summary, ...content) makes a fold.
+// The card with a step's verdict, or false if there is nothing to say. fold(name, summary,
+// ...content) makes a fold.
 export function drawVerdict(page, step, fold) {
 	const { progress, course: { labels } } = page, status = progress.statusOf(step), kind = progress.shapeOf(step);
 	const { says = [], story: explanation } = progress.foundOf(step), isOld = progress.isOld(step);
@@ -29,13 +32,14 @@ export function drawVerdict(page, step, fold) {
 		more.length > 0 && fold("more", [say("more-of-test")], rows(more, labels)));
 }
 
-// The list of a part's tests. If isBegun is false, tests that don't pass are open, and not red. isOld: they ran with
-// an earlier text.
+// The list of a part's tests. If isBegun is false, tests that don't pass are open, and not red.
+// isOld: they ran with an earlier text.
 export function drawTests(tests, isBegun, isOld) {
 	return el("ul", { class: "tests" }, tests.map(({ name, title, result, message, rule }) => {
 		const kind = result === "passed" ? result : result === "missing" || !isBegun ? "open" : "failed";
 		const warning = rule && `${say("warned")}: ${rule}`;
-		const more = result === "passed" ? warning : result !== "missing" && message; // the verdict names what is missing
+		// the verdict names what is missing
+		const more = result === "passed" ? warning : result !== "missing" && message;
 		return el("li", {}, sign(kind, { isOld }), el("div", {}, el("span", { class: "unseen" }, `${say(kind === "open" ? "not-begun" : kind)}: `),
 			title || name, title && el("small", {}, name), more && el("small", {}, more)));
 	}));
@@ -47,9 +51,10 @@ function placeIn(text, names) {
 		.map(([, file, line, rest]) => ({ file, line: Number(line), text: rest })).find(({ file }) => names.includes(file));
 }
 
-// The notes for the editor: [{file, line, above, text, isWrong}]. Red notes stand where the grader sees the mistake. If
-// the grader names no line, the note covers the whole step. After one missing brace, the compiler complains about lines
-// that are right, so its errors count only if the grader repeats them.
+// The notes for the editor: [{file, line, above, text, isWrong}]. Red notes stand where the grader
+// sees the mistake. If the grader names no line, the note covers the whole step. After one missing
+// brace, the compiler complains about lines that are right, so its errors count only if the grader
+// repeats them.
 export function notesOf({ progress, workspace }) {
 	const { verdict } = progress, errors = verdict.compiler.filter(({ severity }) => severity === "error");
 	const ofStep = (step) => {
@@ -61,7 +66,8 @@ export function notesOf({ progress, workspace }) {
 		const isInside = named && (!place || named.file === place.file && named.line >= lines.first && named.line <= lines.last);
 		return isInside ? { ...named, text } : place && { file: place.file, line: lines.cursor, above: lines.cursor - lines.begin, text };
 	};
-	// The grader's words on the code outside the blanks are for a terminal, unless they are about one line.
+	// The grader's words on the code outside the blanks are for a terminal, unless they are about
+	// one line.
 	const outside = placeIn(verdict.outside.join("\n"), workspace.names), isOfLine = /^\S+:\d+: /m.test(verdict.outside.join("\n"));
 	const wrong = [...progress.having("failed").map(ofStep),
 		outside && workspace.lockKey && !isOfLine ? { ...outside, text: say(workspace.damage ?? "outside-differs") } : outside].filter(Boolean);
@@ -70,8 +76,8 @@ export function notesOf({ progress, workspace }) {
 	return notes.filter((note, i) => notes.findIndex(({ file, line }) => file === note.file && line === note.line) === i);
 }
 
-// The grey remark on a text that does not compile yet. If the compiler names a line outside the blanks, the remark goes
-// to the chosen blank instead.
+// The grey remark on a text that does not compile yet. If the compiler names a line outside the
+// blanks, the remark goes to the chosen blank instead.
 export function remarksOn({ course, workspace, progress }, { file = workspace.names[0], line, message }) {
 	if (!line)
 		return [];
